@@ -126,10 +126,14 @@ func (a *Alert) setSides(e *eve) {
 }
 
 func (a *Alert) setExtra(extra *eveExtra) error {
-	a.Detector, a.Indicator, a.Outcome = extra.Detector, extra.Indicator, ParseOutcome(extra.Outcome)
-	if raw, err := hex.DecodeString(extra.ID); err != nil || len(raw) != len(a.ID) && extra.ID != "" {
-		return fmt.Errorf("decode alert: id %q is not 16 bytes in hexadecimal", extra.ID)
-	} else {
+	a.Detector = extra.Detector
+	a.Indicator = extra.Indicator
+	a.Outcome = ParseOutcome(extra.Outcome)
+	if extra.ID != "" {
+		raw, err := hex.DecodeString(extra.ID)
+		if err != nil || len(raw) != len(a.ID) {
+			return fmt.Errorf("decode alert: id %q is not 16 bytes in hexadecimal", extra.ID)
+		}
 		copy(a.ID[:], raw)
 	}
 	if extra.Count > 1 {

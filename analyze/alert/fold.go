@@ -98,9 +98,19 @@ func (f *Fold) Add(a *Alert) {
 func keyOf(a *Alert) foldKey {
 	label := func(name string) string { return strings.Join(a.Metadata[name], " ") }
 	return foldKey{
-		a.Detector, a.GID, a.SID, a.Indicator, a.Rule,
-		a.Entity, a.Src.Addr(), a.Dst.Addr(), a.Dst.Port(), label(zone.LabelSource), label(zone.LabelDestination),
-		a.Outcome, a.Refused(),
+		detector:  a.Detector,
+		gid:       a.GID,
+		sid:       a.SID,
+		indicator: a.Indicator,
+		rule:      a.Rule,
+		entity:    a.Entity,
+		src:       a.Src.Addr(),
+		dst:       a.Dst.Addr(),
+		dport:     a.Dst.Port(),
+		srcZone:   label(zone.LabelSource),
+		dstZone:   label(zone.LabelDestination),
+		outcome:   a.Outcome,
+		refused:   a.Refused(),
 	}
 }
 

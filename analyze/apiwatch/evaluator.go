@@ -90,7 +90,7 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	hits := call.disclosedPersonalData()
 	tally := personal.Count(hits)
 	// A response with personal data counts as served, whatever its status.
-	served := len(hits) > 0 || c.status < 300 && !call.failed()
+	served := len(hits) > 0 || (c.status < 300 && !call.failed())
 	v.IsAPI = served && len(call.members) > 0
 	v.Guarded = v.Anonymous && !served && c.status == 401
 	call.checkPasswords(&v)
@@ -107,7 +107,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	// Guarded lists the words that mark a path as not public.
 	privatePath := len(call.members) > 3 && call.vocabulary.Guarded.OccurIn(dataclass.NameOf(v.Path)) &&
 		!containsAny(strings.ToLower(v.Path), "login", "captcha")
-	if v.Anonymous && (len(hits) > 0 || disclosedGrade >= dataclass.Sensitive || modifies || privatePath) {
+	disclosesData := len(hits) > 0 || disclosedGrade >= dataclass.Sensitive
+	if v.Anonymous && (disclosesData || modifies || privatePath) {
 		v.addVulnerability(NoLogin, "")
 	}
 	if endpointGrade > dataclass.Public || len(hits) > 0 {
@@ -115,8 +116,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	}
 	// Personal data is a leak if it went to an anonymous or enumerating caller, in a server error, or in bulk.
 	// Otherwise a list of people only lacks masking.
-	if _, enumerated := v.Flaws[Enumerable]; v.Anonymous || enumerated || c.status >= 500 ||
-		tally.People() >= minBulkPeople {
+	_, enumerated := v.Flaws[Enumerable]
+	if v.Anonymous || enumerated || c.status >= 500 || tally.People() >= minBulkPeople {
 		v.Leaked = tally
 	} else if tally.People() >= minListPeople {
 		v.addVulnerability(Unmasked, "")
@@ -137,7 +138,11 @@ func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 		return bytes.HasSuffix(before, []byte(`"`)) || bytes.HasSuffix(before, []byte(`":`)) ||
 			bytes.HasSuffix(before, []byte(">"))
 	}
-	if personal.Count(hits).Serious() || len(pc.members) > 0 && slices.ContainsFunc(hits, isMemberValue) {
+	if personal.Count(hits).Serious() {
+		return hits
+	}
+	// A few identifiers count only if they are values in a structured response.
+	if len(pc.members) > 0 && slices.ContainsFunc(hits, isMemberValue) {
 		return hits
 	}
 	return nil
@@ -157,20 +162,23 @@ func (e *Evaluator) classifyResponse(
 	hasPersonName := false
 	history.responses++
 	// Besides the sample, classify any response with personal data while the endpoint has no grade yet.
-	if history.responses <= classifyFirst || history.responses%classifyEvery == 0 ||
-		tally != nil && history.grade == 0 {
+	sampled := history.responses <= classifyFirst || history.responses%classifyEvery == 0
+	needsGrade := tally != nil && history.grade == 0
+	if sampled || needsGrade {
 		call.members = call.response.fields(fieldsMax)
 		for _, column := range columnsOf(call.members) {
 			label := scheme.Classify(column)
 			class := scheme.Class(label.Class)
 			// Skip members without a class, and matches inside free text unless the response has personal identifiers.
-			if class == nil || label.Basis == dataclass.InText && tally == nil {
+			if class == nil || (label.Basis == dataclass.InText && tally == nil) {
 				continue
 			}
 			v.Labels = append(v.Labels, label)
 			history.grade = max(history.grade, class.Grade)
 			// Form is the format of a class's values. A "*" shows that the name is masked.
-			hasPersonName = hasPersonName || class.Form == "name" && !strings.Contains(column.Values[0], "*")
+			if !hasPersonName && class.Form == "name" {
+				hasPersonName = !strings.Contains(column.Values[0], "*")
+			}
 			// Count personal data that has no fixed format and is not masked. Identifiers with a format are counted in
 			// tally.
 			if class.Form == "" && class.Category == dataclass.Personal && label.Basis != dataclass.Protected {
@@ -196,10 +204,8 @@ func columnsOf(members fields) (columns []dataclass.Column) {
 		if i, ok := index[m.name]; ok {
 			columns[i].Values = append(columns[i].Values, m.value)
 		} else if len(columns) < columnsMax && m.value != "" {
-			index[m.name], columns = len(columns), append(columns, dataclass.Column{
-				Name:   m.name,
-				Values: []string{m.value},
-			})
+			index[m.name] = len(columns)
+			columns = append(columns, dataclass.Column{Name: m.name, Values: []string{m.value}})
 		}
 	}
 	return columns
@@ -221,7 +227,7 @@ func (e *Evaluator) trackEnumeration(call *parsedCall, v *Verdict, credentials s
 		}
 		tracked++
 		key := hash(v.Endpoint, call.Client.Addr().String(), credentials, p.name, stem)
-		sequence := e.accesses.get(key).add(access{number, responseHash, call.Time})
+		sequence := e.accesses.get(key).add(access{number: number, responseHash: responseHash, at: call.Time})
 		e.accesses.put(key, sequence)
 		if sequence.isEnumeration() {
 			v.addVulnerability(Enumerable, p.name)

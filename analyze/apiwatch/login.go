@@ -22,13 +22,17 @@ func (pc *parsedCall) credentials() string {
 		words := dataclass.NameOf(name)
 		// Skip placeholders and CSRF tokens. Unless anyName is set, the name must contain a credential word or end in a
 		// password word.
-		if value != "" && value != "null" && value != "undefined" && !containsAny(string(words), "csrf", "xsrf") &&
-			(anyName || pc.vocabulary.Credentials.OccurIn(words) || pc.vocabulary.Passwords.MatchEnd(words)) {
+		isPlaceholder := value == "" || value == "null" || value == "undefined"
+		if isPlaceholder || containsAny(string(words), "csrf", "xsrf") {
+			return
+		}
+		if anyName || pc.vocabulary.Credentials.OccurIn(words) || pc.vocabulary.Passwords.MatchEnd(words) {
 			found = append(found, value)
 		}
 	}
+	const knownNamesOnly = false // the value for anyName
 	for name, value := range pc.request.headers {
-		collect(name, value, false)
+		collect(name, value, knownNamesOnly)
 	}
 	for cookie := range strings.FieldsFuncSeq(pc.request.headers["cookie"], func(c rune) bool {
 		return c == ';' || c == ','
@@ -36,11 +40,11 @@ func (pc *parsedCall) credentials() string {
 		name, value, _ := strings.Cut(strings.TrimSpace(cookie), "=")
 		// A session cookie may have any name, so every long value counts, except in the cookies of analytics services
 		// and load balancers.
-		collect(name, value,
-			len(value) >= 16 && !containsAny(name, "_ga", "_gid", "Hm_", "CNZZ", "UM_", "BIGip", "SERVERID"))
+		mayBeSession := len(value) >= 16 && !containsAny(name, "_ga", "_gid", "Hm_", "CNZZ", "UM_", "BIGip", "SERVERID")
+		collect(name, value, mayBeSession)
 	}
 	for _, p := range pc.parameters {
-		collect(p.name, p.value, false)
+		collect(p.name, p.value, knownNamesOnly)
 	}
 	slices.Sort(found)
 	return strings.Join(found, " ")
@@ -95,8 +99,8 @@ func (pc *parsedCall) loginSucceeded() bool {
 // checkPasswords evaluates the passwords in a request. Only an accepted password reveals a vulnerability of the API,
 // because any client can send any password.
 func (pc *parsedCall) checkPasswords(v *Verdict) {
-	if encoded, ok := strings.CutPrefix(pc.request.headers["authorization"],
-		"Basic "); ok && pc.status < 300 && !pc.failed() {
+	encoded, usesBasicAuth := strings.CutPrefix(pc.request.headers["authorization"], "Basic ")
+	if usesBasicAuth && pc.status < 300 && !pc.failed() {
 		if account, secret, ok := strings.Cut(tryDecodeBase64(encoded), ":"); ok {
 			pc.checkPassword(v, account, field{name: "Authorization", value: secret})
 		}

@@ -62,13 +62,15 @@ func unescape(s string) string {
 // addJSON parses as much of body as it can, because sensors keep only the beginning of a long body.
 func (fi *fields) addJSON(body []byte, limit int) {
 	type level struct {
-		name            string
-		object, haveKey bool
+		name    string
+		object  bool // an object, not an array
+		haveKey bool // name is the key of the value that comes next
 	}
+	const maxDepth = 64
 	in := json.NewDecoder(bytes.NewReader(body))
-	stack := []level{{}}
+	stack := []level{{}} // the open objects and arrays, above a level for the document itself
 	in.UseNumber()
-	for token, err := in.Token(); err == nil && len(*fi) < limit && len(stack) < 64; token, err = in.Token() {
+	for token, err := in.Token(); err == nil && len(*fi) < limit && len(stack) < maxDepth; token, err = in.Token() {
 		top := &stack[len(stack)-1]
 		switch delim, _ := token.(json.Delim); {
 		case delim == '}' || delim == ']':
@@ -166,14 +168,16 @@ func isVariable(word string) bool {
 		switch {
 		// Byte arithmetic wraps around, so this matches a digit, and c|0x20-'a' >= 26 matches anything but an ASCII
 		// letter.
-		case c-'0' < 10:
+		case '0' <= c && c <= '9':
 			digits++
-		case c|0x20-'a' >= 26 && c != '-' && c != '_' && c != '.':
+		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', c == '-', c == '_', c == '.':
+		default:
 			return true
 		}
 	}
 	// A name is short, has at most three digits, and does not begin with one.
-	return len(word) > 40 || digits > 3 || digits > 0 && word[0]-'0' < 10
+	beginsWithDigit := digits > 0 && '0' <= word[0] && word[0] <= '9'
+	return len(word) > 40 || digits > 3 || beginsWithDigit
 }
 
 // endpoint returns the name of the called endpoint. The client controls the Host header, so it is used only if the

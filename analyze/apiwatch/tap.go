@@ -46,8 +46,11 @@ func ParseTarget(source, address string) (t Target, err error) {
 	}
 	if a, err := netip.ParseAddr(address); err == nil {
 		t.network = netip.PrefixFrom(a, a.BitLen())
-	} else if t.host = strings.ToLower(address); t.host == "" ||
-		strings.Trim(t.host, "abcdefghijklmnopqrstuvwxyz0123456789.-") != "" {
+		return t, nil
+	}
+	t.host = strings.ToLower(address)
+	const hostNameChars = "abcdefghijklmnopqrstuvwxyz0123456789.-"
+	if t.host == "" || strings.Trim(t.host, hostNameChars) != "" {
 		return t, fmt.Errorf(
 			"%.80q is not a server: use a form such as 10.1.2.3:8080, 10.1.2.0/24 or api.example.gov.cn",
 			address)
@@ -56,8 +59,10 @@ func ParseTarget(source, address string) (t Target, err error) {
 }
 
 func (t *Target) covers(server netip.AddrPort, host []byte) bool {
-	return (t.port == 0 || t.port == server.Port()) &&
-		(t.network.Contains(server.Addr()) || t.host != "" && t.host == string(host))
+	if t.port != 0 && t.port != server.Port() {
+		return false
+	}
+	return t.network.Contains(server.Addr()) || (t.host != "" && t.host == string(host))
 }
 
 // Call is a request with its response.
@@ -78,7 +83,10 @@ type message struct {
 }
 
 func copyOf(m *http.Message) message {
-	out := message{make(map[string]string, len(m.Headers)), bytes.Clone(m.Body.Data[:min(len(m.Body.Data), bodyMax)])}
+	out := message{
+		headers: make(map[string]string, len(m.Headers)),
+		body:    bytes.Clone(m.Body.Data[:min(len(m.Body.Data), bodyMax)]),
+	}
 	for _, h := range m.Headers {
 		out.headers[strings.ToLower(string(h.Name))] = string(h.Value)
 	}

@@ -1,6 +1,7 @@
 package asset
 
 import (
+	"net/netip"
 	"slices"
 	"time"
 )
@@ -18,9 +19,13 @@ const (
 
 // recentlyServed reports whether the machine has recently accepted a TCP connection from a client or a scan.
 func (m *Machine) recentlyServed(now time.Time) bool {
-	return m != nil && !m.Offline && slices.ContainsFunc(m.Services, func(port OpenPort) bool {
-		return port.Transport == "tcp" && (port.Reached || len(port.Clients) > 0 || !port.Exposed.IsZero()) &&
-			now.Sub(port.Last) < servingGracePeriod
+	if m == nil || m.Offline {
+		return false
+	}
+	return slices.ContainsFunc(m.Services, func(port OpenPort) bool {
+		// Reached is set by a scan, and Exposed by a client on the Internet.
+		acceptedConnection := port.Reached || len(port.Clients) > 0 || !port.Exposed.IsZero()
+		return port.Transport == "tcp" && acceptedConnection && now.Sub(port.Last) < servingGracePeriod
 	})
 }
 
@@ -35,13 +40,18 @@ func contestedServer(s *Sighting, atAddr, withMAC *Machine) *Machine {
 	case atAddr != withMAC && atAddr.recentlyServed(s.At) && (withMAC != nil || atAddr.contradicts(s.Mark)):
 		return atAddr
 	// The server with this hardware address would get a different address.
-	case withMAC.recentlyServed(s.At) && (withMAC != atAddr || withMAC.Leased.IsValid() && withMAC.Leased != s.Addr):
+	case withMAC.recentlyServed(s.At) && (withMAC != atAddr || withMAC.leasesOtherThan(s.Addr)):
 		return withMAC
 	// The server at the address would lose the other address that it has leased.
-	case withMAC == nil && atAddr.recentlyServed(s.At) && atAddr.Leased.IsValid() && atAddr.Leased != s.Addr:
+	case withMAC == nil && atAddr.recentlyServed(s.At) && atAddr.leasesOtherThan(s.Addr):
 		return atAddr
 	}
 	return nil
+}
+
+// leasesOtherThan reports whether the machine has a DHCP lease for an address other than a.
+func (m *Machine) leasesOtherThan(a netip.Addr) bool {
+	return m.Leased.IsValid() && m.Leased != a
 }
 
 // canAddService reports whether s fits within the machine's limits on services.
@@ -52,5 +62,9 @@ func (u *update) canAddService(port OpenPort) bool {
 			udp++
 		}
 	}
-	return len(u.Services) < ServicesMax && (!u.sighting.UDPOnly || port.Transport != "udp" || udp < udpServicesMax)
+	mayBeForged := u.sighting.UDPOnly && port.Transport == "udp"
+	if mayBeForged && udp >= udpServicesMax {
+		return false
+	}
+	return len(u.Services) < ServicesMax
 }

@@ -93,17 +93,24 @@ type Effect struct {
 // See applies a sighting, one source's observation of one address, by the rules in the package comment. The sighting's
 // Mark is an identifier that is unique to a machine, such as "mac:…" or "agent:…".
 func (i *Index) See(s Sighting) Effect {
-	s.Addr, s.At, s.Mark = s.Addr.Unmap(), s.At.UTC(), sanitize(s.Mark)
+	s.Addr = s.Addr.Unmap()
+	s.At = s.At.UTC()
+	s.Mark = sanitize(s.Mark)
 	atAddr := i.byAddress[s.Addr]
 	withIdentifier := i.byIdentifier[s.Mark]
 	switch {
 	// Ignore unusable addresses, and unanswered probes (Silent) of addresses without a machine.
-	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() || s.Silent && atAddr == nil:
+	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast():
 		return Effect{}
-	case atAddr == nil && withIdentifier == nil &&
-		(len(i.byPrimary) >= MachinesMax || s.UDPOnly && i.udpOnly >= cmp.Or(i.udpOnlyMax, UDPOnlyMax)):
-		return Effect{Full: true}
+	case s.Silent && atAddr == nil:
+		return Effect{}
+	case atAddr == nil && withIdentifier == nil: // a new machine
+		udpOnlyFull := s.UDPOnly && i.udpOnly >= cmp.Or(i.udpOnlyMax, UDPOnlyMax)
+		if len(i.byPrimary) >= MachinesMax || udpOnlyFull {
+			return Effect{Full: true}
+		}
 	}
+	// A DHCP lease may be forged, so it is ignored if it would displace an active server.
 	if server := contestedServer(&s, atAddr, withIdentifier); server != nil {
 		return Effect{Contested: server}
 	}
@@ -121,10 +128,13 @@ func (i *Index) See(s Sighting) Effect {
 		e.Writes[atAddr.Addr()] = nil
 		if !replaced {
 			u.mergeFrom(atAddr)
-		} else if u.recordChange(Turn{What: Replaced}); len(atAddr.Addresses) > 1 {
-			rest := *atAddr
-			rest.Addresses = without(atAddr.Addresses, s.Addr)
-			e.Writes[rest.Addr()] = &rest
+		} else {
+			u.recordChange(Turn{What: Replaced})
+			if len(atAddr.Addresses) > 1 {
+				rest := *atAddr
+				rest.Addresses = without(atAddr.Addresses, s.Addr)
+				e.Writes[rest.Addr()] = &rest
+			}
 		}
 	}
 	u.apply()
@@ -132,9 +142,11 @@ func (i *Index) See(s Sighting) Effect {
 		return Effect{}
 	}
 	if e.Before != nil {
-		e.Writes[e.Before.Addr()] = nil
+		e.Writes[e.Before.Addr()] = nil // overwritten below, unless the machine's first address has changed
 	}
-	e.After, e.Turns, e.Writes[u.Addr()] = u.Machine, u.changes, u.Machine
+	e.After = u.Machine
+	e.Turns = u.changes
+	e.Writes[u.Addr()] = u.Machine
 	for a, m := range e.Writes {
 		i.Remove(a)
 		if m != nil {

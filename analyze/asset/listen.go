@@ -100,9 +100,14 @@ func (l *Listener) summarize(e *event.Event) (summary eventSummary) {
 			summary.server = e.Address(f).Unmap()
 		case event.ObserverIngressZone, event.ObserverEgressZone:
 			// a firewall's log uses its own zones, such as "untrust", which do not mean inside the site
-			zonesAreLocal := e.Class == event.ClassTraffic
-			summary.clientInside = summary.clientInside || zonesAreLocal && f.Name() == event.ObserverIngressZone
-			summary.serverInside = summary.serverInside || zonesAreLocal && f.Name() == event.ObserverEgressZone
+			if e.Class != event.ClassTraffic {
+				continue
+			}
+			if f.Name() == event.ObserverIngressZone {
+				summary.clientInside = true
+			} else {
+				summary.serverInside = true
+			}
 		case event.DestinationPort:
 			summary.port = uint16(f.Number())
 		case event.NetworkTransport:
@@ -145,7 +150,10 @@ func (s *eventSummary) showsService(e *event.Event) bool {
 	}
 	// A TCP flow must have been accepted. A UDP flow needs a reply, a known protocol and a port below the ephemeral
 	// range.
-	return s.accepted || !s.tcp && s.replied && s.protocol != nil && s.port < ephemeral
+	if s.accepted {
+		return true
+	}
+	return !s.tcp && s.replied && s.protocol != nil && s.port < ephemeral
 }
 
 // dedupKey is equal for events that carry the same information.
@@ -183,11 +191,14 @@ func (l *Listener) addSighting(e *event.Event, a netip.Addr, key dedupKey, read 
 	key.addr = a.As16()
 	l.recordOnce(e, key, func() bool {
 		// datagrams can be forged, so they may fill only half
-		if len(l.sightings) >= l.maxWaiting || !key.tcp && len(l.sightings) >= l.maxWaiting/2 {
+		if len(l.sightings) >= l.maxWaiting || (!key.tcp && len(l.sightings) >= l.maxWaiting/2) {
 			return false
 		}
 		s := read()
-		s.Addr, s.At, s.Source, s.UDPOnly = a, e.When(), Traffic, !key.tcp
+		s.Addr = a
+		s.At = e.When()
+		s.Source = Traffic
+		s.UDPOnly = !key.tcp
 		l.sightings = append(l.sightings, s)
 		return true
 	})
@@ -228,7 +239,7 @@ func (l *Listener) Event(e *event.Event) {
 		}
 	}
 	// A client counts only if it spoke a known protocol, or got a reply and, over TCP, acknowledged it.
-	if summary.clientInside && (summary.protocol != nil || summary.replied && (!summary.tcp || acknowledged(e))) {
+	if summary.clientInside && (summary.protocol != nil || summary.completedExchange(e)) {
 		l.addSighting(e, summary.client, dedupKey{digest: summary.clientDigest, tcp: summary.tcp}, func() Sighting {
 			return clientSighting(e)
 		})
@@ -252,6 +263,12 @@ func acknowledged(e *event.Event) bool {
 	return f == nil || bytes.IndexByte(e.Raw(f), 'A') >= 0
 }
 
+// completedExchange reports whether the client got a reply and, over TCP, acknowledged it.
+func (s *eventSummary) completedExchange(e *event.Event) bool {
+	return s.replied && (!s.tcp || acknowledged(e))
+}
+
+// fromInternet reports whether the client has a public address outside the site.
 func (s *eventSummary) fromInternet() bool {
 	// Cloud health checks come from the shared address space of RFC 6598, 100.64.0.0/10.
 	shared := s.client.Is4() && s.client.As4()[0] == 100 && s.client.As4()[1]>>6 == 1
@@ -294,8 +311,9 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 	}
 	service := Recognise(sanitize(string(summary.protocol)), banner)
 	// Print is the service's fingerprint.
-	service.Port, service.Transport, service.Print = summary.port,
-		"udp", labelled("hassh", e.Text(event.SSHServerHASSHHash))
+	service.Print = labelled("hassh", e.Text(event.SSHServerHASSHHash))
+	service.Port = summary.port
+	service.Transport = "udp"
 	if summary.tcp {
 		service.Transport = "tcp"
 	}

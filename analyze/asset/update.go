@@ -55,7 +55,9 @@ func (u *update) recordChange(t Turn) {
 	t.At = u.sighting.At
 	u.changes = append(u.changes, t)
 	u.changed = true
-	u.History = append(slices.Clip(u.History[max(len(u.History)+1-historyMax, 0):]), t)
+	// Drop the oldest entries. Clip makes append copy the history, which older versions may share.
+	excess := max(len(u.History)+1-historyMax, 0)
+	u.History = append(slices.Clip(u.History[excess:]), t)
 }
 
 // addUnique appends new values to a list, up to listMax, and reports whether it added any. It copies the list first,
@@ -97,7 +99,10 @@ func (u *update) set(field *string, text string) {
 
 func (u *update) updateLastSeen(last *time.Time) {
 	if since := u.sighting.At.Sub(*last); since > 0 {
-		*last, u.changed = u.sighting.At, u.changed || since >= lastSeenPrecision
+		*last = u.sighting.At
+		if since >= lastSeenPrecision {
+			u.changed = true
+		}
 	}
 }
 
@@ -162,7 +167,10 @@ func (u *update) apply() {
 	u.prune()
 	u.updateLastSeen(&u.Last)
 	if s.Probed != "" && s.Source == Scan {
-		u.Scanned, u.Probed, u.changed = s.At, u.Probed.with(s.Probed), true
+		// Probed accumulates the TCP ports that scans have tried.
+		u.Probed = u.Probed.with(s.Probed)
+		u.Scanned = s.At
+		u.changed = true
 	}
 }
 
@@ -202,8 +210,9 @@ func (u *update) applyService(observed OpenPort) {
 	}
 	// A new port is reported as opened if it appears in traffic after the learning period, or if an earlier scan tried
 	// it and found it closed.
-	if wasClosed := s.Transport == "tcp" && u.Probed.Has(s.Port) && !u.sighting.At.Before(u.Scanned) &&
-		u.sighting.Addr == u.Addr(); !known && (pastLearning || wasClosed) {
+	wasProbed := s.Transport == "tcp" && u.Probed.Has(s.Port)
+	wasClosed := wasProbed && !u.sighting.At.Before(u.Scanned) && u.sighting.Addr == u.Addr()
+	if !known && (pastLearning || wasClosed) {
 		u.recordChange(Turn{What: PortOpened, Port: s.Name(), To: s.Software()})
 	}
 	if !observed.Exposed.IsZero() {
@@ -212,7 +221,9 @@ func (u *update) applyService(observed OpenPort) {
 		}
 		u.updateLastSeen(&s.Exposed)
 	}
-	s.Reached = s.Reached || u.sighting.Source == Scan && u.sighting.Addr == u.Addr()
+	if u.sighting.Source == Scan && u.sighting.Addr == u.Addr() {
+		s.Reached = true
+	}
 	u.changed = addUnique(&s.Clients, observed.Clients...) || u.changed
 	u.updateLastSeen(&s.Last)
 }
@@ -220,17 +231,20 @@ func (u *update) applyService(observed OpenPort) {
 // identify records the software at a port. More detail about the same software is not a change, and neither is a
 // different name from another source.
 func (u *update) identify(port *OpenPort, observed OpenPort) {
-	observed.Product, observed.Version, observed.Source = sanitize(observed.Product), sanitize(observed.Version),
-		cmp.Or(observed.Source, u.sighting.Source)
+	observed.Product = sanitize(observed.Product)
+	observed.Version = sanitize(observed.Version)
+	observed.Source = cmp.Or(observed.Source, u.sighting.Source)
 	fromTraffic := observed.Source == Traffic
 	otherProtocol := differ(port.Protocol, observed.Protocol) && !fromTraffic && port.Source == observed.Source
 	otherProduct := differ(port.Product, observed.Product) && port.Source == observed.Source
 	otherVersion := port.Product == observed.Product && differ(port.Version, observed.Version)
 	// Traffic may only fill in a missing product or version. Other sources may also overwrite them. A real change is
 	// accepted whenever it is recorded in the history.
-	accept := port.Product == "" && (observed.Product != "" || !fromTraffic) ||
-		port.Product == observed.Product && observed.Version != "" && (port.Version == "" || !fromTraffic) ||
-		!fromTraffic && differ(port.Product, observed.Product)
+	fillsProduct := port.Product == "" && (observed.Product != "" || !fromTraffic)
+	setsVersion := port.Product == observed.Product && observed.Version != "" && (port.Version == "" || !fromTraffic)
+	replacesProduct := !fromTraffic && differ(port.Product, observed.Product)
+	accept := fillsProduct || setsVersion || replacesProduct
+	// A real change, from any source, is accepted if and only if it is recorded in the history.
 	if otherProtocol || otherProduct || otherVersion {
 		accept = u.recordUnlessRepeat(Turn{
 			What: ServiceChanged,
@@ -241,22 +255,22 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	}
 	if accept {
 		u.changed = u.changed || port.Product != observed.Product || port.Version != observed.Version
-		port.Product, port.Version, port.CPE, port.Source = observed.Product, observed.Version, sanitize(observed.CPE),
-			observed.Source
+		port.Product = observed.Product
+		port.Version = observed.Version
+		port.CPE = sanitize(observed.CPE)
+		port.Source = observed.Source
 	}
 	if port.Protocol == "" || accept {
 		u.set(&port.Protocol, observed.Protocol)
 	}
 	// Store the port's fingerprint, unless it is a change that was skipped as a repeat.
-	if !differ(port.Print, observed.Print) ||
-		u.recordUnlessRepeat(Turn{
-			What: PrintChanged,
-			Port: port.Name(),
-			From: port.Print,
-			To:   sanitize(observed.Print),
-		}) {
-		u.set(&port.Print, observed.Print)
+	if differ(port.Print, observed.Print) {
+		change := Turn{What: PrintChanged, Port: port.Name(), From: port.Print, To: sanitize(observed.Print)}
+		if recorded := u.recordUnlessRepeat(change); !recorded {
+			return
+		}
 	}
+	u.set(&port.Print, observed.Print)
 }
 
 func differ(a, b string) bool { return a != "" && b != "" && a != b }
@@ -282,7 +296,9 @@ func (u *update) prune() {
 		idle := sighting.At.Sub(port.Last)
 		missed := port.Transport == "tcp" && sighting.Addr == u.Addr() && sighting.Probed.Has(port.Port) &&
 			!slices.ContainsFunc(sighting.Services, func(open OpenPort) bool { return byPort(open, port) == 0 })
-		if missed && (port.Reached || idle > 24*time.Hour) || !port.Reached && idle > staleAfter {
+		closedByScan := missed && (port.Reached || idle > 24*time.Hour)
+		expired := !port.Reached && idle > staleAfter
+		if closedByScan || expired {
 			u.recordChange(Turn{What: PortClosed, Port: port.Name(), From: port.Software()})
 			return true
 		}

@@ -154,7 +154,8 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 	}
 	if sql != "" {
 		a.database = e.Text(event.DBName)
-		return s.appendStatementActs(list, a, sql, e.Find(event.DBStatementCut) != nil), true
+		truncated := e.Find(event.DBStatementCut) != nil
+		return s.appendStatementActs(list, a, sql, truncated), true
 	}
 	a.Method = strings.ToUpper(clip(method))
 	s.classifyRequest(&a, target, module, action)
@@ -162,7 +163,9 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 		return list, true
 	}
 	// An anonymous read that is redirected counts as refused, because it was presumably sent to the login page.
-	a.Refused = a.Refused || a.Reads() && a.Account == "" && (status == "302" || status == "303")
+	if a.Reads() && a.Account == "" && (status == "302" || status == "303") {
+		a.Refused = true
+	}
 	return append(list, a), true
 }
 
@@ -170,15 +173,19 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 func (s *System) classifyRequest(a *Act, target, module, action string) {
 	target, query := normalizePath(target)
 	label := actionName(action)
-	a.Target, a.Query, a.Verb = cmp.Or(target, action), query, guessVerb(a.Method, target, label)
+	a.Target = cmp.Or(target, action)
+	a.Query = query
+	a.Verb = guessVerb(a.Method, target, label)
 	if module != "" && label != "" {
 		label = clip(module + " " + label)
 	}
 	a.Resource = cmp.Or(pathTemplate(target), label)
 	s.applyResource(a, func(r *Resource) bool {
-		return matchAnyGlob(r.actions, action) || matchAnyGlob(r.actions, label) ||
-			target != "" &&
-				slices.ContainsFunc(r.pages, func(p pagePattern) bool { return p.matchGlob(a.Method, target, query) })
+		if matchAnyGlob(r.actions, action) || matchAnyGlob(r.actions, label) {
+			return true
+		}
+		matchesRequest := func(p pagePattern) bool { return p.matchGlob(a.Method, target, query) }
+		return target != "" && slices.ContainsFunc(r.pages, matchesRequest)
 	})
 }
 
@@ -321,8 +328,8 @@ var staticExtensions = []string{
 // guessVerb infers the verb of a request that no resource describes. Many applications query by POST, so keywords take
 // precedence over that method.
 func guessVerb(method, target, action string) Verb {
-	if method == "HEAD" || method == "OPTIONS" ||
-		method == "GET" && slices.Contains(staticExtensions, path.Ext(target)) {
+	getsStaticFile := method == "GET" && slices.Contains(staticExtensions, path.Ext(target))
+	if method == "HEAD" || method == "OPTIONS" || getsStaticFile {
 		return Nothing
 	}
 	if method == "PUT" || method == "PATCH" || method == "DELETE" {
@@ -333,10 +340,13 @@ func guessVerb(method, target, action string) Verb {
 	}
 	text := action + " " + target
 	for _, row := range verbWords {
+		if row.verb == Change && method == "GET" { // a GET is never taken for a change
+			continue
+		}
 		for _, word := range row.words {
-			// The keyword must not follow a letter, and a GET is never taken for a change.
-			if i := strings.Index(text, word); (i == 0 || i > 0 && (text[i-1] < 'a' || text[i-1] > 'z')) &&
-				(row.verb != Change || method != "GET") {
+			i := strings.Index(text, word)
+			followsLetter := i > 0 && 'a' <= text[i-1] && text[i-1] <= 'z'
+			if i >= 0 && !followsLetter {
 				return row.verb
 			}
 		}
@@ -359,9 +369,13 @@ func lastAddress(text string) netip.Addr {
 	return a.Unmap().WithZone("")
 }
 
+// timeOf returns the event's own time or, if that is missing or too far in the future, the time when it was received.
 func timeOf(e *event.Event) time.Time {
-	if receivedAt := time.Unix(0, e.Ingest).UTC(); e.Ingest != 0 &&
-		(e.Time == 0 || e.When().Sub(receivedAt) > maxFutureSkew) {
+	if e.Ingest == 0 {
+		return e.When()
+	}
+	receivedAt := time.Unix(0, e.Ingest).UTC()
+	if e.Time == 0 || e.When().Sub(receivedAt) > maxFutureSkew {
 		return receivedAt
 	}
 	return e.When()

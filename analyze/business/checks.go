@@ -70,7 +70,11 @@ func (i *checkInput) checkSchemaChange() *finding {
 }
 
 func (i *checkInput) checkBulkExport() *finding {
-	if i.Verb != Export || i.Refused || i.isAnonymousPublicUser() && !i.Described && !i.Database {
+	if i.Verb != Export || i.Refused {
+		return nil
+	}
+	// Anonymous downloads from a public system count only for a described resource or a database.
+	if i.isAnonymousPublicUser() && !i.Described && !i.Database {
 		return nil
 	}
 	limits := &i.terms.Limits
@@ -90,9 +94,13 @@ func (i *checkInput) checkBulkExport() *finding {
 }
 
 func (i *checkInput) checkTableDump() *finding {
-	switch limits := &i.terms.Limits; {
-	case i.Verb != View || i.Refused:
-	case i.Whole && (i.Sensitive && !i.Counted || i.RowsOrOne() >= limits.Exported):
+	if i.Verb != View || i.Refused {
+		return nil
+	}
+	limits := &i.terms.Limits
+	sensitiveAndUncounted := i.Sensitive && !i.Counted
+	switch {
+	case i.Whole && (sensitiveAndUncounted || i.RowsOrOne() >= limits.Exported):
 		return newFinding(TableDump, "all of %s was read, without a condition", "不带条件读取了 %s 的全部数据", i.Resource)
 	case i.RowsOrOne() >= limits.Read:
 		return newFinding(TableDump, "%d rows in one answer; the limit is %d", "一次读取 %d 条，上限 %d 条", i.Rows, limits.Read)
@@ -108,10 +116,12 @@ func (i *checkInput) checkMassUpdate() *finding {
 	if i.isPerson() && !i.isAnonymousPublicUser() {
 		rows = i.actor.changed.add(i.At, time.Hour, rows)
 	}
-	switch limit := i.terms.Limits.Changed; {
+	limit := i.terms.Limits.Changed
+	affectsWholeTable := i.Whole && (i.Method == "UPDATE" || i.Method == "DELETE")
+	switch {
 	case rows >= limit:
 		return newFinding(MassUpdate, "%d rows changed; the limit is %d", "修改了 %d 条，上限 %d 条", rows, limit)
-	case i.Whole && (!i.Counted || i.Sensitive) && (i.Method == "UPDATE" || i.Method == "DELETE"):
+	case affectsWholeTable && (!i.Counted || i.Sensitive):
 		return newFinding(MassUpdate, "%s on all of %s, without a condition", "不带条件对 %[2]s 执行了 %[1]s", i.Method,
 			i.Resource)
 	}
@@ -119,10 +129,13 @@ func (i *checkInput) checkMassUpdate() *finding {
 }
 
 func (i *checkInput) checkRoleAccess() *finding {
+	if len(i.allowedRoles) == 0 || slices.Contains(i.allowedRoles, i.Role) {
+		return nil
+	}
 	// An act without an account counts only if it is a successful request from a log. Other sources may lack the
 	// account although the user is logged in.
-	if len(i.allowedRoles) == 0 || slices.Contains(i.allowedRoles, i.Role) ||
-		i.Account == "" && (i.Refused || i.Database || !i.fromLog) {
+	isSuccessfulLoggedRequest := i.fromLog && !i.Database && !i.Refused
+	if i.Account == "" && !isSuccessfulLoggedRequest {
 		return nil
 	}
 	if !i.Refused {
@@ -175,8 +188,8 @@ func (i *checkInput) checkRepeats() *finding {
 	if !i.isPerson() {
 		return nil
 	}
-	if n, limit := i.actor.resources.getOrAdd(i.Resource).add(i.At, time.Minute, 1),
-		i.terms.Limits.Repeats; n >= limit {
+	n := i.actor.resources.getOrAdd(i.Resource).add(i.At, time.Minute, 1)
+	if n >= i.terms.Limits.Repeats {
 		return newFinding(HighFrequency, "%[1]s %[3]d times within a minute", "1 分钟内操作%[2]s %[3]d 次",
 			i.resourceLabel("one page"), i.resourceLabel("同一页面"), n)
 	}
@@ -194,8 +207,8 @@ func (i *checkInput) checkBurst() *finding {
 }
 
 func (i *checkInput) checkHours() *finding {
-	if !i.isPerson() || i.isAnonymousPublicUser() || i.Refused || i.Verb == Logout ||
-		i.Account == "" && i.Verb == Login {
+	isLoginWithoutAccount := i.Verb == Login && i.Account == ""
+	if !i.isPerson() || i.isAnonymousPublicUser() || i.Refused || i.Verb == Logout || isLoginWithoutAccount {
 		return nil
 	}
 	check, at := OddHours, Beijing(i.At)
@@ -212,7 +225,8 @@ func (i *checkInput) checkHours() *finding {
 }
 
 func (i *checkInput) checkAddress() *finding {
-	if !i.Address.IsValid() || i.Refused || i.Address.IsLoopback() && i.Database {
+	isLocalDatabaseClient := i.Database && i.Address.IsLoopback()
+	if !i.Address.IsValid() || i.Refused || isLocalDatabaseClient {
 		return nil
 	}
 	if networks := i.terms.Networks; len(networks) > 0 {

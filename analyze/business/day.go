@@ -55,7 +55,11 @@ func (d *Day) Add(u Use) {
 		}
 	}
 	i, known := d.indexByLink[u.Link]
-	if !known && len(d.Uses) >= usesMax && (u.Alerts == 0 || len(d.Uses) >= usesMax+usesMax/10) {
+	limit := usesMax
+	if u.Alerts != 0 {
+		limit += usesMax / 10
+	}
+	if !known && len(d.Uses) >= limit {
 		u.Link = Link{}
 		i, known = d.indexByLink[u.Link]
 	}
@@ -111,7 +115,7 @@ func (d *Day) count(a *Act, alerts int) {
 		d.Last = a.At
 	}
 	u := Use{
-		Link:      Link{a.Account, a.Role, a.Resource, a.Database},
+		Link:      Link{Account: a.Account, Role: a.Role, Resource: a.Resource, Table: a.Database},
 		Described: a.Described,
 		Sensitive: a.Sensitive,
 		Alerts:    int64(alerts),

@@ -71,16 +71,18 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	d := &Detector{servers: map[netip.Addr][]*watchedSystem{}}
+	// Each system gets an equal share of the overall limit on actors, but at most 1/systemShare of it.
+	shares := max(len(systems), systemShare)
+	actorsPerSystem := max(cmp.Or(m.ActorsMax, actorsMax)/shares, 1)
 	states := map[string]*systemState{}
 	for _, s := range systems {
 		states[s.Name] = cmp.Or(m.systems[s.Name], newSystemState())
 		system := &watchedSystem{
-			s,
-			states[s.Name],
-			&site,
-			m,
-			// This is maxActors: an equal share of the overall limit, but at most 1/systemShare of it.
-			max(cmp.Or(m.ActorsMax, actorsMax)/max(len(systems), systemShare), 1),
+			System:      s,
+			systemState: states[s.Name],
+			site:        &site,
+			memory:      m,
+			maxActors:   actorsPerSystem,
 		}
 		for _, server := range s.Servers {
 			if a := server.Addr(); !slices.Contains(d.servers[a], system) {
@@ -88,7 +90,7 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 			}
 		}
 		for _, selector := range s.Logs {
-			d.addLogMatcher(selector[0], logMatcher{system, selector[1:]})
+			d.addLogMatcher(selector[0], logMatcher{system: system, rest: selector[1:]})
 		}
 	}
 	m.systems = states
@@ -98,7 +100,8 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 func (d *Detector) addLogMatcher(first Condition, matcher logMatcher) {
 	i := slices.IndexFunc(d.logs, func(index logIndex) bool { return index.field[0].text == first.Field })
 	if i < 0 {
-		i, d.logs = len(d.logs), append(d.logs, logIndex{fieldOf(first.Field), map[string][]logMatcher{}})
+		i = len(d.logs)
+		d.logs = append(d.logs, logIndex{field: fieldOf(first.Field), matchers: map[string][]logMatcher{}})
 	}
 	for _, value := range first.Values {
 		d.logs[i].matchers[value] = append(d.logs[i].matchers[value], matcher)
@@ -199,10 +202,14 @@ func ServerOf(e *event.Event) netip.AddrPort {
 // PortAnswered reports whether a TCP port was open, or a firewall allowed a connection to it. Attempts on closed ports
 // are left to scan detection.
 func PortAnswered(e *event.Event) bool {
-	return ServerOf(e).Port() != 0 && e.Text(event.NetworkTransport) != "udp" &&
-		(strings.Contains(e.Text(event.FlowTCPFlagsServer), "S") ||
-			e.Find(event.HTTPResponseStatusCode) != nil || e.Text(event.EventOutcome) == "success" ||
-			strings.Contains(e.Text(event.EventType), "allowed"))
+	if ServerOf(e).Port() == 0 || e.Text(event.NetworkTransport) == "udp" {
+		return false
+	}
+	serverSentSYN := strings.Contains(e.Text(event.FlowTCPFlagsServer), "S")
+	if serverSentSYN || e.Find(event.HTTPResponseStatusCode) != nil {
+		return true
+	}
+	return e.Text(event.EventOutcome) == "success" || strings.Contains(e.Text(event.EventType), "allowed")
 }
 
 // checkAct runs all checks on an act, counts it in the day's statistics, and returns the alerts. fromLog is true if the
@@ -220,7 +227,7 @@ func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert)
 		// The system also logs its requests, with their accounts, so skip the copy seen in traffic.
 		return nil
 	}
-	s := checkInput{act, w.actor(act), w.systemState, w.site, fromLog}
+	s := checkInput{Act: act, actor: w.actor(act), system: w.systemState, site: w.site, fromLog: fromLog}
 	for _, check := range actChecks {
 		// A finding is dropped during the check's cooldown, or if the description turns the check off.
 		f := check(&s)
@@ -254,7 +261,7 @@ func (w *watchedSystem) actor(act *Act) *actor {
 		who = &actor{}
 		w.actors[name] = who
 	}
-	who.peerGroup = peerGroup{cmp.Or(act.Role, who.Role), act.Account != ""}
+	who.peerGroup = peerGroup{Role: cmp.Or(act.Role, who.Role), Named: act.Account != ""}
 	return who
 }
 

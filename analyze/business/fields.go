@@ -238,11 +238,15 @@ func (s *System) AreHeadings(names []string) bool {
 			has[m.slot] = true
 		}
 		for i, f := range s.fields {
-			has[i] = has[i] || len(f) > 0 && f[0].text == name
+			if len(f) > 0 && f[0].text == name {
+				has[i] = true
+			}
 		}
 	}
-	return (has[slotTime] || has[slotDate]) && (has[slotPath] || has[slotAction] || has[slotModule]) &&
-		(has[slotAccount] || has[slotAddress])
+	hasTime := has[slotTime] || has[slotDate]
+	hasOperation := has[slotPath] || has[slotAction] || has[slotModule]
+	hasActor := has[slotAccount] || has[slotAddress]
+	return hasTime && hasOperation && hasActor
 }
 
 // TimeText returns the record's date and time as text, and whether the description names either field.
@@ -290,9 +294,14 @@ func (s *System) readRecord(e *event.Event) (r slotValues) {
 		}
 		// The preferred column wins even if it is empty, because the next best may describe the citizen rather than the
 		// clerk.
-		if m, ok := lookupMember(name); ok && (best[m.slot].name == "" || m.rank < best[m.slot].rank) &&
-			!s.isNamedField(name) {
-			best[m.slot].name, best[m.slot].text, best[m.slot].rank = name, text, m.rank
+		heading, ok := lookupMember(name)
+		if !ok {
+			continue
+		}
+		current := &best[heading.slot]
+		preferred := current.name == "" || heading.rank < current.rank
+		if preferred && !s.isNamedField(name) {
+			current.name, current.text, current.rank = name, text, heading.rank
 		}
 	}
 	for i, standard := range standardFields() {

@@ -53,45 +53,69 @@ var checks = map[Check]struct {
 	technique      string
 }{
 	BulkViewing: {
-		"Far more viewed than by peers", "查询量远超同岗位人员", alert.High, workShift, false, correlate.Exfiltration, "T1213",
+		title: "Far more viewed than by peers", titleZH: "查询量远超同岗位人员",
+		level: alert.High, cooldown: workShift, stage: correlate.Exfiltration, technique: "T1213",
 	},
 	SensitivePage: {
-		"Sensitive resource used by another role",
-		"越权访问敏感资源",
-		alert.High,
-		time.Hour,
-		false,
-		correlate.Foothold,
-		"T1078",
+		title: "Sensitive resource used by another role", titleZH: "越权访问敏感资源",
+		level: alert.High, cooldown: time.Hour, stage: correlate.Foothold, technique: "T1078",
 	},
-	DormantAccount: {"Dormant account used again", "休眠账号重新使用", alert.Low, workShift, false, correlate.Access, "T1078"},
-	HighFrequency:  {"One operation at high frequency", "高频重复同一业务", alert.Medium, time.Hour, false, "", "T1119"},
+	DormantAccount: {
+		title: "Dormant account used again", titleZH: "休眠账号重新使用",
+		level: alert.Low, cooldown: workShift, stage: correlate.Access, technique: "T1078",
+	},
+	HighFrequency: {
+		title: "One operation at high frequency", titleZH: "高频重复同一业务",
+		level: alert.Medium, cooldown: time.Hour, technique: "T1119",
+	},
 	OddTimeChange: {
-		"Change outside working hours", "非工作时间修改数据", alert.High, workShift, false, correlate.Impact, "T1565.001",
+		title: "Change outside working hours", titleZH: "非工作时间修改数据",
+		level: alert.High, cooldown: workShift, stage: correlate.Impact, technique: "T1565.001",
 	},
-	MassUpdate: {"Mass update", "批量修改数据", alert.High, time.Hour, true, correlate.Impact, "T1565.001"},
-	OddAddress: {"Access from an odd address", "异常地址访问", alert.Medium, workShift, false, correlate.Access, "T1078"},
-	OddHours:   {"Access outside working hours", "非工作时间访问", alert.Low, workShift, false, "", ""},
+	MassUpdate: {
+		title: "Mass update", titleZH: "批量修改数据",
+		level: alert.High, cooldown: time.Hour, concernsData: true, stage: correlate.Impact, technique: "T1565.001",
+	},
+	OddAddress: {
+		title: "Access from an odd address", titleZH: "异常地址访问",
+		level: alert.Medium, cooldown: workShift, stage: correlate.Access, technique: "T1078",
+	},
+	OddHours: {
+		title: "Access outside working hours", titleZH: "非工作时间访问",
+		level: alert.Low, cooldown: workShift,
+	},
 	ManyAddresses: {
-		"One account at many addresses", "同一账号短时间多地址使用", alert.High, time.Hour, false, correlate.Access, "T1078",
+		title: "One account at many addresses", titleZH: "同一账号短时间多地址使用",
+		level: alert.High, cooldown: time.Hour, stage: correlate.Access, technique: "T1078",
 	},
-	OddPort: {"Access to an odd port", "异常端口访问", alert.Medium, workShift, false, "", "T1571"},
+	OddPort: {
+		title: "Access to an odd port", titleZH: "异常端口访问",
+		level: alert.Medium, cooldown: workShift, technique: "T1571",
+	},
 	UnusualVolume: {
-		"Far more read than usual", "读取量远超平日", alert.Medium, workShift, true, correlate.Exfiltration, "T1213",
+		title: "Far more read than usual", titleZH: "读取量远超平日",
+		level: alert.Medium, cooldown: workShift, concernsData: true, stage: correlate.Exfiltration, technique: "T1213",
 	},
-	TableDump:  {"A table read in bulk", "整表或大量读取", alert.High, time.Hour, true, correlate.Exfiltration, "T1213"},
-	BulkExport: {"Bulk export", "批量导出数据", alert.High, time.Hour, true, correlate.Exfiltration, "T1213"},
+	TableDump: {
+		title: "A table read in bulk", titleZH: "整表或大量读取",
+		level: alert.High, cooldown: time.Hour, concernsData: true, stage: correlate.Exfiltration, technique: "T1213",
+	},
+	BulkExport: {
+		title: "Bulk export", titleZH: "批量导出数据",
+		level: alert.High, cooldown: time.Hour, concernsData: true, stage: correlate.Exfiltration, technique: "T1213",
+	},
 	SchemaChange: {
-		"Tables or rights changed by an application's account",
-		"应用账号删表或改权限",
-		alert.Critical,
-		time.Minute,
-		true,
-		correlate.Impact,
-		"T1485",
+		title: "Tables or rights changed by an application's account", titleZH: "应用账号删表或改权限",
+		level: alert.Critical, cooldown: time.Minute, concernsData: true, stage: correlate.Impact, technique: "T1485",
 	},
-	APIBurst:      {"Burst of API calls", "接口调用激增", alert.Medium, time.Hour, true, "", "T1119"},
-	TooManyAlerts: {"A description raises too many alerts", "系统描述引发过多告警", alert.Medium, 0, false, "", ""},
+	APIBurst: {
+		title: "Burst of API calls", titleZH: "接口调用激增",
+		level: alert.Medium, cooldown: time.Hour, concernsData: true, technique: "T1119",
+	},
+	TooManyAlerts: {
+		title: "A description raises too many alerts", titleZH: "系统描述引发过多告警",
+		level: alert.Medium,
+	},
 }
 
 // Checks returns the checks that a description can disable.
@@ -117,7 +141,7 @@ func (f *finding) alert(s *System, at time.Time) *alert.Alert {
 		Rule:     string(f.check),
 		Msg:      s.Title + ": " + c.title,
 		Grade:    c.level,
-		Severity: max(int(c.level)-1, 1),
+		Severity: max(int(c.level)-1, 1), // Suricata's priority, from 1 to 3
 		Action:   "allowed",
 		Time:     at,
 		First:    at,

@@ -93,8 +93,12 @@ type actor struct {
 // countView counts one view and returns the number of views in the last hour.
 func (a *actor) countView(at time.Time) int64 {
 	// Begin a new hourly count, unless the view belongs to the latest hour or arrives late from the one before.
-	if hour := at.Unix() / 3600; len(a.Hours) == 0 || hour != a.Hour && hour != a.Hour-1 {
-		a.Hour, a.Hours = hour, append(a.Hours[max(0, len(a.Hours)-maxHistoryHours):], 0)
+	hour := at.Unix() / 3600
+	inLatestHour := hour == a.Hour || hour == a.Hour-1
+	if len(a.Hours) == 0 || !inLatestHour {
+		a.Hour = hour
+		recent := a.Hours[max(0, len(a.Hours)-maxHistoryHours):]
+		a.Hours = append(recent, 0)
 	}
 	a.Hours[len(a.Hours)-1]++
 	return a.views.add(at, time.Hour, 1)
@@ -229,7 +233,8 @@ type window struct {
 // add adds amount at the given time, and returns the total of the span that ends then.
 func (w *window) add(at time.Time, span time.Duration, amount int64) int64 {
 	slot := at.UnixNano() / int64(span/windowSlots)
-	switch ahead := slot - w.newest; {
+	ahead := slot - w.newest
+	switch {
 	case w.amounts == nil:
 		w.newest = slot
 		w.amounts = make([]int64, windowSlots)

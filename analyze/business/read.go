@@ -113,7 +113,10 @@ func (r *reader) selector(n form.Node) (s Selector) {
 		c := Condition{field, form.List(r.Reader, values, r.Text)}
 		r.Need(!strings.Contains(field+strings.Join(c.Values, ""), "*"), values,
 			"* would match the lines of other systems: write whole values")
-		s, narrow = append(s, c), narrow || !slices.Contains(broadFields, field)
+		s = append(s, c)
+		if !slices.Contains(broadFields, field) {
+			narrow = true
+		}
 	})
 	r.Need(narrow, n,
 		"this matches the lines of every system: add a field that tells whose they are, such as fengsui.collector or host.name")
@@ -194,7 +197,10 @@ func (r *reader) role(name string, from form.Node) {
 		text := strings.ToLower(r.Text(n))
 		if strings.Contains(text, "*") {
 			role.patterns = append(role.patterns, r.pattern(n))
-		} else if r.Need(cmp.Or(r.s.roleByAccount[text], role) == role, n, "this account has another role already") {
+			return text
+		}
+		earlier := r.s.roleByAccount[text]
+		if r.Need(earlier == nil || earlier == role, n, "this account has another role already") {
 			r.s.roleByAccount[text] = role
 		}
 		return text

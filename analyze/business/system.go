@@ -80,7 +80,7 @@ type Resource struct {
 func NewSystem() *System {
 	return &System{
 		Terms: Terms{
-			Hours: Hours{6 * 60, 23 * 60},
+			Hours: Hours{From: 6 * 60, To: 23 * 60},
 			Limits: Limits{
 				Peers:     8,
 				Views:     30,
@@ -150,8 +150,10 @@ type pagePattern struct {
 }
 
 func (p pagePattern) matchGlob(method, target, query string) bool {
-	if p.method != "" && p.method != method ||
-		p.parameter != "" && !strings.Contains("&"+query+"&", "&"+p.parameter+"&") {
+	if p.method != "" && p.method != method {
+		return false
+	}
+	if p.parameter != "" && !strings.Contains("&"+query+"&", "&"+p.parameter+"&") {
 		return false
 	}
 	// For /**, cut the target to the depth of the pattern.

@@ -58,11 +58,15 @@ type Attack struct {
 // party is an address or a host. Private addresses and host names are unique only within one site.
 type party struct{ site, name string }
 
+// party returns the party with the given address or host name. Unless the name is empty or a public address, it is
+// qualified with the finding's site.
 func (f *Finding) party(name string) party {
-	if a, err := netip.ParseAddr(name); name == "" || err == nil && a.IsGlobalUnicast() && !a.IsPrivate() {
+	a, err := netip.ParseAddr(name)
+	isPublicAddress := err == nil && a.IsGlobalUnicast() && !a.IsPrivate()
+	if name == "" || isPublicAddress {
 		return party{name: name}
 	}
-	return party{f.Site, name}
+	return party{site: f.Site, name: name}
 }
 
 func (p party) isPublic() bool { return p.name != "" && p.site == "" }
@@ -96,7 +100,7 @@ func Join(findings []Finding) []*Attack {
 	}
 	order := make([]sortKey, len(findings))
 	for i := range findings {
-		order[i] = sortKey{findings[i].First.UnixNano(), findings[i].Stage.rank(), i}
+		order[i] = sortKey{at: findings[i].First.UnixNano(), rank: findings[i].Stage.rank(), index: i}
 	}
 	slices.SortFunc(order, func(a, b sortKey) int {
 		if c := cmp.Or(cmp.Compare(a.at, b.at), a.rank-b.rank); c != 0 {
@@ -157,9 +161,10 @@ func (j *joiner) assign(i int, f *Finding) {
 	a := j.attackers[other].ifActiveAt(f)
 	// In a pivot, the other end is itself a victim of an ongoing attack, which now spreads from it.
 	pivot := false
-	if reached := j.progressByVictim[other]; !outward && reached.attack.ifActiveAt(f) != nil &&
-		(a == nil || reached.stage.isBreach()) {
-		a = reached.attack
+	otherProgress := j.progressByVictim[other]
+	comesFromVictim := !outward && otherProgress.attack.ifActiveAt(f) != nil
+	if comesFromVictim && (a == nil || otherProgress.stage.isBreach()) {
+		a = otherProgress.attack
 		pivot = true
 	}
 	if a == nil && outward && f.Stage != "" {
@@ -174,20 +179,24 @@ func (j *joiner) assign(i int, f *Finding) {
 	}
 	a.add(i, f)
 	if other.name != "" && !pivot {
-		j.attackers[other], a.Attackers = a, appendUnique(a.Attackers, other.name)
+		j.attackers[other] = a
+		a.Attackers = appendUnique(a.Attackers, other.name)
 	}
 	if victim.name != "" && f.Stage.rank() >= Access.rank() {
 		a.Victims = appendUnique(a.Victims, victim.name)
-		if reached := j.progressByVictim[victim]; reached.attack.ifActiveAt(f) == nil ||
-			f.Stage.rank() >= reached.stage.rank() {
-			j.progressByVictim[victim] = progress{a, f.Stage}
+		// While an attack on the victim goes on, the recorded stage never moves backward.
+		reached := j.progressByVictim[victim]
+		if reached.attack.ifActiveAt(f) == nil || f.Stage.rank() >= reached.stage.rank() {
+			j.progressByVictim[victim] = progress{attack: a, stage: f.Stage}
 		}
 	}
 }
 
 func (a *Attack) add(i int, f *Finding) {
 	// A lower level is more severe, so min keeps the most severe one.
-	a.Findings, a.Level, a.Breached = append(a.Findings, i), min(a.Level, f.Level), a.Breached || f.Stage.isBreach()
+	a.Level = min(a.Level, f.Level)
+	a.Findings = append(a.Findings, i)
+	a.Breached = a.Breached || f.Stage.isBreach()
 	if f.Last.After(a.Last) {
 		a.Last = f.Last
 	}

@@ -78,12 +78,13 @@ var adminPorts = []uint16{135, 139, 445, 3389, 5985, 5986}
 // may be either end.
 func clientOf(a *alert.Alert) alert.Side {
 	isServerPort := func(port, other uint16) bool {
-		return port != 0 &&
-			(port < servicePortLimit && other >= servicePortLimit ||
-				port < firstEphemeralPort && other >= firstEphemeralPort)
+		onlyServicePort := port < servicePortLimit && other >= servicePortLimit
+		onlyOtherEphemeral := port < firstEphemeralPort && other >= firstEphemeralPort
+		return port != 0 && (onlyServicePort || onlyOtherEphemeral)
 	}
+	isEvent := a.Detector != alert.Signature && a.Detector != alert.Intel && a.Detector != alert.YARA
 	switch src, dst := a.Src.Port(), a.Dst.Port(); {
-	case a.Detector != alert.Signature && a.Detector != alert.Intel && a.Detector != alert.YARA, isServerPort(dst, src):
+	case isEvent, isServerPort(dst, src):
 		return alert.SideSource
 	case isServerPort(src, dst):
 		return alert.SideDestination
@@ -102,7 +103,7 @@ func (c *roleContext) victim() alert.Side {
 		return c.victimOfOneEnd()
 	}
 	switch c.activity {
-	case attacking:
+	case attacking: // scans and exploits
 		if c.client == dst { // a response: the server's reaction to an attack, or an attack on its client
 			return cmp.Or(c.home, c.victimRole.side(c.client))
 		}
@@ -111,9 +112,9 @@ func (c *roleContext) victim() alert.Side {
 			return src
 		}
 		return dst
-	case luring:
+	case luring: // phishing and exploit kits
 		return cmp.Or(c.home, c.client)
-	case controlling:
+	case controlling: // a compromised host talks to its controller
 		// an outside address queries the site's name server
 		if c.Detector == alert.Intel && c.inside == dst && c.Dst.Port() == dnsPort {
 			return alert.SideUnknown
@@ -123,7 +124,7 @@ func (c *roleContext) victim() alert.Side {
 			return dst
 		}
 		return cmp.Or(c.home, c.victimRole.side(c.client), c.client)
-	case intruding:
+	case intruding: // an intruder's commands and their output, or exfiltration
 		if c.Detector != alert.Signature && c.inside == alert.SideUnknown {
 			return dst
 		}
@@ -131,12 +132,12 @@ func (c *roleContext) victim() alert.Side {
 			return src
 		}
 		return cmp.Or(c.home, c.victimRole.side(c.client), c.responder())
-	case delivering:
+	case delivering: // a malicious file
 		if c.Detector == alert.YARA { // the source of a YARA alert is the file's sender
 			return cmp.Or(c.inside, dst)
 		}
 		return c.inside
-	case unclear:
+	case unclear: // suspicious, but of no known kind
 		if c.inside == dst && c.client == src {
 			return dst
 		}
@@ -148,8 +149,13 @@ func (c *roleContext) victim() alert.Side {
 // host that it is about.
 func (c *roleContext) victimOfOneEnd() alert.Side {
 	switch {
-	case c.activity == harmless, c.activity == unclear && (!c.Src.IsValid() || c.inside == alert.SideSource):
+	case c.activity == harmless:
 		return alert.SideUnknown
+	case c.activity == unclear:
+		// Activity of no known kind has a victim only if it comes from an outside address.
+		if !c.Src.IsValid() || c.inside == alert.SideSource {
+			return alert.SideUnknown
+		}
 	case c.activity == controlling || c.activity == luring:
 		// a client of the host that wrote the log
 		if c.Src.IsValid() && c.inside == alert.SideUnknown && c.Detector == alert.Intel {
@@ -198,7 +204,9 @@ func (c *roleContext) isOtherEndBystander(victim alert.Side) bool {
 	}
 	// shells use port 53 because firewalls let it out
 	notDNS := c.Proto == "TCP" && c.Detector == alert.Signature && c.AppProto != "dns"
-	return other.Port() == dnsPort && !notDNS || c.AppProto == "dns" && c.client == victim
+	otherHasResolverPort := other.Port() == dnsPort && !notDNS
+	victimIsDNSClient := c.AppProto == "dns" && c.client == victim
+	return otherHasResolverPort || victimIsDNSClient
 }
 
 // outcome infers whether the attack was only attempted, failed or succeeded. It returns "" if the alert does not show
@@ -213,7 +221,8 @@ func (c *roleContext) outcome(r Roles) alert.Outcome {
 	case c.failure, c.refusal && fromVictim:
 		return alert.OutcomeFailed
 	case c.Detector != alert.Signature: // an event or an indicator shows a contact, not its outcome
-		if c.activity == attacking || c.activity == controlling && c.client == r.Attacker {
+		controllerConnects := c.activity == controlling && c.client == r.Attacker
+		if c.activity == attacking || controllerConnects {
 			return alert.OutcomeAttempt
 		}
 		return ""

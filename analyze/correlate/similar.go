@@ -81,12 +81,15 @@ func (s *Sketch) Set(payload string) {
 			continue
 		}
 		window = (window<<8 | uint32(c)) & 0xffffff
-		taken = taken + 1
+		taken++
 		if taken >= 3 {
 			// Hash the trigram to a bit (Fibonacci hashing), and count the bit if it was not yet set.
 			bit := window * 0x9e3779b1 >> (32 - sketchBits)
-			s.size += int(^s.bits[bit/64] >> (bit % 64) & 1)
-			s.bits[bit/64] |= 1 << (bit % 64)
+			word, mask := bit/64, uint64(1)<<(bit%64)
+			if s.bits[word]&mask == 0 {
+				s.size++
+			}
+			s.bits[word] |= mask
 		}
 	}
 }

@@ -134,13 +134,15 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 	t.inbound = mentions("inbound")
 	t.failure = a.Class == "Unsuccessful User Privilege Gain"
 	t.refusal = isResponse && mentions("unsuccessful", "fail", "denied", "forbidden", "incorrect", "brute")
-	t.success = strings.HasPrefix(a.Class, "Successful ") && t.activity != luring ||
-		mentions("success") && !mentions("unsuccess")
+	classNamesSuccess := strings.HasPrefix(a.Class, "Successful ") && t.activity != luring
+	t.success = classNamesSuccess || (mentions("success") && !mentions("unsuccess"))
 	// The rule matches a victim's output if it names a reverse shell that is not inbound, an intruder's successful
 	// command, or a response to an attack that shows success or comes from a web or SQL server.
-	t.output = mentions("reverse shell") && !t.inbound || familyActivity == intruding && t.success ||
-		isResponse && t.activity == attacking &&
-			(t.success || family == "WEB_SERVER" || family == "WEB_SPECIFIC_APPS" || family == "SQL")
+	outboundShell := mentions("reverse shell") && !t.inbound
+	successfulCommand := familyActivity == intruding && t.success
+	serverFamily := family == "WEB_SERVER" || family == "WEB_SPECIFIC_APPS" || family == "SQL"
+	responseToAttack := isResponse && t.activity == attacking && (t.success || serverFamily)
+	t.output = outboundShell || successfulCommand || responseToAttack
 	t.vague = familyActivity == harmless || family == "HUNTING" || family == "JA3" || family == "USER_AGENTS" ||
 		mentions("vulnerable")
 	t.blind = mentions("log4j", "log4shell", "jndi")
@@ -158,13 +160,18 @@ func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, n
 	switch {
 	case familyActivity == harmless, family == "HUNTING":
 		// these families also have rules for intruders' tools and inbound traffic
-		if incoming := a.Home == alert.SideDestination && !isResponse; !incoming &&
-			(!hasClassOrStage || t.activity == attacking && !isResponse) {
+		incoming := a.Home == alert.SideDestination && !isResponse
+		requestClassedAsAttack := t.activity == attacking && !isResponse
+		if !incoming && (!hasClassOrStage || requestClassedAsAttack) {
 			t.activity = harmless
 		}
 	case familyActivity == unclear:
-	case familyActivity == attacking && (t.activity == intruding && hasClassOrStage || t.activity == luring):
+	// The family implies nothing.
+	case familyActivity == attacking && t.activity == intruding && hasClassOrStage,
+		familyActivity == attacking && t.activity == luring:
+	// The class is more specific than a family of scans and exploits.
 	case familyActivity == attacking && t.activity == controlling && namesBackdoor:
+		// The message names a web shell or a backdoor, which confirms the class.
 	case family == "WEB_SERVER" && t.activity == controlling && a.Home == alert.SideSource && !isResponse:
 		// A web server that connects out is talking to its controller.
 	case (family == "USER_AGENTS" || family == "JA3") && t.activity != controlling:

@@ -2,7 +2,6 @@ package dataclass
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
 	"strings"
 
@@ -58,8 +57,13 @@ func (s *Scheme) Classify(column Column) Label {
 	grade := 0
 	for i := range s.Classes {
 		c := &s.Classes[i]
-		if basis, matched := c.match(name, values,
-			found); basis != "" && cmp.Or(strength(basis)-strength(best.Basis), c.Grade-grade) > 0 {
+		basis, matched := c.match(name, values, found)
+		if basis == "" {
+			continue
+		}
+		stronger := strength(basis) > strength(best.Basis)
+		winsTie := basis == best.Basis && c.Grade > grade
+		if stronger || winsTie {
 			best.Class = c.ID
 			best.Basis = basis
 			best.Matched = matched
@@ -77,7 +81,8 @@ func (c *Class) match(name Name, values []string, found personal.Tally) (basis s
 	inText := found[personal.Kind(c.Form)]
 	// Telling means that the values alone can identify the class. Unless lists the words in a name that rule the class
 	// out.
-	if !named && !c.Telling && inText == 0 || c.Unless.OccurIn(name) {
+	noEvidence := !named && !c.Telling && inText == 0
+	if noEvidence || c.Unless.OccurIn(name) {
 		return "", 0
 	}
 	hidden := 0
@@ -88,6 +93,9 @@ func (c *Class) match(name Name, values []string, found personal.Tally) (basis s
 			hidden++
 		}
 	}
+	// The name alone decides only if the values cannot be checked.
+	hasNoValueFormat := c.Form == "" && c.pattern == nil
+	noValuesToCheck := len(values) == 0 && c.Form != formName
 	switch {
 	case named && matched*2 > len(values):
 		return ByBoth, matched
@@ -98,7 +106,7 @@ func (c *Class) match(name Name, values []string, found personal.Tally) (basis s
 		return InText, inText
 	case named && hidden*2 > len(values):
 		return Protected, 0
-	case named && (c.Form == "" && c.pattern == nil || len(values) == 0 && c.Form != formName):
+	case named && (hasNoValueFormat || noValuesToCheck):
 		// a "name" column is too common to count without values
 		return ByName, 0
 	}

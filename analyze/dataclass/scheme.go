@@ -111,7 +111,10 @@ func (s *Scheme) With(document []byte) (*Scheme, error) {
 		}
 		if old := out.Class(c.ID); old != nil {
 			*old = c
-		} else if out.Classes = append(out.Classes, c); len(out.Classes) > classesMax {
+			continue
+		}
+		out.Classes = append(out.Classes, c)
+		if len(out.Classes) > classesMax {
 			return nil, fmt.Errorf("there are more than %d classes", classesMax)
 		}
 	}
@@ -170,7 +173,7 @@ func (c *Class) compile() (err error) {
 		"", personal.Identity, personal.Phone, personal.Card, personal.Passport, formName,
 	}, personal.Kind(c.Form)):
 		return errors.New("its form must be identity, phone, card, passport or name")
-	case len(c.Pattern) > patternMax || c.Pattern != "" && c.Form != "":
+	case len(c.Pattern) > patternMax, c.Pattern != "" && c.Form != "":
 		return fmt.Errorf("it may have a form or a pattern of up to %d bytes", patternMax)
 	case slices.ContainsFunc(c.Phrases, func(p string) bool {
 		return utf8.RuneCountInString(strings.TrimSpace(p)) < 3 || len(p) > phraseMax
@@ -213,13 +216,16 @@ func (w Words) compile() error {
 // OccurIn reports whether one of the words occurs in name.
 func (w Words) OccurIn(name Name) bool {
 	for _, word := range w {
-		for before, after, found := strings.Cut(string(name),
-			word); found; before, after, found = strings.Cut(after, word) {
+		before, after, found := strings.Cut(string(name), word)
+		for found {
 			// A non-ASCII word matches anywhere. Any other must follow a space, and end the name or precede a space or
 			// a digit.
-			if word[0] >= utf8.RuneSelf || strings.HasSuffix(before, " ") && (after == "" || after[0] < 'a') {
+			startsWord := strings.HasSuffix(before, " ")
+			endsWord := after == "" || after[0] < 'a'
+			if word[0] >= utf8.RuneSelf || (startsWord && endsWord) {
 				return true
 			}
+			before, after, found = strings.Cut(after, word)
 		}
 	}
 	return false

@@ -143,7 +143,8 @@ func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 	var unknown, run, longestKnownRun float32
 	for i := 2; i <= len(label); i++ {
 		if g := gramIndex(label, i, 4); s.Quads[g/8]&(1<<(g%8)) == 0 {
-			unknown, run = unknown+1, 0
+			unknown++
+			run = 0
 		} else {
 			run++
 			longestKnownRun = max(longestKnownRun, run)
@@ -159,8 +160,14 @@ func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 		(triples - randomLetterBits) * length,
 		unknown / length,
 		longestKnownRun,
-		c.vowels / length, c.consonantRun, c.vowelAlternations / max(length-1, 1), c.digits / length,
-		c.digitAlternations, c.hex / length, c.hyphens, c.distinct / length,
+		c.vowels / length,
+		c.consonantRun,
+		c.vowelAlternations / max(length-1, 1),
+		c.digits / length,
+		c.digitAlternations,
+		c.hex / length,
+		c.hyphens,
+		c.distinct / length,
 		s.Suffixes[n.Suffix],
 	}
 }
@@ -174,22 +181,24 @@ func countChars(label string) (c charStats) {
 	previous, run := edge, float32(0)
 	for i, b := range []byte(label) {
 		class := symbol(label, i)
-		if class == digit || b >= 'a' && b <= 'f' {
+		isHexLetter := b >= 'a' && b <= 'f'
+		if class == digit || isHexLetter {
 			c.hex++
 		}
 		switch {
 		case class == digit:
-			c.digits = c.digits + 1
+			c.digits++
 			run = 0
 		case class == other:
-			c.hyphens = c.hyphens + 1
+			c.hyphens++
 			run = 0
 		case strings.IndexByte("aeiouy", b) >= 0:
 			class = vowel
-			c.vowels = c.vowels + 1
+			c.vowels++
 			run = 0
 		default:
-			class, run = consonant, run+1
+			class = consonant
+			run++
 		}
 		// The classes are ordered vowel < consonant < digit < other < edge. The larger of two different classes thus
 		// shows whether the change is between a vowel and a consonant, or between a letter and a digit.

@@ -49,7 +49,7 @@ func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool)
 		return worst, false
 	}
 	g.batch = slices.DeleteFunc(g.batch, func(s scored) bool { return at.Sub(s.at).Abs() > Span })
-	g.batch = append(g.batch, scored{at, n, m.ScoreName(n)})
+	g.batch = append(g.batch, scored{at: at, name: n, score: m.ScoreName(n)})
 	if len(g.batch) < Batch {
 		return worst, false
 	}
@@ -107,8 +107,8 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 		t.messages = 0
 	}
 	t.last = at
-	t.bytes = t.bytes + float64(carried)
-	t.messages = t.messages + 1
+	t.bytes += float64(carried)
+	t.messages++
 	return int(t.bytes), t.messages, t.bytes >= tunnelBytes && t.messages >= tunnelMessages
 }
 
@@ -152,7 +152,13 @@ func (f *Flux) Add(at time.Time, addresses []netip.Addr, ttl time.Duration) (net
 	}
 	moved := false
 	for _, a := range addresses {
-		if a.IsGlobalUnicast() && !a.IsPrivate() && f.addresses.add(a.String()) && f.networks.add(Network(a).String()) {
+		if !a.IsGlobalUnicast() || a.IsPrivate() {
+			continue
+		}
+		if isNewAddress := f.addresses.add(a.String()); !isNewAddress {
+			continue
+		}
+		if isNewNetwork := f.networks.add(Network(a).String()); isNewNetwork {
 			moved = true
 		}
 	}

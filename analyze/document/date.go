@@ -46,7 +46,9 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	if len(s) > dateBytesMax {
 		return Date{}, bad
 	}
-	folded := numerals.ReplaceAllStringFunc(FoldName(weekday.ReplaceAllString(Fold(s), " ")), toArabicNumerals)
+	// Normalize the text: use ASCII forms, drop the day of the week, and convert Chinese numerals.
+	folded := FoldName(weekday.ReplaceAllString(Fold(s), " "))
+	folded = numerals.ReplaceAllStringFunc(folded, toArabicNumerals)
 	if serial.MatchString(folded) {
 		n, _ := strconv.ParseFloat(folded, 64) // the pattern has checked it
 		if n < serialMin || n >= serialMax {
@@ -54,7 +56,9 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 		}
 		days, part := math.Modf(n)
 		// Day 0 of spreadsheet serial numbers is 1899-12-30, and the fraction is the time of day.
-		return Date{time.Date(1899, 12, 30+int(days), 0, 0, int(math.Round(part*86400)), 0, zone), part != 0}, nil
+		const secondsPerDay = 24 * 60 * 60
+		seconds := int(math.Round(part * secondsPerDay))
+		return Date{Time: time.Date(1899, 12, 30+int(days), 0, 0, seconds, 0, zone), HasClock: part != 0}, nil
 	}
 	year, month, day, rest, ambiguous := splitDate(folded)
 	if ambiguous {
@@ -73,11 +77,8 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	if !ok {
 		return Date{}, bad
 	}
-	return Date{
-		time.Date(year, midnight.Month(), day, 0, 0, int(sinceMidnight/time.Second), int(sinceMidnight%time.Second),
-			zone),
-		true,
-	}, nil
+	seconds, nanoseconds := int(sinceMidnight/time.Second), int(sinceMidnight%time.Second)
+	return Date{Time: time.Date(year, midnight.Month(), day, 0, 0, seconds, nanoseconds, zone), HasClock: true}, nil
 }
 
 // splitDate splits s into a date and the remaining text. It returns zeros if s is not a date.
@@ -128,13 +129,20 @@ func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, b
 	}
 	fraction, _ := strconv.ParseFloat("0"+m[5], 64) // the pattern has checked it
 	sinceMidnight := time.Duration(hour*3600+minute*60+second)*time.Second + time.Duration(math.Round(fraction*1e9))
-	if strings.EqualFold(m[9], "CST") && m[10] == "" {
+	zoneName, offsetSign := m[9], m[10]
+	offsetHours, offsetMinutes := atoiOrZero(m[11]), atoiOrZero(m[12])
+	if strings.EqualFold(zoneName, "CST") && offsetSign == "" {
 		zone = chinatime.Zone()
-	} else if m[9]+m[10] != "" {
-		// Appending "1" to the sign gives +1 or -1.
-		zone = time.FixedZone("", atoiOrZero(m[10]+"1")*(atoiOrZero(m[11])*3600+atoiOrZero(m[12])*60))
+	} else if zoneName != "" || offsetSign != "" {
+		offsetSeconds := offsetHours*3600 + offsetMinutes*60
+		if offsetSign == "-" {
+			offsetSeconds = -offsetSeconds
+		}
+		zone = time.FixedZone("", offsetSeconds)
 	}
-	return sinceMidnight, zone, minute < 60 && second < 60 && sinceMidnight <= 24*time.Hour && atoiOrZero(m[11]) <= 14
+	const maxOffsetHours = 14
+	valid := minute < 60 && second < 60 && sinceMidnight <= 24*time.Hour && offsetHours <= maxOffsetHours
+	return sinceMidnight, zone, valid
 }
 
 // atoiOrZero parses digits, and returns 0 for an empty string.

@@ -53,14 +53,17 @@ var danglingEnd = regexp.MustCompile(`,\s*(\{finished: 1\}\s*\]?|\])\s*$`)
 func (f *File) parseJSON() error {
 	text := f.Text
 	// Repair masscan's output by dropping the dangling end and closing the list.
-	if end := danglingEnd.Find(text[max(0, len(text)-64):]); end != nil {
-		text = slices.Concat([]byte("["), bytes.TrimPrefix(bytes.TrimSpace(text[:len(text)-len(end)]), []byte("[")),
-			[]byte("]"))
+	const searchedTailBytes = 64
+	if end := danglingEnd.Find(text[max(0, len(text)-searchedTailBytes):]); end != nil {
+		items := bytes.TrimSpace(text[:len(text)-len(end)])
+		items = bytes.TrimPrefix(items, []byte("["))
+		text = slices.Concat([]byte("["), items, []byte("]"))
 	}
 	dec := json.NewDecoder(bytes.NewReader(text))
 	dec.UseNumber()
 	f.Root = &Node{shape: shapeList}
-	for end := int64(len(bytes.TrimRight(text, " \t\r\n"))); dec.InputOffset() < end; {
+	contentEnd := int64(len(bytes.TrimRight(text, " \t\r\n")))
+	for dec.InputOffset() < contentEnd {
 		if err := f.jsonValue(dec, f.Root, "", 0); err != nil {
 			if errors.Is(err, io.EOF) {
 				err = io.ErrUnexpectedEOF

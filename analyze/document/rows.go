@@ -2,6 +2,7 @@ package document
 
 import (
 	"errors"
+	"math"
 	"slices"
 
 	"fengsui/analyze/document/table"
@@ -34,7 +35,8 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 			ok := isHeader(headings)
 			// Remember the first accepted header or, in a text file, the widest. The headings of the first row replace
 			// it below.
-			if ok && len(headings) > len(first) && f.workbook == nil || ok && first == nil {
+			widerInTextFile := f.workbook == nil && len(headings) > len(first)
+			if ok && (first == nil || widerInTextFile) {
 				first = headings
 			}
 			return ok
@@ -73,13 +75,16 @@ func (f *File) addRow(root *Node, r table.Row) error {
 		f.recordLoss("rows", r.Fault, r.Place())
 	}
 	row := f.attach(root, r.Sheet, "", shapeObject)
-	row.row = int32(min(r.Number, 1<<31-1))
+	row.row = int32(min(r.Number, math.MaxInt32))
 	for i, cell := range r.Cells {
 		name := "cells without a column"
 		if i < len(r.Headings) {
 			name = r.Headings[i]
 		}
-		if cell != "" && name != table.LeftOut && (r.Fault == "" || !table.IsErrorValue(cell)) {
+		if cell == "" || name == table.LeftOut {
+			continue
+		}
+		if r.Fault == "" || !table.IsErrorValue(cell) {
 			f.attach(row, name, cell, shapeText)
 		}
 	}

@@ -25,6 +25,8 @@ func unmatchable(indicator *Indicator, written string) string {
 	}
 	meant, ok := threat.ParseObservable(indicator.Kind.String(), written)
 	host, _, _ := strings.Cut(indicator.Value, "/")
+	malformedURL := !ok && strings.Contains(host, ".")
+	endsInRemark := strings.HasSuffix(written, "）") || strings.HasSuffix(written, "】")
 	switch {
 	case ok && threat.Repair(written) != written:
 		return fmt.Sprintf("%q can never match: write %s", written, meant.Value)
@@ -32,8 +34,7 @@ func unmatchable(indicator *Indicator, written string) string {
 		return fmt.Sprintf(
 			"%q is not a domain name: that has letters, digits, - and _, and its last label begins with a letter",
 			written)
-	case indicator.Kind == URL &&
-		(!ok && strings.Contains(host, ".") || strings.HasSuffix(written, "）") || strings.HasSuffix(written, "】")):
+	case indicator.Kind == URL && (malformedURL || endsInRemark):
 		return fmt.Sprintf("%q is not one URL: put a remark behind #, and another value on its own line", written)
 	}
 	return ""

@@ -21,23 +21,23 @@ type Place struct {
 // Places returns the fields that are searched for indicators, in incoming logs and in stored events.
 func Places() []Place {
 	return []Place{
-		{event.SourceIP, IP, false},
-		{event.DestinationIP, IP, true},
-		{event.URLDomain, URL, true},
-		{event.DNSQuestionName, Domain, false},
-		{event.DestinationDomain, Domain, true},
-		{event.TLSClientServerName, Domain, true},
-		{event.TLSClientJA3, JA3, false},
-		{event.TLSClientJA4, JA4, false},
-		{event.SSHClientHASSHHash, HASSH, false},
-		{event.SSHServerHASSHHash, HASSH, false},
-		{event.FileHashMD5, MD5, false},
-		{event.FileHashSHA1, SHA1, false},
-		{event.FileHashSHA256, SHA256, false},
-		{event.FileHashSM3, SM3, false},
-		{event.ProcessHashMD5, MD5, false},
-		{event.ProcessHashSHA1, SHA1, false},
-		{event.ProcessHashSHA256, SHA256, false},
+		{Field: event.SourceIP, Kind: IP},
+		{Field: event.DestinationIP, Kind: IP, Port: true},
+		{Field: event.URLDomain, Kind: URL, Port: true},
+		{Field: event.DNSQuestionName, Kind: Domain},
+		{Field: event.DestinationDomain, Kind: Domain, Port: true},
+		{Field: event.TLSClientServerName, Kind: Domain, Port: true},
+		{Field: event.TLSClientJA3, Kind: JA3},
+		{Field: event.TLSClientJA4, Kind: JA4},
+		{Field: event.SSHClientHASSHHash, Kind: HASSH},
+		{Field: event.SSHServerHASSHHash, Kind: HASSH},
+		{Field: event.FileHashMD5, Kind: MD5},
+		{Field: event.FileHashSHA1, Kind: SHA1},
+		{Field: event.FileHashSHA256, Kind: SHA256},
+		{Field: event.FileHashSM3, Kind: SM3},
+		{Field: event.ProcessHashMD5, Kind: MD5},
+		{Field: event.ProcessHashSHA1, Kind: SHA1},
+		{Field: event.ProcessHashSHA256, Kind: SHA256},
 	}
 }
 
@@ -112,9 +112,10 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 	for _, h := range ee.hits {
 		seen, _, _ := strings.Cut(h.seen, "?") // a query may hold a password, and alerts are sent to the sites above
 		a := h.Alert(e.When(), seen)
-		a.Src, a.Dst = endpointOf(e, event.SourceIP, event.SourcePort),
-			endpointOf(e, event.DestinationIP, event.DestinationPort)
-		a.Proto, a.AppProto = strings.ToUpper(e.Text(event.NetworkTransport)), e.Text(event.NetworkProtocol)
+		a.Src = endpointOf(e, event.SourceIP, event.SourcePort)
+		a.Dst = endpointOf(e, event.DestinationIP, event.DestinationPort)
+		a.Proto = strings.ToUpper(e.Text(event.NetworkTransport))
+		a.AppProto = e.Text(event.NetworkProtocol)
 		if host := e.Text(event.HostName); host != "" && !a.Src.IsValid() {
 			a.Entity = "host:" + host
 		}

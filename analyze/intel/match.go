@@ -61,10 +61,14 @@ func (h *hits) add(indicator *Indicator, seen string) {
 // Packet matches the addresses of a flow on its first packet, and of packets without a flow.
 func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	// Skip non-IP and synthetic packets, and every packet of a flow but the client's first.
-	if p.IPVersion == 0 || p.Pseudo ||
-		f != nil &&
-			(dir != flow.ToServer || f.Count[flow.ToServer].Packets != 1 || f.Count[flow.ToClient].Packets != 0) {
+	if p.IPVersion == 0 || p.Pseudo {
 		return
+	}
+	if f != nil {
+		isFirst := dir == flow.ToServer && f.Count[flow.ToServer].Packets == 1 && f.Count[flow.ToClient].Packets == 0
+		if !isFirst {
+			return
+		}
 	}
 	if f == nil && (p.Fragment || p.Invalid != packet.EventNone) {
 		return // the reassembled packet will come with a flow; an invalid one cannot be trusted

@@ -70,7 +70,10 @@ func splitWords(line string) (list []string, columns []int) {
 			return list, columns
 		}
 		start, quoted := at, false
-		for at < len(line) && (quoted || line[at] != ' ' && line[at] != '\t') {
+		for at < len(line) {
+			if !quoted && (line[at] == ' ' || line[at] == '\t') {
+				break
+			}
 			if line[at] == '"' {
 				quoted = !quoted
 			}
@@ -92,7 +95,7 @@ func parseLine(line string) (x *Indicator, column int, err error) {
 	if len(list) == 0 {
 		return nil, 0, nil
 	}
-	kind := listKindCount
+	kind := listKindCount // one past the last valid kind, so it means "not found"
 	for k, name := range kindNames[:listKindCount] {
 		if strings.EqualFold(list[0], name) {
 			kind = Kind(k)
@@ -105,7 +108,8 @@ func parseLine(line string) (x *Indicator, column int, err error) {
 	if len(list) < 2 {
 		return nil, columns[0] + len(list[0]), fmt.Errorf("%s without a value", kind)
 	}
-	x = &Indicator{Kind: kind, Severity: 2}
+	const defaultSeverity = 2
+	x = &Indicator{Kind: kind, Severity: defaultSeverity}
 	x.Value, err = normalize(kind, list[1])
 	if err != nil {
 		return nil, columns[1], err
@@ -182,8 +186,9 @@ func normalize(kind Kind, text string) (string, error) {
 	case SHA256, SM3:
 		return normalizeHex(text, 32)
 	}
-	if parts := strings.Split(text, "_"); len(parts) != 3 || len(parts[0]) != 10 || len(parts[1]) != 12 ||
-		len(parts[2]) != 12 {
+	// A JA4 fingerprint has three parts, of 10, 12 and 12 characters.
+	parts := strings.Split(text, "_")
+	if len(parts) != 3 || len(parts[0]) != 10 || len(parts[1]) != 12 || len(parts[2]) != 12 {
 		return "", fmt.Errorf("%q is not a JA4 fingerprint", text)
 	}
 	return strings.ToLower(text), nil
@@ -224,7 +229,7 @@ func normalizeURL(text string) (string, error) {
 		text = "http://" + text
 	}
 	u, err := url.Parse(text)
-	if err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https" {
+	if err != nil || u.Hostname() == "" || (u.Scheme != "http" && u.Scheme != "https") {
 		return "", fmt.Errorf("%q is not an http or https URL", text)
 	}
 	path := u.EscapedPath()

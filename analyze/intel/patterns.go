@@ -144,6 +144,7 @@ func (v *eventView) Values(property int) []string {
 			values = append(values, "ipv6-addr")
 		}
 	}
+	// A destination that is known by name also has the type domain-name.
 	if property == destinationType &&
 		cmp.Or(e.Find(event.DestinationDomain), e.Find(event.URLDomain), e.Find(event.TLSClientServerName)) != nil {
 		values = append(values, "domain-name")
@@ -222,10 +223,12 @@ func (p *Patterns) evaluate(e *event.Event, view *eventView, fulfilled func(text
 			p.skipped.Add(1)
 			continue
 		}
-		// fits has a bit for each bracketed part of the pattern that the event matches.
-		if fits := active.matcher.Fits(view); fits != 0 &&
-			active.observe(cmp.Or(e.Text(event.SourceIP), e.Text(event.HostName)), e.When(), fits) {
-			fulfilled(active.text)
+		// Fits sets a bit for each bracketed part of the pattern that the event matches.
+		if fits := active.matcher.Fits(view); fits != 0 {
+			host := cmp.Or(e.Text(event.SourceIP), e.Text(event.HostName))
+			if active.observe(host, e.When(), fits) {
+				fulfilled(active.text)
+			}
 		}
 		before := now
 		now = time.Since(p.began)

@@ -74,8 +74,11 @@ func (s *Seeker) Name(name []byte, port uint16) {
 func (s *Seeker) tryDomains(k Kind, name, seen []byte) bool {
 	for {
 		dot := bytes.IndexByte(name, '.')
-		if dot < 0 || s.try(k, name, seen) {
-			return dot >= 0
+		if dot < 0 {
+			return false
+		}
+		if s.try(k, name, seen) {
+			return true
 		}
 		name = name[dot+1:]
 	}
@@ -84,10 +87,15 @@ func (s *Seeker) tryDomains(k Kind, name, seen []byte) bool {
 // Request looks up a URL with its port, then without it, and then the host alone. It stops at the first hit that is not
 // Weak. host has no port, and uri is as it was sent.
 func (s *Seeker) Request(host []byte, port uint16, uri []byte) {
-	// Fall back to the host if URLs cannot be looked up, or if neither form of the URL ends the search.
-	if s.In.Count(URL) == 0 || len(host) == 0 || (port == 0 || !s.tryURL(host, port, uri)) && !s.tryURL(host, 0, uri) {
-		s.Name(host, port)
+	if s.In.Count(URL) != 0 && len(host) > 0 {
+		if port != 0 && s.tryURL(host, port, uri) {
+			return
+		}
+		if s.tryURL(host, 0, uri) {
+			return
+		}
 	}
+	s.Name(host, port)
 }
 
 func (s *Seeker) tryURL(host []byte, port uint16, uri []byte) bool {
@@ -107,8 +115,12 @@ func (s *Seeker) tryURL(host []byte, port uint16, uri []byte) bool {
 		s.key = append(s.key, '/')
 	}
 	s.key = append(s.key, path...)
-	query := bytes.IndexByte(s.key, '?') // an indicator without a query matches its path with any query
-	return s.try(URL, s.key, host, path) || query >= 0 && s.try(URL, s.key[:query], host, path)
+	if s.try(URL, s.key, host, path) {
+		return true
+	}
+	// An indicator without a query matches its path with any query.
+	query := bytes.IndexByte(s.key, '?')
+	return query >= 0 && s.try(URL, s.key[:query], host, path)
 }
 
 // Text looks for a fingerprint, a digest in hexadecimal digits or a mail address.

@@ -53,7 +53,7 @@ func Apply(sources []signature.Source, opt signature.Options, changes []Change) 
 		return res
 	}
 	a := applier{changes: changes, outcomes: res.Outcomes, opt: res.Options, modified: map[*entry]*rule.Rule{}}
-	// trial compilations must have no side effects
+	// The applier compiles rules only to check them, and these trial compilations must have no side effects.
 	a.opt.Names = nil
 	a.opt.Thresholds = ""
 	for i, s := range sources {
@@ -180,7 +180,13 @@ func (a *applier) modify() {
 	var altered []*entry
 	for _, e := range a.entries {
 		// Apply each modification, and keep only those that altered the rule.
-		e.modifies = slices.DeleteFunc(e.modifies, func(n int) bool { return !e.on || !a.modifyOne(e, n) })
+		e.modifies = slices.DeleteFunc(e.modifies, func(n int) bool {
+			if !e.on {
+				return true
+			}
+			changed := a.modifyOne(e, n)
+			return !changed
+		})
 		if a.modified[e] != nil {
 			altered = append(altered, e)
 		}
@@ -199,7 +205,8 @@ func (a *applier) modify() {
 
 // modifyOne applies the change with the given 1-based number to a rule, and reports whether it altered the rule.
 func (a *applier) modifyOne(e *entry, changeNumber int) bool {
-	c, before := &a.changes[changeNumber-1], a.current(e).Text
+	c := &a.changes[changeNumber-1]
+	before := a.current(e).Text
 	found := len(c.pattern.FindAllStringIndex(before, -1))
 	if found == 0 {
 		return false
@@ -236,7 +243,8 @@ func (a *applier) enable() {
 		if e.on && !e.enabledInSource {
 			e.on = !idInUse[e.id()]
 			if e.on {
-				idInUse[e.id()], uncommented = true, append(uncommented, e)
+				idInUse[e.id()] = true
+				uncommented = append(uncommented, e)
 			}
 		}
 	}
@@ -267,7 +275,8 @@ func (a *applier) keepBitSetters() {
 	var queue, uncommented []*entry
 	for _, e := range a.entries {
 		if e.on {
-			idInUse[e.id()], queue = true, append(queue, e)
+			idInUse[e.id()] = true
+			queue = append(queue, e)
 			continue
 		}
 		changed, _ := bitsOf(e.rule)
@@ -280,17 +289,20 @@ func (a *applier) keepBitSetters() {
 		_, tested := bitsOf(a.current(queue[i]))
 		for _, name := range tested {
 			for _, e := range setters[name] {
-				// Skip a setter that is already kept. Skip a commented-out one too if the testing rule was enabled in
-				// its source, if its ID is in use, or if it was withdrawn.
-				if e.silent ||
-					!e.enabledInSource &&
-						(queue[i].enabledInSource || idInUse[e.id()] || strings.HasSuffix(e.file, "deleted.rules")) {
-					continue
+				if e.silent {
+					continue // already kept
 				}
-				e.silent, idInUse[e.id()], queue = true, true, append(queue, e)
 				if !e.enabledInSource {
+					// A commented-out setter stays off if the testing rule was enabled in its source, if the
+					// setter's ID is in use, or if its authors withdrew it.
+					if queue[i].enabledInSource || idInUse[e.id()] || strings.HasSuffix(e.file, "deleted.rules") {
+						continue
+					}
 					uncommented = append(uncommented, e)
 				}
+				e.silent = true
+				idInUse[e.id()] = true
+				queue = append(queue, e)
 			}
 		}
 	}
@@ -303,7 +315,9 @@ func (a *applier) keepBitSetters() {
 func (a *applier) finalText(e *entry) string {
 	r := a.current(e)
 	if e.silent {
-		return rewrite(r, "alert", []string{"alert", "noalert", "tag", "filestore", "bypass"}, "noalert;")
+		// The rule runs only for its bits, so drop the options that have other visible effects.
+		dropped := []string{"alert", "noalert", "tag", "filestore", "bypass"}
+		return rewrite(r, "alert", dropped, "noalert;")
 	}
 	var without, with []string
 	if e.level != 0 {
@@ -338,7 +352,8 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 			continue
 		}
 		text := a.finalText(e)
-		effects[Place{e.source, e.line}] = Effect{On: e.on, Silent: e.silent, Text: text, Changes: deciding}
+		place := Place{Source: e.source, Line: e.line}
+		effects[place] = Effect{On: e.on, Silent: e.silent, Text: text, Changes: deciding}
 		if e.silent && e.switchedBy != 0 {
 			a.outcomes[e.switchedBy-1].Kept++
 		}
@@ -365,7 +380,7 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 	outcomes := make([]Outcome, len(changes))
 	set.Disable(func(r *sigma.Rule) bool {
-		switched := -1
+		switched := -1 // index of the last enable or disable that selects r
 		for i := range changes {
 			c := &changes[i]
 			if c.selects.sigma == nil || !c.selects.sigma(r.Rule) {

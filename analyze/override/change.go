@@ -84,7 +84,7 @@ func parseLines(text string, parse func(string) (Change, error)) (changes []Chan
 		}
 		c, err := parse(line)
 		if err != nil {
-			problems = append(problems, Problem{number, err.Error()})
+			problems = append(problems, Problem{Line: number, Reason: err.Error()})
 		} else {
 			c.Line = number
 			if c.selects.matches != nil || c.selects.sigma != nil {
@@ -95,8 +95,8 @@ func parseLines(text string, parse func(string) (Change, error)) (changes []Chan
 		if len(changes)+len(problems) > ChangesMax || patterns > PatternsMax {
 			return nil, []Problem{
 				{
-					number,
-					fmt.Sprintf(
+					Line: number,
+					Reason: fmt.Sprintf(
 						"a list holds at most %d overrides, and %d of them may select by something else than single ids", ChangesMax, PatternsMax),
 				},
 			}
@@ -169,7 +169,8 @@ func New(words []string, note string) (c Change, err error) {
 // normalizeThreshold validates a threshold by compiling it, and returns it in canonical form.
 func normalizeThreshold(text string) (string, error) {
 	words := strings.Fields(strings.ReplaceAll(width.Narrow.String(text), ",", " "))
-	if len(words) != 8 || strings.ContainsAny(text, `;()\"`) {
+	const thresholdWords = 8 // four pairs of a keyword and its value
+	if len(words) != thresholdWords || strings.ContainsAny(text, `;()\"`) {
 		return "", errors.New("want a threshold such as: type limit, track by_src, count 1, seconds 60")
 	}
 	var parts []string
@@ -212,8 +213,13 @@ func (c *Change) compileModify() (err error) {
 		case group == "":
 			return "$$"
 		}
-		if n, isNumber := parseUint32(group); isNumber && int(n) > c.pattern.NumSubexp() ||
-			!isNumber && c.pattern.SubexpIndex(group) < 0 {
+		var missing bool
+		if n, isNumber := parseUint32(group); isNumber {
+			missing = int(n) > c.pattern.NumSubexp()
+		} else {
+			missing = c.pattern.SubexpIndex(group) < 0
+		}
+		if missing {
 			err = fmt.Errorf("the replacement names the group %s, which the pattern does not have", group)
 		}
 		return "${" + group + "}"
@@ -264,22 +270,21 @@ func quote(word string) string {
 func splitWords(line string) (words []string, note string, err error) {
 	var word strings.Builder
 	var openQuote rune
-	inWord, runes := false, []rune(line)
+	inWord := false
+	runes := []rune(line)
 	for i := 0; i < len(runes); i++ {
 		switch r := runes[i]; {
 		case openQuote != 0 && r == openQuote:
 			openQuote = 0
-		// Outside single quotes, a backslash escapes a backslash or a double quote. Outside all quotes, it also escapes
-		// a single quote or a space.
-		case r == '\\' && openQuote != '\'' && i+1 < len(runes) &&
-			(strings.ContainsRune(`\"`, runes[i+1]) || openQuote == 0 && strings.ContainsRune(`' `, runes[i+1])):
+		case r == '\\' && i+1 < len(runes) && isEscapable(runes[i+1], openQuote):
 			i++
 			word.WriteRune(runes[i])
 			inWord = true
 		case openQuote != 0:
 			word.WriteRune(r)
 		case r == '"' || r == '\'':
-			openQuote, inWord = r, true
+			openQuote = r
+			inWord = true
 		case r == '#' && !inWord:
 			return words, string(runes[i+1:]), nil
 		case !unicode.IsSpace(r):
@@ -298,6 +303,17 @@ func splitWords(line string) (words []string, note string, err error) {
 		words = append(words, word.String())
 	}
 	return words, "", nil
+}
+
+// isEscapable reports whether a backslash escapes r. openQuote is the enclosing quote, or 0 outside quotes.
+func isEscapable(r, openQuote rune) bool {
+	switch openQuote {
+	case '\'':
+		return false
+	case '"':
+		return strings.ContainsRune(`\"`, r)
+	}
+	return strings.ContainsRune(`\"' `, r)
 }
 
 // MatcherFor returns a predicate for the changes that text refers to. text is a whole line, an action with its

@@ -15,7 +15,7 @@ type entry struct {
 	start, end    int // in the source's text, without the last line break
 	file          string
 	gid, sid, rev uint32
-	lower         string
+	lower         string // the rule's text in lower case, cached by lowered
 
 	enabledInSource bool
 	on              bool
@@ -66,18 +66,21 @@ func FileOf(line string) (string, bool) {
 
 // parseEntries lists the signatures of a text. Lines are joined as rule.Read joins them.
 func parseEntries(source int, file, text string) (list []*entry) {
-	for offset, line := 0, 1; offset < len(text); {
+	const joinedBytesMax = 64 << 10
+	offset := 0
+	line := 1
+	for offset < len(text) {
 		e := entry{source: source, line: line, start: offset}
 		var joined string
 		for more := true; more; {
 			raw, _, _ := strings.Cut(text[offset:], "\n")
 			e.end = offset + len(raw)
 			offset = min(offset+len(raw)+1, len(text))
-			e.lines = e.lines + 1
+			e.lines++
 			part := strings.TrimRight(raw, " \t\r\f\v")
 			comment := joined == "" && strings.HasPrefix(strings.TrimLeft(part, " \t"), "#")
 			// A trailing backslash continues the line, except in a comment, at the end of the text, or beyond 64 KiB.
-			more = !comment && strings.HasSuffix(part, `\`) && offset < len(text) && len(joined) < 64<<10
+			more = !comment && strings.HasSuffix(part, `\`) && offset < len(text) && len(joined) < joinedBytesMax
 			if more {
 				part = part[:len(part)-1]
 			}
@@ -130,13 +133,15 @@ func bitsOf(r *rule.Rule) (changed, tested []string) {
 		if o.Name == "flowint" {
 			verb, names = names, verb
 		}
-		into := &tested
-		if slices.Contains([]string{"set", "unset", "toggle", "=", "+", "-"},
-			strings.ToLower(strings.TrimSpace(verb))) {
-			into = &changed
-		}
+		verb = strings.ToLower(strings.TrimSpace(verb))
+		changesBit := slices.Contains([]string{"set", "unset", "toggle", "=", "+", "-"}, verb)
 		for name := range strings.SplitSeq(names, "|") {
-			*into = append(*into, namespace+" "+strings.TrimSpace(name))
+			bit := namespace + " " + strings.TrimSpace(name)
+			if changesBit {
+				changed = append(changed, bit)
+			} else {
+				tested = append(tested, bit)
+			}
 		}
 	}
 	return changed, tested

@@ -96,8 +96,9 @@ func parseUint32(text string) (uint32, bool) {
 // parseIDs reads [gid:]sid[:rev] and [gid:]sid-[gid:]sid, with commas between them.
 func parseIDs(text string) (ids []idRange, stored string, ok bool) {
 	var written []string
-	text = strings.NewReplacer(": ", ":", " :", ":", " - ",
-		"-").Replace(width.Narrow.String(strings.ReplaceAll(text, "、", ",")))
+	// Convert Chinese punctuation and full-width characters to ASCII, then remove spaces within an id or a range.
+	text = width.Narrow.String(strings.ReplaceAll(text, "、", ","))
+	text = strings.NewReplacer(": ", ":", " :", ":", " - ", "-").Replace(text)
 	for _, item := range strings.Fields(strings.ReplaceAll(text, ",", " ")) {
 		item = strings.TrimPrefix(item, "sid:")
 		from, to, isRange := strings.Cut(item, "-")
@@ -130,9 +131,10 @@ func parseID(text string) (r idRange, ok bool) {
 	if len(parts) > 3 {
 		return r, false
 	}
+	// The parts are, in order, the gid, the sid and the rev.
+	fields := []*uint32{&r.gid, &r.first, &r.rev}
 	for i, part := range parts {
-		// The parts are, in order, the gid, the sid and the rev.
-		*[]*uint32{&r.gid, &r.first, &r.rev}[i], ok = parseUint32(part)
+		*fields[i], ok = parseUint32(part)
 		if !ok {
 			return r, false
 		}
@@ -171,8 +173,9 @@ func requiredLiteral(pattern string) (longest string) {
 
 // glob compiles a pattern with the rules of fnmatch: * also matches slashes.
 func glob(pattern string) (*regexp.Regexp, error) {
-	expr := strings.NewReplacer(`\*`, ".*", `\?`, ".", `\[!`, "[^", `\[`, "[", `\]`,
-		"]").Replace(regexp.QuoteMeta(pattern))
+	// Quote the whole pattern, then turn the quoted wildcards into regular expression syntax.
+	wildcards := strings.NewReplacer(`\*`, ".*", `\?`, ".", `\[!`, "[^", `\[`, "[", `\]`, "]")
+	expr := wildcards.Replace(regexp.QuoteMeta(pattern))
 	re, err := regexp.Compile("(?i)^" + expr + "$")
 	if err != nil {
 		return nil, fmt.Errorf("%.80q is not a valid name pattern", pattern)

@@ -86,7 +86,8 @@ type candidate struct {
 func (f *finder) find(hits []Hit, text []byte) []Hit {
 	f.candidates = f.candidates[:0]
 	f.columns = nil
-	for scanned := 0; ; {
+	scanned := 0
+	for {
 		n, ok := nextNumber(text, scanned)
 		if !ok {
 			break
@@ -100,8 +101,11 @@ func (f *finder) find(hits []Hit, text []byte) []Hit {
 	for _, c := range f.candidates {
 		// Outside a random-looking column, a number counts if its label names its kind, if it is part of a list, or if
 		// a person's name is nearby.
-		if !c.column.isRandom() && (c.labelled || c.column.isList() || hasNameNearby(text, c.number)) {
-			hits = append(hits, Hit{c.kind, c.from, c.to, strings.ToUpper(string(c.bytes()))})
+		if c.column.isRandom() {
+			continue
+		}
+		if c.labelled || c.column.isList() || hasNameNearby(text, c.number) {
+			hits = append(hits, Hit{Kind: c.kind, From: c.from, To: c.to, Value: strings.ToUpper(string(c.bytes()))})
 		}
 	}
 	return hits
@@ -124,8 +128,10 @@ func hasNameNearby(text []byte, n number) bool {
 // for a label begins at the offset scanned.
 func (f *finder) scanLine(text []byte, scanned, start int, n number) {
 	var label, previousKind Kind
-	cell, cellStart := 0, start
+	cell := 0
+	cellStart := start
 	for ok := true; ok; n, ok = nextNumber(text, scanned) {
+		// Advance to the cell that contains n.
 		for ; cell < len(f.cells) && start+f.cells[cell] <= n.from; cell++ {
 			cellStart = start + f.cells[cell]
 		}
@@ -136,12 +142,14 @@ func (f *finder) scanLine(text []byte, scanned, start int, n number) {
 		}
 		// A weak format is so common that the number counts only if its label names the kind.
 		kind, weak := formOf(n.bytes())
+		const separatorBytesMax = len(`", "`)
+		followsNumber := scanned > start && n.from-scanned <= separatorBytesMax
 		switch {
 		// The table's heading labels this cell.
 		case key.cell >= 0 && len(f.heading) == len(f.cells) && f.heading[cell] != "":
 			label = f.heading[cell]
-		case scanned > start && n.from-scanned <= len(`", "`) && (kind == previousKind || label == otherLabel):
-			// a number directly after another keeps its label, as in "phone: 138…, 139…"
+		case followsNumber && (kind == previousKind || label == otherLabel):
+			// A number directly after another keeps its label, as in "phone: 138…, 139…".
 		default:
 			label = labelKind(labelIn(text[scanned:n.from]))
 		}
@@ -166,13 +174,16 @@ func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
 		}
 		f.columns[key] = c
 	}
-	// An account number may be a phone or identity number, and "cardNo" may mean either card.
-	labelled := key.label == kind || key.label == Card && !weak || key.label == Identity && kind == Passport
+	// A Card label also covers the other kinds, unless the format is weak: an account number may be a phone or identity
+	// number, and "cardNo" may mean an identity card. An Identity label also covers a passport.
+	coveredByCardLabel := key.label == Card && !weak
+	coveredByIdentityLabel := key.label == Identity && kind == Passport
+	labelled := key.label == kind || coveredByCardLabel || coveredByIdentityLabel
 	wellFormed := kind != "" && (labelled || !weak)
 	c.add(n, wellFormed)
 	// Under a vague label such as "id", only an identity card number counts.
 	if wellFormed && (key.label != vagueLabel || kind == Identity) {
-		f.candidates = append(f.candidates, candidate{n, kind, labelled, c})
+		f.candidates = append(f.candidates, candidate{number: n, kind: kind, labelled: labelled, column: c})
 	}
 }
 
@@ -196,7 +207,8 @@ func (f *finder) seekHeading(above []byte) {
 // if no cell is a label.
 func headingOf(line []byte, cells int) (heading []Kind) {
 	var buf [cellsMax]int
-	ends, from := cellEnds(buf[:0], line), 0
+	ends := cellEnds(buf[:0], line)
+	from := 0
 	if len(ends) != cells {
 		return nil
 	}
@@ -224,11 +236,21 @@ func cellEnds(ends []int, line []byte) []int {
 	hasCommaOrBar := bytes.ContainsAny(line, ",|")
 	quoted := false
 	for i, c := range line {
-		switch {
-		case c == '"':
+		endsCell := false
+		switch c {
+		case '"':
 			quoted = !quoted
-		case c == '\t', !hasTabs && !quoted && (c == ',' || c == '|'),
-			c == ' ' && !hasTabs && !hasCommaOrBar && i > 0 && line[i-1] != ' ' && !isDigitSeparator(line, i):
+		case '\t':
+			endsCell = true
+		case ',', '|':
+			endsCell = !hasTabs && !quoted
+		case ' ':
+			if !hasTabs && !hasCommaOrBar {
+				// Only the first space of a run ends a cell.
+				endsCell = i > 0 && line[i-1] != ' ' && !isDigitSeparator(line, i)
+			}
+		}
+		if endsCell {
 			ends = append(ends, i)
 			if len(ends) == cellsMax {
 				return ends[:0]

@@ -32,7 +32,11 @@ func IsPhone(n []byte) bool { return len(n) == 11 && n[0] == '1' && n[1] >= '3' 
 func IsIdentity(n []byte) bool {
 	// The number is a 6-digit region, the date of birth as YYYYMMDD, a 3-digit serial and a check character (ISO 7064
 	// MOD 11-2).
-	if len(n) != 18 || n[0] == '0' || twoDigits(n[6:]) < 18 || twoDigits(n[6:]) > 20 || !isMonthAndDay(n[10:]) {
+	if len(n) != 18 || n[0] == '0' {
+		return false
+	}
+	century := twoDigits(n[6:])
+	if century < 18 || century > 20 || !isMonthAndDay(n[10:]) {
 		return false
 	}
 	sum, weight := 0, 1
@@ -40,7 +44,9 @@ func IsIdentity(n []byte) bool {
 		weight = weight * 2 % 11
 		sum += int(n[i]-'0') * weight
 	}
-	return "10x98765432"[sum%11] == n[17]|0x20
+	const checkChars = "10x98765432" // indexed by the remainder
+	lastInLowerCase := n[17] | 0x20
+	return checkChars[sum%11] == lastInLowerCase
 }
 
 func isMonthAndDay(n []byte) bool {
@@ -50,7 +56,9 @@ func isMonthAndDay(n []byte) bool {
 // hasProvinceCode reports whether a number begins with the code of a province (GB/T 2260) or of a residence permit.
 func hasProvinceCode(n []byte) bool {
 	const last = "0537645130" // highest second digit, indexed by the first
-	return n[1] >= '1' && n[1] <= last[n[0]-'0'] || twoDigits(n) == 50
+	const chongqing = 50      // the only code that ends in 0
+	inRange := n[1] >= '1' && n[1] <= last[n[0]-'0']
+	return inRange || twoDigits(n) == chongqing
 }
 
 // IsCard reports whether n is a UnionPay, Visa or Mastercard number, by its prefix and check digit (ISO/IEC 7812).
@@ -58,7 +66,11 @@ func IsCard(n []byte) bool {
 	if len(n) < 16 || len(n) > 19 {
 		return false
 	}
-	return (twoDigits(n) == 62 || len(n) == 16 && (n[0] == '4' || twoDigits(n) >= 51 && twoDigits(n) <= 55)) && luhn(n)
+	prefix := twoDigits(n)
+	isUnionPay := prefix == 62
+	isVisa := len(n) == 16 && n[0] == '4'
+	isMastercard := len(n) == 16 && prefix >= 51 && prefix <= 55
+	return (isUnionPay || isVisa || isMastercard) && luhn(n)
 }
 
 func luhn(n []byte) bool {
@@ -131,13 +143,20 @@ func IsName(word []byte) bool {
 	first, size := utf8.DecodeRune(word)
 	last, _ := utf8.DecodeLastRune(word)
 	// A name has two or three characters, or four if it may begin with a compound surname.
-	if n := utf8.RuneCount(word); n < 2 || n > 4 || n == 4 && !strings.ContainsRune("欧司诸", first) ||
-		!strings.ContainsRune(surnames, first) {
+	n := utf8.RuneCount(word)
+	hasNameLength := n == 2 || n == 3 || (n == 4 && strings.ContainsRune("欧司诸", first))
+	if !hasNameLength || !strings.ContainsRune(surnames, first) {
+		return false
+	}
+	if bytes.ContainsFunc(word[size:], isNonNameRune) {
 		return false
 	}
 	// The last character must not be a suffix of places and offices, such as 省 (province) or 局 (bureau).
-	return !bytes.ContainsFunc(word[size:], isNonNameRune) && !strings.ContainsRune("省市区县镇乡村局部厅处所号费州路街", last) &&
-		!strings.Contains(notNames, " "+string(word[:min(len(word), 2*size)])+" ")
+	if strings.ContainsRune("省市区县镇乡村局部厅处所号费州路街", last) {
+		return false
+	}
+	firstTwoChars := word[:min(len(word), 2*size)]
+	return !strings.Contains(notNames, " "+string(firstTwoChars)+" ")
 }
 
 // isNonNameRune reports whether r is neither a Han character nor the masking character '*'.

@@ -47,28 +47,31 @@ var wordsByEnd = sync.OnceValue(func() *[256][]labelWord {
 			if end < utf8.RuneSelf {
 				text = " " + text // match only at the start of a word, so that "hotel" does not match "tel"
 			}
-			table[end] = append(table[end], labelWord{[]byte(text), list.kind})
+			table[end] = append(table[end], labelWord{text: []byte(text), kind: list.kind})
 		}
 	}
 	return &table
 })
 
-const labelMax = 60 // bytes: twenty characters
+// labelMax is the maximum length of a label in bytes, which is twenty Chinese characters.
+const labelMax = 60
 
 // AppendWords appends a name in lower case with a space before each of its words: userIDCard and user_id_card become "
 // user id card". Forms pad short labels with spaces, so 姓 名 is one word.
 func AppendWords(dst, name []byte) []byte {
-	upper := func(i int) bool { return i < len(name) && name[i]-'A' < 26 }
-	lower := func(i int) bool { return i < len(name) && name[i]-'a' < 26 }
+	upper := func(i int) bool { return i < len(name) && name[i] >= 'A' && name[i] <= 'Z' }
+	lower := func(i int) bool { return i < len(name) && name[i] >= 'a' && name[i] <= 'z' }
 	for i := 0; i < len(name); i++ {
 		c := name[i]
 		// Skip white space after a non-ASCII character. If another non-ASCII character follows, it continues the word.
-		if i > 0 && name[i-1] >= utf8.RuneSelf && (c == ' ' || c == "\u3000"[0] || c == "\u00a0"[0]) {
+		followsNonASCII := i > 0 && name[i-1] >= utf8.RuneSelf
+		if followsNonASCII && mayBeginSpace(c) {
 			if rest := bytes.TrimLeftFunc(name[i:], unicode.IsSpace); len(rest) < len(name)-i {
-				i = len(name) - len(rest) - 1
+				i = len(name) - len(rest) - 1 // the last byte of the white space
 				if len(rest) > 0 && rest[0] >= utf8.RuneSelf {
+					// Copy the character's first byte here, so that it is not taken for the start of a word.
 					dst = append(dst, rest[0])
-					i = i + 1
+					i++
 				}
 				continue
 			}
@@ -78,19 +81,23 @@ func AppendWords(dst, name []byte) []byte {
 			continue
 		}
 		switch {
-		// A word begins at the start, between ASCII and non-ASCII text, after a separator, and at a camel-case
-		// boundary.
-		case i == 0, nonASCII != (name[i-1] >= utf8.RuneSelf), !nonASCII && !isLetter(name[i-1]) && !isDigit(name[i-1]),
-			upper(i) && (lower(i-1) || lower(i+1)):
+		// Each of these conditions begins a new word.
+		case i == 0,
+			nonASCII != followsNonASCII,                              // between ASCII and non-ASCII text
+			!nonASCII && !isLetter(name[i-1]) && !isDigit(name[i-1]), // after a separator
+			upper(i) && (lower(i-1) || lower(i+1)):                   // at a camel-case boundary
 			dst = append(dst, ' ')
 		}
 		if upper(i) {
-			c |= 0x20
+			c += 'a' - 'A'
 		}
 		dst = append(dst, c)
 	}
 	return dst
 }
+
+// mayBeginSpace reports whether c is a space, or the first UTF-8 byte of an ideographic or a no-break space.
+func mayBeginSpace(c byte) bool { return c == ' ' || c == "\u3000"[0] || c == "\u00a0"[0] }
 
 // labelKind returns the kind that a label names. The last significant word wins: order_phone is a phone, and 手机订单号
 // (phone order number) is an order.
@@ -118,13 +125,14 @@ func labelKind(label []byte) (kind Kind) {
 func labelIn(before []byte) []byte {
 	before = bytes.TrimRight(before, " \t\r\n,|\"'")
 	before = before[max(0, len(before)-labelMax):]
-	return before[1+bytes.LastIndexFunc(before, func(r rune) bool {
+	lastSeparator := bytes.LastIndexFunc(before, func(r rune) bool {
 		switch r {
 		case '\n', '\t', ',', ';', '|', '{', '&', '?', '<', '，', '。', '；':
 			return true
 		}
 		return false
-	}):]
+	})
+	return before[lastSeparator+1:]
 }
 
 // hasName reports whether any word of a text may be a person's name.

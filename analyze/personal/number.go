@@ -29,7 +29,9 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		at = endOfDigits(text, at)
 		to := at
 		switch size := to - from; {
-		case size == 18 && endOfDigits(text, to) == to+2: // the X is in the middle of a disability card
+		// The number of a disability card is an identity card number and two more digits. If the identity card number
+		// ends in X, the run has stopped there.
+		case size == 18 && endOfDigits(text, to) == to+2:
 			to += 2
 		// A run of this length is a number as it is.
 		case size >= digitsMin && size <= digitsMax:
@@ -51,9 +53,11 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		n.to = to
 		digits := text[from:to]
 		// Strip China's country code from a phone number.
-		if prefixLen := len(digits) - digitsMin; prefixLen > 0 &&
-			(string(digits[:prefixLen]) == "86" || string(digits[:prefixLen]) == "0086") {
-			digits = digits[prefixLen:]
+		if prefixLen := len(digits) - digitsMin; prefixLen > 0 {
+			prefix := digits[:prefixLen]
+			if string(prefix) == "86" || string(prefix) == "0086" {
+				digits = digits[prefixLen:]
+			}
 		}
 		for _, c := range digits {
 			if c != ' ' && c != '-' {
@@ -71,7 +75,7 @@ func endOfDigits(text []byte, at int) int {
 	for at < len(text) && isDigit(text[at]) {
 		at++
 	}
-	if at < len(text) && text[at]|0x20 == 'x' {
+	if at < len(text) && (text[at] == 'x' || text[at] == 'X') {
 		at++
 	}
 	return at
@@ -79,7 +83,11 @@ func endOfDigits(text []byte, at int) int {
 
 // endOfGroups returns the end of a grouped number whose first group is text[from:to], or 0.
 func endOfGroups(text []byte, from, to int) int {
-	if to == len(text) || text[to] != ' ' && text[to] != '-' {
+	if to == len(text) {
+		return 0
+	}
+	separator := text[to]
+	if separator != ' ' && separator != '-' {
 		return 0
 	}
 next:
@@ -89,8 +97,9 @@ next:
 		}
 		end := to
 		for _, size := range sizes[1:] {
-			if end == len(text) || text[end] != text[to] || !isDigit(text[end-1]) ||
-				endOfDigits(text, end+1) != end+1+size {
+			// Every group follows the same separator, and only the last group may end in X.
+			hasSeparator := end < len(text) && text[end] == separator && isDigit(text[end-1])
+			if !hasSeparator || endOfDigits(text, end+1) != end+1+size {
 				continue next
 			}
 			end += 1 + size
@@ -103,13 +112,22 @@ next:
 // isStandalone reports whether text[from:to] is neither part of a word, a hash or a fraction, nor an amount of money.
 func isStandalone(text []byte, from, to int) bool {
 	before, after := text[:from], text[to:]
-	if from > 0 && (isLetter(text[from-1]) || isDigit(text[from-1])) ||
-		bytes.HasSuffix(before, []byte(".")) && from > 1 && isDigit(text[from-2]) {
+	if from > 0 && (isLetter(text[from-1]) || isDigit(text[from-1])) {
 		return false
 	}
-	if bytes.HasPrefix(after, []byte("元")) {
+	followsDecimalPoint := bytes.HasSuffix(before, []byte(".")) && from > 1 && isDigit(text[from-2])
+	if followsDecimalPoint {
 		return false
 	}
-	return len(after) == 0 ||
-		!isLetter(after[0]) && !isDigit(after[0]) && (after[0] != '.' || len(after) == 1 || !isDigit(after[1]))
+	if bytes.HasPrefix(after, []byte("元")) { // yuan
+		return false
+	}
+	if len(after) == 0 {
+		return true
+	}
+	if isLetter(after[0]) || isDigit(after[0]) {
+		return false
+	}
+	hasFraction := after[0] == '.' && len(after) > 1 && isDigit(after[1])
+	return !hasFraction
 }

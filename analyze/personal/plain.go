@@ -41,8 +41,8 @@ func normalizeCheckX(text []byte) []byte {
 		}
 		out := make([]byte, 0, len(text))
 		for part := range bytes.SplitAfterSeq(text, sign) {
-			if before, ok := bytes.CutSuffix(part,
-				sign); ok && len(before)-len(bytes.TrimRight(before, "0123456789")) == digits {
+			before, endsInSign := bytes.CutSuffix(part, sign)
+			if endsInSign && countTrailingDigits(before) == digits {
 				out = append(append(out, before...), 'X')
 			} else {
 				out = append(out, part...)
@@ -51,6 +51,10 @@ func normalizeCheckX(text []byte) []byte {
 		text = out
 	}
 	return text
+}
+
+func countTrailingDigits(text []byte) int {
+	return len(text) - len(bytes.TrimRight(text, "0123456789"))
 }
 
 // Encoding guesses the encoding of a text from all of it or its beginning. It returns encoding.Nop for UTF-8, even with
@@ -142,14 +146,19 @@ func flatten(markup []byte) []byte {
 				out = append(out, '\n')
 			}
 			if tag == 0 && opens && !inCell { // XML: the element's name is the label
-				out = append(append(append(out, '<'), name...), '>')
+				out = append(out, '<')
+				out = append(out, name...)
+				out = append(out, '>')
 			}
 			// Keep all attributes of an XML element, and the name and value of an HTML input.
 			for hasAttr && (tag == 0 || tag == atom.Input) {
 				var key, value []byte
 				key, value, hasAttr = z.TagAttr()
 				if tag == 0 || string(key) == "name" || string(key) == "value" {
-					out = append(append(append(append(out, key...), '='), value...), ' ')
+					out = append(out, key...)
+					out = append(out, '=')
+					out = append(out, value...)
+					out = append(out, ' ')
 				}
 			}
 		}

@@ -31,7 +31,9 @@ func (t *table) cell(out []byte, z *html.Tokenizer, hasAttr bool) []byte {
 	}
 	out = t.skipMerged(out)
 	out = t.pad(out)
-	for end := t.nextColumn + max(1, min(columns, spanColumns-t.nextColumn)); t.nextColumn < end; t.nextColumn++ {
+	// The cell takes at least one column, and is merged only across the columns that are tracked.
+	span := max(1, min(columns, spanColumns-t.nextColumn))
+	for end := t.nextColumn + span; t.nextColumn < end; t.nextColumn++ {
 		if t.nextColumn < spanColumns {
 			t.freeFrom[t.nextColumn] = t.row + rows
 		}
@@ -42,7 +44,7 @@ func (t *table) cell(out []byte, z *html.Tokenizer, hasAttr bool) []byte {
 func (t *table) endRow(out []byte) []byte {
 	if t.nextColumn > 0 {
 		out = t.skipMerged(out)
-		t.row = t.row + 1
+		t.row++
 		t.nextColumn = 0
 		t.tabsWritten = 0
 	}

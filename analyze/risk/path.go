@@ -59,12 +59,17 @@ func Paths(machines []Machine) (paths [][]Step) {
 	extend := func(path, steps []Step) {
 		for _, s := range steps {
 			if !reached[s.Machine] {
-				reached[s.Machine], queue = true, append(queue, append(slices.Clip(path), s))
+				reached[s.Machine] = true
+				longer := append(slices.Clip(path), s) // Clip makes append copy the path
+				queue = append(queue, longer)
 			}
 		}
 	}
-	for extend(nil, g.entries); len(queue) > 0; queue = queue[1:] {
+	// Search breadth first, starting with the machines at which an attacker can enter.
+	extend(nil, g.entries)
+	for len(queue) > 0 {
 		path := queue[0]
+		queue = queue[1:]
 		m := &machines[path[len(path)-1].Machine]
 		if m.Marks.Has(Important) {
 			paths = append(paths, path)
@@ -90,21 +95,21 @@ func newGraph(machines []Machine) graph {
 	g := graph{byClient: map[netip.Addr][]Step{}, bySegment: map[netip.Prefix][]Step{}}
 	for i, m := range machines {
 		if at := slices.IndexFunc(m.Openings, func(o Opening) bool { return o.Exposed }); at >= 0 {
-			g.entries = append(g.entries, Step{i, FromOutside, m.Openings[at].Port, m.Openings[at].ID})
+			exposed := m.Openings[at]
+			g.entries = append(g.entries, Step{Machine: i, How: FromOutside, Port: exposed.Port, Opening: exposed.ID})
 		} else if m.Marks.Has(Compromised) {
 			g.entries = append(g.entries, Step{Machine: i, How: IsThere})
 		}
 		if len(m.Openings) > 0 {
 			subnet := segment(m.Address)
 			g.bySegment[subnet] = append(g.bySegment[subnet], Step{
-				i, AsNeighbour, m.Openings[0].Port, m.Openings[0].ID,
+				Machine: i, How: AsNeighbour, Port: m.Openings[0].Port, Opening: m.Openings[0].ID,
 			})
 		}
 		for _, s := range m.Services {
 			step := Step{Machine: i, How: WithAccess, Port: s.Port}
-			if at := slices.IndexFunc(m.Openings, func(o Opening) bool {
-				return o.Port == 0 || o.Port == s.Port
-			}); at >= 0 {
+			affectsService := func(o Opening) bool { return o.Port == 0 || o.Port == s.Port }
+			if at := slices.IndexFunc(m.Openings, affectsService); at >= 0 {
 				step.How = AsClient
 				step.Opening = m.Openings[at].ID
 			} else if !slices.Contains(adminPorts, s.Port) {

@@ -79,21 +79,21 @@ type measure struct {
 // measures are deliberately not configurable, because scores are comparable only if they are computed in the same way.
 // The columns are part, name, among, with, without and points.
 var measures = []measure{
-	{"threat", "attacked", 0, Attacked, 0, 30},
-	{"threat", "targeted", 0, Attacked | Vulnerable, 0, 30},
-	{"threat", "fallen", 0, Compromised, 0, 40},
-	{"asset", "unregistered", 0, Unregistered, 0, 40},
-	{"asset", "unowned", 0, Unowned, 0, 20},
-	{"asset", "important_reachable", Important, Reachable, 0, 40},
-	{"weakness", "unsurveyed", 0, 0, Scanned, 40},
-	{"weakness", "surveyed_weak", Scanned, Vulnerable, 0, 30},
-	{"weakness", "surveyed_exploitable", Scanned, Exploitable, 0, 30},
-	{"data", "data_exposed", HoldsData, Exposed, 0, 30},
-	{"data", "data_weak", HoldsData, Vulnerable, 0, 40},
-	{"data", "data_attacked", HoldsData, Attacked, 0, 30},
-	{"response", "unanswered", Attacked, AlertUnclaimed, 0, 40},
-	{"response", "untended", Vulnerable, VulnUnticketed, 0, 30},
-	{"response", "overdue", Ticketed, Overdue, 0, 30},
+	{part: "threat", name: "attacked", with: Attacked, points: 30},
+	{part: "threat", name: "targeted", with: Attacked | Vulnerable, points: 30},
+	{part: "threat", name: "fallen", with: Compromised, points: 40},
+	{part: "asset", name: "unregistered", with: Unregistered, points: 40},
+	{part: "asset", name: "unowned", with: Unowned, points: 20},
+	{part: "asset", name: "important_reachable", among: Important, with: Reachable, points: 40},
+	{part: "weakness", name: "unsurveyed", without: Scanned, points: 40},
+	{part: "weakness", name: "surveyed_weak", among: Scanned, with: Vulnerable, points: 30},
+	{part: "weakness", name: "surveyed_exploitable", among: Scanned, with: Exploitable, points: 30},
+	{part: "data", name: "data_exposed", among: HoldsData, with: Exposed, points: 30},
+	{part: "data", name: "data_weak", among: HoldsData, with: Vulnerable, points: 40},
+	{part: "data", name: "data_attacked", among: HoldsData, with: Attacked, points: 30},
+	{part: "response", name: "unanswered", among: Attacked, with: AlertUnclaimed, points: 40},
+	{part: "response", name: "untended", among: Vulnerable, with: VulnUnticketed, points: 30},
+	{part: "response", name: "overdue", among: Ticketed, with: Overdue, points: 30},
 }
 
 func (m measure) counts(marks Marks) bool { return marks.Has(m.among|m.with) && marks&m.without == 0 }
@@ -163,14 +163,15 @@ type Input struct {
 // thousand. The square root of each proportion is used, so that one compromised machine in a hundred is visible, and
 // the worst county still gains from each fix.
 func (c Census) Posture() Posture {
-	p := Posture{Assets: c.Count(0)}
+	p := Posture{Assets: c.Count(0)} // no marks are required, so this counts all assets
 	for i, m := range measures {
 		if i == 0 || m.part != measures[i-1].part {
 			p.Parts = append(p.Parts, Part{Name: m.part})
 		}
 		in := Input{Name: m.name, Count: c.count(m), Among: c.Count(m.among), Points: m.points}
 		if in.Among > 0 {
-			in.Lost = math.Round(10*float64(m.points)*math.Sqrt(float64(in.Count)/float64(in.Among))) / 10
+			proportion := float64(in.Count) / float64(in.Among)
+			in.Lost = math.Round(10*float64(m.points)*math.Sqrt(proportion)) / 10 // rounded to one decimal
 		}
 		part := &p.Parts[len(p.Parts)-1]
 		part.Inputs = append(part.Inputs, in)

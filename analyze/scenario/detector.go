@@ -66,8 +66,10 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Mem
 	var matches []*rule.Expr
 	for _, as := range d.steps {
 		// The steps share the key limit equally, and none gets more than 1/stepShare of it.
-		as.maxKeys, matches = max(cmp.Or(m.KeysMax, keysMax)/max(len(d.steps), stepShare), 1),
-			append(matches, as.step.match)
+		totalKeys := cmp.Or(m.KeysMax, keysMax)
+		shares := max(len(d.steps), stepShare)
+		as.maxKeys = max(totalKeys/shares, 1)
+		matches = append(matches, as.step.match)
 	}
 	m.tables, d.set = tables, sigma.SetOf(matches)
 	return d
@@ -134,15 +136,18 @@ func (as *activeStep) observe(view *eventView) *completion {
 	}
 	reason := state.gauge.add(as.step, view)
 	// Stop if the gauge did not trigger, or if this key raised an alert within the scenario's quiet period.
-	if reason == nil ||
-		as.step.last && state.completed != nil && state.seen.Sub(state.completed.at).Abs() < as.scenario.quiet {
+	if reason == nil {
+		return nil
+	}
+	alertedBefore := as.step.last && state.completed != nil
+	if alertedBefore && state.seen.Sub(state.completed.at).Abs() < as.scenario.quiet {
 		return nil
 	}
 	state.completed = &completion{
-		view.earliest(),
-		state.seen,
-		append(slices.Clone(previous.reasons), *reason),
-		newest(slices.Concat(previous.events, state.events), alert.EventsMax),
+		from:    view.earliest(),
+		at:      state.seen,
+		reasons: append(slices.Clone(previous.reasons), *reason),
+		events:  newest(slices.Concat(previous.events, state.events), alert.EventsMax),
 	}
 	return state.completed
 }
@@ -184,9 +189,10 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 	a.Msg = sc.Title
 	a.Class = Name
 	a.Grade = sc.Level
-	a.Severity = max(int(sc.Level)-1, 1)
-	a.Time, a.First, a.Last, a.Entity, a.Events = view.at, view.at, view.at, as.step.entity(view),
-		slices.Clone(completed.events)
+	a.Severity = max(int(sc.Level)-1, 1) // 1 for critical and high, 2 for medium, 3 for low
+	a.Time, a.First, a.Last = view.at, view.at, view.at
+	a.Entity = as.step.entity(view)
+	a.Events = slices.Clone(completed.events)
 	a.Metadata = map[string][]string{}
 	a.Target = sc.Target
 	a.Outcome = sc.Outcome

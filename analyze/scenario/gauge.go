@@ -51,7 +51,9 @@ var gauges = map[string]struct {
 
 // idleTTL returns how long the gauge of a key is kept after its last event.
 func (st *step) idleTTL() time.Duration {
-	return max(gauges[st.gauge].keep, time.Duration(min(float64(st.count)*float64(st.leak), float64(baselineTTL))))
+	// A full bucket drains in count leak intervals. The product is a float64, so that it cannot overflow.
+	drainTime := min(float64(st.count)*float64(st.leak), float64(baselineTTL))
+	return max(gauges[st.gauge].keep, time.Duration(drainTime))
 }
 
 // once triggers on every event.
@@ -133,7 +135,8 @@ func (r *rhythm) add(st *step, s *eventView) *reason {
 	case pause.Abs() > maxInterval:
 		*r = rhythm{last: at}
 	case pause >= minInterval:
-		r.last, r.intervals = at, append(r.intervals, pause)
+		r.last = at
+		r.intervals = append(r.intervals, pause)
 	case pause > 0: // a burst counts as one event
 		r.last = at
 	}
@@ -143,9 +146,9 @@ func (r *rhythm) add(st *step, s *eventView) *reason {
 	sorted := slices.Sorted(slices.Values(r.intervals))
 	r.intervals = slices.Delete(r.intervals, 0, 1)
 	median := sorted[len(sorted)/2]
-	if outliers := slices.DeleteFunc(sorted, func(d time.Duration) bool {
-		return (d - median).Abs().Seconds() <= jitter*median.Seconds()
-	}); len(outliers) > st.count/10 {
+	nearMedian := func(d time.Duration) bool { return (d - median).Abs().Seconds() <= jitter*median.Seconds() }
+	outliers := slices.DeleteFunc(sorted, nearMedian)
+	if len(outliers) > st.count/10 {
 		return nil
 	}
 	return newReason("%d times, about every %s", "连续 %d 次，约每 %s 一次", st.count, median.Round(time.Second))

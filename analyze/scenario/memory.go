@@ -105,11 +105,16 @@ func (as *activeStep) find(key string, at time.Time) *keyState {
 // cost of half its count, so a flood of keys seen only once evicts its own kind before a filling bucket or a baseline.
 func (as *activeStep) evictKeys(at time.Time) {
 	// Remove up to two idle keys on each call, and continue for as long as the table is full.
-	for removed := 0; len(as.keys) > 0 && (removed < 2 || len(as.keys) >= as.maxKeys); {
+	removed := 0
+	for len(as.keys) > 0 && (removed < 2 || len(as.keys) >= as.maxKeys) {
 		oldest := as.order.Front()
 		state := oldest.Value.(*keyState)
-		switch idle := at.Sub(state.seen) > as.idleTTL &&
-			(state.completed == nil || at.Sub(state.completed.at) > max(as.scenario.within, as.scenario.quiet)); {
+		idle := at.Sub(state.seen) > as.idleTTL
+		if idle && state.completed != nil {
+			// A completion is kept while the next step may follow it, or while it suppresses further alerts.
+			idle = at.Sub(state.completed.at) > max(as.scenario.within, as.scenario.quiet)
+		}
+		switch {
 		// An idle key is removed below, and does not count as evicted.
 		case idle:
 		case len(as.keys) < as.maxKeys:
@@ -157,13 +162,18 @@ func (m *Memory) Save() ([]byte, error) {
 func (t *table) save(id string) (all []savedBaseline, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for e := t.order.Front(); e != nil && gauges[t.gauge].learns; e = e.Next() {
+	if !gauges[t.gauge].learns {
+		return nil, nil
+	}
+	for e := t.order.Front(); e != nil; e = e.Next() {
 		ks := e.Value.(*keyState)
 		state, err := json.Marshal(ks.gauge)
 		if err != nil {
 			return nil, fmt.Errorf("write a baseline of %s: %w", id, err)
 		}
-		all = append(all, savedBaseline{id, t.gauge, ks.key, ks.seen, ks.count, state})
+		all = append(all, savedBaseline{
+			Step: id, Gauge: t.gauge, Key: ks.key, Seen: ks.seen, Count: ks.count, State: state,
+		})
 	}
 	return all, nil
 }
@@ -182,7 +192,8 @@ func (m *Memory) Restore(saved []byte) error {
 		if tables[entry.Step] == nil {
 			tables[entry.Step] = newTable(entry.Gauge)
 		}
-		t, state := tables[entry.Step], &keyState{
+		t := tables[entry.Step]
+		state := &keyState{
 			key:   entry.Key,
 			gauge: gauges[entry.Gauge].make(),
 			seen:  entry.Seen,

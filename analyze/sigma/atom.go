@@ -144,7 +144,9 @@ func commonness(literal string) float64 {
 		c *= 0.6
 	}
 	for _, w := range commonTexts {
-		if strings.Contains(w, literal) || strings.Contains(literal, w) && len(literal) < len(w)+3 {
+		partOfCommon := strings.Contains(w, literal)
+		barelyLonger := len(literal) < len(w)+3 && strings.Contains(literal, w)
+		if partOfCommon || barelyLonger {
 			c = max(c, 0.2)
 		}
 	}

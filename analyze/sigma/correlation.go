@@ -84,7 +84,10 @@ func (s *Set) linkInputs(r *Rule) string {
 		// A rule that feeds a correlation raises no alert of its own, unless the correlation sets generate.
 		source.Silent = source.Silent || !r.Window.Generate
 		source.feeds = append(source.feeds, correlationInput{
-			r, part, source.fieldsFor(r.Window, r.Window.GroupBy), source.fieldsFor(r.Window, r.Window.Fields),
+			correlation: r,
+			ruleIndex:   part,
+			group:       source.fieldsFor(r.Window, r.Window.GroupBy),
+			values:      source.fieldsFor(r.Window, r.Window.Fields),
 		})
 	}
 	return ""

@@ -88,9 +88,11 @@ const lineMax = 4096
 func AlertFromEvent(e *event.Event) *alert.Alert {
 	a := &alert.Alert{Action: "allowed", Count: 1}
 	if e != nil {
-		a.Time, a.Line, a.Entity = e.When(), eventText(e), entity(e)
-		a.Src, a.Dst = endpointOf(e, event.SourceIP, event.SourcePort),
-			endpointOf(e, event.DestinationIP, event.DestinationPort)
+		a.Time = e.When()
+		a.Line = eventText(e)
+		a.Entity = entity(e)
+		a.Src = endpointOf(e, event.SourceIP, event.SourcePort)
+		a.Dst = endpointOf(e, event.DestinationIP, event.DestinationPort)
 		if e.Sequence != 0 {
 			a.Events = []uint64{e.Sequence}
 		}
@@ -101,8 +103,12 @@ func AlertFromEvent(e *event.Event) *alert.Alert {
 func (f *Finding) alert() *alert.Alert {
 	a := AlertFromEvent(f.Event)
 	g := grades[f.Rule.Level]
-	a.Detector, a.Rule, a.Msg, a.Class, a.Severity, a.Grade = alert.Sigma, f.Rule.Key(), f.Rule.Title,
-		sourceText(f.Rule.Source), g.severity, g.grade
+	a.Detector = alert.Sigma
+	a.Rule = f.Rule.Key()
+	a.Msg = f.Rule.Title
+	a.Class = sourceText(f.Rule.Source)
+	a.Severity = g.severity
+	a.Grade = g.grade
 	if t := f.Rule.Techniques(); len(t) > 0 {
 		a.Metadata = map[string][]string{"mitre_technique_id": t}
 	}
@@ -115,7 +121,11 @@ func (f *Finding) alert() *alert.Alert {
 	a.First = a.Time
 	a.Last = a.Time
 	if m := f.Match; m != nil {
-		a.First, a.Last, a.Entity, a.Events = time.Unix(0, m.First).UTC(), time.Unix(0, m.Last).UTC(), f.group(), nil
+		// The alert of a correlation describes the whole group, not only the event that completed it.
+		a.First = time.Unix(0, m.First).UTC()
+		a.Last = time.Unix(0, m.Last).UTC()
+		a.Entity = f.group()
+		a.Events = nil
 		a.Time = a.Last
 		for _, n := range m.Events {
 			if n != 0 {

@@ -91,9 +91,9 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 		clear(ev.atomTriedOn)
 		ev.generation = 1
 	}
-	ev.atomResults, ev.atomTriedOn, ev.triggeredIn = grown(ev.atomResults, len(m.atoms)),
-		grown(ev.atomTriedOn, len(m.atoms)),
-		grown(ev.triggeredIn, len(m.rules))
+	ev.atomResults = grown(ev.atomResults, len(m.atoms))
+	ev.atomTriedOn = grown(ev.atomTriedOn, len(m.atoms))
+	ev.triggeredIn = grown(ev.triggeredIn, len(m.rules))
 	ev.heads = zeroed(ev.heads, len(m.slots))
 	ev.values = zeroed(ev.values, len(e.Fields()))
 	// Link 0 is a placeholder, so that 0 can mark the end of a list.
@@ -124,7 +124,7 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 func isOriginalField(e *event.Event, f *event.Field) bool { return !event.IsReserved(e.NameOf(f)) }
 
 func (ev *Evaluator) link(s slot, field int32) {
-	ev.links = append(ev.links, link{field, ev.heads[s]})
+	ev.links = append(ev.links, link{field: field, next: ev.heads[s]})
 	ev.heads[s] = int32(len(ev.links) - 1)
 }
 

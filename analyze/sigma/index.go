@@ -76,7 +76,7 @@ func (in *index) addGram(literal string, n int32) {
 	in.atomsPerGram[best]++
 	in.grams[best] = append(in.grams[best], n)
 	b := hash(best)
-	in.bits[b>>6] |= 1 << (b & 63)
+	in.bits[b/64] |= 1 << (b % 64)
 }
 
 // hash maps a 4-gram to a position in the bit table by multiplicative hashing.
@@ -100,7 +100,7 @@ func (in *index) lookup(ev *Evaluator, i int32, v []byte) {
 		g := binary.LittleEndian.Uint32(v) << 8
 		for _, c := range v[3:] {
 			g = g>>8 | uint32(c)<<24
-			if b := hash(g); in.bits[b>>6]>>(b&63)&1 != 0 {
+			if b := hash(g); in.bits[b/64]&(1<<(b%64)) != 0 {
 				ev.checkAtoms(in.grams[g], i)
 			}
 		}
@@ -136,7 +136,7 @@ func (m *matcher) trigger(c *cond) ([]int32, float64) {
 			all = append(all, atoms...)
 			sum = sum + r
 		}
-		return all, min(sum, 0.999)
+		return all, min(sum, 0.999) // stay below 1, so that an enclosing AND can still choose these atoms
 	}
 	return nil, 1
 }

@@ -156,23 +156,23 @@ func windowsOrigin(channel string, id uint64) Origin {
 // trafficOrigins are the origins of the sensor's own events, by kind: the logs that Zeek would have written, and the
 // category of the equivalent proxy, web server or resolver logs.
 var trafficOrigins = map[string]Origin{
-	event.KindFlow: {"zeek", "firewall", "conn", true},
-	event.KindHTTP: {"zeek", "proxy,webserver", "http", true},
-	event.KindDNS:  {"zeek", "dns", "dns", true},
-	event.KindTLS:  {"zeek", "", "ssl,x509", true},
-	"smb":          {"zeek", "", "smb_files,smb_mapping", true},
-	"rdp":          {"zeek", "", "rdp", true},
-	"dcerpc":       {"zeek", "", "dce_rpc", true},
-	"krb5":         {"zeek", "", "kerberos", true},
-	"ssh":          {"zeek", "", "ssh", true},
-	"ftp":          {"zeek", "", "ftp", true},
-	"smtp":         {"zeek", "", "smtp", true},
-	"snmp":         {"zeek", "", "snmp", true},
-	event.KindFile: {"zeek", "", "files", true},
-	"mysql":        {"zeek", "database", "mysql", true},
-	"pgsql":        {"zeek", "database", "postgresql", true},
-	"mssql":        {"", "database", "", true},
-	"tns":          {"", "database", "", true},
+	event.KindFlow: {Product: "zeek", Category: "firewall", Service: "conn", Sensor: true},
+	event.KindHTTP: {Product: "zeek", Category: "proxy,webserver", Service: "http", Sensor: true},
+	event.KindDNS:  {Product: "zeek", Category: "dns", Service: "dns", Sensor: true},
+	event.KindTLS:  {Product: "zeek", Service: "ssl,x509", Sensor: true},
+	"smb":          {Product: "zeek", Service: "smb_files,smb_mapping", Sensor: true},
+	"rdp":          {Product: "zeek", Service: "rdp", Sensor: true},
+	"dcerpc":       {Product: "zeek", Service: "dce_rpc", Sensor: true},
+	"krb5":         {Product: "zeek", Service: "kerberos", Sensor: true},
+	"ssh":          {Product: "zeek", Service: "ssh", Sensor: true},
+	"ftp":          {Product: "zeek", Service: "ftp", Sensor: true},
+	"smtp":         {Product: "zeek", Service: "smtp", Sensor: true},
+	"snmp":         {Product: "zeek", Service: "snmp", Sensor: true},
+	event.KindFile: {Product: "zeek", Service: "files", Sensor: true},
+	"mysql":        {Product: "zeek", Category: "database", Service: "mysql", Sensor: true},
+	"pgsql":        {Product: "zeek", Category: "database", Service: "postgresql", Sensor: true},
+	"mssql":        {Category: "database", Sensor: true},
+	"tns":          {Category: "database", Sensor: true},
 }
 
 // zeekLogKinds maps Zeek logs to the equivalent kinds of event.
@@ -279,6 +279,7 @@ func (k sourceKey) origin() Origin {
 	case o.Service == "":
 		o.Service = combinedLogServices[o.Product]
 	case o.Product != "linux" || o.Service == "auditd" || o.Service == "syslog":
+		// There is nothing to add.
 	case more != "":
 		o.Service += "," + more
 	default:
@@ -299,7 +300,10 @@ func (k sourceKey) clone() sourceKey {
 // rulesFor lists the rules that apply to events of an origin.
 func rulesFor(rules []*Rule, o Origin) []*Rule {
 	return slices.DeleteFunc(slices.Clone(rules), func(r *Rule) bool {
-		return !o.matchesSource(r.Source) || o.condition(r) == nil || o.Sensor && !o.hasAllFields(r.Condition)
+		if !o.matchesSource(r.Source) || o.condition(r) == nil {
+			return true
+		}
+		return o.Sensor && !o.hasAllFields(r.Condition)
 	})
 }
 
@@ -309,12 +313,13 @@ func (o Origin) hasAllFields(expr *rule.Expr) bool {
 	if expr.Op != rule.Is {
 		return !slices.ContainsFunc(expr.Of, func(part *rule.Expr) bool { return !o.hasAllFields(part) })
 	}
+	inSchema := func(name string) bool {
+		_, known := event.Lookup(name)
+		return known
+	}
+	// With is the second field of a test that compares two fields.
 	for _, field := range []string{expr.Test.Field, expr.Test.With} {
-		if field != "" &&
-			!slices.ContainsFunc(fieldNames(field, o), func(name string) bool {
-				_, known := event.Lookup(name)
-				return known
-			}) {
+		if field != "" && !slices.ContainsFunc(fieldNames(field, o), inSchema) {
 			return false
 		}
 	}

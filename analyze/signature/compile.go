@@ -110,8 +110,11 @@ func problemRefusal(p *rule.Problem) Refusal {
 // addMirrors adds the second half of each <> rule: the same rule with source and destination swapped.
 func (c *compiler) addMirrors(sigs []*sig) []*sig {
 	for _, s := range sigs[:len(sigs):len(sigs)] {
+		if !s.bothWays {
+			continue
+		}
 		// If source and destination are equal, the rule is its own mirror.
-		if !s.bothWays || reflect.DeepEqual(s.src, s.dst) && reflect.DeepEqual(s.srcPort, s.dstPort) {
+		if reflect.DeepEqual(s.src, s.dst) && reflect.DeepEqual(s.srcPort, s.dstPort) {
 			continue
 		}
 		m := *s

@@ -64,7 +64,9 @@ func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 			continue
 		}
 		for _, s := range sigs {
-			if line.gid != 0 && s.GID != line.gid || line.sid != 0 && s.SID != line.sid {
+			gidMatches := line.gid == 0 || s.GID == line.gid
+			sidMatches := line.sid == 0 || s.SID == line.sid
+			if !gidMatches || !sidMatches {
 				continue
 			}
 			switch {

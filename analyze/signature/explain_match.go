@@ -82,7 +82,9 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 				continue // a bare acknowledgement has nothing to inspect
 			}
 			t := &ruleTrace{target: target, w: w}
-			if t.traceHeader() && t.traceConditions() && t.tracePacketHeaders() && s.payload != nil {
+			// Each stage records its steps in t, and the first one that fails ends the trace.
+			heldSoFar := t.traceHeader() && t.traceConditions() && t.tracePacketHeaders()
+			if heldSoFar && s.payload != nil {
 				e.tracePayload(t)
 			}
 			out = append(out, t)
@@ -118,7 +120,7 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 		txID:   v.Tx.ID(),
 	}
 	if frame, ok := v.Tx.(*proto.Frame); ok {
-		if s.plan(appFrames) == nil || s.parts[0].buffer.frame != (frameKind{app, frame.Name}) {
+		if s.plan(appFrames) == nil || s.parts[0].buffer.frame != (frameKind{app: app, name: frame.Name}) {
 			return nil
 		}
 		app = appFrames
@@ -151,8 +153,9 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 	}
 	for i := range s.txChecks {
 		x := s.txChecks[i].testFor(app)
-		if !t.addCondition(textAt(target.txs, i, s.txChecks[i].name), x.test(w.sideOf(s, v, x.dirs)),
-			"does not hold for this transaction") {
+		keywordText := textAt(target.txs, i, s.txChecks[i].name)
+		held := x.test(w.sideOf(s, v, x.dirs))
+		if !t.addCondition(keywordText, held, "does not hold for this transaction") {
 			return t
 		}
 	}
@@ -189,7 +192,7 @@ func (t *ruleTrace) traceHeader() bool {
 	switch {
 	case s.protos&kindBits[kindOf(p)] == 0:
 		t.headerMismatch = fmt.Sprintf("the packet is %s, the rule asks for %s", protoText(p), r.Proto.Text)
-	case s.protos&protoV4 != 0 && p.IPVersion != 4 || s.protos&protoV6 != 0 && p.IPVersion != 6:
+	case s.excludesIPVersion(p.IPVersion):
 		t.headerMismatch = fmt.Sprintf("the packet is IPv%d, the rule asks for %s", p.IPVersion, r.Proto.Text)
 	case !s.src.Contains(src):
 		t.headerMismatch = fmt.Sprintf("source %s is not in %s", src, r.Src.Text)
@@ -252,12 +255,14 @@ func (t *ruleTrace) traceConditions() bool {
 		!t.addCondition("flow:not_established", w.flow != nil && !w.isEstablished(), "the flow is established") {
 		return false
 	}
-	if s.onlyFrag && !t.addCondition("flow:only_frag", p.Rebuilt, "the packet was not fragmented") ||
-		s.noFrag && !t.addCondition("flow:no_frag", !p.Rebuilt, "the packet was put together from fragments") {
+	if s.onlyFrag && !t.addCondition("flow:only_frag", p.Rebuilt, "the packet was not fragmented") {
 		return false
 	}
-	if s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil &&
-		!t.addCondition("protocol recognition", w.protocolJustDecided(), "not decided on this packet") {
+	if s.noFrag && !t.addCondition("flow:no_frag", !p.Rebuilt, "the packet was put together from fragments") {
+		return false
+	}
+	needsDetection := s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil
+	if needsDetection && !t.addCondition("protocol recognition", w.protocolJustDecided(), "not decided on this packet") {
 		return false
 	}
 	for i, c := range s.checks {
@@ -336,11 +341,14 @@ func (e *Explainer) tracePayload(t *ruleTrace) bool {
 	// Unless the rule asks for packets, a TCP payload is left to the stream if it is part of one, or if the rule
 	// inspects transactions. A rule that matches empty input is also tried on an empty packet that delivered stream
 	// chunks.
-	inspectsPacket := !s.onlyStream &&
-		(s.wantsPacket || !(w.pkt.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())))
-	if inspectsPacket && len(w.payload()) > 0 ||
-		s.matchesEmpty && len(values) > 0 && !w.pkt.Pseudo && !s.onlyStream && s.phase != phaseTx {
-		values, labels = append(values, w.payload()), append(labels, "payload")
+	leftToStream := w.pkt.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())
+	inspectsPacket := !s.onlyStream && (s.wantsPacket || !leftToStream)
+	triesPayload := inspectsPacket && len(w.payload()) > 0
+	deliveredChunks := len(values) > 0 && !w.pkt.Pseudo
+	triesEmptyPacket := s.matchesEmpty && deliveredChunks && !s.onlyStream && s.phase != phaseTx
+	if triesPayload || triesEmptyPacket {
+		values = append(values, w.payload())
+		labels = append(labels, "payload")
 	}
 	if len(values) == 0 {
 		return t.addCondition("payload", false, "nothing new of the stream is visible on this packet")
@@ -445,14 +453,18 @@ func excerpt(s ExplainStep, data []byte, span inspect.Span) ExplainStep {
 	if s.Held && span.From < 0 {
 		return s
 	}
-	from := max(span.From, 0)
-	to := max(span.To, 0)
-	from, to = min(from, len(data)), min(max(to, from), len(data))
-	margin := max((excerptBytes-(to-from))/2, 8)
+	const (
+		minMarginBytes  = 8                // shown before the span, however long the span is
+		maxExcerptBytes = 4 * excerptBytes // a longer span is cut off
+	)
+	// Clamp the span to the data, and center it in an excerpt of excerptBytes.
+	from := min(max(span.From, 0), len(data))
+	to := min(max(span.To, from), len(data))
+	margin := max((excerptBytes-(to-from))/2, minMarginBytes)
 	start := max(from-margin, 0)
 	end := min(start+max(excerptBytes, to-start), len(data))
-	if end-start > 4*excerptBytes {
-		end = start + 4*excerptBytes
+	if end-start > maxExcerptBytes {
+		end = start + maxExcerptBytes
 	}
 	s.Data = slices.Clone(data[start:end])
 	s.Offset = start

@@ -20,6 +20,10 @@ const (
 	onNothing = -2
 )
 
+// fastPatternScore is the score of a content that is marked fast_pattern. Other contents score at most their length,
+// which is always lower.
+const fastPatternScore = 1 << 16
+
 // choosePattern picks the content marked fast_pattern if it is usable, or else the longest. For a rule with both
 // payload and transaction keywords it picks from the payload, where the pattern is seen first.
 func (b *builder) choosePattern() prefilterPattern {
@@ -34,12 +38,11 @@ func (b *builder) choosePattern() prefilterPattern {
 		score := len(pattern)
 		if c == b.fastPattern {
 			pattern = pattern[b.fastPatternRange[0]:b.fastPatternRange[1]]
-			// Outrank every content that is not marked fast_pattern.
-			score = 1 << 16
+			score = fastPatternScore
 		}
 		// A body is long, and most rules on it have a more selective buffer. Prefer other buffers unless fast_pattern
 		// is set.
-		if part >= 0 && b.out.parts[part].buffer.grows && score < 1<<16 {
+		if part >= 0 && b.out.parts[part].buffer.grows && score < fastPatternScore {
 			score /= 2
 		}
 		if score > bestScore {

@@ -42,7 +42,8 @@ func (w *Worker) emitAlerts() {
 			break
 		}
 		switch {
-		case silent || m.sig.NoAlert: // not counted: such matches are easy to provoke, and would hide later alerts
+		case silent || m.sig.NoAlert:
+			// These matches do not count toward the limit. They are easy to provoke, and would hide later alerts.
 		case w.stats.Alerts-alertsBefore >= alertsPerPacketMax:
 			w.stats.Overflow++
 		default:
@@ -50,8 +51,11 @@ func (w *Worker) emitAlerts() {
 		}
 		// As in Suricata, a drop ends detection for the flow: for a rule, if it matched on a stream or transaction, and
 		// for a rate filter always.
-		if w.flow != nil && (action == Drop || action == Reject) && (m.wholeFlow || action != m.sig.Action) {
-			w.state().pass = true
+		if w.flow != nil && (action == Drop || action == Reject) {
+			setByRateFilter := action != m.sig.Action
+			if m.wholeFlow || setByRateFilter {
+				w.state().pass = true
+			}
 		}
 	}
 	clear(w.matched)
@@ -89,7 +93,9 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	for i := range s.thresholds {
 		key := track.MakeKey(s.GID, s.SID, uint8(i+1), s.thresholds[i].By, src, dst, flowID)
 		// Every threshold counts the match, even if an earlier one has already silenced it.
-		silent = !w.shared.thresholds.Pass(&s.thresholds[i], key, now) || silent
+		if !w.shared.thresholds.Pass(&s.thresholds[i], key, now) {
+			silent = true
+		}
 	}
 	for i := range s.rate {
 		r := &s.rate[i]
@@ -181,8 +187,9 @@ func protoName(p *packet.Packet) string {
 
 // fillRoles sets the roles of an alert's endpoints and its outcome, from the rule and the flow.
 func (w *Worker) fillRoles(a *alert.Alert, m *match) {
-	a.Target, a.Home, a.Outcome = alert.ParseSide(m.sig.Target), m.sig.Home,
-		alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
+	a.Target = alert.ParseSide(m.sig.Target)
+	a.Home = m.sig.Home
+	a.Outcome = alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
 	if w.flow != nil {
 		a.Client = alert.SideSource
 		if w.dir == flow.ToClient {

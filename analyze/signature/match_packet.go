@@ -72,9 +72,14 @@ func (w *Worker) gatherCandidates(g *group) {
 // flow, and for a packet that encapsulates another (Carrier). It also returns nil for a direction that is no longer
 // matched in order to shed load (Cut), and for a flow that has become encrypted or bypassed (NoPayload).
 func (w *Worker) payload() []byte {
-	if w.pkt.Pseudo || w.pkt.Carrier ||
-		w.flow != nil && (w.flow.Cut[w.dir] || w.flow.NoPayload && w.pkt.Number > w.flow.NoPayloadAt) {
+	if w.pkt.Pseudo || w.pkt.Carrier {
 		return nil
+	}
+	if w.flow != nil {
+		pastLastInspected := w.flow.NoPayload && w.pkt.Number > w.flow.NoPayloadAt
+		if w.flow.Cut[w.dir] || pastLastInspected {
+			return nil
+		}
 	}
 	return w.pkt.Payload
 }
@@ -103,17 +108,24 @@ func (w *Worker) passesQuickCheck(s *sig) bool {
 // conditionsMatch reports whether the header, the flow options and the other conditions of a rule hold for the packet.
 func (w *Worker) conditionsMatch(s *sig) bool {
 	p := w.pkt
-	if s.protos&protoV4 != 0 && p.IPVersion != 4 || s.protos&protoV6 != 0 && p.IPVersion != 6 {
+	if s.excludesIPVersion(p.IPVersion) {
 		return false
 	}
-	// The rule's protocols must include that of the flow or of the current transaction. The direction must match too,
-	// unless the rule sees both sides.
-	if s.apps != 0 && (w.flow == nil || s.apps&(appBit(w.flow.App)|w.currentTxApp) == 0) ||
-		!s.bothSidesOfTx && !s.dirs.has(w.dir) {
+	// If the rule names application protocols, they must include that of the flow or of the current transaction.
+	if s.apps != 0 {
+		if w.flow == nil || s.apps&(appBit(w.flow.App)|w.currentTxApp) == 0 {
+			return false
+		}
+	}
+	if !s.bothSidesOfTx && !s.dirs.has(w.dir) {
 		return false
 	}
-	if p.Pseudo && (s.realPacket || s.phase == phasePacket && s.payload == nil && !s.addressLike) {
-		return false // a pseudo packet exists only to flush streams and transactions
+	// A pseudo packet exists only to flush streams and transactions, so rules about the packet itself skip it.
+	if p.Pseudo {
+		inspectsHeadersOnly := s.phase == phasePacket && s.payload == nil && !s.addressLike
+		if s.realPacket || inspectsHeadersOnly {
+			return false
+		}
 	}
 	src := p.Src
 	dst := p.Dst
@@ -128,14 +140,28 @@ func (w *Worker) conditionsMatch(s *sig) bool {
 	return w.meetsConditions(s)
 }
 
+// excludesIPVersion reports whether the rule is restricted to an IP version other than the given one.
+func (s *sig) excludesIPVersion(version uint8) bool {
+	if s.protos&protoV4 != 0 && version != 4 {
+		return true
+	}
+	return s.protos&protoV6 != 0 && version != 6
+}
+
 // meetsConditions reports whether the rule's flow keywords and packet checks hold.
 func (w *Worker) meetsConditions(s *sig) bool {
 	p := w.pkt
-	if s.established && !w.isEstablished() || s.notEstablished && (w.flow == nil || w.isEstablished()) {
+	if s.established && !w.isEstablished() {
+		return false
+	}
+	if s.notEstablished && (w.flow == nil || w.isEstablished()) {
 		return false
 	}
 	// Rebuilt means that the packet was reassembled from fragments.
-	if s.onlyFrag && !p.Rebuilt || s.noFrag && p.Rebuilt {
+	if s.onlyFrag && !p.Rebuilt {
+		return false
+	}
+	if s.noFrag && p.Rebuilt {
 		return false
 	}
 	if s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil && !w.protocolJustDecided() {
@@ -182,9 +208,14 @@ func (w *Worker) tryPacket(s *sig) {
 }
 
 func (w *Worker) evaluatePacketRule(s *sig) {
-	if s.phase == phaseTx { // try only the payload keywords; a match is remembered until a transaction completes it
-		hostsMatch := s.bothSidesOfTx || s.src.Contains(w.pkt.Src) && s.dst.Contains(w.pkt.Dst)
-		if w.flow != nil && s.payload != nil && w.passesQuickCheck(s) && hostsMatch && w.payloadMatches(s) {
+	// Of a transaction rule, only the payload keywords are tried here. A match is remembered until a transaction
+	// satisfies the rest of the rule.
+	if s.phase == phaseTx {
+		if w.flow == nil || s.payload == nil {
+			return
+		}
+		hostsMatch := s.bothSidesOfTx || (s.src.Contains(w.pkt.Src) && s.dst.Contains(w.pkt.Dst))
+		if w.passesQuickCheck(s) && hostsMatch && w.payloadMatches(s) {
 			fs := w.state()
 			if !slices.Contains(fs.payloadMatched[w.dir], s.num) {
 				fs.payloadMatched[w.dir] = append(fs.payloadMatched[w.dir], s.num)
@@ -197,10 +228,13 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 	}
 	w.scratch.StartRule()
 	for i := range s.headers {
-		data := s.headers[i].buffer.header(w.pkt)
-		if data == nil ||
-			!s.headers[i].program.Match(&w.scratch,
-				w.buffer(inspect.Buffer{Data: w.transform(s.headers[i].transforms, data)})) {
+		headerPart := &s.headers[i]
+		data := headerPart.buffer.header(w.pkt)
+		if data == nil {
+			return
+		}
+		data = w.transform(headerPart.transforms, data)
+		if !headerPart.program.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
 			return
 		}
 	}
@@ -229,7 +263,8 @@ func (w *Worker) payloadMatches(s *sig) bool {
 				return true
 			}
 		}
-		if s.onlyStream || !s.wantsPacket && s.phase == phaseTx {
+		txRuleOnStream := s.phase == phaseTx && !s.wantsPacket
+		if s.onlyStream || txRuleOnStream {
 			return false
 		}
 	}
@@ -238,8 +273,15 @@ func (w *Worker) payloadMatches(s *sig) bool {
 	if len(data) == 0 {
 		return s.matchesEmpty && len(w.chunks) > 0 && !w.pkt.Pseudo
 	}
-	if w.pkt.Kind == packet.KindTCP && (s.apps != 0 && !w.inStream() || !s.wantsPacket && w.inStream()) {
-		return false // bytes outside the stream are not protocol data, and bytes inside it are inspected there
+	if w.pkt.Kind == packet.KindTCP {
+		// Bytes outside the stream do not count as data of an application protocol.
+		if s.apps != 0 && !w.inStream() {
+			return false
+		}
+		// Bytes inside the stream are inspected there, unless the rule asks for packets.
+		if !s.wantsPacket && w.inStream() {
+			return false
+		}
 	}
 	return s.payload.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data}))
 }

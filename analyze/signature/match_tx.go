@@ -126,9 +126,11 @@ func (w *Worker) evaluateTx(t *txView) {
 	}
 	g := &w.set.txs[t.app][t.Dir]
 	// Do not create state if no rule can apply to this side.
-	if len(g.patternless) == 0 && len(g.fixed) == 0 && len(g.growing) == 0 &&
-		(w.flowState == nil || len(w.flowState.payloadMatched[t.Dir]) == 0) && !hasPendingCandidates(t) {
-		return
+	if len(g.patternless) == 0 && len(g.fixed) == 0 && len(g.growing) == 0 {
+		hasPayloadMatches := w.flowState != nil && len(w.flowState.payloadMatched[t.Dir]) > 0
+		if !hasPayloadMatches && !hasPendingCandidates(t) {
+			return
+		}
 	}
 	t.Now = w.pkt.Time
 	state := w.txStateOf(t)
@@ -165,8 +167,11 @@ func (w *Worker) releaseTxState(t *txView, state *txState) {
 	if !t.Tx.Complete(flow.ToServer) || !t.Tx.Complete(flow.ToClient) {
 		return
 	}
-	if !base.OneSide && !(state.isSideDone(flow.ToServer, t) && state.isSideDone(flow.ToClient, t)) {
-		return
+	if !base.OneSide {
+		bothDone := state.isSideDone(flow.ToServer, t) && state.isSideDone(flow.ToClient, t)
+		if !bothDone {
+			return
+		}
 	}
 	base.Ext = txDone{}
 	if len(w.freeTxStates) < freeTxStatesMax {
@@ -194,16 +199,23 @@ func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress
 	revised := base.Revised[t.Dir]
 	// The parser has changed buffers that were already scanned, so start again.
 	if revised {
-		side.nextFixed, side.nextPatternless, base.Revised[t.Dir] = 0, 0, false
+		side.nextFixed = 0
+		side.nextPatternless = 0
+		base.Revised[t.Dir] = false
 	}
-	for ; side.nextFixed < len(g.fixed) &&
-		(g.fixed[side.nextFixed].field.Need[t.Dir] <= progress || complete); side.nextFixed++ {
-		w.scanTable(&g.fixed[side.nextFixed], t)
+	// Need is the progress that the side must have reached before a buffer is available.
+	for ; side.nextFixed < len(g.fixed); side.nextFixed++ {
+		table := &g.fixed[side.nextFixed]
+		if table.field.Need[t.Dir] > progress && !complete {
+			break
+		}
+		w.scanTable(table, t)
 	}
 	bodyDue := complete
 	for i := range g.growing {
 		if g.growing[i].field.Need[t.Dir] <= progress || complete {
-			bodyDue = w.scanGrowing(g, i, t, side, complete) || bodyDue
+			due := w.scanGrowing(g, i, t, side, complete)
+			bodyDue = bodyDue || due
 		}
 	}
 	side.done = side.done || complete
@@ -259,7 +271,10 @@ func (w *Worker) scanGrowing(g *txGroup, at int, t *txView, side *txSide, comple
 			return due
 		}
 		scanned := side.progressOf(at, i)
-		ended := complete || b.field.Ended != nil && b.field.Ended(&t.View, i)
+		ended := complete
+		if !ended && b.field.Ended != nil {
+			ended = b.field.Ended(&t.View, i)
+		}
 		if scanned.nextScanAt >= 0 && (ended || len(data) >= scanned.nextScanAt) {
 			due = true
 			if len(data) > scanned.seen {
@@ -300,8 +315,13 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 		p := s.plan(t.app)
 		other := t.Dir.Other()
 		// A rule is ready when the side is complete. Before that, the side must have progressed far enough, and a rule
-		// on a body waits until the body is due for a scan, unless it has a late condition.
-		ready := complete || p.need[t.Dir] <= progress && !s.needsCompleteSide && (!p.grows || bodyDue || p.late)
+		// on a body waits until the body is due for a scan. It does not wait if it has a late condition, which is one
+		// that may become true at any later point.
+		ready := complete
+		if !complete && p.need[t.Dir] <= progress && !s.needsCompleteSide {
+			waitsForBody := p.grows && !bodyDue && !p.late
+			ready = !waitsForBody
+		}
 		if s.bothSidesOfTx && ready {
 			// its pattern was found on this side, but the other may be the one that completes it
 			state.sides[other].add(num)
@@ -326,12 +346,20 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 			continue
 		}
 		// The rule did not match. Keep it if more data could still make it match.
-		if !complete && (p.grows || p.late && (p.until == 0 || progress < p.until) || s.payload != nil) ||
-			s.bothSidesOfTx && !t.Tx.Complete(other) {
+		switch {
+		case !complete && (p.grows || p.hasOpenLateCondition(progress) || s.payload != nil):
+			kept = append(kept, num)
+		case s.bothSidesOfTx && !t.Tx.Complete(other):
 			kept = append(kept, num)
 		}
 	}
 	side.candidates = kept
+}
+
+// hasOpenLateCondition reports whether the plan has a condition that may still become true on a side that has reached
+// progress. An until of 0 keeps the condition open to the end of the side.
+func (p *plan) hasOpenLateCondition(progress int) bool {
+	return p.late && (p.until == 0 || progress < p.until)
 }
 
 // clearPayloadMatch forgets that the payload part of a rule has matched, because the next transaction needs its own
@@ -359,7 +387,10 @@ func (w *Worker) txMatches(s *sig, p *plan, t *txView) bool {
 }
 
 func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
-	if !s.bothSidesOfTx && !p.dirs.has(t.Dir) || !w.conditionsMatch(s) {
+	if !s.bothSidesOfTx && !p.dirs.has(t.Dir) {
+		return false
+	}
+	if !w.conditionsMatch(s) {
 		return false
 	}
 	w.scratch.StartRule()
@@ -368,9 +399,11 @@ func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
 		w.scratch.Little, _ = field.DCEOrder(&t.View)
 	}
 	// The payload keywords must have matched earlier in this direction, or match now.
-	if s.payload != nil && !(w.flowState != nil && slices.Contains(w.flowState.payloadMatched[t.Dir], s.num)) &&
-		!w.payloadMatches(s) {
-		return false
+	if s.payload != nil {
+		matchedEarlier := w.flowState != nil && slices.Contains(w.flowState.payloadMatched[t.Dir], s.num)
+		if !matchedEarlier && !w.payloadMatches(s) {
+			return false
+		}
 	}
 	for i := range s.txChecks {
 		x := s.txChecks[i].testFor(t.app)
@@ -382,9 +415,12 @@ func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
 		part := &s.parts[i]
 		f := part.buffer.byApp[t.app]
 		v := w.sideOf(s, t, dirSet(f.Dirs))
-		// A buffer does not count as absent if the response might still have come when the capture ended.
-		if !w.partMatches(part, f, v) ||
-			part.absent && w.flow.State != flow.StateClosed && fieldCatalog.isSilent(t.app, v) {
+		if !w.partMatches(part, f, v) {
+			return false
+		}
+		// A buffer does not count as absent if its side was never sent and the flow is still open: the response might
+		// still have come when the capture ended.
+		if part.absent && w.flow.State != flow.StateClosed && fieldCatalog.isSilent(t.app, v) {
 			return false
 		}
 	}
@@ -412,8 +448,9 @@ func (w *Worker) partMatches(p *part, f *field.Buffer, v *field.View) bool {
 		}
 		present = true
 		data = w.transform(p.transforms, data)
-		// With a plain absent, a value that is present never matches.
-		if !(p.absent && !p.orElse) && p.program.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
+		// With the keyword absent, a value that is present can match only if the rule adds or_else.
+		valueMayMatch := !p.absent || p.orElse
+		if valueMayMatch && p.program.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
 			return true
 		}
 		if !f.Multi {

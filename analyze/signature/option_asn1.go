@@ -84,7 +84,18 @@ const (
 	berVisible   = 26
 	berGeneral   = 27
 	berBMP       = 30
-	doubleMax    = 256 // buffer size for a real number in old, vulnerable parsers
+)
+
+// doubleMax is the size of the buffer for a real number in old, vulnerable parsers.
+const doubleMax = 256
+
+// Bit fields of the BER encoding (X.690).
+const (
+	berClassMask        = 0xc0 // in the identifier; 0 is the universal class
+	berConstructedBit   = 0x20 // in the identifier; the element contains other elements
+	berTagMask          = 0x1f // in the identifier; all ones means that the tag follows in further bytes
+	berIndefiniteLength = 0x80 // the whole length byte; the element ends with an end-of-contents element
+	berRealFormatMask   = 0xc0 // in the first byte of a real number; 0 is the text form
 )
 
 // matches parses complete elements one after the other and reports whether any has an anomaly. It stops at the first
@@ -96,7 +107,8 @@ func (c *asn1Check) matches(data []byte) bool {
 		if !ok {
 			return hit
 		}
-		hit, data = hit || found, rest
+		hit = hit || found
+		data = rest
 		if len(data) == 0 {
 			return hit
 		}
@@ -115,10 +127,13 @@ func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) 
 	if !ok {
 		return nil, false, false
 	}
-	indefinite := data[idLen] == 0x80 // ends with an end-of-contents element
+	indefinite := data[idLen] == berIndefiniteLength
 	body := data[idLen+lengthLen:]
 	descend := universal && constructed && (tag == berSequence || tag == berSet)
-	if indefinite && !constructed || length > uint64(len(body)) {
+	if indefinite && !constructed {
+		return nil, false, false
+	}
+	if length > uint64(len(body)) {
 		return nil, false, false
 	}
 	if !indefinite {
@@ -131,6 +146,8 @@ func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) 
 		}
 		return rest, hit || c.overflows(tag, body), berIsValid(tag, body)
 	}
+	// Parse the children. An element of indefinite length must be parsed to find its end, but anomalies in its
+	// children count only if it is a sequence or a set.
 	for indefinite || len(body) > 0 {
 		if indefinite && len(body) >= 2 && body[0] == berEnd && body[1] == 0 {
 			return body[2:], hit, true
@@ -140,7 +157,9 @@ func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) 
 		if !ok {
 			return nil, false, false
 		}
-		hit = hit || found && descend
+		if found && descend {
+			hit = true
+		}
 	}
 	return rest, hit, true
 }
@@ -151,9 +170,11 @@ func (c *asn1Check) overflows(tag uint32, body []byte) bool {
 	case len(body) == 0:
 		return false
 	case tag == berBitString:
-		return c.bitString && int(body[0]) > 8*len(body)
+		unusedBits := int(body[0])
+		return c.bitString && unusedBits > 8*len(body)
 	case tag == berReal:
-		return c.double && body[0]&0xc0 == 0 && len(body) > doubleMax
+		isText := body[0]&berRealFormatMask == 0
+		return c.double && isText && len(body) > doubleMax
 	}
 	return false
 }
@@ -175,15 +196,17 @@ func berIsValid(tag uint32, body []byte) bool {
 		return all(func(c byte) bool { return c == ' ' || digit(c) })
 	case berPrintable:
 		return all(func(c byte) bool {
-			return digit(c) || c|0x20 >= 'a' && c|0x20 <= 'z' || strings.IndexByte(" '()+,-./:=?", c) >= 0
+			lower := c | 0x20 // maps an ASCII capital to lower case
+			isLetter := lower >= 'a' && lower <= 'z'
+			return digit(c) || isLetter || strings.IndexByte(" '()+,-./:=?", c) >= 0
 		})
 	case berIA5, berT61, berVideotex, berGraphic, berGeneral:
 		return all(func(c byte) bool { return c < 0x80 })
 	case berVisible:
 		return all(func(c byte) bool { return c >= ' ' && c < 0x7f })
-	case berUTCTime:
+	case berUTCTime: // begins with the ten digits YYMMDDhhmm
 		return len(body) > 10 && !slices.ContainsFunc(body[:10], func(c byte) bool { return !digit(c) })
-	case berTime:
+	case berTime: // begins with the twelve digits YYYYMMDDhhmm
 		return len(body) > 12 && !slices.ContainsFunc(body[:12], func(c byte) bool { return !digit(c) })
 	case berBMP:
 		return len(body)%2 == 0
@@ -196,12 +219,13 @@ func berIdentifier(data []byte) (idLen int, tag uint32, constructed, universal b
 	if len(data) == 0 {
 		return 0, 0, false, false
 	}
-	constructed = data[0]&0x20 != 0
-	universal = data[0]&0xc0 == 0
-	tag = uint32(data[0] & 0x1f)
-	if tag != 0x1f {
+	constructed = data[0]&berConstructedBit != 0
+	universal = data[0]&berClassMask == 0
+	tag = uint32(data[0] & berTagMask)
+	if tag != berTagMask {
 		return 1, tag, constructed, universal
 	}
+	// The tag follows in up to four bytes of seven bits each. The high bit is set in all but the last.
 	tag = 0
 	for i := 1; i < len(data) && i < 5; i++ {
 		tag = tag<<7 | uint32(data[i]&0x7f)

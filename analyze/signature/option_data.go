@@ -143,9 +143,9 @@ func (b *builder) openDataset(d datasetSpec) (*dataset.Set, error) {
 func loadDataset(set *dataset.Set, text string, d datasetSpec) error {
 	switch d.format {
 	case "json":
-		return set.LoadJSON(text, d.valueKey, d.arrayKey, false)
+		return set.LoadJSON(text, d.valueKey, d.arrayKey, false) // one JSON document
 	case "jsonline", "ndjson":
-		return set.LoadJSON(text, d.valueKey, "", true)
+		return set.LoadJSON(text, d.valueKey, "", true) // one JSON object on each line
 	}
 	return set.Load(text, d.scored)
 }
@@ -173,12 +173,14 @@ func optDataset(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
+	wantMember := command == "isset"
 	if spec.subdomains {
-		if d.Kind != dataset.String || command != "isset" && command != "isnotset" {
+		isLookup := command == "isset" || command == "isnotset"
+		if d.Kind != dataset.String || !isLookup {
 			return errorAt(0, "match subdomain needs isset or isnotset, and type string")
 		}
-		b.addStep(&inspect.Check{Test: func(data []byte) bool { return d.HasDomain(data) == (command == "isset") }},
-			false)
+		test := func(data []byte) bool { return d.HasDomain(data) == wantMember }
+		b.addStep(&inspect.Check{Test: test}, false /* relative */)
 		return nil
 	}
 	b.addStep(&inspect.Check{Test: func(data []byte) bool {
@@ -188,9 +190,9 @@ func optDataset(b *builder, o rule.Option) error {
 		case "unset":
 			return d.Remove(data)
 		}
-		_, ok := d.Has(data)
-		return d.IsValidValue(data) && ok == (command == "isset")
-	}}, false)
+		_, isMember := d.Has(data)
+		return d.IsValidValue(data) && isMember == wantMember
+	}}, false /* relative */)
 	return nil
 }
 
@@ -223,6 +225,6 @@ func optDatarep(b *builder, o rule.Option) error {
 	b.addStep(&inspect.Check{Test: func(data []byte) bool {
 		rep, ok := d.Has(data)
 		return ok && cond.Match(uint64(rep))
-	}}, false)
+	}}, false /* relative */)
 	return nil
 }

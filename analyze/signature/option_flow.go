@@ -73,11 +73,13 @@ func optFlow(b *builder, o rule.Option) error {
 			return errorAt(strings.Index(o.Value, word), "%q is no state of a flow", strings.TrimSpace(word))
 		}
 	}
+	// The error for stream and packet inspection together is raised only if this option names one of them.
+	inspectsBoth := s.wantsStream && s.wantsPacket && s.protos == protoTCP
+	streamConflict := inspectsBoth && strings.Contains(o.Value, "_stream")
 	switch {
 	case dirs == bothDirs:
 		return errorAt(0, "a flow cannot go both ways at once")
-	case s.established && s.notEstablished,
-		s.wantsStream && s.wantsPacket && s.protos == protoTCP && strings.Contains(o.Value, "_stream"):
+	case s.established && s.notEstablished, streamConflict:
 		return errorAt(0, "states exclude each other")
 	case dirs != 0 && s.bothSidesOfTx:
 		return errorAt(0, "a => rule sees both directions")
@@ -138,8 +140,8 @@ func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) e
 			if w.flow == nil {
 				return false
 			}
-			up := cond.Match(get(&w.flow.Count[0]))
-			down := cond.Match(get(&w.flow.Count[1]))
+			up := cond.Match(get(&w.flow.Count[flow.ToServer]))
+			down := cond.Match(get(&w.flow.Count[flow.ToClient]))
 			switch side {
 			case "toserver":
 				return up
@@ -176,9 +178,15 @@ func optTCPSession(b *builder, o rule.Option) error {
 		if w.flow == nil || w.flow.TCP == nil || w.pkt.Kind != packet.KindTCP {
 			return false
 		}
-		state, up := w.flow.TCP.State, w.flow.Established()
-		return setup && !up || established && up ||
-			closing && state > stream.StateEstablished && state != stream.StateClosed
+		isEstablished := w.flow.Established()
+		if setup && !isEstablished {
+			return true
+		}
+		if established && isEstablished {
+			return true
+		}
+		state := w.flow.TCP.State
+		return closing && state > stream.StateEstablished && state != stream.StateClosed
 	})
 	return nil
 }
@@ -210,7 +218,10 @@ func optAppProto(b *builder, o rule.Option) error {
 	for _, word := range words[1:] {
 		if word == "exact" {
 			exact = true
-		} else if get = appModes[word]; get == nil {
+			continue
+		}
+		get = appModes[word]
+		if get == nil {
 			return errorAt(len(words[0])+1, "mode %q is not known", word)
 		}
 	}
@@ -236,7 +247,8 @@ func optAppProto(b *builder, o rule.Option) error {
 		if negated && one == flow.AppUnknown && other == flow.AppUnknown {
 			return false // an undetected protocol does not count as a different one
 		}
-		return (want.has(one) || want.has(other)) != negated
+		listed := want.has(one) || want.has(other)
+		return listed != negated
 	})
 	return nil
 }

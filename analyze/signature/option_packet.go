@@ -95,7 +95,7 @@ func packetKeywords() map[string]keyword {
 		"fragoffset": {
 			value: valueNeeded,
 			parse: packetNumberKeyword(8191, hasFragOff, func(p *packet.Packet) uint64 {
-				return uint64(p.FragOff / 8)
+				return uint64(p.FragOff / 8) // rules count in units of 8 bytes, as the header does
 			}),
 		},
 		"ip_proto": {value: valueNeeded, parse: optIPProto, addressOK: true},
@@ -117,14 +117,30 @@ func packetKeywords() map[string]keyword {
 func hasIP(p *packet.Packet) bool { return p.IPVersion != 0 }
 func isV4(p *packet.Packet) bool  { return p.IPVersion == 4 }
 func hasFragOff(p *packet.Packet) bool {
-	return p.IPVersion == 4 || p.IPVersion == 6 && p.ExtHdrs&packet.ExtFragment != 0
+	if p.IPVersion == 6 {
+		return p.ExtHdrs&packet.ExtFragment != 0
+	}
+	return p.IPVersion == 4
 }
+
+// icmpv6PacketTooBig is the type of the ICMPv6 message that carries an MTU.
+const icmpv6PacketTooBig = 2
+
+// The flags of an IPv4 header, as optFragBits encodes them.
+const (
+	fragBitMore = 1 << iota
+	fragBitDont
+	fragBitReserved
+)
+
 func isICMP(p *packet.Packet) bool    { return p.IsICMP() }
 func isTCP(p *packet.Packet) bool     { return p.Kind == packet.KindTCP }
 func hasICMPID(p *packet.Packet) bool { return p.IsICMP() && p.ICMP.HasID }
 func hasMSS(p *packet.Packet) bool    { return p.Kind == packet.KindTCP && p.TCP.Options.HasMSS }
 func hasWScale(p *packet.Packet) bool { return p.Kind == packet.KindTCP && p.TCP.Options.HasWScale }
-func isTooBig(p *packet.Packet) bool  { return p.Kind == packet.KindICMPv6 && p.ICMP.Type == 2 }
+func isTooBig(p *packet.Packet) bool {
+	return p.Kind == packet.KindICMPv6 && p.ICMP.Type == icmpv6PacketTooBig
+}
 
 // addPacketCheck adds a condition on the packet itself. The pseudo packet at a flow's end never meets it.
 func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
@@ -213,7 +229,10 @@ func optFlags(b *builder, o rule.Option) error {
 		have := p.TCP.Flags &^ skip
 		switch mode {
 		case '!':
-			return have&want != want || want == 0 && have != 0
+			if want == 0 { // "!0" means that some flag is set
+				return have != 0
+			}
+			return have&want != want
 		case '*':
 			return have&want != 0
 		case '+':
@@ -238,7 +257,7 @@ func passesFlagGroups(have, want uint8) bool {
 
 func toUpperRune(c rune) rune {
 	if c >= 'a' && c <= 'z' {
-		return c - 0x20
+		return c - 'a' + 'A'
 	}
 	return c
 }
@@ -255,11 +274,11 @@ func optFragBits(b *builder, o rule.Option) error {
 				mode = byte(c)
 			}
 		case 'M':
-			want |= 1
+			want |= fragBitMore
 		case 'D':
-			want |= 2
+			want |= fragBitDont
 		case 'R':
-			want |= 4
+			want |= fragBitReserved
 		case ' ':
 		default:
 			return errorAt(i, "%q is no fragment bit", c)
@@ -271,13 +290,13 @@ func optFragBits(b *builder, o rule.Option) error {
 		}
 		var have uint8
 		if p.MoreFrags {
-			have |= 1
+			have |= fragBitMore
 		}
 		if p.DontFrag {
-			have |= 2
+			have |= fragBitDont
 		}
 		if p.Reserved {
-			have |= 4
+			have |= fragBitReserved
 		}
 		switch mode {
 		case '!':
@@ -459,15 +478,23 @@ func optVLAN(b *builder, o rule.Option) error {
 		return errorAt(len(text)+1, "layer %q is not 0 to 2, -1 to -3, any or all", layer)
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
-		if layer == "any" || layer == "all" {
+		switch layer {
+		case "any":
 			for _, id := range p.VLAN[:p.VLANs] {
-				// The first match decides "any", and the first mismatch decides "all".
-				if cond.Match(uint64(id)) != (layer == "all") {
-					return layer == "any"
+				if cond.Match(uint64(id)) {
+					return true
 				}
 			}
-			return layer == "all" && p.VLANs > 0
+			return false
+		case "all":
+			for _, id := range p.VLAN[:p.VLANs] {
+				if !cond.Match(uint64(id)) {
+					return false
+				}
+			}
+			return p.VLANs > 0
 		}
+		// A negative index counts back from the last layer.
 		at := index
 		if at < 0 {
 			at += p.VLANs

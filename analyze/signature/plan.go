@@ -43,7 +43,8 @@ func (b *builder) addList(l *stepList) error {
 	switch {
 	case l.buffer == nil:
 		b.out.payload = program
-		b.out.anchored, b.out.usesAbsoluteOffsets = hasDepth(program), program.UsesAbsoluteOffsets()
+		b.out.anchored = hasDepth(program)
+		b.out.usesAbsoluteOffsets = program.UsesAbsoluteOffsets()
 		b.out.matchesEmpty = program.Match(&inspect.Scratch{}, &inspect.Buffer{})
 	case l.buffer.header != nil:
 		b.out.realPacket = true
@@ -74,7 +75,7 @@ func (b *builder) plan() (keyword string, err error) {
 	}
 	apps := b.txApps
 	if apps == 0 {
-		apps = ^appSet(0)
+		apps = ^appSet(0) // the header names no protocol, so begin with all of them
 	}
 	for i := range s.parts {
 		bf := s.parts[i].buffer
@@ -155,12 +156,13 @@ func (b *builder) planFor(app flow.App) (p plan, badKeyword string) {
 		if !require(s.txChecks[i].name, t.dirs, t.need) {
 			return p, badKeyword
 		}
-		switch {
-		// A late test may become true later, so the plan is retried until the last of these tests stops. An until of 0
-		// means the end of the side.
-		case !t.late:
+		if !t.late {
 			continue
-		case !p.late:
+		}
+		// A late test is one that may become true after its first evaluation, up to the progress until. The plan is
+		// retried as long as any such test is. An until of 0 means the end of the side.
+		switch {
+		case !p.late: // the plan's first late test
 			p.until = t.until
 		case p.until == 0 || t.until == 0:
 			p.until = 0
@@ -184,7 +186,10 @@ func (b *builder) classify() (keyword string, err error) {
 		for i := range s.parts {
 			p := &s.parts[i]
 			// Absence, and conditions on the end of a growing buffer, can be decided only when the side is complete.
-			s.needsCompleteSide = s.needsCompleteSide || p.absent || p.buffer.grows && needsEnd(p.program)
+			dependsOnEnd := p.buffer.grows && needsEnd(p.program)
+			if p.absent || dependsOnEnd {
+				s.needsCompleteSide = true
+			}
 		}
 		for i := range s.txChecks {
 			s.needsCompleteSide = s.needsCompleteSide || s.txChecks[i].needsCompleteSide
@@ -197,8 +202,9 @@ func (b *builder) classify() (keyword string, err error) {
 	s.phase = phasePacket
 	// not for transaction rules, which are also evaluated on the pseudo packet that completes a transaction
 	s.realPacket = s.realPacket || b.hasStreamSize
-	s.protocolDetectionOnly = b.hasAppProto && s.payload == nil && len(s.headers) == 0 && b.isProtocolOnly()
-	if s.payload == nil && len(s.headers) == 0 && !b.needsPerPacketCheck && b.isAddressOnly() {
+	inspectsBytes := s.payload != nil || len(s.headers) > 0
+	s.protocolDetectionOnly = b.hasAppProto && !inspectsBytes && b.isProtocolOnly()
+	if !inspectsBytes && !b.needsPerPacketCheck && b.isAddressOnly() {
 		// As in Suricata, rules with negated addresses are evaluated on every packet.
 		s.addressLike = s.src.Negated() || s.dst.Negated()
 		if !s.addressLike {
@@ -239,8 +245,12 @@ func (b *builder) isAddressOnly() bool {
 // for every packet.
 func (b *builder) isProtocolOnly() bool {
 	s := b.out
-	if s.apps != 0 || s.protos&protoPkt != 0 || s.established || s.notEstablished || s.onlyStream || s.wantsPacket ||
-		s.noFrag || s.onlyFrag {
+	if s.apps != 0 || s.protos&protoPkt != 0 {
+		return false
+	}
+	testsFlowState := s.established || s.notEstablished
+	selectsPackets := s.onlyStream || s.wantsPacket || s.noFrag || s.onlyFrag
+	if testsFlowState || selectsPackets {
 		return false
 	}
 	for _, o := range b.src.Options {

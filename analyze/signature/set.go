@@ -56,7 +56,16 @@ func kindOf(p *packet.Packet) packetKind {
 	return kindOther
 }
 
+// appsMax is the number of application protocols that an appSet, and each table indexed by protocol, can hold.
 const appsMax = 64
+
+// The payload patterns of a group are divided into three slots, by the data that they are searched in.
+const (
+	packetSlot     = iota // the payload of every packet
+	unstreamedSlot        // the payload of packets that are in no stream
+	streamSlot            // stream chunks
+	slotsPerGroup
+)
 
 // txGroup holds the rules and prefilters for the transactions of one protocol and direction.
 type txGroup struct {
@@ -123,7 +132,7 @@ func (s *Set) Rules(visit func(m *Meta)) {
 // assembler builds the tables of a set.
 type assembler struct {
 	set      *Set
-	slots    [kindCount][2][3]slot // packet, unstreamed, stream
+	slots    [kindCount][2][slotsPerGroup]slot // by packet kind and direction
 	patterns map[tableKey]*prefilter.Builder
 	parts    map[tableKey]part
 }
@@ -213,23 +222,22 @@ func (a *assembler) addPayload(s *sig, pattern prefilterPattern) {
 		inPacket.to = s.dsizeMax
 	}
 	a.eachGroup(s, func(_ *group, kind packetKind, dir int) {
-		// Slot 0 scans every packet, slot 1 only packets that are in no stream, and slot 2 stream chunks.
 		slots := &a.slots[kind][dir]
 		if kind != kindTCP {
-			slots[0].add(s, inPacket)
+			slots[packetSlot].add(s, inPacket)
 			return
 		}
 		if s.phase == phaseTx {
-			slots[2].add(s, pattern)
+			slots[streamSlot].add(s, pattern)
 			return
 		}
 		if s.wantsPacket {
-			slots[0].add(s, inPacket)
+			slots[packetSlot].add(s, inPacket)
 		} else {
-			slots[1].add(s, pattern)
+			slots[unstreamedSlot].add(s, pattern)
 		}
 		if s.wantsStream {
-			slots[2].add(s, pattern)
+			slots[streamSlot].add(s, pattern)
 		}
 	})
 }
@@ -242,10 +250,11 @@ func (a *assembler) addTx(s *sig, p *part, pattern prefilterPattern) {
 		f := p.buffer.byApp[pl.app]
 		for dir := range 2 {
 			d := flow.Direction(dir)
-			if !f.Dirs.Has(d) || !s.bothSidesOfTx && !pl.dirs.has(d) {
+			ruleInspectsSide := s.bothSidesOfTx || pl.dirs.has(d)
+			if !f.Dirs.Has(d) || !ruleInspectsSide {
 				continue
 			}
-			key := tableKey{pl.app, d, p.buffer.name, p.transformNames}
+			key := tableKey{app: pl.app, dir: d, name: p.buffer.name, transformNames: p.transformNames}
 			b := a.patterns[key]
 			if b == nil {
 				b = &prefilter.Builder{}
@@ -273,7 +282,12 @@ func (a *assembler) finish() {
 	for kind := range a.slots {
 		for dir := range a.slots[kind] {
 			g := &a.set.groups[kind][dir]
-			for i, to := range []**slot{&g.packet, &g.unstreamed, &g.stream} {
+			groupFields := [slotsPerGroup]**slot{
+				packetSlot:     &g.packet,
+				unstreamedSlot: &g.unstreamed,
+				streamSlot:     &g.stream,
+			}
+			for i, to := range groupFields {
 				if s := a.slots[kind][dir][i]; len(s.entries) > 0 {
 					s.number = slots
 					s.tcp = packetKind(kind) == kindTCP

@@ -106,7 +106,7 @@ func classifyPorts(sets []*address.Ports) portClasses {
 // add registers a rule's pattern.
 func (s *slot) add(x *sig, pattern prefilterPattern) {
 	if p, ok := prefilter.Prepare(pattern.pattern, x.num, pattern.from, pattern.to); ok {
-		s.entries = append(s.entries, slotEntry{p, x})
+		s.entries = append(s.entries, slotEntry{pattern: p, sig: x})
 	}
 }
 
@@ -182,22 +182,29 @@ func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 	n := 0
 	for i := range s.entries {
 		x := s.entries[i].sig
-		// a transaction rule's flow keyword is checked later
+		// Outside established flows, leave out the packet rules that require one. The flow keyword of a transaction
+		// rule is checked later.
 		if k&notEstablished != 0 && x.established && x.phase == phasePacket {
 			continue
 		}
-		if (x.apps == 0 || app != flow.AppUnknown && x.apps&appBit(app) != 0) && x.dstPort.Contains(dst) &&
-			x.srcPort.Contains(src) {
+		if x.apps != 0 && (app == flow.AppUnknown || x.apps&appBit(app) == 0) {
+			continue
+		}
+		if x.dstPort.Contains(dst) && x.srcPort.Contains(src) {
 			memberBits[i/8] |= 1 << (i % 8)
 			n++
 		}
 	}
-	mk := membersKey{s, string(memberBits)}
+	mk := membersKey{slot: s, members: string(memberBits)}
 	found, ok := t.members[mk]
 	if !ok {
 		// build calls the function once for each entry, in order.
-		i := -1
-		found = s.build(&t.cache, n, func(*sig) bool { i++; return memberBits[i/8]>>(i%8)&1 != 0 })
+		next := 0
+		found = s.build(&t.cache, n, func(*sig) bool {
+			isMember := memberBits[next/8]&(1<<(next%8)) != 0
+			next++
+			return isMember
+		})
 		t.members[mk] = found
 	}
 	t.classes[k] = found
@@ -234,7 +241,8 @@ func (w *Worker) tableFor(s *slot) *prefilter.Table {
 	// Fibonacci hashing maps the key to a cache entry.
 	r := &w.recent[k*0x9E3779B97F4A7C15>>(64-recentBits)]
 	if r.key != k {
-		*r = recentTable{k, w.classTable(s, s.key(app, s.dst.class(w.pkt.DstPort), s.src.class(w.pkt.SrcPort))|state)}
+		class := s.key(app, s.dst.class(w.pkt.DstPort), s.src.class(w.pkt.SrcPort)) | state
+		*r = recentTable{key: k, table: w.classTable(s, class)}
 	}
 	return r.table
 }

@@ -116,7 +116,9 @@ func Describe(name string, data []byte) Part {
 	sum := sha256.Sum256(data)
 	// control and bidi characters in a name could reorder the line that shows it
 	shown := strings.Map(func(r rune) rune {
-		if r < ' ' || r >= 0x7f && r < 0xa0 || r >= '\u202a' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069' {
+		isControl := r < ' ' || (r >= 0x7f && r < 0xa0)
+		isBidi := (r >= '\u202a' && r <= '\u202e') || (r >= '\u2066' && r <= '\u2069')
+		if isControl || isBidi {
 			return '\ufffd'
 		}
 		return r
@@ -129,14 +131,15 @@ func Describe(name string, data []byte) Part {
 func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
 	part := Describe(p.Name, p.Data)
 	// Describe is used here only to sanitize the type's text.
-	part.Depth, part.Type = p.Depth, Describe(p.Type[:min(len(p.Type), nameMax)], nil).Name
+	part.Type = Describe(p.Type[:min(len(p.Type), nameMax)], nil).Name
+	part.Depth = p.Depth
 	// Harmless lists the files that a person has cleared.
 	if slices.Contains(k.Harmless, part.SHA256) {
 		return subtree{parts: []Part{part}}
 	}
 	// Sort the children by score and then by the number of parts that could not be read, highest first.
-	slices.SortStableFunc(inner, func(a, tree subtree) int {
-		return cmp.Or(tree.score-a.score, tree.unreadParts-a.unreadParts)
+	slices.SortStableFunc(inner, func(a, b subtree) int {
+		return cmp.Or(b.score-a.score, b.unreadParts-a.unreadParts)
 	})
 	if len(inner) > 0 {
 		tree.traits = inner[0].traits
@@ -152,7 +155,7 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
 			part.Reasons = append(part.Reasons, reason)
 		}
 	}
-	slices.SortStableFunc(part.Reasons, func(a, tree Reason) int { return tree.Weight - a.Weight })
+	slices.SortStableFunc(part.Reasons, func(a, b Reason) int { return b.Weight - a.Weight })
 	for _, r := range part.Reasons {
 		if !slices.Contains(tree.traits, r.Trait) {
 			tree.traits = append(tree.traits, r.Trait)

@@ -28,7 +28,8 @@ func fuzzyHash(data []byte) string {
 	}
 	defer func() { _ = recover() }() // the library divides by zero if a file has too few distinct bytes
 	h, err := tlsh.HashBytes(data)
-	if err != nil || strings.Count(h.String(), "0") > 50 {
+	const maxZeroDigits = 50 // of 70; a hash with more carries too little information to compare
+	if err != nil || strings.Count(h.String(), "0") > maxZeroDigits {
 		return ""
 	}
 	return "T1" + strings.ToUpper(h.String())
@@ -49,7 +50,8 @@ func parseFuzzy(text string) *tlsh.Tlsh {
 func Distance(a, b string) int {
 	x, y := parseFuzzy(a), parseFuzzy(b)
 	if x == nil || y == nil {
-		return 1000
+		const missingHashDistance = 1000
+		return missingHashDistance
 	}
 	return x.Diff(y)
 }
@@ -61,7 +63,9 @@ func (k *Knowledge) nearestFamily(hash string) (name string, r Reason) {
 		return "", r
 	}
 	for _, m := range k.members {
-		if d := h.Diff(m.hash); d < nearest || d == nearest && m.family < name {
+		d := h.Diff(m.hash)
+		winsTie := d == nearest && m.family < name // makes the result independent of the order of members
+		if d < nearest || winsTie {
 			name = m.family
 			nearest = d
 		}

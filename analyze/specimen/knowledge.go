@@ -162,17 +162,20 @@ func normalizeScript(text []byte) []byte {
 		case '+', '&', '.':
 			// Drop a concatenation operator between two quotes, as in "po" + "wer". The second quote must follow within
 			// 8 bytes.
-			if next := bytes.TrimLeft(text[i+1:min(len(text), i+9)],
-				" _\r\n"); quoted && len(next) > 0 && (next[0] == '"' || next[0] == '\'') {
-				i = min(len(text), i+9) - len(next) - 1
+			end := min(len(text), i+1+8)
+			next := bytes.TrimLeft(text[i+1:end], " _\r\n")
+			quoteFollows := len(next) > 0 && (next[0] == '"' || next[0] == '\'')
+			if quoted && quoteFollows {
+				i = end - len(next) - 1 // the next iteration reads the second quote
 				continue
 			}
 		case '/':
 			// Drop a /* */ comment of up to 16 bytes.
-			if rest := text[i:min(len(text), i+16)]; bytes.HasPrefix(rest, []byte("/*")) &&
-				bytes.Contains(rest[2:], []byte("*/")) {
-				i += bytes.Index(rest[2:], []byte("*/")) + 3
-				continue
+			if rest, ok := bytes.CutPrefix(text[i:min(len(text), i+16)], []byte("/*")); ok {
+				if length := bytes.Index(rest, []byte("*/")); length >= 0 {
+					i += len("/*") + length + len("*/") - 1 // the comment's last byte
+					continue
+				}
 			}
 		}
 		quoted = false
@@ -188,11 +191,14 @@ func (k *Knowledge) reasons(p *dissect.Part) (list []Reason) {
 	text := normalizeScript(p.Text)
 	for i := range k.Traits {
 		t := &k.Traits[i]
-		if len(t.In) > 0 && !slices.Contains(t.In, p.Kind) || !isSubset(t.Facts, p.Facts) {
+		appliesToKind := len(t.In) == 0 || slices.Contains(t.In, p.Kind)
+		if !appliesToKind || !isSubset(t.Facts, p.Facts) {
 			continue
 		}
 		if words, ok := t.find(text); ok {
-			list = append(list, Reason{t.ID, t.Weight, t.EN, t.ZH, t.Technique, words})
+			list = append(list, Reason{
+				Trait: t.ID, Weight: t.Weight, EN: t.EN, ZH: t.ZH, Technique: t.Technique, Words: words,
+			})
 		}
 	}
 	return list

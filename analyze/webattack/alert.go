@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/webattack/syntax"
@@ -28,8 +29,8 @@ func isSecretName(name string) bool {
 	n := copy(low[:], name)
 	for i, c := range low[:n] {
 		// Convert ASCII upper case to lower case. The byte subtraction wraps around for smaller characters.
-		if c-'A' < 26 {
-			low[i] = c | 0x20
+		if 'A' <= c && c <= 'Z' {
+			low[i] = c + ('a' - 'A')
 		}
 	}
 	return containsAny(unsafeString(low[:n]), secretWords)
@@ -38,7 +39,8 @@ func isSecretName(name string) bool {
 // excerpt returns the text of an attack from offset start. It omits the text before start, which is the user's own
 // data, and stops at a password that follows.
 func excerpt(value string, start int) string {
-	value = value[start:min(start+4*excerptMax, len(value))]
+	value = value[start:min(start+utf8.UTFMax*excerptMax, len(value))]
+	// Look for a secret's name before '=', ':' or the '>' of an XML tag, and cut off the value that follows.
 	for i := range len(value) {
 		if value[i] != '=' && value[i] != ':' && value[i] != '>' {
 			continue
@@ -154,7 +156,8 @@ func (f *finding) newAlert(at time.Time, request string, status int, v verdict) 
 	zh := []string{explanation.ZH}
 	en := []string{explanation.EN}
 	if f.excerpt != "" && f.Class != syntax.Smuggling {
-		zh, en = append(zh, "攻击内容："+f.excerpt), append(en, alert.PayloadPrefix+f.excerpt)
+		zh = append(zh, "攻击内容："+f.excerpt)
+		en = append(en, alert.PayloadPrefix+f.excerpt)
 	}
 	switch {
 	case status == 0:

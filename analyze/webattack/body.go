@@ -18,7 +18,7 @@ func (s *scanner) scanBody(body, contentType string) {
 	switch {
 	case isUTF16(body) || strings.HasPrefix(body, gzipMagic):
 		s.scanValue(body)
-	case isBinary(body, 256):
+	case isBinary(body, binarySniffBytes):
 		s.scanBinary(body)
 		if isForm {
 			s.scanPairs(body)
@@ -35,6 +35,10 @@ func (s *scanner) scanBody(body, contentType string) {
 	}
 }
 
+// binarySniffBytes is how many leading bytes decide whether content is binary.
+const binarySniffBytes = 256
+
+// looksLikeForm reports whether body begins with "name=" and has no white space inside.
 func looksLikeForm(body string) bool {
 	name, _, has := strings.Cut(body[:min(len(body), 64)], "=")
 	return has && name != "" && isPlainName(name) && !strings.ContainsAny(strings.TrimSpace(body), " \n")
@@ -64,15 +68,24 @@ func (s *scanner) scanDocument(text string) bool {
 func (s *scanner) scanXMLBody(body string) bool {
 	body = trimStart(body)
 	// Server-side script tags, such as "<%" and "<?php", do not begin XML.
-	return len(body) > 4 && body[0] == '<' && body[1] != '%' && (body[1] != '?' || strings.HasPrefix(body, "<?xml")) &&
-		s.scanContainer(layerXML, body, (*scanner).scanXML)
+	if len(body) <= 4 || body[0] != '<' {
+		return false
+	}
+	isScriptTag := body[1] == '%' || (body[1] == '?' && !strings.HasPrefix(body, "<?xml"))
+	if isScriptTag {
+		return false
+	}
+	return s.scanContainer(layerXML, body, (*scanner).scanXML)
 }
 
 // scanContainer calls walk on a JSON or XML document with l added to the current layers, and then restores the
 // scanner's state. All values inside a secret parameter are secret too.
 func (s *scanner) scanContainer(l layer, text string, walk func(*scanner, string) bool) bool {
 	name, secret := s.name, s.secret
-	s.layers, s.secret = append(s.layers, l), secret || s.part != partFile && isSecretName(name)
+	s.layers = append(s.layers, l)
+	if !secret && s.part != partFile {
+		s.secret = isSecretName(name)
+	}
 	ok := walk(s, text)
 	s.layers = s.layers[:len(s.layers)-1]
 	s.name = name
@@ -117,8 +130,9 @@ func (s *scanner) scanJSON(text string) bool {
 			}
 			// The string may name a class to instantiate: as the value of a type key, or as the first element of a
 			// Jackson wrapper array.
-			if isTypeKeyValue := lastPunct == ':' && isTypeKey(s.name); isTypeKeyValue ||
-				lastPunct == '[' && strings.HasPrefix(next, ",") && isJacksonWrapper(next[1:], raw) {
+			isTypeKeyValue := lastPunct == ':' && isTypeKey(s.name)
+			isWrapperClass := lastPunct == '[' && strings.HasPrefix(next, ",") && isJacksonWrapper(next[1:], raw)
+			if isTypeKeyValue || isWrapperClass {
 				if h, found := s.checker.CheckTypeHint(raw, isTypeKeyValue); found {
 					s.recordHit(h, raw)
 				}
@@ -135,7 +149,7 @@ func (s *scanner) scanJSON(text string) bool {
 			if n < 0 {
 				return false
 			}
-			i += n + 3
+			i += n + 3 // the last byte of the comment
 		// Outside strings, only the characters of numbers, literals and bare keys may occur. MarksOf returns the
 		// classes of special characters in a text.
 		case c > ' ' && syntax.MarksOf(text[i:i+1])&^(syntax.Dot|syntax.Plus) != 0:
@@ -154,7 +168,9 @@ func stringEnd(text string, open int) int {
 			return len(text)
 		}
 		i += n
-		if before := text[open:i]; (len(before)-len(strings.TrimRight(before, `\`)))%2 == 0 {
+		before := text[open:i]
+		backslashes := len(before) - len(strings.TrimRight(before, `\`))
+		if backslashes%2 == 0 { // the quote is not escaped
 			return i
 		}
 	}
@@ -168,7 +184,10 @@ func isTypeKey(key string) bool {
 // for its constructor.
 func isJacksonWrapper(rest, class string) bool {
 	rest = trimStart(rest)
-	return strings.HasPrefix(rest, "{") || strings.HasPrefix(rest, `"http`) && strings.HasSuffix(class, "Context")
+	if strings.HasPrefix(rest, "{") {
+		return true
+	}
+	return strings.HasPrefix(rest, `"http`) && strings.HasSuffix(class, "Context")
 }
 
 // scanXML scans a document as a whole, and then its text nodes and attribute values.
@@ -233,7 +252,11 @@ func (s *scanner) scanMultipart(body string) bool {
 	}
 	mark := len(s.arena)
 	s.arena = append(append(s.arena, '\n'), boundary...)
-	for separator := unsafeString(s.arena[mark:]); rest != "" && s.spendBudget(""); {
+	separator := unsafeString(s.arena[mark:])
+	for rest != "" {
+		if !s.spendBudget("") { // each part has a fixed cost, even if it is empty
+			break
+		}
 		var content, name, file string
 		content, rest, _ = strings.Cut(rest, separator)
 		_, rest, _ = strings.Cut(rest, "\n")
@@ -254,7 +277,7 @@ func (s *scanner) scanMultipart(body string) bool {
 		s.name = name
 		if file != "" {
 			s.scanFile(file, content)
-		} else if isBinary(content, 256) {
+		} else if isBinary(content, binarySniffBytes) {
 			s.scanBinary(content)
 		} else {
 			s.scanValue(content)
@@ -303,8 +326,9 @@ func (s *scanner) scanFile(name, content string) {
 	s.part = partFile
 	s.name = name
 	// Look for ".." as a whole path element.
-	if i := max(strings.Index(name, "../"),
-		strings.Index(name, `..\`)); i == 0 || i > 0 && (name[i-1] == '/' || name[i-1] == '\\') {
+	i := max(strings.Index(name, "../"), strings.Index(name, `..\`))
+	followsSeparator := i > 0 && (name[i-1] == '/' || name[i-1] == '\\')
+	if i == 0 || followsSeparator {
 		s.recordHit(syntax.Hit{Class: syntax.Traversal, Form: formUploadTraversal}, name)
 	}
 	s.scanValue(name)
@@ -315,7 +339,8 @@ func (s *scanner) scanFile(name, content string) {
 	switch start := trimStart(content); {
 	case syntax.IsSerializedObject(content):
 		s.scanBinary(content)
-	case strings.HasPrefix(start, "<?xml") || strings.HasPrefix(start, "<svg") ||
+	case strings.HasPrefix(start, "<?xml"),
+		strings.HasPrefix(start, "<svg"),
 		strings.HasPrefix(start, "<!DOCTYPE") && !hasPrefixFold(start, "<!DOCTYPE html"):
 		s.check(start, syntax.Markup, syntax.MarksOf(start),
 			s.detector.enabled&(syntax.XXE.Set()|syntax.XSS.Set()|syntax.Deserialization.Set()))
@@ -325,9 +350,13 @@ func (s *scanner) scanFile(name, content string) {
 // scanUpload scans content that the server is asked to store under the given name. Outside a multipart file, a hit at
 // offset 0 (h.At) counts only if the content begins with a server-side script tag.
 func (s *scanner) scanUpload(name, content string) {
-	if h, found := s.checker.File(name, content); found &&
-		(s.part == partFile || h.At > 0 || strings.HasPrefix(content, "<%") || strings.HasPrefix(content, "<?p") ||
-			strings.HasPrefix(content, "<jsp")) {
+	h, found := s.checker.File(name, content)
+	if !found {
+		return
+	}
+	beginsWithScriptTag := strings.HasPrefix(content, "<%") || strings.HasPrefix(content, "<?p") ||
+		strings.HasPrefix(content, "<jsp")
+	if s.part == partFile || h.At > 0 || beginsWithScriptTag {
 		part := s.part
 		s.part = partFile
 		s.name = name

@@ -24,13 +24,25 @@ func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), l
 // hexValue returns the value of a hexadecimal digit, or -1. Here and below, c|0x20 lowers the case of a letter, and an
 // unsigned comparison such as c-'0' < 10 tests both ends of a range.
 func hexValue(c byte) int {
-	switch {
-	case c-'0' < 10:
+	switch lower := c | 0x20; {
+	case '0' <= c && c <= '9':
 		return int(c - '0')
-	case c|0x20-'a' < 6:
-		return int(c|0x20-'a') + 10
+	case 'a' <= lower && lower <= 'f':
+		return int(lower-'a') + 10
 	}
 	return -1
+}
+
+func isASCIILetter(c byte) bool {
+	lower := c | 0x20
+	return 'a' <= lower && lower <= 'z'
+}
+
+func isOctalDigit(c byte) bool { return '0' <= c && c <= '7' }
+
+// hasOctalEscape reports whether the three bytes at s[i:] are the octal code of an ASCII character, 000 to 177.
+func hasOctalEscape(s string, i int) bool {
+	return i+2 < len(s) && (s[i] == '0' || s[i] == '1') && isOctalDigit(s[i+1]) && isOctalDigit(s[i+2])
 }
 
 // parseHex parses the n hexadecimal digits at s[i:]. It returns -1 if they are missing or invalid.
@@ -77,7 +89,8 @@ func decodePercent(dst []byte, s string, plus byte) []byte {
 func dropPercent(dst []byte, s string) []byte {
 	for i := range len(s) {
 		// Keep every byte except a percent sign between two letters.
-		if s[i] != '%' || i == 0 || i+1 == len(s) || s[i-1]|0x20-'a' >= 26 || s[i+1]|0x20-'a' >= 26 {
+		insideWord := s[i] == '%' && i > 0 && i+1 < len(s) && isASCIILetter(s[i-1]) && isASCIILetter(s[i+1])
+		if !insideWord {
 			dst = append(dst, s[i])
 		}
 	}
@@ -106,10 +119,11 @@ func unescape(dst []byte, s string, isJSON bool) []byte {
 		} else if r = parseHex(s, i+2, 2); next == 'x' && r >= 0 {
 			dst = append(dst, byte(r))
 			i = i + 3
-		} else if !isJSON && next-'0' < 2 && i+3 < len(s) && s[i+2]-'0' < 8 && s[i+3]-'0' < 8 {
+		} else if !isJSON && hasOctalEscape(s, i+1) {
 			dst = append(dst, (next-'0')<<6|(s[i+2]-'0')<<3|(s[i+3]-'0'))
 			i = i + 3
 		} else if k := strings.IndexByte(`nrtbf"'\/`, next); isJSON && k >= 0 {
+			// This string holds the decoded characters, in the order of the escape letters above.
 			dst = append(dst, "\n\r\t\b\f\"'\\/"[k])
 			i = i + 1
 		} else {
@@ -140,7 +154,8 @@ func decodeEntities(dst []byte, s string) []byte {
 			continue
 		}
 		if s[i+1] != '#' {
-			name, _, terminated := strings.Cut(s[i+1:min(i+9, len(s))], ";")
+			const longestEntity = len("&newline;")
+			name, _, terminated := strings.Cut(s[i+1:min(i+longestEntity, len(s))], ";")
 			if c, known := lookupEntity(name, terminated); known {
 				dst = append(dst, c)
 				i = i + len(name) + 1
@@ -154,8 +169,12 @@ func decodeEntities(dst []byte, s string) []byte {
 			from, base = from+1, 16
 		}
 		end, r := from, 0
-		for ; end < len(s) && hexValue(s[end]) >= 0 && hexValue(s[end]) < base && r <= utf8.MaxRune; end++ {
-			r = r*base + hexValue(s[end])
+		for ; end < len(s) && r <= utf8.MaxRune; end++ {
+			digit := hexValue(s[end])
+			if digit < 0 || digit >= base {
+				break
+			}
+			r = r*base + digit
 		}
 		if end == from {
 			dst = append(dst, '&')
@@ -195,7 +214,7 @@ func decodeFullWidth(dst []byte, s string) []byte {
 	for _, r := range s {
 		switch {
 		case r >= 0xff01 && r <= 0xff5e:
-			r -= 0xfee0
+			r -= 0xff01 - '!' // the full-width forms have the same order as ASCII
 		case r == '∕' || r == '⁄':
 			r = '/'
 		case r == '∖':
@@ -266,7 +285,8 @@ func isObjectOrGzip(b []byte) bool {
 // isBinary reports whether the first n bytes of s include a control byte.
 func isBinary(s string, n int) bool {
 	for i := range min(n, len(s)) {
-		if c := s[i]; c < '\t' || c > '\r' && c < ' ' && c != 0x1b {
+		const esc = 0x1b
+		if c := s[i]; c < '\t' || ('\r' < c && c < ' ' && c != esc) {
 			return true
 		}
 	}
@@ -275,9 +295,9 @@ func isBinary(s string, n int) bool {
 
 // looksLikeText reports whether the first decoded bytes of a token are text. Most tokens are random and fail this test.
 func looksLikeText(b []byte) bool {
-	for len(b) > 3 {
+	for len(b) >= utf8.UTFMax { // the last bytes may be an incomplete character
 		r, n := utf8.DecodeRune(b)
-		if r == utf8.RuneError || r < '\t' || r > '\r' && r < ' ' {
+		if r == utf8.RuneError || r < '\t' || ('\r' < r && r < ' ') {
 			return false
 		}
 		b = b[n:]
@@ -301,8 +321,9 @@ func decodeBase64(dst []byte, s string) []byte {
 			}
 			return dst[:begin]
 		}
-		bits = bits<<6&0xffff | int(v)
-		bitCount = bitCount + 6
+		// Each character adds six bits. A byte is emitted whenever eight have accumulated.
+		bits = (bits<<6)&0xffff | int(v)
+		bitCount += 6
 		if bitCount >= 8 {
 			bitCount -= 8
 			dst = append(dst, byte(bits>>bitCount))
@@ -321,7 +342,10 @@ func decodeHex(dst []byte, s string) []byte {
 	for i := 0; i < len(s); i += 2 {
 		r := parseHex(s, i, 2)
 		dst = append(dst, byte(r))
-		if r < 0 || len(dst)-begin == sniffLen && !looksLikeText(dst[begin:]) && !isObjectOrGzip(dst[begin:]) {
+		if r < 0 {
+			return dst[:begin]
+		}
+		if len(dst)-begin == sniffLen && !looksLikeText(dst[begin:]) && !isObjectOrGzip(dst[begin:]) {
 			return dst[:begin]
 		}
 	}

@@ -99,14 +99,15 @@ func endpoint(e *event.Event, ip, port event.Name) netip.AddrPort {
 // server's address, so the server is also identified by name.
 func setEventContext(a *alert.Alert, e *event.Event) {
 	a.AppProto = "http"
-	a.Src, a.Dst = endpoint(e, event.SourceIP, event.SourcePort),
-		endpoint(e, event.DestinationIP, event.DestinationPort)
+	a.Src = endpoint(e, event.SourceIP, event.SourcePort)
+	a.Dst = endpoint(e, event.DestinationIP, event.DestinationPort)
+	const maxDomainLength = 253
 	// In the log of an observing device, such as a firewall, the host name is not that of the web server.
-	if host := cmp.Or(e.Text(event.HostName),
-		e.Text(event.HostHostname)); host != "" && e.Find(event.ObserverVendor) == nil {
-		a.Entity = "host:" + sanitize(host, 253)
+	host := cmp.Or(e.Text(event.HostName), e.Text(event.HostHostname))
+	if host != "" && e.Find(event.ObserverVendor) == nil {
+		a.Entity = "host:" + sanitize(host, maxDomainLength)
 	} else if domain := e.Text(event.URLDomain); domain != "" {
-		a.Entity = "domain:" + sanitize(domain, 253)
+		a.Entity = "domain:" + sanitize(domain, maxDomainLength)
 	}
 	if e.Sequence != 0 {
 		a.Events = []uint64{e.Sequence}

@@ -114,15 +114,13 @@ func (f *finding) evaluateResponse(r *response) verdict {
 	case f.Class == syntax.XSS:
 		// f.Expect is the text that a successful attack puts in the response. For XSS, an HTML page must repeat it with
 		// its opening bracket or quote unescaped.
-		if i := strings.Index(r.body, f.Expect); r.html && !f.Doubtful && len(f.Expect) >= 10 &&
-			strings.ContainsAny(f.Expect[:3], `<"'`) && i >= 0 && !strings.HasSuffix(r.body[:i], `\`) {
+		if r.html && !f.Doubtful && repeatsUnescaped(r.body, f.Expect) {
 			return verdict{
 				alert.OutcomeSucceeded, text{ZH: "响应的网页中原样带有该脚本", EN: "the page repeats the script unescaped"},
 			}
 		}
 	// A short result could occur by chance, so it counts only as a whole number in a small, complete response.
-	case len(f.Expect) >= 5 && strings.Contains(r.body, f.Expect),
-		f.Expect != "" && r.complete && len(r.body) < 200 && !refused && containsNumber(r.body, f.Expect):
+	case r.containsResult(f.Expect, refused):
 		return verdict{
 			alert.OutcomeSucceeded,
 			text{ZH: "响应中有注入内容的运算结果", EN: "the response holds the result of what was injected"},
@@ -142,6 +140,30 @@ func (f *finding) evaluateResponse(r *response) verdict {
 		return verdict{alert.OutcomeFailed, text{ZH: "响应是防火墙的拦截页面", EN: "the response is a firewall's block page"}}
 	}
 	return verdict{outcome: alert.OutcomeAttempt}
+}
+
+// repeatsUnescaped reports whether page repeats script with its opening bracket or quote unescaped. A very short
+// script, or one without such a character among its first three, proves nothing.
+func repeatsUnescaped(page, script string) bool {
+	const minScriptBytes = 10
+	if len(script) < minScriptBytes || !strings.ContainsAny(script[:3], `<"'`) {
+		return false
+	}
+	i := strings.Index(page, script)
+	return i >= 0 && !strings.HasSuffix(page[:i], `\`)
+}
+
+// containsResult reports whether the body contains the expected result of an injection. A short result could occur by
+// chance, so it counts only as a whole number in a small, complete response to a request that was not refused.
+func (r *response) containsResult(result string, refused bool) bool {
+	const minDistinctiveBytes, smallBodyBytes = 5, 200
+	if len(result) >= minDistinctiveBytes && strings.Contains(r.body, result) {
+		return true
+	}
+	if result == "" || refused {
+		return false
+	}
+	return r.complete && len(r.body) < smallBodyBytes && containsNumber(r.body, result)
 }
 
 func containsNumber(body, number string) bool {

@@ -73,12 +73,18 @@ func (s *scanner) scanTarget(uri string) {
 	s.name = ""
 	// Skip ordinary paths: those with no special characters but slashes and dots, and no sign of a traversal or a
 	// sensitive directory. MarksOf returns the classes of special characters in a text.
-	if marks := syntax.MarksOf(path); marks&^(syntax.Slash|syntax.Dot) != 0 || strings.Contains(path, "/.") ||
-		strings.Contains(path, "../") || strings.Contains(path, "etc/") || strings.Contains(path, "-INF") {
+	hasSpecialChars := syntax.MarksOf(path)&^(syntax.Slash|syntax.Dot) != 0
+	if hasSpecialChars || mayLeaveWebRoot(path) {
 		s.scanPath(path)
 	}
 	s.part = partQuery
 	s.scanPairs(query)
+}
+
+// mayLeaveWebRoot reports whether a path hints at a traversal, a hidden file, or a directory such as /etc or WEB-INF.
+func mayLeaveWebRoot(path string) bool {
+	return strings.Contains(path, "/.") || strings.Contains(path, "../") ||
+		strings.Contains(path, "etc/") || strings.Contains(path, "-INF")
 }
 
 func (s *scanner) scanPath(path string) {
@@ -136,8 +142,9 @@ func isPlainName(name string) bool {
 				!strings.Contains(name, "Loader") && !strings.Contains(name, "proto")
 		}
 		// Only brackets, '$', ':' and non-ASCII bytes may be percent-encoded.
-		if c := parseHex(name, i+1, 2); !isPlainName(name[:i]) ||
-			c != '[' && c != ']' && c != '$' && c != ':' && c < 0x80 {
+		c := parseHex(name, i+1, 2)
+		mayBeEncoded := c == '[' || c == ']' || c == '$' || c == ':' || c >= 0x80
+		if !isPlainName(name[:i]) || !mayBeEncoded {
 			return false
 		}
 		name = name[i+3:]
@@ -146,10 +153,11 @@ func isPlainName(name string) bool {
 
 // scanURLEncoded scans a value that every server URL-decodes once.
 func (s *scanner) scanURLEncoded(text string) {
-	if strings.IndexByte(text, '%') < 0 && strings.IndexByte(text, '+') < 0 ||
-		!s.decodeLayer(layerURL, decodeForm, text, (*scanner).scanValue) {
-		s.scanValue(text)
+	hasEscapes := strings.IndexByte(text, '%') >= 0 || strings.IndexByte(text, '+') >= 0
+	if hasEscapes && s.decodeLayer(layerURL, decodeForm, text, (*scanner).scanValue) {
+		return // the decoded text has been scanned
 	}
+	s.scanValue(text)
 }
 
 func (s *scanner) scanHeader(name, value string) {

@@ -72,9 +72,8 @@ func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	in.maxWaiting = cmp.Or(d.waitingMax, waitingMax)
-	d.inspectors = append(slices.DeleteFunc(d.inspectors, func(p weak.Pointer[inspector]) bool {
-		return p.Value() == nil
-	}), weak.Make(in))
+	live := slices.DeleteFunc(d.inspectors, func(p weak.Pointer[inspector]) bool { return p.Value() == nil })
+	d.inspectors = append(live, weak.Make(in))
 	return in
 }
 
@@ -83,7 +82,8 @@ func (*inspector) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chu
 
 // Transaction implements engine.Inspector.
 func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	in.inspect(p, f, dir, tx, false)
+	const ahead = false
+	in.inspect(p, f, dir, tx, ahead)
 }
 
 // lookAhead inspects the data that this packet acknowledges. The pipeline delivers that data only with the other side's
@@ -96,7 +96,8 @@ func (in *inspector) lookAhead(p *packet.Packet, f *flow.Flow, dir flow.Directio
 	for _, tx := range list[max(0, len(list)-lookAheadMax):] {
 		// The last argument marks the change as seen ahead of its delivery.
 		if tx.Base().Changed(dir.Other()) {
-			in.inspect(p, f, dir.Other(), tx, true)
+			const ahead = true
+			in.inspect(p, f, dir.Other(), tx, ahead)
 		}
 	}
 }
@@ -114,11 +115,12 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 	if t == nil || !t.RequestSeen || !t.Complete(flow.ToServer) || in.detector.enabled == 0 {
 		return
 	}
-	id := exchangeID{f.ID, t.TxID + 1}
+	id := exchangeID{flow: f.ID, tx: t.TxID + 1}
 	a := in.find(id)
 	slot := &in.scanned[(id.flow*31+id.tx)%uint64(len(in.scanned))]
 	// Scan each request once. While the waiting list is full, leave a request seen ahead until it is delivered.
-	if a == nil && dir == flow.ToServer && *slot != id && (!ahead || in.waitingCount < in.maxWaiting) {
+	isNewRequest := a == nil && dir == flow.ToServer && *slot != id
+	if isNewRequest && (!ahead || in.waitingCount < in.maxWaiting) {
 		*slot = id
 		if found := in.scanRequest(t); len(found) > 0 {
 			a = &attack{
@@ -128,7 +130,7 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 				app:        tx.Protocol(),
 				client:     f.Client,
 				server:     f.Server,
-				network:    network{f.VLAN, f.VNI},
+				network:    network{vlan: f.VLAN, vni: f.VNI},
 				at:         p.Time,
 				packet:     p.Number,
 			}
@@ -146,9 +148,12 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 		a.delivered = true
 		*slot = id
 	}
-	if a.reported || a.observeResponse(t, p.Time) {
-		in.report(a)
+	if !a.reported {
+		if waitIsOver := a.observeResponse(t, p.Time); !waitIsOver {
+			return
+		}
 	}
+	in.report(a) // for an attack that is already reported, this only removes it once it is delivered
 }
 
 func (in *inspector) find(id exchangeID) *attack {
@@ -172,7 +177,8 @@ func (in *inspector) enqueue(a *attack) bool {
 	if len(in.queue) >= 2*in.maxWaiting {
 		in.queue = slices.DeleteFunc(in.queue, func(a *attack) bool { return a.reported })
 	}
-	in.waiting[a.flow], in.queue = append(in.waiting[a.flow], a), append(in.queue, a)
+	in.waiting[a.flow] = append(in.waiting[a.flow], a)
+	in.queue = append(in.queue, a)
 	in.waitingCount++
 	in.waitingGauge.Store(int64(in.waitingCount))
 	return true
@@ -227,8 +233,11 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 		if !a.reported {
 			waited := p.Time.Sub(a.at)
 			// The sensor takes an alert's VLAN from the current flow, so wait for a flow of the same network.
-			if waited <= responseTimeout ||
-				waited <= 2*responseTimeout && (f == nil || a.network != network{f.VLAN, f.VNI}) {
+			if waited <= responseTimeout {
+				return
+			}
+			sameNetwork := f != nil && a.network == network{vlan: f.VLAN, vni: f.VNI}
+			if !sameNetwork && waited <= 2*responseTimeout {
 				return
 			}
 			in.report(a)

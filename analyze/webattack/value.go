@@ -110,7 +110,7 @@ func (s *scanner) end() []finding {
 func (s *scanner) recordHit(h syntax.Hit, text string) {
 	s.hits++
 	i := slices.IndexFunc(s.found, func(f finding) bool { return f.Class == h.Class })
-	if !s.undecided.Has(h.Class) || i >= 0 && h.Doubtful {
+	if !s.undecided.Has(h.Class) || (i >= 0 && h.Doubtful) {
 		return
 	}
 	f := finding{
@@ -188,10 +188,13 @@ func (s *scanner) scanValue(text string) {
 	}
 	s.check(text, s.part.place(), marks, s.detector.enabled)
 	// A value without other special characters may be hexadecimal or Base64.
-	if len(text) >= 8 && marks&^(syntax.Plus|syntax.Slash|syntax.Equals|syntax.Space|syntax.Separator) == 0 &&
-		s.part != partPath {
-		if s.decodeLayer(layerHex, decodeHex, text, (*scanner).scanValue) ||
-			s.decodeLayer(layerBase64, decodeBase64, text, (*scanner).scanValue) {
+	const base64Marks = syntax.Plus | syntax.Slash | syntax.Equals | syntax.Space | syntax.Separator
+	const minEncodedBytes = 8
+	if len(text) >= minEncodedBytes && marks&^base64Marks == 0 && s.part != partPath {
+		if s.decodeLayer(layerHex, decodeHex, text, (*scanner).scanValue) {
+			return
+		}
+		if s.decodeLayer(layerBase64, decodeBase64, text, (*scanner).scanValue) {
 			return
 		}
 	}
@@ -206,8 +209,9 @@ func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
 		decode = decodePath
 	}
 	// A plus alone triggers decoding only in headers, cookies and files.
-	if (marks&syntax.Percent != 0 || marks&syntax.Plus != 0 && s.part >= partHeader) &&
-		s.decodeLayer(layerURL, decode, text, (*scanner).scanValue) {
+	inHeaderCookieOrFile := s.part >= partHeader
+	mayBeURLEncoded := marks&syntax.Percent != 0 || (marks&syntax.Plus != 0 && inHeaderCookieOrFile)
+	if mayBeURLEncoded && s.decodeLayer(layerURL, decode, text, (*scanner).scanValue) {
 		return
 	}
 	if marks&syntax.Percent != 0 && s.part == partQuery &&
@@ -217,10 +221,13 @@ func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
 	hasEscapes := marks&syntax.Backslash != 0
 	// next to tags, entities are text that an editor has escaped
 	hasEntities := marks&syntax.Ampersand != 0 && (s.part != partBody || !strings.Contains(text, "</"))
-	if (hasEscapes || hasEntities) && !syntax.IsProse(text) &&
-		(hasEscapes && s.decodeLayer(layerEscapes, decodeEscapes, text, (*scanner).scanValue) ||
-			hasEntities && s.decodeLayer(layerEntities, decodeEntities, text, (*scanner).scanValue)) {
-		return
+	if (hasEscapes || hasEntities) && !syntax.IsProse(text) {
+		if hasEscapes && s.decodeLayer(layerEscapes, decodeEscapes, text, (*scanner).scanValue) {
+			return
+		}
+		if hasEntities && s.decodeLayer(layerEntities, decodeEntities, text, (*scanner).scanValue) {
+			return
+		}
 	}
 	if marks&syntax.High != 0 {
 		s.decodeLayer(layerFullWidth, decodeFullWidth, text, (*scanner).scanValue)

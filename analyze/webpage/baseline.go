@@ -69,9 +69,12 @@ type Baseline struct {
 func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 	// A sign's Weight is Common, Odd or Sure, in order of rising suspicion.
 	for _, s := range MostSuspicious(signs, marksMax/4) {
+		if slices.Contains(b.Marks, s.Key()) {
+			continue
+		}
+		suspiciousHiddenLink := s.Kind == HiddenLink && s.Weight != Common
 		switch {
-		case slices.Contains(b.Marks, s.Key()):
-		case !b.Seen && s.Weight < Sure && (s.Kind != HiddenLink || s.Weight == Common):
+		case !b.Seen && s.Weight < Sure && !suspiciousHiddenLink:
 			// The first check accepts inconclusive signs as normal for this page. Suspicious hidden links are the
 			// exception, because they may have been planted years ago.
 			b.rememberSign(s)
@@ -138,12 +141,20 @@ func detectReplacement(previous, current *Outline) (Sign, bool) {
 	removedLetters, removedHan := countLetters(removed)
 	addedLetters, addedHan := countLetters(added)
 	titleChange := percentMissing(shingles([]string{previous.Title}), shingles([]string{current.Title}))
+	// All changes are percentages.
+	newTitle := titleChange > 80
+	newTextAndLayoutOrTitle := c.Text >= 50 && (c.Structure >= 60 || newTitle)
+	almostAllTextGone := c.Text >= 97
+	newTitleAndLayout := newTitle && c.Structure >= 50
+	littleTextAdded := addedLetters*5 < removedLetters
+	// Over half of the removed letters are Chinese characters, but under a tenth of the added ones.
+	chineseReplaced := removedHan*2 > removedLetters && addedHan*10 < addedLetters
 	switch {
-	case c.Text >= 50 && (c.Structure >= 60 || titleChange > 80), c.Text >= 97, titleChange > 80 && c.Structure >= 50:
+	case newTextAndLayoutOrTitle, almostAllTextGone, newTitleAndLayout:
 		return sign("the page has been replaced", "页面被整体替换")
-	case c.Text >= 60 && addedLetters*5 < removedLetters:
+	case c.Text >= 60 && littleTextAdded:
 		return sign("most of the text has been wiped out", "页面内容被大量清除")
-	case c.Text >= 30 && removedHan*2 > removedLetters && addedHan*10 < addedLetters:
+	case c.Text >= 30 && chineseReplaced:
 		return sign("the text has given way to another language", "正文被替换为其他语言")
 	case titleChange == 100 && !strings.Contains(current.Title, previous.Title):
 		return sign("the title has been replaced", "标题被替换")

@@ -22,9 +22,12 @@ func (r Ref) isBenignHiddenLink() bool {
 	isPublicBody := slices.ContainsFunc(benignWords().Bodies, func(ending string) bool {
 		return strings.HasSuffix(r.Text, ending)
 	})
-	return isWellKnownDomain(r.URL) ||
-		isCollapsingMethod(r.Hidden) && (r.collapsed || isPublicBody) &&
-			!containsAny(strings.ToLower(r.Text), benignWords().Adverts...)
+	if isWellKnownDomain(r.URL) {
+		return true
+	}
+	// Otherwise the link must be one that a click may reveal, and its text must not be advertising.
+	mayBeRevealed := isCollapsingMethod(r.Hidden) && (r.collapsed || isPublicBody)
+	return mayBeRevealed && !containsAny(strings.ToLower(r.Text), benignWords().Adverts...)
 }
 
 // isCollapsingMethod reports whether pages use this hiding method for content that a click reveals. Such content never
@@ -36,7 +39,8 @@ func isCollapsingMethod(method string) bool {
 // isWidget reports whether n or a close ancestor is an element that is shown on demand, such as a dialog, share box or
 // panel. It goes by tag, class, id and role.
 func isWidget(n *html.Node) bool {
-	for range 3 {
+	const levelsChecked = 3 // n, its parent and its grandparent
+	for range levelsChecked {
 		if n == nil || n.DataAtom == atom.Body {
 			break
 		}
@@ -66,14 +70,17 @@ func isDropdown(n *html.Node) bool {
 	if list.DataAtom != atom.Ul && list.DataAtom != atom.Ol && list.DataAtom != atom.Dd {
 		return false
 	}
+	// The label is all the text that precedes n in its parent.
+	const siblingLimit = 8
 	label, siblings := "", 0
-	for c := n.PrevSibling; c != nil && siblings < 8; c, siblings = c.PrevSibling, siblings+1 {
+	for c := n.PrevSibling; c != nil && siblings < siblingLimit; c = c.PrevSibling {
+		siblings++
 		label += textOf(c)
 		if c.Type == html.TextNode {
 			label += Clip(collapseSpaces(c.Data))
 		}
 	}
-	return siblings < 8 && label != "" && len(label) <= labelMax
+	return siblings < siblingLimit && label != "" && len(label) <= labelMax
 }
 
 // hiddenBlock is a hidden element. It contains the references Page.Refs[first:last].

@@ -154,11 +154,15 @@ func (l Lexicon) countMatches(normalized string, words []string) (n int) {
 	var last string
 	for _, w := range words {
 		if strings.Contains(normalized, w) {
-			n, last = n+1, w
+			n++
+			last = w
 		}
 	}
-	if n == 1 && len(normalized) > 3*len(last) && slices.Contains(l.Doubtful, last) ||
-		n > 0 && containsAny(normalized, l.Reporting...) {
+	if n == 0 {
+		return 0
+	}
+	onlyAmbiguousMatch := n == 1 && len(normalized) > 3*len(last) && slices.Contains(l.Doubtful, last)
+	if onlyAmbiguousMatch || containsAny(normalized, l.Reporting...) {
 		return 0
 	}
 	return n
@@ -168,7 +172,8 @@ func (l Lexicon) countMatches(normalized string, words []string) (n int) {
 func (p Pattern) find(code string) (excerpt string, found bool) {
 	const near, excerptBytes, maxTries = 300, 60, 100
 	for _, word := range p.Any {
-		for at, try := 0, 0; try < maxTries; at, try = at+len(word), try+1 {
+		at := 0
+		for range maxTries {
 			i := strings.Index(code[at:], word)
 			if i < 0 {
 				break
@@ -177,6 +182,7 @@ func (p Pattern) find(code string) (excerpt string, found bool) {
 			if len(p.Near) == 0 || containsAny(code[max(0, at-near):min(len(code), at+near)], p.Near...) {
 				return code[at:min(len(code), at+excerptBytes)], true
 			}
+			at += len(word)
 		}
 	}
 	return "", false

@@ -33,7 +33,8 @@ type meteredReader struct {
 
 func newMeteredReader(source io.Reader, b budget) *meteredReader {
 	now := threadCPUTime()
-	return &meteredReader{source: source, limit: budget{now + b.cpu, now + b.grace, allocatedBytes() + b.bytes}}
+	limit := budget{cpu: now + b.cpu, grace: now + b.grace, bytes: allocatedBytes() + b.bytes}
+	return &meteredReader{source: source, limit: limit}
 }
 
 func (m *meteredReader) Read(p []byte) (int, error) {
@@ -47,8 +48,13 @@ func (m *meteredReader) Read(p []byte) (int, error) {
 func (m *meteredReader) exhausted() bool {
 	if !m.exceeded && time.Since(m.lastCheck) >= time.Millisecond {
 		now := threadCPUTime()
-		m.lastCheck, m.exceeded = time.Now(), now > m.limit.cpu ||
-			now >= m.limit.grace && allocatedBytes() > m.limit.bytes
+		m.lastCheck = time.Now()
+		switch {
+		case now > m.limit.cpu:
+			m.exceeded = true
+		case now >= m.limit.grace:
+			m.exceeded = allocatedBytes() > m.limit.bytes
+		}
 	}
 	return m.exceeded
 }

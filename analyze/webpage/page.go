@@ -127,7 +127,8 @@ func isWithinTreeLimits(source string) bool {
 	tokens := html.NewTokenizer(strings.NewReader(source))
 	open := map[string]int{}
 	distinct := map[string]bool{}
-	for tags, unclosed, elements := 0, 0, 0; tags <= tagsMax && elements <= elementsMax; {
+	tags, unclosed, elements := 0, 0, 0
+	for tags <= tagsMax && elements <= elementsMax {
 		kind := tokens.Next()
 		tokens.NextIsNotRawText() // inside SVG, no element holds raw text
 		switch raw := tokens.Raw(); kind {
@@ -135,14 +136,16 @@ func isWithinTreeLimits(source string) bool {
 			return true
 		case html.TextToken:
 		default:
-			// a parser reopens at most three identical tags
-			tags = tags + 1
-			elements = elements + min(unclosed, 3*len(distinct))
-			if name, _ := tokens.TagName(); !strings.Contains(formatting, " "+string(name)+" ") {
+			tags++
+			// Each tag may reopen all unclosed formatting elements, but at most three identical ones.
+			elements += min(unclosed, 3*len(distinct))
+			name, _ := tokens.TagName()
+			if !strings.Contains(formatting, " "+string(name)+" ") {
 				continue
-			} else if kind != html.EndTagToken {
+			}
+			if kind != html.EndTagToken {
 				open[string(name)]++
-				unclosed = unclosed + 1
+				unclosed++
 				distinct[string(raw)] = true
 			} else if open[string(name)] > 0 {
 				open[string(name)]--
@@ -198,18 +201,20 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	name := n.Data + "." + withoutDigits(Clip(class))
 	e.Shape = append(e.Shape, crc32.ChecksumIEEE([]byte(inherited.parent+">"+name)))
 	inherited.parent = name
-	inherited.menuLevelsLeft = inherited.menuLevelsLeft - 1
+	inherited.menuLevelsLeft--
 	if isMenu(n) {
 		inherited.menuLevelsLeft = menuLevels
 	}
 	// An element inherits its ancestor's hiding method. Hiding is normal inside a menu, so there it counts only for
 	// tiny text, links with an inline style, and iframes.
-	switch hiding := e.appearance(n); {
+	hiding := e.appearance(n)
+	inMenu := inherited.menuLevelsLeft > 0
+	isStyledLink := n.DataAtom == atom.A && attr(n, "style") != ""
+	switch {
 	case inherited.hidden != "":
 	case hiding == covering:
 		e.Covers = append(e.Covers, "<"+n.Data+"> "+cmp.Or(textOf(n), attr(n, "src")))
-	case inherited.menuLevelsLeft <= 0 || hiding == tinyText || n.DataAtom == atom.A && attr(n, "style") != "" ||
-		n.DataAtom == atom.Iframe:
+	case !inMenu || hiding == tinyText || isStyledLink || n.DataAtom == atom.Iframe:
 		inherited.hidden = hiding
 		if hiding != "" {
 			defer e.endBlock(n, len(e.Refs))
@@ -251,7 +256,12 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 // endBlock records a hidden element whose references begin at index first.
 func (e *extractor) endBlock(n *html.Node, first int) {
 	if first < len(e.Refs) {
-		e.blocks = append(e.blocks, hiddenBlock{attr(n, "id"), isWidget(n) || isDropdown(n), first, len(e.Refs)})
+		e.blocks = append(e.blocks, hiddenBlock{
+			id:     attr(n, "id"),
+			widget: isWidget(n) || isDropdown(n),
+			first:  first,
+			last:   len(e.Refs),
+		})
 	}
 }
 
@@ -270,7 +280,8 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	add := func(use Use, address, text string) {
 		switch to, err := Resolve(e.base, address); {
 		case address == "" || err != nil:
-		case to.Scheme == "javascript" || to.Scheme == "data" && (use == Script || use == Frame):
+		case to.Scheme == "javascript", to.Scheme == "data" && (use == Script || use == Frame):
+			// The address itself holds code.
 			e.Code = append(e.Code, "src="+address)
 		case to.Host != "":
 			e.attributeBytes += len(e.base.Path) + len(e.base.RawQuery)
@@ -285,10 +296,11 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	switch n.DataAtom {
 	case atom.A, atom.Area:
 		// A plain link is also hidden if its only child is.
-		if onlyChild := n.FirstChild; onlyChild != nil && onlyChild == n.LastChild &&
-			onlyChild.Type == html.ElementNode &&
-			len(n.Attr) <= 2 && attr(onlyChild, "class") == "" {
-			hidden = cmp.Or(hidden, e.appearance(onlyChild))
+		child := n.FirstChild
+		wrapsOneElement := child != nil && child == n.LastChild && child.Type == html.ElementNode
+		isPlainLink := len(n.Attr) <= 2
+		if wrapsOneElement && isPlainLink && attr(child, "class") == "" {
+			hidden = cmp.Or(hidden, e.appearance(child))
 		}
 		add(Link, attr(n, "href"), cmp.Or(textOf(n), attr(n, "title")))
 	case atom.Script:

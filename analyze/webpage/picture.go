@@ -20,8 +20,10 @@ func GridOf(file []byte) Grid {
 	// each scan, only a dozen bytes, makes the decoder pass over the whole image
 	const jpegScanMarker, scansMax = "\xff\xda", 100
 	size, format, err := image.DecodeConfig(bytes.NewReader(file))
-	if err != nil || size.Width < minWidth || size.Height > pixelsMax/size.Width ||
-		format == "jpeg" && bytes.Count(file, []byte(jpegScanMarker)) > scansMax {
+	if err != nil || size.Width < minWidth || size.Height > pixelsMax/size.Width {
+		return nil
+	}
+	if format == "jpeg" && bytes.Count(file, []byte(jpegScanMarker)) > scansMax {
 		return nil
 	}
 	img, _, err := image.Decode(bytes.NewReader(file))
@@ -34,9 +36,10 @@ func GridOf(file []byte) Grid {
 		for i := range samples * samples {
 			x := cell%side*samples + i%samples
 			y := cell/side*samples + i/samples
-			grey, _, _, _ := color.GrayModel.Convert(img.At(x*size.Width/(side*samples),
-				y*size.Height/(side*samples))).RGBA()
-			sum += int(grey >> 8)
+			const points = side * samples // sample points along one side of the image
+			pixel := img.At(x*size.Width/points, y*size.Height/points)
+			grey, _, _, _ := color.GrayModel.Convert(pixel).RGBA()
+			sum += int(grey >> 8) // from 16 bits to 8
 		}
 		grid[cell] = byte(sum / (samples * samples))
 	}

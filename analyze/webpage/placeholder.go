@@ -65,7 +65,9 @@ func (b *Baseline) DetectPlaceholder(l Lexicon, home *url.URL, p *Page) (notice 
 	for _, s := range l.Signs(home, p) {
 		// A notice may cover the window, and may load a script library or a visit counter from the same hosts as the
 		// website.
-		if !slices.Contains(b.Marks, s.Key()) && s.Why != coverReason && (s.Weight > Common || s.Kind != Injected) {
+		isCommonScript := s.Kind == Injected && s.Weight <= Common
+		isKnown := slices.Contains(b.Marks, s.Key())
+		if !isKnown && s.Why != coverReason && !isCommonScript {
 			return "", false
 		}
 	}
@@ -129,12 +131,12 @@ func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool 
 		if isHan(r) {
 			weight = 3
 		}
-		totalWeight = totalWeight + weight
-		unknownRun = unknownRun + weight
+		totalWeight += weight
+		unknownRun += weight
 		if known[at] {
 			unknownRun = 0
 		} else {
-			unknownWeight = unknownWeight + weight
+			unknownWeight += weight
 			longestUnknownRun = max(longestUnknownRun, unknownRun)
 		}
 	}

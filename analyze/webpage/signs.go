@@ -84,14 +84,19 @@ func (l Lexicon) signsInText(p *Page) (signs []Sign) {
 		minSpamWords int // minimum number of spam words
 		why, whyZH   string
 	}{
-		{append([]string{p.Title}, p.Meta...), Defaced, 1, "title or keywords carry spam", "标题或关键词被植入违规内容"},
-		{p.Lines, Defaced, 2, "the text carries spam", "正文被植入违规内容"},
-		{p.Unseen, HiddenLink, 1, "hidden text carries spam", "隐藏文字含违规内容"},
+		{
+			lines: append([]string{p.Title}, p.Meta...), kind: Defaced, minSpamWords: 1,
+			why: "title or keywords carry spam", whyZH: "标题或关键词被植入违规内容",
+		},
+		{lines: p.Lines, kind: Defaced, minSpamWords: 2, why: "the text carries spam", whyZH: "正文被植入违规内容"},
+		{lines: p.Unseen, kind: HiddenLink, minSpamWords: 1, why: "hidden text carries spam", whyZH: "隐藏文字含违规内容"},
 	} {
 		for _, line := range part.lines {
 			folded := normalizeText(line)
 			// Boasts are phrases that intruders leave on a page.
-			if n := l.countMatches(folded, l.Boasts); n > 1 || n == 1 && len(line) < maxSloganBytes {
+			boasts := l.countMatches(folded, l.Boasts)
+			isSlogan := boasts == 1 && len(line) < maxSloganBytes
+			if boasts > 1 || isSlogan {
 				signs = append(signs, NewSign(Defaced, Sure, "an intruder has left a message", "出现入侵者留言", line))
 			} else if l.countMatches(folded, l.Spam) >= part.minSpamWords {
 				signs = append(signs, NewSign(part.kind, Sure, part.why, part.whyZH, line))
@@ -115,9 +120,10 @@ func (l Lexicon) signInRef(home *url.URL, r Ref) (Sign, bool) {
 		return DownloadSign(r.URL), true
 	case !l.IsThirdParty(home, r.URL):
 	case r.Use == Link && r.Hidden != "":
-		// A hidden link is Odd, or Sure if it contains a spam word.
-		weight := Odd + Weight(min(1, l.countMatches(normalizeText(r.Text+" "+host), l.Spam)))
-		if weight == Odd && r.isBenignHiddenLink() {
+		weight := Odd
+		if l.countMatches(normalizeText(r.Text+" "+host), l.Spam) > 0 {
+			weight = Sure
+		} else if r.isBenignHiddenLink() {
 			weight = Common
 		}
 		return NewSign(HiddenLink, weight, "a link to another domain is hidden by "+Clip(r.Hidden),

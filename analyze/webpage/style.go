@@ -32,8 +32,8 @@ type style map[string]string
 
 func (s style) read(declarations string) {
 	const maxProperties = 64
-	for d := range strings.SplitSeq(removeRunes(strings.ToLower(stripCSSComments(declarations)), unicode.IsSpace),
-		";") {
+	normalized := removeRunes(strings.ToLower(stripCSSComments(declarations)), unicode.IsSpace)
+	for d := range strings.SplitSeq(normalized, ";") {
 		if name, value, ok := strings.Cut(d, ":"); ok && len(s) < maxProperties {
 			s[name] = Clip(strings.TrimSuffix(value, "!important"))
 		}
@@ -87,9 +87,9 @@ func parseStyleSheet(root *html.Node) styleSheet {
 }
 
 func (ss styleSheet) add(rule string) {
-	const maxSelectors = 5000
+	const maxSelectors, maxSelectorsPerRule = 5000, 8
 	selectors, declarations, _ := strings.Cut(rule, "{")
-	for _, selector := range strings.SplitN(selectors, ",", 8) {
+	for _, selector := range strings.SplitN(selectors, ",", maxSelectorsPerRule) {
 		selector = strings.TrimSpace(selector)
 		if len(ss) < maxSelectors && !strings.ContainsAny(selector, " :>[") {
 			if ss[selector] == nil {
@@ -125,8 +125,12 @@ func (ss styleSheet) appearance(n *html.Node) string {
 		return slices.ContainsFunc(names, func(name string) bool { return s.pixels(name) < limit })
 	}
 	background := cmp.Or(s["background-color"], s["background"])
-	fullWindow := s["inset"] == "0" ||
-		containsAny(s["width"], "100%", "100vw") && containsAny(s["height"], "100%", "100vh")
+	fullSize := containsAny(s["width"], "100%", "100vw") && containsAny(s["height"], "100%", "100vh")
+	fullWindow := s["inset"] == "0" || fullSize
+	clipped := clipsContent || s["overflow"] == "hidden"
+	hasVerticalPadding := s["padding-bottom"] != "" || s["padding-top"] != ""
+	zeroFontShorthand := strings.HasPrefix(s["font"], "0/") || strings.HasPrefix(s["font"], "0px")
+	// The limits below are in pixels, except for opacity and z-index.
 	switch {
 	case s["display"] == "none" || s["visibility"] == "hidden":
 		return notDisplayed
@@ -135,13 +139,11 @@ func (ss styleSheet) appearance(n *html.Node) string {
 	case below(-500, "left", "top", "right", "text-indent", "margin-left", "margin-top"),
 		s.pixels("left") > 5000 && s["position"] == "fixed":
 		return offScreen
-	case (clipsContent || s["overflow"] == "hidden") && below(6, "width", "height", "max-height") &&
-		s["padding-bottom"]+s["padding-top"] == "",
+	case clipped && below(6, "width", "height", "max-height") && !hasVerticalPadding,
 		s["transform"] == "scale(0)":
 		return tinySize
-		// layouts set size 0 on a container and reset it on the children
-	case (below(3, "font-size") || strings.HasPrefix(s["font"], "0/") || strings.HasPrefix(s["font"], "0px")) &&
-		attr(n, "class") == "":
+	case (below(3, "font-size") || zeroFontShorthand) && attr(n, "class") == "":
+		// Elements with a class are exempt, because layouts set size 0 on a container and reset it on the children.
 		return tinyText
 	case background != "" && background != "inherit" && s["color"] == background:
 		return sameColour

@@ -149,9 +149,8 @@ func (l *Learner) Event(e *event.Event) {
 	}
 	if len(l.acts) > 0 && e.Class == event.ClassLog {
 		var source [2]string
-		if i := slices.IndexFunc(sourceFields, func(field string) bool {
-			return e.TextOf(field) != ""
-		}); i >= 0 && len(l.sourceCounts) < keysMax {
+		i := slices.IndexFunc(sourceFields, func(field string) bool { return e.TextOf(field) != "" })
+		if i >= 0 && len(l.sourceCounts) < keysMax {
 			source = [2]string{sourceFields[i], e.TextOf(sourceFields[i])}
 		}
 		l.sourceCounts[source]++
@@ -176,7 +175,11 @@ func (l *Learner) addAct(a *business.Act, day string) {
 	}
 	if a.Address.IsValid() {
 		// Addresses are grouped by /24 for IPv4 and by /56 for IPv6.
-		getOrAdd(l, l.networks, netip.PrefixFrom(a.Address, min(a.Address.BitLen()*3/4, 56)).Masked()).add(day)
+		bits := 56
+		if a.Address.Is4() {
+			bits = 24
+		}
+		getOrAdd(l, l.networks, netip.PrefixFrom(a.Address, bits).Masked()).add(day)
 	}
 	if a.Account == "" {
 		return
@@ -214,7 +217,7 @@ func (l *Learner) addAct(a *business.Act, day string) {
 }
 
 // isUsual reports whether set has more than one day. One day is enough if the sample has fewer than three.
-func (l *Learner) isUsual(set daySet) bool { return len(set) > 1 || len(set) == 1 && len(l.days) < 3 }
+func (l *Learner) isUsual(set daySet) bool { return len(set) > 1 || (len(set) == 1 && len(l.days) < 3) }
 
 // role is a group of accounts that seem to do the same work.
 type role struct {
@@ -292,20 +295,26 @@ func (l *Learner) proposeHours(r *role, defaultHours business.Hours) business.Ho
 			maps.Copy(days, who.hours[hour])
 		}
 		if l.isUsual(days) {
-			allowed[(hour+23)%24], allowed[hour], allowed[(hour+1)%24] = true, true, true
+			previous, next := (hour+23)%24, (hour+1)%24
+			allowed[previous], allowed[hour], allowed[next] = true, true, true
 		}
-		allowed[hour] = allowed[hour] || hour*60 >= defaultHours.From && hour*60 < defaultHours.To
+		if minute := hour * 60; defaultHours.From <= minute && minute < defaultHours.To {
+			allowed[hour] = true
+		}
 	}
 	var best business.Hours
 	// Go around the clock twice, to find an idle period that spans midnight.
-	for hour, run, longest := 0, 0, 0; hour < 48; hour++ {
+	run, longest := 0, 0 // lengths of the current and the longest idle period, in hours
+	for hour := range 48 {
 		run++
 		if allowed[hour%24] {
 			run = 0
 		}
 		if run > longest {
 			longest = run
-			best = business.Hours{From: (hour + 1) % 24 * 60, To: (hour + 1 - run) % 24 * 60}
+			// Work begins when the idle period ends, and ends when it begins.
+			idleStart, idleEnd := (hour+1-run)%24, (hour+1)%24
+			best = business.Hours{From: idleEnd * 60, To: idleStart * 60}
 		}
 	}
 	return best

@@ -95,7 +95,7 @@ func significantParameters(a *business.Act) (list []string) {
 		isCurrentTime := time.Unix(n, 0).Sub(a.At).Abs() < 24*time.Hour ||
 			time.UnixMilli(n).Sub(a.At).Abs() < 24*time.Hour
 		buster := isCurrentTime || fraction.MatchString(value) ||
-			cacheBuster.MatchString(name) && !wordValue.MatchString(value)
+			(cacheBuster.MatchString(name) && !wordValue.MatchString(value))
 		if p != "" && !buster && value != a.Account && len(list) < parametersMax {
 			list = append(list, strings.Clone(p[:min(len(p), 100)]))
 		}
@@ -209,9 +209,10 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 	// Polling needs enough regular windows, on more than one day unless the sample is short. The regular clients must
 	// be a majority of those with a full window, and at least a quarter of all clients. Varied targets also need three
 	// regular clients.
-	if windows < windowsMin || 2*len(periods) <= evaluatedClients || 4*len(periods) < len(s.clients) ||
-		!l.isUsual(s.days) ||
-		varied && len(periods) < 3 {
+	regularClients := len(periods)
+	enoughEvidence := windows >= windowsMin && l.isUsual(s.days)
+	enoughClients := 2*regularClients > evaluatedClients && 4*regularClients >= len(s.clients)
+	if !enoughEvidence || !enoughClients || (varied && regularClients < 3) {
 		return p, false
 	}
 	mixed := reversions >= 3 && 4*reversions < acts // the request is occasionally used for something else
@@ -220,7 +221,7 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 		Period:  max(period.Round(time.Second), time.Second),
 		Clients: len(periods),
 		Acts:    s.acts,
-		Counted: s.exports || mixed || varied && !s.variesOnlyInCacheBusters(),
+		Counted: s.exports || mixed || (varied && !s.variesOnlyInCacheBusters()),
 	}, true
 }
 
@@ -302,9 +303,11 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 		}
 		p.Counted = p.Counted || sensitiveName.MatchString(path.Base(name)+" "+p.Parameter) ||
 			l.matchesOtherResource(name)
-		if i := slices.IndexFunc(list, func(poll Poll) bool {
+			// Merge polls that would be described in the same way.
+		i := slices.IndexFunc(list, func(poll Poll) bool {
 			return poll.Parameter == p.Parameter && poll.Counted == p.Counted
-		}); i >= 0 {
+		})
+		if i >= 0 {
 			list[i].Acts = list[i].Acts + p.Acts
 			list[i].Clients = max(list[i].Clients, p.Clients)
 		} else {
@@ -317,14 +320,21 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 // isAccidentalWordVariant reports whether other is really a request of key whose random parameter happened to contain
 // no digit.
 func (d *pollDetector) isAccidentalWordVariant(other, key shapeKey) bool {
-	return d.shapes[other].acts == 1 &&
-		slices.EqualFunc(strings.Split(other.parameters, "&"), strings.Split(key.parameters, "&"),
-			func(got, want string) bool {
-				constant := slices.ContainsFunc(d.shapes[key].constant, func(p string) bool {
-					return strings.HasPrefix(p, want)
-				})
-				return got == want || strings.HasSuffix(want, "=") && strings.HasPrefix(got, want) && !constant
-			})
+	if d.shapes[other].acts != 1 {
+		return false
+	}
+	matches := func(got, want string) bool {
+		if got == want {
+			return true
+		}
+		// In a shape, "name=" stands for a value that is not a word. It also accepts a word if the value varies.
+		sameName := strings.HasSuffix(want, "=") && strings.HasPrefix(got, want)
+		constant := slices.ContainsFunc(d.shapes[key].constant, func(p string) bool {
+			return strings.HasPrefix(p, want)
+		})
+		return sameName && !constant
+	}
+	return slices.EqualFunc(strings.Split(other.parameters, "&"), strings.Split(key.parameters, "&"), matches)
 }
 
 // distinguishingParameter returns a parameter that all requests of key have and none of the others can have, or "".

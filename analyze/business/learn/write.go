@@ -95,9 +95,12 @@ func (l *Learner) writeFields(b *bytes.Buffer) {
 		// A heading that was given wins. Otherwise use the most frequent guess, and the alphabetically first on a tie.
 		heading, bestCount := named[key], 0
 		for guess, n := range l.guessed {
-			if named[key] == "" && guess[0] == key && key != "date" && key != "time" &&
-				cmp.Or(n-bestCount, cmp.Compare(heading, guess[1])) > 0 {
-				heading = guess[1]
+			guessedKey, guessedHeading := guess[0], guess[1]
+			if named[key] != "" || guessedKey != key || key == "date" || key == "time" {
+				continue
+			}
+			if n > bestCount || (n == bestCount && guessedHeading < heading) {
+				heading = guessedHeading
 				bestCount = n
 			}
 		}
@@ -208,8 +211,12 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 		return cmp.Or(l.resources[y].acts-l.resources[x].acts, cmp.Compare(x.name, y.name))
 	})
 	keys = slices.DeleteFunc(keys, func(k resourceKey) bool {
-		return !isDescribable(k.name) ||
-			!k.table && slices.ContainsFunc(polls, func(p Poll) bool { return !p.Counted && p.Pattern() == k.name })
+		if !isDescribable(k.name) {
+			return true
+		}
+		// writePolls already describes the polls that are left out of the statistics.
+		describesResource := func(p Poll) bool { return !p.Counted && p.Pattern() == k.name }
+		return !k.table && slices.ContainsFunc(polls, describesResource)
 	})
 	keys = keys[:min(len(keys), shownMax)]
 	// The first matching pattern wins, so patterns with fewer wildcards go first.
@@ -221,7 +228,9 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 	}
 	writePolls(b, polls)
 	for _, k := range keys {
-		r, name, kind, extraKeys := l.resources[k], k.name, kindOf(k.name), ""
+		r := l.resources[k]
+		name, kind := k.name, kindOf(k.name)
+		extraKeys := ""
 		if k.table {
 			kind = "table"
 			if l.resources[resourceKey{name: name}] != nil {

@@ -55,10 +55,14 @@ func Read(path string) (*Corpus, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
-	c := &Corpus{Lists{}, Lists{}, Lists{}, Lists{}, Lists{}, Lists{}}
+	c := &Corpus{
+		Train: Lists{}, Calibrate: Lists{}, Test: Lists{},
+		Trained: Lists{}, LeftOut: Lists{}, Dictionary: Lists{},
+	}
 	for _, row := range rows {
-		if part := c.partitionFor(row[0], row[1], row[2]); part != nil {
-			part[row[2]] = append(part[row[2]], row[0])
+		name, label, source := row[0], row[1], row[2]
+		if part := c.partitionFor(name, label, source); part != nil {
+			part[source] = append(part[source], name)
 		}
 	}
 	for i, family := range c.Trained.Sources() {

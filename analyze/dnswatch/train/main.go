@@ -102,7 +102,8 @@ func distinct(names []string) (list []dnswatch.Name) {
 	seen := map[string]bool{}
 	for _, i := range rand.New(rand.NewPCG(1, 1)).Perm(len(names)) {
 		if n := dnswatch.Split(names[i]); n.IsScorable() && !seen[n.Label] {
-			seen[n.Label], list = true, append(list, n)
+			seen[n.Label] = true
+			list = append(list, n)
 		}
 	}
 	return list

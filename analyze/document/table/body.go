@@ -79,8 +79,7 @@ func (sc *scan) readBody(sheet string, s sheetStart) error {
 			if s.csv != nil {
 				s.csv.width = len(r.cells)
 			}
-		case first == 0 && r.nonEmptyCells() == 1 && len(l.raw) > 1 && strings.Trim(r.cells[0], "0123456789") == "" &&
-			runningNumber.MatchString(text.Heading(l.raw[0])):
+		case first == 0 && l.hasOnlyRunningNumber(r):
 			// This is a pre-numbered row of a form that was never filled in.
 		case isFooter(r, first, afterFooter):
 			afterFooter = true
@@ -105,7 +104,12 @@ func (sc *scan) isHeadingRow(l *layout, r record, first int) bool {
 		if cell == "" || len(cell) > headingBytesMax {
 			continue
 		}
-		if key := text.Heading(cell); l.keys[key] || sc.IsHeader == nil && sc.vocab.known[key].field != "" {
+		key := text.Heading(cell)
+		isHeading := l.keys[key]
+		if !isHeading && sc.IsHeader == nil {
+			isHeading = sc.vocab.known[key].field != ""
+		}
+		if isHeading {
 			hits++
 		} else if i >= 2 && hits == 0 { // early exit for most data rows
 			return false
@@ -123,7 +127,10 @@ func isFooter(r record, first int, afterFooter bool) bool {
 		return false
 	}
 	cell = text.FoldName(text.Fold(truncateCell(cell)))
-	return footer.MatchString(cell) || afterFooter && r.nonEmptyCells() == 1 && numberedNote.MatchString(cell)
+	if footer.MatchString(cell) {
+		return true
+	}
+	return afterFooter && r.nonEmptyCells() == 1 && numberedNote.MatchString(cell)
 }
 
 // addRow passes a data row to the caller. It records example values, and sets the row's Fault if its cells may be
@@ -158,7 +165,7 @@ func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 			}
 			sc.addExample(l.columns[i], cell)
 			// A spreadsheet error value spoils the row only in a column that the caller reads.
-			if IsErrorValue(cell) && (l.fields[i] != "" || sc.IsHeader != nil && l.renamed[i] != LeftOut) {
+			if IsErrorValue(cell) && sc.callerReadsColumn(l, i) {
 				row.Fault = cmp.Or(row.Fault, errorFault(l.raw[i], cell))
 			}
 		}
@@ -173,8 +180,27 @@ func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 	return sc.row(row)
 }
 
+// hasOnlyRunningNumber reports whether r, whose first cell is not empty, holds nothing but a number under a heading
+// such as "No".
+func (l *layout) hasOnlyRunningNumber(r record) bool {
+	if r.nonEmptyCells() != 1 || len(l.raw) <= 1 {
+		return false
+	}
+	isNumber := strings.Trim(r.cells[0], "0123456789") == ""
+	return isNumber && runningNumber.MatchString(text.Heading(l.raw[0]))
+}
+
 func tooManyRows(limit int) error {
 	return fmt.Errorf("%w: it has more than %d rows; split it", ErrTooLarge, limit)
+}
+
+// callerReadsColumn reports whether the caller uses a column. It uses those that map to a field. A caller that sets
+// IsHeader uses every column that is not left out.
+func (sc *scan) callerReadsColumn(l *layout, column int) bool {
+	if l.fields[column] != "" {
+		return true
+	}
+	return sc.IsHeader != nil && l.renamed[column] != LeftOut
 }
 
 func errorFault(heading, value string) string {

@@ -118,11 +118,16 @@ func (v *vocabulary) assignColumns(headings []string) (columns map[string]int, e
 		if m.field == "" {
 			continue
 		}
-		at, taken := columns[m.field]
-		if penalty := v.find(headings[at]).penalty; !taken || m.penalty < penalty {
+		best, taken := columns[m.field]
+		if !taken {
+			columns[m.field] = i
+			continue
+		}
+		bestPenalty := v.find(headings[best]).penalty
+		if m.penalty < bestPenalty {
 			columns[m.field] = i
 			delete(ties, m.field)
-		} else if m.penalty == penalty {
+		} else if m.penalty == bestPenalty {
 			ties[m.field] = i
 		}
 	}

@@ -149,7 +149,8 @@ func (sc *scan) readCSV(all string) error {
 			return in.err
 		}
 		found.csv = in
-		if found.score > best.score || found.score == best.score && found.outranks(best) {
+		winsTie := found.score == best.score && found.outranks(best)
+		if found.score > best.score || winsTie {
 			best = found
 		}
 	}
@@ -274,10 +275,11 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 		// The search ends at the first row that IsHeader accepts. Without IsHeader, it ends once the best row names
 		// more than two fields, consists mostly of them, and has a data row below it. A later, wider row would begin a
 		// second table.
-		if best.score > 0 &&
-			(sc.IsHeader != nil ||
-				len(head) > bodyStart && score == 0 && 2*best.score > (record{cells: best.headings}).nonEmptyCells() &&
-					best.score > 2) {
+		if sc.IsHeader != nil && best.score > 0 {
+			break
+		}
+		isDataRow := len(head) > bodyStart && score == 0
+		if isDataRow && best.score > 2 && 2*best.score > (record{cells: best.headings}).nonEmptyCells() {
 			break
 		}
 	}
@@ -293,7 +295,8 @@ func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows
 		// A single cell is not a heading row if it is a comment, or if it contains a separator and so was split with
 		// the wrong one.
 		singleCell := len(r.cells) == 1 && (r.comment || strings.ContainsAny(r.cells[0], ",;\t|，"))
-		if r.fault != "" || singleCell || r.comment && !r.aboveRows || !sc.IsHeader(sc.rename(r.cells)) {
+		ordinaryComment := r.comment && !r.aboveRows
+		if r.fault != "" || singleCell || ordinaryComment || !sc.IsHeader(sc.rename(r.cells)) {
 			return 0, nil, 0
 		}
 		return 1, r.cells, 1
@@ -304,8 +307,9 @@ func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows
 	}
 	// Try two rows of headings if the row directly above has several cells, and at least half of this row's cells name
 	// fields.
-	if upper := head[len(head)-2]; upper.number == r.number-1 && upper.nonEmptyCells() > 1 &&
-		2*score >= r.nonEmptyCells() {
+	upper := head[len(head)-2]
+	isDirectlyAbove := upper.number == r.number-1
+	if isDirectlyAbove && upper.nonEmptyCells() > 1 && 2*score >= r.nonEmptyCells() {
 		joined := sc.vocab.join(upper.cells, r.cells)
 		if both := sc.vocab.score(joined); both > score && sc.vocab.score(upper.cells) > 0 {
 			return both, joined, 2
@@ -341,13 +345,19 @@ func (sc *scan) noHeaderError(guess sheetStart) error {
 		return fmt.Errorf("%w: this is HTML or XML, as some systems export under the name .xls; open it in a spreadsheet and save it as XLSX",
 			ErrNoHeader)
 	}
+	// The Summary lists the columns so that the user can map them. The error quotes only the first few.
+	const maxQuotedHeadings, maxQuotedFields = 8, 4
 	var found, wanted []string
 	for _, heading := range guess.headings {
-		if heading != "" && sc.summary.addColumn(truncateCell(heading), "") >= 0 && len(found) < 8 {
+		if heading == "" {
+			continue
+		}
+		column := sc.summary.addColumn(truncateCell(heading), "")
+		if column >= 0 && len(found) < maxQuotedHeadings {
 			found = append(found, fmt.Sprintf("%.30q", heading))
 		}
 	}
-	for _, f := range sc.Fields[:min(len(sc.Fields), 4)] {
+	for _, f := range sc.Fields[:min(len(sc.Fields), maxQuotedFields)] {
 		wanted = append(wanted, strings.TrimSpace(f.ZH+" "+f.Name))
 	}
 	return fmt.Errorf("%w: the file has %s, and none is like %s; begin with the template, or name the columns with --column HEADING=FIELD",

@@ -91,7 +91,10 @@ func (s *Summary) recordSkip(sheet string, r record, code string) {
 			return c == ""
 		})
 		s.Skipped = append(s.Skipped, Skip{
-			sheet, r.number, code, truncateCell(strings.Join(cells[:min(len(cells), examplesMax)], " ")),
+			Sheet: sheet,
+			Row:   r.number,
+			Code:  code,
+			Text:  truncateCell(strings.Join(cells[:min(len(cells), examplesMax)], " ")),
 		})
 	case s.Skipped[len(s.Skipped)-1].Code != SkipMore:
 		s.Skipped = append(s.Skipped, Skip{Code: SkipMore})
@@ -105,7 +108,8 @@ func (s *Summary) addColumn(heading, field string) int {
 		return column.Heading == c.Heading && column.Field == c.Field
 	})
 	if at < 0 && len(s.Columns) < ColumnsMax {
-		at, s.Columns = len(s.Columns), append(s.Columns, c)
+		at = len(s.Columns)
+		s.Columns = append(s.Columns, c)
 	}
 	return at
 }

@@ -86,8 +86,8 @@ func checkParts(data []byte) error {
 				ErrTooLarge, UnpackedMax>>20)
 		}
 		holdsCells := path.Dir(name) == "xl/worksheets" || strings.HasPrefix(name, "xl/sheet") || name == sharedStrings
-		if markup := strings.HasSuffix(name, ".xml") ||
-			strings.HasSuffix(name, ".rels"); markup && !holdsCells && f.UncompressedSize64 > partBytesMax {
+		isMarkup := strings.HasSuffix(name, ".xml") || strings.HasSuffix(name, ".rels")
+		if isMarkup && !holdsCells && f.UncompressedSize64 > partBytesMax {
 			return fmt.Errorf("%w: part %.60q of the workbook has more than %d MiB; save it as CSV", ErrTooLarge,
 				f.Name, partBytesMax>>20)
 		}

@@ -41,6 +41,11 @@ type cell struct {
 	formula, hasValue bool
 }
 
+// hasResult reports whether a formula cell stores a calculated result. Only a text result may be empty.
+func (c *cell) hasResult() bool {
+	return c.hasValue && (len(c.value) > 0 || c.kind == "str")
+}
+
 func attribute(e xml.StartElement, name string) string {
 	for _, a := range e.Attr {
 		if a.Name.Local == name {
@@ -81,7 +86,8 @@ func countSharedStrings(part []byte) (count int, err error) {
 	size := 0
 	err = walk(part, func(token xml.Token) error {
 		if e, ok := token.(xml.StartElement); ok && e.Name.Local == "si" {
-			count, size = count+1, 0
+			count++ // an si element is one shared string
+			size = 0
 		} else if chars, ok := token.(xml.CharData); ok {
 			size += len(chars)
 			if size > textBytesMax {
@@ -148,7 +154,8 @@ func (s *survey) startElement(e xml.StartElement, c *cell) error {
 		from, to, _ := strings.Cut(attribute(e, "ref"), ":")
 		column, first, err := excelize.CellNameToCoordinates(from)
 		_, last, errTo := excelize.CellNameToCoordinates(to)
-		if err == nil && errTo == nil && last > first && column <= ColumnsMax && len(s.merged[first]) < ColumnsMax {
+		spansRows := err == nil && errTo == nil && last > first
+		if spansRows && column <= ColumnsMax && len(s.merged[first]) < ColumnsMax {
 			s.merged[first] = append(s.merged[first], mergedCell{column: column - 1, first: first, last: last})
 		}
 	}
@@ -164,7 +171,7 @@ func (w *workbook) endCell(s *survey, c *cell) error {
 		return fmt.Errorf("%w: row %d has more than %d columns", ErrTooLarge, c.at.row, ColumnsMax)
 	case len(c.value) > textBytesMax:
 		return errLongCell
-	case c.formula && (!c.hasValue || len(c.value) == 0 && c.kind != "str"):
+	case c.formula && !c.hasResult():
 		s.displayed[c.at] = notCalculated
 	case c.kind == "s":
 		if i, err := strconv.Atoi(strings.TrimSpace(string(c.value))); err != nil || i < 0 || i >= w.sharedStringCount {
@@ -195,14 +202,20 @@ var literal = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用�
 // format returns the number format of a cell style, and caches it. An unknown style has the zero format.
 func (w *workbook) format(style int) numberFormat {
 	f, known := w.formats[style]
+	if known {
+		return f
+	}
 	styles := w.file.Styles
-	if known || styles == nil || styles.CellXfs == nil || style < 0 || style >= len(styles.CellXfs.Xf) ||
-		styles.CellXfs.Xf[style].NumFmtID == nil {
+	if styles == nil || styles.CellXfs == nil {
+		return f
+	}
+	if style < 0 || style >= len(styles.CellXfs.Xf) || styles.CellXfs.Xf[style].NumFmtID == nil {
 		return f
 	}
 	id := *styles.CellXfs.Xf[style].NumFmtID
 	// built-in date formats, from ECMA-376 part 1, 18.8.30
-	f.date = 14 <= id && id <= 22 || 27 <= id && id <= 36 || 50 <= id && id <= 58
+	f.date = (14 <= id && id <= 22) || (27 <= id && id <= 36) || (50 <= id && id <= 58)
+	// A custom format is a date if it shows a year, a day or an hour.
 	for i := 0; styles.NumFmts != nil && i < len(styles.NumFmts.NumFmt); i++ {
 		if custom := styles.NumFmts.NumFmt[i]; custom.NumFmtID == id {
 			code := literal.ReplaceAllString(custom.FormatCode, "")
@@ -219,7 +232,8 @@ func (w *workbook) format(style int) numberFormat {
 // formatNumber formats a value as a person would type it.
 func (w *workbook) formatNumber(n float64, style int) string {
 	f := w.format(style)
-	if !f.date || n < 0 || n >= 3_000_000 {
+	const dayNumberLimit = 3_000_000 // shortly after the year 9999
+	if !f.date || n < 0 || n >= dayNumberLimit {
 		if n != math.Trunc(n) {
 			n, _ = strconv.ParseFloat(strconv.FormatFloat(n, 'g', 15, 64), 64) // a spreadsheet shows 15 digits
 		}

@@ -27,7 +27,8 @@ type Profile struct {
 	Confidence int  `json:"confidence,omitempty" minimum:"0" maximum:"100" doc:"0: it only adds words to what others say"`
 	Severity   int  `json:"severity,omitempty" minimum:"0" maximum:"4" doc:"1 is the worst"`
 	Benign     bool `json:"benign,omitempty" doc:"the value is said to be harmless"`
-	Revoked    bool `json:"revoked,omitempty" doc:"the source takes back what it has said"`
+	// Revoked is set if the source withdraws its earlier claim.
+	Revoked bool `json:"revoked,omitempty" doc:"the source takes back what it has said"`
 }
 
 // Claim is one source's statement about one value.
@@ -50,7 +51,8 @@ func Parse(kind, value string) (Claim, error) {
 	}
 	// The value can only be a pattern now. Accept it if kind says so, or if kind is empty and the value begins with
 	// "[".
-	if kind != KindPattern && (kind != "" || !strings.HasPrefix(strings.TrimLeft(value, "( "), "[")) {
+	inferredPattern := kind == "" && strings.HasPrefix(strings.TrimLeft(value, "( "), "[")
+	if kind != KindPattern && !inferredPattern {
 		return Claim{}, fmt.Errorf("%.100q is not an address, network, domain, URL, digest, fingerprint or pattern",
 			strings.TrimSpace(kind+" "+value))
 	}

@@ -35,21 +35,27 @@ func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) 
 	all = []Claim{digest("md5", md5.Sum(sample)), digest("sha256", sum), digest("sm3", gmcrypto.SM3(sample))} //nolint:gosec // see above
 	p.Confidence = Medium - 5
 	taken := map[threat.Observable]bool{}
-	for word := range bytes.FieldsFuncSeq(appendUTF16Strings(bytes.ReplaceAll(sample, []byte("[.]"), []byte("."))),
-		func(r rune) bool { return r <= ' ' || r > '~' }) {
+	refanged := bytes.ReplaceAll(sample, []byte("[.]"), []byte("."))
+	isSeparator := func(r rune) bool { return r <= ' ' || r > '~' } // anything but visible ASCII
+	for word := range bytes.FieldsFuncSeq(appendUTF16Strings(refanged), isSeparator) {
 		if len(word) < len("a.b.c.d") || !bytes.Contains(word, []byte(".")) {
 			continue
 		}
 		for _, text := range mention.FindAll(word, mentionsMax) {
 			x, ok := threat.ParseObservable("", string(text))
-			if !ok || taken[x] || strings.HasPrefix(x.Kind, threat.Domain) && !looksLikeHost(x.Host()) {
+			if !ok || taken[x] {
+				continue
+			}
+			isDomain := strings.HasPrefix(x.Kind, threat.Domain) // with or without a port
+			if isDomain && !looksLikeHost(x.Host()) {
 				continue
 			}
 			if len(taken) == mentionsMax {
 				losses.Add("sample", fmt.Sprintf("only the first %d values in it are taken", mentionsMax), name)
 				return all
 			}
-			taken[x], all = true, append(all, newClaim(x, p))
+			taken[x] = true
+			all = append(all, newClaim(x, p))
 		}
 	}
 	return all
@@ -69,5 +75,7 @@ func appendUTF16Strings(sample []byte) []byte {
 func looksLikeHost(name string) bool {
 	top := name[strings.LastIndexByte(name, '.')+1:]
 	_, delegated := publicsuffix.PublicSuffix(top)
-	return delegated && !strings.Contains(" sh so py pl rs md zip java ", " "+top+" ")
+	// These top-level domains are also common file extensions.
+	const fileExtensions = " sh so py pl rs md zip java "
+	return delegated && !strings.Contains(fileExtensions, " "+top+" ")
 }

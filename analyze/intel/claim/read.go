@@ -42,9 +42,9 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 		o["pattern"] = threat.AnyOf(c.Observable())
 	}
 	// The start of validity must not be after version, and must be before Until.
-	since := slices.MinFunc([]time.Time{
-		c.Seen, version, cmp.Or(c.Until, version.Add(time.Second)).Add(-time.Second),
-	}, time.Time.Compare)
+	end := cmp.Or(c.Until, version.Add(time.Second))
+	justBeforeEnd := end.Add(-time.Second)
+	since := slices.MinFunc([]time.Time{c.Seen, version, justBeforeEnd}, time.Time.Compare)
 	for key, at := range map[string]time.Time{
 		"created":     since,
 		"valid_from":  since,
@@ -195,10 +195,9 @@ func (r *reader) indexRelations() {
 		// The members of a report are linked to the report, and to its actor and its malware family. If it names two
 		// actors or two families, it is unclear which is meant, so neither is linked.
 		for _, hasRole := range []func(threat.Object) bool{isActor, isFamily} {
-			if named := slices.DeleteFunc(slices.Clone(members), func(id string) bool {
-				return !hasRole(r.Get(id))
-			}); len(named) == 1 {
-				linkTargets = append(linkTargets, r.Get(named[0]))
+			withRole := slices.DeleteFunc(slices.Clone(members), func(id string) bool { return !hasRole(r.Get(id)) })
+			if len(withRole) == 1 {
+				linkTargets = append(linkTargets, r.Get(withRole[0]))
 			}
 		}
 		for _, id := range members {
@@ -247,9 +246,9 @@ func (r *reader) profile(o threat.Object) Profile {
 	}
 	hints := p.fillFrom(near)
 	// If the threat type is not a known one, infer it from these texts, and cache the result.
-	if texts := [3]string{
-		p.Type + " " + p.Family + " " + strings.Join(p.Tags, " "), hints, p.Name + " " + p.Description,
-	}; !slices.Contains(Types(), p.Type) {
+	if !slices.Contains(Types(), p.Type) {
+		labels := p.Type + " " + p.Family + " " + strings.Join(p.Tags, " ")
+		texts := [3]string{labels, hints, p.Name + " " + p.Description}
 		if r.types[texts] == "" {
 			r.types[texts] = Classify(texts[:]...)
 		}
@@ -286,7 +285,8 @@ func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 		if o.Type() == "tool" {
 			hints += " hacktool"
 		}
-		if len(hints) < 1000 {
+		const maxHintBytes = 1000
+		if len(hints) < maxHintBytes {
 			hints += " " + joinFirstFew(o, "malware_types") + " " + joinFirstFew(o, "threat_actor_types")
 		}
 	}

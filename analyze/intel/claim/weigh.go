@@ -57,8 +57,8 @@ func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
 		v.Weight = int(math.Round(float64(v.Confidence*v.Trust) * v.Freshness(now) / 100))
 	}
 	slices.SortStableFunc(claims, func(a, b WeightedClaim) int { return b.Weight - a.Weight })
-	pMaliciousFalse := 1.0
-	pBenignFalse := 1.0
+	pMaliciousFalse := 1.0 // the probability that all claims that the value is malicious are false
+	pBenignFalse := 1.0    // the same for the claims that it is benign
 	neverExpires := false
 	for i := range claims {
 		v := &claims[i]
@@ -69,10 +69,13 @@ func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
 				s.Expires = end
 			}
 		}
-		switch pFalse := 1 - float64(v.Weight)/100; {
 		// Only the heaviest claim of each source counts, but all manual claims do.
-		case v.Source != ManualSource &&
-			slices.ContainsFunc(claims[:i], func(earlier WeightedClaim) bool { return earlier.Source == v.Source }):
+		sameSource := func(earlier WeightedClaim) bool { return earlier.Source == v.Source }
+		if v.Source != ManualSource && slices.ContainsFunc(claims[:i], sameSource) {
+			continue
+		}
+		pFalse := 1 - float64(v.Weight)/100
+		switch {
 		// A user's statement that the value is benign overrides all other sources.
 		case v.Benign && v.Source == ManualSource && v.Weight > 0:
 			pBenignFalse = 0
@@ -122,7 +125,8 @@ func Join(claims []WeightedClaim) (p Profile) {
 	}
 	slices.Sort(p.Tags)
 	p.Type = TypeOf(claims)
-	p.Severity = cmp.Or(p.Severity, 2)
+	const defaultSeverity = 2
+	p.Severity = cmp.Or(p.Severity, defaultSeverity)
 	p.Tags = slices.Compact(p.Tags)
 	return p
 }

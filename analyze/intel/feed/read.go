@@ -61,9 +61,11 @@ func (r *Reading) FirstFault() string {
 		return ""
 	}
 	// Prefer a loss that has an example and a specific reason. Otherwise use the first.
-	l := r.Losses[max(0, slices.IndexFunc(r.Losses, func(l document.Loss) bool {
-		return l.Example != "" && l.Why != document.NotRead
-	}))]
+	l := r.Losses[0]
+	isSpecific := func(l document.Loss) bool { return l.Example != "" && l.Why != document.NotRead }
+	if i := slices.IndexFunc(r.Losses, isSpecific); i >= 0 {
+		l = r.Losses[i]
+	}
 	return fmt.Sprintf("%s: %s (%.80q)", l.What, l.Why, l.Example)
 }
 
@@ -86,7 +88,9 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 	if err != nil {
 		return Reading{}, err
 	}
-	reading, objectsBefore, skippedBefore := Reading{Encoding: file.Encoding}, len(c.Objects), c.Skipped()
+	reading := Reading{Encoding: file.Encoding}
+	objectsBefore := len(c.Objects)
+	skippedBefore := c.Skipped()
 	file.Mapping = columns
 	switch {
 	case file.Syntax == document.Lines:
@@ -105,8 +109,9 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 		c.CountSkipped() // the file's losses name the cause
 	}
 	c.AddStandardMarks(c.Objects[objectsBefore:], &file.Losses)
-	reading.Objects, reading.Losses, reading.Incomplete = len(c.Objects)-objectsBefore, file.Losses.List(),
-		c.Skipped() > skippedBefore
+	reading.Objects = len(c.Objects) - objectsBefore
+	reading.Losses = file.Losses.List()
+	reading.Incomplete = c.Skipped() > skippedBefore
 	return reading, c.Err()
 }
 
@@ -115,8 +120,9 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 func checkSize(text []byte) error {
 	start := bytes.TrimSpace(text)
 	// Text is JSON if it begins with "{", or with "[" and has a "{" soon after. Anything else is a table or a list.
-	if isJSON := bytes.HasPrefix(start, []byte("{")) ||
-		bytes.HasPrefix(start, []byte("[")) && bytes.Contains(start[:min(len(start), 256)], []byte("{")); !isJSON {
+	isObject := bytes.HasPrefix(start, []byte("{"))
+	isArray := bytes.HasPrefix(start, []byte("[")) && bytes.Contains(start[:min(len(start), 256)], []byte("{"))
+	if !isObject && !isArray {
 		if flat.TooLong(text) {
 			return fmt.Errorf("%w: more than %d rows or values; import them in parts", document.ErrTooLarge,
 				threat.ObjectsMax)
@@ -135,7 +141,8 @@ func checkSize(text []byte) error {
 		case c == ',': // each comma or opening brace counts as a value
 			values++
 		case c == '{':
-			values, depth = values+1, depth+1
+			values++
+			depth++
 			if depth == 1 {
 				members = 0
 			} else if depth == 2 {
@@ -152,7 +159,8 @@ func checkSize(text []byte) error {
 		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, limit)
 	}
 	// Also count nested indicators, by a key that each has: "pattern" in STIX and "to_ids" in MISP.
-	if len(text) > 30*threat.ObjectsMax &&
+	const minIndicatorBytes = 30 // a shorter text is not worth searching
+	if len(text) > minIndicatorBytes*threat.ObjectsMax &&
 		max(bytes.Count(text, []byte(`"pattern"`)), bytes.Count(text, []byte(`"to_ids"`))) > threat.ObjectsMax {
 		return threat.ErrTooMany
 	}

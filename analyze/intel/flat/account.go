@@ -57,7 +57,9 @@ func NewReader(c *threat.Collection, losses *document.Losses) *Reader {
 // The mark applies to the whole file, so call ReadTitle before reading the rows.
 func (r *Reader) ReadTitle(text string) {
 	tlp := threat.MarkInText(text)
-	if tlp == "" && len(text) < 40 && !isASCII(text) {
+	// A short Chinese line may be a mark by itself, like a tag.
+	const tagBytesLimit = 40
+	if tlp == "" && len(text) < tagBytesLimit && !isASCII(text) {
 		tlp = threat.MarkOfTag(text)
 	}
 	if threat.Stricter(r.tlp, tlp) != r.tlp {
@@ -96,7 +98,7 @@ func (r *Reader) addFault(reason, value string) (example string) {
 		r.rowSkipped = true
 	}
 	if len(r.Faults) < faultsMax {
-		r.Faults = append(r.Faults, Fault{r.place(), threat.Brief(value), reason})
+		r.Faults = append(r.Faults, Fault{Place: r.place(), Value: threat.Brief(value), Text: reason})
 	}
 	return r.place() + ": " + value
 }
@@ -127,10 +129,10 @@ func marksBeside(text string, p phrase) []mark {
 	if isBare(text) {
 		return nil
 	}
-	marks := []mark{{threat.MarkInText(text), text}}
+	marks := []mark{{tlp: threat.MarkInText(text), text: text}}
 	for _, word := range p.remarks {
 		if !isASCII(word) {
-			marks = append(marks, mark{threat.MarkOfTag(word), word})
+			marks = append(marks, mark{tlp: threat.MarkOfTag(word), text: word})
 		}
 	}
 	return marks

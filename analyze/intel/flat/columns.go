@@ -51,8 +51,11 @@ func Fields() []table.Field {
 }
 
 func matchesHeading(heading, names string) bool {
-	return document.NameMatches(heading, names) ||
-		!isASCII(heading) && document.NameMatches(document.Heading(heading), names)
+	if document.NameMatches(heading, names) {
+		return true
+	}
+	// A Chinese heading is tried again in its normalized form.
+	return !isASCII(heading) && document.NameMatches(document.Heading(heading), names)
 }
 
 func hasHeading(h document.Header, names string) bool {
@@ -70,7 +73,7 @@ var (
 func headingLabel(heading string) label {
 	const longest = 40
 	if threat.IsKind(heading) {
-		return label{neutral, heading}
+		return label{role: neutral, kind: heading}
 	}
 	heading = document.Heading(heading)
 	if len(heading) > longest || titleSuffix.MatchString(heading) {
@@ -84,11 +87,19 @@ func headingLabel(heading string) label {
 
 // IsHeader reports whether a CSV line names a column of values, and holds no value itself, not even a mistyped one.
 func IsHeader(h document.Header) bool {
-	return len(h) <= table.ColumnsMax && !slices.ContainsFunc(h, func(cell string) bool {
-		_, ok := threat.ParseObservable("", cell)
-		return ok && isASCII(cell) || mistyped.MatchString(cell) || strings.HasSuffix(cell, "如下") ||
-			strings.HasSuffix(cell, "。")
-	}) && len(planOf(h).values) > 0
+	if len(h) > table.ColumnsMax || slices.ContainsFunc(h, cannotBeHeading) {
+		return false
+	}
+	return len(planOf(h).values) > 0
+}
+
+// cannotBeHeading reports whether a cell holds a value, even a mistyped one, or ends like a sentence.
+func cannotBeHeading(cell string) bool {
+	if _, isValue := threat.ParseObservable("", cell); isValue && isASCII(cell) {
+		return true
+	}
+	// 如下 means "as follows".
+	return mistyped.MatchString(cell) || strings.HasSuffix(cell, "如下") || strings.HasSuffix(cell, "。")
 }
 
 // columnPlan lists the columns of a table that hold indicators. It is derived from the header rather than from each
@@ -109,7 +120,8 @@ type valueSource struct {
 // whose kind comes from a type column. Without any, it selects columns by the kind that they name.
 func planOf(h document.Header) *columnPlan {
 	p := &columnPlan{header: h}
-	for _, names := range []string{"value", strings.Replace(valueColumns, "|data", "", 1)} {
+	genericHeadings := strings.Replace(valueColumns, "|data", "", 1) // a data column has its own rule below
+	for _, names := range []string{"value", genericHeadings} {
 		for _, heading := range h {
 			if matchesHeading(heading, names) && !p.hasColumn(heading) {
 				p.values = append(p.values, valueSource{heading: heading, fallback: names != "value"})
@@ -152,6 +164,7 @@ func (p *columnPlan) selectByKind() {
 	var mail []valueSource
 	for _, heading := range h {
 		switch l := headingLabel(heading); {
+		// The column is already selected.
 		case p.hasColumn(heading):
 		case hasRange && matchesHeading(heading, startColumns):
 			p.values = append(p.values, valueSource{heading: heading})
@@ -162,16 +175,20 @@ func (p *columnPlan) selectByKind() {
 		// Skip a column that is not neutral, and every neutral one if the attacker is named elsewhere or is ambiguous.
 		case l.role != neutral, hasAttacker, hasBothEnds:
 		case isMail(l.kind):
-			mail = append(mail, valueSource{heading, l, true})
+			mail = append(mail, valueSource{heading: heading, label: l, fallback: true})
 		default:
-			p.values = append(p.values, valueSource{heading, l, true})
+			p.values = append(p.values, valueSource{heading: heading, label: l, fallback: true})
 		}
 	}
 	// With no other values, use the first mail column if only row numbers, IDs and dates precede it.
-	if p.values == nil && mail != nil &&
-		!slices.ContainsFunc(h[:slices.Index(h, mail[0].heading)], func(heading string) bool {
-			return heading != "" && !matchesHeading(heading, "序号|编号|no|id|"+fromColumns)
-		}) {
+	if p.values != nil || mail == nil {
+		return
+	}
+	preceding := h[:slices.Index(h, mail[0].heading)]
+	hasOtherContent := func(heading string) bool {
+		return heading != "" && !matchesHeading(heading, "序号|编号|no|id|"+fromColumns)
+	}
+	if !slices.ContainsFunc(preceding, hasOtherContent) {
 		p.values = mail[:1]
 	}
 }

@@ -47,37 +47,47 @@ var (
 func labelOf(text string) label {
 	const longest = 96 // only the end of a sentence describes the value after it
 	if threat.IsKind(text) {
-		return label{neutral, text}
+		return label{role: neutral, kind: text}
 	}
-	text = strings.ToLower(strings.ReplaceAll(document.Fold(text[max(0, len(text)-longest):]), " ", ""))
+	tail := text[max(0, len(text)-longest):]
+	text = strings.ToLower(strings.ReplaceAll(document.Fold(tail), " ", ""))
 	if hostileNoun.MatchString(text) && !bystanderWords.MatchString(text) {
 		return label{role: hostile}
 	}
 	original := text
 	text = labelTail.ReplaceAllString(parenthetical.ReplaceAllString(text, ""), "")
 	before, kind, named := cutKind(text)
+	// By itself, only a noun such as "attacker" marks a value as hostile. Before the name of a kind, a qualifier such
+	// as "malicious" does too.
 	hostileMatch := hostileNoun.FindStringIndex(before)
 	if named {
 		hostileMatch = hostileEnd.FindStringIndex(strings.TrimRight(before, "_-"))
 	}
 	bystanderMatches := bystanderWords.FindAllStringIndex(original, -1)
-	switch {
-	// If both kinds of word occur, the later one, which is nearer the value, decides.
-	case bystanderMatches != nil &&
-		(hostileMatch == nil || bystanderMatches[len(bystanderMatches)-1][1] > hostileMatch[0]):
-		return label{bystander, kind}
-	case hostileMatch != nil:
-		return label{hostile, kind}
-	case kind != "" && before == "":
-		return label{neutral, kind}
+	isBystander := bystanderMatches != nil
+	if isBystander && hostileMatch != nil {
+		// Both kinds of word occur, so the later one, which is nearer the value, decides.
+		lastBystanderEnd := bystanderMatches[len(bystanderMatches)-1][1]
+		hostileStart := hostileMatch[0]
+		isBystander = lastBystanderEnd > hostileStart
 	}
-	return label{unnamed, kind}
+	switch {
+	case isBystander:
+		return label{role: bystander, kind: kind}
+	case hostileMatch != nil:
+		return label{role: hostile, kind: kind}
+	case kind != "" && before == "":
+		return label{role: neutral, kind: kind}
+	}
+	return label{role: unnamed, kind: kind}
 }
 
 // cutKind removes the longest name of a kind from the end of text. Words such as 地址 (address) and 链接 (link) announce a
 // value but not its kind, so for them named is true and kind is empty.
 func cutKind(text string) (before, kind string, named bool) {
-	for at := max(0, len(text)-24); at < len(text); at++ {
+	const kindBytesMax = 24
+	for at := max(0, len(text)-kindBytesMax); at < len(text); at++ {
+		// A name does not begin inside a character, or with an underscore or the punctuation that precedes the digits.
 		if !utf8.RuneStart(text[at]) || text[at] < '0' || text[at] == '_' {
 			continue
 		}

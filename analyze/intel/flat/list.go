@@ -38,6 +38,7 @@ func TooLong(text []byte) bool {
 		case rows == 0 && preambleLines < preambleMax &&
 			!labels.holdsValue(string(line[:min(len(line), lineBytesMax)])):
 			preambleLines++
+			// The line is a list of several values, each of which counts as a row.
 		case countSeparators(line) > 0 && bytes.IndexFunc(line, outsideList) < 0:
 			rows += 1 + countSeparators(bytes.TrimRight(line, listSeparators))
 		default:
@@ -75,8 +76,12 @@ func (r *Reader) ReadList(text string) bool {
 	l := listReader{Reader: r}
 	number := 0
 	place := func() string { return "line " + strconv.Itoa(number) }
-	// Give up if the first 1000 rows yield no value.
-	for rest := text; rest != "" && r.Err() == nil && (r.Taken > 0 || r.Rows <= 1000); {
+	const rowsWithoutValueMax = 1000
+	rest := text
+	for rest != "" && r.Err() == nil {
+		if r.Taken == 0 && r.Rows > rowsWithoutValueMax {
+			break // this is not a list of values
+		}
 		var line string
 		line, rest, _ = strings.Cut(rest, "\n")
 		number = number + 1
@@ -87,7 +92,8 @@ func (r *Reader) ReadList(text string) bool {
 		}
 	}
 	// A text with nothing but comments counts as an empty list.
-	return r.Taken > 0 || r.Rows == 0 && l.proseLines == 0
+	isEmptyList := r.Rows == 0 && l.proseLines == 0
+	return r.Taken > 0 || isEmptyList
 }
 
 // unknownTable reports whether the first value is in a row below a row of headings. The user must then choose the
@@ -162,9 +168,11 @@ func (l *listReader) readLine(line, rest string) {
 	if !isDigest(section.kind) { // only digests of equal length need a kind to distinguish them
 		section.kind = ""
 	}
-	switch host, names, _ := strings.Cut(strings.Replace(text, "\t", " ", 1), " "); {
+	// In a hosts file, the first word is an address and the rest are names.
+	host, names, _ := strings.Cut(strings.Replace(text, "\t", " ", 1), " ")
+	switch {
 	case names != "" && boilerplateLine.MatchString(text):
-		l.Rows--
+		l.Rows-- // beginRow has counted this line, but it is not a row
 		return
 	case l.inFileList && fileName.MatchString(text) && !strings.Contains(text, " "):
 		l.omit("line", "left out: the name of a file", line)
@@ -199,7 +207,7 @@ func (l *listReader) readLine(line, rest string) {
 	}
 	marks := marksBeside(text, p)
 	if comment != "" {
-		marks = append(marks, mark{threat.MarkOfTag(comment[1:]), comment})
+		marks = append(marks, mark{tlp: threat.MarkOfTag(comment[1:]), text: comment})
 	}
 	for _, x := range p.values {
 		o := threat.New("indicator", threat.AnyOf(x))
@@ -217,30 +225,42 @@ func (l *listReader) readHeading(line string, p phrase) {
 	lineLabel := l.labels.of(name)
 	words := strings.Fields(line)
 	l.inFileList = fileHeading.MatchString(line)
-	switch announces := lineLabel.role == neutral || lineLabel.role == hostile; {
-	// A label or a kind is followed by something that did not parse, so it is a damaged value. Text with 个 is a count
-	// instead.
-	case announces && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"),
-		!announces && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
+	announcesValue := lineLabel.role == neutral || lineLabel.role == hostile
+	switch {
+	// A label is followed by something that resembles a value but did not parse. Text with 个 is a count instead.
+	case announcesValue && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"):
 		l.skip("line", notValid, line)
 		return
+	// The name of a kind is followed by a word that did not parse.
+	case !announcesValue && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
+		l.skip("line", notValid, line)
+		return
+		// A short heading begins a section of victims or contacts.
 	case lineLabel.role == bystander && len(name) <= longest:
 		l.section = lineLabel
+		// A heading for the attacker always begins a section. One that names only a kind does not end a section of victims.
 	case p.sectionLabel.role == hostile, p.sectionLabel.role == neutral && l.section.role != bystander:
 		l.section = p.sectionLabel
 	// Other labels, column headings and sharing marks leave the section unchanged.
 	case p.sectionLabel.role != unnamed, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
-	// A single ASCII word that is neither a rule nor a heading, or a line that begins like a name or an address, is a
-	// damaged value.
-	case isASCII(line) && !strings.Contains(line, " ") && strings.Trim(line, "-=*_,") != "" &&
-		!strings.HasSuffix(line, ":"),
-		damaged.MatchString(line):
+		// A lone word, or a line that begins like a name or an address, is a damaged value.
+	case isLoneWord(line), damaged.MatchString(line):
 		l.skip("line", notValid, line)
 		return
 	}
-	l.Rows = l.Rows - 1
-	l.proseLines = l.proseLines + 1
+	// The line is prose, so it does not count as a row.
+	l.Rows--
+	l.proseLines++
 	l.losses.Add("lines without a value", document.NotRead, line)
+}
+
+// isLoneWord reports whether a line is a single ASCII word that is neither a horizontal rule nor a heading.
+func isLoneWord(line string) bool {
+	if !isASCII(line) || strings.Contains(line, " ") {
+		return false
+	}
+	isRule := strings.Trim(line, "-=*_,") == ""
+	return !isRule && !strings.HasSuffix(line, ":")
 }
 
 // damaged matches a line that begins like a name or an address.
@@ -257,7 +277,9 @@ func (l *listReader) stripNumber(line, rest string) string {
 	if _, ok := threat.ParseObservable(threat.IP, line); ok || !anyNumber.MatchString(line) {
 		return line
 	}
-	n, _ := strconv.Atoi(line[:runLength(line, func(r rune) bool { return r >= '0' && r <= '9' })])
+	digits := runLength(line, func(r rune) bool { return r >= '0' && r <= '9' })
+	n, _ := strconv.Atoi(line[:digits])
+	// m[1] is the number, and m[2] the rest of the line. A number that cannot be part of a name is left in place.
 	m := numbered.FindStringSubmatch(line)
 	if m == nil || strings.HasPrefix(m[2], " ") {
 		l.prevNumber = n
@@ -274,8 +296,10 @@ func (l *listReader) stripNumber(line, rest string) string {
 	next, _, _ := strings.Cut(strings.TrimSpace(rest[:min(len(rest), lineBytesMax)]), "\n")
 	following := numbered.FindStringSubmatch(strings.TrimSpace(next))
 	// A numbered list starts with 1 if the next line has 2 and a different value.
-	starts := n == 1 && !l.prevHadValue && following != nil && following[1] == "2" && following[2] != m[2]
-	if !starts && (prevNumber == 0 || n != prevNumber+1) {
+	nextIsSecond := following != nil && following[1] == "2" && following[2] != m[2]
+	startsList := n == 1 && !l.prevHadValue && nextIsSecond
+	continuesList := prevNumber != 0 && n == prevNumber+1
+	if !startsList && !continuesList {
 		return line
 	}
 	l.prevNumber = n
@@ -291,17 +315,18 @@ func splitLine(line string) (text string, fields []string, comment string) {
 		return line, nil, ""
 	}
 	at := 0
-	for _, w := range word.FindAllStringIndex(line, -1) {
-		if isComment(line[w[0]]) {
-			return text, fields, line[w[0]:]
+	for _, span := range word.FindAllStringIndex(line, -1) {
+		start, end := span[0], span[1]
+		if isComment(line[start]) {
+			return text, fields, line[start:]
 		}
-		if key, _, ok := strings.Cut(line[w[0]:w[1]], "="); ok &&
-			slices.Contains([]string{"name", "source", "severity", "confidence", "tlp"}, key) {
-			fields = append(fields, line[w[0]:w[1]])
+		key, _, hasValue := strings.Cut(line[start:end], "=")
+		if hasValue && slices.Contains([]string{"name", "source", "severity", "confidence", "tlp"}, key) {
+			fields = append(fields, line[start:end])
 		} else {
-			text += line[at:w[1]]
+			text += line[at:end] // includes the space before the word
 		}
-		at = w[1]
+		at = end
 	}
 	return text, fields, ""
 }

@@ -75,8 +75,8 @@ var notHostile = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误�
 
 func (r *phraseReader) readWord(text string) {
 	// A bare number after host:port is a further port of that host.
-	if r.accepting && r.afterSeparator && r.bracketDepth == 0 && isNumber(text) &&
-		strings.HasSuffix(r.last.Kind, ":port") {
+	inAcceptedList := r.accepting && r.afterSeparator && r.bracketDepth == 0
+	if inAcceptedList && isNumber(text) && strings.HasSuffix(r.last.Kind, ":port") {
 		text = net.JoinHostPort(r.last.Host(), text)
 	}
 	valueLabel := r.labels.of(r.labelWords)
@@ -93,22 +93,25 @@ func (r *phraseReader) readWord(text string) {
 	case values != nil && (hasKnownTLD(values[0]) || valueLabel.role == neutral):
 		r.readValue(text, values, valueLabel)
 		return
-	// Outside brackets, a word is a broken value if it looks like one, or if it has a dot inside and continues a list
-	// of accepted values.
-	case malformedValue.MatchString(text) && r.bracketDepth == 0,
-		r.accepting && r.afterSeparator && r.bracketDepth == 0 && strings.Contains(strings.Trim(text, "."), ".") &&
-			!numbering.MatchString(text):
+		// Outside brackets, a word is a broken value if it looks like one.
+	case malformedValue.MatchString(text) && r.bracketDepth == 0:
+		r.broken = append(r.broken, text)
+		return
+	// So is a word with a dot inside that continues a list of accepted values, unless it is a list number.
+	case inAcceptedList && strings.Contains(strings.Trim(text, "."), ".") && !numbering.MatchString(text):
 		r.broken = append(r.broken, text)
 		return
 	// A remark in brackets, such as "(victim)", withdraws the value before it.
 	case r.accepting && notHostile.MatchString(strings.ToLower(text)) && r.bracketDepth > 0:
-		r.values, r.bystanders = r.values[:max(0, len(r.values)-1)], append(r.bystanders, r.last.Value)
+		r.values = r.values[:max(0, len(r.values)-1)]
+		r.bystanders = append(r.bystanders, r.last.Value)
 	}
 	if r.seenValue {
 		r.remarks = append(r.remarks, text)
 	}
+	// Any other word outside brackets ends the current list, and becomes part of the label for the next value.
 	if r.bracketDepth == 0 && !numbering.MatchString(text) {
-		r.labelWords = r.labelWords + text
+		r.labelWords += text
 		r.accepting = false
 		r.rejected = nil
 		if l := r.labels.of(r.labelWords); !r.seenValue && (l.role != unnamed || l.kind != "") {
@@ -119,19 +122,24 @@ func (r *phraseReader) readWord(text string) {
 
 // readValue sorts a value into the accepted, bystander or unsure list, according to its label and the value before it.
 func (r *phraseReader) readValue(text string, values []threat.Observable, valueLabel label) {
-	isFirst, continuesList := !r.seenValue, r.labelWords == "" && r.bracketDepth == 0 &&
-		(r.afterSeparator || sameFamily(r.last, values[0]))
+	isFirst := !r.seenValue
+	hasLabel := r.labelWords != ""
+	continuesList := !hasLabel && r.bracketDepth == 0 && (r.afterSeparator || sameFamily(r.last, values[0]))
+	underBystanderHeading := r.section.role == bystander || r.sectionLabel.role == bystander
+	inBystanderList := r.rejected == &r.bystanders
 	switch {
 	// The value is a victim's or a contact's if its label says so, or if it is the first under such a heading and its
 	// label does not name the attacker.
 	case valueLabel.role == bystander,
-		isFirst && valueLabel.role != hostile && (r.section.role == bystander || r.sectionLabel.role == bystander):
+		isFirst && valueLabel.role != hostile && underBystanderHeading:
 		r.accepting = false
 		r.rejected = &r.bystanders
 	// Accept the value if its label names the attacker, or names a kind outside a list of victims. Also accept a first
-	// value that has no words before it or a label with a kind, and one that continues an accepted list.
-	case valueLabel.role == hostile, valueLabel.role == neutral && r.rejected != &r.bystanders,
-		isFirst && (r.labelWords == "" && r.sectionLabel.role != bystander || valueLabel.kind != ""),
+	// value that has no label or a label with a kind, and a value that continues an accepted list.
+	case valueLabel.role == hostile,
+		valueLabel.role == neutral && !inBystanderList,
+		isFirst && !hasLabel && r.sectionLabel.role != bystander,
+		isFirst && valueLabel.kind != "",
 		r.accepting && continuesList:
 		r.accepting = true
 		r.rejected = nil
@@ -150,7 +158,8 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 		*r.rejected = append(*r.rejected, text)
 	}
 	if r.labelWords != "" {
-		r.kind, r.remarks = valueLabel.kind, dropLabel(r.remarks, r.labelWords)
+		r.kind = valueLabel.kind
+		r.remarks = dropLabel(r.remarks, r.labelWords)
 	}
 	r.labelWords = ""
 	r.last = values[0]
@@ -161,7 +170,9 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 // dropLabel removes the words of a label from the end of the remarks.
 func dropLabel(remarks []string, words string) []string {
 	for len(remarks) > 0 && strings.HasSuffix(words, remarks[len(remarks)-1]) {
-		remarks, words = remarks[:len(remarks)-1], strings.TrimSuffix(words, remarks[len(remarks)-1])
+		last := len(remarks) - 1
+		words = strings.TrimSuffix(words, remarks[last])
+		remarks = remarks[:last]
 	}
 	return remarks
 }

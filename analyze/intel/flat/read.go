@@ -23,10 +23,12 @@ const certificatesMax = intel.PatternsMax / 5
 
 // ReadCSV adds an indicator for each row. Consecutive rows with the same id form one indicator.
 func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses) {
+	// A row has only its filled cells, so rebuild the header from all rows. A new heading is inserted after the heading
+	// of the preceding cell.
 	var header document.Header
 	for _, row := range root.All(".") {
 		at := 0
-		for _, n := range row.Children() { // a row has only its filled cells
+		for _, n := range row.Children() {
 			if i := slices.Index(header, n.Name); i >= 0 {
 				at = i + 1
 			} else {
@@ -45,7 +47,8 @@ func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses)
 func (r *Reader) File(f *document.File) (bool, error) {
 	f.Fields = Fields()
 	found, err := f.Table(func(h document.Header) bool {
-		if len(h) == 1 && f.Encoding != "XLSX" && len(f.Mapping) == 0 || !IsHeader(h) {
+		isPlainList := len(h) == 1 && f.Encoding != "XLSX" && len(f.Mapping) == 0
+		if isPlainList || !IsHeader(h) {
 			return false
 		}
 		r.addHeader(h)
@@ -98,9 +101,11 @@ func (r *Reader) readOutsideTable(f *document.File) {
 		// Look for a sharing mark in a line that has neither separators nor a value, in a comment, and in a line that
 		// begins like one of the skipped titles.
 		alone := !strings.ContainsAny(line, ",;\t|\"") && !r.labels.holdsValue(line)
-		if alone || line[0] == '#' || slices.ContainsFunc(titleFirstWords, func(start string) bool {
-			return len(start) > 4 && strings.HasPrefix(strings.TrimPrefix(line, `"`), start)
-		}) {
+		beginsLine := func(start string) bool {
+			const shortWordBytes = 4 // a word of up to this length is too common to identify a title
+			return len(start) > shortWordBytes && strings.HasPrefix(strings.TrimPrefix(line, `"`), start)
+		}
+		if alone || line[0] == '#' || slices.ContainsFunc(titleFirstWords, beginsLine) {
 			r.ReadTitle(line)
 		}
 	}
@@ -120,7 +125,8 @@ func (r *Reader) planFor(row *document.Node) *columnPlan {
 				n++
 			}
 		}
-		if n > bestCount || n == bestCount && p == r.sheets[row.Name] {
+		winsTie := n == bestCount && p == r.sheets[row.Name] // row.Name is the name of the row's sheet
+		if n > bestCount || winsTie {
 			best, bestCount = p, n
 		}
 	}
@@ -175,7 +181,8 @@ func (r *Reader) readTable(root *document.Node) {
 			last, values = o, nil
 		}
 		// Do not add the values again if the row repeats the previous one.
-		if len(values) == 0 || !slices.Equal(found, values[max(0, len(values)-len(found)):]) {
+		previous := values[max(0, len(values)-len(found)):]
+		if len(values) == 0 || !slices.Equal(found, previous) {
 			values = append(values, found...)
 		}
 	}
@@ -199,7 +206,8 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 		r.omit("row", "left out: it is listed as harmless or withdrawn", rowText(row))
 		return nil, nil
 	}
-	typeWord, filled := "", false
+	typeWord := ""
+	filled := false // a value column of the row has content
 	if p.typed {
 		typeWord = row.Text(typeColumns)
 	}
@@ -207,7 +215,7 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 		for _, n := range row.Children() {
 			// Skip other columns, blank cells, and a fallback column once the row has a value. The path "." is the node
 			// itself. Peek reads it without marking it as read.
-			if n.Name != source.heading || source.fallback && filled || isBlank(n.Peek(".")) {
+			if n.Name != source.heading || (source.fallback && filled) || isBlank(n.Peek(".")) {
 				continue
 			}
 			text, l := cell(n, "."), source.label
@@ -239,8 +247,12 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 }
 
 func (r *Reader) isTypeWord(text string) bool {
-	return threat.IsKind(text) && len(text) < 24 ||
-		!strings.ContainsAny(text, ".:") && !isHex(text) && r.labels.of(text).role != unnamed
+	const kindBytesLimit = 24
+	if threat.IsKind(text) && len(text) < kindBytesLimit {
+		return true
+	}
+	mayBeValue := strings.ContainsAny(text, ".:") || isHex(text)
+	return !mayBeValue && r.labels.of(text).role != unnamed
 }
 
 func isBlank(text string) bool {
@@ -296,9 +308,11 @@ func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) p
 		} else if mask := row.Text(maskColumns); mask != "" {
 			text += "/" + strings.TrimPrefix(mask, "/")
 		}
-	} else if mask := row.Peek(maskColumns); mask != "" &&
-		parseValue(threat.Network, text+"/"+strings.TrimPrefix(mask, "/")) != nil {
-		text += "/" + strings.TrimPrefix(row.Text(maskColumns), "/")
+	} else if mask := row.Peek(maskColumns); mask != "" {
+		// In any other column, the mask is used (and marked as read) only if the result is a valid network.
+		if parseValue(threat.Network, text+"/"+strings.TrimPrefix(mask, "/")) != nil {
+			text += "/" + strings.TrimPrefix(row.Text(maskColumns), "/")
+		}
 	}
 	p := r.labels.readPhrase(text, l)
 	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.bystanders) == 0 {
@@ -313,7 +327,8 @@ func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) p
 func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
 	o := threat.New("indicator", idSeed)
 	if id, ok := document.Take(row, "id|uuid", func(s string) (string, bool) {
-		return threat.UUID(s), len(s) >= 36 && uuid.Validate(threat.UUID(s)) == nil
+		const uuidChars = 36
+		return threat.UUID(s), len(s) >= uuidChars && uuid.Validate(threat.UUID(s)) == nil
 	}); ok {
 		o["id"] = "indicator--" + id
 	}
@@ -370,8 +385,10 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 			yes := document.NameMatches(text, "是|可|可以")
 			no := document.NameMatches(text, "否")
 			// A yes or no that allows sharing adds no mark.
-			if yesForbids := yesForbidsSharing.MatchString(n.Name); yes && !yesForbids &&
-				yesAllowsSharing.MatchString(n.Name) || no && yesForbids {
+			yesForbids := yesForbidsSharing.MatchString(n.Name)
+			allowedByYes := yes && !yesForbids && yesAllowsSharing.MatchString(n.Name)
+			allowedByNo := no && yesForbids
+			if allowedByYes || allowedByNo {
 				continue
 			}
 			tlp, _ := threat.ParseMark(text)

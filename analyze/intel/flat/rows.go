@@ -42,6 +42,7 @@ func (r *Reader) ReadWithoutHeader(text []byte) bool {
 			}
 		}
 		r.add(o, values...)
+		// Only the value and the cell before it, which names its kind, were understood.
 		if column > 1 || len(line.cells) > column+1 {
 			r.losses.Add("cells beside a value", "no header says what they are", line.text)
 		}
@@ -81,13 +82,19 @@ func (r *Reader) valueColumn(text []byte) int {
 	allValues := !slices.ContainsFunc(first, func(cell string) bool {
 		return cell != "" && parseValue("", strings.TrimSpace(cell)) == nil
 	})
+	lacksRegularColumns := uneven || count == 1
 	switch {
-	case values == nil, values[0].Kind == threat.URL && (hasSingleCell || count == 1):
-		// a URL may have commas of its own
+	case values == nil:
 		return -1
-	case allValues && (uneven || count == 1 || len(first) > 2),
-		strings.HasSuffix(values[0].Kind, ":port") && isNumber(first[1]) && (uneven || count == 1):
-		return -1 // the commas join values or ports, not columns
+	// The commas may be part of a URL.
+	case values[0].Kind == threat.URL && (hasSingleCell || count == 1):
+		return -1
+	// The commas join several values.
+	case allValues && (lacksRegularColumns || len(first) > 2):
+		return -1
+	// The commas join several ports of one host.
+	case strings.HasSuffix(values[0].Kind, ":port") && isNumber(first[1]) && lacksRegularColumns:
+		return -1
 	}
 	return 0
 }
@@ -120,8 +127,10 @@ func rows(text []byte) iter.Seq[row] {
 		for line := range bytes.Lines(text) {
 			number++
 			line = bytes.TrimSpace(line)
-			if len(bytes.Trim(line, ",")) > 0 && !isComment(line[0]) &&
-				!yield(row{number, string(line), cellsOf(line)}) {
+			if len(bytes.Trim(line, ",")) == 0 || isComment(line[0]) {
+				continue
+			}
+			if !yield(row{number: number, text: string(line), cells: cellsOf(line)}) {
 				return
 			}
 		}

@@ -57,12 +57,16 @@ func normalizeWidth(text string) string {
 		}
 		return r
 	}, text))
-	return spacedMask.ReplaceAllString(spacedRange.ReplaceAllString(text, "$1-$2$3"), "$1/$2")
+	// Rewrite address ranges as from-to, and addresses with a network mask as address/mask.
+	text = spacedRange.ReplaceAllString(text, "$1-$2$3")
+	return spacedMask.ReplaceAllString(text, "$1/$2")
 }
 
 func inValue(r rune) bool {
-	return r < utf8.RuneSelf && strings.IndexByte("._:/@*|~%+=&^$-", byte(r)) >= 0 || unicode.IsDigit(r) ||
-		unicode.IsLetter(r) && !unicode.Is(unicode.Han, r)
+	if r < utf8.RuneSelf && strings.IndexByte("._:/@*|~%+=&^$-", byte(r)) >= 0 {
+		return true
+	}
+	return unicode.IsDigit(r) || (unicode.IsLetter(r) && !unicode.Is(unicode.Han, r))
 }
 
 // tokens splits a line of a notice, or a cell, into words, values and punctuation.
@@ -71,28 +75,29 @@ func tokens(text string) (all []token) {
 		r, size := utf8.DecodeRuneInString(text)
 		switch {
 		case strings.HasPrefix(text, "->"), strings.HasPrefix(text, "=>"), r == '\t', r == '→', r == '>':
-			all = append(all, token{column, ""})
+			all = append(all, token{kind: column})
 		case strings.ContainsRune(",;，；、。\n|和及或与", r):
-			all = append(all, token{separator, string(r)})
+			all = append(all, token{kind: separator, text: string(r)})
 		case strings.HasPrefix(text, "[") && ipv6WithPort.MatchString(text):
 			size = len(ipv6WithPort.FindString(text))
-			all = append(all, token{plain, text[:size]})
+			all = append(all, token{kind: plain, text: text[:size]})
 		case strings.ContainsRune("(（[【〔{", r):
-			all = append(all, token{opening, ""})
+			all = append(all, token{kind: opening})
 		case strings.ContainsRune(")）]】〕}", r):
-			all = append(all, token{closing, ""})
+			all = append(all, token{kind: closing})
 		// A colon is dropped, unless it begins an IPv6 address.
 		case r == ':' && !strings.HasPrefix(text, "::"):
 		case unicode.Is(unicode.Han, r):
 			size = runLength(text, func(r rune) bool { return unicode.Is(unicode.Han, r) })
-			if strings.HasPrefix(text[size:], ".") && len(text) > size+1 && unicode.IsLetter(rune(text[size+1])) &&
-				text[size+1] < utf8.RuneSelf {
-				size += runLength(text[size:], inValue) // a name in Chinese
+			// Chinese characters followed by a dot and an ASCII letter begin a domain name.
+			rest := text[size:]
+			if len(rest) > 1 && rest[0] == '.' && rest[1] < utf8.RuneSelf && unicode.IsLetter(rune(rest[1])) {
+				size += runLength(rest, inValue)
 			}
-			all = append(all, token{plain, text[:size]})
+			all = append(all, token{kind: plain, text: text[:size]})
 		case inValue(r):
 			size = valueLength(text)
-			all = append(all, token{plain, strings.TrimRight(text[:size], ",;")})
+			all = append(all, token{kind: plain, text: strings.TrimRight(text[:size], ",;")})
 		}
 		text = text[size:]
 	}
@@ -111,17 +116,24 @@ func runLength(text string, within func(rune) bool) int {
 // valueLength returns the length of the word or value at the start of text. A list number or a label attached to a
 // value is a separate word.
 func valueLength(text string) int {
-	// m[1] is a list number such as "2.", and m[2] a label such as "domain". Both are optional.
+	// The prefix consists of a list number such as "2.", a word such as "domain", and a colon. Each is optional.
 	m := asciiLabel.FindStringSubmatch(text)
-	// Split off a list number before a URL or a kind, a label that ends in a colon (unless it is a URL scheme or part
-	// of an IPv6 address), and the label "c2:".
-	switch rest := text[len(m[0]):]; {
-	case m[1] != "" && (strings.HasPrefix(rest, "//") || threat.IsKind(m[2]) && !strings.HasPrefix(rest, ".")):
-		return len(m[1])
-	case m[1] == "" && m[2] != "" && strings.HasSuffix(m[0], ":") && !strings.HasPrefix(rest, "//") && !isHex(m[2]):
-		return len(m[0])
-	case strings.EqualFold(m[0], "c2:") && strings.Contains(rest[:runLength(rest, inValue)], "."):
-		return len(m[0])
+	prefix, listNumber, firstWord := m[0], m[1], m[2]
+	rest := text[len(prefix):]
+	isScheme := strings.HasPrefix(rest, "//")
+	switch {
+	// Split off a list number before a URL.
+	case listNumber != "" && isScheme:
+		return len(listNumber)
+	// Split off a list number before the name of a kind, unless that name continues as a domain.
+	case listNumber != "" && threat.IsKind(firstWord) && !strings.HasPrefix(rest, "."):
+		return len(listNumber)
+	// Split off a label that ends in a colon, unless it is a URL scheme or the hex digits of an IPv6 address.
+	case listNumber == "" && firstWord != "" && strings.HasSuffix(prefix, ":") && !isScheme && !isHex(firstWord):
+		return len(prefix)
+	// "c2:" consists of hex digits, but is a label if a dotted value follows.
+	case strings.EqualFold(prefix, "c2:") && strings.Contains(rest[:runLength(rest, inValue)], "."):
+		return len(prefix)
 	case urlStart.MatchString(text):
 		return urlLength(text)
 	}

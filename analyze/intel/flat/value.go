@@ -48,9 +48,15 @@ func parseValue(kind, word string) []threat.Observable {
 		x, ok = threat.ParseObservable("", word)
 		ok = ok && x.Host() != "" && threat.IsKind(kind) && !isDigest(kind)
 	}
-	// Reject a file name that parses as a domain, and a non-ASCII name without a known top-level domain.
-	if !ok || x.Kind == threat.Domain && slices.Contains(fileEndings, lastLabel(x.Value)) ||
-		!isASCII(word) && x.Kind != threat.URL && !hasKnownTLD(x) {
+	if !ok {
+		return nil
+	}
+	// Reject a file name that parses as a domain.
+	if x.Kind == threat.Domain && slices.Contains(fileEndings, lastLabel(x.Value)) {
+		return nil
+	}
+	// Reject a non-ASCII name without a known top-level domain.
+	if !isASCII(word) && x.Kind != threat.URL && !hasKnownTLD(x) {
 		return nil
 	}
 	return []threat.Observable{x}

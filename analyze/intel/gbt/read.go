@@ -120,8 +120,9 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 	extension := embeddedObject(n.First("extension"))
 	id := n.Text(idPaths)
 	e.readObservables(kind, c, losses)
-	e.object = threat.New(kind.types[0],
-		cmp.Or(id, n.Peek("title|名称")+n.Peek("description|描述")+threat.AnyOf(e.observables...)))
+	// Without an id, the object's ID is derived from its content.
+	content := n.Peek("title|名称") + n.Peek("description|描述") + threat.AnyOf(e.observables...)
+	e.object = threat.New(kind.types[0], cmp.Or(id, content))
 	o := e.object
 	if extension == nil {
 		o.Set(customPrefix+"id", id)
@@ -235,14 +236,15 @@ func (e *entry) addTo(byID map[string]*entry, c *threat.Collection, losses *docu
 			continue
 		}
 		others = append(others, other.object)
-		switch {
 		// Only an indicator without values of its own inherits, and never from another indicator.
-		case o.Type() != "indicator" || e.observables != nil || other.object.Type() == "indicator":
-		case len(values)+len(other.observables) > maxInheritedValues:
-			losses.Add("observation", "has too many values to become an indicator", id)
-		default:
-			values = append(values, other.observables...)
+		if o.Type() != "indicator" || e.observables != nil || other.object.Type() == "indicator" {
+			continue
 		}
+		if len(values)+len(other.observables) > maxInheritedValues {
+			losses.Add("observation", "has too many values to become an indicator", id)
+			continue
+		}
+		values = append(values, other.observables...)
 	}
 	if o.Type() == "indicator" && o["pattern"] == nil {
 		if values == nil {

@@ -142,9 +142,12 @@ func broadObservation(observation pattern.Observation) bool {
 }
 
 func isFlowProperty(path string) bool {
-	return strings.HasPrefix(path, "ipv") ||
-		strings.HasPrefix(path, "network-traffic:") && !strings.Contains(path, "extensions") &&
-			!strings.Contains(path, ":x_")
+	if strings.HasPrefix(path, "ipv") {
+		return true
+	}
+	// Protocol extensions and custom (x_) properties are not part of a plain flow.
+	return strings.HasPrefix(path, "network-traffic:") && !strings.Contains(path, "extensions") &&
+		!strings.Contains(path, ":x_")
 }
 
 // randomEvent is a random event that has all properties, only those of a flow, or none.

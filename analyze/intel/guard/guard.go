@@ -70,8 +70,11 @@ func (g *Guard) Protect(value string) error {
 // network or a public suffix, which would also protect third parties.
 func (g *Guard) ProtectHost(value string) {
 	x, _ := threat.ParseObservable("", value)
-	if _, isNetwork := parseNetwork(x.Host()); x.Kind != threat.Network &&
-		(isNetwork || publicSuffix(x.Host()) != x.Host()) {
+	if x.Kind == threat.Network {
+		return
+	}
+	_, isAddress := parseNetwork(x.Host())
+	if isAddress || publicSuffix(x.Host()) != x.Host() {
 		_ = g.Protect(value) // the only error is a missing host, which is excluded above
 	}
 }
@@ -89,7 +92,7 @@ func (g *Guard) Check(observable threat.Observable) string {
 	switch {
 	case slices.Contains(emptyFileDigests, observable.Value):
 		return "the digest of an empty file"
-	case isNetwork && (p.Bits() < bitsMin4 || p.Addr().Is6() && p.Bits() < bitsMin6):
+	case isNetwork && isTooWide(p):
 		return "too wide a network"
 	case isNetwork && reserved.overlaps(p):
 		return "a reserved address"
@@ -108,6 +111,14 @@ func (g *Guard) Check(observable threat.Observable) string {
 		}
 	}
 	return ""
+}
+
+// isTooWide reports whether a network is wider than its address family allows.
+func isTooWide(p netip.Prefix) bool {
+	if p.Addr().Is6() {
+		return p.Bits() < bitsMin6
+	}
+	return p.Bits() < bitsMin4
 }
 
 func describeList(name string) string { return "on the warning list " + strconv.Quote(name) }
@@ -196,5 +207,9 @@ func (n networks) with(p netip.Prefix) networks {
 
 func (n networks) overlaps(p netip.Prefix) bool {
 	i, _ := slices.BinarySearchFunc(n, p, byAddress)
-	return i < len(n) && n[i].Overlaps(p) || i > 0 && n[i-1].Overlaps(p)
+	// The list is sorted and disjoint, so only the two neighbours of p's position need checking.
+	if i < len(n) && n[i].Overlaps(p) {
+		return true
+	}
+	return i > 0 && n[i-1].Overlaps(p)
 }

@@ -56,9 +56,10 @@ func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 			c := claim.Claim{Value: string(value), Profile: p.Profile}
 			value = []byte(c.LookupValue())
 		case intel.CIDR:
-			// package guard rejects wider networks
-			if network, err := netip.ParsePrefix(string(value)); err == nil && network.Bits() >= 8 {
-				t.networks, t.Bytes = append(t.networks, network.Masked()), t.Bytes+int(unsafe.Sizeof(network))
+			const prefixBitsMin = 8 // package guard rejects wider networks
+			if network, err := netip.ParsePrefix(string(value)); err == nil && network.Bits() >= prefixBitsMin {
+				t.networks = append(t.networks, network.Masked())
+				t.Bytes += int(unsafe.Sizeof(network))
 			}
 		case intel.Pattern:
 			t.Patterns = append(t.Patterns, string(value))
@@ -77,7 +78,8 @@ func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 		t.Bytes += int(unsafe.Sizeof(p))
 		for _, text := range append([]string{p.Name, p.Stage, p.Family, p.Actor, p.Platform, p.Description},
 			p.Tags...) {
-			t.Bytes += len(text) + 8
+			const overheadPerString = 8 // an estimate
+			t.Bytes += len(text) + overheadPerString
 		}
 		if p.Platform != "" && !p.Benign && !p.Revoked {
 			t.Platforms = append(t.Platforms, p.Platform)
@@ -141,7 +143,9 @@ func New(seed maphash.Seed, sources [][]*Table) *Index {
 	for s, tables := range sources {
 		x.first = append(x.first, len(x.starts))
 		for p, t := range tables {
-			x.starts, x.places, next = append(x.starts, next), append(x.places, Place{s, p, 0}), next+t.Len()
+			x.starts = append(x.starts, next)
+			x.places = append(x.places, Place{Source: s, Part: p})
+			next += t.Len()
 			for k, n := range t.counts {
 				x.counts[k] += n
 			}
@@ -150,6 +154,7 @@ func New(seed maphash.Seed, sources [][]*Table) *Index {
 			}
 		}
 	}
+	// The slots form a hash table with linear probing, which is at most three quarters full.
 	x.slots = scattered[uint32](next*4/3 + 1)
 	x.superseded = make(bitset, next/64+1)
 	x.shared = make(bitset, next/64+1)
@@ -210,6 +215,7 @@ func (in *Index) matchSlot(slot int, hash [2]uint32) (at Place, same bool) {
 		return at, false
 	}
 	number := int(in.slots[slot] & ClaimsMax)
+	// The row is in the last table that starts at or before its number.
 	next, _ := slices.BinarySearch(in.starts, number+1)
 	at = in.places[next-1]
 	at.Row = number - in.starts[next-1]
@@ -257,13 +263,16 @@ func (in *Index) All() iter.Seq[[]Place] {
 		for s, tables := range in.sources {
 			for p, t := range slices.Backward(tables) {
 				for r := t.Len() - 1; r >= 0; r-- {
-					at := Place{s, p, r}
+					at := Place{Source: s, Part: p, Row: r}
 					places = append(places[:0], at)
 					if in.shared.has(in.number(at)) {
 						places = in.find(places[:0], in.hashAt(at))
 					}
 					// A value that several sources share is yielded only at its first source.
-					if !in.Superseded(at) && places[0] == at && !yield(places) {
+					if in.Superseded(at) || places[0] != at {
+						continue
+					}
+					if !yield(places) {
 						return
 					}
 				}
@@ -285,9 +294,8 @@ func (in *Index) addNetwork(p netip.Prefix) {
 	// A network wider than /16 spans several address blocks.
 	for i := range uint32(1) << max(0, 16-p.Bits()) {
 		b := addressBlock(p.Addr()) + i
-		if at, found := slices.BinarySearchFunc(in.lengths[b], p.Bits(), func(have uint8, want int) int {
-			return want - int(have)
-		}); !found {
+		longestFirst := func(have uint8, want int) int { return want - int(have) }
+		if at, found := slices.BinarySearchFunc(in.lengths[b], p.Bits(), longestFirst); !found {
 			in.lengths[b] = slices.Insert(in.lengths[b], at, uint8(p.Bits()))
 		}
 	}

@@ -19,17 +19,29 @@ type node = document.Node
 
 // Is reports whether a JSON document is in MISP's format.
 func Is(root *node) bool {
-	return root.Has("Event|Attribute|Orgc|threat_level_id") || root.Has("info") && root.Has("uuid|Object") ||
-		root.First("Object").Has("Attribute") ||
-		root.Has("response") &&
-			(root.First("response") == nil || root.First("response").Has("Event|Attribute|Object|info"))
+	switch {
+	case root.Has("Event|Attribute|Orgc|threat_level_id"):
+		return true
+	// An event without its wrapper.
+	case root.Has("info") && root.Has("uuid|Object"):
+		return true
+	// A MISP object with attributes.
+	case root.First("Object").Has("Attribute"):
+		return true
+	// A response of the API, which may be empty.
+	case root.Has("response"):
+		response := root.First("response")
+		return response == nil || response.Has("Event|Attribute|Object|info")
+	}
+	return false
 }
 
 // Manifest returns the UUIDs of the events that a feed lists, or nil if the document is not a manifest.
 func Manifest(root *node) []string {
 	var ids []string
 	for _, n := range root.All("*") {
-		if len(n.Name) != 36 || uuid.Validate(n.Name) != nil {
+		const uuidChars = 36 // Validate also accepts other spellings
+		if len(n.Name) != uuidChars || uuid.Validate(n.Name) != nil {
 			return nil
 		}
 		ids = append(ids, n.Name)
@@ -64,7 +76,9 @@ func (r *reader) read(n *node) {
 	e.SetTime("published", n.Time("publish_timestamp"))
 	if name := n.Text("Orgc/name"); name != "" {
 		org := threat.New("identity", cmp.Or(n.Text("Orgc/uuid"), name))
-		org["name"], org["identity_class"], e["created_by_ref"] = name, "organization", org.ID()
+		org["name"] = name
+		org["identity_class"] = "organization"
+		e["created_by_ref"] = org.ID()
 		org.SetTime("modified", e.Time("modified"))
 		defer r.addOnce(org) // last, because the event may contain the full object
 	}
@@ -120,7 +134,7 @@ func (r *reader) readCommon(kind string, n *node, seed string, fields []string) 
 		applyTag(o, name)
 	}
 	// A member inherits the event's TLP label if it has none, and always if that label is red.
-	if o["object_marking_refs"] == nil || r.tlp == threat.Red && r.into.TLP(o) != threat.Red {
+	if o["object_marking_refs"] == nil || (r.tlp == threat.Red && r.into.TLP(o) != threat.Red) {
 		o.Label(r.tlp)
 	}
 	return o
@@ -183,8 +197,8 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 		o["pattern"], o["pattern_type"] = pattern, cmp.Or(patternTypes[kind], "stix")
 		o.Set("name", threat.Brief(r.event.Text("name")))
 		o.SetTime("valid_from", n.Time("first_seen"))
-		if severity, ok := severities[r.event.Text(mispPropertyPrefix+
-			"threat_level_id")]; ok && o[threat.Severity] == nil {
+		threatLevel := r.event.Text(mispPropertyPrefix + "threat_level_id")
+		if severity, ok := severities[threatLevel]; ok && o[threat.Severity] == nil {
 			o.SetInt(threat.Severity, severity)
 		}
 	case kind == "vulnerability":

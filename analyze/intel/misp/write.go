@@ -52,8 +52,10 @@ func Events(c *threat.Collection) []Event {
 	w := &writer{from: c, placed: map[string]bool{}}
 	var reports []threat.Object
 	for _, o := range c.Objects {
+		// The reader sets the analysis property on every report that was a MISP event.
 		if o.Type() == "report" && o[mispPropertyPrefix+"analysis"] != nil {
-			reports, w.placed[o.ID()] = append(reports, o), true
+			reports = append(reports, o)
+			w.placed[o.ID()] = true
 		}
 	}
 	events := []Event{}
@@ -93,9 +95,9 @@ func (w *writer) event(report threat.Object) Event {
 	e := record{
 		"info":            cmp.Or(report.Text("name"), "Threat intelligence from Fengsui"),
 		"date":            cmp.Or(report.Time("modified"), w.from.Now).Format(time.DateOnly),
-		"threat_level_id": "4",
-		"analysis":        "0",
-		"distribution":    "0",
+		"threat_level_id": "4", // undefined
+		"analysis":        "0", // initial
+		"distribution":    "0", // this organisation only
 		"published":       false,
 	}
 	maps.Copy(e, w.newRecord(report, eventFields))
@@ -106,18 +108,18 @@ func (w *writer) event(report threat.Object) Event {
 	// An event in a feed must have a creating organisation, so Fengsui is the default.
 	e["Orgc"] = record{"name": "Fengsui", "uuid": threat.UUID(threat.ID("identity", "Fengsui"))}
 	if org := w.from.Get(report.Text("created_by_ref")); org != nil {
-		e["Orgc"], w.placed[org.ID()] = record{
-			"name": threat.Brief(org.Text("name")),
-			"uuid": threat.UUID(org.ID()),
-		}, true
+		e["Orgc"] = record{"name": threat.Brief(org.Text("name")), "uuid": threat.UUID(org.ID())}
+		w.placed[org.ID()] = true
 	}
+	// Write the MISP objects first, and then the attributes, each inside its parent object if it has one.
 	objects := map[string]record{}
 	attributes := map[string]record{}
 	parents := map[string]record{}
 	for _, o := range members {
 		if o.Type() == "x-misp-object" && o["name"] != nil {
 			object := w.newRecord(o, objectFields)
-			object["name"], objects[o.ID()] = o["name"], object
+			object["name"] = o["name"]
+			objects[o.ID()] = object
 			appendMember(e, "Object", object)
 			for _, id := range o.Texts("object_refs") {
 				parents[id] = object
@@ -141,13 +143,14 @@ func (w *writer) event(report threat.Object) Event {
 		case written(o.ID()):
 		case source != nil && written(o.Text("target_ref")):
 			r := w.newRecord(o, nil)
-			r["object_uuid"], r["referenced_uuid"], r["relationship_type"] = source["uuid"],
-				threat.UUID(o.Text("target_ref")), o["relationship_type"]
+			r["object_uuid"] = source["uuid"]
+			r["referenced_uuid"] = threat.UUID(o.Text("target_ref"))
+			r["relationship_type"] = o["relationship_type"]
 			appendMember(source, "ObjectReference", r)
 		case sighted != nil && o[mispPropertyPrefix+"type"] != nil:
 			s := w.newRecord(o, []string{"type", "source"})
-			s["date_sighting"], s["Organisation"] = w.timestamp(o.Time("first_seen")),
-				record{"name": o.Text(threat.Source)}
+			s["date_sighting"] = w.timestamp(o.Time("first_seen"))
+			s["Organisation"] = record{"name": o.Text(threat.Source)}
 			appendMember(sighted, "Sighting", s)
 		default:
 			appendMember(e, "Object", w.wrapSTIXObject(o))
@@ -211,8 +214,10 @@ func (w *writer) attribute(o threat.Object) record {
 		return nil
 	}
 	a := w.newRecord(o, attributeFields)
-	a["type"], a["category"], a["value"], a["to_ids"] = kind, category, value,
-		o.Type() == "indicator" || o.Bool(mispPropertyPrefix+"to_ids")
+	a["type"] = kind
+	a["category"] = category
+	a["value"] = value
+	a["to_ids"] = o.Type() == "indicator" || o.Bool(mispPropertyPrefix+"to_ids") // meant for detection
 	if o[mispPropertyPrefix+"type"] == nil {
 		a.Set("comment", cmp.Or(o.Text("description"), o.Text("name")))
 		a.SetTime("first_seen", o.Time("valid_from"))

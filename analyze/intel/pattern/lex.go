@@ -33,21 +33,20 @@ func (l *lexer) next() {
 	l.start = len(l.text) - len(rest)
 	switch two := rest[:min(2, len(rest))]; {
 	case rest == "":
-		l.emit(0, 0)
+		l.emit(noKind, 0)
 	case rest[0] == '\'':
 		l.quoted(String, l.start+1)
 	case two == "t'", two == "h'", two == "b'":
+		// The prefix letter of a time, hex or binary literal is also the value of its Kind.
 		l.quoted(Kind(rest[0]), l.start+2)
 	case isLetter(rune(rest[0])):
-		l.emit(0,
-			len(rest)-len(strings.TrimLeftFunc(rest, func(r rune) bool {
-				return isLetter(r) || r == '-' || r >= '0' && r <= '9'
-			})))
+		afterWord := strings.TrimLeftFunc(rest, isWordRune)
+		l.emit(noKind, len(rest)-len(afterWord))
 		if l.token.Text == "true" || l.token.Text == "false" {
 			l.token.Kind = Bool
 		}
 	case slices.Contains([]string{"==", "!=", "<>", "<=", ">="}, two):
-		l.emit(0, 2)
+		l.emit(noKind, len(two))
 	default:
 		l.numberOrSymbol(rest)
 	}
@@ -56,15 +55,22 @@ func (l *lexer) next() {
 // emit makes the next size bytes the current token. kind is 0 for a word, a symbol or the end of input.
 func (l *lexer) emit(kind Kind, size int) {
 	l.end = l.start + size
-	l.token = Literal{kind, l.text[l.start:l.end]}
+	l.token = Literal{Kind: kind, Text: l.text[l.start:l.end]}
 }
+
+// noKind is the Kind of a token that is not a constant: a word, a symbol or the end of input.
+const noKind Kind = 0
 
 var number = regexp.MustCompile(`^[+-]?(\d*\.\d+|0|[1-9]\d*)`)
 
 func (l *lexer) numberOrSymbol(rest string) {
-	switch n := number.FindString(rest[:len(rest)-len(strings.TrimLeft(rest, "+-.0123456789"))]); {
+	// Give the regular expression only the leading bytes that can be part of a number.
+	afterNumber := strings.TrimLeft(rest, "+-.0123456789")
+	n := number.FindString(rest[:len(rest)-len(afterNumber)])
+	switch {
 	case n == "":
-		l.emit(0, 1)
+		// Anything else is a symbol of one byte.
+		l.emit(noKind, 1)
 	case strings.Contains(n, "."):
 		l.emit(Float, len(n))
 	default:
@@ -72,7 +78,11 @@ func (l *lexer) numberOrSymbol(rest string) {
 	}
 }
 
-func isLetter(r rune) bool { return r == '_' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' }
+// isLetter reports whether r can begin a word: it is an ASCII letter or an underscore.
+func isLetter(r rune) bool { return r == '_' || (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') }
+
+// isWordRune reports whether r can continue a word.
+func isWordRune(r rune) bool { return isLetter(r) || r == '-' || (r >= '0' && r <= '9') }
 
 // skipBlank skips space and comments.
 func skipBlank(s string) string {
@@ -95,7 +105,7 @@ func (l *lexer) quoted(kind Kind, from int) {
 	for i := from; i < len(l.text); i++ {
 		switch l.text[i] {
 		case '\'':
-			l.token = (Literal{kind, string(text)})
+			l.token = Literal{Kind: kind, Text: string(text)}
 			l.end = i + 1
 			if !l.token.valid() {
 				l.fail("the value is not what its prefix says")
@@ -103,7 +113,8 @@ func (l *lexer) quoted(kind Kind, from int) {
 			return
 		case '\\':
 			i++
-			if i == len(l.text) || l.text[i] != '\\' && l.text[i] != '\'' {
+			validEscape := i < len(l.text) && (l.text[i] == '\\' || l.text[i] == '\'')
+			if !validEscape {
 				l.fail("a backslash must be doubled")
 				return
 			}

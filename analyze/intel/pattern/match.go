@@ -63,7 +63,8 @@ type compiler struct {
 func Compile(e Expr, property func(path string) int) (*Matcher, error) {
 	c := &compiler{Matcher: Matcher{windowSeconds: defaultWindow.Seconds()}, property: property}
 	c.root = c.observations(e)
-	if len(c.brackets) > 64 {
+	const bracketsMax = 64 // the number of bits in Fits
+	if len(c.brackets) > bracketsMax {
 		c.fail("it has more than 64 observations")
 	}
 	return &c.Matcher, c.err
@@ -89,11 +90,12 @@ func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
 	if len(t.seen) == trailMax {
 		t.evictOne()
 	}
-	t.seen = append(t.seen, sighting{at, fits})
+	t.seen = append(t.seen, sighting{at: at, fits: fits})
 	t.stepsLeft = stepsMax
 	slices.SortStableFunc(t.seen, func(a, b sighting) int { return a.at.Compare(b.at) })
 	// Search with all observations unused, and accept the first match.
-	return m.root(t, 1<<len(t.seen)-1, func(set) bool { return true })
+	all := set(1)<<len(t.seen) - 1
+	return m.root(t, all, func(set) bool { return true })
 }
 
 // evictOne drops the oldest observation of the most frequent kind, so that frequent observations cannot push out rare
@@ -115,7 +117,11 @@ func (t *Trail) evictOne() {
 // filter returns the observations in among for which wanted is true. It returns none once the step budget is used up,
 // which ends every search.
 func (t *Trail) filter(among set, wanted func(sighting) bool) (found set) {
-	for t.stepsLeft--; among != 0 && t.stepsLeft > 0; among &= among - 1 {
+	t.stepsLeft--
+	if t.stepsLeft <= 0 {
+		return 0
+	}
+	for ; among != 0; among &= among - 1 {
 		if i := bits.TrailingZeros64(among); wanted(t.seen[i]) {
 			found |= 1 << i
 		}
@@ -134,9 +140,12 @@ func (c *compiler) comparisons(e Expr) func(Observed) bool {
 		// opposite.
 		decisive := j.Op == "OR"
 		return func(o Observed) bool {
-			return slices.ContainsFunc(terms, func(holds func(Observed) bool) bool {
-				return holds(o) == decisive
-			}) == decisive
+			for _, holds := range terms {
+				if holds(o) == decisive {
+					return decisive
+				}
+			}
+			return !decisive
 		}
 	}
 	comparison, _ := e.(Comparison)
@@ -145,7 +154,10 @@ func (c *compiler) comparisons(e Expr) func(Observed) bool {
 		c.fail("no event has %s", comparison.Path)
 	}
 	if comparison.Op == "EXISTS" {
-		return func(o Observed) bool { return len(o.Values(property)) > 0 != comparison.Negated }
+		return func(o Observed) bool {
+			exists := len(o.Values(property)) > 0
+			return exists != comparison.Negated
+		}
 	}
 	test, err := comparison.predicate()
 	c.err = cmp.Or(c.err, err)
@@ -170,10 +182,10 @@ func (c *compiler) observations(e Expr) binder {
 	bit := Fits(1) << len(c.brackets)
 	c.brackets = append(c.brackets, c.comparisons(observation.Of))
 	return func(t *Trail, unused set, then func(set) bool) bool {
-		for candidates := t.filter(unused, func(s sighting) bool {
-			return s.fits&bit != 0
-		}); candidates != 0; candidates &= candidates - 1 {
-			if then(candidates & -candidates) {
+		candidates := t.filter(unused, func(s sighting) bool { return s.fits&bit != 0 })
+		for ; candidates != 0; candidates &= candidates - 1 {
+			oldest := candidates & -candidates
+			if then(oldest) {
 				return true
 			}
 		}
@@ -212,8 +224,8 @@ func (c *compiler) qualified(q Qualified) binder {
 			c.fail("it repeats other than 1 to %d times", trailMax)
 		}
 		return func(t *Trail, unused set, then func(set) bool) bool {
-			return repeat(t, operand, int(number),
-				t.filter(unused, func(s sighting) bool { return s.fits&operandBits != 0 }), then)
+			relevant := t.filter(unused, func(s sighting) bool { return s.fits&operandBits != 0 })
+			return repeat(t, operand, int(number), relevant, then)
 		}
 	case "WITHIN":
 		c.windowSeconds = max(c.windowSeconds, number)
@@ -221,8 +233,8 @@ func (c *compiler) qualified(q Qualified) binder {
 			// Try each observation as the start of the time window.
 			for ; unused != 0; unused &= unused - 1 {
 				from := t.seen[bits.TrailingZeros64(unused)].at
-				if operand(t, t.filter(unused, func(s sighting) bool { return s.at.Sub(from).Seconds() <= number }),
-					then) {
+				inWindow := t.filter(unused, func(s sighting) bool { return s.at.Sub(from).Seconds() <= number })
+				if operand(t, inWindow, then) {
 					return true
 				}
 			}
@@ -234,8 +246,8 @@ func (c *compiler) qualified(q Qualified) binder {
 	stop, errStop := parseTime(q.Args[1].Text)
 	c.err = cmp.Or(c.err, errStart, errStop)
 	return func(t *Trail, unused set, then func(set) bool) bool {
-		return operand(t, t.filter(unused, func(s sighting) bool { return !s.at.Before(start) && s.at.Before(stop) }),
-			then)
+		inInterval := t.filter(unused, func(s sighting) bool { return !s.at.Before(start) && s.at.Before(stop) })
+		return operand(t, inInterval, then)
 	}
 }
 
@@ -244,9 +256,15 @@ func repeat(t *Trail, operand binder, times int, unused set, then func(set) bool
 	if times == 0 {
 		return then(0)
 	}
-	return bits.OnesCount64(unused) >= times && operand(t, unused, func(first set) bool {
+	if bits.OnesCount64(unused) < times {
+		return false
+	}
+	return operand(t, unused, func(first set) bool {
 		// earlier holds all observations before the oldest one in first.
-		earlier := first&-first - 1
-		return repeat(t, operand, times-1, unused&^(first|earlier), func(rest set) bool { return then(first | rest) })
+		earlier := (first & -first) - 1
+		remaining := unused &^ (first | earlier)
+		return repeat(t, operand, times-1, remaining, func(rest set) bool {
+			return then(first | rest)
+		})
 	})
 }

@@ -71,8 +71,12 @@ func Brief(text string) string { return fmt.Sprintf("%.200s", text) }
 // isID reports whether s has the form type--UUID, with a valid STIX type name.
 func isID(s string) bool {
 	kind, ok := strings.CutSuffix(s, "--"+UUID(s))
-	return ok && kind != "" && len(kind) <= 250 && strings.Trim(kind, "abcdefghijklmnopqrstuvwxyz0123456789-_") == "" &&
-		uuid.Validate(UUID(s)) == nil
+	const typeNameBytesMax = 250
+	if !ok || kind == "" || len(kind) > typeNameBytesMax {
+		return false
+	}
+	hasOnlyAllowedChars := strings.Trim(kind, "abcdefghijklmnopqrstuvwxyz0123456789-_") == ""
+	return hasOnlyAllowedChars && uuid.Validate(UUID(s)) == nil
 }
 
 // Add validates an object and fills in the properties that STIX 2.1 requires. Of two versions, the later is kept. Add
@@ -137,9 +141,12 @@ func (c *Collection) fillDefaults(o Object) {
 	setDefault("modified", o["created"])
 	switch o.Type() {
 	case "indicator":
-		if until := o.Time("valid_until"); o["valid_from"] == nil && !until.IsZero() &&
-			!until.After(o.Time("created")) {
-			o.SetTime("valid_from", until.Add(-time.Second)) // it must begin before it ends
+		// valid_from defaults to the creation time, but it must be earlier than valid_until. An indicator that had
+		// already expired when it was created is therefore made valid for one second.
+		until := o.Time("valid_until")
+		hasOnlyEnd := o["valid_from"] == nil && !until.IsZero()
+		if hasOnlyEnd && !until.After(o.Time("created")) {
+			o.SetTime("valid_from", until.Add(-time.Second))
 		}
 		setDefault("valid_from", o["created"])
 		setDefault("pattern_type", "stix")
@@ -162,6 +169,7 @@ func (c *Collection) Compare(roundTripped *Collection, losses *document.Losses) 
 		for key, value := range o {
 			switch {
 			case o.propertyEquals(other, key):
+				// The property survived the round trip.
 			case other[key] == nil && value != nil:
 				losses.Add(o.Type()+"."+key, "not carried", o.ID())
 			default:

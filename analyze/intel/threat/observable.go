@@ -42,6 +42,7 @@ type kind struct {
 
 // kinds are in the order in which a value without a type is tried.
 var kinds = []kind{
+	// The columns are name, aliases, path and normalize. A host with a port has no single path.
 	{IP, addressAliases, "ipv4-addr:value", normalIP},
 	{Network, addressAliases + "|ip|network|subnet|网段|IP段|地址段|IP地址段", "ipv4-addr:value", normalNetwork},
 	{IPPort, "ip-dst port|ip-src port|IP端口", "", normalHostPort(normalIP)},
@@ -89,11 +90,15 @@ func ParseObservable(name, value string) (Observable, bool) {
 		return Observable{}, false
 	}
 	for _, k := range kinds {
+		if name != "" && !k.hasName(name) {
+			continue
+		}
 		// Without a name, every kind is tried, but a URL must contain a slash.
-		if name == "" && (k.name != URL || strings.Contains(value, "/")) || name != "" && k.hasName(name) {
-			if normal, ok := k.normalize(value); ok {
-				return Observable{k.name, normal}, true
-			}
+		if name == "" && k.name == URL && !strings.Contains(value, "/") {
+			continue
+		}
+		if normal, ok := k.normalize(value); ok {
+			return Observable{Kind: k.name, Value: normal}, true
 		}
 	}
 	return Observable{}, false
@@ -125,8 +130,9 @@ func normalIP(s string) (string, bool) {
 
 func normalNetwork(s string) (string, bool) {
 	p, err := netip.ParsePrefix(s)
-	if p.Addr().Is4In6() && p.Bits() >= 96 {
-		p = netip.PrefixFrom(p.Addr().Unmap(), p.Bits()-96)
+	const mappedPrefixBits = 96 // bits that precede the IPv4 address in ::ffff:a.b.c.d
+	if p.Addr().Is4In6() && p.Bits() >= mappedPrefixBits {
+		p = netip.PrefixFrom(p.Addr().Unmap(), p.Bits()-mappedPrefixBits)
 	}
 	return p.Masked().String(), err == nil
 }
@@ -145,7 +151,8 @@ func NormalDomain(s string) (string, bool) {
 			s = ascii
 		}
 	}
-	return s, len(s) <= 253 && domainName.MatchString(s)
+	const dnsNameBytesMax = 253
+	return s, len(s) <= dnsNameBytesMax && domainName.MatchString(s)
 }
 
 func normalHostPort(normalHost func(string) (string, bool)) func(string) (string, bool) {
@@ -186,8 +193,10 @@ func normalURL(s string) (string, bool) {
 	if !ok {
 		host, ok = NormalDomain(u.Hostname())
 	}
-	u.Scheme, u.Host = strings.Replace(u.Scheme, "hxxp", "http", 1),
-		strings.TrimSuffix(net.JoinHostPort(host, u.Port()), ":")
+	// Feeds write "hxxp" to keep a link from being clicked.
+	u.Scheme = strings.Replace(u.Scheme, "hxxp", "http", 1)
+	// JoinHostPort puts brackets around an IPv6 address, but leaves a trailing colon if there is no port.
+	u.Host = strings.TrimSuffix(net.JoinHostPort(host, u.Port()), ":")
 	u.RawQuery = strings.ReplaceAll(u.RawQuery, " ", "%20")
 	return u.String(), ok
 }

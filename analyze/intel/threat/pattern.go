@@ -18,7 +18,8 @@ const (
 
 // Comparison returns the observable as a comparison, for use between the brackets of a pattern.
 func (o Observable) Comparison() string {
-	path := kinds[slices.IndexFunc(kinds, func(k kind) bool { return k.name == o.Kind })].path
+	i := slices.IndexFunc(kinds, func(k kind) bool { return k.name == o.Kind })
+	path := kinds[i].path
 	// Only the kinds with a host and a port have no single path.
 	if path == "" {
 		host, port, _ := net.SplitHostPort(o.Value)
@@ -84,14 +85,14 @@ var endpointPaths = map[string][]string{
 // observablesOfComparison returns the values that a comparison tests for. The result is not exact if the path is one of
 // endpointPaths, or if a value does not parse.
 func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool) {
-	if c.Negated || c.Op != "=" && c.Op != "IN" && c.Op != "ISSUBSET" {
+	listsValues := c.Op == "=" || c.Op == "IN" || c.Op == "ISSUBSET"
+	if c.Negated || !listsValues {
 		return nil, false
 	}
 	names := endpointPaths[c.Path]
 	path := strings.Replace(c.Path, "ipv6", "ipv4", 1)
-	if i := slices.IndexFunc(kinds, func(k kind) bool {
-		return k.path != "" && document.NameMatches(path, k.path)
-	}); i >= 0 {
+	i := slices.IndexFunc(kinds, func(k kind) bool { return k.path != "" && document.NameMatches(path, k.path) })
+	if i >= 0 {
 		names = []string{kinds[i].name}
 		exact = true
 	}
@@ -111,7 +112,8 @@ func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool
 func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact bool) {
 	var digests, hosts []Observable
 	var ports []string
-	otherTerms, isDestination := 0, false
+	otherTerms := 0 // terms that make the pattern narrower than the endpoint alone
+	isDestination := false
 	for _, term := range flatten(terms) {
 		c, _ := term.(pattern.Comparison)
 		equal := c.Op == "=" && !c.Negated
@@ -119,7 +121,7 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 		case isAboutFile(term):
 			some, _ := Alternatives(term)
 			digests = append(digests, some...)
-			otherTerms = otherTerms + 1
+			otherTerms++
 		case equal && endpointPaths[c.Path] != nil && hosts == nil:
 			hosts, _ = observablesOfComparison(c)
 			if hosts == nil {
@@ -128,9 +130,9 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 			isDestination = c.Path == destinationPath
 		case equal && c.Path == destinationPortPath:
 			ports = append(ports, c.Values[0].Text)
-		// An equality on an endpoint's type is ignored. Any other term makes the pattern narrower than the endpoint
-		// alone.
-		case !equal || c.Path != destinationTypePath && c.Path != "network-traffic:src_ref.type":
+		case equal && (c.Path == destinationTypePath || c.Path == "network-traffic:src_ref.type"):
+		// An equality on an endpoint's type is ignored.
+		default:
 			otherTerms++
 		}
 	}
@@ -141,8 +143,9 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 	case ports == nil:
 		return hosts, false
 	}
-	if x, ok := ParseObservable(hosts[0].Kind+":port",
-		hosts[0].Value+"|"+ports[0]); ok && isDestination && len(ports) == 1 {
+	// A destination with one port is exactly an observable of the kind IPPort or DomainPort.
+	x, ok := ParseObservable(hosts[0].Kind+":port", hosts[0].Value+"|"+ports[0])
+	if ok && isDestination && len(ports) == 1 {
 		return []Observable{x}, true
 	}
 	return nil, false

@@ -62,8 +62,11 @@ func Repair(value string) string {
 		return value
 	}
 	if m := dottedMask.FindStringSubmatch(value); m != nil {
-		if ones, bits := net.IPMask(net.ParseIP(m[2]).To4()).Size(); bits == 32 {
-			return fmt.Sprintf("%s/%d", m[1], ones)
+		address := m[1]
+		mask := net.IPMask(net.ParseIP(m[2]).To4())
+		// Size returns 0, 0 if mask is not a valid netmask.
+		if ones, bits := mask.Size(); bits == 8*net.IPv4len {
+			return fmt.Sprintf("%s/%d", address, ones)
 		}
 	}
 	return value
@@ -79,10 +82,16 @@ func foldValue(value string) string {
 		hostStart = at + len("://")
 	}
 	path := ""
-	isNameChar := func(r rune) bool { return r < utf8.RuneSelf && unicode.IsLetter(r) || unicode.Is(unicode.Han, r) }
-	if at := strings.IndexByte(value[hostStart:],
-		'/'); at >= 0 && strings.ContainsFunc(value[hostStart+at:], isNameChar) {
-		value, path = value[:hostStart+at], value[hostStart+at:]
+	isNameChar := func(r rune) bool {
+		isASCIILetter := r < utf8.RuneSelf && unicode.IsLetter(r)
+		return isASCIILetter || unicode.Is(unicode.Han, r)
+	}
+	// The text after the host is a path only if it has a letter. Otherwise it may be a prefix length, as in /24.
+	hostLen := strings.IndexByte(value[hostStart:], '/')
+	pathStart := hostStart + hostLen
+	if hostLen >= 0 && strings.ContainsFunc(value[pathStart:], isNameChar) {
+		path = value[pathStart:]
+		value = value[:pathStart]
 	}
 	return strings.ReplaceAll(document.Fold(value), "。", ".") + path
 }

@@ -108,10 +108,13 @@ func tlpOfDefinition(marking Object) string {
 // Mark adds the standard marking for a TLP label that was derived from text, so that other programs honour it too. If
 // the label is Red but text is not TLP:RED, that is recorded in losses.
 func (o Object) Mark(tlp, text string, losses *document.Losses) {
-	if tlp == "" ||
-		slices.ContainsFunc(tlpMarkings, func(m marking) bool {
-			return m.label == tlp && slices.Contains(o.Texts("object_marking_refs"), m.id)
-		}) {
+	if tlp == "" {
+		return
+	}
+	alreadyMarked := slices.ContainsFunc(tlpMarkings, func(m marking) bool {
+		return m.label == tlp && slices.Contains(o.Texts("object_marking_refs"), m.id)
+	})
+	if alreadyMarked {
 		return
 	}
 	o.Label(tlp)
@@ -128,8 +131,9 @@ func (c *Collection) AddStandardMarks(objects []Object, losses *document.Losses)
 			continue
 		}
 		// Only labels stricter than amber are added, and only if they do not already come from a standard marking.
-		if tlp, decidedBy := c.strictestMark(o); tlpRank(tlp) > tlpRank("tlp:amber") &&
-			!slices.Contains(tlpMarkings, marking{tlp, decidedBy}) {
+		tlp, decidedBy := c.strictestMark(o)
+		stricterThanAmber := tlpRank(tlp) > tlpRank("tlp:amber")
+		if stricterThanAmber && !slices.Contains(tlpMarkings, marking{label: tlp, id: decidedBy}) {
 			o.Mark(tlp, decidedBy, losses)
 		}
 	}

@@ -61,7 +61,9 @@ func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (u
 		// Today's report is the first.
 		newValue.Owed = reportedDays - 1
 	}
-	if len(h.Values) >= valuesMax { // a flood of new values evicts other new values first
+	if len(h.Values) >= valuesMax {
+		// Sort usual values before new ones, and recent values before old ones, and drop the last. A flood of new
+		// values thus evicts other new values first.
 		slices.SortFunc(h.Values, func(a, b value) int {
 			return cmp.Or(cmp.Compare(a.Owed, b.Owed), cmp.Compare(b.Day, a.Day))
 		})
@@ -104,16 +106,22 @@ const (
 
 // Add counts an amount. Unless the verdict is Ordinary, it also returns the hourly amount that caused it.
 func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) {
-	sum, recentMedian := &v.Sum, 0.0
+	sum := &v.Sum       // the total of the hour that the event belongs to
+	recentMedian := 0.0 // set only if this event closes a day
 	switch hour := hourOf(at); {
 	case hour == v.Hour:
+		// The event belongs to the current hour.
 	case hour == v.OtherHour:
 		sum = &v.OtherSum
 	case hour < v.Hour && hour >= v.Hour-24: // a late event; a larger step back means that a clock was changed
-		v.OtherHour, v.OtherSum, sum = hour, 0, &v.OtherSum
+		v.OtherHour = hour
+		v.OtherSum = 0
+		sum = &v.OtherSum
 	default:
 		// A new day closes the previous one, unless the other open hour already lies in the new day.
-		if hour/24 > v.Hour/24 && hour/24 != v.OtherHour/24 && v.Peak > 0 {
+		day := hour / 24
+		beginsNewDay := day > v.Hour/24 && day != v.OtherHour/24
+		if beginsNewDay && v.Peak > 0 {
 			recentMedian = v.closeDay(l.LearnDays)
 		}
 		v.OtherHour = v.Hour

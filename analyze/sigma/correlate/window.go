@@ -208,6 +208,7 @@ func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 	if w.rule.Type == rule.TemporalOrdered {
 		return w.findOrderedSpan(g)
 	}
+	// Try each run of threshold consecutive hits that contains the index at.
 	for first := max(0, at-w.threshold+1); first <= at && first+w.threshold <= len(g.hits); first++ {
 		if last := first + w.threshold - 1; g.hits[last].Time-g.hits[first].Time <= w.span {
 			return first, last, true
@@ -234,8 +235,11 @@ func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 			begins[step] = begins[step-1]
 			events[step] = h.Event
 		}
-		if b := begins[w.threshold-1]; b > 0 && h.Rule == w.threshold-1 && h.Time-g.hits[b-1].Time <= w.span {
-			return b - 1, i, true
+		lastStep := w.threshold - 1
+		start := begins[lastStep] - 1
+		chainComplete := start >= 0 && h.Rule == lastStep
+		if chainComplete && h.Time-g.hits[start].Time <= w.span {
+			return start, i, true
 		}
 	}
 	return 0, 0, false
@@ -315,7 +319,8 @@ func (w *Window) measure(hits []Hit) float64 {
 		if w.rule.Type == rule.ValuePercentile {
 			share = w.rule.Percentile / 100
 		}
-		return numbers[max(int(math.Ceil(share*float64(len(numbers))))-1, 0)]
+		rank := int(math.Ceil(share * float64(len(numbers)))) // the nearest rank, counted from 1
+		return numbers[max(rank-1, 0)]
 	}
 	sum := 0.0
 	for i := range hits {

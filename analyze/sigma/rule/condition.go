@@ -34,16 +34,17 @@ func (c *conditionParser) parse(n, timeframe *node) (*Expr, *Correlation, error)
 	c.source = n
 	c.tokens = c.tokens[:0]
 	c.next = 0
-	for _, w := range tokenPattern.FindAllStringIndex(n.text, -1) {
-		c.tokens = append(c.tokens, token{n.text[w[0]:w[1]], w[0]})
+	for _, span := range tokenPattern.FindAllStringIndex(n.text, -1) {
+		start, end := span[0], span[1]
+		c.tokens = append(c.tokens, token{text: n.text[start:end], at: start})
 	}
 	x, err := c.or()
 	if err != nil {
 		return nil, nil, err
 	}
 	if c.accept("|") {
-		w, err := c.aggregation(timeframe)
-		return x, w, err
+		correlation, err := c.aggregation(timeframe)
+		return x, correlation, err
 	}
 	if c.next < len(c.tokens) {
 		return nil, nil, c.errorf("%q is not expected here", c.peek())
@@ -139,7 +140,7 @@ func (c *conditionParser) quantifier() (*Expr, error) {
 	default:
 		return nil, c.errorf("%q of is not known: write 1, any or all", how)
 	}
-	c.next += 2
+	c.next += 2 // the quantifier and "of"
 	pattern := c.peek()
 	if strings.EqualFold(pattern, "them") {
 		pattern = "*"
@@ -215,7 +216,7 @@ func (c *conditionParser) aggregation(timeframe *node) (*Correlation, error) {
 	if c.next < len(c.tokens) {
 		return nil, c.errorf("%q is not expected here", c.peek())
 	}
-	correlation.Bounds = []Bound{{order, n}}
+	correlation.Bounds = []Bound{{Order: order, Value: n}}
 	if timeframe == nil {
 		return nil, c.errorf("it counts without a timeframe: say within which time")
 	}

@@ -110,7 +110,8 @@ func parseTimespan(n *node) (time.Duration, error) {
 	if len(n.text) >= 2 {
 		unit := timespanUnits[n.text[len(n.text)-1]]
 		count, err := strconv.Atoi(n.text[:len(n.text)-1])
-		if unit > 0 && err == nil && count > 0 && count <= int(10*365*24*time.Hour/unit) {
+		const maxTimespan = 10 * 365 * 24 * time.Hour
+		if unit > 0 && err == nil && count > 0 && count <= int(maxTimespan/unit) {
 			return time.Duration(count) * unit, nil
 		}
 	}
@@ -148,8 +149,11 @@ func (co *Correlation) parseCondition(n *node) error {
 				return e.value.errorf("%q is not a number", e.value.text)
 			}
 			if isBound {
-				co.Bounds = append(co.Bounds, Bound{order, v})
-			} else if co.Percentile = v; v <= 0 || v > 100 {
+				co.Bounds = append(co.Bounds, Bound{Order: order, Value: v})
+				continue
+			}
+			co.Percentile = v
+			if v <= 0 || v > 100 {
 				return e.value.errorf("a percentile lies above 0 and up to 100")
 			}
 		case e.key == "field":

@@ -103,7 +103,11 @@ func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 	case m.groups&groupRegex != 0:
 		if m.before != m.after { // contains needs no anchor, because a regular expression matches anywhere
 			// Anchor the expression at its start for startswith, and at its end for endswith.
-			text = map[bool]string{true: `^(?:` + text + `)`, false: `(?:` + text + `)$`}[m.after]
+			if m.after { // startswith
+				text = `^(?:` + text + `)`
+			} else { // endswith
+				text = `(?:` + text + `)$`
+			}
 		}
 		re, err := compileRegexp(text, m.flags)
 		if err != nil {

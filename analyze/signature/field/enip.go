@@ -104,6 +104,8 @@ func parseCIPService(value string) (func(v *View) bool, error) {
 		}
 		want = append(want, uint32(x))
 	}
+	const service, class, attribute = 0, 1, 2 // indexes into want
+	hasClass, hasAttribute := len(want) > class, len(want) > attribute
 	return func(v *View) bool {
 		p := enipPDU(v)
 		if p == nil {
@@ -111,11 +113,16 @@ func parseCIPService(value string) (func(v *View) bool, error) {
 		}
 		for i := range p.CIP {
 			m := &p.CIP[i]
-			if uint32(m.Service) != want[0] || m.Answer && len(want) > 1 { // responses have no path
+			if uint32(m.Service) != want[service] {
 				continue
 			}
-			if (len(want) < 2 || slices.Contains(m.Classes, want[1])) &&
-				(len(want) < 3 || slices.Contains(m.Attributes, want[2])) {
+			if hasClass && m.Answer { // responses have no path
+				continue
+			}
+			if hasClass && !slices.Contains(m.Classes, want[class]) {
+				continue
+			}
+			if !hasAttribute || slices.Contains(m.Attributes, want[attribute]) {
 				return true
 			}
 		}

@@ -78,7 +78,8 @@ func parseFTPReplyReceived(value string) (func(v *View) bool, error) {
 	}
 	return func(v *View) bool {
 		t := ftpOf(v)
-		return t.Command != nil && len(t.Replies) > 0 == want
+		hasReply := len(t.Replies) > 0
+		return t.Command != nil && hasReply == want
 	}, nil
 }
 

@@ -43,16 +43,21 @@ func httpHeader(name, header string, dirs Dirs) Buffer {
 			}
 			_, isHTTP2 := v.Tx.(*http2proto.Transaction)
 			headers := httpOf(v).Side(v.Dir).Headers
-			for i := range headers {
-				have := headers[i].Name
-				if len(have) != len(wantName) || isHTTP2 && !bytes.Equal(have, wantName) ||
-					!isHTTP2 && !bytes.EqualFold(have, wantName) {
+			for k := range headers {
+				have := headers[k].Name
+				if len(have) != len(wantName) {
 					continue
 				}
-				if value := headers[i].Value; value != nil {
+				if isHTTP2 && !bytes.Equal(have, wantName) {
+					continue
+				}
+				if !isHTTP2 && !bytes.EqualFold(have, wantName) {
+					continue
+				}
+				if value := headers[k].Value; value != nil {
 					return value, true
 				}
-				return have[:0], true
+				return have[:0], true // empty, but not nil
 			}
 			return nil, false
 		},

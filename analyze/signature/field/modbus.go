@@ -127,13 +127,19 @@ func (r *modbusRule) parseAccess(text string) error {
 func (r *modbusRule) match(t *modbusproto.Transaction) bool {
 	request := &t.Request
 	holds := func(c *number.Condition, n uint64) bool { return c == nil || c.Match(n) }
-	if !holds(r.unit, uint64(t.Unit)) || !holds(r.function, uint64(request.Function)) ||
-		r.subfunction != nil && (!request.HasSub || !r.subfunction.Match(uint64(request.Subfunction))) {
+	if !holds(r.unit, uint64(t.Unit)) || !holds(r.function, uint64(request.Function)) {
+		return false
+	}
+	if r.subfunction != nil && (!request.HasSub || !r.subfunction.Match(uint64(request.Subfunction))) {
 		return false
 	}
 	// The function must be in the category or, if the category is negated, outside it.
-	if r.category != 0 && (r.category&modbusproto.CategoryOf(request.Function) != 0) == r.categoryNegated {
-		return false
+	if r.category != 0 {
+		inCategory := r.category&modbusproto.CategoryOf(request.Function) != 0
+		wantInCategory := !r.categoryNegated
+		if inCategory != wantInCategory {
+			return false
+		}
 	}
 	if r.access == 0 {
 		return true
@@ -153,7 +159,10 @@ func (r *modbusRule) match(t *modbusproto.Transaction) bool {
 		if !r.address.Match(uint64(int(span.Address) + i)) {
 			continue
 		}
-		if r.value == nil || i < len(request.Values) && r.value.Match(uint64(request.Values[i])) {
+		if r.value == nil {
+			return true
+		}
+		if i < len(request.Values) && r.value.Match(uint64(request.Values[i])) {
 			return true
 		}
 	}

@@ -31,7 +31,7 @@ func smtp() Protocol {
 		return Buffer{
 			Names: []string{name},
 			Dirs:  ToServer,
-			Need:  Need{need, 0},
+			Need:  Need{flow.ToServer: need},
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 				if i > 0 {
 					return nil, false
@@ -41,6 +41,9 @@ func smtp() Protocol {
 			},
 		}
 	}
+	const multipleMails = false // a transaction carries at most one mail
+	headerNeed := Need{flow.ToServer: smtpproto.InBody}
+	bodyNeed := Need{flow.ToServer: smtpproto.Done}
 	return Protocol{
 		App: flow.AppSMTP,
 		Buffers: append([]Buffer{
@@ -50,7 +53,7 @@ func smtp() Protocol {
 			}),
 			smtpLines("smtp.rcpt_to", ToServer, func(t *smtpproto.Transaction) [][]byte { return t.RcptTo }),
 		},
-			emailBuffers(ToServer, Need{smtpproto.InBody, 0}, Need{smtpproto.Done, 0}, false,
+			emailBuffers(ToServer, headerNeed, bodyNeed, multipleMails,
 				func(v *View) []*mime.Mail { return oneMail(smtpOf(v).Mail) })...),
 		Frames: smtpproto.Frames,
 		Stages: smtpStages(),

@@ -43,15 +43,18 @@ func httpStages() Stages {
 func httpSilent(v *View) bool { return v.Dir == flow.ToClient && !httpOf(v).ResponseSeen }
 
 func smtpStages() Stages {
-	return bothSides(Stage{"data", smtpproto.InHeader, func(v *View) bool { return smtpOf(v).Mail != nil }})
+	hasMail := func(v *View) bool { return smtpOf(v).Mail != nil }
+	return bothSides(Stage{Name: "data", Need: smtpproto.InHeader, Passed: hasMail})
 }
 
 func sshStages() Stages {
 	sentBanner := func(v *View) bool { return sshOf(v).Ident[v.Dir].Proto != nil }
+	encrypted := func(v *View) bool { return sshOf(v).Encrypted[v.Dir] }
 	return bothSides(
-		Stage{Name: "in_progress"}, Stage{"banner_wait_eol", sshproto.BannerDone, sentBanner},
-		Stage{"banner_done", sshproto.BannerDone, sentBanner},
-		Stage{"finished", sshproto.Done, func(v *View) bool { return sshOf(v).Encrypted[v.Dir] }},
+		Stage{Name: "in_progress"},
+		Stage{Name: "banner_wait_eol", Need: sshproto.BannerDone, Passed: sentBanner},
+		Stage{Name: "banner_done", Need: sshproto.BannerDone, Passed: sentBanner},
+		Stage{Name: "finished", Need: sshproto.Done, Passed: encrypted},
 	)
 }
 
@@ -65,18 +68,18 @@ func tlsStages() Stages {
 	return Stages{
 		flow.ToServer: {
 			{Name: "client_in_progress"},
-			{"client_hello_done", tlsproto.HelloDone, sentHello},
-			{"client_cert_done", tlsproto.CertDone, passedCertificate},
-			{"client_handshake_done", tlsproto.EncryptedPhase, encrypted},
-			{"client_finished", tlsproto.EncryptedPhase, encrypted},
+			{Name: "client_hello_done", Need: tlsproto.HelloDone, Passed: sentHello},
+			{Name: "client_cert_done", Need: tlsproto.CertDone, Passed: passedCertificate},
+			{Name: "client_handshake_done", Need: tlsproto.EncryptedPhase, Passed: encrypted},
+			{Name: "client_finished", Need: tlsproto.EncryptedPhase, Passed: encrypted},
 		},
 		flow.ToClient: {
 			{Name: "server_in_progress"},
-			{"server_hello", tlsproto.HelloDone, sentHello},
-			{"server_cert_done", tlsproto.CertDone, passedCertificate},
-			{"server_hello_done", tlsproto.HandshakeDone, passedCertificate},
-			{"server_handshake_done", tlsproto.EncryptedPhase, encrypted},
-			{"server_finished", tlsproto.EncryptedPhase, encrypted},
+			{Name: "server_hello", Need: tlsproto.HelloDone, Passed: sentHello},
+			{Name: "server_cert_done", Need: tlsproto.CertDone, Passed: passedCertificate},
+			{Name: "server_hello_done", Need: tlsproto.HandshakeDone, Passed: passedCertificate},
+			{Name: "server_handshake_done", Need: tlsproto.EncryptedPhase, Passed: encrypted},
+			{Name: "server_finished", Need: tlsproto.EncryptedPhase, Passed: encrypted},
 		},
 	}
 }

@@ -41,7 +41,7 @@ func (so *Source) read(s *Scratch, b *Buffer) (value uint64, at, used int, ok bo
 		return 0, 0, 0, false
 	}
 	var raw [8]byte
-	if so.Little || so.DCE && s.Little {
+	if so.Little || (so.DCE && s.Little) {
 		copy(raw[:], data)
 		value = binary.LittleEndian.Uint64(raw[:])
 	} else {
@@ -54,7 +54,7 @@ func (so *Source) read(s *Scratch, b *Buffer) (value uint64, at, used int, ok bo
 // parseText reads a number as strtoull does: blanks and a sign in front, then digits; used is 0 when there are none.
 func parseText(data []byte, base int) (value uint64, used int) {
 	i := 0
-	for i < len(data) && (data[i] == ' ' || data[i] >= '\t' && data[i] <= '\r') {
+	for i < len(data) && (data[i] == ' ' || (data[i] >= '\t' && data[i] <= '\r')) {
 		i++
 	}
 	negative := false
@@ -62,7 +62,7 @@ func parseText(data []byte, base int) (value uint64, used int) {
 		negative = data[i] == '-'
 		i++
 	}
-	prefixed := i+1 < len(data) && data[i] == '0' && data[i+1]|0x20 == 'x'
+	prefixed := i+1 < len(data) && data[i] == '0' && (data[i+1] == 'x' || data[i+1] == 'X')
 	switch {
 	case (base == 0 || base == 16) && prefixed && i+2 < len(data) && digitValue(data[i+2]) < 16:
 		base = 16

@@ -26,7 +26,8 @@ func (c *Content) Relative() bool { return c.HasDistance || c.HasWithin }
 func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bool) {
 	size := int64(len(b.Data))
 	to = size
-	streamStart := int64(min(b.Start, 1<<40))
+	const maxStreamStart = 1 << 40 // keeps the conversion to int64 from overflowing
+	streamStart := int64(min(b.Start, maxStreamStart))
 	if c.Relative() {
 		from = int64(base)
 		var distance int64
@@ -63,7 +64,9 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 	}
 	// Depth counts from the offset. For constants the sum is already stored, as in Suricata; for variables it is
 	// computed here.
-	if c.HasOffset && c.Offset.Var != NoVar || c.HasDepth && c.Depth.Var != NoVar {
+	offsetIsVariable := c.HasOffset && c.Offset.Var != NoVar
+	depthIsVariable := c.HasDepth && c.Depth.Var != NoVar
+	if offsetIsVariable || depthIsVariable {
 		to += from
 	}
 	to = min(to, size)

@@ -262,17 +262,23 @@ func (r *Regex) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	}
 	subject := b.Data[base:]
 	// The position of the match is not needed, so the cheaper Match is enough.
-	if r.Negated || !r.positionMatters && r.Groups == nil {
+	if r.Negated || (!r.positionMatters && r.Groups == nil) {
 		if r.Expr.Match(&s.Regex, subject) == r.Negated {
-			s.stop = s.stop || !r.Relative && !r.Negated
+			if !r.Relative && !r.Negated {
+				s.stop = true // the buffer has no match, so backtracking cannot help
+			}
 			return false
 		}
 		return p.next(index+1, s, b)
 	}
-	for from := 0; ; {
+	// Try each match in turn until the rest of the program holds.
+	from := 0
+	for {
 		start, end, ok := r.Expr.Find(&s.Regex, subject, from)
 		if !ok {
-			s.stop = s.stop || !r.Relative && from == 0
+			if !r.Relative && from == 0 {
+				s.stop = true // the buffer has no match, so backtracking cannot help
+			}
 			return false
 		}
 		s.offset = base + end

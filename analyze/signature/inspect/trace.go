@@ -26,6 +26,9 @@ type Trace struct {
 // Span is a range of a buffer.
 type Span struct{ From, To int }
 
+// noSpan stands for the absence of a position. It is read-only.
+var noSpan = Span{From: -1, To: -1}
+
 // recorder wraps each keyword while a program is traced.
 type recorder struct {
 	inner Step
@@ -67,7 +70,7 @@ func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 	traced.steps = append(traced.steps, &recorder{inner: endStep{}, index: len(p.steps), state: run})
 	traced.memoKinds = make([]memoKind, len(traced.steps)) // no memoization, so that every attempt is recorded
 	before := s.Exceeds
-	t := Trace{Matched: traced.Match(s, b), Near: Span{-1, -1}}
+	t := Trace{Matched: traced.Match(s, b), Near: noSpan}
 	t.Cut = s.Exceeds > before
 	t.Reached = max(len(run.best)-1, 0)
 	for i := range t.Reached {
@@ -95,18 +98,18 @@ func matchSpan(step Step, end int, b *Buffer) Span {
 	switch {
 	case !ok:
 		if _, regex := step.(*Regex); regex && end <= len(b.Data) {
-			return Span{end, end}
+			return Span{From: end, To: end}
 		}
-		return Span{-1, -1}
+		return noSpan
 	case c.Negated:
-		return Span{-1, -1}
+		return noSpan
 	}
-	return Span{max(end-len(c.Pattern), 0), end}
+	return Span{From: max(end-len(c.Pattern), 0), To: end}
 }
 
 // explainFailure describes why a keyword does not hold at s.offset.
 func explainFailure(step Step, s *Scratch, b *Buffer) (string, Span) {
-	none := Span{-1, -1}
+	none := noSpan
 	switch t := step.(type) {
 	case *Content:
 		return explainContent(t, s, b)
@@ -133,13 +136,15 @@ func explainFailure(step Step, s *Scratch, b *Buffer) (string, Span) {
 func explainContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
 	from, to, ok := c.window(s, b, s.offset)
 	if c.Negated {
-		if at := c.find(b.Data[min(max(from, 0),
-			int64(len(b.Data))):min(max(to, 0), int64(len(b.Data)))]); ok && at >= 0 {
+		size := int64(len(b.Data))
+		window := b.Data[min(max(from, 0), size):min(max(to, 0), size)]
+		if at := c.find(window); ok && at >= 0 {
 			n := int(from) + at
 			return fmt.Sprintf("is there, at %d", n), Span{n, n + len(c.Pattern)}
 		}
-		return "is there", Span{-1, -1}
+		return "is there", noSpan
 	}
+	// Look for the pattern regardless of its modifiers: from the window on, then anywhere, then in any case.
 	at := c.indexFrom(b.Data, max(int(from), 0))
 	if at < 0 {
 		at = c.indexFrom(b.Data, 0)
@@ -149,7 +154,7 @@ func explainContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
 			return fmt.Sprintf("not found; at %d it stands in other case, and the rule has no nocase",
 				fold), Span{fold, fold + len(c.Pattern)}
 		}
-		return "not found", Span{-1, -1}
+		return "not found", noSpan
 	}
 	end := at + len(c.Pattern)
 	return fmt.Sprintf("found at %d (ends at %d), but %s", at, end,
@@ -226,7 +231,7 @@ func explainRegex(r *Regex, s *Scratch, b *Buffer) (string, Span) {
 	case r.Relative:
 		return fmt.Sprintf("does not match from %d on, where the last match ended", base), Span{base, base}
 	}
-	return "does not match", Span{-1, -1}
+	return "does not match", noSpan
 }
 
 func explainDataAt(d *DataAt, s *Scratch, b *Buffer) string {
@@ -254,7 +259,7 @@ var comparisons = map[Operator]string{
 func explainByteTest(t *ByteTest, s *Scratch, b *Buffer) (string, Span) {
 	value, at, used, ok := t.Source.read(s, b)
 	if !ok {
-		return explainNumber(&t.Source, s, b), Span{-1, -1}
+		return explainNumber(&t.Source, s, b), noSpan
 	}
 	not := ""
 	if t.Negated {
@@ -267,7 +272,7 @@ func explainByteTest(t *ByteTest, s *Scratch, b *Buffer) (string, Span) {
 func explainJump(j *ByteJump, s *Scratch, b *Buffer) (string, Span) {
 	value, at, used, ok := j.Source.read(s, b)
 	if !ok {
-		return explainNumber(&j.Source, s, b), Span{-1, -1}
+		return explainNumber(&j.Source, s, b), noSpan
 	}
 	return fmt.Sprintf("read %d (0x%x) at %d: the jump leaves the buffer of %d bytes", value, value, at,
 		len(b.Data)), Span{at, at + used}

@@ -120,8 +120,13 @@ func (m *Multi) Value() Condition { return m.value }
 
 // MatchesEmpty reports whether the condition may hold for an empty list.
 func (m *Multi) MatchesEmpty() bool {
-	return m.selector == allOrAbsent || m.selector == anyOrAbsent || m.selector == atIndexOrAbsent ||
-		m.selector >= matchCount && m.count.Match(0)
+	switch m.selector {
+	case allOrAbsent, anyOrAbsent, atIndexOrAbsent:
+		return true
+	case matchCount, atIndex, totalCount:
+		return m.count.Match(0)
+	}
+	return false
 }
 
 // valuesMax bounds the values looked at.

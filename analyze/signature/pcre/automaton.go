@@ -137,7 +137,8 @@ func (a *automaton) kindOf(c byte) uint8 {
 }
 
 func isWord(c byte) bool {
-	return c == '_' || c >= '0' && c <= '9' || c|0x20 >= 'a' && c|0x20 <= 'z'
+	lower := c | 0x20 // converts an ASCII letter to lower case
+	return c == '_' || (c >= '0' && c <= '9') || (lower >= 'a' && lower <= 'z')
 }
 
 // step computes the transition of a state on a class, of which c is a member. It returns the new cell, or cellUnknown
@@ -220,15 +221,18 @@ func assertionHolds(assert kind, before uint8, end bool, c byte) bool {
 	case kindBegin:
 		return before == beforeNothing
 	case kindBeginLine:
-		return before == beforeNothing || before == beforeLF && !end // PCRE: a line feed at the end begins no line
+		return before == beforeNothing || (before == beforeLF && !end) // PCRE: a line feed at the end begins no line
 	case kindEnd:
 		return end
 	case kindEndLine:
 		return end || c == '\n'
 	}
 	// Only \b and \B remain.
-	boundary := (before == beforeWord) != (!end && isWord(c))
-	return boundary == (assert == kindWord)
+	wordBefore, wordAfter := before == beforeWord, !end && isWord(c)
+	if assert == kindWord {
+		return wordBefore != wordAfter
+	}
+	return wordBefore == wordAfter
 }
 
 // state finds or creates the state for a set. It returns -1 if the automaton has been abandoned.

@@ -114,7 +114,7 @@ func (p *parser) charEscape(c byte) (byte, error) {
 	case 'f':
 		return '\f', nil
 	case 'a':
-		return 7, nil
+		return '\a', nil
 	case 'e':
 		return 0x1b, nil
 	case 'c':
@@ -144,7 +144,7 @@ func (p *parser) charEscape(c byte) (byte, error) {
 		p.at = end
 		return byte(n), nil
 	}
-	if c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' {
+	if isLetter(c) {
 		switch c {
 		case 'i', 'j', 'l', 'm', 'q', 'u', 'y', 'F', 'I', 'J', 'L', 'M', 'O', 'T', 'U', 'Y':
 			return 0, p.fail(`\%c has no meaning`, c)

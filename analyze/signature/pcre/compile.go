@@ -52,11 +52,12 @@ func (c *compiler) group(index int) int32 {
 
 // allocReferencedGroups allocates registers for the groups that the expression itself refers to.
 func (c *compiler) allocReferencedGroups(n *node) {
-	if n.kind == kindBackref || n.kind == kindConditional && n.index > 0 {
+	conditionOnGroup := n.kind == kindConditional && n.index > 0
+	if n.kind == kindBackref || conditionOnGroup {
 		if _, ok := c.groups[n.index]; !ok {
 			at := c.group(n.index)
 			// context lists the registers on which the outcome of a command may depend.
-			c.context = append(c.context, at, at+1, at+2)
+			c.context = append(c.context, at+groupBegin, at+groupEnd, at+groupOpen)
 		}
 	}
 	for _, sub := range n.subs {
@@ -232,9 +233,10 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 	}
 	at := next
 	if high == spanMax {
-		at = c.loop(n, next, minWidth == 0, low > 0)
-		if low > 0 {
-			low--
+		mayBeEmpty, atLeastOnce := minWidth == 0, low > 0
+		at = c.loop(n, next, mayBeEmpty, atLeastOnce)
+		if atLeastOnce {
+			low-- // the loop provides one of the required copies
 		}
 	} else {
 		for range high - low {

@@ -276,7 +276,8 @@ func (p *parser) backrefDigits() (*node, bool) {
 		end++
 	}
 	n, err := strconv.Atoi(p.text[p.at:end])
-	if err != nil || n >= 10 && n > p.captures {
+	isOctal := n >= 10 && n > p.captures
+	if err != nil || isOctal {
 		return nil, false
 	}
 	p.at = end
@@ -308,7 +309,10 @@ func (p *parser) backrefG() (*node, error) {
 		}
 	} else {
 		end := p.at
-		for end < len(p.text) && (p.text[end] >= '0' && p.text[end] <= '9' || end == p.at && p.text[end] == '-') {
+		if p.has("-") {
+			end++
+		}
+		for end < len(p.text) && p.text[end] >= '0' && p.text[end] <= '9' {
 			end++
 		}
 		name = p.text[p.at:end]

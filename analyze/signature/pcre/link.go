@@ -32,9 +32,8 @@ func (c *compiler) link() {
 				changed = true
 			}
 			subSearchContextual := (cmd.do == doAtomic || cmd.do == doLookAhead) && c.list[cmd.n].contextual
-			if !cmd.contextual &&
-				(subSearchContextual || cmd.x != noPos && c.list[cmd.x].contextual ||
-					cmd.y != noPos && c.list[cmd.y].contextual) {
+			successorContextual := c.isContextual(cmd.x) || c.isContextual(cmd.y)
+			if !cmd.contextual && (subSearchContextual || successorContextual) {
 				cmd.contextual = true
 				changed = true
 			}
@@ -59,6 +58,9 @@ func (c *compiler) link() {
 		}
 	}
 }
+
+// isContextual reports whether the command at pc is marked as contextual. pc may be noPos.
+func (c *compiler) isContextual(pc int32) bool { return pc != noPos && c.list[pc].contextual }
 
 // addEdge records a predecessor of a command. The second one makes it a join.
 func (c *compiler) addEdge(to int32) {

@@ -133,7 +133,10 @@ func (s *spanState) recordFailure(from, to int32, data []byte, set *byteSet) {
 
 // canFollow reports whether the byte at a position can follow the span.
 func (s *search) canFollow(sp *span, at int32) bool {
-	return sp.follow == nil || int(at) < len(s.data) && sp.follow.has(s.data[at])
+	if sp.follow == nil {
+		return true
+	}
+	return int(at) < len(s.data) && sp.follow.has(s.data[at])
 }
 
 // findGreedyEnd finds the last position from high down to low at which the span may end successfully.
@@ -159,7 +162,7 @@ func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok 
 	if at < low {
 		return 0, false
 	}
-	s.push(frame{shortenSpan, pc, at, low})
+	s.push(frame{kind: shortenSpan, pc: pc, at: at, to: low})
 	return at, true
 }
 
@@ -183,7 +186,8 @@ func (s *search) findLazyEnd(cmd *command, pc, low, high int32) (to int32, ok bo
 	}
 	s.steps -= scanned / bytesPerStep
 	// Every end position that was passed over has failed.
-	if last := at; !cmd.contextual {
+	if !cmd.contextual {
+		last := at
 		if ok {
 			last--
 		}
@@ -192,7 +196,7 @@ func (s *search) findLazyEnd(cmd *command, pc, low, high int32) (to int32, ok bo
 		}
 	}
 	if ok {
-		s.push(frame{lengthenSpan, pc, at, high})
+		s.push(frame{kind: lengthenSpan, pc: pc, at: at, to: high})
 	}
 	return at, ok
 }
@@ -232,7 +236,8 @@ func (f *failureTable) add(key uint64) {
 
 // stateKey hashes a command and a position, and the captured groups if the command depends on them.
 func (s *search) stateKey(cmd *command, pc, at int32) uint64 {
-	key := (uint64(uint32(pc))<<32 | uint64(uint32(at)) + 1) * hashMultiplier
+	packed := uint64(uint32(pc))<<32 | uint64(uint32(at))
+	key := (packed + 1) * hashMultiplier
 	if !cmd.contextual {
 		return key
 	}
@@ -248,7 +253,7 @@ func (s *search) shouldTry(cmd *command, pc, at int32) bool {
 		return false
 	}
 	if s.canMemoize(at) {
-		s.push(frame{memoizeFailure, pc, at, 0})
+		s.push(frame{kind: memoizeFailure, pc: pc, at: at})
 	}
 	return true
 }

@@ -243,8 +243,12 @@ func (p *parser) repeats(n *node) (*node, error) {
 		if p.consume("+") {
 			form = possessive
 		} else if p.consume("?") {
-			// A trailing ? swaps greedy (0) and lazy (1).
-			form = lazy - form
+			// A trailing ? inverts the default.
+			if form == greedy {
+				form = lazy
+			} else {
+				form = greedy
+			}
 		}
 		n = &node{kind: kindRepeat, subs: []*node{n}, min: minimum, max: maximum, form: form}
 	}

@@ -111,7 +111,8 @@ func (r *Regex) Match(s *Scratch, subject []byte) bool {
 
 // Find returns the first match in subject that starts at from or later. Assertions see the whole subject.
 func (r *Regex) Find(s *Scratch, subject []byte, from int) (start, end int, ok bool) {
-	if from > len(subject) || from > 0 && r.anchored || s.checkExhausted() {
+	pastAnchor := r.anchored && from > 0
+	if from > len(subject) || pastAnchor || s.checkExhausted() {
 		return 0, 0, false
 	}
 	if v, _ := r.runAutomaton(s, subject, from); v == cannotMatch {

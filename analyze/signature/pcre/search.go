@@ -72,7 +72,7 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 				at++
 			}
 			s.steps -= (at - skipped) / bytesPerStep
-			if at == len(data) || anchored && at > from {
+			if at == len(data) || (anchored && at > from) {
 				break
 			}
 		}
@@ -142,12 +142,12 @@ func (s *search) run(pc, at int32) (end int32, ok bool) {
 		case doFork:
 			// set and other, if not nil, hold the bytes with which the branches x and y can begin. If both are
 			// possible, x is tried first.
-			if cmd.set == nil || int(at) < len(data) && cmd.set.has(data[at]) {
+			if cmd.set == nil || (int(at) < len(data) && cmd.set.has(data[at])) {
 				next = cmd.x
 			}
-			if cmd.other == nil || int(at) < len(data) && cmd.other.has(data[at]) {
+			if cmd.other == nil || (int(at) < len(data) && cmd.other.has(data[at])) {
 				if next != noPos {
-					s.push(frame{tryOther, cmd.y, at, 0})
+					s.push(frame{kind: tryOther, pc: cmd.y, at: at})
 				} else {
 					next = cmd.y
 				}
@@ -184,7 +184,7 @@ func (s *search) push(f frame) {
 
 // setRegister writes a register. Backtracking restores it.
 func (s *search) setRegister(register, value int32) {
-	s.push(frame{restoreRegister, register, s.registers[register], 0})
+	s.push(frame{kind: restoreRegister, pc: register, at: s.registers[register]})
 	s.registers[register] = value
 }
 
@@ -294,8 +294,12 @@ func (s *search) backref(cmd *command, at int32) (to int32, next int32) {
 	s.steps -= int(end-from) / bytesPerStep
 	for i, c := range s.data[from:end] {
 		d := s.data[int(at)+i]
-		// A non-zero cmd.low means that case is ignored.
-		if c != d && (cmd.low == 0 || !isLetter(c) || c|0x20 != d|0x20) {
+		if c == d {
+			continue
+		}
+		// Setting the bit 0x20 converts an ASCII letter to lower case.
+		ignoreCase := cmd.low != 0
+		if !ignoreCase || !isLetter(c) || c|0x20 != d|0x20 {
 			return at, noPos
 		}
 	}
@@ -311,16 +315,21 @@ func (s *search) holds(assert kind, at int32) bool {
 	case kindBegin:
 		return at == 0
 	case kindBeginLine: // not after a line feed that ends the subject
-		return at == 0 || at < size && data[at-1] == '\n'
+		return at == 0 || (at < size && data[at-1] == '\n')
 	case kindEnd:
 		return at == size
 	case kindEndLF:
-		return at == size || at == size-1 && data[at] == '\n'
+		return at == size || (at == size-1 && data[at] == '\n')
 	case kindEndLine:
 		return at == size || data[at] == '\n'
 	case kindStart:
 		return at == s.from
 	}
-	boundary := (at > 0 && isWord(data[at-1])) != (at < size && isWord(data[at]))
-	return boundary == (assert == kindWord)
+	// Only \b and \B remain.
+	wordBefore := at > 0 && isWord(data[at-1])
+	wordAfter := at < size && isWord(data[at])
+	if assert == kindWord {
+		return wordBefore != wordAfter
+	}
+	return wordBefore == wordAfter
 }

@@ -95,10 +95,12 @@ func buildPass(s step) pass {
 	for i, o := range order {
 		key := uint32(o >> 32)
 		p.windows[i] = windows[uint32(o)]
-		if i+1 == len(order) || uint32(order[i+1]>>32) != key {
+		lastOfKey := i+1 == len(order) || uint32(order[i+1]>>32) != key
+		if lastOfKey {
 			p.windows[i].needle |= lastWindow
 		}
-		if i == 0 || uint32(order[i-1]>>32) != key {
+		firstOfKey := i == 0 || uint32(order[i-1]>>32) != key
+		if firstOfKey {
 			p.put(key, uint32(i+1))
 		}
 	}
@@ -179,7 +181,8 @@ func (p *pass) makeTables(used *windowCounter) {
 	p.marks = make([]uint64, max(slots*marksPerSlot/64, 1))
 	p.markShift = uint(32 - bits.TrailingZeros(uint(64*len(p.marks))))
 	order := tableOrder(bitKeys)
-	p.shift = 32 - 5 - order
+	const secondBitWidth = 5 // the hash has order bits to select a bit of the table, and 5 for a second one in its word
+	p.shift = 32 - secondBitWidth - order
 	p.bits = make([]uint32, 1<<order/32)
 }
 
@@ -198,7 +201,7 @@ func (p *pass) put(key, start uint32) {
 	for p.slots[at].start != 0 {
 		at = (at + 1) & p.slotMask
 	}
-	p.slots[at] = slot{key, start}
+	p.slots[at] = slot{key: key, start: start}
 }
 
 // setBits sets the bits of a key: two, or two for each value of a wildcard byte.

@@ -25,13 +25,14 @@ func plan(patterns []pattern) []step {
 	case len(patterns) == 0:
 		return nil
 	case count[2] == 0 && !allLong && keys <= maxKeysInL1:
-		return []step{{4, 2, patterns}} // examines every second position
+		return []step{{window: 4, stride: 2, patterns: patterns}} // examines every second position
 	case allLong:
-		return []step{{4, 4, patterns}}
+		return []step{{window: 4, stride: 4, patterns: patterns}}
 	}
-	steps := []step{{3, 2, filter(patterns, isShort)}}
+	steps := []step{{window: 3, stride: 2, patterns: filter(patterns, isShort)}}
 	if long := filter(patterns, func(p pattern) bool { return !isShort(p) }); len(long) > 0 {
-		steps = append(steps, step{4, 4, long}) // both passes together examine three positions per four bytes
+		longStep := step{window: 4, stride: 4, patterns: long}
+		steps = append(steps, longStep) // both passes together examine three positions per four bytes
 	}
 	return steps
 }
@@ -62,7 +63,9 @@ func tableOrder(keys int) uint {
 	if keys > maxKeysInL1 {
 		return 20
 	}
-	return uint(min(max(bits.Len(uint(keys))+5, 11), 18))
+	const minOrder, maxOrder = 11, 18
+	order := bits.Len(uint(keys)) + 5 // at least 32 bits for each key
+	return uint(min(max(order, minOrder), maxOrder))
 }
 
 const (

@@ -38,8 +38,9 @@ func (p *pass) scan(data []byte, anchor, seen int, h *Hits) {
 // affect the result.
 func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen int, h *Hits) {
 	for done := 0; done < blocks; done += vector.BlocksMax {
-		for hitBlocks := p.lookAll(view[done*blockSize:], min(blocks-done, vector.BlocksMax),
-			&h.blocks); hitBlocks != 0; {
+		hitBlocks := p.lookAll(view[done*blockSize:], min(blocks-done, vector.BlocksMax), &h.blocks)
+		for hitBlocks != 0 {
+			// Take the first block with a hit, which has the highest bit. The mask only saves a bounds check.
 			block := bits.LeadingZeros64(hitBlocks) & 63
 			hitBlocks &^= 1 << (63 - block)
 			for hits := uint32(h.blocks[block]); hits != 0; hits &= hits - 1 {
@@ -47,7 +48,8 @@ func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen
 				// Convert the bit to a position; see lookPlain for the layout.
 				from := at + (done+block)*blockSize + bit%8*4 + bit/8*2
 				if from+4 <= len(data) {
-					p.verify(data, from, anchor, seen, (binary.LittleEndian.Uint32(data[from:])|foldBits)&p.mask, h)
+					key := (binary.LittleEndian.Uint32(data[from:]) | foldBits) & p.mask
+					p.verify(data, from, anchor, seen, key, h)
 				} else if from+p.reach <= len(data) {
 					p.verifyEnd(data, from, anchor, seen, h)
 				}
@@ -156,7 +158,7 @@ func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 		}
 	}
 	if allFound && h.Tried-triedBefore >= minPatternsToMemoize {
-		*memo = exhaustedWindow{first, h.round}
+		*memo = exhaustedWindow{first: first, round: h.round}
 	}
 }
 
@@ -188,8 +190,14 @@ func (l *literals) matchNeedle(w *window, data []byte, at, anchor, seen int, h *
 func (l *literals) occursAt(n *packedNeedle, data []byte, from, anchor, seen int) bool {
 	to := from + int(n.size)
 	// Only a needle without any bounds may begin before anchor.
-	if from < 0 || to > len(data) || to <= seen || from-anchor < int(n.from) && (n.from > 0 || n.to != noBound) ||
-		to-anchor > int(n.to) {
+	if from-anchor < int(n.from) && (n.from > 0 || n.to != noBound) {
+		return false
+	}
+	if to-anchor > int(n.to) {
+		return false
+	}
+	// The match must lie within data, and end after the bytes that were scanned before.
+	if from < 0 || to > len(data) || to <= seen {
 		return false
 	}
 	return equalLower(data[from:to], l.text[n.text:n.text+n.size])

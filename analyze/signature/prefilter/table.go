@@ -263,6 +263,9 @@ func (s *single) occursIn(data []byte, anchor, seen int) bool {
 		return false
 	}
 	part := data[from:to]
-	return bytes.IndexByte(part, s.lower) >= 0 ||
-		s.lower >= 'a' && s.lower <= 'z' && bytes.IndexByte(part, s.lower-0x20) >= 0
+	if bytes.IndexByte(part, s.lower) >= 0 {
+		return true
+	}
+	isLetter := s.lower >= 'a' && s.lower <= 'z'
+	return isLetter && bytes.IndexByte(part, s.lower-('a'-'A')) >= 0
 }

@@ -62,7 +62,8 @@ func (n *nibbles) frequency() float64 {
 		sum := 0.0
 		for high := b.high; high != 0; high &= high - 1 {
 			for low := b.low; low != 0; low &= low - 1 {
-				sum += frequencies[rarity[byte(bits.TrailingZeros16(high)<<4|bits.TrailingZeros16(low))]]
+				admittedByte := byte(bits.TrailingZeros16(high)<<4 | bits.TrailingZeros16(low))
+				sum += frequencies[rarity[admittedByte]]
 			}
 		}
 		fraction *= min(sum, 1)
@@ -72,7 +73,7 @@ func (n *nibbles) frequency() float64 {
 
 // rarestWindow returns the offset of the four bytes of a needle that are rarest in traffic.
 func rarestWindow(lower string) (at int) {
-	best := 2.0
+	best := 2.0 // higher than any frequency
 	for i := 0; i+teddyWindow <= len(lower); i++ {
 		if s := windowFrequency(key(lower, i, teddyWindow)); s < best {
 			best, at = s, i
@@ -111,6 +112,7 @@ func newTeddy(patterns []pattern) *teddy {
 			return nil
 		}
 	}
+	// Transpose the buckets into the lookup tables of the SIMD code: for each nibble value, one bit per bucket.
 	for b := range buckets {
 		for i, n := range buckets[b] {
 			for v := range 16 {
@@ -146,14 +148,17 @@ func (t *teddy) scanBlocks(view []byte, at, blocks int, data []byte, anchor, see
 	var buckets [blockSize]byte
 	for block := 0; block < blocks; block++ {
 		skipped, hits := vector.Teddy(view[block*blockSize:], blocks-block, &t.masks, &buckets)
-		for block += skipped; hits != 0; hits &= hits - 1 {
+		// Teddy has skipped to the next block with hits. hits has a bit for each admitted position in that block.
+		block += skipped
+		for ; hits != 0; hits &= hits - 1 {
 			i := bits.TrailingZeros32(hits)
 			from := at + block*blockSize + i
 			var needles uint64
 			for b := buckets[i]; b != 0; b &= b - 1 {
 				needles |= t.members[bits.TrailingZeros8(b)]
 			}
-			for needles &^= found; needles != 0; needles &= needles - 1 {
+			needles &^= found
+			for ; needles != 0; needles &= needles - 1 {
 				n := bits.TrailingZeros64(needles)
 				if from+teddyWindow <= len(data) { // bytes beyond data must not affect the count
 					h.Tried++

@@ -68,10 +68,11 @@ func readZip(p *Part) error {
 	}
 	// Method 12 is bzip2.
 	z.RegisterDecompressor(12, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
-	if slices.ContainsFunc(z.File, func(f *zip.File) bool {
+	marksDocument := func(f *zip.File) bool {
 		return slices.Contains([]string{"word/_rels", "xl/_rels", "ppt/_rels"}, path.Dir(f.Name)) ||
 			f.Name == "word/document.xml" || f.Name == "OFD.xml"
-	}) {
+	}
+	if slices.ContainsFunc(z.File, marksDocument) {
 		p.Kind = "document"
 	}
 	// Read the small members first, so that padding cannot use up the budget before the payload is reached.
@@ -128,7 +129,10 @@ func readRAR(p *Part) error {
 	}
 	return p.readSequential(r, func() (string, error) {
 		h, err := r.Next()
-		return cmp.Or(h, &rardecode.FileHeader{}).Name, err
+		if h == nil {
+			return "", err
+		}
+		return h.Name, err
 	})
 }
 
@@ -136,7 +140,10 @@ func readTar(p *Part) error {
 	r := tar.NewReader(bytes.NewReader(p.Data))
 	return p.readSequential(r, func() (string, error) {
 		h, err := r.Next()
-		return cmp.Or(h, &tar.Header{}).Name, err
+		if h == nil {
+			return "", err
+		}
+		return h.Name, err
 	})
 }
 
@@ -162,7 +169,13 @@ func readCompressed(p *Part) error {
 // readISO reads a disc image by its primary directory (ECMA-119 §9.1). Windows mounts an image with a click, and its
 // files lose the mark that they came from outside.
 func readISO(p *Part) error {
-	const sector, rootRecord, nameAt = 2048, 16*2048 + 156, 33
+	const (
+		sector        = 2048
+		rootRecord    = 16*sector + 156 // within the primary volume descriptor, which is sector 16
+		flagsAt       = 25              // offset in a directory record
+		nameAt        = 33              // likewise
+		directoryFlag = 2
+	)
 	// extent returns the data of a directory record, whose first sector is at offset 2 and whose length is at offset
 	// 10.
 	extent := func(record []byte) []byte {
@@ -172,14 +185,20 @@ func readISO(p *Part) error {
 	if len(p.Data) < rootRecord+nameAt {
 		return errDamaged
 	}
-	for dirs := [][]byte{extent(p.Data[rootRecord:])}; len(dirs) > 0 && p.canAddPart(); dirs = dirs[1:] {
+	// nextRecord skips one record, or one byte of padding.
+	nextRecord := func(b []byte) []byte {
+		length := max(1, int(b[0]))
+		return b[min(len(b), length):]
+	}
+	dirs := [][]byte{extent(p.Data[rootRecord:])} // the queue of directories to read
+	for ; len(dirs) > 0 && p.canAddPart(); dirs = dirs[1:] {
 		p.job.bytesLeft -= len(dirs[0]) // directories may contain each other
 		// A directory record begins with its own length, and the byte before the name is the name's length.
-		for rest := dirs[0]; len(rest) > nameAt && p.canAddPart(); rest = rest[min(len(rest), max(1, int(rest[0]))):] {
+		for rest := dirs[0]; len(rest) > nameAt && p.canAddPart(); rest = nextRecord(rest) {
 			switch name := string(clampedSlice(rest, nameAt, uint64(rest[nameAt-1]))); {
 			case rest[0] == 0 || name <= "\x01": // padding, the directory itself, or its parent
 			// The flags mark a subdirectory.
-			case rest[25]&2 != 0:
+			case rest[flagsAt]&directoryFlag != 0:
 				p.job.partsLeft--
 				dirs = append(dirs, extent(rest))
 			default:

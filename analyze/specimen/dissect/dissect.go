@@ -97,7 +97,12 @@ func Facts() []string {
 
 // Walk calls visit for every part of a file, in post-order.
 func Walk(name string, data []byte, visit func(*Part)) {
-	(&Part{Name: name, Data: data, job: &job{len(data), unpackedMax, partsMax, visit}}).open()
+	root := &Part{
+		Name: name,
+		Data: data,
+		job:  &job{fileSize: len(data), bytesLeft: unpackedMax, partsLeft: partsMax, onPart: visit},
+	}
+	root.open()
 }
 
 func (p *Part) open() {
@@ -120,9 +125,11 @@ func (p *Part) open() {
 // readAsScript reads a container again as text if its name or its first bytes are those of a script, because an
 // interpreter ignores the markers of a PDF or an archive.
 func (p *Part) readAsScript() {
-	if slices.Contains([]string{"pdf", "document", "archive", "mail"}, p.Kind) &&
-		(hasExtension(p.Name, scriptExtensions) ||
-			slices.Contains([]string{"#!", "<?", "<%"}, string(clampedSlice(p.Data, 0, 2)))) {
+	if !slices.Contains([]string{"pdf", "document", "archive", "mail"}, p.Kind) {
+		return
+	}
+	beginsAsScript := slices.Contains([]string{"#!", "<?", "<%"}, string(clampedSlice(p.Data, 0, 2)))
+	if hasExtension(p.Name, scriptExtensions) || beginsAsScript {
 		p.addChild(Part{Name: "as a script", Kind: "text", Type: "text", Data: p.Data})
 	}
 }
@@ -160,7 +167,12 @@ func (p *Part) identify() (read func(*Part) error) {
 		read = readText
 	default:
 		// carve opens any program or archive that is embedded in the data.
-		p.Kind, read = "data", func(p *Part) error { p.Text = p.Data; p.carve(p.Data); return nil }
+		read = func(p *Part) error {
+			p.Text = p.Data
+			p.carve(p.Data)
+			return nil
+		}
+		p.Kind = "data"
 	}
 	return read
 }
@@ -170,9 +182,14 @@ func (p *Part) identify() (read func(*Part) error) {
 func Worth(name string, head []byte) bool {
 	p := Part{Data: head}
 	p.identify()
-	return p.Kind != "text" && p.Kind != "data" ||
-		hasExtension(name, runnableExtensions) && !hasExtension(name, ".js") ||
-		bytes.HasPrefix(head, []byte("#!")) || bytes.Contains(head, []byte("<?php")) ||
+	if p.Kind != "text" && p.Kind != "data" {
+		return true
+	}
+	if hasExtension(name, runnableExtensions) && !hasExtension(name, ".js") {
+		return true
+	}
+	// Otherwise only a script with an interpreter line, or a server-side page, qualifies.
+	return bytes.HasPrefix(head, []byte("#!")) || bytes.Contains(head, []byte("<?php")) ||
 		bytes.HasPrefix(head, []byte("<%"))
 }
 
@@ -231,9 +248,9 @@ func (p *Part) addChild(child Part) {
 	child.Depth = p.Depth + 1
 	child.job = p.job
 	child.open()
-	p.addFactIf("carries-program",
-		child.Kind == "pe" || child.Kind == "elf" || slices.Contains(child.Facts, "runnable") ||
-			slices.Contains(child.Facts, "carries-program") && child.Kind == "archive")
+	isProgram := child.Kind == "pe" || child.Kind == "elf" || slices.Contains(child.Facts, "runnable")
+	isArchiveWithProgram := child.Kind == "archive" && slices.Contains(child.Facts, "carries-program")
+	p.addFactIf("carries-program", isProgram || isArchiveWithProgram)
 }
 
 var errDamaged = errors.New("damaged")
@@ -254,8 +271,7 @@ func hasExtension(name, extensions string) bool {
 func (p *Part) checkName() {
 	runs := hasExtension(p.Name, runnableExtensions)
 	p.addFactIf("runnable", runs)
-	p.addFactIf("false-name",
-		strings.ContainsRune(p.Name, '\u202e') ||
-			(p.Kind == "pe" || p.Kind == "elf") && hasExtension(p.Name, documentExtensions))
+	disguisedProgram := (p.Kind == "pe" || p.Kind == "elf") && hasExtension(p.Name, documentExtensions)
+	p.addFactIf("false-name", strings.ContainsRune(p.Name, '\u202e') || disguisedProgram)
 	p.addFactIf("double-ending", runs && hasExtension(strings.TrimSuffix(p.Name, path.Ext(p.Name)), documentExtensions))
 }

@@ -52,8 +52,9 @@ func readOLE(p *Part) error {
 			// A VBA module is found by how its compressed source begins, not by the project's directory, which
 			// attackers falsify. The compressed stream starts three bytes before the match.
 			if at := bytes.LastIndex(data, []byte("\x00Attribut\x00e ")); at >= 3 {
-				macros = append(macros,
-					p.unpack(bytes.NewReader(oleparse.DecompressStream(clampedSlice(data, uint64(at-3), 256<<10))))...)
+				const maxCompressedBytes = 256 << 10
+				source := oleparse.DecompressStream(clampedSlice(data, uint64(at-3), maxCompressedBytes))
+				macros = append(macros, p.unpack(bytes.NewReader(source))...)
 			}
 			p.addFactIf("dde",
 				bytes.Contains(data, []byte("\x13 DDEAUTO")) || bytes.Contains(data, []byte("\x13DDEAUTO")))
@@ -106,8 +107,10 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 		return true
 	}
 	var fields strings.Builder // field instructions may be split over any number of runs
-	for d, inField := xml.NewDecoder(bytes.NewReader(data)), false; ; {
-		token, err := d.RawToken()
+	decoder := xml.NewDecoder(bytes.NewReader(data))
+	inField := false
+	for {
+		token, err := decoder.RawToken()
 		if err != nil {
 			break
 		}
@@ -126,10 +129,9 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 				// that is not a local file.
 				loaded := slices.Contains([]string{"attachedtemplate", "oleobject", "frame", "subdocument"},
 					path.Base(attr["Type"]))
-				p.addFactIf("remote-object",
-					loaded &&
-						(strings.Contains(target, `\\`) ||
-							strings.Contains(target, "://") && !strings.HasPrefix(target, "file:///")))
+				isUNC := strings.Contains(target, `\\`)
+				isRemoteURL := strings.Contains(target, "://") && !strings.HasPrefix(target, "file:///")
+				p.addFactIf("remote-object", loaded && (isUNC || isRemoteURL))
 				p.Text = append(p.Text, target...)
 			}
 		case xml.CharData:
@@ -153,6 +155,7 @@ func readRTF(p *Part) error {
 	p.addFactIf("remote-object", bytes.Contains(p.Data, []byte(`\template http`)))
 	for i, text := range bytes.SplitN(p.Data, []byte(`\objdata`), partsMax)[1:] {
 		var fields [4][]byte // class, topic, item, data
+		// After 8 bytes of version and format, each field has a four-byte length followed by its content.
 		rest := clampedSlice(unhex(text), 8, math.MaxInt)
 		for f := 0; f < len(fields) && len(rest) >= 4; f++ {
 			fields[f] = clampedSlice(rest, 4, uint64(binary.LittleEndian.Uint32(rest)))
@@ -178,9 +181,14 @@ func unhex(text []byte) (out []byte) {
 	inControlWord := false
 	for _, c := range text {
 		// Setting bit 0x20 converts an ASCII letter to lower case.
-		alphanumeric := c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9'
-		inControlWord = c == '\\' || inControlWord && alphanumeric
-		switch digit := strings.IndexByte("0123456789abcdef", c|0x20); {
+		lower := c | 0x20
+		alphanumeric := (lower >= 'a' && lower <= 'z') || (c >= '0' && c <= '9')
+		if !alphanumeric {
+			// A control word begins with a backslash and extends over the letters and digits that follow.
+			inControlWord = c == '\\'
+		}
+		digit := strings.IndexByte("0123456789abcdef", lower)
+		switch {
 		case c == '{':
 			depth++
 		case c == '}':

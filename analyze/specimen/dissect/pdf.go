@@ -16,15 +16,18 @@ import (
 // break them.
 func readPDF(p *Part) error {
 	var text []byte
-	for rest, n := p.Data, 1; len(rest) > 0 && p.canAddPart(); n++ {
+	rest := p.Data
+	for n := 1; len(rest) > 0 && p.canAddPart(); n++ {
 		var before, data []byte
 		before, data, rest = nextStream(rest)
 		p.pdfNames(before)
 		text = append(text, before...)
-		names := p.pdfNames(before[max(0, bytes.LastIndex(before, []byte(" obj"))):])
-		isImageOrFont := slices.Contains(names, "Image") && slices.Contains(names, "Width") ||
-			slices.Contains(names, "Length1")
-		if isImageOrFont && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
+		// The stream's own dictionary follows the last obj keyword.
+		dictionaryStart := max(0, bytes.LastIndex(before, []byte(" obj")))
+		names := p.pdfNames(before[dictionaryStart:])
+		isImage := slices.Contains(names, "Image") && slices.Contains(names, "Width")
+		isFont := slices.Contains(names, "Length1")
+		if (isImage || isFont) && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
 			continue
 		}
 		if !slices.Contains(names, "Filter") {
@@ -38,7 +41,8 @@ func readPDF(p *Part) error {
 			p.addChild(Part{Name: fmt.Sprint("stream ", n), Data: data})
 			continue
 		}
-		text = append(text, data[:min(len(data), max(0, BytesMax-len(text)))]...)
+		bytesLeft := max(0, BytesMax-len(text))
+		text = append(text, data[:min(len(data), bytesLeft)]...)
 	}
 	if slices.Contains(p.Facts, "script") || slices.Contains(p.Facts, "launches") { // otherwise the text is only prose
 		p.Text = text
@@ -89,6 +93,7 @@ func (p *Part) pdfNames(b []byte) (names []string) {
 		case "Encrypt":
 			p.Unread = Encrypted // overrides Damaged, since encrypted streams look damaged
 		case "JavaScript", "EmbeddedFile":
+			// These names matter only if they are disguised.
 		default:
 			continue
 		}

@@ -30,8 +30,8 @@ func peHeader(b []byte) []byte {
 	if len(b) < 64 {
 		return nil
 	}
-	if rest, ok := bytes.CutPrefix(clampedSlice(b, uint64(binary.LittleEndian.Uint32(b[60:])), math.MaxInt),
-		[]byte("PE\x00\x00")); ok {
+	signatureAt := uint64(binary.LittleEndian.Uint32(b[60:])) // the last field of the 64-byte DOS header
+	if rest, ok := bytes.CutPrefix(clampedSlice(b, signatureAt, math.MaxInt), []byte("PE\x00\x00")); ok {
 		return rest
 	}
 	return nil
@@ -50,9 +50,10 @@ func readPE(p *Part) error {
 	if _, err := binary.Decode(head, binary.LittleEndian, &h); err != nil {
 		return err
 	}
-	sections := make([]pe.SectionHeader32, min(h.NumberOfSections, 96))
-	if _, err := binary.Decode(clampedSlice(head, 20+uint64(h.SizeOfOptionalHeader), math.MaxInt), binary.LittleEndian,
-		sections); err != nil {
+	const fileHeaderSize, maxSections = 20, 96
+	sections := make([]pe.SectionHeader32, min(h.NumberOfSections, maxSections))
+	sectionTable := clampedSlice(head, fileHeaderSize+uint64(h.SizeOfOptionalHeader), math.MaxInt)
+	if _, err := binary.Decode(sectionTable, binary.LittleEndian, sections); err != nil {
 		return err
 	}
 	entryInCode := h.Entry == 0 // a resource-only library has no entry point

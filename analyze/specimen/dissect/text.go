@@ -39,13 +39,16 @@ func readText(p *Part) error {
 			data = unhex(run)
 		}
 		// Inflate the data if the preceding code calls PHP's gzinflate or .NET's DeflateStream.
-		if before := bytes.ToLower(p.Text[max(0, at-len(run)-120) : at-len(run)]); bytes.Contains(before, []byte("gzinflate")) || bytes.Contains(before, []byte("deflatestream")) {
+		const lookBehind = 120
+		start := at - len(run)
+		before := bytes.ToLower(p.Text[max(0, start-lookBehind):start])
+		if bytes.Contains(before, []byte("gzinflate")) || bytes.Contains(before, []byte("deflatestream")) {
 			data = p.unpack(flate.NewReader(bytes.NewReader(data)))
 		}
 		if text := stripNULs(data); isPrintable(text) {
 			decoded = append(append(decoded, text...), ';')
 		} else if len(data) > 64 && isContainerOrProgram(data) {
-			p.addChild(Part{Name: fmt.Sprint("encoded at ", at-len(run)), Data: data})
+			p.addChild(Part{Name: fmt.Sprint("encoded at ", start), Data: data})
 		}
 	}
 	p.addChild(Part{Name: "decoded", Data: decoded})
@@ -61,7 +64,9 @@ func isContainerOrProgram(b []byte) bool {
 		}
 	}
 	// The remaining formats are a Windows program and an ISO 9660 image.
-	return b[0] == 'M' && peHeader(b) != nil || string(clampedSlice(b, 0x8001, 5)) == "CD001"
+	const isoMagicAt = 0x8001
+	isWindowsProgram := b[0] == 'M' && peHeader(b) != nil
+	return isWindowsProgram || string(clampedSlice(b, isoMagicAt, 5)) == "CD001"
 }
 
 // base64Run returns the run of base64 digits at the start of b, continuing across the ends of full lines.
@@ -94,7 +99,8 @@ func stripNULs(b []byte) []byte {
 func isPrintable(b []byte) bool {
 	unprintable := 0
 	for _, c := range b {
-		if c >= 0x7f || c < ' ' && c != '\n' && c != '\r' && c != '\t' {
+		isControl := c < ' ' && c != '\n' && c != '\r' && c != '\t'
+		if c >= 0x7f || isControl {
 			unprintable++
 		}
 	}
@@ -125,7 +131,8 @@ func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) err
 	// an entity without a type is identified by its bytes, like any other
 	media, params, _ := mime.ParseMediaType(h.Get("Content-Type"))
 	if strings.HasPrefix(media, "multipart/") && depth < depthMax {
-		for parts := multipart.NewReader(body, params["boundary"]); p.canAddPart(); {
+		parts := multipart.NewReader(body, params["boundary"])
+		for p.canAddPart() {
 			part, err := parts.NextRawPart()
 			if errors.Is(err, io.EOF) {
 				break

@@ -19,7 +19,7 @@ var nationalSeverities = map[string]vuln.Severity{
 // readCNNVD scans for tags, both of the format with <entry> and of the later one with <cnnvd_items>. The files quote
 // attacks without escaping them, so no XML parser accepts them.
 func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
-	err := errNoEntries
+	err := errNoEntries // cleared by the first entry that is read
 	opening := "<entry>"
 	if strings.Contains(text, "<cnnvd_items>") {
 		opening = "<cnnvd_items>"
@@ -27,7 +27,10 @@ func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
 	for entry := range strings.SplitSeq(text, opening) {
 		// drop the PAV element, whose inner tags could be mistaken for the entry's
 		if before, rest, ok := strings.Cut(entry, "<PAV>"); ok {
-			_, after, _ := strings.Cut(rest[max(0, strings.LastIndex(rest, "</PAV>")):], "</PAV>")
+			after := ""
+			if end := strings.LastIndex(rest, "</PAV>"); end >= 0 {
+				after = rest[end+len("</PAV>"):]
+			}
 			entry = before + after
 			losses.Add("PAV", document.NotRead, "")
 		}

@@ -24,8 +24,10 @@ func parseCPE(text string) (cpe, bool) {
 	if !ok {
 		rest, ok = strings.CutPrefix(text, "cpe:/")
 	}
+	// Percent-encode escaped colons, so that they do not split a field. The loop decodes them again.
+	encoded := strings.ReplaceAll(strings.ToLower(rest), `\:`, "%3a")
 	var f [10]string
-	copy(f[:], strings.SplitN(strings.ReplaceAll(strings.ToLower(rest), `\:`, "%3a"), ":", len(f)))
+	copy(f[:], strings.SplitN(encoded, ":", len(f)))
 	for i, field := range f {
 		if plain, err := url.PathUnescape(field); err == nil {
 			field = plain
@@ -35,8 +37,14 @@ func parseCPE(text string) (cpe, bool) {
 			f[i] = ""
 		}
 	}
-	// The fields are part, vendor, product, version and update. Field 8 is target_sw, the software that hosts a plugin.
-	return cpe{product{f[0], f[1], f[2]}, f[3], f[4], f[8] != "" && f[8] != "-"}, ok && f[2] != ""
+	targetSoftware := f[8] // target_sw: the software that hosts a plugin
+	c := cpe{
+		product: product{part: f[0], vendor: f[1], name: f[2]},
+		version: f[3],
+		update:  f[4],
+		plugin:  targetSoftware != "" && targetSoftware != "-",
+	}
+	return c, ok && c.name != ""
 }
 
 // release returns the version and update together, as banners have them: 7.4p1.
@@ -68,10 +76,16 @@ func (r rule) match(seen cpe) (reason string, ok bool) {
 		reasons = append(reasons, "listed as "+r.release())
 	}
 	// Each bound holds if compareVersions(version, limit) is between minOrder and maxOrder.
-	for _, b := range []struct {
+	bounds := []struct {
 		sign, limit        string
 		minOrder, maxOrder int
-	}{{"≥", r.From, 0, 1}, {">", r.After, 1, 1}, {"≤", r.UpTo, -1, 0}, {"<", r.Before, -1, -1}} {
+	}{
+		{sign: "≥", limit: r.From, minOrder: 0, maxOrder: 1},
+		{sign: ">", limit: r.After, minOrder: 1, maxOrder: 1},
+		{sign: "≤", limit: r.UpTo, minOrder: -1, maxOrder: 0},
+		{sign: "<", limit: r.Before, minOrder: -1, maxOrder: -1},
+	}
+	for _, b := range bounds {
 		if b.limit == "" {
 			continue
 		}
@@ -96,8 +110,9 @@ var versionParts = regexp.MustCompile(`\d+|[a-z]+`)
 
 // compareVersions orders 1.0rc1 < 1.0 = 1.0.0 < 1.0a < 1.0.1 < 1.0.10.
 func compareVersions(a, b string) int {
-	x := versionParts.FindAllString(strings.ToLower(a), 32)
-	y := versionParts.FindAllString(strings.ToLower(b), 32)
+	const maxParts = 32
+	x := versionParts.FindAllString(strings.ToLower(a), maxParts)
+	y := versionParts.FindAllString(strings.ToLower(b), maxParts)
 	for i := range max(len(x), len(y)) {
 		p, pRank := versionPart(x, i)
 		q, qRank := versionPart(y, i)
@@ -121,7 +136,7 @@ func versionPart(parts []string, i int) (part string, rank int) {
 		return part, early - len(prereleases)
 	case part == "":
 		return part, 0
-	case part[0] > '9':
+	case part[0] > '9': // letters
 		return part, 1
 	}
 	return part, 1 + len(part)

@@ -66,7 +66,7 @@ func (c *Catalog) compile() map[string][]rule {
 	rules := map[string][]rule{}
 	for e := range c.entries {
 		for i := range e.Affects {
-			r := rule{identify(e.Affects[i].Product), &e.Affects[i], e.ID}
+			r := rule{cpe: identify(e.Affects[i].Product), Range: &e.Affects[i], id: e.ID}
 			rules[r.name] = append(rules[r.name], r)
 		}
 	}
@@ -112,7 +112,8 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 	}
 	done := map[string]bool{}
 	for _, r := range rules {
-		if done[r.id] || r.vendor != "" && r.vendor != installed.vendor {
+		otherVendor := r.vendor != "" && r.vendor != installed.vendor
+		if done[r.id] || otherVendor {
 			continue
 		}
 		reason, ok := r.match(installed)
@@ -175,10 +176,12 @@ func (c *Catalog) Match(findings []vuln.Finding) ([]vuln.Finding, error) {
 	for _, f := range findings {
 		for _, p := range f.Products() {
 			for _, m := range c.Affecting(p) {
-				if at := (place{f.Host.String(), f.Protocol, m.IDs[0], f.Port}); !done[at] {
+				at := place{host: f.Host.String(), protocol: f.Protocol, id: m.IDs[0], port: f.Port}
+				if !done[at] {
 					m.Evidence = f.Tool + " saw " + p.CPE
 					m.Seen = f.Seen
-					done[at], matches = true, append(matches, m)
+					done[at] = true
+					matches = append(matches, m)
 				}
 			}
 			if len(matches) > matchesMax {

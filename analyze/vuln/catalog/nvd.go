@@ -225,7 +225,10 @@ func (s *nvdStream) readRecords() error {
 		}
 		s.records = s.records + 1
 		s.sinceRecord = 0
-		switch e := cmp.Or(item.CVE, &item.nvdRecord).entry(&s.losses); {
+		// NVD wraps each record in a "cve" member, whereas mirrors list bare records.
+		record := cmp.Or(item.CVE, &item.nvdRecord)
+		e := record.entry(&s.losses)
+		switch {
 		case malformed:
 			s.losses.Add("record", "is not in the form of JSON 2.0",
 				fmt.Sprintf("record %d %s: %s", s.records, e.ID, bad.Field))
@@ -248,9 +251,10 @@ func (s *nvdStream) readRecords() error {
 
 // size estimates the memory that an NVD entry takes.
 func (e *Entry) size() int {
-	n := 256 + len(e.Description) + len(e.Vector)
+	const entryOverhead, rangeOverhead = 256, 96
+	n := entryOverhead + len(e.Description) + len(e.Vector)
 	for _, r := range e.Affects {
-		n += 96 + len(r.Product) + len(r.From) + len(r.After) + len(r.UpTo) + len(r.Before)
+		n += rangeOverhead + len(r.Product) + len(r.From) + len(r.After) + len(r.UpTo) + len(r.Before)
 	}
 	return n
 }

@@ -44,8 +44,12 @@ func isPlaceholder(s string) bool { return len(s) < 8 && slices.Contains(noValue
 // its own it is a description.
 func isHostName(s string) bool {
 	lastLabel := s[strings.LastIndexByte(s, '.')+1:]
-	if len(s) > 253 || !strings.ContainsFunc(lastLabel, unicode.IsLetter) || s[0] == '.' || strings.Contains(s, "..") ||
-		brokenAddress.MatchString(s) {
+	const maxNameBytes = 253
+	if len(s) > maxNameBytes || !strings.ContainsFunc(lastLabel, unicode.IsLetter) {
+		return false
+	}
+	hasEmptyLabel := s[0] == '.' || strings.Contains(s, "..")
+	if hasEmptyLabel || brokenAddress.MatchString(s) {
 		return false
 	}
 	for _, c := range s {
@@ -60,6 +64,17 @@ func isHostName(s string) bool {
 	return !strings.ContainsFunc(lastLabel, isASCII) || !strings.ContainsFunc(lastLabel, isHan)
 }
 
+// isDescription reports whether name is a description in words: it has no ASCII characters, and names no host.
+func isDescription(name string) bool {
+	if name == "" || strings.ContainsFunc(name, isASCII) {
+		return false
+	}
+	return !isHostName(name) && parseTargets(name) == nil
+}
+
+// isQualified reports whether t is an address or a dotted name. A bare word may just be a remark.
+func (t target) isQualified() bool { return t.Address != "" || strings.Contains(t.Name, ".") }
+
 func isASCII(c rune) bool { return c <= unicode.MaxASCII }
 func isHan(c rune) bool   { return unicode.Is(unicode.Han, c) }
 
@@ -67,7 +82,10 @@ func isHan(c rune) bool   { return unicode.Is(unicode.Han, c) }
 func parseTarget(text string) (t target, ok bool) {
 	host := text
 	if _, err := netip.ParseAddr(text); err != nil {
-		if p, err := netip.ParsePrefix(text); networkPattern.MatchString(text) && (err != nil || !p.IsSingleIP()) {
+		// A network is not a target, unless it holds a single address.
+		prefix, err := netip.ParsePrefix(text)
+		isSingleAddress := err == nil && prefix.IsSingleIP()
+		if networkPattern.MatchString(text) && !isSingleAddress {
 			return t, false
 		}
 		scheme, rest, ok := strings.Cut(text, "://")
@@ -77,7 +95,7 @@ func parseTarget(text string) (t target, ok bool) {
 		if end := strings.IndexAny(rest, "/?#"); end >= 0 { // the rest is often an attack payload, and not a valid URL
 			rest = rest[:end]
 		}
-		host = rest[strings.LastIndexByte(rest, '@')+1:]
+		host = rest[strings.LastIndexByte(rest, '@')+1:] // without user and password
 		if _, err := netip.ParseAddr(host); err != nil {
 			u := url.URL{Host: host}
 			t.port, _ = parsePort(u.Port())
@@ -104,7 +122,9 @@ func locateURL(f *vuln.Finding, text string) bool {
 	f.Port = cmp.Or(f.Port, t.port)
 	f.Host.Address = cmp.Or(f.Host.Address, t.Address)
 	f.Host.Name = cmp.Or(f.Host.Name, t.Name)
-	return t.Address != "" && t.Address == f.Host.Address || t.Name != "" && t.Name == f.Host.Name
+	sameAddress := t.Address != "" && t.Address == f.Host.Address
+	sameName := t.Name != "" && t.Name == f.Host.Name
+	return sameAddress || sameName
 }
 
 // locate is locateURL for a field that may be handwritten. Text that is not one plain target is kept in Host.Name for
@@ -113,11 +133,12 @@ func locate(f *vuln.Finding, text string) bool {
 	if isPlaceholder(text) {
 		return false
 	}
-	several := secondURL.MatchString(text) ||
-		!strings.Contains(text, "://") && (strings.ContainsAny(text, " \n,;、，；") || slashedList.MatchString(text))
+	several := secondURL.MatchString(text)
+	if !strings.Contains(text, "://") {
+		several = strings.ContainsAny(text, " \n,;、，；") || slashedList.MatchString(text)
+	}
 	if _, ok := parseTarget(text); ok && !several {
-		if name := f.Host.Name; name != "" && !strings.ContainsFunc(name, isASCII) && !isHostName(name) &&
-			parseTargets(name) == nil {
+		if isDescription(f.Host.Name) {
 			f.Host.Name = "" // a real name replaces a description such as 门户网站
 		}
 		return locateURL(f, text)
@@ -151,7 +172,7 @@ func parseTargets(text string) (all []target) {
 		if targets == nil || len(all) > hostsPerCellMax {
 			return nil
 		}
-		if targets[0].Address == "" && !strings.Contains(targets[0].Name, ".") {
+		if !targets[0].isQualified() {
 			bareNames++
 		}
 	}
@@ -167,7 +188,7 @@ func parseItem(item string) []target {
 	var inner []target
 	for _, s := range bracketedRemark.FindAllString(item, -1) {
 		s = strings.Trim(s, "()[]【】 ")
-		if t, ok := parseTarget(s); ok && (t.Address != "" || strings.Contains(t.Name, ".")) {
+		if t, ok := parseTarget(s); ok && t.isQualified() {
 			inner = append(inner, t)
 		} else if addressInText.MatchString(s) {
 			return nil
@@ -186,7 +207,8 @@ func parseItem(item string) []target {
 		return nil
 	}
 	a, b := outer[0], inner[0]
-	return []target{{vuln.Host{Address: a.Address + b.Address, Name: a.Name + b.Name}, cmp.Or(a.port, b.port)}}
+	host := vuln.Host{Address: cmp.Or(a.Address, b.Address), Name: cmp.Or(a.Name, b.Name)}
+	return []target{{Host: host, port: cmp.Or(a.port, b.port)}}
 }
 
 // parseWords parses hosts separated by spaces. Chinese words between them are remarks, unless they imply further hosts
@@ -197,16 +219,18 @@ func parseWords(words []string) (all []target, ok bool) {
 	}
 	for _, word := range words {
 		if m := addressRange.FindStringSubmatch(word); m != nil {
-			from, errFrom := netip.ParseAddr(m[1] + m[2])
-			to, errTo := netip.ParseAddr(cmp.Or(m[3], m[1]) + m[4])
+			// The end of a range may omit its first three octets, as in 192.0.2.1-9.
+			fromPrefix, fromOctet := m[1], m[2]
+			toPrefix, toOctet := cmp.Or(m[3], fromPrefix), m[4]
+			from, errFrom := netip.ParseAddr(fromPrefix + fromOctet)
+			to, errTo := netip.ParseAddr(toPrefix + toOctet)
 			if errFrom != nil || errTo != nil || !from.Less(to) {
 				return nil, false
 			}
 			for a := from; a.IsValid() && !to.Less(a) && len(all) <= hostsPerCellMax; a = a.Next() {
 				all = append(all, target{Host: vuln.Host{Address: a.String()}})
 			}
-		} else if t, ok := parseTarget(word); ok &&
-			(len(words) == 1 || t.Address != "" || strings.Contains(t.Name, ".")) {
+		} else if t, ok := parseTarget(word); ok && (len(words) == 1 || t.isQualified()) {
 			all = append(all, t)
 		} else if strings.ContainsFunc(word, isASCII) || strings.ContainsAny(word, "等至到…—–") {
 			return nil, false
@@ -228,7 +252,8 @@ func ParseHosts(text string) (hosts []vuln.Host) {
 func (r *reader) targets(h vuln.Host) []target {
 	// The name needs no parsing if it is empty or valid, or if it is from a Trivy report, whose hosts are images with
 	// names of any form.
-	if h.Name == "" || r.Tool == ToolTrivy && r.Table == nil || isHostName(h.Name) {
+	fromTrivy := r.Tool == ToolTrivy && r.Table == nil
+	if h.Name == "" || fromTrivy || isHostName(h.Name) {
 		if h.String() == "" {
 			return nil
 		}

@@ -32,8 +32,10 @@ type layout struct {
 
 // fill returns a copy of f with the fields from n added.
 func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
-	// these are copied
-	if !r.chargeBudget(16 * (len(f.IDs) + len(f.CWEs) + len(f.CPEs) + len(f.References) + len(f.Tags))) {
+	// The lists of f are copied below, so charge their size to the memory budget.
+	const stringHeaderBytes = 16
+	copiedStrings := len(f.IDs) + len(f.CWEs) + len(f.CPEs) + len(f.References) + len(f.Tags)
+	if !r.chargeBudget(stringHeaderBytes * copiedStrings) {
 		return vuln.Finding{}
 	}
 	l.fillLocation(&f, n)
@@ -74,8 +76,9 @@ func (l *layout) fillLocation(f *vuln.Finding, n *node) {
 			// A port such as "general/tcp" means the host as a whole.
 			return 0, strings.HasPrefix(s, "general/")
 		}
-		setIfNonZero(&f.Protocol, m[2])
-		return parsePort(m[1])
+		port, protocol := m[1], m[2]
+		setIfNonZero(&f.Protocol, protocol)
+		return parsePort(port)
 	})
 	setIfNonZero(&f.Protocol, n.Text(l.protocol))
 	setIfNonZero(&f.Service, n.Text(l.service))

@@ -47,7 +47,9 @@ func (r *reader) lines(text string) {
 	number, awaitingClosingComment := 0, false
 	for line := range strings.Lines(text) {
 		number++
-		if r.err != nil || r.Tool == "" && number > 50 {
+		const maxLinesToDetect = 50
+		unrecognized := r.Tool == "" && number > maxLinesToDetect
+		if r.err != nil || unrecognized {
 			break
 		}
 		r.place = fmt.Sprint("line ", number)
@@ -64,25 +66,32 @@ func (r *reader) lines(text string) {
 			r.markFailed(line)
 		case strings.HasPrefix(line, "[INF] Current nuclei version"):
 			r.Tool = cmp.Or(r.Tool, "nuclei")
-		// The line is blank, a comment, noise, or a result that readLine has just recorded.
-		case line == "" || line[0] == '#' || r.readLine(line) || toolOutputNoise.MatchString(line):
+		case line == "" || line[0] == '#':
+		// Skip blank lines and other comments.
 		default:
-			r.addUnreadable("line", "not understood", "")
+			recorded := r.readLine(line)
+			if !recorded && !toolOutputNoise.MatchString(line) {
+				r.addUnreadable("line", "not understood", "")
+			}
 		}
 	}
+	lastLine := text[strings.LastIndexByte(text, '\n')+1:]
 	switch {
 	case r.Tool == "":
 		r.err = ErrUnknown
 	case awaitingClosingComment:
 		r.markTruncated()
-	case !strings.HasSuffix(text, "\n") && !closingComment.MatchString(text[strings.LastIndexByte(text, '\n')+1:]):
+	case !strings.HasSuffix(text, "\n") && !closingComment.MatchString(lastLine):
 		r.noteMissingNewline()
 	}
 }
 
 func (r *reader) readLine(line string) bool {
 	for _, f := range lineFormats {
-		if parts := f.line.FindStringSubmatch(line); parts != nil && cmp.Or(r.Tool, f.tool) == f.tool {
+		if r.Tool != "" && r.Tool != f.tool {
+			continue
+		}
+		if parts := f.line.FindStringSubmatch(line); parts != nil {
 			r.Tool = f.tool
 			f.read(r, parts[1:])
 			return true
@@ -103,11 +112,12 @@ func newFinding(when, port string, hosts ...string) (f vuln.Finding) {
 
 // masscanLine reads state, protocol, port, address, time, service and banner.
 func masscanLine(r *reader, parts []string) {
-	f := newFinding(parts[4], parts[2], parts[3])
-	f.Protocol = parts[1]
+	state, protocol, port, address, when := parts[0], parts[1], parts[2], parts[3], parts[4]
+	f := newFinding(when, port, address)
+	f.Protocol = protocol
 	f.Service = parts[5]
 	f.Evidence = parts[6]
-	r.addPort(f, strings.Replace(parts[0], "banner", "open", 1))
+	r.addPort(f, strings.Replace(state, "banner", "open", 1)) // a port that sends a banner is open
 }
 
 // discoveredLine reads port, protocol and address.
@@ -121,16 +131,18 @@ var grepablePort = regexp.MustCompile(`(\d+)/([^/]*)/([^/]*)/[^/]*/([^/]*)/[^/]*
 
 // grepableLine reads time, address, name, status, ports and the rest.
 func grepableLine(r *reader, parts []string) {
-	f := newFinding(parts[0], "", parts[1], parts[2])
+	when, address, name := parts[0], parts[1], parts[2]
+	status, ports, rest := parts[3], parts[4], parts[5]
+	f := newFinding(when, "", address, name)
 	switch {
-	case parts[3] == "Timeout" || strings.Contains(parts[5], "Status: Timeout"):
-		r.markFailed("host timeout: " + parts[1])
-	case parts[3] != "" && parts[3] != "Up":
-		r.losses.Add("host", "did not answer", parts[1])
+	case status == "Timeout" || strings.Contains(rest, "Status: Timeout"):
+		r.markFailed("host timeout: " + address)
+	case status != "" && status != "Up":
+		r.losses.Add("host", "did not answer", address)
 		return
 	}
 	r.addHost(f.Host)
-	for entry := range strings.SplitSeq(parts[4], "/, ") {
+	for entry := range strings.SplitSeq(ports, "/, ") {
 		if m := grepablePort.FindStringSubmatch(entry); m != nil {
 			f.Port, _ = parsePort(m[1])
 			f.Protocol = m[3]
@@ -141,7 +153,7 @@ func grepableLine(r *reader, parts []string) {
 			r.addUnreadable("port", "not understood", entry)
 		}
 	}
-	if parts[5] != "" {
+	if rest != "" {
 		r.losses.Add("fields behind the ports", document.NotRead, "")
 	}
 }
@@ -163,16 +175,18 @@ func nucleiLine(r *reader, parts []string) {
 // niktoLine reads name, address, port, references, method, path and message. The line without a method holds the
 // server's banner.
 func niktoLine(r *reader, parts []string) {
-	f := newFinding("", parts[2], parts[0], parts[1])
-	if parts[4] == "" {
-		f.Evidence = parts[6]
+	name, address, port := parts[0], parts[1], parts[2]
+	references, method, message := parts[3], parts[4], parts[6]
+	f := newFinding("", port, name, address)
+	if method == "" {
+		f.Evidence = message
 		r.addPort(f, "open")
 		return
 	}
-	f.References = parseReferences(parts[3])
-	f.IDs = publicIDs(parts[3])
-	f.Evidence = parts[4]
+	f.References = parseReferences(references)
+	f.IDs = publicIDs(references)
+	f.Evidence = method
 	f.Path = parts[5]
-	f.Title = parts[6]
+	f.Title = message
 	r.add(f)
 }

@@ -135,9 +135,12 @@ func missingColumn(t *table.Table, mapped table.Mapping) string {
 			hasTitle = true
 		case "title":
 			// A vague heading counts only if the user mapped columns, the table is empty, or some row has a severity.
-			hasTitle = hasTitle || !document.NameMatches(c.Heading, vagueTitles) || len(mapped) > 0 ||
-				len(t.Rows) == 0 ||
-				slices.ContainsFunc(t.Rows, isRated)
+			isVague := document.NameMatches(c.Heading, vagueTitles)
+			if !isVague || len(mapped) > 0 || len(t.Rows) == 0 {
+				hasTitle = true
+			} else if !hasTitle {
+				hasTitle = slices.ContainsFunc(t.Rows, isRated)
+			}
 		case "id":
 			hasTitle = hasTitle || slices.ContainsFunc(t.Rows, func(row table.Row) bool { return rowIDs(row) != nil })
 		}
@@ -260,8 +263,8 @@ func (r *reader) plainRow(row table.Row) {
 		FirstSeen:   plainValue(r, row, "first_seen", plainTime),
 		Seen:        plainValue(r, row, "seen", plainTime),
 	}
-	if protocol := strings.ToLower(document.Fold(cell(row, "protocol"))); protocol == "tcp" || protocol == "udp" ||
-		protocol == "sctp" {
+	protocol := strings.ToLower(document.Fold(cell(row, "protocol")))
+	if protocol == "tcp" || protocol == "udp" || protocol == "sctp" {
 		f.Protocol = protocol
 	} else {
 		f.Service = cmp.Or(f.Service, protocol) // people write http or ssh here
@@ -272,10 +275,13 @@ func (r *reader) plainRow(row table.Row) {
 	// missing port.
 	if link := document.Fold(cell(row, "url")); strings.HasPrefix(link, "/") {
 		f.Path = link
-	} else if f.URLs = strings.Fields(link); f.Host.String() == "" {
-		locate(&f, link)
-	} else if t, ok := parseTarget(link); ok && cell(row, "port") == "" {
-		f.Port = cmp.Or(f.Port, t.port)
+	} else {
+		f.URLs = strings.Fields(link)
+		if f.Host.String() == "" {
+			locate(&f, link)
+		} else if t, ok := parseTarget(link); ok && cell(row, "port") == "" {
+			f.Port = cmp.Or(f.Port, t.port)
+		}
 	}
 	// A title such as "no vulnerabilities found" means that the host was scanned and is clean.
 	if title, _ := row.Cell("title"); f.IDs == nil && noFindingsTitle.MatchString(document.Fold(title)) {
@@ -323,7 +329,8 @@ func plainPorts(text string) (ports []portSpec, ok bool) {
 		if err != nil {
 			return nil, false
 		}
-		ports = append(ports, portSpec{uint16(number), cmp.Or(m[1], m[3])})
+		protocol := cmp.Or(m[1], m[3]) // written before or after the number
+		ports = append(ports, portSpec{number: uint16(number), protocol: protocol})
 	}
 	return ports, true
 }

@@ -43,18 +43,20 @@ func nmapText(r *reader, text string) {
 			at.Check = ""
 		}
 		if m := nmapHostLine.FindStringSubmatch(line); m != nil {
-			at = newFinding("", "", m[1], m[2])
-			if m[3] == "" {
+			host, address, isDown := m[1], m[2], m[3] != ""
+			at = newFinding("", "", host, address)
+			if !isDown {
 				r.addHost(at.Host)
 			} else {
-				r.losses.Add("host", "did not answer", m[1])
+				r.losses.Add("host", "did not answer", host)
 			}
 		} else if m := nmapPortLine.FindStringSubmatch(line); m != nil {
 			at.Port, _ = parsePort(m[1])
 			at.Protocol = m[2]
 			at.Service = m[4]
 			at.Component = m[5]
-			r.addPort(at, m[3])
+			state := m[3]
+			r.addPort(at, state)
 		} else if at.Check != "" {
 			output.WriteString("\n" + strings.TrimLeft(line, "|_"))
 		} else if m := nmapScriptLine.FindStringSubmatch(line); m != nil {
@@ -82,8 +84,9 @@ func nmapText(r *reader, text string) {
 			at.Check = ""
 		}
 	}
-	if strings.LastIndex(text, "Nmap done") < strings.LastIndex(text, "Nmap scan report for ") ||
-		strings.Count(text, "Nmap done") < len(nmapStart.FindAllStringIndex(text, -1)) {
+	// The file may hold several runs, each of which must end with "Nmap done".
+	lastHostUnfinished := strings.LastIndex(text, "Nmap done") < strings.LastIndex(text, "Nmap scan report for ")
+	if lastHostUnfinished || strings.Count(text, "Nmap done") < len(nmapStart.FindAllStringIndex(text, -1)) {
 		r.markTruncated()
 	}
 }
@@ -107,10 +110,11 @@ func niktoText(r *reader, text string) {
 			at.Port, _ = parsePort(port)
 		} else if m := niktoItemLine.FindStringSubmatch(line); m != nil {
 			f := at
-			title, see, _ := strings.Cut(m[4], " See: ")
-			f.References = parseReferences(m[1] + "\n" + strings.TrimSuffix(see, ":"))
+			reference, method, message := m[1], m[2], m[4]
+			title, see, _ := strings.Cut(message, " See: ")
+			f.References = parseReferences(reference + "\n" + strings.TrimSuffix(see, ":"))
 			f.IDs = publicIDs(line)
-			f.Evidence = m[2]
+			f.Evidence = method
 			f.Path = m[3]
 			f.Title = title
 			r.add(f)

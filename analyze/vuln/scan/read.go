@@ -59,14 +59,16 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	}
 	// Losses are the parts of the file that were not read. Gaps are the losses that may hide a finding.
 	file.Losses.Merge(r.Gaps)
-	r.Losses, r.Gaps = file.Losses.List(), slices.Concat(unreadParts, r.Gaps, r.truncationHints)
+	r.Losses = file.Losses.List()
+	r.Gaps = slices.Concat(unreadParts, r.Gaps, r.truncationHints)
 	return &r.Report, nil
 }
 
 // open reads and parses the input. It also returns the bytes of a workbook, which the File does not keep.
 func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	in := bufio.NewReader(from)
-	if magic, _ := in.Peek(2); string(magic) == "\x1f\x8b" { // the next read repeats any error
+	const gzipMagic, zipMagic = "\x1f\x8b", "PK\x03\x04"
+	if magic, _ := in.Peek(len(gzipMagic)); string(magic) == gzipMagic { // the next read repeats any error
 		from, err = gzip.NewReader(in)
 		if err != nil {
 			return nil, nil, fmt.Errorf("unpacking: %w", err)
@@ -75,7 +77,7 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	}
 	source := from
 	from = in
-	if magic, _ := in.Peek(4); string(magic) == "PK\x03\x04" {
+	if magic, _ := in.Peek(len(zipMagic)); string(magic) == zipMagic {
 		workbook, err = io.ReadAll(io.LimitReader(in, table.BytesMax+1))
 		if err != nil {
 			return nil, nil, err
@@ -106,7 +108,7 @@ func (r *reader) readTree(file *document.File) {
 	f, known := recognize(file.Syntax, file.Root.Has)
 	if !known {
 		// several tools write [] or {} when they found nothing
-		if file.Syntax != document.JSON || file.Root.First("*") != nil || file.Root.Peek(".") != "" {
+		if file.Syntax != document.JSON || hasContent(file.Root) {
 			r.err = ErrUnknown
 		}
 		return
@@ -127,8 +129,8 @@ func (r *reader) readTree(file *document.File) {
 			f.read(r, top)
 		case f.fits(top.Has):
 			f.read(r, top)
-		case top.Peek("finished") == "" && (top.First("*") != nil || top.Peek(".") != ""):
-			// masscan ends with {"finished": 1}
+			// Empty values are ignored, and so is the {"finished": 1} with which masscan ends its output.
+		case top.Peek("finished") == "" && hasContent(top):
 			r.addUnreadable("entry", "is not in the form of the others", "")
 		}
 	}
@@ -162,8 +164,7 @@ func (r *reader) readText(file *document.File, workbook []byte, o Options) {
 	if r.err != nil {
 		return
 	}
-	if workbook == nil && !bytes.HasSuffix(bytes.TrimRight(file.Text, " "), []byte("\n")) &&
-		!endsQuoted.Match(file.Text[max(0, len(file.Text)-3):]) {
+	if workbook == nil && !endsCleanly(file.Text) {
 		r.noteMissingNewline()
 	}
 	for _, skip := range r.Table.Skipped {
@@ -200,6 +201,18 @@ func (r *reader) tryLineFormats(file *document.File, tableErr error) {
 	case !errors.Is(tableErr, ErrUnknown):
 		r.err = tableErr
 	}
+}
+
+// hasContent reports whether n has a child or any text.
+func hasContent(n *node) bool { return n.First("*") != nil || n.Peek(".") != "" }
+
+// endsCleanly reports whether text ends with a line end or with a quoted cell.
+func endsCleanly(text []byte) bool {
+	if bytes.HasSuffix(bytes.TrimRight(text, " "), []byte("\n")) {
+		return true
+	}
+	const longestMatch = len(`,""`)
+	return endsQuoted.Match(text[max(0, len(text)-longestMatch):])
 }
 
 func hasLine(text []byte, beginning string) bool {
@@ -240,7 +253,8 @@ func (r *reader) readScannerTable(file *document.File) bool {
 		first.read(r, row)
 	}
 	file.Losses.AddUnread(file.Root)
-	if file.Summary.Format == "csv" { // the tree does not distinguish a missing cell from an empty one
+	// Scan the text again to find rows that end early. The tree does not distinguish a missing cell from an empty one.
+	if file.Summary.Format == "csv" {
 		_, r.err = table.OpenText(file.Text, file.Encoding).Scan(table.Scanner{
 			IsHeader: func(h []string) bool { return isHeader(h) },
 		}, func(row table.Row) error {
@@ -255,7 +269,9 @@ func startsAnotherReport(row *node) bool {
 	var cells document.Header
 	for _, c := range row.Children() {
 		text := c.Peek(".")
-		if len(text) > 100 || text != "" && text[0] >= '0' && text[0] <= '9' { // no heading is a number or an address
+		const maxHeadingBytes = 100
+		startsWithDigit := text != "" && text[0] >= '0' && text[0] <= '9'
+		if len(text) > maxHeadingBytes || startsWithDigit { // no heading is a number or an address
 			return false
 		}
 		cells = append(cells, text)
@@ -267,10 +283,12 @@ func startsAnotherReport(row *node) bool {
 // checkWidth records a truncation hint for a CSV row that ends early, because scanners and spreadsheets write every
 // cell. Missing cells of unnamed columns, whose headings look like "(F)", are ignored.
 func (r *reader) checkWidth(row table.Row) {
-	if r.Syntax != "csv" ||
-		!slices.ContainsFunc(row.Headings[min(len(row.Cells), len(row.Headings)):], func(h string) bool {
-			return !strings.HasPrefix(h, "(")
-		}) {
+	if r.Syntax != "csv" {
+		return
+	}
+	missing := row.Headings[min(len(row.Cells), len(row.Headings)):]
+	isNamed := func(heading string) bool { return !strings.HasPrefix(heading, "(") }
+	if !slices.ContainsFunc(missing, isNamed) {
 		return
 	}
 	// The last rows of a Qualys report list the hosts without findings, and end at the IP Status column.

@@ -92,7 +92,12 @@ var formats = map[document.Syntax][]format{
 }
 
 func (f format) fits(has func(names string) bool) bool {
-	return !slices.ContainsFunc(strings.Fields(f.signature), func(names string) bool { return !has(names) })
+	for names := range strings.FieldsSeq(f.signature) {
+		if !has(names) {
+			return false
+		}
+	}
+	return true
 }
 
 func recognize(syntax document.Syntax, has func(names string) bool) (format, bool) {
@@ -144,7 +149,9 @@ func (r *reader) chargeBudget(size int) bool {
 }
 
 func findingSize(f vuln.Finding) int {
-	n := 1024
+	// These are the approximate bytes of a Finding, a string header, and the vulnerability that each ID becomes.
+	const findingBytes, stringHeaderBytes, bytesPerID = 1024, 16, 256
+	n := findingBytes
 	texts := []string{
 		f.Check, f.Title, f.Host.Name, f.Host.MAC, f.Host.OS, f.Protocol,
 		f.Service, f.Path, f.Component, f.Version, f.FixedIn, f.Vector,
@@ -152,10 +159,10 @@ func findingSize(f vuln.Finding) int {
 	}
 	for _, list := range [][]string{texts, f.URLs, f.CPEs, f.IDs, f.CWEs, f.References, f.Tags} {
 		for _, s := range list {
-			n += 16 + len(s)
+			n += stringHeaderBytes + len(s)
 		}
 	}
-	return n + 256*len(f.IDs) // each ID becomes a vulnerability
+	return n + bytesPerID*len(f.IDs)
 }
 
 // addHost records that a host was scanned.
@@ -199,7 +206,9 @@ func (r *reader) add(f vuln.Finding) {
 		r.addBadHost(f.Host, f.Title)
 		targets = []target{{}}
 	}
-	f.Tool, f.Status, f.Severity = r.Tool, cmp.Or(f.Status, vuln.Open), cmp.Or(f.Severity, vuln.SeverityOf(f.Score))
+	f.Tool = r.Tool
+	f.Status = cmp.Or(f.Status, vuln.Open)
+	f.Severity = cmp.Or(f.Severity, vuln.SeverityOf(f.Score))
 	if len(f.IDs) == 0 {
 		f.IDs = publicIDs(f.Check + " " + f.Title)
 	}

@@ -52,7 +52,8 @@ func countJSON(text []byte) (n int) {
 			if depth == 0 {
 				n++
 			}
-			depth, justOpened = depth+1, true
+			depth++
+			justOpened = true
 		case c == '}', c == ']':
 			depth--
 		}
@@ -62,7 +63,8 @@ func countJSON(text []byte) (n int) {
 
 // countXML counts elements and attributes.
 func countXML(text []byte) (n int) {
-	for found := true; found; {
+	for {
+		var found bool // whether the markup has an end
 		_, text, _ = bytes.Cut(text, []byte("<"))
 		switch {
 		case bytes.HasPrefix(text, []byte("![CDATA[")):
@@ -72,12 +74,17 @@ func countXML(text []byte) (n int) {
 		default:
 			var tag []byte
 			tag, text, found = bytes.Cut(text, []byte(">"))
-			if len(tag) > 0 && tag[0] >= 'A' {
-				n += 1 + bytes.Count(tag, []byte(`"`))/2
+			// End tags and declarations begin with "/", "?" or "!", which sort before the letters.
+			isStartTag := len(tag) > 0 && tag[0] >= 'A'
+			if isStartTag {
+				attributes := bytes.Count(tag, []byte(`"`)) / 2
+				n += 1 + attributes
 			}
 		}
+		if !found {
+			return n
+		}
 	}
-	return n
 }
 
 // countCells counts the rows and non-empty cells of CSV. A line without a comma, as in a tool's printed output, is not
@@ -90,14 +97,20 @@ func countCells(text []byte) (n int) {
 		switch {
 		case c == '"':
 			quoted = !quoted
-		case !quoted && (c == ',' || c == '\n'):
-			if cellFilled && (c == ',' || inRow) {
+		case !quoted && c == ',':
+			if cellFilled {
 				n++
+				inRow = true
 			}
-			if c == '\n' && inRow {
+			cellFilled = false
+		case !quoted && c == '\n':
+			if inRow {
 				n++ // the row is a value too
+				if cellFilled {
+					n++
+				}
 			}
-			cellFilled, inRow = false, c == ',' && (inRow || cellFilled)
+			cellFilled, inRow = false, false
 		case c > ' ':
 			cellFilled = true
 		}

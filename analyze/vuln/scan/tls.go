@@ -13,7 +13,8 @@ import (
 // testssl reads a row of CSV or of flat JSON.
 func testssl(r *reader, row *node) {
 	name, address, _ := strings.Cut(row.Text("fqdn ip|ip"), "/")
-	testsslResult(r, newFinding("", "", name, address), row)
+	const noTime, noPort = "", ""
+	testsslResult(r, newFinding(noTime, noPort, name, address), row)
 }
 
 func testsslNested(r *reader, top *node) {

@@ -181,15 +181,19 @@ func (c *Checker) Check(v Value, want Set) []Hit {
 	c.hits = c.hits[:0]
 	// Skip plain values, which have no character that an attack needs. The exceptions are command parameters, and
 	// property paths through "class" (in either case) or "proto".
-	if v.Marks&^(Dot|High|Other|Equals|Plus|Percent) == 0 && !isCommandParam(v.Name) &&
-		(v.Marks&(Dot|Other) == 0 || !containsAny(v.Text, "lass", "proto")) {
-		return nil
+	const plainMarks = Dot | High | Other | Equals | Plus | Percent
+	if v.Marks&^plainMarks == 0 && !isCommandParam(v.Name) {
+		mayBePropertyPath := v.Marks&(Dot|Other) != 0 && containsAny(v.Text, "lass", "proto")
+		if !mayBePropertyPath {
+			return nil
+		}
 	}
 	c.reset(v)
 	for i := range checks {
 		check := &checks[i]
 		// The command check also runs on a value without marks, because a bare word such as whoami is a command.
-		if !want.Has(check.class) || v.Marks&check.needs == 0 && check.class != Command {
+		mayMatch := v.Marks&check.needs != 0 || check.class == Command
+		if !want.Has(check.class) || !mayMatch {
 			continue
 		}
 		h := check.run(c)

@@ -31,7 +31,9 @@ func (c *Checker) checkCode() Hit {
 	s := c.lower
 	// Marks holds the character classes in the value, and Place is the part of the request that it comes from.
 	if c.Marks&Backslash != 0 && c.Place != Header {
-		if i := strings.Index(s, `think\`); i >= 0 && i < 24 &&
+		// A ThinkPHP route names a class of the framework near the start of the value, and then one of its methods.
+		const routeOffsetLimit = 24
+		if i := strings.Index(s, `think\`); i >= 0 && i < routeOffsetLimit &&
 			containsAny(s[i:], "/invoke", "/input", "/write", "/display", "/get", "/load") {
 			return Hit{Form: formInvoke, At: i}
 		}
@@ -50,18 +52,31 @@ func (c *Checker) checkCode() Hit {
 		// short means that the value is neither free text nor a pasted file. Any PHP code counts there; elsewhere only
 		// a web shell does.
 		short := !isNameIn(c.Name, freeTextParams) && (c.Place != Body || strings.Count(s, "\n") < 2)
-		if i := indexServerTag(s); i >= 0 &&
-			(short && s[i+1] == '?' && containsAny(s[i:], "(", "`", ";", "$", `"`, "'") || isWebShell(s[i:])) {
-			return Hit{Form: formServerCode, At: i, Expect: expectedMD5(c.Text, s)}
+		if i := indexServerTag(s); i >= 0 {
+			isPHPInShortValue := short && s[i+1] == '?' && containsAny(s[i:], "(", "`", ";", "$", `"`, "'")
+			if isPHPInShortValue || isWebShell(s[i:]) {
+				return Hit{Form: formServerCode, At: i, Expect: expectedMD5(c.Text, s)}
+			}
 		}
 	}
 	// A short web shell without an opening tag, such as eval($_POST['x']);.
-	if i := strings.Index(s, "$_"); i > 0 && c.Marks&Paren != 0 && len(s) < 400 && strings.HasSuffix(s, ";") &&
-		indexAny(s[:i], webShellSinks) >= 0 && isWebShell(s) {
-		return Hit{Form: formCall, At: indexAny(s[:i], webShellSinks)}
+	const statementBytesLimit = 400
+	input := strings.Index(s, "$_")
+	if input > 0 && c.Marks&Paren != 0 && len(s) < statementBytesLimit && strings.HasSuffix(s, ";") {
+		if sink := indexAny(s[:input], webShellSinks); sink >= 0 && isWebShell(s) {
+			return Hit{Form: formCall, At: sink}
+		}
 	}
 	return c.findDangerousCall()
 }
+
+// These bound the text that is examined around the opening parenthesis of a call.
+const (
+	calleeLookbackBytes    = 32
+	funcNameBytesMin       = 3
+	funcNameBytesMax       = 24
+	argumentLookaheadBytes = 64
+)
 
 // findDangerousCall looks for a call of a function that runs code or commands.
 func (c *Checker) findDangerousCall() Hit {
@@ -76,10 +91,12 @@ func (c *Checker) findDangerousCall() Hit {
 			if tag := indexServerTag(s[:begin]); tag >= 0 {
 				begin = tag
 			}
+			// A user may search for a call, but hardly ends the search with a semicolon.
+			mayBeSearchTerm := sure && begin == 0 && isNameIn(c.Name, freeTextParams) && !strings.HasSuffix(s, ";")
 			return Hit{
 				Form:     formCall,
 				At:       begin,
-				Doubtful: !sure || begin == 0 && isNameIn(c.Name, freeTextParams) && !strings.HasSuffix(s, ";"),
+				Doubtful: !sure || mayBeSearchTerm,
 				Expect:   expectedMD5(c.Text, s),
 			}
 		}
@@ -94,25 +111,31 @@ func dangerousCallAt(s string, open int) (begin int, sure bool) {
 	if begin >= 0 {
 		return begin, true
 	}
-	near := max(0, open-32)
+	near := max(0, open-calleeLookbackBytes)
 	// Find the name before the parenthesis, skipping white space and a comment.
 	lead := strings.TrimRight(s[near:open], " \t\r\n")
 	if i := strings.LastIndex(lead, "/*"); i >= 0 && strings.HasSuffix(lead, "*/") {
 		lead = strings.TrimRight(lead[:i], " ")
 	}
 	end := near + len(lead)
-	for begin = end; begin > 0 && end-begin < 24 && isWordByte(s[begin-1]); {
+	begin = end
+	for begin > 0 && end-begin < funcNameBytesMax && isWordByte(s[begin-1]) {
 		begin--
 	}
 	name := s[begin:end]
 	before := byteAt(s, begin-1)
-	if len(name) < 3 {
+	if len(name) < funcNameBytesMin {
 		return -1, false
 	}
-	argument := strings.TrimLeft(window(s, open+1, 64), " @")
+	argument := strings.TrimLeft(window(s, open+1, argumentLookaheadBytes), " @")
 	firstWord := argument[:skipWhile(argument, 0, isWordByte)]
-	// literal means that the first argument is a quoted string or a PHP variable.
-	literal := oneOf(byteAt(argument, 0), "'\"`") || byteAt(argument, 0) == '$' && !isDigit(byteAt(argument, 1))
+	isPHPVariable := byteAt(argument, 0) == '$' && !isDigit(byteAt(argument, 1))
+	literal := isPHPVariable || oneOf(byteAt(argument, 0), "'\"`") // a variable or a quoted string
+	parenFollowsName := end == open
+	// A dot after a quote is PHP's concatenation rather than a method call, except in Groovy's "…".execute().
+	isDotMethod := before == '.' && (!oneOf(byteAt(s, begin-2), `'"`) || name == "execute")
+	isArrowMethod := before == '>' && byteAt(s, begin-2) == '-'
+	isStaticMethod := before == ':' && byteAt(s, begin-2) == ':'
 	switch {
 	case name == "require":
 		if containsAny(window(argument, 0, 20), "child_process") || hasAnyPrefix(argument, `'fs').`, `"fs").`) {
@@ -124,30 +147,32 @@ func dangerousCallAt(s string, open int) (begin int, sure bool) {
 		}
 	// Printing counts only as a scanner's probe: a digest, a character code, or a number written to the response.
 	case printFuncs[name]:
-		if (firstWord == "md5" || firstWord == "chr") && byteAt(argument, 3) == '(' ||
-			name == "write" && strings.HasSuffix(s[:begin], "response.") && isDigit(byteAt(argument, 0)) {
+		if (firstWord == "md5" || firstWord == "chr") && byteAt(argument, len(firstWord)) == '(' {
 			return begin, true
 		}
-	// A method call counts only if it is in dangerousMethods. A dot after a quote is PHP's concatenation instead,
-	// except in Groovy's "…".execute().
-	case before == '.' && !oneOf(byteAt(s, begin-2), `'"`) || before == '.' && name == "execute":
+		if name == "write" && strings.HasSuffix(s[:begin], "response.") && isDigit(byteAt(argument, 0)) {
+			return begin, true
+		}
+	// A method call counts only if it is in dangerousMethods.
+	case isDotMethod:
 		for _, m := range dangerousMethods {
 			if strings.HasSuffix(s[:end], m) && (literal || oneOf(byteAt(argument, 0), "[)")) {
 				return end - len(m), true
 			}
 		}
 	// The function is harmless, or is a method (-> or ::) that only shares a dangerous name.
-	case !dangerousFuncs[name] || before == '>' && byteAt(s, begin-2) == '-' ||
-		before == ':' && byteAt(s, begin-2) == ':':
+	case !dangerousFuncs[name] || isArrowMethod || isStaticMethod:
 	// A dangerous function is called with a literal, with the result of another call, or with request data.
-	case literal, firstWord != "" && oneOf(byteAt(argument, len(firstWord)), "(") && end == open,
+	case literal,
+		firstWord != "" && byteAt(argument, len(firstWord)) == '(' && parenFollowsName,
 		hasAnyPrefix(argument, "request.", "system.text.", "system.convert."):
 		// These names are also ordinary words, and functions of query languages.
-		common := name == "include" || name == "execute" || name == "assert" || end != open && name == "system"
+		common := name == "include" || name == "execute" || name == "assert" ||
+			(name == "system" && !parenFollowsName)
 		return begin, !common || containsAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
 	// The argument is an unquoted command, as in system(id).
 	case name == "system" || name == "exec" || name == "passthru" || name == "shell_exec":
-		if programs[firstWord]&needsNoArgument != 0 && byteAt(argument, len(firstWord)) == ')' && end == open {
+		if programs[firstWord]&needsNoArgument != 0 && byteAt(argument, len(firstWord)) == ')' && parenFollowsName {
 			return begin, true
 		}
 	}
@@ -157,7 +182,7 @@ func dangerousCallAt(s string, open int) (begin int, sure bool) {
 // findIndirectCall returns the start of a call to a computed name, such as ('sys'.'tem')('id') or $_GET['f']($x), or
 // -1.
 func findIndirectCall(s string, open int) int {
-	near := max(0, open-32)
+	near := max(0, open-calleeLookbackBytes)
 	// A variable is called with request data, as in $f($_POST['x']).
 	if hasAnyPrefix(s[open+1:], "$_post[", "$_get[", "$_request[", "$_cookie[") {
 		if i := strings.LastIndexByte(s[near:open], '$'); i >= 0 && allOf(s[near+i+1:open], isWordByte) {
@@ -209,8 +234,9 @@ func indexServerTag(s string) int {
 				continue
 			}
 		case 's':
-			if tag, _, _ := strings.Cut(window(s, i, 80), ">"); !strings.EqualFold(window(rest, 0, 6), "script") ||
-				!containsAny(tag, "runat", "RUNAT", `"php"`, "=php", "'php'") {
+			tag, _, _ := strings.Cut(window(s, i, 80), ">")
+			isScript := strings.EqualFold(window(rest, 0, len("script")), "script")
+			if !isScript || !containsAny(tag, "runat", "RUNAT", `"php"`, "=php", "'php'") {
 				continue
 			}
 		default:
@@ -242,6 +268,10 @@ var (
 // both a sink (a call that runs code or writes files) and an input, or be short with a sink and several variables. The
 // last two sinks are inputs as well, so the first test omits them.
 func isWebShell(low string) bool {
-	return indexAny(low, webShellSinks[:len(webShellSinks)-2]) >= 0 && indexAny(low, webShellInputs) >= 0 ||
-		len(low) < 200 && indexAny(low, webShellSinks) >= 0 && strings.Count(low, "$") > 2
+	pureSinks := webShellSinks[:len(webShellSinks)-2] // the last two sinks are inputs as well
+	if indexAny(low, pureSinks) >= 0 && indexAny(low, webShellInputs) >= 0 {
+		return true
+	}
+	const shortScriptBytes = 200
+	return len(low) < shortScriptBytes && indexAny(low, webShellSinks) >= 0 && strings.Count(low, "$") > 2
 }

@@ -99,30 +99,37 @@ func (c *Checker) findTemplateExpression() Hit {
 			if !strings.HasPrefix(s[i:], d.open) {
 				continue
 			}
-			body, _, closed := strings.Cut(window(s, i+len(d.open), 40), d.close)
-			// A single brace is common in ordinary text, so it counts only with a multiplication, at the start or after
-			// a plus sign.
-			if result, is := evalArithmetic(body); is && (closed || d.open == "#set") &&
-				(len(d.open) > 1 || (i == 0 || s[i-1] == '+') && strings.Contains(body, "*")) {
-				return Hit{Form: formArithmetic, At: i, Expect: result}
+			const probeBytesMax, expressionBytesMax = 40, 2048
+			isSingleBrace := d.open == "{"
+			body, _, closed := strings.Cut(window(s, i+len(d.open), probeBytesMax), d.close)
+			if result, isArithmetic := evalArithmetic(body); isArithmetic && (closed || d.open == "#set") {
+				// A single brace is common in ordinary text, so it counts only with a multiplication, at the start or
+				// after a plus sign.
+				atStartOrAfterPlus := i == 0 || s[i-1] == '+'
+				if !isSingleBrace || (atStartOrAfterPlus && strings.Contains(body, "*")) {
+					return Hit{Form: formArithmetic, At: i, Expect: result}
+				}
 			}
 			// The whole value is {{config}} or {{self}}.
-			if d.open == "{{" && closed && i == 0 && len(s) == len(body)+4 &&
-				(strings.TrimSpace(body) == "config" || strings.TrimSpace(body) == "self") {
-				return Hit{Form: formRuntimeAccess, Doubtful: isNameIn(c.Name, freeTextParams)}
+			if d.open == "{{" && closed && i == 0 && len(s) == len(body)+len("{{}}") {
+				if name := strings.TrimSpace(body); name == "config" || name == "self" {
+					return Hit{Form: formRuntimeAccess, Doubtful: isNameIn(c.Name, freeTextParams)}
+				}
 			}
-			// Skip text that was already searched, and single braces that do not begin a known template tag.
-			if i < searchedTo ||
-				d.open == "{" &&
-					!hasAnyPrefix(body, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
+			if i < searchedTo {
 				break
 			}
-			whole := window(s, i, 2048)
+			// A single brace must begin a known template tag.
+			if isSingleBrace && !hasAnyPrefix(body, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
+				break
+			}
+			whole := window(s, i, expressionBytesMax)
 			if d.open != "{" && d.open != "<#" {
 				whole, _, _ = strings.Cut(whole, d.close)
 			}
 			searchedTo = i + len(whole)
-			if indexAny(whole, runtimeAccessMarkers) >= 0 || d.open == "<%" && strings.Count(whole, "`") == 2 {
+			// Between <% and %>, a pair of backquotes runs a shell command.
+			if indexAny(whole, runtimeAccessMarkers) >= 0 || (d.open == "<%" && strings.Count(whole, "`") == 2) {
 				return Hit{Form: formRuntimeAccess, At: i, Expect: expectedMD5(c.Text, s)}
 			}
 			break
@@ -169,10 +176,12 @@ func evalArithmetic(body string) (result string, ok bool) {
 	}
 	left := strings.Trim(body[:i], ` '"`)
 	right := strings.Trim(body[i+1:], ` '"`)
-	// Both operands must be numbers of at most nine digits. A subtraction counts only if its left operand has at least
-	// five.
-	if !allOf(left, isDigit) || !allOf(right, isDigit) || len(left) > 9 || len(right) > 9 ||
-		body[i] == '-' && len(left) < 5 {
+	// Both operands must be numbers of at most nine digits.
+	if !allOf(left, isDigit) || !allOf(right, isDigit) || len(left) > 9 || len(right) > 9 {
+		return "", false
+	}
+	// A subtraction counts only if its left operand has at least five digits.
+	if body[i] == '-' && len(left) < 5 {
 		return "", false
 	}
 	a, _ := strconv.ParseInt(left, 10, 64) // nine digits cannot overflow

@@ -7,7 +7,11 @@ var (
 	formLookup = Form{"a Log4j lookup that reveals the server's Java", "探测服务器 Java 环境的 Log4j 查找表达式"}
 )
 
-const lookupDepthMax = 32
+const (
+	lookupDepthMax    = 32
+	lookupPrefixBytes = 16 // how much of a lookup is examined for a JNDI scheme
+	resolvedBytesMax  = 64 // how much of a lookup's value is kept
+)
 
 // checkJNDI resolves lookups from the inside out, as Log4j does, and so detects obfuscations such as ${${lower:j}ndi:…}
 // and ${${::-j}ndi:…}.
@@ -53,10 +57,10 @@ func (c *Checker) checkJNDI() Hit {
 		}
 		// Match without waiting for the closing brace, which a log may have truncated.
 		if depth > 0 {
-			if lookup := window(unsafeString(out), open[depth-1].out,
-				16); strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[5:], ":") ||
-				// the name came from a lookup that only the server can resolve
-				hasAnyPrefix(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") {
+			lookup := window(unsafeString(out), open[depth-1].out, lookupPrefixBytes)
+			isJNDI := strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[len("jndi:"):], ":")
+			// The name before the scheme is missing if it came from a lookup that only the server can resolve.
+			if isJNDI || hasAnyPrefix(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") {
 				return Hit{Form: formJNDI, At: open[0].at}
 			}
 		}
@@ -67,13 +71,13 @@ func (c *Checker) checkJNDI() Hit {
 // resolveLookup returns the value of a lookup, or "" if the value depends on the server.
 func resolveLookup(lookup string) string {
 	if _, fallback, has := strings.Cut(lookup, ":-"); has {
-		return window(fallback, 0, 64)
+		return window(fallback, 0, resolvedBytesMax)
 	}
 	switch kind, argument, _ := strings.Cut(lookup, ":"); kind {
 	case "lower", "upper":
-		return window(argument, 0, 64)
+		return window(argument, 0, resolvedBytesMax)
 	case "date":
-		return window(strings.Trim(argument, "'"), 0, 64)
+		return window(strings.Trim(argument, "'"), 0, resolvedBytesMax)
 	}
 	return ""
 }

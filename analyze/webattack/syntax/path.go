@@ -40,34 +40,44 @@ func isSlash(c byte) bool { return c == '/' || c == '\\' }
 // checkTraversal detects path traversal, access to system files, PHP stream wrappers and remote file inclusion.
 func (c *Checker) checkTraversal() Hit {
 	s := strings.TrimSpace(c.lower)
-	if s == "" || len(s) > 8192 {
+	const pathBytesMax = 8192
+	if s == "" || len(s) > pathBytesMax {
 		return Hit{}
 	}
 	trimmedStart := strings.Index(c.lower, s[:1])
 	isFreeText := isNameIn(c.Name, freeTextParams)
 	// Marks holds the character classes in the value, and Place is the part of the request that it comes from.
 	if c.Marks&Colon != 0 && c.Place != Path {
+		// A data URL counts if it holds PHP code. "pd9" begins "<?" in base64, in lower case.
 		if hasAnyPrefix(s, wrapperSchemes...) ||
-			strings.HasPrefix(s, "data:text/plain") && containsAny(s, "<?", "base64,pd9") {
+			(strings.HasPrefix(s, "data:text/plain") && containsAny(s, "<?", "base64,pd9")) {
 			return Hit{Form: formWrapper, At: trimmedStart, Doubtful: isFreeText && !containsAny(s, "resource=", ",")}
 		}
 		if c.isRemoteInclude(s) {
 			return Hit{Form: formRemoteInclude, At: trimmedStart}
 		}
 	}
-	if c.Marks&(Slash|Backslash) == 0 || c.Marks&Dot == 0 && !containsAny(s, "etc", "proc", "system32", "windows") {
+	// The remaining attacks need a path separator, and either a dot or the name of a system directory.
+	if c.Marks&(Slash|Backslash) == 0 {
+		return Hit{}
+	}
+	if c.Marks&Dot == 0 && !containsAny(s, "etc", "proc", "system32", "windows") {
 		return Hit{}
 	}
 	// Without "..", only a directly named system file can be an attack. Headers, URLs and most request paths are ruled
 	// out here.
-	if !strings.Contains(s, "..") &&
-		(c.Place == Header || strings.HasPrefix(s, "http") ||
-			c.Place == Path && !containsAny(s, "etc/", "web-inf", "proc/", ".ini", "/.")) {
-		return Hit{}
+	if !strings.Contains(s, "..") {
+		if c.Place == Header || strings.HasPrefix(s, "http") {
+			return Hit{}
+		}
+		if c.Place == Path && !containsAny(s, "etc/", "web-inf", "proc/", ".ini", "/.") {
+			return Hit{}
+		}
 	}
 	clean, levelsUp, firstUp, obfuscated := c.walkPath(s)
-	if firstUp >= 0 && strings.ContainsAny(s[:firstUp], "\n<{") || firstUp > 0 && strings.Count(s[:firstUp], " ") > 1 {
-		return Hit{} // a link in prose
+	// If markup or several words precede the first "..", the value is a text that contains a link.
+	if firstUp > 0 && (strings.ContainsAny(s[:firstUp], "\n<{") || strings.Count(s[:firstUp], " ") > 1) {
+		return Hit{}
 	}
 	systemFileAt := indexAny(clean, systemFiles)
 	if systemFileAt > 0 && clean[systemFileAt-1] != '/' {
@@ -77,15 +87,16 @@ func (c *Checker) checkTraversal() Hit {
 		if h := c.checkDirectPath(s); h.found() {
 			return h
 		}
-	}
-	if firstUp < 0 {
 		// There is no ".." segment, so only an absolute path to a system file counts.
 		absolute := isSlash(s[0]) || byteAt(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' ||
 			s[0] == '.' || strings.HasPrefix(s, "web-inf")
-		// No space may precede the file's name. In a request path, the name must also come first, begin with "." or "w"
-		// (as .git and web-inf do), or follow a segment that begins with "@".
-		if systemFileAt >= 0 && absolute && !strings.Contains(clean[:systemFileAt], " ") &&
-			(c.Place != Path || systemFileAt == 0 || oneOf(clean[systemFileAt], ".w") || clean[0] == '@') {
+		// No space may precede the file's name.
+		if systemFileAt < 0 || !absolute || strings.Contains(clean[:systemFileAt], " ") {
+			return Hit{}
+		}
+		// In a request path, the name must also come first, begin with "." or "w" (as .git and web-inf do), or follow a
+		// segment that begins with "@".
+		if c.Place != Path || systemFileAt == 0 || oneOf(clean[systemFileAt], ".w") || clean[0] == '@' {
 			return Hit{Form: formSystemFile, At: trimmedStart, Doubtful: isFreeText}
 		}
 		return Hit{}
@@ -95,16 +106,25 @@ func (c *Checker) checkTraversal() Hit {
 	isStaticFile := staticFileTypes[clean[strings.LastIndexByte(clean, '.')+1:]] && c.Marks&Control == 0
 	h := Hit{Form: formTraversal, At: trimmedStart + firstUp}
 	switch {
-	case systemFileAt >= 0, obfuscated, !isStaticFile && containsAny(s, "../../../", `..\..\..\`), levelsUp >= 4,
-		levelsUp >= 2 && !isStaticFile, levelsUp >= 3 && c.Place != Body:
+	case systemFileAt >= 0, obfuscated:
+		return h
+	case !isStaticFile && containsAny(s, "../../../", `..\..\..\`):
+		return h
+	// The path climbs far above its start.
+	case levelsUp >= 4, levelsUp >= 2 && !isStaticFile, levelsUp >= 3 && c.Place != Body:
+		return h
+	// One level is enough in a request path, or on the way to a private file.
 	case levelsUp >= 1 && !isStaticFile && (c.Place == Path || indexAny(clean, privateFiles) >= 0):
-	case c.Place == Path &&
-		(c.Marks&Backslash != 0 || !isStaticFile && strings.Contains(s, "/../../") ||
-			!isStaticFile && indexAny(clean, privateFiles) >= 0):
-	default:
+		return h
+	// The remaining cases apply only to a request path, even if it never rises above its start.
+	case c.Place != Path:
 		return Hit{}
+	case c.Marks&Backslash != 0:
+		return h
+	case !isStaticFile && (strings.Contains(s, "/../../") || indexAny(clean, privateFiles) >= 0):
+		return h
 	}
-	return h
+	return Hit{}
 }
 
 // checkDirectPath checks a path that has no ".." segment, according to the part of the request that it comes from.
@@ -151,9 +171,12 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 			if firstUp < 0 {
 				firstUp = i
 			}
-			obfuscated = obfuscated || hasParameter ||
-				len(bare) > 2 &&
-					(strings.HasPrefix(s[end:], "/./") || isSlash(byteAt(s, end+1)) || strings.Contains(bare, "\x00"))
+			obfuscated = obfuscated || hasParameter
+			if !obfuscated && len(bare) > 2 {
+				// Forms such as "..././" and "....//" become "../" when a filter removes "../" or a NUL from them.
+				obfuscated = strings.HasPrefix(s[end:], "/./") || isSlash(byteAt(s, end+1)) ||
+					strings.Contains(bare, "\x00")
+			}
 			if len(bare) != 3 { // three dots are an ellipsis
 				depth--
 			}
@@ -171,22 +194,27 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 // isRemoteInclude reports whether a value is a URL meant for include(): it names a text or script file, and cuts off
 // any suffix that the application would append.
 func (c *Checker) isRemoteInclude(s string) bool {
-	if c.Place != Query && c.Place != Body || !hasAnyPrefix(s, "http://", "https://", "ftp://") {
+	isParameter := c.Place == Query || c.Place == Body
+	if !isParameter || !hasAnyPrefix(s, "http://", "https://", "ftp://") {
 		return false
 	}
 	file := strings.TrimRight(s, "?\x00#")
 	extension := file[strings.LastIndexByte(file, '.')+1:]
 	host := file[strings.IndexByte(file, ':')+1:]
+	cutsOffSuffix := len(file) < len(s)
+	lastByte := s[len(s)-1]
+	isTextFile := extension == "txt" || extension == "inc"
 	switch {
 	case strings.Contains(file, "?"):
 		return false
-	case len(file) < len(s) &&
-		(extension == "txt" || extension == "inc" || s[len(s)-1] == 0 || strings.Contains(c.Name, "path")):
+	case cutsOffSuffix && (isTextFile || lastByte == 0 || strings.Contains(c.Name, "path")):
 		return true
 	}
 	// Otherwise the parameter must be typical of include(), and the URL must end in "?" or name a script on a numeric
 	// host.
-	return isNameIn(c.Name, includeParamNames) &&
-		(len(file) < len(s) && s[len(s)-1] == '?' ||
-			isDigit(byteAt(host, 2)) && (extension == "txt" || extension == "php" || extension == "inc"))
+	if !isNameIn(c.Name, includeParamNames) {
+		return false
+	}
+	hostIsNumeric := isDigit(byteAt(host, len("//")))
+	return lastByte == '?' || (hostIsNumeric && (isTextFile || extension == "php"))
 }

@@ -1,6 +1,10 @@
 package syntax
 
-import "strings"
+import (
+	"unicode/utf8"
+
+	"strings"
+)
 
 // An article that quotes an attack contains the same bytes as the attack. Only the context differs: sentences, or the
 // markup of a code sample.
@@ -65,8 +69,10 @@ func nextCodeSample(low string, from int, unclosed *[len(codeSampleMarkup)]bool)
 		}
 		for k, s := range codeSampleMarkup {
 			// A single backquote right after a word or a shell operator is a command substitution, not a code sample.
-			if unclosed[k] || !strings.HasPrefix(low[i:], s.open) ||
-				s.open == "`" && (isWordByte(byteAt(low, i-1)) || oneOf(byteAt(low, i-1), ";|&'\"=")) {
+			if unclosed[k] || !strings.HasPrefix(low[i:], s.open) {
+				continue
+			}
+			if before := byteAt(low, i-1); s.open == "`" && (isWordByte(before) || oneOf(before, ";|&'\"=")) {
 				continue
 			}
 			if n := strings.Index(low[i+len(s.open):], s.close); n >= 0 {
@@ -80,7 +86,8 @@ func nextCodeSample(low string, from int, unclosed *[len(codeSampleMarkup)]bool)
 
 func inCodeSample(low string, pos int) (in, provesProse bool) {
 	var unclosed [len(codeSampleMarkup)]bool
-	for from := 0; ; {
+	from := 0
+	for {
 		begin, end, provesProse := nextCodeSample(low, from, &unclosed)
 		if begin < 0 || begin > pos {
 			return false, false
@@ -109,9 +116,14 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 	// before and after measure the natural language on each side of the start of the hit.
 	before := proseScore(prefix)
 	after := proseScore(rest)
-	if in, provesProse := inCodeSample(c.lower,
-		h.At); in && (provesProse || before+after > 0 || isNameIn(c.Name, freeTextParams) && h.At > 0) {
-		return true
+	// A hit in a code sample is quoted if the markup, the surrounding words or the parameter's name suggest prose.
+	if inSample, provesProse := inCodeSample(c.lower, h.At); inSample {
+		if provesProse || before+after > 0 {
+			return true
+		}
+		if h.At > 0 && isNameIn(c.Name, freeTextParams) {
+			return true
+		}
 	}
 	if c.Place == Markup {
 		return false
@@ -131,10 +143,10 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 	if isNameIn(c.Name, freeTextParams) && before > 0 && h.Class != XSS {
 		return true
 	}
-	// It is prose if a sentence precedes the hit or surrounds it, or if a paragraph follows it in a text of several
-	// lines.
-	return before >= sentenceScore || before > 0 && before+after >= sentenceScore ||
-		after >= paragraphScore && h.At > 0 && newlines > 0
+	sentencePrecedes := before >= sentenceScore
+	sentenceSurrounds := before > 0 && before+after >= sentenceScore
+	paragraphFollows := after >= paragraphScore && h.At > 0 && newlines > 0
+	return sentencePrecedes || sentenceSurrounds || paragraphFollows
 }
 
 // isAppended reports whether the text after prefix was appended to an ordinary value, as scanners do, rather than
@@ -146,16 +158,23 @@ func isAppended(prefix string) bool {
 	}
 	// The prefix is a plain value if it ends in a non-ASCII character, or has neither sentence punctuation nor enough
 	// words for a clause.
-	return last >= 0x80 ||
-		!containsAny(prefix, ": ", "：", "，", ", ") && proseScore(prefix) < sentenceScore &&
-			(proseScore(prefix) == 0 || strings.Count(prefix, " ") < 6)
+	if last >= utf8.RuneSelf {
+		return true
+	}
+	if containsAny(prefix, ": ", "：", "，", ", ") {
+		return false
+	}
+	const clauseSpaces = 6
+	score := proseScore(prefix)
+	return score == 0 || (score < sentenceScore && strings.Count(prefix, " ") < clauseSpaces)
 }
 
 // maskCodeSamples returns the value with its code samples replaced by spaces.
 func (c *Checker) maskCodeSamples() string {
 	c.masked = append(c.masked[:0], c.lower...)
 	var unclosed [len(codeSampleMarkup)]bool
-	for from := 0; ; {
+	from := 0
+	for {
 		begin, end, _ := nextCodeSample(c.lower, from, &unclosed)
 		if begin < 0 {
 			return unsafeString(c.masked)

@@ -93,9 +93,11 @@ func (c *Checker) checkBinaryObject() Hit {
 		}
 	// A Python pickle begins with 0x80.
 	case byteAt(s, 0) == 0x80:
-		if i := indexAny(s, []string{
-			"system", "popen", "subprocess", "eval", "exec",
-		}); i >= 0 && i < 64 && containsAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
+		// The function must come early, after the name of its module. The search for the module includes four bytes
+		// of the match, because "subprocess" is itself the module.
+		const callOffsetLimit = 64
+		i := indexAny(s, []string{"system", "popen", "subprocess", "eval", "exec"})
+		if i >= 0 && i < callOffsetLimit && containsAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
 			return Hit{Form: formCallOnLoad, At: i}
 		}
 	case strings.Contains(s, javaMagic) || IsSerializedObject(c.Text):
@@ -103,8 +105,9 @@ func (c *Checker) checkBinaryObject() Hit {
 			return Hit{Form: formJavaObject, At: i}
 		}
 		// A URL used as a map key triggers a DNS lookup when it is deserialized.
-		if i := strings.Index(s,
-			"\x0cjava.net.url"); i >= 0 && i < 160 && strings.Contains(s[:i], "java.util.hashmap") {
+		const urlOffsetLimit = 160
+		i := strings.Index(s, "\x0cjava.net.url") // the first byte is the length of the class name
+		if i >= 0 && i < urlOffsetLimit && strings.Contains(s[:i], "java.util.hashmap") {
 			return Hit{Form: formJavaObject, At: i + 1}
 		}
 	}
@@ -133,7 +136,7 @@ func (c *Checker) checkDeserialization() Hit {
 		}
 	}
 	// These are cheap tests for a YAML tag, a node-serialize function and a text pickle.
-	if containsAny(s, "!!", "!ruby", "_$$") || s[0] == 'c' && strings.Contains(window(s, 0, 16), "\n") {
+	if containsAny(s, "!!", "!ruby", "_$$") || (s[0] == 'c' && strings.Contains(window(s, 0, 16), "\n")) {
 		if i := indexAny(s, callOnLoadMarkers); i >= 0 {
 			return Hit{Form: formCallOnLoad, At: i}
 		}
@@ -145,9 +148,12 @@ func (c *Checker) checkDeserialization() Hit {
 // ignores stdClass, which has no methods that could run.
 func indexPHPObject(s string) int {
 	for i := 0; i+8 < len(s); i++ {
-		if s[i+1] != ':' || s[i] != 'o' && s[i] != 'c' || isWordByte(byteAt(s, i-1)) {
+		// An object begins with "O:" or "C:" at the start of a word. s is in lower case.
+		beginsObject := s[i+1] == ':' && (s[i] == 'o' || s[i] == 'c')
+		if !beginsObject || isWordByte(byteAt(s, i-1)) {
 			continue
 		}
+		// The length of the name follows. It has up to three digits, and may have a plus sign, or a space in its place.
 		from := i + 2
 		if s[from] == '+' || s[from] == ' ' {
 			from++
@@ -157,8 +163,10 @@ func indexPHPObject(s string) int {
 			continue
 		}
 		n, _ := strconv.Atoi(s[from:end]) // only digits, so it cannot fail
-		if rest := window(s, end+2+n, 10); strings.HasPrefix(rest, `":`) && strings.Contains(rest, ":{") &&
-			window(s, end+2, n) != "stdclass" {
+		nameStart := end + len(`:"`)
+		afterName := window(s, nameStart+n, 10)
+		opensFields := strings.HasPrefix(afterName, `":`) && strings.Contains(afterName, ":{")
+		if opensFields && window(s, nameStart, n) != "stdclass" {
 			return i
 		}
 	}
@@ -173,7 +181,14 @@ func (c *Checker) CheckTypeHint(class string, hinted bool) (h Hit, found bool) {
 	}
 	c.reset(Value{Text: class})
 	s := c.lower
-	found = indexAny(s, gadgets) >= 0 || indexAny(s, netGadgets) >= 0 || hinted && indexAny(s, typeHints) >= 0 ||
-		strings.Count(s, ".") > 1 && containsAny(s, "jndi", "connectionsource", "hikariconfig", "managerlookup")
+	switch {
+	case indexAny(s, gadgets) >= 0, indexAny(s, netGadgets) >= 0:
+		found = true
+	case hinted && indexAny(s, typeHints) >= 0:
+		found = true
+	// A fully qualified name counts with these fragments even without a hint.
+	case strings.Count(s, ".") > 1:
+		found = containsAny(s, "jndi", "connectionsource", "hikariconfig", "managerlookup")
+	}
 	return Hit{Class: Deserialization, Form: formAutoType}, found
 }

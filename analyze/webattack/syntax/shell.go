@@ -1,6 +1,10 @@
 package syntax
 
-import "strings"
+import (
+	"unicode/utf8"
+
+	"strings"
+)
 
 var (
 	formChained      = Form{"a shell command behind a separator", "分隔符之后的系统命令"}
@@ -104,17 +108,21 @@ func (c *Checker) findChainedCommand() Hit {
 	for i := 0; i < len(s); i++ {
 		from := i
 		switch b := s[i]; {
+		// These separators have two bytes: "$(", "<(", "||" and "&&".
 		case (b == '$' || b == '<') && byteAt(s, i+1) == '(', (b == '|' || b == '&') && byteAt(s, i+1) == b:
 			i++
 		case b == ';' && endsEntity(s, i):
 			continue
+			// These separators have one byte.
 		case b == ';' || b == '|' || b == '&' || b == '`':
 		// Any other byte is no separator. A line feed is one only early in the value, with no space before it.
 		case b != '\n' || i > 64 || strings.Contains(s[:i], " "):
 			continue
 		}
-		if s[i] == ';' && c.Place != Cookie && isSplicedFromVariables(window(s, i+1, 32)) &&
-			strings.Contains(window(s, max(0, i-32), min(i, 32)), "=") {
+		// A command may be spliced from variables that were assigned just before the separator.
+		const nearbyBytes = 32
+		if s[i] == ';' && c.Place != Cookie && isSplicedFromVariables(window(s, i+1, nearbyBytes)) &&
+			strings.Contains(s[max(0, i-nearbyBytes):i], "=") {
 			return Hit{Form: formChained, At: from}
 		}
 		call := parseShellCall(window(s, i+1, 256))
@@ -154,28 +162,33 @@ func endsEntity(s string, semicolon int) bool {
 // an interpreter. decided is false if the caller should still look for chained commands.
 func (c *Checker) checkWholeCommand(call shellCall) (h Hit, decided bool) {
 	h = Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
-	bare := strings.TrimSpace(call.rest) == ""
+	bare := strings.TrimSpace(call.rest) == "" // the command has no arguments
+	countsAlone := call.traits&distinctiveName != 0 || call.disguised || call.name == "id"
 	switch {
-	// Each empty case is a hit.
-	case isCommandParam(c.Name) &&
-		(call.hasCommandArgs || bare && (call.traits&distinctiveName != 0 || call.disguised || call.name == "id")):
-	case call.hasCommandArgs && indexAny(c.lower, hostileArguments) >= 0:
-	case call.hasCommandArgs &&
-		(call.disguised && !strings.HasPrefix(call.name, "/") || strings.HasPrefix(call.rest, " /c ") ||
-			call.runsInterpreter()):
-	default:
-		return Hit{}, call.hasCommandArgs && isNameIn(c.Name, freeTextParams)
+	case isCommandParam(c.Name) && (call.hasCommandArgs || (bare && countsAlone)):
+		return h, true
+	case !call.hasCommandArgs:
+		return Hit{}, false
+	case indexAny(c.lower, hostileArguments) >= 0:
+		return h, true
+	// The name is disguised, and is not a full path.
+	case call.disguised && !strings.HasPrefix(call.name, "/"):
+		return h, true
+	case strings.HasPrefix(call.rest, " /c "), call.runsInterpreter():
+		return h, true
 	}
-	return h, true
+	return Hit{}, isNameIn(c.Name, freeTextParams)
 }
 
 // runsInterpreter reports whether a command passes a script to an interpreter, or is a PowerShell command that fetches
 // one.
 func (s *shellCall) runsInterpreter() bool {
 	name := s.name[strings.LastIndexByte(s.name, '/')+1:]
-	return hasAnyPrefix(name, "iex", "invoke-") ||
-		(strings.HasSuffix(name, "sh") || hasAnyPrefix(name, "python", "perl", "php", "ruby")) &&
-			hasAnyPrefix(s.rest, " -c ", " -i", " -e ", " -r ")
+	if hasAnyPrefix(name, "iex", "invoke-") {
+		return true
+	}
+	isInterpreter := strings.HasSuffix(name, "sh") || hasAnyPrefix(name, "python", "perl", "php", "ruby")
+	return isInterpreter && hasAnyPrefix(s.rest, " -c ", " -i", " -e ", " -r ")
 }
 
 // checkChainedCommand checks a command that follows the separator at index from. It counts if it has typical arguments,
@@ -184,23 +197,29 @@ func (c *Checker) checkChainedCommand(call shellCall, from int, separator string
 	h := Hit{Form: formChained, At: from}
 	prefix := c.lower[:from]
 	rest := strings.TrimLeft(call.rest, " ")
-	commandEnds := strings.Trim(rest, " ;|&#'\"\r\n\x00/") == "" || rest[0] == '#' && len(rest) < 16
+	// The command ends here if only separators and quotes follow it, or a short comment.
+	commandEnds := strings.Trim(rest, " ;|&#'\"\r\n\x00/") == "" || (rest[0] == '#' && len(rest) < 16)
 	if separator == "`" || separator[len(separator)-1] == '(' {
 		closer := ")"
 		if separator == "`" {
 			closer = separator
 		}
-		// SQL also quotes names with backquotes, as in `id`.
 		h.Form = formSubstitution
-		if !strings.Contains(call.rest, closer) ||
-			separator == "`" && !call.hasCommandArgs &&
-				containsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ") {
+		if !strings.Contains(call.rest, closer) {
+			return Hit{}
+		}
+		// SQL also quotes names with backquotes, as in `id`.
+		if separator == "`" && !call.hasCommandArgs &&
+			containsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ") {
 			return Hit{}
 		}
 		commandEnds = strings.HasPrefix(rest, closer)
-		if commandEnds && (call.traits&needsNoArgument != 0 || call.disguised) ||
-			separator == "$(" && isLetter(byteAt(call.name, 0)) && shellSpaceLen(call.rest) > 0 &&
-				oneOf(byteAt(rest, 0), `'"`) {
+		if commandEnds && (call.traits&needsNoArgument != 0 || call.disguised) {
+			return h
+		}
+		// Inside $( ), a quoted argument is enough.
+		if separator == "$(" && isLetter(byteAt(call.name, 0)) && shellSpaceLen(call.rest) > 0 &&
+			oneOf(byteAt(rest, 0), `'"`) {
 			return h
 		}
 	}
@@ -210,20 +229,12 @@ func (c *Checker) checkChainedCommand(call shellCall, from int, separator string
 			h.Delay = parseSeconds(rest[:skipWhile(rest, 0, isDigit)])
 		}
 	// The name is no ordinary word, or is disguised, and the command ends here. This is a sure hit.
-	case call.traits&distinctiveName != 0 && (commandEnds || separator != "|" && oneOf(rest[0], ";|&>")),
+	case call.traits&distinctiveName != 0 && commandEnds,
+		call.traits&distinctiveName != 0 && separator != "|" && oneOf(rest[0], ";|&>"),
 		call.disguised && call.traits&needsNoArgument != 0 && commandEnds:
 	// The name is also an ordinary word, such as id. It must end the value or be followed by another command.
-	case call.traits&needsNoArgument != 0 &&
-		(commandEnds ||
-			separator != "|" && separator != "\n" && len(rest) > 1 && oneOf(rest[0], ";|&") &&
-				parseShellCall(strings.TrimLeft(rest, ";|&")).traits != 0):
-		// Field lists such as name|id look the same.
-		previousField := prefix[strings.LastIndexAny(prefix, ";|&,=")+1:]
-		listed := allOf(previousField, func(c byte) bool { return isLetter(c) || c == '_' }) && len(separator) == 1 &&
-			byteAt(c.lower, from+1) != ' ' && call.name != "ls"
-		h.Doubtful = listed || strings.Count(prefix, separator) > 1 ||
-			separator == "&" && strings.Contains(prefix, "=") ||
-			c.Place == Header && call.name == "id" && strings.Contains(prefix, " ")
+	case call.traits&needsNoArgument != 0 && (commandEnds || chainsAnotherCommand(separator, rest)):
+		h.Doubtful = c.resemblesFieldList(call.name, from, separator)
 	// echo or printf prints a scanner's marker after a short value without spaces.
 	case call.traits&takesAnyWord != 0 && len(rest) < len(call.rest) && len(prefix) < 40 &&
 		!strings.Contains(strings.TrimSpace(prefix), " ") && separator != "\n" && isEchoMarker(rest):
@@ -231,6 +242,34 @@ func (c *Checker) checkChainedCommand(call shellCall, from int, separator string
 		return Hit{}
 	}
 	return h
+}
+
+// chainsAnotherCommand reports whether rest, the text after a command's name, is a separator followed by a known
+// program. This does not count if the command itself follows a pipe or a line feed.
+func chainsAnotherCommand(separator, rest string) bool {
+	if separator == "|" || separator == "\n" || len(rest) < 2 || !oneOf(rest[0], ";|&") {
+		return false
+	}
+	return parseShellCall(strings.TrimLeft(rest, ";|&")).traits != 0
+}
+
+// resemblesFieldList reports whether a program's name, which follows the separator at index from, may instead be an
+// item of a harmless list, as in name|id.
+func (c *Checker) resemblesFieldList(name string, from int, separator string) bool {
+	prefix := c.lower[:from]
+	previousField := prefix[strings.LastIndexAny(prefix, ";|&,=")+1:]
+	followsFieldName := allOf(previousField, func(b byte) bool { return isLetter(b) || b == '_' })
+	switch {
+	case followsFieldName && len(separator) == 1 && byteAt(c.lower, from+1) != ' ' && name != "ls":
+		return true
+	// Several items precede the name.
+	case strings.Count(prefix, separator) > 1:
+		return true
+	// The value is a query string.
+	case separator == "&" && strings.Contains(prefix, "="):
+		return true
+	}
+	return c.Place == Header && name == "id" && strings.Contains(prefix, " ")
 }
 
 // isEchoMarker reports whether the argument of echo is a single word, like the markers that scanners print.
@@ -242,7 +281,8 @@ func isEchoMarker(argument string) bool {
 
 // shellSpaceLen returns the length of the prefix of s that a shell treats as white space.
 func shellSpaceLen(s string) int {
-	for i := 0; ; {
+	i := 0
+	for {
 		switch rest := s[i:]; {
 		case rest == "":
 			return i
@@ -251,9 +291,10 @@ func shellSpaceLen(s string) int {
 		case rest[0] != '$':
 			return i
 		case strings.HasPrefix(rest, "${ifs"):
-			i += max(5, strings.IndexByte(window(rest, 0, 12), '}')+1)
+			// $IFS holds the shell's field separators. Skip to the closing brace if there is one nearby.
+			i += max(len("${ifs"), strings.IndexByte(window(rest, 0, 12), '}')+1)
 		case strings.HasPrefix(rest, "$ifs"):
-			i += 4
+			i += len("$ifs")
 		// This is the empty $9 in $IFS$9.
 		case i > 0 && isDigit(byteAt(rest, 1)) && s[i-1] != ' ':
 			i += 2
@@ -277,8 +318,10 @@ scan:
 		switch b := s[i]; {
 		// A shell removes quotes and escapes. Inside a name, as in wh'o'ami, they are a disguise.
 		case oneOf(b, `'"\^`):
-			call.disguised = call.disguised ||
-				n > 0 && isLetter(byteAt(s, skipWhile(s, i, func(c byte) bool { return oneOf(c, `'"\^`) })))
+			if !call.disguised && n > 0 {
+				afterQuotes := skipWhile(s, i, func(c byte) bool { return oneOf(c, `'"\^`) })
+				call.disguised = isLetter(byteAt(s, afterQuotes))
+			}
 		case b == '$' && isPositionalParameter(s, i):
 			i = i + 1
 			call.disguised = true
@@ -287,9 +330,11 @@ scan:
 			strings.ContainsAny(window(s, i, 8), "})"):
 			i = i + strings.IndexAny(s[i:], "})")
 			call.disguised = true
-		case isBlank(b) || oneOf(b, "$<>;|&)`#") || b == ',' && braces:
+			// The name ends here. In a brace expansion such as {cat,/etc/passwd}, a comma separates the words.
+		case isBlank(b), oneOf(b, "$<>;|&)`#"), b == ',' && braces:
 			break scan
-		case n == len(name) || !isWordByte(b) && !oneOf(b, "/.?*:[]-"):
+		// The name is too long, or has a character that no program's name has.
+		case n == len(name), !isWordByte(b) && !oneOf(b, "/.?*:[]-"):
 			return shellCall{}
 		default:
 			name[n] = b
@@ -312,7 +357,7 @@ scan:
 		base = base[cut+1:]
 		call.disguised = true
 	} else if cut := strings.Index(path, "system32"); cut >= 0 {
-		base = base[cut+8:]
+		base = base[cut+len("system32"):]
 		call.disguised = true
 	}
 	call.traits |= programs[strings.TrimSuffix(strings.TrimPrefix(unsafeString(base), "/"), ".exe")]
@@ -347,10 +392,13 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	if n == 0 || args == "" {
 		return false
 	}
-	// Either $IFS replaces the space, or a program given by its full path runs another known program.
-	if strings.Contains(s.rest[:n], "$") ||
-		s.disguised && s.name[0] == '/' && isLetter(args[0]) && programs[args[:skipWhile(args, 0, isLetter)]] != 0 {
+	// $IFS replaces the space.
+	if strings.Contains(s.rest[:n], "$") {
 		s.disguised = true
+		return true
+	}
+	// A program that is given by its full path runs another known program.
+	if s.disguised && s.name[0] == '/' && isLetter(args[0]) && programs[args[:skipWhile(args, 0, isLetter)]] != 0 {
 		return true
 	}
 	quoted := oneOf(args[0], `'"`)
@@ -358,7 +406,7 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	end := skipWhile(args, 0, func(c byte) bool { return !isBlank(c) && !oneOf(c, ";|&`)'\"}#>") })
 	word := args[:end]
 	after := strings.TrimLeft(args[end:], " ")
-	noWordFollows := after == "" || !isLetter(after[0]) && after[0] < 0x80
+	noWordFollows := after == "" || (!isLetter(after[0]) && after[0] < utf8.RuneSelf)
 	if s.traits&takesHost != 0 {
 		word, _, _ = strings.Cut(word, "/")
 	}
@@ -369,34 +417,50 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	// Options, paths and URLs are typical of any command. The later cases depend on the kind of argument that the
 	// program takes.
 	case byteAt(args, 0) == '-':
-		return isLetter(byteAt(args, 1)) || isDigit(byteAt(args, 1)) && s.traits&takesFile != 0 ||
-			byteAt(args, 1) == '-' && isLetter(byteAt(args, 2))
+		isShortOption := isLetter(byteAt(args, 1))
+		isCount := isDigit(byteAt(args, 1)) && s.traits&takesFile != 0 // as in head -1
+		isLongOption := byteAt(args, 1) == '-' && isLetter(byteAt(args, 2))
+		return isShortOption || isCount || isLongOption
 	case byteAt(args, 0) == '/':
 		return end > 1 || after == ""
 	case hasAnyPrefix(args, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%",
 		"%systemroot%",
 		"http://", "https://", "ftp://"):
+		// An HTTP URL does not count after a word such as echo.
 		return s.traits != takesAnyWord || args[0] != 'h'
 	case programs[word]&distinctiveName != 0 && noWordFollows,
 		programs[word] != 0 && (s.name == "busybox" || s.name == "sudo" || s.name == "nohup"),
 		s.name == "iex" && byteAt(args, 0) == '(':
 		return true
 	case s.traits&takesHost != 0:
-		return dotted && noWordFollows || strings.Count(word, ".") == 3 && isDigit(word[0]) || word == "localhost" ||
-			strings.Contains(word, "$(") || dot > 0 && byteAt(args, end) == '`'
+		if dotted && noWordFollows {
+			return true
+		}
+		if isIPv4 := strings.Count(word, ".") == 3 && isDigit(word[0]); isIPv4 || word == "localhost" {
+			return true
+		}
+		// The host name may also contain a command substitution.
+		return strings.Contains(word, "$(") || (dot > 0 && byteAt(args, end) == '`')
 	case s.traits&takesNumber != 0 && allOf(word, isDigit):
 		return noWordFollows
 	case s.traits&takesAnyWord != 0:
-		return containsAny(window(args, 0, 200), ">/", "> /") ||
-			containsAny(window(args, 0, 200), ">", "|base64", "| base64", "|sh", "|md5sum", "$((") &&
-				(quoted || noWordFollows) ||
-			args != "" && args[0] == '$' && isLetter(byteAt(args, 1))
+		// echo and printf count if their output is redirected, piped or computed, or if they print a variable.
+		head := window(args, 0, 200)
+		if containsAny(head, ">/", "> /") {
+			return true
+		}
+		if (quoted || noWordFollows) && containsAny(head, ">", "|base64", "| base64", "|sh", "|md5sum", "$((") {
+			return true
+		}
+		return byteAt(args, 0) == '$' && isLetter(byteAt(args, 1))
 	case strings.HasPrefix(s.name, "net"):
-		return noWordFollows && (word == "user" || word == "localgroup" || word == "view") ||
-			strings.Contains(after, "/add")
-	case s.name == "ps" || s.name == "ip" || s.name == "reg" || s.name == "wmic":
-		return word == "aux" || word == "addr" && noWordFollows || word == "query" && strings.HasPrefix(after, "hk") ||
-			s.name == "wmic"
+		isSubcommand := word == "user" || word == "localgroup" || word == "view"
+		return (isSubcommand && noWordFollows) || strings.Contains(after, "/add")
+	case s.name == "wmic":
+		return true
+	// These are "ps aux", "ip addr", and "reg query" with a registry key such as HKLM.
+	case s.name == "ps" || s.name == "ip" || s.name == "reg":
+		return word == "aux" || (word == "addr" && noWordFollows) || (word == "query" && strings.HasPrefix(after, "hk"))
 	case strings.HasPrefix(s.name, "powershell"):
 		return word == "iex" || strings.Contains(word, "-") || strings.Contains(word, "(")
 	}

@@ -64,6 +64,9 @@ func conclusiveForm(features sqlFeatures) Form {
 	return Form{}
 }
 
+// hasAny reports whether f includes any of the features in mask.
+func (f sqlFeatures) hasAny(mask sqlFeatures) bool { return f&mask != 0 }
+
 // checkUnquotedSQL parses the value as if the application inserted it without quotes.
 func (c *Checker) checkUnquotedSQL() Hit {
 	p := sqlParser{sqlLexer: sqlLexer{s: c.lower}}
@@ -72,9 +75,12 @@ func (c *Checker) checkUnquotedSQL() Hit {
 	switch word {
 	case "select", "exec", "execute", "waitfor", "copy", "declare":
 		// Reporting tools send whole queries, so only those about the server itself or its passwords count.
-		if c.lower != "select version()" && p.parseStatement() && p.parseTail() &&
-			(p.features&(featureProbe|featureCatalog|featureServerInfo) != 0 ||
-				containsAny(c.lower, "password", "passwd") && len(c.lower) < 120) {
+		if c.lower == "select version()" || !p.parseStatement() || !p.parseTail() {
+			return Hit{}
+		}
+		const shortQueryBytes = 120
+		isAboutServer := p.features.hasAny(featureProbe | featureCatalog | featureServerInfo)
+		if isAboutServer || (len(c.lower) < shortQueryBytes && containsAny(c.lower, "password", "passwd")) {
 			return Hit{Form: formStatement, Delay: p.delay, Doubtful: isNameIn(c.Name, freeTextParams)}
 		}
 		return Hit{}
@@ -99,24 +105,26 @@ func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool)
 	features := p.features
 	// Weaker evidence counts only if the value starts like a number or closes one of the application's parentheses.
 	numericContext := first == tokenNumber || word == "-" || p.features&featureClosesParen != 0
+	hasCall := features.hasAny(featureCall)
+	hasCompare := features.hasAny(featureCompare)
+	hasLogic := features.hasAny(featureLogic)
+	hasServerInfo := features.hasAny(featureServerInfo)
 	h := Hit{Form: conclusiveForm(features), Delay: p.delay}
 	switch {
 	case h.found():
+		// A user may search for a lone function call, or for a phrase that begins with "union".
 		h.Doubtful = isNameIn(c.Name, freeTextParams) && first == tokenWord && (lone || word == "union")
-	case features&featureSubquery != 0 &&
-		(numericContext || first == '(' || features&featureCall != 0 && features&featureCompare != 0):
+	case features.hasAny(featureSubquery) && (numericContext || first == '(' || (hasCall && hasCompare)):
 		h.Form = formSubquery
 	// Server information counts after a numeric start, inside a comparison, or as a system variable next to a call.
-	case features&featureServerInfo != 0 &&
-		(numericContext && !lone || features&(featureCall|featureLogic) != 0 && features&featureCompare != 0 ||
-			features&featureCall != 0 && strings.Contains(c.lower, "@@")):
+	case hasServerInfo && numericContext && !lone,
+		hasServerInfo && hasCompare && (hasCall || hasLogic),
+		hasServerInfo && hasCall && strings.Contains(c.lower, "@@"):
 		h.Form = formCondition
 	case strings.HasPrefix(c.lower, "1=1 and"): // clients of map servers begin filters this way
 	// A logical operator counts together with a comparison, a call, a truncating comment or a Boolean constant.
-	case numericContext && features&featureLogic != 0 &&
-		(features&(featureCompare|featureCall) != 0 ||
-			p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:]) ||
-			containsAny(c.lower, " true", " false")):
+	case numericContext && hasLogic &&
+		(hasCompare || hasCall || c.endsInTruncatingComment(p) || containsAny(c.lower, " true", " false")):
 		h.Form = formCondition
 	case numericContext && features&featureOrder != 0:
 		h.Form = formOrder
@@ -146,7 +154,12 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 	features := p.features
 	lead := c.lower[:quote]
 	rest := c.lower[quote+1:]
-	truncated := p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:])
+	truncated := c.endsInTruncatingComment(p)
+	// p.constant means that the last operand was a constant. p.unclosed means that the last string is left for the
+	// application to close.
+	endsInShortConstant := p.constant && len(rest) <= 9
+	endsInShortString := p.unclosed && len(rest) <= 4
+	extendsList := features.hasAny(featureExtendsList)
 	h := Hit{Form: conclusiveForm(features), At: quote, Delay: p.delay}
 	switch {
 	case h.found():
@@ -156,22 +169,22 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 	case c.lower[quote] == '`':
 	// A logical operator counts together with a comparison, a call, server information, a truncating comment or a short
 	// constant.
-	case features&(featureLogic|featureSymbolicLogic) != 0 &&
-		(features&(featureCompare|featureCall|featureServerInfo) != 0 || truncated || p.constant && len(rest) <= 9):
+	case features.hasAny(featureLogic|featureSymbolicLogic) &&
+		(features.hasAny(featureCompare|featureCall|featureServerInfo) || truncated || endsInShortConstant):
 		h.Form = formCondition
-	case features&featureServerInfo != 0 ||
-		features&featureCall != 0 && (p.unclosed || truncated) && features&featureExtendsList == 0:
+	// Server information counts by itself. A call counts if the value also neutralizes the application's closing quote.
+	case features.hasAny(featureServerInfo),
+		features.hasAny(featureCall) && (p.unclosed || truncated) && !extendsList:
 		h.Form = formCondition
 	case features&featureOrder != 0:
 		h.Form = formOrder
 	// A comparison of constants without a logical operator, as in '='.
-	case features&featureCompare != 0 && p.constant && (truncated || p.unclosed && len(rest) <= 4) &&
+	case features.hasAny(featureCompare) && p.constant && (truncated || endsInShortString) &&
 		!containsAny(lead, " ", "="):
 		h.Form = formCondition
 	// A truncating comment counts after a plain word, or after the value has closed a parenthesis and continued a list.
-	case truncated &&
-		(!containsAny(lead, " ", "=", "(", ":", "{", "[") ||
-			features&featureClosesParen != 0 && features&featureExtendsList != 0):
+	case truncated && !containsAny(lead, " ", "=", "(", ":", "{", "["),
+		truncated && features.hasAny(featureClosesParen) && extendsList:
 		// Real passwords can look like this, and an attacker truncates the statement before the password field.
 		h.Form, h.Doubtful = formCutOff, containsAny(c.Name, "pass", "Pass", "pwd", "Pwd")
 	// A number followed only by quotes, as in 1', probes for an error.
@@ -187,7 +200,16 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 func isTruncatingComment(comment string) bool {
 	text := strings.TrimLeft(comment, "-#/*")
 	rest := strings.Trim(text, " -+\x00\r\n\t*/")
-	return rest == "" || len(rest) <= 8 && comment[0] == '-' && text[0] == ' ' && allOf(rest, isWordByte)
+	if rest == "" {
+		return true
+	}
+	// Dashes and a space may be followed by one short word, as in "-- abcd".
+	return len(rest) <= 8 && comment[0] == '-' && text[0] == ' ' && allOf(rest, isWordByte)
+}
+
+// endsInTruncatingComment reports whether the value that p has parsed ends in a comment that cuts off a statement.
+func (c *Checker) endsInTruncatingComment(p *sqlParser) bool {
+	return p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:])
 }
 
 // checkPartialSQL checks a value that performs an SQL action and then has a syntax error in all dialects that the
@@ -197,8 +219,8 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 	if form.EN == "" {
 		// Without a conclusive feature, require a quote, a logical operator and a final comment.
 		end := strings.TrimRight(c.lower, " -")
-		if truncated := strings.HasPrefix(c.lower[len(end):], "--") || strings.HasSuffix(end, "#"); truncated &&
-			p.features&featureLogic != 0 && c.Marks&Quote != 0 && oneOf(c.lower[from], `'"`) {
+		truncated := strings.HasPrefix(c.lower[len(end):], "--") || strings.HasSuffix(end, "#")
+		if truncated && p.features.hasAny(featureLogic) && c.Marks&Quote != 0 && oneOf(c.lower[from], `'"`) {
 			return Hit{Form: formCondition, At: from}
 		}
 		return Hit{}
@@ -218,7 +240,9 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 // only its fingerprints of queries count.
 func (c *Checker) checkSQLFingerprint() Hit {
 	i := strings.Index(c.lower, "select")
-	if i <= 0 || i > 128 || isLetter(byteAt(c.lower, i+6)) {
+	// The word "select" must come early, but not first.
+	const selectOffsetMax = 128
+	if i <= 0 || i > selectOffsetMax || isLetter(byteAt(c.lower, i+len("select"))) {
 		return Hit{}
 	}
 	is, tokens := libinjection.IsSQLi(c.Text)

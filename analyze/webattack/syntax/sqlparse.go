@@ -176,7 +176,8 @@ func (p *sqlParser) parseSubqueryOrList() bool {
 // parseName parses a column, a table, a function call or a CASE expression.
 func (p *sqlParser) parseName() bool {
 	first := p.text
-	if sqlReserved[first] && (first != "like" || byteAt(p.s, p.pos) != '(') {
+	isLikeCall := first == "like" && byteAt(p.s, p.pos) == '('
+	if sqlReserved[first] && !isLikeCall {
 		return false
 	}
 	if first == "case" {
@@ -186,7 +187,7 @@ func (p *sqlParser) parseName() bool {
 	quoteFollows := byteAt(p.s, p.pos) == '\''
 	p.next()
 	// This is a string with a type or character set prefix, such as n'…' or _utf8'…'.
-	if quoteFollows && (len(first) == 1 && oneOf(first[0], "nxbe") || first[0] == '_') {
+	if quoteFollows && (first[0] == '_' || (len(first) == 1 && oneOf(first[0], "nxbe"))) {
 		p.next()
 		return true
 	}
@@ -203,8 +204,9 @@ func (p *sqlParser) parseName() bool {
 	}
 	qualified := last != first
 	// mysql, master, dual and sys are also ordinary words, so they count only in qualified names.
-	if sqlCatalogs[first] && (qualified || first != "mysql" && first != "master" && first != "dual") ||
-		qualified && first == "sys" {
+	isOrdinaryWord := first == "mysql" || first == "master" || first == "dual"
+	inSysSchema := qualified && first == "sys"
+	if inSysSchema || (sqlCatalogs[first] && (qualified || !isOrdinaryWord)) {
 		p.features |= featureCatalog
 	}
 	if p.kind != '(' {
@@ -224,7 +226,7 @@ func (p *sqlParser) parseName() bool {
 	p.features |= featureLiteral
 	switch {
 	case last == "sleep" && (argument == ")" || qualified): // a method in another language
-	case sqlProbeFuncs[last] || hasAnyPrefix(first, "dbms_", "utl_", "ctxsys", "xp_") || first == "sys" && qualified:
+	case sqlProbeFuncs[last] || hasAnyPrefix(first, "dbms_", "utl_", "ctxsys", "xp_") || inSysSchema:
 		p.features |= featureProbe
 		if strings.HasSuffix(last, "sleep") {
 			p.delay = parseSeconds(argument)
@@ -252,7 +254,10 @@ func (p *sqlParser) parseArguments() bool {
 			return false
 		}
 		// Keywords may separate arguments, as in CAST(x AS t) or SUBSTRING(x FROM 1 FOR 2).
-		if p.accept("order") && p.text != "by" || !p.accept("as", "from", "for", "using", "separator", "by") {
+		if p.accept("order") && p.text != "by" {
+			break
+		}
+		if !p.accept("as", "from", "for", "using", "separator", "by") {
 			break
 		}
 	}
@@ -280,7 +285,8 @@ func (p *sqlParser) parseCase() bool {
 // parseAliasedList parses a list whose items may have aliases.
 func (p *sqlParser) parseAliasedList() bool {
 	for p.parseExpr() {
-		if p.accept("as") || p.kind == tokenWord && !sqlReserved[p.text] && !isJoinModifier(p.text) {
+		// Skip an alias, which either follows AS or is a word that is not a keyword.
+		if p.accept("as") || (p.kind == tokenWord && !sqlReserved[p.text] && !isJoinModifier(p.text)) {
 			p.next()
 		}
 		if !p.accept(",") {
@@ -325,7 +331,8 @@ func (p *sqlParser) parseClauses() bool {
 			}
 			ok = p.parseExpr()
 		case p.accept("order", "group"):
-			if ok = p.accept("by"); ok && (p.kind == tokenNumber || word == "group") {
+			ok = p.accept("by")
+			if ok && (p.kind == tokenNumber || word == "group") {
 				p.features |= featureOrder
 			}
 			ok = ok && p.parseList()
@@ -333,7 +340,7 @@ func (p *sqlParser) parseClauses() bool {
 			ok = p.parseList()
 		case p.accept("asc", "desc"):
 		case p.accept("for"):
-			ok = p.accept("update") || p.accept("xml") && p.parseExpr()
+			ok = p.accept("update") || (p.accept("xml") && p.parseExpr())
 		case p.accept("union", "intersect", "except", "minus"):
 			ok = p.parseUnion()
 		case p.accept("into"):
@@ -342,7 +349,8 @@ func (p *sqlParser) parseClauses() bool {
 			}
 			ok = p.parseList()
 		case p.accept("procedure"):
-			if ok = p.text == "analyse" && p.parseOperand(); ok {
+			ok = p.text == "analyse" && p.parseOperand()
+			if ok {
 				p.features |= featureProbe
 			}
 		case word == "waitfor":
@@ -367,11 +375,16 @@ func (p *sqlParser) parseUnion() bool {
 	p.features &^= featureLiteral
 	p.next()
 	p.accept("all", "distinct")
-	if p.accept("top") && !p.parseOperand() || !p.parseAliasedList() {
+	if p.accept("top") && !p.parseOperand() {
+		return false
+	}
+	if !p.parseAliasedList() {
 		return false
 	}
 	// Require more than bare words, because "the credit union select plan" is plain English.
-	if p.features&featureLiteral != 0 || hadLiteral != 0 && p.text == "from" || p.trailingComment > 0 {
+	selectsLiteral := p.features&featureLiteral != 0
+	hasLiteralAndFrom := hadLiteral != 0 && p.text == "from"
+	if selectsLiteral || hasLiteralAndFrom || p.trailingComment > 0 {
 		p.features |= featureUnion
 	}
 	return true
@@ -379,11 +392,15 @@ func (p *sqlParser) parseUnion() bool {
 
 func (p *sqlParser) parseWaitfor() bool {
 	p.next()
-	if !p.accept("delay", "time") || p.kind != tokenString && p.kind != tokenVariable {
+	if !p.accept("delay", "time") {
 		return false
 	}
-	clock := strings.Trim(p.text, `'"`)
-	p.features, p.delay = p.features|featureProbe, parseSeconds(clock[strings.LastIndexByte(clock, ':')+1:])
+	if p.kind != tokenString && p.kind != tokenVariable {
+		return false
+	}
+	clock := strings.Trim(p.text, `'"`) // hours:minutes:seconds
+	p.features |= featureProbe
+	p.delay = parseSeconds(clock[strings.LastIndexByte(clock, ':')+1:])
 	p.next()
 	return true
 }
@@ -393,6 +410,7 @@ func (p *sqlParser) parseStatement() bool {
 	verb, ok := p.text, false
 	switch verb {
 	case "select":
+		// The query itself must have more than bare words, so featureLiteral is cleared while it is parsed.
 		hadLiteral := p.features & featureLiteral
 		p.features &^= featureLiteral
 		ok = p.parseSelect() && (p.features&featureLiteral != 0 || p.trailingComment > 0)
@@ -418,14 +436,18 @@ func (p *sqlParser) parseStatement() bool {
 	case "declare", "set":
 		ok = p.kind == tokenVariable || object == "global"
 	case "exec", "execute", "call", "begin":
+		// The statement must call a system procedure, or run SQL from a variable or a string.
 		if containsAny(window(p.s, p.pos-len(object), 48), "xp_", "sp_", "dbms_", "utl_") {
 			p.features |= featureProbe
 		}
-		ok = p.features&featureProbe != 0 ||
-			verb != "begin" && (p.kind == '(' && len(p.s) > p.pos && oneOf(p.s[p.pos], "@'") || p.kind == tokenVariable)
+		ok = p.features&featureProbe != 0
+		if !ok && verb != "begin" {
+			opensDynamicSQL := p.kind == '(' && len(p.s) > p.pos && oneOf(p.s[p.pos], "@'")
+			ok = opensDynamicSQL || p.kind == tokenVariable
+		}
 	case "copy":
-		if ok = p.parseOperand() && p.accept("to", "from") &&
-			(p.kind == tokenString || p.text == "program"); p.text == "program" {
+		ok = p.parseOperand() && p.accept("to", "from") && (p.kind == tokenString || p.text == "program")
+		if p.text == "program" {
 			p.features |= featureProbe
 		}
 	case "shutdown":
@@ -477,8 +499,11 @@ func (p *sqlParser) parseTail() bool {
 			}
 			p.features |= featureStacked
 		default:
-			if !p.parseOperators() || !p.parseClauses() || p.pos == from && p.kind != tokenEnd {
+			if !p.parseOperators() || !p.parseClauses() {
 				return false
+			}
+			if p.pos == from && p.kind != tokenEnd {
+				return false // nothing was consumed, so the token is not valid here
 			}
 		}
 	}

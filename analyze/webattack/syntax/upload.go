@@ -36,14 +36,16 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 		c.reset(Value{Text: content, Place: Body})
 	}
 	h = Hit{Class: Upload, At: max(tag, 0)}
+	hasCode := tag >= 0
 	switch {
-	case tag >= 0 && isWebShell(c.lower[tag:]) && (!text || !IsProse(c.lower[:tag])):
+	// A web shell counts in any file, unless a text file quotes it after some prose.
+	case hasCode && isWebShell(c.lower[tag:]) && (!text || !IsProse(c.lower[:tag])):
 		h.Form = formShellContent
-	case hidden || double && tag >= 0:
+	case hidden, double && hasCode:
 		h.Form = formHiddenType
-	case script || ambiguous && tag >= 0:
+	case script, ambiguous && hasCode:
 		h.Form = formScriptFile
-	case image && tag >= 0 &&
+	case image && hasCode &&
 		(strings.HasPrefix(c.lower[tag:], "<?php") || strings.HasPrefix(c.lower[tag:], "<%@ page")):
 		h.Form = formHiddenScript
 	case config &&

@@ -45,8 +45,10 @@ const (
 )
 
 func (t scriptThreshold) isMetBy(script string) bool {
-	return t == anyScript || indexAny(script, stealingMarkers) >= 0 ||
-		t == hostileScript && indexAny(script, probingMarkers) >= 0
+	if t == anyScript || indexAny(script, stealingMarkers) >= 0 {
+		return true
+	}
+	return t == hostileScript && indexAny(script, probingMarkers) >= 0
 }
 
 // checkXSS detects cross-site scripting: dangerous elements, script URLs, bare scripts, and values that break out of a
@@ -64,9 +66,11 @@ func (c *Checker) checkXSS() Hit {
 	if c.Place == Markup {
 		return Hit{}
 	}
-	if script, is := parseScriptURL(c.lower); is && c.Marks&Colon != 0 &&
-		(hostileScript.isMetBy(script) || c.Place == Query && containsAny(script, "=", "//")) {
-		return Hit{Form: formScriptURL}
+	// The whole value is a script URL. In a query string, an assignment or "//" in the script is enough.
+	if script, isScriptURL := parseScriptURL(c.lower); isScriptURL && c.Marks&Colon != 0 {
+		if hostileScript.isMetBy(script) || (c.Place == Query && containsAny(script, "=", "//")) {
+			return Hit{Form: formScriptURL}
+		}
 	}
 	if c.Marks&(Paren|Quote) == 0 {
 		return Hit{}
@@ -93,16 +97,22 @@ func (c *Checker) checkXSSInProse(first Hit) Hit {
 	text := c.maskCodeSamples()
 	h := c.checkElements(text, stealingScript)
 	// A stealing script counts in a long text, if no prose follows it, or if "//" (as in a URL) is near.
-	if h.found() && (len(text) > 2000 || proseScore(text[h.At:]) == 0 || containsAny(window(text, h.At, 300), "//")) {
+	const shortTextBytes, longTextBytes, nearbyBytes = 400, 2000, 300
+	if h.found() && (len(text) > longTextBytes || proseScore(text[h.At:]) == 0 ||
+		containsAny(window(text, h.At, nearbyBytes), "//")) {
 		h.Class = XSS
 		return h
 	}
 	prefix := strings.TrimSpace(text[:first.At])
 	// The original hit counts in a short text without code samples if it is the first tag, no prose follows it, and no
 	// colon introduces it.
-	if text == c.lower && len(text) < 400 && byteAt(text, first.At) == '<' && proseScore(text[first.At:]) == 0 &&
-		!strings.Contains(prefix, "<") &&
-		!strings.HasSuffix(prefix, ":") && !strings.HasSuffix(prefix, "：") {
+	hasCodeSamples := text != c.lower
+	if hasCodeSamples || len(text) >= shortTextBytes {
+		return Hit{}
+	}
+	isFirstTag := byteAt(text, first.At) == '<' && !strings.Contains(prefix, "<")
+	followsColon := strings.HasSuffix(prefix, ":") || strings.HasSuffix(prefix, "：")
+	if isFirstTag && !followsColon && proseScore(text[first.At:]) == 0 {
 		first.Doubtful = false
 		return first
 	}
@@ -124,7 +134,9 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 		name := s[i+1 : end]
 		name = name[strings.LastIndexByte(name, ':')+1:]
 		form, next, attributes := c.checkAttributes(s, end, threshold)
+		mayBeLegitimate := c.Place == Body || name == "svg" || name == "math"
 		switch {
+		// An attribute is already dangerous.
 		case form.EN != "":
 		case name == "script":
 			body, _, _ := strings.Cut(window(s, next, 1000), "</script")
@@ -134,15 +146,17 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 		// A request body may legitimately embed content, and svg and math are common, so these count only if the value
 		// first closes the enclosing tag.
 		case threshold == anyScript && loaderElements[name] && attributes > 0 &&
-			(c.Place != Body && name != "svg" && name != "math" || closesEnclosingTag(s[:i])):
-			if is := libinjection.IsXSS(s[i:next]); is || name == "form" {
+			(!mayBeLegitimate || closesEnclosingTag(s[:i])):
+			if libinjection.IsXSS(s[i:next]) || name == "form" {
 				form = formElement
 			}
 		case threshold == anyScript && i == 0 && redirectsOrImports(name, s[end:next], s[next:], attributes):
 			form = formElement
 		}
 		if form.EN != "" {
-			return Hit{Form: form, At: i, Expect: strings.Clone(window(c.Text, i, min(max(next-i, 24), 80)))}
+			// A vulnerable server echoes the tag, so expect between 24 and 80 bytes from its start.
+			echoBytes := min(max(next-i, 24), 80)
+			return Hit{Form: form, At: i, Expect: strings.Clone(window(c.Text, i, echoBytes))}
 		}
 		// Search inside a tag that contains "<", because an unclosed quote would hide the tags that follow.
 		i = end - 1
@@ -265,11 +279,13 @@ func parseScriptURL(url string) (script string, is bool) {
 					// VBScript's msgbox is the equivalent of alert, which is the marker that callers test for.
 					return "alert(", true
 				}
-				// The URL must run something, and must be neither void(0) nor a sentence that begins with "JavaScript:
-				// ".
-				return script, containsAny(script, "(", "`", "=") &&
-					(!strings.HasPrefix(script, "void") || len(script) > 10) &&
-					(byteAt(script, 0) != ' ' || proseScore(script) == 0)
+				// The URL must run something, and must be neither void(0) nor a sentence about JavaScript.
+				isVoid := strings.HasPrefix(script, "void") && len(script) <= 10
+				if isVoid || !containsAny(script, "(", "`", "=") {
+					return script, false
+				}
+				isSentence := byteAt(script, 0) == ' ' && proseScore(script) > 0
+				return script, !isSentence
 			case "data":
 				if hasAnyPrefix(script, "text/html;base64", "text/javascript", "application/javascript",
 					"application/x-javascript") {
@@ -298,20 +314,28 @@ func (c *Checker) checkTagBreakout() Hit {
 		return Hit{}
 	}
 	s = s[:skipWhile(s, 0, func(c byte) bool { return c != '<' })]
-	for i, tries := 1, 0; i < len(s) && tries < 16; i++ {
-		if s[i] != 'o' || byteAt(s, i+1) != 'n' || !isBlank(s[i-1]) && !oneOf(s[i-1], "\"'`/") {
+	const triesMax, handlerNameBytesMin = 16, 5
+	for i, tries := 1, 0; i < len(s) && tries < triesMax; i++ {
+		// Look for an attribute whose name begins with "on", after white space, a quote or a slash.
+		if s[i] != 'o' || byteAt(s, i+1) != 'n' {
+			continue
+		}
+		if !isBlank(s[i-1]) && !oneOf(s[i-1], "\"'`/") {
 			continue
 		}
 		end := skipWhile(s, i, isLetter)
 		equals := skipWhile(s, end, isBlank)
-		if end-i < 5 || byteAt(s, equals) != '=' {
+		if end-i < handlerNameBytesMin || byteAt(s, equals) != '=' {
 			continue
 		}
 		tries++
 		value, _ := attributeValue(c.lower, equals+1)
-		if containsAny(value, "(", "`", "=") && (strings.ContainsAny(s[:i], `"'`) || hostileScript.isMetBy(value)) &&
-			// libinjection confirms that the name is a real event handler.
-			libinjection.IsXSS("<a "+s[i:end]+"=x>") {
+		if !containsAny(value, "(", "`", "=") {
+			continue // the handler runs nothing
+		}
+		followsQuote := strings.ContainsAny(s[:i], `"'`)
+		// libinjection confirms that the name is a real event handler.
+		if (followsQuote || hostileScript.isMetBy(value)) && libinjection.IsXSS("<a "+s[i:end]+"=x>") {
 			return Hit{Form: formHandler, At: i, Expect: strings.Clone(window(c.Text, max(0, i-2), 60))}
 		}
 	}
@@ -326,7 +350,8 @@ func (c *Checker) checkScriptBreakout() Hit {
 	// be joined to the call by an operator or separator.
 	for _, from := range [...]int{0, quote + 1, skipWhile(s, 0, isWordByte)} {
 		i := skipWhile(s, from, func(c byte) bool { return isBlank(c) || oneOf(c, `'");}]-+*/|&,^%<>=?:(\{$`) })
-		if from > 0 && !strings.ContainsAny(s[from:i], ";-+*/|&,^%?") || i == len(s) {
+		isJoined := from == 0 || strings.ContainsAny(s[from:i], ";-+*/|&,^%?")
+		if !isJoined || i == len(s) {
 			continue
 		}
 		end := skipWhile(s, i, func(c byte) bool { return isWordByte(c) || c == '.' })
@@ -336,23 +361,7 @@ func (c *Checker) checkScriptBreakout() Hit {
 		if byteAt(s, end) == ')' && byteAt(s, i-1) == '(' { // (alert)(1)
 			end++
 		}
-		// A case that does not continue is a hit.
-		switch next := byteAt(s, end); {
-		case next == '[' && breaksOutOfString &&
-			(path == "top" || path == "window" || path == "self" || path == "this"):
-		case next == '=' && breaksOutOfString && (name == "location" || path == "location.href" || name == "onerror"):
-		case next != '(' && next != '`' || !payloadFuncs[name] || len(s) < end+2:
-			continue
-		case name == "alert" || name == "prompt" || name == "confirm":
-			if !breaksOutOfString && !isDigit(s[end+1]) && !oneOf(s[end+1], `'"/`) &&
-				!strings.HasPrefix(s[end+1:], "document.") {
-				continue
-			}
-		case !breaksOutOfString &&
-			(name != "eval" && name != "fetch" ||
-				!containsAny(s[end:], "atob(", ".cookie", "fromcharcode", "location.hash")):
-			continue
-		case name == "function" || name == "print" || name == "log" && path != "console.log":
+		if !isScriptPayload(path, name, s[end:], breaksOutOfString) {
 			continue
 		}
 		return Hit{
@@ -365,6 +374,36 @@ func (c *Checker) checkScriptBreakout() Hit {
 	return Hit{}
 }
 
+// isScriptPayload reports whether a dotted path, followed by the text rest, is a call or an assignment that attacks
+// use. name is the last element of path. More forms count if the value has first broken out of a quoted string.
+func isScriptPayload(path, name, rest string, breaksOutOfString bool) bool {
+	next := byteAt(rest, 0)
+	isCall := next == '(' || next == '`'
+	switch {
+	// A property of the global object is reached by a computed name, as in top['alert'].
+	case next == '[':
+		return breaksOutOfString && (path == "top" || path == "window" || path == "self" || path == "this")
+	case next == '=':
+		return breaksOutOfString && (name == "location" || path == "location.href" || name == "onerror")
+	case !isCall || !payloadFuncs[name] || len(rest) < 2:
+		return false
+	// These names are also ordinary words, so without a breakout they need a typical argument.
+	case name == "alert" || name == "prompt" || name == "confirm":
+		argument := rest[1:]
+		return breaksOutOfString || isDigit(argument[0]) || oneOf(argument[0], `'"/`) ||
+			strings.HasPrefix(argument, "document.")
+	// Without a breakout, only eval and fetch count, and only with an argument that decodes or steals something.
+	case !breaksOutOfString:
+		return (name == "eval" || name == "fetch") &&
+			containsAny(rest, "atob(", ".cookie", "fromcharcode", "location.hash")
+	case name == "log":
+		return path == "console.log"
+	}
+	return name != "function" && name != "print"
+}
+
+// expectedBreakoutEcho returns the text that a vulnerable server would echo, starting at the quote. It returns "" if
+// the value does not break out of a string.
 func (c *Checker) expectedBreakoutEcho(breaksOutOfString bool, quote int) string {
 	if !breaksOutOfString {
 		return ""

@@ -14,7 +14,9 @@ var (
 // checkXXE detects XML attacks: external entities and DTDs, XInclude, XSLT that reads files, UTF-7 markup and nested
 // entity expansion.
 func (c *Checker) checkXXE() Hit {
-	s, nested := c.lower, 0
+	s := c.lower
+	nested := 0 // entities whose definitions refer to many other entities
+	// In UTF-7, the encoded form of an ASCII character begins with "+A".
 	if strings.HasPrefix(s, "<?xml") && strings.Contains(window(s, 0, 64), "utf-7") && strings.Contains(s, "+a") {
 		return Hit{Form: formUTF7}
 	}
@@ -29,10 +31,12 @@ func (c *Checker) checkXXE() Hit {
 		}
 		i += n
 		if byteAt(s, i+1) != '!' {
-			if name := s[i+1 : skipWhile(s, i+1, isWordByte)]; strings.HasPrefix(s[i+1+len(name):], ":include") {
+			// An element such as <xi:include> counts if its target begins like a URL, an absolute path or "../".
+			prefixEnd := skipWhile(s, i+1, isWordByte)
+			if strings.HasPrefix(s[prefixEnd:], ":include") {
 				tag, _, _ := strings.Cut(window(s, i, 400), ">")
-				if _, target, has := strings.Cut(tag,
-					"href="); has && containsAny(window(target, 0, 10), ":/", `"/`, "'/", "../") {
+				_, target, hasTarget := strings.Cut(tag, "href=")
+				if hasTarget && containsAny(window(target, 0, 10), ":/", `"/`, "'/", "../") {
 					return Hit{Form: formInclude, At: i}
 				}
 			}
@@ -43,15 +47,20 @@ func (c *Checker) checkXXE() Hit {
 			continue
 		}
 		// Skip the keyword, an optional % and the declared name, so that rest is the definition.
-		from := skipWhile(s, skipWhile(s, i+2, isLetter), func(c byte) bool { return isBlank(c) || c == '%' })
-		from = skipWhile(s,
-			skipWhile(s, from, func(c byte) bool { return !isBlank(c) && c != '>' && c != '[' && c != '<' }), isBlank)
+		from := skipWhile(s, i+len("<!"), isLetter)
+		from = skipWhile(s, from, func(c byte) bool { return isBlank(c) || c == '%' })
+		from = skipWhile(s, from, func(c byte) bool { return !isBlank(c) && c != '>' && c != '[' && c != '<' })
+		from = skipWhile(s, from, isBlank)
 		rest, _, _ := strings.Cut(window(s, from, 600), ">")
-		switch external := hasAnyPrefix(rest, "system", "public") && strings.ContainsAny(rest, `"'`); {
-		case entity && (external || containsAny(rest, "!entity") && containsAny(rest, "system", "public")):
+		external := hasAnyPrefix(rest, "system", "public") && strings.ContainsAny(rest, `"'`)
+		switch {
+		// The entity is external, or its value declares another entity that is.
+		case entity && external,
+			entity && containsAny(rest, "!entity") && containsAny(rest, "system", "public"):
 			return Hit{Form: formEntity, At: i}
 		case external && isUnpublishedDTD(rest):
 			return Hit{Form: formDTD, At: i}
+			// Two entities that each refer to more than four others suggest an exponential expansion.
 		case entity && strings.Count(rest, "&") > 4 && !strings.Contains(rest, "&#"):
 			nested++
 			if nested == 2 {
@@ -73,7 +82,8 @@ func isUnpublishedDTD(identifier string) bool {
 	url = strings.TrimPrefix(url[:skipWhile(url, 0, func(c byte) bool { return c != '"' && c != '\'' })], "/")
 	host, path, _ := strings.Cut(url, "/")
 	// A SYSTEM identifier, unlike a PUBLIC one, must also have a directory in its path.
-	published := strings.HasSuffix(path, ".dtd") && host != "" && !isDigit(host[0]) && !strings.Contains(host, ":") &&
-		(identifier[0] == 'p' || strings.Contains(path, "/"))
+	isPublicID := identifier[0] == 'p' // otherwise it begins with "system"
+	isNamedHost := host != "" && !isDigit(host[0]) && !strings.Contains(host, ":")
+	published := strings.HasSuffix(path, ".dtd") && isNamedHost && (isPublicID || strings.Contains(path, "/"))
 	return !published && !strings.HasSuffix(host, "w3.org")
 }

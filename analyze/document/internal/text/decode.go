@@ -101,7 +101,7 @@ func utf16Order(raw []byte) (order unicode.Endianness, ok bool) {
 	if len(raw)%2 != 0 || bytes.IndexByte(sample, 0) < 0 {
 		return order, false
 	}
-	isASCII := func(b byte) bool { return b == '\t' || b == '\n' || b == '\r' || b >= ' ' && b < 0x7f }
+	isASCII := func(b byte) bool { return b == '\t' || b == '\n' || b == '\r' || (b >= ' ' && b < 0x7f) }
 	little, big := 0, 0
 	for i := 0; i < len(sample); i += 2 {
 		switch a, b := sample[i], sample[i+1]; {
@@ -119,7 +119,9 @@ func utf16Order(raw []byte) (order unicode.Endianness, ok bool) {
 		order = unicode.LittleEndian
 	}
 	// At least 5% of the code units must be ASCII in one byte order, and more than twice as many as in the other.
-	return order, 20*max(little, big) >= len(sample)/2 && max(little, big) > 2*min(little, big)+1
+	codeUnits := len(sample) / 2
+	majority, minority := max(little, big), min(little, big)
+	return order, 20*majority >= codeUnits && majority > 2*minority+1
 }
 
 // isGBKValidAsUTF8 recognises the few Chinese characters whose GBK bytes are also valid UTF-8, such as 郑伟. As UTF-8
@@ -136,7 +138,9 @@ func isGBKValidAsUTF8(raw []byte) bool {
 			return false
 		}
 		// These ranges cover mainly phonetic letters, extended Cyrillic, Armenian and Hebrew.
-		rare = rare || r >= 0x220 && r < 0x2c0 || r >= 0x460 && r < 0x600
+		if (r >= 0x220 && r < 0x2c0) || (r >= 0x460 && r < 0x600) {
+			rare = true
+		}
 	}
 	return rare
 }
@@ -152,10 +156,13 @@ func isDamagedUTF8(raw []byte) bool {
 		case size >= 3:
 			score++
 		case r != utf8.RuneError:
+			// A valid character of one or two bytes is no evidence either way.
 		case i+3 < len(raw) && isDigit(raw[i+1]) && raw[i+2] > 0x80 && isDigit(raw[i+3]):
 			// a character of four bytes in GB 18030
-			score, size = score-2, 4
+			score -= 2
+			size = 4
 		case i > 0 && raw[i-1] >= 0x80, i+1 < len(raw) && raw[i+1] >= 0x80:
+			// The invalid byte is next to another non-ASCII byte.
 			score -= 2
 		default:
 			score++

@@ -104,7 +104,8 @@ func Table(seed uint64, rows [][]string, o Options) (file []byte, form string) {
 
 // respell rewrites headings and cells in place, in ways that keep their meaning.
 func (w *writer) respell(rows [][]string, o Options) {
-	translate, mark := len(o.Fields) > 0 && w.chance(3, "other language"), w.chance(4, "marked headings")
+	translate := len(o.Fields) > 0 && w.chance(3, "other language")
+	mark := w.chance(4, "marked headings")
 	for i, heading := range rows[0] {
 		for _, f := range o.Fields {
 			if translate && heading == f.Name && f.ZH != "" {
@@ -117,9 +118,10 @@ func (w *writer) respell(rows [][]string, o Options) {
 			rows[0][i] += []string{"*", "（必填）", " ", "\u3000"}[w.IntN(4)]
 		}
 	}
-	fullWidthCells, invisibleMarks := len(o.Folded) > 0 && w.chance(4, "full-width"),
-		len(o.Folded) > 0 && w.chance(4, "invisible marks")
-	dates, padded := len(o.Dates) > 0 && w.chance(2, "other dates"), w.chance(4, "padded cells")
+	fullWidthCells := len(o.Folded) > 0 && w.chance(4, "full-width")
+	invisibleMarks := len(o.Folded) > 0 && w.chance(4, "invisible marks")
+	dates := len(o.Dates) > 0 && w.chance(2, "other dates")
+	padded := w.chance(4, "padded cells")
 	for _, row := range rows[1:] {
 		for i, cell := range row {
 			if day, err := time.Parse(time.DateOnly, cell); err == nil && dates && slices.Contains(o.Dates, i) {
@@ -175,7 +177,8 @@ func (w *writer) csv(rows [][]string) string {
 	quoteAll := w.chance(4, "all quoted")
 	width := 0
 	if w.chance(2, "rows of one width") {
-		width = len(slices.MaxFunc(rows, func(a, b []string) int { return len(a) - len(b) })) + w.IntN(2)
+		widest := slices.MaxFunc(rows, func(a, b []string) int { return len(a) - len(b) })
+		width = len(widest) + w.IntN(2) // sometimes with an empty last column
 	}
 	var b strings.Builder
 	for _, row := range rows {
@@ -201,7 +204,8 @@ func (w *writer) workbook(rows [][]string) []byte {
 	}
 	merge := w.chance(2, "merged cells")
 	typed := w.chance(2, "numbers and dates")
-	dateStyle := must(f.NewStyle(&excelize.Style{NumFmt: 14}))
+	const builtInDateFormat = 14
+	dateStyle := must(f.NewStyle(&excelize.Style{NumFmt: builtInDateFormat}))
 	for n, part := range parts {
 		sheet := "Sheet" + strconv.Itoa(n+1)
 		must(f.NewSheet(sheet))
