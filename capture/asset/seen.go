@@ -132,8 +132,10 @@ func DecodeSeen(b []byte) (*Seen, error) {
 	}
 	s := NewSeen(time.Unix(0, int64(binary.BigEndian.Uint64(b[len(seenMagic):]))))
 	for b = b[headerSize:]; len(b) > 0; b = b[entrySize:] {
-		s.addresses[netip.AddrFrom16([16]byte(b)).Unmap()] = &seenRange{
-			int64(binary.BigEndian.Uint64(b[16:])), int64(binary.BigEndian.Uint64(b[24:])),
+		address := netip.AddrFrom16([16]byte(b)).Unmap()
+		s.addresses[address] = &seenRange{
+			first: int64(binary.BigEndian.Uint64(b[16:])),
+			last:  int64(binary.BigEndian.Uint64(b[24:])),
 		}
 	}
 	return s, nil

@@ -54,15 +54,23 @@ func Parse(file, text string) (*Table, error) {
 		}
 		var network netip.Prefix
 		var a Asset
-		for at := 0; ; {
+		at := 0
+		for {
+			// Skip white space.
 			at += len(line[at:]) - len(strings.TrimLeft(line[at:], " \t\r\n"))
 			if at == len(line) || line[at] == '#' {
 				break
 			}
 			// A word ends at the first white space outside quotes.
 			end := at
-			for quoted := false; end < len(line) && (quoted || strings.IndexByte(" \t\r\n", line[end]) < 0); end++ {
-				quoted = quoted != (line[end] == '"')
+			quoted := false
+			for ; end < len(line); end++ {
+				if !quoted && strings.IndexByte(" \t\r\n", line[end]) >= 0 {
+					break
+				}
+				if line[end] == '"' {
+					quoted = !quoted
+				}
 			}
 			word := line[at:end]
 			if !network.IsValid() {
@@ -151,10 +159,13 @@ type endpointFields struct{ ip, name, unit, owner, seen event.Name }
 
 func endpoints() [2]endpointFields {
 	return [2]endpointFields{
-		{event.SourceIP, event.SourceAsset, event.SourceUnit, event.SourceOwner, event.SourceFirstSeen},
 		{
-			event.DestinationIP, event.DestinationAsset,
-			event.DestinationUnit, event.DestinationOwner, event.DestinationFirstSeen,
+			ip: event.SourceIP, name: event.SourceAsset,
+			unit: event.SourceUnit, owner: event.SourceOwner, seen: event.SourceFirstSeen,
+		},
+		{
+			ip: event.DestinationIP, name: event.DestinationAsset,
+			unit: event.DestinationUnit, owner: event.DestinationOwner, seen: event.DestinationFirstSeen,
 		},
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"strconv"
+	"strings"
 
 	"fengsui/capture/jsontext"
 	"fengsui/capture/proto/dns"
@@ -14,6 +15,15 @@ import (
 const (
 	typeHINFO = 13
 	typeSSHFP = 44
+	typeIXFR  = 251
+	typeAXFR  = 252
+)
+
+const (
+	// optionHeaderBytes is the size of the code and the length that precede an option's data in an OPT record.
+	optionHeaderBytes = 4
+	// sshfpHeaderBytes is the size of the algorithm and the type that precede the fingerprint in an SSHFP record.
+	sshfpHeaderBytes = 2
 )
 
 // appendDNS appends the dns object, version 3 of the format.
@@ -74,14 +84,15 @@ func appendQuestions(b []byte, list []dns.Question) []byte {
 // appendType appends a record type's name, or its number if Suricata has no name for it.
 func appendType(b []byte, t uint16) []byte {
 	switch t {
-	case 251, 252: // zone transfers (IXFR, AXFR)
+	case typeIXFR, typeAXFR: // package dns has names for zone transfers, but Suricata has none
 		b = append(b, '"')
 		b = strconv.AppendUint(b, uint64(t), 10)
 		return append(b, '"')
 	}
 	name := dns.TypeName(t)
-	if len(name) > 4 && name[:4] == "TYPE" {
-		name = name[4:]
+	// TypeName returns "TYPE" and the number for an unknown type.
+	if number, ok := strings.CutPrefix(name, "TYPE"); ok && number != "" {
+		name = number
 	}
 	return jsontext.WireText(b, name)
 }
@@ -96,11 +107,13 @@ func appendRecords(b []byte, key string, list []dns.Record) []byte {
 	written := 0
 	for i := range list {
 		r := &list[i]
-		if r.Type == dns.TypeOPT && len(r.Raw) < 4 { // no options; only advertises the sender's capabilities
+		if r.Type == dns.TypeOPT && len(r.Raw) < optionHeaderBytes {
+			// An OPT record without options only advertises the sender's capabilities.
 			continue
 		}
 		// This loop runs once for each string of a TXT record, and only once for any other record.
-		for rest := r.Raw; ; {
+		rest := r.Raw
+		for {
 			written++
 			if written > 1 {
 				b = append(b, ',')
@@ -110,13 +123,14 @@ func appendRecords(b []byte, key string, list []dns.Record) []byte {
 			b = append(b, `,"rrtype":`...)
 			b = appendType(b, r.Type)
 			b = appendUint(b, "ttl", uint64(r.TTL))
-			switch key, ok := dataKey(r); {
+			dataName, hasData := dataKey(r)
+			switch {
 			case r.Type == dns.TypeTXT: // one list element per string, as in Suricata
 				var text []byte
 				text, rest = nextString(rest)
 				b = jsontext.WireText(appendKey(b, "rdata"), text)
-			case ok:
-				b = appendData(appendKey(b, key), r)
+			case hasData:
+				b = appendData(appendKey(b, dataName), r)
 			}
 			b = append(b, '}')
 			if r.Type != dns.TypeTXT || len(rest) == 0 {
@@ -149,9 +163,9 @@ func dataKey(r *dns.Record) (key string, ok bool) {
 	case dns.TypeSRV:
 		return "srv", true
 	case typeSSHFP:
-		return "sshfp", len(r.Raw) > 2
+		return "sshfp", len(r.Raw) > sshfpHeaderBytes
 	case dns.TypeOPT:
-		return "opt", len(r.Raw) >= 4
+		return "opt", len(r.Raw) >= optionHeaderBytes
 	}
 	return "", false
 }
@@ -171,7 +185,7 @@ func appendData(b []byte, r *dns.Record) []byte {
 		return appendParts(b, r.Data, srvParts[:])
 	case typeSSHFP:
 		b = append(b, `{"fingerprint":"`...)
-		for i, c := range r.Raw[2:] {
+		for i, c := range r.Raw[sshfpHeaderBytes:] {
 			if i > 0 {
 				b = append(b, ':')
 			}
@@ -197,15 +211,20 @@ type dataPart struct {
 // Read-only.
 var (
 	soaParts = [...]dataPart{
-		{"mname", false},
-		{"rname", false},
-		{"serial", true},
-		{"refresh", true},
-		{"retry", true},
-		{"expire", true},
-		{"minimum", true},
+		{name: "mname"},
+		{name: "rname"},
+		{name: "serial", numeric: true},
+		{name: "refresh", numeric: true},
+		{name: "retry", numeric: true},
+		{name: "expire", numeric: true},
+		{name: "minimum", numeric: true},
 	}
-	srvParts = [...]dataPart{{"priority", true}, {"weight", true}, {"port", true}, {"name", false}}
+	srvParts = [...]dataPart{
+		{name: "priority", numeric: true},
+		{name: "weight", numeric: true},
+		{name: "port", numeric: true},
+		{name: "name"},
+	}
 )
 
 // appendParts appends the space-separated parts of data as an object.
@@ -229,9 +248,10 @@ func appendParts(b, data []byte, parts []dataPart) []byte {
 // appendOptions appends the options of an OPT record (RFC 6891 6.1.2).
 func appendOptions(b, raw []byte) []byte {
 	b = append(b, '[')
-	for n := 0; len(raw) >= 4; n++ {
+	for n := 0; len(raw) >= optionHeaderBytes; n++ {
 		size := int(binary.BigEndian.Uint16(raw[2:]))
-		if len(raw) < 4+size {
+		end := optionHeaderBytes + size
+		if len(raw) < end {
 			break
 		}
 		if n > 0 {
@@ -240,9 +260,9 @@ func appendOptions(b, raw []byte) []byte {
 		b = append(b, `{"code":`...)
 		b = strconv.AppendUint(b, uint64(binary.BigEndian.Uint16(raw)), 10)
 		b = append(b, `,"data":"`...)
-		b = hex.AppendEncode(b, raw[4:4+size])
+		b = hex.AppendEncode(b, raw[optionHeaderBytes:end])
 		b = append(b, '"', '}')
-		raw = raw[4+size:]
+		raw = raw[end:]
 	}
 	return append(b, ']')
 }

@@ -59,7 +59,10 @@ func (l *Logger) writeFlow(f *flow.Flow) {
 
 // appendAppProto appends the application protocol. It writes "failed" only if the flow had payload.
 func appendAppProto(b []byte, f *flow.Flow) []byte {
-	if f.App == flow.AppUnknown || f.App == flow.AppFailed && f.Count[0].Payload+f.Count[1].Payload == 0 {
+	if f.App == flow.AppUnknown {
+		return b
+	}
+	if f.App == flow.AppFailed && f.Count[flow.ToServer].Payload+f.Count[flow.ToClient].Payload == 0 {
 		return b
 	}
 	return appendString(b, "app_proto", f.App.String())

@@ -21,11 +21,13 @@ type flowHeader struct {
 // eveFlowID returns the flow_id of a flow. It is below 2^52, so that JSON readers that use floating point keep it
 // exact.
 func eveFlowID(f *flow.Flow) uint64 {
-	x := uint64(f.First.UnixNano()) ^ f.ID<<40 ^ f.ID*0x9e3779b97f4a7c15
+	// Hash the flow's start time and ID. The multipliers are those of SplitMix64.
+	x := uint64(f.First.UnixNano()) ^ (f.ID << 40) ^ (f.ID * 0x9e3779b97f4a7c15)
 	x ^= x >> 31
 	x *= 0xbf58476d1ce4e5b9
 	x ^= x >> 29
-	return x&(1<<52-1) | 1
+	const low52Bits = 1<<52 - 1
+	return (x & low52Bits) | 1 // never zero
 }
 
 // cachedHeader returns the header of a flow, and rebuilds it if the cache slot holds another flow.
@@ -56,7 +58,8 @@ func (l *Logger) cachedHeader(f *flow.Flow) *flowHeader {
 		}
 		h.endpoints[dir] = b
 	}
-	h.community = f.AppendCommunityID(h.community[:0], 0)
+	const communityIDSeed = 0
+	h.community = f.AppendCommunityID(h.community[:0], communityIDSeed)
 	return h
 }
 

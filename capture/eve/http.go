@@ -45,7 +45,11 @@ func appendHTTP(b []byte, t *http.Transaction) []byte {
 // hostPort returns the port in a Host header, or 0 if there is none.
 func hostPort(host []byte) uint64 {
 	at := bytes.LastIndexByte(host, ':')
-	if at < 0 || bytes.IndexByte(host[at:], ']') >= 0 || len(host)-at > 6 {
+	if at < 0 {
+		return 0
+	}
+	insideIPv6Address := bytes.IndexByte(host[at:], ']') >= 0
+	if insideIPv6Address || len(host)-at > len(":65535") {
 		return 0
 	}
 	var n uint64
@@ -82,7 +86,8 @@ func appendContentRange(b, v []byte) []byte {
 
 func parseDecimal(v []byte) (n uint64, ok bool) {
 	for _, c := range v {
-		if c < '0' || c > '9' || n > 1<<59 {
+		const overflowGuard = 1 << 59 // up to this value, another digit still fits in a uint64
+		if c < '0' || c > '9' || n > overflowGuard {
 			return 0, false
 		}
 		n = 10*n + uint64(c-'0')

@@ -41,10 +41,7 @@ func appendBool(dst []byte, key string, v bool) []byte {
 
 // appendAddr appends an address as Suricata writes it, with IPv6 uncompressed.
 func appendAddr(dst []byte, a netip.Addr) []byte {
-	if !a.Is6() || a.Is4In6() {
-		if a.Is4In6() {
-			return appendAddr6(dst, a.As16())
-		}
+	if !a.Is6() {
 		return a.AppendTo(dst)
 	}
 	return appendAddr6(dst, a.As16())

@@ -48,4 +48,7 @@ func ParseTypes(list string) (Types, error) {
 }
 
 // Has reports whether the set includes the named event type.
-func (t *Types) Has(name string) bool { return t.all && name != "decode" || t.names[name] }
+func (t *Types) Has(name string) bool {
+	includedByAll := t.all && name != "decode"
+	return includedByAll || t.names[name]
+}

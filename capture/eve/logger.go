@@ -72,15 +72,19 @@ const alertedMax = 1 << 16
 
 // NewLogger returns a logger for one worker.
 func NewLogger(cfg Config, out *Output) *Logger {
+	const headroomBytes = 16 << 10 // for the record that takes the buffer past bufferBytes
 	l := &Logger{
 		cfg:          cfg,
 		out:          out,
-		buf:          make([]byte, 0, bufferBytes+16<<10),
+		buf:          make([]byte, 0, bufferBytes+headroomBytes),
 		alerted:      map[uint64]struct{}{},
 		writtenEarly: map[proto.Transaction]struct{}{},
 	}
-	l.logAlerts, l.logFlows, l.logFiles = cfg.Types.Has("alert"), cfg.Types.Has("flow"), cfg.Types.Has("fileinfo")
-	l.logAnomalies, l.logDecode = cfg.Types.Has("anomaly"), cfg.Types.Has("decode")
+	l.logAlerts = cfg.Types.Has("alert")
+	l.logFlows = cfg.Types.Has("flow")
+	l.logFiles = cfg.Types.Has("fileinfo")
+	l.logAnomalies = cfg.Types.Has("anomaly")
+	l.logDecode = cfg.Types.Has("decode")
 	return l
 }
 
@@ -121,7 +125,7 @@ func (l *Logger) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction,
 			return
 		}
 	}
-	l.ready = append(l.ready, completedTx{tx, dir})
+	l.ready = append(l.ready, completedTx{tx: tx, dir: dir})
 }
 
 const (
@@ -146,7 +150,7 @@ func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 		}
 		if _, ok := l.writtenEarly[tx]; !ok {
 			l.writtenEarly[tx] = struct{}{}
-			l.ready = append(l.ready, completedTx{tx, dir})
+			l.ready = append(l.ready, completedTx{tx: tx, dir: dir})
 		}
 	}
 }
@@ -198,11 +202,14 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		clear(l.ended)
 		l.ended = l.ended[:0]
 	}
-	// Write a decode record if the packet is invalid or has decoder or stream events.
-	if l.logDecode && !p.Pseudo &&
-		(p.Invalid != packet.EventNone || !p.Events.Empty() || p.StreamEvents != [2]uint64{}) {
+	if l.logDecode && !p.Pseudo && hasAnomalies(p) {
 		l.writeDecode(p, f, dir)
 	}
+}
+
+// hasAnomalies reports whether a packet is invalid, or has decoder or stream events.
+func hasAnomalies(p *packet.Packet) bool {
+	return p.Invalid != packet.EventNone || !p.Events.Empty() || p.StreamEvents != [2]uint64{}
 }
 
 // FlowEnd implements pipeline.Inspector. It writes the unfinished transactions in their current state, then the flow.

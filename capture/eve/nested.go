@@ -44,7 +44,8 @@ func (n *nester) path(f *event.Field, protocol, eventType string) string {
 	}
 	cached := &list[f.Name()]
 	if !cached.resolved {
-		name, ok := f.Name().String(), false
+		name := f.Name().String()
+		var ok bool
 		cached.path, ok = pathOverrides[eventType][name]
 		if !ok {
 			cached.path = defaultPath(name, protocol, eventType)
@@ -57,7 +58,8 @@ func (n *nester) path(f *event.Field, protocol, eventType string) string {
 // appendNested converts a transaction to an event and appends it as an object named after the protocol. The object
 // holds the fields below "fengsui.<protocol>." and the event's ECS fields.
 func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
-	n, eventType := &l.nester, typeName(tx)
+	n := &l.nester
+	eventType := typeName(tx)
 	n.ev.Reset(tx.Protocol(), tx.Base().Begun)
 	tx.Event(&n.ev)
 	n.entries = n.entries[:0]
@@ -83,7 +85,7 @@ func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
 		hasSiblings = hasSiblings || !e.done
 	}
 	if hasSiblings {
-		b = n.appendMembers(b, n.entries, 1)
+		b = n.appendMembers(b, n.entries, len("/"))
 	}
 	return b
 }
@@ -93,10 +95,10 @@ func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
 func defaultPath(name, protocol, eventType string) string {
 	const productPrefix = "fengsui."
 	if rest, ok := strings.CutPrefix(name, productPrefix); ok {
-		if len(rest) > len(protocol) && rest[len(protocol)] == '.' && rest[:len(protocol)] == protocol {
+		if hasDottedPrefix(rest, protocol) {
 			return rest[len(protocol)+1:]
 		}
-		if len(rest) > len(eventType) && rest[len(eventType)] == '.' && rest[:len(eventType)] == eventType {
+		if hasDottedPrefix(rest, eventType) {
 			return rest[len(eventType)+1:]
 		}
 		if strings.HasPrefix(rest, "tx.") {
@@ -107,10 +109,15 @@ func defaultPath(name, protocol, eventType string) string {
 	if strings.HasPrefix(name, "event.") || strings.HasPrefix(name, "network.") {
 		return ""
 	}
-	if len(name) > len(eventType) && name[len(eventType)] == '.' && name[:len(eventType)] == eventType {
+	if hasDottedPrefix(name, eventType) {
 		return name[len(eventType)+1:]
 	}
 	return name
+}
+
+// hasDottedPrefix reports whether name begins with prefix and a dot.
+func hasDottedPrefix(name, prefix string) bool {
+	return len(name) > len(prefix) && name[len(prefix)] == '.' && name[:len(prefix)] == prefix
 }
 
 // appendMembers appends the entries that are not yet done, using their paths from offset on. Entries that share the
@@ -170,6 +177,7 @@ func (n *nester) appendRows(b []byte, list []entry, prefix string) []byte {
 			}
 		}
 		if !more {
+			// All lists have ended, so take back the empty row.
 			return append(b[:at], ']')
 		}
 		b = append(b, '}')
@@ -194,7 +202,9 @@ func (n *nester) appendValues(b []byte, list []event.Field) []byte {
 // appendValue appends one value. Times use EVE's format for certificate dates.
 func (n *nester) appendValue(b []byte, f *event.Field) []byte {
 	if f.Type() == event.TypeTime {
-		return append(appendUTCTime(append(b, '"'), time.UnixMicro(int64(f.Number()))), '"')
+		b = append(b, '"')
+		b = appendUTCTime(b, time.UnixMicro(int64(f.Number())))
+		return append(b, '"')
 	}
 	if f.Type() == event.TypeText {
 		return jsontext.WireText(b, n.ev.Raw(f))

@@ -25,12 +25,19 @@ func (b *Batch) Reset() {
 func (b *Batch) Len() int { return len(b.heads) }
 
 // Size returns the approximate memory use of the events in bytes.
-func (b *Batch) Size() int { return len(b.heads)*64 + len(b.fields)*16 + len(b.text) }
+func (b *Batch) Size() int {
+	const (
+		entryBytes = 64
+		fieldBytes = 16
+	)
+	return len(b.heads)*entryBytes + len(b.fields)*fieldBytes + len(b.text)
+}
 
 // Add appends a copy of e.
 func (b *Batch) Add(e *Event) {
-	b.fields, b.text = append(b.fields, e.fields...), append(b.text, e.text...)
-	b.heads = append(b.heads, entry{e.Head, uint32(len(b.fields)), uint32(len(b.text))})
+	b.fields = append(b.fields, e.fields...)
+	b.text = append(b.text, e.text...)
+	b.heads = append(b.heads, entry{Head: e.Head, fieldsEnd: uint32(len(b.fields)), textEnd: uint32(len(b.text))})
 }
 
 // Number assigns consecutive sequence numbers to the events, starting at first.

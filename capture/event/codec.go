@@ -18,8 +18,15 @@ import (
 // errTruncated means that a batch ends too early, or declares more items than it can hold.
 var errTruncated = errors.New("it is cut off or damaged")
 
+// These are the sizes of IP addresses.
+const (
+	ipv4Bytes = 4
+	ipv6Bytes = 16
+)
+
 // AppendBinary appends the batch in its on-disk format.
 func (b *Batch) AppendBinary(dst []byte) []byte {
+	// The first pass fills the string tables, which precede the events.
 	var fields, kinds stringTable
 	var e Event
 	for i := range b.heads {
@@ -35,7 +42,8 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 		}
 	}
 	dst = binary.AppendUvarint(dst, uint64(len(b.heads)))
-	dst = kinds.append(fields.append(dst))
+	dst = fields.append(dst)
+	dst = kinds.append(dst)
 	var prev Head
 	for i := range b.heads {
 		b.Event(i, &e)
@@ -55,12 +63,13 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 			}
 			dst = append(dst, byte(f.typ)|byte(f.position)<<4)
 			switch {
-			case f.typ == TypeText || f.typ == TypeIP && f.size == 16:
+			case f.typ == TypeText, f.typ == TypeIP && f.size == ipv6Bytes:
 				dst = binary.AppendUvarint(dst, uint64(f.size))
 				// For these types, word is an offset into e.text.
 				dst = append(dst, e.text[f.word:][:f.size]...)
 			case f.typ == TypeIP:
-				dst = binary.AppendUvarint(dst, 4)
+				// An IPv4 address is stored in word itself.
+				dst = binary.AppendUvarint(dst, ipv4Bytes)
 				dst = binary.BigEndian.AppendUint32(dst, uint32(f.word))
 			default:
 				dst = binary.AppendUvarint(dst, f.word)
@@ -85,7 +94,8 @@ func (t *stringTable) indexOf(text string) int {
 		}
 		text = strings.Clone(text) // text may alias a batch's buffer
 		at = len(t.list)
-		t.byText[text], t.list = at, append(t.list, text)
+		t.byText[text] = at
+		t.list = append(t.list, text)
 	}
 	return at
 }
@@ -111,8 +121,11 @@ func (t *stringTable) append(dst []byte) []byte {
 // Decode appends to b the events in src, which AppendBinary produced.
 func (b *Batch) Decode(src []byte) error {
 	d := decoder{src: src}
-	// An event takes at least 5 bytes, and a field at least 3.
-	count := d.readCount(5)
+	const (
+		eventBytesMin = 5
+		fieldBytesMin = 3
+	)
+	count := d.readCount(eventBytesMin)
 	fields := d.readStrings()
 	kinds := d.readStrings()
 	known := make([]Name, len(fields))
@@ -124,14 +137,15 @@ func (b *Batch) Decode(src []byte) error {
 	for i := 0; i < count && !d.failed; i++ {
 		e.fields = e.fields[:0]
 		e.text = e.text[:0]
-		e.Time, e.Ingest = prev.Time+d.varint(), prev.Ingest+d.varint()
+		e.Time = prev.Time + d.varint()
+		e.Ingest = prev.Ingest + d.varint()
 		e.Sequence = prev.Sequence + uint64(d.varint())
 		e.Kind = d.readTableRef(kinds)
 		flags := d.byte()
-		e.Class = Class(flags & 15)
+		e.Class = Class(flags & 0x0f)
 		e.Severity = Severity(flags >> 4)
 		prev = e.Head
-		for range d.readCount(3) {
+		for range d.readCount(fieldBytesMin) {
 			d.readField(&e, fields, known)
 		}
 		if !d.failed {
@@ -229,10 +243,11 @@ func (d *decoder) readTableRef(list []string) string {
 func (d *decoder) readField(e *Event, fields []string, known []Name) {
 	nameIndex := d.uvarint()
 	flags := d.byte()
-	t := Type(flags & 15)
+	t := Type(flags & 0x0f)
 	position := listPosition(flags >> 4)
-	if nameIndex >= uint64(len(fields)) || t > TypeMAC || position > listNext ||
-		position == listNext && len(e.fields) == 0 {
+	outOfRange := nameIndex >= uint64(len(fields)) || t > TypeMAC || position > listNext
+	continuesMissingList := position == listNext && len(e.fields) == 0
+	if outOfRange || continuesMissingList {
 		d.failed = true
 		d.pos = len(d.src)
 		return
@@ -241,7 +256,7 @@ func (d *decoder) readField(e *Event, fields []string, known []Name) {
 	if name == 0 {
 		name = e.Name(fields[nameIndex])
 	}
-	v := d.uvarint()
+	v := d.uvarint() // the length of a text or an address; otherwise the value itself
 	switch t {
 	case TypeText:
 		if v > TextMax {
@@ -252,13 +267,13 @@ func (d *decoder) readField(e *Event, fields []string, known []Name) {
 		addText(e, name, position, d.bytes(v))
 	case TypeIP:
 		b := d.bytes(v)
-		if v != 4 && v != 16 {
+		if v != ipv4Bytes && v != ipv6Bytes {
 			d.failed = true
 			d.pos = len(d.src)
 			return
 		}
 		f := Field{name: name, typ: t, position: position, size: uint16(v)}
-		if v == 4 && !d.failed {
+		if v == ipv4Bytes && !d.failed {
 			f.word = uint64(binary.BigEndian.Uint32(b))
 		} else if !d.failed {
 			f.word = uint64(len(e.text))

@@ -84,17 +84,17 @@ func (r *Reader) readList(e *Event, list []*fastjson.Value, depth int) {
 		return
 	}
 	objects := 0
+	hasNestedList := false
 	for _, v := range list {
 		switch v.Type() {
 		case fastjson.TypeObject:
 			objects++
 		case fastjson.TypeArray:
-			// A nested list keeps the count negative, which selects the default case below.
-			objects = -len(list)
+			hasNestedList = true
 		}
 	}
 	switch {
-	case objects == 0 && len(list) <= r.fieldsLeft:
+	case objects == 0 && !hasNestedList && len(list) <= r.fieldsLeft:
 		r.fieldsLeft -= len(list)
 		name := e.Name(unsafeString(r.path))
 		position := listFirst
@@ -129,7 +129,7 @@ func (r *Reader) readColumns(e *Event, list []*fastjson.Value, depth int) {
 				}
 			}
 			if len(columns) < fieldsMax {
-				columns = append(columns, column{string(key), []*fastjson.Value{v}})
+				columns = append(columns, column{key: string(key), values: []*fastjson.Value{v}})
 			}
 		})
 	}

@@ -79,7 +79,9 @@ func (e *Event) Find(name Name) *Field {
 
 // End returns the index after the value that begins at field i: i+1 for a scalar, or the end of its list.
 func (e *Event) End(i int) int {
-	for i++; i < len(e.fields) && e.fields[i].position == listNext; i++ {
+	i++
+	for i < len(e.fields) && e.fields[i].position == listNext {
+		i++
 	}
 	return i
 }

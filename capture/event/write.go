@@ -21,7 +21,9 @@ func (e *Event) AppendJSON(dst []byte) []byte {
 		dst = strconv.AppendUint(append(dst, `,"event.severity":`...), uint64(e.Severity), 10)
 	}
 	if e.Ingest != 0 {
-		dst = append(appendTime(append(dst, `,"event.ingested":"`...), time.Unix(0, e.Ingest)), '"')
+		dst = append(dst, `,"event.ingested":"`...)
+		dst = appendTime(dst, time.Unix(0, e.Ingest))
+		dst = append(dst, '"')
 	}
 	for i := 0; i < len(e.fields); {
 		end := e.End(i)
@@ -39,7 +41,11 @@ func (e *Event) AppendJSON(dst []byte) []byte {
 func (e *Event) isDuplicate(i int) bool {
 	name := e.fields[i].name
 	for j := range i {
-		if e.fields[j].name == name || name&customName != 0 && e.NameOf(&e.fields[j]) == e.NameOf(&e.fields[i]) {
+		if e.fields[j].name == name {
+			return true
+		}
+		// A name that is not in the dictionary gets a new number each time, so its text must be compared.
+		if name&customName != 0 && e.NameOf(&e.fields[j]) == e.NameOf(&e.fields[i]) {
 			return true
 		}
 	}

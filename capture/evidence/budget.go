@@ -39,8 +39,12 @@ func (b *protectedBudget) cost(blocks uint32) int64 { return max(int64(blocks)*b
 // isProtected reports whether a stored or new file is protected from eviction: it belongs to an incident, or is the
 // first file of its alert group at its level.
 func (b *protectedBudget) isProtected(f *fileInfo) bool {
-	first, taken := b.firsts[f.groupLevel()]
-	return f.incident || b.incidents[f.group] || f.group != 0 && (!taken || first == f.id)
+	if f.incident || b.incidents[f.group] {
+		return true
+	}
+	first, hasFirst := b.firsts[f.groupLevel()]
+	isFirst := !hasFirst || first == f.id
+	return f.group != 0 && isFirst
 }
 
 // add charges the size of a protected file, or its growth.
@@ -58,12 +62,15 @@ func (b *protectedBudget) add(f *fileInfo, cost int64) {
 // a flood cannot use all of it.
 func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 	if !b.isProtected(f) {
-		return b.used == 0 || b.used+cost <= b.total-b.total/reserveParts-b.total/slackParts
+		// An unprotected file must fit beside the protected ones, outside the reserve and the slack that eviction frees.
+		available := b.total - b.total/reserveParts - b.total/slackParts
+		return b.used == 0 || b.used+cost <= available
 	}
 	// Protected files may fill this many sixteenths of the store before a file of the level is rejected. A rule may
 	// hold half as much as remains free of that amount, and a source a quarter.
 	sixteenths := [...]int64{Critical: 16, High: 15, Medium: 12, Low: 8}[f.level.effective()]
-	free := b.total - b.total/16*(16-sixteenths) - b.used - cost
+	levelLimit := b.total - b.total/16*(16-sixteenths)
+	free := levelLimit - b.used - cost
 	return free >= max(2*b.held[f.ruleHolder()], 4*b.held[f.sourceHolder()])
 }
 
@@ -78,12 +85,15 @@ func (s *Store) recomputeBudget() *ranking {
 		firsts:    map[groupLevel][16]byte{},
 		incidents: hashSet(s.decisions.Incidents),
 	}
+	// If the number of files is the binding limit, the total is the cost of that many files. It can be less than
+	// BytesMax, because minCost is rounded down.
 	if r.minCost > blockBytes {
-		s.budget.total = r.minCost * int64(s.cfg.FilesMax) // minCost is rounded down
+		s.budget.total = r.minCost * int64(s.cfg.FilesMax)
 	}
+	// The surplus starts at minus the space outside the reserve, and the loop adds the files that count toward it.
 	s.budget.surplus = r.total/reserveParts - r.total
 	for i, fileRole := range r.roles {
-		if fileRole == firstOfOpen && s.files[i].level.effective() >= Medium {
+		if fileRole == firstOfOpen && s.files[i].level.effective() >= Medium { // Medium or Low
 			s.budget.surplus += r.cost(int32(i))
 		}
 		if fileRole.protected() {

@@ -41,7 +41,8 @@ func (s *Store) writeFile(j *job, flush bool) error {
 			j.incident = s.files[at].incident
 		}
 		// The index is updated before the rename, so that a crash leaves no file without an index record.
-		s.addToIndex(flush && j.level.effective() <= High, j.fileInfo)
+		syncIndex := flush && j.level.effective() <= High // only for High and Critical files
+		s.addToIndex(syncIndex, j.fileInfo)
 		err = os.Rename(f.Name(), s.filePath(name))
 	}
 	if err != nil {
@@ -101,7 +102,8 @@ func (s *Store) scan() error {
 	for i := range s.files {
 		if f := &s.files[i]; f.blocks == 0 {
 			if info, err := os.Stat(s.filePath(Name(f.id))); err == nil { // otherwise it has been deleted meanwhile
-				f.at, f.blocks = info.ModTime().UnixNano(), blocksOf(info.Size())
+				f.at = info.ModTime().UnixNano()
+				f.blocks = blocksOf(info.Size())
 			}
 		}
 	}

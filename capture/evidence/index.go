@@ -28,12 +28,17 @@ const (
 
 func appendRecord(b []byte, f fileInfo) []byte {
 	le := binary.LittleEndian
-	b = le.AppendUint64(le.AppendUint64(append(b, f.id[:]...), uint64(f.at)), f.group)
-	b = append(le.AppendUint32(le.AppendUint32(le.AppendUint32(b, f.rule), f.source), f.blocks), byte(f.level), 0)
+	b = append(b, f.id[:]...)
+	b = le.AppendUint64(b, uint64(f.at))
+	b = le.AppendUint64(b, f.group)
+	b = le.AppendUint32(b, f.rule)
+	b = le.AppendUint32(b, f.source)
+	b = le.AppendUint32(b, f.blocks)
+	var incident byte
 	if f.incident {
-		b[len(b)-1] = 1
+		incident = 1
 	}
-	return b
+	return append(b, byte(f.level), incident)
 }
 
 func parseRecord(b []byte) fileInfo {
@@ -74,7 +79,8 @@ func (i *index) read(each func(fileInfo)) error {
 		return err
 	}
 	defer f.Close()
-	for in := bufio.NewReader(f); ; {
+	in := bufio.NewReader(f)
+	for {
 		var length uint32
 		if err := binary.Read(in, binary.LittleEndian, &length); err != nil || length > frameBytesMax {
 			i.torn = !errors.Is(err, io.EOF)
@@ -104,7 +110,9 @@ func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 		for _, info := range part {
 			plain = appendRecord(plain, info)
 		}
-		frame := bytes.NewBuffer(make([]byte, 4, len(plain)+256))
+		// The frame begins with space for its length, which is filled in after encryption.
+		const lengthBytes, encryptionOverhead = 4, 256
+		frame := bytes.NewBuffer(make([]byte, lengthBytes, len(plain)+encryptionOverhead))
 		w, err := i.vault.Create(frame, IndexFile)
 		if err != nil {
 			return err
@@ -113,7 +121,7 @@ func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 		if err = errors.Join(err, w.Close()); err != nil {
 			return fmt.Errorf("evidence: encrypt the index: %w", err)
 		}
-		binary.LittleEndian.PutUint32(frame.Bytes(), uint32(frame.Len()-4))
+		binary.LittleEndian.PutUint32(frame.Bytes(), uint32(frame.Len()-lengthBytes))
 		if _, err := f.Write(frame.Bytes()); err != nil {
 			return err
 		}

@@ -18,7 +18,9 @@ func (q *quota) admits(o origin, cost int64) bool {
 	if o.level == 0 || q.held[o.ruleHolder()] >= smallUsage || q.held[o.sourceHolder()] >= smallUsage {
 		return false
 	}
-	return q.used < q.limit+max(q.limit/8, 1)*int64(Low+1-o.level.effective())
+	eighths := int64(Low + 1 - o.level.effective()) // from 1 for Low to 4 for Critical
+	reserve := eighths * max(q.limit/8, 1)
+	return q.used < q.limit+reserve
 }
 
 // add charges cost to the quota. A negative cost releases it.

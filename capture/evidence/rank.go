@@ -51,7 +51,8 @@ func shortHash(h uint64) uint32 {
 	if h == 0 {
 		return 0
 	}
-	return uint32(h*0x9e3779b97f4a7c15>>32) | 1
+	const fibonacciMultiplier = 0x9e3779b97f4a7c15 // mixes all bits of h into the upper half
+	return uint32((h*fibonacciMultiplier)>>32) | 1
 }
 
 // holder is a rule or a source at one level, to which usage is charged. A source's flood of low alerts therefore does
@@ -62,8 +63,10 @@ type holder struct {
 	source bool
 }
 
-func (o origin) ruleHolder() holder   { return holder{o.rule, o.level.effective(), false} }
-func (o origin) sourceHolder() holder { return holder{o.source, o.level.effective(), true} }
+func (o origin) ruleHolder() holder { return holder{hash: o.rule, level: o.level.effective()} }
+func (o origin) sourceHolder() holder {
+	return holder{hash: o.source, level: o.level.effective(), source: true}
+}
 
 // fileInfo is the metadata of an evidence file.
 type fileInfo struct {
@@ -179,7 +182,9 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 		// A file without a group counts as first or last, because it may be the only file of an open group.
 		isFirstOrLast := f.group == 0 || i == s.first || i == s.last
 		age := now.Sub(time.Unix(0, f.at))
-		switch incident := incidents[f.group] || f.incident && age < incidentRetention; {
+		recentlyInIncident := f.incident && age < incidentRetention
+		incident := incidents[f.group] || recentlyInIncident
+		switch {
 		case incident && isFirstOrLast:
 			r.roles[i] = endOfIncident
 			r.ranks[i] = rankIncident + 1
@@ -187,14 +192,18 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 			r.roles[i] = middleOfIncident
 			r.ranks[i] = rankIncident
 		case closed[f.group] || age >= openGroupTTL:
-			r.roles[i], r.ranks[i] = ofClosed, r.levelIndex(i)*ranksPerLevel+rankClosed
+			r.roles[i] = ofClosed
+			r.ranks[i] = r.levelIndex(i)*ranksPerLevel + rankClosed
 		case f.group != 0 && !hasFirst[f.groupLevel()]:
 			hasFirst[f.groupLevel()] = true
-			r.roles[i], r.ranks[i] = firstOfOpen, rankFirst+r.levelIndex(i)
+			r.roles[i] = firstOfOpen
+			r.ranks[i] = rankFirst + r.levelIndex(i)
 		case !isFirstOrLast:
-			r.roles[i], r.ranks[i] = middleOfOpen, r.levelIndex(i)*ranksPerLevel+rankMiddle
+			r.roles[i] = middleOfOpen
+			r.ranks[i] = r.levelIndex(i)*ranksPerLevel + rankMiddle
 		default:
-			r.roles[i], r.ranks[i] = newestOfOpen, rankNewest+r.levelIndex(i)
+			r.roles[i] = newestOfOpen
+			r.ranks[i] = rankNewest + r.levelIndex(i)
 		}
 	}
 }
@@ -210,7 +219,8 @@ func hashSet(groups []string) map[uint64]bool {
 // sort orders the files by rank, then by age. It uses a counting sort, because there are few ranks and may be a million
 // files.
 func (r *ranking) sort() {
-	var next [rankIncident + 3]int32
+	const rankCount = rankIncident + 2
+	var next [rankCount + 1]int32 // by rank: the position in order of its next file
 	for _, rank := range r.ranks {
 		next[rank+1]++
 	}
@@ -234,14 +244,19 @@ func (r *ranking) markFloods(holderOf func(origin) holder, parts int64) {
 	}
 	for _, i := range r.order {
 		if h := holderOf(r.files[i].origin); h.hash != 0 && eligible(i) {
-			uses[h] = use{uses[h].cost + r.cost(i), uses[h].files + 1}
+			uses[h] = use{cost: uses[h].cost + r.cost(i), files: uses[h].files + 1}
 		}
 	}
 	for _, i := range r.order {
 		h := holderOf(r.files[i].origin)
-		// The shift multiplies the share by 2 at High and by 4 at Critical.
-		if u := uses[h]; u.files > floodFiles && u.cost > r.total/parts<<(Medium-min(h.level, Medium)) && eligible(i) {
-			uses[h] = use{u.cost - r.cost(i), u.files - 1}
+		u := uses[h]
+		if u.files <= floodFiles {
+			continue
+		}
+		doublings := Medium - min(h.level, Medium) // 1 at High and 2 at Critical
+		share := (r.total / parts) << doublings
+		if u.cost > share && eligible(i) {
+			uses[h] = use{cost: u.cost - r.cost(i), files: u.files - 1}
 			r.ranks[i] = r.levelIndex(i)*ranksPerLevel + rankFlood
 		}
 	}

@@ -211,7 +211,10 @@ type Draft struct {
 }
 
 // Draft is like Cut, for an alert that may turn out not to need a file.
-func (r *Recorder) Draft(req Request) *Draft { return &Draft{r, r.startCut(&req), req} }
+func (r *Recorder) Draft(req Request) *Draft {
+	c := r.startCut(&req)
+	return &Draft{recorder: r, cut: c, req: req}
+}
 
 // Keep commits the draft and returns the name that Cut would have returned.
 func (d *Draft) Keep() string {
@@ -236,8 +239,9 @@ func (d *Draft) Discard() {
 func (r *Recorder) join(req *Request) string {
 	o := req.origin()
 	for _, c := range r.open[req.FlowID] {
-		if req.Rule != 0 && c.rule == req.Rule && !c.draft && c.file.group == o.group &&
-			c.file.level.effective() <= o.level.effective() {
+		sameRule := req.Rule != 0 && c.rule == req.Rule
+		severeEnough := c.file.level.effective() <= o.level.effective()
+		if sameRule && !c.draft && c.file.group == o.group && severeEnough {
 			c.addComment(req.Comment)
 			r.stats.joined.Add(1)
 			return Name(c.file.id)
@@ -257,7 +261,8 @@ func (r *Recorder) admit(req *Request) (long, ok bool) {
 			r.shortQuota = newQuota(int64(r.limits.Short))
 			r.shortUntil = req.Time.Add(r.limits.After)
 		}
-		if ok = o.level == Critical || r.shortQuota.admits(o, 1); ok {
+		ok = o.level == Critical || r.shortQuota.admits(o, 1)
+		if ok {
 			r.shortQuota.add(o, 1)
 		} else {
 			r.stats.refused.Add(1)
@@ -283,8 +288,9 @@ func (r *Recorder) startCut(req *Request) *cut {
 		c.full = true
 		return c
 	}
-	for _, seq := range slices.Backward(r.ring.recentFrames(req.FlowID, req.Time.Add(-r.limits.Before),
-		r.limits.BeforePackets, r.limits.BeforeBytes)) {
+	since := req.Time.Add(-r.limits.Before)
+	newestFirst := r.ring.recentFrames(req.FlowID, since, r.limits.BeforePackets, r.limits.BeforeBytes)
+	for _, seq := range slices.Backward(newestFirst) {
 		c.add(r.ring, r.ring.get(seq))
 	}
 	if !c.full {
@@ -368,8 +374,8 @@ func (r *Recorder) expire(now time.Time) {
 				continue
 			}
 			if !c.earlyWriteAt.IsZero() && !now.Before(c.earlyWriteAt) {
-				c.earlyWriteAt, c.saved = time.Time{},
-					r.store.enqueue(job{fileInfo: c.file, data: c.encode(), early: true})
+				c.saved = r.store.enqueue(job{fileInfo: c.file, data: c.encode(), early: true})
+				c.earlyWriteAt = time.Time{}
 			}
 			for _, t := range [...]time.Time{c.earlyWriteAt, c.end} {
 				if !t.IsZero() && (r.nextDeadline.IsZero() || t.Before(r.nextDeadline)) {

@@ -87,7 +87,9 @@ func (r *ring) bytes(e *entry) []byte {
 
 // head returns the head of the hash chain for a flow ID.
 func (r *ring) head(flow uint64) *chainRef {
-	return &r.heads[flow*0x9e3779b97f4a7c15>>32&uint64(len(r.heads)-1)]
+	const fibonacciMultiplier = 0x9e3779b97f4a7c15 // mixes all bits of flow into the upper half
+	mixed := (flow * fibonacciMultiplier) >> 32
+	return &r.heads[mixed&uint64(len(r.heads)-1)]
 }
 
 // claim assigns a frame to a flow. It returns false if the frame already belongs to that flow or to two others.

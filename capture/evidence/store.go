@@ -148,7 +148,10 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 		cfg.BytesMax = 1 << 30
 	}
 	if cfg.FilesMax <= 0 {
-		cfg.FilesMax = int(min(blocksOf(min(cfg.BytesMax, 1<<42)), 1<<30))
+		// Allow one file per block. The caps keep the number of blocks from overflowing.
+		const maxBytes, maxFiles = 1 << 42, 1 << 30
+		blocks := blocksOf(min(cfg.BytesMax, maxBytes))
+		cfg.FilesMax = int(min(blocks, maxFiles))
 	}
 	if cfg.Queue <= 0 {
 		cfg.Queue = 4096
@@ -274,8 +277,8 @@ func (s *Store) enqueue(j job) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	// An early write below Critical is also dropped once the queue is a quarter full.
-	if s.closed || !s.queued.admits(j.origin, s.queueCost(j)) ||
-		j.early && j.level != Critical && s.queued.used > s.queued.limit/4 {
+	tooBusyForEarly := j.early && j.level != Critical && s.queued.used > s.queued.limit/4
+	if s.closed || !s.queued.admits(j.origin, s.queueCost(j)) || tooBusyForEarly {
 		if !j.early {
 			s.stats.Lost++
 			s.recordLoss(j.id, DiskSlow)
@@ -304,7 +307,8 @@ func (s *Store) dequeue() (j job, queueShort, ok bool) {
 				s.queue[i] = q[1:]
 				s.writing = true
 				s.queued.add(j.origin, -s.queueCost(j))
-				return j, s.queued.used <= s.queued.limit/32, true
+				queueShort = s.queued.used <= s.queued.limit/32
+				return j, queueShort, true
 			}
 		}
 		if s.closed {
@@ -339,7 +343,11 @@ func (s *Store) Close() error {
 
 func (s *Store) run() {
 	defer close(s.done)
-	for j, queueShort, ok := s.dequeue(); ok; j, queueShort, ok = s.dequeue() {
+	for {
+		j, queueShort, ok := s.dequeue()
+		if !ok {
+			return
+		}
 		s.dirMu.Lock()
 		if s.admit(&j) {
 			s.writeJob(j, queueShort)
@@ -360,7 +368,7 @@ func (s *Store) writeJob(j job, flush bool) {
 		s.stats.Failed++
 		s.stats.Error = err.Error()
 		s.recordLoss(j.id, DiskError)
-	case exists:
+	case exists: // the file replaces its early version
 		if s.budget.isProtected(&j.fileInfo) {
 			s.budget.add(&j.fileInfo, s.budget.cost(j.blocks)-s.budget.cost(s.files[at].blocks))
 		}
@@ -381,7 +389,8 @@ func (s *Store) recordError(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.stats.Failed++
-	s.stats.Error, s.stats.LastNotKept = err.Error(), s.cfg.Hooks.Now()
+	s.stats.Error = err.Error()
+	s.stats.LastNotKept = s.cfg.Hooks.Now()
 }
 
 func (s *Store) find(id [16]byte) (int, bool) {
@@ -408,8 +417,9 @@ func (s *Store) Open(name string) (io.ReadCloser, error) {
 	f, err := os.Open(s.filePath(name))
 	if errors.Is(err, fs.ErrNotExist) {
 		missingErr := s.missingError(id)
+		// Try again, because the file may have been written while the cause was looked up.
 		f, err = os.Open(s.filePath(name))
-		if errors.Is(err, fs.ErrNotExist) { // it may have been written meanwhile
+		if errors.Is(err, fs.ErrNotExist) {
 			return nil, missingErr
 		}
 	}

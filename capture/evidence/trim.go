@@ -68,7 +68,8 @@ func (s *Store) excess(reserve bool) (files int, bytes int64) {
 
 // needsEviction reports whether adding moreFiles and moreBytes would require evicting files.
 func (s *Store) needsEviction(moreFiles int, moreBytes int64) bool {
-	files, bytes := s.excess(len(s.files) > s.budget.files)
+	hasUnprotected := len(s.files) > s.budget.files
+	files, bytes := s.excess(hasUnprotected)
 	return files+moreFiles > 0 || bytes+moreBytes > 0 || s.budget.surplus > 0
 }
 
@@ -82,15 +83,16 @@ func (s *Store) trim() {
 	// Unprotected files are evicted until the reserve and some slack are free. Protected files are evicted only while
 	// the store is over its hard limits (overFiles, overBytes) or the budget has a surplus, and never after a removal
 	// has failed.
-	filesToFree, bytesToFree := s.excess(true)
+	filesToFree, bytesToFree := s.excess(true /* withReserve */)
 	// Free some more than necessary, so that the next files need no eviction.
 	filesToFree = filesToFree + s.cfg.FilesMax/slackParts
 	bytesToFree = bytesToFree + s.cfg.BytesMax/slackParts
-	overFiles, overBytes := s.excess(false)
+	overFiles, overBytes := s.excess(false /* withReserve */)
 	deleted, failures := map[[16]byte]bool{}, 0
 	for _, i := range r.order {
 		if r.roles[i].protected() {
-			if failures > 0 || overFiles <= 0 && overBytes <= 0 && s.budget.surplus <= 0 {
+			withinLimits := overFiles <= 0 && overBytes <= 0 && s.budget.surplus <= 0
+			if failures > 0 || withinLimits {
 				break
 			}
 			s.budget.surplus -= r.cost(i)
@@ -111,7 +113,8 @@ func (s *Store) trim() {
 		deleted[f.id] = true
 		overFiles = overFiles - 1
 		overBytes = overBytes - f.bytes()
-		s.recordEviction(f, r.roles[i], r.ranks[i] == r.levelIndex(i)*ranksPerLevel+rankFlood, now)
+		isFlood := r.ranks[i] == r.levelIndex(i)*ranksPerLevel+rankFlood
+		s.recordEviction(f, r.roles[i], isFlood, now)
 	}
 	s.mu.Lock()
 	s.files = slices.DeleteFunc(s.files, func(f fileInfo) bool { return deleted[f.id] })

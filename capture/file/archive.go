@@ -46,8 +46,9 @@ func identifyCompressed(b []byte) (Type, bool) {
 func describeGzip(w window) string {
 	var s strings.Builder
 	s.WriteString("gzip compressed data")
-	flags, at := w.u8(3), 10
-	if w.u8(2) != 8 {
+	const headerBytes, methodDeflate = 10, 8
+	flags, at := w.u8(3), headerBytes
+	if w.u8(2) != methodDeflate {
 		s.WriteString(", reserved method")
 	}
 	// Flag 4 is FEXTRA, an extra field to skip, and flag 8 is FNAME, the original file name.
@@ -127,7 +128,8 @@ func pluralSuffix(n int) string {
 
 func describeRAROS(w window) string {
 	// The archive header is followed by the first file header, which has the host OS at offset 15.
-	at := 7 + 13
+	const signatureBytes, archiveHeaderBytes = 7, 13
+	at := signatureBytes + archiveHeaderBytes
 	// 0x74 is the block type of a file header.
 	if w.u8(at+2) != 0x74 {
 		return ""
@@ -229,8 +231,8 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 	const office = "application/vnd.openxmlformats-officedocument."
 	// In OpenDocument and EPUB files, the first member holds the MIME type, uncompressed.
 	if len(names) > 0 && names[0] == "mimetype" {
-		n := int(w.le32(18))
-		at := 30 + w.le16(26) + w.le16(28)
+		n := int(w.le32(18))               // the size of its data
+		at := 30 + w.le16(26) + w.le16(28) // after its header, name and extra field
 		if n > 0 && n < 100 && at+n <= len(w) {
 			return identifyOpenDocument(string(w[at : at+n]))
 		}
@@ -262,7 +264,7 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 			}, true
 		// A JAR has its manifest among the first two members, or the marker 0xCAFE in the extra field of the first.
 		case n == "META-INF/MANIFEST.MF" && i < 2,
-			strings.HasPrefix(n, "META-INF/") && i == 0 && w.le16(28) == 4 && w.hasAt(30+w.le16(26), "\xfe\xca"):
+			strings.HasPrefix(n, "META-INF/") && i == 0 && hasJARMarker(w):
 			if !containsName(names, "AndroidManifest.xml") {
 				return Type{"application/java-archive", "Java archive data (JAR)"}, true
 			}
@@ -274,6 +276,13 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 		return Type{"application/octet-stream", "Microsoft OOXML" + macroSuffix}, true
 	}
 	return Type{}, false
+}
+
+// hasJARMarker reports whether the extra field of a ZIP file's first member is just the marker 0xCAFE.
+func hasJARMarker(w window) bool {
+	const localHeaderBytes = 30
+	nameLen, extraLen := w.le16(26), w.le16(28)
+	return extraLen == 4 && w.hasAt(localHeaderBytes+nameLen, "\xfe\xca")
 }
 
 func containsName(names []string, name string) bool {
@@ -319,8 +328,8 @@ func identifyOLE2(b []byte) (Type, bool) {
 	}
 	const text = "Composite Document File V2 Document"
 	macroSuffix := ""
-	if bytes.Contains(b, toUTF16LE("VBA")) && bytes.Contains(b, toUTF16LE("PROJECT")) ||
-		bytes.Contains(b, toUTF16LE("_VBA_PROJECT")) {
+	hasVBAStorage := bytes.Contains(b, toUTF16LE("VBA")) && bytes.Contains(b, toUTF16LE("PROJECT"))
+	if hasVBAStorage || bytes.Contains(b, toUTF16LE("_VBA_PROJECT")) {
 		macroSuffix = ", with macros"
 	}
 	for _, k := range [...]struct{ entry, mime, name string }{

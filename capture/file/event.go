@@ -41,10 +41,18 @@ func (c *Config) Finish(f *File, e *event.Event) {
 		return
 	}
 	f.done = true
-	if f.Size > 0 && (f.Store || c.StoreAll || c.Wanted != nil && c.Wanted(string(f.Name), f.Data)) {
+	if f.Size > 0 && c.shouldStore(f) {
 		e.Bool(event.FileStored, c.Store.enqueue(f, e))
 	}
 	f.Release()
+}
+
+// shouldStore reports whether a rule or the configuration asks for f to be stored.
+func (c *Config) shouldStore(f *File) bool {
+	if f.Store || c.StoreAll {
+		return true
+	}
+	return c.Wanted != nil && c.Wanted(string(f.Name), f.Data)
 }
 
 // digestFields maps digest names to event fields. It is read-only.

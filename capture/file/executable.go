@@ -16,11 +16,14 @@ func identifyMZ(b []byte) (Type, bool) {
 	// Offset 0x3c points to the second header (PE, NE, LE or LX). In a plain DOS program, the relocation table offset
 	// at 0x18 is less than 0x40, and there is no second header.
 	at := int(w.le32(0x3c))
-	if w.le16(0x18) < 0x40 && !w.hasAt(at, "PE\x00\x00") || at <= 0 || at > len(b)-4 {
-		if at > 0 && at < 1<<24 && at > len(b)-4 && w.le16(0x18) >= 0x40 {
-			// the second header is beyond the available bytes
-			return Type{mime, "MS-DOS executable, MZ for MS-DOS"}, true
-		}
+	const headerOffsetLimit = 1 << 24
+	looksLikePlainDOS := w.le16(0x18) < 0x40
+	beyondData := at > len(b)-4
+	if !looksLikePlainDOS && beyondData && at > 0 && at < headerOffsetLimit {
+		// The second header has a plausible offset, but lies beyond the available bytes.
+		return Type{mime, "MS-DOS executable, MZ for MS-DOS"}, true
+	}
+	if at <= 0 || beyondData || (looksLikePlainDOS && !w.hasAt(at, "PE\x00\x00")) {
 		return Type{mime, "MS-DOS executable"}, true
 	}
 	switch {
@@ -28,7 +31,8 @@ func identifyMZ(b []byte) (Type, bool) {
 		return describePE(w, at), true
 	case w.hasAt(at, "NE"):
 		kind := "executable"
-		if w.le16(at+0x0c)&0x8000 != 0 {
+		const libraryFlag = 0x8000
+		if flags := w.le16(at + 0x0c); flags&libraryFlag != 0 {
 			kind = "DLL"
 		}
 		return Type{mime, "MS-DOS executable, NE for MS Windows 3.x (" + kind + ")"}, true
@@ -55,7 +59,7 @@ func describePE(w window, at int) Type {
 	default:
 		s.WriteString("PE32 executable")
 	}
-	if characteristics&0x2000 != 0 {
+	if characteristics&0x2000 != 0 { // IMAGE_FILE_DLL
 		s.WriteString(" (DLL)")
 	}
 	// This field is the subsystem.
@@ -209,7 +213,8 @@ func hasInterpreter(w window, bigEndian bool) bool {
 	at := int(u32(28))
 	size := u16(42)
 	count := u16(44)
-	if w.u8(4) == 2 {
+	const class64Bit, ptInterp, maxHeaders = 2, 3, 64
+	if w.u8(4) == class64Bit {
 		at = int(u32(32))
 		size = u16(54)
 		count = u16(56)
@@ -217,8 +222,8 @@ func hasInterpreter(w window, bigEndian bool) bool {
 			at = int(u32(36))
 		}
 	}
-	for i := range min(count, 64) {
-		if u32(at+i*size) == 3 {
+	for i := range min(count, maxHeaders) {
+		if u32(at+i*size) == ptInterp {
 			return true
 		}
 	}

@@ -22,8 +22,10 @@ func detectLanguage(b []byte) textLanguage {
 			return textLanguage{Type: Type{"image/svg+xml", "SVG Scalable Vector Graphics image"}, omitEncoding: true}
 		}
 		version := "1.0"
-		if i := bytes.Index(trimmed[:min(len(trimmed), 64)], []byte("version=")); i >= 0 && i+12 <= len(trimmed) {
-			version = printable(trimmed[i+9 : i+12])
+		i := bytes.Index(trimmed[:min(len(trimmed), 64)], []byte("version="))
+		start := i + len(`version="`)
+		if end := start + len("1.0"); i >= 0 && end <= len(trimmed) {
+			version = printable(trimmed[start:end])
 		}
 		return textLanguage{Type: Type{"text/xml", "XML " + version + " document"}}
 	case hasPrefixFold(trimmed, "<svg"):
@@ -107,7 +109,7 @@ func isHTML(b []byte) bool {
 
 // isJSON reports whether b begins like a JSON object or array.
 func isJSON(b []byte) bool {
-	if len(b) < 2 || b[0] != '{' && b[0] != '[' {
+	if len(b) < 2 || (b[0] != '{' && b[0] != '[') {
 		return false
 	}
 	rest := bytes.TrimLeft(b[1:], " \t\r\n")

@@ -16,15 +16,15 @@ func identifyImage(b []byte) (Type, bool) {
 	case hasPrefix(b, "GIF87a"), hasPrefix(b, "GIF89a"):
 		return Type{"image/gif", fmt.Sprintf("GIF image data, version %s, %d x %d", b[3:6], w.le16(6), w.le16(8))}, true
 	// The signatures of bitmaps, icons and cursors are weak, so their header fields must also be plausible.
-	case hasPrefix(b, "BM") && w.le32(14) < 256 && w.le32(14) >= 12 && w.le32(6) == 0:
+	case hasPrefix(b, "BM") && isPlausibleBitmap(w):
 		return Type{"image/bmp", describeBitmap(w)}, true
-	case hasPrefix(b, "\x00\x00\x01\x00") && w.le16(4) > 0 && w.le16(4) < 256 && w.u8(9) == 0 && (w.le16(10) < 2):
+	case hasPrefix(b, "\x00\x00\x01\x00") && isPlausibleIconDirectory(w) && w.le16(10) < 2: // color planes
 		return Type{
 			"image/vnd.microsoft.icon",
 			fmt.Sprintf("MS Windows icon resource - %d icon%s, %dx%d", w.le16(4), pluralSuffix(w.le16(4)),
 				iconDimension(w.u8(6)), iconDimension(w.u8(7))),
 		}, true
-	case hasPrefix(b, "\x00\x00\x02\x00") && w.le16(4) > 0 && w.le16(4) < 256 && w.u8(9) == 0 && w.le32(14) > 40:
+	case hasPrefix(b, "\x00\x00\x02\x00") && isPlausibleIconDirectory(w) && w.le32(14) > 40: // image size
 		return Type{
 			"image/x-win-bitmap",
 			fmt.Sprintf("MS Windows cursor resource - %d icon%s, %dx%d", w.le16(4), pluralSuffix(w.le16(4)),
@@ -50,6 +50,20 @@ func iconDimension(n int) int {
 	return n
 }
 
+// isPlausibleBitmap checks the reserved field of a BMP file and the size of its second header.
+func isPlausibleBitmap(w window) bool {
+	reserved, headerSize := w.le32(6), w.le32(14)
+	return reserved == 0 && headerSize >= 12 && headerSize < 256
+}
+
+// isPlausibleIconDirectory checks the image count of an icon or cursor file, and the reserved byte of its first entry.
+func isPlausibleIconDirectory(w window) bool {
+	images, reserved := w.le16(4), w.u8(9)
+	return images > 0 && images < 256 && reserved == 0
+}
+
+// describePNG describes the IHDR chunk. It has the width at offset 16, the height at 20, the bit depth at 24, the color
+// type at 25 and the interlace method at 28.
 func describePNG(w window) string {
 	if !w.hasAt(12, "IHDR") {
 		return "PNG image data, CORRUPTED"
@@ -78,8 +92,9 @@ func describeJPEG(w window) string {
 	if w.hasAt(6, "JFIF\x00") {
 		fmt.Fprintf(&s, ", JFIF standard %d.%02d", w.u8(11), w.u8(12))
 	}
-	at := 2
-	for range 64 {
+	const maxSegments = 64
+	at := 2 // after the start-of-image marker
+	for range maxSegments {
 		if w.u8(at) != 0xff || at+4 > len(w) {
 			break
 		}
@@ -132,7 +147,7 @@ func identifyMedia(b []byte) (Type, bool) {
 		return Type{"audio/mpeg", "MPEG ADTS, layer III, v1"}, true
 	case w.be16(0)&0xfffe == 0xfff2 && hasMP3Rates(w.u8(2)):
 		return Type{"audio/mpeg", "MPEG ADTS, layer III, v2"}, true
-	case w.be16(0)&0xfff6 == 0xfff0 && w.u8(2)>>2&15 < 13:
+	case w.be16(0)&0xfff6 == 0xfff0 && hasAACSampleRate(w.u8(2)):
 		return Type{"audio/x-hx-aac-adts", "MPEG ADTS, AAC"}, true
 	case hasPrefix(b, "OggS"):
 		return Type{"application/ogg", "Ogg data"}, true
@@ -184,6 +199,9 @@ func hasMP3Rates(b int) bool {
 	sampleRate := b >> 2 & 3
 	return bitRate != 0 && bitRate != 15 && sampleRate != 3
 }
+
+// hasAACSampleRate reports whether the third byte of an AAC frame names one of the 13 sample rates that exist.
+func hasAACSampleRate(b int) bool { return (b>>2)&15 < 13 }
 
 func describeRIFF(w window) Type {
 	switch {

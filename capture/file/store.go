@@ -245,8 +245,8 @@ func (s *Store) release(n int) { s.memory.Add(-int64(n)) }
 // enqueue queues a complete file for writing, and reports whether it was accepted.
 func (s *Store) enqueue(f *File, e *event.Event) bool {
 	// The file must have ended normally, all its bytes must be in memory, and Data must fit into the memory budget.
-	if f.gap || f.tailDropped || f.State != Closed || uint64(len(f.Data)+len(f.tail)) != f.Size ||
-		!s.reserve(len(f.Data)) {
+	allInMemory := !f.gap && !f.tailDropped && uint64(len(f.Data)+len(f.tail)) == f.Size
+	if f.State != Closed || !allInMemory || !s.reserve(len(f.Data)) {
 		s.refused.Add(1)
 		return false
 	}
@@ -412,8 +412,8 @@ func (s *Store) evictOldest() {
 		s.removed.Add(1)
 		dir := filepath.Join(s.cfg.Dir, e.digest[:2])
 		for _, suffix := range [...]string{"", gzipSuffix, sidecarSuffix} {
-			if err := os.Remove(s.diskPath(filepath.Join(dir,
-				e.digest+suffix))); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			path := s.diskPath(filepath.Join(dir, e.digest+suffix))
+			if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				s.failed.Add(1)
 			}
 		}

@@ -9,10 +9,14 @@ import (
 // identifyDocument identifies documents that begin with a readable signature but need not be text.
 func identifyDocument(b []byte) (Type, bool) {
 	w := window(b)
-	if i := bytes.Index(b[:min(len(b), 1024)], []byte("%PDF-")); i >= 0 && (i == 0 || i < 1019) {
-		v := b[i+5:]
+	// The PDF signature may follow other data, within the first KiB. The version comes directly after it.
+	const pdfSignature, searchBytes, maxVersionBytes = "%PDF-", 1024, 4
+	i := bytes.Index(b[:min(len(b), searchBytes)], []byte(pdfSignature))
+	if i >= 0 && i+len(pdfSignature) < searchBytes {
+		v := b[i+len(pdfSignature):]
+		isVersionByte := func(c byte) bool { return (c >= '0' && c <= '9') || c == '.' }
 		end := 0
-		for end < len(v) && end < 4 && (v[end] >= '0' && v[end] <= '9' || v[end] == '.') {
+		for end < min(len(v), maxVersionBytes) && isVersionByte(v[end]) {
 			end++
 		}
 		return Type{"application/pdf", "PDF document, version " + string(v[:end])}, true
@@ -71,8 +75,9 @@ func identifyKeys(b []byte) (Type, bool) {
 		if end < 0 {
 			end = bytes.Index(b[:min(len(b), 80)], []byte("-----\r"))
 		}
-		if end > 11 {
-			switch label := string(b[11:end]); label {
+		const labelStart = len("-----BEGIN ")
+		if end > labelStart {
+			switch label := string(b[labelStart:end]); label {
 			case "CERTIFICATE":
 				return Type{"text/plain", "PEM certificate"}, true
 			case "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST":
@@ -179,7 +184,7 @@ func encodingOf(b []byte) (name string, plain []byte, ok bool) {
 func trimPartialRune(b []byte) []byte {
 	for i := 1; i <= 3 && i <= len(b); i++ {
 		c := b[len(b)-i]
-		if c >= 0xc0 {
+		if c >= 0xc0 { // the first byte of a multibyte sequence
 			if !utf8.FullRune(b[len(b)-i:]) {
 				return b[:len(b)-i]
 			}
@@ -196,7 +201,15 @@ func trimPartialRune(b []byte) []byte {
 func isText(b []byte) bool {
 	for _, c := range b {
 		// The only control characters allowed are BEL to CR, and ESC.
-		if c < ' ' && (c < 7 || c > 13) && c != 0x1b || c == 0x7f {
+		const escape, del = 0x1b, 0x7f
+		if c == del {
+			return false
+		}
+		if c < ' ' {
+			allowed := (c >= '\a' && c <= '\r') || c == escape
+			if allowed {
+				continue
+			}
 			return false
 		}
 	}

@@ -20,7 +20,7 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &cond{jump: map[string]bpf.JumpTest{
+	jumpTests := map[string]bpf.JumpTest{
 		"=":  bpf.JumpEqual,
 		"==": bpf.JumpEqual,
 		"!=": bpf.JumpNotEqual,
@@ -28,7 +28,8 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 		"<=": bpf.JumpLessOrEqual,
 		">":  bpf.JumpGreaterThan,
 		">=": bpf.JumpGreaterOrEqual,
-	}[n.op]}
+	}
+	c := &cond{jump: jumpTests[n.op]}
 	b.slot = 0
 	// An empty op is a constant, which the jump can compare with directly.
 	if y.op == "" {
@@ -109,7 +110,7 @@ func (b *builder) protocolGuard(a *arith) (*cond, error) {
 	case "arp", "rarp", "decnet", "lat", "moprc", "mopdl", "aarp", "atalk", "sca", "loopback":
 		return b.matchEtherType(etherTypes[a.proto]), nil
 	case "icmp6":
-		return b.matchIPv6Proto(58), nil
+		return b.matchIPv6Proto(ipProtocols["icmp6"]), nil
 	}
 	return allOf(b.matchIPv4Proto(ipProtocols[a.proto]), b.matchFirstFragment()), nil
 }
@@ -207,7 +208,7 @@ func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
 		base = 0
 	case "ip", "ip6", "arp", "rarp", "decnet", "lat", "moprc", "mopdl", "aarp", "atalk", "sca", "loopback":
 	case "icmp6":
-		base += 40
+		base += 40 // the IPv6 header
 	default:
 		afterIPv4 = true
 	}
@@ -215,7 +216,9 @@ func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
 	shift := bpf.LoadMemShift{Off: uint32(b.layout.netOffset)}
 	if a.l.op == "" {
 		off := uint32(base) + a.l.k
-		if off < a.l.k || off > 1<<20 {
+		const maxOffset = 1 << 20
+		overflowed := off < a.l.k
+		if overflowed || off > maxOffset {
 			return nil, &Error{b.e.text, a.offset, "the offset is behind every packet"}
 		}
 		if !afterIPv4 {

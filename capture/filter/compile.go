@@ -69,7 +69,7 @@ var linkLayouts = map[packet.LinkType]frameLayout{
 // Compile makes a program for one link type. The error is an *Error.
 func (e *Expr) Compile(t Target) (*Program, error) {
 	if t.SnapLen == 0 {
-		t.SnapLen = 262144
+		t.SnapLen = 256 << 10
 	}
 	b := &builder{e: e, target: t}
 	layout, ok := linkLayouts[t.Link]
@@ -87,7 +87,8 @@ func (e *Expr) Compile(t Target) (*Program, error) {
 	}
 	// Labels 0 (accept) and 1 (reject) are predefined.
 	em := &emitter{labelSteps: []int{-1, -1}}
-	em.emit(root, 0, 1)
+	const acceptLabel, rejectLabel = 0, 1
+	em.emit(root, acceptLabel, rejectLabel)
 	code := em.assemble(t.SnapLen)
 	if code == nil {
 		return nil, &Error{e.text, 0, fmt.Sprintf("needs more than %d instructions", programMax)}
@@ -141,7 +142,8 @@ func (b *builder) build(n *node) (*cond, error) {
 // type, it translates IPv4 (0x0800) and IPv6 (0x86dd) to the IP version, the address family or the PPP protocol.
 func (b *builder) matchEtherType(etherType uint32) *cond {
 	layout := &b.layout
-	nibble := map[uint32]uint32{0x0800: 0x40, 0x86dd: 0x60}[etherType]
+	// nibble is the IP version in the upper half of a byte, or 0 if the protocol is not IP.
+	nibble := map[uint32]uint32{typeIP: 4 << 4, typeIP6: 6 << 4}[etherType]
 	switch layout.framing {
 	case framingEther:
 		return matchBytes(layout.typeOffset, 2, 0xffff, etherType)
@@ -155,14 +157,16 @@ func (b *builder) matchEtherType(etherType uint32) *cond {
 			return allOf(matchBytes(layout.netOffset-2, 1, 1, 1), matchBytes(layout.netOffset, 1, 0xf0, nibble))
 		}
 	case framingIP4, framingIP6:
-		if etherType == 0x0800 && layout.framing == framingIP4 || etherType == 0x86dd && layout.framing == framingIP6 {
+		bothIPv4 := etherType == typeIP && layout.framing == framingIP4
+		bothIPv6 := etherType == typeIP6 && layout.framing == framingIP6
+		if bothIPv4 || bothIPv6 {
 			return always()
 		}
 	case framingNull:
 		switch etherType { // the family is in the capturing host's byte order
-		case 0x0800:
+		case typeIP:
 			return anyOf(matchBytes(0, 4, 0xffffffff, 2), matchBytes(0, 4, 0xffffffff, 2<<24))
-		case 0x86dd:
+		case typeIP6:
 			var list []*cond
 			// These are the values of AF_INET6 on different operating systems. AF_INET is 2 on all of them.
 			for _, family := range []uint32{10, 24, 28, 30} {
@@ -171,16 +175,23 @@ func (b *builder) matchEtherType(etherType uint32) *cond {
 			return anyOf(list...)
 		}
 	case framingPPP:
-		if p, ok := map[uint32]uint32{0x0800: 0x21, 0x86dd: 0x57, 0x8847: 0x281}[etherType]; ok {
+		pppProtocols := map[uint32]uint32{typeIP: 0x21, typeIP6: 0x57, typeMPLS: 0x281}
+		if p, ok := pppProtocols[etherType]; ok {
 			return matchBytes(layout.typeOffset, 2, 0xffff, p)
 		}
 	}
 	return never()
 }
 
+// Ethernet types.
 const (
-	typeIP, typeARP, typeRARP, typeIP6 = 0x0800, 0x0806, 0x8035, 0x86dd
-	typeMPLS, typePPPoED, typePPPoES   = 0x8847, 0x8863, 0x8864
+	typeIP     = 0x0800
+	typeARP    = 0x0806
+	typeRARP   = 0x8035
+	typeIP6    = 0x86dd
+	typeMPLS   = 0x8847
+	typePPPoED = 0x8863 // PPPoE discovery
+	typePPPoES = 0x8864 // PPPoE session
 )
 
 // matchIPv4Proto tests the protocol in the IPv4 header.
@@ -204,7 +215,7 @@ func (b *builder) matchProtoName(word string) (*cond, bool) {
 	case "icmp", "igmp", "igrp", "vrrp", "carp":
 		return b.matchIPv4Proto(ipProtocols[word]), true
 	case "icmp6":
-		return b.matchIPv6Proto(58), true
+		return b.matchIPv6Proto(ipProtocols[word]), true
 	case "ether", "link":
 		return nil, false
 	}
@@ -269,7 +280,8 @@ func (b *builder) buildKeyword(n *node) (*cond, error) {
 func (b *builder) matchVLAN(n *node) (*cond, error) {
 	layout := &b.layout
 	// A tag needs an Ethernet type, in an Ethernet header or directly before the network header.
-	if layout.framing != framingEther || layout.typeOffset+2 != layout.netOffset && !layout.hasMAC {
+	canCarryTag := layout.hasMAC || layout.typeOffset+2 == layout.netOffset
+	if layout.framing != framingEther || !canCarryTag {
 		return nil, b.fail(n, "vlan has no meaning on this link type")
 	}
 	if b.target.Metadata && !layout.metadataTagUsed {
@@ -336,6 +348,7 @@ func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 		return allOf(matchBytes(2, 4, 0xffffffff, 0xffffffff), matchBytes(0, 2, 0xffff, 0xffff)), nil
 	case "ip":
 		if isMulticast {
+			// The first byte of the destination address, at offset 16, is at least 224.
 			return allOf(b.matchEtherType(typeIP), &cond{
 				load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(net + 16), Size: 1}},
 				jump: bpf.JumpGreaterOrEqual,
@@ -345,6 +358,7 @@ func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 		return nil, b.fail(n, "ip broadcast needs the mask of the network; write such as dst host 10.0.255.255")
 	case "ip6":
 		if isMulticast {
+			// The first byte of the destination address, at offset 24, is 255.
 			return allOf(b.matchEtherType(typeIP6), matchBytes(net+24, 1, 0xff, 255)), nil
 		}
 	}

@@ -1,6 +1,10 @@
 package filter
 
-import "golang.org/x/net/bpf"
+import (
+	"slices"
+
+	"golang.org/x/net/bpf"
+)
 
 // cond is a condition on a packet: a single test, or a Boolean combination of conditions.
 type cond struct {
@@ -34,7 +38,8 @@ func not(c *cond) *cond         { return &cond{op: condNot, list: []*cond{c}} }
 // matchBytes tests that size bytes at a fixed offset equal val after masking.
 func matchBytes(off, size int, mask, val uint32) *cond {
 	c := &cond{load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(off), Size: size}}, jump: bpf.JumpEqual, val: val}
-	if mask != 0xffffffff>>(32-8*size) {
+	allBits := uint32(0xffffffff) >> (32 - 8*size)
+	if mask != allBits {
 		c.load = append(c.load, bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: mask})
 	}
 	return c
@@ -132,9 +137,7 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 			return nil
 		}
 	}
-	for i, j := 0, len(out)-1; i < j; i, j = i+1, j-1 {
-		out[i], out[j] = out[j], out[i]
-	}
+	slices.Reverse(out)
 	return out
 }
 

@@ -54,27 +54,30 @@ func lex(text string) ([]token, error) {
 	}
 	var out []token
 	brackets := 0
+	inWord := func(c byte) bool { return isWordByte(c) || (c == ':' && brackets == 0) }
 	for i := 0; i < len(text); {
 		c := text[i]
 		switch {
 		case c == ' ' || c == '\t' || c == '\n' || c == '\r':
 			i++
-		case isWordByte(c) || c == '\\' || c == ':' && brackets == 0:
+		case inWord(c) || c == '\\':
 			kind, start := tokWord, i
 			if c == '\\' {
 				kind = tokEscaped
 				i++
 			}
 			from := i
-			for i < len(text) &&
-				(isWordByte(text[i]) || text[i] == ':' && brackets == 0 ||
-					text[i] == '-' && i > from && i+1 < len(text) && isWordByte(text[i+1])) {
-				i++
+			for ; i < len(text); i++ {
+				// A hyphen inside a word belongs to it, as in tcp-syn or 80-90.
+				innerHyphen := text[i] == '-' && i > from && i+1 < len(text) && isWordByte(text[i+1])
+				if !inWord(text[i]) && !innerHyphen {
+					break
+				}
 			}
 			if i == from {
 				return nil, &Error{text, start, "a backslash without a word"}
 			}
-			out = append(out, token{kind, strings.ToLower(text[from:i]), start})
+			out = append(out, token{kind: kind, text: strings.ToLower(text[from:i]), at: start})
 		default:
 			n := operatorLen(text[i:])
 			if n == 0 {
@@ -86,7 +89,7 @@ func lex(text string) ([]token, error) {
 			case ']':
 				brackets--
 			}
-			out = append(out, token{tokOp, text[i : i+n], i})
+			out = append(out, token{kind: tokOp, text: text[i : i+n], at: i})
 			i += n
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"net/netip"
+	"slices"
 	"strconv"
 )
 
@@ -144,7 +145,8 @@ func Parse(text string) (*Expr, error) {
 	}
 	// A trial compilation for Ethernet finds the errors that do not depend on the link type. The others are found by
 	// Compile.
-	if _, err := e.Compile(Target{Link: 1, Metadata: true}); err != nil {
+	const linkEthernet = 1
+	if _, err := e.Compile(Target{Link: linkEthernet, Metadata: true}); err != nil {
 		return nil, err
 	}
 	return e, nil
@@ -262,8 +264,9 @@ func (p *parser) parseRelation() (*node, bool, error) {
 		}
 	}
 	// Input that starts with "proto[" can only be a comparison, so report its error instead of backtracking.
-	if err != nil && t.kind == tokWord && (protoWords[t.text] || unsupportedWords[t.text] != "") &&
-		start+1 < len(p.toks) && p.toks[start+1].text == "[" {
+	startsWithProto := t.kind == tokWord && (protoWords[t.text] || unsupportedWords[t.text] != "")
+	bracketFollows := start+1 < len(p.toks) && p.toks[start+1].text == "["
+	if err != nil && startsWithProto && bracketFollows {
 		return nil, false, err
 	}
 	p.pos = start
@@ -280,11 +283,8 @@ func (p *parser) parseBinary(level int) (*arith, error) {
 	}
 	left, err := p.parseBinary(level + 1)
 	for err == nil {
-		t, found := p.peek(), false
-		for _, op := range precedenceLevels[level] {
-			found = found || t.kind == tokOp && t.text == op
-		}
-		if !found {
+		t := p.peek()
+		if t.kind != tokOp || !slices.Contains(precedenceLevels[level], t.text) {
 			return left, nil
 		}
 		p.pos++

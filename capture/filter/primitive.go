@@ -65,13 +65,14 @@ func (p *parser) parseQualifiers() (q qualifiers, given bool) {
 		q.dir = p.next().text
 		given = true
 		// "src or dst" and "src and dst" are one direction; "src or host x" is not.
-		if save := p.pos; true {
-			if kind, ok := p.parseConnective(); ok && (p.isWord("src") || p.isWord("dst")) && p.peek().text != q.dir {
-				p.pos++
-				q.dir = map[nodeKind]string{nodeAnd: "both", nodeOr: "either"}[kind]
-			} else {
-				p.pos = save
-			}
+		beforeConnective := p.pos
+		kind, hasConnective := p.parseConnective()
+		oppositeFollows := (p.isWord("src") || p.isWord("dst")) && p.peek().text != q.dir
+		if hasConnective && oppositeFollows {
+			p.pos++
+			q.dir = map[nodeKind]string{nodeAnd: "both", nodeOr: "either"}[kind]
+		} else {
+			p.pos = beforeConnective
 		}
 	}
 	if t := p.peek(); t.kind == tokWord && kindWords[t.text] {
@@ -242,7 +243,8 @@ func (v *value) parseProtocol(outerProto string) string {
 func (v *value) parseMAC() string {
 	text := v.text
 	parts := strings.FieldsFunc(text, func(r rune) bool { return r == ':' || r == '-' || r == '.' })
-	if len(parts) == 3 && len(parts[0]) == 4 && len(parts[1]) == 4 && len(parts[2]) == 4 && len(text) == 14 {
+	threeGroupsOfFour := len(parts) == 3 && len(parts[0]) == 4 && len(parts[1]) == 4 && len(parts[2]) == 4
+	if threeGroupsOfFour && len(text) == len("aabb.ccdd.eeff") {
 		parts = []string{parts[0][:2], parts[0][2:], parts[1][:2], parts[1][2:], parts[2][:2], parts[2][2:]}
 	}
 	if len(parts) != 6 {

@@ -53,7 +53,15 @@ func (k *Key) set(p *packet.Packet) (swapped, ok bool) {
 	default:
 		return false, false
 	}
-	swapped = dst.hi < src.hi || dst.hi == src.hi && (dst.lo < src.lo || dst.lo == src.lo && dport < sport)
+	// Order the endpoints by address and then by port.
+	switch {
+	case dst.hi != src.hi:
+		swapped = dst.hi < src.hi
+	case dst.lo != src.lo:
+		swapped = dst.lo < src.lo
+	default:
+		swapped = dport < sport
+	}
 	if swapped {
 		src, dst, sport, dport = dst, src, dport, sport
 	}
@@ -111,15 +119,13 @@ func icmpCounterpart(p *packet.Packet) (uint8, bool) {
 	t := p.ICMP.Type
 	if p.Kind == packet.KindICMP {
 		switch t {
-		case 0, 13, 15, 17:
-			if t == 0 {
-				return 8, true
-			}
+		case 0:
+			return 8, true
+		case 8:
+			return 0, true
+		case 13, 15, 17:
 			return t + 1, true
-		case 8, 14, 16, 18:
-			if t == 8 {
-				return 0, true
-			}
+		case 14, 16, 18:
 			return t - 1, true
 		case 9:
 			return 10, true
@@ -166,15 +172,21 @@ type quotedTuple struct {
 // reversedQuotedTuple returns the addresses, ports and protocol of the packet that an ICMP destination-unreachable
 // message quotes (RFC 792: header and 8 bytes), with source and destination exchanged.
 func reversedQuotedTuple(p *packet.Packet) (q quotedTuple, ok bool) {
-	if p.Kind != packet.KindICMP || p.ICMP.Type != 3 {
+	const (
+		destinationUnreachable = 3
+		minHeaderLen           = 20 // of IPv4
+		quotedPayloadLen       = 8
+	)
+	if p.Kind != packet.KindICMP || p.ICMP.Type != destinationUnreachable {
 		return q, false
 	}
 	b := p.Payload
-	if len(b) < 28 || b[0]>>4 != 4 {
+	// The first byte holds the IP version, and the header's length in 32-bit words.
+	if len(b) < minHeaderLen+quotedPayloadLen || b[0]>>4 != 4 {
 		return q, false
 	}
 	n := int(b[0]&15) * 4
-	if n < 20 || n+8 > len(b) {
+	if n < minHeaderLen || n+quotedPayloadLen > len(b) {
 		return q, false
 	}
 	q.proto = packet.Proto(b[9])

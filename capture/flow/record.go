@@ -140,7 +140,9 @@ func (f *Flow) AppendCommunityID(b []byte, seed uint16) []byte {
 	default:
 		ports = f.Proto == packet.ProtoSCTP
 	}
-	if !oneWay && (dst.Addr().Less(src.Addr()) || dst.Addr() == src.Addr() && dport < sport) {
+	// The smaller endpoint comes first, so that both directions have the same ID.
+	dstIsSmaller := dst.Addr().Less(src.Addr()) || (dst.Addr() == src.Addr() && dport < sport)
+	if !oneWay && dstIsSmaller {
 		src, dst, sport, dport = dst, src, dport, sport
 	}
 	var storage [40]byte

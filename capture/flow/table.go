@@ -129,7 +129,8 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 	t.advance(p.Time)
 	var opening stream.Opening
 	var renewed bool
-	f, hash, spilled := t.find(&key, swapped, true)
+	const joinAcrossVLANs = true // a first reply with other VLAN tags may join an existing flow
+	f, hash, spilled := t.find(&key, swapped, joinAcrossVLANs)
 	if f != nil {
 		hash = f.link.hash
 		spilled = f.link.spilled
@@ -295,7 +296,9 @@ func (t *Table) countPacket(f *Flow, p *packet.Packet, dir Direction) {
 	f.TCPFlags[dir] |= p.TCP.Flags
 	f.established = f.State == StateEstablished
 	if f.Kind == packet.KindTCP {
-		f.established = f.established || f.TCP != nil && f.TCP.State >= stream.StateEstablished
+		if f.TCP != nil && f.TCP.State >= stream.StateEstablished {
+			f.established = true
+		}
 	} else if f.State == StateNew && f.SeenBoth() {
 		t.SetState(f, StateEstablished)
 		f.established = true
@@ -372,7 +375,8 @@ func (t *Table) evictionCandidate() *Flow {
 	for i := range t.lists {
 		h := t.lists[i].head
 		// Spare established flows while more than an eighth of the table is new or closed.
-		if h == nil || unestablished > t.count/8 && State(i%numStates) == StateEstablished {
+		spared := unestablished > t.count/8 && State(i%numStates) == StateEstablished
+		if h == nil || spared {
 			continue
 		}
 		if f == nil || h.link.lastSeen < f.link.lastSeen {

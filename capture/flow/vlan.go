@@ -28,14 +28,21 @@ func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spille
 		if f.Key.rest != key.rest || f.Key.a != key.a || f.Key.b != key.b {
 			continue
 		}
-		if f.Key.vlan == key.vlan || t.cfg.VLAN == VLANIgnore && f.link.asymmetricVLAN {
+		if f.Key.vlan == key.vlan {
+			return f, hash, false
+		}
+		// With VLANIgnore, a flow whose tag mismatch has already been counted takes packets with any tags.
+		if t.cfg.VLAN == VLANIgnore && f.link.asymmetricVLAN {
 			return f, hash, false
 		}
 		siblings++
 		switch {
 		case f.link.asymmetricVLAN && f.link.otherVLAN == key.vlan && f.link.otherVLANFromB == swapped:
 			answered = f
-		case t.cfg.VLAN == VLANIgnore || !f.link.asymmetricVLAN && f.Count[f.direction(swapped)].Packets == 0:
+		case t.cfg.VLAN == VLANIgnore:
+			unanswered = f
+		case !f.link.asymmetricVLAN && f.Count[f.direction(swapped)].Packets == 0:
+			// The packet would be the flow's first in this direction.
 			unanswered = f
 		}
 	}

@@ -82,7 +82,8 @@ func (p *pending) copyFields(e *event.Event, names ...event.Name) {
 func (p *pending) parseArguments(line []byte) {
 	for word := range bytes.FieldsSeq(line) {
 		name, value, ok := bytes.Cut(word, []byte("="))
-		if !ok || len(name) < 2 || name[0] != 'a' || name[1]-'0' > 9 || bytes.HasSuffix(name, []byte("_len")) {
+		isArgument := ok && len(name) >= 2 && name[0] == 'a' && startsWithDigit(name[1:])
+		if !isArgument || bytes.HasSuffix(name, []byte("_len")) {
 			continue
 		}
 		if plain, err := hex.AppendDecode(nil, value); err == nil {

@@ -22,7 +22,10 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 		program = rawField(&r.envelope, event.ProcessName)
 	}
 	// Keep the line if the envelope names no program, or if the line has its own header.
-	if program == nil || h.Priority >= 0 || h.Program != nil && (h.Host != nil || bytes.Equal(h.Program, program)) {
+	if program == nil || h.Priority >= 0 {
+		return line
+	}
+	if h.Program != nil && (h.Host != nil || bytes.Equal(h.Program, program)) {
 		return line
 	}
 	b := r.withHeader[:0]
@@ -74,10 +77,11 @@ func (r *Reader) addEnvelope(e *event.Event) {
 	lineNamesHost := r.isWindowsEvent || h.Priority >= 0 || h.Program != nil
 	// Drop the envelope's host name if the line names its own host, or if it is only the name of the observer. An
 	// agent's host name always stays, because it is authenticated.
-	if !isAgent &&
-		(lineNamesHost && e.Find(event.HostName) != nil ||
-			bytes.Equal(rawField(e, event.ObserverHostname), rawField(envelope, event.HostName))) {
-		envelope.Remove(event.HostName)
+	if !isAgent {
+		hasOwnHost := lineNamesHost && e.Find(event.HostName) != nil
+		if hasOwnHost || bytes.Equal(rawField(e, event.ObserverHostname), rawField(envelope, event.HostName)) {
+			envelope.Remove(event.HostName)
+		}
 	}
 	overlay(e, envelope, 0, 0)
 	// An agent's time is only the time of reading, unless it came from syslog or from a wrapper.

@@ -29,7 +29,8 @@ func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 			}
 			anyLikely = anyLikely || b[i+1] < 0xa1 // no GB 2312 character has such a second byte
 		}
-		v := classifyWord(b[from:i], from > 0 && isASCIILetter(b[from-1]) || i < len(b) && isASCIILetter(b[i]))
+		attached := (from > 0 && isASCIILetter(b[from-1])) || (i < len(b) && isASCIILetter(b[i]))
+		v := classifyWord(b[from:i], attached)
 		anyUnlikely = anyUnlikely || v == unlikely
 		anyLikely = anyLikely || v == likely
 	}
@@ -56,7 +57,9 @@ func classifyWord(word []byte, attached bool) utf8Likelihood {
 		switch {
 		case s == neutral:
 			continue
-		case s == rare || s == accent || kind != neutral && s != kind:
+		case s == rare || s == accent:
+			return unlikely
+		case kind != neutral && s != kind: // the word mixes scripts
 			return unlikely
 		}
 		kind, n = s, n+1
@@ -102,7 +105,9 @@ func scriptOf(c rune) script {
 		return symbol
 	case c < 0x180:
 		return latin
-	case c < 0x2b0 || c == 0x2bb || c == 0x2bc || c >= 0x300 && c < 0x329:
+	case c < 0x2b0, // Latin Extended-B and phonetic letters
+		c == 0x2bb, c == 0x2bc, // letters that look like an apostrophe
+		c >= 0x300 && c < 0x329: // combining accents
 		return accent
 	case c >= 0x386 && c <= 0x3ce:
 		return greek
@@ -112,7 +117,7 @@ func scriptOf(c rune) script {
 		return armenian
 	case c >= 0x5d0 && c <= 0x5ea:
 		return hebrew
-	case c >= 0x60c && c <= 0x66d || c >= 0x67e && c <= 0x6d5 || c >= 0x6f0 && c <= 0x6f9:
+	case c >= 0x60c && c <= 0x66d, c >= 0x67e && c <= 0x6d5, c >= 0x6f0 && c <= 0x6f9:
 		return arabic
 	}
 	return rare

@@ -114,8 +114,9 @@ type pending struct {
 // is reached. The caller must hold joinMu.
 func (r *Reader) reservePending(key stream, size int) *pending {
 	m := r.memory
-	if m.pendingBytes+size > maxPendingBytes ||
-		m.pending[key] == nil && len(m.pending) >= cmp.Or(m.maxPending, pendingMax) {
+	tooManyBytes := m.pendingBytes+size > maxPendingBytes
+	tableFull := len(m.pending) >= cmp.Or(m.maxPending, pendingMax)
+	if tooManyBytes || (tableFull && m.pending[key] == nil) {
 		m.unjoined.Add(1)
 		return nil
 	}
@@ -228,7 +229,9 @@ func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit
 			p.fillProcessStart(e)
 		// The entry holds the beginning of a line, which is emitted as a truncated event.
 		case p.emitted < len(p.text):
-			r.envelope, r.wrapped, r.converted = p.fields, true, p.fields.Find(event.LogCharset) != nil
+			r.envelope = p.fields
+			r.wrapped = true
+			r.converted = p.fields.Find(event.LogCharset) != nil
 			if !r.parseText(r.decode(p.text[p.emitted:]), e).IsEvent() {
 				continue
 			}

@@ -62,12 +62,19 @@ func isOnlyEnvelope(v *fastjson.Value) bool {
 	only := true
 	v.GetObject().Visit(func(key []byte, _ *fastjson.Value) {
 		name := string(key)
-		only = only &&
-			(logs.IsLineName(name) ||
-				slices.ContainsFunc([][]string{timeNames, hostNames, fileNames, programNames, pidNames, otherNames},
-					func(names []string) bool { return slices.Contains(names, name) }))
+		only = only && (logs.IsLineName(name) || isMetadataName(name))
 	})
 	return only
+}
+
+// isMetadataName reports whether shippers use a member of this name for a line's metadata.
+func isMetadataName(name string) bool {
+	for _, names := range [][]string{timeNames, hostNames, fileNames, programNames, pidNames, otherNames} {
+		if slices.Contains(names, name) {
+			return true
+		}
+	}
+	return false
 }
 
 func programOf(v *fastjson.Value) []byte {
@@ -111,8 +118,8 @@ func normalizeOrigin(e *event.Event) {
 		pid = firstNonEmpty(e, pidNames)
 	}
 	if len(pid) == 0 {
-		_, pid, _ = bytes.Cut(bytes.TrimRight(firstNonEmpty(e, []string{"syslogtag", "syslog-tag", "syslog_tag"}),
-			"]: "), []byte("["))
+		tag := firstNonEmpty(e, []string{"syslogtag", "syslog-tag", "syslog_tag"})
+		_, pid, _ = bytes.Cut(bytes.TrimRight(tag, "]: "), []byte("["))
 	}
 	if n, err := strconv.ParseUint(string(pid), 10, 32); err == nil && e.Find(event.ProcessPid) == nil {
 		e.Uint(event.ProcessPid, n)

@@ -77,13 +77,19 @@ func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 	for _, text := range [...][]byte{h.Line, h.Message} {
 		if len(text) > 0 && text[0] == '#' && r.applyDirective(text) {
 			// inside a syslog message, a directive is also parsed as an ordinary log
-			return Dropped, len(text) == len(h.Line) && h.Priority < 0
+			isWholeLine := len(text) == len(h.Line) && h.Priority < 0
+			return Dropped, isWholeLine
 		}
 	}
 	// Skip the line if no layout is known, if it is syslog that does not begin like a row, or if the sender is
 	// configured for another mapping pack.
-	if !r.memory.anyLayout.Load() || h.Priority >= 0 && !startsWithDigit(h.Message) && !startsWithDigit(h.Line) ||
-		r.from.Pack != "" && r.from.Pack != kindIIS {
+	if !r.memory.anyLayout.Load() {
+		return 0, false
+	}
+	if h.Priority >= 0 && !startsWithDigit(h.Message) && !startsWithDigit(h.Line) {
+		return 0, false
+	}
+	if r.from.Pack != "" && r.from.Pack != kindIIS {
 		return 0, false
 	}
 	l := r.memory.layout(r.stream(), r.now)
@@ -102,7 +108,7 @@ func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 	return Read, true
 }
 
-func startsWithDigit(b []byte) bool { return len(b) > 0 && b[0]-'0' <= 9 }
+func startsWithDigit(b []byte) bool { return len(b) > 0 && '0' <= b[0] && b[0] <= '9' }
 
 // applyDirective applies a line such as "#Fields: date time" to the stream's layout, and reports whether it is a
 // directive.
@@ -172,9 +178,10 @@ func (r *Reader) matchLayout(l *layout, line []byte) bool {
 		separator = '\t'
 	}
 	line = bytes.TrimRight(line, " \r\n")
-	r.values = splitColumns(r.values[:0], line, separator, false)
+	const ignoreQuotes, honorQuotes = false, true
+	r.values = splitColumns(r.values[:0], line, separator, ignoreQuotes)
 	if len(r.values) != len(l.names) { // IIS quotes nothing: a client's quotes must not move columns
-		r.values = splitColumns(r.values[:0], line, separator, true)
+		r.values = splitColumns(r.values[:0], line, separator, honorQuotes)
 	}
 	if len(r.values) != len(l.names) {
 		return false
@@ -315,7 +322,11 @@ const forwardedIP = "network.forwarded_ip"
 func (l *layout) addWebFields(e *event.Event) {
 	e.Str(event.EventCategory, "web")
 	if f := e.Find(event.HTTPResponseStatusCode); f != nil && f.Type() == event.TypeUint {
-		e.Str(event.EventOutcome, map[bool]string{true: "success", false: "failure"}[f.Number() < 400])
+		outcome := "failure"
+		if f.Number() < 400 {
+			outcome = "success"
+		}
+		e.Str(event.EventOutcome, outcome)
 	}
 	path := rawField(e, event.URLPath)
 	if url := rawField(e, event.URLOriginal); url == nil {

@@ -92,19 +92,24 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 // the text continues on the next line.
 func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 	const maxTimeLen = len(time.RFC3339Nano) + 1
-	if len(line) < 29 || line[10] != 'T' || line[4] != '-' {
+	const prefixAfterTime = len(" stdout F")
+	const minLineLen = len("2026-11-12T02:00:01Z") + prefixAfterTime
+	// Reject most other lines quickly, by the punctuation of the date.
+	if len(line) < minLineLen || line[10] != 'T' || line[4] != '-' {
 		return nil, false, false
 	}
 	n := bytes.IndexByte(line[:min(len(line), maxTimeLen)], ' ')
-	if n < 0 || len(line) < n+9 {
+	if n < 0 || len(line) < n+prefixAfterTime {
 		return nil, false, false
 	}
 	// After the time come a six-letter stream name and a one-letter tag.
 	name := line[n+1 : n+7]
 	tag := line[n+8]
-	text = line[n+9:]
-	if string(name) != "stdout" && string(name) != "stderr" || line[n+7] != ' ' || tag != 'F' && tag != 'P' ||
-		len(text) > 0 && text[0] != ' ' {
+	text = line[n+prefixAfterTime:]
+	validStream := string(name) == "stdout" || string(name) == "stderr"
+	validTag := tag == 'F' || tag == 'P'
+	spacesAroundTag := line[n+7] == ' ' && (len(text) == 0 || text[0] == ' ')
+	if !validStream || !validTag || !spacesAroundTag {
 		return nil, false, false
 	}
 	at, _, size := logs.ReadTime(line[:n], r.now, time.UTC)
@@ -161,8 +166,9 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 	normalizeEnvelope(layer)
 	r.mergeIntoEnvelope(v)
 	// Docker marks a partial line by a full-sized part without a newline, and Fluent Bit and Fluentd by the tag P.
-	more = name == "log" && v.Exists("stream") && len(line) >= dockerPartBytes && line[len(line)-1] != '\n' ||
-		string(v.GetStringBytes("logtag")) == "P" || string(v.GetStringBytes("_p")) == "P"
+	isDocker := name == "log" && v.Exists("stream")
+	isDockerPart := isDocker && len(line) >= dockerPartBytes && line[len(line)-1] != '\n'
+	more = isDockerPart || string(v.GetStringBytes("logtag")) == "P" || string(v.GetStringBytes("_p")) == "P"
 	return line, more, true
 }
 
@@ -229,7 +235,8 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 	}
 	h := &r.header
 	h.Read(line, r.now, r.zone())
-	if h.Priority >= 0 || !h.Time.IsZero() && h.Host != nil && h.Program != nil {
+	hasFullHeader := !h.Time.IsZero() && h.Host != nil && h.Program != nil
+	if h.Priority >= 0 || hasFullHeader { // the inner line is syslog
 		return true
 	}
 	// If a mapping pack recognizes the whole document, it is a record. If one recognizes the inner line, it is a

@@ -7,11 +7,11 @@ import "time"
 // 20261207:165913 and 20261207 16:59:13.
 func (s *timeScanner) otherNumericTime(d *date) bool {
 	digits := 0
-	for s.at+digits < len(s.b) && s.b[s.at+digits] >= '0' && s.b[s.at+digits] <= '9' {
+	for s.at+digits < len(s.b) && isASCIIDigit(s.b[s.at+digits]) {
 		digits++
 	}
 	switch digits {
-	case 1, 2:
+	case 1, 2: // the day, followed by the month's name and the year
 		d.day = s.number(2)
 		if !s.skipAny("/- ") {
 			return false
@@ -26,9 +26,9 @@ func (s *timeScanner) otherNumericTime(d *date) bool {
 		}
 		d.year = s.number(4)
 		return d.year >= 1970 && s.skipAny(": ") && s.clock(d)
-	case 8, 14, 17:
+	case 8, 14, 17: // YYYYMMDD, optionally followed by hhmmss and milliseconds
 		d.year, d.month, d.day = s.number(4), s.number(2), s.number(2)
-		if d.year < 1970 || d.year > 2262 {
+		if !isSupportedYear(d.year) {
 			return false
 		}
 		if digits == 8 {
@@ -49,7 +49,8 @@ func (s *timeScanner) otherNumericTime(d *date) bool {
 func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 	s.at = 0
 	a := s.number(2)
-	sep, yearFirst := s.peek(), s.at == 2
+	sep := s.peek()
+	yearFirst := s.at == 2 // only a number of two digits can be the year
 	hasSep := s.skipAny("-/")
 	b := s.number(2)
 	if hasSep && !s.skip(sep) {
@@ -58,7 +59,10 @@ func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 	from := s.at
 	c := s.number(2)
 	yearLast := sep == '/' && s.at-from == 2
-	if !hasSep && s.at != 6 || !s.skip(' ') {
+	if !hasSep && s.at != len("YYMMDD") {
+		return false
+	}
+	if !s.skip(' ') {
 		return false
 	}
 	s.spaces()

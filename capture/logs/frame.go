@@ -175,14 +175,18 @@ func (f *Frames) readSlice() ([]byte, error) {
 	if !f.syslog {
 		return f.r.ReadSlice('\n')
 	}
-	for searched := 0; ; {
-		_, err := f.r.Peek(searched + 1)
+	searched := 0 // buffered bytes that are known to hold no terminator
+	for {
+		_, err := f.r.Peek(searched + 1) // waits for at least one more byte
 		b, _ := f.r.Peek(f.r.Buffered())
 		end := messageEnd(b, searched)
 		// Without a terminator, return the buffered bytes with the read error, or else wait for more.
-		if end == 0 && err != nil {
+		switch {
+		case end > 0:
+			err = nil
+		case err != nil:
 			end = len(b)
-		} else if err = nil; end == 0 {
+		default:
 			searched = len(b)
 			continue
 		}
@@ -207,14 +211,18 @@ func messageEnd(b []byte, from int) int {
 			}
 		}
 	}
-	for at := from; ; {
+	at := from
+	for {
 		nul := bytes.IndexByte(b[at:limit], 0)
 		if nul < 0 {
 			return end
 		}
 		at += nul + 1
 		// A NUL ends the message only at the end of b, or before the next priority, such as <13>.
-		if at == len(b) || b[at] == '<' && (at+1 == len(b) || b[at+1] >= '0' && b[at+1] <= '9') {
+		if at == len(b) {
+			return at
+		}
+		if b[at] == '<' && (at+1 == len(b) || isASCIIDigit(b[at+1])) {
 			return at
 		}
 	}

@@ -128,8 +128,10 @@ func (h *Header) parseRFC5424(b []byte, now time.Time, zone *time.Location) bool
 		return false
 	}
 	h.Time, h.Zoned, _ = ReadTime(words[0], now, zone) // some senders put a word here; the rest is still valid
-	h.Host, h.Program, h.PID, h.MsgID = nilIfDash(words[1]), nilIfDash(words[2]), nilIfDash(words[3]),
-		nilIfDash(words[4])
+	h.Host = nilIfDash(words[1])
+	h.Program = nilIfDash(words[2])
+	h.PID = nilIfDash(words[3])
+	h.MsgID = nilIfDash(words[4])
 	h.Data = nilIfDash(rest[:n])
 	rest = bytes.TrimPrefix(bytes.TrimPrefix(rest[n:], []byte(" ")), []byte("\xef\xbb\xbf"))
 	h.Body = rest
@@ -166,7 +168,7 @@ func structuredDataLen(b []byte) int {
 			}
 		}
 	}
-	if i == 0 || i < len(b) && b[i] != ' ' {
+	if i == 0 || (i < len(b) && b[i] != ' ') {
 		return -1
 	}
 	return i
@@ -176,7 +178,13 @@ func structuredDataLen(b []byte) int {
 // there is none.
 func (h *Header) parseDate(b []byte, now time.Time, zone *time.Location) int {
 	at := 0
-	for at < len(b) && at < 2 && (b[at] == '*' || b[at] == '.' || b[at] == '%' || at > 0 && b[at] == ' ') {
+	const maxMarkerBytes = 2
+	for at < len(b) && at < maxMarkerBytes {
+		isMarker := b[at] == '*' || b[at] == '.' || b[at] == '%'
+		isSpaceAfterMarker := at > 0 && b[at] == ' '
+		if !isMarker && !isSpaceAfterMarker {
+			break
+		}
 		at++
 	}
 	t, zoned, n := ReadTime(b[at:], now, zone)
@@ -209,8 +217,14 @@ func (h *Header) parseHost(b []byte) []byte {
 		}
 		return b
 	}
-	if bytes.ContainsAny(word, "=[]{}%|;\"'<>,\t") || word[0] >= utf8.RuneSelf && bytes.ContainsAny(word, "【：，。") ||
-		h.Priority < 0 && allDigits(word) { // in a file, a number after the date is a thread ID or milliseconds
+	// A host name has no punctuation of running text, whether ASCII or Chinese.
+	if bytes.ContainsAny(word, "=[]{}%|;\"'<>,\t") {
+		return b
+	}
+	if word[0] >= utf8.RuneSelf && bytes.ContainsAny(word, "【：，。") {
+		return b
+	}
+	if h.Priority < 0 && allDigits(word) { // in a file, a number after the date is a thread ID or milliseconds
 		return b
 	}
 	h.Host = word
@@ -241,12 +255,15 @@ func (h *Header) parseProgram(b []byte) []byte {
 	name := b[:i]
 	if b[i] == '[' {
 		end := i + 1
-		for end < len(b) && end-i < 12 && b[end] >= '0' && b[end] <= '9' {
+		const maxPIDDigits = 11
+		for end < len(b) && end-i <= maxPIDDigits && isASCIIDigit(b[end]) {
 			end++
 		}
 		pid := b[i+1 : end]
 		if end < len(b) && b[end] == ':' { // Unbound's thread
-			for end++; end < len(b) && b[end] >= '0' && b[end] <= '9'; end++ {
+			end++
+			for end < len(b) && isASCIIDigit(b[end]) {
+				end++
 			}
 		}
 		if end == len(b) || b[end] != ']' || len(pid) == 0 {
@@ -260,7 +277,8 @@ func (h *Header) parseProgram(b []byte) []byte {
 		}
 		return bytes.TrimPrefix(rest, []byte(" "))
 	}
-	if b[i] != ':' || i+1 < len(b) && b[i+1] != ' ' {
+	endsInColon := b[i] == ':' && (i+1 == len(b) || b[i+1] == ' ')
+	if !endsInColon {
 		return b
 	}
 	switch string(name) {

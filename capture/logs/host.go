@@ -12,7 +12,7 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	opened := s.skipWord("[", "(", `"`, "【") >= 0
 	from := s.at
 	t, zoned, n := ReadTime(b[from:], now, zone)
-	if n == 0 || allDigits(b[s.at:s.at+n]) && !opened { // a bare number before a comma is more often an id
+	if n == 0 || (allDigits(b[s.at:s.at+n]) && !opened) { // a bare number before a comma is more often an id
 		return
 	}
 	s.at += n
@@ -24,8 +24,14 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 		if s.skipWord("]", ")", `"`, "】") < 0 {
 			return
 		}
-	} else if s.skipWord(",", "\t", "，", "[", "【", "：") < 0 && (h.Priority >= 0 || !s.skipAny("|;")) {
-		return
+	} else {
+		hasSeparator := s.skipWord(",", "\t", "，", "[", "【", "：") >= 0
+		if !hasSeparator && h.Priority < 0 { // these two count only outside syslog
+			hasSeparator = s.skipAny("|;")
+		}
+		if !hasSeparator {
+			return
+		}
 	}
 	h.Time = t
 	h.Zoned = zoned
@@ -56,30 +62,34 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	}
 	rest := h.parseHost(b)
 	word := h.Host
-	if word == nil || len(rest) > 0 && rest[0] == '%' {
+	ciscoTagFollows := len(rest) > 0 && rest[0] == '%'
+	if word == nil || ciscoTagFollows {
 		return rest
 	}
 	isClassic, hasOffset := classifySyslogDate(date)
 	var next Header
 	next.parseProgram(rest)
 	hasProgramTag := next.Program != nil && !isLevel(next.Program)
+	afterWord := b[len(word):]
 	switch {
 	// The cases that return accept word as the host. All others give it back to the message below.
 	case (isClassic || hasOffset) && hasProgramTag && next.PID != nil && word[0] >= 'a':
 		return rest
 	case isLevel(word) || isProgramInternalName(word):
 	// A classic syslog date, or a priority with a date that has no comma before its fraction, marks a syslog line.
-	case isClassic ||
-		h.Priority >= 0 && !bytes.Contains(date[len(date)/2:], []byte(",")) &&
-			!bytes.HasPrefix(b[len(word):], []byte("   ")):
+	case isClassic:
 		return rest
-	case bytes.HasPrefix(b[len(word):], []byte("  ")): // a column, as in SQL Server's log
+	case h.Priority >= 0 && !hasCommaBeforeFraction(date) && !bytes.HasPrefix(afterWord, []byte("   ")):
+		return rest
+	case bytes.HasPrefix(afterWord, []byte("  ")): // a column, as in SQL Server's log
 		h.Doubtful = true
 	// A program tag marks syslog if the date has an offset, the tag has a process ID or names a system program, or the
 	// word contains a digit. So does a known untagged syslog message.
-	case hasProgramTag &&
-		(hasOffset || next.PID != nil || isSystemProgram(next.Program) || bytes.ContainsAny(word, "0123456789")) ||
-		isUntaggedSyslog(rest):
+	case hasProgramTag && (hasOffset || next.PID != nil || isSystemProgram(next.Program)):
+		return rest
+	case hasProgramTag && bytes.ContainsAny(word, "0123456789"):
+		return rest
+	case isUntaggedSyslog(rest):
 		return rest
 	default:
 		h.Doubtful = true
@@ -88,12 +98,18 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	return b
 }
 
+// hasCommaBeforeFraction reports whether the second half of a date has a comma, as in "10:01:02,345".
+func hasCommaBeforeFraction(date []byte) bool {
+	return bytes.Contains(date[len(date)/2:], []byte(","))
+}
+
 // classifySyslogDate recognizes the two date forms that syslog daemons write to files: "Nov 12 10:01:02", and RFC 3339
 // with an offset.
 func classifySyslogDate(date []byte) (classic, offset bool) {
 	n := len(date)
-	if n > 19 && date[10] == 'T' {
-		return false, bytes.ContainsAny(date[19:], "+-")
+	const dayEnd, secondsEnd = len("2006-01-02"), len("2006-01-02T15:04:05")
+	if n > secondsEnd && date[dayEnd] == 'T' {
+		return false, bytes.ContainsAny(date[secondsEnd:], "+-")
 	}
 	if monthOf(date) != 0 {
 		return bytes.IndexByte(date, ',') < 0, false
@@ -103,9 +119,12 @@ func classifySyslogDate(date []byte) (classic, offset bool) {
 	}
 	// Accept the classic form with a localized month name.
 	const longest = len("十一月 12 10:01:02")
-	return n >= 8 && n <= longest && date[n-3] == ':' && date[n-6] == ':' && !allDigits(date[:4]) &&
-		bytes.Count(date, []byte(" ")) >= 2 && date[0] != '0' &&
-		!bytes.ContainsAny(date, "-/,"), false
+	endsInClock := n >= len("10:01:02") && n <= longest && date[n-3] == ':' && date[n-6] == ':'
+	if !endsInClock || allDigits(date[:4]) { // four digits would be a year
+		return false, false
+	}
+	hasThreeWords := bytes.Count(date, []byte(" ")) >= 2
+	return hasThreeWords && date[0] != '0' && !bytes.ContainsAny(date, "-/,"), false
 }
 
 // isUntaggedSyslog reports whether b is a known syslog message that has no program tag.
@@ -138,7 +157,10 @@ func isProgramInternalName(word []byte) bool {
 	}
 	dot := bytes.LastIndexByte(word, '.')
 	// A class name looks like com.example.Main.
-	return dot > 0 && dot+2 < len(word) && word[0] >= 'a' && word[dot+1]-'A' < 26 && word[dot+2]-'a' < 26
+	if dot <= 0 || dot+2 >= len(word) {
+		return false
+	}
+	return word[0] >= 'a' && isUpperASCII(word[dot+1]) && isLowerASCII(word[dot+2])
 }
 
 // isLevel reports whether word is a log level, in English or Chinese, ignoring case.
@@ -149,8 +171,8 @@ func isLevel(word []byte) bool {
 	}
 	for i, c := range word {
 		lower[i] = c
-		if c-'A' < 26 {
-			lower[i] = c | 0x20
+		if isUpperASCII(c) {
+			lower[i] = c + ('a' - 'A')
 		}
 	}
 	switch string(lower[:len(word)]) {
@@ -170,7 +192,8 @@ const maxLevelWordOffset = 5
 // come first, or be in capitals, in brackets, or in Chinese.
 func levelIn(b []byte) []byte {
 	const separators = " \t[]()<>|,;:\"【】：，"
-	b = b[:min(len(b), 160)]
+	const maxSearchedBytes = 160
+	b = b[:min(len(b), maxSearchedBytes)]
 	for n := 0; n < maxLevelWordOffset; {
 		rest := bytes.TrimLeft(b, separators)
 		if len(rest) == 0 {
@@ -186,7 +209,7 @@ func levelIn(b []byte) []byte {
 			word = word[dot+1:]
 		}
 		// A last byte outside a to z means that the word is in capitals or in Chinese.
-		if last := rest[end-1]; isLevel(word) && (n == 0 || bracket || last < 'a' || last > 'z') {
+		if isLevel(word) && (n == 0 || bracket || !isLowerASCII(rest[end-1])) {
 			return word
 		}
 		b = rest[end:]

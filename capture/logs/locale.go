@@ -41,7 +41,9 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 	}
 	if dayPart >= 0 {
 		// The first three words mean a.m. and the others p.m., except that 中午 (noon) with hour 11 is a.m.
-		d.convertFrom12Hour(dayPart >= 3 && (dayPart != 5 || d.hour != 11))
+		const firstAfternoonWord, noonWord = 3, 5
+		justBeforeNoon := dayPart == noonWord && d.hour == 11
+		d.convertFrom12Hour(dayPart >= firstAfternoonWord && !justBeforeNoon)
 	}
 	return s.finish(&d, now, zone)
 }
@@ -53,8 +55,10 @@ func (s *timeScanner) finish(d *date, now time.Time, zone *time.Location) (at ti
 	}
 	if before := s.at; d.year != 0 { // syslog has no year, and its host may be called PM
 		s.skip(' ')
-		if half := s.skipWord("AM", "PM", "上午", "下午"); half >= 0 && !isNameByte(s.peek()) && d.hour <= 12 {
-			d.convertFrom12Hour(half%2 == 1)
+		wordIndex := s.skipWord("AM", "PM", "上午", "下午")
+		if wordIndex >= 0 && !isNameByte(s.peek()) && d.hour <= 12 {
+			afternoon := wordIndex == 1 || wordIndex == 3
+			d.convertFrom12Hour(afternoon)
 		} else {
 			s.at = before
 		}
@@ -63,8 +67,11 @@ func (s *timeScanner) finish(d *date, now time.Time, zone *time.Location) (at ti
 		zone = fixedZone(offset)
 		zoned = true
 	}
-	if before := s.at; d.year == 0 && (!s.skip(' ') || !s.year(d)) {
-		s.at = before
+	if d.year == 0 { // the year may come last
+		before := s.at
+		if !s.skip(' ') || !s.year(d) {
+			s.at = before
+		}
 	}
 	return d.toTime(zone, now), zoned, s.at
 }
@@ -95,7 +102,9 @@ func (s *timeScanner) skipWord(words ...string) int {
 func (s *timeScanner) chineseWeekday() {
 	before := s.at
 	named := s.skipWord("星期", "周") >= 0
-	if s.skipWord("一", "二", "三", "四", "五", "六", "日", "天") < 0 || !named && s.peek() != ' ' {
+	hasDay := s.skipWord("一", "二", "三", "四", "五", "六", "日", "天") >= 0
+	// Without a word for "week", a space must follow, or the numeral could begin the name of a month.
+	if !hasDay || (!named && s.peek() != ' ') {
 		s.at = before
 		return
 	}
@@ -117,7 +126,7 @@ func (s *timeScanner) chineseMonth(d *date) bool {
 // chineseDate reads a date that begins with its year, its month or its day.
 func (s *timeScanner) chineseDate(d *date) bool {
 	from := s.at
-	if y := s.number(4); y >= 1970 && y <= 2262 {
+	if y := s.number(4); isSupportedYear(y) {
 		d.year = y
 		if s.numericMonthDay(d) {
 			return true
@@ -144,7 +153,7 @@ func (s *timeScanner) chineseDate(d *date) bool {
 		return false
 	}
 	d.year = s.number(4)
-	return d.year >= 1970 && d.year <= 2262
+	return isSupportedYear(d.year)
 }
 
 // chineseClock reads "10时01分02秒" and "10：01：02".

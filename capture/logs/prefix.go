@@ -18,8 +18,7 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 	s := timeScanner{b: b}
 	for words := 0; ; words++ {
 		// "【"[0] is 0xe3, the first byte of CJK punctuation. Chinese characters begin with a higher byte.
-		for s.skipAny(" \t[]()<>#|:,-") || s.peek() == "【"[0] && s.skipWord("【", "】") >= 0 {
-		}
+		s.skipPunctuation()
 		if s.at > 0 {
 			t, zoned, n := ReadTime(b[s.at:], now, zone)
 			// a bare number is more often an id or a size
@@ -35,9 +34,10 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 			}
 		}
 		from := s.at
-		for s.at-from <= programMax && (isNameByte(s.peek()) || s.peek() > "【"[0] && s.at+3 <= len(b)) {
+		// No time begins here, so read one word of name bytes and Chinese characters.
+		for s.at-from <= programMax && (isNameByte(s.peek()) || s.atChineseCharacter()) {
 			s.at++
-			if b[s.at-1] > "【"[0] { // a Chinese character
+			if b[s.at-1] > cjkPunctuationLeadByte { // a Chinese character
 				s.at += 2
 			}
 		}
@@ -47,7 +47,7 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 		case isLevel(word):
 			level = word
 		case from > 0 && b[from-1] == '[' && s.peek() == ']': // a thread or a component
-		case !allDigits(word) && (len(word) != 1 || word[0]-'A' >= 26): // one capital is a role or a level
+		case !allDigits(word) && (len(word) != 1 || !isUpperASCII(word[0])): // one capital is a role or a level
 			return
 		}
 	}
@@ -62,10 +62,36 @@ func (h *Header) parseGlog(b []byte, now time.Time, zone *time.Location) bool {
 	}
 	n := s.number(8)
 	d := date{year: n / 10000, month: n / 100 % 100, day: n % 100}
-	if s.at != 5 && (s.at != 9 || d.year < 1970 || d.year > 2262) || !s.skip(' ') || !s.clock(&d) || !d.isValid() {
+	withoutYear := s.at == len("E1220")
+	withYear := s.at == len("E20261220") && isSupportedYear(d.year)
+	if !withoutYear && !withYear {
+		return false
+	}
+	if !s.skip(' ') || !s.clock(&d) || !d.isValid() {
 		return false
 	}
 	h.Time = d.toTime(zone, now)
 	h.Inline = true
 	return true
+}
+
+// cjkPunctuationLeadByte is the first byte of CJK punctuation, such as 【, in UTF-8. Chinese characters begin with a
+// higher byte.
+const cjkPunctuationLeadByte = 0xe3
+
+// skipPunctuation skips white space, brackets and separators.
+func (s *timeScanner) skipPunctuation() {
+	for {
+		if s.skipAny(" \t[]()<>#|:,-") {
+			continue
+		}
+		if s.peek() != cjkPunctuationLeadByte || s.skipWord("【", "】") < 0 {
+			return
+		}
+	}
+}
+
+// atChineseCharacter reports whether the next three bytes look like a Chinese character.
+func (s *timeScanner) atChineseCharacter() bool {
+	return s.peek() > cjkPunctuationLeadByte && s.at+3 <= len(s.b)
 }

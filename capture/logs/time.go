@@ -19,32 +19,48 @@ func ReadTime(b []byte, now time.Time, zone *time.Location) (at time.Time, zoned
 	return readChinese(b, now, zone)
 }
 
+func isASCIIDigit(c byte) bool { return '0' <= c && c <= '9' }
+
+func isUpperASCII(c byte) bool { return 'A' <= c && c <= 'Z' }
+
+func isLowerASCII(c byte) bool { return 'a' <= c && c <= 'z' }
+
+// isSupportedYear reports whether a year lies in the range of Unix time in int64 nanoseconds.
+func isSupportedYear(year int) bool { return year >= 1970 && year <= 2262 }
+
+// readAfterYear parses the month, the day and the time of day that follow a leading year.
+func (s *timeScanner) readAfterYear(d *date) bool {
+	hasDate := s.numericMonthDay(d) || (s.skip(' ') && s.namedMonthDay(d))
+	return hasDate && s.separator() && s.clock(d)
+}
+
+// readEnglish is like ReadTime, for the forms that have only digits and English names.
 func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
 	if len(b) < 8 {
 		return time.Time{}, false, 0
 	}
 	s := timeScanner{b: b}
 	var d date
-	if c := b[0]; c >= '0' && c <= '9' {
+	if isASCIIDigit(b[0]) {
 		if t, n := parseUnixTime(b); n > 0 {
 			return t, true, n
 		}
 		d.year = s.number(4)
 		// The first number does not have exactly four digits, so it is not a full year. Try the other numeric forms.
-		if s.at < 4 || s.peek() >= '0' && s.peek() <= '9' {
+		if s.at < 4 || isASCIIDigit(s.peek()) {
 			s.at = 0
 			d = (date{})
 			if !s.otherNumericTime(&d) && !s.shortYear(&d, now) {
 				return time.Time{}, false, 0
 			}
 			// Otherwise the time begins with a four-digit year. 2262 is the last year of int64 nanoseconds.
-		} else if d.year < 1970 || d.year > 2262 || !s.numericMonthDay(&d) && (!s.skip(' ') || !s.namedMonthDay(&d)) ||
-			!s.separator() || !s.clock(&d) {
+		} else if !isSupportedYear(d.year) || !s.readAfterYear(&d) {
 			return time.Time{}, false, 0
 		}
 	} else {
 		s.weekday()
-		if s.at > 0 && s.peek()-'0' < 10 && s.otherNumericTime(&d) { // "Thu, 12 Nov 2026 10:01:02"
+		hasWeekday := s.at > 0
+		if hasWeekday && isASCIIDigit(s.peek()) && s.otherNumericTime(&d) { // "Thu, 12 Nov 2026 10:01:02"
 			return s.finish(&d, now, zone)
 		}
 		if !s.namedMonthDay(&d) {
@@ -171,7 +187,10 @@ func (s *timeScanner) number(maxDigits int) int {
 // numericMonthDay reads "-12-07", "/12/07", ".12.07", " 12 07".
 func (s *timeScanner) numericMonthDay(d *date) bool {
 	c := s.peek()
-	if c != '-' && c != '/' && c != '.' && (c != ' ' || s.at+1 == len(s.b) || s.b[s.at+1] > '1') {
+	isPunctuation := c == '-' || c == '/' || c == '.'
+	// After a space, the month must have two digits, so it cannot begin with more than 1.
+	isSpaceBeforeMonth := c == ' ' && s.at+1 < len(s.b) && s.b[s.at+1] <= '1'
+	if !isPunctuation && !isSpaceBeforeMonth {
 		return false
 	}
 	s.at++
@@ -214,8 +233,9 @@ func (s *timeScanner) clock(d *date) bool {
 	if d.second < 0 {
 		return false
 	}
-	if f := s.peek(); (f == '.' || f == ',' || f == ':') && s.at+1 < len(s.b) && s.b[s.at+1] >= '0' &&
-		s.b[s.at+1] <= '9' {
+	next := s.peek()
+	isDecimalMark := next == '.' || next == ',' || next == ':'
+	if isDecimalMark && s.at+1 < len(s.b) && isASCIIDigit(s.b[s.at+1]) {
 		s.at++
 		d.nano = s.fraction()
 	}
@@ -237,8 +257,8 @@ func (s *timeScanner) fraction() int {
 func (s *timeScanner) year(d *date) bool {
 	before := s.at
 	y := s.number(4)
-	if s.at-before == 4 && y >= 1970 && y <= 2262 && (s.at == len(s.b) || s.b[s.at] < '0' || s.b[s.at] > '9') &&
-		s.peek() != ':' && s.peek() != '-' {
+	next := s.peek()
+	if s.at-before == 4 && isSupportedYear(y) && !isASCIIDigit(next) && next != ':' && next != '-' {
 		d.year = y
 		return true
 	}

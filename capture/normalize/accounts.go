@@ -1,6 +1,10 @@
 package normalize
 
-import "strings"
+import (
+	"unicode/utf8"
+
+	"strings"
+)
 
 // accountMax is the maximum length in bytes of an account name in free text.
 const accountMax = 64
@@ -23,14 +27,21 @@ func findAccount(b []byte) (begin, end int) {
 	for i := range len(text) {
 		// Skip offsets where no label can start. The Chinese labels start with a byte of at least 0xe5, and the English
 		// ones with "u", "U" or "p" at the start of a word.
-		if c := text[i]; c < 0xe5 && (c|0x20 != 'u' && c != 'p' || i > 0 && text[i-1] < 0x80 && isWordByte(text[i-1])) {
-			continue
+		if c := text[i]; c < 0xe5 {
+			if c != 'u' && c != 'U' && c != 'p' {
+				continue
+			}
+			if i > 0 && text[i-1] < utf8.RuneSelf && isWordByte(text[i-1]) {
+				continue
+			}
 		}
 		for _, label := range accountLabels {
 			if rest, ok := strings.CutPrefix(text[i:], label); ok {
-				if name, remaining := parseAccountAfterLabel(rest,
-					label[0] >= 0x80 || label == "principal" && strings.HasPrefix(rest, " ")); name != "" {
-					return len(text) - remaining, len(text) - remaining + len(name)
+				isChinese := label[0] >= utf8.RuneSelf
+				allowUnquoted := isChinese || (label == "principal" && strings.HasPrefix(rest, " "))
+				if name, remaining := parseAccountAfterLabel(rest, allowUnquoted); name != "" {
+					begin = len(text) - remaining
+					return begin, begin + len(name)
 				}
 				break
 			}
@@ -71,7 +82,8 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 		strings.EqualFold(name, "ip") ||
 		strings.EqualFold(name, "id")
 	// A Chinese name has at most four characters.
-	if !allowUnquoted || isAddress || isAnotherLabel || n > accountMax || n > len("欧阳某某") && rest[0] >= 0x80 {
+	tooLongForChinese := n > len("欧阳某某") && rest[0] >= utf8.RuneSelf
+	if !allowUnquoted || isAddress || isAnotherLabel || n > accountMax || tooLongForChinese {
 		return "", 0
 	}
 	return name, len(rest)

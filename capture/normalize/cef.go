@@ -18,11 +18,11 @@ type cefStep struct {
 }
 
 func (c *compiler) compileCEF(n yamlNode, format string) step {
-	s := &cefStep{leef: format == "leef", keys: c.keys, rest: passthroughRule{"", format}}
+	s := &cefStep{leef: format == "leef", keys: c.keys, rest: passthroughRule{to: format}}
 	c.dispatchMembers(n, nil)
 	names := []string{"vendor", "product", "version", "id", "name", "level"}
 	if s.leef {
-		names = names[:4]
+		names = names[:4] // LEEF has no name and level
 	}
 	for _, name := range names {
 		s.header = append(s.header, c.slot(n, name))
@@ -60,7 +60,8 @@ func (s *cefStep) run(ps *parseState, from span) bool {
 	if s.leef {
 		var size int
 		delim, size = leefDelimiter(ps, text[at:], isVersion2)
-		at, escapes = at+size, `\|=`
+		at += size
+		escapes = `\|=`
 	}
 	s.parsePairs(ps, span{from.from + int32(at), from.to}, delim, escapes)
 	return true
@@ -96,8 +97,12 @@ func leefDelimiter(ps *parseState, text []byte, isVersion2 bool) (delim []byte, 
 		}
 	}
 	for _, candidate := range [...]string{"\t", "#011", "^", "|", "¦", `\t`} {
-		if i := bytes.Index(text[size:],
-			unsafeBytes(candidate)); i >= 0 && (candidate == "\t" || keyLength(text[size+i+len(candidate):]) > 0) {
+		i := bytes.Index(text[size:], unsafeBytes(candidate))
+		if i < 0 {
+			continue
+		}
+		// A substitute counts only if a key follows it.
+		if candidate == "\t" || keyLength(text[size+i+len(candidate):]) > 0 {
 			return unsafeBytes(candidate), size
 		}
 	}
@@ -137,7 +142,8 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 		ps.addExtra(&s.rest, name, v)
 	}
 	// At the start of the text and after each delimiter, look for a key at next. A key ends the previous value.
-	for i, first := 0, true; i < len(text); first = false {
+	for i := 0; i < len(text); {
+		atStart := i == 0
 		next := i
 		switch {
 		case bytes.HasPrefix(text[i:], delim):
@@ -147,7 +153,7 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 		case text[i] == '\\' && delim[0] != ' ' && delim[0] != '\t':
 			i += 2
 			continue
-		case !first:
+		case !atStart:
 			i++
 			continue
 		}
@@ -155,7 +161,8 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 			next++
 		}
 		n := keyLength(text[next:])
-		if n == 0 || delim[0] != ' ' && bytes.Contains(text[next:next+n], delim) {
+		isKey := n > 0 && (delim[0] == ' ' || !bytes.Contains(text[next:next+n], delim))
+		if !isKey {
 			i++
 			continue
 		}
@@ -176,9 +183,13 @@ func (ps *parseState) unescapeCEF(s span, escapes string, delimiter []byte) span
 		return s
 	}
 	escaped := func(i int) bool {
-		return i < len(text) &&
-			(strings.IndexByte(escapes, text[i]) >= 0 ||
-				len(delimiter) > 0 && delimiter[0] != ' ' && text[i] == delimiter[0])
+		if i >= len(text) {
+			return false
+		}
+		if strings.IndexByte(escapes, text[i]) >= 0 {
+			return true
+		}
+		return len(delimiter) > 0 && delimiter[0] != ' ' && text[i] == delimiter[0]
 	}
 	for i := 0; i < len(text); i++ {
 		if text[i] == '\\' {

@@ -118,6 +118,7 @@ func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) boo
 			e.Float(name, f)
 		}
 	case asBool:
+		// The first character decides: 1, true or yes, in either case.
 		e.Bool(name, len(v) > 0 && (v[0] == '1' || v[0]|0x20 == 't' || v[0]|0x20 == 'y'))
 	case asTime, asUTC:
 		at, _, ok := m.parseTime(ps, v)
@@ -167,7 +168,8 @@ func putCVEs(ps *parseState, name event.Name, v []byte) bool {
 		} else {
 			e.AppendListItem(id)
 		}
-		found, v = found+1, rest
+		found++
+		v = rest
 	}
 	return found > 0
 }
@@ -193,7 +195,8 @@ func parsePort(v []byte) (uint64, bool) {
 		i = bytes.LastIndexAny(v, "/(") + 1
 	}
 	n, rest, ok := parseIntPrefix(v[i:])
-	return uint64(n), ok && n > 0 && n <= 65535 && (len(rest) == 0 || rest[0] != '.' && rest[0] != ':')
+	partOfAddress := len(rest) > 0 && (rest[0] == '.' || rest[0] == ':')
+	return uint64(n), ok && n > 0 && n <= 65535 && !partOfAddress
 }
 
 // parseTime parses a timestamp with m.layout or, without a layout, in any known device format. zoned reports whether
@@ -227,7 +230,8 @@ func trim(v []byte) []byte {
 
 // isPlaceholder reports whether v means "no value", such as "-" or "null". v must not be empty.
 func isPlaceholder(v []byte) bool {
-	if len(v) > 9 {
+	const longestPlaceholder = len("undefined")
+	if len(v) > longestPlaceholder {
 		return false
 	}
 	switch v[0] {
@@ -239,7 +243,7 @@ func isPlaceholder(v []byte) bool {
 	case 0xe6:
 		return string(v) == "未知"
 	case 'n', 'N', 'u', 'U', '(', '<':
-		var small [9]byte
+		var small [longestPlaceholder]byte
 		for i, c := range v {
 			small[i] = caseFoldMap[c]
 		}
@@ -264,7 +268,7 @@ func parseIntPrefix(v []byte) (n int64, rest []byte, ok bool) {
 		i = 1
 	}
 	from := i
-	for ; i < len(v) && v[i]-'0' < 10; i++ {
+	for ; i < len(v) && isASCIIDigit(v[i]); i++ {
 		n = n*10 + int64(v[i]-'0')
 		if n < 0 {
 			return 0, nil, false
@@ -279,7 +283,7 @@ func parseIntPrefix(v []byte) (n int64, rest []byte, ok bool) {
 // decimalPrefix returns the decimal number at the start of v.
 func decimalPrefix(v []byte) []byte {
 	for i, c := range v {
-		if c-'0' > 9 && c != '.' && c != '-' {
+		if !isASCIIDigit(c) && c != '.' && c != '-' {
 			return v[:i]
 		}
 	}
@@ -326,14 +330,15 @@ func parseAddr(v []byte) (netip.Addr, bool) {
 		end++
 	}
 	// An IPv6 address has 2 to 45 characters, contains a colon, and is not followed by more of a word.
-	if end < 2 || end > 45 || bytes.IndexByte(v[:end], ':') < 0 || end < len(v) && isWordByte(v[end]) {
+	wordContinues := end < len(v) && isWordByte(v[end])
+	if end < 2 || end > 45 || wordContinues || bytes.IndexByte(v[:end], ':') < 0 {
 		return netip.Addr{}, false
 	}
 	if ipv4, ok := bytes.CutPrefix(v, []byte("::ffff:")); ok && bytes.IndexByte(ipv4, '.') > 0 {
 		return parseAddr(ipv4) // a port may follow
 	}
-	if ipv4, ok := bytes.CutPrefix(v[:end],
-		[]byte("::")); ok && bytes.Count(ipv4, []byte(".")) == 3 && bytes.IndexByte(ipv4, ':') < 0 {
+	ipv4, ok := bytes.CutPrefix(v[:end], []byte("::"))
+	if ok && bytes.Count(ipv4, []byte(".")) == 3 && bytes.IndexByte(ipv4, ':') < 0 {
 		// Qi'anxin devices write an IPv4 address as "::192.0.2.1".
 		v = ipv4
 		end = len(ipv4)
@@ -342,8 +347,14 @@ func parseAddr(v []byte) (netip.Addr, bool) {
 	return a.Unmap(), err == nil
 }
 
+// isASCIIDigit needs only one comparison, because the subtraction wraps around for bytes below '0'.
+func isASCIIDigit(c byte) bool { return c-'0' < 10 }
+
+// isASCIILetter accepts both cases. Here and elsewhere in this package, c|0x20 is an ASCII letter in lower case.
+func isASCIILetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
+
 func isWordByte(c byte) bool {
-	return c-'0' < 10 || c|0x20 >= 'a' && c|0x20 <= 'z' || c == '.' || c == '-' || c == '_'
+	return isASCIIDigit(c) || isASCIILetter(c) || c == '.' || c == '-' || c == '_'
 }
 
 // parseIPv4Prefix parses a dotted IPv4 address at the start of v. used is its length in bytes.
@@ -356,7 +367,7 @@ func parseIPv4Prefix(v []byte) (n uint32, used int, ok bool) {
 			used++
 		}
 		m, from := uint32(0), used
-		for used < len(v) && used < from+3 && v[used]-'0' < 10 {
+		for used < len(v) && used < from+3 && isASCIIDigit(v[used]) {
 			m = m*10 + uint32(v[used]-'0')
 			used++
 		}
@@ -400,18 +411,20 @@ func parseMAC(v []byte) (mac [6]byte, ok bool) {
 // appendCVE finds an id such as CVE-2021-44228 in v, or accepts a bare 2021-44228, and appends it to ps.scratch. It
 // returns the rest of v, or nil if there is no id.
 func appendCVE(ps *parseState, v []byte) []byte {
-	for i := 0; i+13 <= len(v); i++ {
+	const hyphenAt = len("2021") // after the year
+	// Look for the prefix "CVE-", in either case.
+	for i := 0; i+len("CVE-2021-0001") <= len(v); i++ {
 		if v[i]|0x20 == 'c' && v[i+1]|0x20 == 'v' && v[i+2]|0x20 == 'e' && v[i+3] == '-' {
 			v = v[i+4:]
 			break
 		}
 	}
 	end := 0
-	for end < len(v) && (v[end]-'0' < 10 || v[end] == '-' && end == 4) {
+	for end < len(v) && (isASCIIDigit(v[end]) || (v[end] == '-' && end == hyphenAt)) {
 		end++
 	}
 	// Require a year that begins with 1 or 2, a hyphen, and at least four digits.
-	if end < 9 || v[4] != '-' || v[0] != '1' && v[0] != '2' {
+	if end < len("2021-0001") || v[hyphenAt] != '-' || (v[0] != '1' && v[0] != '2') {
 		return nil
 	}
 	ps.scratch = append(append(ps.scratch, "CVE-"...), v[:end]...)

@@ -24,9 +24,8 @@ func (s *forwardedStep) source() int { return slotMessage }
 func (s *forwardedStep) run(ps *parseState, from span) bool {
 	// The text before the timestamp is normally "client ident user". More words or a comma mean that it also holds
 	// forwarded addresses.
-	if prefix := (span{
-		from.from, ps.slots[s.time].from - int32(len(" [")),
-	}); s.host != 0 && !prefix.empty() && prefix.to < from.to {
+	prefix := span{from: from.from, to: ps.slots[s.time].from - int32(len(" ["))}
+	if s.host != 0 && !prefix.empty() && prefix.to < from.to {
 		if text := ps.text(prefix); bytes.Count(text, []byte(" ")) > 2 || bytes.IndexByte(text, ',') >= 0 {
 			s.parsePrefix(ps, prefix)
 		}
@@ -35,7 +34,8 @@ func (s *forwardedStep) run(ps *parseState, from span) bool {
 		var token logToken
 		token, rest = nextToken(ps, rest)
 		// An address with a port is an upstream server, unless it is quoted and public.
-		if token.addresses > 0 && (!token.hasPort || token.quoted && !token.private) {
+		isUpstream := token.hasPort && (!token.quoted || token.private)
+		if token.addresses > 0 && !isUpstream {
 			ps.setSlot(s.forwarded, token.span)
 		}
 	}
@@ -50,11 +50,13 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 		token, after := nextToken(ps, rest)
 		// Collect up to two address tokens. A leading address with a port that is followed by another address is the
 		// virtual host.
-		if token.addresses > 0 &&
-			(n > 0 || !token.hasPort || ps.slots[s.ip].from != token.from || !nextIsAddress(ps, after)) {
+		isAddress := token.addresses > 0
+		isLeadingWithPort := isAddress && n == 0 && token.hasPort && ps.slots[s.ip].from == token.from
+		isVirtualHost := isLeadingWithPort && nextIsAddress(ps, after)
+		if isAddress && !isVirtualHost {
 			found[n] = token
 			n++
-		} else if token.addresses > 0 { // a virtual host that is an address
+		} else if isVirtualHost { // a virtual host that is an address
 			ps.slots[s.host] = token.span
 		} else if n > 0 && !bytes.Equal(ps.text(token.span), []byte("unknown")) {
 			break
@@ -69,15 +71,22 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 	peer, list := found[0], found[1]
 	if n == 1 && peer.items > 1 {
 		list = peer // the last address is the one that the nearest proxy saw; the client may have written the others
-	} else if n == 2 && list.items == 1 && !list.quoted &&
-		(peer.items > 1 || peer.quoted || list.private && !peer.private) {
-		peer, list = list, peer
+	} else if n == 2 && list.items == 1 && !list.quoted {
+		onlyFirstIsPublic := list.private && !peer.private
+		if peer.items > 1 || peer.quoted || onlyFirstIsPublic {
+			peer, list = list, peer
+		}
 	}
 	if host := ps.slots[s.host]; host.to > found[0].from {
 		ps.slots[s.host] = span{}
 	}
 	_, rest = nextToken(ps, rest) // ident
-	for text := ps.text(rest); len(text) > 1 && (text[0] == ' ' || text[0] == '-' && text[1] == ' '); text = text[1:] {
+	// Skip the spaces and "-" placeholders before the user.
+	for text := ps.text(rest); len(text) > 1; text = text[1:] {
+		atPlaceholder := text[0] == '-' && text[1] == ' '
+		if text[0] != ' ' && !atPlaceholder {
+			break
+		}
 		rest.from++
 	}
 	ps.slots[s.ip], ps.slots[s.forwarded] = peer.last, list.span
@@ -119,14 +128,18 @@ func nextToken(ps *parseState, from span) (token logToken, rest span) {
 		if text[i] == '(' {
 			closing = ')'
 		}
-		for i, end = i+1, i+1; end < len(text) && text[end] != closing; {
+		i++ // the opening quote
+		end = i
+		for end < len(text) && text[end] != closing {
 			end++
 		}
 		next = min(end+1, len(text))
 	} else {
 		// An unquoted value ends at "|" or at a space, except for a space after a comma within a list.
-		for end < len(text) && text[end] != '|' && (text[end] != ' ' || end > i && text[end-1] == ',') {
-			end++
+		for ; end < len(text) && text[end] != '|'; end++ {
+			if text[end] == ' ' && (end == i || text[end-1] != ',') {
+				break
+			}
 		}
 		next = end
 	}
@@ -141,8 +154,9 @@ func nextToken(ps *parseState, from span) (token logToken, rest span) {
 		token.items++
 		if bytes.ContainsAny(item, ".:") && !bytes.ContainsAny(item, " /") {
 			if a, ok := parseAddr(item); ok {
-				token.hasPort = token.hasPort ||
-					token.addresses == 0 && (bytes.Count(item, []byte(":")) == 1 || bytes.Contains(item, []byte("]:")))
+				if token.addresses == 0 {
+					token.hasPort = bytes.Count(item, []byte(":")) == 1 || bytes.Contains(item, []byte("]:"))
+				}
 				token.last = span{from.from + int32(i), from.from + int32(stop)}
 				token.private = a.IsPrivate() || a.IsLoopback()
 				token.addresses++

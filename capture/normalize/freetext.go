@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 // freeTextStep implements the pack section "speech". It extracts addresses and the outcome of a login or access from
@@ -34,9 +35,14 @@ func (s *freeTextStep) run(ps *parseState, from span) bool {
 	verdict := span{}
 	for i := range text {
 		// Look only where a word, an address or a non-ASCII character can start.
-		if i > 0 && isWordByte(text[i-1]) && text[i-1] != '-' && text[i] < 0x80 ||
-			!isWordByte(text[i]) && text[i] < 0x80 && text[i] != ':' {
-			continue
+		if c := text[i]; c < utf8.RuneSelf {
+			insideWord := i > 0 && isWordByte(text[i-1]) && text[i-1] != '-'
+			if insideWord {
+				continue
+			}
+			if !isWordByte(c) && c != ':' {
+				continue
+			}
 		}
 		if verdict.empty() && i+4 <= len(text) {
 			if word := verdictAt(text, i); word != "" {
@@ -60,7 +66,7 @@ func (s *freeTextStep) run(ps *parseState, from span) bool {
 	if at := bySide[sideFrom]; !at.empty() {
 		if port, ok := bytes.CutPrefix(bytes.TrimLeft(text[at.to-from.from:], ",] "), []byte("port ")); ok {
 			n := 0
-			for n < len(port) && port[n]-'0' < 10 {
+			for n < len(port) && isASCIIDigit(port[n]) {
 				n++
 			}
 			begin := from.to - int32(len(port))
@@ -94,8 +100,14 @@ func isInErlangDate(text []byte, at int) bool {
 func groupedPort(text []byte, end int) (high, low []byte) {
 	_, high, _ = bytes.Cut(text[:end], []byte(":"))
 	rest := text[end:]
-	if len(high) > 2 || !matchDigits.accepts(high) || len(rest) < 4 || rest[0] != ',' ||
-		!matchDigits.accepts(rest[1:4]) || len(rest) > 4 && rest[4] != ' ' && rest[4] != '>' {
+	if len(high) > 2 || !matchDigits.accepts(high) {
+		return nil, nil
+	}
+	// A comma and three digits must follow, and then a space, a ">" or the end of the text.
+	if len(rest) < 4 || rest[0] != ',' || !matchDigits.accepts(rest[1:4]) {
+		return nil, nil
+	}
+	if len(rest) > 4 && rest[4] != ' ' && rest[4] != '>' {
 		return nil, nil
 	}
 	return high, rest[1:4]
@@ -192,22 +204,32 @@ const (
 func addressLen(text []byte) int {
 	if _, n, ok := parseIPv4Prefix(text); ok {
 		end := n
-		if end+1 < len(text) && text[end] == ':' && text[end+1]-'0' < 10 {
-			for end++; end < len(text) && text[end]-'0' < 10; end++ {
+		if end+1 < len(text) && text[end] == ':' && isASCIIDigit(text[end+1]) {
+			end++ // the colon before the port
+			for end < len(text) && isASCIIDigit(text[end]) {
+				end++
 			}
 		}
-		if end == len(text) || !isWordByte(text[end]) ||
-			text[end] == '.' && (end+1 == len(text) || !isWordByte(text[end+1])) {
+		if end == len(text) || !isWordByte(text[end]) {
+			return end
+		}
+		endsSentence := text[end] == '.' && (end+1 == len(text) || !isWordByte(text[end+1]))
+		if endsSentence {
 			return end
 		}
 		return 0
 	}
 	n := 0
-	for n < len(text) && n < 45 && (unhex(text[n]) < 16 || text[n] == ':' || text[n] == '.') {
+	const maxIPv6Len = 45
+	for n < len(text) && n < maxIPv6Len && (unhex(text[n]) < 16 || text[n] == ':' || text[n] == '.') {
 		n++
 	}
 	n = len(bytes.TrimRight(text[:n], ".:"))
-	if n < 4 || bytes.Count(text[:n], []byte(":")) < 2 || n < len(text) && isWordByte(text[n]) && text[n] != '.' {
+	if n < 4 || bytes.Count(text[:n], []byte(":")) < 2 {
+		return 0
+	}
+	wordContinues := n < len(text) && isWordByte(text[n]) && text[n] != '.'
+	if wordContinues {
 		return 0
 	}
 	if _, ok := parseAddr(text[:n]); !ok {
@@ -223,14 +245,14 @@ const lookbehindWords = 4
 func sideOf(text []byte, at int) int {
 	for range lookbehindWords {
 		// Step back over everything but letters. An arrow, "->" or "=>", marks a destination.
-		for at > 0 && text[at-1] < 0x80 && (text[at-1]|0x20 < 'a' || text[at-1]|0x20 > 'z') {
+		for at > 0 && text[at-1] < utf8.RuneSelf && !isASCIILetter(text[at-1]) {
 			if text[at-1] == '>' && at > 1 && (text[at-2] == '-' || text[at-2] == '=') {
 				return sideTo
 			}
 			at--
 		}
 		end := at
-		for at > 0 && (text[at-1]|0x20 >= 'a' && text[at-1]|0x20 <= 'z' || text[at-1] >= 0x80) {
+		for at > 0 && (isASCIILetter(text[at-1]) || text[at-1] >= utf8.RuneSelf) {
 			at--
 		}
 		if at == end {

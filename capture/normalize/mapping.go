@@ -105,8 +105,9 @@ func (c *compiler) compileMapping(m yamlMember, node yamlNode) (fieldMapping, bo
 	for name := range strings.SplitSeq(words[0], separator) {
 		mapping.slots = append(mapping.slots, c.slot(node, name))
 	}
-	if hasType := c.compileModifiers(&mapping, node, m.key,
-		words[1:]); !hasType && mapping.table == nil && tablesByTarget[m.key] != "" {
+	hasType := c.compileModifiers(&mapping, node, m.key, words[1:])
+	// Without a type or a table of its own, a field with enumerated values uses its default table.
+	if !hasType && mapping.table == nil && tablesByTarget[m.key] != "" {
 		name := tablesByTarget[m.key]
 		mapping.table = c.tables[name]
 	}
@@ -285,8 +286,11 @@ func (m *fieldMapping) writeValue(ps *parseState, v []byte) bool {
 	}
 	if m.table != nil {
 		text, ok := m.table.lookup(v)
+		if !ok {
+			return false
+		}
 		// A placeholder such as "-" counts only if the table lists it explicitly.
-		if !ok || isPlaceholder(v) && m.table.choice.exact.get(v) == 0 {
+		if isPlaceholder(v) && m.table.choice.exact.get(v) == 0 {
 			return false
 		}
 		return m.writeTableResult(ps, text)

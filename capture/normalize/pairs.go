@@ -28,6 +28,12 @@ type pairsStep struct {
 // keyMax is the maximum length of a key in bytes.
 const keyMax = 64
 
+// These are the values of the allowSpaces and mustBeKnown arguments of keyAt and makeKey.
+const (
+	keyWithSpaces, keyWithoutSpaces = true, false
+	knownKeyOnly, anyKey            = true, false
+)
+
 func (c *compiler) compilePairs(n yamlNode) step {
 	p := &pairsStep{
 		from:        slotMessage,
@@ -163,12 +169,12 @@ func (s *pairScan) firstKey() (pairKey, bool) {
 		for from > 0 && !s.canKeyStartAfter(from-1) {
 			from--
 		}
-		if k, ok := s.makeKey(from, at, at+n, false); ok && (k.slot != 0 || bytes.IndexByte(k.name, ' ') < 0) {
+		if k, ok := s.makeKey(from, at, at+n, anyKey); ok && (k.slot != 0 || bytes.IndexByte(k.name, ' ') < 0) {
 			return k, true
 		}
 		from = bytes.LastIndexByte(s.text[:to], ' ') + 1
 		if from < to {
-			return s.makeKey(from, at, at+n, false)
+			return s.makeKey(from, at, at+n, anyKey)
 		}
 	}
 	return pairKey{}, false
@@ -211,12 +217,13 @@ func (s *pairScan) keyAt(i int, allowSpaces, mustBeKnown bool) (pairKey, bool) {
 				j++
 			}
 			if n := s.assignOpLen(j); n > 0 {
-				return s.makeKey(i, j, j+n, true)
+				return s.makeKey(i, j, j+n, knownKeyOnly)
 			}
 			return pairKey{}, false
 		}
-		if c == s.pairSeparator[0] && strings.HasPrefix(unsafeString(s.text[j:]), s.pairSeparator) && c != ' ' ||
-			c == '"' || c == '\n' || c == '\\' {
+		atSeparator := c != ' ' && c == s.pairSeparator[0] &&
+			strings.HasPrefix(unsafeString(s.text[j:]), s.pairSeparator)
+		if atSeparator || c == '"' || c == '\n' || c == '\\' {
 			return pairKey{}, false
 		}
 	}
@@ -239,8 +246,11 @@ func (s *pairScan) makeKey(from, to, valueOffset int, mustBeKnown bool) (pairKey
 	for to > from && s.text[to-1] == ' ' {
 		to--
 	}
-	for from < to && (s.text[from] == ' ' || s.text[from] == '(' && s.text[to-1] != ')') {
-		from++
+	for ; from < to; from++ {
+		unclosedBracket := s.text[from] == '(' && s.text[to-1] != ')'
+		if s.text[from] != ' ' && !unclosedBracket {
+			break
+		}
 	}
 	if to > from && s.text[to-1] == ')' { // drop a numeric suffix, as in Name(1003)
 		if i := bytes.LastIndexByte(s.text[from:to], '('); i > 0 {
@@ -261,7 +271,7 @@ func (s *pairScan) makeKey(from, to, valueOffset int, mustBeKnown bool) (pairKey
 			}
 		}
 	}
-	return pairKey{name, slot, valueOffset}, slot != 0 || !mustBeKnown
+	return pairKey{name: name, slot: slot, valueOffset: valueOffset}, slot != 0 || !mustBeKnown
 }
 
 // parseValue parses the value of k and the key that follows it.
@@ -280,7 +290,9 @@ func (s *pairScan) parseValue(k pairKey) (v span, next pairKey, more bool) {
 		}
 		s.strayQuotes++
 	}
-	for j := i; ; {
+	// An unquoted value ends at the first separator that a key follows.
+	j := i
+	for {
 		n := bytes.Index(s.text[j:], unsafeBytes(s.pairSeparator))
 		if len(s.pairSeparator) == 1 {
 			n = bytes.IndexByte(s.text[j:], s.pairSeparator[0])
@@ -291,7 +303,7 @@ func (s *pairScan) parseValue(k pairKey) (v span, next pairKey, more bool) {
 			}
 			return s.lastValue(i), pairKey{}, false
 		}
-		if next, ok := s.keyAt(j+n+len(s.pairSeparator), false, s.freeText[k.slot]); ok {
+		if next, ok := s.keyAt(j+n+len(s.pairSeparator), keyWithoutSpaces, s.freeText[k.slot]); ok {
 			if v, altKey, ok := s.findAltSeparator(k, i, j+n); ok {
 				return v, altKey, true
 			}
@@ -317,7 +329,7 @@ func (s *pairScan) findAltSeparator(k pairKey, from, to int) (span, pairKey, boo
 			return span{}, pairKey{}, false
 		}
 		at += n
-		if next, ok := s.keyAt(at+len(s.altSeparator), false, true); ok && next.valueOffset <= to {
+		if next, ok := s.keyAt(at+len(s.altSeparator), keyWithoutSpaces, knownKeyOnly); ok && next.valueOffset <= to {
 			return span{int32(from), int32(at)}, next, true
 		}
 	}
@@ -355,20 +367,23 @@ func (s *pairScan) parseQuoted(i int) (v span, next pairKey, more, ok bool) {
 		j += n
 		sawQuote = true
 		// This quote closes the value if a key follows that is either known or preceded by a separator.
-		if next, ok := s.keyAt(j+1, true, false); ok && (next.slot != 0 || j+1 < len(s.text) && s.isSeparatorAt(j+1)) {
+		if next, ok := s.keyAt(j+1, keyWithSpaces, anyKey); ok && (next.slot != 0 || s.isSeparatorAt(j+1)) {
 			return span{int32(i), int32(j)}, next, true, true
 		}
 		if s.isOnlyTerminatorsFrom(j + 1) {
 			return span{int32(i), int32(j)}, pairKey{}, false, true
 		}
 		// Otherwise remember the first quote that could close it, in case no better one follows.
-		if firstClose < 0 && (s.isSeparatorAt(j+1) || s.inBrackets && bytes.HasPrefix(s.text[j+1:], []byte(") "))) {
-			firstClose = j
+		if firstClose < 0 {
+			bracketCloses := s.inBrackets && bytes.HasPrefix(s.text[j+1:], []byte(") "))
+			if s.isSeparatorAt(j+1) || bracketCloses {
+				firstClose = j
+			}
 		}
 	}
 	if firstClose >= 0 { // skip the text without a key that follows
 		if j := bytes.Index(s.text[firstClose+1:], unsafeBytes(s.pairSeparator)); j >= 0 {
-			next, more = s.keyAt(firstClose+1+j+len(s.pairSeparator), false, false)
+			next, more = s.keyAt(firstClose+1+j+len(s.pairSeparator), keyWithoutSpaces, anyKey)
 		}
 		return span{int32(i), int32(firstClose)}, next, more, true
 	}
@@ -415,14 +430,15 @@ func (s *pairScan) lastValue(i int) span {
 	to := s.bracketedEnd(i)
 	for to > i {
 		c := s.text[to-1]
-		bracket := strings.IndexByte(")(][}{", c)
+		const brackets = ")(][}{"
+		bracket := strings.IndexByte(brackets, c)
 		switch {
 		case c == ' ' || strings.HasSuffix(unsafeString(s.text[i:to]), s.pairSeparator):
 		case strings.IndexByte(s.terminators, c) < 0:
 			return span{int32(i), int32(to)}
 		// Keep a bracket that is balanced within the value. Flipping the low bit of its index gives its counterpart.
 		case bracket >= 0 &&
-			bytes.Count(s.text[i:to], []byte{c}) <= bytes.Count(s.text[i:to], []byte{")(][}{"[bracket^1]}):
+			bytes.Count(s.text[i:to], []byte{c}) <= bytes.Count(s.text[i:to], []byte{brackets[bracket^1]}):
 			return span{int32(i), int32(to)}
 		}
 		to--

@@ -91,7 +91,8 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 		}
 	}
 	var more bool
-	for p.head, more = literal(); more; {
+	p.head, more = literal()
+	for more {
 		name, after, closed := strings.Cut(rest, "}")
 		if !closed {
 			c.fail(n.errorf("%q: a { is not closed", source))
@@ -197,7 +198,10 @@ func (m *matcher) match(i, at int) bool {
 			next = at + j + len(part.literal)
 		}
 		if part.kind != matchAny && !part.kind.accepts(trim(m.text[at:end])) {
-			return m.fail(at, [...]string{"", "one word", "a number", "an address", "a level"}[part.kind])
+			wanted := [...]string{
+				matchWord: "one word", matchDigits: "a number", matchAddress: "an address", matchLevel: "a level",
+			}
+			return m.fail(at, wanted[part.kind])
 		}
 		m.found[i] = span{int32(at), int32(end)}
 		at = next
@@ -247,7 +251,7 @@ var levelWords = func() *keyIndex {
 func (s slotConstraint) tokenEnd(text []byte, at int) int {
 	from := at
 	for ; at < len(text) && text[at] != ' '; at++ {
-		if s == matchDigits && text[at]-'0' > 9 {
+		if s == matchDigits && !isASCIIDigit(text[at]) {
 			return at
 		}
 	}
@@ -263,7 +267,7 @@ func (s slotConstraint) accepts(v []byte) bool {
 		return len(v) > 0 && bytes.IndexByte(v, ' ') < 0
 	case matchDigits:
 		for _, c := range v {
-			if c-'0' > 9 {
+			if !isASCIIDigit(c) {
 				return false
 			}
 		}

@@ -65,7 +65,10 @@ func NewReader(p *Packs) *Reader { return &Reader{packs: p, found: make([]*pack,
 // header of the line. Line does not allocate unless a pack uses regular expressions.
 func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) Fate {
 	ps := &r.state
-	ps.event, ps.hints, ps.fate, ps.header = e, hints, Read, h
+	ps.event = e
+	ps.hints = hints
+	ps.fate = Read
+	ps.header = h
 	ps.line = trimLineEnd(line)
 	e.Class = event.ClassLog
 	ps.unwrapRelayHeader()
@@ -160,9 +163,12 @@ func (ps *parseState) unwrapRelayHeader() {
 	}
 	// Without a priority, the text is a header only if it has a time, and also a host after a month or a program after
 	// an ISO time.
-	if inner.Priority < 0 &&
-		(inner.Time.IsZero() || inner.Host == nil && startsWithMonth || startsWithISOTime && inner.Program == nil) {
-		return
+	if inner.Priority < 0 {
+		lacksHost := startsWithMonth && inner.Host == nil
+		lacksProgram := startsWithISOTime && inner.Program == nil
+		if inner.Time.IsZero() || lacksHost || lacksProgram {
+			return
+		}
 	}
 	if inner.Time.IsZero() {
 		inner.Time = outer.Time
@@ -314,7 +320,10 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 	case p.begin == atDate:
 		begin = ps.suffixOffset(h.Message)
 		// If the message does not start with a date such as 2026-01-05, start at h.Line instead.
-		if begin+4 >= len(ps.line) || ps.line[begin]-'0' > 9 || ps.line[begin+4] != '-' && ps.line[begin+4] != '/' {
+		afterYear := begin + len("2026")
+		startsWithDate := afterYear < len(ps.line) && isASCIIDigit(ps.line[begin]) &&
+			(ps.line[afterYear] == '-' || ps.line[afterYear] == '/')
+		if !startsWithDate {
 			begin = ps.suffixOffset(h.Line)
 		}
 	}
@@ -322,8 +331,11 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 		begin++
 	}
 	ps.slots[slotMessage] = span{int32(begin), int32(len(ps.line))}
-	ps.slots[slotHost], ps.slots[slotProgram] = ps.spanOf(h.Host), ps.spanOf(h.Program)
-	ps.slots[slotPID], ps.slots[slotData], ps.slots[slotID] = ps.spanOf(h.PID), ps.spanOf(h.Data), ps.spanOf(h.MsgID)
+	ps.slots[slotHost] = ps.spanOf(h.Host)
+	ps.slots[slotProgram] = ps.spanOf(h.Program)
+	ps.slots[slotPID] = ps.spanOf(h.PID)
+	ps.slots[slotData] = ps.spanOf(h.Data)
+	ps.slots[slotID] = ps.spanOf(h.MsgID)
 	if from := ps.suffixOffset(h.Message); p.begin == atMarker && from < begin {
 		ps.slots[slotBefore] = span{int32(from), int32(begin)}
 	}

@@ -89,7 +89,8 @@ func (ps *parseState) setSlot(slot int, s span) {
 // addExtra records a member that a passthrough rule covers. With a nil rule, it records a member that has no slot, and
 // only while tracing.
 func (ps *parseState) addExtra(rest *passthroughRule, name []byte, s span) {
-	if rest == nil && ps.listener == nil || s.empty() || len(ps.extras) >= extrasMax {
+	wanted := rest != nil || ps.listener != nil
+	if !wanted || s.empty() || len(ps.extras) >= extrasMax {
 		return
 	}
 	start := len(ps.scratch)

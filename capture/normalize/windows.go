@@ -22,7 +22,9 @@ type winEventStep struct {
 func (c *compiler) compileWinEvent(n yamlNode) step {
 	s := &winEventStep{from: slotMessage, keys: c.keys}
 	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.from = c.slot(node, c.text(node)) }})
-	s.xmlParser = &xmlStep{from: s.from, keys: newKeyIndex(&caseSensitiveMap), rest: []passthroughRule{{"", "x"}}}
+	// This rule makes the XML parser record every member for parseXML. Its prefix is never written to an event.
+	recordAll := []passthroughRule{{path: "", to: "x"}}
+	s.xmlParser = &xmlStep{from: s.from, keys: newKeyIndex(&caseSensitiveMap), rest: recordAll}
 	return s
 }
 
@@ -39,8 +41,17 @@ func (s *winEventStep) run(ps *parseState, from span) bool {
 	text := ps.text(from)
 	e := &ps.windows.event
 	e.Reset("", time.Time{})
-	if i := bytes.IndexAny(text, "{<"); i < 0 || text[i] == '{' && !s.parseJSON(ps, e, text[i:]) ||
-		text[i] == '<' && !s.parseXML(ps, e, from) {
+	i := bytes.IndexAny(text, "{<")
+	if i < 0 {
+		return false
+	}
+	var parsed bool
+	if text[i] == '{' {
+		parsed = s.parseJSON(ps, e, text[i:])
+	} else {
+		parsed = s.parseXML(ps, e, from)
+	}
+	if !parsed {
 		return false
 	}
 	ps.fillWindowsSlots(s.keys)

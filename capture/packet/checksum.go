@@ -54,7 +54,7 @@ func (p *Packet) verifyTransport() Checksum {
 			}
 			return ChecksumBad // mandatory over IPv6 (RFC 8200 8.1)
 		}
-		b = b[:8+len(p.Payload)]
+		b = b[:udpHeaderBytes+len(p.Payload)]
 	// These are verified below, together with the pseudo header.
 	case KindTCP, KindICMPv6:
 	case KindICMP:

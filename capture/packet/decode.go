@@ -48,19 +48,41 @@ func (p *Packet) fail(e Event) Event {
 	return e
 }
 
+// These are the sizes of headers without options or extensions.
+const (
+	ethernetHeaderBytes = 14
+	ipv4HeaderBytes     = 20
+	ipv6HeaderBytes     = 40
+	tcpHeaderBytes      = 20
+	udpHeaderBytes      = 8
+	sctpHeaderBytes     = 12
+	espHeaderBytes      = 8
+)
+
+// ipLengthMax is the largest value of the 16-bit length field in an IP header.
+const ipLengthMax = 0xffff
+
+// These are the bits of the IPv4 field that holds the flags and the fragment offset.
+const (
+	ipv4FlagReserved   = 0x8000
+	ipv4FlagDontFrag   = 0x4000
+	ipv4FlagMoreFrags  = 0x2000
+	ipv4FragOffsetMask = 0x1fff
+)
+
 func (p *Packet) decodeIPv4(b []byte) Event {
-	if len(b) < 20 {
+	if len(b) < ipv4HeaderBytes {
 		return p.fail(EventIPv4TooSmall)
 	}
 	if b[0]>>4 != 4 {
 		return p.fail(EventIPv4WrongVersion)
 	}
 	header := int(b[0]&0x0f) * 4
-	if header < 20 {
+	if header < ipv4HeaderBytes {
 		return p.fail(EventIPv4HeaderTooSmall)
 	}
 	total := int(binary.BigEndian.Uint16(b[2:]))
-	if total == 0 && (len(b) > 0xffff || p.useFrameLen) { // offloaded segment whose length is not in the header
+	if total == 0 && (len(b) > ipLengthMax || p.useFrameLen) { // offloaded segment whose length is not in the header
 		total = len(b)
 	}
 	if total < header {
@@ -82,18 +104,17 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 	p.TOS = b[1]
 	p.IPID = uint32(binary.BigEndian.Uint16(b[4:]))
 	frag := binary.BigEndian.Uint16(b[6:])
-	p.Reserved = frag&0x8000 != 0
-	p.DontFrag = frag&0x4000 != 0
-	p.MoreFrags = frag&0x2000 != 0
-	// The low 13 bits hold the offset in units of 8 bytes.
-	p.FragOff = frag & 0x1fff << 3
-	p.Fragment = frag&0x3fff != 0 // MF or an offset
+	p.Reserved = frag&ipv4FlagReserved != 0
+	p.DontFrag = frag&ipv4FlagDontFrag != 0
+	p.MoreFrags = frag&ipv4FlagMoreFrags != 0
+	p.FragOff = (frag & ipv4FragOffsetMask) * 8 // the field counts units of 8 bytes
+	p.Fragment = frag&(ipv4FlagMoreFrags|ipv4FragOffsetMask) != 0
 	p.TTL = b[8]
 	p.Proto = Proto(b[9])
 	p.Src = netip.AddrFrom4([4]byte(b[12:16]))
 	p.Dst = netip.AddrFrom4([4]byte(b[16:20]))
-	if header > 20 {
-		p.IPOptions = b[20:header]
+	if header > ipv4HeaderBytes {
+		p.IPOptions = b[ipv4HeaderBytes:header]
 		p.decodeIPv4Options()
 		if p.Invalid != EventNone {
 			return p.Invalid
@@ -127,27 +148,27 @@ func (p *Packet) decodeTransport() Event {
 	}
 	switch p.Proto { // these protocols have no decoded application layer
 	case ProtoSCTP:
-		if len(b) < 12 {
+		if len(b) < sctpHeaderBytes {
 			return p.fail(EventSCTPTooSmall)
 		}
 		p.SrcPort = binary.BigEndian.Uint16(b)
 		p.DstPort = binary.BigEndian.Uint16(b[2:])
-		p.Payload = b[12:]
+		p.Payload = b[sctpHeaderBytes:]
 	case ProtoESP:
-		if len(b) < 8 {
+		if len(b) < espHeaderBytes {
 			return p.fail(EventESPTooSmall)
 		}
-		p.Payload = b[8:]
+		p.Payload = b[espHeaderBytes:]
 	}
 	return EventNone
 }
 
 func (p *Packet) decodeTCP(b []byte) Event {
-	if len(b) < 20 {
+	if len(b) < tcpHeaderBytes {
 		return p.fail(EventTCPTooSmall)
 	}
 	header := int(b[12]>>4) * 4
-	if header < 20 {
+	if header < tcpHeaderBytes {
 		return p.fail(EventTCPHeaderTooSmall)
 	}
 	if header > len(b) {
@@ -164,27 +185,27 @@ func (p *Packet) decodeTCP(b []byte) Event {
 	t.Urgent = binary.BigEndian.Uint16(b[18:])
 	p.Transport = b[:header]
 	p.Payload = b[header:]
-	if header > 20 {
-		p.decodeTCPOptions(b[20:header])
+	if header > tcpHeaderBytes {
+		p.decodeTCPOptions(b[tcpHeaderBytes:header])
 	}
 	return EventNone
 }
 
 func (p *Packet) decodeUDP(b []byte) Event {
-	if len(b) < 8 {
+	if len(b) < udpHeaderBytes {
 		return p.fail(EventUDPHeaderTooSmall)
 	}
 	n := int(binary.BigEndian.Uint16(b[4:]))
 	if n > len(b) {
 		return p.fail(EventUDPTooSmall)
 	}
-	if n < 8 {
+	if n < udpHeaderBytes {
 		return p.fail(EventUDPLenInvalid)
 	}
 	p.Kind = KindUDP
 	p.SrcPort = binary.BigEndian.Uint16(b)
 	p.DstPort = binary.BigEndian.Uint16(b[2:])
-	p.Transport = b[:8]
-	p.Payload = b[8:n]
+	p.Transport = b[:udpHeaderBytes]
+	p.Payload = b[udpHeaderBytes:n]
 	return EventNone
 }

@@ -107,7 +107,7 @@ func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 	d.expire(d.clock.At(p.Time))
 	start := int(p.FragOff)
 	end := int(p.FragOff) + len(p.IPPayload)
-	if end > 0xffff {
+	if end > ipLengthMax {
 		p.Events.Add(eventForIPVersion(p, EventIPv4FragTooLarge, EventIPv6FragTooLarge))
 		d.stats.Refused++
 		return false
@@ -227,7 +227,9 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bufferedBytes *in
 	if end > len(t.data) {
 		before := cap(t.data)
 		if end > cap(t.data) {
-			grown := make([]byte, end, max(end, min(2*cap(t.data), 0xffff), 2048))
+			const capacityMin = 2048
+			doubled := min(2*cap(t.data), ipLengthMax)
+			grown := make([]byte, end, max(end, doubled, capacityMin))
 			copy(grown, t.data)
 			t.data = grown
 		} else {
@@ -256,8 +258,8 @@ func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 		return
 	}
 	// Header and data can reach 60 + 65535 bytes. Truncate them to the maximum IPv4 length.
-	if len(h) > 0xffff {
-		h = h[:0xffff]
+	if len(h) > ipLengthMax {
+		h = h[:ipLengthMax]
 		d.out = h
 	}
 	binary.BigEndian.PutUint16(h[2:], uint16(len(h)))

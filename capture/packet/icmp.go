@@ -2,8 +2,11 @@ package packet
 
 import "encoding/binary"
 
+// icmpHeaderBytes is the size of the common header of ICMP and ICMPv6 messages.
+const icmpHeaderBytes = 8
+
 func (p *Packet) decodeICMPv4(b []byte) Event {
-	if len(b) < 8 {
+	if len(b) < icmpHeaderBytes {
 		return p.fail(EventICMPTooSmall)
 	}
 	p.Kind = KindICMP
@@ -29,7 +32,7 @@ func (p *Packet) decodeICMPv4(b []byte) Event {
 	} else {
 		switch h.Type {
 		case 3, 4, 5, 11, 12: // error messages quote the packet that caused them
-			p.checkQuoted(4, 20, EventICMPEmbeddedTruncated, EventICMPEmbeddedVersion)
+			p.checkQuoted(4, ipv4HeaderBytes, EventICMPEmbeddedTruncated, EventICMPEmbeddedVersion)
 		}
 	}
 	return EventNone
@@ -49,19 +52,18 @@ func (p *Packet) checkQuoted(version byte, header int, truncated, badVersion Eve
 // icmpv4Codes reports whether a type is assigned, and returns its highest code (IANA icmp-parameters).
 func icmpv4Codes(icmpType uint8) (known bool, codeMax uint8) {
 	switch icmpType {
+	// Echo, source quench, router solicitation, timestamp, information and address mask messages have only code 0.
 	case 0, 4, 8, 10, 13, 14, 15, 16, 17, 18:
 		return true, 0
-	// The types from here on are destination unreachable (3), redirect (5), router advertisement (9), time exceeded
-	// (11) and parameter problem (12).
-	case 3:
+	case 3: // destination unreachable
 		return true, 15
-	case 5:
+	case 5: // redirect
 		return true, 3
-	case 9:
+	case 9: // router advertisement
 		return true, 16
-	case 11:
+	case 11: // time exceeded
 		return true, 1
-	case 12:
+	case 12: // parameter problem
 		return true, 2
 	// These deprecated or rarely used types may have any code.
 	case 6, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40:
@@ -72,7 +74,7 @@ func icmpv4Codes(icmpType uint8) (known bool, codeMax uint8) {
 
 // icmpv4HeaderLen returns the header length of a message: eight bytes, plus the fixed fields of some types.
 func icmpv4HeaderLen(b []byte) int {
-	n := 8
+	n := icmpHeaderBytes
 	switch b[0] {
 	case 9: // router advertisement: address count times words per entry
 		n += int(b[4]) * int(b[5]) * 4
@@ -80,13 +82,13 @@ func icmpv4HeaderLen(b []byte) int {
 		n += 12
 	}
 	if n > len(b) {
-		return 8
+		return icmpHeaderBytes
 	}
 	return n
 }
 
 func (p *Packet) decodeICMPv6(b []byte) Event {
-	if len(b) < 8 {
+	if len(b) < icmpHeaderBytes {
 		// RFC 4443 needs four bytes; every message in use has eight.
 		return p.fail(EventICMPv6TooSmall)
 	}
@@ -95,16 +97,16 @@ func (p *Packet) decodeICMPv6(b []byte) Event {
 	h.Type = b[0]
 	h.Code = b[1]
 	h.Rest = binary.BigEndian.Uint32(b[4:])
-	p.Transport = b[:8]
-	p.Payload = b[8:]
-	switch t := h.Type; {
+	p.Transport = b[:icmpHeaderBytes]
+	p.Payload = b[icmpHeaderBytes:]
+	switch h.Type {
 	// These are echo request and echo reply.
-	case t == 128 || t == 129:
+	case 128, 129:
 		h.HasID = true
 		h.ID = binary.BigEndian.Uint16(b[4:])
 		h.Seq = binary.BigEndian.Uint16(b[6:])
 	// These are the Multicast Listener Discovery (MLD) messages.
-	case t >= 130 && t <= 132 || t == 143:
+	case 130, 131, 132, 143:
 		if p.TTL != 1 { // RFC 2710 3: MLD is sent with hop limit 1
 			p.Events.Add(EventICMPv6MLDHopLimit)
 		}
@@ -117,26 +119,27 @@ func (p *Packet) decodeICMPv6(b []byte) Event {
 // highest one for the type (IANA icmpv6-parameters). Types 1 to 4 are errors, which quote the offending packet.
 func (p *Packet) checkICMPv6Type(icmpType, code uint8) {
 	codeMax := uint8(0)
-	switch {
-	case icmpType == 1:
+	const anyCode = 255
+	switch icmpType {
+	case 1: // destination unreachable
 		codeMax = 8
+	case 2, 128, 129, 130, 131, 132, 133, 134, 135, 136, 137, 141, 142, 143:
 	// Packet too big, echo, MLD and neighbor discovery messages allow only code 0, so codeMax stays 0.
-	case icmpType == 2 || icmpType == 128 || icmpType == 129 || icmpType >= 130 && icmpType <= 137 || icmpType == 141 ||
-		icmpType == 142 || icmpType == 143:
-	case icmpType == 3:
+	case 3: // time exceeded
 		codeMax = 1
-	case icmpType == 4:
+	case 4: // parameter problem
 		codeMax = 10
-	case icmpType == 138:
-		codeMax = 255
-	case icmpType == 139 || icmpType == 140:
+	case 138: // router renumbering
+		codeMax = anyCode
+	case 139, 140: // node information query and response
 		codeMax = 2
-	case icmpType >= 144 && icmpType <= 155 || icmpType >= 157 && icmpType <= 161:
-		codeMax = 255
-	case icmpType == 100 || icmpType == 101 || icmpType == 200 || icmpType == 201:
+	case 144, 145, 146, 147, 148, 149, 150, 151, 152, 153, 154, 155, 157, 158, 159, 160, 161:
+		// The codes of the remaining known types are not checked.
+		codeMax = anyCode
+	case 100, 101, 200, 201: // private experimentation
 		p.Events.Add(EventICMPv6Experimental)
 		return
-	case icmpType == 0 || icmpType == 127 || icmpType == 255:
+	case 0, 127, 255: // reserved
 		p.Events.Add(EventICMPv6UnknownType)
 		return
 	default:
@@ -146,6 +149,6 @@ func (p *Packet) checkICMPv6Type(icmpType, code uint8) {
 	if code > codeMax {
 		p.Events.Add(EventICMPv6UnknownCode)
 	} else if icmpType <= 4 {
-		p.checkQuoted(6, 40, EventICMPv6EmbeddedTruncated, EventICMPv6EmbeddedVersion)
+		p.checkQuoted(6, ipv6HeaderBytes, EventICMPv6EmbeddedTruncated, EventICMPv6EmbeddedVersion)
 	}
 }

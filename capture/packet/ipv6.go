@@ -19,21 +19,38 @@ const (
 	ExtOther // HIP, Shim6
 )
 
-const extHeadersMax = 64
+const (
+	extHeadersMax = 64
+	// extHeaderBytesMin is the size of the shortest extension header, and the fixed size of the fragment header.
+	extHeaderBytesMin = 8
+)
+
+// These are the "next header" values of the extension headers. AH and ESP are ProtoAH and ProtoESP.
+const (
+	nextHopByHop    = 0
+	nextRouting     = 43
+	nextFragment    = 44
+	nextNone        = 59 // no next header
+	nextDestination = 60
+	nextMobility    = 135
+	nextHIP         = 139
+	nextShim6       = 140
+)
 
 func (p *Packet) decodeIPv6(b []byte) Event {
-	if len(b) < 40 {
+	if len(b) < ipv6HeaderBytes {
 		return p.fail(EventIPv6TooSmall)
 	}
 	if b[0]>>4 != 6 {
 		return p.fail(EventIPv6WrongVersion)
 	}
 	payloadLen := int(binary.BigEndian.Uint16(b[4:]))
-	if payloadLen > len(b)-40 {
+	if payloadLen > len(b)-ipv6HeaderBytes {
 		return p.fail(EventIPv6Truncated)
 	}
-	if payloadLen == 0 && (len(b) > 0xffff+40 || p.useFrameLen) { // offloaded segment whose length is not in the header
-		payloadLen = len(b) - 40
+	if payloadLen == 0 && (len(b) > ipLengthMax+ipv6HeaderBytes || p.useFrameLen) {
+		// This is an offloaded segment whose length is not in the header.
+		payloadLen = len(b) - ipv6HeaderBytes
 	} else if payloadLen == 0 && Proto(b[6]) == ProtoTCP {
 		// Segmentation offload can leave the length at zero. Remember where the header is, so that the packet can be
 		// decoded again with useFrameLen set.
@@ -48,19 +65,26 @@ func (p *Packet) decodeIPv6(b []byte) Event {
 	p.TTL = b[7]
 	p.Src = netip.AddrFrom16([16]byte(b[8:24]))
 	p.Dst = netip.AddrFrom16([16]byte(b[24:40]))
-	p.IPHeader = b[:40]
-	return p.decodeExtensions(b[6], b[40:40+payloadLen])
+	p.IPHeader = b[:ipv6HeaderBytes]
+	return p.decodeExtensions(b[6], b[ipv6HeaderBytes:ipv6HeaderBytes+payloadLen])
 }
 
 // IPv6Headers returns the fixed header of an IPv6 packet and the extension headers that follow it.
 func (p *Packet) IPv6Headers() []byte {
 	h, rest := p.IPHeader, p.IPPayload
-	// Both are normally slices of one frame, so n is the distance between their starts. Only the fixed header is
-	// returned if there are no extension headers, if the payload does not start beyond the fixed header, or if the
-	// address comparison shows that the payload was reassembled elsewhere.
+	// Both are normally slices of one frame, so the difference of their capacities is the distance between their
+	// starts.
 	n := cap(h) - cap(rest)
-	if p.ExtHdrs == 0 || rest == nil || n <= len(h) || cap(rest) > 0 && &h[:n+1][n] != &rest[:1][0] {
+	if p.ExtHdrs == 0 || rest == nil || n <= len(h) {
 		return h
+	}
+	if cap(rest) > 0 {
+		// Compare addresses to confirm that. They differ if the payload was reassembled in another buffer.
+		byteAfterHeaders := &h[:n+1][n]
+		firstPayloadByte := &rest[:1][0]
+		if byteAfterHeaders != firstPayloadByte {
+			return h
+		}
 	}
 	return h[:n]
 }
@@ -72,38 +96,36 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 	for range extHeadersMax {
 		p.Proto = Proto(next)
 		p.IPPayload = b
-		// At least two bytes must follow an extension header, unless its next header is 59 ("no next header").
-		if p.ExtHdrs != 0 && len(b) < 2 && next != 59 {
+		// At least two bytes must follow an extension header, unless it announces that nothing follows.
+		if p.ExtHdrs != 0 && len(b) < 2 && next != nextNone {
 			return p.fail(EventIPv6ExtTruncated)
 		}
-		switch next {
-		case 0, 43, 60, 135, 139, 140: // hop-by-hop, routing, destination, mobility, HIP, Shim6
-			if len(b) < 8 {
+		switch Proto(next) {
+		case nextHopByHop, nextRouting, nextDestination, nextMobility, nextHIP, nextShim6:
+			if len(b) < extHeaderBytesMin {
 				return p.fail(EventIPv6ExtTruncated)
 			}
-			n := int(b[1])*8 + 8
+			n := extHeaderBytesMin + int(b[1])*8 // the length field counts further units of 8 bytes
 			if n > len(b) {
 				return p.fail(EventIPv6ExtTruncated)
 			}
 			p.checkExtension(next, b[:n])
 			next = b[0]
 			b = b[n:]
-		// 44 is the fragment header.
-		case 44:
-			if len(b) < 8 {
+		case nextFragment:
+			if len(b) < extHeaderBytesMin {
 				return p.fail(EventIPv6ExtTruncated)
 			}
 			if stop := p.decodeFragmentHeader(b); stop {
 				return EventNone
 			}
 			next = b[0]
-			b = b[8:]
-		// 51 is the authentication header (AH).
-		case 51:
-			if len(b) < 8 {
+			b = b[extHeaderBytesMin:]
+		case ProtoAH:
+			if len(b) < extHeaderBytesMin {
 				return p.fail(EventIPv6ExtTruncated)
 			}
-			n := int(b[1])*4 + 8
+			n := extHeaderBytesMin + int(b[1])*4 // in AH, the units have 4 bytes
 			if n > len(b) {
 				return p.fail(EventIPv6ExtTruncated)
 			}
@@ -114,18 +136,16 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 			}
 			next = b[0]
 			b = b[n:]
-		// 50 is ESP.
-		case 50:
+		case ProtoESP:
 			p.markExtension(ExtESP, EventIPv6ExtDuplicateEH)
 			return p.decodeTransport()
-		case 59:
+		case nextNone:
 			p.ExtHdrs |= ExtNone
 			if len(b) > 0 {
 				p.Events.Add(EventIPv6DataAfterNone)
 			}
 			return EventNone
-		// These are ICMP, IPv4, TCP, UDP, IPv6, GRE, ICMPv6 and SCTP.
-		case 1, 4, 6, 17, 41, 47, 58, 132:
+		case ProtoICMP, ProtoIPIP, ProtoTCP, ProtoUDP, ProtoIPv6, ProtoGRE, ProtoICMPv6, ProtoSCTP:
 			return p.decodeTransport()
 		default:
 			p.Events.Add(EventIPv6UnknownNext)
@@ -147,26 +167,28 @@ func (p *Packet) markExtension(bit uint16, duplicate Event) {
 // routing and 135 mobility. It sets p.Dubious if hosts would drop the packet.
 func (p *Packet) checkExtension(next byte, h []byte) {
 	switch next {
-	case 0:
+	case nextHopByHop:
 		p.Dubious = p.Dubious || p.ExtHdrs != 0 // hop-by-hop must be the first extension header
 		p.markExtension(ExtHopByHop, EventIPv6ExtDuplicateHH)
 		p.checkOptions(h[2:], EventIPv6HopUnknownOpt, EventIPv6HopOnlyPadding)
-	case 60:
+	case nextDestination:
 		// Two destination headers are legal, one before routing, one last (RFC 8200 4.1).
 		if p.ExtHdrs&ExtDestination != 0 && p.ExtHdrs&ExtRouting == 0 {
 			p.Events.Add(EventIPv6ExtDuplicateDH)
 		}
 		p.ExtHdrs |= ExtDestination
 		p.checkOptions(h[2:], EventIPv6DstUnknownOpt, EventIPv6DstOnlyPadding)
-	case 43:
+	case nextRouting:
 		p.markExtension(ExtRouting, EventIPv6ExtDuplicateRH)
-		// Hosts drop the packet if segments are left (h[3]), or if it uses segment routing (type 4), in which they take
-		// no part.
-		p.Dubious = p.Dubious || h[3] != 0 || h[2] == 4
-		if h[2] == 0 {
+		const segmentRouting = 4
+		routingType := h[2]
+		segmentsLeft := h[3]
+		// Hosts drop the packet if segments are left, or if it uses segment routing, in which they take no part.
+		p.Dubious = p.Dubious || segmentsLeft != 0 || routingType == segmentRouting
+		if routingType == 0 {
 			p.Events.Add(EventIPv6RHType0)
 		}
-	case 135:
+	case nextMobility:
 		p.ExtHdrs |= ExtMobility
 		p.Dubious = true
 	default:
@@ -179,9 +201,15 @@ func (p *Packet) checkExtension(next byte, h []byte) {
 // and onlyPadding if the header holds nothing but padding. The top two bits of an option's type specify what a host
 // does if it does not know the option: it drops the packet unless both are zero.
 func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
+	const (
+		optionPad1   = 0
+		optionPadN   = 1
+		padNBytesMax = 5
+		actionBits   = 0xc0 // the top two bits of the type
+	)
 	hasPadding, hasOther := false, false
 	for len(b) > 0 {
-		if b[0] == 0 { // Pad1
+		if b[0] == optionPad1 {
 			hasPadding = true
 			b = b[1:]
 			continue
@@ -192,21 +220,23 @@ func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
 			return
 		}
 		switch b[0] {
-		case 1:
+		case optionPadN:
 			hasPadding = true
 			if b[1] == 0 {
 				p.Events.Add(EventIPv6ZeroLenPadN)
 			}
-			// This is PadN. Hosts require it to be short and all zero.
-			p.Dubious = p.Dubious || b[1] > 5 || bytes.Count(b[2:2+int(b[1])], []byte{0}) != int(b[1])
+			// Hosts require the padding to be short and all zero.
+			padding := b[2 : 2+int(b[1])]
+			p.Dubious = p.Dubious || len(padding) > padNBytesMax || bytes.Count(padding, []byte{0}) != len(padding)
 		case 0x05, 0xc2, 0xc9, 0x04, 0x06, 0x07, 0x26, 0x31, 0x63, 0x8b: // router alert, jumbo, home address, limits, …
 			hasOther = true
-			// assume that the host accepts neither jumbograms nor Mobile IPv6
-			p.Dubious = p.Dubious || b[0]&0xc0 == 0xc0
+			// Assume that the host accepts neither jumbograms (0xc2) nor Mobile IPv6 (0xc9). Of these options, only
+			// they have both action bits set.
+			p.Dubious = p.Dubious || b[0]&actionBits == actionBits
 		default:
 			hasOther = true
 			p.Events.Add(unknown)
-			p.Dubious = p.Dubious || b[0]&0xc0 != 0
+			p.Dubious = p.Dubious || b[0]&actionBits != 0
 		}
 		b = b[2+int(b[1]):]
 	}
@@ -222,10 +252,14 @@ func (p *Packet) decodeFragmentHeader(b []byte) bool {
 	// The field holds 13 bits of offset in units of 8 bytes, two reserved bits and the more-fragments flag. Clearing
 	// the low three bits therefore gives the offset in bytes.
 	off := binary.BigEndian.Uint16(b[2:])
-	p.FragOff = off &^ 7
-	p.MoreFrags = off&1 != 0
+	const (
+		reservedBits = 0b110
+		moreFragsBit = 0b001
+	)
+	p.FragOff = off &^ (reservedBits | moreFragsBit)
+	p.MoreFrags = off&moreFragsBit != 0
 	p.IPID = binary.BigEndian.Uint32(b[4:])
-	if b[1] != 0 || off&6 != 0 {
+	if b[1] != 0 || off&reservedBits != 0 {
 		p.Events.Add(EventIPv6FHReserved)
 	}
 	if p.FragOff == 0 && !p.MoreFrags { // an atomic fragment (RFC 6946) is a complete packet
@@ -234,7 +268,7 @@ func (p *Packet) decodeFragmentHeader(b []byte) bool {
 	}
 	p.Fragment = true
 	p.Proto = Proto(b[0])
-	p.IPPayload = b[8:]
+	p.IPPayload = b[extHeaderBytesMin:]
 	if p.MoreFrags && len(p.IPPayload)%8 != 0 {
 		p.Events.Add(EventIPv6FragInvalidLen)
 	}

@@ -105,13 +105,13 @@ func (p *Packet) decodeLink(b []byte) Event {
 }
 
 func (p *Packet) decodeEthernet(b []byte) Event {
-	if len(b) < 14 {
+	if len(b) < ethernetHeaderBytes {
 		return p.fail(EventEthernetTooSmall)
 	}
 	copy(p.DstMAC[:], b)
 	copy(p.SrcMAC[:], b[6:])
 	p.HasMAC = true
-	return p.decodeEtherType(binary.BigEndian.Uint16(b[12:]), b[14:])
+	return p.decodeEtherType(binary.BigEndian.Uint16(b[12:]), b[ethernetHeaderBytes:])
 }
 
 // decodeEtherType follows VLAN tags, then the network layer.
@@ -168,10 +168,16 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 			return p.followEtherType(b, 6, EventEthernetUnknownType)
 		}
 	case EtherTypeMACsec:
-		// The payload is readable unless the encrypted or changed flag (0x0c) is set. The tag has 6 bytes, and 8 more
-		// if flag 0x20 announces a channel identifier.
-		if len(b) >= 16 && b[0]&0x0c == 0 {
-			return p.followEtherType(b, 6+int(b[0]&0x20)/4, EventEthernetUnknownType)
+		const (
+			flagsEncryptedOrChanged = 0x0c // either flag makes the payload unreadable
+			flagChannelID           = 0x20 // the tag includes a channel identifier of 8 bytes
+		)
+		if len(b) >= 16 && b[0]&flagsEncryptedOrChanged == 0 {
+			tagLen := 6
+			if b[0]&flagChannelID != 0 {
+				tagLen += 8
+			}
+			return p.followEtherType(b, tagLen, EventEthernetUnknownType)
 		}
 	case EtherTypeDCE: // an outer header without EtherType, then the frame
 		if len(b) < 16 {
@@ -217,18 +223,25 @@ func (p *Packet) followEtherType(b []byte, off int, unknown Event) Event {
 
 // decodeARP validates the header of an ARP packet for IPv4 over Ethernet (RFC 826).
 func (p *Packet) decodeARP(b []byte) Event {
+	const (
+		headerBytes      = 8
+		packetBytes      = 28 // the header, two MAC addresses and two IPv4 addresses
+		hardwareEthernet = 1
+		macBytes         = 6
+		ipv4AddrBytes    = 4
+	)
 	switch {
-	case len(b) < 8:
+	case len(b) < headerBytes:
 		return p.fail(EventARPTooSmall)
-	case binary.BigEndian.Uint16(b) != 1:
+	case binary.BigEndian.Uint16(b) != hardwareEthernet:
 		return p.fail(EventARPHardware)
 	case binary.BigEndian.Uint16(b[2:]) != EtherTypeIPv4:
 		return p.fail(EventARPProtocol)
-	case len(b) < 28:
+	case len(b) < packetBytes:
 		return p.fail(EventARPInvalid)
-	case b[4] != 6:
+	case b[4] != macBytes:
 		return p.fail(EventARPHardwareSize)
-	case b[5] != 4:
+	case b[5] != ipv4AddrBytes:
 		return p.fail(EventARPProtocolSize)
 	}
 	if op := binary.BigEndian.Uint16(b[6:]); op == 0 || op > 4 { // requests and replies of ARP and RARP
@@ -301,12 +314,13 @@ func (p *Packet) decodeNull(b []byte) Event {
 
 // decodePPP accepts the address and control bytes (0xff 0x03) and compressed protocol fields.
 func (p *Packet) decodePPP(b []byte) Event {
+	// Cisco HDLC, which can occur inside the PPP link type, has the address 0x0f or 0x8f and the control byte 0.
 	if len(b) >= 2 && b[0] == 0xff && b[1] == 0x03 {
 		b = b[2:]
-	} else if len(b) >= 4 && (b[0] == 0x0f || b[0] == 0x8f) && b[1] == 0 { // Cisco HDLC inside the PPP link type
+	} else if len(b) >= 4 && (b[0] == 0x0f || b[0] == 0x8f) && b[1] == 0 {
 		return p.decodeCHDLC(b)
 	}
-	return p.decodePPPProto(b, false)
+	return p.decodePPPProto(b, false /* inPPPoE */)
 }
 
 // decodePPPProto decodes the PPP protocol field and its payload. inPPPoE is true if PPPoE carries the packet.
@@ -322,19 +336,19 @@ func (p *Packet) decodePPPProto(b []byte, inPPPoE bool) Event {
 	}
 	switch proto {
 	case pppIPv4:
-		if len(rest) < 20 {
+		if len(rest) < ipv4HeaderBytes {
 			return p.fail(EventPPPIPv4TooSmall)
 		}
 		p.EtherType = EtherTypeIPv4
 		return p.decodeIPv4(rest)
 	case pppVJUncomp: // RFC 1144: an IP packet whose protocol field holds the connection number
-		if len(rest) < 20 {
+		if len(rest) < ipv4HeaderBytes {
 			return p.fail(EventPPPVJUTooSmall)
 		}
 		p.EtherType = EtherTypeIPv4
 		return p.decodeIPv4(rest)
 	case pppIPv6:
-		if len(rest) < 40 {
+		if len(rest) < ipv6HeaderBytes {
 			return p.fail(EventPPPIPv6TooSmall)
 		}
 		p.EtherType = EtherTypeIPv6
@@ -371,7 +385,7 @@ func (p *Packet) decodePPPoE(b []byte) Event {
 	if n < len(b) {
 		b = b[:n]
 	}
-	return p.decodePPPProto(b, true)
+	return p.decodePPPProto(b, true /* inPPPoE */)
 }
 
 // decodePPPoEDiscovery validates a PPPoE discovery packet (RFC 2516): the code must be known, and the tags must fill
@@ -390,7 +404,9 @@ func (p *Packet) decodePPPoEDiscovery(b []byte) Event {
 	if n > len(b) {
 		return p.fail(EventPPPoEMalformedTags)
 	}
-	for b = b[:n]; len(b) >= 4; {
+	b = b[:n]
+	// Each tag has a type and a length of two bytes each, followed by its value.
+	for len(b) >= 4 {
 		size := 4 + int(binary.BigEndian.Uint16(b[2:]))
 		if size > len(b) {
 			return p.fail(EventPPPoEMalformedTags)
@@ -415,6 +431,7 @@ func (p *Packet) decodeNSH(b []byte) Event {
 	if len(b) < 8 {
 		return p.fail(EventNSHTooSmall)
 	}
+	// The first word has the version in its top two bits, and the length in units of 4 bytes in its low six bits.
 	head := binary.BigEndian.Uint16(b)
 	if head>>14 != 0 {
 		p.Events.Add(EventNSHVersion)
@@ -437,20 +454,25 @@ func (p *Packet) decodeNSH(b []byte) Event {
 		return EventNone
 	}
 	b = b[headerLen:]
+	const (
+		nshIPv4     = 1
+		nshIPv6     = 2
+		nshEthernet = 3
+		nshMPLS     = 5
+	)
 	switch nextProto {
-	case 1:
+	case nshIPv4:
 		p.EtherType = EtherTypeIPv4
 		return p.decodeIPv4(b)
-	case 2:
+	case nshIPv6:
 		p.EtherType = EtherTypeIPv6
 		return p.decodeIPv6(b)
-	// 3 is Ethernet and 5 is MPLS.
-	case 3, 5:
+	case nshEthernet, nshMPLS:
 		p.shims++
 		if p.shims > shimsMax {
 			return p.fail(EventTunnelTooDeep)
 		}
-		if nextProto == 5 {
+		if nextProto == nshMPLS {
 			return p.decodeMPLS(b)
 		}
 		return p.decodeEthernet(b)
@@ -473,13 +495,13 @@ func (p *Packet) decodeMPLS(b []byte) Event {
 			continue
 		}
 		switch label := labelEntry >> 12; {
-		case label == 0:
+		case label == 0: // IPv4 explicit null
 			p.EtherType = EtherTypeIPv4
 			return p.decodeIPv4(b)
 		case label == 1:
 			p.Events.Add(EventMPLSRouterAlert) // not allowed at the bottom of the stack
 			return EventNone
-		case label == 2:
+		case label == 2: // IPv6 explicit null
 			p.EtherType = EtherTypeIPv6
 			return p.decodeIPv6(b)
 		case label == 3:

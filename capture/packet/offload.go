@@ -28,8 +28,10 @@ func (p *Packet) UseFrameLength() {
 
 // recordZeroLength records the offset of the IP header b. b must extend to the end of the frame.
 func (p *Packet) recordZeroLength(b []byte) {
-	if at := len(p.Data) - len(b); at >= 0 && at < 0xffff && &p.Data[at] == &b[0] {
-		p.zeroLengthOffset = uint16(at + 1)
+	at := len(p.Data) - len(b)
+	// The offset must fit in 16 bits, and b must really be the tail of p.Data.
+	if at >= 0 && at < 0xffff && &p.Data[at] == &b[0] {
+		p.zeroLengthOffset = uint16(at + 1) // plus one, so that 0 means none
 	}
 }
 

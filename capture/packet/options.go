@@ -46,6 +46,23 @@ func ipOptBit(t byte) uint16 {
 	return IPOptOther
 }
 
+// These two options of IPv4 and TCP consist of a single byte. Every other option has a type, a length and a value.
+const (
+	optionEndOfList = 0
+	optionNOP       = 1
+)
+
+// These are the kinds of TCP options that the decoder reads.
+const (
+	tcpOptionMSS           = 2
+	tcpOptionWindowScale   = 3
+	tcpOptionSACKPermitted = 4
+	tcpOptionTimestamps    = 8
+	tcpOptionMD5           = 19
+	tcpOptionFastOpen      = 34
+	tcpOptionExperimental  = 254
+)
+
 // decodeIPv4Options walks p.IPOptions and sets a bit in p.IPOpts for each option. It sets p.Dubious if the destination
 // host would drop the packet because of an option.
 func (p *Packet) decodeIPv4Options() {
@@ -55,10 +72,10 @@ func (p *Packet) decodeIPv4Options() {
 	}
 	for len(b) > 0 {
 		switch b[0] {
-		case 0:
+		case optionEndOfList:
 			p.IPOpts |= IPOptEOL
 			return
-		case 1:
+		case optionNOP:
 			p.IPOpts |= IPOptNOP
 			b = b[1:]
 			continue
@@ -115,9 +132,9 @@ func (p *Packet) decodeTCPOptions(b []byte) {
 	o := &p.TCP.Options
 	for len(b) > 0 {
 		switch b[0] {
-		case 0:
+		case optionEndOfList:
 			return
-		case 1:
+		case optionNOP:
 			b = b[1:]
 			continue
 		}
@@ -141,14 +158,14 @@ func (p *Packet) decodeTCPOptions(b []byte) {
 // Fast Open (34, 254). It returns false if the length is invalid for the option's kind.
 func (o *TCPOptions) parseOption(kind byte, value []byte, p *Packet) bool {
 	switch kind {
-	case 2:
+	case tcpOptionMSS:
 		if len(value) != 2 {
 			return false
 		}
 		p.flagDuplicateOption(o.HasMSS)
 		o.HasMSS = true
 		o.MSS = binary.BigEndian.Uint16(value)
-	case 3:
+	case tcpOptionWindowScale:
 		if len(value) != 1 {
 			return false
 		}
@@ -159,13 +176,13 @@ func (o *TCPOptions) parseOption(kind byte, value []byte, p *Packet) bool {
 			p.Events.Add(EventTCPWScaleOverMax)
 			o.WScale = 14
 		}
-	case 4:
+	case tcpOptionSACKPermitted:
 		if len(value) != 0 {
 			return false
 		}
 		p.flagDuplicateOption(o.SACKPermitted)
 		o.SACKPermitted = true
-	case 8:
+	case tcpOptionTimestamps:
 		if len(value) != 8 {
 			return false
 		}
@@ -176,12 +193,12 @@ func (o *TCPOptions) parseOption(kind byte, value []byte, p *Packet) bool {
 		o.HasTimestamp = true
 		o.TSVal = binary.BigEndian.Uint32(value)
 		o.TSEcr = binary.BigEndian.Uint32(value[4:])
-	case 19:
+	case tcpOptionMD5:
 		o.Signed = true
-	case 34:
+	case tcpOptionFastOpen:
 		o.FastOpen = true
 		o.FastOpenData = value
-	case 254:
+	case tcpOptionExperimental:
 		if len(value) >= 2 && value[0] == 0xf9 && value[1] == 0x89 { // the experimental TFO option
 			o.FastOpen = true
 			o.FastOpenData = value[2:]

@@ -5,6 +5,28 @@ import "encoding/binary"
 // TunnelDepthMax is the maximum number of nested tunnels that are decoded.
 const TunnelDepthMax = 8
 
+// These are the flags in the first word of a GRE header.
+const (
+	greFlagChecksum    = 0x8000
+	greFlagRouting     = 0x4000
+	greFlagKey         = 0x2000
+	greFlagSequence    = 0x1000
+	greFlagStrictRoute = 0x0800
+	greRecursionMask   = 0x0700
+	greFlagAck         = 0x0080 // only in version 1
+	greV0ReservedMask  = 0x00f8
+	greV1ReservedMask  = 0x0078
+	greVersionMask     = 0x0007
+)
+
+// These are the GRE payload types that have no EtherType constant.
+const (
+	greProtoPPP     = 0x880b
+	greProtoERSPAN  = 0x88be // types I and II
+	greProtoERSPAN3 = 0x22eb
+	greProtoWCCP    = 0x883e
+)
+
 // DecodeInner decodes the packet that p carries in a tunnel into inner, and reports whether p is a supported tunnel.
 // inner refers to the same bytes as p. For a malformed inner packet it still returns true, with inner.Invalid set.
 func (p *Packet) DecodeInner(inner *Packet) bool {
@@ -22,8 +44,12 @@ func (p *Packet) DecodeInner(inner *Packet) bool {
 		case ProtoESP:
 			return p.decodeClearESP(inner)
 		case ProtoEtherIP: // RFC 3378: version 3 and twelve zero bits
-			return len(p.IPPayload) > 16 && p.IPPayload[0] == 0x30 && p.IPPayload[1] == 0 &&
-				p.enterTunnel(inner, EtherTypeTEB, p.IPPayload[2:])
+			const headerBytes = 2
+			b := p.IPPayload
+			if len(b) <= headerBytes+ethernetHeaderBytes || b[0] != 0x30 || b[1] != 0 {
+				return false
+			}
+			return p.enterTunnel(inner, EtherTypeTEB, b[headerBytes:])
 		}
 	case p.Kind == KindUDP:
 		return p.decodeOverUDP(inner)
@@ -55,8 +81,11 @@ func (p *Packet) enterTunnel(inner *Packet, etherType uint16, b []byte) bool {
 // tryEnterTunnel is like enterTunnel, for tunnels that are recognized heuristically. It returns false unless b holds a
 // valid IP packet.
 func (p *Packet) tryEnterTunnel(inner *Packet, etherType uint16, b []byte) bool {
-	return p.Depth < TunnelDepthMax && p.enterTunnel(inner, etherType, b) && inner.IPVersion != 0 &&
-		inner.Invalid == EventNone
+	if p.Depth >= TunnelDepthMax {
+		return false
+	}
+	entered := p.enterTunnel(inner, etherType, b)
+	return entered && inner.IPVersion != 0 && inner.Invalid == EventNone
 }
 
 // enterVNI is like enterTunnel, for a tunnel with a virtual network identifier.
@@ -71,7 +100,7 @@ func (p *Packet) enterVNI(inner *Packet, vni uint32, etherType uint16, b []byte)
 func (p *Packet) decodeIPIP(inner *Packet) bool {
 	b := p.IPPayload
 	if p.Proto == ProtoIPIP {
-		if p.IPVersion == 6 && len(b) < 20 {
+		if p.IPVersion == 6 && len(b) < ipv4HeaderBytes {
 			p.Events.Add(EventIPv4InIPv6TooSmall)
 			return false
 		}
@@ -81,7 +110,7 @@ func (p *Packet) decodeIPIP(inner *Packet) bool {
 		}
 		return p.enterTunnel(inner, EtherTypeIPv4, b)
 	}
-	if p.IPVersion == 6 && len(b) < 40 {
+	if p.IPVersion == 6 && len(b) < ipv6HeaderBytes {
 		p.Events.Add(EventIPv6InIPv6TooSmall)
 		return false
 	}
@@ -103,8 +132,7 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 	proto := binary.BigEndian.Uint16(b[2:])
 	var headerLen int
 	var e Event
-	// The low three bits are the GRE version.
-	switch flags & 7 {
+	switch flags & greVersionMask {
 	case 0:
 		headerLen, e = greV0HeaderLen(b, flags)
 	case 1:
@@ -120,7 +148,7 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 	switch proto {
 	case EtherTypeIPv4, EtherTypeIPv6, EtherTypeTEB, EtherTypeVLAN, EtherTypeMPLS:
 		return p.enterTunnel(inner, proto, b)
-	case 0x880b: // PPP
+	case greProtoPPP:
 		if len(b) == 0 {
 			return false
 		}
@@ -132,19 +160,25 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 		inner.Depth = p.Depth + 1
 		inner.decodePPP(b)
 		return true
-	case 0x88be: // ERSPAN type II has a GRE sequence number; type I has no header of its own
-		if flags&0x1000 != 0 {
+	case greProtoERSPAN:
+		// Type II has a GRE sequence number. Type I has no header of its own.
+		if flags&greFlagSequence != 0 {
 			return p.decodeERSPAN(inner, b)
 		}
 		return flags == 0 && p.tryEnterTunnel(inner, EtherTypeTEB, b)
-	case 0x22eb: // ERSPAN type III: 12 bytes, and 8 more if the last bit is set
+	case greProtoERSPAN3:
+		// The header of type III has the version 2. It has 12 bytes, and 8 more if its last bit is set.
 		if len(b) > 12 && b[0]>>4 == 2 {
-			headerLen = 12 + int(b[11]&1)*8
+			headerLen = 12
+			if b[11]&1 != 0 {
+				headerLen += 8
+			}
 			if headerLen < len(b) {
 				return p.tryEnterTunnel(inner, EtherTypeTEB, b[headerLen:])
 			}
 		}
-	case 0x883e: // WCCP: a redirect header of 4 bytes since version 2, none before
+	case greProtoWCCP:
+		// Since version 2, a redirect header of 4 bytes precedes the IPv4 packet.
 		if len(b) > 4 && b[0]>>4 != 4 {
 			b = b[4:]
 		}
@@ -158,24 +192,24 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 func greV0HeaderLen(b []byte, flags uint16) (int, Event) {
 	n := 4
 	switch {
-	case flags&0x0700 != 0:
+	case flags&greRecursionMask != 0:
 		return 0, EventGREv0Recursion
-	case flags&0x00f8 != 0:
+	case flags&greV0ReservedMask != 0:
 		return 0, EventGREv0Flags
 	}
-	if flags&0xc000 != 0 { // the checksum or routing flag implies both fields
+	if flags&(greFlagChecksum|greFlagRouting) != 0 { // the checksum or routing flag implies both fields
 		n += 4
 	}
-	if flags&0x2000 != 0 {
+	if flags&greFlagKey != 0 {
 		n += 4
 	}
-	if flags&0x1000 != 0 {
+	if flags&greFlagSequence != 0 {
 		n += 4
 	}
 	if n > len(b) {
 		return 0, EventGREHeaderTooBig
 	}
-	if flags&0x4000 != 0 {
+	if flags&greFlagRouting != 0 {
 		n = skipGRERoutes(b, n)
 		if n < 0 || n > len(b) {
 			return 0, EventGREv0Route
@@ -188,26 +222,26 @@ func greV0HeaderLen(b []byte, flags uint16) (int, Event) {
 // sequence number (flag 0x1000) and the acknowledgement number (0x0080) add four bytes each.
 func greV1HeaderLen(b []byte, flags, proto uint16) (int, Event) {
 	switch {
-	case flags&0x8000 != 0:
+	case flags&greFlagChecksum != 0:
 		return 0, EventGREv1Checksum
-	case flags&0x4000 != 0:
+	case flags&greFlagRouting != 0:
 		return 0, EventGREv1Routing
-	case flags&0x0800 != 0:
+	case flags&greFlagStrictRoute != 0:
 		return 0, EventGREv1StrictRoute
-	case flags&0x0700 != 0:
+	case flags&greRecursionMask != 0:
 		return 0, EventGREv1Recursion
-	case flags&0x0078 != 0:
+	case flags&greV1ReservedMask != 0:
 		return 0, EventGREv1Flags
-	case proto != 0x880b:
+	case proto != greProtoPPP:
 		return 0, EventGREv1Protocol
-	case flags&0x2000 == 0:
+	case flags&greFlagKey == 0:
 		return 0, EventGREv1NoKey
 	}
-	n := 8
-	if flags&0x1000 != 0 {
+	n := 8 // the flags, the payload type and the key
+	if flags&greFlagSequence != 0 {
 		n += 4
 	}
-	if flags&0x0080 != 0 {
+	if flags&greFlagAck != 0 {
 		n += 4
 	}
 	if n > len(b) {
@@ -268,11 +302,12 @@ func skipGRERoutes(b []byte, n int) int {
 // this packet's transport layer.
 func (p *Packet) decodeAH(inner *Packet) bool {
 	b := p.IPPayload
-	if len(b) < 12 {
+	const headerBytesMin = 12
+	if len(b) < headerBytesMin {
 		return false
 	}
-	n := int(b[1])*4 + 8
-	if n < 12 || n >= len(b) {
+	n := int(b[1])*4 + 8 // the length field counts units of 4 bytes after the first 8 bytes
+	if n < headerBytesMin || n >= len(b) {
 		return false
 	}
 	return p.decodeIPsecPayload(inner, Proto(b[0]), b[n:])
@@ -285,15 +320,20 @@ func (p *Packet) decodeClearESP(inner *Packet) bool {
 	b := p.IPPayload
 	for _, icvLen := range [...]int{12, 16, 0, 32} {
 		end := len(b) - icvLen
-		// There must be room for the ESP header, an IP header and the trailer.
-		if end < 8+20+2 {
+		const trailerBytesMin = 2
+		if end < espHeaderBytes+ipv4HeaderBytes+trailerBytesMin {
 			continue
 		}
 		// The trailer is the padding, its length and the next protocol. The payload lies between the 8-byte ESP header
 		// and the padding, and is accepted only if it is a valid IPv4 or IPv6 packet.
-		padLen, next := int(b[end-2]), Proto(b[end-1])
-		if payloadEnd := end - 2 - padLen; (next == ProtoIPIP || next == ProtoIPv6) && payloadEnd >= 8+20 &&
-			p.decodeIPsecPayload(inner, next, b[8:payloadEnd]) {
+		padLen := int(b[end-2])
+		next := Proto(b[end-1])
+		payloadEnd := end - trailerBytesMin - padLen
+		carriesIP := next == ProtoIPIP || next == ProtoIPv6
+		if !carriesIP || payloadEnd < espHeaderBytes+ipv4HeaderBytes {
+			continue
+		}
+		if p.decodeIPsecPayload(inner, next, b[espHeaderBytes:payloadEnd]) {
 			return true
 		}
 	}

@@ -28,31 +28,46 @@ func (p *Packet) decodeOverUDP(inner *Packet) bool {
 	case portGTP:
 		return p.decodeGTP(inner)
 	case portMPLS:
-		return len(b) > 24 && p.tryEnterTunnel(inner, EtherTypeMPLS, b)
+		const labelBytes = 4
+		return len(b) > labelBytes+ipv4HeaderBytes && p.tryEnterTunnel(inner, EtherTypeMPLS, b)
 	case portL2TP:
 		return p.decodeL2TP(inner)
 	}
-	return p.IPVersion == 4 && (p.DstPort == portTeredo || p.SrcPort == portTeredo) && p.decodeTeredo(inner)
+	if p.IPVersion == 4 && (p.DstPort == portTeredo || p.SrcPort == portTeredo) {
+		return p.decodeTeredo(inner)
+	}
+	return false
 }
+
+// A VXLAN header has the flags in its first byte, and the network identifier in bytes 4 to 6.
+const (
+	vxlanHeaderBytes      = 8
+	vxlanFlagValidVNI     = 0x08
+	vxlanFlagNextProtocol = 0x04 // only in the Generic Protocol Extension
+)
 
 // decodeVXLANGPE decodes the VXLAN Generic Protocol Extension, in which the last byte of the first word gives the
 // payload type.
 func (p *Packet) decodeVXLANGPE(inner *Packet) bool {
 	b := p.Payload
-	// There must be room for this header and an IP header, and the I flag (0x08) must mark the network identifier as
-	// valid.
-	if len(b) < 8+20 || b[0]&0x08 == 0 {
+	if len(b) < vxlanHeaderBytes+ipv4HeaderBytes || b[0]&vxlanFlagValidVNI == 0 {
 		return false
 	}
+	const (
+		payloadIPv4     = 1
+		payloadIPv6     = 2
+		payloadEthernet = 3
+	)
+	payloadType := b[3]
 	vni := binary.BigEndian.Uint32(b[4:]) >> 8
 	switch {
 	// Without the next-protocol flag, the payload is Ethernet, as in plain VXLAN.
-	case b[0]&0x04 == 0 || b[3] == 3:
-		return p.enterVNI(inner, vni, EtherTypeTEB, b[8:])
-	case b[3] == 1:
-		return p.enterVNI(inner, vni, EtherTypeIPv4, b[8:])
-	case b[3] == 2:
-		return p.enterVNI(inner, vni, EtherTypeIPv6, b[8:])
+	case b[0]&vxlanFlagNextProtocol == 0 || payloadType == payloadEthernet:
+		return p.enterVNI(inner, vni, EtherTypeTEB, b[vxlanHeaderBytes:])
+	case payloadType == payloadIPv4:
+		return p.enterVNI(inner, vni, EtherTypeIPv4, b[vxlanHeaderBytes:])
+	case payloadType == payloadIPv6:
+		return p.enterVNI(inner, vni, EtherTypeIPv6, b[vxlanHeaderBytes:])
 	}
 	return false
 }
@@ -61,10 +76,22 @@ func (p *Packet) decodeVXLANGPE(inner *Packet) bool {
 // with an exact length. It skips extension headers and the three optional fields, which are all present if any one is.
 func (p *Packet) decodeGTP(inner *Packet) bool {
 	b := p.Payload
-	if len(b) < 8+20 || b[0]&0xf0 != 0x30 || b[1] != 0xff || int(binary.BigEndian.Uint16(b[2:])) != len(b)-8 {
+	const (
+		headerBytes = 8
+		version1    = 0x30 // the top four bits of the flags: version 1 and the protocol type GTP
+		messageGPDU = 0xff
+	)
+	if len(b) < headerBytes+ipv4HeaderBytes {
 		return false
 	}
-	flags, b := b[0], b[8:]
+	flags := b[0]
+	if flags&0xf0 != version1 || b[1] != messageGPDU {
+		return false
+	}
+	if payloadLen := int(binary.BigEndian.Uint16(b[2:])); payloadLen != len(b)-headerBytes {
+		return false
+	}
+	b = b[headerBytes:]
 	// The low three flags announce the optional fields, which take four bytes. If flag 0x04 is set, the last of these
 	// bytes is the type of the first extension header. Each extension header begins with its length in units of 4
 	// bytes, and ends with the next type or 0.
@@ -95,19 +122,30 @@ func (p *Packet) decodeGTP(inner *Packet) bool {
 // decodeL2TP reads data messages of version 2 (RFC 2661), which carry PPP.
 func (p *Packet) decodeL2TP(inner *Packet) bool {
 	b := p.Payload
-	// Reject packets too short for an IP header, control messages (flag 0x80), other versions and tunnels nested too
-	// deeply.
-	if len(b) < 6+20 || b[0]&0x80 != 0 || b[1]&0x0f != 2 || p.Depth >= TunnelDepthMax {
+	const (
+		headerBytesMin = 6
+		flagControl    = 0x80
+		flagLength     = 0x40
+		flagSequence   = 0x08
+		flagOffset     = 0x02
+	)
+	if len(b) < headerBytesMin+ipv4HeaderBytes {
 		return false
 	}
-	n := 6
-	if b[0]&0x40 != 0 { // length
+	flags := b[0]
+	version := b[1] & 0x0f
+	if flags&flagControl != 0 || version != 2 || p.Depth >= TunnelDepthMax {
+		return false
+	}
+	n := headerBytesMin
+	if flags&flagLength != 0 {
 		n += 2
 	}
-	if b[0]&0x08 != 0 { // sequence numbers
+	if flags&flagSequence != 0 {
 		n += 4
 	}
-	if b[0]&0x02 != 0 { // offset size, then that much padding
+	if flags&flagOffset != 0 {
+		// A field of two bytes gives the size of the padding that follows it.
 		n += 2
 		if n > len(b) {
 			return false
@@ -125,10 +163,11 @@ func (p *Packet) decodeL2TP(inner *Packet) bool {
 
 func (p *Packet) decodeVXLAN(inner *Packet) bool {
 	b := p.Payload
-	if len(b) < 8+14 || b[0]&0x08 == 0 { // the I flag marks the network identifier as valid
+	if len(b) < vxlanHeaderBytes+ethernetHeaderBytes || b[0]&vxlanFlagValidVNI == 0 {
 		return false
 	}
-	if !p.enterVNI(inner, binary.BigEndian.Uint32(b[4:])>>8, EtherTypeTEB, b[8:]) {
+	vni := binary.BigEndian.Uint32(b[4:]) >> 8
+	if !p.enterVNI(inner, vni, EtherTypeTEB, b[vxlanHeaderBytes:]) {
 		return false
 	}
 	if inner.Events.Has(EventEthernetUnknownType) {
@@ -160,27 +199,32 @@ func (p *Packet) decodeGeneve(inner *Packet) bool {
 // headers of RFC 4380. It is strict because other protocols may use port 3544 too.
 func (p *Packet) decodeTeredo(inner *Packet) bool {
 	b := p.Payload
-	if len(b) > 13 && b[0] == 0 && b[1] == 1 { // authentication: client and value lengths, nonce, confirmation
-		n := 13 + int(b[2]) + int(b[3])
+	const (
+		authFixedBytes = 13 // the indicator, two lengths, the nonce and the confirmation
+		originBytes    = 8
+	)
+	// Skip the authentication header. Bytes 2 and 3 are the lengths of its client identifier and its value.
+	if len(b) > authFixedBytes && b[0] == 0 && b[1] == 1 {
+		n := authFixedBytes + int(b[2]) + int(b[3])
 		if n > len(b) {
 			return false
 		}
 		b = b[n:]
 	}
 	// Skip the origin indication.
-	if len(b) > 8 && b[0] == 0 && b[1] == 0 {
-		b = b[8:]
+	if len(b) > originBytes && b[0] == 0 && b[1] == 0 {
+		b = b[originBytes:]
 	}
-	if len(b) < 40 || b[0]>>4 != 6 {
+	if len(b) < ipv6HeaderBytes || b[0]>>4 != 6 {
 		return false
 	}
-	if n := int(binary.BigEndian.Uint16(b[4:])); n+40 != len(b) {
+	if n := int(binary.BigEndian.Uint16(b[4:])); n+ipv6HeaderBytes != len(b) {
 		return false
 	}
-	// Accept only known next headers. The numbers are hop-by-hop (0), routing (43), fragment (44), none (59) and
-	// destination options (60).
+	// Accept only known next headers.
 	switch Proto(b[6]) {
-	case 0, ProtoTCP, ProtoUDP, 43, 44, ProtoESP, ProtoAH, ProtoICMPv6, 59, 60:
+	case nextHopByHop, nextRouting, nextFragment, nextNone, nextDestination,
+		ProtoTCP, ProtoUDP, ProtoESP, ProtoAH, ProtoICMPv6:
 	default:
 		return false
 	}

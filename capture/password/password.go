@@ -39,8 +39,12 @@ func Weak(user, password string) bool {
 	password = strings.ToLower(password)
 	stem := strings.Trim(password, "0123456789!@#$%*._-")
 	user, _, _ = strings.Cut(user, "@")
-	// An empty stem is contained in keyboardWalks, so stem[:1] is never reached for it.
-	return len(password) < lengthMin || password == user || stem == user || slices.Contains(commonStems, stem) ||
-		strings.Contains(keyboardWalks, stem) ||
-		strings.Trim(stem, stem[:1]) == ""
+	if len(password) < lengthMin || password == user || stem == user || stem == "" {
+		return true
+	}
+	if slices.Contains(commonStems, stem) || strings.Contains(keyboardWalks, stem) {
+		return true
+	}
+	repeatsOneCharacter := strings.Trim(stem, stem[:1]) == ""
+	return repeatsOneCharacter
 }

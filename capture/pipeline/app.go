@@ -36,7 +36,8 @@ func (pi *Pipeline) releaseFlowState(fs *flowState) {
 	fs.live.Account.Close()
 	list := fs.live.List
 	clear(list)
-	if cap(list) > 16 {
+	const maxReusedListCap = 16
+	if cap(list) > maxReusedListCap {
 		list = nil
 	}
 	*fs = flowState{}
@@ -185,7 +186,9 @@ func (pi *Pipeline) inspectBeforeGap(p *packet.Packet, f *flow.Flow, dir flow.Di
 	if len(pi.inspectors) == 0 || f.TCP.Pending(dir) == 0 {
 		return
 	}
-	if fromClient := p.Src == f.Client.Addr() && p.SrcPort == f.Client.Port(); fromClient == (dir == flow.ToServer) {
+	fromClient := p.Src == f.Client.Addr() && p.SrcPort == f.Client.Port()
+	travelsInDir := fromClient == (dir == flow.ToServer)
+	if travelsInDir {
 		pi.inspectStream(p, f, dir)
 		return
 	}
@@ -258,7 +261,9 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir fl
 func (pi *Pipeline) setDetectedProtocol(
 	p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, protocol *proto.Protocol,
 ) {
-	f.App, f.AppDir[dir], f.AppDone[dir] = protocol.App, protocol.App, true
+	f.App = protocol.App
+	f.AppDir[dir] = protocol.App
+	f.AppDone[dir] = true
 	pi.recordDetectionAnomalies(f, fs, dir, protocol)
 	liftDepth(f, protocol)
 	pi.attachFramer(f, fs)
@@ -279,7 +284,8 @@ func (pi *Pipeline) setDetectedProtocol(
 // inheritProtocol ends detection for the second direction at its first bytes, by giving it the protocol of the first.
 func inheritProtocol(f *flow.Flow, dir flow.Direction) {
 	if !f.AppDone[dir] {
-		f.AppDir[dir], f.AppDone[dir] = f.App, true
+		f.AppDir[dir] = f.App
+		f.AppDone[dir] = true
 	}
 }
 

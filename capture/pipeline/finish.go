@@ -36,13 +36,14 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 		pi.afterParserCall(fs)
 	}
 	// Inspect each direction that still has anything outstanding, on a pseudo packet.
-	var rest [2]bool
+	var outstanding [2]bool
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		rest[dir] = fs.live.Changed[dir] || fs.frames.Waiting(dir) || pi.streamInspected[dir] ||
-			len(pi.inspectors) > 0 && f.TCP != nil && f.TCP.Pending(dir) > 0
+		hasUninspectedBytes := len(pi.inspectors) > 0 && f.TCP != nil && f.TCP.Pending(dir) > 0
+		outstanding[dir] = fs.live.Changed[dir] || fs.frames.Waiting(dir) || pi.streamInspected[dir] ||
+			hasUninspectedBytes
 	}
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		if rest[dir] {
+		if outstanding[dir] {
 			pi.makePseudo(f, dir)
 			fs.flush[dir] = true
 			pi.inspect(&pi.pseudo[dir], f, fs, dir)

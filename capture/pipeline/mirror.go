@@ -67,25 +67,24 @@ func (c *Config) Faults(s *Stats) []Fault {
 	if r.VLAN == flow.VLANStrict { // each half of such a session was counted as a session with one direction
 		oneSided -= min(oneSided, 2*s.Flows.VLANMismatch)
 	}
-	list := []Fault{
-		{FaultBadChecksum, s.BadChecksum, s.TCP, false},
-		{FaultOffload, m.Offloaded, s.TCP, true},
-		{FaultZeroLength, m.ZeroLength, s.TCP + s.Invalid, r.ZeroLength},
-		{FaultVLAN, s.Flows.VLANMismatch, s.Flows.Created, r.VLAN != flow.VLANStrict},
-		{FaultSynAckFirst, m.SynAckFirst, s.Flows.TCP, r.SynAckFirst || c.Midstream || c.AsyncOneside},
-		{FaultOneSided, oneSided, m.Sessions, r.OneSided || c.AsyncOneside},
-		{
-			FaultMidstream,
-			m.Midstream,
-			m.Sessions,
-			r.Midstream || c.Midstream && (m.NoSynAck == 0 || r.OneSided || c.AsyncOneside),
-		},
-	}
+	allSessions := s.Flows.Created
 	if r.VLAN == flow.VLANStrict {
-		// Entry 3 is FaultVLAN. In strict mode each mismatch created a second flow for the same session.
-		list[3].Of -= min(list[3].Of, list[3].Count)
+		// In strict mode each mismatch created a second flow for the same session.
+		allSessions -= min(allSessions, s.Flows.VLANMismatch)
 	}
-	return list
+	synAckFirstHandled := r.SynAckFirst || c.Midstream || c.AsyncOneside
+	oneSidedHandled := r.OneSided || c.AsyncOneside
+	// Config.Midstream alone does not follow a session that has a SYN but no SYN/ACK.
+	midstreamOptionSuffices := c.Midstream && (m.NoSynAck == 0 || oneSidedHandled)
+	return []Fault{
+		{Kind: FaultBadChecksum, Count: s.BadChecksum, Of: s.TCP, Handled: false},
+		{Kind: FaultOffload, Count: m.Offloaded, Of: s.TCP, Handled: true},
+		{Kind: FaultZeroLength, Count: m.ZeroLength, Of: s.TCP + s.Invalid, Handled: r.ZeroLength},
+		{Kind: FaultVLAN, Count: s.Flows.VLANMismatch, Of: allSessions, Handled: r.VLAN != flow.VLANStrict},
+		{Kind: FaultSynAckFirst, Count: m.SynAckFirst, Of: s.Flows.TCP, Handled: synAckFirstHandled},
+		{Kind: FaultOneSided, Count: oneSided, Of: m.Sessions, Handled: oneSidedHandled},
+		{Kind: FaultMidstream, Count: m.Midstream, Of: m.Sessions, Handled: r.Midstream || midstreamOptionSuffices},
+	}
 }
 
 // checksumState records whether one endpoint of a session sends valid checksums.
@@ -101,19 +100,27 @@ const (
 // checksums, so if they are bad from the start, the capture is at fault. Once a sender has sent valid ones, a bad one
 // means corruption or an evasion attempt.
 func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
-	sender := &fs.senders[0] // by address and port, because client and server may be swapped
-	if p.SrcPort < p.DstPort || p.SrcPort == p.DstPort && p.Src.Less(p.Dst) {
+	// The two senders are told apart by port and address, not by direction, because client and server may be swapped.
+	sender := &fs.senders[0]
+	if p.SrcPort < p.DstPort || (p.SrcPort == p.DstPort && p.Src.Less(p.Dst)) {
 		sender = &fs.senders[1]
 	}
 	if pi.cfg.IgnoreChecksums || p.TransportChecksum() != packet.ChecksumBad {
-		// A host that offloads still computes the checksum of some bare ACKs itself, and one in 65536 unfinished
-		// checksums is valid by chance.
-		if *sender == checksumUnknown ||
-			*sender == checksumOffloaded && (p.TCP.Flags&packet.SYN != 0 || len(p.Payload) > 0 && !p.Offloaded()) {
+		switch *sender {
+		case checksumUnknown:
 			*sender = checksumValid
+		case checksumOffloaded:
+			// A host that offloads still computes the checksum of some bare ACKs itself, and one in 65536 unfinished
+			// checksums is valid by chance. So only a SYN, or data whose checksum is not the unfinished one, counts.
+			isSYN := p.TCP.Flags&packet.SYN != 0
+			if isSYN || (len(p.Payload) > 0 && !p.Offloaded()) {
+				*sender = checksumValid
+			}
 		}
 		// Dubious marks a packet that the receiving host may drop.
-		p.Dubious = p.Dubious || p.ZeroLength() && !pi.cfg.IgnoreChecksums
+		if p.ZeroLength() && !pi.cfg.IgnoreChecksums {
+			p.Dubious = true
+		}
 		return true
 	}
 	switch {
@@ -151,7 +158,10 @@ func (pi *Pipeline) inferDirection(p *packet.Packet, f *flow.Flow, dir flow.Dire
 		return dir
 	}
 	const privileged, ephemeral = 1024, 32768
-	if c, s := f.Client.Port(), f.Server.Port(); c < privileged && s >= privileged || c < ephemeral && s >= ephemeral {
+	clientPort, serverPort := f.Client.Port(), f.Server.Port()
+	onlyClientPrivileged := clientPort < privileged && serverPort >= privileged
+	onlyServerEphemeral := clientPort < ephemeral && serverPort >= ephemeral
+	if onlyClientPrivileged || onlyServerEphemeral {
 		pi.table.Swap(f)
 		return dir.Other()
 	}

@@ -97,7 +97,8 @@ func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, fs *flowState, dir 
 	if shed.Level < levelLow || n == 0 {
 		return false
 	}
-	if pi.cfg.LowPriority(f) || shed.Level == levelAll && f.Count[0].Payload+f.Count[1].Payload > 2*limit {
+	beginningSeen := f.Count[0].Payload+f.Count[1].Payload > 2*limit
+	if pi.cfg.LowPriority(f) || (shed.Level == levelAll && beginningSeen) {
 		pi.shedFlow(f, fs)
 	}
 	return false // this packet is still processed

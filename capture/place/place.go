@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net/netip"
 	"os"
 	"slices"
@@ -95,13 +96,14 @@ func Read(r io.Reader) (*Table, error) {
 		}
 		// Province, city and operator are optional.
 		texts := append(slices.Clone(record[2:]), "", "", "")
-		p := Place{texts[0], texts[1], texts[2], texts[3]}
+		p := Place{Country: texts[0], Region: texts[1], City: texts[2], Operator: texts[3]}
 		n, known := indexOf[p]
 		if !known {
 			n = uint32(len(t.places))
-			indexOf[p], t.places = n, append(t.places, p)
+			indexOf[p] = n
+			t.places = append(t.places, p)
 		}
-		spans = append(spans, span{ipv4ToUint32(first), ipv4ToUint32(last), n})
+		spans = append(spans, span{first: ipv4ToUint32(first), last: ipv4ToUint32(last), place: n})
 	}
 	t.flatten(spans)
 	return t, nil
@@ -121,7 +123,8 @@ func (t *Table) flatten(spans []span) {
 		if n := len(t.starts); n > 0 && t.starts[n-1] == at {
 			t.placeIndex[n-1] = place
 		} else {
-			t.starts, t.placeIndex = append(t.starts, at), append(t.placeIndex, place)
+			t.starts = append(t.starts, at)
+			t.placeIndex = append(t.placeIndex, place)
 		}
 	}
 	var open []span // ranges that contain the current address, widest first
@@ -138,7 +141,7 @@ func (t *Table) flatten(spans []span) {
 			if len(open) > 0 {
 				place = open[len(open)-1].place
 			}
-			if end != 1<<32-1 {
+			if end != math.MaxUint32 {
 				begin(end+1, place)
 			}
 		}

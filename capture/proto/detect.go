@@ -53,7 +53,11 @@ const DetectBytesMax = 1024
 func Detect(list []Protocol, p *Probe) (found *Protocol, reversed, pending bool) {
 	for i := range list {
 		protocol := &list[i]
-		if p.Datagram && !protocol.UDP || !p.Datagram && !protocol.TCP {
+		usesTransport := protocol.TCP
+		if p.Datagram {
+			usesTransport = protocol.UDP
+		}
+		if !usesTransport {
 			continue
 		}
 		switch protocol.Recognise(p) {

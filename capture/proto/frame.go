@@ -126,7 +126,9 @@ func (fr *Framer) read(p Parser, c *Context) (int, Verdict) {
 func (fr *Framer) fill(f *Frame, n int) {
 	reached := fr.streamOffset + int64(n)
 	from := max(f.next, fr.streamOffset)
-	if to := min(f.end, reached, from+int64(frameBytesMax-len(f.Data))); from < to {
+	freeBytes := int64(frameBytesMax - len(f.Data))
+	to := min(f.end, reached, from+freeBytes)
+	if from < to {
 		f.Data = append(f.Data, fr.input[from-fr.streamOffset:to-fr.streamOffset]...)
 		f.next = to
 		// Charge the bytes to the flow's memory account, and mark the frame as changed.

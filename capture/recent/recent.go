@@ -51,7 +51,9 @@ func (s *Sample) Traffic() (t Traffic) {
 	for _, e := range excerpts {
 		i := slices.IndexFunc(firsts, func(first excerpt) bool { return first.tap == e.tap })
 		if i < 0 {
-			i, firsts, t.Runs = len(firsts), append(firsts, e), append(t.Runs, nil)
+			i = len(firsts)
+			firsts = append(firsts, e)
+			t.Runs = append(t.Runs, nil)
 		}
 		t.Runs[i] = append(t.Runs[i], e.frames...)
 		t.Kept = t.Kept + uint64(len(e.frames))

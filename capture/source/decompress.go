@@ -25,6 +25,8 @@ func decompress(in io.Reader, name string) (io.Reader, func(), error) {
 	}
 	full := io.MultiReader(bytes.NewReader(head[:n]), in)
 	none := func() {}
+	isZstdFrame := head == [4]byte{0x28, 0xb5, 0x2f, 0xfd}
+	isSkippableFrame := head[0]&0xf0 == 0x50 && head[1] == 0x2a && head[2] == 0x4d && head[3] == 0x18
 	switch {
 	case n >= 2 && head[0] == 0x1f && head[1] == 0x8b: // RFC 1952
 		z, err := gzip.NewReader(full)
@@ -33,9 +35,7 @@ func decompress(in io.Reader, name string) (io.Reader, func(), error) {
 		}
 		return decompressReader{z, name, "gzip"}, none, nil
 		// RFC 8878, frame or skippable frame
-	case n == 4 &&
-		(head == [4]byte{0x28, 0xb5, 0x2f, 0xfd} ||
-			head[0]&0xf0 == 0x50 && head[1] == 0x2a && head[2] == 0x4d && head[3] == 0x18):
+	case n == 4 && (isZstdFrame || isSkippableFrame):
 		z, err := zstd.NewReader(full, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(zstdWindowMax),
 			zstd.WithDecoderLowmem(true))
 		if err != nil {

@@ -95,7 +95,14 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	// Throughout, register X holds the offset from the network header.
 	load := func(off uint32, size int) bpf.Instruction { return bpf.LoadIndirect{Off: network + off, Size: size} }
 	addConst := func(n uint32) { asm.add(bpf.ALUOpConstant{Op: bpf.ALUOpAdd, Val: n}) }
+	// advanceX adds n to X. It overwrites register A.
+	advanceX := func(n uint32) {
+		asm.add(bpf.TXA{})
+		addConst(n)
+		asm.add(bpf.TAX{})
+	}
 	addX := bpf.ALUOpX{Op: bpf.ALUOpAdd}
+	// Branch on the EtherType: IPv4, IPv6 or neither. The label "" continues with the next instruction.
 	asm.add(bpf.LoadConstant{Dst: bpf.RegX, Val: 0}, proto)
 	asm.jumpIf(bpf.JumpEqual, 0x0800, "ip4", "")
 	asm.jumpIf(bpf.JumpEqual, 0x86dd, "inner6", "none")
@@ -131,13 +138,10 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	// Port 2152 is GTP-U. Check its flags, and skip the UDP and GTP headers of 8 bytes each.
 	asm.add(load(8, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0})
 	asm.jumpIf(bpf.JumpBitsSet, 0x30, "", "outer")
-	asm.add(bpf.TXA{})
-	addConst(16)
-	asm.add(bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 0})
+	advanceX(16)
+	asm.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0})
 	asm.jumpIf(bpf.JumpBitsSet, 7, "", "byVersion") // optional fields; extension headers are not followed
-	asm.add(bpf.TXA{})
-	addConst(4)
-	asm.add(bpf.TAX{})
+	advanceX(4)
 	asm.jump("byVersion")
 	// Skip the UDP and GENEVE headers, and the options, whose length is in 4-byte words.
 	asm.mark("geneve")
@@ -149,9 +153,7 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	asm.mark("vxlan") // the VNI flag must be set, or this is another protocol on that port
 	asm.add(load(8, 1))
 	asm.jumpIf(bpf.JumpBitsSet, 8, "", "outer")
-	asm.add(bpf.TXA{})
-	addConst(16)
-	asm.add(bpf.TAX{})
+	advanceX(16) // the UDP and VXLAN headers
 	asm.jump("ethernet")
 	asm.mark("gre") // flags and type; checksum, key and sequence number are four bytes each
 	asm.add(load(2, 2), bpf.StoreScratch{Src: bpf.RegA, N: 1}, load(0, 2), bpf.StoreScratch{Src: bpf.RegA, N: 0})
@@ -160,26 +162,21 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 			bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 1},
 			bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, addX, bpf.TAX{})
 	}
-	asm.add(bpf.TXA{})
-	addConst(4)
-	asm.add(bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 1})
+	advanceX(4) // the fixed part of the GRE header
+	asm.add(bpf.LoadScratch{Dst: bpf.RegA, N: 1})
 	// 0x6558 is bridged Ethernet. 0x88be is ERSPAN, which is of type II if the GRE header has a sequence number.
 	asm.jumpIf(bpf.JumpEqual, 0x6558, "ethernet", "")
 	asm.jumpIf(bpf.JumpEqual, 0x88be, "", "byVersion")
 	asm.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0})
 	asm.jumpIf(bpf.JumpBitsSet, 0x1000, "", "ethernet") // ERSPAN type II has a header of 8 bytes
-	asm.add(bpf.TXA{})
-	addConst(8)
-	asm.add(bpf.TAX{})
+	advanceX(8)
 	// Skip the inner Ethernet header and at most one VLAN tag.
 	asm.mark("ethernet")
 	asm.add(load(12, 2), bpf.StoreScratch{Src: bpf.RegA, N: 0}, bpf.TXA{})
 	addConst(14)
 	asm.add(bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 0})
 	asm.jumpIf(bpf.JumpEqual, 0x8100, "", "byVersion")
-	asm.add(bpf.TXA{})
-	addConst(4)
-	asm.add(bpf.TAX{})
+	advanceX(4)
 	// X points to what should be an IP header. Branch on its version.
 	asm.mark("byVersion")
 	asm.add(load(0, 1), bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: 4})

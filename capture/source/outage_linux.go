@@ -104,7 +104,9 @@ func (t *tap) rebind(i int) (*ring, error) {
 	defer t.mu.Unlock()
 	// The same interface may have come up since the caller checked. A new ring would then be in a different group from
 	// the rest, and would get every packet too.
-	if t.bound[i] == ifc.Index || i > 0 && t.bound[i-1] != ifc.Index {
+	alreadyBound := t.bound[i] == ifc.Index
+	previousNotJoined := i > 0 && t.bound[i-1] != ifc.Index
+	if alreadyBound || previousNotJoined {
 		return nil, nil //nolint:nilnil // not yet
 	}
 	if link, err := interfaceLink(t.iface); err != nil || link != t.link {

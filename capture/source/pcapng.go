@@ -79,6 +79,7 @@ func (r *ngReader) readBlock() (uint32, []byte, error) {
 	if r.order == nil {
 		return 0, nil, r.in.formatError("no section header")
 	}
+	// A block has a 4-byte type, its 4-byte total length, a body padded to 4 bytes, and the length again.
 	total := r.order.Uint32(h[4:])
 	if total < 12 || total > blockBytesMax {
 		return 0, nil, r.in.formatError("a block claims %d bytes (between 12 and %d are possible)", total,
@@ -133,7 +134,9 @@ func (r *ngReader) addInterface(b []byte) error {
 		return r.in.formatError("more than %d interfaces", interfacesMax)
 	}
 	i := ngInterface{link: packet.LinkType(r.order.Uint16(b)), snaplen: r.order.Uint32(b[4:]), units: 1_000_000}
-	for b = b[8:]; len(b) >= 4; {
+	// Options follow the 8-byte fixed part. Each has a 2-byte code, a 2-byte length and a value padded to 4 bytes.
+	b = b[8:]
+	for len(b) >= 4 {
 		code := r.order.Uint16(b)
 		n := int(r.order.Uint16(b[2:]))
 		b = b[4:]
@@ -178,7 +181,9 @@ func (i *ngInterface) timeOf(units uint64) time.Time {
 		ns = uint64(float64(rest) / float64(i.units) * 1e9)
 	}
 	// Clamp the seconds: values beyond the range of a nanosecond time occur only in corrupt files.
-	return time.Unix(int64(min(sec, 1<<33))+min(max(i.offset, -1<<33), 1<<33), int64(ns)).UTC()
+	const maxSeconds = 1 << 33
+	offset := min(max(i.offset, -maxSeconds), maxSeconds)
+	return time.Unix(int64(min(sec, maxSeconds))+offset, int64(ns)).UTC()
 }
 
 // parsePacketBlock parses a packet block into f. It returns false if the block is malformed and must be skipped.

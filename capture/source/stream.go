@@ -22,7 +22,7 @@ func PcapStream(name string, in io.Reader, bytesMax int64) (src Source, release 
 		return nil, nil, err
 	}
 	s := &stream{}
-	r, err := newReader(&boundedReader{plain, bytesMax, bytesMax}, name, &s.counts, readAhead)
+	r, err := newReader(&boundedReader{r: plain, left: bytesMax, limit: bytesMax}, name, &s.counts, readAhead)
 	if err != nil {
 		release()
 		return nil, nil, err
@@ -34,7 +34,8 @@ func PcapStream(name string, in io.Reader, bytesMax int64) (src Source, release 
 // Run implements Source.
 func (s *stream) Run(ctx context.Context, emit func(*Frame) error) error {
 	defer s.counts.publish()
-	for clock := (pacer{disabled: true}); ctx.Err() == nil; {
+	clock := pacer{disabled: true}
+	for ctx.Err() == nil {
 		err := s.advance(s.file)
 		if errors.Is(err, io.EOF) {
 			return nil

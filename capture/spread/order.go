@@ -131,10 +131,10 @@ func (o *order) othersPast(i int, number uint64) bool {
 		last := p.lastSent.Load()
 		current := p.current.Load()
 		// A worker is also past if it has finished all that it was sent, and no earlier frame remains unsent.
-		if current >= number || current > last && frontier >= number {
-			continue
+		idleAndPast := current > last && frontier >= number
+		if current < number && !idleAndPast {
+			return false
 		}
-		return false
 	}
 	return true
 }

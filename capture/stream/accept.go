@@ -43,7 +43,8 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 	likelyLost := s.isLikelyDropped(sender, receiver, p)
 	// Hosts drop a segment that acknowledges bytes never sent. The capture may also just be late, so the bytes are kept
 	// until another copy replaces them.
-	dropped := likelyLost || !s.Async && (ack > receiver.next || ack < 0)
+	acksUnsentBytes := !s.Async && (ack > receiver.next || ack < 0)
+	dropped := likelyLost || acksUnsentBytes
 	doubtRank := int64(0)
 	if dropped {
 		doubtRank = rankDoubtful
@@ -54,7 +55,9 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 	// so it goes into maybeTS.
 	if t.Options.HasTimestamp && !likelyLost && (off == sender.next || !sender.hasTS) {
 		if !dropped {
-			sender.hasTS, sender.ts, s.lastTS[dir] = true, t.Options.TSVal, p.Time.UnixNano()
+			sender.hasTS = true
+			sender.ts = t.Options.TSVal
+			s.lastTS[dir] = p.Time.UnixNano()
 		} else if ack < 0 && (!sender.hasMaybeTS || int32(t.Options.TSVal-sender.maybeTS) > 0) {
 			sender.hasMaybeTS = true
 			sender.maybeTS = t.Options.TSVal
@@ -98,7 +101,8 @@ func (s *Session) isTimestampOld(last uint32, sender *side, p *packet.Packet, di
 
 // isAckValid reports whether ack is within the data that may have been sent.
 func (s *Session) isAckValid(acked *side, ack int64) bool {
-	if s.Async || s.Midstream && !acked.hasLimit {
+	windowUnknown := s.Midstream && !acked.hasLimit
+	if s.Async || windowUnknown {
 		return true
 	}
 	upper := acked.next
@@ -115,7 +119,8 @@ func (s *Session) isSeqInWindow(sender *side, off, n int64) bool {
 	}
 	upper := max(sender.limit, sender.acked+1) // one byte into a closed window is a probe
 	if s.Midstream {
-		upper = max(upper, sender.next+1<<20)
+		const midstreamWindow = 1 << 20 // without the handshake, the real window is not known
+		upper = max(upper, sender.next+midstreamWindow)
 	}
 	return off+n <= upper
 }

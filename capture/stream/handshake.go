@@ -62,6 +62,9 @@ func (a *Assembler) handleRepeatedSyn(s *Session, p *packet.Packet, dir Directio
 // synsMax is how many SYNs, and SYN/ACKs, with different numbers are remembered.
 const synsMax = 8
 
+// maxWindowScale is the largest valid window scale (RFC 7323). It is assumed for a side whose SYN was not seen.
+const maxWindowScale = 14
+
 // selectSyn finds the SYN that a SYN/ACK acknowledges and makes it the session's. It reports whether there is one.
 func (a *Assembler) selectSyn(s *Session, t *packet.TCPHeader) bool {
 	client := &s.side[packet.ToServer]
@@ -125,7 +128,7 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 	clientScale := receiver.wscale
 	sender.start(openingOf(p))
 	// 14 is the largest valid window scale (RFC 7323).
-	s.scaled = t.Options.HasWScale && clientScale <= 14
+	s.scaled = t.Options.HasWScale && clientScale <= maxWindowScale
 	if !t.Options.HasWScale {
 		sender.wscale = 0
 		receiver.wscale = 0
@@ -175,7 +178,9 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 		// The server acknowledges the client, so only its SYN/ACK was lost. If one-sided sessions are allowed, the
 		// client's packets start the session instead.
 		ack := receiver.offset(t.Ack)
-		if !a.cfg.Repairs.Midstream || a.cfg.Repairs.OneSided || a.cfg.AsyncOneway || ack < 0 || ack > receiver.next {
+		allowsOneSided := a.cfg.Repairs.OneSided || a.cfg.AsyncOneway
+		acksSentBytes := ack >= 0 && ack <= receiver.next
+		if !a.cfg.Repairs.Midstream || allowsOneSided || !acksSentBytes {
 			return false
 		}
 		s.State = StateEstablished
@@ -183,13 +188,14 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 		s.guessed = true
 		s.seenDir = dir
 		s.scaled = true
-		sender.wscale = 14
+		sender.wscale = maxWindowScale
 		return a.handleData(s, p, dir)
 	}
 	off := sender.offset(t.Seq)
 	isFirstData := off == 0 || off == s.synData
 	// The client sends although no SYN/ACK was seen. Unless this starts a one-sided session, only keep the data.
-	if !a.cfg.AsyncOneway && (!a.cfg.Repairs.OneSided || !isFirstData || receiver.known) {
+	guessOneSided := a.cfg.Repairs.OneSided && isFirstData && !receiver.known
+	if !a.cfg.AsyncOneway && !guessOneSided {
 		a.storeEarlyData(s, sender, p)
 		return false
 	}
@@ -206,7 +212,7 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 		s.seenDir = dir
 		// the server's scale is unknown; assume the largest in case it appears
 		s.scaled = true
-		receiver.wscale = 14
+		receiver.wscale = maxWindowScale
 	}
 	return a.handleData(s, p, dir)
 }

@@ -12,7 +12,11 @@ func (s *Session) isLikelyDropped(sender, receiver *side, p *packet.Packet) bool
 	if sender.ttl == 0 {
 		sender.alwaysLooksLost = p.DroppedByHosts() // for example, when the sending host offloads checksums
 	}
-	if !sender.alwaysLooksLost && p.DroppedByHosts() || p.TCP.Options.Signed && !s.signed {
+	if !sender.alwaysLooksLost && p.DroppedByHosts() {
+		return true
+	}
+	// Hosts drop a segment with a TCP signature option if the session's SYN had none.
+	if p.TCP.Options.Signed && !s.signed {
 		return true
 	}
 	if p.TTL >= sender.ttl {

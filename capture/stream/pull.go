@@ -98,8 +98,12 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 	}
 	from := max(w.base, w.messageEnd, w.raw-int64(a.cfg.LookBack))
 	*c = Chunk{
-		Data: w.slice(from, to), New: int(to - w.raw), Offset: uint64(from), Start: from == 0 && !s.Midstream,
-		Gap: w.gap && from == w.raw && w.raw == w.base, End: s.Finished(dir) && to == w.end() && len(w.early) == 0,
+		Data:   w.slice(from, to),
+		New:    int(to - w.raw),
+		Offset: uint64(from),
+		Start:  from == 0 && !s.Midstream,
+		Gap:    w.gap && from == w.raw && w.raw == w.base,
+		End:    s.Finished(dir) && to == w.end() && len(w.early) == 0,
 	}
 	sender.started = true
 	w.delivered = max(w.delivered, to)

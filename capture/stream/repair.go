@@ -29,12 +29,14 @@ func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok
 	kind := t.Flags & (packet.SYN | packet.ACK | packet.RST)
 	switch {
 	case s.State == StateSynRecv && kind == packet.SYN && s.isMissingSyn(p, dir) && a.cfg.Repairs.SynAckFirst:
+		// The SYN was captured after its SYN/ACK, so the handshake is known after all.
 		sender.start(openingOf(p))
 		s.negotiateOptions(t.Options.HasWScale && s.scaleOffered)
 		s.Midstream = false
 		a.stats.Midstream--
 		return true, true
 	case s.State == StateSynRecv && kind == packet.ACK && dir == packet.ToClient:
+		// The server continues without any packet from the client. Follow it only if one side is enough.
 		s.seenDir = dir
 		return false, !a.cfg.Repairs.OneSided
 	// Nothing changes. The remaining cases handle the first packet from the side that was not seen.
@@ -90,5 +92,7 @@ func (s *Session) refutesGuess(p *packet.Packet, dir Direction) (Opening, bool) 
 	case s.Midstream:
 		return Opening{}, p.TCP.Seq != sender.isn
 	}
-	return receiver.currentOpening(), dir == packet.ToClient && p.TCP.Ack == receiver.isn+1 && p.TCP.Seq != sender.isn
+	// The server answers the client's SYN, but with another sequence number than the guessed one.
+	answersSyn := dir == packet.ToClient && p.TCP.Ack == receiver.isn+1
+	return receiver.currentOpening(), answersSyn && p.TCP.Seq != sender.isn
 }

@@ -171,7 +171,8 @@ func (s *Session) DepthReached(dir Direction) bool { return s.side[dir].depthRea
 // Finished reports whether a side's data is acknowledged up to its FIN, or the session has ended.
 func (s *Session) Finished(dir Direction) bool {
 	x := &s.side[dir]
-	return s.flush || x.fin >= 0 && x.acked >= x.fin
+	finAcked := x.fin >= 0 && x.acked >= x.fin
+	return s.flush || finAcked
 }
 
 // InitialSeq returns the sequence number of the first byte after the SYN.

@@ -75,14 +75,16 @@ func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
 	case f&packet.SYN == 0 || f&(packet.RST|packet.FIN) != 0:
 		return Opening{}, false
 	case f&packet.ACK != 0: // the server answers a SYN that was ignored, and this is no repeat of its old SYN/ACK
-		return s.pendingSyn, s.pendingSyn.seen && dir == packet.ToClient && p.TCP.Ack == s.pendingSyn.seq+1 &&
-			p.TCP.Seq != server.isn
+		answersPendingSyn := s.pendingSyn.seen && dir == packet.ToClient && p.TCP.Ack == s.pendingSyn.seq+1
+		return s.pendingSyn, answersPendingSyn && p.TCP.Seq != server.isn
 	case dir == packet.ToClient:
 		return Opening{}, ended
 	}
 	// A SYN with the same sequence number is a retransmission, unless the session was established and has ended since.
-	wasEstablished := s.Reset && s.stateBeforeReset >= StateEstablished ||
-		!s.Reset && s.State != StateCloseWait && s.State != StateClosing
+	wasEstablished := s.State != StateCloseWait && s.State != StateClosing
+	if s.Reset {
+		wasEstablished = s.stateBeforeReset >= StateEstablished
+	}
 	return Opening{}, ended && (p.TCP.Seq != client.isn || wasEstablished)
 }
 
@@ -134,7 +136,7 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 		receiver.setWindow(t.Ack, t.Window, 0)
 		// The client's scale is unknown: the largest one, so that none of its windows looks too small.
 		s.scaled = true
-		receiver.wscale = 14
+		receiver.wscale = maxWindowScale
 		return true
 	case t.Flags&packet.ACK == 0 || !a.cfg.Midstream:
 		return false
@@ -147,8 +149,8 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	s.scaled = true
 	s.timestamps = t.Options.HasTimestamp
 	s.signed = t.Options.Signed
-	sender.wscale = 14
-	receiver.wscale = 14
+	sender.wscale = maxWindowScale
+	receiver.wscale = maxWindowScale
 	return a.handleData(s, p, dir)
 }
 
@@ -226,7 +228,9 @@ func (s *Session) isResetValid(sender, receiver *side, t *packet.TCPHeader) bool
 		ack := receiver.offset(t.Ack)
 		return ack >= min(receiver.acked, receiver.next) && ack <= receiver.next
 	}
-	return off == sender.next || off == min(sender.acked, sender.next) || off == sender.fin+1 && sender.fin >= 0
+	atLastAck := off == min(sender.acked, sender.next)
+	afterFIN := sender.fin >= 0 && off == sender.fin+1
+	return off == sender.next || atLastAck || afterFIN
 }
 
 func (a *Assembler) handleReset(s *Session, p *packet.Packet, dir Direction) bool {

@@ -17,8 +17,10 @@ func (s *side) setUrgentPointer(off int64, p *packet.Packet) {
 		return
 	}
 	at := off + int64(p.TCP.Urgent) - 1
+	alreadyReceived := at < s.acked || s.streamOffset(at) < s.win.certainEnd()
+	notBeyondPending := s.hasUrgent && at <= s.urgentOffset
 	switch {
-	case at < s.acked || s.streamOffset(at) < s.win.certainEnd() || s.hasUrgent && at <= s.urgentOffset:
+	case alreadyReceived || notBeyondPending:
 		return // hosts never move the pointer backwards
 	case len(s.urgent) >= urgentMax:
 		Note(p, EventUrgentDropped)

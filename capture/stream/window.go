@@ -119,7 +119,8 @@ func (w *window) insert(off int64, p []byte, doubtRank int64, c *Config, b *pool
 		return noMemory, differs
 	}
 	w.push(off, rank, p)
-	return stored, w.drain(rank, c, b) || differs
+	earlyDiffers := w.drain(rank, c, b)
+	return stored, differs || earlyDiffers
 }
 
 // certainEnd returns the end of the contiguous bytes that the receiver certainly has.
@@ -162,7 +163,7 @@ func (w *window) push(off, rank int64, p []byte) {
 	if n := len(w.suspect); n > 0 && w.suspect[n-1].to == off && w.suspect[n-1].rank == rank {
 		w.suspect[n-1].to = to
 	} else if n < maxSuspectSpans {
-		w.suspect = append(w.suspect, span{off, to, rank})
+		w.suspect = append(w.suspect, span{from: off, to: to, rank: rank})
 	} else {
 		w.suspect[n-1].to = to
 		w.suspect[n-1].rank = max(w.suspect[n-1].rank, rank)
@@ -190,13 +191,13 @@ func (w *window) overwriteSuspect(off, rank int64, p []byte) {
 		}
 		copy(w.slice(from, to), p[from-off:to-off])
 		if s.from < from {
-			kept = append(kept, span{s.from, from, s.rank})
+			kept = append(kept, span{from: s.from, to: from, rank: s.rank})
 		}
 		if rank >= rankUnsure {
-			kept = append(kept, span{from, to, rank})
+			kept = append(kept, span{from: from, to: to, rank: rank})
 		}
 		if to < s.to {
-			kept = append(kept, span{to, s.to, s.rank})
+			kept = append(kept, span{from: to, to: s.to, rank: s.rank})
 		}
 	}
 	w.suspect = slices.Replace(w.suspect, first, next, kept...)
@@ -384,6 +385,7 @@ func (w *window) trim(c *Config, p *pool) {
 		w.data = nil
 		w.head = 0
 	} else if cap(w.data) >= 8*live && cap(w.data) > 4096 {
+		// A large buffer is at most an eighth full, so move its bytes to a smaller one.
 		if small := p.get(live); small != nil {
 			small = append(small, w.data[w.head:]...)
 			p.put(w.data)

@@ -98,6 +98,7 @@ func addMembers(e *event.Event, v *fastjson.Value, depth int) {
 		name := string(key)
 		switch {
 		case name == "#attributes" || name == "xmlns" || strings.HasPrefix(name, "@"):
+			// XML attributes are not event data.
 		case name == "Data":
 			readDataElement(e, m)
 		case m.Type() == fastjson.TypeObject && m.Get("#text") != nil:
@@ -198,8 +199,9 @@ func readWinlogbeat(e *event.Event, v *fastjson.Value) {
 	}
 	e.Str(event.Message, firstText(v.Get("message")))
 	v.GetObject().Visit(func(key []byte, m *fastjson.Value) { // values that a module has moved to ECS names
-		if name := string(key); m.Type() == fastjson.TypeObject &&
-			!slices.Contains([]string{"winlog", "event", "@metadata", "agent", "ecs", "log"}, name) {
+		name := string(key)
+		skipped := []string{"winlog", "event", "@metadata", "agent", "ecs", "log"}
+		if m.Type() == fastjson.TypeObject && !slices.Contains(skipped, name) {
 			addByPath(e, name, m, 1)
 		}
 	})

@@ -58,7 +58,7 @@ var valueNames = func() map[eventKey][]string {
 		parts := strings.Split(line, "|")
 		for text := range strings.FieldsSeq(parts[1]) {
 			id, _ := strconv.ParseUint(text, 10, 16)
-			all[eventKey{parts[0], id}] = strings.Fields(accounts.Replace(parts[2]))
+			all[eventKey{channel: parts[0], id: id}] = strings.Fields(accounts.Replace(parts[2]))
 		}
 	}
 	return all

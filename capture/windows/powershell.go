@@ -25,6 +25,7 @@ func isPowerShellRecord(v *fastjson.Value) bool {
 	if _, ok := recordID(v); !ok {
 		return false
 	}
+	// Get-WinEvent calls the event's id "Id". Any other record must have members that Get-EventLog writes.
 	if v.Exists("Id") {
 		return count("ProviderName", "LogName", "TimeCreated", "LevelDisplayName", "TaskDisplayName",
 			"ContainerLog") >= 2
@@ -69,7 +70,8 @@ func readPowerShell(e *event.Event, v *fastjson.Value) {
 	e.Str(event.Message, message)
 
 	values := recordValues(v)
-	if names := valueNames[eventKey{strings.ToLower(channel), id}]; len(names) > 0 && len(values) > 0 {
+	names := valueNames[eventKey{channel: strings.ToLower(channel), id: id}]
+	if len(names) > 0 && len(values) > 0 {
 		for i, value := range values[:min(len(values), len(names))] {
 			name, form, _ := strings.Cut(names[i], ":")
 			if bits, err := strconv.Atoi(form); err == nil {
@@ -79,7 +81,8 @@ func readPowerShell(e *event.Event, v *fastjson.Value) {
 		}
 		return
 	}
-	if id == 4104 {
+	const scriptBlockEventID = 4104
+	if id == scriptBlockEventID {
 		Data(e, "ScriptBlockText", scriptBlock(message))
 	} else {
 		Text(e, id, provider, message)
@@ -114,8 +117,9 @@ func channelOf(provider string, id uint64) string {
 func setRecordTime(e *event.Event, text string) {
 	if rest, ok := strings.CutPrefix(text, "/Date("); ok {
 		const latest = 1 << 43 // nanoseconds of later times do not fit
-		if ms, err := strconv.ParseInt(rest[:max(0, strings.IndexAny(rest, "+-)"))], 10,
-			64); err == nil && ms < latest {
+		// The number ends at a zone offset or at the closing parenthesis.
+		digits := rest[:max(0, strings.IndexAny(rest, "+-)"))]
+		if ms, err := strconv.ParseInt(digits, 10, 64); err == nil && ms < latest {
 			e.Time = time.UnixMilli(ms).UnixNano()
 			return
 		}

@@ -35,7 +35,7 @@ func Complete(e *event.Event) {
 		}
 		return ""
 	}
-	if f := e.Find(event.WinlogEventID); f == nil || f.Type() == event.TypeText || f.Number() != 4688 {
+	if f := e.Find(event.WinlogEventID); f == nil || f.Type() == event.TypeText || f.Number() != idProcessCreation {
 		return
 	}
 	data := func(key string) string {
@@ -77,18 +77,22 @@ func Complete(e *event.Event) {
 	if name, ok := strings.CutSuffix(label, " Mandatory Level"); ok { // as the event's text has it
 		level = name[strings.LastIndexByte(name, '\\')+1:]
 	}
-	for _, f := range [][2]string{
+	for _, f := range []struct{ key, value string }{
 		{"User", account(role)},
 		{"ParentUser", account("Subject")},
 		{"LogonId", data(role + "LogonId")},
 		{"IntegrityLevel", level},
 	} {
-		if data(f[0]) == "" {
-			Data(e, f[0], f[1])
+		if data(f.key) == "" {
+			Data(e, f.key, f.value)
 		}
 	}
 }
 
+// idProcessCreation is the ID of the Security event for a new process.
+const idProcessCreation = 4688
+
+// addPID adds a process ID that is given in decimal or in hexadecimal.
 func addPID(e *event.Event, name event.Name, text string) {
 	if n, err := strconv.ParseUint(text, 0, 32); err == nil {
 		e.Uint(name, n)

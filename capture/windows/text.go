@@ -68,8 +68,10 @@ func nameFor(id uint64, name string) string {
 		return strings.Replace(name, "User", "", 1)
 	case id == 4634 || id == 4647:
 		return strings.Replace(name, "Subject", "Target", 1)
+		// 4769, a Kerberos service ticket request, is in this range but is not account management.
 	case name == "TargetUserSid" && id >= 4720 && id <= 4799 && id != 4769:
 		return "TargetSid"
+		// IDs up to 255 are those of Sysmon, which keeps the name SourcePort.
 	case name == "SourcePort" && !filtering && id > 255:
 		return "IpPort"
 	case name == "SourceAddress" && !filtering:
@@ -88,12 +90,9 @@ func nameFor(id uint64, name string) string {
 
 // splitAtLabels cuts a text at the labels that are known.
 func splitAtLabels(text string, known map[string]string, id uint64) []labelledValue {
-	if i := strings.LastIndexByte(text, '\t'); i > 0 && strings.Trim(text[i+1:], "0123456789") == "" &&
-		!strings.HasSuffix(strings.TrimRight(text[:i], "\t "), ":") {
-		text = text[:i] // remove the counter that the Snare agent appends
-	}
+	text = trimSnareCounter(text)
 	var list []labelledValue
-	from := 0 // of the last value
+	from := 0 // the offset at which the latest value begins
 	for at, r := range text {
 		if r != ':' && r != '：' {
 			continue
@@ -108,7 +107,8 @@ func splitAtLabels(text string, known map[string]string, id uint64) []labelledVa
 		list = append(list, labelledValue{name: name})
 		from = at + len(string(r))
 		// These values are free text, so stop looking for labels.
-		if name == "CommandLine" && id == 4688 || name == "TaskContent" || len(list) == labelsMax {
+		isFreeText := (name == "CommandLine" && id == idProcessCreation) || name == "TaskContent"
+		if isFreeText || len(list) == labelsMax {
 			break
 		}
 	}
@@ -129,11 +129,25 @@ func splitAtLabels(text string, known map[string]string, id uint64) []labelledVa
 	return list
 }
 
+// trimSnareCounter removes the counter that the Snare agent appends after a tab. A number that follows a label is a
+// value, and is kept.
+func trimSnareCounter(text string) string {
+	i := strings.LastIndexByte(text, '\t')
+	if i <= 0 || strings.Trim(text[i+1:], "0123456789") != "" {
+		return text
+	}
+	if strings.HasSuffix(strings.TrimRight(text[:i], "\t "), ":") {
+		return text
+	}
+	return text[:i]
+}
+
 // labelBefore finds the longest label that text ends with.
 func labelBefore(text string, known map[string]string) (start int, name string) {
 	text = strings.TrimRight(text, " ")
 	for i := max(0, len(text)-labelMax); i < len(text); i++ {
-		if i == 0 || text[i-1] <= ' ' || text[i-1] == '.' || strings.HasSuffix(text[:i], "。") {
+		startsWord := i == 0 || text[i-1] <= ' ' || text[i-1] == '.' || strings.HasSuffix(text[:i], "。")
+		if startsWord {
 			if name := known[text[i:]]; name != "" {
 				return i, name
 			}

@@ -77,9 +77,11 @@ type level struct {
 // checkLimits follows the nesting of tokens and enforces the limits. It leaves syntax checking to the parser.
 func checkLimits(tokens token.Tokens) *Error {
 	tokens = slices.DeleteFunc(slices.Clone(tokens), func(t *token.Token) bool { return t.Type == token.CommentType })
-	open, brackets := []level{{}}, 0
+	open := []level{{}} // a stack of the open levels, with the document at the bottom
+	brackets := 0       // the number of open levels that began with [ or {
 	for i, t := range tokens {
-		next, start := level{}, i
+		next := level{} // the level that this token opens
+		start := i      // the index of its first token
 		switch t.Type {
 		case token.SequenceStartType, token.MappingStartType:
 			next.bracket = true
@@ -87,17 +89,21 @@ func checkLimits(tokens token.Tokens) *Error {
 		case token.SequenceEntryType:
 			next.indent = 2*t.Position.Column + 1
 		case token.MappingKeyType:
-			next = level{indent: 2 * t.Position.Column, pathBytes: len(tokens[min(i+1, len(tokens)-1)].Value), keys: 1}
+			// An explicit key follows its "?".
+			key := tokens[min(i+1, len(tokens)-1)]
+			next = level{indent: 2 * t.Position.Column, pathBytes: len(key.Value), keys: 1}
 		case token.MappingValueType:
 			start = keyStart(tokens, i)
-			next = level{indent: 2 * tokens[start].Position.Column, pathBytes: len(tokens[max(i-1, 0)].Value), keys: 1}
+			key := tokens[max(i-1, 0)]
+			next = level{indent: 2 * tokens[start].Position.Column, pathBytes: len(key.Value), keys: 1}
 		case token.CollectEntryType, token.SequenceEndType, token.MappingEndType:
+			// A comma or a closing bracket ends all levels inside the innermost bracket.
 			for brackets > 0 && !open[len(open)-1].bracket {
 				open = open[:len(open)-1]
 			}
 			if brackets > 0 && t.Type != token.CollectEntryType {
 				open = open[:len(open)-1]
-				brackets = brackets - 1
+				brackets--
 			}
 			continue
 		case token.DocumentHeaderType, token.DocumentEndType:
@@ -108,13 +114,14 @@ func checkLimits(tokens token.Tokens) *Error {
 			continue
 		}
 		// Close the levels that are indented at least as far as the next one. A sibling carries its key count over.
-		for ; brackets == 0 && len(open) > 1 && open[len(open)-1].indent >= next.indent; open = open[:len(open)-1] {
+		for brackets == 0 && len(open) > 1 && open[len(open)-1].indent >= next.indent {
 			if lacksValue(tokens[:start], next) {
 				return errorAt(tokens[start-1], "a dash, tag or anchor has no value")
 			}
 			if last := open[len(open)-1]; last.indent == next.indent {
 				next.keys += last.keys
 			}
+			open = open[:len(open)-1]
 		}
 		next.pathBytes += open[len(open)-1].pathBytes
 		switch {
@@ -148,5 +155,7 @@ func lacksValue(tokens token.Tokens, next level) bool {
 	if n > 0 && tokens[n-1].Type == token.SequenceEntryType {
 		return next.indent == 2*tokens[n-1].Position.Column
 	}
-	return n > 0 && tokens[n-1].Type == token.TagType || n > 1 && tokens[n-2].Type == token.AnchorType
+	endsInTag := n > 0 && tokens[n-1].Type == token.TagType
+	endsInAnchor := n > 1 && tokens[n-2].Type == token.AnchorType // the anchor's name is a token of its own
+	return endsInTag || endsInAnchor
 }

@@ -22,7 +22,7 @@ func (t *trie) add(p netip.Prefix, zone int) bool {
 	b := p.Addr().AsSlice()
 	at := int32(0)
 	for i := range p.Bits() {
-		bit := b[i/8] >> (7 - i%8) & 1
+		bit := bitAt(b, i)
 		next := (*nodes)[at].child[bit]
 		if next == 0 {
 			next = int32(len(*nodes))
@@ -39,6 +39,9 @@ func (t *trie) add(p netip.Prefix, zone int) bool {
 	return true
 }
 
+// bitAt returns bit i of an address, counting from the most significant bit.
+func bitAt(addr []byte, i int) byte { return (addr[i/8] >> (7 - i%8)) & 1 }
+
 // find returns the zone of the longest prefix that contains a, 0 when there is none.
 func (t *trie) find(a netip.Addr) int {
 	if a.Is4In6() {
@@ -51,12 +54,15 @@ func (t *trie) find(a netip.Addr) int {
 		}
 		b := a.As4()
 		word := uint32(b[0])<<24 | uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3])
-		for at := int32(0); ; word <<= 1 { // a network of 32 bits has no children, so this ends
+		at := int32(0)
+		// Follow the bits of the address from the top. The loop ends, because a network of 32 bits has no children.
+		for {
 			n := &t.v4[at]
 			if n.zone != 0 {
 				found = n.zone
 			}
 			at = n.child[word>>31]
+			word <<= 1
 			if at == 0 {
 				return int(found)
 			}
@@ -72,7 +78,7 @@ func (t *trie) find(a netip.Addr) int {
 		if n.zone != 0 {
 			found = n.zone
 		}
-		at = n.child[b[i/8]>>(7-i%8)&1]
+		at = n.child[bitAt(b[:], i)]
 		if at == 0 {
 			return int(found)
 		}

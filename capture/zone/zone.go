@@ -276,7 +276,7 @@ func (t *Table) Path(src, dst netip.Addr, vlan uint16, vni uint32) Path {
 }
 
 func classify(a, b *Zone) Kind {
-	is := func(k Kind) bool { return a != nil && a.Kind == k || b != nil && b.Kind == k }
+	is := func(k Kind) bool { return (a != nil && a.Kind == k) || (b != nil && b.Kind == k) }
 	switch {
 	case a == nil && b == nil:
 		return None

@@ -30,7 +30,9 @@ func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 	out := c.running.Open(logs.Wait)
 	from.MarkFinite() // an idle host still checks in, and missed check-ins reveal its absence
 	var r event.Reader
-	for rest, unpacked := bytes.NewReader(batches), 0; ; {
+	rest := bytes.NewReader(batches)
+	unpacked := 0
+	for {
 		text, err := readEvents(rest)
 		unpacked += len(text)
 		if unpacked > maxDecompressedBytes {

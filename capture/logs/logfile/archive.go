@@ -64,13 +64,15 @@ type archiveLevel struct {
 // NewArchive returns an Archive for r. It does not read from r until the first call of Next.
 func NewArchive(r io.Reader) *Archive {
 	returned := false
-	return &Archive{[]archiveLevel{{next: func() (string, io.Reader, error) {
+	// The outermost level has r itself as its only member.
+	next := func() (string, io.Reader, error) {
 		if returned {
 			return "", nil, io.EOF
 		}
 		returned = true
 		return "", r, nil
-	}}}}
+	}
+	return &Archive{levels: []archiveLevel{{next: next}}}
 }
 
 // Next returns the name and content of the next file, or io.EOF after the last one. The content can be read until the
@@ -125,7 +127,7 @@ func (a *Archive) unwrap(r io.Reader, depth int) (io.Reader, error) {
 			return nil, wrapDamaged(format, err)
 		}
 		if next != nil {
-			a.levels = append(a.levels, archiveLevel{depth + 1, next})
+			a.levels = append(a.levels, archiveLevel{depth: depth + 1, next: next})
 			return nil, nil
 		}
 	}

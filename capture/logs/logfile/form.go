@@ -77,7 +77,8 @@ func encodingOf(head []byte) Form {
 		return Form{isUTF16: true, bigEndian: head[0] == 0xfe}
 	}
 	isASCIIUnit := func(low, high byte) bool {
-		return high == 0 && (low >= ' ' && low < 0x7f || low == '\r' || low == '\n')
+		printable := low >= ' ' && low < 0x7f
+		return high == 0 && (printable || low == '\r' || low == '\n')
 	}
 	little, big := 0, 0
 	for b := head; len(b) >= 4; b = b[2:] {
@@ -109,12 +110,17 @@ func isBinary(text []byte) bool {
 			continue
 		}
 		nonNUL++
-		if c > 1 && c < 7 || c > '\r' && c < 0x1b {
+		// These ranges leave out 0x01, BEL to CR, and ESC to 0x1f, all of which occur in text logs.
+		if (c >= 0x02 && c <= 0x06) || (c >= 0x0e && c <= 0x1a) {
 			controls++
 		}
 	}
-	return controls >= 4 && controls*32 > nonNUL ||
-		fields >= 4 && nonNUL < fields*12 && bytes.Contains(text, []byte{0, 0})
+	const minEvidence, bytesPerControl, shortFieldBytes = 4, 32, 12
+	if controls >= minEvidence && controls*bytesPerControl > nonNUL {
+		return true
+	}
+	hasShortFields := fields >= minEvidence && nonNUL < fields*shortFieldBytes
+	return hasShortFields && bytes.Contains(text, []byte{0, 0})
 }
 
 func (f Form) unitSize() int {
@@ -157,7 +163,11 @@ func (f Form) decode(dst, b []byte) []byte {
 func (f Form) newTextReader(r io.Reader) io.Reader {
 	var plain transform.Transformer = transform.Nop
 	if f.isUTF16 {
-		plain = unicode.UTF16(unicode.Endianness(!f.bigEndian), unicode.IgnoreBOM).NewDecoder()
+		order := unicode.LittleEndian
+		if f.bigEndian {
+			order = unicode.BigEndian
+		}
+		plain = unicode.UTF16(order, unicode.IgnoreBOM).NewDecoder()
 	}
 	return transform.NewReader(r, unicode.BOMOverride(plain))
 }

@@ -62,8 +62,11 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 	}
 	if isEvent {
 		n, complete = s.elementEnd(data)
-	} else if n, complete = s.lineEnd(data); complete && s.First != nil && !s.Form.xml {
-		n, complete = s.multilineEnd(data, n, maxLen*unitSize, atEOF)
+	} else {
+		n, complete = s.lineEnd(data)
+		if complete && s.First != nil && !s.Form.xml {
+			n, complete = s.multilineEnd(data, n, maxLen*unitSize, atEOF)
+		}
 	}
 	complete = complete || atEOF
 	// Wait for more data, unless the unfinished record is already too long. In that case it is returned truncated, and
@@ -109,8 +112,10 @@ func (s *Splitter) separatorLen(data []byte) (n int) {
 	}
 	for ; n < len(data); n += s.Form.unitSize() {
 		c := s.Form.codeUnitAt(data, n)
-		if isSeparator := c == 0 || c == '\n' || c == '\r' || c == 0xfeff ||
-			s.Form.xml && (c == ' ' || c == '\t'); !isSeparator {
+		const byteOrderMark = 0xfeff
+		isSeparator := c == 0 || c == '\n' || c == '\r' || c == byteOrderMark
+		isXMLIndent := s.Form.xml && (c == ' ' || c == '\t')
+		if !isSeparator && !isXMLIndent {
 			break
 		}
 	}
@@ -121,16 +126,23 @@ func (s *Splitter) separatorLen(data []byte) (n int) {
 func (s *Splitter) lineEnd(data []byte) (int, bool) {
 	f := s.Form
 	if !f.isUTF16 && !f.bareCR {
-		n := bytes.IndexByte(data, '\n') + 1
-		if nul := bytes.IndexByte(data[:cmp.Or(n, len(data))], 0); nul >= 0 {
-			n = nul + 1
+		n, terminated := len(data), false
+		if lf := bytes.IndexByte(data, '\n'); lf >= 0 {
+			n, terminated = lf+1, true
 		}
-		return cmp.Or(n, len(data)), n > 0
+		if nul := bytes.IndexByte(data[:n], 0); nul >= 0 {
+			return nul + 1, true
+		}
+		return n, terminated
 	}
-	for i, unitSize := 0, f.unitSize(); i < len(data); i += unitSize {
-		if c := f.codeUnitAt(data, i); c == '\n' || c == 0 ||
-			c == '\r' && f.bareCR && (i+unitSize == len(data) || f.codeUnitAt(data, i+unitSize) != '\n') {
-			return i + unitSize, true
+	unitSize := f.unitSize()
+	for i := 0; i < len(data); i += unitSize {
+		c, next := f.codeUnitAt(data, i), i+unitSize
+		if c == '\n' || c == 0 {
+			return next, true
+		}
+		if c == '\r' && f.bareCR && (next == len(data) || f.codeUnitAt(data, next) != '\n') {
+			return next, true
 		}
 	}
 	return len(data), false
@@ -220,7 +232,7 @@ func (s *Splitter) wrapperLen(data []byte) int {
 	data = data[:min(len(data), tagMax*unitSize)]
 	if s.hasPrefix(data, "<!--") {
 		if at := s.index(data, "-->"); at >= 0 {
-			return at + 3*unitSize
+			return at + len("-->")*unitSize
 		}
 		return 0
 	}
@@ -261,8 +273,10 @@ func appendAsOneLine(dst, text []byte) []byte {
 			dst = append(dst, c)
 			inTag = false
 			rest := bytes.TrimLeft(text[i+1:], " \t\r\n")
-			if gap := text[i+1 : len(text)-len(rest)]; len(rest) > 0 && rest[0] == '<' &&
-				bytes.ContainsAny(gap, "\r\n") {
+			// White space that contains a line end and leads up to the next tag is indentation.
+			gap := text[i+1 : len(text)-len(rest)]
+			beforeTag := len(rest) > 0 && rest[0] == '<'
+			if beforeTag && bytes.ContainsAny(gap, "\r\n") {
 				i += len(gap)
 			}
 		case c != '\r' && c != '\n':

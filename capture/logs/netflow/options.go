@@ -91,7 +91,7 @@ func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.Op
 	}
 	if ms, _ := findElement(r.OptionsValues, elementSystemInit); ms > 0 {
 		if _, known := s.bootTimes[domain]; known || s.reserveMemory(optionCost) == nil {
-			s.bootTimes[domain] = time.UnixMilli(int64(ms & (1<<62 - 1)))
+			s.bootTimes[domain] = unixMillis(ms)
 		}
 	}
 	rate := statedRate(r.OptionsValues)
@@ -108,11 +108,11 @@ func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.Op
 		id, hasID = findElement(r.ScopesValues, elementSamplerID, elementSelectorID)
 	}
 	if hasID { // also set the domain's rate, as flows often do not name their sampler
-		keys = append(keys, samplerKey{domain, elementSamplerID, id})
+		keys = append(keys, samplerKey{domain: domain, element: elementSamplerID, id: id})
 	}
 	if port, ok := findElement(r.ScopesValues, ingress); ok && port != 0 {
 		// The rate applies to one interface, and not to the whole domain.
-		keys[0] = samplerKey{domain, elementIngress, port}
+		keys[0] = samplerKey{domain: domain, element: elementIngress, id: port}
 	}
 	for _, key := range keys {
 		if _, known := s.rates[key]; known || s.reserveMemory(optionCost) == nil {
@@ -128,13 +128,16 @@ func (o *exporterOptions) samplingRate(domain uint32, flow []netflow.DataField) 
 	}
 	if id, ok := findElement(flow, elementSamplerID, elementSelectorID); ok {
 		// Some devices describe their samplers in domain 0 only.
-		if rate := cmp.Or(o.rates[samplerKey{domain, elementSamplerID, id}],
-			o.rates[samplerKey{0, elementSamplerID, id}]); rate > 0 {
+		inDomainZero := samplerKey{domain: 0, element: elementSamplerID, id: id}
+		inOwnDomain := samplerKey{domain: domain, element: elementSamplerID, id: id}
+		if rate := cmp.Or(o.rates[inOwnDomain], o.rates[inDomainZero]); rate > 0 {
 			return rate
 		}
 	}
-	if port, ok := findElement(flow, elementIngress); ok && o.rates[samplerKey{domain, elementIngress, port}] > 0 {
-		return o.rates[samplerKey{domain, elementIngress, port}]
+	if port, ok := findElement(flow, elementIngress); ok {
+		if rate := o.rates[samplerKey{domain: domain, element: elementIngress, id: port}]; rate > 0 {
+			return rate
+		}
 	}
 	return o.rates[samplerKey{domain: domain}]
 }

@@ -76,10 +76,14 @@ func (c exporterClock) withBootTime(boot time.Time) exporterClock {
 	return exporterClock{export: c.export, uptime: uint32(c.export.Sub(boot).Milliseconds()), hasUptime: true}
 }
 
+// unixMillis converts an exporter's count of milliseconds since 1970 to a time. It drops the top two bits, so that the
+// count stays positive as an int64.
+func unixMillis(ms uint64) time.Time { return time.UnixMilli(int64(ms & (1<<62 - 1))) }
+
 // relativeTimes decodes the timestamps that are relative to the device's boot or to the export time.
 func relativeTimes(list []netflow.DataField, c exporterClock) (start, end time.Time) {
 	if ms, _ := findElement(list, elementSystemInit); ms > 0 {
-		c = c.withBootTime(time.UnixMilli(int64(ms & (1<<62 - 1))))
+		c = c.withBootTime(unixMillis(ms))
 	}
 	if last, ok := findElement(list, elementLastSwitched); ok {
 		if !c.hasUptime { // without the uptime, the duration is still correct
@@ -90,7 +94,7 @@ func relativeTimes(list []netflow.DataField, c exporterClock) (start, end time.T
 	} else if ago, ok := findElement(list, elementEndDelta); ok {
 		end = c.export.Add(-time.Duration(uint32(ago)) * time.Microsecond)
 	} else if ms, ok := findElement(list, elementObserved); ok {
-		end = time.UnixMilli(int64(ms & (1<<62 - 1)))
+		end = unixMillis(ms)
 	}
 	if first, ok := findElement(list, elementFirstSwitched); ok && c.hasUptime {
 		start = c.timeAt(uint32(first))
@@ -167,7 +171,7 @@ func decodeTimestamp(element uint16, b []byte) time.Time {
 	case 0:
 		return time.Unix(int64(uint32(n)), 0)
 	case 1:
-		return time.UnixMilli(int64(n & (1<<62 - 1)))
+		return unixMillis(n)
 	}
 	const ntpOffset = 2208988800 // seconds from 1900 to 1970; the fraction counts in 2^-32
 	return time.Unix(int64(n>>32)-ntpOffset, int64((n&0xffffffff)*1e9>>32))

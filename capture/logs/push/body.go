@@ -228,11 +228,16 @@ func (b *body) readObject() ([]byte, error) {
 			return nil, err
 		}
 		// Stop at the end of the input, or before a line that starts with a brace. Such a brace belongs to this object
-		// only where a value may follow: after a colon, a comma or an opening bracket.
-		if err != nil ||
-			c == '\n' && (inString || lastNonSpace != ':' && lastNonSpace != ',' && lastNonSpace != '[') &&
-				b.atBrace() {
-			break // the JSON parser will report the error
+		// only where a value may follow: after a colon, a comma or an opening bracket. In both cases the JSON parser
+		// will report the unclosed object.
+		if err != nil {
+			break
+		}
+		if c == '\n' {
+			valueMayFollow := !inString && (lastNonSpace == ':' || lastNonSpace == ',' || lastNonSpace == '[')
+			if !valueMayFollow && b.atBrace() {
+				break
+			}
 		}
 		tooLong = len(b.docBuf) == documentMax
 		if !tooLong {
@@ -245,7 +250,8 @@ func (b *body) readObject() ([]byte, error) {
 		case escaped:
 			escaped = false
 		case inString:
-			escaped, inString = c == '\\', c != '"'
+			escaped = c == '\\'
+			inString = c != '"'
 		case c == '"':
 			inString = true
 		case c == '{':

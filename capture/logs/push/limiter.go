@@ -22,7 +22,9 @@ const (
 // usage is a number of requests and an amount of memory in bytes.
 type usage struct{ requests, memory int }
 
-func (u usage) plus(o usage) usage { return usage{u.requests + o.requests, u.memory + o.memory} }
+func (u usage) plus(o usage) usage {
+	return usage{requests: u.requests + o.requests, memory: u.memory + o.memory}
+}
 
 // limiter divides the server's capacity, so that no single address can use all of it.
 type limiter struct {
@@ -48,7 +50,9 @@ func (re *reservation) acquire(delta usage) error {
 		perAddr.memory > memoryPerAddrMax {
 		return logs.ErrFull
 	}
-	lim.total, lim.byAddr[re.addr], re.held = total, perAddr, re.held.plus(delta)
+	lim.total = total
+	lim.byAddr[re.addr] = perAddr
+	re.held = re.held.plus(delta)
 	if perAddr == (usage{}) {
 		delete(lim.byAddr, re.addr)
 	}
@@ -65,7 +69,7 @@ func (re *reservation) reserveMemory(bytes int) error {
 }
 
 func (re *reservation) release() {
-	_ = re.acquire(usage{-re.held.requests, -re.held.memory}) // releasing cannot exceed a limit
+	_ = re.acquire(usage{requests: -re.held.requests, memory: -re.held.memory}) // releasing cannot exceed a limit
 }
 
 // A request is aborted when its body falls more than lagMax behind a rate of one byte per timePerByte.
@@ -92,7 +96,10 @@ func (p *pacedBody) Read(b []byte) (int, error) {
 	// if this fails, the server's own deadline applies
 	_ = p.setDeadline(began.Add(min(lagMax-p.lag, p.end.Sub(began))))
 	n, err := p.ReadCloser.Read(b)
-	p.lag, p.done = max(p.lag+time.Since(began)-time.Duration(n)*timePerByte, 0), errors.Is(err, io.EOF)
+	// Waiting adds to the lag, and each byte received takes timePerByte off it.
+	waited, earned := time.Since(began), time.Duration(n)*timePerByte
+	p.lag = max(p.lag+waited-earned, 0)
+	p.done = errors.Is(err, io.EOF)
 	if err != nil && !p.done {
 		p.readErr = err
 	}

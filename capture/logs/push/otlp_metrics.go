@@ -96,9 +96,11 @@ func (re *request) decodeMetrics(data *metrics.MetricsData) error {
 		objects, others := countJSON(text)
 		decode = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal
 		cost = objects*nodeCost + others*itemCost
-	} else if cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0); err != nil {
-		return err
 	} else {
+		cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0)
+		if err != nil {
+			return err
+		}
 		cost += 8 * len(text) // a packed bucket count of one byte becomes eight
 	}
 	if err := re.reservation.reserveMemory(len(text) + cost); err != nil {
@@ -131,7 +133,8 @@ func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resource []*c
 		return errNoName
 	}
 	e.Reset(DatasetMetric, time.Time{})
-	e.Class, e.Time = event.ClassLog, int64(p.GetTimeUnixNano())
+	e.Class = event.ClassLog
+	e.Time = int64(p.GetTimeUnixNano())
 	e.Str(event.EventKind, DatasetMetric)
 	e.Str(e.Name("metric.name"), m.GetName())
 	e.Str(e.Name("metric.unit"), m.GetUnit())

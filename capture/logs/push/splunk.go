@@ -65,8 +65,10 @@ func (re *request) fillFromEnvelope(e *event.Event, v *fastjson.Value) error {
 		if err != nil { // some senders send a string; 0 means the time of arrival
 			seconds, _ = strconv.ParseFloat(string(t.GetStringBytes()), 64)
 		}
-		if sec, frac := math.Modf(seconds); sec > 0 && sec < math.MaxInt32*4 {
-			e.Time = time.Unix(int64(sec), int64(math.Round(frac*1e6))*1000).UnixNano()
+		const maxSeconds = math.MaxInt32 * 4 // the year 2242, which still fits in an int64 of nanoseconds
+		if sec, frac := math.Modf(seconds); sec > 0 && sec < maxSeconds {
+			micros := int64(math.Round(frac * 1e6))
+			e.Time = time.Unix(int64(sec), micros*1000).UnixNano()
 		}
 	}
 	return nil

@@ -88,9 +88,10 @@ func fillTrap(e *event.Event, sender string, p *gosnmp.SnmpPacket) {
 		}
 	}
 	name := oid
-	if n, err := strconv.Atoi(strings.TrimPrefix(oid,
-		genericTrapPrefix)); err == nil && n >= 1 && n <= len(genericTrapNames) {
-		name = genericTrapNames[n-1]
+	// A standard trap is named by its usual name, and any other by its OID.
+	trapNumber, err := strconv.Atoi(strings.TrimPrefix(oid, genericTrapPrefix))
+	if err == nil && trapNumber >= 1 && trapNumber <= len(genericTrapNames) {
+		name = genericTrapNames[trapNumber-1]
 	}
 	e.Str(event.EventCode, oid)
 	e.Str(event.EventAction, name)

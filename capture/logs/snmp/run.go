@@ -24,7 +24,10 @@ type receiver struct {
 }
 
 func newReceiver(s *secrets) *receiver {
-	r := &receiver{s, &gosnmp.GoSNMP{Version: gosnmp.Version3, SecurityModel: gosnmp.UserSecurityModel}}
+	r := &receiver{
+		secrets: s,
+		snmp:    &gosnmp.GoSNMP{Version: gosnmp.Version3, SecurityModel: gosnmp.UserSecurityModel},
+	}
 	if len(s.users) > 0 {
 		table := gosnmp.NewSnmpV3SecurityParametersTable(gosnmp.Logger{})
 		for _, u := range s.users {
@@ -43,17 +46,25 @@ func (r *receiver) datagramHandler(out logs.Out) logs.DatagramHandler {
 			from.Malformed("trap", []byte(err.Error()), time.Now())
 			return nil
 		}
-		if err := out.Event(from, func(e *event.Event) error {
+		err = out.Event(from, func(e *event.Event) error {
 			fillTrap(e, from.Name, p)
 			return nil
-		}); err != nil || p.PDUType != gosnmp.InformRequest {
+		})
+		if err != nil {
 			return err
+		}
+		if p.PDUType != gosnmp.InformRequest {
+			return nil
 		}
 		// An inform must be acknowledged. The response is the same packet with another type.
 		p.PDUType = gosnmp.GetResponse
 		p.Error = gosnmp.NoError
 		p.ErrorIndex = 0
-		if answer, err := p.MarshalMsg(); err != nil || d.Answer(answer) != nil {
+		answer, err := p.MarshalMsg()
+		if err == nil {
+			err = d.Answer(answer)
+		}
+		if err != nil {
 			from.Malformed("inform without answer", nil, time.Now())
 		}
 		return nil
@@ -139,8 +150,10 @@ func (p *Poll) pollOnce(
 	if len(s.users) > 0 {
 		client.Version = gosnmp.Version3
 		client.SecurityModel = gosnmp.UserSecurityModel
-		client.SecurityParameters, client.MsgFlags = s.users[0].Copy(), securityFlags(s.users[0])
+		client.SecurityParameters = s.users[0].Copy()
+		client.MsgFlags = securityFlags(s.users[0])
 	}
+	// If the secrets hold several communities, an arbitrary one of them is used.
 	for name := range s.communities {
 		client.Community = name
 	}

@@ -61,12 +61,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 			return nil
 		}
 		if err == nil && newRows > 0 {
-			if err = out.Commit(ctx); err == nil {
-				text, err = json.Marshal(&p)
-				if err == nil {
-					err = in.Keep(positionKey, text)
-				}
-			}
+			err = commitAndSavePosition(ctx, in, out, &p)
 		}
 		if err != nil {
 			return err
@@ -86,6 +81,18 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		case <-time.After(c.Every):
 		}
 	}
+}
+
+// commitAndSavePosition commits the rows that were written to out, and then saves the position that follows them.
+func commitAndSavePosition(ctx context.Context, in logs.Intake, out logs.Out, p *position) error {
+	if err := out.Commit(ctx); err != nil {
+		return err
+	}
+	text, err := json.Marshal(p)
+	if err != nil {
+		return err
+	}
+	return in.Keep(positionKey, text)
 }
 
 // pollOnce reads the next rows, and returns how many there were and how many of them were new.

@@ -37,13 +37,16 @@ func (m *memberReader) ReadAt(p []byte, at int64) (n int, err error) {
 		m.window.Reset()
 	}
 	// Drop the buffered bytes before at, skip ahead if at lies beyond them, and then buffer enough to fill p.
-	m.start += int64(len(m.window.Next(int(min(at-m.start, int64(m.window.Len()))))))
+	stale := min(at-m.start, int64(m.window.Len()))
+	dropped := m.window.Next(int(stale))
+	m.start += int64(len(dropped))
 	skipped, err := io.CopyN(io.Discard, m.r, at-m.start)
 	m.start += skipped
 	if err != nil {
 		return 0, err
 	}
-	_, err = io.CopyN(&m.window, m.r, int64(max(0, len(p)-m.window.Len())))
+	missing := max(0, len(p)-m.window.Len())
+	_, err = io.CopyN(&m.window, m.r, int64(missing))
 	return copy(p, m.window.Bytes()), err
 }
 

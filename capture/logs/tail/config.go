@@ -113,7 +113,7 @@ func (r *Rules) Check() string {
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if c.scope != nil {
-		return Follow(ctx, in, confinedFiles{localFiles(c.Paths), c.scope}, c.Rules)
+		return Follow(ctx, in, confinedFiles{localFiles: localFiles(c.Paths), scope: c.scope}, c.Rules)
 	}
 	return Follow(ctx, in, localFiles(c.Paths), c.Rules)
 }
@@ -128,11 +128,11 @@ func (l localFiles) List() (out []Entry, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
 		}
-		// the file exists, but its directory cannot be listed
-		if _, err := os.Lstat(pattern); len(names) == 0 && err == nil {
-			names = []string{filepath.Clean(pattern)}
-		} else if len(names) == 0 {
-			if err := listingError(pattern); err != nil {
+		if _, statErr := os.Lstat(pattern); len(names) == 0 {
+			if statErr == nil {
+				// The pattern names a file that exists, but its directory cannot be listed.
+				names = []string{filepath.Clean(pattern)}
+			} else if err := listingError(pattern); err != nil {
 				out = append(out, Entry{Path: pattern, Err: err})
 			}
 		}

@@ -32,7 +32,9 @@ func (f *follower) startFollowing(e Entry) (err error) {
 		return err
 	}
 	defer func() {
-		if f.known[e.ID] != s || s.isArchive {
+		// Only a plain file that is now followed stays open. An archive is opened again when it is read.
+		isFollowed := f.known[e.ID] == s
+		if !isFollowed || s.isArchive {
 			s.close()
 		}
 	}()
@@ -49,9 +51,10 @@ func (f *follower) startFollowing(e Entry) (err error) {
 	if s.isArchive {
 		s.parts, err = listMembers(s)
 		if err != nil {
+			// The archive may still be being written. Report the error only once it has not changed between two polls.
 			if w, ok := f.waiting[e.ID]; !ok || !w.sameSizeAndTime(e) {
 				f.waiting[e.ID] = waitingFile{Entry: e}
-				return errReplaced // the archive may still be being written
+				return errReplaced
 			}
 			f.reportContent(e.Path, e.Path, err)
 		}
@@ -117,7 +120,8 @@ func (f *follower) locateParts(s *source) error {
 		if err != nil {
 			return err
 		}
-		part.unpacked, parts = nil, append(parts, part)
+		part.unpacked = nil
+		parts = append(parts, part)
 	}
 	s.parts = parts
 	return nil
@@ -126,8 +130,9 @@ func (f *follower) locateParts(s *source) error {
 // readHead reads the first bytes after any leading NUL bytes, and detects the file's format from them.
 func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 	lead := p.Lead
-	for n := headBytes; ; n = readBytes {
-		head, err = readAt(r, lead, n)
+	readSize := headBytes
+	for {
+		head, err = readAt(r, lead, readSize)
 		if err != nil {
 			return nil, err
 		}
@@ -136,6 +141,7 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 			break
 		}
 		lead += int64(hole)
+		readSize = readBytes // a run of NUL bytes can be long, so skip it in larger steps
 	}
 	head = head[:min(len(head), headBytes)]
 	p.form, err = logfile.Detect(head)
@@ -146,29 +152,40 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 	if len(written) == 0 {
 		lead = 0
 	}
-	p.Lead, p.Length, p.Head = lead, len(written), digest(written)
+	p.Lead = lead
+	p.Length = len(written)
+	p.Head = digest(written)
 	return head, nil
 }
 
 // checkNotCopy returns errDeferred if part is only a copy of the beginning of a followed file.
 func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
-	// unrelated short files often start with the same bytes
-	if part.Length == 0 || s.Path == s.unrotatedPath && part.size < headBytes {
+	if part.Length == 0 {
+		return nil
+	}
+	hasUnrotatedName := s.Path == s.unrotatedPath
+	isShort := part.size < headBytes
+	// Unrelated short files often start with the same bytes, so such a file counts as a copy only under a rotated name.
+	if hasUnrotatedName && isShort {
 		return nil
 	}
 	for _, other := range f.known {
-		// Skip the files that cannot be the original: archives, rotations of s itself, files of another log unless both
-		// have the same full head, and files that begin differently.
-		if other.isArchive || other.unrotatedPath == s.unrotatedPath && s.Path == s.unrotatedPath {
+		// Neither an archive nor a rotation of s itself can be the original.
+		sameLog := other.unrotatedPath == s.unrotatedPath
+		isOwnRotation := sameLog && hasUnrotatedName
+		if other.isArchive || isOwnRotation {
 			continue
 		}
+		// A file of another log can be the original only if both have the same full head.
 		theirs := other.parts[0]
-		if other.unrotatedPath != s.unrotatedPath && (part.size < headBytes || theirs.Head != part.Head) {
+		if !sameLog && (isShort || theirs.Head != part.Head) {
 			continue
 		}
+		// Skip a file that begins differently.
 		if theirs.Length <= part.Length && !theirs.matchesHead(part, head) {
 			continue
 		}
+		// Make the mark that part would have if it were read to its end. If the other file matches it, part is a copy.
 		fullMark := Mark{Lead: part.Lead, Length: part.Length, Head: part.Head, Offset: part.size}
 		tail, err := bytesBefore(s.content(part), part.size)
 		if err != nil {
@@ -189,8 +206,11 @@ func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
 
 // matchesHead reports whether part, whose first bytes are head, starts with the bytes that the mark recorded.
 func (m *Mark) matchesHead(part *filePart, head []byte) bool {
-	if m.Lead != part.Lead { // marks of older releases include leading NUL bytes in the digest
-		return m.Tail == 0 && m.Lead == 0 && m.ID == part.ID
+	if m.Lead != part.Lead {
+		// Older releases stored neither Tail nor Lead, and included leading NUL bytes in the digest. Such a mark can be
+		// matched only by its file ID.
+		isLegacyMark := m.Tail == 0 && m.Lead == 0
+		return isLegacyMark && m.ID == part.ID
 	}
 	return m.Length > 0 && m.Length <= len(head) && digest(head[:m.Length]) == m.Head
 }
@@ -209,10 +229,15 @@ func (f *follower) resume(s *source, part *filePart, head []byte) error {
 	}
 	best := -1
 	for i, m := range marks {
-		// Skip a mark that does not match the head, lies beyond the end, or is no better than the best so far.
-		if !m.matchesHead(part, head) || m.Offset > part.size ||
-			best >= 0 && (m.Offset < marks[best].Offset || m.Offset == marks[best].Offset && m.ID != part.ID) {
+		if !m.matchesHead(part, head) || m.Offset > part.size {
 			continue
+		}
+		if best >= 0 {
+			isFurther := m.Offset > marks[best].Offset
+			winsTie := m.Offset == marks[best].Offset && m.ID == part.ID
+			if !isFurther && !winsTie {
+				continue
+			}
 		}
 		if ok, err := m.matchesTail(r); err != nil {
 			return err
@@ -228,13 +253,15 @@ func (f *follower) resume(s *source, part *filePart, head []byte) error {
 	if err != nil {
 		return err
 	}
+	skipsExisting := f.firstRun && f.rules.Start == End
+	bestIsRetired := best >= 0 && best < len(f.retired) // the retired marks come first in marks
 	switch {
 	// partial means that the archive is truncated, and may still be being written.
 	case alreadyRead && part.partial:
 		return errDeferred
-	case alreadyRead || f.firstRun && f.rules.Start == End:
+	case alreadyRead || skipsExisting:
 		from = Mark{Offset: part.size}
-	case best >= 0 && best < len(f.retired):
+	case bestIsRetired:
 		s.wasRotated = s.wasRotated || from.Path != s.Path
 		f.retired = slices.Delete(f.retired, best, best+1)
 	}
@@ -245,8 +272,13 @@ func (f *follower) resume(s *source, part *filePart, head []byte) error {
 	part.Skip = from.Skip
 	part.Fields = from.Fields
 	part.Checks = from.Checks
-	if from.Tail == 0 && bytes.Contains(bytes.ReplaceAll(head, []byte{0}, nil), []byte(fieldsLine)) {
-		part.Fields = lastFields(io.NewSectionReader(r, 0, from.Offset))
+	// A mark without Tail was made just above or by an older release, so it lacks the #Fields line. Search the file for
+	// that line if its head has one. Removing the NUL bytes lets the search work on UTF-16 too.
+	if from.Tail == 0 {
+		narrowHead := bytes.ReplaceAll(head, []byte{0}, nil)
+		if bytes.Contains(narrowHead, []byte(fieldsLine)) {
+			part.Fields = lastFields(io.NewSectionReader(r, 0, from.Offset))
+		}
 	}
 	return part.advance(r, min(part.form.Align(from.Offset), part.size))
 }
@@ -258,14 +290,24 @@ func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, mat
 		return false, nil
 	}
 	for _, m := range f.retired {
-		// The original was read beyond the end of the copy, begins with the same bytes and belongs to the same log. The
-		// copy must not be newer than the last read, unless it is truncated or the mark is from an older release.
-		if m.Offset <= part.size || m.Lead != part.Lead || part.Modified > m.Modified && m.Tail != 0 && !part.partial ||
-			m.Length <= part.Length && !m.matchesHead(part, head) || unrotatedPath(m.Path) != s.unrotatedPath {
+		// The original must have been read beyond the end of the copy.
+		if m.Offset <= part.size || m.Lead != part.Lead {
 			continue
 		}
-		// marks of older releases allow no further check
-		if m.Tail == 0 && m.Length == headBytes && matchedOffset == 0 {
+		// The copy must not be newer than the last read, unless it is truncated or the mark is from an older release.
+		isLegacyMark := m.Tail == 0
+		if part.Modified > m.Modified && !isLegacyMark && !part.partial {
+			continue
+		}
+		// Both must begin with the same bytes, and belong to the same log.
+		if m.Length <= part.Length && !m.matchesHead(part, head) {
+			continue
+		}
+		if unrotatedPath(m.Path) != s.unrotatedPath {
+			continue
+		}
+		// A mark of an older release has no checksums, so a full matching head must suffice.
+		if isLegacyMark && m.Length == headBytes && matchedOffset == 0 {
 			return true, nil
 		}
 		// Compare the mark's checksums at each checkpoint within the copy. One mismatch rules the mark out.
@@ -276,13 +318,20 @@ func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, mat
 				return false, err
 			}
 			verified = m.checkpoint(i)
-			if checksum(b) != m.Checks[i*checkDigits:][:checkDigits] {
+			recorded := m.Checks[i*checkDigits : (i+1)*checkDigits]
+			if checksum(b) != recorded {
 				verified = 0
 				break
 			}
 		}
-		if verified > matchedOffset &&
-			(part.partial || !f.isCommonHeader(s, part, verified) && !f.isSharedPrefix(m, verified)) {
+		if verified <= matchedOffset {
+			continue
+		}
+		if part.partial {
+			return true, nil
+		}
+		// The verified bytes identify the original only if other files do not begin with them too.
+		if !f.isCommonHeader(s, part, verified) && !f.isSharedPrefix(m, verified) {
 			return true, nil
 		}
 	}

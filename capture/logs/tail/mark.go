@@ -60,12 +60,19 @@ func digest(b []byte) uint64 {
 // recordTag identifies a record by its offset and content, which rotation does not change. The tag fits in a JavaScript
 // number.
 func recordTag(offset int64, record []byte) uint64 {
-	return uint64(offset%(1<<20)+1)<<32 | uint64(crc32.ChecksumIEEE(record))
+	// The low 20 bits of the offset go above the 32 bits of the checksum. One is added so that a tag is never 0.
+	offsetPart := uint64(offset%(1<<20) + 1)
+	return offsetPart<<32 | uint64(crc32.ChecksumIEEE(record))
 }
 
 // checkpoint returns the offset of the i-th checksum in Checks. Counted from Lead, the offsets double from 16 bytes up
 // to 4 KiB, and quadruple after that.
-func (m *Mark) checkpoint(i int) int64 { return m.Lead + 16<<(i+max(0, i-8)) }
+func (m *Mark) checkpoint(i int) int64 {
+	const firstOffset = 16
+	const lastDoubling = 8 // the index of the checkpoint at 4 KiB
+	doublings := i + max(0, i-lastDoubling)
+	return m.Lead + int64(firstOffset)<<doublings
+}
 
 func checksum(b []byte) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE(b)) }
 
@@ -107,14 +114,21 @@ func (m *Mark) matchesTail(r io.ReaderAt) (bool, error) {
 		return true, nil
 	}
 	b, err := bytesBefore(r, m.Offset)
-	return int64(len(b)) == min(m.Offset, tailBytes) && (m.Tail == 0 || digest(b) == m.Tail), err
+	if int64(len(b)) != min(m.Offset, tailBytes) {
+		return false, err // r ends before the offset
+	}
+	// A mark of an older release has no Tail, so only the length can be checked.
+	return m.Tail == 0 || digest(b) == m.Tail, err
 }
 
 // matches reports whether r has the content from which the mark was made.
 func (m *Mark) matches(r io.ReaderAt) (bool, error) {
 	head, err := readAt(r, m.Lead, m.Length)
-	if err != nil || m.Length > 0 && digest(head) != m.Head {
+	if err != nil {
 		return false, err
+	}
+	if m.Length > 0 && digest(head) != m.Head {
+		return false, nil
 	}
 	return m.matchesTail(r)
 }
@@ -155,10 +169,11 @@ func (f *follower) loadPosition() error {
 // prepareToEmit saves the position if needed before lines are emitted: a restart must know their files, and where to
 // look for them in the journal.
 func (f *follower) prepareToEmit() error {
-	if f.receipts == nil || f.journalPointSaved && !f.hasUnsavedFile {
+	positionSuffices := f.journalPointSaved && !f.hasUnsavedFile
+	if f.receipts == nil || positionSuffices {
 		return nil
 	}
-	return f.savePosition(true)
+	return f.savePosition(true /* mayEmitMore */)
 }
 
 // savePosition waits until the emitted lines are on disk, and then stores the marks. mayEmitMore means that lines may

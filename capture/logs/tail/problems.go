@@ -65,12 +65,14 @@ func (f *follower) publishProblems(paths map[string]bool) {
 	var list []logs.UnreadableFile
 	for _, name := range slices.Sorted(maps.Keys(f.problems)) {
 		p := f.problems[name]
-		if !p.seenInPoll && (!p.persistent || !paths[p.path]) {
+		stillApplies := p.persistent && paths[p.path]
+		if !p.seenInPoll && !stillApplies {
 			delete(f.problems, name)
 			continue
 		}
 		p.seenInPoll = false
-		f.problems[name], list = p, append(list, logs.UnreadableFile{Path: name, Reason: p.reason})
+		f.problems[name] = p
+		list = append(list, logs.UnreadableFile{Path: name, Reason: p.reason})
 	}
 	f.reportUnreadable(list)
 }

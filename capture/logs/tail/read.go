@@ -66,14 +66,16 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 	if err := f.refreshHead(s, part); err != nil {
 		return false, err
 	}
-	// final means that the file will not grow. There are three cases: this is the last read and the file does not
-	// continue under another name; the file is in an archive that is not truncated; or it was rotated and has been idle
-	// for a while.
-	final := lastRead && !s.continued || s.isArchive && !part.partial ||
-		s.Path != s.unrotatedPath && s.wasRotated && time.Duration(s.idlePolls)*f.rules.Every >= rotatedIdleTimeout
+	// final means that the file will not grow, so an unterminated line at its end is complete.
+	goneForGood := lastRead && !s.continued
+	inCompleteArchive := s.isArchive && !part.partial
+	idleTime := time.Duration(s.idlePolls) * f.rules.Every
+	rotatedAndIdle := s.Path != s.unrotatedPath && s.wasRotated && idleTime >= rotatedIdleTimeout
+	final := goneForGood || inCompleteArchive || rotatedAndIdle
 	split := logfile.Splitter{Form: part.form, First: f.firstLine, Skip: part.Skip}
 	startOffset := part.Offset
-	for at := max(part.Offset, part.Lead); lastRead || part.Offset-startOffset < turnBytes; {
+	at := max(part.Offset, part.Lead)
+	for lastRead || part.Offset-startOffset < turnBytes {
 		// Also read the bytes before at, from which the mark's checksums are computed.
 		start := max(0, at-tailBytes)
 		n, err := r.ReadAt(f.buf, start)
@@ -88,12 +90,12 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 			part.Modified = modified
 		}
 		atEOF := n < len(f.buf)
-		if int64(n) <= at-start {
+		if int64(n) <= at-start { // nothing follows at
 			return false, nil
 		}
 		// Once the file has been idle for long enough, a pending multi-line record counts as complete.
 		split.Quiet = atEOF && s.idlePolls >= maxIdlePolls
-		at, err = f.emitRecords(part, &split, window{f.buf[:n], start}, at, atEOF && final)
+		at, err = f.emitRecords(part, &split, window{b: f.buf[:n], start: start}, at, atEOF && final)
 		if err != nil || atEOF {
 			return false, err
 		}
@@ -119,12 +121,16 @@ func (f *follower) refreshHead(s *source, part *filePart) error {
 	if verifyErr := part.verify(s.file); verifyErr != nil {
 		return verifyErr
 	}
-	if part.Length == 0 && current.Length > 0 && !s.draining ||
-		part.Length > 0 && err == nil && !part.matchesHead(&current, head) {
-		// The head no longer matches, or an empty file now has content. That content may be a copy of another file, so
-		// the file must be discovered and checked again, unless this is its last read.
+	// An empty file now has content. That content may be a copy of another file, so the file must be discovered and
+	// checked again, unless this is its last read.
+	if part.Length == 0 && current.Length > 0 && !s.draining {
 		return errReplaced
 	}
+	// The file no longer begins with the recorded bytes.
+	if part.Length > 0 && err == nil && !part.matchesHead(&current, head) {
+		return errReplaced
+	}
+	// An unreadable head is an error only if nothing has been read from the file yet.
 	if err != nil && part.Offset == 0 {
 		return err
 	}

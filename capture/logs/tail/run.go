@@ -72,7 +72,7 @@ const (
 	filesMax        = 1024 // files open at once
 	maxRetiredMarks = 1024 // marks retained for files that have disappeared
 	headBytes       = logfile.HeadBytes
-	turnBytes       = 4 << 20
+	turnBytes       = 4 << 20 // read from one file in a poll, before the other files get their turn
 )
 
 // source is a followed file.
@@ -178,7 +178,7 @@ func Follow(ctx context.Context, in logs.Intake, place Place, rules Rules) error
 		}
 		if ctx.Err() != nil {
 			if f.journalPointSaved {
-				return f.savePosition(false)
+				return f.savePosition(false /* mayEmitMore */)
 			}
 			return nil
 		}
@@ -209,15 +209,22 @@ func (f *follower) poll() (more bool, err error) {
 			continue
 		}
 		// If one file is listed under several names, prefer a name that matches a pattern directly.
-		if previous, ok := listed[e.ID]; (!ok || previous.Rotated && !e.Rotated) &&
-			(f.known[e.ID] != nil || !f.isExcluded(e.Path)) {
-			listed[e.ID] = e
-			paths[e.Path] = true
+		previous, alreadyListed := listed[e.ID]
+		isBetterName := previous.Rotated && !e.Rotated
+		if alreadyListed && !isBetterName {
+			continue
 		}
+		// An exclusion does not apply to a file that is already followed.
+		if f.known[e.ID] == nil && f.isExcluded(e.Path) {
+			continue
+		}
+		listed[e.ID] = e
+		paths[e.Path] = true
 	}
 	maps.DeleteFunc(f.waiting, func(id string, _ waitingFile) bool { return listed[id].ID == "" })
 	f.emitted = false
-	for _, s := range f.sources() { // before following new files, which may be renamed known ones
+	// Update the followed files first, because a file that looks new may be one of them under another name.
+	for _, s := range f.sources() {
 		if err := f.handleError(s, f.update(s, listed)); err != nil {
 			return false, err
 		}
@@ -235,7 +242,9 @@ func (f *follower) poll() (more bool, err error) {
 			return false, err
 		}
 		more = more || hasMore
-		unpacking = unpacking || hasMore && s.isArchive
+		if hasMore && s.isArchive {
+			unpacking = true
+		}
 	}
 	if f.dirty || f.journalPointSaved {
 		return more, f.savePosition(f.emitted)
@@ -304,11 +313,15 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 		s.close()
 		s.file = file
 	}
-	// Length is the size of the head by which the file is recognized, and is 0 for an empty file.
-	if err := firstPart.verify(s.file); err != nil || firstPart.Length > 0 || !changed {
+	if err := firstPart.verify(s.file); err != nil {
 		return err
 	}
-	return errReplaced // it was empty; rediscover it in this poll
+	// Length is the size of the head by which the file is recognized. A file that was empty has none, so it is
+	// discovered again in this poll once it changes.
+	if firstPart.Length == 0 && changed {
+		return errReplaced
+	}
+	return nil
 }
 
 // drain reads the rest of a file that is reachable only through its open handle.
@@ -319,13 +332,18 @@ func (f *follower) drain(s *source, listed map[string]Entry) error {
 	}
 	for id, e := range listed {
 		// The file may continue in a rotated file of the same log that is new or has just changed.
-		if o := f.known[id]; id != s.ID && (o == nil || !o.sameSizeAndTime(e) || o.idlePolls == 0) &&
-			e.Path != s.unrotatedPath && unrotatedPath(e.Path) == s.unrotatedPath && !e.Modified.Before(s.Modified) {
+		other := f.known[id]
+		isNewOrChanged := other == nil || !other.sameSizeAndTime(e) || other.idlePolls == 0
+		if id == s.ID || !isNewOrChanged {
+			continue
+		}
+		isRotationOfLog := e.Path != s.unrotatedPath && unrotatedPath(e.Path) == s.unrotatedPath
+		if isRotationOfLog && !e.Modified.Before(s.Modified) {
 			s.continued = true
 		}
 	}
 	s.draining = true
-	_, err := f.read(s, part, true)
+	_, err := f.read(s, part, true /* lastRead */)
 	if errors.As(err, new(fatalError)) {
 		return err
 	}
@@ -338,16 +356,25 @@ func (f *follower) drain(s *source, listed map[string]Entry) error {
 // followNewFiles starts following the new files, originals before their copies: unrotated names first, archives last,
 // and longer files before shorter ones.
 func (f *follower) followNewFiles(listed map[string]Entry) {
-	var ranks [3][]Entry
+	const (
+		rankUnrotated = iota
+		rankRotated
+		rankArchive
+		rankCount
+	)
+	var ranks [rankCount][]Entry
 	for id, e := range listed {
-		if w := f.waiting[id]; f.known[id] != nil || w.parked && w.sameSizeAndTime(e) && w.Path == e.Path {
+		w := f.waiting[id]
+		staysParked := w.parked && w.sameSizeAndTime(e) && w.Path == e.Path
+		if f.known[id] != nil || staysParked {
 			continue
 		}
-		rank, name := 1, unrotatedPath(e.Path)
+		name := unrotatedPath(e.Path)
+		rank := rankRotated
 		if name == e.Path {
-			rank = 0
+			rank = rankUnrotated
 		} else if packedSuffix.MatchString(e.Path) {
-			rank = 2
+			rank = rankArchive
 		}
 		if _, ok := f.firstSeenModTime[name]; !ok && !e.Rotated {
 			f.firstSeenModTime[name] = e.Modified.UnixNano()
@@ -366,9 +393,10 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 		})
 		for _, e := range entries {
 			// Park the rotated files that are older than the time when their log was first seen.
-			if since, ok := f.firstSeenModTime[unrotatedPath(e.Path)]; e.Rotated &&
-				(!ok || e.Modified.UnixNano() < since) {
-				f.waiting[e.ID] = waitingFile{e, true}
+			firstSeen, logSeen := f.firstSeenModTime[unrotatedPath(e.Path)]
+			predatesLog := !logSeen || e.Modified.UnixNano() < firstSeen
+			if e.Rotated && predatesLog {
+				f.waiting[e.ID] = waitingFile{Entry: e, parked: true}
 				continue
 			}
 			if openFiles >= filesMax || len(f.known) >= filesMax+maxRetiredMarks {
@@ -376,15 +404,19 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 				return
 			}
 			f.resetProblems(e.Path)
-			switch err := f.startFollowing(e); {
-			case err == nil && !f.known[e.ID].isArchive:
-				openFiles++
-			case err == nil, errors.Is(err, errReplaced), errors.Is(err, fs.ErrNotExist):
+			err := f.startFollowing(e)
+			switch {
+			case err == nil:
+				if !f.known[e.ID].isArchive {
+					openFiles++
+				}
+			case errors.Is(err, errReplaced), errors.Is(err, fs.ErrNotExist):
+			// The file changed or disappeared after the listing. The next poll lists it again if it still exists.
 			case errors.Is(err, errDeferred):
-				f.waiting[e.ID] = waitingFile{e, true}
+				f.waiting[e.ID] = waitingFile{Entry: e, parked: true}
 			case errors.Is(err, logfile.ErrUnreadable):
 				f.reportContent(e.Path, e.Path, err)
-				f.waiting[e.ID] = waitingFile{e, true}
+				f.waiting[e.ID] = waitingFile{Entry: e, parked: true}
 			default:
 				f.report(e.Path, err)
 				f.waiting[e.ID] = waitingFile{Entry: e}
@@ -402,7 +434,7 @@ func (f *follower) readBatch(s *source) (more bool, err error) {
 		if s.idlePolls > maxIdlePolls && s.Size == part.Offset {
 			return false, nil
 		}
-		return f.read(s, part, false)
+		return f.read(s, part, false /* lastRead */)
 	}
 	i := slices.IndexFunc(s.parts, func(part *filePart) bool { return !part.Done })
 	if i < 0 {
@@ -423,7 +455,7 @@ func (f *follower) readBatch(s *source) (more bool, err error) {
 	}
 	current := s.parts[i]
 	if current.Offset < current.size {
-		more, err = f.read(s, current, false)
+		more, err = f.read(s, current, false /* lastRead */)
 		if err != nil {
 			current.unpacked = nil
 			return false, err

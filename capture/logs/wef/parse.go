@@ -40,7 +40,9 @@ func parse(body []byte) (e envelope, err error) {
 	}
 	// Events may contain characters that XML forbids. Rejecting them would make the host resend the same batch forever.
 	d := xml.NewDecoder(bytes.NewReader(bytes.Map(func(r rune) rune {
-		if r < ' ' && r != '\t' && r != '\n' && r != '\r' || r == 0xfffe || r == 0xffff {
+		isForbiddenControl := r < ' ' && r != '\t' && r != '\n' && r != '\r'
+		isNonCharacter := r == 0xfffe || r == 0xffff
+		if isForbiddenControl || isNonCharacter {
 			return '\ufffd'
 		}
 		return r

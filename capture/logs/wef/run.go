@@ -46,7 +46,8 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		MaxHeaderBytes: 16 << 10,
 		ErrorLog:       slog.NewLogLogger(in.Log().Handler(), slog.LevelDebug),
 	}
-	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
+	stopWatching := context.AfterFunc(ctx, func() { _ = l.Close() })
+	defer stopWatching()
 	err = server.Serve(tls.NewListener(logs.LimitConnections(in, l), tlsConfig))
 	handler.requests.Stop(ctx, server)
 	if ctx.Err() != nil {
@@ -97,7 +98,8 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "that is no message of WS-Management", http.StatusBadRequest)
 		return
 	}
-	switch response, err := c.handleMessage(r, host, from, e); {
+	response, err := c.handleMessage(r, host, from, e)
+	switch {
 	case err != nil:
 		http.Error(w, "the events cannot be stored now", http.StatusServiceUnavailable)
 	case response == "":
@@ -114,11 +116,11 @@ func (c *collector) handleMessage(r *http.Request, host string, from *logs.Sende
 	switch e.Action {
 	case actionEnumerate:
 		chain := r.TLS.VerifiedChains[0]
-		// Load the host's bookmark, which store saved with Keep. The issuer passed below is the second certificate of
-		// the chain, or the only one.
+		issuer := chain[min(1, len(chain)-1)] // the second certificate of the chain, or the only one
+		// The bookmark, which store saved, tells the host where to resume sending.
 		bookmark, err := c.in.Position(host)
-		return reply(e, actionEnumerate+"Response",
-			enumerateResponse(r.Host, chain[min(1, len(chain)-1)], c.channels, string(bookmark))), err
+		body := enumerateResponse(r.Host, issuer, c.channels, string(bookmark))
+		return reply(e, actionEnumerate+"Response", body), err
 	case actionEvents:
 		return reply(e, actionAck, ""), c.requests.Store(func() error { return c.store(r.Context(), host, from, e) })
 	case actionHeartbeat:
@@ -148,8 +150,11 @@ func (c *collector) store(ctx context.Context, host string, from *logs.Sender, e
 			return err
 		}
 	}
-	if err := out.Commit(ctx); err != nil || e.Bookmark.XML == "" || len(e.Bookmark.XML) > bookmarkMax {
+	if err := out.Commit(ctx); err != nil {
 		return err
+	}
+	if e.Bookmark.XML == "" || len(e.Bookmark.XML) > bookmarkMax {
+		return nil
 	}
 	return c.in.Keep(host, []byte(e.Bookmark.XML))
 }

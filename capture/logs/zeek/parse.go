@@ -232,7 +232,7 @@ func (r *reader) readJSON(file string, line []byte, e *event.Event) error {
 				setTime(e, v.String())
 			}
 		// Skip null values and metadata such as _path and @stream.
-		case name[:min(1, len(name))] == "_" || name[:min(1, len(name))] == "@" || v.Type() == fastjson.TypeNull:
+		case strings.HasPrefix(name, "_"), strings.HasPrefix(name, "@"), v.Type() == fastjson.TypeNull:
 		case v.Type() == fastjson.TypeArray:
 			var list []string
 			for _, item := range v.GetArray() {
@@ -292,7 +292,8 @@ func initEvent(e *event.Event, logName string, line []byte) {
 func setTime(e *event.Event, s string) {
 	if f, err := strconv.ParseFloat(s, 64); err == nil && f > 0 && f < math.MaxUint32 {
 		seconds, fraction := math.Modf(f)
-		e.Time = time.Unix(int64(seconds), int64(math.Round(fraction*1e6))*1000).UnixNano()
+		microseconds := int64(math.Round(fraction * 1e6))
+		e.Time = time.Unix(int64(seconds), microseconds*int64(time.Microsecond)).UnixNano()
 	} else if at, err := time.Parse(time.RFC3339Nano, s); err == nil {
 		e.Time = at.UnixNano()
 	}

@@ -34,10 +34,14 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 		if f.junk != 0 {
 			b = bytes.Repeat([]byte{f.junk}, f.to-f.from)
 		}
-		more := f.to < len(body) && f.more == 0 || f.more > 0
-		proto := uint8(6)
+		more := f.to < len(body)
+		if f.more != 0 {
+			more = f.more > 0
+		}
+		const protoTCP, protoUDP = 6, 17
+		proto := uint8(protoTCP)
 		if f.otherProto {
-			proto = 17
+			proto = protoUDP
 		}
 		if v6 {
 			off := uint16(f.from)
@@ -49,7 +53,7 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 			h = binary.BigEndian.AppendUint32(h, uint32(id))
 			pkt := packettest.IP6(sb.addr[0].Addr(), sb.addr[1].Addr(), 44, append(h, b...))
 			if f.ttl != 0 {
-				pkt[7] = f.ttl
+				pkt[7] = f.ttl // the hop limit
 			}
 			sb.capture.Add(sb.frame(pkt))
 			continue
@@ -61,7 +65,7 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 		}
 		h := packettest.IP4{Src: sb.addr[0].Addr(), Dst: sb.addr[1].Addr(), Proto: proto, ID: id, Frag: off, TTL: f.ttl}
 		if f.options {
-			h.Options = []byte{1, 1, 1, 1}
+			h.Options = []byte{1, 1, 1, 1} // four NOPs
 		}
 		sb.capture.Add(sb.frame(h.Packet(b)))
 	}
@@ -227,6 +231,7 @@ func ipv4HeaderScripts() []script {
 		run := func(name string, text string, thenAttack bool) {
 			list = append(list, requestScript("ip4-"+name, func(sb *sessionBuilder) {
 				pkt := f(sb.ipPacket(toServer, seg{data: text}))
+				// Recompute the checksum, which is at offset 10, over the 20 bytes of the header.
 				binary.BigEndian.PutUint16(pkt[10:], 0)
 				var sum uint32
 				for i := 0; i < 20; i += 2 {

@@ -36,7 +36,7 @@ func (sb *sessionBuilder) gtpU(flags byte, rest []byte, b []byte) []byte {
 // encapsulation wraps an IP packet in a frame.
 type encapsulation struct {
 	name  string
-	frame func(inEthernet []byte) []byte
+	frame func(ipPacket []byte) []byte
 }
 
 // tunnelScripts returns one case of the whole exchange for each encapsulation.
@@ -51,7 +51,8 @@ func tunnelScripts() []script {
 	for i, encap := range ipv6Encapsulations(newSessionBuilder(0, true)) {
 		list = append(list, script{"tunnel-" + encap.name, func(sb *sessionBuilder) {
 			sb6 := newSessionBuilder(sb.number, true)
-			sb6.capture, sb6.frame = sb.capture, ipv6Encapsulations(sb6)[i].frame
+			sb6.capture = sb.capture
+			sb6.frame = ipv6Encapsulations(sb6)[i].frame
 			sb6.exchange(Attack)
 		}})
 	}
@@ -265,7 +266,7 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 
 // ipv6Encapsulations returns the link headers and tunnels that carry IPv6.
 func ipv6Encapsulations(sb *sessionBuilder) []encapsulation {
-	inEthernet := func(f func(inEthernet []byte) []byte) func([]byte) []byte {
+	inEthernet := func(f func(ipPacket []byte) []byte) func([]byte) []byte {
 		return func(b []byte) []byte { return ethernet(f(b)) }
 	}
 	teredo := func(head ...byte) func([]byte) []byte {

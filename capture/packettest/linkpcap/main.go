@@ -57,8 +57,8 @@ func write(out io.Writer, seed uint64, size int) error {
 	}
 	gen := newGenerator(seed)
 	var pending [][]source.Frame // the unwritten frames of each session
-	for second, generatedBytes := packettest.Start(),
-		0; generatedBytes < size || len(pending) > 0; second = second.Add(time.Second) {
+	generatedBytes := 0
+	for second := packettest.Start(); generatedBytes < size || len(pending) > 0; second = second.Add(time.Second) {
 		for i := 0; i < sessionsPerSecond && generatedBytes < size; i++ {
 			frames := gen.session(second.Add(time.Duration(gen.random.Int64N(int64(time.Second)))))
 			for _, f := range frames {

@@ -19,7 +19,8 @@ func Shapes(sql []byte) (list []Shape) {
 	var tokens []token
 	for {
 		t := lex.next()
-		if t.kind != end && (t.kind != punctuation || t.body[0] != ';') {
+		endsStatement := t.kind == end || (t.kind == punctuation && t.body[0] == ';')
+		if !endsStatement {
 			if len(tokens) < tokensMax {
 				tokens = append(tokens, t)
 			}
@@ -36,12 +37,14 @@ func Shapes(sql []byte) (list []Shape) {
 }
 
 func shapeOf(tokens []token) Shape {
-	s := Shape{Whole: len(tokens) < tokensMax}
+	s := Shape{Whole: len(tokens) < tokensMax} // a truncated statement may have a condition that was not seen
 	r := &reader{tokens: tokens, cteNames: map[string]bool{}}
 	r.read(&s.Operation)
-	if s.Operation == "COPY" && len(r.objects) == 0 { // COPY (SELECT …)
+	if s.Operation == "COPY" && len(r.objects) == 0 {
+		// This is COPY (SELECT …). Read again from the second token to find the tables of the subquery.
 		r.at = 1
-		r.read(new(string))
+		var subqueryOperation string
+		r.read(&subqueryOperation)
 	}
 	s.Objects = r.objects
 	for i, t := range tokens {
@@ -51,7 +54,9 @@ func shapeOf(tokens []token) Shape {
 		case "LIMIT", "TOP", "FETCH", "GROUP":
 			s.Whole = false
 		case "COUNT", "SUM", "MIN", "MAX", "AVG":
-			s.Whole = s.Whole && (len(rest) == 0 || string(rest[0].body) != "(")
+			if isCall := len(rest) > 0 && string(rest[0].body) == "("; isCall {
+				s.Whole = false
+			}
 		case "OUTFILE", "DUMPFILE":
 			s.Out = true
 		case "TO":
@@ -67,7 +72,12 @@ func isAlwaysTrue(condition []token) bool {
 	if i := slices.IndexFunc(condition, func(t token) bool { return t.upper == "ORDER" }); i >= 0 {
 		condition = condition[:i]
 	}
-	return len(condition) == 1 && condition[0].upper == "TRUE" ||
-		len(condition) == 3 && string(condition[1].body) == "=" && condition[0].kind == condition[2].kind &&
-			bytes.Equal(condition[0].body, condition[2].body)
+	switch len(condition) {
+	case 1:
+		return condition[0].upper == "TRUE"
+	case 3:
+		left, operator, right := &condition[0], &condition[1], &condition[2]
+		return string(operator.body) == "=" && left.kind == right.kind && bytes.Equal(left.body, right.body)
+	}
+	return false
 }

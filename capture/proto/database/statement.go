@@ -106,6 +106,7 @@ func (r *reader) read(operation *string) {
 				*operation = t.upper
 			}
 		}
+		// In a WITH statement, "name AS (" defines a common table expression.
 		if hasWith && r.peek(1).upper == "AS" && r.peek(2).kind == punctuation && r.peek(2).body[0] == '(' {
 			r.cteNames[string(t.body)] = true
 		}
@@ -130,10 +131,14 @@ func (r *reader) precedesTables(keyword, operation string) bool {
 	case "FROM":
 		return previous != "DISTINCT" && operation != "SHOW" && operation != "REVOKE" && operation != "COPY"
 	case "INTO":
-		return previous != "SELECT" || r.peek(1).kind != word || r.peek(1).body[0] != '@'
+		intoVariable := previous == "SELECT" && r.peek(1).kind == word && r.peek(1).body[0] == '@'
+		return !intoVariable
 	case "UPDATE":
-		return previous != "FOR" && previous != "KEY" && previous != "ON" && previous != "DO" && previous != "BEFORE" &&
-			previous != "AFTER" && previous != "OR" && operation != "GRANT"
+		switch previous {
+		case "FOR", "KEY", "ON", "DO", "BEFORE", "AFTER", "OR":
+			return false
+		}
+		return operation != "GRANT"
 	case "JOIN", "TABLE", "VIEW", "STRAIGHT_JOIN":
 		return operation != "SHOW"
 	case "TRUNCATE", "DESCRIBE", "DESC", "COPY", "MERGE":
@@ -157,8 +162,8 @@ func (r *reader) readTableList(keyword string) {
 		}
 		if r.peek(1).upper == "AS" && r.peek(2).kind != punctuation {
 			r.at += 2
-		} else if n := r.peek(1); n.kind == quoted || n.kind == word && !aliasStop[n.upper] {
-			r.at++
+		} else if n := r.peek(1); n.kind == quoted || (n.kind == word && !aliasStop[n.upper]) {
+			r.at++ // an alias without AS
 		}
 		if n := r.peek(1); n.kind != punctuation || n.body[0] != ',' {
 			return
@@ -174,7 +179,11 @@ func (r *reader) readTableName(allowFunction bool) bool {
 	// A qualified name has at most five parts.
 	for range 5 {
 		t := r.peek(1)
-		if t.kind != word && t.kind != quoted || t.kind == word && len(full) == 0 && aliasStop[t.upper] {
+		if t.kind != word && t.kind != quoted {
+			break
+		}
+		startsWithKeyword := len(full) == 0 && t.kind == word && aliasStop[t.upper]
+		if startsWithKeyword {
 			break
 		}
 		full = append(full, t.body...)
@@ -194,8 +203,9 @@ func (r *reader) readTableName(allowFunction bool) bool {
 		return false // a function that returns rows
 	}
 	// Skip variables, common table expressions and duplicates.
-	if name := string(full[:min(len(full), TextMax)]); full[0] != '@' && !r.cteNames[name] &&
-		!slices.Contains(r.objects, name) && len(r.objects) < ObjectsMax {
+	name := string(full[:min(len(full), TextMax)])
+	isTable := full[0] != '@' && !r.cteNames[name]
+	if isTable && !slices.Contains(r.objects, name) && len(r.objects) < ObjectsMax {
 		r.objects = append(r.objects, name)
 	}
 	return true

@@ -30,8 +30,12 @@ type lexer struct {
 }
 
 func isWordByte(c byte) bool {
-	return c == '_' || c == '$' || c == '#' || c == '@' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' ||
-		c >= 'A' && c <= 'Z' || c >= 0x80
+	return isIdentifierStart(c) || (c >= '0' && c <= '9') || c == '$' || c == '#' || c == '@'
+}
+
+// isIdentifierStart reports whether c is a letter, an underscore, or part of a non-ASCII character.
+func isIdentifierStart(c byte) bool {
+	return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c >= 0x80
 }
 
 // skipBlank skips white space and comments.
@@ -94,7 +98,9 @@ func (l *lexer) next() token {
 		if c >= '0' && c <= '9' {
 			k = number
 		}
-		return token{k, body, string(bytes.ToUpper(body[:min(len(body), 32)])), start, l.at}
+		const maxKeywordBytes = 32
+		upper := string(bytes.ToUpper(body[:min(len(body), maxKeywordBytes)]))
+		return token{kind: k, body: body, upper: upper, at: start, end: l.at}
 	}
 	l.at++
 	return token{kind: punctuation, body: l.b[start:l.at], at: start, end: l.at}
@@ -105,8 +111,7 @@ func (l *lexer) atBracketedIdentifier() bool {
 	if l.at+1 >= len(l.b) {
 		return false
 	}
-	c := l.b[l.at+1]
-	return c == '_' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
+	return isIdentifierStart(l.b[l.at+1])
 }
 
 // readQuoted reads up to the closing quote. A quote is escaped by doubling it, or in string literals also by a

@@ -182,7 +182,9 @@ func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call
 func (a *Association) notify(call *Call, dir flow.Direction, h *header, isNew bool, visit Visitor) {
 	call.Sides[dir].recordHeader(h)
 	// The call is over once both sides are done, or the server's is.
-	if call.Sides[0].Done && call.Sides[1].Done || dir == flow.ToClient && call.Sides[dir].Done {
+	bothDone := call.Sides[flow.ToServer].Done && call.Sides[flow.ToClient].Done
+	serverDone := dir == flow.ToClient && call.Sides[dir].Done
+	if bothDone || serverDone {
 		a.forget(call)
 	}
 	visit(call, dir, isNew)
@@ -192,18 +194,21 @@ func (a *Association) parseRequest(dir flow.Direction, h *header, b []byte, visi
 	call := a.find(h.callID)
 	isNew := false
 	// A call ID may be reused before the answer arrives; the first-fragment flag then begins another call.
-	if call == nil || h.flags&flagFirst != 0 && call.Sides[dir].Seen || call.Sides[dir].Done {
+	idReused := call != nil && h.flags&flagFirst != 0 && call.Sides[dir].Seen
+	if call == nil || idReused || call.Sides[dir].Done {
 		call = a.beginCall(h)
 		isNew = true
 	}
 	bodyOffset := requestBytes
-	if h.flags&flagObject != 0 && len(b) >= requestBytes+16 {
-		bodyOffset += 16
+	const uuidBytes = len(UUID{})
+	if h.flags&flagObject != 0 && len(b) >= requestBytes+uuidBytes {
+		bodyOffset += uuidBytes
 		call.Object = readUUID(b[requestBytes:], h.littleEndian)
 		call.HasObject = true
 	}
 	if isNew {
-		call.ContextID, call.Opnum = h.order.Uint16(b[20:]), h.order.Uint16(b[22:])
+		call.ContextID = h.order.Uint16(b[20:])
+		call.Opnum = h.order.Uint16(b[22:])
 		for i := range a.interfaces {
 			// The context must be accepted or still pending.
 			if a.interfaces[i].ID == call.ContextID && a.interfaces[i].Result <= Accepted {
@@ -262,7 +267,7 @@ func (a *Association) parseBind(dir flow.Direction, h *header, b []byte, visit V
 		}
 		a.storeContext(iface)
 	}
-	a.notify(call, dir, h, true, visit)
+	a.notify(call, dir, h, true /* isNew */, visit)
 	return complete
 }
 
@@ -305,7 +310,8 @@ func (a *Association) parseBindAck(dir flow.Direction, h *header, b []byte, visi
 		}
 		if k < len(call.Interfaces) {
 			i := &call.Interfaces[k]
-			i.Result, i.Reason = int(h.order.Uint16(b[at:])), h.order.Uint16(b[at+2:])
+			i.Result = int(h.order.Uint16(b[at:]))
+			i.Reason = h.order.Uint16(b[at+2:])
 			a.storeContext(*i)
 		}
 		at += 4 + syntaxBytes

@@ -57,9 +57,12 @@ type Call struct {
 
 // IsRequest reports whether the call invokes an operation, as opposed to a bind.
 func (c *Call) IsRequest() bool {
-	return c.Sides[flow.ToServer].Seen && c.Sides[flow.ToServer].Kind == Request ||
-		!c.Sides[flow.ToServer].Seen &&
-			(c.Sides[flow.ToClient].Kind == Response || c.Sides[flow.ToClient].Kind == Fault)
+	if client := &c.Sides[flow.ToServer]; client.Seen {
+		return client.Kind == Request
+	}
+	// The client's side was not captured, so go by the answer.
+	answer := c.Sides[flow.ToClient].Kind
+	return answer == Response || answer == Fault
 }
 
 // appendStub adds a fragment's stub data, within the limits. totalStored counts the stored bytes of all open calls.

@@ -16,14 +16,19 @@ const (
 // isPlausibleDatagram reports whether b looks like a connectionless PDU. It checks the version (byte 0), the type (1),
 // the reserved flags (2), the data representation (4 to 6) and the body length (74).
 func isPlausibleDatagram(b []byte) bool {
-	if len(b) < datagramBytes || b[0] != datagramMajor || b[1] > CancelAck || b[2]&0x81 != 0 || b[4]>>4 > 1 ||
-		b[4]&15 > 1 || b[5] > 3 || b[6] != 0 {
+	const reservedFlags = 0x81
+	if len(b) < datagramBytes || b[0] != datagramMajor || b[1] > CancelAck || b[2]&reservedFlags != 0 {
+		return false
+	}
+	if !isValidRepresentation(b[4], b[5]) || b[6] != 0 {
 		return false
 	}
 	order, _ := byteOrder(b[4])
 	bodyLen := int(order.Uint16(b[74:]))
-	// an authentication trailer may follow
-	return bodyLen == len(b)-datagramBytes || b[78] != 0 && bodyLen < len(b)-datagramBytes
+	if authType := b[78]; authType != 0 {
+		return bodyLen <= len(b)-datagramBytes // an authentication trailer may follow the body
+	}
+	return bodyLen == len(b)-datagramBytes
 }
 
 // parseDatagram parses one connectionless PDU.
@@ -54,7 +59,8 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	if t == nil {
 		t = p.beginDatagramCall(c, activity, sequence)
 		call := t.Call
-		call.Opnum, call.Object = order.Uint16(b[68:]), readUUID(b[8:], little)
+		call.Opnum = order.Uint16(b[68:])
+		call.Object = readUUID(b[8:], little)
 		call.HasObject = call.Object != UUID{}
 		version := order.Uint32(b[60:])
 		call.Interfaces = []Interface{
@@ -70,10 +76,12 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	s.Little = little
 	s.AuthType = b[78]
 	fragment := order.Uint16(b[76:])
-	s.First = s.First || flags&flagDGFragment == 0 || fragment == 0
-	s.Done = flags&flagDGFragment == 0 || flags&flagDGLast != 0
+	unfragmented := flags&flagDGFragment == 0
+	s.First = s.First || unfragmented || fragment == 0
+	s.Done = unfragmented || flags&flagDGLast != 0
 	s.Fragments++
-	body := b[datagramBytes : datagramBytes+int(order.Uint16(b[74:]))]
+	bodyLen := int(order.Uint16(b[74:]))
+	body := b[datagramBytes : datagramBytes+bodyLen]
 	if (kind == Fault || kind == Reject) && len(body) >= 4 {
 		t.Call.Status = order.Uint32(body)
 	}

@@ -148,8 +148,7 @@ func byteOrder(drep byte) (binary.ByteOrder, bool) {
 
 // readHeader parses the common header. b must have at least 16 bytes; ok is false if they are not a valid header.
 func readHeader(b []byte) (h header, ok bool) {
-	// Bytes 4 and 5 are the data representation: byte order, character set and floating-point format.
-	if b[0] != versionMajor || b[1] > maxMinorVersion || b[2] > typeMax || b[4]>>4 > 1 || b[4]&15 > 1 || b[5] > 3 {
+	if b[0] != versionMajor || b[1] > maxMinorVersion || b[2] > typeMax || !isValidRepresentation(b[4], b[5]) {
 		return h, false
 	}
 	h.kind = b[2]
@@ -159,6 +158,13 @@ func readHeader(b []byte) (h header, ok bool) {
 	h.authLen = int(h.order.Uint16(b[10:]))
 	h.callID = h.order.Uint32(b[12:])
 	return h, h.fragmentLen >= fragBytesMin
+}
+
+// isValidRepresentation reports whether the first two bytes of a data representation name a known byte order, character
+// set and floating-point format.
+func isValidRepresentation(formats, floatFormat byte) bool {
+	order, characterSet := formats>>4, formats&15
+	return order <= 1 && characterSet <= 1 && floatFormat <= 3
 }
 
 // splitTrailer returns the body of a fragment without authentication padding and verifier, and the verifier's type and

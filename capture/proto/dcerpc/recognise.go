@@ -14,18 +14,27 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	}
-	if len(b) > 0 && b[0] != versionMajor || len(b) > 1 && b[1] > maxMinorVersion || len(b) > 2 && b[2] > typeMax {
+	// Check as much of the version and the PDU type as has arrived.
+	switch {
+	case len(b) > 0 && b[0] != versionMajor,
+		len(b) > 1 && b[1] > maxMinorVersion,
+		len(b) > 2 && b[2] > typeMax:
 		return proto.No
 	}
 	if len(b) < headerBytes {
 		// Check as much of the data representation, bytes 4 to 7, as has arrived.
-		if len(b) > 4 && b[4]&0xee != 0 || len(b) > 5 && b[5] > 3 || len(b) > 7 && b[6]|b[7] != 0 {
+		switch {
+		case len(b) > 4 && b[4]&0xee != 0, // the byte order and the character set are each 0 or 1
+			len(b) > 5 && b[5] > 3,       // floating-point format
+			len(b) > 7 && b[6]|b[7] != 0: // reserved
 			return proto.No
 		}
 		return proto.Maybe
 	}
 	h, ok := readHeader(b)
-	if !ok || b[6] != 0 || b[7] != 0 || h.authLen+trailerBytes > h.fragmentLen && h.authLen > 0 {
+	reservedSet := b[6] != 0 || b[7] != 0
+	authTooLong := h.authLen > 0 && h.authLen+trailerBytes > h.fragmentLen
+	if !ok || reservedSet || authTooLong {
 		return proto.No
 	}
 	switch h.kind {

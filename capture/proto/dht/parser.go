@@ -74,7 +74,12 @@ func texts(list []netip.AddrPort) []string {
 // Recognise is the proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if !p.Datagram || len(b) < 12 || b[0] != 'd' || b[len(b)-1] != 'e' || b[1] < '1' || b[1] > '9' {
+	const minMessageBytes = 12
+	if !p.Datagram || len(b) < minMessageBytes {
+		return proto.No
+	}
+	// A message is a bencoded dictionary, "d…e", whose first key begins with its length.
+	if b[0] != 'd' || b[len(b)-1] != 'e' || b[1] < '1' || b[1] > '9' {
 		return proto.No
 	}
 	// The bencoded key "y" holds the message type: query, response or error.
@@ -83,8 +88,9 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	hasType := false
-	if forEachEntry(b, 0, func(key, _ []byte) { hasType = hasType || string(key) == "y" }) && hasType ||
-		bytes.HasPrefix(b, []byte("d1:")) {
+	wellFormed := forEachEntry(b, 0, func(key, _ []byte) { hasType = hasType || string(key) == "y" })
+	// A malformed message is also accepted if it begins with a one-letter key, as real ones do.
+	if (wellFormed && hasType) || bytes.HasPrefix(b, []byte("d1:")) {
 		return proto.Yes
 	}
 	return proto.No

@@ -34,14 +34,19 @@ func checksum(b []byte) uint16 {
 // frameSize returns the size of the frame at the start of b, including checksums. It returns 0 if more bytes are
 // needed, and -1 if b does not start a frame.
 func frameSize(b []byte) int {
-	if len(b) > 0 && b[0] != start0 || len(b) > 1 && b[1] != start1 || len(b) > 2 && b[2] < linkFixed {
+	// Check as much of the two start bytes and the length as has arrived.
+	switch {
+	case len(b) > 0 && b[0] != start0,
+		len(b) > 1 && b[1] != start1,
+		len(b) > 2 && b[2] < linkFixed:
 		return -1
 	}
 	if len(b) < linkHead {
 		return 0
 	}
 	user := int(b[2]) - linkFixed
-	return linkHead + user + 2*((user+linkBlock-1)/linkBlock)
+	blocks := (user + linkBlock - 1) / linkBlock // each is followed by a two-byte checksum
+	return linkHead + user + 2*blocks
 }
 
 // hasValidHeaderCRC reports whether the checksum of a frame's header is correct.

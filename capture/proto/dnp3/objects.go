@@ -72,7 +72,7 @@ const (
 func parseObjects(b []byte, hasData bool) (list []Object, end outcome) {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && len(list) < objectsMax {
-		o := Object{r.U8(), r.U8()}
+		o := Object{Group: r.U8(), Variation: r.U8()}
 		qualifier := r.U8()
 		n, variable, known := readRange(&r, qualifier)
 		if r.Short() {

@@ -52,7 +52,9 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	// The master is taken to be the client, unless the server already has DNP3's port, 20000.
-	if fromClient := p.Data[3]&fromMaster != 0; fromClient != (p.Dir == flow.ToServer) && p.ServerPort != 20000 {
+	sentByMaster := p.Data[3]&fromMaster != 0
+	sentByClient := p.Dir == flow.ToServer
+	if sentByMaster != sentByClient && p.ServerPort != 20000 {
 		return proto.Reversed
 	}
 	return proto.Yes
@@ -99,7 +101,9 @@ func findFrameStart(b []byte) int {
 		}
 		i += n
 		// Accept a header with a valid checksum, or one that is incomplete but valid so far.
-		if rest := b[i:]; len(rest) < linkHead && frameSize(rest) == 0 || hasValidHeaderCRC(rest) {
+		rest := b[i:]
+		validSoFar := len(rest) < linkHead && frameSize(rest) == 0
+		if validSoFar || hasValidHeaderCRC(rest) {
 			return i
 		}
 	}
@@ -131,9 +135,10 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
 		return // the start of the fragment is missing
 	}
 	state.next = (transportHeader + 1) & transportSeq
+	segment := data[1:]
 	free := fragmentMax - len(state.fragment)
-	state.truncated = state.truncated || len(data)-1 > free
-	state.fragment = append(state.fragment, data[1:1+min(free, len(data)-1)]...)
+	state.truncated = state.truncated || len(segment) > free
+	state.fragment = append(state.fragment, segment[:min(free, len(segment))]...)
 	if transportHeader&transportFinal != 0 {
 		state.open = false
 		// The link header has the source address at byte 6, and the destination at byte 4.
@@ -211,10 +216,7 @@ func (p *Parser) assignFragment(c *proto.Context, dir flow.Direction, f *Fragmen
 	t.Side[dir] = *f
 	c.Begin(t)
 	switch {
-	// Functions 8, 10 and 12 are the freeze requests that take no response.
-	case dir == flow.ToClient || f.Function == funcConfirm || f.Function == funcDirectNoAck || f.Function == 8 ||
-		f.Function == 10 || f.Function == 12:
-		// no response is expected
+	case dir == flow.ToClient || !expectsResponse(f.Function):
 		t.OneSide = true
 		t.Only = dir
 	default:
@@ -226,6 +228,16 @@ func (p *Parser) assignFragment(c *proto.Context, dir flow.Direction, f *Fragmen
 		p.waiting = append(p.waiting, t)
 	}
 	return t
+}
+
+// expectsResponse reports whether an outstation answers a request with this function code.
+func expectsResponse(function uint8) bool {
+	const freezeNoAck, freezeClearNoAck, freezeAtTimeNoAck = 8, 10, 12
+	switch function {
+	case funcConfirm, funcDirectNoAck, freezeNoAck, freezeClearNoAck, freezeAtTimeNoAck:
+		return false
+	}
+	return true
 }
 
 // removeWaiting stops waiting for a response to t. A multi-fragment response repeats the sequence number with a

@@ -50,15 +50,19 @@ func (p *parser) checkRecord(r *Record, off int) {
 	fits := true
 	switch r.Type {
 	case TypeA, TypeAAAA:
-		if r.Class == classInternet && (r.Type == TypeA && size != 4 || r.Type == TypeAAAA && size != 16) {
+		addressBytes := 4
+		if r.Type == TypeAAAA {
+			addressBytes = 16
+		}
+		if r.Class == classInternet && size != addressBytes {
 			p.malformations |= malformedAddress
 		}
 	case TypeNS, TypeCNAME, TypePTR, TypeDNAME:
 		fits = p.nameFits(off, off+size)
 	case TypeMX:
-		fits = p.nameFits(off+2, off+size)
+		fits = p.nameFits(off+2, off+size) // after the preference
 	case TypeSRV:
-		fits = p.nameFits(off+6, off+size)
+		fits = p.nameFits(off+6, off+size) // after priority, weight and port
 	case TypeSOA:
 		// Two names are followed by five 32-bit numbers.
 		fits = p.nameFits(off, off+size) && p.nameFits(p.skipName(off), off+size-20)
@@ -66,7 +70,9 @@ func (p *parser) checkRecord(r *Record, off int) {
 		if size > signatureBytesMax {
 			p.malformations |= malformedSignature
 		}
-		fits = r.Type == typeKEY || r.Type == typeDNSKEY || p.checkUnreadName(off+signerAt, off+size)
+		if r.Type == typeSIG || r.Type == typeRRSIG {
+			fits = p.checkUnreadName(off+signerAt, off+size)
+		}
 	case typeNSEC:
 		fits = p.checkUnreadName(off, off+size)
 	case typeNSEC3:
@@ -102,7 +108,11 @@ func (p *parser) nameFits(off, end int) bool {
 			return true
 		// The two high bits mark a compression pointer with a 14-bit offset.
 		case c&0xc0 == 0xc0:
-			return off+2 <= end && c&0x3f<<8|int(p.msg[off+1]) < len(p.msg)
+			if off+2 > end {
+				return false
+			}
+			target := (c&0x3f)<<8 | int(p.msg[off+1])
+			return target < len(p.msg)
 		case c&0xc0 != 0:
 			return false
 		default:
@@ -118,7 +128,9 @@ func (p *parser) checkUnreadName(off, end int) bool {
 	if !p.nameFits(off, end) {
 		return false
 	}
-	for length, jumps := -1, 0; off+1 < len(p.msg) && p.msg[off] != 0; {
+	length := -1 // of the dotted text; each label adds a dot, except the first
+	jumps := 0
+	for off+1 < len(p.msg) && p.msg[off] != 0 {
 		c := int(p.msg[off])
 		if c&0xc0 == 0xc0 {
 			off = c&0x3f<<8 | int(p.msg[off+1])
@@ -127,7 +139,11 @@ func (p *parser) checkUnreadName(off, end int) bool {
 				p.malformations |= malformedPointer
 				break
 			}
-		} else if off, length = off+1+c, length+1+c; length > nameTextMax {
+			continue
+		}
+		off += 1 + c
+		length += 1 + c
+		if length > nameTextMax {
 			p.malformations |= malformedName
 			break
 		}
@@ -144,10 +160,12 @@ func (p *parser) malformationsOf(m *Message) malformations {
 		p.malformations |= malformedName
 	}
 	// A readable TKEY query that carries records, other than a lone OPT record, must have a TKEY record among them.
-	if !m.Response && p.sectionAnomaly == "" && len(m.Questions) > 0 && m.Questions[0].Type == typeTKEY &&
-		len(m.Answers)+len(m.Additionals) > 0 &&
-		!hasType(m.Answers, typeTKEY) && !hasType(m.Additionals, typeTKEY) && !hasOnlyOPT(m) {
-		p.malformations |= malformedTKEY
+	isTKEYQuery := !m.Response && len(m.Questions) > 0 && m.Questions[0].Type == typeTKEY
+	if isTKEYQuery && p.sectionAnomaly == "" {
+		carriesRecords := len(m.Answers)+len(m.Additionals) > 0 && !hasOnlyOPT(m)
+		if carriesRecords && !hasType(m.Answers, typeTKEY) && !hasType(m.Additionals, typeTKEY) {
+			p.malformations |= malformedTKEY
+		}
 	}
 	return p.malformations
 }

@@ -16,7 +16,11 @@ const (
 	questionsMax  = 64
 	textBytesMax  = 4096      // size of the text form of record data
 	arenaBytesMax = 256 << 10 // names and texts stored per message
-	classInternet = 1
+
+	minQuestionBytes = 5  // the root name, type and class
+	recordFixedBytes = 10 // type, class, TTL and data length, which follow the name
+	minRecordBytes   = 1 + recordFixedBytes
+	classInternet    = 1
 )
 
 // Record types that the parser decodes or names.
@@ -116,7 +120,7 @@ func (p *parser) anomalies(m *Message) []string {
 func (p *parser) questions(m *Message, n int) (int, error) {
 	off := headerBytes
 	if n > 0 {
-		m.Questions = make([]Question, 0, min(n, questionsMax, len(p.msg)/5+1))
+		m.Questions = make([]Question, 0, min(n, questionsMax, len(p.msg)/minQuestionBytes+1))
 	}
 	for i := range n {
 		name, next, ok := p.name(off)
@@ -135,11 +139,11 @@ func (p *parser) questions(m *Message, n int) (int, error) {
 
 func (p *parser) records(to *[]Record, off, n int) (int, error) {
 	if n > 0 && *to == nil {
-		*to = make([]Record, 0, min(n, recordsMax, (len(p.msg)-off)/11+1))
+		*to = make([]Record, 0, min(n, recordsMax, (len(p.msg)-off)/minRecordBytes+1))
 	}
 	for range n {
 		name, next, ok := p.name(off)
-		if !ok || next+10 > len(p.msg) {
+		if !ok || next+recordFixedBytes > len(p.msg) {
 			return off, ErrShort
 		}
 		r := Record{
@@ -147,7 +151,7 @@ func (p *parser) records(to *[]Record, off, n int) (int, error) {
 			TTL: binary.BigEndian.Uint32(p.msg[next+4:]),
 		}
 		size := int(binary.BigEndian.Uint16(p.msg[next+8:]))
-		next += 10
+		next += recordFixedBytes
 		if next+size > len(p.msg) {
 			return off, ErrShort
 		}
@@ -167,7 +171,7 @@ func (p *parser) records(to *[]Record, off, n int) (int, error) {
 // set is invalid.
 func (p *parser) name(off int) ([]byte, int, bool) {
 	start := len(p.arena)
-	end := -1
+	end := -1 // set at the first pointer or at the final zero byte
 	jumps := 0
 	for {
 		if off >= len(p.msg) {
@@ -319,8 +323,7 @@ func isPlausible(b []byte, strict bool) bool {
 	if !strict && questions == 1 && declared == 1 {
 		declared = 0
 	}
-	// A question takes at least 5 bytes, and a record at least 11.
-	if 5*questions+11*declared > len(b)-headerBytes {
+	if minQuestionBytes*questions+minRecordBytes*declared > len(b)-headerBytes {
 		return false
 	}
 	p := parser{msg: b}
@@ -333,11 +336,20 @@ func isPlausible(b []byte, strict bool) bool {
 		return questions+answers+authorities+additionals > 0
 	}
 	// Require one question, a clear Z bit and an opcode up to UPDATE. A query must have no answers and no error code.
-	if questions != 1 || flags&0x0040 != 0 || flags>>11&15 > 5 || flags&0x8000 == 0 && (answers > 0 || flags&15 != 0) {
+	const opcodeUpdate, classAny = 5, 255
+	isQuery := flags&0x8000 == 0
+	opcode := (flags >> 11) & 15
+	hasZBit := flags&0x0040 != 0
+	rcode := flags & 15
+	if questions != 1 || hasZBit || opcode > opcodeUpdate {
+		return false
+	}
+	if isQuery && (answers > 0 || rcode != 0) {
 		return false
 	}
 	q := m.Questions[0]
-	if q.Class != classInternet && q.Class != 255 || q.Type == 0 || !printable(q.Name) {
+	usualClass := q.Class == classInternet || q.Class == classAny
+	if !usualClass || q.Type == 0 || !printable(q.Name) {
 		return false
 	}
 	var list []Record

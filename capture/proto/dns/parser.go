@@ -45,7 +45,10 @@ func recogniseTCP(p *proto.Probe) proto.Match {
 		return proto.Maybe
 	}
 	// The message is incomplete, so check only its header: at most one question, and an opcode up to UPDATE.
-	if qd := binary.BigEndian.Uint16(b[4:]); qd <= 1 && binary.BigEndian.Uint16(b[2:])>>11&15 <= 5 {
+	const opcodeUpdate = 5
+	questions := binary.BigEndian.Uint16(b[4:])
+	opcode := (binary.BigEndian.Uint16(b[2:]) >> 11) & 15
+	if questions <= 1 && opcode <= opcodeUpdate {
 		return proto.Yes
 	}
 	return proto.No
@@ -53,7 +56,7 @@ func recogniseTCP(p *proto.Probe) proto.Match {
 
 // RecogniseMDNS is the proto.Recogniser of multicast DNS.
 func RecogniseMDNS(p *proto.Probe) proto.Match {
-	if p.Datagram && p.Port(5353) && isPlausible(p.Data, false) {
+	if p.Datagram && p.Port(5353) && isPlausible(p.Data, false /* strict */) {
 		return proto.Yes
 	}
 	return proto.No
@@ -86,7 +89,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	for len(b)-done >= 2 {
 		n := int(binary.BigEndian.Uint16(b[done:]))
 		if p.lost[dir] { // after a gap, skip until the data looks like a message
-			if n < headerBytes || len(b)-done-2 < n || !isPlausible(b[done+2:done+2+n], true) {
+			if n < headerBytes || len(b)-done-2 < n || !isPlausible(b[done+2:done+2+n], true /* strict */) {
 				return len(b), proto.Continue
 			}
 			p.lost[dir] = false
@@ -126,9 +129,12 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *T
 	for _, a := range anomalies {
 		t.Anomaly(a)
 	}
-	for i := 0; t.malformations>>i != 0 && !p.mdns; i++ { // harmless devices often send sloppy multicast DNS
-		if t.malformations>>i&1 != 0 {
-			t.Anomaly(malformationNames[i])
+	// Raise an anomaly for each malformation, except in multicast DNS, which harmless devices often send sloppily.
+	if t.malformations != 0 && !p.mdns {
+		for i, name := range malformationNames {
+			if t.malformations&(1<<i) != 0 {
+				t.Anomaly(name)
+			}
 		}
 	}
 	// If the first query of a flow was not captured, its client and server are swapped.

@@ -172,8 +172,11 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.Yes
 	}
 	// On other ports, accept only a register session request with session 0, status 0 and protocol version 1.
-	if le.Uint16(b) == CommandRegisterSession && n == 4 && len(b) == headerBytes+4 && le.Uint32(b[4:]) == 0 &&
-		le.Uint32(b[8:]) == 0 && le.Uint32(b[24:]) == 1 {
+	if le.Uint16(b) != CommandRegisterSession || n != 4 || len(b) != headerBytes+n {
+		return proto.No
+	}
+	session, status, version := le.Uint32(b[4:]), le.Uint32(b[8:]), le.Uint32(b[headerBytes:])
+	if session == 0 && status == 0 && version == 1 {
 		return proto.Yes
 	}
 	return proto.No

@@ -19,6 +19,14 @@ const (
 	codeDigits    = 3
 )
 
+// Reply codes that affect parsing.
+const (
+	replyFinalMin        = 200 // lower codes are preliminary
+	replyPassive         = 227 // to PASV
+	replyExtendedPassive = 229 // to EPSV
+	replyAuthAccepted    = 234 // to AUTH
+)
+
 // Parser reads one control connection. It implements proto.Parser.
 type Parser struct {
 	lines         [2]line.Cutter
@@ -83,9 +91,15 @@ func (p *Parser) parseCommand(c *proto.Context, l line.Line) {
 			t.Anomaly("too_many_transactions")
 		}
 		p.waiting[0].finish()
-		p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
+		p.dropOldestWaiting()
 	}
 	p.waiting = append(p.waiting, t)
+}
+
+// dropOldestWaiting removes the first waiting command. It moves the others down, so that the storage is reused.
+func (p *Parser) dropOldestWaiting() {
+	n := copy(p.waiting, p.waiting[1:])
+	p.waiting = p.waiting[:n]
 }
 
 // commandName normalizes a command for comparison.
@@ -247,7 +261,11 @@ func (p *Parser) parseReply(c *proto.Context, l line.Line) proto.Verdict {
 
 // parseReplyCode returns a line's code, or nil if it has none, and whether the line ends a reply.
 func parseReplyCode(b []byte) (code []byte, last bool) {
-	if len(b) < codeDigits || len(b) > codeDigits && b[codeDigits] != ' ' && b[codeDigits] != '-' {
+	if len(b) < codeDigits {
+		return nil, false
+	}
+	// The code is followed by a space on the last line of a reply, and by a hyphen on the others.
+	if len(b) > codeDigits && b[codeDigits] != ' ' && b[codeDigits] != '-' {
 		return nil, false
 	}
 	for _, d := range b[:codeDigits] {
@@ -261,16 +279,15 @@ func parseReplyCode(b []byte) (code []byte, last bool) {
 // handleLastReplyLine processes the last line of a reply, and completes the transaction unless the reply is
 // preliminary.
 func (p *Parser) handleLastReplyLine(c *proto.Context, t *Transaction, code int, text []byte) proto.Verdict {
-	if code > 0 && code < 200 {
+	if code > 0 && code < replyFinalMin {
 		return proto.Continue // preliminary: another one follows
 	}
 	switch {
-	// 227 is the reply to PASV, and 229 the reply to EPSV.
-	case code == 227 && t.Mode == Passive:
+	case code == replyPassive && t.Mode == Passive:
 		if at, ok := parseHostPort(text[codeDigits:]); ok {
 			p.expectPassiveFlow(c, t, at.Port())
 		}
-	case code == 229 && t.Mode == Passive:
+	case code == replyExtendedPassive && t.Mode == Passive:
 		if _, inner, found := bytes.Cut(text, []byte{'('}); found {
 			inner, _, _ = bytes.Cut(inner, []byte{')'})
 			if at, ok := parseExtendedAddress(inner, c.Flow.Server.Addr()); ok {
@@ -278,9 +295,9 @@ func (p *Parser) handleLastReplyLine(c *proto.Context, t *Transaction, code int,
 			}
 		}
 	}
-	p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
+	p.dropOldestWaiting()
 	t.finish()
-	if code == 234 && commandName(t.Command) == "AUTH" { // TLS starts (RFC 4217 section 4)
+	if code == replyAuthAccepted && commandName(t.Command) == "AUTH" { // TLS starts (RFC 4217 section 4)
 		for _, w := range p.waiting {
 			w.finish()
 		}

@@ -31,7 +31,7 @@ func bestFit(r rune) (c byte, ok bool) {
 	switch {
 	case r < 0x100:
 		return byte(r), true
-	case r >= 0xff01 && r <= 0xff5e:
+	case r >= 0xff01 && r <= 0xff5e: // the full-width forms of '!' to '~'
 		return byte(r - 0xff00 + 0x20), true
 	}
 	c, ok = bestFits[r]
@@ -44,8 +44,10 @@ func bestFit(r rune) (c byte, ok bool) {
 // decodeRuneLenient decodes UTF-8 as lenient servers do, accepting overlong forms. For invalid input it returns
 // utf8.RuneError and the number of bytes to skip.
 func decodeRuneLenient(b []byte) (r rune, size int) {
+	// The first byte gives the number of continuation bytes, and the high bits of the character.
 	more := 0
-	switch c := b[0]; {
+	c := b[0]
+	switch {
 	case c < utf8.RuneSelf:
 		return rune(c), 1
 	case c >= 0xc0 && c < 0xe0:
@@ -61,12 +63,13 @@ func decodeRuneLenient(b []byte) (r rune, size int) {
 		return utf8.RuneError, 1
 	}
 	for size = 1; size <= more; size++ {
-		if size == len(b) || b[size]&0xc0 != 0x80 {
+		if size == len(b) || b[size]&0xc0 != 0x80 { // a continuation byte has the form 10xxxxxx
 			return utf8.RuneError, size
 		}
 		r = r<<6 | rune(b[size]&0x3f)
 	}
-	if r >= 0xd800 && r < 0xe000 || r > utf8.MaxRune {
+	isSurrogate := r >= 0xd800 && r < 0xe000
+	if isSurrogate || r > utf8.MaxRune {
 		return utf8.RuneError, 1 // not a valid character, so treat its bytes individually
 	}
 	return r, size

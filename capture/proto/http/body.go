@@ -39,7 +39,8 @@ type workerState struct {
 func (bo *body) start(t *Transaction, dir flow.Direction, shared *workerState) {
 	m := t.Side(dir)
 	*bo = body{tx: t, dir: dir, stored: &m.Body, shared: shared}
-	for rest := m.Get("content-encoding"); len(rest) > 0; {
+	rest := m.Get("content-encoding")
+	for len(rest) > 0 {
 		var word []byte
 		word, rest, _ = bytes.Cut(rest, []byte{','})
 		kind, known := coding.Parse(word)
@@ -58,9 +59,9 @@ func (bo *body) start(t *Transaction, dir flow.Direction, shared *workerState) {
 			bo.release()
 			return
 		}
-		bo.decoders[bo.numDecoders], bo.sinks[bo.numDecoders] = coding.New(kind, shared.limits.DecodedBytesMax,
-			&shared.pool),
-			bo.sinkForLayer(bo.numDecoders)
+		layer := bo.numDecoders
+		bo.decoders[layer] = coding.New(kind, shared.limits.DecodedBytesMax, &shared.pool)
+		bo.sinks[layer] = bo.sinkForLayer(layer)
 		bo.numDecoders++
 	}
 	if dir == flow.ToServer {

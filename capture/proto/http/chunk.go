@@ -13,7 +13,12 @@ import (
 func (p *Parser) chunkSize(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	h := &p.sides[dir]
 	blank := 0
-	for blank < len(b) && (b[blank] == ' ' || b[blank] >= '\t' && b[blank] <= '\r') {
+	for blank < len(b) {
+		ch := b[blank]
+		isControlSpace := ch >= '\t' && ch <= '\r'
+		if ch != ' ' && !isControlSpace {
+			break
+		}
 		blank++
 	}
 	if blank == len(b) {

@@ -25,7 +25,9 @@ func (t *Transaction) carriesFile(dir flow.Direction) bool {
 // openFile begins the file of a body.
 func (t *Transaction) openFile(c *proto.Context, dir flow.Direction) *file.File {
 	f := c.NewFile(dir, t.bodyName(dir))
-	if dir == flow.ToClient && t.Response.Status == 206 || dir == flow.ToServer {
+	// Content-Range applies to any request, but to a response only with the status 206 (Partial Content).
+	const statusPartialContent = 206
+	if dir == flow.ToServer || t.Response.Status == statusPartialContent {
 		if v := t.Side(dir).Get("content-range"); v != nil {
 			first, total, ok := ContentRange(v)
 			if !ok {

@@ -133,13 +133,16 @@ func (f *form) step(b []byte) int {
 
 // findBoundary looks for a boundary at the beginning of a line.
 func (f *form) findBoundary(b []byte) int {
-	for at := 0; ; {
+	at := 0
+	for {
 		i := bytes.Index(b[at:], f.boundary)
 		if i < 0 {
 			return -1
 		}
 		i += at
-		if i == 0 && !f.begun || i > 0 && b[i-1] == '\n' {
+		startsPart := i == 0 && !f.begun
+		followsLineEnd := i > 0 && b[i-1] == '\n'
+		if startsPart || followsLineEnd {
 			return i
 		}
 		at = i + 1

@@ -15,7 +15,9 @@ func headersEnd(b []byte, from int) int {
 	if hasPrefix(b, "\n") {
 		return 1
 	}
-	for i := max(0, from-3); ; {
+	// Back up by three bytes, because the earlier search may have ended inside the closing "\r\n\r\n".
+	i := max(0, from-3)
+	for {
 		j := bytes.IndexByte(b[i:], '\n')
 		if j < 0 {
 			return -1
@@ -32,7 +34,7 @@ func headersEnd(b []byte, from int) int {
 }
 
 // isSpace reports whether c is white space around names and values. That includes NUL, as it does for servers.
-func isSpace(c byte) bool { return c == ' ' || c >= '\t' && c <= '\r' || c == 0 }
+func isSpace(c byte) bool { return c == ' ' || (c >= '\t' && c <= '\r') || c == 0 }
 
 // trim takes white space off both ends. The result is never nil, also when nothing is left.
 func trim(b []byte) []byte {
@@ -66,7 +68,8 @@ func (t *Transaction) addTrailers(dir flow.Direction, block []byte, l *Limits) {
 // has trailers.
 func (t *Transaction) SetTrailers(dir flow.Direction, fields []Header) {
 	if m := t.Side(dir); len(fields) > 0 && m.Trailers == nil {
-		m.Trailers, t.Revised[dir] = fields, true
+		m.Trailers = fields
+		t.Revised[dir] = true // the header buffers change, so rules must inspect them again
 		m.Headers = append(m.Headers, m.Trailers...)
 		t.buildViews(dir, m)
 	}
@@ -254,7 +257,7 @@ func contentLength(b []byte) (int64, bool) {
 	n, digits := int64(0), 0
 	for ; i < len(b) && b[i] >= '0' && b[i] <= '9'; i++ {
 		digits++
-		if digits > 18 {
+		if digits > 18 { // could overflow an int64
 			return -1, false
 		}
 		n = n*10 + int64(b[i]-'0')

@@ -163,8 +163,11 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 	if i < 0 {
 		side.scanned = len(b)
 		// Wait for the rest of the line, unless it is too long or is server data that cannot be a status line.
-		if len(b) <= p.limits.HeaderBytesMax && (side.stage == atLost || dir == flow.ToServer || startsResponse(b)) {
-			return 0, proto.Continue
+		if len(b) <= p.limits.HeaderBytesMax {
+			mayBeStartLine := side.stage == atLost || dir == flow.ToServer || startsResponse(b)
+			if mayBeStartLine {
+				return 0, proto.Continue
+			}
 		}
 		if side.stage == atLost || dir == flow.ToClient {
 			side.scanned = 0
@@ -178,8 +181,13 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 	line := bytes.TrimRight(b[:n-1], "\r")
 	if side.stage == atLost {
 		// After a gap, skip lines until one looks like a start line.
-		if dir == flow.ToServer && (side.midLine || requestLike(line) == proto.No) ||
-			dir == flow.ToClient && responseLike(line) != proto.Yes {
+		var isStartLine bool
+		if dir == flow.ToServer {
+			isStartLine = !side.midLine && requestLike(line) != proto.No
+		} else {
+			isStartLine = responseLike(line) == proto.Yes
+		}
+		if !isStartLine {
 			side.midLine = false
 			return n, proto.Continue
 		}
@@ -188,7 +196,10 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 		return n, p.parseRequestLine(c, bytes.Clone(line))
 	}
 	if !startsResponse(line) {
-		if len(line) <= 2 || n < len(b) && b[n] == 'H' { // clients skip one stray line before the response
+		// Clients skip a stray line before the response. Skip it if it is very short, or if the next line begins with
+		// the H of "HTTP".
+		responseFollows := n < len(b) && b[n] == 'H'
+		if len(line) <= 2 || responseFollows {
 			return n, proto.Continue
 		}
 		return len(b), p.handleNonResponse(c, dir, b)
@@ -396,7 +407,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 	switch {
 	case side.stage == atClose:
 		side.body.gap(n)
-	case side.stage == atLength && n < side.left, side.stage == atData && n < side.left:
+	case (side.stage == atLength || side.stage == atData) && n < side.left:
 		side.left -= n
 		side.body.gap(n)
 	case side.stage == atLength && n == side.left:
@@ -424,7 +435,9 @@ func (p *Parser) abandon(c *proto.Context, dir flow.Direction, rest []byte) {
 		side.body.write(c, rest) // an unterminated size line: the body is not really chunked
 	}
 	side.truncated = side.stage != atClose && side.stage != atHeadlessBody
-	t.Side(dir).Body.Truncated = t.Side(dir).Body.Truncated || side.truncated && side.stage != atHeaders
+	if side.truncated && side.stage != atHeaders {
+		t.Side(dir).Body.Truncated = true
+	}
 	p.complete(c, dir)
 }
 

@@ -55,7 +55,10 @@ func responseLike(b []byte) proto.Match {
 		}
 		return proto.No
 	}
-	if string(b[:len(start)]) != start || b[len(start)] != '0' && b[len(start)] != '1' {
+	if string(b[:len(start)]) != start {
+		return proto.No
+	}
+	if major := b[len(start)]; major != '0' && major != '1' {
 		return proto.No
 	}
 	return proto.Yes
@@ -88,7 +91,8 @@ func requestLike(b []byte) proto.Match {
 func matchHTTPRequestLine(b []byte) proto.Match {
 	line, _, complete := bytes.Cut(b, []byte{'\n'})
 	if !complete {
-		if len(b) > 64 {
+		const maxUndecidedBytes = 64 // a longer line is taken for HTTP without waiting for its end
+		if len(b) > maxUndecidedBytes {
 			return proto.Yes
 		}
 		return proto.Maybe

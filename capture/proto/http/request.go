@@ -69,14 +69,20 @@ func (t *Transaction) splitTarget(rest []byte) {
 		// "GET /a b HTTP/1.1": the last word is the protocol, the spaces belong to the target.
 		if j := bytes.LastIndexByte(proto, ' '); j >= 0 && hasPrefix(proto[j+1:], "HTTP/") {
 			r.Protocol = proto[j+1:]
-			r.RawURI = bytes.TrimRight(rest[:len(rest)-len(bytes.TrimLeft(rest[i:], " \t"))+j], " ")
+			// j counts from the second word of rest, so find where that word begins.
+			secondWordAt := len(rest) - len(bytes.TrimLeft(rest[i:], " \t"))
+			r.RawURI = bytes.TrimRight(rest[:secondWordAt+j], " ")
 		}
 	}
 }
 
+// validProtocol reports whether b has the form "HTTP/1.1", with any two digits.
 func validProtocol(b []byte) bool {
-	return len(b) == 8 && hasPrefix(b, "HTTP/") && b[5] >= '0' && b[5] <= '9' && b[6] == '.' && b[7] >= '0' &&
-		b[7] <= '9'
+	if len(b) != len("HTTP/1.1") || !hasPrefix(b, "HTTP/") {
+		return false
+	}
+	major, dot, minor := b[5], b[6], b[7]
+	return major >= '0' && major <= '9' && dot == '.' && minor >= '0' && minor <= '9'
 }
 
 // normaliseTarget sets the normalised URI, and the host if the target names one.

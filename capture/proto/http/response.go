@@ -48,22 +48,29 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 	t := h.tx
 	r := &t.Response
 	t.parseFraming(flow.ToClient, &r.Message)
+	const (
+		statusContinue           = 100
+		statusSwitchingProtocols = 101
+		statusNoContent          = 204
+		statusNotModified        = 304
+	)
 	method := t.Request.Method
+	isInformational := r.Status/100 == 1
 	switch {
-	case r.Status/100 == 1 && (r.Chunked || r.ContentLength > 0):
+	case isInformational && (r.Chunked || r.ContentLength > 0):
 		// A 1xx response that declares a body is neither interim nor a protocol switch. It is parsed below like any
 		// other.
-	case r.Status/100 == 1 && r.Status != 101 && t.RequestSeen:
+	case isInformational && r.Status != statusSwitchingProtocols && t.RequestSeen:
 		// Interim (RFC 9110 15.2): the final response comes under the same request.
 		t.advance(flow.ToClient, InHeaders)
-		if r.Status == 100 && t.continued {
+		if r.Status == statusContinue && t.continued {
 			t.Anomaly("100_continue_already_seen")
 		}
 		t.continued = true
 		h.stage = atStart
 		h.tx = nil
 		return proto.Continue
-	case r.Status == 101:
+	case r.Status == statusSwitchingProtocols:
 		p.tunnel = t.RequestSeen && len(p.waiting) > 0
 		t.advance(flow.ToClient, InBody)
 		return p.complete(c, flow.ToClient)
@@ -71,7 +78,7 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 		p.tunnel = true
 		t.advance(flow.ToClient, InBody)
 		return p.complete(c, flow.ToClient)
-	case r.Status/100 == 1, r.Status == 204, r.Status == 304, bytes.Equal(method, []byte("HEAD")):
+	case isInformational, r.Status == statusNoContent, r.Status == statusNotModified, string(method) == "HEAD":
 		t.advance(flow.ToClient, InBody)
 		h.stage = atTrailing // ignore the declared length, but parse a body if one arrives anyway
 		return proto.Continue
@@ -80,7 +87,9 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 	if r.Chunked && hasPrefix(r.Protocol, "HTTP/1.0") {
 		t.Anomaly("response_chunked_old_proto")
 	}
-	if ct := r.Get("content-type"); len(ct) >= 20 && equalFold(ct[:20], "multipart/byteranges") {
+	const byteRanges = "multipart/byteranges"
+	contentType := r.Get("content-type")
+	if len(contentType) >= len(byteRanges) && equalFold(contentType[:len(byteRanges)], byteRanges) {
 		t.Anomaly("response_multipart_byteranges")
 	}
 	t.advance(flow.ToClient, InBody)

@@ -24,11 +24,22 @@ func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (i
 	if !complete {
 		n = len(b)
 	}
-	if dir == flow.ToClient && startsResponse(b) && (h.stage == atTrailing || responseLike(b) == proto.Yes) ||
-		dir == flow.ToServer && startsRequest(b[:n], complete) {
+	var startsMessage bool
+	if dir == flow.ToServer {
+		startsMessage = startsRequest(b[:n], complete)
+	} else if startsResponse(b) {
+		// The lenient check is enough directly after a message. Inside a body without a header, the strict one must
+		// pass too.
+		startsMessage = h.stage == atTrailing || responseLike(b) == proto.Yes
+	}
+	if startsMessage {
 		return 0, p.complete(c, dir)
 	}
-	h.tx.Anomaly([2]string{flow.ToServer: "request_body_unexpected", flow.ToClient: "response_body_unexpected"}[dir])
+	if dir == flow.ToServer {
+		h.tx.Anomaly("request_body_unexpected")
+	} else {
+		h.tx.Anomaly("response_body_unexpected")
+	}
 	if h.body.stored == nil {
 		p.startBody(h.tx, h, dir)
 	}
@@ -60,7 +71,13 @@ func startsRequest(line []byte, complete bool) bool {
 			return false
 		}
 	}
-	return len(word) > 0 && (!complete || more && bytes.Contains(rest, []byte(" HTTP/")))
+	if len(word) == 0 {
+		return false
+	}
+	if !complete {
+		return true
+	}
+	return more && bytes.Contains(rest, []byte(" HTTP/"))
 }
 
 // isBodySkipped reports whether the client, whose request was rejected before it sent the body, continues with its next
@@ -75,6 +92,10 @@ func (p *Parser) isBodySkipped(b []byte) bool {
 // 9110 10.1.1).
 func (p *Parser) recordExpectRejection(t *Transaction) {
 	h := &p.sides[flow.ToServer]
-	h.expectRejected = t.Response.Status/100 == 4 && h.tx == t && h.stage == atLength &&
-		h.left == t.Request.ContentLength && equalFold(t.Request.Get("expect"), "100-continue")
+	if isClientError := t.Response.Status/100 == 4; !isClientError {
+		h.expectRejected = false
+		return
+	}
+	bodyNotBegun := h.tx == t && h.stage == atLength && h.left == t.Request.ContentLength
+	h.expectRejected = bodyNotBegun && equalFold(t.Request.Get("expect"), "100-continue")
 }

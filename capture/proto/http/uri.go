@@ -234,6 +234,8 @@ func validHost(b []byte) bool {
 			labelLen = 0
 			continue
 		case c >= '0' && c <= '9', c|0x20 >= 'a' && c|0x20 <= 'z', c == '-', c == '_', c >= 0xa0:
+			// Valid in a label: a digit, a letter in either case, a hyphen, an underscore, or a non-ASCII byte from
+			// 0xa0 up.
 		default:
 			return false
 		}

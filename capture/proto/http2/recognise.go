@@ -33,17 +33,22 @@ func Recognise(p *proto.Probe) proto.Match {
 	n := int(b[1])<<8 | int(b[2])
 	// A server begins with a SETTINGS frame on stream 0, without flags. Accept up to ten settings of 6 bytes, each with
 	// an ID from 1 to 8.
-	if b[3] == FrameSettings && b[4] == 0 && n%6 == 0 && n <= 60 && binary.BigEndian.Uint32(b[5:]) == 0 &&
-		len(b) >= frameHeaderBytes+n {
-		for s := b[frameHeaderBytes : frameHeaderBytes+n]; len(s) > 0; s = s[6:] {
-			if s[0] != 0 || s[1] == 0 || s[1] > 8 {
-				return proto.No
-			}
-		}
-		if n == 0 && len(b) > frameHeaderBytes && b[frameHeaderBytes] != 0 {
+	const settingBytes, maxSettings, maxSettingID = 6, 10, 8
+	kind, flags, streamID := b[3], b[4], binary.BigEndian.Uint32(b[5:])
+	if kind != FrameSettings || flags != 0 || streamID != 0 {
+		return proto.No
+	}
+	if n%settingBytes != 0 || n > maxSettings*settingBytes || len(b) < frameHeaderBytes+n {
+		return proto.No
+	}
+	for s := b[frameHeaderBytes : frameHeaderBytes+n]; len(s) > 0; s = s[settingBytes:] {
+		if id := binary.BigEndian.Uint16(s); id == 0 || id > maxSettingID {
 			return proto.No
 		}
-		return proto.Yes
 	}
-	return proto.No
+	// An empty frame proves little, so any frame that follows must also begin with a zero byte.
+	if n == 0 && len(b) > frameHeaderBytes && b[frameHeaderBytes] != 0 {
+		return proto.No
+	}
+	return proto.Yes
 }

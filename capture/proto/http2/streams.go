@@ -30,10 +30,12 @@ func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream
 	}
 	p.streams[id] = s
 	p.order = append(p.order, id)
+	clientOpensID := id%2 == 1
+	sentByClient := dir == flow.ToServer
 	if h := &p.half[dir]; id > h.highestStreamID {
 		h.highestStreamID = id
 		// The ID has the parity of the streams that this side opens. After a gap, it proves nothing.
-	} else if id&1 == 1 == (dir == flow.ToServer) && !h.lost {
+	} else if clientOpensID == sentByClient && !h.lost {
 		t.Anomaly("stream_id_reuse")
 	}
 	return s
@@ -63,8 +65,10 @@ func (p *Parser) Forget(tx proto.Transaction) bool {
 		return true // a DNS message
 	}
 	for dir := range p.half {
-		if h := &p.half[dir]; h.dataStream != nil && h.dataStream.tx == t ||
-			h.blockStream != nil && h.blockStream.tx == t {
+		h := &p.half[dir]
+		readingData := h.dataStream != nil && h.dataStream.tx == t
+		readingHeaders := h.blockStream != nil && h.blockStream.tx == t
+		if readingData || readingHeaders {
 			return false
 		}
 	}
@@ -115,8 +119,8 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 	h := &p.half[dir]
 	// Only a CONTINUATION of the same stream may follow an unfinished header block. A pushed block belongs to the
 	// promised stream, so its ID is not compared.
-	if h.blockOpen &&
-		(kind != FrameContinuation || h.blockStream == nil || id != h.blockStream.tx.Stream && !h.pushed) {
+	continuesBlock := kind == FrameContinuation && h.blockStream != nil && (h.pushed || id == h.blockStream.tx.Stream)
+	if h.blockOpen && !continuesBlock {
 		h.blockStream.tx.Anomaly("invalid_frame_header")
 		p.endBlock(c, dir)
 	}
@@ -224,7 +228,7 @@ func (p *Parser) handleConnectionFrame(c *proto.Context, dir flow.Direction, kin
 
 func (f *Frames) recordSettings(b []byte) {
 	for ; len(b) >= 6; b = b[6:] {
-		f.Settings = appendBounded(f.Settings, Setting{uint16(b[0])<<8 | uint16(b[1]), be32(b[2:])})
+		f.Settings = appendBounded(f.Settings, Setting{ID: uint16(b[0])<<8 | uint16(b[1]), Value: be32(b[2:])})
 	}
 }
 

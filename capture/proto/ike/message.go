@@ -116,9 +116,15 @@ func isPlausibleHeader(b []byte) bool {
 	next, exchange := b[16], b[18]
 	switch b[17] >> 4 {
 	case 1:
-		return next <= 33 && (exchange <= 6 || exchange >= 32 && exchange <= 34) || next >= 128 && exchange <= 6
+		isBasicExchange := exchange <= 6
+		if next >= 128 { // a payload type for private use
+			return isBasicExchange
+		}
+		isDomainExchange := exchange >= 32 && exchange <= 34 // such as quick mode
+		return next <= 33 && (isBasicExchange || isDomainExchange)
 	case 2:
-		return (next == 0 || next >= v2SA && next <= 60) && exchange >= 34 && exchange <= 44
+		validPayload := next == 0 || (next >= v2SA && next <= 60)
+		return validPayload && exchange >= 34 && exchange <= 44
 	}
 	return false
 }
@@ -143,7 +149,7 @@ func (m *Message) parse(b []byte) bool {
 	for next != 0 && len(m.Payloads) < payloadsMax {
 		kind := next
 		m.Payloads = append(m.Payloads, kind)
-		if kind == v2Encrypted && m.Major == 2 || kind == v2Fragment && m.Major == 2 {
+		if m.Major == 2 && (kind == v2Encrypted || kind == v2Fragment) {
 			m.Encrypted = true
 			return true
 		}
@@ -250,7 +256,7 @@ func (m *Message) parseTransform(b []byte) (list []Attribute, ok bool) {
 		r.Skip(1)
 		id := r.BE16()
 		if int(kind) < len(v2Names) && v2Names[kind] != "" {
-			list = append(list, Attribute{v2Names[kind], uint32(id)})
+			list = append(list, Attribute{Name: v2Names[kind], Value: uint32(id)})
 		}
 	} else {
 		r.Skip(4)
@@ -273,7 +279,7 @@ func (m *Message) parseTransform(b []byte) (list []Attribute, ok bool) {
 			name = ""
 		}
 		if name != "" {
-			list = append(list, Attribute{name, value})
+			list = append(list, Attribute{Name: name, Value: value})
 		}
 	}
 	return list, !r.Short()

@@ -85,8 +85,9 @@ func (t *Transaction) checkProposal(p Proposal) {
 		for _, a := range list {
 			t.checkTransform(a)
 			hasGroup = hasGroup || a.Name == "alg_dh"
-			hasIntegrity = hasIntegrity || a.Name == "alg_auth" && a.Value != 0 ||
-				a.Name == "alg_enc" && isAEAD(a.Value)
+			isIntegrityAlgorithm := a.Name == "alg_auth" && a.Value != 0
+			isAEADCipher := a.Name == "alg_enc" && isAEAD(a.Value)
+			hasIntegrity = hasIntegrity || isIntegrityAlgorithm || isAEADCipher
 		}
 	}
 	if !hasGroup {
@@ -99,14 +100,17 @@ func (t *Transaction) checkProposal(p Proposal) {
 
 // isAEAD reports whether a cipher needs no integrity algorithm: CCM, GCM and ChaCha20-Poly1305.
 func isAEAD(cipher uint32) bool {
-	return cipher >= 14 && cipher <= 16 || cipher >= 18 && cipher <= 20 || cipher >= 25 && cipher <= 31
+	isAESCCM := cipher >= 14 && cipher <= 16
+	isAESGCM := cipher >= 18 && cipher <= 20
+	isLaterAEAD := cipher >= 25 && cipher <= 31 // Camellia-CCM, ChaCha20-Poly1305 and the implicit-IV variants
+	return isAESCCM || isAESGCM || isLaterAEAD
 }
 
 // checkTransform raises an anomaly for a weak IKEv2 transform (IANA ikev2-parameters; RFC 8247).
 func (t *Transaction) checkTransform(a Attribute) {
 	switch a.Name {
 	case "alg_enc":
-		if a.Value >= 1 && a.Value <= 9 || a.Value == 11 { // 64-bit blocks, NULL
+		if (a.Value >= 1 && a.Value <= 9) || a.Value == 11 { // 64-bit blocks, NULL
 			t.Anomaly("weak_crypto_enc")
 		}
 	case "alg_prf":
@@ -114,7 +118,7 @@ func (t *Transaction) checkTransform(a Attribute) {
 			t.Anomaly("weak_crypto_prf")
 		}
 	case "alg_auth":
-		if a.Value >= 1 && a.Value <= 4 || a.Value == 6 || a.Value == 7 { // MD5, SHA-1 of 96 and 160 bits, DES, KPDK
+		if a.Value >= 1 && a.Value <= 7 && a.Value != 5 { // MD5, SHA-1 of 96 and 160 bits, DES, KPDK
 			t.Anomaly("weak_crypto_auth")
 		}
 	case "alg_dh":

@@ -169,12 +169,13 @@ func (p *Parser) parseRequest(b []byte) {
 	state.afterLiteral = n >= 0
 	if n > 0 {
 		state.literalLeft = n
+		markerLen := len(b) - len(before)
 		if string(t.Command) == "APPEND" {
 			state.mail = p.newMail(t, flow.ToServer)
-		} else if len(before) < len(b) && len(state.text) >= len(b)-len(before) && n <= shortLiteralMax {
+		} else if markerLen > 0 && len(state.text) >= markerLen && n <= shortLiteralMax {
 			// Replace the {n} marker with an opening quote. consumeLiteral adds the content and the closing quote, so
 			// the literal reads as a quoted string.
-			state.text = append(state.text[:len(state.text)-(len(b)-len(before))], '"')
+			state.text = append(state.text[:len(state.text)-markerLen], '"')
 		}
 	}
 	if !state.afterLiteral {
@@ -263,7 +264,8 @@ func (p *Parser) parseArguments(t *Transaction, b []byte) {
 func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 	plain, err := base64.StdEncoding.DecodeString(string(b[:min(len(b), lineBytesMax)]))
 	// Once the user is known, ignore the client's further responses, which may hold the password.
-	if err != nil || len(t.Requests) > 2 && len(t.User) > 0 {
+	userKnown := len(t.Requests) > 2 && len(t.User) > 0
+	if err != nil || userKnown {
 		return
 	}
 	var name []byte

@@ -3,6 +3,7 @@ package irc
 import (
 	"bytes"
 	"net/netip"
+	"slices"
 	"strconv"
 
 	"fengsui/capture/proto/line"
@@ -76,8 +77,13 @@ func (m *Message) Nick() []byte {
 
 // Channel returns the channel that a message refers to, or nil.
 func (m *Message) Channel() []byte {
+	// A channel's name begins with one of these characters. "+" counts only in JOIN.
+	prefixes := []byte{'#', '&', '!', '+'}
+	if m.Command != "JOIN" {
+		prefixes = prefixes[:len(prefixes)-1]
+	}
 	for _, p := range m.Params {
-		if len(p) > 1 && (p[0] == '#' || p[0] == '&' || p[0] == '+' && m.Command == "JOIN" || p[0] == '!') {
+		if len(p) > 1 && slices.Contains(prefixes, p[0]) {
 			p, _, _ = bytes.Cut(p, []byte{','})
 			return p[:min(len(p), nameBytesMax)]
 		}

@@ -33,7 +33,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		// The line is incomplete. It may be IRC if its first word is a registration command, or the beginning of one.
 		if len(b) < 512 && (len(args) > 0 || len(word) < 6) {
 			for _, w := range [...]string{"NICK", "USER", "PASS", "CAP"} {
-				if n := min(len(word), len(w)); command == w || command == w[:n] && n == len(word) {
+				if len(word) <= len(w) && command == w[:len(word)] {
 					return proto.Maybe
 				}
 			}
@@ -55,7 +55,8 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 	case "PASS": // the next line must be another registration command
 		next, _, _ := bytes.Cut(rest, []byte{'\n'})
-		switch word, _ := line.Word(bytes.TrimRight(next, "\r")); string(line.Fold(word, 8)) {
+		nextCommand, _ := line.Word(bytes.TrimRight(next, "\r"))
+		switch string(line.Fold(nextCommand, 8)) {
 		case "NICK", "CAP":
 			return proto.Yes
 		case "USER":

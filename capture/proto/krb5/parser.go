@@ -26,7 +26,10 @@ func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if !p.Datagram {
 		// Over TCP, a 4-byte length comes first. Reject one that is far above messageMax.
-		if len(b) > 0 && b[0] != 0 || len(b) > 1 && b[1] > messageMax>>16 {
+		if len(b) > 0 && b[0] != 0 {
+			return proto.No
+		}
+		if len(b) > 1 && b[1] > messageMax>>16 {
 			return proto.No
 		}
 		if len(b) < lengthPrefixBytes+1 {
@@ -45,7 +48,9 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	// A request to the client, or a reply to the server, means that the flow's sides are swapped.
-	if request := kind == ASRequest || kind == TGSRequest || kind == APRequest; request == (p.Dir == flow.ToClient) {
+	isRequest := kind == ASRequest || kind == TGSRequest || kind == APRequest
+	toClient := p.Dir == flow.ToClient
+	if isRequest == toClient {
 		return proto.Reversed
 	}
 	return proto.Yes
@@ -101,8 +106,11 @@ func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 	}
 	// Expect two tagged one-byte integers: the version 5, then the message type. Their tags are [1] and [2] in a KDC
 	// request, and [0] and [1] otherwise.
-	ok = v[0] == tag && v[1] == 3 && v[2] == 2 && v[3] == 1 && v[4] == 5 && v[5] == tag+1 && v[6] == 3 && v[7] == 2 &&
-		v[8] == 1 && v[9] == kind
+	const fieldLen, integerTag, integerLen, version = 3, 2, 1, 5
+	ok = [10]byte(v) == [10]byte{
+		tag, fieldLen, integerTag, integerLen, version,
+		tag + 1, fieldLen, integerTag, integerLen, kind,
+	}
 	return kind, ok, false
 }
 

@@ -12,7 +12,8 @@ func appendFilter(dst []byte, e *ber.Element, depth int) []byte {
 	dst = append(dst, '(')
 	switch e.ID {
 	case ber.Explicit(0), ber.Explicit(1), ber.Explicit(2): // and, or, not
-		dst = append(dst, "&|!"[e.ID&3])
+		const operatorByTag = "&|!"
+		dst = append(dst, operatorByTag[e.ID&3])
 		for r := e.Inside(); r.More() && len(dst) < filterMax; {
 			sub, err := r.Next()
 			if err != nil {

@@ -100,7 +100,8 @@ type budget struct {
 
 // clone returns a copy of b, truncated to the remaining budget, and charges its length.
 func (bu *budget) clone(b []byte) []byte {
-	b = b[:min(len(b), textMax, max(0, min(transactionBytesMax-bu.bytes, flowBytesMax-bu.flow.bytes)))]
+	remaining := max(0, min(transactionBytesMax-bu.bytes, flowBytesMax-bu.flow.bytes))
+	b = b[:min(len(b), textMax, remaining)]
 	bu.bytes += len(b)
 	bu.flow.bytes += len(b)
 	return append([]byte{}, b...)
@@ -225,7 +226,9 @@ func (re *Request) parseBind(r *ber.Reader, quota *budget) bool {
 	if !ok {
 		return false
 	}
-	re.Version, re.DN, re.HasDN = uint8(min(v, 255)), quota.clone(name), true
+	re.Version = uint8(min(v, 255))
+	re.DN = quota.clone(name)
+	re.HasDN = true
 	auth, err := r.Next()
 	if err != nil {
 		return false
@@ -234,7 +237,7 @@ func (re *Request) parseBind(r *ber.Reader, quota *budget) bool {
 	case ber.Context(0):
 		re.Simple = true
 		re.Password = len(auth.Body) > 0
-	case ber.Explicit(3):
+	case ber.Explicit(3): // SASL
 		in := auth.Inside()
 		m, ok := readOctetString(&in)
 		re.Mechanism = quota.clone(m)
@@ -254,7 +257,11 @@ func (re *Request) parseSearch(r *ber.Reader, quota *budget) bool {
 	if !ok1 || !ok2 || !ok3 || !ok4 || err != nil {
 		return false
 	}
-	re.Scope, re.Deref, re.SizeLimit, re.TimeLimit, re.TypesOnly = uint8(scope), uint8(deref), size, limit, types.Bool()
+	re.Scope = uint8(scope)
+	re.Deref = uint8(deref)
+	re.SizeLimit = size
+	re.TimeLimit = limit
+	re.TypesOnly = types.Bool()
 	filter, err := r.Next()
 	if err != nil {
 		return false
@@ -378,7 +385,7 @@ func (re *Response) parse(op *ber.Element, quota *budget) bool {
 			if err != nil {
 				break
 			}
-			if e.ID == ber.Context(10) {
+			if e.ID == ber.Context(10) { // responseName
 				re.Name = quota.clone(e.Body)
 			}
 		}

@@ -71,7 +71,9 @@ func parseHeader(b []byte) (op uint32, ok, needMore bool) {
 	primitive := operation.Tag == UnbindRequest || operation.Tag == DelRequest || operation.Tag == AbandonRequest
 	// The operation must have an application tag, be primitive or constructed as its type requires, and fit in the
 	// message.
-	if !known || operation.ID&0xc0 != 0x40 || operation.Constructed() == primitive || size < 0 || at+size > total {
+	isApplicationTag := operation.ID&0xc0 == 0x40
+	hasRequiredForm := operation.Constructed() != primitive
+	if !known || !isApplicationTag || !hasRequiredForm || size < 0 || at+size > total {
 		return 0, false, false
 	}
 	at += size
@@ -225,7 +227,8 @@ func (p *Parser) handleResponse(c *proto.Context, dir flow.Direction, id uint64,
 	}
 	verdict := proto.Continue
 	// Any response other than these three ends its transaction, as does any response without a request.
-	if r.Op != SearchEntry && r.Op != SearchReference && r.Op != Intermediate || t.Request == nil {
+	moreFollow := r.Op == SearchEntry || r.Op == SearchReference || r.Op == Intermediate
+	if !moreFollow || t.Request == nil {
 		t.done[dir] = true
 		p.releaseUsage(t)
 		if at >= 0 {

@@ -29,8 +29,9 @@ func parseSASLHeader(b []byte) (n int, ok, more bool) {
 	n = int(binary.BigEndian.Uint32(b))
 	t := b[saslLengthBytes:]
 	// Accept a Kerberos wrap token (05 04), an NTLM signature (version 1), or an older GSS-API token.
-	knownToken := t[0] == 5 && t[1] == 4 || t[0] == 1 && t[1] == 0 && t[2] == 0 && t[3] == 0 ||
-		t[0] == ber.Application(0)
+	isKerberos := t[0] == 5 && t[1] == 4
+	isNTLM := binary.LittleEndian.Uint32(t) == 1
+	knownToken := isKerberos || isNTLM || t[0] == ber.Application(0)
 	return n, knownToken && n > wrapBytes && n <= messageMax, false
 }
 

@@ -141,7 +141,9 @@ func decodeUULine(dst, b []byte) (out []byte, ok bool) {
 	// The first character gives the number of decoded bytes. Each further character holds six bits.
 	n := int(b[0]-' ') & 0x3f
 	b = b[1:]
-	if len(b) < (n*8+5)/6 || len(b) > n/3*4+8 { // some encoders omit trailing spaces; none adds more than one group
+	// Some encoders omit trailing spaces, and none adds more than one group of four characters.
+	minChars, maxChars := (n*8+5)/6, n/3*4+8
+	if len(b) < minChars || len(b) > maxChars {
 		return dst, false
 	}
 	at := len(dst)

@@ -189,8 +189,11 @@ func (r *Reader) finishHeader() {
 	default:
 		r.coding = plain
 	}
-	r.isText = mediaType == "" || len(mediaType) > 5 && mediaType[:5] == "text/"
-	if len(mediaType) > 10 && mediaType[:10] == "multipart/" && r.pushBoundary(contentType) {
+	hasMainType := func(prefix string) bool {
+		return len(mediaType) > len(prefix) && mediaType[:len(prefix)] == prefix
+	}
+	r.isText = mediaType == "" || hasMainType("text/")
+	if hasMainType("multipart/") && r.pushBoundary(contentType) {
 		r.state = inPreamble
 		return
 	}
@@ -202,8 +205,9 @@ func (r *Reader) finishHeader() {
 	isMail := mediaType == "message/rfc822" || mediaType == "message/global"
 	// A part is a file if it has a name, is marked as an attachment, or is base64 data other than text or a mail.
 	// Uuencoded files are opened by readUULine instead.
-	if (len(name) > 0 || mainValue(disposition) == "attachment" || r.coding == base64 && !r.isText && !isMail) &&
-		r.coding != uuencoded {
+	isBinaryData := r.coding == base64 && !r.isText && !isMail
+	isFile := len(name) > 0 || mainValue(disposition) == "attachment" || isBinaryData
+	if isFile && r.coding != uuencoded {
 		r.file = r.openFile(name)
 	}
 	if isMail && r.depth < depthMax {
@@ -327,7 +331,9 @@ func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
 	default:
 		// The file gets the previous line's ending and this line without its own, which is held back in case a
 		// delimiter follows. A nested mail or the link scanner gets this line with its ending.
-		out = append(append(append(out, r.eol...), b...), lineEnding...)
+		out = append(out, r.eol...)
+		out = append(out, b...)
+		out = append(out, lineEnding...)
 		r.eol = append(r.eol[:0], lineEnding...)
 		if startsLine {
 			r.readUULine(b)

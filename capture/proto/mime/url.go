@@ -47,11 +47,14 @@ func (m *Mail) extractURLs(b []byte) {
 		if i < 0 {
 			return
 		}
-		after := b[i+3:]
+		after := b[i+len("://"):]
 		known := false
 		for _, s := range schemes {
-			schemeLen := len(s) - 3
-			known = known || i >= schemeLen && bytes.EqualFold(b[i-schemeLen:i], []byte(s[:schemeLen]))
+			schemeLen := len(s) - len("://")
+			if i >= schemeLen && bytes.EqualFold(b[i-schemeLen:i], []byte(s[:schemeLen])) {
+				known = true
+				break
+			}
 		}
 		b = after
 		if !known {

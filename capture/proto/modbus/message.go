@@ -57,7 +57,7 @@ func CategoryOf(code uint8) Category {
 	switch {
 	case functions[code].name != "":
 		return Assigned
-	case code >= 65 && code <= 72 || code >= 100 && code <= 110:
+	case code >= 65 && code <= 72, code >= 100 && code <= 110:
 		return User
 	case code == 9 || code == 10 || code == 13 || code == 14 || code == 41 || code == 42 || code == 90 || code == 91 ||
 		code >= 125:
@@ -135,41 +135,41 @@ func (re *Request) parse(b []byte) string {
 	checkQuantity := func(r Range, highest uint16) { valid = valid && r.Quantity > 0 && r.Quantity <= highest }
 	switch re.Function {
 	case ReadCoils, ReadDiscretes, ReadHolding, ReadInput:
-		re.Read = Range{true, r.BE16(), r.BE16()}
+		re.Read = Range{Seen: true, Address: r.BE16(), Quantity: r.BE16()}
 		if re.Function <= ReadDiscretes {
 			checkQuantity(re.Read, coilsReadMax)
 		} else {
 			checkQuantity(re.Read, registersReadMax)
 		}
 	case WriteCoil:
-		re.Write = Range{true, r.BE16(), 1}
+		re.Write = Range{Seen: true, Address: r.BE16(), Quantity: 1}
 		value := r.BE16()
 		// A coil is switched on by 0xff00 and off by 0.
 		valid = value == 0 || value == 0xff00
 		re.Values = []uint16{value >> 15}
 	case WriteRegister:
-		re.Write = Range{true, r.BE16(), 1}
+		re.Write = Range{Seen: true, Address: r.BE16(), Quantity: 1}
 		re.Values = []uint16{r.BE16()}
 	case MaskWriteRegister:
-		re.Write = Range{true, r.BE16(), 1}
+		re.Write = Range{Seen: true, Address: r.BE16(), Quantity: 1}
 		// Skip the AND and OR masks.
 		r.Skip(4)
 	case WriteCoils, WriteRegisters:
-		re.Write = Range{true, r.BE16(), r.BE16()}
+		re.Write = Range{Seen: true, Address: r.BE16(), Quantity: r.BE16()}
 		valid = re.parseWriteValues(&r)
 	case ReadWriteRegisters:
-		re.Read = Range{true, r.BE16(), r.BE16()}
-		re.Write = Range{true, r.BE16(), r.BE16()}
+		re.Read = Range{Seen: true, Address: r.BE16(), Quantity: r.BE16()}
+		re.Write = Range{Seen: true, Address: r.BE16(), Quantity: r.BE16()}
 		checkQuantity(re.Read, registersReadMax)
 		checkQuantity(re.Write, registersBothMax)
 		valid = re.parseWriteValues(&r) && valid
 	case ReadFIFO:
 		// The request names only the address of the queue.
-		re.Read = Range{true, r.BE16(), 1}
+		re.Read = Range{Seen: true, Address: r.BE16(), Quantity: 1}
 	case Diagnostics:
 		re.Subfunction = r.BE16()
 		re.HasSub = true
-		r.Skip(2)
+		r.Skip(2) // the subfunction's data
 	case Encapsulated:
 		re.Subfunction = uint16(r.U8())
 		re.HasSub = true

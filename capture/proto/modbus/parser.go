@@ -13,6 +13,8 @@ const (
 	messageMax       = 260
 	waitingMax       = 512
 	lengthCountsFrom = 6 // the length field counts from here
+	unitOffset       = 6
+	wellKnownPort    = 502
 )
 
 // exchangeKey matches a response to its request.
@@ -61,27 +63,32 @@ func isMessageStart(dir flow.Direction, b []byte) bool {
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	// The protocol identifier (bytes 2 and 3) and the high byte of the length must be zero.
-	if len(b) > 2 && b[2] != 0 || len(b) > 3 && b[3] != 0 || len(b) > 4 && b[4] != 0 {
-		return proto.No
+	for i := 2; i <= 4 && i < len(b); i++ {
+		if b[i] != 0 {
+			return proto.No
+		}
 	}
 	n := messageSize(p.Dir, b)
 	switch {
-	// Wait for the rest of an incomplete message only on the Modbus port.
-	case n < 0 || !p.Port(502) && n > 0 && n > int64(len(b)):
+	case n < 0:
 		return proto.No
 	case n == 0 || n > int64(len(b)):
-		if p.Port(502) {
+		// Wait for the rest of an incomplete message only on the Modbus port.
+		if p.Port(wellKnownPort) {
 			return proto.Maybe
 		}
 		return proto.No
 	}
-	if p.Dir == flow.ToServer && b[headBytes]&exceptionBit != 0 || CategoryOf(b[headBytes]&^exceptionBit) != Assigned {
+	code := b[headBytes]
+	exceptionFromClient := p.Dir == flow.ToServer && code&exceptionBit != 0
+	if exceptionFromClient || CategoryOf(code&^exceptionBit) != Assigned {
 		return proto.No
 	}
 	// Any further messages must have valid headers too.
 	for rest := b[n:]; len(rest) > 0; {
 		m := messageSize(p.Dir, rest)
-		if m < 0 || m > 0 && binary.BigEndian.Uint16(rest[2:]) != 0 {
+		otherProtocolID := m > 0 && binary.BigEndian.Uint16(rest[2:]) != 0
+		if m < 0 || otherProtocolID {
 			return proto.No
 		}
 		if m == 0 || m > int64(len(rest)) {
@@ -91,7 +98,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	var request Request
 	request.Function = b[headBytes]
-	if !p.Port(502) && (p.Dir == flow.ToClient || request.parse(b[headBytes+1:n]) != "") {
+	if !p.Port(wellKnownPort) && (p.Dir == flow.ToClient || request.parse(b[headBytes+1:n]) != "") {
 		return proto.No // on other ports, require a fully valid request, because LDAP's long lengths look like a header
 	}
 	return proto.Yes
@@ -105,7 +112,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		done += f.Taken
 		if !ok {
 			c.Malformed++
-			t := p.begin(c, binary.BigEndian.Uint16(b[done:]), b[done+6])
+			t := p.begin(c, binary.BigEndian.Uint16(b[done:]), b[done+unitOffset])
 			t.Anomaly("invalid_length")
 			p.finishOneSided(t, dir)
 			return len(b), proto.Fail
@@ -122,7 +129,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 // parseMessage parses one complete message.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	number := binary.BigEndian.Uint16(b)
-	unit := b[6]
+	unit := b[unitOffset]
 	code := b[headBytes]
 	body := b[headBytes+1:]
 	if binary.BigEndian.Uint16(b[2:]) != 0 {

@@ -90,17 +90,17 @@ func (d *documentReader) next() (e element, ok bool) {
 		e.body = d.readEmbedded()
 	case bsonBinary:
 		n := int(int32(r.LE32()))
-		r.Skip(1)
+		r.Skip(1) // the subtype
 		e.body = r.Bytes(n)
 	case bsonRegex:
 		e.body = r.Text()
-		r.Text()
+		r.Text() // the options
 	case bsonPointer:
 		e.body = r.Bytes(int(int32(r.LE32())))
-		r.Skip(12)
+		r.Skip(12) // the object ID
 	case bsonCodeScope:
 		n := int(int32(r.LE32()))
-		e.body = r.Bytes(n - 4)
+		e.body = r.Bytes(n - 4) // the length counts its own four bytes
 	default:
 		return e, false
 	}

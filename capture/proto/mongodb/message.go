@@ -28,7 +28,17 @@ const (
 	flagMore           = 0x02            // OP_MSG: more messages follow, and this one gets no reply
 	flagChecksum       = 0x01
 	zlibID             = 2
+
+	// These limit the length of the texts that are kept, in bytes.
+	commandNameMax  = 64
+	mechanismMax    = 64
+	databaseNameMax = 128
+	nameMax         = 256 // of a collection, a namespace or a user
+	errorTextMax    = 512
 )
+
+// clip returns at most the first limit bytes of b as a string.
+func clip(b []byte, limit int) string { return string(b[:min(len(b), limit)]) }
 
 // header is the message header.
 type header struct {
@@ -38,7 +48,7 @@ type header struct {
 
 func parseHeader(b []byte) header {
 	le := binary.LittleEndian
-	return header{le.Uint32(b), le.Uint32(b[4:]), le.Uint32(b[8:]), le.Uint32(b[12:])}
+	return header{size: le.Uint32(b), id: le.Uint32(b[4:]), responseTo: le.Uint32(b[8:]), op: le.Uint32(b[12:])}
 }
 
 func (h header) isPlausible() bool {
@@ -57,8 +67,7 @@ func (h header) isPlausible() bool {
 func decompress(b []byte) (op uint32, body []byte, name string, ok bool) {
 	r := wire.NewReader(b)
 	op = r.LE32()
-	r.Skip(4)
-	// The four bytes skipped above are the uncompressed size.
+	r.Skip(4) // the uncompressed size
 	kind := r.U8()
 	switch kind {
 	case 0:
@@ -100,17 +109,18 @@ func (re *request) parseCommand(b []byte) bool {
 		}
 		switch {
 		case first:
-			re.name = e.name[:min(len(e.name), 64)]
+			re.name = e.name[:min(len(e.name), commandNameMax)]
 			if e.kind == bsonString {
-				re.collection = string(e.body[:min(len(e.body), 256)])
+				re.collection = clip(e.body, nameMax)
 			}
+			// A legacy query may wrap the command in this field.
 			if (e.name == "$query" || e.name == "query") && e.kind == bsonDocument {
 				return re.parseCommand(e.body)
 			}
 		case e.name == "collection" && e.kind == bsonString && re.name == "getMore":
-			re.collection = string(e.body[:min(len(e.body), 256)])
+			re.collection = clip(e.body, nameMax)
 		case e.name == "$db" && e.kind == bsonString:
-			re.database = string(e.body[:min(len(e.body), 128)])
+			re.database = clip(e.body, databaseNameMax)
 		case e.name == "speculativeAuthenticate" && e.kind == bsonDocument:
 			inner := request{}
 			inner.parseCommand(e.body)
@@ -126,9 +136,9 @@ func (re *request) parseCommand(b []byte) bool {
 func (re *request) parseCredential(e *element) {
 	switch {
 	case e.name == "mechanism" && e.kind == bsonString:
-		re.mechanism = string(e.body[:min(len(e.body), 64)])
+		re.mechanism = clip(e.body, mechanismMax)
 	case e.name == "user" && e.kind == bsonString && re.name == "authenticate":
-		re.user = string(e.body[:min(len(e.body), 256)])
+		re.user = clip(e.body, nameMax)
 	case e.name == "payload" && re.name == "saslStart":
 		re.user = saslUser(re.mechanism, e.body)
 	}
@@ -139,7 +149,7 @@ func saslUser(mechanism string, payload []byte) string {
 	if mechanism == "PLAIN" {
 		parts := bytes.SplitN(payload, []byte{0}, 3)
 		if len(parts) == 3 {
-			return string(parts[1][:min(len(parts[1]), 256)])
+			return clip(parts[1], nameMax)
 		}
 		return ""
 	}
@@ -149,7 +159,7 @@ func saslUser(mechanism string, payload []byte) string {
 	for _, part := range bytes.Split(payload, []byte{','}) {
 		if name, ok := bytes.CutPrefix(part, []byte("n=")); ok {
 			name = bytes.ReplaceAll(bytes.ReplaceAll(name, []byte("=2C"), []byte{','}), []byte("=3D"), []byte{'='})
-			return string(name[:min(len(name), 256)])
+			return clip(name, nameMax)
 		}
 	}
 	return ""
@@ -181,7 +191,7 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 			return req, false
 		}
 		var collection string
-		req.database, collection, _ = strings.Cut(namespace[:min(len(namespace), 256)], ".")
+		req.database, collection, _ = strings.Cut(namespace[:min(len(namespace), nameMax)], ".")
 		req.text = render(nil, r.Peek(), limit, 0, false)
 		if collection == "$cmd" {
 			return req, req.parseCommand(r.Rest())
@@ -192,7 +202,7 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 	case opInsert, opUpdate, opDelete, opGetMore:
 		r.Skip(4)
 		namespace := string(r.Text())
-		req.database, req.collection, _ = strings.Cut(namespace[:min(len(namespace), 256)], ".")
+		req.database, req.collection, _ = strings.Cut(namespace[:min(len(namespace), nameMax)], ".")
 		req.name = map[uint32]string{
 			opInsert:  "insert",
 			opUpdate:  "update",
@@ -234,8 +244,9 @@ func (re *request) parseSection(r *wire.Reader, limit int) bool {
 		}
 		r.Skip(int(n))
 	case 1:
-		n := int(int32(r.LE32()))
-		sequence := wire.NewReader(r.Peek()[:max(0, min(r.Len(), n-4))])
+		// The size counts its own four bytes. The sequence may be truncated.
+		rest := int(int32(r.LE32())) - 4
+		sequence := wire.NewReader(r.Peek()[:max(0, min(r.Len(), rest))])
 		name := sequence.Text()
 		if sequence.Short() {
 			return false
@@ -253,10 +264,10 @@ func (re *request) parseSection(r *wire.Reader, limit int) bool {
 			}
 			sequence.Skip(int(size))
 		}
-		if n-4 > r.Len() {
+		if rest > r.Len() {
 			return false
 		}
-		r.Skip(n - 4)
+		r.Skip(rest)
 	default:
 		return false
 	}
@@ -316,7 +327,7 @@ func (r *reply) parseDocument(b []byte) {
 		case e.name == "code" && numeric:
 			r.code = n
 		case (e.name == "errmsg" || e.name == "$err") && e.kind == bsonString:
-			r.errorText = string(e.body[:min(len(e.body), 512)])
+			r.errorText = clip(e.body, errorTextMax)
 			r.failed = r.failed || e.name == "$err"
 		case e.name == "n" && numeric && n >= 0:
 			r.rows = uint64(n)

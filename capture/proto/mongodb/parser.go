@@ -1,6 +1,7 @@
 package mongodb
 
 import (
+	"math"
 	"strconv"
 	"strings"
 
@@ -92,7 +93,8 @@ func messageSize(_ flow.Direction, b []byte) int64 {
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	// b[3] is the high byte of the message size, which is at most about 48 MiB.
-	if p.Dir == flow.ToClient || len(b) > 3 && b[3] > 3 {
+	sizeTooLarge := len(b) > 3 && b[3] > 3
+	if p.Dir == flow.ToClient || sizeTooLarge {
 		return proto.No
 	}
 	if len(b) < headerBytes {
@@ -102,8 +104,10 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	h := parseHeader(b)
-	// The shortest OP_MSG has 26 bytes. In a request, responseTo is 0 or -1.
-	if h.size < 26 || !h.isPlausible() || h.responseTo != 0 && h.responseTo != 1<<32-1 || h.op == opReply {
+	const shortestMessage = 26 // an OP_MSG
+	// In a request, responseTo is 0 or -1.
+	isRequest := h.op != opReply && (h.responseTo == 0 || h.responseTo == math.MaxUint32)
+	if h.size < shortestMessage || !h.isPlausible() || !isRequest {
 		return proto.No
 	}
 	return proto.Yes

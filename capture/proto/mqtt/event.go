@@ -64,7 +64,8 @@ func (m *Message) addToEvent(e *event.Event, version uint8) {
 	if len(codes) > 0 {
 		outcome := "success"
 		// Reason codes from 0x80 on are errors. Before MQTT 5, so is any non-zero code in CONNACK.
-		if codes[0] >= 0x80 || m.Type == Connack && version < 5 && codes[0] != 0 {
+		legacyRefusal := m.Type == Connack && version < 5 && codes[0] != 0
+		if codes[0] >= 0x80 || legacyRefusal {
 			outcome = "failure"
 		}
 		e.Str(event.EventOutcome, outcome)

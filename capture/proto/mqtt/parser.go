@@ -19,9 +19,7 @@ const (
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToClient {
-		// A complete CONNACK: the type byte 0x20, a one-byte length, and flags of 0 or 1.
-		if (p.Port(1883) || p.Port(8883)) && len(b) >= 4 && b[0] == 0x20 && b[1] >= 2 && b[1] < 0x80 && b[2] <= 1 &&
-			int(b[1])+2 <= len(b) {
+		if (p.Port(1883) || p.Port(8883)) && isCompleteConnack(b) {
 			return proto.Yes
 		}
 		return proto.No
@@ -34,17 +32,34 @@ func Recognise(p *proto.Probe) proto.Match {
 	if n < 0 {
 		return proto.No
 	}
+	if n == 0 {
+		return proto.Maybe
+	}
+	// Find the last byte of the length field. The protocol name follows it, with a two-byte length of its own.
 	at := 1
-	for n > 0 && b[at]&0x80 != 0 {
+	for b[at]&0x80 != 0 {
 		at++
 	}
-	if rest := b[min(at+1, len(b)):]; n > 0 && len(rest) >= 7 {
-		if bytes.HasPrefix(rest, []byte("\x00\x04MQTT")) || bytes.HasPrefix(rest, []byte("\x00\x06MQIsdp")[:7]) {
-			return proto.Yes
-		}
-		return proto.No
+	const comparedBytes = 7
+	rest := b[at+1:]
+	if len(rest) < comparedBytes {
+		return proto.Maybe
 	}
-	return proto.Maybe
+	if bytes.HasPrefix(rest, []byte("\x00\x04MQTT")) ||
+		bytes.HasPrefix(rest, []byte("\x00\x06MQIsdp")[:comparedBytes]) {
+		return proto.Yes
+	}
+	return proto.No
+}
+
+// isCompleteConnack reports whether b begins with a whole CONNACK: the type byte 0x20, a one-byte length, and flags of
+// 0 or 1.
+func isCompleteConnack(b []byte) bool {
+	if len(b) < 4 || b[0] != 0x20 {
+		return false
+	}
+	length, flags := int(b[1]), b[2]
+	return length >= 2 && length < 0x80 && flags <= 1 && length+2 <= len(b)
 }
 
 type exchangeKey struct {
@@ -148,7 +163,8 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame
 		p.handlePublish(c, dir, m)
 	case Puback, Pubrec, Pubcomp:
 		// PUBREL and PUBCOMP follow a PUBREC, unless it reports an error.
-		final := m.Type != Pubrec || len(m.Reasons) > 0 && m.Reasons[0] >= 0x80
+		reportsError := len(m.Reasons) > 0 && m.Reasons[0] >= 0x80
+		final := m.Type != Pubrec || reportsError
 		p.handleAck(c, exchangeKey{dir.Other(), Publish, m.ID}, m, final, "missing_publish")
 	case Pubrel:
 		p.handleAck(c, exchangeKey{dir, Publish, m.ID}, m, false, "missing_publish")

@@ -107,7 +107,7 @@ func parseLogin(b []byte) (l login7, ok bool) {
 	if len(b) < 86 {
 		return l, false
 	}
-	l.tds72 = binary.LittleEndian.Uint32(b[4:]) >= 0x72000000 || binary.LittleEndian.Uint32(b[4:])>>24 == 0x72
+	l.tds72 = binary.LittleEndian.Uint32(b[4:]) >= 0x72000000
 	l.integrated = b[25]&0x80 != 0
 	ok = true
 	field := func(at int) string {
@@ -137,9 +137,10 @@ func skipHeaders(b []byte) (rest []byte, has bool) {
 	firstHeaderSize := binary.LittleEndian.Uint32(b[4:])
 	kind := binary.LittleEndian.Uint16(b[8:])
 	// No flag announces the headers, so check that the total size and the first header's size and type are plausible.
-	if total < 10 || total > 4096 || uint64(total) > uint64(len(b)) || firstHeaderSize < 6 ||
-		firstHeaderSize+4 > total || kind < 1 ||
-		kind > 3 {
+	plausibleTotal := total >= 10 && total <= 4096 && uint64(total) <= uint64(len(b))
+	plausibleFirstSize := firstHeaderSize >= 6 && firstHeaderSize+4 <= total
+	knownKind := kind >= 1 && kind <= 3
+	if !plausibleTotal || !plausibleFirstSize || !knownKind {
 		return b, false
 	}
 	return b[total:], true
@@ -158,7 +159,7 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 	} else {
 		procedure = string(utf16ToUTF8(r.Bytes(2 * int(n))))
 	}
-	r.Skip(2)
+	r.Skip(2) // the option flags
 	if r.Short() || len(procedure) > 2*textMax {
 		return "", nil, false
 	}
@@ -175,15 +176,18 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 			break
 		}
 		rest := r.Peek()
-		v := c.readValue(&r, true)
-		if v == nil && r.Short() && (c.isUTF16() || c.isCodePageText()) && len(rest) > 12 {
-			v = rest[8:] // the statement is truncated, so use the part that was kept
+		const isParameter = true
+		v := c.readValue(&r, isParameter)
+		if !c.isUTF16() && !c.isCodePageText() {
+			continue
+		}
+		if truncated := v == nil && r.Short(); truncated && len(rest) > 12 {
+			// Use the part that was kept, from after its length prefix. In the partial-length encoding, that prefix is
+			// the total length (8 bytes) and the length of the first chunk (4 bytes).
+			v = rest[8:]
 			if c.encoding == partialLength {
 				v = rest[12:]
 			}
-		}
-		if !c.isUTF16() && !c.isCodePageText() {
-			continue
 		}
 		textParamsToSkip--
 		if textParamsToSkip < 0 {

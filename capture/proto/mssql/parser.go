@@ -91,7 +91,9 @@ func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	// A packet header holds the type (byte 0), status (1), length (2-3), process ID (4-5), packet number (6) and an
 	// unused zero byte (7).
-	if len(b) > 0 && !isKnownType(p.Dir, b[0]) || len(b) > 1 && b[1] > 9 {
+	unknownType := len(b) > 0 && !isKnownType(p.Dir, b[0])
+	unknownStatus := len(b) > 1 && b[1] > 9
+	if unknownType || unknownStatus {
 		return proto.No
 	}
 	onPort := p.Port(1433)
@@ -135,7 +137,11 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if !ok {
 			c.Malformed++
 			if p.current != nil {
-				p.current.Anomaly([...]string{"malformed_request", "malformed_response"}[dir])
+				anomaly := "malformed_request"
+				if dir == flow.ToClient {
+					anomaly = "malformed_response"
+				}
+				p.current.Anomaly(anomaly)
 				p.finish()
 			}
 			return len(b), proto.Fail
@@ -164,7 +170,7 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) pr
 		return proto.Continue
 	}
 	if b[0] == 'S' {
-		return proto.Continue
+		return proto.Continue // SMP packets are not parsed
 	}
 	msg := &p.buffers[dir]
 	if !msg.incomplete {

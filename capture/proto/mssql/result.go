@@ -108,7 +108,7 @@ func (re *result) userTypeSize() int {
 
 func (re *result) parseDone(r *wire.Reader) {
 	status := r.LE16()
-	r.Skip(2)
+	r.Skip(2) // the current command
 	n := uint64(0)
 	if re.tds72 {
 		n = r.LE64()
@@ -185,7 +185,7 @@ func (re *result) parseSizedToken(tok uint8, b []byte) {
 	switch tok {
 	case tokError:
 		number := r.LE32()
-		r.Skip(2)
+		r.Skip(2) // the state and the class
 		text := utf16ToUTF8(r.Bytes(2 * int(r.LE16())))
 		if !r.Short() && !re.failed {
 			re.failed = true

@@ -129,7 +129,9 @@ func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []b
 	}
 	// A row with a very long first value also begins with 0xfe, so only a short packet is an EOF. With capDeprecateEOF,
 	// the rows end with an OK packet that has this marker and may be longer.
-	if body[0] == markEOF && (len(body) < 9 || p.caps&capDeprecateEOF != 0 && !truncated) {
+	const shortestLongRow = 9 // the marker and an eight-byte length
+	mayBeLongOK := p.caps&capDeprecateEOF != 0 && !truncated
+	if body[0] == markEOF && (len(body) < shortestLongRow || mayBeLongOK) {
 		status := uint16(0)
 		if p.caps&capDeprecateEOF != 0 {
 			_, status = parseOK(body)
@@ -206,14 +208,15 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 	}
 	r := wire.NewReader(body)
 	state.columns = readLenencInt(&r)
-	if r.Short() || state.columns == 0 || state.columns > 4096 {
+	const columnsMax = 4096
+	if r.Short() || state.columns == 0 || state.columns > columnsMax {
 		c.Malformed++
 		t.Anomaly("malformed_response")
 		return true
 	}
 	state.stage = atColumns
 	state.remaining = state.columns + eofPackets
-	t.AddRows(0)
+	t.AddRows(0) // so that an empty result set reports a row count
 	return false
 }
 

@@ -60,14 +60,17 @@ func packetSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
 	}
-	return int64(b[0]) | int64(b[1])<<8 | int64(b[2])<<16 + headerBytes
+	payloadLen := int64(b[0]) | int64(b[1])<<8 | int64(b[2])<<16
+	return payloadLen + headerBytes
 }
 
 // matchGreeting checks whether the probe begins with a server's greeting or, on port 3306, with a refusal.
 func matchGreeting(p *proto.Probe) proto.Match {
 	b := p.Data
 	// A header is three bytes of length and a sequence number, which is 0 for the greeting.
-	if len(b) > 3 && b[3] != 0 || len(b) > 4 && b[4] != protocolVersion && b[4] != markError {
+	notFirstPacket := len(b) > 3 && b[3] != 0
+	unknownStart := len(b) > 4 && b[4] != protocolVersion && b[4] != markError
+	if notFirstPacket || unknownStart {
 		return proto.No
 	}
 	if len(b) < headerBytes+1 {
@@ -77,7 +80,8 @@ func matchGreeting(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	n := int(b[0]) | int(b[1])<<8 | int(b[2])<<16
-	if n < 8 || n > 512 {
+	const minGreetingBytes, maxGreetingBytes = 8, 512
+	if n < minGreetingBytes || n > maxGreetingBytes {
 		return proto.No
 	}
 	if len(b) < headerBytes+n {

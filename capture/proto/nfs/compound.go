@@ -58,8 +58,8 @@ const (
 // parseCompoundCall parses the operations of a COMPOUND call (RFC 7530 15.2), which follow its tag and minor version.
 // It stops at an operation whose arguments it does not know.
 func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
-	r.opaque(nameMax)
-	r.skip(4)
+	r.opaque(nameMax) // tag
+	r.skip(4)         // minor version
 	opCount := r.u32()
 	var currentHandle []byte
 	var ops []uint32
@@ -81,32 +81,31 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 		case opRead:
 			r.skip(stateIDBytes)
 			if offset := r.u64(); len(rpc.reads) < opsMax {
-				rpc.reads = append(rpc.reads, readPosition{bytes.Clone(currentHandle), offset})
+				rpc.reads = append(rpc.reads, readPosition{handle: bytes.Clone(currentHandle), offset: offset})
 			}
-			r.skip(4)
+			r.skip(4) // count
 			hasFileData = true
 		case opWrite:
 			r.skip(stateIDBytes)
 			offset := r.u64()
-			r.skip(4)
+			r.skip(4) // stability
 			at, size := r.locateData()
 			if r.failed {
 				break
 			}
 			hasFileData = true
-			if !p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, currentHandle, opWrite), r, offset,
-				at,
-				size) {
+			xfer := p.transferFor(c, rpc, flow.ToServer, currentHandle, opWrite)
+			if complete := p.writeFileData(flow.ToServer, xfer, r, offset, at, size); !complete {
 				opCount = 0 // skip the operations after the data
 			}
 		case opClose:
-			r.skip(4 + stateIDBytes)
+			r.skip(4 + stateIDBytes) // sequence number, state ID
 			p.closeTransfer(currentHandle, flow.ToServer)
 			p.closeTransfer(currentHandle, flow.ToClient)
 			t.Name = p.nameOf(currentHandle)
 		default:
 			if !r.readOpArgs(op, t, rpc) {
-				opCount = 0
+				opCount = 0 // end the loop: the next operation cannot be found
 			}
 		}
 		if t.Handle == nil && currentHandle != nil {
@@ -139,19 +138,19 @@ func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 	switch op {
 	case opGetFH, opReadLink, opSaveFH:
 	case opAccess, opOpenAttr, opSecNoName, opReclaimDone:
-		r.skip(4)
+		r.skip(4) // a single flag or mask
 	case opCommit:
-		r.skip(12)
+		r.skip(12) // offset, count
 	case opRenew, opDestroyID:
-		r.skip(8)
+		r.skip(8) // client ID
 	case opDelegReturn, opDestroySess, opFreeState, opConfirmID:
-		r.skip(stateIDBytes)
+		r.skip(stateIDBytes) // state ID, or other identifiers of the same total size
 	case opOpenConfirm:
-		r.skip(stateIDBytes + 4)
+		r.skip(stateIDBytes + 4) // state ID, sequence number
 	case opDowngrade:
-		r.skip(stateIDBytes + 12)
+		r.skip(stateIDBytes + 12) // state ID, sequence number, share modes
 	case opSequence:
-		r.skip(stateIDBytes + 16)
+		r.skip(stateIDBytes + 16) // session ID, sequence number, two slot IDs, cache flag
 	case opGetAttr:
 		r.skipBitmap()
 	case opVerify, opNotVerify:
@@ -182,31 +181,31 @@ func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 		t.Name = r.readOpenArgs()
 		rpc.addName(t.Name)
 	case opReadDir:
-		r.skip(24)
+		r.skip(24) // cookie, verifier, two counts
 		r.skipBitmap()
 	case opLock:
-		r.skip(24)
-		if r.u32() == 1 {
-			r.skip(4 + stateIDBytes + 4 + 8)
-			r.opaque(nameMax)
+		r.skip(24) // lock type, reclaim flag, offset, length
+		if newOwner := r.u32() == 1; newOwner {
+			r.skip(4 + stateIDBytes + 4 + 8) // open sequence number, state ID, lock sequence number, client ID
+			r.opaque(nameMax)                // owner
 		} else {
-			r.skip(stateIDBytes + 4)
+			r.skip(stateIDBytes + 4) // state ID, sequence number
 		}
 	case opLockTest:
-		r.skip(28)
-		r.opaque(nameMax)
+		r.skip(28)        // lock type, offset, length, client ID
+		r.opaque(nameMax) // owner
 	case opUnlock:
-		r.skip(8 + stateIDBytes + 16)
+		r.skip(8 + stateIDBytes + 16) // lock type, sequence number, state ID, offset, length
 	case opSetClientID:
-		r.skip(8)
-		r.opaque(nameMax)
-		r.skip(4)
-		r.opaque(nameMax)
-		r.opaque(nameMax)
-		r.skip(4)
+		r.skip(8)         // verifier
+		r.opaque(nameMax) // client identifier
+		r.skip(4)         // callback program
+		r.opaque(nameMax) // callback network
+		r.opaque(nameMax) // callback address
+		r.skip(4)         // callback identifier
 	case opReleaseOwner:
-		r.skip(8)
-		r.opaque(nameMax)
+		r.skip(8)         // client ID
+		r.opaque(nameMax) // owner
 	default:
 		return false
 	}
@@ -217,28 +216,28 @@ func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 // a handle. The arguments are the sequence number, share modes and owner; the open type, followed by a create mode if
 // the type is 1; and the claim, of which types 0, 2 and 3 carry a name.
 func (r *reader) readOpenArgs() []byte {
-	r.skip(12 + 8)
-	r.opaque(nameMax)
-	if r.u32() == 1 {
-		switch r.u32() {
-		case 0, 1:
+	r.skip(12 + 8)    // sequence number, share modes, client ID
+	r.opaque(nameMax) // owner
+	if creates := r.u32() == 1; creates {
+		switch createMode := r.u32(); createMode {
+		case 0, 1: // UNCHECKED4, GUARDED4
 			r.skipAttributes()
-		case 2:
-			r.skip(8)
-		case 3:
-			r.skip(8)
+		case 2: // EXCLUSIVE4
+			r.skip(8) // verifier
+		case 3: // EXCLUSIVE4_1
+			r.skip(8) // verifier
 			r.skipAttributes()
 		}
 	}
-	switch r.u32() {
-	case 0, 3:
+	switch claim := r.u32(); claim {
+	case 0, 3: // CLAIM_NULL, CLAIM_DELEGATE_PREV
 		return r.readName()
-	case 1:
-		r.skip(4)
-	case 2:
+	case 1: // CLAIM_PREVIOUS
+		r.skip(4) // delegation type
+	case 2: // CLAIM_DELEGATE_CUR
 		r.skip(stateIDBytes)
 		return r.readName()
-	case 5:
+	case 5: // CLAIM_DELEG_CUR_FH
 		r.skip(stateIDBytes)
 	}
 	return nil
@@ -289,7 +288,7 @@ func (r *reader) skipOpResult(op uint32) bool {
 		opVerify, opNotVerify,
 		opOpenAttr, opReleaseOwner, opDestroySess, opDestroyID, opReclaimDone, opConfirmID:
 	case opAccess, opCommit:
-		r.skip(8)
+		r.skip(8) // two access masks, or a verifier
 	case opClose, opOpenConfirm, opDowngrade, opLock, opUnlock, opSetClientID:
 		r.skip(stateIDBytes)
 	case opCreate:
@@ -306,13 +305,13 @@ func (r *reader) skipOpResult(op uint32) bool {
 	case opReadLink:
 		r.opaque(bufferedMax)
 	case opWrite:
-		r.skip(stateIDBytes)
+		r.skip(stateIDBytes) // count, stability and verifier, which together have the size of a state ID
 	case opSequence:
-		r.skip(stateIDBytes + 20)
+		r.skip(stateIDBytes + 20) // session ID, sequence number, three slot IDs, flags
 	case opFreeState:
 		r.skip(4)
 	case opOpen:
-		r.skip(stateIDBytes + changeInfoBytes + 4)
+		r.skip(stateIDBytes + changeInfoBytes + 4) // the last field holds the result flags
 		r.skipBitmap()
 		r.skipDelegation()
 	default:
@@ -326,12 +325,13 @@ func (r *reader) skipOpResult(op uint32) bool {
 func (r *reader) skipDelegation() {
 	switch r.u32() {
 	case 1:
-		r.skip(stateIDBytes + 4 + 12)
-		r.opaque(nameMax)
+		r.skip(stateIDBytes + 4 + 12) // state ID, recall flag, fixed part of an access control entry
+		r.opaque(nameMax)             // the entry's principal
 	case 2:
-		r.skip(stateIDBytes + 4 + 12 + 12)
+		r.skip(stateIDBytes + 4 + 12 + 12) // the same, with a space limit before the entry
 		r.opaque(nameMax)
 	case 3:
+		// The reasons "contention" and "resource" are followed by a flag.
 		if reason := r.u32(); reason == 1 || reason == 2 {
 			r.skip(4)
 		}

@@ -21,8 +21,17 @@ const (
 	replyDenied     = 1
 )
 
+const (
+	nfsPort = 2049
+
+	// minMessageBytes is the size of the six words with which a call begins. No shorter message is recognised.
+	minMessageBytes = 24
+)
+
 // directionState is the record framing state of one direction.
 type directionState struct {
+	// Over TCP, a message is sent as a record of one or more fragments. Each fragment begins with a mark of markBytes
+	// bytes, which holds its length and lastFragmentBit.
 	remaining     int // bytes of the current fragment still to come
 	skip          int // how many of the remaining bytes to skip
 	data          int // how many of the remaining bytes are file data for transfer
@@ -76,18 +85,18 @@ func Recognise(p *proto.Probe) proto.Match {
 		if len(b) >= 1 && b[0]&0x80 == 0 {
 			return proto.No
 		}
-		if len(b) < markBytes+24 {
-			if p.Port(2049) {
+		if len(b) < markBytes+minMessageBytes {
+			if p.Port(nfsPort) {
 				return proto.Maybe
 			}
 			return proto.No
 		}
-		if n := binary.BigEndian.Uint32(b) &^ lastFragmentBit; n < 24 || n > recordMax {
+		if n := binary.BigEndian.Uint32(b) &^ lastFragmentBit; n < minMessageBytes || n > recordMax {
 			return proto.No
 		}
 		b = b[markBytes:]
 	}
-	if len(b) < 24 {
+	if len(b) < minMessageBytes {
 		return proto.No
 	}
 	kind := binary.BigEndian.Uint32(b[4:])
@@ -97,7 +106,7 @@ func Recognise(p *proto.Probe) proto.Match {
 			return proto.Reversed
 		}
 		return proto.Yes
-	case kind == rpcReply && p.Port(2049) && binary.BigEndian.Uint32(b[8:]) <= replyDenied:
+	case kind == rpcReply && p.Port(nfsPort) && binary.BigEndian.Uint32(b[8:]) <= replyDenied:
 		if p.Dir == flow.ToServer {
 			return proto.Reversed
 		}
@@ -109,7 +118,7 @@ func Recognise(p *proto.Probe) proto.Match {
 // isCall reports whether b begins with an NFS call. A call starts with six 32-bit words (24 bytes): transaction ID,
 // message type, RPC version, program, program version and procedure.
 func isCall(b []byte) bool {
-	if len(b) < 24 {
+	if len(b) < minMessageBytes {
 		return false
 	}
 	version := binary.BigEndian.Uint32(b[16:])
@@ -179,7 +188,8 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
 	}
 	mark := binary.BigEndian.Uint32(b)
 	n := mark &^ lastFragmentBit
-	if n > recordMax || n == 0 && mark&lastFragmentBit == 0 {
+	isEmptyInnerFragment := n == 0 && mark&lastFragmentBit == 0
+	if n > recordMax || isEmptyInnerFragment {
 		c.Malformed++
 		p.reportMalformed(c, dir)
 		state.outOfSync = true
@@ -230,15 +240,14 @@ func (p *Parser) truncateData(state *directionState) {
 
 // resync looks for the beginning of a record and returns how many bytes come before it.
 func (p *Parser) resync(state *directionState, dir flow.Direction, b []byte) int {
-	for at := 0; at+markBytes+24 <= len(b); at++ {
+	for at := 0; at+markBytes+minMessageBytes <= len(b); at++ {
 		m := b[at+markBytes:]
 		if b[at]&0x80 == 0 || binary.BigEndian.Uint32(b[at:])&^lastFragmentBit > recordMax {
 			continue
 		}
 		// Resume at an NFS call, or at a reply to a pending call.
-		if isCall(m) ||
-			dir == flow.ToClient && binary.BigEndian.Uint32(m[4:]) == rpcReply &&
-				p.findCall(binary.BigEndian.Uint32(m)) != nil {
+		isReply := dir == flow.ToClient && binary.BigEndian.Uint32(m[4:]) == rpcReply
+		if isCall(m) || (isReply && p.findCall(binary.BigEndian.Uint32(m)) != nil) {
 			state.outOfSync = false
 			if at == 0 {
 				return p.startRecord(state, b)
@@ -247,7 +256,7 @@ func (p *Parser) resync(state *directionState, dir flow.Direction, b []byte) int
 		}
 	}
 	// Keep the last bytes, which are too few to test but may begin a record.
-	return max(0, len(b)-(markBytes+23))
+	return max(0, len(b)-(markBytes+minMessageBytes-1))
 }
 
 // startRecord begins the record whose mark is at the start of b.

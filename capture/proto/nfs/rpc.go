@@ -64,7 +64,8 @@ func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
 		}
 		return
 	}
-	markNFS(c, false, rpc.version, r, p.dirs[flow.ToServer].remaining)
+	const isReply = false
+	markNFS(c, isReply, rpc.version, r, p.dirs[flow.ToServer].remaining)
 	p.addPending(rpc)
 	switch {
 	// Version 4 has two procedures: NULL (0) and COMPOUND (1).
@@ -95,7 +96,7 @@ func (p *Parser) parseCredentials(r *reader) {
 		return
 	}
 	in := &reader{b: b}
-	in.skip(4)
+	in.skip(4) // stamp
 	machine := in.opaque(machineMax)
 	uid, gid := in.u32(), in.u32()
 	if in.failed {
@@ -122,7 +123,7 @@ func (r *reader) readName() []byte { return bytes.Clone(r.opaque(nameMax)) }
 
 // parseCallV3 parses the arguments of a version 3 call.
 func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
-	if rpc.procedure == 0 {
+	if rpc.procedure == 0 { // NULL takes no handle
 		p.beginWithHandle(c, rpc, nil)
 		return
 	}
@@ -133,7 +134,7 @@ func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
 		return
 	case v3Write:
 		offset := r.u64()
-		r.skip(8)
+		r.skip(8) // count, stability
 		if at, n := r.locateData(); !r.failed {
 			p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, handle, v3Write), r, offset, at, n)
 			return
@@ -177,9 +178,9 @@ func (p *Parser) parseCallV2(c *proto.Context, rpc *call, r *reader) {
 		rpc.reads = []readPosition{{bytes.Clone(handle), uint64(r.u32())}}
 		return
 	case v2Write:
-		r.skip(4)
+		r.skip(4) // unused begin offset
 		offset := uint64(r.u32())
-		r.skip(4)
+		r.skip(4) // unused total count
 		if at, n := r.locateData(); !r.failed {
 			p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, handle, v2Write), r, offset, at, n)
 			return
@@ -234,8 +235,9 @@ func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 		}
 		return
 	}
-	if rpc.procedure != 0 {
-		markNFS(c, true, rpc.version, r, p.dirs[flow.ToClient].remaining)
+	if rpc.procedure != 0 { // the NULL procedure has no results
+		const isReply = true
+		markNFS(c, isReply, rpc.version, r, p.dirs[flow.ToClient].remaining)
 		status = r.u32()
 		switch rpc.version {
 		case 4:
@@ -261,18 +263,21 @@ func (p *Parser) parseReplyV3(c *proto.Context, rpc *call, r *reader, status uin
 			p.setName(r.opaque(handleMax), rpc.names[0])
 		}
 	case v3Create, v3Mkdir, v3Symlink, v3Mknod:
-		if status == 0 && r.u32() == 1 {
+		if status != 0 {
+			return
+		}
+		if hasHandle := r.u32() == 1; hasHandle {
 			p.setName(r.opaque(handleMax), rpc.names[0])
 		}
 	case v3Read:
 		const attributes = 84
-		if r.u32() == 1 {
+		if hasAttributes := r.u32() == 1; hasAttributes {
 			r.skip(attributes)
 		}
 		if status != 0 || len(rpc.reads) == 0 {
 			return
 		}
-		r.skip(4)
+		r.skip(4) // count
 		eof := r.u32() != 0
 		p.handleReadData(c, rpc, r, rpc.reads[0], v3Read, eof)
 	}
@@ -309,14 +314,16 @@ func (p *Parser) parseReplyV2(c *proto.Context, rpc *call, r *reader, status uin
 	}
 	switch rpc.procedure {
 	case v2Lookup, v2Create, v2Mkdir:
-		if h := r.readBytes(32); h != nil {
+		const handleBytes = 32
+		if h := r.readBytes(handleBytes); h != nil {
 			p.setName(h, rpc.names[0])
 		}
 	case v2Read:
 		const attributes = 68
 		r.skip(attributes)
 		if len(rpc.reads) > 0 {
-			p.handleReadData(c, rpc, r, rpc.reads[0], v2Read, false)
+			const eof = false // version 2 does not signal the end of a file
+			p.handleReadData(c, rpc, r, rpc.reads[0], v2Read, eof)
 		}
 	}
 }

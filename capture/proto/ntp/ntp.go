@@ -80,7 +80,9 @@ func (t *Transaction) TransmitTime() time.Time {
 	if seconds < 1<<31 {
 		seconds += 1 << 32
 	}
-	return time.Unix(seconds-unixEpochOffset, int64(t.Transmit&0xffffffff*1e9>>32)).UTC()
+	fraction := t.Transmit & 0xffffffff // in units of 2^-32 seconds
+	nanoseconds := int64((fraction * 1e9) >> 32)
+	return time.Unix(seconds-unixEpochOffset, nanoseconds).UTC()
 }
 
 // isPlausible reports whether b has a valid version and mode, and the minimum size for that mode.
@@ -155,10 +157,13 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	// On other ports, require a client or server message of version 3 or later, with a realistic stratum (byte 1), poll
 	// (byte 2) and precision (byte 3), and a transmit timestamp.
-	if mode := b[0] & 7; len(b) == headerBytes && (mode == ModeClient || mode == ModeServer) && b[0]>>3&7 >= 3 &&
-		b[1] <= 16 &&
-		int8(b[2]) >= 3 && int8(b[2]) <= 17 && int8(b[3]) <= -6 && int8(b[3]) >= -32 &&
-		binary.BigEndian.Uint64(b[40:]) != 0 {
+	version, mode := b[0]>>3&7, b[0]&7
+	if len(b) != headerBytes || version < 3 || (mode != ModeClient && mode != ModeServer) {
+		return proto.No
+	}
+	stratum, poll, precision := b[1], int8(b[2]), int8(b[3])
+	realistic := stratum <= 16 && poll >= 3 && poll <= 17 && precision >= -32 && precision <= -6
+	if transmit := binary.BigEndian.Uint64(b[40:]); realistic && transmit != 0 {
 		return proto.Yes
 	}
 	return proto.No

@@ -12,6 +12,7 @@ import (
 const (
 	messageMax       = 64 << 10
 	serverMessageMax = 1 << 30 // the server's own limit
+	startupBytesMax  = 10000
 	preparedMax      = 256
 	waitingMax       = 128
 	nameMax          = 256
@@ -57,7 +58,8 @@ func New(bool) proto.Parser {
 		if dir == flow.ToServer {
 			return b[0] == 'Q' || b[0] == 'P'
 		}
-		return b[0] == 'T' || b[0] == 'C' || b[0] == '1' || b[0] == 'Z' && n == 6
+		const readyForQueryBytes = 6
+		return b[0] == 'T' || b[0] == 'C' || b[0] == '1' || (b[0] == 'Z' && n == readyForQueryBytes)
 	}}
 	return p
 }
@@ -78,7 +80,10 @@ func (p *Parser) messageSize(dir flow.Direction, b []byte) int64 {
 		return 0
 	}
 	n := int64(binary.BigEndian.Uint32(b[lengthOffset:]))
-	if n < 4 || n > serverMessageMax || lengthOffset == 0 && (n < 8 || n > 10000) {
+	if n < 4 || n > serverMessageMax {
+		return -1
+	}
+	if isStartup := lengthOffset == 0; isStartup && (n < 8 || n > startupBytesMax) {
 		return -1
 	}
 	return n + int64(lengthOffset)
@@ -104,7 +109,8 @@ func isKnownType(dir flow.Direction, c byte) bool {
 // Recognise implements proto.Recogniser. It matches the first message of a client.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if len(b) > 0 && b[0] != 0 || len(b) > 1 && b[1] != 0 {
+	// The message begins with a 32-bit length, whose two high bytes are zero.
+	if (len(b) > 0 && b[0] != 0) || (len(b) > 1 && b[1] != 0) {
 		return proto.No
 	}
 	if len(b) < 8 {
@@ -117,8 +123,11 @@ func Recognise(p *proto.Probe) proto.Match {
 	code := binary.BigEndian.Uint32(b[4:])
 	// Accept an encryption request, a cancellation, or a version 3 start-up message whose first parameter looks like a
 	// name.
-	found := n == 8 && (code == codeSSL || code == codeGSS) || n == 16 && code == codeCancel ||
-		code>>16 == 3 && n >= 9 && n <= 10000 && len(b) > 8 && (b[8] >= 'a' && b[8] <= 'z' || b[8] == '_')
+	isEncryptionRequest := n == 8 && (code == codeSSL || code == codeGSS)
+	isCancellation := n == 16 && code == codeCancel
+	isStartup := code>>16 == 3 && n >= 9 && n <= startupBytesMax
+	nameFollows := len(b) > 8 && ((b[8] >= 'a' && b[8] <= 'z') || b[8] == '_')
+	found := isEncryptionRequest || isCancellation || (isStartup && nameFollows)
 	switch {
 	case !found:
 		return proto.No
@@ -209,6 +218,7 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 	case 'P':
 		name := boundedString(r.Text())
 		text, _ := wire.Keep(readText(&r), messageMax)
+		// Running out of bytes is an error only if the message was not truncated at messageMax.
 		if r.Short() && !f.Cut() {
 			return p.reportMalformed(c, flow.ToServer)
 		}
@@ -276,7 +286,7 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) proto.Ver
 
 // addPending queues a request until its response arrives.
 func (p *Parser) addPending(request pendingRequest) {
-	if len(p.waiting) >= 2*waitingMax {
+	if len(p.waiting) >= 2*waitingMax { // twice, because each Sync takes an entry too
 		if t := p.waiting[0].tx; t != nil {
 			t.Anomaly("too_many_transactions")
 			p.finish(t)
@@ -327,7 +337,8 @@ func (p *Parser) handleStartup(c *proto.Context, b []byte) proto.Verdict {
 		p.finish(p.begin(c, Cancellation, "CANCEL"))
 	case code>>16 == codeVersion3>>16:
 		t := p.begin(c, Login, "LOGIN")
-		for range 64 {
+		const parametersMax = 64
+		for range parametersMax {
 			name := r.Text()
 			if r.Short() || len(name) == 0 {
 				break

@@ -15,23 +15,33 @@ const (
 	serverHello  = 2
 )
 
+const (
+	longHeaderBit = 0x80 // in the first byte
+
+	// minLongHeaderBytes covers the first byte, the version, and the lengths of the two connection IDs.
+	minLongHeaderBytes = 7
+)
+
 // Recognise is the proto.Recogniser of QUIC: long headers of known versions (RFC 8999, 9000, 9369, drafts, Google's).
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if !p.Datagram || len(b) < 7 {
+	if !p.Datagram || len(b) < minLongHeaderBytes {
 		return proto.No
 	}
-	if b[0]&0x80 != 0 {
+	if b[0]&longHeaderBit != 0 {
 		h, ok := readHeader(b)
 		if !ok || h.version == 0 {
 			return proto.No
 		}
 		v := h.version
 		// Google's versions are ASCII, such as "Q046" or "T050". IETF drafts start with 0xff0000.
-		known := initialSalt(v) != "" || v>>24 == 'Q' && b[2] == '0' || v>>8 == 0xff0000 || v>>24 == 'T' && b[2] == '0'
+		isDraft := v>>8 == 0xff0000
+		isGoogle := (v>>24 == 'Q' || v>>24 == 'T') && b[2] == '0'
+		known := initialSalt(v) != "" || isDraft || isGoogle
 		// On the QUIC port, also accept the reserved versions (RFC 9000 15), which have the version-independent header
 		// of RFC 8999.
-		if known || p.Port(443) && (v&0x0f0f0f0f == 0x0a0a0a0a) {
+		isReserved := v&0x0f0f0f0f == 0x0a0a0a0a
+		if known || (isReserved && p.Port(443)) {
 			return proto.Yes
 		}
 		return proto.No
@@ -103,7 +113,7 @@ const (
 
 // readHeader reads a long header (RFC 8999 5.1, RFC 9000 17.2).
 func readHeader(b []byte) (h header, ok bool) {
-	if len(b) < 7 || b[0]&0x80 == 0 {
+	if len(b) < minLongHeaderBytes || b[0]&longHeaderBit == 0 {
 		return h, false
 	}
 	h.version = be.Uint32(b[1:])
@@ -112,7 +122,7 @@ func readHeader(b []byte) (h header, ok bool) {
 		return readPackedLengthHeader(h.version, b)
 	}
 	destIDLen := int(b[5])
-	if destIDLen > connIDMax || len(b) < 7+destIDLen {
+	if destIDLen > connIDMax || len(b) < minLongHeaderBytes+destIDLen {
 		if h.version>>24 == 'Q' && len(b) > 14 { // one byte holds both lengths
 			return header{version: h.version, destID: b[6:14], pnOffset: 14}, true
 		}
@@ -185,13 +195,13 @@ func (p *Parser) parsePacket(c *proto.Context, dir flow.Direction, b []byte) int
 		p.parseGoogleQUIC(c, dir, be.Uint32(version[:]), rest)
 		return 0
 	}
-	if b[0]&0x80 == 0 {
+	if b[0]&longHeaderBit == 0 {
 		return 0 // short header: encrypted
 	}
 	h, ok := readHeader(b)
 	if !ok {
 		c.Malformed++
-		if len(b) >= 7 && initialSalt(h.version) != "" {
+		if len(b) >= minLongHeaderBytes && initialSalt(h.version) != "" {
 			p.begin(c, dir, h.version).Anomaly("error_on_header")
 		}
 		return 0
@@ -202,7 +212,9 @@ func (p *Parser) parsePacket(c *proto.Context, dir flow.Direction, b []byte) int
 	}
 	t := p.begin(c, dir, h.version)
 	if h.kind != typeInitial || h.end == 0 {
-		if dir == flow.ToClient && (h.version == 0 || h.end == 0 && h.kind == typeRetry) {
+		isVersionNegotiation := h.version == 0
+		isRetry := h.end == 0 && h.kind == typeRetry
+		if dir == flow.ToClient && (isVersionNegotiation || isRetry) {
 			// the client restarts with another version or connection ID
 			p.keys = nil
 			p.dirs = [2]directionState{}
@@ -262,15 +274,15 @@ func (p *Parser) parseFrames(t *Transaction, dir flow.Direction, b []byte) bool 
 		switch kind := nextVarint(); kind {
 		case 0, 1: // PADDING, PING
 		case 2, 3: // ACK
-			nextVarint()
-			nextVarint()
+			nextVarint() // largest acknowledged
+			nextVarint() // delay
 			ranges := nextVarint()
-			nextVarint()
+			nextVarint() // first range
 			for i := uint64(0); i < ranges && ok; i++ {
-				nextVarint()
-				nextVarint()
+				nextVarint() // gap
+				nextVarint() // range length
 			}
-			if kind == 3 {
+			if kind == 3 { // three ECN counts follow
 				nextVarint()
 				nextVarint()
 				nextVarint()
@@ -283,11 +295,11 @@ func (p *Parser) parseFrames(t *Transaction, dir flow.Direction, b []byte) bool 
 			p.handleCryptoFrame(t, dir, at, b[:n])
 			b = b[n:]
 		case 0x1c, 0x1d: // CONNECTION_CLOSE
-			nextVarint()
+			nextVarint() // error code
 			if kind == 0x1c {
-				nextVarint()
+				nextVarint() // frame type
 			}
-			n := nextVarint()
+			n := nextVarint() // length of the reason
 			if !ok || n > uint64(len(b)) {
 				return false
 			}

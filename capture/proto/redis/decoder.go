@@ -108,8 +108,9 @@ func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 	switch kind {
 	case '+', '-', ':', ',', '#', '(', '_':
 		if len(d.remaining) == 0 {
-			d.current.kind, d.current.line, d.current.null = kind,
-				append([]byte(nil), rest[:min(len(rest), wordMax)]...), kind == '_'
+			d.current.kind = kind
+			d.current.line = append([]byte(nil), rest[:min(len(rest), wordMax)]...)
+			d.current.null = kind == '_'
 		} else {
 			d.addWord(rest[:min(len(rest), wordMax)], len(rest) > wordMax)
 		}

@@ -128,19 +128,21 @@ func maskSecrets(name string, words [][]byte) [][]byte {
 	switch name {
 	case "AUTH":
 		// The password is the last word. A bare AUTH has none, so the index is moved out of range.
-		hide(len(words) - 1 + boolInt(len(words) == 1))
+		if len(words) > 1 {
+			hide(len(words) - 1)
+		}
 	case "HELLO", "MIGRATE":
 		for i := range words {
-			if wordIs(i, "AUTH2") || name == "HELLO" && wordIs(i, "AUTH") {
-				hide(i + 2)
+			if wordIs(i, "AUTH2") || (name == "HELLO" && wordIs(i, "AUTH")) {
+				hide(i + 2) // a user name comes before the password
 			} else if wordIs(i, "AUTH") {
 				hide(i + 1)
 			}
 		}
 	case "CONFIG":
 		for i := 2; i+1 < len(words); i += 2 {
-			if w := strings.ToLower(string(words[i])); wordIs(1, "SET") &&
-				(strings.Contains(w, "pass") || w == "masterauth") {
+			setting := strings.ToLower(string(words[i]))
+			if wordIs(1, "SET") && (strings.Contains(setting, "pass") || setting == "masterauth") {
 				hide(i + 1)
 			}
 		}
@@ -169,7 +171,9 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	line, rest, complete := bytes.Cut(b[:min(len(b), 16)], []byte("\r\n"))
 	for _, c := range line[1:] {
-		if (c < '0' || c > '9') && (c != '\r' || complete) {
+		isDigit := c >= '0' && c <= '9'
+		mayBeginLineEnd := c == '\r' && !complete
+		if !isDigit && !mayBeginLineEnd {
 			return proto.No
 		}
 	}
@@ -212,8 +216,11 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	if p.outOfSync[dir] {
 		// After a gap, drop data until it begins with a command or, while a command is pending, with the type byte of a
 		// reply.
-		if dir == flow.ToServer && b[0] != '*' ||
-			dir == flow.ToClient && (len(p.pending) == 0 || bytes.IndexByte([]byte("+-:$*_,#(!=%~>|"), b[0]) < 0) {
+		if dir == flow.ToServer && b[0] != '*' {
+			return len(b), proto.Continue
+		}
+		const replyTypes = "+-:$*_,#(!=%~>|"
+		if dir == flow.ToClient && (len(p.pending) == 0 || strings.IndexByte(replyTypes, b[0]) < 0) {
 			return len(b), proto.Continue
 		}
 		p.outOfSync[dir] = false
@@ -354,7 +361,10 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 		p.decoders[i].reset()
 	}
 	// The replies are out of sync after any gap, and the commands only after a gap of their own.
-	p.outOfSync[flow.ToServer], p.outOfSync[flow.ToClient] = p.outOfSync[flow.ToServer] || dir == flow.ToServer, true
+	p.outOfSync[flow.ToClient] = true
+	if dir == flow.ToServer {
+		p.outOfSync[flow.ToServer] = true
+	}
 	return proto.Continue
 }
 

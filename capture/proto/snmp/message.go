@@ -96,7 +96,7 @@ func (m *Message) parse(b []byte) bool {
 		m.Version = 3
 		return m.parseV3(&r)
 	}
-	m.Version = uint8(version) + 1
+	m.Version = uint8(version) + 1 // versions 1 and 2c are 0 and 1 on the wire
 	c, err := r.Expect(ber.OctetString)
 	if err != nil {
 		return false
@@ -191,7 +191,8 @@ func (m *Message) parsePDU(r *ber.Reader) bool {
 	if err != nil || e.ID < ber.Explicit(0) || e.ID >= ber.Explicit(pduCount) {
 		return false
 	}
-	m.HasPDU, m.PDU = true, e.ID-ber.Explicit(0)
+	m.HasPDU = true
+	m.PDU = e.ID - ber.Explicit(0) // the context tag is the PDU type
 	in := e.Inside()
 	if m.PDU == TrapV1 {
 		return m.parseTrapV1(&in)
@@ -278,7 +279,8 @@ func formatValue(e *ber.Element) string {
 	case ber.OctetString:
 		b := e.Body[:min(len(e.Body), valueMax)]
 		for _, c := range b {
-			if c < ' ' && c != '\t' && c != '\r' && c != '\n' || c == 0x7f {
+			isControl := c < ' ' || c == 0x7f
+			if isControl && c != '\t' && c != '\r' && c != '\n' {
 				return hex.EncodeToString(b)
 			}
 		}

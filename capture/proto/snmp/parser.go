@@ -121,9 +121,12 @@ func Recognise(p *proto.Probe) proto.Match {
 	if !ok {
 		return proto.No
 	}
-	id := r.Peek()
-	if version == versionThree && id == ber.Sequence ||
-		version != versionThree && id == ber.OctetString && hasCommunityAndPDU(r) {
+	// Version 3 continues with a sequence of header fields, and the older versions with a community and a PDU.
+	if version == versionThree {
+		if r.Peek() == ber.Sequence {
+			return proto.Yes
+		}
+	} else if r.Peek() == ber.OctetString && hasCommunityAndPDU(r) {
 		return proto.Yes
 	}
 	return proto.No

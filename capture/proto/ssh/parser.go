@@ -147,6 +147,7 @@ func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int 
 	}
 	n := binary.BigEndian.Uint32(b)
 	padding, kind := int(b[4]), b[5]
+	// The length covers the byte with the padding length, the payload and the padding.
 	if n < 2 || n > packetBytesMax || uint32(padding)+1 > n {
 		t.Anomaly("invalid_record")
 		c.Malformed++
@@ -207,9 +208,11 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 	h := &p.dirs[dir]
 	// If the gap begins inside a packet whose header has arrived and whose content is not needed, parsing can resume
 	// after that packet.
-	if h.identified && h.skip == 0 && len(rest) >= packetHeaderBytes && rest[5] != msgKexInit && rest[5] != msgNewKeys {
-		// Skip the rest of the packet, as given by its length field.
-		h.skip = max(0, int(min(binary.BigEndian.Uint32(rest), packetBytesMax))+4-len(rest))
+	if h.identified && h.skip == 0 && len(rest) >= packetHeaderBytes {
+		if kind := rest[5]; kind != msgKexInit && kind != msgNewKeys {
+			size := 4 + int(min(binary.BigEndian.Uint32(rest), packetBytesMax)) // with the length field itself
+			h.skip = max(0, size-len(rest))
+		}
 	}
 	if int64(h.skip) >= n {
 		h.skip -= int(n)

@@ -44,7 +44,9 @@ func New(bool) proto.Parser {
 		p.filters[dir].onTooLong = func() { p.tooLong = true }
 	}
 	p.filters[flow.ToClient].onSubnegotiation = func(option byte, b []byte) {
-		p.encrypted = p.encrypted || option == optEncrypt && len(b) > 0 && b[0] == encryptStart
+		if option == optEncrypt && len(b) > 0 && b[0] == encryptStart {
+			p.encrypted = true
+		}
 	}
 	p.filters[flow.ToServer].onSubnegotiation = func(option byte, b []byte) {
 		switch option {
@@ -53,7 +55,9 @@ func New(bool) proto.Parser {
 		case optEnviron:
 			p.environ = parseEnviron(b)
 		case optEncrypt:
-			p.encrypted = p.encrypted || len(b) > 0 && b[0] == encryptStart
+			if len(b) > 0 && b[0] == encryptStart {
+				p.encrypted = true
+			}
 		}
 	}
 	return p
@@ -65,16 +69,27 @@ func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	// A negotiation is IAC with WILL, WONT, DO or DONT and a plausible option number, or the start of a subnegotiation.
 	negotiates := func(b []byte) bool {
-		return len(b) >= 3 && b[0] == iac && (b[1] >= will && b[1] <= dont && b[2] <= 50 || b[1] == sb)
+		const maxPlausibleOption = 50
+		if len(b) < 3 || b[0] != iac {
+			return false
+		}
+		isVerb := b[1] >= will && b[1] <= dont
+		return b[1] == sb || (isVerb && b[2] <= maxPlausibleOption)
 	}
 	switch {
 	case len(b) > 0 && b[0] == iac:
-		if negotiates(b) && (p.Port(23) || len(b) >= 6 && b[1] != sb && negotiates(b[3:])) {
-			return proto.Yes
-		}
-		// There are too few bytes to decide.
-		if len(b) < 6 && (len(b) < 3 || negotiates(b)) {
+		const negotiationBytes = 3
+		switch {
+		case len(b) < negotiationBytes:
 			return proto.Maybe
+		case !negotiates(b):
+			return proto.No
+		case p.Port(23):
+			return proto.Yes
+		case len(b) < 2*negotiationBytes:
+			return proto.Maybe // wait for the second negotiation
+		case b[1] != sb && negotiates(b[negotiationBytes:]):
+			return proto.Yes
 		}
 		return proto.No
 	case !p.Port(23) || p.Dir == flow.ToServer:
@@ -86,8 +101,12 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	for _, c := range b {
 		// Text that a terminal could display may still be followed by a prompt. Any other byte rules Telnet out.
-		if (c < ' ' || c > '~') && c != '\r' && c != '\n' && c != '\t' && c != 0x1b && c != 0 && c != '\a' {
-			return proto.No
+		switch c {
+		case '\r', '\n', '\t', '\a', 0, 0x1b: // 0x1b is ESC
+		default:
+			if c < ' ' || c > '~' {
+				return proto.No
+			}
 		}
 	}
 	return proto.Maybe
@@ -164,10 +183,14 @@ func (p *Parser) handleOutput(b []byte) {
 	}
 	// Keep the end of the server's unfinished line, which may be a prompt.
 	if i := bytes.LastIndexAny(b, "\r\n"); i >= 0 {
-		p.serverLine = append(p.serverLine[:0], b[max(i+1, len(b)-promptBytesMax):]...)
-	} else if p.serverLine = append(p.serverLine,
-		b[max(len(b)-promptBytesMax, 0):]...); len(p.serverLine) > promptBytesMax {
-		p.serverLine = p.serverLine[:copy(p.serverLine, p.serverLine[len(p.serverLine)-promptBytesMax:])]
+		start := max(i+1, len(b)-promptBytesMax)
+		p.serverLine = append(p.serverLine[:0], b[start:]...)
+	} else {
+		start := max(0, len(b)-promptBytesMax)
+		p.serverLine = append(p.serverLine, b[start:]...)
+		if excess := len(p.serverLine) - promptBytesMax; excess > 0 {
+			p.serverLine = append(p.serverLine[:0], p.serverLine[excess:]...)
+		}
 	}
 	if p.typing && bytes.IndexByte(b, '\n') < 0 {
 		return // The server is echoing what the user types.

@@ -100,7 +100,8 @@ func (t *Transaction) parseRequest(b []byte) bool {
 	r := wire.NewReader(b)
 	t.Op = r.BE16()
 	file, mode := r.Text(), r.Text()
-	if t.Op != OpRead && t.Op != OpWrite || r.Short() || len(file) == 0 {
+	isRequest := t.Op == OpRead || t.Op == OpWrite
+	if !isRequest || r.Short() || len(file) == 0 {
 		return false
 	}
 	switch strings.ToLower(string(mode)) {
@@ -122,11 +123,17 @@ func (t *Transaction) parseRequest(b []byte) bool {
 
 // Recognise is the proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
-	var t Transaction
 	// Accept a datagram of plausible size that is a valid read or write request. If it travels toward the supposed
 	// client, the flow's direction is reversed.
-	if p.Datagram && len(p.Data) >= 9 && len(p.Data) <= 2*textMax && p.Data[0] == 0 && p.Data[1] >= OpRead &&
-		p.Data[1] <= OpWrite && t.parseRequest(p.Data) {
+	const minRequestBytes = 9 // the opcode, a one-letter file name and the mode "mail", with their NULs
+	if !p.Datagram || len(p.Data) < minRequestBytes || len(p.Data) > 2*textMax {
+		return proto.No
+	}
+	if op := binary.BigEndian.Uint16(p.Data); op != OpRead && op != OpWrite {
+		return proto.No
+	}
+	var t Transaction
+	if t.parseRequest(p.Data) {
 		if p.Dir == flow.ToClient {
 			return proto.Reversed
 		}

@@ -26,11 +26,11 @@ func New(datagram bool) proto.Parser { return tls.NewTLCP(datagram) }
 // Recognise is the proto.Recogniser of TLCP: a hello in a record of version 1.1 (GB/T 38636-2020 6.3.3.1).
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if p.Datagram || len(b) == 0 || b[0] != recordHandshake && b[0] != recordAlert {
+	if p.Datagram || len(b) == 0 || (b[0] != recordHandshake && b[0] != recordAlert) {
 		return proto.No
 	}
 	// Bytes 1 and 2 are the record version.
-	if len(b) > 1 && b[1] != 1 || len(b) > 2 && b[2] != 1 {
+	if (len(b) > 1 && b[1] != 1) || (len(b) > 2 && b[2] != 1) {
 		return proto.No
 	}
 	if len(b) < headBytes {

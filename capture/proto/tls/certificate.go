@@ -14,10 +14,11 @@ import (
 
 // parseChain reads a Certificate message of TLS 1.2 or older (RFC 5246 7.4.2).
 func parseChain(b []byte) []Certificate {
-	r := reader{b, true}
-	list := reader{r.bytes(r.u24()), r.ok}
+	r := reader{b: b, ok: true}
+	list := r.nested(r.u24())
 	if !list.ok { // the declared length is too large: parse the available bytes
-		list = reader{b[min(3, len(b)):], true}
+		const lengthBytes = 3
+		list = reader{b: b[min(lengthBytes, len(b)):], ok: true}
 	}
 	var chain []Certificate
 	for list.ok && len(list.b) > 0 && len(chain) < chainMax {
@@ -63,15 +64,26 @@ func cutElement(b []byte) (e element, rest []byte, ok bool) {
 	if n < 0 || n > len(b)-at {
 		return e, nil, false
 	}
-	return element{b[0], b[at : at+n]}, b[at+n:], true
+	return element{tag: b[0], body: b[at : at+n]}, b[at+n:], true
 }
+
+// DER tags.
+const (
+	tagInteger     = 0x02
+	tagBitString   = 0x03
+	tagOctetString = 0x04
+	tagOID         = 0x06
+	tagSequence    = 0x30
+	tagVersion     = 0xa0 // [0] in a TBSCertificate
+	tagExtensions  = 0xa3 // [3] in a TBSCertificate
+)
 
 // parse fills in the fields that it can read from c.DER, and records any problems in c.anomalies. It descends into the
 // TBSCertificate (RFC 5280 4.1) and reads its fields in order: the optional version (tag 0xa0), serial number (0x02,
 // INTEGER), signature algorithm, issuer, validity, subject, public key and extensions (0xa3).
 func (c *Certificate) parse() {
 	sum := sha1.Sum(c.DER)
-	c.Fingerprint = colonHex(sum[:], false)
+	c.Fingerprint = colonHex(sum[:], false /* upper */)
 	var e element
 	b, ok := c.DER, true
 	// readNext reads the next element of b into e.
@@ -90,32 +102,32 @@ func (c *Certificate) parse() {
 	// same.
 	readSequence := func() bool {
 		ok := readNext()
-		c.expect(!ok || e.tag == 0x30, "certificate_invalid_der")
+		c.expect(!ok || e.tag == tagSequence, "certificate_invalid_der")
 		return ok
 	}
 	if !readNext() {
 		return
 	}
-	if e.tag != 0x30 {
+	if e.tag != tagSequence {
 		c.anomalies = append(c.anomalies, "certificate_unknown_element", "certificate_invalid_der")
 		return
 	}
-	b = e.body
+	b = e.body // enter the Certificate
 	if !readNext() {
 		return
 	}
-	b = e.body
+	b = e.body // enter the TBSCertificate
 	if !readNext() {
 		return
 	}
-	if e.tag == 0xa0 {
+	if e.tag == tagVersion {
 		version, _, _ := cutElement(e.body)
-		c.expect(version.tag == 0x02, "certificate_invalid_version")
+		c.expect(version.tag == tagInteger, "certificate_invalid_version")
 		if !readNext() {
 			return
 		}
 	}
-	if e.tag != 0x02 {
+	if e.tag != tagInteger {
 		c.anomalies = append(c.anomalies, "certificate_unknown_element", "certificate_invalid_serial")
 		return
 	}
@@ -124,7 +136,7 @@ func (c *Certificate) parse() {
 	if !readSequence() {
 		return
 	}
-	if id, _, ok := cutElement(e.body); ok && id.tag == 0x06 {
+	if id, _, ok := cutElement(e.body); ok && id.tag == tagOID {
 		c.Signature = formatOID(id.body)
 	}
 	if !readSequence() {
@@ -150,7 +162,7 @@ func (c *Certificate) parse() {
 	}
 	c.SM2 = bytes.Contains(e.body[:min(len(e.body), 32)], []byte(oidSM2Curve))
 	for len(b) > 0 && readNext() {
-		if e.tag == 0xa3 {
+		if e.tag == tagExtensions {
 			c.parseExtensions(e.body)
 		}
 	}
@@ -169,7 +181,7 @@ const oidSM2Curve = "\x06\x08\x2a\x81\x1c\xcf\x55\x01\x82\x2d"
 // parseExtensions reads the subject alternative name (2.5.29.17) and key usage (2.5.29.15) extensions.
 func (c *Certificate) parseExtensions(b []byte) {
 	list, _, ok := cutElement(b)
-	c.expect(list.tag == 0x30, "certificate_invalid_der")
+	c.expect(list.tag == tagSequence, "certificate_invalid_der")
 	if !ok {
 		return
 	}
@@ -181,9 +193,10 @@ func (c *Certificate) parseExtensions(b []byte) {
 		}
 		id, rest, ok := cutElement(ext.body)
 		c.expect(ok, "invalid_certificate")
-		// 0x55 0x1d encodes 2.5.29. It is followed by 0x11 for the alternative names or 0x0f for the key usage.
-		if !ok || len(id.body) != 3 || id.body[0] != 0x55 || id.body[1] != 0x1d ||
-			id.body[2] != 0x11 && id.body[2] != 0x0f {
+		const oidAltNames, oidKeyUsage = "\x55\x1d\x11", "\x55\x1d\x0f"
+		isAltNames := string(id.body) == oidAltNames
+		isKeyUsage := string(id.body) == oidKeyUsage
+		if !ok || (!isAltNames && !isKeyUsage) {
 			continue
 		}
 		for len(rest) > 0 {
@@ -194,8 +207,8 @@ func (c *Certificate) parseExtensions(b []byte) {
 			}
 			switch {
 			// Skip the critical flag. The value is an OCTET STRING.
-			case v.tag != 0x04:
-			case id.body[2] == 0x11:
+			case v.tag != tagOctetString:
+			case isAltNames:
 				c.parseAltNames(v.body)
 			default:
 				c.parseKeyUsage(v.body)
@@ -207,7 +220,7 @@ func (c *Certificate) parseExtensions(b []byte) {
 // parseKeyUsage stores the key usage bits, with the first one as the lowest bit.
 func (c *Certificate) parseKeyUsage(b []byte) {
 	e, _, ok := cutElement(b)
-	if !ok || e.tag != 0x03 || len(e.body) < 2 {
+	if !ok || e.tag != tagBitString || len(e.body) < 2 {
 		return
 	}
 	for i, octet := range e.body[1:min(len(e.body), 3)] {
@@ -229,7 +242,7 @@ func (c *Certificate) parseAltNames(b []byte) {
 		switch name.tag {
 		case 0x81, 0x82, 0x86: // mail, DNS, URI
 			c.AltNames = append(c.AltNames, string(name.body))
-		case 0x87:
+		case 0x87: // IP address
 			if a, ok := netip.AddrFromSlice(name.body); ok {
 				c.AltNames = append(c.AltNames, a.String())
 			}

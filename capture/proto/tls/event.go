@@ -143,27 +143,33 @@ func (t *Transaction) addTLCPFields(e *event.Event) {
 	if t.Server.Seen {
 		e.Str(event.TLCPCipher, SuiteNameTLCP(t.Server.Cipher))
 	}
-	// Each row holds one side's field names: the signing certificate's subject and serial, the encryption certificate's
-	// subject and serial, and whether the signing key is SM2.
-	for dir, names := range [2][5]event.Name{
+	// These are the field names of the client's certificates, and then of the server's.
+	sides := [2]struct{ signSubject, signSerial, encryptSubject, encryptSerial, sm2 event.Name }{
 		{
-			event.TLCPClientSignSubject, event.TLCPClientSignSerial,
-			event.TLCPClientEncryptSubject, event.TLCPClientEncryptSerial, event.TLCPClientSM2,
+			signSubject:    event.TLCPClientSignSubject,
+			signSerial:     event.TLCPClientSignSerial,
+			encryptSubject: event.TLCPClientEncryptSubject,
+			encryptSerial:  event.TLCPClientEncryptSerial,
+			sm2:            event.TLCPClientSM2,
 		},
 		{
-			event.TLCPServerSignSubject, event.TLCPServerSignSerial,
-			event.TLCPServerEncryptSubject, event.TLCPServerEncryptSerial, event.TLCPServerSM2,
+			signSubject:    event.TLCPServerSignSubject,
+			signSerial:     event.TLCPServerSignSerial,
+			encryptSubject: event.TLCPServerEncryptSubject,
+			encryptSerial:  event.TLCPServerEncryptSerial,
+			sm2:            event.TLCPServerSM2,
 		},
-	} {
+	}
+	for dir, names := range sides {
 		chain := t.Chain[dir]
 		if len(chain) > 0 {
-			e.Str(names[0], chain[0].Subject)
-			e.Str(names[1], chain[0].Serial)
-			e.Bool(names[4], chain[0].SM2)
+			e.Str(names.signSubject, chain[0].Subject)
+			e.Str(names.signSerial, chain[0].Serial)
+			e.Bool(names.sm2, chain[0].SM2)
 		}
 		if c := t.EncryptionCertificate(flow.Direction(dir)); c != nil {
-			e.Str(names[2], c.Subject)
-			e.Str(names[3], c.Serial)
+			e.Str(names.encryptSubject, c.Subject)
+			e.Str(names.encryptSerial, c.Serial)
 		}
 	}
 }

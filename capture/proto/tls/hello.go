@@ -57,6 +57,12 @@ func (r *reader) u24() int {
 	return 0
 }
 
+// nested consumes n bytes and returns a reader for them. That reader is not ok if the bytes are missing.
+func (r *reader) nested(n int) reader {
+	b := r.bytes(n)
+	return reader{b: b, ok: r.ok}
+}
+
 func uint16List(b []byte, limit int) []uint16 {
 	n := min(len(b)/2, limit)
 	list := make([]uint16, n)
@@ -78,7 +84,7 @@ func (h *ServerHello) Read(b []byte) bool { return h.parse(b) }
 
 // parse parses a ClientHello (RFC 8446 4.1.2). The fields that were parsed remain set even if it returns false.
 func (h *ClientHello) parse(b []byte) bool {
-	r := reader{b, true}
+	r := reader{b: b, ok: true}
 	h.Seen = true
 	h.LegacyVersion = uint16(r.u16())
 	h.Random = bytes.Clone(r.bytes(32))
@@ -86,9 +92,10 @@ func (h *ClientHello) parse(b []byte) bool {
 	h.Ciphers = uint16List(r.bytes(r.u16()), ciphersMax)
 	r.bytes(r.u8()) // compression methods
 	if r.ok && len(r.b) > 0 {
-		ext := reader{r.bytes(r.u16()), r.ok}
-		if len(ext.b) >= 4 {
-			h.Extensions = slices.Grow(h.Extensions, 20)
+		ext := r.nested(r.u16())
+		const extensionHeaderBytes, typicalExtensions = 4, 20
+		if len(ext.b) >= extensionHeaderBytes {
+			h.Extensions = slices.Grow(h.Extensions, typicalExtensions)
 		}
 		for ext.ok && len(ext.b) > 0 {
 			kind := uint16(ext.u16())
@@ -116,7 +123,7 @@ func (h *ClientHello) parseServerName(r *reader) {
 		return
 	}
 	h.sawSNI = true
-	list := reader{r.bytes(r.u16()), r.ok}
+	list := r.nested(r.u16())
 	for list.ok && len(list.b) > 0 {
 		nameType := list.u8()
 		name := list.bytes(list.u16())
@@ -140,7 +147,8 @@ func (h *ClientHello) addAnomaly(name string) {
 }
 
 func (h *ClientHello) parseExtension(kind uint16, b []byte) {
-	r := reader{b, true}
+	const maxListEntries = 64 // of protocols, and of versions
+	r := reader{b: b, ok: true}
 	switch kind {
 	case extServerName:
 		h.parseServerName(&r)
@@ -151,14 +159,14 @@ func (h *ClientHello) parseExtension(kind uint16, b []byte) {
 	case extSigAlgs:
 		h.SigAlgs = uint16List(r.bytes(r.u16()), ciphersMax)
 	case extALPN:
-		list := reader{r.bytes(r.u16()), r.ok}
-		for list.ok && len(list.b) > 0 && len(h.ALPN) < 64 {
+		list := r.nested(r.u16())
+		for list.ok && len(list.b) > 0 && len(h.ALPN) < maxListEntries {
 			if name := list.bytes(list.u8()); list.ok {
 				h.ALPN = append(h.ALPN, bytes.Clone(name))
 			}
 		}
 	case extVersions:
-		for _, v := range uint16List(r.bytes(r.u8()), 64) {
+		for _, v := range uint16List(r.bytes(r.u8()), maxListEntries) {
 			if !isGREASE(v) {
 				h.Versions = append(h.Versions, v)
 			}
@@ -168,22 +176,22 @@ func (h *ClientHello) parseExtension(kind uint16, b []byte) {
 
 // parse reads a ServerHello (RFC 8446 4.1.3).
 func (h *ServerHello) parse(b []byte) bool {
-	r := reader{b, true}
+	r := reader{b: b, ok: true}
 	parsed := ServerHello{Seen: true}
 	parsed.LegacyVersion = uint16(r.u16())
 	parsed.Version = parsed.LegacyVersion
 	parsed.Random = bytes.Clone(r.bytes(32))
 	parsed.SessionID = bytes.Clone(r.bytes(r.u8()))
 	parsed.Cipher = uint16(r.u16())
-	r.u8()
+	r.u8() // compression method
 	if !r.ok {
 		return false
 	}
 	if len(r.b) > 0 {
-		ext := reader{r.bytes(r.u16()), r.ok}
+		ext := r.nested(r.u16())
 		for ext.ok && len(ext.b) > 0 {
 			kind := uint16(ext.u16())
-			body := reader{ext.bytes(ext.u16()), ext.ok}
+			body := ext.nested(ext.u16())
 			if !ext.ok {
 				break
 			}
@@ -196,7 +204,7 @@ func (h *ServerHello) parse(b []byte) bool {
 					parsed.Version = uint16(v)
 				}
 			case extALPN:
-				list := reader{body.bytes(body.u16()), body.ok}
+				list := body.nested(body.u16())
 				parsed.ALPN = bytes.Clone(list.bytes(list.u8()))
 			}
 		}

@@ -142,7 +142,7 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 	switch {
 	case kind < recordCCS || kind > recordHeartbeat:
 		p.tx.Anomaly("invalid_record_type")
-	case !p.isValidVersion(version) || version>>8 == 3 && version&0xff > 4:
+	case !p.isValidVersion(version), version>>8 == 3 && version&0xff > 4: // the newest version is 3.4, TLS 1.3
 		p.tx.Anomaly("invalid_record_version")
 	case n > recordBytesMax:
 		p.tx.Anomaly("invalid_record_length")
@@ -293,7 +293,7 @@ func (p *Parser) checkHeartbeat(dir flow.Direction, b []byte) {
 	p.tx.Anomaly("heartbeat_message")
 	// A heartbeat holds its type (1 for a request, 2 for a response), a two-byte payload length, the payload and
 	// padding.
-	if len(b) < 3 || b[0] != 1 && b[0] != 2 {
+	if len(b) < 3 || (b[0] != 1 && b[0] != 2) {
 		p.tx.Anomaly("invalid_heartbeat_message")
 	} else if int(binary.BigEndian.Uint16(b[1:])) > len(b)-3 {
 		p.tx.Anomaly("overflow_heartbeat_message")

@@ -13,17 +13,18 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Datagram {
 		return proto.No
 	}
-	if m := matchFirstRecord(b); m != proto.No {
-		if m == proto.Maybe || len(b) < 6 || b[0] != recordHandshake {
-			return m
-		}
-		switch {
-		case b[5] == msgClientHello && p.Dir == flow.ToClient, b[5] == msgServerHello && p.Dir == flow.ToServer:
+	m := matchFirstRecord(b)
+	if m == proto.No {
+		return matchSSL2Hello(b, p)
+	}
+	// A hello that comes from the wrong side shows that the flow's direction is reversed.
+	if m == proto.Yes && b[0] == recordHandshake {
+		switch message := b[headerBytes]; {
+		case message == msgClientHello && p.Dir == flow.ToClient, message == msgServerHello && p.Dir == flow.ToServer:
 			return proto.Reversed
 		}
-		return m
 	}
-	return matchSSL2Hello(b, p)
+	return m
 }
 
 // matchFirstRecord checks whether b starts with a plausible first record: a hello, an alert or application data.
@@ -60,7 +61,8 @@ func matchSSL2Hello(b []byte, p *proto.Probe) proto.Match {
 	if len(b) < 2 || b[0]&0x80 == 0 || p.Dir != flow.ToServer {
 		return proto.No
 	}
-	if len(b) < 11 {
+	const fixedBytes = 11 // the length, the type, the version and three further lengths
+	if len(b) < fixedBytes {
 		if p.ServerPort == 443 {
 			return proto.Maybe
 		}
@@ -71,10 +73,15 @@ func matchSSL2Hello(b []byte, p *proto.Probe) proto.Match {
 	ciphers := int(binary.BigEndian.Uint16(b[5:]))
 	session := int(binary.BigEndian.Uint16(b[7:]))
 	challenge := int(binary.BigEndian.Uint16(b[9:]))
-	if b[2] != msgClientHello || version != 0x0002 && version>>8 != 3 || ciphers == 0 || ciphers%3 != 0 {
+	knownVersion := version == 0x0002 || version>>8 == 3
+	validCiphers := ciphers > 0 && ciphers%3 == 0 // each takes three bytes
+	if b[2] != msgClientHello || !knownVersion || !validCiphers {
 		return proto.No
 	}
-	if session != 0 && session != 16 || challenge < 16 || challenge > 32 || 9+ciphers+session+challenge != n {
+	validSession := session == 0 || session == 16
+	validChallenge := challenge >= 16 && challenge <= 32
+	lengthsAddUp := fixedBytes+ciphers+session+challenge == 2+n // n does not count its own two bytes
+	if !validSession || !validChallenge || !lengthsAddUp {
 		return proto.No
 	}
 	return proto.Yes

@@ -28,6 +28,9 @@ const (
 	largeVersion = 315 // lengths have four bytes from this version on
 	textMax      = 512
 	connectFixed = 26 // bytes of a connect packet up to the offset of its data
+
+	// minConnectBytes reaches to the end of the descriptor's length and offset, the last fields that are read.
+	minConnectBytes = headerBytes + connectFixed - 6
 )
 
 // Messages and calls of the two-task protocol.
@@ -69,7 +72,11 @@ func descriptorValue(descriptor, name string) string {
 func indexFold(s, name string) int {
 	for at := 0; at+len(name) <= len(s); at++ {
 		k := 0
-		for k < len(name) && (s[at+k] == name[k] || s[at+k] == name[k]|0x20 && name[k] >= 'A') {
+		for k < len(name) {
+			isLowerCaseForm := name[k] >= 'A' && s[at+k] == name[k]|0x20
+			if s[at+k] != name[k] && !isLowerCaseForm {
+				break
+			}
 			k++
 		}
 		if k == len(name) {
@@ -90,7 +97,7 @@ func formatVersion(number string) string {
 }
 
 // isPrintable reports whether a byte may occur in SQL text.
-func isPrintable(c byte) bool { return c >= ' ' && c != 0x7f || c == '\n' || c == '\r' || c == '\t' }
+func isPrintable(c byte) bool { return (c >= ' ' && c != 0x7f) || c == '\n' || c == '\r' || c == '\t' }
 
 // findStatement finds SQL text in a client's call: a verb preceded by the length of the string, or of its first chunk.
 func findStatement(b []byte) []byte {
@@ -103,13 +110,14 @@ func findStatement(b []byte) []byte {
 			continue
 		}
 		// 0xfe introduces a string that is sent in chunks.
-		if at >= 2 && b[at-2] == 0xfe && int(b[at-1]) >= 4 {
+		const minStatementBytes, maxUnchunkedBytes = 4, 252
+		if at >= 2 && b[at-2] == 0xfe && int(b[at-1]) >= minStatementBytes {
 			if text := joinChunks(b[at-1:]); text != nil {
 				return text
 			}
 		}
 		n := int(b[at-1])
-		if n < 4 || n > 252 {
+		if n < minStatementBytes || n > maxUnchunkedBytes {
 			continue
 		}
 		if at+n > len(b) {
@@ -136,7 +144,9 @@ func startsWithVerb(b []byte) bool {
 	for _, v := range verbs {
 		if len(b) >= len(v) && bytes.EqualFold(b[:len(v)], []byte(v)) {
 			last := v[len(v)-1]
-			if last < 'A' || last > 'Z' || len(b) == len(v) || !isIdentifierByte(b[len(v)]) {
+			// A verb that ends in a letter must not be just the beginning of a longer word.
+			endsInLetter := last >= 'A' && last <= 'Z'
+			if !endsInLetter || len(b) == len(v) || !isIdentifierByte(b[len(v)]) {
 				return true
 			}
 		}
@@ -145,8 +155,12 @@ func startsWithVerb(b []byte) bool {
 }
 
 func isIdentifierByte(c byte) bool {
-	return c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9' || c == '_'
+	lower := c | 0x20
+	return (lower >= 'a' && lower <= 'z') || (c >= '0' && c <= '9') || c == '_'
 }
+
+// attributeLengthLimit is the bound below which four bytes are taken to be a length field of an attribute.
+const attributeLengthLimit = 1 << 12
 
 // joinChunks joins a string that was sent as length-prefixed chunks, up to a zero length or the end of b.
 func joinChunks(b []byte) []byte {
@@ -173,7 +187,7 @@ func authAttribute(b []byte, name string) string {
 	n := 0
 	switch {
 	// The length is in four bytes, and then in one byte.
-	case len(rest) > 5 && binary.LittleEndian.Uint32(rest) < 1<<12 && rest[4] > 0 && rest[0] != 1:
+	case len(rest) > 5 && binary.LittleEndian.Uint32(rest) < attributeLengthLimit && rest[4] > 0 && rest[0] != 1:
 		n = int(rest[4])
 		rest = rest[5:]
 	// The length is in compact form (a 1 and one byte), and then in one byte.
@@ -197,15 +211,19 @@ func loginUser(b []byte) string {
 		return ""
 	}
 	n := int(b[at-1]) // length of the attribute's name
-	end := -1
+	var end int       // of the user's name
 	switch {
 	case b[at-3] == 1 && int(b[at-2]) == n:
+		// The length is repeated in compact form: a 1 and one byte.
 		end = at - 3
-	case binary.LittleEndian.Uint32(b[at-5:]) < 1<<12:
-		// the length again, in characters or in bytes of the widest encoding
+	case binary.LittleEndian.Uint32(b[at-5:]) < attributeLengthLimit:
+		// The length is repeated in four bytes, counted in characters or in bytes of the widest encoding.
 		end = at - 5
+	default:
+		return ""
 	}
-	for k := 1; k <= 128 && end-k-1 >= 0; k++ {
+	const maxUserBytes = 128
+	for k := 1; k <= maxUserBytes && end-k-1 >= 0; k++ {
 		if c := b[end-k]; !isPrintable(c) {
 			break
 		}
@@ -218,31 +236,33 @@ func loginUser(b []byte) string {
 
 // oraError returns the code and text of the first ORA- error message in b.
 func oraError(b []byte) (code string, text []byte) {
-	for at := 0; ; {
+	const prefixBytes, codeBytes = len("ORA-"), len("ORA-00000")
+	at := 0
+	for {
 		n := bytes.Index(b[at:], []byte("ORA-"))
-		if n < 0 || len(b) < at+n+9 {
+		if n < 0 || len(b) < at+n+codeBytes {
 			return "", nil
 		}
 		at += n
 		digits := true
-		for _, c := range b[at+4 : at+9] {
+		for _, c := range b[at+prefixBytes : at+codeBytes] {
 			digits = digits && c >= '0' && c <= '9'
 		}
 		if !digits {
-			at += 4
+			at += prefixBytes
 			continue
 		}
 		end := at
 		for end < len(b) && isPrintable(b[end]) && b[end] != '\n' && end-at < textMax {
 			end++
 		}
-		return string(b[at : at+9]), b[at:end]
+		return string(b[at : at+codeBytes]), b[at:end]
 	}
 }
 
 // connectData returns the descriptor of a connect packet, or "" if it follows in a data packet.
 func connectData(b []byte) (descriptor string, version uint16, ok bool) {
-	if len(b) < headerBytes+connectFixed-6 {
+	if len(b) < minConnectBytes {
 		return "", 0, false
 	}
 	r := wire.NewReader(b[headerBytes:])

@@ -73,7 +73,8 @@ func (p *Parser) packetSize(_ flow.Direction, b []byte) int64 {
 	if p.wideLengths || n == 0 {
 		n = int64(binary.BigEndian.Uint32(b))
 	}
-	if n < headerBytes || n > 2<<20 || b[4] == 0 || b[4] > typeLast {
+	const maxPlausibleBytes = 2 << 20
+	if n < headerBytes || n > maxPlausibleBytes || b[4] == 0 || b[4] > typeLast {
 		return -1
 	}
 	return n
@@ -85,7 +86,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	if len(b) > 4 && (b[2] != 0 || b[3] != 0 || b[4] != typeConnect) {
 		return proto.No
 	}
-	if len(b) < headerBytes+connectFixed-6 {
+	if len(b) < minConnectBytes {
 		if p.Port(1521) && p.Dir == flow.ToServer {
 			return proto.Maybe
 		}
@@ -96,10 +97,10 @@ func Recognise(p *proto.Probe) proto.Match {
 	minVersion := binary.BigEndian.Uint16(b[10:])
 	descriptorLen := int(binary.BigEndian.Uint16(b[24:]))
 	descriptorOffset := int(binary.BigEndian.Uint16(b[26:]))
-	// The lengths, the versions and the descriptor's offset must all be plausible.
-	if packetLen < 34 || version < 300 || version > 340 || minVersion > version || minVersion < 200 ||
-		descriptorOffset < 26 || descriptorOffset > packetLen ||
-		descriptorLen > 4096 {
+	plausibleLengths := packetLen >= headerBytes+connectFixed && descriptorLen <= 4096
+	plausibleVersions := version >= 300 && version <= 340 && minVersion >= 200 && minVersion <= version
+	plausibleOffset := descriptorOffset >= connectFixed && descriptorOffset <= packetLen
+	if !plausibleLengths || !plausibleVersions || !plausibleOffset {
 		return proto.No
 	}
 	if p.Dir == flow.ToClient {
@@ -117,7 +118,11 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if !ok {
 			c.Malformed++
 			if p.current != nil {
-				p.current.Anomaly([...]string{"malformed_request", "malformed_response"}[dir])
+				anomaly := "malformed_request"
+				if dir == flow.ToClient {
+					anomaly = "malformed_response"
+				}
+				p.current.Anomaly(anomaly)
 				p.finish()
 			}
 			return len(b), proto.Fail
@@ -209,7 +214,8 @@ func (p *Parser) parseCall(c *proto.Context, b []byte) {
 		t.Touch(flow.ToServer)
 		return
 	}
-	if b[0] != ttcCall && b[0] != ttcPiggyback || len(b) < 3 {
+	isCall := b[0] == ttcCall || b[0] == ttcPiggyback
+	if !isCall || len(b) < 3 {
 		return
 	}
 	call := b[1]
@@ -274,20 +280,22 @@ func (p *Parser) parseServerPacket(b []byte) {
 		p.finish()
 	case b[4] == typeRefuse && t.connect:
 		t.Answering = true
-		text := string(b[min(len(b), headerBytes+4):])
+		text := string(b[min(len(b), headerBytes+4):]) // after two reason codes and a length
 		code := descriptorValue(text, "CODE")
 		if code == "" {
 			code = descriptorValue(text, "ERR")
 		}
 		if n, err := strconv.Atoi(code); err == nil {
-			code = "ORA-" + strings.Repeat("0", max(0, 5-len(strconv.Itoa(n)))) + strconv.Itoa(n)
+			digits := strconv.Itoa(n) // padded to five, as Oracle prints them
+			code = "ORA-" + strings.Repeat("0", max(0, 5-len(digits))) + digits
 		}
 		t.Server = formatVersion(descriptorValue(text, "VSNNUM"))
 		t.Fail(code, []byte(text))
 		p.finish()
 	case b[4] == typeRedirect && t.connect:
 		t.Answering = true
-		t.Redirect = string(b[min(len(b), headerBytes+2):min(len(b), headerBytes+2+textMax)])
+		address := b[min(len(b), headerBytes+2):] // after its length
+		t.Redirect = string(address[:min(len(address), textMax)])
 		t.Succeed()
 		p.finish()
 	case b[4] == typeData && !t.connect && len(b) > headerBytes+2:

@@ -49,7 +49,8 @@ func (f *Frames) Next(dir flow.Direction, b []byte) (m Frame, ok bool) {
 	switch {
 	case size < 0:
 		return m, false
-	case size == 0 || size > int64(len(b)) && len(b) < f.Max:
+	case size == 0, size > int64(len(b)) && len(b) < f.Max:
+		// Wait for more bytes: the size is unknown, or the message is incomplete and has not reached Max.
 		return m, true
 	}
 	n := int(min(size, int64(len(b)), int64(f.Max)))

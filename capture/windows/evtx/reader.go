@@ -57,15 +57,19 @@ func (w *walker) readRecords(do func()) {
 		}
 		return
 	}
-	for at := chunkHeaderSize; at+recordHeaderSize < chunkSize && bytes.HasPrefix(w.chunk[at:], recordMagic); {
+	// A record's header has the magic, the size at offset 4 and the time at offset 16. The binary XML follows, and the
+	// record ends with a copy of its size.
+	const trailerSize = 4
+	at := chunkHeaderSize
+	for at+recordHeaderSize < chunkSize && bytes.HasPrefix(w.chunk[at:], recordMagic) {
 		size := int(binary.LittleEndian.Uint32(w.chunk[at+4:]))
-		if size < recordHeaderSize+4 || size > chunkSize-at {
+		if size < recordHeaderSize+trailerSize || size > chunkSize-at {
 			w.bad++
 			return
 		}
 		w.event.Reset("", filetime(binary.LittleEndian.Uint64(w.chunk[at+16:])))
 		w.event.Class = event.ClassLog
-		if err := w.record(at+recordHeaderSize, at+size-4); err != nil {
+		if err := w.record(at+recordHeaderSize, at+size-trailerSize); err != nil {
 			w.bad++
 		} else {
 			windows.Complete(w.event)
@@ -77,8 +81,11 @@ func (w *walker) readRecords(do func()) {
 
 // filetime turns 100 ns since 1601 into a time.
 func filetime(t uint64) time.Time {
-	const from1601 = 116444736000000000
-	if t < from1601 || t > from1601+1<<62/100 {
+	const (
+		from1601 = 116444736000000000 // ticks from 1601 to 1970
+		ticksMax = (1 << 62) / 100    // keeps the nanoseconds well within an int64
+	)
+	if t < from1601 || t > from1601+ticksMax {
 		return time.Time{}
 	}
 	return time.Unix(0, int64(t-from1601)*100).UTC()

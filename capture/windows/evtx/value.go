@@ -72,7 +72,7 @@ func (w *walker) formatValue(v value) []string {
 	size := kindSizes[v.kind]
 	var all []string
 	for at := v.at; size > 0 && at+size <= v.at+v.size; at += size {
-		all = append(all, w.formatScalar(value{v.kind, at, size}))
+		all = append(all, w.formatScalar(value{kind: v.kind, at: at, size: size}))
 	}
 	return all
 }

@@ -112,7 +112,7 @@ func (w *walker) walk(at, end int, values []value) error {
 		case tokenAttribute:
 			w.attribute, at, err = w.name(at, end)
 		case tokenText:
-			at, err = w.readText(at+1, end)
+			at, err = w.readText(at+1, end) // skip the byte that gives the value's type
 		case tokenCData, tokenPIData:
 			at, err = w.readText(at, end)
 		case tokenChar:
@@ -129,12 +129,13 @@ func (w *walker) walk(at, end int, values []value) error {
 		case tokenTemplate:
 			at, err = w.template(at, end)
 		case tokenSubstitution, tokenOptionalSubstitution:
+			// A substitution has a 2-byte index and a type byte.
 			if err = checkBounds(at, 3, end); err == nil {
 				err = w.substitute(w.u16(at), values)
 				at += 3
 			}
 		case tokenFragment:
-			at += 3
+			at += 3 // skip the version and the flags
 		default:
 			err = errBroken
 		}
@@ -168,17 +169,19 @@ func (w *walker) name(at, end int) (string, int, error) {
 	}
 	offset := w.u32(at)
 	at += 4
-	if err := checkBounds(offset, 8, chunkSize); err != nil {
+	// The definition has a header that ends with the number of UTF-16 units, and then the text.
+	const nameHeaderSize = 8
+	if err := checkBounds(offset, nameHeaderSize, chunkSize); err != nil {
 		return "", at, err
 	}
 	size := 2 * w.u16(offset+6)
-	if err := checkBounds(offset+8, size, chunkSize); err != nil {
+	if err := checkBounds(offset+nameHeaderSize, size, chunkSize); err != nil {
 		return "", at, err
 	}
 	if offset == at {
-		at += 8 + size + 2 // a NUL ends it
+		at += nameHeaderSize + size + 2 // a NUL ends it
 	}
-	return w.utf16(offset+8, size), at, nil
+	return w.utf16(offset+nameHeaderSize, size), at, nil
 }
 
 func (w *walker) utf16(at, size int) string {
@@ -209,11 +212,12 @@ func (w *walker) readText(at, end int) (int, error) {
 // template reads a template instance: the offset of its definition, which may be inline, and then the values for its
 // substitutions.
 func (w *walker) template(at, end int) (int, error) {
-	if err := checkBounds(at, 9, end); err != nil || w.nested >= nestedMax {
+	const instanceSize = 9 // an unused byte, the template's ID and the offset of its definition
+	if err := checkBounds(at, instanceSize, end); err != nil || w.nested >= nestedMax {
 		return at, errBroken
 	}
 	offset := w.u32(at + 5)
-	at += 9
+	at += instanceSize
 	const head = 24 // offset of the next template, ID, length
 	if err := checkBounds(offset, head, chunkSize); err != nil {
 		return at, err

@@ -192,13 +192,15 @@ func (d *Decoder) Held() int {
 
 // brotliWindow reads the window's size from the first byte of a stream (RFC 7932 9.1).
 func brotliWindow(b byte) int {
-	switch {
-	case b&1 == 0:
+	// The size is encoded in up to three fields, from the lowest bit: one flag bit, and then two fields of three bits.
+	if b&1 == 0 {
 		return 1 << 16
-	case b>>1&7 != 0:
-		return 1 << (17 + b>>1&7)
-	case b>>4&7 != 0:
-		return 1 << (8 + b>>4&7)
+	}
+	if large := (b >> 1) & 7; large != 0 {
+		return 1 << (17 + large)
+	}
+	if small := (b >> 4) & 7; small != 0 {
+		return 1 << (8 + small)
 	}
 	return 1 << 17
 }
@@ -218,7 +220,8 @@ func (d *Decoder) emit(b []byte) bool {
 		}
 		return false
 	}
-	if d.out > d.maxOutput || d.out > BombBytes && d.out > RatioMax*d.in {
+	exceedsRatio := d.out > BombBytes && d.out > RatioMax*d.in
+	if d.out > d.maxOutput || exceedsRatio {
 		d.outcome = Bomb
 		return false
 	}
@@ -255,7 +258,7 @@ func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 // through instead: first rawPrefix, and then overflow, the part of the latest input that did not fit into rawPrefix.
 func (d *Decoder) updateOutcome(err error, overflow []byte) Outcome {
 	switch {
-	case d.outcome != Fine:
+	case d.outcome != Fine: // emit has already set the outcome
 	case err == nil && d.out > 0:
 		d.rawPrefix = nil
 	// There is no output yet, so rawPrefix is kept.
@@ -309,10 +312,11 @@ func (d *Decoder) Close(sink Sink) Outcome {
 	var err error
 	switch {
 	case d.kind == Zstd:
-		if err = d.decodeZstd(); d.out > 0 {
+		err = d.decodeZstd()
+		if d.out > 0 { // an error after some output is ignored
 			err = nil
 		}
-	case (d.kind == Gzip || d.kind == Deflate) && !d.inBody && len(d.head) > 0:
+	case (d.kind == Gzip || d.kind == Deflate) && !d.inBody && len(d.head) > 0: // the input ended inside a header
 		err = ErrFormat
 	case d.tentative != nil:
 		d.flushTentative()

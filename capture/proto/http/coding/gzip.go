@@ -12,6 +12,30 @@ const (
 	formRaw
 )
 
+// Fields of a gzip member's header (RFC 1952 2.3).
+const (
+	gzipID1              = 0x1f
+	gzipID2              = 0x8b
+	methodDeflate        = 8 // zlib uses the same number
+	gzipFixedHeaderBytes = 10
+
+	gzipFlagHeaderCRC = 2
+	gzipFlagExtra     = 4
+	gzipFlagName      = 8
+	gzipFlagComment   = 16
+)
+
+// isZlibHeader reports whether two bytes are a zlib header (RFC 1950) that can be decoded. Such a header has the method
+// DEFLATE, a window of at most 32 KiB, a valid check value, and no preset dictionary.
+func isZlibHeader(methodAndWindow, flags byte) bool {
+	const maxWindowCode, presetDictionary, checkDivisor = 7, 0x20, 31
+	if methodAndWindow&0xf != methodDeflate || methodAndWindow>>4 > maxWindowCode {
+		return false
+	}
+	header := int(methodAndWindow)<<8 | int(flags)
+	return header%checkDivisor == 0 && flags&presetDictionary == 0
+}
+
 // decodeDeflate decodes gzip, zlib or raw DEFLATE, detected from the bytes, because servers mix up the names and
 // clients detect the format too.
 func (d *Decoder) decodeDeflate(b []byte) error {
@@ -23,11 +47,9 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 		b = d.head
 		d.head = nil
 		switch {
-		case b[0] == 0x1f && b[1] == 0x8b:
+		case b[0] == gzipID1 && b[1] == gzipID2:
 			d.wrapping = formGzip
-		// A zlib header (RFC 1950) has method 8, a window of at most 32 KiB, a valid check value, and no preset
-		// dictionary.
-		case b[0]&0xf == 8 && b[0]>>4 <= 7 && (int(b[0])<<8|int(b[1]))%31 == 0 && b[1]&0x20 == 0:
+		case isZlibHeader(b[0], b[1]):
 			d.wrapping = formZlib
 			d.inBody = true
 			b = b[2:]
@@ -86,7 +108,7 @@ func (d *Decoder) decodeGzip(b []byte) error {
 			case !ok && d.out > 0: // no further member
 				d.ended = true
 				return nil
-			case !ok || n == 0 && len(d.head) > headBytesMax:
+			case !ok, n == 0 && len(d.head) > headBytesMax: // not a header, or one that is too long
 				return ErrFormat
 			case n == 0:
 				return nil
@@ -114,23 +136,23 @@ func (d *Decoder) decodeGzip(b []byte) error {
 // gzipHeaderLen returns the length of a member's header, or 0 if it is incomplete. ok is false if b is not a gzip
 // header.
 func gzipHeaderLen(b []byte) (n int, ok bool) {
-	for i, c := range []byte{0x1f, 0x8b, 8} {
+	for i, c := range []byte{gzipID1, gzipID2, methodDeflate} {
 		if i < len(b) && b[i] != c {
 			return 0, false
 		}
 	}
-	if len(b) < 10 {
+	if len(b) < gzipFixedHeaderBytes {
 		return 0, true
 	}
-	flags, n := b[3], 10
-	// Flag 4 is FEXTRA. Flag 2, below, is FHCRC.
-	if flags&4 != 0 {
+	flags := b[3]
+	n = gzipFixedHeaderBytes
+	if flags&gzipFlagExtra != 0 { // the extra field begins with its length, in two bytes, little-endian
 		if len(b) < n+2 {
 			return 0, true
 		}
 		n += 2 + int(b[n]) + int(b[n+1])<<8
 	}
-	for _, flag := range [2]byte{8, 16} { // name, comment
+	for _, flag := range [2]byte{gzipFlagName, gzipFlagComment} { // each is a string that ends with NUL
 		if flags&flag == 0 {
 			continue
 		}
@@ -143,7 +165,7 @@ func gzipHeaderLen(b []byte) (n int, ok bool) {
 		}
 		n += i + 1
 	}
-	if flags&2 != 0 {
+	if flags&gzipFlagHeaderCRC != 0 {
 		n += 2
 	}
 	if n > len(b) {

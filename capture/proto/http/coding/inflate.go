@@ -23,6 +23,20 @@ const (
 	longestMatch = 258
 )
 
+// The layout of Inflater.lengths: first the lengths of the code-length code, and then, from symbolLengthsAt, those of
+// the literal and distance codes.
+const (
+	codeLengthCodes = 19
+	symbolLengthsAt = 32
+)
+
+// Statuses of decoding a symbol.
+const (
+	symbolInvalid    = -1 // there is no such code
+	symbolIncomplete = 0  // more bits are needed
+	symbolDecoded    = 1
+)
+
 // inflateState is an Inflater's position in the DEFLATE format.
 type inflateState uint8
 
@@ -50,7 +64,7 @@ type Inflater struct {
 	// and how many of their lengths have been read. lengths[:19] is for the code-length code, and the literal and
 	// distance lengths begin at lengths[32].
 	literals, distances, codes, read int
-	lengths                          [32 + codesMax + 32]uint8
+	lengths                          [symbolLengthsAt + codesMax + 32]uint8 // the last 32 are for the distance codes
 
 	literal, distance huffmanTable
 	buf               [bufferBytes + longestMatch]byte
@@ -147,15 +161,18 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, needInput bool, e
 	case inStored:
 		return in.copyStored(b, sink)
 	case atCounts:
+		// A dynamic block begins with three counts of 5, 5 and 4 bits, each relative to its minimum (RFC 1951 3.2.7).
 		if in.numBits < 14 {
 			return b, true, nil
 		}
-		in.literals, in.distances, in.codes, in.read = int(in.takeBits(5))+257, int(in.takeBits(5))+1,
-			int(in.takeBits(4))+4, 0
+		in.literals = int(in.takeBits(5)) + 257
+		in.distances = int(in.takeBits(5)) + 1
+		in.codes = int(in.takeBits(4)) + 4
+		in.read = 0
 		if in.literals > 286 || in.distances > 30 {
 			return nil, false, ErrFormat
 		}
-		clear(in.lengths[:19])
+		clear(in.lengths[:codeLengthCodes])
 		in.state = atCodeLengths
 	case atCodeLengths:
 		if in.numBits < 3 {
@@ -165,7 +182,7 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, needInput bool, e
 		in.read++
 		if in.read == in.codes {
 			// The literal table temporarily holds the code-length code.
-			if !in.literal.build(in.lengths[:19], literalBits) {
+			if !in.literal.build(in.lengths[:codeLengthCodes], literalBits) {
 				return nil, false, ErrFormat
 			}
 			in.read = 0
@@ -249,21 +266,21 @@ func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err erro
 	total := in.literals + in.distances
 	savedBits := in.bits
 	savedNumBits := in.numBits
-	// status is 1 on success, 0 if more bits are needed, and -1 for an invalid code.
 	symbol, status := in.literal.next(in)
-	if status < 0 {
+	if status == symbolInvalid {
 		return nil, false, ErrFormat
 	}
 	repeat, value := 1, uint8(symbol)
 	// Symbol 16 repeats the previous length, and 17 and 18 repeat zero (RFC 1951 3.2.7).
-	if status > 0 && symbol >= 16 {
+	if status == symbolDecoded && symbol >= 16 {
+		// The number of repetitions is base plus the value of the next extra bits.
 		extra, base := uint(2), 3
 		switch symbol {
 		case 16:
 			if in.read == 0 {
 				return nil, false, ErrFormat
 			}
-			value = in.lengths[32+in.read-1]
+			value = in.lengths[symbolLengthsAt+in.read-1]
 		case 17:
 			extra, value = 3, 0
 		default:
@@ -272,12 +289,12 @@ func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err erro
 			value = 0
 		}
 		if in.numBits < extra {
-			status = 0
+			status = symbolIncomplete
 		} else {
 			repeat = base + int(in.takeBits(extra))
 		}
 	}
-	if status == 0 {
+	if status == symbolIncomplete {
 		in.bits = savedBits
 		in.numBits = savedNumBits
 		return b, true, nil
@@ -286,13 +303,13 @@ func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err erro
 		return nil, false, ErrFormat
 	}
 	for range repeat {
-		in.lengths[32+in.read] = value
+		in.lengths[symbolLengthsAt+in.read] = value
 		in.read++
 	}
 	if in.read < total {
 		return b, false, nil
 	}
-	list := in.lengths[32 : 32+total]
+	list := in.lengths[symbolLengthsAt : symbolLengthsAt+total]
 	if list[256] == 0 { // no end of block
 		return nil, false, ErrFormat
 	}
@@ -365,7 +382,7 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 		} else {
 			var status int
 			symbol, status = in.literal.slow(in)
-			if status <= 0 {
+			if status != symbolDecoded {
 				return in.rewindOrFail(b, status, savedBits, savedNumBits)
 			}
 		}
@@ -384,11 +401,11 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 		symbol -= 257
 		extra := uint(lengthExtra[symbol])
 		if in.numBits < extra {
-			return in.rewindOrFail(b, 0, savedBits, savedNumBits)
+			return in.rewindOrFail(b, symbolIncomplete, savedBits, savedNumBits)
 		}
 		n := int(lengthBase[symbol]) + int(in.takeBits(extra))
 		symbol, distanceStatus := in.distance.next(in)
-		if distanceStatus <= 0 {
+		if distanceStatus != symbolDecoded {
 			return in.rewindOrFail(b, distanceStatus, savedBits, savedNumBits)
 		}
 		if symbol > 29 {
@@ -396,7 +413,7 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 		}
 		extra = uint(distanceExtra[symbol])
 		if in.numBits < extra {
-			return in.rewindOrFail(b, 0, savedBits, savedNumBits)
+			return in.rewindOrFail(b, symbolIncomplete, savedBits, savedNumBits)
 		}
 		distance := int(distanceBase[symbol]) + int(in.takeBits(extra))
 		if distance > in.used {
@@ -409,7 +426,7 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 // rewindOrFail restores the bit buffer and asks for more input if a symbol is incomplete (status is 0). It returns
 // ErrFormat if the symbol is invalid (status is negative).
 func (in *Inflater) rewindOrFail(b []byte, status int, bits uint64, numBits uint) ([]byte, bool, error) {
-	if status < 0 {
+	if status == symbolInvalid {
 		return nil, false, ErrFormat
 	}
 	in.bits = bits
@@ -449,7 +466,7 @@ func (in *Inflater) flush(sink Sink) bool {
 func (t *huffmanTable) next(inflater *Inflater) (symbol uint, status int) {
 	if e := t.fast[inflater.bits&(1<<t.bits-1)]; e != 0 && uint(e&15) <= inflater.numBits {
 		inflater.takeBits(uint(e & 15))
-		return uint(e >> 4), 1
+		return uint(e >> 4), symbolDecoded
 	}
 	return t.slow(inflater)
 }
@@ -461,20 +478,20 @@ func (t *huffmanTable) slow(inflater *Inflater) (symbol uint, status int) {
 	index := 0
 	for n := uint(1); n <= 15; n++ {
 		if n > inflater.numBits {
-			return 0, 0
+			return 0, symbolIncomplete
 		}
 		code |= int(inflater.bits >> (n - 1) & 1)
 		count := int(t.count[n])
 		// Codes of one length are consecutive. first is the lowest of length n, and index is its position in symbol.
 		if code-count < first {
 			inflater.takeBits(n)
-			return uint(t.symbol[index+code-first]), 1
+			return uint(t.symbol[index+code-first]), symbolDecoded
 		}
 		index += count
 		first = (first + count) << 1
 		code <<= 1
 	}
-	return 0, -1
+	return 0, symbolInvalid
 }
 
 // build makes a table from code lengths. It returns false for lengths that are no code (RFC 1951 3.2.2); a code of a
@@ -519,7 +536,8 @@ func (t *huffmanTable) build(lengths []uint8, bits uint) bool {
 		// followed by any bits.
 		reversed := 0
 		for i := range int(n) {
-			reversed |= code >> i & 1 << (int(n) - 1 - i)
+			bit := (code >> i) & 1
+			reversed |= bit << (int(n) - 1 - i)
 		}
 		for i := reversed; i < 1<<bits; i += 1 << n {
 			t.fast[i] = uint16(symbol)<<4 | uint16(n)
