@@ -88,7 +88,8 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 		if d.Unjudged {
 			seen = seenUnchecked
 		}
-		command.Acts, command.Seen = append(command.Acts, stored), append(command.Seen, seen)
+		command.Acts = append(command.Acts, stored)
+		command.Seen = append(command.Seen, seen)
 		ids = append(ids, actOf(a, stored.GetId()).ID)
 	}
 	switch err := l.propose(ctx, l.commandKind(KindAppend, KindAppendLasting), command); {
@@ -118,9 +119,9 @@ func (l *Log) commandKind(expiring, lasting uint16) uint16 {
 // reported as wire.CodeUnavailable.
 func (l *Log) propose(ctx context.Context, kind uint16, c proto.Message) error {
 	_, err := ledger.ProposeEncoded(ctx, l.Ledger, kind, proto.Marshal, c)
-	if _, refused := errors.AsType[*ledger.Refusal](err); err != nil && !refused &&
-		!errors.Is(err, ledger.ErrInvalid) &&
-		!errors.Is(err, ledger.ErrEncoding) {
+	_, refused := errors.AsType[*ledger.Refusal](err)
+	invalid := errors.Is(err, ledger.ErrInvalid) || errors.Is(err, ledger.ErrEncoding)
+	if err != nil && !refused && !invalid {
 		return wire.Refuse(wire.CodeUnavailable, "the site cannot commit now: %w", err)
 	}
 	return err

@@ -97,6 +97,7 @@ func (s *session) handshake() (*wire.LogPlace, error) {
 	}
 	ours := helloFrame(s.maskPosition(held))
 	theirs := &wire.ActsFrame{}
+	// The child sends its hello first. The parent answers once it has accepted the child's version.
 	if s.upward {
 		if err := s.conn.Write(ours); err != nil {
 			return nil, err
@@ -157,21 +158,24 @@ func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
 		size, sawPeerActs := 0, false
 		reached := &wire.LogPlace{Seq: after}
 		if err := s.walkForPeer(keys, after, func(seq uint64, a *wire.StoredAct) bool {
-			if s.concerns(a.GetAct()) && (seq <= lastSeqBeforeSession || a.GetVia() != s.peer.String()) {
+			fromPeer := a.GetVia() == s.peer.String()
+			receivedInThisSession := fromPeer && seq > lastSeqBeforeSession
+			if s.concerns(a.GetAct()) && !receivedInThisSession {
 				pending = append(pending, a)
-				size = size + len(a.GetAct().GetBody())
+				size += len(a.GetAct().GetBody())
 			}
-			sawPeerActs = sawPeerActs || a.GetVia() == s.peer.String()
+			sawPeerActs = sawPeerActs || fromPeer
 			reached.Seq, reached.Head = seq, a.GetHead()
 			return len(pending) < wire.PageActsMax && size < wire.PageBytesMax
 		}); err != nil {
 			return err
 		}
+		after = reached.Seq
 		// In a lasting log (one whose acts never expire), even an empty page is sent to advance the peer's position
 		// past its own acts. Otherwise the next session would send back acts that the peer has released (removed from
 		// its log).
-		after = reached.Seq
-		if len(pending) > 0 || s.Lasting && sawPeerActs {
+		mustAdvancePeer := s.Lasting && sawPeerActs
+		if len(pending) > 0 || mustAdvancePeer {
 			if err := s.writePage(ctx, pending, reached); err != nil {
 				return err
 			}
@@ -236,7 +240,8 @@ func (s *session) isTrusted(a *wire.Act) bool {
 // receive commits each page of acts that the peer sends, leaving out untrusted and unverifiable acts. In a lasting log,
 // a repeated hello is an acknowledgement.
 func (s *session) receive(ctx context.Context) error {
-	for warned := false; ; {
+	warned := false
+	for {
 		var f wire.ActsFrame
 		if err := s.conn.Read(&f); err != nil {
 			return err

@@ -94,8 +94,10 @@ func expiryKey(s *wire.StoredAct, seq uint64) []byte {
 func scanPrefix(b *bbolt.Bucket, prefix []byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(k, v []byte) bool) {
 		c := b.Cursor()
-		for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix) && yield(k, v); {
-			k, v = c.Next()
+		for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = c.Next() {
+			if !yield(k, v) {
+				return
+			}
 		}
 	}
 }
@@ -133,14 +135,18 @@ func decodeAct(v []byte) (*wire.StoredAct, error) {
 }
 
 // Table is the ledger table that stores acts, the actions that people take on cases. All of its state is in its bucket.
-type Table struct{ shareBytes uint64 }
+type Table struct {
+	// shareBytes is the quota for all acts received through one site.
+	shareBytes uint64
+}
 
 // NewTable returns the table.
-func NewTable() *Table { return &Table{quotaBytesMax} }
+func NewTable() *Table { return &Table{shareBytes: quotaBytesMax} }
 
 // Apply applies one command. Both command kinds are idempotent.
 func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
-	if c.Kind != KindAppend && c.Kind != KindAccept || c.Version > 1 {
+	knownKind := c.Kind == KindAppend || c.Kind == KindAccept
+	if !knownKind || c.Version > 1 {
 		return nil, fmt.Errorf("command kind %d, version %d, does not belong to acts: upgrade this node", c.Kind,
 			c.Version)
 	}
@@ -208,8 +214,11 @@ func putAct(b *bbolt.Bucket, s *wire.StoredAct) error {
 		return fmt.Errorf("write an act: %w", err)
 	}
 	return errors.Join(
-		b.Put(logKey(seq), v), b.Put(actKey(s), encodeUint64(seq)), b.Put(expiryKey(s, seq), encodeUint64(seq)),
-		b.Put([]byte(keyEnd), append(encodeUint64(seq), s.Head...)), addToCounter(b, prefixShare+shareOf(s), len(v)),
+		b.Put(logKey(seq), v),
+		b.Put(actKey(s), encodeUint64(seq)),
+		b.Put(expiryKey(s, seq), encodeUint64(seq)),
+		b.Put([]byte(keyEnd), append(encodeUint64(seq), s.Head...)),
+		addToCounter(b, prefixShare+shareOf(s), len(v)),
 	)
 }
 
@@ -219,7 +228,8 @@ func deleteExpired(b *bbolt.Bucket, now int64) error {
 	for share := range scanPrefix(b, []byte(prefixShare)) {
 		prefix := append([]byte(prefixExpiry), share[len(prefixShare):]...)
 		for k, seq := range scanPrefix(b, prefix) {
-			if int64(decodeUint64(k[len(prefix):])) > now || len(expired) == maxExpiredPerCommand {
+			expires := int64(decodeUint64(k[len(prefix):]))
+			if expires > now || len(expired) == maxExpiredPerCommand {
 				break
 			}
 			expired = append(expired, decodeUint64(seq))

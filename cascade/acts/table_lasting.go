@@ -101,7 +101,8 @@ func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, own bool) bo
 	if !own {
 		// A counter's key is the sending site followed by the first six digits of the origin (see shareOf). The first
 		// test therefore covers the neighbour's own acts, and the second all acts that it sent.
-		return exceeds(fmt.Sprintf("%s%.6s", via, via), peerShares) || exceeds(via, relayedShares)
+		peerOwnActs := fmt.Sprintf("%s%.6s", via, via)
+		return exceeds(peerOwnActs, peerShares) || exceeds(via, relayedShares)
 	}
 	return slices.ContainsFunc(c.GetActs(), func(s *wire.StoredAct) bool {
 		if quotaOwner(c, s) == Local {

@@ -138,8 +138,8 @@ func (l *Log) resumePosition(peer identity.Site, held *wire.LogPlace) (after uin
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
 		// Check the last acknowledged position first, because the act at that position may have been released from the
 		// log.
-		if acked := getPosition(b,
-			prefixAcked+peer.String()); acked != nil && bytes.Equal(acked.GetHead(), held.GetHead()) {
+		acked := getPosition(b, prefixAcked+peer.String())
+		if acked != nil && bytes.Equal(acked.GetHead(), held.GetHead()) {
 			after = acked.GetSeq()
 			return nil
 		}

@@ -70,8 +70,9 @@ func (in *index) update(b *bbolt.Bucket) error {
 	}
 	in.end = end
 	if rebuild {
-		// add counted down from zero, so this is the number of acts plus indexSlack
-		in.addsLeft = indexSlack - in.addsLeft
+		// Each call of add decremented addsLeft, which the rebuild had set to zero.
+		indexedActs := -in.addsLeft
+		in.addsLeft = indexedActs + indexSlack
 	}
 	return nil
 }
@@ -136,9 +137,13 @@ func (s *session) walkForPeer(keys []string, after uint64, f func(seq uint64, a 
 				if v == nil { // expired or released
 					continue
 				}
-				if a, err := decodeAct(v); err != nil || !f(seq, a) {
-					more = false
+				a, err := decodeAct(v)
+				if err != nil {
 					return err
+				}
+				if !f(seq, a) {
+					more = false
+					return nil
 				}
 			}
 			return nil

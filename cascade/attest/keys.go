@@ -47,7 +47,7 @@ func (s *Service) verifyChain(encoded []byte) *key {
 	if peer.Key == nil || peer.Role != identity.RoleSite {
 		return nil
 	}
-	k = &key{peer, slices.Clone(encoded)}
+	k = &key{Peer: peer, encoded: slices.Clone(encoded)}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.verified) >= verifiedMax {
@@ -68,10 +68,12 @@ func (s *Service) loadKey(name string) (*key, error) {
 	own := parseChain(encodeChain(current))
 	var lowerCerts [][]byte
 	for _, c := range parseChain(r.Data) {
-		if i := slices.IndexFunc(own, func(certificate *identity.Certificate) bool {
+		i := slices.IndexFunc(own, func(certificate *identity.Certificate) bool {
 			return certificate.Site() == c.Site() && certificate.PublicKey().Equal(c.PublicKey())
-		}); i >= 0 {
-			if k := s.verifyChain(encodeChain(append(lowerCerts, current[i:]...))); k != nil {
+		})
+		if i >= 0 {
+			updatedChain := append(lowerCerts, current[i:]...)
+			if k := s.verifyChain(encodeChain(updatedChain)); k != nil {
 				return k, nil
 			}
 			break
@@ -130,9 +132,11 @@ func (s *Service) requireSignatures(ctx context.Context, kind Kind, via, origin 
 func (s *Service) isSignatureRequired(kind Kind, via, origin identity.Site) (bool, error) {
 	for _, k := range []Kind{Observations, Acts, CaseEvents} {
 		r, found, err := s.cfg.Store.Get(requirementID(k, via, origin))
-		if err != nil || found && (k == kind || time.Since(r.Changed) > day) {
-			// The result is true if a requirement applies, and false if the lookup failed.
-			return err == nil, err
+		if err != nil {
+			return false, err
+		}
+		if found && (k == kind || time.Since(r.Changed) > day) {
+			return true, nil
 		}
 	}
 	return false, nil

@@ -2,6 +2,7 @@ package attest
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 
@@ -44,11 +45,12 @@ func parseProof(b []byte) (proof, error) {
 	if len(b) < headerBytes || len(b) > wire.ProofBytesMax {
 		return proof{}, errMalformed
 	}
-	end := headerBytes + int(b[headerBytes-1])
+	signatureBytes := int(b[headerBytes-1])
+	end := headerBytes + signatureBytes
 	if end > len(b) || (len(b)-end)%pathStepBytes != 0 {
 		return proof{}, errMalformed
 	}
-	return proof{b[0], keyID(b[1 : 1+keyBytes]), b[headerBytes:end], b[end:]}, nil
+	return proof{flags: b[0], key: keyID(b[1 : 1+keyBytes]), signature: b[headerBytes:end], path: b[end:]}, nil
 }
 
 func (p proof) bytes() []byte {
@@ -107,7 +109,7 @@ func parseChain(b []byte) (chain []*identity.Certificate) {
 		if len(b) < 2 || len(chain) == identity.ChainMax {
 			return nil
 		}
-		end := 2 + int(b[0])<<8 + int(b[1])
+		end := 2 + int(binary.BigEndian.Uint16(b))
 		if end > len(b) {
 			return nil
 		}

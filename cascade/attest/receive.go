@@ -97,26 +97,28 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 		return p, nil, nil
 	}
 	p, proofErr := parseProof(it.Proof)
-	if proofErr == nil {
-		name := keyName(it.Origin, p.key)
-		cached := false
-		k, cached = v.keys[name]
-		if !cached {
-			k, err = v.loadKey(name)
-			v.keys[name] = k
+	if proofErr != nil {
+		v.refuse(v.kind, v.via, it, proofErr)
+		return p, nil, nil
+	}
+	name := keyName(it.Origin, p.key)
+	k, cached := v.keys[name]
+	if !cached {
+		k, err = v.loadKey(name)
+		v.keys[name] = k
+	}
+	if k == nil {
+		return p, nil, err
+	}
+	// The items of a batch share one signature, so each result is cached.
+	msg := signedMessage(v.kind, it.Origin, p.root(it.Digest))
+	cacheKey := name + string(msg) + string(p.signature)
+	proofErr, cached = v.checked[cacheKey]
+	if !cached {
+		if k.Key.Verify(signatureLabel, msg, p.signature) != nil {
+			proofErr = errAltered
 		}
-		if k == nil {
-			return p, nil, err
-		}
-		msg := signedMessage(v.kind, it.Origin, p.root(it.Digest))
-		cacheKey := name + string(msg) + string(p.signature)
-		proofErr, cached = v.checked[cacheKey]
-		if !cached {
-			if k.Key.Verify(signatureLabel, msg, p.signature) != nil {
-				proofErr = errAltered
-			}
-			v.checked[cacheKey] = proofErr
-		}
+		v.checked[cacheKey] = proofErr
 	}
 	if proofErr != nil {
 		v.refuse(v.kind, v.via, it, proofErr)

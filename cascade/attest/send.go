@@ -80,7 +80,8 @@ func (s *Service) sign(kind Kind, items []*Item, upgraded bool) ([]byte, error) 
 			return nil, fmt.Errorf("sign %s: %w", kind, err)
 		}
 		for i, it := range batch {
-			it.Proof = proof{flagUpgraded, idOf(k.Key), signature, paths[i]}.encodeForwarded(upgraded)
+			p := proof{flags: flagUpgraded, key: idOf(k.Key), signature: signature, path: paths[i]}
+			it.Proof = p.encodeForwarded(upgraded)
 		}
 	}
 	if !bytes.Equal(encoded, encodeChain(s.cfg.Signer.Chain())) {

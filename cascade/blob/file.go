@@ -80,7 +80,8 @@ type writer struct {
 func resumeWriter(f *os.File, sealer *gmcrypto.Sealer) (*writer, error) {
 	w := &writer{file: f, sealer: sealer, sum: gmcrypto.NewSM3()}
 	r := &reader{file: f, sealer: sealer}
-	for piece := make([]byte, pieceBytes); ; w.size += pieceBytes {
+	piece := make([]byte, pieceBytes)
+	for ; ; w.size += pieceBytes {
 		if n, _ := r.ReadAt(piece, w.size); n < pieceBytes {
 			return w, f.Truncate(w.size / pieceBytes * sealedBytes)
 		}

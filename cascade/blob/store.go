@@ -91,7 +91,9 @@ func (s *Store) Put(r io.Reader) (Ref, error) {
 		_ = os.Remove(f.Name())
 	}() // a complete file has been synced and renamed by then
 	w := &writer{file: f, sealer: s.cfg.Sealer, sum: gmcrypto.NewSM3()}
-	for piece := new(bytes.Buffer); ; piece.Reset() {
+	piece := new(bytes.Buffer)
+	for {
+		piece.Reset()
 		n, err := piece.ReadFrom(io.LimitReader(r, pieceBytes))
 		switch {
 		case err != nil:
@@ -168,8 +170,10 @@ func (s *Store) Open(ref Ref) (*File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open a blob: %w", err)
 	}
-	r, sum := &reader{file: f, sealer: s.cfg.Sealer}, gmcrypto.NewSM3()
-	if _, err := io.Copy(sum, io.NewSectionReader(r, 0, ref.Size)); err != nil || [32]byte(sum.Sum(nil)) != ref.Digest {
+	r := &reader{file: f, sealer: s.cfg.Sealer}
+	sum := gmcrypto.NewSM3()
+	_, err = io.Copy(sum, io.NewSectionReader(r, 0, ref.Size))
+	if err != nil || [32]byte(sum.Sum(nil)) != ref.Digest {
 		return nil, errors.Join(s.discard(ref, f.Name()), f.Close())
 	}
 	s.markUsed(ref)

@@ -139,7 +139,9 @@ func (s *Store) receive(conn *wire.Conn, w *writer, ref Ref, relay bool) error {
 		if err := conn.ReadWithin(wire.ReceiptTimeout, &piece); err != nil {
 			return err
 		}
-		switch size, want := int64(len(piece.GetData())), min(ref.Size-w.size, pieceBytes); {
+		size := int64(len(piece.GetData()))
+		want := min(ref.Size-w.size, pieceBytes)
+		switch {
 		case piece.GetEnd() != nil:
 			return piece.GetEnd().Err()
 		// An empty piece is a keepalive.
@@ -211,7 +213,7 @@ func (s *Store) acquireSlot(ctx context.Context, conn *wire.Conn, child identity
 	}
 	slots := s.serving[child]
 	s.mu.Unlock()
-	return func() { <-slots }, withKeepalive(ctx, conn, func(ctx context.Context) error {
+	err = withKeepalive(ctx, conn, func(ctx context.Context) error {
 		select {
 		case slots <- struct{}{}:
 			return nil
@@ -219,6 +221,7 @@ func (s *Store) acquireSlot(ctx context.Context, conn *wire.Conn, child identity
 			return ctx.Err()
 		}
 	})
+	return func() { <-slots }, err
 }
 
 // withKeepalive runs work while it periodically sends empty pieces to keep the client waiting. The work is cancelled if

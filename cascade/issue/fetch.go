@@ -28,14 +28,18 @@ func (s *session) postpone(ctx context.Context, d *wire.Document) (postponed boo
 	if s.cfg.Blobs == nil {
 		return false, nil
 	}
-	store := Store{s.cfg.Ledger, s.cfg.Sealer}
+	store := Store{Ledger: s.cfg.Ledger, Sealer: s.cfg.Sealer}
 	if d.GetDetached() {
 		d.Body = store.FindBody(bodyRef(d)) // may already be stored, for example after a rollback
 		d.Detached = d.Body == nil
 	}
 	info, err := store.DocumentInfo(KeyOf(d))
-	if err != nil || !d.GetDetached() && TermsOf(d).Base <= info.Newest().GetVersion() {
+	if err != nil {
 		return false, err
+	}
+	mustWait := d.GetDetached() || TermsOf(d).Base > info.Newest().GetVersion()
+	if !mustWait {
+		return false, nil
 	}
 	select {
 	case s.postponed <- d:

@@ -89,7 +89,7 @@ func (p *Publisher) Issue(ctx context.Context, d Draft) (*wire.Document, error) 
 		if err != nil {
 			return nil, err
 		}
-		c := committer{p.cfg.Site, p.cfg.Ledger, p.cfg.Sealer}
+		c := committer{site: p.cfg.Site, ledger: p.cfg.Ledger, sealer: p.cfg.Sealer}
 		if err = c.commit(ctx, doc, d.Body); err == nil {
 			doc.Body = nil
 			return doc, nil
@@ -103,7 +103,7 @@ func (p *Publisher) Issue(ctx context.Context, d Draft) (*wire.Document, error) 
 
 // sign builds and signs the header of the next version of the draft's document.
 func (p *Publisher) sign(d Draft) (*wire.Document, error) {
-	key := Key{p.cfg.Site, d.Kind, d.Name}
+	key := Key{Issuer: p.cfg.Site, Kind: d.Kind, Name: d.Name}
 	highest, err := readHighest(p.cfg.Ledger, key)
 	if err != nil {
 		return nil, err
@@ -120,16 +120,21 @@ func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 		return nil, err
 	}
 	sum := gmcrypto.SM3(d.Body)
-	doc.Version, doc.Created, doc.BodySize, doc.BodyDigest = highest+1, time.Now().UnixNano(), uint64(len(d.Body)),
-		sum[:]
+	doc.Version = highest + 1
+	doc.Created = time.Now().UnixNano()
+	doc.BodySize = uint64(len(d.Body))
+	doc.BodyDigest = sum[:]
 	digest := Digest(doc)
-	for chainUnchanged := false; !chainUnchanged; { // retry if the site's key changes between Chain and Sign
+	// Sign again if the site's key changed between Chain and Sign, because the signature must match the chain.
+	for {
 		doc.Chain = p.cfg.Signer.Chain()
 		doc.Signature, err = p.cfg.Signer.Sign(Label, digest[:])
 		if err != nil {
 			return nil, fmt.Errorf("signing %s: %w", key, err)
 		}
-		chainUnchanged = slices.EqualFunc(doc.Chain, p.cfg.Signer.Chain(), bytes.Equal)
+		if slices.EqualFunc(doc.Chain, p.cfg.Signer.Chain(), bytes.Equal) {
+			break
+		}
 	}
 	if err := doc.Check(); err != nil {
 		return nil, err

@@ -70,7 +70,11 @@ func NewServer(cfg ServerConfig) (*Server, error) {
 func (s *Server) Stats() ServerStats {
 	c := &s.stats
 	return ServerStats{
-		c.sessions.Load(), c.documents.Load(), s.sessionErrors.Refused(), c.states.Load(), s.sessionErrors.Malformed(),
+		Sessions:  c.sessions.Load(),
+		Documents: c.documents.Load(),
+		Refused:   s.sessionErrors.Refused(),
+		States:    c.states.Load(),
+		Malformed: s.sessionErrors.Malformed(),
 	}
 }
 
@@ -128,7 +132,8 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 // here.
 func (ss *serverSession) handshake() error {
 	version := uint32(0)
-	for more := true; more; {
+	// The child's list of versions may span several hello frames. The last frame has More unset.
+	for {
 		var up wire.IssueUp
 		if err := ss.conn.ReadWithin(wire.HelloTimeout, &up); err != nil {
 			return err
@@ -150,8 +155,7 @@ func (ss *serverSession) handshake() error {
 		if len(ss.childVersions) > wire.DocumentsMax {
 			return wire.Refuse(wire.CodeTooLarge, "hello.have: more than %d documents", wire.DocumentsMax)
 		}
-		more = hello.GetMore()
-		if more {
+		if hello.GetMore() {
 			continue
 		}
 		ss.fetchesBlobs = hello.GetBlobs()
@@ -163,7 +167,6 @@ func (ss *serverSession) handshake() error {
 			Body: &wire.IssueDown_Welcome{Welcome: &wire.IssueWelcome{Version: version, Mark: committedPosition}},
 		})
 	}
-	return nil
 }
 
 // send sends the child all versions newer than those it has, and then each new one as it is committed. It also
@@ -216,7 +219,7 @@ func (ss *serverSession) send(ctx context.Context) error {
 // is no longer a recipient, or it would apply the older version forever. A version that may have to wait is preceded by
 // its base version, which is in force in the meantime.
 func (ss *serverSession) dueDocuments(all []*wire.StoredDocument) (due []*wire.StoredDocument, _ error) {
-	store := Store{ss.cfg.Ledger, ss.cfg.Sealer}
+	store := Store{Ledger: ss.cfg.Ledger, Sealer: ss.cfg.Sealer}
 	for _, d := range all {
 		h := d.GetHeader()
 		childVersion := ss.childVersions[KeyOf(h)]
@@ -229,10 +232,11 @@ func (ss *serverSession) dueDocuments(all []*wire.StoredDocument) (due []*wire.S
 			if err != nil {
 				return nil, err
 			}
-			if base := info.Version(baseVersion); base != nil &&
-				(childHasOlder || shouldForward(ss.cfg.Tree, base.GetHeader(), ss.peer.Site)) {
-				due = append(due, base)
-				childHasOlder = true
+			if base := info.Version(baseVersion); base != nil {
+				if childHasOlder || shouldForward(ss.cfg.Tree, base.GetHeader(), ss.peer.Site) {
+					due = append(due, base)
+					childHasOlder = true // it will have the base version
+				}
 			}
 		}
 		if childHasOlder || shouldForward(ss.cfg.Tree, h, ss.peer.Site) {

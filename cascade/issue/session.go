@@ -106,7 +106,8 @@ func (s *session) handshake() (parentPosition uint64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	for more := true; more; {
+	// A long list of versions is split over several hello frames. At least one frame is always sent.
+	for {
 		n := min(len(have), wire.HelloVersionsMax)
 		h := &wire.IssueHello{
 			Version: wire.Version,
@@ -116,10 +117,12 @@ func (s *session) handshake() (parentPosition uint64, err error) {
 			Blobs:   s.cfg.Blobs != nil,
 		}
 		have = have[n:]
-		more = len(have) > 0
-		h.More = more
+		h.More = len(have) > 0
 		if err := s.conn.Write(&wire.IssueUp{Body: &wire.IssueUp_Hello{Hello: h}}); err != nil {
 			return 0, err
+		}
+		if !h.More {
+			break
 		}
 	}
 	var down wire.IssueDown
@@ -176,7 +179,8 @@ func (s *session) read(ctx context.Context) error {
 func (s *session) handleDocument(ctx context.Context, d *wire.Document) (err error) {
 	// A body arrives in one of three ways: in chunks after the header, inside the header, or as a separate blob
 	// (detached).
-	if !d.GetDetached() && uint64(len(d.GetBody())) != d.GetBodySize() {
+	chunksFollow := !d.GetDetached() && uint64(len(d.GetBody())) != d.GetBodySize()
+	if chunksFollow {
 		d.Body, err = s.readChunks(d)
 		if err != nil {
 			return err
@@ -191,7 +195,7 @@ func (s *session) verifyAndCommit(ctx context.Context, d *wire.Document, body []
 	if err := verifyWithBody(d, body, s.cfg.Site, s.cfg.Tree, s.cfg.Trust, time.Now()); err != nil {
 		return err
 	}
-	return committer{s.cfg.Site, s.cfg.Ledger, s.cfg.Sealer}.commit(ctx, d, body)
+	return committer{site: s.cfg.Site, ledger: s.cfg.Ledger, sealer: s.cfg.Sealer}.commit(ctx, d, body)
 }
 
 // queueResult queues the outcome of a document for the parent. If err is not caused by the document itself, it is

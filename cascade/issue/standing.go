@@ -64,8 +64,11 @@ func (d *DocumentInfo) standingAt(place Place) Standing {
 	s := Standing{Key: KeyOf(d.Newest()), Newest: d.Newest()}
 	for i, v := range d.Versions {
 		terms := TermsOf(v.GetHeader())
+		// Next is the earliest future time at which a version starts or expires.
 		for _, ns := range []int64{terms.NotBefore, terms.NotAfter} {
-			if t := time.Unix(0, ns); t.After(place.Now) && (s.Next.IsZero() || t.Before(s.Next)) {
+			t := time.Unix(0, ns)
+			isEarliest := s.Next.IsZero() || t.Before(s.Next)
+			if t.After(place.Now) && isEarliest {
 				s.Next = t
 			}
 		}
@@ -77,7 +80,7 @@ func (d *DocumentInfo) standingAt(place Place) Standing {
 		if state == wire.StateEnded {
 			break
 		}
-		if state == 0 {
+		if state == 0 { // nothing keeps this version out of force
 			s.Versions = append(s.Versions, v)
 		}
 	}
@@ -132,7 +135,10 @@ func (d *DocumentInfo) rolloutReached(document *wire.Document, r *wire.Rollout, 
 	}
 	wave := WaveOf(r, site)
 	// The first wave is open at once. Each later wave opens when the one before it has passed.
-	return wave == 0 || d.Progress.GetId() == r.GetId() && wave <= len(d.Progress.GetPassed())
+	if wave == 0 {
+		return true
+	}
+	return d.Progress.GetId() == r.GetId() && wave <= len(d.Progress.GetPassed())
 }
 
 // applyOverrides ends each default document for which a nearer site has issued one of the same kind and name.
@@ -146,8 +152,9 @@ func applyOverrides(all []Standing, tree *topology.Lineage) {
 				tree.Above(s.Issuer, standing.Issuer)
 		})
 		if nearer >= 0 {
-			all[i].Versions, all[i].State, all[i].Reason = nil, wire.StateEnded,
-				"overridden by "+all[nearer].Issuer.String()
+			all[i].Versions = nil
+			all[i].State = wire.StateEnded
+			all[i].Reason = "overridden by " + all[nearer].Issuer.String()
 		}
 	}
 }

@@ -146,7 +146,12 @@ func dropStaleBodies(b *bbolt.Bucket, at time.Time) error {
 	var stale [][]byte
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefixStaged}); bytes.HasPrefix(k, []byte{prefixStaged}); k, v = cur.Next() {
-		if len(v) == 8 && at.Sub(time.Unix(0, int64(binary.BigEndian.Uint64(v)))) > stagedBodyTTL {
+		const timestampBytes = 8
+		if len(v) != timestampBytes {
+			continue
+		}
+		stagedAt := time.Unix(0, int64(binary.BigEndian.Uint64(v)))
+		if at.Sub(stagedAt) > stagedBodyTTL {
 			stale = append(stale, bytes.Clone(k[1:]))
 		}
 	}
@@ -342,8 +347,9 @@ func putState(b *bbolt.Bucket, commandID [16]byte, s *wire.StoredState) error {
 	}
 	if old != nil {
 		oldState := old.GetState()
-		if oldState.GetVersion() > state.GetVersion() ||
-			oldState.GetVersion() == state.GetVersion() && oldState.GetAt() >= state.GetAt() {
+		olderVersion := state.GetVersion() < oldState.GetVersion()
+		sameVersionNotLater := state.GetVersion() == oldState.GetVersion() && state.GetAt() <= oldState.GetAt()
+		if olderVersion || sameVersionNotLater {
 			return nil
 		}
 		if err := b.Delete(changeKey(old.GetChange())); err != nil {
@@ -365,12 +371,13 @@ func putState(b *bbolt.Bucket, commandID [16]byte, s *wire.StoredState) error {
 	if err != nil {
 		return fmt.Errorf("encoding state: %w", err)
 	}
-	for _, put := range [][2][]byte{
-		{entryKey, v},
-		{changeKey(last), entryKey},
-		{keyLog, binary.BigEndian.AppendUint64(logID[:], last)},
-	} {
-		if err := b.Put(put[0], put[1]); err != nil {
+	records := []struct{ key, value []byte }{
+		{key: entryKey, value: v},
+		{key: changeKey(last), value: entryKey},
+		{key: keyLog, value: binary.BigEndian.AppendUint64(logID[:], last)},
+	}
+	for _, record := range records {
+		if err := b.Put(record.key, record.value); err != nil {
 			return fmt.Errorf("writing state: %w", err)
 		}
 	}

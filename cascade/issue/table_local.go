@@ -70,18 +70,22 @@ func applyHold(b *bbolt.Bucket, body []byte) error {
 		return fmt.Errorf("hold command: %w", err)
 	}
 	newest, err := newestOf(b, c.Key)
-	switch terms := TermsOf(newest.GetHeader()); {
-	case err != nil:
+	if err != nil {
 		return err
-	case c.Why == nil && b.Get(holdKey(c.Key)) == nil:
+	}
+	terms := TermsOf(newest.GetHeader())
+	isRelease := c.Why == nil
+	switch {
+	case isRelease && b.Get(holdKey(c.Key)) == nil:
 		return fmt.Errorf("%s is not held here", c.Key)
-	case c.Why == nil:
+	case isRelease:
 		return b.Delete(holdKey(c.Key))
 	case terms.Mandatory:
 		return fmt.Errorf("%s is mandatory: only its issuer can take it back", c.Key)
 	case terms.Withdrawn:
 		return fmt.Errorf("%s is withdrawn", c.Key)
-	case newest == nil || c.Version != 0 && b.Get(documentKey(c.Key, c.Version)) == nil:
+	case newest == nil, // the document is unknown
+		c.Version != 0 && b.Get(documentKey(c.Key, c.Version)) == nil: // the version to hold is not stored
 		return fmt.Errorf("version %d of %s is not kept here", c.Version, c.Key)
 	}
 	return b.Put(holdKey(c.Key), append(binary.BigEndian.AppendUint64(nil, c.Version), c.Why...))

@@ -28,8 +28,10 @@ func AppliesTo(tree *topology.Lineage, d *wire.Document, site identity.Site) boo
 		return false
 	}
 	t := TermsOf(d)
-	return (len(t.Tiers) == 0 || slices.Contains(t.Tiers, Tier(site))) &&
-		(len(t.Sites) == 0 || slices.Contains(t.Sites, site.String()))
+	if len(t.Tiers) > 0 && !slices.Contains(t.Tiers, Tier(site)) {
+		return false
+	}
+	return len(t.Sites) == 0 || slices.Contains(t.Sites, site.String())
 }
 
 // Concerns is like AppliesTo, but derives the hierarchy from site codes alone, as if no site had moved.
@@ -47,11 +49,13 @@ func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site
 	if only := TermsOf(d).Sites; len(only) > 0 && !slices.ContainsFunc(only, carries) {
 		return false
 	}
-	return isTargeted(tree, d, child) || slices.ContainsFunc(d.GetTargets(), carries) ||
-		// CarriedOutsideCode are the sites reached through the child although their site codes are not below its code.
-		slices.ContainsFunc(tree.Document().CarriedOutsideCode(child), func(ward identity.Site) bool {
-			return isTargeted(tree, d, ward)
-		})
+	if isTargeted(tree, d, child) || slices.ContainsFunc(d.GetTargets(), carries) {
+		return true
+	}
+	// Some sites are reached through the child although their site codes are not below its code.
+	return slices.ContainsFunc(tree.Document().CarriedOutsideCode(child), func(site identity.Site) bool {
+		return isTargeted(tree, d, site)
+	})
 }
 
 // ProgressPrefix is prepended to a document's kind to form the kind of the document that records its roll-out progress.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"go.etcd.io/bbolt"
 	"google.golang.org/protobuf/proto"
@@ -46,8 +47,10 @@ func countDocuments(b *bbolt.Bucket, prefix byte) int {
 	n := 0
 	cur := b.Cursor()
 	for k, _ := cur.Seek([]byte{prefix}); len(k) > 0 && k[0] == prefix; n++ {
-		end := 0 // offset after issuer 0 kind 0 name 0
-		for range 3 {
+		// Find the end of the issuer, kind and name, each of which is terminated by a zero byte.
+		const terminatedFields = 3
+		end := 0
+		for range terminatedFields {
 			end += bytes.IndexByte(k[end:], 0) + 1
 		}
 		next := bytes.Clone(k[:end])
@@ -78,9 +81,7 @@ func History(b *bbolt.Bucket, key Key) ([]*wire.StoredDocument, error) {
 		return nil, nil
 	}
 	list, err := versionsOf(b, key)
-	for i, j := 0, len(list)-1; i < j; i, j = i+1, j-1 {
-		list[i], list[j] = list[j], list[i]
-	}
+	slices.Reverse(list)
 	return list, err
 }
 
@@ -215,8 +216,8 @@ func changesAfter(b *bbolt.Bucket, after uint64, limit int) (list []*wire.Stored
 	}
 	cur := b.Cursor()
 	// A change key has 9 bytes: the prefix and the change number. Its value is the key of the changed state.
-	for k, v := cur.Seek(changeKey(after + 1)); len(k) == 9 && k[0] == prefixChange &&
-		len(list) < limit; k, v = cur.Next() {
+	isChangeKey := func(k []byte) bool { return len(k) == 9 && k[0] == prefixChange }
+	for k, v := cur.Seek(changeKey(after + 1)); isChangeKey(k) && len(list) < limit; k, v = cur.Next() {
 		s, err := getState(b, v)
 		if err != nil {
 			return nil, after, err

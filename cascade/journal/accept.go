@@ -21,16 +21,23 @@ type Offer struct {
 // the parent's ledger. The Lane field of an entry identifies its stream.
 func NewOffer(stream Stream, first uint64, before Hash, ingest int64, b *Batch, sealed []byte, seen Hash) *Offer {
 	return &Offer{
-		Entry{Lane: stream, First: first, Before: before, Ingest: ingest, Outline: b.Outline, sealed: sealed},
-		seen,
+		Entry: Entry{Lane: stream, First: first, Before: before, Ingest: ingest, Outline: b.Outline, sealed: sealed},
+		Seen:  seen,
 	}
 }
 
 // NewGapOffer returns the offer for a gap.
 func NewGapOffer(stream Stream, first uint64, before Hash, ingest int64, records int, g Gap, seen Hash) *Offer {
 	return &Offer{
-		Entry{Lane: stream, First: first, Before: before, Ingest: ingest, Outline: Outline{Records: records}, Gap: &g},
-		seen,
+		Entry: Entry{
+			Lane:    stream,
+			First:   first,
+			Before:  before,
+			Ingest:  ingest,
+			Outline: Outline{Records: records},
+			Gap:     &g,
+		},
+		Seen: seen,
 	}
 }
 
@@ -42,7 +49,8 @@ const AcceptOffersMax = 256
 
 // AcceptBody returns the body of a KindAccept command, which holds a child's offers of one class.
 func AcceptBody(child identity.Site, class wire.Class, offers []*Offer) []byte {
-	size := 64
+	const headerBytesEstimate = 64
+	size := headerBytesEstimate
 	for _, o := range offers {
 		size += o.Bytes()
 	}
@@ -50,9 +58,10 @@ func AcceptBody(child identity.Site, class wire.Class, offers []*Offer) []byte {
 	b = binary.BigEndian.AppendUint16(b, uint16(len(offers)))
 	for _, o := range offers {
 		b = append(b, o.Seen[:]...)
-		at := len(b)
+		// Reserve 4 bytes for the length of the entry, and fill them in after encoding it.
+		lengthOffset := len(b)
 		b = o.appendRow(append(b, 0, 0, 0, 0))
-		binary.BigEndian.PutUint32(b[at:], uint32(len(b)-at-4))
+		binary.BigEndian.PutUint32(b[lengthOffset:], uint32(len(b)-lengthOffset-4))
 	}
 	return b
 }
@@ -91,14 +100,15 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 	if n > AcceptOffersMax || child == "" || !class.Valid() {
 		return nil, fmt.Errorf("accept: %d offers of %q, class %d", n, child, class)
 	}
-	o, err := s.ownSite()
+	own, err := s.ownSite()
 	if err != nil {
 		return nil, err
 	}
 	offers := make([]*Offer, 0, n)
 	for ; n > 0 && r.err == nil; n-- {
 		seen := r.hash("seen")
-		e, err := readRow(class, 0, r.take(int(r.u32("length")), "offer"))
+		const noPosition = 0 // an entry gets its position in the journal when it is accepted
+		e, err := readRow(class, noPosition, r.take(int(r.u32("length")), "offer"))
 		if r.err != nil {
 			break
 		}
@@ -107,11 +117,12 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 		}
 		// A child may deliver its own records and those of lower tiers, but never this site's. The proposer has already
 		// checked that the origin really is below the child.
-		if child != e.Origin && !topology.Outranks(child, e.Origin) || e.Origin == o.origin {
+		fromChildOrLower := child == e.Origin || topology.Outranks(child, e.Origin)
+		if !fromChildOrLower || e.Origin == own.origin {
 			return nil, fmt.Errorf("accept: offer %d: %s has no business with records of %s", len(offers), child,
 				e.Origin)
 		}
-		offers = append(offers, &Offer{*e, seen})
+		offers = append(offers, &Offer{Entry: *e, Seen: seen})
 	}
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("accept: %w", err)
@@ -126,7 +137,8 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 			if err != nil {
 				return nil, err
 			}
-			streams[o.Lane], streamsInOrder = stream, append(streamsInOrder, stream)
+			streams[o.Lane] = stream
+			streamsInOrder = append(streamsInOrder, stream)
 		}
 		outcome, err := s.acceptOffer(stream, o, at)
 		if err != nil {
@@ -179,7 +191,7 @@ func DecodeAccepted(value []byte, class wire.Class, offers int) (*Accepted, erro
 		a.Outcomes = append(a.Outcomes, Outcome(r.u8("outcome")))
 	}
 	for r.err == nil && r.off < len(value) {
-		a.Lanes = append(a.Lanes, StreamEnds{readStream(&r, class), readEnds(&r)})
+		a.Lanes = append(a.Lanes, StreamEnds{Lane: readStream(&r, class), Ends: readEnds(&r)})
 	}
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("the answer to %d offers cannot be read: %w", offers, err)

@@ -29,16 +29,17 @@ const (
 	KindGrant uint16 = 218
 	// These kinds close a run, record its segment and which nodes hold it, drop its entries from the state, expire it,
 	// discard it, place a hold on it, and replace its segment with a trimmed one.
-	KindClose     uint16 = 220
-	KindSealed    uint16 = 221
-	KindHeld      uint16 = 222
-	KindDrop      uint16 = 223
-	KindExpire    uint16 = 224
-	KindShed      uint16 = 225
-	KindHold      uint16 = 226
-	KindTrim      uint16 = 227
-	KindTrimmed   uint16 = 228
-	commandFormat        = 1
+	KindClose   uint16 = 220 // closes a run
+	KindSealed  uint16 = 221 // records the segment that a run was written to
+	KindHeld    uint16 = 222 // records which nodes hold a segment
+	KindDrop    uint16 = 223 // drops a run's entries from the replicated state
+	KindExpire  uint16 = 224 // ends a run's retention
+	KindShed    uint16 = 225 // discards a run
+	KindHold    uint16 = 226 // places or releases an operator's hold on a run
+	KindTrim    uint16 = 227 // announces a trimmed segment for a run
+	KindTrimmed uint16 = 228 // replaces a run's segment with the trimmed one
+
+	commandFormat = 1 // newest command version that this release can apply
 )
 
 // Kinds lists the table's command kinds.
@@ -129,14 +130,15 @@ func DecodeFormed(b []byte) (*Formed, error) {
 	f.Number = r.u64("number")
 	// a batch without records (see EncodeEmptyBatch); its Size field holds the number of lost records
 	if len(b)-r.off == outlineBytes && r.err == nil {
-		r.take(len(f.Root)+2, "nothing")
+		r.take(len(f.Root)+2, "nothing") // skip the outline's root hash and 16-bit record count
 		f.Lost = r.u32("lost")
 		return f, nil
 	}
 	f.Outline = readOutline(&r)
 	f.Sealed = r.take(len(b)-r.off, "batch")
-	if r.err == nil &&
-		(f.Origin == "" || !f.Class.Valid() || f.Number == 0 || len(f.Sealed) > PackedBytesMax+sealOverheadMax) {
+	invalidHeader := f.Origin == "" || !f.Class.Valid() || f.Number == 0
+	tooLarge := len(f.Sealed) > PackedBytesMax+sealOverheadMax
+	if r.err == nil && (invalidHeader || tooLarge) {
 		r.fail("batch %d of %s, class %d, %d bytes", f.Number, f.Origin, f.Class, len(f.Sealed))
 	}
 	if err := r.end(); err != nil {
@@ -157,14 +159,16 @@ type Answer struct {
 func DecodeAnswer(b []byte) (a Answer, err error) {
 	r := reader{b: b}
 	a.Verdict, a.Epoch, a.First = Verdict(r.u8("verdict")), r.u32("epoch"), r.u64("first")
-	if err := r.end(); err != nil || a.Verdict == 0 || a.Verdict > Early {
+	knownVerdict := Taken <= a.Verdict && a.Verdict <= Early
+	if err := r.end(); err != nil || !knownVerdict {
 		return a, fmt.Errorf("the answer to a batch cannot be read (verdict %d): %w", a.Verdict, errors.Join(err))
 	}
 	return a, nil
 }
 
 func (a Answer) encode() []byte {
-	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32([]byte{byte(a.Verdict)}, a.Epoch), a.First)
+	b := binary.BigEndian.AppendUint32([]byte{byte(a.Verdict)}, a.Epoch)
+	return binary.BigEndian.AppendUint64(b, a.First)
 }
 
 // markRetention is how long the Mark (the last accepted batch number) of an inactive process is kept. It exceeds the
@@ -196,10 +200,14 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	case verdict == Early:
 		return Answer{Verdict: verdict, First: uint64(mark) + 1}.encode(), nil
 	case verdict == Taken && batch.Lost > 0:
-		return Answer{Verdict: verdict}.encode(), errors.Join(s.appendLost(own, batch, c), s.putMark(key, next, c))
+		// The batch stands in for records that its node lost.
+		err := errors.Join(s.appendLost(own, batch, c), s.putMark(key, next, c))
+		return Answer{Verdict: verdict}.encode(), err
 	case verdict == Taken && batch.Records == 0:
+		// An empty batch only consumes its number.
 		return Answer{Verdict: verdict}.encode(), s.putMark(key, next, c)
 	case verdict != Taken:
+		// The batch is a duplicate of one that was accepted before.
 		return Answer{Verdict: verdict}.encode(), nil
 	}
 	if own.epoch == 0 {
@@ -215,7 +223,7 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	if err := errors.Join(s.putMark(key, next, c), s.closeLargestRun()); err != nil {
 		return nil, err
 	}
-	return Answer{Taken, own.epoch, e.First}.encode(), nil
+	return Answer{Verdict: Taken, Epoch: own.epoch, First: e.First}.encode(), nil
 }
 
 // lostReason is the reason that reconciliation reports for records that a node could neither propose nor spool.
@@ -244,20 +252,25 @@ func (s store) appendLost(own ownSite, batch *Formed, c *ledger.Command) (err er
 // appendOwn appends e to this site's own stream of the class. The caller sets only the content of e; appendOwn fills in
 // its place in the chain.
 func (s store) appendOwn(own ownSite, class wire.Class, e *Entry, at int64) error {
-	stream, err := s.streamState(Stream{own.origin, own.epoch, class})
+	stream, err := s.streamState(Stream{Origin: own.origin, Epoch: own.epoch, Class: class})
 	if err != nil {
 		return err
 	}
 	// Lane identifies the stream. e starts the stream, or continues its first branch; Ends lists the branches (unbroken
 	// ranges) held here.
-	e.Lane, e.First, e.Before, e.Ingest = stream.Lane, 1, Genesis(own.origin, own.epoch, class, own.epochID), at
+	e.Lane = stream.Lane
+	e.Ingest = at
+	e.First = 1
+	e.Before = Genesis(own.origin, own.epoch, class, own.epochID)
 	if len(stream.Ends) > 0 {
 		e.First, e.Before = stream.Ends[0].Last+1, stream.Ends[0].After
 	}
 	if e.Gap != nil {
+		// A gap has no records to hash, so the chain advances with a zero root hash.
 		e.Gap.After = Next(e.Before, e.First, e.Records, at, Hash{})
 	}
-	if taken, err := s.appendToStream(stream, e, stream.Ends.Hash(), at); err != nil || !taken {
+	taken, err := s.appendToStream(stream, e, stream.Ends.Hash(), at)
+	if err != nil || !taken {
 		return fmt.Errorf("the own lane %s does not go on from %d: %w", stream.Lane, e.First, errors.Join(err))
 	}
 	return s.putStream(stream)
@@ -270,12 +283,15 @@ func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 	// This is the first batch of the process in this class. Delete up to four expired marks of the class.
 	if mark == 1 {
 		var expired [][]byte
-		err := s.each(bucketMarks, key[:1], func(k, v []byte) (bool, error) {
+		const maxDeletions = 4
+		classPrefix := key[:1]
+		err := s.each(bucketMarks, classPrefix, func(k, v []byte) (bool, error) {
 			// The value holds the mark and then the time of its last update, 8 bytes each.
-			if c.ExpiryTime().UnixNano()-int64(binary.BigEndian.Uint64(v[8:])) > int64(markRetention) {
+			updatedAt := int64(binary.BigEndian.Uint64(v[8:]))
+			if c.ExpiryTime().UnixNano()-updatedAt > int64(markRetention) {
 				expired = append(expired, append([]byte(nil), k...))
 			}
-			return len(expired) < 4, nil
+			return len(expired) < maxDeletions, nil
 		})
 		if err != nil {
 			return err
@@ -329,7 +345,8 @@ func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if own.origin != "" && own.origin != origin || origin == "" {
+	isOtherSite := own.origin != "" && own.origin != origin
+	if isOtherSite || origin == "" {
 		return nil, fmt.Errorf("life: this site is %q, not %q", own.origin, origin)
 	}
 	if own.epoch <= leaving {

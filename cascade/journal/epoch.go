@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"fengsui/gmcrypto"
@@ -56,7 +57,7 @@ func (s store) checkEpoch(stream Stream, first uint64, before Hash) (known, vali
 			known = true
 			validStart = validStart || before == Genesis(stream.Origin, stream.Epoch, stream.Class, epochID)
 		}
-		return epoch <= stream.Epoch
+		return epoch <= stream.Epoch // epochs are in ascending order, so stop at the first later one
 	})
 	return known, validStart, err
 }
@@ -104,8 +105,11 @@ func (s store) checkChildBudget(by identity.Site) error {
 		// The value is an 8-byte registration time, followed by the grant if there is one. Keys are sorted by origin,
 		// so each origin is counted once.
 		grantReader := reader{b: value, off: min(8, len(value))}
-		if origin := r.str8("origin"); origin != lastCounted && len(value) > 8 && readStatement(&grantReader).By == by {
-			lastCounted, children = origin, children+1
+		origin := r.str8("origin")
+		hasGrant := len(value) > 8
+		if origin != lastCounted && hasGrant && readStatement(&grantReader).By == by {
+			lastCounted = origin
+			children++
 		}
 		return children < OriginsMax, nil
 	})
@@ -120,11 +124,11 @@ func (s store) checkChildBudget(by identity.Site) error {
 func (s store) beginEpoch(own ownSite, at time.Time, commandID [16]byte) (ownSite, error) {
 	// The epoch number is the Unix time in seconds, clamped to 32 bits, or the previous number plus one if that is
 	// higher.
-	own.epoch = max(own.epoch+1, uint32(min(max(at.Unix(), 1), 1<<32-2)))
-	own.epochID = gmcrypto.SM3([]byte{hashEpochID}, commandID[:],
-		binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano())))
-	if err := s.put(bucketEpochs, epochKey(own.origin, own.epoch, own.epochID),
-		binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))); err != nil {
+	unixSeconds := uint32(min(max(at.Unix(), 1), math.MaxUint32-1))
+	own.epoch = max(own.epoch+1, unixSeconds)
+	timestamp := binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))
+	own.epochID = gmcrypto.SM3([]byte{hashEpochID}, commandID[:], timestamp)
+	if err := s.put(bucketEpochs, epochKey(own.origin, own.epoch, own.epochID), timestamp); err != nil {
 		return own, err
 	}
 	return own, s.putOwnSite(own)

@@ -61,13 +61,14 @@ func (s store) applyHeld(body []byte) error {
 			holders = &run.Next.Holders
 		}
 		i := slices.Index(*holders, node)
+		listed := i >= 0
 		switch {
 		// No trimmed segment has been announced for this run.
 		case status == nextSegmentHeld && !run.Next.Exists():
 			continue
-		case status != segmentLost && i < 0 && len(*holders) < holdersMax:
+		case status != segmentLost && !listed && len(*holders) < holdersMax:
 			*holders = append(*holders, node)
-		case status == segmentLost && i >= 0:
+		case status == segmentLost && listed:
 			*holders = slices.Delete(*holders, i, i+1)
 		default:
 			continue
@@ -94,7 +95,8 @@ func TrimmedBody(r RunRef, segment Hash, voters int, stretches []Stretch) []byte
 // trim applies a KindTrim or KindTrimmed command to run. KindTrim records the replacement segment in run.Next, and
 // KindTrimmed makes it the run's segment. A run that an operator has placed on hold (run.Held) cannot be trimmed.
 func (s store) trim(kind uint16, run *Run, r *reader) error {
-	switch segment := r.hash("segment"); {
+	segment := r.hash("segment")
+	switch {
 	case run.Held:
 		return errors.New("a person holds it")
 	case !run.Dropped || run.Expired:
@@ -112,8 +114,11 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 				len(run.Next.Holders), voters)
 		}
 		// The trimmed segment becomes the current one, and Past remembers the old one for removal.
-		run.Past, run.Segment, run.Size, run.Holders, run.Next = run.Segment, run.Next.Segment, run.Next.Size,
-			run.Next.Holders, File{}
+		run.Past = run.Segment
+		run.Segment = run.Next.Segment
+		run.Size = run.Next.Size
+		run.Holders = run.Next.Holders
+		run.Next = File{}
 		for _, stretch := range list {
 			// Given counts the records that trimming has replaced with gaps.
 			run.Given += stretch.Records()

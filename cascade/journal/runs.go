@@ -74,6 +74,15 @@ func readFile(r *reader) (f File) {
 // End returns the position after the run's last record.
 func (r *Run) End() uint64 { return r.First + r.Records }
 
+// wouldExceedLimits reports whether the run would be too large or too old if an entry of the given weight and size were
+// added at time now.
+func (r *Run) wouldExceedLimits(weight uint64, rowBytes int, now int64) bool {
+	tooManyRecords := r.Weight+weight > RunRecordsMax
+	tooManyBytes := r.Bytes+uint64(rowBytes) > RunBytesMax
+	tooOld := now-r.Opened > int64(RunTimeMax)
+	return tooManyRecords || tooManyBytes || tooOld
+}
+
 const (
 	flagClosed = 1 << iota
 	flagDropped
@@ -83,11 +92,20 @@ const (
 )
 
 func (r *Run) flags() (f byte) {
-	// The order matches the flag constants.
-	for i, set := range []bool{r.Closed, r.Dropped, r.Expired, r.Held, r.Sealed} {
-		if set {
-			f |= 1 << i
-		}
+	if r.Closed {
+		f |= flagClosed
+	}
+	if r.Dropped {
+		f |= flagDropped
+	}
+	if r.Expired {
+		f |= flagExpired
+	}
+	if r.Held {
+		f |= flagHeld
+	}
+	if r.Sealed {
+		f |= flagSealed
 	}
 	return f
 }
@@ -116,8 +134,9 @@ func readRun(key, v []byte) (*Run, error) {
 	out.First, out.Records, out.Weight, out.Bytes = r.u64("first"), r.u64("records"), r.u64("weight"), r.u64("bytes")
 	out.Opened, out.Newest = int64(r.u64("opened")), int64(r.u64("newest"))
 	f := readFile(&r)
-	out.Segment, out.Size, out.Holders, out.Next, out.Past = f.Segment, f.Size, f.Holders, readFile(&r),
-		r.hash("segment before")
+	out.Segment, out.Size, out.Holders = f.Segment, f.Size, f.Holders
+	out.Next = readFile(&r)
+	out.Past = r.hash("segment before")
 	out.Given = r.u64("given up")
 	if err := errors.Join(k.end(), r.end()); err != nil {
 		return nil, fmt.Errorf("run %d of %s: %w", out.Number, out.Class.Word(), err)
@@ -157,7 +176,8 @@ func (s store) addEntry(e *Entry, at int64) error {
 	}
 	e.Position = class.Next
 	e.Received = at
-	row := e.appendRow(make([]byte, 0, 200+len(e.sealed)))
+	const rowHeaderEstimate = 200
+	row := e.appendRow(make([]byte, 0, rowHeaderEstimate+len(e.sealed)))
 	run, err := s.run(e.Class, class.Run)
 	if err != nil {
 		return err
@@ -166,9 +186,7 @@ func (s store) addEntry(e *Entry, at int64) error {
 	if e.Gap != nil {
 		weight = 1
 	}
-	if run != nil &&
-		(run.Weight+weight > RunRecordsMax || run.Bytes+uint64(len(row)) > RunBytesMax ||
-			at-run.Opened > int64(RunTimeMax)) {
+	if run != nil && run.wouldExceedLimits(weight, len(row), at) {
 		run.Closed = true
 		if err := s.putRun(run); err != nil {
 			return err

@@ -125,7 +125,8 @@ func Epochs(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error)
 // CheckGrant returns an error if the epoch cannot be granted at this time, so that callers need not propose a command
 // that would be refused. A grant is the parent's signed recognition of a child's epoch.
 func CheckGrant(b *bbolt.Bucket, grant *Signed, now time.Time) error {
-	return store{b}.checkEpochBudget(grant, now.UnixNano(), false)
+	const enrolled = false
+	return store{b}.checkEpochBudget(grant, now.UnixNano(), enrolled)
 }
 
 // CheckChildGrant is like CheckGrant for a child that is enrolled at this site. It also returns the kind of command to
@@ -134,7 +135,8 @@ func CheckChildGrant(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16
 	if CheckGrant(b, grant, now) == nil {
 		return KindAttest, nil
 	}
-	return KindGrant, store{b}.checkEpochBudget(grant, now.UnixNano(), true)
+	const enrolled = true // exempts the child from the OriginsMax limit
+	return KindGrant, store{b}.checkEpochBudget(grant, now.UnixNano(), enrolled)
 }
 
 // Statements returns the retained statements of a kind about a stream, oldest first.
@@ -201,7 +203,7 @@ func Read(b *bbolt.Bucket, class wire.Class, from uint64, maxBytes int) (*Page, 
 			return page, nil
 		}
 		c := s.Bucket.Bucket(bucketData).Bucket(runKey(class, run.Number)).Cursor()
-		for k, v := seekEntry(c, page.Next); maxBytes > 0 && len(k) > 0 && k[0] == prefixEntry; k, v = c.Next() {
+		for k, v := seekEntry(c, page.Next); maxBytes > 0 && isEntryKey(k); k, v = c.Next() {
 			e, err := readRow(class, binary.BigEndian.Uint64(k[1:]), bytes.Clone(v))
 			if err != nil {
 				return nil, err
@@ -218,11 +220,14 @@ func Read(b *bbolt.Bucket, class wire.Class, from uint64, maxBytes int) (*Page, 
 // seekEntry finds the entry that holds a position.
 func seekEntry(c *bbolt.Cursor, position uint64) (k, v []byte) {
 	k, v = c.Seek(entryKey(position))
-	if len(k) > 0 && k[0] == prefixEntry && binary.BigEndian.Uint64(k[1:]) == position {
+	if isEntryKey(k) && binary.BigEndian.Uint64(k[1:]) == position {
 		return k, v
 	}
 	return c.Prev()
 }
+
+// isEntryKey reports whether k, a key in a run's bucket, belongs to an entry. The entry's position follows the prefix.
+func isEntryKey(k []byte) bool { return len(k) > 0 && k[0] == prefixEntry }
 
 // ReadBack returns entries of a class before a position, newest first. A position of 0 means the end of the journal.
 func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, maxBytes int) (*Page, error) {
@@ -247,7 +252,7 @@ func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, maxBytes int) (*
 			return page, nil
 		}
 		c := s.Bucket.Bucket(bucketData).Bucket(runKey(class, run.Number)).Cursor()
-		for k, v := seekEntry(c, page.Next-1); maxBytes > 0 && len(k) > 0 && k[0] == prefixEntry; k, v = c.Prev() {
+		for k, v := seekEntry(c, page.Next-1); maxBytes > 0 && isEntryKey(k); k, v = c.Prev() {
 			e, err := readRow(class, binary.BigEndian.Uint64(k[1:]), bytes.Clone(v))
 			if err != nil {
 				return nil, err
@@ -279,9 +284,10 @@ func Place(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (position uint64, h
 	for ; len(k) > 0 && k[0] == byte(l.Class); k, _ = runs.Prev() {
 		oldestRun = binary.BigEndian.Uint64(k[1:])
 		c := b.Bucket(bucketData).Bucket(k).Cursor()
-		for k, v := c.Seek(key); bytes.HasPrefix(k, key); k, v = c.Next() {
-			if Hash(v) == head {
-				return binary.BigEndian.Uint64(k[len(key):]), false, nil
+		// An index key ends with the entry's position, and its value is the head after the entry.
+		for indexKey, after := c.Seek(key); bytes.HasPrefix(indexKey, key); indexKey, after = c.Next() {
+			if Hash(after) == head {
+				return binary.BigEndian.Uint64(indexKey[len(key):]), false, nil
 			}
 		}
 	}
@@ -291,7 +297,11 @@ func Place(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (position uint64, h
 	}
 	// Run numbers start at 1. Some runs are archived if the oldest one in the state is a later one, or if none is in
 	// the state although some have closed.
-	return 0, oldestRun > 1 || oldestRun == 0 && state.Run > 1, nil
+	noneInState := oldestRun == 0
+	if noneInState {
+		return 0, state.Run > 1, nil
+	}
+	return 0, oldestRun > 1, nil
 }
 
 // Following returns the entry that follows the given sequence number and head of a stream, if it is still in the state.
@@ -362,8 +372,8 @@ func HeadConflicts(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (bool, erro
 		if !bytes.HasPrefix(k, key) {
 			continue
 		}
-		e, err := readRow(l.Class, binary.BigEndian.Uint64(k[len(key):]),
-			bytes.Clone(entries.Get(entryKey(binary.BigEndian.Uint64(k[len(key):])))))
+		position := binary.BigEndian.Uint64(k[len(key):])
+		e, err := readRow(l.Class, position, bytes.Clone(entries.Get(entryKey(position))))
 		return err == nil && e.Gap == nil && Hash(after) != head, err
 	}
 	return false, nil

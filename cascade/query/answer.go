@@ -88,13 +88,9 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error)
 		sites = []*wire.SiteAnswer{{Site: site, Completeness: completeness, Code: st.GetCode(), Text: st.GetText()}}
 	}
 	sites = truncateSites(sites)
-	// Send at least one page, even if there are no rows. A page takes its first row regardless of size.
-	for first := true; first || len(rows) > 0; first = false {
-		n, size := 0, 0
-		for n < len(rows) && n < wire.PageRowsMax && (n == 0 || size+proto.Size(rows[n]) <= wire.PageBytesMax) {
-			size += proto.Size(rows[n])
-			n++
-		}
+	// Send at least one page, even if there are no rows.
+	for {
+		n := rowsInNextPage(rows)
 		page := &wire.AnswerPage{Id: q.GetId(), Rows: rows[:n]}
 		rows = rows[n:]
 		if len(rows) == 0 {
@@ -106,8 +102,23 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error)
 		if err := conn.Write(&wire.QueryUp{Body: &wire.QueryUp_Page{Page: page}}); err != nil {
 			return err
 		}
+		if len(rows) == 0 {
+			return nil
+		}
 	}
-	return nil
+}
+
+// rowsInNextPage returns how many of the leading rows fit into one page. A page takes its first row regardless of size.
+func rowsInNextPage(rows []*wire.Row) int {
+	n, size := 0, 0
+	for n < len(rows) && n < wire.PageRowsMax {
+		size += proto.Size(rows[n])
+		if n > 0 && size > wire.PageBytesMax {
+			break
+		}
+		n++
+	}
+	return n
 }
 
 // In a list of more than maxSitesWithFullText sites, each site's text is cut to truncatedTextBytes so that the list

@@ -41,7 +41,9 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	if err != nil {
 		return nil, err
 	}
-	template := withVia(q, "") // each subtree gets a copy that names only its own sites
+	// Each subtree gets a copy of the query whose Only list names just its own sites. Via is cleared because it is set
+	// only on a query that is forwarded between the nodes of one site.
+	template := withVia(q, "")
 	template.Only = nil
 
 	var wg task.Group
@@ -56,8 +58,9 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	}
 	for _, subtree := range subtrees {
 		wg.Go(func() {
-			m.add(h.askChild(ctx, queryForSubtree(template, m.only, subtree, len(subtrees)), subtree.child),
-				subtree.sites, subtree.child)
+			childQuery := queryForSubtree(template, m.only, subtree, len(subtrees))
+			result := h.askChild(ctx, childQuery, subtree.child)
+			m.add(result, subtree.sites, subtree.child)
 		})
 	}
 	wg.Wait()
@@ -109,8 +112,9 @@ const budgetBytesPerRow = 8 << 10
 // even share of the byte budget, because few use all of theirs.
 func queryForSubtree(q *wire.Query, only siteFilter, subtree childSubtree, subtreeCount int) *wire.Query {
 	down := withVia(q, "")
-	down.BudgetBytes = min(q.BudgetBytes,
-		max(2*q.BudgetBytes/uint64(subtreeCount), uint64(q.Limit)*budgetBytesPerRow, wire.RecordPayloadBytesMax))
+	doubleShare := 2 * q.BudgetBytes / uint64(subtreeCount)
+	minBudget := max(uint64(q.Limit)*budgetBytesPerRow, wire.RecordPayloadBytesMax)
+	down.BudgetBytes = min(q.BudgetBytes, max(doubleShare, minBudget))
 	if len(only) > 0 {
 		for _, site := range subtree.sites {
 			down.Only = append(down.Only, site.String())
@@ -140,7 +144,8 @@ type childSubtree struct {
 func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (includeSelf bool, subtrees []childSubtree, err error) {
 	scope := identity.Site(q.GetScope())
 	wanted := func(s identity.Site) bool {
-		return (s == scope || q.GetSubtree() && h.cfg.Tree.Contains(scope, s)) && only.has(s.String())
+		inScope := s == scope || (q.GetSubtree() && h.cfg.Tree.Contains(scope, s))
+		return inScope && only.has(s.String())
 	}
 	// the query started here, not at a site above
 	if identity.Site(q.GetAsker()) == h.cfg.Site && !h.cfg.Tree.Contains(h.cfg.Site, scope) {
@@ -168,7 +173,7 @@ func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (includeSelf bool, su
 		return false, nil, wire.Refuse(wire.CodeNotFound, "scope %s: %s knows no such site below it", scope, h.cfg.Site)
 	}
 	for child, sites := range byChild {
-		subtrees = append(subtrees, childSubtree{child, sites})
+		subtrees = append(subtrees, childSubtree{child: child, sites: sites})
 	}
 	slices.SortFunc(subtrees, func(a, b childSubtree) int { return cmp.Compare(a.child, b.child) })
 	return includeSelf, subtrees, nil
@@ -202,8 +207,9 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 	}
 	// When a site above queries this site's alerts, report how much of them this site still holds. The requester can
 	// then add those lost in a restore from its own copy.
-	if h.cfg.Holdings != nil && site == h.cfg.Site && identity.Site(q.GetAsker()) != site &&
-		!isNodeLocal(q.GetStore()) {
+	askedFromAbove := site == h.cfg.Site && identity.Site(q.GetAsker()) != site
+	isAlertQuery := !isNodeLocal(q.GetStore())
+	if h.cfg.Holdings != nil && askedFromAbove && isAlertQuery {
 		status.Holdings = h.cfg.Holdings() // read after the search, so that the holdings cover every counted alert
 	}
 	var refusal *wire.Error

@@ -58,10 +58,10 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	defer p.mu.Unlock()
 	// A source that counted matches at sites outside the filter runs an older version that ignores the filter. Its
 	// aggregates cannot be separated by site, so the whole result is rejected.
-	if p.aggregates != nil &&
-		slices.ContainsFunc(p.sites, func(s *wire.SiteAnswer) bool {
-			return s.GetMatched() > 0 && !m.only.has(s.GetSite())
-		}) {
+	matchedOutsideFilter := func(s *wire.SiteAnswer) bool {
+		return s.GetMatched() > 0 && !m.only.has(s.GetSite())
+	}
+	if p.aggregates != nil && slices.ContainsFunc(p.sites, matchedOutsideFilter) {
 		p = newPartialResult(m.q).end(wire.Refused, wire.CodeVersion,
 			source.String()+" cannot count for some of its sites alone: upgrade it")
 	}
@@ -69,13 +69,18 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	// sites that it currently relays for.
 	mayAnswerFor := func(name string) bool {
 		site := identity.Site(name)
-		return (m.tree.Contains(source, site) || m.tree.Carries(source, site) && slices.Contains(expected, site)) &&
-			m.only.has(name)
+		if m.tree.Contains(source, site) {
+			return m.only.has(name)
+		}
+		relayedBySource := m.tree.Carries(source, site) && slices.Contains(expected, site)
+		return relayedBySource && m.only.has(name)
 	}
 	from := &sourceRows{source: source}
 	rowsPerOrigin := map[string]int{}
 	for _, r := range p.rows {
-		if m.q.GetStore() == StoreNodes { // one row per node; more would use up the share of sibling sites further up
+		// A query about nodes yields one row per node. If a site sent more rows than it can have nodes, they would
+		// use up the share of its sibling sites further up.
+		if m.q.GetStore() == StoreNodes {
 			rowsPerOrigin[r.GetOrigin()]++
 			if rowsPerOrigin[r.GetOrigin()] > wire.SiteNodesMax {
 				continue
@@ -94,14 +99,19 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 		m.aggregates = append(m.aggregates, p.aggregates)
 	}
 	for _, s := range p.sites {
+		if !mayAnswerFor(s.GetSite()) {
+			continue
+		}
 		// A site may be listed twice, through its parent and through its backup parent. A failure must not replace a
 		// successful search.
-		if mayAnswerFor(s.GetSite()) && (hasSearched(s) || !hasSearched(m.sites[identity.Site(s.GetSite())])) {
-			m.sites[identity.Site(s.GetSite())] = s
+		site := identity.Site(s.GetSite())
+		if hasSearched(s) || !hasSearched(m.sites[site]) {
+			m.sites[site] = s
 		}
 	}
+	// Every expected site must appear in the answer. Those that no result has listed get a fallback status.
 	fallback := &wire.SiteAnswer{Completeness: p.fallback, Code: p.code, Text: p.text}
-	if s := m.sites[source]; s != nil && s.GetCompleteness() != wire.Answered && s.GetCompleteness() != wire.Partial {
+	if s := m.sites[source]; s != nil && !hasSearched(s) {
 		fallback = s // the source's failure applies to all sites below it
 	}
 	for _, site := range expected {
@@ -149,8 +159,9 @@ func NewestFirst(a, b *wire.Row) int {
 // unused shares go to the others. A source with many rows, or with timestamps in the future, therefore cannot displace
 // the other sources.
 func (m *merger) selectRows() []*wire.Row {
-	// the alerts of a single site are paged too
-	if isPaged(m.q.GetStore()) || m.matchesFromCopies != nil && !m.q.GetSubtree() {
+	// The alerts of a single site are paged too, even if some of them come from the local copy.
+	isSingleSiteWithCopy := m.matchesFromCopies != nil && !m.q.GetSubtree()
+	if isPaged(m.q.GetStore()) || isSingleSiteWithCopy {
 		return m.newestRows()
 	}
 	p := newPartialResult(m.q)
@@ -261,4 +272,5 @@ func MergeFollowUp(q *wire.Query, earlier, later *Answer) *Answer {
 	return m.answer()
 }
 
+// milliseconds returns d in milliseconds, capped so that it fits into a uint32.
 func milliseconds(d time.Duration) uint32 { return uint32(min(d.Milliseconds(), 1<<31)) }

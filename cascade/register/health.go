@@ -64,7 +64,8 @@ func (s *Server) allowUrgentCommit(site identity.Site, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.urgentLimiters[site] == nil {
-		s.urgentLimiters[site] = rate.NewLimiter(rate.Every(3*countsCommitInterval), urgentBurst)
+		const refillInterval = 3 * countsCommitInterval // time to regain one commit of the burst
+		s.urgentLimiters[site] = rate.NewLimiter(rate.Every(refillInterval), urgentBurst)
 	}
 	return s.urgentLimiters[site].AllowN(now, 1)
 }
@@ -80,11 +81,13 @@ func (s *Server) cacheSummary(site identity.Site, summary *wire.Summary) {
 // clears it for sites without a session. It is meant for a site that cannot commit, whose ledger holds only stale
 // reports.
 func (s *Server) Refresh(summary *wire.Summary) {
-	reported := map[[2]string][]byte{} // keyed by child and site, so a child can report only on its own subtree
+	// The key includes the reporting child, so a child can report only on its own subtree.
+	type reportKey struct{ child, site string }
+	reported := map[reportKey][]byte{}
 	s.mu.Lock()
 	for child, latest := range s.latestSummaries {
 		for _, x := range latest.Sites {
-			reported[[2]string{string(child), x.Site}] = x.Health
+			reported[reportKey{child: string(child), site: x.Site}] = x.Health
 		}
 	}
 	s.mu.Unlock()
@@ -97,7 +100,7 @@ func (s *Server) Refresh(summary *wire.Summary) {
 		if x.Parent == summary.Site {
 			directChild[x.Site] = x.Site
 		}
-		x.Health = reported[[2]string{directChild[x.Site], x.Site}]
+		x.Health = reported[reportKey{child: directChild[x.Site], site: x.Site}]
 		if len(x.Health) > wire.HealthBytesMax {
 			x.Health = nil
 		}
@@ -154,10 +157,15 @@ func (s *Server) commitOfflineHealth(ctx context.Context, site identity.Site, he
 		return err
 	}
 	summary := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Name: m.GetName()}}}
-	// The false argument of summaryDue means that this commit is not urgent.
-	if err := readSummary(s.cfg.Ledger, summary); err != nil || bytes.Equal(summary.Sites[0].Health, health) ||
-		!s.summaryDue(site, s.cfg.Now(), false) {
+	if err := readSummary(s.cfg.Ledger, summary); err != nil {
 		return err
+	}
+	if bytes.Equal(summary.Sites[0].Health, health) {
+		return nil
+	}
+	const urgent = false
+	if !s.summaryDue(site, s.cfg.Now(), urgent) {
+		return nil
 	}
 	summary.Sites[0].Health = health
 	_, err = s.propose(ctx, KindSummary, summary)

@@ -82,12 +82,13 @@ func CheckChild(l *ledger.Handle, peer identity.Peer) error {
 // certificates may have expired.
 func CheckRenewer(l *ledger.Handle, peer identity.Peer) error {
 	m, err := readMember(l, wire.PurposeSite, peer.Site, "")
+	isOrWasChild := m.GetState() == wire.EnrolApproved || m.GetState() == wire.EnrolMoved
 	switch {
 	case err != nil:
 		return err
 	case m.GetState() == wire.EnrolRevoked:
 		return wire.Refuse(wire.CodeRevoked, "%s was revoked", peer.Site)
-	case m.GetState() != wire.EnrolApproved && m.GetState() != wire.EnrolMoved || len(peer.Chain) < 2:
+	case !isOrWasChild || len(peer.Chain) < 2:
 		return wire.Refuse(wire.CodeForbidden, "%s is not an approved child of this site", peer.Site)
 	}
 	if key := fingerprint(peer.Chain[1].PublicKey()); !bytes.Equal(key, m.Key) && !bytes.Equal(key, m.Previous) {
@@ -104,14 +105,14 @@ func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site
 	if err != nil {
 		return err
 	}
-	// newest is the latest known key of the peer's site, and Certified is the Unix time of its certificate. It comes
-	// from the site's Station entry in the topology document or, if that is not more recent, from this site's record of
-	// its parent.
-	isParent, newest := parent.GetSite() == string(peer.Site), topo.Station(peer.Site)
+	isParent := parent.GetSite() == string(peer.Site)
 	// Any site other than the parent must be allowed to relay this site's data, now or in the past.
 	if !isParent && !topo.EverCarried(peer.Site, here) {
 		return wire.Refuse(wire.CodeForbidden, "%s is not above %s", peer.Site, here)
 	}
+	// Find the latest known key of the peer's site. Both the site's Station entry in the topology document and this
+	// site's record of its parent may hold one. In each, Certified is the Unix time of the key's certificate.
+	newest := topo.Station(peer.Site)
 	if isParent && parent.Certified >= newest.Certified {
 		newest.Key = parent.SiteKey
 		newest.Certified = parent.Certified
@@ -119,8 +120,9 @@ func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site
 	if len(newest.Key) == 0 || len(peer.Chain) < 2 {
 		return nil
 	}
-	if siteCert := peer.Chain[1]; !bytes.Equal(fingerprint(siteCert.PublicKey()), newest.Key) &&
-		siteCert.NotBefore().Unix() <= newest.Certified {
+	siteCert := peer.Chain[1]
+	isOtherKey := !bytes.Equal(fingerprint(siteCert.PublicKey()), newest.Key)
+	if isOtherKey && siteCert.NotBefore().Unix() <= newest.Certified {
 		return wire.Refuse(wire.CodeRevoked, "%s comes with a key that %s has replaced", peer, peer.Site)
 	}
 	return nil

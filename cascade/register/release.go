@@ -42,7 +42,8 @@ func (s *Server) rejectFirstRelease(
 	notice := wire.Clip(fmt.Sprintf("%s runs release %.64s (format 2). Release %s (format 1) is too old to deliver alerts to it and stops here: "+
 		"upgrade it, then run the same command again. Checking: is this program newer?", s.cfg.Site, s.cfg.Release,
 		FirstRelease))
-	for _, text := range []string{notice, strings.TrimSuffix(notice, "?") + "\x7f"} {
+	withControlChar := strings.TrimSuffix(notice, "?") + "\x7f"
+	for _, text := range []string{notice, withControlChar} {
 		reply := &wire.EnrolReply{
 			Code:  wire.CodePending,
 			State: wire.EnrolPending,

@@ -20,13 +20,15 @@ const renewLabel gmcrypto.Label = "fengsui renew v1"
 func (s *Server) ServeRenew(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		var chain [][]byte
-		err := errWrongStream("renewals")
+		var err error
 		switch {
 		case up.GetRenew() != nil:
 			chain, err = s.renew(ctx, peer, up.GetRenew())
 		// A ward request is one that a child forwards for a site that was moved below it.
 		case up.GetWard() != nil:
 			chain, err = s.certifyMovedSite(ctx, peer, up.GetWard())
+		default:
+			err = errWrongStream("renewals")
 		}
 		if err != nil {
 			return err
@@ -70,7 +72,7 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	// In a retry, the requested key is already stored but the peer still presents another one.
 	isRetry := bytes.Equal(nextKey, m.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key)
 	if isRetry && !stored.NotBefore().After(s.cfg.Now()) {
-		return m.Chain, nil // a retry with the previous key: the reply was lost
+		return m.Chain, nil // the reply was lost, so send the stored chain again
 	}
 	// The child rejects a certificate that was signed while this clock was ahead. Its retry needs no proof, because the
 	// new key is already stored and the request carries that key's signature.
@@ -122,10 +124,11 @@ func (s *Server) certifyMovedSite(
 	if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 		return nil, err
 	}
-	// The peer's certificate must be current, and the request must be for a site that is below the peer in the topology
-	// document but not by its code.
-	if peer.Lapsed || certRequest.Node != "" || peer.Site.Contains(certRequest.Site) ||
-		!s.cfg.Tree.Above(peer.Site, certRequest.Site) {
+	// The peer's certificate must not have lapsed, and the request must be for a site that was moved below the peer.
+	// Such a site is below the peer in the topology document, but not according to its site code.
+	isSiteRequest := certRequest.Node == ""
+	belowByCode := peer.Site.Contains(certRequest.Site)
+	if peer.Lapsed || !isSiteRequest || belowByCode || !s.cfg.Tree.Above(peer.Site, certRequest.Site) {
 		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s, which was not moved below it",
 			peer, certRequest.Site)
 	}

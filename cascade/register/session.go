@@ -50,16 +50,17 @@ func (s *Server) serveSession(
 		return err
 	}
 	s.stats.sessions.Add(1)
-	s.trackSession(peer.Site, se.id, true)
+	s.trackSession(peer.Site, se.id, true /* open */)
 	defer func() {
-		s.trackSession(peer.Site, se.id, false)
+		s.trackSession(peer.Site, se.id, false /* open */)
 		cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), wire.HeartbeatEvery)
 		defer cancel()
-		if err := se.commitLink(cleanupCtx, false); err != nil {
+		if err := se.commitLink(cleanupCtx, false /* online */); err != nil {
 			s.cfg.Logger.Warn("register: link not noted as offline yet", "child", peer.Site, "err", err)
 		}
 	}()
-	for beat := first; ; {
+	beat := first
+	for {
 		if tooOld {
 			markTooOld(beat.GetSummary())
 		}
@@ -109,7 +110,7 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 		return wire.Refuse(wire.CodeRevoked, "%s is %s", se.peer.Site, stateName(m.GetState()))
 	}
 	if err == nil && (!se.linked || !m.GetLink().GetOnline()) {
-		err = se.commitLink(ctx, true)
+		err = se.commitLink(ctx, true /* online */)
 		se.linked = err == nil
 	}
 	if err == nil {
@@ -146,8 +147,10 @@ func (se *session) commitSummary(ctx context.Context) error {
 	if se.pending == nil {
 		return nil
 	}
-	urgent := se.committed == nil || !sameShape(se.pending, se.committed) ||
-		!sameProblems(se.pending, se.committed) && se.allowUrgentCommit(se.peer.Site, now)
+	urgent := se.committed == nil || !sameShape(se.pending, se.committed)
+	if !urgent && !sameProblems(se.pending, se.committed) {
+		urgent = se.allowUrgentCommit(se.peer.Site, now)
+	}
 	if !se.summaryDue(se.peer.Site, now, urgent) {
 		return nil
 	}
@@ -178,7 +181,11 @@ func sameShape(a, b *wire.Summary) bool {
 func (s *Server) summaryDue(site identity.Site, now time.Time, urgent bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if since := now.Sub(s.lastSummaryAt[site]); since < shapeCommitInterval || !urgent && since < countsCommitInterval {
+	elapsed := now.Sub(s.lastSummaryAt[site])
+	if elapsed < shapeCommitInterval {
+		return false
+	}
+	if !urgent && elapsed < countsCommitInterval {
 		return false
 	}
 	s.lastSummaryAt[site] = now

@@ -11,6 +11,12 @@ import (
 // summaryOverhead is the encoded size of a summary without its sites, in bytes.
 const summaryOverhead = 64
 
+// Strip levels say how much data has been removed from a site. Each level includes the ones before it.
+const (
+	stripCounts = 1 // the site's counts and the details of its health are removed
+	stripNodes  = 2 // its nodes and all of its health are removed too; beyond this level, whole sites are dropped
+)
+
 // branch is one child and all the sites that it reported below it, nearest first.
 type branch struct {
 	sites           []*wire.SiteState
@@ -29,8 +35,9 @@ func (b *branch) updateSize() {
 // strip removes a site's counts and health details. From level 2 on, it also removes the site's nodes and all of its
 // health.
 func strip(s *wire.SiteState, level int) {
-	s.Counts, s.Health = nil, briefHealth(s.Health)
-	if level > 1 {
+	s.Counts = nil
+	s.Health = briefHealth(s.Health)
+	if level > stripCounts {
 		s.Nodes = nil
 		s.Health = nil
 	}
@@ -43,7 +50,7 @@ func (b *branch) trim() {
 	defer b.updateSize()
 	if len(b.sites) == 1 {
 		b.childLevel++
-		if b.childLevel > 2 {
+		if b.childLevel > stripNodes {
 			b.sites = nil
 			return
 		}
@@ -51,7 +58,7 @@ func (b *branch) trim() {
 		return
 	}
 	b.descendantLevel++
-	if b.descendantLevel > 2 {
+	if b.descendantLevel > stripNodes {
 		// Drop the last eighth of the sites, and at least one.
 		b.sites = b.sites[:len(b.sites)-max(1, len(b.sites)/8)]
 	}
@@ -80,7 +87,8 @@ func (f *largestFirst) Pop() any {
 // shrink repeatedly reduces the largest branch until the total size is within limit. A child that invents sites
 // therefore cannot crowd out its siblings.
 func shrink(branches []*branch, limit int, size func(*branch) int, reduce func(*branch)) {
-	h, total := &largestFirst{size: size}, 0
+	h := &largestFirst{size: size}
+	total := 0
 	for _, p := range branches {
 		heap.Push(h, p)
 		total += size(p)
@@ -97,8 +105,10 @@ func shrink(branches []*branch, limit int, size func(*branch) int, reduce func(*
 // fitSummary returns sum, or a copy trimmed to the size that a parent accepts. A site must come after its parent in
 // sum.
 func fitSummary(summary *wire.Summary) *wire.Summary {
-	if len(summary.GetSites()) < 2 ||
-		len(summary.Sites) <= wire.SummarySitesMax && proto.Size(summary) <= wire.SummaryBytesMax {
+	if len(summary.GetSites()) < 2 {
+		return summary // there are no sites below this one to trim
+	}
+	if len(summary.Sites) <= wire.SummarySitesMax && proto.Size(summary) <= wire.SummaryBytesMax {
 		return summary
 	}
 	summary = proto.CloneOf(summary)
@@ -116,17 +126,22 @@ func fitSummary(summary *wire.Summary) *wire.Summary {
 	for _, p := range branches {
 		p.updateSize()
 	}
-	// First limit the number of sites, and then the size in bytes. Raising the strip level to 2 makes trim drop sites
-	// at once.
-	shrink(branches, wire.SummarySitesMax-1, func(b *branch) int { return len(b.sites) }, func(b *branch) {
-		b.descendantLevel = max(b.descendantLevel, 2)
+	// First limit the number of sites. This site's own entry takes one place.
+	siteCount := func(b *branch) int { return len(b.sites) }
+	dropSites := func(b *branch) {
+		// At the last strip level, trim drops sites at once.
+		b.descendantLevel = max(b.descendantLevel, stripNodes)
 		if len(b.sites) == 1 {
-			b.childLevel = 2
+			b.childLevel = stripNodes
 		}
 		b.trim()
-	})
-	shrink(branches, wire.SummaryBytesMax-proto.Size(summary.Sites[0])-summaryOverhead,
-		func(b *branch) int { return b.bytes }, (*branch).trim)
+	}
+	shrink(branches, wire.SummarySitesMax-1, siteCount, dropSites)
+
+	// Then limit the size in bytes.
+	byteSize := func(b *branch) int { return b.bytes }
+	bytesForBranches := wire.SummaryBytesMax - proto.Size(summary.Sites[0]) - summaryOverhead
+	shrink(branches, bytesForBranches, byteSize, (*branch).trim)
 	summary.Sites = summary.Sites[:1]
 	for _, p := range branches {
 		summary.Sites = append(summary.Sites, p.sites...)

@@ -224,8 +224,9 @@ func evictInviteIfFull(b *bbolt.Bucket, now int64) (*wire.Outcome, error) {
 		if err := proto.Unmarshal(v, invite); err != nil {
 			return nil, fmt.Errorf("reading invite: %w", err)
 		}
-		if unusable := invite.Withdrawn || invite.Expires <= now ||
-			len(invite.UsedBy) > 0; unusable && (oldest == nil || invite.Created < oldest.Created) {
+		unusable := invite.Withdrawn || invite.Expires <= now || len(invite.UsedBy) > 0
+		isOlder := oldest == nil || invite.Created < oldest.Created
+		if unusable && isOlder {
 			oldest = invite
 		}
 	}
@@ -297,7 +298,10 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 	default:
 		return refusal(wire.CodeConflict, "%s %s is %s", cmd.Site, cmd.Node, stateName(m.State)), nil
 	}
-	m.State, m.DecidedAt, m.DecidedBy, m.Reason = cmd.State, at.UnixNano(), cmd.By, wire.Clip(cmd.Reason)
+	m.State = cmd.State
+	m.DecidedAt = at.UnixNano()
+	m.DecidedBy = cmd.By
+	m.Reason = wire.Clip(cmd.Reason)
 	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
 }
 

@@ -32,7 +32,8 @@ func evaluateClaim(
 	if want := proof(invite.Verifier, req, cmd.ChannelKey); !hmac.Equal(want[:], req.Proof) {
 		return refusal(wire.CodeProof, "the token's secret was not proved"), nil, nil
 	}
-	if invite.Purpose != req.Purpose || invite.Site != cmd.Site || invite.Node != "" && invite.Node != cmd.Node {
+	nodeAllowed := invite.Node == "" || invite.Node == cmd.Node
+	if invite.Purpose != req.Purpose || invite.Site != cmd.Site || !nodeAllowed {
 		return refusal(wire.CodeForbidden, "the invite is for %s %s", invite.Site, invite.Node), nil, nil
 	}
 	m := &wire.Member{}
@@ -46,9 +47,9 @@ func evaluateClaim(
 		code = wire.CodeOK
 	}
 	sameKey := known && bytes.Equal(m.Key, cmd.Key)
-	// This is a repeated request: the key is already approved, or it has used this invite before and was not revoked.
-	if sameKey &&
-		(m.State == wire.EnrolApproved || m.State != wire.EnrolRevoked && bytes.Equal(m.InviteId, invite.Id)) {
+	askedWithThisInvite := m.State != wire.EnrolRevoked && bytes.Equal(m.InviteId, invite.Id)
+	isRepeat := sameKey && (m.State == wire.EnrolApproved || askedWithThisInvite)
+	if isRepeat {
 		return &wire.Outcome{Code: code, Member: m}, nil, nil
 	}
 	switch {

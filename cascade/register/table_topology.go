@@ -77,17 +77,24 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here identity.Site) {
 	site := identity.Site(m.Site)
 	place := topo.Place(site)
-	// role is this site's role for the member, such as parent or backup. It is empty if the member may not connect
-	// here. place.Parent is empty if the document does not reposition the member.
-	role := topo.RoleOf(here, site)
+	hasPlace := place.Parent != ""  // the document assigns the member a position in the tree
+	role := topo.RoleOf(here, site) // this site's role for the member, such as parent or backup
+	mayConnect := role != ""
+	enrolledHere := len(m.InviteId) > 0
 	sameKey := bytes.Equal(m.Key, place.Key)
+
+	// A pending, rejected or revoked member stays unchanged, unless the document gives it another key and lets it
+	// connect here although this site is not its parent.
+	if m.State != wire.EnrolApproved && m.State != wire.EnrolMoved {
+		hasOtherKey := len(place.Key) > 0 && !sameKey
+		if !hasOtherKey || !mayConnect || role == topology.Parent {
+			return
+		}
+	}
+
 	switch {
-	// A pending, rejected or revoked member stays unchanged, unless the document gives it another key and this site has
-	// a role other than parent.
-	case m.State != wire.EnrolApproved && m.State != wire.EnrolMoved &&
-		(sameKey || len(place.Key) == 0 || role == "" || role == topology.Parent):
-	// The member may not connect here, or it never enrolled here and the document no longer places it here.
-	case role == "" || place.Parent == "" && len(m.InviteId) == 0:
+	// The member may not connect here, or it was known only from an entry that the document no longer has.
+	case !mayConnect, !hasPlace && !enrolledHere:
 		m.State = wire.EnrolMoved
 		m.Standby = false
 		m.Reason = "its parent is " + cmp.Or(string(place.Parent), "another")
@@ -97,7 +104,8 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here iden
 		m.Reason = "retired"
 	// The member is already a regular child, so this site's own record stands.
 	case role == topology.Parent && m.State == wire.EnrolApproved && !m.Standby:
-	case place.Parent == "": // back at the parent where it enrolled
+		// The member is back at the parent where it enrolled.
+	case !hasPlace:
 		m.State = wire.EnrolApproved
 		m.Standby = false
 		m.Reason = ""
@@ -148,7 +156,7 @@ func (t *Table) storedTopology(b *bbolt.Bucket) (*topology.Document, error) {
 	}
 	topo, err := storedTopology(b)
 	if err == nil {
-		t.topologyCache.Store(&parsedTopology{bytes.Clone(stored), topo})
+		t.topologyCache.Store(&parsedTopology{stored: bytes.Clone(stored), topo: topo})
 	}
 	return topo, err
 }

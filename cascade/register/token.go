@@ -91,7 +91,9 @@ func ParseToken(s string) (*wire.Token, error) {
 	text := s[len(tokenPrefix):]
 	for i := range len(text) {
 		c := text[i]
-		if !(c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '-' || c == '_') {
+		isLetter := (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
+		isDigit := c >= '0' && c <= '9'
+		if !isLetter && !isDigit && c != '-' && c != '_' {
 			at := len(tokenPrefix) + i + 1
 			return nil, &TokenError{From: at, To: at, Reason: fmt.Sprintf("%q is not part of a token", rune(c))}
 		}
@@ -125,8 +127,9 @@ func parseTokenContent(b []byte) (*wire.Token, error) {
 	}
 	body := b[tokenHeaderBytes : tokenHeaderBytes+n]
 	rest := b[tokenHeaderBytes+n:]
-	if crc32.ChecksumIEEE(body) != binary.BigEndian.Uint32(b[2:]) || len(rest) >= tokenContentBytes ||
-		strings.Trim(string(rest), "\x00") != "" {
+	storedCRC := binary.BigEndian.Uint32(b[2:]) // follows the 2-byte length
+	restIsPadding := len(rest) < tokenContentBytes && strings.Trim(string(rest), "\x00") == ""
+	if crc32.ChecksumIEEE(body) != storedCRC || !restIsPadding {
 		return nil, &TokenError{Reason: "its parts do not fit together"}
 	}
 	var t wire.Token

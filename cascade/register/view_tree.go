@@ -39,7 +39,8 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 	// Only approved children count. A standby child, whose parent is another site, counts only while it is connected
 	// here.
 	members = slices.DeleteFunc(members, func(m *wire.Member) bool {
-		return m.State != wire.EnrolApproved || m.Site == here || m.Standby && !m.GetLink().GetOnline()
+		offlineStandby := m.Standby && !m.GetLink().GetOnline()
+		return m.State != wire.EnrolApproved || m.Site == here || offlineStandby
 	})
 	reserved := map[string]bool{} // codes of direct children, which no other child may report
 	for _, m := range members {
@@ -54,27 +55,35 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 		}
 		// The first entry is the child itself. Its parent, key and link state come from this site's own record.
 		child := reported.Sites[0]
-		child.Parent, child.Key, child.Online, child.Since = here, m.Key, m.GetLink().GetOnline(),
-			m.GetLink().GetSince()
+		child.Parent = here
+		child.Key = m.Key
+		child.Online = m.GetLink().GetOnline()
+		child.Since = m.GetLink().GetSince()
+
+		// Accept the reported sites from the top down, starting with this site as the root.
 		accepted := map[string]Report{here: {Live: true}}
 		var list []Report
 		for _, s := range reported.Sites {
 			site := identity.Site(s.Site)
 			parent := identity.Site(s.Parent)
 			parentReport, hasParent := accepted[s.Parent]
-			// Skip a site if its parent was skipped, its code is reserved, or the topology does not allow the reported
-			// parent.
-			if !hasParent || s != child && (reserved[s.Site] || topo.RoleOf(parent, site) == "") {
+			if !hasParent {
+				continue // its parent was skipped
+			}
+			// Below the child, skip a site whose code is reserved or whose reported parent the topology does not allow.
+			if s != child && (reserved[s.Site] || topo.RoleOf(parent, site) == "") {
 				continue
 			}
 			if len(s.Health) > wire.HealthBytesMax {
 				s.Health = nil
 			}
+			// A site inherits its parent's rank, unless the topology document has repositioned it.
 			r := Report{SiteState: s, Live: parentReport.Live && s.Online, rank: parentReport.rank}
 			if p := topo.Place(site); p.Parent != "" {
 				r.rank = rank(r, p)
 			}
-			accepted[s.Site], list = r, append(list, r)
+			accepted[s.Site] = r
+			list = append(list, r)
 		}
 		all = append(all, list)
 	}

@@ -162,7 +162,8 @@ func (c *Client) Run(ctx context.Context) error {
 			return err
 		}
 		for _, class := range classes {
-			if !running[class] && (class.Urgent() || !c.cfg.Urgent) {
+			linkCarriesClass := class.Urgent() || !c.cfg.Urgent
+			if !running[class] && linkCarriesClass {
 				running[class] = true
 				wg.Go(func() { c.uploadClass(ctx, class) })
 			}
@@ -212,7 +213,9 @@ func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed b
 	err = s.send(ctx)
 	release() // unblocks receive
 	wg.Wait()
-	if s.receiveErr != nil && (wire.Ended(err) || wire.CodeOf(s.receiveErr) != wire.CodeInternal) {
+	sendEndedNormally := wire.Ended(err)
+	isProtocolError := wire.CodeOf(s.receiveErr) != wire.CodeInternal
+	if s.receiveErr != nil && (sendEndedNormally || isProtocolError) {
 		err = s.receiveErr // the parent's error says more than "connection closed"
 	}
 	return s.progressed, err

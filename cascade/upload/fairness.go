@@ -58,10 +58,7 @@ func (s *session) sendFairShare() (progressed bool, err error) {
 func (s *session) starvedStreams(p *sendPlan, states []*journal.StreamState) (list []*streamState) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	maxUsage := 0
-	for _, n := range s.usage {
-		maxUsage = max(maxUsage, n)
-	}
+	maxUsage := s.maxChildUsage()
 	for _, state := range states {
 		// Lane is the stream's ID. Ends lists the branches (unbroken ranges of the stream's hash chain) that this site
 		// holds.
@@ -70,8 +67,9 @@ func (s *session) starvedStreams(p *sendPlan, states []*journal.StreamState) (li
 			p.newStreams = append(p.newStreams, s.addStream(state.Lane))
 			continue
 		}
-		if stream.phase == phaseReady && state.Ends.Last() > stream.parentEnds.Last() &&
-			s.usage[stream.child] < maxUsage {
+		hasUnsentRecords := state.Ends.Last() > stream.parentEnds.Last()
+		belowMaxUsage := s.usage[stream.child] < maxUsage
+		if stream.phase == phaseReady && hasUnsentRecords && belowMaxUsage {
 			list = append(list, stream)
 		}
 	}
@@ -79,19 +77,25 @@ func (s *session) starvedStreams(p *sendPlan, states []*journal.StreamState) (li
 	return list
 }
 
+// maxChildUsage returns the highest usage of any child. The caller must hold s.mu.
+func (s *session) maxChildUsage() int {
+	highest := 0
+	for _, n := range s.usage {
+		highest = max(highest, n)
+	}
+	return highest
+}
+
 // continueStream plans the batches that follow the parent's end of a stream, until the window is full or the stream's
 // child has the highest usage.
 func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 	for {
 		s.mu.Lock()
-		end, ok := stream.resumePoint()
-		maxUsage := 0
-		for _, n := range s.usage {
-			maxUsage = max(maxUsage, n)
-		}
-		ok = ok && stream.phase == phaseReady && s.windowHasSpace(sourceFairShare) && s.usage[stream.child] < maxUsage
+		end, canResume := stream.resumePoint()
+		belowMaxUsage := s.usage[stream.child] < s.maxChildUsage()
+		maySend := canResume && stream.phase == phaseReady && s.windowHasSpace(sourceFairShare) && belowMaxUsage
 		s.mu.Unlock()
-		if !ok {
+		if !maySend {
 			return nil
 		}
 		entry, err := readFollowing(s.cfg.Ledger, stream.Lane, end)
@@ -121,7 +125,7 @@ func (s *streamState) resumePoint() (p chainPoint, ok bool) {
 	for _, branch := range s.parentEnds {
 		// Last is the branch's last sequence number, and After is the chain's hash after that record.
 		if s.ownHeads[branch.After] && branch.Last > p.seq {
-			p = chainPoint{branch.Last, branch.After}
+			p = chainPoint{seq: branch.Last, head: branch.After}
 		}
 	}
 	return p, len(s.parentEnds) == 0 || p.seq == s.parentEnds.Last()
@@ -145,11 +149,14 @@ type pacer struct {
 // onAck adjusts the window after a batch is acknowledged. last is the number of the last batch sent. A long queueing
 // delay halves the window, at most once for the batches then in flight. A short delay grows it.
 func (p *pacer) onAck(batch *sentBatch, last uint64) {
-	switch waited := time.Since(batch.at) - p.baseRTT; {
-	case waited > maxQueueDelay && batch.number > p.shrunkAt:
-		p.window = max(p.window/2, yieldBytes)
+	queueDelay := time.Since(batch.at) - p.baseRTT
+	sentAfterShrink := batch.number > p.shrunkAt
+	switch {
+	case queueDelay > maxQueueDelay && sentAfterShrink:
+		const minWindowBytes = yieldBytes
+		p.window = max(p.window/2, minWindowBytes)
 		p.shrunkAt = last
-	case waited < maxQueueDelay/2:
+	case queueDelay < maxQueueDelay/2:
 		p.window = min(p.window+batch.bytes, wire.WindowBytes)
 	}
 }

@@ -110,6 +110,7 @@ func (s *session) sendHeads() error {
 		if head.Origin == s.cfg.Origin {
 			signed, err = head.Sign(s.cfg.Signer)
 		} else if signed, err = readHead(s.cfg.Ledger, head.Lane); err == nil {
+			// The stream is relayed, so send the newest head that its origin has signed instead.
 			if s.isFromFormerRoot(signed) { // its origin signs it again after joining the current tree
 				signed = nil
 			}
@@ -179,7 +180,8 @@ func (s *session) handleReceipt(statement *wire.Statement) error {
 	if err != nil {
 		return err
 	}
-	held, _, archived, err := readChainPoints(s.cfg.Ledger, receipt.Lane, []chainPoint{{receipt.Seq, receipt.Head}})
+	point := chainPoint{seq: receipt.Seq, head: receipt.Head}
+	held, _, archived, err := readChainPoints(s.cfg.Ledger, receipt.Lane, []chainPoint{point})
 	if err != nil {
 		return err
 	}

@@ -34,7 +34,8 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []
 	defer func() {
 		// Record the deliveries that planning discovered. Lane is the stream's ID.
 		for _, stream := range p.held {
-			s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), 0)
+			const newlyDeliveredRecords = 0
+			s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), newlyDeliveredRecords)
 		}
 	}()
 	source := sourceOldest
@@ -85,7 +86,7 @@ func (s *session) planEntry(
 	switch {
 	case stream.phase == phaseAsking && len(stream.asked) < wire.AskPlacesMax && slices.Contains(p.asks, stream):
 		// add to the pending request
-		stream.asked = append(stream.asked, chainPoint{link.Last, link.After})
+		stream.asked = append(stream.asked, chainPoint{seq: link.Last, head: link.After})
 		return false, nil
 	case stream.phase != phaseReady:
 		stream.skip(e.Position)
@@ -119,7 +120,8 @@ func (s *session) planEntry(
 		}
 		return false, nil
 	case journal.Uncertain:
-		stream.phase, stream.asked = phaseAsking, []chainPoint{{link.Last, link.After}}
+		stream.phase = phaseAsking
+		stream.asked = []chainPoint{{seq: link.Last, head: link.After}}
 		stream.skip(e.Position)
 		p.asks = append(p.asks, stream)
 		return false, nil
@@ -139,10 +141,14 @@ func (s *session) windowHasSpace(source batchSource) bool {
 			limit = min(limit, yieldBytes)
 		}
 	}
-	if s.low.end > 0 || source == sourceFairShare {
+	hasTwoCursors := s.low.end > 0
+	if hasTwoCursors || source == sourceFairShare {
 		limit /= 2
 	}
-	return s.inFlightBytes[source] == 0 || s.inFlightBytes[source] < limit && len(s.inFlight) < wire.WindowBatches
+	if s.inFlightBytes[source] == 0 {
+		return true
+	}
+	return s.inFlightBytes[source] < limit && len(s.inFlight) < wire.WindowBatches
 }
 
 // planBatch adds an entry to p as a batch and marks it as in flight.
@@ -229,7 +235,7 @@ func (s *session) retryRefused() error {
 		}
 	}
 	s.mu.Unlock()
-	return s.sendHellos(list, false)
+	return s.sendHellos(list, false /* first */)
 }
 
 // writePlan sends the messages of p in order.
@@ -252,7 +258,7 @@ func (s *session) writePlan(p sendPlan) error {
 			return err
 		}
 	}
-	return s.sendHellos(p.newStreams, false)
+	return s.sendHellos(p.newStreams, false /* first */)
 }
 
 // ackedPosition returns the position before which the parent holds everything.

@@ -174,9 +174,10 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		theirs, reported := parentEnds[stream.Lane]
 		// The batch was delivered if it lies within a branch at the parent that ends in our own chain. Otherwise it
 		// must be examined again.
-		if reported && slices.ContainsFunc(theirs, func(branch journal.Link) bool {
+		containsBatch := func(branch journal.Link) bool {
 			return branch.First <= batch.link.First && batch.link.Last <= branch.Last && stream.ownHeads[branch.After]
-		}) {
+		}
+		if reported && slices.ContainsFunc(theirs, containsBatch) {
 			stream.delivered = stream.delivered.With(batch.link)
 			records += batch.link.Records()
 			continue
@@ -194,9 +195,10 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 	for _, stream := range affected {
 		// Once none of the stream's batches is in flight, adopt the parent's ends if they were not as expected. A
 		// stream that is suspended, or that awaits a reply about chain points, is resynchronized later.
-		if theirs, reported := parentEnds[stream.Lane]; reported && stream.inFlight == 0 &&
-			stream.phase != phaseRefused &&
-			stream.phase != phaseAsking && (stream.phase == phaseResync || !slices.Equal(theirs, stream.parentEnds)) {
+		theirs, reported := parentEnds[stream.Lane]
+		resyncsLater := stream.phase == phaseRefused || stream.phase == phaseAsking
+		unexpectedEnds := stream.phase == phaseResync || !slices.Equal(theirs, stream.parentEnds)
+		if reported && stream.inFlight == 0 && !resyncsLater && unexpectedEnds {
 			if err := s.resyncStream(stream, theirs); err != nil {
 				return err
 			}

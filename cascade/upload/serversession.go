@@ -68,7 +68,9 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 		return err
 	}
 	ss.class = hello.GetClass()
-	for number := uint64(0); ; {
+	// Each iteration queues the frame in up, starting with the hello above, and then reads the next one.
+	var number uint64 // of the last batch read
+	for {
 		var in incoming
 		switch body := up.GetBody().(type) {
 		case *wire.UploadUp_Hello:
@@ -313,7 +315,7 @@ func (ss *serverSession) handleAsk(ctx context.Context, ask *wire.UploadAsk) err
 	}
 	points := make([]chainPoint, 0, len(ask.GetPlaces()))
 	for _, p := range ask.GetPlaces() {
-		points = append(points, chainPoint{p.GetSeq(), hashFromWire(p.GetHead())})
+		points = append(points, chainPoint{seq: p.GetSeq(), head: hashFromWire(p.GetHead())})
 	}
 	held, ends, archived, err := readChainPoints(ss.cfg.Ledger, stream, points)
 	if err != nil {
@@ -395,9 +397,11 @@ func (ss *serverSession) handleHead(ctx context.Context, head *journal.Signed) e
 // is needed because a follower acknowledges a batch before it applies it. The child sends each head only once per
 // session, so a replica that does not catch up ends the session.
 func (ss *serverSession) waitForHead(ctx context.Context, head *journal.Signed) (held, archived bool, err error) {
-	for timeout := time.After(wire.ReceiptTimeout / 2); ; {
+	timeout := time.After(wire.ReceiptTimeout / 2)
+	point := chainPoint{seq: head.Seq, head: head.Head}
+	for {
 		changed := ss.cfg.Ledger.Watch()
-		found, ends, archived, err := readChainPoints(ss.cfg.Ledger, head.Lane, []chainPoint{{head.Seq, head.Head}})
+		found, ends, archived, err := readChainPoints(ss.cfg.Ledger, head.Lane, []chainPoint{point})
 		if err != nil {
 			return false, false, err
 		}
@@ -446,7 +450,9 @@ func (ss *serverSession) haltIfDiverged(ctx context.Context, head *journal.Signe
 // handleHello replies with the ends of the streams, read from this node's replica. If the replica lags, the child only
 // resends batches that change nothing.
 func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHello) error {
-	answer, waitReason := &wire.UploadEnds{Version: ss.version}, ss.cfg.Waits(ss.peer.Site, ss.class)
+	answer := &wire.UploadEnds{Version: ss.version}
+	// waitReason is nonempty if there is no space for more of the child's records.
+	waitReason := ss.cfg.Waits(ss.peer.Site, ss.class)
 	for _, announced := range hello.GetLanes() {
 		stream := streamFromWire(announced, ss.class)
 		out := &wire.LaneEnds{Origin: announced.GetOrigin(), Epoch: announced.GetEpoch(), Code: wire.CodeOutOfScope}
@@ -524,17 +530,8 @@ func (ss *serverSession) ensureEpoch(
 			Head: epochID,
 			At:   time.Now().UnixNano(),
 		}.Sign(ss.cfg.Signer)
-	} else if announced.GetGrant() == nil {
-		err = wire.Refuse(wire.CodeConflict, "no grant comes with it")
-	} else if grant, err = journal.DecodeSigned(announced.GetGrant().GetSigned()); err == nil {
-		if err = grant.Verify(ss.cfg.Trust); err != nil {
-			err = wire.Refuse(wire.CodeSignature, "its grant: %w", err)
-		} else if grant.Kind != journal.StatementGrant || grant.Origin != info.Origin || grant.Epoch != info.Epoch ||
-			grant.Head != epochID {
-			err = wire.Refuse(wire.CodeMalformed, "the grant is for another life")
-		} else if !ss.cfg.Tree.Carried(grant.By, info.Origin) {
-			err = wire.Refuse(wire.CodeSignature, "its grant: %s has nothing to say about %s", grant.By, info.Origin)
-		}
+	} else {
+		grant, err = ss.verifyRelayedGrant(info, epochID, announced.GetGrant())
 	}
 	if err != nil {
 		return nil, err
@@ -548,7 +545,8 @@ func (ss *serverSession) ensureEpoch(
 	// Other children may have used up the slots for this kind of command in the meantime. Retry once if another kind
 	// applies now.
 	if errors.As(err, &refusal) && info.Origin == ss.peer.Site {
-		if next, refused := checkGrant(ss.cfg.Ledger, grant, true); refused == nil && next != kind {
+		next, refused := checkGrant(ss.cfg.Ledger, grant, true /* isDirectChild */)
+		if refused == nil && next != kind {
 			_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: next, Body: journal.AttestBody(grant)})
 		}
 	}
@@ -559,7 +557,32 @@ func (ss *serverSession) ensureEpoch(
 		return nil, ss.unavailableError(ctx, "a grant", err)
 	}
 	if info.Origin != ss.peer.Site {
-		grant = nil
+		return nil, nil // the child supplied the grant itself
+	}
+	return grant, nil
+}
+
+// verifyRelayedGrant decodes the grant that a child presents for an epoch of a site below it. The grant must name that
+// epoch, and its signer must be allowed to relay the origin's records, now or in the past.
+func (ss *serverSession) verifyRelayedGrant(
+	info streamInfo, epochID journal.Hash, statement *wire.Statement,
+) (*journal.Signed, error) {
+	if statement == nil {
+		return nil, wire.Refuse(wire.CodeConflict, "no grant comes with it")
+	}
+	grant, err := journal.DecodeSigned(statement.GetSigned())
+	if err != nil {
+		return nil, err
+	}
+	if err := grant.Verify(ss.cfg.Trust); err != nil {
+		return nil, wire.Refuse(wire.CodeSignature, "its grant: %w", err)
+	}
+	namesEpoch := grant.Origin == info.Origin && grant.Epoch == info.Epoch && grant.Head == epochID
+	if grant.Kind != journal.StatementGrant || !namesEpoch {
+		return nil, wire.Refuse(wire.CodeMalformed, "the grant is for another life")
+	}
+	if !ss.cfg.Tree.Carried(grant.By, info.Origin) {
+		return nil, wire.Refuse(wire.CodeSignature, "its grant: %s has nothing to say about %s", grant.By, info.Origin)
 	}
 	return grant, nil
 }

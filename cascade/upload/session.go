@@ -132,7 +132,7 @@ func (s *session) begin() error {
 	for _, id := range streams {
 		list = append(list, s.addStream(id))
 	}
-	return s.sendHellos(list, true)
+	return s.sendHellos(list, true /* first */)
 }
 
 // startNewestCursor starts a second cursor near the end of the journal if the backlog is large.
@@ -225,7 +225,8 @@ func (s *session) startReplyTimer() {
 // sendHellos asks the parent for its ends of the given streams. The first hello of a session is sent even if there are
 // no streams.
 func (s *session) sendHellos(streams []*streamState, first bool) error {
-	for ; first || len(streams) > 0; first = false {
+	// Each hello takes up to HelloStreamsMax streams.
+	for first || len(streams) > 0 {
 		part := streams[:min(len(streams), wire.HelloStreamsMax)]
 		streams = streams[len(part):]
 		hello := &wire.UploadHello{Version: wire.Version, Class: s.class}
@@ -256,6 +257,7 @@ func (s *session) sendHellos(streams []*streamState, first bool) error {
 		s.startReplyTimer()
 		if first {
 			s.pacer.helloSentAt = time.Now()
+			first = false
 		}
 		s.pendingHellos = append(s.pendingHellos, part)
 		s.mu.Unlock()
@@ -333,6 +335,7 @@ func (s *session) readEntries(ctx context.Context, from uint64) ([]*journal.Entr
 			return nil, from, fmt.Errorf("run %d of %s is archived in a segment, and segments cannot be read here",
 				page.Away.Number, s.class.Word())
 		}
+		// Around returns all entries that are stored together with position from. Drop those that end before it.
 		list, err := s.cfg.Away.Around(ctx, page.Away, from)
 		if err == nil {
 			return slices.DeleteFunc(list, func(e *journal.Entry) bool {
@@ -359,7 +362,7 @@ func (s *session) skipRun(run *journal.Run, position uint64, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.skipped.run == nil || position < s.skipped.position {
-		s.skipped = skippedRun{run, position}
+		s.skipped = skippedRun{run: run, position: position}
 	}
 }
 
@@ -437,8 +440,8 @@ func (s *session) checkFork(ctx context.Context, stream *streamState) error {
 // matchOwnHeads reports, for each of the parent's branches, whether its end is in this site's own chains.
 func (s *session) matchOwnHeads(stream journal.Stream, parentEnds journal.Ends) ([]bool, error) {
 	points := make([]chainPoint, 0, len(parentEnds))
-	for _, t := range parentEnds {
-		points = append(points, chainPoint{t.Last, t.After})
+	for _, branch := range parentEnds {
+		points = append(points, chainPoint{seq: branch.Last, head: branch.After})
 	}
 	held, _, archived, err := readChainPoints(s.cfg.Ledger, stream, points)
 	if err != nil || !archived || s.cfg.Away == nil {

@@ -3,6 +3,7 @@ package upload
 import (
 	"fengsui/cascade/journal"
 	"fengsui/gmcrypto/identity"
+	"slices"
 )
 
 // phase is the upload state of one stream.
@@ -78,10 +79,9 @@ func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journa
 // accept it. ok is false if no further branch can be opened. One branch is reserved for older records, so the cursor
 // over the newest records may not use the last one.
 func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (seen *journal.Hash, ok bool) {
-	extends := false
-	for _, branch := range s.parentEnds {
-		extends = extends || branch.Last+1 == link.First && branch.After == link.Before
-	}
+	extends := slices.ContainsFunc(s.parentEnds, func(branch journal.Link) bool {
+		return branch.Last+1 == link.First && branch.After == link.Before
+	})
 	var endsHash journal.Hash
 	if !extends {
 		if fromNewestCursor && len(s.parentEnds) >= journal.BranchesMax-1 {
@@ -95,7 +95,8 @@ func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (seen *
 	if !taken {
 		return nil, false
 	}
-	s.parentEnds, s.ownHeads[link.After] = next, true
+	s.parentEnds = next
+	s.ownHeads[link.After] = true
 	if s.heldByParent != nil {
 		s.heldByParent[link.After] = true // if the parent's reply disagrees, the whole map is discarded
 	}

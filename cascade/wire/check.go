@@ -54,7 +54,8 @@ func checkText(field, s string, limit int) error {
 		return malformed(field, "%d bytes, at most %d", len(s), limit)
 	}
 	for i, r := range s {
-		if r < ' ' && r != '\n' && r != '\t' || r == 0x7f {
+		isASCIIControl := r < ' ' || r == 0x7f
+		if isASCIIControl && r != '\n' && r != '\t' {
 			return malformed(field, "control character at byte %d", i)
 		}
 	}
@@ -162,10 +163,13 @@ func inField(field string, err error) error {
 // characters other than newline and tab with '?', so the result is never longer.
 func sanitize(s string) string {
 	return strings.Map(func(r rune) rune {
-		if r == '\n' || r == '\t' || !unicode.IsControl(r) && !unicode.Is(unicode.Bidi_Control, r) {
+		if r == '\n' || r == '\t' {
 			return r
 		}
-		return '?'
+		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
+			return '?'
+		}
+		return r
 	}, strings.ToValidUTF8(s, "?"))
 }
 

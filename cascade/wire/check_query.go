@@ -68,7 +68,9 @@ func (f *Figure) Check() error {
 		checkMax("top", int(f.GetTop()), AggregateValuesMax),
 		checkMax("only", len(f.GetOnly()), AggregateValuesMax),
 	)
-	if err == nil && (f.GetField() == "") != (f.GetStep() > 0) {
+	byField := f.GetField() != ""
+	byTime := f.GetStep() > 0
+	if err == nil && byField == byTime {
 		return malformed("step", "either a field or a step")
 	}
 	return err

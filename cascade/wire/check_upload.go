@@ -132,7 +132,9 @@ func (b *Batch) Check() error {
 	if b.GetFirstSeq() > 1<<62 {
 		return malformed("first_seq", "%d is out of range", b.FirstSeq)
 	}
-	if (b.GetGap() == nil) == (len(b.GetPacked()) == 0) {
+	hasGap := b.GetGap() != nil
+	hasRecords := len(b.GetPacked()) > 0
+	if hasGap == hasRecords {
 		return malformed("packed", "a batch has either records or a gap")
 	}
 	if len(b.GetSeen()) != 0 && len(b.GetSeen()) != DigestBytes {

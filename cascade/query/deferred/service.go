@@ -76,8 +76,9 @@ func (s *Service) Ask(ctx context.Context, q *wire.Query, owner uint32, wait tim
 func missingSites(a *query.Answer) (sites []string) {
 	for _, s := range a.Sites {
 		unreachable := s.Completeness == wire.Offline || s.Completeness == wire.Late
-		if temporary := s.Code == wire.CodeBusy ||
-			s.Code == wire.CodeUnavailable; (unreachable || temporary) && s.Matched == 0 {
+		temporary := s.Code == wire.CodeBusy || s.Code == wire.CodeUnavailable
+		mayStillAnswer := unreachable || temporary
+		if mayStillAnswer && s.Matched == 0 {
 			sites = append(sites, s.Site)
 		}
 	}
@@ -91,7 +92,7 @@ func (s *Service) save(ctx context.Context, q *Query) error {
 	if err != nil {
 		return err
 	}
-	return s.propose(ctx, command{q.Head, s.Sealer.Seal(nil, plain, aad(q.ID))})
+	return s.propose(ctx, command{Head: q.Head, Sealed: s.Sealer.Seal(nil, plain, aad(q.ID))})
 }
 
 // Forget cancels a query and deletes its answer.
@@ -156,7 +157,8 @@ func (s *Service) poll(ctx context.Context, tried map[string]time.Time) (wait ti
 	online := s.Online(ctx)
 	sitesToRetry := func(h Head) []string {
 		return slices.DeleteFunc(slices.Clone(h.Missing), func(site string) bool {
-			return !online[site] || !tried[string(h.ID)+site].IsZero()
+			triedRecently := !tried[string(h.ID)+site].IsZero()
+			return !online[site] || triedRecently
 		})
 	}
 	due, listErr := s.List(func(h Head) bool { return h.Open(now) && len(sitesToRetry(h)) > 0 })
