@@ -57,7 +57,7 @@ func (n *node) reportsNoTraffic(ctx context.Context) bool {
 	type problem struct{ ID, Level, Detail string }
 	var site struct{ Health struct{ Problems []problem } }
 	return n.call(ctx, &site, "topology", "show") == nil &&
-		slices.Contains(site.Health.Problems, problem{"no_traffic", "blind", soakIn})
+		slices.Contains(site.Health.Problems, problem{ID: "no_traffic", Level: "blind", Detail: soakIn})
 }
 
 func (n *node) countCableAlerts(ctx context.Context) int {

@@ -69,7 +69,10 @@ func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (str
 			allowedGrowth = slack * memorySlack
 		}
 		verdict := "flat"
-		switch flat := medians[3]-medians[2] <= medians[2]/20+allowedGrowth; {
+		growth := medians[3] - medians[2]
+		fivePercent := medians[2] / 20
+		flat := growth <= fivePercent+allowedGrowth
+		switch {
 		case bound > 0 && peak > bound+bound/4:
 			verdict = fmt.Sprintf("BEYOND its bound of %d", bound/mib)
 			errs = append(errs, fmt.Errorf("%s has reached %d MiB, beyond its bound of %d", name, peak/mib, bound/mib))

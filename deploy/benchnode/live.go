@@ -46,9 +46,10 @@ func (b *bench) live(ctx context.Context) error {
 	}
 	var targets []*liveTarget
 	for i, contestant := range []string{withNode, withBuiltin, withDetect, withSuricata} {
+		notInstalled := contestant == withSuricata && b.suricata == nil
 		// To save time, only one node runs: the one with built-in detection, if it was selected.
-		if !b.has(contestant) || contestant == withSuricata && b.suricata == nil ||
-			contestant == withNode && b.has(withBuiltin) {
+		superseded := contestant == withNode && b.has(withBuiltin)
+		if !b.has(contestant) || notInstalled || superseded {
 			continue
 		}
 		progress("live: starting %s", contestant)
@@ -68,9 +69,10 @@ func (b *bench) live(ctx context.Context) error {
 				return fmt.Errorf("%s: %w", target.name, err)
 			}
 			progress("live, round %d: %s: %.0f packets/s", round+1, target.name, best.packets)
-			target.rate, target.packets, target.mbits, target.senderLimited = best.packets,
-				append(target.packets, best.packets),
-				append(target.mbits, best.mbits), target.senderLimited || limited
+			target.rate = best.packets
+			target.packets = append(target.packets, best.packets)
+			target.mbits = append(target.mbits, best.mbits)
+			target.senderLimited = target.senderLimited || limited
 		}
 	}
 	for _, target := range targets {
@@ -100,7 +102,8 @@ func (b *bench) live(ctx context.Context) error {
 func highestRate(
 	rate float64, trial func(rate float64) (sendRate, float64, error),
 ) (best sendRate, limited bool, err error) {
-	for lost := false; ; {
+	lost := false // an earlier trial lost packets, so the rate is being lowered
+	for {
 		got, captured, err := trial(rate)
 		switch {
 		case err != nil:
@@ -125,7 +128,8 @@ func highestRate(
 				return int(a.packets - b.packets)
 			}), true, nil
 		default:
-			best, rate = got, rate*rateStep
+			best = got
+			rate *= rateStep
 		}
 	}
 }
@@ -146,17 +150,18 @@ func (l *liveTarget) trial(
 	if err := l.waitUntilIdle(ctx); err != nil {
 		return got, 0, err
 	}
-	now, ended := before, time.Now()
+	now := before
+	ended := time.Now()
 	if waitErr := l.waitUntil(ctx, "it had counted the packets", 200*time.Millisecond, func() bool {
 		now, err = l.count()
-		return err != nil || now.read+now.dropped >= before.read+before.dropped+uint64(packets) ||
-			time.Since(ended) > countTimeout
+		allCounted := now.read+now.dropped >= before.read+before.dropped+uint64(packets)
+		return err != nil || allCounted || time.Since(ended) > countTimeout
 	}); waitErr != nil {
 		return got, 0, waitErr
 	}
 	captured = float64(now.read-before.read) / float64(packets)
 	if now.dropped > before.dropped || now.shed > before.shed {
-		captured = min(captured, 0.999)
+		captured = min(captured, 0.999) // any value below 1 marks the trial as lossy
 	}
 	return got, captured, err
 }
@@ -224,11 +229,13 @@ func (b *bench) listenDetect(ctx context.Context, l *liveTarget, dir, in string)
 func (b *bench) listenSuricata(ctx context.Context, l *liveTarget, dir, in string, mtu int) (err error) {
 	// Suricata sizes its ring in frames of the largest size, each with a header.
 	const blockBytes, headerBytes = 1 << 20, 128
-	frame := mtu + ethernetBytes + 8
+	const vlanTagsBytes = 8
+	frame := mtu + ethernetBytes + vlanTagsBytes
+	ringFrames := blockBytes/(frame+headerBytes)*(ringBytes/blockBytes) - 1
 	args := []string{"--af-packet=" + in, "--runmode", "workers", "--set", "default-packet-size=" + strconv.Itoa(frame)}
 	for _, setting := range []string{
 		"interface=" + in, "threads=1", "tpacket-v3=yes", "defrag=no", "block-size=" + strconv.Itoa(blockBytes),
-		"ring-size=" + strconv.Itoa(blockBytes/(frame+headerBytes)*(ringBytes/blockBytes)-1),
+		"ring-size=" + strconv.Itoa(ringFrames),
 	} {
 		args = append(args, "--set", "af-packet.0."+setting)
 	}
@@ -251,8 +258,8 @@ func (b *bench) listenNode(ctx context.Context, l *liveTarget, in string) error 
 		s, err := n.status(ctx)
 		c := counters{shed: s.shed()}
 		for _, source := range s.Capture {
-			c.read = c.read + source.Packets
-			c.dropped = c.dropped + source.Dropped
+			c.read += source.Packets
+			c.dropped += source.Dropped
 		}
 		return c, err
 	}

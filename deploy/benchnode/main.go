@@ -62,8 +62,8 @@ func run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(b.parts, func(part string) bool { return part != "replay" }) &&
-		os.Getenv(inNamespaceEnv) == "" {
+	sendsPackets := slices.ContainsFunc(b.parts, func(part string) bool { return part != "replay" })
+	if sendsPackets && os.Getenv(inNamespaceEnv) == "" {
 		return runInNamespace(ctx)
 	}
 	b.dir, err = os.MkdirTemp("", "benchnode")
@@ -121,8 +121,9 @@ func readFlags() (*bench, error) {
 	if b.pcap == "" || b.rules == "" || b.rounds < 1 || b.livePackets < 1 {
 		return nil, errors.New("-pcap and -rules are required, and -rounds and -live-packets are at least 1")
 	}
-	if b.soak.length < 20*time.Second || b.soak.rate < 100 || b.soak.slack < 1 ||
-		*parts != "soak" && strings.Contains(*parts, "soak") {
+	soakTooSmall := b.soak.length < 20*time.Second || b.soak.rate < 100 || b.soak.slack < 1
+	soakNotAlone := *parts != "soak" && strings.Contains(*parts, "soak")
+	if soakTooSmall || soakNotAlone {
 		return nil, errors.New("-soak is at least 20s, -rate 100 and -slack 1, and the part soak runs alone")
 	}
 	var errs [2]error

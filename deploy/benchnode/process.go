@@ -119,7 +119,7 @@ func (p *process) waitForLog(ctx context.Context, text string, onPoll func()) er
 // waitUntilIdle waits until the process and its children use almost no CPU.
 func (p *process) waitUntilIdle(ctx context.Context) error {
 	const every, maxIdleCPUSeconds = 300 * time.Millisecond, 0.035
-	last := -1.0
+	last := -1.0 // negative, so that the first poll never counts as idle
 	return p.waitUntil(ctx, "it was idle", every, func() bool {
 		own, children := p.cpu()
 		used := own + children - last
@@ -160,18 +160,19 @@ func processMemory(pid string) (own, children int64) {
 		childOwn, descendants := processMemory(child)
 		children += childOwn + descendants
 	}
-	return own << 10, children
+	return own << 10, children // RssAnon is in KiB
 }
 
 // statCPU reads utime and stime, and cutime and cstime, of /proc/PID/stat.
 func statCPU(stat []byte) (own, ended float64) {
 	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:]) // the command name may contain any character
-	if len(fields) < 15 {
+	const utimeIndex = 11                                           // among the fields after the command name; the other three times follow it
+	if len(fields) < utimeIndex+4 {
 		return 0, 0
 	}
 	var ticks [4]float64
 	for i := range ticks {
-		ticks[i], _ = strconv.ParseFloat(string(fields[11+i]), 64)
+		ticks[i], _ = strconv.ParseFloat(string(fields[utimeIndex+i]), 64)
 	}
 	return (ticks[0] + ticks[1]) / ticksPerSecond, (ticks[2] + ticks[3]) / ticksPerSecond
 }
@@ -199,6 +200,7 @@ func lastNumber(text, label string) uint64 {
 		return 0
 	}
 	rest := strings.TrimLeft(text[at+len(label):], " ")
-	n, _ := strconv.ParseUint(rest[:len(rest)-len(strings.TrimLeft(rest, "0123456789"))], 10, 64)
+	afterDigits := strings.TrimLeft(rest, "0123456789")
+	n, _ := strconv.ParseUint(rest[:len(rest)-len(afterDigits)], 10, 64)
 	return n
 }

@@ -32,7 +32,8 @@ type cost struct {
 // replay measures the CPU time for the capture. Every contestant (program under test) is restarted for each round.
 func (b *bench) replay(ctx context.Context) error {
 	order := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSM3, withSuricata}, func(c string) bool {
-		return !b.has(c) || c == withSuricata && b.suricata == nil
+		notInstalled := c == withSuricata && b.suricata == nil
+		return !b.has(c) || notInstalled
 	})
 	costs := map[string][]cost{}
 	for _, c := range order {
@@ -87,6 +88,7 @@ func (b *bench) replayRounds(ctx context.Context, order []string, costs map[stri
 			err := warmPageCache(b.pcap)
 			switch {
 			case err != nil:
+			// The error is reported below.
 			case c == withDetect, c == withSM3:
 				*into, err = b.replayDetect(ctx, c == withSM3)
 			case c == withSuricata:
@@ -159,8 +161,9 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 		}
 		ownNow, enginesNow := n.cpu()
 		found, err := n.countSearchable(ctx)
-		if stored := s.Events.Classes[0].Stored; err == nil &&
-			(found != s.Events.Taken || stored != found || s.shed() > 0) {
+		stored := s.Events.Classes[0].Stored
+		complete := found == s.Events.Taken && stored == found && s.shed() == 0
+		if err == nil && !complete {
 			err = fmt.Errorf("the node took %d events, stored %d and finds %d; it shed %d events and alerts",
 				s.Events.Taken, stored, found, s.shed())
 		}

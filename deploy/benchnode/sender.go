@@ -33,28 +33,43 @@ func newSender(path string, maxFrames int) (*sender, error) {
 		return nil, err
 	}
 	le := binary.LittleEndian
-	// The magic numbers are those of pcap with microseconds and with nanoseconds. Link type 1 is Ethernet.
-	if len(data) < pcapHeaderBytes || le.Uint32(data) != 0xa1b2c3d4 && le.Uint32(data) != 0xa1b23c4d ||
-		le.Uint32(data[20:]) != 1 {
+	if !isEthernetPcap(data) {
 		return nil, fmt.Errorf("%s is no little-endian pcap of Ethernet: convert it with editcap -F pcap", path)
 	}
 	s := &sender{mtu: 1500}
 	for at := pcapHeaderBytes; at < len(data) && len(s.frames) < maxFrames; {
-		// Each packet has a 16-byte header, with the captured length at offset 8.
-		if len(data)-at < 16 || int64(le.Uint32(data[at+8:])) > int64(len(data)-at-16) {
+		// Each packet has a header with the captured length at offset 8.
+		const packetHeaderBytes = 16
+		available := len(data) - at - packetHeaderBytes
+		if available < 0 || int64(le.Uint32(data[at+8:])) > int64(available) {
 			return nil, fmt.Errorf("%s is cut off in the packet at byte %d", path, at)
 		}
 		size := int(le.Uint32(data[at+8:]))
 		if size >= ethernetBytes+8 && size <= ethernetBytes+mtuMax { // other sizes cannot be sent on a link
-			s.frames = append(s.frames, data[at+16:][:size])
+			s.frames = append(s.frames, data[at+packetHeaderBytes:][:size])
 			s.mtu = max(s.mtu, size-ethernetBytes)
 		}
-		at += 16 + size
+		at += packetHeaderBytes + size
 	}
 	if len(s.frames) == 0 {
 		return nil, fmt.Errorf("%s has no packets", path)
 	}
 	return s, nil
+}
+
+// isEthernetPcap reports whether data begins with the header of a little-endian pcap file of Ethernet frames.
+func isEthernetPcap(data []byte) bool {
+	const (
+		magicMicroseconds = 0xa1b2c3d4
+		magicNanoseconds  = 0xa1b23c4d
+		linkEthernet      = 1
+	)
+	if len(data) < pcapHeaderBytes {
+		return false
+	}
+	magic := binary.LittleEndian.Uint32(data)
+	linkType := binary.LittleEndian.Uint32(data[20:])
+	return (magic == magicMicroseconds || magic == magicNanoseconds) && linkType == linkEthernet
 }
 
 // sendRate is the rate at which packets were sent.
@@ -75,35 +90,44 @@ func (s *sender) send(ctx context.Context, link string, packets int, rate float6
 		return sendRate{}, fmt.Errorf("bind to %s: %w", link, err)
 	}
 	var frame []byte
-	size, began := 0, time.Now()
+	size := 0
+	began := time.Now()
 	for i := range packets {
 		if i%len(s.frames) == 0 {
 			s.pass++
 		}
-		if i%64 == 0 && rate > 0 {
-			time.Sleep(time.Duration(float64(i)/rate*float64(time.Second)) - time.Since(began))
+		const burstPackets = 64
+		if i%burstPackets == 0 && rate > 0 {
+			due := time.Duration(float64(i) / rate * float64(time.Second))
+			time.Sleep(due - time.Since(began))
 			if ctx.Err() != nil {
 				return sendRate{}, context.Cause(ctx)
 			}
 		}
 		frame = append(frame[:0], s.frames[i%len(s.frames)]...)
-		readdress(frame, s.pass*257)
+		readdress(frame, s.pass*0x0101) // each pass changes both of the last two address bytes
 		if _, err := unix.Write(fd, frame); err != nil {
 			return sendRate{}, fmt.Errorf("send packet %d of %d bytes on %s: %w", i, len(frame), link, err)
 		}
 		size += len(frame)
 	}
 	took := time.Since(began).Seconds()
-	return sendRate{float64(packets) / took, float64(size) * 8 / 1e6 / took}, nil
+	return sendRate{packets: float64(packets) / took, mbits: float64(size) * 8 / 1e6 / took}, nil
 }
 
 // readdress adds delta to the last two bytes of the outer unicast addresses, and updates the checksums. A flow that was
 // sent again unchanged would look like retransmissions and would not be inspected.
 func readdress(frame []byte, delta uint16) {
 	be := binary.BigEndian
-	at := ethernetBytes
+	const (
+		etherTypeVLAN = 0x8100
+		etherTypeQinQ = 0x88a8
+		etherTypeIPv4 = 0x0800
+		etherTypeIPv6 = 0x86dd
+	)
+	at := ethernetBytes // the two bytes before this offset are always an EtherType
 	// Skip VLAN tags.
-	for len(frame) >= at+4 && (be.Uint16(frame[at-2:]) == 0x8100 || be.Uint16(frame[at-2:]) == 0x88a8) {
+	for len(frame) >= at+4 && (be.Uint16(frame[at-2:]) == etherTypeVLAN || be.Uint16(frame[at-2:]) == etherTypeQinQ) {
 		at += 4
 	}
 	header := frame[at:]
@@ -112,20 +136,22 @@ func readdress(frame []byte, delta uint16) {
 	var protocol byte
 	var transport []byte
 	switch etherType := be.Uint16(frame[at-2:]); {
-	case etherType == 0x0800 && len(header) >= 20:
+	case etherType == etherTypeIPv4 && len(header) >= 20:
 		addresses = [2][]byte{header[12:16], header[16:20]}
 		checksums = append(make([][]byte, 0, 2), header[10:])
 		protocol = header[9]
 		if be.Uint16(header[6:])&0x1fff == 0 { // later fragments have no transport header
-			transport = header[min(len(header), int(header[0]&15)*4):]
+			headerLen := int(header[0]&0x0f) * 4
+			transport = header[min(len(header), headerLen):]
 		}
-	case etherType == 0x86dd && len(header) >= 40:
+	case etherType == etherTypeIPv6 && len(header) >= 40:
 		addresses = [2][]byte{header[8:24], header[24:40]}
 		protocol = header[6]
 		transport = header[40:]
 	default:
 		return
 	}
+	// These transport checksums cover the addresses too. In UDP, zero means that there is no checksum.
 	switch {
 	case protocol == unix.IPPROTO_TCP && len(transport) >= 18:
 		checksums = append(checksums, transport[16:])

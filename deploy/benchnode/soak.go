@@ -72,7 +72,7 @@ func (b *bench) runSoak(ctx context.Context) error {
 	if err := addVeth(ctx, soakOut, soakIn, s.mtu); err != nil {
 		return err
 	}
-	n, err := b.startNode(ctx, true, soakLimits...)
+	n, err := b.startNode(ctx, true /* builtin */, soakLimits...)
 	if err != nil {
 		return err
 	}
@@ -107,7 +107,8 @@ func soakSender(path string) (*sender, error) {
 	if len(files) == 0 {
 		return newSender(path, math.MaxInt)
 	}
-	all, unreadable := &sender{}, 0
+	all := &sender{}
+	unreadable := 0
 	for _, file := range files {
 		if s, err := newSender(file, math.MaxInt); err != nil {
 			unreadable++
@@ -140,7 +141,8 @@ func (b *bench) feed(
 		return sendLogs(sending, time.Duration(packetsPerLogLine/b.soak.rate*float64(time.Second)))
 	})
 	group.Go(func() error {
-		for began := time.Now(); task.Sleep(sending, b.soak.length/soakSamples); {
+		began := time.Now()
+		for task.Sleep(sending, b.soak.length/soakSamples) {
 			select {
 			case <-n.ended:
 				return n.failure(errors.New("the node has ended"))
@@ -170,7 +172,11 @@ func sendLogs(ctx context.Context, every time.Duration) error {
 	for i := 0; task.Sleep(ctx, every); i++ {
 		now := time.Now()
 		// Alternate between private (10.x) and public (36.x) clients after each set of three lines.
-		from := netip.AddrFrom4([4]byte{[2]byte{10, 36}[i/3%2], byte(i >> 16), byte(i >> 8), byte(i)})
+		firstOctet := byte(10)
+		if (i/3)%2 == 1 {
+			firstOctet = 36
+		}
+		from := netip.AddrFrom4([4]byte{firstOctet, byte(i >> 16), byte(i >> 8), byte(i)})
 		line := [...]string{
 			fmt.Sprintf("sshd 812 - - Failed password for invalid user u%d from %s port 40022 ssh2", i, from),
 			fmt.Sprintf("sshd 812 - - Accepted password for clerk%d from %s port 40022 ssh2", i%500, from),
@@ -192,8 +198,8 @@ func (n *node) checkPacketCounts(ctx context.Context, packets uint64) error {
 	began := time.Now()
 	waitErr := n.waitUntil(ctx, "it had counted the packets", time.Second, func() bool {
 		s, err = n.status(ctx)
-		return err == nil && len(s.Capture) == 1 && s.Capture[0].Packets+s.Capture[0].Dropped >= packets ||
-			time.Since(began) > packetCountTimeout
+		allCounted := err == nil && len(s.Capture) == 1 && s.Capture[0].Packets+s.Capture[0].Dropped >= packets
+		return allCounted || time.Since(began) > packetCountTimeout
 	})
 	if err := cmp.Or(waitErr, err); err != nil {
 		return err
@@ -252,12 +258,17 @@ func (n *node) checkEvidence(ctx context.Context, a *nodeAlert) error {
 
 // pcapngPackets counts the enhanced packet blocks of a little-endian file.
 func pcapngPackets(data []byte) (n int) {
-	for le := binary.LittleEndian; len(data) >= 12; {
+	const (
+		blockBytesMin       = 12 // the type, the length and a copy of the length
+		enhancedPacketBlock = 6
+	)
+	le := binary.LittleEndian
+	for len(data) >= blockBytesMin {
 		size := int64(le.Uint32(data[4:]))
-		if size < 12 || size > int64(len(data)) {
+		if size < blockBytesMin || size > int64(len(data)) {
 			break
 		}
-		if le.Uint32(data) == 6 {
+		if le.Uint32(data) == enhancedPacketBlock {
 			n++
 		}
 		data = data[size:]

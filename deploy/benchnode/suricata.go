@@ -112,7 +112,8 @@ func ruleText(path string) ([]byte, error) {
 		return nil, err
 	}
 	var all bytes.Buffer
-	for archive := tar.NewReader(unpacked); ; {
+	archive := tar.NewReader(unpacked)
+	for {
 		file, err := archive.Next()
 		if errors.Is(err, io.EOF) {
 			return all.Bytes(), nil

@@ -97,8 +97,8 @@ func readFrame(
 	r io.Reader, label gmcrypto.Label, into any, keyField *[]byte,
 ) (signer gmcrypto.Fingerprint, size int64, err error) {
 	var prefix struct{ Magic, Length uint32 }
-	if err := binary.Read(r, binary.LittleEndian,
-		&prefix); err != nil || prefix.Magic != magic || prefix.Length > headBytesMax {
+	err = binary.Read(r, binary.LittleEndian, &prefix)
+	if err != nil || prefix.Magic != magic || prefix.Length > headBytesMax {
 		return signer, 0, errors.New("it does not begin with a manifest")
 	}
 	head := make([]byte, prefix.Length)

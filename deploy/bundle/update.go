@@ -55,7 +55,7 @@ func MakeUpdate(content []UpdateFile, created time.Time, key *gmcrypto.PrivateKe
 	}
 	var files []file
 	for _, f := range content {
-		files = append(files, file{f.Name, 0o644, f.Content})
+		files = append(files, file{name: f.Name, mode: 0o644, data: f.Content})
 	}
 	archive, err := pack(files)
 	if err != nil {
@@ -90,7 +90,9 @@ func OpenUpdate(data []byte, trusted []string) (*Update, error) {
 	}
 	defer plain.Close()
 	u := &Update{Created: m.Created, Signer: signer}
-	for files, left := tar.NewReader(plain), int64(updateBytesMax); ; {
+	files := tar.NewReader(plain)
+	left := int64(updateBytesMax)
+	for {
 		h, err := files.Next()
 		if errors.Is(err, io.EOF) {
 			return u, nil
@@ -106,6 +108,6 @@ func OpenUpdate(data []byte, trusted []string) (*Update, error) {
 		if err != nil {
 			return nil, fmt.Errorf("unpack %s: %w", h.Name, err)
 		}
-		u.Files = append(u.Files, UpdateFile{h.Name, content})
+		u.Files = append(u.Files, UpdateFile{Name: h.Name, Content: content})
 	}
 }

@@ -177,7 +177,13 @@ func (r *Relay) Shape(f Faults) error {
 
 // Stats returns the counts so far.
 func (r *Relay) Stats() Stats {
-	return Stats{r.passed.Load(), r.wasCut.Load(), r.lost.Load(), r.refused.Load(), r.sendErrors.Load()}
+	return Stats{
+		Passed:     r.passed.Load(),
+		Cut:        r.wasCut.Load(),
+		Lost:       r.lost.Load(),
+		Refused:    r.refused.Load(),
+		SendErrors: r.sendErrors.Load(),
+	}
 }
 
 // serve forwards the packets of one front to its target.
@@ -220,7 +226,7 @@ func (r *Relay) conversation(f *front, from netip.AddrPort) (*conversation, erro
 	enlargeBuffers(upstream)
 	// Give each direction of each conversation its own random stream.
 	stream := (f.number*conversationsMax + uint64(len(f.conversations))) * 2
-	c := &conversation{from, upstream, newShaper(r.seed, stream), newShaper(r.seed, stream+1)}
+	c := &conversation{peer: from, upstream: upstream, up: newShaper(r.seed, stream), down: newShaper(r.seed, stream+1)}
 	f.conversations[from] = c
 	r.wg.Go(func() { r.relayReplies(f, c) })
 	return c, nil

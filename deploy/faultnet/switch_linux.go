@@ -82,15 +82,20 @@ func (s *Switch) Plug(machine int) (string, error) {
 func (s *Switch) serve(from int) {
 	const headerBytes = 20 // IPv4 header, which ends with the destination address
 	shaper := newShaper(s.seed, uint64(from))
-	for buf := make([]byte, packetBytesMax); ; {
+	buf := make([]byte, packetBytesMax)
+	for {
 		n, err := s.ports[from].Load().Read(buf)
 		if err != nil {
 			return
 		}
 		// Machine n has the address 192.0.2.(n+1). Only IPv4 packets are forwarded.
 		to := int(buf[headerBytes-1]) - 1
-		if line := s.Line(from, to); line != nil && n >= headerBytes && buf[0]>>4 == 4 {
-			line.forward(buf[:n], shaper, func(b []byte) error { _, err := s.ports[to].Load().Write(b); return err })
+		isIPv4 := n >= headerBytes && buf[0]>>4 == 4
+		if line := s.Line(from, to); line != nil && isIPv4 {
+			line.forward(buf[:n], shaper, func(b []byte) error {
+				_, err := s.ports[to].Load().Write(b)
+				return err
+			})
 		}
 	}
 }

@@ -28,9 +28,16 @@ func Ready(socket, status string) error {
 // Journal wraps w to add a priority to each slog line, so that `journalctl -p` can filter them. If w is not the
 // journal's stream (JOURNAL_STREAM), it returns w unchanged.
 func Journal(w io.Writer, stream string) io.Writer {
+	f, isFile := w.(*os.File)
+	if !isFile || stream == "" {
+		return w
+	}
 	var st syscall.Stat_t
-	if f, ok := w.(*os.File); !ok || stream == "" || syscall.Fstat(int(f.Fd()), &st) != nil ||
-		stream != fmt.Sprintf("%d:%d", st.Dev, st.Ino) {
+	if err := syscall.Fstat(int(f.Fd()), &st); err != nil {
+		return w
+	}
+	// systemd identifies the journal's stream by its device and inode numbers.
+	if stream != fmt.Sprintf("%d:%d", st.Dev, st.Ino) {
 		return w
 	}
 	return journal{w}

@@ -51,10 +51,11 @@ type Supervisor struct {
 // Supervise runs releases until ctx ends or the current release exits. It returns ErrSwitch if the caller must run the
 // node itself, and does so immediately if the node was never upgraded.
 func (d Dir) Supervise(ctx context.Context, sup Supervisor) error {
-	switch s, err := d.State(); {
-	case err != nil:
+	initial, err := d.State()
+	if err != nil {
 		return err
-	case s.Running() == nil:
+	}
+	if initial.Running() == nil {
 		return ErrSwitch
 	}
 	// The effective user must own the directory, so that root runs no program that the node's user may have written.
@@ -142,8 +143,12 @@ func (d Dir) runAndEvaluate(ctx context.Context, sup Supervisor, s State) error 
 // start even on a full disk.
 func (d Dir) selectRelease(installed string) (State, error) {
 	s, err := d.State()
-	if err != nil || s.Running() == nil || s.Trial == nil && s.Installed == installed {
+	if err != nil {
 		return s, err
+	}
+	nothingToRecord := s.Trial == nil && s.Installed == installed
+	if s.Running() == nil || nothingToRecord {
+		return s, nil
 	}
 	if s.Trial != nil && s.Trial.Starts >= startsMax {
 		if err := d.Fail(fmt.Sprintf("was interrupted %d times before it had proved itself", startsMax)); err != nil {
@@ -189,7 +194,8 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = StopBudget
 	// tie makes the kernel kill the child if this process dies.
-	defer tie(cmd)()
+	unlockThread := tie(cmd)
+	defer unlockThread()
 	if err := cmd.Start(); err != nil {
 		return err
 	}

@@ -71,14 +71,18 @@ const recordBody = `{"site":"440106","detector":"signature","msg":"WEB_SERVER Po
 
 // newRecord returns the next record. Its latency is measured from due, unless due is zero.
 func (s *Stopwatch) newRecord(due time.Time) []byte {
+	// The header holds the record's number and then due, in 8 bytes each. The spare capacity is for the random digits
+	// that are cut off at the end.
 	r := make([]byte, 16, RecordBytes+16)
 	binary.BigEndian.PutUint64(r, s.sent.Add(1)-1)
 	if !due.IsZero() {
 		binary.BigEndian.PutUint64(r[8:], uint64(due.UnixNano()))
 	}
 	var random [8]byte
-	for r = append(r, recordBody...); len(r) < RecordBytes; r = hex.AppendEncode(r, random[:]) {
+	r = append(r, recordBody...)
+	for len(r) < RecordBytes {
 		binary.BigEndian.PutUint64(random[:], rand.Uint64())
+		r = hex.AppendEncode(r, random[:])
 	}
 	return r[:RecordBytes]
 }
@@ -121,8 +125,9 @@ func (s *Stopwatch) Run(ctx context.Context, cfg RunConfig, c Chain) (Results, e
 		return nil, fmt.Errorf("%d records arrived twice", s.duplicates)
 	}
 	slices.Sort(s.latencies)
-	r.results["p50"], r.results["p99"] = s.latencies[len(s.latencies)/2].Seconds()*1000,
-		s.latencies[len(s.latencies)*99/100].Seconds()*1000
+	percentileMillis := func(percent int) float64 { return s.latencies[len(s.latencies)*percent/100].Seconds() * 1000 }
+	r.results["p50"] = percentileMillis(50)
+	r.results["p99"] = percentileMillis(99)
 	_, r.results["memory"] = resourceUsage()
 	return r.results, nil
 }
@@ -155,7 +160,8 @@ func (r *run) drain(ctx context.Context, maxPending uint64) error {
 // pace sends rate records per second. Latency is measured from each record's scheduled time, so a blocked sender does
 // not hide delays.
 func (r *run) pace(ctx context.Context, rate int, timed bool) error {
-	for began, at := time.Now(), time.Duration(0); at < r.Time; at += time.Second / time.Duration(rate) {
+	began := time.Now()
+	for at := time.Duration(0); at < r.Time; at += time.Second / time.Duration(rate) {
 		due := began.Add(at)
 		if time.Now().Before(due) {
 			if !task.Sleep(ctx, time.Millisecond) {
@@ -173,7 +179,7 @@ func (r *run) pace(ctx context.Context, rate int, timed bool) error {
 }
 
 func (r *run) steady(ctx context.Context) error {
-	if err := r.pace(ctx, steadyRate, true); err != nil {
+	if err := r.pace(ctx, steadyRate, true /* timed */); err != nil {
 		return err
 	}
 	return r.drain(ctx, 0)
@@ -203,7 +209,7 @@ func (r *run) flood(ctx context.Context) error {
 // drained, it measures the latency of urgent records.
 func (r *run) outage(ctx context.Context) error {
 	r.chain.Cut()
-	if err := r.pace(ctx, cutRate, false); err != nil {
+	if err := r.pace(ctx, cutRate, false /* timed */); err != nil {
 		return err
 	}
 	all := r.sent.Load()
@@ -212,17 +218,22 @@ func (r *run) outage(ctx context.Context) error {
 		return fmt.Errorf("%d records arrived while the link was cut", arrivedDuringCut)
 	}
 	r.chain.Restore()
-	restored, backlog := time.Now(), all-1
+	restored := time.Now()
+	backlog := all - 1
+	// Wait for the first record of the backlog.
 	if err := r.drain(ctx, backlog-1); err != nil {
 		return err
 	}
 	r.results["first"] = time.Since(restored).Seconds()
-	for more := true; more; more = r.arrived.Load() < all {
-		if err := r.chain.Send(r.newRecord(time.Now()), true); err != nil {
+	for {
+		if err := r.chain.Send(r.newRecord(time.Now()), true /* urgent */); err != nil {
 			return err
 		}
 		if !task.Sleep(ctx, urgentEvery) {
 			return ctx.Err()
+		}
+		if r.arrived.Load() >= all {
+			break
 		}
 	}
 	err := r.drain(ctx, 0)
