@@ -15,8 +15,10 @@ const (
 	// blockBytes is the maximum size of a block before compression. Only a single larger batch can exceed it.
 	blockBytes = 128 << 10
 
+	// batchHeaderMax is an upper bound on the size of the varints that appendBatch writes before a batch's body.
 	batchHeaderMax = 6 * binary.MaxVarintLen64
-	plainBytesMax  = BodyBytesMax + batchHeaderMax
+	// plainBytesMax is the maximum size of a decompressed block, which is reached by one batch of the maximum size.
+	plainBytesMax = BodyBytesMax + batchHeaderMax
 	// sealedBytesMax is the maximum size of an encrypted block. It allows for the overhead of compressing
 	// incompressible data.
 	sealedBytesMax = 1 + plainBytesMax + 4096 + gmcrypto.SealOverhead
@@ -67,7 +69,7 @@ func newPacker(s Sealer) (*packer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("making the archive's decompressor: %w", err)
 	}
-	return &packer{s, enc, dec}, nil
+	return &packer{sealer: s, enc: enc, dec: dec}, nil
 }
 
 // blockAAD returns the additional authenticated data that binds a block to its index and its run (the journal range
@@ -148,8 +150,9 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 		records := c.uvarint()
 		ingest += c.varint()
 		size := c.uvarint()
-		if c.failed || stretch >= uint64(len(f.Stretches)) || records == 0 || records > uint64(block.Records) ||
-			size > BodyBytesMax {
+		stretchExists := stretch < uint64(len(f.Stretches))
+		validRecordCount := records > 0 && records <= uint64(block.Records)
+		if c.failed || !stretchExists || !validRecordCount || size > BodyBytesMax {
 			return nil, fmt.Errorf("%w: block %d: batch %d is invalid", ErrDamaged, i, len(batches))
 		}
 		s := &f.Stretches[stretch]

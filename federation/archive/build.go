@@ -98,9 +98,10 @@ func (b *Build) AddFrame(ctx context.Context, batch Batch, o Outline, frame []by
 
 // add appends a batch whose complete body is length bytes long.
 func (b *Build) add(ctx context.Context, batch *Batch, o *Outline, length int) error {
+	const maxOriginBytes = 255 // the footer stores an origin's length in one byte
 	next := b.block.First + uint64(b.block.Records)
 	switch {
-	case batch.Records == 0 || length > BodyBytesMax || len(batch.Origin) > 255:
+	case batch.Records == 0 || length > BodyBytesMax || len(batch.Origin) > maxOriginBytes:
 		return fmt.Errorf("adding to the segment of class %d, run %d: a batch of %d records, %d bytes", b.run.Class,
 			b.run.Number, batch.Records, length)
 	case batch.Position != next:
@@ -116,9 +117,11 @@ func (b *Build) add(ctx context.Context, batch *Batch, o *Outline, length int) e
 		}
 	}
 	before := len(b.pending)
-	b.pending = appendBatch(b.pending, b.extendStretch(batch, o, length), batch, b.prevIngest, length)
+	stretch := b.extendStretch(batch, o, length)
+	b.pending = appendBatch(b.pending, stretch, batch, b.prevIngest, length)
 	// The size grows by the batch's header and its complete body, which for AddFrame is longer than batch.Body.
-	b.uncompressedBytes += len(b.pending) - before - len(batch.Body) + length
+	headerSize := len(b.pending) - before - len(batch.Body)
+	b.uncompressedBytes += headerSize + length
 	b.prevIngest = batch.Ingest
 	b.block.add(batch, o)
 	return nil
@@ -127,11 +130,11 @@ func (b *Build) add(ctx context.Context, batch *Batch, o *Outline, length int) e
 // add extends the block's ranges to cover a batch.
 func (b *Block) add(batch *Batch, o *Outline) {
 	b.Records += batch.Records
-	b.Ingest = b.Ingest.union(Span{batch.Ingest, batch.Ingest})
+	b.Ingest = b.Ingest.union(Span{First: batch.Ingest, Last: batch.Ingest})
 	b.Event = b.Event.union(o.Event)
 	b.Level = max(b.Level, o.Level)
 	if o.Gap {
-		return
+		return // a gap stands for dropped records, and has no ids
 	}
 	// The block keeps one id range per process. A nil list means that the block may hold any id, and stays nil.
 	if b.ids == nil || o.IDs == (IDs{}) {
@@ -140,11 +143,11 @@ func (b *Block) add(batch *Batch, o *Outline) {
 	}
 	for i := range b.ids {
 		if r := &b.ids[i]; r.process() == o.IDs.process() {
-			// The last 6 bytes of an id are its counter, which is compared as a big-endian number.
-			if string(o.IDs.First[10:]) < string(r.First[10:]) {
+			// The rest of an id, after the process, is its counter, which is compared as a big-endian number.
+			if string(o.IDs.First[idProcessBytes:]) < string(r.First[idProcessBytes:]) {
 				r.First = o.IDs.First
 			}
-			if string(o.IDs.Last[10:]) > string(r.Last[10:]) {
+			if string(o.IDs.Last[idProcessBytes:]) > string(r.Last[idProcessBytes:]) {
 				r.Last = o.IDs.Last
 			}
 			return
@@ -160,7 +163,7 @@ func (b *Block) add(batch *Batch, o *Outline) {
 // extendStretch adds the batch to the stretch that it continues, or to a new stretch, and updates the stretch's mark
 // for the current block. It returns the stretch's index.
 func (b *Build) extendStretch(batch *Batch, o *Outline, length int) int {
-	from := stretchEnd{batch.Lane, batch.Sequence, o.Before}
+	from := stretchEnd{Lane: batch.Lane, sequence: batch.Sequence, head: o.Before}
 	i, known := b.openStretches[from]
 	if known {
 		delete(b.openStretches, from)
@@ -174,7 +177,7 @@ func (b *Build) extendStretch(batch *Batch, o *Outline, length int) int {
 	}
 	s := &b.footer.Stretches[i]
 	s.Last, s.After = batch.Sequence+uint64(batch.Records)-1, o.After
-	b.openStretches[stretchEnd{batch.Lane, s.Last + 1, s.After}] = i
+	b.openStretches[stretchEnd{Lane: batch.Lane, sequence: s.Last + 1, head: s.After}] = i
 	block := uint32(len(b.footer.Blocks))
 	if n := len(s.marks); n == 0 || s.marks[n-1].block != block {
 		s.marks = append(s.marks, blockMark{block: block, before: o.Before})

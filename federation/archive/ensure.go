@@ -83,8 +83,8 @@ func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.
 		n := 1
 		// Without a damaged local file, fetch all remaining blocks at once: an interrupted fetch leaves a prefix, so
 		// all later blocks are missing too.
-		for old == nil && i+n < len(f.Blocks) {
-			n++
+		if old == nil {
+			n = len(f.Blocks) - i
 		}
 		if err := a.fetchBlocks(ctx, d, f, i, n, part); err != nil {
 			return err
@@ -156,8 +156,9 @@ func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle
 	if err != nil {
 		return err
 	}
-	if first < 0 || count < 1 || count > len(footer.Blocks)+1-first {
-		return fmt.Errorf("serving segment %s: it has %d pieces, requested %d starting at %d", d, len(footer.Blocks)+1,
+	pieceCount := 1 + len(footer.Blocks)
+	if first < 0 || count < 1 || count > pieceCount-first {
+		return fmt.Errorf("serving segment %s: it has %d pieces, requested %d starting at %d", d, pieceCount,
 			count, first)
 	}
 	for i := first; i < first+count; i++ {
@@ -220,9 +221,12 @@ func (a *Archive) check(ctx context.Context, d Digest, pause time.Duration) erro
 		}
 	}
 	info, err := file.Stat()
-	if err == nil && info.Size() != f.blocksEnd()+int64(len(sealed))+trailerBytes {
-		err = fmt.Errorf("%w: %d bytes are too many", errLocalDamage,
-			info.Size()-f.blocksEnd()-int64(len(sealed))-trailerBytes)
+	if err != nil {
+		return err
 	}
-	return err
+	wantSize := f.blocksEnd() + int64(len(sealed)) + trailerBytes
+	if info.Size() != wantSize {
+		return fmt.Errorf("%w: %d bytes are too many", errLocalDamage, info.Size()-wantSize)
+	}
+	return nil
 }

@@ -15,7 +15,7 @@ const (
 	// These are the encoded sizes of the footer's entries, field by field (see appendEncoded). For a block and a
 	// stretch they are minimums.
 	blockEntryBytes = 4 + 32 + 4 + 4*8 + 1 + 1
-	idRangeBytes    = 10 + 6 + 6
+	idRangeBytes    = idProcessBytes + 2*idCounterBytes
 	markBytes       = 4 + 4 + 4 + 32
 	stretchBytes    = 1 + 4 + 8 + 32 + 4 + markBytes
 )
@@ -34,14 +34,24 @@ func emptySpan() Span { return Span{math.MaxInt64, math.MinInt64} }
 // ID identifies a record: a 10-byte id of the process that created it, followed by a 6-byte counter.
 type ID [16]byte
 
+// An ID consists of these two parts.
+const (
+	idProcessBytes = 10
+	idCounterBytes = 6
+)
+
 // IDs is a range of ids of one process, both ends included. First and Last differ in their counters only.
 type IDs struct{ First, Last ID }
 
-func (i IDs) process() [10]byte { return [10]byte(i.First[:10]) }
+func (i IDs) process() [idProcessBytes]byte { return [idProcessBytes]byte(i.First[:idProcessBytes]) }
 
 func (i IDs) contains(id ID) bool {
-	return i.process() == [10]byte(id[:10]) && string(i.First[10:]) <= string(id[10:]) &&
-		string(id[10:]) <= string(i.Last[10:])
+	if i.process() != [idProcessBytes]byte(id[:idProcessBytes]) {
+		return false
+	}
+	// The counters are big-endian, so comparing them as strings compares their values.
+	counter := string(id[idProcessBytes:])
+	return string(i.First[idProcessBytes:]) <= counter && counter <= string(i.Last[idProcessBytes:])
 }
 
 // Head is the latest hash of a stream's hash chain.
@@ -123,7 +133,9 @@ func (f *Footer) Shares() map[string]uint64 {
 		s := &f.Stretches[i]
 		for _, m := range s.marks {
 			if m.bytes > 0 {
-				shares[s.Origin] += max(1, uint64(f.Blocks[m.block].length)*uint64(m.bytes)/blockTotals[m.block])
+				storedBytes := uint64(f.Blocks[m.block].length)
+				share := storedBytes * uint64(m.bytes) / blockTotals[m.block]
+				shares[s.Origin] += max(1, share)
 			}
 		}
 	}
@@ -172,7 +184,7 @@ func (f *Footer) Find(stream Stream, sequence uint64) []Place {
 		at := s.First
 		for _, m := range s.marks {
 			if sequence-at < uint64(m.records) {
-				all = append(all, Place{int(m.block), at, m.before})
+				all = append(all, Place{Block: int(m.block), Sequence: at, Before: m.before})
 				break
 			}
 			at += uint64(m.records)
@@ -214,7 +226,9 @@ func (f *Footer) appendEncoded(b []byte) []byte {
 		}
 		b = append(b, byte(len(block.ids)))
 		for _, r := range block.ids {
-			b = append(append(b, r.First[:]...), r.Last[10:]...)
+			// Both ends of a range belong to the same process, so only the counter of the last id is stored.
+			b = append(b, r.First[:]...)
+			b = append(b, r.Last[idProcessBytes:]...)
 		}
 	}
 	b = be.AppendUint32(b, uint32(len(f.Stretches)))
@@ -252,10 +266,15 @@ func decodeFooter(b []byte) (*Footer, error) {
 		block := &f.Blocks[i]
 		block.offset = offset
 		block.First = next
-		block.length, block.Digest, block.Records = c.u32(), Digest(c.hash()), c.u32()
-		block.Ingest, block.Event = Span{c.i64(), c.i64()}, Span{c.i64(), c.i64()}
-		block.Level, block.ids = c.u8(), c.idRanges()
-		if block.Records == 0 || block.length > sealedBytesMax || next+uint64(block.Records) < next {
+		block.length = c.u32()
+		block.Digest = Digest(c.hash())
+		block.Records = c.u32()
+		block.Ingest = Span{First: c.i64(), Last: c.i64()}
+		block.Event = Span{First: c.i64(), Last: c.i64()}
+		block.Level = c.u8()
+		block.ids = c.idRanges()
+		positionOverflows := next+uint64(block.Records) < next
+		if block.Records == 0 || block.length > sealedBytesMax || positionOverflows {
 			return nil, fmt.Errorf("%w: footer's block %d of %d is invalid", ErrDamaged, i, blocks)
 		}
 		next += uint64(block.Records)
@@ -291,9 +310,9 @@ func (c *cursor) idRanges() []IDs {
 	}
 	all := make([]IDs, n)
 	for i := range all {
-		copy(all[i].First[:], c.take(16))
-		copy(all[i].Last[:10], all[i].First[:10])
-		copy(all[i].Last[10:], c.take(6))
+		copy(all[i].First[:], c.take(idProcessBytes+idCounterBytes))
+		copy(all[i].Last[:idProcessBytes], all[i].First[:idProcessBytes])
+		copy(all[i].Last[idProcessBytes:], c.take(idCounterBytes))
 	}
 	return all
 }
@@ -305,17 +324,18 @@ func (c *cursor) stretch(s *Stretch, blockRecords []uint64) error {
 	s.marks = make([]blockMark, c.count(markBytes, len(blockRecords)))
 	records := uint64(0)
 	for i := range s.marks {
-		m := blockMark{c.u32(), c.u32(), c.u32(), c.hash()}
-		// Each mark must refer to an existing block, hold records, and follow the previous mark in block order.
-		if c.failed || int64(m.block) >= int64(len(blockRecords)) || m.records == 0 ||
-			i > 0 && m.block <= s.marks[i-1].block {
+		m := blockMark{block: c.u32(), records: c.u32(), bytes: c.u32(), before: c.hash()}
+		blockExists := int64(m.block) < int64(len(blockRecords))
+		inBlockOrder := i == 0 || m.block > s.marks[i-1].block
+		if c.failed || !blockExists || m.records == 0 || !inBlockOrder {
 			return fmt.Errorf("%w: its blocks are invalid", ErrDamaged)
 		}
 		s.marks[i] = m
 		blockRecords[m.block] += uint64(m.records)
 		records += uint64(m.records)
 	}
-	if c.failed || records == 0 || s.First+records < s.First {
+	sequenceOverflows := s.First+records < s.First
+	if c.failed || records == 0 || sequenceOverflows {
 		return fmt.Errorf("%w: it is empty or cut off", ErrDamaged)
 	}
 	s.Before = s.marks[0].before

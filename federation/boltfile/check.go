@@ -34,8 +34,35 @@ const (
 	bucketLeaf   = 0x01
 	noFreelist   = 1<<64 - 1
 
-	depthMax        = 256
+	formatVersion = 2
+	minPageBytes  = 1 << 10
+	maxPageBytes  = 1 << 24
+)
+
+const (
+	// depthMax is the greatest depth of a tree, including its nested buckets, that is accepted.
+	depthMax = 256
+	// minZeroRunBytes is the length from which a run of zeros in an encrypted value counts as damage.
 	minZeroRunBytes = 64
+)
+
+// These are the offsets of the fields in a page header. The page id is at offset 0.
+const (
+	pageKindOffset     = 8
+	pageElementsOffset = 10 // the number of elements
+	pageOverflowOffset = 12 // the number of overflow pages
+)
+
+// These are the offsets of the fields of a meta page, counted from the end of the page header. The magic number is at
+// offset 0.
+const (
+	metaVersionOffset   = 4
+	metaPageBytesOffset = 8
+	metaRootOffset      = 16
+	metaFreelistOffset  = 32
+	metaPageCountOffset = 40
+	metaTxOffset        = 48
+	metaChecksumOffset  = 56 // the checksum covers all fields before it
 )
 
 // Options controls the extent of a check.
@@ -102,8 +129,9 @@ func newestMeta(f io.ReaderAt) (m meta, count int, err error) {
 	if ok {
 		count++
 	}
-	for at := uint64(1 << 10); at <= 1<<24; at *= 2 { // the second meta page is one page into the file
-		// If the first meta page is valid, it gives the page size. Otherwise every power of two is tried.
+	// The second meta page is one page into the file. If the first meta page is valid, it gives the page size.
+	// Otherwise every power of two is tried.
+	for at := uint64(minPageBytes); at <= maxPageBytes; at *= 2 {
 		if ok && at != m.pageBytes {
 			continue
 		}
@@ -131,9 +159,17 @@ func readMeta(f io.ReaderAt, at int64) (m meta, ok bool, err error) {
 		return m, false, err
 	}
 	h := fnv.New64a()
-	_, _ = h.Write(b[:56]) // never fails
-	m = meta{pageBytes: u32(b[8:]), root: u64(b[16:]), freelist: u64(b[32:]), pageCount: u64(b[40:]), tx: u64(b[48:])}
-	return m, u32(b) == magic && u32(b[4:]) == 2 && u64(b[56:]) == h.Sum64() && m.pageBytes >= 1<<10, nil
+	_, _ = h.Write(b[:metaChecksumOffset]) // never fails
+	m = meta{
+		pageBytes: u32(b[metaPageBytesOffset:]),
+		root:      u64(b[metaRootOffset:]),
+		freelist:  u64(b[metaFreelistOffset:]),
+		pageCount: u64(b[metaPageCountOffset:]),
+		tx:        u64(b[metaTxOffset:]),
+	}
+	knownFormat := u32(b) == magic && u32(b[metaVersionOffset:]) == formatVersion
+	checksumMatches := u64(b[metaChecksumOffset:]) == h.Sum64()
+	return m, knownFormat && checksumMatches && m.pageBytes >= minPageBytes, nil
 }
 
 // ParseMetaPage parses meta page 0 or 1 of a file. It returns the page's transaction number, and a reconstruction of
@@ -146,7 +182,7 @@ func ParseMetaPage(page []byte, id int) (tx uint64, original []byte, ok bool) {
 	}
 	original = make([]byte, len(page))
 	binary.NativeEndian.PutUint64(original, uint64(id))
-	binary.NativeEndian.PutUint16(original[8:], metaPage)
+	binary.NativeEndian.PutUint16(original[pageKindOffset:], metaPage)
 	copy(original[headerBytes:], page[headerBytes:headerBytes+metaBytes])
 	return m.tx, original, true
 }
@@ -188,7 +224,7 @@ func (w *walker) readPage(id uint64) ([]byte, error) {
 	if u64(b) != id {
 		return nil, damagedErrorf("page %d calls itself %d", id, u64(b))
 	}
-	if overflow := u32(b[12:]); overflow > 0 {
+	if overflow := u32(b[pageOverflowOffset:]); overflow > 0 {
 		for i := range overflow {
 			if err := w.markSeen(id + 1 + i); err != nil {
 				return nil, err
@@ -212,17 +248,18 @@ func (w *walker) checkFreelist() error {
 	if err != nil {
 		return err
 	}
-	count, ids := u16(b[10:]), b[headerBytes:]
+	const idBytes = 8
+	count, ids := u16(b[pageElementsOffset:]), b[headerBytes:]
 	// A count that does not fit in the header is stored before the first id.
 	if count == 0xFFFF {
 		count = u64(ids)
-		ids = ids[8:]
+		ids = ids[idBytes:]
 	}
-	if u16(b[8:]) != freelistPage || count > uint64(len(ids)/8) {
+	if u16(b[pageKindOffset:]) != freelistPage || count > uint64(len(ids)/idBytes) {
 		return damagedErrorf("page %d is no list of free pages", w.meta.freelist)
 	}
 	for i := range count {
-		if err := w.markSeen(u64(ids[8*i:])); err != nil {
+		if err := w.markSeen(u64(ids[idBytes*i:])); err != nil {
 			return err
 		}
 	}
@@ -245,9 +282,12 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 	if len(b) < headerBytes || depth > depthMax {
 		return damagedErrorf("page %d holds no tree", id)
 	}
-	kind, count := u16(b[8:]), u16(b[10:])
-	// The node must be a leaf or a non-empty branch, and its element headers must fit in it.
-	if kind != leafPage && (kind != branchPage || count == 0) || headerBytes*(count+1) > uint64(len(b)) {
+	kind, count := u16(b[pageKindOffset:]), u16(b[pageElementsOffset:])
+	isLeaf := kind == leafPage
+	isNonEmptyBranch := kind == branchPage && count > 0
+	isTreeNode := isLeaf || isNonEmptyBranch
+	headersFit := headerBytes*(count+1) <= uint64(len(b)) // the page header, and one header per element
+	if !isTreeNode || !headersFit {
 		return damagedErrorf("page %d is neither branch nor leaf", id)
 	}
 	var prevKey []byte
@@ -258,7 +298,7 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 		keyOffset := u32(element)
 		keyBytes := u32(element[4:])
 		valueBytes := uint64(0)
-		if kind == leafPage {
+		if isLeaf {
 			keyOffset = u32(element[4:])
 			keyBytes = u32(element[8:])
 			valueBytes = u32(element[12:])

@@ -152,7 +152,8 @@ func (c *Cluster) Run(ctx context.Context) error {
 	loops.Wait()
 	c.inFlight.Wait()
 	c.serving.Wait()
-	if stopErr == nil { // otherwise raft may still open pipelines
+	// Wait for the senders of commit notices only if raft has stopped. Otherwise it may still start new ones.
+	if stopErr == nil {
 		c.notices.sending.Wait()
 	}
 	return errors.Join(cause, stopErr)
@@ -231,8 +232,9 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 				err = fmt.Errorf("panic: %v", p)
 			}
 		}()
-		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), notifyingFSM{raftFSM{c.cfg.FSM, c.cfg.Dir}, &c.notices},
-			s.cache, s.logs, s.snaps, failFastTransport{trans, &c.notices})
+		stateMachine := notifyingFSM{raftFSM: raftFSM{FSM: c.cfg.FSM, dir: c.cfg.Dir}, notices: &c.notices}
+		transport := failFastTransport{NetworkTransport: trans, notices: &c.notices}
+		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), stateMachine, s.cache, s.logs, s.snaps, transport)
 	}()
 	<-done
 	if err != nil {

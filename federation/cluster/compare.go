@@ -46,7 +46,7 @@ func (c *Cluster) compareLoop() {
 				c.fail(fmt.Errorf("reading the whole state: %w", err))
 				return
 			}
-			c.lastDigest.Store(&stateDigest{m.Index, sum})
+			c.lastDigest.Store(&stateDigest{index: m.Index, sum: sum})
 			compareTimer = time.After(c.cfg.CompareEvery / 4)
 		case <-compareTimer:
 			compareTimer = nil
@@ -78,18 +78,24 @@ func (c *Cluster) compareDigests(ctx context.Context) error {
 	countByDigest := map[[32]byte]int{}
 	differ := 0
 	for _, s := range voters {
-		reply, err := c.roundTrip(ctx, s.Node, opSum, nil, func() bool { return true })
+		alwaysWanted := func() bool { return true } // a change of leader does not cancel the request
+		reply, err := c.roundTrip(ctx, s.Node, opSum, nil, alwaysWanted)
 		if err != nil {
 			continue // this voter is asked again after the next mark
 		}
 		cur := payloadReader{b: reply}
-		index, sum := cur.u64(), cur.take(32)
-		if cur.finish() != nil || index != own.index || [32]byte(sum) == own.sum {
+		index, sumBytes := cur.u64(), cur.take(len(own.sum))
+		if cur.finish() != nil || index != own.index {
+			continue // the reply is malformed or refers to another mark
+		}
+		sum := [32]byte(sumBytes)
+		if sum == own.sum {
 			continue
 		}
 		differ++
-		countByDigest[[32]byte(sum)]++
-		if countByDigest[[32]byte(sum)] > (len(voters)+1)/2 {
+		countByDigest[sum]++
+		votersIncludingSelf := len(voters) + 1
+		if countByDigest[sum] > votersIncludingSelf/2 {
 			return fmt.Errorf("%w: after entry %d", ErrDiffers, own.index)
 		}
 	}

@@ -119,7 +119,8 @@ func Resume(cfg Config, h History) error {
 		// The node's rank among the sorted names makes the index unique to this node.
 		index := h.Index*indexMultiplier + uint64(slices.Index(names, cfg.Node)+1)
 		// An empty entry moves the state's applied index to the new index.
-		if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: h.Term, Type: raft.LogNoop}, true); err != nil {
+		const strict = true
+		if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: h.Term, Type: raft.LogNoop}, strict); err != nil {
 			return err
 		}
 		snapshot, err := cfg.FSM.Snapshot()

@@ -98,23 +98,26 @@ func (c *Cluster) abortOnCancel(ctx context.Context, conn net.Conn, stillWanted 
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
+		// A deadline in the past aborts pending I/O. An error means that conn is already closed.
+		abort := func() { _ = conn.SetDeadline(time.Unix(1, 0)) }
 		for {
 			changed := c.LeaderWatch()
 			if !stillWanted() {
-				break
+				abort()
+				return
 			}
 			select {
 			case <-released:
 				return
-			case <-changed:
-				continue
-			// The context has ended or raft has stopped: leave the loop and abort the I/O.
+			case <-changed: // check stillWanted again
 			case <-ctx.Done():
+				abort()
+				return
 			case <-c.stopped:
+				abort()
+				return
 			}
-			break
 		}
-		_ = conn.SetDeadline(time.Unix(1, 0)) // an error means that conn is already closed
 	}()
 	return func() { close(released); <-done }
 }

@@ -74,7 +74,8 @@ func Rejoin(ctx context.Context, cfg Config, leader net.Conn) error {
 	if err := Fetch(ctx, cfg.Dir, cfg.FSM, leader, cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))); err != nil {
 		return err
 	}
-	return repairStorage(cfg, func(*storage, *Config) error { return nil })
+	noChange := func(*storage, *Config) error { return nil } // Fetch has already stored the snapshot
+	return repairStorage(cfg, noChange)
 }
 
 // commitMark asks the leader on conn to commit a mark entry, which does not change the state, and waits for the result.
@@ -86,7 +87,9 @@ func commitMark(ctx context.Context, conn net.Conn) error {
 	if err := conn.SetDeadline(time.Now().Add(2 * forwardTimeout)); err != nil {
 		return err
 	}
-	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
+	// Cancellation aborts pending I/O through a deadline in the past.
+	stopWatchingContext := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
+	defer stopWatchingContext()
 	if err := writeFrame(conn, byte(opPropose), payload); err != nil {
 		return err
 	}
@@ -94,7 +97,8 @@ func commitMark(ctx context.Context, conn net.Conn) error {
 	if err != nil {
 		return err
 	}
-	return statusError("it", status(code), reply)
+	const nodeName = "it" // how the error message refers to the leader
+	return statusError(nodeName, status(code), reply)
 }
 
 // Reseed replaces a lost log or snapshot with a snapshot of this node's own state. That is safe in a site of one node,
@@ -159,7 +163,9 @@ func (s *storage) reseed(cfg *Config, other *Server) error {
 	if err != nil {
 		return fmt.Errorf("listing the snapshots: %w", err)
 	}
-	if index, term := cfg.FSM.Applied(); len(list) == 0 || list[0].Index < index {
+	index, term := cfg.FSM.Applied()
+	needsSnapshot := len(list) == 0 || list[0].Index < index // list is ordered newest first
+	if needsSnapshot {
 		// The FSM takes no snapshot until its last entry has been applied again, which changes nothing.
 		_ = cfg.FSM.Apply(&raft.Log{Index: index, Term: term, Type: raft.LogNoop})
 		if err := s.writeSnapshot(cfg, conf, index, term); err != nil {

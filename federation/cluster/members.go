@@ -114,11 +114,14 @@ func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) er
 	id := raft.ServerID(node)
 	addr := serverAddress(node, address)
 	current, known := c.member(node)
+	const anyPrevIndex = 0 // raft makes the change regardless of the index of the current configuration
+	addAsVoter := func() raft.IndexFuture { return r.AddVoter(id, addr, anyPrevIndex, enqueueTimeout) }
+	addAsNonvoter := func() raft.IndexFuture { return r.AddNonvoter(id, addr, anyPrevIndex, enqueueTimeout) }
 	switch {
 	case known && current.Voter && current.Address == address:
 		return nil
 	case known && current.Voter: // a new address; it keeps its vote
-		return c.changeConfiguration(ctx, func() raft.IndexFuture { return r.AddVoter(id, addr, 0, enqueueTimeout) })
+		return c.changeConfiguration(ctx, addAsVoter)
 	case !known || current.Address != address:
 		if len(c.Servers()) >= serversMax {
 			return fmt.Errorf("%w: the site has %d nodes already", ledger.ErrInvalid, serversMax)
@@ -128,16 +131,14 @@ func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) er
 		if err := c.Snapshot(); err != nil {
 			c.cfg.Logger.Info("no fresh snapshot for a new node", "node", node, "error", err)
 		}
-		if err := c.changeConfiguration(ctx, func() raft.IndexFuture {
-			return r.AddNonvoter(id, addr, 0, enqueueTimeout)
-		}); err != nil {
+		if err := c.changeConfiguration(ctx, addAsNonvoter); err != nil {
 			return err
 		}
 	}
 	if err := c.waitForCatchUp(ctx, r, node); err != nil {
 		return err
 	}
-	return c.changeConfiguration(ctx, func() raft.IndexFuture { return r.AddVoter(id, addr, 0, enqueueTimeout) })
+	return c.changeConfiguration(ctx, addAsVoter)
 }
 
 func (c *Cluster) member(node string) (Server, bool) {
@@ -191,7 +192,8 @@ func (c *Cluster) waitForCatchUp(ctx context.Context, r *raft.Raft, node string)
 func (c *Cluster) fetchAppliedIndex(ctx context.Context, node string) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, progressTimeout)
 	defer cancel()
-	reply, err := c.roundTrip(ctx, node, opProgress, nil, func() bool { return true })
+	alwaysWanted := func() bool { return true } // a change of leader does not cancel the request
+	reply, err := c.roundTrip(ctx, node, opProgress, nil, alwaysWanted)
 	if err != nil {
 		return 0, err
 	}

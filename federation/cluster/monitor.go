@@ -95,7 +95,7 @@ func updateReserve(cfg *Config) (free uint64, err error) {
 		cfg.Logger.Error("the disk is full: releasing the space reserved for revocation, expiry and shedding",
 			"free_bytes", free, "kept_bytes", r.Bytes)
 		err = r.Release()
-	case !held && free/3 > cfg.FreeBytesMin:
+	case !held && free/3 > cfg.FreeBytesMin: // ample space is more than three times the minimum
 		err = r.Hold()
 	default:
 		return free, nil

@@ -82,7 +82,8 @@ func (p *followerProgress) recordAck(r *raft.AppendEntriesRequest) (more bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.template = raft.AppendEntriesRequest{RPCHeader: r.RPCHeader, Term: r.Term}
-	more, p.stored = lastIndex(r) > p.stored, lastIndex(r)
+	more = lastIndex(r) > p.stored
+	p.stored = lastIndex(r)
 	return more
 }
 

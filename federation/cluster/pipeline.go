@@ -63,14 +63,17 @@ func (p *pipeline) AppendEntries(
 // relayResponses passes the follower's responses on to raft and records its progress. It closes the wrapped pipeline
 // after the first failed response.
 func (p *pipeline) relayResponses() {
-	for succeeded := true; succeeded; {
+	succeeded := true
+	for succeeded {
 		select {
 		case answer := <-p.AppendPipeline.Consumer():
 			succeeded = answer.Response().Success
-			if succeeded && p.progress.recordAck(answer.Request()) {
-				select {
-				case p.stored <- struct{}{}:
-				default:
+			if succeeded {
+				if advanced := p.progress.recordAck(answer.Request()); advanced {
+					select {
+					case p.stored <- struct{}{}:
+					default:
+					}
 				}
 			}
 			select {

@@ -34,13 +34,15 @@ func (c *Cluster) Read(ctx context.Context, level Level, fn func(tx *bbolt.Tx) e
 // anywhere in the site before the call.
 func (c *Cluster) Catchup(ctx context.Context) error {
 	return c.retryWithLeader(ctx, func(string) error {
-		index, err := c.requestReadIndex(ctx, false)
+		const forwarded = false // the read is this node's own
+		index, err := c.requestReadIndex(ctx, forwarded)
 		if err != nil {
 			return err
 		}
 		waitCtx, cancel := context.WithTimeout(ctx, readRoundTimeout)
 		defer cancel()
 		err = c.cfg.FSM.WaitApplied(waitCtx, index)
+		// If only the wait has timed out, ErrNoLeader lets retryWithLeader try again.
 		if err != nil && waitCtx.Err() != nil && ctx.Err() == nil {
 			return fmt.Errorf("%w: this node is behind entry %d", ErrNoLeader, index)
 		}
@@ -89,12 +91,14 @@ func (c *Cluster) readLoop() {
 		case <-c.stopping:
 			return
 		}
-		for waiting := true; waiting && len(batch) < callCommandsMax; {
+		// Add the reads that are already waiting. The batch has the same size limit as a Propose call.
+	gather:
+		for len(batch) < callCommandsMax {
 			select {
 			case p := <-c.reads:
 				batch = append(batch, p)
 			default:
-				waiting = false
+				break gather
 			}
 		}
 		c.counters.rounds.Add(1)

@@ -55,8 +55,9 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 	if err != nil {
 		return err
 	}
-	if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: data},
-		true); err != nil {
+	const strict = true // a refused command is an error
+	entry := &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: data}
+	if err := applyEntry(cfg.FSM, entry, strict); err != nil {
 		return err
 	}
 	if err := s.logs.SetUint64([]byte(keyTerm), term); err != nil {
@@ -102,7 +103,8 @@ func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 		if l.Type != raft.LogCommand && l.Type != raft.LogConfiguration {
 			continue
 		}
-		if err := applyEntry(cfg.FSM, &l, false); err != nil {
+		const strict = false // replaying repeats earlier refusals
+		if err := applyEntry(cfg.FSM, &l, strict); err != nil {
 			return 0, 0, err
 		}
 	}

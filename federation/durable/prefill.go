@@ -31,7 +31,9 @@ type Prefill struct {
 // never changes the file's size. It ignores errors, which the following writes will report.
 func (p *Prefill) Advance(f SizedFile, used int64) {
 	if p.used > 0 {
-		p.avgWrite += (max(used-p.used, 0) - p.avgWrite) / 8
+		const smoothing = 8 // each write moves the average an eighth of the way to its own size
+		written := max(used-p.used, 0)
+		p.avgWrite += (written - p.avgWrite) / smoothing
 	}
 	p.used = used
 	if used < p.filled || p.avgWrite == 0 || p.avgWrite > prefillStepMax {
@@ -41,8 +43,14 @@ func (p *Prefill) Advance(f SizedFile, used int64) {
 	if err != nil {
 		return
 	}
-	p.filled = min(used+max(prefillSteps*p.avgWrite, int64(len(zeros))), info.Size())
-	for at := used; at < p.filled && err == nil; at += int64(len(zeros)) {
-		_, err = f.WriteAt(zeros[:min(int64(len(zeros)), p.filled-at)], at)
+	// Fill enough for about prefillSteps writes, and at least one chunk, but stop at the end of the file.
+	const chunkBytes = int64(len(zeros))
+	fillBytes := max(prefillSteps*p.avgWrite, chunkBytes)
+	p.filled = min(used+fillBytes, info.Size())
+	for offset := used; offset < p.filled; offset += chunkBytes {
+		n := min(chunkBytes, p.filled-offset)
+		if _, err := f.WriteAt(zeros[:n], offset); err != nil {
+			return
+		}
 	}
 }

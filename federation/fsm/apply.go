@@ -113,7 +113,8 @@ func applyLogs(
 		if l.Index <= out.at.index {
 			// The entry is being replayed. Committed entries never change, so a different term proves that the log and
 			// the state come from different histories.
-			if l.Index == out.at.index && l.Term != out.at.term || l.Term > out.at.term {
+			sameIndexOtherTerm := l.Index == out.at.index && l.Term != out.at.term
+			if sameIndexOtherTerm || l.Term > out.at.term {
 				return out, fatalError(l,
 					"checking", fmt.Errorf("entry %d has term %d, the state has applied up to %d of term %d: %w",
 						l.Index, l.Term, out.at.index, out.at.term, errLogMismatch))
@@ -171,7 +172,7 @@ func applyEntry(
 			results[i].Err = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}
 			continue
 		}
-		at := commandPos{l.Index, i}
+		at := commandPos{index: l.Index, command: i}
 		outcome := outcomes[at]
 		if outcome.refusal == nil {
 			e := execution{tx: tx, reg: reg, root: c, out: out}

@@ -52,16 +52,18 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 	if err != nil || refusal != nil {
 		return nil, refusal, err
 	}
-	e.out.changed[change{string(info.name), ""}] = true
+	e.out.changed[change{table: string(info.name)}] = true
 	for _, topic := range tx.Topics() {
-		e.out.changed[change{string(info.name), topic}] = true
+		e.out.changed[change{table: string(info.name), topic: topic}] = true
 	}
 	for i, next := range tx.FollowUps() {
 		e.followUps++
 		e.followUpBytes += len(next.Body)
 		// Follow-ups are limited per command, in total number, in total size and in depth.
-		if i == followUpsPerCommandMax || e.followUps > followUpsMax || e.followUpBytes > followUpBytesMax ||
-			depth == followUpDepthMax {
+		tooMany := i == followUpsPerCommandMax || e.followUps > followUpsMax
+		tooLarge := e.followUpBytes > followUpBytesMax
+		tooDeep := depth == followUpDepthMax
+		if tooMany || tooLarge || tooDeep {
 			return nil, nil, &undoError{
 				attemptOutcome: attemptOutcome{refusal: &ledger.Refusal{Code: ledger.CodeFollowUps, Text: fmt.Sprintf(
 					"command kind %d has too many consequences: at most %d each, %d in all, %d deep, %d bytes",
@@ -101,8 +103,9 @@ func writeAuditRecord(tx *bbolt.Tx, reg *registry, c *ledger.Command, result led
 	if record == nil {
 		return nil
 	}
-	record.Version, record.At, record.Actor, record.Detail = max(record.Version, 1), c.At, c.Actor, c.Detail
-	record.ID = followUpID(c.ID, 0)
+	record.Version = max(record.Version, 1)
+	record.At, record.Actor, record.Detail = c.At, c.Actor, c.Detail
+	record.ID = followUpID(c.ID, 0) // follow-ups are numbered from 1, so 0 is free
 	if err := reg.check(record); err != nil {
 		return &undoError{}
 	}
@@ -145,7 +148,7 @@ func applyCommand(tx *ledger.Tx, info tableInfo, c *ledger.Command) (value []byt
 			err = fmt.Errorf("reading the state: %s", text)
 			return
 		}
-		err = &tablePanic{string(info.name), c.Kind, text}
+		err = &tablePanic{table: string(info.name), kind: c.Kind, text: text}
 	}()
 	v, applyErr := info.table.Apply(tx, c)
 	if applyErr != nil {

@@ -15,6 +15,13 @@ import (
 // buffers more than one frame.
 type digestChain [32]byte
 
+// Sizes of the fields of a framed stream.
+const (
+	frameLengthBytes  = 4  // the length that precedes each frame
+	streamTotalBytes  = 8  // the number of content bytes, in the terminator
+	streamDigestBytes = 32 // the digest, in the terminator
+)
+
 func newDigestChain(label string, header []byte) digestChain {
 	return gmcrypto.SM3([]byte(label), header)
 }
@@ -34,16 +41,16 @@ type frameWriter struct {
 // newFrameWriter returns a writer whose digest continues from sum. The first 4 bytes of its buffer are reserved for the
 // frame's length.
 func newFrameWriter(w io.Writer, sum digestChain) *frameWriter {
-	return &frameWriter{w: w, sum: sum, buf: make([]byte, 4, 4+frameBytesMax)}
+	return &frameWriter{w: w, sum: sum, buf: make([]byte, frameLengthBytes, frameLengthBytes+frameBytesMax)}
 }
 
 func (f *frameWriter) Write(p []byte) (int, error) {
 	n := len(p)
 	for len(p) > 0 {
-		take := min(len(p), 4+frameBytesMax-len(f.buf))
+		take := min(len(p), frameLengthBytes+frameBytesMax-len(f.buf))
 		f.buf = append(f.buf, p[:take]...)
 		p = p[take:]
-		if len(f.buf) == 4+frameBytesMax {
+		if len(f.buf) == frameLengthBytes+frameBytesMax {
 			if err := f.flush(); err != nil {
 				return 0, err
 			}
@@ -53,7 +60,7 @@ func (f *frameWriter) Write(p []byte) (int, error) {
 }
 
 func (f *frameWriter) flush() error {
-	content := len(f.buf) - 4
+	content := len(f.buf) - frameLengthBytes
 	if content == 0 {
 		return nil
 	}
@@ -65,7 +72,7 @@ func (f *frameWriter) flush() error {
 			return err
 		}
 	}
-	f.buf = f.buf[:4]
+	f.buf = f.buf[:frameLengthBytes]
 	return nil
 }
 
@@ -75,7 +82,8 @@ func (f *frameWriter) finish() ([32]byte, error) {
 		return [32]byte{}, err
 	}
 	// The terminator starts with a zero frame length, followed by the total.
-	end := binary.BigEndian.AppendUint64(make([]byte, 4, 12), f.total)
+	zeroLength := make([]byte, frameLengthBytes, frameLengthBytes+streamTotalBytes)
+	end := binary.BigEndian.AppendUint64(zeroLength, f.total)
 	f.sum.add(end)
 	if f.w != nil {
 		if _, err := f.w.Write(append(end, f.sum[:]...)); err != nil {
@@ -100,7 +108,7 @@ type frameReader struct {
 }
 
 func newFrameReader(r io.Reader, sum digestChain) *frameReader {
-	return &frameReader{r: r, sum: sum, buf: make([]byte, 4+frameBytesMax)}
+	return &frameReader{r: r, sum: sum, buf: make([]byte, frameLengthBytes+frameBytesMax)}
 }
 
 func (f *frameReader) Read(p []byte) (int, error) {
@@ -118,7 +126,7 @@ func (f *frameReader) Read(p []byte) (int, error) {
 }
 
 func (f *frameReader) next() error {
-	if err := readFull(f.r, f.buf[:4]); err != nil {
+	if err := readFull(f.r, f.buf[:frameLengthBytes]); err != nil {
 		return err
 	}
 	n := binary.BigEndian.Uint32(f.buf)
@@ -128,31 +136,32 @@ func (f *frameReader) next() error {
 	if n == 0 {
 		return f.verify()
 	}
-	frame := f.buf[:4+n]
-	if err := readFull(f.r, frame[4:]); err != nil {
+	frame := f.buf[:frameLengthBytes+n]
+	if err := readFull(f.r, frame[frameLengthBytes:]); err != nil {
 		return err
 	}
 	f.sum.add(frame)
 	f.total += uint64(n)
-	f.rest = frame[4:]
+	f.rest = frame[frameLengthBytes:]
 	return nil
 }
 
 // verify reads the terminator, checks the length and the digest, and makes sure that no data follows.
 func (f *frameReader) verify() error {
 	// end holds the total, the digest, and one more byte that detects trailing data.
-	var end [8 + 32 + 1]byte
-	if err := readFull(f.r, end[:40]); err != nil {
+	const digestEnd = streamTotalBytes + streamDigestBytes
+	var end [digestEnd + 1]byte
+	if err := readFull(f.r, end[:digestEnd]); err != nil {
 		return err
 	}
-	f.sum.add(f.buf[:4], end[:8])
+	f.sum.add(f.buf[:frameLengthBytes], end[:streamTotalBytes])
 	if total := binary.BigEndian.Uint64(end[:]); total != f.total {
 		return fmt.Errorf("%w: %d content bytes where %d were announced", ErrCorrupt, f.total, total)
 	}
-	if [32]byte(end[8:40]) != f.sum {
+	if [32]byte(end[streamTotalBytes:digestEnd]) != f.sum {
 		return fmt.Errorf("%w: the SM3 digest over %d bytes differs", ErrCorrupt, f.total)
 	}
-	if n, err := io.ReadFull(f.r, end[40:]); n != 0 {
+	if n, err := io.ReadFull(f.r, end[digestEnd:]); n != 0 {
 		return fmt.Errorf("%w: bytes follow the digest", ErrCorrupt)
 	} else if !errors.Is(err, io.EOF) {
 		return err

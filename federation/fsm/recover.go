@@ -157,7 +157,8 @@ func reapply(s *store, reg *registry, logs []*raft.Log) error {
 		if err == nil {
 			err = createBuckets(tx, reg.names)
 		}
-		for rest := logs; len(rest) > 0 && err == nil; {
+		rest := logs
+		for len(rest) > 0 && err == nil {
 			var out *batch
 			out, err = applyLogs(tx, reg, at, rest, outcomes) // stops after an entry with a KindMark command
 			at = out.at

@@ -50,7 +50,8 @@ func (r *redoLog) prepare(path string, tx *bbolt.Tx, logs []*raft.Log, avoid boo
 	useRedo := !avoid && size <= redoRecordBytesMax && tx.Size() < storeMapBytesMin/2
 	// The current checkpoint ends if this transaction bypasses the redo file, if the redo file is full, or if the state
 	// has grown too much since the checkpoint.
-	if !useRedo || r.end+size > redoBytes || r.checkpoint != nil && tx.Size()-r.checkpoint.Size() > redoGrowthBytesMax {
+	fileFull := r.end+size > redoBytes
+	if !useRedo || fileFull || r.hasGrownTooMuch(tx) {
 		if err := r.flushState(); err != nil {
 			return err
 		}
@@ -60,6 +61,11 @@ func (r *redoLog) prepare(path string, tx *bbolt.Tx, logs []*raft.Log, avoid boo
 	}
 	r.failed = r.append(logs)
 	return r.failed
+}
+
+// hasGrownTooMuch reports whether the state has grown by more than redoGrowthBytesMax since the checkpoint.
+func (r *redoLog) hasGrownTooMuch(tx *bbolt.Tx) bool {
+	return r.checkpoint != nil && tx.Size()-r.checkpoint.Size() > redoGrowthBytesMax
 }
 
 // ensureFile creates the redo file if needed and reports whether it is available. The file is written at full size, so
@@ -75,10 +81,17 @@ func (r *redoLog) ensureFile(path string) bool {
 	}
 	// Write page by page. Otherwise the kernel caches the file in large chunks and writes a whole chunk for each
 	// record.
-	for page, at := make([]byte, storePageBytes), 0; at < redoBytes && err == nil; at += storePageBytes {
+	page := make([]byte, storePageBytes)
+	for written := 0; written < redoBytes && err == nil; written += storePageBytes {
 		_, err = f.Write(page)
 	}
-	if err != nil || f.Sync() != nil || durable.SyncDir(filepath.Dir(path)) != nil {
+	if err == nil {
+		err = f.Sync()
+	}
+	if err == nil {
+		err = durable.SyncDir(filepath.Dir(path))
+	}
+	if err != nil {
 		_ = errors.Join(f.Close(), durable.Remove(path)) // a leftover file without a header is ignored
 		r.createFailed = true
 		return false

@@ -18,9 +18,9 @@ const (
 	redoMagic       = "FSUIREDO"
 	redoFormat      = 1
 	redoHeaderBytes = len(redoMagic) + 2 + 8 + len(metaPages{})
-	redoFrameBytes  = 4 + 4
-	redoSumsBytes   = 2 * 4
-	redoEntryBytes  = 8 + 8 + 1 + 4
+	redoFrameBytes  = 4 + 4         // a record's length and checksum
+	redoSumsBytes   = 2 * 4         // the checksums of the two meta pages
+	redoEntryBytes  = 8 + 8 + 1 + 4 // an entry's index, term, type and length
 )
 
 var castagnoliTable = crc32.MakeTable(crc32.Castagnoli)
@@ -49,7 +49,8 @@ func appendRedoHeader(b []byte, tx uint64, metas *metaPages) (_ []byte, seed uin
 	b = append(b, metas[:]...)
 	seed = castagnoli(b)
 	b = binary.BigEndian.AppendUint32(b, seed)
-	return append(b, make([]byte, roundUpToPage(int64(len(b)))-int64(len(b)))...), seed
+	paddingBytes := roundUpToPage(int64(len(b))) - int64(len(b))
+	return append(b, make([]byte, paddingBytes)...), seed
 }
 
 func redoRecordLen(logs []*raft.Log) int64 {
@@ -106,8 +107,9 @@ func decodeRedo(b []byte) (*redoContent, error) {
 		size := int64(binary.BigEndian.Uint32(b[at:]))
 		rest := b[at+redoFrameBytes:]
 		// An impossible length or a wrong checksum marks the end of this checkpoint's records.
-		if size < redoSumsBytes || size > int64(len(rest)) ||
-			crc32.Update(seed, castagnoliTable, rest[:size]) != binary.BigEndian.Uint32(b[at+4:]) {
+		validLength := size >= redoSumsBytes && size <= int64(len(rest))
+		storedSum := binary.BigEndian.Uint32(b[at+4:])
+		if !validLength || crc32.Update(seed, castagnoliTable, rest[:size]) != storedSum {
 			break
 		}
 		if !c.add(rest[:size]) {
@@ -122,7 +124,7 @@ func decodeRedo(b []byte) (*redoContent, error) {
 func (c *redoContent) add(body []byte) bool {
 	c.sums = append(c.sums, [2]uint32{binary.BigEndian.Uint32(body), binary.BigEndian.Uint32(body[4:])})
 	for body = body[redoSumsBytes:]; len(body) >= redoEntryBytes; {
-		size := int64(binary.BigEndian.Uint32(body[17:]))
+		size := int64(binary.BigEndian.Uint32(body[8+8+1:]))
 		rest := body[redoEntryBytes:]
 		if size > int64(len(rest)) {
 			return false

@@ -15,6 +15,9 @@ import (
 const (
 	resultValue   = 0
 	resultRefusal = 1
+
+	valueHeaderBytes   = 1 + 4     // tag and length
+	refusalHeaderBytes = 1 + 4 + 2 // tag, code and length
 	// resultsMax bounds the results in one response to a forwarded proposal.
 	resultsMax = 1 << 14
 )
@@ -65,8 +68,8 @@ func DecodeResults(b []byte) ([]ledger.Result, error) {
 		return nil, fmt.Errorf("results of %d bytes: %w: too short", len(b), ErrCorrupt)
 	}
 	count := int(binary.BigEndian.Uint16(b))
-	// Every result takes at least 5 bytes.
-	if count > resultsMax || count*5 > len(b)-2 {
+	// The smallest result is an empty value.
+	if count > resultsMax || count*valueHeaderBytes > len(b)-2 {
 		return nil, fmt.Errorf("results: %w: %d of them in %d bytes", ErrCorrupt, count, len(b))
 	}
 	results := make([]ledger.Result, count)
@@ -86,22 +89,24 @@ func DecodeResults(b []byte) ([]ledger.Result, error) {
 
 func decodeResult(r *ledger.Result, b []byte) (int, error) {
 	switch {
-	case len(b) >= 5 && b[0] == resultValue:
+	case len(b) >= valueHeaderBytes && b[0] == resultValue:
 		n := int(binary.BigEndian.Uint32(b[1:]))
-		if n > ResultValueBytesMax || n > len(b)-5 {
-			return 0, fmt.Errorf("%w: value of %d bytes where %d are left", ErrCorrupt, n, len(b)-5)
+		rest := b[valueHeaderBytes:]
+		if n > ResultValueBytesMax || n > len(rest) {
+			return 0, fmt.Errorf("%w: value of %d bytes where %d are left", ErrCorrupt, n, len(rest))
 		}
 		if n > 0 {
-			r.Value = append([]byte(nil), b[5:5+n]...)
+			r.Value = append([]byte(nil), rest[:n]...)
 		}
-		return 5 + n, nil
-	case len(b) >= 7 && b[0] == resultRefusal:
-		n := int(binary.BigEndian.Uint16(b[5:]))
-		if n > refusalTextBytesMax || n > len(b)-7 {
-			return 0, fmt.Errorf("%w: text of %d bytes where %d are left", ErrCorrupt, n, len(b)-7)
+		return valueHeaderBytes + n, nil
+	case len(b) >= refusalHeaderBytes && b[0] == resultRefusal:
+		n := int(binary.BigEndian.Uint16(b[1+4:]))
+		rest := b[refusalHeaderBytes:]
+		if n > refusalTextBytesMax || n > len(rest) {
+			return 0, fmt.Errorf("%w: text of %d bytes where %d are left", ErrCorrupt, n, len(rest))
 		}
-		r.Err = &ledger.Refusal{Code: binary.BigEndian.Uint32(b[1:]), Text: string(b[7 : 7+n])}
-		return 7 + n, nil
+		r.Err = &ledger.Refusal{Code: binary.BigEndian.Uint32(b[1:]), Text: string(rest[:n])}
+		return refusalHeaderBytes + n, nil
 	default:
 		return 0, fmt.Errorf("%w: unknown tag or too short", ErrCorrupt)
 	}

@@ -143,7 +143,9 @@ func (r *itemReader) readKey() ([]byte, error) {
 		return nil, err
 	}
 	top := len(r.lastKeys) - 1
-	if len(k) == 0 || r.lastKeys[top] != nil && bytes.Compare(k, r.lastKeys[top]) <= 0 {
+	previous := r.lastKeys[top]
+	outOfOrder := previous != nil && bytes.Compare(k, previous) <= 0
+	if len(k) == 0 || outOfOrder {
 		return nil, fmt.Errorf("%w: keys out of order", ErrCorrupt)
 	}
 	if top == 0 && bytes.Equal(k, metaName) {
@@ -163,7 +165,7 @@ func (r *itemReader) readLength() (uint64, error) {
 			return 0, wrapTruncation(err)
 		}
 		encoded[i] = b
-		if b < 0x80 {
+		if b < 0x80 { // no continuation bit
 			break
 		}
 	}

@@ -188,23 +188,26 @@ func (g *Gossip) recordChange(c Change, n *memberlist.Node, alive bool) {
 	g.pruneDeadLocked()
 	close(g.changed)
 	g.changed = make(chan struct{})
-	for {
-		select {
-		// If the channel is full, the oldest event is dropped and the send is retried.
-		case g.events <- Event{c, m}:
-		default:
-			select {
-			case <-g.events:
-				g.dropped.Add(1)
-			default:
-			}
-			continue
-		}
-		break
-	}
+	g.sendEventLocked(Event{Change: c, Member: m})
 	g.mu.Unlock()
 	if m.Name != g.node {
 		g.log.Info("node "+c.String(), "node", m.Name, "addr", m.Addr)
+	}
+}
+
+// sendEventLocked queues an event without blocking. If the channel is full, it drops the oldest event and retries.
+func (g *Gossip) sendEventLocked(e Event) {
+	for {
+		select {
+		case g.events <- e:
+			return
+		default:
+		}
+		select {
+		case <-g.events:
+			g.dropped.Add(1)
+		default:
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package link
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -128,8 +129,8 @@ func (c *conn) run() {
 	<-c.q.Context().Done()
 	c.t.registry.remove(c)
 	c.t.stats.closed.Add(1)
-	if ae, ok := errors.AsType[*quic.ApplicationError](context.Cause(c.q.Context())); ok && ae.Remote &&
-		ae.ErrorCode == codeRevoked {
+	appErr, ok := errors.AsType[*quic.ApplicationError](context.Cause(c.q.Context()))
+	if ok && appErr.Remote && appErr.ErrorCode == codeRevoked {
 		c.t.noteRevoked(c.peer.Site)
 	}
 	loops.Wait()
@@ -276,7 +277,9 @@ func (c *conn) noteFailure(err error) error {
 	if _, ok := errors.AsType[*quic.StreamError](err); ok {
 		isStreamErr = true
 	}
-	if err = carrierError(err); !isStreamErr && errors.Is(err, net.ErrClosed) {
+	err = carrierError(err)
+	// The error of a single closed stream also wraps net.ErrClosed, but leaves the connection open.
+	if !isStreamErr && errors.Is(err, net.ErrClosed) {
 		c.failed.Store(true)
 	}
 	return err
@@ -306,7 +309,9 @@ func (c *conn) advanceRetirement() {
 	}
 	// The connection is drained when both sides have retired it, every stream that the peer announced has arrived, and
 	// no stream is open.
-	sendDrained := c.retireSent && c.peerRetired && c.peerStreamsSeen >= c.peerOpened && c.active == 0 && !c.drainedSent
+	bothRetired := c.retireSent && c.peerRetired
+	drained := bothRetired && c.peerStreamsSeen >= c.peerOpened && c.active == 0
+	sendDrained := drained && !c.drainedSent
 	if sendDrained {
 		c.drainedSent = true
 	}
@@ -432,9 +437,5 @@ func parseRetire(body []byte) (uint64, error) {
 	if len(body) < 8 {
 		return 0, fmt.Errorf("retire message: %d of 8 bytes", len(body))
 	}
-	var n uint64
-	for _, b := range body[:8] {
-		n = n<<8 | uint64(b)
-	}
-	return n, nil
+	return binary.BigEndian.Uint64(body), nil
 }

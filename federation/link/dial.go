@@ -132,7 +132,7 @@ func (t *Transport) joinOrStartDial(target Target, replaces *conn) (*dialCall, e
 	}
 	if !t.start(func() { t.runDial(call) }) {
 		err := &DialError{Target: target, Reason: net.ErrClosed}
-		t.registry.endDial(call, false)
+		t.registry.endDial(call, false /* failed */)
 		call.finish(nil, err)
 		return nil, err
 	}
@@ -148,12 +148,13 @@ func (t *Transport) runDial(call *dialCall) {
 	needed := !call.ended
 	call.mu.Unlock()
 	if !needed {
-		t.registry.endDial(call, false)
+		t.registry.endDial(call, false /* failed */)
 		return
 	}
 	if err := t.dial(ctx, call); err != nil {
 		// The dial failed. If the peer has connected in the meantime, use that connection instead.
-		if other := t.registry.endDial(call, true); other != nil {
+		if other := t.registry.endDial(call, true /* failed */); other != nil {
+			// The peer may be holding that connection back as a spare, so ask it to use the connection.
 			other.sendControl(appendEmpty(nil, messagePromote))
 			call.finish(other, nil)
 			return
@@ -181,6 +182,8 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	if err != nil {
 		return fail(reasonUnreachable, ErrUnreachable, err)
 	}
+	// Every connection needs a slot, whose authenticated flag lets the receive windows grow. An outgoing connection
+	// does not count toward the handshake limits, so there is nothing to release.
 	handshakeSlot := &slot{start: time.Now(), release: func() {}}
 	q, err := t.dialCarrier(context.WithValue(ctx, slotKey{}, handshakeSlot), addr)
 	if err != nil {
@@ -219,13 +222,14 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 		c.close(codeBusy)
 		return fail(reasonBusy, ErrBusy, errors.New("this node's connection limit is reached"))
 	}
+	// The peer's own connection has not arrived, so ask it to use this one after all.
 	if chosen == c && peerDialWins {
 		c.sendControl(appendEmpty(nil, messagePromote))
 	}
 	t.stats.dialed.Add(1)
 	t.clearRevoked(c.peer.Site)
 	t.log.Info("link up", "peer", c.name(), "dialed", true, "used", chosen == c)
-	t.registry.endDial(call, false)
+	t.registry.endDial(call, false /* failed */)
 	call.finish(chosen, nil)
 	return nil
 }
@@ -260,10 +264,10 @@ func classifyCarrierError(err error) (failReason, error) {
 // the reason is known locally, it waits briefly for the peer's close code.
 func (t *Transport) failOutgoing(q *quic.Conn, err error) (failReason, error) {
 	if he, ok := errors.AsType[*handshakeError](err); ok {
-		sentinel := map[failReason]error{
+		knownLocally := map[failReason]error{
 			reasonSelf: ErrSelf, reasonBusy: ErrBusy, reasonUntrusted: ErrUntrusted, reasonRefused: ErrRefused,
-		}[he.reason]
-		if sentinel != nil {
+		}
+		if sentinel := knownLocally[he.reason]; sentinel != nil {
 			_ = q.CloseWithError(he.code, "")
 			return he.reason, sentinel
 		}
@@ -336,7 +340,7 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	if err != nil {
 		return nil, hello{}, fmt.Errorf("open control stream: %w", err)
 	}
-	c := t.newConn(q, sess, second, true)
+	c := t.newConn(q, sess, second, true /* dialed */)
 	c.renewals = renewals
 	if !call.target.isSingleNode() {
 		t.registry.setDialPeer(call, c.key)

@@ -61,15 +61,15 @@ func classifyHandshakeError(err, verifyErr error) *handshakeError {
 	}
 	switch {
 	case errors.Is(err, channel.ErrSelf), errors.Is(verifyErr, ErrSelf), hint == channel.HintSelf:
-		return &handshakeError{reasonSelf, codeSelf, err}
+		return &handshakeError{reason: reasonSelf, code: codeSelf, err: err}
 	case errors.Is(err, channel.ErrPeer), verifyErr != nil:
-		return &handshakeError{reasonUntrusted, codeUntrusted, err}
+		return &handshakeError{reason: reasonUntrusted, code: codeUntrusted, err: err}
 	case hint == channel.HintCertificate:
-		return &handshakeError{reasonRefused, codeHandshake, err}
+		return &handshakeError{reason: reasonRefused, code: codeHandshake, err: err}
 	case isTimeout(err):
-		return &handshakeError{reasonTimeout, codeTimeout, err}
+		return &handshakeError{reason: reasonTimeout, code: codeTimeout, err: err}
 	}
-	return &handshakeError{reasonMalformed, codeHandshake, err}
+	return &handshakeError{reason: reasonMalformed, code: codeHandshake, err: err}
 }
 
 // serveIncoming authenticates a connection that the peer dialled. If that succeeds within authTimeout of the first
@@ -85,7 +85,7 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 	stopClosing := closeOnContextDone(ctx, q)
 	c, wait, err := t.authenticateIncoming(ctx, q)
 	if timedOut := stopClosing(); err == nil && timedOut {
-		err = &handshakeError{reasonTimeout, codeTimeout, context.Cause(ctx)}
+		err = &handshakeError{reason: reasonTimeout, code: codeTimeout, err: context.Cause(ctx)}
 		t.registry.remove(c)
 	}
 	if errors.Is(context.Cause(ctx), errTooManyHandshakes) && err != nil { // already counted at eviction
@@ -97,17 +97,18 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		if !ok {
 			failure = classifyHandshakeError(err, nil)
 		}
-		appErr, closedByPeer := errors.AsType[*quic.ApplicationError](context.Cause(q.Context()))
-		closedByPeer = closedByPeer && appErr.Remote
+		// The peer's close code, or the end of ctx, may explain the failure better than err does.
+		appErr, isAppErr := errors.AsType[*quic.ApplicationError](context.Cause(q.Context()))
+		closedByPeer := isAppErr && appErr.Remote
 		switch {
 		case closedByPeer && appErr.ErrorCode == codeAbandoned:
-			failure = &handshakeError{reasonAbandoned, codeAbandoned, err}
+			failure = &handshakeError{reason: reasonAbandoned, code: codeAbandoned, err: err}
 		case ctx.Err() != nil:
-			failure = &handshakeError{reasonTimeout, codeTimeout, err}
+			failure = &handshakeError{reason: reasonTimeout, code: codeTimeout, err: err}
 		case closedByPeer && appErr.ErrorCode == codeSelf: // the peer's close can overtake its refusal on the stream
-			failure = &handshakeError{reasonSelf, codeSelf, err}
+			failure = &handshakeError{reason: reasonSelf, code: codeSelf, err: err}
 		case closedByPeer && appErr.ErrorCode == codeUntrusted && failure.reason == reasonMalformed:
-			failure = &handshakeError{reasonRefused, codeHandshake, err}
+			failure = &handshakeError{reason: reasonRefused, code: codeHandshake, err: err}
 		}
 		t.stats.countFailure(failure.reason)
 		t.log.Debug("incoming link refused", "reason", failReasonNames[failure.reason], "err", err)
@@ -158,7 +159,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	case <-q.HandshakeComplete():
 	case <-q.Context().Done():
 		if err := context.Cause(q.Context()); !isTimeout(err) {
-			return nil, false, &handshakeError{reasonAbandoned, codeAbandoned, err}
+			return nil, false, &handshakeError{reason: reasonAbandoned, code: codeAbandoned, err: err}
 		}
 		return nil, false, context.Cause(q.Context())
 	case <-ctx.Done():
@@ -191,7 +192,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	if err != nil {
 		return nil, false, err
 	}
-	c = t.newConn(q, sess, second, false)
+	c = t.newConn(q, sess, second, false /* dialed */)
 	c.renewals = renewals
 	theirs, err := c.readHello(ctx)
 	if err != nil {
@@ -200,13 +201,12 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	c.instance = theirs.instance
 	c.advertise = theirs.advertise
 	c.serial = theirs.serial
-	// stop reports whether the peer opened too many streams.
-	if early.stop() {
+	if tooManyStreams := early.stop(); tooManyStreams {
 		return nil, false, protocolError(errors.New("stream opened before authentication"))
 	}
 	wait, ok := t.registry.registerAccepted(c, theirs.flags)
 	if !ok {
-		return nil, false, &handshakeError{reasonBusy, codeBusy, ErrBusy}
+		return nil, false, &handshakeError{reason: reasonBusy, code: codeBusy, err: ErrBusy}
 	}
 	slotOf(q).authenticated.Store(true)
 	mine := hello{instance: t.instance, advertise: t.advertise}

@@ -75,7 +75,8 @@ func (k *knownAddrs) load(path string) error {
 // readKnownAddrs parses lines that each hold a Unix time and an address.
 func readKnownAddrs(r io.Reader) (lastSeen map[netip.Addr]time.Time, err error) {
 	lastSeen = map[netip.Addr]time.Time{}
-	lines := bufio.NewScanner(io.LimitReader(r, 128*connectionsMax))
+	const lineBytesMax = 128
+	lines := bufio.NewScanner(io.LimitReader(r, lineBytesMax*connectionsMax))
 	bad := 0
 	for n := 1; lines.Scan() && len(lastSeen) < connectionsMax; n++ {
 		at, address, _ := strings.Cut(lines.Text(), " ")
@@ -97,7 +98,8 @@ func readKnownAddrs(r io.Reader) (lastSeen map[netip.Addr]time.Time, err error) 
 func (k *knownAddrs) save() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.path == "" || !k.dirty && time.Since(k.savedAt) < knownAddrSaveInterval {
+	upToDate := !k.dirty && time.Since(k.savedAt) < knownAddrSaveInterval
+	if k.path == "" || upToDate {
 		return nil
 	}
 	lines := make([]string, 0, len(k.lastSeen))

@@ -26,6 +26,12 @@ type handshakeLimiter struct {
 	known         knownAddrs
 }
 
+// These are the indexes of handshakeLimiter.pools.
+const (
+	poolUnknown = 0
+	poolKnown   = 1
+)
+
 func newHandshakeLimiter() *handshakeLimiter {
 	return &handshakeLimiter{
 		pools:         [2]map[*slot]struct{}{{}, {}},
@@ -62,9 +68,9 @@ func slotOf(q *quic.Conn) *slot {
 func (l *handshakeLimiter) acquire(ip netip.Addr) (s *slot, evicted bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	pool := l.pools[0]
+	pool := l.pools[poolUnknown]
 	if l.known.has(ip) {
-		pool = l.pools[1]
+		pool = l.pools[poolKnown]
 	}
 	s = &slot{start: time.Now(), ip: ip}
 	// Index 1 selects the /16 (IPv4) or /48 (IPv6) by which openByNetwork counts.
@@ -75,15 +81,18 @@ func (l *handshakeLimiter) acquire(ip netip.Addr) (s *slot, evicted bool, err er
 	var victim *slot
 	// Refuse the connection at the overall limit, or if its network holds a quarter of that limit. If only the
 	// address's share or the pool is full, try to evict another connection, and refuse if none can be evicted.
-	switch sameIP := slotsFromIP(pool, ip); {
+	sameIP := slotsFromIP(pool, ip)
+	addressFull := len(sameIP) >= handshakesPerIPMax
+	poolFull := len(pool) >= handshakesMax
+	switch {
 	case l.total >= unauthenticatedMax || l.openByNetwork[network] >= unauthenticatedMax/4:
 		return nil, false, errTooManyHandshakes
-	case len(sameIP) >= handshakesPerIPMax:
+	case addressFull:
 		victim = oldestPastGrace(sameIP)
-	case len(pool) >= handshakesMax:
+	case poolFull:
 		victim = pickVictim(pool, s)
 	}
-	if victim == nil && (len(pool) >= handshakesMax || len(slotsFromIP(pool, ip)) >= handshakesPerIPMax) {
+	if victim == nil && (addressFull || poolFull) {
 		return nil, false, errTooManyHandshakes
 	}
 	if victim != nil {
@@ -149,7 +158,8 @@ func pickVictim(pool map[*slot]struct{}, incoming *slot) *slot {
 	for s := range pool {
 		candidates = append(candidates, s)
 	}
-	for level := range 4 {
+	// Each pass narrows the candidates to one network, at the next longer prefix length.
+	for level := range prefixLengths(incoming.ip) {
 		networks := map[netip.Prefix][]*slot{}
 		busiest := netip.Prefix{}
 		for _, s := range candidates {
@@ -161,8 +171,9 @@ func pickVictim(pool map[*slot]struct{}, incoming *slot) *slot {
 		}
 		// Find the busiest network. Of equally busy ones, take the one with the oldest connection.
 		for p, slots := range networks {
-			if n := len(networks[busiest]); len(slots) > n ||
-				len(slots) == n && oldest(slots).start.Before(oldest(networks[busiest]).start) {
+			best := networks[busiest]
+			winsTie := len(slots) == len(best) && oldest(slots).start.Before(oldest(best).start)
+			if len(slots) > len(best) || winsTie {
 				busiest = p
 			}
 		}
@@ -174,7 +185,7 @@ func pickVictim(pool map[*slot]struct{}, incoming *slot) *slot {
 		case own != busiest && len(networks[own]) < len(candidates):
 			return oldest(candidates) // busier than the new connection's network, so no grace period applies
 		case own != busiest:
-			return oldestPastGrace(candidates)
+			return oldestPastGrace(candidates) // as busy as the new connection's network
 		}
 	}
 	return oldestPastGrace(candidates)
@@ -202,15 +213,18 @@ func oldestPastGrace(list []*slot) *slot {
 func (l *handshakeLimiter) needsAddressValidation(ip netip.Addr) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.total >= handshakesRetryAbove ||
-		len(slotsFromIP(l.pools[0], ip))+len(slotsFromIP(l.pools[1], ip)) >= handshakesPerIPRetryAbove
+	if l.total >= handshakesRetryAbove {
+		return true
+	}
+	fromIP := len(slotsFromIP(l.pools[poolUnknown], ip)) + len(slotsFromIP(l.pools[poolKnown], ip))
+	return fromIP >= handshakesPerIPRetryAbove
 }
 
 // pendingCount returns the number of unauthenticated connections that hold a slot.
 func (l *handshakeLimiter) pendingCount() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return len(l.pools[0]) + len(l.pools[1])
+	return len(l.pools[poolUnknown]) + len(l.pools[poolKnown])
 }
 
 // verifySourceAddress and connContext are the quic-go callbacks that apply the handshakeLimiter. Both are called for

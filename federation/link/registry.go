@@ -132,7 +132,8 @@ func (r *registry) addLocked(c *conn) (*peerConns, deferredActions, bool) {
 			r.dropLocked(p, o)
 		}
 	}
-	r.peers[c.key] = p // dropping the last old connection removed the entry
+	// Store the entry again, because dropLocked removes it along with the peer's last connection.
+	r.peers[c.key] = p
 	p.all[c] = struct{}{}
 	r.total++
 	return p, actions, true
@@ -228,15 +229,20 @@ func (r *registry) registerDialed(c *conn, replaces, yield bool) *conn {
 		r.mu.Unlock()
 		return nil
 	}
-	// c is chosen unless the default case below keeps the old connection.
-	chosen, old := c, p.primary
+	old := p.primary
+	chosen := c
 	switch {
+	// There is no usable connection to displace.
 	case old == nil || !old.usable():
 	case replaces:
 		actions = append(actions, old.supersede)
-	// Either we dialled twice and c is the later dial, or both sides dialled and ours wins.
-	case old.dialed && old.serial < c.serial, !old.dialed && r.ourDialWins(c) && !yield:
+	// We dialled twice, and c is the later dial.
+	case old.dialed && old.serial < c.serial:
 		actions = append(actions, old.retire)
+	// Both sides dialled, and our connection wins.
+	case !old.dialed && r.ourDialWins(c) && !yield:
+		actions = append(actions, old.retire)
+	// The old connection wins.
 	default:
 		chosen = old
 		actions = append(actions, c.retire)
@@ -309,7 +315,9 @@ func (r *registry) find(t Target) *conn {
 		if c == nil || !c.usable() || !t.accepts(c.peer) {
 			continue
 		}
-		if t.Addr == "" || c.dialAddr == t.Addr || c.remote == t.Addr || t.Site != "" && c.advertise == t.Addr {
+		isAtAddr := c.dialAddr == t.Addr || c.remote == t.Addr
+		advertisesAddr := t.Site != "" && c.advertise == t.Addr
+		if t.Addr == "" || isAtAddr || advertisesAddr {
 			return c
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"fengsui/gmcrypto/identity"
@@ -82,8 +83,10 @@ func (d *Document) check(site identity.Site) error {
 	if len(p.Past) > maxPastCarriers {
 		return fmt.Errorf("it has had %d parents, at most %d", len(p.Past), maxPastCarriers)
 	}
-	for i, s := range append([]identity.Site{site, p.Parent}, p.allCarriers()...) {
-		switch _, err := identity.ParseSite(string(s)); {
+	codes := append([]identity.Site{site, p.Parent}, p.allCarriers()...)
+	for i, s := range codes {
+		_, err := identity.ParseSite(string(s))
+		switch {
 		case err != nil:
 			return err
 		case !d.Top.Contains(s):
@@ -160,7 +163,8 @@ func (d *Document) isAtOrAbove(a, b identity.Site, upperSites func(Place) []iden
 	if d == nil {
 		return a.Contains(b)
 	}
-	for queue, i := []identity.Site{b}, 0; i < len(queue); i++ {
+	queue := []identity.Site{b}
+	for i := 0; i < len(queue); i++ {
 		placed := d.nearestPlaced(queue[i])
 		// An ancestor by code counts only if no site with a Place lies between the two, because a Place overrides the
 		// codes above it.
@@ -189,8 +193,9 @@ func (d *Document) nearestPlaced(site identity.Site) identity.Site {
 
 // codeOf pads a prefix with zeros to form a site code.
 func codeOf(prefix string) identity.Site {
-	const shortest = "000000"
-	return identity.Site(prefix + shortest[min(len(prefix), len(shortest)):])
+	const minCodeLength = 6
+	padding := max(0, minCodeLength-len(prefix))
+	return identity.Site(prefix + strings.Repeat("0", padding))
 }
 
 // Ancestors returns, sorted, the site and every code that carries it or once did, according to the site codes or the
@@ -246,13 +251,19 @@ type UplinkTarget struct {
 // the site has no Place.
 func (d *Document) UplinkTargets(site identity.Site) (list []UplinkTarget) {
 	p := d.Place(site)
-	all := []UplinkTarget{{p.Next, Next}, {p.Parent, Parent}, {p.Backup, Backup}}
-	if p.Direct {
-		all = append(all, UplinkTarget{d.Top, Direct})
+	all := []UplinkTarget{
+		{Site: p.Next, Role: Next},
+		{Site: p.Parent, Role: Parent},
+		{Site: p.Backup, Role: Backup},
 	}
-	for _, w := range all {
-		if w.Site != "" && !slices.ContainsFunc(list, func(way UplinkTarget) bool { return way.Site == w.Site }) {
-			list = append(list, w)
+	if p.Direct {
+		all = append(all, UplinkTarget{Site: d.Top, Role: Direct})
+	}
+	// A site that has several roles is listed once, with the most preferred one.
+	for _, candidate := range all {
+		listed := slices.ContainsFunc(list, func(t UplinkTarget) bool { return t.Site == candidate.Site })
+		if candidate.Site != "" && !listed {
+			list = append(list, candidate)
 		}
 	}
 	return list

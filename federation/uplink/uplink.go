@@ -102,11 +102,13 @@ func (u *Uplink) Run(ctx context.Context) error {
 		u.monitor(ctx, conn, target)
 		u.setDisconnected(conn.Err())
 		retry.Reset()
-		if time.Since(connectedAt) < pauseMin && !retry.Wait(ctx) {
-			// The pause avoids a tight loop against a parent that accepts and immediately disconnects.
-			return nil
+		if time.Since(connectedAt) < pauseMin {
+			// Pause, to avoid a tight loop against a parent that accepts and immediately disconnects.
+			if !retry.Wait(ctx) {
+				return nil
+			}
+			retry.Reset() // this pause does not count as a failed round
 		}
-		retry.Reset() // that pause does not count as a failed round
 	}
 	return nil
 }
@@ -116,7 +118,9 @@ func Call(ctx context.Context, t *link.Transport, site Parent, k link.Kind) (*li
 	if len(site.Addrs) == 0 {
 		return nil, fmt.Errorf("no address of %s is known", site.Site)
 	}
-	_, target, err := (&Uplink{cfg: Config{Transport: t}}).dialRound(ctx, site)
+	// Use a temporary Uplink only to find a node that answers.
+	dialer := &Uplink{cfg: Config{Transport: t}}
+	_, target, err := dialer.dialRound(ctx, site)
 	if err != nil {
 		return nil, err
 	}
@@ -138,7 +142,11 @@ func (u *Uplink) Leave() {
 // only one. Streams to a node that has gone silent are aborted, so that their owners can retry. Other streams run to
 // completion.
 func releasePrevious(prev, current *link.Connection) {
-	if prev == nil || prev.Peer().Site == current.Peer().Site && prev.Peer().Node == current.Peer().Node {
+	if prev == nil {
+		return
+	}
+	sameNode := prev.Peer().Site == current.Peer().Site && prev.Peer().Node == current.Peer().Node
+	if sameNode {
 		return
 	}
 	if prev.Usable() {
@@ -178,7 +186,8 @@ func (u *Uplink) dialRound(ctx context.Context, p Parent) (*link.Connection, lin
 	defer func() {
 		cancel()
 		dials.Wait()
-		for running := len(results); running > 0; running-- {
+		// Give up the connections that were established after the winner.
+		for range len(results) {
 			if r := <-results; r.conn != nil && winner != nil {
 				releasePrevious(r.conn, winner)
 			}
@@ -191,7 +200,7 @@ func (u *Uplink) dialRound(ctx context.Context, p Parent) (*link.Connection, lin
 		running++
 		dials.Go(func() {
 			conn, err := u.cfg.Transport.Connect(ctx, link.Target{Addr: addr, Site: p.Site})
-			results <- dialResult{addr, conn, err}
+			results <- dialResult{addr: addr, conn: conn, err: err}
 		})
 	}
 	launch()
@@ -247,9 +256,9 @@ func (u *Uplink) monitor(ctx context.Context, conn *link.Connection, target link
 			p := u.cfg.Parent()
 			if conn.Usable() {
 				lastUsable = time.Now()
+			} else if len(p.Addrs) > 1 || time.Since(lastUsable) >= soleAddressGracePeriod {
 				// Leave an unusable connection at once if there is another address to try, and otherwise after the
 				// grace period.
-			} else if len(p.Addrs) > 1 || time.Since(lastUsable) >= soleAddressGracePeriod {
 				u.mu.Lock()
 				u.avoid = target.Addr
 				u.mu.Unlock()

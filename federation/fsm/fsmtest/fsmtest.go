@@ -193,9 +193,12 @@ func packEntries(t testing.TB, cmds []ledger.Command) []*raft.Log {
 	var logs []*raft.Log
 	for len(cmds) > 0 {
 		n, size := 0, 0
-		for n < len(cmds) && n < fsm.EntryCommandsMax &&
-			(n == 0 || size+fsm.EncodedLen(&cmds[n]) <= fsm.EntryBytesTarget) {
+		for n < len(cmds) && n < fsm.EntryCommandsMax {
 			size += fsm.EncodedLen(&cmds[n])
+			// An entry always takes its first command, however large.
+			if n > 0 && size > fsm.EntryBytesTarget {
+				break
+			}
 			n++
 		}
 		logs = append(logs, Entry(t, uint64(len(logs))+1, cmds[:n]...))
@@ -210,8 +213,8 @@ func assertSameResults(t testing.TB, scenario string, want, got []ledger.Result,
 		t.Fatalf("%s: %d results, want %d", scenario, len(got), len(want))
 	}
 	for i := range want {
-		if !bytes.Equal(got[i].Value, want[i].Value) || (got[i].Err == nil) != (want[i].Err == nil) ||
-			want[i].Err != nil && !errors.Is(got[i].Err, want[i].Err) {
+		// With a nil target, errors.Is matches only a nil error.
+		if !bytes.Equal(got[i].Value, want[i].Value) || !errors.Is(got[i].Err, want[i].Err) {
 			t.Fatalf("%s: command %d answered (%x, %v), one by one it was (%x, %v)", scenario, i, got[i].Value,
 				got[i].Err, want[i].Value, want[i].Err)
 		}

@@ -111,8 +111,13 @@ func (n *Network) send(from, to netip.AddrPort, p []byte) {
 	if n.tap != nil {
 		n.tap(from, to, p)
 	}
-	lost := n.cut[[2]netip.AddrPort{from, to}] || n.loss > 0 && n.rng.Float64() < n.loss
-	lost = lost || n.mtu > 0 && len(p)+headerBytes(to) > n.mtu
+	lost := n.cut[[2]netip.AddrPort{from, to}]
+	if !lost && n.loss > 0 {
+		lost = n.rng.Float64() < n.loss
+	}
+	if n.mtu > 0 && len(p)+headerBytes(to) > n.mtu {
+		lost = true
+	}
 	delay := n.delay
 	if n.jitter > 0 {
 		delay += time.Duration(n.rng.Int64N(int64(n.jitter)))
