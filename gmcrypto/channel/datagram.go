@@ -102,10 +102,13 @@ func (d *Datagrams) Open(dst, p []byte) ([]byte, error) {
 	word := &r.seen[counter/64%uint64(len(r.seen))]
 	bit := uint64(1) << (counter % 64)
 	old := counter <= r.highest
-	if counter == 0 || old && (r.highest-counter >= replayWindow || *word&bit != 0) {
+	behindWindow := old && r.highest-counter >= replayWindow
+	duplicate := old && *word&bit != 0
+	if counter == 0 || behindWindow || duplicate {
 		return nil, ErrReplay
 	}
-	if counter>>r.epochBits > r.highest>>r.epochBits+1 {
+	epoch, highestEpoch := counter>>r.epochBits, r.highest>>r.epochBits
+	if epoch > highestEpoch+1 {
 		// 2^24 consecutive datagrams are never lost, so this one is forged. Do not derive a key for it.
 		return nil, fmt.Errorf("%w: counter is impossibly far ahead", ErrRecord)
 	}

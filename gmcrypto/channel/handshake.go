@@ -265,10 +265,11 @@ func (h *handshake) verifyPeer(point, chain []byte) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrPeer, err)
 	}
+	roleMayOpenChannels := peer.Role == identity.RoleNode || peer.Role == identity.RoleEnrolling
 	switch {
 	case !peer.Key.Equal(leaf.PublicKey()):
 		return fmt.Errorf("%w: Verify returned a different key", ErrPeer)
-	case peer.Role != leaf.Role() || peer.Role != identity.RoleNode && peer.Role != identity.RoleEnrolling:
+	case peer.Role != leaf.Role() || !roleMayOpenChannels:
 		return fmt.Errorf("%w: a %s may not open channels", ErrPeer, peer.Role)
 	case h.client && peer.Role == identity.RoleEnrolling:
 		// The name of an enrolling peer is unverified, so it may never be the server.

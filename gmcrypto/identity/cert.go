@@ -112,7 +112,8 @@ func (c *Certificate) checkUsage() error {
 	if !x.IsCA || !x.BasicConstraintsValid || x.KeyUsage != usageSite {
 		return fmt.Errorf("%w: a site must be an authority that signs certificates and documents", ErrKeyUsage)
 	}
-	if x.MaxPathLen < 0 || x.MaxPathLen > pathLengthMax || x.MaxPathLen == 0 && !x.MaxPathLenZero {
+	pathLengthUnset := x.MaxPathLen < 0 || (x.MaxPathLen == 0 && !x.MaxPathLenZero)
+	if pathLengthUnset || x.MaxPathLen > pathLengthMax {
 		return fmt.Errorf("%w: a site must have a path length of 0 to %d", ErrMalformed, pathLengthMax)
 	}
 	return nil

@@ -69,7 +69,8 @@ func checkNode(name string) error {
 	for i := range len(name) {
 		c := name[i]
 		inside := i > 0 && i < len(name)-1
-		if c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || c == '-' && inside {
+		alphanumeric := (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')
+		if alphanumeric || (c == '-' && inside) {
 			continue
 		}
 		return fmt.Errorf("node name %q: position %d is not one of a-z, 0-9 or an inner hyphen", name, i+1)

@@ -38,9 +38,12 @@ func (b *Batch) Add(pieces ...[]byte) {
 	end := len(b.padded)
 	// SM3 padding is the byte 0x80, zeros, and the 8-byte length in bits. The zeros bring the total to a multiple of
 	// blockBytes.
-	b.padded = append(append(b.padded, 0x80), zeros[:-(end-start+9)&(blockBytes-1)]...)
+	b.padded = append(b.padded, 0x80)
+	const markerAndLengthBytes = 1 + 8
+	zeroCount := -(end - start + markerAndLengthBytes) & (blockBytes - 1) // distance to the next multiple
+	b.padded = append(b.padded, zeros[:zeroCount]...)
 	b.padded = binary.BigEndian.AppendUint64(b.padded, uint64(end-start)*8)
-	b.messages = append(b.messages, message{start, end, len(b.padded)})
+	b.messages = append(b.messages, message{start: start, end: end, next: len(b.padded)})
 }
 
 // Sums appends the digests to dst in the order of Add, and empties the batch.
@@ -104,9 +107,11 @@ func (b *Batch) sumVector(sums [][32]byte) {
 		rest  [lanes][]byte // blocks still to be hashed; empty if the SIMD lane is idle
 		index [lanes]int    // index of each SIMD lane's message
 	)
-	for next := 0; ; {
+	next := 0 // index of the first message that has not been started
+	for {
 		busy := false
 		for l := range lanes {
+			// An idle SIMD lane takes the next message. Long messages are hashed by the scalar code instead.
 			for ; len(rest[l]) == 0 && next < len(b.messages); next++ {
 				m := b.messages[next]
 				if m.end-m.start > messageBytesMax {

@@ -148,7 +148,9 @@ func (h *handshake) sendServerFlight(hello *clientHello, own *Identity, cfg Serv
 		// Answer with an empty renegotiation_info extension.
 		extensions = vector(2, slices.Concat(uint16Bytes(extensionRenegotiation), vector(2, vector(1, nil))))
 	}
-	h.send(typeServerHello, uint16Bytes(version), h.serverRandom, vector(1, nil), uint16Bytes(uint16(h.suite)),
+	// vector prefixes its content with a length of the given number of bytes.
+	emptySessionID := vector(1, nil)
+	h.send(typeServerHello, uint16Bytes(version), h.serverRandom, emptySessionID, uint16Bytes(uint16(h.suite)),
 		[]byte{noCompression}, extensions)
 	h.sendCertificates(append([]*Certificate{own.Signing.Certificate, own.Encryption.Certificate},
 		own.Signing.Issuers...))

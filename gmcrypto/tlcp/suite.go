@@ -74,14 +74,14 @@ func (s Suite) protections(master, clientRandom, serverRandom []byte) (client, s
 			return nil, nil, fmt.Errorf("key SM4: %w", err)
 		}
 		if s == SuiteCBC {
-			both[i] = &cbc{c, hmac.New(sm3.New, macKeys[i])}
+			both[i] = &cbc{block: c, mac: hmac.New(sm3.New, macKeys[i])}
 			continue
 		}
 		aead, err := cipher.NewGCM(c)
 		if err != nil {
 			return nil, nil, fmt.Errorf("key SM4-GCM: %w", err)
 		}
-		both[i] = &gcm{aead, salts[i]}
+		both[i] = &gcm{aead: aead, salt: salts[i]}
 	}
 	return both[0], both[1], nil
 }
@@ -169,8 +169,9 @@ func (c *cbc) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	sum := make([]byte, 0, sm3.Size)
 	good := 0
 	for n := shortest; n <= longest; n++ {
-		good |= subtle.ConstantTimeEq(int32(n),
-			int32(claimed)) & subtle.ConstantTimeCompare(c.mac.Sum(sum), data[n:n+sm3.Size])
+		isClaimedLength := subtle.ConstantTimeEq(int32(n), int32(claimed))
+		macMatches := subtle.ConstantTimeCompare(c.mac.Sum(sum), data[n:n+sm3.Size])
+		good |= isClaimedLength & macMatches
 		// every byte after the matching MAC must be padding
 		good &= subtle.ConstantTimeByteEq(data[n+sm3.Size], padding)
 		c.mac.Write(data[n : n+1])
