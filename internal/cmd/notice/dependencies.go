@@ -48,16 +48,17 @@ func goModules() ([]dependency, error) {
 			if len(f) < 3 || deps[f[0]].name != "" {
 				continue
 			}
-			files, err := licenceTexts(f[2])
+			modulePath, version, dir := f[0], f[1], f[2]
+			files, err := licenceTexts(dir)
 			if err != nil {
 				return nil, err
 			}
 			licence := detectLicences(files)
 			if licence == "" {
 				return nil, fmt.Errorf("the licence of %s is not recognised: read it in %s and, if we may ship it, add it to internal/cmd/notice",
-					f[0], f[2])
+					modulePath, dir)
 			}
-			deps[f[0]] = dependency{"golang", f[0], f[1], licence, f[2]}
+			deps[modulePath] = dependency{kind: "golang", name: modulePath, version: version, licence: licence, dir: dir}
 		}
 	}
 	return sortedUnique(deps), nil
@@ -123,11 +124,15 @@ func npmPackages(lockFile []byte) ([]dependency, error) {
 	}
 	deps := map[string]dependency{}
 	// Walk the dependencies breadth first. The path "" is the console itself.
-	for queue := []string{""}; len(queue) > 0; queue = queue[1:] {
-		for name := range lock.Packages[queue[0]].Dependencies {
-			at := path.Join(queue[0], "node_modules", name)
-			// search the parent directories, as Node does
-			for dir := queue[0]; lock.Packages[at].Version == "" && dir != "."; {
+	queue := []string{""}
+	for len(queue) > 0 {
+		dependent := queue[0]
+		queue = queue[1:]
+		for name := range lock.Packages[dependent].Dependencies {
+			at := path.Join(dependent, "node_modules", name)
+			// If the package is not installed there, search the parent directories, as Node does.
+			dir := dependent
+			for lock.Packages[at].Version == "" && dir != "." {
 				dir = path.Dir(dir)
 				at = path.Join(dir, "node_modules", name)
 			}
@@ -136,9 +141,14 @@ func npmPackages(lockFile []byte) ([]dependency, error) {
 				return nil, fmt.Errorf("package-lock.json has no licence of %s", name)
 			}
 			if deps[at].name == "" {
-				deps[at], queue = dependency{
-					"npm", name, p.Version, p.License, path.Join(consoleDir, at),
-				}, append(queue, at)
+				deps[at] = dependency{
+					kind:    "npm",
+					name:    name,
+					version: p.Version,
+					licence: p.License,
+					dir:     path.Join(consoleDir, at),
+				}
+				queue = append(queue, at)
 			}
 		}
 	}

@@ -86,14 +86,16 @@ func limitsPage(l language) string {
 	}
 	var b strings.Builder
 	b.WriteString(text.page)
-	table := func(head string, list []limits.Limit, withKey, withMetric bool) {
+	type optionalColumns struct{ key, metric bool }
+	table := func(head string, list []limits.Limit, with optionalColumns) {
+		// row writes one row of the table, and returns its number of columns.
 		row := func(subject, key, value, metric, atLimit string) int {
 			cells := []string{subject}
-			if withKey {
+			if with.key {
 				cells = append(cells, key)
 			}
 			cells = append(cells, value)
-			if withMetric {
+			if with.metric {
 				cells = append(cells, metric)
 			}
 			b.WriteString("| " + strings.Join(append(cells, atLimit), " | ") + " |\n")
@@ -122,11 +124,10 @@ func limitsPage(l language) string {
 		}
 	}
 	settable := limits.Settable()
-	// The last two arguments select the key column and the metric column.
-	table(text.settable, settable[:], true, false)
-	table(text.keyed, keyed, true, true)
-	table(text.fixed, fixed, false, true)
-	table(text.shared, shared, false, true)
+	table(text.settable, settable[:], optionalColumns{key: true})
+	table(text.keyed, keyed, optionalColumns{key: true, metric: true})
+	table(text.fixed, fixed, optionalColumns{metric: true})
+	table(text.shared, shared, optionalColumns{metric: true})
 	return b.String()
 }
 

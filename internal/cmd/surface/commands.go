@@ -72,8 +72,9 @@ func (s *source) findCommand(c cli.Description) ast.Node {
 				if row, ok := first.(*ast.CompositeLit); ok {
 					first = fieldValue(row, "Name")
 				}
-				if word := s.constString(first); word == c.Name ||
-					word == verb && verb != "" && strings.HasPrefix(callee(n.Fun).String(), group) {
+				word := s.constString(first)
+				namesVerbOfGroup := word == verb && verb != "" && strings.HasPrefix(callee(n.Fun).String(), group)
+				if word == c.Name || namesVerbOfGroup {
 					constructor = n
 				}
 			case *ast.FuncLit, *ast.FuncDecl:
@@ -166,27 +167,28 @@ func callee(e ast.Expr) *ast.Ident {
 // followCall follows one use of a function. args is empty if the function is referenced but not called.
 func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, sc scope) {
 	callKey := fn.FullName()
-	if len(args) > 0 &&
-		slices.Contains([]string{
-			"(*encoding/json.Encoder).Encode", "encoding/json.Marshal", "encoding/json.MarshalIndent",
-		}, callKey) {
+	jsonEncoders := []string{"(*encoding/json.Encoder).Encode", "encoding/json.Marshal", "encoding/json.MarshalIndent"}
+	if len(args) > 0 && slices.Contains(jsonEncoders, callKey) {
 		w.recordJSON("", w.valueOf(args[0], sc), sc, nil)
 	}
 	// Record a flag definition. Its name is the first argument, or the second for methods such as BoolVar.
 	if strings.HasPrefix(callKey, "(*flag.FlagSet).") && len(args) >= 3 {
-		if flag := cmp.Or(w.constString(args[0]),
-			w.constString(args[1])); flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
+		flag := cmp.Or(w.constString(args[0]), w.constString(args[1]))
+		if flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
 			w.flags = append(w.flags, "--"+flag)
 		} else if flag != "" {
 			w.flags = append(w.flags, "--"+flag+" VALUE")
 		}
 	}
 	decl := w.functions[callKey]
-	if results := fn.Signature().Results(); decl == nil || callKey == "fengsui/node/cli.allCommands" ||
-		strings.HasSuffix(callKey, "command.CommonFlags") ||
-		len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type()) {
-		// Stop at functions without source here, at the common flags, and at references to other commands, which help
-		// lists but does not run.
+	// Stop at functions whose source is not loaded, and at the common flags.
+	if decl == nil || strings.HasSuffix(callKey, "command.CommonFlags") {
+		return
+	}
+	// Stop at references to other commands, which help lists but does not run.
+	results := fn.Signature().Results()
+	buildsCommand := len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type())
+	if buildsCommand || callKey == "fengsui/node/cli.allCommands" {
 		return
 	}
 	// Bind the callee's type parameters and its parameters of type any. They become part of callKey, so that the callee
@@ -221,7 +223,8 @@ func (w *callWalker) recordJSON(path string, expr exprInfo, sc scope, ancestors 
 	if p, ok := t.Underlying().(*types.Pointer); ok {
 		t = sc.resolve(p.Elem())
 	}
-	switch methods := types.NewMethodSet(types.NewPointer(t)); {
+	methods := types.NewMethodSet(types.NewPointer(t))
+	switch {
 	case methods.Lookup(nil, "MarshalText") != nil:
 		record("string")
 		return
@@ -244,7 +247,9 @@ func (w *callWalker) recordJSON(path string, expr exprInfo, sc scope, ancestors 
 		}
 	case *types.Struct:
 		record("object")
-		if !slices.Contains(ancestors, t) && (strings.Trim(path, "[]") == "" || !w.inAPI[types.Unalias(t).String()]) {
+		isTopLevel := strings.Trim(path, "[]") == ""
+		isAPIType := w.inAPI[types.Unalias(t).String()]
+		if !slices.Contains(ancestors, t) && (isTopLevel || !isAPIType) {
 			w.recordStructFields(path, u, sc, append(ancestors, t))
 		}
 	case *types.Map:

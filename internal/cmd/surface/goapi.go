@@ -39,7 +39,10 @@ func compareReleases() error {
 		// A known entry matches a change exactly or, if it ends in a colon, as a prefix.
 		unlisted := slices.DeleteFunc(slices.Clone(changes), func(change string) bool {
 			return slices.ContainsFunc(contentLines(string(known)), func(k string) bool {
-				return change == k || strings.HasSuffix(k, ":") && strings.HasPrefix(change, k)
+				if strings.HasSuffix(k, ":") {
+					return strings.HasPrefix(change, k)
+				}
+				return change == k
 			})
 		})
 		fmt.Printf("Go API against %s: %d packages, %d incompatible changes, %d of them known\n", release,

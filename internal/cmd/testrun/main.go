@@ -120,8 +120,9 @@ func (r runner) runWithSelectiveRace(res *results, packages []string) error {
 	}
 	fmt.Fprintf(r.out, "%d packages run with the race detector, and %d that start no goroutine without it\n",
 		len(byRace[true]), len(byRace[false]))
-	for _, r.race = range []bool{false, true} {
-		if err := r.run(res, byRace[r.race]); err != nil {
+	for _, race := range []bool{false, true} {
+		r.race = race // r is a copy, so this affects only the call below
+		if err := r.run(res, byRace[race]); err != nil {
 			return err
 		}
 	}
@@ -138,7 +139,7 @@ func (r runner) runSkipped(res *results, allowed allowedSkips) error {
 	byRace := map[bool][]testID{}
 	for line := range strings.Lines(string(skipped)) {
 		pkg, name, _ := strings.Cut(strings.TrimSpace(line), " ")
-		t := testID{pkg, name}
+		t := testID{pkg: pkg, name: name}
 		allowance := allowed.find(t)
 		// runBy says how an allowed skip is run instead. Only a test that skips under the race detector can be run
 		// here.
@@ -150,8 +151,9 @@ func (r runner) runSkipped(res *results, allowed allowedSkips) error {
 		byRace[race] = append(byRace[race], t)
 		res.outcomes[t] = &outcome{action: "skip", reason: "was not run"} // replaced when the test's result arrives
 	}
-	for _, r.race = range []bool{true, false} {
-		packages, pattern := selectTests(byRace[r.race])
+	for _, race := range []bool{true, false} {
+		r.race = race // r is a copy, so this affects only the call below
+		packages, pattern := selectTests(byRace[race])
 		if err := r.run(res, packages, "-run", pattern); err != nil {
 			return err
 		}

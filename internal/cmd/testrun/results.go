@@ -54,7 +54,8 @@ func (r *results) runAndCollect(cmd *exec.Cmd) error {
 }
 
 func (r *results) read(events io.Reader) error {
-	for lines := bufio.NewReader(events); ; {
+	lines := bufio.NewReader(events)
+	for {
 		line, err := lines.ReadBytes('\n')
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -65,11 +66,12 @@ func (r *results) read(events io.Reader) error {
 			Action, Package, Test, Output string
 			Elapsed                       float64
 		}
-		if json.Unmarshal(line, &e) != nil {
+		if json.Unmarshal(line, &e) != nil { // a line that is not JSON is printed as it is
 			e.Action = "build-output"
 			e.Output = string(line)
 		}
-		switch t := (testID{e.Package, e.Test}); e.Action {
+		t := testID{pkg: e.Package, name: e.Test}
+		switch e.Action {
 		case "build-output":
 			fmt.Fprint(r.out, e.Output)
 		case "output":
@@ -83,7 +85,8 @@ func (r *results) read(events io.Reader) error {
 var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: (.*)`)
 
 func (r *results) recordOutcome(t testID, action string, seconds float64) {
-	if t.name == "" { // after a panic or timeout, running tests never report a result
+	// After a panic or a timeout, the running tests never report a result. They fail together with their package.
+	if t.name == "" {
 		for unfinished := range r.running {
 			if unfinished.pkg == t.pkg && unfinished.name != "" && action == "fail" {
 				r.recordOutcome(unfinished, "fail", 0)
@@ -120,8 +123,12 @@ func (r *results) withAction(action string) []testID {
 		}
 	}
 	for t, o := range r.outcomes {
-		if t.name == "" && action == "fail" && o.action == action &&
-			!slices.ContainsFunc(list, func(other testID) bool { return other.pkg == t.pkg }) {
+		isFailedPackage := t.name == "" && o.action == "fail"
+		if action != "fail" || !isFailedPackage {
+			continue
+		}
+		hasFailedTest := slices.ContainsFunc(list, func(other testID) bool { return other.pkg == t.pkg })
+		if !hasFailedTest {
 			list = append(list, t)
 		}
 	}

@@ -24,15 +24,23 @@ func parseAllowedSkips(text string) (allowedSkips, error) {
 		if len(f) < 4 {
 			return nil, fmt.Errorf("%s:%d: want a package, a test, how it is run, and why", allowedSkipsFile, i+1)
 		}
-		kind, arg, _ := strings.Cut(f[2], ":")
-		if f[2] != withoutRace && (arg == "" || kind != "make" && kind != "child" && kind != "env") {
-			return nil, fmt.Errorf("%s:%d: %q is none of make:TARGET, child:TEST, env:VARIABLE, %s", allowedSkipsFile,
-				i+1, f[2], withoutRace)
+		entry := allowedSkip{
+			pkg:     path.Join("fengsui", f[0]),
+			pattern: f[1],
+			runBy:   f[2],
+			reason:  strings.Join(f[3:], " "),
 		}
-		if _, err := path.Match(f[1], ""); err != nil {
+		kind, arg, _ := strings.Cut(entry.runBy, ":")
+		knownKind := kind == "make" || kind == "child" || kind == "env"
+		namesOtherRun := knownKind && arg != ""
+		if entry.runBy != withoutRace && !namesOtherRun {
+			return nil, fmt.Errorf("%s:%d: %q is none of make:TARGET, child:TEST, env:VARIABLE, %s", allowedSkipsFile,
+				i+1, entry.runBy, withoutRace)
+		}
+		if _, err := path.Match(entry.pattern, ""); err != nil {
 			return nil, fmt.Errorf("%s:%d: %w", allowedSkipsFile, i+1, err)
 		}
-		all = append(all, allowedSkip{path.Join("fengsui", f[0]), f[1], f[2], strings.Join(f[3:], " ")})
+		all = append(all, entry)
 	}
 	return all, nil
 }
@@ -40,7 +48,11 @@ func parseAllowedSkips(text string) (allowedSkips, error) {
 // find returns the entry for a test or for one of its parent tests, or nil.
 func (all allowedSkips) find(t testID) *allowedSkip {
 	for i, e := range all {
-		for name := t.name; e.pkg == t.pkg && name != "." && name != "/"; name = path.Dir(name) {
+		if e.pkg != t.pkg {
+			continue
+		}
+		// A subtest's name is a path, so path.Dir leads to its parent.
+		for name := t.name; name != "." && name != "/"; name = path.Dir(name) {
 			if ok, _ := path.Match(e.pattern, name); ok { // the pattern was checked
 				return &all[i]
 			}
