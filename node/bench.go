@@ -109,11 +109,11 @@ func (be *bench) initNode(dir, name, token string) (*Node, error) {
 		return nil, err
 	}
 	cfg := *config.Default()
-	cfg.Site = "440106"
+	cfg.Site = "440106" // any valid site code will do
 	cfg.Node = name
 	cfg.Data = filepath.Join(be.Dir, dir)
 	cfg.Listen = port.LocalAddr().String()
-	cfg.FoldWindow = 0
+	cfg.FoldWindow = 0 // do not aggregate repeated alerts
 	if err := port.Close(); err != nil {
 		return nil, err
 	}
@@ -217,7 +217,13 @@ type producer struct {
 
 func (be *bench) newProducer(seed uint64) *producer {
 	p := journal.NewProcess(time.Now())
-	return &producer{be, rand.New(rand.NewPCG(seed, 1)), p, journal.NewIDs(p), map[wire.Class]uint64{}}
+	return &producer{
+		bench:           be,
+		random:          rand.New(rand.NewPCG(seed, 1)),
+		process:         p,
+		ids:             journal.NewIDs(p),
+		lastBatchNumber: map[wire.Class]uint64{},
+	}
 }
 
 // record returns a variation of a template alert, with a different time, hosts, ports and flow. An alert record has two
@@ -231,12 +237,15 @@ func (p *producer) record(template *journal.Record) (journal.Record, error) {
 	now := time.Now().UnixNano()
 	id := p.ids.Next()
 	// The alert gets a new ID, is detected now, occurred within the last second, and has no First or Last time.
-	details.Id, details.Detected, details.Timestamp, details.First, details.Last = id[:], now,
-		now-int64(p.random.IntN(1e9)), 0, 0
-	parties.FlowId, parties.SrcPort = p.random.Uint64(), uint32(1024+p.random.IntN(64000))
-	parties.SrcIp, parties.DestIp = []byte{
-		10, byte(p.random.IntN(4)), byte(p.random.IntN(256)), byte(p.random.IntN(256)),
-	}, []byte{198, 51, 100, byte(p.random.IntN(256))}
+	details.Id = id[:]
+	details.Detected = now
+	details.Timestamp = now - int64(p.random.IntN(int(time.Second)))
+	details.First, details.Last = 0, 0
+	// The flow goes from a random unprivileged port in 10.0.0.0/14 to a random host in 198.51.100.0/24.
+	parties.FlowId = p.random.Uint64()
+	parties.SrcPort = uint32(1024 + p.random.IntN(64000))
+	parties.SrcIp = []byte{10, byte(p.random.IntN(4)), byte(p.random.IntN(256)), byte(p.random.IntN(256))}
+	parties.DestIp = []byte{198, 51, 100, byte(p.random.IntN(256))}
 	r := journal.Record{ID: id, At: details.Timestamp, Level: template.Level, Type: template.Type}
 	for _, part := range []struct {
 		tag   journal.Tag
@@ -336,8 +345,11 @@ func (be *bench) fillLedger() (err error) {
 		return err
 	}
 	start := time.Now()
+	// Report progress after each tenth of the records, but not more often than every minProgressStep records.
+	const minProgressStep = 1 << 18
+	progressStep := max(be.Records/10, minProgressStep)
 	for done := 0; done < be.Records; {
-		part := min(be.Records-done, max(be.Records/10, 1<<18))
+		part := min(be.Records-done, progressStep)
 		if err := be.commitRecords(part, uint64(done)); err != nil {
 			return err
 		}
@@ -385,8 +397,11 @@ func (be *bench) measureCommits() error {
 		return latenciesMs[len(latenciesMs)*99/100], nil
 	}
 	var idle, archiving []float64
-	for round := range 3 { // alternate, so that other load on the machine affects both
-		idleP99, err := probe(func(i int) bool { return i < 400 })
+	// Alternate between the two measurements, so that other load on the machine affects both. The median of each is
+	// reported.
+	const rounds, idleCommits = 3, 400
+	for round := range rounds {
+		idleP99, err := probe(func(i int) bool { return i < idleCommits })
 		if err != nil {
 			return err
 		}
@@ -462,7 +477,8 @@ func (be *bench) measureRestart() error {
 		return err
 	}
 	be.n = n
-	b, err := be.newProducer(1<<42).batch(wire.ClassAlarm, 1)
+	const seed = 1 << 42 // differs from the seeds of the earlier steps
+	b, err := be.newProducer(seed).batch(wire.ClassAlarm, 1)
 	if err != nil {
 		return err
 	}
@@ -495,10 +511,11 @@ func (be *bench) measureJoin() error {
 	if err == nil {
 		err = be.pollUntil(func() (bool, error) {
 			runs, err := second.mesh.Runs()
-			return err == nil &&
-				!slices.ContainsFunc(runs, func(r *journal.Run) bool {
-					return r.Sealed && !slices.Contains(r.Holders, "n2")
-				}), err
+			if err != nil {
+				return false, err
+			}
+			lacksSegment := func(r *journal.Run) bool { return r.Sealed && !slices.Contains(r.Holders, "n2") }
+			return !slices.ContainsFunc(runs, lacksSegment), nil
 		})
 		be.out.NewNodeHasAllSegments = time.Since(start).Seconds()
 	}

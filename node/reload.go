@@ -36,16 +36,16 @@ func CheckConfig(cfg *config.Config) error {
 	if missing := cfg.MissingFiles(); len(missing) > 0 {
 		return missing
 	}
-	var errs [6]error
-	_, errs[0] = enrich.OpenZones(cfg)
-	_, errs[1] = cfg.Passphrase()
-	_, errs[2] = masking.ReadMasking(cfg.Masking)
+	_, zonesErr := enrich.OpenZones(cfg)
+	_, passphraseErr := cfg.Passphrase()
+	_, maskingErr := masking.ReadMasking(cfg.Masking)
+	var sigmaErr error
 	if cfg.SigmaValuesFile != "" {
-		_, errs[3] = sigma.ReadValues(cfg.SigmaValuesFile)
+		_, sigmaErr = sigma.ReadValues(cfg.SigmaValuesFile)
 	}
-	_, errs[4] = enrich.Open(cfg, slog.New(slog.DiscardHandler))
-	_, errs[5] = collectormod.OpenPacks(cfg)
-	return errors.Join(errs[:]...)
+	_, enrichErr := enrich.Open(cfg, slog.New(slog.DiscardHandler))
+	_, packsErr := collectormod.OpenPacks(cfg)
+	return errors.Join(zonesErr, passphraseErr, maskingErr, sigmaErr, enrichErr, packsErr)
 }
 
 // reload rereads the configuration and applies the changes that need no restart. An invalid configuration changes
@@ -75,7 +75,9 @@ func (n *Node) reload() (config.Reloaded, error) {
 	n.Live.Store(updated)
 	n.Log.Info("the configuration was read again", "applied", strings.Join(r.Applied, ","),
 		"needs_restart", strings.Join(r.Restart, ","))
-	if g := updated.Governor; g != previous.Governor { // otherwise keep the limit set by `uplink limit`
+	// Reset the upload bandwidth limit only if its configuration has changed, so that a limit set with the command
+	// `uplink limit` survives other reloads.
+	if g := updated.Governor; g != previous.Governor {
 		n.sensor.Governor.Bucket().Set(governor.Limits{Link: g.Link, UploadPercent: g.Upward}.Rate())
 	}
 	return r, n.opt.Process.Level.UnmarshalText([]byte(updated.Log.Level))
@@ -119,8 +121,8 @@ func (n *Node) registerMachineMetrics() {
 
 // initLimits computes the limits for this machine and registers the metrics of their use.
 func (n *Node) initLimits() error {
-	// Self returns a function that samples the resources of this process.
-	self, _ := governor.Self()() // unreadable values are 0, which gives the largest defaults
+	sampleResources := governor.Self()
+	self, _ := sampleResources() // unreadable values are 0, which gives the largest defaults
 	volume, _ := durable.VolumeSize(n.Config.Data)
 	n.Limits = limits.NewSet(n.Config.Limits.Settable, limits.Machine{
 		Memory: int64(self.Memory),

@@ -82,9 +82,8 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		}
 	}
 	steps = append(steps, step{"connect the modules", func() error { return module.CheckHooks(n.specs()) }})
-	for _, s := range slices.Concat(steps, ready, []step{
-		{"open the console", n.openConsole}, {"open the local API", n.openAPI},
-	}) {
+	listeners := []step{{"open the console", n.openConsole}, {"open the local API", n.openAPI}}
+	for _, s := range slices.Concat(steps, ready, listeners) {
 		if err := s.do(); err != nil {
 			return n, fmt.Errorf("%s: %w", s.name, err)
 		}

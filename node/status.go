@@ -140,15 +140,18 @@ const (
 // checkDisk checks the free disk space. Its message says how many MiB must be freed for the check to pass.
 func (n *Node) checkDisk(context.Context) (telemetry.State, string) {
 	free, err := durable.FreeSpace(n.Config.Data)
+	const mib = 1 << 20
+	freeMiB := free / mib
 	minFree := cmp.Or(uint64(n.Config.Limits.FreeBytes), diskFailBytes)
 	switch {
 	case err != nil:
 		return telemetry.Degraded, err.Error()
 	case free < minFree:
+		neededMiB := max(minFree, diskWarnBytes) / mib
 		return telemetry.Failing, fmt.Sprintf("%d MiB free: the ledger takes nothing more; %d MiB are missing",
-			free>>20, max(minFree, diskWarnBytes)>>20-free>>20)
+			freeMiB, neededMiB-freeMiB)
 	case free < diskWarnBytes:
-		return telemetry.Degraded, fmt.Sprintf("%d MiB free; %d MiB are missing", free>>20, diskWarnBytes>>20-free>>20)
+		return telemetry.Degraded, fmt.Sprintf("%d MiB free; %d MiB are missing", freeMiB, diskWarnBytes/mib-freeMiB)
 	}
 	return telemetry.OK, ""
 }

@@ -74,9 +74,12 @@ func (r *RecoveryResult) noteTreePosition(
 		nodes, errNodes := register.Members(b, wire.PurposeNode)
 		sites, errSites := register.Members(b, wire.PurposeSite)
 		for _, m := range append(nodes, sites...) {
-			if m.State == wire.EnrolApproved && m.Purpose == wire.PurposeSite {
+			if m.State != wire.EnrolApproved {
+				continue
+			}
+			if m.Purpose == wire.PurposeSite {
 				position.Children = append(position.Children, m.Site)
-			} else if m.State == wire.EnrolApproved && m.Node != source.Node {
+			} else if m.Node != source.Node {
 				position.Others = append(position.Others, m.Node)
 			}
 		}
@@ -104,8 +107,10 @@ func checkNodeNameUnused(f *fsm.FSM, site identity.Site, node string) error {
 // Entries returns all batches of a class that are still in the state, and not yet archived.
 func (n *Node) Entries(class wire.Class) (all []*journal.Entry, err error) {
 	err = n.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
-		for from := uint64(1); ; {
-			page, err := journal.Read(b, class, from, 1<<20)
+		const pageBytes = 1 << 20
+		from := uint64(1) // the first position in the journal
+		for {
+			page, err := journal.Read(b, class, from, pageBytes)
 			if err != nil {
 				return err
 			}
@@ -158,7 +163,9 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 				site.OtherNodes = append(site.OtherNodes, m.Node)
 			}
 			// A node that was revoked after the site's keys were last generated (Drawn) still knows them.
-			site.NeedsNewKey = site.NeedsNewKey || m.State == wire.EnrolRevoked && m.DecidedAt > keys.GetDrawn()
+			if m.State == wire.EnrolRevoked && m.DecidedAt > keys.GetDrawn() {
+				site.NeedsNewKey = true
+			}
 		}
 		for _, m := range children {
 			if m.State == wire.EnrolApproved {

@@ -140,10 +140,10 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	// The last argument of RecoverQuorum is false for a dry run. A dry run provides the details for the
-	// confirmation.
+	// A dry run provides the details for the confirmation.
 	if *accept && f.WillPrompt() {
-		r, err := node.RecoverQuorum(*cfg, logger, false)
+		const acceptLoss = false
+		r, err := node.RecoverQuorum(*cfg, logger, acceptLoss)
 		if err != nil {
 			return err
 		}
@@ -159,9 +159,14 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 	if !*f.JSON {
 		e.Printf("%s/%s holds the site through entry %d, of %s; what the others committed after that is missing\n",
 			r.Site, r.Node, r.Index, beijing.Format(r.DataAsOf, time.DateTime))
+	} else {
+		if err := command.PrintJSON(e.Stdout, r); err != nil {
+			return err
+		}
 		// With --json, a completed recovery prints nothing more. A dry run goes on to the error below.
-	} else if err := command.PrintJSON(e.Stdout, r); err != nil || *accept {
-		return err
+		if *accept {
+			return nil
+		}
 	}
 	if !*accept {
 		others := "any other"

@@ -65,10 +65,12 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 		return command.ExitUsage
 	}
 	word := args[len(args)-1]
+	// args[0] is cobra's request command. The words after it are those already typed.
 	leading, before := leadingFlags(args[1 : len(args)-1])
 	e.Terminal = true // the shell displays the output, so use the locale's language
 	e = e.Begin(ctx, "")
-	_, _ = command.CommonFlags(e, slices.Concat(leading, before), false) // for --lang
+	// The common flags are parsed only so that --lang takes effect.
+	_, _ = command.CommonFlags(e, slices.Concat(leading, before), false /* streaming */)
 	t.setSummaries(e.Lang())
 	for node, c := range t.commandOf {
 		node.ValidArgsFunction = func(
@@ -87,8 +89,9 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 		if len(args) == 0 && !strings.HasPrefix(word, "-") {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		return completeCommand(ctx, e,
-			command.ForNode("", "", 0, 0, "", "", func(*command.Flags) command.Action { return nil }), args, word)
+		// No command is named yet. An empty command provides the flags that all commands for a node share.
+		emptyCommand := command.ForNode("", "", 0, 0, "", "", func(*command.Flags) command.Action { return nil })
+		return completeCommand(ctx, e, emptyCommand, args, word)
 	}
 	t.root.SetArgs(slices.Concat(args[:1], before, []string{word}))
 	t.root.SetOut(terminal.Unwrap(e.Stdout))
@@ -139,19 +142,19 @@ func completeCommand(
 			return nil, cobra.ShellCompDirectiveDefault
 		}
 		candidates := flagInHelp.FindAllString(c.Args+" "+c.Help+" --help --lang --output", -1)
-		return filterCompletions(slices.Compact(slices.Sorted(slices.Values(candidates))),
-			word), cobra.ShellCompDirectiveNoFileComp
+		candidates = slices.Compact(slices.Sorted(slices.Values(candidates)))
+		return filterCompletions(candidates, word), cobra.ShellCompDirectiveNoFileComp
 	}
 	positional, pendingFlag := parseTypedArgs(f, args)
 	if name, value, hasValue := command.SplitFlag(word); pendingFlag == "" && hasValue {
 		pendingFlag, word = name, value
 	} else if pendingFlag == "" && strings.HasPrefix(word, "-") {
 		candidates := []string{"--help"}
-		f.VisitAll(func(known *flag.Flag) {
+		f.VisitAll(func(declared *flag.Flag) {
 			// Do not offer hidden flags or the short form -o. Offer --yes only if the synopsis lists it.
-			if !f.Hidden(known.Name) && known.Name != "o" &&
-				(known.Name != "yes" || strings.Contains(c.Args, "--yes")) {
-				candidates = append(candidates, "--"+known.Name)
+			isUnlistedYes := declared.Name == "yes" && !strings.Contains(c.Args, "--yes")
+			if !f.Hidden(declared.Name) && declared.Name != "o" && !isUnlistedYes {
+				candidates = append(candidates, "--"+declared.Name)
 			}
 		})
 		return filterCompletions(candidates, word), cobra.ShellCompDirectiveNoFileComp
@@ -208,10 +211,13 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 	// argument. A last word that ends in … also covers all later arguments.
 	placeholder := ""
 	if flagName == "" {
-		positionals := strings.Fields(strings.NewReplacer("[", " ", "]", " ", "(", " ", ")", " ", " | ",
-			"|").Replace(flagInArgs.ReplaceAllString(c.Args, "")))
+		withoutFlags := flagInArgs.ReplaceAllString(c.Args, "")
+		removeBrackets := strings.NewReplacer("[", " ", "]", " ", "(", " ", ")", " ", " | ", "|")
+		positionals := strings.Fields(removeBrackets.Replace(withoutFlags))
 		positionals = slices.DeleteFunc(positionals, func(p string) bool { return strings.Trim(p, "|…") == "" })
-		if last := len(positionals) - 1; index <= last || last >= 0 && strings.HasSuffix(positionals[last], "…") {
+		last := len(positionals) - 1
+		lastRepeats := last >= 0 && strings.HasSuffix(positionals[last], "…")
+		if index <= last || lastRepeats {
 			placeholder = positionals[min(index, last)]
 		}
 	}
@@ -290,12 +296,17 @@ func childSites(ctx context.Context, c *api.Client, _ []string) (values []string
 
 func subtreeSites(ctx context.Context, c *api.Client, _ []string) (values []string, err error) {
 	top, err := c.Topology(ctx)
-	// Walk the tree breadth first.
-	for queue := []api.TopologySite{top}; err == nil &&
-		len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
-		values = append(values, queue[0].Site+"\t"+queue[0].Name)
+	if err != nil {
+		return nil, err
 	}
-	return values, err
+	// Walk the tree breadth first.
+	queue := []api.TopologySite{top}
+	for len(queue) > 0 {
+		site := queue[0]
+		queue = append(queue[1:], site.Children...)
+		values = append(values, site.Site+"\t"+site.Name)
+	}
+	return values, nil
 }
 
 func policyNames(ctx context.Context, c *api.Client, args []string) (values []string, err error) {

@@ -45,14 +45,15 @@ func Describe(ctx context.Context) []Description {
 // declaredFlags returns a command's flags by running it with --help, which stops it once it has declared them. It
 // returns nil if another package parses the flags.
 func declaredFlags(ctx context.Context, c command.Command, environ []string) *command.Flags {
-	var helpRequest command.HelpRequest
-	if errors.As(c.Run(ctx, command.Env{
+	silentEnv := command.Env{
 		Stdin:   strings.NewReader(""),
 		Stdout:  io.Discard,
 		Stderr:  io.Discard,
 		Environ: environ,
-	}, []string{"--help"}),
-		&helpRequest) {
+	}
+	err := c.Run(ctx, silentEnv, []string{"--help"})
+	var helpRequest command.HelpRequest
+	if errors.As(err, &helpRequest) {
 		return helpRequest.Flags
 	}
 	return nil

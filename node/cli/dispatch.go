@@ -47,8 +47,8 @@ func newCommandTree() commandTree {
 		if hasVerb {
 			node = findOrAddChild(node, c.Name, verb)
 		}
-		// Hide the tree node if its command is hidden, and remember which command it stands for.
-		node.Hidden, t.commandOf[node] = c.Hidden, &c
+		node.Hidden = c.Hidden
+		t.commandOf[node] = &c
 		node.Run = func(*cobra.Command, []string) {} // cobra completes only runnable commands
 	}
 	t.root.SetHelpCommand(byName["help"])
@@ -97,11 +97,7 @@ func (t commandTree) unknownCommandError(node *cobra.Command, word string) error
 // leadingFlags splits off the flags that may precede a command.
 func leadingFlags(args []string) (leading, rest []string) {
 	for len(args) > 0 {
-		name, _, hasValue := command.SplitFlag(args[0])
-		n := 2
-		if hasValue || name == "json" {
-			n = 1
-		}
+		name, n := flagNameAndLength(args[0])
 		if n > len(args) ||
 			!slices.Contains([]string{"data", "config", "server", "lang", "o", "output", "json"}, name) {
 			break
@@ -116,17 +112,23 @@ func leadingFlags(args []string) (leading, rest []string) {
 // DIR" also works for commands such as help and version.
 func withoutNodeFlags(leading []string) (remaining []string) {
 	for len(leading) > 0 {
-		name, _, hasValue := command.SplitFlag(leading[0])
-		n := 2
-		if hasValue || name == "json" {
-			n = 1
-		}
+		name, n := flagNameAndLength(leading[0])
 		if name != "data" && name != "config" && name != "server" {
 			remaining = append(remaining, leading[:n]...)
 		}
 		leading = leading[n:]
 	}
 	return remaining
+}
+
+// flagNameAndLength returns the name of the leading flag that begins with arg, and the number of arguments that it
+// occupies: two if its value is a separate argument, and otherwise one.
+func flagNameAndLength(arg string) (name string, argCount int) {
+	name, _, hasValue := command.SplitFlag(arg)
+	if hasValue || name == "json" {
+		return name, 1
+	}
+	return name, 2
 }
 
 func isHelpFlag(arg string) bool { return arg == "-h" || arg == "-help" || arg == "--help" }
@@ -160,8 +162,7 @@ func run(ctx context.Context, args []string, e command.Env) int {
 
 // runNoun handles a command line that names no command. It prints the noun's help page, or a suggestion.
 func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, args []string) int {
-	// The last argument says that the output is not an endless stream.
-	args, err := command.CommonFlags(e, args, false)
+	args, err := command.CommonFlags(e, args, false /* streaming */)
 	args = slices.DeleteFunc(args, func(a string) bool { return a == "--json" })
 	page := rootHelp(e)
 	if node != t.root {
@@ -180,7 +181,6 @@ func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, a
 		e.Notef("%s", page)
 		return command.ExitUsage
 	}
-	// The last argument leaves out the pointer to the help page.
-	printError(e, typed, err, false)
+	printError(e, typed, err, false /* pointToHelp */)
 	return command.ExitUsage
 }

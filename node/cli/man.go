@@ -24,8 +24,8 @@ func manCommand() command.Command {
 				return err
 			}
 			for lang, folder := range map[string]string{"en": "man1", "zh": "zh_CN/man1"} {
-				pages, err := manPages(command.Env{Environ: []string{config.EnvLanguage + "=" + lang}}.Begin(ctx,
-					"man"))
+				langEnv := command.Env{Environ: []string{config.EnvLanguage + "=" + lang}}
+				pages, err := manPages(langEnv.Begin(ctx, "man"))
 				if err == nil {
 					err = writePages(filepath.Join(f.Args[0], folder), pages)
 				}
@@ -43,10 +43,12 @@ func manCommand() command.Command {
 func manPages(e command.Env) (map[string]string, error) {
 	t := newCommandTree()
 	t.setSummaries(e.Lang())
-	t.root.Use, t.root.Short, t.root.Long = "fengsui COMMAND …", e.T("security monitoring for government networks"),
-		rootHelp(e)
+	t.root.Use = "fengsui COMMAND …"
+	t.root.Short = e.T("security monitoring for government networks")
+	t.root.Long = rootHelp(e)
 	for node, c := range t.commandOf {
-		node.Use, node.Long = strings.TrimSpace(node.Use+" "+c.Args), bodyIn(*c, e.Lang())+"\n\n"
+		node.Use = strings.TrimSpace(node.Use + " " + c.Args)
+		node.Long = bodyIn(*c, e.Lang()) + "\n\n"
 	}
 	for _, node := range t.root.Commands() {
 		if node.HasSubCommands() {

@@ -105,7 +105,8 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 			},
 			Recovery: func(key string) { recoveryKey = key },
 		})
-	if err != nil && ctx.Err() == nil && waitCtx.Err() != nil {
+	timedOut := ctx.Err() == nil && waitCtx.Err() != nil
+	if err != nil && timedOut {
 		return fmt.Errorf("not enrolled within %s (%s); run the same command again to go on", *wait, lastStep)
 	}
 	if err != nil {

@@ -48,9 +48,12 @@ func supervise(
 	cfg := readConfig()
 	// A supervisor sets EnvRelease for the program that it starts.
 	supervised := e.Getenv(upgrade.EnvRelease) != ""
-	// Run the node in this process if the data directory is unknown, or if this process already has a supervisor and
-	// need not supervise a trial run itself.
-	if cfg.Data == "" || supervised && !mustSuperviseTrial(e, cfg.Data) {
+	// Run the node in this process if the data directory is unknown.
+	if cfg.Data == "" {
+		return upgrade.ErrSwitch
+	}
+	// Do the same if this process already has a supervisor and need not supervise an upgrade's trial run itself.
+	if supervised && !mustSuperviseTrial(e, cfg.Data) {
 		return upgrade.ErrSwitch
 	}
 	if err := checkNotPackaged("/", cfg.Data); err != nil {

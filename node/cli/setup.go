@@ -157,7 +157,8 @@ func (s *setup) parse(args []string) error {
 	}
 	s.english = strings.HasPrefix(cmp.Or(*lang, s.e.Getenv(config.EnvLanguage), s.e.Getenv("LC_ALL"),
 		s.e.Getenv("LC_MESSAGES"), s.e.Getenv("LANG")), "en")
-	if in, ok := s.e.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && !s.yes && !*f.JSON {
+	mayPrompt := !s.yes && !*f.JSON
+	if in, ok := s.e.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && mayPrompt {
 		s.input = bufio.NewReader(in)
 	}
 	if s.data == "" && os.Geteuid() == 0 {
@@ -404,7 +405,11 @@ func (s *setup) finish(ctx context.Context, client *api.Client) error {
 		return err
 	}
 	r := &s.result
-	r.Site, r.Node, r.Data, r.PID, r.Console = st.Site, st.Node, s.data, st.PID, s.consoleURL(st)
+	r.Site = st.Site
+	r.Node = st.Node
+	r.Data = s.data
+	r.PID = st.PID
+	r.Console = s.consoleURL(st)
 	s.printStarted()
 	captureErr := s.configureCapture(ctx, client) // print the login link even if this fails
 	if r.Console != "" {
@@ -427,12 +432,11 @@ func (s *setup) configureCapture(ctx context.Context, client *api.Client) error 
 	}
 	for _, name := range s.interfaces {
 		settings, err := collectormod.Settings(ctx, client)
-		if err == nil &&
-			!slices.ContainsFunc(settings.Sources, func(c api.CollectorItem) bool {
-				return c.Settings.Text("interface") == name
-			}) {
-			if _, err = collectormod.PutCollected(ctx, client, collectormod.RouteSources,
-				"", api.CollectRequest{Settings: config.Values{"interface": name}}); err == nil {
+		capturesInterface := func(c api.CollectorItem) bool { return c.Settings.Text("interface") == name }
+		if err == nil && !slices.ContainsFunc(settings.Sources, capturesInterface) {
+			request := api.CollectRequest{Settings: config.Values{"interface": name}}
+			_, err = collectormod.PutCollected(ctx, client, collectormod.RouteSources, "", request)
+			if err == nil {
 				s.printLine("已开始采集网卡 %s。", "Capturing %s.", name)
 			}
 		}
@@ -468,8 +472,9 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 	}
 	for _, u := range users {
 		// Only an enabled administrator or auditor who still has the initial password and no second factor gets a link.
-		if !u.MustChangePassword || len(u.Factors) > 0 || u.DisabledReason != "" ||
-			!slices.ContainsFunc(u.Roles, user.Role.IsAdministrative) {
+		isUnused := u.MustChangePassword && len(u.Factors) == 0
+		isEnabled := u.DisabledReason == ""
+		if !isUnused || !isEnabled || !slices.ContainsFunc(u.Roles, user.Role.IsAdministrative) {
 			continue
 		}
 		l, err := client.LinkUser(ctx, u.Number)
@@ -477,7 +482,9 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 			return err
 		}
 		s.result.Accounts = append(s.result.Accounts, setupAccount{
-			u.Name, u.Roles, s.result.Console + "/welcome#" + l.Link,
+			Name:  u.Name,
+			Roles: u.Roles,
+			Link:  s.result.Console + "/welcome#" + l.Link,
 		})
 	}
 	return nil

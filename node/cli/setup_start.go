@@ -152,8 +152,9 @@ func unitFor(root, data string) string {
 		return err == nil
 	}
 	unit, file := "fengsui", "fengsui.service"
-	if name, ok := strings.CutPrefix(data,
-		command.DefaultDataDir+"-"); ok && name != "" && !strings.Contains(name, "/") {
+	// The directory DefaultDataDir-NAME belongs to the instance NAME of the template unit.
+	name, hasPrefix := strings.CutPrefix(data, command.DefaultDataDir+"-")
+	if hasPrefix && name != "" && !strings.Contains(name, "/") {
 		unit = "fengsui@" + name
 		file = "fengsui@.service"
 	} else if data != command.DefaultDataDir {
@@ -172,8 +173,11 @@ func unitFor(root, data string) string {
 func (s *setup) checkOwner() error {
 	var st syscall.Stat_t
 	// There is no conflict if the node does not exist yet, the current user owns it, or systemd will run it.
-	if syscall.Stat(filepath.Join(s.data, config.FileName), &st) != nil || int(st.Uid) == os.Geteuid() ||
-		!s.foreground && unitFor("/", s.data) != "" {
+	nodeExists := syscall.Stat(filepath.Join(s.data, config.FileName), &st) == nil
+	if !nodeExists || int(st.Uid) == os.Geteuid() {
+		return nil
+	}
+	if runBySystemd := !s.foreground && unitFor("/", s.data) != ""; runBySystemd {
 		return nil
 	}
 	return fmt.Errorf("the node in %s belongs to the user with id %d: run this as that user", s.data, st.Uid)
@@ -186,9 +190,13 @@ func checkNotPackaged(root, data string) error {
 	if err != nil {
 		return fmt.Errorf("find the data directory: %w", err)
 	}
+	unit := unitFor(root, data)
+	if unit == "" || os.Geteuid() != 0 {
+		return nil
+	}
 	var st syscall.Stat_t
-	if unit := unitFor(root, data); unit != "" && os.Geteuid() == 0 &&
-		syscall.Stat(filepath.Join(root, data), &st) == nil && st.Uid != 0 {
+	ownedByOtherUser := syscall.Stat(filepath.Join(root, data), &st) == nil && st.Uid != 0
+	if ownedByOtherUser {
 		return fmt.Errorf("the node in %s belongs to a service, which could not read what root writes there: start it with: systemctl start %s",
 			data, unit)
 	}
@@ -303,8 +311,9 @@ func (s *setup) printStarted() {
 	r.Stop = "kill " + strconv.Itoa(r.PID)
 	unit := unitFor("/", s.data)
 	// Recommend systemctl if setup started the unit, or if the process belongs to the unit's cgroup.
-	if groups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", r.PID)); unit != "" &&
-		(r.Started == "systemd" || bytes.Contains(groups, []byte("/"+unit+".service"))) {
+	cgroups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", r.PID))
+	runsInUnit := r.Started == "systemd" || bytes.Contains(cgroups, []byte("/"+unit+".service"))
+	if unit != "" && runsInUnit {
 		r.Stop = "systemctl stop " + unit
 	}
 	switch r.Started {

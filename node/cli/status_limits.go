@@ -18,7 +18,9 @@ func limitLines(e command.Env, list []api.LimitStatus) (out []any) {
 		}
 		// The observation store's limit for this site is always shown, and that for the sites below once it is in use.
 		name := "limit"
-		if l.Key == settable[limits.Observations].Key || l.Key == settable[limits.ObservationsBelow].Key && l.Used > 0 {
+		isOwnObservations := l.Key == settable[limits.Observations].Key
+		hasObservationsBelow := l.Key == settable[limits.ObservationsBelow].Key && l.Used > 0
+		if isOwnObservations || hasObservationsBelow {
 			name = "observed"
 		} else if l.Lost == 0 && !limits.NearlyFull(l.Used, l.Max) {
 			continue

@@ -64,8 +64,9 @@ func checkName(s string) string {
 func checkNode(s string) string {
 	valid := s != "" && len(s) <= nodeBytesMax
 	for i, r := range s {
-		alphanumeric := r >= 'a' && r <= 'z' || r >= '0' && r <= '9'
-		valid = valid && (alphanumeric || r == '-' && i > 0)
+		alphanumeric := (r >= 'a' && r <= 'z') || (r >= '0' && r <= '9')
+		innerDash := r == '-' && i > 0
+		valid = valid && (alphanumeric || innerDash)
 	}
 	if !valid {
 		return "is not a node name; use up to " + strconv.Itoa(nodeBytesMax) +
@@ -129,8 +130,9 @@ func checkOptionalListen(s string) string {
 		return ""
 	}
 	host, port, err := net.SplitHostPort(s)
-	// Port 0 is allowed. The host must be empty, an IP address or localhost.
-	if err != nil || !isValidPort(port, true) || host != "" && net.ParseIP(host) == nil && host != "localhost" {
+	const allowPortZero = true
+	validHost := host == "" || host == "localhost" || net.ParseIP(host) != nil
+	if err != nil || !isValidPort(port, allowPortZero) || !validHost {
 		return "is not an address to listen at; write IP:port, such as 127.0.0.1:9440"
 	}
 	return ""
@@ -138,8 +140,12 @@ func checkOptionalListen(s string) string {
 
 // checkStoreURL accepts the base URL of an event store.
 func checkStoreURL(s string) string {
+	if s == "" {
+		return ""
+	}
 	u, err := url.Parse(s)
-	if s != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "") {
+	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+	if !isHTTP || u.Host == "" || u.RawQuery != "" {
 		return "is not the address of a store; write such as http://10.20.0.30:9428"
 	}
 	return ""
@@ -159,8 +165,9 @@ func checkNetwork(s string) string {
 // checkReachable accepts host:port that another machine could send to.
 func checkReachable(s string) string {
 	host, port, err := net.SplitHostPort(s)
-	if err != nil || host == "" || len(host) > hostBytesMax || strings.ContainsAny(host, " /\t\n") ||
-		!isValidPort(port, false) {
+	const allowPortZero = false
+	validHost := host != "" && len(host) <= hostBytesMax && !strings.ContainsAny(host, " /\t\n")
+	if err != nil || !validHost || !isValidPort(port, allowPortZero) {
 		return "is not an address to send to; write host:port, such as 10.20.0.11:7400"
 	}
 	if ip, err := netip.ParseAddr(host); err == nil && ip.IsUnspecified() {

@@ -36,7 +36,9 @@ func crossCheck(c *Config, fileName string) []Problem {
 	add := func(key, text, hint string) {
 		out = append(out, Problem{File: fileName, Key: key, Text: text, Hint: hint})
 	}
-	if listen, err := netip.ParseAddrPort(c.Listen); err == nil && c.Advertise == "" && listen.Addr().IsUnspecified() {
+	listen, err := netip.ParseAddrPort(c.Listen)
+	listensEverywhere := err == nil && listen.Addr().IsUnspecified()
+	if listensEverywhere && c.Advertise == "" {
 		add("advertise", "is not given although listen is "+c.Listen,
 			"add the one address other nodes reach, such as `advertise: 10.20.0.11:7400`")
 	}
@@ -60,7 +62,9 @@ func crossCheck(c *Config, fileName string) []Problem {
 				fmt.Sprintf("write %d or more", HistoryDaysMin))
 		}
 	}
-	if within, err := filepath.Rel(c.Data, c.Backup.Dir); c.Backup.Dir != "" && err == nil && filepath.IsLocal(within) {
+	relative, err := filepath.Rel(c.Data, c.Backup.Dir)
+	insideDataDir := err == nil && filepath.IsLocal(relative)
+	if c.Backup.Dir != "" && insideDataDir {
 		add("backup.dir", "lies inside the data directory", "name one on another disk")
 	}
 	if c.Probe && c.Console.Listen != "" {
@@ -107,17 +111,22 @@ func (c *Config) crossCheckConsole(add func(key, text, hint string)) {
 	if pkcs12 && c.Console.Key != "" {
 		add("console.key", "is given, but a PKCS#12 file holds its own key", "remove console.key")
 	}
-	if !pkcs12 && (c.Console.Certificate == "") != (c.Console.Key == "") {
+	hasCertificate := c.Console.Certificate != ""
+	hasKey := c.Console.Key != ""
+	if !pkcs12 && hasCertificate != hasKey {
 		add("console.certificate", "and console.key go together, and one of them is missing",
 			"give both files, or one .p12, or neither for a certificate of the site's own authority")
 	}
-	if t := c.Console.TLCP; t != (TLCP{}) &&
-		slices.Contains([]string{t.SigningCertificate, t.SigningKey, t.EncryptionCertificate, t.EncryptionKey}, "") {
+	t := c.Console.TLCP
+	allFilesGiven := t.SigningCertificate != "" && t.SigningKey != "" &&
+		t.EncryptionCertificate != "" && t.EncryptionKey != ""
+	if t != (TLCP{}) && !allFilesGiven {
 		add("console.tlcp_signing_certificate", "and the three other tlcp_ files go together, and one is missing",
 			"give all four files, or none for certificates of the site's own authority")
 	}
-	if host, _, err := net.SplitHostPort(c.Console.Listen); c.Console.Plain &&
-		(err != nil || !net.ParseIP(host).IsLoopback()) {
+	host, _, err := net.SplitHostPort(c.Console.Listen)
+	onLoopback := err == nil && net.ParseIP(host).IsLoopback()
+	if c.Console.Plain && !onLoopback {
 		add("console.plain", "would send passwords in clear over the network",
 			"listen on 127.0.0.1, or remove console.plain")
 	}
@@ -125,6 +134,11 @@ func (c *Config) crossCheckConsole(add func(key, text, hint string)) {
 
 // storageNodesMax is how many storage nodes a site may have.
 const storageNodesMax = 64
+
+func hasDuplicateAddress(addresses []string) bool {
+	distinct := slices.Compact(slices.Sorted(slices.Values(addresses)))
+	return len(distinct) < len(addresses)
+}
 
 func (c *Config) crossCheckStorageNodes(add func(key, text, hint string)) {
 	switch s := c.Store; {
@@ -139,12 +153,12 @@ func (c *Config) crossCheckStorageNodes(add func(key, text, hint string)) {
 		add("store.key_file", "is not given although storage nodes are", "name the file that they were started with")
 	case len(s.Nodes) > storageNodesMax:
 		add("store.nodes", fmt.Sprintf("lists more than %d storage nodes", storageNodesMax), "give them larger disks")
-	case len(slices.Compact(slices.Sorted(slices.Values(s.Nodes)))) < len(s.Nodes):
+	case hasDuplicateAddress(s.Nodes):
 		add("store.nodes", "lists an address twice", "remove one of them")
 	case len(s.MirrorNodes) > storageNodesMax:
 		add("store.mirror_nodes", fmt.Sprintf("lists more than %d storage nodes", storageNodesMax),
 			"give them larger disks")
-	case len(slices.Compact(slices.Sorted(slices.Values(s.MirrorNodes)))) < len(s.MirrorNodes):
+	case hasDuplicateAddress(s.MirrorNodes):
 		add("store.mirror_nodes", "lists an address twice", "remove one of them")
 	case sharesAddress(s.Nodes, s.MirrorNodes):
 		add("store.mirror_nodes", "lists an address that is in store.nodes too",

@@ -70,7 +70,8 @@ func applyOverrides(c *Config, o Overrides) []Problem {
 // service called fengsui.
 func isNonSettingEnv(name string) bool {
 	rest := strings.TrimPrefix(name, envPrefix)
-	return name == EnvConfig || name == EnvLanguage || strings.HasSuffix(rest, "SERVICE_HOST") ||
-		strings.Contains(rest, "SERVICE_PORT") ||
-		rest == "PORT" || strings.HasPrefix(rest, "PORT_") || rest == "SERVER" || strings.HasPrefix(rest, "CLIENT_")
+	forRemoteNode := rest == "SERVER" || strings.HasPrefix(rest, "CLIENT_")
+	fromKubernetes := strings.HasSuffix(rest, "SERVICE_HOST") || strings.Contains(rest, "SERVICE_PORT") ||
+		rest == "PORT" || strings.HasPrefix(rest, "PORT_")
+	return name == EnvConfig || name == EnvLanguage || forRemoteNode || fromKubernetes
 }

@@ -34,9 +34,14 @@ func (c *Config) Portable() Portable {
 	defaults := Default()
 	defaults.Name = c.Site
 	for _, k := range keys() {
-		if value := dumpValue(k.ptr(c)); value != `""` && (c.IsSet(k.path) || value != dumpValue(k.ptr(defaults))) {
+		value := dumpValue(k.ptr(c))
+		if value == `""` {
+			continue
+		}
+		if c.IsSet(k.path) || value != dumpValue(k.ptr(defaults)) {
 			// The key "plan" holds either an ID or an absolute path, and names a file only in the second case.
-			p.Keys = append(p.Keys, Setting{k.path, value, k.file || k.path == "plan" && filepath.IsAbs(c.Plan)})
+			isPlanFile := k.path == "plan" && filepath.IsAbs(c.Plan)
+			p.Keys = append(p.Keys, Setting{Key: k.path, Value: value, File: k.file || isPlanFile})
 		}
 	}
 	for _, s := range c.Capture {
@@ -61,7 +66,7 @@ func (c *Config) Portable() Portable {
 func settingsOf[T any](fields []key[T], of *T) (list []Setting) {
 	for _, k := range fields {
 		if value := dumpValue(k.ptr(of)); value != `""` && value != "[]" {
-			list = append(list, Setting{k.path, value, k.file})
+			list = append(list, Setting{Key: k.path, Value: value, File: k.file})
 		}
 	}
 	return list

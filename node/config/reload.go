@@ -20,7 +20,9 @@ func isReloadable(path string) bool { return slices.Contains(reloadableKeys, pat
 // changesCopies reports whether next has another number of copies on storage nodes, or moves a storage node from one
 // copy to the other.
 func (s Store) changesCopies(next Store) bool {
-	if (len(s.Nodes) == 0) != (len(next.Nodes) == 0) || (len(s.MirrorNodes) == 0) != (len(next.MirrorNodes) == 0) {
+	firstCopyToggled := (len(s.Nodes) == 0) != (len(next.Nodes) == 0)
+	secondCopyToggled := (len(s.MirrorNodes) == 0) != (len(next.MirrorNodes) == 0)
+	if firstCopyToggled || secondCopyToggled {
 		return true
 	}
 	return sharesAddress(s.Nodes, next.MirrorNodes) || sharesAddress(s.MirrorNodes, next.Nodes)
@@ -44,8 +46,9 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 	r := Reloaded{Applied: []string{}, Restart: []string{}}
 	for _, k := range keys() {
 		same := dumpValue(k.ptr(c)) == dumpValue(k.ptr(next))
+		listsStorageNodes := k.path == "store.nodes" || k.path == "store.mirror_nodes"
 		switch {
-		case !same && (k.path == "store.nodes" || k.path == "store.mirror_nodes") && c.Store.changesCopies(next.Store):
+		case !same && listsStorageNodes && c.Store.changesCopies(next.Store):
 			r.Restart = append(r.Restart, k.path)
 		case !same && isReloadable(k.path):
 			reflect.ValueOf(k.ptr(&merged)).Elem().Set(reflect.ValueOf(k.ptr(next)).Elem())
@@ -76,9 +79,10 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 	merged.Capture = next.Capture
 	merged.Inputs = next.Inputs
 	// Whether a key was set explicitly comes from next for reloadable keys, and from c for the others.
-	merged.explicitKeys = slices.Concat(slices.DeleteFunc(slices.Clone(c.explicitKeys), isReloadable),
-		slices.DeleteFunc(slices.Clone(next.explicitKeys), func(k string) bool { return !isReloadable(k) }))
-	slices.Sort(r.Applied[listsStart:])
+	fromCurrent := slices.DeleteFunc(slices.Clone(c.explicitKeys), isReloadable)
+	fromNext := slices.DeleteFunc(slices.Clone(next.explicitKeys), func(k string) bool { return !isReloadable(k) })
+	merged.explicitKeys = slices.Concat(fromCurrent, fromNext)
+	slices.Sort(r.Applied[listsStart:]) // the lists were added in map order
 	slices.Sort(r.Restart)
 	return &merged, r
 }
@@ -105,9 +109,9 @@ func (c *Config) MissingFiles() (out Problems) {
 			})
 		}
 	}
+	createdByNode := []string{"data", "files.store", "evidence.dir", "backup.dir"}
 	for _, k := range keys() {
-		if name, ok := k.ptr(c).(*string); ok && k.file &&
-			!slices.Contains([]string{"data", "files.store", "evidence.dir", "backup.dir"}, k.path) {
+		if name, ok := k.ptr(c).(*string); ok && k.file && !slices.Contains(createdByNode, k.path) {
 			check(k.path, *name)
 		}
 	}

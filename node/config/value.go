@@ -73,8 +73,8 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 	default:
 		text, ok := scalar(n)
 		// These two settings are strings, but also accept a YAML list.
-		if list, isList := n.(*ast.SequenceNode); !ok && isList &&
-			(k.path == "capture.home_net" || k.path == "capture.external_net") {
+		acceptsList := k.path == "capture.home_net" || k.path == "capture.external_net"
+		if list, isList := n.(*ast.SequenceNode); isList && acceptsList {
 			text, ok = ruleList(list) // YAML parses [a,b] as a list, but the rule language treats it as one value
 		}
 		// An autoBool is parsed from text, but YAML has already parsed true and false as booleans.
@@ -248,7 +248,9 @@ func (r *reader) readVariables(n ast.Node, path string, check func(string) strin
 
 func isVariableName(s string) bool {
 	for i, r := range s {
-		if !(r >= 'A' && r <= 'Z' || r == '_' || i > 0 && r >= '0' && r <= '9') {
+		capital := r >= 'A' && r <= 'Z'
+		innerDigit := i > 0 && r >= '0' && r <= '9'
+		if !capital && !innerDigit && r != '_' {
 			return false
 		}
 	}

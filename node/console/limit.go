@@ -54,13 +54,19 @@ func (l *limiter) acquire(client string, now time.Time) (release func(), ok bool
 		s = &clientUsage{}
 		l.clients[client] = s
 	}
-	// Refuse the client if the client table is full, if the total or per-client concurrency limit is reached, if it is
-	// a heavy client and only reserved slots remain, or if it has used up its burst.
-	if s == nil || l.held >= l.totalMax || s.held >= l.perClientMax ||
-		l.held >= l.totalMax/2 && s.held >= lightClientSlots || s.usedUntil.Sub(now) >= burstWindow {
+	if s == nil {
+		return nil, false // the client table is full
+	}
+	noFreeSlot := l.held >= l.totalMax || s.held >= l.perClientMax
+	onlyReservedSlotsLeft := l.held >= l.totalMax/2
+	heavyClient := s.held >= lightClientSlots
+	// Each call consumes a fixed amount of time from the allowance, which may run ahead of the clock by burstWindow.
+	usedAhead := max(s.usedUntil.Sub(now), 0)
+	if noFreeSlot || (onlyReservedSlotsLeft && heavyClient) || usedAhead >= burstWindow {
 		return nil, false
 	}
-	s.usedUntil = now.Add(max(s.usedUntil.Sub(now), 0) + time.Second/time.Duration(l.perSecond))
+	timePerCall := time.Second / time.Duration(l.perSecond)
+	s.usedUntil = now.Add(usedAhead + timePerCall)
 	s.held++
 	l.held++
 	return sync.OnceFunc(func() {

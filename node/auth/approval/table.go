@@ -2,7 +2,6 @@ package approval
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -39,7 +38,7 @@ const (
 	requestTTL        = 24 * time.Hour // time to decide, and again to use an approval
 	maxOpenPerUser    = 16             // open requests
 	maxStoredRequests = 256            // the oldest closed request is evicted; it remains in the audit
-	keyBytes          = 5
+	keyBytes          = 1 + 4          // a prefix and a request number
 )
 
 // Keys of the bucket.
@@ -140,7 +139,8 @@ func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stor
 		}
 	}
 	oldestClosed := slices.IndexFunc(all, func(r *storedRequest) bool { return !r.stateAt(at).isOpen() })
-	if openByPerson >= maxOpenPerUser || len(all) >= maxStoredRequests && oldestClosed < 0 {
+	fullOfOpenRequests := len(all) >= maxStoredRequests && oldestClosed < 0
+	if openByPerson >= maxOpenPerUser || fullOfOpenRequests {
 		return nil, fmt.Errorf("too many requests wait (%d of one person, %d in all): withdraw one", maxOpenPerUser,
 			maxStoredRequests)
 	}
@@ -176,7 +176,8 @@ func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*sto
 		Done:      {Agreed},
 		Failed:    {Done},
 	}
-	switch decides := s.To == Agreed || s.To == Declined; {
+	decides := s.To == Agreed || s.To == Declined
+	switch {
 	case !slices.Contains(allowedFrom[s.To], r.stateAt(at)):
 		return nil, fmt.Errorf("request %d is %s", r.Number, r.stateAt(at))
 	case decides && person == r.Requester:
@@ -237,10 +238,16 @@ func DescribeCommand(body, value []byte) (object, action string) {
 	if json.Unmarshal(body, &s) != nil {
 		return "", ""
 	}
-	verb := cmp.Or(map[State]string{Waiting: "explained", Done: "carried out"}[s.To], string(s.To))
-	if s.Number == 0 {
+	verb := string(s.To)
+	switch {
+	case s.Number == 0:
 		verb = "asked"
+	case s.To == Waiting:
+		verb = "explained"
+	case s.To == Done:
+		verb = "carried out"
 	}
+	// If the command succeeded, its result is the request's number, which the body of a new request lacks.
 	if len(value) == 4 {
 		s.Number = binary.BigEndian.Uint32(value)
 	}

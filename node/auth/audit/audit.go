@@ -71,8 +71,9 @@ type Subject struct {
 func Trail(site identity.Site, subjects map[uint16]Subject) func(*ledger.Command, ledger.Result) *ledger.Command {
 	return func(c *ledger.Command, result ledger.Result) *ledger.Command {
 		byPerson := c.Actor.Type == ledger.ActorUser || c.Actor.Type == ledger.ActorOperator
-		// staged chunks of a policy precede its commit, which is audited
-		if !isAlwaysAudited(c.Kind, subjects) && (!byPerson || c.Kind == issue.KindStage) {
+		// The staged chunks of a policy need no entries, because the commit that follows them is audited.
+		auditedForActor := byPerson && c.Kind != issue.KindStage
+		if !isAlwaysAudited(c.Kind, subjects) && !auditedForActor {
 			return nil
 		}
 		b, err := json.Marshal(lineOf(c, result, subjects[c.Kind]))

@@ -48,7 +48,10 @@ var repeatSuffix = regexp.MustCompile(`(?s)^(.*) (\(\d+ times more\))(: .*)?$`)
 func ChineseAction(kind uint16, text string) (action, detail string) {
 	var repeatText string
 	if m := repeatSuffix.FindStringSubmatch(text); m != nil && (kind == KindSearch || kind == KindEvent) {
-		text, repeatText = m[1]+m[3], translatePhrase("action", m[2])
+		// Take the repeat count out of the text, and translate it separately.
+		before, repeats, reason := m[1], m[2], m[3]
+		text = before + reason
+		repeatText = translatePhrase("action", repeats)
 	}
 	head, call, _ := strings.Cut(text, ": ")
 	switch {

@@ -42,10 +42,17 @@ type Recorder struct {
 // NewRecorder returns a Recorder. Repeat counts are written only while Run is running.
 func NewRecorder(cfg Config) *Recorder {
 	r := &Recorder{cfg: cfg}
-	r.searches.write = func(ctx context.Context, s Search) error { return r.write(ctx, KindSearch, s.Encode, true) }
-	r.events.write = func(ctx context.Context, e Event) error { return r.write(ctx, KindEvent, e.Encode, true) }
+	const waitForLedger, spoolOnly = true, false
+	r.searches.write = func(ctx context.Context, s Search) error {
+		return r.write(ctx, KindSearch, s.Encode, waitForLedger)
+	}
+	r.events.write = func(ctx context.Context, e Event) error {
+		return r.write(ctx, KindEvent, e.Encode, waitForLedger)
+	}
 	// These writes do not wait for the ledger: the duration of a refusal must not reveal whether its entry was new.
-	r.failedLogins.write = func(ctx context.Context, e Event) error { return r.write(ctx, KindEvent, e.Encode, false) }
+	r.failedLogins.write = func(ctx context.Context, e Event) error {
+		return r.write(ctx, KindEvent, e.Encode, spoolOnly)
+	}
 	return r
 }
 
@@ -70,7 +77,7 @@ type actor struct {
 // WithActor returns a context that names the actor for the commands and audit entries made in it.
 func (r *Recorder) WithActor(ctx context.Context, a ledger.Actor, who string) context.Context {
 	sealed := r.cfg.Seal(who)
-	return context.WithValue(ledger.WithActor(ctx, a, sealed), actorKey{}, actor{a, who, sealed})
+	return context.WithValue(ledger.WithActor(ctx, a, sealed), actorKey{}, actor{Actor: a, label: who, sealed: sealed})
 }
 
 func actorOf(ctx context.Context) actor {
@@ -131,8 +138,9 @@ func (r *Recorder) RecordEvent(ctx context.Context, object, action string) {
 func (r *Recorder) RecordFailedLogin(ctx context.Context, from netip.Addr, object, reason string) {
 	e := Event{Object: object, Action: "login", Refused: reason}
 	if r.failedLogins.isFullFor(from.String(), e, maxFailedLoginEntries) {
-		r.failedLogins.record(r.WithActor(ctx, ledger.Actor{Type: ledger.ActorUser}, ""),
-			"", Event{Action: e.Action, Refused: "too many to tell apart"})
+		// Count this failure in the shared entry, which names neither an address nor an account.
+		unnamedCtx := r.WithActor(ctx, ledger.Actor{Type: ledger.ActorUser}, "")
+		r.failedLogins.record(unnamedCtx, "", Event{Action: e.Action, Refused: "too many to tell apart"})
 		return
 	}
 	r.failedLogins.record(r.WithAnonymousActor(ctx, from), from.String(), e)

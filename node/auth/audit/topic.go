@@ -32,9 +32,8 @@ func (l Line) Topics() []string {
 		topics = append(topics, TopicRefused)
 	}
 	// An entry is notable unless its action is routine and succeeded.
-	if routine := []string{
-		"", user.AuditProofUsed, "logged out", "session renewed", "first password given",
-	}; !slices.Contains(routine, l.What) || l.Refused() {
+	routineActions := []string{"", user.AuditProofUsed, "logged out", "session renewed", "first password given"}
+	if !slices.Contains(routineActions, l.What) || l.Refused() {
 		topics = append(topics, TopicNotable)
 	}
 	return topics
@@ -59,6 +58,8 @@ func (l Line) mainTopic() string {
 	case issue.KindCommit, issue.KindHold, issue.KindLabel:
 		return TopicPolicy
 	case KindDisclosure, KindSearch:
+		// Exports are recognized by their wording: "taken as FORMAT" for the result of a search, and "records with" or
+		// "records without" for records of the ledger.
 		if strings.HasPrefix(l.What, "export") || strings.Contains(l.What, "taken as ") ||
 			strings.HasPrefix(l.What, "records with") {
 			return TopicExport

@@ -173,7 +173,8 @@ func (a *Authority) ensureRoot(
 		now = a.cfg.Clock.Now()
 	}
 	r, err := a.storedRoot(kind)
-	if errors.Is(err, errNoRoot) || err == nil && !r.isFresh(now) {
+	expiresSoon := err == nil && !r.isFresh(now)
+	if errors.Is(err, errNoRoot) || expiresSoon {
 		// A failed replacement is ignored if there is an old root, which remains valid for a while.
 		if err := a.replaceRoot(kind, aad, now, generate); err != nil && r == nil {
 			return nil, nil, err
@@ -211,7 +212,8 @@ func (a *Authority) replaceRoot(kind uint16, aad string, now time.Time, generate
 }
 
 func certTemplate(name string, now time.Time, validity time.Duration) *x509.Certificate {
-	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
+	const serialBits = 127
+	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), serialBits))
 	if err != nil {
 		panic("authority: no random numbers: " + err.Error())
 	}

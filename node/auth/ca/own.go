@@ -119,7 +119,9 @@ func (w *watchedFiles[T]) reload() (*T, error) {
 			modTimes[i] = info.ModTime().UnixNano()
 		}
 	}
-	if !slices.Equal(modTimes, w.modTimes) || w.err != nil && time.Since(w.loadedAt) > reloadRetryInterval {
+	changed := !slices.Equal(modTimes, w.modTimes)
+	retryDue := w.err != nil && time.Since(w.loadedAt) > reloadRetryInterval
+	if changed || retryDue {
 		var fresh *T
 		fresh, w.err = w.load()
 		if w.err == nil {

@@ -120,10 +120,11 @@ func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 	switch {
 	// The directory holds no node yet, which is not an error.
 	case errors.Is(err, fs.ErrNotExist):
-		if err = nil; cfg.Begin != nil {
+		err = nil
+		if cfg.Begin != nil {
 			err = cfg.Begin()
 		}
-	case err != nil:
+	case err != nil: // returned below
 	case m.Site != cfg.Site || m.Node != cfg.Node:
 		err = fmt.Errorf("%s already belongs to %s/%s, not to %s/%s: choose another data directory", cfg.Dir, m.Site,
 			m.Node, cfg.Site, cfg.Node)

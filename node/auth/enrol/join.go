@@ -41,7 +41,8 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 	}
 	s, release, alreadyEnrolled, err := prepareDir(&cfg)
 	// A running node holds the directory's lock. That is fine only if it was enrolled with this token.
-	if _, inUse := errors.AsType[*durable.InUseError](err); inUse && (store{cfg.Dir}).has(nodeCrtFile) {
+	_, inUse := errors.AsType[*durable.InUseError](err)
+	if inUse && (store{cfg.Dir}).has(nodeCrtFile) {
 		if !UsedToken(cfg.Dir, token) {
 			return fmt.Errorf("the token was not used: stop the node, run this command again, and start it (%w)", err)
 		}

@@ -118,7 +118,8 @@ func (c *Credentials) switchTo(
 	if !oldKey.Public().Equal(key.Public()) {
 		joined.Dropped = append(joined.Dropped, oldKey.Public().Fingerprint())
 	}
-	root, roots := enrolled.Chain[len(enrolled.Chain)-1], c.Roots()
+	root := enrolled.Chain[len(enrolled.Chain)-1]
+	roots := c.Roots()
 	// The parent has a different root of trust. Record the old roots, and issue one last node certificate under them
 	// for agents that pin them.
 	if !slices.ContainsFunc(roots, root.Equal) {
@@ -130,8 +131,10 @@ func (c *Credentials) switchTo(
 		roots = []*identity.Certificate{root}
 		joined.Chain = ""
 		// This fails if the old CA has expired, and then no agent would accept the certificate anyway.
-		if crt, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), now.Add(-backdating),
-			identity.Overlap); err == nil {
+		validFrom := now.Add(-backdating)
+		validity := identity.Overlap // as long as a replaced root stays trusted
+		crt, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), validFrom, validity)
+		if err == nil {
 			joined.Chain = string(identity.MarshalPEM(append([]*identity.Certificate{crt}, oldChain...)))
 		}
 	}

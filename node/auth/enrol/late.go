@@ -65,7 +65,8 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 	}
 	// Use the parent from member.json if the ledger has none, or if it still has the one from before an earlier join.
 	// With a topology document, the ledger's parent is kept.
-	if site.Parent == nil || c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site && !site.HasTopology {
+	parentOutdated := site.Parent != nil && c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site
+	if site.Parent == nil || (parentOutdated && !site.HasTopology) {
 		site.Parent = c.Member.Parent // the ledger does not record it yet
 	}
 	if site.HasTopology && c.IsTop() {
@@ -131,13 +132,12 @@ func reportNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
 // checkRevokedByParent returns nil if the current parent has revoked the site.
 func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, parent *ParentSite) error {
 	transport, err := link.Open(link.Config{
-		// Advertise is a dummy address, because no peer dials this transport.
 		Listen:     ":0",
 		PacketConn: cfg.Socket,
 		Key:        c.NodeKey,
 		Chain:      c.Chain,
 		Logger:     cfg.Logger,
-		Advertise:  "127.0.0.1:1",
+		Advertise:  "127.0.0.1:1", // unused, because no peer dials this transport
 		Verify: func(chain []*identity.Certificate) (identity.Peer, error) {
 			return c.Trust.Verify(chain, cfg.Now())
 		},
@@ -181,7 +181,8 @@ func (c *Credentials) certifyLate(
 	singleNode := len(site.OtherNodes) == 0
 	// Only a site of one node can change its key here. Try the current key first, unless such a site needs a new key or
 	// has saved one in an interrupted run.
-	if !singleNode || !site.NeedsNewKey && !c.store.has(joinKeyFile) {
+	startWithNewKey := singleNode && (site.NeedsNewKey || c.store.has(joinKeyFile))
+	if !startWithNewKey {
 		key, enrolled, err := try(c.SiteKey())
 		if wire.CodeOf(err) != wire.CodeRevoked {
 			return key, enrolled, err

@@ -24,8 +24,8 @@ const (
 
 func formatRecoveryKey(scalar []byte) string {
 	sum := gmcrypto.SM3([]byte(recoveryLabel), scalar)
-	s := base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(append(append([]byte(nil), scalar...),
-		sum[:recoveryCheckBytes]...))
+	keyWithChecksum := slices.Concat(scalar, sum[:recoveryCheckBytes])
+	s := base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(keyWithChecksum)
 	var groups []string
 	for ; len(s) > recoveryGroupChars; s = s[recoveryGroupChars:] {
 		groups = append(groups, s[:recoveryGroupChars])
@@ -49,8 +49,10 @@ func newRecoveryKey() (string, *gmcrypto.PublicKey, error) {
 // ParseRecovery parses a recovery key that a person has copied. Spaces, hyphens and case are ignored, and 0, 1 and 8
 // are read as the letters that they resemble.
 func ParseRecovery(text string) (*gmcrypto.PrivateKey, error) {
-	clean := strings.NewReplacer("-", "", " ", "", "\n", "", "\r", "", "\t", "", "0", "O", "1", "I", "8",
-		"B").Replace(strings.ToUpper(text))
+	clean := strings.NewReplacer(
+		"-", "", " ", "", "\n", "", "\r", "", "\t", "",
+		"0", "O", "1", "I", "8", "B",
+	).Replace(strings.ToUpper(text))
 	b, err := base32.StdEncoding.WithPadding(base32.NoPadding).DecodeString(clean)
 	if err != nil || len(b) != recoveryKeyBytes+recoveryCheckBytes {
 		return nil, errors.New("invalid recovery key format: want 11 groups of 5 letters and digits")

@@ -2,6 +2,7 @@ package enrol
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"fengsui/gmcrypto/identity"
@@ -21,14 +22,17 @@ func (s Signatures) Verify(chain []*identity.Certificate, now time.Time) (identi
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for i, c := range peer.Chain { // the chain is set even if it has expired
-		if i > 0 && peer.Chain[i-1].Role() == identity.RoleSite && peer.Chain[i-1].Site() == c.Site() {
+		followsSameSite := i > 0 && peer.Chain[i-1].Role() == identity.RoleSite && peer.Chain[i-1].Site() == c.Site()
+		if followsSameSite {
 			break // an earlier root, which only certifies its successor
 		}
 		// Compare with this node's own issuers and its root. A certificate of the same site that has a different key
 		// and is not newer has been replaced.
-		for _, own := range append(s.chain[1:len(s.chain):len(s.chain)], s.root) {
-			if c.Site() == own.Site() && c.Role() == identity.RoleSite && !c.PublicKey().Equal(own.PublicKey()) &&
-				!c.NotBefore().After(own.NotBefore()) {
+		ownIssuers := append(slices.Clone(s.chain[1:]), s.root)
+		for _, own := range ownIssuers {
+			sameSite := c.Site() == own.Site() && c.Role() == identity.RoleSite
+			newer := c.NotBefore().After(own.NotBefore())
+			if sameSite && !c.PublicKey().Equal(own.PublicKey()) && !newer {
 				return peer, fmt.Errorf("%s of %s: %w", c, beijing.Stamp(c.NotBefore()), ErrReplaced)
 			}
 		}

@@ -41,8 +41,9 @@ func (c *Credentials) Roots() []*identity.Certificate {
 func (c *Credentials) UpdateRoots(roots []*identity.Certificate, now time.Time) (changed bool, err error) {
 	known := c.Roots()
 	// Ignore a list that is the same as the known one, or older.
-	if slices.EqualFunc(roots, known, (*identity.Certificate).Equal) ||
-		len(roots) > 0 && slices.ContainsFunc(known[1:], roots[0].Equal) {
+	same := slices.EqualFunc(roots, known, (*identity.Certificate).Equal)
+	older := len(roots) > 0 && slices.ContainsFunc(known[1:], roots[0].Equal)
+	if same || older {
 		return false, nil
 	}
 	if !slices.ContainsFunc(roots, known[0].Equal) {

@@ -158,8 +158,8 @@ func (c *Credentials) Adopt(
 		return s.SiteKey, false, nil
 	}
 	// The new chain must be trusted, belong to this site, and certify the site key from the secrets.
-	if peer, err := c.Trust.Verify(chain,
-		now); err != nil || peer.Site != c.Member.Site || !peer.Key.Equal(s.SiteKey.Public()) {
+	peer, err := c.Trust.Verify(chain, now)
+	if err != nil || peer.Site != c.Member.Site || !peer.Key.Equal(s.SiteKey.Public()) {
 		return s.SiteKey, false, fmt.Errorf("the new certificate of %s is invalid: %w", c.Member.Site,
 			errors.Join(err, identity.ErrUntrusted))
 	}

@@ -36,22 +36,35 @@ var glyphs = [8][7]uint8{
 func drawCaptcha() (text string, pngData []byte) {
 	img := image.NewGray(image.Rect(0, 0, captchaWidth, captchaHeight))
 	for i := range img.Pix {
-		img.Pix[i] = 0xff
+		img.Pix[i] = 0xff // white
 	}
+	// wave shifts a point up or down along a sine wave with a random phase and an amplitude of 2 to 5 pixels.
 	phase := rand.Float64() * 2 * math.Pi
 	amplitude := 2 + rand.Float64()*3
 	wave := func(x, y float64) (int, int) { return int(x), int(y + amplitude*math.Sin(phase+x/14)) }
+	const (
+		glyphRows    = 7
+		glyphColumns = 5
+		leftmostDot  = 0b10000
+		middleY      = glyphRows * captchaScale / 2 // a digit is slanted around this line
+		marginLeft   = 10
+		marginTop    = 9
+		digitPitch   = 29 // pixels from one digit to the next
+		jitter       = 5  // each digit is moved by a random number of pixels below this
+	)
+	digitColor, lineColor := color.Gray{Y: 0x3c}, color.Gray{Y: 0x50}
 	for i := range captchaDigits {
 		n := rand.IntN(len(glyphs))
 		text += string(rune('2' + n))
 		slant := rand.Float64()*0.5 - 0.25
-		left := float64(10 + i*29 + rand.IntN(5))
-		top := float64(9 + rand.IntN(5))
-		for y := range 7 * captchaScale {
-			for x := range 5 * captchaScale {
-				if glyphs[n][y/captchaScale]&(0x10>>(x/captchaScale)) != 0 {
-					px, py := wave(left+float64(x)+slant*float64(y-17), top+float64(y))
-					img.SetGray(px, py, color.Gray{0x3c})
+		left := float64(marginLeft + i*digitPitch + rand.IntN(jitter))
+		top := float64(marginTop + rand.IntN(jitter))
+		for y := range glyphRows * captchaScale {
+			for x := range glyphColumns * captchaScale {
+				row, column := y/captchaScale, x/captchaScale
+				if glyphs[n][row]&(leftmostDot>>column) != 0 {
+					px, py := wave(left+float64(x)+slant*float64(y-middleY), top+float64(y))
+					img.SetGray(px, py, digitColor)
 				}
 			}
 		}
@@ -62,8 +75,8 @@ func drawCaptcha() (text string, pngData []byte) {
 		slope := rand.Float64()*0.6 - 0.3
 		for x := range captchaWidth {
 			px, py := wave(float64(x), intercept+slope*float64(x))
-			img.SetGray(px, py, color.Gray{0x50})
-			img.SetGray(px, py+1, color.Gray{0x50})
+			img.SetGray(px, py, lineColor)
+			img.SetGray(px, py+1, lineColor)
 		}
 	}
 	var out bytes.Buffer

@@ -26,11 +26,14 @@ func ParseChange(text string) (c Change) {
 	}
 	currentList := ""
 	for item := range strings.SplitSeq(text, ", ") {
-		switch first, rest, _ := strings.Cut(item, " "); {
+		// First decide whether the item begins or ends a list, and then add it to the list that is open, if any.
+		first, rest, _ := strings.Cut(item, " ")
+		namesSource := first == "from" && rest != ""
+		switch {
 		case item == "goes on":
 			c.DisabledReason = new("")
 			currentList = ""
-		case item == "" || item == "another end" || first == "from" && rest != "":
+		case item == "" || item == "another end" || namesSource:
 			currentList = ""
 		case first == "roles" && currentList == "":
 			c.Roles = []Role{}
@@ -42,7 +45,7 @@ func ParseChange(text string) (c Change) {
 			item = rest
 		}
 		switch {
-		case item == "none":
+		case item == "none": // an empty list
 		case currentList == "roles":
 			c.Roles = append(c.Roles, Role(item))
 		case currentList == "groups":

@@ -109,7 +109,8 @@ func (svc *Service) BeginOIDC(ctx context.Context, from netip.Addr) (url, ticket
 
 // FinishOIDC performs the first step of a login for a user who returns from the provider.
 func (svc *Service) FinishOIDC(ctx context.Context, ticket, state, code string, from netip.Addr) (LoginResult, error) {
-	challenge, ok := svc.challenges.redeem(ticket, time.Now(), false)
+	const keepTicket = false // a ticket can be used only once
+	challenge, ok := svc.challenges.redeem(ticket, time.Now(), keepTicket)
 	if !ok || challenge.purpose != forProvider {
 		return LoginResult{}, ErrNoSession
 	}
@@ -162,14 +163,14 @@ func (svc *Service) syncExternalAccount(
 	switch {
 	// There is no account of that name yet, so the command creates one.
 	case errors.Is(err, ErrUnknown):
-		c.Index, c.Profile, err = svc.nameIndex(p.Name), svc.encryptProfile(p), p.check()
-	case err != nil:
+		c.Index = svc.nameIndex(p.Name)
+		c.Profile = svc.encryptProfile(p)
+		err = p.check()
+	case err != nil: // reported below
 	// The name belongs to the account of a different external identity, or to a local account.
 	case !bytes.Equal(a.Subject, c.Subject):
 		return nil, failName
-	// The account is already up to date.
-	case a.Admission == c.Admission && (c.Roles == nil || slices.Equal(a.Roles, c.Roles)) &&
-		(c.Groups == nil || slices.Equal(a.Groups, c.Groups)):
+	case isUpToDate(a, &c):
 		return a, ""
 	default:
 		c.Number = a.Number
@@ -185,4 +186,11 @@ func (svc *Service) syncExternalAccount(
 		return nil, failAccount
 	}
 	return a, ""
+}
+
+// isUpToDate reports whether the account already has the admission, roles and groups that c would set.
+func isUpToDate(a *storedAccount, c *accountCommand) bool {
+	sameRoles := c.Roles == nil || slices.Equal(a.Roles, c.Roles)
+	sameGroups := c.Groups == nil || slices.Equal(a.Groups, c.Groups)
+	return a.Admission == c.Admission && sameRoles && sameGroups
 }

@@ -27,7 +27,7 @@ func (svc *Service) OfferPasskey(s *Session, origin string) (Challenge, error) {
 // ChallengeTicket returns a passkey challenge for a user who has passed the first step of a login.
 func (svc *Service) ChallengeTicket(ticket, origin string) (Challenge, error) {
 	// Keep the ticket, because the second step still needs it.
-	a, _, err := svc.accountForTicket(ticket, forFactor, true)
+	a, _, err := svc.accountForTicket(ticket, forFactor, keepChallenge)
 	if err != nil {
 		return Challenge{}, err
 	}
@@ -78,7 +78,7 @@ func (svc *Service) challenge(
 func (svc *Service) BindPasskey(
 	ctx context.Context, s *Session, challengeID, name string, answer []byte,
 ) ([]string, error) {
-	pending, ok := svc.challenges.redeem(challengeID, time.Now(), false)
+	pending, ok := svc.challenges.redeem(challengeID, time.Now(), consumeChallenge)
 	if !ok || pending.purpose != forPasskey || pending.user != s.Account.Number {
 		return nil, invalidf("the challenge is over: begin again")
 	}
@@ -107,7 +107,7 @@ func (svc *Service) UnlockWithPasskey(
 // no error if the answer is rejected.
 func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck {
 	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
-		pending, ok := svc.challenges.redeem(challengeID, now, false)
+		pending, ok := svc.challenges.redeem(challengeID, now, consumeChallenge)
 		if !ok || pending.purpose != forPasskey || pending.user != a.Number {
 			return "", nil
 		}
@@ -117,7 +117,7 @@ func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck 
 		}
 		for _, f := range a.Factors {
 			switch {
-			case f.ID != id:
+			case f.ID != id: // not the key that signed the answer
 			case count == 0 && f.LastStep == 0: // the device has no signature counter
 				return FactorPasskey, nil
 			case int64(count) > f.LastStep: // a counter that does not increase indicates a cloned device

@@ -81,8 +81,10 @@ type LoginResult struct {
 func (svc *Service) Login(
 	ctx context.Context, name, password, captchaID, captchaAnswer string, from netip.Addr,
 ) (LoginResult, error) {
-	if challenge, ok := svc.challenges.redeem(captchaID, time.Now(), false); !ok || challenge.purpose != forCaptcha ||
-		!strings.EqualFold(challenge.answer, strings.TrimSpace(captchaAnswer)) {
+	challenge, ok := svc.challenges.redeem(captchaID, time.Now(), consumeChallenge)
+	solved := ok && challenge.purpose == forCaptcha &&
+		strings.EqualFold(challenge.answer, strings.TrimSpace(captchaAnswer))
+	if !solved {
 		return LoginResult{}, &DeniedError{Step: StepCaptcha}
 	}
 	return svc.LoginWithoutCaptcha(ctx, name, password, from)
@@ -97,7 +99,8 @@ func (svc *Service) LoginWithoutCaptcha(
 	placeholder := &storedAccount{Number: binary.BigEndian.Uint32(svc.nameIndex(name)) | unknownAccountBit}
 	// Accounts from a site above or from OpenID have no password, so wrong passwords must not lock them. They use the
 	// placeholder too.
-	if errors.Is(err, ErrUnknown) || err == nil && (a.Source == SourceAbove || a.Source == SourceOIDC) {
+	hasNoPassword := err == nil && (a.Source == SourceAbove || a.Source == SourceOIDC)
+	if errors.Is(err, ErrUnknown) || hasNoPassword {
 		a = placeholder
 	} else if err != nil {
 		return LoginResult{}, err
@@ -129,6 +132,12 @@ func (svc *Service) LoginWithoutCaptcha(
 // unknownAccountBit marks the placeholder account number of a name that does not exist.
 const unknownAccountBit = 1 << 31
 
+// These values say whether looking up a challenge leaves it valid for another attempt.
+const (
+	keepChallenge    = true
+	consumeChallenge = false
+)
+
 func (a *storedAccount) exists() bool { return a != nil && a.Number&unknownAccountBit == 0 }
 
 // checkPassword returns the account if the password is correct. It computes the hash even if there is no verifier to
@@ -140,7 +149,8 @@ func (svc *Service) checkPassword(
 	if verifier == nil {
 		verifier = svc.dummyVerifier()
 	}
-	switch matches := svc.verifyPassword(password, verifier); {
+	matches := svc.verifyPassword(password, verifier)
+	switch {
 	// An unknown name may belong to an LDAP user who has not logged in here before.
 	case !a.exists() || a.Source == SourceLDAP:
 		return svc.loginLDAP(ctx, name, password)
@@ -152,7 +162,8 @@ func (svc *Service) checkPassword(
 
 func (svc *Service) passwordCheck(name, password string) factorCheck {
 	return func(ctx context.Context, a *storedAccount, _ time.Time) (string, error) {
-		switch _, reason := svc.checkPassword(ctx, a, name, password); {
+		_, reason := svc.checkPassword(ctx, a, name, password)
+		switch {
 		case reason == "":
 			return StepPassword, nil
 		case reason == failPassword || len(normalizeCode(password)) <= recoveryCodeLength:
@@ -179,7 +190,7 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 		return failLocked
 	case isDormant(a, svc.Rules(), now):
 		return failUnused
-	// Set is the time when the password was set.
+		// Set is the time when the password was set.
 	case a.MustChangePassword && now.Sub(timeFromNanos(a.Set)) > firstPasswordTTL:
 		return failFirstPasswordExpired
 	}
@@ -189,8 +200,11 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 // isDormant reports whether the account has been unused for so long that an administrator must unlock it. Users from a
 // site above are exempt, because their home site checks this.
 func isDormant(a *storedAccount, r Rules, now time.Time) bool {
-	return a.Source != SourceAbove &&
-		now.Sub(timeFromNanos(max(a.CreatedAt, a.LastLoginAt, a.Set, a.UnlockedAt))) > time.Duration(r.DormantDays)*day
+	if a.Source == SourceAbove {
+		return false
+	}
+	lastActivity := timeFromNanos(max(a.CreatedAt, a.LastLoginAt, a.Set, a.UnlockedAt))
+	return now.Sub(lastActivity) > time.Duration(r.DormantDays)*day
 }
 
 // continueLogin continues after the first step. It issues a ticket for the second factor or, if the account has none,
@@ -227,7 +241,7 @@ func (svc *Service) continueLogin(
 func (svc *Service) finishLogin(
 	ctx context.Context, ticket string, from netip.Addr, prove factorCheck,
 ) (LoginResult, error) {
-	a, challenge, err := svc.accountForTicket(ticket, forFactor, true)
+	a, challenge, err := svc.accountForTicket(ticket, forFactor, keepChallenge)
 	if err != nil {
 		return LoginResult{}, err
 	}
@@ -236,7 +250,7 @@ func (svc *Service) finishLogin(
 		return LoginResult{}, err
 	}
 	// Consume the ticket only now, so that the user can retry after a wrong code.
-	svc.challenges.redeem(ticket, time.Now(), false)
+	svc.challenges.redeem(ticket, time.Now(), consumeChallenge)
 	token, err := svc.beginSession(ctx, a, from.String(), challenge.firstFactor+" and "+kind, time.Now())
 	svc.sessions.unlockSigningKey(gmcrypto.SM3([]byte(token)), a, kind)
 	return LoginResult{Token: token}, err
@@ -260,7 +274,7 @@ func (svc *Service) NewLoginLink(number uint32) (string, error) {
 
 // LoginWithLink logs in with the secret from [Service.NewLoginLink].
 func (svc *Service) LoginWithLink(ctx context.Context, link string, from netip.Addr) (LoginResult, error) {
-	a, _, err := svc.accountForTicket(link, forLink, false)
+	a, _, err := svc.accountForTicket(link, forLink, consumeChallenge)
 	if err != nil {
 		return LoginResult{}, err
 	}
@@ -291,7 +305,8 @@ func (svc *Service) UnlockSession(ctx context.Context, token, proof string, from
 }
 
 func (svc *Service) unlockSession(ctx context.Context, token string, from netip.Addr, prove factorCheck) error {
-	s, err := svc.Session(token, false)
+	const isActivity = false // an attempt to unlock does not reset the idle timer
+	s, err := svc.Session(token, isActivity)
 	if err != nil {
 		return err
 	}
@@ -361,9 +376,8 @@ func (svc *Service) denyAndCount(
 	svc.auditFailure(ctx, a, from, reason)
 	if !until.IsZero() && a.exists() {
 		lock := lockCommand{Number: a.Number, Until: until.UnixNano(), Failures: uint32(rules.Failures)}
-		if _, err := svc.proposeOrQueue(svc.cfg.Audit.WithAnonymousActor(ctx, from), pendingCommand{
-			fmt.Sprint("lock ", lock), KindLock, lock,
-		}); err != nil {
+		cmd := pendingCommand{key: fmt.Sprint("lock ", lock), kind: KindLock, body: lock}
+		if _, err := svc.proposeOrQueue(svc.cfg.Audit.WithAnonymousActor(ctx, from), cmd); err != nil {
 			svc.log.Warn("an account could not be locked at the site's other nodes", "account", a.Number, "error", err)
 		}
 	}

@@ -42,7 +42,9 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 	if reason := rules.PasswordProblem(newPassword, s.Account.Name); reason != "" {
 		return "", &WeakPasswordError{reason}
 	}
-	for i, v := range append([][]byte{a.Password}, a.PastPasswords...) {
+	// The new password must differ from the current one and from the last PasswordHistory before it.
+	verifiers := append([][]byte{a.Password}, a.PastPasswords...)
+	for i, v := range verifiers {
 		if i <= rules.PasswordHistory && svc.verifyPassword(newPassword, v) {
 			return "", &WeakPasswordError{fmt.Sprintf("it is one of the last %d", rules.PasswordHistory+1)}
 		}
@@ -58,7 +60,8 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 		return "", err
 	}
 	// The new session is marked as a renewal, so it is not audited as a login.
-	return svc.startSession(ctx, a, s.From, s.Factors, true, time.Now())
+	const renewed = true
+	return svc.startSession(ctx, a, s.From, s.Factors, renewed, time.Now())
 }
 
 // PasswordProblem describes why a new password breaks the rules, or returns "" if it is acceptable.
@@ -135,8 +138,12 @@ func longestRun(s string) int {
 	step := rune(0)
 	last := rune(-1)
 	for _, c := range s {
-		if d := c - last; last >= 0 && d >= -1 && d <= 1 && (n == 1 || d == step) {
-			n, step = n+1, d
+		diff := c - last
+		adjacent := last >= 0 && -1 <= diff && diff <= 1
+		sameDirection := n == 1 || diff == step // the second character of a run sets its direction
+		if adjacent && sameDirection {
+			n++
+			step = diff
 		} else {
 			n = 1
 		}
@@ -181,12 +188,15 @@ func (svc *Service) verifyPassword(password string, v []byte) bool {
 	if passes == 0 || kib > 1<<20 {
 		return false
 	}
-	return subtle.ConstantTimeCompare(v[headerBytes+saltBytes:],
-		svc.hashPassword(password, v[headerBytes:][:saltBytes], passes, kib)) == 1
+	salt := v[headerBytes : headerBytes+saltBytes]
+	storedHash := v[headerBytes+saltBytes:]
+	return subtle.ConstantTimeCompare(storedHash, svc.hashPassword(password, salt, passes, kib)) == 1
 }
 
 func (svc *Service) hashPassword(password string, salt []byte, passes, kib uint32) []byte {
 	svc.hashSlots <- struct{}{} // limits the memory that unauthenticated clients can consume
 	defer func() { <-svc.hashSlots }()
-	return svc.cfg.Sealer.BlindIndex("password", argon2.IDKey([]byte(password), salt, passes, kib, 1, verifierBytes))
+	const threads = 1
+	hash := argon2.IDKey([]byte(password), salt, passes, kib, threads, verifierBytes)
+	return svc.cfg.Sealer.BlindIndex("password", hash)
 }

@@ -302,10 +302,8 @@ func (svc *Service) encryptProfile(p Profile) []byte {
 
 // checkName rejects names that are ambiguous or cannot be typed.
 func checkName(name string) error {
-	if name == "" || len(name) > 64 ||
-		strings.ContainsFunc(name, func(r rune) bool {
-			return unicode.IsSpace(r) || !unicode.IsPrint(r) || r == '/' || r == ':'
-		}) {
+	isForbidden := func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) || r == '/' || r == ':' }
+	if name == "" || len(name) > 64 || strings.ContainsFunc(name, isForbidden) {
 		return invalidf("the name %q: want up to 64 bytes without spaces, slashes and colons", name)
 	}
 	return nil
@@ -327,7 +325,9 @@ func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Accoun
 	}
 	// The roles and groups of an external account come from its source. For a user from a site above, so does the
 	// expiry.
-	if old.Source != "" && (c.Roles != nil || c.Groups != nil) || old.Source == SourceAbove && c.Until != nil {
+	changesExternalRoles := old.Source != "" && (c.Roles != nil || c.Groups != nil)
+	changesExternalExpiry := old.Source == SourceAbove && c.Until != nil
+	if changesExternalRoles || changesExternalExpiry {
 		return old, invalidf("what this account may do follows from its groups in the directory, or from its admission: change those")
 	}
 	cmd := accountCommand{

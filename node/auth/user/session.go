@@ -93,7 +93,8 @@ func decodeNumber(v []byte) uint32 {
 func (svc *Service) beginSession(
 	ctx context.Context, a *storedAccount, from, factors string, now time.Time,
 ) (string, error) {
-	return svc.startSession(ctx, a, from, factors, false, now)
+	const renewed = false
+	return svc.startSession(ctx, a, from, factors, renewed, now)
 }
 
 // startSession implements beginSession. renewed marks a session that replaces one after a password change, and is not a
@@ -142,7 +143,8 @@ func (l *localSessions) markActive(digest [32]byte, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if activity, ok := l.activity[digest]; ok {
-		l.activity[digest] = sessionActivity{now, activity.authenticated, activity.keyUnlocked}
+		activity.lastUsed = now
+		l.activity[digest] = activity
 	}
 }
 
@@ -242,7 +244,7 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 	// Only local passwords expire. account.Password is the time when the password was set.
 	expired := a.Source == "" && now.Sub(account.Password) > time.Duration(svc.Rules().PasswordDays)*day
 	// an expired password need not be changed while the ledger is read-only
-	if a.MustChangePassword || expired && svc.cfg.ReadOnly() == nil {
+	if a.MustChangePassword || (expired && svc.cfg.ReadOnly() == nil) {
 		out.Todo = append(out.Todo, TodoPassword)
 	}
 	if len(a.Factors) == 0 && a.Source != SourceAbove { // a user from a site above has already used two factors there
@@ -253,7 +255,8 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 
 // checkActive returns an error if the account is disabled or has expired.
 func checkActive(a *storedAccount, now time.Time) error {
-	if a.DisabledReason != "" || a.Until != 0 && a.Until <= now.UnixNano() {
+	expired := a.Until != 0 && a.Until <= now.UnixNano()
+	if a.DisabledReason != "" || expired {
 		return errInactive
 	}
 	return nil
@@ -314,7 +317,9 @@ func (svc *Service) endSession(ctx context.Context, digest [32]byte) error {
 	delete(svc.sessions.uncommitted, digest)
 	svc.sessions.mu.Unlock()
 	queued, err := svc.proposeOrQueue(ctx, pendingCommand{
-		sessionID(digest), KindSession, sessionCommand{Digest: digest[:]},
+		key:  sessionID(digest),
+		kind: KindSession,
+		body: sessionCommand{Digest: digest[:]},
 	})
 	if queued {
 		svc.cfg.Audit.RecordEvent(ctx, "", "logged out")

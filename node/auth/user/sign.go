@@ -26,9 +26,12 @@ const keyUnlockDuration = 2 * time.Minute
 func (l *localSessions) unlockSigningKey(digest [32]byte, a *storedAccount, kind string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if activity, ok := l.activity[digest]; ok &&
-		(kind == recoveryFactor ||
-			slices.ContainsFunc(a.Factors, func(f storedFactor) bool { return f.Kind == kind })) {
+	activity, ok := l.activity[digest]
+	if !ok {
+		return
+	}
+	hasKind := func(f storedFactor) bool { return f.Kind == kind }
+	if kind == recoveryFactor || slices.ContainsFunc(a.Factors, hasKind) {
 		activity.keyUnlocked = activity.authenticated
 		l.activity[digest] = activity
 	}

@@ -296,10 +296,11 @@ func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, err
 		a.Epoch++
 	}
 	// Refuse to remove the last account that can manage accounts.
-	if wasManager && !c.Constraints.isManager(a) &&
-		!slices.ContainsFunc(readAccounts(b), func(account *storedAccount) bool {
-			return account.Number != a.Number && c.Constraints.isManager(account)
-		}) {
+	isOtherManager := func(other *storedAccount) bool {
+		return other.Number != a.Number && c.Constraints.isManager(other)
+	}
+	stopsManaging := wasManager && !c.Constraints.isManager(a)
+	if stopsManaging && !slices.ContainsFunc(readAccounts(b), isOtherManager) {
 		return 0, refuse(codeLastRemaining, "nobody else may manage accounts: give somebody that right first")
 	}
 	return a.Number, writeAccount(b, a)
@@ -366,8 +367,9 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	}
 	if c.Password != nil {
 		if a.Password != nil {
-			a.PastPasswords = append([][]byte{a.Password},
-				a.PastPasswords[:min(len(a.PastPasswords), maxPasswordHistory-1)]...)
+			// The history is newest first, and loses its oldest entry when it is full.
+			kept := a.PastPasswords[:min(len(a.PastPasswords), maxPasswordHistory-1)]
+			a.PastPasswords = append([][]byte{a.Password}, kept...)
 		}
 		a.Password = c.Password
 		a.Set = at.UnixNano()
@@ -382,7 +384,9 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 		a.UnlockedAt = at.UnixNano()
 		a.Epoch = a.Epoch + 1
 	}
-	if c.Reset || c.SigningKey != nil { // an administrator who resets an account must not gain its signing key
+	// A reset carries no key, so it removes the stored one: an administrator who resets an account must not gain its
+	// signing key.
+	if c.Reset || c.SigningKey != nil {
 		a.SigningKey = c.SigningKey
 	}
 	if c.RemoveFactorID != "" {
@@ -402,14 +406,23 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 		a.Recovery = c.Recovery
 	}
 	// Consume the recovery code or the one-time step, and refuse the command if it was used before.
-	if c.UsedRecoveryCode != nil && !removeValue(&a.Recovery, c.UsedRecoveryCode) ||
-		c.UsedFactorID != "" && !a.advanceReplayCounter(c.UsedFactorID, c.Step) {
-		return 0, errAlreadyUsed
+	if c.UsedRecoveryCode != nil {
+		if wasUnused := removeValue(&a.Recovery, c.UsedRecoveryCode); !wasUnused {
+			return 0, errAlreadyUsed
+		}
 	}
-	if c.Add != nil && len(a.Factors) == 1 { // end other password-only sessions, which must not gain full access
+	if c.UsedFactorID != "" {
+		if isNew := a.advanceReplayCounter(c.UsedFactorID, c.Step); !isNew {
+			return 0, errAlreadyUsed
+		}
+	}
+	// Binding the first factor ends the other password-only sessions, which must not gain full access. The session that
+	// bound it moves to the new epoch, and so stays valid.
+	if c.Add != nil && len(a.Factors) == 1 {
+		oldEpoch := a.Epoch
 		a.Epoch++
-		if s, ok := getRecord[sessionRecord](b, prefixSession,
-			c.Keep); ok && s.User == a.Number && s.Epoch+1 == a.Epoch {
+		s, ok := getRecord[sessionRecord](b, prefixSession, c.Keep)
+		if ok && s.User == a.Number && s.Epoch == oldEpoch {
 			s.Epoch = a.Epoch
 			err = putByDigest(b, prefixSession, c.Keep, s)
 		}

@@ -2,6 +2,7 @@ package user
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -35,9 +36,11 @@ func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uin
 	if c.Begin.Epoch != a.Epoch {
 		return 0, refuse(codeStale, "the account was changed meanwhile")
 	}
-	if err := pruneRecords(b, prefixSession, expiry, sessionsMax-1,
-		func(s *sessionRecord) (uint32, uint32, int64, int64) { return s.User, s.Epoch, s.Began, s.Until },
-		a); err != nil {
+	fields := func(s *sessionRecord) (owner, epoch uint32, began, until int64) {
+		return s.User, s.Epoch, s.Began, s.Until
+	}
+	const keep = sessionsMax - 1 // leaves space for the new session
+	if err := pruneRecords(b, prefixSession, expiry, keep, fields, a); err != nil {
 		return 0, err
 	}
 	a.LastLoginAt = at.UnixNano()
@@ -54,9 +57,11 @@ func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, 
 	if err != nil {
 		return 0, err
 	}
-	if err := pruneRecords(b, prefixToken, expiry, tokensMax-1,
-		func(t *tokenRecord) (uint32, uint32, int64, int64) { return t.User, t.Epoch, t.CreatedAt, t.Until },
-		a); err != nil {
+	fields := func(t *tokenRecord) (owner, epoch uint32, began, until int64) {
+		return t.User, t.Epoch, t.CreatedAt, t.Until
+	}
+	const keep = tokensMax - 1 // leaves space for the new token
+	if err := pruneRecords(b, prefixToken, expiry, keep, fields, a); err != nil {
 		return 0, err
 	}
 	return a.Number, putByDigest(b, prefixToken, c.Digest, c.Create)
@@ -95,7 +100,7 @@ func pruneRecords[T any](
 	// Sort oldest first, with the key as a tie-breaker.
 	slices.SortFunc(own, func(x, y ownRecord) int {
 		if x.began != y.began {
-			return int(min(max(x.began-y.began, -1), 1))
+			return cmp.Compare(x.began, y.began)
 		}
 		return bytes.Compare(x.key, y.key)
 	})

@@ -33,7 +33,8 @@ const (
 // Admit creates an admission for users of a site above.
 func (svc *Service) Admit(ctx context.Context, a Admission) (Admission, error) {
 	site, err := identity.ParseSite(a.Site)
-	switch left := time.Until(a.Until); {
+	left := time.Until(a.Until)
+	switch {
 	case err != nil || !svc.cfg.Tree.Above(site, svc.cfg.Site):
 		return a, invalidf("%q is no site above %s", a.Site, svc.cfg.Site)
 	case left <= 0 || left > admissionDaysMax*day:
@@ -171,8 +172,8 @@ func visitorName(p *assertion.Pass) string { return p.Name + "@" + p.From.String
 func (svc *Service) passCheck(encodedPass string) factorCheck {
 	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
 		p, err := assertion.Verify(encodedPass, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
-		if err == nil && a.Source == SourceAbove && slices.Equal(a.Index, svc.nameIndex(visitorName(p))) &&
-			p.Issued.UnixNano() > a.LastPassIssuedAt {
+		namesThisUser := err == nil && a.Source == SourceAbove && slices.Equal(a.Index, svc.nameIndex(visitorName(p)))
+		if namesThisUser && p.Issued.UnixNano() > a.LastPassIssuedAt {
 			return svc.consumeProof(ctx, passFactor, proofCommand{
 				Number:       a.Number,
 				UsedFactorID: passFactor,

@@ -98,10 +98,12 @@ func (s *scenario) startDay(ctx context.Context) (sites []trafficSite, err error
 	}); err != nil {
 		return nil, fmt.Errorf("issue the demo's rules: %w", err)
 	}
-	codes := append([]string{county, siblingCounty}, cities()[1:max(1, s.opts.Cities)]...)
+	extraCities := cities()[1:max(1, s.opts.Cities)] // the first city is already running
+	codes := append([]string{county, siblingCounty}, extraCities...)
 	for i, code := range codes {
 		// The first site is the busiest, with 33 events in its peak hour. Each further site has fewer.
-		site, err := s.startSiteDay(ctx, code, 3+60/float64(i+2))
+		peakEventsPerHour := 3 + 60/float64(i+2)
+		site, err := s.startSiteDay(ctx, code, peakEventsPerHour)
 		if err != nil {
 			return nil, fmt.Errorf("start the simulated day at %s: %w", siteLabel(code), err)
 		}
@@ -118,7 +120,7 @@ func (s *scenario) startSiteDay(ctx context.Context, code string, peakEventsPerH
 			return trafficSite{}, err
 		}
 	}
-	site := trafficSite{day.New(code, siteName(code), peakEventsPerHour), s.lab.Site(code)[0]}
+	site := trafficSite{Site: day.New(code, siteName(code), peakEventsPerHour), node: s.lab.Site(code)[0]}
 	if err := site.node.awaitPolicy(ctx, dayRules); err != nil {
 		return site, err
 	}
@@ -247,9 +249,14 @@ func (l *Lab) awaitLinkOnBothSides(ctx context.Context, site, want string) error
 	return poll(ctx, func() (bool, error) {
 		for _, n := range l.Site(site) {
 			// A node is online if it has no disconnection time. Keep polling while any node differs from want.
-			if st, err := n.Client().Status(ctx); err != nil ||
-				st.Parent.DisconnectedSince.IsZero() != (want == "online") {
+			st, err := n.Client().Status(ctx)
+			if err != nil {
 				return false, err
+			}
+			online := st.Parent.DisconnectedSince.IsZero()
+			wantOnline := want == "online"
+			if online != wantOnline {
+				return false, nil
 			}
 		}
 		return true, nil

@@ -161,7 +161,8 @@ func (l *Lab) startRelay(site string) error {
 		return err
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	l.Relays[site], l.stopRelays = r, append(l.stopRelays, cancel)
+	l.Relays[site] = r
+	l.stopRelays = append(l.stopRelays, cancel)
 	l.wg.Go(func() {
 		if err := r.Run(ctx); err != nil {
 			l.fail(fmt.Errorf("relay: %w", err))
@@ -230,7 +231,8 @@ const pollInterval = 10 * time.Millisecond
 // poll calls f until it returns true or a permanent error, or ctx ends. It retries transient errors (no quorum, not
 // running yet), and includes the last of them in its error when ctx ends.
 func poll(ctx context.Context, f func() (bool, error)) error {
-	for began := time.Now(); ; {
+	began := time.Now()
+	for {
 		ok, err := f()
 		if ok && err == nil {
 			return nil
@@ -260,9 +262,11 @@ const engineExitTimeout = 10 * time.Second
 func (l *Lab) removeDir() (err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), engineExitTimeout)
 	defer cancel()
-	if poll(ctx, func() (bool, error) { err = os.RemoveAll(l.Dir); return err == nil, nil }) == nil {
-		return nil
-	}
+	// poll fails only on timeout, and err then holds the error of the last attempt.
+	_ = poll(ctx, func() (bool, error) {
+		err = os.RemoveAll(l.Dir)
+		return err == nil, nil
+	})
 	return err
 }
 
@@ -272,7 +276,7 @@ func (l *Lab) Close() error {
 	l.closeOnce.Do(func() {
 		var errs []error
 		for _, n := range l.Nodes { // kill all at once, or the last nodes would be busy reconnecting to the first
-			_, _ = n.signal(os.Kill, true) // Kill below reports errors
+			_, _ = n.signal(os.Kill, true /* expectExit */) // Kill below reports errors
 		}
 		for _, n := range l.Nodes {
 			errs = append(errs, n.Kill())

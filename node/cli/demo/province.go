@@ -48,7 +48,8 @@ func (s *scenario) provinceSteps() []step {
 	}
 	for i, st := range steps {
 		steps[i].run = func(ctx context.Context) error {
-			ctx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(s.opts.Shape.Counties)*3*time.Second)
+			const extraTimePerCounty = 3 * time.Second
+			ctx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(s.opts.Shape.Counties)*extraTimePerCounty)
 			defer cancel()
 			p.peakMemory = max(p.peakMemory, measureUsage(s.lab.Nodes...).proportional)
 			return st.run(ctx)
@@ -79,7 +80,9 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 		"起", fmt.Sprintf("%d sites start, and earn their place in the tree", 1+shape.Cities+shape.Counties),
 		"建站：邀请、登记、审批、入网")
 	// Start one tier after another: the province, the cities and the counties.
-	for i, codes := range [][]string{{province}, cities()[:shape.Cities], counties(shape.Cities)[:shape.Counties]} {
+	tierNames := []string{"province", "cities", "counties"}
+	tierCodes := [][]string{{province}, cities()[:shape.Cities], counties(shape.Cities)[:shape.Counties]}
+	for i, codes := range tierCodes {
 		before := len(l.Nodes)
 		for _, code := range codes {
 			if _, err := l.ReserveNodes(code, "n1"); err != nil {
@@ -91,7 +94,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 		p.counties = l.Nodes[before:]
 		err := forEachNode(ctx, l.Nodes[before:], func(ctx context.Context, n *Node) error {
 			if n == p.provinceNode {
-				return l.startFirstNode(ctx, n, nil)
+				return l.startFirstNode(ctx, n, nil /* parent */)
 			}
 			if err := l.enrol(ctx, n, l.RunningNode(parentOf(n.Site)),
 				append(enforcementSettings(n), smallReserve, "store.off=true")...); err != nil {
@@ -102,7 +105,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		p.out.row([]string{"province", "cities", "counties"}[i], fmt.Sprintf("%d running", len(codes)),
+		p.out.row(tierNames[i], fmt.Sprintf("%d running", len(codes)),
 			formatDuration(time.Since(p.began)))
 	}
 	if err := p.awaitOnlineSites(ctx, len(l.Nodes)-1); err != nil {
@@ -168,13 +171,13 @@ func (p *provinceScenario) measureIdle(ctx context.Context) error {
 // issuePolicies issues rules to every site, and then a block list.
 func (p *provinceScenario) issuePolicies(ctx context.Context) error {
 	p.out.beginStep("policy", "令", "The province issues rules and a block list to all", "政令下达：签发、中继、生效")
-	rules, err := p.issue(ctx, kindRules, p.rules, nil, "applied")
+	rules, err := p.issue(ctx, kindRules, p.rules, nil /* all sites */, "applied")
 	if err != nil {
 		return err
 	}
 	p.out.row(rules.label(), fmt.Sprintf("applied by the last of %d sites after", len(rules.states)),
 		formatDuration(rules.maxDelay))
-	block, err := p.issue(ctx, kindBlock, sampledata.BlockList(), nil, "")
+	block, err := p.issue(ctx, kindBlock, sampledata.BlockList(), nil /* all sites */, "" /* any final state */)
 	if err != nil {
 		return err
 	}

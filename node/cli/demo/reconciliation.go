@@ -52,8 +52,8 @@ func (re *reconciler) reconcile(ctx context.Context) (sum Balance, err error) {
 		}
 	}
 	for site, raised := range re.raised {
-		diff := compareLedgers(idsBySite[site][site], idsBySite[cmp.Or(re.moved[site], parentOf(site))][site],
-			idsBySite[province][site])
+		parent := cmp.Or(re.moved[site], parentOf(site))
+		diff := compareLedgers(idsBySite[site][site], idsBySite[parent][site], idsBySite[province][site])
 		sum.Detected += raised
 		sum.City += diff.city
 		sum.Province += diff.province

@@ -114,11 +114,12 @@ func Run(ctx context.Context, o Options) (err error) {
 			if cause := context.Cause(ctx); cause != nil && !errors.Is(err, cause) {
 				err = cause
 			}
-			return &StepError{step.name, err}
+			return &StepError{Step: step.name, Err: err}
 		}
 	}
 	// Continue interactively only without Once, and then only with Small or on a terminal.
-	if o.Once || !o.Small && !terminal.IsTerminal(o.Stdout) {
+	interactive := !o.Once && (o.Small || terminal.IsTerminal(o.Stdout))
+	if !interactive {
 		return nil
 	}
 	err = s.runInteractive(ctx)
@@ -127,7 +128,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	} else if cause != nil {
 		err = cause
 	}
-	return &StepError{"after the story", err}
+	return &StepError{Step: "after the story", Err: err}
 }
 
 // prepare puts traffic and rules where the processes can read them.

@@ -236,9 +236,12 @@ func (s *sampleLoader) data(ctx context.Context) error {
 	// The sensor picks up a new source after a short delay, and reports an endpoint shortly after it has seen it.
 	var replayed time.Time
 	return poll(ctx, func() (bool, error) {
-		if found, err := datasecmod.DataAssets(ctx, c, datasec.Filter{Limit: 1}); err != nil || found.Total > 0 ||
-			time.Since(replayed) < 15*time.Second {
+		found, err := datasecmod.DataAssets(ctx, c, datasec.Filter{Limit: 1})
+		if err != nil || found.Total > 0 {
 			return found.Total > 0, err
+		}
+		if time.Since(replayed) < 15*time.Second {
+			return false, nil
 		}
 		replayed = time.Now()
 		return false, s.replay(ctx, s.top, "api", site.APITraffic(replayed).Pcap())

@@ -45,11 +45,12 @@ func (s *scenario) alerts(ctx context.Context) error {
 	var toCity, toProvince []time.Duration
 	for _, tracked := range s.watcher.since(0) {
 		if !tracked.alert.Detected.IsZero() {
-			toCity, toProvince = append(toCity, tracked.latency(tierCity)),
-				append(toProvince, tracked.latency(tierProvince))
+			toCity = append(toCity, tracked.latency(tierCity))
+			toProvince = append(toProvince, tracked.latency(tierProvince))
 		}
 	}
-	s.summary.UpstreamP50, s.summary.UpstreamP99 = ms(quantile(toProvince, 0.5)), ms(quantile(toProvince, 0.99))
+	s.summary.UpstreamP50 = ms(quantile(toProvince, 0.5))
+	s.summary.UpstreamP99 = ms(quantile(toProvince, 0.99))
 	s.out.row(fmt.Sprintf("%d alerts", n), "from detection to the city's ledger, half of them within",
 		formatDuration(quantile(toCity, 0.5)))
 	s.out.row("", "from detection to the province's ledger, half of them within",
@@ -156,7 +157,7 @@ func (s *scenario) queryWhileCut(ctx context.Context) ([]api.SiteAnswer, error) 
 	for _, a := range r.Sites {
 		sitesByStatus[a.Status] = append(sitesByStatus[a.Status], siteName(a.Site))
 	}
-	s.summary.Query = QuerySummary{len(sitesByStatus["answered"]), len(sitesByStatus["offline"])}
+	s.summary.Query = QuerySummary{Answered: len(sitesByStatus["answered"]), Offline: len(sitesByStatus["offline"])}
 	var parts []string
 	for _, status := range slices.Sorted(maps.Keys(sitesByStatus)) {
 		parts = append(parts, status+" "+strings.Join(sitesByStatus[status], " "))

@@ -23,6 +23,7 @@ const indicatorIP = "198.19.77.7"
 // shareIndicator shows that an indicator from one county raises an alert in a county of another city.
 func (s *scenario) shareIndicator(ctx context.Context) error {
 	s.out.beginStep("intel", "报", "One county's finding protects a county of another city", "情报上报：一县发现，全省设防")
+	// These are the second city and its first county.
 	otherCity, otherCounty := cities()[1], counties(2)[1]
 	for _, code := range []string{otherCity, otherCounty} {
 		if err := s.lab.addSite(ctx, code); err != nil {
@@ -63,7 +64,7 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 	c := packettest.NewCapture()
 	pcap := filepath.Join(s.lab.Dir, "intel.pcap")
 	c.TCP(netip.MustParseAddrPort(indicatorIP+":40000"), netip.MustParseAddrPort("10.0.0.10:80")).Handshake().Close()
-	if err := os.WriteFile(pcap, c.Pcap(binary.LittleEndian, false), 0o600); err != nil {
+	if err := os.WriteFile(pcap, c.Pcap(binary.LittleEndian, false /* nanosecond timestamps */), 0o600); err != nil {
 		return fmt.Errorf("prepare the attacker's traffic: %w", err)
 	}
 	r, err := otherCountyNode.replay(ctx, api.ReplayRequest{Path: pcap, Rebase: true})

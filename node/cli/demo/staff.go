@@ -70,7 +70,8 @@ const persons = `name,unit,title,phone,filed,deputy,account
 func (s *scenario) setUpStaff(ctx context.Context) error {
 	for _, code := range []string{province, city, county, siblingCounty} {
 		c := s.lab.Site(code)[0].Client()
-		err := importDirectory(ctx, c, code, !s.opts.Bare)
+		linkRoleAccounts := !s.opts.Bare // a bare demo has no role accounts
+		err := importDirectory(ctx, c, code, linkRoleAccounts)
 		if err == nil {
 			err = setUpRoster(ctx, c)
 		}
@@ -78,7 +79,8 @@ func (s *scenario) setUpStaff(ctx context.Context) error {
 			_, err = vulnmgmtmod.ImportVulnerabilities(ctx, c,
 				vulnmgmt.Upload{Content: day.New(code, siteName(code), 0).Scan()})
 		}
-		if drop := filepath.Join(s.lab.Dir, "notices", code); err == nil {
+		if err == nil {
+			drop := filepath.Join(s.lab.Dir, "notices", code)
 			channel := notify.Channel{Gateway: gateway.Gateway{Kind: gateway.File, Address: drop}}
 			channel.ID = "交换目录"
 			err = errors.Join(os.MkdirAll(drop, 0o700), dispatchmod.SaveChannel(ctx, c, channel))
@@ -124,19 +126,21 @@ func importDirectory(ctx context.Context, c *api.Client, code string, everyRole 
 			return err
 		}
 	}
-	// Each pair is a table's name and its CSV text.
-	tables := [][2]string{
-		{"units", fmt.Sprintf(units, strings.Join(roles, ";"))},
-		{"persons", fmt.Sprintf(persons, officer, responder)},
-	}
+	personsCSV := fmt.Sprintf(persons, officer, responder)
 	if code == province && everyRole {
-		tables[1][1] = withAccounts(tables[1][1])
+		personsCSV = withAccounts(personsCSV)
+	}
+	type table struct{ name, csv string }
+	tables := []table{
+		{name: "units", csv: fmt.Sprintf(units, strings.Join(roles, ";"))},
+		{name: "persons", csv: personsCSV},
 	}
 	if code == county || code == siblingCounty {
-		tables = append(tables, [2]string{"assets", day.New(code, siteName(code), 0).Inventory()})
+		site := day.New(code, siteName(code), 0 /* no traffic is generated */)
+		tables = append(tables, table{name: "assets", csv: site.Inventory()})
 	}
 	for _, t := range tables {
-		result, err := dispatchmod.ImportEntries(ctx, c, t[0], dispatchmod.TableImport{Content: []byte(t[1])})
+		result, err := dispatchmod.ImportEntries(ctx, c, t.name, dispatchmod.TableImport{Content: []byte(t.csv)})
 		if err != nil {
 			return err
 		}

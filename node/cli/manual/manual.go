@@ -27,8 +27,9 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 		}
 		queue = append(queue, c.Commands()...)
 		name, args, _ := strings.Cut(c.Use, " ")
-		c.Use, c.Short, c.Long = strings.TrimSpace(name+" "+escapeMarkdown(args)), escapeMarkdown(c.Short),
-			helpToMarkdown(c.Long)
+		c.Use = strings.TrimSpace(name + " " + escapeMarkdown(args))
+		c.Short = escapeMarkdown(c.Short)
+		c.Long = helpToMarkdown(c.Long)
 		c.DisableAutoGenTag = true
 		c.DisableFlagsInUseLine = true
 		c.Flags().Bool("help", false, "") // otherwise cobra adds and lists its own

@@ -52,15 +52,15 @@ type Options struct {
 
 // Check validates the options. Its errors refer to the command-line flags.
 func (o *Options) Check() error {
+	permissions := []string{protocol.DoIsolate, protocol.DoPatch, protocol.DoLibrary, protocol.Samples}
 	for _, word := range o.Allow {
-		if !slices.Contains([]string{
-			protocol.DoIsolate, protocol.DoPatch, protocol.DoLibrary, protocol.Samples,
-		}, word) {
+		if !slices.Contains(permissions, word) {
 			return fmt.Errorf("--allow takes isolate, patch, library and samples, not %q", word)
 		}
 	}
 	for _, path := range append([]string{o.RootDir}, o.Watch...) {
-		if _, err := filepath.Match(path, ""); err != nil || !filepath.IsAbs(path) || path != filepath.Clean(path) {
+		_, patternErr := filepath.Match(path, "") // only checks the syntax of the pattern
+		if patternErr != nil || !filepath.IsAbs(path) || path != filepath.Clean(path) {
 			return fmt.Errorf("%q is not an absolute path: use a form such as /var/www, without a trailing slash", path)
 		}
 	}
@@ -114,10 +114,12 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 	}
 	agent.isolation = newIsolationManager(opts)
 	agent.state.Libraries = map[string]string{}
-	if err := loadJSON(agent.path(stateFile),
-		&agent.state); errors.Is(err, os.ErrNotExist) || err == nil && len(agent.state.Nodes) == 0 {
+	err := loadJSON(agent.path(stateFile), &agent.state)
+	hasNoNodes := err == nil && len(agent.state.Nodes) == 0
+	if errors.Is(err, os.ErrNotExist) || hasNoNodes {
 		return fmt.Errorf("%s belongs to no site: run `fengsui agent enrol` first", agent.Data)
-	} else if err != nil {
+	}
+	if err != nil {
 		return err
 	}
 	unlock, err := durable.LockDir(agent.Data)
@@ -301,7 +303,7 @@ func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
 	}
 	if a.Baseline != nil {
 		e.state.Baseline = *a.Baseline
-		e.lastScan = time.Time{}
+		e.lastScan = time.Time{} // force a scan with the new checks
 	}
 	if a.Baseline != nil || a.Root != e.state.Root || !slices.Equal(a.Nodes, e.state.AnnouncedNodes) {
 		e.state.Root = a.Root

@@ -47,8 +47,10 @@ func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed
 		e.outcome = new(e.state.Done[i].Outcome)
 		return nil
 	}
-	if err = e.executeOrder(ctx, o); errors.Is(err, errRetryLater) || err != nil && ctx.Err() != nil {
-		return err
+	err = e.executeOrder(ctx, o)
+	interrupted := err != nil && ctx.Err() != nil
+	if errors.Is(err, errRetryLater) || interrupted {
+		return err // no outcome is recorded, so the site sends the order again
 	}
 	e.outcome = &protocol.Outcome{Order: o.ID, At: time.Now()}
 	if err != nil {
@@ -56,8 +58,10 @@ func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed
 	}
 	e.Logger.Info("an order from the site has finished", "order", o.ID, "do", o.Action, "name", o.Name,
 		"version", o.Version, "error", e.outcome.Error)
-	e.state.Done = append(e.state.Done[max(0, len(e.state.Done)-maxCompletedOrders+1):],
-		completedOrder{*e.outcome, signed})
+	e.state.Done = append(e.state.Done, completedOrder{Outcome: *e.outcome, Proof: signed})
+	if excess := len(e.state.Done) - maxCompletedOrders; excess > 0 {
+		e.state.Done = e.state.Done[excess:]
+	}
 	return saveJSON(e.path(stateFile), e.state)
 }
 
@@ -113,7 +117,7 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 	}
 	defer f.Close()
 	hash := gmcrypto.NewSM3()
-	have, err := io.Copy(hash, f)
+	have, err := io.Copy(hash, f) // hashes the part that was already downloaded, and moves to its end
 	if err != nil {
 		return "", err
 	}

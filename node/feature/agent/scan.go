@@ -30,15 +30,14 @@ type fileState struct {
 
 // add queues a change. If the queue is full, changes explained by a package upgrade are dropped first.
 func (f *fileState) add(c integrity.Change) {
-	switch explained := slices.IndexFunc(f.Changes, func(change integrity.Change) bool {
-		return change.Package != ""
-	}); {
+	firstExplained := slices.IndexFunc(f.Changes, func(change integrity.Change) bool { return change.Package != "" })
+	switch {
 	case len(f.Changes) < protocol.ListMax:
 		f.Changes = append(f.Changes, c)
 	// The queue is full and this change is explained, so it is dropped.
 	case c.Package != "":
-	case explained >= 0:
-		f.Changes[explained] = c
+	case firstExplained >= 0:
+		f.Changes[firstExplained] = c
 	case f.Untold < math.MaxUint16:
 		f.Untold++
 	}
@@ -103,10 +102,10 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 		owners, err = software.Find(e.RootDir).Owners(ctx, paths)
 	}
 	for _, c := range changes {
+		acceptsSamples := slices.Contains(e.Allow, protocol.Samples) && len(saved.Samples) < protocol.ListMax
 		if name := owners[c.Path]; versions[name] != saved.Versions[name] {
 			c.Package = name
-		} else if slices.Contains(e.Allow, protocol.Samples) && len(saved.Samples) < protocol.ListMax &&
-			isProgram(c.Path, index.Files[c.Path]) {
+		} else if acceptsSamples && isProgram(c.Path, index.Files[c.Path]) {
 			saved.Samples = append(saved.Samples, c.Path)
 		}
 		saved.add(c)
@@ -122,9 +121,10 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 
 // isProgram reports whether a file is world-readable and can be executed, by the kernel or by a web server.
 func isProgram(path string, f integrity.File) bool {
-	return f.Mode&0o004 != 0 &&
-		(f.Mode&0o111 != 0 ||
-			slices.Contains([]string{".php", ".jsp", ".jspx", ".asp", ".aspx", ".so"}, filepath.Ext(path)))
+	worldReadable := f.Mode&0o004 != 0
+	executable := f.Mode&0o111 != 0
+	hasCodeExtension := slices.Contains([]string{".php", ".jsp", ".jspx", ".asp", ".aspx", ".so"}, filepath.Ext(path))
+	return worldReadable && (executable || hasCodeExtension)
 }
 
 func (e *enrolledAgent) nextSample() *protocol.Sample {
@@ -133,8 +133,8 @@ func (e *enrolledAgent) nextSample() *protocol.Sample {
 	}
 	var content bytes.Buffer
 	path := e.files.Samples[0]
-	if integrity.CopyPublic(&content, e.RootDir, path, protocol.SampleMax+1) != nil ||
-		content.Len() > protocol.SampleMax {
+	err := integrity.CopyPublic(&content, e.RootDir, path, protocol.SampleMax+1)
+	if err != nil || content.Len() > protocol.SampleMax {
 		return nil // the change to the file is still reported
 	}
 	return &protocol.Sample{Path: path, Content: content.Bytes()}

@@ -57,7 +57,8 @@ type Service struct {
 // New returns a Service without descriptions.
 func New(cfg Config) *Service {
 	// There is one key per day and system for each of three nodes.
-	const maxKeys, ttl = 3 * (DaysMax + 1) * business.SystemsMax, DaysMax * 24 * time.Hour
+	const maxKeys = 3 * (DaysMax + 1) * business.SystemsMax
+	const ttl = DaysMax * 24 * time.Hour
 	return &Service{
 		cfg: cfg, started: make(chan struct{}),
 		byAccount: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{
@@ -100,9 +101,11 @@ func appendSystems(list []*business.System, name string, body []byte) ([]*busine
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*business.System
 	refused := map[policy.Key]string{}
-	for _, d := range slices.SortedFunc(slices.Values(docs), func(x, y policy.Document) int {
+	// A document's string form begins with the code of its issuer, so the policies of higher sites come first.
+	sorted := slices.SortedFunc(slices.Values(docs), func(x, y policy.Document) int {
 		return cmp.Compare(x.String(), y.String())
-	}) {
+	})
+	for _, d := range sorted {
 		if longer, err := appendSystems(list, d.Name, d.Body); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
@@ -149,7 +152,10 @@ func (svc *Service) restore() error {
 
 // Systems returns the active descriptions.
 func (svc *Service) Systems() []*business.System {
-	return *cmp.Or(svc.systems.Load(), new([]*business.System))
+	if systems := svc.systems.Load(); systems != nil {
+		return *systems
+	}
+	return nil
 }
 
 // SystemAt returns the name of the first system that has a server at an address, or "" if there is none.

@@ -85,7 +85,10 @@ func (svc *Service) Graph(site identity.Site, name string, now time.Time, days i
 	g := Graph{System: System{Site: site, Name: name}, Named: site == svc.cfg.Observations.Site()}
 	from := svc.byRole
 	if g.Named {
-		from, g.Title = svc.byAccount, cmp.Or(business.Named(svc.Systems(), name), &business.System{}).Title
+		from = svc.byAccount
+		if described := business.Named(svc.Systems(), name); described != nil {
+			g.Title = described.Title
+		}
 	}
 	all := business.Day{Uses: []business.Use{}}
 	if err := svc.eachDay(from, site, name+"/", now, days, func(_ identity.Site, d *business.Day) {

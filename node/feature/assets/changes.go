@@ -77,8 +77,10 @@ func (svc *Service) reportChanges(changes []change, learning bool) error {
 			// A shadow asset raises an alert unless the site has no directory, where every server would be one, or it
 			// was seen in traffic during the learning period. A change to a registered asset raises an alert if its
 			// kind has a level.
-			if t.What == Shadow && !noDirectory && (!fromTraffic || !learning) ||
-				entry != nil && changeKinds[t.What].level != 0 {
+			stillLearning := fromTraffic && learning
+			alertsAsShadow := t.What == Shadow && !noDirectory && !stillLearning
+			alertsAsRegistered := entry != nil && changeKinds[t.What].level != 0
+			if alertsAsShadow || alertsAsRegistered {
 				svc.changeAlerts.raise(alertOf(c.After.Addr(), t, entry), svc.cfg.Raise)
 			}
 		}
@@ -91,10 +93,15 @@ func (svc *Service) reportChanges(changes []change, learning bool) error {
 
 // entryOf returns a machine's registration, from the directory or from the description of a business system.
 func (svc *Service) entryOf(m *asset.Machine, v *directory.View) *directory.Asset {
-	entry := cmp.Or(svc.entriesOf(svc.cfg.Site, m, v, nil)...)
+	entry := cmp.Or(svc.entriesOf(svc.cfg.Site, m, v, nil)...) // the first entry, or nil
 	if svc.cfg.SystemAt != nil {
 		if name := svc.cfg.SystemAt(m.Addr()); name != "" {
-			entry = new(*cmp.Or(entry, &directory.Asset{}))
+			// Change a copy, because the entry belongs to the directory.
+			var copied directory.Asset
+			if entry != nil {
+				copied = *entry
+			}
+			entry = &copied
 			entry.System = name // the system's page finds alerts by this name, even if the directory uses another
 		}
 	}
@@ -113,7 +120,8 @@ func (c *change) reportedTurns(registered bool) (turns []asset.Turn) {
 		turns = append(turns, t)
 	}
 	// An unregistered machine becomes a shadow asset when it offers its first service.
-	if !registered && len(c.After.Services) > 0 && (c.Before == nil || len(c.Before.Services) == 0) {
+	hadServices := c.Before != nil && len(c.Before.Services) > 0
+	if !registered && len(c.After.Services) > 0 && !hadServices {
 		first := c.After.Services[0]
 		turns = append(turns, asset.Turn{At: c.After.Last, What: Shadow, Port: first.Name(), To: first.Software()})
 	}
@@ -126,7 +134,8 @@ func describeTurn(title, colon string, t asset.Turn) string {
 	if t.From != "" && t.To != "" {
 		detail = t.From + " → " + t.To
 	}
-	return strings.TrimSuffix(title+colon+strings.TrimSpace(t.Port+" "+detail), colon)
+	detail = strings.TrimSpace(t.Port + " " + detail)
+	return strings.TrimSuffix(title+colon+detail, colon) // no colon if there are no details
 }
 
 func portOf(t asset.Turn) (port uint16, transport string) {

@@ -28,7 +28,7 @@ func (svc *Service) TakeBack() error {
 			it.Value.Names = old.Value.Names
 			it.Value.Marks = old.Value.Marks
 		}
-		if !had || it.At.After(old.At) && !reflect.DeepEqual(it.Value, old.Value) {
+		if !had || (it.At.After(old.At) && !reflect.DeepEqual(it.Value, old.Value)) {
 			newer[it.Key] = it.Value
 		}
 		delete(known, it.Key)

@@ -39,13 +39,14 @@ func (svc *Service) recordExternalAddresses(addrs map[netip.Addr]time.Time) erro
 	}
 	updates := map[string]SeenPeriod{}
 	for key, at := range seen {
-		switch was, known := stored[key]; {
+		was, known := stored[key]
+		switch {
 		case !known:
-			updates[key] = SeenPeriod{at, at}
+			updates[key] = SeenPeriod{First: at, Last: at}
 		case at.Before(was.First):
-			updates[key] = SeenPeriod{at, was.Last}
+			updates[key] = SeenPeriod{First: at, Last: was.Last}
 		case at.Sub(was.Last) > day:
-			updates[key] = SeenPeriod{was.First, at}
+			updates[key] = SeenPeriod{First: was.First, Last: at}
 		}
 	}
 	return svc.externalAddresses.PutAll(updates)
@@ -139,12 +140,18 @@ func (svc *Service) Profile(
 	return p, err
 }
 
+// rowAt describes a site's asset at an address, combining the discovered machine with its directory entries. It returns
+// nil if nothing is registered or has been discovered there.
 func (svc *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *Row {
 	m := svc.MachineAt(site, a)
-	entries := []*directory.Asset{v.AssetAt(a)}
-	if m != nil {
+	registered := v.AssetAt(a)
+	var entries []*directory.Asset
+	switch {
+	case m != nil:
 		entries = svc.entriesOf(site, m, v, nil)
-	} else if entries[0] == nil {
+	case registered != nil:
+		entries = []*directory.Asset{registered}
+	default:
 		return nil
 	}
 	r := rowOf(site, m, entries, v, time.Now())
@@ -162,7 +169,8 @@ func (svc *Service) Claim(ctx context.Context, entry directory.Asset) (*director
 		return nil, err
 	}
 	a, _ := netip.ParseAddr(entry.IP) // a malformed address matches no asset
-	switch r := svc.rowAt(svc.cfg.Site, view, a); {
+	r := svc.rowAt(svc.cfg.Site, view, a)
+	switch {
 	case r == nil:
 		return nil, fmt.Errorf("%w: a machine of this site at %.64q", docstore.ErrUnknown, entry.IP)
 	case r.Asset != nil:

@@ -41,7 +41,9 @@ func (s *Scans) run(ctx context.Context) {
 				p.Round = Round{ScanVersion: p.Scan.Version, State: Queued}
 			}
 			if p.Round.Ended.IsZero() && s.service.cfg.IsLeader() {
-				busy = s.advance(ctx, p.Scan, p.Round) || busy
+				if hasMore := s.advance(ctx, p.Scan, p.Round); hasMore {
+					busy = true
+				}
 			}
 		}
 		if busy {
@@ -68,7 +70,8 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 		r.Began = time.Now()
 		r.Total = len(all)
 	} else {
-		switch err := s.scanBatch(ctx, scan, &r); {
+		err := s.scanBatch(ctx, scan, &r)
+		switch {
 		case ctx.Err() != nil:
 			return false
 		case errors.Is(err, errSuperseded) || errors.Is(err, scanpermit.ErrExcluded):
@@ -124,8 +127,7 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 	next, rate := *r, math.MaxInt
 	// Collect a batch of authorised addresses of one IP version. It runs at the lowest rate that their authorisations
 	// allow.
-	for ; next.Processed < len(all) &&
-		len(addrs) < min(maxBatchAddresses, 1+maxBatchProbes/len(ports)); next.Processed++ {
+	for ; next.Processed < len(all) && len(addrs) < batchSize(len(ports)); next.Processed++ {
 		a := all[next.Processed]
 		permit, err := s.permitFor(a)
 		if errors.Is(err, scanpermit.ErrExcluded) {
@@ -146,7 +148,8 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 		if scan.Nmap && len(addrs) > 0 {
 			sightings, err = portscan.Nmap(ctx, addrs, ports, rate)
 		} else {
-			sightings, err = s.probeAddresses(ctx, addrs, ports, len(all) > maxThoroughAddresses)
+			brief := len(all) > maxThoroughAddresses
+			sightings, err = s.probeAddresses(ctx, addrs, ports, brief)
 		}
 		return err
 	})
@@ -169,6 +172,9 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 	return err
 }
 
+// batchSize returns the number of addresses in a batch that probes the given number of ports on each. It is at least 1.
+func batchSize(ports int) int { return min(maxBatchAddresses, 1+maxBatchProbes/ports) }
+
 func (s *Scans) permitFor(a netip.Addr) (*scanpermit.Permit, error) {
 	return s.service.Permits.Allows(scanpermit.Inventory, a.String(), time.Now())
 }
@@ -184,8 +190,9 @@ func (s *Scans) runWhileAllowed(
 	defer stop(nil)
 	watch.Go(func() {
 		for task.Sleep(ctx, time.Second) {
-			if current, err := s.orders.Get(scan.ID); err != nil || current.Version != scan.Version ||
-				!s.service.cfg.IsLeader() {
+			current, err := s.orders.Get(scan.ID)
+			scanChanged := err != nil || current.Version != scan.Version
+			if scanChanged || !s.service.cfg.IsLeader() {
 				stop(errSuperseded)
 			}
 			for _, a := range addrs {
@@ -274,7 +281,8 @@ func (svc *Service) Rescan(ctx context.Context, a netip.Addr, ports asset.Ports)
 	if err != nil {
 		return nil, err
 	}
-	seen, err := svc.Scans.probeAddresses(ctx, []netip.Addr{a.Unmap()}, list, false)
+	const brief = false // probe every port, even if the address does not answer at once
+	seen, err := svc.Scans.probeAddresses(ctx, []netip.Addr{a.Unmap()}, list, brief)
 	if err != nil {
 		return nil, err
 	}

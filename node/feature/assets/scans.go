@@ -91,12 +91,14 @@ func (s *Scan) addresses() (list []netip.Addr, err error) {
 			return nil, err
 		}
 		hostBits := p.Addr().BitLen() - p.Bits()
-		if hostBits > addressBits || len(list)+1<<hostBits > addressesMax {
+		if hostBits > addressBits || len(list)+(1<<hostBits) > addressesMax {
 			return nil, fmt.Errorf("a scan covers at most %d addresses: split it", addressesMax)
 		}
 		for a := p.Addr(); p.Contains(a); a = a.Next() {
 			// The first and last address are skipped, except in IPv6 and in /31 and /32 networks.
-			if edge := a == p.Addr() || !p.Contains(a.Next()); !edge || a.Is6() || hostBits < 2 {
+			isFirstOrLast := a == p.Addr() || !p.Contains(a.Next())
+			reserved := isFirstOrLast && !a.Is6() && hostBits >= 2
+			if !reserved {
 				list = append(list, a)
 			}
 		}
@@ -129,8 +131,8 @@ func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
 	}
 	// A target that is authorised only at other hours is accepted. Its round waits for them.
 	for _, target := range scan.Targets {
-		if _, err := s.service.Permits.Allows(scanpermit.Inventory, target,
-			time.Now()); err != nil && !errors.Is(err, scanpermit.ErrNotNow) {
+		_, err := s.service.Permits.Allows(scanpermit.Inventory, target, time.Now())
+		if err != nil && !errors.Is(err, scanpermit.ErrNotNow) {
 			return nil, err
 		}
 	}

@@ -92,8 +92,8 @@ func (svc *Service) entriesOf(
 	for i := len(m.History) - 1; i >= 0 && len(list) == 0; i-- {
 		// What is the kind of a change in the machine's history.
 		if t := &m.History[i]; t.What == asset.Moved {
-			if former, err := netip.ParseAddr(t.From); err == nil && v.AssetAt(former) != nil &&
-				svc.MachineAt(site, former) == nil {
+			former, err := netip.ParseAddr(t.From)
+			if err == nil && v.AssetAt(former) != nil && svc.MachineAt(site, former) == nil {
 				list = append(list, v.AssetAt(former))
 			}
 		}
@@ -113,7 +113,10 @@ func rowOf(site identity.Site, m *asset.Machine, entries []*directory.Asset, v *
 	if m == nil {
 		r.IP, _ = netip.ParseAddr(r.Asset.IP) // validated when it was registered
 		r.Registration = StatusUnseen
-	} else if r.IP = m.Addr(); r.Asset == nil && len(m.Services) > 0 {
+		return r
+	}
+	r.IP = m.Addr()
+	if r.Asset == nil && len(m.Services) > 0 {
 		r.Registration = Shadow
 	}
 	return r
@@ -157,7 +160,8 @@ func (svc *Service) views(scope triage.Scope) (map[identity.Site]*directory.View
 	svc.mu.RUnlock()
 	top, siteOnly := scope.Site()
 	maps.DeleteFunc(views, func(site identity.Site, _ *directory.View) bool {
-		return top != "" && site != top && (siteOnly || !svc.cfg.Tree.Contains(top, site))
+		inScope := top == "" || site == top || (!siteOnly && svc.cfg.Tree.Contains(top, site))
+		return !inScope
 	})
 	return views, nil
 }
@@ -197,6 +201,7 @@ func (svc *Service) addThreats(r *Row, targets map[netip.Addr]bool) {
 			continue
 		}
 		if count, level := svc.cfg.Vulnerabilities(r.Site, a); count > 0 {
+			// The worst level is the lowest one. A level of 0 means that none has been recorded yet.
 			r.Vulnerabilities = VulnerabilitySummary{
 				Count: r.Vulnerabilities.Count + count,
 				Level: min(cmp.Or(r.Vulnerabilities.Level, level), level),
@@ -289,7 +294,10 @@ func (c *rowCollector) add(r *Row) {
 			return
 		}
 	}
-	if c.Tag != "" && !slices.Contains(a.Tags, c.Tag) || len(c.words) > 0 && !c.matchesWords(r) {
+	if c.Tag != "" && !slices.Contains(a.Tags, c.Tag) {
+		return
+	}
+	if len(c.words) > 0 && !c.matchesWords(r) {
 		return
 	}
 	// The conditions are in the order of selections.
@@ -387,7 +395,9 @@ func byUrgency(a, b *Row) int {
 func (c *rowCollector) truncate() {
 	slices.SortFunc(c.best, func(a, b Row) int { return byUrgency(&a, &b) })
 	if end := paging.End(c.Offset, c.Limit); len(c.best) > end {
-		c.best, c.cutoff = c.best[:end], new(c.best[end-1])
+		lastRow := c.best[end-1]
+		c.cutoff = &lastRow
+		c.best = c.best[:end]
 	}
 }
 

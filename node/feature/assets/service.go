@@ -117,7 +117,11 @@ func New(cfg Config) *Service {
 	svc.evictAtLimits()
 	svc.limitSightings()
 	svc.load = sync.OnceValue(func() error {
-		return errors.Join(svc.own.Watch(svc.indexUpdater(true)), svc.replicated.Watch(svc.indexUpdater(false)))
+		const thisSite, otherSites = true, false
+		return errors.Join(
+			svc.own.Watch(svc.indexUpdater(thisSite)),
+			svc.replicated.Watch(svc.indexUpdater(otherSites)),
+		)
 	})
 	return svc
 }
@@ -126,7 +130,8 @@ func New(cfg Config) *Service {
 // this site's items, and otherwise those of other sites.
 func (svc *Service) indexUpdater(own bool) func(lwwstore.Item[*asset.Machine]) {
 	return func(it lwwstore.Item[*asset.Machine]) {
-		if own != (it.Origin == svc.cfg.Site) {
+		fromThisSite := it.Origin == svc.cfg.Site
+		if fromThisSite != own {
 			return
 		}
 		svc.mu.Lock()
@@ -134,7 +139,8 @@ func (svc *Service) indexUpdater(own bool) func(lwwstore.Item[*asset.Machine]) {
 		if svc.sites[it.Origin] == nil {
 			svc.sites[it.Origin] = asset.NewIndex()
 		}
-		switch keyAddr, _ := netip.ParseAddr(it.Key); {
+		keyAddr, _ := netip.ParseAddr(it.Key)
+		switch {
 		case it.Deleted:
 			svc.sites[it.Origin].Remove(keyAddr)
 		// Reject a record that exceeds the limits for local ones, or is stored under another address.
@@ -193,7 +199,8 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 		}
 		// See applies the sighting to the index. Contested is the server in whose favour a DHCP lease was ignored, Full
 		// means that the index is at its limit, and After is nil if nothing changed.
-		switch effect := svc.sites[svc.cfg.Site].See(s); {
+		effect := svc.sites[svc.cfg.Site].See(s)
+		switch {
 		case effect.Contested != nil:
 			conflicts = append(conflicts, leaseConflict{effect.Contested, s})
 		case effect.Full && s.UDPOnly:
@@ -246,8 +253,10 @@ func (svc *Service) matchVulnerabilities(changes []change, writes map[netip.Addr
 		m := writes[a]
 		// Skip a machine that was deleted, is offline or is already included. Also skip one whose software is
 		// unchanged, unless a scan has seen it.
-		if m == nil || m.Offline || covered[a] ||
-			c.source != asset.Scan && slices.Equal(products(c.Before), products(m)) {
+		if m == nil || m.Offline || covered[a] {
+			continue
+		}
+		if c.source != asset.Scan && slices.Equal(products(c.Before), products(m)) {
 			continue
 		}
 		covered[a] = true
@@ -300,7 +309,8 @@ func (svc *Service) Run(ctx context.Context) error {
 	defer cancel()
 	scans.Go(func() { svc.Scans.run(ctx) })
 	scans.Go(func() { svc.runZoneLog(ctx) })
-	for lastWarning := (time.Time{}); ctx.Err() == nil; {
+	var lastWarning time.Time
+	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
 		case <-svc.Listener.Waiting():

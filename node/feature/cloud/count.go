@@ -21,6 +21,7 @@ const (
 	valuesMax            = 32     // sources, or targets, per bucket
 	latestMax            = 10
 	trafficFlushInterval = time.Minute
+	secondsPerHour       = 3600
 )
 
 // zonePair is the source and destination zone of a flow or an alert. At least one of them is a VPC, whose zone is named
@@ -100,7 +101,8 @@ func (m *meter) countFlow(e *event.Event) {
 
 // runTrafficWriter stores the first flows after an idle period promptly, and then once a minute.
 func (svc *Service) runTrafficWriter(ctx context.Context) {
-	for last := (time.Time{}); ctx.Err() == nil; last = time.Now() {
+	var last time.Time
+	for ; ctx.Err() == nil; last = time.Now() {
 		select {
 		case <-ctx.Done():
 		case <-svc.meter.wake:
@@ -126,7 +128,7 @@ func (svc *Service) writeTraffic(now time.Time) error {
 	if len(volumes) == 0 {
 		return nil
 	}
-	key := fmt.Sprint(svc.cfg.Node, "/", now.Unix()/3600)
+	key := fmt.Sprint(svc.cfg.Node, "/", now.Unix()/secondsPerHour)
 	stored, _, err := svc.traffic.Get(svc.cfg.Site, key)
 	if err != nil {
 		return err
@@ -182,7 +184,7 @@ type threatCounter struct {
 }
 
 func (tc *threatCounter) dropBefore(before time.Time) {
-	maps.DeleteFunc(tc.buckets, func(k alertBucketKey, _ *alertBucket) bool { return k.hour < before.Unix()/3600 })
+	maps.DeleteFunc(tc.buckets, func(k alertBucketKey, _ *alertBucket) bool { return k.hour < before.Unix()/secondsPerHour })
 }
 
 // count adds an alert to the bucket of its zone pair and hour. It ignores an alert that involves no VPC or has overlong
@@ -190,11 +192,17 @@ func (tc *threatCounter) dropBefore(before time.Time) {
 func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 	label := func(name string) string { return strings.Join(labels[name], " ") }
 	k := alertBucketKey{
-		zonePair{label(zone.LabelSource), label(zone.LabelDestination), label(zone.LabelClass)},
-		t.Origin,
-		t.At.Unix() / 3600,
+		zonePair: zonePair{
+			From:        label(zone.LabelSource),
+			To:          label(zone.LabelDestination),
+			TrafficKind: label(zone.LabelClass),
+		},
+		origin: t.Origin,
+		hour:   t.At.Unix() / secondsPerHour,
 	}
-	if !strings.Contains(k.From+k.To, "/") || len(k.From+k.To+k.TrafficKind) > 256 {
+	const labelBytesMax = 256
+	involvesVPC := strings.Contains(k.From+k.To, "/")
+	if !involvesVPC || len(k.From+k.To+k.TrafficKind) > labelBytesMax {
 		return
 	}
 	c := tc.buckets[k]

@@ -73,10 +73,12 @@ func (f feed[T]) poll(ctx context.Context, r *tenantSyncer) error {
 
 	next := feedCursor{Until: end, Seen: seen}
 	switch unreadEnd := f.unreadEnd(items, from.Add(-f.lag), to); {
-	case listErr == nil, tooMany && !unreadEnd.After(from):
-		// Advance to the next window: this one is complete, or another read would return the same items or only the
-		// overlap. The read failed and the unread part is unknown, so repeat it.
+	case listErr == nil:
+	// The window is complete, so advance to the next one.
+	case tooMany && !unreadEnd.After(from):
+	// Another read would return the same items, or only the overlap, so advance as well.
 	case unreadEnd.IsZero():
+		// The read failed and the unread part is unknown, so repeat it.
 		next = feedCursor{Until: from, Seen: seen, UnreadEnd: cursor.UnreadEnd, End: cursor.End}
 	default:
 		// The newer part of the window was read. Continue with the older part next time.
@@ -92,7 +94,10 @@ func (f feed[T]) poll(ctx context.Context, r *tenantSyncer) error {
 		}
 	}
 	// If this window takes more than one read, keep the hashes from earlier reads too.
-	if unfinished := listErr != nil && !tooMany || !next.UnreadEnd.IsZero(); unfinished || !cursor.UnreadEnd.IsZero() {
+	readFailed := listErr != nil && !tooMany
+	continuesLater := !next.UnreadEnd.IsZero()
+	startedEarlier := !cursor.UnreadEnd.IsZero()
+	if readFailed || continuesLater || startedEarlier {
 		for h := range cursor.Seen {
 			if len(seen) < seenMax { // beyond this limit a log may be stored twice
 				seen[h] = true
@@ -111,8 +116,8 @@ func (f feed[T]) hash(item T) uint64 {
 // unreadEnd returns the end of the unread part of a window, if the items show that the list is ordered newest first.
 // Otherwise it returns the zero time.
 func (f feed[T]) unreadEnd(items []T, from, to time.Time) time.Time {
-	if f.at == nil || len(items) == 0 ||
-		!slices.IsSortedFunc(items, func(a, b T) int { return f.at(b).Compare(f.at(a)) }) {
+	newestFirst := func(a, b T) int { return f.at(b).Compare(f.at(a)) }
+	if f.at == nil || len(items) == 0 || !slices.IsSortedFunc(items, newestFirst) {
 		return time.Time{}
 	}
 	newest := f.at(items[0])

@@ -43,8 +43,10 @@ func (s *tenantSyncer) summarizeTenant() tenantSummary {
 		vpc := vpcSummary{VPC: v}
 		for _, in := range s.Instances {
 			if in.VPC == v.ID {
-				vpc.Instances = vpc.Instances + 1
-				vpc.Public = vpc.Public + min(len(in.Public), 1)
+				vpc.Instances++
+				if len(in.Public) > 0 {
+					vpc.Public++
+				}
 			}
 		}
 		summary.VPCs = append(summary.VPCs, vpc)
@@ -176,16 +178,22 @@ func (svc *Service) posture(ctx context.Context, f Filter, include func(identity
 	err = errors.Join(err, svc.summaries.Each("", "", func(it lwwstore.Item[tenantSummary]) bool {
 		builder.tenantSites[it.Key] = append(builder.tenantSites[it.Key], it.Origin)
 		removed := it.Origin == svc.cfg.Site && own[it.Key] == nil
-		// Add a tenant that still exists, whose site is within the scope, and that include accepts.
-		if !removed && (it.Origin == top || !siteOnly && svc.cfg.Tree.Contains(top, it.Origin)) &&
-			include(it.Origin, own[it.Key]) {
+		if removed {
+			return true
+		}
+		inScope := it.Origin == top || (!siteOnly && svc.cfg.Tree.Contains(top, it.Origin))
+		if inScope && include(it.Origin, own[it.Key]) {
 			builder.addTenant(it.Origin.String()+"/"+it.Key, it.Value)
 		}
 		return true
 	}))
-	if err = errors.Join(err, builder.addInstances(slices.Sorted(maps.Keys(own))),
+	err = errors.Join(
+		err,
+		builder.addInstances(slices.Sorted(maps.Keys(own))),
 		svc.traffic.Each("", "", builder.addTraffic),
-		builder.addAlerts(ctx)); err != nil {
+		builder.addAlerts(ctx),
+	)
+	if err != nil {
 		return Posture{}, err
 	}
 	for vpc := range builder.interVPC {
@@ -267,8 +275,9 @@ func (b *postureBuilder) addInstances(tenants []string) error {
 			return err
 		}
 		for _, in := range resources.Instances {
-			if b.rows[key+"/"+in.VPC] != nil && len(b.Instances) < instancesShown &&
-				(b.View != zone.Boundary.String() || len(in.Public) > 0) {
+			vpcSelected := b.rows[key+"/"+in.VPC] != nil
+			inView := b.View != zone.Boundary.String() || len(in.Public) > 0
+			if vpcSelected && inView && len(b.Instances) < instancesShown {
 				b.Instances = append(b.Instances, in)
 			}
 		}
@@ -282,8 +291,11 @@ func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Stats {
 	tenant, _, isVPC := strings.Cut(name, "/")
 	var tenantSite identity.Site
 	for _, site := range b.tenantSites[tenant] {
-		if tree := b.service.cfg.Tree; isVPC && tree.Contains(site, origin) &&
-			(tenantSite == "" || tree.Above(tenantSite, site)) {
+		tree := b.service.cfg.Tree
+		if !isVPC || !tree.Contains(site, origin) {
+			continue
+		}
+		if nearer := tenantSite == "" || tree.Above(tenantSite, site); nearer {
 			tenantSite = site
 		}
 	}
@@ -363,9 +375,13 @@ func (b *postureBuilder) addAlerts(ctx context.Context) error {
 	sources := map[string]int{}
 	targets := map[string]int{}
 	for k, bucket := range threats.buckets {
-		hour := min(k.hour-b.since.Unix()/3600, postureHours-1)
-		if hour < 0 ||
-			!b.countPair(k.origin, k.zonePair, func(stats *Stats) { addLevels(&stats.Alerts, bucket.levels) }) {
+		firstHour := b.since.Unix() / secondsPerHour
+		hour := min(k.hour-firstHour, postureHours-1)
+		if hour < 0 {
+			continue
+		}
+		selected := b.countPair(k.origin, k.zonePair, func(stats *Stats) { addLevels(&stats.Alerts, bucket.levels) })
+		if !selected {
 			continue
 		}
 		addLevels(&b.Hours[hour].Levels, bucket.levels)
@@ -377,7 +393,7 @@ func (b *postureBuilder) addAlerts(ctx context.Context) error {
 			targets[a] += n
 		}
 	}
-	b.Sources, b.Targets = directory.Largest(sources)[:min(len(sources), topCount)],
-		directory.Largest(targets)[:min(len(targets), topCount)]
+	b.Sources = directory.Largest(sources)[:min(len(sources), topCount)]
+	b.Targets = directory.Largest(targets)[:min(len(targets), topCount)]
 	return nil
 }

@@ -91,8 +91,8 @@ func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (e
 	r := tenantSyncer{Service: svc, tenant: t, now: now}
 	r.status, _, err = svc.syncStatuses.Get(svc.cfg.Site, t.ID)
 	// Only the leader syncs, and only if the tenant has changed or syncInterval has passed.
-	if err != nil || !svc.cfg.IsLeader() ||
-		r.status.TenantVersion == t.Version && now.Sub(r.status.At) < syncInterval {
+	upToDate := r.status.TenantVersion == t.Version && now.Sub(r.status.At) < syncInterval
+	if err != nil || !svc.cfg.IsLeader() || upToDate {
 		return err
 	}
 	r.tenantResources, _, err = svc.resources.Get(svc.cfg.Site, t.ID)
@@ -157,7 +157,8 @@ func (s *tenantSyncer) syncAssets(ctx context.Context) (err error) {
 		if err := s.resources.Put(s.tenant.ID, resources); err != nil {
 			return err
 		}
-		s.tenantResources, err = resources, s.updateZones()
+		err = s.updateZones()
+		s.tenantResources = resources
 	}
 	// The inventory has one machine per address, so it gets only addresses that belong to this VPC alone.
 	var sightings []asset.Sighting
@@ -189,7 +190,8 @@ func (s *tenantSyncer) plausibleTime(at time.Time) time.Time {
 // recordEvents stores items as logs. fill sets an item's fields in the event and returns the item's time.
 func recordEvents[T any](ctx context.Context, r *tenantSyncer, items []T, fill func(*event.Event, T) time.Time) error {
 	var e event.Event
-	for chunk := range slices.Chunk(items, 500) {
+	const eventsPerBatch = 500
+	for chunk := range slices.Chunk(items, eventsPerBatch) {
 		var batch event.Batch
 		for _, item := range chunk {
 			e.Reset(Detector, r.now)
@@ -328,7 +330,9 @@ func fillFindingEvent(e *event.Event, f provider.Finding) time.Time {
 // address.
 func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kind) {
 	for _, in := range r.Instances {
-		if in.ID == f.Instance || vpc == "" && slices.Contains(in.Private, f.Host) {
+		// A match by instance ID overrides a match by address.
+		firstAddressMatch := vpc == "" && slices.Contains(in.Private, f.Host)
+		if in.ID == f.Instance || firstAddressMatch {
 			vpc = in.VPC
 		}
 	}

@@ -122,19 +122,20 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 		}
 	}
 	// An endpoint that a user has graded as public cannot leak.
-	if verdict.Leaked == nil || graded.Correction != nil && graded.Grade == dataclass.Public {
+	declaredPublic := graded.Correction != nil && graded.Grade == dataclass.Public
+	if verdict.Leaked == nil || declaredPublic {
 		return
 	}
 	var en, zh []string
 	for _, l := range g.scheme.LabelsOf(verdict.Leaked) {
 		class := g.scheme.Class(l.Class)
-		en, zh = append(en, fmt.Sprintf("%s × %d", class.Name, l.Matched)),
-			append(zh, fmt.Sprintf("%s %d 个", class.NameZH, l.Matched))
+		en = append(en, fmt.Sprintf("%s × %d", class.Name, l.Matched))
+		zh = append(zh, fmt.Sprintf("%s %d 个", class.NameZH, l.Matched))
 	}
 	loginState := bilingual{"with a login", "已登录"}
 	a.Rule = Leak
 	if verdict.Anonymous {
-		loginState = (bilingual{"without a login", "未登录"})
+		loginState = bilingual{"without a login", "未登录"}
 		if verdict.Leaked.People() >= criticalLeakPeople {
 			a.Grade = alert.Critical
 		}
@@ -155,7 +156,7 @@ func (c *Catalog) checkGradeCeiling(s *Source) error {
 	count, grade := 0, 0
 	for _, a := range v.assets {
 		if a.Source == s.ID && a.Grade > s.Ceiling {
-			count = count + 1
+			count++
 			grade = max(grade, a.Grade)
 		}
 	}

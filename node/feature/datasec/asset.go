@@ -99,7 +99,7 @@ func (c *Catalog) currentView() (*gradedView, error) {
 		return nil, err
 	}
 	c.mu.Lock()
-	inputs := viewInputs{sourcesChange, correctionsChange, c.changes, c.Scheme()}
+	inputs := viewInputs{sources: sourcesChange, corrections: correctionsChange, assets: c.changes, scheme: c.Scheme()}
 	c.mu.Unlock()
 	if v := c.latest.Load(); v != nil && v.inputs == inputs {
 		return v, nil
@@ -123,6 +123,7 @@ func (c *Catalog) currentView() (*gradedView, error) {
 		if a.Kind == Table {
 			name := strings.ToLower(a.Name)
 			_, short, _ := strings.Cut(name, ".")
+			// Index the table under its name with the schema and under its name alone.
 			v.tables[name], v.tables[short] = append(v.tables[name], a), append(v.tables[short], a)
 		}
 	}
@@ -159,11 +160,29 @@ type Filter struct {
 
 // matches reports whether the asset passes every filter that is set: Only, source, grade, class and text.
 func (f *Filter) matches(a *Asset) bool {
-	return (f.Only == "" || f.Only == a.Kind || f.Only == "weak" && len(a.Vulnerabilities) > 0 ||
-		f.Only == "unread" && a.UnreadableReason != "" || f.Only == "ungraded" && a.Grade == 0) &&
-		(f.Source == "" || f.Source == a.Source) && (f.Grade == 0 || f.Grade == a.Grade) &&
-		(f.Class == "" || slices.Contains(a.Classes, f.Class)) &&
-		(f.Text == "" || strings.Contains(strings.ToLower(a.Title()), strings.ToLower(f.Text)))
+	switch {
+	case !f.matchesOnly(a),
+		f.Source != "" && f.Source != a.Source,
+		f.Grade != 0 && f.Grade != a.Grade,
+		f.Class != "" && !slices.Contains(a.Classes, f.Class):
+		return false
+	}
+	return f.Text == "" || strings.Contains(strings.ToLower(a.Title()), strings.ToLower(f.Text))
+}
+
+// matchesOnly reports whether the asset is among those that f.Only selects.
+func (f *Filter) matchesOnly(a *Asset) bool {
+	switch f.Only {
+	case "", a.Kind:
+		return true
+	case "weak":
+		return len(a.Vulnerabilities) > 0
+	case "unread":
+		return a.UnreadableReason != ""
+	case "ungraded":
+		return a.Grade == 0
+	}
+	return false
 }
 
 // Listing is a page of assets. Vulnerable ones come first; the rest of the order is by grade and size.

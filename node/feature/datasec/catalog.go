@@ -136,7 +136,9 @@ func (c *Catalog) drop(ctx context.Context, unwanted func(*Asset) bool) error {
 	var ids []string
 	var fixed []vuln.Finding
 	for _, a := range c.storedWhere(unwanted) {
-		ids, fixed = append(ids, a.ID), append(fixed, vulnFindings(a, &Asset{})...)
+		ids = append(ids, a.ID)
+		// Compared with an empty asset, every vulnerability counts as fixed.
+		fixed = append(fixed, vulnFindings(a, &Asset{})...)
 	}
 	if len(ids) == 0 {
 		return nil
@@ -159,7 +161,9 @@ func (c *Catalog) Build(docs []policy.Document) (func(context.Context) (int, err
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
 		return cmp.Or(c.compareIssuers(a.Issuer, b.Issuer), cmp.Compare(a.Name, b.Name))
 	}) {
-		if next, err := cmp.Or(scheme, dataclass.Builtin()).With(d.Body); err != nil {
+		// Each policy extends the scheme built so far, starting from the built-in one.
+		base := cmp.Or(scheme, dataclass.Builtin())
+		if next, err := base.With(d.Body); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
 			scheme = next

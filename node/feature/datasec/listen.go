@@ -36,7 +36,8 @@ func (l *listener) run(ctx context.Context) {
 	defer l.cfg.SetDetector(nil)
 	l.pending = map[string]Asset{}
 	var flush <-chan time.Time
-	for changed := l.updateTap(ctx); ; {
+	changed := l.updateTap(ctx)
+	for {
 		select {
 		case call := <-l.tap.Calls():
 			l.handleCall(call)
@@ -130,15 +131,19 @@ func (l *listener) handleCall(call *apiwatch.Call) {
 	after, changed := before.applyVerdict(verdict, l.cfg.Docs.Clock.Now())
 	l.raiseCallAlerts(call, verdict, &before, &after)
 	if !known {
-		if n, limit := int(l.endpoints.Load()),
-			cmp.Or(l.cfg.EndpointsMax, endpointsMax); n >= 2*limit || n >= limit && !notable {
+		limit := cmp.Or(l.cfg.EndpointsMax, endpointsMax)
+		if notable {
+			limit *= 2
+		}
+		if int(l.endpoints.Load()) >= limit {
 			l.Unlisted.Add(1)
 			return
 		}
 		l.endpoints.Add(1)
 	}
 	if changed {
-		l.pending[id], l.findings = after, append(l.findings, vulnFindings(&before, &after)...)
+		l.pending[id] = after
+		l.findings = append(l.findings, vulnFindings(&before, &after)...)
 	}
 }
 
@@ -159,8 +164,9 @@ func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Ass
 	// Drop the vulnerabilities that have expired, and a missing login once the endpoint has been seen to require one
 	// (Guarded).
 	after.Vulnerabilities = slices.DeleteFunc(slices.Clone(a.Vulnerabilities), func(vulnerability Vulnerability) bool {
-		return now.Sub(vulnerability.Seen) > vulnerabilityTTL ||
-			vulnerability.Type == apiwatch.NoLogin && verdict.Guarded
+		expired := now.Sub(vulnerability.Seen) > vulnerabilityTTL
+		nowRequiresLogin := vulnerability.Type == apiwatch.NoLogin && verdict.Guarded
+		return expired || nowRequiresLogin
 	})
 	changed = now.Sub(a.Seen) > refreshInterval || len(after.Vulnerabilities) < len(a.Vulnerabilities)
 	for _, kind := range slices.Sorted(maps.Keys(verdict.Flaws)) {

@@ -38,7 +38,10 @@ func countName(counts *map[string]int, name string, n int) {
 	if *counts == nil {
 		*counts = map[string]int{}
 	}
-	if sum, known := (*counts)[name]; known || len(*counts) < namesMax && len(name) <= 40 {
+	const maxNameBytes = 40
+	sum, known := (*counts)[name]
+	mayAdd := len(*counts) < namesMax && len(name) <= maxNameBytes
+	if known || mayAdd {
 		(*counts)[name] = addClamped(sum, n)
 	}
 }
@@ -142,7 +145,8 @@ func (c *Catalog) updateSummaries(ctx context.Context) error {
 	// or have expired.
 	return c.drop(ctx, func(a *Asset) bool {
 		s := sources[a.Source]
-		if s == nil || (s.Kind == API) != (a.Kind == Endpoint) {
+		matchesSource := s != nil && (s.Kind == API) == (a.Kind == Endpoint)
+		if !matchesSource {
 			return a.Seen.Before(began) // a newer asset may belong to a source that was added after the list was read
 		}
 		return a.Kind == Endpoint && (s.excludes(a.path()) || began.Sub(a.Seen) > endpointTTL)
@@ -202,8 +206,16 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 	for _, g := range threats.Groups {
 		if g.Rule != "" && g.Indicator != "" { // any rule may use this category
 			p.Alerts = append(p.Alerts, Alert{
-				g.ID, g.Origin, g.Rule, g.Level, g.Indicator,
-				g.Msg, g.TitleZH, cmp.Or(g.Entity, g.Source), g.Count, g.Last,
+				Group:   g.ID,
+				Site:    g.Origin,
+				Type:    g.Rule,
+				Level:   g.Level,
+				Asset:   g.Indicator,
+				Title:   g.Msg,
+				TitleZH: g.TitleZH,
+				Who:     cmp.Or(g.Entity, g.Source),
+				Count:   g.Count,
+				Last:    g.Last,
 			})
 		}
 	}
@@ -213,8 +225,14 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 		}
 	}
 	scopeSite, siteOnly := scope.Site()
+	inScope := func(site identity.Site) bool {
+		if scope == "" || site == scopeSite {
+			return true
+		}
+		return !siteOnly && c.cfg.Tree.Contains(scopeSite, site)
+	}
 	addSource := func(s Summary) {
-		if scope == "" || s.Site == scopeSite || !siteOnly && c.cfg.Tree.Contains(scopeSite, s.Site) {
+		if inScope(s.Site) {
 			p.add(s.Counts)
 			s.Classes = nil
 			p.Sources = append(p.Sources, s)

@@ -54,7 +54,8 @@ func (c *Catalog) lastScan(s *Source) (Round, error) {
 		return Round{State: Listening}, nil
 	}
 	r, _, err := c.scans.Get(c.cfg.Observations.Site(), s.ID)
-	if basis := hashID(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest); r.SettingsHash != basis {
+	basis := hashID(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest)
+	if r.SettingsHash != basis {
 		r = Round{State: Waiting, Ended: r.Ended, SettingsHash: basis}
 	}
 	return r, err
@@ -147,8 +148,11 @@ func (s *sourceScan) run(ctx context.Context) error {
 	case errors.Is(err, scanpermit.ErrRefused):
 		s.progress.State, s.progress.Error = Unauthorised, err.Error()
 	case err != nil:
-		s.progress.State, s.progress.Error, s.progress.Ended = Failed, fmt.Sprintf("%.400s",
-			personal.Redact(strings.Join(strings.Fields(err.Error()), " "))), time.Now()
+		// Store the error on one line, without personal data, and cut to 400 characters.
+		oneLine := strings.Join(strings.Fields(err.Error()), " ")
+		s.progress.State = Failed
+		s.progress.Error = fmt.Sprintf("%.400s", personal.Redact(oneLine))
+		s.progress.Ended = time.Now()
 	default:
 		s.progress.State = Scanned
 		s.progress.Ended = time.Now()

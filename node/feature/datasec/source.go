@@ -58,11 +58,10 @@ type Source struct {
 // normalize validates the source and converts its values to their stored form.
 func (s *Source) normalize(mounts []string) error {
 	s.Address = strings.TrimSpace(s.Address)
-	s.ScanIntervalDays = cmp.Or(s.ScanIntervalDays, 7)
-	if s.ID == "" || len(s.ID) > 64 ||
-		strings.ContainsFunc(s.ID, func(r rune) bool {
-			return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_'
-		}) {
+	const defaultScanIntervalDays = 7
+	s.ScanIntervalDays = cmp.Or(s.ScanIntervalDays, defaultScanIntervalDays)
+	isForbidden := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_' }
+	if s.ID == "" || len(s.ID) > 64 || strings.ContainsFunc(s.ID, isForbidden) {
 		return errors.New("a source's name is letters, digits, - and _, in up to 64 bytes")
 	}
 	for _, pattern := range s.Exclude {
@@ -146,7 +145,7 @@ func (c *Catalog) Save(ctx context.Context, s Source) error {
 		return docstore.Invalidf("there is a source %s already, of kind %s: choose another name", s.ID, old.Kind)
 	// There is no stored password to carry over.
 	case s.Password != "" || old.Password == "":
-	case old.Address != s.Address || old.User != s.User || old.TLS && !s.TLS:
+	case old.Address != s.Address, old.User != s.User, old.TLS && !s.TLS:
 		return docstore.Invalidf(
 			"give the password again: the saved one is not sent to another address or user, or without TLS")
 	default:

@@ -2,7 +2,6 @@ package doctor
 
 import (
 	"cmp"
-	"slices"
 
 	"fengsui/node/api"
 	"fengsui/node/feature/doctor/blindspot"
@@ -40,16 +39,28 @@ func (f *facts) blindSpotFindings() (list []api.Finding) {
 				list = append(list, f.runChecks(func(*facts) finding { return healthy.withBlindSpot(s) })...)
 			}
 		}
-		notApplicable := healthy.ID == "traffic" && !blindspot.HasSource(f.Status.Capture, f.Status.Inputs) ||
-			healthy.ID == "mirror" && len(f.Status.Capture) == 0 ||
-			f.config.Probe && slices.Contains([]string{"notification", "duty"}, healthy.ID)
-		if len(list) == before && !notApplicable {
+		hasBlindSpot := len(list) > before
+		if f.subjectApplies(healthy.ID) && !hasBlindSpot {
 			list = append(list, f.runChecks(func(*facts) finding { return healthy })...)
 		}
 	}
 	return list
 }
 
+// subjectApplies reports whether the subject with the given finding ID is relevant to this node.
+func (f *facts) subjectApplies(id string) bool {
+	switch id {
+	case "traffic":
+		return blindspot.HasSource(f.Status.Capture, f.Status.Inputs)
+	case "mirror":
+		return len(f.Status.Capture) > 0
+	case "notification", "duty":
+		return !f.config.Probe // a probe's parent sends the notifications
+	}
+	return true
+}
+
+// withBlindSpot replaces the finding's state, evidence and advice with those of a blind spot.
 func (f finding) withBlindSpot(s api.BlindSpot) finding {
 	f.State = map[string]string{
 		api.SeverityBlind:   api.Missing,

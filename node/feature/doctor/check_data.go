@@ -101,7 +101,8 @@ func checkRetention(f *facts) finding {
 	days := min(f.config.History.Days, store.EventDays, store.LogDays, store.AlertDays)
 	// Shed counts the records that were dropped early. Days is the number of days that fit in the quota, and is
 	// negative if that is unknown.
-	if history.Shed > 0 || history.Days >= 0 && history.Days < config.HistoryDaysMin {
+	quotaTooSmall := history.Days >= 0 && history.Days < config.HistoryDaysMin
+	if history.Shed > 0 || quotaTooSmall {
 		return c.notMet("空间不足以保存 6 个月，已提前丢弃 %d 条", "there is no room for six months; %d records were dropped early",
 			history.Shed).
 			withAdvice("扩容并调高 history.quota", "enlarge the volume and raise history.quota")

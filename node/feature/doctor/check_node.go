@@ -89,11 +89,11 @@ func checkUDPBuffers(f *facts) finding {
 func checkPrivileges(f *facts) finding {
 	var lacking []string
 	// The node needs the right to capture if the configuration names an interface, or if an interface cannot be opened.
-	captures := slices.ContainsFunc(f.config.Capture, func(c config.Capture) bool { return c.Interface != "" }) ||
-		// an interface added since the configuration was loaded
-		slices.ContainsFunc(f.Status.Capture, func(c api.CaptureStatus) bool {
-			return c.Kind == "interface" && c.Error != ""
-		})
+	// The second test covers interfaces that were added after the configuration was loaded.
+	namesInterface := func(c config.Capture) bool { return c.Interface != "" }
+	failedToOpen := func(c api.CaptureStatus) bool { return c.Kind == "interface" && c.Error != "" }
+	captures := slices.ContainsFunc(f.config.Capture, namesInterface) ||
+		slices.ContainsFunc(f.Status.Capture, failedToOpen)
 	if f.capabilities&capNetRaw == 0 && captures {
 		lacking = append(lacking, "CAP_NET_RAW")
 	}
@@ -192,9 +192,9 @@ func checkQuorum(f *facts) finding {
 	c := newFinding("nodes", "站点节点", "Nodes of the site").metIf(alive == len(nodes), "%d / %d 个节点在线",
 		"%d of %d are online", alive, len(nodes))
 	// The site has lost its quorum if no more than half of the voters are alive.
-	if 2*count(nodes, func(n api.NodeStatus) bool {
-		return n.Voter && n.Alive
-	}) <= count(nodes, func(n api.NodeStatus) bool { return n.Voter }) {
+	voters := count(nodes, func(n api.NodeStatus) bool { return n.Voter })
+	aliveVoters := count(nodes, func(n api.NodeStatus) bool { return n.Voter && n.Alive })
+	if 2*aliveVoters <= voters {
 		return c.withAdvice("已不足多数：启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover",
 			"that is no majority: "+api.QuorumAdvice)
 	}
@@ -246,7 +246,8 @@ func checkRedundancy(f *facts) finding {
 	voters := count(f.Status.Cluster.Nodes, func(n api.NodeStatus) bool { return n.Voter })
 	alive := count(f.Status.Cluster.Nodes, func(n api.NodeStatus) bool { return n.Voter && n.Alive })
 	c := newFinding("redundancy", "热冗余", "Hot redundancy")
-	spare := alive - (voters/2 + 1)
+	quorum := voters/2 + 1
+	spare := alive - quorum
 	if spare > 0 {
 		return c.metIf(true, "%d 个节点在线，可容忍 %d 个故障", "%d nodes are online, and %d may fail", alive, spare)
 	}

@@ -13,7 +13,9 @@ import (
 func (f *facts) activeAccounts() []user.Account {
 	return slices.DeleteFunc(slices.Clone(f.Accounts), func(a user.Account) bool {
 		// Stopped is the reason why an account is disabled, and Until is its expiry time.
-		return a.Stopped != "" || a.Source == user.SourceAbove || !a.Until.IsZero() && a.Until.Before(f.now)
+		disabled := a.Stopped != ""
+		expired := !a.Until.IsZero() && a.Until.Before(f.now)
+		return disabled || expired || a.Source == user.SourceAbove
 	})
 }
 

@@ -5,7 +5,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -37,8 +36,8 @@ const (
 func readMachine(dir string) machine {
 	system := os.DirFS("/")
 	m := machine{dir: dir, root: os.Geteuid() == 0, exposedPath: findExposedPath(dir)}
-	m.rmem, m.wmem = parseUint(readTrimmed(system, "proc/sys/net/core/rmem_max"), 10),
-		parseUint(readTrimmed(system, "proc/sys/net/core/wmem_max"), 10)
+	m.rmem = parseUint(readTrimmed(system, "proc/sys/net/core/rmem_max"), 10)
+	m.wmem = parseUint(readTrimmed(system, "proc/sys/net/core/wmem_max"), 10)
 	m.capabilities = parseUint(wordAfter(readTrimmed(system, "proc/self/status"), "CapEff:"), 16)
 	m.keyEncrypted = strings.Contains(readTrimmed(os.DirFS(dir), "node.key"), "ENCRYPTED PRIVATE KEY")
 	if device := m.askKernel(); device != "" {
@@ -51,15 +50,17 @@ func readMachine(dir string) machine {
 // isEncryptedDevice reports whether a block device is dm-crypt or is backed only by dm-crypt devices, like a logical
 // volume on LUKS.
 func isEncryptedDevice(system fs.FS, device string) bool {
-	if uuid := readTrimmed(system,
-		device+"/dm/uuid"); strings.HasPrefix(uuid, "CRYPT-LUKS") || strings.HasPrefix(uuid, "CRYPT-PLAIN") {
+	uuid := readTrimmed(system, device+"/dm/uuid")
+	if strings.HasPrefix(uuid, "CRYPT-LUKS") || strings.HasPrefix(uuid, "CRYPT-PLAIN") {
 		return true
 	}
 	below, _ := fs.ReadDir(system, device+"/slaves") // a physical disk has none
-	return len(below) > 0 &&
-		!slices.ContainsFunc(below, func(d fs.DirEntry) bool {
-			return !isEncryptedDevice(system, path.Join(device, "slaves", d.Name()))
-		})
+	for _, d := range below {
+		if !isEncryptedDevice(system, path.Join(device, "slaves", d.Name())) {
+			return false
+		}
+	}
+	return len(below) > 0
 }
 
 func findExposedPath(dir string) string {

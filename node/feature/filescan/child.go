@@ -69,7 +69,7 @@ func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []st
 	if len(data) == 0 || len(data) > BytesMax {
 		return specimen.Report{}, ErrSize
 	}
-	header, err := json.Marshal(childRequest{name, len(data), traits})
+	header, err := json.Marshal(childRequest{Name: name, Size: len(data), Documents: traits})
 	if err != nil {
 		return specimen.Report{}, err
 	}
@@ -85,9 +85,11 @@ func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []st
 	switch {
 	case ctx.Err() != nil:
 		return r, ctx.Err()
-	case len(out) == 0:
+	case len(out) == 0: // the child never signalled that it was ready
 		return r, fmt.Errorf("start the file analysis process: %w: %.300s", err, []byte(stderr))
-	case json.Unmarshal(out[bytes.LastIndexByte(out, '\n')+1:], &r) == nil && len(r.Parts) > 0:
+	}
+	lastLine := out[bytes.LastIndexByte(out, '\n')+1:]
+	if err := json.Unmarshal(lastLine, &r); err == nil && len(r.Parts) > 0 {
 		return r, nil
 	}
 	// The child started but produced no report, so the file crashed it or exhausted its limits.

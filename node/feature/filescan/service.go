@@ -150,7 +150,8 @@ func (svc *Service) adjustQueueCounts(s *Sample, n int) bool {
 
 // Run analyses queued files until ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
-	for failing := false; ; {
+	failing := false // only the first of consecutive failures is logged
+	for {
 		select {
 		case <-ctx.Done():
 			return nil
@@ -180,8 +181,10 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	if err := s.loadData(); err != nil {
 		return File{}, err
 	}
+	now := time.Now()
 	// Describe returns the basic facts of a file, such as its digest, without analysing it.
-	now, traits, part := time.Now(), *svc.traitPolicies.Load(), specimen.Describe(s.Name, s.Data)
+	part := specimen.Describe(s.Name, s.Data)
+	traits := *svc.traitPolicies.Load()
 	f, _, err := svc.files.Get(svc.site, part.SHA256)
 	if err != nil {
 		return f, err
@@ -207,8 +210,9 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	}
 	f.SHA256 = part.SHA256
 	f.FirstSeen = cmp.Or(f.FirstSeen, now)
-	f.TimesSeen = f.TimesSeen + 1
-	f.Sightings = append([]Sighting{s.sighting(now, part.Name)}, f.Sightings[:min(len(f.Sightings), sightingsMax-1)]...)
+	f.TimesSeen++
+	earlierSightings := f.Sightings[:min(len(f.Sightings), sightingsMax-1)]
+	f.Sightings = append([]Sighting{s.sighting(now, part.Name)}, earlierSightings...)
 	if s.Origin != FromPerson && (report.Verdict == specimen.Malicious || report.Verdict == specimen.Suspicious) {
 		svc.cfg.Raise(s.alert(f.SHA256, &report))
 	}
@@ -239,11 +243,11 @@ func (s *Sample) alert(digest string, r *specimen.Report) *alert.Alert {
 	mainReason := r.MainReason()
 	en := "Suspicious file: "
 	zh := "可疑文件："
-	severity := 3
+	severity := int(alert.Medium)
 	if r.Verdict == specimen.Malicious {
 		en = "Malicious file: "
 		zh = "恶意文件："
-		severity = 1
+		severity = int(alert.Critical)
 	}
 	a := &alert.Alert{
 		Detector:  "file",

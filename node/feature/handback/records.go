@@ -102,13 +102,13 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 	endFrame := &end{Alerts: alertsByEpoch(streams)}
 	for _, h := range heads {
 		if h.Class == wire.ClassAudit || h.Class == wire.ClassAsset {
-			if err := out.Encode(frame{
-				Head: (&journal.Signed{
-					Statement: h.Statement,
-					Signature: h.Signature,
-					Chain:     h.Chain[:min(len(h.Chain), 1)],
-				}).Encode(),
-			}); err != nil {
+			// Send only the first certificate, because the child verifies the head with its own keys.
+			signed := &journal.Signed{
+				Statement: h.Statement,
+				Signature: h.Signature,
+				Chain:     h.Chain[:min(len(h.Chain), 1)],
+			}
+			if err := out.Encode(frame{Head: signed.Encode()}); err != nil {
 				return err
 			}
 		}
@@ -123,7 +123,14 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 			if err != nil {
 				return err
 			}
-			return out.Encode(frame{Batch: &batch{e.Epoch, e.Class, e.First, e.Before[:], e.Ingest, packed}})
+			return out.Encode(frame{Batch: &batch{
+				Epoch:  e.Epoch,
+				Class:  e.Class,
+				First:  e.First,
+				Before: e.Before[:],
+				Ingest: e.Ingest,
+				Packed: packed,
+			}})
 		}); err != nil {
 			return err
 		}
@@ -204,10 +211,11 @@ func (c *collector) read(r io.Reader) error {
 // addHead keeps a chain head if one of this site's own keys has signed it, and ignores it otherwise.
 func (c *collector) addHead(encoded []byte) {
 	h, err := journal.DecodeSigned(encoded)
-	if err == nil && h.Kind == journal.StatementHead &&
-		slices.ContainsFunc(c.keys, func(k *gmcrypto.PublicKey) bool {
-			return h.Verify(ownKeyVerifier{c.site, k}) == nil
-		}) {
+	if err != nil || h.Kind != journal.StatementHead {
+		return
+	}
+	signedBy := func(k *gmcrypto.PublicKey) bool { return h.Verify(ownKeyVerifier{site: c.site, key: k}) == nil }
+	if slices.ContainsFunc(c.keys, signedBy) {
 		c.signedHeads = append(c.signedHeads, h.Head)
 	}
 }
@@ -231,7 +239,8 @@ func (c *collector) addBatch(b *batch) error {
 		return nil
 	}
 	for i, r := range list {
-		if r.Type != audit.Type && r.Type != directory.RecordType || len(r.Parts) == 0 {
+		recoverable := r.Type == audit.Type || r.Type == directory.RecordType
+		if !recoverable || len(r.Parts) == 0 {
 			continue
 		}
 		// Keep only the first part, which is the record's payload.
@@ -253,8 +262,13 @@ func (c *collector) finish(e *end) {
 	signed := map[journal.Hash]bool{}
 	for _, head := range c.signedHeads {
 		// A signed head also covers every earlier batch of its chain.
-		for more := true; more && !signed[head]; head, more = c.previousHead[head] {
+		for !signed[head] {
 			signed[head] = true
+			previous, ok := c.previousHead[head]
+			if !ok {
+				break
+			}
+			head = previous
 		}
 	}
 	for i := range c.records {

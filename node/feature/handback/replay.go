@@ -164,7 +164,8 @@ func (r *replayer) trackAccountChange(l audit.Line, signed bool) {
 	}
 	// Stopped is nil if unchanged, "" to enable the account, and otherwise the reason for disabling it.
 	stop := change.DisabledReason != nil && *change.DisabledReason != ""
-	if stop || signed && change.DisabledReason != nil {
+	enables := change.DisabledReason != nil && !stop
+	if stop || (enables && signed) {
 		a.DisabledReason = change.DisabledReason
 		a.unsigned = !signed
 	}
@@ -202,7 +203,9 @@ func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState)
 		change.Roles = intersect(old.Own, a.Roles)
 		change.Groups = intersect(old.Groups, a.Groups)
 	}
-	if a.DisabledReason != nil && *a.DisabledReason != "" && old.Stopped == "" {
+	wasDisabled := a.DisabledReason != nil && *a.DisabledReason != ""
+	isEnabled := old.Stopped == ""
+	if wasDisabled && isEnabled {
 		change.DisabledReason = new(fmt.Sprintf("%.200s", *a.DisabledReason))
 		message = "account " + old.Name + " is stopped"
 	}
@@ -210,7 +213,8 @@ func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState)
 		return nil
 	}
 	_, err = r.Users.Update(ctx, number, change)
-	switch _, refused := errors.AsType[*ledger.Refusal](err); {
+	_, refused := errors.AsType[*ledger.Refusal](err)
+	switch {
 	case refused:
 		r.needsReview = append(r.needsReview, fmt.Sprintf(
 			"account %s was stopped or restricted after the backup, which cannot be repeated: %v", old.Name, err))

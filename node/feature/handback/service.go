@@ -19,6 +19,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -77,18 +78,26 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 	// Wait until this node has applied all committed changes.
 	s.Docs.WaitApplied(ctx)
 	retry := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
-	for parentHadNone, pause := false, time.Duration(0); task.Sleep(ctx, pause); {
+	parentHadNone := false // the parent has answered that it has no observations of this site
+	var pause time.Duration
+	for task.Sleep(ctx, pause) {
 		err := s.fetchRecords(ctx, open)
 		// Fetch the observations if the store is empty and the parent has not already answered that it has none, or if
 		// the store has content but its hand-back has not completed.
-		if empty := s.Observations.IsEmpty(); empty && !parentHadNone || !empty && !s.Observations.HandedBack() {
+		empty := s.Observations.IsEmpty()
+		needsFetch := !parentHadNone
+		if !empty {
+			needsFetch = !s.Observations.HandedBack()
+		}
+		if needsFetch {
 			fetchErr := s.fetchObservations(ctx, open)
 			if errors.Is(fetchErr, backup.ErrNotOffered) && err == nil {
 				return nil
 			}
-			parentHadNone, err = fetchErr == nil && s.Observations.IsEmpty(), errors.Join(err, fetchErr)
-		} else {
-			parentHadNone = parentHadNone && empty
+			parentHadNone = fetchErr == nil && s.Observations.IsEmpty()
+			err = errors.Join(err, fetchErr)
+		} else if !empty {
+			parentHadNone = false
 		}
 		pause = pollInterval
 		if err != nil {
@@ -157,12 +166,13 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 		}
 	}
 	var out outcome
-	switch err := askParent(ctx, open, AskRecords, func(conn io.ReadWriter) error {
-		if err := json.NewEncoder(conn).Encode(request{c.since}); err != nil {
+	err = askParent(ctx, open, AskRecords, func(conn io.ReadWriter) error {
+		if err := json.NewEncoder(conn).Encode(request{Since: c.since}); err != nil {
 			return err
 		}
 		return c.read(conn)
-	}); {
+	})
+	switch {
 	case errors.Is(err, backup.ErrNotOffered), errors.Is(err, errTooMuchData):
 		out.needsReview = []string{
 			fmt.Sprintf("accounts stopped and sites revoked after the backup are let in again, since %s: %v",
@@ -197,9 +207,11 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, from, to string) error) error {
 	all, err := s.Restores.List()
 	for _, r := range all {
-		if done := *r; err == nil && r.From != "" {
-			err = move(ctx, r.From, r.Node)
+		// From names the lost node. It is cleared once that node's work has been moved.
+		if err == nil && r.From != "" {
+			done := *r
 			done.From = ""
+			err = move(ctx, r.From, r.Node)
 			if err == nil {
 				err = s.Docs.Commit(ctx, "site", r.Node+" has taken the place of "+r.From, s.Restores.Put(&done))
 			}
@@ -223,8 +235,7 @@ func (s *Service) Check(context.Context) (telemetry.State, string) {
 	case len(last.NeedsReview) > 0 && time.Since(last.ParentAnsweredAt) < reviewPeriod:
 		return telemetry.Degraded, fmt.Sprintf(
 			"after the restore: %s; at %s see: fengsui audit list --site %s --since %s",
-			strings.Join(append(last.NeedsReview[:len(last.NeedsReview):len(last.NeedsReview)], last.Returned...),
-				"; "),
+			strings.Join(slices.Concat(last.NeedsReview, last.Returned), "; "),
 			s.Parent(), s.Site, beijing.Stamp(last.Through))
 	}
 	return telemetry.OK, strings.Join(last.Returned, "; ")

@@ -165,12 +165,15 @@ func (s *Source) merge(other Source) {
 	if other.Last.After(s.Last) {
 		s.Last = other.Last
 	}
-	if other.Action.Rank() > s.Action.Rank() || other.Action == s.Action && s.Summary == "" {
+	moreSevere := other.Action.Rank() > s.Action.Rank()
+	fillsSummary := other.Action == s.Action && s.Summary == ""
+	if moreSevere || fillsSummary {
 		s.Action = other.Action
 		s.Summary = other.Summary
 	}
-	s.Connections, s.Honeypots, s.Logins = s.Connections+other.Connections, mergeSamples(s.Honeypots, other.Honeypots),
-		mergeSamples(s.Logins, other.Logins)
+	s.Connections += other.Connections
+	s.Honeypots = mergeSamples(s.Honeypots, other.Honeypots)
+	s.Logins = mergeSamples(s.Logins, other.Logins)
 }
 
 // mergeSamples returns the first five distinct values of a and b, in sorted order.

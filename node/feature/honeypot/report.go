@@ -123,8 +123,9 @@ func (svc *Service) fillReport(r *Report) error {
 			outside = append(outside, s)
 		}
 	}
-	r.Addresses, r.Inside, r.Sources = len(sources), len(inside),
-		append(inside, outside...)[:min(len(sources), sourcesMax)]
+	r.Addresses = len(sources)
+	r.Inside = len(inside)
+	r.Sources = append(inside, outside...)[:min(len(sources), sourcesMax)]
 	return nil
 }
 

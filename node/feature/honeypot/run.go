@@ -53,7 +53,12 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 	}
 	if len(local) > 0 {
 		tasks.Go(func() {
-			for err := svc.runProcess(ctx, local); ctx.Err() == nil; err = svc.runProcess(ctx, local) {
+			// Restart the honeypot process whenever it exits.
+			for {
+				err := svc.runProcess(ctx, local)
+				if ctx.Err() != nil {
+					return
+				}
 				for _, honeypot := range local {
 					svc.publishState(honeypot, State{Problem: err.Error()})
 				}
@@ -102,7 +107,11 @@ func (svc *Service) runProcess(ctx context.Context, honeypots []*storedHoneypot)
 	srv := &server{recorder: &recorder{Service: svc}, process: process, tasks: task.Group{Stop: cancel}}
 	for _, honeypot := range honeypots {
 		srv.tasks.Go(func() {
-			for err := srv.listen(ctx, honeypot); ctx.Err() == nil; err = srv.listen(ctx, honeypot) {
+			for {
+				err := srv.listen(ctx, honeypot)
+				if ctx.Err() != nil {
+					return
+				}
 				svc.publishState(honeypot, State{Problem: err.Error()})
 				task.Sleep(ctx, retryDelay)
 			}
@@ -137,10 +146,12 @@ func (s *server) listen(ctx context.Context, honeypot *storedHoneypot) error {
 		if err != nil {
 			return err
 		}
-		switch se := newSession(honeypot, addrPortOf(conn.RemoteAddr()), addrPortOf(conn.LocalAddr())); {
-		case slices.ContainsFunc(honeypot.Ignore, func(text string) bool {
+		se := newSession(honeypot, addrPortOf(conn.RemoteAddr()), addrPortOf(conn.LocalAddr()))
+		ignored := slices.ContainsFunc(honeypot.Ignore, func(text string) bool {
 			return parseNetwork(text).Contains(se.from.Addr())
-		}):
+		})
+		switch {
+		case ignored:
 			_ = conn.Close()
 		case s.admit(se.from.Addr()):
 			s.tasks.Go(func() { s.serveConn(ctx, conn, honeypot, se) })
@@ -191,15 +202,12 @@ func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, honeypot *sto
 	defer idle.Stop()
 	s.begin(se)
 	defer s.end(se)
-	if err := s.process.Serve(ctx, conn, emulator.Role{
-		Service: honeypot.Service,
-		Host:    honeypot.Host,
-		Seed:    honeypot.Seed,
-	},
-		func(l emulator.Line) {
-			idle.Reset(idleTimeout)
-			s.add(se, l)
-		}); err != nil {
+	role := emulator.Role{Service: honeypot.Service, Host: honeypot.Host, Seed: honeypot.Seed}
+	recordLine := func(l emulator.Line) {
+		idle.Reset(idleTimeout)
+		s.add(se, l)
+	}
+	if err := s.process.Serve(ctx, conn, role, recordLine); err != nil {
 		s.DroppedCount.Add(1)
 	}
 }

@@ -157,7 +157,7 @@ func (svc *Service) Set(ctx context.Context, honeypot Honeypot) error {
 		return docstore.Invalidf("the site has no node %q: choose one of %s", honeypot.Node,
 			strings.Join(slices.Sorted(maps.Keys(svc.cfg.Nodes())), ", "))
 	}
-	stored := &storedHoneypot{honeypot, []byte(rand.Text())}
+	stored := &storedHoneypot{Honeypot: honeypot, Seed: []byte(rand.Text())}
 	auditText := "set " + honeypot.Service + " at " + honeypot.Listen
 	if old := all[honeypot.ID]; old != nil {
 		stored.Seed = old.Seed
@@ -191,7 +191,8 @@ func (svc *Service) Honeypots() ([]Honeypot, error) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		honeypot := all[name].Honeypot
 		state, _, getErr := svc.states.Get(svc.cfg.Site, name)
-		if err = errors.Join(err, getErr); state.ConfigChanged.Equal(honeypot.Changed) {
+		err = errors.Join(err, getErr)
+		if state.ConfigChanged.Equal(honeypot.Changed) { // the state refers to the current configuration
 			honeypot.State = state
 		}
 		switch alive, member := nodes[honeypot.Node]; { // a dead node cannot update its last reported state

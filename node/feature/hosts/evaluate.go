@@ -109,25 +109,29 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
 	inv := &found.Inventory
 	gap := &Gap{Update: u.ID}
 	// An update for "debian" also applies to "debian 12", and one for "debian 12" to "debian 12.4".
-	if u.System != "" && inv.System != u.System && !strings.HasPrefix(inv.System, u.System+" ") &&
-		!strings.HasPrefix(inv.System, u.System+".") {
+	systemMatches := u.System == "" || inv.System == u.System ||
+		strings.HasPrefix(inv.System, u.System+" ") || strings.HasPrefix(inv.System, u.System+".")
+	if !systemMatches {
 		return nil
 	}
 	if u.Kind == protocol.DoLibrary {
-		if i := slices.IndexFunc(found.Libraries, func(file protocol.SignatureFile) bool {
-			return file.Name == u.Name
-		}); i >= 0 {
+		i := slices.IndexFunc(found.Libraries, func(file protocol.SignatureFile) bool { return file.Name == u.Name })
+		if i >= 0 {
 			gap.InstalledVersion = found.Libraries[i].Version
 		}
 		// A host needs a signature library if its version is older, or if it has none and accepts libraries.
-		if gap.InstalledVersion == "" && slices.Contains(allowedActions, protocol.DoLibrary) ||
-			gap.InstalledVersion != "" && software.Deb.Compare(gap.InstalledVersion, u.TargetVersion) < 0 {
+		installed := gap.InstalledVersion != ""
+		outdated := installed && software.Deb.Compare(gap.InstalledVersion, u.TargetVersion) < 0
+		absentButAccepted := !installed && slices.Contains(allowedActions, protocol.DoLibrary)
+		if outdated || absentButAccepted {
 			return gap
 		}
 		return nil
 	}
 	for _, p := range inv.Packages { // the newest comes last
-		if p.Name == u.Name && (u.Arch == "" || u.Arch == p.Arch) && (u.Format == "" || u.Format == inv.Format) {
+		archMatches := u.Arch == "" || u.Arch == p.Arch
+		formatMatches := u.Format == "" || u.Format == inv.Format
+		if p.Name == u.Name && archMatches && formatMatches {
 			gap.InstalledVersion = p.Version
 		}
 	}
@@ -138,7 +142,8 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
 	for _, p := range inv.Programs {
 		// A program runs the old code if it uses the outdated package, or was started before the package was upgraded
 		// (Stale).
-		if versionCmp < 0 && slices.Contains(p.Packages, u.Name) || slices.Contains(p.Stale, u.Name) {
+		usesOutdatedPackage := versionCmp < 0 && slices.Contains(p.Packages, u.Name)
+		if usesOutdatedPackage || slices.Contains(p.Stale, u.Name) {
 			if len(gap.Programs) < maxGapPrograms {
 				gap.Programs = append(gap.Programs, fmt.Sprintf("%.160s", p.Path))
 			}

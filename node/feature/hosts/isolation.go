@@ -75,7 +75,8 @@ func (svc *Service) Release(ctx context.Context, host string) error {
 func (m *Member) release() {
 	if m.Isolation.isActive() {
 		ended := *m.Isolation
-		ended.Until, m.Isolation = ended.Since, &ended // in the past by every node's clock
+		ended.Until = ended.Since // in the past by every node's clock
+		m.Isolation = &ended
 	}
 }
 
@@ -121,7 +122,8 @@ func (svc *Service) IsHeld(host string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return svc.statusOf(m).Condition.Isolated && (m.Hold != holdNone || !m.Isolation.isActive()), nil
+	orderedByUserOnly := m.Hold == holdNone && m.Isolation.isActive()
+	return svc.statusOf(m).Condition.Isolated && !orderedByUserOnly, nil
 }
 
 // States of a host.

@@ -53,7 +53,9 @@ func rowOf(m *Member, s *Status) Row {
 		Trend:             s.Trend,
 	}
 	for _, gap := range s.Gaps {
-		r.InUse += min(len(gap.Programs), 1)
+		if len(gap.Programs) > 0 {
+			r.InUse++
+		}
 	}
 	if r.State == Silent {
 		r.Penalties.Silence = silenceCost
@@ -75,6 +77,21 @@ type Filter struct {
 	Limit         int    `query:"limit" minimum:"0" maximum:"20000" doc:"0: 100"`
 }
 
+// matches reports whether the filter selects the host that has the given row and status.
+func (f *Filter) matches(r *Row, s *Status) bool {
+	if f.State != "" && f.State != r.State {
+		return false
+	}
+	if f.MissingUpdate != "" && s.gap(f.MissingUpdate) == nil {
+		return false
+	}
+	if f.FailedCheck != "" && !slices.Contains(s.Failed, f.FailedCheck) {
+		return false
+	}
+	searchable := strings.ToLower(r.Name + " " + r.Group + " " + r.Address + " " + r.OS)
+	return strings.Contains(searchable, strings.ToLower(f.Text))
+}
+
 // Page is one page of the hosts that match a filter.
 type Page struct {
 	Total int   `json:"total"`
@@ -88,10 +105,7 @@ func (svc *Service) Hosts(filter Filter) (Page, error) {
 	for _, m := range members {
 		s := svc.statusOf(m)
 		r := rowOf(m, s)
-		if (filter.State == "" || filter.State == r.State) &&
-			(filter.MissingUpdate == "" || s.gap(filter.MissingUpdate) != nil) &&
-			(filter.FailedCheck == "" || slices.Contains(s.Failed, filter.FailedCheck)) &&
-			strings.Contains(strings.ToLower(r.Name+" "+r.Group+" "+r.Address+" "+r.OS), strings.ToLower(filter.Text)) {
+		if filter.matches(&r, s) {
 			rows = append(rows, r)
 		}
 	}
@@ -182,7 +196,10 @@ func (svc *Service) Host(host string) (*Host, error) {
 		TotalChanges: s.Changes,
 	}
 	if m.Isolation.isActive() {
-		h.Isolation, h.IsolationError = m.Isolation, cmp.Or(s.outcome(m.Isolation.orderID()), &protocol.Outcome{}).Error
+		h.Isolation = m.Isolation
+		if outcome := s.outcome(m.Isolation.orderID()); outcome != nil {
+			h.IsolationError = outcome.Error
+		}
 	}
 	for _, gap := range s.Gaps {
 		if u := d.updates[gap.Update]; u != nil {
@@ -194,7 +211,7 @@ func (svc *Service) Host(host string) (*Host, error) {
 		h.Libraries = found.Libraries
 		for _, c := range d.checks {
 			r := resultOf(found, c.ID)
-			h.Checks = append(h.Checks, Checked{c, r.State, r.Found})
+			h.Checks = append(h.Checks, Checked{Check: c, State: r.State, Found: r.Found})
 		}
 	}
 	return h, nil
@@ -249,13 +266,15 @@ func (svc *Service) progressByUpdate(members map[string]*Member, updates map[str
 			case state == done:
 				p.Done++
 			case state == failed:
-				p.Failed, p.Failures = p.Failed+1, append(p.Failures, Failure{m.ID, p.failure(s)})
+				p.Failed++
+				p.Failures = append(p.Failures, Failure{Host: m.ID, Error: p.failure(s)})
 			}
 		}
 	}
 	for _, p := range counted {
 		slices.SortFunc(p.Failures, func(a, b Failure) int { return cmp.Compare(a.Host, b.Host) })
-		p.Failures = p.Failures[:min(len(p.Failures), 20)]
+		const maxFailuresListed = 20
+		p.Failures = p.Failures[:min(len(p.Failures), maxFailuresListed)]
 	}
 	return counted
 }

@@ -114,21 +114,23 @@ func isSimpleName(s, punctuation string) bool {
 
 // enrol adds a host to the site. It is idempotent for the same key.
 func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypto.Fingerprint) error {
-	if _, err := netip.ParseAddr(hello.Host); err == nil || !isSimpleName(hello.Host, ".-_") ||
-		hello.Host != strings.ToLower(hello.Host) {
+	_, addrErr := netip.ParseAddr(hello.Host)
+	isAddress := addrErr == nil
+	if isAddress || !isSimpleName(hello.Host, ".-_") || hello.Host != strings.ToLower(hello.Host) {
 		return refusal("a host's name is up to 64 small letters, digits, dots, dashes and underscores, and no address: choose one with --name")
 	}
 	svc.enrolMu.Lock()
 	defer svc.enrolMu.Unlock()
 	return docstore.Retry(func() error {
 		known, err := svc.members.Get(hello.Host)
-		if err == nil && known.Key == key && known.RevokeReason == "" &&
-			svc.cfg.Docs.Clock.Age(known.KeySince) < maxKeyAge {
+		alreadyEnrolled := err == nil && known.Key == key && known.RevokeReason == ""
+		if alreadyEnrolled && svc.cfg.Docs.Clock.Age(known.KeySince) < maxKeyAge {
 			return nil
 		}
 		in, err := svc.invitations.Get(invitationID(hello.Invitation))
+		usedUp := err == nil && in.isUsedUp()
 		switch {
-		case errors.Is(err, docstore.ErrUnknown) || err == nil && in.isUsedUp():
+		case errors.Is(err, docstore.ErrUnknown) || usedUp:
 			return refusal("the token is unknown, used up or too old: ask the site for another")
 		case err != nil:
 			return err
@@ -147,8 +149,9 @@ func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypt
 // authenticate returns the named member if key belongs to it. The first use of NextKey makes that the current key.
 func (svc *Service) authenticate(ctx context.Context, host string, key gmcrypto.Fingerprint) (*Member, error) {
 	m, err := svc.members.Get(host)
+	keyMismatch := err == nil && key != m.Key && key != m.NextKey
 	switch {
-	case errors.Is(err, docstore.ErrUnknown) || err == nil && key != m.Key && key != m.NextKey:
+	case errors.Is(err, docstore.ErrUnknown) || keyMismatch:
 		return nil, refusal("no host of that name has that key")
 	case err != nil:
 		return nil, err

@@ -14,6 +14,11 @@ const (
 	minFairScore   = 60
 	minGoodScore   = 85
 	silenceCost    = 20
+
+	maxUpdatesCost    = 60
+	maxBaselineCost   = 45
+	maxFilesCost      = 15
+	costPerFileChange = 5
 )
 
 // Costs are the points deducted from a host's score of 100, by cause.
@@ -29,9 +34,9 @@ func (c Costs) score() int { return max(0, 100-c.Updates-c.Baseline-c.Files-c.Si
 // costs caps each cause, so that many small problems of one kind do not hide the others.
 func (s *Status) costs(m *Member) Costs {
 	return Costs{
-		Updates:  min(s.Penalties.Updates, 60),
-		Baseline: min(s.Penalties.Baseline, 45),
-		Files:    min(5*s.unreviewed(m), 15),
+		Updates:  min(s.Penalties.Updates, maxUpdatesCost),
+		Baseline: min(s.Penalties.Baseline, maxBaselineCost),
+		Files:    min(costPerFileChange*s.unreviewed(m), maxFilesCost),
 	}
 }
 
@@ -58,14 +63,16 @@ func extendTrend(trend []Point, now time.Time, score int) []Point {
 		return trend
 	}
 	date := func(t time.Time) string { return t.In(logs.China()).Format(time.DateOnly) }
-	all := slices.Concat(trend, []Point{{now.Truncate(time.Second), score}})
+	all := slices.Concat(trend, []Point{{At: now.Truncate(time.Second), Score: score}})
 	var kept []Point
 	for i, p := range trend {
 		next := all[i+1].At
 		// Keep today's most recent points. Of earlier points, keep a day's last one while its successor is inside the
 		// window.
-		if date(p.At) == date(now) && len(all)-i <= maxPointsToday ||
-			date(p.At) != date(next) && now.Sub(next) < trendDays*day {
+		recentToday := date(p.At) == date(now) && len(all)-i <= maxPointsToday
+		lastOfItsDay := date(p.At) != date(next)
+		successorInWindow := now.Sub(next) < trendDays*day
+		if recentToday || (lastOfItsDay && successorInWindow) {
 			kept = append(kept, p)
 		}
 	}

@@ -122,7 +122,8 @@ func (svc *Service) admit(host string) (limiter *hostLimiter, ok bool) {
 		svc.limiters[host] = limiter
 	}
 	debt := max(time.Until(limiter.paidUntil), 0)
-	if ok = debt < checkInBurst*time.Second; ok {
+	ok = debt < checkInBurst*time.Second
+	if ok {
 		limiter.paidUntil = time.Now().Add(debt + time.Second)
 	}
 	return limiter, ok
@@ -187,8 +188,11 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 		}
 	}
 	svc.checkIns.Add(1)
-	if err := protocol.Write(conn, answer); err != nil || !svc.acceptsEvents() || answer.Order != nil {
+	if err := protocol.Write(conn, answer); err != nil {
 		return err
+	}
+	if !svc.acceptsEvents() || answer.Order != nil {
+		return nil
 	}
 	return svc.receiveEvents(ctx, conn, m.ID)
 }
@@ -196,8 +200,12 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 // setNextKey stores a host's next key, and reports whether it is stored. A failure is retried at the next check-in. A
 // pending key is replaced at most once an hour, so that a host cannot flood the ledger.
 func (svc *Service) setNextKey(ctx context.Context, m Member, next gmcrypto.Fingerprint) bool {
-	if m.NextKey == next || m.NextKey != (gmcrypto.Fingerprint{}) && time.Since(m.Changed) < time.Hour {
-		return m.NextKey == next
+	if m.NextKey == next {
+		return true
+	}
+	hasPendingKey := m.NextKey != (gmcrypto.Fingerprint{})
+	if hasPendingKey && time.Since(m.Changed) < time.Hour {
+		return false
 	}
 	m.NextKey = next
 	return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "name its next key", svc.members.Put(&m)) == nil

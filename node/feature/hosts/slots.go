@@ -65,7 +65,11 @@ func (s *slotConn) trackWait() (done func()) {
 func (s *slotConn) preemptIfSlow() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.preempted || s.waitingSince.IsZero() || !s.slow && s.waited+time.Since(s.waitingSince) < slowThreshold {
+	if s.preempted || s.waitingSince.IsZero() {
+		return false
+	}
+	totalWait := s.waited + time.Since(s.waitingSince)
+	if !s.slow && totalWait < slowThreshold {
 		return false
 	}
 	s.preempted = true

@@ -81,8 +81,10 @@ func (svc *Service) currentStats() (current, stored SiteStats, err error) {
 		case Isolated:
 			current.Isolated++
 		}
-		current.Hosts = current.Hosts + 1
-		current.InUse = current.InUse + min(r.InUse, 1)
+		current.Hosts++
+		if r.InUse > 0 {
+			current.InUse++
+		}
 		if r.Scored {
 			scores = append(scores, r.Score)
 		}
@@ -103,7 +105,8 @@ func (t *Tally) setScores(scores []int) {
 	t.Poor = poor
 	t.Fair = belowGood - poor
 	t.Good = len(scores) - belowGood
-	t.Score = (mean(scores) + mean(scores[:(len(scores)+9)/10])) / 2
+	worstTenth := scores[:(len(scores)+9)/10] // rounded up
+	t.Score = (mean(scores) + mean(worstTenth)) / 2
 }
 
 func mean(list []int) (sum int) {
@@ -132,7 +135,11 @@ func (l *leaderMonitor) runOnce() error {
 	// Store changed statistics at most once per check-in interval (less its 2 s minimum, so that small sites store at
 	// once), and unchanged ones hourly. With many hosts they change constantly, and they are replicated over slow
 	// links.
-	if age := current.At.Sub(stored.At).Abs(); current.Tally != stored.Tally && age >= CheckInInterval(current.Hosts)-CheckInInterval(0) || current.Hosts > 0 && age > time.Hour {
+	age := current.At.Sub(stored.At).Abs()
+	minAge := CheckInInterval(current.Hosts) - CheckInInterval(0)
+	changeDue := current.Tally != stored.Tally && age >= minAge
+	refreshDue := current.Hosts > 0 && age > time.Hour
+	if changeDue || refreshDue {
 		if err := l.stats.Put(statsKey, current); err != nil {
 			return err
 		}
@@ -166,7 +173,8 @@ func (l *leaderMonitor) alertSilentHosts() error {
 			text += fmt.Sprintf("; %d more hosts are silent", len(newlySilent)-maxSilenceAlerts)
 			chinese += fmt.Sprintf("；另有 %d 台主机失联", len(newlySilent)-maxSilenceAlerts)
 		}
-		l.raise(m.ID, s, "agent-silent", "", 3, text, chinese)
+		const severity = 3 // 1 is the highest
+		l.raise(m.ID, s, "agent-silent", "", severity, text, chinese)
 	}
 	return nil
 }

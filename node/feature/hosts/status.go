@@ -17,6 +17,11 @@ import (
 const (
 	maxStoredChanges       = 300 // per host
 	isolationAnswerTimeout = 3 * time.Minute
+
+	// Severities of alerts; 1 is the highest.
+	severityIsolationLost  = 1
+	severityVulnerablePort = 2
+	severityFileChanged    = 2
 )
 
 // Status is the summary of a host's state. Its times are by the site's clock.
@@ -91,7 +96,7 @@ func (svc *Service) processReport(
 	if s.FindingsDigest != "" {
 		s.Trend = extendTrend(s.Trend, now, s.costs(m).score())
 	}
-	s.UnansweredSince = (time.Time{})
+	s.UnansweredSince = time.Time{}
 	if m.Isolation.isActive() && s.outcome(m.Isolation.orderID()) == nil {
 		s.UnansweredSince = cmp.Or(old.UnansweredSince, now)
 	}
@@ -113,20 +118,21 @@ func (svc *Service) processReport(
 // raiseAlerts raises alerts for conditions that have worsened since the previous check-in.
 func (svc *Service) raiseAlerts(d *policy, m *Member, old, s *Status) {
 	if stateOf(m, s) == IsolationLost && stateOf(m, old) != IsolationLost {
-		svc.raise(m.ID, s, "isolation-lost", "", 1,
+		svc.raise(m.ID, s, "isolation-lost", "", severityIsolationLost,
 			"should be isolated and is not: "+
 				cmp.Or(s.outcome(m.Isolation.orderID()).Error, "the isolation was ended at the host"),
 			"应被隔离，但隔离未生效或已在本机解除")
 	}
 	if s.ignoresIsolation() && !old.ignoresIsolation() {
-		svc.raise(m.ID, s, "isolation-lost", "", 1,
+		svc.raise(m.ID, s, "isolation-lost", "", severityIsolationLost,
 			"should be isolated, and keeps reporting without an answer to that order", "应被隔离，但持续上报却不回应隔离指令")
 	}
 	for _, gap := range s.Gaps {
 		u, before := d.updates[gap.Update], old.gap(gap.Update)
-		if u != nil && len(gap.Ports) > 0 && parseSeverity(u.Severity) >= vuln.High &&
-			(before == nil || len(before.Ports) == 0) {
-			svc.raise(m.ID, s, "weakness-in-use", u.Name, 2,
+		wasListening := before != nil && len(before.Ports) > 0
+		startedListening := len(gap.Ports) > 0 && !wasListening
+		if u != nil && startedListening && parseSeverity(u.Severity) >= vuln.High {
+			svc.raise(m.ID, s, "weakness-in-use", u.Name, severityVulnerablePort,
 				fmt.Sprintf("%s older than %s serves port %d", u.Name, u.TargetVersion, gap.Ports[0].Number),
 				fmt.Sprintf("低于 %s 的 %s 正在端口 %d 上提供服务", u.TargetVersion, u.Name, gap.Ports[0].Number))
 		}
@@ -139,7 +145,8 @@ func (svc *Service) processFindings(
 ) (err error) {
 	found := r.Findings
 	if found != nil {
-		s.FindingsDigest, err = r.Digest, svc.findings.Put(m.ID, found)
+		err = svc.findings.Put(m.ID, found)
+		s.FindingsDigest = r.Digest
 	} else if s.FindingsDigest != "" {
 		found, _, err = svc.findings.Get(svc.cfg.Site, m.ID)
 	}
@@ -151,7 +158,8 @@ func (svc *Service) processFindings(
 	if slices.Contains(found.Inventory.Addresses, s.From) {
 		s.Address = s.From
 	}
-	s.EvaluatedRevision, s.verdict = d.revision, d.evaluate(found, s.Condition.Allows)
+	s.verdict = d.evaluate(found, s.Condition.Allows)
+	s.EvaluatedRevision = d.revision
 
 	survey := d.buildSurvey(m.ID, s, found)
 	digest := protocol.Digest([]any{survey, s.Ports})
@@ -206,12 +214,13 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 		return err
 	}
 	// OmittedChanges counts further changes that the host did not list in the report.
-	count, text := len(unexplained)+
-		int(r.OmittedChanges), fmt.Sprintf("%s has changed (%s)", unexplained[0].Path, unexplained[0].What)
+	count := len(unexplained) + int(r.OmittedChanges)
+	text := fmt.Sprintf("%s has changed (%s)", unexplained[0].Path, unexplained[0].What)
 	if count > 1 {
 		text += fmt.Sprintf(", and %d more", count-1)
 	}
 	s.Changes = max(s.Changes, m.Reviewed) + count
-	svc.raise(m.ID, s, "file-changed", "", 2, text, fmt.Sprintf("%d 处文件改动，如 %s", count, unexplained[0].Path))
+	svc.raise(m.ID, s, "file-changed", "", severityFileChanged, text,
+		fmt.Sprintf("%d 处文件改动，如 %s", count, unexplained[0].Path))
 	return nil
 }

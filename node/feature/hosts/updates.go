@@ -67,7 +67,7 @@ func (u *Update) auditObject() string { return u.Kind + " " + u.Name + " " + u.T
 
 func (u *Update) isReleasedTo(host string) bool {
 	_, isTrialHost := u.TrialHosts[host]
-	return u.State == General || u.State == Trial && isTrialHost
+	return u.State == General || (u.State == Trial && isTrialHost)
 }
 
 func (po *policy) isTrialHost(host string) bool {
@@ -115,8 +115,9 @@ func (u *Update) failure(s *Status) string {
 // Announce registers an update. If file is nil, hosts are only evaluated against it. A library replaces its older
 // versions.
 func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Update, error) {
+	knownKind := n.Kind == protocol.DoPatch || n.Kind == protocol.DoLibrary
 	switch {
-	case n.Kind != protocol.DoPatch && n.Kind != protocol.DoLibrary || parseSeverity(n.Severity) < vuln.Low:
+	case !knownKind || parseSeverity(n.Severity) < vuln.Low:
 		return nil, docstore.Invalidf("an update is a patch or a library, of low, medium, high or critical severity")
 	case !isSimpleName(n.Name, ".-_+") || !isSimpleName(n.TargetVersion, ".-_+:~^") ||
 		slices.ContainsFunc(n.Fixes, func(id string) bool { return !isSimpleName(id, "-:") }):
@@ -135,7 +136,8 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 		content := bufio.NewReader(file)
 		head, _ := content.Peek(32) // a file may be shorter
 		u.Format = software.FormatOf(head)
-		if len(head) == 0 || n.Kind == protocol.DoPatch && u.Format == "" {
+		unknownPatchFormat := n.Kind == protocol.DoPatch && u.Format == ""
+		if len(head) == 0 || unknownPatchFormat {
 			return nil, docstore.Invalidf("the file is empty or, for a patch, neither a .deb nor an .rpm")
 		}
 		u.File, err = svc.cfg.Blobs.Put(content)
@@ -186,12 +188,13 @@ func (svc *Service) Push(ctx context.Context, id string, namedTrialHosts []strin
 	}
 	// The named hosts must all qualify. After them, fill up from all members in name order.
 	for i, host := range slices.Concat(namedTrialHosts, slices.Sorted(maps.Keys(members))) {
-		if i >= len(namedTrialHosts) && len(u.TrialHosts) >= trialHostCount {
+		named := i < len(namedTrialHosts)
+		if !named && len(u.TrialHosts) >= trialHostCount {
 			break
 		}
 		if m := members[host]; m != nil && svc.canBeTrialHost(&u, m) {
 			u.TrialHosts[host] = append([]uint16{}, svc.statusOf(m).Ports...)
-		} else if i < len(namedTrialHosts) {
+		} else if named {
 			return docstore.Invalidf(
 				"%.64q cannot be among the first hosts: it must be online, lack the update and allow it", host)
 		}
@@ -264,7 +267,8 @@ func (svc *Service) advanceRollouts(ctx context.Context) error {
 			failure = &p.Failures[0]
 		}
 		if failure != nil {
-			svc.raise(failure.Host, &Status{}, "update-halted", u.Name, 3,
+			const severity = 3 // 1 is the highest
+			svc.raise(failure.Host, &Status{}, "update-halted", u.Name, severity,
 				u.auditObject()+" is halted: "+failure.Error, u.Name+" "+u.TargetVersion+" 的下发因该主机异常而停止")
 			err = errors.Join(err, svc.setUpdateState(ctx, *u, Halted, failure.Host+": "+failure.Error))
 		} else if passed {

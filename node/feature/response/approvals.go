@@ -21,10 +21,10 @@ const operator = "(operator)"
 // manualRule returns the plan's rule for manual orders of this kind on this device, or nil.
 func (s *Service) manualRule(o *Order) *plan.Act {
 	rules := s.cfg.Plan().Linkage
-	if i := slices.IndexFunc(rules, func(a plan.Act) bool {
-		return a.ByHand && a.Do == o.Act && a.AppliesTo(o.Device)
-	}); i >= 0 {
-		return &rules[i]
+	for i := range rules {
+		if rule := &rules[i]; rule.ByHand && rule.Do == o.Act && rule.AppliesTo(o.Device) {
+			return rule
+		}
 	}
 	return nil
 }
@@ -91,7 +91,8 @@ func (f *planFollower) needsConfirmation(ctx context.Context, a plan.Act, c caus
 	if c.group == nil || len(a.Approve) > 0 || a.Logs == plan.TrustLogs {
 		return false
 	}
-	return (a.Logs == plan.ConfirmLogs || f.cfg.Inside(parsePrefix(c.Target).Addr())) && f.cfg.FromLogs(ctx, c.group)
+	confirmIfFromLogs := a.Logs == plan.ConfirmLogs || f.cfg.Inside(parsePrefix(c.Target).Addr())
+	return confirmIfFromLogs && f.cfg.FromLogs(ctx, c.group)
 }
 
 // isUnconfirmed reports whether an order is based on logs alone and still awaits a decision.

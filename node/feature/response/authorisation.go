@@ -13,9 +13,12 @@ import (
 // These are the names of the registers (record books of the emergency plan) that a service provider keeps, and of their
 // fields: the customer's response devices, the authorised action, and the unit's name.
 const (
-	customerRegister, devicesField  = "customer", "联动设备"
-	authorisationRegister, actField = "authorisation", "操作"
-	unitField                       = "单位"
+	customerRegister      = "customer"
+	authorisationRegister = "authorisation"
+
+	devicesField = "联动设备"
+	actField     = "操作"
+	unitField    = "单位"
 )
 
 // unauthorisedCustomer returns the name of a customer whose address or device an order affects and who has not
@@ -38,12 +41,15 @@ func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, e
 		devices := strings.FieldsFunc(c.Fields[devicesField], func(r rune) bool {
 			return strings.ContainsRune(",，、;； \u3000\t\r\n", r)
 		})
-		if (owner == "" || c.Unit != owner) && !slices.Contains(devices, o.Device) {
+		ownsTarget := owner != "" && c.Unit == owner
+		ownsDevice := slices.Contains(devices, o.Device)
+		if !ownsTarget && !ownsDevice {
 			continue
 		}
-		if !slices.ContainsFunc(authorisations, func(record cases.Record) bool {
+		authorisesAct := func(record cases.Record) bool {
 			return record.Unit == c.Unit && record.Fields[actField] == act && record.InForce()
-		}) {
+		}
+		if !slices.ContainsFunc(authorisations, authorisesAct) {
 			return c.Fields[unitField], nil
 		}
 	}

@@ -63,7 +63,12 @@ func Profiles() (list []Profile, err error) {
 		}
 		zh, en, _ := strings.Cut(p.Title, " | ")
 		list = append(list, Profile{
-			name, notify.Text{ZH: zh, EN: en}, p.Via, slices.Sorted(maps.Keys(p.Acts)), p.Settings, texts[name],
+			Name:     name,
+			Title:    notify.Text{ZH: zh, EN: en},
+			Via:      p.Via,
+			Acts:     slices.Sorted(maps.Keys(p.Acts)),
+			Settings: p.Settings,
+			Text:     texts[name],
 		})
 	}
 	return list, nil
@@ -134,9 +139,11 @@ func (s *Service) fillDefaults(device *Device) error {
 	old := all[device.ID]
 	// Copy the built-in profile if the device is new, its profile or text has changed, or it has a setting that its
 	// stored copy lacks. Otherwise the device keeps that copy.
-	if device.Profile != "" &&
-		(old == nil || old.Profile != device.Profile || old.Text != device.Text || hasUnknownSetting(device)) {
-		device.Text = driver.BuiltinProfiles()[device.Profile]
+	if device.Profile != "" {
+		newOrChanged := old == nil || old.Profile != device.Profile || old.Text != device.Text
+		if newOrChanged || hasUnknownSetting(device) {
+			device.Text = driver.BuiltinProfiles()[device.Profile]
+		}
 	}
 	if device.Text == "" {
 		return docstore.Invalidf("a device wants a description, or one of the profiles %s",
@@ -151,9 +158,10 @@ func (s *Service) fillDefaults(device *Device) error {
 	}
 	sameSteps := device.Text == old.Text && maps.Equal(device.Settings, old.Settings)
 	if device.Secret == "" && old.Secret != "" {
-		// otherwise the secret could be sent anywhere
-		if !sameSteps || device.Address != old.Address ||
-			old.Fingerprint != "" && device.Fingerprint != old.Fingerprint {
+		// Reuse the stored secret only if it will be sent to the same peer in the same way. Otherwise a caller who does
+		// not know the secret could have it sent anywhere.
+		fingerprintChanged := old.Fingerprint != "" && device.Fingerprint != old.Fingerprint
+		if !sameSteps || device.Address != old.Address || fingerprintChanged {
 			return docstore.Invalidf(
 				"changing the address, fingerprint, profile or a setting requires the secret again")
 		}
@@ -168,10 +176,15 @@ func (s *Service) fillDefaults(device *Device) error {
 // hasUnknownSetting reports whether a device has a setting that its copy of the profile lacks.
 func hasUnknownSetting(device *Device) bool {
 	p, err := driver.Read([]byte(device.Text))
-	return err == nil && slices.ContainsFunc(slices.Collect(maps.Keys(device.Settings)), func(name string) bool {
-		_, has := p.Settings[name]
-		return !has
-	})
+	if err != nil {
+		return false
+	}
+	for name := range device.Settings {
+		if _, known := p.Settings[name]; !known {
+			return true
+		}
+	}
+	return false
 }
 
 // checkNoOpenOrders fails if a device has open orders, which must remain possible to undo.

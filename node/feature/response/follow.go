@@ -60,14 +60,14 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 		var causes []cause
 		for _, g := range slices.Backward(list.Groups) {
 			target := targetOf(a, &g)
-			// A group triggers the rule if it is neither a false positive nor done, matches the rule, and yields an
-			// address that the rule may act on.
-			if target != "" && g.State != triage.StateFalsePositive && g.State != triage.StateDone &&
-				a.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(a, target) {
+			if target == "" || g.State == triage.StateFalsePositive || g.State == triage.StateDone {
+				continue
+			}
+			if a.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(a, target) {
 				causes = append(causes, cause{
-					Order{Target: target, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)},
-					cmp.Or(g.Received, g.Last),
-					&g,
+					Order: Order{Target: target, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)},
+					at:    cmp.Or(g.Received, g.Last),
+					group: &g,
 				})
 			}
 		}
@@ -120,7 +120,11 @@ func (f *planFollower) followIncidents(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
-	err := f.liftAll(ctx, "事件已结束", func(o *Order) bool { _, isOpen := open[o.Case]; return o.Case != "" && !isOpen })
+	const incidentEnded = "事件已结束"
+	err := f.liftAll(ctx, incidentEnded, func(o *Order) bool {
+		_, isOpen := open[o.Case]
+		return o.Case != "" && !isOpen
+	})
 	for number, changed := range open {
 		if f.incidentChanged[number].Equal(changed) {
 			continue
@@ -144,17 +148,19 @@ func (f *planFollower) followIncident(ctx context.Context, number string) error 
 		switch {
 		// The step has no response action, or is not completed yet.
 		case a == nil || step.Done.IsZero():
+			// The step that ends the action is completed, so lift the action's orders. Until is the 1-based number of that
+		// step, and steps come first among the tasks.
 		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero():
-			// Until is the 1-based number of the step that ends the action. Steps come first among the tasks.
-			err = errors.Join(err, f.liftAll(ctx, v.Tasks[a.Until-1].Description.ZH, func(o *Order) bool {
-				return o.Case == number && o.Rule == a.ID
-			}))
+			endingStep := v.Tasks[a.Until-1]
+			fromThisAction := func(o *Order) bool { return o.Case == number && o.Rule == a.ID }
+			err = errors.Join(err, f.liftAll(ctx, endingStep.Description.ZH, fromThisAction))
 		// The action's duration, counted from the completion of the step, has not passed yet.
 		case time.Since(step.Done) < a.For:
 			var causes []cause
 			for _, target := range f.targets(*a, &v) {
 				causes = append(causes, cause{
-					Order{Target: target, Case: number, Reason: step.Description.ZH, By: step.Who}, step.Done, nil,
+					Order: Order{Target: target, Case: number, Reason: step.Description.ZH, By: step.Who},
+					at:    step.Done,
 				})
 			}
 			err = errors.Join(err, f.fire(ctx, *a, causes))
@@ -235,8 +241,15 @@ func (f *planFollower) fire(ctx context.Context, rule plan.Act, causes []cause) 
 // of the same case does. For an alert, the order must be open, or the alert must date from before the order's end or
 // from within its full duration.
 func (c *cause) isCoveredBy(o *Order) bool {
-	return o.Case == c.Case &&
-		(c.Case != "" || o.isOpen() || !c.at.After(o.Ended) || c.at.Before(o.Requested.Add(o.Duration)))
+	if o.Case != c.Case {
+		return false
+	}
+	if isStep := c.Case != ""; isStep || o.isOpen() {
+		return true
+	}
+	beforeOrderEnded := !c.at.After(o.Ended)
+	withinFullDuration := c.at.Before(o.Requested.Add(o.Duration))
+	return beforeOrderEnded || withinFullDuration
 }
 
 func (f *planFollower) alarmLimitReached(a plan.Act, reason error) {

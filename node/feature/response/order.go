@@ -204,13 +204,16 @@ func (s *Service) draftOrders(
 		return nil, docstore.Invalidf("%s is the device %s, which must stay within reach", target, name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
-		switch device := devices[name]; {
-		// Skip a device that the rule does not name, that lacks the action, that is newer than the cause, or that
-		// exempts the target.
-		case !a.AppliesTo(name) || !slices.Contains(device.Acts, a.Do) || causedAt.Before(device.Since) ||
-			containsAddr(device.Exempt, target):
+		device := devices[name]
+		if !a.AppliesTo(name) || !slices.Contains(device.Acts, a.Do) {
+			continue
+		}
+		addedAfterCause := causedAt.Before(device.Since)
+		if addedAfterCause || containsAddr(device.Exempt, target) {
+			continue
+		}
 		// A device blocks any address, but isolates only hosts in its networks, if it lists any.
-		case a.Do == plan.Block || len(device.Networks) == 0 || containsAddr(device.Networks, target):
+		if a.Do == plan.Block || len(device.Networks) == 0 || containsAddr(device.Networks, target) {
 			o := template
 			o.ID = docstore.NewID()
 			o.Act = a.Do
@@ -242,7 +245,8 @@ func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
 	var changes []docstore.Change
 	var lines []string
 	for _, o := range orders {
-		changes, lines = append(changes, s.orders.Put(o)), append(lines, fmt.Sprintf("%s for %v", o, o.Duration))
+		changes = append(changes, s.orders.Put(o))
+		lines = append(lines, fmt.Sprintf("%s for %v", o, o.Duration))
 	}
 	if err := s.cfg.Docs.Commit(ctx, "linkage "+orders[0].Target, "asked to "+strings.Join(lines, ", "),
 		changes...); err != nil {
@@ -310,11 +314,15 @@ func (s *Service) checkApprover(who cases.Caller, o *Order) error {
 	if o.State != Waiting || s.isDue(o) {
 		return docstore.Invalidf("the order is not awaiting approval")
 	}
-	if role := o.nextApproval().Role; !slices.Contains(who.Roles, role.EN) && (s.cfg.HasHolder(role.EN) || !who.Staff) {
-		return fmt.Errorf("%w: the plan leaves this to %s (%s)", ErrNotAllowed, role.ZH, role.EN)
+	role := o.nextApproval().Role
+	if !slices.Contains(who.Roles, role.EN) {
+		mayStandIn := !s.cfg.HasHolder(role.EN) && who.Staff
+		if !mayStandIn {
+			return fmt.Errorf("%w: the plan leaves this to %s (%s)", ErrNotAllowed, role.ZH, role.EN)
+		}
 	}
-	if who.Name == o.By.Name ||
-		slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Who.Name == who.Name }) {
+	hasApproved := slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Who.Name == who.Name })
+	if who.Name == o.By.Name || hasApproved {
 		return fmt.Errorf("%w: this requires someone who has neither requested nor approved it", ErrNotAllowed)
 	}
 	return nil
@@ -379,9 +387,12 @@ func (s *Service) prune(ctx context.Context) error {
 	}
 	var removals []docstore.Change
 	for _, o := range sortedByAge(all) {
+		if o.isOpen() || len(removals) >= batchSize {
+			continue
+		}
 		// An ended order can go if no case or alert group caused it, or if its duration passed more than an hour ago.
-		if !o.isOpen() && len(removals) < batchSize &&
-			(cmp.Or(o.Case, o.Group) == "" || s.cfg.Docs.Clock.Age(o.Requested) > o.Duration+time.Hour) {
+		isManual := o.Case == "" && o.Group == ""
+		if isManual || s.cfg.Docs.Clock.Age(o.Requested) > o.Duration+time.Hour {
 			removals = append(removals, s.orders.Remove(o))
 		}
 	}

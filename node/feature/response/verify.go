@@ -17,8 +17,8 @@ const verifyTimeout = 5 * time.Second
 // accepted, because every order checks again. Other changes are not checked, so that a key can always be replaced.
 func (s *Service) verifyNew(ctx context.Context, d *Device, device *driver.Device) error {
 	old, _ := s.devices.Get(d.ID) // nil if the device is new
-	if !device.Profile.Quarantines(plan.Isolate) ||
-		old != nil && old.Text == d.Text && maps.Equal(old.Settings, d.Settings) {
+	unchanged := old != nil && old.Text == d.Text && maps.Equal(old.Settings, d.Settings)
+	if !device.Profile.Quarantines(plan.Isolate) || unchanged {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)

@@ -17,6 +17,10 @@ import (
 )
 
 const (
+	// These are the states for which driver.Session.Await can wait.
+	wantInForce = true
+	wantUndone  = false
+
 	minRetryDelay = time.Second
 	maxRetryDelay = time.Minute
 	checkInterval = 5 * time.Minute // how often to check that an action is still in force
@@ -80,9 +84,11 @@ func (w *worker) work(ctx context.Context) {
 			w.recordFailure(ctx, o.ID, err)
 		case w.driver != nil:
 			// Check again after a third of the lease, and at least every checkInterval.
-			w.schedules[o.ID] = schedule{
-				next: time.Now().Add(min(cmp.Or(w.act(o).Lease/3, checkInterval), checkInterval)),
+			wait := checkInterval
+			if thirdOfLease := w.act(o).Lease / 3; thirdOfLease != 0 {
+				wait = min(wait, thirdOfLease)
 			}
+			w.schedules[o.ID] = schedule{next: time.Now().Add(wait)}
 		}
 	}
 }
@@ -161,7 +167,10 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		return err
 	case o.DryRun:
 		w.session.DryRun(job)
-		return w.save(ctx, o, func(o *Order) { o.Warning = warning; o.end(Tried) })
+		return w.save(ctx, o, func(o *Order) {
+			o.Warning = warning
+			o.end(Tried)
+		})
 	}
 	if err := w.save(ctx, o, func(o *Order) {
 		o.State = Doing
@@ -173,7 +182,8 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		return err
 	}
 	// Skip the action if it is already in force, unless the device must be told the new duration.
-	if !preexisting && (equivalentOrder == nil || equivalentOrder.State != Active || w.act(o).TakesDuration()) {
+	doneByOtherOrder := equivalentOrder != nil && equivalentOrder.State == Active
+	if !preexisting && (!doneByOtherOrder || w.act(o).TakesDuration()) {
 		err = w.session.Do(ctx, job)
 	}
 	return w.confirm(ctx, o, job, err)
@@ -202,7 +212,7 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 		var second *driver.Session
 		second, err = w.driver.Open(ctx, w.record)
 		if err == nil {
-			err = second.Await(ctx, job, true)
+			err = second.Await(ctx, job, wantInForce)
 			second.Close(ctx)
 		}
 	}
@@ -245,19 +255,24 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 		}
 	}
 	// Repeat the action if the device has lost it, or if it is our own and has a lease to renew.
-	if err == nil && (!inForce || !o.Preexisting && w.act(o).Lease > 0) {
+	hasLeaseToRenew := !o.Preexisting && w.act(o).Lease > 0
+	if err == nil && (!inForce || hasLeaseToRenew) {
 		err = w.session.Do(ctx, job)
 	}
 	if err == nil && !inForce {
-		err = w.session.Await(ctx, job, true)
+		err = w.session.Await(ctx, job, wantInForce)
 	}
 	if err != nil {
 		return err
 	}
 	warning, err := w.session.Verify(ctx, job)
-	// Save only if something has changed. Only the presence of a warning is compared, because its text has request IDs.
-	if err != nil || inForce && o.LastError == "" && (warning == "") == (o.Warning == "") {
+	if err != nil {
 		return err
+	}
+	// Save only if something has changed. Only the presence of a warning is compared, because its text has request IDs.
+	hasWarning, hadWarning := warning != "", o.Warning != ""
+	if inForce && o.LastError == "" && hasWarning == hadWarning {
+		return nil
 	}
 	return w.save(ctx, o, func(o *Order) {
 		o.LastError = ""
@@ -268,15 +283,17 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 // undo reverts an action and ends its order. An order that never came into force ends as Failed.
 func (w *worker) undo(ctx context.Context, o *Order) error {
 	job, equivalentOrder := w.job(o)
-	// the last of several equivalent orders undoes the action
-	if !o.Preexisting && (equivalentOrder == nil || equivalentOrder.Preexisting) {
+	// Leave the device alone if the rule is somebody else's, or if an equivalent order still needs our change. The last
+	// of those orders undoes it.
+	stillNeeded := equivalentOrder != nil && !equivalentOrder.Preexisting
+	if !o.Preexisting && !stillNeeded {
 		if err := w.connect(ctx); err != nil {
 			return err
 		}
 		if err := w.session.Undo(ctx, job); err != nil {
 			return err
 		}
-		if err := w.session.Await(ctx, job, false); err != nil {
+		if err := w.session.Await(ctx, job, wantUndone); err != nil {
 			return err
 		}
 	}
@@ -294,9 +311,9 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 func (w *worker) job(o *Order) (job driver.Job, equivalentOrder *Order) {
 	job = driver.Job{Act: o.Act, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
 	equivalent, _ := w.openOrders(func(order *Order) bool {
-		return order.ID != o.ID && order.Device == o.Device && order.Act == o.Act && order.Target == o.Target &&
-			order.State != Waiting &&
-			order.State != Ordered
+		sameEffect := order.Device == o.Device && order.Act == o.Act && order.Target == o.Target
+		reachedDevice := order.State != Waiting && order.State != Ordered
+		return order.ID != o.ID && sameEffect && reachedDevice
 	})
 	for _, p := range equivalent {
 		if equivalentOrder == nil || equivalentOrder.Preexisting {
@@ -331,8 +348,10 @@ func (w *worker) connect(ctx context.Context) (err error) {
 	if err == nil {
 		w.session, err = w.driver.Open(ctx, w.record)
 	}
-	w.loginErr, w.redial = err, w.redial.afterFailure()
-	if err == nil {
+	w.loginErr = err
+	if err != nil {
+		w.redial = w.redial.afterFailure()
+	} else {
 		w.redial = schedule{}
 	}
 	return err
@@ -399,7 +418,9 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		return err
 	}
 	// Raise an alert at a real order's first error, and again if the order enters Undoing with an error.
-	if o.LastError != "" && !o.DryRun && (before.LastError == "" || o.State == Undoing && before.State != Undoing) {
+	isFirstError := before.LastError == ""
+	beganUndoing := o.State == Undoing && before.State != Undoing
+	if o.LastError != "" && !o.DryRun && (isFirstError || beganUndoing) {
 		rule := "not-done"
 		title := notify.Text{ZH: "联动未生效：" + o.stringZH(), EN: "Not carried out: " + o.String()}
 		if o.State == Undoing && w.isDue(o) {

@@ -91,8 +91,12 @@ func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 	for _, name := range []string{SourceAdopted, SourceUnconfirmed} {
 		s := catalogueSource{Name: name, Kind: claim.ManualSource, Trust: 100}
 		for _, a := range adopted {
-			if a.AlertOnly == (name == SourceUnconfirmed) {
-				s.InlineClaims = append(s.InlineClaims, datedClaim{a.Claim, a.Added})
+			source := SourceAdopted
+			if a.AlertOnly {
+				source = SourceUnconfirmed
+			}
+			if source == name {
+				s.InlineClaims = append(s.InlineClaims, datedClaim{Claim: a.Claim, Added: a.Added})
 			}
 		}
 		if s.InlineClaims != nil {
@@ -120,8 +124,9 @@ func (e *Entry) weighUnconfirmed(now time.Time) {
 	e.Profile = claim.Join(others)
 	e.Standing = standing
 	e.Confidence = confidence
-	e.Voices = append(others,
-		slices.DeleteFunc(e.Voices, func(v claim.WeightedClaim) bool { return !unconfirmed(v) })...)
+	// Keep the unconfirmed claims, but move them to the end, because alerts name the source of the first claim.
+	unconfirmedClaims := slices.DeleteFunc(e.Voices, func(v claim.WeightedClaim) bool { return !unconfirmed(v) })
+	e.Voices = append(others, unconfirmedClaims...)
 }
 
 // GuardFunc returns a function that gives the reason why a value must not be shared or adopted, or "" if it may be.
@@ -138,7 +143,8 @@ func (svc *Service) GuardFunc() func(*claim.Claim) string {
 
 // Sightings lists the sites that have seen a value, ordered by first sighting.
 func (svc *Service) Sightings(key string) []Sighting {
-	return svc.sightings.bySite(key, svc.scopeFilter(""))
+	allSites := svc.scopeFilter("")
+	return svc.sightings.bySite(key, allSites)
 }
 
 // Changed returns a channel that is closed when the intelligence store changes.

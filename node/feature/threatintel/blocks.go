@@ -50,8 +50,9 @@ func (svc *Service) loadBlockLines() (blockLines, error) {
 	}
 	lines := blockLines{}
 	for _, list := range lists {
+		// Include lists that target only sites below, because most blocks apply to a single county.
 		list, err = svc.includeVersionsForBelow(list)
-		if err != nil { // most blocks apply to a single county below
+		if err != nil {
 			return nil, err
 		}
 		if len(list.Versions) == 0 {
@@ -61,11 +62,17 @@ func (svc *Service) loadBlockLines() (blockLines, error) {
 		head := list.Versions[0].GetHeader()
 		for line := range strings.Lines(text) {
 			line, _, _ = strings.Cut(line, "#")
-			words := append(strings.Fields(line), "", "", "") // ADDRESS [at SITE]
-			if p := parseNetwork(words[0]); p.IsValid() && len(lines) < blockLinesMax {
+			// A line has the form "ADDRESS [at SITE]". The padding makes missing words read as empty.
+			words := append(strings.Fields(line), "", "", "")
+			network, site := words[0], words[2]
+			if p := parseNetwork(network); p.IsValid() && len(lines) < blockLinesMax {
 				lines[p] = append(lines[p], Block{
-					head.GetIssuer(), head.GetName(), head.GetVersion(),
-					time.Unix(0, head.GetCreated()), words[0], words[2],
+					Issuer:  head.GetIssuer(),
+					List:    head.GetName(),
+					Version: head.GetVersion(),
+					Issued:  time.Unix(0, head.GetCreated()),
+					Network: network,
+					Site:    site,
 				})
 			}
 		}

@@ -108,10 +108,9 @@ func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSour
 		return nil, fmt.Errorf("read the catalogue: %w", err)
 	}
 	// The three extra sources are the manual entries, SourceAdopted and SourceUnconfirmed.
-	if len(list) > sourcesMax+3 ||
-		slices.ContainsFunc(list, func(s catalogueSource) bool {
-			return s.Trust < 0 || s.Trust > 100 || len(s.Parts) > partsMax
-		}) {
+	const extraSources = 3
+	isInvalid := func(s catalogueSource) bool { return s.Trust < 0 || s.Trust > 100 || len(s.Parts) > partsMax }
+	if len(list) > sourcesMax+extraSources || slices.ContainsFunc(list, isInvalid) {
 		return nil, errors.New("the catalogue has too many sources or parts, or a trust that is not 0 to 100")
 	}
 	for i := range list {
@@ -128,7 +127,7 @@ func (svc *Service) publishCatalogue(ctx context.Context, _ *view) (time.Duratio
 	if !svc.cfg.IsLeader() {
 		return 0, nil
 	}
-	return 0, svc.signCatalogue(ctx, false)
+	return 0, svc.signCatalogue(ctx, false /* force */)
 }
 
 // Republish signs the catalogue even if it has not changed: after a restore, sites below may hold a version that this
@@ -168,10 +167,11 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 		}
 	}
 	text, err := json.MarshalIndent(shared, "", " ")
-	// Stop on an error or, unless forced, if the catalogue is unchanged.
-	if err = errors.Join(err, sourcesErr, entriesErr,
-		adoptedErr); err != nil || string(text) == previousText && !force {
+	if err = errors.Join(err, sourcesErr, entriesErr, adoptedErr); err != nil {
 		return err
+	}
+	if string(text) == previousText && !force {
+		return nil
 	}
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)

@@ -29,7 +29,7 @@ func (d detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 		d.recordingSightings(emit))
 }
 
-func (d detector) finder() finder { return finder{d.svc.view.Load, (*Entry).indicator} }
+func (d detector) finder() finder { return finder{view: d.svc.view.Load, found: (*Entry).indicator} }
 
 // recordingSightings wraps emit. The wrapper records every hit as a sighting, and emits only the alerts of active
 // entries.
@@ -68,8 +68,9 @@ func (e *Entry) annotateAlert(a *alert.Alert) *alert.Alert {
 		a.Rule = plan.RuleAlertOnly
 	}
 	if e.isPrivate() {
-		a.Msg, a.Indicator, a.Metadata = "Indicator that stays at its site", e.Kind+":#"+hashKey(e.Key)[:8],
-			map[string][]string{"title_zh": {"命中仅限本站的情报"}}
+		a.Msg = "Indicator that stays at its site"
+		a.Indicator = e.Kind + ":#" + hashKey(e.Key)[:8]
+		a.Metadata = map[string][]string{"title_zh": {"命中仅限本站的情报"}}
 		return a
 	}
 	a.Metadata["title_zh"] = []string{"命中情报 " + cmp.Or(e.Name, e.Family, e.Value)}

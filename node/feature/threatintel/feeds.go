@@ -33,8 +33,10 @@ var ErrFeed = errors.New("the feed returned no data")
 // updated for a month (LD/T 04 §10).
 func (d *sourceDoc) isSilent(clock *clockguard.Guard) bool {
 	quiet := clock.Age(cmp.Or(d.LastUpdate, d.CreatedAt))
-	return quiet >= claim.Day && (d.isPulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, d.Kind)) ||
-		quiet >= month && d.Kind == KindFile
+	if d.isPulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, d.Kind) {
+		return quiet >= claim.Day
+	}
+	return d.Kind == KindFile && quiet >= month
 }
 
 // pullDueFeeds pulls the feeds that are due, and raises alerts for silent sources: daily for a feed, and once for a
@@ -53,15 +55,19 @@ func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, e
 			interval = pullRetryDelay
 		}
 		// With Abs, a timestamp from a clock that ran ahead does not delay the next attempt.
-		switch {
-		case doc.isPulled() && time.Since(doc.LastAttempt).Abs() >= interval:
+		if doc.isPulled() && time.Since(doc.LastAttempt).Abs() >= interval {
 			if _, err := svc.Pull(ctx, name); !errors.Is(err, ErrFeed) {
 				errs = errors.Join(errs, err)
 			}
+			continue
+		}
 		// Alert if the source is silent, or has lost parts that cannot be pulled again. Do so once since its last
 		// update, and then daily if it is a feed.
-		case (doc.isSilent(svc.cfg.Docs.Clock) || partsLost && !doc.isPulled()) &&
-			(!doc.LastAlert.After(doc.LastUpdate) || doc.isPulled() && time.Since(doc.LastAlert).Abs() >= claim.Day):
+		lostForGood := partsLost && !doc.isPulled()
+		needsAttention := doc.isSilent(svc.cfg.Docs.Clock) || lostForGood
+		notYetAlerted := !doc.LastAlert.After(doc.LastUpdate)
+		reminderDue := doc.isPulled() && time.Since(doc.LastAlert).Abs() >= claim.Day
+		if needsAttention && (notYetAlerted || reminderDue) {
 			errs = errors.Join(errs, svc.raiseSilentAlert(ctx, *doc, partsLost))
 		}
 	}
@@ -87,7 +93,8 @@ func (svc *Service) raiseSilentAlert(ctx context.Context, doc sourceDoc, partsLo
 		a.Severity = 2
 		a.Metadata["error"] = []string{doc.Error}
 	} else if partsLost {
-		a.Severity, a.Msg = 2, fmt.Sprintf(
+		a.Severity = 2
+		a.Msg = fmt.Sprintf(
 			"intelligence from %s is missing, as after a restore: import its file again with --replace", doc.Name)
 		a.Metadata["title_zh"] = []string{"情报来源 " + doc.Name + " 的内容已丢失，请重新导入"}
 	}
@@ -112,7 +119,8 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 		doc.Cursor = ""
 	}
 	// The delivery replaces the source's claims if it is a whole list, or a feed that is read again from the start.
-	d := &delivery{format: doc.Kind, replacesAll: doc.Kind == KindURL || doc.Cursor == "" && len(doc.Parts) > 0}
+	readsFromStartAgain := doc.Cursor == "" && len(doc.Parts) > 0
+	d := &delivery{format: doc.Kind, replacesAll: doc.Kind == KindURL || readsFromStartAgain}
 	if err = d.pull(ctx, &doc); err == nil {
 		svc.writeMu.Lock()
 		defer svc.writeMu.Unlock()

@@ -28,7 +28,10 @@ type huntProgress map[string]time.Time
 // newHuntTask returns a task that searches stored events for new claims: for manual entries if manual is set, and
 // otherwise for those in parts. The two are separate tasks, so that a manual entry never waits for a full scan.
 func (svc *Service) newHuntTask(manual bool) backgroundTask {
-	name := svc.cfg.Node + map[bool]string{true: "/hand", false: "/parts"}[manual]
+	name := svc.cfg.Node + "/parts"
+	if manual {
+		name = svc.cfg.Node + "/hand"
+	}
 	var lastFullScan time.Time
 	var recheck huntTargets
 	return func(ctx context.Context, v *view) (time.Duration, error) {
@@ -49,18 +52,16 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 			return 0, svc.hunt(ctx, v, targets)
 		// The claims are few enough to name in a query. Keep the newest for the second search.
 		case len(targets.claims) <= hunt.MaxFilterValues:
-			recheck = huntTargets{
-				claims: append(recheck.claims[max(0, len(recheck.claims)+len(targets.claims)-hunt.MaxFilterValues):],
-					targets.claims...),
-				knownAt: targets.knownAt,
-			}
+			excess := max(0, len(recheck.claims)+len(targets.claims)-hunt.MaxFilterValues)
+			recheck = huntTargets{claims: append(recheck.claims[excess:], targets.claims...), knownAt: targets.knownAt}
 		// So many claims need a full scan, and the last one was too recent.
 		case time.Since(lastFullScan) < minFullScanInterval:
 			return minFullScanInterval - time.Since(lastFullScan), nil
 		}
+		err = svc.hunt(ctx, v, targets)
 		// A full scan counts against the interval even if it fails, unless the event store was down.
-		if err = svc.hunt(ctx, v,
-			targets); len(targets.claims) > hunt.MaxFilterValues && !errors.Is(err, victorialogs.ErrDown) {
+		wasFullScan := len(targets.claims) > hunt.MaxFilterValues
+		if wasFullScan && !errors.Is(err, victorialogs.ErrDown) {
 			lastFullScan = time.Now()
 		}
 		if err != nil {
@@ -110,7 +111,9 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 			seeker.At(g.Place, &g.Event)
 			for _, e := range matched {
 				// Count only entries in force, and add no further values beyond sightingsMax.
-				if sighting := found[e.Key]; e.InForce() && (sighting.Stored > 0 || len(found) < sightingsMax) {
+				sighting := found[e.Key]
+				alreadyFound := sighting.Stored > 0
+				if e.InForce() && (alreadyFound || len(found) < sightingsMax) {
 					sighting.add(Sighting{First: g.First, Last: g.Last, Stored: g.Count})
 					entries[e.Key] = e
 					found[e.Key] = sighting
@@ -123,11 +126,13 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 	for _, e := range slices.SortedFunc(maps.Values(entries), func(a, b *Entry) int {
 		return b.Confidence - a.Confidence
 	}) {
-		sighting, before := found[e.Key], svc.sightings.bySite(e.Key, svc.scopeFilter(svc.cfg.Site.String()+"!"))
+		sighting := found[e.Key]
+		onlyThisSite := svc.scopeFilter(svc.cfg.Site.String() + "!")
+		before := svc.sightings.bySite(e.Key, onlyThisSite)
 		// The result is new unless this site had already recorded a sighting about as early.
 		isNew := len(before) == 0 || before[0].First.Sub(sighting.First) > time.Minute
+		// Do not record the events of a value that was already known, if they were counted as live hits.
 		if isNew || before[0].Hits == 0 {
-			// otherwise the value was already known, and these events were counted as hits
 			svc.sightings.record(e, sighting)
 		}
 		if isNew && e.State == claim.Active && raised < maxAlertsPerHunt {
@@ -135,8 +140,8 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 			a.Metadata["title_zh"] = []string{"回查发现：" + a.Metadata["title_zh"][0]}
 			a.Rule = "intel-retro-hunt"
 			a.Msg = "Met before it was known: " + a.Msg
-			a.Metadata["first_seen"], a.Metadata["stored_events"] = []string{sighting.First.Format(time.RFC3339)},
-				[]string{fmt.Sprint(sighting.Stored)}
+			a.Metadata["first_seen"] = []string{sighting.First.Format(time.RFC3339)}
+			a.Metadata["stored_events"] = []string{fmt.Sprint(sighting.Stored)}
 			svc.cfg.Raise(a)
 			raised++
 		}
@@ -154,8 +159,9 @@ func (svc *Service) huntedSites(
 		for _, at := range places {
 			// The node has searched for the value if its progress in the source has reached the time when the claim was
 			// added.
-			if s := v.sources[at.Source]; within(it.Origin) && hunt.IsSearchable(c.Kind) &&
-				!it.Value[s.id()].Before(s.added(at)) {
+			s := v.sources[at.Source]
+			searchedUpTo := it.Value[s.id()]
+			if within(it.Origin) && hunt.IsSearchable(c.Kind) && !searchedUpTo.Before(s.added(at)) {
 				sites = append(sites, it.Origin.String())
 			}
 		}
@@ -169,6 +175,9 @@ func (svc *Service) huntedSites(
 func (svc *Service) scopeFilter(scope string) func(identity.Site) bool {
 	top, alone := strings.CutSuffix(scope, "!")
 	return func(s identity.Site) bool {
-		return top == "" || s.String() == top || !alone && svc.cfg.Tree.Contains(identity.Site(top), s)
+		if top == "" || s.String() == top {
+			return true
+		}
+		return !alone && svc.cfg.Tree.Contains(identity.Site(top), s)
 	}
 }

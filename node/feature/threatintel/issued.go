@@ -60,10 +60,11 @@ func isEntry(line string) bool {
 // includeVersionsForBelow fills in the versions of a policy that targets only sites below this one, and so has none in
 // force here.
 func (svc *Service) includeVersionsForBelow(standing issue.Standing) (issue.Standing, error) {
-	// Leave out a policy that is withdrawn or has expired. NotAfter is its expiry, and Next is the next time at which
-	// its state changes, or zero if none is left.
-	if terms := issue.TermsOf(standing.Newest); !issue.AppliesTo(svc.cfg.Tree, standing.Newest, svc.cfg.Site) &&
-		!terms.Withdrawn && (terms.NotAfter == 0 || !standing.Next.IsZero()) {
+	terms := issue.TermsOf(standing.Newest)
+	appliesHere := issue.AppliesTo(svc.cfg.Tree, standing.Newest, svc.cfg.Site)
+	// NotAfter is the policy's expiry, and Next is the next time at which its state changes, or zero if none is left.
+	expired := terms.NotAfter != 0 && standing.Next.IsZero()
+	if !appliesHere && !terms.Withdrawn && !expired {
 		below, err := svc.cfg.Documents.DocumentInfo(standing.Key)
 		if err != nil {
 			return standing, err

@@ -18,8 +18,8 @@ import (
 
 // These constants limit the harm that a hostile feed or warning list can do.
 const (
-	coverBits4, coverBits6 = 4, 16 // all networks of one source may cover at most one prefix of this length
-	wideBits4, wideBits6   = 20, 32
+	coverBits4, coverBits6 = 4, 16  // all networks of one source may cover at most one prefix of this length
+	wideBits4, wideBits6   = 20, 32 // a network with at most this many prefix bits is wide
 
 	maxPatternsChecked = 5 * match.PatternsMax // per update
 
@@ -58,9 +58,11 @@ func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 		for _, c := range delivered {
 			p, isAdded := added[c]
 			v4 := p.Addr().Is4()
-			// Keep a network that is not new, one whose address family is within the limit and, in the first pass, a
-			// narrow one.
-			if !isAdded || !over[v4] || wideOnly && (v4 && p.Bits() > wideBits4 || p.Bits() > wideBits6) {
+			// Keep a network that is not new, or whose address family is within the limit.
+			if !isAdded || !over[v4] {
+				continue
+			}
+			if wideOnly && !isWide(p) {
 				continue
 			}
 			w.losses.Add(c.Kind,
@@ -70,6 +72,14 @@ func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 			delete(added, c)
 		}
 	}
+}
+
+// isWide reports whether p is among the large networks that are dropped first.
+func isWide(p netip.Prefix) bool {
+	if p.Addr().Is4() {
+		return p.Bits() <= wideBits4
+	}
+	return p.Bits() <= wideBits6
 }
 
 func isMaliciousNetwork(c *claim.Claim) bool {
@@ -116,6 +126,7 @@ func (w *writer) dropBroadPatterns(latest map[string]*claim.Claim) {
 			continue
 		}
 		checked++
+		// The claim is dropped unless the last branch keeps it.
 		if checked > maxPatternsChecked {
 			w.losses.Add(c.Kind,
 				fmt.Sprintf("held back: it comes after %d patterns of one update", maxPatternsChecked), c.Value)

@@ -93,10 +93,13 @@ func (v *view) computeCounts() *Census {
 		if !standing.InForce() {
 			continue
 		}
-		// an unknown type counts as the last type
-		t := &c.Types[(slices.Index(types, claim.TypeOf(voices))+len(types))%len(types)]
-		c.InForce = c.InForce + 1
-		t.Count = t.Count + 1
+		typeIndex := slices.Index(types, claim.TypeOf(voices))
+		if typeIndex < 0 { // an unknown type counts as the last type
+			typeIndex = len(types) - 1
+		}
+		t := &c.Types[typeIndex]
+		c.InForce++
+		t.Count++
 		for i := range voices {
 			if !slices.Contains(t.Sources, voices[i].Source) {
 				t.Sources = append(t.Sources, voices[i].Source)
@@ -172,8 +175,9 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	now := svc.cfg.Docs.Clock.Now()
 	// First list the entries whose keys are known without a scan: those that are sighted, blocked or equal to the
 	// search text.
-	p, known, listed := Page{Census: *svc.cachedCounts(v), Rows: []Row{}}, svc.sightedRows(v, f.Scope),
-		map[string]bool{}
+	p := Page{Census: *svc.cachedCounts(v), Rows: []Row{}}
+	known := svc.sightedRows(v, f.Scope)
+	listed := map[string]bool{}
 	p.Sighted = len(known)
 	for _, n := range slices.SortedFunc(maps.Keys(blocked), netip.Prefix.Compare) {
 		if e := cmp.Or(v.byKey("cidr:"+n.String(), now), v.byKey("ip:"+n.Addr().String(), now)); e != nil {
@@ -190,7 +194,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 		if listed[r.Key] {
 			continue
 		}
-		listed[r.Key], r.Blocked = true, blocked.matching(&r.Entry) != nil
+		listed[r.Key] = true
+		r.Blocked = blocked.matching(&r.Entry) != nil
 		today := r.Seen != nil && r.Seen.Today > 0
 		if today {
 			p.Today++
@@ -198,8 +203,15 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 		if r.Blocked {
 			p.Blocked++
 		}
-		inView := (f.View != "today" || today) && (f.View != "met" || r.Seen != nil) &&
-			(f.View != "blocked" || r.Blocked)
+		inView := true
+		switch f.View {
+		case "today":
+			inView = today
+		case "met":
+			inView = r.Seen != nil
+		case "blocked":
+			inView = r.Blocked
+		}
 		if inView && f.matchesMetadata(r.Voices, now) && (lookupKeys[r.Key] || f.matchesText(r.Value, r.Voices)) {
 			p.add(&f, r)
 		}
@@ -222,10 +234,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 		if !f.matchesMetadata(voices, now) {
 			continue
 		}
-		if c := (claim.Claim{
-			Value:   r.value(places[0]),
-			Profile: voices[0].Profile,
-		}); f.matchesText(c.Value, voices) && !listed[c.Key()] {
+		c := claim.Claim{Value: r.value(places[0]), Profile: voices[0].Profile}
+		if f.matchesText(c.Value, voices) && !listed[c.Key()] {
 			e := v.entry(c.Key(), places, now)
 			p.add(&f, Row{Entry: *e, Blocked: blocked.matching(e) != nil})
 		}
@@ -246,14 +256,17 @@ func (p *Page) add(f *Filter, r Row) {
 func (f *Filter) matchesMetadata(voices []claim.WeightedClaim, now time.Time) bool {
 	// Weigh combines the sources' claims into the value's standing: its state, its expiry and whether it is disputed.
 	_, s := claim.Weigh(voices, now)
-	return (f.View != "expiring" || isExpiring(s, now)) && (f.View != "disputed" || s.Disputed) &&
-		(f.Type == "" || claim.TypeOf(voices) == f.Type) &&
-		slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool {
-			return f.Source == "" || v.Source == f.Source
-		}) &&
-		slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool {
-			return f.Tag == "" || slices.Contains(v.Tags, f.Tag)
-		})
+	switch {
+	case f.View == "expiring" && !isExpiring(s, now):
+		return false
+	case f.View == "disputed" && !s.Disputed:
+		return false
+	case f.Type != "" && claim.TypeOf(voices) != f.Type:
+		return false
+	}
+	matchesSource := func(v claim.WeightedClaim) bool { return f.Source == "" || v.Source == f.Source }
+	matchesTag := func(v claim.WeightedClaim) bool { return f.Tag == "" || slices.Contains(v.Tags, f.Tag) }
+	return slices.ContainsFunc(voices, matchesSource) && slices.ContainsFunc(voices, matchesTag)
 }
 
 func (f *Filter) matchesText(value string, voices []claim.WeightedClaim) bool {

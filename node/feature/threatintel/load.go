@@ -42,10 +42,8 @@ func (svc *Service) refresh() error {
 	}
 	v.clock = svc.cfg.Docs.Clock
 	// Keep the old view if the inputs are unchanged and no waiting source has received all its parts.
-	if v.versionKey == old.versionKey &&
-		!slices.ContainsFunc(old.sources, func(s *source) bool {
-			return s.waiting && !slices.ContainsFunc(s.wanted, svc.parts.isMissing)
-		}) {
+	becameComplete := func(s *source) bool { return s.waiting && !slices.ContainsFunc(s.wanted, svc.parts.isMissing) }
+	if v.versionKey == old.versionKey && !slices.ContainsFunc(old.sources, becameComplete) {
 		return nil
 	}
 	for _, s := range append(ownCatalogueSources(sources, manualEntries), adoptedCatalogueSources(adopted)...) {
@@ -139,14 +137,19 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 	if errors.Is(err, docstore.ErrFull) && previous.loadError != err.Error() { // count it once, not for every view
 		svc.overLimit.Add(1)
 	}
-	s.loadError, s.waiting = err.Error(), slices.ContainsFunc(s.wanted, svc.parts.isMissing)
+	s.loadError = err.Error()
+	s.waiting = slices.ContainsFunc(s.wanted, svc.parts.isMissing)
 	if s.waiting {
 		s.loadError = "its parts have not all come yet"
 	}
 	// Fall back to the previous content or, if that cannot be loaded either, to an empty source.
 	s.Parts = previous.Parts
 	s.InlineClaims = previous.InlineClaims
-	if s.Kind != previous.Kind || svc.loadTables(s, previous, svc.cfg.BytesMax-v.bytes) != nil {
+	restored := false
+	if s.Kind == previous.Kind {
+		restored = svc.loadTables(s, previous, svc.cfg.BytesMax-v.bytes) == nil
+	}
+	if !restored {
 		s.Parts = nil
 		s.InlineClaims = nil
 		s.tables = nil
@@ -233,11 +236,14 @@ func (v *view) patternsInForce() (texts []string) {
 	now := v.clock.Now()
 	for _, manual := range []bool{true, false} {
 		for _, s := range v.sources {
+			if isManual := s.Kind == claim.ManualSource; isManual != manual {
+				continue
+			}
 			for _, t := range slices.Backward(s.tables) {
 				for _, text := range t.Patterns {
-					if (s.Kind == claim.ManualSource) == manual && !listed[text] &&
-						v.byKey(claim.KindPattern+":"+text, now).inForce() {
-						listed[text], texts = true, append(texts, text)
+					if !listed[text] && v.byKey(claim.KindPattern+":"+text, now).inForce() {
+						listed[text] = true
+						texts = append(texts, text)
 					}
 				}
 			}

@@ -121,8 +121,10 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 	address, _ := netip.ParseAddr(e.Value)
 	for _, other := range svc.sightedRows(v, scope) {
 		neighbour, _ := netip.ParseAddr(other.Value)
-		related := e.Family != "" && other.Family == e.Family || e.Actor != "" && other.Actor == e.Actor ||
-			address.Is4() && netip.PrefixFrom(address, 24).Contains(neighbour)
+		sameFamily := e.Family != "" && other.Family == e.Family
+		sameActor := e.Actor != "" && other.Actor == e.Actor
+		sameNetwork := address.Is4() && netip.PrefixFrom(address, 24).Contains(neighbour)
+		related := sameFamily || sameActor || sameNetwork
 		if related && other.Key != e.Key && len(d.Related) < maxRelated {
 			d.Related = append(d.Related, other.Key)
 		}

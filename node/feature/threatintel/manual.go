@@ -72,7 +72,11 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 		if err != nil {
 			return err
 		}
-		entry := *cmp.Or(entries[hashKey(d.Key())], &manualEntry{Head: docstore.Head{ID: hashKey(d.Key())}})
+		id := hashKey(d.Key())
+		entry := manualEntry{Head: docstore.Head{ID: id}}
+		if existing := entries[id]; existing != nil {
+			entry = *existing
+		}
 		entry.OwnClaim.Claim, err = svc.applyDecision(d, entry.OwnClaim.Claim)
 		if err != nil {
 			return err
@@ -88,13 +92,15 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			if !other.OwnClaim.Added.Before(entry.OwnClaim.Added) {
 				entry.OwnClaim.Added = other.OwnClaim.Added.Add(time.Microsecond)
 			}
-			if other.OwnClaim.Freshness(svc.cfg.Docs.Clock.Now()) == 0 &&
-				(oldestExpired == nil || other.OwnClaim.Added.Before(oldestExpired.OwnClaim.Added)) {
+			expired := other.OwnClaim.Freshness(svc.cfg.Docs.Clock.Now()) == 0
+			isOldest := oldestExpired == nil || other.OwnClaim.Added.Before(oldestExpired.OwnClaim.Added)
+			if expired && isOldest {
 				oldestExpired = other
 			}
 		}
 		var changes []docstore.Change
-		if len(entries) == maxManualEntries && entry.Version == 0 && oldestExpired != nil {
+		isNew := entry.Version == 0
+		if len(entries) == maxManualEntries && isNew && oldestExpired != nil {
 			changes = append(changes, svc.manualEntries.Remove(oldestExpired))
 		}
 		object := fmt.Sprintf("indicator %.200s", d.Key())
@@ -158,8 +164,8 @@ func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Cl
 	case reason != "":
 		return none, docstore.Invalidf("%.200s is %s", d.Value, reason)
 	default:
-		d.Confidence, d.Type = cmp.Or(d.Confidence,
-			defaultManualConfidence), cmp.Or(d.Type, claim.Classify(d.Family, strings.Join(d.Tags, " "), d.Name))
+		d.Confidence = cmp.Or(d.Confidence, defaultManualConfidence)
+		d.Type = cmp.Or(d.Type, claim.Classify(d.Family, strings.Join(d.Tags, " "), d.Name))
 	}
 	return d.Claim, nil
 }

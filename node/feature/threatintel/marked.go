@@ -82,7 +82,9 @@ func (svc *Service) Mark(ctx context.Context, key string, shared bool) error {
 		}
 		old := entries[hashKey(key)]
 		// There is nothing to change if the entry is missing or expired, or if an entry to be unmarked has no mark.
-		if old == nil || old.OwnClaim.Freshness(time.Now()) == 0 || !shared && old.Shared.IsZero() {
+		absent := old == nil || old.OwnClaim.Freshness(time.Now()) == 0
+		noMarkToRemove := !absent && !shared && old.Shared.IsZero()
+		if absent || noMarkToRemove {
 			return fmt.Errorf("%w: nobody at this site has entered %.200s", docstore.ErrUnknown, key)
 		}
 		entry, action := *old, "no longer shared"
@@ -130,10 +132,14 @@ func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 	v := svc.view.Load()
 	now := svc.cfg.Docs.Clock.Now()
 	listed := map[string]bool{}
+	// add lists m if it is new, shareable and not expired. It reports whether the list can take more.
 	add := func(m Marked) bool {
-		if key := m.Key(); len(list) <= MarkedMax && !listed[key] && Shareable(&m.Claim) == nil &&
-			m.Freshness(now) > 0 {
-			listed[key], list = true, append(list, m)
+		if len(list) > MarkedMax {
+			return false
+		}
+		if key := m.Key(); !listed[key] && Shareable(&m.Claim) == nil && m.Freshness(now) > 0 {
+			listed[key] = true
+			list = append(list, m)
 		}
 		return len(list) <= MarkedMax
 	}
@@ -144,7 +150,7 @@ func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 		return cmp.Or(a.Shared.Compare(b.Shared), cmp.Compare(a.ID, b.ID))
 	})
 	for _, n := range marked {
-		add(Marked{n.OwnClaim.Claim, claim.ManualSource, n.Shared})
+		add(Marked{Claim: n.OwnClaim.Claim, Source: claim.ManualSource, Since: n.Shared})
 	}
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		c := sources[name]
@@ -153,14 +159,19 @@ func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 		}
 		i, s := v.source(svc.cfg.Site, name)
 		// A source is unreadable if this node has not loaded its current parts, or if reading them fails.
-		if !sameParts(s.Parts, c.Parts) || svc.reader(v).eachClaimSince(i, time.Time{}, func(d datedClaim) bool {
+		if !sameParts(s.Parts, c.Parts) {
+			unreadable = append(unreadable, name)
+			continue
+		}
+		readErr := svc.reader(v).eachClaimSince(i, time.Time{}, func(d datedClaim) bool {
 			if e := v.byKey(d.Key(), now); !e.inForce() || svc.isPrivateEntry(v, e) {
 				return true
 			}
 			d.Seen = cmp.Or(d.Seen, s.LastUpdate).Truncate(claim.Day)
 			d.Confidence = d.Confidence * s.Trust / 100
 			return add(Marked{Claim: d.Claim, Source: name})
-		}) != nil {
+		})
+		if readErr != nil {
 			unreadable = append(unreadable, name)
 		}
 	}
@@ -176,8 +187,12 @@ func (svc *Service) IsPrivate(key string) bool {
 
 // isPrivateEntry reports whether e is private itself, or has a claim (a WeightedClaim) from a private source of this site.
 func (svc *Service) isPrivateEntry(v *view, e *Entry) bool {
-	return e != nil && (e.isPrivate() || slices.ContainsFunc(e.Voices, func(voice claim.WeightedClaim) bool {
+	if e == nil {
+		return false
+	}
+	fromPrivateSource := func(voice claim.WeightedClaim) bool {
 		_, s := v.source(svc.cfg.Site, voice.Source)
 		return s.private && voice.Site == svc.cfg.Site.String()
-	}))
+	}
+	return e.isPrivate() || slices.ContainsFunc(e.Voices, fromPrivateSource)
 }

@@ -101,8 +101,10 @@ func (d *delivery) pollMISP(
 	if doc.Cursor == "" {
 		doc.Events = mispEvents{}
 	}
-	// The "~" makes now sort after the key of every event up to the current second.
-	unread, cursor, now := doc.Events.unread(events), doc.Cursor, fmt.Sprintf("%012d~", time.Now().Unix())
+	unread := doc.Events.unread(events)
+	cursor := doc.Cursor
+	// The "~" makes this key sort after that of every event up to the current second.
+	now := fmt.Sprintf("%012d~", time.Now().Unix())
 	// Events after the cursor come first, so that broken ones cannot use up every pull.
 	firstAfterCursor, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int {
 		return cmp.Compare(e.sortKey, cursor+"\x00")
@@ -123,9 +125,12 @@ func (d *delivery) pollMISP(
 		if !e.read {
 			d.losses.Add("event", "is in the manifest and cannot be read", e.id+": "+err.Error())
 		}
-		// late records that an event was read after newer ones, so that its claims do not overwrite theirs.
-		d.outOfOrder = d.outOfOrder || e.read && e.sortKey <= cursor
-		if e.sortKey < now { // in an older release, a cursor in the future would hide all earlier events
+		// Record that an event was read after newer ones, so that its claims do not overwrite theirs.
+		if e.read && e.sortKey <= cursor {
+			d.outOfOrder = true
+		}
+		// Never move the cursor into the future, where it would hide all earlier events from an older release.
+		if e.sortKey < now {
 			doc.Cursor = max(doc.Cursor, e.sortKey)
 		}
 		if enough {

@@ -152,9 +152,10 @@ type backgroundTask func(context.Context, *view) (again time.Duration, err error
 const maxRetryDelay = time.Minute
 
 func (svc *Service) runTask(ctx context.Context, name string, work backgroundTask) {
-	// a second is subtracted from each delay: 1, 3, 7 s and so on
+	// A second is subtracted from each delay below, which gives 1, 3, 7 s and so on, up to maxRetryDelay.
 	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay + time.Second}
-	for failing := false; ctx.Err() == nil; {
+	failing := false // only the first failure of a series is logged
+	for ctx.Err() == nil {
 		v := svc.view.Load()
 		leaderChanged := svc.cfg.LeaderChanged()
 		again, err := work(ctx, v)

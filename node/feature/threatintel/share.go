@@ -46,9 +46,12 @@ func (svc *Service) Objects(
 		if e != nil && !d.Revoked { // a stricter marking from a user or another source also applies
 			tlp = threat.Stricter(tlp, e.TLP)
 		}
-		if v.sources[i].Name == SourceUnconfirmed || tlp == claim.Red || tlp == claim.Strict ||
-			e != nil && !d.Benign && !d.Revoked && (e.State == claim.Held || e.State == claim.Dismissed) {
-			return ctx.Err() == nil
+		restricted := tlp == claim.Red || tlp == claim.Strict
+		claimsMalicious := !d.Benign && !d.Revoked
+		rejectedHere := e != nil && (e.State == claim.Held || e.State == claim.Dismissed)
+		overruled := claimsMalicious && rejectedHere
+		if v.sources[i].Name == SourceUnconfirmed || restricted || overruled {
+			return ctx.Err() == nil // skip this claim
 		}
 		d.Seen = cmp.Or(d.Seen, v.sources[i].LastUpdate)
 		return ctx.Err() == nil && yield(d.Object(v.sources[i].id(), d.Added), d.Added)
@@ -75,7 +78,8 @@ func (svc *Service) Export(ctx context.Context, export Export) (out Exported, er
 	known := export.Source == ""
 	var losses document.Losses
 	for _, s := range svc.view.Load().sources {
-		if s.Name == export.Source || export.Source == "" && !s.private {
+		includedByDefault := export.Source == "" && !s.private
+		if s.Name == export.Source || includedByDefault {
 			known = true
 			err = cmp.Or(err, svc.Objects(ctx, s.collectionID(), time.Time{}, func(o threat.Object, _ time.Time) bool {
 				if !o.Bool("revoked") {

@@ -122,7 +122,8 @@ func (s *sightings) updateIndex(at sightingKey, sighting nodeSighting) {
 		delete(s.byKey, s.keys[at])
 	}
 	delete(s.keys, at)
-	if sighting.Key == "" || len(sighting.Key) > 5000 {
+	const maxKeyBytes = 5000
+	if sighting.Key == "" || len(sighting.Key) > maxKeyBytes {
 		return
 	}
 	if s.byKey[sighting.Key] == nil {
@@ -146,7 +147,8 @@ func (s *sightings) record(e *Entry, seen Sighting) {
 		return
 	}
 	sighting.add(seen)
-	sighting.Key, sighting.private = e.Key, e.isPrivate() || e.Kind == "email"
+	sighting.Key = e.Key
+	sighting.private = e.isPrivate() || e.Kind == "email"
 	s.pending[e.Key] = sighting
 	select {
 	case s.wake <- struct{}{}:
@@ -180,7 +182,8 @@ func (s *sightings) flush() {
 	s.mu.Lock()
 	for key, sighting := range pending {
 		name := hashKey(key) + "/" + s.cfg.Node
-		sum := s.byKey[key][sightingKey{s.cfg.Site, name, sighting.private}].current()
+		ownKey := sightingKey{origin: s.cfg.Site, name: name, private: sighting.private}
+		sum := s.byKey[key][ownKey].current()
 		stored := max(sum.Stored, sighting.Stored) // a second hunt finds the same events, so do not add them
 		sum.add(sighting.Sighting)
 		sum.Stored = stored
@@ -194,11 +197,16 @@ func (s *sightings) flush() {
 		err := s.collections[private].PutAll(batch)
 		// Evict enough of the oldest sightings for this batch, plus a twentieth of the limit, and try again.
 		if errors.Is(err, lwwstore.ErrFull) {
-			err = cmp.Or(s.collections[private].Delete(s.oldest(private, len(batch)+sightingsMax/20)...),
-				s.collections[private].PutAll(batch))
+			evicted := s.oldest(private, len(batch)+sightingsMax/20)
+			deleteErr := s.collections[private].Delete(evicted...)
+			putErr := s.collections[private].PutAll(batch)
+			err = cmp.Or(deleteErr, putErr)
 		}
-		// Log only the first loss.
-		if err != nil && s.lost.Add(uint64(len(batch))) == uint64(len(batch)) {
+		if err == nil {
+			continue
+		}
+		totalLost := s.lost.Add(uint64(len(batch)))
+		if isFirstLoss := totalLost == uint64(len(batch)); isFirstLoss {
 			s.cfg.Logger.Warn("sightings are not recorded; further ones are only counted", "error", err)
 		}
 	}
@@ -215,9 +223,8 @@ func (s *sightings) oldest(private bool, limit int) (names []string) {
 			last[at.name] = s.byKey[key][at].Last
 		}
 	}
-	return slices.SortedFunc(maps.Keys(last), func(a, b string) int {
-		return last[a].Compare(last[b])
-	})[:min(limit, len(last))]
+	names = slices.SortedFunc(maps.Keys(last), func(a, b string) int { return last[a].Compare(last[b]) })
+	return names[:min(limit, len(names))]
 }
 
 // bySite lists the sites that have seen a value, ordered by first sighting.

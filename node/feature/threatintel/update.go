@@ -139,9 +139,10 @@ func (d *delivery) read(into func(*threat.Collection) (feed.Reading, error)) err
 	d.losses.Merge(reading.Losses)
 	d.reading = reading
 	if err == nil {
-		d.format, d.claims, d.withheld = reading.Format, append(d.claims, claim.Read(all, &d.losses)...),
-			claim.Withheld(all)
-			// The reading is incomplete if a part of the input was skipped, or an event of a MISP feed was unreadable.
+		d.format = reading.Format
+		d.claims = append(d.claims, claim.Read(all, &d.losses)...)
+		d.withheld = claim.Withheld(all)
+		// The reading is incomplete if a part of the input was skipped, or an event of a MISP feed was unreadable.
 		d.incomplete = all.Skipped() > 0 ||
 			slices.ContainsFunc(d.losses.List(), func(l document.Loss) bool { return l.What == "event" })
 	}
@@ -166,10 +167,12 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 		now:      time.Now().UTC().Truncate(time.Microsecond),
 	}
 	w.sourceIndex, w.old = w.source(svc.cfg.Site, doc.Name)
+	w.freeBytes = svc.cfg.BytesMax - w.bytes
 	// New claims count as added now, or just after the source's newest claim if that is later.
-	w.freeBytes, w.nextAdded = svc.cfg.BytesMax-w.bytes, slices.MaxFunc([]time.Time{
-		w.now, w.old.newest().Add(time.Microsecond),
-	}, time.Time.Compare)
+	w.nextAdded = w.now
+	if afterNewest := w.old.newest().Add(time.Microsecond); afterNewest.After(w.now) {
+		w.nextAdded = afterNewest
+	}
 	var err error
 	switch {
 	case doc.Kind == KindWarnings:
@@ -199,7 +202,10 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 	brief.Faults = nil
 	brief.Table = nil
 	brief.Losses = u.Losses[:min(len(u.Losses), maxStoredLosses)]
-	doc.LastUpdate, doc.LastAttempt, doc.Error, doc.LastResult = w.now, w.now, "", &brief
+	doc.LastUpdate = w.now
+	doc.LastAttempt = w.now
+	doc.Error = ""
+	doc.LastResult = &brief
 	return u, svc.commit(ctx, "intelligence source "+doc.Name,
 		fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), svc.sources.Put(&doc))
 }
@@ -249,7 +255,11 @@ func (w *writer) writeClaims() error {
 	}
 	difference := w.withdrawRed(latest)
 	for i := range w.claims {
-		if c := &w.claims[i]; latest[c.Key()] == c && w.recordChange(c) {
+		c := &w.claims[i]
+		if latest[c.Key()] != c {
+			continue // it was dropped, or another claim about the same value was preferred
+		}
+		if mustWrite := w.recordChange(c); mustWrite {
 			difference = append(difference, *c)
 		}
 	}
@@ -260,7 +270,8 @@ func (w *writer) writeClaims() error {
 			case d.Revoked || latest[d.Key()] != nil:
 			case w.incomplete:
 				w.losses.Add("indicator", "is missing, and kept because the reading was incomplete", d.Value)
-				if d.Seen.IsZero() { // otherwise it would stay fresh as long as the feed has one bad line
+				// Give an undated claim a time, or it would stay fresh as long as the feed has one bad line.
+				if d.Seen.IsZero() {
 					d.Seen = cmp.Or(w.old.LastUpdate, w.now)
 					difference = append(difference, d.Claim)
 				}
@@ -401,16 +412,14 @@ func (w *writer) compact() error {
 			keptParts = p + 1
 		}
 		for row := range t.Len() {
-			if at := (index.Place{
-				Source: w.sourceIndex,
-				Part:   p,
-				Row:    row,
-			}); w.index.Superseded(at) || w.effectiveConfidence(t.Claim(row)) == 0 {
+			at := index.Place{Source: w.sourceIndex, Part: p, Row: row}
+			if w.index.Superseded(at) || w.effectiveConfidence(t.Claim(row)) == 0 {
 				obsolete++
 			}
 		}
 	}
-	rewriteAll := obsolete > 1000 && obsolete > rows/2
+	const obsoleteThreshold = 1000
+	rewriteAll := obsolete > obsoleteThreshold && obsolete > rows/2
 	if rewriteAll {
 		keptParts = 0
 	} else if len(w.written)-keptParts < maxSmallParts {
@@ -422,13 +431,16 @@ func (w *writer) compact() error {
 	w.written = w.written[:keptParts]
 	var live []claim.Claim
 	var packErr error
-	err := w.eachClaimSince(w.sourceIndex, w.old.Parts[keptParts].Added.Add(-time.Microsecond),
+	// Read from the first claim of the first part that is not kept, and write the claims out one full part at a time.
+	beforeFirstClaim := w.old.Parts[keptParts].Added.Add(-time.Microsecond)
+	err := w.eachClaimSince(w.sourceIndex, beforeFirstClaim,
 		func(d datedClaim) bool {
 			if !rewriteAll || w.effectiveConfidence(d.Claim) > 0 {
 				live = append(live, d.Claim)
 			}
 			if len(live) == index.PartClaims {
-				live, packErr = live[:0], w.writeParts(live)
+				packErr = w.writeParts(live)
+				live = live[:0]
 			}
 			return packErr == nil
 		})

@@ -184,9 +184,13 @@ func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 		if best != nil && !best.Weak && best.Source != SourceUnconfirmed {
 			break
 		}
-		if wider := f.Find(match.CIDR,
-			netip.PrefixFrom(a,
-				int(bits)).Masked().AppendTo(text[:0])); wider != nil && (best == nil || best.Weak || !wider.Weak) {
+		network := netip.PrefixFrom(a, int(bits)).Masked()
+		wider := f.Find(match.CIDR, network.AppendTo(text[:0]))
+		if wider == nil {
+			continue
+		}
+		hasActiveMatch := best != nil && !best.Weak
+		if !hasActiveMatch || !wider.Weak {
 			best = wider
 		}
 	}
@@ -195,9 +199,12 @@ func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 
 // seekerForAll returns a seeker that calls yield for every matching entry, in any state.
 func (v *view) seekerForAll(yield func(*Entry)) *match.Seeker {
-	return &match.Seeker{
-		In: finder{func() *view { return v }, func(e *Entry) *match.Indicator { yield(e); return nil }},
+	// Returning no indicator makes the seeker go on to the other candidates.
+	found := func(e *Entry) *match.Indicator {
+		yield(e)
+		return nil
 	}
+	return &match.Seeker{In: finder{view: func() *view { return v }, found: found}}
 }
 
 // reader reads the values of claims from the parts on disk. It caches the part that it read last.
@@ -241,12 +248,9 @@ func (r *reader) eachClaimSince(source int, after time.Time, yield func(datedCla
 			continue
 		}
 		for row := range t.Len() {
-			if at := (index.Place{
-				Source: source,
-				Part:   p,
-				Row:    row,
-			}); s.added(at).After(after) && !r.index.Superseded(at) {
-				d := datedClaim{t.Claim(row), s.added(at)}
+			at := index.Place{Source: source, Part: p, Row: row}
+			if s.added(at).After(after) && !r.index.Superseded(at) {
+				d := datedClaim{Claim: t.Claim(row), Added: s.added(at)}
 				d.Value = r.value(at)
 				if r.err != nil || !yield(d) {
 					return r.err

@@ -52,7 +52,8 @@ func parseContent(kind, name string, content []byte) (body []byte, entries int, 
 		return nil, 0, failf(failDamaged, "the file is a web page: a proxy or a login may stand in the way")
 	}
 	body, err = rulefile.Join(kind, []rulefile.Input{{File: rulefile.File{Name: name, Content: content}}})
-	if errors.Is(err, rulefile.ErrEmpty) || err == nil && policy.Empty(body) {
+	onlyComments := err == nil && policy.Empty(body)
+	if errors.Is(err, rulefile.ErrEmpty) || onlyComments {
 		return nil, 0, failure{failEmpty, cmp.Or(err, errors.New("the file holds nothing but comments"))}
 	}
 	if err == nil {
@@ -122,8 +123,9 @@ func (u *update) checkSize() error {
 	// u.Entries is the count of the previous update.
 	minEntries := u.Entries - u.Entries/4
 	if u.Kind == policy.KindIndicators {
+		const shortListEntries = 20
 		minEntries = u.Entries / 2
-		if u.Entries < 20 {
+		if u.Entries < shortListEntries {
 			minEntries = 1
 		}
 	}
@@ -153,9 +155,10 @@ func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) 
 	// Losses lists the entries that the import left out.
 	for _, l := range imported.Losses {
 		skipped.Count += l.Count
-		if len(skipped.Reasons) < 20 {
-			skipped.Reasons = append(skipped.Reasons,
-				fmt.Sprintf("%.300s", fmt.Sprintf("%d × %s: %s (%s)", l.Count, l.What, l.Why, l.Example)))
+		const maxReasons = 20
+		if len(skipped.Reasons) < maxReasons {
+			reason := fmt.Sprintf("%d × %s: %s (%s)", l.Count, l.What, l.Why, l.Example)
+			skipped.Reasons = append(skipped.Reasons, fmt.Sprintf("%.300s", reason))
 		}
 	}
 	if skipped.Count > 0 {

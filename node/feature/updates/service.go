@@ -191,13 +191,14 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 	var raise bool
 	err := docstore.Retry(func() error {
 		src, err := s.loadSource(u.ID)
-		if err != nil || src.Version == 0 && u.Version != 0 { // it was removed meanwhile
+		removedMeanwhile := src.Version == 0 && u.Version != 0
+		if err != nil || removedMeanwhile {
 			return err
 		}
 		// Raise an alert for a new kind of failure, and repeat it every alertRepeatInterval.
-		raise = updateErr != nil &&
-			(src.LastResult == nil || src.LastResult.Failure != r.Failure ||
-				time.Since(src.LastAlerted) >= alertRepeatInterval)
+		newKindOfFailure := src.LastResult == nil || src.LastResult.Failure != r.Failure
+		repeatDue := time.Since(src.LastAlerted) >= alertRepeatInterval
+		raise = updateErr != nil && (newKindOfFailure || repeatDue)
 		src.Kind, src.LastResult = u.Kind, &r
 		if raise {
 			src.LastAlerted = r.At
@@ -232,15 +233,16 @@ func alertOf(r UpdateResult) *alert.Alert {
 		failPaused:      {"the roll-out of the last update is paused", "上一次更新的下发已暂停"},
 		failOlder:       {"the package is older than what is in force", "离线包旧于现行版本"},
 	}[r.Failure]
+	english, chinese := words[0], words[1]
 	return &alert.Alert{
 		Detector: alert.Collection,
 		Rule:     "update-failed",
 		Class:    "Rule update failed",
 		Severity: 2,
 		Entity:   "source:" + r.Source,
-		Msg:      fmt.Sprintf("update of %s failed: %s; the last version stays in force", r.Source, words[0]),
+		Msg:      fmt.Sprintf("update of %s failed: %s; the last version stays in force", r.Source, english),
 		Metadata: map[string][]string{
-			"title_zh": {"更新源 " + r.Source + " 更新失败：" + words[1] + "，现行版本不变"},
+			"title_zh": {"更新源 " + r.Source + " 更新失败：" + chinese + "，现行版本不变"},
 			"error":    {r.Error},
 		},
 	}

@@ -24,7 +24,7 @@ const (
 // KnownSource is a built-in source.
 type KnownSource struct {
 	Name, Kind, Title, Licence, URL string
-	Hours                           int
+	Hours                           int // default interval between two fetches
 }
 
 // KnownSources lists the built-in sources.
@@ -281,7 +281,8 @@ func (s *source) apply(settings UpdateSettings) {
 		old = client.Endpoint{}
 	}
 	// With a new URL, proxy or root certificates, a different party could read the request, so drop the credentials.
-	if settings.URL != "" || settings.Proxy != "" && settings.Proxy != old.Proxy || settings.Roots != "" {
+	proxyChanged := settings.Proxy != "" && settings.Proxy != old.Proxy
+	if settings.URL != "" || proxyChanged || settings.Roots != "" {
 		old = client.Endpoint{URL: old.URL, Proxy: old.Proxy, Roots: old.Roots}
 	}
 	s.Endpoint = client.Endpoint{

@@ -40,8 +40,9 @@ func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, e
 		if _, err := next.Read(bytes.NewReader(d.Body)); err != nil {
 			refused[d.Key] = err.Error()
 		}
-		for _, p := range next.Packages[len(next.packages):] {
-			next.packages = append(next.packages, Package{d.Issuer, d.Name, p})
+		// Read has appended this policy's packages to the catalogue. Record where they came from.
+		for _, p := range next.Catalog.Packages[len(next.packages):] {
+			next.packages = append(next.packages, Package{Issuer: d.Issuer, Name: d.Name, Package: p})
 		}
 	}
 	return func(context.Context) (int, error) {

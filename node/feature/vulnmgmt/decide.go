@@ -63,7 +63,8 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 	}
 	if err := docstore.Retry(func() error {
 		all, err := svc.decisions.All()
-		if err != nil || all[id] == nil && v.State == Open {
+		nothingToRevoke := v.State == Open && all[id] == nil
+		if err != nil || nothingToRevoke {
 			return err
 		}
 		d := &Decision{Head: docstore.Head{ID: id}, Verdict: v, Who: who}
@@ -80,7 +81,8 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 	}
 	if err := svc.rebuild(func(t *tracking) {
 		// a source still reports it, so any verdict but Fixed reopens it
-		if t.ID == id && v.State != Fixed && t.Fixed != 0 && t.LastSeen != 0 {
+		markedFixedButReported := t.Fixed != 0 && t.LastSeen != 0
+		if t.ID == id && v.State != Fixed && markedFixedButReported {
 			t.Fixed = 0
 			t.Ticket = ""
 		}

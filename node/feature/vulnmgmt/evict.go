@@ -50,7 +50,9 @@ func (svc *Service) evictionPriority(host string, record hostRecord) lwwstore.Pr
 		return lwwstore.Referenced
 	}
 	view, err := svc.cfg.View()
-	if a := view.At(svc.cfg.Site, addr); err != nil || a.Entry != nil || a.Machine != nil {
+	a := view.At(svc.cfg.Site, addr)
+	isKnownAsset := a.Entry != nil || a.Machine != nil // it is in the directory, or was discovered
+	if err != nil || isKnownAsset {
 		return lwwstore.Referenced
 	}
 	if len(record.Entries) > 0 {

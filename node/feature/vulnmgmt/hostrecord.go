@@ -87,7 +87,8 @@ func hashLetters(n int, of ...string) string {
 
 // portPart encodes a port and its protocol as the last four letters of an ID, in base 26.
 func portPart(port uint16, protocol string) string {
-	n := int(port) + (1+slices.Index([]string{"tcp", "udp", "sctp"}, protocol))<<16
+	protocolNumber := 1 + slices.Index([]string{"tcp", "udp", "sctp"}, protocol) // 0 for any other protocol
+	n := protocolNumber<<16 + int(port)
 	return string([]byte{'a' + byte(n%26), 'a' + byte(n/26%26), 'a' + byte(n/26/26%26), 'a' + byte(n/26/26/26)})
 }
 
@@ -124,14 +125,16 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 		if !isPassive(report.Source) {
 			merged.LastScanned = max(merged.LastScanned, report.At.UnixMilli())
 		}
-		merged.Name, merged.findings, merged.products = cmp.Or(merged.Name, report.Name),
-			append(merged.findings, report.Findings...),
-			append(merged.products, report.Products...)
+		merged.Name = cmp.Or(merged.Name, report.Name)
+		merged.findings = append(merged.findings, report.Findings...)
+		merged.products = append(merged.products, report.Products...)
 		for _, p := range report.Products {
 			for _, f := range cat.Affecting(p) {
 				// For a finding from the catalogue, Check holds the digest of the affected product.
-				f.Title, f.Check, f.Seen, f.Evidence = f.IDs[0], productDigest(p), report.At,
-					report.Source+": "+f.Evidence
+				f.Check = productDigest(p)
+				f.Title = f.IDs[0]
+				f.Seen = report.At
+				f.Evidence = report.Source + ": " + f.Evidence
 				merged.findings = append(merged.findings, f)
 			}
 			if len(merged.findings) > 10*perHostMax {
@@ -154,7 +157,8 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 			e.TitleZH = svc.cfg.Mask(e.TitleZH)
 			e.Component = svc.cfg.Mask(e.Component)
 		}
-		merged.Entries, merged.members = append(merged.Entries, e), append(merged.members, vulnerability.Findings)
+		merged.Entries = append(merged.Entries, e)
+		merged.members = append(merged.members, vulnerability.Findings)
 	}
 	return merged, nil
 }
@@ -217,8 +221,10 @@ func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
 	for i, e := range r.Entries {
 		// An orphan is an old entry whose ID no longer occurs. A new entry continues it if they share the ID prefix,
 		// and their ports are equal or one is unknown.
-		if orphan, ok := orphans[e.ID[:idPrefixLetters]]; ok && byID[e.ID].ID == "" &&
-			(orphan.Port == 0 || e.Port == 0 || orphan.Port == e.Port) {
+		orphan, hasOrphan := orphans[e.ID[:idPrefixLetters]]
+		isNew := byID[e.ID].ID == ""
+		portsMatch := orphan.Port == 0 || e.Port == 0 || orphan.Port == e.Port
+		if hasOrphan && isNew && portsMatch {
 			r.Entries[i].ID = orphan.ID
 			delete(orphans, e.ID[:idPrefixLetters])
 		}
@@ -235,7 +241,8 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 		prev, known := unmatched[e.ID]
 		delete(unmatched, e.ID)
 		// The old state continues, unless the vulnerability was fixed and has reappeared since. It then counts as new.
-		if known && (prev.Fixed == 0 || e.LastSeen <= prev.Fixed && prev.LastSeen != 0) {
+		reappeared := prev.Fixed != 0 && (e.LastSeen > prev.Fixed || prev.LastSeen == 0)
+		if known && !reappeared {
 			e.FirstSeen = min(prev.FirstSeen, e.FirstSeen)
 			e.Fixed = prev.Fixed
 			e.Ticket = prev.Ticket
@@ -329,8 +336,9 @@ func (svc *Service) rebuild(edit func(*tracking), hosts ...string) error {
 // trimToFit sorts the entries, unfixed and most severe first, and drops those beyond the count and size limits.
 func (r *hostRecord) trimToFit() (dropped int) {
 	slices.SortFunc(r.Entries, func(a, b entry) int {
-		return cmp.Or(cmp.Compare(min(a.Fixed, 1), min(b.Fixed, 1)), cmp.Compare(b.Severity, a.Severity),
-			cmp.Compare(a.ID, b.ID))
+		// Fixed is a time, or 0. Capping it at 1 compares only whether the entries are fixed.
+		unfixedFirst := cmp.Compare(min(a.Fixed, 1), min(b.Fixed, 1))
+		return cmp.Or(unfixedFirst, cmp.Compare(b.Severity, a.Severity), cmp.Compare(a.ID, b.ID))
 	})
 	// This many entries always fit, so their size need not be measured.
 	const surelyFit = 300

@@ -76,14 +76,16 @@ func timeFromMillis(milliseconds int64) time.Time {
 
 // areValidTimes reports whether all timestamps are in the range that can be formatted.
 func areValidTimes(milliseconds ...int64) bool {
-	return slices.Min(milliseconds) >= 0 && slices.Max(milliseconds) < 1<<47
+	const limit = 1 << 47 // in the 65th century, so the year has four digits
+	return slices.Min(milliseconds) >= 0 && slices.Max(milliseconds) < limit
 }
 
 // isValid reports whether the entry is within the bounds of those that this program writes.
 func (e *entry) isValid() bool {
 	textBytes := len(e.Number) + len(e.Title) + len(e.TitleZH) + len(e.Protocol) + len(e.Component) + len(e.FixedIn) +
 		len(e.Tools) + len(e.Ticket)
-	return len(e.ID) == idPrefixLetters+portLetters && textBytes <= 1200 && slices.Contains(kinds, e.Kind) &&
+	const maxTextBytes = 1200
+	return len(e.ID) == idPrefixLetters+portLetters && textBytes <= maxTextBytes && slices.Contains(kinds, e.Kind) &&
 		areValidTimes(e.FirstSeen, e.LastSeen, e.Fixed, e.AcceptedUntil)
 }
 
@@ -138,7 +140,7 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 	h.Addr, _ = netip.ParseAddr(it.Key) // fails for a host name, leaving Addr invalid
 	for _, e := range record.Entries[:limit] {
 		if e.isValid() {
-			h.items = append(h.items, item{unique.Make(e.Definition), e.tracking})
+			h.items = append(h.items, item{definition: unique.Make(e.Definition), tracking: e.tracking})
 		}
 	}
 	i.bySite[it.Origin] += len(h.items)
@@ -220,8 +222,10 @@ func (svc *Service) Worst(site identity.Site, addr netip.Addr) (count, level int
 	}
 	for i := range h.items {
 		if it := &h.items[i]; it.state(now).NeedsFix() {
-			count = count + 1
-			level = min(cmp.Or(level, 4), Level(it.definition.Value().Severity))
+			count++
+			if l := Level(it.definition.Value().Severity); level == 0 || l < level {
+				level = l
+			}
 		}
 	}
 	return count, level

@@ -88,8 +88,14 @@ func (r *Ranked) facetMask() uint16 {
 	if r.State != Open {
 		state = facetBit(string(r.State))
 	}
-	// Multiplying by a boolean converted to 0 or 1 includes a facet only if it applies.
-	return state | r.facets | facetExposed*boolToInt(r.Exposed) | facetImportant*boolToInt(r.important)
+	mask := state | r.facets
+	if r.Exposed {
+		mask |= facetExposed
+	}
+	if r.important {
+		mask |= facetImportant
+	}
+	return mask
 }
 
 // wordMask has a bit for each word of a search. A vulnerability matches if each word occurs in its definition or in its
@@ -118,12 +124,18 @@ func newSearch(f Filter) *search {
 		// Every vulnerability has a state bit, so without an Only filter this mask matches all of them.
 		onlyMask: cmp.Or(facetBit(f.Only), allStatesMask),
 	}
-	s.words, s.Host = s.words[:min(len(s.words), wordsMax)], normalizeHost(f.Host)
+	s.words = s.words[:min(len(s.words), wordsMax)]
+	s.Host = normalizeHost(f.Host)
 	s.network, _ = netip.ParsePrefix(f.Host) // an invalid prefix contains no address
 	if f.State == "all" {
 		s.stateMask = allStatesMask
 	}
 	return s
+}
+
+// matchesHost reports whether h passes the Host filter, by its address, its name or its network.
+func (s *search) matchesHost(h *Host) bool {
+	return s.Host == "" || s.Host == h.Host || s.Host == h.name || s.network.Contains(h.Addr)
 }
 
 // missingWords returns the bits of the search words that occur in none of the texts.
@@ -151,17 +163,16 @@ func (svc *Service) List(f Filter) (Listing, error) {
 	groups := grouper{by: f.By, named: map[string]int{}}
 	var asset lookup.Asset
 	for _, h := range ranking.Hosts {
-		// Skip hosts without vulnerabilities, and those that match the Host filter by neither address, name nor
-		// network.
-		if len(h.items) == 0 || s.Host != "" && s.Host != h.Host && s.Host != h.name && !s.network.Contains(h.Addr) {
+		if len(h.items) == 0 || !s.matchesHost(h) {
 			continue
 		}
 		asset = ranking.Assets.At(h.Site, h.Addr)
 		label := asset.Label()
 		zone := cmp.Or(zoneOf(h, &asset), NoGroup)
 		system := cmp.Or(label.System, NoGroup)
-		// An empty filter field matches every host.
-		if cmp.Or(f.Zone, zone) != zone || cmp.Or(f.System, system) != system {
+		zoneMatches := f.Zone == "" || f.Zone == zone
+		systemMatches := f.System == "" || f.System == system
+		if !zoneMatches || !systemMatches {
 			continue
 		}
 		hostMissing := s.missingWords(h.Host, h.name, label.Name, label.System, label.Unit)
@@ -178,7 +189,7 @@ func (svc *Service) List(f Filter) (Listing, error) {
 			mask := ranked.facetMask()
 			byFacetMask[mask]++
 			if mask&s.stateMask != 0 && mask&s.onlyMask != 0 {
-				out.Total = out.Total + 1
+				out.Total++
 				hostGroup.Hosts = 1
 				hostGroup.Levels[ranked.level-1]++
 				top.offer(&ranked)
@@ -226,10 +237,16 @@ func (r *topRanked) offer(ranked *Ranked) {
 		return
 	}
 	r.byPriority[priority] = append(r.byPriority[priority], *ranked)
-	r.held = r.held + 1
+	r.held++
 	// Discard the lowest priority for as long as the higher ones alone hold enough vulnerabilities.
-	for ; r.minPriority < vuln.PriorityMax && r.held-len(r.byPriority[r.minPriority]) >= r.want; r.minPriority++ {
-		r.held, r.byPriority[r.minPriority] = r.held-len(r.byPriority[r.minPriority]), nil
+	for r.minPriority < vuln.PriorityMax {
+		heldAbove := r.held - len(r.byPriority[r.minPriority])
+		if heldAbove < r.want {
+			break
+		}
+		r.held = heldAbove
+		r.byPriority[r.minPriority] = nil
+		r.minPriority++
 	}
 }
 
@@ -274,7 +291,8 @@ func (g *grouper) add(host Group, zone, system string) {
 		name = system
 	}
 	if _, ok := g.named[name]; !ok {
-		g.named[name], g.groups = len(g.groups), append(g.groups, Group{Value: name})
+		g.named[name] = len(g.groups)
+		g.groups = append(g.groups, Group{Value: name})
 	}
 	g.groups[g.named[name]].add(&host)
 }
@@ -289,8 +307,10 @@ func (g *Group) add(more *Group) {
 // trim merges all but the groupsMax most severe groups into g.rest.
 func (g *grouper) trim() {
 	slices.SortStableFunc(g.groups, func(a, b Group) int { return slices.Compare(b.Levels[:], a.Levels[:]) })
-	for ; len(g.groups) > groupsMax; g.groups = g.groups[:len(g.groups)-1] {
-		g.rest.add(&g.groups[len(g.groups)-1])
+	for len(g.groups) > groupsMax {
+		last := len(g.groups) - 1
+		g.rest.add(&g.groups[last])
+		g.groups = g.groups[:last]
 	}
 }
 

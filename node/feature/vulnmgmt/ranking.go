@@ -63,7 +63,8 @@ func (d *EnrichedDefinition) IsSevere() bool { return d.Severity >= vuln.High }
 // GivesRemoteAccess reports whether the vulnerability lets an attacker take over a machine over the network. For a
 // package not known to listen on a port, that is assumed only if it has been exploited in the wild.
 func (d *EnrichedDefinition) GivesRemoteAccess() bool {
-	return !d.Local && (d.Exploited || d.IsSevere() && d.Port != 0)
+	severeOnOpenPort := d.IsSevere() && d.Port != 0
+	return !d.Local && (d.Exploited || severeOnOpenPort)
 }
 
 // enrich adds the catalogue's data to a definition, and caches the result.
@@ -78,18 +79,23 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 	def.Exploited = catalogEntry.Exploited
 	def.EPSS = catalogEntry.EPSS
 	def.TitleZH = cmp.Or(def.TitleZH, catalogEntry.TitleZH)
-	def.Severity, def.Local = cmp.Or(def.Severity, catalogEntry.Severity),
-		def.Local || givesNoFoothold(catalogEntry.Vector)
+	def.Severity = cmp.Or(def.Severity, catalogEntry.Severity)
+	def.Local = def.Local || givesNoFoothold(catalogEntry.Vector)
 	if def.Title == def.Number {
 		def.Title = cmp.Or(catalogEntry.Title, truncate(catalogEntry.Description, 120), def.Title)
 	}
 	// Precompute the priority for each combination of exposed and important.
-	for i := range 4 {
-		def.priorities[i/2][i%2] = uint8(def.points(i/2 == 1, i%2 == 1).Sum())
+	for _, exposed := range []bool{false, true} {
+		for _, important := range []bool{false, true} {
+			def.priorities[boolToInt(exposed)][boolToInt(important)] = uint8(def.points(exposed, important).Sum())
+		}
 	}
 	def.level = uint8(Level(def.Severity))
-	def.facets = facetBit(max(def.Severity, vuln.Low).String()) | facetBit(def.Kind) |
-		facetBit("exploited")*boolToInt(def.Exploited)
+	// facets has a bit for each value of the Only filter that the definition matches.
+	def.facets = facetBit(max(def.Severity, vuln.Low).String()) | facetBit(def.Kind)
+	if def.Exploited {
+		def.facets |= facetBit("exploited")
+	}
 	r.enriched[handle] = def
 	return def
 }

@@ -35,7 +35,7 @@ func (svc *Service) Cycle(ctx context.Context) (Cycle, error) {
 		Scope: svc.cfg.Site.String() + "!",
 	}, func(row *cases.Row) bool {
 		if row.Active {
-			c = Cycle{time.Hour, row.Number, row.Title}
+			c = Cycle{Every: time.Hour, Period: row.Number, Title: row.Title}
 		}
 		return !row.Active
 	})
@@ -97,8 +97,12 @@ type rebuildRecord struct {
 // nodes that wrote the same record concurrently may each have missed a source report.
 func (svc *Service) rebuildIfDue(ctx context.Context) error {
 	const key = "last"
-	current := rebuildRecord{time.Now(), svc.catalog.Load().edition}
-	if current.Edition == 0 || !svc.cfg.IsLeader() && !svc.writtenWithoutCatalog.Load() {
+	current := rebuildRecord{At: time.Now(), Edition: svc.catalog.Load().edition}
+	if current.Edition == 0 {
+		return nil // the catalogue is not in force yet
+	}
+	// A follower rebuilds only if it wrote a record before the catalogue was in force.
+	if !svc.cfg.IsLeader() && !svc.writtenWithoutCatalog.Load() {
 		return nil
 	}
 	cycle, errCycle := svc.Cycle(ctx)
@@ -106,8 +110,9 @@ func (svc *Service) rebuildIfDue(ctx context.Context) error {
 	if err := errors.Join(errCycle, err); err != nil {
 		return err
 	}
-	if !svc.writtenWithoutCatalog.Swap(false) && last.Edition == current.Edition &&
-		current.At.Sub(last.At).Abs() < cycle.Every {
+	writtenWithoutCatalog := svc.writtenWithoutCatalog.Swap(false)
+	upToDate := last.Edition == current.Edition && current.At.Sub(last.At).Abs() < cycle.Every
+	if upToDate && !writtenWithoutCatalog {
 		return nil
 	}
 	for hosts := range slices.Chunk(svc.index.localHosts(), hostsPerBatch) {

@@ -115,7 +115,9 @@ func (svc *Service) splitSurvey(
 	}
 	products := slices.Clip(s.Products)
 	for _, f := range s.Findings {
-		f.Tool, f.Status, f.Seen = cmp.Or(f.Tool, s.Source), cmp.Or(f.Status, vuln.Open), clampTime(f.Seen, at)
+		f.Tool = cmp.Or(f.Tool, s.Source)
+		f.Status = cmp.Or(f.Status, vuln.Open)
+		f.Seen = clampTime(f.Seen, at)
 		products = append(products, f.Products()...)
 		// NeedsFix reports whether the finding's status means that it is still present.
 		if f.Severity == vuln.Info && len(f.IDs) == 0 && f.Status.NeedsFix() {
@@ -274,7 +276,10 @@ func (st *sourceReport) trimToFit() (dropped int) {
 	}
 	for i := range st.Findings {
 		f := &st.Findings[i]
-		f.Description, f.Evidence, f.References, f.Solution = "", "", nil, truncate(f.Solution, 200)
+		f.Description = ""
+		f.Evidence = ""
+		f.References = nil
+		f.Solution = truncate(f.Solution, 200)
 	}
 	slices.SortStableFunc(st.Findings, func(a, b vuln.Finding) int { return cmp.Compare(b.Severity, a.Severity) })
 	return shrink(&st.Findings, lwwstore.ValueMax*5/8) + shrink(&st.Products, lwwstore.ValueMax/4)

@@ -45,7 +45,7 @@ func (svc *Service) CreateTicket(ctx context.Context, caller cases.Caller, o Tic
 	defer svc.ticketing.Unlock()
 	var list []Detail
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(o.IDs))) {
-		d, err := svc.Show(id, false)
+		d, err := svc.Show(id, false /* withEvidence */)
 		list = append(list, d)
 		switch {
 		case err != nil:
@@ -232,7 +232,9 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 	closedTickets := map[string]string{}
 	for _, h := range svc.index.localHosts() {
 		for i := range h.items {
-			if it := &h.items[i]; it.Ticket != "" && it.Fixed == 0 && open[it.Ticket].Number == "" {
+			it := &h.items[i]
+			awaitsTicket := it.Ticket != "" && it.Fixed == 0
+			if awaitsTicket && open[it.Ticket].Number == "" {
 				closedTickets[it.Ticket] = h.Host
 			}
 		}
@@ -311,8 +313,13 @@ func (svc *Service) addEntry(ctx context.Context, t *ticketState, e cases.Entry)
 // Otherwise they are reopened.
 func (svc *Service) unlinkTicket(ctx context.Context, number, host string) error {
 	v, err := svc.cfg.Cases.View(ctx, systemCaller, number)
-	if !errors.Is(err, cases.ErrUnknown) && (err != nil || v.Closed.IsZero()) {
+	switch {
+	case errors.Is(err, cases.ErrUnknown):
+	// The ticket no longer exists, so treat it as closed.
+	case err != nil:
 		return err
+	case v.Closed.IsZero():
+		return nil
 	}
 	// The vulnerabilities count as fixed only if the ticket was closed without a special outcome and its retest passed.
 	passed := v.Outcome == "" && newTicketState(v).retestPassed

@@ -154,7 +154,8 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 	} {
 		label(name, value)
 	}
-	for _, sign := range signs[:min(len(signs), 3)] {
+	const maxReasons = 3
+	for _, sign := range signs[:min(len(signs), maxReasons)] {
 		label("why", strings.TrimSuffix(sign.Why+": "+sign.Subject, ": "))
 		label("why_zh", strings.TrimSuffix(sign.WhyZH+"："+sign.Subject, "："))
 	}

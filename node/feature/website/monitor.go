@@ -78,9 +78,12 @@ func (mo *monitor) applyPolicies(policies *policySet) {
 	if e.URL != mo.Entry.URL {
 		mo.Sighting = Sighting{}
 		mo.digest = 0
-	} else if mo.markUrgent(); e.RecheckCount != mo.Entry.RecheckCount {
-		mo.NextScan = time.Time{}
-		mo.scanConsideredAt = time.Time{}
+	} else {
+		mo.markUrgent()
+		if e.RecheckCount != mo.Entry.RecheckCount {
+			mo.NextScan = time.Time{}
+			mo.scanConsideredAt = time.Time{}
+		}
 	}
 	mo.Entry = e
 	mo.urgent[checkPage] = true
@@ -120,7 +123,8 @@ func (mo *monitor) runJob(ctx context.Context, job func(*monitor, context.Contex
 		err = errors.Join(err, mo.watcher.baselineStore.Put(mo.key.String(), base))
 	}
 	if time.Since(mo.publishedAt) >= republishInterval {
-		mo.publishedAt, err = time.Now(), errors.Join(err, mo.watcher.sightings.Put(mo.key.String(), mo.Sighting))
+		mo.publishedAt = time.Now()
+		err = errors.Join(err, mo.watcher.sightings.Put(mo.key.String(), mo.Sighting))
 	}
 	mo.watcher.setSighting(mo.key, mo.watcher.Site, new(mo.Sighting))
 	return err
@@ -172,7 +176,7 @@ func (mo *monitor) round(ctx context.Context) error {
 	}
 	v := check.Read(ctx, response)
 	addresses := &mo.baselines.Addresses
-	original := v
+	original := v // kept as evidence, because detectPlaceholder may modify the view
 	notice, placeholder := mo.detectPlaceholder(check, &mo.baselines.Page, &v)
 	addresses.Page = cmp.Or(mo.baselines.Page.Outline, v.Outline)
 	addresses.Declared, _ = mo.Entry.networks() // the entry has been validated
@@ -180,7 +184,10 @@ func (mo *monitor) round(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return nil
 	}
-	mo.Status, mo.Phases, mo.Certificate, mo.Names = response.Status, response.Phases, response.Certificate, names
+	mo.Status = response.Status
+	mo.Phases = response.Phases
+	mo.Certificate = response.Certificate
+	mo.Names = names
 	if response.Address.IsValid() {
 		mo.Address = response.Address.String()
 	}
@@ -208,7 +215,8 @@ func (mo *monitor) round(ctx context.Context) error {
 		// The low bit is set because 0 means that no page was received.
 		mo.digest = v.Page.Digest() | 1
 	}
-	if mo.evaluate(checkPage, &mo.baselines.Page, v, response.OK() && !placeholder) {
+	complete := response.OK() && !placeholder
+	if changed := mo.evaluate(checkPage, &mo.baselines.Page, v, complete); changed {
 		mo.markUrgent()
 	}
 	return nil
@@ -225,9 +233,10 @@ func (mo *monitor) detectPlaceholder(
 	notice, ok = b.DetectPlaceholder(check.Lexicon, check.Client.Site, v.Page)
 	if ok {
 		// Signs of weight Common also occur on legitimate pages, and are dropped.
-		v.Outline, v.Signs = nil, slices.DeleteFunc(slices.Clone(v.Signs), func(s webpage.Sign) bool {
+		v.Signs = slices.DeleteFunc(slices.Clone(v.Signs), func(s webpage.Sign) bool {
 			return s.Weight == webpage.Common
 		})
+		v.Outline = nil // marks the view as incomplete
 	}
 	return notice, ok
 }
@@ -346,7 +355,8 @@ func (mo *monitor) render(ctx context.Context) error {
 		Outline: cmp.Or(b.Outline, mo.baselines.Page.Outline),
 		Marks:   slices.Concat(b.Marks, mo.baselines.Page.Marks),
 	}, &v)
-	mo.evaluate(checkBrowser, &b, v, v.Outline != nil)
+	complete := v.Outline != nil
+	mo.evaluate(checkBrowser, &b, v, complete)
 	if !mo.has(webpage.Defaced) {
 		mo.baselines.Browser = b
 	}
@@ -377,8 +387,8 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	permit, err := mo.watcher.Allows(scanpermit.Vulnerabilities, client.Site.Hostname(), now)
 	// The host name must be authorised, and the server's address must not be excluded.
 	if at, parseErr := netip.ParseAddrPort(mo.Address); err == nil && parseErr == nil {
-		if _, addrErr := mo.watcher.Allows(scanpermit.Vulnerabilities, at.Addr().String(),
-			now); errors.Is(addrErr, scanpermit.ErrExcluded) {
+		_, addrErr := mo.watcher.Allows(scanpermit.Vulnerabilities, at.Addr().String(), now)
+		if errors.Is(addrErr, scanpermit.ErrExcluded) {
 			err = addrErr
 		}
 	}
@@ -392,8 +402,9 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, min(4*time.Minute, permit.Until.Sub(now)))
 	defer cancel()
 	// The last argument is the pause between requests, which keeps to the authorised rate.
-	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures,
-		max(mo.watcher.retryDelay/4, time.Second/time.Duration(max(permit.Rate, 1))))
+	minPause := mo.watcher.retryDelay / 4
+	pause := max(minPause, time.Second/time.Duration(max(permit.Rate, 1)))
+	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures, pause)
 	result.Permit = permit.Reference
 	mo.Scans = append([]vulnscan.Result{result}, mo.Scans[:min(len(mo.Scans), 1)]...)
 	mo.NextScan = now.Add(period)

@@ -94,12 +94,17 @@ type Overview struct {
 // sites, and be of bounded size.
 func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 	owner, id, _ := strings.Cut(it.Key, "/")
-	key := Key{identity.Site(owner), id}
-	s := &it.Value
+	key := Key{Owner: identity.Site(owner), ID: id}
 	if it.Deleted {
-		s = nil
-	} else if s.Entry.check() != nil || s.Entry.ID != id || !slices.Contains(s.Entry.ProbeFrom, it.Origin) ||
-		len(s.Findings)+len(s.Episodes)+len(s.Unread) > 500 {
+		w.setSighting(key, it.Origin, nil)
+		return
+	}
+	const maxItems = 500
+	s := &it.Value
+	validEntry := s.Entry.check() == nil && s.Entry.ID == id
+	fromProbeSite := slices.Contains(s.Entry.ProbeFrom, it.Origin)
+	tooLarge := len(s.Findings)+len(s.Episodes)+len(s.Unread) > maxItems
+	if !validEntry || !fromProbeSite || tooLarge {
 		w.reportError(key, fmt.Errorf("%s sent an invalid monitoring result", it.Origin))
 		return
 	}
@@ -147,13 +152,15 @@ func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite
 	defer w.mu.Unlock()
 	for _, site := range e.ProbeFrom {
 		v := ProbeSite{Site: site, Reach: Unknown, Sighting: w.sightingCache[key][site]}
+		// An unchanged sighting is stored only every republishInterval. Three rounds and five minutes are slack.
+		maxAge := republishInterval + 3*e.interval() + 5*time.Minute
 		switch s := v.Sighting; {
 		case !w.Tree.Contains(w.Site, site) && key.Owner != w.Site:
 			continue
 		case s == nil || s.Entry.URL != e.URL:
 			v.Sighting = nil
 		// The result is paused or too old, so Reach stays Unknown.
-		case s.Entry.Paused || now.Sub(s.At) > republishInterval+3*e.interval()+5*time.Minute:
+		case s.Entry.Paused || now.Sub(s.At) > maxAge:
 		case s.has(checks.Down):
 			v.Reach = Down
 		default:
@@ -170,9 +177,9 @@ func reachOf(probes []ProbeSite) Reachability {
 	some := func(r Reachability) bool {
 		return slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Reach == r })
 	}
+	awaitingReport := slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Sighting == nil })
 	switch {
-	case some(Down) &&
-		(some(Up) || slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Sighting == nil })):
+	case some(Down) && (some(Up) || awaitingReport):
 		return Partly
 	case some(Down):
 		return Down
@@ -236,7 +243,9 @@ func (w *Watcher) Website(key Key) (Row, error) {
 	if key.Owner == "" {
 		for k := range all {
 			// Once this site's own entry is found, it stays. Otherwise the lowest site code wins.
-			if k.ID == key.ID && key.Owner != w.Site && (key.Owner == "" || k.Owner < key.Owner || k.Owner == w.Site) {
+			preferred := key.Owner == "" || k.Owner < key.Owner || k.Owner == w.Site
+			foundOwn := key.Owner == w.Site
+			if k.ID == key.ID && preferred && !foundOwn {
 				key = k
 			}
 		}
@@ -258,16 +267,20 @@ func (w *Watcher) Overview(f Filter) Overview {
 		r := w.row(key, e, now)
 		// Skip a website that has no known probe site, or is neither owned by the scope's site nor probed from within
 		// the scope.
-		if len(r.ProbeSites) == 0 ||
-			key.Owner != scope &&
-				!slices.ContainsFunc(e.ProbeFrom, func(s identity.Site) bool { return w.Tree.Contains(scope, s) }) {
+		if len(r.ProbeSites) == 0 {
+			continue
+		}
+		inScope := func(s identity.Site) bool { return w.Tree.Contains(scope, s) }
+		if key.Owner != scope && !slices.ContainsFunc(e.ProbeFrom, inScope) {
 			continue
 		}
 		overview.Reach[r.Reach]++
-		overview.All = overview.All + 1
-		overview.WithProblems = overview.WithProblems + min(len(r.Problems), 1)
-		overview.Rounds = overview.Rounds + r.Rounds
-		overview.Failed = overview.Failed + r.Failed
+		overview.All++
+		if len(r.Problems) > 0 {
+			overview.WithProblems++
+		}
+		overview.Rounds += r.Rounds
+		overview.Failed += r.Failed
 		if f.matches(r) {
 			for i := range r.ProbeSites {
 				r.ProbeSites[i].Sighting = nil
@@ -275,6 +288,7 @@ func (w *Watcher) Overview(f Filter) Overview {
 			overview.Rows = append(overview.Rows, r)
 		}
 	}
+	// Sort by severity. A website without problems has level 0, but belongs after the least severe level, 4.
 	const healthyLevel = 5
 	slices.SortFunc(overview.Rows, func(x, y Row) int {
 		return cmp.Or(cmp.Or(x.Level, healthyLevel)-cmp.Or(y.Level, healthyLevel), cmp.Compare(x.ID, y.ID),
@@ -285,7 +299,10 @@ func (w *Watcher) Overview(f Filter) Overview {
 }
 
 func (f Filter) matches(r Row) bool {
-	if f.Only == "unsafe" && len(r.Problems) == 0 || f.Only == "unreachable" && r.Reach != Down && r.Reach != Partly {
+	if f.Only == "unsafe" && len(r.Problems) == 0 {
+		return false
+	}
+	if f.Only == "unreachable" && r.Reach != Down && r.Reach != Partly {
 		return false
 	}
 	return strings.Contains(strings.ToLower(r.ID+" "+r.Name+" "+r.Unit+" "+r.URL), strings.ToLower(f.Text))

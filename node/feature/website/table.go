@@ -91,7 +91,8 @@ func (im *importer) importYAML(body []byte) {
 		im.AddError("", "%v", err)
 		return
 	}
-	im.Lexicon, im.Exposures = im.Lexicon.With(d.Lexicon), append(im.Exposures, d.Exposures...)
+	im.Lexicon = im.Lexicon.With(d.Lexicon)
+	im.Exposures = append(im.Exposures, d.Exposures...)
 	for _, e := range d.Websites {
 		im.CountRow()
 		im.add("website "+e.ID, e)
@@ -192,8 +193,13 @@ func parseSeconds(cell string) (int, error) {
 	if n, err := strconv.Atoi(cmp.Or(cell, "0")); err == nil {
 		return n, nil
 	}
-	d, err := time.ParseDuration(strings.NewReplacer("每", "", " ", "", "分钟", "m", "分", "m", "min", "m", "小时", "h", "秒",
-		"s").Replace(cell))
+	toGoUnits := strings.NewReplacer(
+		"每", "", " ", "", // "every", and spaces
+		"分钟", "m", "分", "m", "min", "m",
+		"小时", "h",
+		"秒", "s",
+	)
+	d, err := time.ParseDuration(toGoUnits.Replace(cell))
 	if err != nil || d < time.Second {
 		return 0, fmt.Errorf("%.20q is not an interval: write seconds, or 5m", cell)
 	}
@@ -221,8 +227,11 @@ func pageURL(s string) (string, error) {
 		return "", err
 	}
 	_, addrErr := netip.ParseAddr(u.Hostname())
-	if strings.ContainsAny(s, " \n、(") || strings.Count(strings.Split(s, "?")[0], "://") > 1 ||
-		addrErr != nil && !hostPattern.MatchString(u.Hostname()) {
+	validHost := addrErr == nil || hostPattern.MatchString(u.Hostname())
+	hasRemark := strings.ContainsAny(s, " \n、(")
+	beforeQuery, _, _ := strings.Cut(s, "?")
+	hasSecondURL := strings.Count(beforeQuery, "://") > 1
+	if hasRemark || hasSecondURL || !validHost {
 		return "", fmt.Errorf("%.80q is not one URL: write it as https://www.example.gov.cn/, without a remark", s)
 	}
 	return s, nil
@@ -241,7 +250,8 @@ func (im *importer) addWithDefaults(place string, e Entry) {
 	e.URL = full
 	if e.ID == "" { // not the row number: the ID must stay the same when rows are added
 		u, _ := fetch.ParseURL(full) // checked above
-		e.ID = fmt.Sprintf("%.64s", strings.Trim(notInID.ReplaceAllString(strings.ToLower(u.Host)+u.Path, "-"), "-"))
+		slug := notInID.ReplaceAllString(strings.ToLower(u.Host)+u.Path, "-")
+		e.ID = fmt.Sprintf("%.64s", strings.Trim(slug, "-")) // an ID has at most 64 characters
 	}
 	im.add(place, e)
 }

@@ -106,10 +106,10 @@ type jobKind struct {
 // jobKinds returns the kinds of job, each with its number of workers, its due time and its action.
 func jobKinds() []*jobKind {
 	return []*jobKind{
-		{64, (*monitor).roundDue, (*monitor).round},
-		{1, (*monitor).renderDue, (*monitor).render},
-		{8, (*monitor).surroundingsDue, (*monitor).checkSurroundings},
-		{2, (*monitor).scanDue, (*monitor).scanVulnerabilities},
+		{freeWorkers: 64, due: (*monitor).roundDue, do: (*monitor).round},
+		{freeWorkers: 1, due: (*monitor).renderDue, do: (*monitor).render},
+		{freeWorkers: 8, due: (*monitor).surroundingsDue, do: (*monitor).checkSurroundings},
+		{freeWorkers: 2, due: (*monitor).scanDue, do: (*monitor).scanVulnerabilities},
 	}
 }
 
@@ -127,7 +127,9 @@ func (w *Watcher) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var tick <-chan time.Time
-	for policies := w.policies.Load(); ; {
+	policies := w.policies.Load()
+	for {
+		// Plan once a second, but only while there is something to monitor or to clean up.
 		if tick == nil && len(policies.entries)+len(s.monitors) > 0 {
 			tick = time.After(time.Second)
 		}
@@ -196,10 +198,12 @@ func (s *schedule) plan(policies *policySet) {
 	}
 }
 
+// dispatch starts queued jobs while their kind has free workers. A monitor runs one job at a time.
 func (s *schedule) dispatch(ctx context.Context) {
 	for _, kind := range s.kinds {
-		for ; kind.freeWorkers > 0 && len(s.queues[kind]) > 0; s.queues[kind] = s.queues[kind][1:] {
+		for kind.freeWorkers > 0 && len(s.queues[kind]) > 0 {
 			mo := s.queues[kind][0]
+			s.queues[kind] = s.queues[kind][1:]
 			if s.busy[mo] != nil {
 				continue
 			}

@@ -37,8 +37,11 @@ func (a Adaptive) Install() { (&gcSentinel{pace: a}).afterCollection() }
 func (s *gcSentinel) afterCollection() {
 	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(heap)
-	next := &gcSentinel{s.pace, time.Now(), heap[1].Value.Uint64()}
-	debug.SetGCPercent(s.pace.percent(heap[0].Value.Uint64(), next.allocated-s.allocated, next.began.Sub(s.began)))
+	liveBytes, totalAllocated := heap[0].Value.Uint64(), heap[1].Value.Uint64()
+	next := &gcSentinel{pace: s.pace, began: time.Now(), allocated: totalAllocated}
+	cycleAllocated := next.allocated - s.allocated
+	cycleDuration := next.began.Sub(s.began)
+	debug.SetGCPercent(s.pace.percent(liveBytes, cycleAllocated, cycleDuration))
 	runtime.SetFinalizer(next, (*gcSentinel).afterCollection)
 }
 

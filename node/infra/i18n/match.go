@@ -97,7 +97,7 @@ func splitFormat(format string) (fixed []string, verbs []verb) {
 			next = max(0, n-1)
 		}
 		fixed = append(fixed, "")
-		verbs = append(verbs, verb{next, format[end-1]})
+		verbs = append(verbs, verb{arg: next, letter: format[end-1]})
 		next++
 	}
 	fixed[len(fixed)-1] += format[end:]
@@ -114,7 +114,8 @@ func newTemplate(e Entry) *template {
 			letters++
 		}
 	}
-	if len(verbs) == 0 || e.Context == "" && letters < lettersMin {
+	tooUnspecific := e.Context == "" && letters < lettersMin
+	if len(verbs) == 0 || tooUnspecific {
 		return nil
 	}
 	t := &template{id: e.ID, translation: e.Text, fixed: fixed, fixedLen: len(all)}

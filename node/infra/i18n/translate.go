@@ -54,9 +54,13 @@ func (in *index) findSplit(text string, t *template, params []string) (at int, o
 		}
 		return 0, false
 	}
-	for _, at := range slices.Backward(points) { // a known message may have colons of its own
+	// Split after the longest known message, because it may have colons of its own. If there is none, split at the
+	// first point.
+	for _, at := range slices.Backward(points) {
 		_, exact := in.exact[key{id: text[:at]}]
-		if first, params := in.match("", text[:at]); exact || first != nil && !first.spansMessages(params) {
+		first, firstParams := in.match("", text[:at])
+		matchesOneMessage := first != nil && !first.spansMessages(firstParams)
+		if exact || matchesOneMessage {
 			return at, true
 		}
 	}
@@ -84,7 +88,7 @@ func (in *index) isInLastParam(params []string, tail string) bool {
 // translation.
 func (in *index) translateJoined(text string, at, depth int) string {
 	head := text[:at]
-	tail := text[at+2:]
+	tail := text[at+2:] // each of the separators ": ", "; " and " (" has two bytes
 	separator := "；"
 	end := ""
 	switch text[at] {
@@ -129,7 +133,8 @@ func splitPoints(text string) (at []int) {
 			}
 		case c == ')' && brackets > 0:
 			brackets--
-			if brackets == 0 && i == len(text)-1 && opened > 1 && text[opened-1] == ' ' {
+			closesFinalPart := brackets == 0 && i == len(text)-1
+			if closesFinalPart && opened > 1 && text[opened-1] == ' ' {
 				at = append(at, opened-1)
 			}
 		case brackets == 0 && (c == ':' || c == ';') && strings.HasPrefix(text[i+1:], " "):

@@ -57,10 +57,13 @@ func (l Limit) DefaultFor(m Machine) int64 {
 	case l.Constant:
 	case l.VolumeDivisor > 0 && m.Volume > 0:
 		// The share of the volume is rounded down to whole MiB.
-		return min(max(m.Volume/l.VolumeDivisor>>20<<20, l.Value/VolumeFloorDivisor), l.Value)
+		share := (m.Volume / l.VolumeDivisor) >> 20 << 20
+		return min(max(share, l.Value/VolumeFloorDivisor), l.Value)
 	case l.VolumeDivisor == 0 && m.Memory > 0:
 		gib := (m.Memory + 1<<30 - 1) >> 30 // round up, because the kernel reports slightly less than is installed
-		return min(max(l.Value*gib/(FullMemory>>30), l.Value/MemoryFloorDivisor), l.Value)
+		const fullMemoryGiB = FullMemory >> 30
+		scaled := l.Value * gib / fullMemoryGiB
+		return min(max(scaled, l.Value/MemoryFloorDivisor), l.Value)
 	}
 	return l.Value
 }

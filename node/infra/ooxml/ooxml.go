@@ -33,8 +33,8 @@ func Write(w io.Writer, language, folder string, parts []File) error {
 	)
 	types := `<Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/><Default Extension="png" ContentType="image/png"/>`
 	var related string
-	// Each file is a path in the archive and its content.
-	var files [][2]string
+	type entry struct{ path, content string }
+	var files []entry
 	for i, p := range parts {
 		if p.Kind != "image" {
 			types += fmt.Sprintf(
@@ -42,30 +42,33 @@ func Write(w io.Writer, language, folder string, parts []File) error {
 				folder, p.Name, language, p.Kind)
 			p.Content = xml.Header + p.Content
 		}
+		// The main part refers to all the others.
 		if i > 0 {
 			related += fmt.Sprintf(relation, p.Name, p.Kind, p.Name)
 		}
-		files = append(files, [2]string{folder + "/" + p.Name, p.Content})
+		files = append(files, entry{path: folder + "/" + p.Name, content: p.Content})
 	}
-	z := zip.NewWriter(w)
-	for _, file := range append([][2]string{
+	// These entries describe the container: the content types, the main part, and the main part's relationships.
+	metadata := []entry{
 		{
 			"[Content_Types].xml",
 			xml.Header + `<Types xmlns="` + Schemas + `package/2006/content-types">` + types + `</Types>`,
 		},
-		{"_rels/.rels", fmt.Sprintf(relations, fmt.Sprintf(relation, "main", "officeDocument", files[0][0]))},
+		{"_rels/.rels", fmt.Sprintf(relations, fmt.Sprintf(relation, "main", "officeDocument", files[0].path))},
 		{folder + "/_rels/" + parts[0].Name + ".rels", fmt.Sprintf(relations, related)},
-	}, files...) {
+	}
+	z := zip.NewWriter(w)
+	for _, file := range append(metadata, files...) {
 		out, err := z.CreateHeader(&zip.FileHeader{
-			Name:     file[0],
+			Name:     file.path,
 			Method:   zip.Deflate,
 			Modified: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC),
 		})
 		if err == nil {
-			_, err = io.WriteString(out, file[1])
+			_, err = io.WriteString(out, file.content)
 		}
 		if err != nil {
-			return fmt.Errorf("write %s: %w", file[0], err)
+			return fmt.Errorf("write %s: %w", file.path, err)
 		}
 	}
 	return z.Close()

@@ -161,7 +161,7 @@ func (r *docxRenderer) chart(c *Chart) {
 		`<a:graphicData uri="%[5]s"><p:pic xmlns:p="%[5]s"><p:nvPicPr><p:cNvPr id="0" name="%[3]s"/><p:cNvPicPr/></p:nvPicPr>` +
 		`<p:blipFill><a:blip r:embed="%[3]s"/><a:stretch><a:fillRect/></a:stretch></p:blipFill>` +
 		`<p:spPr><a:xfrm><a:off x="0" y="0"/><a:ext %[1]s/></a:xfrm><a:prstGeom prst="rect"/></p:spPr></p:pic></a:graphicData></a:graphic></wp:inline></w:drawing></w:r>`
-	const emusPerTwip = 635
+	const emusPerTwip = 635 // drawings are measured in English Metric Units
 	var file strings.Builder
 	r.err = errors.Join(r.err, png.Encode(&file, c.image()))
 	name := fmt.Sprintf("chart%d.png", len(r.images)+1)
@@ -176,7 +176,8 @@ func (r *docxRenderer) chart(c *Chart) {
 
 // image draws the bars at three pixels per point, above a baseline of two pixels.
 func (c *Chart) image() image.Image {
-	const width, height = 1326, 3 * chartHeight
+	const width = 1326 // areaWidth at three pixels per point
+	const height = 3 * chartHeight
 	rgba := func(c uint32) color.Color {
 		return color.RGBA{R: uint8(c >> 16), G: uint8(c >> 8), B: uint8(c), A: 0xFF}
 	}
@@ -194,9 +195,10 @@ func (c *Chart) image() image.Image {
 			colour = red
 		}
 		// A bar fills the middle six eighths of its slot.
-		fill(image.Rect((8*i+1)*width/eighths, height-int(height*float64(max(b.Value, 0))/top), (8*i+7)*width/eighths,
-			height),
-			colour)
+		leftEdge := (8*i + 1) * width / eighths
+		rightEdge := (8*i + 7) * width / eighths
+		barHeight := int(height * float64(max(b.Value, 0)) / top)
+		fill(image.Rect(leftEdge, height-barHeight, rightEdge, height), colour)
 	}
 	fill(image.Rect(0, height, width, height+2), 0)
 	return out

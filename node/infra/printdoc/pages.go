@@ -39,7 +39,10 @@ func (p *pdfRenderer) newPage() {
 	if len(p.pages)%2 == 1 {
 		number.align = right
 	}
-	p.line(fmt.Sprintf("— %d —", len(p.pages)), 14, areaHeight+7*mm-7, areaWidth-28, number)
+	// It is inset by one character, and its middle is 7 mm below the type area.
+	inset := number.size
+	y := areaHeight + 7*mm - 7 // 7 points are half of the line's height
+	p.line(fmt.Sprintf("— %d —", len(p.pages)), inset, y, areaWidth-2*inset, number)
 }
 
 // remainingHeight returns the height left on the page. The small tolerance keeps a rounding error from moving the last
@@ -183,7 +186,10 @@ func (p *pdfRenderer) chart(c *Chart) {
 	baseline := p.y + labelStyle.leading + chartHeight
 	label := func(text string, bar int, y float64) {
 		width := labelStyle.width(text)
-		p.line(text, max(0, min((float64(bar)+0.5)*step-width/2, areaWidth-width)), y, width, labelStyle)
+		// Centre the label on its bar, but keep it within the type area.
+		barCentre := (float64(bar) + 0.5) * step
+		x := max(0, min(barCentre-width/2, areaWidth-width))
+		p.line(text, x, y, width, labelStyle)
 	}
 	for i, b := range c.Bars {
 		height := chartHeight * float64(max(b.Value, 0)) / top

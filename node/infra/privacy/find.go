@@ -21,12 +21,18 @@ var byteClasses = func() (m [256]byte) {
 	for c := '0'; c <= '9'; c++ {
 		m[c] = '0'
 	}
-	m['@'], m['='], m[':'], m['<'] = '@', '=', '=', '<'
+	m['@'] = '@'
+	m['='] = '='
+	m[':'] = '='
 	m[wideColon[0]] = '='
+	m['<'] = '<'
 	return m
 }()
 
 const wideColon = "："
+
+// phoneDigits is the length of a mobile number without a country code.
+const phoneDigits = 11
 
 const minNumberDigits = 11 // length of the shortest number that is checked
 
@@ -36,7 +42,9 @@ func findMatches(list []match, text []byte) []match {
 		switch byteClasses[text[i]] {
 		case '0':
 			from := i
-			for i += minNumberDigits; i < len(text) && byteClasses[text[i]] == '0'; i++ {
+			i += minNumberDigits // nextCandidate has already checked these digits
+			for i < len(text) && isDigit(text[i]) {
+				i++
 			}
 			list = matchNumber(list, text, from, i)
 		case '@':
@@ -49,7 +57,7 @@ func findMatches(list []match, text []byte) []match {
 		case '<':
 			// input that imitates a sealed value is itself sealed, so that it decrypts to the original
 			if bytes.HasPrefix(text[i:], []byte(sealedPrefix)) {
-				list = append(list, match{None, i, i + len(sealedPrefix)}) // see Transforms.forged
+				list = append(list, match{kind: None, from: i, to: i + len(sealedPrefix)}) // see Transforms.forged
 			}
 			i++
 		}
@@ -83,18 +91,19 @@ func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 // matchNumber classifies the digits text[from:to]. It skips them if they are part of a longer word, or of a number with
 // a decimal point.
 func matchNumber(list []match, text []byte, from, to int) []match {
-	if from > 0 &&
-		(isLetter(text[from-1]) || text[from-1] == '_' || text[from-1] == '.' && from > 1 && isDigit(text[from-2])) {
+	followsWord := from > 0 && (isLetter(text[from-1]) || text[from-1] == '_')
+	isFraction := from > 1 && text[from-1] == '.' && isDigit(text[from-2])
+	if followsWord || isFraction {
 		return list
 	}
 	// An identity card number may end in the check character X. end includes it, and to does not.
 	end := to
-	if end < len(text) && text[end]|0x20 == 'x' {
+	if end < len(text) && (text[end] == 'x' || text[end] == 'X') {
 		end++
 	}
-	// Skip digits that are followed by more of a word, or by a decimal fraction.
-	if end < len(text) && (isLetter(text[end]) || isDigit(text[end]) || text[end] == '_') ||
-		to+1 < len(text) && text[to] == '.' && isDigit(text[to+1]) {
+	wordContinues := end < len(text) && (isLetter(text[end]) || isDigit(text[end]) || text[end] == '_')
+	hasFraction := to+1 < len(text) && text[to] == '.' && isDigit(text[to+1])
+	if wordContinues || hasFraction {
 		return list
 	}
 	switch n := text[from:to]; {
@@ -107,7 +116,7 @@ func matchNumber(list []match, text []byte, from, to int) []match {
 	// This is a phone number after China's country code, which is left out of the match.
 	case len(n) == 13 && bytes.HasPrefix(n, []byte("86")) && personal.IsPhone(n[2:]),
 		len(n) == 15 && bytes.HasPrefix(n, []byte("0086")) && personal.IsPhone(n[4:]):
-		return append(list, match{Phone, to - 11, to})
+		return append(list, match{Phone, to - phoneDigits, to})
 	case personal.IsCard(n):
 		return append(list, match{Card, from, to})
 	}
@@ -119,41 +128,53 @@ const maxLocalPartBytes = 64 // the part of a mail address before the @
 // matchAtSign checks both sides of an @ for a mail address or for a password in a URL.
 func matchAtSign(list []match, text []byte, at int) []match {
 	from := at
-	for from > 0 && at-from < maxLocalPartBytes &&
-		(isLetter(text[from-1]) || isDigit(text[from-1]) || strings.IndexByte("._%+-", text[from-1]) >= 0) {
+	for from > 0 && at-from < maxLocalPartBytes && isLocalPartByte(text[from-1]) {
 		from--
 	}
 	// Check for scheme://user:password@host.
 	if from > 0 && text[from-1] == ':' {
-		if slashes := bytes.LastIndex(text[max(0, from-maxLocalPartBytes):from],
-			[]byte("://")); slashes >= 0 &&
-			!bytes.ContainsAny(text[max(0, from-maxLocalPartBytes)+slashes+3:from], " /") {
+		const schemeEnd = "://"
+		before := text[max(0, from-maxLocalPartBytes):from]
+		slashes := bytes.LastIndex(before, []byte(schemeEnd))
+		if slashes >= 0 && !bytes.ContainsAny(before[slashes+len(schemeEnd):], " /") {
 			if from == at {
-				return list
+				return list // the password is empty
 			}
 			return append(list, match{Credential, from, at})
 		}
 	}
 	// Scan the domain. dot is the position of its last dot.
 	to, dot := at+1, 0
-	for to < len(text) &&
-		(isLetter(text[to]) || isDigit(text[to]) || text[to] == '-' || text[to] == '.' && text[to-1] != '.') {
-		if text[to] == '.' {
+	for ; to < len(text); to++ {
+		c := text[to]
+		if c == '.' && text[to-1] != '.' {
 			dot = to
+		} else if !isLetter(c) && !isDigit(c) && c != '-' {
+			break
 		}
-		to++
 	}
 	if dot == to-1 && dot > 0 { // a full stop that ends a sentence
 		to--
 		dot = at + bytes.LastIndexByte(text[at:to], '.')
 	}
-	// A mail address needs a local part and a top-level domain of at least two letters.
-	if from == at || dot <= at+1 || to-dot < 3 || bytes.ContainsAny(text[dot+1:to], "0123456789-") ||
-		isSystemdUnitSuffix(string(text[dot+1:to])) {
+	// A mail address needs a local part, a dot within its domain, and a top-level domain of at least two letters.
+	if from == at || dot <= at+1 {
+		return list
+	}
+	topLevel := text[dot+1 : to]
+	if len(topLevel) < 2 || bytes.ContainsAny(topLevel, "0123456789-") || isSystemdUnitSuffix(string(topLevel)) {
 		return list
 	}
 	return append(list, match{Email, from, at})
 }
+
+// isLocalPartByte reports whether c may appear before the @ of a mail address.
+func isLocalPartByte(c byte) bool {
+	return isLetter(c) || isDigit(c) || strings.IndexByte("._%+-", c) >= 0
+}
+
+// isKeyByte reports whether c may appear in the name before an equals sign or a colon.
+func isKeyByte(c byte) bool { return isLetter(c) || c == '_' || c == '-' || c >= utf8.RuneSelf }
 
 // isSystemdUnitSuffix reports whether name@instance.end is a systemd unit. Those are common in logs and look like mail
 // addresses.
@@ -189,15 +210,19 @@ func matchAssignment(list []match, text []byte, at int) ([]match, int) {
 		return list, 0
 	}
 	from := end
-	for from > 0 && end-from < keyMax &&
-		(isLetter(text[from-1]) || text[from-1] == '_' || text[from-1] == '-' || text[from-1] >= utf8.RuneSelf) {
+	for from > 0 && end-from < keyMax && isKeyByte(text[from-1]) {
 		from--
 	}
 	key := strings.ToLower(string(text[from:end]))
 	// The name must denote a secret or end in "authorization". A quoted name may also be a secret field of a structured
 	// log.
-	if quoted := end < at && text[end] != ' '; !isSecretKey(key, text[at] != '=') &&
-		!strings.HasSuffix(key, "authorization") && !(quoted && isSecretField(key)) {
+	quoted := end < at && text[end] != ' '
+	signIsColon := text[at] != '='
+	namesSecret := isSecretKey(key, signIsColon) || strings.HasSuffix(key, "authorization")
+	if !namesSecret && quoted {
+		namesSecret = isSecretField(key)
+	}
+	if !namesSecret {
 		return list, 0
 	}
 	from = at + signLen
@@ -251,13 +276,14 @@ func isSecretField(name string) bool {
 		return false
 	}
 	key := strings.ToLower(name[strings.LastIndexByte(name, '.')+1:])
-	return key == "token" || key == "pwd" || strings.HasSuffix(key, "_token") || isSecretKey(key, true)
+	const signIsColon = true // selects the stricter list of names
+	return key == "token" || key == "pwd" || strings.HasSuffix(key, "_token") || isSecretKey(key, signIsColon)
 }
 
 // canEndSecretKey reports whether c can be the last byte of a name that isSecretKey accepts. It rejects most names
 // cheaply.
 func canEndSecretKey(c byte) bool {
-	switch c | 0x20 {
+	switch c | 0x20 { // converts a letter to lower case
 	case 'd', 't', 'n', 'y', 'e':
 		return true
 	}

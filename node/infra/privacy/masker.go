@@ -54,7 +54,10 @@ func (t *Transforms) DropsAny(prefix string) bool {
 // that field was parsed must then be omitted too.
 func (t *Transforms) DropsPlain(s *Seals) bool {
 	for n := event.Name(1); int(n) < event.Names(); n++ {
-		if t.Drops(n) && !kindOf(n).isRaw() && (s == nil || !s.Sealed(n)) {
+		if !t.Drops(n) || kindOf(n).isRaw() {
+			continue
+		}
+		if storedEncrypted := s != nil && s.Sealed(n); !storedEncrypted {
 			return true
 		}
 	}
@@ -144,13 +147,18 @@ func (m *Masker) transformFor(n event.Name, name string) Transform {
 
 // addField records a sensitive field's value. All fields must be added before the first call of Text.
 func (m *Masker) addField(n event.Name, value []byte, transform Transform) {
-	if len(value) == 0 || !n.Known() && !mayBeSecret(value) {
+	if len(value) == 0 {
+		return
+	}
+	// A custom field is sensitive only because of its name, so skip values that cannot be secrets.
+	if !n.Known() && !mayBeSecret(value) {
 		return
 	}
 	m.addKnownValue(value, transform)
 	if bytes.ContainsAny(value, "\"\\") { // also the escaped form, as it appears in a raw JSON line
-		m.addKnownValue(bytes.ReplaceAll(bytes.ReplaceAll(value, []byte(`\`), []byte(`\\`)), []byte(`"`),
-			[]byte(`\"`)), transform)
+		escaped := bytes.ReplaceAll(value, []byte(`\`), []byte(`\\`))
+		escaped = bytes.ReplaceAll(escaped, []byte(`"`), []byte(`\"`))
+		m.addKnownValue(escaped, transform)
 	}
 }
 
@@ -169,7 +177,8 @@ func (m *Masker) addKnownValue(value []byte, transform Transform) {
 	k.to = len(m.text)
 	m.text = transform(m.text, value)
 	k.end = len(m.text)
-	at, _ := slices.BinarySearchFunc(m.known, k, func(a, b knownValue) int { return (b.to - b.from) - (a.to - a.from) })
+	longestFirst := func(a, b knownValue) int { return (b.to - b.from) - (a.to - a.from) }
+	at, _ := slices.BinarySearchFunc(m.known, k, longestFirst)
 	m.known = slices.Insert(m.known, at, k)
 }
 
@@ -194,7 +203,7 @@ func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
 			transform = m.transforms.forged
 		}
 		if transform != nil {
-			m.addSpan(span{found.from, found.to, nil, transform})
+			m.addSpan(span{from: found.from, to: found.to, transform: transform})
 		}
 	}
 	at := 0
@@ -213,7 +222,9 @@ func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
 // addSpan inserts a span in order, unless it overlaps an earlier one.
 func (m *Masker) addSpan(s span) {
 	at, _ := slices.BinarySearchFunc(m.spans, s.from, func(s span, from int) int { return s.from - from })
-	if at > 0 && m.spans[at-1].to > s.from || at < len(m.spans) && m.spans[at].from < s.to {
+	overlapsPrevious := at > 0 && m.spans[at-1].to > s.from
+	overlapsNext := at < len(m.spans) && m.spans[at].from < s.to
+	if overlapsPrevious || overlapsNext {
 		return
 	}
 	m.spans = slices.Insert(m.spans, at, s)
@@ -222,18 +233,20 @@ func (m *Masker) addSpan(s span) {
 // findValue adds a span for each occurrence of value as a whole word, so "root" does not match in "rootkit". In scripts
 // without spaces, such as Chinese, every occurrence matches.
 func (m *Masker) findValue(text, value, replacement []byte) {
-	for from := 0; ; {
+	from := 0
+	for {
 		i := bytes.Index(text[from:], value)
 		if i < 0 {
 			return
 		}
 		begin, end := from+i, from+i+len(value)
-		if begin > 0 && isSameWord(text[begin-1], value[0]) ||
-			end < len(text) && isSameWord(value[len(value)-1], text[end]) {
+		beginsInsideWord := begin > 0 && isSameWord(text[begin-1], value[0])
+		endsInsideWord := end < len(text) && isSameWord(value[len(value)-1], text[end])
+		if beginsInsideWord || endsInsideWord {
 			from = begin + 1
 			continue
 		}
-		m.addSpan(span{begin, end, replacement, nil})
+		m.addSpan(span{from: begin, to: end, replacement: replacement})
 		from = end
 	}
 }

@@ -11,6 +11,8 @@ type Row interface {
 
 // Row returns a function that gives the masked text of the row's column i. ok is false for an omitted column.
 func (m *Masker) Row(row Row) func(i int) (text string, ok bool) {
+	// First give the Masker the values of the row's sensitive columns, so that it also hides them where they recur in
+	// other columns, such as a user name within a log line.
 	m.reset()
 	names := make([]event.Name, row.Len())
 	for i := range names {
@@ -28,17 +30,18 @@ func (m *Masker) Row(row Row) func(i int) (text string, ok bool) {
 			m.addField(n, []byte(row.Text(i)), transform)
 		}
 	}
+	mask := func(name event.Name, value string) string { return string(m.Text(nil, name, []byte(value))) }
 	return func(i int) (string, bool) {
 		if m.transforms.Drops(names[i]) {
 			return "", false
 		}
 		if list, isList := parseList(row.Text(i)); isList {
 			for j, s := range list {
-				list[j] = string(m.Text(nil, names[i], []byte(s)))
+				list[j] = mask(names[i], s)
 			}
 			return formatList(list), true
 		}
-		return string(m.Text(nil, names[i], []byte(row.Text(i)))), true
+		return mask(names[i], row.Text(i)), true
 	}
 }
 
@@ -52,7 +55,7 @@ func (t *Transforms) Map(e map[string]string) map[string]string {
 	out := make(map[string]string, len(e))
 	for i := range row {
 		if text, ok := maskedText(i); ok {
-			out[row[i][0]] = text
+			out[row.Name(i)] = text
 		}
 	}
 	return out

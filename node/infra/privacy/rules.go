@@ -74,6 +74,9 @@ account    keep
 // rulesMax bounds the rules of a site.
 const rulesMax = 10_000
 
+// newestKey is the key number that selects the site's newest key.
+const newestKey = 0
+
 // Parse reads rules, one per line: a kind or field, an action, and optional destinations (all by default). An error
 // names the file, line and column.
 func Parse(file, text string) (Rules, error) {
@@ -167,7 +170,7 @@ func (r Rules) Transforms(where Destination, seals *Seals) *Transforms {
 			if seals == nil {
 				return hide
 			}
-			return seals.transformForKey(0)(k)
+			return seals.transformForKey(newestKey)(k)
 		}
 		return nil
 	}
@@ -175,7 +178,8 @@ func (r Rules) Transforms(where Destination, seals *Seals) *Transforms {
 		switch {
 		case !rule.Where[where]:
 		case rule.Kind != None:
-			out.kinds[rule.Kind], out.dropKinds[rule.Kind] = transformFor(rule.How, rule.Kind), rule.How == Hide
+			out.kinds[rule.Kind] = transformFor(rule.How, rule.Kind)
+			out.dropKinds[rule.Kind] = rule.How == Hide
 		default:
 			out.fields[rule.Field] = transformFor(rule.How, kindOf(rule.Field))
 			out.drop[rule.Field] = rule.How == Hide
@@ -184,8 +188,8 @@ func (r Rules) Transforms(where Destination, seals *Seals) *Transforms {
 	// an alert's attacker and victim fields repeat these addresses
 	for _, address := range [...]event.Name{event.SourceIP, event.DestinationIP} {
 		for _, role := range [...]event.Name{event.AlertAttacker, event.AlertVictim} {
-			if transformFor := out.fields[address]; transformFor != nil && !out.drop[role] {
-				out.fields[role] = transformFor
+			if transform := out.fields[address]; transform != nil && !out.drop[role] {
+				out.fields[role] = transform
 				out.drop[role] = out.drop[address]
 			}
 		}

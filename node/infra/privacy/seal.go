@@ -61,12 +61,14 @@ func (s *Seals) transformForKey(keyNumber int) func(Kind) Transform {
 	return func(k Kind) Transform {
 		return func(dst, value []byte) []byte {
 			sealed := append([]byte{accessClass(k)}, value...)
-			if keyNumber == 0 {
+			if keyNumber == newestKey {
 				sealed = s.sealer.SealDeterministic(nil, sealed)
 			} else {
 				sealed = s.sealer.SealDeterministicWithKey(keyNumber, nil, sealed)
 			}
-			return append(s.encoding.AppendEncode(append(dst, sealedPrefix...), sealed), sealedSuffix...)
+			dst = append(dst, sealedPrefix...)
+			dst = s.encoding.AppendEncode(dst, sealed)
+			return append(dst, sealedSuffix...)
 		}
 	}
 }
@@ -85,7 +87,9 @@ func (s *Seals) transforms(seal func(Kind) Transform) *Transforms {
 // SealText encrypts the sensitive values that it finds in text by pattern, so that the text can be stored where others
 // may read it.
 func (s *Seals) SealText(text []byte) []byte {
-	return NewMasker(s.transforms(s.transformForKey(0))).Text(nil, 0, text)
+	const noField event.Name = 0
+	masker := NewMasker(s.transforms(s.transformForKey(newestKey)))
+	return masker.Text(nil, noField, text)
 }
 
 // Limits of a Sealing's cache. An organisation has a few thousand names.
@@ -112,7 +116,7 @@ func (s *Seals) Sealing() *Sealing {
 // cachedTransform returns the encrypting transform for k with a cache of short values, because the same few thousand
 // recur.
 func (s *Sealing) cachedTransform(k Kind) Transform {
-	seal := s.seals.transformForKey(0)(k)
+	seal := s.seals.transformForKey(newestKey)(k)
 	cache := s.cache[accessClass(k)]
 	return func(dst, value []byte) []byte {
 		if done, ok := cache[string(value)]; ok {
@@ -218,8 +222,9 @@ func (e SearchExpander) Forms(name, text string) (list []string) {
 	}
 	n, known := event.Lookup(name)
 	// Only text is encrypted, and never the event's header fields or the engine's own.
-	if typ, _ := n.Type(); typ != event.TypeText ||
-		!known && (strings.HasPrefix(name, "event.") || strings.HasPrefix(name, "_")) {
+	typ, _ := n.Type()
+	isHeaderOrEngineField := !known && (strings.HasPrefix(name, "event.") || strings.HasPrefix(name, "_"))
+	if typ != event.TypeText || isHeaderOrEngineField {
 		return nil
 	}
 	fieldKinds := []Kind{kindOf(n)}
@@ -232,13 +237,17 @@ func (e SearchExpander) Forms(name, text string) (list []string) {
 		}
 	}
 	for keyNumber := seals.sealer.Keys(); keyNumber > 0; keyNumber-- {
+		transformForKind := seals.transformForKey(keyNumber)
+		// The text may have been encrypted as a whole.
 		for _, k := range fieldKinds {
 			if seals.kinds[k] {
-				add(seals.transformForKey(keyNumber)(k)(nil, []byte(text)))
+				encrypt := transformForKind(k)
+				add(encrypt(nil, []byte(text)))
 			}
 		}
+		// In a field that is not encrypted as a whole, only parts of it, such as a phone number, may have been.
 		if !seals.Sealed(n) {
-			masker := NewMasker(seals.transforms(seals.transformForKey(keyNumber)))
+			masker := NewMasker(seals.transforms(transformForKind))
 			add(masker.Text(nil, n, []byte(text)))
 		}
 	}

@@ -40,8 +40,10 @@ func filterPrologue() (code []unix.SockFilter, allow, deny unix.SockFilter) {
 
 func installFilter(code []unix.SockFilter) error {
 	program := unix.SockFprog{Len: uint16(len(code)), Filter: &code[0]}
-	if thread, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_TSYNC,
-		uintptr(unsafe.Pointer(&program))); thread != 0 {
+	// TSYNC applies the filter to all threads. On failure the call returns -1, or the ID of a thread that did not get it.
+	result, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_TSYNC,
+		uintptr(unsafe.Pointer(&program)))
+	if result != 0 {
 		return fmt.Errorf("restrict system calls: %w", errno)
 	}
 	return nil
@@ -63,12 +65,19 @@ func denyListFilter() []unix.SockFilter {
 	return append(code,
 		// Deny x32 calls, and clone if it creates a user namespace.
 		jumpIf(unix.BPF_JSET, x32, 0, 1), deny,
-		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JSET, unix.CLONE_NEWUSER, 0, 1),
-		deny, allow,
+		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), // another call skips the next four instructions
+		load(offsetArg0),
+		jumpIf(unix.BPF_JSET, unix.CLONE_NEWUSER, 0, 1),
+		deny,
+		allow,
 		// Allow sockets of four families only. AF_VSOCK, for example, reaches the hypervisor from any namespace.
-		jumpIf(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6), load(offsetArg0),
-		jumpIf(unix.BPF_JEQ, unix.AF_UNIX, 4, 0), jumpIf(unix.BPF_JEQ, unix.AF_INET, 3, 0),
-		jumpIf(unix.BPF_JEQ, unix.AF_INET6, 2, 0), jumpIf(unix.BPF_JEQ, unix.AF_NETLINK, 1, 0), deny,
+		jumpIf(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6), // another call jumps to the final allow, as does each of the families
+		load(offsetArg0),
+		jumpIf(unix.BPF_JEQ, unix.AF_UNIX, 4, 0),
+		jumpIf(unix.BPF_JEQ, unix.AF_INET, 3, 0),
+		jumpIf(unix.BPF_JEQ, unix.AF_INET6, 2, 0),
+		jumpIf(unix.BPF_JEQ, unix.AF_NETLINK, 1, 0),
+		deny,
 		allow,
 	)
 }
@@ -100,8 +109,11 @@ func allowListFilter() []unix.SockFilter {
 		jumpIf(unix.BPF_JEQ, unix.SYS_TGKILL, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JEQ, uint32(os.Getpid()), 0, 1),
 		allow, deny,
 		// Allow fcntl only for flags and duplicates, by its second argument. F_SETOWN could signal other processes.
-		jumpIf(unix.BPF_JEQ, unix.SYS_FCNTL, 0, 4), load(offsetArg0+8),
-		jumpIf(unix.BPF_JEQ, unix.F_DUPFD_CLOEXEC, 1, 0), jumpIf(unix.BPF_JGT, unix.F_SETFL, 1, 0), allow,
+		jumpIf(unix.BPF_JEQ, unix.SYS_FCNTL, 0, 4), // another call jumps to the final deny
+		load(offsetArg0+8),
+		jumpIf(unix.BPF_JEQ, unix.F_DUPFD_CLOEXEC, 1, 0),
+		jumpIf(unix.BPF_JGT, unix.F_SETFL, 1, 0), // the commands up to F_SETFL only duplicate or handle flags
+		allow,
 		deny,
 	)
 }

@@ -98,7 +98,7 @@ func (w *workbook) walk(name string, onElementEnd func(e, parent *element) error
 		token, err := in.Token()
 		e := &stack[len(stack)-1]
 		switch {
-		case limited.N == 0 || len(stack) > depthMax || len(e.value) > tokenBytesMax ||
+		case limited.N == 0, len(stack) > depthMax, len(e.value) > tokenBytesMax,
 			len(w.sharedStrings) > maxSharedStrings:
 			return fmt.Errorf("%.60q is too large for a table", name)
 		case errors.Is(err, io.EOF):

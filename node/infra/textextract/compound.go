@@ -37,11 +37,12 @@ func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (
 		_, hasCompObj := storages[dir]["compobj"]
 		// Unknown content is an error in the root storage, and in an object that is embedded in a Word (ObjectPool) or
 		// Excel (MBD) file.
-		if embedded := strings.HasPrefix(dir, "ObjectPool/") ||
-			strings.HasPrefix(dir, "MBD"); !known && (dir == "." || embedded && hasCompObj) {
+		isRoot := dir == "."
+		isEmbeddedObject := hasCompObj && (strings.HasPrefix(dir, "ObjectPool/") || strings.HasPrefix(dir, "MBD"))
+		if !known && (isRoot || isEmbeddedObject) {
 			err = ErrFormat
 		}
-		if dir != "." {
+		if !isRoot {
 			err = memberError(dir, err)
 		}
 		firstErr = cmp.Or(firstErr, err)
@@ -83,8 +84,10 @@ func (e *extraction) readStorage(ctx context.Context, s storage, depth int) (kno
 func unwrapNativeFile(stream []byte) (name string, file []byte) {
 	fields := bytes.SplitN(sliceFrom(stream, 6), []byte{0}, 3)
 	if len(fields) == 3 && u16(stream, 4) == 2 {
-		at := 8 + u32(fields[2], 4)
-		if file, complete := sliceAt(fields[2], at+4, u32(fields[2], at)); complete {
+		rest := fields[2]
+		tempPathLength := u32(rest, 4)
+		contentLengthAt := 8 + tempPathLength
+		if file, complete := sliceAt(rest, contentLengthAt+4, u32(rest, contentLengthAt)); complete {
 			return string(fields[0]), file
 		}
 	}
@@ -103,13 +106,15 @@ func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (fir
 			continue
 		}
 		body, complete := sliceAt(stream, at+8, u32(stream, at+4))
-		switch kind := u16(stream, at+2); {
+		kind := u16(stream, at+2)
+		instance := u16(stream, at) >> 4
+		switch {
 		case !complete:
 			firstErr = errDamaged
 		case kind == wideText, kind == narrowText:
 			text.add(cellText(decodeOfficeText(body, kind == wideText)) + "\n")
 		// Instance 1 is a compressed object. Skip its 4-byte size and the 2-byte zlib header.
-		case kind == object && u16(stream, at)>>4 == 1:
+		case kind == object && instance == 1:
 			firstErr = cmp.Or(firstErr,
 				e.readMember(ctx, "", flate.NewReader(bytes.NewReader(sliceFrom(body, 6))), depth))
 		case kind == object:
@@ -136,6 +141,19 @@ func decodeOfficeText(data []byte, wide bool) string {
 // metafileMin is the size from which a vector image may hold a table rather than an icon.
 const metafileMin = 4 << 10
 
+// imageRecordKind identifies the format of an image record by the low byte of its type, and by its instance without the
+// lowest bit.
+type imageRecordKind struct{ recordType, instance int }
+
+var (
+	// readableImageKinds are JPEG, PNG and TIFF.
+	readableImageKinds = []imageRecordKind{
+		{0x1d, 0x46a}, {0x1d, 0x6e2}, {0x2a, 0x46a}, {0x2a, 0x6e2}, {0x1e, 0x6e0}, {0x29, 0x6e4},
+	}
+	// unsupportedImageKinds are EMF, WMF, PICT and DIB. They are reported as unsupported if they are large.
+	unsupportedImageKinds = []imageRecordKind{{0x1a, 0x3d4}, {0x1b, 0x216}, {0x1c, 0x542}, {0x1f, 0x7a8}}
+)
+
 // readDrawings reads the images in a stream. It searches for their headers ([MS-ODRAW] 2.2.23), because the surrounding
 // structures differ between formats.
 func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int) (firstErr error) {
@@ -146,17 +164,17 @@ func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int)
 		}
 		body, complete := sliceAt(stream, at+8, u32(stream, at+4))
 		instance := u16(stream, at) >> 4
-		data := sliceFrom(body, 16+16*(instance&1)) // after one or two hashes
-		// kind is the low byte of the record type and the instance. The first list is JPEG, PNG and TIFF, which are
-		// read. The second is EMF, WMF, PICT and DIB, which are reported as unsupported if they are large.
-		switch kind := [2]int{int(stream[at+2]), instance &^ 1}; {
+		// The body begins with a 16-byte hash, or with two if the lowest bit of the instance is set.
+		data := sliceFrom(body, 16+16*(instance&1))
+		kind := imageRecordKind{recordType: int(stream[at+2]), instance: instance &^ 1}
+		switch {
 		case !complete:
 			continue
-		case slices.Contains([][2]int{
-			{0x1d, 0x46a}, {0x1d, 0x6e2}, {0x2a, 0x46a}, {0x2a, 0x6e2}, {0x1e, 0x6e0}, {0x29, 0x6e4},
-		}, kind):
+		case slices.Contains(readableImageKinds, kind):
+			// A one-byte tag precedes the image.
 			firstErr = cmp.Or(firstErr, e.readMember(ctx, "picture.jpg", bytes.NewReader(sliceFrom(data, 1)), depth))
-		case slices.Contains([][2]int{{0x1a, 0x3d4}, {0x1b, 0x216}, {0x1c, 0x542}, {0x1f, 0x7a8}}, kind):
+		case slices.Contains(unsupportedImageKinds, kind):
+			// The image may be compressed, so also consider the size that its header declares.
 			if max(u32(data, 0), len(data)) >= metafileMin {
 				firstErr = cmp.Or(firstErr, errUnsupportedImage)
 			}
@@ -166,5 +184,5 @@ func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int)
 		// Skip the 8-byte header and the body. The loop adds the last byte.
 		at += 7 + len(body)
 	}
-	return cmp.Or(firstErr, e.charge(ctx, 0))
+	return cmp.Or(firstErr, e.charge(ctx, 0)) // charging nothing checks that budget and time remain
 }

@@ -61,7 +61,8 @@ func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) erro
 		// Collect the record and its continuations. Each has a 2-byte type and a 2-byte length.
 		for len(r.parts) == 0 || u16(stream, 0) == xlsContinue {
 			body, _ := sliceAt(stream, 4, u16(stream, 2))
-			r.parts, stream = append(r.parts, body), sliceFrom(stream, 4+len(body))
+			r.parts = append(r.parts, body)
+			stream = sliceFrom(stream, 4+len(body))
 			if err := e.charge(ctx, cellCost+len(body)); err != nil {
 				return cmp.Or(e.flushXLSSheet(context.WithoutCancel(ctx), &b), err)
 			}
@@ -84,8 +85,8 @@ func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) erro
 	}
 	err := cmp.Or(e.flushXLSSheet(ctx, &b), e.write(b.notes.String()), e.readDrawings(ctx, b.drawings, depth))
 	// The file is also damaged if more than 4096 bytes are left over and they are not all zero padding.
-	if openSubstreams > 0 || b.damaged ||
-		slices.ContainsFunc(stream, func(c byte) bool { return c != 0 }) && len(stream) > 4096 {
+	hasTrailingData := len(stream) > 4096 && slices.ContainsFunc(stream, func(c byte) bool { return c != 0 })
+	if openSubstreams > 0 || b.damaged || hasTrailingData {
 		return errDamaged
 	}
 	return err
@@ -99,7 +100,8 @@ func (e *extraction) flushXLSSheet(ctx context.Context, b *xlsBook) error {
 	s := sheetWriter{extraction: e}
 	var row []string
 	for i, c := range b.cells {
-		for c.column = min(c.column, columnsMax); len(row) <= c.column; {
+		c.column = min(c.column, columnsMax)
+		for len(row) <= c.column {
 			row = append(row, "")
 		}
 		row[c.column] = strings.TrimSpace(row[c.column] + " " + c.text)
@@ -122,13 +124,15 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 	data := r.parts[0]
 	cell := xlsCell{row: u16(data, 0), column: u16(data, 2)}
 	doubleValue := func() string {
-		return strconv.FormatFloat(math.Float64frombits(uint64(u32(data, 6))|uint64(u32(data, 10))<<32), 'f', -1, 64)
+		low, high := uint64(u32(data, 6)), uint64(u32(data, 10))
+		return strconv.FormatFloat(math.Float64frombits(high<<32|low), 'f', -1, 64)
 	}
 	switch kind {
 	case xlsSharedStrings:
-		r.readBytes(8)
+		r.readBytes(8) // skip two counts, of which the second is the number of strings
+		const unicode = true
 		for i := u32(data, 4); i > 0 && !r.truncated; i-- {
-			b.sharedStrings = append(b.sharedStrings, r.readString(true))
+			b.sharedStrings = append(b.sharedStrings, r.readString(unicode))
 		}
 	case xlsSharedLabel:
 		if i := u32(data, 6); i < len(b.sharedStrings) {
@@ -137,7 +141,7 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 			b.damaged = true
 		}
 	case xlsLabel, xlsRichLabel:
-		r.readBytes(6)
+		r.readBytes(6) // skip the row, column and format index
 		cell.text = r.readString(b.unicode)
 	case xlsNumber:
 		cell.text = doubleValue()
@@ -152,8 +156,10 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 		cell.text = r.readString(b.unicode)
 	// Each cell is a 2-byte format index and a 4-byte RK number.
 	case xlsRKNumber, xlsMultipleRKNumbers:
-		for at := 4; at+6 <= len(data); at, cell.column = at+6, cell.column+1 {
-			b.cells = append(b.cells, xlsCell{cell.row, cell.column, decodeRKNumber(uint32(u32(data, at+2)))})
+		for at := 4; at+6 <= len(data); at += 6 {
+			text := decodeRKNumber(uint32(u32(data, at+2)))
+			b.cells = append(b.cells, xlsCell{row: cell.row, column: cell.column, text: text})
+			cell.column++
 		}
 	case xlsTextBox:
 		if size := u16(data, 10); size > 0 && b.unicode {
@@ -198,6 +204,14 @@ func (r *xlsRecord) next() bool {
 	return !r.truncated
 }
 
+// readFlags reads the flags byte of a string. It returns 0 at the end of the record.
+func (r *xlsRecord) readFlags() int {
+	if b := r.readBytes(1); len(b) > 0 {
+		return int(b[0])
+	}
+	return 0
+}
+
 func (r *xlsRecord) readBytes(size int) (data []byte) {
 	for len(data) < size && r.next() {
 		n := min(size-len(data), len(r.parts[0]))
@@ -217,10 +231,10 @@ func (r *xlsRecord) readString(unicode bool) string {
 		data, _ = personal.Encoding(data).NewDecoder().Bytes(data) // the decoder replaces invalid bytes
 		return string(data)
 	}
-	flags := u16(append(r.readBytes(1), 0), 0)
+	flags := r.readFlags()
 	extra := 0
 	if flags&rich != 0 {
-		extra = 4 * u16(r.readBytes(2), 0)
+		extra = 4 * u16(r.readBytes(2), 0) // 4 bytes for each formatting run
 	}
 	if flags&phonetic != 0 {
 		extra += u32(r.readBytes(4), 0)
@@ -235,7 +249,8 @@ func (r *xlsRecord) readCharacters(count int, wide bool) string {
 	var text strings.Builder
 	for count > 0 && !r.truncated {
 		if len(r.parts[0]) == 0 {
-			wide = u16(append(r.readBytes(1), 0), 0)&1 != 0
+			const wideFlag = 1
+			wide = r.readFlags()&wideFlag != 0
 		}
 		size := 1
 		if wide {

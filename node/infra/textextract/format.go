@@ -92,7 +92,8 @@ func formatOf(head []byte) format {
 	// Databases, mailboxes, archives and images that may hold personal data but cannot be read.
 	case hasPrefix(head, "SQLite format", "PGDMP", "\x00\x01\x00\x00Standard ", "!BDN", "PAR1", "MSCF\x00",
 		"PK\x07\x08", "\x04\x22\x4d\x18", "\x1f\x9d", "\xd7\xcd\xc6\x9a",
-		"\x00\x00\x00\x0cjP  ", "\x97JB2", "AT&TFORM"), hasPrefix(sliceFrom(head, 40), " EMF") && head[0] == 1,
+		"\x00\x00\x00\x0cjP  ", "\x97JB2", "AT&TFORM"),
+		hasPrefix(sliceFrom(head, 40), " EMF") && head[0] == 1,
 		hasPrefix(sliceFrom(head, 4), "ftyphei", "ftypmif1", "ftypavif"):
 		return unsupported
 	case hasPrefix(head, "\xff\xfe", "\xfe\xff"):
@@ -143,11 +144,13 @@ func isBinary(head []byte) bool {
 	head = head[:min(len(head), 512)]
 	controls := 0
 	for _, c := range head {
-		if c >= 2 && c < 8 || c >= 14 && c < 26 {
+		// Count the control characters that text does not use. Tabs, line breaks and escape are outside these ranges.
+		if (2 <= c && c < 8) || (14 <= c && c < 26) {
 			controls++
 		}
 	}
-	return bytes.IndexByte(head, 0) >= 0 || controls*32 > len(head)
+	manyControls := controls*32 > len(head) // more than one byte in 32
+	return bytes.IndexByte(head, 0) >= 0 || manyControls
 }
 
 // isRandom reports whether head looks compressed or encrypted in an unknown format, such as a later volume of an

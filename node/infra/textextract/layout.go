@@ -36,7 +36,7 @@ func pageText(words []word) (text string, misread int) {
 		for i, w := range line {
 			if i > 0 {
 				out = append(out, ' ')
-			} else if head := trailingDigits(string(out[max(0, len(out)-20):max(0, len(out)-1)])); head != "" {
+			} else if head := digitsBeforeNewline(out); head != "" {
 				// If an identity card number wraps in running text, remove the line break.
 				if more := leadingDigits(w.text); more != "" && personal.IsIdentity([]byte(head+more)) {
 					out = out[:len(out)-1]
@@ -54,13 +54,20 @@ func pageText(words []word) (text string, misread int) {
 	return string(out), misread
 }
 
+// digitsBeforeNewline returns up to 19 digits that precede the newline at the end of text.
+func digitsBeforeNewline(text []byte) string {
+	const digitsMax = 19
+	end := max(0, len(text)-1)
+	return trailingDigits(string(text[max(0, end-digitsMax):end]))
+}
+
 // resemblesIdentity reports whether s has about 18 digits, with a birth date where an identity card number has one.
 func resemblesIdentity(s string) bool {
 	if len(s) < 17 || len(s) > 20 || len(leadingDigits(s)) < 14 {
 		return false
 	}
-	return s[6:10] >= "1900" && s[6:10] < "2040" && s[10:12] >= "01" && s[10:12] <= "12" && s[12:14] >= "01" &&
-		s[12:14] <= "31"
+	year, month, day := s[6:10], s[10:12], s[12:14]
+	return "1900" <= year && year < "2040" && "01" <= month && month <= "12" && "01" <= day && day <= "31"
 }
 
 // linesOf sorts words into lines, and merges adjacent ones, because some programs position every character separately.
@@ -74,6 +81,7 @@ func linesOf(words []word) (lines [][]*word) {
 	}
 	slices.SortStableFunc(sorted, func(a, b *word) int { return cmp.Compare(a.middle(), b.middle()) })
 	for len(sorted) > 0 {
+		// A word joins the line if its vertical distance from the line's first word is less than 35 % of a word's height.
 		n := 1
 		for n < len(sorted) &&
 			sorted[n].middle()-sorted[0].middle() < 0.35*min(sorted[0].height(), sorted[n].height()) {
@@ -92,9 +100,10 @@ func mergeTouching(line []*word) (merged []*word) {
 	for _, w := range line {
 		if n := len(merged); n > 0 && len(merged[n-1].text) < wordMax {
 			last := merged[n-1]
+			gap := (w.left - last.right) / w.height()
+			touching := -0.4 < gap && gap < 0.15
 			// A complete number may overflow its cell, and must not be merged with its neighbour.
-			if gap := (w.left - last.right) / w.height(); gap < 0.15 && gap > -0.4 && !isIdentityNumber(last.text) &&
-				!isPersonalNumber(w.text) {
+			if touching && !isIdentityNumber(last.text) && !isPersonalNumber(w.text) {
 				last.text = last.text + w.text
 				last.right = w.right
 				continue
@@ -146,7 +155,9 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 			// all lines but the last fill the cell; not required of an identity card number, which may be broken by
 			// hand
 			linesFillCell := true
-			for next, lastLine, parts := w, i, []*word{w}; len(parts) < wrapLinesMax; {
+			next, lastLine := w, i
+			parts := []*word{w}
+			for len(parts) < wrapLinesMax {
 				next, lastLine = wordBelow(lines, next, lastLine)
 				if next == nil || used[next] || leadingDigits(next.text) == "" {
 					break
@@ -157,9 +168,10 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 				linesFillCell = linesFillCell && len(nextDigits) <= len(w.text)+1
 				// Remember the longest stack so far that is a valid identity card number, or that fills its cell and is
 				// another personal number or resembles an identity card number.
-				if linesFillCell && (isPersonalNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) ||
-					isIdentityNumber(number) {
-					best = wrappedNumber{slices.Clone(parts), i, lastLine, number}
+				maybeMisreadIdentity := len(number)%2 == 0 && resemblesIdentity(number)
+				plausibleWrap := linesFillCell && (isPersonalNumber(number) || maybeMisreadIdentity)
+				if plausibleWrap || isIdentityNumber(number) {
+					best = wrappedNumber{parts: slices.Clone(parts), first: i, last: lastLine, number: number}
 				}
 				linesFillCell = linesFillCell && len(nextDigits) >= len(trailingDigits(w.text))-1
 				// The number cannot continue below a word that has more than digits.
@@ -186,8 +198,7 @@ func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 	for _, line := range lines {
 		for _, w := range line {
 			// Collect the numbers that could be part of a wrapped one.
-			if len(w.text) < 11 && leadingDigits(w.text) == w.text ||
-				len(w.text) < 19 && trailingDigits(w.text) == w.text && !isPersonalNumber(w.text) {
+			if mayBeFragment(w.text) {
 				fragmentCentres = append(fragmentCentres, w.centre())
 			}
 		}
@@ -204,8 +215,18 @@ func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 		count := func(centres []float64) int {
 			return sort.SearchFloat64s(centres, w.parts[0].right) - sort.SearchFloat64s(centres, w.parts[0].left)
 		}
-		return !resemblesIdentity(w.number) && count(joinedCentres)*3 < count(fragmentCentres)*2
+		underTwoThirdsJoin := count(joinedCentres)*3 < count(fragmentCentres)*2
+		return !resemblesIdentity(w.number) && underTwoThirdsJoin
 	})
+}
+
+// mayBeFragment reports whether text is a number that could be part of a longer, wrapped one.
+func mayBeFragment(text string) bool {
+	const phoneLength, bankCardLengthMax = 11, 19
+	if len(text) < phoneLength && leadingDigits(text) == text {
+		return true
+	}
+	return len(text) < bankCardLengthMax && trailingDigits(text) == text && !isPersonalNumber(text)
 }
 
 // joinCentred joins the two lines of a cell that are above and below the line of its row, so that a heading such as
@@ -223,8 +244,12 @@ func joinCentred(lines [][]*word, wraps []wrappedNumber) {
 			if w.text == "" || isASCII(w.text[0]) || taken[w] {
 				continue
 			}
-			if next, at := wordBelow(lines, w, i); at == i+2 && next.text != "" && !taken[next] &&
-				next.top-w.bottom < 0.8*w.height() {
+			// The second line of the cell is two lines down, and close below the first.
+			next, nextLine := wordBelow(lines, w, i)
+			if nextLine != i+2 || next.text == "" || taken[next] {
+				continue
+			}
+			if next.top-w.bottom < 0.8*w.height() {
 				merged := *w
 				merged.text = w.text + next.text
 				w.text = ""
@@ -253,7 +278,9 @@ func joinWraps(lines [][]*word, wraps []wrappedNumber) {
 	wordCounts := make([]int, len(lines))
 	for i, line := range lines {
 		for _, w := range line {
-			wordCounts[i] += min(1, len(w.text))
+			if w.text != "" {
+				wordCounts[i]++
+			}
 		}
 	}
 	for i, w := range wraps {

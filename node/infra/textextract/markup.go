@@ -27,14 +27,17 @@ func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 	data = trimStart(data)
 	isUTF8 := sync.OnceValue(func() bool { return utf8.Valid(data) })
 	in := xml.NewDecoder(budgetReader{bytes.NewReader(data), &bytesLeft})
-	in.Strict, in.CharsetReader = false, func(label string, r io.Reader) (io.Reader, error) {
+	in.Strict = false
+	in.CharsetReader = func(label string, r io.Reader) (io.Reader, error) {
 		if isUTF8() { // already decoded, or the charset label is incorrect
 			return r, nil
 		}
 		return charset.NewReaderLabel(label, r)
 	}
 	// Each token has its own size limit, which is larger for the content of a binary element.
-	for openElements, limit := 0, int64(tokenMax); ctx.Err() == nil; {
+	limit := int64(tokenMax)
+	openElements := 0
+	for ctx.Err() == nil {
 		bytesLeft = limit
 		token, err := in.RawToken()
 		switch {
@@ -45,7 +48,8 @@ func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 		case err != nil:
 			return errDamaged // the parser's message may quote the file
 		}
-		switch limit = tokenMax; t := token.(type) {
+		limit = tokenMax
+		switch t := token.(type) {
 		case xml.StartElement:
 			openElements++
 			if isBinaryElement(t.Name.Local) && !hasPrefix(sliceFrom(data, int(in.InputOffset())), "<") {
@@ -84,8 +88,10 @@ func (e *extraction) readXML(ctx context.Context, data []byte, depth int) error 
 		case xml.CharData:
 			if inBinary {
 				embeddedErr = cmp.Or(embeddedErr, e.readBase64(ctx, t, depth))
-				// Skip the whitespace that only indents the XML.
-			} else if !bytes.Contains(t, []byte("\n")) || len(bytes.TrimSpace(t)) > 0 {
+				return
+			}
+			isIndentation := bytes.Contains(t, []byte("\n")) && len(bytes.TrimSpace(t)) == 0
+			if !isIndentation {
 				text.add(string(t))
 			}
 		case xml.StartElement:
@@ -134,6 +140,7 @@ func (e *extraction) readHTML(ctx context.Context, r io.Reader, depth int) error
 		data = rest
 		if i := bytes.Index(rest[:min(len(rest), 32)], []byte(";base64,")); i >= 0 {
 			encoded := rest[i+len(";base64,"):]
+			// The image ends at the first character that can end a URL, or else at the end of the data.
 			data = sliceFrom(encoded, bytes.IndexAny(encoded, `"')<>&\`))
 			firstErr = cmp.Or(firstErr, e.readBase64(ctx, encoded[:len(encoded)-len(data)], depth))
 		}
@@ -165,7 +172,8 @@ func (e *extraction) readMIMEPart(
 		}
 		return e.readMember(ctx, parameters["name"], body, depth)
 	}
-	for parts := multipart.NewReader(body, parameters["boundary"]); depth <= depthMax && e.charge(ctx, 0) == nil; {
+	parts := multipart.NewReader(body, parameters["boundary"])
+	for depth <= depthMax && e.charge(ctx, 0) == nil {
 		p, err := parts.NextRawPart()
 		if err == io.EOF { //nolint:errorlint // a message that is cut short wraps it
 			return firstErr

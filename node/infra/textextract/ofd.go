@@ -47,10 +47,13 @@ func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error 
 			}
 		case xml.EndElement:
 			// Charge the memory of the words against the file's budget, and drop them if it is exhausted.
-			if inCode &&
-				e.charge(ctx,
-					wordCost*len(text)/4+len(attribute(object, "Boundary"))+len(attribute(object, "CTM"))) == nil {
-				words = append(words, placeCharacters(object, code, strings.Trim(string(text), "\r\n"), len(words))...)
+			if inCode {
+				wordsCost := wordCost * len(text) / 4 // assumes one word for every four bytes
+				attributesCost := len(attribute(object, "Boundary")) + len(attribute(object, "CTM"))
+				if e.charge(ctx, wordsCost+attributesCost) == nil {
+					trimmed := strings.Trim(string(text), "\r\n")
+					words = append(words, placeCharacters(object, code, trimmed, len(words))...)
+				}
 			}
 			inCode = false
 		}
@@ -92,9 +95,14 @@ func parseNumberList(list string, limit int) (out []float64) {
 // it has no Boundary, serial gives the text a line of its own.
 func placeCharacters(object, code xml.StartElement, text string, serial int) (words []word) {
 	numberAttr := func(e xml.StartElement, name string) float64 {
-		return append(parseNumberList(attribute(e, name), 1), 0)[0]
+		if numbers := parseNumberList(attribute(e, name), 1); len(numbers) > 0 {
+			return numbers[0]
+		}
+		return 0
 	}
-	size := cmp.Or(numberAttr(object, "Size"), 3.5)
+	const defaultFontSize = 3.5
+	size := cmp.Or(numberAttr(object, "Size"), defaultFontSize)
+	// box holds the x and y of the object's origin. In ctm, elements 0 and 3 scale x and y, and 4 and 5 shift them.
 	box := parseNumberList(attribute(object, "Boundary"), 2)
 	ctm := parseNumberList(attribute(object, "CTM"), 6)
 	if len(box) < 2 {
@@ -119,6 +127,7 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 		left := box[0] + ctm[0]*x + ctm[4]
 		baseline := box[1] + ctm[3]*y + ctm[5]
 		if jumped {
+			// A word extends 85 % of the font size above the baseline, and 15 % below it.
 			run = strings.Builder{}
 			words = append(words, word{
 				left:   left,

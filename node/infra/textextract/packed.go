@@ -52,7 +52,8 @@ func (e *extraction) readMember(ctx context.Context, name string, r io.Reader, d
 
 func (e *extraction) readTar(ctx context.Context, r io.Reader, depth int) (firstErr error) {
 	// A charge of zero bytes only checks that budget and time remain.
-	for in := tar.NewReader(r); e.charge(ctx, 0) == nil; {
+	in := tar.NewReader(r)
+	for e.charge(ctx, 0) == nil {
 		h, err := in.Next()
 		if errors.Is(err, io.EOF) {
 			return firstErr

@@ -28,7 +28,10 @@ func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error 
 		firstErr = cmp.Or(firstErr, errDamaged)
 	}
 	var needsOCR []bool
-	for page := range bytes.SplitSeq(sliceFrom(boxes, bytes.Index(boxes, []byte("<page "))+1), []byte("<page ")) {
+	// Drop everything up to and including the "<" of the first page tag, so that splitting gives one piece per page.
+	pageTag := []byte("<page ")
+	pages := sliceFrom(boxes, bytes.Index(boxes, pageTag)+1)
+	for page := range bytes.SplitSeq(pages, pageTag) {
 		text, _ := pageText(rotateUpright(pdfWords(page)))
 		if err := cmp.Or(e.write(text), context.Cause(ctx)); err != nil {
 			return err
@@ -66,10 +69,9 @@ func pdfWords(page []byte) (words []word) {
 		if len(fields) < 9 || !strings.HasSuffix(fields[0], "<word xMin=") {
 			continue
 		}
-		w := word{
-			text: html.UnescapeString(strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(fields[8]), ">"),
-				"</word>")),
-		}
+		// The four coordinates are in the odd fields, and the last field is the rest of the line.
+		content := strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(fields[8]), ">"), "</word>")
+		w := word{text: html.UnescapeString(content)}
 		for i, edge := range []*float64{&w.left, &w.top, &w.right, &w.bottom} {
 			*edge, _ = strconv.ParseFloat(fields[2*i+1], 64) // poppler prints valid numbers
 		}
@@ -88,9 +90,10 @@ func rotateUpright(words []word) []word {
 		if utf8.RuneCountInString(w.text) < 4 {
 			continue
 		}
-		tallMinusWide--
 		if w.height() > w.right-w.left {
-			tallMinusWide += 2
+			tallMinusWide++
+		} else {
+			tallMinusWide--
 		}
 	}
 	if tallMinusWide <= 0 {
@@ -98,9 +101,10 @@ func rotateUpright(words []word) []word {
 	}
 	downward := words[len(words)-1].left < words[0].left
 	for i, w := range words {
-		words[i] = (word{w.text, -w.bottom, w.left, -w.top, w.right})
 		if downward {
-			words[i] = word{w.text, w.top, -w.right, w.bottom, -w.left}
+			words[i] = word{text: w.text, left: w.top, top: -w.right, right: w.bottom, bottom: -w.left}
+		} else {
+			words[i] = word{text: w.text, left: -w.bottom, top: w.left, right: -w.top, bottom: w.right}
 		}
 	}
 	return words
@@ -134,17 +138,21 @@ func markPictures(ctx context.Context, data []byte, needsOCR []bool) error {
 		if len(columns) < 15 || columns[2] == "smask" {
 			continue
 		}
-		// the heading line parses as page 0
 		number := func(i int) float64 { v, _ := strconv.ParseFloat(columns[i], 64); return v }
-		page := int(number(0))
-		inches := max(number(3)/number(len(columns)-4), number(4)/number(len(columns)-3))
+		page := int(number(0)) // 0 for the heading line
+		width, height := number(3), number(4)
+		xPPI, yPPI := number(len(columns)-4), number(len(columns)-3)
+		inches := max(width/xPPI, height/yPPI)
+		object := columns[10]
+		inline := len(columns) == 15
 		// Mark the page if the image is larger than a stamp, has enough pixels to show a number, and is new or inline.
 		// The negated comparison also accepts a size that is NaN.
-		if page >= 1 && page <= len(needsOCR) && !(inches <= stampInches) &&
-			max(number(3), number(4)) >= scanpage.SideMin &&
-			(!seen[columns[10]] || len(columns) == 15) {
+		largerThanStamp := !(inches <= stampInches)
+		enoughPixels := max(width, height) >= scanpage.SideMin
+		validPage := 1 <= page && page <= len(needsOCR)
+		if validPage && largerThanStamp && enoughPixels && (!seen[object] || inline) {
 			needsOCR[page-1] = true
-			seen[columns[10]] = true
+			seen[object] = true
 		}
 	}
 	return err

@@ -37,14 +37,18 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 	const groupsMax = 1000
 	r := rtfReader{rtfGroup: rtfGroup{fallbackCount: 1}}
 	var outer []rtfGroup
-	for data = trimStart(data); len(data) > 0 && len(outer) < groupsMax; {
+	data = trimStart(data)
+	for len(data) > 0 && len(outer) < groupsMax {
 		c := data[0]
 		data = data[1:]
 		switch c {
 		case '{':
 			outer = append(outer, r.rtfGroup)
+			// A group that is nested in a picture or an object holds settings, not data or text.
+			if r.binaryKind != "" {
+				r.ignored = true
+			}
 			r.binaryKind = ""
-			r.ignored = r.ignored || outer[len(outer)-1].binaryKind != ""
 		case '}':
 			if r.binaryKind != "" {
 				if !r.fallbackImage {
@@ -110,7 +114,9 @@ func (r *rtfReader) flush() {
 
 // control parses the control word or symbol after a backslash, and returns the remaining data.
 func (r *rtfReader) control(data []byte) []byte {
-	rest := bytes.TrimLeftFunc(data, func(c rune) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' })
+	// A control word is ASCII letters, then an optional signed number, then an optional space.
+	isLetter := func(c rune) bool { return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') }
+	rest := bytes.TrimLeftFunc(data, isLetter)
 	word := string(data[:len(data)-len(rest)])
 	if word == "" {
 		return r.symbol(data)

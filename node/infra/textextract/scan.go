@@ -27,9 +27,11 @@ type ocrResult struct {
 // half of all characters are confident. The second condition is waived for a photograph, which yields almost no
 // characters.
 func (r ocrResult) isLegible() bool {
-	const noise = 30
-	return r.confident >= r.lines && (r.characters < noise || r.confident*2 >= r.characters)
+	return r.confident >= r.lines && (r.characters < minTextCharacters || r.confident*2 >= r.characters)
 }
+
+// minTextCharacters is the number of characters from which the result of OCR counts as text instead of noise.
+const minTextCharacters = 30
 
 // readImage runs OCR on an image. An illegible page is retried sideways and upside down.
 func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstErr error) {
@@ -40,7 +42,9 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 	e.scanned[sum] = true
 	var best []ocrResult // by page
 	for _, turns := range []int{0, 1, 3, 2} {
+		isRetry := turns > 0
 		page := -1
+		// The child decodes the image, rotates it by this many quarter turns, and sends back each page prepared for OCR.
 		err := runInChild(ctx, strconv.Itoa(turns), data, func(result childResult) error {
 			if result.Fault != "" {
 				return result.knownError()
@@ -50,7 +54,7 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 				best = append(best, ocrResult{})
 			}
 			// Skip an empty page, a page that the first pass did not have, and a page that is already legible.
-			if result.Page.Image == nil || page >= len(best) || turns > 0 && best[page].isLegible() {
+			if result.Page.Image == nil || page >= len(best) || (isRetry && best[page].isLegible()) {
 				return nil
 			}
 			if turns == 0 {
@@ -62,7 +66,9 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 			r, err := recognise(ctx, result.Page)
 			// A rotation wins if it has more confident characters, unless it is legible only because it found almost
 			// nothing.
-			if turns == 0 || r.confident > best[page].confident && (r.characters >= 30 || !r.isLegible()) {
+			moreConfident := r.confident > best[page].confident
+			triviallyLegible := r.characters < minTextCharacters && r.isLegible()
+			if !isRetry || (moreConfident && !triviallyLegible) {
 				best[page] = r
 			}
 			return err
@@ -77,8 +83,12 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 			firstErr = err
 			break
 		}
-		firstErr = err
-		if err != nil || !slices.ContainsFunc(best, func(r ocrResult) bool { return !r.isLegible() }) {
+		if err != nil {
+			firstErr = err
+			break
+		}
+		anyIllegible := slices.ContainsFunc(best, func(r ocrResult) bool { return !r.isLegible() })
+		if !anyIllegible {
 			break
 		}
 	}
@@ -114,34 +124,24 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 		number := func(i int) float64 { v, _ := strconv.ParseFloat(columns[i], 64); return v }
 		// Offset each page vertically, so that the lines of different pages do not mix.
 		const pageHeight = 1 << 16
+		const pageColumn, leftColumn, topColumn, widthColumn, heightColumn = 1, 6, 7, 8, 9
+		const confidenceColumn, textColumn = 10, 11
+		pageOffset := (number(pageColumn) - 1) * pageHeight
 		w := word{
-			columns[11],
-			number(6),
-			number(7) + (number(1)-1)*pageHeight,
-			number(6) + number(8),
-			number(7) + number(9) + (number(1)-1)*pageHeight,
+			text:   columns[textColumn],
+			left:   number(leftColumn),
+			top:    number(topColumn) + pageOffset,
+			right:  number(leftColumn) + number(widthColumn),
+			bottom: number(topColumn) + number(heightColumn) + pageOffset,
 		}
 		size := utf8.RuneCountInString(w.text)
 		r.characters += size
-		if number(10) >= minConfidence || isPersonalNumber(w.text) {
+		if number(confidenceColumn) >= minConfidence || isPersonalNumber(w.text) {
 			r.confident += size
 		}
-		line := strings.Join(columns[1:5], " ")
-		// Join the word to the previous one on its line if they are close, or always if the page was cut into lines.
-		// Keep a space across a wide gap or within a cell.
-		if last := len(words) - 1; line == lastLine &&
-			(len(page.Lines) > 0 || w.left-words[last].right < 0.4*max(w.height(), words[last].height())) {
-			if w.left-words[last].right > 0.6*max(w.height(), words[last].height()) ||
-				len(page.Lines) > 0 && page.Lines[lineAt(page.Lines, w)].Cell {
-				w.text = " " + w.text
-			}
-			words[last] = word{
-				words[last].text + w.text,
-				words[last].left,
-				min(w.top, words[last].top),
-				w.right,
-				max(w.bottom, words[last].bottom),
-			}
+		line := strings.Join(columns[1:5], " ") // page, block, paragraph and line together identify the line
+		if line == lastLine {
+			words = appendOnSameLine(words, w, page.Lines)
 		} else {
 			words = append(words, w)
 		}
@@ -157,6 +157,30 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 	return r, err
 }
 
+// appendOnSameLine adds w, which is on the same line as the last of words. If the page was cut into lines, it always
+// joins the two words, and keeps a space between them across a wide gap or within a cell. Otherwise it joins them only
+// if they are close.
+func appendOnSameLine(words []word, w word, lines []scanpage.Line) []word {
+	const closeGap, wideGap = 0.4, 0.6 // in word heights
+	previous := &words[len(words)-1]
+	gap := w.left - previous.right
+	height := max(w.height(), previous.height())
+	cutIntoLines := len(lines) > 0
+	isClose := gap < closeGap*height
+	if !cutIntoLines && !isClose {
+		return append(words, w)
+	}
+	inCell := cutIntoLines && lines[lineAt(lines, w)].Cell
+	if gap > wideGap*height || inCell {
+		previous.text += " "
+	}
+	previous.text += w.text
+	previous.top = min(w.top, previous.top)
+	previous.right = w.right
+	previous.bottom = max(w.bottom, previous.bottom)
+	return words
+}
+
 // lineAt returns the index of the line in which tesseract saw w.
 func lineAt(lines []scanpage.Line, w word) int {
 	return min(len(lines)-1,
@@ -168,7 +192,13 @@ func lineAt(lines []scanpage.Line, w word) int {
 func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 	read := make([]bool, len(lines))
 	at := func(text string, r image.Rectangle) word {
-		return word{text, float64(r.Min.X), float64(r.Min.Y), float64(r.Max.X), float64(r.Max.Y)}
+		return word{
+			text:   text,
+			left:   float64(r.Min.X),
+			top:    float64(r.Min.Y),
+			right:  float64(r.Max.X),
+			bottom: float64(r.Max.Y),
+		}
 	}
 	for _, w := range words {
 		i := lineAt(lines, w)

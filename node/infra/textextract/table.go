@@ -22,13 +22,19 @@ func cellText(text string) string {
 	var out strings.Builder
 	for i := 0; i < len(words); i++ {
 		// Keep a space between ASCII words, and between all words of a long text.
-		if out.Len() > 0 && isASCII(words[i][0]) && isASCII(words[i-1][len(words[i-1])-1]) ||
-			i > 0 && len(words) > 2*wrapLinesMax {
-			out.WriteByte(' ') // Chinese wraps without a space, as in the heading 身份/证号
+		// Chinese wraps without a space, as in the heading 身份/证号.
+		if i > 0 {
+			previous := words[i-1]
+			betweenASCII := isASCII(previous[len(previous)-1]) && isASCII(words[i][0])
+			longText := len(words) > 2*wrapLinesMax
+			if betweenASCII || longText {
+				out.WriteByte(' ')
+			}
 		}
 		out.WriteString(words[i])
 		last := i // last word of the longest number that begins here
-		for n, number := 1, trailingDigits(words[i]); number != "" && n < wrapLinesMax && i+n < len(words); n++ {
+		number := trailingDigits(words[i])
+		for n := 1; number != "" && n < wrapLinesMax && i+n < len(words); n++ {
 			nextDigits := leadingDigits(words[i+n])
 			number += nextDigits
 			if nextDigits != "" && isPersonalNumber(number) {
@@ -52,7 +58,7 @@ func trailingDigits(s string) string { return s[len(strings.TrimRight(s, "012345
 // follow it in a disability card number.
 func leadingDigits(s string) string {
 	n := len(s) - len(strings.TrimLeft(s, "0123456789"))
-	if n < len(s) && s[n]|0x20 == 'x' {
+	if n < len(s) && (s[n] == 'x' || s[n] == 'X') {
 		n = len(s) - len(strings.TrimLeft(s[n+1:], "0123456789"))
 	}
 	return s[:n]

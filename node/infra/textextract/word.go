@@ -26,7 +26,8 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	switch {
 	case u16(document, docFlags)&encryptedFlag != 0:
 		return ErrEncrypted
-	case u16(document, 0) != 0xa5ec || u16(document, 2) < 0xc0: // before Word 97
+		// The file begins with a signature and a version. Versions before Word 97 are not supported.
+	case u16(document, 0) != 0xa5ec || u16(document, 2) < 0xc0:
 		return ErrFormat
 	}
 	pieceTable, _ := sliceAt(table, u32(document, docPieces), u32(document, docPieces+4))
@@ -39,16 +40,20 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	// has the piece's file offset at byte 2.
 	count := (len(pieceTable) - 4) / 12
 	marks := paragraphMarks(document, table)
-	complete = complete && count > 0 && u32(pieceTable, 4*count) >= u32(document, docCharacters)
+	coversAllText := count > 0 && u32(pieceTable, 4*count) >= u32(document, docCharacters)
+	complete = complete && coversAllText
 	var text textBuilder
 	for i := range max(count, 0) {
-		at := u32(pieceTable, 4*(count+1)+8*i+2)
+		descriptor := 4*(count+1) + 8*i
+		at := u32(pieceTable, descriptor+2)
 		charBytes := 2
 		// The piece has one byte per character, and its offset is stored doubled.
 		if at&oneByteFlag != 0 {
-			at, charBytes = at&^oneByteFlag/2, 1
+			at = (at &^ oneByteFlag) / 2
+			charBytes = 1
 		}
-		data, ok := sliceAt(document, at, charBytes*(u32(pieceTable, 4*i+4)-u32(pieceTable, 4*i)))
+		characters := u32(pieceTable, 4*(i+1)) - u32(pieceTable, 4*i)
+		data, ok := sliceAt(document, at, charBytes*characters)
 		if err := e.charge(ctx, len(data)); err != nil { // every piece may refer to the same text
 			return cmp.Or(e.write(text.String()), err)
 		}
@@ -69,7 +74,8 @@ func addDOCPiece(text *textBuilder, data []byte, size int, markAt func(end int) 
 	start := 0
 	for at := 0; at+size <= len(data); at += size {
 		c := data[at]
-		if c >= ' ' || size == 2 && data[at+1] != 0 {
+		isControl := c < ' ' && (size != 2 || data[at+1] == 0)
+		if !isControl {
 			continue
 		}
 		text.add(decodeOfficeText(data[start:at], size == 2))
@@ -80,7 +86,8 @@ func addDOCPiece(text *textBuilder, data []byte, size int, markAt func(end int) 
 		case c == cellEnd:
 			text.endCell()
 		case c == '\r':
-			text.endParagraph(markAt(start) != 0)
+			inCell := markAt(start) != 0
+			text.endParagraph(inCell)
 		case c != optionalHyphen:
 			text.add(" ")
 		}
@@ -105,13 +112,15 @@ func paragraphMarks(document, table []byte) map[int]paragraphMark {
 	// bytes.
 	pages := (len(pageTable) - 4) / 8
 	for i := range max(0, min(pages, len(document)/pageSize)) {
-		page, complete := sliceAt(document, pageSize*(u32(pageTable, 4*(pages+1+i))&0x3fffff), pageSize)
+		pageNumber := u32(pageTable, 4*(pages+1+i)) & 0x3fffff // the upper 10 bits are not part of the number
+		page, complete := sliceAt(document, pageSize*pageNumber, pageSize)
 		if !complete {
 			continue
 		}
 		// A page holds count+1 paragraph offsets and then count entries, each of which begins with half the offset of
 		// its properties. Its last byte is count.
-		count := min(int(page[pageSize-1]), 29)
+		const entriesMax = 29 // no more fit into a page
+		count := min(int(page[pageSize-1]), entriesMax)
 		for j := range count {
 			at := 2 * int(page[4*(count+1)+entrySize*j])
 			if at == 0 {

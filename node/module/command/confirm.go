@@ -23,8 +23,10 @@ func (f *Flags) Confirm(format string, args ...any) error {
 		return nil
 	}
 	s := f.Env.session
-	defer func(json bool) { s.json = json }(s.json)
-	s.json = false // the prompt is for a person even if the output is for a program
+	// JSON output turns translation off, but the prompt is for a person even if the output is for a program.
+	wasJSON := s.json
+	defer func() { s.json = wasJSON }()
+	s.json = false
 	for line := range strings.Lines(f.Sprintf(format, args...)) {
 		f.Notef("%s\n", terminal.Clean(strings.TrimSuffix(line, "\n")))
 	}
@@ -48,13 +50,15 @@ func (f *Flags) Confirm(format string, args ...any) error {
 func readLine(r io.Reader) string {
 	const bytesMax = 4096
 	var line []byte
-	for b := make([]byte, 1); len(line) < bytesMax; line = append(line, b[0]) {
+	b := make([]byte, 1)
+	for len(line) < bytesMax {
 		if _, err := io.ReadFull(r, b); err != nil {
 			break
 		}
 		if b[0] == '\n' {
 			return string(line)
 		}
+		line = append(line, b[0])
 	}
 	return ""
 }

@@ -30,11 +30,11 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 		err := flatten("", row, func(name, cell string) {
 			column, ok := columns[name]
 			if !ok {
-				column, columns[name], header = len(header), len(header),
-					append(header, document.EscapeFormula(escape(name)))
+				column = len(header)
+				columns[name] = column
+				header = append(header, document.EscapeFormula(escape(name)))
 			}
-			// Extend the row with empty cells up to this column.
-			lines[i] = append(lines[i], make([]string, max(0, column+1-len(lines[i])))...)
+			lines[i] = padCells(lines[i], column+1)
 			lines[i][column] = escape(cell)
 		})
 		if err != nil {
@@ -49,12 +49,20 @@ func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 	}
 	out := csv.NewWriter(w)
 	for _, line := range append([][]string{header}, lines...) {
-		if err := out.Write(append(line, make([]string, len(header)-len(line))...)); err != nil {
+		if err := out.Write(padCells(line, len(header))); err != nil {
 			return err
 		}
 	}
 	out.Flush()
 	return out.Error()
+}
+
+// padCells appends empty cells to line until it has at least n.
+func padCells(line []string, n int) []string {
+	for len(line) < n {
+		line = append(line, "")
+	}
+	return line
 }
 
 // flatten calls set for each value in v that is not an object, with its dotted field name. If v itself is not an
@@ -68,7 +76,7 @@ func flatten(name string, v json.RawMessage, set func(name, cell string)) error 
 		name += "."
 	}
 	in := json.NewDecoder(bytes.NewReader(v))
-	_, err := in.Token()
+	_, err := in.Token() // skip the opening brace
 	for err == nil && in.More() {
 		var key json.Token
 		var member json.RawMessage

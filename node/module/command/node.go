@@ -22,7 +22,10 @@ func AtNode(cmd Command, want string, declare func(f *Flags) Action) Command {
 	cmd.Help += NodeFlagsHelp
 	cmd.Run = func(ctx context.Context, e Env, args []string) error {
 		f := NewFlags(e).ForNode()
-		argCount := min(len(want), 1)
+		argCount := 0
+		if want != "" {
+			argCount = 1
+		}
 		do := declare(f)
 		c, err := f.ParseAndDial(args, argCount, argCount, want)
 		if err != nil {
@@ -160,7 +163,9 @@ func remoteClient(e Env, url string) (_ *api.Client, err error) {
 		return nil, err
 	}
 	r.Token = cmp.Or(strings.TrimSpace(string(document.PlainText(token))), e.Getenv("FENGSUI_CLIENT_TOKEN"))
-	switch certificate, key := e.Getenv("FENGSUI_CLIENT_CERTIFICATE"), e.Getenv("FENGSUI_CLIENT_KEY"); {
+	certificate := e.Getenv("FENGSUI_CLIENT_CERTIFICATE")
+	key := e.Getenv("FENGSUI_CLIENT_KEY")
+	switch {
 	case certificate != "" && key != "":
 		passphrase, err := ReadSecretFile(e, "FENGSUI_CLIENT_PASSPHRASE_FILE")
 		if err != nil {

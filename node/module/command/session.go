@@ -59,7 +59,7 @@ func (e Env) Begin(ctx context.Context, name string) Env {
 		w:        e.Stderr,
 		escaped:  s.stderr,
 		session:  s,
-		terminal: e.Terminal || terminal.IsTerminal(e.Stderr),
+		terminal: e.stderrIsTerminal(),
 	}
 	return e
 }
@@ -71,14 +71,14 @@ func (e Env) End(err error) error {
 		err = cmp.Or(err, s.converter.close(err != nil))
 	}
 	// If the only output was an empty table, tell a user at a terminal that there were no results.
-	if err == nil && s.empty.Load() && !s.wrote.Load() && terminal.IsTerminal(e.Stdout) &&
-		terminal.IsTerminal(e.Stderr) {
+	onlyEmptyTable := s.empty.Load() && !s.wrote.Load()
+	if err == nil && onlyEmptyTable && terminal.IsTerminal(e.Stdout) && terminal.IsTerminal(e.Stderr) {
 		e.Notef("no results\n")
 	}
 	// If times were printed without a zone, the user chose none, and this machine is not on Beijing time, tell a user
 	// at a terminal which zone they are in.
-	if err == nil && s.showsTime.Load() && !s.customZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) &&
-		beijing.DiffersFromZoneOf(time.Now()) {
+	showedBeijingTime := s.showsTime.Load() && !s.customZone.Load()
+	if err == nil && showedBeijingTime && e.stderrIsTerminal() && beijing.DiffersFromZoneOf(time.Now()) {
 		e.Notef("times are Beijing time (UTC+8), not this machine's\n")
 	}
 	_ = s.stderr.flush() // there is nowhere to report this error
@@ -164,9 +164,14 @@ func (e Env) TranslatingWriter(w io.Writer) io.Writer {
 
 // Interactive reports whether a user can see a prompt and answer it.
 func (e Env) Interactive() bool {
-	in, ok := e.Stdin.(*os.File)
-	return e.Terminal || ok && terminal.IsTerminal(in) && terminal.IsTerminal(e.Stderr)
+	if e.Terminal {
+		return true
+	}
+	in, isFile := e.Stdin.(*os.File)
+	return isFile && terminal.IsTerminal(in) && terminal.IsTerminal(e.Stderr)
 }
+
+func (e Env) stderrIsTerminal() bool { return e.Terminal || terminal.IsTerminal(e.Stderr) }
 
 // T is Env.T.
 func (f *Flags) T(text string) string { return f.Env.T(text) }
@@ -198,7 +203,10 @@ func (s *stream) Write(p []byte) (int, error) {
 		if s.session.converter != nil {
 			return s.session.converter.Write(p)
 		}
-		if !s.session.json && !s.session.showsTime.Load() && zonelessTime.Match(p[:min(len(p), 1024)]) {
+		// Look for a time without a zone, so that End can tell the user which zone it is in.
+		const searchedBytes = 1024
+		start := p[:min(len(p), searchedBytes)]
+		if !s.session.json && !s.session.showsTime.Load() && zonelessTime.Match(start) {
 			s.session.showsTime.Store(true)
 		}
 	}

@@ -72,7 +72,9 @@ func (f *Flags) applyFormat() {
 func (f *Flags) checkStream() error {
 	shape := &f.Env.session.shape
 	f.Visit(func(given *flag.Flag) {
-		shape.stream = shape.stream || slices.Contains(f.streamFlags, given.Name) && given.Value.String() != "false"
+		if slices.Contains(f.streamFlags, given.Name) && given.Value.String() != "false" {
+			shape.stream = true
+		}
 	})
 	if shape.stream && f.format == FormatCSV {
 		return Usagef("-o csv cannot be used with streaming output: use -o jsonl")
@@ -108,7 +110,7 @@ func (f *Flags) preprocessArgs(args []string) []string {
 			value = args[i+1]
 		}
 		// A --wait that has no "=value" and is not followed by a duration stands alone.
-		if _, err := time.ParseDuration(value); name == "wait" && f.waitValueOptional && !hasValue && err != nil {
+		if name == "wait" && f.waitValueOptional && !hasValue && !isDuration(value) {
 			args[i] = "--wait=true"
 			continue
 		}
@@ -124,10 +126,15 @@ func (f *Flags) preprocessArgs(args []string) []string {
 			_ = f.setFormat(value)
 		}
 		if !hasValue {
-			i++
+			i++ // the next argument was this flag's value
 		}
 	}
 	return args
+}
+
+func isDuration(value string) bool {
+	_, err := time.ParseDuration(value)
+	return err == nil
 }
 
 // daysInHours converts a value such as 30d to 720h, because Go durations have no unit for days.
@@ -167,10 +174,12 @@ func (f *Flags) flagError(err error) error {
 func CommonFlags(e Env, args []string, streaming bool) ([]string, error) {
 	var common, rest []string
 	for i := 0; i < len(args); i++ {
-		switch name, _, hasValue := SplitFlag(args[i]); {
-		case args[i] == "--":
+		if args[i] == "--" {
 			rest = append(rest, args[i:]...)
-			i = len(args)
+			break
+		}
+		name, _, hasValue := SplitFlag(args[i])
+		switch {
 		case name == "json":
 			common = append(common, args[i])
 		case name != "lang" && name != "o" && name != "output":
@@ -178,16 +187,17 @@ func CommonFlags(e Env, args []string, streaming bool) ([]string, error) {
 		case hasValue || i+1 == len(args):
 			common = append(common, args[i])
 		default:
+			// The flag's value is the next argument.
 			common = append(common, args[i], args[i+1])
-			i = i + 1
+			i++
 		}
 	}
 	f := NewFlags(e)
-	f.Rows("")
+	f.Rows("") // each printed object is one row
 	if streaming {
 		f.Stream()
 	}
-	err := f.ParseArgs(common, 0, 0, "")
+	err := f.ParseArgs(common, 0, 0, "") // no positional arguments
 	if *f.JSON {
 		rest = append([]string{"--json"}, rest...)
 	}
@@ -199,7 +209,8 @@ func CommonFlags(e Env, args []string, streaming bool) ([]string, error) {
 func (f *Flags) Alias(listed string, older ...string) {
 	names := append([]string{listed}, older...)
 	// The target is the first of the names that is already declared.
-	target := f.Lookup(names[slices.IndexFunc(names, func(name string) bool { return f.Lookup(name) != nil })])
+	declaredIndex := slices.IndexFunc(names, func(name string) bool { return f.Lookup(name) != nil })
+	target := f.Lookup(names[declaredIndex])
 	for _, name := range names {
 		f.hidden[name] = name != listed
 		if name == target.Name {

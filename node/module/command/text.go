@@ -84,8 +84,10 @@ const jsonSpace = " \t\r\n"
 
 func errorAt(text []byte, offset int, cause string) error {
 	before := text[:min(offset, len(text))]
-	column := utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:]) + 1
-	return fmt.Errorf("line %d, column %d: %s", bytes.Count(before, []byte("\n"))+1, column, cause)
+	line := bytes.Count(before, []byte("\n")) + 1
+	lineStart := bytes.LastIndexByte(before, '\n') + 1
+	column := utf8.RuneCount(before[lineStart:]) + 1
+	return fmt.Errorf("line %d, column %d: %s", line, column, cause)
 }
 
 // lookalikes maps characters that a Chinese input method or a word processor produces instead of JSON punctuation to
@@ -121,7 +123,8 @@ func syntaxError(text []byte, offset int, cause string) error {
 	}
 	// A string closed by a full-width quote runs on to the next ASCII quote, so the decoder stops well after the
 	// mistake.
-	if start >= 0 && (inString || end == offset-1) {
+	justAfterString := end == offset-1
+	if start >= 0 && (inString || justAfterString) {
 		if at := closedByLookalike.FindIndex(text[start:end]); at != nil {
 			r, _ := utf8.DecodeRune(text[start+at[0]:])
 			return errorAt(text, start+at[0], lookalikes[r])
@@ -131,8 +134,10 @@ func syntaxError(text []byte, offset int, cause string) error {
 	before := bytes.TrimRight(text[:offset], jsonSpace)
 	// Fold drops invisible characters and maps full-width ones to ASCII.
 	folded := document.Fold(string(r))
+	startsValue := strings.ContainsRune(`"{[`, r)
 	switch {
 	case offset == len(text):
+		// The file ends early, so point to the end of its content.
 		offset = len(before)
 	case inString && r == '\n':
 		cause = "a closing quote is missing"
@@ -148,7 +153,7 @@ func syntaxError(text []byte, offset int, cause string) error {
 		offset = len(before) - 1
 		cause = fmt.Sprintf("a trailing comma before %c; remove it", r)
 	case r == '/':
-		cause = lookalikes['#']
+		cause = lookalikes['#'] // a slash also starts a comment
 	case r >= utf8.RuneSelf && folded == "":
 		cause = fmt.Sprintf("an invisible character (%U); remove it", r)
 	case r >= utf8.RuneSelf && len(folded) == 1:
@@ -156,7 +161,7 @@ func syntaxError(text []byte, offset int, cause string) error {
 	case r >= utf8.RuneSelf:
 		cause = strconv.QuoteRune(r) + ` is outside quotes; put text between " and "`
 	// These are encoding/json's errors "after object key:value pair" and "after array element".
-	case strings.ContainsRune(`"{[`, r) && (strings.HasSuffix(cause, "pair") || strings.HasSuffix(cause, "element")):
+	case startsValue && (strings.HasSuffix(cause, "pair") || strings.HasSuffix(cause, "element")):
 		cause = "a comma is missing before this"
 	}
 	return errorAt(text, offset, cause)
@@ -166,10 +171,11 @@ func syntaxError(text []byte, offset int, cause string) error {
 func lastString(text []byte) (start, end int) {
 	start, end = -1, -1
 	for i := 0; i < len(text); i++ {
+		inString := start > end
 		switch {
-		case text[i] == '\\' && start > end:
-			i++
-		case text[i] == '"' && start > end:
+		case text[i] == '\\' && inString:
+			i++ // skip the escaped character
+		case text[i] == '"' && inString:
 			end = i
 		case text[i] == '"':
 			start = i
@@ -181,7 +187,7 @@ func lastString(text []byte) (start, end int) {
 // checkDuplicateFields returns an error if an object in the valid JSON text has the same field twice. The decoder would
 // silently drop the first value.
 func checkDuplicateFields(text []byte) error {
-	var objects []map[string]bool
+	var objects []map[string]bool // the field names seen in each open object, innermost last
 	for i := 0; i < len(text); i++ {
 		switch text[i] {
 		case '{':
@@ -190,6 +196,7 @@ func checkDuplicateFields(text []byte) error {
 			objects = objects[:len(objects)-1]
 		case '"':
 			start := i
+			// Advance to the closing quote, skipping escaped characters.
 			for i++; text[i] != '"'; i++ {
 				if text[i] == '\\' {
 					i++

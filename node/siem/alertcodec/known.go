@@ -45,11 +45,14 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 			}
 			continue
 		}
-		for _, l := range [...][2]string{{labelAsset, found.Name}, {labelUnit, found.Unit}, {labelZone, zoneName}} {
-			if l[1] != "" {
-				labelled.Metadata[l[0]] = []string{l[1]}
+		setLabel := func(key, value string) {
+			if value != "" {
+				labelled.Metadata[key] = []string{value}
 			}
 		}
+		setLabel(labelAsset, found.Name)
+		setLabel(labelUnit, found.Unit)
+		setLabel(labelZone, zoneName)
 		break
 	}
 	src := a.Src.Addr().Unmap()

@@ -92,8 +92,9 @@ func readRoles(a *alert.Alert) (r correlate.Roles, inside func(alert.Side) bool)
 	}
 	// An address counts as inside if it is private, or if the origin labelled its end of the flow with a zone.
 	guessInside := func(at netip.Addr) bool {
-		return correlate.Private(at) || at == a.Src.Addr() && len(m[zone.LabelSource]) > 0 ||
-			at == a.Dst.Addr() && len(m[zone.LabelDestination]) > 0
+		sourceInZone := at == a.Src.Addr() && len(m[zone.LabelSource]) > 0
+		destinationInZone := at == a.Dst.Addr() && len(m[zone.LabelDestination]) > 0
+		return correlate.Private(at) || sourceInZone || destinationInZone
 	}
 	return correlate.RolesOf(a, guessInside), func(s alert.Side) bool { return guessInside(a.End(s).Addr()) }
 }
@@ -124,10 +125,13 @@ func SetRoles(out *api.Alert) {
 	}
 	// An older node labelled the destination's asset, or else the source's. If both ends are inside, the name is
 	// therefore not certain to be the source's.
-	if fromOlderNode := len(out.Metadata[labelVictim]) == 0; out.VictimInside &&
-		(!fromOlderNode || r.Victim == alert.SideDestination || !inside(alert.SideDestination)) {
+	fromOlderNode := len(out.Metadata[labelVictim]) == 0
+	mayNameOtherEnd := fromOlderNode && r.Victim != alert.SideDestination && inside(alert.SideDestination)
+	if out.VictimInside && !mayNameOtherEnd {
 		out.VictimAsset = out.Asset
 	}
-	out.Outcome, out.SourceInside, out.TargetInside = r.Outcome, inside(alert.SideSource), inside(alert.SideDestination)
+	out.Outcome = r.Outcome
+	out.SourceInside = inside(alert.SideSource)
+	out.TargetInside = inside(alert.SideDestination)
 	out.HTTPStatus, _ = strconv.Atoi(firstOf(out.Metadata, labelStatus)) // 0 if absent
 }

@@ -91,9 +91,11 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 		list, err := builtin.ParseSwitches(string(d.Body))
 		if err != nil {
 			refused[d.Key] = err.Error()
-			// The "site" policies of other issuers are ignored.
-		} else if d.Name != NameSite || d.Key == s.key(NameSite) {
-			parsed = append(parsed, document{d.Key, d.Version, list})
+			continue
+		}
+		// The "site" policies of other issuers are ignored.
+		if d.Name != NameSite || d.Key == s.key(NameSite) {
+			parsed = append(parsed, document{Key: d.Key, version: d.Version, switches: list})
 		}
 	}
 	return func(context.Context) (int, error) { return s.install(parsed) }, refused
@@ -101,8 +103,11 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 
 func (s *Service) install(docs []document) (running int, err error) {
 	s.mu.Lock()
-	s.isNew = s.isNew && !slices.ContainsFunc(docs, func(d document) bool { return d.Key == s.key(NameSite) })
-	if s.isNew { // the first packet must not wait for the ledger
+	if hasOwnPolicy := slices.ContainsFunc(docs, func(d document) bool { return d.Key == s.key(NameSite) }); hasOwnPolicy {
+		s.isNew = false
+	}
+	// A new site acts as if it had already issued "on all", because the first packet must not wait for the ledger.
+	if s.isNew {
 		docs = append(docs, document{Key: s.key(NameSite), switches: allOn()})
 	}
 	s.mu.Unlock()

@@ -145,7 +145,8 @@ func (c *Collector) isPlausible(logTime, now time.Time) bool {
 func (w *worker) add(from *logs.Sender, now time.Time) error {
 	e := &w.event
 	e.Ingest = now.UnixNano()
-	if claimed := time.Unix(0, e.Time); e.Time == 0 {
+	claimed := time.Unix(0, e.Time)
+	if e.Time == 0 {
 		e.Time = e.Ingest
 	} else if !w.c.isPlausible(claimed, now) {
 		// Keep the implausible timestamp in a separate field, and use the arrival time instead.
@@ -170,7 +171,9 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 	w.batch.Add(e)
 	w.senders = append(w.senders, from)
 	// Flush when the batch is full, or after every line while the journal is failing.
-	if w.batch.Len() >= batchEvents || w.batch.Size() >= batchBytes || w.blocking && w.c.journalFailing.Load() {
+	isFull := w.batch.Len() >= batchEvents || w.batch.Size() >= batchBytes
+	flushEachLine := w.blocking && w.c.journalFailing.Load()
+	if isFull || flushEachLine {
 		return w.flushBatch()
 	}
 	return nil

@@ -110,8 +110,8 @@ func New(cfg Config) *Collector {
 	c.loadLayouts()
 	c.loadOwners()
 	for range workersPerCore * runtime.GOMAXPROCS(0) {
-		c.blockingWorkers = append(c.blockingWorkers, newWorker(c, true))
-		c.droppingWorkers = append(c.droppingWorkers, newWorker(c, false))
+		c.blockingWorkers = append(c.blockingWorkers, newWorker(c, true /* blocking */))
+		c.droppingWorkers = append(c.droppingWorkers, newWorker(c, false /* blocking */))
 	}
 	for _, in := range cfg.Inputs {
 		c.inputs = append(c.inputs, c.newInput(in))
@@ -168,8 +168,10 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case now := <-batches.C:
-			if err := errors.Join(c.flushFragments(now.Add(-logread.JoinWithin)),
-				c.flushBatches(maxBatchAge)); err != nil && ctx.Err() == nil {
+			// Fragments are lines that wait to be joined into one record. Stop waiting after JoinWithin.
+			fragmentsErr := c.flushFragments(now.Add(-logread.JoinWithin))
+			batchesErr := c.flushBatches(maxBatchAge)
+			if err := errors.Join(fragmentsErr, batchesErr); err != nil && ctx.Err() == nil {
 				c.cfg.Logger.Error("logs could not be written to the journal", "error", err)
 			}
 		case now := <-silence.C:
@@ -206,8 +208,12 @@ func (c *Collector) recordPanic(part string, from *logs.Sender, e *event.Event, 
 	now := time.Now()
 	from.Malformed(part+" panicked", []byte(e.Text(event.EventOriginal)), now)
 	var p *task.Panic
-	if last := c.lastPanicLog.Load(); errors.As(err, &p) && now.UnixNano()-last > int64(time.Minute) &&
-		c.lastPanicLog.CompareAndSwap(last, now.UnixNano()) {
+	last := c.lastPanicLog.Load()
+	if !errors.As(err, &p) || now.UnixNano()-last <= int64(time.Minute) {
+		return
+	}
+	// Of several workers that get here at once, only the one that updates the time logs.
+	if c.lastPanicLog.CompareAndSwap(last, now.UnixNano()) {
 		c.cfg.Logger.Error(part+" panicked on a log: this is a bug, please report it", "sender", from.Name,
 			"panic", p.Value, "stack", string(p.Stack))
 	}

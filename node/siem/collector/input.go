@@ -216,7 +216,8 @@ func (in *input) restoreSender(s *logs.Sender) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	key := s.Name
-	for in.senders[key] != nil && in.senders[key] != s { // another connection has registered the name in the meantime
+	// If another connection has registered the name in the meantime, append spaces to make the key unique.
+	for in.senders[key] != nil && in.senders[key] != s {
 		key += " "
 	}
 	in.senders[key] = s

@@ -115,8 +115,11 @@ func (c *Collector) saveOwnersLocked() {
 
 // agePositions expires positions at once and then daily, until ctx ends.
 func (c *Collector) agePositions(ctx context.Context) {
-	for ok := true; ok; ok = task.Sleep(ctx, day) {
+	for {
 		c.expirePositions(time.Now())
+		if !task.Sleep(ctx, day) {
+			return
+		}
 	}
 }
 
@@ -125,8 +128,14 @@ func (c *Collector) expirePositions(now time.Time) {
 	c.owners.mu.Lock()
 	defer c.owners.mu.Unlock()
 	for name, o := range c.owners.byInput {
-		if c.inputByName(name) != nil || c.cfg.Configured != nil && c.cfg.Configured(name) {
-			c.owners.changed = c.owners.changed || !o.Checked.IsZero()
+		inUse := c.inputByName(name) != nil
+		if !inUse && c.cfg.Configured != nil {
+			inUse = c.cfg.Configured(name)
+		}
+		if inUse {
+			if wasRemoved := !o.Checked.IsZero(); wasRemoved {
+				c.owners.changed = true
+			}
 			o.RemovedFor = 0
 			o.Checked = time.Time{}
 			continue

@@ -126,13 +126,14 @@ func isolationExceptions(
 	remote side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set,
 ) [][]expr.Any {
 	const loopbackIndex = 1
-	// local is the side opposite to remote, because the two values are 0 and 1.
-	local := destination - remote
+	outgoing := remote == destination
+	local := destination
 	device := expr.MetaKeyIIF
-	udp := metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)
-	if remote == destination {
+	if outgoing {
+		local = source
 		device = expr.MetaKeyOIF
 	}
+	udp := metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)
 	// Always allow loopback, DHCP (ports 68 and 67), DHCPv6 (546 and 547), and router and neighbour discovery.
 	list := [][]expr.Any{
 		metaIs(device, binaryutil.NativeEndian.PutUint32(loopbackIndex)...),
@@ -144,7 +145,7 @@ func isolationExceptions(
 	// outgoing packet therefore adds its local port to callers, and an incoming one must be addressed to a port in that
 	// set.
 	caller := []expr.Any{local.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: callers.Name, SetID: callers.ID}}
-	if remote == destination {
+	if outgoing {
 		caller[1] = &expr.Dynset{
 			SrcRegKey: 1,
 			SetName:   callers.Name,
@@ -154,8 +155,8 @@ func isolationExceptions(
 		}
 	}
 	for _, n := range nodes {
-		list = append(list, slices.Concat(remote.matchPrefix(netip.PrefixFrom(n.Addr(), n.Addr().BitLen())), udp,
-			remote.matchPort(n.Port()), caller))
+		nodeAddress := remote.matchPrefix(netip.PrefixFrom(n.Addr(), n.Addr().BitLen()))
+		list = append(list, slices.Concat(nodeAddress, udp, remote.matchPort(n.Port()), caller))
 	}
 	for _, p := range allow {
 		list = append(list, remote.matchPrefix(p.Masked()))
@@ -195,12 +196,12 @@ func (s side) matchPort(number uint16) []expr.Any {
 
 func (s side) matchPrefix(p netip.Prefix) []expr.Any {
 	family := byte(unix.NFPROTO_IPV6)
-	sourceOffset := uint32(8)
-	size := uint32(16)
+	sourceOffset := uint32(offsetSaddr6)
+	size := uint32(sizeAddr6)
 	if p.Addr().Is4() {
 		family = unix.NFPROTO_IPV4
-		sourceOffset = 12
-		size = 4
+		sourceOffset = offsetSaddr4
+		size = sizeAddr4
 	}
 	return append(metaIs(expr.MetaKeyNFPROTO, family),
 		&expr.Payload{

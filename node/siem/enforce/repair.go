@@ -74,9 +74,13 @@ func (e *Enforcer) repairLocked() (stale bool) {
 		e.inspectLocked()
 	}
 	// Retry the newer list that Apply could not write.
-	if e.pending != nil && e.writeLocked(*e.pending) == nil {
-		e.pending, e.refusal, e.since = nil, nil, e.cfg.Now()
-		return true
+	if e.pending != nil {
+		if err := e.writeLocked(*e.pending); err == nil {
+			e.pending = nil
+			e.refusal = nil
+			e.since = e.cfg.Now()
+			return true
+		}
 	}
 	if e.written == nil {
 		return false
@@ -86,7 +90,8 @@ func (e *Enforcer) repairLocked() (stale bool) {
 		err := e.writeLocked(e.written.blocks)
 		e.noteFailedRepairLocked(err)
 		// The result is out of date if repairs have just begun to fail, or have just succeeded after failing.
-		return failedBefore != (err != nil)
+		failedNow := err != nil
+		return failedNow != failedBefore
 	}
 	drift := e.written.clockDrift(e.cfg.Now())
 	if drift.Abs() <= maxClockDrift {

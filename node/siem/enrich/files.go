@@ -87,8 +87,10 @@ var (
 // punctuation around the values. The values are unchanged.
 func normalizeAssetLine(line string) string {
 	address, rest := firstWord(line)
-	return foldAddress(address) +
-		" " + assetQuoted.ReplaceAllString(strings.TrimSpace(assetKey.ReplaceAllString(rest, " $1=")), `="$1"$2`)
+	// Put one space before each key and an ASCII "=" after it, and then straighten the quotes around values.
+	rest = strings.TrimSpace(assetKey.ReplaceAllString(rest, " $1="))
+	rest = assetQuoted.ReplaceAllString(rest, `="$1"$2`)
+	return foldAddress(address) + " " + rest
 }
 
 // openPlaces reads places_file. It may be very large, so it is decoded in memory only if its beginning is not plain

@@ -34,7 +34,10 @@ type RuleID struct {
 }
 
 // RuleOf returns the id of an alert's rule.
-func RuleOf(a *api.Alert) RuleID { return RuleID{a.Detector, cmp.Or(a.GID, 1), a.SID, a.Rule} }
+func RuleOf(a *api.Alert) RuleID {
+	const defaultGID = 1
+	return RuleID{Detector: a.Detector, GID: cmp.Or(a.GID, defaultGID), SID: a.SID, Key: a.Rule}
+}
 
 // maxCachedRules limits the cache of rule texts. A user going through a list of alerts sees the same few rules, and
 // reading a rule set means tens of megabytes.
@@ -142,7 +145,8 @@ func sigmaText(bundle, key string) string {
 // flowbits lists the flowbit names that a rule uses with the given verb, "set" or "isset".
 func flowbits(r *rule.Rule, verb string) (names []string) {
 	for _, o := range r.Options {
-		if action, name, _ := strings.Cut(o.Value, ","); o.Name == "flowbits" && strings.TrimSpace(action) == verb {
+		action, name, _ := strings.Cut(o.Value, ",")
+		if o.Name == "flowbits" && strings.TrimSpace(action) == verb {
 			names = append(names, strings.FieldsFunc(name, func(c rune) bool { return c == '|' || c == ' ' })...)
 		}
 	}
@@ -158,10 +162,8 @@ func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
 	}
 	all := []string{text}
 	err := r.eachSignature(ctx, func(parsed *rule.Rule) {
-		if parsed.Text != text &&
-			slices.ContainsFunc(flowbits(parsed, "set"), func(name string) bool {
-				return slices.Contains(testedBits, name)
-			}) {
+		isTested := func(name string) bool { return slices.Contains(testedBits, name) }
+		if parsed.Text != text && slices.ContainsFunc(flowbits(parsed, "set"), isTested) {
 			all = append(all, parsed.Text)
 		}
 	})
@@ -231,7 +233,8 @@ func (captureCounter) Transaction(*packet.Packet, *flow.Flow, flow.Direction, pr
 // FlowEnd keeps the counts of the largest flow. In a tunnel, the same packets belong to two flows.
 func (c captureCounter) FlowEnd(f *flow.Flow) {
 	if f.Count[0].Packets+f.Count[1].Packets > c.Packets[0]+c.Packets[1] {
-		c.Packets, c.Bytes, c.Span = [2]uint64{f.Count[0].Packets, f.Count[1].Packets},
-			[2]uint64{f.Count[0].Bytes, f.Count[1].Bytes}, f.Last.Sub(f.First)
+		c.Packets = [2]uint64{f.Count[0].Packets, f.Count[1].Packets}
+		c.Bytes = [2]uint64{f.Count[0].Bytes, f.Count[1].Bytes}
+		c.Span = f.Last.Sub(f.First)
 	}
 }

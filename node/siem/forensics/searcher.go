@@ -49,12 +49,12 @@ func (s *Searcher) Search(
 	}
 	var r request
 	// The query's expression is a JSON request. It must come with a reason, a user and an alert id in hexadecimal.
-	if err := json.Unmarshal([]byte(q.GetExpr()),
-		&r); err != nil || q.GetWhy() == "" || q.GetUser() == "" || len(r.Alert) != 2*wire.IDBytes {
+	err := json.Unmarshal([]byte(q.GetExpr()), &r)
+	if err != nil || q.GetWhy() == "" || q.GetUser() == "" || len(r.Alert) != 2*wire.IDBytes {
 		return 0, nil, wire.Refuse(wire.CodeQuery, "evidence is asked for by its alert, with a name and a reason")
 	}
 	e, err := s.collect(ctx, q, &r)
-	if err != nil || e.Capture == nil && e.Events == nil {
+	if err != nil || isEmptyEvidence(&e) {
 		return 0, nil, err
 	}
 	payload, err := json.Marshal(e)
@@ -95,7 +95,7 @@ func (s *Searcher) collect(ctx context.Context, q *wire.Query, r *request) (e ap
 		return e, err
 	}
 	e.Events, err = s.findEvents(ctx, q, r)
-	if err != nil || e.Capture == nil && e.Events == nil {
+	if err != nil || isEmptyEvidence(&e) {
 		return e, err
 	}
 	e.Rule, err = s.Rules.Text(ctx, r.Rule)
@@ -105,6 +105,9 @@ func (s *Searcher) collect(ctx context.Context, q *wire.Query, r *request) (e ap
 	return e, s.Rules.replayCapture(ctx, r, &e)
 }
 
+func isEmptyEvidence(e *api.AlertEvidence) bool { return e.Capture == nil && e.Events == nil }
+
+// readCapture returns the content of the named file of packets, or nil if this node does not have it.
 func (s *Searcher) readCapture(name string) ([]byte, error) {
 	if s.Packets == nil {
 		return nil, nil

@@ -131,7 +131,7 @@ func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
 	if err != nil { // the sender is a file, a topic or a host name
 		return f
 	}
-	if z := w.Zones.Find(addr, 0, 0); z != nil {
+	if z := w.Zones.Find(addr, 0 /* no VLAN */, 0 /* no VNI */); z != nil {
 		f.Zone = z.Name
 	}
 	if w.Assets != nil {
@@ -155,8 +155,10 @@ func (w *Watch) Feeds(id string) api.Feeds {
 	for _, f := range list {
 		h := w.histories[f.ID]
 		h.evaluate(&f)
-		for i := 1; f.ID == id && i < len(h.totals); i++ {
-			f.Samples = append(f.Samples, sampleDelta(h.totals[i-1], h.totals[i]))
+		if f.ID == id {
+			for i := 1; i < len(h.totals); i++ {
+				f.Samples = append(f.Samples, sampleDelta(h.totals[i-1], h.totals[i]))
+			}
 		}
 		out.Feeds = append(out.Feeds, f)
 	}

@@ -102,18 +102,20 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 // The extra rules are those of one forwarding target.
 func (s *Service) TransformsFor(output privacy.Destination, extra ...privacy.Rule) func() *privacy.Transforms {
 	type cacheEntry struct {
-		of   *privacy.Rules
-		ways *privacy.Transforms
+		rules      *privacy.Rules
+		transforms *privacy.Transforms
 	}
 	var last atomic.Pointer[cacheEntry]
 	return func() *privacy.Transforms {
 		rules := s.rules.Load()
-		if m := last.Load(); m != nil && m.of == rules {
-			return m.ways
+		if cached := last.Load(); cached != nil && cached.rules == rules {
+			return cached.transforms
 		}
-		m := &cacheEntry{rules, append((*rules)[:len(*rules):len(*rules)], extra...).Transforms(output, s.Seals)}
-		last.Store(m)
-		return m.ways
+		// Clip makes append copy the shared rules instead of writing behind them.
+		combined := append(slices.Clip(*rules), extra...)
+		entry := &cacheEntry{rules: rules, transforms: combined.Transforms(output, s.Seals)}
+		last.Store(entry)
+		return entry.transforms
 	}
 }
 
@@ -122,11 +124,12 @@ func (s *Service) TransformsFor(output privacy.Destination, extra ...privacy.Rul
 func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 	masker := privacy.NewMasker(s.Answers())
 	masker.Start(e)
-	a.Line, a.Entity = string(masker.Text(nil, event.EventOriginal, []byte(a.Line))),
-		string(masker.Text(nil, 0, []byte(a.Entity)))
+	const noField = 0 // the text is not the value of an event field
+	a.Line = string(masker.Text(nil, event.EventOriginal, []byte(a.Line)))
+	a.Entity = string(masker.Text(nil, noField, []byte(a.Entity)))
 	for _, reasons := range [][]string{a.Metadata[scenario.LabelWhy], a.Metadata[scenario.LabelWhyZH]} {
 		for i, text := range reasons {
-			reasons[i] = string(masker.Text(nil, 0, []byte(text)))
+			reasons[i] = string(masker.Text(nil, noField, []byte(text)))
 		}
 	}
 }

@@ -33,9 +33,11 @@ const maxClockSkew = 24 * time.Hour
 // to each entry, before the filter is applied.
 func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(*api.AuditLine)) AuditLines {
 	return func(yield func(*api.AuditLine) error) error {
-		// Page backward from f.Before, where 0 means the newest entry. Positions start at 1, so nothing precedes 1.
-		for at, end := f.Before, f.Before == 1; !end; {
-			list, next, last, err := r.page(ctx, wire.ClassAudit, at, true)
+		// Page backward from the position f.Before, where 0 means the newest entry.
+		at := f.Before
+		end := at == 1 // positions start at 1, so nothing precedes it
+		for !end {
+			list, next, last, err := r.page(ctx, wire.ClassAudit, at, true /* back */)
 			if err = errors.Join(err, ctx.Err()); err != nil {
 				return err
 			}
@@ -56,7 +58,8 @@ func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(
 func (r *Reader) auditBatch(
 	e *journal.Entry, f *api.AuditFilter, reveal func(*api.AuditLine), yield func(*api.AuditLine) error,
 ) error {
-	if e.Gap != nil || f.Site != "" && f.Site != e.Origin.String() {
+	isOtherSite := f.Site != "" && f.Site != e.Origin.String()
+	if e.Gap != nil || isOtherSite {
 		return nil
 	}
 	records, err := r.cfg.Codec.Records(e, r.cfg.Sealer)
@@ -175,8 +178,9 @@ func (r *Reader) AuditChains(isTopSite bool) ([]api.AuditChain, error) {
 			Top:      isTopSite && site == r.cfg.Site.String(),
 		}
 		for _, receipt := range receipts {
-			if receipt.Origin == site && receipt.Class == balance.Class && receipt.Epoch == balance.Epoch &&
-				(c.Receipt == nil || receipt.Through > c.Receipt.Through) {
+			isForStream := receipt.Origin == site && receipt.Class == balance.Class && receipt.Epoch == balance.Epoch
+			reachesFurther := c.Receipt == nil || receipt.Through > c.Receipt.Through
+			if isForStream && reachesFurther {
 				c.Receipt = &receipt
 			}
 		}

@@ -39,7 +39,8 @@ func (r *Reader) SearchCopies(
 	_, streams, err := r.alertStreams()
 	for _, stream := range streams {
 		held, wanted := sites[stream.Origin]
-		if !wanted || held != nil && held.GetEpoch() == stream.Epoch {
+		isCurrentEpoch := held != nil && held.GetEpoch() == stream.Epoch // the origin searches that one itself
+		if !wanted || isCurrentEpoch {
 			continue
 		}
 		if through := heldThrough(held, stream.Lane); stream.Ends.Last() > through {

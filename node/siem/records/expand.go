@@ -13,7 +13,9 @@ import (
 func Expand(expr string) logsql.Expansion {
 	now := time.Now()
 	// Leave the expression alone if it compares a field of the older language, or is explicitly marked as being in it.
-	if fields, _ := fieldquery.Choose(expr, now, true); fields != nil || strings.HasPrefix(expr, fieldquery.Mark("")) {
+	parsedAsTyped, _ := fieldquery.Choose(expr, now, true /* isLogsQL */)
+	isMarked := strings.HasPrefix(expr, fieldquery.Mark(""))
+	if parsedAsTyped != nil || isMarked {
 		return logsql.Expansion{Text: expr}
 	}
 	expansion := logsql.Expand(expr)
@@ -21,7 +23,9 @@ func Expand(expr string) logsql.Expansion {
 	// fail in both languages, and is then returned without further expansion.
 	_, err := logsql.Parse(expansion.Normalized, now, nil)
 	fields, fieldErr := fieldquery.Choose(expansion.Normalized, now, err == nil)
-	if fields != nil || fieldErr != nil && (expansion.Err != nil || len(expansion.UnknownFields) > 0) {
+	expansionFailed := expansion.Err != nil || len(expansion.UnknownFields) > 0
+	failsInBoth := fieldErr != nil && expansionFailed
+	if fields != nil || failsInBoth {
 		return logsql.Expansion{Text: expansion.Normalized}
 	}
 	return expansion

@@ -32,7 +32,7 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 	m := matcherOf(all)
 	for {
 		changed := r.cfg.Ledger.Watch()
-		w := r.walk(from, false)
+		w := r.walk(from, false /* back */)
 		_, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 			if a := r.decodeMatching(m, e, rec); a != nil {
 				alertcodec.FillEvent(m.event, a, e.Origin.String(), e.Class, rec.ID[:])
@@ -63,7 +63,7 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 // read.
 func (r *Reader) AlarmSequence() uint64 {
 	c, _ := r.endCursor()
-	return c[0]
+	return c[0] // the position in the first alert journal, which holds the high and critical alerts
 }
 
 // OfType returns a function that reads the records of one class and type. That function scans at most limit records

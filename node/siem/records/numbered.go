@@ -28,7 +28,7 @@ func (r *Reader) Numbered(
 	ctx context.Context, from Position, b *event.Batch, limit int,
 ) (next Position, end bool, err error) {
 	b.Reset()
-	w := r.walk(cursor(from), false)
+	w := r.walk(cursor(from), false /* back */)
 	var e event.Event
 	acceptAll := func(*journal.Entry) bool { return true }
 	end, err = w.each(ctx, acceptAll, func(entry *journal.Entry, _ uint64, rec *journal.Record) error {
@@ -46,4 +46,7 @@ func (r *Reader) Numbered(
 }
 
 // AdvancePast advances p past the alert with that sequence number, in that alert's journal only.
-func (p *Position) AdvancePast(sequence uint64) { p[sequence&1] = sequence>>1 + 1 }
+func (p *Position) AdvancePast(sequence uint64) {
+	journalIndex, position := sequence%2, sequence/2
+	p[journalIndex] = position + 1
+}

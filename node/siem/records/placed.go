@@ -17,7 +17,7 @@ func (r *Reader) Each(
 	wanted func(*journal.Entry) bool,
 	yield func(a *wire.Alert, in *journal.Entry, number uint64),
 ) (Position, error) {
-	w := r.walk(cursor(from), false)
+	w := r.walk(cursor(from), false /* back */)
 	_, err := w.each(ctx, wanted, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 		if a := r.decodeMatching(matcher{}, e, rec); a != nil {
 			yield(a, e, w.alertNumber(e))
@@ -31,14 +31,16 @@ func (r *Reader) Each(
 // and the other bits are its position there.
 func (w *walk) alertNumber(e *journal.Entry) uint64 {
 	i := slices.Index(alertClasses[:], e.Class)
-	return (w.journals[i].at-1)<<1 | uint64(i)
+	position := w.journals[i].at - 1 // the walk is already past the current record
+	return position<<1 | uint64(i)
 }
 
 // ByNumber returns an alert with its delivery state, or nil if the ledger no longer has it.
 func (r *Reader) ByNumber(ctx context.Context, number uint64) (found *api.PlacedAlert, err error) {
-	w := r.walk(cursor{number >> 1, number >> 1}, false)
-	// Skip the other journal.
-	w.journals[1-number&1].end = true
+	journalIndex, position := number&1, number>>1
+	w := r.walk(cursor{position, position}, false /* back */)
+	// There are two alert journals. Mark the other one as ended, so that it is not read.
+	w.journals[1-journalIndex].end = true
 	_, err = w.each(ctx, func(*journal.Entry) bool { return true },
 		func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 			if w.alertNumber(e) == number {
@@ -51,7 +53,7 @@ func (r *Reader) ByNumber(ctx context.Context, number uint64) (found *api.Placed
 
 // ByID is like ByNumber, but searches for the alert's ID, newest first.
 func (r *Reader) ByID(ctx context.Context, id journal.ID) (found *api.PlacedAlert, err error) {
-	_, err = r.walk(cursor{}, true).each(ctx, matcher{id: id}.mayMatchBatch,
+	_, err = r.walk(cursor{}, true /* back */).each(ctx, matcher{id: id}.mayMatchBatch,
 		func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 			if rec.ID != id {
 				return nil

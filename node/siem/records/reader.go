@@ -106,9 +106,19 @@ func (m matcher) fillRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
 // (e.Lane), and must fit the origin, the ID and the time range. e.From and e.To are its earliest and latest event
 // times.
 func (m matcher) mayMatchBatch(e *journal.Entry) bool {
-	return e.First > m.seen[e.Lane] && (m.origin == "" || m.origin == e.Origin) &&
-		(m.id == journal.ID{} || e.Holds(m.id)) && (m.since.IsZero() || e.To >= m.since.UnixNano()) &&
-		(m.until.IsZero() || e.From < m.until.UnixNano())
+	switch {
+	case e.First <= m.seen[e.Lane]:
+		return false
+	case m.origin != "" && m.origin != e.Origin:
+		return false
+	case m.id != (journal.ID{}) && !e.Holds(m.id):
+		return false
+	case !m.since.IsZero() && e.To < m.since.UnixNano():
+		return false
+	case !m.until.IsZero() && e.From >= m.until.UnixNano():
+		return false
+	}
+	return true
 }
 
 // inTimeRange reports whether the record's event time is within the range.
@@ -210,9 +220,10 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 	if err != nil {
 		return page, err
 	}
-	w := r.walk(from, false)
+	w := r.walk(from, false /* back */)
 	end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if m.matchesAll() && m.inTimeRange(rec) || r.decodeMatching(m, e, rec) != nil {
+		matchesWithoutDecoding := m.matchesAll() && m.inTimeRange(rec)
+		if matchesWithoutDecoding || r.decodeMatching(m, e, rec) != nil {
 			page.IDs = append(page.IDs, api.AlertID{
 				ID:     rec.ID.String(),
 				Origin: e.Origin.String(),
@@ -247,7 +258,7 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	case "":
 		from, err = r.endCursor()
 	case api.TailStart:
-		from = cursor{1, 1}
+		from = cursor{1, 1} // the start of both journals
 	default:
 		from, err = m.startOf(req.After)
 	}
@@ -261,7 +272,7 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	for ctx.Err() == nil {
 		changed := r.cfg.Ledger.Watch()
 		var out []api.Alert
-		w := r.walk(from, false)
+		w := r.walk(from, false /* back */)
 		end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 			if a := r.decodeMatching(m, e, rec); a != nil {
 				row := apiAlert(a, e, seq, rec)
@@ -346,7 +357,7 @@ func (r *Reader) search(
 	m.since = q.Since
 	m.until = q.Until
 	seen := 0
-	w := r.walk(cursor{}, true)
+	w := r.walk(cursor{}, true /* back */)
 	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && m.mayMatchBatch(e) },
 		func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 			seen++
@@ -355,7 +366,7 @@ func (r *Reader) search(
 			}
 			if a := r.decodeMatching(m, e, rec); a != nil {
 				matched++
-				found(&Found{rec.ID, rec.At, rec.Type, rec, e, a, m})
+				found(&Found{ID: rec.ID, At: rec.At, Type: rec.Type, record: rec, entry: e, alert: a, matcher: m})
 			}
 			return nil
 		})

@@ -129,10 +129,9 @@ func (r *Reader) export(
 	for _, stream := range all {
 		held[stream.Lane] = stream.Ends
 	}
+	wantBatch := func(e *journal.Entry) bool { return want(e.Lane) && held[e.Lane].Spans(e.Link()) }
 	for _, class := range classes {
-		if err := r.exportClass(ctx, w, class,
-			func(e *journal.Entry) bool { return want(e.Lane) && held[e.Lane].Spans(e.Link()) }, request,
-			out); err != nil {
+		if err := r.exportClass(ctx, w, class, wantBatch, request, out); err != nil {
 			return err
 		}
 	}
@@ -148,13 +147,15 @@ func (r *Reader) exportClass(
 	request api.ExportRequest,
 	out *api.Export,
 ) error {
-	for at, end := uint64(1), false; !end; {
+	at := uint64(1) // the first position of a journal
+	end := false
+	for !end {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
 		var list []*journal.Entry
 		var err error
-		list, at, end, err = r.page(ctx, class, at, false)
+		list, at, end, err = r.page(ctx, class, at, false /* back */)
 		if err != nil {
 			return err
 		}
@@ -178,7 +179,7 @@ func (r *Reader) exportClass(
 			}
 			if request.Withhold {
 				for i := range records {
-					records[i].Withhold(journal.TagParties)
+					records[i].Withhold(journal.TagParties) // omits the part that names the parties involved
 				}
 			}
 			if err := w.Batch(e, records); err != nil {

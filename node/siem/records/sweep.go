@@ -42,7 +42,8 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 		if err != nil {
 			return false, err
 		}
-		s.forward, s.past = end, s.r.walk(end, true)
+		s.forward = end
+		s.past = s.r.walk(end, true /* back */)
 	}
 	wanted := func(e *journal.Entry) bool { return !s.ownOnly || e.Origin == s.r.cfg.Site }
 	emit := func(e *journal.Entry, seq uint64, rec *journal.Record) {
@@ -53,7 +54,8 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 		limit--
 	}
 
-	w := s.r.walk(s.forward, false)
+	// First yield the alerts that have arrived since the last call.
+	w := s.r.walk(s.forward, false /* back */)
 	done, err = w.each(ctx, wanted, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		emit(e, seq, rec)
 		if limit <= 0 {
@@ -67,10 +69,12 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 		return done, err
 	}
 
+	// Then continue backward. Batches that are too old are skipped. After maxOldBatches of them in a row, one is let
+	// through, so that the record callback below sees it and ends the walk.
 	wantedPast := func(e *journal.Entry) bool {
 		if e.ReceivedTime().Before(since) {
 			s.oldBatches++
-			return s.oldBatches >= maxOldBatches // the callback then ends the walk
+			return s.oldBatches >= maxOldBatches
 		}
 		s.oldBatches = 0
 		return wanted(e)

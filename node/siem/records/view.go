@@ -3,6 +3,7 @@ package records
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"go.etcd.io/bbolt"
 
@@ -44,12 +45,13 @@ func (r *Reader) page(
 			return nil, at, false, fmt.Errorf("run %d of %s is archived in a segment, and segments cannot be read here",
 				run.Number, class.Word())
 		case back:
-			return r.readArchived(ctx, run, page.Next-1, func(e *journal.Entry) bool { return e.Position < page.Next },
-				back)
+			startsBefore := func(e *journal.Entry) bool { return e.Position < page.Next }
+			return r.readArchived(ctx, run, page.Next-1, startsBefore, back)
 		default:
-			return r.readArchived(ctx, run, page.Next,
-				func(e *journal.Entry) bool { return e.Position+uint64(e.Records) > page.Next }, back)
+			endsAfter := func(e *journal.Entry) bool { return e.Position+uint64(e.Records) > page.Next }
+			return r.readArchived(ctx, run, page.Next, endsAfter, back)
 		}
+		// Positions start at 1, so a backward read ends there.
 		if at <= 1 && back {
 			return nil, 1, true, nil
 		}
@@ -77,9 +79,7 @@ func (r *Reader) readArchived(
 		last := list[len(list)-1]
 		return list, last.Position + uint64(last.Records), false, nil
 	}
-	for i, j := 0, len(list)-1; i < j; i, j = i+1, j-1 {
-		list[i], list[j] = list[j], list[i]
-	}
+	slices.Reverse(list)
 	next = list[len(list)-1].Position
 	return list, next, next <= 1, nil
 }
@@ -113,7 +113,7 @@ func (r *Reader) isDelivered(e *journal.Entry) (delivered bool) {
 // streams reads every stream with its signed statements.
 func (r *Reader) streams() (list []streamInfo, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
-		states, err := journal.Streams(b, 0)
+		states, err := journal.Streams(b, 0 /* all classes */)
 		for _, s := range states {
 			stream := streamInfo{LaneState: s}
 			for _, kind := range []byte{journal.StatementHead, journal.StatementReceipt} {

@@ -2,6 +2,7 @@ package search
 
 import (
 	"context"
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"strconv"
@@ -51,6 +52,7 @@ func (s *Site) searchEvents(
 		End:          timeFromNanos(q.GetUntil()),
 		ExtraFilters: only,
 	}
+	// Prefer a form of the query that uses the store's word index, if there is one.
 	if fast, ok := logsql.Indexed(expansion.Text, now, sealed); ok {
 		storeQuery.Query = fast
 		storeQuery.Indexed = true
@@ -58,7 +60,7 @@ func (s *Site) searchEvents(
 	if masking == nil { // for other sites, the hidden fields are needed to mask their values in other fields
 		storeQuery.HiddenFields = columns(q.GetHidden())
 	}
-	search := eventSearch{s, ctx, c, q, storeQuery, found, masking}
+	search := eventSearch{site: s, ctx: ctx, class: c, q: q, storeQuery: storeQuery, found: found, masking: masking}
 	if parsed.Piped {
 		return search.runPiped()
 	}
@@ -189,12 +191,9 @@ func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row,
 	// sequence numbers of other sites are unrelated to this site's
 	if after != nil && after.GetOrigin() == s.site.Records.Site().String() {
 		// The ID begins with the inverted sequence number; see rowID.
-		var sequence uint64
-		for _, b := range after.GetId()[:8] {
-			sequence = sequence<<8 | uint64(b)
-		}
+		sequence := ^binary.BigEndian.Uint64(after.GetId()[:8])
 		storeQuery.ExtraFilters = append(slices.Clip(storeQuery.ExtraFilters),
-			"event.sequence:<="+strconv.FormatUint(^sequence, 10))
+			"event.sequence:<="+strconv.FormatUint(sequence, 10))
 		limit++ // the row after may itself be among them
 	}
 	storeQuery.Query += fmt.Sprintf("\n| sort by (event.sequence desc) | limit %d", limit) + withoutStream

@@ -20,16 +20,27 @@ type Limits struct {
 
 // InteractiveLimits returns the limits for a user who waits for the answer. ProgramLimits returns those for a program
 // that queries repeatedly.
-func InteractiveLimits() Limits { return Limits{30 * time.Second, 2, 10_000, 7 * 24 * time.Hour} }
-func ProgramLimits() Limits     { return Limits{5 * time.Second, 1, 1000, 24 * time.Hour} }
+func InteractiveLimits() Limits {
+	return Limits{Deadline: 30 * time.Second, Concurrent: 2, Rows: 10_000, Range: 7 * 24 * time.Hour}
+}
+
+// ProgramLimits returns the limits for a program that queries repeatedly.
+func ProgramLimits() Limits {
+	return Limits{Deadline: 5 * time.Second, Concurrent: 1, Rows: 1000, Range: 24 * time.Hour}
+}
 
 // Check rejects a query that would scan all rows of too long a time range, with advice on how to narrow it. A query
 // that cannot be parsed is accepted, so that the site that runs it reports the error.
 func (l Limits) Check(q *wire.Query, now time.Time) error {
 	parsed, err := logsql.Parse(logsql.Expand(q.GetExpr()).Text, now, nil)
-	// Only a top list or a computation without a filter, in the event store, counts as a full scan.
-	if err != nil || parsed.Selective || !parsed.Piped && q.GetFigure().GetField() == "" || q.GetStore() == "" ||
-		q.GetStore() == Alerts {
+	if err != nil {
+		return nil
+	}
+	// A full scan is a top list or a computation (a query with pipes) in the event store that filters only by time.
+	isTopList := q.GetFigure().GetField() != "" // the Figure is the query's aggregation
+	inEventStore := q.GetStore() != "" && q.GetStore() != Alerts
+	isFullScan := inEventStore && !parsed.Selective && (isTopList || parsed.Piped)
+	if !isFullScan {
 		return nil
 	}
 	from := parsed.From
@@ -40,7 +51,9 @@ func (l Limits) Check(q *wire.Query, now time.Time) error {
 	if q.GetUntil() != 0 {
 		to = min(to, q.Until)
 	}
-	if from != math.MinInt64 && to-from <= int64(l.Range+time.Minute) {
+	const tolerance = time.Minute
+	hasStart := from != math.MinInt64
+	if hasStart && to-from <= int64(l.Range+tolerance) {
 		return nil
 	}
 	return fmt.Errorf("this reads every row of more than %d days: add a filter, or a time such as _time:%dd",

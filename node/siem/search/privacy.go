@@ -57,8 +57,9 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 	for _, name := range parsed.FieldNames {
 		prefix, isWildcard := strings.CutSuffix(name, "*")
 		field, known := event.Lookup(name)
-		if isWildcard && masking.DropsAny(prefix) || known && masking.Drops(field) ||
-			slices.Contains(q.GetHidden(), name) {
+		coversDroppedField := isWildcard && masking.DropsAny(prefix)
+		isDroppedField := known && masking.Drops(field)
+		if coversDroppedField || isDroppedField || slices.Contains(q.GetHidden(), name) {
 			return refuse(name)
 		}
 		readsWholeLines = readsWholeLines || isWildcard || isWholeLine(name)
@@ -69,8 +70,9 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 	}
 	// The Figure is the query's aggregation. A top list would reveal the values of its field.
 	topField := q.GetFigure().GetField()
-	if field, known := event.Lookup(topField); known && masking.Changes(field) ||
-		slices.Contains(q.GetHidden(), topField) {
+	field, known := event.Lookup(topField)
+	isMaskedField := known && masking.Changes(field)
+	if isMaskedField || slices.Contains(q.GetHidden(), topField) {
 		return refuse(topField)
 	}
 	if isWholeLine(topField) {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -56,8 +57,10 @@ func (s *Site) Search(
 	case "", Alerts:
 		// A query for a count or an aggregation alone is faster in the event store than as a scan of the ledger,
 		// provided that the store has all alerts.
-		if q.GetLimit() == 0 && s.Mirror != nil && !s.needsLedgerSearch(q) && !records.IsFieldQuery(q.GetExpr()) &&
-			s.Mirror.IsUpToDate(ctx) {
+		wantsNoRows := q.GetLimit() == 0
+		storeCanAnswer := wantsNoRows && s.Mirror != nil && !s.needsLedgerSearch(q) &&
+			!records.IsFieldQuery(q.GetExpr())
+		if storeCanAnswer && s.Mirror.IsUpToDate(ctx) {
 			ownFilter := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
 			n, stats, err = s.searchEvents(ctx, event.ClassAlert, q, found, ownFilter)
 		} else {
@@ -171,18 +174,18 @@ func searchAlerts(
 		Since: timeFromNanos(q.GetSince()),
 		Until: timeFromNanos(q.GetUntil()),
 	}
-	// In this callback, found is one match. It shadows the parameter, which receives the finished rows below.
-	err := search(recordQuery, func(found *records.Found) {
-		row := &wire.Row{Origin: found.Origin().String(), Id: found.ID[:], Type: found.Type, At: found.At}
+	err := search(recordQuery, func(match *records.Found) {
+		row := &wire.Row{Origin: match.Origin().String(), Id: match.ID[:], Type: match.Type, At: match.At}
 		if p.wants(row) {
-			row.Id, row.Payload = bytes.Clone(row.Id), found.Payload()
+			row.Id = bytes.Clone(row.Id)
+			row.Payload = match.Payload()
 			p.add(row)
 		}
 		switch {
 		case aggregation.GetStep() > 0:
-			steps[stepStart(found.At, aggregation)]++
+			steps[stepStart(match.At, aggregation)]++
 		case aggregation != nil:
-			if v := found.Get(aggregation.GetField()); v != "" {
+			if v := match.Get(aggregation.GetField()); v != "" {
 				counts[v]++
 			}
 		}
@@ -231,9 +234,7 @@ var _ query.Searcher = (*Site)(nil)
 // with equal timestamps are ordered by ID, so the inversion puts the newest first.
 func rowID(node string, sequence uint64) []byte {
 	id := make([]byte, wire.IDBytes)
-	for i := range 8 {
-		id[i] = byte(^sequence >> (56 - 8*i))
-	}
+	binary.BigEndian.PutUint64(id, ^sequence)
 	copy(id[8:], nodeName(node))
 	return id
 }

@@ -26,8 +26,9 @@ type pendingEvidence struct {
 // unless that alert has none or is less severe.
 func (e *pendingEvidence) attach(a, previous *alert.Alert) {
 	name := ""
+	previousHasFile := previous != nil && len(previous.Metadata[api.LabelEvidence]) > 0
 	switch {
-	case previous != nil && len(previous.Metadata[api.LabelEvidence]) > 0 && previous.Level() <= a.Level():
+	case previousHasFile && previous.Level() <= a.Level(): // a lower level is more severe
 		name = previous.Metadata[api.LabelEvidence][0]
 		if e.draft != nil {
 			e.draft.Discard()
@@ -37,8 +38,8 @@ func (e *pendingEvidence) attach(a, previous *alert.Alert) {
 	default:
 		name = e.rec.Cut(e.request(a))
 	}
-	delete(a.Metadata, api.LabelEvidence)
-	if name != "" { // a rule may have a label of that name
+	delete(a.Metadata, api.LabelEvidence) // the rule itself may have a label of that name
+	if name != "" {
 		a.Metadata[api.LabelEvidence] = []string{name}
 	}
 }

@@ -34,7 +34,10 @@ type Loss struct {
 
 func (l Loss) since(then Loss) Loss {
 	return Loss{
-		l.Read - then.Read, l.Dropped - then.Dropped, l.DropSteps - then.DropSteps, l.Evictions - then.Evictions,
+		Read:      l.Read - then.Read,
+		Dropped:   l.Dropped - then.Dropped,
+		DropSteps: l.DropSteps - then.DropSteps,
+		Evictions: l.Evictions - then.Evictions,
 	}
 }
 
@@ -153,9 +156,9 @@ func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeli
 // updateLoss updates the loss statistics from the source's counters since it was added.
 func (h *sourceHealth) updateLoss(total Loss, sample bool) {
 	total.DropSteps = h.loss.DropSteps
-	// changed settings restart the counters
-	if len(h.losses) == 0 || total.Read < h.loss.Read || total.Dropped < h.loss.Dropped ||
-		total.Evictions < h.loss.Evictions {
+	// The source's counters restart when its settings change. The history then starts again from one zero sample.
+	restarted := total.Read < h.loss.Read || total.Dropped < h.loss.Dropped || total.Evictions < h.loss.Evictions
+	if len(h.losses) == 0 || restarted {
 		h.losses = []Loss{{}}
 		total.DropSteps = 0
 	}
@@ -166,8 +169,9 @@ func (h *sourceHealth) updateLoss(total Loss, sample bool) {
 		h.losses = append(h.losses[max(0, len(h.losses)-healthSamples):], total)
 	}
 	h.loss = total
-	h.LastMinute, h.LastTenMinutes = total.since(h.losses[max(0, len(h.losses)-1-minuteSamples)]),
-		total.since(h.losses[0])
+	minuteAgo := max(0, len(h.losses)-1-minuteSamples)
+	h.LastMinute = total.since(h.losses[minuteAgo])
+	h.LastTenMinutes = total.since(h.losses[0])
 }
 
 // Pipeline returns the sensor's pipeline configuration.

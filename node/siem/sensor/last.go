@@ -39,7 +39,10 @@ func (l *lastPackets) offer(f *source.Frame) {
 		return
 	}
 	h := &l.ring[l.next]
-	h.at, h.link, h.length, h.size = f.Time, f.Link, f.OrigLen, copy(h.data[:], f.Data)
+	h.at = f.Time
+	h.link = f.Link
+	h.length = f.OrigLen
+	h.size = copy(h.data[:], f.Data)
 	l.next = (l.next + 1) % packetsKept
 	l.mu.Unlock()
 }
@@ -92,7 +95,9 @@ func (s *Sensor) Last(name string) ([]api.LastPacket, bool) {
 
 func (h *frameHead) toLastPacket() api.LastPacket {
 	var p packet.Packet
-	frame := make([]byte, max(h.size, min(h.length, 1<<18))) // the bytes that were not kept are zero
+	// Rebuild the frame at its original length, up to a limit. The bytes that were not kept are zero.
+	const maxFrameBytes = 1 << 18
+	frame := make([]byte, max(h.size, min(h.length, maxFrameBytes)))
 	copy(frame, h.data[:h.size])
 	p.Decode(h.at, frame, len(frame), h.link)
 	out := api.LastPacket{Time: h.at, Length: h.length, Protocol: "other"}

@@ -47,11 +47,12 @@ func (an *annotator) release(done func(*alert.Alert) bool) {
 // raw stream takes the next response.
 func (an *annotator) applyResponse(f *flow.Flow, tx proto.Transaction) {
 	t, ok := tx.(*http.Transaction)
-	if !ok || t.Response.Status < 200 {
+	if !ok || t.Response.Status < 200 { // no final status yet
 		return
 	}
 	an.release(func(a *alert.Alert) bool {
-		if a.FlowID != f.ID || a.HasTx && a.TxID != t.ID() {
+		aboutOtherRequest := a.HasTx && a.TxID != t.ID()
+		if a.FlowID != f.ID || aboutOtherRequest {
 			return false
 		}
 		a.Status = t.Response.Status

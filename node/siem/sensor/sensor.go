@@ -157,7 +157,7 @@ func (s *Sensor) Run(ctx context.Context) error {
 			}
 		})
 	}
-	s.setRunning(&runState{ctx, &sources})
+	s.setRunning(&runState{ctx: ctx, all: &sources})
 	if s.cfg.Governor != nil {
 		sources.Go(func() {
 			if err := s.cfg.Governor.Run(ctx); err != nil {
@@ -165,15 +165,16 @@ func (s *Sensor) Run(ctx context.Context) error {
 			}
 		})
 	}
-	for tick := time.NewTicker(time.Second); ctx.Err() == nil; {
+	tick := time.NewTicker(time.Second)
+	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
-			tick.Stop()
 		case now := <-tick.C:
 			s.eventAlerts.advance(now)
 			s.watchHealth(now)
 		}
 	}
+	tick.Stop()
 	s.setRunning(nil)
 	sources.Wait()
 	s.mu.Lock()

@@ -46,12 +46,14 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	}
 	var sink pipeline.Sink
 	if s.cfg.Events != nil {
-		w.observer = newObserver(s.cfg.Events, s.newEvaluator(out), name, out.job != nil)
+		fromFile := out.job != nil
+		w.observer = newObserver(s.cfg.Events, s.newEvaluator(out), name, fromFile)
 		w.observer.enrich = s.cfg.Enrich
 		w.observer.replayed = out.replayName != ""
 		sink = zone.NewSink(s.cfg.Zones, w.observer)
 	}
-	w.source, w.pipe = name, pipeline.New(cfg, append(inspectors, an), sink)
+	w.source = name
+	w.pipe = pipeline.New(cfg, append(inspectors, an), sink)
 	s.workersMu.Lock()
 	s.workers[w] = true
 	s.workersMu.Unlock()
@@ -234,7 +236,8 @@ func (an *annotator) onAlert(a *alert.Alert) {
 		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
-	metadata := make(map[string][]string, len(a.Metadata)+5) // the rule's own map is shared by all its alerts
+	// Copy the metadata, with space for the labels added below, because the rule's map is shared by all its alerts.
+	metadata := make(map[string][]string, len(a.Metadata)+5)
 	for k, v := range a.Metadata {
 		metadata[k] = v
 	}
@@ -248,7 +251,8 @@ func (an *annotator) onAlert(a *alert.Alert) {
 		return
 	}
 	pending := &pendingEvidence{rec: an.rec, sink: an.out, flowID: a.FlowID}
-	if pending.flowID == 0 && an.flow != nil { // a delayed alert may be raised during another flow's packet
+	// The current flow is only a fallback, because a delayed alert may be raised during another flow's packet.
+	if pending.flowID == 0 && an.flow != nil {
 		pending.flowID = an.flow.ID
 	}
 	an.forwardOrHold(raisedAlert{a, pending})

@@ -53,7 +53,8 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 				key,
 				fileBytesMax>>10)
 		}
-		values[key] = filesDir // placeholder for the file's path until validation is done
+		// The request carries this file's text. Use a placeholder for its path, because it is stored only after validation.
+		values[key] = filesDir
 	}
 	in, err := config.ParseInput(values, m.dir)
 	if err != nil {
@@ -75,10 +76,13 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 				return "", err
 			}
 		}
-		if err := checkReadable(current.file, in, !c.Operator); err != nil {
+		confined := !c.Operator
+		if err := checkReadable(current.file, in, confined); err != nil {
 			return "", api.Problemf(api.CodeRefused, "", "input %s: %v", in.Name, err)
 		}
-		for key, path := range in.Files() { // a stored file stays relative, so that the data directory can be moved
+		// ParseInput has made all paths absolute. Keep those of uploaded files relative, so that the data directory can be
+		// moved.
+		for key, path := range in.Files() {
 			if filepath.Dir(path) == filepath.Join(m.dir, filesDir) {
 				values[key] = filepath.Join(filesDir, filepath.Base(path))
 			}
@@ -92,7 +96,7 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 				return "", err
 			}
 		}
-		s.Inputs = upsertEntry(s.Inputs, c.Name, entry{Name: in.Name, Settings: values, Confined: !c.Operator})
+		s.Inputs = upsertEntry(s.Inputs, c.Name, entry{Name: in.Name, Settings: values, Confined: confined})
 		return kindInput + " " + in.Name, nil
 	})
 	return findAPIItem(m.Settings().Inputs, in.Name), err
@@ -136,10 +140,10 @@ func checkName(list []item, kind, old, name string, maxItems int) error {
 			return err
 		}
 	}
+	isPathElement := !strings.Contains(name, "/") && strings.Trim(name, ".") != "" && name == strings.TrimSpace(name)
+	isReserved := kind == kindSource && name == "replays" // the source that stands for all replays
 	switch {
-	// A name must be usable as a path element. "replays" is reserved for the source that stands for all replays.
-	case strings.Contains(name, "/") || strings.Trim(name, ".") == "" || name != strings.TrimSpace(name) ||
-		kind == kindSource && name == "replays":
+	case !isPathElement || isReserved:
 		return api.Problemf(api.CodeBadRequest,
 			"", "name: %q cannot be used; choose one without slashes, and without spaces at its ends", name)
 	case name != old && slices.ContainsFunc(list, func(it item) bool { return it.name == name }):

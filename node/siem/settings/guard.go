@@ -122,7 +122,10 @@ func checkReadable(file *config.Config, in config.Input, confined bool) error {
 		// One readable file is enough. Report an error only if none of the eligible files can be opened.
 		var refused error
 		for _, name := range names {
-			if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || confined && !s.Allows(name) {
+			if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
+				continue
+			}
+			if confined && !s.Allows(name) {
 				continue
 			}
 			refused = checkCanOpen(name)

@@ -16,13 +16,13 @@ const networksMax = 1024
 // ParseNetworks parses addresses, networks and ranges (a-b), and returns them as CIDR networks. Each text may hold
 // several, and common variants of punctuation are accepted.
 func ParseNetworks(texts []string) ([]string, error) {
-	text := strings.NewReplacer("。", ".", "~", "-", "—", "-", "–", "-", "\ufeff",
-		"").Replace(width.Fold.String(strings.Join(texts, ",")))
+	// Convert full-width characters and variant punctuation to ASCII, and remove the spaces around the dash of a range.
+	text := width.Fold.String(strings.Join(texts, ","))
+	text = strings.NewReplacer("。", ".", "~", "-", "—", "-", "–", "-", "\ufeff", "").Replace(text)
 	text = strings.NewReplacer(" - ", "-", " -", "-", "- ", "-").Replace(text)
 	var out []string
-	for i, word := range strings.FieldsFunc(text, func(r rune) bool {
-		return unicode.IsSpace(r) || strings.ContainsRune(",;、[]", r)
-	}) {
+	isSeparator := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;、[]", r) }
+	for i, word := range strings.FieldsFunc(text, isSeparator) {
 		list, problem := parsePrefixes(word)
 		if problem != "" {
 			return nil, fmt.Errorf("entry %d, %.60q, %s", i+1, word, problem)
@@ -50,7 +50,9 @@ func parsePrefixes(word string) (list []netip.Prefix, problem string) {
 		}
 		first, _ := netip.ParseAddr(from)
 		last, _ := netip.ParseAddr(to)
-		if !first.IsValid() || first.BitLen() != last.BitLen() || first.Zone()+last.Zone() != "" || last.Less(first) {
+		sameFamily := first.IsValid() && first.BitLen() == last.BitLen()
+		hasZone := first.Zone() != "" || last.Zone() != ""
+		if !sameFamily || hasZone || last.Less(first) {
 			return nil, invalidMessage
 		}
 		list = rangeToPrefixes(first, last)

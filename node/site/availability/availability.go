@@ -48,7 +48,9 @@ type Config struct {
 // span is a start and an end time, in Unix seconds.
 type span [2]int64
 
-func (s span) length() int64 { return s[1] - s[0] }
+func (s span) start() int64  { return s[0] }
+func (s span) end() int64    { return s[1] }
+func (s span) length() int64 { return s.end() - s.start() }
 
 // Service records uptime and reports availability.
 type Service struct {
@@ -97,7 +99,7 @@ func (s *Service) Run(ctx context.Context) error {
 		}
 	}
 	s.save(s.currentSpan())
-	s.sample(false)
+	s.sample(false) // a node that stops is no longer in service, so end the span
 	return nil
 }
 
@@ -118,8 +120,10 @@ func (s *Service) sample(serving bool) (ended span) {
 	return ended
 }
 
+// continuesSpan reports whether now follows the end of the current span by at most gapMax.
 func (s *Service) continuesSpan(now int64) bool {
-	return now >= s.current[1] && now-s.current[1] <= int64(gapMax/time.Second)
+	gap := now - s.current.end()
+	return gap >= 0 && gap <= int64(gapMax/time.Second)
 }
 
 // currentSpan returns the current span, extended to the present.
@@ -127,7 +131,7 @@ func (s *Service) currentSpan() span {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if now := time.Now().Unix(); s.continuesSpan(now) {
-		return span{s.current[0], now}
+		return span{s.current.start(), now}
 	}
 	return s.current
 }
@@ -137,9 +141,9 @@ func (s *Service) save(up span) {
 	if up == (span{}) {
 		return
 	}
-	last := monthOf(time.Unix(up[1], 0))
+	last := monthOf(time.Unix(up.end(), 0))
 	for _, month := range []time.Time{last.AddDate(0, -1, 0), last} {
-		part := span{max(up[0], month.Unix()), min(up[1], month.AddDate(0, 1, 0).Unix())}
+		part := span{max(up.start(), month.Unix()), min(up.end(), month.AddDate(0, 1, 0).Unix())}
 		if part.length() < 0 {
 			continue
 		}
@@ -148,8 +152,9 @@ func (s *Service) save(up span) {
 		list := union(append(slices.Clone(stored), part))
 		// Drop the shortest span other than the first and the last.
 		if len(list) > spansMax {
-			i := slices.Index(list,
-				slices.MinFunc(list[1:len(list)-1], func(a, b span) int { return cmp.Compare(a.length(), b.length()) }))
+			byLength := func(a, b span) int { return cmp.Compare(a.length(), b.length()) }
+			shortest := slices.MinFunc(list[1:len(list)-1], byLength)
+			i := slices.Index(list, shortest)
 			list = slices.Delete(list, i, i+1)
 		}
 		if err == nil && !slices.Equal(list, stored) {
@@ -181,10 +186,11 @@ func monthOf(t time.Time) time.Time {
 
 // union sorts spans and merges those that overlap or touch.
 func union(list []span) (out []span) {
-	slices.SortFunc(list, func(a, b span) int { return cmp.Compare(a[0], b[0]) })
+	slices.SortFunc(list, func(a, b span) int { return cmp.Compare(a.start(), b.start()) })
 	for _, s := range list {
-		if n := len(out); n > 0 && s[0] <= out[n-1][1] {
-			out[n-1][1] = max(out[n-1][1], s[1])
+		if n := len(out); n > 0 && s.start() <= out[n-1].end() {
+			previous := out[n-1]
+			out[n-1] = span{previous.start(), max(previous.end(), s.end())}
 		} else {
 			out = append(out, s)
 		}
@@ -224,8 +230,10 @@ func (s *Service) Announce(ctx context.Context, w MaintenanceWindow) (Maintenanc
 	w.Head = docstore.Head{ID: docstore.NewID()}
 	// The same commit removes a few windows that are too old to appear in any report.
 	changes := []docstore.Change{s.windows.Put(&w)}
+	const maxChanges = 10
 	for _, old := range all {
-		if old.To.Before(monthOf(s.cfg.Docs.Clock.Now()).AddDate(0, -monthsMax, 0)) && len(changes) < 10 {
+		oldestMonth := monthOf(s.cfg.Docs.Clock.Now()).AddDate(0, -monthsMax, 0)
+		if old.To.Before(oldestMonth) && len(changes) < maxChanges {
 			changes = append(changes, s.windows.Remove(old))
 		}
 	}

@@ -70,17 +70,23 @@ func (s *Service) Report() (AvailabilityReport, error) {
 	down := gaps(up, now.Unix())
 	for i := len(down) - 1; i >= 0 && len(r.Outages) < outagesMax; i-- {
 		r.Outages = append(r.Outages, SiteOutage{
-			From:    time.Unix(down[i][0], 0),
-			To:      time.Unix(down[i][1], 0),
+			From:    time.Unix(down[i].start(), 0),
+			To:      time.Unix(down[i].end(), 0),
 			Planned: overlap(down[i], planned),
 		})
 	}
-	for month := monthOf(now); len(r.Months) < monthsMax &&
-		month.AddDate(0, 1, 0).Unix() > up[0][0]; month = month.AddDate(0, -1, 0) {
-		observed := span{max(month.Unix(), up[0][0]), min(month.AddDate(0, 1, 0).Unix(), now.Unix())}
+	// Go back month by month, as far as the first record.
+	firstRecord := up[0].start()
+	for month := monthOf(now); len(r.Months) < monthsMax; month = month.AddDate(0, -1, 0) {
+		monthEnd := month.AddDate(0, 1, 0).Unix()
+		if monthEnd <= firstRecord {
+			break
+		}
+		observed := span{max(month.Unix(), firstRecord), min(monthEnd, now.Unix())}
 		p := AvailabilityPeriod{Month: month.Format(monthLayout), Observed: max(0, observed.length())}
 		for _, d := range down {
-			p.Planned += overlap(span{max(d[0], observed[0]), min(d[1], observed[1])}, planned)
+			downThisMonth := span{max(d.start(), observed.start()), min(d.end(), observed.end())}
+			p.Planned += overlap(downThisMonth, planned)
 		}
 		p.Unplanned = overlap(observed, down) - p.Planned
 		r.Months = append(r.Months, p.withPercentages())
@@ -110,10 +116,11 @@ func (p AvailabilityPeriod) withPercentages() AvailabilityPeriod {
 // gaps returns the periods between sorted spans and after the last one, up to now.
 func gaps(up []span, now int64) (down []span) {
 	for i, s := range up {
-		gap := span{s[1], now}
+		gapEnd := now
 		if i+1 < len(up) {
-			gap[1] = min(now, up[i+1][0])
+			gapEnd = min(now, up[i+1].start())
 		}
+		gap := span{s.end(), gapEnd}
 		if gap.length() > 0 {
 			down = append(down, gap)
 		}
@@ -123,7 +130,7 @@ func gaps(up []span, now int64) (down []span) {
 
 func overlap(s span, list []span) (seconds int64) {
 	for _, other := range list {
-		seconds += max(0, min(s[1], other[1])-max(s[0], other[0]))
+		seconds += max(0, min(s.end(), other.end())-max(s.start(), other.start()))
 	}
 	return seconds
 }

@@ -102,8 +102,9 @@ func (c *chunker) Write(p []byte) (int, error) {
 		// the top chunkCutBits bits are zero.
 		mixed := (uint64(b) + 1) * 0x9e3779b97f4a7c15
 		c.hash = c.hash<<1 + (mixed^mixed>>29)*0xbf58476d1ce4e5b9
-		if size := len(c.pending) + i + 1 - from; size >= chunkBytesMax ||
-			size >= chunkBytesMin && c.hash>>(64-chunkCutBits) == 0 {
+		size := len(c.pending) + i + 1 - from
+		atCutPoint := size >= chunkBytesMin && c.hash>>(64-chunkCutBits) == 0
+		if atCutPoint || size >= chunkBytesMax {
 			c.pending = append(c.pending, p[from:i+1]...)
 			from = i + 1
 			if err := c.flush(); err != nil {

@@ -146,8 +146,12 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 // and when this node started.
 func isDue(every time.Duration, history []api.Backup, keyAtStart, key string, uptime time.Duration) bool {
 	i := slices.IndexFunc(history, func(b api.Backup) bool { return b.Scheduled })
+	lastKey := keyAtStart
+	if i >= 0 {
+		lastKey = history[i].Key
+	}
 	switch {
-	case i >= 0 && history[i].Key != key, i < 0 && keyAtStart != key:
+	case lastKey != key:
 		return true
 	case uptime < min(startupDelay, every):
 		return false
@@ -163,8 +167,9 @@ func (m *Manager) Run(ctx context.Context) error {
 	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for task.Sleep(ctx, pause) {
 		pause = pollInterval
-		if plan := m.Plan(); !plan.active() ||
-			!isDue(plan.Every, History(m.Data), keyAtStart, m.keyFingerprint(), time.Since(began)) {
+		plan := m.Plan()
+		due := plan.active() && isDue(plan.Every, History(m.Data), keyAtStart, m.keyFingerprint(), time.Since(began))
+		if !due {
 			retry.Reset()
 			continue
 		}

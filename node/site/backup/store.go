@@ -29,8 +29,10 @@ const (
 )
 
 var (
+	// segmentName matches the file name of an archive segment or of a chunk, which is its digest.
 	segmentName = regexp.MustCompile(`^[0-9a-f]{64}$`)
-	datedName   = regexp.MustCompile(`^\d{8}T\d{6}Z\.(state|backup)$`)
+	// datedName matches the file name of a backup's state or manifest.
+	datedName = regexp.MustCompile(`^\d{8}T\d{6}Z\.(state|backup)$`)
 )
 
 // segmentPath returns a segment's path in the layout of federation/archive.
@@ -125,7 +127,8 @@ func (st *Store) serve(s session, dir string) error {
 		}
 		path := filepath.Join(dir, o.Name)
 		isSegmentOrChunk := segmentName.MatchString(o.Name)
-		if o.Bytes < 0 || !isSegmentOrChunk && !datedName.MatchString(o.Name) {
+		validName := isSegmentOrChunk || datedName.MatchString(o.Name)
+		if o.Bytes < 0 || !validName {
 			return fmt.Errorf("%.80q %s", o.Name, notInBackupText)
 		}
 		if isSegmentOrChunk && o.Chunk {
@@ -134,11 +137,16 @@ func (st *Store) serve(s session, dir string) error {
 			path = segmentPath(filepath.Join(dir, segmentsDir), o.Name)
 		}
 		// Touching succeeds only if the file exists, in which case it need not be sent again.
-		if alreadyStored := isSegmentOrChunk && touch(path, arrival) == nil; !alreadyStored {
+		alreadyStored := false
+		if isSegmentOrChunk {
+			alreadyStored = touch(path, arrival) == nil
+		}
+		if !alreadyStored {
 			size := max(o.Bytes, fileBytesMin)
 			if free := st.Quota() - used; size > free {
-				return fmt.Errorf("backup.quota of %s is too small by at least %d MiB", st.Name,
-					uint64(size-free-1)>>20+1)
+				const mib = 1 << 20
+				missingMiB := uint64(size-free-1)/mib + 1 // rounded up
+				return fmt.Errorf("backup.quota of %s is too small by at least %d MiB", st.Name, missingMiB)
 			}
 			used += size
 			if err := s.receive(path, o.Bytes, arrival); err != nil {
@@ -214,7 +222,9 @@ func pruneBackups(dir string) (used int64, err error) {
 	retained := map[string]bool{}
 	oldestArrival := time.Time{}
 	for _, manifest := range names[:min(len(names), maxBackupsPerChild)] {
-		retained[manifest], retained[stateFileOf(manifest)], oldestArrival = true, true, arrivalTime(manifest)
+		retained[manifest] = true
+		retained[stateFileOf(manifest)] = true
+		oldestArrival = arrivalTime(manifest) // names is sorted newest first
 	}
 	err = filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
@@ -227,8 +237,9 @@ func pruneBackups(dir string) (used int64, err error) {
 		name := strings.TrimSuffix(e.Name(), partSuffix)
 		// Remove the manifests and states of backups that are not retained, and the segments and chunks that no
 		// retained backup has touched.
-		if datedName.MatchString(name) && !retained[e.Name()] ||
-			segmentName.MatchString(name) && info.ModTime().Before(oldestArrival) {
+		isOldBackup := datedName.MatchString(name) && !retained[e.Name()]
+		isUnusedData := segmentName.MatchString(name) && info.ModTime().Before(oldestArrival)
+		if isOldBackup || isUnusedData {
 			return durable.Remove(path)
 		}
 		used += max(info.Size(), fileBytesMin)

@@ -212,8 +212,8 @@ func (s *Site) writeManifest(path string, manifest *Manifest) error {
 	if err != nil {
 		return fmt.Errorf("signing the backup: %w", err)
 	}
-	return durable.WriteFile(path, append(append(raw, '\n'), base64.StdEncoding.EncodeToString(signature)+"\n"...),
-		0o600)
+	text := string(raw) + "\n" + base64.StdEncoding.EncodeToString(signature) + "\n"
+	return durable.WriteFile(path, []byte(text), 0o600)
 }
 
 // sweepSegments removes the segments that no retained state refers to. It goes by modification time, because each
@@ -223,11 +223,14 @@ func sweepSegments(dir string, target *archive.Archive) error {
 	if err != nil || len(names) < maxRetainedBackups {
 		return err
 	}
-	oldest, err := time.Parse(nameLayout+manifestSuffix, names[len(names)-maxRetainedBackups+1])
+	// The backup that is being written has no manifest yet, and takes one of the retained places.
+	oldestRetained := names[len(names)-(maxRetainedBackups-1)]
+	oldest, err := time.Parse(nameLayout+manifestSuffix, oldestRetained)
 	if err != nil {
 		return nil // not a generated name; a user has put the file here
 	}
-	_, err = target.Sweep(oldest, func(archive.Digest) bool { return false })
+	noneReferenced := func(archive.Digest) bool { return false } // the modification time alone decides
+	_, err = target.Sweep(oldest, noneReferenced)
 	return err
 }
 

@@ -63,10 +63,13 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 	case !errors.Is(err, cluster.ErrMissing):
 		return c, err
 	// Files are missing. Report the loss unless it is already reported.
-	case !slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool {
-		return l.Kind == KindLedger && l.Restored.IsZero()
-	}):
-		m.Inventory.Report(datadir.Loss{File: format.RaftDir, Kind: KindLedger, Problem: datadir.Unreadable})
+	default:
+		alreadyReported := slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool {
+			return l.Kind == KindLedger && l.Restored.IsZero()
+		})
+		if !alreadyReported {
+			m.Inventory.Report(datadir.Loss{File: format.RaftDir, Kind: KindLedger, Problem: datadir.Unreadable})
+		}
 	}
 	// Only a node that is certain to be alone may rebuild the cluster from its own state, which Reseed does.
 	if others, known := m.otherNodes(); !known || len(others) > 0 {
@@ -89,7 +92,9 @@ func (m *Mesh) otherNodes() (others []string, known bool) {
 	}
 	applied, _ := m.State.Applied()
 	// The list is reliable if it includes this node, or if this is the site's first node, which does not enrol.
-	return others, err == nil && applied > 0 && (len(others) < len(nodeKeys) || m.Cred.Member.First)
+	includesThisNode := len(others) < len(nodeKeys)
+	hasState := err == nil && applied > 0
+	return others, hasState && (includesThisNode || m.Cred.Member.First)
 }
 
 // refill fetches the state from another node. After a lost log, it must be the leader's state.

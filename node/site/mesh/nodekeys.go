@@ -19,8 +19,8 @@ import (
 const NodesFile = "nodes.json"
 
 func (m *Mesh) loadNodeKeys() (nodeKeys enrol.NodeKeys) {
-	if b, err := os.ReadFile(filepath.Join(m.Config.Data,
-		NodesFile)); err != nil || json.Unmarshal(b, &nodeKeys) != nil {
+	b, err := os.ReadFile(filepath.Join(m.Config.Data, NodesFile))
+	if err != nil || json.Unmarshal(b, &nodeKeys) != nil {
 		return nil
 	}
 	return nodeKeys
@@ -39,7 +39,9 @@ func (m *Mesh) SaveNodeKeys(ctx context.Context) {
 	changed := func() (enrol.NodeKeys, bool) {
 		nodeKeys, err := register.NodeKeys(m.Table(schema.TableRegister))
 		saved := m.loadNodeKeys()
-		return nodeKeys, err == nil && (len(nodeKeys) > 1 || saved != nil) && !maps.Equal(nodeKeys, saved)
+		// A site that has only ever had one node needs no file.
+		needsFile := len(nodeKeys) > 1 || saved != nil
+		return nodeKeys, err == nil && needsFile && !maps.Equal(nodeKeys, saved)
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()

@@ -91,7 +91,7 @@ func run(cfg Config, afterStep func(string)) error {
 	enrolled := exists(filepath.Join(cfg.Dir, nodeCrtFile))
 	// There is nothing to migrate if the format is current, or if the directory has neither a certificate nor a site
 	// key.
-	if declared == format.Current || !enrolled && !exists(filepath.Join(cfg.Dir, siteKeyFile)) {
+	if declared == format.Current || (!enrolled && !exists(filepath.Join(cfg.Dir, siteKeyFile))) {
 		return nil
 	}
 	keys, err := readKeys(cfg.Dir, cfg.Site, cfg.Passphrase)
@@ -126,7 +126,11 @@ func Needed(dir string, site identity.Site, passphrase []byte) bool {
 		return false
 	}
 	keys, err := readKeys(dir, site, passphrase)
-	return err == nil && keys.isFormat1() || exists(filepath.Join(dir, workDir, checkedFile))
+	if err == nil && keys.isFormat1() {
+		return true
+	}
+	// An interrupted installation is continued.
+	return exists(filepath.Join(dir, workDir, checkedFile))
 }
 
 // build writes and checks the new files.
@@ -298,7 +302,8 @@ func copyFile(from, to string) (err error) {
 func copySparse(out *os.File, in io.Reader) error {
 	block := make([]byte, 64<<10)
 	zeros := make([]byte, 64<<10)
-	for at := int64(0); ; {
+	var at int64
+	for {
 		n, err := io.ReadFull(in, block)
 		if !bytes.Equal(block[:n], zeros[:n]) {
 			if _, err := out.WriteAt(block[:n], at); err != nil {

@@ -80,7 +80,9 @@ func parseStored(b []byte) (o oldRecord, err error) {
 		return o, fmt.Errorf("a stored record of version %d", v)
 	}
 	copy(o.id[:], r.bytes(len(o.id)))
-	o.at, o.ingest, o.received = int64(r.readUint(8)), int64(r.readUint(8)), int64(r.readUint(8))
+	o.at = int64(r.readUint(8))
+	o.ingest = int64(r.readUint(8))
+	o.received = int64(r.readUint(8))
 	// Skip the size.
 	r.bytes(4)
 	o.kind = r.text()
@@ -90,7 +92,9 @@ func parseStored(b []byte) (o oldRecord, err error) {
 
 // decrypt replaces the encrypted payload with its plaintext.
 func (o *oldRecord) decrypt(s *gmcrypto.Sealer, stream journal.Stream) (err error) {
-	aad := append(append(appendText(nil, string(stream.Origin)), byte(stream.Class)), o.id[:]...)
+	aad := appendText(nil, string(stream.Origin))
+	aad = append(aad, byte(stream.Class))
+	aad = append(aad, o.id[:]...)
 	o.payload, err = s.Open(nil, o.payload, aad)
 	return err
 }
@@ -148,17 +152,19 @@ func (o *oldRecord) convert() journal.Record {
 		return r
 	}
 	salt := gmcrypto.SM3([]byte("fengsui format 1 salt"), o.payload)
-	r.Level, r.Parts = level, []journal.Part{
-		{Tag: journal.TagEvent, Data: detection}, journal.SaltedPart(journal.TagParties, parties, salt),
+	r.Level = level
+	r.Parts = []journal.Part{
+		{Tag: journal.TagEvent, Data: detection},
+		journal.SaltedPart(journal.TagParties, parties, salt),
 	}
 	return r
 }
 
 // epochID derives an ID for an epoch of format 1, which had only numbers.
 func epochID(stream journal.Stream) journal.Hash {
-	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"),
-		string(stream.Origin)),
-		stream.Epoch))
+	input := appendText([]byte("fengsui format 1 life"), string(stream.Origin))
+	input = binary.BigEndian.AppendUint32(input, stream.Epoch)
+	return gmcrypto.SM3(input)
 }
 
 // field is one field of a protobuf message.

@@ -72,22 +72,25 @@ func copySpool(from, to string, term uint64) error {
 // any damage, or -1. A truncated last frame is a write that was never acknowledged.
 func eachFrame(b []byte, f func(sealed []byte) error) (damage int, err error) {
 	table := crc32.MakeTable(crc32.Castagnoli)
-	for at := 0; len(b)-at >= 8; {
+	const headerBytes = 8                                   // the length and the checksum
+	const maxFrameBytes = wire.RecordPayloadBytesMax + 4096 // the payload, plus an allowance for the rest
+	at := 0
+	for len(b)-at >= headerBytes {
 		size := int(binary.BigEndian.Uint32(b[at:]))
-		if size <= 0 || size > wire.RecordPayloadBytesMax+4096 {
+		if size <= 0 || size > maxFrameBytes {
 			return at, nil
 		}
-		if size > len(b)-at-8 {
+		if size > len(b)-at-headerBytes {
 			break
 		}
-		body := b[at+8 : at+8+size]
+		body := b[at+headerBytes : at+headerBytes+size]
 		if crc32.Checksum(body, table) != binary.BigEndian.Uint32(b[at+4:]) {
 			return at, nil
 		}
 		if err := f(body); err != nil {
 			return -1, err
 		}
-		at += 8 + size
+		at += headerBytes + size
 	}
 	return -1, nil
 }
@@ -239,7 +242,9 @@ func (d *delivery) add(ctx context.Context, sealed []byte) error {
 			return err
 		}
 	}
-	d.class, d.batch, d.size = class, append(d.batch, r), d.size+r.Size()
+	d.class = class
+	d.batch = append(d.batch, r)
+	d.size += r.Size()
 	return nil
 }
 

@@ -52,7 +52,9 @@ func recordKey(stream journal.Stream, seq uint64) []byte {
 
 func getStream(b *bbolt.Bucket, stream journal.Stream) oldStream {
 	r := reader{b: b.Get(streamKey(stream))}
-	return oldStream{stream, r.readUint(8), r.readUint(8)}
+	high := r.readUint(8)
+	delivered := r.readUint(8)
+	return oldStream{Lane: stream, high: high, delivered: delivered}
 }
 
 func putStream(b *bbolt.Bucket, stream oldStream) error {
@@ -81,9 +83,11 @@ func oldStreams(b *bbolt.Bucket) (list []oldStream, err error) {
 // translateEntry re-encodes a log entry of format 1. Its layout is 1, 0, commands(2), then for each command kind(2)
 // version(1) flags(1) at(8) id(16) n(4) body(n), and a CRC-32C.
 func translateEntry(b []byte) ([]byte, error) {
-	end := len(b) - 4
-	if end < 4 || b[0] != 1 ||
-		crc32.Checksum(b[:end], crc32.MakeTable(crc32.Castagnoli)) != binary.BigEndian.Uint32(b[end:]) {
+	const headerBytes = 4
+	end := len(b) - crc32.Size
+	isFormat1 := end >= headerBytes && b[0] == 1
+	castagnoli := crc32.MakeTable(crc32.Castagnoli)
+	if !isFormat1 || crc32.Checksum(b[:end], castagnoli) != binary.BigEndian.Uint32(b[end:]) {
 		return nil, errors.New("it is damaged, or not of format 1")
 	}
 	r := reader{b: b[:end], off: 2}
@@ -108,7 +112,9 @@ type oldTable struct{}
 
 // Apply implements fsm.Table. The state machine rolls back the writes of a refused command.
 func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
-	b, r, at := tx.Bucket(), &reader{b: c.Body}, uint64(c.At.UnixNano())
+	b := tx.Bucket()
+	r := &reader{b: c.Body}
+	at := uint64(c.At.UnixNano())
 	// Read this site's current epoch, which is 1 if none is stored.
 	own := reader{b: b.Get([]byte{'o'})}
 	epoch := max(uint32(own.readUint(4)), 1)

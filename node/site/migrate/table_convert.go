@@ -291,8 +291,10 @@ func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Stream]uint64, er
 		return nil, err
 	}
 	for _, class := range classes {
-		for page := (&journal.Page{}); !page.End; {
-			page, err = journal.Read(b, class, page.Next, 1<<20)
+		const pageBytes = 1 << 20
+		page := &journal.Page{}
+		for !page.End {
+			page, err = journal.Read(b, class, page.Next, pageBytes)
 			if err != nil {
 				return nil, err
 			}
@@ -320,9 +322,11 @@ func (c *converter) checkRecord(e *journal.Entry) error {
 		return err
 	}
 	want, got := old.convert(), list[0]
-	if got.ID != old.id || got.At != old.at || got.Type != old.kind || e.Received != old.received ||
-		e.Ingest != old.ingest ||
-		len(got.Payload()) != len(old.payload) || !bytes.Equal(got.Payload(), want.Payload()) {
+	sameIdentity := got.ID == old.id && got.Type == old.kind
+	sameTimes := got.At == old.at && e.Received == old.received && e.Ingest == old.ingest
+	// The conversion may reorder the payload's fields, but must not change its length.
+	samePayload := len(got.Payload()) == len(old.payload) && bytes.Equal(got.Payload(), want.Payload())
+	if !sameIdentity || !sameTimes || !samePayload {
 		return errors.New("it differs from the old one")
 	}
 	return nil

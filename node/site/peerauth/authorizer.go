@@ -76,7 +76,8 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 	isNode := p.Role == identity.RoleNode
 	// The peer is a node of this site (sameSite), a node of a site whose data passes or once passed through this one
 	// (below), or neither.
-	sameSite, below := isNode && p.Site == a.site, isNode && p.Site != a.site && a.tree.Carried(a.site, p.Site)
+	sameSite := isNode && p.Site == a.site
+	below := isNode && p.Site != a.site && a.tree.Carried(a.site, p.Site)
 	forRenewal := slices.Contains([]link.Kind{link.KindLink, link.KindRenew, link.KindTopology}, k)
 	// Lapsed means that the peer's certificate has expired.
 	if p.Lapsed && !sameSite && !forRenewal {
@@ -194,8 +195,8 @@ func (a *Authorizer) NodeKeys() (NodeKeys, error) {
 	defer a.mu.Unlock()
 	nodeKeys := maps.Clone(a.learned)
 	for name, key := range nodeKeys {
-		if known, err := register.NodeKnown(a.register, a.site,
-			name); err != nil || known || key == (gmcrypto.Fingerprint{}) {
+		known, err := register.NodeKnown(a.register, a.site, name)
+		if err != nil || known || key == (gmcrypto.Fingerprint{}) {
 			delete(nodeKeys, name) // the register takes precedence, including for revoked nodes
 		}
 	}

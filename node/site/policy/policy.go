@@ -414,7 +414,8 @@ func RefuseExcessRules(docs []Document) map[Key]string {
 	for all > rulesMax {
 		var largest Key
 		for k, n := range counts {
-			if n > counts[largest] || n == counts[largest] && k.String() < largest.String() {
+			winsTie := n == counts[largest] && k.String() < largest.String()
+			if n > counts[largest] || winsTie {
 				largest = k
 			}
 		}

@@ -62,7 +62,8 @@ func (d *draft) reportFrom(site, parent identity.Site) register.Report {
 // bestReport returns a report of a site, preferring a live one. It returns the zero value if there is none.
 func (d *draft) bestReport(site identity.Site) (best register.Report) {
 	for _, r := range d.reports[site] {
-		if best.SiteState == nil || r.Live && !best.Live {
+		isFirstLive := r.Live && !best.Live
+		if best.SiteState == nil || isFirstLive {
 			best = r
 		}
 	}
@@ -108,8 +109,10 @@ func (d *draft) advance() (progressed bool) {
 		p := d.Places[site]
 		// Adopt the key that the parent reports, unless an operator has pinned one. A retired site returns only if its
 		// parent reports a new key.
-		if key := d.reportFrom(site, p.Parent).GetKey(); d.hasCurrentTopology(p.Parent) && !p.Pinned &&
-			!bytes.Equal(key, p.Key) && (len(key) > 0 || !p.Retired) {
+		key := d.reportFrom(site, p.Parent).GetKey()
+		keyChanged := d.hasCurrentTopology(p.Parent) && !bytes.Equal(key, p.Key)
+		staysRetired := p.Retired && len(key) == 0
+		if keyChanged && !p.Pinned && !staysRetired {
 			p.Key = key
 			p.Retired = false
 			d.notef("%s has another key of %s on record, or none", p.Parent, site)
@@ -159,8 +162,8 @@ func (d *draft) finish() *topology.Document {
 	if len(d.notes) == 0 && (len(stations) == 0 || reflect.DeepEqual(stations, d.Stations)) {
 		return nil
 	}
-	d.Stations, d.Note = stations, wire.Clip(cmp.Or(strings.Join(d.notes, "; "),
-		"a parent has other addresses, or another certificate"))
+	d.Stations = stations
+	d.Note = wire.Clip(cmp.Or(strings.Join(d.notes, "; "), "a parent has other addresses, or another certificate"))
 	return &d.Document
 }
 

@@ -50,7 +50,8 @@ func (d *draft) applyOrder(o topology.Order) error {
 }
 
 func (d *draft) applyToEach(sites []identity.Site, o topology.Order) error {
-	for _, o.Site = range sites {
+	for _, site := range sites {
+		o.Site = site
 		if err := d.applyOrder(o); err != nil {
 			return err
 		}
@@ -79,7 +80,8 @@ func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 
 // checkCanBeParent returns an error if the site to cannot become a parent of site.
 func (d *draft) checkCanBeParent(to, site identity.Site, p *topology.Place) error {
-	switch parentReport, siteReport := d.bestReport(to), d.bestReport(site); {
+	parentReport, siteReport := d.bestReport(to), d.bestReport(site)
+	switch {
 	case to == "":
 		return wire.Refuse(wire.CodeMalformed, "say where %s is to go: --to SITE", site)
 	case parentReport.SiteState == nil || d.Places[to].Retired:
@@ -141,7 +143,10 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 		d.notef("%s stays below %s", o.Site, o.To)
 		p.Next = ""
 		p.Pinned = false
-	case o.To == p.Parent || o.To == p.Next && o.Key == "": // a repeated order
+	case o.To == p.Parent:
+	// The site is already there.
+	case o.To == p.Next && o.Key == "":
+		// The same move has already been ordered.
 	case p.Former != "" && p.Former != o.To:
 		return wire.Refuse(wire.CodeConflict, "%s has not handed over all of %s yet: wait, or add --force", p.Former,
 			o.Site)
@@ -155,7 +160,8 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 // setBackupParent sets or clears the site that substitutes for an unreachable parent. With o.Direct, urgent data may go
 // to the top site if no parent answers.
 func (d *draft) setBackupParent(p *topology.Place, o topology.Order) error {
-	if o.To == p.Parent || o.Direct && p.Parent == d.Top {
+	directToOwnParent := o.Direct && p.Parent == d.Top
+	if o.To == p.Parent || directToOwnParent {
 		return wire.Refuse(wire.CodeConflict, "%s is the parent of %s already", p.Parent, o.Site)
 	}
 	if o.To != "" || o.Direct {
@@ -218,6 +224,7 @@ func (d *draft) retire(p *topology.Place, o topology.Order) error {
 	case len(p.Key) == 0:
 		return wire.Refuse(wire.CodeConflict, "no key of %s is known here: revoke it at %s", o.Site, p.Parent)
 	case o.Force:
+	// A forced order skips the remaining checks.
 	case !p.Drained || !p.NotMoving():
 		return wire.Refuse(wire.CodeConflict, "%s is at work: fengsui topology drain %s", o.Site, o.Site)
 	case !r.Live:

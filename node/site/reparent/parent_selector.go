@@ -73,15 +73,17 @@ func (p *ParentSelector) MoveError() string {
 
 // Watch blocks until the uplink should move from current to another target, or until ctx ends.
 func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarget) {
-	for began := time.Now(); ; {
+	began := time.Now()
+	for {
 		changed := p.Tree.Changed()
 		unreachable := min(time.Since(began), time.Since(p.LastHeartbeat())) > unreachableAfter
-		p.selectFirstAvailable(ctx,
-			candidates(p.targets(), current.Site, unreachable, time.Since(began) > minBackupStay))
+		stayedLongEnough := time.Since(began) > minBackupStay
+		p.selectFirstAvailable(ctx, candidates(p.targets(), current.Site, unreachable, stayedLongEnough))
 		// Switch if the site has changed, or if the uplink enters or leaves the Direct role, in which only urgent data
 		// goes to the top site.
-		if chosen := p.Current(); chosen.Site != current.Site ||
-			(chosen.Role == topology.Direct) != (current.Role == topology.Direct) {
+		chosen := p.Current()
+		wasDirect, isDirect := current.Role == topology.Direct, chosen.Role == topology.Direct
+		if chosen.Site != current.Site || isDirect != wasDirect {
 			p.Logger.Warn("the uplink has switched to another site", "from", current.Site, "to", chosen.Site,
 				"as", chosen.Role)
 			return
@@ -106,7 +108,9 @@ func candidates(
 ) (list []topology.UplinkTarget) {
 	at := slices.IndexFunc(targets, func(w topology.UplinkTarget) bool { return w.Site == current })
 	for i, w := range targets {
-		if i != at && unreachable || i < at && (stayedLongEnough || w.Role == topology.Next) {
+		isFallback := unreachable && i != at
+		isBetter := i < at && (stayedLongEnough || w.Role == topology.Next)
+		if isFallback || isBetter {
 			list = append(list, w)
 		}
 	}

@@ -63,8 +63,9 @@ func (p *Planner) beginDraft() (d *draft, signedByCurrentRoot bool, err error) {
 		return nil, false, err
 	}
 	reports, err := register.Reports(p.Ledger, p.Site)
-	return newDraft(stored, p.Self(), reports,
-		time.Now()), stored != nil && bytes.Equal(signed.Chain[0], p.Signer.Chain()[0]), err
+	d = newDraft(stored, p.Self(), reports, time.Now())
+	signedByCurrentRoot = stored != nil && bytes.Equal(signed.Chain[0], p.Signer.Chain()[0])
+	return d, signedByCurrentRoot, err
 }
 
 func (p *Planner) publish(ctx context.Context, doc *topology.Document) error {
@@ -143,7 +144,9 @@ func (p *Planner) step(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !signedByCurrentRoot { // a document signed under the new root overrides all others, so it must be the newest
+	// A document signed under the new root overrides all others, so it must be the newest. Wait until the children have
+	// reported, and none of them has a later version.
+	if !signedByCurrentRoot {
 		if reported, err := p.ChildrenReported(); !reported || d.checkNoneAhead() != nil {
 			return err
 		}
@@ -188,7 +191,8 @@ func (p *Planner) Import(ctx context.Context, text string) (topology.Document, e
 	switch {
 	case err != nil:
 	case p.Site == p.Top && doc.Version > stored.Version:
-		doc.Version, doc.Note = doc.Version+1, fmt.Sprintf("chart %d is taken back from below", doc.Version)
+		doc.Note = fmt.Sprintf("chart %d is taken back from below", doc.Version)
+		doc.Version++
 		err = p.publish(ctx, doc)
 	default:
 		err = p.Register.CommitTopology(ctx, signed)

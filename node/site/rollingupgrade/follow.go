@@ -130,8 +130,9 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	}
 	// It is not this node's turn. The polling interval grows with the time already spent waiting.
 	if reason := waitReason(f.Node, nodes); reason != "" {
-		return min(max(time.Since(f.stagedAt)/50, pollInterval),
-			maxPollInterval), f.Site.ReportStage(ctx, o, Ready, reason)
+		const waitedPerPause = 50
+		pause := min(max(time.Since(f.stagedAt)/waitedPerPause, pollInterval), maxPollInterval)
+		return pause, f.Site.ReportStage(ctx, o, Ready, reason)
 	}
 	coverage, err := f.Coverage(ctx)
 	if err != nil {
@@ -239,7 +240,9 @@ func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 		for _, c := range f.Health(ctx) {
 			before, known := t.HealthBefore[c.Name]
 			// A check is unhealthy if it is worse than before the upgrade, or if it is new and failing.
-			if known && int(c.State) > before || !known && c.State == telemetry.Failing {
+			gotWorse := known && int(c.State) > before
+			newAndFailing := !known && c.State == telemetry.Failing
+			if gotWorse || newAndFailing {
 				healthySince = time.Now()
 				reason = c.Name + ": " + c.Detail
 				break

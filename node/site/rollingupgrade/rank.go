@@ -31,7 +31,15 @@ func (o *StoredOrder) supersedes(higher *StoredOrder) bool {
 		id, known := o.after[higher.Issuer]
 		return known && id == higher.ID
 	}
-	return o.ID == higher.ID+1 || min(o.ID, cmp.Or(o.received, o.ID)) > higher.ID
+	// An issuer raises its order's ID above those that it knows, so the very next ID shows that it knew of higher.
+	if o.ID == higher.ID+1 {
+		return true
+	}
+	issuedAt := o.ID
+	if o.received != 0 {
+		issuedAt = min(issuedAt, o.received)
+	}
+	return issuedAt > higher.ID
 }
 
 // document is an order as it is issued.

@@ -36,9 +36,10 @@ type seenProblem struct {
 // stays reported.
 func (p *Pacer) Next(now time.Time, current *wire.SiteHealth) *wire.SiteHealth {
 	if p.seen == nil {
-		p.seen, p.changes = map[string]seenProblem{}, rate.NewLimiter(rate.Every(changeInterval), changesBurst)
+		p.seen = map[string]seenProblem{}
+		p.changes = rate.NewLimiter(rate.Every(changeInterval), changesBurst)
 	}
-	next := Merge(current)
+	next := Merge(current) // a copy
 	for _, problem := range next.Problems {
 		p.seen[keyOf(problem)] = seenProblem{problem, now}
 	}
@@ -50,7 +51,12 @@ func (p *Pacer) Next(now time.Time, current *wire.SiteHealth) *wire.SiteHealth {
 	same := slices.EqualFunc(next.Problems, p.sent.GetProblems(), func(a, b *wire.SiteProblem) bool {
 		return keyOf(a) == keyOf(b)
 	})
-	if p.sent == nil || now.Sub(p.sentAt) >= statsInterval || !same && p.changes.AllowN(now, 1) {
+	due := p.sent == nil || now.Sub(p.sentAt) >= statsInterval
+	if !due && !same {
+		// A changed set of problems is sent early, if the rate limit allows it.
+		due = p.changes.AllowN(now, 1)
+	}
+	if due {
 		p.sent = next
 		p.sentAt = now
 	}

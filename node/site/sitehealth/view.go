@@ -91,7 +91,9 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	if len(out.Problems) > 0 && out.Problems[0].Level != api.SiteWarning {
 		out.State = out.Problems[0].Level
 	}
-	if !reached && out.State != api.SiteStuck || !out.Reported && out.State == api.SiteOK {
+	outOfDate := !reached && out.State != api.SiteStuck
+	unconfirmed := !out.Reported && out.State == api.SiteOK
+	if outOfDate || unconfirmed {
 		out.State = api.SiteUnknown
 	}
 	return out
@@ -111,7 +113,12 @@ func Describe(h api.SiteHealth, wanted func(api.SiteProblem) bool) api.Wording {
 		if !wanted(p) {
 			continue
 		}
-		if detail := cmp.Or(p.Detail, map[string]string{NodeDown: p.Node, NodeSilent: p.Node}[p.ID]); detail != "" {
+		detail := p.Detail
+		if detail == "" && (p.ID == NodeDown || p.ID == NodeSilent) {
+			detail = p.Node
+		}
+		if detail != "" {
+			// The detail is passed as an error, so that it is translated for the Chinese text.
 			p.Title = api.Wordingf("%[1]s：%[3]s", "%[2]s: %[3]s", p.Title.ZH, p.Title.EN, errors.New(detail))
 		}
 		zh = append(zh, p.Title.ZH)
@@ -147,17 +154,20 @@ func SummarizeSubtree(tree api.TopologySite) (b SubtreeHealth) {
 		}
 		h := s.Health
 		b.Count++
-		// Each list is paired with the condition under which the site belongs in it.
-		for list, matches := range map[*[]api.TopologySite]bool{
-			&b.Stuck:           h.State == api.SiteStuck,
-			&b.Blind:           !h.Stale && slices.ContainsFunc(h.Problems, AtLevel(api.SiteBlind)),
-			&b.CannotBlock:     HasProblem(h, BlockLists, Firewall),
-			&b.KeysNotReplaced: HasProblem(h, Keys),
-			&b.Unknown:         h.State == api.SiteUnknown,
-		} {
-			if matches {
-				*list = append(*list, s)
-			}
+		if h.State == api.SiteStuck {
+			b.Stuck = append(b.Stuck, s)
+		}
+		if !h.Stale && slices.ContainsFunc(h.Problems, AtLevel(api.SiteBlind)) {
+			b.Blind = append(b.Blind, s)
+		}
+		if HasProblem(h, BlockLists, Firewall) {
+			b.CannotBlock = append(b.CannotBlock, s)
+		}
+		if HasProblem(h, Keys) {
+			b.KeysNotReplaced = append(b.KeysNotReplaced, s)
+		}
+		if h.State == api.SiteUnknown {
+			b.Unknown = append(b.Unknown, s)
 		}
 		if !h.Stale && h.Captures+h.Inputs > 0 {
 			b.WithDataSource++

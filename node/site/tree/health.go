@@ -50,7 +50,7 @@ func (s *healthSample) ifFresh() healthSample {
 
 func sampleOf(h *wire.SiteHealth) *healthSample {
 	stuck := slices.ContainsFunc(h.Problems, func(p *wire.SiteProblem) bool { return p.Id == sitehealth.Ledger })
-	return &healthSample{time.Now(), register.EncodeHealth(h), stuck}
+	return &healthSample{at: time.Now(), encoded: register.EncodeHealth(h), ledgerStuck: stuck}
 }
 
 // watchHealth keeps the reports current until ctx ends. It needs no commit, so it continues while the ledger is
@@ -58,22 +58,26 @@ func sampleOf(h *wire.SiteHealth) *healthSample {
 func (t *Tree) watchHealth(ctx context.Context) error {
 	var pacer sitehealth.Pacer
 	var gatheredAt, reportedAt time.Time
-	for pause := time.Second; task.Sleep(ctx, pause); {
+	pause := time.Second
+	for task.Sleep(ctx, pause) {
 		began := time.Now()
 		own := sitehealth.Merge(t.Hooks.NodeHealth(ctx))
 		t.health.node.Store(sampleOf(own))
 		// Spend at most a twentieth of the time on checks, within the bounds of the interval.
 		pause = min(max(healthInterval, 20*time.Since(began)), healthIntervalMax)
 		leaderless := t.isLeaderless()
-		if !t.Cluster.IsLeader() && !leaderless && time.Since(gatheredAt) < followerHealthInterval {
+		isFollower := !t.Cluster.IsLeader() && !leaderless
+		if isFollower && time.Since(gatheredAt) < followerHealthInterval {
 			continue
 		}
 		gatheredAt = time.Now()
-		t.health.site.Store(sampleOf(pacer.Next(gatheredAt,
-			sitehealth.Merge(append([]*wire.SiteHealth{own}, t.healthOfOtherNodes(ctx)...)...))))
+		allNodes := append([]*wire.SiteHealth{own}, t.healthOfOtherNodes(ctx)...)
+		siteHealth := pacer.Next(gatheredAt, sitehealth.Merge(allNodes...))
+		t.health.site.Store(sampleOf(siteHealth))
 		// Without a leader, the live node with the lowest name reports to the parent.
-		if leaderless && time.Since(reportedAt) >= leaderlessReportInterval &&
-			!slices.ContainsFunc(t.aliveNodes(), func(node string) bool { return node < t.Config.Node }) {
+		reportDue := leaderless && time.Since(reportedAt) >= leaderlessReportInterval
+		hasLowerName := func(node string) bool { return node < t.Config.Node }
+		if reportDue && !slices.ContainsFunc(t.aliveNodes(), hasLowerName) {
 			reportedAt = time.Now()
 			if err := t.reportHealth(ctx); err != nil {
 				t.Log.Debug("the parent could not be notified that this site has no leader", "error", err)
@@ -147,7 +151,9 @@ func (t *Tree) addHealth(summary *wire.Summary) {
 // key is refused only briefly.
 func (t *Tree) isKeyRefused(child string, online bool, since time.Time) bool {
 	at := t.mesh.Auth.LastKeyRefusal(identity.Site(child))
-	return !online && time.Since(at) < time.Minute && at.Sub(since) > wire.HeartbeatLost
+	refusedRecently := time.Since(at) < time.Minute
+	refusedLongAfterGoingOffline := at.Sub(since) > wire.HeartbeatLost
+	return !online && refusedRecently && refusedLongAfterGoingOffline
 }
 
 // checkSites is the health check of the sites below. It is degraded if one cannot deliver alerts, enforce blocks or

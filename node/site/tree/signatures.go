@@ -21,10 +21,11 @@ import (
 const signingDelay = 24 * time.Hour
 
 func (t *Tree) openSignatures() {
+	const recordsMax = 1 << 20
 	docs := t.Documents()
 	t.Signatures = attest.New(attest.Config{
 		Site: t.Site, Signer: t.Signer(), Trust: t.Cred.Trust.Present(), Logger: t.Log.With("part", "signatures"),
-		Store:    signingStore{docs, docstore.Open[*signingRecord](docs, "signing records", 1<<20)},
+		Store:    signingStore{docs: docs, records: docstore.Open[*signingRecord](docs, "signing records", recordsMax)},
 		Upgraded: t.allNodesSign, Standby: t.isStandbyRelay, AcceptUnsigned: t.Config.AcceptUnsigned,
 	})
 	t.Observations.Signatures = t.Signatures
@@ -70,9 +71,11 @@ func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
 		place := topo.Place(site)
 		// Look for a site that contains origin, and whose backup parent is relay or lies below it, while origin itself
 		// does not. A backup that is also the site's next or former parent does not count.
-		if place.Backup == "" || place.Backup == place.Next || place.Backup == place.Former ||
-			!topo.Contains(relay, place.Backup) ||
-			!topo.Contains(site, origin) || topo.Contains(relay, origin) {
+		hasSeparateBackup := place.Backup != "" && place.Backup != place.Next && place.Backup != place.Former
+		if !hasSeparateBackup || !topo.Contains(relay, place.Backup) {
+			continue
+		}
+		if !topo.Contains(site, origin) || topo.Contains(relay, origin) {
 			continue
 		}
 		// a ledger that cannot be read is reported elsewhere

@@ -75,6 +75,8 @@ func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 	// Heartbeats that are refused for long, although this site's certificate is still valid, point to a refused key.
 	heartbeatRefused := errors.Is(t.Up.heartbeat().Err, link.ErrKindRefused) &&
 		t.Up.unansweredFor() > keyRefusalThreshold && time.Now().Before(t.Cred.SiteCertificate().NotAfter())
+	revokedByParent := revoked != nil && revoked.By.String() == p.Site
+	connectedButNotAccepted := err == nil && p.Addr != ""
 	switch {
 	case p.Holder == "":
 		p.Error = "this site has no leader, and only the leader holds the link"
@@ -83,7 +85,7 @@ func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 		}
 	// Only the leader, which holds the link, knows the cause.
 	case p.Holder != t.Config.Node:
-	case errors.Is(err, link.ErrRevoked) || revoked != nil && revoked.By.String() == p.Site || heartbeatRefused:
+	case errors.Is(err, link.ErrRevoked) || revokedByParent || heartbeatRefused:
 		p.Error = "it refuses this site's key, which was revoked or has been replaced, as after restoring an older backup"
 		p.Advice = &api.Wording{
 			ZH: fmt.Sprintf("在 %[1]s 执行 fengsui site revoke %[2]s 和 fengsui site invite %[2]s；然后停止本节点，执行 fengsui node init --invite FILE，数据会保留",
@@ -96,7 +98,7 @@ func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 			ZH: "上级有应答，但证书未通过验证：核对两端的时钟，以及 fengsui node status 显示的信任根",
 			EN: "the parent answers, but a certificate is not accepted: compare both clocks, and the roots in fengsui node status",
 		}
-	case err == nil && p.Addr != "" || errors.Is(err, link.ErrNotReady) || errors.Is(err, link.ErrBusy):
+	case connectedButNotAccepted || errors.Is(err, link.ErrNotReady) || errors.Is(err, link.ErrBusy):
 		p.Advice = &api.Wording{
 			ZH: "上级有应答，但暂不接收：在上级执行 fengsui node doctor",
 			EN: "the parent answers, but takes nothing now: run fengsui node doctor there",

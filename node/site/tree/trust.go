@@ -122,12 +122,12 @@ func (t *Tree) removeRevokedNodes(ctx context.Context) {
 		retryAfter := time.Minute
 		if c.IsLeader() {
 			for _, s := range c.Servers() {
-				if revoked, err := register.NodeRevoked(t.Table(schema.TableRegister), t.Site,
-					s.Node); err != nil || !revoked || s.Node == t.Config.Node {
+				revoked, err := register.NodeRevoked(t.Table(schema.TableRegister), t.Site, s.Node)
+				if err != nil || !revoked || s.Node == t.Config.Node {
 					continue
 				}
 				rctx, cancel := context.WithTimeout(ctx, mesh.JoinTimeout)
-				err := c.Remove(rctx, s.Node)
+				err = c.Remove(rctx, s.Node)
 				cancel()
 				if err != nil {
 					t.Log.Warn("a revoked node is still in the cluster", "node", s.Node, "error", err)
@@ -175,8 +175,9 @@ func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) e
 	if err != nil {
 		return err
 	}
-	if listed && starts == 0 &&
-		slices.ContainsFunc(c.Servers(), func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
+	isNewMachine := listed && starts == 0
+	hasVote := func(s cluster.Server) bool { return s.Node == node && s.Voter }
+	if isNewMachine && slices.ContainsFunc(c.Servers(), hasVote) {
 		if err := c.Remove(ctx, node); err != nil {
 			return err
 		}

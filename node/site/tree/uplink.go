@@ -342,11 +342,12 @@ func (t *Tree) watchStuckLink(
 		}
 		current := uploader.Stats()
 		// The link is stuck only if uploads have failed and nothing has been delivered.
-		if current.Delivered != before.Delivered || current.Failures == before.Failures {
-			if current.Delivered != before.Delivered {
-				before = current
-				since = time.Now()
-			}
+		if current.Delivered != before.Delivered {
+			before = current
+			since = time.Now()
+			continue
+		}
+		if current.Failures == before.Failures {
 			continue
 		}
 		if s := last.get(); s != nil && time.Since(since) > linkStuckTimeout && connection.Status().Connected {
@@ -425,8 +426,9 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 		}
 		// Gossip only if one of the three values has changed. Cut is the time at which the uplink went down, or ""
 		// while it is up.
-		if meta, role := t.mesh.MetaOf(t.Config.Node),
-			t.Hooks.Role(); meta.Cut != disconnectedSince || meta.Role != role || meta.Signs != t.isSigning() {
+		meta := t.mesh.MetaOf(t.Config.Node)
+		role := t.Hooks.Role()
+		if meta.Cut != disconnectedSince || meta.Role != role || meta.Signs != t.isSigning() {
 			meta.Cut = disconnectedSince
 			meta.Role = role
 			meta.Signs = t.isSigning()

@@ -219,7 +219,8 @@ func (t *Tree) ownState() *wire.SiteState {
 		s.Offset = new(-offset.Nanoseconds())
 	}
 	_ = t.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
-		streams, err := journal.Streams(b, 0)
+		const allClasses = 0
+		streams, err := journal.Streams(b, allClasses)
 		t.addCounts(s, topo, streams)
 		return err
 	})
@@ -270,8 +271,9 @@ func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 	var body []byte
 	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) (err error) {
 		for _, d := range docs {
-			if highest, err := issue.Highest(b,
-				issue.KeyOf(d.GetHeader())); err != nil || highest > d.GetHeader().GetVersion() {
+			// Skip a policy of which a site below holds a later version.
+			highest, highestErr := issue.Highest(b, issue.KeyOf(d.GetHeader()))
+			if highestErr != nil || highest > d.GetHeader().GetVersion() {
 				continue
 			}
 			stale = d
@@ -303,8 +305,9 @@ func (t *Tree) childrenReported() (bool, error) {
 		for _, c := range children {
 			l := c.GetLink()
 			// A regular child has not reported yet if it is offline or has only just connected.
-			if c.GetState() == wire.EnrolApproved && !c.GetStandby() &&
-				(!l.GetOnline() || now.Sub(time.Unix(0, l.GetSince())) < childReportDelay) {
+			isRegular := c.GetState() == wire.EnrolApproved && !c.GetStandby()
+			justConnected := now.Sub(time.Unix(0, l.GetSince())) < childReportDelay
+			if isRegular && (!l.GetOnline() || justConnected) {
 				reported = false
 			}
 		}

@@ -44,9 +44,8 @@ func (e *Engine) affectedAddress(site identity.Site, hop Hop) string {
 	if hop.Own != "" {
 		return hop.Own
 	}
-	if known := func(address string) bool {
-		return e.Directory.Asset(site, address) != Asset{}
-	}; known(hop.Source) && !known(hop.Target) {
+	isKnownAsset := func(address string) bool { return e.Directory.Asset(site, address) != Asset{} }
+	if isKnownAsset(hop.Source) && !isKnownAsset(hop.Target) {
 		return hop.Source
 	}
 	return hop.Target
@@ -79,8 +78,9 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 	var numbers []string
 	err := e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {
-			if r := entry.row; r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero() &&
-				len(r.Groups) > 0 && time.Since(r.Changed) < maxGroupAge {
+			r := entry.row
+			isOwnOpenIncident := r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero()
+			if isOwnOpenIncident && len(r.Groups) > 0 && time.Since(r.Changed) < maxGroupAge {
 				numbers = append(numbers, entry.number)
 			}
 		}
@@ -95,8 +95,9 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 			if known.Group == "" || time.Since(known.At) > maxGroupAge {
 				continue
 			}
-			if current, _, hopsErr := e.hopsOfGroups(ctx, c.Site,
-				[]string{known.Group}); hopsErr == nil && current[0].Count >= 2*max(1, known.Count) {
+			current, _, hopsErr := e.hopsOfGroups(ctx, c.Site, []string{known.Group})
+			hasDoubled := hopsErr == nil && current[0].Count >= 2*max(1, known.Count)
+			if hasDoubled {
 				ch.addHops(current)
 			}
 		}

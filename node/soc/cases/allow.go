@@ -11,8 +11,8 @@ import (
 // refuse returns the reason why an event is not allowed now, or nil. It does not check that the caller holds the
 // event's role. c.here is this site, and c.Site is the site that the case belongs to.
 func (c *caseState) refuse(who Caller, e *event) *Refusal {
-	allowedAfterClose := oneOf(e.What, Signed, Receipted, Faulted) ||
-		c.Kind.isBroadcast() && oneOf(e.What, confirmed, TaskDone, filed)
+	answersBroadcast := c.Kind.isBroadcast() && oneOf(e.What, confirmed, TaskDone, filed)
+	allowedAfterClose := oneOf(e.What, Signed, Receipted, Faulted) || answersBroadcast
 	switch {
 	case !c.isPermitted(who, e):
 		return staffOnly()
@@ -23,11 +23,13 @@ func (c *caseState) refuse(who Caller, e *event) *Refusal {
 	case e.What == Faulted && !c.tree.Above(c.here, c.Site):
 		return refusal("谎报、瞒报由上级认定", "a site above finds that")
 	}
-	// The built-in rules come first. Register records, and events that the plan does not evaluate, need no further
-	// checks.
-	if r := cmp.Or(c.refuseOutOfOrder(e), c.refuseWarning(e), c.refuseAuthor(e),
-		c.refuseExcess(e)); r != nil || !c.isEvaluated(e) || e.What == Recorded {
+	// The built-in rules come first.
+	if r := cmp.Or(c.refuseOutOfOrder(e), c.refuseWarning(e), c.refuseAuthor(e), c.refuseExcess(e)); r != nil {
 		return r
+	}
+	// Events that the plan does not evaluate, and the records of a register, need no further checks.
+	if !c.isEvaluated(e) || e.What == Recorded {
+		return nil
 	}
 	if r := eval.Refuse(c.plan, c.calendar, c.evalCase, c.toEvalEvent(e)); r != nil {
 		return c.fromPlanRefusal(r)
@@ -52,12 +54,12 @@ func (c *caseState) isPermitted(who Caller, e *event) bool {
 	case e.Unit == "" || !c.holdsRole(who, e.By):
 		return false
 	case e.What == confirmed:
-		return len(e.To) == 0
+		return len(e.To) == 0 // a unit may not confirm on behalf of others
 	case oneOf(e.What, TaskDone, TaskReopened):
 		return c.Kind != KindIncident
 	}
-	return oneOf(e.What, Noted, UsersWarned, fileAdded, FileWithdrawn, reported) ||
-		c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked)
+	answersTicket := c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked)
+	return oneOf(e.What, Noted, UsersWarned, fileAdded, FileWithdrawn, reported) || answersTicket
 }
 
 // refuseUntil returns a refusal that names the event that must happen first.
@@ -70,20 +72,25 @@ func alreadyDone() *Refusal { return refusal("已经做过了", "that has been d
 // refuseOutOfOrder enforces the ordering rules that apply under every plan.
 func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 	responding := c.isResponding()
+	grading := c.grading() // the event that last decided the level, or nil
+	statedLevel := e.Attrs["level"]
 	switch {
-	case oneOf(e.What, occurred, verified, noticeSent) && c.first(e.What) != nil,
-		e.What == retestAsked && follows(c.last(retestAsked), c.last(retested)):
-		return alreadyDone() // a repeat would restart its clocks
+	// A repeat of these events would restart their deadlines.
+	case oneOf(e.What, occurred, verified, noticeSent) && c.first(e.What) != nil:
+		return alreadyDone()
+	// The previous request for a retest is still unanswered.
+	case e.What == retestAsked && follows(c.last(retestAsked), c.last(retested)):
+		return alreadyDone()
 	// A running response may be started again only after the incident has been regraded.
 	case e.What == responseStarted && responding && !follows(c.last(regraded), c.last(responseStarted)):
 		return alreadyDone()
-	case e.What == regraded && c.grading() != nil && e.Attrs["level"] == c.grading().Attrs["level"]:
+	case e.What == regraded && grading != nil && statedLevel == grading.Attrs["level"]:
 		return refusal("级别没有变", "it has that level")
-	case c.Kind == KindIncident && (e.What == regraded || c.inChain(e.What)) && c.grading() == nil:
+		// An incident must be graded before it can be regraded, and before any step of an approval chain.
+	case c.Kind == KindIncident && grading == nil && (e.What == regraded || c.inChain(e.What)):
 		return c.refuseUntil(c.gradedBy())
 	// Only a regrading may state a level other than the current one.
-	case e.What != regraded && c.grading() != nil && c.isEvaluated(e) &&
-		!oneOf(e.Attrs["level"], "", c.grading().Attrs["level"]):
+	case e.What != regraded && grading != nil && c.isEvaluated(e) && !oneOf(statedLevel, "", grading.Attrs["level"]):
 		return c.refuseUntil(regraded)
 	case e.What == responseEnded && !responding:
 		return c.refuseUntil(responseStarted)
@@ -103,10 +110,7 @@ func (c *caseState) refuseUnmetPrecondition(e *event) *Refusal {
 		return refusal("没有写转交给谁", "no receiver")
 	case c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked, retested, closed) && c.first(noticeSent) == nil:
 		return c.refuseUntil(noticeSent)
-	case e.What == extended &&
-		!slices.ContainsFunc(c.evaluated.Clocks, func(clock eval.Clock) bool {
-			return clock.ID == e.Attrs["clock"] && clock.Rule.Extend != nil && !clock.Done()
-		}):
+	case e.What == extended && !c.isExtendable(e.Attrs["clock"]):
 		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotExtendable})
 	case e.What == UsersWarned && (c.Unit.ID == "" || c.here != c.Site):
 		return refusal("须在事发单位所属站点办理，且事件已指明单位", "that takes an incident of one of this site's units")
@@ -116,6 +120,13 @@ func (c *caseState) refuseUnmetPrecondition(e *event) *Refusal {
 		return c.refuseBlockedTask(c.task(e.Attrs["task"]))
 	}
 	return nil
+}
+
+// isExtendable reports whether a deadline with the given ID is still unmet and its rule allows an extension.
+func (c *caseState) isExtendable(clockID string) bool {
+	return slices.ContainsFunc(c.evaluated.Clocks, func(clock eval.Clock) bool {
+		return clock.ID == clockID && clock.Rule.Extend != nil && !clock.Done()
+	})
 }
 
 // gradedBy returns the event by which the plan first grades an incident.
@@ -148,10 +159,9 @@ func (c *caseState) refuseClosing() *Refusal {
 		return c.refuseUntil(Summarised)
 	}
 	for _, deadline := range c.evaluated.Clocks {
-		// Rule.Done lists the events that meet the deadline, and is empty for a report. Optional deadlines and those
-		// without a fixed time do not block closing.
-		if len(deadline.Rule.Done) > 0 && !deadline.Done() && !deadline.Optional &&
-			!deadline.Due.LastInstant().IsZero() {
+		isReport := len(deadline.Rule.Done) == 0 // Rule.Done lists the events that meet any other deadline
+		hasFixedTime := !deadline.Due.LastInstant().IsZero()
+		if !isReport && !deadline.Done() && !deadline.Optional && hasFixedTime {
 			r := c.refuseUntil(deadline.Rule.Done[0].Event)
 			r.Clause = deadline.Clause
 			return r

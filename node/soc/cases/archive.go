@@ -77,8 +77,11 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 			}
 			entry.retryAt = time.Now().Add(archiveRetryDelay)
 			i.stale[entry] = true
-			// the newest case stays, because the next number is derived from it
-			if series, n := splitNumber(c.number); n == 0 || i.highest[series] != n {
+			// The newest case of a series stays, because the next number is derived from it. A register has no
+			// sequence number, so its n is 0.
+			series, n := splitNumber(c.number)
+			isNewest := n != 0 && i.highest[series] == n
+			if !isNewest {
 				ready[c.number] = entry.events
 			}
 		}
@@ -140,7 +143,14 @@ func (e *Engine) archiveCase(
 func (c *caseState) archiveItem() (item archive.Item, err error) {
 	var stored []archivedEvent
 	for _, e := range c.allEvents {
-		stored = append(stored, archivedEvent{e.id(), e.act.Case.Topic, e.act.Case.Home, e.origin(), e.act.At, *e})
+		stored = append(stored, archivedEvent{
+			ID:      e.id(),
+			Topic:   e.act.Case.Topic,
+			Home:    e.act.Case.Home,
+			Origin:  e.origin(),
+			Entered: e.act.At,
+			Event:   *e,
+		})
 	}
 	item.Name = archiveKeyPrefix + c.number
 	item.Content, err = json.Marshal(stored)

@@ -23,10 +23,13 @@ func (c *caseState) refuseAuthor(e *event) *Refusal {
 		approval = c.byID[e.Attrs["event"]]
 	}
 	for _, author := range c.authors(approval, e.What == Signed) {
-		// The approver is the person named in DecidedBy if the approval is recorded on someone's behalf, and otherwise
-		// the user.
-		if e.DecidedBy != "" && oneOf(e.DecidedBy, author.Name, author.FullName) ||
-			e.DecidedBy == "" && author.Name == e.Who.Name {
+		// The approver is the user who enters the event. If the approval is recorded on someone's behalf, it is the
+		// person named in DecidedBy instead.
+		isApprover := author.Name == e.Who.Name
+		if e.DecidedBy != "" {
+			isApprover = oneOf(e.DecidedBy, author.Name, author.FullName)
+		}
+		if isApprover {
 			return selfApprovalRefusal()
 		}
 	}
@@ -36,18 +39,20 @@ func (c *caseState) refuseAuthor(e *event) *Refusal {
 // authors returns the people of this site who wrote the text that an approval covers. If the approval was already
 // given, later edits are ignored.
 func (c *caseState) authors(approval *event, alreadyGiven bool) (list []Person) {
-	if draft := c.byID[approval.Attrs["event"]]; approval.What == PublicCleared && draft != nil &&
-		draft.origin() == c.here {
+	// The approval of a public text refers to the event that drafted it.
+	draft := c.byID[approval.Attrs["event"]]
+	if approval.What == PublicCleared && draft != nil && draft.origin() == c.here {
 		return []Person{draft.Who}
 	}
 	if approval.What != DocumentApproved {
 		return nil
 	}
 	for _, e := range c.all(drafted, opened) {
-		wrote := e.What == drafted && e.Attrs["form"] == approval.Attrs["form"] ||
-			e.What == opened && c.Kind == KindTicket
-		if wrote && e.origin() == c.here && e.Who.Name != Operator &&
-			(!alreadyGiven || compareEvents(e, approval) < 0) {
+		editedForm := e.What == drafted && e.Attrs["form"] == approval.Attrs["form"]
+		openedTicket := e.What == opened && c.Kind == KindTicket
+		byPersonHere := e.origin() == c.here && e.Who.Name != Operator
+		inTime := !alreadyGiven || compareEvents(e, approval) < 0
+		if (editedForm || openedTicket) && byPersonHere && inTime {
 			list = append(list, e.Who)
 		}
 	}

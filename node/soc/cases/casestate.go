@@ -58,7 +58,8 @@ func findOpening(number string, events []*event) (first *event) {
 		if h.Kind.isBroadcast() { // a site above may issue a case that was drafted below
 			opener = h.Site
 		}
-		if strings.HasPrefix(number, opener.String()+"-") && (first == nil || compareEvents(e, first) < 0) {
+		isEarliest := first == nil || compareEvents(e, first) < 0
+		if strings.HasPrefix(number, opener.String()+"-") && isEarliest {
 			first = e
 		}
 	}
@@ -71,9 +72,10 @@ func voidBackdatedOpenings(number string, events []*event, here identity.Site) [
 	events = slices.Clone(events)
 	var first *event
 	for i, e := range events {
+		if isOpening := findOpening(number, events[i:i+1]) != nil; !isOpening {
+			continue
+		}
 		switch {
-		// This event is not an opening.
-		case findOpening(number, events[i:i+1]) == nil:
 		case first == nil:
 			first = e
 		case e.origin() != here && compareEvents(e, first) < 0:
@@ -94,7 +96,8 @@ func (h *head) planOf(edition *activeplan.Edition) *plan.Plan {
 	p.Registers = nil
 	for _, r := range edition.Registers {
 		// Keep the case's own register, and those that are kept during periods of the case's mode.
-		if r.ID == h.Register || r.During != "" && r.During == h.Mode {
+		keptDuringCase := r.During != "" && r.During == h.Mode
+		if r.ID == h.Register || keptDuringCase {
 			p.Registers = append(p.Registers, r)
 		}
 	}
@@ -141,7 +144,8 @@ func (c *caseState) replay() {
 		if c.quotaUsed[quota] > limit {
 			continue
 		}
-		c.events, c.byID[e.id()] = append(c.events, e), e
+		c.events = append(c.events, e)
+		c.byID[e.id()] = e
 	}
 	c.applyCorrections()
 
@@ -158,7 +162,9 @@ func (c *caseState) replay() {
 			continue
 		}
 		evalEvent := c.toEvalEvent(e)
-		c.evalCase.Events[0].At, until = earliest(c.evalCase.Events[0].At, evalEvent.At), latest(until, evalEvent.At)
+		// Widen the evaluated span of time to cover this event.
+		c.evalCase.Events[0].At = earliest(c.evalCase.Events[0].At, evalEvent.At)
+		until = latest(until, evalEvent.At)
 		c.evalCase.Events = append(c.evalCase.Events, evalEvent)
 		if class := e.Attrs["class"]; class != "" {
 			c.evalCase.Facts["class"] = class
@@ -182,9 +188,11 @@ func (c *caseState) replay() {
 // the origin checked them against the events that it knew.
 func (c *caseState) isTrusted(e *event) bool {
 	// An event filed under another site counts only as a plain answer from below to a warning or period.
-	if home := e.act.Case.Home; home != c.Site &&
-		(!c.Kind.isBroadcast() || !c.wasAbove(c.Site, home) || !isAnswer(e.What) || e.hasForm()) {
-		return false
+	if home := e.act.Case.Home; home != c.Site {
+		isFromBelow := c.Kind.isBroadcast() && c.wasAbove(c.Site, home)
+		if !isFromBelow || !isAnswer(e.What) || e.hasForm() {
+			return false
+		}
 	}
 	switch {
 	// Voided and unreadable events have no kind. Drafts and records of sent notices count only at their own site.
@@ -194,11 +202,9 @@ func (c *caseState) isTrusted(e *event) bool {
 	case e.What == Recorded && len(c.plan.Registers) == 0 && c.Kind != KindRegister,
 		e.hasForm() && builtinEvents[e.What] != "":
 		return false
-		// A signature must be the signer's own, on an event that takes one. Its digest is bounded because the next
-		// approval quotes it.
-	case e.Signature != nil &&
-		(e.DecidedBy != "" || !takesSignature(e.What) && e.What != Signed || len(e.Signature.Digest) > attrMax):
+	case e.Signature != nil && !e.isSignatureAllowed():
 		return false
+	// Only a site above may find that a report was false or withheld.
 	case e.What == Faulted:
 		return c.wasAbove(e.origin(), c.Site)
 	case !c.hasValidSigner(e):
@@ -207,6 +213,13 @@ func (c *caseState) isTrusted(e *event) bool {
 	// The origin must be able to act for the role, unless it only records the decision of the person named in
 	// DecidedBy.
 	return e.By == "" || e.DecidedBy != "" || c.isRoleAt(e.By, e.origin())
+}
+
+// isSignatureAllowed reports whether a signed event may carry its signature. The signature must be the signer's own,
+// on an event that takes one. Its digest is bounded because the next approval quotes it.
+func (e *event) isSignatureAllowed() bool {
+	isSignable := takesSignature(e.What) || e.What == Signed
+	return e.DecidedBy == "" && isSignable && len(e.Signature.Digest) <= attrMax
 }
 
 // wasAbove reports whether a is above b, or was before b was moved.
@@ -279,7 +292,8 @@ func (c *caseState) applyCorrections() {
 				e.At = at.At
 			}
 		}
-		c.events[slices.Index(c.events, old)], c.byID[e.id()] = &e, &e
+		c.events[slices.Index(c.events, old)] = &e
+		c.byID[e.id()] = &e
 	}
 	if len(corrections) > 0 {
 		slices.SortFunc(c.events, compareEvents)
@@ -290,8 +304,9 @@ func (c *caseState) applyCorrections() {
 // and approval chains were evaluated may not, and a document is corrected by a new version.
 func (c *caseState) isCorrectable(e *event, key string) bool {
 	_, isFact := c.plan.Fact(key)
-	return c.isEvaluated(e) && !e.hasForm() && !c.inChain(e.What) &&
-		(isFact || oneOf(key, "at", "class", "answered") || key == "level" && e.Attrs[key] != "")
+	isStatedLevel := key == "level" && e.Attrs[key] != ""
+	isCorrectableKey := isFact || oneOf(key, "at", "class", "answered") || isStatedLevel
+	return c.isEvaluated(e) && !e.hasForm() && !c.inChain(e.What) && isCorrectableKey
 }
 
 func (c *caseState) all(kinds ...string) (list []*event) {
@@ -357,7 +372,7 @@ func (c *caseState) localize(chapter, name string) Word { return localize(c.plan
 
 // earliest returns the earlier of two times, ignoring a zero time.
 func earliest(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
 		return b
 	}
 	return a

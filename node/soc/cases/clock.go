@@ -30,18 +30,26 @@ func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.
 func bySoonest(a, b *Clock) int {
 	deadline := func(clock *Clock) time.Time { return cmp.Or(earliest(clock.Due, clock.Alarm), clock.NextReportDue) }
 	rank := func(clock *Clock) int {
-		// The rank is the position of the first true condition: 0 closed, 1 optional, 2 paused, 3 no deadline, 4 all
-		// others. Higher ranks sort first.
-		return slices.Index([]bool{
-			!clock.isOpen(), clock.Optional, clock.State == Paused, deadline(clock).IsZero(), true,
-		}, true)
+		// Higher ranks sort first.
+		switch {
+		case !clock.isOpen():
+			return 0
+		case clock.Optional:
+			return 1
+		case clock.State == Paused:
+			return 2
+		case deadline(clock).IsZero():
+			return 3
+		}
+		return 4
 	}
 	return cmp.Or(cmp.Compare(rank(b), rank(a)), deadline(a).Compare(deadline(b)), a.Start.Compare(b.Start))
 }
 
 // clocks returns all deadlines that are open or have a verdict, such as on time or late.
 func (c *caseState) clocks() []clock {
-	list, closing := append(c.confirmationClocks(""), c.recordClocks()...), c.closingEvent()
+	list := append(c.confirmationClocks("" /* unit */), c.recordClocks()...)
+	closing := c.closingEvent()
 	for _, derived := range slices.Concat(c.evaluated.Clocks, c.evaluated.Past, c.evaluated.Registers) {
 		// In a warning, each site shows only the deadlines of roles at its own depth in the tree.
 		if c.Kind == KindWarning && c.depthOf(derived.From) != depth(c.actingSite()) {
@@ -51,10 +59,11 @@ func (c *caseState) clocks() []clock {
 		// A clock that was still open when it or the case ended is kept as overdue if its deadline had passed, or if a
 		// required report was never made. Otherwise it is dropped. A case dismissed before grading misses nothing.
 		if ended := earliest(derived.Ended, closing.time()); k.isOpen() && !ended.IsZero() {
-			missed := k.State == Overdue && k.Due.Before(ended) &&
-				(closing == nil || closing.What != Dismissed || c.grading() != nil)
-			neverMade := derived.Ended.IsZero() && closing.What == closed && k.isReport() && !k.Optional &&
-				!k.Due.IsZero()
+			dismissedUngraded := closing != nil && closing.What == Dismissed && c.grading() == nil
+			missed := k.State == Overdue && k.Due.Before(ended) && !dismissedUngraded
+			endedByClosing := derived.Ended.IsZero() && closing.What == closed
+			isRequiredReport := k.isReport() && !k.Optional && !k.Due.IsZero()
+			neverMade := endedByClosing && isRequiredReport
 			if !missed && !neverMade {
 				continue
 			}
@@ -79,8 +88,9 @@ func (c *caseState) clocksOf(who Caller, all []clock) []clock {
 	if who.Staff {
 		return all
 	}
-	return append(c.confirmationClocks(c.unitOf(who)),
-		slices.DeleteFunc(slices.Clone(all), func(k clock) bool { return !c.isUnitRole(k.derived.From) })...)
+	confirmation := c.confirmationClocks(c.unitOf(who))
+	ofUnitRoles := slices.DeleteFunc(slices.Clone(all), func(k clock) bool { return !c.isUnitRole(k.derived.From) })
+	return append(confirmation, ofUnitRoles...)
 }
 
 // newClock converts a deadline that the plan's evaluator derived to its displayed form, and sets its state.
@@ -116,10 +126,13 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 	if derived.Due.Word == plan.AtOnce {
 		k.Alarm = c.after(derived.Start, c.plan.Alarm)
 	}
+	hasTimeLimit := !k.Due.IsZero() || !k.Alarm.IsZero()
+	nextReportIsDue := !k.NextReportDue.IsZero() && !k.NextReportDue.After(c.now)
 	switch {
-	case derived.Done() && cmp.Or(k.Due, k.Alarm).IsZero() && !c.zeroIfFuture(k.NextReportDue).IsZero():
-		// the next report is due, and the first has no verdict to preserve
-		k.State, k.Start = Running, latest(derived.Start, lastReport)
+	// The clock runs again for the next report. The first report had no time limit, so it has no verdict to preserve.
+	case derived.Done() && !hasTimeLimit && nextReportIsDue:
+		k.State = Running
+		k.Start = latest(derived.Start, lastReport)
 	case derived.Done():
 		k.Done = derived.MetAt
 		c.evaluateMet(&k.Clock, c.byID[derived.MetBy])
@@ -146,11 +159,10 @@ func (c *caseState) evaluateMet(clock *Clock, metBy *event) {
 		tolerance = min(metBy.Error.Abs(), clockSlack)
 	}
 	if metBy != nil && metBy.What == reported {
+		isAboveSender := func(role string) bool { return c.depthOf(role) < depth(metBy.origin()) }
 		if metBy.Attrs["via"] != inWriting {
 			clock.Unproven = metBy.Attrs["answered"] == "" && len(c.receipts(metBy)) == 0
-		} else if slices.ContainsFunc(metBy.To, func(role string) bool {
-			return c.depthOf(role) < depth(metBy.origin())
-		}) {
+		} else if slices.ContainsFunc(metBy.To, isAboveSender) {
 			for _, r := range c.receipts(metBy) {
 				clock.Received = earliest(clock.Received, r.At)
 			}
@@ -175,7 +187,8 @@ func (c *caseState) evaluateMet(clock *Clock, metBy *event) {
 
 // signatureClock returns the deadline for signing an approval afterwards.
 func (c *caseState) signatureClock(approval *event) clock {
-	within := cmp.Or(c.plan.SignWithin, plan.Span{N: 24, Unit: plan.Hours})
+	defaultWithin := plan.Span{N: 24, Unit: plan.Hours}
+	within := cmp.Or(c.plan.SignWithin, defaultWithin)
 	derived := eval.Clock{
 		ID:         "signature." + approval.id(),
 		Obligation: plan.Word{ZH: "补签", EN: "signature"},
@@ -231,7 +244,8 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 	case rule == nil:
 		attrs := map[string]string{"register": deadline.ID}
 		if deadline.Period != "" {
-			attrs[string(registerOf(c.plan, deadline.ID).Each)] = deadline.Period
+			periodKind := registerOf(c.plan, deadline.ID).Each // day, month or year
+			attrs[string(periodKind)] = deadline.Period
 		}
 		if oneOf(deadline.derived.From, c.evalCase.Units...) {
 			attrs["unit"] = deadline.derived.From
@@ -277,7 +291,8 @@ func (c *caseState) reportingStats(clocks []clock) (list []ReportingStats) {
 			return conduct.Site == key.Site && conduct.Who == key.Who
 		})
 		if i < 0 {
-			i, list = len(list), append(list, key)
+			i = len(list)
+			list = append(list, key)
 		}
 		return &list[i]
 	}
@@ -297,10 +312,12 @@ func (c *caseState) reportingStats(clocks []clock) (list []ReportingStats) {
 		}
 	}
 	for _, e := range c.all(Faulted) {
-		if who := countsFor(cmp.Or(e.To...)); e.Attrs["finding"] == "false" {
-			who.False++
+		// A site above has found that the first role in To made a false report or withheld one.
+		counts := countsFor(cmp.Or(e.To...))
+		if e.Attrs["finding"] == "false" {
+			counts.False++
 		} else {
-			who.Withheld++
+			counts.Withheld++
 		}
 	}
 	return list
@@ -309,6 +326,9 @@ func (c *caseState) reportingStats(clocks []clock) (list []ReportingStats) {
 // ancestor returns the ancestor of s at the given depth. A site code has two digits per level, padded with zeros to six
 // digits.
 func ancestor(s identity.Site, targetDepth int) identity.Site {
-	prefix := s.Prefix()[:2*min(max(targetDepth, 0), depth(s))]
-	return identity.Site(prefix + strings.Repeat("0", max(0, 2*countyDepth-len(prefix))))
+	const digitsPerLevel = 2
+	levels := min(max(targetDepth, 0), depth(s))
+	prefix := s.Prefix()[:digitsPerLevel*levels]
+	padding := max(0, digitsPerLevel*countyDepth-len(prefix))
+	return identity.Site(prefix + strings.Repeat("0", padding))
 }

@@ -24,7 +24,12 @@ func (c *caseState) vulnerabilities() (list []Vulnerability) {
 		case e.What == VulnerabilityAdded && i < 0:
 			list = append(list, Vulnerability{Name: name})
 		case e.What == retested && i >= 0:
-			list[i] = Vulnerability{name, e.At, e.Attrs["result"] == "passed", c.mask(e.Text)}
+			list[i] = Vulnerability{
+				Name:     name,
+				Retested: e.At,
+				Passed:   e.Attrs["result"] == "passed",
+				Text:     c.mask(e.Text),
+			}
 		}
 	}
 	return list
@@ -70,7 +75,10 @@ func sealDigest(events []*event) string {
 // shares with the sites above.
 func (c *caseState) computeSeal() *seal {
 	shared := slices.DeleteFunc(slices.Clone(c.allEvents), func(e *event) bool {
-		return e.act.Place == 0 || e.What == "" || e.act.Case.Topic != topicShared || e.act.Case.Home != c.Site
+		isCommitted := e.act.Place != 0 // Place is the position in the log
+		isReadable := e.What != ""
+		isShared := e.act.Case.Topic == topicShared && e.act.Case.Home == c.Site
+		return !isCommitted || !isReadable || !isShared
 	})
 	shared = shared[max(0, len(shared)-sealedMax):]
 	s := &seal{SM3: sealDigest(shared)}
@@ -97,5 +105,11 @@ func (c *caseState) checkSeal() Seal {
 			found = append(found, e)
 		}
 	}
-	return Seal{end.origin(), end.Seal.SM3, sealDigest(found), len(end.Seal.Events), len(end.Seal.Events) - len(found)}
+	return Seal{
+		Site:    end.origin(),
+		SM3:     end.Seal.SM3,
+		Here:    sealDigest(found),
+		Events:  len(end.Seal.Events),
+		Missing: len(end.Seal.Events) - len(found),
+	}
 }

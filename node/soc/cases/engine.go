@@ -130,7 +130,9 @@ func planKey(opening *event) acts.Case {
 // edition returns the plan that a case was opened under. A site's own registers use the plan in force instead.
 func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 	h := opening.Head
-	if inForce := e.Plans.InForce(); inForce.Digest == h.Plan || h.Kind == KindRegister && h.Site == e.Log.Site {
+	inForce := e.Plans.InForce()
+	isOwnRegister := h.Kind == KindRegister && h.Site == e.Log.Site
+	if inForce.Digest == h.Plan || isOwnRegister {
 		return inForce, nil
 	}
 	e.editions.Lock()
@@ -142,13 +144,14 @@ func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Use the first copy of the plan that unpacks. The initial error applies if there is no copy at all.
 	err = errors.New("it did not come with the case")
 	for _, a := range copies[0] {
 		var found *activeplan.Edition
 		found, err = activeplan.Unpack(a.Body, h.Plan)
 		if err == nil {
 			// Create the cache on first use, and clear it when it is full.
-			if len(e.editions.byDigest)%editionsMax == 0 {
+			if cached := len(e.editions.byDigest); cached == 0 || cached == editionsMax {
 				e.editions.byDigest = map[string]*activeplan.Edition{}
 			}
 			e.editions.byDigest[h.Plan] = found
@@ -200,10 +203,16 @@ func (e *Engine) load(ctx context.Context, who Caller, number string) (*caseStat
 		return nil, err
 	}
 	c, err := e.replayCase(ctx, number, events)
-	if err == nil && (!c.concerns(c.here) || !who.Staff && !e.canSee(who, new(c.row(nil)))) {
+	if err != nil {
+		return c, err
+	}
+	if !c.concerns(c.here) {
 		return nil, unknownCase(number)
 	}
-	return c, err
+	if !who.Staff && !e.canSee(who, new(c.row(nil /* clocks */))) {
+		return nil, unknownCase(number)
+	}
+	return c, nil
 }
 
 // similarCasesMax is how many similar closed incidents a view lists.
@@ -333,7 +342,8 @@ func (w *clockWatch) needsRefresh(guard *clockguard.Guard) bool {
 	untrusted := !guard.Trusted()
 	changed := untrusted != w.untrusted
 	w.untrusted = untrusted
-	if changed || untrusted && time.Since(w.refreshed) >= idlePoll {
+	periodicRefreshDue := untrusted && time.Since(w.refreshed) >= idlePoll
+	if changed || periodicRefreshDue {
 		w.refreshed = time.Now()
 		return true
 	}

@@ -83,7 +83,11 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	c.fillDefaults(who, e)
 	e.ForwardToUnits = c.shouldForward(who, e)
 	for _, key := range requiredAttrs[e.What] {
-		if key == "text" && e.Text == "" || key != "text" && e.Attrs[key] == "" {
+		value := e.Attrs[key]
+		if key == "text" {
+			value = e.Text
+		}
+		if value == "" {
 			return nil, invalidf("%q wants its %s", e.What, key)
 		}
 	}
@@ -102,14 +106,16 @@ func (c *caseState) eventTime(given time.Time) time.Time {
 		slack = time.Minute
 	}
 	limit := at.Add(slack)
-	return latest(at, c.lastMatching(func(e *event) bool { return e.At.Before(limit) }).time())
+	lastKnown := c.lastMatching(func(e *event) bool { return e.At.Before(limit) })
+	return latest(at, lastKnown.time())
 }
 
 // supportsEvent reports whether an event can occur in this kind of case.
 func (c *caseState) supportsEvent(what string) bool {
+	isKnown := builtinEvents[what] != "" ||
+		slices.ContainsFunc(c.plan.Events, func(w plan.Word) bool { return w.EN == what })
 	switch {
-	case builtinEvents[what] == "" &&
-		!slices.ContainsFunc(c.plan.Events, func(w plan.Word) bool { return w.EN == what }):
+	case !isKnown:
 		return false
 	case what == Recorded || c.Kind == KindRegister:
 		return what == Recorded && len(c.plan.Registers) > 0
@@ -168,7 +174,8 @@ func normalizeAttr(p *plan.Plan, key, v string) (string, bool) {
 		}
 		return due.At.Format(minuteLayout), ok
 	case "day", "month", "year":
-		t, err := time.Parse(map[string]string{"day": time.DateOnly, "month": "2006-01", "year": "2006"}[key], v)
+		layouts := map[string]string{"day": time.DateOnly, "month": "2006-01", "year": "2006"}
+		t, err := time.Parse(layouts[key], v)
 		return v, err == nil && isPlausibleTime(t)
 	case "finding":
 		return v, oneOf(v, "false", "withheld")
@@ -190,9 +197,10 @@ func (c *caseState) checkFactNames(e *event) error {
 		return nil
 	}
 	for _, key := range slices.Sorted(maps.Keys(e.Attrs)) {
-		if _, ok := c.plan.Fact(key); !ok &&
-			!oneOf(key, "class", "reason", "clause", "subject", "result", "outcome", "via", "answered", "step",
-				"form") {
+		_, isFact := c.plan.Fact(key)
+		isStandardAttr := oneOf(key,
+			"class", "reason", "clause", "subject", "result", "outcome", "via", "answered", "step", "form")
+		if !isFact && !isStandardAttr {
 			return invalidf("the plan asks no %.60q", key)
 		}
 	}
@@ -264,11 +272,14 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 func (c *caseState) fillReportParties(who Caller, e *event) {
 	for _, via := range []string{e.Attrs["via"], ""} {
 		for _, k := range c.evaluated.Clocks {
-			// Skip deadlines that are met, are not for a report, or have another channel or other receivers.
-			if k.Done() || len(k.Rule.Done) > 0 || k.Via != via || len(e.To) > 0 && !oneOf(e.To[0], k.To...) {
+			// The rule of a report lists no events that complete it.
+			awaitsReport := !k.Done() && len(k.Rule.Done) == 0
+			receiversMatch := len(e.To) == 0 || oneOf(e.To[0], k.To...)
+			if !awaitsReport || k.Via != via || !receiversMatch {
 				continue
 			}
-			if e.By == k.From || e.By == "" && c.holdsRole(who, k.From) {
+			senderMatches := e.By == k.From || (e.By == "" && c.holdsRole(who, k.From))
+			if senderMatches {
 				e.By = k.From
 				if len(e.To) == 0 {
 					e.To = receiversOf(&k)
@@ -289,7 +300,9 @@ func (c *caseState) checkTargets(e *event) error {
 			return invalidf("say by whom and to whom it was reported: no open clock tells")
 		}
 	case TaskDone, TaskReopened:
-		ok = c.task(e.Attrs["task"]) != nil && c.task(e.Attrs["task"]).entry.What == TaskDone
+		// The step of a procedure is also listed as a task, but is completed by plan.StepDone instead.
+		t := c.task(e.Attrs["task"])
+		ok = t != nil && t.entry.What == TaskDone
 	case TaskAdded:
 		needs := e.Attrs["needs"]
 		ok = needs == "" || c.task(needs) != nil || c.supportsEvent(needs)
@@ -301,8 +314,8 @@ func (c *caseState) checkTargets(e *event) error {
 	case Signed:
 		ok = target != nil && takesSignature(target.What) && c.signatureEvent(target) == nil
 	case Receipted:
-		ok = target != nil && target.What == reported &&
-			!slices.ContainsFunc(e.To, func(to string) bool { return !oneOf(to, target.To...) })
+		wasNotReceiver := func(to string) bool { return !oneOf(to, target.To...) }
+		ok = target != nil && target.What == reported && !slices.ContainsFunc(e.To, wasNotReceiver)
 	case retested:
 		ok = e.Attrs["vulnerability"] == "" ||
 			slices.ContainsFunc(c.vulnerabilities(), func(v Vulnerability) bool {

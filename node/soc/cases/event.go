@@ -128,7 +128,9 @@ func unmaskedContext(number string) []byte { return []byte("fengsui case v1 " + 
 // encode serializes an event, masking personal data if the event leaves the site. The original texts are included in
 // encrypted form, so this site's people can still read them.
 func (e *Engine) encode(ev event) ([]byte, error) {
-	if masked := e.maskTexts(ev.texts); ev.act.Case.Topic != topicLocal && !reflect.DeepEqual(masked, ev.texts) {
+	masked := e.maskTexts(ev.texts)
+	leavesSite := ev.act.Case.Topic != topicLocal
+	if leavesSite && !reflect.DeepEqual(masked, ev.texts) {
 		original, err := json.Marshal(ev.texts)
 		if err != nil {
 			return nil, err

@@ -34,8 +34,11 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 	}
 	x := &Export{Number: number, Site: c.here, At: c.now, Calendar: c.calendar.Text(), Plan: c.edition.Pack()}
 	for _, ev := range c.allEvents {
-		// Any county can write under this number, and a forged receipt would invalidate the whole file.
-		if a := ev.act; a.Case.Topic != topicLocal && (a.Case.Home == c.Site || c.byID[a.ID] != nil) {
+		// An event filed under another site is exported only if replay accepted it. Any site below can write under
+		// this case number, and a forged receipt would invalidate the whole file.
+		a := ev.act
+		isAcceptable := a.Case.Home == c.Site || c.byID[a.ID] != nil
+		if a.Case.Topic != topicLocal && isAcceptable {
 			archived := archivedEvent{
 				ID:      a.ID,
 				Topic:   a.Case.Topic,
@@ -62,7 +65,8 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 			Origin: archived.Origin,
 			At:     archived.Entered,
 		}
-		events, sites = append(events, &archived.Event), append(sites, archived.Home, archived.Origin)
+		events = append(events, &archived.Event)
+		sites = append(sites, archived.Home, archived.Origin)
 	}
 	if slices.ContainsFunc(sites, func(s identity.Site) bool {
 		_, err := identity.ParseSite(s.String())
@@ -94,8 +98,8 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 	c.replay()
 	var list []Clock
 	clocks := c.clocks()
-	for _, archived := range clocks {
-		list = append(list, archived.Clock)
+	for _, k := range clocks {
+		list = append(list, k.Clock)
 	}
 	return c.row(clocks), list, nil
 }

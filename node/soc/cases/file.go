@@ -51,9 +51,10 @@ func (u Upload) check() (*File, error) {
 		f.SM3 = sm3Of(u.Content)
 		f.Bytes = int64(len(u.Content))
 	}
+	isForbiddenInName := func(r rune) bool { return oneOf(r, '/', '\\') || !unicode.IsGraphic(r) }
+	magic := magicNumbers[strings.ToLower(path.Ext(u.Name))] // empty for other extensions
 	switch {
-	case u.Name == "" ||
-		strings.ContainsFunc(u.Name, func(r rune) bool { return oneOf(r, '/', '\\') || !unicode.IsGraphic(r) }):
+	case u.Name == "" || strings.ContainsFunc(u.Name, isForbiddenInName):
 		return nil, invalidf("%q is no name of a file", u.Name)
 	case len(u.Content) > FileBytesMax:
 		return nil, invalidf(
@@ -63,7 +64,7 @@ func (u Upload) check() (*File, error) {
 		return nil, invalidf("%s is empty: give its content, or its digest", u.Name)
 	case !oneOf(u.SM3, "", f.SM3):
 		return nil, invalidf("%s has the digest %s, not the one given", u.Name, f.SM3)
-	case f.StoredHere && !bytes.HasPrefix(u.Content, []byte(magicNumbers[strings.ToLower(path.Ext(u.Name))])):
+	case f.StoredHere && !bytes.HasPrefix(u.Content, []byte(magic)):
 		return nil, invalidf("%s is not what its name says: if it is a sample, let the name end in .bin", u.Name)
 	}
 	return f, nil
@@ -87,7 +88,8 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 			return r
 		}
 		fileCount := len(slices.DeleteFunc(ch.ownFiles(), func(e *event) bool { return e.Unit != ev.Unit }))
-		if ch.Kind == KindRegister || fileCount >= filesMax || ev.Unit != "" && fileCount >= unitFilesMax {
+		unitLimitReached := ev.Unit != "" && fileCount >= unitFilesMax
+		if ch.Kind == KindRegister || fileCount >= filesMax || unitLimitReached {
 			return invalidf("a site's staff add at most %d files to a case, a unit %d, and nobody any to a register",
 				filesMax, unitFilesMax)
 		}
@@ -96,9 +98,10 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 		// The content is stored in pieces, each prefixed with a one-byte sequence number.
 		for piece := range slices.Chunk(u.Content, pieceBytes) {
 			if !alreadyStored {
+				pieceNumber := byte(len(ch.extraActs))
 				ch.extraActs = append(ch.extraActs, acts.Draft{
 					Case: ch.fileKey(f.SM3),
-					Body: append([]byte{byte(len(ch.extraActs))}, piece...),
+					Body: append([]byte{pieceNumber}, piece...),
 				})
 			}
 		}
@@ -145,12 +148,13 @@ func (e *Engine) readFileContent(key acts.Case) (content []byte, pieces []acts.A
 	if err != nil {
 		return nil, nil, err
 	}
-	slices.SortFunc(read[0], func(a, b acts.Act) int { return cmp.Compare(a.Body[0], b.Body[0]) })
-	for i, piece := range read[0] {
+	pieces = read[0] // Read returns one list for each key
+	slices.SortFunc(pieces, func(a, b acts.Act) int { return cmp.Compare(a.Body[0], b.Body[0]) })
+	for i, piece := range pieces {
 		content = append(content, piece.Body[1:]...)
-		read[0][i].Body = nil
+		pieces[i].Body = nil
 	}
-	return content, read[0], nil
+	return content, pieces, nil
 }
 
 // File returns a file that was attached at this site.

@@ -47,15 +47,20 @@ func (c *caseState) form(name string) *plan.Form {
 // formOf returns the form that an event requires, or nil. A call needs none, nor does a report that a unit wrote on its
 // own letterhead.
 func (c *caseState) formOf(e *event) *plan.Form {
-	if e.What == reported && (e.Attrs["via"] != inWriting || c.isUnitRole(e.By) && e.Attrs["form"] == "") {
-		return nil
+	if e.What == reported {
+		isCall := e.Attrs["via"] != inWriting
+		onOwnLetterhead := c.isUnitRole(e.By) && e.Attrs["form"] == ""
+		if isCall || onOwnLetterhead {
+			return nil
+		}
 	}
 	what := e.What
 	if what == warningLowered { // otherwise the text in force would name the old colour
 		what = warningRaised
 	}
 	for _, f := range c.forms() {
-		if oneOf(e.Attrs["form"], "", f.EN) && (what == DocumentApproved || matchesEvent(f.For, what)) {
+		nameMatches := e.Attrs["form"] == "" || e.Attrs["form"] == f.EN
+		if nameMatches && (what == DocumentApproved || matchesEvent(f.For, what)) {
 			return f
 		}
 	}
@@ -96,6 +101,7 @@ func (c *caseState) draft(f *plan.Form, sentWith *event) []FormItem {
 	}
 	for i, field := range f.Fields {
 		fields[i].Name = field.Name
+		// A field that no person has edited takes its frozen value, its value from the case, or the received text.
 		if fields[i].Version == 0 {
 			fields[i].Value = cmp.Or(frozen[field.Name], c.fieldValue(field.From, sentWith), fields[i].Value)
 			fields[i].Source = field.From
@@ -177,7 +183,8 @@ func (l Level) printed() string {
 	if l.Rank == 0 {
 		return ""
 	}
-	return cmp.Or(map[string]string{"I": "Ⅰ", "II": "Ⅱ", "III": "Ⅲ", "IV": "Ⅳ"}[l.Key], l.Key) + "级（" + l.Name.ZH + "）"
+	unicodeNumerals := map[string]string{"I": "Ⅰ", "II": "Ⅱ", "III": "Ⅲ", "IV": "Ⅳ"}
+	return cmp.Or(unicodeNumerals[l.Key], l.Key) + "级（" + l.Name.ZH + "）"
 }
 
 func (c *caseState) formatMinute(t time.Time) string {
@@ -263,8 +270,9 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	if e.What == DocumentApproved && oneOf(e.By, "", next.Who) {
 		e.By = next.Who
 		// An approver who changes the text while approving it would be approving their own words.
-		if unchanged, _ := c.finalText(c.draft(f, e),
-			nil); e.DecidedBy == "" && e.Who.Name != Operator && !maps.Equal(unchanged, e.Fields) {
+		draftText, _ := c.finalText(c.draft(f, e), nil /* overrides */)
+		approvesInPerson := e.DecidedBy == "" && e.Who.Name != Operator
+		if approvesInPerson && !maps.Equal(draftText, e.Fields) {
 			return selfApprovalRefusal()
 		}
 		return nil
@@ -281,7 +289,10 @@ func (c *caseState) approvals(
 ) (steps []plan.ApprovalStep, taken []*event) {
 	steps = slices.DeleteFunc(slices.Clone(f.Approve), func(s plan.ApprovalStep) bool {
 		// Drop the steps of roles at other sites, and the notice approver's step if this text needs none.
-		return !c.isRoleAt(s.Who, site) || s.Who == plan.NoticeApprover && !c.needsApprover(site, text)
+		if !c.isRoleAt(s.Who, site) {
+			return true
+		}
+		return s.Who == plan.NoticeApprover && !c.needsApprover(site, text)
 	})
 	for _, s := range steps {
 		e := c.lastMatching(func(e *event) bool {
@@ -311,7 +322,9 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 	out := Form{Name: Word(f.Word), Clause: f.Clause, Fields: c.draft(f, &event{})}
 	out.Begun = slices.ContainsFunc(out.Fields, func(f FormItem) bool { return f.Version > 0 })
 	text, missing := c.finalText(out.Fields, nil)
-	out.Missing, out.Digest, out.Approvals = missing, digestOf(text), c.approvalSteps(who, f, c.here, text)
+	out.Missing = missing
+	out.Digest = digestOf(text)
+	out.Approvals = c.approvalSteps(who, f, c.here, text)
 	if i := slices.IndexFunc(out.Approvals, func(s Step) bool { return s.At.IsZero() }); i >= 0 {
 		next := &out.Approvals[i]
 		next.Offer = c.offer(who, Entry{
@@ -321,9 +334,10 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 		})
 	}
 	send := func(in Entry) {
-		if !slices.ContainsFunc(out.Send, func(o Offer) bool {
+		alreadyOffered := slices.ContainsFunc(out.Send, func(o Offer) bool {
 			return o.Entry.By == in.By && slices.Equal(o.Entry.To, in.To)
-		}) {
+		})
+		if !alreadyOffered {
 			out.Send = appendOffer(out.Send, c.offer(who, in))
 		}
 	}
@@ -393,10 +407,8 @@ func (c *caseState) reports(who Caller) (list []Report) {
 		if e.What == reported {
 			r.Receipts = c.receipts(e)
 			// Offer to sign for a report from below until a person at this site has done so.
-			if c.tree.Above(c.here, e.origin()) &&
-				!slices.ContainsFunc(r.Receipts, func(r Receipt) bool {
-					return r.Site == c.here && r.Who != Person{}
-				}) {
+			byPersonHere := func(receipt Receipt) bool { return receipt.Site == c.here && receipt.Who != Person{} }
+			if c.tree.Above(c.here, e.origin()) && !slices.ContainsFunc(r.Receipts, byPersonHere) {
 				r.Offer = c.offer(who, Entry{What: Receipted, Attrs: map[string]string{"event": e.id()}})
 			}
 		}
@@ -461,18 +473,18 @@ func (c *caseState) documentToSign(e *event) Document {
 		opinion = c.mask(opinion)
 	}
 	r.Form = Word{"审批单", "approval"}
-	for _, f := range [][2]string{
-		{"编号", c.number},
-		{"事由", c.Title},
-		{"事项", c.localize("subject", e.Attrs["subject"]).ZH},
-		{"级别", e.Basis.Level},
-		// uses the plan's name of the office, because a site can be renamed
-		{"决定", c.localize("role", e.By).ZH + c.localize("event", e.What).ZH},
-		{"意见", opinion},
-		{"前一签名", e.Basis.Signature},
+	for _, item := range []FormItem{
+		{Name: "编号", Value: c.number},
+		{Name: "事由", Value: c.Title},
+		{Name: "事项", Value: c.localize("subject", e.Attrs["subject"]).ZH},
+		{Name: "级别", Value: e.Basis.Level},
+		// The decision uses the plan's name of the office, because a site can be renamed.
+		{Name: "决定", Value: c.localize("role", e.By).ZH + c.localize("event", e.What).ZH},
+		{Name: "意见", Value: opinion},
+		{Name: "前一签名", Value: e.Basis.Signature},
 	} {
-		if f[1] != "" {
-			r.Fields = append(r.Fields, FormItem{Name: f[0], Value: f[1]})
+		if item.Value != "" {
+			r.Fields = append(r.Fields, item)
 		}
 	}
 	return c.document(r)
@@ -487,10 +499,11 @@ func (c *caseState) editEvent(who Caller, f *plan.Form, in Edit) *event {
 	}
 	for _, current := range c.draft(f, e) {
 		v, edited := in.Fields[current.Name]
-		// The edit is based on an older version, and would drop text that another person wrote since.
-		if edited && in.Seen[current.Name] < current.Version && (current.Who != who.Person || current.Merged) &&
-			!strings.Contains(v, current.Value) {
-			e.Fields[current.Name], e.Merged = current.Value+"\n"+v, append(e.Merged, current.Name)
+		basedOnOlderVersion := in.Seen[current.Name] < current.Version
+		hasOthersText := current.Who != who.Person || current.Merged
+		if edited && basedOnOlderVersion && hasOthersText && !strings.Contains(v, current.Value) {
+			e.Fields[current.Name] = current.Value + "\n" + v
+			e.Merged = append(e.Merged, current.Name)
 		}
 	}
 	return e

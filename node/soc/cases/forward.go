@@ -22,19 +22,24 @@ func (c *caseState) shouldForward(who Caller, e *event) bool {
 	case e.What == released:
 		return who.Staff && e.Text != ""
 	}
-	// Some deadline of the plan must require this role to report to all of these units. For a unit's user it must still
-	// be open.
-	return e.What == reported && slices.ContainsFunc(c.evaluated.Clocks, func(clock eval.Clock) bool {
-		return clock.From == e.By && (who.Staff || !clock.Done()) &&
-			!slices.ContainsFunc(units, func(role string) bool { return !oneOf(role, clock.To...) })
-	})
+	// Some deadline (clock) of the plan must require the event's role to report to all of these units. For a unit's
+	// user, that deadline must also still be open.
+	requiresReport := func(clock eval.Clock) bool {
+		if clock.From != e.By || (!who.Staff && clock.Done()) {
+			return false
+		}
+		isNotReceiver := func(role string) bool { return !oneOf(role, clock.To...) }
+		return !slices.ContainsFunc(units, isNotReceiver)
+	}
+	return e.What == reported && slices.ContainsFunc(c.evaluated.Clocks, requiresReport)
 }
 
 // forwardJobs returns the notices that forward releases and reports to units, and a unit's warnings to its own people.
 // Drills are not forwarded, because they concern only their participants.
 func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 	for _, e := range c.events {
-		if e.origin() != c.here || !e.ForwardToUnits && e.What != UsersWarned || done["forward/"+e.id()] || c.Drill {
+		needsForwarding := e.ForwardToUnits || e.What == UsersWarned
+		if e.origin() != c.here || !needsForwarding || done["forward/"+e.id()] || c.Drill {
 			continue
 		}
 		n := &Notice{Title: c.localize("event", e.What), Text: e.Text}
@@ -45,10 +50,12 @@ func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 			n.ToWholeUnits = true
 			n.Urgent = true
 		case reported:
-			n.Text, n.Units = c.number+" "+cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)+"："+c.Title+
-				"\n"+c.mask(e.Text), c.unitsIn(e.To)
+			reporter := cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)
+			n.Text = c.number + " " + reporter + "：" + c.Title + "\n" + c.mask(e.Text)
+			n.Units = c.unitsIn(e.To)
 		default:
-			n.Text, n.Units = c.mask(e.Text), c.unitsIn(e.To)
+			n.Text = c.mask(e.Text)
+			n.Units = c.unitsIn(e.To)
 		}
 		list = append(list, job{key: "forward/" + e.id(), notice: n})
 	}
@@ -62,7 +69,7 @@ func (c *caseState) unitsIn(roles []string) (ids []string) {
 		return nil
 	}
 	if oneOf(plan.AllUnits, roles...) {
-		roles = nil
+		roles = nil // without roles, the directory returns all units
 	}
 	for _, u := range c.directory.Units(c.here, roles...) {
 		ids = append(ids, u.ID)
@@ -87,9 +94,10 @@ func (c *caseState) acknowledgements(who Caller, clock *eval.Clock) (list []Ackn
 	}
 	for _, to := range report.To {
 		a := Acknowledgement{To: c.officeName(to)}
-		if e := c.lastMatching(func(e *event) bool {
+		e := c.lastMatching(func(e *event) bool {
 			return e.What == Receipted && e.Attrs["event"] == report.id() && oneOf(to, e.To...)
-		}); e != nil {
+		})
+		if e != nil {
 			a.At = e.At
 			a.Who = cmp.Or(e.Attrs["answered"], e.Who.FullName, e.Who.Name)
 		} else {

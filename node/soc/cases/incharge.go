@@ -28,7 +28,11 @@ func (c *caseState) inCharge() InCharge {
 	if c.Kind != KindIncident || len(roles) == 0 {
 		return InCharge{}
 	}
-	return InCharge{c.isResponding(), c.officeNames(roles), c.last(responseStarted, responseEnded).time()}
+	return InCharge{
+		Emergency: c.isResponding(),
+		Roles:     c.officeNames(roles),
+		Since:     c.last(responseStarted, responseEnded).time(),
+	}
 }
 
 // handoverJobs notifies the standing and the emergency body when one takes over from the other. It also notifies the
@@ -76,8 +80,11 @@ func (e *Engine) fillMemberFromRegister(ctx context.Context, who Caller, in Entr
 	delete(attrs, "record")
 	// The record's first field is the name. The Chinese field names mean speciality (专长), contact (联系人), storage place
 	// (存放地点) and telephone (电话).
-	attrs["name"], attrs["duty"] = fields[cmp.Or(r.Fields...)], cmp.Or(attrs["duty"], fields["专长"], r.What.ZH)
-	attrs["office"], attrs["phone"] = cmp.Or(fields["联系人"], fields["存放地点"]), fields["电话"]
+	firstField := cmp.Or(r.Fields...)
+	attrs["name"] = fields[firstField]
+	attrs["duty"] = cmp.Or(attrs["duty"], fields["专长"], r.What.ZH)
+	attrs["office"] = cmp.Or(fields["联系人"], fields["存放地点"])
+	attrs["phone"] = fields["电话"]
 	in.Attrs = attrs
 	return in, nil
 }

@@ -84,7 +84,9 @@ func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
 				i.stale[entry] = true
 			}
 		}
-		for now := time.Now(); len(i.queue) > 0 && !i.queue[0].next.After(now); {
+		// Rows whose due time has come are stale too.
+		now := time.Now()
+		for len(i.queue) > 0 && !i.queue[0].next.After(now) {
 			i.stale[i.queue[0]] = true
 			heap.Pop(&i.queue)
 		}
@@ -208,13 +210,15 @@ func (h dueHeap) Swap(i, j int) {
 
 func (h *dueHeap) Push(v any) {
 	if entry, ok := v.(*indexEntry); ok {
-		entry.heapIndex, *h = len(*h), append(*h, entry)
+		entry.heapIndex = len(*h)
+		*h = append(*h, entry)
 	}
 }
 
 func (h *dueHeap) Pop() any {
 	last := len(*h) - 1
 	entry := (*h)[last]
-	entry.heapIndex, *h = -1, slices.Delete(*h, last, last+1)
+	entry.heapIndex = -1
+	*h = slices.Delete(*h, last, last+1)
 	return entry
 }

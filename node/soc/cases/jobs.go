@@ -55,14 +55,15 @@ func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 		for _, k := range clocks {
 			all = append(all, c.reminderJobs(k)...)
 			if k.isOpen() && !k.Due.IsZero() {
-				wakeAt(k.Due.Add(time.Nanosecond))
+				wakeAt(k.Due.Add(time.Nanosecond)) // the first instant at which it is overdue
 			}
 		}
 	}
 	if end := c.closingEvent(); end != nil {
-		all = append(all, job{at: end.act.At.Add(archiveAfter)})
+		all = append(all, job{at: end.act.At.Add(archiveAfter)}) // a job without an action archives the case
 	} else if c.Kind == KindPeriod || c.Kind == KindRegister {
-		wakeAt(plan.Midnight(c.now).AddDate(0, 0, 1))
+		nextMidnight := plan.Midnight(c.now).AddDate(0, 0, 1)
+		wakeAt(nextMidnight)
 	}
 	for _, j := range all {
 		if done[j.key] {
@@ -105,10 +106,9 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 	}
 	// add schedules a notice and returns it, so that the caller can set further fields.
 	add := func(kind string, at time.Time, zh, en string, roles ...string) *Notice {
-		n := c.noticeFor(Word{
-			k.From.ZH + k.Via.ZH + k.What.ZH + zh,
-			strings.Join(strings.Fields(k.From.EN+" "+k.Via.EN+" "+k.What.EN), " ") + ": " + en,
-		}, roles...)
+		subjectZH := k.From.ZH + k.Via.ZH + k.What.ZH
+		subjectEN := strings.Join(strings.Fields(k.From.EN+" "+k.Via.EN+" "+k.What.EN), " ") // skips empty parts
+		n := c.noticeFor(Word{ZH: subjectZH + zh, EN: subjectEN + ": " + en}, roles...)
 		n.IsDeadline = true
 		list = append(list, job{
 			key:    fmt.Sprintf("%s/%s/%s/%d", kind, k.ID, k.derived.From, at.Unix()),
@@ -123,8 +123,9 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 	if responsibleHere && !k.NextReportDue.IsZero() {
 		add("again", k.NextReportDue, "：该续报了", "the next one is due", k.derived.From)
 		if c.Kind == KindIncident {
-			add("missed", c.after(k.NextReportDue, k.derived.Rule.Again),
-				"：两次没有续报", "two in a row were missed").Leader = true
+			secondReportDue := c.after(k.NextReportDue, k.derived.Rule.Again)
+			n := add("missed", secondReportDue, "：两次没有续报", "two in a row were missed")
+			n.Leader = true
 		}
 	}
 	// deliveryJobs sends the reminders for confirmClock
@@ -132,12 +133,15 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 		return list
 	}
 	if responsibleHere && len(k.derived.EscalateTo) > 0 {
-		add("tell", cmp.Or(k.Due, k.Start), "：按预案通知", "told as the plan says", k.derived.EscalateTo...).Urgent = true
+		n := add("tell", cmp.Or(k.Due, k.Start), "：按预案通知", "told as the plan says", k.derived.EscalateTo...)
+		n.Urgent = true
 	}
 	if responsibleHere && k.State == Running && !k.Due.IsZero() {
-		half := k.Due.Add(-k.Due.Sub(cmp.Or(k.Start, plan.Midnight(k.Due))) / 2)
-		add("remind", cmp.Or(k.derived.Remind.At, half), "："+c.formatMinute(k.Due)+" 到期", "due "+c.formatMinute(k.Due),
-			k.derived.From).TimeLeft = plan.HalfLeft
+		start := cmp.Or(k.Start, plan.Midnight(k.Due))
+		halfway := k.Due.Add(-k.Due.Sub(start) / 2)
+		dueText := c.formatMinute(k.Due)
+		n := add("remind", cmp.Or(k.derived.Remind.At, halfway), "："+dueText+" 到期", "due "+dueText, k.derived.From)
+		n.TimeLeft = plan.HalfLeft
 	}
 	if responsibleHere && !end.IsZero() {
 		n := add("due", end.Add(time.Nanosecond), "：时间已到，还没有完成", "the time is over", k.derived.From)
@@ -149,9 +153,11 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 			n.Roles = append(n.Roles, c.noticeFor(n.Title, c.plan.Notify.Emergency...).Roles...)
 		}
 	}
-	if responsibleDepth == depth(c.here)+1 && !k.Due.IsZero() && oneOf(c.Kind, KindIncident, KindTicket) {
-		add("below", end.Add(time.Nanosecond), "：下级超时，本级还没有收到",
-			"overdue below, for all that is known here").Urgent = c.Kind == KindIncident
+	responsibleOneTierBelow := responsibleDepth == depth(c.here)+1
+	if responsibleOneTierBelow && !k.Due.IsZero() && oneOf(c.Kind, KindIncident, KindTicket) {
+		n := add("below", end.Add(time.Nanosecond), "：下级超时，本级还没有收到",
+			"overdue below, for all that is known here")
+		n.Urgent = c.Kind == KindIncident
 	}
 	return list
 }
@@ -163,34 +169,40 @@ func receiptFor(e *event, units []Unit) *event {
 // updateJobs returns the notices to people at this site about the actions of others, and the receipts for those
 // actions.
 func (c *caseState) updateJobs() (list []job) {
-	isOwnCase, open := c.here == c.Site, c.closingEvent() == nil
+	isOwnCase := c.here == c.Site
+	isOwnTicket := isOwnCase && c.Kind == KindTicket
+	open := c.closingEvent() == nil
+	isOfficeHere := func(role string) bool { return c.isOffice(role) && c.isRoleAt(role, c.here) }
 	for _, e := range c.events {
 		var n *Notice
-		addressed := e.What == reported && c.tree.Above(c.here, e.origin()) &&
-			slices.ContainsFunc(e.To, func(role string) bool { return c.isOffice(role) && c.isRoleAt(role, c.here) })
+		byProgram := e.Who == Person{}
+		byStaff := e.Unit == ""
+		byOutsider := !byStaff || e.origin() != c.here // a unit or another site
+		reportedToHere := e.What == reported && c.tree.Above(c.here, e.origin()) &&
+			slices.ContainsFunc(e.To, isOfficeHere)
 		switch {
-		case addressed && e.Attrs["via"] == inWriting:
+		case reportedToHere && e.Attrs["via"] == inWriting:
 			list = append(list, job{key: "receipt/" + e.id(), receipt: receiptFor(e, nil)})
 			n = c.noticeFor(Word{"收到书面报告", "a written report has come"}, e.To...)
 		// The remaining notices apply only to open cases other than warnings and periods.
 		case !open || c.Kind.isBroadcast():
 		// The program drafted this ticket from alerts, and it has not been assessed yet.
-		case c.Kind == KindTicket && isOwnCase && e.What == opened && e.Who == Person{} && c.Source == "alert" &&
-			c.first(assessed) == nil:
+		case isOwnTicket && e.What == opened && byProgram && c.Source == "alert" && c.first(assessed) == nil:
 			n = &Notice{
 				Title:         Word{"告警无人认领，已自动起草工单，请核实", "alerts that nobody took have become a ticket: verify it"},
 				ToDutyOfficer: true,
 				ToDutyAnalyst: true,
 			}
 		// The staff have acted on a ticket that was sent, so its unit is notified.
-		case c.Kind == KindTicket && isOwnCase && oneOf(e.What, noticeSent, retested, extended, Noted) &&
-			e.Unit == "" &&
+		case isOwnTicket && byStaff && oneOf(e.What, noticeSent, retested, extended, Noted) &&
 			c.first(noticeSent) != nil:
 			n = &Notice{Title: c.localize("event", e.What), Units: []string{c.Unit.ID}}
-		// A unit or another site has acted on this site's case, or a site below has graded a case.
-		case isOwnCase && (e.Unit != "" || e.origin() != c.here) &&
-			oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded),
-			c.tree.Above(c.here, e.origin()) && oneOf(e.What, verified, graded, regraded):
+			// A unit or another site has acted on this site's case.
+		case isOwnCase && byOutsider &&
+			oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded):
+			n = c.noticeFor(c.localize("event", e.What))
+		// A site below has graded a case.
+		case c.tree.Above(c.here, e.origin()) && oneOf(e.What, verified, graded, regraded):
 			n = c.noticeFor(c.localize("event", e.What))
 		}
 		if n != nil {
@@ -208,7 +220,9 @@ func (c *caseState) updateJobs() (list []job) {
 func (c *caseState) stepAndTaskJobs() (list []job) {
 	isOwnCase := c.here == c.Site
 	for _, ch := range c.chains() {
-		if i := ch.next(); i > 0 && i < len(ch.steps) && ch.taken[0] != nil && c.isRoleAt(ch.steps[i].Who, c.here) {
+		i := ch.next()
+		isUnderWay := i > 0 && i < len(ch.steps) && ch.taken[0] != nil
+		if isUnderWay && c.isRoleAt(ch.steps[i].Who, c.here) {
 			s := ch.steps[i]
 			n := c.noticeFor(Word{ch.subject.ZH + "：等你" + s.Event.ZH, ch.subject.EN + ": it is your turn"}, s.Who)
 			n.Urgent = true
@@ -252,8 +266,9 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	}
 	if key := "receipt/" + announcement.id(); !done[key] {
 		list = append(list, job{key: key, receipt: receiptFor(announcement, nil)})
-		if len(c.Targets) == 0 ||
-			slices.ContainsFunc(c.Targets, func(site identity.Site) bool { return c.tree.Contains(site, c.here) }) {
+		// A site that only lies on the path to a target does not deliver to its units.
+		containsHere := func(target identity.Site) bool { return c.tree.Contains(target, c.here) }
+		if len(c.Targets) == 0 || slices.ContainsFunc(c.Targets, containsHere) {
 			for units := range slices.Chunk(c.directory.Units(c.here), maxUnitsPerNotice) {
 				list = append(list, job{key: key, receipt: receiptFor(announcement, units)})
 			}
@@ -266,12 +281,13 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 		n := &Notice{Title: title, Urgent: c.Kind == KindWarning && c.closingEvent() == nil}
 		if !done[key] && !at.After(c.now) {
 			for _, r := range c.receivers(nil) {
-				switch {
-				case r.Site != c.here || !r.Confirmed.IsZero() || !concerned(r):
-				case r.Unit.ID == "":
+				if r.Site != c.here || !r.Confirmed.IsZero() || !concerned(r) {
+					continue
+				}
+				if r.Unit.ID == "" { // the receiver is the site itself
 					n.ToDutyOfficer = true
 					n.Leader = true
-				default:
+				} else {
 					n.Units = append(n.Units, r.Unit.ID)
 				}
 			}
@@ -283,10 +299,12 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	reminder := Word{"请确认收到。" + title.ZH, "please confirm: " + title.EN}
 	addNotice("news/"+announcement.id(), time.Time{}, title, everybody)
 	// Remind while the case is open, or shortly after the announcement that cleared the warning.
-	if at := c.after(announcement.At, c.plan.Warning.Remind); !at.IsZero() &&
-		(c.closingEvent() == nil || c.closingEvent() == announcement && c.now.Sub(at) < maxClearingReminderDelay) {
+	remindAt := c.after(announcement.At, c.plan.Warning.Remind)
+	justCleared := c.closingEvent() == announcement && c.now.Sub(remindAt) < maxClearingReminderDelay
+	if !remindAt.IsZero() && (c.closingEvent() == nil || justCleared) {
 		key := "remind/" + announcement.id()
-		if n := addNotice(key, at, reminder, everybody); !done[key] && !at.After(c.now) {
+		n := addNotice(key, remindAt, reminder, everybody)
+		if !done[key] && !remindAt.After(c.now) {
 			n.People = c.unconfirmedPeople()
 		}
 	}

@@ -34,7 +34,7 @@ func (r *Row) tags() []string {
 		"drill " + strconv.FormatBool(r.Drill),
 		"unit " + r.Unit.ID,
 		"class " + r.Class.EN,
-		"site " + r.Site.String()[:6],
+		"site " + r.Site.String()[:6], // the county's part of the site code
 	}
 	for _, id := range r.Groups {
 		tags = append(tags, "group "+id)
@@ -66,23 +66,43 @@ func (f *Filter) tags(who Caller) []string {
 
 // matches reports whether a row passes every filter that is set. oneOf(x, "", y) means that x is unset or equals y.
 func (f *Filter) matches(r *Row, tree *topology.Lineage) bool {
-	code, alone := strings.CutSuffix(f.Scope, "!")
+	isOpen := r.Closed.IsZero()
+	wantsOpen := f.State == "open"
+	switch {
+	case r.Drill != f.Drill,
+		!oneOf(f.Kind, "", r.Kind),
+		!oneOf(f.Unit, "", r.Unit.ID),
+		!oneOf(f.Class, "", r.Class.EN),
+		f.State != "" && isOpen != wantsOpen,
+		!f.matchesScope(r, tree),
+		r.Opened.Before(f.From),
+		!f.To.IsZero() && !r.Opened.Before(f.To),
+		f.Group != "" && !oneOf(f.Group, r.Groups...),
+		!oneOf(f.Level, 0, r.Level.Rank),
+		!containsAny(f.Source, r.SourceIPs),
+		!containsAny(f.Target, r.TargetIPs) && !containsAny(f.Target, []string{r.Address}),
+		!oneOf(f.Asset, "", r.Address) && !containsIgnoringCase(strings.Join(r.AssetNames, "\n"), f.Asset):
+		return false
+	}
+	return f.Text == "" || containsIgnoringCase(r.Number+" "+r.Title+" "+r.Unit.Name+" "+r.Address, f.Text)
+}
+
+// matchesScope reports whether the filter's scope is unset, or names the case's site, a site above it, or a site that
+// a warning or period is sent down to. A trailing "!" excludes the cases of the sites below the scope.
+func (f *Filter) matchesScope(r *Row, tree *topology.Lineage) bool {
+	code, withoutSubtree := strings.CutSuffix(f.Scope, "!")
 	scope := identity.Site(code)
-	return r.Drill == f.Drill && oneOf(f.Kind, "", r.Kind) && oneOf(f.Unit, "", r.Unit.ID) &&
-		oneOf(f.Class, "", r.Class.EN) &&
-		(f.State == "" || r.Closed.IsZero() == (f.State == "open")) &&
-		// The scope matches the case's site, a site above it, or a site that a warning or period is sent down to.
-		(oneOf(scope, "", r.Site) || !alone && tree.Carried(scope, r.Site) ||
-			r.Kind.isBroadcast() && tree.Contains(r.Site, scope)) &&
-		!r.Opened.Before(f.From) && (f.To.IsZero() || r.Opened.Before(f.To)) &&
-		(f.Group == "" || oneOf(f.Group, r.Groups...)) && oneOf(f.Level, 0, r.Level.Rank) &&
-		containsAny(f.Source, r.SourceIPs) &&
-		(containsAny(f.Target, r.TargetIPs) || containsAny(f.Target, []string{r.Address})) &&
-		(oneOf(f.Asset, "", r.Address) ||
-			strings.Contains(strings.ToLower(strings.Join(r.AssetNames, "\n")), strings.ToLower(f.Asset))) &&
-		(f.Text == "" ||
-			strings.Contains(strings.ToLower(r.Number+" "+r.Title+" "+r.Unit.Name+" "+r.Address),
-				strings.ToLower(f.Text)))
+	if scope == "" || scope == r.Site {
+		return true
+	}
+	if !withoutSubtree && tree.Carried(scope, r.Site) {
+		return true
+	}
+	return r.Kind.isBroadcast() && tree.Contains(r.Site, scope)
+}
+
+func containsIgnoringCase(text, part string) bool {
+	return strings.Contains(strings.ToLower(text), strings.ToLower(part))
 }
 
 // addEndpoints adds an attack step's addresses and asset to the row, without duplicates.
@@ -93,8 +113,9 @@ func (r *Row) addEndpoints(hop Hop) {
 		}
 		return append(list, v)
 	}
-	r.SourceIPs, r.TargetIPs, r.AssetNames = add(r.SourceIPs, hop.Source), add(r.TargetIPs, hop.Target),
-		add(r.AssetNames, hop.Asset)
+	r.SourceIPs = add(r.SourceIPs, hop.Source)
+	r.TargetIPs = add(r.TargetIPs, hop.Target)
+	r.AssetNames = add(r.AssetNames, hop.Asset)
 }
 
 // networkOf parses an address or a network. Any other text yields an invalid prefix.
@@ -120,12 +141,13 @@ func containsAny(network string, addresses []string) bool {
 
 // check refuses a malformed filter, and one that would reveal to a unit an attack path that it may not see.
 func (f *Filter) check(who Caller) error {
-	if !who.Staff && f.Source+f.Target+f.Asset != "" {
+	filtersByAttackPath := f.Source != "" || f.Target != "" || f.Asset != ""
+	if !who.Staff && filtersByAttackPath {
 		return staffOnly()
 	}
-	for _, end := range [][2]string{{"source", f.Source}, {"target", f.Target}} {
-		if end[1] != "" && !networkOf(end[1]).IsValid() {
-			return invalidf("%s: %q is no address or network", end[0], end[1])
+	for _, end := range []struct{ name, network string }{{"source", f.Source}, {"target", f.Target}} {
+		if end.network != "" && !networkOf(end.network).IsValid() {
+			return invalidf("%s: %q is no address or network", end.name, end.network)
 		}
 	}
 	return nil
@@ -164,7 +186,7 @@ func (e *Engine) walk(
 				open++
 			}
 			if entry.sortKey < before {
-				live = append(live, listed{entry.sortKey, entry.row})
+				live = append(live, listed{order: entry.sortKey, row: entry.row})
 			}
 		}
 	}); err != nil {
@@ -172,11 +194,13 @@ func (e *Engine) walk(
 	}
 	slices.SortFunc(live, func(a, b listed) int { return cmp.Compare(b.order, a.order) })
 	// Merge the ledger's rows into the archive scan. A case that is in both is listed once, from the ledger.
-	more, lastLiveOrder := true, ""
+	more := true // false once the walk must stop
+	lastLiveOrder := ""
 	emitLiveDownTo := func(order string) {
-		for ; more && len(live) > 0 && live[0].order >= order; live = live[1:] {
+		for more && len(live) > 0 && live[0].order >= order {
 			more = yield(new(live[0].row.redactFor(who)))
 			lastLiveOrder = live[0].order
+			live = live[1:]
 		}
 	}
 	var readErr error
@@ -270,8 +294,9 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	var rows []*Row
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {
-			if r := entry.row; r != nil && (r.NextDeadline != nil || r.Active) && e.canSee(who, r) &&
-				f.matches(r, e.Lineage) {
+			r := entry.row
+			mayHaveDeadline := r != nil && (r.NextDeadline != nil || r.Active)
+			if mayHaveDeadline && e.canSee(who, r) && f.matches(r, e.Lineage) {
 				rows = append(rows, r)
 			}
 		}
@@ -292,7 +317,7 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 		}
 		for _, k := range c.clocksOf(who, c.clocks()) {
 			if k.isOpen() && !k.Optional {
-				list = append(list, Due{r.redactFor(who), k.Clock})
+				list = append(list, Due{Case: r.redactFor(who), Clock: k.Clock})
 			}
 		}
 	}
@@ -310,9 +335,10 @@ func (e *Engine) ReportingStats(ctx context.Context, who Caller, f Filter) ([]Re
 	f.Kind = KindIncident
 	err := e.Each(ctx, who, f, func(r *Row) bool {
 		for _, c := range r.ReportingStats {
-			key := addressee{c.Site, c.Who.EN}
+			key := addressee{site: c.Site, unit: c.Who.EN}
 			if _, ok := indexOf[key]; !ok {
-				indexOf[key], list = len(list), append(list, ReportingStats{Site: c.Site, Who: c.Who})
+				indexOf[key] = len(list)
+				list = append(list, ReportingStats{Site: c.Site, Who: c.Who})
 			}
 			sum := &list[indexOf[key]]
 			sum.OnTime = sum.OnTime + c.OnTime

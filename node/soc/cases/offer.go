@@ -1,7 +1,6 @@
 package cases
 
 import (
-	"cmp"
 	"errors"
 	"maps"
 	"reflect"
@@ -39,13 +38,14 @@ func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 	if in.What == reported && in.Attrs["via"] != inWriting {
 		o.Prompts = append(o.Prompts, "answered")
 	}
+	// The placeholder for the level is the next level, wrapping around, so that it differs from the current one.
+	otherLevel := plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)
 	placeholders := map[string]string{
 		"reason":  "-",
 		"result":  "passed",
 		"outcome": "withdrawn",
 		"until":   c.formatMinute(c.now),
-		// The placeholder is the next level, wrapping around, so it differs from the current one.
-		"level": c.plan.LevelKey(plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)),
+		"level":   c.plan.LevelKey(otherLevel),
 	}
 	maps.DeleteFunc(placeholders, func(key, _ string) bool { return !oneOf(key, o.Prompts...) })
 	maps.Copy(placeholders, in.Attrs)
@@ -59,8 +59,9 @@ func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 	if e == nil || !c.isPermitted(who, e) {
 		return nil
 	}
-	o.Form, o.OnBehalf = e.Attrs["form"], !c.holdsRole(who, e.By)
-	e.DecidedBy = ""
+	o.Form = e.Attrs["form"]
+	o.OnBehalf = !c.holdsRole(who, e.By)
+	e.DecidedBy = ""                                             // drop the placeholder, so that refuseAuthor checks the caller
 	if in.What == DocumentApproved && c.refuseAuthor(e) != nil { // the author can only record another person's approval
 		o.OnBehalf = true
 	}
@@ -160,16 +161,21 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 	// A gate holds back the events in For until its Needs are met. A need without an event is a condition on facts,
 	// which a "state" entry supplies.
 	for _, g := range c.plan.Gates {
-		if !applies(g.Procedure, g.Levels) ||
-			!slices.ContainsFunc(g.For, func(p plan.Pattern) bool { return c.supportsEvent(p.Event) }) {
+		isSupported := func(p plan.Pattern) bool { return c.supportsEvent(p.Event) }
+		if !applies(g.Procedure, g.Levels) || !slices.ContainsFunc(g.For, isSupported) {
 			continue
 		}
 		for _, need := range slices.Concat(g.Needs, slices.Concat(g.NeedsAny...)) {
-			patterns = append(patterns, *cmp.Or(need.Event, &plan.Pattern{Event: "state"}))
-			if need.Event != nil &&
-				slices.ContainsFunc(g.Since, func(p plan.Pattern) bool {
-					return follows(c.last(p.Event), c.lastLike(entryOf(*need.Event)))
-				}) {
+			if need.Event == nil {
+				patterns = append(patterns, plan.Pattern{Event: "state"})
+				continue
+			}
+			patterns = append(patterns, *need.Event)
+			// g.Since lists the events that invalidate an earlier event that met the need.
+			happenedSince := func(p plan.Pattern) bool {
+				return follows(c.last(p.Event), c.lastLike(entryOf(*need.Event)))
+			}
+			if slices.ContainsFunc(g.Since, happenedSince) {
 				invalidated[need.Event.Event] = true
 			}
 		}
@@ -177,7 +183,8 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 	}
 	for _, k := range c.plan.Clocks {
 		// Add the events that start the deadline of a report or of a procedure.
-		if applies(k.Procedure, k.Levels) && (len(k.Done) == 0 || k.Procedure != "") {
+		isReport := len(k.Done) == 0 // no listed event completes a report
+		if applies(k.Procedure, k.Levels) && (isReport || k.Procedure != "") {
 			patterns = append(patterns, k.After...)
 		}
 	}
@@ -185,9 +192,10 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 		in := entryOf(p)
 		offeredElsewhere := oneOf(in.What, discovered, reported, verified, graded, regraded, retested, closed,
 			responseStarted, responseEnded, plan.StepDone)
-		happened := !oneOf(in.What, "state", released) && !invalidated[in.What] && c.lastLike(in) != nil
-		if !offeredElsewhere && !happened &&
-			!slices.ContainsFunc(list, func(entry Entry) bool { return reflect.DeepEqual(entry, in) }) {
+		isRepeatable := oneOf(in.What, "state", released)
+		happened := !isRepeatable && !invalidated[in.What] && c.lastLike(in) != nil
+		isDuplicate := func(entry Entry) bool { return reflect.DeepEqual(entry, in) }
+		if !offeredElsewhere && !happened && !slices.ContainsFunc(list, isDuplicate) {
 			list = append(list, in)
 		}
 	}
@@ -210,8 +218,11 @@ func takesSignature(what string) bool {
 // the site of its role.
 func (c *caseState) signatureEvent(approval *event) *event {
 	return c.lastMatching(func(e *event) bool {
-		return e.Signature != nil && e.DecidedBy == "" &&
-			(e == approval || e.What == Signed && e.Attrs["event"] == approval.id() && e.By == approval.By)
+		if e.Signature == nil || e.DecidedBy != "" {
+			return false
+		}
+		signsAfterwards := e.What == Signed && e.Attrs["event"] == approval.id() && e.By == approval.By
+		return e == approval || signsAfterwards
 	})
 }
 
@@ -229,7 +240,8 @@ func (c *caseState) showStep(who Caller, s plan.ApprovalStep, e *event) Step {
 			out.Signature = nil
 			out.Unsigned = true
 		}
-	} else if out.Unsigned = takesSignature(e.What); out.Unsigned {
+	} else if takesSignature(e.What) {
+		out.Unsigned = true
 		out.Offer = c.offer(who, Entry{What: Signed, Attrs: map[string]string{"event": e.id()}})
 	}
 	return out
@@ -254,8 +266,8 @@ func (c *caseState) chains() (list []chain) {
 		return c.warningChains()
 	}
 	for _, rule := range c.evaluated.Chains {
-		if c.Kind != KindIncident || c.grading() == nil ||
-			rule.Event == responseEnded && c.first(responseStarted) == nil {
+		endsUnstartedResponse := rule.Event == responseEnded && c.first(responseStarted) == nil
+		if c.Kind != KindIncident || c.grading() == nil || endsUnstartedResponse {
 			continue
 		}
 		ch := chain{
@@ -266,10 +278,13 @@ func (c *caseState) chains() (list []chain) {
 		}
 		for _, s := range ch.steps {
 			ch.taken = append(ch.taken, c.lastMatching(func(e *event) bool {
-				// The step's role acted or, for a notification, received it. The event is the chain's own or names its
-				// subject.
-				return e.What == s.Event.EN && (e.By == s.Who || e.What == informed && oneOf(s.Who, e.To...)) &&
-					(e.What == rule.Event || e.Attrs["subject"] == rule.Subject.EN)
+				if e.What != s.Event.EN {
+					return false
+				}
+				roleActed := e.By == s.Who
+				roleWasInformed := e.What == informed && oneOf(s.Who, e.To...)
+				belongsToChain := e.What == rule.Event || e.Attrs["subject"] == rule.Subject.EN
+				return (roleActed || roleWasInformed) && belongsToChain
 			}))
 		}
 		list = append(list, ch)

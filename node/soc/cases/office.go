@@ -13,10 +13,14 @@ func (c *caseState) officeName(role string) Word {
 	if tier == "" || !c.isOffice(role) {
 		return w
 	}
+	// Replace the plan's tier with the actual one. The tier may occur again in the rest of the name: after an opening
+	// parenthesis, and in the title of a deputy head such as 副县长.
 	switch own := c.tierName(c.depthOf(role)); own {
 	case "", tier:
+	// The plan's name is already correct.
 	case "上级":
-		// 上级 means "higher level": above the province the offices have names of their own, which the plan does not give
+		// Above the province the offices have names of their own, which the plan does not give. A generic name is used:
+		// 上级 (higher level), with 党委 (party committee) for 委, and 领导 (leader) for the deputy head.
 		if strings.HasPrefix(rest, "委") {
 			rest = "党" + rest
 		}
@@ -38,8 +42,8 @@ func (c *caseState) officeNames(roles []string) (words []Word) {
 // In 市场 (market) and 市政工 (municipal works), 市 is not a tier.
 func tierOf(name string) (tier, rest string) {
 	for _, tier := range []string{"县", "市", "省"} {
-		if rest, ok := strings.CutPrefix(name,
-			tier); ok && !strings.HasPrefix(name, "市场") && !strings.HasPrefix(name, "市政工") {
+		rest, ok := strings.CutPrefix(name, tier)
+		if ok && !strings.HasPrefix(name, "市场") && !strings.HasPrefix(name, "市政工") {
 			return tier, rest
 		}
 	}
@@ -63,7 +67,8 @@ func (c *caseState) tierName(at int) string {
 		return name
 	}
 	// The possible endings of a place name for a province, a city and a county. The first of each is the default.
-	endings := [][]string{{"省", "自治区", "市"}, {"市", "州", "盟"}, {"县", "区", "旗"}}[at-1]
+	endingsByTier := [][]string{{"省", "自治区", "市"}, {"市", "州", "盟"}, {"县", "区", "旗"}}
+	endings := endingsByTier[at-1]
 	for _, ending := range endings {
 		if strings.HasSuffix(name, ending) {
 			return ending

@@ -38,8 +38,9 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 	// Each hop is an alert group as one step of the attack. The first one supplies the defaults.
 	if len(hops) > 0 {
 		first := hops[0]
-		in.Title, in.Source, in.Occurred = cmp.Or(in.Title, first.How), cmp.Or(in.Source, "alert"),
-			cmp.Or(in.Occurred, earliest(first.At, time.Now()))
+		in.Title = cmp.Or(in.Title, first.How)
+		in.Source = cmp.Or(in.Source, "alert")
+		in.Occurred = cmp.Or(in.Occurred, earliest(first.At, time.Now()))
 		if !in.Kind.isBroadcast() {
 			in.Address = cmp.Or(in.Address, e.affectedAddress(site, first))
 			in.Severity = cmp.Or(in.Severity, first.Level)
@@ -116,7 +117,7 @@ func findUnit(units []Unit, name string) (Unit, bool) {
 	if i := slices.IndexFunc(units, func(u Unit) bool { return oneOf(name, u.ID, u.Name) }); i >= 0 {
 		return units[i], true
 	}
-	return Unit{name, name}, false
+	return Unit{ID: name, Name: name}, false
 }
 
 // headOf validates an opening and returns the case's fixed attributes, with defaults filled in.
@@ -152,7 +153,8 @@ func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) 
 	if err != nil {
 		return nil, err
 	}
-	h.Colour, h.Facts = facts["colour"], assetFacts(edition.Plan, h.Asset)
+	h.Colour = facts["colour"]
+	h.Facts = assetFacts(edition.Plan, h.Asset)
 	for key, v := range facts {
 		if _, ok := edition.Fact(key); ok || key == "class" {
 			h.Facts[key] = v
@@ -163,9 +165,10 @@ func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) 
 	switch h.Kind {
 	case KindIncident:
 	case KindTicket:
-		// The default severity is 3, medium.
-		h.Severity = cmp.Or(in.Severity, 3)
-		if h.Unit.ID == "" || !listed && len(units) > 0 {
+		const severityMedium = 3
+		h.Severity = cmp.Or(in.Severity, severityMedium)
+		isUnknownUnit := !listed && len(units) > 0 // an empty directory accepts any unit
+		if h.Unit.ID == "" || isUnknownUnit {
 			return nil, invalidf("a ticket goes to a unit of the directory of %s, and %q is none", h.Site, h.Unit.ID)
 		}
 	case KindWarning:
@@ -173,8 +176,9 @@ func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) 
 			return nil, invalidf("a warning wants its colour")
 		}
 	case KindPeriod:
-		h.Mode, h.From, h.Until = cmp.Or(edition.StoredName("mode", in.Mode), "key_period"),
-			plan.Midnight(cmp.Or(in.From, h.Opened).In(edition.Zone)), plan.Midnight(in.Until.In(edition.Zone))
+		h.Mode = cmp.Or(edition.StoredName("mode", in.Mode), "key_period")
+		h.From = plan.Midnight(cmp.Or(in.From, h.Opened).In(edition.Zone))
+		h.Until = plan.Midnight(in.Until.In(edition.Zone))
 		if !isPlausibleTime(h.From) || h.Until.Before(h.From) || h.Until.Sub(h.From) > periodMax {
 			return nil, invalidf("a period wants its last day, within a year of its first")
 		}
@@ -197,8 +201,9 @@ func (e *Engine) checkSites(h *head) error {
 	if h.Site == e.Log.Site && len(h.Targets) == 0 {
 		return nil
 	}
-	// At this point the case is either a warning or period of this site, or another kind of case for a site below.
-	if h.Kind.isBroadcast() != (h.Site == e.Log.Site) {
+	// The case must be either a warning or period of this site, or another kind of case for a site below.
+	isOwnCase := h.Site == e.Log.Site
+	if h.Kind.isBroadcast() != isOwnCase {
 		return invalidf("warnings and periods are this site's own and name targets; other cases name their site")
 	}
 	tree, err := e.Tree()
@@ -206,7 +211,8 @@ func (e *Engine) checkSites(h *head) error {
 		return err
 	}
 	for _, site := range append([]identity.Site{h.Site}, h.Targets...) {
-		if !oneOf(site, tree.Sites...) && !(h.Kind == KindWarning && oneOf(site, tree.Platforms...)) {
+		warnsPlatform := h.Kind == KindWarning && oneOf(site, tree.Platforms...)
+		if !oneOf(site, tree.Sites...) && !warnsPlatform {
 			return invalidf("%.20q is not %s or a site below it", site, e.Log.Site)
 		}
 	}
@@ -254,7 +260,10 @@ func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
 	ch.addVerdict(who, in)
 	if len(in.Fields) > 0 {
 		// The fields belong to the case's first form. Without a form, every field is refused.
-		f := cmp.Or(cmp.Or(ch.forms()...), &plan.Form{})
+		f := &plan.Form{}
+		if forms := ch.forms(); len(forms) > 0 {
+			f = forms[0]
+		}
 		if err := checkFields(in.Fields, fieldNames(f)); err != nil {
 			return err
 		}
@@ -288,6 +297,10 @@ func (e *Engine) numberFloor(opened time.Time) (int, error) {
 	if err != nil || at.Year() != opened.Year() {
 		return 0, err
 	}
-	const base, step = 1_000_000, time.Second / 50
-	return base + int(at.Sub(time.Date(at.Year(), 1, 1, 0, 0, 0, 0, at.Location()))/step), nil
+	const (
+		floorAtNewYear = 1_000_000
+		timePerNumber  = time.Second / 50
+	)
+	newYear := time.Date(at.Year(), 1, 1, 0, 0, 0, 0, at.Location())
+	return floorAtNewYear + int(at.Sub(newYear)/timePerNumber), nil
 }

@@ -83,8 +83,9 @@ func (e *Engine) markExercise(ctx context.Context, number string) error {
 	path := c.attackPath()
 	groups = slices.DeleteFunc(groups, func(hop Hop) bool {
 		source, _ := netip.ParseAddr(hop.Source) // an invalid address is in no network
-		return !slices.ContainsFunc(attackers, func(p netip.Prefix) bool { return p.Contains(source.Unmap()) }) ||
-			slices.ContainsFunc(path, func(known Hop) bool { return known.Group == hop.Group })
+		containsSource := func(p netip.Prefix) bool { return p.Contains(source.Unmap()) }
+		isSameGroup := func(known Hop) bool { return known.Group == hop.Group }
+		return !slices.ContainsFunc(attackers, containsSource) || slices.ContainsFunc(path, isSameGroup)
 	})
 	groups = groups[:min(len(groups), hopsMax-len(path))]
 	for i := range groups {

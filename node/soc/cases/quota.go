@@ -38,10 +38,10 @@ func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit
 	// evaluates.
 	switch county := origin[:6]; {
 	case c.isEvaluated(e) && e.What != Recorded:
-		return quotaKey{county, "played"}, costlyEventsMax
+		return quotaKey{county: county, category: "played"}, costlyEventsMax
 	case oneOf(e.What, DocumentApproved, PublicCleared, Corrected, TaskAdded, MemberJoined, MemberLeft, Reminded,
 		VulnerabilityAdded, AttackersNamed):
-		return quotaKey{county, e.What}, costlyEventsMax
+		return quotaKey{county: county, category: e.What}, costlyEventsMax
 	default:
 		return quotaKey{county: county}, eventsMax
 	}
@@ -50,6 +50,7 @@ func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit
 // refuseExcess refuses an event that exceeds a quota. Confirmations are exempt from the quotas of units, because there
 // is only one per person and announcement.
 func (c *caseState) refuseExcess(e *event) *Refusal {
+	// The event has no origin yet, and its quota depends on one, so check a copy that originates at this site.
 	placed := *e
 	placed.act.Origin = c.here
 	if key, limit := c.quotaOf(c.here, &placed); c.quotaUsed[key] >= limit {
@@ -63,9 +64,11 @@ func (c *caseState) refuseExcess(e *event) *Refusal {
 	countEvaluated := func(whose func(*event) bool) int {
 		return c.count(func(e *event) bool { return whose(e) && c.isEvaluated(e) })
 	}
-	if c.count(own) >= unitEventsMax ||
-		c.isEvaluated(&placed) &&
-			(countEvaluated(own) >= unitCostlyEventsMax || countEvaluated(ofUnits) >= costlyEventsMax/2) {
+	exceeded := c.count(own) >= unitEventsMax
+	if !exceeded && c.isEvaluated(&placed) {
+		exceeded = countEvaluated(own) >= unitCostlyEventsMax || countEvaluated(ofUnits) >= costlyEventsMax/2
+	}
+	if exceeded {
 		return refusal("单位在这件事里的记录已到上限，请电话联系运营中心",
 			"the unit has entered as many events as a case takes: telephone the centre")
 	}
@@ -88,7 +91,9 @@ type storageUsage struct{ events, files int64 }
 func (i *index) addUsage(e *event, sign int64) {
 	if e.usage != (storageUsage{}) {
 		usage := i.unitUsage[e.Unit]
-		i.unitUsage[e.Unit] = storageUsage{usage.events + sign*e.usage.events, usage.files + sign*e.usage.files}
+		usage.events += sign * e.usage.events
+		usage.files += sign * e.usage.files
+		i.unitUsage[e.Unit] = usage
 	}
 }
 
@@ -102,8 +107,8 @@ func (e *Engine) checkStorageQuota(ctx context.Context, ch *change) error {
 		if err := e.withIndex(ctx, func(i *index) { usage = i.unitUsage[ev.Unit] }); err != nil {
 			return err
 		}
-		if usage.events >= unitEventBytesMax ||
-			ev.File != nil && ev.File.StoredHere && usage.files >= unitFileBytesMax {
+		storesFile := ev.File != nil && ev.File.StoredHere
+		if usage.events >= unitEventBytesMax || (storesFile && usage.files >= unitFileBytesMax) {
 			return refusal("单位的存储份额已用完，办结归档后恢复，请电话联系运营中心",
 				"the unit has used its share until its cases are archived: telephone the centre")
 		}
@@ -143,9 +148,11 @@ type jobLimiter map[identity.Site]time.Time
 
 // wait returns a positive duration while a site's jobs are deferred.
 func (l jobLimiter) wait(site identity.Site) time.Duration {
-	return time.Until(l[site[:6]].Add(-jobBurstWindow))
+	county := site[:6]
+	return time.Until(l[county].Add(-jobBurstWindow))
 }
 
 func (l jobLimiter) charge(site identity.Site, jobs int) {
-	l[site[:6]] = latest(l[site[:6]], time.Now()).Add(time.Duration(jobs) * jobInterval)
+	county := site[:6]
+	l[county] = latest(l[county], time.Now()).Add(time.Duration(jobs) * jobInterval)
 }

@@ -93,24 +93,29 @@ func (c *caseState) deliveryStatus() Delivery {
 	report := c.lastDeliveryReport(sent)
 	switch {
 	case report != nil:
-		r = Delivery{report.Delivery.State, report.People}
+		r = Delivery{State: report.Delivery.State, People: report.People}
 	case c.deliveryPreview.State == DeliveryNobody:
 		r = c.deliveryPreview
 	}
 	if r.State != DeliveryReached {
 		answer := c.lastMatching(func(e *event) bool {
-			return follows(e, sent) && (e.Unit != "" || e.What == Called && e.Attrs["answered"] != "")
+			isFromUnit := e.Unit != ""
+			isAnsweredCall := e.What == Called && e.Attrs["answered"] != ""
+			return follows(e, sent) && (isFromUnit || isAnsweredCall)
 		})
 		switch {
 		case answer == nil:
 		case answer.Unit == "":
-			r = Delivery{DeliveryReached, []Recipient{{Name: answer.Attrs["answered"], Via: []string{byPhone}}}}
+			personCalled := Recipient{Name: answer.Attrs["answered"], Via: []string{byPhone}}
+			r = Delivery{State: DeliveryReached, People: []Recipient{personCalled}}
 		default:
 			r = Delivery{State: DeliveryReached}
 		}
 	}
 	// Show no status if the state is unknown, or is still pending in a closed case.
-	if _, ended := deliveryTexts[r.State]; !ended && (r.State != DeliveryPending || c.closingEvent() != nil) {
+	_, isFinal := deliveryTexts[r.State]
+	isPendingInOpenCase := r.State == DeliveryPending && c.closingEvent() == nil
+	if !isFinal && !isPendingInOpenCase {
 		return Delivery{}
 	}
 	return r
@@ -141,13 +146,14 @@ func (c *caseState) deliveryReceipt(sent *event) (*event, error) {
 		return nil, err
 	}
 	e := receiptFor(sent, nil)
-	e.Delivery = (&deliveryReport{State: deliveryUnknown})
+	e.Delivery = &deliveryReport{State: deliveryUnknown}
 	if o != nil {
-		e.Delivery = &deliveryReport{o.state(), o.Next}
+		e.Delivery = &deliveryReport{State: o.state(), Next: o.Next}
 		e.People = o.People
 	}
-	if before := c.lastDeliveryReport(sent); before != nil && before.Delivery.State == e.Delivery.State &&
-		!e.Delivery.Next.IsZero() {
+	before := c.lastDeliveryReport(sent)
+	unchanged := before != nil && before.Delivery.State == e.Delivery.State
+	if unchanged && !e.Delivery.Next.IsZero() {
 		return nil, nil
 	}
 	e.Text = deliveryTexts[e.Delivery.State].ZH // for earlier releases
@@ -163,7 +169,7 @@ func (c *caseState) previewDelivery() error {
 	if err != nil {
 		return err
 	}
-	c.deliveryPreview = (Delivery{DeliveryPending, o.People})
+	c.deliveryPreview = Delivery{State: DeliveryPending, People: o.People}
 	if o.state() == DeliveryNobody {
 		c.deliveryPreview.State = DeliveryNobody
 	}

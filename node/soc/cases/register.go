@@ -30,7 +30,10 @@ func registerOf(p *plan.Plan, id string) *plan.RecordList {
 // mayAccess reports whether the caller may read and write a register. A unit's user may if the register has fields for
 // units (Units) and is not tied to a period (During).
 func mayAccess(who Caller, r *plan.RecordList) bool {
-	return who.Staff || len(who.Units) > 0 && len(r.Units) > 0 && r.During == ""
+	if who.Staff {
+		return true
+	}
+	return len(who.Units) > 0 && len(r.Units) > 0 && r.During == ""
 }
 
 // loadRegister returns the case that holds a site's register. That is either a dedicated case, which begins with the
@@ -39,10 +42,11 @@ func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Sit
 	edition := e.Plans.InForce()
 	site = cmp.Or(site, e.Log.Site)
 	r := registerOf(edition.Plan, id)
-	switch _, err := identity.ParseSite(site.String()); {
+	_, siteErr := identity.ParseSite(site.String())
+	switch {
 	case !who.Staff && (r == nil || !mayAccess(who, r) || site != e.Log.Site):
 		return nil, staffOnly()
-	case err != nil || !e.Lineage.Contains(e.Log.Site, site):
+	case siteErr != nil || !e.Lineage.Contains(e.Log.Site, site):
 		return nil, invalidf("%q is not %s or a site below it", site, e.Log.Site)
 	case r == nil:
 		return nil, fmt.Errorf("%w: the plan has no register %q", ErrUnknown, id)
@@ -111,8 +115,9 @@ func (c *caseState) showRegister(who Caller, site identity.Site, id string) Reco
 		out.Cycle = localizeCycle(c.plan, r.Every)
 	}
 	for _, k := range c.clocks() {
-		if k.isOpen() && c.actingSite() == site &&
-			(who.Staff && k.ID == id || k.record != nil && mayRead(who, k.record)) {
+		isRegisterDeadline := who.Staff && k.ID == id
+		isRecordDeadline := k.record != nil && mayRead(who, k.record)
+		if k.isOpen() && c.actingSite() == site && (isRegisterDeadline || isRecordDeadline) {
 			out.Clocks = append(out.Clocks, c.showClock(who, k))
 		}
 	}
@@ -250,7 +255,7 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 		return refusal(r.Expires+"要写成 2027-03-31 的样子，没有就空着", r.Expires+" takes a day such as 2027-03-31, or nothing")
 	}
 	if e.By == "" && c.Kind == KindRegister { // a record without a role would count for every role that must make one
-		e.By = cmp.Or(r.From...)
+		e.By = cmp.Or(r.From...) // the first role that is responsible for the register
 	}
 	if err := checkFields(fields, r.Fields); err != nil {
 		return err
@@ -325,6 +330,7 @@ func (c *caseState) recordClocks() (list []clock) {
 			continue
 		}
 		add := func(suffix, name string, start time.Time, due plan.Due) {
+			noticePeriod := min(maxExpiryNotice, due.At.Sub(start)/2)
 			k := c.newClock(eval.Clock{
 				ID:         "record." + e.id() + suffix,
 				Obligation: plan.Word{ZH: r.What.ZH + "（" + name + "）", EN: r.What.EN + " (" + name + ")"},
@@ -332,7 +338,7 @@ func (c *caseState) recordClocks() (list []clock) {
 				Clause:     r.Clause,
 				Start:      start,
 				Due:        due,
-				Remind:     plan.Due{At: due.At.Add(-min(maxExpiryNotice, due.At.Sub(start)/2))},
+				Remind:     plan.Due{At: due.At.Add(-noticePeriod)},
 				// One unnamed outstanding receiver keeps the clock open.
 				Open: []string{""},
 			})
@@ -361,7 +367,8 @@ func (c *caseState) recordJobs(clocks []clock) (list []job) {
 	}
 	for _, e := range c.records(c.here) {
 		name := "（" + recordName(r, e) + "）"
-		if r.Approval && e.Attrs[attrApproves] == "" && len(missingFields(r, e.Fields)) == 0 {
+		awaitsApproval := r.Approval && e.Attrs[attrApproves] == "" && len(missingFields(r, e.Fields)) == 0
+		if awaitsApproval {
 			list = append(list, job{
 				key: "approve/" + e.id(),
 				notice: &Notice{

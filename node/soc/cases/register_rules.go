@@ -41,9 +41,10 @@ func storedDate(text string, zone *time.Location) string {
 	if _, ok := parseDueTime(text, zone); ok {
 		return text
 	}
+	// ParseDate would read a bare number as a spreadsheet's serial date, which is not wanted here.
+	looksLikeDate := strings.ContainsAny(text, "-/.年－／．") || len(text) == len("20270331")
 	switch d, err := document.ParseDate(text, zone); {
-	case err != nil || !strings.ContainsAny(text, "-/.年－／．") && len(text) != len("20270331"):
-		// a bare number is not read as a spreadsheet's serial date here
+	case err != nil || !looksLikeDate:
 		return text
 	case d.HasClock:
 		return d.Time.In(zone).Format(minuteLayout)
@@ -111,8 +112,9 @@ func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 	}
 	// A deadline without a Fill field is a renewal, which counts from the date in the field that After names.
 	for _, d := range r.Deadlines { // a mistyped year would postpone the renewal indefinitely
-		if since, ok := parseDueTime(e.Fields[d.After],
-			c.plan.Zone); ok && d.Fill == "" && since.At.After(c.now.Add(clockSlack)) {
+		since, hasDate := parseDueTime(e.Fields[d.After], c.plan.Zone)
+		isRenewal := d.Fill == ""
+		if hasDate && isRenewal && since.At.After(c.now.Add(clockSlack)) {
 			return invalidf("%s cannot be in the future: %s", d.After, e.Fields[d.After])
 		}
 	}
@@ -120,7 +122,8 @@ func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 		return nil
 	}
 	// A new record replaces the existing record with the same key. A correction must not take another record's key.
-	switch same := c.currentRecord(func(o *event) bool { return o.Attrs["register"] == r.ID && sameKey(r, o, e) }); {
+	same := c.currentRecord(func(o *event) bool { return o.Attrs["register"] == r.ID && sameKey(r, o, e) })
+	switch {
 	// No other record has this key.
 	case same == nil || same == old:
 	case old != nil:
@@ -133,9 +136,16 @@ func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 
 // sameKey reports whether two records have the same key. Units are compared by ID, so a renamed unit keeps its record.
 func sameKey(r *plan.RecordList, a, b *event) bool {
-	return !slices.ContainsFunc(r.Key, func(name string) bool {
-		return a.Fields[name] != b.Fields[name] && (name != r.UnitField() || a.Attrs["unit"] != b.Attrs["unit"])
-	})
+	for _, name := range r.Key {
+		if a.Fields[name] == b.Fields[name] {
+			continue
+		}
+		isSameUnit := name == r.UnitField() && a.Attrs["unit"] == b.Attrs["unit"]
+		if !isSameUnit {
+			return false
+		}
+	}
+	return true
 }
 
 func (c *caseState) storeColumn(column plan.Column, e *event) error {
@@ -275,8 +285,8 @@ func (e *Engine) referenceValues(ctx context.Context, column plan.Column) (value
 		return nil, err
 	}
 	for _, record := range slices.Backward(c.records(c.here)) {
-		if v := strings.TrimSpace(record.Fields[column.Other]); v != "" && len(values) < choicesMax &&
-			!slices.Contains(values, v) {
+		v := strings.TrimSpace(record.Fields[column.Other])
+		if v != "" && len(values) < choicesMax && !slices.Contains(values, v) {
 			values = append(values, v)
 		}
 	}

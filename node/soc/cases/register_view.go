@@ -87,15 +87,20 @@ func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Recor
 		ID:     e.id(),
 		At:     e.At,
 		Who:    e.Who,
-		By:     cmp.Or(Word{unit.Name, unit.Name}, c.officeName(e.By)),
+		By:     cmp.Or(Word{ZH: unit.Name, EN: unit.Name}, c.officeName(e.By)),
 		Text:   e.Text,
 		Fields: e.Fields,
 	}
-	out.Late = c.evaluated.Verdicts[cmp.Or(e.Attrs["replaces"], e.id())].Late || c.missedDeadline(r, e)
-	out.Unit, out.Missing = e.Attrs["unit"], missingFields(r, e.Fields)
+	// A correction takes the plan's verdict from the record that it replaces.
+	evaluatedID := cmp.Or(e.Attrs["replaces"], e.id())
+	out.Late = c.evaluated.Verdicts[evaluatedID].Late || c.missedDeadline(r, e)
+	out.Unit = e.Attrs["unit"]
+	out.Missing = missingFields(r, e.Fields)
 	if r.Approval && c.isApproved(r, e) {
+		// e is the approval, so the author and time of the record are those of the version before it.
 		written := c.previous(e)
-		out.Approver, out.Approved, out.Who, out.At = e.Who, e.At, written.Who, written.At
+		out.Approver, out.Approved = e.Who, e.At
+		out.Who, out.At = written.Who, written.At
 	}
 	// r.Settled names the field that marks a record as finished. A finished record does not expire.
 	if due := c.expiry(r, e); !due.At.IsZero() && e.Fields[r.Settled] == "" {
@@ -124,7 +129,13 @@ func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Recor
 		}
 		for _, name := range r.Fields {
 			if was := c.previous(v).Fields[name]; was != v.Fields[name] {
-				out.Changes = append(out.Changes, RecordChange{v.At, v.Who, name, was, v.Fields[name]})
+				out.Changes = append(out.Changes, RecordChange{
+					At:    v.At,
+					Who:   v.Who,
+					Field: name,
+					Old:   was,
+					New:   v.Fields[name],
+				})
 			}
 		}
 	}
@@ -181,8 +192,10 @@ func summarizeRecords(r *plan.RecordList, s plan.Sum, records []Record, units []
 			value = unit.Name
 		}
 		row := rows[value]
-		row.Count = row.Count + 1
-		row.Incomplete = row.Incomplete + min(len(record.Missing), 1)
+		row.Count++
+		if len(record.Missing) > 0 {
+			row.Incomplete++
+		}
 		if n, ok := parseNumber(record.Fields[s.Of]); ok {
 			row.NumericCount++
 			if row.NumericCount == 1 || n > row.Max {
@@ -251,8 +264,9 @@ func (e *Engine) Attachments(ctx context.Context, report string, from time.Time)
 		}
 		a := Attachment{Name: Word(r.What), Columns: r.Fields}
 		for _, record := range c.showRecords(r, c.here, staff, nil) {
-			if record.Fields[r.Settled] != "" && record.At.Before(from) ||
-				!slices.ContainsFunc(rules, func(a plan.Attachment) bool { return a.If.Holds(record.Fields) }) {
+			settledEarlier := record.Fields[r.Settled] != "" && record.At.Before(from)
+			selectsRecord := func(rule plan.Attachment) bool { return rule.If.Holds(record.Fields) }
+			if settledEarlier || !slices.ContainsFunc(rules, selectsRecord) {
 				continue
 			}
 			a.Count++

@@ -63,7 +63,10 @@ func (c *caseState) holdsRole(who Caller, role string) bool {
 	case !who.Staff:
 		return c.isUnitRole(role)
 	}
-	return c.isRoleAt(role, c.here) && (!c.isOffice(role) || oneOf(role, who.Roles...) || !c.directory.HasHolder(role))
+	if !c.isRoleAt(role, c.here) {
+		return false
+	}
+	return !c.isOffice(role) || oneOf(role, who.Roles...) || !c.directory.HasHolder(role)
 }
 
 // signers returns the roles that may enter this kind of event as a step of some approval chain.
@@ -97,7 +100,10 @@ func (c *caseState) inChain(what string) bool { return len(c.signers(what)) > 0 
 func (c *caseState) hasValidSigner(e *event) bool {
 	signers := c.signers(e.What)
 	decides := isAnnouncement(e.What) || oneOf(e.What, warningProposed, responseStarted, responseEnded)
-	return len(signers) == 0 || oneOf(e.By, signers...) || e.By != "" && !decides
+	if len(signers) == 0 || oneOf(e.By, signers...) {
+		return true
+	}
+	return !decides && e.By != ""
 }
 
 // roleFor chooses the role for an entry that names none. It returns "" if the plan does not care, and otherwise an
@@ -110,8 +116,9 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 	evalEvent := c.toEvalEvent(e)
 	for _, r := range c.plan.Roles {
 		evalEvent.By = r.EN
-		if refused := eval.Refuse(c.plan, c.calendar, c.evalCase,
-			evalEvent); refused == nil || !oneOf(refused.Reason, eval.WrongRole, eval.WrongIssuer) {
+		refused := eval.Refuse(c.plan, c.calendar, c.evalCase, evalEvent)
+		refusedForRole := refused != nil && oneOf(refused.Reason, eval.WrongRole, eval.WrongIssuer)
+		if !refusedForRole {
 			allowed = append(allowed, r.EN)
 		}
 	}
@@ -125,23 +132,32 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 	case len(allowed) == 0: // the evaluator will give the reason
 		return c.plan.Roles[0].EN
 	}
-	// Choose the first allowed role that the caller holds, or else the first allowed role.
-	return allowed[max(0, slices.IndexFunc(allowed, func(role string) bool { return c.holdsRole(who, role) }))]
+	for _, role := range allowed {
+		if c.holdsRole(who, role) {
+			return role
+		}
+	}
+	return allowed[0]
 }
 
 // roleMatters reports whether any rule could depend on the role that enters an event.
 func (c *caseState) roleMatters(e *event) bool {
-	reserved := func(s plan.Step) bool { return len(s.By) > 0 }
-	// The role matters for an extension, a step of an approval chain, a gate (a precondition in the plan) that names
-	// roles, and a step of a procedure if any step is reserved for certain roles.
-	return e.What == extended || c.inChain(e.What) ||
-		slices.ContainsFunc(c.plan.Gates, func(g plan.Gate) bool {
-			return len(g.By) > 0 && (matchesEvent(g.For, e.What) || e.Attrs["step"] != "")
-		}) ||
-		e.Attrs["step"] != "" &&
-			slices.ContainsFunc(c.plan.Procedures, func(p plan.Procedure) bool {
-				return slices.ContainsFunc(p.Steps, reserved)
-			})
+	if e.What == extended || c.inChain(e.What) {
+		return true
+	}
+
+	// A gate is a precondition in the plan. It may restrict its events to the roles in By.
+	isProcedureStep := e.Attrs["step"] != ""
+	for _, g := range c.plan.Gates {
+		if len(g.By) > 0 && (matchesEvent(g.For, e.What) || isProcedureStep) {
+			return true
+		}
+	}
+
+	// For the step of a procedure, the role matters if any step is reserved for certain roles.
+	isReserved := func(s plan.Step) bool { return len(s.By) > 0 }
+	hasReservedStep := func(p plan.Procedure) bool { return slices.ContainsFunc(p.Steps, isReserved) }
+	return isProcedureStep && slices.ContainsFunc(c.plan.Procedures, hasReservedStep)
 }
 
 // canSee reports whether the caller may see a case. A unit's user sees the warnings and periods that were sent to this
@@ -153,8 +169,8 @@ func (e *Engine) canSee(who Caller, r *Row) bool {
 	case r.Kind.isBroadcast():
 		return !r.Sent.IsZero() && e.Lineage.Contains(r.Site, e.Log.Site)
 	}
-	return r.Site == e.Log.Site && r.Unit.ID != "" && oneOf(r.Unit.ID, who.Units...) &&
-		(r.Kind == KindIncident || !r.Sent.IsZero())
+	isOwnUnit := r.Site == e.Log.Site && r.Unit.ID != "" && oneOf(r.Unit.ID, who.Units...)
+	return isOwnUnit && (r.Kind == KindIncident || !r.Sent.IsZero())
 }
 
 // unitOf returns the unit for which a unit's user acts in this case.

@@ -47,7 +47,8 @@ func (e *Engine) Run(ctx context.Context) error {
 // runBackground does the work that reads the journal, so that no reminder waits for an archive segment. It updates the
 // vault's index, archives the cases that it receives on closed, and follows alerts.
 func (e *Engine) runBackground(ctx context.Context, closed <-chan []*caseState) {
-	for list := []*caseState(nil); ; {
+	var list []*caseState // the cases to archive in this pass
+	for {
 		err := e.Vault.Update(ctx)
 		if err == nil && len(list) > 0 {
 			err = e.archiveCases(ctx, list)
@@ -70,7 +71,9 @@ func (e *Engine) runBackground(ctx context.Context, closed <-chan []*caseState) 
 
 // runRound runs a batch of due jobs, and returns how long to wait before the next round.
 func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait time.Duration, err error) {
-	wait, isLeader, pending := idlePoll, e.IsLeader(), map[string][]*event{}
+	wait = idlePoll
+	isLeader := e.IsLeader()
+	pending := map[string][]*event{} // the events of this round's cases, by case number
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		if len(i.queue) > 0 {
 			wait = min(wait, time.Until(i.queue[0].next))
@@ -94,11 +97,13 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 	var batch jobBatch
 	for number, events := range pending {
 		c, replayErr := e.replayCase(ctx, number, events)
-		if err = errors.Join(err, replayErr); replayErr != nil || e.limiter.wait(c.Site) > 0 {
+		err = errors.Join(err, replayErr)
+		if replayErr != nil || e.limiter.wait(c.Site) > 0 {
 			continue
 		}
+		jobCount := batch.add(c)
 		// The rate limit applies to the counties below this site. A county is the first six digits of a site code.
-		if jobCount := batch.add(c); c.wasAbove(c.here, c.Site[:6]) {
+		if county := c.Site[:6]; c.wasAbove(c.here, county) {
 			e.limiter.charge(c.Site, jobCount)
 			if e.limiter.wait(c.Site) > 0 {
 				e.Log.Logger.Warn("a site below asks for too many receipts and notices: its next ones wait",
@@ -158,7 +163,8 @@ func (b *jobBatch) add(c *caseState) int {
 			b.closed = append(b.closed, c)
 		}
 	}
-	b.receipts, b.sentRecords = append(b.receipts, receipts), append(b.sentRecords, sentRecords)
+	b.receipts = append(b.receipts, receipts)
+	b.sentRecords = append(b.sentRecords, sentRecords)
 	return len(receipts.added) + len(sentRecords.added)
 }
 
@@ -187,7 +193,8 @@ func (e *Engine) commitChanges(ctx context.Context, changes []*change) error {
 		return nil
 	}
 	_, err := e.Log.Append(ctx, "chores", all...)
-	if half := len(changes) / 2; errors.Is(err, acts.ErrFull) && half > 0 { // one full case must not block the others
+	// One full case must not block the others, so retry each half by itself.
+	if half := len(changes) / 2; errors.Is(err, acts.ErrFull) && half > 0 {
 		return errors.Join(e.commitChanges(ctx, changes[:half]), e.commitChanges(ctx, changes[half:]))
 	}
 	return err

@@ -119,7 +119,8 @@ func (c *caseState) stages() (list []Phase) {
 		}
 		add("发现", "discovery", c.first(discovered, opened).time())
 		add("通知", "notice", c.first(noticeSent).time())
-		list[1].Missed = c.deliveryStatus().Missed()
+		noticeStage := &list[len(list)-1]
+		noticeStage.Missed = c.deliveryStatus().Missed()
 		add("整改", "fix", cmp.Or(repair, c.retestPassed()).time())
 		add("复测", "retest", c.retestPassed().time())
 		add("办结", "closing", c.first(closed).time())
@@ -184,7 +185,12 @@ func (c *caseState) members() (list []Member) {
 	for _, e := range c.all(MemberJoined, MemberLeft) {
 		list = slices.DeleteFunc(list, func(m Member) bool { return m.Name == e.Attrs["name"] })
 		if e.What == MemberJoined {
-			list = append(list, Member{e.Attrs["name"], e.Attrs["duty"], e.Attrs["office"], e.Attrs["phone"]})
+			list = append(list, Member{
+				Name:   e.Attrs["name"],
+				Duty:   e.Attrs["duty"],
+				Office: e.Attrs["office"],
+				Phone:  e.Attrs["phone"],
+			})
 		}
 	}
 	return list
@@ -194,8 +200,13 @@ func (c *caseState) members() (list []Member) {
 // and the unit's own events. In a ticket, the user may also read all other events except records of sent notices and
 // delivery statuses.
 func (c *caseState) canRead(who Caller, e *event) bool {
-	return who.Staff || e.What != notified && e.Delivery == nil && c.Kind == KindTicket || isAnnouncement(e.What) ||
-		e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
+	if who.Staff || isAnnouncement(e.What) {
+		return true
+	}
+	if c.Kind == KindTicket && e.What != notified && e.Delivery == nil {
+		return true
+	}
+	return e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
 }
 
 // objections evaluates each event again against all earlier events, some of which its site may not have known, and
@@ -225,8 +236,8 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 	lastStatus := deliveryKey{}
 	for _, e := range c.events {
 		shownWithReceivers := c.Kind.isBroadcast() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
-		if shownWithReceivers || oneOf(e.What, drafted, verdictAsked) || e.What == notified && e.Text == "" ||
-			!c.canRead(who, e) {
+		isBookkeeping := oneOf(e.What, drafted, verdictAsked) || (e.What == notified && e.Text == "")
+		if shownWithReceivers || isBookkeeping || !c.canRead(who, e) {
 			continue
 		}
 		l := Line{
@@ -248,7 +259,7 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 		}
 		// A delivery status is shown only if it is final and differs from the previous one.
 		if e.Delivery != nil {
-			status := deliveryKey{e.Attrs["event"], e.Delivery.State}
+			status := deliveryKey{sent: e.Attrs["event"], state: e.Delivery.State}
 			l.What = deliveryTexts[status.state]
 			l.Text = ""
 			if l.What == (Word{}) || status == lastStatus {
@@ -259,9 +270,8 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 		for key, v := range e.Attrs {
 			l.Attrs[key] = localizeValue(c.plan, key, v)
 		}
-		if i := slices.IndexFunc(tasks, func(t task) bool {
-			return oneOf(t.ID, e.Attrs["task"], stepPrefix+e.Attrs["step"])
-		}); i >= 0 {
+		isEventsTask := func(t task) bool { return oneOf(t.ID, e.Attrs["task"], stepPrefix+e.Attrs["step"]) }
+		if i := slices.IndexFunc(tasks, isEventsTask); i >= 0 {
 			// The plan's task text may begin with a generic office, which is replaced with that office's actual name.
 			l.Attrs["task"] = c.renameLeadingOffice(tasks[i].Description)
 		}
@@ -316,14 +326,20 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 }
 
 func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) {
-	v.Informant, v.Facts, v.Members, v.Receivers = c.opening().Informant, c.facts(), c.members(), c.receivers(sites)
-	v.InCharge, v.Confirmations, v.Vulnerabilities, v.Seal = c.inCharge(), c.confirmations(), c.vulnerabilities(),
-		c.checkSeal()
+	v.Informant = c.opening().Informant
+	v.Facts = c.facts()
+	v.Members = c.members()
+	v.Receivers = c.receivers(sites)
+	v.InCharge = c.inCharge()
+	v.Confirmations = c.confirmations()
+	v.Vulnerabilities = c.vulnerabilities()
+	v.Seal = c.checkSeal()
 	v.Summary = cmp.Or(c.last(Summarised), &event{}).Text
 	for _, network := range c.attackers() {
 		v.Attackers = append(v.Attackers, network.String())
 	}
-	v.Advice, v.DeliveryPreview = advise(c.plan, c.levelTables(), v.Facts), c.deliveryPreview
+	v.Advice = advise(c.plan, c.levelTables(), v.Facts)
+	v.DeliveryPreview = c.deliveryPreview
 	if draft := c.last(PublicDrafted); draft != nil {
 		cleared := c.lastMatching(func(e *event) bool {
 			return e.What == PublicCleared && e.Attrs["event"] == draft.id()
@@ -333,7 +349,7 @@ func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) 
 		if cleared == nil {
 			step.Offer = c.offer(who, Entry{What: PublicCleared, Attrs: map[string]string{"event": draft.id()}})
 		}
-		v.Public = Public{draft.Text, draft.Who, &step}
+		v.Public = Public{Text: draft.Text, Who: draft.Who, Approval: &step}
 	}
 	// Approval chains and draft forms are shown only at the case's site and above it.
 	if !c.tree.Contains(c.here, c.Site) {

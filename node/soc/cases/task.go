@@ -20,7 +20,8 @@ type task struct {
 // period, each site and each unit completes them separately.
 func (c *caseState) tasks(unit string) (list []task) {
 	add := func(t Task, needs string) {
-		list = append(list, task{t, Entry{What: TaskDone, Attrs: map[string]string{"task": t.ID}}, needs})
+		entry := Entry{What: TaskDone, Attrs: map[string]string{"task": t.ID}}
+		list = append(list, task{Task: t, entry: entry, needs: needs})
 	}
 	if c.Kind == KindIncident && len(c.evaluated.Procedures) > 0 {
 		p := c.evaluated.Procedures[0] // steps are identified by their number alone
@@ -63,7 +64,10 @@ func (c *caseState) tasks(unit string) (list []task) {
 	for _, e := range c.all(TaskDone, TaskReopened, plan.StepDone) {
 		if e.What == plan.StepDone {
 			completions[stepPrefix+e.Attrs["step"]] = e
-		} else if !c.Kind.isBroadcast() || e.origin() == c.actingSite() && e.Unit == unit {
+			continue
+		}
+		isOwnCompletion := e.origin() == c.actingSite() && e.Unit == unit
+		if !c.Kind.isBroadcast() || isOwnCompletion {
 			completions[e.Attrs["task"]] = e
 		}
 	}

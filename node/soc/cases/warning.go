@@ -90,9 +90,13 @@ func (c *caseState) refuseWarning(e *event) *Refusal {
 func (c *caseState) confirmation(unit string) *event {
 	a := c.announcement()
 	return c.lastMatching(func(e *event) bool {
+		if e.What != confirmed {
+			return false
+		}
+		// Either the unit or site confirmed by itself, or the confirmation was recorded on its behalf.
 		own := e.Unit == unit && e.origin() == c.here && len(e.To) == 0
-		return e.What == confirmed && (own || oneOf(addressee{c.here, unit}, c.addresseesOf(e)...)) &&
-			e.Attrs["event"] == a.id()
+		applies := own || oneOf(addressee{site: c.here, unit: unit}, c.addresseesOf(e)...)
+		return applies && e.Attrs["event"] == a.id()
 	})
 }
 
@@ -101,10 +105,11 @@ const confirmClock = "confirm"
 // confirmationClocks returns the clock of a unit, or of this site, that has yet to confirm.
 func (c *caseState) confirmationClocks(unit string) []clock {
 	a := c.announcement()
-	// There is no deadline without an open announcement for this site, for the issuing site itself, or after the
-	// confirmation.
-	if a == nil || c.closingEvent() != nil || !c.isAddressedTo(c.here) || unit == "" && c.here == c.Site ||
-		c.confirmation(unit) != nil {
+	if a == nil || c.closingEvent() != nil || !c.isAddressedTo(c.here) {
+		return nil
+	}
+	isIssuer := unit == "" && c.here == c.Site
+	if isIssuer || c.confirmation(unit) != nil {
 		return nil
 	}
 	within := c.plan.Warning.Remind
@@ -139,10 +144,9 @@ func (c *caseState) warningChains() []chain {
 		level = min(level, c.colourOf(since).Level)
 	}
 	for i, rule := range c.plan.Warning.Chains {
-		if !oneOf(level, rule.Levels...) ||
-			slices.ContainsFunc(rule.If, func(cond plan.Cond) bool {
-				return !cond.Holds(cmp.Or(facts[cond.Key], "false"))
-			}) {
+		// A fact that has no answer counts as false.
+		isUnmet := func(cond plan.Cond) bool { return !cond.Holds(cmp.Or(facts[cond.Key], "false")) }
+		if !oneOf(level, rule.Levels...) || slices.ContainsFunc(rule.If, isUnmet) {
 			continue
 		}
 		ch := chain{
@@ -187,7 +191,8 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 		}
 		return append(list, Entry{What: Dismissed})
 	}
-	if (c.tree.Above(c.Site, c.here) || !who.Staff) && !c.hasConfirmed(who.Person, c.unitOf(who)) {
+	mustConfirm := c.tree.Above(c.Site, c.here) || !who.Staff // a site below the issuer, or a unit's user
+	if mustConfirm && !c.hasConfirmed(who.Person, c.unitOf(who)) {
 		list = append(list, Entry{What: confirmed, Attrs: map[string]string{"event": a.id()}})
 	}
 	if !who.Staff {
@@ -199,27 +204,34 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 	}
 	list = append(list, Entry{What: warningProposed}, Entry{What: warningCleared}, Entry{What: closed})
 	for _, colour := range c.plan.Warning.Colours {
-		// Offer the colours that are one level more severe (-1) or less severe (1) than the current one.
-		if what := map[plan.Level]string{
-			-1: warningRaised,
-			1:  warningLowered,
-		}[colour.Level-c.colour().Level]; what != "" {
-			if c.proposal() != nil && what == c.nextAnnouncement() {
-				colour = c.nextColour()
-			}
-			list = append(list, Entry{What: what, Attrs: map[string]string{"colour": colour.EN}})
+		// Offer the colours that are one level more or less severe than the current one.
+		var what string
+		switch current := c.colour().Level; colour.Level {
+		case current - 1:
+			what = warningRaised
+		case current + 1:
+			what = warningLowered
+		default:
+			continue
 		}
+		// A pending proposal in the same direction supplies the colour instead.
+		if c.proposal() != nil && what == c.nextAnnouncement() {
+			colour = c.nextColour()
+		}
+		list = append(list, Entry{What: what, Attrs: map[string]string{"colour": colour.EN}})
 	}
 	return list
 }
 
 // isAddressedTo reports whether a warning or period is for a site. Sites on the path to a target are included.
 func (c *caseState) isAddressedTo(site identity.Site) bool {
-	return c.tree.Contains(c.Site, site) &&
-		(len(c.Targets) == 0 ||
-			slices.ContainsFunc(c.Targets, func(s identity.Site) bool {
-				return c.tree.Contains(s, site) || c.tree.Contains(site, s)
-			}))
+	if !c.tree.Contains(c.Site, site) {
+		return false
+	}
+	isAboveOrBelow := func(target identity.Site) bool {
+		return c.tree.Contains(target, site) || c.tree.Contains(site, target)
+	}
+	return len(c.Targets) == 0 || slices.ContainsFunc(c.Targets, isAboveOrBelow)
 }
 
 // concerns reports whether a site shows the case at all.
@@ -236,7 +248,8 @@ type addressee struct {
 // addresseesOf returns the targets of a confirmation or reminder: sites below its origin, and units of its origin.
 func (c *caseState) addresseesOf(e *event) (list []addressee) {
 	for _, to := range e.To {
-		list = append(list, addressee{e.origin(), to})
+		// An element of To may be the ID of a unit or the code of a site.
+		list = append(list, addressee{site: e.origin(), unit: to})
 		if c.wasAbove(e.origin(), identity.Site(to)) {
 			list = append(list, addressee{site: identity.Site(to)})
 		}
@@ -252,8 +265,9 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	}
 	all := map[addressee]*Receiver{}
 	add := func(site identity.Site, u Unit, at time.Time) {
-		if c.isAddressedTo(site) && (site != c.Site || u.ID != "") {
-			all[addressee{site, u.ID}] = &Receiver{Site: site, Unit: u, Delivered: at}
+		isIssuer := site == c.Site && u.ID == ""
+		if c.isAddressedTo(site) && !isIssuer {
+			all[addressee{site: site, unit: u.ID}] = &Receiver{Site: site, Unit: u, Delivered: at}
 		}
 	}
 	for _, site := range sites {
@@ -269,7 +283,8 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	}
 	for _, e := range c.all(confirmed, Reminded, TaskDone, TaskReopened) {
 		affected := c.addresseesOf(e)
-		switch own := (addressee{e.origin(), e.Unit}); {
+		own := addressee{site: e.origin(), unit: e.Unit}
+		switch {
 		case oneOf(e.What, confirmed, Reminded) && e.Attrs["event"] != a.id():
 			continue
 		// The event names its targets. Otherwise a reminder applies to all receivers, and any other event to its
@@ -280,7 +295,7 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 		default:
 			affected = append(affected, own)
 			if all[own] == nil { // a unit that the directory does not have
-				add(own.site, Unit{own.unit, own.unit}, e.At)
+				add(own.site, Unit{ID: own.unit, Name: own.unit}, e.At)
 			}
 		}
 		for _, key := range affected {
@@ -311,7 +326,8 @@ func (r *Receiver) apply(e *event) {
 	// Reminders and confirmations after the first confirmation are ignored.
 	case !r.Confirmed.IsZero():
 	case e.What == Reminded:
-		r.Reminded = append(r.Reminded[max(0, len(r.Reminded)+1-remindersShown):], e.At)
+		dropped := max(0, len(r.Reminded)+1-remindersShown)
+		r.Reminded = append(r.Reminded[dropped:], e.At)
 	// The confirmation was recorded on behalf of another person.
 	case e.DecidedBy != "":
 		r.Confirmed = e.At

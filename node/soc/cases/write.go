@@ -26,9 +26,12 @@ func (ch *change) add(e *event) {
 	if e.At.IsZero() {
 		e.At = ch.eventTime(time.Time{})
 	}
+	// Order is the number of known events. This site may know fewer events than their writers did, so Order is also
+	// raised above that of each known event, without overflowing.
 	e.Order = uint32(len(ch.allEvents))
-	for _, seen := range ch.allEvents { // this site may know fewer events than their writers did
-		e.Order = max(e.Order, min(seen.Order, math.MaxUint32-1)+1)
+	for _, seen := range ch.allEvents {
+		afterSeen := min(seen.Order, math.MaxUint32-1) + 1
+		e.Order = max(e.Order, afterSeen)
 	}
 	e.act = acts.Act{
 		ID:     strconv.Itoa(len(ch.added)),
@@ -45,19 +48,21 @@ func (ch *change) add(e *event) {
 	if takesSignature(e.What) {
 		e.Basis = ch.currentBasis()
 	}
-	ch.added, ch.allEvents = append(ch.added, e), append(ch.allEvents, e)
+	ch.added = append(ch.added, e)
+	ch.allEvents = append(ch.allEvents, e)
 }
 
 // topicOf returns the log topic of an event, which decides whether it stays at this site, goes down the tree, or goes
 // up.
 func (c *caseState) topicOf(e *event) string {
+	confirmsForOthers := e.What == confirmed && len(e.To) > 0
+	concernsReceivers := oneOf(e.What, TaskAdded, Reminded, Signed, closed) || confirmsForOthers
 	switch {
 	case oneOf(e.What, drafted, notified):
 		return topicLocal
 	case isAnnouncement(e.What), c.Kind == KindPeriod && e.What == opened:
 		return topicDown
-	case c.Kind.isBroadcast() && c.announcement() != nil &&
-		(oneOf(e.What, TaskAdded, Reminded, Signed, closed) || e.What == confirmed && len(e.To) > 0):
+	case c.Kind.isBroadcast() && c.announcement() != nil && concernsReceivers:
 		return topicDown
 	}
 	return topicShared

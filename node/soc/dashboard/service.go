@@ -17,6 +17,9 @@ const (
 	valueBytesMax = 256
 	alertsPerCall = 100_000 // alerts read while one caller waits; the next call continues
 	maxClockAhead = 10 * time.Minute
+
+	secondsPerMinute = 60
+	secondsPerHour   = 3600
 )
 
 // Source calls onAlert for alerts that it has not delivered before and that are not older than since, and stops after
@@ -90,9 +93,9 @@ func windowAt(now time.Time) window {
 }
 
 func (s *Service) dropExpired(w window) {
-	maps.DeleteFunc(s.minutes, func(at int64, _ *minuteCounts) bool { return at*60 < w.hour.Unix() })
+	maps.DeleteFunc(s.minutes, func(minute int64, _ *minuteCounts) bool { return minute*secondsPerMinute < w.hour.Unix() })
 	for origin, hours := range s.hours {
-		maps.DeleteFunc(hours, func(at int64, _ api.Levels) bool { return at*3600 < w.month.Unix() })
+		maps.DeleteFunc(hours, func(hour int64, _ api.Levels) bool { return hour*secondsPerHour < w.month.Unix() })
 		if len(hours) == 0 {
 			delete(s.hours, origin)
 		}
@@ -116,19 +119,22 @@ func (s *Service) count(a *api.Alert, w window) {
 	}
 	// singleAlert counts this alert at its level, which is clamped to the valid range.
 	var singleAlert api.Levels
-	singleAlert[min(max(a.Level, 1), len(singleAlert))-1] = 1
+	level := min(max(a.Level, 1), len(singleAlert))
+	singleAlert[level-1] = 1
 	hours := s.hours[a.Origin]
-	hours[at.Unix()/3600] = addLevels(hours[at.Unix()/3600], singleAlert)
+	hour := at.Unix() / secondsPerHour
+	hours[hour] = addLevels(hours[hour], singleAlert)
 	if at.Before(w.hour) {
 		return
 	}
-	m := s.minutes[at.Unix()/60]
+	minute := at.Unix() / secondsPerMinute
+	m := s.minutes[minute]
 	if m == nil {
 		m = &minuteCounts{
 			sites:  map[string]api.Levels{},
 			values: [numAspects]map[originValue]uint64{{}, {}, {}, {}, {}, {}},
 		}
-		s.minutes[at.Unix()/60] = m
+		s.minutes[minute] = m
 	}
 	m.sites[a.Origin] = addLevels(m.sites[a.Origin], singleAlert)
 	for aspect, text := range [numAspects]string{
@@ -139,7 +145,7 @@ func (s *Service) count(a *api.Alert, w window) {
 		byAttacker: a.Attacker,
 		byVictim:   a.Victim,
 	} {
-		v := originValue{a.Origin, text}
+		v := originValue{origin: a.Origin, text: text}
 		counts := m.values[aspect]
 		switch {
 		case text == "":

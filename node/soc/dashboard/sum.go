@@ -20,7 +20,7 @@ type periods struct {
 }
 
 func periodsFrom(first time.Time, step time.Duration, n int) periods {
-	p := periods{make([]api.Period, n), step}
+	p := periods{list: make([]api.Period, n), step: step}
 	for i := range p.list {
 		p.list[i].At = first.Add(time.Duration(i) * step)
 	}
@@ -50,7 +50,7 @@ func (s *Service) sumHours(out *api.Situation, w window, include func(string) bo
 		}
 		var site api.SiteAlerts
 		for hour, n := range hours {
-			at := time.Unix(hour*3600, 0)
+			at := time.Unix(hour*secondsPerHour, 0)
 			daily.add(at, n)
 			if hourly.add(at, n) {
 				site.Day = addLevels(site.Day, n)
@@ -75,9 +75,11 @@ func (s *Service) sumMinutes(out *api.Situation, include func(string) bool) {
 			}
 		}
 	}
-	out.Kinds, out.Sources, out.Targets = top(sums[byKind], topMax), top(sums[bySource], topMax),
-		top(sums[byTarget], topMax)
-	out.Attackers, out.Victims = top(sums[byAttacker], topMax), top(sums[byVictim], topMax)
+	out.Kinds = top(sums[byKind], topMax)
+	out.Sources = top(sums[bySource], topMax)
+	out.Targets = top(sums[byTarget], topMax)
+	out.Attackers = top(sums[byAttacker], topMax)
+	out.Victims = top(sums[byVictim], topMax)
 	out.Zones = top(sums[byZone], zonesMax)
 }
 

@@ -22,10 +22,11 @@ var placeholders = []string{
 
 // isPlaceholder reports whether a cell holds only a placeholder.
 func (c column) isPlaceholder(cell string) bool {
-	// The text counts as a real value in an empty required column other than the name, as "no" in the cii (critical
-	// infrastructure) column, and if it is already stored.
-	if c.required && c.name != "name" && !c.isFilled() || c.name == "cii" && synonyms[document.Fold(cell)] == no ||
-		slices.Contains(c.values(), cell) {
+	// The text counts as a real value in any of these three cases. cii is the column for critical infrastructure.
+	fillsRequiredColumn := c.required && c.name != "name" && !c.isFilled()
+	meansNo := c.name == "cii" && synonyms[document.Fold(cell)] == no
+	alreadyStored := slices.Contains(c.values(), cell)
+	if fillsRequiredColumn || meansNo || alreadyStored {
 		return false
 	}
 	return slices.Contains(placeholders, strings.ToLower(document.Fold(cell)))
@@ -91,17 +92,21 @@ func normalizeAddress(text string) string {
 // of a /24 or wider network.
 func normalizeNetwork(text string) string {
 	text = normalizeNumbers(text)
-	if stars := strings.Count(text, "*"); stars > 0 && stars < 4 &&
-		strings.HasSuffix(text, strings.Repeat(".*", stars)) {
+	// Each trailing * stands for one byte of the address.
+	stars := strings.Count(text, "*")
+	if stars > 0 && stars < 4 && strings.HasSuffix(text, strings.Repeat(".*", stars)) {
 		return fmt.Sprintf("%s/%d", strings.ReplaceAll(text, "*", "0"), 32-8*stars)
 	}
+	// The text is now an address, a separator, and either a dotted mask or the end of a range.
 	at := strings.IndexAny(text, "/ -~")
 	if at < 0 {
 		return text
 	}
 	first, err1 := netip.ParseAddr(text[:at])
 	last := text[at+1:]
-	if ranged := text[at] == '-' || text[at] == '~'; ranged && !strings.Contains(last, ".") { // 10.1.2.0-255
+	isRange := text[at] == '-' || text[at] == '~'
+	// In a short range such as 10.1.2.0-255, the end shares the first three bytes of the start.
+	if isRange && !strings.Contains(last, ".") {
 		last = text[:strings.LastIndexByte(text[:at], '.')+1] + last
 	}
 	second, err2 := netip.ParseAddr(last)
@@ -109,18 +114,20 @@ func normalizeNetwork(text string) string {
 		return text
 	}
 	mask := net.IPMask(second.AsSlice())
-	if text[at] == '-' || text[at] == '~' {
+	if isRange {
+		// Derive the mask from the two ends of the range.
 		from := binary.BigEndian.Uint32(first.AsSlice())
-		to := binary.BigEndian.Uint32(mask)
+		to := binary.BigEndian.Uint32(second.AsSlice())
 		// Widen a range of hosts, such as .1 to .254, to the whole network.
 		if from&0xff <= 1 && to&0xff >= 254 {
 			from, to = from&^0xff, to|0xff
 		}
 		// The bits in which the two ends differ are the host bits, which must be zero in the first address.
-		if from&(from^to) != 0 {
+		hostBits := from ^ to
+		if from&hostBits != 0 {
 			return text
 		}
-		binary.BigEndian.PutUint32(mask, ^(from ^ to))
+		binary.BigEndian.PutUint32(mask, ^hostBits)
 	}
 	if bits, _ := mask.Size(); bits > 0 {
 		return netip.PrefixFrom(first, bits).String()
@@ -141,13 +148,20 @@ var (
 // normalizePhone returns a phone number without spaces. It returns "" for two numbers, for too few digits, and for an
 // extension that could be mistaken for part of the number.
 func normalizePhone(text string) string {
-	text = trailingRemark.ReplaceAllString(strings.Replace(normalizeCode(text), "(+86)", "+86", 1), "")
-	text = extension.ReplaceAllString(areaCode.ReplaceAllString(text, "$1$2-"), "-$1")
+	text = strings.Replace(normalizeCode(text), "(+86)", "+86", 1)
+	text = trailingRemark.ReplaceAllString(text, "")
+	text = areaCode.ReplaceAllString(text, "$1$2-") // (020) becomes 020-
+	text = extension.ReplaceAllString(text, "-$1")  // ext. 801 becomes -801
 	text = phonePattern.FindString(strings.ReplaceAll(text, " ", ""))
 	// Accept the text as a whole, or as a number followed by a hyphen and an extension of up to six digits.
-	at := strings.LastIndexByte(text, '-')
-	if dialableNumber.MatchString(strings.ReplaceAll(text, "-", "")) ||
-		at >= 7 && len(text)-at-1 <= 6 && dialableNumber.MatchString(strings.ReplaceAll(text[:at], "-", "")) {
+	const minNumberLength, maxExtensionDigits = 7, 6
+	isDialable := func(number string) bool { return dialableNumber.MatchString(strings.ReplaceAll(number, "-", "")) }
+	if isDialable(text) {
+		return text
+	}
+	hyphen := strings.LastIndexByte(text, '-')
+	mayHaveExtension := hyphen >= minNumberLength && len(text[hyphen+1:]) <= maxExtensionDigits
+	if mayHaveExtension && isDialable(text[:hyphen]) {
 		return text
 	}
 	return ""

@@ -165,7 +165,8 @@ func (c column) setFromCell(refs *references, cell string) *Fault {
 	}
 	// A line break is wrapped text in a phone number or in free text. In a name it is not replaced, because two lines
 	// may be two entries.
-	if parse == nil && c.name != "name" || c.name == "phone" {
+	isFreeText := parse == nil && c.name != "name"
+	if isFreeText || c.name == "phone" {
 		cell = strings.ReplaceAll(cell, "\n", " ")
 	}
 	return c.set(refs, []string{cell})
@@ -205,12 +206,14 @@ func oneOf(pairs ...string) format {
 		want: "one of " + strings.Join(pairs, ", "), normalize: normalizeChoice,
 		parse: func(_ *references, text string) string {
 			if i := slices.Index(pairs, strings.ToLower(text)); i >= 0 {
-				return pairs[i-i%2]
+				return pairs[i-i%2] // the stored value is the first of the pair that matched
 			}
 			return ""
 		},
 		display: func(_ *references, value string, zh bool) string {
-			if i := slices.Index(pairs, value); zh && i%2 == 0 {
+			i := slices.Index(pairs, value)
+			isStoredValue := i >= 0 && i%2 == 0
+			if zh && isStoredValue {
 				return pairs[i+1]
 			}
 			return value

@@ -81,7 +81,11 @@ func (s *Service) File(
 	from := mark.Changes
 	full := parent != mark.Parent || time.Since(mark.Began).Abs() > fullFilingInterval
 	if full {
-		from, mark.Parent, mark.Round, mark.Began = [3]uint64{}, parent, docstore.NewID(), time.Now()
+		// Start a new round, which files every entry from the first change on.
+		from = [3]uint64{}
+		mark.Parent = parent
+		mark.Round = docstore.NewID()
+		mark.Began = time.Now()
 	}
 	units, errUnits := s.Units.collection.Since(from[0])
 	persons, errPersons := s.Persons.collection.Since(from[1])
@@ -137,8 +141,8 @@ func buildFilings[P Entry](kind string, d docstore.Difference[P], mask func(stri
 			e.Logins = nil
 			if e.FiledRole != "" {
 				list = append(list, filing{Person: e})
-				// An earlier version may have been filed, so the sites above must remove it.
 			} else if e.Version > 1 {
+				// An earlier version may have been filed, so the sites above must remove it.
 				list = append(list, filing{Removed: kind + "/" + e.ID})
 			}
 		}
@@ -228,7 +232,9 @@ func (s *Service) Collect(ctx context.Context, read Journal) error {
 		if lastErr != nil {
 			s.cfg.Logger.Warn("directory entries submitted by a site below are skipped", "last", lastErr)
 		}
-		for batch := range slices.Chunk(append(c.changes(s.copies), s.bookmarks.Put(&mark)), batchMax+1) {
+		// The bookmark is committed last, so that an interrupted run reads the same filings again.
+		changes := append(c.changes(s.copies), s.bookmarks.Put(&mark))
+		for batch := range slices.Chunk(changes, batchMax+1) {
 			if err := s.cfg.Docs.Commit(ctx, "directory", "collected", batch...); err != nil {
 				return err
 			}

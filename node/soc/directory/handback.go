@@ -99,31 +99,38 @@ func (l *List[E, P]) recoverEntries(
 			waiting = append(waiting, e)
 		}
 	}
-	for more := len(waiting) > 0; more; { // an entry may refer to one that comes later
+	// An entry may refer to one that comes later, so store the valid ones and try the rest again, until no more of them
+	// become valid.
+	for len(waiting) > 0 {
 		refs, err := l.service.loadReferences()
 		if err != nil {
 			return err
 		}
-		taken := newKeyIndex(slices.DeleteFunc(slices.Clone(l.entriesOf(refs.View)), func(e P) bool {
+		// The unique keys of entries that are about to be removed do not count as taken.
+		willBeRemoved := func(e P) bool {
 			next, named := filed[e.Heading().ID]
-			return named && next == nil // it is about to be removed
-		}))
-		var valid []P
-		waiting = slices.DeleteFunc(waiting, func(e P) bool {
+			return named && next == nil
+		}
+		taken := newKeyIndex(slices.DeleteFunc(slices.Clone(l.entriesOf(refs.View)), willBeRemoved))
+		var valid, invalid []P
+		for _, e := range waiting {
 			if refs.check(e, taken) != nil {
-				return false
+				invalid = append(invalid, e)
+				continue
 			}
 			taken.add(e)
 			valid = append(valid, e)
-			return true
-		})
+		}
+		waiting = invalid
 		for batch := range slices.Chunk(valid, batchMax) {
 			if err := l.put(ctx, batch...); err != nil {
 				return err
 			}
 		}
 		out.Changed = out.Changed + len(valid)
-		more = len(valid) > 0 && len(waiting) > 0
+		if len(valid) == 0 {
+			break
+		}
 	}
 	out.Rejected += len(waiting)
 	return nil
@@ -135,16 +142,23 @@ func (l *List[E, P]) replayRemovals(
 	ctx context.Context, filed map[string]P, restoredAt time.Time, out *RecoveryResult,
 ) error {
 	present, err := l.collection.All()
+	if err != nil {
+		return err
+	}
 	for id, e := range filed {
-		if old := present[id]; err != nil || e != nil || old == nil || old.Heading().Changed.After(restoredAt) {
+		isRemoval := e == nil
+		old := present[id]
+		if !isRemoval || old == nil || old.Heading().Changed.After(restoredAt) {
 			continue
 		}
-		if err = l.Remove(ctx, id); errors.Is(err, docstore.ErrInvalid) {
-			out.Rejected = out.Rejected + 1
-			err = nil
-		} else if err == nil {
+		switch err := l.Remove(ctx, id); {
+		case errors.Is(err, docstore.ErrInvalid):
+			out.Rejected++
+		case err != nil:
+			return err
+		default:
 			out.Changed++
 		}
 	}
-	return err
+	return nil
 }

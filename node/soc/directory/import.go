@@ -158,7 +158,9 @@ func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 		switch old := im.present[row.id]; {
 		case old == nil:
 			out.Added++
-			if unit := unitRef(row.entry); unit != nil && *unit == "" && len(im.refs.Units) > 0 && !im.Manual {
+			unit := unitRef(row.entry)
+			lacksUnit := unit != nil && *unit == ""
+			if lacksUnit && len(im.refs.Units) > 0 && !im.Manual {
 				im.notes[noteNoUnit]++
 			}
 		case reflect.DeepEqual(old, row.entry):
@@ -172,7 +174,9 @@ func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 		}
 		changes = append(changes, row.entry)
 	}
-	out.Changes, out.Notes, out.Table = out.Changes[:min(len(out.Changes), faultsMax)], notesOf(im.notes), im.summary
+	out.Changes = out.Changes[:min(len(out.Changes), faultsMax)]
+	out.Notes = notesOf(im.notes)
+	out.Table = im.summary
 	out.Ignored = im.summary.Ignored()
 	if im.Manual {
 		out.Table = nil
@@ -181,6 +185,7 @@ func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 }
 
 func (im *importer[E, P]) changes(row *row[P], old P) (list []Change) {
+	const inChinese = false
 	before := old.columns()
 	for i, c := range row.entry.columns() {
 		if !slices.Equal(before[i].values(), c.values()) {
@@ -189,8 +194,8 @@ func (im *importer[E, P]) changes(row *row[P], old P) (list []Change) {
 				Row:    row.Number,
 				Name:   nameOf(old),
 				Column: c.name,
-				From:   before[i].formatCell(im.refs, false),
-				To:     c.formatCell(im.refs, false),
+				From:   before[i].formatCell(im.refs, inChinese),
+				To:     c.formatCell(im.refs, inChinese),
 			})
 		}
 	}
@@ -244,7 +249,11 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 	row.keptCells = 0
 	for _, c := range e.columns() {
 		cell, has := row.cells[c.name]
-		switch empty := cell == "" || !im.Manual && c.isPlaceholder(cell); {
+		empty := cell == ""
+		if !empty && !im.Manual {
+			empty = c.isPlaceholder(cell)
+		}
+		switch {
 		case c.name == "unit" && row.sheetUnit != "":
 			*unitRef(e) = row.sheetUnit
 		// The table has no such column, so the stored value stays.
@@ -272,7 +281,9 @@ func (im *importer[E, P]) buildEntries() {
 		}
 		e := row.entry
 		f := im.fill(e, row)
-		if old := im.present[row.id]; f == nil && old != nil && rowOf[row.id] == nil && !im.Overwrite {
+		old := im.present[row.id]
+		isFirstUpdate := old != nil && rowOf[row.id] == nil
+		if f == nil && isFirstUpdate && !im.Overwrite {
 			f = im.conflict(row, old)
 		}
 		if f == nil {
@@ -280,12 +291,14 @@ func (im *importer[E, P]) buildEntries() {
 		}
 		// Report a row that repeats an earlier row of this table, by its first key or by its ID.
 		if key := e.keys()[0]; f == nil || f.Code == "twice" {
-			if earlierRow := rowOf[taken[key]]; earlierRow != nil {
-				f = im.duplicateFault(key.column, im.displayValue(e, key.column), earlierRow)
-			} else if earlierRow := rowOf[row.id]; earlierRow != nil && row.byID {
-				f = im.duplicateFault("id", row.id, earlierRow)
-			} else if earlierRow != nil {
-				f = im.duplicateFault(key.column, im.displayValue(e, key.column), earlierRow)
+			rowWithSameKey, rowWithSameID := rowOf[taken[key]], rowOf[row.id]
+			switch {
+			case rowWithSameKey != nil:
+				f = im.duplicateFault(key.column, im.displayValue(e, key.column), rowWithSameKey)
+			case rowWithSameID != nil && row.byID:
+				f = im.duplicateFault("id", row.id, rowWithSameID)
+			case rowWithSameID != nil:
+				f = im.duplicateFault(key.column, im.displayValue(e, key.column), rowWithSameID)
 			}
 		}
 		row.fault = f
@@ -300,9 +313,14 @@ func (im *importer[E, P]) buildEntries() {
 		taken.add(e)
 		im.refs.addEntry(e)
 	}
-	for _, row := range im.rows { // a reference to a bad row keeps its old value until a corrected table is imported
-		if other := peerRef(row.entry); row.fault == nil && other != nil && *other != "" && rowOf[*other] == nil &&
-			im.present[*other] == nil {
+	// A valid row may name a parent or a deputy whose own row is invalid, and who therefore will not exist. Until a
+	// corrected table is imported, that field keeps its stored value if this is still valid, and is otherwise empty.
+	for _, row := range im.rows {
+		other := peerRef(row.entry)
+		if row.fault != nil || other == nil || *other == "" {
+			continue
+		}
+		if willExist := rowOf[*other] != nil || im.present[*other] != nil; !willExist {
 			im.notes[noteReference]++
 			*other = ""
 			if im.present[row.id] != nil {

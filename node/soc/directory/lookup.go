@@ -44,7 +44,8 @@ func (v *View) index() *View {
 	}
 	for _, p := range v.Persons {
 		v.indexEntry(p)
-		v.accounts[p.Account], v.staff[p.Unit] = p, append(v.staff[p.Unit], p)
+		v.accounts[p.Account] = p
+		v.staff[p.Unit] = append(v.staff[p.Unit], p)
 	}
 	delete(v.accounts, "")
 	delete(v.staff, "")
@@ -89,7 +90,9 @@ func (v *View) indexEntry(e Entry) {
 		v.units[e.ID] = e
 	case *Person:
 		// A name that two persons share maps to nil.
-		if other, taken := v.persons[e.Name]; !taken || other != nil && other.ID == e.ID {
+		other, taken := v.persons[e.Name]
+		isSamePerson := other != nil && other.ID == e.ID
+		if !taken || isSamePerson {
 			v.persons[e.Name] = e
 		} else if other != nil && other.ID != e.Name {
 			v.persons[e.Name] = nil
@@ -215,15 +218,20 @@ func (v *View) Holdings(p *plan.Plan, tiers ...string) []Holding {
 	for _, r := range p.Roles {
 		h := Holding{Role: r.EN, ZH: r.ZH, Tier: r.Tier, MustFill: slices.Contains(tiers, r.Tier), Persons: []string{}}
 		for _, p := range v.Persons {
-			if u := v.units[p.Unit]; slices.Contains(p.Roles, r.EN) || u != nil && slices.Contains(u.Roles, r.EN) {
+			unit := v.units[p.Unit]
+			heldThroughUnit := unit != nil && slices.Contains(unit.Roles, r.EN)
+			if slices.Contains(p.Roles, r.EN) || heldThroughUnit {
 				h.Persons = append(h.Persons, p.ID)
 			}
 		}
 		switch {
 		case h.MustFill && !v.held[r.EN]:
 			h.Shortfall = "nobody"
-		case h.MustFill && len(h.Persons) == 1 && v.persons[v.persons[h.Persons[0]].Deputy] == nil:
-			h.Shortfall = "deputy"
+		case h.MustFill && len(h.Persons) == 1:
+			onlyHolder := v.persons[h.Persons[0]]
+			if v.persons[onlyHolder.Deputy] == nil {
+				h.Shortfall = "deputy"
+			}
 		}
 		list = append(list, h)
 	}
@@ -260,8 +268,8 @@ func (v *View) Addresses() map[netip.Prefix]asset.Asset {
 		}
 	}
 	for at, a := range v.assets {
-		all[netip.PrefixFrom(at,
-			at.BitLen())] = asset.Asset{Name: a.Name, Unit: v.UnitName(v.UnitAt(at)), Owner: a.Owner}
+		host := netip.PrefixFrom(at, at.BitLen())
+		all[host] = asset.Asset{Name: a.Name, Unit: v.UnitName(v.UnitAt(at)), Owner: a.Owner}
 	}
 	return all
 }

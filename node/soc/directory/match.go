@@ -77,9 +77,12 @@ func matchNamesake(p *Person, stored []*Person, claimed map[string]bool) (id str
 		}
 	}
 	for _, other := range stored {
-		// Take a person whom no other row has matched. A row with a unit matches only a stored person without one, and
-		// only if their phone numbers do not differ.
-		if !claimed[other.ID] && (p.Unit == "" || other.Unit == "" && !isReplaced(other.Phone, p.Phone)) {
+		if claimed[other.ID] {
+			continue // another row has matched this person
+		}
+		// A row with a unit matches only a stored person without one, and only if their phone numbers do not differ.
+		mayGainUnit := other.Unit == "" && !isReplaced(other.Phone, p.Phone)
+		if p.Unit == "" || mayGainUnit {
 			claimed[other.ID] = true
 			return other.ID, nil
 		}
@@ -153,12 +156,14 @@ func personConflict(old, e *Person, identified bool) (column string) {
 // assetConflict returns the column that shows e to be a different asset from old, or "". byID means that the row gives
 // the asset's ID.
 func assetConflict(old, e *Asset, byID bool) (column string) {
-	nameChanged, ipChanged, unitChanged := isReplaced(old.Name, e.Name), old.IP != e.IP, isReplaced(old.Unit, e.Unit)
+	nameChanged := isReplaced(old.Name, e.Name)
+	ipChanged := old.IP != e.IP
+	unitChanged := isReplaced(old.Unit, e.Unit)
 	systemChanged := isReplaced(old.System, e.System)
 	placeChanged := isReplaced(old.Place, e.Place)
 	ownerChanged := isReplaced(old.Owner, e.Owner)
-	switch detailChanged := unitChanged || systemChanged || placeChanged || ownerChanged ||
-		isReplaced(old.Type, e.Type); {
+	detailChanged := unitChanged || systemChanged || placeChanged || ownerChanged || isReplaced(old.Type, e.Type)
+	switch {
 	case nameChanged && ipChanged:
 		return "name"
 	// The row comes from an export of this directory, so its ID is reliable.
@@ -180,9 +185,10 @@ func assetConflict(old, e *Asset, byID bool) (column string) {
 func (im *importer[E, P]) describe(e P) string {
 	var traits []string
 	for _, c := range e.columns() {
-		if slices.Contains([]string{"ip", "unit", "parent", "phone", "system", "place", "owner"}, c.name) &&
-			c.isFilled() {
-			traits = append(traits, c.formatCell(im.refs, false))
+		distinguishes := slices.Contains([]string{"ip", "unit", "parent", "phone", "system", "place", "owner"}, c.name)
+		if distinguishes && c.isFilled() {
+			const inChinese = false
+			traits = append(traits, c.formatCell(im.refs, inChinese))
 		}
 	}
 	if traits == nil {

@@ -42,8 +42,9 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 		}
 		mergeSpareColumns(row.cells, in, spare)
 		// A bare digit under a heading about classified protection (等保) is a protection level.
-		if level := document.Fold(row.cells["importance"]); len(level) == 1 && level >= "1" && level <= "5" &&
-			strings.Contains(in.Heading("importance"), "保") {
+		level := document.Fold(row.cells["importance"])
+		isBareDigit := len(level) == 1 && level >= "1" && level <= "5"
+		if isBareDigit && strings.Contains(in.Heading("importance"), "保") {
 			row.cells["importance"] = level + "级"
 		}
 		if in.Fault != "" {
@@ -67,7 +68,11 @@ func isExample(in table.Row) bool {
 	if at := slices.Index(in.Headings, "备注"); at >= 0 && at < len(in.Cells) && exampleRemark.MatchString(in.Cells[at]) {
 		return true
 	}
-	return exampleName.MatchString(name) || in.Cells[0] != name && exampleMark.MatchString(matchName(in.Cells[0]))
+	if exampleName.MatchString(name) {
+		return true
+	}
+	firstCell := in.Cells[0] // usually the row number
+	return firstCell != name && exampleMark.MatchString(matchName(firstCell))
 }
 
 // spareColumns finds the unmapped columns that supplement a field: a second phone number, and the mask of a network.
@@ -76,8 +81,9 @@ func spareColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) 
 	for _, heading := range s.Ignored() {
 		key := document.Heading(heading)
 		for _, f := range fields {
-			if f.Name == "phone" && slices.Contains(f.Aliases, key) ||
-				f.Name == "networks" && slices.Contains(maskHeadings, key) {
+			isSecondPhone := f.Name == "phone" && slices.Contains(f.Aliases, key)
+			isMask := f.Name == "networks" && slices.Contains(maskHeadings, key)
+			if isSecondPhone || isMask {
 				spare[key] = f.Name
 			}
 		}
@@ -98,11 +104,11 @@ func mergeSpareColumns(cells map[string]string, in table.Row, spare map[string]s
 	for i, heading := range in.Headings[:min(len(in.Headings), len(in.Cells))] {
 		field, extra := spare[document.Heading(heading)], document.Fold(in.Cells[i])
 		cell, has := cells[field]
+		hasNoValue := cell == "" || slices.Contains(placeholders, document.Fold(cell))
 		switch {
 		// The table lacks the field, or the spare cell has no value.
 		case !has || extra == "" || slices.Contains(placeholders, extra):
-		case field == "phone" && (cell == "" || slices.Contains(placeholders, document.Fold(cell))) &&
-			normalizePhone(extra) != "":
+		case field == "phone" && hasNoValue && normalizePhone(extra) != "":
 			cells[field] = extra
 		case field == "networks" && cell != "" && !strings.ContainsAny(document.Fold(cell), "/-~*"):
 			cells[field] = cell + "/" + strings.TrimPrefix(extra, "/")
@@ -125,8 +131,9 @@ func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	again := false
 	for _, heading := range t.Summary.Ignored() {
 		for i, f := range fields {
-			if alias := document.Heading(heading); slices.Contains(f.Aliases, alias) &&
-				!slices.Contains(o.Fields[i].Aliases, alias) {
+			alias := document.Heading(heading)
+			wasWithheld := slices.Contains(f.Aliases, alias) && !slices.Contains(o.Fields[i].Aliases, alias)
+			if wasWithheld {
 				o.Fields[i].Aliases = append(o.Fields[i].Aliases, alias)
 				again = true
 			}
@@ -152,10 +159,10 @@ func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table
 	for i, heading := range lines[0] {
 		column := table.Column{Heading: fmt.Sprintf("%.64s", heading)}
 		key := document.Heading(heading)
+		matchesHeading := func(name string) bool { return document.Heading(name) == key }
 		for _, f := range fields {
-			if slices.ContainsFunc(append([]string{f.Name, f.ZH}, f.Aliases...), func(name string) bool {
-				return document.Heading(name) == key
-			}) {
+			names := append([]string{f.Name, f.ZH}, f.Aliases...)
+			if slices.ContainsFunc(names, matchesHeading) {
 				if _, twice := typed.cells[f.Name]; twice {
 					return nil, nil, fmt.Errorf("%s is given twice", f.Name)
 				}
@@ -233,8 +240,11 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 		if id == "" {
 			continue
 		}
-		// only the ID can match the row, or the table is an export
-		if _, keyed := row.cells[key]; !keyed || len(row.cells) == fieldCount && im.present[id] != nil {
+		// The IDs are also real if the table has no other key by which to match its rows, or if it is an export, which has
+		// every column and known IDs.
+		_, hasKeyColumn := row.cells[key]
+		isExport := len(row.cells) == fieldCount && im.present[id] != nil
+		if !hasKeyColumn || isExport {
 			return false
 		}
 		if runningNumber.MatchString(id) || !idPattern.MatchString(id) {

@@ -32,7 +32,8 @@ func loneCell(in table.Row, hasUnits bool) string {
 	if hasUnits && len(cells) == 2 && sectionNumber.MatchString(document.Fold(cells[0])) {
 		cells = []string{strings.Trim(document.Fold(cells[0]), "()、.") + "、" + cells[1]}
 	}
-	if unit, _ := in.Cell("unit"); len(cells) != 1 || len(in.Headings) < 2 || unit != "" {
+	unit, _ := in.Cell("unit") // a row that fills the unit column is not a section heading
+	if len(cells) != 1 || len(in.Headings) < 2 || unit != "" {
 		return ""
 	}
 	return cells[0]
@@ -49,7 +50,9 @@ func (im *importer[E, P]) applySections() {
 	inSections := false
 	for i, row := range im.rows {
 		if i == 0 || row.Sheet != sheet {
-			sheet, sheetUnit, inSections = row.Sheet, im.unitOfSheet(row.Sheet), false
+			sheet = row.Sheet
+			sheetUnit = im.unitOfSheet(row.Sheet)
+			inSections = false
 			unit = sheetUnit
 		}
 		text := matchName(row.loneText)
@@ -60,6 +63,7 @@ func (im *importer[E, P]) applySections() {
 		}
 		_, isPerson := Entry(P(new(E))).(*Person)
 		switch {
+		// This is an ordinary row, or one that is already invalid.
 		case text == "" || row.fault != nil:
 		// The row names a unit, or has a section number or count, so it is a section heading.
 		case namedUnit != "" || bare != text:
@@ -68,7 +72,7 @@ func (im *importer[E, P]) applySections() {
 			im.skipHeading(row)
 			continue
 		// The row looks like a heading but names no known unit.
-		case hasUnits && inSections || isPerson && unitLike.MatchString(text):
+		case hasUnits && inSections, isPerson && unitLike.MatchString(text):
 			unit = sheetUnit
 			row.fault = faultf("", row.loneText,
 				"unknown",
@@ -101,8 +105,9 @@ func (im *importer[E, P]) skipHeading(row *row[P]) {
 // unitOfSheet returns the ID of the unit that a sheet is named after, or else that its title names.
 func (im *importer[E, P]) unitOfSheet(sheet string) string {
 	name := matchName(sheet) // not by ID: a sheet called 1 does not name a unit
-	if id := cmp.Or(im.refs.unitNames[name],
-		im.refs.unitNames[sheetSuffix.ReplaceAllString(strings.TrimLeft(name, "0123456789.、-_ "), "")]); id != "" {
+	withoutNumber := strings.TrimLeft(name, "0123456789.、-_ ")
+	bareName := sheetSuffix.ReplaceAllString(withoutNumber, "")
+	if id := cmp.Or(im.refs.unitNames[name], im.refs.unitNames[bareName]); id != "" {
 		return id
 	}
 	for _, skip := range im.summary.Skipped {

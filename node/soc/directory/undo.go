@@ -87,7 +87,9 @@ func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches 
 			batches = append(batches, &batch[P]{})
 		}
 		b := batches[len(batches)-1]
-		b.entries, b.part.Entries, b.bytes = append(b.entries, e), append(b.part.Entries, u), b.bytes+size
+		b.entries = append(b.entries, e)
+		b.part.Entries = append(b.part.Entries, u)
+		b.bytes += size
 	}
 	return batches, nil
 }
@@ -197,14 +199,17 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 		return u.out, err
 	}
 	// repeat until no more entries are refused, because a kept entry may conflict with another
-	for refused := -1; refused != u.out.Refused; {
-		refused = u.out.Refused
+	for {
+		refusedBefore := u.out.Refused
 		refs, err := l.service.loadReferences()
 		if err != nil {
 			return u.out, err
 		}
 		u.keepConflicting(refs)
 		u.keepReferenced(refs.View)
+		if u.out.Refused == refusedBefore {
+			break
+		}
 	}
 	var changes []docstore.Change
 	for _, id := range slices.Sorted(maps.Keys(u.restore)) {

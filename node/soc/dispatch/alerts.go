@@ -41,11 +41,16 @@ type alertClass struct {
 
 func alertClasses() []alertClass {
 	return []alertClass{
-		{"critical", critical, false, notify.Text{ZH: "危急告警", EN: "Critical alert"}},
-		{"high", "2", false, notify.Text{ZH: "高危告警", EN: "High alert"}},
-		{"below", critical, true, notify.Text{ZH: "下级未认领的危急告警", EN: "Critical alert unassigned below"}},
-		{"medium", "3", false, notify.Text{ZH: "中危告警", EN: "Medium alert"}},
-		{"low", "4", false, notify.Text{ZH: "低危告警", EN: "Low alert"}},
+		{name: "critical", level: critical, label: notify.Text{ZH: "危急告警", EN: "Critical alert"}},
+		{name: "high", level: "2", label: notify.Text{ZH: "高危告警", EN: "High alert"}},
+		{
+			name:  "below",
+			level: critical,
+			below: true,
+			label: notify.Text{ZH: "下级未认领的危急告警", EN: "Critical alert unassigned below"},
+		},
+		{name: "medium", level: "3", label: notify.Text{ZH: "中危告警", EN: "Medium alert"}},
+		{name: "low", level: "4", label: notify.Text{ZH: "低危告警", EN: "Low alert"}},
 	}
 }
 
@@ -106,7 +111,9 @@ func (w *alertWatcher) notifyClass(
 	}
 	if class.below {
 		f.Scope = ""
-		f.From = f.From.Add(-3 * escalationDelay)
+		// A group from below becomes due one escalation delay later for each tier, so look back further.
+		const maxTiers = 3
+		f.From = f.From.Add(-maxTiers * escalationDelay)
 	}
 	open, err := w.cfg.Alerts().List(ctx, triage.Person{}, f)
 	if err != nil {
@@ -153,13 +160,16 @@ func (c alertClass) messages(
 		// A group from below is due after one escalation delay for each tier between its site and this one. A site code
 		// has two digits per tier.
 		tiers := (len(g.Origin.Prefix()) - len(site.Prefix())) / 2
-		// the origin's clock may be ahead
-		due := slices.MinFunc([]time.Time{g.First, received},
-			time.Time.Compare).Add(time.Duration(tiers*rules.EscalateMinutes) * time.Minute)
+		// Count from the time of receipt if that is earlier, because the origin's clock may be ahead.
+		began := g.First
+		if received.Before(began) {
+			began = received
+		}
+		due := began.Add(time.Duration(tiers*rules.EscalateMinutes) * time.Minute)
 		switch {
-		// Skip groups that were already notified. The class for the sites below also skips this site's groups and those
-		// not yet due.
-		case notified[g.ID] || c.below && (g.Origin == site || due.After(now)):
+		case notified[g.ID]:
+		// The class for the sites below skips this site's groups, and those that are not yet due.
+		case c.below && (g.Origin == site || due.After(now)):
 		case !due.After(lastSummary) && !received.After(lastSummary): // covered by a summary, and silent since
 		case len(messages) < min(remaining, attemptsLeft):
 			messages = append(messages, c.groupMessage(g))
@@ -205,8 +215,9 @@ func (c alertClass) groupMessage(g *triage.Group) notify.Message {
 		if !g.Known() {
 			words = append(words, strings.Trim(g.Source+" → "+g.Target, " →"))
 		}
-		return strings.Join(slices.DeleteFunc(append(words, g.Asset, outcome), func(w string) bool { return w == "" }),
-			" · ")
+		words = append(words, g.Asset, outcome)
+		words = slices.DeleteFunc(words, func(w string) bool { return w == "" })
+		return strings.Join(words, " · ")
 	}
 	outcome := outcomes[g.Outcome]
 	return c.message(string(g.ID), "/alerts/"+string(g.ID), notify.Text{ZH: cmp.Or(g.TitleZH, g.Msg), EN: g.Msg},

@@ -163,7 +163,9 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	}
 	planned := svc.notifyPlan()
 	// The plan may make notices about deadlines urgent, so that they are sent during quiet hours too.
-	m.Urgent = m.Urgent || n.IsDeadline && planned.ClocksBreakQuiet
+	if n.IsDeadline && planned.ClocksBreakQuiet {
+		m.Urgent = true
+	}
 	svc.applyPlanRules(&m, planned.MatchingRules(m.Kind, 0, n.TimeLeft))
 	return m
 }

@@ -59,8 +59,12 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 		}
 	}
 	for _, u := range v.Units {
-		if u.Parent == "" &&
-			(len(v.FiledAs(u.ID, directory.FiledLeader)) == 0 || len(v.FiledAs(u.ID, directory.FiledResponder)) == 0) {
+		if u.Parent != "" {
+			continue // an office within a unit needs no contacts of its own
+		}
+		hasLeader := len(v.FiledAs(u.ID, directory.FiledLeader)) > 0
+		hasResponder := len(v.FiledAs(u.ID, directory.FiledResponder)) > 0
+		if !hasLeader || !hasResponder {
 			c.Unfiled = append(c.Unfiled, u.ID)
 		}
 	}
@@ -103,19 +107,21 @@ type Overview struct {
 // DutyOverview returns the current watch, and the week that contains the given time.
 func (svc *Service) DutyOverview(within time.Time) (overview Overview, err error) {
 	t := cmp.Or(within, time.Now()).In(duty.Zone)
-	overview.Monday = time.Date(t.Year(), t.Month(), t.Day()-(int(t.Weekday())+6)%7, 0, 0, 0, 0, duty.Zone)
-	var errs [5]error
-	overview.Now, errs[0] = svc.Duty.At(time.Now())
+	daysSinceMonday := (int(t.Weekday()) + 6) % 7
+	overview.Monday = time.Date(t.Year(), t.Month(), t.Day()-daysSinceMonday, 0, 0, 0, 0, duty.Zone)
+	nextMonday := overview.Monday.AddDate(0, 0, 7)
+	var errNow, errNext, errWatches, errRoster, errNotes error
+	overview.Now, errNow = svc.Duty.At(time.Now())
 	if overview.Now != nil {
-		overview.Next, errs[1] = svc.Duty.At(overview.Now.End)
+		overview.Next, errNext = svc.Duty.At(overview.Now.End)
 	}
-	overview.Watches, errs[2] = svc.Duty.Watches(overview.Monday, overview.Monday.AddDate(0, 0, 7))
+	overview.Watches, errWatches = svc.Duty.Watches(overview.Monday, nextMonday)
 	overview.Watches = slices.DeleteFunc(overview.Watches, func(w duty.Watch) bool {
 		return w.Start.Before(overview.Monday)
 	})
-	overview.Roster, errs[3] = svc.Duty.Latest()
-	overview.Notes, errs[4] = svc.Duty.Notes(overview.Monday.AddDate(0, 0, -1), overview.Monday.AddDate(0, 0, 7))
-	return overview, errors.Join(errs[:]...)
+	overview.Roster, errRoster = svc.Duty.Latest()
+	overview.Notes, errNotes = svc.Duty.Notes(overview.Monday.AddDate(0, 0, -1), nextMonday)
+	return overview, errors.Join(errNow, errNext, errWatches, errRoster, errNotes)
 }
 
 // notifyRosterGaps notifies the duty leader, once, of each understaffed watch in the next two days.

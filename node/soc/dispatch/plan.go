@@ -51,7 +51,13 @@ func (c alertClass) shouldNotify(p plan.Notify) bool {
 			named = append(named, r.Severities...)
 		}
 	}
-	return c.below || slices.Contains(named, c.severity()) || named == nil && c.isUrgent()
+	if c.below {
+		return true
+	}
+	if named == nil {
+		return c.isUrgent()
+	}
+	return slices.Contains(named, c.severity())
 }
 
 func (c alertClass) isUrgent() bool { return c.severity() <= 2 }

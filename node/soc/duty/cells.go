@@ -28,7 +28,13 @@ func isListSeparator(r rune) bool { return strings.ContainsRune("、,;\n", r) }
 // weekdays is a set with a bit for each day, Monday being the lowest.
 type weekdays uint8
 
-func (w weekdays) has(t time.Time) bool { return w>>((t.Weekday()+6)%7)&1 == 1 }
+// weekdayOf returns the set that holds only the weekday of t.
+func weekdayOf(t time.Time) weekdays {
+	daysSinceMonday := (t.Weekday() + 6) % 7 // time.Weekday counts from Sunday
+	return 1 << daysSinceMonday
+}
+
+func (w weekdays) has(t time.Time) bool { return w&weekdayOf(t) != 0 }
 
 var (
 	weekdayWord = regexp.MustCompile(
@@ -46,7 +52,7 @@ var (
 func parseWeekdays(cell string) (set weekdays) {
 	text := weekdayDigits.Replace(weekdayWord.ReplaceAllStringFunc(normalizeRange(cell), func(word string) string {
 		// Shorten an English name to three letters.
-		if word[0] <= 'z' {
+		if isEnglish := word[0] <= 'z'; isEnglish {
 			return word[:3]
 		}
 		return word
@@ -71,8 +77,9 @@ func parseWeekdays(cell string) (set weekdays) {
 
 // parseNamedWeekdays is like parseWeekdays, for a cell that may also hold a date, so bare digits are not weekdays.
 func parseNamedWeekdays(cell string) weekdays {
-	if !strings.ContainsFunc(cell, unicode.IsLetter) ||
-		strings.ContainsAny(cell, "日号") && strings.ContainsFunc(cell, unicode.IsDigit) {
+	// 日 means Sunday, but after a number it means the day of the month, as 号 does.
+	isChineseDate := strings.ContainsAny(cell, "日号") && strings.ContainsFunc(cell, unicode.IsDigit)
+	if !strings.ContainsFunc(cell, unicode.IsLetter) || isChineseDate {
 		return 0
 	}
 	return parseWeekdays(cell)
@@ -95,10 +102,11 @@ func parseDays(cell string, near time.Time) (days []time.Time, err error) {
 			part = hyphenatedRange.ReplaceAllString(part, "$1~$2")
 		}
 		from, to, isRange := strings.Cut(part, "~")
-		first, err := parseDay(from, near, days != nil)
+		followsDate := days != nil
+		first, err := parseDay(from, near, followsDate)
 		last := first
 		if err == nil && isRange {
-			last, err = parseDay(to, first, true)
+			last, err = parseDay(to, first, true /* followsDate */)
 		}
 		switch {
 		case err != nil:
@@ -112,8 +120,8 @@ func parseDays(cell string, near time.Time) (days []time.Time, err error) {
 		case namedWeekdays != nil && !parseWeekdays(namedWeekdays[0]).has(first):
 			return nil, weekdayMismatch(first)
 		}
-		for near = first; !near.After(last); near = near.Add(day) {
-			days = append(days, near)
+		for d := first; !d.After(last); d = d.Add(day) {
+			days = append(days, d)
 		}
 		near = last
 	}
@@ -147,10 +155,11 @@ func parseDay(text string, near time.Time, followsDate bool) (time.Time, error) 
 	if m[1] != "" {
 		month = atoiOrZero(m[1])
 	}
+	// Choose the year that puts the date closest to near.
 	var best time.Time
 	for year := near.Year() - 1; year <= near.Year()+1; year++ {
-		if t := time.Date(year, time.Month(month), dayOfMonth, 0, 0, 0, 0,
-			Zone); best.IsZero() || t.Sub(near).Abs() < best.Sub(near).Abs() {
+		t := time.Date(year, time.Month(month), dayOfMonth, 0, 0, 0, 0, Zone)
+		if best.IsZero() || t.Sub(near).Abs() < best.Sub(near).Abs() {
 			best = t
 		}
 	}
@@ -193,11 +202,15 @@ var (
 func parseClock(m []string) (int, error) {
 	hour := atoiOrZero(m[1])
 	minute := atoiOrZero(m[2] + strings.ReplaceAll(m[3], "半", "30"))
-	evening := strings.HasPrefix(m[0], "晚")
+	partOfDay, amOrPM := m[0], m[5]
+	evening := strings.HasPrefix(partOfDay, "晚")
+	beforeDawn := partOfDay == "凌晨"
+	afternoon := partOfDay == "下午"
+	justAfterNoon := partOfDay == "中午" && hour < 3 // 中午 means midday
 	switch {
-	case hour == 12 && (evening || m[0] == "凌晨" || m[5] == "am"):
+	case hour == 12 && (evening || beforeDawn || amOrPM == "am"):
 		hour = 0
-	case hour < 12 && (evening || m[0] == "下午" || m[5] == "pm" || m[0] == "中午" && hour < 3):
+	case hour < 12 && (evening || afternoon || justAfterNoon || amOrPM == "pm"):
 		hour += 12
 	}
 	if minute > 59 || hour*60+minute > minutesPerDay {

@@ -83,11 +83,7 @@ var postWords = func() map[string]string {
 
 var (
 	// postWord matches the longest word for a post, optionally followed by 姓名 (name) and a numbering such as 2 or (a).
-	postWord = regexp.MustCompile(`(?i)(` +
-		strings.Join(slices.SortedFunc(maps.Keys(postWords), func(a, b string) int {
-			return cmp.Or(len(b)-len(a), cmp.Compare(a, b))
-		}),
-			"|") +
+	postWord = regexp.MustCompile(`(?i)(` + strings.Join(postWordsLongestFirst(), "|") +
 		`)(?:姓名)?(?: ?\(?[1-9一二三四ab]\)?$)?`)
 	// shiftWord matches the usual names of shifts, such as day, night or morning.
 	shiftWord = regexp.MustCompile(`^((白|日|早|中|晚|[大小]?夜|全天)班?|上午|下午|晚上|白天|夜间|(day|night)( shift)?)(值班)?$`)
@@ -100,8 +96,16 @@ func cutPost(text string) (post, rest string) {
 	if m == nil {
 		return "", text
 	}
-	return postWords[strings.ToLower(m[1])], strings.TrimSpace(emptyParens.ReplaceAllString(strings.Replace(text, m[0],
-		"", 1), ""))
+	post = postWords[strings.ToLower(m[1])]
+	rest = strings.Replace(text, m[0], "", 1)
+	return post, strings.TrimSpace(emptyParens.ReplaceAllString(rest, ""))
+}
+
+// postWordsLongestFirst returns the keys of postWords, ordered so that a regular expression prefers the longest match.
+func postWordsLongestFirst() []string {
+	return slices.SortedFunc(maps.Keys(postWords), func(a, b string) int {
+		return cmp.Or(len(b)-len(a), cmp.Compare(a, b))
+	})
 }
 
 // headingFieldPrefix begins the name of a field that is derived from a heading.
@@ -125,8 +129,9 @@ func parseColumnHeading(heading string) (c personColumn, ok bool) {
 	var err error
 	c.hours, err = parseHours(rest)
 	// The heading must name a usual shift, or give hours without mentioning a telephone (电话).
-	return c, err == nil &&
-		(shiftWord.MatchString(c.hours.name) || c.hours.start != unstated && !strings.ContainsAny(c.hours.name, "电话"))
+	namesShift := shiftWord.MatchString(c.hours.name)
+	givesHours := c.hours.start != unstated && !strings.ContainsAny(c.hours.name, "电话")
+	return c, err == nil && (namesShift || givesHours)
 }
 
 // withTwoRowHeadings adds fields for headings of two rows, such as 白班 above 值班员. The table reader joins only the
@@ -165,7 +170,8 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	chosen := map[string]string{}
 	for heading, field := range mapping {
 		if !strings.HasPrefix(field, headingFieldPrefix) { // a preview sends these back
-			o.Mapping[heading], chosen[document.Heading(heading)] = field, field
+			o.Mapping[heading] = field
+			chosen[document.Heading(heading)] = field
 		}
 	}
 	// Scan the headings first, give each column of names a field of its own, and then read the table with those fields.
@@ -188,10 +194,11 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		}
 		maps.DeleteFunc(o.Mapping, func(heading, _ string) bool { return document.Heading(heading) == key })
 		// This column repeats the heading of an earlier one.
-		if _, duplicate := columns[key]; duplicate &&
-			slices.ContainsFunc(found, func(other table.Column) bool {
-				return other.Heading == column.Heading && other.Field != column.Field
-			}) {
+		_, duplicate := columns[key]
+		hasSameHeading := func(other table.Column) bool {
+			return other.Heading == column.Heading && other.Field != column.Field
+		}
+		if duplicate && slices.ContainsFunc(found, hasSameHeading) {
 			o.Mapping[column.Heading] = "" // the reader maps only one column to a field; rows are read by position
 			continue
 		}
@@ -212,10 +219,11 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	}
 	// A 姓名 (name) column is ambiguous if a row of headings above it was skipped, because that row may have given its
 	// post.
-	if _, named := columns[nameHeading]; named && len(t.Rows) > 0 &&
-		slices.ContainsFunc(t.Summary.Skipped, func(k table.Skip) bool {
-			return k.Code == table.SkipHeading && k.Sheet == t.Rows[0].Sheet && k.Row < t.Rows[0].Number
-		}) {
+	_, hasNameColumn := columns[nameHeading]
+	isHeadingAbove := func(skip table.Skip) bool {
+		return skip.Code == table.SkipHeading && skip.Sheet == t.Rows[0].Sheet && skip.Row < t.Rows[0].Number
+	}
+	if hasNameColumn && len(t.Rows) > 0 && slices.ContainsFunc(t.Summary.Skipped, isHeadingAbove) {
 		return nil, nil, errors.New(
 			"the headings take two rows, so the post of the column 姓名 is not clear: write them in one row")
 	}

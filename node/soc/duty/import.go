@@ -124,7 +124,8 @@ func planRosters(
 			}
 		}
 	}
-	posts := slices.DeleteFunc(Posts(), func(post string) bool { // an empty column is not a post that must be filled
+	// Keep only the posts for which the table names somebody. An empty column is not a post that must be filled.
+	posts := slices.DeleteFunc(Posts(), func(post string) bool {
 		return !slices.ContainsFunc(r.entries, func(e entry) bool { return e.post == post && e.persons != nil })
 	})
 	if len(posts) == 0 && len(r.faults) == 0 {
@@ -133,7 +134,8 @@ func planRosters(
 		}
 	}
 	today := formatDate(time.Now())
-	s, current := &schedule{fail: r.fail}, cmp.Or(inForce(all, today), &Roster{})
+	s := &schedule{fail: r.fail}
+	current := cmp.Or(inForce(all, today), &Roster{})
 	s.fillHours(r.entries, current)
 	s.fill(r.entries, current)
 	if len(r.faults) > 0 {
@@ -169,7 +171,8 @@ func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*
 	maps.DeleteFunc(next, func(from string, _ *Roster) bool {
 		// Drop the rosters that the table replaces and those past retention. A weekly table also replaces all later
 		// ones.
-		return inTable[from] || from < oldest || s.weekly && from > rosters[0].From
+		replacedByWeekly := s.weekly && from > rosters[0].From
+		return inTable[from] || from < oldest || replacedByWeekly
 	})
 	for _, r := range rosters {
 		next[r.From] = r

@@ -114,11 +114,11 @@ type Service struct {
 // New returns a Service.
 func New(s *docstore.Store, people func() (*directory.View, error)) *Service {
 	return &Service{
-		s,
-		people,
-		docstore.Open[*Roster](s, "rosters", rostersMax),
-		docstore.Open[*storedSwap](s, "swaps", swapsMax),
-		docstore.Open[*Note](s, "duty notes", notesMax),
+		store:   s,
+		people:  people,
+		rosters: docstore.Open[*Roster](s, "rosters", rostersMax),
+		swaps:   docstore.Open[*storedSwap](s, "swaps", swapsMax),
+		notes:   docstore.Open[*Note](s, "duty notes", notesMax),
 	}
 }
 
@@ -163,7 +163,8 @@ func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
 	var changes []docstore.Change
 	oldest := inForce(all, formatDate(svc.store.Clock.Now().Add(-retention)))
 	for from, other := range all {
-		if from > r.From || oldest != nil && from < oldest.From {
+		pastRetention := oldest != nil && from < oldest.From
+		if from > r.From || pastRetention {
 			changes = append(changes, svc.rosters.Remove(other))
 		}
 	}
@@ -180,14 +181,17 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 	}
 	slices.SortFunc(r.Shifts, func(a, b Shift) int { return strings.Compare(a.Start, b.Start) })
 	for i, s := range r.Shifts {
-		if timeAt(r.From, s.Start).Format("15:04") != s.Start || i > 0 && r.Shifts[i-1].Start == s.Start {
+		validStart := timeAt(r.From, s.Start).Format("15:04") == s.Start
+		duplicateStart := i > 0 && r.Shifts[i-1].Start == s.Start
+		if !validStart || duplicateStart {
 			return docstore.Invalidf("the shift %q needs a start of its own, like 08:00", s.Name)
 		}
 		slices.SortFunc(s.Assignments, func(a, b Assignment) int {
 			return slices.Index(Posts(), a.Post) - slices.Index(Posts(), b.Post)
 		})
 		for j, t := range s.Assignments {
-			if !slices.Contains(Posts(), t.Post) || j > 0 && s.Assignments[j-1].Post == t.Post {
+			duplicatePost := j > 0 && s.Assignments[j-1].Post == t.Post
+			if !slices.Contains(Posts(), t.Post) || duplicatePost {
 				return docstore.Invalidf("the shift %q may have each of %s once", s.Name, strings.Join(Posts(), ", "))
 			}
 			for k := range t.Persons {
@@ -233,7 +237,10 @@ func (svc *Service) Swap(ctx context.Context, s Swap) error {
 		}
 	}
 	id := swapID(w.Start, s.Post)
-	doc := &storedSwap{docstore.Head{ID: id, Version: cmp.Or(all[id], &storedSwap{}).Version}, s}
+	doc := &storedSwap{Head: docstore.Head{ID: id}, Swap: s}
+	if existing := all[id]; existing != nil {
+		doc.Version = existing.Version
+	}
 	return svc.store.Commit(ctx, "watch "+id, fmt.Sprintf("given to person %q", s.Person),
 		append(changes, svc.swaps.Put(doc))...)
 }
@@ -262,7 +269,9 @@ func watchesOf(
 		daysSinceStart := int(at.Sub(timeAt(r.From, "00:00")) / day)
 		for i, s := range r.Shifts {
 			w := Watch{Shift: s.Name, Start: timeAt(formatDate(at), s.Start), Holders: []Seat{}}
-			if next := formatDate(at.Add(day)); i+1 == len(r.Shifts) {
+			if i+1 == len(r.Shifts) {
+				// The last shift of a day lasts until the first one of the next day, which may have another roster.
+				next := formatDate(at.Add(day))
 				w.End = timeAt(next, cmp.Or(inForce(rosters, next), r).Shifts[0].Start)
 			} else {
 				w.End = timeAt(formatDate(at), r.Shifts[i+1].Start)

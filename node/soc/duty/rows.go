@@ -82,7 +82,10 @@ func (r *rowReader) faultAt(field string) Fault {
 func (r *rowReader) load(row table.Row) {
 	r.above = r.cells
 	if row.Sheet != r.sheet || r.row.Number == 0 {
-		r.above, r.nonNameColumns, r.month = nil, nil, monthOf(row.Sheet, r.skipped)
+		// This is the first row of a sheet.
+		r.above = nil
+		r.nonNameColumns = nil
+		r.month = monthOf(row.Sheet, r.skipped)
 		r.near = r.month.near(r.near)
 	}
 	r.row = row
@@ -114,13 +117,21 @@ func (r *rowReader) load(row table.Row) {
 	// The heading 时间 ("time") is used for dates as often as for hours.
 	if _, dated := row.Cell("date"); !dated {
 		_, err := parseDays(r.cells["hours"], r.near)
-		if err == nil && r.cells["hours"] != "" || strings.ContainsAny(r.cells["hours"], "年月周星") {
-			r.cells["date"], r.cells["hours"], r.headings["date"] = r.cells["hours"], "", r.headings["hours"]
+		parsesAsDates := err == nil && r.cells["hours"] != ""
+		hasDateWord := strings.ContainsAny(r.cells["hours"], "年月周星") // from the words for year, month and weekday
+		if parsesAsDates || hasDateWord {
+			r.cells["date"] = r.cells["hours"]
+			r.cells["hours"] = ""
+			r.headings["date"] = r.headings["hours"]
 		}
 	}
 	// The table has a column of dates or weekdays, but this row names no day, so repeat the row above.
-	if r.cells["date"]+r.cells["weekday"]+r.cells["until"] == "" && r.headings["date"]+r.headings["weekday"] != "" {
-		r.cells["date"], r.cells["weekday"], r.cells["until"] = r.above["date"], r.above["weekday"], r.above["until"]
+	namesNoDay := r.cells["date"] == "" && r.cells["weekday"] == "" && r.cells["until"] == ""
+	hasDayColumn := r.headings["date"] != "" || r.headings["weekday"] != ""
+	if namesNoDay && hasDayColumn {
+		for _, field := range []string{"date", "weekday", "until"} {
+			r.cells[field] = r.above[field]
+		}
 	}
 }
 
@@ -175,12 +186,14 @@ func (r *rowReader) readDays(e *entry) (field string, err error) {
 	named := r.cells["weekday"]
 	e.weekdays = parseWeekdays(named)
 	if e.weekdays == 0 && named != "" {
-		d, err := document.ParseDate(named, Zone) // a spreadsheet repeats the date there, and formats it as a weekday
-		if err != nil || dates == "" || r.cells["until"] != "" || strings.ContainsAny(normalizeRange(dates), "~、,") {
+		// A spreadsheet may repeat the date in the weekday column, and format it as a weekday. That is accepted in a
+		// row with a single date.
+		d, err := document.ParseDate(named, Zone)
+		singleDate := dates != "" && r.cells["until"] == "" && !strings.ContainsAny(normalizeRange(dates), "~、,")
+		if err != nil || !singleDate {
 			return "weekday", errors.New("write weekdays like 周一, 周一至周五 or 周六、周日")
 		}
-		// Monday is the lowest bit.
-		e.weekdays = 1 << ((d.In(Zone).Weekday() + 6) % 7)
+		e.weekdays = weekdayOf(d.In(Zone))
 	}
 	if set := parseNamedWeekdays(dates); set != 0 && named == "" {
 		e.weekdays = set
@@ -218,12 +231,14 @@ func (r *rowReader) readShift(e *entry) (field string, err error) {
 	for _, field := range []string{"post", "shift", "hours", "start", "end"} {
 		post, rest := cutPost(r.cells[field])
 		h, err := parseHours(rest)
+		// Only the shift column may hold a name that is not one of the usual names of shifts.
+		unusualName := h.name != "" && !shiftWord.MatchString(h.name)
 		switch {
 		case err != nil:
 			return field, err
-		case field == "post" && h.name != "" && !shiftWord.MatchString(h.name):
+		case unusualName && field == "post":
 			return field, errors.New("the posts are 带班领导 (leader), 值班员 (officer), 分析员 (analyst) and 备班 (backup)")
-		case field != "post" && field != "shift" && h.name != "" && !shiftWord.MatchString(h.name):
+		case unusualName && field != "shift":
 			return field, errors.New("write hours like 08:00-20:00")
 		case field == "end":
 			// parseHours returns a single time as the start, but in this column it is the end.

@@ -140,7 +140,8 @@ func (s *schedule) fill(entries []entry, current *Roster) {
 
 func (s *schedule) put(d time.Time, e entry) {
 	if s.slots[d.Unix()] == nil {
-		s.slots[d.Unix()], s.days = map[int]*slot{}, append(s.days, d)
+		s.slots[d.Unix()] = map[int]*slot{}
+		s.days = append(s.days, d)
 	}
 	sl := s.slots[d.Unix()][e.hours.start]
 	if sl == nil {
@@ -148,7 +149,8 @@ func (s *schedule) put(d time.Time, e entry) {
 		s.slots[d.Unix()][e.hours.start] = sl
 	}
 	// Two differently named shifts cannot start at the same time. An unnamed or all-day shift conflicts with none.
-	if sl.name != e.hours.name && sl.name != "" && e.hours.name != "" && sl.name != allDay && e.hours.name != allDay {
+	isSpecific := func(name string) bool { return name != "" && name != allDay }
+	if sl.name != e.hours.name && isSpecific(sl.name) && isSpecific(e.hours.name) {
 		s.fail(e.location, fmt.Errorf("%.32s and %.32s both begin at %s: give their hours", sl.name, e.hours.name,
 			formatClock(sl.start)))
 	}
@@ -164,11 +166,14 @@ func (s *slot) covers(minute int) bool {
 	case s == nil:
 		return false
 	case s.end != unstated:
-		// The right side is the shift's last minute, counted from its start. An end equal to the start means 24 hours.
-		return minute-s.start <= (s.end-s.start+minutesPerDay-1)%minutesPerDay
+		return minute-s.start <= lastMinuteBefore(s.start, s.end)
 	}
 	return strings.HasPrefix(s.name, allDay) && minute-s.start < minutesPerDay
 }
+
+// lastMinuteBefore returns the last minute before end, counted from start. Both are minutes of the day, and end may
+// fall on the next day. An end equal to the start means 24 hours.
+func lastMinuteBefore(start, end int) int { return (end - start + minutesPerDay - 1) % minutesPerDay }
 
 // shifts returns the shifts of a day, each post with one person or an empty ID.
 func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
@@ -176,11 +181,15 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 	allDaySlot := slots[unstated]
 	delete(slots, unstated)
 	if allDaySlot != nil && len(slots) == 0 {
-		slots[s.starts[0]] = &slot{shiftHours{allDay, s.starts[0], unstated}, nil, allDaySlot.location}
+		// The day has only entries without a shift, so give it one all-day shift.
+		slots[s.starts[0]] = &slot{
+			shiftHours: shiftHours{name: allDay, start: s.starts[0], end: unstated},
+			location:   allDaySlot.location,
+		}
 	}
 	yesterday := d.Add(-day)
 	if s.weekly && d.Equal(s.days[0]) {
-		yesterday = s.days[6]
+		yesterday = s.days[6] // the week repeats, so its last day precedes its first
 	}
 	// running is the latest shift that has begun, at first yesterday's last one. dayOffset converts today's minutes to
 	// that shift's day.
@@ -218,7 +227,7 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 
 // noteEarlyEnd adds a note if a shift ends before next, the start of the following shift.
 func (s *schedule) noteEarlyEnd(sl *slot, next int) {
-	if sl.end != unstated && !sl.covers(sl.start+(next-sl.start+minutesPerDay-1)%minutesPerDay) {
+	if sl.end != unstated && !sl.covers(sl.start+lastMinuteBefore(sl.start, next)) {
 		s.note("the shift from %s ends at %s in the table, but lasts until the next one begins at %s",
 			formatClock(sl.start), formatClock(sl.end), formatClock(next))
 	}
@@ -257,7 +266,7 @@ func (s *schedule) assignPosts(sl, allDaySlot *slot, posts []string) (assignment
 	}
 	for _, post := range Posts() {
 		if id, ok := holder[post]; ok {
-			assignments = append(assignments, Assignment{post, []string{id}})
+			assignments = append(assignments, Assignment{Post: post, Persons: []string{id}})
 		}
 	}
 	return assignments

@@ -101,7 +101,7 @@ func (s *Service) openOnce(
 	case err != nil:
 		return ReportedCase{}, err
 	case r.Number != "":
-		return ReportedCase{r.Number, true}, nil
+		return ReportedCase{Number: r.Number, Repeated: true}, nil
 	// A receipt without a number belongs to an earlier call that is still running or was interrupted.
 	default:
 		v, err = s.findOpenedCase(ctx, who, o, r.FirstReceived)
@@ -119,27 +119,25 @@ func (s *Service) openOnce(
 			return ReportedCase{}, err
 		}
 		v, err = s.cases.Open(ctx, who, o)
-		if errors.Is(err, cases.ErrInvalid) { // nothing was written, so the corrected report need not wait
-			// on error the next call waits for openTimeout
+		if errors.Is(err, cases.ErrInvalid) {
+			// No case was opened, so remove the receipt, and a corrected report need not wait. If that fails, the next
+			// call waits for openTimeout.
 			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r))
 		}
 		if err != nil {
 			return ReportedCase{}, err
 		}
 	}
-	if note != "" &&
-		!slices.ContainsFunc(v.Timeline, func(l cases.Line) bool {
-			return l.What.EN == cases.Noted && l.Who == who.Person
-		}) {
+	isPlatformNote := func(l cases.Line) bool { return l.What.EN == cases.Noted && l.Who == who.Person }
+	if note != "" && !slices.ContainsFunc(v.Timeline, isPlatformNote) {
 		if _, err := s.cases.Enter(ctx, who, v.Number, cases.Entry{What: cases.Noted, Text: note}); err != nil {
 			return ReportedCase{}, err
 		}
 	}
 	done := *r
 	done.Number = v.Number
-	return ReportedCase{
-		v.Number, repeated,
-	}, s.commit(ctx, who.Name, fmt.Sprintf("report filed as %s", v.Number), s.receipts.Put(&done))
+	err = s.commit(ctx, who.Name, fmt.Sprintf("report filed as %s", v.Number), s.receipts.Put(&done))
+	return ReportedCase{Number: v.Number, Repeated: repeated}, err
 }
 
 var errInProgress = fmt.Errorf("%w: an earlier call with this id is under way", thirdparty.ErrBusy)
@@ -193,7 +191,8 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 	}
 	// A receipt is settled unless its case is open or its call may still be running.
 	settled := slices.DeleteFunc(slices.Clone(all), func(r *receipt) bool {
-		return open[r.Number] || r.Number == "" && time.Since(r.Changed) < openTimeout
+		mayBeRunning := r.Number == "" && time.Since(r.Changed) < openTimeout
+		return open[r.Number] || mayBeRunning
 	})
 	if len(all)-len(settled) >= openMax {
 		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy, openMax)
@@ -201,7 +200,8 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 	changes := []docstore.Change{s.receipts.Put(r)}
 	// Make room for a new receipt by removing the oldest settled ones.
 	if r.Version == 0 {
-		for _, old := range settled[:min(len(settled), max(0, len(all)+1-receiptMax))] {
+		excess := max(0, len(all)+1-receiptMax)
+		for _, old := range settled[:min(len(settled), excess)] {
 			changes = append(changes, s.receipts.Remove(old))
 		}
 	}

@@ -65,10 +65,10 @@ func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 		if n.State == Calling && due(n.NextRoundAt) && len(work.escalations) < batchMax {
 			work.escalations = append(work.escalations, n.ID)
 		}
-		for at, d := range n.deliveries {
+		for index, d := range n.deliveries {
 			if d.State == Waiting && due(d.At) {
 				work.deliveries[d.Channel] = append(work.deliveries[d.Channel],
-					dueDelivery{notice: n, deliveryIndex: at})
+					dueDelivery{notice: n, deliveryIndex: index})
 			}
 		}
 	}
@@ -112,7 +112,9 @@ func (n *Notifier) Run(ctx context.Context) error {
 			}
 			b := nextBatch(c, deliveries, func() *pacer { return robots.forChannel(c, s, notices) })
 			if b.deliveries == nil {
-				work.next = slices.MinFunc([]time.Time{work.next, b.retryAt}, time.Time.Compare)
+				if b.retryAt.Before(work.next) {
+					work.next = b.retryAt
+				}
 				continue
 			}
 			busy[queue] = true
@@ -125,8 +127,10 @@ func (n *Notifier) Run(ctx context.Context) error {
 				}
 			})
 		}
-		if len(work.escalations) > 0 && n.escalate(ctx, s, work.escalations) != nil {
-			work.next = time.Now().Add(ledgerRetryDelay)
+		if len(work.escalations) > 0 {
+			if err := n.escalate(ctx, s, work.escalations); err != nil {
+				work.next = time.Now().Add(ledgerRetryDelay)
+			}
 		}
 		select {
 		case <-ctx.Done():
@@ -155,7 +159,16 @@ func (n *Notifier) escalate(ctx context.Context, s *snapshot, ids []string) erro
 
 // priority returns 0 for alerts, 1 for other urgent notices and 2 for the rest, so that a warning to a thousand units
 // does not delay the call to the duty officer.
-func priority(n *Notice) int { return slices.Index([]bool{n.Kind == KindAlert, n.Urgent, true}, true) }
+func priority(n *Notice) int {
+	switch {
+	case n.Kind == KindAlert:
+		return 0
+	case n.Urgent:
+		return 1
+	default:
+		return 2
+	}
+}
 
 func compareByPriority(a, b dueDelivery) int {
 	if d := priority(a.notice) - priority(b.notice); d != 0 {
@@ -178,7 +191,8 @@ func (s *snapshot) channel(name string) *Channel {
 
 // isClosedTo reports whether the channel is removed or disabled. A test message may use a disabled channel.
 func (c *Channel) isClosedTo(dd dueDelivery) bool {
-	return c == nil || c.Off && dd.notice.TestChannel == ""
+	isTest := dd.notice.TestChannel != ""
+	return c == nil || (c.Off && !isTest)
 }
 
 // nextBatch selects the next batch from the due deliveries of a channel.

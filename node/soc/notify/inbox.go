@@ -33,12 +33,12 @@ func (n *Notifier) Inbox(account string) (Inbox, error) {
 	box := Inbox{Items: []Item{}}
 	for _, notice := range list[:min(len(list), inboxMax)] {
 		item := Item{
-			notice.Message,
-			notice.ID,
-			notice.At,
-			!notice.recipient(account).Read.IsZero(),
-			notice.AwaitsConfirmation(),
-			notice.Answer,
+			Message: notice.Message,
+			ID:      notice.ID,
+			At:      notice.At,
+			Read:    !notice.recipient(account).Read.IsZero(),
+			Awaited: notice.AwaitsConfirmation(),
+			Answer:  notice.Answer,
 		}
 		box.Items = append(box.Items, item)
 		if !item.Read {
@@ -73,15 +73,19 @@ func (n *Notifier) Confirm(ctx context.Context, id, account string, a Answer) (*
 	if err != nil {
 		return nil, err
 	}
-	if all[id] == nil || account != "" && all[id].recipient(account) == nil {
+	mayConfirm := all[id] != nil && (account == "" || all[id].recipient(account) != nil)
+	if !mayConfirm {
 		return nil, fmt.Errorf("%w: the notice %.40q", docstore.ErrUnknown, id)
 	}
 	a.At = time.Now().UTC()
 	return all[id], n.updateNotices(ctx, "confirmed", []string{id}, func(notice *Notice) bool {
-		if read := notice.markReadBy(account); !notice.AwaitsConfirmation() {
-			return read
+		changed := notice.markReadBy(account)
+		if !notice.AwaitsConfirmation() {
+			return changed
 		}
-		notice.State, notice.Answer, notice.NextRoundAt = Confirmed, &a, time.Time{}
+		notice.State = Confirmed
+		notice.Answer = &a
+		notice.NextRoundAt = time.Time{}
 		for _, d := range notice.deliveries {
 			if d.State == Waiting {
 				d.State = Dropped

@@ -63,12 +63,16 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 			}
 			// Times are derived from now, so that they are monotonic and a change of the clock does not move them. The
 			// deliveries of one summary share a timestamp and count as one post.
-			if d.State == Accepted && (!d.Summary || !countedSummaries[d.At.UnixNano()]) {
-				countedSummaries[d.At.UnixNano()] = countedSummaries[d.At.UnixNano()] || d.Summary
+			alreadyCounted := d.Summary && countedSummaries[d.At.UnixNano()]
+			rateLimited := d.State == Waiting && strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error())
+			channelEditedSince := n.Changed.Before(c.Changed)
+			if d.State == Accepted && !alreadyCounted {
+				if d.Summary {
+					countedSummaries[d.At.UnixNano()] = true
+				}
 				p.posts = append(p.posts, now.Add(min(d.At.Sub(now), 0)))
 				// Otherwise, a rate-limited delivery restores the cooldown, unless the channel has been edited since.
-			} else if d.State == Waiting && strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error()) &&
-				d.At.After(p.resume) && !n.Changed.Before(c.Changed) {
+			} else if rateLimited && d.At.After(p.resume) && !channelEditedSince {
 				p.resume = now.Add(min(d.At.Sub(now), c.Cooldown()+paceMargin))
 			}
 		}
@@ -95,9 +99,12 @@ func (p *pacer) next(deliveries []dueDelivery) batch {
 	deliveries = slices.DeleteFunc(deliveries, func(delivery dueDelivery) bool {
 		return priority(delivery.notice) != priority(first)
 	})
-	urgent := priority(first) < len(postLimitByPriority)-1
+	const lowestPriority = len(postLimitByPriority) - 1
+	urgent := priority(first) < lowestPriority
 	// Send one summary if the backlog exceeds the few posts that are left, or if many non-urgent messages are due.
-	if len(deliveries) > postsLeft && postsLeft <= reservedPosts+1 || !urgent && len(deliveries) >= minSummaryBacklog {
+	runningOutOfPosts := len(deliveries) > postsLeft && postsLeft <= reservedPosts+1
+	largeRoutineBacklog := !urgent && len(deliveries) >= minSummaryBacklog
+	if runningOutOfPosts || largeRoutineBacklog {
 		return batch{deliveries: deliveries[:min(len(deliveries), batchMax)], robot: p}
 	}
 	return batch{deliveries: deliveries[:1], robot: p}
@@ -152,15 +159,16 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 	}
 	const remainderFormat = "另有 %d 条，请在平台查看"
 	// The 4 leaves room for the digits of the count and for line ends.
-	runesLeft := gateway.MaxRobotRunes - utf8.RuneCountInString(s.gatewayMessage(site,
-		dueDelivery{notice: summary}).Text+remainderFormat) - 4
+	const reservedRunes = 4 // for the digits of the count and for line ends
+	fixedText := s.gatewayMessage(site, dueDelivery{notice: summary}).Text + remainderFormat
+	runesLeft := gateway.MaxRobotRunes - utf8.RuneCountInString(fixedText) - reservedRunes
 	var lines []string
 	for _, e := range deliveries {
 		line := fmt.Sprintf("· %.60s", strings.Join(strings.Fields(e.notice.Title.In("zh")), " "))
-		if size := utf8.RuneCountInString(line) + 1; size <= runesLeft &&
-			e.deliveryIn(e.notice).Tries < maxAttemptsWithTitle {
+		size := utf8.RuneCountInString(line) + len("\n")
+		if size <= runesLeft && e.deliveryIn(e.notice).Tries < maxAttemptsWithTitle {
 			lines = append(lines, line)
-			runesLeft = runesLeft - size
+			runesLeft -= size
 		}
 	}
 	if len(lines) < len(deliveries) {

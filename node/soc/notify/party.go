@@ -140,7 +140,8 @@ func (s *snapshot) startNextRound(n *Notice) {
 		n.NextRoundAt = time.Time{}
 		return
 	}
-	r, sendAt := &n.Rounds[i], s.rules.earliestSendTime(&n.Message, s.now)
+	r := &n.Rounds[i]
+	sendAt := s.rules.earliestSendTime(&n.Message, s.now)
 	r.At = s.now
 	for _, c := range s.channels {
 		d := Delivery{Channel: c.ID, Kind: c.Kind, State: Waiting, At: sendAt}
@@ -158,7 +159,9 @@ func (s *snapshot) startNextRound(n *Notice) {
 			r.Deliveries = append(r.Deliveries, d)
 		}
 	}
-	if wait := s.rules.NonUrgentWait; n.State == Calling {
+	// A notice that waits for a confirmation escalates to its next round after the configured number of minutes.
+	if n.State == Calling {
+		wait := s.rules.NonUrgentWait
 		if n.Urgent {
 			wait = s.rules.Wait
 		}
@@ -167,5 +170,8 @@ func (s *snapshot) startNextRound(n *Notice) {
 }
 
 func canReach(c *Channel, p *directory.Person) bool {
-	return p != nil && (c.Kind == gateway.SMS && p.Phone != "" || c.Kind == gateway.Mail && p.Mail != "")
+	if p == nil {
+		return false
+	}
+	return (c.Kind == gateway.SMS && p.Phone != "") || (c.Kind == gateway.Mail && p.Mail != "")
 }

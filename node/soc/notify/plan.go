@@ -22,7 +22,10 @@ func rulesFromPlan(p plan.Notify, channels []*Channel) *Rules {
 				named = append(named, rule.Via...)
 			}
 		}
-		if ways := channelKinds(named); len(channels) == 0 && len(ways) > 0 || hasEnabledChannel(ways, channels) {
+		ways := channelKinds(named)
+		// A site without any channels yet takes the plan's choice as it is.
+		acceptUnchecked := len(channels) == 0 && len(ways) > 0
+		if acceptUnchecked || hasEnabledChannel(ways, channels) {
 			r.ChannelKinds[kind] = ways
 		}
 	}
@@ -58,5 +61,8 @@ func (s *snapshot) planAllows(m *Message, c *Channel) bool {
 		return true
 	}
 	kinds := channelKinds(m.Via)
-	return slices.Contains(kinds, c.Kind) || len(kinds) > 0 && !hasEnabledChannel(kinds, s.channels)
+	if slices.Contains(kinds, c.Kind) {
+		return true
+	}
+	return len(kinds) > 0 && !hasEnabledChannel(kinds, s.channels)
 }

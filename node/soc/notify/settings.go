@@ -79,12 +79,13 @@ func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
 		}
 	}
 	u, err := url.Parse(r.Console)
+	isWebURL := err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http")
 	switch {
 	case len(r.ChannelKinds) != len(ways):
 		return docstore.Invalidf("the kinds of messages are %s", strings.Join(Kinds(), ", "))
 	case sinceMidnight(r.QuietFrom) < 0 || sinceMidnight(r.QuietUntil) < 0:
 		return docstore.Invalidf("quiet hours begin and end at a time like 22:00")
-	case r.Console != "" && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http"):
+	case r.Console != "" && !isWebURL:
 		return docstore.Invalidf("the console address must look like https://soc.example.gov.cn")
 	case !strings.Contains(r.Template.ZH, "{title}") || !strings.Contains(r.Template.EN, "{title}"):
 		return docstore.Invalidf("the template must contain {title} in both languages")
@@ -108,8 +109,10 @@ func sinceMidnight(clock string) time.Duration {
 func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 	const day = 24 * time.Hour
 	end := sinceMidnight(r.QuietUntil)
-	quietLength, untilEnd := (end-sinceMidnight(r.QuietFrom)+day)%day,
-		(end-sinceMidnight(now.In(duty.Zone).Format("15:04"))+day)%day
+	start := sinceMidnight(r.QuietFrom)
+	timeOfDay := sinceMidnight(now.In(duty.Zone).Format("15:04"))
+	quietLength := (end - start + day) % day
+	untilEnd := (end - timeOfDay + day) % day
 	// Both durations wrap around midnight. It is quiet now only if the end of the quiet hours is nearer than their
 	// length.
 	if m.Urgent || untilEnd == 0 || untilEnd > quietLength {
@@ -125,7 +128,10 @@ func (r *Rules) uses(m *Message, c *Channel) bool {
 	if !ok {
 		ways = r.ChannelKinds[KindDuty]
 	}
-	return m.TestChannel == c.ID || m.TestChannel == "" && !c.Off && slices.Contains(ways, c.Kind)
+	if m.TestChannel == c.ID {
+		return true
+	}
+	return m.TestChannel == "" && !c.Off && slices.Contains(ways, c.Kind)
 }
 
 // Channel is a named gateway. The name is its ID.
@@ -230,7 +236,12 @@ func (n *Notifier) Channels() ([]ChannelStatus, error) {
 			}
 		}
 		list = append(list, ChannelStatus{
-			c.redacted(), counts[Accepted], counts[Failed], counts[Waiting], lastError, counts[Unchecked],
+			Channel:   c.redacted(),
+			Accepted:  counts[Accepted],
+			Failed:    counts[Failed],
+			Waiting:   counts[Waiting],
+			Error:     lastError,
+			Unchecked: counts[Unchecked],
 		})
 	}
 	return list, err

@@ -25,7 +25,8 @@ func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
 	for n := 1; lines.Scan(); n++ {
 		text := strings.TrimSpace(strings.TrimPrefix(lines.Text(), "\ufeff"))
 		cells := strings.Split(text, ",")
-		if text == "" || strings.HasPrefix(text, "#") || n == 1 && cells[0] == "date" {
+		isHeader := n == 1 && cells[0] == "date"
+		if text == "" || strings.HasPrefix(text, "#") || isHeader {
 			continue
 		}
 		if len(cells) < 3 {
@@ -43,7 +44,8 @@ func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
 			return nil, fmt.Errorf("%s:%d: %s is a %s, not %q", file, n, cells[0], w, cells[1])
 		}
 		c.days[cells[0]] = cells[2] == "work"
-		c.last = max(c.last, cells[0][:4]+"-12-31")
+		year := cells[0][:4]
+		c.last = max(c.last, year+"-12-31") // listing one day of a year makes the whole year known
 	}
 	if err := lines.Err(); err != nil {
 		return nil, fmt.Errorf("read the calendar %s: %w", file, err)
@@ -55,7 +57,11 @@ func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
 func (c *Calendar) Text() string {
 	var b strings.Builder
 	for _, day := range slices.Sorted(maps.Keys(c.days)) {
-		fmt.Fprintf(&b, "%s,,%s\n", day, map[bool]string{true: "work", false: "off"}[c.days[day]])
+		kind := "off"
+		if c.days[day] {
+			kind = "work"
+		}
+		fmt.Fprintf(&b, "%s,,%s\n", day, kind)
 	}
 	return b.String()
 }

@@ -138,7 +138,8 @@ func (r *reader) possibleAnswers(key string) []string {
 // Row returns the first row whose conditions hold.
 func (t Table) Row(holds func(Cond) bool) *Row {
 	for i := range t {
-		if t[i].Else || !slices.ContainsFunc(t[i].If, func(c Cond) bool { return !holds(c) }) {
+		fails := func(c Cond) bool { return !holds(c) }
+		if t[i].Else || !slices.ContainsFunc(t[i].If, fails) {
 			return &t[i]
 		}
 	}
@@ -199,10 +200,8 @@ func (r *reader) checkStart() {
 		}
 		for i, n := range r.plan.Levels.Names {
 			l := Level(i + 1)
-			if len(chains) > 0 &&
-				!slices.ContainsFunc(chains, func(c Chain) bool {
-					return len(c.Levels) == 0 || slices.Contains(c.Levels, l)
-				}) {
+			coversLevel := func(c Chain) bool { return len(c.Levels) == 0 || slices.Contains(c.Levels, l) }
+			if len(chains) > 0 && !slices.ContainsFunc(chains, coversLevel) {
 				r.addProblem(chains[0].at, "nobody signs for %s at level %s: add a chain", chains[0].Subject.ZH, n.Key)
 			}
 		}

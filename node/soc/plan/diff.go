@@ -32,12 +32,12 @@ func Diff(old, changed *Plan) []Change {
 	var all []Change
 	for _, l := range a {
 		if newValue := newValues[l.where]; newValue != l.value {
-			all = append(all, Change{l.where, l.value, newValue})
+			all = append(all, Change{Where: l.where, Old: l.value, New: newValue})
 		}
 	}
 	for _, l := range b {
 		if oldValues[l.where] == "" {
-			all = append(all, Change{l.where, "", l.value})
+			all = append(all, Change{Where: l.where, New: l.value})
 		}
 	}
 	return all
@@ -121,17 +121,20 @@ func (p *Plan) CheckAgainst(parent *Plan) error {
 	for _, chapter := range parent.fixed {
 		where := strings.ReplaceAll(chapter, ".", "/")
 		for _, l := range theirs {
-			if (l.where == where || strings.HasPrefix(l.where, where+"/")) && mine[l.where] != l.value &&
-				!omitsDataKindCondition(mine, l.where) {
+			inChapter := l.where == where || strings.HasPrefix(l.where, where+"/")
+			differs := mine[l.where] != l.value
+			if inChapter && differs && !omitsDataKindCondition(mine, l.where) {
 				problems = append(problems, p.root.get("id").problem("%s is fixed by %s: it must be %q, not %q",
 					l.where, parent.ID, l.value, mine[l.where]))
 			}
 		}
 	}
 	for _, parentClock := range parent.Clocks {
-		if !slices.ContainsFunc(parent.tighten, func(prefix string) bool {
+		// A Clock is a deadline rule. An entry of tighten names one, or all whose ID begins with it and a dot.
+		mayOnlyBeShortened := slices.ContainsFunc(parent.tighten, func(prefix string) bool {
 			return parentClock.ID == prefix || strings.HasPrefix(parentClock.ID, prefix+".")
-		}) {
+		})
+		if !mayOnlyBeShortened {
 			continue
 		}
 		i := slices.IndexFunc(p.Clocks, func(c Clock) bool { return c.ID == parentClock.ID })

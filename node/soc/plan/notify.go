@@ -69,8 +69,10 @@ var (
 // deadline.
 func (n *Notify) MatchingRules(kind string, severity int, left string) []NotifyRule {
 	return slices.DeleteFunc(slices.Clone(n.Rules), func(r NotifyRule) bool {
-		return r.For != kind || r.Severities != nil && !slices.Contains(r.Severities, severity) ||
-			r.Left != "" && r.Left != left
+		severityMatches := r.Severities == nil || slices.Contains(r.Severities, severity)
+		stageMatches := r.Left == "" || r.Left == left
+		matches := r.For == kind && severityMatches && stageMatches
+		return !matches
 	})
 }
 
@@ -98,8 +100,8 @@ func (r *reader) notify(n *node) {
 				{"until", func(n *node) { out.QuietUntil = chapterReader.timeOfDay(n) }},
 				{"except", func(n *node) {
 					// The two highest severities are valid exceptions too, but only the one for deadlines is recorded.
-					out.ClocksBreakQuiet = slices.Contains(chapterReader.choices(n,
-						[]Word{severities[0], severities[1], {"时限", ForClock}}), ForClock)
+					allowed := []Word{severities[0], severities[1], {"时限", ForClock}}
+					out.ClocksBreakQuiet = slices.Contains(chapterReader.choices(n, allowed), ForClock)
 				}},
 			})
 			chapterReader.requireKeys(n, "quiet", "from", "until")
@@ -128,8 +130,9 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 		{"to", func(n *node) {
 			for _, i := range n.items() {
 				// A name that is both a role and a post means the post.
-				if role, ok := r.plan.Role(i.text); ok &&
-					!slices.ContainsFunc(notifyPosts, func(w Word) bool { return w.ZH == role.ZH }) {
+				role, isRole := r.plan.Role(i.text)
+				isPost := slices.ContainsFunc(notifyPosts, func(w Word) bool { return w.ZH == role.ZH })
+				if isRole && !isPost {
 					rule.Roles = append(rule.Roles, role.EN)
 				} else {
 					rule.Posts = append(rule.Posts, dutyPosts(r.choices(i, notifyPosts))...)
@@ -141,9 +144,10 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 	}...))
 	r.requireKeys(n, "a rule of notify", "for")
 	// The keys severity and ticket apply only to alerts, left applies only to deadlines, and ticket requires severity.
-	if (rule.Severities != nil || rule.Ticket != 0) && rule.For != ForAlert ||
-		rule.Left != "" && rule.For != ForClock ||
-		rule.Ticket != 0 && rule.Severities == nil {
+	misplacedAlertKey := (rule.Severities != nil || rule.Ticket != 0) && rule.For != ForAlert
+	misplacedDeadlineKey := rule.Left != "" && rule.For != ForClock
+	ticketLacksSeverity := rule.Ticket != 0 && rule.Severities == nil
+	if misplacedAlertKey || misplacedDeadlineKey || ticketLacksSeverity {
 		r.addProblem(n, "severity belongs to a rule for 告警, ticket to one with severity, and left to one for 时限")
 	}
 	if len(r.problems) > before { // a partly read rule would match more than intended

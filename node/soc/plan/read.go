@@ -109,7 +109,7 @@ func (r *reader) addProblem(n *node, format string, args ...any) {
 
 // readMap reads the members of a map, each by its handler in known. what names the map in error messages.
 func (r *reader) readMap(n *node, what string, known []handler) {
-	if n == nil || n.isScalar && n.text == "" {
+	if n == nil || (n.isScalar && n.text == "") {
 		return
 	}
 	if !n.isMap {
@@ -195,7 +195,7 @@ func (r *reader) word(chapter string, n *node) Word {
 	switch {
 	case !n.isScalar:
 		return w
-	case w.ZH == "" || defines && w.EN == "":
+	case w.ZH == "", defines && w.EN == "":
 		r.addProblem(n, "a word and its English name are wanted: 核实 | verified")
 	case !defines && known[w.ZH] != "":
 		w.EN = known[w.ZH]
@@ -334,8 +334,9 @@ func (r *reader) inherit(resolve Resolver) error {
 	var errs []error
 	for _, m := range base.root.keys {
 		// A chapter is inherited if take names it, or if take says "all" and the chapter is inheritable.
-		if !slices.Contains(take, m.key.text) &&
-			(!slices.Contains(take, "all") || slices.Contains(nonInheritedChapters, m.key.text)) {
+		takenByName := slices.Contains(take, m.key.text)
+		takenWithAll := slices.Contains(take, "all") && !slices.Contains(nonInheritedChapters, m.key.text)
+		if !takenByName && !takenWithAll {
 			continue
 		}
 		inherited := withoutRules(m.value, drop)

@@ -82,7 +82,9 @@ func (r *reader) responseRules(n *node) {
 			{"logs", func(n *node) { a.Logs = r.choice(n, Word{"信任", TrustLogs}, Word{"确认", ConfirmLogs}) }},
 		}...))
 		// A rule needs an ID, and exactly one of by_hand and alert.
-		if a.ID == "" || a.ByHand == (a.Alert != nil) {
+		hasAlert := a.Alert != nil
+		hasOneTrigger := a.ByHand != hasAlert
+		if a.ID == "" || !hasOneTrigger {
 			r.addProblem(rule, "a rule of linkage wants its id, and either alert or by_hand")
 		}
 		if a.Logs != "" && a.Alert == nil {
@@ -95,8 +97,12 @@ func (r *reader) responseRules(n *node) {
 // stepAct reads the response action of a procedure step.
 func (r *reader) stepAct(n *node, p *Procedure, number int) *Act {
 	a := &Act{ID: p.ID + "/" + strconv.Itoa(number), Source: Source{Clause: StepClause(p.Clause, number), at: n}}
-	r.act(n, a,
-		[]handler{{"until", func(n *node) { a.Until = r.intBetween(n, number+1, len(p.at.get("steps").items())) }}})
+	// The key until must name a later step of the same procedure.
+	readUntil := func(n *node) {
+		lastStep := len(p.at.get("steps").items())
+		a.Until = r.intBetween(n, number+1, lastStep)
+	}
+	r.act(n, a, []handler{{"until", readUntil}})
 	return a
 }
 
@@ -107,7 +113,8 @@ func (r *reader) act(rule *node, a *Act, more []handler) {
 	r.readMap(rule, "an act", append(more, []handler{
 		{"do", func(n *node) {
 			a.Do = r.choice(n, Word{"封禁", Block}, Word{"隔离", Isolate})
-			a.Whom = map[string]string{Block: Attacker, Isolate: Target}[a.Do]
+			defaultWhom := map[string]string{Block: Attacker, Isolate: Target}
+			a.Whom = defaultWhom[a.Do]
 		}},
 		{"whom", func(n *node) { a.Whom = r.choice(n, Word{"来源", Attacker}, Word{"目标", Target}) }},
 		{"for", func(n *node) { a.For = r.duration(n) }},
@@ -164,12 +171,13 @@ var durationPattern = regexp.MustCompile(`^([1-9]\d{0,3}) ?(秒|分钟|小时|�
 func (r *reader) duration(n *node) (d time.Duration) {
 	if m := durationPattern.FindStringSubmatch(n.text); m != nil {
 		count, _ := strconv.Atoi(m[1]) // four digits
-		d = time.Duration(count) * map[string]time.Duration{
+		units := map[string]time.Duration{
 			"秒":  time.Second,
 			"分钟": time.Minute,
 			"小时": time.Hour,
 			"天":  24 * time.Hour,
-		}[m[2]]
+		}
+		d = time.Duration(count) * units[m[2]]
 	}
 	if d == 0 || d > MaxActDuration {
 		r.addProblem(n, "%q is no time for an act; write 30秒, 20分钟, 24小时, or up to 90天", n.text)

@@ -27,7 +27,8 @@ func (r *reader) gates(n *node) {
 			{"say", func(n *node) { g.Say = r.word("say", n) }},
 		}...))
 		// A gate needs the events that it applies to, and at least one requirement.
-		if g.For == nil || g.Needs == nil && g.NeedsAny == nil && g.By == nil && !g.Reason {
+		hasRequirement := g.Needs != nil || g.NeedsAny != nil || g.By != nil || g.Reason
+		if g.For == nil || !hasRequirement {
 			r.addProblem(rule, "a gate wants for, and what it waits for: needs, needs_any, by or reason")
 		}
 		r.plan.Gates = append(r.plan.Gates, g)
@@ -73,7 +74,8 @@ func (r *reader) chainSteps(n *node) []ApprovalStep {
 		for _, m := range i.keys {
 			event := r.event(m.key)
 			for _, who := range r.roleList(m.value) {
-				all = append(all, ApprovalStep{Word{r.plan.ChineseName(chapterEvent, event), event}, who})
+				name := Word{ZH: r.plan.ChineseName(chapterEvent, event), EN: event}
+				all = append(all, ApprovalStep{Event: name, Who: who})
 			}
 		}
 	}
@@ -159,7 +161,8 @@ func (r *reader) tasks(n *node) {
 			{"levels", func(n *node) { t.Levels = r.levelList(n) }},
 			{"do", func(n *node) { t.Do = r.words("task", n) }},
 		}...))
-		if t.After == nil && t.During == "" || t.Do == nil {
+		hasTrigger := t.After != nil || t.During != ""
+		if !hasTrigger || t.Do == nil {
 			r.addProblem(rule, "a task wants after or during, and do")
 		}
 		r.plan.Tasks = append(r.plan.Tasks, t)
@@ -203,10 +206,11 @@ func (r *reader) step(n *node, p *Procedure, number int) Step {
 		s.Do = r.word("step", n)
 		return s
 	}
+	isThisStep := Cond{Key: "step", In: []string{strconv.Itoa(number)}}
 	g := Gate{
 		Procedure: p.ID,
 		Step:      number,
-		For:       []Pattern{{StepDone, []Cond{{Key: "step", In: []string{strconv.Itoa(number)}}}}},
+		For:       []Pattern{{Event: StepDone, Where: []Cond{isThisStep}}},
 	}
 	g.Clause = StepClause(p.Clause, number)
 	r.readMap(n, "a step", []handler{

@@ -23,6 +23,7 @@ func (svc *Service) checkAction(who Caller, w *workflow, action string) error {
 		Reviewed:  {Return, Issue},
 		Issued:    {Send, Read, Correct},
 	}
+	isApproval := action == Review || action == Issue
 	switch {
 	case !slices.Contains(allowed[w.State], action):
 		return refusal("报告不在这一步，刷新后再看", "cannot "+action+" a report in the state "+w.State)
@@ -36,14 +37,14 @@ func (svc *Service) checkAction(who Caller, w *workflow, action string) error {
 		return refusal("只有编写单位的人能改", "only the staff of "+w.Site.String()+" works on it")
 	case action == Send && svc.isSent(w):
 		return refusal("已经发出", "it has been sent")
-	case (action == Review || action == Issue) && !who.CanSign:
+	case isApproval && !who.CanSign:
 		return refusal("要本人登录控制台签名", "a person signs it, in the console")
 	case action == Issue && !who.Leader:
 		return refusal("要由领导签发", "it takes the role leader to issue it")
 	// The first step is the submission.
-	case (action == Review || action == Issue) && w.Steps[0].Who.Name == who.Name:
+	case isApproval && w.Steps[0].Who.Name == who.Name:
 		return refusal("送审的人不能自己审签", "who has submitted it cannot approve it")
-	case (action == Review || action == Issue) && w.writtenBy(who.Name):
+	case isApproval && w.writtenBy(who.Name):
 		return refusal("撰写人不能自己审签", "who has written part of it cannot approve it")
 	}
 	return nil
@@ -75,9 +76,12 @@ func (svc *Service) Act(ctx context.Context, who Caller, id string, req Request)
 		return View{}, refusal("要写明理由", "it takes a reason")
 	}
 	if req.Action == Submit {
-		if newID, err := svc.submitID(&r.Workflow); err != nil {
+		// After a restore of the site, a draft may have to be submitted under a new ID (see restoreMark).
+		newID, err := svc.submitID(&r.Workflow)
+		if err != nil {
 			return View{}, err
-		} else if newID != id {
+		}
+		if newID != id {
 			return svc.submitAs(ctx, who, r, newID, step, req)
 		}
 	}
@@ -112,12 +116,13 @@ func (svc *Service) applyStep(ctx context.Context, r *report, step Step, req Req
 		return svc.recount(ctx, r)
 	case Return:
 		// Drop the steps, signatures, receivers and the frozen document.
-		*w, r.Content = workflow{
+		*w = workflow{
 			Head:     w.Head,
 			Texts:    w.Texts,
 			Authors:  w.Authors,
 			Returned: step,
-		}, &content{Stats: r.Content.Stats, Attachments: r.Content.Attachments}
+		}
+		r.Content = &content{Stats: r.Content.Stats, Attachments: r.Content.Attachments}
 		w.State = Draft
 		return nil
 	case Submit:
@@ -131,8 +136,10 @@ func (svc *Service) applyStep(ctx context.Context, r *report, step Step, req Req
 		return refusal("报告改过了，重新看过再签", "the document is not the one you have read: read it again")
 	}
 	s, err := svc.Sign(ctx, statement)
-	w.State, w.Steps, w.Signatures = map[string]string{Review: Reviewed, Issue: Issued}[req.Action],
-		append(w.Steps, step), append(w.Signatures, s)
+	stateAfter := map[string]string{Review: Reviewed, Issue: Issued}
+	w.State = stateAfter[req.Action]
+	w.Steps = append(w.Steps, step)
+	w.Signatures = append(w.Signatures, s)
 	return err
 }
 
@@ -166,7 +173,8 @@ func (svc *Service) freeze(ctx context.Context, r *report) error {
 		s.Body = svc.Mask(s.Body) // masked before signing, so that the signed text is the one that leaves the site
 		r.Workflow.Texts[s.ID] = s.Text
 	}
-	r.Workflow.State, r.Content.Frozen = Submitted, r.document(time.Now())
+	r.Content.Frozen = r.document(time.Now())
+	r.Workflow.State = Submitted
 	return nil
 }
 
@@ -192,7 +200,9 @@ func (r *report) verify(id string, trust assertion.Trust) error {
 	if _, err := json.Marshal(r.Workflow); err != nil {
 		return err
 	}
-	if r.Workflow.State != Issued || r.Content == nil || r.Content.Frozen == nil || len(r.Workflow.Signatures) != 2 {
+	const signaturesRequired = 2 // the reviewer's and the issuer's
+	frozen := r.Content != nil && r.Content.Frozen != nil
+	if r.Workflow.State != Issued || !frozen || len(r.Workflow.Signatures) != signaturesRequired {
 		return errors.New("it is not issued")
 	}
 	for i, s := range r.Workflow.Signatures {

@@ -123,8 +123,8 @@ func (svc *Service) loadReceived(id string) (*report, error) {
 			count = int(a.Body[1])
 		}
 	}
-	if edition.Home == svc.Site || count == 0 ||
-		slices.ContainsFunc(parts[:count], func(p []byte) bool { return p == nil }) {
+	incomplete := count == 0 || slices.ContainsFunc(parts[:count], func(p []byte) bool { return p == nil })
+	if edition.Home == svc.Site || incomplete {
 		return nil, ErrUnknown
 	}
 	r := &report{}
@@ -190,7 +190,9 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 // itself for another site's.
 func (svc *Service) relevantReceivers(w *workflow) (list []Receiver) {
 	for _, r := range w.Receivers {
-		if w.Site == svc.Site || r.Site == svc.Site && r.Unit == "" && list == nil {
+		ownReport := w.Site == svc.Site
+		firstEntryForThisSite := r.Site == svc.Site && r.Unit == "" && list == nil
+		if ownReport || firstEntryForThisSite {
 			list = append(list, Receiver{Site: r.Site, Unit: r.Unit, Name: r.Name})
 		}
 	}
@@ -209,10 +211,11 @@ func (svc *Service) receivers(who Caller, w *workflow) ([]Receiver, error) {
 		return !who.Staff && !svc.speaksFor(who, r)
 	})
 	var receiptCases []acts.Case
-	waiting := map[[2]string]*Receiver{}
+	type receiverKey struct{ site, unit string }
+	waiting := map[receiverKey]*Receiver{}
 	for i, r := range list {
 		receiptCases = append(receiptCases, acts.Case{Topic: topicReceipt, Home: r.Site, Key: w.ID})
-		waiting[[2]string{r.Site.String(), r.Unit}] = &list[i]
+		waiting[receiverKey{site: r.Site.String(), unit: r.Unit}] = &list[i]
 	}
 	found, err := svc.ActLog.Read(slices.Compact(receiptCases)...)
 	for _, a := range slices.Concat(found...) {
@@ -220,7 +223,7 @@ func (svc *Service) receivers(who Caller, w *workflow) ([]Receiver, error) {
 		if json.Unmarshal(a.Body, &rec) != nil {
 			continue
 		}
-		if r := waiting[[2]string{a.Origin.String(), rec.Unit}]; r != nil && r.Read.IsZero() {
+		if r := waiting[receiverKey{site: a.Origin.String(), unit: rec.Unit}]; r != nil && r.Read.IsZero() {
 			r.Read = a.At
 			r.Who = rec.Who
 		}
@@ -231,7 +234,13 @@ func (svc *Service) receivers(who Caller, w *workflow) ([]Receiver, error) {
 // speaksFor reports whether the caller may acknowledge a report for r. Staff do so for the site, and a unit's users for
 // their unit.
 func (svc *Service) speaksFor(who Caller, r Receiver) bool {
-	return r.Site == svc.Site && (r.Unit == "" && who.Staff || r.Unit != "" && slices.Contains(who.Units, r.Unit))
+	if r.Site != svc.Site {
+		return false
+	}
+	if r.Unit == "" {
+		return who.Staff
+	}
+	return slices.Contains(who.Units, r.Unit)
 }
 
 func (svc *Service) owedReceipts(who Caller, receivers []Receiver) (list []Receiver) {
@@ -250,7 +259,7 @@ func (svc *Service) acknowledge(ctx context.Context, who Caller, w *workflow) er
 	}
 	var drafts []acts.Draft
 	for _, r := range svc.owedReceipts(who, receivers) {
-		body, err := json.Marshal(receipt{r.Unit, cmp.Or(who.FullName, who.Name)})
+		body, err := json.Marshal(receipt{Unit: r.Unit, Who: cmp.Or(who.FullName, who.Name)})
 		if err != nil {
 			return fmt.Errorf("write a receipt: %w", err)
 		}

@@ -43,7 +43,11 @@ type Indicator struct {
 }
 
 func ratioIndicator(zh, en string, part, total int64) Indicator {
-	return Indicator{cases.Word{ZH: zh, EN: en}, percent(part, total), textIf(total, fmt.Sprintf("%d/%d", part, total))}
+	indicator := Indicator{Name: cases.Word{ZH: zh, EN: en}, Value: percent(part, total)}
+	if total != 0 {
+		indicator.Basis = fmt.Sprintf("%d/%d", part, total)
+	}
+	return indicator
 }
 
 // ratioOf returns the share of good items among those for which applies is true. A nil applies includes all items.
@@ -96,37 +100,37 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 		return Indicators{}, err
 	}
 	totals, now := summary.Total, time.Now()
+	hasDeadline := func(r cases.RecordList) bool { return len(r.Clocks) > 0 }
+	notOverdue := func(r cases.RecordList) bool {
+		return !slices.ContainsFunc(r.Clocks, func(clock cases.Clock) bool { return clock.State == cases.Overdue })
+	}
+	isTopLevel := func(u *directory.Unit) bool { return u.Parent == "" }
+	hasFiledContacts := func(u *directory.Unit) bool {
+		return len(dir.FiledAs(u.ID, directory.FiledLeader)) > 0 &&
+			len(dir.FiledAs(u.ID, directory.FiledResponder)) > 0
+	}
 	return Indicators{Period: p, Missing: summary.Missing, Groups: []IndicatorGroup{
-		{cases.Word{ZH: "安全管理指标", EN: "Management"}, []Indicator{
-			ratioOf("台账按期率", "Registers not overdue", registers,
-				func(r cases.RecordList) bool { return len(r.Clocks) > 0 }, func(r cases.RecordList) bool {
-					return !slices.ContainsFunc(r.Clocks, func(clock cases.Clock) bool {
-						return clock.State == cases.Overdue
-					})
-				}),
-			ratioOf("责任人备案率", "Units with a filed leader and responder", dir.Units,
-				func(u *directory.Unit) bool { return u.Parent == "" }, func(u *directory.Unit) bool {
-					return len(dir.FiledAs(u.ID, directory.FiledLeader)) > 0 &&
-						len(dir.FiledAs(u.ID, directory.FiledResponder)) > 0
-				}),
+		{Name: cases.Word{ZH: "安全管理指标", EN: "Management"}, Indicators: []Indicator{
+			ratioOf("台账按期率", "Registers not overdue", registers, hasDeadline, notOverdue),
+			ratioOf("责任人备案率", "Units with a filed leader and responder", dir.Units, isTopLevel, hasFiledContacts),
 			// Faulty counts the incidents that were reported late or falsely, or not at all.
 			ratioIndicator("事件规范报告率", "Incidents reported properly", totals[stats.Incidents]-totals[stats.Faulty],
 				totals[stats.Incidents]),
 		}},
-		{cases.Word{ZH: "安全建设指标", EN: "Construction"}, []Indicator{
+		{Name: cases.Word{ZH: "安全建设指标", EN: "Construction"}, Indicators: []Indicator{
 			ratioOf("资产信息完整率", "Assets with all six attributes", dir.Assets, nil, (*directory.Asset).IsComplete),
 			ratioOf("资产按期核对率", "Assets checked within a month", dir.Assets, nil, func(a *directory.Asset) bool {
 				return !a.IsOverdue(now)
 			}),
 		}},
-		{cases.Word{ZH: "运行能力指标", EN: "Operation"}, []Indicator{
+		{Name: cases.Word{ZH: "运行能力指标", EN: "Operation"}, Indicators: []Indicator{
 			ratioIndicator("工单办结率", "Tickets closed", totals[stats.Closed], totals[stats.Tickets]),
 			ratioIndicator("工单按期率", "Tickets not late", totals[stats.Tickets]-totals[stats.Late],
 				totals[stats.Tickets]),
 			valueIndicator("平均发现用时（分钟）", "Mean minutes to detect", minutesText(summary.Detect)),
 			valueIndicator("平均响应用时（分钟）", "Mean minutes to respond", minutesText(summary.Respond)),
 		}},
-		{cases.Word{ZH: "安全态势指标", EN: "Posture"}, []Indicator{
+		{Name: cases.Word{ZH: "安全态势指标", EN: "Posture"}, Indicators: []Indicator{
 			valueIndicator("态势得分", "Posture score", scoreText(score)),
 			ratioIndicator("漏洞修复率", "Vulnerabilities fixed", totals[stats.Fixed],
 				totals[stats.Fixed]+totals[stats.Findings]),
@@ -144,9 +148,15 @@ func (svc *Service) Assess(ctx context.Context, who cases.Caller, period string)
 	entry := cases.Entry{Text: "统计期 " + sheet.Period.Name, Fields: map[string]string{}}
 	// Each group becomes one field, with a line for each indicator. textIf adds its text only if the count is not zero.
 	for _, g := range sheet.Groups {
-		for n, i := range g.Indicators {
-			entry.Fields[g.Name.ZH] += textIf(int64(n), "\n") + i.Name.ZH + " " + i.Value +
-				textIf(int64(len(i.Basis)), "（"+i.Basis+"）")
+		for i, indicator := range g.Indicators {
+			line := indicator.Name.ZH + " " + indicator.Value
+			if indicator.Basis != "" {
+				line += "（" + indicator.Basis + "）"
+			}
+			if i > 0 {
+				line = "\n" + line
+			}
+			entry.Fields[g.Name.ZH] += line
 		}
 	}
 	return svc.Registers.Record(ctx, who, "kpi", entry)

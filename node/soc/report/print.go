@@ -32,11 +32,16 @@ func (r *report) document(now time.Time) *printdoc.Document {
 	}
 	// textIf yields its text only if the count is not zero. The number shows the issue of the period, if any, and the
 	// version of a correction.
-	d.Number = textIf(int64(w.Period.Number), fmt.Sprintf("第 %d 期", w.Period.Number)) +
-		textIf(int64(w.Version-1), fmt.Sprintf("（更正，第 %d 版）", w.Version))
+	if w.Period.Number != 0 {
+		d.Number = fmt.Sprintf("第 %d 期", w.Period.Number)
+	}
+	if w.Version != 1 {
+		d.Number += fmt.Sprintf("（更正，第 %d 版）", w.Version)
+	}
 	tables := 0
 	for i, s := range r.sections() {
-		d.Blocks = append(d.Blocks, printdoc.Block{Heading: string([]rune("一二三四五六七八九十")[i]) + "、" + s.Title.ZH},
+		chineseNumeral := string([]rune("一二三四五六七八九十")[i])
+		d.Blocks = append(d.Blocks, printdoc.Block{Heading: chineseNumeral + "、" + s.Title.ZH},
 			printdoc.Block{Text: Fill(s.Body, numbers(summary))})
 		if i == 0 {
 			d.Blocks = append(d.Blocks, printdoc.Block{Line: []string{coverageNote(summary)}},
@@ -59,11 +64,15 @@ func (r *report) document(now time.Time) *printdoc.Document {
 // coverageNote states the period and the gaps of the statistics. Users cannot edit or remove it.
 func coverageNote(summary *stats.Summary) string {
 	const minute = "2006-01-02 15:04"
-	return "注：统计期 " + summary.Period.From.Format(minute) +
-		" 至 " + summary.Until.Add(-1).In(stats.Beijing()).Format(minute) +
-		"，不含演练。" +
-		textIf(int64(len(summary.Missing)), strings.Join(summary.Missing, "、")+"没有完整应答，数据不全。") +
-		textIf(int64(len(summary.RetainedSince)), summary.RetainedSince+" 以前的告警已过保存期限，可能不全。")
+	lastInstant := summary.Until.Add(-time.Nanosecond).In(stats.Beijing()) // Until is exclusive
+	note := "注：统计期 " + summary.Period.From.Format(minute) + " 至 " + lastInstant.Format(minute) + "，不含演练。"
+	if len(summary.Missing) > 0 {
+		note += strings.Join(summary.Missing, "、") + "没有完整应答，数据不全。"
+	}
+	if summary.RetainedSince != "" {
+		note += summary.RetainedSince + " 以前的告警已过保存期限，可能不全。"
+	}
+	return note
 }
 
 func dailyChart(summary *stats.Summary) *printdoc.Chart {
@@ -89,7 +98,9 @@ const columnsMax = 7
 
 func attachmentTable(n int, a cases.Attachment) *printdoc.Table {
 	t := &printdoc.Table{Caption: fmt.Sprintf("附件 %d　%s", n, a.Name.ZH), Columns: a.Columns, Rows: a.Rows}
-	t.Caption += textIf(int64(a.Count-len(a.Rows)), fmt.Sprintf("（共 %d 项，列出前 %d 项）", a.Count, len(a.Rows)))
+	if a.Count != len(a.Rows) {
+		t.Caption += fmt.Sprintf("（共 %d 项，列出前 %d 项）", a.Count, len(a.Rows))
+	}
 	if len(a.Columns) > columnsMax {
 		t.Columns = []string{"序号", "项目", "内容"}
 		t.Rows = nil
@@ -119,7 +130,10 @@ func riskTables(summary *stats.Summary) []printdoc.Table {
 			for _, n := range r.Levels {
 				cells = append(cells, printdoc.Count(n))
 			}
-			t.Rows = append(t.Rows, append(cells, scoreText(r.Score))[:len(t.Columns)])
+			if scored {
+				cells = append(cells, scoreText(r.Score))
+			}
+			t.Rows = append(t.Rows, cells)
 		}
 		tables = append(tables, t)
 	}
@@ -168,7 +182,10 @@ func incidentTable(summary *stats.Summary) printdoc.Table {
 func pendingTable(summary *stats.Summary) printdoc.Table {
 	return itemTable("未办结的工单", summary.Pending, summary.Total[stats.Tickets]-summary.Total[stats.Closed],
 		"时限", func(i stats.Item) string {
-			return cmp.Or(textIf(int64(i.Late), "超期"), "未到")
+			if i.Late != 0 {
+				return "超期"
+			}
+			return "未到"
 		})
 }
 
@@ -176,7 +193,9 @@ func pendingTable(summary *stats.Summary) printdoc.Table {
 func itemTable(
 	caption string, items []stats.Item, total int64, column string, cell func(stats.Item) string,
 ) printdoc.Table {
-	caption += textIf(total-int64(len(items)), fmt.Sprintf("（共 %d 项，列出前 %d 项）", total, len(items)))
+	if total != int64(len(items)) {
+		caption += fmt.Sprintf("（共 %d 项，列出前 %d 项）", total, len(items))
+	}
 	t := printdoc.Table{Caption: caption, Columns: []string{"编号", "日期", "名称", "单位", column, "进度"}}
 	for _, i := range items {
 		t.Rows = append(t.Rows, []string{
@@ -200,9 +219,9 @@ func (r *report) print(format string, now time.Time) ([]byte, error) {
 		return file.Bytes(), err
 	}
 	d.Draft = r.Workflow.State != Issued
+	stepLabels := map[string]string{Review: "审核：", Issue: "签发："}
 	for _, s := range r.Workflow.Signatures {
-		d.Signatures = append(d.Signatures,
-			map[string]string{Review: "审核：", Issue: "签发："}[s.Step]+s.Line(stats.Beijing()))
+		d.Signatures = append(d.Signatures, stepLabels[s.Step]+s.Line(stats.Beijing()))
 	}
 	return d.Print(format)
 }

@@ -24,29 +24,29 @@ type section struct {
 
 func sections() []section {
 	return []section{
-		{"overview", "总体情况", "Overview", suggestOverview, nil},
-		{"regions", "分地区情况", "By region", suggestRegions, func(summary *stats.Summary) []printdoc.Table {
-			return []printdoc.Table{countsTable("地区", summary.Regions, summary.Total)}
-		}},
-		{"units", "分单位情况", "By unit", suggestUnits, func(summary *stats.Summary) []printdoc.Table {
-			return []printdoc.Table{countsTable("单位", summary.Units, summary.Total)}
-		}},
+		{id: "overview", zh: "总体情况", en: "Overview", suggest: suggestOverview},
 		{
-			"incidents",
-			"安全事件",
-			"Incidents",
-			suggestIncidents,
-			func(summary *stats.Summary) []printdoc.Table { return []printdoc.Table{incidentTable(summary)} },
+			id: "regions", zh: "分地区情况", en: "By region", suggest: suggestRegions,
+			tables: func(summary *stats.Summary) []printdoc.Table {
+				return []printdoc.Table{countsTable("地区", summary.Regions, summary.Total)}
+			},
 		},
-		{"risks", "风险与短板", "Risks and weak points", suggestRisks, riskTables},
 		{
-			"fixes",
-			"整改跟踪",
-			"Rectification",
-			suggestFixes,
-			func(summary *stats.Summary) []printdoc.Table { return []printdoc.Table{pendingTable(summary)} },
+			id: "units", zh: "分单位情况", en: "By unit", suggest: suggestUnits,
+			tables: func(summary *stats.Summary) []printdoc.Table {
+				return []printdoc.Table{countsTable("单位", summary.Units, summary.Total)}
+			},
 		},
-		{"next", "下一步措施", "Next steps", nil, nil},
+		{
+			id: "incidents", zh: "安全事件", en: "Incidents", suggest: suggestIncidents,
+			tables: func(summary *stats.Summary) []printdoc.Table { return []printdoc.Table{incidentTable(summary)} },
+		},
+		{id: "risks", zh: "风险与短板", en: "Risks and weak points", suggest: suggestRisks, tables: riskTables},
+		{
+			id: "fixes", zh: "整改跟踪", en: "Rectification", suggest: suggestFixes,
+			tables: func(summary *stats.Summary) []printdoc.Table { return []printdoc.Table{pendingTable(summary)} },
+		},
+		{id: "next", zh: "下一步措施", en: "Next steps"},
 	}
 }
 
@@ -54,8 +54,9 @@ func sections() []section {
 func titleOf(p stats.Period) (title cases.Word, masthead string) {
 	zh := fmt.Sprintf("%d 年", p.Year)
 	en := fmt.Sprint(p.Year)
-	days := p.From.Format("2006 年 1 月 2 日至 ") + p.To.Add(-1).Format("2006 年 1 月 2 日")
-	daysEN := p.From.Format(time.DateOnly) + " to " + p.To.Add(-1).Format(time.DateOnly)
+	lastDay := p.To.Add(-time.Nanosecond) // To is exclusive
+	days := p.From.Format("2006 年 1 月 2 日至 ") + lastDay.Format("2006 年 1 月 2 日")
+	daysEN := p.From.Format(time.DateOnly) + " to " + lastDay.Format(time.DateOnly)
 	switch cmp.Or(p.Purpose, p.Kind) {
 	case stats.FirstAnalysis:
 		return cases.Word{ZH: "首次威胁分析报告（" + days + "）", EN: "First threat analysis, " + daysEN}, "网络安全态势专报"
@@ -80,7 +81,7 @@ func titleOf(p stats.Period) (title cases.Word, masthead string) {
 	case stats.Year:
 		zh, masthead = zh+"度", "年报"
 	default:
-		zh = p.From.Format("1 月 2 日至 ") + p.To.Add(-1).Format("1 月 2 日重保期")
+		zh = p.From.Format("1 月 2 日至 ") + lastDay.Format("1 月 2 日重保期")
 		en = "key period " + strings.Replace(p.Name, "_", " to ", 1)
 		masthead = "专报"
 	}
@@ -116,7 +117,7 @@ const noValue = "–"
 // numbers returns the values of all placeholders that a text may use.
 func numbers(summary *stats.Summary) (list []Number) {
 	for _, m := range stats.Measures() {
-		list = append(list, Number{measureName(m), printdoc.Count(summary.Total[m]), m})
+		list = append(list, Number{Name: measureName(m), Value: printdoc.Count(summary.Total[m]), Measure: m})
 	}
 	if r := summary.Risk; r != nil {
 		list = append(list, Number{Name: "待修复漏洞", Value: printdoc.Count(r.Total.Open)},
@@ -132,13 +133,13 @@ func numbers(summary *stats.Summary) (list []Number) {
 	} else if more < 0 {
 		change = "减少 " + percent(-more, summary.PreviousAlerts)
 	}
+	closedShare := percent(summary.Total[stats.Closed], summary.Total[stats.Tickets])
 	return append(list,
-		Number{"办结率", percent(summary.Total[stats.Closed], summary.Total[stats.Tickets]), stats.Closed},
-		Number{Name: "上期告警", Value: printdoc.Count(summary.PreviousAlerts)}, Number{Name: "比上期", Value: change},
-		Number{Name: "平均发现用时", Value: durationText(summary.Detect)}, Number{
-			Name:  "平均响应用时",
-			Value: durationText(summary.Respond),
-		},
+		Number{Name: "办结率", Value: closedShare, Measure: stats.Closed},
+		Number{Name: "上期告警", Value: printdoc.Count(summary.PreviousAlerts)},
+		Number{Name: "比上期", Value: change},
+		Number{Name: "平均发现用时", Value: durationText(summary.Detect)},
+		Number{Name: "平均响应用时", Value: durationText(summary.Respond)},
 		Number{Name: "平均办结用时", Value: durationText(summary.Close)},
 	)
 }
@@ -148,7 +149,8 @@ func percent(part, total int64) string {
 	if total == 0 {
 		return noValue
 	}
-	return fmt.Sprintf("%.1f%%", float64(1000*part/total)/10)
+	perMille := 1000 * part / total
+	return fmt.Sprintf("%.1f%%", float64(perMille)/10)
 }
 
 func scoreText(score *int) string {
@@ -220,7 +222,10 @@ func topRowsSentence(sentence string, rows []stats.Row, measure string) string {
 	for _, r := range rows[:min(len(rows), 3)] {
 		names = append(names, r.Name)
 	}
-	return textIf(int64(len(names)), sentence+strings.Join(names, "、")+"。")
+	if len(names) == 0 {
+		return ""
+	}
+	return sentence + strings.Join(names, "、") + "。"
 }
 
 // suggestOverview, like the other suggest functions, returns the default text of a section. These texts only state the
@@ -232,9 +237,11 @@ func suggestOverview(summary *stats.Summary) string {
 }
 
 func suggestRegions(summary *stats.Summary) string {
-	return textIf(int64(len(summary.Regions)-1),
-		topRowsSentence("告警较多的是", summary.Regions, stats.Alerts)+
-			topRowsSentence("安全事件较多的是", summary.Regions, stats.Incidents))
+	if len(summary.Regions) == 1 {
+		return "" // there are no regions to compare
+	}
+	return topRowsSentence("告警较多的是", summary.Regions, stats.Alerts) +
+		topRowsSentence("安全事件较多的是", summary.Regions, stats.Incidents)
 }
 
 func suggestUnits(summary *stats.Summary) string {

@@ -63,7 +63,11 @@ func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
 		return nil, err
 	}
 	all := slices.DeleteFunc(append(own, others...), func(w workflow) bool {
-		return !svc.canRead(who, &w) || svc.Tree.Above(svc.Site, w.Site) != below
+		if !svc.canRead(who, &w) {
+			return true
+		}
+		fromBelow := svc.Tree.Above(svc.Site, w.Site)
+		return fromBelow != below
 	})
 	slices.SortFunc(all, func(a, b workflow) int {
 		return cmp.Or(b.Period.From.Compare(a.Period.From), b.Version-a.Version, cmp.Compare(a.ID, b.ID))
@@ -88,9 +92,11 @@ func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
 // canRead reports whether the caller may read a report. A unit's user may read only reports that were issued to that
 // unit.
 func (svc *Service) canRead(who Caller, w *workflow) bool {
-	return who.Staff ||
-		w.State == Issued && w.Site == svc.Site &&
-			slices.ContainsFunc(w.Receivers, func(r Receiver) bool { return svc.speaksFor(who, r) })
+	if who.Staff {
+		return true
+	}
+	issuedHere := w.State == Issued && w.Site == svc.Site
+	return issuedHere && slices.ContainsFunc(w.Receivers, func(r Receiver) bool { return svc.speaksFor(who, r) })
 }
 
 func (svc *Service) find(who Caller, id string) (*report, error) {
@@ -163,8 +169,12 @@ func (svc *Service) Begin(ctx context.Context, who Caller, period string) (View,
 }
 
 func (svc *Service) begin(ctx context.Context, who Caller, w workflow) (View, error) {
-	w.State, w.ID = Draft, fmt.Sprintf("%s-%s", svc.Site, w.Period.Name)+
-		textIf(int64(w.Version-1), fmt.Sprint("-v", w.Version))
+	w.State = Draft
+	w.ID = fmt.Sprintf("%s-%s", svc.Site, w.Period.Name)
+	if w.Version != 1 {
+		w.ID += fmt.Sprint("-v", w.Version)
+	}
+	// Starting a draft takes the same permission as recounting one.
 	if err := svc.checkAction(who, &w, Recount); err != nil {
 		return View{}, err
 	}
@@ -222,7 +232,7 @@ func (svc *Service) update(ctx context.Context, who Caller, id, action string, f
 }
 
 const (
-	actionWrite  = "write"
+	actionWrite  = "write"  // the action of editing a section's text
 	textBytesMax = 48 << 10 // two of the longest edits
 )
 

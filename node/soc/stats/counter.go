@@ -161,7 +161,8 @@ type CaseList struct {
 func (c *Counter) CasesFor(ctx context.Context, selector Selector) (list CaseList, err error) {
 	err = c.eachCase(ctx, selector.Scope, selector.From, selector.To, func(r *cases.Row, measures []string) {
 		if slices.Contains(measures, selector.Measure) && (selector.Unit == "" || selector.Unit == r.Unit.Name) {
-			list.Count, list.Items = list.Count+1, insertItem(list.Items, r)
+			list.Count++
+			list.Items = insertItem(list.Items, r)
 		}
 	})
 	return list, err
@@ -185,7 +186,10 @@ func (c *Counter) eachCase(
 
 func (c *Counter) inScope(scope string, site identity.Site) bool {
 	code, alone := strings.CutSuffix(scope, "!")
-	return code == site.String() || !alone && c.Tree.Contains(identity.Site(code), site)
+	if code == site.String() {
+		return true
+	}
+	return !alone && c.Tree.Contains(identity.Site(code), site)
 }
 
 // region returns the counts that a site contributes to. A site that has left the tree gets a row of its own.
@@ -247,8 +251,8 @@ func (t *tally) runQuery(
 		return nil, err
 	}
 	for _, s := range a.Sites {
-		if name := cmp.Or(t.names[s.GetSite()],
-			s.GetSite()); s.GetCompleteness() != wire.Answered && !slices.Contains(t.Missing, name) {
+		name := cmp.Or(t.names[s.GetSite()], s.GetSite())
+		if s.GetCompleteness() != wire.Answered && !slices.Contains(t.Missing, name) {
 			t.Missing = append(t.Missing, name)
 		}
 	}
@@ -293,7 +297,7 @@ func (t *tally) countKindsAndPrevious(ctx context.Context) error {
 	}
 	for _, v := range a.Figures.GetValues() {
 		if v.GetValue() != "" {
-			t.Kinds = append(t.Kinds, Value{v.GetValue(), int64(v.GetCount())})
+			t.Kinds = append(t.Kinds, Value{Name: v.GetValue(), Count: int64(v.GetCount())})
 		}
 	}
 	// Compare only if the previous period is still fully retained. Otherwise expired alerts would look like an
@@ -323,7 +327,7 @@ func (t *tally) countDays(ctx context.Context) error {
 		counts[s.GetAt()] = int64(s.GetCount())
 	}
 	for at := t.Period.From; at.Before(t.Until); at = at.Add(day) {
-		t.Days = append(t.Days, Value{at.Format("01-02"), counts[at.UnixNano()]})
+		t.Days = append(t.Days, Value{Name: at.Format("01-02"), Count: counts[at.UnixNano()]})
 	}
 	return nil
 }

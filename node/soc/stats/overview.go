@@ -41,7 +41,10 @@ func (t *tally) countFindings() error {
 	}
 	rest := t.remainder(t.Regions) // The remainder comes from sites that have left the tree.
 	// Keep only the two vulnerability measures, and only if they are positive.
-	maps.DeleteFunc(rest, func(m string, n int64) bool { return m != Findings && m != Fixed || n < 0 })
+	maps.DeleteFunc(rest, func(measure string, n int64) bool {
+		isVulnerabilityMeasure := measure == Findings || measure == Fixed
+		return !isVulnerabilityMeasure || n < 0
+	})
 	if len(rest) > 0 {
 		t.Regions = append(t.Regions, Row{Counts: rest})
 	}

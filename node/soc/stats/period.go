@@ -48,7 +48,8 @@ var ErrPeriod = errors.New("want a period that has begun: 2026-12, 2026-W51, 202
 // kind.
 func ParsePeriod(name string, now time.Time) (Period, error) {
 	p := periodNamed(name, now)
-	if p.Year < 1999 || p.From.After(now) {
+	const earliestYear = 1999 // also rejects the zero Period, which stands for an invalid name
+	if p.Year < earliestYear || p.From.After(now) {
 		return Period{}, fmt.Errorf("%.30q: %w", name, ErrPeriod)
 	}
 	return p, nil
@@ -64,11 +65,15 @@ func periodNamed(name string, now time.Time) Period {
 		return p
 	}
 	if first, last, ok := strings.Cut(name, "_"); ok {
-		last, purpose, marked := strings.Cut(last, "_")
+		last, purpose, hasPurpose := strings.Cut(last, "_")
 		from, err := time.ParseInLocation(time.DateOnly, first, Beijing())
 		to, errLast := time.ParseInLocation(time.DateOnly, last, Beijing())
-		if err != nil || errLast != nil || to.Before(from) || to.Sub(from) > 365*day ||
-			marked && purpose != FirstAnalysis && purpose != Acceptance {
+		if err != nil || errLast != nil {
+			return Period{}
+		}
+		invalidRange := to.Before(from) || to.Sub(from) > 365*day
+		unknownPurpose := hasPurpose && purpose != FirstAnalysis && purpose != Acceptance
+		if invalidRange || unknownPurpose {
 			return Period{}
 		}
 		return Period{Name: name, Kind: DayRange, Purpose: purpose, Year: from.Year(), From: from, To: to.Add(day)}
@@ -95,9 +100,11 @@ func periodAt(kind string, at time.Time) Period {
 	date := func(month, day int) time.Time {
 		return time.Date(at.Year(), time.Month(month), day, 0, 0, 0, 0, at.Location())
 	}
-	switch month := int(at.Month()); kind {
+	month := int(at.Month())
+	switch kind {
 	case Week:
-		monday := at.Day() - int(at.Weekday()+6)%7
+		daysSinceMonday := int(at.Weekday()+6) % 7 // Weekday counts from Sunday
+		monday := at.Day() - daysSinceMonday
 		p.Year, p.Number = at.ISOWeek()
 		p.Name = fmt.Sprintf("%d-W%02d", p.Year, p.Number)
 		p.From = date(month, monday)
@@ -110,8 +117,9 @@ func periodAt(kind string, at time.Time) Period {
 	case Half:
 		p.Number = (month + 5) / 6
 		p.Name = fmt.Sprintf("%d-H%d", p.Year, p.Number)
-		p.From = date(6*p.Number-5, 1)
-		p.To = date(6*p.Number+1, 1)
+		firstMonth := 6*(p.Number-1) + 1 // January or July
+		p.From = date(firstMonth, 1)
+		p.To = date(firstMonth+6, 1)
 	default:
 		p.Name = at.Format("2006")
 		p.From = date(1, 1)

@@ -27,7 +27,8 @@ type RiskRow struct {
 
 func (r *RiskRow) add(level int, n int64) {
 	r.Open += n
-	r.Levels[min(max(level, 1), len(r.Levels))-1] += n
+	level = min(max(level, 1), len(r.Levels))
+	r.Levels[level-1] += n
 }
 
 // risk computes the Risk for the tally's regions.
@@ -39,7 +40,7 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 	}
 	found := map[findingKey]int64{}
 	if err := t.EachFinding(func(site identity.Site, unit string, level int) {
-		found[findingKey{site, unit, level}]++
+		found[findingKey{site: site, unit: unit, level: level}]++
 	}); err != nil {
 		return nil, fmt.Errorf("count the vulnerabilities: %w", err)
 	}
@@ -53,14 +54,16 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 			units[p.unit] = &RiskRow{Name: p.unit}
 		}
 		out.Total.add(p.level, n)
-		out.Regions[slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, p.site) })].add(p.level, n)
+		region := slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, p.site) })
+		out.Regions[region].add(p.level, n)
 		units[p.unit].add(p.level, n)
 	}
 	rest := cmp.Or(units[""], &RiskRow{})
 	delete(units, "")
-	for i, u := range slices.SortedFunc(maps.Values(units), func(a, b *RiskRow) int {
+	worstFirst := slices.SortedFunc(maps.Values(units), func(a, b *RiskRow) int {
 		return cmp.Or(slices.Compare(b.Levels[:], a.Levels[:]), cmp.Compare(a.Name, b.Name))
-	}) {
+	})
+	for i, u := range worstFirst {
 		if i < unitsMax {
 			out.Units = append(out.Units, *u)
 			continue

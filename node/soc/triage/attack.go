@@ -81,8 +81,8 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 		}
 	}
 	if _, err := svc.filterGroups(m, groups, now, func(g *Group) {
-		out.Groups = out.Groups + 1
-		out.Alerts = out.Alerts + g.Count
+		out.Groups++
+		out.Alerts += g.Count
 		if a := attackOf[g]; a != nil {
 			matchesFilter[a] = true
 		} else {
@@ -136,7 +136,7 @@ func (svc *Service) correlate(groups []*Group, now time.Time) (correlated correl
 	correlated.rows = make([]row, 0, len(groups))
 	for i, g := range groups {
 		if state := statuses[i].current(now, g).State; state != StateFalsePositive {
-			correlated.rows = append(correlated.rows, row{g, statuses[i], state})
+			correlated.rows = append(correlated.rows, row{group: g, status: statuses[i], state: state})
 			findings = append(findings, correlate.Finding{
 				Site:   string(g.Origin),
 				Source: g.Source,
@@ -189,8 +189,10 @@ func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 		if g.State == StateOpen {
 			out.Open++
 		}
-		out.Alerts = out.Alerts + g.Count
-		out.Escalated = out.Escalated && g.Level > out.Level
+		out.Alerts += g.Count
+		if g.Level <= out.Level { // this group is as severe as the whole attack
+			out.Escalated = false
+		}
 		out.Outcome = out.Outcome.Graver(g.Outcome)
 		for technique := range strings.FieldsSeq(g.Techniques) {
 			if len(out.Techniques) < correlate.NamesMax && correlate.IsTechnique(technique) &&

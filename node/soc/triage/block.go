@@ -68,7 +68,7 @@ func (svc *Service) addressOwner(g *Group, address string) (asset string, own bo
 		asset = cmp.Or(asset, g.VictimAsset)
 	}
 	a, _ := netip.ParseAddr(address) // an invalid address is not private
-	markedInside := address == g.Source && g.SourceInside || address == g.Target && g.TargetInside
+	markedInside := (address == g.Source && g.SourceInside) || (address == g.Target && g.TargetInside)
 	// an older node named an asset without saying at which end
 	sideUnknown := g.Asset != "" && !g.SourceInside && !g.TargetInside
 	return asset, own || markedInside || sideUnknown || asset != "" || correlate.Private(a)

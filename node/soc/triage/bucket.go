@@ -82,15 +82,17 @@ type bucket struct {
 
 func (b *bucket) add(r *row, at int64) {
 	g := r.group
-	if b.newest == nil || at > b.at || at == b.at && g.ID < b.newest.group.ID {
+	if b.newest == nil || at > b.at || (at == b.at && g.ID < b.newest.group.ID) {
 		b.newest = r
 		b.at = at
 	}
 	if r.state == StateOpen {
 		b.open++
 	}
-	b.groups, b.alerts, b.level, b.outcome = b.groups+1, b.alerts+g.Count, min(b.level, g.Level),
-		b.outcome.Graver(g.Outcome)
+	b.groups++
+	b.alerts += g.Count
+	b.level = min(b.level, g.Level)
+	b.outcome = b.outcome.Graver(g.Outcome)
 }
 
 // fillBuckets fills the listing with one page of buckets.
@@ -104,7 +106,8 @@ func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 		b := byKey[key]
 		if b == nil {
 			b = &bucket{key: key, level: g.Level}
-			byKey[key], buckets = b, append(buckets, b)
+			byKey[key] = b
+			buckets = append(buckets, b)
 		}
 		b.add(&rows[i], o.clockOffsets.lastAlertTime(g))
 	}
@@ -112,7 +115,8 @@ func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 	for _, b := range buckets {
 		page.offer(o.bucketPosition(b), b)
 	}
-	shown, next := page.finish(func(*bucket) int { return 1 })
+	groupsShown := func(*bucket) int { return 1 } // a bucket shows only its newest group
+	shown, next := page.finish(groupsShown)
 	l.Groups = []Group{}
 	l.Next = next
 	l.Rows = len(buckets)

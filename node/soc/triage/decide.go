@@ -126,8 +126,8 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(people,
-		Person{Site: cmp.Or(decision.To.Site, svc.cfg.Log.Site), Name: decision.To.Name}.covers)
+	recipient := Person{Site: cmp.Or(decision.To.Site, svc.cfg.Log.Site), Name: decision.To.Name}
+	i := slices.IndexFunc(people, recipient.covers)
 	if i < 0 {
 		return fmt.Errorf("%w: nobody named %q handles alerts at this site", ErrInvalid, decision.To.Name)
 	}
@@ -170,17 +170,18 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 			return nil, refusal
 		}
 		// The block or isolation is already in force, and no new duration was requested.
-		if decision.Hours == 0 &&
-			(decision.Verb == Block && s.BlockedAddress == address ||
-				decision.Verb == Isolate && !s.IsolatedUntil.IsZero() && decision.Address == "") {
+		alreadyBlocked := decision.Verb == Block && s.BlockedAddress == address
+		alreadyIsolated := decision.Verb == Isolate && !s.IsolatedUntil.IsZero() && decision.Address == ""
+		if decision.Hours == 0 && (alreadyBlocked || alreadyIsolated) {
 			return nil, nil
 		}
 		if refusal := svc.checkConfirmation(decision, g, address); refusal != nil {
 			return nil, refusal
 		}
 		// An isolation is recorded as a Block with the Isolate flag.
-		action.Verb, action.Isolate, action.Order = Block, decision.Verb == Isolate,
-			&Order{GroupKey{Source: address}, expiry(BlockHours)}
+		action.Verb = Block
+		action.Isolate = decision.Verb == Isolate
+		action.Order = &Order{GroupKey: GroupKey{Source: address}, Until: expiry(BlockHours)}
 	case decision.Suppress != "" && g.Detector == "platform":
 		return nil, refuse("foreign",
 			"a foreign platform has raised it, and takes no suppressions: change the rule there")
@@ -190,7 +191,7 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 			return nil, refuse("broad",
 				"it names no rule or no such end, so more than its like would be suppressed: change the rule instead")
 		}
-		action.Order = &Order{similarKey, expiry(SuppressHours)}
+		action.Order = &Order{GroupKey: similarKey, Until: expiry(SuppressHours)}
 	}
 	return action, nil
 }
@@ -208,7 +209,9 @@ func (k GroupKey) widen(keep string) (GroupKey, bool) {
 	truncated := slices.ContainsFunc([]string{k.Rule, k.Indicator, k.Entity}, func(s string) bool {
 		return strings.HasSuffix(s, truncationMark)
 	})
-	return k, k.Rule+k.Indicator != "" && k.Source+k.Target+k.Entity != "" && !truncated
+	namesRule := k.Rule != "" || k.Indicator != ""
+	namesEnd := k.Source != "" || k.Target != "" || k.Entity != ""
+	return k, namesRule && namesEnd && !truncated
 }
 
 // Undo reverts acts: their groups get the status they would have without them, and their orders end.

@@ -84,7 +84,9 @@ func byConnection(rows []row) []connectionRow {
 	for i, r := range rows {
 		if g := r.group; g.isPerRequest() {
 			sorted = append(sorted, connectionRow{
-				g.keys.connection + uint64(slices.Index(stateOrder, r.state)), g.Packet.UnixNano(), i,
+				connection: g.keys.connection + uint64(slices.Index(stateOrder, r.state)),
+				at:         g.Packet.UnixNano(),
+				index:      i,
 			})
 		}
 	}

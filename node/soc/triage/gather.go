@@ -94,7 +94,8 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 			r.free = r.free[:n-1]
 			r.list[after.place-1] = after
 		} else {
-			r.list, after.place = append(r.list, after), len(r.list)+1
+			r.list = append(r.list, after)
+			after.place = len(r.list)
 		}
 		if len(r.groups) > r.maxGroups {
 			r.evict()
@@ -111,7 +112,8 @@ func (r *recentGroups) rebuildFreeList() {
 	r.free = r.free[:0]
 	for i, g := range slices.Backward(r.list) {
 		if g == nil || r.groups[g.ID] != g {
-			r.list[i], r.free = nil, append(r.free, i+1)
+			r.list[i] = nil
+			r.free = append(r.free, i+1)
 		}
 	}
 }
@@ -125,7 +127,10 @@ func later(a, b time.Time) time.Time {
 
 // County returns the county-level code against which a site's quota is counted, so that a county gains no capacity by
 // inventing sites below itself.
-func County(s identity.Site) identity.Site { return s[:min(len(s), 6)] }
+func County(s identity.Site) identity.Site {
+	const countyCodeDigits = 6
+	return s[:min(len(s), countyCodeDigits)]
+}
 
 // evict removes a tenth of the groups. Each site keeps its most severe and newest groups, and the sites with the most
 // groups lose first, so that one county's flood cannot hide another's alerts.

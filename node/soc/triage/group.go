@@ -155,7 +155,10 @@ func (g *Group) alertTimes(yield func(int64) bool) {
 	began := last - (last+int64(DayOffset))%int64(day)
 	for i := range g.activeMinutes {
 		for word := g.activeMinutes[i]; word != 0; word &= word - 1 {
-			if !yield(max(began+int64(i*64+bits.TrailingZeros64(word))*int64(time.Minute), first)) {
+			// The lowest set bit is the next minute, and the loop then clears it.
+			minute := i*64 + bits.TrailingZeros64(word)
+			at := began + int64(minute)*int64(time.Minute)
+			if !yield(max(at, first)) {
 				return
 			}
 		}

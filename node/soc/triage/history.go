@@ -198,9 +198,12 @@ func (s *Status) apply(a *Act) {
 			s.Holder = a.To
 		}
 	case MarkFalsePositive:
-		s.State, s.Holder, s.SuppressedUntil = StateFalsePositive, &by, a.Order.maxUntil(s.SuppressedUntil)
+		s.State, s.Holder = StateFalsePositive, &by
+		s.SuppressedUntil = a.Order.maxUntil(s.SuppressedUntil)
 	case Close:
-		s.State, s.Holder, s.upTo, s.upToCount = StateDone, &by, a.UpTo, a.Count
+		s.State, s.Holder = StateDone, &by
+		s.upTo = a.UpTo
+		s.upToCount = a.Count
 	case Reopen:
 		s.State = StateOpen
 		s.Holder = nil

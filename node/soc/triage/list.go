@@ -25,7 +25,10 @@ func (s Scope) Site() (site identity.Site, alone bool) {
 
 func (s Scope) covers(tree *topology.Lineage, origin identity.Site) bool {
 	site, alone := s.Site()
-	return s == "" || site == origin || !alone && tree.Contains(site, origin)
+	if s == "" || site == origin {
+		return true
+	}
+	return !alone && tree.Contains(site, origin)
 }
 
 // Filter selects groups. A list matches if any of its values does. Empty fields do not filter.
@@ -268,7 +271,10 @@ func (l *Listing) addToHistogram(g *Group, step time.Duration) {
 	from := l.From.UnixNano()
 	to := l.To.UnixNano()
 	for at := range g.alertTimes {
-		if i := min(int((at-from)/int64(step)), len(l.Bars)-1); i > last && at >= from && at <= to {
+		if at < from || at > to {
+			continue
+		}
+		if i := min(int((at-from)/int64(step)), len(l.Bars)-1); i > last {
 			l.Bars[i].Levels[g.Level-1]++
 			last = i
 		}

@@ -68,9 +68,17 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 	// First drop the groups that fail a filter that needs no status: count, source, target, IDs, bucket, text or
 	// business system.
 	groups = slices.DeleteFunc(groups, func(g *Group) bool {
-		return g.Count < f.MinCount || !inNetwork(m.source, g.Source) || !inNetwork(m.target, g.Target) ||
-			len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) || m.bucket != nil && !m.bucket(g) ||
-			!m.matchesText(g) || f.System != "" && systemOf(g) != f.System
+		switch {
+		case g.Count < f.MinCount,
+			!inNetwork(m.source, g.Source),
+			!inNetwork(m.target, g.Target),
+			len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)),
+			m.bucket != nil && !m.bucket(g),
+			!m.matchesText(g),
+			f.System != "" && systemOf(g) != f.System:
+			return true
+		}
+		return false
 	})
 	statuses, err := svc.statusesOf(groups)
 	if err != nil {
@@ -79,8 +87,11 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 	rows := make([]row, 0, len(groups))
 	for i, g := range groups {
 		s := statuses[i].current(now, g)
-		if (!f.Mine || s.Holder != nil && s.Holder.covers(m.me)) && m.facets.countAndMatch(g, s.State) {
-			rows = append(rows, row{g, statuses[i], s.State})
+		if f.Mine && (s.Holder == nil || !s.Holder.covers(m.me)) {
+			continue
+		}
+		if m.facets.countAndMatch(g, s.State) {
+			rows = append(rows, row{group: g, status: statuses[i], state: s.State})
 			onMatch(g)
 		}
 	}
@@ -136,7 +147,7 @@ func (f *facet) add(value string) {
 		}
 	}
 	if len(f.common) < commonMax {
-		f.common = append(f.common, Tally{value, 1})
+		f.common = append(f.common, Tally{Value: value, Count: 1})
 	} else {
 		f.counts[value]++
 	}
@@ -191,7 +202,7 @@ func (f *facets) tallies() map[string][]Tally {
 	for _, facet := range f {
 		list := append([]Tally{}, facet.common...)
 		for value, n := range facet.counts {
-			list = append(list, Tally{value, n})
+			list = append(list, Tally{Value: value, Count: n})
 		}
 		slices.SortFunc(list, func(a, b Tally) int {
 			return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Value, b.Value))

@@ -145,8 +145,11 @@ func (o *Orders) refreshActive() (err error) {
 	// Equal prefix lengths mean the same tier. Comparing tiers rather than sites lets a city keep the orders of the
 	// city from which it took over a county.
 	isInactive := func(a Act) bool {
-		return a.Order == nil || a.Undone || len(a.By.Site.Prefix()) != len(o.Log.Site.Prefix()) ||
-			!a.Order.Until.After(now)
+		if a.Order == nil || a.Undone {
+			return true
+		}
+		sameTier := len(a.By.Site.Prefix()) == len(o.Log.Site.Prefix())
+		return !sameTier || !a.Order.Until.After(now)
 	}
 	for id, list := range o.active {
 		o.active[id] = slices.DeleteFunc(list, isInactive)
@@ -169,9 +172,9 @@ func (o *Orders) refreshActive() (err error) {
 func lineOf(site identity.Site, a *Act) (Document, string) {
 	o := a.Order
 	if a.Verb == Block {
-		return Document{policy.KindBlocklist, site}, o.Source + " at " + site.String()
+		return Document{Kind: policy.KindBlocklist, Site: site}, o.Source + " at " + site.String()
 	}
-	return Document{policy.KindSuppress, site}, policy.Suppression{
+	return Document{Kind: policy.KindSuppress, Site: site}, policy.Suppression{
 		Site:      site.String(),
 		Detector:  o.Detector,
 		Rule:      o.Rule,

@@ -57,8 +57,8 @@ type positioned[T any] struct {
 
 func newPage[T any](o *order, limit int) *page[T] {
 	return &page[T]{
-		o,
-		topN[positioned[T]]{
+		order: o,
+		top: topN[positioned[T]]{
 			limit:   max(limit, 1),
 			compare: func(a, b *positioned[T]) int { return o.compare(&a.position, &b.position) },
 		},
@@ -67,7 +67,7 @@ func newPage[T any](o *order, limit int) *page[T] {
 
 func (p *page[T]) offer(at position, item T) {
 	if p.order.after == nil || p.order.compare(&at, p.order.after) > 0 {
-		p.top.offer(positioned[T]{at, item})
+		p.top.offer(positioned[T]{position: at, item: item})
 	}
 }
 
@@ -98,8 +98,8 @@ func (o *order) cursor(p *position) string {
 	if o.name == defaultOrder {
 		return fmt.Sprintf("%d.%s", p.at, p.id)
 	}
-	// a fixed-size value cannot fail
-	b, _ := binary.Append(nil, binary.BigEndian, cursorHead{p.missing, p.high, p.low, p.at, uint16(len(p.text))})
+	head := cursorHead{Missing: p.missing, High: p.high, Low: p.low, At: p.at, Text: uint16(len(p.text))}
+	b, _ := binary.Append(nil, binary.BigEndian, head) // encoding a fixed-size value cannot fail
 	return o.name + "." + base64.RawURLEncoding.EncodeToString(append(b, p.text+p.id...))
 }
 
@@ -131,5 +131,7 @@ func (o *order) readCursor(cursor string) (*position, error) {
 	if err != nil || n+int(h.Text) > len(b) {
 		return nil, errCursor
 	}
-	return &position{sortKey{h.Missing, h.High, h.Low, string(b[n:][:h.Text])}, h.At, string(b[n+int(h.Text):])}, nil
+	textEnd := n + int(h.Text)
+	key := sortKey{missing: h.Missing, high: h.High, low: h.Low, text: string(b[n:textEnd])}
+	return &position{sortKey: key, at: h.At, id: string(b[textEnd:])}, nil
 }

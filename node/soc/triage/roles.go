@@ -70,8 +70,8 @@ func (g *Group) provesCompromise() bool {
 func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
 	var found *Group
 	for _, p := range proofs {
-		if p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followUpWindow &&
-			(found == nil || p.First.Before(found.First)) {
+		follows := p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followUpWindow
+		if follows && (found == nil || p.First.Before(found.First)) {
 			found = p
 		}
 	}

@@ -83,7 +83,8 @@ func (svc *Service) Group(ctx context.Context, id ID) (Group, []Act, error) {
 		return Group{}, nil, err
 	}
 	// Another group between the same attacker and victim may show that this attempt succeeded.
-	if one := []*Group{found}; found.canStillSucceed() {
+	if found.canStillSucceed() {
+		one := []*Group{found} // upgradeOutcomes replaces the elements of a slice
 		among, err := svc.possibleProofs(ctx, found)
 		if err == nil {
 			err = svc.upgradeOutcomes(one, among)
@@ -176,7 +177,10 @@ func (svc *Service) invalidateChanged() (err error) {
 		delete(svc.statuses, idOf(c))
 		changed[idOf(c)] = true
 	})
-	for i := 0; len(changed) > 0 && i < len(svc.byPlace); i++ {
+	if len(changed) == 0 {
+		return err
+	}
+	for i := range svc.byPlace {
 		if changed[svc.byPlace[i].id] {
 			svc.byPlace[i] = cachedStatus{}
 		}

@@ -195,8 +195,8 @@ func ruleOverlaps(self actor, rows []row) map[actor]int {
 		tallies[h.actor] = t
 	}
 	for otherActor, t := range tallies {
-		if overlap := correlate.Overlap(t.common, t.all,
-			tallies[self].all); t.common >= commonRulesMin && overlap >= correlate.SimilarFrom {
+		overlap := correlate.Overlap(t.common, t.all, tallies[self].all)
+		if t.common >= commonRulesMin && overlap >= correlate.SimilarFrom {
 			out[otherActor] = overlap
 		}
 	}

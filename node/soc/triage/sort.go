@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"math"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -55,7 +56,7 @@ func addressKey(s string) sortKey {
 	}
 	a, err := netip.ParseAddr(s)
 	if err != nil {
-		return sortKey{high: 1<<64 - 1, text: s}
+		return sortKey{high: math.MaxUint64, text: s}
 	}
 	b := a.As16()
 	return sortKey{high: binary.BigEndian.Uint64(b[:8]), low: binary.BigEndian.Uint64(b[8:])}
@@ -110,7 +111,10 @@ func newOrder(q *Query, ahead ClockOffsets) (o *order, err error) {
 	case !slices.Contains(sorts, o.sort):
 		return nil, fmt.Errorf("%w: this list sorts by one of %s", ErrInvalid, strings.Join(sorts, ", "))
 	}
-	o.descending = q.Order == "desc" || q.Order == "" && slices.Contains(descendingByDefault, o.sort)
+	o.descending = q.Order == "desc"
+	if q.Order == "" {
+		o.descending = slices.Contains(descendingByDefault, o.sort)
+	}
 	o.name = q.By + "-" + o.sort + "-asc"
 	if o.descending {
 		o.name = q.By + "-" + o.sort + "-desc"
@@ -218,7 +222,7 @@ func ruleKey(g *Group) sortKey {
 
 func (o *order) bucketPosition(b *bucket) position {
 	p := position{at: b.at, id: b.key.scope + ":" + b.key.value}
-	switch chinese := o.sort == "name_zh"; o.sort {
+	switch o.sort {
 	case "time":
 		p.sortKey = numberKey(b.at)
 	case "level": // within a level, the largest first
@@ -236,7 +240,7 @@ func (o *order) bucketPosition(b *bucket) position {
 		// The sort is "name" or "name_zh".
 		switch o.by {
 		case "rule":
-			p.sortKey = b.newest.group.title(chinese)
+			p.sortKey = b.newest.group.title(o.sort == "name_zh")
 		case "asset":
 			p.sortKey = textKey(b.key.value)
 		default:

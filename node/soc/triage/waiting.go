@@ -63,9 +63,11 @@ func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waitin
 		if s.State == StateOpen {
 			out.countUntaken(g)
 		}
-		if s.State == StateOpen && g.Level <= urgentLevel || s.State == StateHanded && s.Holder.covers(me) {
+		urgentAndOpen := s.State == StateOpen && g.Level <= urgentLevel
+		handedToMe := s.State == StateHanded && s.Holder.covers(me)
+		if urgentAndOpen || handedToMe {
 			out.Count++
-			first.offer(row{g, statuses[i], s.State})
+			first.offer(row{group: g, status: statuses[i], state: s.State})
 		}
 	}
 	first.trim()

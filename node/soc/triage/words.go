@@ -44,8 +44,9 @@ func endpointMatcher(end netip.AddrPort) termMatcher {
 	host := end.Addr().Unmap().String()
 	written := []byte(end.String())
 	return func(g *Group, text []byte) bool {
-		return g.Target == host && g.Port == end.Port() || g.Source == host && g.SourcePort == end.Port() ||
-			containsWhole(text, written, "0123456789")
+		isTarget := g.Target == host && g.Port == end.Port()
+		isSource := g.Source == host && g.SourcePort == end.Port()
+		return isTarget || isSource || containsWhole(text, written, "0123456789")
 	}
 }
 

@@ -104,7 +104,9 @@ func (m *Manager) Run(ctx context.Context) error {
 			wait = 0
 		}
 		minWait := pollInterval
-		if waiting := m.Stats().Waiting; err == nil && waiting > 0 && waiting <= stalledRuns {
+		waiting := m.Stats().Waiting
+		hasBacklog := waiting > 0 && waiting <= stalledRuns
+		if err == nil && hasBacklog {
 			minWait = backlogPollInterval
 		}
 		// The first minWait of the pause is unconditional. A change in the ledger cuts the rest short.
@@ -243,27 +245,28 @@ func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
 	switch {
 	case !run.Closed:
 		if isLeader && time.Since(time.Unix(0, run.Opened)) > journal.RunTimeMax {
-			return &job{"closing", run, command(journal.KindClose, journal.CloseBody(runRef(run)))}, false
+			closeRun := command(journal.KindClose, journal.CloseBody(runRef(run)))
+			return &job{action: "closing", run: run, do: closeRun}, false
 		}
 		return nil, false
 	case run.Expired:
 		if hasFile {
-			return &job{
-				"removing", run, func(context.Context) error { return m.cfg.Archive.Remove(run.Segment) },
-			}, false
+			remove := func(context.Context) error { return m.cfg.Archive.Remove(run.Segment) }
+			return &job{action: "removing", run: run, do: remove}, false
 		}
 		return nil, true
 	case !run.Sealed:
 		if isLeader {
-			return &job{"sealing", run, func(ctx context.Context) error { return m.seal(ctx, run) }}, false
+			seal := func(ctx context.Context) error { return m.seal(ctx, run) }
+			return &job{action: "sealing", run: run, do: seal}, false
 		}
 		return nil, false
 	case !hasFile || !isHolder:
-		return &job{"holding", run, func(ctx context.Context) error { return m.holdSegment(ctx, run, isLeader) }}, false
+		hold := func(ctx context.Context) error { return m.holdSegment(ctx, run, isLeader) }
+		return &job{action: "holding", run: run, do: hold}, false
 	case !run.Dropped && isLeader && m.hasMajority(run.Holders):
-		return &job{
-			actionDrop, run, command(journal.KindDrop, journal.DropBody(runRef(run), len(m.cfg.Voters()))),
-		}, false
+		drop := command(journal.KindDrop, journal.DropBody(runRef(run), len(m.cfg.Voters())))
+		return &job{action: actionDrop, run: run, do: drop}, false
 	}
 	return nil, run.Dropped
 }
@@ -297,5 +300,5 @@ func (m *Manager) holdSegment(ctx context.Context, run *journal.Run, isLeader bo
 			return err
 		}
 	}
-	return m.propose(ctx, journal.KindHeld, journal.HeldBody(m.cfg.Node, true, runRef(run)))
+	return m.propose(ctx, journal.KindHeld, journal.HeldBody(m.cfg.Node, true /* has the segment */, runRef(run)))
 }

@@ -117,7 +117,7 @@ func (s *survey) nextEviction(now time.Time) *eviction {
 		for _, protected := range []bool{false, true} {
 			for _, site := range sites {
 				if run := s.leastUrgentRun(now, site, protected); run != nil {
-					return &eviction{run, site, protected}
+					return &eviction{run: run, owner: site, protected: protected}
 				}
 			}
 		}
@@ -134,8 +134,9 @@ func (s *survey) leastUrgentRun(now time.Time, site identity.Site, protected boo
 				isProtected := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
 				// The run must exist only as a segment, be under no operator's hold, have no trim pending, and contain
 				// records of the site.
-				return r.Dropped && !r.Expired && !r.Held && !r.Next.Exists() && s.bytesByRun[r][site] > 0 &&
-					isProtected == protected && (r.End() <= s.delivered[class]) == delivered
+				evictable := r.Dropped && !r.Expired && !r.Held && !r.Next.Exists() && s.bytesByRun[r][site] > 0
+				isDelivered := r.End() <= s.delivered[class]
+				return evictable && isProtected == protected && isDelivered == delivered
 			})
 			if i >= 0 {
 				return s.runs[class][i]
@@ -155,7 +156,8 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 	for used*100 > s.usage.Quota*shedPercent {
 		next := s.nextEviction(now)
 		// Legally protected records are evicted only above the higher threshold.
-		if next == nil || next.protected && used*100 <= s.usage.Quota*shedProtectedPercent {
+		mayEvictProtected := used*100 > s.usage.Quota*shedProtectedPercent
+		if next == nil || (next.protected && !mayEvictProtected) {
 			break
 		}
 		bytes := s.bytesByRun[next.run][next.owner]
@@ -163,8 +165,8 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 		throttled[next.owner] = next.owner != m.cfg.Site
 		// This site's own records are evicted at once, and a child's only if it was already throttled at the last
 		// survey. Without an eviction the loop still continues, to find all children to throttle.
-		if err == nil && m.cfg.IsLeader() && (!throttled[next.owner] || m.maintenance.throttled[next.owner]) &&
-			time.Since(start) < idleInterval {
+		mayEvictNow := next.owner == m.cfg.Site || m.maintenance.throttled[next.owner]
+		if err == nil && m.cfg.IsLeader() && mayEvictNow && time.Since(start) < idleInterval {
 			if err = m.evict(ctx, next, soleOwner); err == nil {
 				s.usage.Bytes -= min(bytes, s.usage.Bytes)
 			}

@@ -78,6 +78,8 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 		delivered: map[wire.Class]uint64{},
 		usage:     Usage{Quota: m.cfg.Retention.Bytes, Days: -1},
 	}
+	// The rate of growth is measured over the runs that received records within growthWindow.
+	const growthWindow = 30 * day
 	recentSince, recentBytes := now, uint64(0)
 	if err := m.forEachJournal(nil, func(state *journal.ClassState, runs []*journal.Run) {
 		class := state.Class
@@ -112,7 +114,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 			s.runs[class] = append(s.runs[class], r)
 			s.usage.Segments++
 			s.usage.Bytes += size
-			if now.Sub(newest) < 30*day {
+			if now.Sub(newest) < growthWindow {
 				recentBytes += size
 				if opened.Before(recentSince) {
 					recentSince = opened
@@ -123,9 +125,10 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 		return nil, err
 	}
 	// Estimate how many days fit in the quota from recent growth, up to 100 years.
-	if elapsed := min(now.Sub(recentSince), 30*day); recentBytes > 0 && elapsed >= time.Hour {
+	const maxDays = 100 * 365
+	if elapsed := min(now.Sub(recentSince), growthWindow); recentBytes > 0 && elapsed >= time.Hour {
 		perDay := float64(recentBytes) / (float64(elapsed) / float64(day))
-		s.usage.Days = int(min(float64(s.usage.Quota)/perDay, 36500))
+		s.usage.Days = int(min(float64(s.usage.Quota)/perDay, maxDays))
 	}
 	return s, nil
 }
@@ -277,13 +280,14 @@ func (m *Manager) sweep(ctx context.Context, now time.Time) error {
 func (m *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
 	// Go through the segments in digest order: take the one after lastScrubbed, or wrap around to the lowest.
 	var next, lowest *archive.Digest
+	less := func(a, b archive.Digest) bool { return string(a[:]) < string(b[:]) }
 	for _, runs := range s.runs {
 		for _, r := range runs {
 			d := archive.Digest(r.Segment)
-			if lowest == nil || string(d[:]) < string(lowest[:]) {
+			if lowest == nil || less(d, *lowest) {
 				lowest = &d
 			}
-			if string(d[:]) > string(m.maintenance.lastScrubbed[:]) && (next == nil || string(d[:]) < string(next[:])) {
+			if less(m.maintenance.lastScrubbed, d) && (next == nil || less(d, *next)) {
 				next = &d
 			}
 		}

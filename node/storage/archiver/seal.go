@@ -55,7 +55,7 @@ func (m *Manager) seal(ctx context.Context, run *journal.Run) error {
 		journal.SealedBody(runRef(run), built.Digest, uint64(built.Bytes), len(m.cfg.Voters()))); err != nil {
 		return err // another leader may have been first; an unreferenced file is swept later
 	}
-	return m.propose(ctx, journal.KindHeld, journal.HeldBody(m.cfg.Node, true, runRef(run)))
+	return m.propose(ctx, journal.KindHeld, journal.HeldBody(m.cfg.Node, true /* has the segment */, runRef(run)))
 }
 
 // outline returns the metadata of an entry for the segment's footer.
@@ -90,7 +90,8 @@ func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
 		return fmt.Errorf("%w: it is run %d of class %d, positions %d to %d", errSegmentMismatch, segment.Run.Number,
 			segment.Run.Class, segment.Run.First, segment.Run.First+segment.Records()-1)
 	}
-	block, list := 0, []*journal.Entry(nil)
+	var list []*journal.Entry // entries that have been read from the segment but not compared yet
+	block := 0                // index of the next block to read
 	return m.forEachEntry(run, func(e *journal.Entry) error {
 		for len(list) == 0 {
 			if block == len(segment.Blocks) {

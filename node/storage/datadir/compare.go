@@ -80,7 +80,8 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	in.rec.Files[name] = c.now
 	// Changes to a known file need saving only if it is Immutable or Appended. For the other forms the recorded state
 	// proves nothing after a crash.
-	if !c.known || c.now != c.was && (k.Form == Immutable || k.Form == Appended) {
+	savesChanges := k.Form == Immutable || k.Form == Appended
+	if !c.known || (savesChanges && c.now != c.was) {
 		in.markDirty(k)
 	}
 	return c.finding
@@ -99,7 +100,8 @@ func (c *comparison) checkMissing() finding {
 	k := c.kind
 	p := c.period
 	in := c.inventory
-	if !c.known || c.was.Problem == Deleted && p == running {
+	alreadyReported := c.was.Problem == Deleted && p == running
+	if !c.known || alreadyReported {
 		return c.finding
 	}
 	// A Permanent file is never removed in normal operation, and no file may disappear after a clean shutdown.
@@ -111,8 +113,8 @@ func (c *comparison) checkMissing() finding {
 		lost = p != foreign && c.was.Size > 0
 	case k.Queue && !lost: // a queue is removed in name order, so the file is lost if an earlier one still exists
 		for name := range in.rec.Files {
-			lost = name < c.name && path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name) &&
-				in.exists(name)
+			sameQueue := path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name)
+			lost = sameQueue && name < c.name && in.exists(name)
 			if lost {
 				break
 			}
@@ -156,11 +158,14 @@ func (c *comparison) spendBudget() bool {
 // reading if there is no recorded checksum, if a Bulk or Appended file has the same size and time, or if the read
 // budget does not suffice.
 func (c *comparison) checksumDiffers(ctx context.Context) bool {
-	if !c.was.HasChecksum || c.now.sameSizeAndTime(c.was) && (c.kind.Bulk || c.kind.Form == Appended) ||
-		!c.spendBudget() {
+	assumedUnchanged := c.now.sameSizeAndTime(c.was) && (c.kind.Bulk || c.kind.Form == Appended)
+	if !c.was.HasChecksum || assumedUnchanged {
 		return false
 	}
-	got, err := checksumFile(ctx, c.inventory.path(c.name), c.was, false)
+	if !c.spendBudget() {
+		return false
+	}
+	got, err := checksumFile(ctx, c.inventory.path(c.name), c.was, false /* countZeros */)
 	return err == nil && got.Checksum != c.was.Checksum
 }
 
@@ -168,10 +173,12 @@ func (c *comparison) checksumDiffers(ctx context.Context) bool {
 // unchanged. Otherwise only the Kind's Valid function can detect damage.
 func (c *comparison) checkRewritten(ctx context.Context) {
 	k := c.kind
+	mustBeUnchanged := c.known && c.period == stopped && !k.WrittenUnlocked
+	mayHaveChanged := !c.now.sameSizeAndTime(c.was) || c.period == crashed || c.period == foreign
 	switch {
-	case c.known && c.period == stopped && !k.WrittenUnlocked && (c.now.Size != c.was.Size || c.checksumDiffers(ctx)):
+	case mustBeUnchanged && (c.now.Size != c.was.Size || c.checksumDiffers(ctx)):
 		c.markDamaged()
-	case k.Valid != nil && (!c.now.sameSizeAndTime(c.was) || c.period == crashed || c.period == foreign):
+	case k.Valid != nil && mayHaveChanged:
 		if b, err := os.ReadFile(c.inventory.path(c.name)); err == nil && !k.Valid(b) {
 			c.markDamaged()
 		}
@@ -183,7 +190,8 @@ func (c *comparison) checkAppended(ctx context.Context) {
 	if c.known && c.period != foreign && (c.now.Size < c.was.Size || c.checksumDiffers(ctx)) {
 		c.markDamaged()
 	} else if !c.now.HasChecksum && c.spendBudget() {
-		c.now, _ = checksumFile(ctx, c.inventory.path(c.name), c.now, false) // on error the entry has no checksum
+		// On error the entry has no checksum.
+		c.now, _ = checksumFile(ctx, c.inventory.path(c.name), c.now, false /* countZeros */)
 	}
 }
 
@@ -191,20 +199,24 @@ func (c *comparison) checkAppended(ctx context.Context) {
 // and has a recorded checksum, or if a periodic recheck is due. It releases mu while it reads.
 func (c *comparison) checkImmutable(ctx context.Context) {
 	// A smaller file is always damaged, but a larger one only after a clean shutdown.
-	if c.known && (c.now.Size < c.was.Size || c.now.Size > c.was.Size && c.period == stopped) {
+	shrank := c.now.Size < c.was.Size
+	grewWhileStopped := c.now.Size > c.was.Size && c.period == stopped
+	if c.known && (shrank || grewWhileStopped) {
 		c.markDamaged()
 		return
 	}
 	modified := !c.now.sameSizeAndTime(c.was)
 	hasSum := c.was.HasChecksum && c.now.Size == c.was.Size
 	due := c.period == running && time.Since(time.Unix(c.now.Checked, 0)) > recheckInterval
-	if !due && (!modified || !hasSum) {
+	needsRead := due || (modified && hasSum)
+	if !needsRead {
 		return
 	}
 	// A background scan (recognized by its cancellable context) may exceed the budget for one file, or a large file
 	// would never be read.
-	if background := c.period == running && *c.budget > 0 && ctx.Done() != nil; !c.spendBudget() {
-		if !background {
+	mayExceedBudget := c.period == running && ctx.Done() != nil && *c.budget > 0
+	if !c.spendBudget() {
+		if !mayExceedBudget {
 			if hasSum && c.period == stopped { // keep the old checksum for a later scan to compare
 				c.now.HasChecksum = true
 				c.now.Checksum = c.was.Checksum
@@ -215,16 +227,17 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 		*c.budget = 0
 	}
 	c.inventory.mu.Unlock() // the spool must not wait for this read
-	got, err := checksumFile(ctx, c.inventory.path(c.name), c.now, true)
+	got, err := checksumFile(ctx, c.inventory.path(c.name), c.now, true /* countZeros */)
 	c.inventory.mu.Lock()
 	// Discard the result if the file changed during the read.
-	if info, statErr := os.Stat(c.inventory.path(c.name)); err != nil || statErr != nil ||
-		!entryOf(info).sameSizeAndTime(c.now) {
+	info, statErr := os.Stat(c.inventory.path(c.name))
+	if err != nil || statErr != nil || !entryOf(info).sameSizeAndTime(c.now) {
 		return
 	}
 	// A file that was fetched again is re-encrypted, so it has a different checksum but no additional runs of zeros.
+	mayBeRefetched := modified && c.period != stopped && got.ZeroRuns <= c.was.ZeroRuns
 	c.now = got
-	if hasSum && got.Checksum != c.was.Checksum && (!modified || c.period == stopped || got.ZeroRuns > c.was.ZeroRuns) {
+	if hasSum && got.Checksum != c.was.Checksum && !mayBeRefetched {
 		c.markDamaged()
 	}
 	c.now.Checked = time.Now().Unix()
@@ -276,14 +289,21 @@ func (in *Inventory) checksumAll() {
 			e, k := in.rec.Files[name], in.kindOf(name)
 			// Only undamaged Rewritten and Database files are checksummed here, and Bulk files only if they have no
 			// checksum yet.
-			if k == nil || k.Bulk != bulk || k.Form != Rewritten && k.Form != Database || e.Problem != "" ||
-				e.HasChecksum && bulk {
+			if k == nil || k.Bulk != bulk || e.Problem != "" {
+				continue
+			}
+			if k.Form != Rewritten && k.Form != Database {
+				continue
+			}
+			if bulk && e.HasChecksum {
 				continue
 			}
 			e.HasChecksum = false
+			// A single file may take at most half of the bytes that the next start reads for checksums.
 			if e.Size <= min(budget, startReadBytes/2) {
 				budget -= e.Size
-				e, _ = checksumFile(context.Background(), in.path(name), e, false) // on error the entry has no checksum
+				// On error the entry has no checksum.
+				e, _ = checksumFile(context.Background(), in.path(name), e, false /* countZeros */)
 			}
 			if e.HasChecksum && k.Form == Database {
 				found, err := boltfile.Check(in.path(name), boltfile.Options{})
@@ -308,8 +328,10 @@ func checksumFile(ctx context.Context, path string, e entry, countZeros bool) (e
 	}
 	defer func() { _ = f.Close() }() // only read
 	out := e
-	buf := make([]byte, min(e.Size, 256<<10))
-	zeroRun := make([]byte, 32)
+	const readBufferBytes = 256 << 10
+	const zeroRunBytes = 32
+	buf := make([]byte, min(e.Size, readBufferBytes))
+	zeroRun := make([]byte, zeroRunBytes)
 	out.HasChecksum = true
 	out.Checksum = 0
 	out.ZeroRuns = 0

@@ -100,7 +100,7 @@ func (in *Inventory) Inspect() error {
 	var found []finding
 	var errs []error
 	budget := int64(startReadBytes)
-	for _, name := range in.fileNames(true) {
+	for _, name := range in.fileNames(true /* includeBulk */) {
 		if k := in.kindOf(name); k.Form == Copied {
 			errs = append(errs, in.syncSpare(name, k, in.since))
 		} else if f := in.checkFile(context.Background(), name, k, in.since, &budget); f.problem != "" {
@@ -147,11 +147,14 @@ func (in *Inventory) load() error {
 	spares, _ := os.ReadDir(in.path(SpareDir)) // spare copies are written after the first record
 	hadRecord := strings.HasPrefix(in.lockContent, tokenPrefix) ||
 		slices.ContainsFunc(spares, func(e os.DirEntry) bool { return !IsScratch(e.Name()) })
+	copiesExpected := hadRecord
+	if rec != nil {
+		copiesExpected = rec.BothCopiesWritten
+	}
 	for i, name := range recordFiles() {
 		switch {
 		// A missing copy of the record is no loss if it may never have been written.
-		case problems[i] == "" ||
-			problems[i] == Deleted && (rec == nil && !hadRecord || rec != nil && !rec.BothCopiesWritten):
+		case problems[i] == "", problems[i] == Deleted && !copiesExpected:
 		case rec != nil:
 			// The other copy survived, so the loss counts as repaired.
 			in.recordLoss(Loss{File: name, Kind: KindCopy, Problem: problems[i], Restored: time.Now()})
@@ -208,17 +211,23 @@ func (in *Inventory) Begin() {
 	defer in.mu.Unlock()
 	maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { // opening the node may have removed files
 		k := in.kindOf(strings.TrimPrefix(name, SpareDir+"/"))
-		if k == nil || k.Bulk || k.Form == Copied {
-			return k == nil
+		if k == nil {
+			return true
+		}
+		if k.Bulk || k.Form == Copied {
+			return false
 		}
 		_, err := os.Stat(in.path(name))
 		return errors.Is(err, os.ErrNotExist)
 	})
-	in.rec.Token, in.rec.PID, in.rec.Starts = "", os.Getpid(), in.cfg.Starts()
+	in.rec.Token = ""
+	in.rec.PID = os.Getpid()
+	in.rec.Starts = in.cfg.Starts()
+	// Write the first record before the scan writes spare copies, from which load infers that a record existed.
 	if in.rec.Number == 0 {
 		in.save()
 	}
-	in.scanLocked(context.Background(), false, startReadBytes)
+	in.scanLocked(context.Background(), false /* includeBulk */, startReadBytes)
 	in.savedAt = time.Now()
 	in.save()
 }
@@ -230,7 +239,8 @@ func (in *Inventory) Scan(ctx context.Context, bulk bool) {
 	defer in.mu.Unlock()
 	in.scanLocked(ctx, bulk, scanReadBytes)
 	in.expireLosses()
-	if in.urgent || in.pending && (len(in.rec.Files) < smallRecordFiles || time.Since(in.savedAt) >= bulkSaveInterval) {
+	bulkSaveDue := len(in.rec.Files) < smallRecordFiles || time.Since(in.savedAt) >= bulkSaveInterval
+	if in.urgent || (in.pending && bulkSaveDue) {
 		in.savedAt = time.Now()
 		in.save()
 	}
@@ -267,10 +277,10 @@ func (in *Inventory) Close() error {
 	// Leave a token in the lock file if the files were recorded now, or if the record of the previous clean shutdown
 	// still applies.
 	if in.trusted {
-		if in.rec.Number == 0 {
+		if in.rec.Number == 0 { // as in Begin, the first record precedes the spare copies
 			in.save()
 		}
-		in.scanLocked(context.Background(), true, stopReadBytes)
+		in.scanLocked(context.Background(), true /* includeBulk */, stopReadBytes)
 		in.checksumAll()
 		in.rec.Token = tokenPrefix + rand.Text()
 		if in.save() {

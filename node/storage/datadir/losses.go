@@ -77,12 +77,16 @@ func (in *Inventory) recordLoss(l Loss) {
 	count, last := 0, 0
 	for i, o := range in.rec.Losses {
 		if o.Kind == l.Kind {
-			count, last = count+1, i
+			count++
+			last = i
 		}
 	}
 	if count < lossesMax {
 		in.rec.Losses = append(in.rec.Losses, l)
-	} else if in.rec.Losses[last].More++; l.Restored.IsZero() {
+		return
+	}
+	in.rec.Losses[last].More++
+	if l.Restored.IsZero() {
 		in.rec.Losses[last].Restored = time.Time{}
 	}
 }
@@ -142,12 +146,19 @@ func putAside(dir, name string, link bool) (string, error) {
 		}
 	}
 	if link {
-		if err != nil || os.Link(from, filepath.Join(dir, aside)) != nil {
+		if err == nil {
+			err = os.Link(from, filepath.Join(dir, aside))
+		}
+		if err != nil {
 			return "", nil // repair takes priority over keeping evidence
 		}
 		return aside, nil
 	}
-	if err != nil || durable.Move(from, filepath.Join(dir, aside)) != nil { // a full disk, or another volume
+	if err == nil {
+		err = durable.Move(from, filepath.Join(dir, aside))
+	}
+	if err != nil {
+		// The disk may be full, or damaged/ may be on another volume. Rename the file in its own folder instead.
 		aside = name + ".damaged"
 		if err := durable.Replace(from, filepath.Join(dir, aside)); err != nil {
 			return "", fmt.Errorf("put the damaged file %s aside: %w", from, err)

@@ -42,15 +42,26 @@ func (k *Kind) isDamaged(b, earlier []byte) bool {
 	if !k.isValid(b) {
 		return true
 	}
+	// If DetectsDamage is set, isValid would have detected any truncation.
 	if k.DetectsDamage || !isTruncatedOrZeroed(b, earlier) {
 		return false
 	}
 	// b is a truncated or zeroed form of earlier. That is damage, unless people edit the file and it was cut at a line
 	// boundary.
-	return !k.UserEdited || !bytes.HasPrefix(earlier, b) ||
-		!bytes.HasSuffix(b, []byte("\n")) && !bytes.ContainsAny(earlier[len(b):][:1], "\r\n")
+	if !k.UserEdited || !bytes.HasPrefix(earlier, b) {
+		return true
+	}
+	firstRemoved := earlier[len(b)]
+	cutAtLineBoundary := bytes.HasSuffix(b, []byte("\n")) || firstRemoved == '\r' || firstRemoved == '\n'
+	return !cutAtLineBoundary
 }
 
+// existsButUnreadable reports whether reading a file failed for a reason other than its absence.
+func existsButUnreadable(readErr error) bool {
+	return readErr != nil && !errors.Is(readErr, fs.ErrNotExist)
+}
+
+// problemOf classifies the damage to a file, given its content b, its earlier content and the error from reading it.
 func problemOf(b, earlier []byte, err error) string {
 	switch {
 	case err != nil:
@@ -82,7 +93,7 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	}
 	own, ownErr := os.ReadFile(in.path(name))
 	spare, spareErr := os.ReadFile(in.path(spareName))
-	if ownErr != nil && !errors.Is(ownErr, fs.ErrNotExist) || spareErr != nil && !errors.Is(spareErr, fs.ErrNotExist) {
+	if existsButUnreadable(ownErr) || existsButUnreadable(spareErr) {
 		return nil // the file's owner reports why it cannot be read
 	}
 	_, known := in.rec.Files[name]
@@ -90,24 +101,30 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	spareChanged := spareKnown && crc32.ChecksumIEEE(spare) != spareEntry.Checksum
 	// A spare copy that differs from its recorded checksum is still good if the node may have rewritten it since (there
 	// was no clean shutdown) and it does not look damaged.
-	spareGood := spareErr == nil && k.isValid(spare) && (!spareChanged || p != stopped && !k.isDamaged(spare, own))
+	spareGood := spareErr == nil && k.isValid(spare)
+	if spareGood && spareChanged {
+		spareGood = p != stopped && !k.isDamaged(spare, own)
+	}
 	if !spareGood && (spareKnown || spareErr == nil) {
 		loss := Loss{File: spareName, Kind: KindCopy, Problem: problemOf(spare, own, spareErr), Restored: time.Now()}
-		loss.Aside, _ = putAside(in.cfg.Dir, spareName, false) // on error it is overwritten instead
+		loss.Aside, _ = putAside(in.cfg.Dir, spareName, false /* link */) // on error it is overwritten instead
 		delete(in.rec.Files, spareName)
 		in.recordLoss(loss)
 	}
 	if !spareGood {
 		spare = nil
 	}
+	neverExisted := !known && !spareGood
+	mayHaveBeenRemoved := !k.Permanent && p != stopped
 	switch {
 	case ownErr == nil && !k.isDamaged(own, spare):
-		return in.updateSpare(name, k, own, !spareGood || !bytes.Equal(own, spare))
+		spareIsStale := !spareGood || !bytes.Equal(own, spare)
+		return in.updateSpare(name, k, own, spareIsStale)
 	// Only Restore replaces a file that people edit.
 	case k.UserEdited:
 		return nil
 	// The file is missing, but either it never existed or the node may have removed it on purpose.
-	case ownErr != nil && (!known && !spareGood || !k.Permanent && p != stopped):
+	case ownErr != nil && (neverExisted || mayHaveBeenRemoved):
 		if known {
 			in.markDirty(k)
 		}
@@ -122,10 +139,11 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spare []byte) (err error) {
 	if spare == nil && k.Essential {
 		in.cfg.Logger.Error("a file that the node needs is lost", "file", name, "problem", problem)
-		return &FatalError{in.path(name), problem}
+		return &FatalError{Path: in.path(name), Problem: problem}
 	}
 	loss := Loss{File: name, Kind: k.Name, Problem: problem}
-	loss.Aside, err = putAside(in.cfg.Dir, name, spare != nil)
+	link := spare != nil // the file is about to be replaced, so a hard link suffices to keep it
+	loss.Aside, err = putAside(in.cfg.Dir, name, link)
 	if err == nil && spare != nil {
 		if err = in.write(name, spare); err == nil {
 			loss.Restored = time.Now()
@@ -157,7 +175,8 @@ func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) err
 		}
 		e := entryOf(info)
 		e.Checksum = crc32.ChecksumIEEE(b)
-		if e.Size != int64(len(b)) || name != spareName && stale {
+		originalChanged := stale && name != spareName
+		if e.Size != int64(len(b)) || originalChanged {
 			e.Time = 0 // it may have been replaced since it was read, so the next scan reads it again
 		}
 		in.rec.Files[name] = e
@@ -174,13 +193,13 @@ func (in *Inventory) Revert() (done bool) {
 	var names []string
 	var content []byte
 	for _, k := range in.cfg.Kinds {
+		if !k.Essential {
+			continue
+		}
 		for _, name := range k.Patterns {
-			if !k.Essential {
-				break
-			}
 			own, err := os.ReadFile(in.path(name))
-			if spare, spareErr := os.ReadFile(in.path(SpareDir + "/" + name)); err == nil && spareErr == nil &&
-				!bytes.Equal(own, spare) {
+			spare, spareErr := os.ReadFile(in.path(SpareDir + "/" + name))
+			if err == nil && spareErr == nil && !bytes.Equal(own, spare) {
 				names = append(names, name)
 				content = spare
 			}
@@ -208,11 +227,12 @@ func Restore(dir string, k Kind, name string) error {
 	}
 	own, err := os.ReadFile(path)
 	// Leave the file alone if it is undamaged, or if it exists but cannot be read.
-	if err == nil && !k.isDamaged(own, spare) || err != nil && !errors.Is(err, fs.ErrNotExist) {
+	undamaged := err == nil && !k.isDamaged(own, spare)
+	if undamaged || existsButUnreadable(err) {
 		return nil
 	}
 	loss := Loss{File: name, Kind: k.Name, Problem: problemOf(own, spare, err), Restored: time.Now()}
-	loss.Aside, err = putAside(dir, name, true)
+	loss.Aside, err = putAside(dir, name, true /* link */)
 	if err != nil {
 		return err
 	}
@@ -221,7 +241,7 @@ func Restore(dir string, k Kind, name string) error {
 
 // Discard moves a file aside before the directory can be locked. The next Inspect reports the loss.
 func Discard(dir, kind, name, problem string) error {
-	aside, err := putAside(dir, name, false)
+	aside, err := putAside(dir, name, false /* link */)
 	return errors.Join(err, appendEarlyLoss(dir, Loss{File: name, Kind: kind, Problem: problem, Aside: aside}))
 }
 
@@ -243,8 +263,8 @@ func Verify(dir, name string) string {
 	case now.sameSizeAndTime(was):
 		return was.Problem
 	case now.Size == was.Size && was.HasChecksum:
-		if got, err := checksumFile(context.Background(), filepath.Join(dir, name), now,
-			false); err == nil && got.Checksum != was.Checksum {
+		got, err := checksumFile(context.Background(), filepath.Join(dir, name), now, false /* countZeros */)
+		if err == nil && got.Checksum != was.Checksum {
 			return Changed
 		}
 	}

@@ -155,7 +155,8 @@ func (w write) apply(b *bbolt.Bucket, at int64) (err error) {
 	}
 	if w.Sealed != nil {
 		counts.Docs++
-		err = errors.Join(err, b.Put(key, append(encode(docMeta{counts.Changes, at, w.FromVersion + 1}), w.Sealed...)),
+		meta := docMeta{Change: counts.Changes, At: at, Version: w.FromVersion + 1}
+		err = errors.Join(err, b.Put(key, append(encode(meta), w.Sealed...)),
 			b.Put(numberedKey(w.Collection+keyPut, counts.Changes), []byte(w.ID)))
 	} else {
 		counts.Removed++

@@ -29,7 +29,8 @@ func (p *Pump) Progress(copyIndex int, c event.Class) Progress {
 	if f.peer != nil {
 		// A healthy copy may briefly trail the other without counting as behind. After a fault it must catch up first.
 		goal := min(f.catchUpTo.Load(), f.peer.delivered.Load())
-		progress.Behind = progress.Delivered < max(goal, f.peer.reader.SettledAt().Before[c])
+		settledByPeer := f.peer.reader.SettledAt().Before[c]
+		progress.Behind = progress.Delivered < max(goal, settledByPeer)
 	}
 	return progress
 }
@@ -81,7 +82,8 @@ func (f *feeder) mustSkip() bool {
 	}
 	peerSettled := f.peer.reader.SettledAt()
 	delivered := f.delivered.Load()
-	if peerSettled.Before[f.class] >= delivered && f.reader.SettledAt().Missed > peerSettled.Missed {
+	missedMoreThanPeer := f.reader.SettledAt().Missed > peerSettled.Missed
+	if peerSettled.Before[f.class] >= delivered && missedMoreThanPeer {
 		return true // the other copy has events that the journal could not deliver to this one
 	}
 	if peerSettled.Before[f.class] <= delivered {

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"fengsui/cascade/journal"
@@ -40,7 +41,8 @@ func (s *stream) push(it item) {
 	// waiting has reached the end of buffer. Move it to the front, of a larger buffer if it fills at least half.
 	if len(s.waiting) == cap(s.waiting) {
 		if len(s.waiting) >= len(s.buffer)/2 {
-			s.buffer = make([]item, max(16, 2*len(s.buffer)))
+			const minBufferItems = 16
+			s.buffer = make([]item, max(minBufferItems, 2*len(s.buffer)))
 		}
 		s.waiting = s.buffer[:copy(s.buffer, s.waiting)]
 		clear(s.buffer[len(s.waiting):])
@@ -171,8 +173,21 @@ func (r *runner) stream(class wire.Class) *stream {
 		}
 	}
 	s := &stream{class: class}
-	r.streams = append(r.streams[:at:at], append([]*stream{s}, r.streams[at:]...)...)
+	r.streams = slices.Concat(r.streams[:at], []*stream{s}, r.streams[at:])
 	return s
+}
+
+// isOwnUnspooledPlaceholder reports whether b is a placeholder of this process that is only in memory.
+func (r *runner) isOwnUnspooledPlaceholder(b *batch) bool {
+	return b.ref == nil && b.lost > 0 && b.process == r.process
+}
+
+// hasUnspooled reports whether the stream has waiting records, or a newest batch that is only in memory.
+func (s *stream) hasUnspooled() bool {
+	if len(s.waiting) > 0 {
+		return true
+	}
+	return len(s.batches) > 0 && s.batches[len(s.batches)-1].ref == nil
 }
 
 // collect moves the records in the inbox to their streams.
@@ -196,8 +211,7 @@ func (r *runner) collect() {
 func (r *runner) formBatch(s *stream) {
 	if s.lost > 0 { // the placeholder for shed records precedes later records
 		// If the last batch is a placeholder of this process that is neither in flight nor spooled, add the loss to it.
-		if last := len(s.batches) - 1; last >= s.inFlight && s.batches[last].ref == nil && s.batches[last].lost > 0 &&
-			s.batches[last].process == r.process {
+		if last := len(s.batches) - 1; last >= s.inFlight && r.isOwnUnspooledPlaceholder(s.batches[last]) {
 			s.batches[last] = r.placeholder(s.class, r.process, s.batches[last].number, s.batches[last].lost+s.lost)
 		} else {
 			s.number++
@@ -206,7 +220,8 @@ func (r *runner) formBatch(s *stream) {
 		s.lost = 0
 		return
 	}
-	n, size := 0, 8
+	const batchOverheadBytes = 8 // allowance for the part of a batch that is not records
+	n, size := 0, batchOverheadBytes
 	for n < len(s.waiting) && n < batchRecordsMax {
 		size += s.waiting[n].Size()
 		if n > 0 && size > journal.BatchBytesMax {
@@ -259,7 +274,8 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 	if s.inFlight > 0 {
 		return
 	}
-	size, bodies := 0, [][]byte(nil)
+	var size int
+	var bodies [][]byte
 	for len(bodies) < proposalBatchesMax && size < proposalBytesMax {
 		if s.inFlight == len(s.batches) {
 			if len(s.waiting) == 0 && s.lost == 0 {
@@ -435,7 +451,7 @@ func (r *runner) deadline() (at time.Time, ok bool) {
 			at = s.since
 			ok = true
 		}
-		needsSpool = needsSpool || len(s.waiting) > 0 || len(s.batches) > 0 && s.batches[len(s.batches)-1].ref == nil
+		needsSpool = needsSpool || s.hasUnspooled()
 	}
 	switch {
 	case needsSpool && r.cfg.Spool != nil:
@@ -455,7 +471,10 @@ func (r *runner) deadline() (at time.Time, ok bool) {
 func (r *runner) handleOverdue(now time.Time) {
 	r.spoolAll()
 	for _, s := range r.streams {
-		if s.inFlight > 0 && now.Sub(s.since) >= stalledAfter && !r.stalled.Swap(true) {
+		if s.inFlight == 0 || now.Sub(s.since) < stalledAfter {
+			continue
+		}
+		if alreadyReported := r.stalled.Swap(true); !alreadyReported {
 			r.cfg.Logger.Warn("the ledger is not accepting records: they are kept on disk",
 				"in memory", r.queued.Load())
 		}

@@ -161,8 +161,8 @@ func (s *Spool) linkToQuarantine(n uint64) error {
 	if err := durable.EnsureDir(to, 0o700); err != nil {
 		return err
 	}
-	if err := os.Link(s.path(n),
-		filepath.Join(to, filepath.Base(s.path(n)))); err != nil && !errors.Is(err, os.ErrExist) {
+	link := filepath.Join(to, filepath.Base(s.path(n)))
+	if err := os.Link(s.path(n), link); err != nil && !errors.Is(err, os.ErrExist) {
 		return err
 	}
 	return durable.SyncDir(to)
@@ -178,7 +178,8 @@ func (s *Spool) forEachFrame(n uint64, f func(spoolRef)) error {
 	defer func() { _ = file.Close() }() // only read
 	r := bufio.NewReaderSize(file, 256<<10)
 	var head [frameHeaderBytes]byte
-	for offset := int64(0); ; {
+	var offset int64
+	for {
 		if _, err := io.ReadFull(r, head[:]); err != nil {
 			return ignoreEOF(err)
 		}
@@ -243,7 +244,8 @@ func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 			break
 		}
 		at := len(buf)
-		buf = binary.BigEndian.AppendUint32(append(buf, make([]byte, frameHeaderBytes)...), uint32(b.records))
+		buf = append(buf, make([]byte, frameHeaderBytes)...) // filled in once the body is known
+		buf = binary.BigEndian.AppendUint32(buf, uint32(b.records))
 		buf = append(buf, b.body...)
 		body := buf[at+frameHeaderBytes:]
 		binary.BigEndian.PutUint32(buf[at:], uint32(len(body)))

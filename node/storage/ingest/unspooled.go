@@ -18,10 +18,11 @@ import (
 // by the entries (u8 class, 10-byte process ID, u64 batch number, u32 records).
 
 const (
-	unspooledFileName   = "exposed"
-	unspooledHalfBytes  = 16 << 10
-	unspooledEntryBytes = 1 + journal.ProcessBytes + 8 + 4
-	unspooledEntriesMax = (unspooledHalfBytes - 14) / unspooledEntryBytes
+	unspooledFileName    = "exposed"
+	unspooledHalfBytes   = 16 << 10
+	unspooledEntryBytes  = 1 + journal.ProcessBytes + 8 + 4
+	unspooledHeaderBytes = 4 + 8 + 2
+	unspooledEntriesMax  = (unspooledHalfBytes - unspooledHeaderBytes) / unspooledEntryBytes
 )
 
 // unspooledBatch describes a batch that is only in memory.
@@ -51,6 +52,7 @@ func openUnspooledFile(path string) (*unspooledFile, error) {
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, errors.Join(fmt.Errorf("reading the unspooled records file: %w", err), f.Close())
 	}
+	// Reserve the space of a new or short file.
 	if n < len(b) && durable.Allocate(f, 0, 2*unspooledHalfBytes) != nil {
 		// the file system cannot preallocate; if it is already full, the first write reports that
 		_, _ = f.WriteAt(b, 0)
@@ -66,13 +68,12 @@ func openUnspooledFile(path string) (*unspooledFile, error) {
 
 // parseUnspooled decodes one half of the file. ok is false if that half was never written, or only partly.
 func parseUnspooled(b []byte) (list []unspooledBatch, writes uint64, ok bool) {
-	if len(b) < 14 || binary.BigEndian.Uint32(b) != checksum(b[4:]) {
+	if len(b) < unspooledHeaderBytes || binary.BigEndian.Uint32(b) != checksum(b[4:]) {
 		return nil, 0, false
 	}
 	writes = binary.BigEndian.Uint64(b[4:])
-	b = b[12:]
-	n := int(binary.BigEndian.Uint16(b))
-	b = b[2:]
+	n := int(binary.BigEndian.Uint16(b[4+8:]))
+	b = b[unspooledHeaderBytes:]
 	if n*unspooledEntryBytes > len(b) {
 		return nil, 0, false
 	}
@@ -80,7 +81,7 @@ func parseUnspooled(b []byte) (list []unspooledBatch, writes uint64, ok bool) {
 		e := unspooledBatch{
 			class:   wire.Class(b[0]),
 			number:  binary.BigEndian.Uint64(b[1+journal.ProcessBytes:]),
-			records: binary.BigEndian.Uint32(b[9+journal.ProcessBytes:]),
+			records: binary.BigEndian.Uint32(b[1+journal.ProcessBytes+8:]),
 		}
 		copy(e.process[:], b[1:])
 		if e.class.Valid() && e.number > 0 {

@@ -101,9 +101,11 @@ func (s *Service) pollPeer(ctx context.Context, p *peer) {
 		notify(s.wakeRepair)
 		notify(s.wakeRestore)
 		// Wait until the next listing is due, or until a failed call marks the peer as down.
-		for next := time.Now().Add(listInterval); task.Sleep(ctx, retryInterval) && s.isUp(p) &&
-			time.Now().Before(next); {
-			continue
+		next := time.Now().Add(listInterval)
+		for task.Sleep(ctx, retryInterval) {
+			if !s.isUp(p) || !time.Now().Before(next) {
+				break
+			}
 		}
 	}
 }

@@ -47,8 +47,11 @@ func (c codec) encode(b *event.Batch) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	record := c.sealer.Seal(append([]byte(magic), 0, 0, 0, 0, 0, 0, 0, 0), z.EncodeAll(b.AppendBinary(nil), nil),
-		[]byte(recordAAD))
+	// The size and the checksum are filled in once the body is known.
+	record := make([]byte, recordHeaderBytes)
+	copy(record, magic)
+	compressed := z.EncodeAll(b.AppendBinary(nil), nil)
+	record = c.sealer.Seal(record, compressed, []byte(recordAAD))
 	binary.LittleEndian.PutUint32(record[4:], uint32(len(record)-recordHeaderBytes))
 	binary.LittleEndian.PutUint32(record[8:], crc32.ChecksumIEEE(record[recordHeaderBytes:]))
 	return record, nil
@@ -74,7 +77,8 @@ func (c codec) decode(body []byte, b *event.Batch) error {
 // splitRecords returns the bodies of a file's intact records, the end of the last one, and the number of damaged bytes
 // before that end.
 func splitRecords(file []byte) (bodies [][]byte, end, damaged int) {
-	for at := 0; ; {
+	at := 0
+	for {
 		n := bytes.Index(file[at:], []byte(magic))
 		at += n
 		if n < 0 || len(file)-at < recordHeaderBytes {
@@ -82,9 +86,9 @@ func splitRecords(file []byte) (bodies [][]byte, end, damaged int) {
 		}
 		size := uint64(binary.LittleEndian.Uint32(file[at+4:]))
 		body := file[at+recordHeaderBytes:]
-		if size == 0 || size > uint64(len(body)) ||
-			crc32.ChecksumIEEE(body[:size]) != binary.LittleEndian.Uint32(file[at+8:]) {
-			at++
+		validSize := size > 0 && size <= uint64(len(body))
+		if !validSize || crc32.ChecksumIEEE(body[:size]) != binary.LittleEndian.Uint32(file[at+8:]) {
+			at++ // search for the next magic
 			continue
 		}
 		bodies = append(bodies, body[:size])

@@ -47,7 +47,9 @@ func (s *Service) uncopied(files fileSizes) (names []string) {
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(files))) {
 		// A peer that has not been asked yet is assumed to have the file.
 		held := slices.ContainsFunc(s.peers, func(p *peer) bool {
-			return (p.up || time.Since(p.lastSeen) < peerDownGracePeriod) && (p.files[name] >= files[name] || !p.tried)
+			recentlyUp := p.up || time.Since(p.lastSeen) < peerDownGracePeriod
+			hasFile := p.files[name] >= files[name] || !p.tried
+			return recentlyUp && hasFile
 		})
 		if !held && files[name] > 0 && !s.isExpired(name) && !s.isPendingLocked(name) {
 			names = append(names, name)
@@ -95,8 +97,9 @@ func (s *Service) isRedundant(p *peer, name string, peerSize, ownSize int64) boo
 	best, size := s.bestHolder(name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return best != nil && best != p && size >= ownSize && ownSize >= peerSize && !s.isPendingLocked(name) &&
-		!s.restoring[name]
+	completeOnOtherPeer := best != nil && best != p && size >= ownSize
+	completeHere := ownSize >= peerSize
+	return completeOnOtherPeer && completeHere && !s.isPendingLocked(name) && !s.restoring[name]
 }
 
 // expireOrphans removes the expired files of removed nodes, and recounts the bytes and owners on this disk. Other

@@ -23,7 +23,8 @@ const (
 
 // restore fetches the files that this node lacks, and inserts their logs into the store.
 func (s *Service) restore(ctx context.Context) {
-	for wait := time.Duration(0); sleepOrWake(ctx, s.wakeRestore, wait); {
+	var wait time.Duration
+	for sleepOrWake(ctx, s.wakeRestore, wait) {
 		err := errors.Join(s.markAll(), s.fetchMissing(ctx), s.adopt(ctx))
 		err = errors.Join(err, s.storeMarked(ctx))
 		if ctx.Err() != nil {
@@ -105,7 +106,8 @@ func (s *Service) fetchMissing(ctx context.Context) (err error) {
 	for _, p := range s.peersUp() {
 		for name, size := range s.findMissing(p) {
 			if fetchErr := s.fetch(ctx, p, s.cfg.Node, name, size); fetchErr != nil {
-				if err = fetchErr; !s.isUp(p) {
+				err = fetchErr
+				if !s.isUp(p) {
 					break
 				}
 			}
@@ -222,7 +224,8 @@ func (s *Service) storeMarked(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	for accepted := s.acceptedLogs(); s.cfg.Stored() < accepted; {
+	accepted := s.acceptedLogs()
+	for s.cfg.Stored() < accepted {
 		if !task.Sleep(ctx, time.Second) {
 			return ctx.Err()
 		}
@@ -276,8 +279,9 @@ func (s *Service) setRestoring(restoring bool, names ...string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, name := range names {
-		s.restoring[name] = true
-		if !restoring {
+		if restoring {
+			s.restoring[name] = true
+		} else {
 			delete(s.restoring, name)
 		}
 	}
@@ -359,7 +363,11 @@ func (s *Service) insert(ctx context.Context, store Store, class event.Class, b 
 	var halves [2]event.Batch
 	for i := range b.Len() {
 		b.Event(i, &e)
-		halves[2*i/b.Len()].Add(&e)
+		if 2*i < b.Len() {
+			halves[0].Add(&e)
+		} else {
+			halves[1].Add(&e)
+		}
 	}
 	if err := s.insert(ctx, store, class, &halves[0]); err != nil {
 		return err

@@ -111,7 +111,8 @@ func (w *writer) acknowledge() error {
 	at := w.at
 	w.at = wal.Position{}
 	w.ackedAt = time.Now()
-	return w.source.Acknowledge(at, 0, 0)
+	const delivered, refused = 0, 0 // this reader does not count outcomes
+	return w.source.Acknowledge(at, delivered, refused)
 }
 
 // writeRecord waits for logs and writes one record.
@@ -185,7 +186,8 @@ func (w *writer) append(record []byte, logs uint64) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if file != w.file {
-		w.file, w.pending = file, append(w.pending, file)
+		w.file = file
+		w.pending = append(w.pending, file)
 	}
 	file.size = size
 	file.logs = logs
@@ -215,10 +217,12 @@ func (s *Service) shipOldest(ctx context.Context) bool {
 	finished := len(s.pending) > 1
 	s.mu.Unlock()
 	err := s.send(ctx, oldest.name, oldest.size)
-	// After an error the file is retried later, unless it is finished and has been deleted or truncated.
-	if deleted := errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF); err != nil && (!deleted || !finished) {
-		return false
-	} else if deleted { // skip it, so that it does not block all later files
+	if err != nil {
+		deletedOrTruncated := errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF)
+		if !finished || !deletedOrTruncated {
+			return false // the file is retried later
+		}
+		// The file can never be sent. Skip it, so that it does not block all later files.
 		s.cfg.Logger.Error("a file of logs was cut or deleted before it was copied", "file", oldest.name, "error", err)
 	}
 	s.mu.Lock()

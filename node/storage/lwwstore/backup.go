@@ -12,13 +12,19 @@ import (
 // the same bytes in the same order, so backups can be incremental.
 type exportHeader struct{ Key, Row uint32 }
 
+// keyAndRow is one exported item: its on-disk key at index 0, and its row at index 1.
+type keyAndRow = [2][]byte
+
+// importBatchBytes is the approximate amount of data that Import stores in one transaction.
+const importBatchBytes = 16 * pageBytes
+
 // Export writes all items, still encrypted. It does not block writers: each item is consistent, but the export is not a
 // point-in-time snapshot.
 func (s *Store) Export(w io.Writer) (err error) {
 	walkErr := s.walk(nil, func(k []byte, r row) {
 		if err == nil {
-			// cannot fail for a fixed-size type
-			b, _ := binary.Append(nil, binary.BigEndian, exportHeader{uint32(len(k)), uint32(len(r))})
+			header := exportHeader{Key: uint32(len(k)), Row: uint32(len(r))}
+			b, _ := binary.Append(nil, binary.BigEndian, header) // cannot fail for a fixed-size type
 			_, err = w.Write(append(append(b, k...), r...))
 		}
 	}, func() bool { return err == nil })
@@ -30,14 +36,16 @@ func (s *Store) Export(w io.Writer) (err error) {
 // their items.
 func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 	own = map[string]int{}
-	for in := bufio.NewReader(r); err == nil; {
-		var page [][2][]byte
-		for size := 0; size < 16*pageBytes && err == nil; {
-			var item [2][]byte
+	in := bufio.NewReader(r)
+	for err == nil {
+		var page []keyAndRow
+		size := 0
+		for size < importBatchBytes && err == nil {
+			var item keyAndRow
 			item, err = readExported(in)
 			if err == nil {
 				page = append(page, item)
-				size = size + len(item[0]) + len(item[1])
+				size += len(item[0]) + len(item[1])
 			}
 		}
 		if len(page) == 0 {
@@ -57,7 +65,7 @@ func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 
 // importPage stores pairs of on-disk key and row, and counts this site's items in own. Rows keep their change numbers,
 // and the change log's sequence is raised to the highest of them.
-func (s *Store) importPage(t tables, page [][2][]byte, own map[string]int) error {
+func (s *Store) importPage(t tables, page []keyAndRow, own map[string]int) error {
 	for _, item := range page {
 		key := s.decryptKey(item[0])
 		r := row(item[1])
@@ -75,11 +83,12 @@ func (s *Store) importPage(t tables, page [][2][]byte, own map[string]int) error
 }
 
 // readExported reads one key and row. It returns io.EOF only at an item boundary.
-func readExported(r io.Reader) (item [2][]byte, err error) {
+func readExported(r io.Reader) (item keyAndRow, err error) {
 	var h exportHeader
 	if err := binary.Read(r, binary.BigEndian, &h); err != nil {
 		return item, err
 	}
+	// The limits are doubled to leave a generous margin for the overhead of the on-disk form.
 	if h.Key > 2*maxItemKeyBytes || h.Row < rowHeaderBytes || h.Row > 2*ValueMax {
 		return item, fmt.Errorf("an exported item has a key of %d bytes and a row of %d", h.Key, h.Row)
 	}
@@ -89,5 +98,5 @@ func readExported(r io.Reader) (item [2][]byte, err error) {
 	} else if err != nil {
 		return item, err
 	}
-	return [2][]byte{b[:h.Key], b[h.Key:]}, nil
+	return keyAndRow{b[:h.Key], b[h.Key:]}, nil
 }

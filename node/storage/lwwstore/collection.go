@@ -88,7 +88,9 @@ func (c *Collection[T]) Delete(keys ...string) error {
 // may still hold an item that was lost with a disk.
 func (c *Collection[T]) ForceDelete(key string) error {
 	// Write a placeholder first, because only the deletion of an existing item is replicated.
-	return c.store.write([]entry{c.ownEntry(key, s2.Encode(nil, []byte("null"))), c.ownEntry(key, nil)}, nil)
+	placeholder := c.ownEntry(key, s2.Encode(nil, []byte("null")))
+	tombstone := c.ownEntry(key, nil)
+	return c.store.write([]entry{placeholder, tombstone}, nil)
 }
 
 // ownEntry returns an entry whose origin is this site. compressed is the compressed JSON value, or nil for a deletion.
@@ -137,7 +139,10 @@ func (c *Collection[T]) GetAll(origin identity.Site, keys []string) (map[string]
 func (c *Collection[T]) Each(origin identity.Site, prefix string, yield func(Item[T]) bool) error {
 	return c.store.each(itemKey{c.opts.Name, origin, prefix}, func(e entry) bool {
 		it := c.decodeItem(e)
-		return it.Deleted || yield(it)
+		if it.Deleted {
+			return true
+		}
+		return yield(it)
 	})
 }
 
@@ -158,8 +163,12 @@ func (c *Collection[T]) decodeItem(e entry) Item[T] {
 		return it
 	}
 	var v *T
-	if text, err := s2.Decode(nil, e.compressed); err != nil || json.Unmarshal(text, &v) != nil ||
-		e.origin != c.store.cfg.Site && !isEncodable(v) {
+	text, err := s2.Decode(nil, e.compressed)
+	if err == nil {
+		err = json.Unmarshal(text, &v)
+	}
+	fromOtherSite := e.origin != c.store.cfg.Site
+	if err != nil || (fromOtherSite && !isEncodable(v)) {
 		c.store.unreadable.Add(1)
 	} else if v != nil {
 		it.Value = *v

@@ -76,7 +76,7 @@ func (s *Store) evictor(collection string) *evictor {
 
 // cutoff returns the time up to which the items of key's collection and origin are evicted; 0 if none are.
 func (s *Store) cutoff(t tables, key itemKey) int64 {
-	where := itemKey{cutoffCollection, key.origin, key.collection}
+	where := itemKey{collection: cutoffCollection, origin: key.origin, key: key.collection}
 	at, known := t.cutoffs[where]
 	if !known {
 		if r := row(t.items.Get(s.encryptKey(where))); r.live() {
@@ -102,12 +102,12 @@ type candidate struct {
 
 // oldestFirst lists this site's rows of a collection, including tombstones, oldest first.
 func (s *Store) oldestFirst(collection string) (list []candidate, err error) {
-	err = s.walk(itemKey{collection, s.cfg.Site, ""}.bytes(), func(k []byte, r row) {
+	err = s.walk(itemKey{collection: collection, origin: s.cfg.Site}.bytes(), func(k []byte, r row) {
 		list = append(list, candidate{
 			key:      bytes.Clone(k),
 			at:       r.at(),
 			usage:    usageOf(s.decryptKey(k), r),
-			priority: -1,
+			priority: -1, // not computed yet; see priorityOf
 		})
 	}, func() bool { return true })
 	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(a.at, b.at) })
@@ -176,7 +176,12 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		// Take the oldest items until at most 6/8 of the limit remains, and then any with the same timestamp as the
 		// last. list[n-1] is the newest item to evict.
 		remaining, n := used, 0
-		for i := 0; i < len(list) && (!remaining.withinEighths(limit, 6) || n > 0 && list[i].at == list[n-1].at); i++ {
+		for i := range list {
+			freedEnough := remaining.withinEighths(limit, 6)
+			sameTimeAsLast := n > 0 && list[i].at == list[n-1].at
+			if freedEnough && !sameTimeAsLast {
+				break
+			}
 			if s.priorityOf(ev, &list[i]) < minSpared {
 				remaining = remaining.minus(list[i].usage)
 				n = i + 1
@@ -185,9 +190,13 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		// Spared items must be rewritten, which pays off only if an eighth of the limit is freed. A pass is therefore
 		// used if it brings usage down to 7/8 of the limit or, for the last pass, if it frees more than 1/8.
 		freed := used.minus(remaining)
-		if n == 0 || !remaining.withinEighths(limit, 7) && (minSpared < Referenced || freed.withinEighths(limit, 1)) {
+		isLastPass := minSpared == Referenced
+		freesOverAnEighth := !freed.withinEighths(limit, 1)
+		worthwhile := remaining.withinEighths(limit, 7) || (isLastPass && freesOverAnEighth)
+		if n == 0 || !worthwhile {
 			continue
 		}
+		// The cutoff removes every item up to its time, so first move the spared items among them past it.
 		cutoff := list[n-1].at
 		for n < len(list) && list[n].at == cutoff {
 			n++
@@ -199,15 +208,13 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		ev.stuckAt = Usage{}
 		ev.evicted.Add(uint64(freed.Items))
 		// Only the timestamp of a cutoff matters. Its value merely keeps it from being a tombstone.
-		return s.write([]entry{
-			{
-				itemKey:     itemKey{cutoffCollection, s.cfg.Site, ev.opts.Name},
-				at:          cutoff,
-				replicateUp: ev.opts.ReplicateUp,
-				compressed:  s2.Encode(nil, []byte("true")),
-			},
-		},
-			nil)
+		cutoffEntry := entry{
+			itemKey:     itemKey{collection: cutoffCollection, origin: s.cfg.Site, key: ev.opts.Name},
+			at:          cutoff,
+			replicateUp: ev.opts.ReplicateUp,
+			compressed:  s2.Encode(nil, []byte("true")),
+		}
+		return s.write([]entry{cutoffEntry}, nil)
 	}
 	ev.stuckAt = used
 	return nil
@@ -220,7 +227,7 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 		err := s.update(func(t tables) (done []entry, _ error) {
 			for i, c := range page {
 				old := row(t.items.Get(c.key))
-				if !old.live() || old.at() != c.at {
+				if !old.live() || old.at() != c.at { // deleted, or rewritten since it was listed
 					continue
 				}
 				e := s.decodeRow(c.key, old)
@@ -229,7 +236,7 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 					continue
 				}
 				e.at = at + int64(i)
-				e.unchanged = true
+				e.unchanged = true // the value is the same, so watchers are not notified
 				if err := errors.Join(s.replace(t, e.itemKey, c.key, old, s.encodeRow(e, c.key, next, now)),
 					t.log.SetSequence(next)); err != nil {
 					return nil, err

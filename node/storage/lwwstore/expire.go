@@ -11,8 +11,11 @@ import (
 // counts from arrival instead (see sweep).
 func (s *Store) isExpired(key itemKey, at int64) bool {
 	opts, known := s.optionsByName.Load(key.collection)
-	return known && key.origin == s.cfg.Site && opts.(Options).TTL > 0 &&
-		s.cfg.Clock.Age(time.Unix(0, at)) > opts.(Options).TTL
+	if !known || key.origin != s.cfg.Site {
+		return false
+	}
+	ttl := opts.(Options).TTL
+	return ttl > 0 && s.cfg.Clock.Age(time.Unix(0, at)) > ttl
 }
 
 // sweep removes expired and evicted items, and the items of sites that are no longer below this one.
@@ -26,8 +29,13 @@ func (s *Store) sweep() error {
 		if !r.live() || !s.cfg.Tree.Carries(s.cfg.Site, key.origin) {
 			ttl = fallbackTTL
 		}
-		return ttl > 0 && s.cfg.Clock.Age(r.arrived()) > ttl || r.live() && s.isExpired(key, r.at()) ||
-			s.isEvicted(t, key, r.at())
+		if ttl > 0 && s.cfg.Clock.Age(r.arrived()) > ttl {
+			return true
+		}
+		if r.live() && s.isExpired(key, r.at()) {
+			return true
+		}
+		return s.isEvicted(t, key, r.at())
 	})
 }
 
@@ -39,8 +47,9 @@ func (s *Store) applyCutoffs(list []entry) (err error) {
 	for _, e := range list {
 		if e.collection == cutoffCollection && !done[e.itemKey] {
 			done[e.itemKey] = true
-			err = errors.Join(err, s.removeRows(itemKey{e.key, e.origin, ""}.bytes(),
-				func(t tables, key itemKey, r row) bool { return s.isEvicted(t, key, r.at()) }))
+			prefix := itemKey{collection: e.key, origin: e.origin}.bytes()
+			isEvicted := func(t tables, key itemKey, r row) bool { return s.isEvicted(t, key, r.at()) }
+			err = errors.Join(err, s.removeRows(prefix, isEvicted))
 		}
 	}
 	return err

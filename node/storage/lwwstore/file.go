@@ -84,8 +84,9 @@ func (s *Store) encryptKey(key itemKey) []byte {
 	if end := strings.IndexAny(key.key, separators); end >= 0 {
 		group = s.groupTag(key.key[:end+1])
 	}
-	return s.cfg.Sealer.SealDeterministicWithKey(1, append(itemKey{key.collection, key.origin, ""}.bytes(), group...),
-		[]byte(key.key))
+	const firstKeyGeneration = 1
+	prefix := append(itemKey{collection: key.collection, origin: key.origin}.bytes(), group...)
+	return s.cfg.Sealer.SealDeterministicWithKey(firstKeyGeneration, prefix, []byte(key.key))
 }
 
 // groupTag returns the keyed hash that precedes, on disk, all encrypted keys with this prefix.
@@ -95,7 +96,8 @@ func (s *Store) groupTag(prefix string) []byte {
 
 func (s *Store) decryptKey(k []byte) itemKey {
 	p := parseItemKey(k)
-	key, err := s.cfg.Sealer.OpenDeterministic(nil, []byte(p.key[min(groupBytes, len(p.key)):]))
+	encrypted := p.key[min(groupBytes, len(p.key)):] // skip the group tag
+	key, err := s.cfg.Sealer.OpenDeterministic(nil, []byte(encrypted))
 	p.key = string(key)
 	if err != nil {
 		s.unreadable.Add(1)
@@ -175,10 +177,12 @@ type tables struct {
 func tablesOf(tx *bbolt.Tx) tables {
 	bucket := func(name string) *bbolt.Bucket { return tx.Bucket([]byte(name)) }
 	return tables{
-		bucket(bucketItems), bucket(bucketLog), bucket(bucketCounters),
-		bucket(bucketPeers),
-		map[itemKey]int64{},
-		new([2]int64),
+		items:      bucket(bucketItems),
+		log:        bucket(bucketLog),
+		counters:   bucket(bucketCounters),
+		peers:      bucket(bucketPeers),
+		cutoffs:    map[itemKey]int64{},
+		bytesAdded: new([2]int64),
 	}
 }
 
@@ -242,8 +246,9 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			case e.collection != cutoffCollection && (from == nil || inFuture):
 				// A local write, or a child's write that is dated too far in the future, gets its timestamp here.
 				e.at = s.assignTimestamp(t, e.itemKey, old, now)
-			// Drop an entry that is already evicted, and a value that has already expired.
-			case s.isEvicted(t, e.itemKey, e.at) || !e.isTombstone() && s.isExpired(e.itemKey, e.at):
+			case s.isEvicted(t, e.itemKey, e.at):
+				continue
+			case !e.isTombstone() && s.isExpired(e.itemKey, e.at):
 				continue
 			}
 			// A signed copy of a row that is stored unsigned only adds the proof, and keeps the arrival time.
@@ -251,9 +256,13 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			// row.
 			arrived := now
 			e.unchanged = old != nil && s.gainsProof(t, e, diskKey, old)
-			if e.unchanged {
+			deletesMissingItem := from == nil && e.isTombstone() && !old.live()
+			switch {
+			case e.unchanged:
 				arrived = old.arrived()
-			} else if from == nil && e.isTombstone() && !old.live() || old != nil && !s.isNewer(e, diskKey, old) {
+			case deletesMissingItem:
+				continue
+			case old != nil && !s.isNewer(e, diskKey, old):
 				continue
 			}
 			changeNumber := t.nextChangeNumber(now)
@@ -270,7 +279,7 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 				t.log.SetSequence(changeNumber)); err != nil {
 				return nil, err
 			}
-			delete(t.cutoffs, e.itemKey)
+			delete(t.cutoffs, e.itemKey) // if e is a cutoff, its cached time is now stale
 			done = append(done, e)
 		}
 		if from == nil {
@@ -300,7 +309,10 @@ func (s *Store) assignTimestamp(t tables, key itemKey, old row, now time.Time) i
 
 // isNewer reports whether e wins over the stored row. It compares timestamps, and breaks ties by the value bytes.
 func (s *Store) isNewer(e entry, k []byte, old row) bool {
-	return e.at > old.at() || e.at == old.at() && bytes.Compare(e.compressed, s.decodeRow(k, old).compressed) > 0
+	if e.at != old.at() {
+		return e.at > old.at()
+	}
+	return bytes.Compare(e.compressed, s.decodeRow(k, old).compressed) > 0
 }
 
 func (s *Store) encodeRow(e entry, k []byte, changeNumber uint64, arrived time.Time) row {
@@ -371,8 +383,9 @@ func (s *Store) walk(prefix []byte, visitRow func(k []byte, r row), afterPage fu
 }
 
 func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r row), afterPage func() bool) error {
-	for from, more := prefix, true; more; more = afterPage() && more {
-		more = false
+	from := prefix
+	for {
+		more := false
 		err := s.view(func(t tables) {
 			c, rows := t.items.Cursor(), 0
 			for k, r := c.Seek(from); k != nil && bytes.HasPrefix(k, prefix); k, r = c.Next() {
@@ -388,14 +401,17 @@ func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r ro
 		if err != nil {
 			return err
 		}
+		keepGoing := afterPage() // also called after the last page
+		if !keepGoing || !more {
+			return nil
+		}
 	}
-	return nil
 }
 
 // each yields the entries whose keys begin with query.key, in order. An empty query.origin selects all origins. It
 // collects and sorts the keys first, because encrypted keys are not stored in order.
 func (s *Store) each(query itemKey, yield func(entry) bool) error {
-	prefix := itemKey{query.collection, query.origin, ""}.bytes()
+	prefix := itemKey{collection: query.collection, origin: query.origin}.bytes()
 	// Without an origin, scan the whole collection. If the key contains a separator, scan only the keys that share its
 	// group tag.
 	if query.origin == "" {
@@ -431,10 +447,11 @@ func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, 
 		logKey, k := c.Seek(encodeUint64(n + 1))
 		for rows := 0; logKey != nil && rows < pageRows && size < pageBytes && memorySize < ValueMax; rows++ {
 			// The parent gets only rows that are marked for it, from origins whose data may pass through this site.
-			if r := row(t.items.Get(k)); !upward ||
-				r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(k).origin) {
-				list, size, memorySize = append(list, s.decodeRowWithProof(t, k, r)), size+len(k)+len(r),
-					memorySize+r.memorySize()
+			r := row(t.items.Get(k))
+			if !upward || (r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(k).origin)) {
+				list = append(list, s.decodeRowWithProof(t, k, r))
+				size += len(k) + len(r)
+				memorySize += r.memorySize()
 			}
 			last = binary.BigEndian.Uint64(logKey)
 			logKey, k = c.Next()

@@ -72,16 +72,21 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 		var page []entry
 		err := s.view(func(t tables) {
 			// Fill one page, up to its limits on rows, stored bytes and decoded size.
-			for size, memorySize := 0,
-				0; len(keys) > 0 && len(page) < pageRows && size < pageBytes && memorySize < ValueMax; keys = keys[1:] {
-				r := row(t.items.Get(keys[0]))
-				if r == nil {
-					continue
+			size, memorySize := 0, 0
+			for len(keys) > 0 && len(page) < pageRows && size < pageBytes && memorySize < ValueMax {
+				key := keys[0]
+				r := row(t.items.Get(key))
+				if r != nil {
+					e := s.decodeRowWithProof(t, key, r)
+					// An unreadable value decodes as a tombstone, and must not be sent as one.
+					unreadable := r.live() && e.isTombstone()
+					if !unreadable {
+						page = append(page, e)
+						size += len(key) + len(r)
+						memorySize += r.memorySize()
+					}
 				}
-				// do not send an unreadable row as a tombstone
-				if e := s.decodeRowWithProof(t, keys[0], r); r.live() != e.isTombstone() {
-					page, size, memorySize = append(page, e), size+len(keys[0])+len(r), memorySize+r.memorySize()
-				}
+				keys = keys[1:]
 			}
 		})
 		// chains holds the certificate chains needed to verify the page's signatures.
@@ -90,7 +95,8 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 			chains, err = s.sign(ctx, page)
 		}
 		if err == nil {
-			_, err = conn.Write(appendProofs(encodePage(page, 0), chains, page))
+			const noChangeNumber = 0 // a hand-back has no position to resume from
+			_, err = conn.Write(appendProofs(encodePage(page, noChangeNumber), chains, page))
 		}
 		if err != nil || len(page) == 0 {
 			return err
@@ -114,7 +120,8 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 	if _, err := conn.Write(request); err != nil {
 		return 0, err
 	}
-	for in := bufio.NewReader(conn); ; {
+	in := bufio.NewReader(conn)
+	for {
 		page, _, err := readPage(in)
 		if err != nil {
 			return received, err
@@ -126,8 +133,8 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 		if len(page) == 0 {
 			break
 		}
-		page, err = s.verify(ctx, parent, chains,
-			slices.DeleteFunc(page, func(e entry) bool { return !s.acceptsHandBack(e) }))
+		page = slices.DeleteFunc(page, func(e entry) bool { return !s.acceptsHandBack(e) })
+		page, err = s.verify(ctx, parent, chains, page)
 		if err != nil {
 			return received, err
 		}
@@ -136,7 +143,8 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 		}
 		received += len(page)
 	}
-	if s.file.Load() != nil { // a site that observes nothing needs no file
+	// Record that the hand-back is complete, but do not create a file for that: a site that observes nothing needs none.
+	if s.file.Load() != nil {
 		_, err = s.apply(nil, &peerCursor{peer: handBackCursor, number: 1}, time.Now())
 	}
 	return received, err

@@ -36,8 +36,16 @@ func chargedBytes(key itemKey, r row) int64 {
 
 // charges returns the counter changes for replacing the row old with r. Either may be nil.
 func (s *Store) charges(key itemKey, old, r row) []charge {
-	origin, localSite, collectionKey := string(key.origin), string(s.cfg.Site),
-		string(itemKey{key.collection, key.origin, ""}.bytes())
+	origin := string(key.origin)
+	localSite := string(s.cfg.Site)
+	collectionKey := string(itemKey{collection: key.collection, origin: key.origin}.bytes())
+	keysAdded := 0
+	if r.live() {
+		keysAdded++
+	}
+	if old.live() {
+		keysAdded--
+	}
 	bytesAdded := chargedBytes(key, r) - chargedBytes(key, old)
 	quota := int64(lowerSiteQuotaBytes)
 	groupDigits := countyDigits
@@ -47,12 +55,13 @@ func (s *Store) charges(key itemKey, old, r row) []charge {
 	// Three counters always apply: the origin's bytes, its bytes in this collection, and its number of keys in this
 	// collection, excluding tombstones.
 	list := []charge{
-		{origin, bytesAdded, quota},
-		{collectionKey + "bytes", bytesAdded, quota / 4 * 3}, // a full collection leaves space for the others
+		{counterKey: origin, amount: bytesAdded, limit: quota},
+		// One collection may use three quarters of the quota, so that a full one leaves space for the others.
+		{counterKey: collectionKey + "bytes", amount: bytesAdded, limit: quota / 4 * 3},
 		{
-			collectionKey,
-			int64(boolByte(r.live())) - int64(boolByte(old.live())),
-			int64(s.optionsOf(key.collection).MaxKeysPerOrigin),
+			counterKey: collectionKey,
+			amount:     int64(keysAdded),
+			limit:      int64(s.optionsOf(key.collection).MaxKeysPerOrigin),
 		},
 	}
 	// origin's code extends this site's: each direct child (two more digits) forms its own group
@@ -61,7 +70,11 @@ func (s *Store) charges(key itemKey, old, r row) []charge {
 	}
 	// Sites below a county also share one counter with all sites whose codes have the same first groupDigits digits.
 	if len(origin) > groupDigits {
-		list = append(list, charge{"within " + origin[:groupDigits], bytesAdded, withinCountyQuotaBytes})
+		list = append(list, charge{
+			counterKey: "within " + origin[:groupDigits],
+			amount:     bytesAdded,
+			limit:      withinCountyQuotaBytes,
+		})
 	}
 	return list
 }
@@ -80,12 +93,14 @@ func estimateMemory(compressed []byte) int {
 	// that is not a field's value.
 	objects, quoted := 0, false
 	for i := 0; i < len(text); i++ {
-		switch c := text[i]; {
+		c := text[i]
+		startsNullElement := c == 'n' && i > 0 && text[i-1] != ':'
+		switch {
 		case c == '\\':
-			i++
+			i++ // skip the escaped character
 		case c == '"':
 			quoted = !quoted
-		case !quoted && (c == '{' || c == 'n' && i > 0 && text[i-1] != ':'):
+		case !quoted && (c == '{' || startsNullElement):
 			objects++
 		}
 	}

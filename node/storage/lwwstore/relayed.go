@@ -52,8 +52,8 @@ func (s *Store) childOf(origin identity.Site) identity.Site {
 	const zeros = "000000"
 	doc := s.cfg.Tree.Document()
 	childDigits := len(s.cfg.Site.Prefix()) + 2
-	for prefix := origin.Prefix(); len(prefix) > childDigits; origin = identity.Site(prefix +
-		zeros[min(len(prefix), len(zeros)):]) {
+	prefix := origin.Prefix()
+	for len(prefix) > childDigits {
 		switch parent := doc.Place(origin).Parent; parent {
 		case s.cfg.Site:
 			return origin
@@ -63,6 +63,8 @@ func (s *Store) childOf(origin identity.Site) identity.Site {
 		default:
 			prefix = parent.Prefix() // always shorter, because a parent is of a higher tier
 		}
+		padding := zeros[min(len(prefix), len(zeros)):]
+		origin = identity.Site(prefix + padding)
 	}
 	return origin
 }
@@ -75,11 +77,13 @@ func (s *Store) newRelayInfo(t tables, e entry, diskKey []byte, r row) (info rel
 	}
 	child := s.childOf(e.origin)
 	quota := int64(countyQuotaBytes)
-	if digits := len(child.Prefix()); digits <= 2 {
+	const provinceDigits = 2
+	if digits := len(child.Prefix()); digits <= provinceDigits {
 		quota = provinceQuotaBytes
 	} else if digits < countyDigits {
 		quota = cityQuotaBytes
 	}
+	// The key counts three times, because the items bucket, the change log and bucketRelayed each hold it.
 	size := int64(max(len(r), r.memorySize()) + 3*len(diskKey) + len(e.proof))
 	info = bytes.Join([][]byte{r.changeNumber(), encodeUint64(uint64(size)), []byte(child), {0}}, nil)
 	if e.proof != nil {
@@ -91,7 +95,8 @@ func (s *Store) newRelayInfo(t tables, e entry, diskKey []byte, r row) (info rel
 			size -= old.charged()
 		}
 	}
-	return info, size <= 0 || t.counter(subtreeCounter(child))+size <= quota>>s.quotaShift
+	quota >>= s.quotaShift // only tests reduce the quota
+	return info, size <= 0 || t.counter(subtreeCounter(child))+size <= quota
 }
 
 // replaceRelayInfo replaces the relayInfo of a row, or removes it if info is nil.

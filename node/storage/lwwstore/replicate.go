@@ -34,7 +34,7 @@ type (
 )
 
 const (
-	maxItemKeyBytes  = KeyMax + 128
+	maxItemKeyBytes  = KeyMax + 128 // allows for the collection and the origin in front of the key
 	peerPollInterval = 5 * time.Second
 )
 
@@ -70,7 +70,9 @@ func (s *Store) Run(
 				ctx, stop := context.WithCancel(ctx)
 				stops[node] = stop
 				pushers.Go(func() {
-					s.replicateTo(ctx, func(ctx context.Context) (net.Conn, error) { return dial(ctx, node) }, false)
+					const upward = false // the peer is a node of this site
+					dialNode := func(ctx context.Context) (net.Conn, error) { return dial(ctx, node) }
+					s.replicateTo(ctx, dialNode, upward)
 				})
 			}
 		}
@@ -89,7 +91,8 @@ func (s *Store) Run(
 // Uplink replicates the collections with ReplicateUp to the parent, until ctx ends.
 func (s *Store) Uplink(ctx context.Context, dial Dial) error {
 	if s.waitForFile(ctx) {
-		s.replicateTo(ctx, dial, true)
+		const upward = true
+		s.replicateTo(ctx, dial, upward)
 	}
 	return nil
 }
@@ -193,7 +196,9 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 	if err == nil {
 		err = s.loadCursor(&from)
 	}
-	for signed := false; err == nil; {
+	signed := false // whether each page is followed by its proofs
+	for err == nil {
+		// Send the position: first the one to resume from, and afterwards as the acknowledgement of each page.
 		if _, err = conn.Write(encodeUint64(from.number)); err != nil {
 			break
 		}
@@ -229,10 +234,14 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 // subtree, in collections that replicate upward.
 func (s *Store) acceptsFrom(from identity.Site, e entry) bool {
 	_, err := identity.ParseSite(string(e.origin))
-	if err == nil &&
-		(from == s.cfg.Site ||
-			e.origin != s.cfg.Site && s.cfg.Tree.Carries(from, e.origin) && s.optionsOf(e.collection).ReplicateUp) {
-		return true
+	if err == nil {
+		if from == s.cfg.Site {
+			return true
+		}
+		inChildSubtree := e.origin != s.cfg.Site && s.cfg.Tree.Carries(from, e.origin)
+		if inChildSubtree && s.optionsOf(e.collection).ReplicateUp {
+			return true
+		}
 	}
 	s.refuse(e.itemKey, "is not for "+from.String()+" to bring")
 	return false
@@ -240,11 +249,14 @@ func (s *Store) acceptsFrom(from identity.Site, e entry) bool {
 
 func encodePage(list []entry, last uint64) []byte {
 	// cannot fail for fixed-size types
-	b, _ := binary.Append(nil, binary.BigEndian, pageHeader{last, uint16(len(list))})
+	b, _ := binary.Append(nil, binary.BigEndian, pageHeader{Last: last, Entries: uint16(len(list))})
 	for _, e := range list {
 		k := e.bytes()
 		b, _ = binary.Append(b, binary.BigEndian, entryHeader{
-			e.at, e.replicateUp, uint32(len(k)), uint32(len(e.compressed)),
+			At:          e.at,
+			ReplicateUp: e.replicateUp,
+			KeyLen:      uint32(len(k)),
+			ValueLen:    uint32(len(e.compressed)),
 		})
 		b = append(append(b, k...), e.compressed...)
 	}
@@ -258,14 +270,16 @@ func readPage(r io.Reader) (list []entry, last uint64, err error) {
 	if err := binary.Read(r, binary.BigEndian, &page); err != nil {
 		return nil, 0, err
 	}
-	for size, decodedBytes := 0, 0; len(list) < int(page.Entries); {
+	size, decodedBytes := 0, 0
+	for len(list) < int(page.Entries) {
 		var h entryHeader
 		if err := binary.Read(r, binary.BigEndian, &h); err != nil {
 			return nil, 0, err
 		}
 		// Reject an entry that follows a full page, or whose key or value is too long.
-		if len(list) == pageRows || size > pageBytes || decodedBytes > ValueMax || h.KeyLen > maxItemKeyBytes ||
-			int(h.ValueLen) > s2.MaxEncodedLen(ValueMax) {
+		pageFull := len(list) == pageRows || size > pageBytes || decodedBytes > ValueMax
+		entryTooLong := h.KeyLen > maxItemKeyBytes || int(h.ValueLen) > s2.MaxEncodedLen(ValueMax)
+		if pageFull || entryTooLong {
 			return nil, 0, fmt.Errorf("entry %d of a page: %w", len(list)+1, errOversize)
 		}
 		b := make([]byte, h.KeyLen+h.ValueLen)

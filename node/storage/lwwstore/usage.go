@@ -19,8 +19,11 @@ type Usage struct{ Items, Bytes int64 }
 func fileBytes(charged, items int64) int64 { return charged*2 + items*rowOverhead }
 
 func usageOf(key itemKey, r row) Usage {
-	items := int64(boolByte(r.live()))
-	return Usage{items, fileBytes(chargedBytes(key, r), items)}
+	var items int64 // a tombstone does not count as an item
+	if r.live() {
+		items = 1
+	}
+	return Usage{Items: items, Bytes: fileBytes(chargedBytes(key, r), items)}
 }
 
 func (u Usage) minus(usage Usage) Usage { return Usage{u.Items - usage.Items, u.Bytes - usage.Bytes} }
@@ -82,10 +85,18 @@ func (s *Store) total(totalIndex int) (bytes int64, refused uint64) {
 func (s *Store) withinLimit(t tables, key itemKey, old, r row, from *peerCursor) bool {
 	totalIndex := s.totalsIndex(key.origin)
 	growth := usageOf(key, r).minus(usageOf(key, old)).Bytes
-	limit := [...]int64{ownSite: s.cfg.Bytes, sitesBelow: s.cfg.BytesBelow}[totalIndex]
-	exempt := from != nil && !from.child || key.collection == cutoffCollection && totalIndex == ownSite
-	if exempt || limit == 0 || growth <= 0 ||
-		s.file.Load().totals[totalIndex].Load()+t.bytesAdded[totalIndex]+growth <= limit {
+	limit := s.cfg.Bytes
+	if totalIndex == sitesBelow {
+		limit = s.cfg.BytesBelow
+	}
+	fromNodeOfSite := from != nil && !from.child
+	// This site's own cutoffs are exempt too, because writing one evicts items and so frees space.
+	isOwnCutoff := key.collection == cutoffCollection && totalIndex == ownSite
+	if fromNodeOfSite || isOwnCutoff || limit == 0 || growth <= 0 {
+		return true
+	}
+	used := s.file.Load().totals[totalIndex].Load() + t.bytesAdded[totalIndex]
+	if used+growth <= limit {
 		return true
 	}
 	s.overLimit[totalIndex].Add(1)

@@ -65,7 +65,8 @@ func (s *Store) CountByHour(ctx context.Context, span Span) (map[string]uint64, 
 		if err != nil {
 			return err
 		}
-		hours[at.UTC().Format(HourLayout)], err = strconv.ParseUint(r.Get("n"), 10, 64)
+		hour := at.UTC().Format(HourLayout)
+		hours[hour], err = strconv.ParseUint(r.Get("n"), 10, 64)
 		return err
 	})
 	return hours, err
@@ -73,8 +74,8 @@ func (s *Store) CountByHour(ctx context.Context, span Span) (map[string]uint64, 
 
 // OtherNodes returns, for each other node with events in the store, the sequence number after its last event.
 func (s *Store) OtherNodes(ctx context.Context, c event.Class) (map[string]uint64, error) {
-	text := fmt.Sprintf("%s !%s:=%q %s:* | stats by (%[2]s) max(%[4]s) last", journalFilter(c), event.Node, s.cfg.Node,
-		columnSequence)
+	filter := fmt.Sprintf("%s !%s:=%q %s:*", journalFilter(c), event.Node, s.cfg.Node, columnSequence)
+	text := fmt.Sprintf("%s | stats by (%s) max(%s) last", filter, event.Node, columnSequence)
 	nodes := map[string]uint64{}
 	err := s.Query(ctx, c, Query{Query: text}, func(r Row) error {
 		last, err := strconv.ParseUint(r.Get("last"), 10, 64)
@@ -104,7 +105,9 @@ func (s *Store) shrinkSpan(ctx context.Context, span Span) (Span, uint64, error)
 			return nil
 		}
 		var last uint64
-		_, err := fmt.Sscan(r.Get("n")+" "+r.Get("low")+" "+r.Get("high"), &count, &span.First, &last)
+		// Join the three numbers, so that one call parses them all.
+		numbers := r.Get("n") + " " + r.Get("low") + " " + r.Get("high")
+		_, err := fmt.Sscan(numbers, &count, &span.First, &last)
 		span.Next = last + 1
 		return err
 	})

@@ -14,7 +14,8 @@ import (
 
 // Copy inserts rows from another store unchanged. Encrypted values stay encrypted.
 func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
-	cl, b := s.clients[c], []byte(nil)
+	cl := s.clients[c]
+	var b []byte
 	var words logsql.Words
 	for _, r := range rows {
 		at, err := time.Parse(time.RFC3339Nano, r.Get("_time"))
@@ -25,6 +26,8 @@ func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
 		// and project ID 0.
 		b = binary.BigEndian.AppendUint32(b, cl.account)
 		b = binary.BigEndian.AppendUint32(b, 0)
+		// Encode the fields. The first is the part tag, with a placeholder value. The time and the stream columns are
+		// left out, because they are not stored as fields.
 		fields := appendText(appendText(nil, columnPart), partKnown)
 		count := uint64(1)
 		for _, v := range r {
@@ -44,6 +47,7 @@ func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
 		part := cl.streams.part(r.Get(columnDataset), r.Get(event.Sender.String()), fields)
 		copy(fields[partOffset:], part)
 		stream := streamTags(nil, part, r.Get(columnDataset), r.Get(event.Node.String()))
+		// After the tenant come the stream's tags, the time and the fields.
 		b = append(binary.AppendUvarint(b, uint64(len(stream))), stream...)
 		b = binary.BigEndian.AppendUint64(b, uint64(at.UnixNano()))
 		b = append(binary.AppendUvarint(b, count), fields...)

@@ -88,8 +88,8 @@ func dirSize(dir string) (sum int64) {
 func (p *process) watchDisk(ctx context.Context) {
 	tick := time.NewTicker(10 * time.Second)
 	defer tick.Stop()
-	for n := 0; ; n++ {
-		if p.quota.maxBytes > 0 && n%measureIntervalTicks == 0 {
+	for ticks := 0; ; ticks++ {
+		if p.quota.maxBytes > 0 && ticks%measureIntervalTicks == 0 {
 			p.usedBytes.Store(dirSize(p.dir))
 		}
 		var volume syscall.Statfs_t
@@ -97,8 +97,9 @@ func (p *process) watchDisk(ctx context.Context) {
 			p.mu.Lock()
 			// as in df, blocks reserved for root count toward neither the free space nor the size
 			free := int64(volume.Bavail) * volume.Bsize
-			p.volumeFree = max(free, 1)
-			changed := p.disk.update(p.quota.effectiveSpace(int64(volume.Blocks-volume.Bfree)*volume.Bsize+free, free))
+			used := int64(volume.Blocks-volume.Bfree) * volume.Bsize
+			p.volumeFree = max(free, 1) // 0 would mean that the volume has not been measured
+			changed := p.disk.update(p.quota.effectiveSpace(used+free, free))
 			usage := p.disk
 			p.mu.Unlock()
 			if changed && usage.alarm {

@@ -39,7 +39,7 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	for _, flagPart := range []string{"CA", "Cert", "Key"} {
 		p.flags = append(p.flags, "-storageNode.tls"+flagPart+"File="+strconv.Quote(file))
 	}
-	c := newClient("http://"+cls.name, cfg.Node, 0, cls, p, cfg.NewEncryptor)
+	c := newClient("http://"+cls.name, cfg.Node, 0 /* account */, cls, p, cfg.NewEncryptor)
 	pool, err := cluster.New(cluster.Config{
 		Class:         cls.name,
 		Sender:        cfg.Node + cfg.Purpose,
@@ -50,7 +50,7 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 		// Sent batches are kept for this long, until the storage node has written them to disk.
 		DurabilityDelay: DurabilityDelay,
 		Version:         protocolVersion,
-		Merger:          waitReadyTransport{c.http.Transport, p},
+		Merger:          waitReadyTransport{next: c.http.Transport, process: p},
 		Logger:          p.log,
 		Clock:           cfg.Clock,
 		// A mirror is the second of two full copies of the events.
@@ -63,7 +63,8 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	// Requests go to the pool of storage nodes, which reaches the local engine through Merger.
 	c.proc = nil
 	c.http.Transport = pool
-	s.procs, s.pools = append(s.procs, p), append(s.pools, pool)
+	s.procs = append(s.procs, p)
+	s.pools = append(s.pools, pool)
 	return c, nil
 }
 
@@ -89,7 +90,8 @@ func (s *Store) Nodes() (list []cluster.Node) {
 	for _, pool := range s.pools {
 		for _, n := range pool.Nodes() {
 			if i, seen := indexOf[n.Address]; !seen {
-				indexOf[n.Address], list = len(list), append(list, n)
+				indexOf[n.Address] = len(list)
+				list = append(list, n)
 			} else if list[i].Err == nil {
 				list[i].Err = n.Err
 			}
@@ -140,8 +142,8 @@ type Ordered struct {
 // Insert calls Store.Insert and tracks the highest sequence number sent.
 func (o *Ordered) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
 	err := o.Store.Insert(ctx, c, b)
-	// A canceled insert may have been stored too.
-	if next := o.firstUnused[c].Load(); next != 0 && b.Len() > 0 && (err == nil || ctx.Err() != nil) {
+	mayBeStored := err == nil || ctx.Err() != nil // a canceled insert may have been stored too
+	if next := o.firstUnused[c].Load(); next != 0 && b.Len() > 0 && mayBeStored {
 		var e event.Event
 		b.Event(b.Len()-1, &e)
 		o.firstUnused[c].Store(max(next, e.Sequence+1))
@@ -156,7 +158,8 @@ func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([
 		return nil, nil
 	}
 	stored, err := o.Store.Has(ctx, c, first, last)
-	if err != nil || next != 0 || len(o.pools) == 0 {
+	hasStorageNodes := len(o.pools) > 0
+	if err != nil || next != 0 || !hasStorageNodes {
 		return stored, err
 	}
 	// If no event follows last, remember the first unused number. The query excludes the alerts from the ledger (the
@@ -164,7 +167,7 @@ func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([
 	later := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset,
 		"alert", columnSequence, last, int64(math.MaxInt64))
 	if n, err := o.Count(ctx, c, Query{Query: later}); err == nil && n == 0 {
-		next = max(first, 1)
+		next = max(first, 1) // 0 would mean that the number is not known
 		if len(stored) > 0 {
 			next = stored[len(stored)-1] + 1
 		}

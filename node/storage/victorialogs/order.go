@@ -36,11 +36,12 @@ var knownColumns = func() *rankedNames {
 	})
 	slices.Sort(sorted)
 	of := func(name string) rankedName {
-		rank, _ := slices.BinarySearch(sorted, name)
-		if name == columnMessage { // the engine gives it the empty name
-			rank = -1
+		index, _ := slices.BinarySearch(sorted, name)
+		rank := index + 1
+		if name == columnMessage {
+			rank = 0 // the engine gives the message the empty name, which sorts first
 		}
-		return rankedName{string(appendText(nil, name)), uint32(rank + 1)}
+		return rankedName{encoded: string(appendText(nil, name)), rank: uint32(rank)}
 	}
 	c := &rankedNames{
 		part:     of(columnPart),
@@ -74,6 +75,7 @@ func (r *rowEncoder) fieldEnd(i int) int {
 
 // sortFields sorts the fields of the current row by rank. Field names are unique within a row.
 func (r *rowEncoder) sortFields() {
+	// Record each field's rank in the bit set r.present, and which field has that rank.
 	for i, s := range r.spans {
 		r.present[s.rank/64] |= 1 << (s.rank % 64)
 		r.spanOf[s.rank] = uint16(i)
@@ -84,8 +86,10 @@ func (r *rowEncoder) sortFields() {
 	// The bit set holds the ranks in the row. Walk its bits in ascending order, and copy each field back from scratch.
 	for word, set := range r.present {
 		for ; set != 0; set &= set - 1 {
-			i := int(r.spanOf[word*64+bits.TrailingZeros64(set)])
-			at += copy(r.bytes[at:], r.scratch[r.spans[i].start-begin:r.fieldEnd(i)-begin])
+			rank := word*64 + bits.TrailingZeros64(set)
+			i := int(r.spanOf[rank])
+			field := r.scratch[r.spans[i].start-begin : r.fieldEnd(i)-begin]
+			at += copy(r.bytes[at:], field)
 		}
 	}
 	clear(r.present)

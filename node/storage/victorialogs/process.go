@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -143,7 +144,8 @@ func (p *process) run(ctx context.Context) {
 	wg.Go(func() { p.watchDisk(ctx) })
 	wg.Go(func() { p.runExpiry(ctx) })
 	retry := task.Backoff{First: minRestartDelay, Max: maxRestartDelay}
-	for exitReason := ""; ; {
+	exitReason := ""
+	for {
 		if p.cfg.Repair != nil {
 			p.cfg.Repair(ctx, p.dir, exitReason)
 		}
@@ -171,7 +173,7 @@ func (p *process) runOnce(ctx context.Context) error {
 	if err := p.prepareDir(); err != nil {
 		return err
 	}
-	args := append(append([]string(nil), p.cfg.Command[1:]...), filepath.Join(p.dir, socketName),
+	args := append(slices.Clone(p.cfg.Command[1:]), filepath.Join(p.dir, socketName),
 		"-storageDataPath=data",
 		"-retentionPeriod="+engineRetention,
 		"-futureRetention="+engineRetention,
@@ -183,7 +185,8 @@ func (p *process) runOnce(ctx context.Context) error {
 		"-loggerFormat=json",
 	)
 	cmd := exec.Command(p.cfg.Command[0], append(args, p.flags...)...)
-	cmd.Env = append(os.Environ(), "GOMEMLIMIT="+strconv.FormatInt(p.class.memory*3/2, 10))
+	memoryLimit := p.class.memory * 3 / 2 // the memory for caches, and half as much again
+	cmd.Env = append(os.Environ(), "GOMEMLIMIT="+strconv.FormatInt(memoryLimit, 10))
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return fmt.Errorf("make a pipe to the engine: %w", err)

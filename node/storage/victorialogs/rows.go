@@ -97,14 +97,20 @@ func (r *rowEncoder) timeOf(e *event.Event) (at int64, replaced bool) {
 	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil
 	// The allowed lead is measured from the arrival, so that every copy of the event gets the same time, however late
 	// it is written.
-	inFuture := e.Ingest != 0 && e.Time > e.Ingest+(r.newestAccepted-r.now)
+	allowedLead := r.newestAccepted - r.now
+	inFuture := e.Ingest != 0 && e.Time > e.Ingest+allowedLead
 	switch {
-	case !replayed && !inFuture && e.Time > r.oldestAccepted && e.Time <= r.newestAccepted:
+	case !replayed && !inFuture && r.acceptsTime(e.Time):
 		return e.Time, false
-	case e.Ingest > r.oldestAccepted && e.Ingest <= r.newestAccepted:
+	case r.acceptsTime(e.Ingest):
 		return e.Ingest, true
 	}
 	return r.now, true
+}
+
+// acceptsTime reports whether a row may be stored under a time, given in Unix nanoseconds.
+func (r *rowEncoder) acceptsTime(nanos int64) bool {
+	return nanos > r.oldestAccepted && nanos <= r.newestAccepted
 }
 
 // add appends an event as a row.
@@ -114,6 +120,7 @@ func (r *rowEncoder) add(e *event.Event) {
 	r.spans = r.spans[:0]
 	r.truncated = false
 	rowStart := len(r.bytes)
+	// The tenant consists of the account ID and project ID 0.
 	b := binary.BigEndian.AppendUint32(r.bytes, r.account)
 	b = binary.BigEndian.AppendUint32(b, 0)
 	b = append(b, 0, 0) // placeholder for the length of the stream tags: a two-byte varint, so below 2^14
@@ -121,8 +128,7 @@ func (r *rowEncoder) add(e *event.Event) {
 	// The part tag divides the rows of one event kind among streams. partKnown is for rows without custom field names.
 	b = streamTags(b, partKnown, e.Kind, r.node)
 	size := len(b) - streamStart
-	b[streamStart-2] = byte(size) | 0x80
-	b[streamStart-1] = byte(size >> 7)
+	putTwoByteVarint(b[streamStart-2:], size)
 	at, replaced := r.timeOf(e)
 	b = binary.BigEndian.AppendUint64(b, uint64(at))
 	countOffset := len(b)
@@ -148,8 +154,7 @@ func (r *rowEncoder) add(e *event.Event) {
 	}
 	r.addFields(e, rowStart)
 	r.addWords()
-	r.bytes[countOffset] = byte(len(r.spans)) | 0x80
-	r.bytes[countOffset+1] = byte(len(r.spans) >> 7)
+	putTwoByteVarint(r.bytes[countOffset:], len(r.spans))
 	// Only names from the event dictionary have a rank, so only such rows can be sorted here.
 	if len(r.customNames) == 0 {
 		r.sortFields()
@@ -159,8 +164,15 @@ func (r *rowEncoder) add(e *event.Event) {
 	// partKnown in both the stream tags and the first field.
 	fields := r.bytes[countOffset+2:]
 	part := r.streams.part(e.Kind, e.Text(event.Sender), fields)
-	copy(r.bytes[streamStart+1+partOffset:], part)
+	tags := r.bytes[streamStart+1:] // skips the byte that holds the number of tags
+	copy(tags[partOffset:], part)
 	copy(fields[partOffset:], part)
+}
+
+// putTwoByteVarint fills a two-byte placeholder with n as a varint. n must be below 2^14.
+func putTwoByteVarint(placeholder []byte, n int) {
+	placeholder[0] = byte(n) | 0x80
+	placeholder[1] = byte(n >> 7)
 }
 
 // addWords adds logsql.WordsField, which lists the mixed-case words of the current row, if there are any. Unlike
@@ -198,12 +210,14 @@ func collectMixedCaseWords(words *logsql.Words, fields []byte) bool {
 func (r *rowEncoder) addFields(e *event.Event, rowStart int) {
 	fields := e.Fields()
 	for i := 0; i < len(fields); {
-		f, end := &fields[i], e.End(i)
+		f := &fields[i]
+		end := e.End(i) // the index after this field, or after the last item if it begins a list
 		if len(r.spans) >= fieldsMax || len(r.customNames) >= fieldsMax {
 			r.truncated = true
 			break
 		}
-		size, count := len(r.bytes), len(r.spans)
+		bytesBefore, spansBefore := len(r.bytes), len(r.spans)
+		// The event's own truncation flag is merged with the row's, and is written once at the end.
 		if f.Name() == event.EventTruncated {
 			r.truncated = r.truncated || string(e.AppendValue(nil, f)) == "true"
 		} else if r.beginFieldOnce(e, f) {
@@ -214,8 +228,8 @@ func (r *rowEncoder) addFields(e *event.Event, rowStart int) {
 			}
 		}
 		if len(r.bytes)-rowStart > rowBytesMax {
-			r.bytes = r.bytes[:size]
-			r.spans = r.spans[:count]
+			r.bytes = r.bytes[:bytesBefore]
+			r.spans = r.spans[:spansBefore]
 			r.truncated = true
 		}
 		i = end
@@ -268,10 +282,12 @@ func isReservedName(name string) bool {
 
 // clip truncates s, which must be longer than maxBytes, at a character boundary.
 func clip(s string, maxBytes int) string {
-	for minBytes := maxBytes - utf8.UTFMax + 1; maxBytes > minBytes && !utf8.RuneStart(s[maxBytes]); {
-		maxBytes--
+	end := maxBytes
+	earliestEnd := maxBytes - utf8.UTFMax + 1 // bounds the search in invalid UTF-8
+	for end > earliestEnd && !utf8.RuneStart(s[end]) {
+		end--
 	}
-	return s[:maxBytes]
+	return s[:end]
 }
 
 // beginField writes a field's name.

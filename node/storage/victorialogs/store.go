@@ -32,9 +32,9 @@ type classConfig struct {
 // defaultClasses returns the default settings, indexed by event.Class.
 func defaultClasses() [numClasses]classConfig {
 	return [numClasses]classConfig{
-		event.ClassTraffic: {"events", RetentionMin, 512 << 20},
-		event.ClassLog:     {"logs", RetentionMin, 256 << 20},
-		event.ClassAlert:   {"alerts", 366 * 24 * time.Hour, 64 << 20},
+		event.ClassTraffic: {name: "events", retention: RetentionMin, memory: 512 << 20},
+		event.ClassLog:     {name: "logs", retention: RetentionMin, memory: 256 << 20},
+		event.ClassAlert:   {name: "alerts", retention: 366 * 24 * time.Hour, memory: 64 << 20},
 	}
 }
 
@@ -61,7 +61,7 @@ type Config struct {
 	Clock *clockguard.Guard
 	// Repair, if set, is called before each start of an embedded engine, with the storage's directory and the reason
 	// for the engine's last exit, if any.
-	Repair func(ctx context.Context, dir, lastWords string)
+	Repair func(ctx context.Context, dir, exitReason string)
 }
 
 // ValueEncryptor encrypts the values that must not be stored in plain text. It handles one event at a time.
@@ -81,7 +81,9 @@ func (c *Config) Check() error {
 		}
 	}
 	// Exactly one mode must be configured: a URL, or both Command and Dir.
-	if c.Node == "" || c.Logger == nil || (c.URL == "") == (len(c.Command) == 0 || c.Dir == "") {
+	hasURL := c.URL != ""
+	hasEmbeddedEngine := len(c.Command) > 0 && c.Dir != ""
+	if c.Node == "" || c.Logger == nil || hasURL == hasEmbeddedEngine {
 		return errors.New("event store: node, logger, and either a URL or a directory with a command are required")
 	}
 	return nil
@@ -123,8 +125,10 @@ func New(cfg Config) (*Store, error) {
 			continue
 		}
 		p := newProcess(cfg, cls, filepath.Join(cfg.Dir, cls.name))
-		p.quota, p.usedBytes = &s.quota, &s.quota.usedBytes[i]
-		s.procs, s.clients[i] = append(s.procs, p), newClient("http://"+cls.name, cfg.Node, 0, cls, p, cfg.NewEncryptor)
+		p.quota = &s.quota
+		p.usedBytes = &s.quota.usedBytes[i]
+		s.procs = append(s.procs, p)
+		s.clients[i] = newClient("http://"+cls.name, cfg.Node, 0 /* account */, cls, p, cfg.NewEncryptor)
 	}
 	return s, nil
 }

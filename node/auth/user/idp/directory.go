@@ -58,15 +58,17 @@ func (d Directories) Public() Directories {
 // KeepSecrets copies omitted secrets from old, unless they would then be sent to a different server than the one they
 // were entered for. The server counts as the same if its URL and its trusted root certificates are unchanged.
 func (d Directories) KeepSecrets(old Directories) {
-	if current, previous := d.LDAP,
-		old.LDAP; current != nil && previous != nil && current.Password == "" && current.URL == previous.URL &&
-		current.RootCAs == previous.RootCAs {
-		current.Password = previous.Password
+	if d.LDAP != nil && old.LDAP != nil {
+		sameServer := d.LDAP.URL == old.LDAP.URL && d.LDAP.RootCAs == old.LDAP.RootCAs
+		if sameServer && d.LDAP.Password == "" {
+			d.LDAP.Password = old.LDAP.Password
+		}
 	}
-	if current, previous := d.OIDC,
-		old.OIDC; current != nil && previous != nil && current.Secret == "" && current.Issuer == previous.Issuer &&
-		current.RootCAs == previous.RootCAs {
-		current.Secret = previous.Secret
+	if d.OIDC != nil && old.OIDC != nil {
+		sameServer := d.OIDC.Issuer == old.OIDC.Issuer && d.OIDC.RootCAs == old.OIDC.RootCAs
+		if sameServer && d.OIDC.Secret == "" {
+			d.OIDC.Secret = old.OIDC.Secret
+		}
 	}
 }
 

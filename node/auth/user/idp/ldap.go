@@ -28,9 +28,18 @@ type LDAP struct {
 
 func (l *LDAP) attribute() string { return cmp.Or(l.Attribute, "uid") }
 
+// isLDAPURL reports whether text is an ldap:// or ldaps:// URL with a host and without credentials.
+func isLDAPURL(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil {
+		return false
+	}
+	knownScheme := u.Scheme == "ldap" || u.Scheme == "ldaps"
+	return knownScheme && u.Hostname() != "" && u.User == nil
+}
+
 func (l *LDAP) check() error {
-	if u, err := url.Parse(l.URL); err != nil || u.Scheme != "ldap" && u.Scheme != "ldaps" || u.Hostname() == "" ||
-		u.User != nil {
+	if !isLDAPURL(l.URL) {
 		return fmt.Errorf("ldap.url is %q, want ldaps://host or ldap://host", l.URL)
 	}
 	if _, err := ldap.ParseDN(l.Base); err != nil || l.Base == "" {

@@ -39,7 +39,12 @@ func (s *Site) BusinessLog(now time.Time) (lines []byte) {
 		for range 4 + clerk {
 			person := 1000 + s.rng.IntN(9000)
 			log(clerk, fmt.Sprint("/citizens/", person), 1)
-			log(clerk, fmt.Sprint([]string{"/payments/", "/claims/"}[clerk/3], person), 12)
+			// The first three clerks handle payments, and the others handle claims.
+			section := "/payments/"
+			if clerk >= 3 {
+				section = "/claims/"
+			}
+			log(clerk, fmt.Sprint(section, person), 12)
 		}
 	}
 	log(len(accounts)-1, "/citizens/export", 12000)
@@ -47,7 +52,10 @@ func (s *Site) BusinessLog(now time.Time) (lines []byte) {
 }
 
 // API returns the address of the business system's API.
-func (s *Site) API() netip.Addr { return s.addr(hosts()[3]) }
+func (s *Site) API() netip.Addr {
+	const benefitsServer = 3 // index into hosts()
+	return s.addr(hosts()[benefitsServer])
+}
 
 // APITraffic returns traffic to that API: an unauthenticated client reads persons one by one, and a clerk exports many.
 func (s *Site) APITraffic(now time.Time) *Traces {
@@ -67,7 +75,8 @@ func (s *Site) APITraffic(now time.Time) *Traces {
 	for n, one := range all[:12] {
 		call(netip.AddrFrom4([4]byte{198, 51, 100, 23}), fmt.Sprint("/api/insured/", 7100+n), "", one)
 	}
-	call(s.addr(hosts()[6]), "/api/insured/export", "Authorization: Bearer clerk\r\n", "["+strings.Join(all, ",")+"]")
+	const officeTerminal = 6 // index into hosts()
+	call(s.addr(hosts()[officeTerminal]), "/api/insured/export", "Authorization: Bearer clerk\r\n", "["+strings.Join(all, ",")+"]")
 	return t
 }
 

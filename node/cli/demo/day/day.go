@@ -31,7 +31,9 @@ type Site struct {
 // gives the same day.
 func New(code, name string, perHour float64) *Site {
 	n, _ := strconv.ParseUint(code, 10, 64) // used only as a seed, so any number will do
-	return &Site{name: name, network: byte(n % 10000 % 251), perHour: perHour, rng: rand.New(rand.NewPCG(n, 0))}
+	// The network's number is derived from the last four digits of the code, reduced to fit in a byte.
+	network := byte(n % 10000 % 251)
+	return &Site{name: name, network: network, perHour: perHour, rng: rand.New(rand.NewPCG(n, 0))}
 }
 
 // host is a machine of a site: 10.network.subnet.number.
@@ -94,7 +96,7 @@ type Traces struct {
 }
 
 // Pcap returns the traffic as a capture file.
-func (t *Traces) Pcap() []byte { return t.packets.Pcap(binary.LittleEndian, false) }
+func (t *Traces) Pcap() []byte { return t.packets.Pcap(binary.LittleEndian, false /* nano */) }
 
 // PastDay returns the traces of the 24 hours before now. Serious attacks occur only in the last three hours, since
 // older ones would already have been handled.
@@ -108,14 +110,18 @@ func (s *Site) PastDay(now time.Time) *Traces {
 	for at := now.Add(-24 * time.Hour); at.Before(now); {
 		t.packets.Now = at
 		s.addEpisode(t, s.pickEpisode(now.Sub(at) < recent))
-		gap := (0.2 + 1.6*s.rng.Float64()) / (s.perHour * busy[at.In(logs.China()).Hour()])
+		episodesPerHour := s.perHour * busy[at.In(logs.China()).Hour()]
+		jitter := 0.2 + 1.6*s.rng.Float64() // between 0.2 and 1.8, so 1 on average
+		gap := jitter / episodesPerHour
 		at = t.packets.Now.Add(time.Duration(gap * float64(time.Hour)))
 	}
 	return t
 }
 
 // RandomEpisode returns the traces of one randomly chosen episode at time now.
-func (s *Site) RandomEpisode(now time.Time) *Traces { return s.tracesOf(now, s.pickEpisode(true)) }
+func (s *Site) RandomEpisode(now time.Time) *Traces {
+	return s.tracesOf(now, s.pickEpisode(true /* allowSevere */))
+}
 
 // Breach returns the traces of a server that is compromised at time now.
 func (s *Site) Breach(now time.Time) *Traces { return s.tracesOf(now, breach()) }

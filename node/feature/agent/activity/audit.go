@@ -71,8 +71,9 @@ func (s *auditSource) Run(ctx context.Context, handle func(Activity)) error {
 			return fmt.Errorf("read from the audit subsystem: %w", err)
 		case n > unix.NLMSG_HDRLEN:
 			// The record type is at offset 4 of the netlink header.
-			if act, complete := pending.add(binary.NativeEndian.Uint16(message[4:]),
-				string(message[unix.NLMSG_HDRLEN:n])); complete {
+			kind := binary.NativeEndian.Uint16(message[4:])
+			record := string(message[unix.NLMSG_HDRLEN:n])
+			if act, complete := pending.add(kind, record); complete {
 				handle(act)
 			}
 		}
@@ -107,8 +108,8 @@ func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 			c.setField(key, value)
 		// Arguments arrive as a0, a1 and so on. A long one is split into a1[0], a1[1] and so on, after an a1_len.
 		case kind == unix.AUDIT_EXECVE && key != "argc" && !strings.HasSuffix(key, "_len"):
-			if isContinuation := strings.HasSuffix(key, "]") &&
-				!strings.HasSuffix(key, "[0]"); c.hasArguments && !isContinuation {
+			isContinuation := strings.HasSuffix(key, "]") && !strings.HasSuffix(key, "[0]")
+			if c.hasArguments && !isContinuation {
 				c.Command += " "
 			}
 			c.Command += unquote(value)

@@ -12,14 +12,25 @@ import (
 // These are the field offsets and sizes in a ring buffer record. Exec and connect records start with the same fields,
 // and are distinguished by their size.
 const (
-	atPID, atUID, atName, nameBytes = 0, 4, 8, 16
+	atPID     = 0
+	atUID     = 4
+	atName    = 8
+	nameBytes = 16
 
 	// These are the remaining fields of a connect record.
-	atFamily, atPort, atIPv4, atIPv6, connectBytes = 24, 26, 28, 32, 48
+	atFamily     = 24
+	atPort       = 26
+	atIPv4       = 28
+	atIPv6       = 32
+	connectBytes = 48
 
 	// These are the remaining fields of an exec record. atLength holds the length of the arguments.
-	atParent, atLength, atParentName, atFile, atArguments = 24, 28, 32, 48, 304
-	argumentBytes                                         = 1024
+	atParent      = 24
+	atLength      = 28
+	atParentName  = 32
+	atFile        = 48
+	atArguments   = 304
+	argumentBytes = 1024
 )
 
 // These registers are preserved across helper calls.
@@ -90,10 +101,17 @@ func (a *assembler) exec() asm.Instructions {
 func (a *assembler) connect() asm.Instructions {
 	return slices.Concat(
 		// Exit unless the third argument, the new state, is SYN_SENT.
-		asm.Instructions{asm.LoadMem(asm.R2, asm.R1, 16, asm.DWord), asm.JNE.Imm(asm.R2, unix.BPF_TCP_SYN_SENT, "out")},
-		a.begin(connectBytes), loadArgument(0),
-		a.copyMember(atFamily, 2, "sock_common", "skc_family"), a.copyMember(atPort, 2, "sock_common", "skc_dport"),
-		a.copyMember(atIPv4, 4, "sock_common", "skc_daddr"), a.copyMember(atIPv6, 16, "sock_common", "skc_v6_daddr"),
+		asm.Instructions{
+			asm.LoadMem(asm.R2, asm.R1, 2*8, asm.DWord), // each argument takes 8 bytes
+			asm.JNE.Imm(asm.R2, unix.BPF_TCP_SYN_SENT, "out"),
+		},
+		a.begin(connectBytes),
+		// Copy the socket's address family, destination port and destination address.
+		loadArgument(0),
+		a.copyMember(atFamily, 2, "sock_common", "skc_family"),
+		a.copyMember(atPort, 2, "sock_common", "skc_dport"),
+		a.copyMember(atIPv4, 4, "sock_common", "skc_daddr"),
+		a.copyMember(atIPv6, 16, "sock_common", "skc_v6_daddr"),
 		a.end(),
 	)
 }
@@ -104,31 +122,52 @@ func (a *assembler) begin(size int32) asm.Instructions {
 	// loadPID leaves the process's PID in regScratch. In another PID namespace it uses the PID within that namespace,
 	// and exits for processes outside it. The labels "out" and "full" are defined by end.
 	loadPID := asm.Instructions{
-		asm.FnGetCurrentPidTgid.Call(), asm.RSh.Imm(asm.R0, 32), asm.Mov.Reg(regScratch, asm.R0),
+		asm.FnGetCurrentPidTgid.Call(),
+		asm.RSh.Imm(asm.R0, 32), // the upper half is the process ID, and the lower half the thread ID
+		asm.Mov.Reg(regScratch, asm.R0),
 	}
 	if a.namespace.Ino != initPIDNamespace {
+		// The helper writes 8 bytes to the stack: the thread ID, followed by the process ID.
 		loadPID = append(
 			loadAddress(asm.R3, asm.RFP, -8),
 			asm.LoadImm(asm.R1, int64(a.namespace.Dev), asm.DWord),
-			asm.LoadImm(asm.R2, int64(a.namespace.Ino), asm.DWord), asm.Mov.Imm(asm.R4, 8),
-			asm.FnGetNsCurrentPidTgid.Call(), asm.JNE.Imm(asm.R0, 0, "out"),
+			asm.LoadImm(asm.R2, int64(a.namespace.Ino), asm.DWord),
+			asm.Mov.Imm(asm.R4, 8),
+			asm.FnGetNsCurrentPidTgid.Call(),
+			asm.JNE.Imm(asm.R0, 0, "out"),
 			asm.LoadMem(regScratch, asm.RFP, -4, asm.Word),
 		)
 	}
-	return slices.Concat(asm.Instructions{asm.Mov.Reg(regArgs, asm.R1)}, loadPID, asm.Instructions{
-		asm.LoadMapPtr(asm.R1, a.ring), asm.Mov.Imm(asm.R2, size), asm.Mov.Imm(asm.R3, 0), asm.FnRingbufReserve.Call(),
-		asm.JEq.Imm(asm.R0, 0, "full"), asm.Mov.Reg(regRecord, asm.R0),
+	saveArguments := asm.Instructions{asm.Mov.Reg(regArgs, asm.R1)}
+	reserveRecord := asm.Instructions{
+		asm.LoadMapPtr(asm.R1, a.ring),
+		asm.Mov.Imm(asm.R2, size),
+		asm.Mov.Imm(asm.R3, 0),
+		asm.FnRingbufReserve.Call(),
+		asm.JEq.Imm(asm.R0, 0, "full"),
+		asm.Mov.Reg(regRecord, asm.R0),
+	}
+	storeIDs := asm.Instructions{
 		asm.StoreMem(regRecord, atPID, regScratch, asm.Word),
-		asm.FnGetCurrentUidGid.Call(), asm.StoreMem(regRecord, atUID, asm.R0, asm.Word),
-	}, loadAddress(asm.R1, regRecord, atName), asm.Instructions{
-		asm.Mov.Imm(asm.R2, nameBytes), asm.FnGetCurrentComm.Call(),
-	})
+		asm.FnGetCurrentUidGid.Call(),
+		asm.StoreMem(regRecord, atUID, asm.R0, asm.Word),
+	}
+	storeName := append(
+		loadAddress(asm.R1, regRecord, atName),
+		asm.Mov.Imm(asm.R2, nameBytes),
+		asm.FnGetCurrentComm.Call(),
+	)
+	return slices.Concat(saveArguments, loadPID, reserveRecord, storeIDs, storeName)
 }
 
 // end submits the record, or counts a miss if none could be reserved.
 func (a *assembler) end() asm.Instructions {
 	return asm.Instructions{
-		asm.Mov.Reg(asm.R1, regRecord), asm.Mov.Imm(asm.R2, 0), asm.FnRingbufSubmit.Call(), asm.Ja.Label("out"),
+		asm.Mov.Reg(asm.R1, regRecord),
+		asm.Mov.Imm(asm.R2, 0),
+		asm.FnRingbufSubmit.Call(),
+		asm.Ja.Label("out"),
+		// The ring buffer is full, so increment the counter of missed records.
 		asm.LoadMapValue(asm.R1, a.missed, 0).WithSymbol("full"),
 		asm.Mov.Imm(asm.R2, 1),
 		asm.StoreXAdd(asm.R1, asm.R2, asm.DWord),

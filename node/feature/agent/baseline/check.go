@@ -115,7 +115,8 @@ func parse(text string) (d document, err error) {
 		}
 	}()
 	if err := yaml.NodeToValue(file.Docs[0].Body, &d, yaml.Strict()); err != nil {
-		return d, errors.New(yaml.FormatError(err, false, false))
+		const colored, includeSource = false, false
+		return d, errors.New(yaml.FormatError(err, colored, includeSource))
 	}
 	if len(d.Checks) > checksMax {
 		return d, fmt.Errorf("a baseline has at most %d checks", checksMax)
@@ -132,27 +133,43 @@ func parse(text string) (d document, err error) {
 	return d, nil
 }
 
+// hasOneConstraint reports whether the setting has either a list of values or a range, but not both.
+func (s *Setting) hasOneConstraint() bool {
+	hasList := len(s.Is) > 0
+	hasRange := len(s.Between) == 2
+	return hasList != hasRange
+}
+
+// compile validates the check, fills in a missing translation of its title, and parses its mode and patterns.
 func (c *Check) compile() (err error) {
-	probes := []bool{c.Setting != nil, c.Has != "", c.Lacks != "", c.Mode != "", len(c.Running) > 0, len(c.Closed) > 0}
-	switch s := c.Setting; {
+	testsGiven := 0
+	for _, given := range []bool{
+		c.Setting != nil, c.Has != "", c.Lacks != "", c.Mode != "", len(c.Running) > 0, len(c.Closed) > 0,
+	} {
+		if given {
+			testsGiven++
+		}
+	}
+	needsFiles := len(c.Running) == 0 && len(c.Closed) == 0
+	switch {
 	case c.ID == "" || len(c.ID) > 64 || c.Title == Words{}:
 		return errors.New("want an id of at most 64 bytes, and a title")
 	case !slices.Contains([]string{"low", "medium", "high", "critical"}, c.Severity):
 		return errors.New("severity is one of low, medium, high, critical")
-	case len(slices.DeleteFunc(probes, func(given bool) bool { return !given })) != 1:
+	case testsGiven != 1:
 		return errors.New("want exactly one of setting, has, lacks, mode, running, closed")
-	case len(c.Files)+len(c.Running)+len(c.Closed) == 0:
+	case needsFiles && len(c.Files) == 0:
 		return errors.New("want files")
-	// A setting must have exactly one of Is and Between.
-	case s != nil && (len(s.Is) > 0) == (len(s.Between) == 2):
+	case c.Setting != nil && !c.Setting.hasOneConstraint():
 		return errors.New("a setting wants either is, or between with two numbers")
 	case len(c.Has)+len(c.Lacks)+len(c.Except) > patternMax:
 		return fmt.Errorf("its patterns have more than %d bytes", patternMax)
 	}
 	c.Title = Words{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: cmp.Or(c.Title.EN, c.Title.ZH)}
 	for _, f := range c.Files {
-		if _, err := path.Match(f, ""); err != nil || f != path.Clean(f) ||
-			!strings.HasPrefix(f, "/etc/") && !strings.HasPrefix(f, "/proc/sys/") {
+		_, patternErr := path.Match(f, "") // only checks the syntax of the pattern
+		inAllowedDir := strings.HasPrefix(f, "/etc/") || strings.HasPrefix(f, "/proc/sys/")
+		if patternErr != nil || f != path.Clean(f) || !inAllowedDir {
 			return fmt.Errorf("%q is not a file pattern under /etc or /proc/sys", f)
 		}
 	}

@@ -41,18 +41,19 @@ func Run(checks []Check, root string, programs []inventory.Program) []Result {
 	for i := range checks {
 		check := checkRun{Check: &checks[i], root: strings.TrimSuffix(root, "/")}
 		for _, pattern := range check.Files {
-			found, _ := filepath.Glob(check.root + pattern) // Compile has validated the pattern
-			check.paths = append(check.paths, found[:min(len(found), filesMax-len(check.paths))]...)
+			matches, _ := filepath.Glob(check.root + pattern) // Compile has validated the pattern
+			remaining := filesMax - len(check.paths)
+			check.paths = append(check.paths, matches[:min(len(matches), remaining)]...)
 		}
 		switch passed, found, err := check.run(programs); {
 		case len(check.Files) > 0 && len(check.paths) == 0:
-			results[i] = Result{check.ID, Absent, ""}
+			results[i] = Result{Check: check.ID, State: Absent}
 		case err != nil:
-			results[i] = Result{check.ID, Unreadable, err.Error()}
+			results[i] = Result{Check: check.ID, State: Unreadable, Found: err.Error()}
 		case passed:
-			results[i] = Result{check.ID, Passed, found}
+			results[i] = Result{Check: check.ID, State: Passed, Found: found}
 		default:
-			results[i] = Result{check.ID, Failed, found}
+			results[i] = Result{Check: check.ID, State: Failed, Found: found}
 		}
 	}
 	return results
@@ -72,6 +73,7 @@ func (c *checkRun) run(programs []inventory.Program) (passed bool, found string,
 	case c.Setting != nil:
 		return c.checkSetting()
 	case c.Mode != "":
+		// No file may have a permission bit beyond those in c.mode.
 		for _, path := range c.paths {
 			if info, err := os.Stat(path); err == nil && uint64(info.Mode().Perm())&^c.mode != 0 {
 				return false, fmt.Sprintf("%s: %o", path[len(c.root):], info.Mode().Perm()), nil
@@ -79,18 +81,18 @@ func (c *checkRun) run(programs []inventory.Program) (passed bool, found string,
 		}
 		return true, "", nil
 	case len(c.Running) > 0:
-		if slices.ContainsFunc(programs, func(program inventory.Program) bool {
-			return slices.Contains(c.Running, filepath.Base(program.Path))
-		}) {
-			return true, "", nil
+		for _, program := range programs {
+			if slices.Contains(c.Running, filepath.Base(program.Path)) {
+				return true, "", nil
+			}
 		}
 		return false, fmt.Sprintf("none of these programs runs: %s", strings.Join(c.Running, ", ")), nil
 	case len(c.Closed) > 0:
-		for _, r := range programs {
-			if i := slices.IndexFunc(r.Ports, func(port inventory.Port) bool {
-				return slices.Contains(c.Closed, port.Number)
-			}); i >= 0 {
-				return false, fmt.Sprintf("%s: %d/%s", r.Path, r.Ports[i].Number, r.Ports[i].Transport), nil
+		for _, program := range programs {
+			for _, port := range program.Ports {
+				if slices.Contains(c.Closed, port.Number) {
+					return false, fmt.Sprintf("%s: %d/%s", program.Path, port.Number, port.Transport), nil
+				}
 			}
 		}
 		return true, "", nil
@@ -105,7 +107,11 @@ func (c *checkRun) run(programs []inventory.Program) (passed bool, found string,
 		return false, fmt.Sprintf("the required line is missing from %s", c.paths[0][len(c.root):]), err
 	}
 	// A Has check passes if a line matched, and a Lacks check passes if none did.
-	return (found != "") == (c.Has != ""), found, err
+	matched := found != ""
+	if c.Has != "" {
+		return matched, found, err
+	}
+	return !matched, found, err
 }
 
 func (s *Setting) allows(value string) bool {
@@ -153,8 +159,10 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 		}
 		// The key may appear anywhere in the line, such as after "export" or among the arguments of a PAM module.
 		i := slices.IndexFunc(words, func(w string) bool { return strings.EqualFold(w, s.Key) })
-		if i >= 0 && i+1 < len(words) && (target.where == "" || !s.First) {
-			*target = assignment{words[i+1], where}
+		hasValue := i >= 0 && i+1 < len(words)
+		earlierValueWins := s.First && target.where != ""
+		if hasValue && !earlierValueWins {
+			*target = assignment{value: words[i+1], where: where}
 		}
 		return true
 	})
@@ -196,7 +204,10 @@ func (c *checkRun) eachLine(each func(where, line string) bool) error {
 		s := bufio.NewScanner(io.LimitReader(f, fileBytesMax))
 		for n := 1; s.Scan(); n++ {
 			line, _, _ := strings.Cut(strings.TrimSpace(s.Text()), " #")
-			if line == "" || line[0] == '#' || c.except != nil && c.except.MatchString(line) {
+			if line == "" || line[0] == '#' {
+				continue
+			}
+			if c.except != nil && c.except.MatchString(line) {
 				continue
 			}
 			if !each(fmt.Sprintf("%s:%d", path[len(c.root):], n), line) {
@@ -214,12 +225,18 @@ func (c *checkRun) eachLine(each func(where, line string) bool) error {
 // isWorldReadable reports whether every user can read a file and traverse the directories above it.
 func (c *checkRun) isWorldReadable(path string) bool {
 	path, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return false
+	}
 	// The file needs the read bit for others, and each directory above it the execute bit.
-	for need := os.FileMode(0o004); err == nil && path != c.root &&
-		path != "/"; path, need = filepath.Dir(path), 0o001 {
+	const othersRead, othersExecute = 0o004, 0o001
+	need := os.FileMode(othersRead)
+	for path != c.root && path != "/" {
 		if info, err := os.Stat(path); err != nil || info.Mode()&need == 0 {
 			return false
 		}
+		path = filepath.Dir(path)
+		need = othersExecute
 	}
-	return err == nil
+	return true
 }

@@ -88,7 +88,8 @@ func Scan(ctx context.Context, root string, patterns []string, old Index) (Index
 		}
 		previous, known := old.Files[name]
 		if !known {
-			if freeSlots <= 0 || freeSlots <= reservedSlots && patternFiles > smallPatternMax {
+			barredFromReserve := freeSlots <= reservedSlots && patternFiles > smallPatternMax
+			if freeSlots <= 0 || barredFromReserve {
 				index.Left++
 				return nil
 			}
@@ -216,8 +217,13 @@ func inspectFile(path string, previous File, now time.Time) (current File, exist
 		current.Digest = gmcrypto.SM3([]byte(target))
 	case kind == syscall.S_IFREG:
 		sum := gmcrypto.NewSM3()
-		if st.Size > hashedBytesMax ||
-			copyRegularFile(sum, path, hashedBytesMax, func(*os.File) bool { return true }) != nil {
+		contentHashed := false
+		if st.Size <= hashedBytesMax {
+			allowAny := func(*os.File) bool { return true }
+			contentHashed = copyRegularFile(sum, path, hashedBytesMax, allowAny) == nil
+		}
+		// A file that is too large or unreadable is identified by its size and ctime instead.
+		if !contentHashed {
 			_, _ = fmt.Fprint(sum, st.Size, current.Stamp) // writing to a hash never fails
 		}
 		sum.Sum(current.Digest[:0])
@@ -235,13 +241,15 @@ func CopyPublic(to io.Writer, root, name string, maxBytes int64) error {
 		return err
 	}
 	return copyRegularFile(to, filepath.Join(root, name), maxBytes, func(f *os.File) bool {
-		if info, err := f.Stat(); err != nil || info.Mode()&0o004 == 0 {
+		const othersRead, othersExecute = 0o004, 0o001
+		if info, err := f.Stat(); err != nil || info.Mode()&othersRead == 0 {
 			return false
 		}
-		// the real path: a parent directory may have been replaced by a link
+		// Every user must also be able to traverse the directories above the file. Use the real path of the open file,
+		// because a parent directory may have been replaced by a link.
 		path, err := os.Readlink(fmt.Sprint("/proc/self/fd/", f.Fd()))
 		for dir := filepath.Dir(path); dir != root && len(dir) > 1; dir = filepath.Dir(dir) {
-			if info, err := os.Stat(dir); err != nil || info.Mode()&0o001 == 0 {
+			if info, err := os.Stat(dir); err != nil || info.Mode()&othersExecute == 0 {
 				return false
 			}
 		}

@@ -60,8 +60,9 @@ func (c *Collector) scanProcesses() map[string]*processes {
 		}
 		p := all[path]
 		p.addPorts(filepath.Join(dir, "fd"), sockets)
-		if procRoot, err := os.Stat(filepath.Join(dir,
-			"root")); c.Root == "/" && err == nil && !os.SameFile(root, procRoot) {
+		procRoot, err := os.Stat(filepath.Join(dir, "root"))
+		inContainer := c.Root == "/" && err == nil && !os.SameFile(root, procRoot)
+		if inContainer {
 			continue // a container's files are not those of the host's packages
 		}
 		eachLine(filepath.Join(dir, "maps"), func(line []byte) {
@@ -115,9 +116,11 @@ func (c *Collector) listeningSockets() map[string]Port {
 				return
 			}
 			local := socketAddress(string(fields[1]))
-			transport := table[:3]
-			if local.IsValid() && !local.Addr().IsLoopback() && (transport == "tcp" || local.Port() < ephemeralFirst) {
-				sockets["socket:["+string(fields[9])+"]"] = Port{local.Port(), transport}
+			transport := strings.TrimSuffix(table, "6")
+			reachable := local.IsValid() && !local.Addr().IsLoopback()
+			isServer := transport == "tcp" || local.Port() < ephemeralFirst
+			if reachable && isServer {
+				sockets["socket:["+string(fields[9])+"]"] = Port{Number: local.Port(), Transport: transport}
 			}
 		})
 	}

@@ -117,10 +117,10 @@ func (m Manager) checkRPMSignature(ctx context.Context, file string) error {
 	signed := false
 	err := runCommand(ctx, m.rpm("--checksig", file), func(line []byte) {
 		verdict, isForFile := strings.CutPrefix(string(line), file+": ")
-		words := strings.Fields(verdict)
-		signed = signed ||
-			isForFile &&
-				slices.ContainsFunc(words, func(w string) bool { return w == "signatures" || w == "pgp" || w == "gpg" })
+		namesSignature := func(word string) bool { return word == "signatures" || word == "pgp" || word == "gpg" }
+		if isForFile && slices.ContainsFunc(strings.Fields(verdict), namesSignature) {
+			signed = true
+		}
 	})
 	switch {
 	case err != nil:

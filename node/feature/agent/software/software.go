@@ -103,10 +103,14 @@ func (m Manager) Installed(ctx context.Context) (list []Package, err error) {
 // status, in the last field, says that they are not installed.
 func queryPackages(ctx context.Context, command ...string) (list []Package, err error) {
 	err = runCommand(ctx, command, func(line []byte) {
-		if f := strings.Fields(string(line)); len(f) >= 3 && f[len(f)-1] != "config-files" &&
-			f[len(f)-1] != "not-installed" {
-			list = append(list, Package{f[0], f[1], f[2]})
+		fields := strings.Fields(string(line))
+		if len(fields) < 3 {
+			return
 		}
+		if status := fields[len(fields)-1]; status == "config-files" || status == "not-installed" {
+			return
+		}
+		list = append(list, Package{Name: fields[0], Version: fields[1], Arch: fields[2]})
 	})
 	return list, err
 }
@@ -223,9 +227,13 @@ func runCommand(ctx context.Context, command []string, onLine func([]byte)) erro
 		onLine(lines.Bytes())
 	}
 	_, _ = io.Copy(io.Discard, out) // drain the rest if a line was too long
-	if err := <-ended; err != nil && (cmd.ProcessState == nil || !cmd.ProcessState.Success()) {
+	err := <-ended
+	// Run also fails if the pipes stayed open after a successful exit, which does not count as a failure here.
+	exitedCleanly := cmd.ProcessState != nil && cmd.ProcessState.Success()
+	if err != nil && !exitedCleanly {
+		const maxMessageBytes = 400
 		message := strings.Join(strings.Fields(stderr.String()), " ")
-		return fmt.Errorf("%s: %w: %s", command[0], err, message[max(0, len(message)-400):])
+		return fmt.Errorf("%s: %w: %s", command[0], err, message[max(0, len(message)-maxMessageBytes):])
 	}
 	return nil
 }

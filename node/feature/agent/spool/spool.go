@@ -47,7 +47,8 @@ func Open(dir string, maxBytes int64) (*Spool, error) {
 	for _, e := range entries {
 		number, parseErr := strconv.ParseInt(e.Name(), 10, 64)
 		if info, err := e.Info(); err == nil && parseErr == nil {
-			s.segments, s.size = append(s.segments, segment{number, info.Size()}), s.size+info.Size()
+			s.segments = append(s.segments, segment{number: number, size: info.Size()})
+			s.size += info.Size()
 		}
 	}
 	return s, err
@@ -67,9 +68,16 @@ func (s *Spool) Add(e *event.Event) {
 	}
 }
 
+// flush writes the pending events. They count as dropped if the spool is full or the write fails.
 func (s *Spool) flush() {
-	if s.pending.Len() > 0 && (s.size >= s.maxBytes || s.write(&s.pending) != nil) {
-		s.dropped += uint64(s.pending.Len())
+	if s.pending.Len() > 0 {
+		written := false
+		if s.size < s.maxBytes {
+			written = s.write(&s.pending) == nil
+		}
+		if !written {
+			s.dropped += uint64(s.pending.Len())
+		}
 	}
 	s.pending.Reset()
 }

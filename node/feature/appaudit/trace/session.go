@@ -28,8 +28,9 @@ func splitSessions(actions []action) (sessions [][]action) {
 		// pause or a different ID starts a new one.
 		if lastIndex, seen := byAddress[act.Address]; !known && seen {
 			last := &sessions[lastIndex][len(sessions[lastIndex])-1]
-			startsNew := act.Verb == business.Login && last.Verb != business.Login || last.Verb == business.Logout ||
-				act.At.Sub(last.At) > sessionIdleTimeout
+			newLogin := act.Verb == business.Login && last.Verb != business.Login
+			timedOut := act.At.Sub(last.At) > sessionIdleTimeout
+			startsNew := newLogin || last.Verb == business.Logout || timedOut
 			i = lastIndex
 			known = !startsNew && (act.Session == "" || last.Session == "")
 			if known {
@@ -71,6 +72,7 @@ func sessionRank(actions []action) int64 {
 func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Session {
 	first := actions[0]
 	last := actions[len(actions)-1]
+	hasDirectSeed := slices.ContainsFunc(actions, func(act action) bool { return act.isSeed && !act.inferred })
 	s := &Session{
 		ID:        shortID(last.Session),
 		Account:   first.Account,
@@ -79,9 +81,10 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 		To:        last.At,
 		Acts:      len(actions),
 		Rows:      rowsRead(actions),
-		Inferred:  !slices.ContainsFunc(actions, func(act action) bool { return act.isSeed && !act.inferred }),
+		Inferred:  !hasDirectSeed,
 		Machines:  []*Machine{},
 	}
+	// Remember each full ID that was shortened, so that it can also be shortened in exported events.
 	if s.ID != last.Session {
 		t.trace.sessionIDs[last.Session] = true
 	}
@@ -102,18 +105,22 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 				s.Machines = append(s.Machines, t.identifyMachine(ctx, act))
 			}
 		}
-		if act.Verb == business.Export && act.Reads() && !act.Database && (export == nil || act.Rows > export.Rows) {
+		isExport := act.Verb == business.Export && act.Reads() && !act.Database
+		if isExport && (export == nil || act.Rows > export.Rows) {
 			export = &actions[i]
 		}
 	}
 	// Add the database statements that probably served the export: a program's reads at that time that returned as many
 	// rows, or that read a whole table when a row count is unknown.
 	if export != nil {
-		for _, act := range t.find(ctx, "fengsui.db.statement:*", export.At.Add(-requestStatementWindow),
-			export.At.Add(simultaneousWindow)) {
-			if act.Reads() && act.isProgram() &&
-				(act.Rows > 1 && act.Rows == export.Rows || act.Whole && (!act.Counted || !export.Counted)) {
-				t.addStep(s, act, true)
+		since, until := export.At.Add(-requestStatementWindow), export.At.Add(simultaneousWindow)
+		for _, act := range t.find(ctx, "fengsui.db.statement:*", since, until) {
+			sameRowCount := act.Rows > 1 && act.Rows == export.Rows
+			rowCountUnknown := !act.Counted || !export.Counted
+			matchesExport := sameRowCount || (act.Whole && rowCountUnknown)
+			if act.Reads() && act.isProgram() && matchesExport {
+				const inferred = true
+				t.addStep(s, act, inferred)
 			}
 		}
 	}
@@ -139,7 +146,11 @@ func (t *traceBuilder) addStep(s *Session, act action, inferred bool) {
 			step.Refused == act.Refused
 	})
 	// Seeds may exceed the limit, up to twice as many steps.
-	if i < 0 && len(s.Steps) >= stepsMax && (!act.isSeed || len(s.Steps) >= 2*stepsMax) {
+	limit := stepsMax
+	if act.isSeed {
+		limit = 2 * stepsMax
+	}
+	if i < 0 && len(s.Steps) >= limit {
 		t.addGapIf(true, Cut)
 		return
 	}
@@ -156,8 +167,8 @@ func (t *traceBuilder) addStep(s *Session, act action, inferred bool) {
 		})
 	}
 	x := &s.Steps[i]
-	x.Acts = x.Acts + 1
-	x.Rows = x.Rows + act.Rows
+	x.Acts++
+	x.Rows += act.Rows
 	x.IsSeed = x.IsSeed || act.isSeed
 	x.Inferred = inferred
 }
@@ -176,9 +187,14 @@ func (t *traceBuilder) identifyMachine(ctx context.Context, act action) *Machine
 	var lease Row
 	// Take the newest lease of the two weeks before the action, reading one row from each store.
 	for _, store := range []string{logStore, trafficStore} {
-		if rows, _ := t.search(ctx, Search{
-			store, leaseFilter, act.At.Add(-2 * week), act.At.Add(time.Second), 1,
-		}); len(rows) > 0 && timeOf(rows[0]).After(m.Leased) {
+		rows, _ := t.search(ctx, Search{
+			Store: store,
+			Expr:  leaseFilter,
+			Since: act.At.Add(-2 * week),
+			Until: act.At.Add(time.Second),
+			Limit: 1,
+		})
+		if len(rows) > 0 && timeOf(rows[0]).After(m.Leased) {
 			lease, m.Leased = rows[0], timeOf(rows[0])
 		}
 	}
@@ -187,6 +203,7 @@ func (t *traceBuilder) identifyMachine(ctx context.Context, act action) *Machine
 		m.MAC = cmp.Or(lease["fengsui.dhcp.client_mac"], lease["source.mac"])
 		t.trace.rows[idOf(lease)] = lease
 	}
-	t.addGapIf(m.Host+m.MAC+m.Asset == "" && !act.isProgram(), NoMachine)
+	unidentified := m.Host == "" && m.MAC == "" && m.Asset == ""
+	t.addGapIf(unidentified && !act.isProgram(), NoMachine)
 	return m
 }

@@ -80,7 +80,10 @@ type Tracer struct {
 // FromAlert traces the activity that caused an alert.
 func (t *Tracer) FromAlert(ctx context.Context, origin AlertOrigin) (*Trace, error) {
 	i := slices.IndexFunc(t.Systems, func(s *business.System) bool {
-		return s.Name == origin.System || origin.System == "" && slices.ContainsFunc(origin.Addresses[:], s.Serves)
+		if s.Name == origin.System {
+			return true
+		}
+		return origin.System == "" && slices.ContainsFunc(origin.Addresses[:], s.Serves)
 	})
 	if i < 0 {
 		return nil, fmt.Errorf("%w: the alert concerns no business system that is described here", ErrNothingToTrace)
@@ -113,8 +116,10 @@ func (t *Tracer) FromQuery(ctx context.Context, q Query, now time.Time) (*Trace,
 		return nil, fmt.Errorf("%w: name an alert, an account, an address or a clue", ErrNothingToTrace)
 	}
 	builder := t.newBuilder(s)
-	return builder.follow(ctx, builder.findMatching(ctx, strings.ToLower(q.Account), address, q.Clue,
-		cmp.Or(q.Since, cmp.Or(q.Until, now).Add(-week)), q.Until))
+	defaultSince := cmp.Or(q.Until, now).Add(-week)
+	since := cmp.Or(q.Since, defaultSince)
+	seeds := builder.findMatching(ctx, strings.ToLower(q.Account), address, q.Clue, since, q.Until)
+	return builder.follow(ctx, seeds)
 }
 
 // traceBuilder builds one trace. It keeps its first error, after which searches return nothing.
@@ -143,7 +148,7 @@ func timeOf(r Row) time.Time {
 
 // isProgram reports whether the account belongs to a program and not to a person. Database accounts count as programs
 // unless the system's description gives them a role.
-func (a *action) isProgram() bool { return a.Program || a.Database && a.Role == "" }
+func (a *action) isProgram() bool { return a.Program || (a.Database && a.Role == "") }
 
 func (t *Tracer) newBuilder(s *business.System) *traceBuilder {
 	empty := &Trace{
@@ -179,7 +184,13 @@ func (t *traceBuilder) find(ctx context.Context, expr string, since, until time.
 		if filter == "" {
 			continue
 		}
-		rows, complete := t.search(ctx, Search{store, "(" + filter + ") " + expr, since, until, pageRows})
+		rows, complete := t.search(ctx, Search{
+			Store: store,
+			Expr:  "(" + filter + ") " + expr,
+			Since: since,
+			Until: until,
+			Limit: pageRows,
+		})
 		t.addGapIf(!complete, Cut)
 		for _, row := range rows {
 			for _, a := range t.system.Acts(nil, eventOf(&e, row)) {
@@ -203,9 +214,17 @@ func (t *traceBuilder) findMatching(
 		}
 		expr = "(" + strings.Join(alternatives, " or ") + ")"
 	}
-	expr += textIf(address.IsValid(), fmt.Sprintf(" %q", address)) + textIf(clue != "", fmt.Sprintf(" %q", clue))
+	if address.IsValid() {
+		expr += fmt.Sprintf(" %q", address)
+	}
+	if clue != "" {
+		expr += fmt.Sprintf(" %q", clue)
+	}
+	// The search may also match other actions, so check the account and the address of each.
 	return slices.DeleteFunc(t.find(ctx, expr, since, until), func(act action) bool {
-		return account != "" && act.Account != account || address.IsValid() && act.Address != address
+		otherAccount := account != "" && act.Account != account
+		otherAddress := address.IsValid() && act.Address != address
+		return otherAccount || otherAddress
 	})
 }
 
@@ -251,8 +270,9 @@ func eventOf(e *event.Event, row Row) *event.Event {
 // requests with the same row count, nearby exports, and simultaneous requests of a similar kind.
 func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action {
 	// Requests are the nearby events that have an account and no database statement.
-	requests := slices.DeleteFunc(t.find(ctx, `fengsui.db.statement:""`, seed.At.Add(-requestStatementWindow),
-		seed.At.Add(requestStatementWindow)), func(act action) bool { return act.Account == "" })
+	since, until := seed.At.Add(-requestStatementWindow), seed.At.Add(requestStatementWindow)
+	requests := t.find(ctx, `fengsui.db.statement:""`, since, until)
+	requests = slices.DeleteFunc(requests, func(act action) bool { return act.Account == "" })
 	isSimultaneous := func(act action) bool { return act.At.Sub(seed.At).Abs() <= simultaneousWindow }
 	tests := []func(action) bool{func(act action) bool { return act.Address == seed.Address && isSimultaneous(act) }}
 	if seed.Database {
@@ -281,7 +301,8 @@ func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action 
 func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, error) {
 	// A seed is anonymous if it has no account, or only a program's database account.
 	anonymous := slices.DeleteFunc(slices.Clone(seeds), func(act action) bool {
-		return act.Account != "" && (!act.Database || !act.isProgram())
+		isAnonymous := act.Account == "" || (act.Database && act.isProgram())
+		return !isAnonymous
 	})
 	for _, seed := range anonymous[:min(len(anonymous), maxAnonymousSeeds)] {
 		seeds = append(seeds, t.inferRequests(ctx, seed)...)
@@ -304,7 +325,8 @@ func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, erro
 	})
 	slices.SortStableFunc(sessions, func(a, b []action) int { return cmp.Compare(sessionRank(b), sessionRank(a)) })
 	t.addGapIf(len(sessions) == 0, NoEvents)
-	t.addGapIf(max(len(sessions), len(actors)) > sessionsMax || len(anonymous) > maxAnonymousSeeds, Cut)
+	overLimit := len(sessions) > sessionsMax || len(actors) > sessionsMax || len(anonymous) > maxAnonymousSeeds
+	t.addGapIf(overLimit, Cut)
 	for _, actions := range sessions[:min(len(sessions), sessionsMax)] {
 		t.trace.Sessions = append(t.trace.Sessions, t.buildSession(ctx, actions))
 	}

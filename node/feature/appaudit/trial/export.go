@@ -61,7 +61,8 @@ func (p *player) readExport(path string) ([]byte, error) {
 	defer f.Close()
 	var magic [4]byte
 	// These are the signatures of ZIP (.xlsx) and OLE (.xls) files.
-	if n, _ := f.ReadAt(magic[:], 0); string(magic[:n]) == "PK\x03\x04" || string(magic[:n]) == "\xd0\xcf\x11\xe0" {
+	n, _ := f.ReadAt(magic[:], 0)
+	if signature := string(magic[:n]); signature == "PK\x03\x04" || signature == "\xd0\xcf\x11\xe0" {
 		data, err := io.ReadAll(io.NewSectionReader(f, 0, table.BytesMax+1))
 		if err != nil || table.IsWorkbook(data) || hasTableExtension(path) {
 			return data, cmp.Or(err, checkSize(data))
@@ -73,22 +74,33 @@ func (p *player) readExport(path string) ([]byte, error) {
 	}
 	head, _ := io.ReadAll(io.LimitReader(text, headBytes)) // any error recurs below, or in the log reader
 	lines := head
-	if len(head) == headBytes {
+	if len(head) == headBytes { // the last line may be incomplete, so drop it
 		lines = head[:bytes.LastIndexAny(head, "\r\n")+1]
 	}
 	isJSONObject := bytes.HasPrefix(bytes.TrimSpace(head), []byte("{"))
-	// One JSON object per line is a log, not an export. So is other text with neither a table's extension nor its
-	// headings.
-	if isJSONObject && bytes.Contains(head, []byte("\n{")) ||
-		!isJSONObject && !hasTableExtension(path) && !p.isTable(lines) {
+	if isJSONObject {
+		// One JSON object per line is a log, not an export.
+		if bytes.Contains(head, []byte("\n{")) {
+			return nil, nil
+		}
+	} else if !hasTableExtension(path) && !p.isTable(lines) {
+		// Text with neither a table's extension nor its headings is a log too.
 		return nil, nil
 	}
 	data, err := io.ReadAll(io.MultiReader(bytes.NewReader(head), io.LimitReader(text, table.BytesMax)))
-	// An oversized file is an error only if it is certainly a table. Otherwise it is left to the log reader.
-	if err == nil && checkSize(data) != nil && (isJSONObject || !p.isTable(lines)) {
-		return nil, nil
+	if err != nil {
+		return data, err
 	}
-	return data, cmp.Or(err, checkSize(data))
+	sizeErr := checkSize(data)
+	if sizeErr == nil {
+		return data, nil
+	}
+	// An oversized file is an error only if it is certainly a table. Otherwise it is left to the log reader.
+	certainlyTable := !isJSONObject && p.isTable(lines)
+	if certainlyTable {
+		return data, sizeErr
+	}
+	return nil, nil
 }
 
 func checkSize(data []byte) error {
@@ -139,9 +151,11 @@ func (p *player) noteSkipped(path string, s skipped) {
 func (p *player) emitRecord(e *event.Event, emit func(*event.Event)) error {
 	e.Time = 0
 	e.Class = event.ClassLog
-	if err := p.setTime(e, false); err != nil {
+	const hasTime = false // the time must come from the record's own fields
+	if err := p.setTime(e, hasTime); err != nil {
 		return err
 	}
+	// A record is understood if it has the URL path of a request, or else an account and an action.
 	if !p.understands(e) {
 		return errors.New("it has no path, and lacks an account or an action")
 	}
@@ -155,14 +169,16 @@ func (p *player) playTable(
 	if bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		return false, nil, nil
 	}
-	source, err := table.Open(data, sortedMax)
+	// The rows of an export are always sorted by time before they are replayed, so the limit for sorting applies.
+	const rowsMax = sortedMax
+	source, err := table.Open(data, rowsMax)
 	if err != nil {
 		return false, nil, err
 	}
 	var e event.Event
 	var skippedRows skipped
 	summary, err := source.Scan(table.Scanner{
-		Options:  table.Options{RowsMax: sortedMax},
+		Options:  table.Options{RowsMax: rowsMax},
 		IsHeader: p.areHeadings,
 	}, func(r table.Row) error {
 		// Fault is the reason why the row could not be read, and Place describes its position in the file.
@@ -174,7 +190,8 @@ func (p *player) playTable(
 		for i, heading := range r.Headings[:min(len(r.Headings), len(r.Cells))] {
 			// A heading that --column maps to "" is left out.
 			if key, mapped := p.columns[heading]; !mapped || key != "" {
-				e.Str(e.Name(heading), cmp.Or(document.UnescapeFormula(document.Fold(r.Cells[i])), "-"))
+				value := document.UnescapeFormula(document.Fold(r.Cells[i]))
+				e.Str(e.Name(heading), cmp.Or(value, "-"))
 			}
 		}
 		if err := p.emitRecord(&e, emit); err != nil {
@@ -187,9 +204,11 @@ func (p *player) playTable(
 	}
 	if errors.Is(err, table.ErrNoHeader) && len(headings) > 0 {
 		if table.IsWorkbook(data) {
+			// A workbook cannot be a log, so it counts as handled although nothing was replayed.
 			p.notes = append(p.notes, fmt.Errorf("%s: its headings were not understood", path))
+			return true, headings, nil
 		}
-		return table.IsWorkbook(data), headings, nil // it may be a database log, which is CSV without headings
+		return false, headings, nil // it may be a database log, which is CSV without headings
 	}
 	if err != nil {
 		return false, nil, err

@@ -66,7 +66,8 @@ func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) erro
 	}
 	for _, heading := range slices.Sorted(maps.Keys(p.columns)) {
 		// A heading given with --column must be a standard field or occur in the files.
-		if _, standard := event.Lookup(heading); len(paths) > 0 && !standard && !slices.Contains(p.seen, heading) {
+		_, standard := event.Lookup(heading)
+		if len(paths) > 0 && !standard && !slices.Contains(p.seen, heading) {
 			return fmt.Errorf("--column names %.60q, but the fields of the files are: %s", heading, formatNames(p.seen))
 		}
 	}
@@ -75,7 +76,9 @@ func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) erro
 
 func (p *player) filesIn(root string) (files []string, err error) {
 	if info, err := os.Stat(root); err != nil || !info.IsDir() {
-		p.piped = p.piped || err == nil && !info.Mode().IsRegular()
+		if err == nil && !info.Mode().IsRegular() {
+			p.piped = true
+		}
 		return []string{root}, nil // the code that opens it reports the error
 	}
 	err = filepath.WalkDir(root+string(filepath.Separator), func(path string, d fs.DirEntry, err error) error {
@@ -107,7 +110,11 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 		// A line without a time gets the time at which it was read, so a time within this run is not the event's own.
 		hasOwnTime := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano())
 		// Records from exports already have their time. A record that is understood but has no time is left out.
-		if dated := e.Kind == business.KindRecord || p.setTime(e, hasOwnTime) == nil; p.understands(e) {
+		dated := true
+		if e.Kind != business.KindRecord {
+			dated = p.setTime(e, hasOwnTime) == nil
+		}
+		if p.understands(e) {
 			understood++
 			if !dated {
 				undated++
@@ -200,14 +207,18 @@ func parseTime(date, clock string) (time.Time, error) {
 		}
 		d, err := document.ParseDate(text, logs.China())
 		// Accept a date with a time of day, or a five-digit spreadsheet serial number, which means midnight.
-		if err == nil && d.Year() < 2200 && (d.HasClock || !strings.ContainsAny(text, "-/.年") && len(text) == 5) {
+		isSerialNumber := len(text) == 5 && !strings.ContainsAny(text, "-/.年")
+		if err == nil && d.Year() < 2200 && (d.HasClock || isSerialNumber) {
 			return d.Time, nil
 		}
 		if err == nil {
 			err = fmt.Errorf("%.40q has no time of day", text)
-		} else if at, _, size := logs.ReadTime([]byte(text), time.Now(),
-			logs.China()); size == len(text) && !isAmbiguousDate(text) {
-			return at, nil
+		} else {
+			// Try the time formats of log headers, one of which must match the whole text.
+			at, _, size := logs.ReadTime([]byte(text), time.Now(), logs.China())
+			if size == len(text) && !isAmbiguousDate(text) {
+				return at, nil
+			}
 		}
 		firstErr = cmp.Or(firstErr, err)
 	}
@@ -221,7 +232,9 @@ func parseTime(date, clock string) (time.Time, error) {
 // isAmbiguousDate reports whether text is a date like 01/02/2026, in which day and month cannot be told apart.
 func isAmbiguousDate(text string) bool {
 	i := strings.IndexAny(text, "-/.")
-	return i > 0 && i <= 2 && i+1 < len(text) && text[i+1] >= '0' && text[i+1] <= '9'
+	shortFirstPart := i == 1 || i == 2
+	digitFollows := i+1 < len(text) && '0' <= text[i+1] && text[i+1] <= '9'
+	return shortFirstPart && digitFollows
 }
 
 // explainNothingUnderstood returns err or, if no record was understood, an error that lists the files' fields and
@@ -266,7 +279,7 @@ func (s *sorter) add(e *event.Event) {
 func (s *sorter) detectOrder() {
 	netDescents := 0
 	for i := 1; i < len(s.buffered); i++ {
-		netDescents += cmp.Compare(s.buffered[i-1].Time, s.buffered[i].Time)
+		netDescents += cmp.Compare(s.buffered[i-1].Time, s.buffered[i].Time) // +1 backward, -1 forward
 	}
 	s.orderKnown = true
 	s.mustSort = s.mustSort || netDescents > 0

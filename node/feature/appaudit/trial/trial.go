@@ -66,8 +66,9 @@ func Try(
 func addNodeFields(e *event.Event, s *business.System) {
 	for _, selector := range s.Logs {
 		for _, c := range selector {
-			if name, _ := event.Lookup(c.Field); (name == event.Collector || name == event.Sender ||
-				name == event.LogFilePath) && e.Find(name) == nil {
+			name, _ := event.Lookup(c.Field)
+			setByNode := name == event.Collector || name == event.Sender || name == event.LogFilePath
+			if setByNode && e.Find(name) == nil {
 				e.Str(name, c.Values[0])
 			}
 		}

@@ -30,8 +30,13 @@ type Context struct {
 // ends in "!". The empty scope is this site's subtree.
 func (c *Context) Covers(scope string, site identity.Site) bool {
 	code, alone := strings.CutSuffix(scope, "!")
-	return c.Tree.Contains(c.Site, site) &&
-		(code == "" || identity.Site(code) == site || !alone && c.Tree.Contains(identity.Site(code), site))
+	if !c.Tree.Contains(c.Site, site) {
+		return false
+	}
+	if code == "" || identity.Site(code) == site {
+		return true
+	}
+	return !alone && c.Tree.Contains(identity.Site(code), site)
 }
 
 // View is a snapshot of the directories, used while answering one query.
@@ -63,9 +68,15 @@ func (v View) At(site identity.Site, addr netip.Addr) Asset {
 	}
 	// Use the entry at addr, or else at any other address of the machine. Without an entry, the asset is listed under
 	// the machine's main address.
-	if !a.lookUpEntry(addr) && a.Machine != nil && !slices.ContainsFunc(a.Machine.Addresses, a.lookUpEntry) {
-		a.Addr = a.Machine.Addr()
+	if found := a.lookUpEntry(addr); found || a.Machine == nil {
+		return a
 	}
+	for _, other := range a.Machine.Addresses {
+		if a.lookUpEntry(other) {
+			return a
+		}
+	}
+	a.Addr = a.Machine.Addr()
 	return a
 }
 
@@ -92,7 +103,9 @@ func (v View) All(site identity.Site) iter.Seq[Asset] {
 			return
 		}
 		for _, m := range v.discovered.Machines(site) {
-			if a := v.At(site, m.Addr()); a.Entry == nil && len(m.Services) > 0 && !m.Offline && !yield(a) {
+			a := v.At(site, m.Addr())
+			unregisteredServer := a.Entry == nil && len(m.Services) > 0 && !m.Offline
+			if unregisteredServer && !yield(a) {
 				return
 			}
 		}
@@ -125,18 +138,21 @@ func (a *Asset) Exposed(port uint16) bool {
 // Value grades confidentiality, integrity and availability from 1 to 5. The grades follow the asset's importance, and
 // are raised by the data that it holds and by its being critical infrastructure.
 func (a *Asset) Value() (confidentiality, integrity, availability int) {
+	const defaultGrade, highestGrade = 2, 5
 	if a.Entry == nil {
-		return 2, 2, 2
+		return defaultGrade, defaultGrade, defaultGrade
 	}
-	base := max(2, map[string]int{directory.Important: 4, directory.EspeciallyImportant: 5}[a.Entry.Importance])
+	gradeByImportance := map[string]int{directory.Important: 4, directory.EspeciallyImportant: 5}
+	gradeByData := map[string]int{"sensitive": 3, "key_data": 4, "state_secret": 5}
+	base := max(defaultGrade, gradeByImportance[a.Entry.Importance])
 	confidentiality = base
 	integrity = base
 	availability = base
 	for _, data := range a.Entry.Data {
-		confidentiality = max(confidentiality, map[string]int{"sensitive": 3, "key_data": 4, "state_secret": 5}[data])
+		confidentiality = max(confidentiality, gradeByData[data])
 	}
 	if a.Entry.CII {
-		availability = 5
+		availability = highestGrade
 	}
 	return confidentiality, integrity, availability
 }

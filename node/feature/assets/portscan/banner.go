@@ -27,7 +27,9 @@ const (
 // which print any input, and for industrial controllers, which may malfunction.
 func probePayload(port uint16) string {
 	switch port {
-	case 102, 502, 515, 2404, 9100, 9101, 9102, 20000, 44818:
+	case 515, 9100, 9101, 9102: // LPD and raw printing
+		return ""
+	case 102, 502, 2404, 20000, 44818: // S7, Modbus, IEC 104, DNP3 and EtherNet/IP
 		return ""
 	case 445: // SMB2 NEGOTIATE with the dialects 2.0.2, 2.1 and 3.0
 		return "\x00\x00\x00\x6a\xfeSMB\x40" + strings.Repeat("\x00", 59) +
@@ -39,9 +41,9 @@ func probePayload(port uint16) string {
 		return "\x03\x00\x00\x13\x0e\xe0\x00\x00\x00\x00\x00\x01\x00\x08\x00\x03\x00\x00\x00"
 	case 5432, 54321: // SSLRequest, of PostgreSQL and Kingbase
 		return "\x00\x00\x00\x08\x04\xd2\x16\x2f"
-	case 6379:
+	case 6379: // Redis
 		return "INFO server\r\n"
-	case 11211:
+	case 11211: // memcached
 		return "version\r\n"
 	}
 	return httpProbe
@@ -62,9 +64,8 @@ func (p *Prober) grabBanner(ctx context.Context, to netip.AddrPort) (result bann
 	if payload == "" {
 		return result, nil
 	}
-	if err := p.withConn(ctx, to, func(conn net.Conn) {
-		result = readBanner(conn, payload)
-	}); err != nil || !result.mayNeedTLS {
+	err = p.withConn(ctx, to, func(conn net.Conn) { result = readBanner(conn, payload) })
+	if err != nil || !result.mayNeedTLS {
 		return result, err
 	}
 	err = p.withConn(ctx, to, func(conn net.Conn) {
@@ -74,8 +75,10 @@ func (p *Prober) grabBanner(ctx context.Context, to netip.AddrPort) (result bann
 		}
 		leaf := secure.ConnectionState().PeerCertificates[0]
 		result = readBanner(secure, payload)
-		result.service.Protocol, result.service.Print, result.names = "tls", fmt.Sprintf("cert:%x", sha1.Sum(leaf.Raw)),
-			leaf.DNSNames[:min(len(leaf.DNSNames), 4)]
+		const maxCertificateNames = 4
+		result.service.Protocol = "tls"
+		result.service.Print = fmt.Sprintf("cert:%x", sha1.Sum(leaf.Raw)) // the service's fingerprint
+		result.names = leaf.DNSNames[:min(len(leaf.DNSNames), maxCertificateNames)]
 	})
 	return result, err
 }
@@ -99,8 +102,9 @@ func readBanner(conn net.Conn, payload string) (result banner) {
 	answer := make([]byte, maxResponseBytes)
 	_ = conn.SetReadDeadline(time.Now().Add(probeTimeout / 4))
 	n, _ := conn.Read(answer)
-	// The server did not speak first, so send the request.
-	if _ = conn.SetReadDeadline(time.Time{}); n == 0 {
+	_ = conn.SetReadDeadline(time.Time{})
+	// If the server did not speak first, send the request.
+	if n == 0 {
 		_, _ = io.WriteString(conn, payload)
 		n, _ = conn.Read(answer)
 	}
@@ -109,6 +113,7 @@ func readBanner(conn net.Conn, payload string) (result banner) {
 		n += more
 	}
 	result.service, result.osName = asset.ReadAnswer(answer[:n])
-	result.mayNeedTLS = result.service.Protocol == "" || bytes.HasPrefix(answer[len("HTTP/1.1"):], []byte(" 400"))
+	badRequest := bytes.HasPrefix(answer[len("HTTP/1.1"):], []byte(" 400"))
+	result.mayNeedTLS = result.service.Protocol == "" || badRequest
 	return result
 }

@@ -89,11 +89,12 @@ func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 	}
 	replyCtx, gotReply := context.WithCancel(ctx)
 	defer gotReply()
-	defer listen(conn, func(b []byte) {
+	stopListening := listen(conn, func(b []byte) {
 		if len(b) > 0 && b[0] == reply {
 			gotReply()
 		}
-	})()
+	})
+	defer stopListening()
 	id := uint16(rand.Uint32())
 	request := []gopacket.SerializableLayer{
 		&layers.ICMPv4{TypeCode: layers.CreateICMPv4TypeCode(layers.ICMPv4TypeEchoRequest, 0), Id: id},
@@ -131,13 +132,15 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 	defer listen(conn, func(b []byte) {
 		var in layers.TCP
 		// Ignore every packet that does not acknowledge one of our SYNs.
-		if in.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil || in.DstPort != srcPort || !in.ACK ||
-			in.Ack != sequence+1 {
+		if in.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil {
+			return
+		}
+		if in.DstPort != srcPort || !in.ACK || in.Ack != sequence+1 {
 			return
 		}
 		if i, asked := slices.BinarySearch(pending, uint16(in.SrcPort)); asked {
 			pending = slices.Delete(pending, i, i+1)
-			replies <- reply{uint16(in.SrcPort), in.SYN}
+			replies <- reply{port: uint16(in.SrcPort), open: in.SYN}
 		}
 	})()
 	// The option announces a maximum segment size of 1460 bytes.
@@ -159,12 +162,14 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 				return nil, err
 			}
 		}
-		for timeout := time.After(probeTimeout); timeout != nil && len(states) < len(ports); {
+		timeout := time.After(probeTimeout)
+		timedOut := false
+		for !timedOut && len(states) < len(ports) {
 			select {
 			case r := <-replies:
 				states[r.port] = r.open
 			case <-timeout:
-				timeout = nil
+				timedOut = true
 			case <-ctx.Done():
 				return nil, ctx.Err()
 			}

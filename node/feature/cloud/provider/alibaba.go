@@ -46,13 +46,17 @@ func (a alibaba) pages(ctx context.Context, service, version, action, path, page
 		if pageParam != "" {
 			query.Set(pageParam, strconv.Itoa(number+1))
 			query.Set("PageSize", strconv.Itoa(pageSize))
-		} else if query.Set("MaxResults", strconv.Itoa(pageSize)); token != "" {
-			query.Set("NextToken", token)
+		} else {
+			query.Set("MaxResults", strconv.Itoa(pageSize))
+			if token != "" {
+				query.Set("NextToken", token)
+			}
 		}
 		member, _, _ := strings.Cut(path, ".")
 		answer, err := a.do(ctx, action, member, func() (*http.Request, error) {
-			r, err := http.NewRequestWithContext(ctx, http.MethodPost,
-				a.baseURL(service, a.publicURL(service))+"/?"+strings.ReplaceAll(query.Encode(), "+", "%20"), nil)
+			encodedQuery := strings.ReplaceAll(query.Encode(), "+", "%20")
+			address := a.baseURL(service, a.publicURL(service)) + "/?" + encodedQuery
+			r, err := http.NewRequestWithContext(ctx, http.MethodPost, address, nil)
 			if err != nil {
 				return nil, err
 			}

@@ -167,8 +167,9 @@ func (v value) embeddedJSON(path string) value {
 func (v value) text(paths ...string) string {
 	for _, path := range paths {
 		if s := v.raw(path); s != "" {
-			return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(s[:min(len(s), textMax)], ""),
-				unicode.IsControl), " ")
+			truncated := strings.ToValidUTF8(s[:min(len(s), textMax)], "")
+			// Replace each inner run of control characters with a space.
+			return strings.Join(strings.FieldsFunc(truncated, unicode.IsControl), " ")
 		}
 	}
 	return ""
@@ -179,8 +180,9 @@ func (v value) addr(path string) netip.Addr { return cmp.Or(v.addrs(path)...) }
 func (v value) addrs(paths ...string) (list []netip.Addr) {
 	const limit = 16
 	for _, item := range v.list(paths...) {
-		if a, err := netip.ParseAddr(item.raw("")); err == nil && a.Zone() == "" && len(list) < limit &&
-			!slices.Contains(list, a.Unmap()) {
+		a, err := netip.ParseAddr(item.raw(""))
+		valid := err == nil && a.Zone() == ""
+		if valid && len(list) < limit && !slices.Contains(list, a.Unmap()) {
 			list = append(list, a.Unmap())
 		}
 	}
@@ -190,8 +192,8 @@ func (v value) addrs(paths ...string) (list []netip.Addr) {
 func (v value) prefixes(paths ...string) (list []netip.Prefix) {
 	const limit = 16
 	for _, item := range v.list(paths...) {
-		if p, err := netip.ParsePrefix(item.raw("")); err == nil && len(list) < limit &&
-			!slices.Contains(list, p.Masked()) {
+		p, err := netip.ParsePrefix(item.raw(""))
+		if err == nil && len(list) < limit && !slices.Contains(list, p.Masked()) {
 			list = append(list, p.Masked())
 		}
 	}

@@ -103,7 +103,8 @@ func (h huawei) GlobalAuditEvents(ctx context.Context, from, to time.Time) (even
 	region := cmp.Or(h.CentralRegion, "cn-north-4")
 	// There is nothing to read if the feature is off, if AuditEvents already covers the central region, or if a
 	// dedicated cloud has none configured.
-	if region == "none" || region == h.Region || h.Endpoint != "" && h.CentralRegion+h.CentralProject == "" {
+	dedicatedWithoutCentral := h.Endpoint != "" && h.CentralRegion == "" && h.CentralProject == ""
+	if region == "none" || region == h.Region || dedicatedWithoutCentral {
 		return nil, nil
 	}
 	central := huawei{h.withRegion(region)}
@@ -148,6 +149,8 @@ func (h huawei) traces(ctx context.Context, service string, from, to time.Time) 
 		return answer.list("traces"), answer.raw("meta_data.marker"), err
 	}, func(v value) AuditEvent {
 		status, _ := strconv.Atoi(v.raw("code")) // the rating "incident" does not show whether the call succeeded
+		trackerDisabled := v.equalsAny("trace_name", "updateTracker") &&
+			v.embeddedJSON("request").equalsAny("status", "disabled")
 		return AuditEvent{
 			ID:       v.text("trace_id"),
 			At:       v.time("time"),
@@ -159,8 +162,7 @@ func (h huawei) traces(ctx context.Context, service string, from, to time.Time) 
 			Failed: v.text("trace_rating") == "warning" || status >= http.StatusBadRequest ||
 				strings.HasSuffix(strings.ToLower(v.raw("trace_name")), "loginfailed"),
 			// StopsTrail marks an event that turns audit logging off.
-			StopsTrail: v.equalsAny("trace_name", "deleteTracker") ||
-				v.equalsAny("trace_name", "updateTracker") && v.embeddedJSON("request").equalsAny("status", "disabled"),
+			StopsTrail: v.equalsAny("trace_name", "deleteTracker") || trackerDisabled,
 		}
 	})
 }

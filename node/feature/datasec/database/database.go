@@ -138,7 +138,8 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 		// Each row describes one column. A different table name begins the next table.
 		if n := len(tables); n == 0 || tables[n-1].Schema != t.Schema || tables[n-1].Name != t.Name {
 			if estimate.Float64 > 0 {
-				t.Rows = int64(min(estimate.Float64, 1e12))
+				const maxRowEstimate = 1e12 // keeps the untrusted estimate within an int64
+				t.Rows = int64(min(estimate.Float64, maxRowEstimate))
 			}
 			tables = append(tables, t)
 		}
@@ -182,18 +183,19 @@ func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, 
 			cell = cell[:min(len(cell), valueMax)]
 			if text, err := personal.Encoding(cell).NewDecoder().Bytes(cell); err == nil && len(text) > 0 {
 				columns[i].Values = append(columns[i].Values, string(text))
-				size = size + len(text)
+				size += len(text)
 			}
 		}
 		return err
 	}
-	if err = db.forEachRow(ctx, db.dialect.sampleQuery(t, false), addRow); err == nil && count < rowsSampled {
+	err = db.forEachRow(ctx, db.dialect.sampleQuery(t, false /* spread */), addRow)
+	if err == nil && count < rowsSampled { // the whole table was read
 		return columns, count, nil
 	}
 	// The first rows are the oldest and may lack data that was added later, so a large table is also sampled
 	// throughout.
 	if err == nil && db.dialect.sampleClause != "" && t.Rows > 2*rowsSampled {
-		err = db.forEachRow(ctx, db.dialect.sampleQuery(t, true), addRow)
+		err = db.forEachRow(ctx, db.dialect.sampleQuery(t, true /* spread */), addRow)
 	}
 	if err == nil || errors.Is(err, errEnough) {
 		return columns, max(count, t.Rows), nil

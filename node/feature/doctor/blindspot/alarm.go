@@ -40,7 +40,8 @@ func (a *Alarm) Check(f Facts) (due []*alert.Alert) {
 		present = append(present, o)
 		// Alert once per severity, and never again after an alert of the highest severity.
 		if o.duration >= alarmAfter && o.raisedSeverity != s.Severity && o.raisedSeverity != api.SeverityBlind {
-			o.raisedSeverity, due = s.Severity, append(due, a.impairedAlert(o))
+			o.raisedSeverity = s.Severity
+			due = append(due, a.impairedAlert(o))
 		}
 	}
 	a.outages = slices.DeleteFunc(a.outages, func(o *outage) bool {
@@ -64,7 +65,11 @@ func (f *Facts) warrantsAlert(s api.BlindSpot) bool {
 	case PacketDrops:
 		return h.LastTenMinutes.DropSteps >= dropStepsMin
 	case NoTraffic:
-		return f.Now.Sub(h.Since) > silentAfter || slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool {
+		if f.Now.Sub(h.Since) > silentAfter {
+			return true
+		}
+		// In the first minutes of capture, only a source that has failed or is unplugged raises an alert.
+		return slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool {
 			return c.Name == s.Source && (c.Error != "" || f.isUnplugged(c))
 		})
 	}
@@ -74,7 +79,8 @@ func (f *Facts) warrantsAlert(s api.BlindSpot) bool {
 func (a *Alarm) recordOutage(s api.BlindSpot, now time.Time) *outage {
 	i := slices.IndexFunc(a.outages, func(o *outage) bool { return o.spot.ID == s.ID && o.spot.Source == s.Source })
 	if i < 0 {
-		i, a.outages = len(a.outages), append(a.outages, &outage{first: now})
+		i = len(a.outages)
+		a.outages = append(a.outages, &outage{first: now})
 	}
 	t := a.outages[i]
 	if t.present {

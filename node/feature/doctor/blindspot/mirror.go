@@ -11,11 +11,25 @@ import (
 // faultsMin.
 const faultsMin = 20
 
+// isSignificant reports whether a fault of a live source is worth reporting. It must affect half of all segments or
+// sessions, or one in twenty and at least faultsMin.
+func isSignificant(f pipeline.Fault) bool {
+	switch {
+	case f.Count == 0:
+		return false
+	case 2*f.Count >= f.Of:
+		return true
+	case f.Count < faultsMin:
+		return false
+	}
+	// Segments of length 0 count at any ratio: they are few, but they are the large ones.
+	return 20*f.Count >= f.Of || f.Kind == pipeline.FaultZeroLength
+}
+
+// mirrorSpots lists the blind spots that result from faults in the traffic mirrored to the named source.
 func mirrorSpots(name string, faults []pipeline.Fault) (list []api.BlindSpot) {
 	for _, f := range faults {
-		// Few segments have length 0, but those are the large ones.
-		if f.Count > 0 &&
-			(2*f.Count >= f.Of || f.Count >= faultsMin && (20*f.Count >= f.Of || f.Kind == pipeline.FaultZeroLength)) {
+		if isSignificant(f) {
 			s := spotForFault(f)
 			s.Source = name
 			s.Title = api.Wording{ZH: name + "：" + s.Title.ZH, EN: name + ": " + s.Title.EN}
@@ -78,7 +92,7 @@ func spotForFault(f pipeline.Fault) api.BlindSpot {
 		result = wordingf("仅检测了该方向", "were inspected in that direction only")
 		s.Advice = wordingf("在交换机上同时镜像收发两个方向（both）；有非对称路由时，把两条路径接到同一个网口",
 			"mirror both directions (rx and tx) on the switch; with asymmetric routing, bring both paths to one interface")
-		if 20*f.Count >= f.Of {
+		if 20*f.Count >= f.Of { // one session in twenty
 			s.Severity = api.SeverityWarning
 		}
 	case f.Handled:

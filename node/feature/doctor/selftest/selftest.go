@@ -53,7 +53,10 @@ func wordingf(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, 
 func runStage(stage *api.SelfTestStep, f func() outcome) (ok bool) {
 	began := time.Now()
 	o := f()
-	stage.State, stage.Detail, stage.Advice, stage.Took = o.state, o.detail, o.advice, time.Since(began)
+	stage.State = o.state
+	stage.Detail = o.detail
+	stage.Advice = o.advice
+	stage.Took = time.Since(began)
 	return o.state != api.StageFailed
 }
 
@@ -81,15 +84,20 @@ func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, 
 		stages[i].State = api.StageSkipped
 		stages[i].Detail = skipped
 	}
+	detectionStage, ledgerStage, notificationStage, parentStage := &stages[0], &stages[1], &stages[2], &stages[3]
 	var record *journal.Record
-	runStage(&stages[0], func() (o outcome) {
+	runStage(detectionStage, func() (o outcome) {
 		record, o = t.detect(id, &status)
 		return o
 	})
-	if record != nil && runStage(&stages[1], func() outcome { return t.commit(ctx, record) }) {
+	committed := false
+	if record != nil {
+		committed = runStage(ledgerStage, func() outcome { return t.commit(ctx, record) })
+	}
+	if committed {
 		var both sync.WaitGroup
-		both.Go(func() { runStage(&stages[2], func() outcome { return t.notify(ctx, id.String()) }) })
-		both.Go(func() { runStage(&stages[3], func() outcome { return t.forward(ctx, status.Parent) }) })
+		both.Go(func() { runStage(notificationStage, func() outcome { return t.notify(ctx, id.String()) }) })
+		both.Go(func() { runStage(parentStage, func() outcome { return t.forward(ctx, status.Parent) }) })
 		both.Wait()
 	}
 	out := api.SelfTest{ID: id.String(), Passed: true, Stages: stages, BlindSpots: status.BlindSpots}

@@ -55,9 +55,8 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 	}
 	r.Type = RecordType
 	r.Level = 0
-	if i := slices.IndexFunc(status.BlindSpots, func(s api.BlindSpot) bool {
-		return s.ID == blindspot.NoRules && s.Severity == api.SeverityBlind
-	}); i >= 0 {
+	hasNoRules := func(s api.BlindSpot) bool { return s.ID == blindspot.NoRules && s.Severity == api.SeverityBlind }
+	if i := slices.IndexFunc(status.BlindSpots, hasNoRules); i >= 0 {
 		s := status.BlindSpots[i]
 		return &r, outcome{
 			api.StageFailed,
@@ -170,7 +169,10 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 		if err == nil {
 			notices, err = t.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == m.Key })
 		}
-		return err != nil || len(notices) > 0 && !slices.ContainsFunc(notices, (*notify.Notice).HasUnattemptedDelivery)
+		if err != nil {
+			return true
+		}
+		return len(notices) > 0 && !slices.ContainsFunc(notices, (*notify.Notice).HasUnattemptedDelivery)
 	})
 	if err != nil {
 		return internalFailure(err)
@@ -237,10 +239,15 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 				allAcked = allAcked && stream.Produced-stream.Pending >= targetByEpoch[stream.Epoch]
 			}
 		}
-		if !allAcked && !parent.DisconnectedSince.IsZero() && time.Since(parent.DisconnectedSince) > maxLinkDownTime {
-			err = errLinkDown
+		if allAcked {
+			return len(targetByEpoch) > 0
 		}
-		return err != nil || allAcked && len(targetByEpoch) > 0
+		// Do not wait for a parent that has been unreachable for long.
+		if !parent.DisconnectedSince.IsZero() && time.Since(parent.DisconnectedSince) > maxLinkDownTime {
+			err = errLinkDown
+			return true
+		}
+		return false
 	})
 	if err != nil && !errors.Is(err, errLinkDown) {
 		return internalFailure(err)

@@ -34,8 +34,8 @@ func verifyConfinement() error {
 	_ = unix.Close(root)
 	// A client's socket belongs to the node's network namespace, and connect could redirect it to another host. EBADF
 	// shows that connect reached the kernel, and so is not blocked.
-	if errConnect := unix.Connect(-1,
-		&unix.SockaddrInet4{}); errSocket == nil || errOpen == nil || errors.Is(errConnect, unix.EBADF) {
+	errConnect := unix.Connect(-1, &unix.SockaddrInet4{})
+	if errSocket == nil || errOpen == nil || errors.Is(errConnect, unix.EBADF) {
 		return errors.New("it can still open files or connections")
 	}
 	return nil

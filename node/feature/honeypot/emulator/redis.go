@@ -2,6 +2,7 @@ package emulator
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -14,8 +15,8 @@ type redis struct{ keys, settings map[string]string }
 
 func serveRedis(s *session) {
 	r := redis{
-		map[string]string{"app:version": "3.2.1"},
-		map[string]string{"dir": "/var/lib/redis", "dbfilename": "dump.rdb"},
+		keys:     map[string]string{"app:version": "3.2.1"},
+		settings: map[string]string{"dir": "/var/lib/redis", "dbfilename": "dump.rdb"},
 	}
 	for words := s.readRedisCommand(); words != nil; words = s.readRedisCommand() {
 		if len(words) == 0 {
@@ -23,9 +24,12 @@ func serveRedis(s *session) {
 		}
 		name := strings.ToLower(words[0])
 		// Pad the arguments, so that answer can index the first three.
-		action, answer := r.answer(name, append(words[1:len(words):len(words)], "", "", ""))
-		for i := 1; i < len(words) && (name == "auth" || name == "hello"); i++ {
-			words[i] = maskPassword(words[i])
+		arguments := slices.Concat(words[1:], []string{"", "", ""})
+		action, answer := r.answer(name, arguments)
+		if name == "auth" || name == "hello" { // their arguments may hold a password
+			for i := 1; i < len(words); i++ {
+				words[i] = maskPassword(words[i])
+			}
 		}
 		s.record(action, strings.Join(words, " "), answer)
 		s.respond([]byte(answer + "\r\n"))

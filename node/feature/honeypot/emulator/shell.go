@@ -27,8 +27,9 @@ func (s *shell) run(line string) string {
 	var out strings.Builder
 	for _, command := range separator.Split(line, commandsMax) {
 		command, _, _ = strings.Cut(command, "|")
-		if words := strings.Fields(strings.TrimPrefix(strings.TrimSpace(command),
-			"sudo ")); len(words) > 0 && !strings.Contains(command, " >") {
+		words := strings.Fields(strings.TrimPrefix(strings.TrimSpace(command), "sudo "))
+		redirected := strings.Contains(command, " >")
+		if len(words) > 0 && !redirected {
 			if answer := s.answer(path.Base(words[0]), strings.Join(words[1:], " ")); answer != "" {
 				out.WriteString(answer + "\n")
 			}

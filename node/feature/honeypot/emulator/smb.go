@@ -65,15 +65,25 @@ func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
 	switch le.Uint16(request[12:]) {
 	case smbNegotiate:
 		s.record(Connect, "negotiate SMB2", "2.0.2")
-		const maySign, dialect, since1601 = 1, 0x0202, 11644473600
+		const (
+			structureSize = 65
+			maySign       = 1 // security mode: signing is enabled
+			dialect       = 0x0202
+			since1601     = 11644473600 // seconds from 1601 to the Unix epoch
+		)
+		fileTime := (time.Now().Unix() + since1601) * 1e7 // in units of 100 ns
 		guid := sha256.Sum256([]byte(s.Host))
 		// The SPNEGO token offers NTLM as the only mechanism.
 		offer := der(0x60, []byte(oidSPNEGO), der(0xa0, der(0x30, der(0xa0, der(0x30, []byte(oidNTLM))))))
 		// The fields are those of the NEGOTIATE response in [MS-SMB2] 2.2.4.
-		return 0, pack([]uint16{65, maySign, dialect, 0}, guid[:16], []uint32{
-			0, messageBytesMax, messageBytesMax, messageBytesMax,
-		},
-			[]int64{(time.Now().Unix() + since1601) * 1e7, 0}, []uint16{2 * smbHeader, uint16(len(offer)), 0, 0}, offer)
+		return 0, pack(
+			[]uint16{structureSize, maySign, dialect, 0},
+			guid[:16],
+			[]uint32{0, messageBytesMax, messageBytesMax, messageBytesMax}, // capabilities and size limits
+			[]int64{fileTime, 0},                              // system time and start time
+			[]uint16{2 * smbHeader, uint16(len(offer)), 0, 0}, // offset and length of the token
+			offer,
+		)
 	case smbSessionSetup:
 		return s.smbLogin(request)
 	case smbTreeConnect:
@@ -85,7 +95,12 @@ func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
 // smbLogin answers a SESSION_SETUP request. It responds to the first NTLM message with a challenge, and accepts the
 // AUTHENTICATE message (type 3) as a guest login.
 func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
-	const unwrappedOffset, guest, accepted, incomplete = smbHeader + 24, 1, 0, 1
+	const (
+		unwrappedOffset = smbHeader + 24 // offset of an NTLM message that is not wrapped in SPNEGO
+		guest           = 1              // SMB2_SESSION_FLAG_IS_GUEST
+		accepted        = 0              // SPNEGO state accept-completed
+		incomplete      = 1              // SPNEGO state accept-incomplete
+	)
 	ntlmOffset := bytes.Index(request, []byte(ntlmSignature))
 	if ntlmOffset < 0 {
 		s.record(Login, "Kerberos or another mechanism", "denied")
@@ -114,17 +129,27 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 
 // ntlmChallenge returns an NTLM CHALLENGE_MESSAGE ([MS-NLMP] 2.2.1.2) that gives host as every name.
 func ntlmChallenge(host string) []byte {
-	const fixed, negotiateFlags, windows2008R2 = 56, 0xe28a8215, "\x06\x01\xb1\x1d\x00\x00\x00\x0f"
+	const (
+		challengeType  = 2
+		fixed          = 56 // bytes before the payload
+		negotiateFlags = 0xe28a8215
+		windows2008R2  = "\x06\x01\xb1\x1d\x00\x00\x00\x0f"
+	)
 	name := pack(utf16.Encode([]rune(strings.ToUpper(host))))
 	length := uint16(len(name))
 	var names []byte
 	for _, kind := range []uint16{2, 1, 4, 3} { // domain and computer, for NetBIOS and for DNS
 		names = pack(names, kind, length, name)
 	}
-	names = pack(names, uint32(0))
-	return pack([]byte(ntlmSignature), uint32(2), length, length, []uint32{fixed, negotiateFlags},
-		[]byte(rand.Text()[:8]), uint64(0),
-		uint16(len(names)), uint16(len(names)), uint32(fixed+length), []byte(windows2008R2), name, names)
+	names = pack(names, uint32(0)) // end of the list
+	return pack(
+		[]byte(ntlmSignature), uint32(challengeType),
+		length, length, uint32(fixed), // length, capacity and offset of name
+		uint32(negotiateFlags),
+		[]byte(rand.Text()[:8]), uint64(0), // server challenge, reserved
+		uint16(len(names)), uint16(len(names)), uint32(fixed+length), // length, capacity and offset of names
+		[]byte(windows2008R2), name, names,
+	)
 }
 
 // ntlmField returns the string whose length and offset are stored at position at of the message.

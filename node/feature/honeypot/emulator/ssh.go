@@ -69,7 +69,11 @@ func serveSSH(s *session) {
 		if c.ChannelType() != "session" || sessions > sshChannelsMax {
 			_ = c.Reject(ssh.ConnectionFailed, "No route to host")
 		} else if channel, requests, err := c.Accept(); err == nil {
-			tasks.Go(func() { (&shell{session: s, user: printable(conn.User(), 32)}).serve(&tasks, channel, requests) })
+			tasks.Go(func() {
+				const maxUserBytes = 32
+				sh := &shell{session: s, user: printable(conn.User(), maxUserBytes)}
+				sh.serve(&tasks, channel, requests)
+			})
 		}
 	}
 }
@@ -116,7 +120,8 @@ func (s *shell) runInteractive(channel io.ReadWriter, terminal bool) {
 		}
 		return
 	}
-	for t := term.NewTerminal(channel, "["+s.user+"@"+s.Host+" ~]# "); !s.exited; {
+	t := term.NewTerminal(channel, "["+s.user+"@"+s.Host+" ~]# ")
+	for !s.exited {
 		line, err := t.ReadLine()
 		if err != nil {
 			return

@@ -50,8 +50,7 @@ func (d *Device) Check() error {
 		_, err := d.credentials()
 		return err
 	case ViaHTTP:
-		if u, err := url.Parse(d.Address); err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Host == "" ||
-			u.User != nil || u.RawQuery != "" {
+		if !isBaseURL(d.Address) {
 			return errors.New("HTTP wants an address such as https://10.0.0.1:8443")
 		}
 	case ViaScript:
@@ -65,7 +64,8 @@ func (d *Device) Check() error {
 // Privileged reports whether only the machine's owner may set up the device. A script runs as the node, and plain HTTP
 // can reach services that trust the node's address.
 func (d *Device) Privileged() bool {
-	return d.Profile.Via == ViaScript || d.Profile.Via == ViaHTTP && !strings.HasPrefix(d.Address, "https://")
+	isPlainHTTP := d.Profile.Via == ViaHTTP && !strings.HasPrefix(d.Address, "https://")
+	return d.Profile.Via == ViaScript || isPlainHTTP
 }
 
 // UsesAgents reports whether the device represents the agents on the site's own hosts.
@@ -80,6 +80,17 @@ func (a *Access) Host() string {
 	return host
 }
 
+// isBaseURL reports whether address is an HTTP or HTTPS URL with a host, and without credentials or a query.
+func isBaseURL(address string) bool {
+	u, err := url.Parse(address)
+	if err != nil {
+		return false
+	}
+	isHTTP := u.Scheme == "https" || u.Scheme == "http"
+	return isHTTP && u.Host != "" && u.User == nil && u.RawQuery == ""
+}
+
+// values returns the device's substitutions for the placeholders in its profile.
 func (d *Device) values() Values {
 	v := Values{"user": {d.User}, "secret": {d.Secret}}
 	for name, defaultValue := range d.Profile.Settings {

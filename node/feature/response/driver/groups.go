@@ -32,17 +32,19 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 	}
 	found := list.SecurityGroups.SecurityGroup
 	// The group must exist and, if the machine's VPC is known, belong to that VPC.
-	if len(found) != 1 || found[0].VPC != cmp.Or(values.scalar("vpc"), found[0].VPC) {
+	machineVPC := values.scalar("vpc")
+	if len(found) != 1 || (machineVPC != "" && found[0].VPC != machineVPC) {
 		return g, fmt.Errorf("%w: there is no group %s in %s", ErrLeaks, values.scalar("quarantine"),
 			values.scalar("vpc"))
 	}
-	g.openOutbound = found[0].Type != "enterprise"
+	g.openOutbound = found[0].Type != "enterprise" // a basic group allows outbound traffic by default
 
 	step = Step{
 		Send:    "POST /?RegionId=${region}&SecurityGroupId=${quarantine}&MaxResults=500",
 		Headers: map[string]string{"x-acs-action": "DescribeSecurityGroupAttribute"},
 	}
-	for firstPageRequest, n := step.Send, 0; n < pagesMax; n++ {
+	firstPageRequest := step.Send
+	for range pagesMax {
 		var page struct {
 			InnerAccessPolicy, NextToken string
 			Permissions                  *struct{ Permission []alibabaRule }
@@ -157,20 +159,24 @@ func (s *Session) huaweiGroup(ctx context.Context, values Values) (g securityGro
 			} `json:"security_group_rules"`
 		} `json:"security_group"`
 	}
-	if err := s.queryJSON(ctx, Step{Send: "GET /v3/${project}/vpc/security-groups/${quarantine}"}, values,
-		&answer); err != nil || answer.Group == nil {
+	step := Step{Send: "GET /v3/${project}/vpc/security-groups/${quarantine}"}
+	if err := s.queryJSON(ctx, step, values, &answer); err != nil || answer.Group == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
 	for _, r := range answer.Group.Rules {
 		if r.Enabled == nil || *r.Enabled {
+			// A rule that names no peer applies to its whole address family.
+			wholeFamily := allIPv4
+			if r.Ethertype == "IPv6" {
+				wholeFamily = allIPv6
+			}
 			g.rules = append(g.rules, rule{
 				outbound: r.Direction == "egress",
 				allow:    r.Action != "deny",
 				priority: r.Priority,
 				protocol: r.Protocol,
 				ports:    r.Multiport,
-				peer: cmp.Or(r.Prefix, r.Group, r.Addresses,
-					map[bool]string{true: allIPv6, false: allIPv4}[r.Ethertype == "IPv6"]),
+				peer:     cmp.Or(r.Prefix, r.Group, r.Addresses, wholeFamily),
 			})
 		}
 	}

@@ -16,6 +16,9 @@ const (
 	subnetsPageSize = 200
 )
 
+// namesVPC reports whether the device's settings restrict it to one VPC.
+func (v Values) namesVPC() bool { return emptyIfAny(v.scalar("vpc"), anyVPC) != "" }
+
 type subnet struct {
 	ID      string
 	Network string `json:"neutron_network_id"`
@@ -27,10 +30,11 @@ type subnet struct {
 // subnets lists the subnets of the device's VPC, or of the whole project if the device names no VPC.
 func (s *Session) subnets(ctx context.Context, values Values) (all []subnet, err error) {
 	first := fmt.Sprint("GET /v1/${project}/subnets?limit=", subnetsPageSize)
-	if emptyIfAny(values.scalar("vpc"), anyVPC) != "" {
+	if values.namesVPC() {
 		first += "&vpc_id=${vpc}"
 	}
-	for step, n := (Step{Send: first}), 0; n < pagesMax; n++ {
+	step := Step{Send: first}
+	for range pagesMax {
 		var page struct{ Subnets []subnet }
 		if err := s.queryJSON(ctx, step, values, &page); err != nil {
 			return nil, err
@@ -50,8 +54,8 @@ func (s *Session) subnets(ctx context.Context, values Values) (all []subnet, err
 func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, error) {
 	steps := slices.Clone(s.profile.Acts[j.Act].Find)
 	search := slices.IndexFunc(steps, func(step Step) bool { return strings.Contains(step.Send, "/ports?fixed_ips=") })
-	if s.profile.cloud() != "huawei" || !s.profile.Quarantines(j.Act) || search < 0 ||
-		emptyIfAny(values.scalar("vpc"), anyVPC) == "" {
+	isHuaweiQuarantine := s.profile.cloud() == "huawei" && s.profile.Quarantines(j.Act)
+	if !isHuaweiQuarantine || search < 0 || !values.namesVPC() {
 		return steps, nil
 	}
 	subnets, err := s.subnets(ctx, values)
@@ -91,7 +95,7 @@ func (s *Session) huaweiPort(ctx context.Context, values Values) (warning string
 		return "", fmt.Errorf("%w: port security is off for the port %s, so no group applies to it", ErrLeaks,
 			values.scalar("port"))
 	}
-	if emptyIfAny(values.scalar("vpc"), anyVPC) != "" {
+	if values.namesVPC() {
 		return "", nil
 	}
 	subnets, err := s.subnets(ctx, values)

@@ -109,13 +109,15 @@ func Read(text []byte) (*Profile, error) {
 	if parseErr != nil {
 		return nil, parseErr
 	}
-	if len(file.Docs) != 1 || file.Docs[0].Body == nil ||
-		len(ast.FilterFile(ast.AnchorType, file))+len(ast.FilterFile(ast.TagType, file)) > 0 {
+	contains := func(t ast.NodeType) bool { return len(ast.FilterFile(t, file)) > 0 }
+	isOneDocument := len(file.Docs) == 1 && file.Docs[0].Body != nil
+	if !isOneDocument || contains(ast.AnchorType) || contains(ast.TagType) {
 		return nil, errors.New("a profile is one YAML document, without anchors and tags")
 	}
 	p := &Profile{}
 	if err := yaml.NodeToValue(file.Docs[0].Body, p, yaml.Strict()); err != nil {
-		return nil, errors.New(yaml.FormatError(err, false, false))
+		const colored, includeSource = false, false
+		return nil, errors.New(yaml.FormatError(err, colored, includeSource))
 	}
 	return p, p.check()
 }
@@ -145,8 +147,8 @@ func (p *Profile) check() (err error) {
 	}
 	known := (&Device{Profile: p}).values()
 	// The profile's headers are validated as a pseudo-step. They may use the values that the Open steps keep.
-	if err := validateSteps(known, slices.Concat(p.Open, []Step{{Send: "headers", Headers: p.Headers}}, p.Close),
-		len(p.Open)); err != nil {
+	steps := slices.Concat(p.Open, []Step{{Send: "headers", Headers: p.Headers}}, p.Close)
+	if err := validateSteps(known, steps, len(p.Open)); err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Acts)) {
@@ -165,7 +167,7 @@ func (a Act) check(name string, known Values) error {
 		return errors.New("an action requires do, undo, and a check with present")
 	case a.Lease != 0 && !a.TakesDuration():
 		return errors.New("a lease wants ${seconds} in a step of do")
-	case a.Lease != 0 && a.Lease < minLease || a.Settle > maxSettle:
+	case a.Lease != 0 && a.Lease < minLease, a.Settle > maxSettle:
 		return fmt.Errorf("lease is at least %v, settle at most %v", minLease, maxSettle)
 	}
 	// Validate the steps with a dummy job, which defines ${address}, ${seconds} and the other job values.
@@ -185,7 +187,8 @@ func (a Act) check(name string, known Values) error {
 // their names are added to known.
 func validateSteps(known Values, steps []Step, numKeeping int) error {
 	for i, step := range steps {
-		if strings.TrimSpace(step.Send) == "" || i >= numKeeping && len(step.Keep) > 0 {
+		misplacedKeep := i >= numKeeping && len(step.Keep) > 0
+		if strings.TrimSpace(step.Send) == "" || misplacedKeep {
 			return errors.New("each step requires send, and only steps of open and find may use keep")
 		}
 		if _, err := known.fillStep(step); err != nil {

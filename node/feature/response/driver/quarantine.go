@@ -106,13 +106,16 @@ func (g securityGroup) findLeak() string {
 	for _, r := range g.rules {
 		families := []string{allIPv4, allIPv6}
 		if strings.Contains(r.peer, ":") {
-			families = families[1:]
+			families = []string{allIPv6}
 		} else if strings.Contains(r.peer, ".") {
-			families = families[:1]
+			families = []string{allIPv4}
 		}
-		if r.allow &&
-			slices.ContainsFunc(families, func(wholeFamily string) bool { return !g.denies(r, wholeFamily) }) {
-			direction := map[bool]string{true: "outbound traffic to", false: "inbound traffic from"}[r.outbound]
+		notOverridden := func(wholeFamily string) bool { return !g.denies(r, wholeFamily) }
+		if r.allow && slices.ContainsFunc(families, notOverridden) {
+			direction := "inbound traffic from"
+			if r.outbound {
+				direction = "outbound traffic to"
+			}
 			return fmt.Sprintf("allows %s %.100q: remove that rule", direction,
 				strings.Join(strings.Fields(r.peer+" "+r.protocol+" "+r.ports), " "))
 		}
@@ -126,8 +129,8 @@ func (g securityGroup) findLeak() string {
 // denies reports whether a rule that takes precedence over r drops all traffic of an address family in r's direction.
 func (g securityGroup) denies(r rule, wholeFamily string) bool {
 	return slices.ContainsFunc(g.rules, func(d rule) bool {
-		return !d.allow && d.outbound == r.outbound && d.priority <= r.priority && d.protocol == "" && d.ports == "" &&
-			d.peer == wholeFamily
+		dropsEverything := !d.allow && d.protocol == "" && d.ports == "" && d.peer == wholeFamily
+		return dropsEverything && d.outbound == r.outbound && d.priority <= r.priority
 	})
 }
 

@@ -147,7 +147,10 @@ func (s *Session) IsInForce(ctx context.Context, j Job) (bool, error) {
 	inForce, err := act.Check.evaluate(v, answer, err)
 	if err == nil {
 		e.Error = ""
-		e.Shows = map[bool]string{true: "present", false: "absent"}[inForce]
+		e.Shows = "absent"
+		if inForce {
+			e.Shows = "present"
+		}
 	}
 	s.record(e)
 	return inForce, err
@@ -162,7 +165,9 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 	if err := errors.Join(errPresent, errAbsent); err != nil {
 		return false, err
 	}
-	if c.Absent != "" && absent.MatchString(answer) && (err == nil || errors.Is(err, ErrRefused)) {
+	// A refusal may also show that the action is absent.
+	deviceAnswered := err == nil || errors.Is(err, ErrRefused)
+	if deviceAnswered && c.Absent != "" && absent.MatchString(answer) {
 		return false, nil
 	}
 	if err == nil && c.At != "" {
@@ -178,7 +183,8 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 
 // Await polls until the device shows the wanted state, for at most the action's Settle time.
 func (s *Session) Await(ctx context.Context, j Job, wantInForce bool) error {
-	for end := time.Now().Add(s.profile.Acts[j.Act].Settle); ; {
+	end := time.Now().Add(s.profile.Acts[j.Act].Settle)
+	for {
 		if inForce, err := s.IsInForce(ctx, j); err != nil || inForce == wantInForce {
 			return err
 		}

@@ -24,11 +24,10 @@ func (d *Device) credentials() ([]ssh.AuthMethod, error) {
 		}
 		return []ssh.AuthMethod{ssh.PublicKeys(key)}, nil
 	}
-	return []ssh.AuthMethod{ssh.Password(d.Secret), ssh.KeyboardInteractive(func(
-		_, _ string, prompts []string, _ []bool,
-	) ([]string, error) {
+	answerWithPassword := func(_, _ string, prompts []string, _ []bool) ([]string, error) {
 		return slices.Repeat([]string{d.Secret}, len(prompts)), nil
-	})}, nil
+	}
+	return []ssh.AuthMethod{ssh.Password(d.Secret), ssh.KeyboardInteractive(answerWithPassword)}, nil
 }
 
 // sshTransport runs each step as a separate SSH command.
@@ -132,7 +131,7 @@ func (s *shellTransport) send(ctx context.Context, step Step) (string, error) {
 	if _, err := io.WriteString(s.stdin, step.Send+"\n"); err != nil {
 		return "", err
 	}
-	text, err := s.read(1)
+	text, err := s.read(1) // the next prompt must follow at least one line break
 	// The echoed command contains the address, and must not be mistaken for the device's confirmation that it is
 	// blocked.
 	return strings.TrimPrefix(strings.TrimSpace(text), step.Send), err
@@ -141,13 +140,15 @@ func (s *shellTransport) send(ctx context.Context, step Step) (string, error) {
 // read returns the output before the next prompt that follows at least minBytes bytes.
 func (s *shellTransport) read(minBytes int) (string, error) {
 	var text []byte
-	for piece := make([]byte, 4096); len(text) <= answerBytesMax; {
+	piece := make([]byte, 4096)
+	for len(text) <= answerBytesMax {
 		n, err := s.stdout.Read(piece)
 		text = append(text, piece[:n]...)
 		lastLineStart := bytes.LastIndexByte(text, '\n') + 1
 		// The prompt is the unfinished last line, which must be shorter than the terminal's width.
-		if lastLineStart >= minBytes && len(text)-lastLineStart < terminalColumns &&
-			s.prompt.Match(terminalControls.ReplaceAll(text[lastLineStart:], nil)) {
+		lastLine := text[lastLineStart:]
+		mayBePrompt := lastLineStart >= minBytes && len(lastLine) < terminalColumns
+		if mayBePrompt && s.prompt.Match(terminalControls.ReplaceAll(lastLine, nil)) {
 			return string(terminalControls.ReplaceAll(text[:lastLineStart], nil)), nil
 		}
 		if err != nil {

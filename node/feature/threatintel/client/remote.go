@@ -51,7 +51,10 @@ func (e Endpoint) Check() error {
 
 func origin(address string) string {
 	u, err := url.Parse(address)
-	if err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https" {
+	if err != nil || u.Hostname() == "" {
+		return ""
+	}
+	if u.Scheme != "http" && u.Scheme != "https" {
 		return ""
 	}
 	return u.Scheme + "://" + u.Host
@@ -94,7 +97,9 @@ func (e Endpoint) Open(budget int64) *Client {
 }
 
 func (e Endpoint) redirect(r *http.Request, before []*http.Request) error {
-	if len(before) > 5 || before[0].URL.Scheme == "https" && r.URL.Scheme != "https" {
+	const maxRedirects = 5
+	leavesHTTPS := before[0].URL.Scheme == "https" && r.URL.Scheme != "https"
+	if len(before) > maxRedirects || leavesHTTPS {
 		return errors.New("it redirects too often, or away from HTTPS")
 	}
 	// Do not pass credentials to another origin.
@@ -111,7 +116,8 @@ func (c *Client) Close() { c.http.CloseIdleConnections() }
 // can resume later should then stop.
 func (c *Client) HalfSpent(ctx context.Context) bool {
 	end, limited := ctx.Deadline()
-	return c.remaining < c.budget/2 || limited && time.Until(end) < time.Since(c.began)
+	halfTimeSpent := limited && time.Until(end) < time.Since(c.began)
+	return c.remaining < c.budget/2 || halfTimeSpent
 }
 
 // Get fetches a URL and returns the complete response body.

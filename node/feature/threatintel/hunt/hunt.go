@@ -132,8 +132,9 @@ func filter(p intel.Place, claims []claim.Claim) string {
 	for _, c := range claims {
 		host := c.Observable().Host()
 		network, _ := netip.ParsePrefix(c.Value)
+		portComparable := c.Kind == threat.IPPort && p.Port // the field has a port that goes with it
 		switch {
-		case p.Kind == intel.IP && (c.Kind == threat.IP || c.Kind == threat.IPPort && p.Port):
+		case p.Kind == intel.IP && (c.Kind == threat.IP || portComparable):
 			terms = append(terms, fmt.Sprintf("=%q", host))
 		case p.Kind == intel.IP && network.Addr().Is4():
 			terms = append(terms, fmt.Sprintf("ipv4_range(%q)", c.Value))

@@ -100,7 +100,9 @@ func (te Text) Findings(all []threatintel.Finding, took time.Duration) (out stri
 	var candidates []threatintel.Candidate
 	known := 0
 	for _, f := range all {
-		known += min(1, len(f.Entries))
+		if len(f.Entries) > 0 {
+			known++
+		}
 		for _, e := range f.Entries {
 			rows = append(rows, []any{
 				f.Value, e.Key, e.Stage, e.Confidence, command.Word(e.Type),

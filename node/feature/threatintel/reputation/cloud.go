@@ -47,7 +47,7 @@ func DefaultURL(service string) string { return adapters[service].baseURL }
 // Ask queries one service about an observable. service selects the adapter, and source is the name under which the
 // answer is reported.
 func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, observable threat.Observable) Answer {
-	a, keyParam := adapters[service], ""
+	a := adapters[service]
 	calls := a.calls[observable.Kind]
 	if slices.Contains([]string{"md5", "sha1", "sha256"}, observable.Kind) {
 		calls = a.calls["file"]
@@ -59,7 +59,9 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 			Why:    "it is not asked about values of the kind " + observable.Kind,
 		}
 	}
+	// The API key goes either into a header or into a query parameter.
 	endpoint.Header = a.header
+	keyParam := ""
 	if a.parameter != "" {
 		keyParam = "&" + a.parameter + "=" + url.QueryEscape(endpoint.Secret)
 		endpoint.Secret = ""
@@ -71,10 +73,8 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 	answer := Answer{Source: source, State: "answered"}
 	facts := map[string][]string{}
 	for i, c := range calls {
-		body, _, err := conn.Get(ctx,
-			strings.TrimSuffix(endpoint.URL, "/")+strings.Replace(c.path, "{}", url.QueryEscape(observable.Value), 1)+
-				keyParam,
-			"application/json")
+		path := strings.Replace(c.path, "{}", url.QueryEscape(observable.Value), 1)
+		body, _, err := conn.Get(ctx, strings.TrimSuffix(endpoint.URL, "/")+path+keyParam, "application/json")
 		if err == nil {
 			err = a.read(c, body, facts)
 		}
@@ -110,9 +110,12 @@ func (a adapter) read(c call, body []byte, facts map[string][]string) error {
 	}
 	status := strings.Join(valuesAtPath(tree, a.statusPath), "")
 	message := fmt.Sprintf("the service says %s: %s", status, strings.Join(valuesAtPath(tree, a.messagePath), ""))
-	if object, _ := tree.(map[string]any); object == nil || status == "" && object["data"] == nil {
+	object, _ := tree.(map[string]any)
+	hasStatusOrData := status != "" || object["data"] != nil
+	if object == nil || !hasStatusOrData {
 		return errors.New("the response is not in this service's format")
-	} else if strings.HasPrefix(status, "-") {
+	}
+	if strings.HasPrefix(status, "-") { // a negative status is a refusal
 		return errors.New(message)
 	}
 	for topic, paths := range c.topicPaths {

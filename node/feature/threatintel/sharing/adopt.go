@@ -29,7 +29,7 @@ const rejectedMax = 10_000 // beyond this, the oldest rejections are forgotten
 // one child.
 func (k kind) adoptionLimits() (all, byRules, byOneChild int) {
 	if k == lessons {
-		return 500, 400, 100
+		return 500, 400, 100 // total, by rules, by one child
 	}
 	return 5000, 4000, 1000
 }
@@ -77,7 +77,10 @@ func (s *Service) SetRules(ctx context.Context, r SharingRules) error {
 		if err != nil {
 			return err
 		}
-		next := &storedRules{cmp.Or(all["rules"], &storedRules{Head: docstore.Head{ID: "rules"}}).Head, r}
+		next := &storedRules{Head: docstore.Head{ID: "rules"}, SharingRules: r}
+		if old := all["rules"]; old != nil {
+			next.Head = old.Head
+		}
 		return s.cfg.Docs.Commit(ctx,
 			"rules of sharing",
 			fmt.Sprintf("set: sites %d, trusted %.300s, withheld %v", r.Sites, fmt.Sprint(r.Trusted), r.Withhold),
@@ -155,11 +158,13 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	ranked := func(metric func(*claim.Claim) int64) int64 {
 		best := map[identity.Site]int64{}
 		for _, r := range list {
-			if old, known := best[s.branch(r.Origin)]; !known || metric(r.Item.Indicator) > old {
-				best[s.branch(r.Origin)] = metric(r.Item.Indicator)
+			branch, value := s.branch(r.Origin), metric(r.Item.Indicator)
+			if old, known := best[branch]; !known || value > old {
+				best[branch] = value
 			}
 		}
-		return slices.Sorted(maps.Values(best))[len(best)-rank]
+		ascending := slices.Sorted(maps.Values(best))
+		return ascending[len(ascending)-rank]
 	}
 	c := *list[0].Item.Indicator
 	c.Confidence = int(ranked(func(c *claim.Claim) int64 { return int64(c.Confidence) }))
@@ -169,13 +174,16 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	c.Seen = time.Unix(ranked(func(c *claim.Claim) int64 { return c.Seen.Unix() }), 0).UTC().Truncate(claim.Day)
 	c.Until = time.Time{}
 	// MaxInt64 stands for a claim that never expires.
-	if end := ranked(func(c *claim.Claim) int64 {
+	expiry := ranked(func(c *claim.Claim) int64 {
 		if c.Expires().IsZero() {
 			return math.MaxInt64
 		}
 		return c.Expires().Unix()
-	}); end != math.MaxInt64 {
-		c.Until = time.Unix(min(end, c.Seen.AddDate(10, 0, 0).Unix()), 0).UTC().Truncate(claim.Day).Add(claim.Day)
+	})
+	if expiry != math.MaxInt64 {
+		// Limit the expiry to ten years after the claim was seen, and move it to the end of its day.
+		expiry = min(expiry, c.Seen.AddDate(10, 0, 0).Unix())
+		c.Until = time.Unix(expiry, 0).UTC().Truncate(claim.Day).Add(claim.Day)
 	}
 	// Combine the TLP labels of all reports, and tag the claim with its first three origins. A claim.WeightedClaim is
 	// one source's claim, and serves here only to pass the labels to claim.Join.
@@ -194,7 +202,13 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 // isWideNetwork reports whether c is a network that is too large for a rule to adopt.
 func isWideNetwork(c *claim.Claim) bool {
 	p, err := netip.ParsePrefix(c.Value)
-	return err == nil && (p.Bits() < 24 || p.Addr().Is6() && p.Bits() < 48)
+	if err != nil {
+		return false
+	}
+	if p.Addr().Is6() {
+		return p.Bits() < 48
+	}
+	return p.Bits() < 24
 }
 
 // decideByRules returns the adoption that the rules call for, or nil.
@@ -209,7 +223,8 @@ func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
 	switch {
 	// Only indicators, not lessons, are adopted by the number of independent reports.
 	case rules.Sites >= 2 && s.countIndependent(list) >= rules.Sites && list[0].Item.Indicator != nil:
-		d = &decision{Rule: RuleSites, Indicator: s.mergeReports(list, 2)}
+		const secondHighest = 2
+		d = &decision{Rule: RuleSites, Indicator: s.mergeReports(list, secondHighest)}
 	case trustedIndex < 0:
 		return nil
 	case list[trustedIndex].Item.Lesson != nil:
@@ -269,9 +284,10 @@ func (q *quota) replace(k kind, old, d *decision) bool {
 	all, byRules, byOneChild := k.adoptionLimits()
 	// An adoption must fit the total limit and, where they apply, the limits for rules and for one child. A rejection
 	// uses no quota.
-	if !d.Rejected &&
-		(q.used[k.idPrefix] >= all || d.Rule != "" && q.used[k.idPrefix+" rules"] >= byRules ||
-			d.Via != "" && q.used[k.idPrefix+" via "+d.Via.String()] >= byOneChild) {
+	totalFull := q.used[k.idPrefix] >= all
+	rulesFull := d.Rule != "" && q.used[k.idPrefix+" rules"] >= byRules
+	childFull := d.Via != "" && q.used[k.idPrefix+" via "+d.Via.String()] >= byOneChild
+	if !d.Rejected && (totalFull || rulesFull || childFull) {
 		q.count(old, 1)
 		return false
 	}
@@ -308,9 +324,12 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 	for id, old := range s.decisions {
 		if old.Rejected {
 			rejected = append(rejected, old)
-			// An adoption ends when it has no reports left or, if a rule made it, when no rule calls for it any more.
-		} else if reports := s.activeReports(id); reports == nil ||
-			old.Rule != "" && s.decideByRules(rules, reports) == nil {
+			continue
+		}
+		// An adoption ends when it has no reports left or, if a rule made it, when no rule calls for it any more.
+		reports := s.activeReports(id)
+		madeByRule := old.Rule != ""
+		if reports == nil || (madeByRule && s.decideByRules(rules, reports) == nil) {
 			quotas.count(old, -1)
 			changes = append(changes, store.Remove(old))
 		}
@@ -326,7 +345,8 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 		old, k := s.decisions[id], indicators
 		d := s.decideByRules(rules, s.activeReports(id))
 		// A decision without a rule was made by a user, and no rule overrides it.
-		if d == nil || old != nil && old.Rule == "" {
+		decidedByUser := old != nil && old.Rule == ""
+		if d == nil || decidedByUser {
 			continue
 		}
 		d.ID = id
@@ -337,10 +357,16 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 		if lessons.ownsID(id) {
 			k = lessons
 		}
-		switch {
-		case old != nil && sameJSON(d, old):
+		if old != nil && sameJSON(d, old) {
+			continue
+		}
 		// An update under the same rule and child keeps its quota slot. Any other needs a new one.
-		case old != nil && old.Rule == d.Rule && old.Via == d.Via, quotas.replace(k, old, d):
+		hasSlot := old != nil && old.Rule == d.Rule && old.Via == d.Via
+		if !hasSlot {
+			hasSlot = quotas.replace(k, old, d)
+		}
+		switch {
+		case hasSlot:
 			changes = append(changes, store.Put(d))
 		case old != nil: // its original rule no longer applies, and the other rule's quota is full
 			quotas.count(old, -1)
@@ -377,7 +403,7 @@ func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bo
 			d.Head = old.Head
 		}
 		switch {
-		case !adopt:
+		case !adopt: // a rejection stores no content
 		case k == lessons:
 			action = "adopted"
 			d.Origin = list[0].Origin

@@ -59,9 +59,8 @@ func (s *Service) currentIndex() (*index, error) {
 		}
 	}
 	for id, list := range idx.byID {
-		slices.SortFunc(list, func(reportsChange, outboxChange *report) int {
-			return cmp.Or(reportsChange.Received.Compare(outboxChange.Received),
-				cmp.Compare(reportsChange.Origin, outboxChange.Origin))
+		slices.SortFunc(list, func(a, b *report) int {
+			return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.Origin, b.Origin))
 		})
 		if o := own[id]; o != nil {
 			idx.byID[id] = append(list, &report{Origin: s.cfg.Site, Item: o.Item, Received: o.Since})
@@ -201,8 +200,8 @@ func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 			texts = append(texts, r.Origin.String(), r.Description)
 		}
 		p.States[c.State]++
-		// An empty f.State matches every state.
-		if cmp.Or(f.State, c.State) == c.State && matches(f.Text, texts...) {
+		stateMatches := f.State == "" || f.State == c.State
+		if stateMatches && matches(f.Text, texts...) {
 			p.Rows = append(p.Rows, c)
 		}
 	}
@@ -223,10 +222,7 @@ func sortFairly(list []threatintel.Candidate) {
 	// A candidate's turn is its position among those of the same group. Sort round-robin by origin first, and then by
 	// child.
 	turn := map[string]int{}
-	for _, groupOf := range []func(threatintel.Report) identity.Site{
-		func(r threatintel.Report) identity.Site { return r.Origin },
-		func(r threatintel.Report) identity.Site { return r.Via },
-	} {
+	interleaveBy := func(groupOf func(threatintel.Report) identity.Site) {
 		taken := map[identity.Site]int{}
 		for _, c := range list {
 			turn[c.Key] = taken[groupOf(c.Reports[0])]
@@ -236,6 +232,8 @@ func sortFairly(list []threatintel.Candidate) {
 			return cmp.Or(b.Independent-a.Independent, turn[a.Key]-turn[b.Key])
 		})
 	}
+	interleaveBy(func(r threatintel.Report) identity.Site { return r.Origin })
+	interleaveBy(func(r threatintel.Report) identity.Site { return r.Via })
 }
 
 // refusals sums the counts of refused reports for each child. They are stored with the bookmarks, which record how far
@@ -246,7 +244,12 @@ func (s *Service) refusals() ([]RefusedReports, error) {
 	for _, mark := range marks {
 		for _, r := range mark.Refused {
 			sum := sums[r.Child]
-			sums[r.Child] = RefusedReports{r.Child, sum.Forged + r.Forged, sum.Invalid + r.Invalid, sum.Full + r.Full}
+			sums[r.Child] = RefusedReports{
+				Child:   r.Child,
+				Forged:  sum.Forged + r.Forged,
+				Invalid: sum.Invalid + r.Invalid,
+				Full:    sum.Full + r.Full,
+			}
 		}
 	}
 	return slices.SortedFunc(maps.Values(sums), func(a, b RefusedReports) int {
@@ -282,7 +285,8 @@ func (i *index) relatedKeys(value string) (keys []string) {
 	}
 	keys = []string{c.Key()}
 	// A bare digest may also be of another kind that has the same length.
-	for _, otherKind := range map[string][]string{"md5": {"ja3", "hassh"}, "sha256": {"sm3"}}[c.Kind] {
+	sameLengthKinds := map[string][]string{"md5": {"ja3", "hassh"}, "sha256": {"sm3"}}
+	for _, otherKind := range sameLengthKinds[c.Kind] {
 		keys = append(keys, otherKind+":"+c.Value)
 	}
 	host := c.Observable().Host()
@@ -294,8 +298,9 @@ func (i *index) relatedKeys(value string) (keys []string) {
 			}
 		}
 	} else if c.Kind != threat.Network {
-		for ; strings.Contains(host, "."); _, host, _ = strings.Cut(host, ".") {
+		for strings.Contains(host, ".") {
 			keys = append(keys, threat.Domain+":"+host)
+			_, host, _ = strings.Cut(host, ".") // continue with the parent domain
 		}
 	}
 	return slices.Compact(keys)

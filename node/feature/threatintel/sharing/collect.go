@@ -51,15 +51,13 @@ func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site
 		if ok {
 			return branch
 		}
-		if i := slices.IndexFunc(children, func(site identity.Site) bool {
-			return s.cfg.Tree.Contains(site, origin)
-		}); i >= 0 {
-			if certifier := slices.IndexFunc(children, func(site identity.Site) bool {
-				return site.Contains(origin)
-			}); certifier >= 0 {
-				i = certifier
+		isAncestorInTree := func(child identity.Site) bool { return s.cfg.Tree.Contains(child, origin) }
+		isAncestorByCode := func(child identity.Site) bool { return child.Contains(origin) }
+		if inTree := slices.IndexFunc(children, isAncestorInTree); inTree >= 0 {
+			branch = children[inTree]
+			if byCode := slices.IndexFunc(children, isAncestorByCode); byCode >= 0 {
+				branch = children[byCode]
 			}
-			branch = children[i]
 		}
 		known[origin] = branch
 		return branch
@@ -68,7 +66,8 @@ func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site
 
 // collect stores the reports in all new records from the sites below.
 func (l *leader) collect(ctx context.Context, k kind) error {
-	for name := "read " + k.class.Word(); ; {
+	name := "read " + k.class.Word() // Word returns the name of the record class
+	for {
 		mark, err := l.bookmark(name)
 		if err != nil {
 			return err
@@ -99,8 +98,9 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			mark.Position = next
 			mark.Refused = in.refused
 			in.raiseForgeryAlerts() // before the commit: a duplicate alert is better than a lost one
-			if err := l.commit(ctx, "reports from below",
-				"collected", append(in.changes(), l.bookmarks.Put(&mark))); err != nil {
+			const auditObject, auditAction = "reports from below", "collected"
+			changes := append(in.changes(), l.bookmarks.Put(&mark))
+			if err := l.commit(ctx, auditObject, auditAction, changes); err != nil {
 				return err
 			}
 		}
@@ -140,17 +140,24 @@ func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
 	return in, errors.Join(treeErr, reportsErr)
 }
 
-func (in *intake) quotaKeys(origin identity.Site) (county, child quotaKey) {
-	// A site that only relays through this one is counted under its city, which is the first four digits of its code.
-	child = quotaKey{child: cmp.Or(in.branch(origin), origin[:min(len(origin), 4)]+"00")}
-	return quotaKey{child.child, triage.County(origin)}, child
+// quotaKeys returns the keys of the two quotas that a report from origin counts against.
+func (in *intake) quotaKeys(origin identity.Site) (countyKey, childKey quotaKey) {
+	child := in.branch(origin)
+	if child == "" {
+		// A site that only relays through this one is counted under its city. A city's code is the first four digits of
+		// the site's code, padded with zeros.
+		const cityDigits = 4
+		child = origin[:min(len(origin), cityDigits)] + "00"
+	}
+	return quotaKey{child: child, county: triage.County(origin)}, quotaKey{child: child}
 }
 
 func (in *intake) refusalsFor(origin identity.Site) *RefusedReports {
 	_, key := in.quotaKeys(origin)
 	i := slices.IndexFunc(in.refused, func(r RefusedReports) bool { return r.Child == key.child })
 	if i < 0 {
-		i, in.refused = len(in.refused), append(in.refused, RefusedReports{Child: key.child})
+		i = len(in.refused)
+		in.refused = append(in.refused, RefusedReports{Child: key.child})
 	}
 	return &in.refused[i]
 }
@@ -209,12 +216,23 @@ func (in *intake) reserveSlot(origin identity.Site) bool {
 		in.countUsage()
 	}
 	county, child := in.quotaKeys(origin)
-	if in.used[county] >= in.k.perCounty && !in.evict(county) || in.used[child] >= in.k.perChild && !in.evict(child) {
+	if !in.ensureSlot(county, in.k.perCounty) {
+		return false
+	}
+	if !in.ensureSlot(child, in.k.perChild) {
 		return false
 	}
 	in.used[county]++
 	in.used[child]++
 	return true
+}
+
+// ensureSlot reports whether a quota has a free slot. If the quota has reached limit, it tries to evict a report.
+func (in *intake) ensureSlot(key quotaKey, limit int) bool {
+	if in.used[key] < limit {
+		return true
+	}
+	return in.evict(key)
 }
 
 func (in *intake) countUsage() {
@@ -271,7 +289,7 @@ func (in *intake) raiseForgeryAlerts() {
 			Detector: alert.Collection,
 			Rule:     RuleForged,
 			Class:    "Intelligence report forged",
-			Severity: 1,
+			Severity: 1, // the highest
 			Entity:   "site:" + child.String(),
 			Msg:      "forged or altered intelligence has come through " + child.String(),
 			Metadata: map[string][]string{"title_zh": {"经 " + child.String() + " 上报的情报被伪造或篡改"}, "error": {reason}},

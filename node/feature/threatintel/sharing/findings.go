@@ -46,7 +46,7 @@ func (f *Finding) indicator() (claim.Claim, error) {
 		return claim.Parse("sha256", f.Indicator)
 	case address == "":
 		return claim.Claim{}, errors.New("the alerts name no attacker")
-	case f.AttackerInside || address == f.Source && f.SourceInside:
+	case f.AttackerInside || (address == f.Source && f.SourceInside):
 		return claim.Claim{}, fmt.Errorf("%s is an address of %s itself", address, f.Origin)
 	}
 	return claim.Parse(threat.IP, address)
@@ -68,9 +68,10 @@ func (s *Service) outgoingFromFinding(
 	}
 	c.Name = cmp.Or(f.TitleZH, f.Msg)
 	c.Family = f.Family
-	c.Severity = min(max(f.Level, 2), 4)
+	c.Severity = min(max(f.Level, 2), 4) // from high (2) to low (4); never critical (1)
 	c.Seen = f.Last
-	c.Confidence = map[string]int{BasisHoneypot: 80, BasisFile: 85, BasisAlert: 90}[basis]
+	confidenceByBasis := map[string]int{BasisHoneypot: 80, BasisFile: 85, BasisAlert: 90}
+	c.Confidence = confidenceByBasis[basis]
 	if c.Kind == threat.IP {
 		c.Until = f.Last.Add(addressTTL)
 	}
@@ -90,17 +91,18 @@ func (e *outboxEdit) addFinding(o outgoing) {
 	old := e.get(indicators.id(o.Item.key()))
 	basis := o.Item.Evidence.Basis
 	oldEvidence, live := old.Item.Evidence, old.Item.isLive(e.now)
+	decidedByUser := old.ByUser && (live || old.Item.Withdrawn)
+	restsOnUserAction := oldEvidence.Basis == BasisManual || oldEvidence.Basis == BasisImport ||
+		oldEvidence.Basis == BasisAlert
+	reportedRecently := live && o.Since.Sub(oldEvidence.Last) < refreshInterval
+	predatesWithdrawal := old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version // Version is a timestamp
 	switch {
 	// Keep an item that a user has shared or withdrawn, and a live one that rests on a user's action.
-	case old.ByUser && (live || old.Item.Withdrawn),
-		live &&
-			(oldEvidence.Basis == BasisManual || oldEvidence.Basis == BasisImport || oldEvidence.Basis == BasisAlert):
+	case decidedByUser, live && restsOnUserAction:
 		return
 	// A blocked attacker replaces an automatic finding, and is not subject to findingsMax.
 	case basis == BasisAlert:
-	// Skip a finding that was reported recently, or that is older than its withdrawal. Version is a timestamp.
-	case live && o.Since.Sub(oldEvidence.Last) < refreshInterval,
-		old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version:
+	case reportedRecently, predatesWithdrawal:
 		return
 	case live:
 		o.Since = old.Since
@@ -127,12 +129,13 @@ func (l *leader) advanceBookmark(
 		return err
 	}
 	var e *outboxEdit
-	next, err := read(max(mark.Position, l.positions[name]), func() (_ *outboxEdit, err error) {
+	editOnDemand := func() (_ *outboxEdit, err error) {
 		if e == nil {
 			e, err = l.beginEdit()
 		}
 		return e, err
-	})
+	}
+	next, err := read(max(mark.Position, l.positions[name]), editOnDemand)
 	if err != nil {
 		return err
 	}
@@ -211,12 +214,18 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 			// Withdraw an item if its alert group was marked as a false positive after it was shared, or if it was
 			// shared automatically for a block that has been lifted. Otherwise a false positive may concern an
 			// automatic finding from another group, and a block may be a new finding.
-			if o := sharedByGroup[v.Group]; o != nil &&
-				(v.FalsePositive && !v.At.Before(o.Since) ||
-					v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.ByUser) {
-				e.withdraw(o.ID, v.FalsePositive)
-			} else if v.FalsePositive && e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] > 0 ||
-				!v.FalsePositive && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert) {
+			if o := sharedByGroup[v.Group]; o != nil {
+				refuted := v.FalsePositive && !v.At.Before(o.Since)
+				blockLifted := v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.ByUser
+				if refuted || blockLifted {
+					byUser := v.FalsePositive
+					e.withdraw(o.ID, byUser)
+					continue
+				}
+			}
+			mayWithdrawFinding := v.FalsePositive && e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] > 0
+			mayShareBlock := !v.FalsePositive && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert)
+			if mayWithdrawFinding || mayShareBlock {
 				err = errors.Join(err, e.applyVerdict(ctx, v, guard))
 			}
 		}
@@ -236,10 +245,13 @@ func (e *outboxEdit) applyVerdict(ctx context.Context, v triage.Verdict, guard f
 	o, notShareable := e.s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, guard)
 	switch {
 	case notShareable != nil:
-	case v.FalsePositive: // another group of the same ongoing finding
-		if old := e.get(indicators.id(o.Item.key())); g.Origin == e.s.cfg.Site && old.Item.isLive(e.now) &&
-			old.Item.Evidence.Basis == BasisOf(g.Detector) {
-			e.withdraw(old.ID, true)
+	case v.FalsePositive:
+		// The indicator may have been shared for another alert group of the same ongoing finding.
+		old := e.get(indicators.id(o.Item.key()))
+		sameBasis := old.Item.Evidence.Basis == BasisOf(g.Detector)
+		if g.Origin == e.s.cfg.Site && old.Item.isLive(e.now) && sameBasis {
+			const byUser = true
+			e.withdraw(old.ID, byUser)
 		}
 	case g.Detector != alert.Intel && o.Item.Indicator.Value == v.Blocked:
 		// a hit on an indicator is not independent evidence for it

@@ -83,7 +83,10 @@ func (it *item) key() string {
 
 // isLive reports whether the item is neither withdrawn nor expired. Lessons do not expire.
 func (it *item) isLive(now time.Time) bool {
-	return it.Lesson != nil || it.Indicator != nil && it.Indicator.Freshness(now) > 0
+	if it.Lesson != nil {
+		return true
+	}
+	return it.Indicator != nil && it.Indicator.Freshness(now) > 0
 }
 
 // sameJSON compares values by their JSON encoding, which suits values that contain times.
@@ -123,8 +126,8 @@ func (it *item) rewriteTexts(f func(string) string) {
 
 // check validates an item and normalizes it for storage. Both sender and receiver use it.
 func (it *item) check(k kind, origin identity.Site) (err error) {
-	if len(it.ID) != idLength || !k.ownsID(it.ID) || strings.Trim(it.ID[1:], "0123456789abcdef") != "" ||
-		it.Version <= 0 {
+	validID := len(it.ID) == idLength && k.ownsID(it.ID) && strings.Trim(it.ID[1:], "0123456789abcdef") == ""
+	if !validID || it.Version <= 0 {
 		return errors.New("it has no valid ID and version")
 	}
 	switch {

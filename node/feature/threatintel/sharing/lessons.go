@@ -74,7 +74,8 @@ func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 
 // RemoveLesson withdraws one of this site's lessons from the sites above and below.
 func (s *Service) RemoveLesson(ctx context.Context, number string) error {
-	return s.withdraw(ctx, lessons, number, "lesson", false)
+	const force = false // fail if the site does not share the lesson
+	return s.withdraw(ctx, lessons, number, "lesson", force)
 }
 
 // DecideLesson adopts or rejects a lesson from a site below.
@@ -87,8 +88,8 @@ func (s *Service) Lessons(f CandidateFilter) (LessonPage, error) {
 	p := LessonPage{Rows: []LessonEntry{}}
 	all, err := s.allLessons()
 	for _, l := range all {
-		if cmp.Or(f.State, l.State) == l.State &&
-			matches(f.Text, l.Case, l.Title, l.Class, l.Summary, l.Cause, l.Handling, l.Advice) {
+		stateMatches := f.State == "" || f.State == l.State
+		if stateMatches && matches(f.Text, l.Case, l.Title, l.Class, l.Summary, l.Cause, l.Handling, l.Advice) {
 			p.Rows = append(p.Rows, l)
 		}
 	}
@@ -143,8 +144,10 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 			Added:  r.Received,
 		}
 		if d := snap.decisions[id]; d != nil {
+			l.State = d.state()
+			l.By = d.By
 			// A lesson is revised if its origin's text differs from the one that was adopted.
-			l.State, l.By, l.Revised = d.state(), d.By, d.Lesson != nil && *d.Lesson != l.Lesson
+			l.Revised = d.Lesson != nil && *d.Lesson != l.Lesson
 		} else if l.From != "" && all[l.Case].Lesson == l.Lesson {
 			l.State = StateReceived
 		}
@@ -199,7 +202,8 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 				d.lessons = nil
 			}
 		}
-		parsed[st.Key], list = d, append(list, d)
+		parsed[st.Key] = d
+		list = append(list, d)
 	}
 	s.received = parsed
 	slices.SortFunc(list, func(a, b *lessonDocument) int {
@@ -260,8 +264,11 @@ func (l *leader) publish(ctx context.Context) error {
 	reports, _, reportsErr := l.reports.Read()
 	_, decisionsChange, decisionsErr := l.decisions.Read()
 	_, outboxChange, outboxErr := l.outbox.Read()
-	if err := errors.Join(reportsErr, decisionsErr, outboxErr); err != nil || len(reports) == 0 && outboxChange == 0 {
+	if err := errors.Join(reportsErr, decisionsErr, outboxErr); err != nil {
 		return err
+	}
+	if len(reports) == 0 && outboxChange == 0 { // nothing has been reported from below or shared by this site
+		return nil
 	}
 	return l.runIfChanged("publish", [...]any{ledgerChanged, decisionsChange, outboxChange, len(reports) > 0},
 		func() error {
@@ -278,12 +285,14 @@ func (l *leader) publish(ctx context.Context) error {
 			key := issue.Key{Issuer: l.cfg.Site, Kind: DocumentKind, Name: DocumentName}
 			needsReissue, lessonsErr := l.isBehind(key)
 			if needsReissue {
-				return errors.Join(err, l.publishLessons(ctx, key, true))
+				const force = true
+				return errors.Join(err, l.publishLessons(ctx, key, force))
 			}
-			return errors.Join(err, lessonsErr,
-				l.runIfChanged("lessons", [...]uint64{decisionsChange, outboxChange}, func() error {
-					return l.publishLessons(ctx, key, false)
-				}))
+			publishErr := l.runIfChanged("lessons", [...]uint64{decisionsChange, outboxChange}, func() error {
+				const force = false
+				return l.publishLessons(ctx, key, force)
+			})
+			return errors.Join(err, lessonsErr, publishErr)
 		})
 }
 
@@ -321,7 +330,8 @@ func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool)
 	enc.SetEscapeHTML(false)
 	err = errors.Join(enc.Encode(list), outboxErr, decisionsErr)
 	body := bytes.TrimSpace(text.Bytes())
-	if err != nil || string(body) == before && !force {
+	unchanged := string(body) == before
+	if err != nil || (unchanged && !force) {
 		return err
 	}
 	z := gzip.NewWriter(&packed)

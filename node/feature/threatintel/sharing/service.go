@@ -182,7 +182,8 @@ func (s *Service) Run(ctx context.Context) {
 	l := &leader{Service: s, positions: map[string]uint64{}, lastInputs: map[string]any{}}
 	retry := task.Backoff{First: 200 * time.Millisecond, Max: expiryCheckInterval}
 	reported := map[issue.Key]issue.Report{}
-	for failing := false; ctx.Err() == nil; task.Sleep(ctx, minRoundInterval) {
+	failing := false // whether the previous round failed; only the first failure in a row is logged
+	for ctx.Err() == nil {
 		leaderChanged := s.cfg.LeaderChanged()
 		issued := s.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
 		var records, docs, intel, verdicts, treeChanged, policyStates <-chan struct{}
@@ -218,5 +219,6 @@ func (s *Service) Run(ctx context.Context) {
 		case <-policyStates:
 		case <-time.After(pause):
 		}
+		task.Sleep(ctx, minRoundInterval)
 	}
 }

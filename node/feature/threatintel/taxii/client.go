@@ -28,7 +28,8 @@ func Poll(
 	u.Path = strings.TrimSuffix(strings.TrimSuffix(u.Path, "/"), "/objects") + "/objects/"
 	query := u.Query()
 	requested := map[string]bool{}
-	for next := ""; ; {
+	next := "" // the server's token for the next page
+	for {
 		query.Del("next")
 		if next != "" { // next is valid only with the filters that it was issued for
 			query.Set("next", next)
@@ -56,15 +57,15 @@ func Poll(
 		last, dateErr := time.Parse(time.RFC3339Nano, header.Get(addedLast))
 		// Stopping early requires a timestamp from which to resume, and matters only if there are more pages. An error
 		// from handle is returned below, with the updated cursor.
-		enough = enough && dateErr == nil && page.More
-		if enough { // the next page may have more objects with the same timestamp
+		stopEarly := enough && dateErr == nil && page.More
+		if stopEarly { // resume just before the timestamp, which more objects on the next page may share
 			last = last.Add(-time.Microsecond)
 		}
 		if dateErr == nil {
 			cursor = formatTimestamp(last)
 		}
 		next = page.Next
-		if err != nil || enough || !page.More {
+		if err != nil || stopEarly || !page.More {
 			return cursor, err
 		}
 	}

@@ -88,18 +88,24 @@ func Handler(store Store, title string) http.Handler {
 		}
 		writeJSON(w, http.StatusOK, listResource("collections", list))
 	})
-	objects := listing{store, "objects", func(o threat.Object, _ time.Time) any { return o }}
-	for path, serve := range map[string]func(http.ResponseWriter, *http.Request, Collection){
+	objects := listing{store: store, name: "objects", render: func(o threat.Object, _ time.Time) any { return o }}
+	manifest := listing{store: store, name: "objects", render: manifestRecord}
+	versions := listing{
+		store:  store,
+		name:   "versions",
+		render: func(o threat.Object, _ time.Time) any { return o["modified"] },
+	}
+	// These are the endpoints of one collection, by their path below it.
+	endpoints := map[string]func(http.ResponseWriter, *http.Request, Collection){
 		"": func(w http.ResponseWriter, _ *http.Request, c Collection) {
 			writeJSON(w, http.StatusOK, c.resource())
 		},
-		"manifest/":         listing{store, "objects", manifestRecord}.serve,
-		"objects/":          objects.serve,
-		"objects/{object}/": objects.serve,
-		"objects/{object}/versions/": listing{
-			store, "versions", func(o threat.Object, _ time.Time) any { return o["modified"] },
-		}.serve,
-	} {
+		"manifest/":                  manifest.serve,
+		"objects/":                   objects.serve,
+		"objects/{object}/":          objects.serve,
+		"objects/{object}/versions/": versions.serve,
+	}
+	for path, serve := range endpoints {
 		mux.HandleFunc(root+"collections/{id}/"+path+"{$}", func(w http.ResponseWriter, r *http.Request) {
 			all := store.Collections()
 			if i := slices.IndexFunc(all, func(c Collection) bool { return c.ID == r.PathValue("id") }); i >= 0 {
@@ -123,8 +129,11 @@ func Handler(store Store, title string) http.Handler {
 
 func isAcceptable(mediaRange string) bool {
 	kind, parameters, _ := mime.ParseMediaType(mediaRange) // a malformed value yields an empty kind
-	return kind == "*/*" || kind == "application/*" ||
-		kind == "application/taxii+json" && cmp.Or(parameters["version"], "2.1") == "2.1"
+	if kind == "application/taxii+json" {
+		version := parameters["version"]
+		return version == "" || version == "2.1"
+	}
+	return kind == "*/*" || kind == "application/*"
 }
 
 func (c Collection) resource() resource {
@@ -173,7 +182,8 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 	objectID := r.PathValue("object")
 	more := false
 	err = l.store.Objects(ctx, c.ID, f.after, func(o threat.Object, added time.Time) bool {
-		if objectID != "" && o.ID() != objectID || !f.matches(o) {
+		isOtherObject := objectID != "" && o.ID() != objectID
+		if isOtherObject || !f.matches(o) {
 			return true
 		}
 		more = len(list) == f.limit
@@ -188,7 +198,8 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 		// A request for one object ends at its first match.
 		return objectID == ""
 	})
-	switch page := listResource(l.name, list); {
+	page := listResource(l.name, list)
+	switch {
 	case err != nil:
 		Refuse(w, http.StatusServiceUnavailable,
 			"the collection could not be read through: try again, with added_after if you can")

@@ -47,7 +47,7 @@ type Rated struct {
 }
 
 func (e *Entry) rated() Rated {
-	return Rated{e, e.Factors.Rate(), time.Since(e.Changed) > ratingValidity}
+	return Rated{Entry: e, Rating: e.Factors.Rate(), Stale: time.Since(e.Changed) > ratingValidity}
 }
 
 // Entries lists this site's entries, highest risk first.
@@ -156,8 +156,9 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	for i, n := range slices.Backward(assets.Grades[:]) {
 		grades = append(grades, fmt.Sprintf("%s %d 项", gradesZH[i], n))
 	}
-	scope := strings.Join(strings.Fields(cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), svc.cfg.Name)+" "+f.Text+
-		" "+f.Only), "，")
+	// Describe the scope as the site followed by the filters. A "!" after the site's code means "this level only" (本级).
+	site := cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), svc.cfg.Name)
+	scope := strings.Join(strings.Fields(site+" "+f.Text+" "+f.Only), "，")
 	return &printdoc.Document{
 		Marking: "内部资料",
 		Issuer:  svc.cfg.Name,

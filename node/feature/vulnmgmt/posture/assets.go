@@ -33,7 +33,9 @@ type AssetRef struct {
 	Marks []string `json:"marks"`
 }
 
-func (s *assetState) ref() AssetRef { return AssetRef{s.site, s.host(), s.Label(), s.marks.Names()} }
+func (s *assetState) ref() AssetRef {
+	return AssetRef{Site: s.site, Host: s.host(), Label: s.Label(), Marks: s.marks.Names()}
+}
 
 // Asset is an asset with its risk and its attack surface.
 type Asset struct {
@@ -67,8 +69,9 @@ type Assets struct {
 func (svc *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
 	isSelected, known := risk.Selector(f.Only)
 	if !known {
+		allMarks := ^risk.Marks(0)
 		return Assets{}, docstore.Invalidf("%q is neither an input of the posture nor one of %s", f.Only,
-			strings.Join((^risk.Marks(0)).Names(), ", "))
+			strings.Join(allMarks.Names(), ", "))
 	}
 	snap, err := svc.getSnapshot(ctx, f.Scope)
 	if err != nil {
@@ -77,7 +80,10 @@ func (svc *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
 	out := Assets{Rows: []Asset{}, At: snap.at, Method: risk.Matrices()}
 	text := strings.ToLower(strings.TrimSpace(f.Text))
 	for _, s := range snap.assets {
-		if !isSelected(s.marks) || text != "" && !s.matches(text) {
+		if !isSelected(s.marks) {
+			continue
+		}
+		if text != "" && !s.matches(text) {
 			continue
 		}
 		if grade := s.rating.Risk.Grade; grade > 0 {
@@ -103,7 +109,11 @@ func (sn *snapshot) asset(s *assetState) Asset {
 	}
 	if s.Machine != nil {
 		for _, open := range s.Machine.Services {
-			a.Services = append(a.Services, ExposedService{open.Name(), open.Software(), s.Exposed(open.Port)})
+			a.Services = append(a.Services, ExposedService{
+				Port:     open.Name(),
+				Software: open.Software(),
+				Exposed:  s.Exposed(open.Port),
+			})
 		}
 	}
 	return a

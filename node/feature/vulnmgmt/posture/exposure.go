@@ -87,7 +87,8 @@ func (svc *Service) subjectOf(ctx context.Context, q Query) (s exposureTarget, e
 	}
 	s.numbers = append([]string{}, publicNumber.FindAllString(strings.ToUpper(strings.Join(texts, " ")), 1000)...)
 	for _, p := range svc.cfg.Vulnerabilities.Packages() {
-		if p.Name == q.Package || q.Warning != "" && p.Warning == q.Warning {
+		belongsToWarning := q.Warning != "" && p.Warning == q.Warning
+		if p.Name == q.Package || belongsToWarning {
 			found = true
 			s.signatures = slices.Concat(s.signatures, p.Rules, p.Indicators)
 			// Flaws lists the package's vulnerabilities.
@@ -155,9 +156,12 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 		}
 	}
 	// Count hourly from when the first asset was affected, but no further back than alertWindow.
-	for at := snap.at.Add(-min(snap.at.Sub(began),
-		alertWindow)).Truncate(time.Hour); at.Before(snap.at) && len(timelines) > 0; at = at.Add(time.Hour) {
-		out.Hours = append(out.Hours, countAt(timelines, at))
+	if len(timelines) > 0 {
+		span := min(snap.at.Sub(began), alertWindow)
+		firstHour := snap.at.Add(-span).Truncate(time.Hour)
+		for at := firstHour; at.Before(snap.at); at = at.Add(time.Hour) {
+			out.Hours = append(out.Hours, countAt(timelines, at))
+		}
 	}
 	out.Total = len(timelines)
 	out.Now = countAt(timelines, snap.at)
@@ -180,8 +184,8 @@ func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeli
 			times.Fixed = earlier(fixed, sn.at)
 		}
 		// Prefer a vulnerability that still exists, and among those the highest priority.
-		if worst.EnrichedDefinition == nil ||
-			w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority) {
+		outranksWorst := w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority)
+		if worst.EnrichedDefinition == nil || outranksWorst {
 			worst = w
 		}
 	}
@@ -196,8 +200,11 @@ func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeli
 	}
 	for _, g := range s.alerts {
 		// Any sign of a breach after the first attack counts, whichever rule raised it.
-		if !times.Attacked.IsZero() && !g.First.Before(times.Attacked) &&
-			indicatesBreach(g, sn.find(g.Origin, g.Source) == s) {
+		if times.Attacked.IsZero() || g.First.Before(times.Attacked) {
+			continue
+		}
+		assetIsSource := sn.find(g.Origin, g.Source) == s
+		if indicatesBreach(g, assetIsSource) {
 			times.Compromised = earlier(times.Compromised, earlier(g.First, sn.at))
 		}
 	}
@@ -206,7 +213,7 @@ func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeli
 
 // earlier returns the earlier of two times, treating a zero time as never.
 func earlier(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
 		return b
 	}
 	return a
@@ -214,17 +221,19 @@ func earlier(a, b time.Time) time.Time {
 
 func countAt(timelines []Timeline, at time.Time) Hour {
 	h := Hour{At: at}
-	happened := func(t time.Time) int {
-		if t.IsZero() || t.After(at) {
-			return 0
-		}
-		return 1
-	}
+	happened := func(t time.Time) bool { return !t.IsZero() && !t.After(at) }
 	for _, timeline := range timelines {
-		h.Vulnerable = h.Vulnerable + max(0, happened(timeline.Vulnerable)-happened(timeline.Fixed))
-		h.Fixed = h.Fixed + happened(timeline.Fixed)
-		h.Attacked = h.Attacked + happened(timeline.Attacked)
-		h.Compromised = h.Compromised + happened(timeline.Compromised)
+		if happened(timeline.Fixed) {
+			h.Fixed++
+		} else if happened(timeline.Vulnerable) {
+			h.Vulnerable++
+		}
+		if happened(timeline.Attacked) {
+			h.Attacked++
+		}
+		if happened(timeline.Compromised) {
+			h.Compromised++
+		}
 	}
 	return h
 }

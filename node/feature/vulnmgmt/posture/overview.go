@@ -69,7 +69,7 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 		Cycle:   cycle,
 	}
 	for site, c := range snap.censuses {
-		o.Sites = append(o.Sites, Site{site, c.Posture()})
+		o.Sites = append(o.Sites, Site{Site: site, Posture: c.Posture()})
 	}
 	slices.SortFunc(o.Sites, func(a, b Site) int { return cmp.Or(*a.Score-*b.Score, cmp.Compare(a.Site, b.Site)) })
 
@@ -95,8 +95,12 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 func (o *Overview) addPoint(at time.Time, c risk.Census) {
 	if score := c.Posture().Score; score != nil {
 		o.Trend = append(o.Trend, Point{
-			at, *score, c.Count(risk.Vulnerable),
-			c.Count(risk.Attacked), c.Count(risk.Compromised), c.Count(risk.Ticketed),
+			At:          at,
+			Score:       *score,
+			Vulnerable:  c.Count(risk.Vulnerable),
+			Attacked:    c.Count(risk.Attacked),
+			Compromised: c.Count(risk.Compromised),
+			Ticketed:    c.Count(risk.Ticketed),
 		})
 	}
 }

@@ -60,7 +60,8 @@ func New(cfg Config) *Service {
 // Run records a census once a day, or every hour during a key period (a time of heightened protection), while the node
 // is its site's leader. It returns when ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
-	for hourly := time.Tick(time.Hour); ; {
+	hourly := time.Tick(time.Hour)
+	for {
 		select {
 		case <-ctx.Done():
 			return nil
@@ -82,14 +83,15 @@ func (svc *Service) record(ctx context.Context) error {
 	}
 	now := time.Now()
 	_, done, err := svc.days.Get(svc.cfg.Site, dayOf(now))
-	if err != nil || done && cycle.Period == "" {
+	inKeyPeriod := cycle.Period != ""
+	if err != nil || (done && !inKeyPeriod) {
 		return err
 	}
 	snap, err := svc.getSnapshot(ctx, "")
 	if err != nil || len(snap.assets) == 0 {
 		return err
 	}
-	if cycle.Period != "" {
+	if inKeyPeriod {
 		if err := svc.hours.Put(now.UTC().Format(time.RFC3339), snap.censuses); err != nil {
 			return err
 		}

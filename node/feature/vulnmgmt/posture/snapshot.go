@@ -156,12 +156,13 @@ func (sn *snapshot) addAsset(key assetKey, a lookup.Asset) *assetState {
 	}
 	s := &assetState{Asset: a, assetKey: key}
 	s.marks.Set(risk.Important, a.Important())
-	s.marks.Set(risk.Exposed, a.Exposed(0))
+	s.marks.Set(risk.Exposed, a.Exposed(0 /* any port */))
 	// the directory lists only addresses, not names
 	s.marks.Set(risk.Unregistered, a.Entry == nil && key.addr.IsValid())
 	s.marks.Set(risk.Unowned, a.Entry != nil && a.Entry.Unit == "")
 	s.marks.Set(risk.HoldsData, a.Entry != nil && len(a.Entry.Data) > 0)
-	sn.byKey[key], sn.assets = s, append(sn.assets, s)
+	sn.byKey[key] = s
+	sn.assets = append(sn.assets, s)
 	return s
 }
 
@@ -226,16 +227,18 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 		source := snap.find(g.Origin, g.Source)
 		// The alert belongs to its victim. It belongs to the attacker if the victim is not a known asset, or if the
 		// alert shows that the attacking asset is itself compromised.
-		if attacker := snap.find(g.Origin, attackerHost); s == nil ||
-			attacker != nil && attacker == source && sourceIsCompromised(g) {
+		attacker := snap.find(g.Origin, attackerHost)
+		attackerIsCompromised := attacker != nil && attacker == source && sourceIsCompromised(g)
+		if s == nil || attackerIsCompromised {
 			s = attacker
 		}
 		// Skip alerts about no known asset, and those that do not describe an attack.
-		if s == nil || g.Stage == "" && !slices.Contains(attackDetectors, g.Detector) {
+		isAttack := g.Stage != "" || slices.Contains(attackDetectors, g.Detector)
+		if s == nil || !isAttack {
 			continue
 		}
 		s.alerts = append(s.alerts, g)
-		s.marks = s.marks | risk.Attacked
+		s.marks |= risk.Attacked
 		// Levels 1 and 2 are critical and high. risk.Compromised marks a compromised asset.
 		s.marks.Set(risk.AlertUnclaimed, g.State == triage.StateOpen && g.Level <= 2)
 		s.marks.Set(risk.Compromised, indicatesBreach(g, s == source) && g.State != triage.StateDone)
@@ -255,8 +258,13 @@ func sourceIsCompromised(g *triage.Group) bool {
 // indicatesBreach reports whether an alert shows that one of its endpoints is compromised. source is true if that
 // endpoint is the alert's source. A resolver that is asked for a malicious name is not compromised.
 func indicatesBreach(g *triage.Group, source bool) bool {
-	return g.Level <= 2 &&
-		(g.Stage == correlate.Execution || g.Stage == correlate.Foothold || sourceIsCompromised(g) && source)
+	if g.Level > int(alert.High) {
+		return false // larger levels are less severe
+	}
+	if g.Stage == correlate.Execution || g.Stage == correlate.Foothold {
+		return true
+	}
+	return source && sourceIsCompromised(g)
 }
 
 func (svc *Service) addTickets(ctx context.Context, snap *snapshot) error {
@@ -289,7 +297,7 @@ func (sn *snapshot) evaluateSite(assets []*assetState) {
 	for _, steps := range risk.Paths(machines) {
 		path := make([]hop, len(steps))
 		for i, step := range steps {
-			path[i] = hop{assets[step.Machine], step}
+			path[i] = hop{assetState: assets[step.Machine], Step: step}
 			path[i].marks |= risk.Reachable
 		}
 		sn.paths = append(sn.paths, path)

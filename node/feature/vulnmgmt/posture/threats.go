@@ -41,7 +41,7 @@ func (th threats) add(s *assetState, t Threat) {
 	}
 	if known := th[t.Value]; known.last != s {
 		known.last = s
-		known.Assets = known.Assets + 1
+		known.Assets++
 		if s.marks.Has(risk.Important) {
 			known.Important++
 		}
@@ -89,11 +89,14 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 			}
 		}
 	}
-	return Threats{observed.top(), potential.top()}, nil
+	return Threats{Observed: observed.top(), Potential: potential.top()}, nil
 }
 
 // isPotentialThreat reports whether an asset has a vulnerability that is known to be exploited, and no alert for it.
 func isPotentialThreat(w vulnmgmt.Ranked, s *assetState, signatures []string) bool {
-	return w.Exploited && w.State.Exists() &&
-		!slices.ContainsFunc(s.alerts, exposureTarget{[]string{w.Number}, signatures}.matchesAlert)
+	if !w.Exploited || !w.State.Exists() {
+		return false
+	}
+	target := exposureTarget{numbers: []string{w.Number}, signatures: signatures}
+	return !slices.ContainsFunc(s.alerts, target.matchesAlert)
 }

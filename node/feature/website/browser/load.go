@@ -181,8 +181,9 @@ func (t *tab) recordStep(s Step, body []byte) {
 	s.Error = webpage.Clip(s.Error)
 	t.result.Trace = append(t.result.Trace, s)
 	// Keep the code of scripts and WebAssembly modules for analysis.
-	if s.Type == "script" || s.Type == "other" && strings.Contains(s.URL, ".js") ||
-		bytes.HasPrefix(body, []byte("\x00asm")) {
+	isScript := s.Type == "script" || (s.Type == "other" && strings.Contains(s.URL, ".js"))
+	isWebAssembly := bytes.HasPrefix(body, []byte("\x00asm"))
+	if isScript || isWebAssembly {
 		t.result.Code = append(t.result.Code, string(body))
 	}
 }
@@ -270,7 +271,8 @@ func (t *tab) load(ctx context.Context) error {
 	if navigated.ErrorText != "" {
 		return errors.New(webpage.Clip(navigated.ErrorText))
 	}
-	for end := time.After(loadingMax); ; {
+	end := time.After(loadingMax)
+	for {
 		served := t.served.Load()
 		loading := t.loading.Load()
 		select {

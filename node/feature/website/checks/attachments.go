@@ -90,8 +90,10 @@ func documentExtension(r webpage.Ref) string {
 		return ""
 	}
 	query, _ := url.QueryUnescape(r.URL.RawQuery) // a malformed query yields no name
-	for _, ending := range append([]string{path.Ext(r.URL.Path)},
-		extensionPattern.FindAllString(query+" "+r.Text, 8)...) {
+	const maxMatches = 8
+	candidates := []string{path.Ext(r.URL.Path)}
+	candidates = append(candidates, extensionPattern.FindAllString(query+" "+r.Text, maxMatches)...)
+	for _, ending := range candidates {
 		if textextract.IsDocumentName(ending) {
 			return ending
 		}
@@ -106,9 +108,13 @@ func isPageURL(u *url.URL) bool {
 
 // mayBeFile reports whether a link may be a file and is worth a request. Only its content can confirm that.
 func mayBeFile(r webpage.Ref) bool {
-	return documentExtension(r) != "" ||
-		!isPageURL(r.URL) &&
-			(downloadURLPattern.MatchString(r.URL.RequestURI()) || downloadTextPattern.MatchString(r.Text))
+	if documentExtension(r) != "" {
+		return true
+	}
+	if isPageURL(r.URL) {
+		return false
+	}
+	return downloadURLPattern.MatchString(r.URL.RequestURI()) || downloadTextPattern.MatchString(r.Text)
 }
 
 // quotedFile matches the address of a document in a script, which is how several CMSs write their list of attachments.
@@ -141,6 +147,7 @@ func collectRefs(p *webpage.Page) []webpage.Ref {
 // lacks are recorded too, as guesses.
 func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks map[string]bool, known *Surroundings) {
 	const guessesMax = 8
+	const maxURLBytes = 1000
 	linked := map[string]bool{}
 	isLinkedPage := address != c.Client.Site.String()
 	guesses := 0
@@ -148,8 +155,10 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks
 	for _, r := range collectRefs(p) {
 		target := r.URL.String()
 		sameOwner := webpage.SameOwner(c.Client.Site, r.URL)
-		if len(target) >= 1000 || target == address || linked[target] || !isSafeToFetch(r.URL) ||
-			!strings.HasPrefix(r.URL.Scheme, "http") {
+		if target == address || linked[target] {
+			continue
+		}
+		if len(target) >= maxURLBytes || !isSafeToFetch(r.URL) || !strings.HasPrefix(r.URL.Scheme, "http") {
 			continue
 		}
 		// An image counts as an attachment only if it may be a scanned list of people. OCR of every news photograph
@@ -158,20 +167,20 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks
 		guess := !isOfferedFile(r, sameOwner) && !isScannedRoster
 		// Guess only at a few same-host links of a linked page, and not at obvious pages or at links that the front
 		// page has too.
-		if guess &&
-			(r.Use != webpage.Link || !isLinkedPage || r.URL.Host != p.URL.Host || isPageURL(r.URL) ||
-				frontLinks[target] ||
-				guesses == guessesMax) {
-			continue
-		}
-		linked[target] = true
 		if guess {
+			isSameHostLink := r.Use == webpage.Link && r.URL.Host == p.URL.Host
+			worthGuessing := isLinkedPage && isSameHostLink && !isPageURL(r.URL) && !frontLinks[target]
+			if !worthGuessing || guesses == guessesMax {
+				continue
+			}
 			guesses++
 		}
+		linked[target] = true
 		// Describe an attachment that has not been fetched yet. A guess does not overwrite what another page has
 		// recorded.
-		if a := known.findOrAddAttachment(target,
-			address); a != nil && a.LastAttempt.IsZero() && (!guess || a.Page == address) {
+		a := known.findOrAddAttachment(target, address)
+		neverFetched := a != nil && a.LastAttempt.IsZero()
+		if neverFetched && (!guess || a.Page == address) {
 			a.Name = documentExtension(r)
 			a.Unconfirmed = guess
 			if !sameOwner {
@@ -223,8 +232,10 @@ func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
 func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []webpage.Sign) {
 	var order []*Attachment
 	for i := range known.Attachments {
-		if a := &known.Attachments[i]; a.UnreadReason != errOtherDomain.Error() &&
-			(!a.Unconfirmed || a.LastAttempt.IsZero()) {
+		a := &known.Attachments[i]
+		onOtherDomain := a.UnreadReason == errOtherDomain.Error()
+		failedGuess := a.Unconfirmed && !a.LastAttempt.IsZero()
+		if !onOtherDomain && !failedGuess {
 			order = append(order, a)
 		}
 	}
@@ -241,7 +252,9 @@ func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []
 	recheckedBytes := 0
 	for _, a := range order[:min(len(order), filesPerPass)] {
 		u, err := url.Parse(a.URL)
-		if err != nil || ctx.Err() != nil || recheckedBytes > recheckBytes && a.LeakCounts == "" {
+		// A file that leaks is fetched even when the budget is used up.
+		overBudget := recheckedBytes > recheckBytes && a.LeakCounts == ""
+		if err != nil || ctx.Err() != nil || overBudget {
 			continue
 		}
 		answer := c.getFile(ctx, u)
@@ -270,13 +283,15 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 	updated, sum := *a, sha256.Sum256(answer.Body)
 	var err error
 	// A guess is confirmed as a file only by a successful response that is not a page.
-	updated.Unconfirmed = a.Unconfirmed && (answer.Status/100 != 2 || isPage(answer))
+	successStatus := answer.Status/100 == 2
+	updated.Unconfirmed = a.Unconfirmed && (!successStatus || isPage(answer))
+	isGone := answer.Status == http.StatusNotFound || answer.Status == http.StatusGone
 	switch {
-	case updated.Unconfirmed, answer.Status == http.StatusNotFound || answer.Status == http.StatusGone:
+	case updated.Unconfirmed || isGone:
 		updated.Sum = nil
 		updated.LeakCounts = ""
 		updated.UnreadReason = ""
-	case answer.Status/100 != 2 && answer.Err == nil:
+	case !successStatus && answer.Err == nil:
 		updated.Sum = nil
 		updated.LeakCounts = ""
 		err = fmt.Errorf("the server answers with status %d", answer.Status)
@@ -284,7 +299,7 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 		if answer.Status/100 == 5 || answer.Status == http.StatusTooManyRequests {
 			updated.LeakCounts = a.LeakCounts
 		}
-	case answer.Status/100 != 2:
+	case !successStatus:
 		updated.Sum = nil
 		err = fetchError(answer.Err)
 	// The file is unchanged, so the earlier result stands.
@@ -351,6 +366,6 @@ func isPage(a *fetch.Answer) bool {
 	if strings.HasPrefix(strings.ToLower(a.Header.Get("Content-Disposition")), "attachment") {
 		return false
 	}
-	return textextract.IsPage(a.Body) ||
-		strings.HasPrefix(a.Header.Get("Content-Type"), "text/html") && textextract.IsText(a.Body)
+	declaredHTML := strings.HasPrefix(a.Header.Get("Content-Type"), "text/html")
+	return textextract.IsPage(a.Body) || (declaredHTML && textextract.IsText(a.Body))
 }

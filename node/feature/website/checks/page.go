@@ -73,8 +73,10 @@ func (c Checker) signs(p *webpage.Page) []webpage.Sign {
 	return signs
 }
 
+// parse checks source for personal data, and parses it into v.Page. A page that cannot be parsed counts as defaced.
 func (v *View) parse(source string, parse func(*url.URL, string) (*webpage.Page, error)) {
-	v.Source, v.Signs = source, append(v.Signs, findLeak(v.Page.URL, textextract.Plain([]byte(source)))...)
+	v.Source = source
+	v.Signs = append(v.Signs, findLeak(v.Page.URL, textextract.Plain([]byte(source)))...)
 	page, err := parse(v.Page.URL, source)
 	if err != nil {
 		v.Signs = append(v.Signs, webpage.NewSign(webpage.Defaced, webpage.Sure,
@@ -107,11 +109,16 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 	v.parse(load.HTML, webpage.ParseRendered)
 	v.Screenshot = load.Screenshot
 	v.Trace = load.Trace
-	v.Page.Code, v.Page.Lines = append(v.Page.Code, load.Code...), append(v.Page.Lines, load.Dialogs...)
-	status := 0
+	v.Page.Code = append(v.Page.Code, load.Code...)
+	v.Page.Lines = append(v.Page.Lines, load.Dialogs...)
+	status := 0 // of the last navigation that received a response
+	// Turn the requests that the page made into signs, or into references that are checked below.
 	for _, step := range load.Trace {
-		switch to, resolveErr := webpage.Resolve(c.Client.Site, step.URL); {
-		case resolveErr != nil:
+		to, resolveErr := webpage.Resolve(c.Client.Site, step.URL)
+		if resolveErr != nil {
+			continue
+		}
+		switch {
 		case step.Executable:
 			v.Signs = append(v.Signs, webpage.DownloadSign(to))
 		case step.Type == browser.Navigation:

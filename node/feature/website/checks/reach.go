@@ -84,7 +84,8 @@ func (c Checker) CheckDNS(
 	if _, err := netip.ParseAddr(name); err == nil {
 		return nil, nil
 	}
-	for _, resolver := range append([]string{""}, resolvers...) {
+	const ownResolver = ""
+	for _, resolver := range append([]string{ownResolver}, resolvers...) {
 		found, err := c.Client.Resolve(ctx, resolver, name)
 		if err != nil { // retry: one lost datagram is not a failure
 			found, err = c.Client.Resolve(ctx, resolver, name)
@@ -98,7 +99,8 @@ func (c Checker) CheckDNS(
 			r.Error = err.Error()
 			signs = append(signs,
 				webpage.NewSign(DNSFailure, webpage.Sure, "the name is not resolved", "域名无法解析", who+": "+r.Error))
-		} else if r.Hijacked = !c.pointsToWebsite(ctx, found, known); r.Hijacked {
+		} else if !c.pointsToWebsite(ctx, found, known) {
+			r.Hijacked = true
 			signs = append(signs, webpage.NewSign(DNSHijack, webpage.Sure, "the name leads elsewhere", "域名被解析到别处",
 				who+" → "+strings.Join(r.Addresses, " ")))
 		}
@@ -112,10 +114,14 @@ func (c Checker) CheckDNS(
 func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known *KnownAddresses) bool {
 	const knownMax = 256
 	if len(known.Declared) > 0 {
-		return !slices.ContainsFunc(found, func(a netip.Addr) bool {
-			return !slices.ContainsFunc(known.Declared, func(p netip.Prefix) bool { return p.Contains(a) })
-		})
+		for _, a := range found {
+			if !slices.ContainsFunc(known.Declared, func(p netip.Prefix) bool { return p.Contains(a) }) {
+				return false
+			}
+		}
+		return true
 	}
+	// Make this copy of the client connect only to the addresses that are new.
 	c.Client.Addresses = slices.DeleteFunc(slices.Clone(found), func(a netip.Addr) bool {
 		return slices.Contains(known.Known, a)
 	})
@@ -125,7 +131,8 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 	a := c.Get(ctx)
 	validCert := a.Certificate != nil && a.Certificate.InvalidReason == "" &&
 		!c.Lexicon.IsThirdParty(c.Client.Site, a.URL)
-	switch page := c.Read(ctx, a).Outline; {
+	page := c.Read(ctx, a).Outline
+	switch {
 	// Accept the first addresses ever seen, and any server with a valid certificate.
 	case len(known.Known) == 0, validCert:
 	case a.Status == 0:
@@ -134,9 +141,15 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 		return len(c.Client.Addresses) < len(found)
 	// Reject a server that lacks the valid certificate seen before, serves no page, or differs in at least half of the
 	// text.
-	case known.HadValidCert, known.Page != nil && (page == nil || webpage.Compare(known.Page, page).Text >= 50):
+	case known.HadValidCert:
 		return false
+	case known.Page != nil:
+		const maxChangedPercent = 50
+		if page == nil || webpage.Compare(known.Page, page).Text >= maxChangedPercent {
+			return false
+		}
 	}
+	// Remember the new addresses, and forget the oldest ones beyond the limit.
 	known.Known = append(known.Known[max(0, len(known.Known)-knownMax):], c.Client.Addresses...)
 	known.HadValidCert = known.HadValidCert || validCert
 	return true

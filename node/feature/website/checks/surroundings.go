@@ -26,15 +26,15 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
 		header     http.Header
 	}{
 		{
-			"search engines",
-			"搜索引擎",
-			http.Header{
+			who:   "search engines",
+			whoZH: "搜索引擎",
+			header: http.Header{
 				"User-Agent": {
 					"Mozilla/5.0 (compatible; Baiduspider/2.0; Googlebot/2.1; +http://www.baidu.com/search/spider.html)",
 				},
 			},
 		},
-		{"phones that come from a search", "经搜索进入的手机", http.Header{
+		{who: "phones that come from a search", whoZH: "经搜索进入的手机", header: http.Header{
 			"User-Agent": {
 				"Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Mobile Safari/537.36",
 			},
@@ -109,10 +109,13 @@ type Surroundings struct {
 // sameHostURLs returns up to limit URLs of the given use that a page references on its own host.
 func sameHostURLs(p *webpage.Page, use webpage.Use, limit int) (list []*url.URL) {
 	seen := map[string]bool{p.URL.RequestURI(): true}
+	const maxURIBytes = 1000
 	for _, r := range p.Refs {
-		if at := r.URL.RequestURI(); r.Use == use && r.URL.Host == p.URL.Host && !seen[at] && len(at) < 1000 &&
-			len(list) < limit {
-			seen[at], list = true, append(list, r.URL)
+		uri := r.URL.RequestURI()
+		wanted := r.Use == use && r.URL.Host == p.URL.Host
+		if wanted && !seen[uri] && len(uri) < maxURIBytes && len(list) < limit {
+			seen[uri] = true
+			list = append(list, r.URL)
 		}
 	}
 	return list
@@ -129,22 +132,24 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings
 		known.Digest += crc32.ChecksumIEEE(a.Body)
 		return a.Body
 	}
-	for _, u := range sameHostURLs(p, webpage.Style, 4) {
-		get(u)
+	const maxStyles, maxScripts, maxImages = 4, 12, 4
+	for _, u := range sameHostURLs(p, webpage.Style, maxStyles) {
+		get(u) // styles only contribute to the digest
 	}
-	for _, u := range sameHostURLs(p, webpage.Script, 12) {
-		signs = append(signs,
-			annotateLocation(u, c.Lexicon.Signs(c.Client.Site, &webpage.Page{Code: []string{string(get(u))}}))...)
+	for _, u := range sameHostURLs(p, webpage.Script, maxScripts) {
+		script := &webpage.Page{Code: []string{string(get(u))}}
+		signs = append(signs, annotateLocation(u, c.Lexicon.Signs(c.Client.Site, script))...)
 	}
 	banners := map[string]Banner{}
-	for _, u := range sameHostURLs(p, webpage.Image, 4) {
+	for _, u := range sameHostURLs(p, webpage.Image, maxImages) {
 		file := get(u)
 		stored := known.Banners[u.RequestURI()]
 		if sum := crc32.ChecksumIEEE(file); file != nil && sum != stored.Sum {
 			// Editors upload a new image under a new name, whereas intruders overwrite it. Accept a change only if less
 			// than half of the picture differs.
-			if now := (Banner{sum, webpage.GridOf(file)}); stored.Grid.Differs(now.Grid) < 50 {
-				stored = now
+			current := Banner{Sum: sum, Grid: webpage.GridOf(file)}
+			if changedPercent := stored.Grid.Differs(current.Grid); changedPercent < 50 {
+				stored = current
 			} else {
 				signs = append(signs, webpage.NewSign(webpage.Defaced, webpage.Odd, "a picture has been overwritten",
 					"图片被替换", fmt.Sprintf("%s (%08x)", u.Path, sum)))
@@ -203,9 +208,9 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	known.LinksWithFindings = nil
 	for _, u := range links {
 		// Move the link to the end of the bounded list.
-		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-maxRemembered):], func(k uint32) bool {
-			return k == key(u)
-		}), key(u))
+		recent := known.Read[max(0, len(known.Read)-maxRemembered):]
+		recent = slices.DeleteFunc(recent, func(k uint32) bool { return k == key(u) })
+		known.Read = append(recent, key(u))
 		found := onlySure(c.checkLinkedPage(ctx, u, pages, known))
 		signs = append(signs, annotateLocation(u, found)...)
 		if len(found) > 0 && len(known.LinksWithFindings) < linksPerPass {

@@ -98,7 +98,9 @@ func (a *Answer) OK() bool { return a.Err == nil && a.Status/100 == 2 }
 // ParseURL parses and validates an HTTP or HTTPS URL entered by a user.
 func ParseURL(s string) (*url.URL, error) {
 	u, err := url.Parse(s)
-	if err != nil || len(s) > 2000 || u.Hostname() == "" || u.User != nil || u.Scheme != "http" && u.Scheme != "https" {
+	const urlBytesMax = 2000
+	isWebURL := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+	if !isWebURL || len(s) > urlBytesMax || u.Hostname() == "" || u.User != nil {
 		return nil, fmt.Errorf(
 			"%.80q is not a page URL: write it as https://www.example.gov.cn/, without a password", s)
 	}
@@ -171,8 +173,8 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 	host := r.URL.Hostname()
 	port := cmp.Or(r.URL.Port(), defaultPort)
 	// The request goes to the monitored website itself if both host and port match.
-	isOwnSite := strings.EqualFold(host, c.Site.Hostname()) &&
-		(port == c.Site.Port() || port == defaultPort && c.Site.Port() == "")
+	websitePort := cmp.Or(c.Site.Port(), defaultPort)
+	isOwnSite := strings.EqualFold(host, c.Site.Hostname()) && port == websitePort
 	addresses := c.Addresses
 	if !isOwnSite || len(addresses) == 0 {
 		done := startTimer(&a.Phases.DNS)
@@ -270,7 +272,8 @@ func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar,
 	// lets the transport decompress, so that the limit applies to the decompressed size
 	request.Header.Del("Accept-Encoding")
 	done := startTimer(&a.Phases.Wait)
-	response, err := egress.OverConn(conn, jar, 64<<10).Do(request)
+	const maxHeaderBytes = 64 << 10
+	response, err := egress.OverConn(conn, jar, maxHeaderBytes).Do(request)
 	done()
 	if err != nil {
 		return errors.Unwrap(err) // the caller knows the URL

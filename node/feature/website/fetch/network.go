@@ -34,7 +34,7 @@ func (n *Network) Resolve(ctx context.Context, resolver, name string) ([]netip.A
 	}
 	if resolver == "" {
 		resolver = n.Resolver
-	} else if at, err := ResolverAddress(resolver); err != nil || at.Port() != portDNS && !n.Loopback {
+	} else if at, err := ResolverAddress(resolver); err != nil || !n.allowsResolverPort(at.Port()) {
 		return nil, fmt.Errorf("%s is not the address of a resolver on port %d", resolver, portDNS)
 	}
 	r := &net.Resolver{PreferGo: true}
@@ -55,10 +55,15 @@ func (n *Network) Resolve(ctx context.Context, resolver, name string) ([]netip.A
 		found[i] = found[i].Unmap()
 	}
 	slices.SortFunc(found, netip.Addr.Compare)
-	return found[:min(len(found), 16)], err
+	const addressesMax = 16
+	return found[:min(len(found), addressesMax)], err
 }
 
 const portDNS = 53
+
+// allowsResolverPort reports whether a resolver that a user has entered may use the port. Ports other than that of DNS
+// are allowed only if Loopback is set.
+func (n *Network) allowsResolverPort(port uint16) bool { return port == portDNS || n.Loopback }
 
 // ResolverAddress parses an address with or without a port.
 func ResolverAddress(s string) (netip.AddrPort, error) {
@@ -79,8 +84,12 @@ func (n *Network) checkAddress(a netip.Addr, isOwnSite, inside bool) error {
 		}
 	case class != egress.Public && class != egress.Private:
 		return fmt.Errorf("%w: %s", ErrNotPublic, a)
-	case (class == egress.Private || n.IsInternal != nil && n.IsInternal(a)) && (!isOwnSite || !inside):
-		return fmt.Errorf("%w: %s is allowed only for a website that is registered as internal", ErrNotPublic, a)
+	default:
+		internalAddress := class == egress.Private || (n.IsInternal != nil && n.IsInternal(a))
+		internalAllowed := isOwnSite && inside
+		if internalAddress && !internalAllowed {
+			return fmt.Errorf("%w: %s is allowed only for a website that is registered as internal", ErrNotPublic, a)
+		}
 	}
 	return nil
 }

@@ -50,8 +50,9 @@ type Exposure struct {
 
 // Check rejects an exposure that is incomplete, whose Path is not a plain path, or whose pattern matches any page.
 func (e Exposure) Check() error {
-	if e.ID == "" || e.Title == "" || e.TitleZH == "" || e.Grade() == vuln.Unrated || !strings.HasPrefix(e.Path, "/") ||
-		strings.Contains(e.Path, "?") {
+	complete := e.ID != "" && e.Title != "" && e.TitleZH != "" && e.Grade() != vuln.Unrated
+	plainPath := strings.HasPrefix(e.Path, "/") && !strings.Contains(e.Path, "?")
+	if !complete || !plainPath {
 		return fmt.Errorf("the exposure %q needs id, title, title_zh, a severity from low to critical, and a path without a query",
 			e.ID)
 	}
@@ -126,8 +127,9 @@ func (sc *scan) request(ctx context.Context, r fetch.Request) *fetch.Answer {
 	sc.Requests++
 	a := sc.client.Do(ctx, r)
 	// A connection that is only reset does not abort the scan, because that is how a firewall blocks a request.
-	if a.Status == http.StatusTooManyRequests || a.Status == http.StatusServiceUnavailable || !a.Address.IsValid() ||
-		errors.Is(a.Err, fetch.ErrTimeout) {
+	overloaded := a.Status == http.StatusTooManyRequests || a.Status == http.StatusServiceUnavailable
+	connected := a.Address.IsValid()
+	if overloaded || !connected || errors.Is(a.Err, fetch.ErrTimeout) {
 		sc.err = cmp.Or(a.Err, fmt.Errorf("the server answers with status %d", a.Status))
 	}
 	return a
@@ -148,16 +150,26 @@ func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
 	sc.addIf(secure && header.Get("Strict-Transport-Security") == "", Vulnerability{
 		"hsts", "", "low", "Browsers are not told to insist on HTTPS", "未设置 HSTS",
 	})
-	sc.addIf(secure && sc.request(ctx, fetch.Request{URL: home.URL, MaxTLS: tls.VersionTLS11}).Status != 0,
+	acceptsOldTLS := false
+	if secure {
+		answer := sc.request(ctx, fetch.Request{URL: home.URL, MaxTLS: tls.VersionTLS11})
+		acceptsOldTLS = answer.Status != 0
+	}
+	sc.addIf(acceptsOldTLS,
 		Vulnerability{"old-tls", "", "medium", "TLS 1.0 or 1.1 is accepted", "仍支持 TLS 1.0 或 1.1"})
-	sc.addIf(header.Get("X-Frame-Options") == "" &&
-		!strings.Contains(header.Get("Content-Security-Policy"), "frame-ancestors"),
+	restrictsFraming := header.Get("X-Frame-Options") != "" ||
+		strings.Contains(header.Get("Content-Security-Policy"), "frame-ancestors")
+	sc.addIf(!restrictsFraming,
 		Vulnerability{"framing", "", "low", "Anybody may frame the page", "未防护点击劫持"})
-	sc.addIf(slices.ContainsFunc(header.Values("Set-Cookie"), func(line string) bool {
+	isUnprotectedSessionCookie := func(line string) bool {
 		cookie, err := http.ParseSetCookie(line)
-		return err == nil && strings.Contains(strings.ToLower(cookie.Name), "sess") &&
-			(!cookie.HttpOnly || secure && !cookie.Secure)
-	}), Vulnerability{
+		if err != nil || !strings.Contains(strings.ToLower(cookie.Name), "sess") {
+			return false
+		}
+		lacksSecure := secure && !cookie.Secure
+		return !cookie.HttpOnly || lacksSecure
+	}
+	sc.addIf(slices.ContainsFunc(header.Values("Set-Cookie"), isUnprotectedSessionCookie), Vulnerability{
 		"cookie",
 		"",
 		"low",
@@ -194,7 +206,8 @@ func (sc *scan) checkParameters(ctx context.Context, home *fetch.Answer) {
 			}
 			to, query := *ref.URL, ref.URL.Query()
 			query.Set(name, query.Get(name)+"'"+tag)
-			tried[where], to.RawQuery = true, query.Encode()
+			to.RawQuery = query.Encode()
+			tried[where] = true
 			a := sc.request(ctx, fetch.Request{URL: &to})
 			sc.addIf(bytes.Contains(a.Body, []byte(tag)) && strings.Contains(a.Header.Get("Content-Type"), "html"),
 				Vulnerability{"xss", where, "high", "A parameter is echoed as HTML", "参数未经转义即输出（跨站脚本）"})
@@ -240,7 +253,8 @@ func (sc *scan) survey(home *fetch.Answer) vuln.Survey {
 	}
 	banners := fmt.Sprintf("%s;%s;%s", home.Header.Get("Server"), home.Header.Get("X-Powered-By"),
 		generator.Find(home.Body))
-	for _, m := range product.FindAllStringSubmatch(banners, 8) {
+	const maxProducts = 8
+	for _, m := range product.FindAllStringSubmatch(banners, maxProducts) {
 		s.Products = append(s.Products, vuln.Product{
 			Host:     host,
 			Port:     port,

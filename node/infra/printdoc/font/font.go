@@ -57,6 +57,12 @@ const (
 	maxpGlyphs     = 4
 )
 
+// Sizes of a TrueType file's header, and of each entry of its table directory.
+const (
+	headerBytes = 12
+	entryBytes  = 16
+)
+
 func u16(b []byte, at int) int { return int(binary.BigEndian.Uint16(b[at:])) }
 func u32(b []byte, at int) int { return int(binary.BigEndian.Uint32(b[at:])) }
 
@@ -68,15 +74,23 @@ func unpack(name, packed string) *Face {
 	}
 	f := &Face{Name: name, tables: map[string][]byte{}, glyphs: map[rune]glyph{}}
 	// The table directory follows a 12-byte header. Each 16-byte entry has a tag, a checksum, an offset and a length.
-	for entry := range slices.Chunk(file[12:][:16*u16(file, 4)], 16) {
-		f.tables[string(entry[:4])] = file[u32(entry, 8):][:u32(entry, 12)]
+	numTables := u16(file, 4)
+	directory := file[headerBytes:][:entryBytes*numTables]
+	for entry := range slices.Chunk(directory, entryBytes) {
+		tag, offset, length := string(entry[:4]), u32(entry, 8), u32(entry, 12)
+		f.tables[tag] = file[offset:][:length]
 	}
 	f.em = float64(u16(f.tables["head"], headEm))
 	cmap, loca, numMetrics := f.tables["cmap"], f.tables["loca"], u16(f.tables["hhea"], hheaMetrics)
 	// The first cmap subtable has format 12: a 16-byte header, then groups of first character, last character and first
 	// glyph ID.
-	for group := range slices.Chunk(cmap[u32(cmap, 8)+16:], 12) {
-		for r, glyphID := u32(group, 0), u32(group, 8); r <= u32(group, 4); r, glyphID = r+1, glyphID+1 {
+	subtable := cmap[u32(cmap, 8):]
+	for group := range slices.Chunk(subtable[16:], 12) {
+		firstChar, lastChar, firstGlyphID := u32(group, 0), u32(group, 4), u32(group, 8)
+		for r := firstChar; r <= lastChar; r++ {
+			glyphID := firstGlyphID + r - firstChar
+			// hmtx has numMetrics entries of 4 bytes, and later glyphs share the last advance. loca has the 4-byte
+			// offset in glyf of each outline.
 			g := glyph{
 				advance: uint16(u16(f.tables["hmtx"], 4*min(glyphID, numMetrics-1))),
 				outline: f.tables["glyf"][u32(loca, 4*glyphID):u32(loca, 4*glyphID+4)],
@@ -130,7 +144,7 @@ func (f *Face) Subset(chars []rune) []byte {
 			sum += be.Uint32(word)
 		}
 		index = be.AppendUint32(append(index, tag...), sum)
-		index = be.AppendUint32(index, uint32(12+16*len(tables)+len(body)))
+		index = be.AppendUint32(index, uint32(headerBytes+entryBytes*len(tables)+len(body)))
 		index = be.AppendUint32(index, uint32(len(tables[tag])))
 		body = append(body, table...)
 	}

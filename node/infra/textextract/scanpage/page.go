@@ -113,7 +113,7 @@ func prepare(picture image.Image, turns int) Page {
 	}
 	whiten(g)
 	slope, ink := estimateSkew(g)
-	if ink < 50 {
+	if ink < 50 { // a blank page
 		return Page{}
 	}
 	if slope != 0 {
@@ -231,9 +231,14 @@ func whiten(g *image.Gray) {
 				}
 			}
 			background := 255 // the level that the lightest third reaches
-			for n := levels[background]; n*3 < (right-left)*(bottom-top) && background > 110; n += levels[background] {
+			const darkestBackground = 110
+			pixels := (right - left) * (bottom - top)
+			lighter := levels[background]
+			for lighter*3 < pixels && background > darkestBackground {
 				background--
+				lighter += levels[background]
 			}
+			// Brighten the block, so that its background becomes white.
 			for y := top; y < bottom && background < 255; y++ {
 				for x := left; x < right; x++ {
 					g.Pix[y*w+x] = uint8(min(255, int(g.Pix[y*w+x])*255/background))
@@ -264,8 +269,10 @@ func estimateSkew(g *image.Gray) (best float64, ink int) {
 		clear(rows)
 		sharpness := 0
 		for i := 0; i < len(points); i += stride {
-			row := &rows[int(float64(w)+float64(points[i][1])-slope*float64(points[i][0])+0.5)]
-			sharpness, *row = sharpness+*row, *row+1
+			x, y := float64(points[i][0]), float64(points[i][1])
+			row := int(float64(w) + y - slope*x + 0.5) // adding w keeps the index positive
+			sharpness += rows[row]
+			rows[row]++
 		}
 		if sharpness > sharpest {
 			best, sharpest = slope, sharpness
@@ -276,7 +283,8 @@ func estimateSkew(g *image.Gray) (best float64, ink int) {
 		try(slope)
 	}
 	// Refine the best slope in smaller steps.
-	for around, step := best, -4.0; step <= 4; step++ {
+	around := best
+	for step := -4.0; step <= 4; step++ {
 		try(around + step*0.0004)
 	}
 	if math.Abs(best)*float64(w) < 1 {

@@ -20,10 +20,12 @@ type grid struct {
 func cutTable(page *image.Gray) (*image.Gray, []Line) {
 	g := grid{Gray: page, w: page.Rect.Dx(), h: page.Rect.Dy(), area: make([]int32, len(page.Pix))}
 	// The same functions find horizontal and vertical lines, with rows and columns swapped in their arguments.
-	horizontal := g.findRuns(g.h, g.w, g.w, 1, max(70, g.w/12))
+	minHorizontalLength := max(70, g.w/12)
+	minVerticalLength := max(36, max(g.w, g.h)/40)
+	horizontal := g.findRuns(g.h, g.w, g.w, 1, minHorizontalLength)
 	g.markRules(horizontal, g.w, 1)
 	// A stroke of a large character can be as long as a short ruling line, but it meets no other one.
-	vertical := slices.DeleteFunc(g.findRuns(g.w, g.h, 1, g.w, max(36, max(g.w, g.h)/40)), func(r run) bool {
+	vertical := slices.DeleteFunc(g.findRuns(g.w, g.h, 1, g.w, minVerticalLength), func(r run) bool {
 		for i := range r.length {
 			if g.area[r.start+i*g.w] == ruleArea {
 				return false
@@ -88,9 +90,9 @@ func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 			} else if start >= 0 && (i == size || i-last > 1) {
 				// The run has ended. Keep it if it is long enough, at least half of it lies on this line itself, and it
 				// is solid.
-				if length := last - start + 1; length >= minLength && onLine*2 >= length &&
-					g.isSolid(line*pitch+start*step, length, pitch, step) {
-					found = append(found, run{line*pitch + start*step, length})
+				r := run{start: line*pitch + start*step, length: last - start + 1}
+				if r.length >= minLength && onLine*2 >= r.length && g.isSolid(r.start, r.length, pitch, step) {
+					found = append(found, r)
 				}
 				start = -1
 			}
@@ -163,10 +165,13 @@ func (g grid) floodFill(start int) (lines []textLine) {
 			g.area[at] = id
 			if g.Pix[at] <= textMax {
 				r := &rows[y-top]
-				*r = row{r.ink + 1, min(r.left, at-y*g.w), max(r.right, at-y*g.w+1)}
+				x := at - y*g.w
+				*r = row{ink: r.ink + 1, left: min(r.left, x), right: max(r.right, x+1)}
 			}
 			for _, next := range [2]int{at - g.w, at + g.w} {
-				if next >= 0 && next < len(g.area) && g.area[next] == 0 && (at == first || g.area[next-1] != 0) {
+				// Push only the first pixel of each unfilled span in the rows above and below.
+				unfilled := next >= 0 && next < len(g.area) && g.area[next] == 0
+				if unfilled && (at == first || g.area[next-1] != 0) {
 					stack = append(stack, next)
 				}
 			}
@@ -187,9 +192,11 @@ func (g grid) floodFill(start int) (lines []textLine) {
 	bands = slices.DeleteFunc(bands, func(b image.Rectangle) bool { return b.Dx() < 2 || b.Dy() < 5 })
 	// The area is a cell if it has few bands, none wider than half the page, and touches neither the top nor the bottom
 	// of the page.
-	if n := len(bands); n > 0 && n <= cellLinesMax && top > 0 && top+len(rows) < g.h &&
-		!slices.ContainsFunc(bands, func(b image.Rectangle) bool { return b.Dx() > g.w/2 }) {
-		return []textLine{{bands, id, top + len(rows)/2}}
+	fewBands := len(bands) > 0 && len(bands) <= cellLinesMax
+	enclosed := top > 0 && top+len(rows) < g.h
+	isWide := func(b image.Rectangle) bool { return b.Dx() > g.w/2 }
+	if fewBands && enclosed && !slices.ContainsFunc(bands, isWide) {
+		return []textLine{{bands: bands, area: id, middle: top + len(rows)/2}}
 	}
 	for _, b := range bands {
 		lines = append(lines, textLine{bands: []image.Rectangle{b}, area: id})
@@ -207,7 +214,8 @@ func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 	}
 	slices.Sort(heights)
 	medianHeight := heights[len(heights)/2]
-	scale, size := min(3, max(1, bestHeight/float64(medianHeight))), image.Pt(0, margin)
+	scale := min(3, max(1, bestHeight/float64(medianHeight))) // enlarge up to three times, and never shrink
+	size := image.Pt(0, margin)
 	var lines []Line
 	var texts []*image.Gray
 	for _, c := range textLines {
@@ -218,7 +226,7 @@ func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 		text, place := g.joinBands(c, medianHeight*2/3)
 		shown := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())),
 			size.Y+int(scale*float64(text.Rect.Dy())))
-		lines = append(lines, Line{shown, place, c.middle > 0})
+		lines = append(lines, Line{Shown: shown, Place: place, Cell: c.middle > 0})
 		texts = append(texts, text)
 		size = image.Pt(max(size.X, shown.Max.X+margin), shown.Max.Y+margin)
 		if max(size.X, size.Y) > sizeMax || size.X*size.Y > pixelsMax {

@@ -104,7 +104,8 @@ func (s *Service) Run(ctx context.Context) {
 					next.ReturnRequested = false
 				}
 				if a.Owner == me {
-					next.Owner, next.Serial = "", s.readPositions(a.ID).Serial
+					next.Owner = ""
+					next.Serial = s.readPositions(a.ID).Serial
 				}
 				_ = s.commit(ctx, &next, "removed from node "+me) // retried in the next round
 			}
@@ -178,9 +179,8 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 			return nil
 		}
 	}
-	// when the owner was last seen alive; since when this node is the owner
-	ownerLastSeen := time.Now()
-	ownedSince := time.Time{}
+	ownerLastSeen := time.Now() // when the owner was last seen alive
+	ownedSince := time.Time{}   // when this node first found that it is the owner
 	for {
 		a, err := in.assignment()
 		if err != nil {
@@ -189,12 +189,14 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 		if a.Owner == me || s.cfg.Alive(a.Owner) {
 			ownerLastSeen = time.Now()
 		}
+		// A case that changes the assignment sets description, which makes the change be committed below.
 		description := ""
 		switch {
 		case a.Owner == me && in.shouldReturnHome(a):
-			a.Owner, a.ReturnRequested, a.Serial, description = a.Home, false,
-				max(a.Serial, s.readPositions(in.id).Serial),
-				"handed back to node "+a.Home
+			a.Owner = a.Home
+			a.ReturnRequested = false
+			a.Serial = max(a.Serial, s.readPositions(in.id).Serial)
+			description = "handed back to node " + a.Home
 		case a.Owner == me:
 			if ownedSince.IsZero() {
 				ownedSince = time.Now()
@@ -203,7 +205,8 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 			if s.readPositions(in.id).Serial >= a.Serial || time.Since(ownedSince) > positionTimeout {
 				return nil
 			}
-		case a.Owner == "" || !s.cfg.Alive(a.Owner) && time.Since(ownerLastSeen) >= s.cfg.Grace:
+		case a.Owner == "", // the input has no owner
+			!s.cfg.Alive(a.Owner) && time.Since(ownerLastSeen) >= s.cfg.Grace: // its owner has been down too long
 			a.Owner = me
 			a.ReturnRequested = false
 			description = "taken by node " + me
@@ -214,10 +217,12 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 			a.ReturnRequested = true
 			description = "wanted back by node " + me
 		}
-		// If the commit fails, another node was first or there is no quorum, so wait and retry.
-		if description != "" && s.commit(ctx, &a, description) == nil {
-			s.cfg.Logger.Info("the assignment of an input has changed", "input", in.name, "change", description)
-			continue
+		if description != "" {
+			// If the commit fails, another node was first or there is no quorum, so wait and retry.
+			if err := s.commit(ctx, &a, description); err == nil {
+				s.cfg.Logger.Info("the assignment of an input has changed", "input", in.name, "change", description)
+				continue
+			}
 		}
 		standby(true)
 		if !task.Sleep(ctx, pollInterval) {
@@ -283,7 +288,8 @@ func (i *intake) Keep(key string, position []byte) error {
 		if p.Values == nil {
 			p.Values = map[string][]byte{}
 		}
-		a, _ := i.in.assignment() // the serial of a handover whose position has not arrived
+		// The new serial must also exceed that of the last handover, whose position may not have arrived.
+		a, _ := i.in.assignment()
 		p.Node = s.cfg.Node
 		p.Serial = max(p.Serial, a.Serial) + 1
 		p.Values[key] = position

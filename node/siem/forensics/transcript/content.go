@@ -74,7 +74,9 @@ func isUTF16(data []byte, c charset) bool {
 func looksLikeGB2312(data []byte) bool {
 	for i := 0; i < len(data); i++ {
 		if data[i] >= 0x80 {
-			if data[i] < 0xa1 || i+1 < len(data) && data[i+1] < 0xa1 {
+			const minByte = 0xa1 // for both bytes of a pair
+			invalidSecond := i+1 < len(data) && data[i+1] < minByte
+			if data[i] < minByte || invalidSecond {
 				return false
 			}
 			i++
@@ -96,7 +98,7 @@ func (c charset) countNonText(data []byte) (invalid, controls int) {
 		switch {
 		case r == utf8.RuneError && n == 1:
 			invalid++
-		case r < ' ' && r != '\t' && r != '\n' && r != '\r' && r != 0x1b:
+		case r < ' ' && r != '\t' && r != '\n' && r != '\r' && r != 0x1b: // ESC is common in terminal output
 			controls++
 		}
 	}
@@ -183,17 +185,19 @@ func splitSpans(size int, marks [][2]int, upTo func(to int, match bool) string) 
 			return
 		}
 		at = to
-		switch text, n := upTo(to, match), len(spans); {
+		text := upTo(to, match)
+		n := len(spans)
+		switch {
 		case text == "":
 		case n > 0 && spans[n-1].Match == match:
 			spans[n-1].Text += text
 		default:
-			spans = append(spans, Span{text, match})
+			spans = append(spans, Span{Text: text, Match: match})
 		}
 	}
 	for _, m := range marks {
-		add(m[0], false)
-		add(m[1], true)
+		add(m[0], false) // the text before the match
+		add(m[1], true)  // the match
 	}
 	add(size, false)
 	return spans

@@ -21,7 +21,7 @@ func httpOf(tx proto.Transaction) (t *http.Transaction) {
 	case *http2.Transaction:
 		t = &tx.Transaction
 	}
-	if t == nil || !t.RequestSeen && !t.ResponseSeen {
+	if t == nil || (!t.RequestSeen && !t.ResponseSeen) {
 		return nil
 	}
 	return t
@@ -72,7 +72,11 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 	// Ext is the parser's slot for the caller's own data. An exchange whose tx is nil was dropped because of
 	// exchangesMax.
 	e := t.Ext.(*exchange)
-	if e.tx == nil || dir == flow.ToServer && !t.RequestSeen || dir == flow.ToClient && !t.ResponseSeen {
+	sideSeen := t.RequestSeen
+	if dir == flow.ToClient {
+		sideSeen = t.ResponseSeen
+	}
+	if e.tx == nil || !sideSeen {
 		return
 	}
 	if e.sides[dir] == nil {
@@ -85,8 +89,9 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 	}
 	if dir == flow.ToServer {
 		r := &t.Request
-		e.method, e.url, e.host = append(e.method[:0], r.Method...), append(e.url[:0], r.RawURI...),
-			append(e.host[:0], r.HostRaw...)
+		e.method = append(e.method[:0], r.Method...)
+		e.url = append(e.url[:0], r.RawURI...)
+		e.host = append(e.host[:0], r.HostRaw...)
 	} else {
 		e.Status = t.Response.Status
 	}
@@ -109,30 +114,35 @@ func (m *message) copy(t *http.Transaction, dir flow.Direction) {
 	decodable := true
 	for word := range bytes.SplitSeq(encoding, []byte{','}) {
 		kind, known := coding.Parse(word)
-		decodable = decodable && (len(encoding) == 0 || known && kind != coding.Other)
+		supported := known && kind != coding.Other
+		if len(encoding) > 0 && !supported {
+			decodable = false
+		}
 	}
+	decompressedToNothing := parsed.Body.Total == 0 && parsed.Body.Wire > emptyCompressedBytesMax
 	failed := slices.Contains(t.Anomalies, "gzip_decompression_failed") ||
 		slices.Contains(t.Anomalies, "too_many_encoding_layers")
 	switch {
 	case len(encoding) == 0 || parsed.Body.Wire == 0:
 	// The encoding is unsupported, decompression failed, or a body too large to be empty decompressed to nothing.
-	case !decodable || failed || parsed.Body.Total == 0 && parsed.Body.Wire > emptyCompressedBytesMax:
+	case !decodable || failed || decompressedToNothing:
 		m.notes = append(m.notes, Note{Code: "not_unpacked"})
 	case !bytes.EqualFold(encoding, []byte("identity")):
 		m.encoding = strings.ToLower(decodeText(encoding))
 	}
-	limited := parsed.Body.Total > bodyMax || m.encoding != "" && slices.Contains(t.Anomalies, "compression_bomb")
+	isBomb := m.encoding != "" && slices.Contains(t.Anomalies, "compression_bomb")
+	limited := parsed.Body.Total > bodyMax || isBomb
 	missing := parsed.ContentLength - int64(parsed.Body.Wire)
 	switch {
 	case parsed.Gap:
 		m.notes = append(m.notes, Note{Code: "gap"})
 	case !parsed.Chunked && missing > 0 && expectsBody(t, dir):
-		m.notes = append(m.notes, Note{"incomplete", missing})
+		m.notes = append(m.notes, Note{Code: "incomplete", N: missing})
 	case !t.Complete(dir), parsed.Body.Truncated && !limited:
 		m.notes = append(m.notes, Note{Code: "incomplete"})
 	}
 	if limited {
-		m.notes = append(m.notes, Note{"body_limit", int64(len(m.body.data))})
+		m.notes = append(m.notes, Note{Code: "body_limit", N: int64(len(m.body.data))})
 	}
 }
 
@@ -141,8 +151,11 @@ const emptyCompressedBytesMax = 32
 
 // expectsBody reports whether Content-Length announces a body (RFC 9112 6.3).
 func expectsBody(t *http.Transaction, dir flow.Direction) bool {
-	s := t.Response.Status
-	return dir == flow.ToServer || string(t.Request.Method) != "HEAD" && s >= 200 && s != 204 && s != 304
+	if dir == flow.ToServer {
+		return true
+	}
+	status := t.Response.Status
+	return string(t.Request.Method) != "HEAD" && status >= 200 && status != 204 && status != 304
 }
 
 // fields lists the fields that may contain the named buffer of the rule language.
@@ -174,14 +187,15 @@ func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *e
 		for _, h := range hits {
 			if p := locate(h, m.fields(h.Buffer)); p.field != nil {
 				found = append(found, p)
-				score = score + p.score
+				score += p.score
 			}
 		}
 		var inspectedAt time.Time
 		if m != nil {
 			inspectedAt = m.inspectedAt
 		}
-		if best == nil || score > bestScore || score == bestScore && inspectedAt.After(latest) {
+		winsTie := score == bestScore && inspectedAt.After(latest)
+		if best == nil || score > bestScore || winsTie {
 			best = e
 			locations = found
 			bestScore = score
@@ -202,9 +216,10 @@ func (ex *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool 
 	}
 	remaining := budget(shownMax)
 	// The alert's transaction comes first, so that it has the first claim on the bytes that may be shown.
-	for _, e := range append([]*exchange{alertExchange},
-		slices.DeleteFunc(ex.list, func(e *exchange) bool { return e == alertExchange })...) {
-		e.Request, e.Response = e.sides[flow.ToServer].render(&remaining), e.sides[flow.ToClient].render(&remaining)
+	others := slices.DeleteFunc(ex.list, func(e *exchange) bool { return e == alertExchange })
+	for _, e := range append([]*exchange{alertExchange}, others...) {
+		e.Request = e.sides[flow.ToServer].render(&remaining)
+		e.Response = e.sides[flow.ToClient].render(&remaining)
 		e.URL, e.Host, e.Method = clip(decodeText(e.url)), clip(decodeText(e.host)), clip(decodeText(e.method))
 		t.Exchanges = append(t.Exchanges, e.Exchange)
 	}

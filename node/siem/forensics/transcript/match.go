@@ -49,9 +49,10 @@ func locate(h Hit, fields []*field) (best location) {
 				}
 				at += i
 				end := at + len(match)
-				if score := len(match) + commonSuffix(v.data[:at], excerpt[:h.From]) +
-					commonPrefix(v.data[end:], excerpt[h.To:]); score > best.score {
-					best = location{f, v.wireOffset(at), v.wireOffset(end), score}
+				agreeBefore := commonSuffix(v.data[:at], excerpt[:h.From])
+				agreeAfter := commonPrefix(v.data[end:], excerpt[h.To:])
+				if score := agreeBefore + len(match) + agreeAfter; score > best.score {
+					best = location{field: f, from: v.wireOffset(at), to: v.wireOffset(end), score: score}
 				}
 				if best.score == len(excerpt) {
 					return best
@@ -82,7 +83,7 @@ func views(data []byte, buffer string) []view {
 	case strings.HasPrefix(buffer, "dns"): // on the wire a name has lengths in place of its dots
 		dotted := lowerASCII(data)
 		for i, c := range dotted {
-			if c < '-' {
+			if c < '-' { // no character of a host name is that low, so this may be a length
 				dotted[i] = '.'
 			}
 		}
@@ -102,7 +103,7 @@ func percentDecodedView(data []byte) (v view) {
 		if c[0] == '%' && i+2 < len(data) {
 			if _, err := hex.Decode(c[:], data[i+1:i+3]); err == nil {
 				v.escapes = append(v.escapes, len(v.data))
-				i = i + 2
+				i += 2
 			}
 		}
 		v.data = append(v.data, c[0])

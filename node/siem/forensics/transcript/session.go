@@ -61,7 +61,18 @@ func (fi *finder) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction
 func (fi *finder) FlowEnd(f *flow.Flow) {
 	// The match score starts at 1, so that any flow beats none. Each endpoint of the alert adds 2 if its address and
 	// port match, and 1 if only its address does.
-	s := session{f.ID, f.Client, f.Server, f.Kind, f.App, f.CommunityID(0), f.Count, f.TCPFlags, f.NoPayload, 1}
+	s := session{
+		id:          f.ID,
+		client:      f.Client,
+		server:      f.Server,
+		kind:        f.Kind,
+		app:         f.App,
+		communityID: f.CommunityID(0 /* seed */),
+		count:       f.Count,
+		flags:       f.TCPFlags,
+		encrypted:   f.NoPayload,
+		matchScore:  1,
+	}
 	for _, alertEndpoint := range [...]netip.AddrPort{fi.alert.Source, fi.alert.Destination} {
 		if alertEndpoint == f.Client || alertEndpoint == f.Server {
 			s.matchScore += 2
@@ -69,7 +80,8 @@ func (fi *finder) FlowEnd(f *flow.Flow) {
 			s.matchScore++
 		}
 	}
-	if s.matchScore > fi.best.matchScore || s.matchScore == fi.best.matchScore && s.packets() > fi.best.packets() {
+	winsTie := s.matchScore == fi.best.matchScore && s.packets() > fi.best.packets()
+	if s.matchScore > fi.best.matchScore || winsTie {
 		fi.best = s
 	}
 }
@@ -92,7 +104,8 @@ func newReader(a Alert, s session) *reader {
 	r := &reader{finder: *newFinder(a), session: s, packets: []Packet{}}
 	// The alert is on the server's side if its source is the server's endpoint, or has the server's address while the
 	// client has another.
-	if a.Source == s.server || a.Source.Addr() == s.server.Addr() && s.client.Addr() != s.server.Addr() {
+	onlyServerHasAddr := a.Source.Addr() == s.server.Addr() && s.client.Addr() != s.server.Addr()
+	if a.Source == s.server || onlyServerHasAddr {
 		r.side = flow.ToClient
 	}
 	r.http.alertTime = a.Time
@@ -154,8 +167,10 @@ func (*reader) FlowEnd(*flow.Flow) {}
 func (r *reader) describe(t *Transcript) {
 	s := &r.session
 	if s.matchScore > 0 {
-		t.Client, t.Server, t.CommunityID = endpoint(s.client.Addr(), s.client.Port()),
-			endpoint(s.server.Addr(), s.server.Port()), s.communityID
+		// A flow was found.
+		t.Client = endpoint(s.client.Addr(), s.client.Port())
+		t.Server = endpoint(s.server.Addr(), s.server.Port())
+		t.CommunityID = s.communityID
 	}
 	if s.app.Known() {
 		t.Protocol = s.app.String()
@@ -170,8 +185,8 @@ func (r *reader) describe(t *Transcript) {
 		{tcp && flags&(packet.FIN|packet.RST) == 0, Note{Code: "no_end"}},
 		{s.matchScore > 0 && min(s.count[0].Packets, s.count[1].Packets) == 0, Note{Code: "one_sided"}},
 		{s.encrypted || s.app == flow.AppTLS || s.app == flow.AppSSH, Note{Code: "encrypted"}},
-		{r.truncatedFrames > 0, Note{"snapped", int64(r.truncatedFrames)}},
-		{r.frames > packetsMax, Note{"packets_limit", int64(r.frames - packetsMax)}},
+		{r.truncatedFrames > 0, Note{Code: "snapped", N: int64(r.truncatedFrames)}},
+		{r.frames > packetsMax, Note{Code: "packets_limit", N: int64(r.frames - packetsMax)}},
 	} {
 		if check.holds {
 			t.Notes = append(t.Notes, check.Note)

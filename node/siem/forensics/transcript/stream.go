@@ -2,6 +2,7 @@ package transcript
 
 import (
 	"bytes"
+	"slices"
 	"time"
 
 	"fengsui/capture/flow"
@@ -116,15 +117,18 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 	// Order the chunks by distance from the alert, because locate prefers the first of equal matches.
 	var before, after []*field
 	index := map[*field]int{}
-	for i := range c.list {
-		if ch := c.list[len(c.list)-1-i]; ch.dir == side && !ch.at.After(alertTime) {
+	for i, ch := range c.list {
+		index[&ch.field] = i
+		if ch.dir != side {
+			continue
+		}
+		if ch.at.After(alertTime) {
+			after = append(after, &ch.field)
+		} else {
 			before = append(before, &ch.field)
 		}
-		if ch := c.list[i]; ch.dir == side && ch.at.After(alertTime) {
-			after = append(after, &ch.field)
-		}
-		index[&c.list[i].field] = i
 	}
+	slices.Reverse(before)
 	fields := append(before, after...)
 	alertIndex := 0
 	bestScore := 0

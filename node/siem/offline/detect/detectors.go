@@ -22,7 +22,8 @@ func (j *job) loadDetectors() error {
 	if wanted == nil {
 		wanted = map[string]bool{}
 	}
-	if j.opts.eve != "" && j.opts.eveTypes.Has("fileinfo") || j.opts.extract != "" {
+	logsFiles := j.opts.eve != "" && j.opts.eveTypes.Has("fileinfo")
+	if logsFiles || j.opts.extract != "" {
 		wanted["md5"] = true
 		wanted["sha256"] = true
 	}

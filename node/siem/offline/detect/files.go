@@ -96,10 +96,15 @@ func (f *files) add(name string, content []byte) error {
 	return nil
 }
 
+// isRulesOrClassification reports whether a file name is that of a rule file or of a classification.config.
+func isRulesOrClassification(name string) bool {
+	return strings.HasSuffix(name, ".rules") || override.ConfKind(name) == override.Class
+}
+
 func (f *files) addFolder(dir string) error {
 	before := len(f.sources)
 	err := filepath.WalkDir(dir, func(p string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || !strings.HasSuffix(p, ".rules") && override.ConfKind(p) != override.Class {
+		if err != nil || d.IsDir() || !isRulesOrClassification(p) {
 			return err
 		}
 		return f.addFile(p)

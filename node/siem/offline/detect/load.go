@@ -91,10 +91,9 @@ func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature
 		s.digests = map[string]bool{}
 	}
 	for _, digest := range []string{"md5", "sha1", "sha256"} {
-		s.digests[digest] = s.digests[digest] ||
-			slices.ContainsFunc(sources, func(source signature.Source) bool {
-				return strings.Contains(source.Text, "file"+digest+":")
-			})
+		// A digest is needed if any rule uses its keyword, such as filemd5.
+		usesKeyword := func(source signature.Source) bool { return strings.Contains(source.Text, "file"+digest+":") }
+		s.digests[digest] = s.digests[digest] || slices.ContainsFunc(sources, usesKeyword)
 	}
 	set, refusals := signature.Compile(sources, opt)
 	return set, refusals, nil

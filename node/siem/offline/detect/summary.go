@@ -53,22 +53,22 @@ func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elaps
 	s.txLost = st.TxLost
 	s.malformed, s.budget = st.InvalidBy(), st.Shed.Budget
 	type count struct {
-		name     string
-		flows, n uint64
+		name                string
+		flows, transactions uint64
 	}
 	var list []count
 	for i, n := range st.FlowsByApp {
 		// The first two entries are not protocols: they count flows whose protocol is unknown or was not recognized.
 		if name := appName(i); n > 0 && i > 1 {
-			list = append(list, count{name, n, st.Transactions[i]})
+			list = append(list, count{name: name, flows: n, transactions: st.Transactions[i]})
 		}
 	}
 	slices.SortFunc(list, func(a, b count) int {
 		return cmp.Or(cmp.Compare(b.flows, a.flows), cmp.Compare(a.name, b.name))
 	})
 	for _, c := range list {
-		if c.n > 0 {
-			s.protocols = append(s.protocols, fmt.Sprintf("%s %d (%d transactions)", c.name, c.flows, c.n))
+		if c.transactions > 0 {
+			s.protocols = append(s.protocols, fmt.Sprintf("%s %d (%d transactions)", c.name, c.flows, c.transactions))
 		} else {
 			s.protocols = append(s.protocols, fmt.Sprintf("%s %d", c.name, c.flows))
 		}

@@ -28,7 +28,8 @@ func (p *printer) explanation(ex *signature.Explanation, maxAttempts int) {
 	p.line("")
 	p.line("rule %d:%d:%d  %s", m.GID, m.SID, m.Rev, m.Msg)
 	p.line("     %s:%d", m.File, m.Line)
-	p.wrap(ex.Rule, 5, 150)
+	const ruleIndent, ruleWidth = 5, 150
+	p.wrap(ex.Rule, ruleIndent, ruleWidth)
 	for i := range ex.Attempts[:min(len(ex.Attempts), maxAttempts)] {
 		p.line("")
 		p.attempt(i+1, &ex.Attempts[i])
@@ -43,7 +44,8 @@ func (p *printer) explanation(ex *signature.Explanation, maxAttempts int) {
 		p.line("")
 		p.line("not tried, because the header does not fit:")
 		for i, mismatch := range ex.Misfits {
-			if i == 10 {
+			const maxReasons = 10
+			if i == maxReasons {
 				p.line("          … and %d other reasons", len(ex.Misfits)-i)
 				break
 			}
@@ -167,14 +169,19 @@ func (p *printer) step(s *signature.ExplainStep) {
 func (p *printer) data(s *signature.ExplainStep) {
 	const hexMax = 32
 	var text, hex strings.Builder
-	from := 0
-	if s.Mark[1] > hexMax { // keep the marked bytes visible
-		from = max(s.Mark[0]-4, 0)
-	}
 	// Mark is the half-open range of the bytes to highlight.
-	marked := s.Mark[1] > s.Mark[0]
+	markStart, markEnd := s.Mark[0], s.Mark[1]
+	marked := markEnd > markStart
+	// The text shows all bytes. The hexadecimal line shows hexMax of them, starting at from.
+	from := 0
+	if markEnd > hexMax {
+		const contextBytes = 4 // shown before the marked bytes
+		from = max(markStart-contextBytes, 0)
+	}
 	for i, c := range s.Data {
-		if marked && i == s.Mark[0] {
+		firstMarked := marked && i == markStart
+		lastMarked := marked && i == markEnd-1
+		if firstMarked {
 			text.WriteString("»")
 		}
 		switch {
@@ -187,20 +194,22 @@ func (p *printer) data(s *signature.ExplainStep) {
 		default:
 			text.WriteByte('.')
 		}
-		if marked && i == s.Mark[1]-1 {
+		if lastMarked {
 			text.WriteString("«")
 		}
 		if i >= from && i < from+hexMax {
 			switch {
-			case marked && i == s.Mark[0]:
+			case firstMarked:
 				hex.WriteString(" [")
-			case marked && i == s.Mark[1]:
+			case marked && i == markEnd:
 				hex.WriteString("] ")
 			case i > from:
 				hex.WriteByte(' ')
 			}
 			fmt.Fprintf(&hex, "%02x", c)
-			if marked && i == s.Mark[1]-1 && (i == len(s.Data)-1 || i == from+hexMax-1) {
+			// The next byte normally closes the bracket, so close it here if there is none.
+			lastShown := i == len(s.Data)-1 || i == from+hexMax-1
+			if lastMarked && lastShown {
 				hex.WriteByte(']')
 			}
 		}

@@ -127,8 +127,8 @@ type reader struct {
 	lines      *logread.Reader
 	sender     *logs.Sender // the file being read
 	encoding   string
-	zeek       func(readFile string, parseLine []byte, e *event.Event) error
-	eve        func(parseLine []byte, e *event.Event) error
+	zeek       func(path string, line []byte, e *event.Event) error
+	eve        func(line []byte, e *event.Event) error
 	path       string // path of the file being read
 	asNode     bool   // see ReadLogsAsNode
 	isZeekTSV  bool   // the file has a Zeek #separator header
@@ -260,13 +260,20 @@ func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
 	if err != nil {
 		return err
 	}
+	isExportedEvent := func() bool {
+		if v.Exists("fengsui.node") {
+			return true
+		}
+		// Outside node mode, a data set is enough, unless the object comes from another ECS producer.
+		return !r.asNode && v.Exists("event.dataset") && !v.Exists("ecs.version")
+	}
 	switch {
 	// Recognize Suricata's EVE records and Zeek's JSON logs by their fields.
 	case v.Exists("event_type") && v.Exists("timestamp"):
 		err = r.eve(text, e)
 	case v.Exists("ts") && (v.Exists("_path") || v.Exists("@stream")):
 		err = r.zeek(r.path, text, e)
-	case v.Exists("fengsui.node") || !r.asNode && v.Exists("event.dataset") && !v.Exists("ecs.version"):
+	case isExportedEvent():
 		// The object is an event that this program has already parsed and exported.
 		err = r.object.Object(e, text)
 		r.setLogSource(e)

@@ -25,7 +25,7 @@ func (s *objectScanner) next() ([]byte, error) {
 	depth := 0
 	quoted := false
 	escaped := false
-	junk := false
+	junk := false // the current line has text that belongs to no object
 	last := byte(0)
 	for {
 		c, err := s.in.ReadByte()
@@ -65,7 +65,8 @@ func (s *objectScanner) next() ([]byte, error) {
 			}
 			continue
 		}
-		if len(s.value) >= maxObjectBytes || c == '\n' && s.isTruncated(quoted) {
+		// Give up an object that is too large or was cut off.
+		if len(s.value) >= maxObjectBytes || (c == '\n' && s.isTruncated(quoted)) {
 			s.bad++
 			depth = 0
 			quoted = false
@@ -77,7 +78,8 @@ func (s *objectScanner) next() ([]byte, error) {
 		case escaped:
 			escaped = false
 		case quoted:
-			escaped, quoted = c == '\\', c != '"'
+			escaped = c == '\\'
+			quoted = c != '"'
 		case c == '"':
 			quoted = true
 		case c == '{':
@@ -98,5 +100,8 @@ func (s *objectScanner) isTruncated(quoted bool) bool {
 		return true
 	}
 	ahead, err := s.in.Peek(2)
-	return (err == nil || errors.Is(err, io.EOF) && len(ahead) > 0) && ahead[0] == '{'
+	if err != nil && !errors.Is(err, io.EOF) {
+		return false
+	}
+	return len(ahead) > 0 && ahead[0] == '{'
 }

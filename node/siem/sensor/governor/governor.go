@@ -188,10 +188,14 @@ func (g *Governor) measure() {
 // adjustLevel raises or lowers the level according to the latest usage.
 func (g *Governor) adjustLevel(cpu, memory float64) {
 	l := g.cfg.Limits
-	over := l.CPU > 0 && cpu > l.CPU || l.Memory > 0 && memory > l.Memory
-	under := (l.CPU == 0 || cpu < l.CPU*fallShare) && (l.Memory == 0 || memory <= l.Memory)
+	cpuOver := l.CPU > 0 && cpu > l.CPU
+	memoryOver := l.Memory > 0 && memory > l.Memory
+	over := cpuOver || memoryOver
+	cpuWellUnder := l.CPU == 0 || cpu < l.CPU*fallShare
+	memoryUnder := l.Memory == 0 || memory <= l.Memory
+	under := cpuWellUnder && memoryUnder
 	g.samplesSinceFree++
-	if l.Memory > 0 && memory > l.Memory && g.samplesSinceFree >= freeEverySamples {
+	if memoryOver && g.samplesSinceFree >= freeEverySamples {
 		g.samplesSinceFree = 0
 		g.cfg.FreeMemory()
 	}

@@ -116,7 +116,7 @@ func (r *restorer) dropSetting(
 	if i, err := strconv.Atoi(index); err == nil && i < len(lists[name]) {
 		r.AddMissing(name, "%s: %s: %s", textOf(lists[name][i], "name"), p.Key, p.Text)
 		lists[name] = slices.Delete(lists[name], i, i+1)
-		r.Settings = r.Settings - 1
+		r.Settings-- // adaptLists has counted the entry as restored
 		return true
 	}
 	return false
@@ -125,8 +125,9 @@ func (r *restorer) dropSetting(
 // quotePath returns a path in quotes. A path inside the configuration file's directory is made relative, so that the
 // directory can be moved.
 func (r *restorer) quotePath(file, path string) string {
-	if within, err := filepath.Rel(filepath.Dir(file),
-		path); err == nil && filepath.IsLocal(within) && filepath.Dir(file) == r.dir {
+	configDir := filepath.Dir(file)
+	within, err := filepath.Rel(configDir, path)
+	if configDir == r.dir && err == nil && filepath.IsLocal(within) {
 		path = within
 	}
 	return strconv.Quote(path)
@@ -143,11 +144,13 @@ func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting
 		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key), indexOf(existing.Keys, s.Key) >= 0:
 		case s.Key == "advertise" && r.listen != textOf(r.Config.Keys, "listen"):
 			r.Changed = append(r.Changed, Note{
-				s.Key, fmt.Sprintf("was %s; left out, since listen is another", s.Text()),
+				What: s.Key,
+				Text: fmt.Sprintf("was %s; left out, since listen is another", s.Text()),
 			})
 		case s.File && strings.HasPrefix(s.Key, "console."): // these are restored together or not at all
 			s.Value = strconv.Quote(r.rebase(s.Text()))
-			certificates, complete = append(certificates, s), complete && exists(s.Text())
+			certificates = append(certificates, s)
+			complete = complete && exists(s.Text())
 		default:
 			reason, err := r.adaptSetting(s.Key, &s)
 			if err != nil {
@@ -203,7 +206,7 @@ func (r *restorer) adaptLists(existing config.Portable) (map[string][][]config.S
 					entryName, device, config.FileName)
 			}
 			lists[name] = append(lists[name], entry)
-			r.Settings = r.Settings + 1
+			r.Settings++
 		}
 	}
 	return lists, nil
@@ -221,7 +224,7 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 				return oldValue + " is not on this machine, and not in the backup", err
 			}
 			if path != r.rebase(oldValue) {
-				r.Changed = append(r.Changed, Note{label, fmt.Sprintf("%s is now %s", oldValue, path)})
+				r.Changed = append(r.Changed, Note{What: label, Text: fmt.Sprintf("%s is now %s", oldValue, path)})
 			}
 		}
 		s.Value = strconv.Quote(path)
@@ -231,12 +234,14 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 		oldHost, _, _ := net.SplitHostPort(reachableAddr(textOf(r.Config.Keys, "listen"),
 			textOf(r.Config.Keys, "advertise")))
 		newHost, _, _ := net.SplitHostPort(r.listen)
-		if ip, _ := netip.ParseAddr(newHost); host != oldHost || !ip.IsValid() || ip.IsUnspecified() {
+		newIP, _ := netip.ParseAddr(newHost)
+		hasSpecificIP := newIP.IsValid() && !newIP.IsUnspecified()
+		if host != oldHost || !hasSpecificIP {
 			return oldValue + " is no address of this machine", nil
 		}
 		if newHost != host { // otherwise the machine has yet to be given the node's address
 			s.Value = strconv.Quote(net.JoinHostPort(newHost, port))
-			r.Changed = append(r.Changed, Note{label, fmt.Sprintf("%s is now %s", oldValue, s.Text())})
+			r.Changed = append(r.Changed, Note{What: label, Text: fmt.Sprintf("%s is now %s", oldValue, s.Text())})
 		}
 	}
 	return "", nil

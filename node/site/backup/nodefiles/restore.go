@@ -145,9 +145,9 @@ func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Seal
 		err = nil
 	}
 	// Host agents know the site by its old address, so warn if that has changed.
-	if old := reachableAddr(textOf(r.Config.Keys, "listen"),
-		textOf(r.Config.Keys,
-			"advertise")); countByCollection["hosts"] > 0 && old != reachableAddr(cfg.Listen, cfg.Advertise) {
+	old := reachableAddr(textOf(r.Config.Keys, "listen"), textOf(r.Config.Keys, "advertise"))
+	addressChanged := old != reachableAddr(cfg.Listen, cfg.Advertise)
+	if countByCollection["hosts"] > 0 && addressChanged {
 		r.AddMissing("hosts",
 			"the agents of %d hosts look for the site at %s: give this node that address, or enrol each again (fengsui agent enrol)",
 			countByCollection["hosts"], old)
@@ -166,10 +166,12 @@ func (r *restorer) restoreItem(item, path string) (complete bool, err error) {
 	}
 	from := &errTrackingReader{Reader: r.contents.Open(item)}
 	_, err = io.Copy(f, from)
-	if err = errors.Join(err, f.Sync(), f.Close()); from.err != nil {
+	err = errors.Join(err, f.Sync(), f.Close())
+	if from.err != nil { // the backup is damaged, which is noted but does not fail the restore
 		r.AddMissing("files", "%s: %v", path, from.err)
 		return false, durable.Remove(f.Name())
-	} else if err != nil {
+	}
+	if err != nil {
 		return false, err
 	}
 	r.Files++
@@ -206,8 +208,8 @@ func (r *restorer) checkSettingsFile() {
 			Settings config.Values
 		}
 	}
-	if text, err := os.ReadFile(filepath.Join(r.dir,
-		settingsFile)); err != nil || json.Unmarshal(text, &stored) != nil {
+	text, err := os.ReadFile(filepath.Join(r.dir, settingsFile))
+	if err != nil || json.Unmarshal(text, &stored) != nil {
 		return // most nodes have none
 	}
 	for _, s := range stored.Sources {

@@ -63,7 +63,8 @@ func unpack(dir string, release string, names []string) error {
 		return err
 	}
 	defer z.Close()
-	for r := tar.NewReader(z); ; {
+	r := tar.NewReader(z)
+	for {
 		h, err := r.Next()
 		if errors.Is(err, io.EOF) {
 			return nil

@@ -1,6 +1,7 @@
 package blockfile
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math/bits"
 	"net/netip"
@@ -77,8 +78,12 @@ func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port
 		// The range gives only the last octet of its end, as in 192.0.2.1-20. If other text follows, the number may
 		// belong to a remark, so it is accepted only if a space follows it and none precedes the dash.
 		octet, err := strconv.ParseUint(rest[:n], 10, 8)
-		if after := strings.TrimLeft(rest[n:], " "); err != nil || !a.Is4() ||
-			after != "" && !endsEntry(after) && (after == rest[n:] || dash[0] == ' ') {
+		after := strings.TrimLeft(rest[n:], " ")
+		textFollows := after != "" && !endsEntry(after)
+		spaceAfterNumber := after != rest[n:]
+		spaceBeforeDash := dash[0] == ' '
+		mayBeRemark := textFollows && (!spaceAfterNumber || spaceBeforeDash)
+		if err != nil || !a.Is4() || mayBeRemark {
 			return nil, "", false, fmt.Errorf("%.40q is not a range: write its first and last address", a.String()+s)
 		}
 		b := a.As4()
@@ -94,7 +99,7 @@ func applyMask(a netip.Addr, mask string) (netip.Prefix, error) {
 	length, err := strconv.Atoi(strings.TrimPrefix(mask, "/"))
 	if m, maskErr := netip.ParseAddr(mask); maskErr == nil && m.Is4() && a.Is4() && !m.IsUnspecified() {
 		b := m.As4()
-		value := uint32(b[0])<<24 | uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3])
+		value := binary.BigEndian.Uint32(b[:])
 		// A wildcard mask is the inverse of a netmask.
 		if b[0] == 0 {
 			value = ^value
@@ -149,8 +154,11 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 
 func lastAddress(p netip.Prefix) netip.Addr {
 	b := p.Addr().As16()
-	for i, free := 15, p.Addr().BitLen()-p.Bits(); free > 0; i, free = i-1, free-8 {
-		b[i] |= 0xff >> max(8-free, 0)
+	// Set the host bits, starting at the last byte.
+	hostBits := p.Addr().BitLen() - p.Bits()
+	for i := len(b) - 1; hostBits > 0; i-- {
+		b[i] |= 0xff >> max(8-hostBits, 0)
+		hostBits -= 8
 	}
 	if p.Addr().Is4() {
 		return netip.AddrFrom16(b).Unmap()

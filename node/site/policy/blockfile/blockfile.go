@@ -152,8 +152,11 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 		// The line has no address. If it is short, has several words and precedes all pairs, it may be a table's
 		// heading.
 		case e.count == 0:
-			pairs.looksTabular = pairs.looksTabular ||
-				pairs.pairLines == 0 && len(strings.Fields(strings.ReplaceAll(s, ",", " "))) > 1 && len(s) < 80
+			const headingBytesMax = 80
+			words := strings.Fields(strings.ReplaceAll(s, ",", " "))
+			if pairs.pairLines == 0 && len(words) > 1 && len(s) < headingBytesMax {
+				pairs.looksTabular = true
+			}
 			l.handleTitle(place, s)
 		default:
 			pairs.add(number, line, e)
@@ -189,14 +192,15 @@ func gluedNumbers(text []byte) map[int]bool {
 // handleTitle skips a line without an address, but refuses one that says that the following addresses are not to be
 // blocked, or that looks like a malformed address.
 func (l *listBuilder) handleTitle(place, s string) {
+	resemblesAddress := valueLike.MatchString(s) && strings.Count(s, ".") > 2
+	isASCII := len(s) == len([]rune(s))
+	followsEntries := len(l.seen) > 0
 	switch word := cmp.Or(doNotBlockWords.FindString(s), victimWords.FindString(s), targetWords.FindString(s)); {
 	case word != "":
 		l.AddError(place,
 			"%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address",
 			word)
-	// The line resembles an address, or it is an ASCII line with digits that follows some entries.
-	case valueLike.MatchString(s) && strings.Count(s, ".") > 2,
-		len(l.seen) > 0 && len(s) == len([]rune(s)) && strings.ContainsAny(s, "0123456789"):
+	case resemblesAddress, followsEntries && isASCII && strings.ContainsAny(s, "0123456789"):
 		l.AddError(place, "%v", notAddressError(s))
 	default:
 		l.Skip(place, "%.40q has no address", s)

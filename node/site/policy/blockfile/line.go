@@ -163,13 +163,13 @@ func notAddressError(text string) error {
 // separators before the semicolon.
 func (l *parsedLine) readAfterSemicolon(gap, s string) (rest string, err error) {
 	next := strings.TrimLeft(s, separators)
+	resemblesAddress := valueLike.MatchString(next[:countLeading(next, "0123456789.*")])
+	isDate := dateOrTime.MatchString(next[:countLeading(next, "0123456789.")])
 	switch a, n := addressAt(next); {
 	case n > 0 && strings.HasSuffix(gap, " "):
 		return "", fmt.Errorf(`%s after " ;" may be a comment or a second entry: put # or a comma before it`, a)
 	// The semicolon is a separator if there is no address before it, or if something like an address follows.
-	case n > 0, l.count == 0,
-		valueLike.MatchString(next[:countLeading(next, "0123456789.*")]) &&
-			!dateOrTime.MatchString(next[:countLeading(next, "0123456789.")]):
+	case n > 0, l.count == 0, resemblesAddress && !isDate:
 		return s, nil
 	case next != "":
 		l.remarks = append(l.remarks, next)
@@ -186,7 +186,8 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 			break
 		}
 		// An address may directly follow a non-ASCII character, "=", or the first colon.
-		if previous >= utf8.RuneSelf || previous == '=' || previous == ':' && !strings.Contains(s[:i-1], ":") {
+		afterFirstColon := previous == ':' && !strings.Contains(s[:i-1], ":")
+		if previous >= utf8.RuneSelf || previous == '=' || afterFirstColon {
 			if _, n := addressAt(s[i:]); n > 0 {
 				end = i
 				break
@@ -195,20 +196,24 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 		previous = r
 	}
 	word := s[:end]
-	switch isNumber := strings.Trim(word, "0123456789") == ""; {
+	isNumber := strings.Trim(word, "0123456789") == ""
+	startsWithDigit := countLeading(word, "0123456789") > 0
+	afterAddress := l.count > 0
+	isFirstWord := len(l.words) == 0
+	switch {
 	case dateOrTime.MatchString(word):
 		l.looksLikeRecord = true
 	// Refuse a word that looks like a malformed address or, before the first address, like a host name.
-	case valueLike.MatchString(word) && (l.count == 0 || countLeading(word, "0123456789") > 0),
-		l.count == 0 && nameLike.MatchString(word):
+	case valueLike.MatchString(word) && (!afterAddress || startsWithDigit),
+		!afterAddress && nameLike.MatchString(word):
 		return "", notAddressError(word)
 	// Skip a known label before the first address and, in the next case, a conjunction between addresses.
-	case l.count == 0 && len(l.words) == 0 && labelPattern.MatchString(word):
-	case l.count > 0 && len(l.words) == 0 && strings.Contains(" 和 及 与 以及 and & ", " "+word+" "):
+	case !afterAddress && isFirstWord && labelPattern.MatchString(word):
+	case afterAddress && isFirstWord && strings.Contains(" 和 及 与 以及 and & ", " "+word+" "):
 	// A bare number after an address may be an abbreviated address or a prefix length, and "at" may restrict the entry
 	// to a site. Neither is guessed.
-	case l.count > 0 && isNumber && len(l.words) == 0 && (strings.Contains(gap, "、") || l.endsInZero()),
-		l.count > 0 && word == "at":
+	case afterAddress && isNumber && isFirstWord && (strings.Contains(gap, "、") || l.endsInZero()),
+		afterAddress && word == "at":
 		return "", fmt.Errorf(
 			"%.20q after %s is not understood: write each address or prefix in full, and comments after #", word,
 			entryText(l.prefixes[len(l.prefixes)-1]))
@@ -232,7 +237,8 @@ func (l *parsedLine) remark() string {
 // check refuses a line whose words may mean something other than "block these".
 func (l *parsedLine) check() error {
 	remark := l.remark()
-	if l.count == 0 || remark == "" && !l.looksLikeRecord {
+	onlyAddresses := remark == "" && !l.looksLikeRecord
+	if l.count == 0 || onlyAddresses {
 		return nil
 	}
 	if l.count > 1 && l.looksLikeRecord {

@@ -124,8 +124,8 @@ func (l *listBuilder) convertTable(t *table.Table) {
 		place := row.Place()
 		field := blockedField(row)
 		// A non-empty row with no address anywhere is treated as a title.
-		if title := strings.Join(row.Cells,
-			""); listfile.Cell(row, field) == "" && !valueLike.MatchString(title) && title != "" {
+		title := strings.Join(row.Cells, "")
+		if listfile.Cell(row, field) == "" && !valueLike.MatchString(title) && title != "" {
 			l.handleTitle(place, normalizeLine(title)) // it may be the title of a second table
 			continue
 		}
@@ -159,24 +159,26 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 	for _, row := range t.Rows {
 		blockedFields[blockedField(row)] = true
 	}
+	// The empty field name stands for rows that have no column to block.
+	vagueHeading := blockedFields["ip"] || blockedFields[""] || blockedFields["source"]
 	var chosen, others []string
 	for _, c := range t.Summary.Columns {
 		_, mappedByUser := l.Columns[c.Heading]
+		isChosen := c.Field != "" && blockedFields[c.Field]
+		namesVictims := victimWords.MatchString(c.Heading)
 		switch {
-		case c.Field != "" && blockedFields[c.Field] && !mappedByUser &&
-			(victimWords.MatchString(c.Heading) || doNotBlockWords.MatchString(c.Heading)):
+		case isChosen && !mappedByUser && (namesVictims || doNotBlockWords.MatchString(c.Heading)):
 			return fmt.Errorf("the column %q does not seem meant for blocking: %s", c.Heading, chooseColumn)
-		case c.Field != "" && blockedFields[c.Field]:
+		case isChosen:
 			chosen = append(chosen, c.Heading)
 		// Ignore a column that the user has mapped, or that holds no addresses.
 		case mappedByUser || !slices.ContainsFunc(c.Examples, hasAddress):
 		// An unrecognized column of addresses competes with the chosen one if the chosen heading is vague, or if its
 		// own heading reads like a label for blocking. A column of victims or targets does not compete.
-		case c.Field == "" &&
-			(blockedFields["ip"] || blockedFields[""] || blockedFields["source"] ||
-				labelPattern.MatchString(normalizeLine(c.Heading))) &&
-			!victimWords.MatchString(c.Heading) && !targetWords.MatchString(c.Heading):
-			others = append(others, c.Heading)
+		case c.Field == "" && !namesVictims && !targetWords.MatchString(c.Heading):
+			if vagueHeading || labelPattern.MatchString(normalizeLine(c.Heading)) {
+				others = append(others, c.Heading)
+			}
 		}
 	}
 	explicit := slices.Contains(slices.Collect(maps.Values(l.Columns)), "address")
@@ -193,8 +195,8 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 			return fmt.Errorf("%s has an address, but no known heading above it",
 				strings.TrimSuffix(table.Place(skip.Sheet, skip.Row), ", row 0"))
 		}
-		if word := cmp.Or(doNotBlockWords.FindString(text),
-			victimWords.FindString(text)); word != "" && blockedFields["ip"] && skip.Row > 0 {
+		word := cmp.Or(doNotBlockWords.FindString(text), victimWords.FindString(text))
+		if word != "" && blockedFields["ip"] && skip.Row > 0 {
 			return fmt.Errorf("row %d speaks of %q, and the heading does not say whose addresses these are: %s",
 				skip.Row, word, chooseColumn)
 		}
@@ -260,11 +262,11 @@ func checkNotRetracted(row table.Row, field string, unknown map[string]bool) err
 func (l *listBuilder) skipReason(row table.Row, field string) string {
 	status := listfile.Cell(row, "status")
 	blocked := strings.ToLower(listfile.Cell(row, "blocked"))
+	sheetOfVictims := field == "ip" && victimWords.MatchString(row.Sheet)
 	switch {
 	case listfile.Blank(listfile.Cell(row, field)):
 		return "it has no address to block"
-	case field != "address" &&
-		(doNotBlockWords.MatchString(row.Sheet) || field == "ip" && victimWords.MatchString(row.Sheet)):
+	case field != "address" && (doNotBlockWords.MatchString(row.Sheet) || sheetOfVictims):
 		return "the name of its sheet says that it is not to be blocked"
 	// 未 ("not yet") negates the status.
 	case liftedStatusWords.MatchString(status) && !strings.Contains(status, "未"):
@@ -272,8 +274,9 @@ func (l *listBuilder) skipReason(row table.Row, field string) string {
 	case slices.Contains([]string{"否", "no", "n", "false", "0", "×"}, blocked):
 		return fmt.Sprintf("it is marked %q for blocking", blocked)
 	}
-	if until, err := document.ParseDate(listfile.Cell(row, "until"),
-		chinatime.Zone()); err == nil && until.Year() >= 2000 {
+	until, err := document.ParseDate(listfile.Cell(row, "until"), chinatime.Zone())
+	// A date before 2000 is not taken as an expiry. A date without a time of day lasts to the end of that day.
+	if err == nil && until.Year() >= 2000 {
 		end := until.Time
 		if !until.HasClock {
 			end = end.AddDate(0, 0, 1)
@@ -304,7 +307,7 @@ func entriesOf(row table.Row, field string) (all parsedLine, err error) {
 	last := normalizeLine(listfile.Cell(row, "last"))
 	switch single := len(all.prefixes) == 1 && all.prefixes[0].IsSingleIP(); {
 	// Without an address, or without a mask or last address, there is nothing to combine.
-	case all.count == 0 || listfile.Blank(mask) && listfile.Blank(last):
+	case all.count == 0, listfile.Blank(mask) && listfile.Blank(last):
 	case !listfile.Blank(last):
 		end, n := addressAt(last)
 		if n != len(last) || !single {
@@ -340,14 +343,17 @@ func addressesIn(text string) (list []netip.Addr) {
 
 // checkNoVictim refuses a row that would block a victim.
 func checkNoVictim(row table.Row, field string, line parsedLine, victims []netip.Addr) error {
-	if word := cmp.Or(doNotBlockWords.FindString(listfile.Cell(row, "remark")),
-		retractionWords.FindString(listfile.Cell(row, "reason"))); word != "" && line.count > 0 {
+	word := cmp.Or(
+		doNotBlockWords.FindString(listfile.Cell(row, "remark")),
+		retractionWords.FindString(listfile.Cell(row, "reason")),
+	)
+	if word != "" && line.count > 0 {
 		return fmt.Errorf("%s is marked %q: remove the row, or leave that column out with --column HEADING=",
 			entryText(line.prefixes[0]), word)
 	}
 	for _, p := range line.prefixes {
-		if i, _ := slices.BinarySearchFunc(victims, p.Addr(),
-			netip.Addr.Compare); i < len(victims) && p.Contains(victims[i]) {
+		i, _ := slices.BinarySearchFunc(victims, p.Addr(), netip.Addr.Compare)
+		if i < len(victims) && p.Contains(victims[i]) {
 			return fmt.Errorf(
 				"%s would block the victim %s: remove the row, or leave the victims' column out with --column HEADING=",
 				entryText(p), victims[i])

@@ -43,9 +43,11 @@ func (h *homeNet) read(rule string, vars map[string]string, seen map[string]bool
 			h.read(vars[name], vars, seen)
 			continue
 		}
-		first, errFirst := netip.ParseAddr(text[:strings.IndexAny(text+"/", "/-")])
+		// A member is an address, a prefix or a range. Its first address ends at a slash or a dash, if there is one.
+		firstEnd := strings.IndexAny(text+"/", "/-")
+		first, errFirst := netip.ParseAddr(text[:firstEnd])
 		if set, err := address.Parse(text, nil); err == nil && errFirst == nil {
-			h.members = append(h.members, member{text, first, set})
+			h.members = append(h.members, member{text: text, first: first, set: set})
 		}
 	}
 }
@@ -64,8 +66,11 @@ func (h *homeNet) overlappingMember(p netip.Prefix) string {
 
 func lastAddress(p netip.Prefix) netip.Addr {
 	b := p.Addr().As16()
-	for i, free := 15, p.Addr().BitLen()-p.Bits(); free > 0; i, free = i-1, free-8 {
-		b[i] |= 0xff >> max(8-free, 0)
+	// Set the host bits, starting at the last byte.
+	hostBits := p.Addr().BitLen() - p.Bits()
+	for i := len(b) - 1; hostBits > 0; i-- {
+		b[i] |= 0xff >> max(8-hostBits, 0)
+		hostBits -= 8
 	}
 	return netip.AddrFrom16(b).Unmap()
 }

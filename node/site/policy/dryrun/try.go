@@ -128,11 +128,13 @@ func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
 				// Keep the longest match, which is the most informative. Mark is the matched range of Data, and Lead
 				// and Trail are the bytes before and after it.
 				if from, to := s.Mark[0], min(s.Mark[1], len(s.Data)); to-from > len(h.Matched) {
-					h.Lead, h.Matched, h.Trail = printable(s.Data[:from]), printable(s.Data[from:to]),
-						printable(s.Data[to:])
+					h.Lead = printable(s.Data[:from])
+					h.Matched = printable(s.Data[from:to])
+					h.Trail = printable(s.Data[to:])
 				}
 			}
-			i, t.Hits = len(t.Hits), append(t.Hits, h)
+			i = len(t.Hits)
+			t.Hits = append(t.Hits, h)
 		}
 		mark(&t.Hits[i])
 	}

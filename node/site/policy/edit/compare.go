@@ -38,8 +38,10 @@ func lines(kind, text string) iter.Seq[line] {
 			l.text = strings.TrimRight(raw, " \t\r\n")
 			// A backslash continues the line unless it ends the document, or ends a comment that is not itself a
 			// continuation.
-			if head, more := strings.CutSuffix(l.text, `\`); more && kind == policy.KindRuleset && l.end < len(text) &&
-				(parts != nil || l.isEntry()) {
+			head, hasBackslash := strings.CutSuffix(l.text, `\`)
+			isLastLine := l.end == len(text)
+			canContinue := kind == policy.KindRuleset && hasBackslash && !isLastLine
+			if canContinue && (parts != nil || l.isEntry()) {
 				parts = append(parts, head)
 				continue
 			}
@@ -155,8 +157,9 @@ func title(kind, text string) string {
 	comment, ok := strings.CutPrefix(first, "#")
 	// Scenarios and business descriptions are bundled like Sigma rules. A file name or a commented-out rule is not a
 	// title either.
-	if !ok || kind == policy.KindSigma || kind == policy.KindScenario || kind == policy.KindBusiness ||
-		strings.HasSuffix(comment, ".rules") || len([]rune(comment)) > titleMax || sidOf(comment) != 0 {
+	isBundle := kind == policy.KindSigma || kind == policy.KindScenario || kind == policy.KindBusiness
+	isFileName := strings.HasSuffix(comment, ".rules")
+	if !ok || isBundle || isFileName || len([]rune(comment)) > titleMax || sidOf(comment) != 0 {
 		return ""
 	}
 	return strings.Trim(comment, "#*-= \t\r")

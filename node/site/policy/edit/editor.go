@@ -69,7 +69,8 @@ func (e *Editor) newestOwn(kind, name string) (*wire.Document, string, error) {
 // CheckShrink refuses a request that would remove half or more of a document's entries, unless it confirms that.
 // Usually the file was truncated, or is the wrong one.
 func (e *Editor) CheckShrink(r api.PolicyRequest) error {
-	if r.Shrink || r.Empty && policy.Empty(r.Body) {
+	confirmedEmpty := func() bool { return r.Empty && policy.Empty(r.Body) }
+	if r.Shrink || confirmedEmpty() {
 		return nil
 	}
 	_, old, err := e.newestOwn(r.Kind, r.Name)
@@ -142,14 +143,17 @@ func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wir
 	// The list is newest first, so newer is found before older.
 	for _, d := range list {
 		h := d.GetHeader()
-		if h.GetVersion() == from || from == 0 && older == nil && newer != nil && differ(h, newer.GetHeader()) {
+		seekingDefaultOlder := from == 0 && older == nil && newer != nil
+		if h.GetVersion() == from || (seekingDefaultOlder && differ(h, newer.GetHeader())) {
 			older = d
 		}
-		if h.GetVersion() == to || to == 0 && newer == nil {
+		seekingDefaultNewer := to == 0 && newer == nil
+		if h.GetVersion() == to || seekingDefaultNewer {
 			newer = d
 		}
 	}
-	if newer == nil || older == nil && from != 0 {
+	namedOlderMissing := from != 0 && older == nil
+	if newer == nil || namedOlderMissing {
 		return nil, nil, versionNotKeptError(list)
 	}
 	return older, newer, nil

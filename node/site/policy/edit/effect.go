@@ -89,7 +89,8 @@ func (i changeIndex) findIn(kind, text string) map[string][]int {
 	seen := map[listEntry]bool{}
 	for l := range lines(kind, text) {
 		entry, ok := parseListEntry(kind, l.text)
-		if changes := i[listEntry{prefix: entry.prefix, text: entry.text}]; ok && changes != nil && !seen[entry] {
+		changes := i[listEntry{prefix: entry.prefix, text: entry.text}] // the index ignores the site
+		if ok && changes != nil && !seen[entry] {
 			found[entry.site] = append(found[entry.site], changes...)
 			seen[entry] = true
 		}
@@ -107,8 +108,10 @@ func (e *Editor) markCoveredElsewhere(
 		return nil
 	}
 	sites, _ := e.Rollouts.Sites(ctx, r) // see Preview
-	own, now, index := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}, time.Now(),
-		newChangeIndex(r.Kind, changes)
+	own := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}
+	now := time.Now()
+	index := newChangeIndex(r.Kind, changes)
+	// recordCovered notes in each change that a list, by, covers it at the site.
 	recordCovered := func(site string, by issue.Key, found map[string][]int) {
 		for _, i := range slices.Concat(found[""], found[site]) {
 			c := &changes[i]

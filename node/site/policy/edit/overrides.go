@@ -65,10 +65,10 @@ func (e *Editor) ruleSets() (sets []ruleSet, err error) {
 				return nil, err
 			}
 			sets = append(sets, ruleSet{
-				signature.Source{Name: issue.KeyOf(h).String(), Text: text},
-				h.GetIssuer(),
-				h.GetName(),
-				h.GetVersion(),
+				Source:  signature.Source{Name: issue.KeyOf(h).String(), Text: text},
+				issuer:  h.GetIssuer(),
+				name:    h.GetName(),
+				version: h.GetVersion(),
 			})
 		}
 	}
@@ -148,14 +148,17 @@ func (e *Editor) overrideLayer(ctx context.Context, sets []ruleSet) (*layer, err
 	for _, d := range docs {
 		changes, _ := override.Parse(string(d.Body)) // the nodes report its errors
 		for _, c := range changes {
-			l.changes, l.list = append(l.changes, c), append(l.list, toRuleOverride(d.Key, c))
+			l.changes = append(l.changes, c)
+			l.list = append(l.list, toRuleOverride(d.Key, c))
 		}
 	}
 	res := override.Apply(sources, e.Runner.CurrentOptions(), l.changes)
 	for i, o := range res.Outcomes {
 		setOutcome(&l.list[i], o)
 	}
-	l.effects, l.options, e.layer = res.Effects, res.Options, l
+	l.effects = res.Effects
+	l.options = res.Options
+	e.layer = l
 	return l, nil
 }
 
@@ -280,7 +283,8 @@ func parseAdded(r api.OverrideRequest) ([]override.Change, error) {
 	var kept []override.Change
 	for _, c := range slices.Backward(changes) {
 		if !seen[c.Subject()] {
-			seen[c.Subject()], kept = true, append(kept, c)
+			seen[c.Subject()] = true
+			kept = append(kept, c)
 		}
 	}
 	slices.Reverse(kept)

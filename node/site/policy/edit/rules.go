@@ -60,7 +60,11 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			}
 			effect, overridden := layer.effects[override.Place{Source: i, Line: l.number}]
 			// An override decides whether the rule is on. Without one, a commented-out rule is off.
-			r.Off = overridden && !effect.On || !overridden && !l.isEntry()
+			if overridden {
+				r.Off = !effect.On
+			} else {
+				r.Off = !l.isEntry()
+			}
 			if !r.Off {
 				out.Total++
 			}
@@ -97,7 +101,9 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 		i, _ := strconv.Atoi(m.File)
 		r := &out.Rules[i]
 		r.Rev, r.Msg, r.Metadata, r.Class = m.Rev, m.Msg, m.Metadata(), m.Class
-		r.Level = int((&alert.Alert{Severity: m.Priority, Metadata: r.Metadata}).Level())
+		// The rule's level is that which its alerts would have.
+		sample := &alert.Alert{Severity: m.Priority, Metadata: r.Metadata}
+		r.Level = int(sample.Level())
 	})
 	return out, ctx.Err()
 }
@@ -153,9 +159,9 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 		// Shrink and Empty confirm that the set may lose half or all of its entries.
 		Shrink: true,
 		Empty:  true,
-		// Force, below, is set when a rule is switched off, so that a set with two bad rules can be fixed one rule at a
+		Terms:  rollout.PolicyOf(d).Terms,
+		// Switching a rule off skips the check of the set, so that a set with two bad rules can be fixed one rule at a
 		// time.
-		Terms: rollout.PolicyOf(d).Terms,
 		Force: r.Off,
 	})
 }

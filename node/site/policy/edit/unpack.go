@@ -124,17 +124,17 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 	for l := range lines(policy.KindRuleset, text) {
 		raw, reason := text[l.start:l.end], ""
 		// Consume the refusals for all physical lines of this logical line.
-		for last := l.number +
-			strings.Count(strings.TrimSuffix(raw, "\n"),
-				"\n"); len(refusals) > 0 && refusals[0].Line <= last; refusals = refusals[1:] {
+		lastLine := l.number + strings.Count(strings.TrimSuffix(raw, "\n"), "\n")
+		for len(refusals) > 0 && refusals[0].Line <= lastLine {
 			reason = strings.TrimPrefix(refusals[0].Keyword+": "+refusals[0].Reason, ": ")
+			refusals = refusals[1:]
 		}
 		if !l.isEntry() {
 			out.WriteString(strings.ToValidUTF8(raw, "?"))
 			continue
 		}
 		sid := sidOf(l.text)
-		if other, is := taken[sid]; is && sid != 0 {
+		if other, isTaken := taken[sid]; isTaken && sid != 0 {
 			reason = "it is in " + other + " already"
 		} else if !utf8.ValidString(raw) {
 			reason = "it is not UTF-8: write other bytes as |d6 d0|"

@@ -160,8 +160,8 @@ func (mgr *Manager) dryRun(
 		}
 	}
 	for name, pair := range counts {
-		out.Before = out.Before + pair[0]
-		out.After = out.After + pair[1]
+		out.Before += pair[0]
+		out.After += pair[1]
 		out.Hits = append(out.Hits, api.DryRunHit{RuleOrEntry: name, Before: pair[0], After: pair[1]})
 	}
 	out.Hits = MostChanged(out.Hits)

@@ -195,9 +195,11 @@ func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 			s.Reason = v.Reason
 		}
 		s.State = cmp.Or(s.State, wire.StateApplied)
-		list = append(list, outcome{s, v.InForce})
+		list = append(list, outcome{Standing: s, inForce: v.InForce})
 		// Raise the version to the one in force, but never above the version that the verdict is about.
-		if satisfied := min(max(mgr.satisfied[s.Key], v.InForce), v.Version); satisfied != mgr.satisfied[s.Key] {
+		satisfied := max(mgr.satisfied[s.Key], v.InForce)
+		satisfied = min(satisfied, v.Version)
+		if satisfied != mgr.satisfied[s.Key] { // policies that depend on this one must be evaluated again
 			mgr.satisfied[s.Key] = satisfied
 			mgr.wakes.signalAll()
 		}

@@ -116,7 +116,10 @@ func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
 			return nil, err
 		}
 		list = append(list, Running{
-			key.String(), v.InForce, d.Version(v.InForce).GetHeader().GetBodyDigest(), faults[v.Kind],
+			Document: key.String(),
+			Version:  v.InForce,
+			Digest:   d.Version(v.InForce).GetHeader().GetBodyDigest(),
+			Fault:    faults[v.Kind],
 		})
 	}
 	return list, nil
@@ -151,22 +154,22 @@ func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (none api
 		if fault := mgr.cfg.Fault(key.Kind); out.Reason == "" && fault != "" {
 			out.State = "refuses"
 			out.Reason = fault
-			// A hold pins this site to an earlier version, so the draft would not come into force.
 		} else if out.Reason == "" && d.Hold != nil {
+			// A hold pins this site to an earlier version, so the draft would not come into force.
 			out.State = "holds"
 			out.Reason = d.Hold.Why
 		}
 		done <- err
 	}
-	// Submit the job once, since a nil channel blocks, and then wait for its result.
-	for jobs := mgr.jobs; ; {
-		select {
-		case jobs <- job:
-			jobs = nil
-		case err := <-done:
-			return out, err
-		case <-ctx.Done():
-			return none, ctx.Err()
-		}
+	select {
+	case mgr.jobs <- job:
+	case <-ctx.Done():
+		return none, ctx.Err()
+	}
+	select {
+	case err := <-done:
+		return out, err
+	case <-ctx.Done():
+		return none, ctx.Err()
 	}
 }

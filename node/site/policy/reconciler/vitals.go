@@ -55,13 +55,14 @@ func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Repor
 	m, known := mgr.marks[o.Key]
 	mgr.mu.Unlock()
 	if !known {
-		m = versionMark{mgr.countersAtStart, last.InForce, last.Usual}
+		m = versionMark{Counters: mgr.countersAtStart, version: last.InForce, baseline: last.Usual}
 	}
 	if m.version != o.inForce {
 		now := mgr.cfg.Counters()
 		// The rates under an abandoned version, or in the few minutes after it, are not a valid baseline for its
 		// successor.
-		if isRollout && (m.baseline == nil || m.version == terms.Base && now.At.Sub(m.At) >= minBaselineSpan) {
+		ranBaseLongEnough := m.version == terms.Base && now.At.Sub(m.At) >= minBaselineSpan
+		if isRollout && (m.baseline == nil || ranBaseLongEnough) {
 			m.baseline = now.ratesSince(m.Counters)
 			m.baseline.Failing = mgr.cfg.Failing(ctx)
 		}

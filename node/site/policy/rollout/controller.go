@@ -36,7 +36,7 @@ type controller struct {
 
 // Run drives this site's roll-outs while this node is the leader. It returns nil when ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
-	c := controller{svc, map[issue.Key]time.Time{}}
+	c := controller{Service: svc, unhealthySince: map[issue.Key]time.Time{}}
 	for {
 		changed := svc.Store.Ledger.WatchTopic(issue.TopicDocuments)
 		elected := svc.LeaderChanged()
@@ -115,10 +115,11 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	} else if c.unhealthySince[key].IsZero() {
 		c.unhealthySince[key] = time.Now()
 	}
-	switch {
 	// measureUnhealthy fails the gate only after a grace period. Any other measure fails it at once.
-	case len(failuresExcept(readings, measureUnhealthy)) > 0 ||
-		len(failed) > 0 && time.Since(c.unhealthySince[key]) >= unhealthyGracePeriod:
+	failsAtOnce := len(failuresExcept(readings, measureUnhealthy)) > 0
+	gracePeriodOver := len(failed) > 0 && time.Since(c.unhealthySince[key]) >= unhealthyGracePeriod
+	switch {
+	case failsAtOnce || gracePeriodOver:
 		log.Warn("a roll-out has failed its gate", "measure", failed[0].Measure, "value", failed[0].Value,
 			"limit", failed[0].Limit, "sites", failed[0].Sites)
 		progress.Paused = true
@@ -129,7 +130,8 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 		progress.Passed = append(progress.Passed, time.Now().UnixNano())
 		// The last wave has passed, so add the roll-out to the bounded list of finished ones.
 		if len(progress.Passed) == len(terms.Rollout.Waves) {
-			progress.Finished = append(progress.Finished[max(len(progress.Finished)-maxFinishedIDs, 0):], progress.Id)
+			recent := progress.Finished[max(len(progress.Finished)-maxFinishedIDs, 0):]
+			progress.Finished = append(recent, progress.Id)
 		}
 	}
 	progress.Readings = readings
@@ -163,7 +165,8 @@ func (svc *Service) readGate(
 	for _, site := range st.Sites {
 		// Waves count from 1. Those that have passed are open, and so is the next one.
 		if site.Wave <= len(g.progress.Passed)+1 {
-			g.sites, openSites = append(g.sites, site), append(openSites, site.Site)
+			g.sites = append(g.sites, site)
+			openSites = append(openSites, site.Site)
 		}
 	}
 	g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskVitals, Kind: h.Kind, Name: h.Name},

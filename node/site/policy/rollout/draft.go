@@ -101,8 +101,8 @@ func (svc *Service) droppedSites(ctx context.Context, draft issue.Draft) (droppe
 	if err != nil || history.Newest() == nil {
 		return nil, err
 	}
-	if t := issue.TermsOf(history.Newest()); t.Withdrawn || t.NotAfter != 0 && t.NotAfter <= time.Now().UnixNano() {
-		return nil, nil
+	if issue.TermsOf(history.Newest()).Withdrawn || isExpired(history.Newest()) {
+		return nil, nil // it is already out of force everywhere
 	}
 	next, err := draft.Header(svc.Site)
 	if err != nil {
@@ -166,7 +166,7 @@ func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[
 		if err := svc.CheckEditable(kind, name); err != nil {
 			return nil, badRequestf("it needs %q, which is no KIND/NAME of a policy", need)
 		}
-		other, err := svc.OwnPolicy(kind, name, 0)
+		other, err := svc.OwnPolicy(kind, name, 0 /* any version */)
 		if err != nil {
 			// This site has issued no such policy, so look for one from another issuer.
 			other, err = svc.find("", kind, name)
@@ -194,10 +194,8 @@ func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 	for _, doc := range all {
 		other := issue.KeyOf(doc.GetHeader())
 		needs[other] = issue.TermsOf(doc.GetHeader()).Needs
-		if t.Withdrawn &&
-			slices.ContainsFunc(needs[other], func(version *wire.DocumentVersion) bool {
-				return issue.KeyOf(version) == key
-			}) {
+		isThisPolicy := func(version *wire.DocumentVersion) bool { return issue.KeyOf(version) == key }
+		if t.Withdrawn && slices.ContainsFunc(needs[other], isThisPolicy) {
 			return api.Problemf(api.CodeConflict,
 				"withdraw the dependent policy first, or reissue it without the dependency",
 				"%s %s is needed by %s %s", key.Kind, key.Name, other.Kind, other.Name)
@@ -271,10 +269,12 @@ func (svc *Service) planWaves(
 		}
 		// Shares are cumulative, so a wave gets the sites that are still needed to reach its share, rounded up. The
 		// last wave takes the rest.
-		if n := min((len(sites)*share+99)/100-reached, len(queue)); n > 0 && share < 100 {
+		sitesForShare := (len(sites)*share + 99) / 100
+		n := min(sitesForShare-reached, len(queue))
+		if n > 0 && share < 100 {
 			plan.Waves = append(plan.Waves, &wire.Wave{Sites: distinct(queue[:n]), Share: uint32(share)})
 			queue = queue[n:]
-			reached = reached + n
+			reached += n
 		}
 		previousShare = share
 	}

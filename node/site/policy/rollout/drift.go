@@ -84,10 +84,12 @@ func findDrift(
 	if runs.Version > 0 {
 		runsText = fmt.Sprintf("runs version %d", runs.Version)
 	}
-	switch issued := history.Version(runs.Version); {
+	issued := history.Version(runs.Version)
+	contentDiffers := issued != nil && !bytes.Equal(issued.Header.BodyDigest, runs.Digest)
+	switch {
 	case runs.Fault != "":
 		return "untrue", fmt.Sprintf("version %d has no effect: %s", runs.Version, wire.Clip(runs.Fault))
-	case runs.Version > newest || issued != nil && !bytes.Equal(issued.Header.BodyDigest, runs.Digest):
+	case runs.Version > newest || contentDiffers:
 		return "stray", runsText + ", which is not one that this site knows"
 	case !targeted && runs.Version > 0 && runs.Version != issue.TermsOf(history.Newest()).Base:
 		return "stray", runsText + ", and is no longer meant"

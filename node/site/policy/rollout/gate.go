@@ -104,8 +104,9 @@ func (g *gate) read() (readings []*wire.Reading, ready bool) {
 		g.countSites(measureUnhealthy, g.isUnhealthy),
 	}
 	awaited := g.pendingSites()
-	if len(awaited.Sites) > 0 &&
-		g.now.Sub(timeOf(max(g.progress.Changed, g.plan.Begins))) > time.Duration(g.plan.Watch)+stallTimeout {
+	waitingSince := timeOf(max(g.progress.Changed, g.plan.Begins))
+	overdue := g.now.Sub(waitingSince) > time.Duration(g.plan.Watch)+stallTimeout
+	if len(awaited.Sites) > 0 && overdue {
 		readings = append(readings, awaited)
 	}
 	return readings, len(awaited.Sites) == 0
@@ -116,7 +117,8 @@ func (g *gate) countSites(measure string, matches func(api.PolicySite) bool) *wi
 	r := &wire.Reading{Measure: measure, Limit: g.plan.Limits[measure]}
 	for _, s := range g.sites {
 		if !g.isExcused(measure, s.Site) && matches(s) {
-			r.Value, r.Sites = r.Value+1, append(r.Sites, s.Site)
+			r.Value++
+			r.Sites = append(r.Sites, s.Site)
 		}
 	}
 	return r
@@ -152,14 +154,16 @@ func (g *gate) alertRate() *wire.Reading {
 			minBaseline = max(minBaseline, minBaselineAlerts*float64(span)/float64(g.plan.Watch))
 		}
 		if minBaseline > 0 { // the site runs the version
-			allSeen, allBaselines = append(allSeen, seen), append(allBaselines, max(baseline, minBaseline))
+			allSeen = append(allSeen, seen)
+			allBaselines = append(allBaselines, max(baseline, minBaseline))
 		}
 		return seen > g.plan.Limits[measureAlerts]*max(baseline, minBaseline)
 	})
 	if len(allBaselines) > 0 { // a site with a high baseline, real or claimed, must not hide a flood at the others
 		median := slices.Sorted(slices.Values(allBaselines))[(len(allBaselines)-1)/2]
-		r.Value = max(ratioToBaseline(allSeen, allBaselines, math.Inf(1)),
-			ratioToBaseline(allSeen, allBaselines, maxSiteWeight*median))
+		uncapped := ratioToBaseline(allSeen, allBaselines, math.Inf(1))
+		capped := ratioToBaseline(allSeen, allBaselines, maxSiteWeight*median)
+		r.Value = max(uncapped, capped)
 	}
 	return r
 }
@@ -170,8 +174,8 @@ func ratioToBaseline(seen, baselines []float64, maxBaseline float64) float64 {
 	var sumSeen, sumBaselines float64
 	for i := range baselines {
 		scale := min(maxBaseline/baselines[i], 1)
-		sumSeen = sumSeen + scale*seen[i]
-		sumBaselines = sumBaselines + scale*baselines[i]
+		sumSeen += scale * seen[i]
+		sumBaselines += scale * baselines[i]
 	}
 	return sumSeen / sumBaselines
 }
@@ -185,10 +189,11 @@ func (g *gate) isUnhealthy(s api.PolicySite) bool {
 			applied++
 		}
 	}
-	return g.isInLatestWave(s) && len(vitals) < applied ||
-		slices.ContainsFunc(vitals, func(v reconciler.Vitals) bool {
-			return v.Now.GetFailing() && !v.Usual.GetFailing()
-		})
+	if g.isInLatestWave(s) && len(vitals) < applied {
+		return true // a node that applied the version did not reply
+	}
+	newlyFailing := func(v reconciler.Vitals) bool { return v.Now.GetFailing() && !v.Usual.GetFailing() }
+	return slices.ContainsFunc(vitals, newlyFailing)
 }
 
 // pendingSites returns the sites for which the latest wave is still waiting. It does not wait for a site that is
@@ -196,7 +201,8 @@ func (g *gate) isUnhealthy(s api.PolicySite) bool {
 func (g *gate) pendingSites() *wire.Reading {
 	watchedTooBriefly := func(v reconciler.Vitals) bool { return v.For < time.Duration(g.plan.Watch) }
 	// The version counts as tried in the last wave, or once a site of the latest wave runs it or is excused.
-	tried := len(g.progress.Passed)+1 == len(g.plan.Waves) || slices.ContainsFunc(g.sites, func(s api.PolicySite) bool {
+	isFinalWave := len(g.progress.Passed)+1 == len(g.plan.Waves)
+	tried := isFinalWave || slices.ContainsFunc(g.sites, func(s api.PolicySite) bool {
 		return g.isInLatestWave(s) && (len(g.vitals(s.Site)) > 0 || g.isExcused("", s.Site))
 	})
 	return g.countSites(measureStalled, func(s api.PolicySite) bool {

@@ -33,7 +33,7 @@ func addHealth(out *api.PolicySite, site api.TopologySite, d *wire.Document) {
 			out.At = site.Since
 		}
 	// The state already has a reason, or is final and needs none.
-	case out.Reason != "" || !isPending(out.State) && out.State != "unknown":
+	case out.Reason != "", !isPending(out.State) && out.State != "unknown":
 	case h.State == api.SiteStuck:
 		out.Reason = sitehealth.Describe(h, sitehealth.AtLevel(api.SiteStuck)).EN
 	case d.GetKind() == policy.KindBlocklist && h.Enforcement == sitehealth.EnforcementOff &&

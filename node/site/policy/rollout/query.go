@@ -123,8 +123,9 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 		for _, reply := range replies[s.Site] {
 			// A refusal by any node decides. A hold counts only if the site would otherwise accept, and the policy is
 			// not mandatory.
-			if c := reply.Check; c.State == "refuses" ||
-				c.State == "holds" && siteCheck.State == "accepts" && !draft.Terms.Mandatory {
+			c := reply.Check
+			holdCounts := c.State == "holds" && siteCheck.State == "accepts" && !draft.Terms.Mandatory
+			if c.State == "refuses" || holdCounts {
 				siteCheck.State = c.State
 				siteCheck.Reason = wire.Clip(c.Reason)
 			}
@@ -154,8 +155,10 @@ func addDryRuns(a, b *api.DryRun) *api.DryRun {
 	if a == nil || b == nil {
 		return cmp.Or(a, b)
 	}
-	a.Packets, a.Before, a.After, a.Hits = a.Packets+b.Packets, a.Before+b.Before, a.After+b.After,
-		reconciler.MostChanged(append(a.Hits, b.Hits...))
+	a.Packets += b.Packets
+	a.Before += b.Before
+	a.After += b.After
+	a.Hits = reconciler.MostChanged(append(a.Hits, b.Hits...))
 	if a.PerDay != nil && b.PerDay != nil {
 		*a.PerDay += *b.PerDay
 	}

@@ -80,7 +80,8 @@ func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (none api.Po
 
 // CheckLocally returns an error for a policy that this node would refuse, or that is too expensive to evaluate.
 func (svc *Service) CheckLocally(ctx context.Context, r api.PolicyRequest) error {
-	switch local, err := svc.Reconciler.CheckDraft(ctx, svc.key(r.Kind, r.Name), r.Body, false); {
+	local, err := svc.Reconciler.CheckDraft(ctx, svc.key(r.Kind, r.Name), r.Body, false /* dryRun */)
+	switch {
 	case err != nil:
 		return err
 	case local.Reason != "":
@@ -104,8 +105,8 @@ func (svc *Service) CheckLocally(ctx context.Context, r api.PolicyRequest) error
 func (svc *Service) mayApplyElsewhere(ctx context.Context, r api.PolicyRequest) bool {
 	text, textErr := policy.Text(r.Body)
 	_, sites, err := svc.buildDraft(ctx, r)
-	if textErr != nil || err != nil ||
-		!slices.ContainsFunc(sites, func(s api.TopologySite) bool { return s.Site != svc.Site.String() }) {
+	targetsOtherSite := slices.ContainsFunc(sites, func(s api.TopologySite) bool { return s.Site != svc.Site.String() })
+	if textErr != nil || err != nil || !targetsOtherSite {
 		return false
 	}
 	switch r.Kind {
@@ -238,8 +239,8 @@ func (svc *Service) Restore(
 		draft.Terms.Base = baseFor(draft.Terms, history, time.Now())
 	}
 	// rolling back an unfinished roll-out is always allowed
-	if err := svc.checkNeeds(issue.KeyOf(newest),
-		draft.Terms); err != nil && !issue.Unfinished(newest, history.Progress) {
+	err = svc.checkNeeds(issue.KeyOf(newest), draft.Terms)
+	if err != nil && !issue.Unfinished(newest, history.Progress) {
 		return none, err
 	}
 	draft.Replaces = newest.Version
@@ -263,7 +264,7 @@ func (svc *Service) setHold(
 		if strings.TrimSpace(act.Why) == "" {
 			return none, badRequestf("a hold needs its reason: the issuer reads it")
 		}
-		hold = (&issue.Hold{Version: act.Version, Why: act.Why})
+		hold = &issue.Hold{Version: act.Version, Why: act.Why}
 		if act.Version == 0 {
 			hold.Version = svc.Reconciler.InForce(key)
 		}

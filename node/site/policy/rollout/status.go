@@ -85,8 +85,8 @@ func (svc *Service) Online(ctx context.Context) map[string]bool {
 
 func (svc *Service) targetSites(doc *wire.Document, all []api.TopologySite) []api.TopologySite {
 	return slices.DeleteFunc(slices.Clone(all), func(s api.TopologySite) bool {
-		return !issue.AppliesTo(svc.Tree, doc, identity.Site(s.Site)) ||
-			s.ThirdParty && !thirdparty.IsSupportedKind(doc.GetKind())
+		unsupported := s.ThirdParty && !thirdparty.IsSupportedKind(doc.GetKind())
+		return !issue.AppliesTo(svc.Tree, doc, identity.Site(s.Site)) || unsupported
 	})
 }
 
@@ -98,7 +98,8 @@ func (svc *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error)
 	}
 	docs = slices.DeleteFunc(docs, func(doc *wire.StoredDocument) bool {
 		h := doc.GetHeader()
-		return h.GetKind() != kind || h.GetName() != name || issuer != "" && h.GetIssuer() != issuer
+		otherIssuer := issuer != "" && h.GetIssuer() != issuer
+		return h.GetKind() != kind || h.GetName() != name || otherIssuer
 	})
 	if len(docs) == 1 {
 		return svc.Store.DocumentInfo(issue.KeyOf(docs[0].GetHeader()))
@@ -107,11 +108,9 @@ func (svc *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error)
 		return nil, api.Problemf(api.CodeConflict, "specify the issuer", "%s and %s have both issued %s/%s",
 			docs[0].Header.Issuer, docs[1].Header.Issuer, kind, name)
 	}
-	if v, err := svc.Store.Highest(issue.Key{
-		Issuer: cmp.Or(identity.Site(issuer), svc.Site),
-		Kind:   kind,
-		Name:   name,
-	}); err != nil || v > 0 {
+	// After a restore, other sites may hold versions of a policy that this site no longer has.
+	key := issue.Key{Issuer: cmp.Or(identity.Site(issuer), svc.Site), Kind: kind, Name: name}
+	if v, err := svc.Store.Highest(key); err != nil || v > 0 {
 		return nil, api.Problemf(api.CodeNotFound, "issue it again: those below take the next version",
 			"%s/%s is not at this site, but others hold it up to version %d: it came after the backup this site was restored from",
 			kind, name, v)
@@ -245,7 +244,8 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 	}
 	for _, st := range states {
 		// a site-level state says only that the site has received the policy
-		if st.Node == "" && len(reports[st.Site]) > 1 || s.isDeparted(st.Site, st.Node) {
+		superseded := st.Node == "" && len(reports[st.Site]) > 1
+		if superseded || s.isDeparted(st.Site, st.Node) {
 			continue
 		}
 		state := stateName(st.State)
@@ -268,7 +268,13 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 		}
 		// A node counts as "pending" if it reported an older version, as "ahead" if it reported a newer one, and
 		// otherwise under its state.
-		out.Policy.States[[]string{"pending", state, "ahead"}[1+cmp.Compare(st.Version, newest.Version)]]++
+		switch {
+		case st.Version < newest.Version:
+			state = "pending"
+		case st.Version > newest.Version:
+			state = "ahead"
+		}
+		out.Policy.States[state]++
 	}
 	plan := issue.TermsOf(newest).Rollout
 	for _, site := range s.targetSites(newest, s.candidates(newest)) {
@@ -293,6 +299,12 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 	order := []wire.State{
 		wire.StateRefused, wire.StateHeld, wire.StateWaiting, wire.StateReceived, wire.StateEnded, wire.StateApplied,
 	}
+	isWorse := func(a, b *wire.DocumentState) bool {
+		if a.State == b.State {
+			return a.At > b.At
+		}
+		return slices.Index(order, a.State) < slices.Index(order, b.State)
+	}
 	var worst *wire.DocumentState
 	reported := map[string]bool{}
 	for _, s := range reports {
@@ -314,17 +326,17 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 		default:
 			reported[s.Node] = true
 			// The worst report is the one whose state comes first in order. Among equal states it is the latest.
-			if worst == nil ||
-				cmp.Or(cmp.Compare(slices.Index(order, s.State), slices.Index(order, worst.State)),
-					cmp.Compare(worst.At, s.At)) < 0 {
+			if worst == nil || isWorse(s, worst) {
 				worst = s
 			}
 		}
 	}
 	out.At = out.Received
 	if worst != nil {
-		out.State, out.Reason, out.At, out.VersionInForce = stateName(worst.State), worst.Reason, timeOf(worst.At),
-			cmp.Or(worst.InForce, out.VersionInForce)
+		out.State = stateName(worst.State)
+		out.Reason = worst.Reason
+		out.At = timeOf(worst.At)
+		out.VersionInForce = cmp.Or(worst.InForce, out.VersionInForce)
 		hasUnreportedNode := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool {
 			return n.Alive && !reported[n.Name]
 		})
@@ -369,7 +381,7 @@ func aheadNotice(s api.PolicyStatus, site string) string {
 func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 	rolledOut := d
 	if issue.TermsOf(d.Newest()).Rollout == nil {
-		rolledOut = (&issue.DocumentInfo{Versions: d.Versions[1:], Progress: d.Progress})
+		rolledOut = &issue.DocumentInfo{Versions: d.Versions[1:], Progress: d.Progress}
 		if !issue.Unfinished(rolledOut.Newest(), d.Progress) {
 			return nil
 		}

@@ -125,7 +125,10 @@ func reason(w io.Writer, state, text string) string {
 
 // Pending describes the work that is still in progress, or returns "" if there is none.
 func Pending(s api.PolicyStatus) string {
-	if r := s.Policy.Rollout; r != nil && (r.State == "running" || r.State == "paused" && triggersRollback(r)) {
+	r := s.Policy.Rollout
+	aboutToRollBack := r != nil && r.State == "paused" && triggersRollback(r)
+	running := r != nil && r.State == "running"
+	if running || aboutToRollBack {
 		return fmt.Sprintf("%s, applied at %d of %d sites", describeStage(r), s.Policy.Sites["applied"], len(s.Sites))
 	}
 	if n := s.Policy.Sites["issued"] + s.Policy.Sites["received"]; n > 0 {
@@ -137,7 +140,9 @@ func Pending(s api.PolicyStatus) string {
 // Failure returns an error if a policy has failed to reach its targets.
 func Failure(s api.PolicyStatus) error {
 	r := s.Policy.Rollout
-	if r != nil && (r.State == "paused" || r.State == "rolled-back" && triggersRollback(r)) {
+	paused := r != nil && r.State == "paused"
+	rolledBackByGate := r != nil && r.State == "rolled-back" && triggersRollback(r)
+	if paused || rolledBackByGate {
 		return fmt.Errorf("the roll-out of version %d was %s", r.Version, describeStage(r))
 	}
 	if n := s.Policy.Sites["refused"]; n > 0 {
@@ -172,10 +177,12 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	for _, s := range c.Sites {
 		row := []any{s.Site, orDash(s.Wave), command.Word(s.State), orDash(s.Cost)}
 		if run := s.DryRun; dryRun && run != nil && run.Packets > 0 {
-			row, hits = append(row, run.Packets, run.Before, run.After, "-"), append(hits, run.Hits...)
+			var perDay any = "-"
 			if run.PerDay != nil {
-				row[len(row)-1] = *run.PerDay
+				perDay = *run.PerDay
 			}
+			row = append(row, run.Packets, run.Before, run.After, perDay)
+			hits = append(hits, run.Hits...)
 		} else if dryRun {
 			row = append(row, "-", "-", "-", "-")
 		}

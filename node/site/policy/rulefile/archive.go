@@ -65,7 +65,8 @@ func IsArchive(content []byte) bool {
 		n, _ := io.ReadFull(z, head) // a short read means that it is not an archive
 		return isTar(head[:n])
 	}
-	return isZip(content) && !IsOOXMLOrODF(content) || isTar(content)
+	isPlainZip := isZip(content) && !IsOOXMLOrODF(content)
+	return isPlainZip || isTar(content)
 }
 
 // unpackBudget counts the bytes and files unpacked so far, to enforce the limits.
@@ -140,7 +141,8 @@ func (b *unpackBudget) unpack(f File) (files []File, isArchive bool, err error) 
 }
 
 func (b *unpackBudget) untar(r io.Reader) (files []File, err error) {
-	for archive := tar.NewReader(r); ; {
+	archive := tar.NewReader(r)
+	for {
 		h, err := archive.Next()
 		if errors.Is(err, io.EOF) {
 			_, err = b.read(r) // read to the end, where gzip verifies its checksum

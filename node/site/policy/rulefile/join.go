@@ -200,7 +200,8 @@ func ClassLines(f File) (string, error) {
 
 // joinRules concatenates rule files, marking where each begins, and appends the classifications.
 func joinRules(all []part) (body []byte, err error) {
-	var classes [2]string // [0] from archives, [1] from files given directly, which take precedence
+	// Classifications from files that are given directly come last, so that they take precedence.
+	var classesFromContainers, classesGivenDirectly string
 	for _, p := range all {
 		switch kind := override.ConfKind(p.Name); {
 		case kind == override.Class:
@@ -209,9 +210,9 @@ func joinRules(all []part) (body []byte, err error) {
 				return nil, err
 			}
 			if p.container == "" {
-				classes[1] += lines
+				classesGivenDirectly += lines
 			} else {
-				classes[0] += lines
+				classesFromContainers += lines
 			}
 			continue
 		case kind != "" && !strings.HasSuffix(p.Name, ".rules"):
@@ -226,7 +227,7 @@ func joinRules(all []part) (body []byte, err error) {
 		}
 		body = append(body, text...)
 	}
-	if lines := classes[0] + classes[1]; lines != "" {
+	if lines := classesFromContainers + classesGivenDirectly; lines != "" {
 		body = append(endLine(body), lines...)
 	}
 	return body, nil
@@ -263,10 +264,12 @@ func RuleText(content []byte) []byte {
 	var out []byte
 	for line := range bytes.Lines(content) {
 		// Convert a line only if it is a comment, or if all its invalid bytes are in text options.
-		if !utf8.Valid(line) &&
-			(bytes.HasPrefix(bytes.TrimSpace(line), []byte("#")) || utf8.Valid(textOptions.ReplaceAll(line, nil))) {
-			if text, err := decode(line); err == nil {
-				line = []byte(text)
+		if !utf8.Valid(line) {
+			isComment := bytes.HasPrefix(bytes.TrimSpace(line), []byte("#"))
+			if isComment || utf8.Valid(textOptions.ReplaceAll(line, nil)) {
+				if text, err := decode(line); err == nil {
+					line = []byte(text)
+				}
 			}
 		}
 		out = append(out, line...)

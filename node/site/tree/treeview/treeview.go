@@ -89,10 +89,21 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 // offline.
 func (p *printer) isUnremarkable(s api.TopologySite) bool {
 	isDownOrOtherVersion := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
-	healthy := s.Link == "online" && (s.Health.State == api.SiteOK || s.ThirdParty) && !s.ClockSkewed && !s.TooOld &&
-		s.Backlog < normalBacklogMax && !slices.ContainsFunc(s.Nodes, isDownOrOtherVersion)
-	return len(s.Children) == 0 && (healthy || s.Link == "unknown") &&
-		(s.Place == nil || s.Place.NotMoving() && s.Role == topology.Parent)
+	if len(s.Children) > 0 {
+		return false
+	}
+	// Place is the site's entry in the topology document, and Role is the role of the site that it is connected to.
+	staysWithParent := s.Place == nil || (s.Place.NotMoving() && s.Role == topology.Parent)
+	if !staysWithParent {
+		return false
+	}
+	if s.Link == "unknown" {
+		return true
+	}
+	reportsOK := s.Health.State == api.SiteOK || s.ThirdParty
+	hasProblem := s.ClockSkewed || s.TooOld || s.Backlog >= normalBacklogMax ||
+		slices.ContainsFunc(s.Nodes, isDownOrOtherVersion)
+	return s.Link == "online" && reportsOK && !hasProblem
 }
 
 func formatOffset(d *time.Duration) string {

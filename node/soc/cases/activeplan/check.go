@@ -32,8 +32,13 @@ func (s *Service) Check(attached *Edition) error {
 		return nil
 	}
 	for _, constraining := range append(slices.Clone(current.above), current) {
-		if err := attached.CheckAgainst(constraining.Plan); err != nil &&
-			(current.Issuer != "" || !slices.Contains(shippedDigests(), attached.Digest)) {
+		err := attached.CheckAgainst(constraining.Plan)
+		if err == nil {
+			continue
+		}
+		noPlanIssued := current.Issuer == ""
+		exempt := noPlanIssued && slices.Contains(shippedDigests(), attached.Digest)
+		if !exempt {
 			return fmt.Errorf("checked against %s: %w", constraining.ID, err)
 		}
 	}

@@ -60,15 +60,16 @@ func (s *Service) InForce() *Edition {
 func (s *Service) Calendar() *plan.Calendar { return cmp.Or(s.calendar.Load(), s.holidays) }
 
 // Plans returns the builder for policies of kind policy.KindPlan.
-func (s *Service) Plans() policy.Builder { return nearestIssuerBuilder[Edition]{&s.issued, readIssued} }
+func (s *Service) Plans() policy.Builder {
+	return nearestIssuerBuilder[Edition]{inForce: &s.issued, read: readIssued}
+}
 
 // Calendars returns the builder for policies of kind policy.KindCalendar.
 func (s *Service) Calendars() policy.Builder {
-	return nearestIssuerBuilder[plan.Calendar]{&s.calendar, func(
-		d policy.Document, _ []*plan.Calendar,
-	) (*plan.Calendar, error) {
+	read := func(d policy.Document, _ []*plan.Calendar) (*plan.Calendar, error) {
 		return plan.ReadCalendar(d.Name, bytes.NewReader(d.Body))
-	}}
+	}
+	return nearestIssuerBuilder[plan.Calendar]{inForce: &s.calendar, read: read}
 }
 
 // readIssued parses an issued plan. above lists the plans accepted so far, highest issuer first. The plan may be based
@@ -85,7 +86,10 @@ func readIssued(d policy.Document, above []*Edition) (*Edition, error) {
 	if err != nil {
 		return nil, err
 	}
-	e.Issuer, e.key, e.policyVersion, e.above = d.Issuer, d.Key, d.Version, above
+	e.Issuer = d.Issuer
+	e.key = d.Key
+	e.policyVersion = d.Version
+	e.above = above
 	for _, a := range above {
 		if err := e.CheckAgainst(a.Plan); err != nil && a.Issuer != d.Issuer {
 			return nil, fmt.Errorf("the plan of %s does not allow it: %w", a.Issuer, err)

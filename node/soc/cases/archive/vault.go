@@ -70,7 +70,7 @@ func (v *Vault) Put(ctx context.Context, items ...Item) error {
 		sum := gmcrypto.SM3(item.Content)
 		pieces := slices.Collect(slices.Chunk(item.Content, pieceBytes))
 		for i, piece := range pieces {
-			head, err := json.Marshal(pieceHeader{item, sum[:], i, len(pieces)})
+			head, err := json.Marshal(pieceHeader{Item: item, Digest: sum[:], Piece: i, Pieces: len(pieces)})
 			if err != nil {
 				return fmt.Errorf("label %s: %w", item.Name, err)
 			}
@@ -147,7 +147,8 @@ func (v *Vault) Update(ctx context.Context) error {
 			return err
 		}
 	}
-	for canRetry := true; ; {
+	canRetry := true
+	for {
 		if v.broken.Load() {
 			v.next = 1
 			if err := v.discard(); err != nil {
@@ -158,13 +159,12 @@ func (v *Vault) Update(ctx context.Context) error {
 		next, err := v.journal.Read(ctx, v.next, func(position uint64, record []byte) bool {
 			// A record that does not decode is from an earlier epoch of the site, whose key is lost. It is skipped.
 			if header, _, err := v.decodeRecord(record); err == nil {
-				// An entry holds the header, the position, the fingerprint, the blinded tags and the encrypted summary.
 				batch = append(batch, entry{
-					header,
-					position,
-					recordFingerprint(record),
-					v.blindTags(header.Tags),
-					v.sealer.Seal(nil, header.Summary, []byte(header.Order)),
+					pieceHeader: header,
+					position:    position,
+					fingerprint: recordFingerprint(record),
+					tags:        v.blindTags(header.Tags),
+					summary:     v.sealer.Seal(nil, header.Summary, []byte(header.Order)),
 				})
 			}
 			return len(batch) < catalogueBatchSize

@@ -48,7 +48,7 @@ func (c *catalogue) openFile() error {
 	if c.db.Load() != nil {
 		return nil
 	}
-	db, err := boltfile.Open(c.file, &bbolt.Options{Timeout: time.Second}, true)
+	db, err := boltfile.Open(c.file, &bbolt.Options{Timeout: time.Second}, true /* values are encrypted */)
 	c.db.Store(db)
 	return c.trackDamage(err)
 }
@@ -97,9 +97,10 @@ func (c *catalogue) lastIndexed() (position uint64, fingerprint []byte) {
 		return 0, nil
 	}
 	_ = c.view(func(b *bbolt.Bucket) { // on error the catalogue is rebuilt
-		if v := b.Get([]byte(keyLast)); len(v) > 8 {
+		const positionBytes = 8
+		if v := b.Get([]byte(keyLast)); len(v) > positionBytes {
 			position = binary.BigEndian.Uint64(v)
-			fingerprint = bytes.Clone(v[8:])
+			fingerprint = bytes.Clone(v[positionBytes:])
 		}
 	})
 	return position, fingerprint
@@ -164,8 +165,12 @@ func (c *catalogue) scan(from, before, tags []byte, each func(order, summary []b
 			stepBack = cursor.Last
 		}
 		for k, v := stepBack(); bytes.Compare(k, first) >= 0; k, v = cursor.Prev() {
-			if order := k[len(prefixTags):]; hasAll(v, tags) &&
-				!each(order, b.Get(append([]byte(prefixSummary), order...))) {
+			order := k[len(prefixTags):]
+			if !hasAll(v, tags) {
+				continue
+			}
+			summary := b.Get(append([]byte(prefixSummary), order...))
+			if !each(order, summary) {
 				return
 			}
 		}

@@ -31,12 +31,16 @@ func annex(doc *cases.Document) (blocks []printdoc.Block) {
 	if len(doc.Vulnerabilities) > 0 {
 		retests := &printdoc.Table{Columns: []string{"漏洞", "复测时间", "结果", "说明"}}
 		for _, v := range doc.Vulnerabilities {
-			row := []string{v.Name, "", "未复测", v.Text}
+			retestedAt := ""
+			result := "未复测" // not retested
 			if !v.Retested.IsZero() {
-				row[1], row[2] = v.Retested.In(stats.Beijing()).Format(minuteLayout),
-					map[bool]string{true: "通过", false: "未通过"}[v.Passed]
+				retestedAt = v.Retested.In(stats.Beijing()).Format(minuteLayout)
+				result = "未通过" // failed
+				if v.Passed {
+					result = "通过" // passed
+				}
 			}
-			retests.Rows = append(retests.Rows, row)
+			retests.Rows = append(retests.Rows, []string{v.Name, retestedAt, result, v.Text})
 		}
 		blocks = append(blocks, printdoc.Block{Heading: "附件：漏洞复测"}, printdoc.Block{Table: retests})
 	}

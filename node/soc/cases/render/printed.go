@@ -121,7 +121,8 @@ func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc
 	}
 	for _, step := range doc.Approvals {
 		who, line := describeApproval(doc, step, trust)
-		values["签发人"], printed.Signatures = who, append(printed.Signatures, step.What.ZH+"（"+step.Role.ZH+"）："+line)
+		values["签发人"] = who // the person of the last step counts as the signer
+		printed.Signatures = append(printed.Signatures, step.What.ZH+"（"+step.Role.ZH+"）："+line)
 	}
 	for _, f := range doc.Fields {
 		values[f.Name] = f.Value
@@ -152,8 +153,10 @@ func fillLine(line string, values map[string]string) (parts []string) {
 			return values[strings.Trim(name, "{}")]
 		})
 		// A part is an empty label if all its placeholders were empty and only text ending in a colon remains.
-		if emptyLabel := text != part && text == placeholder.ReplaceAllString(part, "") &&
-			strings.HasSuffix(text, "："); text != "" && !emptyLabel {
+		hadPlaceholders := text != part
+		allValuesEmpty := text == placeholder.ReplaceAllString(part, "")
+		emptyLabel := hadPlaceholders && allValuesEmpty && strings.HasSuffix(text, "：")
+		if text != "" && !emptyLabel {
 			parts = append(parts, text)
 		}
 	}
@@ -203,8 +206,12 @@ func Register(r *cases.RecordList) spreadsheet.Table {
 		for _, name := range r.Fields {
 			row = append(row, record.Fields[name])
 		}
-		t.Rows = append(t.Rows, append(row, record.Text, record.By.ZH, cmp.Or(record.Who.FullName, record.Who.Name),
-			map[bool]string{true: "是"}[record.Late]))
+		late := ""
+		if record.Late {
+			late = "是"
+		}
+		author := cmp.Or(record.Who.FullName, record.Who.Name)
+		t.Rows = append(t.Rows, append(row, record.Text, record.By.ZH, author, late))
 	}
 	return t
 }

@@ -96,7 +96,7 @@ func (g *Gateway) sendSMS(ctx context.Context, msg Message) error {
 	if strings.HasPrefix(body, "<") {
 		mediaType = "text/xml"
 		escape = html.EscapeString
-	} else if strings.IndexAny(body, "{[") == 0 {
+	} else if strings.HasPrefix(body, "{") || strings.HasPrefix(body, "[") {
 		mediaType, escape = jsonType, escapeJSON
 	}
 	header := http.Header{"Content-Type": {mediaType + "; charset=utf-8"}}
@@ -122,10 +122,16 @@ func (g *Gateway) sendSMS(ctx context.Context, msg Message) error {
 
 // responseContains reports whether a response contains the expected text, ignoring JSON whitespace.
 func responseContains(answer []byte, expect string) bool {
+	if containsWhole(string(answer), expect) {
+		return true
+	}
 	var compact bytes.Buffer
-	return containsWhole(string(answer), expect) ||
-		json.Compact(&compact, answer) == nil &&
-			containsWhole(compact.String(), strings.NewReplacer(`" : `, `":`, `": `, `":`, `, "`, `,"`).Replace(expect))
+	if json.Compact(&compact, answer) != nil {
+		return false
+	}
+	// expect may be only a fragment of JSON, so remove the usual spaces after its colons and commas by hand.
+	compactExpect := strings.NewReplacer(`" : `, `":`, `": `, `":`, `, "`, `,"`).Replace(expect)
+	return containsWhole(compact.String(), compactExpect)
 }
 
 // containsWhole reports whether text contains part, without matching inside a number: the result code 1 matches neither
@@ -139,8 +145,8 @@ func containsWhole(text, part string) bool {
 		}
 		at += skip
 		continuesBefore := digit(part, 0) && (digit(text, at-1) || strings.HasSuffix(text[:at], "-"))
-		if continuesAfter := digit(part, len(part)-1) &&
-			digit(text, at+len(part)); !continuesBefore && !continuesAfter {
+		continuesAfter := digit(part, len(part)-1) && digit(text, at+len(part))
+		if !continuesBefore && !continuesAfter {
 			return true
 		}
 	}

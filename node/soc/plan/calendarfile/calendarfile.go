@@ -97,7 +97,8 @@ func convert(r *listfile.Reading) []byte {
 		}
 		c.year = 0
 		// a first row that begins with a date is no header, even if it contains 节假日
-		if beginsWithDate.MatchString(document.Fold(string(s.Text[:min(len(s.Text), 64)]))) {
+		start := document.Fold(string(s.Text[:min(len(s.Text), 64)]))
+		if beginsWithDate.MatchString(start) {
 			c.readLines(s.Text)
 		} else if t, text := r.Table(s); t != nil {
 			c.readTable(t)
@@ -116,8 +117,10 @@ func convert(r *listfile.Reading) []byte {
 // entry.
 func (c *calendar) readTable(t *table.Table) {
 	for _, skip := range t.Summary.Skipped {
-		if words := strings.Fields(document.Fold(skip.Text)); len(words) > 1 && beginsWithDate.MatchString(words[0]) &&
-			slices.ContainsFunc(words, func(w string) bool { return kindOf(w) != "" }) {
+		words := strings.Fields(document.Fold(skip.Text))
+		startsWithDate := len(words) > 1 && beginsWithDate.MatchString(words[0])
+		saysOffOrWork := slices.ContainsFunc(words, func(w string) bool { return kindOf(w) != "" })
+		if startsWithDate && saysOffOrWork {
 			c.AddError(table.Place(skip.Sheet, skip.Row),
 				"%.40q is a day, but was not read as a row: begin with the template", skip.Text)
 		}
@@ -243,13 +246,16 @@ func (c *calendar) readLines(text []byte) {
 		d, weekday := day{position: place}, ""
 		for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return strings.ContainsRune(`,;" `, r) }) {
 			_, isWeekday := parseWeekday(word)
-			switch kind := kindOf(word); {
+			kind := kindOf(word)
+			isDate := '0' <= word[0] && word[0] <= '9' && d.kind == ""
+			isRangeMark := rangeMark.FindString(word) == word
+			switch {
 			case kind != "" && d.kind != "" && kind != d.kind:
 				c.AddError(place, "it says both off and work: write one of them a line")
 			case kind != "":
 				d.kind = kind
 			// A date begins with a digit and comes before "off" or "work". A range mark belongs to the dates too.
-			case word[0] >= '0' && word[0] <= '9' && d.kind == "" || rangeMark.FindString(word) == word:
+			case isDate || isRangeMark:
 				dates = append(dates, word)
 			case isWeekday:
 				weekday = word
@@ -281,7 +287,8 @@ func (c *calendar) add(d day, text, weekday string, year int) {
 	}
 	d.occasion = strings.ReplaceAll(listfile.Remark(d.occasion), ",", " ")
 	for _, date := range dates {
-		switch other, known := c.days[date]; {
+		other, known := c.days[date]
+		switch {
 		case known && other.kind != d.kind:
 			c.AddError(d.position, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind,
 				other.position)

@@ -78,15 +78,17 @@ func parseRange(item string, previous time.Time, year int) (first, last time.Tim
 	if !isRange && err == nil {
 		return first, first, nil
 	}
-	for i := range len(item) { // a hyphen joins a range, and also the parts of a date
-		if !isRange && item[i] == '-' {
-			if date, parseErr := parseDate(item[:i], previous,
-				year); parseErr == nil && !dayAlone.MatchString(item[:i]) {
-				first = date
-				to = item[i+1:]
-				isRange = true
-				err = nil
-			}
+	// A hyphen may join a range, but also the parts of a date. Split at the first one that follows a date with a month.
+	for i := 0; i < len(item) && !isRange; i++ {
+		if item[i] != '-' {
+			continue
+		}
+		date, parseErr := parseDate(item[:i], previous, year)
+		if parseErr == nil && !dayAlone.MatchString(item[:i]) {
+			first = date
+			to = item[i+1:]
+			isRange = true
+			err = nil
 		}
 	}
 	if err == nil {
@@ -137,8 +139,9 @@ func parseWeekday(word string) (time.Weekday, bool) {
 	for w, names := range [][]string{
 		{"日", "天", "7", "0"}, {"一", "1"}, {"二", "2"}, {"三", "3"}, {"四", "4"}, {"五", "5"}, {"六", "6"},
 	} {
-		if slices.Contains(names, word) ||
-			len(word) >= 3 && strings.HasPrefix(strings.ToLower(time.Weekday(w).String()), word) {
+		englishName := strings.ToLower(time.Weekday(w).String())
+		abbreviatesEnglish := len(word) >= 3 && strings.HasPrefix(englishName, word)
+		if slices.Contains(names, word) || abbreviatesEnglish {
 			return time.Weekday(w), true
 		}
 	}

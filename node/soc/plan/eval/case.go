@@ -82,7 +82,11 @@ func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
 	known := kase.Facts
 	for _, e := range ev.events {
 		// Events share one map of facts, which is copied when an event sets a fact.
-		if slices.ContainsFunc(p.Facts, func(f plan.Fact) bool { _, ok := e.Attrs[f.EN]; return ok }) {
+		isSetByEvent := func(f plan.Fact) bool {
+			_, ok := e.Attrs[f.EN]
+			return ok
+		}
+		if slices.ContainsFunc(p.Facts, isSetByEvent) {
 			next := map[string]string{}
 			for name, v := range known {
 				next[name] = v
@@ -185,7 +189,8 @@ func (ev *evaluator) hasAnyRole(name string, roles []string) bool {
 func (ev *evaluator) matches(p plan.Pattern, i int) bool {
 	e := &ev.events[i]
 	// Any event that has a step number also counts as a StepDone event.
-	if e.Kind != p.Event && (p.Event != plan.StepDone || e.Attrs["step"] == "") {
+	countsAsStepDone := p.Event == plan.StepDone && e.Attrs["step"] != ""
+	if e.Kind != p.Event && !countsAsStepDone {
 		return false
 	}
 	return !slices.ContainsFunc(p.Where, func(c plan.Cond) bool { return !ev.satisfies(e, c, i) })

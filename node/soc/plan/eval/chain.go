@@ -59,12 +59,12 @@ func positionsOf(c *plan.Chain, event string) []chainPosition {
 	var all []chainPosition
 	for n, s := range c.Steps {
 		if s.Event.EN == event {
-			all = append(all, chainPosition{s.Who, n})
+			all = append(all, chainPosition{role: s.Who, stepIndex: n})
 		}
 	}
 	for _, s := range c.Then {
 		if s.Event.EN == event {
-			all = append(all, chainPosition{s.Who, len(c.Steps)})
+			all = append(all, chainPosition{role: s.Who, stepIndex: len(c.Steps)})
 		}
 	}
 	return all
@@ -73,7 +73,9 @@ func positionsOf(c *plan.Chain, event string) []chainPosition {
 // isSigned reports whether a step was taken before event i, for the same level, and since the action that the chain
 // allows last happened. Steps that precede the first event of a case count as taken.
 func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
-	s, level := c.Steps[step], ev.requestedLevel(subject, min(i, ev.last()))
+	s := c.Steps[step]
+	level := ev.requestedLevel(subject, min(i, ev.last()))
+	isLaterStep := func(p chainPosition) bool { return p.stepIndex > step }
 	for j := i - 1; j >= 0; j-- {
 		e := &ev.events[j]
 		if ev.subjectOf(j) != subject {
@@ -86,8 +88,7 @@ func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 			return true
 		}
 		// The case began at a later step of the chain.
-		if j == 0 &&
-			slices.ContainsFunc(positionsOf(c, e.Kind), func(p chainPosition) bool { return p.stepIndex > step }) {
+		if j == 0 && slices.ContainsFunc(positionsOf(c, e.Kind), isLaterStep) {
 			return true
 		}
 		// The allowed action has happened, which uses up all earlier signatures.

@@ -64,7 +64,11 @@ func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 	}
 	var starts []int
 	for i := range ev.events {
-		if ev.matchesAny(rule.After, i) && (starts == nil || !ev.isFollowUp(rule, starts[len(starts)-1], i)) {
+		// rule.After matches the events that start the deadline.
+		if !ev.matchesAny(rule.After, i) {
+			continue
+		}
+		if starts == nil || !ev.isFollowUp(rule, starts[len(starts)-1], i) {
 			starts = append(starts, i)
 		}
 	}
@@ -134,7 +138,7 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 	ev.applyAdjustments(&r)
 	receivers := rule.To
 	if len(receivers) == 0 {
-		receivers = []string{""}
+		receivers = []string{""} // an obligation without recipients is tracked as if it had one unnamed recipient
 	}
 	for _, to := range receivers {
 		met := ev.fulfillingEvent(&r, to)
@@ -222,19 +226,26 @@ func (ev *evaluator) fulfillingEvent(r *clockRun, to string) int {
 	for i := range ev.events[:r.end+1] {
 		e := &ev.events[i]
 		// The starting event does not count. An earlier event counts only if it has the same timestamp.
-		if i == r.start || i < r.start && !e.At.Equal(ev.events[r.start].At) {
+		isTooEarly := i < r.start && !e.At.Equal(ev.events[r.start].At)
+		if i == r.start || isTooEarly {
 			continue
 		}
 		// Done lists the events that fulfil the rule. A rule without any is fulfilled by a report.
 		if len(r.rule.Done) > 0 {
-			if ev.matchesAny(r.rule.Done, i) && ev.countsFor(e, r.rule, r.From) &&
-				(to == "" || len(e.To) == 0 || ev.isAddressedTo(e, to)) {
+			if !ev.matchesAny(r.rule.Done, i) || !ev.countsFor(e, r.rule, r.From) {
+				continue
+			}
+			if to == "" || len(e.To) == 0 || ev.isAddressedTo(e, to) {
 				return i
 			}
 			continue
 		}
-		if e.Kind == reported && (r.From == "" || ev.hasRole(e.By, r.From)) && (to == "" || ev.isAddressedTo(e, to)) &&
-			viaSatisfies(e.Attrs["via"], r.Via) {
+		if e.Kind != reported {
+			continue
+		}
+		senderMatches := r.From == "" || ev.hasRole(e.By, r.From)
+		recipientMatches := to == "" || ev.isAddressedTo(e, to)
+		if senderMatches && recipientMatches && viaSatisfies(e.Attrs["via"], r.Via) {
 			return i
 		}
 	}
@@ -248,7 +259,8 @@ func (ev *evaluator) isAddressedTo(e *Event, to string) bool {
 // viaSatisfies reports whether a reporting channel satisfies the required one. A telephone call counts as oral, but a
 // letter does not count as a call.
 func viaSatisfies(via, required string) bool {
-	return required == "" || via == "" || via == required || required == "oral" && via == "phone"
+	isOralByPhone := required == "oral" && via == "phone"
+	return required == "" || via == "" || via == required || isOralByPhone
 }
 
 // countsFor reports whether e counts as done by the role from. If two roles have the same obligation, such as to arrive
@@ -258,8 +270,9 @@ func (ev *evaluator) countsFor(e *Event, rule *plan.Clock, from string) bool {
 	if from == "" || e.By == "" || ev.hasRole(e.By, from) {
 		return true
 	}
-	return !slices.ContainsFunc(ev.Clocks, func(c plan.Clock) bool {
-		return len(c.Done) > 0 && c.Done[0].Event == rule.Done[0].Event && c.Procedure == rule.Procedure &&
-			ev.hasAnyRole(e.By, c.From)
+	actorHasOwnObligation := slices.ContainsFunc(ev.Clocks, func(c plan.Clock) bool {
+		isSameObligation := len(c.Done) > 0 && c.Done[0].Event == rule.Done[0].Event && c.Procedure == rule.Procedure
+		return isSameObligation && ev.hasAnyRole(e.By, c.From)
 	})
+	return !actorHasOwnObligation
 }

@@ -20,11 +20,10 @@ func (ev *evaluator) decidedLevel(i int) plan.Level {
 // of the tables' facts is answered.
 func (ev *evaluator) advisedRow(tables []plan.Table, i int) *plan.Row {
 	facts := ev.factsAt(i)
-	if !slices.ContainsFunc(tables, func(t plan.Table) bool {
-		return slices.ContainsFunc(t, func(r plan.Row) bool {
-			return slices.ContainsFunc(r.If, func(c plan.Cond) bool { return facts[c.Key] != "" })
-		})
-	}) {
+	isAnswered := func(c plan.Cond) bool { return facts[c.Key] != "" }
+	rowHasAnswer := func(r plan.Row) bool { return slices.ContainsFunc(r.If, isAnswered) }
+	tableHasAnswer := func(t plan.Table) bool { return slices.ContainsFunc(t, rowHasAnswer) }
+	if !slices.ContainsFunc(tables, tableHasAnswer) {
 		return nil
 	}
 	var mostSevere *plan.Row
@@ -40,17 +39,25 @@ func (ev *evaluator) advisedRow(tables []plan.Table, i int) *plan.Row {
 // Advise returns the most severe row that the tables give for the facts, or nil if none of the tables' facts is
 // answered.
 func Advise(p *plan.Plan, tables []plan.Table, facts map[string]string) *plan.Row {
-	return newEvaluator(p, nil, Case{Facts: facts}).advisedRow(tables, -1)
+	return newEvaluator(p, nil, Case{Facts: facts}).advisedRow(tables, beforeFirstEvent)
 }
+
+// beforeFirstEvent is the event index at which only the initial facts of a case are known.
+const beforeFirstEvent = -1
 
 // Unanswered returns the unanswered facts that are the only unmet condition of a row more severe than level.
 func Unanswered(p *plan.Plan, tables []plan.Table, facts map[string]string, level plan.Level) (keys []string) {
 	ev := newEvaluator(p, nil, Case{Facts: facts})
 	for _, row := range slices.Concat(tables...) {
-		unmet := slices.DeleteFunc(slices.Clone(row.If), func(c plan.Cond) bool { return ev.holds([]plan.Cond{c}, -1) })
-		if (level == 0 || row.Level < level) && len(unmet) == 1 && len(row.If) > 1 && facts[unmet[0].Key] == "" &&
-			!slices.Contains(keys, unmet[0].Key) {
-			keys = append(keys, unmet[0].Key)
+		isMet := func(c plan.Cond) bool { return ev.holds([]plan.Cond{c}, beforeFirstEvent) }
+		unmet := slices.DeleteFunc(slices.Clone(row.If), isMet)
+		isMoreSevere := level == 0 || row.Level < level
+		lacksOneOfSeveral := len(unmet) == 1 && len(row.If) > 1
+		if !isMoreSevere || !lacksOneOfSeveral {
+			continue
+		}
+		if key := unmet[0].Key; facts[key] == "" && !slices.Contains(keys, key) {
+			keys = append(keys, key)
 		}
 	}
 	return keys

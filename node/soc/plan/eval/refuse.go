@@ -43,13 +43,16 @@ func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
 		return nil
 	}
 	c.Events = append(slices.Clone(c.Events), e)
-	for i := range c.Events[:len(c.Events)-1] { // evaluate e as the last event, regardless of its time
-		if c.Events[i].At.After(e.At) {
-			c.Events[len(c.Events)-1].At = c.Events[i].At
+	// Evaluate e as the last event, regardless of its time.
+	earlier := c.Events[:len(c.Events)-1]
+	candidate := &c.Events[len(c.Events)-1]
+	for i := range earlier {
+		if earlier[i].At.After(e.At) {
+			candidate.At = earlier[i].At
 		}
 	}
 	// Events with the same time are sorted by origin, and this origin sorts last.
-	c.Events[len(c.Events)-1].Origin = "\xff"
+	candidate.Origin = "\xff"
 	ev := newEvaluator(p, calendar, c)
 	i := ev.last()
 	var roleRefusal, orderRefusal *Refusal
@@ -66,7 +69,9 @@ func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
 		ev.refuseExtension,
 		ev.refuseDueTime,
 		ev.refuseGates,
-		func(int) *Refusal { return orderRefusal }, ev.refuseStepOrder, ev.refuseForm,
+		func(int) *Refusal { return orderRefusal },
+		ev.refuseStepOrder,
+		ev.refuseForm,
 	} {
 		if r := check(i); r != nil {
 			return r
@@ -116,16 +121,18 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 		c := &ev.Clocks[n]
 		runs := ev.clockRuns(c)
 		// Only a deadline that is current, still open and named by the event can be extended.
-		if n := len(runs) - 1; n < 0 || runs[n].end != ev.last() || runs[n].Done() || !ev.refersTo(e, c) {
+		if len(runs) == 0 {
+			continue
+		}
+		newest := &runs[len(runs)-1]
+		if newest.end != ev.last() || newest.Done() || !ev.refersTo(e, c) {
 			continue
 		}
 		switch {
 		case c.Extend == nil:
 			// A deadline counts as fixed only if another rule for the same obligation allows extensions.
-			if fixed == nil &&
-				slices.ContainsFunc(ev.Clocks, func(clock plan.Clock) bool {
-					return clock.Extend != nil && clock.What.EN == c.What.EN
-				}) {
+			extendsSameObligation := func(other plan.Clock) bool { return other.Extend != nil && other.What.EN == c.What.EN }
+			if fixed == nil && slices.ContainsFunc(ev.Clocks, extendsSameObligation) {
 				fixed = c
 			}
 		case len(c.Extend.By) > 0 && e.By != "" && !ev.hasAnyRole(e.By, c.Extend.By):
@@ -171,10 +178,13 @@ func (ev *evaluator) refuseGates(i int) *Refusal {
 	e := &ev.events[i]
 	for n := range ev.Gates {
 		gate := &ev.Gates[n]
-		// Skip a gate that is for another procedure, event or level, or whose prerequisite (After) has not happened.
+		// Skip a gate that is for another procedure, event or level.
 		if !ev.procedureApplies(gate.Procedure) || !ev.matchesAny(gate.For, i) ||
-			!levelMatches(ev.ruleLevel(i, i), gate.Levels) ||
-			len(gate.After) > 0 && ev.latestMatch(gate.After, i-1) < 0 {
+			!levelMatches(ev.ruleLevel(i, i), gate.Levels) {
+			continue
+		}
+		// A gate with After applies only once one of those events has happened.
+		if len(gate.After) > 0 && ev.latestMatch(gate.After, i-1) < 0 {
 			continue
 		}
 		if len(gate.By) > 0 && e.By != "" && !ev.hasAnyRole(e.By, gate.By) {
@@ -239,8 +249,12 @@ func (ev *evaluator) unmetNeeds(needs []plan.Need, since, i int) []plan.Need {
 
 // precedesFirstStep reports whether p names a procedure step earlier than the one with which the case began.
 func (ev *evaluator) precedesFirstStep(p *plan.Pattern) bool {
-	return p.Event == plan.StepDone && len(p.Where) == 1 && len(p.Where[0].In) == 1 &&
-		stepOf(&ev.events[0]) > atoiOrZero(p.Where[0].In[0])
+	namesOneStep := p.Event == plan.StepDone && len(p.Where) == 1 && len(p.Where[0].In) == 1
+	if !namesOneStep {
+		return false
+	}
+	step := atoiOrZero(p.Where[0].In[0])
+	return step < stepOf(&ev.events[0])
 }
 
 // refuseForm refuses a form with empty fields, and names them all.
@@ -253,7 +267,9 @@ func (ev *evaluator) refuseForm(i int) *Refusal {
 	for n := range ev.Forms {
 		f := &ev.Forms[n]
 		// Find the first form for this kind of event, with the name that the event gives, if any.
-		if named := e.Attrs["form"]; named != "" && named != f.EN && named != f.ZH || !ev.matchesAny(f.For, i) {
+		named := e.Attrs["form"]
+		nameMatches := named == "" || named == f.EN || named == f.ZH
+		if !nameMatches || !ev.matchesAny(f.For, i) {
 			continue
 		}
 		form = f

@@ -47,7 +47,11 @@ func (ev *evaluator) expandUnits(roles []string) []string {
 func (ev *evaluator) isRecordOf(r *plan.RecordList, from string, i int) bool {
 	e := &ev.events[i]
 	// A record matches the register's Done patterns or, if there are none, names the register.
-	if len(r.Done) == 0 && e.Attrs["register"] != r.ID || len(r.Done) > 0 && !ev.matchesAny(r.Done, i) {
+	isRecord := e.Attrs["register"] == r.ID
+	if len(r.Done) > 0 {
+		isRecord = ev.matchesAny(r.Done, i)
+	}
+	if !isRecord {
 		return false
 	}
 	return from == "" || e.By == "" || ev.hasRole(e.By, from)
@@ -112,8 +116,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 			if _, twice := recordByPeriod[name]; !twice {
 				recordByPeriod[name] = i
 			}
-			if day, err := time.ParseInLocation(periodLayout(r.Each), name,
-				now.Location()); err == nil && day.Before(first) {
+			day, err := time.ParseInLocation(periodLayout(r.Each), name, now.Location())
+			if err == nil && day.Before(first) {
 				first = day
 			}
 		}
@@ -193,8 +197,9 @@ func periodDue(r *plan.RecordList, day time.Time) plan.Due {
 		if err != nil {
 			n = 31
 		}
-		next := day.AddDate(0, 1, 0)
-		d.At = next.AddDate(0, 0, min(n, next.AddDate(0, 1, -1).Day())-1)
+		nextMonth := day.AddDate(0, 1, 0)
+		daysInNextMonth := nextMonth.AddDate(0, 1, -1).Day()
+		d.At = nextMonth.AddDate(0, 0, min(n, daysInNextMonth)-1)
 	case plan.EachYear:
 		d.At = day.AddDate(1, 0, -1)
 		if before, err := time.ParseInLocation("2006-01-02", day.Format("2006-")+r.Before, day.Location()); err == nil {

@@ -91,7 +91,7 @@ func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View 
 	}
 	ev.addDuties(v, now)
 	for _, procedure := range ev.procedures(ev.last()) {
-		v.Procedures = append(v.Procedures, Procedure{procedure, ev.stepsDone(ev.last())})
+		v.Procedures = append(v.Procedures, Procedure{Procedure: procedure, Done: ev.stepsDone(ev.last())})
 	}
 	ev.addChains(v)
 	return v
@@ -112,8 +112,10 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 			if r.Due.Word == plan.AtOnce {
 				end = r.Start
 			}
-			if !end.IsZero() && !now.Before(end) && (!r.Done() || r.MetAt.After(end)) {
-				v.Escalations = append(v.Escalations, Escalation{end, r.EscalateTo, r.Clause})
+			hasPassed := !end.IsZero() && !now.Before(end)
+			metInTime := r.Done() && !r.MetAt.After(end)
+			if hasPassed && !metInTime {
+				v.Escalations = append(v.Escalations, Escalation{At: end, To: r.EscalateTo, Clause: r.Clause})
 			}
 		}
 		v.Clocks = append(v.Clocks, r.Clock)
@@ -152,7 +154,9 @@ func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 		if !verdict.Late {
 			verdict.LateBy = 0
 		}
-		if old, ok := v.Verdicts[e.ID]; e.ID != "" && (!ok || verdict.LateBy > old.LateBy) {
+		// An event that fulfils several deadlines keeps the verdict with the longest delay.
+		old, hasVerdict := v.Verdicts[e.ID]
+		if e.ID != "" && (!hasVerdict || verdict.LateBy > old.LateBy) {
 			v.Verdicts[e.ID] = verdict
 		}
 	}
@@ -173,10 +177,12 @@ func (ev *evaluator) addDuties(v *View, now time.Time) {
 			if at < 0 || !levelMatches(ev.ruleLevel(at, ev.last()), t.Levels) {
 				continue
 			}
-			d.Since, d.Ended = ev.events[at].At, ev.latestMatch(t.Until, ev.last()) > at
+			d.Since = ev.events[at].At
+			d.Ended = ev.latestMatch(t.Until, ev.last()) > at
 		}
 		// Add a copy of d for each duty of the task.
-		for _, d.Word = range t.Do {
+		for _, description := range t.Do {
+			d.Word = description
 			v.Duties = append(v.Duties, d)
 		}
 	}

@@ -44,9 +44,10 @@ func compare(p *plan.Plan, e *Expect, result *Result) []string {
 	}
 	c.checkProcedure(e)
 	for _, d := range e.Duties {
-		if !slices.ContainsFunc(c.view.Duties, func(have eval.Duty) bool {
+		matchesDuty := func(have eval.Duty) bool {
 			return matchesWord(d, have.Word) || matchesWord(c.withoutSubject(d), have.Word)
-		}) {
+		}
+		if !slices.ContainsFunc(c.view.Duties, matchesDuty) {
 			c.addDiff("the duty %q does not begin", d)
 		}
 	}
@@ -56,7 +57,7 @@ func compare(p *plan.Plan, e *Expect, result *Result) []string {
 	if e.Next != "" && !matchesWord(e.Next, c.view.Next) {
 		c.addDiff("next is %q, expected %q", c.view.Next.EN, e.Next)
 	}
-	if e.Code != nil && (e.Code.Class != c.view.Code || e.Code.Sub != "" && e.Code.Sub != c.view.Sub) {
+	if e.Code != nil && (e.Code.Class != c.view.Code || !unsetOrSame(e.Code.Sub, c.view.Sub)) {
 		c.addDiff("the class is %s %s, expected %s %s", c.view.Code, c.view.Sub, e.Code.Class, e.Code.Sub)
 	}
 	return c.diffs
@@ -109,18 +110,24 @@ func (c *comparison) checkClocks(e *Expect) {
 // matchesClock reports whether clock matches every field that is set in expected. The expected receivers must be among
 // to. The obligation applies to each receiver, so naming some of them is enough.
 func (c *comparison) matchesClock(expected Clock, clock eval.Clock, to []string) bool {
-	same := func(want, have string) bool { return want == "" || want == have }
 	receivers := slices.Concat(expected.To, expected.ToAny)
-	return emptyOrEqual(expected.What, clock.Obligation) && same(roleName(c.plan, expected.From), clock.From) &&
-		same(expected.Via, clock.Via) &&
-		same(expected.Clause, clock.Clause) &&
+	isAbsent := func(receiver string) bool { return !slices.Contains(to, roleName(c.plan, receiver)) }
+	period := expected.Day + expected.Month + expected.Year // an example sets at most one of these
+	return emptyOrEqual(expected.What, clock.Obligation) &&
+		unsetOrSame(roleName(c.plan, expected.From), clock.From) &&
+		unsetOrSame(expected.Via, clock.Via) &&
+		unsetOrSame(expected.Clause, clock.Clause) &&
 		(expected.ToAny == nil || clock.AnyRecipient) &&
 		(expected.Optional == nil || *expected.Optional == clock.Optional) &&
-		!slices.ContainsFunc(receivers, func(r string) bool { return !slices.Contains(to, roleName(c.plan, r)) }) &&
-		sameTime(expected.Start, plan.Due{At: clock.Start}) && sameTime(expected.Due, clock.Due) &&
+		!slices.ContainsFunc(receivers, isAbsent) &&
+		sameTime(expected.Start, plan.Due{At: clock.Start}) &&
+		sameTime(expected.Due, clock.Due) &&
 		sameTime(expected.Remind, clock.Remind) &&
-		same(expected.Day+expected.Month+expected.Year, clock.Period)
+		unsetOrSame(period, clock.Period)
 }
+
+// unsetOrSame reports whether an expected value is either not given or equal to the actual one.
+func unsetOrSame(want, have string) bool { return want == "" || want == have }
 
 // sameTime reports whether a deadline matches want. An empty want matches anything, and "with a time" matches any fixed
 // deadline. Otherwise want is an exact time, a day, or the plan's wording for a deadline without a number, such as "at
@@ -156,12 +163,13 @@ func (c *comparison) describeSimilar(clock Clock, all []eval.Clock) string {
 	if near == nil {
 		return ""
 	}
-	return "; there is " + strings.Join(near[:min(len(near), 4)], "; ")
+	const listedMax = 4
+	return "; there is " + strings.Join(near[:min(len(near), listedMax)], "; ")
 }
 
 func (c Clock) String() string {
 	var parts []string
-	for _, p := range [][2]string{
+	for _, p := range []struct{ label, value string }{
 		{"", c.What},
 		{"from ", c.From},
 		{"to ", strings.Join(slices.Concat(c.To, c.ToAny), ", ")},
@@ -171,8 +179,8 @@ func (c Clock) String() string {
 		{"for ", c.Day + c.Month + c.Year},
 		{"by ", c.Clause},
 	} {
-		if p[1] != "" {
-			parts = append(parts, p[0]+p[1])
+		if p.value != "" {
+			parts = append(parts, p.label+p.value)
 		}
 	}
 	return strings.Join(parts, " ")
@@ -189,7 +197,7 @@ func (c *comparison) checkVerdicts(all []Verdict) {
 		}
 		if !ok {
 			c.addDiff("no clock asks for %s", want.Event)
-		} else if got != want.Is || want.LateBy != "" && want.LateBy != lateBy(v) {
+		} else if got != want.Is || !unsetOrSame(want.LateBy, lateBy(v)) {
 			c.addDiff("%s is %s %s, expected %s %s", want.Event, got, lateBy(v), want.Is, want.LateBy)
 		}
 	}
@@ -281,8 +289,9 @@ func (c *comparison) checkWarning(w *Warning) {
 	if state == "" {
 		state = "none"
 	}
-	if state != w.Is || w.Colour != "" && w.Colour != have.Colour.EN ||
-		w.Level != "" && w.Level != c.plan.LevelKey(have.Colour.Level) {
+	colourMatches := unsetOrSame(w.Colour, have.Colour.EN)
+	levelMatches := w.Level == "" || w.Level == c.plan.LevelKey(have.Colour.Level)
+	if state != w.Is || !colourMatches || !levelMatches {
 		c.addDiff("the warning is %s %s %s, expected %s %s %s", state, have.Colour.EN,
 			c.plan.LevelKey(have.Colour.Level), w.Is, w.Colour, w.Level)
 	}
@@ -295,9 +304,11 @@ func (c *comparison) checkProcedure(e *Expect) {
 	}
 	var open []string
 	for _, p := range c.view.Procedures {
-		fits := e.Procedure == nil ||
-			e.Procedure.Clause == p.Clause && (e.Procedure.Steps == 0 || e.Procedure.Steps == len(p.Steps))
-		fits = fits && (e.Steps == nil || len(e.Steps) == len(p.Steps))
+		fits := e.Steps == nil || len(e.Steps) == len(p.Steps)
+		if want := e.Procedure; want != nil {
+			stepCountMatches := want.Steps == 0 || want.Steps == len(p.Steps)
+			fits = fits && want.Clause == p.Clause && stepCountMatches
+		}
 		for i := 0; fits && i < len(e.Steps); i++ {
 			fits = matchesWord(e.Steps[i], p.Steps[i].Do)
 		}

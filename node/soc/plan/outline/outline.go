@@ -106,7 +106,9 @@ func Of(p *plan.Plan) *Outline {
 	}
 	// Consecutive classes of the same group become the values of one Choice.
 	for _, c := range p.Classes {
-		if group := Word(cmp.Or(c.Group, c.Word)); len(o.Classes) == 0 || o.Classes[len(o.Classes)-1].Name != group {
+		group := Word(cmp.Or(c.Group, c.Word))
+		startsGroup := len(o.Classes) == 0 || o.Classes[len(o.Classes)-1].Name != group
+		if startsGroup {
 			o.Classes = append(o.Classes, Choice{Name: group})
 		}
 		last := &o.Classes[len(o.Classes)-1]
@@ -119,7 +121,8 @@ func Of(p *plan.Plan) *Outline {
 func (o *Outline) addCell(rows *[]Row, row Row, levels []plan.Level, cell Outcome) {
 	i := slices.IndexFunc(*rows, func(r Row) bool { return r.Name == row.Name && r.Note == row.Note })
 	if i < 0 {
-		i, *rows = len(*rows), append(*rows, row)
+		i = len(*rows)
+		*rows = append(*rows, row)
 	}
 	r := &(*rows)[i]
 	r.Timed = r.Timed || row.Timed
@@ -137,17 +140,21 @@ func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 	answer := Word{"其余情形", "all else"}
 	for i, c := range r.If {
 		if i > 0 {
-			row.Note = join("；", "; ", row.Note, join("：", ": ", row.Name, answer))
+			// row.Name and answer still describe the previous condition, which now moves to the note.
+			previous := join("：", ": ", row.Name, answer)
+			row.Note = join("；", "; ", row.Note, previous)
 		}
 		fact := factChoice(p, c.Key)
 		if !slices.ContainsFunc(o.Facts, func(choice Choice) bool { return choice.Name == fact.Name }) {
 			o.Facts = append(o.Facts, fact)
 		}
-		row.Name, answer = fact.Name, Word{fmt.Sprint(c.Least, " 以上"), fmt.Sprint(c.Least, " or more")}
+		row.Name = fact.Name
+		// A condition either lists the accepted values or sets a numeric minimum.
 		if len(c.In) > 0 {
-			answer = join("或",
-				" or ",
-				slices.DeleteFunc(slices.Clone(fact.Values), func(word Word) bool { return !c.Holds(word.EN) })...)
+			accepted := slices.DeleteFunc(slices.Clone(fact.Values), func(word Word) bool { return !c.Holds(word.EN) })
+			answer = join("或", " or ", accepted...)
+		} else {
+			answer = Word{ZH: fmt.Sprint(c.Least, " 以上"), EN: fmt.Sprint(c.Least, " or more")}
 		}
 	}
 	o.addCell(&o.Criteria, row, []plan.Level{r.Level}, Outcome{Rule: rule, Text: answer, Clause: r.Clause})

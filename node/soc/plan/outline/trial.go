@@ -44,7 +44,7 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	if err != nil {
 		return &Trial{Refused: err.Error()}
 	}
-	p = new(*p)
+	p = new(*p) // a copy, so that the caller's plan keeps its registers
 	p.Registers = nil
 	example := eval.Case{Facts: e.Facts}
 	now := e.Verified.In(p.Zone)
@@ -56,22 +56,23 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	}
 	v := eval.Derive(p, calendar, example, now)
 	t := &Trial{Level: int(v.Level), Clause: v.LevelClause}
-	// Find the first row of that level whose conditions all hold. An unanswered fact counts as "false". Rule is 0 if
-	// there is no such row.
-	t.Rule = 1 + slices.IndexFunc(slices.Concat(p.Levels.Tables...), func(r plan.Row) bool {
-		return r.Level == v.Level &&
-			!slices.ContainsFunc(r.If, func(calendar plan.Cond) bool {
-				return !calendar.Holds(cmp.Or(e.Facts[calendar.Key], "false"))
-			})
+	// Find the first row of that level whose conditions all hold. An unanswered fact counts as "false".
+	isUnmet := func(cond plan.Cond) bool { return !cond.Holds(cmp.Or(e.Facts[cond.Key], "false")) }
+	rowIndex := slices.IndexFunc(slices.Concat(p.Levels.Tables...), func(r plan.Row) bool {
+		return r.Level == v.Level && !slices.ContainsFunc(r.If, isUnmet)
 	})
+	t.Rule = rowIndex + 1 // rules are numbered from 1, so 0 means that there is no such row
 	for _, x := range v.Clocks {
 		// such a year cannot be shown or encoded as JSON
 		if year := x.Due.LastInstant().Year(); year < 1 || year > 9999 {
 			continue
 		}
 		t.Clocks = append(t.Clocks, Obligation{
-			dutyText(p, x.Obligation, x.Via), localize(p, "role", x.From),
-			localize(p, "role", x.To...), x.Due.LastInstant(), localize(p, "due", x.Due.Word),
+			What: dutyText(p, x.Obligation, x.Via),
+			From: localize(p, "role", x.From),
+			To:   localize(p, "role", x.To...),
+			Due:  x.Due.LastInstant(),
+			Soon: localize(p, "due", x.Due.Word),
 		})
 	}
 	slices.SortStableFunc(t.Clocks, func(a, b Obligation) int { return a.Due.Compare(b.Due) })

@@ -112,7 +112,8 @@ func PartialGroup(a *api.Alert) *triage.Group {
 // listed address or name as command and control.
 func stageOf(a *api.Alert) correlate.Stage {
 	if a.SrcIP != "" && a.Detector == alert.Intel {
-		if a.Victim == a.SrcIP && a.SrcPort > a.DestPort { // only as a client: a server answers listed scanners all day
+		// The host must be the client, which has the higher port, because a server answers listed scanners all day.
+		if a.Victim == a.SrcIP && a.SrcPort > a.DestPort {
 			return correlate.Control
 		}
 		return ""
@@ -149,11 +150,12 @@ func (f *Feed) skipExcess(ctx context.Context, end records.Position) (missed tim
 			continue
 		}
 		// An alert's number is its position shifted left by one, with the index of its journal in the lowest bit.
-		first, err := f.Records.ByNumber(ctx, (end[journalIndex]-countedMax)<<1|uint64(journalIndex))
+		position := end[journalIndex] - countedMax
+		first, err := f.Records.ByNumber(ctx, position<<1|uint64(journalIndex))
 		if err != nil {
 			return missed, err
 		}
-		f.next[journalIndex] = end[journalIndex] - countedMax
+		f.next[journalIndex] = position
 		if first != nil && first.Received.After(missed) {
 			missed = first.Received
 		}

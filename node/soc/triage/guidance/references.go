@@ -64,8 +64,11 @@ func webAddress(s string) string {
 		s = "http://" + s
 	}
 	u, err := url.Parse(s)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || !strings.Contains(u.Hostname(), ".") ||
-		u.User != nil {
+	if err != nil {
+		return ""
+	}
+	isWeb := u.Scheme == "http" || u.Scheme == "https"
+	if !isWeb || !strings.Contains(u.Hostname(), ".") || u.User != nil {
 		return ""
 	}
 	return u.String()

@@ -101,7 +101,9 @@ type measurement struct {
 // measureInserts inserts all rows, and then sends the same rows as prepared requests to the spare storage. With fewer
 // rows, that storage would merge less and write shorter blocks.
 func (m *measurement) measureInserts(ctx context.Context) error {
-	r, began, cpu := &m.result, time.Now(), cpuTime()
+	r := &m.result
+	began := time.Now()
+	cpu := cpuTime()
 	if err := m.forEachBatch(func(b *event.Batch) error {
 		return m.store.Insert(ctx, event.ClassTraffic, b)
 	}); err != nil {
@@ -145,7 +147,8 @@ func (m *measurement) forEachBatch(send func(*event.Batch) error) error {
 		if err := send(&b); err != nil {
 			return err
 		}
-		if n%256 == 255 {
+		const batchesPerProgressReport = 256
+		if (n+1)%batchesPerProgressReport == 0 {
 			m.Progress(fmt.Sprintf("%d rows", g.generated))
 		}
 	}
@@ -224,7 +227,14 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 		var found uint64
 		var cpu float64
 		// After one warm-up round, run at least minRounds, and up to roundsMax while repeatBudget lasts.
-		for first := time.Now(); len(ours) <= minRounds || len(ours) <= roundsMax && time.Since(first) < repeatBudget; {
+		first := time.Now()
+		needsRound := func() bool {
+			if len(ours) <= minRounds {
+				return true
+			}
+			return len(ours) <= roundsMax && time.Since(first) < repeatBudget
+		}
+		for needsRound() {
 			before, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 			if err != nil {
 				return err
@@ -249,12 +259,12 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 		}
 		slices.Sort(ours[1:]) // the first round only warms the caches
 		m.result.Queries = append(m.result.Queries, Query{
-			q.name,
+			Name: q.name,
 			// Seconds is the median, CPU the mean, and Ratio compares the fastest rounds after the warm-up.
-			ours[len(ours)/2].Seconds(),
-			cpu / float64(len(ours)),
-			ours[1].Seconds() / slices.Min(bare[1:]).Seconds(),
-			found,
+			Seconds: ours[len(ours)/2].Seconds(),
+			CPU:     cpu / float64(len(ours)),
+			Ratio:   ours[1].Seconds() / slices.Min(bare[1:]).Seconds(),
+			Found:   found,
 		})
 	}
 	return nil
@@ -276,33 +286,48 @@ func (m *measurement) searches() []search {
 	}
 	count := func(name, query string) search {
 		return search{
-			name,
-			func(ctx context.Context) (uint64, error) { return m.store.Count(ctx, traffic, within(query)) },
-			"/select/logsql/query",
-			form(query + " | count() n"),
+			name:      name,
+			viaClient: func(ctx context.Context) (uint64, error) { return m.store.Count(ctx, traffic, within(query)) },
+			path:      "/select/logsql/query",
+			form:      form(query + " | count() n"),
 		}
 	}
 	top := func(name, field string) search {
-		return search{name, func(ctx context.Context) (uint64, error) {
-			list, _, err := m.store.Top(ctx, traffic, within("*"), field, 10)
-			return uint64(len(list)), err
-		}, "/select/logsql/query", form("* | top 10 by (" + strconv.Quote(field) + ")")}
+		return search{
+			name: name,
+			viaClient: func(ctx context.Context) (uint64, error) {
+				list, _, err := m.store.Top(ctx, traffic, within("*"), field, 10)
+				return uint64(len(list)), err
+			},
+			path: "/select/logsql/query",
+			form: form("* | top 10 by (" + strconv.Quote(field) + ")"),
+		}
 	}
 	newest := func(name, query string) search {
-		return search{name, func(ctx context.Context) (n uint64, err error) {
-			q := within(query)
-			q.Limit = 100
-			err = m.store.Query(ctx, traffic, q, func(victorialogs.Row) error { n++; return nil })
-			return n, err
-		}, "/select/logsql/query", form(query, "limit", "100")}
+		return search{
+			name: name,
+			viaClient: func(ctx context.Context) (n uint64, err error) {
+				q := within(query)
+				q.Limit = 100
+				err = m.store.Query(ctx, traffic, q, func(victorialogs.Row) error { n++; return nil })
+				return n, err
+			},
+			path: "/select/logsql/query",
+			form: form(query, "limit", "100"),
+		}
 	}
 	return []search{
 		count("equality", "source.ip:="+address(10, 3).String()),
 		count("keyword in any field", "*:needle"),
-		{"histogram, 1 h", func(ctx context.Context) (uint64, error) {
-			list, err := m.store.Histogram(ctx, traffic, within("*"), time.Hour, 0)
-			return uint64(len(list)), err
-		}, "/select/logsql/hits", form("*", "step", "1h")},
+		{
+			name: "histogram, 1 h",
+			viaClient: func(ctx context.Context) (uint64, error) {
+				list, err := m.store.Histogram(ctx, traffic, within("*"), time.Hour, 0 /* offset */)
+				return uint64(len(list)), err
+			},
+			path: "/select/logsql/hits",
+			form: form("*", "step", "1h"),
+		},
 		newest("newest 100", "*"),
 		newest("newest 100 matching", "http.response.status_code:=500"),
 		top("top 10 of 4 000 values", "source.ip"),

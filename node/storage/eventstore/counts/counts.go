@@ -118,7 +118,10 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 		if r.Hourly {
 			current = to.At.UTC().Format(hourLayout)
 		}
-		days[current] = Day{days[current].Acknowledged + want - found, days[current].Found}
+		// The days of the missing events are unknown, so they are attributed to the current one.
+		d := days[current]
+		d.Acknowledged += want - found
+		days[current] = d
 	}
 	r.Mark = to
 	r.Days = days
@@ -139,7 +142,7 @@ func (r *Record) addCounts(
 		return 0, fmt.Errorf("count new events: %w", err)
 	}
 	for name, n := range found {
-		days[name] = Day{days[name].Acknowledged + n, days[name].Found + n}
+		days[name] = Day{Acknowledged: days[name].Acknowledged + n, Found: days[name].Found + n}
 		sum += n
 	}
 	return sum, nil
@@ -147,7 +150,8 @@ func (r *Record) addCounts(
 
 // Expired reports whether the engine has deleted a day or may do so within the next hour.
 func (r *Record) Expired(name string, now time.Time) bool {
-	return name < r.ExpiredBefore || name < now.Add(time.Hour-r.Retention).UTC().Format(dayLayout)
+	oldestRetainedDay := now.Add(time.Hour - r.Retention).UTC().Format(dayLayout)
+	return name < r.ExpiredBefore || name < oldestRetainedDay
 }
 
 // Recount counts all days again, up to the mark.
@@ -161,12 +165,12 @@ func (r *Record) Recount(ctx context.Context, c Counter, now time.Time) error {
 	}
 	for name, d := range r.Days {
 		if !r.Expired(name, now) {
-			r.Days[name] = Day{d.Acknowledged, found[name]}
+			r.Days[name] = Day{Acknowledged: d.Acknowledged, Found: found[name]}
 		}
 	}
 	for name, n := range found {
 		if n > r.Days[name].Acknowledged {
-			r.Days[name] = Day{n, n}
+			r.Days[name] = Day{Acknowledged: n, Found: n}
 		}
 	}
 	r.Recounted = now
@@ -180,7 +184,7 @@ func (r *Record) Gaps(dir string, now time.Time) ([]Gap, error) {
 	var gaps []Gap
 	for _, name := range slices.Sorted(maps.Keys(r.Days)) {
 		if d := r.Days[name]; d.Found+accepted[name] < d.Acknowledged && !r.Expired(name, now) {
-			gaps = append(gaps, Gap{name, d.Acknowledged - accepted[name], d.Found})
+			gaps = append(gaps, Gap{Day: name, Acknowledged: d.Acknowledged - accepted[name], Found: d.Found})
 		}
 	}
 	return gaps, err

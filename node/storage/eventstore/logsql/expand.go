@@ -47,7 +47,8 @@ func Expand(text string) Expansion {
 		return x
 	}
 	// The corrected query is valid, so expand it again, this time widening its search terms.
-	e := expand(x.Normalized, valid, true)
+	const widen = true
+	e := expand(x.Normalized, valid, widen)
 	x.UnknownFields = e.unknown
 	x.NarrowNegations = e.narrowNegations
 	x.valid = valid
@@ -56,7 +57,7 @@ func Expand(text string) Expansion {
 		if _, err := Parse(x.Text, time.Now(), nil); err != nil { // it has grown too long or too deep
 			x.Text = text
 			if !valid {
-				x.Err = &Error{1, "too long or too deeply nested"}
+				x.Err = &Error{Column: 1, Reason: "too long or too deeply nested"}
 			}
 		}
 	}
@@ -65,7 +66,8 @@ func Expand(text string) Expansion {
 
 // remainingError returns the error that a query still has after its punctuation and comparisons are corrected.
 func remainingError(text string, valid bool, normalized *rewriter) error {
-	e := expand(text, valid, false)
+	const widen = false
+	e := expand(text, valid, widen)
 	plain := e.out.String()
 	_, err := Parse(plain, time.Now(), nil)
 	var queryErr *Error
@@ -73,8 +75,9 @@ func remainingError(text string, valid bool, normalized *rewriter) error {
 		return err
 	}
 	runes := []rune(plain)
-	at := len(string(runes[:min(queryErr.Column-1, len(runes))]))
-	return &Error{column(normalized.src, normalized.sourceOffset(e.sourceOffset(at))), queryErr.Reason}
+	beforeError := string(runes[:min(queryErr.Column-1, len(runes))])
+	inputOffset := normalized.sourceOffset(e.sourceOffset(len(beforeError)))
+	return &Error{Column: column(normalized.src, inputOffset), Reason: queryErr.Reason}
 }
 
 // OriginalInput returns the user's original input if text is the Text of an Expansion, and otherwise text itself.
@@ -117,7 +120,8 @@ func (e *expander) expandFilters() {
 		e.pos++
 		e.skipBrackets()
 	}
-	e.expandTerms("", false, "|", ";")
+	const anyField, negated = "", false
+	e.expandTerms(anyField, negated, "|", ";")
 	// Copy the rest of the source to the output.
 	e.replace(len(e.src), len(e.src), "")
 }
@@ -154,9 +158,15 @@ func (e *expander) expandTerm(name string, negated bool) {
 		e.pos++
 		e.expandTerms(name, negated, ")")
 		e.pos++
-	// expandIPv6 and expandFieldFilter do the rewriting themselves, and return true if they consumed the term.
-	case e.expandIPv6(name, negated):
-	case name != "" || !e.expandFieldFilter(negated):
+	default:
+		if consumed := e.expandIPv6(name, negated); consumed {
+			return
+		}
+		if name == "" {
+			if consumed := e.expandFieldFilter(negated); consumed {
+				return
+			}
+		}
 		e.expandValue(name, negated)
 	}
 }
@@ -173,17 +183,19 @@ func (e *expander) expandIPv6(name string, negated bool) bool {
 	filter := strconv.Quote(text)
 	_, isNetwork := networkOf(text)
 	// In a valid query, the unquoted text already has a meaning in LogsQL, which must be kept.
-	switch _, err := Parse(text, time.Time{}, nil); {
+	_, err := Parse(text, time.Time{}, nil)
+	validAlone := err == nil
+	switch {
 	case e.validSource && negated:
 		e.recordNarrowNegation(text)
 		return true
 	case e.validSource && name != "":
 		filter = text
-	case e.validSource && err == nil:
+	case e.validSource && validAlone:
 		filter = text + " or " + filter
 	}
 	if e.widen || isNetwork {
-		filter = joinOr(filter, e.widenedFilter(name, text, false))
+		filter = joinOr(filter, e.widenedFilter(name, text, false /* prefix */))
 	}
 	e.replace(start, e.peek(-1).end, filter)
 	return true
@@ -192,9 +204,13 @@ func (e *expander) expandIPv6(name string, negated bool) bool {
 // readAddress consumes and returns a run of words and address punctuation without spaces between them.
 func (e *expander) readAddress() string {
 	begin := e.pos
-	for e.pos < len(e.tok) && (e.pos == begin || !e.current().spaceBefore) &&
-		(e.current().isWord() || e.current().is(":", ".", "/")) {
-		e.pos++
+	for ; e.pos < len(e.tok); e.pos++ {
+		t := e.current()
+		afterSpace := e.pos > begin && t.spaceBefore
+		inAddress := t.isWord() || t.is(":", ".", "/")
+		if afterSpace || !inAddress {
+			break
+		}
 	}
 	if e.pos == begin {
 		return ""
@@ -205,7 +221,7 @@ func (e *expander) readAddress() string {
 // expandFieldFilter expands a filter that begins with a field name, and reports whether it found one.
 func (e *expander) expandFieldFilter(negated bool) bool {
 	begin := e.pos
-	name := e.readCompound(true)
+	name := e.readCompound(true /* isFieldName */)
 	if e.current().is("*") && (name == "" || !e.current().spaceBefore) {
 		e.pos++
 		name += "*"
@@ -224,19 +240,31 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 			e.expandTerm(Column(name), negated)
 		}
 		return true
-	// No comparison follows, or the name has a wildcard.
-	case !operator.is("=", "!=", ">", "<") || strings.HasSuffix(name, "*"):
-	// In an invalid query, "name = value" is a comparison, unless the name is unknown and the operator is attached only
-	// to the value, as in "word =value".
-	case !e.validSource && (!operator.spaceBefore || e.peek(1).spaceBefore || isStandardField(name)),
-		// In a valid query, it is a comparison only for a standard field that is not negated. In LogsQL, "not a = b"
-		// negates a alone.
-		e.validSource && !negated && isStandardField(name) && (begin == 0 || !e.tok[begin-1].is("not", "!", "-")):
+	case e.atComparison(name, begin, negated):
 		e.expandComparison(name, e.tok[begin].start)
 		return true
 	}
 	e.pos = begin
 	return false
+}
+
+// atComparison reports whether the current token is the operator of a comparison such as "name = value". The name has
+// just been read, and nameIndex is the index of its first token.
+func (e *expander) atComparison(name string, nameIndex int, negated bool) bool {
+	operator := e.current()
+	if !operator.is("=", "!=", ">", "<") || strings.HasSuffix(name, "*") {
+		return false
+	}
+	if !e.validSource {
+		// In an invalid query it is a comparison, unless the name is unknown and the operator is attached only to the
+		// value, as in "word =value".
+		attachedOnlyToValue := operator.spaceBefore && !e.peek(1).spaceBefore
+		return !attachedOnlyToValue || isStandardField(name)
+	}
+	// In a valid query, it is a comparison only for a standard field that is not negated. In LogsQL, "not a = b"
+	// negates a alone.
+	followsNegation := nameIndex > 0 && e.tok[nameIndex-1].is("not", "!", "-")
+	return !negated && !followsNegation && isStandardField(name)
 }
 
 // expandComparison rewrites field=value, field!=value and field>value as LogsQL. start is the offset of the field name.
@@ -254,9 +282,13 @@ func (e *expander) expandComparison(name string, start int) {
 	if e.current().isQuoted() {
 		e.pos++
 	} else {
-		for e.pos < len(e.tok) && (e.pos == begin || !e.current().spaceBefore) && !e.current().is("(", ")", "|", ";") &&
-			!e.current().isQuoted() {
-			e.pos++
+		// An unquoted value runs up to the next space, bracket, separator or quote.
+		for ; e.pos < len(e.tok); e.pos++ {
+			t := e.current()
+			afterSpace := e.pos > begin && t.spaceBefore
+			if afterSpace || t.is("(", ")", "|", ";") || t.isQuoted() {
+				break
+			}
 		}
 	}
 	if e.pos == begin { // no value: Parse reports the error
@@ -273,7 +305,7 @@ func (e *expander) expandComparison(name string, start int) {
 	case operator != "=" && operator != "!=":
 		filter = operator + e.src[e.tok[begin].start:end]
 	case quoted || !strings.HasSuffix(text, "*"):
-		filter = joinOr("="+strconv.Quote(text), e.networkFilter(name, text, true))
+		filter = joinOr("="+strconv.Quote(text), e.networkFilter(name, text, true /* wholeValue */))
 	case inner == "":
 		filter = "*"
 	case strings.HasPrefix(text, "*"):
@@ -309,22 +341,28 @@ func (e *expander) expandValue(name string, negated bool) {
 	if exact {
 		e.pos++
 	}
-	text := e.readCompound(false)
+	text := e.readCompound(false /* isFieldName */)
 	prefix := e.pos == end-1 && e.current().is("*")
 	// The value is plain text if the word or phrase, with an optional trailing "*", is the whole condition. A filter on
 	// all fields might match WordsField if it is blank or not plain text, unless it is a bare "*".
 	isPlainText := e.pos == end || prefix
-	e.mayMatchWordsField = e.mayMatchWordsField ||
-		name == "" && (!isPlainText || strings.TrimSpace(text) == "") && (end != begin+1 || !e.tok[begin].is("*"))
+	if name == "" {
+		isBlank := strings.TrimSpace(text) == ""
+		isBareStar := end == begin+1 && e.tok[begin].is("*")
+		if (isBlank || !isPlainText) && !isBareStar {
+			e.mayMatchWordsField = true
+		}
+	}
 	e.pos = end
 	if !isPlainText || text == "" || !e.widen {
 		return
 	}
 	widened := e.widenedFilter(name, text, prefix)
+	// An exact match (=) is widened only if it names a network or an address.
 	if exact {
 		widened = ""
 		if !prefix {
-			widened = e.networkFilter(name, text, true)
+			widened = e.networkFilter(name, text, true /* wholeValue */)
 		}
 	}
 	switch {
@@ -359,8 +397,9 @@ func (e *expander) recordNarrowNegation(text string) {
 // recordUnknownField records name for Expansion.UnknownFields if stored events may not have that field.
 func (e *expander) recordUnknownField(name string) {
 	// Most logs have no message field, only their original line.
-	if (!isStandardField(name) || name == "message") && !strings.HasSuffix(name, "*") &&
-		!slices.Contains(e.unknown, name) {
+	mayBeAbsent := !isStandardField(name) || name == "message"
+	isWildcard := strings.HasSuffix(name, "*")
+	if mayBeAbsent && !isWildcard && !slices.Contains(e.unknown, name) {
 		e.unknown = append(e.unknown, name)
 	}
 }

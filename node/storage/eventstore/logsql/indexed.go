@@ -27,8 +27,13 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 		useIndex:    true,
 	}
 	e.expandFilters()
-	if !e.indexed || e.mayMatchWordsField || slices.ContainsFunc(e.tok, mayAccessWordsField) ||
-		!hasOnlyPlainPipes(e.tok) {
+	if !e.indexed {
+		return "", false
+	}
+	mayExposeWordsField := e.mayMatchWordsField ||
+		slices.ContainsFunc(e.tok, mayAccessWordsField) ||
+		!hasOnlyPlainPipes(e.tok)
+	if mayExposeWordsField {
 		return "", false
 	}
 	plain := e.out.String()
@@ -60,10 +65,13 @@ func hasOnlyPlainPipes(list []token) bool {
 		case t.is("join", "union"):
 			return false
 		case t.is("|"):
-			if depth != 0 || i+1 == len(list) ||
-				!list[i+1].is("stats", "count", "sort", "top", "uniq", "fields", "keep", "delete", "rename", "limit",
-					"head",
-					"first", "last", "filter", "math", "extract", "format") {
+			inSubquery := depth != 0
+			if inSubquery || i+1 == len(list) {
+				return false
+			}
+			isPlainPipe := list[i+1].is("stats", "count", "sort", "top", "uniq", "fields", "keep", "delete", "rename",
+				"limit", "head", "first", "last", "filter", "math", "extract", "format")
+			if !isPlainPipe {
 				return false
 			}
 		}
@@ -78,7 +86,8 @@ func bloomPrefilter(text string, prefix bool) string {
 		return ""
 	}
 	words := strings.FieldsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf || !isWordRune(r) })
-	if len(words) > 0 && hasHan(text) && isASCIIWordByte(text[0]) { // the first word may be the end of a longer one
+	// Text with Chinese characters matches as a substring, so its first word may be the end of a longer one.
+	if len(words) > 0 && hasHan(text) && isASCIIWordByte(text[0]) {
 		words = words[1:]
 	}
 	// Likewise, the last word may be only the beginning of a longer one.
@@ -89,10 +98,13 @@ func bloomPrefilter(text string, prefix bool) string {
 	for _, word := range words {
 		// A row has the word either as a hash in WordsField, or in lower case, upper case or capitalised (see
 		// words.go). Words without letters are skipped.
-		if lower, upper := strings.ToLower(word),
-			strings.ToUpper(word); lower != upper && len(lookups) < indexedWordsMax {
-			lookups = append(lookups, fmt.Sprintf(`(%s:"%s" or contains_any(%q,%q,%q))`, WordsField,
-				appendHash(nil, wordHash([]byte(word))), lower, upper, upper[:1]+lower[1:]))
+		lower, upper := strings.ToLower(word), strings.ToUpper(word)
+		hasLetters := lower != upper
+		if hasLetters && len(lookups) < indexedWordsMax {
+			hash := appendHash(nil, wordHash([]byte(word)))
+			capitalised := upper[:1] + lower[1:]
+			lookups = append(lookups,
+				fmt.Sprintf(`(%s:"%s" or contains_any(%q,%q,%q))`, WordsField, hash, lower, upper, capitalised))
 		}
 	}
 	if len(lookups) == 0 {

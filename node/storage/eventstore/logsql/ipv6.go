@@ -30,15 +30,19 @@ func ipv6InText(p netip.Prefix) string {
 	bytes := p.Addr().As16()
 	for i := range groups {
 		value := int(bytes[2*i])<<8 | int(bytes[2*i+1])
-		groups[i] = groupPattern(value, min(max(p.Bits()-16*i, 0), 16))
+		fixedBits := min(max(p.Bits()-16*i, 0), 16) // bits of this group that belong to the network prefix
+		groups[i] = groupPattern(value, fixedBits)
 		canBeZero[i] = value == 0
 	}
-	// matches the groups from this index on; the last two may be written as an IPv4 address
+	// tail returns a pattern for the groups from the given index on. The last two groups may be written as an IPv4
+	// address, provided that the prefix does not extend into them.
 	tail := func(from int) string {
-		if from > 6 || p.Bits() > 96 {
+		const firstIPv4Group = 6
+		if from > firstIPv4Group || p.Bits() > 16*firstIPv4Group {
 			return joinGroups(groups[from:])
 		}
-		return joinGroups(append(slices.Clone(groups[from:6]), `(?:`+anyGroup+`:`+anyGroup+`|\d{1,3}(?:\.\d{1,3}){3})`))
+		const twoGroupsOrIPv4 = `(?:` + anyGroup + `:` + anyGroup + `|\d{1,3}(?:\.\d{1,3}){3})`
+		return joinGroups(append(slices.Clone(groups[from:firstIPv4Group]), twoGroupsOrIPv4))
 	}
 	forms := []string{tail(0) + `(?::\d{1,5})?`} // after all eight groups, a further number is a port
 	// Add the compressed forms, in which "::" replaces the zero groups from head to last.
@@ -68,12 +72,14 @@ func groupPattern(value, bits int) string {
 	pattern := ""
 	for i := range 4 {
 		// Each hex digit becomes a character class of the values that its bits outside the prefix allow, in both cases.
-		digit := value >> (12 - 4*i) & 15
+		digitsSoFar := value >> (4 * (3 - i))
+		digit := digitsSoFar & 0xf
 		freeBits := min(max(4*(i+1)-bits, 0), 4)
-		digits := hexDigits[digit : digit+1<<freeBits]
+		digits := hexDigits[digit : digit+(1<<freeBits)]
 		pattern += "[" + digits + strings.ToUpper(strings.TrimLeft(digits, "0123456789")) + "]"
 		// The digits so far may all be zero, so they are optional.
-		if i < 3 && value>>(12-4*i) == 0 {
+		isLastDigit := i == 3
+		if !isLastDigit && digitsSoFar == 0 {
 			pattern = "(?:" + pattern + ")?"
 		}
 	}

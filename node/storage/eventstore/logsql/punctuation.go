@@ -13,7 +13,10 @@ func normalizePunctuation(src string) *rewriter {
 	openLists := 0 // open brackets of functions and ranges, in which a comma separates values
 	for rw.pos < len(rw.tok) {
 		t := rw.current()
-		if rw.rewriteCurlyQuotes() || openLists == 0 && rw.quoteSentence() {
+		if rw.rewriteCurlyQuotes() {
+			continue
+		}
+		if openLists == 0 && rw.quoteSentence() {
 			continue
 		}
 		ascii := t.text
@@ -24,25 +27,37 @@ func normalizePunctuation(src string) *rewriter {
 			// Each of the four Chinese characters takes three bytes in UTF-8.
 			ascii = ".[],"[i/3 : i/3+1]
 		}
-		switch {
 		// A list is opened by a square bracket, or by a parenthesis that follows a range name, is inside another list,
 		// or is attached to a function name.
-		case ascii == "[", ascii == "(" && rw.afterRangeName(0):
+		switch ascii {
+		case "[":
 			openLists++
-		case ascii == "(" &&
-			(openLists > 0 ||
-				rw.pos > 0 && !t.spaceBefore && rw.peek(-1).isWord() && !rw.peek(-1).is("not", "and", "or")):
-			openLists++
-		case (ascii == ")" || ascii == "]") && openLists > 0:
-			openLists--
+		case "(":
+			if rw.afterRangeName(0) || openLists > 0 || rw.attachedToFunctionName() {
+				openLists++
+			}
+		case ")", "]":
+			if openLists > 0 {
+				openLists--
+			}
 		}
 		if ascii != t.text {
 			rw.replace(t.start, t.end, ascii)
 		}
 		rw.pos++
 	}
+	// Copy the rest of the source to the output.
 	rw.replace(len(src), len(src), "")
 	return rw
+}
+
+// attachedToFunctionName reports whether the current token directly follows a word other than a logical operator.
+func (r *rewriter) attachedToFunctionName() bool {
+	if r.pos == 0 || r.current().spaceBefore {
+		return false
+	}
+	previous := r.peek(-1)
+	return previous.isWord() && !previous.is("not", "and", "or")
 }
 
 // rewriteCurlyQuotes converts a phrase in Chinese quotes to ASCII quotes, and reports whether it found one. An input
@@ -71,8 +86,11 @@ func (r *rewriter) quoteSentence() bool {
 	atTermStart := r.pos == 0 || first.spaceBefore || !r.peek(-1).isWord()
 	// A sentence begins with a word, or with prose punctuation that is not attached to a preceding word. It cannot
 	// begin a range.
-	if !first.isWord() && (!atTermStart || !first.isProsePunctuation() && !r.atProseParenthesis()) || r.opensRange(0) ||
-		r.opensRange(1) {
+	beginsSentence := first.isWord()
+	if !beginsSentence && atTermStart {
+		beginsSentence = first.isProsePunctuation() || r.atProseParenthesis()
+	}
+	if !beginsSentence || r.opensRange(0) || r.opensRange(1) {
 		return false
 	}
 	end := r.pos
@@ -92,10 +110,14 @@ scan:
 		case t.is("）") && openParens > 0:
 			openParens--
 		case t.isProsePunctuation():
-			// between Latin words these may be meant as LogsQL punctuation
-			isProse = isProse || end == r.pos || !t.is("，", "。", "、", "；")
-		// A full-width colon or exclamation mark continues prose. Any other token ends the sentence.
-		case !isProse || !t.is("：", "！"):
+			// Between Latin words these may be meant as LogsQL punctuation, so they do not prove that this is prose.
+			mayBeLogsQL := end > r.pos && t.is("，", "。", "、", "；")
+			if !mayBeLogsQL {
+				isProse = true
+			}
+		case isProse && t.is("：", "！"):
+		// A full-width colon or exclamation mark continues prose.
+		default:
 			break scan
 		}
 		hasPunctuation = true
@@ -113,8 +135,15 @@ scan:
 // operator.
 func (t token) isProsePunctuation() bool {
 	r, _ := utf8.DecodeRuneInString(t.text)
-	return t.is("，", "；", "？") ||
-		r >= utf8.RuneSelf && !t.isWord() && (r < '！' || r > '～') && !t.is("“", "”", "‘", "’", "「", "」")
+	if t.is("，", "；", "？") {
+		return true
+	}
+	if r < utf8.RuneSelf || t.isWord() {
+		return false
+	}
+	isFullWidthForm := r >= '！' && r <= '～'
+	isQuote := t.is("“", "”", "‘", "’", "「", "」")
+	return !isFullWidthForm && !isQuote
 }
 
 // atProseParenthesis reports whether the current token is a full-width bracket that belongs to the text and does not
@@ -138,6 +167,9 @@ func (r *rewriter) opensRange(n int) bool {
 
 // afterRangeName reports whether the n-th token from here follows the name of a range function, or "_time:".
 func (r *rewriter) afterRangeName(n int) bool {
-	return r.pos+n > 0 && r.peek(n-1).is("range", "day_range", "week_range") ||
-		r.pos+n > 1 && r.peek(n-1).is(":", "：") && r.peek(n-2).is("_time")
+	tokensBefore := r.pos + n
+	if tokensBefore >= 1 && r.peek(n-1).is("range", "day_range", "week_range") {
+		return true
+	}
+	return tokensBefore >= 2 && r.peek(n-1).is(":", "：") && r.peek(n-2).is("_time")
 }

@@ -73,13 +73,13 @@ func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
 func prepare(text string, sealed Sealed) (*rewriter, error) {
 	switch {
 	case len(text) > textMax:
-		return nil, &Error{1, fmt.Sprintf("longer than %d bytes", textMax)}
+		return nil, &Error{Column: 1, Reason: fmt.Sprintf("longer than %d bytes", textMax)}
 	case !utf8.ValidString(text):
-		return nil, &Error{1, "not UTF-8"}
+		return nil, &Error{Column: 1, Reason: "not UTF-8"}
 	case strings.TrimSpace(text) == "":
 		text = "*"
 	}
-	w := rewrite(text, false, sealed)
+	w := rewrite(text, false /* splitTimes */, sealed)
 	if w.syntaxErr != nil {
 		return nil, w.syntaxErr
 	}
@@ -117,7 +117,8 @@ func (r *rewriter) locateError(text string, err error) error {
 	if before, _, long := strings.Cut(message, "; see https://"); long {
 		message = before
 	}
-	return &Error{column(r.src, r.sourceOffset(min(at, len(text)))), message}
+	sourceOffset := r.sourceOffset(min(at, len(text)))
+	return &Error{Column: column(r.src, sourceOffset), Reason: message}
 }
 
 // Filter evaluates a query against events in memory.
@@ -139,7 +140,7 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 		return nil, err
 	}
 	if pipe := w.current(); pipe.is("|") {
-		return nil, &Error{column(w.src, pipe.start), errPiped.Error()}
+		return nil, &Error{Column: column(w.src, pipe.start), Reason: errPiped.Error()}
 	}
 	f, err := logstorage.ParseFilterAtTimestamp(addChinaZone(w.out.String()), now.UnixNano())
 	if err != nil {
@@ -150,7 +151,8 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 	}
 	out := &Filter{source: text, filter: f, hasTime: w.hasTimeFilter, id: w.requiredEventID()}
 	// Rewrite again, this time with the top-level time filters split off.
-	if split := rewrite(w.src, true, nil); !w.hasTopLevelOr && split.timeFilters != "" {
+	split := rewrite(w.src, true /* splitTimes */, nil)
+	if !w.hasTopLevelOr && split.timeFilters != "" {
 		// In the engine the time is not a column, so words never match it. In memory it is one, so the time condition
 		// is evaluated separately.
 		out.filter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.out.String()), now.UnixNano())

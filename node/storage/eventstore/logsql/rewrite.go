@@ -48,9 +48,11 @@ func rewrite(src string, splitTimes bool, sealed Sealed) *rewriter {
 	for r.pos < len(r.tok) && !r.current().is("|", ";") {
 		before := r.pos
 		operator := r.atOperator()
-		r.hasTopLevelOr = r.hasTopLevelOr || operator && r.current().is("or")
+		if operator && r.current().is("or") {
+			r.hasTopLevelOr = true
+		}
 		if !operator && !r.current().is(")") {
-			r.rewriteFilter(false)
+			r.rewriteFilter(false /* named */)
 		}
 		if r.pos == before {
 			r.pos++
@@ -77,7 +79,8 @@ func (r *rewriter) atOperator() bool {
 		return false
 	}
 	after := r.peek(1)
-	beginsName := after.is(":") || !after.spaceBefore && after.is("+", "-", "/", ".", "$")
+	continuesName := !after.spaceBefore && after.is("+", "-", "/", ".", "$")
+	beginsName := after.is(":") || continuesName
 	expectsFilter := r.pos == 0 || r.peek(-1).is("(", "and", "or")
 	return !beginsName || !expectsFilter
 }
@@ -205,9 +208,14 @@ func (r *rewriter) readCompound(isFieldName bool) string {
 		return r.peek(-1).value()
 	}
 	begin := r.pos
-	for r.pos < len(r.tok) && (r.pos == begin || !r.current().spaceBefore) &&
-		(r.current().isWord() || r.current().is("+", "-", "/", ".", "$") || !isFieldName && r.current().is(":")) {
-		r.pos++
+	for ; r.pos < len(r.tok); r.pos++ {
+		t := r.current()
+		afterSpace := r.pos > begin && t.spaceBefore
+		isInnerColon := !isFieldName && t.is(":")
+		belongs := t.isWord() || t.is("+", "-", "/", ".", "$") || isInnerColon
+		if afterSpace || !belongs {
+			break
+		}
 	}
 	if r.pos == begin {
 		return ""
@@ -220,13 +228,12 @@ func (r *rewriter) rewriteValue() {
 	start, operator := r.current().start, ""
 	switch t := r.current(); {
 	case t.is("(", "{"):
-		r.rewriteFilter(true)
+		r.rewriteFilter(true /* named */)
 		return
-	case t.is("[", "*"):
-		if t.is("[") {
-			r.skipBrackets()
-			return
-		}
+	case t.is("["):
+		r.skipBrackets()
+		return
+	case t.is("*"):
 		r.pos++
 		if r.current().spaceBefore || r.current().is(")", "|", ";", "") {
 			return
@@ -334,7 +341,7 @@ func (r *rewriter) rewriteEventID(start int) {
 	n, err := strconv.ParseUint(text[slash+1:], 10, 64)
 	// Text that does not have the form node/sequence is an alert's ID.
 	if slash < 1 || err != nil {
-		if r.depth == 1 && begin > 0 {
+		if r.depth == 1 { // outside all brackets and negations
 			r.requiredID = text
 		}
 		r.pos = begin
@@ -354,8 +361,8 @@ func (r *rewriter) requiredEventID() string {
 
 // parseSeverity returns the severity with the given Chinese or English name.
 func parseSeverity(word string) (event.Severity, bool) {
-	// Each row holds a Chinese and an English name, in order of severity from 1. The third slot is unused.
-	for i, names := range [...][3]string{{"低危", "low"}, {"中危", "medium"}, {"高危", "high"}, {"危急", "critical"}} {
+	// Each row holds a Chinese and an English name, in order of severity from 1.
+	for i, names := range [...][2]string{{"低危", "low"}, {"中危", "medium"}, {"高危", "high"}, {"危急", "critical"}} {
 		if strings.EqualFold(word, names[0]) || strings.EqualFold(word, names[1]) {
 			return event.Severity(i + 1), true
 		}
@@ -385,7 +392,8 @@ func (r *rewriter) rewriteListFilter() {
 		return
 	}
 	text := r.readCompound(false)
-	if r.current().is("*") && !r.current().spaceBefore || text == "" { // a prefix match keeps the engine's own meaning
+	isPrefixMatch := r.current().is("*") && !r.current().spaceBefore
+	if isPrefixMatch || text == "" { // these keep the engine's own meaning
 		r.matchesSubstring = true
 		r.pos++
 		return

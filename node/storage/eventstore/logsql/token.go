@@ -51,9 +51,15 @@ func (t token) value() string {
 	return t.text
 }
 
+// isWordRune reports whether r is a letter, a digit or an underscore.
 func isWordRune(r rune) bool {
-	return r == '_' || r < utf8.RuneSelf && (r >= '0' && r <= '9' || r|0x20 >= 'a' && r|0x20 <= 'z') ||
-		r >= utf8.RuneSelf && r != utf8.RuneError && (unicode.IsLetter(r) || unicode.IsDigit(r))
+	if r < utf8.RuneSelf {
+		isDigit := r >= '0' && r <= '9'
+		isLower := r >= 'a' && r <= 'z'
+		isUpper := r >= 'A' && r <= 'Z'
+		return isLower || isUpper || isDigit || r == '_'
+	}
+	return r != utf8.RuneError && (unicode.IsLetter(r) || unicode.IsDigit(r))
 }
 
 // tokenize splits a query into tokens.
@@ -64,7 +70,8 @@ func tokenize(s string) []token {
 		r, size := utf8.DecodeRuneInString(s[i:])
 		switch {
 		case unicode.IsSpace(r):
-			space, i = true, i+size
+			space = true
+			i += size
 			continue
 		case r == '#': // a comment, to the end of the line
 			if n := strings.IndexByte(s[i:], '\n'); n >= 0 {
@@ -75,8 +82,9 @@ func tokenize(s string) []token {
 			continue
 		}
 		n := tokenLen(s[i:], r, size)
-		list = append(list, token{s[i : i+n], i, i + n, space})
-		space, i = false, i+n
+		list = append(list, token{text: s[i : i+n], start: i, end: i + n, spaceBefore: space})
+		space = false
+		i += n
 	}
 	return list
 }
@@ -108,7 +116,7 @@ func tokenLen(s string, r rune, size int) int {
 			rest = tail
 		}
 	case '=', '!':
-		if strings.HasPrefix(s[1:], "~") || r == '!' && strings.HasPrefix(s[1:], "=") {
+		if strings.HasPrefix(s, "=~") || strings.HasPrefix(s, "!~") || strings.HasPrefix(s, "!=") {
 			return 2
 		}
 	}

@@ -37,14 +37,14 @@ func holdsText(name string) bool {
 // widenedFilter returns a filter for the additional matches of a search term, or "" if there are none.
 func (e *expander) widenedFilter(name, text string, prefix bool) string {
 	if _, isNetwork := networkOf(text); isNetwork && !prefix {
-		return e.networkFilter(name, text, false)
+		return e.networkFilter(name, text, false /* wholeValue */)
 	}
 	filter := wordInTextFilter(name, text, prefix)
 	if stored := storedIPv6(text); stored != "" && !prefix {
 		if filter != "" {
 			filter += " or "
 		}
-		filter += joinOr(strconv.Quote(stored), wordInTextFilter(name, stored, false))
+		filter += joinOr(strconv.Quote(stored), wordInTextFilter(name, stored, false /* prefix */))
 	}
 	return filter
 }
@@ -90,7 +90,8 @@ func caseInsensitivePrefilter(text string) string {
 	score := 0
 	for i := range runes {
 		letters, size := 0, 0
-		for j := i; j < len(runes) && j < i+16; j++ {
+		const maxPieceRunes = 16
+		for j := i; j < len(runes) && j < i+maxPieceRunes; j++ {
 			if hasCase(runes[j]) {
 				letters++
 				if letters > maxPrefilterLetters {
@@ -99,7 +100,9 @@ func caseInsensitivePrefilter(text string) string {
 			}
 			size += len(string(runes[j]))
 			// Five bytes are selective enough. Beyond that, prefer fewer letters, because each spelling costs one pass.
-			if s := min(size, 5)*(maxPrefilterLetters+1) - letters; s > score {
+			const selectiveBytes = 5
+			const byteWeight = maxPrefilterLetters + 1 // one more byte outweighs any number of letters
+			if s := min(size, selectiveBytes)*byteWeight - letters; s > score {
 				best = runes[i : j+1]
 				score = s
 			}
@@ -156,7 +159,10 @@ func (e *expander) networkFilter(name, text string, wholeValue bool) string {
 		filter = "ipv6_range(" + strconv.Quote(p.String()) + ")"
 	}
 	n, _ := event.Lookup(name)
-	if _, list := n.Type(); !list && (wholeValue || !holdsText(name)) {
+	// A list is stored as one string, so its addresses are always inside text.
+	_, list := n.Type()
+	matchInsideText := !wholeValue && holdsText(name)
+	if !list && !matchInsideText {
 		return filter
 	}
 	if p.Addr().Is6() {
@@ -200,11 +206,13 @@ func NearestField(name string) string {
 	if n, ok := event.LookupAlias(name); ok {
 		return n.String()
 	}
-	if len(name) > 64 {
+	const maxNameBytes = 64
+	if len(name) > maxNameBytes {
 		return ""
 	}
+	// A name is close if at most a third of its bytes need to be edited.
 	best, minDistance := "", len(name)/3+1
-	for i := 1; i < event.Names(); i++ {
+	for i := 1; i < event.Names(); i++ { // name 0 is not in the dictionary
 		known := event.Name(i).String()
 		if d := editDistance(strings.ToLower(name), known); d < minDistance {
 			best, minDistance = known, d
@@ -223,10 +231,13 @@ func editDistance(a, b string) int {
 		diagonal := row[0]
 		row[0]++
 		for j := range len(b) {
+			substitution := diagonal
 			if a[i] != b[j] {
-				diagonal++
+				substitution++
 			}
-			diagonal, row[j+1] = row[j+1], min(diagonal, row[j]+1, row[j+1]+1)
+			insertion, deletion := row[j]+1, row[j+1]+1
+			diagonal = row[j+1]
+			row[j+1] = min(substitution, insertion, deletion)
 		}
 	}
 	return row[len(b)]

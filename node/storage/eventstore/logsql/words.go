@@ -73,7 +73,8 @@ func (w *Words) Add(value []byte) {
 		classes |= byteKinds[c]
 	}
 	// ASCII text in a single case has no words to list.
-	if classes&notASCII == 0 && classes&(lowerCase|upperCase) != lowerCase|upperCase {
+	hasBothCases := classes&lowerCase != 0 && classes&upperCase != 0
+	if classes&notASCII == 0 && !hasBothCases {
 		return
 	}
 	for i := 0; i < len(value) && !w.mustScan; {
@@ -89,10 +90,13 @@ func (w *Words) Add(value []byte) {
 			rest |= byteKinds[value[i]]
 		}
 		letters := (first | rest) & (lowerCase | upperCase)
-		nextToNonASCII := begin > 0 && value[begin-1] >= utf8.RuneSelf || i < len(value) && value[i] >= utf8.RuneSelf
+		afterNonASCII := begin > 0 && value[begin-1] >= utf8.RuneSelf
+		beforeNonASCII := i < len(value) && value[i] >= utf8.RuneSelf
 		// List a word in mixed case, other than a capitalised one, and any word with letters that touches non-ASCII
 		// text.
-		if letters&lowerCase != 0 && rest&upperCase != 0 || nextToNonASCII && letters != 0 {
+		isMixedCase := letters&lowerCase != 0 && rest&upperCase != 0
+		touchesNonASCII := letters != 0 && (afterNonASCII || beforeNonASCII)
+		if isMixedCase || touchesNonASCII {
 			if hash := wordHash(value[begin:i]); !slices.Contains(w.hashes, hash) {
 				w.hashes = append(w.hashes, hash)
 				w.mustScan = len(w.hashes) > wordsMax
@@ -122,16 +126,25 @@ func (w *Words) Append(b []byte) []byte {
 
 // wordHash returns the case-insensitive FNV-1a hash of an ASCII word, folded to the bits of two Tangut letters.
 func wordHash(word []byte) uint32 {
-	hash := uint32(2166136261)
+	const (
+		fnvOffsetBasis = 2166136261
+		fnvPrime       = 16777619
+		lowerCaseBit   = 0x20
+		foldedBits     = 2 * hashBits
+		foldedMask     = 1<<foldedBits - 1
+	)
+	hash := uint32(fnvOffsetBasis)
 	for _, c := range word {
-		hash = (hash ^ uint32(c|0x20)) * 16777619
+		hash = (hash ^ uint32(c|lowerCaseBit)) * fnvPrime
 	}
-	return (hash ^ hash>>(2*hashBits)) & (1<<(2*hashBits) - 1)
+	return (hash ^ (hash >> foldedBits)) & foldedMask
 }
 
+// appendHash appends a hash as two Tangut letters, its high half first.
 func appendHash(b []byte, hash uint32) []byte {
-	return utf8.AppendRune(utf8.AppendRune(b, firstHashLetter+rune(hash>>hashBits)),
-		firstHashLetter+rune(hash&(1<<hashBits-1)))
+	const lowMask = 1<<hashBits - 1
+	b = utf8.AppendRune(b, firstHashLetter+rune(hash>>hashBits))
+	return utf8.AppendRune(b, firstHashLetter+rune(hash&lowMask))
 }
 
 func hasHashLetter(text string) bool {

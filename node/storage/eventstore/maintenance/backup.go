@@ -2,7 +2,6 @@ package maintenance
 
 import (
 	"archive/tar"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -83,7 +82,9 @@ func backupDay(
 	}
 	// An old backup that is unreadable, or that the current day does not cover, is kept under another name. It may be
 	// the only copy of events that the store has lost.
-	if !errors.Is(err, fs.ErrNotExist) && (err != nil || !current.covers(old)) {
+	hasOldBackup := !errors.Is(err, fs.ErrNotExist)
+	supersedesOld := err == nil && current.covers(old)
+	if hasOldBackup && !supersedesOld {
 		archivedName := day + "." + strconv.FormatInt(time.Now().UnixNano(), 10)
 		if err := durable.Move(target, filepath.Join(to, archivedName)); err != nil {
 			return err
@@ -99,8 +100,9 @@ func backupDay(
 		wantedFiles = append(wantedFiles, file)
 		// Skip a part whose file exists and has the size that the old index gives, if any. Parts are immutable, and a
 		// file gets its final name only when it is complete.
-		if info, err := os.Stat(filepath.Join(target,
-			file)); err == nil && info.Size() == cmp.Or(old.Parts[p], info.Size()) {
+		info, statErr := os.Stat(filepath.Join(target, file))
+		recordedSize := old.Parts[p]
+		if statErr == nil && (recordedSize == 0 || recordedSize == info.Size()) {
 			current.Parts[p] = info.Size()
 			out.AlreadyPresent++
 			continue

@@ -104,14 +104,16 @@ func (m *Move) moveDay(
 	if err != nil {
 		return 0, err
 	}
-	for i, count := 0, uint64(0); i < len(minutes); i++ {
-		count += minutes[i].Count
-		next := end
-		if i+1 < len(minutes) {
-			next = minutes[i].At.Add(time.Minute)
-			if count < chunkRows {
-				continue
-			}
+	var count uint64 // rows in the current chunk
+	for i, minute := range minutes {
+		count += minute.Count
+		isLast := i == len(minutes)-1
+		if !isLast && count < chunkRows {
+			continue
+		}
+		next := minute.At.Add(time.Minute)
+		if isLast {
+			next = end
 		}
 		n, err := m.moveChunk(ctx, class, begin, next, *dedupe)
 		rows += n

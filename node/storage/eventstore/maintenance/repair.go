@@ -43,9 +43,10 @@ func Repair(ctx context.Context, dir, crashOutput string, verify VerifyFunc) (do
 	days, err := Days(dir)
 	r := &repair{dir: dir, verify: verify, readBudget: maxRepairReadBytes}
 	// A crash for lack of space, memory or permissions does not mean that the named part is damaged.
-	if m := partPathPattern.FindStringSubmatch(crashOutput); m != nil &&
-		!resourceErrorPattern.MatchString(crashOutput) {
-		r.crashPart = m[1] + "/" + m[2]
+	match := partPathPattern.FindStringSubmatch(crashOutput)
+	if match != nil && !resourceErrorPattern.MatchString(crashOutput) {
+		day, part := match[1], match[2]
+		r.crashPart = day + "/" + part
 	}
 	for _, day := range slices.Backward(days) {
 		if ctx.Err() != nil {
@@ -75,7 +76,8 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 	if err != nil {
 		return err
 	}
-	for _, part := range slices.Backward(list) { // the index first: without it the whole day is quarantined
+	// The reverse order puts the index parts first, because damage to one of them quarantines the whole day.
+	for _, part := range slices.Backward(list) {
 		damageErr := r.check(day, part)
 		if damageErr == nil {
 			continue
@@ -87,7 +89,8 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 				return err
 			}
 		}
-		if earlier := filepath.Join(r.dir, "quarantine", day); !holdsEvents(part) {
+		if !holdsEvents(part) {
+			earlier := filepath.Join(r.dir, "quarantine", day)
 			// A damaged index part moves the whole day to quarantine. Rename any earlier quarantined copy of the day
 			// first; usually there is none, so the error is ignored.
 			_ = os.Rename(earlier, earlier+"-"+time.Now().UTC().Format("20060102T150405"))
@@ -108,8 +111,10 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 func (r *repair) rebuildPartList(day, partDir string) error {
 	dir := filepath.Join(dayPath(r.dir, day), partDir)
 	text, err := os.ReadFile(filepath.Join(dir, partsFile))
-	// Return if the list is valid, or cannot be read for another reason. Only a missing or malformed list is rebuilt.
-	if err != nil && !errors.Is(err, fs.ErrNotExist) || err == nil && json.Unmarshal(text, new([]string)) == nil {
+	// Only a missing or malformed list is rebuilt.
+	isMissing := errors.Is(err, fs.ErrNotExist)
+	isMalformed := err == nil && json.Unmarshal(text, new([]string)) != nil
+	if !isMissing && !isMalformed {
 		return err
 	}
 	names := []string{}
@@ -119,8 +124,7 @@ func (r *repair) rebuildPartList(day, partDir string) error {
 			names = append(names, e.Name())
 		}
 	}
-	// The list is missing, but there are no parts to list.
-	if err != nil && len(names) == 0 {
+	if isMissing && len(names) == 0 {
 		return nil
 	}
 	text, err = json.Marshal(names)
@@ -165,7 +169,7 @@ func (r *repair) inspect(day, part string) error {
 	}
 	var size int64
 	var modifiedLater []string
-	for _, name := range append(names, ".") {
+	for _, name := range append(names, ".") { // "." is the part's directory itself
 		info, err := os.Stat(filepath.Join(path, name))
 		if err != nil {
 			return err
@@ -192,8 +196,10 @@ func (r *repair) inspect(day, part string) error {
 	// A file counts as zeroed if it has 512 zero bytes in a row, or if it is shorter, has at least 8 bytes, and is all
 	// zeros.
 	for _, name := range modifiedLater {
-		if b, _ := os.ReadFile(filepath.Join(path,
-			name)); len(b) >= 8 && bytes.Contains(b, make([]byte, min(len(b), 512))) {
+		const minFileBytes, zeroRunBytes = 8, 512
+		content, _ := os.ReadFile(filepath.Join(path, name))
+		zeroRun := make([]byte, min(len(content), zeroRunBytes))
+		if len(content) >= minFileBytes && bytes.Contains(content, zeroRun) {
 			return fmt.Errorf("%s is zeroed", name)
 		}
 	}

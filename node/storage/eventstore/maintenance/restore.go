@@ -117,9 +117,18 @@ func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error 
 // overlaps reports whether any of the day's parts in have may hold the same events as part.
 func overlaps(part, dayDir string, have []string) bool {
 	a, err := readMetadata(part)
-	return err != nil || slices.ContainsFunc(have, func(p string) bool {
+	if err != nil {
+		return true
+	}
+	return slices.ContainsFunc(have, func(p string) bool {
 		b, err := readMetadata(filepath.Join(dayDir, p))
-		return holdsEvents(p) && (err != nil || a.MinTimestamp <= b.MaxTimestamp && b.MinTimestamp <= a.MaxTimestamp)
+		if !holdsEvents(p) {
+			return false
+		}
+		if err != nil {
+			return true
+		}
+		return a.MinTimestamp <= b.MaxTimestamp && b.MinTimestamp <= a.MaxTimestamp
 	})
 }
 
@@ -178,7 +187,8 @@ func unpackPart(path, to string, vault sealfile.Vault, purpose string) (size int
 	if err != nil {
 		return 0, err
 	}
-	for in := tar.NewReader(r); ; {
+	in := tar.NewReader(r)
+	for {
 		h, err := in.Next()
 		if errors.Is(err, io.EOF) {
 			return size, durable.SyncDir(to)

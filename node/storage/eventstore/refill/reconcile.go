@@ -135,7 +135,9 @@ func (r *round) refill(
 		return err
 	}
 	total = found[target].sum()
-	if total >= want.total && !slices.ContainsFunc(slices.Collect(maps.Keys(want.hours)), isShort) {
+	countedHours := slices.Collect(maps.Keys(want.hours))
+	isComplete := total >= want.total && !slices.ContainsFunc(countedHours, isShort)
+	if isComplete {
 		return nil
 	}
 	sent, err := r.resendFromJournal(ctx, target, span, isShort)
@@ -207,7 +209,9 @@ func (r *round) markShortReplicasSuspect(want expectation, found map[*replica]ho
 	for _, target := range r.targets {
 		short := found[target].sum() < want.total
 		for hour, n := range known {
-			short = short || found[target][hour] < n && r.isRetained(hour)
+			if !short {
+				short = found[target][hour] < n && r.isRetained(hour)
+			}
 		}
 		if !short || target.suspicion != "" {
 			continue

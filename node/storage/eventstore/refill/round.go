@@ -142,7 +142,9 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 			return counts.Mark{Next: at.Next, Stored: at.Delivered, At: r.Clock.Now()}, nil
 		}
 		// Wait until the settled position covers both the events that suspect copies have accepted and the last mark.
-		if at.Before[r.class] >= delivered && at.Delivered >= last.Stored {
+		coversAccepted := at.Before[r.class] >= delivered // Before counts the earlier events of each class
+		coversLastMark := at.Delivered >= last.Stored
+		if coversAccepted && coversLastMark {
 			return counts.Mark{Next: max(at.Next, last.Next), Stored: at.Delivered, At: r.Clock.Now()}, nil
 		}
 		if !task.Sleep(ctx, pollInterval) {

@@ -151,9 +151,15 @@ func (c *checker) run(ctx context.Context) {
 		}
 		r.full = requested || c.isRecountDue()
 		// A requested round runs at once. Any other waits for the retry delay, and needs a reason: a recount or count
-		// that is due, an earlier failure, or a suspect copy.
-		if !requested && (time.Now().Before(retryAt) || !r.full && !failed && !r.hasSuspect() && !c.isCountDue()) {
-			continue
+		// that is due, an earlier failure, or a copy that is suspected of lacking events.
+		if !requested {
+			if time.Now().Before(retryAt) {
+				continue
+			}
+			hasReason := r.full || failed || r.hasSuspect() || c.isCountDue()
+			if !hasReason {
+				continue
+			}
 		}
 		err := r.run(ctx)
 		for errors.Is(err, errStartOver) {
@@ -178,8 +184,11 @@ func (c *checker) run(ctx context.Context) {
 func (c *checker) isCountDue() bool {
 	mark := c.state.Record.Mark
 	age := c.Clock.Now().Sub(mark.At).Abs() // a clock that was set back must not suspend the checks
-	// Events are counted while the journal has them, so that a later loss is known with its hours.
-	return age >= countInterval || age >= minCountInterval && c.Journal.IsNearEviction(mark.Next) && c.hasUncounted()
+	if age >= countInterval {
+		return true
+	}
+	// Count early if the journal is about to drop uncounted events, so that a later loss can be traced to its hours.
+	return age >= minCountInterval && c.Journal.IsNearEviction(mark.Next) && c.hasUncounted()
 }
 
 func (c *checker) hasUncounted() bool {

@@ -87,8 +87,10 @@ func (f *follower) seekToLast(remaining uint64) error {
 		}
 		var offsets []int64
 		var eventCounts []uint64
-		r := segmentFile{f.file, f.first, list[i].size}
-		for at := int64(0); ; {
+		r := segmentFile{ReaderAt: f.file, segment: f.first, size: list[i].size}
+		// List the segment's batches, which leaves f.offset after the last one.
+		var at int64
+		for {
 			h, found, err := r.find(at)
 			if errors.Is(err, io.EOF) {
 				break
@@ -102,10 +104,9 @@ func (f *follower) seekToLast(remaining uint64) error {
 			f.offset = at
 		}
 		// Step back from the end of the segment, one batch at a time, until enough events follow the offset.
-		for ; len(offsets) > 0 &&
-			remaining > 0; offsets, eventCounts = offsets[:len(offsets)-1], eventCounts[:len(eventCounts)-1] {
-			f.offset = offsets[len(offsets)-1]
-			remaining -= min(remaining, eventCounts[len(eventCounts)-1])
+		for batch := len(offsets) - 1; batch >= 0 && remaining > 0; batch-- {
+			f.offset = offsets[batch]
+			remaining -= min(remaining, eventCounts[batch])
 		}
 		if remaining == 0 {
 			return nil
@@ -133,16 +134,17 @@ func (f *follower) emitNext() error {
 		if err != nil {
 			return err
 		}
-		r := segmentFile{f.file, f.first, info.Size()}
+		r := segmentFile{ReaderAt: f.file, segment: f.first, size: info.Size()}
+		finished := next != nil // nothing is added to a segment once a newer one exists
 		for err == nil {
 			var h header
-			h, f.offset, err = f.find(r, next != nil)
+			h, f.offset, err = f.find(r, finished)
 			if err != nil {
 				break
 			}
 			f.batch.Reset()
 			if err = f.codec.unpack(r, f.offset, &h, &f.batch); errors.Is(err, errDamaged) {
-				if next == nil {
+				if !finished {
 					return io.EOF // the record is still being written
 				}
 				// The segment is finished, so the record is damaged. Look for the next header.
@@ -155,7 +157,7 @@ func (f *follower) emitNext() error {
 				err = f.emit(&f.batch)
 			}
 		}
-		if !errors.Is(err, io.EOF) || next == nil {
+		if !errors.Is(err, io.EOF) || !finished {
 			return err
 		}
 	}

@@ -175,7 +175,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 	if err != nil || changed != nil {
 		return nil, changed, err
 	}
-	file := segmentFile{r.file, r.segment, size}
+	file := segmentFile{ReaderAt: r.file, segment: r.segment, size: size}
 	record, at, err := file.find(r.offset)
 	if errors.Is(err, io.EOF) {
 		r.offset = size
@@ -224,8 +224,10 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 func (r *Reader) advancePast(h *header, returned bool) Position {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	if before, was := r.countSelected(h.before), r.countSelected(r.current.Before); before > was {
-		r.current.Missed += before - was
+	accepted := r.countSelected(h.before)
+	passed := r.countSelected(r.current.Before)
+	if accepted > passed {
+		r.current.Missed += accepted - passed
 	}
 	r.current.Next, r.current.Before = h.next(), h.before.plus(h.events)
 	switch {
@@ -247,14 +249,19 @@ func (r *Reader) openSegment() (size int64, changed <-chan struct{}, err error) 
 	r.j.mu.Lock()
 	var next *segment
 	for _, s := range r.j.segments {
-		// With no file open, choose the last segment that starts at or before the reader's position, or else the
-		// oldest. With a file open, choose the first segment after it.
-		if r.file == nil && (next == nil || s.first <= r.current.Next) ||
-			r.file != nil && next == nil && s.first > r.segment {
+		if r.file == nil {
+			// Choose the last segment that starts at or before the reader's position, or else the oldest.
+			if next == nil || s.first <= r.current.Next {
+				next = s
+			}
+			continue
+		}
+		// Choose the first segment after the open one.
+		if next == nil && s.first > r.segment {
 			next = s
 		}
-		// The open segment still has unread records.
-		if r.file != nil && s.first == r.segment && r.offset < s.size {
+		// Stay in the open segment while it has unread records.
+		if s.first == r.segment && r.offset < s.size {
 			size = s.size
 			r.j.mu.Unlock()
 			return size, nil, nil

@@ -106,16 +106,24 @@ func (h *header) write(dst []byte, segment uint64, offset int64) {
 
 // parseHeader decodes a header and reports whether it is valid.
 func parseHeader(b []byte, segment uint64, offset int64) (h header, ok bool) {
-	if len(b) < headerBytes || string(b[:4]) != magic ||
-		headerChecksum(b[:headerBytes-4], segment, offset) != binary.LittleEndian.Uint32(b[headerBytes-4:]) {
+	// Offsets of the fields that follow the magic, size, batch checksum and first sequence number.
+	const (
+		eventsAt   = 4 + 4 + 4 + 8
+		totalsAt   = eventsAt + 4*classCount
+		checksumAt = headerBytes - 4
+	)
+	if len(b) < headerBytes || string(b[:len(magic)]) != magic {
+		return h, false
+	}
+	if headerChecksum(b[:checksumAt], segment, offset) != binary.LittleEndian.Uint32(b[checksumAt:]) {
 		return h, false
 	}
 	h.size = binary.LittleEndian.Uint32(b[4:])
 	h.checksum = binary.LittleEndian.Uint32(b[8:])
 	h.first = binary.LittleEndian.Uint64(b[12:])
 	for i := range h.events {
-		h.events[i] = uint64(binary.LittleEndian.Uint32(b[20+4*i:]))
-		h.before[i] = binary.LittleEndian.Uint64(b[20+4*classCount+8*i:])
+		h.events[i] = uint64(binary.LittleEndian.Uint32(b[eventsAt+4*i:]))
+		h.before[i] = binary.LittleEndian.Uint64(b[totalsAt+8*i:])
 	}
 	h.sealed = h.size&encryptedFlag != 0
 	h.size = h.size &^ encryptedFlag
@@ -194,8 +202,11 @@ func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 			c.compressed = make([]byte, need)
 		}
 		c.compressed = s2.Encode(c.compressed[:cap(c.compressed)], c.plain)
-		c.packed = c.sealer.Seal(append(c.packed[:0], make([]byte, headerBytes)...), c.compressed, []byte(batchAAD))
-		h.sealed, h.size, h.checksum = true, uint32(len(c.packed)-headerBytes), castagnoli(c.packed[headerBytes:])
+		blankHeader := append(c.packed[:0], make([]byte, headerBytes)...)
+		c.packed = c.sealer.Seal(blankHeader, c.compressed, []byte(batchAAD))
+		h.sealed = true
+		h.size = uint32(len(c.packed) - headerBytes)
+		h.checksum = castagnoli(c.packed[headerBytes:])
 		return h, nil
 	}
 	if need := headerBytes + s2.MaxEncodedLen(len(c.plain)); cap(c.packed) < need {

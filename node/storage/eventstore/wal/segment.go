@@ -95,7 +95,7 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 		return err
 	}
 	defer f.Close()
-	r := segmentFile{f, s.first, s.size}
+	r := segmentFile{ReaderAt: f, segment: s.first, size: s.size}
 	h, _, err := r.find(0)
 	if err == nil {
 		s.start = h.before
@@ -127,7 +127,8 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 // recover scans the newest segment and returns the end of its last complete record.
 func (j *Journal) recover(file segmentFile) (end int64, err error) {
 	var codec batchCodec
-	for at := int64(0); ; {
+	var at int64
+	for {
 		var h header
 		h, at, err = file.find(at)
 		if err != nil {
@@ -141,7 +142,9 @@ func (j *Journal) recover(file segmentFile) (end int64, err error) {
 			break
 		}
 		at += headerBytes + int64(h.size)
-		end, j.next, j.total = at, h.next(), h.before.plus(h.events)
+		end = at
+		j.next = h.next()
+		j.total = h.before.plus(h.events)
 	}
 	if errors.Is(err, io.EOF) && end > 0 {
 		err = nil
@@ -156,7 +159,9 @@ func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 		s = j.segments[len(j.segments)-1]
 	}
 	// Start a new segment if none is open for writing, or if the record does not fit into one that already has records.
-	if s == nil || s.file == nil || s.size > 0 && s.size+n > j.cfg.SegmentBytes {
+	writable := s != nil && s.file != nil
+	overflows := writable && s.size > 0 && s.size+n > j.cfg.SegmentBytes
+	if !writable || overflows {
 		if err := j.freeSpace(min(allocStepBytes, j.cfg.SegmentBytes)); err != nil {
 			return nil, err
 		}

@@ -69,8 +69,10 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, o
 	fi.Files++
 	fi.Bytes += s.size
 	var codec batchCodec
-	r := segmentFile{f, s.first, s.size}
-	for at, validEnd := int64(0), int64(0); ctx.Err() == nil; {
+	r := segmentFile{ReaderAt: f, segment: s.first, size: s.size}
+	var at int64
+	var validEnd int64 // end of the last intact record
+	for ctx.Err() == nil {
 		var h header
 		h, at, err = r.find(at)
 		if errors.Is(err, io.EOF) {
@@ -88,7 +90,8 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, o
 		}
 		// Events are missing if the header counts more earlier events than were read. The first batch of the oldest
 		// segment is exempt, because older segments are removed to free space.
-		if before := h.before.Sum(); before > *taken && !(oldest && validEnd == 0 && at == 0) {
+		startOfJournal := oldest && validEnd == 0 && at == 0
+		if before := h.before.Sum(); before > *taken && !startOfJournal {
 			fi.Damaged = append(fi.Damaged, Damage{
 				File:   filepath.Base(s.path),
 				Offset: validEnd,

@@ -82,8 +82,8 @@ func (b *blockBuffer) add(body []byte, ordered bool) error {
 			b.write(s)
 			s.busy = true
 		}
-		// A size of 0 means that this row has just completed a block.
-		if b.buffered > maxBufferedBytes || ordered && s.size == 0 {
+		completedBlock := s.size == 0 // write has just emptied the stream
+		if b.buffered > maxBufferedBytes || (ordered && completedBlock) {
 			b.flushLocked(func(*streamRows) bool { return true })
 		}
 		if b.timer == nil {

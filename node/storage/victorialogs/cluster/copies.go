@@ -12,6 +12,7 @@ import (
 )
 
 var (
+	// A pool is suspect from the time that it may have lost events until it has been checked and refilled.
 	errSuspect = errors.New("the storage nodes may lack events, and are being checked and refilled")
 	errBehind  = errors.New("the storage nodes are catching up with the journal")
 )
@@ -65,7 +66,8 @@ func (c *Copies) ReportedBy(copyIndex int) string {
 	for _, p := range c.pools {
 		for sender, mask := range p.lackingReports() {
 			node, _, _ := strings.Cut(sender, " ")
-			if mask&(1<<copyIndex) != 0 && node != self && c.IsMember(node) {
+			reportsGap := mask&(1<<copyIndex) != 0
+			if reportsGap && node != self && c.IsMember(node) {
 				return node
 			}
 		}
@@ -136,7 +138,9 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 		// Check the copy again, because the pool may have detected data loss during the request. A server error is
 		// passed on only if no other copy is left to try.
 		isLastCandidate := i == len(c.pools)-1 && c.gapReason(i) == nil
-		if c.Lacking(i) == nil && (answer.StatusCode < http.StatusInternalServerError || isLastCandidate) {
+		isServerError := answer.StatusCode >= http.StatusInternalServerError
+		usable := !isServerError || isLastCandidate
+		if c.Lacking(i) == nil && usable {
 			return answer, nil
 		}
 		_ = answer.Body.Close() // nothing was written, so the error does not matter

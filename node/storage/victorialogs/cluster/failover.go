@@ -32,8 +32,9 @@ func (p *Pool) isSilent() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, m := range p.members {
-		// A storage node without a session token is down.
-		if m.token == "" || !m.statusRequestedAt.IsZero() && time.Since(m.statusRequestedAt) > silenceLimit {
+		isDown := m.token == "" // a storage node has a session token only while it is up
+		isLate := !m.statusRequestedAt.IsZero() && time.Since(m.statusRequestedAt) > silenceLimit
+		if isDown || isLate {
 			return true
 		}
 	}
@@ -75,7 +76,7 @@ func (c *Copies) sendToCopy(ctx context.Context, copyIndex int, r *http.Request,
 		abandon(err)
 		return nil, err
 	}
-	answer.Body = cancelOnClose{answer.Body, abandon}
+	answer.Body = cancelOnClose{ReadCloser: answer.Body, cancel: abandon}
 	return answer, nil
 }
 

@@ -55,7 +55,11 @@ func (p *Pool) loadHistory() error {
 
 // changeHistoryLocked applies a change and writes the result.
 func (p *Pool) changeHistoryLocked(change func(*history)) error {
-	next := history{p.history.RefillTo, slices.Clone(p.history.Removed), slices.Clone(p.history.Superseded)}
+	next := history{
+		RefillTo:   p.history.RefillTo,
+		Removed:    slices.Clone(p.history.Removed),
+		Superseded: slices.Clone(p.history.Superseded),
+	}
 	change(&next)
 	next.Removed = next.Removed[max(0, len(next.Removed)-maxFormerNodes):]
 	next.Superseded = next.Superseded[max(0, len(next.Superseded)-maxFormerNodes):]
@@ -104,7 +108,7 @@ func (p *Pool) readSuspicionLocked() error {
 	token, err := os.ReadFile(filepath.Join(p.cfg.Dir, suspectFile))
 	switch {
 	case err == nil:
-		p.suspicion = "token " + string(token)
+		p.suspicion = "token " + string(token) // the prefix keeps it non-empty even if the file is empty
 	case errors.Is(err, fs.ErrNotExist):
 		p.suspicion = ""
 	default:
@@ -179,7 +183,7 @@ func (p *Pool) rememberNewest(segmentPath string) error {
 		return err
 	}
 	last := rows[len(rows)-1]
-	text, err := json.Marshal(newestRow{last.at, last.node, last.sequence})
+	text, err := json.Marshal(newestRow{At: last.at, Node: last.node, Sequence: last.sequence})
 	if err != nil {
 		return err
 	}
@@ -199,7 +203,7 @@ func (p *Pool) detectRollback(ctx context.Context, m *member, sess session, node
 	if err == nil && json.Unmarshal(text, &newest) == nil {
 		ctx, cancel := context.WithTimeout(ctx, resendTimeout)
 		defer cancel()
-		key := rowKey{newest.At, newest.Node, newest.Sequence}
+		key := rowKey{at: newest.At, node: newest.Node, sequence: newest.Sequence}
 		stored, err := p.countStoredRows(ctx, sess, []row{{rowKey: key}})
 		if err != nil || stored[key] > 0 {
 			return err

@@ -83,11 +83,16 @@ func (o *outbox) add(body []byte) error {
 		if err != nil {
 			return err
 		}
-		o.file, o.fileOpenedAt, o.size, o.dirNeedsSync, o.segments = file, time.Now(), 0, true,
-			append(o.segments, &segment{path: path})
+		o.file = file
+		o.fileOpenedAt = time.Now()
+		o.size = 0
+		o.dirNeedsSync = true
+		o.segments = append(o.segments, &segment{path: path})
 	}
-	record := binary.BigEndian.AppendUint32(make([]byte, 0, recordHeaderBytes+len(body)), uint32(len(body)))
-	record = append(binary.BigEndian.AppendUint32(record, crc32.ChecksumIEEE(body)), body...)
+	record := make([]byte, 0, recordHeaderBytes+len(body))
+	record = binary.BigEndian.AppendUint32(record, uint32(len(body)))
+	record = binary.BigEndian.AppendUint32(record, crc32.ChecksumIEEE(body))
+	record = append(record, body...)
 	if _, err := o.file.WriteAt(record, o.size); err != nil {
 		return err // a partial record fails its checksum
 	}
@@ -134,7 +139,11 @@ func (o *outbox) release(before time.Time, remember func(path string) error) (er
 		}
 	}
 	o.segments = slices.DeleteFunc(o.segments, func(s *segment) bool {
-		return releasable(s) && os.Remove(s.path) == nil
+		if !releasable(s) {
+			return false
+		}
+		// A segment whose file cannot be removed stays in the list, so that the next call tries again.
+		return os.Remove(s.path) == nil
 	})
 	return err
 }

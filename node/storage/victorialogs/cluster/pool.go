@@ -117,9 +117,10 @@ func (p *Pool) Run(ctx context.Context) {
 	defer p.http.CloseIdleConnections()
 	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
-	// done belongs to the caller of Check that requested this round, if there is one. A repeated error is logged only
-	// once.
-	for done, lastProblem := make(chan struct{}), ""; ; {
+	// done is closed when a round ends. If a caller of Check requested the round, it is that caller's channel.
+	done := make(chan struct{})
+	lastProblem := "" // a repeated error is logged only once
+	for {
 		problem := ""
 		if err := p.check(ctx); err != nil && ctx.Err() == nil {
 			problem = err.Error()
@@ -192,16 +193,16 @@ func (p *Pool) listMembers() []*member {
 func (p *Pool) outboxAndSession(m *member) (*outbox, session) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return m.outbox, session{m.address, m.token}
+	return m.outbox, session{address: m.address, token: m.token}
 }
 
 // markDown ends the session with a storage node and records err as the reason.
 func (p *Pool) markDown(m *member, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	// Warn only if the storage node was up or had never been contacted, and is not being taken down on purpose.
-	if (m.token != "" || errors.Is(m.downReason, errNotAsked)) && !errors.Is(err, context.Canceled) &&
-		!errors.Is(err, errResending) {
+	alreadyKnownDown := m.token == "" && !errors.Is(m.downReason, errNotAsked)
+	deliberate := errors.Is(err, context.Canceled) || errors.Is(err, errResending)
+	if !alreadyKnownDown && !deliberate {
 		p.cfg.Logger.Warn("a storage node is down: the others take its events, and its copy is not complete",
 			"address", m.address, "error", err)
 	}
@@ -286,7 +287,7 @@ func (p *Pool) syncMembers(addresses []string) error {
 			if err == nil {
 				err = durable.Remove(filepath.Join(dir, addressFile))
 			}
-		} else if !slices.Contains(old, members[i]) {
+		} else if isNewMember := !slices.Contains(old, members[i]); isNewMember {
 			members[i].outbox = &outbox{dir: dir}
 		}
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -315,7 +316,9 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 			p.mu.Lock()
 			m.status = status
 			p.mu.Unlock()
-			err = p.noteOutboxError(box.release(requestedAt.Add(-p.cfg.DurabilityDelay), p.rememberNewest))
+			// The storage node was still running at requestedAt, so it has written all batches acknowledged before this.
+			durableBefore := requestedAt.Add(-p.cfg.DurabilityDelay)
+			err = p.noteOutboxError(box.release(durableBefore, p.rememberNewest))
 		}
 		if err == nil {
 			return
@@ -348,7 +351,7 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 	if err != nil {
 		return err
 	}
-	sess := session{m.address, status.Session}
+	sess := session{address: m.address, token: status.Session}
 	if err := p.detectRollback(ctx, m, sess, box); err != nil {
 		return err
 	}
@@ -362,7 +365,8 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 	m.token = status.Session
 	m.downReason = nil
 	m.status = status
-	for _, other := range p.members { // otherwise the new one would get every batch until its load caught up
+	// Reset all loads. Otherwise this storage node would get every batch until its load had caught up with the others.
+	for _, other := range p.members {
 		other.load = 0
 	}
 	return nil
@@ -408,9 +412,8 @@ func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 	if err := durable.WriteFile(filepath.Join(dir, addressFile), []byte(m.address), 0o600); err != nil {
 		return nil, err
 	}
-	m.outbox, p.orphans = &outbox{dir: dir}, slices.DeleteFunc(p.orphans, func(orphan string) bool {
-		return orphan == dir
-	})
+	m.outbox = &outbox{dir: dir}
+	p.orphans = slices.DeleteFunc(p.orphans, func(orphan string) bool { return orphan == dir })
 	return m.outbox, nil
 }
 

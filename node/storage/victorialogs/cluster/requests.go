@@ -59,7 +59,7 @@ func (p *Pool) request(ctx context.Context, to session, path string, body []byte
 	}
 	defer answer.Body.Close()
 	text, _ := io.ReadAll(io.LimitReader(answer.Body, 4096)) // the status code is enough if the read fails
-	return nil, &statusError{answer.StatusCode, strings.TrimSpace(string(text))}
+	return nil, &statusError{code: answer.StatusCode, text: strings.TrimSpace(string(text))}
 }
 
 // call is like request, but discards the response body.
@@ -116,8 +116,9 @@ func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 		return p.search(r, body)
 	}
 	answer := &http.Response{StatusCode: http.StatusOK, Body: http.NoBody, Request: r}
-	if e, ok := errors.AsType[*statusError](err); ok &&
-		(e.code == http.StatusBadRequest || e.code == http.StatusTooManyRequests) {
+	// Invalid rows and full disks are reported with an HTTP status, as a single engine reports them.
+	e, isStatus := errors.AsType[*statusError](err)
+	if isStatus && (e.code == http.StatusBadRequest || e.code == http.StatusTooManyRequests) {
 		answer.StatusCode, answer.Body = e.code, io.NopCloser(strings.NewReader(e.text))
 	} else if err != nil {
 		return nil, err
@@ -129,7 +130,10 @@ func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 func (p *Pool) pickLocked() (best *member) {
 	for _, m := range p.members {
 		// A storage node has a session token only while it is up.
-		if m.token != "" && !m.status.Full && (best == nil || m.load < best.load) {
+		if m.token == "" || m.status.Full {
+			continue
+		}
+		if best == nil || m.load < best.load {
 			best = m
 		}
 	}
@@ -164,7 +168,7 @@ func (p *Pool) insert(ctx context.Context, body []byte) error {
 		if to == nil {
 			// All storage nodes that are up are full.
 			if up, _ := p.sessions(); len(up) > 0 {
-				return &statusError{http.StatusTooManyRequests, ""}
+				return &statusError{code: http.StatusTooManyRequests}
 			}
 			return errNoNode
 		}
@@ -190,9 +194,15 @@ func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done boo
 	full := hasStatus(err, http.StatusTooManyRequests)
 	// A batch that was clearly refused (the disk is full, or the rows are invalid) is taken out of the outbox again.
 	// After any other error, or if that fails, it stays there and is resent later.
-	if err != nil && (!full && !isRejected(err) || box.undo(body) != nil) {
-		p.markDown(m, err) // it may have the batch, so the batch must not go to another
-		return true, nil
+	if err != nil {
+		staysInOutbox := true
+		if full || isRejected(err) {
+			staysInOutbox = box.undo(body) != nil
+		}
+		if staysInOutbox {
+			p.markDown(m, err)
+			return true, nil // this storage node may have the batch, so it must not go to another
+		}
 	}
 	box.markAcked()
 	if full {
@@ -213,7 +223,7 @@ func (p *Pool) sessions() (up []session, gap error) {
 		if m.token == "" {
 			down = append(down, m.address)
 		} else {
-			up = append(up, session{m.address, m.token})
+			up = append(up, session{address: m.address, token: m.token})
 		}
 	}
 	switch {
@@ -255,9 +265,12 @@ func AllowPartial(ctx context.Context) (context.Context, func() string) {
 func (p *Pool) search(r *http.Request, body []byte) (*http.Response, error) {
 	ctx := r.Context()
 	reportedGap, partialAllowed := ctx.Value(gapKey{}).(*atomic.Value)
-	for retried := false; ; retried = true {
+	// A failed search is retried once, after a check of the storage nodes.
+	const maxAttempts = 2
+	for attempt := 1; ; attempt++ {
 		up, gap := p.sessions()
-		if len(up) == 0 || gap != nil && !partialAllowed {
+		gapForbidden := gap != nil && !partialAllowed
+		if len(up) == 0 || gapForbidden {
 			return nil, gap
 		}
 		if gap != nil {
@@ -271,7 +284,8 @@ func (p *Pool) search(r *http.Request, body []byte) (*http.Response, error) {
 		request.Body = io.NopCloser(bytes.NewReader(body))
 		request.Header.Set(NodesHeader, strings.Join(list, ","))
 		answer, err := p.cfg.Merger.RoundTrip(request)
-		if retried || err == nil && answer.StatusCode < http.StatusInternalServerError {
+		failed := err != nil || answer.StatusCode >= http.StatusInternalServerError
+		if !failed || attempt == maxAttempts {
 			return answer, err
 		}
 		if err == nil {

@@ -58,13 +58,17 @@ func (r *rowReader) text() []byte { return r.take(r.uvarint()) }
 // splitRows splits a batch into rows. Each row has an 8-byte tenant, a stream name, an 8-byte time, a field count, and
 // a name and a value for each field. The count is a varint, and all strings are length-prefixed.
 func splitRows(b []byte) (rows []row, err error) {
-	for r := (rowReader{rest: b}); len(r.rest) > 0; {
-		current := row{bytes: r.rest}
-		r.take(8)
-		r.text()
-		at := r.take(8)
+	const tenantBytes, timeBytes = 8, 8
+	r := rowReader{rest: b}
+	for len(r.rest) > 0 {
+		current := row{bytes: r.rest} // cut to the row's length below
+		r.take(tenantBytes)
+		r.text() // the stream name
+		at := r.take(timeBytes)
 		for fields := r.uvarint(); fields > 0 && !r.bad; fields-- {
-			switch name, value := r.text(), r.text(); string(name) {
+			name := r.text()
+			value := r.text()
+			switch string(name) {
 			case columnSequence:
 				current.sequence = string(value)
 			case event.Node.String():
@@ -92,9 +96,11 @@ func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, e
 		if err != nil {
 			return sent, err
 		}
+		// Make the storage node's rows searchable, so that resendRows finds those that it already has.
 		if err := p.call(ctx, to, pathFlush, nil); err != nil {
 			return sent, err
 		}
+		// Collect rows until they fill a chunk or the segment ends, and then resend them.
 		var rows []row
 		size := 0
 		for i, body := range bodies {
@@ -187,18 +193,18 @@ func (p *Pool) countStoredRows(ctx context.Context, sess session, rows []row) (m
 		maxSequence = max(maxSequence, n)
 	}
 	formatTime := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }
-	form := url.Values{"start": {formatTime(begin)}, "end": {formatTime(end + 1)}, "query": {
-		fmt.Sprintf(`(%[1]s:range[%[2]d,%[3]d] or %[1]s:"") | fields _time, %[4]s, %[1]s`, columnSequence, minSequence,
-			maxSequence,
-			event.Node),
-	}}
+	// Select the rows whose sequence number is in the range or absent, and return only the fields of their keys.
+	query := fmt.Sprintf(`(%[1]s:range[%[2]d,%[3]d] or %[1]s:"") | fields _time, %[4]s, %[1]s`,
+		columnSequence, minSequence, maxSequence, event.Node)
+	form := url.Values{"start": {formatTime(begin)}, "end": {formatTime(end + 1)}, "query": {query}}
 	answer, err := p.request(ctx, sess, pathQuery+"?"+form.Encode(), nil)
 	if err != nil {
 		return nil, err
 	}
 	defer answer.Close()
 	stored := map[rowKey]int{}
-	for lines := json.NewDecoder(answer); ; {
+	lines := json.NewDecoder(answer)
+	for {
 		var fields map[string]string
 		if err := lines.Decode(&fields); errors.Is(err, io.EOF) {
 			return stored, nil
@@ -209,6 +215,7 @@ func (p *Pool) countStoredRows(ctx context.Context, sess session, rows []row) (m
 		if err != nil {
 			return nil, err
 		}
-		stored[rowKey{when.UnixNano(), fields[event.Node.String()], fields[columnSequence]}]++
+		key := rowKey{at: when.UnixNano(), node: fields[event.Node.String()], sequence: fields[columnSequence]}
+		stored[key]++
 	}
 }

@@ -83,13 +83,13 @@ func Robot(t testing.TB, kind string) *Server {
 		at, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64) // on error it is 0, which is rejected as too old
 		switch {
 		case json.Unmarshal(body, &m) != nil || m.Text.Content == "":
-			code = 40035
+			code = 40035 // invalid parameters
 		case kind == gateway.WeCom && len(m.Text.Content) > 2048:
-			code = 40058
+			code = 40058 // the text is too long
 		case kind == gateway.DingTalk &&
 			(time.Since(time.UnixMilli(at)).Abs() > time.Hour ||
 				q.Get("sign") != base64.StdEncoding.EncodeToString(mac.Sum(nil))):
-			code = 310000
+			code = 310000 // the signature is outdated or invalid
 		default:
 			code = limit.Admit()
 		}
