@@ -1,0 +1,119 @@
+package config
+
+func consoleKeys() []key[Config] {
+	return []key[Config]{
+		{
+			path:  "enforce.mode",
+			doc:   "off or nftables",
+			ptr:   func(c *Config) any { return &c.Enforce.Mode },
+			check: oneOf(EnforceOff, EnforceNftables),
+		},
+		{
+			path:  "enforce.namespace",
+			doc:   "host or private",
+			ptr:   func(c *Config) any { return &c.Enforce.Namespace },
+			check: oneOf(NamespaceHost, NamespacePrivate),
+		},
+		{
+			path:  "console.listen",
+			doc:   "TCP address where people log in",
+			ptr:   func(c *Config) any { return &c.Console.Listen },
+			check: checkOptionalListen,
+		},
+		{
+			path:  "console.clients",
+			doc:   "addresses and networks that may connect",
+			ptr:   func(c *Config) any { return &c.Console.Clients },
+			check: checkNetwork,
+		},
+		{
+			path:  "console.names",
+			doc:   "host names and addresses that certificates are made for",
+			ptr:   func(c *Config) any { return &c.Console.Names },
+			check: checkNotEmpty,
+		},
+		{
+			path:  "console.certificate",
+			doc:   "PEM or PKCS#12 file of the unit's own certificate",
+			ptr:   func(c *Config) any { return &c.Console.Certificate },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path:  "console.key",
+			doc:   "PEM file of its key",
+			ptr:   func(c *Config) any { return &c.Console.Key },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path:  "console.tlcp_signing_certificate",
+			doc:   "PEM file of the unit's SM2 certificate for signing",
+			ptr:   func(c *Config) any { return &c.Console.TLCP.SigningCertificate },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path:  "console.tlcp_signing_key",
+			doc:   "PEM file of its key",
+			ptr:   func(c *Config) any { return &c.Console.TLCP.SigningKey },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path:  "console.tlcp_encryption_certificate",
+			doc:   "PEM file of the unit's SM2 certificate for encryption",
+			ptr:   func(c *Config) any { return &c.Console.TLCP.EncryptionCertificate },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path:  "console.tlcp_encryption_key",
+			doc:   "PEM file of its key",
+			ptr:   func(c *Config) any { return &c.Console.TLCP.EncryptionKey },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path: "console.tlcp_skip_client_certificates",
+			doc:  "ask TLCP clients for no certificate; SM2 keys cannot log in then",
+			ptr:  func(c *Config) any { return &c.Console.SkipClientCertificates },
+		},
+		{
+			path:  "console.tlcp_client_authorities",
+			doc:   "PEM file of the authorities to name when asking for one; left out: any",
+			ptr:   func(c *Config) any { return &c.Console.ClientAuthorities },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path:  "console.passphrase_file",
+			doc:   "file with the passphrase of the PKCS#12 file and the SM2 keys",
+			ptr:   func(c *Config) any { return &c.Console.PassphraseFile },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path: "console.rate",
+			doc:  "calls a second of one account; 0 = default",
+			ptr:  func(c *Config) any { return &c.Console.Rate },
+		},
+		{
+			path:  "console.directories",
+			doc:   "where the console may write backups and exports and read captures",
+			ptr:   func(c *Config) any { return &c.Console.Directories },
+			check: checkAbsolute,
+		},
+		{
+			path:  "console.log_directories",
+			doc:   "where inputs that are made in the console may read log files",
+			ptr:   func(c *Config) any { return &c.Console.LogDirectories },
+			check: checkAbsolute,
+		},
+		{
+			path: "console.plain",
+			doc:  "without TLS, on loopback alone",
+			ptr:  func(c *Config) any { return &c.Console.Plain },
+		},
+	}
+}

@@ -1,0 +1,280 @@
+package config
+
+import "fengsui/capture/zone"
+
+func detectionKeys() []key[Config] {
+	return []key[Config]{
+		{
+			path:  "capture.home_net",
+			doc:   "HOME_NET of rules",
+			ptr:   func(c *Config) any { return &c.HomeNet },
+			check: checkNotEmpty,
+		},
+		{
+			path:  "capture.external_net",
+			doc:   "EXTERNAL_NET of rules",
+			ptr:   func(c *Config) any { return &c.ExternalNet },
+			check: checkNotEmpty,
+		},
+		{
+			path:  "capture.vars",
+			doc:   "further variables of rules",
+			ptr:   func(c *Config) any { return &c.Vars },
+			check: checkNotEmpty,
+		},
+		{
+			path: "capture.checksum_validation",
+			doc:  "leave packets with wrong checksums out of streams: true, false or auto",
+			ptr:  func(c *Config) any { return autoBool{&c.ChecksumValidation, &c.Mirror.ChecksumAuto} },
+		},
+		{
+			path: "capture.vlan_tracking",
+			doc:  "VLAN tags tell flows apart: true, false or auto",
+			ptr:  func(c *Config) any { return autoBool{&c.Mirror.VLANTracking, &c.Mirror.VLANAuto} },
+		},
+		{
+			path: "capture.zero_length",
+			doc:  "take the frame's length where an IP header says 0",
+			ptr:  func(c *Config) any { return &c.Mirror.ZeroLength },
+		},
+		{
+			path: "capture.synack_first",
+			doc:  "follow TCP sessions whose SYN/ACK is captured before their SYN",
+			ptr:  func(c *Config) any { return &c.Mirror.SynAckFirst },
+		},
+		{
+			path: "capture.async_oneside",
+			doc:  "follow TCP sessions of which one direction is captured",
+			ptr:  func(c *Config) any { return &c.Mirror.AsyncOneside },
+		},
+		{
+			path: "capture.midstream",
+			doc:  "follow TCP sessions whose handshake was not captured",
+			ptr:  func(c *Config) any { return &c.Mirror.Midstream },
+		},
+		{
+			path: "capture.fold_window",
+			doc:  "repeats of one alert inside this time become a count",
+			ptr:  func(c *Config) any { return &c.FoldWindow },
+		},
+		{
+			path:  "zones_file",
+			doc:   "file with more zones, a line each",
+			ptr:   func(c *Config) any { return &c.ZonesFile },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path:  "packs",
+			doc:   "directory with more mapping packs",
+			ptr:   func(c *Config) any { return &c.Packs },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path:  "sigma_values_file",
+			doc:   "file with what placeholders of Sigma rules mean here",
+			ptr:   func(c *Config) any { return &c.SigmaValuesFile },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path:  "places_file",
+			doc:   "file with the locations of public addresses",
+			ptr:   func(c *Config) any { return &c.Places },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path:  "assets_file",
+			doc:   "file with the owners of the site's own addresses",
+			ptr:   func(c *Config) any { return &c.Assets },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path:  "plan",
+			doc:   "emergency plan while none is issued: default, j1, j2, l, or the absolute path of a file",
+			ptr:   func(c *Config) any { return &c.Plan },
+			check: checkNotEmpty,
+		},
+		{
+			path:  "masking_file",
+			doc:   "file with the masking rules for personal data that leaves the site",
+			ptr:   func(c *Config) any { return &c.Masking },
+			check: checkNotEmpty,
+			file:  true,
+		},
+	}
+}
+
+func analysisKeys() []key[Config] {
+	return []key[Config]{
+		{
+			path:  "files.digests",
+			doc:   "computed over files: md5, sha1, sha256, sm3",
+			ptr:   func(c *Config) any { return &c.Files.Digests },
+			check: oneOf("md5", "sha1", "sha256", "sm3"),
+		},
+		{
+			path: "files.keep",
+			doc:  "first bytes of a file that rules look at; 0 = default",
+			ptr:  func(c *Config) any { return &c.Files.KeepBytes },
+		},
+		{
+			path:  "files.store",
+			doc:   "directory for files that rules ask to keep",
+			ptr:   func(c *Config) any { return &c.Files.Store },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path: "files.judge",
+			doc:  "keep and analyse programs, documents and archives",
+			ptr:  func(c *Config) any { return &c.Files.Judge },
+		},
+		{
+			path: "files.store_bytes",
+			doc:  "size of that directory; 0 = default",
+			ptr:  func(c *Config) any { return &c.Files.StoreBytes },
+		},
+		{
+			path: "files.store_files",
+			doc:  "files in that directory; 0 = default",
+			ptr:  func(c *Config) any { return &c.Files.StoreFiles },
+		},
+		{
+			path: "websites.loopback",
+			doc:  "websites on this machine may be monitored and analysed; for trials",
+			ptr:  func(c *Config) any { return &c.Websites.Loopback },
+		},
+		{
+			path:  "evidence.dir",
+			doc:   "directory for the packets of each alert",
+			ptr:   func(c *Config) any { return &c.Evidence.Dir },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path: "evidence.bytes",
+			doc:  "size of that directory; 0 = default",
+			ptr:  func(c *Config) any { return &c.Evidence.Bytes },
+		},
+		{
+			path: "evidence.files",
+			doc:  "files in that directory; 0 = default",
+			ptr:  func(c *Config) any { return &c.Evidence.Files },
+		},
+		{
+			path: "evidence.ring",
+			doc:  "recent packets in memory, for each worker; 0 = default",
+			ptr:  func(c *Config) any { return &c.Evidence.RingBytes },
+		},
+		{
+			path: "evidence.before",
+			doc:  "time kept before an alert; 0 = default",
+			ptr:  func(c *Config) any { return &c.Evidence.Before },
+		},
+		{
+			path: "evidence.after",
+			doc:  "time kept after an alert; 0 = default",
+			ptr:  func(c *Config) any { return &c.Evidence.After },
+		},
+		{
+			path: "evidence.cut",
+			doc:  "size of one alert's packets; 0 = default",
+			ptr:  func(c *Config) any { return &c.Evidence.CutBytes },
+		},
+	}
+}
+
+// sourcesPath is the key of the list of capture sources.
+const sourcesPath = "capture.sources"
+
+func sourceKeys() []key[Capture] {
+	return []key[Capture]{
+		{
+			path:  "name",
+			doc:   "what the source is called",
+			ptr:   func(capture *Capture) any { return &capture.Name },
+			check: checkName,
+		},
+		{
+			path:  "pcap",
+			doc:   "capture file to replay",
+			ptr:   func(capture *Capture) any { return &capture.Pcap },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path: "speed",
+			doc:  "1 = as captured, 0 = as fast as possible",
+			ptr:  func(capture *Capture) any { return &capture.Speed },
+		},
+		{path: "repeat", doc: "passes over the file", ptr: func(capture *Capture) any { return &capture.Repeat }},
+		{
+			path:  "interface",
+			doc:   "network interface to watch",
+			ptr:   func(capture *Capture) any { return &capture.Interface },
+			check: checkInterface,
+		},
+		{
+			path:  "filter",
+			doc:   "tcpdump expression: what it refuses is not looked at",
+			ptr:   func(capture *Capture) any { return &capture.Filter },
+			check: checkFilter,
+		},
+		{
+			path: "workers",
+			doc:  "rings and goroutines that share the interface; 0 = limits.workers",
+			ptr:  func(capture *Capture) any { return &capture.Workers },
+		},
+		{
+			path: "snaplen",
+			doc:  "bytes kept of a frame; 0 = default",
+			ptr:  func(capture *Capture) any { return &capture.SnapLen },
+		},
+		{
+			path: "ring",
+			doc:  "memory shared with the kernel, for each worker; 0 = default",
+			ptr:  func(capture *Capture) any { return &capture.RingBytes },
+		},
+		{
+			path: "promiscuous",
+			doc:  "also what is not addressed to this machine",
+			ptr:  func(capture *Capture) any { return &capture.Promiscuous },
+		},
+	}
+}
+
+// zonesPath is the key of the list of zones.
+const zonesPath = "zones"
+
+// zoneEntry is a zone as written in the file.
+type zoneEntry struct {
+	name, kind string
+	members    []string
+}
+
+func zoneKeys() []key[zoneEntry] {
+	return []key[zoneEntry]{
+		{
+			path:  "name",
+			doc:   "what the zone is called in events",
+			ptr:   func(z *zoneEntry) any { return &z.name },
+			check: zone.CheckName,
+		},
+		{
+			path:  "kind",
+			doc:   "boundary, management, in-vpc or inter-vpc",
+			ptr:   func(z *zoneEntry) any { return &z.kind },
+			check: oneOf("boundary", "management", "in-vpc", "inter-vpc"),
+		},
+		{
+			path:  "members",
+			doc:   "networks, vlan:N and vni:N",
+			ptr:   func(z *zoneEntry) any { return &z.members },
+			check: checkZoneMember,
+		},
+	}
+}

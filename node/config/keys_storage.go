@@ -1,0 +1,143 @@
+package config
+
+import (
+	"strings"
+
+	"fengsui/node/infra/privacy"
+)
+
+func storageKeys() []key[Config] {
+	return []key[Config]{
+		{
+			path: "governor.cpu",
+			doc:  "percent of all processors this process may use; 0 = no limit",
+			ptr:  func(c *Config) any { return &c.Governor.CPU },
+		},
+		{
+			path: "governor.memory",
+			doc:  "percent of the machine's memory; 0 = no limit",
+			ptr:  func(c *Config) any { return &c.Governor.Memory },
+		},
+		{
+			path: "governor.link",
+			doc:  "bandwidth of the link upward in Mbit/s; 0 = not known",
+			ptr:  func(c *Config) any { return &c.Governor.Link },
+		},
+		{
+			path: "governor.upward",
+			doc:  "percent of that link uploads may use; 0 = no limit",
+			ptr:  func(c *Config) any { return &c.Governor.Upward },
+		},
+		{
+			path: "history.days",
+			doc:  "days that records are kept, at least 184",
+			ptr:  func(c *Config) any { return &c.History.Days },
+		},
+		{
+			path: "history.quota",
+			doc:  "disk for them; 0 = 70 % of the volume",
+			ptr:  func(c *Config) any { return &c.History.QuotaBytes },
+		},
+		{
+			path: "backup.every",
+			doc:  "time between planned backups; 0s = none",
+			ptr:  func(c *Config) any { return &c.Backup.Every },
+		},
+		{
+			path:  "backup.dir",
+			doc:   "directory for them",
+			ptr:   func(c *Config) any { return &c.Backup.Dir },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path: "backup.parent",
+			doc:  "without a directory, a site of one node hands them to its parent",
+			ptr:  func(c *Config) any { return &c.Backup.Parent },
+		},
+		{
+			path: "backup.quota",
+			doc:  "disk for the backups of each child; 0 = none are taken",
+			ptr:  func(c *Config) any { return &c.Backup.Quota },
+		},
+		{
+			path:  "upgrade.keys",
+			doc:   "fingerprints of the keys trusted to sign upgrade bundles",
+			ptr:   func(c *Config) any { return &c.UpgradeKeys },
+			check: checkFingerprint,
+		},
+		{
+			path: "store.off",
+			doc:  "keep no events, only the alerts of the ledger: for a very small machine",
+			ptr:  func(c *Config) any { return &c.Store.Off },
+		},
+		{
+			path:  "store.url",
+			doc:   "VictoriaLogs cluster that keeps events; empty = this node does",
+			ptr:   func(c *Config) any { return &c.Store.URL },
+			check: checkStoreURL,
+		},
+		{
+			path:  "store.nodes",
+			doc:   "storage nodes that keep events, each as host:port; empty = this node does",
+			ptr:   func(c *Config) any { return &c.Store.Nodes },
+			check: checkStorageNode,
+		},
+		{
+			path:  "store.mirror_nodes",
+			doc:   "other storage nodes, which keep a second copy of all events; empty = one copy",
+			ptr:   func(c *Config) any { return &c.Store.MirrorNodes },
+			check: checkStorageNode,
+		},
+		{
+			path:  "store.key_file",
+			doc:   "file with their key, from `fengsui store key`",
+			ptr:   func(c *Config) any { return &c.Store.KeyFile },
+			check: checkNotEmpty,
+			file:  true,
+		},
+		{
+			path: "store.events",
+			doc:  "days that flows, transactions and files are kept, at least 184",
+			ptr:  func(c *Config) any { return &c.Store.EventDays },
+		},
+		{
+			path: "store.logs",
+			doc:  "days that lines of logs are kept, at least 184",
+			ptr:  func(c *Config) any { return &c.Store.LogDays },
+		},
+		{
+			path: "store.alerts",
+			doc:  "days that alerts are kept in the store, at least 184",
+			ptr:  func(c *Config) any { return &c.Store.AlertDays },
+		},
+		{
+			path: "store.quota",
+			doc:  "disk for them on this node; 0 = the volume",
+			ptr:  func(c *Config) any { return &c.Store.Quota },
+		},
+		{
+			path: "store.copy_off",
+			doc:  "keep no copy of this node's logs on another node of the site",
+			ptr:  func(c *Config) any { return &c.Store.CopyOff },
+		},
+		{
+			path: "store.copy_wait",
+			doc:  "how long a sender's acknowledgement waits for that copy",
+			ptr:  func(c *Config) any { return &c.Store.CopyWait },
+		},
+		{
+			path:  "store.adopt",
+			doc:   "removed nodes whose logs this node takes over; set it on one node only",
+			ptr:   func(c *Config) any { return &c.Store.Adopt },
+			check: checkNode,
+		},
+		{
+			// This lists the kinds of personal data that are encrypted in the event store.
+			path:  "store.seal",
+			doc:   "what is encrypted there: " + strings.Join(privacy.Kinds(), ", "),
+			ptr:   func(c *Config) any { return &c.Store.Seal },
+			check: oneOf(privacy.Kinds()...),
+		},
+	}
+}
