@@ -1,5 +1,7 @@
 package api
 
+import "fengsui/node/infra/bilingual"
+
 // States of built-in detection at a site.
 const (
 	BuiltinOn      = "on"
@@ -25,10 +27,7 @@ type BuiltinGroup struct {
 }
 
 // BuiltinText is one text in both languages.
-type BuiltinText struct {
-	ZH string `json:"zh"`
-	EN string `json:"en"`
-}
+type BuiltinText bilingual.Text
 
 // BuiltinDetection is one built-in rule.
 type BuiltinDetection struct {

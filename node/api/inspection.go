@@ -4,14 +4,12 @@ import (
 	"fmt"
 	"time"
 
+	"fengsui/node/infra/bilingual"
 	"fengsui/node/infra/i18n"
 )
 
 // Wording is a text in both languages.
-type Wording struct {
-	ZH string `json:"zh"`
-	EN string `json:"en"`
-}
+type Wording bilingual.Text
 
 // Wordingf fills the same values into both languages. An error among them is translated for the Chinese text.
 func Wordingf(zh, en string, args ...any) Wording {

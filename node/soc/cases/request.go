@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/bilingual"
 )
 
 // Kind is the kind of a case.
@@ -25,10 +26,7 @@ const (
 func (k Kind) isBroadcast() bool { return k == KindWarning || k == KindPeriod }
 
 // Word is a term in Chinese and English. The English term is the one that is stored and used in requests.
-type Word struct {
-	ZH string `json:"zh"`
-	EN string `json:"en"`
-}
+type Word bilingual.Text
 
 // Person identifies the author of an event. The zero Person is the program itself.
 type Person struct {

@@ -14,6 +14,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"fengsui/capture/yamltext"
+	"fengsui/node/infra/bilingual"
 )
 
 //go:embed shipped.yaml
@@ -27,10 +28,7 @@ const (
 )
 
 // Words is a text in Chinese and English.
-type Words struct {
-	ZH string `json:"zh" yaml:"zh"`
-	EN string `json:"en" yaml:"en"`
-}
+type Words bilingual.Text
 
 // Check is one requirement on a host's configuration.
 type Check struct {

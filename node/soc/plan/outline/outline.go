@@ -9,14 +9,12 @@ import (
 	"fmt"
 	"slices"
 
+	"fengsui/node/infra/bilingual"
 	"fengsui/node/soc/plan"
 )
 
 // Word is a text in both languages.
-type Word struct {
-	ZH string `json:"zh"`
-	EN string `json:"en"`
-}
+type Word bilingual.Text
 
 // Outline is a plan as tables.
 type Outline struct {

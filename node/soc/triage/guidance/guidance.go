@@ -5,13 +5,12 @@ package guidance
 import (
 	"cmp"
 	"strings"
+
+	"fengsui/node/infra/bilingual"
 )
 
 // Text is one text in Chinese and English.
-type Text struct {
-	ZH string `json:"zh"`
-	EN string `json:"en"`
-}
+type Text bilingual.Text
 
 // Guidance is a generic explanation of a rule, which needs no knowledge of the specific rule.
 type Guidance struct {
