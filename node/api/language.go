@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"fengsui/node/auth/audit"
 	"fengsui/node/infra/i18n"
@@ -43,7 +44,7 @@ func preferredLanguage(header string) (best i18n.Language, named bool) {
 func Localized(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if language, named := preferredLanguage(r.Header.Get(headerLanguage)); named {
-			w = localizedWriter{w, i18n.Printer{Language: language}}
+			w = &localizedWriter{ResponseWriter: w, printer: i18n.Printer{Language: language}}
 		}
 		next.ServeHTTP(w, r)
 	})
@@ -52,15 +53,51 @@ func Localized(next http.Handler) http.Handler {
 type localizedWriter struct {
 	http.ResponseWriter
 	printer i18n.Printer
+	problem *Problem // the problem that is about to be written; nil for a replayed answer
+}
+
+// announceProblem passes p to the localizedWriter behind w, if there is one, before p is written.
+func announceProblem(w http.ResponseWriter, p *Problem) {
+	for {
+		switch writer := w.(type) {
+		case *localizedWriter:
+			writer.problem = p
+			return
+		case interface{ Unwrap() http.ResponseWriter }:
+			w = writer.Unwrap()
+		default:
+			return
+		}
+	}
+}
+
+// announceProblems is a huma transformer that announces the problems that handlers return.
+func announceProblems(ctx huma.Context, _ string, v any) (any, error) {
+	if p, ok := v.(*Problem); ok {
+		_, w := humago.Unwrap(ctx)
+		announceProblem(w, p)
+	}
+	return v, nil
+}
+
+// identify returns the id and the parameters of a problem's message. A problem from Problemf carries them. They are
+// recovered from the text only for a replayed answer and for a problem that passes on another error's message.
+func (w *localizedWriter) identify(detail string) (i18n.Parsed, bool) {
+	if p := w.problem; p != nil && p.Message == detail {
+		if parsed, ok := i18n.Identify(p.format, p.args...); ok {
+			return parsed, true
+		}
+	}
+	return i18n.Match(detail)
 }
 
 // Write implements http.ResponseWriter. A problem is always written in one piece.
-func (w localizedWriter) Write(b []byte) (int, error) {
+func (w *localizedWriter) Write(b []byte) (int, error) {
 	var d problemDocument
 	if w.Header().Get("Content-Type") != problemType || json.Unmarshal(b, &d) != nil {
 		return w.ResponseWriter.Write(b)
 	}
-	if m, ok := i18n.Match(d.Detail); ok {
+	if m, ok := w.identify(d.Detail); ok {
 		d.MessageID = m.ID
 		d.Params = m.Params
 	}
@@ -77,7 +114,7 @@ func (w localizedWriter) Write(b []byte) (int, error) {
 }
 
 // Unwrap lets http.ResponseController reach the connection.
-func (w localizedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+func (w *localizedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // translateAudit adds Chinese translations to a page of audit entries, for callers that request Chinese.
 func translateAudit(ctx huma.Context, _ string, v any) (any, error) {

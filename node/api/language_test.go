@@ -139,3 +139,24 @@ func TestAuditIsTranslatedForWhoAsks(t *testing.T) {
 		}
 	}
 }
+
+// The first parameter contains the format's own fixed text, so matching the finished sentence would split it wrongly.
+func TestProblemKeepsItsParameters(t *testing.T) {
+	const format = "this is a backup of %s, not of %s"
+	want := []string{"a, not of b", "c"}
+	problem := Problemf(CodeRefused, "", format, want[0], want[1])
+	routed := Handler(Core{}, slog.New(slog.DiscardHandler), func(r *Router) {
+		Handle(r, "test", Operation{Method: "GET", Path: Prefix + "/fail", ID: "fail"},
+			func(context.Context, *NoInput) (string, error) { return "", problem })
+	})
+	for name, handler := range map[string]http.Handler{"from a route": routed, "from a listener": problem} {
+		body := askIn(t, Localized(handler), &Caller{}, "en", "GET", Prefix+"/fail", "").Body.Bytes()
+		var got problemDocument
+		if err := json.Unmarshal(body, &got); err != nil {
+			t.Fatal(err)
+		}
+		if got.MessageID != format || !slices.Equal(got.Params, want) {
+			t.Errorf("%s: %s", name, body)
+		}
+	}
+}

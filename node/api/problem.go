@@ -57,6 +57,10 @@ type Problem struct {
 	Hint    string // advice on fixing it
 
 	status int // HTTP status, if the code does not determine it
+
+	// The arguments of Problemf, from which a caller that sends Accept-Language gets the message's id and parameters.
+	format string
+	args   []any
 }
 
 // problemDocument is the wire form of a Problem. Title and Status add nothing to the code: they are for programs that
@@ -131,7 +135,7 @@ func (p *Problem) ServeHTTP(w http.ResponseWriter, _ *http.Request) { Refuse(w, 
 
 // Problemf builds a problem.
 func Problemf(code Code, hint, format string, args ...any) *Problem {
-	return &Problem{Code: code, Hint: hint, Message: fmt.Sprintf(format, args...)}
+	return &Problem{Code: code, Hint: hint, Message: fmt.Sprintf(format, args...), format: format, args: args}
 }
 
 // CodeOf returns the code of the problem in err's chain, or "" where there is none.

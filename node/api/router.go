@@ -133,7 +133,7 @@ func humaConfig() huma.Config {
 	c.SchemasPath = ""
 	c.OpenAPIPath = ""
 	c.RejectUnknownQueryParameters = true
-	c.Transformers = []huma.Transformer{convertHumaError, translateAudit}
+	c.Transformers = []huma.Transformer{convertHumaError, announceProblems, translateAudit}
 	c.Components.Schemas = huma.NewMapRegistry("#/components/schemas/", schemaName)
 	c.Components.SecuritySchemes = map[string]*huma.SecurityScheme{
 		"session": {Type: "apiKey", In: "cookie", Name: Cookie},
@@ -224,7 +224,10 @@ type NoInput struct{}
 type Body[T any] struct{ Body T }
 
 // Handle registers an operation that responds with one value.
-func Handle[I, O any](r *Router, tag string, o Operation, f func(ctx context.Context, in *I) (O, error)) {
+func Handle[I, O any, D Declaration[I, O]](
+	r *Router, tag string, declared D, f func(ctx context.Context, in *I) (O, error),
+) {
+	o := Operation(declared)
 	huma.Register(r.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*Response[O], error) {
 		v, err := f(ctx, in)
 		if err != nil {
@@ -335,6 +338,7 @@ func (ro *Router) documentHandler() http.Handler {
 
 // Refuse writes a problem as the response. It is for middleware and handlers outside huma.
 func Refuse(w http.ResponseWriter, p *Problem) {
+	announceProblem(w, p)
 	b, err := p.MarshalJSON()
 	if err != nil { // cannot happen: a Problem holds only strings and a number
 		b = []byte(`{"code":"internal","detail":"the refusal has no text"}`)
@@ -370,8 +374,10 @@ type PathID struct {
 
 // HandleStored is like Handle, for a route that reads or changes the document store. It converts the store's errors
 // into problems.
-func HandleStored[I, O any](r *Router, tag string, o Operation, f func(context.Context, *I) (O, error)) {
-	Handle(r, tag, o, func(ctx context.Context, in *I) (O, error) {
+func HandleStored[I, O any, D Declaration[I, O]](
+	r *Router, tag string, declared D, f func(context.Context, *I) (O, error),
+) {
+	Handle(r, tag, declared, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
 		return out, StoreProblem(err)
 	})

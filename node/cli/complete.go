@@ -311,7 +311,7 @@ func policyNames(ctx context.Context, c *api.Client, args []string) (values []st
 // caseNumbers lists the newest cases of a kind.
 func caseNumbers(kind cases.Kind) command.Completer {
 	return func(ctx context.Context, c *api.Client, _ []string) (values []string, err error) {
-		page, err := casesmod.Cases(ctx, c, cases.Filter{Kind: kind, Limit: 200})
+		page, err := casesmod.Cases.Call(ctx, c, cases.Filter{Kind: kind, Limit: 200})
 		for _, row := range page.Rows {
 			values = append(values, row.Number+"\t"+row.Title)
 		}

@@ -422,17 +422,18 @@ func (s *setup) finish(ctx context.Context, client *api.Client) error {
 func (s *setup) configureCapture(ctx context.Context, client *api.Client) error {
 	var errs []error
 	if s.homeNetworks != "" {
-		_, err := collectormod.SetHomeNetworks(ctx, client, []string{s.homeNetworks})
+		_, err := collectormod.SetHomeNetworks.Call(ctx, client,
+			api.BodyOf(collectormod.HomeNetworksRequest{append([]string{}, []string{s.homeNetworks}...)}))
 		errs = append(errs, err)
 	}
 	for _, name := range s.interfaces {
-		settings, err := collectormod.Settings(ctx, client)
+		settings, err := collectormod.Settings.Call(ctx, client, api.NoInput{})
 		if err == nil &&
 			!slices.ContainsFunc(settings.Sources, func(c api.CollectorItem) bool {
 				return c.Settings.Text("interface") == name
 			}) {
-			if _, err = collectormod.PutCollected(ctx, client, collectormod.RouteSources,
-				"", api.CollectRequest{Settings: config.Values{"interface": name}}); err == nil {
+			if _, err = collectormod.SourceEndpoints.Add.Call(ctx, client,
+				api.BodyOf(api.CollectRequest{Settings: config.Values{"interface": name}})); err == nil {
 				s.printLine("已开始采集网卡 %s。", "Capturing %s.", name)
 			}
 		}

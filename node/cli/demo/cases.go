@@ -34,9 +34,9 @@ func (s *scenario) createCases(ctx context.Context, sites []trafficSite) error {
 func openCaseWithEntries(
 	ctx context.Context, c *api.Client, o cases.Opening, entries ...cases.Entry,
 ) (cases.View, error) {
-	v, err := casesmod.OpenCase(ctx, c, o)
+	v, err := casesmod.OpenCase.Call(ctx, c, api.BodyOf(o))
 	for i := 0; err == nil && i < len(entries); i++ {
-		v, err = casesmod.EnterCase(ctx, c, v.Number, entries[i])
+		v, err = casesmod.EnterCase.Call(ctx, c, casesmod.ChangeInput[cases.Entry]{Number: v.Number, Body: entries[i]})
 	}
 	if err != nil {
 		return v, fmt.Errorf("%s: %w", o.Title, err)
@@ -45,8 +45,8 @@ func openCaseWithEntries(
 }
 
 // phoneReport returns a case entry for a report by telephone from caller, at office, to answeredBy. In an entry, What
-// is the event of the emergency plan, By is the role in which it was done, and DecidedBy is the person on whose behalf it
-// is recorded. The plan names its events and fields in Chinese.
+// is the event of the emergency plan, By is the role in which it was done, and DecidedBy is the person on whose behalf
+// it is recorded. The plan names its events and fields in Chinese.
 func phoneReport(office, caller, answeredBy string, at time.Time) cases.Entry {
 	return cases.Entry{
 		What:      "报告",
@@ -95,7 +95,8 @@ func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error
 func createBreachIncident(ctx context.Context, c *api.Client) error {
 	var found triage.Listing
 	if err := poll(ctx, func() (ok bool, err error) {
-		found, err = triagemod.AlertGroups(ctx, c, triage.Filter{Text: "Reverse shell", Limit: 1})
+		found, err = triagemod.AlertGroups.Call(ctx, c,
+			triage.Query{Filter: triage.Filter{Text: "Reverse shell", Limit: 1}})
 		return len(found.Groups) > 0, err
 	}); err != nil {
 		return err
@@ -173,7 +174,10 @@ func (s *scenario) issueWarning(ctx context.Context, sites []trafficSite) error 
 	for i := 0; err == nil && i < len(sites); i += 2 {
 		c := sites[i].node.Client()
 		err = poll(ctx, func() (bool, error) {
-			_, err := casesmod.EnterCase(ctx, c, v.Number, cases.Entry{What: "确认收到"})
+			_, err := casesmod.EnterCase.Call(ctx, c, casesmod.ChangeInput[cases.Entry]{
+				Number: v.Number,
+				Body:   cases.Entry{What: "确认收到"},
+			})
 			if api.CodeOf(err) == api.CodeNotFound { // the warning has not reached this site yet
 				return false, nil
 			}

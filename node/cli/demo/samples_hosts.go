@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"fengsui/node/api"
 	"fengsui/node/feature/hosts"
 	"fengsui/node/feature/hosts/hostsmod"
 )
@@ -26,7 +27,8 @@ func hostFiles(permitRootLogin string) map[string]string {
 // hosts enrols two real agents, each on a directory that simulates its server's file system. They accept no commands.
 func (s *sampleLoader) hosts(ctx context.Context) error {
 	c := s.top.Client()
-	invitation, err := hostsmod.InviteHosts(ctx, c, hostsmod.HostInvite{Group: "政务服务中心", Hosts: 2, Valid: time.Hour})
+	invitation, err := hostsmod.InviteHosts.Call(ctx, c,
+		api.BodyOf(hostsmod.HostInvite{Group: "政务服务中心", Hosts: 2, Valid: time.Hour}))
 	if err != nil {
 		return err
 	}
@@ -41,14 +43,14 @@ func (s *sampleLoader) hosts(ctx context.Context) error {
 		Severity:      "medium",
 		Note:          "网页后门特征库（演示）",
 	}
-	if _, err := hostsmod.AnnounceHostUpdate(ctx, c, hostsmod.HostAnnounce{
+	if _, err := hostsmod.AnnounceHostUpdate.Call(ctx, c, api.BodyOf(hostsmod.HostAnnounce{
 		Notice:  library,
 		Content: []byte("# no signatures\n"),
-	}); err != nil {
+	})); err != nil {
 		return err
 	}
 	return poll(ctx, func() (bool, error) {
-		page, err := hostsmod.Hosts(ctx, c, hosts.Filter{Limit: 2})
+		page, err := hostsmod.Hosts.Call(ctx, c, hosts.Filter{Limit: 2})
 		return page.Total == 2, err
 	})
 }

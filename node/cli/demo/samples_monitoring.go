@@ -53,11 +53,11 @@ func (s *sampleLoader) websites(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return websitemod.SaveWebsites(ctx, s.top.Client(),
-		website.Entry{ID: "4400000001", Name: "省政务服务网", Unit: "政务服务中心", URL: "http://" + addr + "/"},
-		website.Entry{ID: "4400000012", Name: "省教育信息网", Unit: "教育局", URL: "http://" + addr + "/education"},
-		website.Entry{ID: "4400000035", Name: "省档案信息网", Unit: "档案馆", URL: "http://" + addr + "/archives"},
-	)
+	return websitemod.SaveWebsites.Do(ctx, s.top.Client(), api.BodyOf(websitemod.WebsiteList{Websites: []website.Entry{
+		{ID: "4400000001", Name: "省政务服务网", Unit: "政务服务中心", URL: "http://" + addr + "/"},
+		{ID: "4400000012", Name: "省教育信息网", Unit: "教育局", URL: "http://" + addr + "/education"},
+		{ID: "4400000035", Name: "省档案信息网", Unit: "档案馆", URL: "http://" + addr + "/archives"},
+	}}))
 }
 
 // scan authorises scanning of loopback, and starts a scan of the one port on which it has started a server.
@@ -68,16 +68,17 @@ func (s *sampleLoader) scan(ctx context.Context) error {
 	}
 	host, port, _ := net.SplitHostPort(addr) // the listener's own address is always valid
 	c := s.top.Client()
-	if _, err := assetsmod.Authorise(ctx, c, scanpermit.Permit{
+	if _, err := assetsmod.Authorise.Call(ctx, c, api.BodyOf(scanpermit.Permit{
 		Reference: "资产探测授权书（演示）",
 		GrantedBy: "唐雅琴",
 		Targets:   []string{host},
 		Purposes:  []string{"inventory"},
 		Until:     time.Now().AddDate(0, 0, 30),
-	}); err != nil {
+	})); err != nil {
 		return err
 	}
-	return errorOnly(assetsmod.SaveScan(ctx, c, assets.Scan{Targets: []string{host}, Ports: asset.Ports(port)}))
+	return errorOnly(assetsmod.SaveScan.Call(ctx, c,
+		api.BodyOf(assets.Scan{Targets: []string{host}, Ports: asset.Ports(port)})))
 }
 
 // honeypots starts a web and a Redis honeypot on loopback, and sends each one a simulated attack.
@@ -89,11 +90,11 @@ func (s *sampleLoader) honeypots(ctx context.Context) error {
 	} {
 		pot := honeypot.Honeypot{Service: h.service, Listen: "127.0.0.1:0"}
 		pot.ID = h.name
-		if err := honeypotmod.SetHoneypot(ctx, s.top.Client(), pot); err != nil {
+		if err := honeypotmod.SetHoneypot.Do(ctx, s.top.Client(), api.BodyOf(pot)); err != nil {
 			return err
 		}
 		if err := poll(ctx, func() (bool, error) {
-			all, err := honeypotmod.Honeypots(ctx, s.top.Client())
+			all, err := honeypotmod.Honeypots.Call(ctx, s.top.Client(), api.NoInput{})
 			if i := slices.IndexFunc(all, func(pot honeypot.Honeypot) bool { return pot.ID == h.name }); i >= 0 {
 				pot = all[i]
 			}
@@ -163,22 +164,22 @@ func (s *sampleLoader) response(ctx context.Context) error {
 	device := response.Device{Text: firewallProfile}
 	device.ID = "边界防火墙"
 	device.Address = "http://" + addr
-	if _, err := responsemod.SetDevice(ctx, c, device); err != nil {
+	if _, err := responsemod.SetDevice.Call(ctx, c, api.BodyOf(device)); err != nil {
 		return err
 	}
 	return errors.Join(
-		errorOnly(responsemod.SubmitOrders(ctx, c, response.Request{
+		errorOnly(responsemod.SubmitOrders.Call(ctx, c, api.BodyOf(response.Request{
 			Act:      "block",
 			Target:   "198.51.100.88",
 			Duration: 24 * time.Hour,
 			Reason:   "批量利用政务网站漏洞，按橙色预警封禁",
-		})),
-		errorOnly(responsemod.SubmitOrders(ctx, c, response.Request{
+		}))),
+		errorOnly(responsemod.SubmitOrders.Call(ctx, c, api.BodyOf(response.Request{
 			Act:      "block",
 			Target:   "198.51.100.230",
 			Duration: 8 * time.Hour,
 			Reason:   "多次尝试通过 Redis 写入 SSH 公钥",
-		})),
+		}))),
 	)
 }
 
@@ -196,14 +197,14 @@ func (s *sampleLoader) files(ctx context.Context) error {
 	}
 	c := s.top.Client()
 	return errors.Join(
-		errorOnly(filescanmod.AnalyzeSample(ctx, c, filescanmod.SampleUpload{
+		errorOnly(filescanmod.AnalyzeSample.Call(ctx, c, api.BodyOf(filescanmod.SampleUpload{
 			Name:    "网站备份.sh",
 			Content: []byte("#!/bin/sh\ntar czf /srv/backup.tgz /srv/www\n"),
-		})),
-		errorOnly(filescanmod.AnalyzeSample(ctx, c, filescanmod.SampleUpload{
+		}))),
+		errorOnly(filescanmod.AnalyzeSample.Call(ctx, c, api.BodyOf(filescanmod.SampleUpload{
 			Name:    "年终补贴通知.pdf.bat.gz",
 			Content: packed.Bytes(),
-		})),
+		}))),
 	)
 }
 
@@ -230,13 +231,13 @@ func (s *sampleLoader) data(ctx context.Context) error {
 	source := datasec.Source{Kind: "api", Address: site.API().String()}
 	source.ID = "社保查询接口"
 	c := s.top.Client()
-	if err := datasecmod.SaveDataSource(ctx, c, source); err != nil {
+	if err := datasecmod.SaveDataSource.Do(ctx, c, api.BodyOf(source)); err != nil {
 		return err
 	}
 	// The sensor picks up a new source after a short delay, and reports an endpoint shortly after it has seen it.
 	var replayed time.Time
 	return poll(ctx, func() (bool, error) {
-		if found, err := datasecmod.DataAssets(ctx, c, datasec.Filter{Limit: 1}); err != nil || found.Total > 0 ||
+		if found, err := datasecmod.DataAssets.Call(ctx, c, datasec.Filter{Limit: 1}); err != nil || found.Total > 0 ||
 			time.Since(replayed) < 15*time.Second {
 			return found.Total > 0, err
 		}

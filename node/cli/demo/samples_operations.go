@@ -49,17 +49,17 @@ func (s *sampleLoader) province(ctx context.Context) error {
 		Settings: config.Values{"type": "syslog", "name": "hosts", "listen": "127.0.0.1:0", "protocol": "tcp"},
 	}
 	if err := errors.Join(
-		errorOnly(dispatchmod.ImportEntries(ctx, c,
-			"assets", dispatchmod.TableImport{Content: []byte(site.Inventory())})),
-		cloudmod.SaveTenant(ctx, c, tenant),
-		errorOnly(api.Post[any](ctx, c, collectormod.RouteSettings+"/inputs", input)),
-		errorOnly(vulnmgmtmod.ImportVulnerabilities(ctx, c, vulnmgmt.Upload{Content: site.Scan()})),
+		errorOnly(dispatchmod.ImportEntries("assets").Call(ctx, c,
+			api.BodyOf(dispatchmod.TableImport{Content: []byte(site.Inventory())}))),
+		cloudmod.SaveTenant.Do(ctx, c, api.BodyOf(tenant)),
+		collectormod.InputEndpoints.Add.Do(ctx, c, api.BodyOf(input)),
+		errorOnly(vulnmgmtmod.ImportVulnerabilities.Call(ctx, c, api.BodyOf(vulnmgmt.Upload{Content: site.Scan()}))),
 		s.top.awaitPolicy(ctx, dayRules),
 	); err != nil {
 		return err
 	}
 	if err := poll(ctx, func() (bool, error) { // traffic is attributed to a tenant only once its VPCs have become zones
-		list, err := vulnmgmtmod.Vulnerabilities(ctx, c, vulnmgmt.Filter{
+		list, err := vulnmgmtmod.Vulnerabilities.Call(ctx, c, vulnmgmt.Filter{
 			// A trailing "!" selects the site itself, without the sites below it.
 			Scope: province + "!",
 			Zone:  tenant.ID + "/portal",
@@ -80,7 +80,11 @@ func remediate(ctx context.Context, c *api.Client) error {
 	if err != nil {
 		return err
 	}
-	list, err := vulnmgmtmod.Vulnerabilities(ctx, c, vulnmgmt.Filter{Scope: st.Site + "!", Text: "nessus", Limit: 100})
+	list, err := vulnmgmtmod.Vulnerabilities.Call(ctx, c, vulnmgmt.Filter{
+		Scope: st.Site + "!",
+		Text:  "nessus",
+		Limit: 100,
+	})
 	if err != nil {
 		return err
 	}
@@ -93,12 +97,13 @@ func remediate(ctx context.Context, c *api.Client) error {
 			others = append(others, vuln.ID)
 		}
 	}
-	errs := []error{errorOnly(vulnmgmtmod.TicketVulnerabilities(ctx, c, portal))}
+	errs := []error{errorOnly(vulnmgmtmod.TicketVulnerabilities.Call(ctx, c, api.BodyOf(portal)))}
 	for _, id := range others[max(0, len(others)-2):] {
-		errs = append(errs, errorOnly(vulnmgmtmod.DecideVulnerability(ctx, c, id, vulnmgmt.Verdict{
-			State:  vulnmgmt.Fixed,
-			Reason: "已按建议整改，人工复测通过",
-		})))
+		errs = append(errs, errorOnly(vulnmgmtmod.DecideVulnerability.Call(ctx, c,
+			vulnmgmtmod.DecideVulnerabilityInput{ID: id, Body: vulnmgmt.Verdict{
+				State:  vulnmgmt.Fixed,
+				Reason: "已按建议整改，人工复测通过",
+			}})))
 	}
 	return errors.Join(errs...)
 }
@@ -120,16 +125,16 @@ func (s *sampleLoader) intelligence(ctx context.Context) error {
 		Claim: claim.Claim{Value: "198.19.77.21", Profile: claim.Profile{Name: "网页后门控制端"}},
 	}
 	return errors.Join(
-		errorOnly(threatintelmod.ImportIntel(ctx, s.top.Client(), threatintel.Import{
+		errorOnly(threatintelmod.ImportIntel.Call(ctx, s.top.Client(), api.BodyOf(threatintel.Import{
 			Source:  "省网络安全通报",
 			File:    "indicators.csv",
 			Content: []byte(indicators),
-		})),
-		errorOnly(threatintelmod.DecideIntel(ctx, countyClient, finding)),
-		errorOnly(api.Post[any](ctx, countyClient, threatintelmod.RouteLessons, sharing.Lesson{
+		}))),
+		errorOnly(threatintelmod.DecideIntel.Call(ctx, countyClient, api.BodyOf(finding))),
+		errorOnly(threatintelmod.AddLesson.Call(ctx, countyClient, api.BodyOf(sharing.Lesson{
 			Case: s.closedIncident, Summary: "一台办公终端持续连接矿池，运行明显变慢。", Cause: "安装了捆绑挖矿程序的软件。",
 			Handling: "断网后重装系统，并排查同网段终端。", Advice: "办公终端仅从软件仓库安装程序，并在出口封禁矿池地址。",
-		})),
+		}))),
 	)
 }
 
@@ -145,8 +150,8 @@ func (s *sampleLoader) rules(ctx context.Context) error {
 			Name: "log4shell",
 			Body: []byte(log4shell),
 		})),
-		errorOnly(policymod.ChangeOverrides(ctx, c,
-			api.OverrideRequest{Add: []string{"disable 9100001 # 互联网测绘扫描，数量多且无需处置"}})),
+		errorOnly(policymod.ChangeOverrides.Call(ctx, c,
+			api.BodyOf(api.OverrideRequest{Add: []string{"disable 9100001 # 互联网测绘扫描，数量多且无需处置"}}))),
 	)
 }
 
@@ -154,7 +159,7 @@ func (s *sampleLoader) rules(ctx context.Context) error {
 func (s *sampleLoader) risks(ctx context.Context) error {
 	c := s.top.Client()
 	return errors.Join(
-		errorOnly(vulnmgmtmod.SaveRisk(ctx, c, posture.Entry{
+		errorOnly(vulnmgmtmod.SaveRisk.Call(ctx, c, api.BodyOf(posture.Entry{
 			Asset:         "省社保查询系统",
 			Threat:        "people",
 			Kind:          "managerial",
@@ -171,8 +176,8 @@ func (s *sampleLoader) risks(ctx context.Context) error {
 			Treatment: "reduce",
 			Plan:      "一人一账号，并启用双因素认证",
 			Owner:     "邹倩",
-		})),
-		errorOnly(vulnmgmtmod.SaveRisk(ctx, c, posture.Entry{
+		}))),
+		errorOnly(vulnmgmtmod.SaveRisk.Call(ctx, c, api.BodyOf(posture.Entry{
 			Asset:         "省档案馆文件服务器",
 			Threat:        "environment",
 			Kind:          "technical",
@@ -189,7 +194,7 @@ func (s *sampleLoader) risks(ctx context.Context) error {
 			Treatment: "transfer",
 			Plan:      "迁入省政务云",
 			Owner:     "李敏",
-		})),
+		}))),
 	)
 }
 
@@ -207,7 +212,7 @@ func (s *sampleLoader) registers(ctx context.Context) error {
 		},
 		"training": {Fields: formFields{"内容": "钓鱼邮件识别", "参加人": "各单位网络管理员 42 人"}},
 	} {
-		errs = append(errs, errorOnly(casesmod.AddRecord(ctx, c, id, entry)))
+		errs = append(errs, errorOnly(casesmod.AddRecord.Call(ctx, c, casesmod.AddRecordInput{ID: id, Body: entry})))
 	}
 	period := cases.Opening{
 		Kind:  cases.KindPeriod,
@@ -215,18 +220,18 @@ func (s *sampleLoader) registers(ctx context.Context) error {
 		From:  today.AddDate(0, 0, 14),
 		Until: today.AddDate(0, 0, 20),
 	}
-	return errors.Join(append(errs, errorOnly(casesmod.OpenCase(ctx, c, period)))...)
+	return errors.Join(append(errs, errorOnly(casesmod.OpenCase.Call(ctx, c, api.BodyOf(period))))...)
 }
 
 // triage closes the county's alert groups for scans, and takes the other non-urgent groups for handling. The urgent
 // groups are left for the user.
 func (s *sampleLoader) triage(ctx context.Context) error {
 	c := s.county.Client()
-	list, err := triagemod.AlertGroups(ctx, c, triage.Filter{
+	list, err := triagemod.AlertGroups.Call(ctx, c, triage.Query{Filter: triage.Filter{
 		Levels: []string{"3", "4"},
 		States: []string{"open"},
 		Limit:  100,
-	})
+	}})
 	if err != nil {
 		return err
 	}
@@ -237,7 +242,7 @@ func (s *sampleLoader) triage(ctx context.Context) error {
 		d.Groups = append(d.Groups, g.ID)
 	}
 	for _, d := range slices.DeleteFunc(decisions, func(d triage.Decision) bool { return len(d.Groups) == 0 }) {
-		err = errors.Join(err, errorOnly(triagemod.Triage(ctx, c, d)))
+		err = errors.Join(err, errorOnly(triagemod.Decide(ctx, c, d)))
 	}
 	return err
 }
@@ -246,10 +251,13 @@ func (s *sampleLoader) triage(ctx context.Context) error {
 // key.
 func (s *sampleLoader) report(ctx context.Context) error {
 	c := s.top.Client()
-	draft, err := reportmod.BeginReport(ctx, c, stats.Month)
+	draft, err := reportmod.BeginReport.Call(ctx, c, api.BodyOf(reportmod.NewReport{stats.Month}))
 	if err == nil {
-		_, err = reportmod.WriteReport(ctx, c, draft.ID,
-			"next", report.Edit{Body: "一是督促各地完成政务网站框架漏洞整改；二是复盘本期 {事件} 起事件；三是开展弱口令专项检查。"})
+		_, err = reportmod.WriteReport.Call(ctx, c, reportmod.WriteReportInput{
+			ID:      draft.ID,
+			Section: "next",
+			Body:    report.Edit{Body: "一是督促各地完成政务网站框架漏洞整改；二是复盘本期 {事件} 起事件；三是开展弱口令专项检查。"},
+		})
 	}
 	if err != nil {
 		return fmt.Errorf("report: %w", err)

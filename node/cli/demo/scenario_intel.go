@@ -32,10 +32,10 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 	s.out.row(siteLabel(otherCounty), "joins under "+siteLabel(otherCity), formatDuration(time.Since(s.out.stepStart)))
 	top := s.lab.RunningNode(province)
 	otherCountyNode := s.lab.Site(otherCounty)[0]
-	if _, err := threatintelmod.SetSharingRules(ctx, top.Client(), sharing.SharingRules{
+	if _, err := threatintelmod.SetSharingRules.Call(ctx, top.Client(), api.BodyOf(sharing.SharingRules{
 		Sites:   2,
 		Trusted: []string{county},
-	}); err != nil {
+	})); err != nil {
 		return fmt.Errorf("set the province's indicator sharing rules: %w", err)
 	}
 	began := time.Now()
@@ -44,7 +44,7 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 		Share: true,
 		Claim: claim.Claim{Value: indicatorIP, Profile: claim.Profile{Name: "网页后门控制端"}},
 	}
-	if _, err := threatintelmod.DecideIntel(ctx, s.lab.Site(county)[0].Client(), finding); err != nil {
+	if _, err := threatintelmod.DecideIntel.Call(ctx, s.lab.Site(county)[0].Client(), api.BodyOf(finding)); err != nil {
 		return fmt.Errorf("share an indicator at %s: %w", county, err)
 	}
 	if err := top.awaitFinding(ctx, func(f threatintel.Finding) bool {
@@ -84,7 +84,8 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 // awaitFinding waits until the result of looking up indicatorIP satisfies wanted.
 func (n *Node) awaitFinding(ctx context.Context, wanted func(threatintel.Finding) bool) error {
 	err := poll(ctx, func() (bool, error) {
-		found, err := threatintelmod.LookUp(ctx, n.Client(), []string{indicatorIP})
+		found, err := threatintelmod.LookUp.Call(ctx, n.Client(),
+			api.BodyOf(threatintelmod.IntelValues{[]string{indicatorIP}}))
 		return err == nil && wanted(found[0]), err
 	})
 	if err != nil {

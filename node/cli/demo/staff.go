@@ -75,13 +75,13 @@ func (s *scenario) setUpStaff(ctx context.Context) error {
 			err = setUpRoster(ctx, c)
 		}
 		if err == nil && (code == county || code == siblingCounty) {
-			_, err = vulnmgmtmod.ImportVulnerabilities(ctx, c,
-				vulnmgmt.Upload{Content: day.New(code, siteName(code), 0).Scan()})
+			_, err = vulnmgmtmod.ImportVulnerabilities.Call(ctx, c,
+				api.BodyOf(vulnmgmt.Upload{Content: day.New(code, siteName(code), 0).Scan()}))
 		}
 		if drop := filepath.Join(s.lab.Dir, "notices", code); err == nil {
 			channel := notify.Channel{Gateway: gateway.Gateway{Kind: gateway.File, Address: drop}}
 			channel.ID = "交换目录"
-			err = errors.Join(os.MkdirAll(drop, 0o700), dispatchmod.SaveChannel(ctx, c, channel))
+			err = errors.Join(os.MkdirAll(drop, 0o700), dispatchmod.SaveChannel.Do(ctx, c, api.BodyOf(channel)))
 		}
 		if err != nil {
 			return fmt.Errorf("set up the staff of %s: %w", siteLabel(code), err)
@@ -98,7 +98,7 @@ func addGroups(ctx context.Context, c *api.Client) error {
 // importDirectory imports a site's units and persons, and a county's assets. If everyRole is set, the province's
 // persons are linked to the accounts of roleAccounts.
 func importDirectory(ctx context.Context, c *api.Client, code string, everyRole bool) error {
-	directory, err := dispatchmod.Directory(ctx, c, "")
+	directory, err := dispatchmod.Directory.Call(ctx, c, dispatchmod.DirectoryInput{Site: ""})
 	if err = errors.Join(err, addGroups(ctx, c)); err != nil {
 		return err
 	}
@@ -136,7 +136,8 @@ func importDirectory(ctx context.Context, c *api.Client, code string, everyRole 
 		tables = append(tables, [2]string{"assets", day.New(code, siteName(code), 0).Inventory()})
 	}
 	for _, t := range tables {
-		result, err := dispatchmod.ImportEntries(ctx, c, t[0], dispatchmod.TableImport{Content: []byte(t[1])})
+		result, err := dispatchmod.ImportEntries(t[0]).Call(ctx, c,
+			api.BodyOf(dispatchmod.TableImport{Content: []byte(t[1])}))
 		if err != nil {
 			return err
 		}
@@ -162,13 +163,18 @@ func setUpRoster(ctx context.Context, c *api.Client) error {
 		return s
 	}
 	return errors.Join(
-		dispatchmod.SetRoster(ctx, c,
-			duty.Roster{From: time.Now().In(duty.Zone).AddDate(0, 0, -14).Format(time.DateOnly), Shifts: []duty.Shift{
-				shift("白班", "08:00", "罗文斌,许静", "陈志远,江晨", "方慧,韩雪", "郑凯"),
-				shift("夜班", "20:00", "罗文斌,许静", "马骏,吴绍华", "苏晴,,苏晴,丁宁,苏晴,丁宁,丁宁", "郑凯"),
-			}}),
-		dispatchmod.SwapDuty(ctx, c, duty.Swap{Start: time.Now(), Post: duty.Officer, Person: "陈志远"}),
-		dispatchmod.WriteDutyNote(ctx, c, dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "档案馆尚未备案负责人，已催办一次"}),
-		dispatchmod.WriteDutyNote(ctx, c, dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "明晚夜班缺一名分析员，请带班领导安排"}),
+		dispatchmod.SetRoster.Do(ctx, c,
+			api.BodyOf(duty.Roster{
+				From: time.Now().In(duty.Zone).AddDate(0, 0, -14).Format(time.DateOnly),
+				Shifts: []duty.Shift{
+					shift("白班", "08:00", "罗文斌,许静", "陈志远,江晨", "方慧,韩雪", "郑凯"),
+					shift("夜班", "20:00", "罗文斌,许静", "马骏,吴绍华", "苏晴,,苏晴,丁宁,苏晴,丁宁,丁宁", "郑凯"),
+				},
+			})),
+		dispatchmod.SwapDuty.Do(ctx, c, api.BodyOf(duty.Swap{Start: time.Now(), Post: duty.Officer, Person: "陈志远"})),
+		dispatchmod.WriteDutyNote.Do(ctx, c,
+			api.BodyOf(dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "档案馆尚未备案负责人，已催办一次"})),
+		dispatchmod.WriteDutyNote.Do(ctx, c,
+			api.BodyOf(dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "明晚夜班缺一名分析员，请带班领导安排"})),
 	)
 }

@@ -2,6 +2,7 @@ package i18n
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -31,6 +32,25 @@ func Match(text string) (Parsed, bool) {
 		return Parsed{t.id, params}, true
 	}
 	return Parsed{}, false
+}
+
+// Identify returns the message that fmt.Sprintf makes from format and args, split as by [Match] but without guessing.
+// It reports false if the catalogue does not have the format.
+func Identify(format string, args ...any) (Parsed, bool) {
+	if _, ok := chinese().exact[key{id: format}]; !ok {
+		return Parsed{}, false
+	}
+	_, verbs := splitFormat(format)
+	parsed := Parsed{ID: format}
+	if len(args) > 0 {
+		parsed.Params = make([]string, len(args))
+	}
+	for _, v := range verbs {
+		if v.arg < len(args) {
+			parsed.Params[v.arg] = fmt.Sprintf(v.directive, args[v.arg])
+		}
+	}
+	return parsed, true
 }
 
 type key struct{ context, id string }
@@ -74,8 +94,9 @@ func newIndex(entries []Entry) *index {
 
 // verb is one directive of a format.
 type verb struct {
-	arg    int
-	letter byte
+	arg       int
+	letter    byte
+	directive string // the whole directive without an argument index, such as "%.1f"
 }
 
 var verbPattern = regexp.MustCompile(`%[-+# 0-9.]*(?:\[(\d{1,2})\])?[a-zA-Z%]`)
@@ -91,13 +112,15 @@ func splitFormat(format string) (fixed []string, verbs []verb) {
 			fixed[len(fixed)-1] += "%"
 			continue
 		}
+		directive := format[m[0]:end]
 		// The verb has an explicit argument index, as in %[2]s.
 		if m[2] >= 0 {
+			directive = format[m[0]:m[2]-1] + format[m[3]+1:end]
 			n, _ := strconv.Atoi(format[m[2]:m[3]]) // at most two digits, so it cannot fail
 			next = max(0, n-1)
 		}
 		fixed = append(fixed, "")
-		verbs = append(verbs, verb{next, format[end-1]})
+		verbs = append(verbs, verb{arg: next, letter: format[end-1], directive: directive})
 		next++
 	}
 	fixed[len(fixed)-1] += format[end:]

@@ -79,15 +79,16 @@ func TestABlindNodeSaysSoAndTheSelfTestSaysWhereItStops(t *testing.T) {
 	if !bytes.Contains(sure(county.Metrics(ctx)), []byte(`fengsui_blind_spots{severity="blind"} 4`)) {
 		t.Error("the metrics do not count four")
 	}
-	if !slices.ContainsFunc(sure(doctormod.Diagnose(ctx, county.Client)).Findings, func(f api.Finding) bool {
-		return f.ID == "sources" && f.State == api.Missing && f.Advice.ZH != ""
-	}) {
+	if !slices.ContainsFunc(sure(doctormod.Diagnose.Call(ctx, county.Client, api.NoInput{})).Findings,
+		func(f api.Finding) bool {
+			return f.ID == "sources" && f.State == api.Missing && f.Advice.ZH != ""
+		}) {
 		t.Error("the doctor misses no source")
 	}
 
 	expect := func(want string, timeout time.Duration) api.SelfTest {
 		t.Helper()
-		r := sure(doctormod.SelfTest(ctx, county.Client, api.SelfTestRequest{Timeout: timeout}))
+		r := sure(doctormod.SelfTest.Call(ctx, county.Client, api.BodyOf(api.SelfTestRequest{Timeout: timeout})))
 		var got []string
 		for _, s := range r.Stages {
 			got = append(got, s.State)
@@ -107,7 +108,7 @@ func TestABlindNodeSaysSoAndTheSelfTestSaysWhereItStops(t *testing.T) {
 	})
 	var drop notify.Channel
 	drop.ID, drop.Kind, drop.Address = "drop", "file", t.TempDir()
-	sure(0, dispatchmod.SaveChannel(ctx, county.Client, drop))
+	sure(0, dispatchmod.SaveChannel.Do(ctx, county.Client, api.BodyOf(drop)))
 	r := expect("passed passed passed passed", time.Minute)
 	if letters := sure(filepath.Glob(filepath.Join(drop.Address, "*"))); len(letters) != 1 ||
 		!bytes.Contains(sure(os.ReadFile(letters[0])), []byte(r.ID)) {
@@ -117,13 +118,14 @@ func TestABlindNodeSaysSoAndTheSelfTestSaysWhereItStops(t *testing.T) {
 		var s api.Situation
 		n.local("GET", dashboardmod.RouteSituation, nil, &s)
 		if len(sure(n.Alerts(ctx, api.AlertFilter{})).Alerts)+
-			len(sure(triagemod.AlertGroups(ctx, n.Client, triage.Filter{Limit: 9})).Groups)+len(s.Sites) > 0 {
+			len(sure(triagemod.AlertGroups.Call(ctx, n.Client, triage.Query{Filter: triage.Filter{Limit: 9}})).Groups)+
+			len(s.Sites) > 0 {
 			t.Errorf("the test event counts as an alert at %s", n.cfg.Site)
 		}
 	}
 	city.stop()
 	drop.ID, drop.Address = "broken", "/dev/null/drop"
-	sure(0, dispatchmod.SaveChannel(ctx, county.Client, drop))
+	sure(0, dispatchmod.SaveChannel.Do(ctx, county.Client, api.BodyOf(drop)))
 	expect("passed passed failed failed", 3*time.Second)
 }
 
@@ -161,8 +163,10 @@ func TestAnUploadedCaptureIsShownUnderOneTime(t *testing.T) {
 	if len(alerts) != 1 || alerts[0].Time.Sub(captured).Abs() > time.Second || alerts[0].When().Before(began) {
 		t.Fatalf("alerts since the upload: %+v", alerts)
 	}
-	if groups := sure(triagemod.AlertGroups(ctx, n.Client,
-		triage.Filter{From: began, Limit: 9})).Groups; len(groups) != 1 || groups[0].First.Before(began) {
+	if groups := sure(triagemod.AlertGroups.Call(ctx, n.Client,
+		triage.Query{
+			Filter: triage.Filter{From: began, Limit: 9},
+		})).Groups; len(groups) != 1 || groups[0].First.Before(began) {
 		t.Errorf("groups: %+v", groups)
 	}
 	var s api.Situation
@@ -183,7 +187,7 @@ func TestAnUploadedCaptureIsShownUnderOneTime(t *testing.T) {
 		return nil
 	})
 	w.until("the audit", func() error {
-		lines, err := recordsmod.Audit(ctx, n.Client, api.AuditFilter{})
+		lines, err := recordsmod.Audit.Call(ctx, n.Client, api.AuditFilter{Limit: 100})
 		if text := fmt.Sprint(lines); !strings.Contains(text, "capture a.pcap") ||
 			!strings.Contains(text, "capture a.txt") {
 			return fmt.Errorf("%s: %w", text, err)

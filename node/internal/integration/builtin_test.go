@@ -43,7 +43,7 @@ func (n *testNode) detection() api.Detection {
 func (n *testNode) switchBuiltin(r api.BuiltinSwitch) (b api.Builtin) {
 	n.w.t.Helper()
 	n.w.until("the switch", func() (err error) {
-		b, err = detectionmod.SwitchBuiltin(n.w.t.Context(), n.Client, r)
+		b, err = detectionmod.SwitchBuiltin.Call(n.w.t.Context(), n.Client, api.BodyOf(r))
 		return err
 	})
 	return b
@@ -71,12 +71,13 @@ func TestANewSiteDetectsWithoutAnyPolicyIssued(t *testing.T) {
 		raised = page.Alerts[0]
 		return nil
 	})
-	if d, err := detectionmod.BuiltinDetection(t.Context(), n.Client, raised.Rule); err != nil || !d.On ||
+	if d, err := detectionmod.BuiltinDetection.Call(t.Context(), n.Client,
+		detectionmod.BuiltinDetectionInput{ID: raised.Rule}); err != nil || !d.On ||
 		d.Title.ZH != raised.Metadata["title_zh"][0] || d.Advice.ZH == "" {
 		t.Errorf("%+v, %v", d, err)
 	}
-	if g, err := triagemod.GetAlertGroup(t.Context(), n.Client,
-		raised.ID); err != nil || g.Builtin == nil || g.Builtin.ID != raised.Rule {
+	if g, err := triagemod.GetAlertGroup.Call(t.Context(), n.Client,
+		triagemod.IDInput{ID: raised.ID}); err != nil || g.Builtin == nil || g.Builtin.ID != raised.Rule {
 		t.Errorf("the alert comes without its meaning: %+v, %v", g, err)
 	}
 	n.applied(policy.KindBuiltin, "site", 1, "applied", "440106/n1")
@@ -117,10 +118,9 @@ func TestAnUpgradedSiteIsOfferedBuiltinDetectionAndItsParentHasAVeto(t *testing.
 		t.Errorf("the county runs %+v, the city %+v", got, want)
 	}
 
-	if _, err := detectionmod.SwitchBuiltin(t.Context(), county.Client,
-		api.BuiltinSwitch{
-			Select: []string{"port-scans"},
-		}); err == nil || !strings.Contains(err.Error(), `"port-scans" is not a part`) {
+	if _, err := detectionmod.SwitchBuiltin.Call(t.Context(), county.Client, api.BodyOf(api.BuiltinSwitch{
+		Select: []string{"port-scans"},
+	})); err == nil || !strings.Contains(err.Error(), `"port-scans" is not a part`) {
 		t.Errorf("a mistyped id: %v", err)
 	}
 	if _, err := city.IssuePolicy(t.Context(), api.PolicyRequest{

@@ -89,8 +89,8 @@ func TestALeakIsTraced(t *testing.T) {
 		t.Errorf("a description of everything: %v", err)
 	}
 	below.applied(policy.KindBusiness, "systems", 1, "applied", "440100/n1")
-	_, err = dispatchmod.ImportEntries(ctx, below.Client,
-		"persons", dispatchmod.TableImport{Content: []byte("name,logins\n李小娜,benefits:Li.Na\n王娜,other:li.na\n")})
+	_, err = dispatchmod.ImportEntries("persons").Call(ctx, below.Client,
+		api.BodyOf(dispatchmod.TableImport{Content: []byte("name,logins\n李小娜,benefits:Li.Na\n王娜,other:li.na\n")}))
 	if err := errors.Join(err, os.WriteFile(in.Paths[0], leakLog(citizen), 0o600)); err != nil {
 		t.Fatal(err)
 	}
@@ -119,17 +119,19 @@ func TestALeakIsTraced(t *testing.T) {
 	})
 	for name, q := range alerts {
 		w.until("the trace of "+name, func() error {
-			found, err := appauditmod.Trace(ctx, below.Client, q)
+			found, err := appauditmod.Trace.Call(ctx, below.Client, api.BodyOf(q))
 			return says(found, err,
 				"5f3a9c1e…|3 acts, 48001 rows|li.na, clerk, 李|PC-07, 00:11:22:33:44:07|view table citizens, inferred",
 				"earlier|wu.hao|gap|"+private)
 		})
 	}
-	found, err := appauditmod.Trace(ctx, below.Client, trace.Query{System: "benefits", Clue: `nobody asked") or *`})
+	found, err := appauditmod.Trace.Call(ctx, below.Client,
+		api.BodyOf(trace.Query{System: "benefits", Clue: `nobody asked") or *`}))
 	if err := says(found, err, "no stored event fits", "session"); err != nil {
 		t.Error(err)
 	}
-	if _, err := appauditmod.Trace(ctx, top.Client, alerts["bulk-export"]); api.CodeOf(err) != api.CodeRefused {
+	if _, err := appauditmod.Trace.Call(ctx, top.Client,
+		api.BodyOf(alerts["bulk-export"])); api.CodeOf(err) != api.CodeRefused {
 		t.Errorf("a trace from above: %v", err)
 	}
 
@@ -155,14 +157,22 @@ func TestALeakIsTraced(t *testing.T) {
 			t.Error(err)
 		}
 		w.until("its digest in the audit", func() error {
-			lines, err := recordsmod.Audit(ctx, below.Client, api.AuditFilter{Limit: 1000})
+			lines, err := recordsmod.Audit.Call(ctx, below.Client, api.AuditFilter{Limit: 1000})
 			return says(lines, err, r.Digest.String(), "")
 		})
 	}
 
 	w.until("who read what", func() error {
-		own, err := appauditmod.BusinessGraph(ctx, below.Client, "", "benefits", 2)
-		above, wrong := appauditmod.BusinessGraph(ctx, top.Client, "440100", "benefits", 2)
+		own, err := appauditmod.BusinessGraph.Call(ctx, below.Client, appauditmod.BusinessGraphInput{
+			Span: appauditmod.Span{Days: 2},
+			Name: "benefits",
+			Site: "",
+		})
+		above, wrong := appauditmod.BusinessGraph.Call(ctx, top.Client, appauditmod.BusinessGraphInput{
+			Span: appauditmod.Span{Days: 2},
+			Name: "benefits",
+			Site: "440100",
+		})
 		return errors.Join(says(own.Uses, err, "li.na clerk /export|wu.hao clerk /citizens/*", private),
 			says(above.Uses, wrong, "clerk|48003", "li.na|/export"))
 	})

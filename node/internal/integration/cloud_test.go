@@ -63,7 +63,7 @@ func TestAProbeOnAComputeNodeFillsTheFourViewsOfTheCloud(t *testing.T) {
 	shows := func(want string) {
 		t.Helper()
 		w.until("flows and alerts by view", func() error {
-			p, err := cloudmod.CloudPosture(ctx, city.Client, cloud.Filter{})
+			p, err := cloudmod.CloudPosture.Call(ctx, city.Client, cloud.Filter{})
 			got := ""
 			for _, v := range p.Views {
 				got += fmt.Sprint(v.Flows, "/", v.Alerts[0]+v.Alerts[1]+v.Alerts[2]+v.Alerts[3], " ")
@@ -77,7 +77,7 @@ func TestAProbeOnAComputeNodeFillsTheFourViewsOfTheCloud(t *testing.T) {
 
 	school := cloud.Tenant{Name: "教育局", Platform: "市政务云", Access: providertest.Serve(t, "huawei")}
 	school.ID = "school"
-	sure(0, cloudmod.SaveTenant(ctx, city.Client, school))
+	sure(0, cloudmod.SaveTenant.Do(ctx, city.Client, api.BodyOf(school)))
 	shows("0/0 0/1 0/0 0/1 ") // the cloud's own finding, and its audit trail stopped
 
 	sure(0, os.WriteFile(pcap, overlayCapture(), 0o600))

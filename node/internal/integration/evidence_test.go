@@ -65,7 +65,7 @@ func TestPacketsAreForWhoSaysWhy(t *testing.T) {
 	if _, err := n.Export(ctx, api.ExportRequest{To: to, Reason: "the inspection"}); err != nil {
 		t.Error(err)
 	}
-	lines, err := recordsmod.Audit(ctx, n.Client, api.AuditFilter{Kind: 530, Limit: 10})
+	lines, err := recordsmod.Audit.Call(ctx, n.Client, api.AuditFilter{Kind: 530, Limit: 10})
 	if err != nil || len(lines) != 2 {
 		t.Fatalf("lines %+v, %v", lines, err)
 	}
@@ -127,9 +127,10 @@ func TestAnIncidentKeepsItsPackets(t *testing.T) {
 	for _, a := range alerts { // counts of repeats too
 		w.until("the packets of "+a.Msg, func() error { return packets(a.ID) })
 	}
-	groups := sure(triagemod.AlertGroups(ctx, n.Client, triage.Filter{Limit: 1000})).Groups
+	groups := sure(triagemod.AlertGroups.Call(ctx, n.Client, triage.Query{Filter: triage.Filter{Limit: 1000}})).Groups
 	least := slices.MaxFunc(groups, func(a, b triage.Group) int { return a.Level - b.Level })
-	sure(casesmod.OpenCase(ctx, n.Client, cases.Opening{Kind: cases.KindIncident, Groups: []string{string(least.ID)}}))
+	sure(casesmod.OpenCase.Call(ctx, n.Client,
+		api.BodyOf(cases.Opening{Kind: cases.KindIncident, Groups: []string{string(least.ID)}})))
 
 	n.stop()
 	n.cfg.Evidence.Files = 2
@@ -140,8 +141,10 @@ func TestAnIncidentKeepsItsPackets(t *testing.T) {
 		}
 		return nil
 	})
-	if e, err := triagemod.FetchEvidence(ctx, n.Client, string(least.ID),
-		"incident 7"); err != nil || len(e.Capture) == 0 {
+	if e, err := triagemod.FetchEvidence.Call(ctx, n.Client, triagemod.EvidenceInput{
+		ID:   string(least.ID),
+		Body: triagemod.EvidenceRequest{Why: "incident 7"},
+	}); err != nil || len(e.Capture) == 0 {
 		t.Errorf("the incident's packets: %v", err)
 	}
 	explained := func(want string) bool {

@@ -50,7 +50,7 @@ func TestFilesOfTrafficAndMailAreJudged(t *testing.T) {
 	n.start()
 	sure(n.StartReplay(t.Context(), api.ReplayRequest{Path: path, Wait: true}))
 	w.until("the script is clean, and the attachment an alert by each of three protocols", func() error {
-		page, alerts := sure(filescanmod.ListSamples(t.Context(), n.Client,
+		page, alerts := sure(filescanmod.ListSamples.Call(t.Context(), n.Client,
 			filescan.Filter{Verdict: "malicious"})), sure(n.Alerts(t.Context(), api.AlertFilter{})).Alerts
 		if page.Verdicts["clean"] != 1 || page.Total != 1 || page.Files[0].Last.Origin != filescan.FromMail ||
 			len(alerts) != 3 || alerts[0].Indicator != page.Files[0].SHA256 || alerts[0].DestIP != "10.0.0.6" {

@@ -314,10 +314,11 @@ const asPlatform user.Role = "platform"
 func (a *attacker) newcomer(role user.Role) *http.Client {
 	browser := a.browser()
 	if role == asPlatform {
-		invited, err := thirdpartymod.InvitePlatform(a.t.Context(), a.Client, thirdpartymod.PlatformRequest{
-			Site: fmt.Sprint("4409", 11+a.platforms, "01"),
-			Name: "attacker",
-		})
+		invited, err := thirdpartymod.InvitePlatform.Call(a.t.Context(), a.Client,
+			api.BodyOf(thirdpartymod.PlatformRequest{
+				Site: fmt.Sprint("4409", 11+a.platforms, "01"),
+				Name: "attacker",
+			}))
 		a.check(err)
 		a.platforms++
 		a.call(browser, "POST", thirdpartymod.RoutePlatform+"/register", thirdparty.Registration{

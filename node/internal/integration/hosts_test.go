@@ -30,7 +30,8 @@ func TestAnEnrolledHostIsWatched(t *testing.T) {
 	n.cfg.Inputs = []config.Input{{Name: "agent", Type: "agent", Run: logs.New()}}
 	n.start()
 	w.until("the host is enrolled", func() error {
-		in, err := hostsmod.InviteHosts(t.Context(), n.Client, hostsmod.HostInvite{Hosts: 1, Valid: time.Hour})
+		in, err := hostsmod.InviteHosts.Call(t.Context(), n.Client,
+			api.BodyOf(hostsmod.HostInvite{Hosts: 1, Valid: time.Hour}))
 		token, wrong := protocol.ParseToken(in.Token)
 		return errors.Join(err, wrong, agent.Enrol(t.Context(), agent.DialLink, data, "web01", token))
 	})
@@ -69,7 +70,8 @@ func TestAnEnrolledHostIsWatched(t *testing.T) {
 		}
 	}()
 	w.until("it has a score", func() error {
-		if h, err := hostsmod.Host(t.Context(), n.Client, "web01"); err != nil || !h.Scored || h.From != "127.0.0.1" {
+		if h, err := hostsmod.Host.Call(t.Context(), n.Client,
+			hostsmod.HostInput{Host: "web01"}); err != nil || !h.Scored || h.From != "127.0.0.1" {
 			return errors.Join(err, fmt.Errorf("%+v", h))
 		}
 		return nil

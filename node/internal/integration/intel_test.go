@@ -60,17 +60,17 @@ func TestIndicatorsDescendAreHuntedAndTheirSightingsClimb(t *testing.T) {
 	})
 	decide := func(act, value, light string) {
 		w.until(act, func() error {
-			_, err := threatintelmod.DecideIntel(ctx, province.Client, threatintel.Decision{
+			_, err := threatintelmod.DecideIntel.Call(ctx, province.Client, api.BodyOf(threatintel.Decision{
 				Act:   act,
 				Claim: claim.Claim{Value: value, Profile: claim.Profile{TLP: light}},
-			})
+			}))
 			return err
 		})
 	}
 	seen := func(value string, live bool) {
 		t.Helper()
 		w.until("a sighting of "+value, func() error {
-			d, err := threatintelmod.IntelEntry(ctx, province.Client, value)
+			d, err := threatintelmod.IntelEntry.Call(ctx, province.Client, threatintelmod.IntelEntryInput{Key: value})
 			s := append(d.Sightings, threatintel.Sighting{})[0]
 			return sameText(fmt.Sprint(d.Hunted, s.First.Sub(then).Round(time.Minute), s.Stored > 0, s.Hits > 0,
 				s.Site), fmt.Sprint("[440106] 0s true ", live, "440106"), err)
@@ -93,11 +93,11 @@ func TestIndicatorsDescendAreHuntedAndTheirSightingsClimb(t *testing.T) {
 	}
 	take := func(names []string) {
 		w.until("the import", func() error {
-			_, err := threatintelmod.ImportIntel(ctx, province.Client, threatintel.Import{
+			_, err := threatintelmod.ImportIntel.Call(ctx, province.Client, api.BodyOf(threatintel.Import{
 				Source:  "cert",
 				Content: []byte(strings.Join(names, "\n")),
 				Replace: true,
-			})
+			}))
 			return err
 		})
 	}
@@ -113,9 +113,9 @@ func TestIndicatorsDescendAreHuntedAndTheirSightingsClimb(t *testing.T) {
 	take(names[1:])
 	decide(threatintel.Withdraw, "bad.example", "")
 	w.until("the county forgets, and never knew the secret", func() error {
-		found, err := threatintelmod.LookUp(ctx, county.Client, []string{
+		found, err := threatintelmod.LookUp.Call(ctx, county.Client, api.BodyOf(threatintelmod.IntelValues{[]string{
 			"n0.example", "bad.example", "secret.example", "n1.example",
-		})
+		}}))
 		got := ""
 		for _, f := range found {
 			got += fmt.Sprint(len(f.Entries))

@@ -14,6 +14,7 @@ import (
 
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
+	"fengsui/gmcrypto/identity"
 	"fengsui/internal/testenv"
 	"fengsui/node/api"
 	"fengsui/node/site/thirdparty"
@@ -64,10 +65,10 @@ func TestAPythonPlatformRegistersUploadsTakesPoliciesAndAnswers(t *testing.T) {
 	city.start()
 	var invited thirdpartymod.PlatformInvitation
 	w.until("an invitation", func() (err error) {
-		invited, err = thirdpartymod.InvitePlatform(ctx, city.Client, thirdpartymod.PlatformRequest{
+		invited, err = thirdpartymod.InvitePlatform.Call(ctx, city.Client, api.BodyOf(thirdpartymod.PlatformRequest{
 			Site: "440115",
 			Name: "南沙区",
-		})
+		}))
 		return err
 	})
 	var alerts strings.Builder
@@ -142,13 +143,14 @@ func TestAPythonPlatformRegistersUploadsTakesPoliciesAndAnswers(t *testing.T) {
 	if got := sure(os.ReadFile(filepath.Join(home, "440000-blocklist-bad"))); string(got) != "203.0.113.7\n" {
 		t.Errorf("it blocks %q", got)
 	}
-	if _, err := thirdpartymod.InvitePlatform(ctx, city.Client, thirdpartymod.PlatformRequest{
+	if _, err := thirdpartymod.InvitePlatform.Call(ctx, city.Client, api.BodyOf(thirdpartymod.PlatformRequest{
 		Site: "44011501",
 		Name: "x",
-	}); api.CodeOf(err) != api.CodeConflict {
+	})); api.CodeOf(err) != api.CodeConflict {
 		t.Errorf("a platform inside another: %v", err)
 	}
-	if err := thirdpartymod.RevokePlatform(ctx, city.Client, "440115"); err != nil {
+	if err := thirdpartymod.RevokePlatform.Do(ctx, city.Client,
+		thirdpartymod.RevokePlatformInput{Site: identity.Site("440115")}); err != nil {
 		t.Fatal(err)
 	}
 	if err := client.Wait(); err == nil || !strings.Contains(said.String(), "batch 3 repeated") ||

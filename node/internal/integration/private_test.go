@@ -88,18 +88,17 @@ func TestPersonalDataIsSealedMaskedAndShownToWhoSaysWhy(t *testing.T) {
 		t.Errorf("the province sees %v", above.Events)
 	}
 	id := sealed["fengsui.node"] + "/" + sealed["event.sequence"]
-	if _, err := searchmod.Unmask(t.Context(), county.Client,
-		searchmod.UnmaskRequest{
-			Store:  "logs",
-			Events: []string{id},
-		}); !errors.Is(err, &api.Problem{Code: api.CodeBadRequest}) {
+	if _, err := searchmod.Unmask.Call(t.Context(), county.Client, api.BodyOf(searchmod.UnmaskRequest{
+		Store:  "logs",
+		Events: []string{id},
+	})); !errors.Is(err, &api.Problem{Code: api.CodeBadRequest}) {
 		t.Errorf("without a reason: %v", err)
 	}
-	clear, err := searchmod.Unmask(t.Context(), county.Client, searchmod.UnmaskRequest{
+	clear, err := searchmod.Unmask.Call(t.Context(), county.Client, api.BodyOf(searchmod.UnmaskRequest{
 		Store:  "logs",
 		Events: []string{id},
 		Why:    "incident 7",
-	})
+	}))
 	if err != nil || len(clear.Events) != 1 || clear.Events[0]["event.original"] != line {
 		t.Errorf("with one: %+v, %v", clear, err)
 	}
@@ -150,7 +149,7 @@ func sealedIn(text, word string) string {
 // auditOf is what a node reads in the audit of a site.
 func auditOf(t *testing.T, n *testNode, site string) string {
 	t.Helper()
-	lines, err := recordsmod.Audit(t.Context(), n.Client, api.AuditFilter{Limit: 1000})
+	lines, err := recordsmod.Audit.Call(t.Context(), n.Client, api.AuditFilter{Limit: 1000})
 	if err != nil {
 		t.Fatal(err)
 	}

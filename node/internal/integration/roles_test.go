@@ -86,25 +86,26 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 			g.Outcome != alert.OutcomeSucceeded {
 			t.Fatalf("%s: %+v", c.words, g)
 		}
-		if d := sure(triagemod.GetAlertGroup(ctx, city.Client, string(g.ID))).Builtin; d != nil {
+		if d := sure(triagemod.GetAlertGroup.Call(ctx, city.Client,
+			triagemod.IDInput{ID: string(g.ID)})).Builtin; d != nil {
 			t.Errorf("%s: an issued rule is taken for the built-in one with its sid, %s", c.words, d.Title.EN)
 		}
 		block := triage.Decision{Verb: triage.Block, Groups: []triage.ID{g.ID}}
 		if c.inside != "" {
-			if out := sure(triagemod.Triage(ctx, city.Client, block)); len(out.Done) != 0 ||
+			if out := sure(triagemod.Decide(ctx, city.Client, block)); len(out.Done) != 0 ||
 				out.Refused[0].Code != "confirm" || out.Refused[0].Asset != c.inside {
 				t.Errorf("%s, without a confirmation: %+v", c.words, out)
 			}
 			block.Confirm = []string{c.attacker}
 		}
-		if out := sure(triagemod.Triage(ctx, city.Client,
+		if out := sure(triagemod.Decide(ctx, city.Client,
 			block)); len(out.Done) != 1 || out.Done[0].Address != c.attacker {
 			t.Errorf("%s: %+v", c.words, out)
 		}
-		v := sure(casesmod.OpenCase(ctx, county.Client, cases.Opening{
+		v := sure(casesmod.OpenCase.Call(ctx, county.Client, api.BodyOf(cases.Opening{
 			Kind:   cases.KindIncident,
 			Groups: []string{string(g.ID)},
-		}))
+		})))
 		if hop := v.Path[0]; v.Address != c.victim || hop.Source != c.attacker || hop.Target != c.victim ||
 			hop.Asset != c.asset {
 			t.Errorf("%s: the incident is about %s, by %+v", c.words, v.Address, v.Path)
@@ -123,7 +124,8 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 	} {
 		listed := city.group("in an address " + words)
 		for _, g := range []triage.Group{
-			listed, sure(triagemod.GetAlertGroup(ctx, city.Client, string(listed.ID))).Group,
+			listed,
+			sure(triagemod.GetAlertGroup.Call(ctx, city.Client, triagemod.IDInput{ID: string(listed.ID)})).Group,
 		} {
 			if got := fmt.Sprint(g.Outcome, " ", g.HTTPStatus, " ", g.OutcomeFrom != ""); got != want {
 				t.Errorf("%s: %s, want %s", words, got, want)

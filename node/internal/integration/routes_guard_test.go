@@ -131,7 +131,8 @@ func TestARemoteClientAsksAgainForALostAnswer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, err := searchmod.SaveSearch(t.Context(), c, searchmod.SavedSearch{Name: "a"}); err != nil || got.ID != "1" {
+	if got, err := searchmod.SaveSearch.Call(t.Context(), c,
+		api.BodyOf(searchmod.SavedSearch{Name: "a"})); err != nil || got.ID != "1" {
 		t.Errorf("%+v, %v", got, err)
 	}
 	if _, err := api.NewRemoteClient(api.Remote{URL: "http://192.0.2.1:8443"}); err == nil {

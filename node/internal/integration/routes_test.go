@@ -316,7 +316,8 @@ func TestEveryRouteAnswersItsClientCall(t *testing.T) {
 	ok("replay of id", r.ID+r.State, "r9done", err)
 	r, err = c.CancelReplay(ctx, "r9")
 	ok("cancel", r.State, "cancelled", err)
-	lane, err := recordsmod.Resume(ctx, c, recordsmod.ResumeRequest{Stream: "440106/1/alert", Reason: "looked at"})
+	lane, err := recordsmod.Resume.Call(ctx, c,
+		api.BodyOf(recordsmod.ResumeRequest{Stream: "440106/1/alert", Reason: "looked at"}))
 	ok("resume", lane.Origin, "440106", err)
 	var packets strings.Builder
 	err = sensormod.Evidence(ctx, c, sensormod.EvidenceRequest{Name: "a.pcapng", Why: "incident 7"}, &packets)

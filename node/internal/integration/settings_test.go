@@ -22,7 +22,8 @@ func TestRulesAndEvidenceFollowTheSettings(t *testing.T) {
 	n := w.add("440100", "n1", "").start()
 	w.until("the home network", func() error {
 		// the capture has no such address
-		_, err := collectormod.SetHomeNetworks(ctx, n.Client, []string{"198.18.7.0/24"})
+		_, err := collectormod.SetHomeNetworks.Call(ctx, n.Client,
+			api.BodyOf(collectormod.HomeNetworksRequest{append([]string{}, []string{"198.18.7.0/24"}...)}))
 		return err
 	})
 	rule := `alert http any any -> $HOME_NET any (msg:"inbound"; http.uri; content:"union"; nocase; sid:1;)`
@@ -44,10 +45,12 @@ func TestRulesAndEvidenceFollowTheSettings(t *testing.T) {
 	n.start()
 	w.until("no alert after a restart", func() error { return alerts(false) })
 
-	if _, err := collectormod.KeepEvidence(ctx, n.Client, true); err != nil {
+	if _, err := collectormod.KeepEvidence.Call(ctx, n.Client,
+		api.BodyOf(collectormod.KeepEvidenceRequest{true})); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := collectormod.SetHomeNetworks(ctx, n.Client, nil); err != nil {
+	if _, err := collectormod.SetHomeNetworks.Call(ctx, n.Client,
+		api.BodyOf(collectormod.HomeNetworksRequest{append([]string{}, nil...)})); err != nil {
 		t.Fatal(err)
 	}
 	w.until("alerts with the default home network", func() error { return alerts(true) })
@@ -76,7 +79,7 @@ func TestTheConsoleIsNotTheOperator(t *testing.T) {
 			t.Errorf("%s: %s", route, res.Status)
 		}
 	}
-	lines, err := recordsmod.Audit(t.Context(), p.Client, api.AuditFilter{Text: "add-input"})
+	lines, err := recordsmod.Audit.Call(t.Context(), p.Client, api.AuditFilter{Text: "add-input", Limit: 100})
 	if p.check(err); len(lines) != 1 || lines[0].Name != "liu" || lines[0].Refused != string(api.CodeNotAllowed) ||
 		!strings.Contains(lines[0].Object, p.cfg.Data) {
 		t.Errorf("%+v", lines)

@@ -160,7 +160,7 @@ func TestScenariosBecomeAnAttack(t *testing.T) {
 	below.replay()
 	w.until("the attack at the top", func() error {
 		const want = "[192.0.2.8] [gw] [access execution] [T1110.001 T1110 T1078]"
-		all, err := triagemod.Attacks(t.Context(), top.Client, triage.Filter{})
+		all, err := triagemod.Attacks.Call(t.Context(), top.Client, triage.Filter{Limit: 100})
 		if !slices.ContainsFunc(all.Attacks, func(a triage.Attack) bool {
 			return fmt.Sprint(a.Attackers, a.Victims, a.Stages, a.Techniques) == want
 		}) {

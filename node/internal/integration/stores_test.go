@@ -69,17 +69,19 @@ func (n *testNode) fillStores() {
 	n.send("/",
 		"application/json",
 		`{"message":"backup of the portal is done"}`+"\n"+`{"event":{"kind":"alert"},"rule":{"name":"SQL injection"}}`)
-	sure(vulnmgmtmod.ImportVulnerabilities(ctx, n.Client, vulnmgmt.Upload{Content: []byte(scanReport)}))
-	sure(threatintelmod.DecideIntel(ctx, n.Client, threatintel.Decision{
+	sure(vulnmgmtmod.ImportVulnerabilities.Call(ctx, n.Client,
+		api.BodyOf(vulnmgmt.Upload{Content: []byte(scanReport)})))
+	sure(threatintelmod.DecideIntel.Call(ctx, n.Client, api.BodyOf(threatintel.Decision{
 		Act:   threatintel.Add,
 		Claim: claim.Claim{Value: "c2.bad-mirror.example"},
-	}))
-	sure(casesmod.OpenCase(ctx, n.Client, cases.Opening{Kind: cases.KindIncident, Title: "worm"}))
-	closed := sure(casesmod.OpenCase(ctx, n.Client, cases.Opening{Kind: cases.KindIncident, Title: "web shell"})).Number
-	sure(casesmod.EnterCase(ctx, n.Client, closed, cases.Entry{
+	})))
+	sure(casesmod.OpenCase.Call(ctx, n.Client, api.BodyOf(cases.Opening{Kind: cases.KindIncident, Title: "worm"})))
+	closed := sure(casesmod.OpenCase.Call(ctx, n.Client,
+		api.BodyOf(cases.Opening{Kind: cases.KindIncident, Title: "web shell"}))).Number
+	sure(casesmod.EnterCase.Call(ctx, n.Client, casesmod.ChangeInput[cases.Entry]{Number: closed, Body: cases.Entry{
 		What:  cases.Dismissed,
 		Attrs: map[string]string{"outcome": "false alarm", "reason": "a test"},
-	}))
+	}}))
 	sure(api.Post[any](ctx, n.Client, api.Prefix+"/lessons", sharing.Lesson{Case: closed, Advice: "announce tests"}))
 }
 
@@ -132,17 +134,20 @@ func TestEveryClassOfDataIsCountedByStoreAndNodeAndFound(t *testing.T) {
 			return sameText(append(r.Events, nil)[0][q.field], q.want, err)
 		})
 	}
-	if l := sure(vulnmgmtmod.Vulnerabilities(ctx, n1.Client,
+	if l := sure(vulnmgmtmod.Vulnerabilities.Call(ctx, n1.Client,
 		vulnmgmt.Filter{Text: "CVE-2021-44228", Limit: 10})); l.Total != 1 {
 		t.Errorf("the vulnerability: %+v", l)
 	}
-	threat := sure(triagemod.AlertGroups(ctx, n1.Client, triage.Filter{Limit: 1})).Groups[0]
+	threat := sure(triagemod.AlertGroups.Call(ctx, n1.Client, triage.Query{Filter: triage.Filter{Limit: 1}})).Groups[0]
 	found := sure(n1.Query(ctx, api.QueryRequest{Expr: "rule.id:=" + threat.Rule, Deadline: 20 * time.Second})).Rows
 	if len(found) == 0 {
 		t.Fatalf("no alert of rule %s", threat.Rule)
 	}
 	w.until("the packets of the threat", func() error {
-		x, err := triagemod.FetchEvidence(ctx, n1.Client, found[0].ID, "a test")
+		x, err := triagemod.FetchEvidence.Call(ctx, n1.Client, triagemod.EvidenceInput{
+			ID:   found[0].ID,
+			Body: triagemod.EvidenceRequest{Why: "a test"},
+		})
 		return sameText(bytes.HasPrefix(x.Capture, []byte{0x0a, 0x0d, 0x0d, 0x0a}), "true", err)
 	})
 }

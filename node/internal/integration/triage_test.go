@@ -141,7 +141,8 @@ func TestACountyWorksWhileCutOffAndAllAgreeAfterwards(t *testing.T) {
 func (n *testNode) group(word string) (g triage.Group) {
 	n.w.t.Helper()
 	n.w.until("a group of "+word, func() error {
-		groups := sure(triagemod.AlertGroups(n.w.t.Context(), n.Client, triage.Filter{Text: word, Limit: 1000})).Groups
+		groups := sure(triagemod.AlertGroups.Call(n.w.t.Context(), n.Client,
+			triage.Query{Filter: triage.Filter{Text: word, Limit: 1000}})).Groups
 		if len(groups) == 0 {
 			return os.ErrNotExist
 		}
@@ -181,7 +182,10 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 	attack := province.group("9000001")
 	var e forensics.Evidence
 	w.until("the packets", func() (err error) {
-		e, err = triagemod.FetchEvidence(ctx, province.Client, string(attack.ID), "incident 7")
+		e, err = triagemod.FetchEvidence.Call(ctx, province.Client, triagemod.EvidenceInput{
+			ID:   string(attack.ID),
+			Body: triagemod.EvidenceRequest{Why: "incident 7"},
+		})
 		return err
 	})
 	if !bytes.HasPrefix(e.Capture, []byte("\n\r\r\n")) || e.Packets[0] == 0 ||
@@ -200,18 +204,24 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 		province: "evidence from 440106: incident 7",
 		county:   "evidence given out: incident 7",
 	} {
-		lines := sure(recordsmod.Audit(ctx, n.Client, api.AuditFilter{Kind: audit.KindDisclosure, Limit: 10}))
+		lines := sure(recordsmod.Audit.Call(ctx, n.Client, api.AuditFilter{Kind: audit.KindDisclosure, Limit: 10}))
 		if !slices.ContainsFunc(lines, func(l api.AuditLine) bool {
 			return l.Site == n.cfg.Site && l.What == want && l.Name != ""
 		}) {
 			t.Errorf("the audit of %s: %+v", n.cfg.Site, lines)
 		}
 	}
-	if _, err := triagemod.FetchEvidence(ctx, province.Client, string(attack.ID), " "); err == nil {
+	if _, err := triagemod.FetchEvidence.Call(ctx, province.Client, triagemod.EvidenceInput{
+		ID:   string(attack.ID),
+		Body: triagemod.EvidenceRequest{Why: " "},
+	}); err == nil {
 		t.Error("evidence was given without a reason")
 	}
 	w.until("the lines of a Sigma alert", func() error {
-		e, err := triagemod.FetchEvidence(ctx, province.Client, string(province.group("many failed").ID), "incident 7")
+		e, err := triagemod.FetchEvidence.Call(ctx, province.Client, triagemod.EvidenceInput{
+			ID:   string(province.group("many failed").ID),
+			Body: triagemod.EvidenceRequest{Why: "incident 7"},
+		})
 		if err == nil &&
 			(len(e.Events) != 3 || e.Events[0]["source.ip"] != "192.0.2.8" ||
 				!strings.HasPrefix(e.Rule, "title: many failed")) {
@@ -221,8 +231,8 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 	})
 
 	matches := func() (n uint64) {
-		for _, g := range sure(triagemod.AlertGroups(ctx, county.Client,
-			triage.Filter{Text: attack.Rule, Limit: 1000})).Groups {
+		for _, g := range sure(triagemod.AlertGroups.Call(ctx, county.Client,
+			triage.Query{Filter: triage.Filter{Text: attack.Rule, Limit: 1000}})).Groups {
 			if g.GroupKey == attack.GroupKey {
 				n += g.Count
 			}
@@ -230,7 +240,7 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 		return n
 	}
 	once := matches()
-	marked := sure(triagemod.Triage(ctx, province.Client, triage.Decision{
+	marked := sure(triagemod.Decide(ctx, province.Client, triage.Decision{
 		Verb:     triage.MarkFalsePositive,
 		Groups:   []triage.ID{attack.ID},
 		Text:     "our own exercise",
@@ -240,7 +250,7 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 	if county.replay(); matches() != once {
 		t.Errorf("suppressed, %d matches became %d", once, matches())
 	}
-	sure(triagemod.UndoTriage(ctx, province.Client, marked.Done...))
+	sure(triagemod.UndoTriage.Call(ctx, province.Client, api.BodyOf(triagemod.UndoRequest{Acts: marked.Done})))
 	county.applied(policy.KindSuppress, "triage-440106", 2, "applied", "440106/n1")
 	if county.replay(); matches() != 2*once {
 		t.Errorf("undone, %d matches became %d", once, matches())

@@ -15,7 +15,6 @@ import (
 	"fengsui/federation/durable"
 	"fengsui/federation/task"
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/infra/telemetry"
@@ -116,13 +115,7 @@ func (m *Module) listClockProblems() (problems []string) {
 }
 
 func (m *Module) clusterRoutes(r *api.Router) {
-	api.Handle(r, "node", api.Operation{
-		Method:  "GET",
-		Path:    RouteStorageNodes,
-		ID:      "storage-nodes",
-		Need:    user.RightSystem,
-		Summary: "The storage nodes, as this node sees them",
-	},
+	api.Handle(r, "node", ListStorageNodes,
 		func(context.Context, *api.NoInput) ([]StorageNode, error) { return m.storageNodes(), nil })
 	m.storageCheckRoutes(r)
 }
@@ -138,7 +131,7 @@ and it has no events to catch up on.
 
     fengsui store nodes`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := api.Get[[]StorageNode](ctx, c, RouteStorageNodes, nil)
+				all, err := ListStorageNodes.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}

@@ -10,7 +10,6 @@ import (
 	"fengsui/capture/event"
 	"fengsui/federation/task"
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/config"
 	"fengsui/node/module/command"
 	"fengsui/node/storage/eventstore/counts"
@@ -45,26 +44,11 @@ func (m *Module) storageChecks() []StorageCheck {
 }
 
 func (m *Module) storageCheckRoutes(r *api.Router) {
-	show := api.Operation{
-		Method:  "GET",
-		Path:    RouteStorageCheck,
-		ID:      "storage-check",
-		Need:    user.RightSystem,
-		Summary: "The last count of this node's events on the storage nodes",
-	}
-	api.Handle(r, "node", show, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
+	api.Handle(r, "node", GetStorageCheck, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
 		return m.storageChecks(), nil
 	})
 
-	start := api.Operation{
-		Method:  "POST",
-		Path:    RouteStorageCheck,
-		ID:      "start-storage-check",
-		Need:    user.RightSystem,
-		Summary: "Count this node's events on the storage nodes, and send missing ones again",
-	}
-	start.ReadOnly = true
-	api.Handle(r, "node", start, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
+	api.Handle(r, "node", StartStorageCheck, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
 		if m.refill != nil {
 			m.refill.Request()
 		}
@@ -121,7 +105,7 @@ var errExternalUnchecked = errors.New("the events at store.url are not checked: 
 func runStorageCheck(ctx context.Context, dir string) (checks []StorageCheck, err error) {
 	client := api.NewClient(filepath.Join(dir, api.SocketName))
 	defer func() { _ = client.Close() }() // nothing is buffered
-	checks, err = api.Post[[]StorageCheck](ctx, client, RouteStorageCheck, nil)
+	checks, err = StartStorageCheck.Call(ctx, client, api.NoInput{})
 	if err == nil && len(checks) == 0 {
 		return nil, errors.New("the node does not use store.nodes yet: restart it")
 	}
@@ -134,7 +118,7 @@ func runStorageCheck(ctx context.Context, dir string) (checks []StorageCheck, er
 		if !task.Sleep(ctx, 250*time.Millisecond) {
 			return nil, context.Cause(ctx)
 		}
-		checks, err = api.Get[[]StorageCheck](ctx, client, RouteStorageCheck, nil)
+		checks, err = GetStorageCheck.Call(ctx, client, api.NoInput{})
 	}
 	return checks, err
 }

@@ -19,7 +19,7 @@ func newShowCommand() command.Command {
 	return command.ForNode("clock show", "", 0, 0, "show whether the node trusts its clock", help,
 		func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				status, err := api.Get[clockguard.ClockStatus](ctx, c, RouteClock, nil)
+				status, err := GetClock.Call(ctx, c, api.NoInput{})
 				return printStatus(f, status, err)
 			}
 		})
@@ -33,7 +33,7 @@ then ends by itself. Other nodes, storage nodes and sites below follow if their 
 	return command.ForNode("clock confirm", "", 0, 0, "confirm that the node's clock is right", help,
 		func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				status, err := api.Get[clockguard.ClockStatus](ctx, c, RouteClock, nil)
+				status, err := GetClock.Call(ctx, c, api.NoInput{})
 				if err != nil || status.Trusted {
 					return printStatus(f, status, err)
 				}
@@ -42,8 +42,7 @@ then ends by itself. Other nodes, storage nodes and sites below follow if their 
 				if err != nil {
 					return err
 				}
-				status, err = api.Post[clockguard.ClockStatus](ctx, c, RouteConfirmations,
-					ClockConfirmation{Time: status.System})
+				status, err = ConfirmClock.Call(ctx, c, api.BodyOf(ClockConfirmation{Time: status.System}))
 				return printStatus(f, status, err)
 			}
 		})

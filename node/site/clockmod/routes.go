@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/clockguard"
 )
@@ -24,22 +23,11 @@ type ClockConfirmation struct {
 
 func (m *Module) addRoutes(r *api.Router) {
 	const tag = "node"
-	show := api.Operation{
-		Method:  "GET",
-		Path:    RouteClock,
-		ID:      "clock",
-		Need:    user.RightViewSite,
-		Summary: "Whether this node trusts its clock",
-	}
-	api.HandleStored(r, tag, show, func(context.Context, *api.NoInput) (clockguard.ClockStatus, error) {
+	api.HandleStored(r, tag, GetClock, func(context.Context, *api.NoInput) (clockguard.ClockStatus, error) {
 		return m.Clock.Status(), nil
 	})
 
-	confirm := api.Operation{
-		Method: "POST", Path: RouteConfirmations, ID: "confirm-clock", Need: user.RightSystem,
-		Summary: "Confirm this node's clock after a jump, so that what has expired is deleted",
-	}
-	api.HandleStored(r, tag, confirm, m.confirmClock)
+	api.HandleStored(r, tag, ConfirmClock, m.confirmClock)
 }
 
 func (m *Module) confirmClock(ctx context.Context, in *api.Body[ClockConfirmation]) (clockguard.ClockStatus, error) {

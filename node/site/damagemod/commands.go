@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/storage/datadir"
@@ -15,29 +14,23 @@ import (
 const RouteAcknowledge = api.Prefix + "/damage/acknowledge"
 
 func (m *Module) routes(r *api.Router) {
-	api.Handle(r, "node", api.Operation{
-		Method:  "POST",
-		Path:    RouteAcknowledge,
-		ID:      "acknowledge-damage",
-		Audited: true,
-		Need:    user.RightSystem,
-		Summary: "Accept the loss of damaged files",
-	}, func(ctx context.Context, in *api.Body[api.LossAcknowledgement]) ([]api.FileLoss, error) {
-		// Exactly one of All and Files must be given.
-		if in.Body.All == (len(in.Body.Files) > 0) {
-			return nil, api.Problemf(api.CodeBadRequest, "", "give either files or all")
-		}
-		acknowledged, err := m.Inventory.Acknowledge(in.Body.Files...)
-		if errors.Is(err, datadir.ErrUnknown) {
-			return nil, api.Problemf(api.CodeNotFound, "fengsui node status lists the files", "%v", err)
-		} else if err != nil {
-			return nil, api.Problemf(api.CodeUnavailable, "", "%v", err)
-		}
-		for _, l := range acknowledged {
-			m.Log.Warn("the loss of a file was acknowledged", "file", l.File, "by", m.ActorName(ctx))
-		}
-		return describe(acknowledged), nil
-	})
+	api.Handle(r, "node", AcknowledgeDamage,
+		func(ctx context.Context, in *api.Body[api.LossAcknowledgement]) ([]api.FileLoss, error) {
+			// Exactly one of All and Files must be given.
+			if in.Body.All == (len(in.Body.Files) > 0) {
+				return nil, api.Problemf(api.CodeBadRequest, "", "give either files or all")
+			}
+			acknowledged, err := m.Inventory.Acknowledge(in.Body.Files...)
+			if errors.Is(err, datadir.ErrUnknown) {
+				return nil, api.Problemf(api.CodeNotFound, "fengsui node status lists the files", "%v", err)
+			} else if err != nil {
+				return nil, api.Problemf(api.CodeUnavailable, "", "%v", err)
+			}
+			for _, l := range acknowledged {
+				m.Log.Warn("the loss of a file was acknowledged", "file", l.File, "by", m.ActorName(ctx))
+			}
+			return describe(acknowledged), nil
+		})
 }
 
 func commands() []command.Command {
@@ -64,8 +57,7 @@ func runAcknowledge(ctx context.Context, e command.Env, args []string) error {
 	if *all == (len(f.Args) > 0) {
 		return command.Usagef("want either files or --all")
 	}
-	acknowledged, err := api.Post[[]api.FileLoss](ctx, c, RouteAcknowledge,
-		api.LossAcknowledgement{Files: f.Args, All: *all})
+	acknowledged, err := AcknowledgeDamage.Call(ctx, c, api.BodyOf(api.LossAcknowledgement{Files: f.Args, All: *all}))
 	if err != nil {
 		return err
 	}

@@ -143,7 +143,7 @@ func businessListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			list, err := BusinessSystems(ctx, c, *days)
+			list, err := BusinessSystems.Call(ctx, c, Span{Days: *days})
 			if err != nil {
 				return err
 			}
@@ -172,7 +172,11 @@ func businessShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			g, err := BusinessGraph(ctx, c, *site, f.Args[0], *days)
+			g, err := BusinessGraph.Call(ctx, c, BusinessGraphInput{
+				Span: Span{Days: *days},
+				Name: f.Args[0],
+				Site: *site,
+			})
 			if err != nil {
 				return err
 			}
@@ -228,7 +232,7 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 			if *out != "" {
 				return saveEvidence(ctx, e, f, c, r, *out)
 			}
-			t, err := Trace(ctx, c, r.Query)
+			t, err := Trace.Call(ctx, c, api.BodyOf(r.Query))
 			if err != nil {
 				return err
 			}

@@ -30,47 +30,15 @@ type TraceEvidenceRequest struct {
 
 func businessRoutes(router *api.Router, m *Module) {
 	const tag = "business"
-	type Span struct {
-		// Days is the number of days to cover, including today.
-		Days int `query:"days" default:"7" minimum:"1" maximum:"31" doc:"today among them"`
-	}
-	type systemParams struct {
-		Span
-		Name string `path:"name" maxLength:"48"`
-		// Site defaults to this site.
-		Site string `query:"site" pattern:"^[0-9]{0,12}$" doc:"this one, without it"`
-	}
-	op := api.Operation{
-		Method:  "GET",
-		Path:    RouteBusinessSystems,
-		ID:      "business-systems",
-		Need:    user.RightAlerts,
-		Summary: "Business systems of this site and those below",
-	}
-	api.Handle(router, tag, op, func(ctx context.Context, in *Span) ([]*appaudit.System, error) {
+	api.Handle(router, tag, BusinessSystems, func(ctx context.Context, in *Span) ([]*appaudit.System, error) {
 		return m.Systems(ctx, in.Days)
 	})
 
-	op = api.Operation{
-		Method:  "GET",
-		Path:    RouteBusinessSystem,
-		ID:      "business-graph",
-		Need:    user.RightAlerts,
-		Summary: "Who read what in one system",
-	}
-	api.Handle(router, tag, op, func(ctx context.Context, in *systemParams) (appaudit.Graph, error) {
+	api.Handle(router, tag, BusinessGraph, func(ctx context.Context, in *BusinessGraphInput) (appaudit.Graph, error) {
 		return m.Graph(ctx, in.Site, in.Name, in.Days)
 	})
 
-	op = api.Operation{
-		Method:   "POST",
-		Path:     RouteTrace,
-		ID:       "trace",
-		ReadOnly: true,
-		Need:     user.RightAlerts,
-		Summary:  "Follow an alert or a clue to session, person and machine",
-	}
-	api.Handle(router, tag, op, func(ctx context.Context, in *api.Body[trace.Query]) (*trace.Trace, error) {
+	api.Handle(router, tag, Trace, func(ctx context.Context, in *api.Body[trace.Query]) (*trace.Trace, error) {
 		return m.Trace(ctx, in.Body)
 	})
 
@@ -78,7 +46,7 @@ func businessRoutes(router *api.Router, m *Module) {
 		Type string `header:"Content-Type"`
 		Body []byte
 	}
-	op = api.Operation{
+	op := api.Operation{
 		Method:           "POST",
 		Path:             RouteTraceEvidence,
 		ID:               "trace-evidence",

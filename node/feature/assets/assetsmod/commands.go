@@ -36,7 +36,7 @@ important, cii, overdue or unapproved.
 			return func(ctx context.Context, c *api.Client) error {
 				// In the JSON output, the list is the member "rows".
 				f.Rows("rows")
-				found, err := Inventory(ctx, c, assets.Filter{
+				found, err := Inventory.Call(ctx, c, assets.Filter{
 					Scope:  triage.Scope(*site),
 					Text:   strings.Join(f.Args, " "),
 					Only:   *only,
@@ -56,7 +56,10 @@ func assetShowCommand() command.Command {
     fengsui asset show 10.106.8.11`, func(f *command.Flags) command.Action {
 			site := f.String("site", "", "a site below")
 			return func(ctx context.Context, c *api.Client) error {
-				profile, err := AddressProfile(ctx, c, *site, f.Args[0])
+				profile, err := AddressProfile.Call(ctx, c, AddressProfileInput{
+					IP:    f.Args[0],
+					Scope: triage.Scope(*site),
+				})
 				if err != nil {
 					return err
 				}
@@ -108,8 +111,8 @@ func assetClaimCommand() command.Command {
 			}
 			return func(ctx context.Context, c *api.Client) error {
 				a.IP = f.Args[0]
-				saved, err := Claim(ctx, c, a)
-				return command.Present(f, saved, err, func(a directory.Asset) string {
+				saved, err := Claim.Call(ctx, c, api.BodyOf(a))
+				return command.Present(f, saved, err, func(a *directory.Asset) string {
 					return f.Sprintf("%s is registered as %s\n", a.IP, a.Name)
 				})
 			}
@@ -127,7 +130,7 @@ func assetForgetCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return ForgetMachine(ctx, c, f.Args[0])
+				return ForgetMachine.Do(ctx, c, ForgetMachineInput{IP: f.Args[0]})
 			}
 		})
 }
@@ -161,9 +164,9 @@ rate is probes per second.
 				}
 				p.Targets, p.Purposes, p.Until = f.Args, strings.Split(*purposes, ","),
 					last.AddDate(0, 0, 1).Add(-time.Second)
-				p, err = Authorise(ctx, c, p)
-				return command.Present(f, p, err, func(p scanpermit.Permit) string {
-					return assettext.For(f).Authorisations([]scanpermit.Permit{p})
+				saved, err := Authorise.Call(ctx, c, api.BodyOf(p))
+				return command.Present(f, saved, err, func(p *scanpermit.Permit) string {
+					return assettext.For(f).Authorisations([]*scanpermit.Permit{p})
 				})
 			}
 		})
@@ -183,9 +186,9 @@ func assetAuthorisationsCommand() command.Command {
 						*id); err != nil {
 						return err
 					}
-					return WithdrawAuthorisation(ctx, c, *id)
+					return WithdrawAuthorisation.Do(ctx, c, api.PathID{ID: *id})
 				}
-				all, err := Authorisations(ctx, c)
+				all, err := Authorisations.Call(ctx, c, api.NoInput{})
 				return command.Present(f, all, err, assettext.For(f).Authorisations)
 			}
 		})
@@ -203,12 +206,12 @@ another round of the same scan.
 			nmap := f.Bool("nmap", false, "through nmap")
 			wait := f.Bool("wait", false, "until the round has ended")
 			return func(ctx context.Context, c *api.Client) error {
-				scan, err := SaveScan(ctx, c, assets.Scan{
+				scan, err := SaveScan.Call(ctx, c, api.BodyOf(assets.Scan{
 					Targets:       f.Args,
 					Ports:         asset.Ports(*ports),
 					IntervalHours: *every,
 					Nmap:          *nmap,
-				})
+				}))
 				if err != nil {
 					return err
 				}
@@ -228,7 +231,7 @@ func followScan(ctx context.Context, e command.Env, c *api.Client, id string, wa
 	progress := e.Progress()
 	defer progress.Done()
 	for {
-		all, err := Scans(ctx, c)
+		all, err := Scans.Call(ctx, c, api.NoInput{})
 		i := slices.IndexFunc(all, func(p assets.Progress) bool { return p.Scan.ID == id })
 		if i < 0 {
 			return assets.Progress{}, cmp.Or(err, fmt.Errorf("somebody has removed the scan %s", id))
@@ -256,9 +259,9 @@ func assetScansCommand() command.Command {
 			id := f.String("remove", "", "a scan")
 			return func(ctx context.Context, c *api.Client) error {
 				if *id != "" {
-					return RemoveScan(ctx, c, *id)
+					return RemoveScan.Do(ctx, c, api.PathID{ID: *id})
 				}
-				all, err := Scans(ctx, c)
+				all, err := Scans.Call(ctx, c, api.NoInput{})
 				return command.Present(f, all, err, assettext.For(f).Scans)
 			}
 		})

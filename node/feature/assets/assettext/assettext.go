@@ -205,10 +205,10 @@ func (te Text) Scans(list []assets.Progress) string {
 }
 
 // Authorisations lists authorisations.
-func (te Text) Authorisations(list []scanpermit.Permit) string {
+func (te Text) Authorisations(list []*scanpermit.Permit) string {
 	return Table(te, list, []string{
 		"id", "reference", "by", "for", "until", "hours", "rate", "targets", "excluded…",
-	}, func(p scanpermit.Permit) []any {
+	}, func(p *scanpermit.Permit) []any {
 		return []any{
 			p.ID, p.Reference, p.GrantedBy, translateAll(te, p.Purposes),
 			FormatTime(p.Until), p.Hours, p.Rate, formatList(p.Targets), formatList(p.Exclude),

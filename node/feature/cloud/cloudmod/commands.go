@@ -25,7 +25,7 @@ VPCs are known. The unit's users can see this tenant.
 				if err := command.ReadDocument(f, &t); err != nil {
 					return err
 				}
-				all, err := Tenants(ctx, c)
+				all, err := Tenants.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
@@ -33,7 +33,7 @@ VPCs are known. The unit's users can see this tenant.
 				if i := slices.IndexFunc(all, func(c cloud.TenantStatus) bool { return c.Tenant.ID == t.ID }); i >= 0 {
 					t.Version = cmp.Or(t.Version, all[i].Tenant.Version)
 				}
-				return SaveTenant(ctx, c, t)
+				return SaveTenant.Do(ctx, c, api.BodyOf(t))
 			}
 		})
 }
@@ -45,7 +45,7 @@ func cloudListCommand() command.Command {
 
     fengsui cloud list`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := Tenants(ctx, c)
+				all, err := Tenants.Call(ctx, c, api.NoInput{})
 				return command.Present(f, all, err, func(all []cloud.TenantStatus) string {
 					return tenantsText(assettext.For(f), all)
 				})
@@ -64,7 +64,7 @@ func cloudRemoveCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return RemoveTenant(ctx, c, f.Args[0])
+				return RemoveTenant.Do(ctx, c, api.PathID{ID: f.Args[0]})
 			}
 		})
 }
@@ -79,7 +79,7 @@ func cloudPostureCommand() command.Command {
 			view := f.String("view", "", "one of the four")
 			site := f.String("site", "", "a site below")
 			return func(ctx context.Context, c *api.Client) error {
-				p, err := CloudPosture(ctx, c, cloud.Filter{
+				p, err := CloudPosture.Call(ctx, c, cloud.Filter{
 					Scope:  triage.Scope(*site),
 					Within: cmp.Or(f.Args...),
 					View:   *view,

@@ -18,13 +18,7 @@ const (
 
 func cloudRoutes(router *api.Router, clouds *cloud.Service, disp *dispatch.Service) {
 	const tag = "clouds"
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteClouds,
-		ID:      "cloud-posture",
-		Need:    user.RightAlerts,
-		Summary: "The last 24 hours by view, platform, tenant and VPC",
-	},
+	api.Handle(router, tag, CloudPosture,
 		func(ctx context.Context, in *cloud.Filter) (cloud.Posture, error) {
 			return clouds.Posture(ctx, *in)
 		})
@@ -43,31 +37,13 @@ func cloudRoutes(router *api.Router, clouds *cloud.Service, disp *dispatch.Servi
 			}
 			return clouds.PostureOf(ctx, *in, units)
 		})
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteTenants,
-		ID:      "cloud-tenants",
-		Need:    user.RightViewSite,
-		Summary: "Tenants, and how their clouds were last read",
-	},
+	api.Handle(router, tag, Tenants,
 		func(context.Context, *api.NoInput) ([]cloud.TenantStatus, error) { return clouds.Tenants() })
-	dispatchmod.HandleNoContent(router, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteTenants,
-		ID:      "save-cloud-tenant",
-		Need:    user.RightSystem,
-		Summary: "Enter a tenant, or with its version change it",
-	},
+	dispatchmod.HandleNoContent(router, disp, tag, SaveTenant,
 		func(ctx context.Context, _ *dispatch.Service, in *api.Body[cloud.Tenant]) error {
 			return clouds.Save(ctx, in.Body)
 		})
-	dispatchmod.HandleNoContent(router, disp, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteTenants + "/{id}",
-		ID:      "remove-cloud-tenant",
-		Need:    user.RightSystem,
-		Summary: "Forget a tenant and its key",
-	},
+	dispatchmod.HandleNoContent(router, disp, tag, RemoveTenant,
 		func(ctx context.Context, _ *dispatch.Service, in *api.PathID) error {
 			return clouds.Remove(ctx, in.ID)
 		})

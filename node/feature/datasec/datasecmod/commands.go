@@ -18,6 +18,7 @@ import (
 	"fengsui/node/feature/datasec"
 	"fengsui/node/infra/textextract"
 	"fengsui/node/module/command"
+	"fengsui/node/soc/triage"
 )
 
 func dataSetCommand() command.Command {
@@ -47,14 +48,14 @@ The password is read from a file, or with - from standard input. A source of the
 				s.Kind = f.Args[1]
 				s.Address = f.Args[2]
 				s.Database = strings.Join(f.Args[3:], "")
-				known, err := DataSources(ctx, c)
+				known, err := DataSources.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
 				if i := slices.IndexFunc(known, func(old datasec.Source) bool { return old.ID == s.ID }); i >= 0 {
 					s.Head = known[i].Head
 				}
-				return SaveDataSource(ctx, c, s)
+				return SaveDataSource.Do(ctx, c, api.BodyOf(s))
 			}
 		})
 }
@@ -69,7 +70,7 @@ func dataRemoveCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return RemoveDataSource(ctx, c, f.Args[0])
+				return RemoveDataSource.Do(ctx, c, IDInput{ID: f.Args[0]})
 			}
 		})
 }
@@ -82,7 +83,7 @@ func dataSearchCommand() command.Command {
 			return func(ctx context.Context, c *api.Client) error {
 				status, err := c.Status(ctx)
 				if err == nil {
-					err = ScanDataSource(ctx, c, f.Args[0])
+					err = ScanDataSource.Do(ctx, c, IDInput{ID: f.Args[0]})
 				}
 				progress := f.Env.Progress()
 				began := time.Now()
@@ -90,7 +91,7 @@ func dataSearchCommand() command.Command {
 				for err == nil {
 					var p datasec.Posture
 					// Poll the source's state. The "!" limits the scope to this site.
-					p, err = DataPosture(ctx, c, status.Site+"!", 1)
+					p, err = DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(status.Site + "!"), Days: 1})
 					switch matching := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool {
 						return s.Name != f.Args[0]
 					}); {
@@ -147,7 +148,7 @@ func dataStatusCommand() command.Command {
 			scope := f.String("scope", "", "a site and all below it")
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
-				p, err := DataPosture(ctx, c, *scope, 1)
+				p, err := DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(*scope), Days: 1})
 				if err != nil {
 					return err
 				}
@@ -165,7 +166,7 @@ func dataAlertsCommand() command.Command {
 			days := f.Int("days", 7, "how far back")
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
-				p, err := DataPosture(ctx, c, *scope, *days)
+				p, err := DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(*scope), Days: *days})
 				if err != nil {
 					return err
 				}
@@ -202,7 +203,7 @@ func dataListCommand() command.Command {
 			f.IntVar(&filter.Limit, "limit", 100, "how many")
 			return func(ctx context.Context, c *api.Client) error {
 				filter.Text = strings.Join(f.Args, "")
-				found, err := DataAssets(ctx, c, filter)
+				found, err := DataAssets.Call(ctx, c, filter)
 				if err != nil {
 					return err
 				}
@@ -231,11 +232,11 @@ func printDataAssets(f *command.Flags, assets ...datasec.Asset) error {
 // findDataAsset looks up a data asset by its ID or as SOURCE/NAME.
 func findDataAsset(ctx context.Context, c *api.Client, name string) (datasec.Asset, error) {
 	if !strings.Contains(name, "/") {
-		return DataAsset(ctx, c, name)
+		return DataAsset.Call(ctx, c, IDInput{ID: name})
 	}
-	found, err := DataAssets(ctx, c, datasec.Filter{Text: name, Limit: 10_000})
+	found, err := DataAssets.Call(ctx, c, datasec.Filter{Text: name, Limit: 10_000})
 	if i := slices.IndexFunc(found.Assets, func(a datasec.Asset) bool { return a.Title() == name }); i >= 0 {
-		return DataAsset(ctx, c, found.Assets[i].ID)
+		return DataAsset.Call(ctx, c, IDInput{ID: found.Assets[i].ID})
 	}
 	return datasec.Asset{}, cmp.Or(err, fmt.Errorf("there is no data asset %q: see fengsui data list", name))
 }
@@ -309,14 +310,14 @@ func dataCorrectCommand() command.Command {
 				case *undo && field.Correction == nil:
 					return errors.New("that item has no manual correction")
 				case *undo:
-					return WithdrawDataCorrection(ctx, c, field.Correction.ID)
+					return WithdrawDataCorrection.Do(ctx, c, IDInput{ID: field.Correction.ID})
 				case *everywhere:
 					correction.Asset = ""
 				}
 				if *class == "none" {
 					correction.Class = ""
 				}
-				return CorrectData(ctx, c, correction)
+				return CorrectData.Do(ctx, c, api.BodyOf(correction))
 			}
 		})
 }
@@ -327,7 +328,7 @@ func dataClassesCommand() command.Command {
 
     fengsui data classes`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				classes, err := DataClasses(ctx, c)
+				classes, err := DataClasses.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}

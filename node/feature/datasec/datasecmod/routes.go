@@ -6,10 +6,8 @@ import (
 
 	"fengsui/analyze/dataclass"
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/feature/datasec"
 	"fengsui/node/feature/scanpermit"
-	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/triagemod"
 )
 
@@ -28,8 +26,10 @@ const (
 
 // handleDataRoute registers a route, and converts errors of the document store and a missing scan authorization into
 // API problems.
-func handleDataRoute[I, O any](r *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
-	api.Handle(r, "data", o, func(ctx context.Context, in *I) (O, error) {
+func handleDataRoute[I, O any, D api.Declaration[I, O]](
+	r *api.Router, declared D, f func(context.Context, *I) (O, error),
+) {
+	api.Handle(r, "data", declared, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
 		if errors.Is(err, scanpermit.ErrRefused) {
 			err = api.Problemf(api.CodeRefused, "", "%v", err)
@@ -38,30 +38,17 @@ func handleDataRoute[I, O any](r *api.Router, o api.Operation, f func(context.Co
 	})
 }
 
-func handleDataAction[I any](r *api.Router, o api.Operation, f func(context.Context, *I) error) {
-	handleDataRoute(r, o, func(ctx context.Context, in *I) (struct{}, error) { return struct{}{}, f(ctx, in) })
+func handleDataAction[I any, D api.Declaration[I, struct{}]](
+	r *api.Router, declared D, f func(context.Context, *I) error,
+) {
+	handleDataRoute(r, declared, func(ctx context.Context, in *I) (struct{}, error) { return struct{}{}, f(ctx, in) })
 }
 
 func dataRoutes(r *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapter) {
 	catalog, triageService := catalog, groups
-	type (
-		pathID struct {
-			ID string `path:"id" maxLength:"64"`
-		}
-		postureQuery struct {
-			// Scope is a site code, and includes the sites below it unless it ends in "!".
-			Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
-			Days  int          `query:"days" default:"7" minimum:"1" maximum:"180" doc:"how far back alerts count"`
-		}
-	)
-	handleDataRoute(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteDataPosture,
-		ID:      "data-posture",
-		Need:    user.RightAlerts,
-		Summary: "Data assets, weaknesses of APIs and alerts about data, here and below",
-	},
-		func(ctx context.Context, in *postureQuery) (datasec.Posture, error) {
+	type ()
+	handleDataRoute(r, DataPosture,
+		func(ctx context.Context, in *DataPostureInput) (datasec.Posture, error) {
 			threats, err := triagemod.MapError(triageService.List(ctx, triageService.Caller(ctx),
 				datasec.ThreatFilter(in.Scope, in.Days)))
 			if err != nil {
@@ -69,78 +56,24 @@ func dataRoutes(r *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 			}
 			return catalog.Posture(in.Scope, threats)
 		})
-	handleDataRoute(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteDataClasses,
-		ID:      "data-classes",
-		Need:    user.RightAlerts,
-		Summary: "The classes of data that are in force",
-	},
+	handleDataRoute(r, DataClasses,
 		func(context.Context, *api.NoInput) ([]dataclass.Class, error) { return catalog.Scheme().Classes, nil })
-	handleDataRoute(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteDataSources,
-		ID:      "data-sources",
-		Need:    user.RightAlerts,
-		Summary: "Databases, shares and APIs of this site",
-	},
+	handleDataRoute(r, DataSources,
 		func(context.Context, *api.NoInput) ([]datasec.Source, error) { return catalog.Sources() })
-	handleDataAction(r, api.Operation{
-		Method:  "POST",
-		Path:    RouteDataSources,
-		ID:      "save-data-source",
-		Need:    user.RightTriage,
-		Summary: "Add a source of data, or change one",
-	},
+	handleDataAction(r, SaveDataSource,
 		func(ctx context.Context, in *api.Body[datasec.Source]) error { return catalog.Save(ctx, in.Body) })
-	handleDataAction(r, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteDataSource,
-		ID:      "remove-data-source",
-		Need:    user.RightTriage,
-		Summary: "Forget a source and what was found in it",
-	},
-		func(ctx context.Context, in *pathID) error { return catalog.Remove(ctx, in.ID) })
-	handleDataAction(r, api.Operation{
-		Method:  "POST",
-		Path:    RouteDataSearch,
-		ID:      "search-data-source",
-		Need:    user.RightTriage,
-		Summary: "Have a source searched now",
-	},
-		func(ctx context.Context, in *pathID) error { return catalog.StartScan(ctx, in.ID) })
-	handleDataRoute(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteDataAssets,
-		ID:      "data-assets",
-		Need:    user.RightAlerts,
-		Summary: "Tables, files and endpoints of this site, with class and grade",
-	},
+	handleDataAction(r, RemoveDataSource,
+		func(ctx context.Context, in *IDInput) error { return catalog.Remove(ctx, in.ID) })
+	handleDataAction(r, ScanDataSource,
+		func(ctx context.Context, in *IDInput) error { return catalog.StartScan(ctx, in.ID) })
+	handleDataRoute(r, DataAssets,
 		func(_ context.Context, f *datasec.Filter) (datasec.Listing, error) { return catalog.Assets(*f) })
-	handleDataRoute(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteDataAsset,
-		ID:      "data-asset",
-		Need:    user.RightAlerts,
-		Summary: "One data asset with its fields",
-	},
-		func(_ context.Context, in *pathID) (datasec.Asset, error) { return catalog.Asset(in.ID) })
-	handleDataAction(r, api.Operation{
-		Method:  "POST",
-		Path:    RouteDataCorrections,
-		ID:      "correct-data",
-		Need:    user.RightTriage,
-		Summary: "Correct a class or a grade",
-	},
+	handleDataRoute(r, DataAsset,
+		func(_ context.Context, in *IDInput) (datasec.Asset, error) { return catalog.Asset(in.ID) })
+	handleDataAction(r, CorrectData,
 		func(ctx context.Context, in *api.Body[datasec.Correction]) error {
 			return catalog.Correct(ctx, in.Body)
 		})
-	handleDataAction(r, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteDataCorrection,
-		ID:      "withdraw-data-correction",
-		Need:    user.RightTriage,
-		Summary: "Take a correction back",
-	},
-		func(ctx context.Context, in *pathID) error { return catalog.Withdraw(ctx, in.ID) })
+	handleDataAction(r, WithdrawDataCorrection,
+		func(ctx context.Context, in *IDInput) error { return catalog.Withdraw(ctx, in.ID) })
 }

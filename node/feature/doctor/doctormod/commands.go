@@ -74,7 +74,7 @@ type doctorRun struct {
 }
 
 func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) error {
-	d, err := Diagnose(ctx, c)
+	d, err := Diagnose.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		dir, _ := r.flags.DataDir() // a remote node has no local directory
 		// If a local node is merely not running, fall back to the checks of the machine. err is still returned at the
@@ -111,7 +111,7 @@ func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) er
 }
 
 func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
-	all, err := Compliance(ctx, c)
+	all, err := Compliance.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return err
 	}
@@ -163,7 +163,7 @@ func (r doctorRun) export(ctx context.Context, c *api.Client, name string) error
 	if format != "html" && format != "csv" {
 		return command.Usagef("--export %s: want a name that ends in .html or .csv", name)
 	}
-	file, err := ExportCompliance(ctx, c, api.ComplianceRequest{Format: format, Language: r.lang})
+	file, err := ExportCompliance.Call(ctx, c, api.BodyOf(api.ComplianceRequest{Format: format, Language: r.lang}))
 	if err != nil {
 		return err
 	}

@@ -48,7 +48,7 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	}
 	progress := e.Progress()
 	progress.Show("following the test event …")
-	r, err := SelfTest(ctx, c, api.SelfTestRequest{Timeout: *timeout})
+	r, err := SelfTest.Call(ctx, c, api.BodyOf(api.SelfTestRequest{Timeout: *timeout}))
 	progress.Done()
 	if err != nil {
 		return err

@@ -18,31 +18,11 @@ const (
 
 func inspectionRoutes(r *api.Router, doc *doctor.Doctor, feeds func(id string) api.Feeds) {
 	const tag = "node"
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteDoctor,
-		ID:      "doctor",
-		Need:    user.RightSystem,
-		Summary: "What is wrong with the node or its machine, and what to do",
-	},
+	api.Handle(r, tag, Diagnose,
 		func(ctx context.Context, _ *api.NoInput) (api.Diagnosis, error) { return doc.Diagnose(ctx) })
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteCompliance,
-		ID:      "compliance",
-		Need:    user.RightSystem,
-		Summary: "Clauses of the standards with their evidence",
-	},
+	api.Handle(r, tag, Compliance,
 		func(ctx context.Context, _ *api.NoInput) (api.Compliance, error) { return doc.Compliance(ctx) })
-	api.Handle(r, tag, api.Operation{
-		Method:   "POST",
-		Path:     RouteComplianceExport,
-		ID:       "export-compliance",
-		Audited:  true,
-		ReadOnly: true,
-		Need:     user.RightSystem,
-		Summary:  "The clauses as a signed file",
-	},
+	api.Handle(r, tag, ExportCompliance,
 		func(ctx context.Context, in *api.Body[api.ComplianceRequest]) (api.ComplianceFile, error) {
 			return doc.Export(ctx, in.Body)
 		})
@@ -63,15 +43,7 @@ func inspectionRoutes(r *api.Router, doc *doctor.Doctor, feeds func(id string) a
 const RouteSelfTest = api.Prefix + "/selftest"
 
 func selfTestRoutes(r *api.Router, selfTest func(context.Context, api.SelfTestRequest) (api.SelfTest, error)) {
-	o := api.Operation{
-		Method:  "POST",
-		Path:    RouteSelfTest,
-		ID:      "selftest",
-		Audited: true,
-		Need:    user.RightSystem,
-		Summary: "Pass a harmless test event through detection, ledger, notification and the parent",
-	}
-	api.Handle(r, "node", o, func(ctx context.Context, in *api.Body[api.SelfTestRequest]) (api.SelfTest, error) {
+	api.Handle(r, "node", SelfTest, func(ctx context.Context, in *api.Body[api.SelfTestRequest]) (api.SelfTest, error) {
 		return selfTest(ctx, in.Body)
 	})
 }

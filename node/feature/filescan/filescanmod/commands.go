@@ -86,7 +86,7 @@ func newFileAnalyzer(
 	case submit:
 		c, err := f.Client()
 		return func(name string, data []byte) (specimen.Report, error) {
-			file, err := AnalyzeSample(ctx, c, SampleUpload{Name: name, Content: data})
+			file, err := AnalyzeSample.Call(ctx, c, api.BodyOf(SampleUpload{Name: name, Content: data}))
 			return file.Report, err
 		}, err
 	case traitsFile != "":
@@ -147,7 +147,7 @@ func fileListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			page, err := ListSamples(ctx, c, filescan.Filter{
+			page, err := ListSamples.Call(ctx, c, filescan.Filter{
 				Verdict: *verdict,
 				Text:    strings.Join(f.Args, ""),
 				Limit:   *limit,
@@ -185,7 +185,7 @@ func fileShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			file, err := GetSample(ctx, c, f.Args[0])
+			file, err := GetSample.Call(ctx, c, GetSampleInput{Digest: f.Args[0]})
 			if err != nil {
 				return err
 			}

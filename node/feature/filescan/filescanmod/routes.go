@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/feature/filescan"
 )
 
@@ -23,41 +22,15 @@ type SampleUpload struct {
 
 func sampleRoutes(r *api.Router, scanner *filescan.Service) {
 	const tag = "Files"
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteSamples,
-		ID:      "specimens",
-		Need:    user.RightAlerts,
-		Summary: "Files that were judged at this site",
-	},
+	api.Handle(r, tag, ListSamples,
 		func(_ context.Context, in *filescan.Filter) (filescan.Page, error) {
 			return scanner.List(*in), nil
 		})
-	type digestInput struct {
-		// Digest is the file's SHA-256, or a prefix that matches only one file.
-		Digest string `path:"sha256" maxLength:"64" doc:"or a beginning that only one has"`
-	}
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteSample,
-		ID:      "specimen",
-		Need:    user.RightAlerts,
-		Summary: "A file's verdict, its reasons, and where it was seen",
-	},
-		func(_ context.Context, in *digestInput) (filescan.File, error) {
+	api.Handle(r, tag, GetSample,
+		func(_ context.Context, in *GetSampleInput) (filescan.File, error) {
 			return toAPIProblem(scanner.File(in.Digest))
 		})
-	api.Handle(r, tag, api.Operation{
-		Method:      "POST",
-		Path:        RouteSamples,
-		ID:          "judge-specimen",
-		Need:        user.RightTriage,
-		Audited:     true,
-		LongRunning: true,
-		BodyMax:     filescan.BytesMax * 3 / 2,
-		AnyNames:    true,
-		Summary:     "Have a file judged",
-	}, func(ctx context.Context, in *api.Body[SampleUpload]) (filescan.File, error) {
+	api.Handle(r, tag, AnalyzeSample, func(ctx context.Context, in *api.Body[SampleUpload]) (filescan.File, error) {
 		return toAPIProblem(scanner.Analyze(ctx, filescan.Sample{
 			Name:   in.Body.Name,
 			Origin: filescan.FromPerson,

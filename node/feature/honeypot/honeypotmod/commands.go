@@ -46,7 +46,7 @@ func honeypotSetCommand() command.Command {
 				if hp.Service == "" || hp.Listen == "" {
 					return command.Usagef("a new honeypot requires --service and --listen")
 				}
-				err = SetHoneypot(ctx, c, hp)
+				err = SetHoneypot.Do(ctx, c, api.BodyOf(hp))
 				// Wait up to 30 seconds for the honeypot's node to report its state.
 				for end := time.Now().Add(30 * time.Second); err == nil && !hp.Off && hp.State.ConfigChanged.IsZero() &&
 					time.Now().Before(end); {
@@ -65,7 +65,7 @@ func honeypotSetCommand() command.Command {
 
 // findHoneypot returns the honeypot with the given name, or the zero value if there is none.
 func findHoneypot(ctx context.Context, c *api.Client, name string) (hp honeypot.Honeypot, err error) {
-	all, err := Honeypots(ctx, c)
+	all, err := Honeypots.Call(ctx, c, api.NoInput{})
 	if i := slices.IndexFunc(all, func(hp honeypot.Honeypot) bool { return hp.ID == name }); i >= 0 {
 		hp = all[i]
 	}
@@ -87,7 +87,7 @@ func describeState(f *command.Flags, hp honeypot.Honeypot) string {
 
 // honeypotNames returns the honeypots' names for shell completion.
 func honeypotNames(ctx context.Context, c *api.Client, _ []string) (names []string, err error) {
-	all, err := Honeypots(ctx, c)
+	all, err := Honeypots.Call(ctx, c, api.NoInput{})
 	for _, hp := range all {
 		names = append(names, hp.ID)
 	}
@@ -100,7 +100,7 @@ func honeypotListCommand() command.Command {
 
     fengsui honeypot list`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := Honeypots(ctx, c)
+				all, err := Honeypots.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
@@ -122,7 +122,7 @@ func honeypotRemoveCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return RemoveHoneypot(ctx, c, f.Args[0])
+				return RemoveHoneypot.Do(ctx, c, api.PathName{ID: f.Args[0]})
 			}
 		})
 }
@@ -134,7 +134,7 @@ func honeypotConnectionsCommand() command.Command {
     fengsui honeypot connections exploit`, func(f *command.Flags) command.Action {
 			limit := f.Int("limit", 50, "how many")
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := HoneypotConnections(ctx, c, honeypot.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
+				all, err := HoneypotConnections.Call(ctx, c, honeypot.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
 				if err != nil {
 					return err
 				}
@@ -155,7 +155,7 @@ func honeypotShowCommand() command.Command {
 
     fengsui honeypot show 670b5d2c9e41a7ffk3f7`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				conn, err := HoneypotConnection(ctx, c, f.Args[0])
+				conn, err := HoneypotConnection.Call(ctx, c, api.PathName{ID: f.Args[0]})
 				return command.Present(f, conn, err, func(conn honeypot.Connection) string {
 					s := f.Sprintf("%s at %s (%s), %s\n", conn.Source, conn.Honeypot, conn.Service,
 						command.FormatTime(conn.Began))
@@ -190,15 +190,15 @@ func honeypotReportCommand() command.Command {
 					return os.WriteFile(*out, file, 0o600)
 				}
 				if id == "" {
-					all, err := HoneypotReports(ctx, c)
+					all, err := HoneypotReports.Call(ctx, c, api.NoInput{})
 					if err != nil {
 						return err
 					}
 					return command.PrintAll(f, all, []string{"first day", "touches", "addresses", "inside"},
 						func(r honeypot.Report) []any { return []any{r.ID, r.Connections, r.Addresses, r.Inside} })
 				}
-				r, err := HoneypotReport(ctx, c, id)
-				if err = command.Present(f, r, err, func(r honeypot.Report) string {
+				r, err := HoneypotReport.Call(ctx, c, api.PathName{ID: id})
+				if err = command.Present(f, r, err, func(r *honeypot.Report) string {
 					return f.Sprintf("seven days from %s: touches %d, addresses %d, inside %d\n",
 						beijing.Format(r.From, time.DateOnly), r.Connections, r.Addresses, r.Inside)
 				}); err != nil || *f.JSON {

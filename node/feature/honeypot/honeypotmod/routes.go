@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/feature/honeypot"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
@@ -28,70 +27,27 @@ func honeypotRoutes(router *api.Router, svc *honeypot.Service, engine casesmod.C
 		ID     string `path:"id" maxLength:"64"`
 		Format string `query:"format" enum:"pdf,docx" default:"pdf"`
 	}
-	api.HandleStored(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteHoneypots,
-		ID:      "decoys",
-		Need:    user.RightAlerts,
-		Summary: "The site's decoys",
-	},
+	api.HandleStored(router, tag, Honeypots,
 		func(context.Context, *api.NoInput) ([]honeypot.Honeypot, error) { return svc.Honeypots() })
-	api.HandleStored(router, tag, api.Operation{
-		Method:          "POST",
-		Path:            RouteHoneypots,
-		ID:              "set-decoy",
-		Need:            user.RightIssue,
-		NeedsRecentAuth: true,
-		Summary:         "Set a decoy out, or change it",
-	},
+	api.HandleStored(router, tag, SetHoneypot,
 		func(ctx context.Context, in *api.Body[honeypot.Honeypot]) (struct{}, error) {
 			return struct{}{}, svc.Set(ctx, in.Body)
 		})
-	api.HandleStored(router, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteHoneypot,
-		ID:      "remove-decoy",
-		Need:    user.RightIssue,
-		Summary: "Take a decoy in",
-	},
+	api.HandleStored(router, tag, RemoveHoneypot,
 		func(ctx context.Context, in *api.PathName) (struct{}, error) {
 			return struct{}{}, svc.Remove(ctx, in.ID)
 		})
-	api.HandleStored(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteHoneypotConnections,
-		ID:      "decoy-touches",
-		Need:    user.RightAlerts,
-		Summary: "Who has touched a decoy, the newest first",
-	},
+	api.HandleStored(router, tag, HoneypotConnections,
 		func(_ context.Context, in *honeypot.Filter) ([]honeypot.Connection, error) {
 			return svc.Connections(*in)
 		})
-	api.HandleStored(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteHoneypotConnection,
-		ID:      "decoy-touch",
-		Need:    user.RightAlerts,
-		Summary: "A touch with its transcript",
-	},
+	api.HandleStored(router, tag, HoneypotConnection,
 		func(_ context.Context, in *api.PathName) (honeypot.Connection, error) {
 			return svc.Connection(in.ID)
 		})
-	api.HandleStored(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteHoneypotReports,
-		ID:      "decoy-reports",
-		Need:    user.RightAlerts,
-		Summary: "The reports of seven days",
-	},
+	api.HandleStored(router, tag, HoneypotReports,
 		func(context.Context, *api.NoInput) ([]honeypot.Report, error) { return svc.Reports() })
-	api.HandleStored(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteHoneypotReport,
-		ID:      "decoy-report",
-		Need:    user.RightAlerts,
-		Summary: `One by its first day, or "current"`,
-	},
+	api.HandleStored(router, tag, HoneypotReport,
 		func(_ context.Context, in *api.PathName) (*honeypot.Report, error) {
 			return svc.Report(in.ID)
 		})

@@ -72,7 +72,8 @@ func hostCommands() []command.Command {
 			"The tokens themselves are not stored.\n\n    fengsui host invites", listHostInvitations),
 		hostCommand("uninvite", "ID [--yes]", "revoke an enrolment token",
 			"Hosts that have used it stay enrolled.\n\n    fengsui host uninvite 5d41402abc4b2a76b9719d911017c592",
-			withConfirmedArg("Enrolment token %s will be revoked. No more hosts can enrol with it.", UninviteHosts)),
+			withConfirmedArg("Enrolment token %s will be revoked. No more hosts can enrol with it.",
+				onID(UninviteHosts))),
 		hostCommand("score", "[--json]", "score the hosts of this site and of those below",
 			"100 is best; --json has the trend.\n\n    fengsui host score", scoreHosts),
 		hostCommand("list", "[--find TEXT] [--state STATE] [--lacks UPDATE] [--fails CHECK] [--json]",
@@ -84,20 +85,20 @@ func hostCommands() []command.Command {
 			showHost),
 		hostCommand("accept", "HOST [--yes]", "accept the file changes on a host",
 			"They stop lowering its score.\n\n    fengsui host accept web01",
-			withConfirmedArg("All file changes on host %s will be accepted as harmless.", AcceptHostChanges)),
+			withConfirmedArg("All file changes on host %s will be accepted as harmless.", acceptAllChanges)),
 		hostCommand("isolate", "HOST --reason TEXT [--duration 4h] [--allow NETWORK,…] [--yes]",
 			"isolate a host from the network for a time",
 			"From its next check-in it can reach only this site's nodes and the allowed networks. Its kernel ends the isolation on time, after 7 days at most.\n\n"+
 				"    fengsui host isolate web01 --reason 'web shell' --allow 10.20.0.5", isolateHost),
 		hostCommand("release", "HOST", "end a host's isolation",
 			"Without a link to the site, run on the host itself: fengsui agent release.\n\n    fengsui host release web01",
-			withArg(ReleaseHost)),
+			withArg(onHost(ReleaseHost))),
 		hostCommand("revoke", "HOST --reason TEXT [--yes]", "revoke a host's enrolment",
 			"Its key becomes invalid, and it gets no more orders.\n\n    fengsui host revoke web01 --reason 'taken over'",
 			revokeHost),
 		hostCommand("remove", "HOST [--yes]",
 			"remove a revoked host", "Its name can be used again.\n\n    fengsui host remove web01",
-			withConfirmedArg("Host %s will be removed with all that it has reported.", RemoveHost)),
+			withConfirmedArg("Host %s will be removed with all that it has reported.", onHost(RemoveHost))),
 		hostCommand("baseline", "[--set FILE] [--yes] [--json]", "list or change the baseline checks for hosts",
 			"FILE is YAML that skips shipped checks and adds the site's own: docs/en/hosts.md.\n\n    fengsui host baseline --set ours.yaml",
 			hostBaseline),
@@ -115,11 +116,11 @@ func hostCommands() []command.Command {
 				"their ports. Otherwise the roll-out halts.\n\n    fengsui host push k3vq7mzt2xwa --first test01,test02",
 			pushUpdate),
 		hostCommand("halt", "ID", "stop sending an update to hosts",
-			"host push starts it again.\n\n    fengsui host halt k3vq7mzt2xwa", withArg(HaltHostUpdate)),
+			"host push starts it again.\n\n    fengsui host halt k3vq7mzt2xwa", withArg(onID(HaltHostUpdate))),
 		hostCommand("withdraw", "ID [--yes]", "withdraw an announced update",
 			"Hosts keep what they have installed.\n\n    fengsui host withdraw k3vq7mzt2xwa",
 			withConfirmedArg("Update %s will be withdrawn. Hosts that lack it will not be listed or get it.",
-				WithdrawHostUpdate)),
+				onID(WithdrawHostUpdate))),
 	}
 }
 
@@ -138,7 +139,7 @@ func inviteHosts(f *command.Flags) hostAction {
 	group := f.String("group", "", "")
 	f.Alias("duration", "valid")
 	return func(ctx context.Context, c *api.Client) error {
-		in, err := InviteHosts(ctx, c, HostInvite{Group: *group, Hosts: *hosts, Valid: *valid})
+		in, err := InviteHosts.Call(ctx, c, api.BodyOf(HostInvite{Group: *group, Hosts: *hosts, Valid: *valid}))
 		if err != nil {
 			return err
 		}
@@ -148,11 +149,11 @@ func inviteHosts(f *command.Flags) hostAction {
 
 func listHostInvitations(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
-		all, err := HostInvitations(ctx, c)
+		all, err := HostInvitations.Call(ctx, c, api.NoInput{})
 		if err != nil {
 			return err
 		}
-		return command.PrintAll(f, all, []string{"id", "group", "left", "until"}, func(i hosts.Invitation) []any {
+		return command.PrintAll(f, all, []string{"id", "group", "left", "until"}, func(i *hosts.Invitation) []any {
 			return []any{i.ID, i.Group, i.UsesLeft, command.FormatTime(i.Until)}
 		})
 	}
@@ -168,7 +169,7 @@ func scoreCell(score int, scored bool) any {
 
 func scoreHosts(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
-		o, err := HostOverview(ctx, c)
+		o, err := HostOverview.Call(ctx, c, api.NoInput{})
 		if err != nil {
 			return err
 		}
@@ -197,7 +198,7 @@ func listHosts(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
 		var rows []hosts.Row
 		for more := true; more; {
-			page, err := Hosts(ctx, c, hosts.Filter{
+			page, err := Hosts.Call(ctx, c, hosts.Filter{
 				Text:          *text,
 				State:         *state,
 				MissingUpdate: *lacks,
@@ -224,7 +225,7 @@ func listHosts(f *command.Flags) hostAction {
 
 func showHost(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
-		h, err := Host(ctx, c, f.Args[0])
+		h, err := Host.Call(ctx, c, HostInput{Host: f.Args[0]})
 		if err != nil {
 			return err
 		}
@@ -275,7 +276,7 @@ func showHost(f *command.Flags) hostAction {
 				addLine("not checked", "%s", found)
 			}
 		}
-		return command.PrintPairs(f.Env.Stdout, append(lines, changeLines(f.Env, &h)...)...)
+		return command.PrintPairs(f.Env.Stdout, append(lines, changeLines(f.Env, h)...)...)
 	}
 }
 
@@ -313,7 +314,7 @@ func isolateHost(f *command.Flags) hostAction {
 			f.Args[0], r.Duration); err != nil {
 			return err
 		}
-		return IsolateHost(ctx, c, f.Args[0], r)
+		return IsolateHost.Do(ctx, c, hostBodyInput[HostIsolate]{Host: f.Args[0], Body: r})
 	}
 }
 
@@ -325,14 +326,14 @@ func revokeHost(f *command.Flags) hostAction {
 			f.Args[0]); err != nil {
 			return err
 		}
-		return RevokeHost(ctx, c, f.Args[0], *reason)
+		return RevokeHost.Do(ctx, c, hostBodyInput[HostRevoke]{Host: f.Args[0], Body: HostRevoke{*reason}})
 	}
 }
 
 func hostBaseline(f *command.Flags) hostAction {
 	file := f.String("set", "", "")
 	return func(ctx context.Context, c *api.Client) error {
-		b, err := HostBaseline(ctx, c)
+		b, err := HostBaseline.Call(ctx, c, api.NoInput{})
 		if err != nil {
 			return err
 		}
@@ -362,7 +363,7 @@ func hostBaseline(f *command.Flags) hostAction {
 			}
 		}
 		b.Own.Text = string(text)
-		return SetHostBaseline(ctx, c, b.Own)
+		return SetHostBaseline.Do(ctx, c, api.BodyOf(b.Own))
 	}
 }
 
@@ -387,7 +388,7 @@ func announceUpdate(f *command.Flags) hostAction {
 		if err != nil {
 			return err
 		}
-		u, err := AnnounceHostUpdate(ctx, c, r)
+		u, err := AnnounceHostUpdate.Call(ctx, c, api.BodyOf(r))
 		if err != nil {
 			return err
 		}
@@ -397,13 +398,13 @@ func announceUpdate(f *command.Flags) hostAction {
 
 func listUpdates(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
-		all, err := HostUpdates(ctx, c)
+		all, err := HostUpdates.Call(ctx, c, api.NoInput{})
 		if err != nil {
 			return err
 		}
 		return command.PrintAll(f, all, []string{
 			"id", "kind", "name", "version", "state", "done", "pending", "declines", "failed", "why…",
-		}, func(p hosts.Progress) []any {
+		}, func(p *hosts.Progress) []any {
 			return []any{
 				p.ID, command.Word(p.Kind), p.Name, p.TargetVersion, command.Word(p.State),
 				p.Done, p.Pending, p.Declined, p.Failed, f.Env.Message(p.HaltReason),
@@ -420,7 +421,7 @@ func pushUpdate(f *command.Flags) hostAction {
 		if err := confirmPush(ctx, f, c, r); err != nil {
 			return err
 		}
-		return PushHostUpdate(ctx, c, f.Args[0], r)
+		return PushHostUpdate.Do(ctx, c, PushHostUpdateInput{ID: f.Args[0], Body: r})
 	}
 }
 
@@ -428,14 +429,37 @@ func confirmPush(ctx context.Context, f *command.Flags, c *api.Client, push Host
 	if !f.WillPrompt() {
 		return nil
 	}
-	all, err := HostUpdates(ctx, c)
+	all, err := HostUpdates.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return err
 	}
 	update := f.Args[0]
-	if i := slices.IndexFunc(all, func(p hosts.Progress) bool { return p.ID == update }); i >= 0 {
+	if i := slices.IndexFunc(all, func(p *hosts.Progress) bool { return p.ID == update }); i >= 0 {
 		update = all[i].Name + " " + all[i].TargetVersion
 	}
 	return f.Confirm("%s will be installed on %s and, %s later, on all hosts that lack it. Services may restart, and it cannot be undone from here.",
 		update, cmp.Or(strings.Join(push.TrialHosts, ", "), f.T("two hosts")), push.Soak)
+}
+
+// onHost returns a function that calls the endpoint for the named host.
+func onHost(endpoint api.Endpoint[HostInput, struct{}]) func(context.Context, *api.Client, string) error {
+	return func(ctx context.Context, c *api.Client, host string) error {
+		return endpoint.Do(ctx, c, HostInput{Host: host})
+	}
+}
+
+// onID returns a function that calls the endpoint for the update or enrolment token with the given id.
+func onID(endpoint api.Endpoint[idInput, struct{}]) func(context.Context, *api.Client, string) error {
+	return func(ctx context.Context, c *api.Client, id string) error {
+		return endpoint.Do(ctx, c, idInput{ID: id})
+	}
+}
+
+// acceptAllChanges accepts all file changes that the host has reported so far.
+func acceptAllChanges(ctx context.Context, c *api.Client, name string) error {
+	host, err := Host.Call(ctx, c, HostInput{Host: name})
+	if err != nil {
+		return err
+	}
+	return AcceptHostChanges.Do(ctx, c, hostBodyInput[HostAccept]{Host: name, Body: HostAccept{host.TotalChanges}})
 }

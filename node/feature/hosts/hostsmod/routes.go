@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/feature/hosts"
 )
 
@@ -65,7 +64,8 @@ type HostPush struct {
 	Soak time.Duration `json:"soak_ns" doc:"how long those must be well before the others follow"`
 }
 
-type hostInput struct {
+// HostInput names a host.
+type HostInput struct {
 	Host string `path:"host" maxLength:"64" doc:"its name or address"`
 }
 
@@ -79,45 +79,22 @@ type idInput struct {
 }
 
 // handleNoResult registers a route whose handler returns only an error.
-func handleNoResult[I any](router *api.Router, o api.Operation, f func(context.Context, *I) error) {
-	api.HandleStored(router, "hosts", o, func(ctx context.Context, in *I) (struct{}, error) {
+func handleNoResult[I any, D api.Declaration[I, struct{}]](
+	router *api.Router, declared D, f func(context.Context, *I) error,
+) {
+	api.HandleStored(router, "hosts", declared, func(ctx context.Context, in *I) (struct{}, error) {
 		return struct{}{}, f(ctx, in)
 	})
 }
 
 func hostRoutes(router *api.Router, svc *hosts.Service) {
-	api.HandleStored(router, "hosts", api.Operation{
-		Method:  "GET",
-		Path:    routeHostOverview,
-		ID:      "fleet",
-		Need:    user.RightViewSite,
-		Summary: "Score and trend of the hosts of this site and those below",
-	},
+	api.HandleStored(router, "hosts", HostOverview,
 		func(context.Context, *api.NoInput) (hosts.Overview, error) { return svc.Overview() })
-	api.HandleStored(router, "hosts", api.Operation{
-		Method:  "GET",
-		Path:    routeHosts,
-		ID:      "hosts",
-		Need:    user.RightAlerts,
-		Summary: "Hosts with an agent, the worst first",
-	},
+	api.HandleStored(router, "hosts", Hosts,
 		func(_ context.Context, in *hosts.Filter) (hosts.Page, error) { return svc.Hosts(*in) })
-	api.HandleStored(router, "hosts", api.Operation{
-		Method:  "GET",
-		Path:    routeHost,
-		ID:      "host",
-		Need:    user.RightAlerts,
-		Summary: "All that is known of a host",
-	},
-		func(_ context.Context, in *hostInput) (*hosts.Host, error) { return svc.Host(in.Host) })
-	handleNoResult(router, api.Operation{
-		Method:   "POST",
-		Path:     routeHost + "/isolation",
-		ID:       "isolate-host",
-		Need:     user.RightIssue,
-		Approval: user.ApprovePolicies,
-		Summary:  "Cut a host off its network for a time",
-	},
+	api.HandleStored(router, "hosts", Host,
+		func(_ context.Context, in *HostInput) (*hosts.Host, error) { return svc.Host(in.Host) })
+	handleNoResult(router, IsolateHost,
 		func(ctx context.Context, in *hostBodyInput[HostIsolate]) error {
 			i := hosts.Isolation{Until: time.Now().Add(in.Body.Duration), Reason: in.Body.Reason}
 			for _, text := range in.Body.Allow {
@@ -131,140 +108,50 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 			}
 			return svc.Isolate(ctx, in.Host, i)
 		})
-	handleNoResult(router, api.Operation{
-		Method:  "DELETE",
-		Path:    routeHost + "/isolation",
-		ID:      "release-host",
-		Need:    user.RightIssue,
-		Summary: "Let an isolated host back",
-	},
-		func(ctx context.Context, in *hostInput) error { return svc.Release(ctx, in.Host) })
-	handleNoResult(router, api.Operation{
-		Method:  "POST",
-		Path:    routeHost + "/accept",
-		ID:      "accept-host-changes",
-		Need:    user.RightTriage,
-		Summary: "Accept the changes of a host's files",
-	},
+	handleNoResult(router, ReleaseHost,
+		func(ctx context.Context, in *HostInput) error { return svc.Release(ctx, in.Host) })
+	handleNoResult(router, AcceptHostChanges,
 		func(ctx context.Context, in *hostBodyInput[HostAccept]) error {
 			return svc.AcceptChanges(ctx, in.Host, in.Body.TotalChanges)
 		})
-	handleNoResult(router, api.Operation{
-		Method:  "POST",
-		Path:    routeHost + "/revoke",
-		ID:      "revoke-host",
-		Need:    user.RightIssue,
-		Summary: "Shut a host out",
-	},
+	handleNoResult(router, RevokeHost,
 		func(ctx context.Context, in *hostBodyInput[HostRevoke]) error {
 			return svc.Revoke(ctx, in.Host, in.Body.Reason)
 		})
-	handleNoResult(router, api.Operation{
-		Method:  "DELETE",
-		Path:    routeHost,
-		ID:      "remove-host",
-		Need:    user.RightIssue,
-		Summary: "Forget a revoked host",
-	},
-		func(ctx context.Context, in *hostInput) error { return svc.Remove(ctx, in.Host) })
+	handleNoResult(router, RemoveHost,
+		func(ctx context.Context, in *HostInput) error { return svc.Remove(ctx, in.Host) })
 
-	api.HandleStored(router, "hosts", api.Operation{
-		Method:  "POST",
-		Path:    routeHostInvitations,
-		ID:      "invite-hosts",
-		Need:    user.RightIssue,
-		Summary: "Make a token with which hosts enrol",
-	},
+	api.HandleStored(router, "hosts", InviteHosts,
 		func(ctx context.Context, in *api.Body[HostInvite]) (*hosts.Invitation, error) {
 			return svc.Invite(ctx, in.Body.Group, in.Body.Hosts, in.Body.Valid)
 		})
-	api.HandleStored(router, "hosts", api.Operation{
-		Method:  "GET",
-		Path:    routeHostInvitations,
-		ID:      "host-invitations",
-		Need:    user.RightIssue,
-		Summary: "Tokens that hosts can still use",
-	},
+	api.HandleStored(router, "hosts", HostInvitations,
 		func(context.Context, *api.NoInput) ([]*hosts.Invitation, error) { return svc.Invitations() })
-	handleNoResult(router, api.Operation{
-		Method:  "DELETE",
-		Path:    routeHostInvitations + "/{id}",
-		ID:      "uninvite-hosts",
-		Need:    user.RightIssue,
-		Summary: "Take a token for hosts back",
-	},
+	handleNoResult(router, UninviteHosts,
 		func(ctx context.Context, in *idInput) error { return svc.RevokeInvitation(ctx, in.ID) })
 
-	api.HandleStored(router, "hosts", api.Operation{
-		Method:  "GET",
-		Path:    routeHostBaseline,
-		ID:      "host-baseline",
-		Need:    user.RightAlerts,
-		Summary: "The checks that hosts are held against",
-	},
+	api.HandleStored(router, "hosts", HostBaseline,
 		func(context.Context, *api.NoInput) (*hosts.Baseline, error) { return svc.Baseline() })
-	handleNoResult(router, api.Operation{
-		Method:  "PUT",
-		Path:    routeHostBaseline,
-		ID:      "set-host-baseline",
-		Need:    user.RightIssue,
-		Summary: "Skip shipped checks of hosts, and add the site's own",
-	},
+	handleNoResult(router, SetHostBaseline,
 		func(ctx context.Context, in *api.Body[hosts.OwnChecks]) error { return svc.SetBaseline(ctx, in.Body) })
 	hostUpdateRoutes(router, svc)
 }
 
 // hostUpdateRoutes registers the routes that announce updates and push them to hosts.
 func hostUpdateRoutes(r *api.Router, svc *hosts.Service) {
-	type push struct {
-		ID   string `path:"id" maxLength:"64"`
-		Body HostPush
-	}
-	api.HandleStored(r, "hosts", api.Operation{
-		Method:  "GET",
-		Path:    routeHostUpdates,
-		ID:      "host-updates",
-		Need:    user.RightAlerts,
-		Summary: "Patches and libraries, and how far hosts are with them",
-	},
+	api.HandleStored(r, "hosts", HostUpdates,
 		func(context.Context, *api.NoInput) ([]*hosts.Progress, error) { return svc.Updates() })
-	api.HandleStored(r, "hosts", api.Operation{
-		Method: "POST",
-		Path:   routeHostUpdates,
-		ID:     "announce-host-update",
-		Need:   user.RightIssue,
-		// Leave room for the base64 encoding of the file.
-		BodyMax: HostUpdateBytesMax * 3 / 2,
-		Summary: "Announce a patch or a library",
-	}, func(ctx context.Context, in *api.Body[HostAnnounce]) (*hosts.Update, error) {
-		return announce(ctx, r, svc, in)
-	})
-	handleNoResult(r, api.Operation{
-		Method:   "POST",
-		Path:     routeHostUpdate + "/push",
-		ID:       "push-host-update",
-		Need:     user.RightIssue,
-		Approval: user.ApprovePolicies,
-		Summary:  "Send an update to two hosts, and then to all",
-	},
-		func(ctx context.Context, in *push) error {
+	api.HandleStored(r, "hosts", AnnounceHostUpdate,
+		func(ctx context.Context, in *api.Body[HostAnnounce]) (*hosts.Update, error) {
+			return announce(ctx, r, svc, in)
+		})
+	handleNoResult(r, PushHostUpdate,
+		func(ctx context.Context, in *PushHostUpdateInput) error {
 			return svc.Push(ctx, in.ID, in.Body.TrialHosts, in.Body.Soak)
 		})
-	handleNoResult(r, api.Operation{
-		Method:  "DELETE",
-		Path:    routeHostUpdate + "/push",
-		ID:      "halt-host-update",
-		Need:    user.RightIssue,
-		Summary: "Send an update to no further host",
-	},
+	handleNoResult(r, HaltHostUpdate,
 		func(ctx context.Context, in *idInput) error { return svc.Halt(ctx, in.ID) })
-	handleNoResult(r, api.Operation{
-		Method:  "DELETE",
-		Path:    routeHostUpdate,
-		ID:      "withdraw-host-update",
-		Need:    user.RightIssue,
-		Summary: "Take the announcement of an update back",
-	},
+	handleNoResult(r, WithdrawHostUpdate,
 		func(ctx context.Context, in *idInput) error { return svc.Withdraw(ctx, in.ID) })
 }
 

@@ -73,7 +73,7 @@ fingerprint to compare.
 			profileFile := f.String("described", "", "a profile of your own")
 			secretFile := f.String("secret", "", "a file")
 			return func(ctx context.Context, c *api.Client) error {
-				overview, err := GetOverview(ctx, c, response.Filter{Limit: 1})
+				overview, err := GetOverview.Call(ctx, c, response.Filter{Limit: 1})
 				if err != nil {
 					return err
 				}
@@ -116,7 +116,7 @@ fingerprint to compare.
 					}
 					*field = strings.TrimRight(string(content), "\r\n")
 				}
-				d, err = SetDevice(ctx, c, d)
+				d, err = SetDevice.Call(ctx, c, api.BodyOf(d))
 				return command.Present(f, d, err, func(d response.Device) string {
 					return f.Sprintf("%s is set; try it with: fengsui response %s ADDRESS --on %[1]s --dry\n", d.ID,
 						d.Acts[0])
@@ -131,7 +131,7 @@ func devicesCommand() command.Command {
 
     fengsui response devices`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				overview, err := GetOverview(ctx, c, response.Filter{Limit: 1})
+				overview, err := GetOverview.Call(ctx, c, response.Filter{Limit: 1})
 				if err != nil {
 					return err
 				}
@@ -161,7 +161,7 @@ func removeCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return RemoveDevice(ctx, c, f.Args[0])
+				return RemoveDevice.Do(ctx, c, api.PathName{ID: f.Args[0]})
 			}
 		})
 }
@@ -189,7 +189,7 @@ func responseActCommand(act, summary string) command.Command {
 				if err := confirmAct(f, r); err != nil {
 					return err
 				}
-				orders, err := SubmitOrders(ctx, c, r)
+				orders, err := SubmitOrders.Call(ctx, c, api.BodyOf(r))
 				return followOrders(ctx, f, c, err, orders...)
 			}
 		})
@@ -219,33 +219,40 @@ func actsText(e command.Env, acts []string) string {
 
 // followOrders prints orders once their devices have answered, waiting up to three minutes. err is the error of the
 // call that returned the orders.
-func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err error, orders ...response.Order) error {
+func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err error, orders ...*response.Order) error {
 	// An order is under way while the device has yet to carry it out, or to undo it after a lift.
-	underWay := func(o response.Order) bool {
+	underWay := func(o *response.Order) bool {
 		return o.Ended.IsZero() && o.LastError == "" && o.State != response.Waiting &&
 			(o.State != response.Active || o.Lifted != nil)
+	}
+	if err != nil {
+		return err
 	}
 	var printed []string
 	deadline := time.Now().Add(3 * time.Minute)
 	progress := f.Env.Progress()
 	for i := range orders {
-		for err == nil && underWay(orders[i]) && time.Now().Before(deadline) {
+		for underWay(orders[i]) && time.Now().Before(deadline) {
 			progress.Count("devices that have answered", int64(i), int64(len(orders)))
 			<-time.After(100 * time.Millisecond)
-			orders[i], err = GetOrder(ctx, c, orders[i].ID)
+			orders[i], err = GetOrder.Call(ctx, c, api.PathName{ID: orders[i].ID})
+			if err != nil {
+				progress.Done()
+				return err
+			}
 		}
 		printed = append(printed, orderText(f, orders[i]))
 	}
 	progress.Done()
-	err = command.Present(f, orders, err, func([]response.Order) string { return strings.Join(printed, "\n") })
+	err = command.Present(f, orders, err, func([]*response.Order) string { return strings.Join(printed, "\n") })
 	if err == nil &&
-		slices.ContainsFunc(orders, func(o response.Order) bool { return o.LastError != "" || underWay(o) }) {
+		slices.ContainsFunc(orders, func(o *response.Order) bool { return o.LastError != "" || underWay(o) }) {
 		return command.Exit(command.ExitFailed)
 	}
 	return err
 }
 
-func orderText(f *command.Flags, o response.Order) string {
+func orderText(f *command.Flags, o *response.Order) string {
 	s := f.Sprintf("%s  %s %s on %s: %s", o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State))
 	if o.Ended.IsZero() {
 		s += f.Sprintf(", until %s", command.FormatTime(o.Until))
@@ -275,7 +282,7 @@ func listCommand() command.Command {
     fengsui response list 203.0.113.9`, func(f *command.Flags) command.Action {
 			limit := f.Int("limit", 50, "how many")
 			return func(ctx context.Context, c *api.Client) error {
-				overview, err := GetOverview(ctx, c, response.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
+				overview, err := GetOverview.Call(ctx, c, response.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
 				if err != nil {
 					return err
 				}
@@ -303,8 +310,8 @@ func showCommand() command.Command {
 
     fengsui response show k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				o, err := GetOrder(ctx, c, f.Args[0])
-				return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
+				o, err := GetOrder.Call(ctx, c, api.PathName{ID: f.Args[0]})
+				return command.Present(f, o, err, func(o *response.Order) string { return orderText(f, o) })
 			}
 		})
 }
@@ -316,7 +323,7 @@ func approveCommand() command.Command {
     fengsui response approve k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
 				if f.WillPrompt() {
-					o, err := GetOrder(ctx, c, f.Args[0])
+					o, err := GetOrder.Call(ctx, c, api.PathName{ID: f.Args[0]})
 					if err == nil {
 						err = confirmAct(f, response.Request{
 							Act:      o.Act,
@@ -330,7 +337,7 @@ func approveCommand() command.Command {
 						return err
 					}
 				}
-				o, err := ApproveOrder(ctx, c, f.Args[0])
+				o, err := ApproveOrder.Call(ctx, c, api.PathName{ID: f.Args[0]})
 				return followOrders(ctx, f, c, err, o)
 			}
 		})
@@ -349,9 +356,12 @@ func liftCommand() command.Command {
 						return err
 					}
 				}
-				o, err := LiftOrder(ctx, c, f.Args[0], response.Lifting{Reason: f.Args[1], Abandon: *forget})
+				o, err := LiftOrder.Call(ctx, c, LiftInput{
+					ID:   f.Args[0],
+					Body: response.Lifting{Reason: f.Args[1], Abandon: *forget},
+				})
 				if *forget {
-					return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
+					return command.Present(f, o, err, func(o *response.Order) string { return orderText(f, o) })
 				}
 				return followOrders(ctx, f, c, err, o)
 			}

@@ -26,35 +26,26 @@ const (
 
 // handleAsMember registers a route whose handler receives the caller's roles in the emergency plan. It converts
 // response.ErrNotAllowed into a problem.
-func handleAsMember[I, O any](
+func handleAsMember[I, O any, D api.Declaration[I, O]](
 	router *api.Router,
 	engine casesmod.CasesPort,
 	tag string,
-	o api.Operation,
+	declared D,
 	f func(context.Context, cases.Caller, *I) (O, error),
 ) {
-	casesmod.HandleAsMember(router, engine, tag, o, func(ctx context.Context, caller cases.Caller, in *I) (O, error) {
-		out, err := f(ctx, caller, in)
-		if errors.Is(err, response.ErrNotAllowed) {
-			err = api.Problemf(api.CodeNotAllowed, "", "%v", err)
-		}
-		return out, err
-	})
+	casesmod.HandleAsMember(router, engine, tag, declared,
+		func(ctx context.Context, caller cases.Caller, in *I) (O, error) {
+			out, err := f(ctx, caller, in)
+			if errors.Is(err, response.ErrNotAllowed) {
+				err = api.Problemf(api.CodeNotAllowed, "", "%v", err)
+			}
+			return out, err
+		})
 }
 
 func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response.Service) {
 	const tag = "linkage"
-	type liftInput struct {
-		ID   string `path:"id" maxLength:"64"`
-		Body response.Lifting
-	}
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteResponse,
-		ID:      "linkage",
-		Need:    user.RightAlerts,
-		Summary: "Devices that act, the plan's rules for them, and their orders",
-	},
+	handleAsMember(router, engine, tag, GetOverview,
 		func(_ context.Context, _ cases.Caller, in *response.Filter) (response.Overview, error) {
 			return svc.Overview(*in)
 		})
@@ -66,25 +57,12 @@ func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response
 		Summary: "Kinds of devices that the program knows",
 	},
 		func(context.Context, *api.NoInput) ([]response.Profile, error) { return response.Profiles() })
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:          "POST",
-		Path:            RouteDevices,
-		ID:              "set-linkage-device",
-		Need:            user.RightIssue,
-		NeedsRecentAuth: true,
-		Summary:         "Add or change a device",
-	},
+	handleAsMember(router, engine, tag, SetDevice,
 		func(ctx context.Context, _ cases.Caller, in *api.Body[response.Device]) (response.Device, error) {
 			// A caller without a session uses the local socket, and so owns the machine.
 			return svc.SetDevice(ctx, in.Body, api.CallerOf(ctx).Session == nil)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteDevice,
-		ID:      "remove-linkage-device",
-		Need:    user.RightIssue,
-		Summary: "Forget a device without open orders",
-	},
+	handleAsMember(router, engine, tag, RemoveDevice,
 		func(ctx context.Context, _ cases.Caller, in *api.PathName) (struct{}, error) {
 			return struct{}{}, svc.RemoveDevice(ctx, in.ID)
 		})
@@ -100,34 +78,15 @@ func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response
 			in.Body.Devices = []string{in.ID}
 			return svc.Submit(ctx, caller, in.Body)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteOrders,
-		ID:      "give-linkage-order",
-		Need:    user.RightTriage,
-		Summary: "Have devices block or isolate an address",
-	},
+	handleAsMember(router, engine, tag, SubmitOrders,
 		func(ctx context.Context, caller cases.Caller, in *api.Body[response.Request]) ([]*response.Order, error) {
 			return svc.Submit(ctx, caller, in.Body)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteOrder,
-		ID:      "linkage-order",
-		Need:    user.RightAlerts,
-		Summary: "An order, with what the device answered",
-	},
+	handleAsMember(router, engine, tag, GetOrder,
 		func(_ context.Context, _ cases.Caller, in *api.PathName) (*response.Order, error) {
 			return svc.Order(in.ID)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:          "POST",
-		Path:            RouteOrder + "/approve",
-		ID:              "approve-linkage-order",
-		Need:            user.RightCases,
-		NeedsRecentAuth: true,
-		Summary:         "Agree to an order",
-	},
+	handleAsMember(router, engine, tag, ApproveOrder,
 		func(ctx context.Context, caller cases.Caller, in *api.PathName) (*response.Order, error) {
 			return svc.Approve(ctx, caller, in.ID)
 		})
@@ -138,17 +97,11 @@ func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response
 		Need:    user.RightCases,
 		Summary: "Refuse an order",
 	},
-		func(ctx context.Context, caller cases.Caller, in *liftInput) (*response.Order, error) {
+		func(ctx context.Context, caller cases.Caller, in *LiftInput) (*response.Order, error) {
 			return svc.Decline(ctx, caller, in.ID, in.Body.Reason)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteOrder + "/lift",
-		ID:      "lift-linkage-order",
-		Need:    user.RightTriage,
-		Summary: "End an order before its time",
-	},
-		func(ctx context.Context, caller cases.Caller, in *liftInput) (*response.Order, error) {
+	handleAsMember(router, engine, tag, LiftOrder,
+		func(ctx context.Context, caller cases.Caller, in *LiftInput) (*response.Order, error) {
 			in.Body.Who = caller.Person
 			return svc.Lift(ctx, in.ID, in.Body)
 		})
@@ -160,17 +113,8 @@ type TargetCoverage struct {
 }
 
 func coverageRoute(router *api.Router, loadIndex func() (*coverage.Index, error)) {
-	type target struct {
-		Target string `query:"target" required:"true" maxLength:"64" doc:"one address"`
-	}
-	api.Handle(router, "linkage", api.Operation{
-		Method:  "GET",
-		Path:    RouteCoverage,
-		ID:      "linkage-coverage",
-		Need:    user.RightAlerts,
-		Summary: "The assets and home networks that an order would cut off",
-	},
-		func(_ context.Context, in *target) (out TargetCoverage, err error) {
+	api.Handle(router, "linkage", GetCoverage,
+		func(_ context.Context, in *GetCoverageInput) (out TargetCoverage, err error) {
 			a, err := netip.ParseAddr(in.Target)
 			if err != nil || a.Zone() != "" {
 				return out, api.Problemf(api.CodeBadRequest, "", "%.64q is not the address of one host", in.Target)

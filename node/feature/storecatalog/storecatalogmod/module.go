@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/feature/assets"
 	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/doctor/doctormod"
@@ -88,13 +87,7 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) routes(r *api.Router) {
-	api.Handle(r, "node", api.Operation{
-		Method:  "GET",
-		Path:    RouteStores,
-		ID:      "stores",
-		Need:    user.RightViewSite,
-		Summary: "Each class of data: its store, its retention, and its count by node",
-	},
+	api.Handle(r, "node", ListStores,
 		func(ctx context.Context, _ *api.NoInput) ([]storecatalog.StoredClass, error) {
 			return m.catalog.List(ctx), nil
 		})
@@ -102,7 +95,7 @@ func (m *Module) routes(r *api.Router) {
 
 // Stores returns the classes of data.
 func Stores(ctx context.Context, c *api.Client) ([]storecatalog.StoredClass, error) {
-	return api.Get[[]storecatalog.StoredClass](ctx, c, RouteStores, nil)
+	return ListStores.Call(ctx, c, api.NoInput{})
 }
 
 func commands() []command.Command {

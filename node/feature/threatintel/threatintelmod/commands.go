@@ -61,7 +61,7 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 		if in.Replace && folder.Incomplete {
 			return fmt.Errorf("%s was not read completely, so it replaces nothing: %s", name, folder.FirstFault())
 		}
-		update, err := ImportIntel(ctx, c, request)
+		update, err := ImportIntel.Call(ctx, c, api.BodyOf(request))
 		progress.Done()
 		update.Losses = append(folder.Losses, update.Losses...)
 		if err := command.Present(f.Flags, update, err, func(update threatintel.Update) string {
@@ -111,7 +111,7 @@ func decideIntel(f *command.Flags, d *threatintel.Decision, done string, values 
 	return func(ctx context.Context, c *api.Client) error {
 		f.Rows("")
 		for _, d.Value = range values() {
-			key, err := DecideIntel(ctx, c, *d)
+			key, err := DecideIntel.Call(ctx, c, api.BodyOf(*d))
 			if err := command.Present(f, key, err, func(k IntelKey) string {
 				return inteltext.For(f).Line("%s %s", command.Word(done), k.Key)
 			}); err != nil {
@@ -236,7 +236,7 @@ func intelListCommand() command.Command {
 			return func(ctx context.Context, c *api.Client) error {
 				filter.Text = strings.Join(f.Args, "")
 				f.Rows("rows")
-				page, err := Intel(ctx, c, filter)
+				page, err := Intel.Call(ctx, c, filter)
 				return command.Present(f, page, err, inteltext.For(f).Page)
 			}
 		})
@@ -251,10 +251,10 @@ func intelShowCommand() command.Command {
 			cloud := f.Bool("cloud", false, "")
 			return func(ctx context.Context, c *api.Client) error {
 				if *cloud {
-					answers, err := AskCloud(ctx, c, f.Args[0])
+					answers, err := AskCloud.Call(ctx, c, api.BodyOf(IntelKey{f.Args[0]}))
 					return command.Present(f, answers, err, inteltext.For(f).Cloud)
 				}
-				d, err := IntelEntry(ctx, c, f.Args[0])
+				d, err := IntelEntry.Call(ctx, c, IntelEntryInput{Key: f.Args[0]})
 				return command.Present(f, d, err, inteltext.For(f).Details)
 			}
 		})
@@ -284,7 +284,7 @@ What sites below have reported is listed as a candidate, with its origin.
 				defer progress.Done()
 				for values := range slices.Chunk(f.Args, IntelValuesMax) {
 					progress.Count("values looked up", int64(len(all)), int64(len(f.Args)))
-					found, err := LookUp(ctx, c, values)
+					found, err := LookUp.Call(ctx, c, api.BodyOf(IntelValues{values}))
 					if err != nil {
 						return err
 					}
@@ -307,7 +307,7 @@ func intelExportCommand() command.Command {
 			to := f.String("to", feed.STIX, "")
 			source := f.String("source", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				x, err := ExportIntel(ctx, c, threatintel.Export{Format: *to, Source: *source})
+				x, err := ExportIntel.Call(ctx, c, api.BodyOf(threatintel.Export{Format: *to, Source: *source}))
 				if err == nil {
 					err = os.WriteFile(f.Args[0], x.Content, 0o640)
 				}
@@ -326,7 +326,7 @@ func intelSourcesCommand() command.Command {
 
     fengsui intel sources`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				list, err := IntelSources(ctx, c)
+				list, err := IntelSources.Call(ctx, c, api.NoInput{})
 				return command.Present(f, list, err, inteltext.For(f).Sources)
 			}
 		})
@@ -369,7 +369,7 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 				case f.Args[0] == "pull":
 					progress := f.Env.Progress()
 					progress.Show("pulling %s …", s.Name)
-					u, err := PullIntelSource(ctx, c, s.Name)
+					u, err := PullIntelSource.Call(ctx, c, SourceInput{Name: s.Name})
 					progress.Done()
 					return command.Present(f, u, err, func(u threatintel.Update) string {
 						return inteltext.For(f).Update(s.Name, u, false) + LossLines(f.Env, u.Losses)
@@ -378,14 +378,14 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 					if err := f.Confirm("The last update of source %s will be undone.", s.Name); err != nil {
 						return err
 					}
-					return UndoIntelSource(ctx, c, s.Name)
+					return UndoIntelSource.Do(ctx, c, SourceInput{Name: s.Name})
 				case f.Args[0] == "remove":
 					if err := f.Confirm(
 						"Source %s will be removed with its indicators, here and at the sites below that receive it.",
 						s.Name); err != nil {
 						return err
 					}
-					return RemoveIntelSource(ctx, c, s.Name)
+					return RemoveIntelSource.Do(ctx, c, SourceInput{Name: s.Name})
 				}
 				return command.Usagef("want set, pull, undo or remove, and one name")
 			}
@@ -401,7 +401,7 @@ func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s thre
 			s.URL = strings.Join(f.Args[3:], " ")
 		}
 	}
-	known, err := IntelSources(ctx, c)
+	known, err := IntelSources.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return err
 	}
@@ -413,5 +413,5 @@ func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s thre
 			slices.ContainsFunc(known, func(source threatintel.SourceState) bool {
 				return source.Mine && source.Name == s.Name && source.Private
 			})
-	return SetIntelSource(ctx, c, s)
+	return SetIntelSource.Do(ctx, c, api.BodyOf(s))
 }

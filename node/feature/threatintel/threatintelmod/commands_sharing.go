@@ -3,9 +3,7 @@ package threatintelmod
 import (
 	"context"
 	"flag"
-	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"fengsui/node/api"
@@ -14,13 +12,10 @@ import (
 	"fengsui/node/module/command"
 )
 
-// SetSharingRules sets the rules for automatic sharing and adoption.
-func SetSharingRules(ctx context.Context, c *api.Client, r sharing.SharingRules) (sharing.SharingRules, error) {
-	return api.Call[sharing.SharingRules](ctx, c, http.MethodPut, RouteIntelSharing, nil, r)
-}
-
 // listAction returns the action that searches a list for the command's arguments.
-func listAction[T any](f *command.Flags, route string, withStateFlag bool, text func(T) string) command.Action {
+func listAction[T any](
+	f *command.Flags, list api.Endpoint[sharing.CandidateFilter, T], withStateFlag bool, text func(T) string,
+) command.Action {
 	state := new(string)
 	limit := f.Int("limit", 50, "")
 	if withStateFlag {
@@ -28,17 +23,24 @@ func listAction[T any](f *command.Flags, route string, withStateFlag bool, text 
 	}
 	return func(ctx context.Context, c *api.Client) error {
 		f.Rows("rows")
-		page, err := api.Get[T](ctx, c, route,
-			api.Values("q", strings.Join(f.Args, " "), "state", *state, "limit", strconv.Itoa(*limit)))
+		filter := sharing.CandidateFilter{Text: strings.Join(f.Args, " "), State: *state, Limit: *limit}
+		page, err := list.Call(ctx, c, filter)
 		return command.Present(f, page, err, text)
 	}
 }
 
 // postEach sends the requests in sequence, and prints the result of each.
-func postEach[T any](ctx context.Context, c *api.Client, f *command.Flags, route, done string, requests []T) error {
+func postEach[T any](
+	ctx context.Context,
+	c *api.Client,
+	f *command.Flags,
+	endpoint api.Endpoint[api.Body[T], IntelKey],
+	done string,
+	requests []T,
+) error {
 	f.Rows("")
 	for _, r := range requests {
-		key, err := api.Post[IntelKey](ctx, c, route, r)
+		key, err := endpoint.Call(ctx, c, api.BodyOf(r))
 		if err := command.Present(f, key, err, func(k IntelKey) string {
 			return inteltext.For(f).Line("%s %s", command.Word(done), k.Key)
 		}); err != nil {
@@ -70,18 +72,20 @@ func shareAction(f *command.Flags, withdraw bool, done string) command.Action {
 		if requests == nil {
 			return command.Usagef("want a VALUE, or --source NAME")
 		}
-		return postEach(ctx, c, f, RouteIntelShared, done, requests)
+		return postEach(ctx, c, f, ShareIntel, done, requests)
 	}
 }
 
-func decideAction(route, act string) func(*command.Flags) command.Action {
+func decideAction(
+	endpoint api.Endpoint[api.Body[CandidateDecision], IntelKey], act string,
+) func(*command.Flags) command.Action {
 	return func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			var requests []CandidateDecision
 			for _, key := range f.Args {
 				requests = append(requests, CandidateDecision{Key: key, Act: act})
 			}
-			return postEach(ctx, c, f, route, act+"ed", requests)
+			return postEach(ctx, c, f, endpoint, act+"ed", requests)
 		}
 	}
 }
@@ -113,7 +117,7 @@ func intelSharedCommand() command.Command {
 		`It covers what users have marked, attackers that they have blocked, attackers of honeypots, and malicious files.
 
     fengsui intel shared`, func(f *command.Flags) command.Action {
-			return listAction(f, RouteIntelShared, false, inteltext.For(f).Shared)
+			return listAction(f, ListShared, false, inteltext.For(f).Shared)
 		})
 }
 
@@ -123,7 +127,7 @@ func intelCandidatesCommand() command.Command {
 		`Each report has a row, with its origin and evidence. The column "independent" counts this site and its direct children: a city and all its counties are one.
 
     fengsui intel candidates --state new`, func(f *command.Flags) command.Action {
-			return listAction(f, RouteIntelCandidates, true, inteltext.For(f).Candidates)
+			return listAction(f, ListCandidates, true, inteltext.For(f).Candidates)
 		})
 }
 
@@ -132,14 +136,14 @@ func intelAdoptCommand() command.Command {
 		"take candidates into the library, here and at every site below",
 		`Their alerts may trigger automatic responses. The adoption ends when all reports are withdrawn or have expired; to keep a value, use "intel add".
 
-    fengsui intel adopt 203.0.113.150:3333`, decideAction(RouteIntelCandidates, "adopt"))
+    fengsui intel adopt 203.0.113.150:3333`, decideAction(DecideCandidate, "adopt"))
 }
 
 func intelRejectCommand() command.Command {
 	return command.ForNode("intel reject", "VALUE… [--json]", 1, -1, "refuse candidates, or end their adoption",
 		`No rule adopts them afterwards; "intel adopt" still can.
 
-    fengsui intel reject 203.0.113.150:3333`, decideAction(RouteIntelCandidates, "reject"))
+    fengsui intel reject 203.0.113.150:3333`, decideAction(DecideCandidate, "reject"))
 }
 
 func intelSharingCommand() command.Command {
@@ -158,7 +162,7 @@ no automatic response. --withhold names the findings that this site does not sha
 				return slices.DeleteFunc(list, func(s string) bool { return s == "none" })
 			}
 			return func(ctx context.Context, c *api.Client) error {
-				rules, err := api.Get[sharing.SharingRules](ctx, c, RouteIntelSharing, nil)
+				rules, err := GetSharingRules.Call(ctx, c, api.NoInput{})
 				changed := false
 				f.Visit(func(given *flag.Flag) {
 					switch given.Name {
@@ -174,7 +178,7 @@ no automatic response. --withhold names the findings that this site does not sha
 					}
 				})
 				if err == nil && changed {
-					rules, err = SetSharingRules(ctx, c, rules)
+					rules, err = SetSharingRules.Call(ctx, c, api.BodyOf(rules))
 				}
 				return command.Present(f, rules, err, inteltext.For(f).Rules)
 			}
@@ -187,7 +191,7 @@ func lessonListCommand() command.Command {
 		`Lists this site's own, the candidates from below (new), and those received from above. Every word of TEXT must occur.
 
     fengsui lesson list 勒索 备份`, func(f *command.Flags) command.Action {
-			return listAction(f, RouteLessons, true, inteltext.For(f).Lessons)
+			return listAction(f, ListLessons, true, inteltext.For(f).Lessons)
 		})
 }
 
@@ -197,7 +201,7 @@ func lessonShowCommand() command.Command {
 
     fengsui lesson show 440106-2026-0042`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				l, err := api.Get[sharing.LessonEntry](ctx, c, api.FillRoute(RouteLesson, f.Args[0]), nil)
+				l, err := GetLesson.Call(ctx, c, LessonInput{Case: f.Args[0]})
 				return command.Present(f, l, err, inteltext.For(f).Lesson)
 			}
 		})
@@ -226,7 +230,7 @@ func lessonAddCommand() command.Command {
 				if l.Advice == "" {
 					return command.Usagef("say with --advice what others should do")
 				}
-				added, err := api.Post[sharing.LessonEntry](ctx, c, RouteLessons, l)
+				added, err := AddLesson.Call(ctx, c, api.BodyOf(l))
 				return command.Present(f, added, err, inteltext.For(f).Lesson)
 			}
 		})
@@ -242,8 +246,7 @@ func lessonRemoveCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteLesson, f.Args[0]), nil, nil)
-				return err
+				return RemoveLesson.Do(ctx, c, LessonInput{Case: f.Args[0]})
 			}
 		})
 }
@@ -252,7 +255,7 @@ func lessonAdoptCommand() command.Command {
 	return command.ForNode("lesson adopt", "INCIDENT… [--json]", 1, -1, "pass lessons from below to every site below",
 		`The text is adopted as it is now. If its origin revises it, adopt it again.
 
-    fengsui lesson adopt 440106-2026-0042`, decideAction(RouteLessons+"/decisions", "adopt"))
+    fengsui lesson adopt 440106-2026-0042`, decideAction(DecideLesson, "adopt"))
 }
 
 func lessonRejectCommand() command.Command {
@@ -260,5 +263,5 @@ func lessonRejectCommand() command.Command {
 		"refuse lessons from below, or end their adoption",
 		`No rule adopts them afterwards; "lesson adopt" still can.
 
-    fengsui lesson reject 440106-2026-0042`, decideAction(RouteLessons+"/decisions", "reject"))
+    fengsui lesson reject 440106-2026-0042`, decideAction(DecideLesson, "reject"))
 }

@@ -37,13 +37,13 @@ type IntelKey struct {
 }
 
 // handleIntel is like api.HandleStored, but passes the service to f and converts feed errors.
-func handleIntel[I, O any](
+func handleIntel[I, O any, D api.Declaration[I, O]](
 	r *api.Router,
 	svc *threatintel.Service,
-	o api.Operation,
+	declared D,
 	f func(context.Context, *threatintel.Service, *I) (O, error),
 ) {
-	api.HandleStored(r, "intel", o, func(ctx context.Context, in *I) (O, error) {
+	api.HandleStored(r, "intel", declared, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, svc, in)
 		if errors.Is(err, threatintel.ErrFeed) {
 			err = api.Problemf(api.CodeRefused, "the source's previous content stays in force", "%v", err)
@@ -53,18 +53,7 @@ func handleIntel[I, O any](
 }
 
 func intelRoutes(r *api.Router, svc *threatintel.Service, shared *sharing.Service) {
-	type entryInput struct {
-		// Key is an entry's key (kind:value) or its bare value.
-		Key   string `query:"key" required:"true" maxLength:"4200" doc:"or a bare value"`
-		Scope string `query:"scope" pattern:"^([0-9]{6,12}!?)?$"`
-	}
-	handleIntel(r, svc, api.Operation{
-		Method:  "GET",
-		Path:    RouteIntel,
-		ID:      "intel",
-		Need:    user.RightAlerts,
-		Summary: "Entries of the library, and its counts",
-	},
+	handleIntel(r, svc, Intel,
 		func(ctx context.Context, intel *threatintel.Service, in *threatintel.Filter) (threatintel.Page, error) {
 			return intel.List(ctx, *in)
 		})
@@ -80,78 +69,31 @@ func intelRoutes(r *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		) (threatintel.IssuedPage, error) {
 			return intel.Issued(ctx, *in)
 		})
-	handleIntel(r, svc, api.Operation{
-		Method:  "GET",
-		Path:    RouteIntel + "/entry",
-		ID:      "intel-entry",
-		Need:    user.RightAlerts,
-		Summary: "An indicator: who says so, and where it was seen",
-	},
-		func(_ context.Context, intel *threatintel.Service, in *entryInput) (threatintel.Details, error) {
+	handleIntel(r, svc, IntelEntry,
+		func(_ context.Context, intel *threatintel.Service, in *IntelEntryInput) (threatintel.Details, error) {
 			return intel.Details(in.Key, in.Scope)
 		})
-	handleIntel(r, svc, api.Operation{
-		Method:   "POST",
-		Path:     RouteIntel + "/lookup",
-		ID:       "intel-lookup",
-		ReadOnly: true,
-		Need:     user.RightAlerts,
-		BodyMax:  4 << 20,
-		Summary:  "Look values up",
-	},
+	handleIntel(r, svc, LookUp,
 		func(_ context.Context, intel *threatintel.Service, in *api.Body[IntelValues]) ([]threatintel.Finding, error) {
 			findings := intel.LookupAll(in.Body.Values)
 			return findings, shared.AddCandidates(findings)
 		})
-	handleIntel(r, svc, api.Operation{
-		Method:   "POST",
-		Path:     RouteIntel + "/cloud",
-		ID:       "intel-cloud",
-		ReadOnly: true,
-		Audited:  true,
-		Need:     user.RightTriage,
-		Summary:  "Ask the cloud services",
-	},
+	handleIntel(r, svc, AskCloud,
 		func(ctx context.Context, intel *threatintel.Service, in *api.Body[IntelKey]) ([]reputation.Answer, error) {
 			return intel.QueryCloud(ctx, in.Body.Key)
 		})
-	handleIntel(r, svc, api.Operation{
-		Method:   "POST",
-		Path:     RouteIntel,
-		ID:       "intel-decide",
-		Need:     user.RightTriage,
-		Approval: user.ApprovePolicies,
-		Summary:  "Add, tag, dismiss or withdraw an indicator",
-	},
+	handleIntel(r, svc, DecideIntel,
 		func(ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Decision]) (IntelKey, error) {
 			key, err := intel.Decide(ctx, in.Body)
 			return IntelKey{key}, err
 		})
-	handleIntel(r, svc, api.Operation{
-		Method:      "POST",
-		Path:        RouteIntel + "/import",
-		ID:          "intel-import",
-		Need:        user.RightTriage,
-		Approval:    user.ApprovePolicies,
-		LongRunning: true,
-		// The file is base64-encoded, and 4 KiB are left for the other fields.
-		BodyMax: IntelFileBytesMax*4/3 + 4<<10,
-		Summary: "Take a file into the library",
-	},
+	handleIntel(r, svc, ImportIntel,
 		func(
 			ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Import],
 		) (threatintel.Update, error) {
 			return intel.Import(ctx, in.Body)
 		})
-	handleIntel(r, svc, api.Operation{
-		Method:   "POST",
-		Path:     RouteIntel + "/export",
-		ID:       "intel-export",
-		ReadOnly: true,
-		Audited:  true,
-		Need:     user.RightAlerts,
-		Summary:  "The library as a file",
-	},
+	handleIntel(r, svc, ExportIntel,
 		func(
 			ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Export],
 		) (threatintel.Exported, error) {
@@ -162,53 +104,27 @@ func intelRoutes(r *api.Router, svc *threatintel.Service, shared *sharing.Servic
 }
 
 func intelSourceRoutes(r *api.Router, svc *threatintel.Service) {
-	type sourceInput struct {
-		Name string `path:"name" maxLength:"48"`
-	}
-	change := func(method, path, id, summary string) api.Operation {
-		return api.Operation{
-			Method:   method,
-			Path:     path,
-			ID:       id,
-			Summary:  summary,
-			Need:     user.RightIssue,
-			Approval: user.ApprovePolicies,
-		}
-	}
-	handleIntel(r, svc, api.Operation{
-		Method:  "GET",
-		Path:    RouteIntelSources,
-		ID:      "intel-sources",
-		Need:    user.RightAlerts,
-		Summary: "Sources of intelligence, and how they fare",
-	},
+	handleIntel(r, svc, IntelSources,
 		func(_ context.Context, intel *threatintel.Service, _ *api.NoInput) ([]threatintel.SourceState, error) {
 			return intel.Sources()
 		})
 	handleIntel(r, svc,
-		change("POST", RouteIntelSources, "set-intel-source", "Enter or change a source of intelligence"),
+		SetIntelSource,
 		func(ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Source]) (struct{}, error) {
 			return struct{}{}, intel.SetSource(ctx, in.Body, api.CallerOf(ctx).Local())
 		})
 	handleIntel(r, svc,
-		change("DELETE", RouteIntelSource, "remove-intel-source", "Remove a source with all that it has said"),
-		func(ctx context.Context, intel *threatintel.Service, in *sourceInput) (struct{}, error) {
+		RemoveIntelSource,
+		func(ctx context.Context, intel *threatintel.Service, in *SourceInput) (struct{}, error) {
 			return struct{}{}, intel.RemoveSource(ctx, in.Name)
 		})
 	handleIntel(r, svc,
-		change("POST", RouteIntelSource+"/undo", "undo-intel-source", "Take back the last update of a source"),
-		func(ctx context.Context, intel *threatintel.Service, in *sourceInput) (struct{}, error) {
+		UndoIntelSource,
+		func(ctx context.Context, intel *threatintel.Service, in *SourceInput) (struct{}, error) {
 			return struct{}{}, intel.Undo(ctx, in.Name)
 		})
-	handleIntel(r, svc, api.Operation{
-		Method:      "POST",
-		Path:        RouteIntelSource + "/pull",
-		ID:          "pull-intel-source",
-		Need:        user.RightIssue,
-		LongRunning: true,
-		Summary:     "Ask a feed now",
-	},
-		func(ctx context.Context, intel *threatintel.Service, in *sourceInput) (threatintel.Update, error) {
+	handleIntel(r, svc, PullIntelSource,
+		func(ctx context.Context, intel *threatintel.Service, in *SourceInput) (threatintel.Update, error) {
 			return intel.Pull(ctx, in.Name)
 		})
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/feature/threatintel/sharing"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
@@ -40,53 +39,28 @@ type CandidateDecision struct {
 	Act string `json:"act" enum:"adopt,reject"`
 }
 
-func readOperation(path, id, summary string) api.Operation {
-	return api.Operation{Method: "GET", Path: path, ID: id, Summary: summary, Need: user.RightAlerts}
-}
-
-func changeOperation(method, path, id string, need user.Right, summary string) api.Operation {
-	return api.Operation{
-		Method:   method,
-		Path:     path,
-		ID:       id,
-		Summary:  summary,
-		Need:     need,
-		Approval: user.ApprovePolicies,
-	}
-}
-
 func sharingRoutes(r *api.Router, m *Module) {
-	api.HandleStored(r,
-		"intel",
-		readOperation(RouteIntelShared, "intel-shared", "Indicators that this site reports to the sites above"),
+	api.HandleStored(r, "intel", ListShared,
 		func(_ context.Context, f *sharing.CandidateFilter) (sharing.SharedPage, error) {
 			return m.Sharing.Shared(*f)
 		})
-	api.HandleStored(r,
-		"intel", changeOperation("POST", RouteIntelShared, "share-intel", user.RightTriage,
-			"Share indicators with the sites above, or withdraw them"),
+	api.HandleStored(r, "intel", ShareIntel,
 		func(ctx context.Context, in *api.Body[IntelShare]) (IntelKey, error) {
 			key, err := m.share(ctx, in.Body)
 			return IntelKey{key}, err
 		})
-	api.HandleStored(r,
-		"intel", readOperation(RouteIntelCandidates, "intel-candidates", "Indicators that sites below have reported"),
+	api.HandleStored(r, "intel", ListCandidates,
 		func(_ context.Context, f *sharing.CandidateFilter) (sharing.CandidatePage, error) {
 			return m.Sharing.Candidates(*f)
 		})
-	api.HandleStored(r,
-		"intel", changeOperation("POST", RouteIntelCandidates, "decide-intel-candidate", user.RightTriage,
-			"Adopt or reject a candidate"),
+	api.HandleStored(r, "intel", DecideCandidate,
 		func(ctx context.Context, in *api.Body[CandidateDecision]) (IntelKey, error) {
 			key, err := m.Sharing.Decide(ctx, in.Body.Key, in.Body.Act == "adopt", m.ActorName(ctx))
 			return IntelKey{key}, err
 		})
-	api.HandleStored(r,
-		"intel", readOperation(RouteIntelSharing, "intel-sharing", "What is shared and adopted automatically"),
+	api.HandleStored(r, "intel", GetSharingRules,
 		func(context.Context, *api.NoInput) (sharing.SharingRules, error) { return m.Sharing.Rules() })
-	api.HandleStored(r,
-		"intel", changeOperation("PUT", RouteIntelSharing, "set-intel-sharing", user.RightIssue,
-			"Say what is shared and adopted automatically"),
+	api.HandleStored(r, "intel", SetSharingRules,
 		func(ctx context.Context, in *api.Body[sharing.SharingRules]) (sharing.SharingRules, error) {
 			return in.Body, m.Sharing.SetRules(ctx, in.Body)
 		})
@@ -110,34 +84,23 @@ func (m *Module) share(ctx context.Context, s IntelShare) (string, error) {
 }
 
 func lessonRoutes(r *api.Router, m *Module) {
-	type lessonInput struct {
-		Case string `path:"case" maxLength:"100"`
-	}
-	api.HandleStored(r,
-		"intel",
-		readOperation(RouteLessons, "lessons", "Lessons from closed incidents: own, from below and from above"),
+	api.HandleStored(r, "intel", ListLessons,
 		func(_ context.Context, f *sharing.CandidateFilter) (sharing.LessonPage, error) {
 			return m.Sharing.Lessons(*f)
 		})
-	api.HandleStored(r, "intel", readOperation(RouteLesson, "lesson", "One lesson"),
-		func(_ context.Context, in *lessonInput) (sharing.LessonEntry, error) {
+	api.HandleStored(r, "intel", GetLesson,
+		func(_ context.Context, in *LessonInput) (sharing.LessonEntry, error) {
 			return m.Sharing.Lesson(in.Case)
 		})
-	api.HandleStored(r,
-		"intel", changeOperation("POST", RouteLessons, "add-lesson", user.RightTriage,
-			"Write and share the lesson of a closed incident"),
+	api.HandleStored(r, "intel", AddLesson,
 		func(ctx context.Context, in *api.Body[sharing.Lesson]) (sharing.LessonEntry, error) {
 			return m.addLesson(ctx, in.Body)
 		})
-	api.HandleStored(r,
-		"intel", changeOperation("DELETE", RouteLesson, "remove-lesson", user.RightTriage,
-			"Withdraw a lesson of this site"),
-		func(ctx context.Context, in *lessonInput) (struct{}, error) {
+	api.HandleStored(r, "intel", RemoveLesson,
+		func(ctx context.Context, in *LessonInput) (struct{}, error) {
 			return struct{}{}, m.Sharing.RemoveLesson(ctx, in.Case)
 		})
-	api.HandleStored(r,
-		"intel", changeOperation("POST", RouteLessons+"/decisions", "decide-lesson", user.RightTriage,
-			"Adopt or reject a lesson from below"),
+	api.HandleStored(r, "intel", DecideLesson,
 		func(ctx context.Context, in *api.Body[CandidateDecision]) (IntelKey, error) {
 			return IntelKey{in.Body.Key}, m.Sharing.DecideLesson(ctx, in.Body.Key, in.Body.Act == "adopt",
 				m.ActorName(ctx))

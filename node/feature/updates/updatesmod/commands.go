@@ -25,7 +25,7 @@ func updatesListCommand() command.Command {
 
     fengsui updates list`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := Updates(ctx, c)
+				all, err := Updates.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
@@ -137,10 +137,10 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
 }
 
 func setUpdateSource(ctx context.Context, c *api.Client, f *command.Flags, s updates.UpdateSettings) error {
-	if err := SetUpdateSource(ctx, c, f.Args[0], s); err != nil {
+	if err := SetUpdateSource.Do(ctx, c, SetSourceInput{Name: f.Args[0], Body: s}); err != nil {
 		return err
 	}
-	all, err := Updates(ctx, c)
+	all, err := Updates.Call(ctx, c, api.NoInput{})
 	var current updates.UpdateSource
 	if i := slices.IndexFunc(all.Sources, func(s updates.UpdateSource) bool { return s.Name == f.Args[0] }); i >= 0 {
 		current = all.Sources[i]
@@ -176,7 +176,7 @@ func updatesRemoveCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return RemoveUpdateSource(ctx, c, f.Args[0])
+				return RemoveUpdateSource.Do(ctx, c, SourceInput{Name: f.Args[0]})
 			}
 		})
 }
@@ -193,7 +193,10 @@ func updatesPullCommand() command.Command {
 				for i, name := range f.Args {
 					progress := terminal.NewProgress(f.Env.Stderr)
 					progress.Show("updating %s (%d/%d) …", name, i+1, len(f.Args))
-					r, err := PullUpdateSource(ctx, c, name, updates.UpdatePull{Shrink: *shrink})
+					r, err := PullUpdateSource.Call(ctx, c, PullSourceInput{
+						Name: name,
+						Body: updates.UpdatePull{Shrink: *shrink},
+					})
 					progress.Done()
 					if err != nil {
 						return errors.Join(printUpdates(f, results), err)
@@ -289,14 +292,14 @@ func updatesTrustCommand() command.Command {
 				case *remove && len(f.Args) == 0:
 					return command.Usagef("want the fingerprint to remove")
 				case *remove:
-					err = DistrustUpdateKey(ctx, c, f.Args[0])
+					err = DistrustUpdateKey.Do(ctx, c, KeyInput{Fingerprint: f.Args[0]})
 				case len(f.Args) > 0:
-					err = TrustUpdateKey(ctx, c, updates.UpdateKey{Fingerprint: f.Args[0], Note: *note})
+					err = TrustUpdateKey.Do(ctx, c, api.BodyOf(updates.UpdateKey{Fingerprint: f.Args[0], Note: *note}))
 				}
 				if err != nil {
 					return err
 				}
-				all, err := Updates(ctx, c)
+				all, err := Updates.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
@@ -320,7 +323,8 @@ func updatesImportCommand() command.Command {
 				}
 				progress := terminal.NewProgress(f.Env.Stderr)
 				progress.Show("applying the package …")
-				results, err := ImportUpdatePackage(ctx, c, updates.UpdatePackage{Content: data, Shrink: *shrink})
+				results, err := ImportUpdatePackage.Call(ctx, c,
+					api.BodyOf(updates.UpdatePackage{Content: data, Shrink: *shrink}))
 				progress.Done()
 				if err != nil {
 					return err

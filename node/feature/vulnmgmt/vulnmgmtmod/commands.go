@@ -51,7 +51,7 @@ func vulnListCommand() command.Command {
 				if q.By != "" {
 					f.Rows("groups")
 				}
-				list, err := Vulnerabilities(ctx, c, q)
+				list, err := Vulnerabilities.Call(ctx, c, q)
 				return command.Present(f, list, err, risktext.For(f).Vulnerabilities)
 			}
 		})
@@ -64,7 +64,7 @@ func vulnShowCommand() command.Command {
 
     fengsui vulnerability show kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				d, err := Vulnerability(ctx, c, f.Args[0])
+				d, err := Vulnerability.Call(ctx, c, api.PathID{ID: f.Args[0]})
 				return command.Present(f, d, err, risktext.For(f).Vulnerability)
 			}
 		})
@@ -78,7 +78,8 @@ func vulnTicketCommand() command.Command {
     fengsui vulnerability ticket kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			unit := f.String("unit", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				ticket, err := TicketVulnerabilities(ctx, c, vulnmgmt.TicketRequest{IDs: f.Args, Unit: *unit})
+				ticket, err := TicketVulnerabilities.Call(ctx, c,
+					api.BodyOf(vulnmgmt.TicketRequest{IDs: f.Args, Unit: *unit}))
 				return command.Present(f, ticket, err, func(row cases.Row) string {
 					if row.Sent.IsZero() {
 						return f.Sprintf("ticket %s is opened; the plan requires further steps before it is sent\n",
@@ -96,7 +97,7 @@ func vulnRetestCommand() command.Command {
 
     fengsui vulnerability retest kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				w, err := RetestVulnerability(ctx, c, f.Args[0])
+				w, err := RetestVulnerability.Call(ctx, c, api.PathID{ID: f.Args[0]})
 				return command.Present(f, w, err, risktext.For(f).State)
 			}
 		})
@@ -122,7 +123,7 @@ func vulnDecideCommand() command.Command {
 						v.Until = time.Now().Add(*duration)
 					}
 				}
-				w, err := DecideVulnerability(ctx, c, f.Args[0], v)
+				w, err := DecideVulnerability.Call(ctx, c, DecideVulnerabilityInput{ID: f.Args[0], Body: v})
 				return command.Present(f, w, err, risktext.For(f).State)
 			}
 		})
@@ -139,7 +140,7 @@ func vulnForgetCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				err := ForgetVulnerabilities(ctx, c, f.Args[0])
+				err := ForgetVulnerabilities.Do(ctx, c, api.BodyOf(ForgottenHost{f.Args[0]}))
 				return command.Present(f, ForgottenHost{Host: f.Args[0]}, err, func(h ForgottenHost) string {
 					return f.Sprintf("the vulnerabilities of %s are removed\n", h.Host)
 				})

@@ -273,7 +273,7 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 			if err != nil {
 				return err
 			}
-			imported, err := ImportVulnerabilities(ctx, c, u)
+			imported, err := ImportVulnerabilities.Call(ctx, c, api.BodyOf(u))
 			progress.Done()
 			if api.CodeOf(err) == api.CodeBadRequest {
 				return errors.New(err.Error()) // a Problem would be printed without the file's name

@@ -23,7 +23,7 @@ func riskPostureCommand() command.Command {
 			scope := f.String("scope", "", "")
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
-				o, err := Posture(ctx, c, *scope)
+				o, err := Posture.Call(ctx, c, ScopeInput{Scope: *scope})
 				return command.Present(f, o, err, risktext.For(f).Posture)
 			}
 		})
@@ -58,7 +58,7 @@ important, exposed or unregistered, or an input of the posture. --out FILE.pdf o
 				}
 				// Rows names the member of the JSON output that holds the list.
 				f.Rows("rows")
-				list, err := RiskAssets(ctx, c, filter)
+				list, err := RiskAssets.Call(ctx, c, filter)
 				return command.Present(f, list, err, risktext.For(f).Assets)
 			}
 		})
@@ -82,7 +82,7 @@ func riskThreatsCommand() command.Command {
 			scope := f.String("scope", "", "")
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := RiskThreats(ctx, c, *scope)
+				all, err := RiskThreats.Call(ctx, c, ScopeInput{Scope: *scope})
 				if err == nil && f.Env.Format() != "" {
 					return command.PrintJSON(f.Env.Stdout, threatRows(all))
 				}
@@ -129,7 +129,7 @@ database or a login to which it has access.
 			scope := f.String("scope", "", "")
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
-				g, err := AttackPaths(ctx, c, *scope)
+				g, err := AttackPaths.Call(ctx, c, ScopeInput{Scope: *scope})
 				if err == nil && f.Env.Format() != "" {
 					return command.PrintJSON(f.Env.Stdout, stepRows(g))
 				}
@@ -150,7 +150,7 @@ func riskExposureCommand() command.Command {
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
 				f.Rows("assets")
-				e, err := Exposure(ctx, c, posture.Query{
+				e, err := Exposure.Call(ctx, c, posture.Query{
 					Scope:   *scope,
 					Package: *pack,
 					Warning: *warning,
@@ -179,12 +179,12 @@ func riskEntriesCommand() command.Command {
 					err = saveRisk(ctx, f.Env, c, *save)
 				}
 				if err == nil && *remove != "" {
-					err = RemoveRisk(ctx, c, *remove)
+					err = RemoveRisk.Do(ctx, c, api.PathID{ID: *remove})
 				}
 				if err != nil {
 					return err
 				}
-				list, err := Risks(ctx, c)
+				list, err := Risks.Call(ctx, c, api.NoInput{})
 				return command.Present(f, list, err, risktext.For(f).Entries)
 			}
 		})
@@ -199,6 +199,6 @@ func saveRisk(ctx context.Context, e command.Env, c *api.Client, name string) er
 	if err := command.DecodeJSON(content, &entry); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	_, err = SaveRisk(ctx, c, entry)
+	_, err = SaveRisk.Call(ctx, c, api.BodyOf(entry))
 	return err
 }

@@ -5,8 +5,6 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"net/url"
-	"strconv"
 
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/vuln/scan"
@@ -42,7 +40,10 @@ type ForgottenHost struct {
 
 // handleRisk registers a route, and converts errors from the document store and from cases into problems. By default,
 // reading needs the right to read alerts. Changes need the triage right.
-func handleRisk[I, O any](r *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
+func handleRisk[I, O any, D api.Declaration[I, O]](
+	r *api.Router, declared D, f func(context.Context, *I) (O, error),
+) {
+	o := api.Operation(declared)
 	if o.Method != http.MethodGet {
 		o.Need = user.RightTriage
 	}
@@ -55,35 +56,17 @@ func handleRisk[I, O any](r *api.Router, o api.Operation, f func(context.Context
 
 func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 	vulns := risk.Vulnerabilities
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteVulnerabilities,
-		ID:      "weaknesses",
-		Summary: "Vulnerabilities of this site and of those below, the most urgent first",
-	},
+	handleRisk(r, Vulnerabilities,
 		func(_ context.Context, in *vulnmgmt.Filter) (vulnmgmt.Listing, error) { return vulns.List(*in) })
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteVulnerability,
-		ID:      "weakness",
-		Summary: "A vulnerability, and what each tool says of it",
-	},
+	handleRisk(r, Vulnerability,
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Detail, error) {
 			// The scanners' raw output is included only for callers with the right to see raw data.
 			return vulns.Show(in.ID, api.CallerOf(ctx).HasRight(user.RightRaw))
 		})
-	handleRisk(r, api.Operation{
-		Method:      "POST",
-		Path:        RouteVulnerabilities + "/import",
-		ID:          "import-weaknesses",
-		Audited:     true,
-		LongRunning: true,
-		// The report is base64-encoded inside JSON.
-		BodyMax: ScanBytesMax*4/3 + 1<<20,
-		Summary: "Keep what a scanner's report says",
-	}, func(ctx context.Context, in *api.Body[vulnmgmt.Upload]) (vulnmgmt.Imported, error) {
-		return vulns.Import(ctx, in.Body)
-	})
+	handleRisk(r, ImportVulnerabilities,
+		func(ctx context.Context, in *api.Body[vulnmgmt.Upload]) (vulnmgmt.Imported, error) {
+			return vulns.Import(ctx, in.Body)
+		})
 	type template struct {
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
@@ -105,22 +88,11 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 			err := spreadsheet.Write(&file, in.Format, t)
 			return t.Name + "." + in.Format, file.Bytes(), err
 		})
-	handleRisk(r, api.Operation{
-		Method:  "POST",
-		Path:    RouteVulnerabilities + "/forget",
-		ID:      "forget-weaknesses",
-		Audited: true,
-		Summary: "Forget all vulnerabilities of a host",
-	},
+	handleRisk(r, ForgetVulnerabilities,
 		func(_ context.Context, in *api.Body[ForgottenHost]) (struct{}, error) {
 			return struct{}{}, vulns.Forget(in.Body.Host)
 		})
-	handleRisk(r, api.Operation{
-		Method:  "POST",
-		Path:    RouteVulnerabilities + "/ticket",
-		ID:      "ticket-weaknesses",
-		Summary: "Send vulnerabilities to the unit that owns their host",
-	},
+	handleRisk(r, TicketVulnerabilities,
 		func(ctx context.Context, in *api.Body[vulnmgmt.TicketRequest]) (cases.Row, error) {
 			caller, err := engine.Caller(ctx)
 			if err != nil {
@@ -128,30 +100,15 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 			}
 			return vulns.CreateTicket(ctx, caller, in.Body)
 		})
-	type verdict struct {
-		ID   string `path:"id" maxLength:"64"`
-		Body vulnmgmt.Verdict
-	}
-	handleRisk(r, api.Operation{
-		Method:  "POST",
-		Path:    RouteVulnerability + "/decision",
-		ID:      "decide-weakness",
-		Summary: "Accept a vulnerability, call it false or fixed, or take that back",
-	},
-		func(ctx context.Context, in *verdict) (vulnmgmt.Row, error) {
+	handleRisk(r, DecideVulnerability,
+		func(ctx context.Context, in *DecideVulnerabilityInput) (vulnmgmt.Row, error) {
 			caller, err := engine.Caller(ctx)
 			if err != nil {
 				return vulnmgmt.Row{}, err
 			}
 			return vulns.Decide(ctx, cmp.Or(caller.FullName, caller.Name), in.ID, in.Body)
 		})
-	handleRisk(r, api.Operation{
-		Method:  "POST",
-		Path:    RouteVulnerability + "/retest",
-		ID:      "retest-weakness",
-		Audited: true,
-		Summary: "Scan the port of a vulnerability again, under an authorisation on file",
-	},
+	handleRisk(r, RetestVulnerability,
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Row, error) { return vulns.Retest(ctx, in.ID) })
 	type export struct {
 		vulnmgmt.Filter
@@ -184,75 +141,31 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 
 func riskRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 	postures := risk.Posture
-	type scoped struct {
-		Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
-	}
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteRisk + "/posture",
-		ID:      "posture",
-		Need:    user.RightViewSite,
-		Summary: "The posture in five parts, its inputs, its trend, and that of each site",
-	},
-		func(ctx context.Context, in *scoped) (posture.Overview, error) {
+	handleRisk(r, Posture,
+		func(ctx context.Context, in *ScopeInput) (posture.Overview, error) {
 			return postures.Overview(ctx, in.Scope)
 		})
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteRisk + "/assets",
-		ID:      "risk-assets",
-		Summary: "Assets by risk, with their attack surface",
-	},
+	handleRisk(r, RiskAssets,
 		func(ctx context.Context, in *posture.Filter) (posture.Assets, error) {
 			return postures.Assets(ctx, *in)
 		})
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteRisk + "/threats",
-		ID:      "risk-threats",
-		Summary: "Threats that assets have suffered, and those that they have not yet",
-	},
-		func(ctx context.Context, in *scoped) (posture.Threats, error) { return postures.Threats(ctx, in.Scope) })
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteRisk + "/paths",
-		ID:      "attack-paths",
-		Summary: "Possible paths of attack to important assets",
-	},
-		func(ctx context.Context, in *scoped) (posture.Graph, error) { return postures.Paths(ctx, in.Scope) })
-	handleRisk(r, api.Operation{
-		Method: "GET",
-		Path:   RouteRisk + "/exposure",
-		ID:     "exposure",
-		// The result shows which assets have the vulnerabilities named in a warning, and which were attacked or
-		// compromised.
-		Summary: "Who has the flaws of a warning, who was attacked and who fell, hour by hour",
-	},
+	handleRisk(r, RiskThreats,
+		func(ctx context.Context, in *ScopeInput) (posture.Threats, error) {
+			return postures.Threats(ctx, in.Scope)
+		})
+	handleRisk(r, AttackPaths,
+		func(ctx context.Context, in *ScopeInput) (posture.Graph, error) { return postures.Paths(ctx, in.Scope) })
+	handleRisk(r, Exposure,
 		func(ctx context.Context, in *posture.Query) (posture.Exposure, error) {
 			return postures.Exposure(ctx, *in)
 		})
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteRisk + "/entries",
-		ID:      "risks",
-		Summary: "The risks that assessors have entered",
-	},
+	handleRisk(r, Risks,
 		func(context.Context, *api.NoInput) ([]posture.Rated, error) { return postures.Entries() })
-	handleRisk(r, api.Operation{
-		Method:  "POST",
-		Path:    RouteRisk + "/entries",
-		ID:      "save-risk",
-		Summary: "Enter a risk, or with its id and version rate it anew",
-	},
+	handleRisk(r, SaveRisk,
 		func(ctx context.Context, in *api.Body[posture.Entry]) (posture.Rated, error) {
 			return postures.Save(ctx, in.Body)
 		})
-	handleRisk(r, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteRisk + "/entries/{id}",
-		ID:      "remove-risk",
-		Summary: "Remove a risk that was entered",
-	},
+	handleRisk(r, RemoveRisk,
 		func(ctx context.Context, in *api.PathID) (struct{}, error) {
 			return struct{}{}, postures.Remove(ctx, in.ID)
 		})
@@ -274,10 +187,4 @@ func riskRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 			file, err := report.Print(in.Format)
 			return report.Title + "." + in.Format, file, err
 		})
-}
-
-func filterValues(f vulnmgmt.Filter, format string) url.Values {
-	return api.Values("scope", f.Scope, "q", f.Text, "host", f.Host, "zone", f.Zone, "system", f.System,
-		"state", f.State, "only", f.Only, "by", f.By,
-		"offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit), "format", format)
 }

@@ -64,7 +64,8 @@ func websiteAddCommand() command.Command {
 			for _, site := range split(from) {
 				entry.ProbeFrom = append(entry.ProbeFrom, identity.Site(site))
 			}
-			return reportDone(f, "is saved", SaveWebsites(ctx, c, entry))
+			return reportDone(f,
+				"is saved", SaveWebsites.Do(ctx, c, api.BodyOf(WebsiteList{Websites: []website.Entry{entry}})))
 		},
 	}
 }
@@ -106,13 +107,13 @@ func websiteActionCommand(
 
 func websiteRemoveCommand() command.Command {
 	return websiteActionCommand("remove", "stop monitoring a website", "Its alerts and evidence stay.", "is removed",
-		"Website %s will be removed, and no site will monitor it any more.", RemoveWebsite)
+		"Website %s will be removed, and no site will monitor it any more.", onWebsite(RemoveWebsite))
 }
 
 func websiteCheckCommand() command.Command {
 	return websiteActionCommand("check", "check a website from every probe site now",
 		"If an authorisation is on file, it is also checked for vulnerabilities.",
-		"is being checked: see fengsui website show", "", CheckWebsite)
+		"is being checked: see fengsui website show", "", onWebsite(CheckWebsite))
 }
 
 func websiteAcceptCommand() command.Command {
@@ -120,11 +121,13 @@ func websiteAcceptCommand() command.Command {
 		"Review them first with `fengsui website show`.", "is accepted as it is now",
 		"The current changes of website %s will be accepted as harmless, and will raise no more alerts.",
 		func(ctx context.Context, c *api.Client, id string) error {
-			row, err := Website(ctx, c, "", id)
+			row, err := Website.Call(ctx, c, WebsiteInput{ID: id})
 			if err != nil {
 				return err
 			}
-			return AcceptWebsite(ctx, c, id, append([]string{}, row.AcceptableFindings()...))
+			// The list must not be nil, which would be sent as null.
+			findings := append([]string{}, row.AcceptableFindings()...)
+			return AcceptWebsite.Do(ctx, c, AcceptWebsiteInput{ID: id, Body: WebsiteAcceptance{findings}})
 		})
 }
 
@@ -145,7 +148,7 @@ func websiteListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			overview, err := Websites(ctx, c, website.Filter{
+			overview, err := Websites.Call(ctx, c, website.Filter{
 				Scope: *scope,
 				Only:  *only,
 				Limit: *limit,
@@ -195,7 +198,7 @@ func websiteShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			r, err := Website(ctx, c, *owner, f.Args[0])
+			r, err := Website.Call(ctx, c, WebsiteInput{ID: f.Args[0], Owner: *owner})
 			if err != nil {
 				return err
 			}
@@ -286,7 +289,7 @@ func websiteEvidenceCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			evidence, err := WebsiteEvidence(ctx, c, f.Args[0], f.Args[1])
+			evidence, err := WebsiteEvidence.Call(ctx, c, WebsiteEvidenceInput{Site: f.Args[0], ID: f.Args[1]})
 			for name, data := range map[string][]byte{
 				"source.txt": []byte(evidence.Source),
 				"before.jpg": evidence.Before,
@@ -336,7 +339,7 @@ func websiteEvaluateCommand() command.Command {
 			}
 			progress := e.Progress()
 			progress.Show("opening %s …", f.Args[0])
-			result, err := EvaluateURL(ctx, c, f.Args[0])
+			result, err := EvaluateURL.Call(ctx, c, api.BodyOf(URLQuery{f.Args[0]}))
 			progress.Done()
 			if err != nil {
 				return err
@@ -358,5 +361,12 @@ func websiteEvaluateCommand() command.Command {
 					return []any{s.Type, s.Status, s.Bytes, strings.TrimSpace(s.URL + " " + s.Error)}
 				})
 		},
+	}
+}
+
+// onWebsite returns a function that calls the endpoint for the website with the given id.
+func onWebsite(endpoint api.Endpoint[api.PathID, struct{}]) func(context.Context, *api.Client, string) error {
+	return func(ctx context.Context, c *api.Client, id string) error {
+		return endpoint.Do(ctx, c, api.PathID{ID: id})
 	}
 }

@@ -5,7 +5,6 @@ import (
 
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/feature/website"
 	"fengsui/node/feature/website/checks"
 )
@@ -35,112 +34,49 @@ type URLQuery struct {
 
 // handleWithWatcher registers a route whose handler receives the watcher. It converts the handler's errors to API
 // errors.
-func handleWithWatcher[I, O any](
+func handleWithWatcher[I, O any, D api.Declaration[I, O]](
 	router *api.Router,
 	watcher *website.Watcher,
-	o api.Operation,
+	declared D,
 	f func(context.Context, *website.Watcher, *I) (O, error),
 ) {
-	api.Handle(router, "websites", o, func(ctx context.Context, in *I) (O, error) {
+	api.Handle(router, "websites", declared, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, watcher, in)
 		return out, api.StoreProblem(err)
 	})
 }
 
 func websiteRoutes(router *api.Router, watcher *website.Watcher) {
-	type websiteInput struct {
-		ID string `path:"id" maxLength:"64"`
-		// Owner is the site that added the website. It is needed only if several sites use the same ID.
-		Owner string `query:"owner" maxLength:"12" doc:"the site that has entered it, where several use the ID"`
-	}
-	type acceptInput struct {
-		ID   string `path:"id" maxLength:"64"`
-		Body WebsiteAcceptance
-	}
-	type evidenceInput struct {
-		Site string `path:"site" maxLength:"12"`
-		ID   string `path:"id" maxLength:"64"`
-	}
-	handleWithWatcher(router, watcher, api.Operation{
-		Method:  "GET",
-		Path:    RouteWebsites,
-		ID:      "websites",
-		Need:    user.RightViewSite,
-		Summary: "Availability and safety of the websites watched here and below",
-	},
+	handleWithWatcher(router, watcher, Websites,
 		func(_ context.Context, w *website.Watcher, in *website.Filter) (website.Overview, error) {
 			return w.Overview(*in), nil
 		})
-	handleWithWatcher(router, watcher, api.Operation{
-		Method:  "GET",
-		Path:    RouteWebsite,
-		ID:      "website",
-		Need:    user.RightAlerts,
-		Summary: "One website, as each vantage sees it",
-	},
-		func(_ context.Context, w *website.Watcher, in *websiteInput) (website.Row, error) {
+	handleWithWatcher(router, watcher, Website,
+		func(_ context.Context, w *website.Watcher, in *WebsiteInput) (website.Row, error) {
 			return w.Website(website.Key{Owner: identity.Site(in.Owner), ID: in.ID})
 		})
-	handleWithWatcher(router, watcher, api.Operation{
-		Method:  "GET",
-		Path:    RouteWebsiteEvidence,
-		ID:      "website-evidence",
-		Need:    user.RightAlerts,
-		Summary: "A page before and after",
-	},
-		func(_ context.Context, w *website.Watcher, in *evidenceInput) (website.Evidence, error) {
+	handleWithWatcher(router, watcher, WebsiteEvidence,
+		func(_ context.Context, w *website.Watcher, in *WebsiteEvidenceInput) (website.Evidence, error) {
 			return w.Evidence(identity.Site(in.Site), in.ID)
 		})
-	handleWithWatcher(router, watcher, api.Operation{
-		Method:  "POST",
-		Path:    RouteWebsites,
-		ID:      "save-websites",
-		Need:    user.RightTriage,
-		Summary: "Enter websites, or change those of the same ID",
-	},
+	handleWithWatcher(router, watcher, SaveWebsites,
 		func(ctx context.Context, w *website.Watcher, in *api.Body[WebsiteList]) (struct{}, error) {
 			return struct{}{}, w.Save(ctx, in.Body.Websites)
 		})
-	handleWithWatcher(router, watcher, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteWebsite,
-		ID:      "remove-website",
-		Need:    user.RightTriage,
-		Summary: "Stop watching a website",
-	},
+	handleWithWatcher(router, watcher, RemoveWebsite,
 		func(ctx context.Context, w *website.Watcher, in *api.PathID) (struct{}, error) {
 			return struct{}{}, w.Remove(ctx, in.ID)
 		})
-	handleWithWatcher(router, watcher, api.Operation{
-		Method:  "POST",
-		Path:    RouteWebsite + "/check",
-		ID:      "check-website",
-		Need:    user.RightTriage,
-		Summary: "Have every vantage look at once",
-	},
+	handleWithWatcher(router, watcher, CheckWebsite,
 		func(ctx context.Context, w *website.Watcher, in *api.PathID) (struct{}, error) {
 			return struct{}{}, w.Recheck(ctx, in.ID)
 		})
-	handleWithWatcher(router, watcher, api.Operation{
-		Method:  "POST",
-		Path:    RouteWebsite + "/accept",
-		ID:      "accept-website",
-		Need:    user.RightTriage,
-		Summary: "Call a change of a website harmless",
-	},
-		func(ctx context.Context, w *website.Watcher, in *acceptInput) (struct{}, error) {
+	handleWithWatcher(router, watcher, AcceptWebsite,
+		func(ctx context.Context, w *website.Watcher, in *AcceptWebsiteInput) (struct{}, error) {
 			return struct{}{}, w.Accept(ctx, in.ID, in.Body.Findings)
 		})
-	handleWithWatcher(router, watcher, api.Operation{
-		Method:      "POST",
-		Path:        RouteEvaluateURL,
-		ID:          "judge-url",
-		Need:        user.RightTriage,
-		ReadOnly:    true,
-		LongRunning: true,
-		Audited:     true,
-		Summary:     "Open a URL in a confined browser and judge it",
-	}, func(ctx context.Context, w *website.Watcher, in *api.Body[URLQuery]) (checks.Evaluation, error) {
-		return w.CheckURL(ctx, in.Body.URL)
-	})
+	handleWithWatcher(router, watcher, EvaluateURL,
+		func(ctx context.Context, w *website.Watcher, in *api.Body[URLQuery]) (checks.Evaluation, error) {
+			return w.CheckURL(ctx, in.Body.URL)
+		})
 }

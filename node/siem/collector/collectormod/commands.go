@@ -16,8 +16,9 @@ import (
 
 // collectionKind holds the differences between the commands for capture sources and those for log inputs.
 type collectionKind struct {
-	commandName, route string
-	firstArgKey        string // the key that the first argument of add sets
+	commandName string
+	endpoints   CollectionEndpoints
+	firstArgKey string // the key that the first argument of add sets
 	// unit is the heading of the count column: "packets" or "lines".
 	unit string
 	list func(api.Settings) []api.CollectorItem
@@ -26,14 +27,14 @@ type collectionKind struct {
 func collectCommands() []command.Command {
 	sources := collectionKind{
 		"capture",
-		RouteSources,
+		SourceEndpoints,
 		"interface",
 		"packets",
 		func(s api.Settings) []api.CollectorItem { return s.Sources },
 	}
 	inputs := collectionKind{
 		"input",
-		RouteInputs,
+		InputEndpoints,
 		"type",
 		"lines",
 		func(s api.Settings) []api.CollectorItem { return s.Inputs },
@@ -128,7 +129,7 @@ func nodeCommand(
 }
 
 func listInterfaces(ctx context.Context, f *command.Flags, c *api.Client) error {
-	list, err := Interfaces(ctx, c)
+	list, err := Interfaces.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return err
 	}
@@ -151,7 +152,7 @@ func listInterfaces(ctx context.Context, f *command.Flags, c *api.Client) error 
 }
 
 func (k collectionKind) print(ctx context.Context, f *command.Flags, c *api.Client) error {
-	s, err := Settings(ctx, c)
+	s, err := Settings.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return err
 	}
@@ -186,7 +187,7 @@ func (k collectionKind) add(ctx context.Context, f *command.Flags, c *api.Client
 }
 
 func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Client) error {
-	s, err := Settings(ctx, c)
+	s, err := Settings.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return err
 	}
@@ -217,7 +218,14 @@ func (k collectionKind) put(
 			delete(values, key)
 		}
 	}
-	saved, err := PutCollected(ctx, c, k.route, name, api.CollectRequest{Settings: values})
+	request := api.CollectRequest{Settings: values}
+	var saved api.CollectorItem
+	var err error
+	if name == "" {
+		saved, err = k.endpoints.Add.Call(ctx, c, api.BodyOf(request))
+	} else {
+		saved, err = k.endpoints.Change.Call(ctx, c, changeInput{Name: name, Body: request})
+	}
 	if err != nil {
 		return err
 	}
@@ -226,17 +234,17 @@ func (k collectionKind) put(
 
 func (k collectionKind) remove(ctx context.Context, f *command.Flags, c *api.Client) error {
 	prompt := "The node will stop capturing %s, and will not see attacks in that traffic. Its alerts and events stay."
-	if k.route == RouteInputs {
+	if k.endpoints == InputEndpoints {
 		prompt = "The node will stop collecting logs with the input %s. Its stored logs stay."
 	}
 	if err := f.Confirm(prompt, f.Args[0]); err != nil {
 		return err
 	}
-	return RemoveCollected(ctx, c, k.route, f.Args[0])
+	return k.endpoints.Remove.Do(ctx, c, nameInput{Name: f.Args[0]})
 }
 
 func lastPackets(ctx context.Context, f *command.Flags, c *api.Client) error {
-	list, err := LastPackets(ctx, c, f.Args[0])
+	list, err := LastPackets.Call(ctx, c, nameInput{Name: f.Args[0]})
 	if err != nil {
 		return err
 	}
@@ -253,7 +261,7 @@ func lastPackets(ctx context.Context, f *command.Flags, c *api.Client) error {
 }
 
 func lastLines(ctx context.Context, f *command.Flags, c *api.Client) error {
-	list, err := LastLines(ctx, c, f.Args[0])
+	list, err := LastLines.Call(ctx, c, nameInput{Name: f.Args[0]})
 	if err != nil {
 		return err
 	}
@@ -263,14 +271,15 @@ func lastLines(ctx context.Context, f *command.Flags, c *api.Client) error {
 }
 
 func homeNetworks(ctx context.Context, f *command.Flags, c *api.Client) error {
-	s, err := Settings(ctx, c)
+	s, err := Settings.Call(ctx, c, api.NoInput{})
 	switch {
 	// Without arguments, the command only shows the networks.
 	case err != nil || len(f.Args) == 0:
 	case slices.Equal(f.Args, []string{"default"}):
-		s.HomeNetworks, err = SetHomeNetworks(ctx, c, nil)
+		s.HomeNetworks, err = SetHomeNetworks.Call(ctx, c, api.BodyOf(HomeNetworksRequest{append([]string{}, nil...)}))
 	default:
-		s.HomeNetworks, err = SetHomeNetworks(ctx, c, f.Args)
+		s.HomeNetworks, err = SetHomeNetworks.Call(ctx, c,
+			api.BodyOf(HomeNetworksRequest{append([]string{}, f.Args...)}))
 	}
 	if err != nil {
 		return err
@@ -286,12 +295,12 @@ func keepEvidence(ctx context.Context, f *command.Flags, c *api.Client) error {
 	if len(f.Args) == 1 && f.Args[0] != "on" && f.Args[0] != "off" {
 		return command.Usagef("want on or off, not %q", f.Args[0])
 	}
-	s, err := Settings(ctx, c)
+	s, err := Settings.Call(ctx, c, api.NoInput{})
 	if err == nil && s.Evidence.Keep && slices.Contains(f.Args, "off") {
 		err = f.Confirm("The packets of new alerts will not be kept, so their requests and responses cannot be shown.")
 	}
 	if err == nil && len(f.Args) == 1 {
-		s.Evidence, err = KeepEvidence(ctx, c, f.Args[0] == "on")
+		s.Evidence, err = KeepEvidence.Call(ctx, c, api.BodyOf(KeepEvidenceRequest{f.Args[0] == "on"}))
 	}
 	if err != nil {
 		return err

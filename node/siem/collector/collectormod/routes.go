@@ -73,65 +73,28 @@ type nameInput struct {
 
 func settingsRoutes(r *api.Router, settings settingsPort) {
 	const tag = "settings"
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteSettings,
-		ID:      "settings",
-		Need:    user.RightSystem,
-		Summary: "What this node collects, and where each setting comes from",
-	},
+	api.Handle(r, tag, Settings,
 		func(context.Context, *api.NoInput) (api.Settings, error) { return settings.Settings(), nil })
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteInterfaces,
-		ID:      "interfaces",
-		Need:    user.RightSystem,
-		Summary: "The network interfaces of this node's machine",
-	},
+	api.Handle(r, tag, Interfaces,
 		func(context.Context, *api.NoInput) ([]api.NetworkInterface, error) { return settings.Interfaces() })
-	collectRoutes(r, settings, tag, RouteSources, "source", "a capture source", settingsPort.PutSource,
+	collectRoutes(r, settings, tag, SourceEndpoints, settingsPort.PutSource,
 		settingsPort.RemoveSource)
-	collectRoutes(r, settings, tag, RouteInputs, "input", "a log input", settingsPort.PutInput,
+	collectRoutes(r, settings, tag, InputEndpoints, settingsPort.PutInput,
 		settingsPort.RemoveInput)
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteSources + "/{name}/packets",
-		ID:      "last-packets",
-		Audited: true,
-		Need:    user.RightAlerts,
-		Summary: "Headers of some of a source's newest packets",
-	},
+	api.Handle(r, tag, LastPackets,
 		func(_ context.Context, in *nameInput) ([]api.LastPacket, error) {
 			return settings.LastPackets(in.Name)
 		})
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteInputs + "/{name}/lines",
-		ID:      "last-lines",
-		Need:    user.RightAlerts,
-		Summary: "The newest logs of an input, masked",
-	},
+	api.Handle(r, tag, LastLines,
 		func(ctx context.Context, in *nameInput) ([]LastLine, error) {
 			return settings.LastLines(ctx, in.Name)
 		})
-	api.Handle(r, tag, api.Operation{
-		Method:  "PUT",
-		Path:    RouteHomeNetworks,
-		ID:      "set-home-networks",
-		Need:    user.RightSystem,
-		Summary: "Say which addresses are inside",
-	},
+	api.Handle(r, tag, SetHomeNetworks,
 		func(ctx context.Context, in *api.Body[HomeNetworksRequest]) (api.HomeNetworks, error) {
 			out, err := settings.SetHomeNetworks(ctx, in.Body.Networks)
 			return out, auditChange(ctx, r, "set-home-networks", "", in.Body, err)
 		})
-	api.Handle(r, tag, api.Operation{
-		Method:  "PUT",
-		Path:    RouteKeepEvidence,
-		ID:      "keep-evidence",
-		Need:    user.RightSystem,
-		Summary: "Say whether the packets behind alerts are kept",
-	},
+	api.Handle(r, tag, KeepEvidence,
 		func(ctx context.Context, in *api.Body[KeepEvidenceRequest]) (api.EvidenceSetting, error) {
 			out, err := settings.KeepEvidence(ctx, in.Body.Keep)
 			return out, auditChange(ctx, r, "keep-evidence", "", in.Body, err)
@@ -168,11 +131,11 @@ func settingsRoutes(r *api.Router, settings settingsPort) {
 func collectRoutes(
 	router *api.Router,
 	settings settingsPort,
-	tag, path, idSuffix, noun string,
+	tag string,
+	endpoints CollectionEndpoints,
 	put func(settingsPort, context.Context, api.CollectorChange) (api.CollectorItem, error),
 	remove func(settingsPort, context.Context, string) error,
 ) {
-	const text = "It takes effect at once and is kept over a restart. What cannot be opened is refused, and nothing changes."
 	save := func(ctx context.Context, call, name string, r api.CollectRequest) (api.CollectorItem, error) {
 		out, err := put(settings, ctx, api.CollectorChange{
 			Name:           name,
@@ -185,42 +148,17 @@ func collectRoutes(
 		}
 		return out, auditChange(ctx, router, call, name, audited, err)
 	}
-	api.Handle(router, tag, api.Operation{
-		Method:      "POST",
-		Path:        path,
-		ID:          "add-" + idSuffix,
-		Need:        user.RightSystem,
-		Status:      201,
-		Summary:     "Add " + noun,
-		Description: text,
-	},
+	api.Handle(router, tag, endpoints.Add,
 		func(ctx context.Context, in *api.Body[api.CollectRequest]) (api.CollectorItem, error) {
-			return save(ctx, "add-"+idSuffix, "", in.Body)
+			return save(ctx, endpoints.Add.ID, "", in.Body)
 		})
-	type changeInput struct {
-		Name string `path:"name" maxLength:"256"`
-		Body api.CollectRequest
-	}
-	api.Handle(router, tag, api.Operation{
-		Method:      "PUT",
-		Path:        path + "/{name}",
-		ID:          "change-" + idSuffix,
-		Need:        user.RightSystem,
-		Summary:     "Replace the settings of " + noun,
-		Description: text,
-	},
+	api.Handle(router, tag, endpoints.Change,
 		func(ctx context.Context, in *changeInput) (api.CollectorItem, error) {
-			return save(ctx, "change-"+idSuffix, in.Name, in.Body)
+			return save(ctx, endpoints.Change.ID, in.Name, in.Body)
 		})
-	api.Handle(router, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    path + "/{name}",
-		ID:      "remove-" + idSuffix,
-		Need:    user.RightSystem,
-		Summary: "Remove " + noun + "; what it has collected stays",
-	},
+	api.Handle(router, tag, endpoints.Remove,
 		func(ctx context.Context, in *nameInput) (struct{}, error) {
-			return struct{}{}, auditChange(ctx, router, "remove-"+idSuffix, in.Name, nil,
+			return struct{}{}, auditChange(ctx, router, endpoints.Remove.ID, in.Name, nil,
 				remove(settings, ctx, in.Name))
 		})
 }

@@ -27,7 +27,7 @@ func builtinListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			b, err := Builtin(ctx, c, strings.Join(f.Args, " "))
+			b, err := Builtin.Call(ctx, c, api.BuiltinFilter{Select: strings.Join(f.Args, " ")})
 			switch {
 			case err != nil:
 				return err
@@ -83,7 +83,7 @@ func builtinShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			d, err := BuiltinDetection(ctx, c, f.Args[0])
+			d, err := BuiltinDetection.Call(ctx, c, BuiltinDetectionInput{ID: f.Args[0]})
 			if err != nil {
 				return err
 			}
@@ -157,7 +157,7 @@ A detection runs when some policy switches it on and none switches it off.
 					return err
 				}
 			}
-			b, err := SwitchBuiltin(ctx, c, r)
+			b, err := SwitchBuiltin.Call(ctx, c, api.BodyOf(r))
 			if err != nil {
 				return err
 			}

@@ -16,35 +16,13 @@ const (
 
 func builtinRoutes(r *api.Router, builtins *builtin.Service) {
 	const tag = "policies"
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteBuiltin,
-		ID:      "builtin",
-		Need:    user.RightPolicies,
-		Summary: "The built-in detections, and which are on",
-	},
+	api.Handle(r, tag, Builtin,
 		func(_ context.Context, in *api.BuiltinFilter) (api.Builtin, error) { return builtins.List(*in) })
-	type detectionInput struct {
-		ID string `path:"id" maxLength:"200"`
-	}
-	api.Handle(r, tag, api.Operation{
-		Method:         "GET",
-		Path:           RouteBuiltinDetection,
-		ID:             "builtin-detection",
-		NeedsSetupDone: true,
-		Summary:        "What a built-in detection means, and what to do",
-	},
-		func(_ context.Context, in *detectionInput) (api.BuiltinDetection, error) {
+	api.Handle(r, tag, BuiltinDetection,
+		func(_ context.Context, in *BuiltinDetectionInput) (api.BuiltinDetection, error) {
 			return builtins.Detection(in.ID)
 		})
-	api.Handle(r, tag, api.Operation{
-		Method:   "POST",
-		Path:     RouteBuiltin,
-		ID:       "switch-builtin",
-		Approval: user.ApprovePolicies,
-		Need:     user.RightIssue,
-		Summary:  "Switch built-in detections on or off",
-	},
+	api.Handle(r, tag, SwitchBuiltin,
 		func(ctx context.Context, in *api.Body[api.BuiltinSwitch]) (api.Builtin, error) {
 			return builtins.Switch(ctx, in.Body)
 		})

@@ -1,6 +1,7 @@
 package recordsmod
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,9 @@ import (
 	"fengsui/node/module/command"
 	"fengsui/node/storage/schema"
 )
+
+// defaultAuditLimit is the number of entries that are shown if --limit is absent or 0.
+const defaultAuditLimit = 100
 
 func auditListCommand() command.Command {
 	return command.Command{
@@ -32,7 +36,7 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 				"", "only lines with this in a name, an address, the object or what was done")
 			f.StringVar(&filter.Actor, "actor", "", "only by these: a kind, a number or a name")
 			kind := f.String("kind", "", "only commands of this kind")
-			f.IntVar(&filter.Limit, "limit", 100, "lines at most")
+			f.IntVar(&filter.Limit, "limit", defaultAuditLimit, "lines at most")
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
@@ -45,7 +49,8 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 			if err != nil {
 				return err
 			}
-			list, err := Audit(ctx, c, filter)
+			filter.Limit = cmp.Or(filter.Limit, defaultAuditLimit)
+			list, err := Audit.Call(ctx, c, filter)
 			if err != nil {
 				return err
 			}
@@ -120,7 +125,7 @@ export it: fengsui audit export --format fsx --reason TEXT.
 			if err != nil {
 				return err
 			}
-			p, err := VerifyAudit(ctx, c)
+			p, err := VerifyAudit.Call(ctx, c, api.NoInput{})
 			if err != nil {
 				return err
 			}

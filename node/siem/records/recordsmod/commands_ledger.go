@@ -99,7 +99,7 @@ investigate the site that altered them, and resume the stream. The altered recor
 				f.Args[0]); err != nil {
 				return err
 			}
-			stream, err := Resume(ctx, c, ResumeRequest{Stream: f.Args[0], Reason: *reason})
+			stream, err := Resume.Call(ctx, c, api.BodyOf(ResumeRequest{Stream: f.Args[0], Reason: *reason}))
 			if err != nil {
 				return err
 			}

@@ -56,13 +56,7 @@ func LedgerRoutes(
 		}
 		return svc.Export(ctx, in.Body)
 	})
-	api.Handle(r, tag, api.Operation{
-		Method:  "POST",
-		Path:    api.RouteResume,
-		ID:      "resume-lane",
-		Need:    user.RightSites,
-		Summary: "Let a disputed lane go on",
-	}, func(ctx context.Context, in *api.Body[ResumeRequest]) (api.Balance, error) {
+	api.Handle(r, tag, Resume, func(ctx context.Context, in *api.Body[ResumeRequest]) (api.Balance, error) {
 		return svc.Resume(ctx, in.Body)
 	})
 	auditRoutes(r, svc, trail)
@@ -92,14 +86,7 @@ type AuditExport struct {
 
 func auditRoutes(r *api.Router, svc LedgerService, trail *Module) {
 	const tag = "audit"
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    api.RouteAudit,
-		ID:      "audit",
-		Need:    user.RightAudit,
-		Audited: true,
-		Summary: "Who asked for what, the newest first",
-	}, func(ctx context.Context, in *api.AuditFilter) ([]api.AuditLine, error) {
+	api.Handle(r, tag, Audit, func(ctx context.Context, in *api.AuditFilter) ([]api.AuditLine, error) {
 		return svc.Audit(ctx, *in)
 	})
 	api.Handle(r, tag, api.Operation{
@@ -111,13 +98,7 @@ func auditRoutes(r *api.Router, svc LedgerService, trail *Module) {
 	}, func(ctx context.Context, in *api.AuditFilter) (api.AuditSummary, error) {
 		return trail.AuditSummary(ctx, *in)
 	})
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    api.RouteAuditProof,
-		ID:      "verify-audit",
-		Need:    user.RightAudit,
-		Summary: "Check the site's audit from the first line to the last",
-	}, func(ctx context.Context, _ *api.NoInput) (api.AuditProof, error) {
+	api.Handle(r, tag, VerifyAudit, func(ctx context.Context, _ *api.NoInput) (api.AuditProof, error) {
 		return svc.VerifyAudit(ctx)
 	})
 	o := api.Operation{

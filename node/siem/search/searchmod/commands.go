@@ -164,7 +164,7 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 		return f.export(ctx, c, request)
 	}
 	if *f.deferFor != 0 {
-		q, err := Defer(ctx, c, DeferRequest{QueryRequest: request, Wait: *f.deferFor})
+		q, err := Defer.Call(ctx, c, api.BodyOf(DeferRequest{QueryRequest: request, Wait: *f.deferFor}))
 		if err != nil {
 			return err
 		}
@@ -326,7 +326,8 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *ap
 		}
 	}
 	for batch := range slices.Chunk(ids, unmaskBatchSize) {
-		unmasked, err := Unmask(ctx, c, UnmaskRequest{Store: request.Store, Events: batch, Why: request.Reason})
+		unmasked, err := Unmask.Call(ctx, c,
+			api.BodyOf(UnmaskRequest{Store: request.Store, Events: batch, Why: request.Reason}))
 		if err != nil {
 			return err
 		}
@@ -367,7 +368,7 @@ func deferredListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			list, err := ListDeferred(ctx, c)
+			list, err := ListDeferred.Call(ctx, c, api.NoInput{})
 			if err != nil {
 				return err
 			}
@@ -403,7 +404,7 @@ func deferredShowCommand() command.Command {
 			}
 			var q DeferredQuery
 			if err := command.Poll(ctx, e, *wait, func() (awaited string, err error) {
-				q, err = GetDeferred(ctx, c, f.Args[0])
+				q, err = GetDeferred.Call(ctx, c, IDInput{ID: f.Args[0]})
 				if q.State == "open" {
 					awaited = e.Sprintf("%d matched, %d sites missing", q.Result.Matched, len(q.Missing))
 				}
@@ -433,7 +434,7 @@ func deferredCancelCommand() command.Command {
 				f.Args[0]); err != nil {
 				return err
 			}
-			return CancelDeferred(ctx, c, f.Args[0])
+			return CancelDeferred.Do(ctx, c, IDInput{ID: f.Args[0]})
 		},
 	}
 }

@@ -55,7 +55,7 @@ of the site who may search sees it, also in the console.
 				}
 				s.ID = old.ID
 			}
-			s, err = SaveSearch(ctx, c, s)
+			s, err = SaveSearch.Call(ctx, c, api.BodyOf(s))
 			if err != nil {
 				return err
 			}
@@ -80,7 +80,7 @@ func searchListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			list, err := SavedSearches(ctx, c)
+			list, err := SavedSearches.Call(ctx, c, api.NoInput{})
 			if err != nil {
 				return err
 			}
@@ -126,7 +126,7 @@ func searchRemoveCommand() command.Command {
 			if err := f.Confirm("The saved search %q (%s) will be removed.", s.Name, s.Expr); err != nil {
 				return err
 			}
-			return ForgetSearch(ctx, c, s.ID)
+			return ForgetSearch.Do(ctx, c, ForgetSearchInput{ID: s.ID})
 		},
 	}
 }
@@ -134,7 +134,7 @@ func searchRemoveCommand() command.Command {
 // findSavedSearch finds a search by name, preferring the caller's own. With ownOrNil, it considers only the caller's
 // own searches and returns nil if none matches.
 func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOrNil bool) (*SavedSearch, error) {
-	list, err := SavedSearches(ctx, c)
+	list, err := SavedSearches.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return nil, err
 	}

@@ -82,17 +82,7 @@ func QueryRoutes(router *api.Router, deferred *Module, queries QueryService, sav
 		}
 		return queries.Query(ctx, in.Body)
 	})
-	api.Handle(router, tag, api.Operation{
-		Method:           "POST",
-		Path:             api.RouteUnmask,
-		ID:               "unmask-events",
-		Approval:         user.ApproveRaw,
-		RequesterRepeats: true,
-		ReadOnly:         true,
-		Need:             user.RightRaw,
-		Summary:          "Events as they came in, for who says why",
-		Description:      unmaskText,
-	}, func(ctx context.Context, in *api.Body[UnmaskRequest]) (Unmasked, error) {
+	api.Handle(router, tag, Unmask, func(ctx context.Context, in *api.Body[UnmaskRequest]) (Unmasked, error) {
 		return queries.Unmask(ctx, in.Body)
 	})
 	exportOp := api.Operation{
@@ -160,50 +150,23 @@ type DeferredQuery struct {
 }
 
 func deferredRoutes(router *api.Router, deferred *Module, tag string) {
-	type pathID struct {
-		ID string `path:"id" minLength:"8" doc:"or the first 8 digits of it"`
-	}
-	api.Handle(router, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteDeferredQueries,
-		ID:      "defer-question",
-		Need:    user.RightAlerts,
-		Summary: "Ask, and let sites that are away answer later",
-	},
+	api.Handle(router, tag, Defer,
 		func(ctx context.Context, in *api.Body[DeferRequest]) (DeferredQuery, error) {
 			if err := in.Body.Normalize(); err != nil {
 				return DeferredQuery{}, err
 			}
 			return deferred.Defer(ctx, in.Body)
 		})
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteDeferredQueries,
-		ID:      "questions",
-		Need:    user.RightAlerts,
-		Summary: "One's deferred questions",
-	},
+	api.Handle(router, tag, ListDeferred,
 		func(ctx context.Context, _ *api.NoInput) ([]DeferredQuery, error) {
 			return deferred.ListDeferred(ctx)
 		})
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteDeferredQuery,
-		ID:      "question",
-		Need:    user.RightAlerts,
-		Summary: "A deferred question with its answer so far",
-	},
-		func(ctx context.Context, in *pathID) (DeferredQuery, error) {
+	api.Handle(router, tag, GetDeferred,
+		func(ctx context.Context, in *IDInput) (DeferredQuery, error) {
 			return deferred.GetDeferred(ctx, in.ID)
 		})
-	api.Handle(router, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteDeferredQuery,
-		ID:      "cancel-question",
-		Need:    user.RightAlerts,
-		Summary: "End a deferred question and forget its answer",
-	},
-		func(ctx context.Context, in *pathID) (struct{}, error) {
+	api.Handle(router, tag, CancelDeferred,
+		func(ctx context.Context, in *IDInput) (struct{}, error) {
 			return struct{}{}, deferred.Cancel(ctx, in.ID)
 		})
 }
@@ -234,34 +197,13 @@ type SavedService interface {
 
 // SavedRoutes declares the routes of saved searches.
 func SavedRoutes(router *api.Router, saved SavedService, tag string) {
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    api.RouteSavedSearches,
-		ID:      "saved-searches",
-		Need:    user.RightAlerts,
-		Summary: "Searches one has saved, and those shared with the site",
-	}, func(ctx context.Context, _ *api.NoInput) ([]SavedSearch, error) {
+	api.Handle(router, tag, SavedSearches, func(ctx context.Context, _ *api.NoInput) ([]SavedSearch, error) {
 		return saved.Saved(ctx)
 	})
-	api.Handle(router, tag, api.Operation{
-		Method:  "POST",
-		Path:    api.RouteSavedSearches,
-		ID:      "save-search",
-		Need:    user.RightAlerts,
-		Summary: "Save a search; with the id of one, change it",
-	}, func(ctx context.Context, in *api.Body[SavedSearch]) (SavedSearch, error) {
+	api.Handle(router, tag, SaveSearch, func(ctx context.Context, in *api.Body[SavedSearch]) (SavedSearch, error) {
 		return saved.Save(ctx, in.Body)
 	})
-	type pathID struct {
-		ID string `path:"id"`
-	}
-	api.Handle(router, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    api.RouteSavedSearch,
-		ID:      "forget-search",
-		Need:    user.RightAlerts,
-		Summary: "Forget a saved search",
-	}, func(ctx context.Context, in *pathID) (struct{}, error) {
+	api.Handle(router, tag, ForgetSearch, func(ctx context.Context, in *ForgetSearchInput) (struct{}, error) {
 		return struct{}{}, saved.Forget(ctx, in.ID)
 	})
 }

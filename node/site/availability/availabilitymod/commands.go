@@ -3,7 +3,6 @@ package availabilitymod
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"time"
 
 	"fengsui/node/api"
@@ -22,7 +21,7 @@ func reportCommand() command.Command {
 
     fengsui availability show`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				r, err := api.Get[availability.AvailabilityReport](ctx, c, RouteAvailability, nil)
+				r, err := GetAvailability.Call(ctx, c, api.NoInput{})
 				if err != nil || *f.JSON {
 					return command.Present(f, r, err, nil)
 				}
@@ -72,7 +71,7 @@ func announceCommand() command.Command {
 					}
 				}
 				w.To = w.From.Add(*length)
-				w, err = api.Post[availability.MaintenanceWindow](ctx, c, RouteWindows, w)
+				w, err = AnnounceMaintenance.Call(ctx, c, api.BodyOf(w))
 				return command.Present(f, w, err, func(w availability.MaintenanceWindow) string {
 					return describe(f, w)
 				})
@@ -86,8 +85,7 @@ func cancelCommand() command.Command {
 
     fengsui availability cancel 7f3a9c2e`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				done, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteWindow, f.Args[0]), nil,
-					nil)
+				done, err := CancelMaintenance.Call(ctx, c, api.PathName{ID: f.Args[0]})
 				return command.Present(f, done, err, func(struct{}) string {
 					return f.Sprintf("maintenance %s is cancelled", f.Args[0]) + "\n"
 				})

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/site/availability"
@@ -58,33 +57,15 @@ func (m *Module) open(h *module.Host) error {
 
 func (m *Module) routes(r *api.Router) {
 	const tag = "availability"
-	api.HandleStored(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteAvailability,
-		ID:      "availability",
-		Need:    user.RightViewSite,
-		Summary: "The site's availability by month",
-	},
+	api.HandleStored(r, tag, GetAvailability,
 		func(context.Context, *api.NoInput) (availability.AvailabilityReport, error) { return m.svc.Report() })
-	api.HandleStored(r, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteWindows,
-		ID:      "announce-maintenance",
-		Need:    user.RightSystem,
-		Summary: "Announce a maintenance window",
-	},
+	api.HandleStored(r, tag, AnnounceMaintenance,
 		func(
 			ctx context.Context, in *api.Body[availability.MaintenanceWindow],
 		) (availability.MaintenanceWindow, error) {
 			return m.svc.Announce(ctx, in.Body)
 		})
-	api.HandleStored(r, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteWindow,
-		ID:      "cancel-maintenance",
-		Need:    user.RightSystem,
-		Summary: "Cancel a maintenance window that has not begun",
-	},
+	api.HandleStored(r, tag, CancelMaintenance,
 		func(ctx context.Context, in *api.PathName) (struct{}, error) {
 			return struct{}{}, m.svc.Cancel(ctx, in.ID)
 		})

@@ -213,7 +213,11 @@ A roll-out in progress reverts at once to the version that the other sites still
 				return err
 			}
 			return issueWithShrinkPrompt(e, f, *shrink, func(shrink bool) (api.Policy, error) {
-				return RollbackPolicy(ctx, c, f.Args[0], f.Args[1], api.RollbackRequest{To: *to, Shrink: shrink})
+				return RollbackPolicy.Call(ctx, c, RollbackPolicyInput{
+					Kind: f.Args[0],
+					Name: f.Args[1],
+					Body: api.RollbackRequest{To: *to, Shrink: shrink},
+				})
 			})
 		},
 	}
@@ -236,7 +240,13 @@ func policyDiffCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			d, err := PolicyChanges(ctx, c, *issuer, f.Args[0], f.Args[1], *from, *to)
+			d, err := PolicyChanges.Call(ctx, c, PolicyChangesInput{
+				Kind:   f.Args[0],
+				Name:   f.Args[1],
+				Issuer: *issuer,
+				From:   *from,
+				To:     *to,
+			})
 			if err != nil {
 				return err
 			}

@@ -22,7 +22,7 @@ func confirmBlocks(ctx context.Context, f *command.Flags, c *api.Client, r api.P
 		prompt = f.Sprintf("The addresses of block list %s will be blocked at %s and the sites below.", r.Name,
 			strings.Join(r.Targets, ", "))
 	}
-	switch preview, err := PreviewPolicy(ctx, c, r); {
+	switch preview, err := PreviewPolicy.Call(ctx, c, api.BodyOf(r)); {
 	case err != nil: // an older node has no preview
 		prompt += f.Sprintf("\nIt is not known whether it covers your own assets: %v", err)
 	case preview.Covers != nil:

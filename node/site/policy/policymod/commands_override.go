@@ -84,7 +84,7 @@ name holds overrides as "override list" prints them. If a line cannot be read, n
 }
 
 func changeOverrides(ctx context.Context, c *api.Client, f *command.Flags, r api.OverrideRequest) error {
-	out, err := ChangeOverrides(ctx, c, r)
+	out, err := ChangeOverrides.Call(ctx, c, api.BodyOf(r))
 	return command.Present(f, out, err, func(out api.OverrideResult) string {
 		var b strings.Builder
 		for _, o := range out.Added {
@@ -121,7 +121,7 @@ func overrideListCommand() command.Command {
 
     fengsui override list`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := Overrides(ctx, c)
+				all, err := Overrides.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}

@@ -129,7 +129,7 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 			}
 			progress := terminal.NewProgress(e.Stderr)
 			progress.Show("the sites are trying it …")
-			out, err := CheckPolicy(ctx, c, api.PolicyCheckRequest{PolicyRequest: r, DryRun: *dryRun})
+			out, err := CheckPolicy.Call(ctx, c, api.BodyOf(api.PolicyCheckRequest{PolicyRequest: r, DryRun: *dryRun}))
 			progress.Done()
 			if err != nil {
 				return err
@@ -251,7 +251,7 @@ func policyActionCommand(verb, pastTense, summary, help string) command.Command 
 					return err
 				}
 			}
-			p, err := ActOnPolicy(ctx, c, verb, f.Args[0], f.Args[1], request)
+			p, err := actionEndpoint(verb).Call(ctx, c, ActionInput{Kind: f.Args[0], Name: f.Args[1], Body: request})
 			switch {
 			case err != nil:
 				return err
@@ -283,7 +283,7 @@ without it the command fails when anything is untrue or stray.
 			if err != nil {
 				return err
 			}
-			d, err := PolicyDrift(ctx, c)
+			d, err := PolicyDrift.Call(ctx, c, api.NoInput{})
 			if err != nil {
 				return err
 			}
@@ -313,7 +313,7 @@ without it the command fails when anything is untrue or stray.
 				return nil
 			}
 			e.Notef("applying anew at %s\n", strings.Join(sites, " "))
-			return RepairPolicies(ctx, c, api.PolicyRepair{Sites: sites})
+			return RepairPolicies.Do(ctx, c, api.BodyOf(api.PolicyRepair{Sites: sites}))
 		},
 	}
 }
@@ -338,11 +338,12 @@ func policyLabelCommand() command.Command {
 				return command.Usagef("want a label with its sites, or with --remove")
 			}
 			if len(f.Args) > 0 {
-				if err := LabelSites(ctx, c, api.PolicyLabel{Label: f.Args[0], Sites: f.Args[1:]}); err != nil {
+				if err := LabelSites.Do(ctx, c,
+					api.BodyOf(api.PolicyLabel{Label: f.Args[0], Sites: f.Args[1:]})); err != nil {
 					return err
 				}
 			}
-			labels, err := PolicyLabels(ctx, c)
+			labels, err := PolicyLabels.Call(ctx, c, api.NoInput{})
 			if err != nil {
 				return err
 			}

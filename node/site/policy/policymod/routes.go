@@ -88,23 +88,9 @@ func preview(
 
 func overrideRoutes(r *api.Router, editor *edit.Editor) {
 	const tag = "policies"
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteOverrides,
-		ID:      "rule-overrides",
-		Need:    user.RightPolicies,
-		Summary: "The overrides in force at this site, in the order in which they apply",
-	},
+	api.Handle(r, tag, Overrides,
 		func(ctx context.Context, _ *api.NoInput) ([]api.RuleOverride, error) { return editor.Overrides(ctx) })
-	api.Handle(r, tag, api.Operation{
-		Method:   "POST",
-		Path:     RouteOverrides,
-		ID:       "change-rule-overrides",
-		Approval: user.ApprovePolicies,
-		Need:     user.RightIssue,
-		BodyMax:  8 << 20,
-		Summary:  "Add and remove overrides of rules",
-	},
+	api.Handle(r, tag, ChangeOverrides,
 		func(ctx context.Context, in *api.Body[api.OverrideRequest]) (api.OverrideResult, error) {
 			return editor.ChangeOverrides(ctx, in.Body)
 		})

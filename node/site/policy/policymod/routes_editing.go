@@ -21,32 +21,11 @@ const (
 
 func editingRoutes(r *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 	const tag = "policies"
-	type changesParams struct {
-		Kind   string `path:"kind"`
-		Name   string `path:"name"`
-		Issuer string `query:"issuer" doc:"site that issued it; needed where several did"`
-		From   uint64 `query:"from" doc:"absent: the last version before that differs"`
-		To     uint64 `query:"to" doc:"absent: the newest"`
-	}
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RoutePolicyChanges,
-		ID:      "policy-changes",
-		Need:    user.RightPolicies,
-		Summary: "What changed between two versions",
-	},
-		func(ctx context.Context, in *changesParams) (api.PolicyChanges, error) {
+	api.Handle(r, tag, PolicyChanges,
+		func(ctx context.Context, in *PolicyChangesInput) (api.PolicyChanges, error) {
 			return editor.Changes(ctx, in.Issuer, in.Kind, in.Name, in.From, in.To)
 		})
-	api.Handle(r, tag, api.Operation{
-		Method:   "POST",
-		Path:     RoutePolicyPreview,
-		ID:       "preview-policy",
-		ReadOnly: true,
-		Need:     user.RightIssue,
-		BodyMax:  api.BodyBytesMax,
-		Summary:  "What issuing would change",
-	},
+	api.Handle(r, tag, PreviewPolicy,
 		func(ctx context.Context, in *api.Body[api.PolicyRequest]) (api.PolicyChanges, error) {
 			out, err := preview(ctx, r, editor, &in.Body)
 			if err == nil && out.Refusal == "" {
@@ -54,20 +33,8 @@ func editingRoutes(r *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 			}
 			return out, err
 		})
-	type rollbackInput struct {
-		Kind string `path:"kind"`
-		Name string `path:"name"`
-		Body api.RollbackRequest
-	}
-	api.Handle(r, tag, api.Operation{
-		Method:   "POST",
-		Path:     RoutePolicyRollback,
-		ID:       "rollback-policy",
-		Approval: user.ApprovePolicies,
-		Need:     user.RightIssue,
-		Summary:  "Issue earlier content as the next version",
-	},
-		func(ctx context.Context, in *rollbackInput) (api.Policy, error) {
+	api.Handle(r, tag, RollbackPolicy,
+		func(ctx context.Context, in *RollbackPolicyInput) (api.Policy, error) {
 			return editor.Rollback(ctx, in.Kind, in.Name, in.Body)
 		})
 	api.Handle(r, tag, api.Operation{

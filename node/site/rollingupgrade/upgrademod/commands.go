@@ -78,7 +78,7 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 		r.Bundles = append(r.Bundles, name)
 	}
 	progress.Done()
-	s, err := Upgrade(ctx, c, r)
+	s, err := Upgrade.Call(ctx, c, api.BodyOf(r))
 	if err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func upgradeCancelCommand() command.Command {
 }
 
 func runUpgradeCall(
-	call func(context.Context, *api.Client) (rollingupgrade.Status, error),
+	endpoint api.Endpoint[api.NoInput, rollingupgrade.Status],
 ) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
@@ -129,7 +129,7 @@ func runUpgradeCall(
 		if err != nil {
 			return err
 		}
-		s, err := call(ctx, c)
+		s, err := endpoint.Call(ctx, c, api.NoInput{})
 		if err != nil {
 			return err
 		}
@@ -172,7 +172,7 @@ func followUpgrade(ctx context.Context, e command.Env, c *api.Client, s rollingu
 			return s
 		case <-time.After(500 * time.Millisecond):
 		}
-		next, err := UpgradeStatus(ctx, c)
+		next, err := UpgradeStatus.Call(ctx, c, api.NoInput{})
 		if err != nil { // the queried node restarts during its own turn
 			continue
 		}

@@ -272,7 +272,7 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 	if err != nil {
 		return err
 	}
-	o.result, err = Steer(ctx, c, o.Order)
+	o.result, err = Steer.Call(ctx, c, api.BodyOf(o.Order))
 	if err != nil {
 		return err
 	}
@@ -294,7 +294,7 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 	}
 	progress.Done()
 	if *o.JSON {
-		topo, err := GetTopologyDocument(ctx, c)
+		topo, err := GetTopologyDocument.Call(ctx, c, api.NoInput{})
 		if err != nil {
 			return err
 		}
@@ -319,7 +319,7 @@ func topologyExportCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			signed, err := ExportTopology(ctx, c)
+			signed, err := ExportTopology.Call(ctx, c, api.NoInput{})
 			if err != nil {
 				return err
 			}
@@ -351,7 +351,7 @@ func topologyImportCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			topo, err := ImportTopology(ctx, c, api.SignedTopology{PEM: string(pem)})
+			topo, err := ImportTopology.Call(ctx, c, api.BodyOf(api.SignedTopology{PEM: string(pem)}))
 			if err != nil {
 				return err
 			}

@@ -124,34 +124,17 @@ const (
 
 func treeRoutes(r *api.Router, tree tree.Steering) {
 	const tag = "sites"
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteTopologyDocument,
-		ID:      "chart",
-		Need:    user.RightViewSite,
-		Summary: "Where the tree departs from its codes: moves, backup parents, retired sites",
-	}, func(context.Context, *api.NoInput) (topology.Document, error) { return tree.Document() })
-	api.Handle(r, tag, api.Operation{
-		Method: "POST", Path: RouteTreeOrders, ID: "steer", Need: user.RightSites, Approval: user.ApproveSites,
-		Summary: "Move, drain or retire a site, or name its backup parent, at the topmost site",
-	}, func(ctx context.Context, in *api.Body[topology.Order]) (topology.Document, error) {
+	api.Handle(r, tag, GetTopologyDocument, func(context.Context, *api.NoInput) (topology.Document, error) {
+		return tree.Document()
+	})
+	api.Handle(r, tag, Steer, func(ctx context.Context, in *api.Body[topology.Order]) (topology.Document, error) {
 		return tree.Steer(ctx, in.Body)
 	})
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteSignedTopology,
-		ID:      "export-chart",
-		Need:    user.RightSites,
-		Summary: "The signed chart, for a site that no line reaches",
-	}, func(context.Context, *api.NoInput) (api.SignedTopology, error) { return tree.Export() })
-	api.Handle(r, tag, api.Operation{
-		Method:   "POST",
-		Path:     RouteSignedTopology,
-		ID:       "import-chart",
-		Need:     user.RightSites,
-		Approval: user.ApproveSites,
-		Summary:  "Take a chart that was carried here",
-	}, func(ctx context.Context, in *api.Body[api.SignedTopology]) (topology.Document, error) {
-		return tree.Import(ctx, in.Body)
+	api.Handle(r, tag, ExportTopology, func(context.Context, *api.NoInput) (api.SignedTopology, error) {
+		return tree.Export()
 	})
+	api.Handle(r, tag, ImportTopology,
+		func(ctx context.Context, in *api.Body[api.SignedTopology]) (topology.Document, error) {
+			return tree.Import(ctx, in.Body)
+		})
 }

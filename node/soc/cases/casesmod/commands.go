@@ -64,7 +64,7 @@ func (k caseKind) list() command.Command {
 			var rows []cases.Row
 			for more := true; more && len(rows) < *limit; more = filter.After != "" {
 				filter.Limit = min(pageMax, *limit-len(rows))
-				page, err := Cases(ctx, c, *filter)
+				page, err := Cases.Call(ctx, c, *filter)
 				if err != nil {
 					return err
 				}
@@ -96,7 +96,7 @@ func (k caseKind) lateness() command.Command {
 			if err != nil {
 				return err
 			}
-			all, err := CasePunctuality(ctx, c, *filter)
+			all, err := CasePunctuality.Call(ctx, c, *filter)
 			if err != nil {
 				return err
 			}
@@ -167,7 +167,7 @@ func (k caseKind) open() command.Command {
 				return err
 			}
 			opening.Title = strings.Join(f.Args, "")
-			v, err := OpenCase(ctx, c, *opening)
+			v, err := OpenCase.Call(ctx, c, api.BodyOf(*opening))
 			if err != nil {
 				return err
 			}
@@ -242,7 +242,7 @@ in the console.`,
 			if err := parseAssignments(entry.Attrs, f.Args[2:]...); err != nil {
 				return err
 			}
-			v, err = EnterCase(ctx, c, v.Number, entry)
+			v, err = EnterCase.Call(ctx, c, ChangeInput[cases.Entry]{Number: v.Number, Body: entry})
 			if err != nil {
 				return err
 			}
@@ -305,7 +305,7 @@ func fillDraft(
 	for _, field := range form.Fields {
 		edit.Seen[field.Name] = field.Version
 	}
-	v, err := EditCaseForm(ctx, c, number, form.Name.EN, edit)
+	v, err := EditCaseForm.Call(ctx, c, EditCaseFormInput{Number: number, Form: form.Name.EN, Body: edit})
 	if err != nil {
 		return nil, err
 	}
@@ -331,7 +331,7 @@ func (k caseKind) attach() command.Command {
 				return fmt.Errorf("read the file: %w", err)
 			}
 			u.Text = *note
-			v, err = AddCaseFile(ctx, c, v.Number, u)
+			v, err = AddCaseFile.Call(ctx, c, ChangeInput[cases.Upload]{Number: v.Number, Body: u})
 			if err != nil {
 				return err
 			}
@@ -381,7 +381,7 @@ func (k caseKind) load(
 	if err != nil {
 		return nil, cases.View{}, err
 	}
-	v, err := Case(ctx, c, f.Args[0])
+	v, err := Case.Call(ctx, c, CaseInput{Number: f.Args[0]})
 	if err == nil && caseKind(v.Kind) != k {
 		err = command.Usagef("%s is not a %s: it is the %s %q", v.Number, k, v.Kind, v.Title)
 	}

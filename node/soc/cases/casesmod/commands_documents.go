@@ -13,6 +13,7 @@ import (
 
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/module/command"
@@ -75,7 +76,7 @@ func registerListCommand() command.Command {
     fengsui register list`, func(f *command.Flags) command.Action {
 			site := f.String("site", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				list, err := Registers(ctx, c, *site)
+				list, err := Registers.Call(ctx, c, RegistersInput{Site: identity.Site(*site)})
 				if err != nil {
 					return err
 				}
@@ -91,7 +92,7 @@ func registerShowCommand() command.Command {
     fengsui register show training`, func(f *command.Flags) command.Action {
 			site := f.String("site", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				r, err := Register(ctx, c, *site, f.Args[0])
+				r, err := Register.Call(ctx, c, RegisterInput{ID: f.Args[0], Site: identity.Site(*site)})
 				if err != nil {
 					return err
 				}
@@ -143,7 +144,7 @@ func registerAddCommand() command.Command {
 					}
 					entry.Fields[name] = value
 				}
-				r, err := AddRecord(ctx, c, f.Args[0], entry)
+				r, err := AddRecord.Call(ctx, c, AddRecordInput{ID: f.Args[0], Body: entry})
 				if err != nil {
 					return err
 				}

@@ -3,12 +3,8 @@ package casesmod
 import (
 	"context"
 	"errors"
-	"net/url"
-	"strconv"
-	"time"
 
 	"fengsui/cascade/acts"
-	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/soc/cases"
@@ -44,19 +40,20 @@ type AdviceRequest struct {
 	Facts map[string]string `json:"facts" maxProperties:"32"`
 }
 
-// caseInput is the input of a call that changes one case.
-type caseInput[T any] struct {
+// ChangeInput is the input of a call that changes one case.
+type ChangeInput[T any] struct {
 	Number string `path:"number" maxLength:"100"`
 	Body   T
 }
 
 // HandleCase adds a route that requires the right to handle cases, and passes the caller's identity to f.
-func HandleCase[I, O any](
+func HandleCase[I, O any, D api.Declaration[I, O]](
 	router *api.Router,
 	engine CasesPort,
-	o api.Operation,
+	declared D,
 	f func(context.Context, cases.Caller, *I) (O, error),
 ) {
+	o := api.Operation(declared)
 	o.Need = user.RightCases
 	api.Handle(router, "cases", o, func(ctx context.Context, in *I) (out O, err error) {
 		caller, err := engine.Caller(ctx)
@@ -85,29 +82,16 @@ func CaseProblem(err error) error {
 
 func caseRoutes(router *api.Router, engine CasesPort) {
 	type (
-		numberInput struct {
-			Number string `path:"number" maxLength:"100"`
-		}
 		// vocabularyInput selects the plan attached to Case, or the plan in force if Case is empty.
 		vocabularyInput struct {
 			Case string `query:"case" maxLength:"100" doc:"whose plan; default: the one in force"`
-		}
-		editInput struct {
-			Number string `path:"number" maxLength:"100"`
-			Form   string `path:"form" maxLength:"100"`
-			Body   cases.Edit
 		}
 		fileInput struct {
 			Number string `path:"number" maxLength:"100"`
 			SM3    string `path:"sm3" maxLength:"64"`
 		}
 	)
-	HandleCase(router, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteCases,
-		ID:      "cases",
-		Summary: "Incidents, tickets, warnings and periods; a unit's user gets its own",
-	},
+	HandleCase(router, engine, Cases,
 		func(ctx context.Context, caller cases.Caller, f *cases.Filter) (cases.Listing, error) {
 			return engine.List(ctx, caller, *f)
 		})
@@ -120,12 +104,7 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 		func(ctx context.Context, caller cases.Caller, f *cases.Filter) ([]cases.Due, error) {
 			return engine.Due(ctx, caller, *f)
 		})
-	HandleCase(router, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteCasePunctuality,
-		ID:      "case-conduct",
-		Summary: "Late, missing, false and withheld reports, by office and unit",
-	},
+	HandleCase(router, engine, CasePunctuality,
 		func(ctx context.Context, caller cases.Caller, f *cases.Filter) ([]cases.ReportingStats, error) {
 			return engine.ReportingStats(ctx, caller, *f)
 		})
@@ -148,47 +127,24 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 		func(ctx context.Context, caller cases.Caller, in *api.Body[AdviceRequest]) (cases.Advice, error) {
 			return engine.Advise(ctx, caller, in.Body.Case, in.Body.Facts)
 		})
-	HandleCase(router, engine, api.Operation{Method: "POST", Path: RouteCases, ID: "open-case", Summary: "Open a case"},
+	HandleCase(router, engine, OpenCase,
 		func(ctx context.Context, caller cases.Caller, in *api.Body[cases.Opening]) (cases.View, error) {
 			return engine.Open(ctx, caller, in.Body)
 		})
-	HandleCase(router, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteCase,
-		ID:      "case",
-		Summary: "How a case stands, and what can be done",
-	},
-		func(ctx context.Context, caller cases.Caller, in *numberInput) (cases.View, error) {
+	HandleCase(router, engine, Case,
+		func(ctx context.Context, caller cases.Caller, in *CaseInput) (cases.View, error) {
 			return engine.View(ctx, caller, in.Number)
 		})
-	HandleCase(router, engine, api.Operation{
-		Method:      "POST",
-		Path:        RouteCaseEvents,
-		ID:          "enter-case-event",
-		Summary:     "Write down what has happened",
-		Description: "What the plan refuses has its Chinese words in the hint.",
-	},
-		func(ctx context.Context, caller cases.Caller, in *caseInput[cases.Entry]) (cases.View, error) {
+	HandleCase(router, engine, EnterCase,
+		func(ctx context.Context, caller cases.Caller, in *ChangeInput[cases.Entry]) (cases.View, error) {
 			return engine.Enter(ctx, caller, in.Number, in.Body)
 		})
-	HandleCase(router, engine, api.Operation{
-		Method:  "PATCH",
-		Path:    RouteCaseForm,
-		ID:      "edit-case-form",
-		Summary: "Write into a draft",
-	},
-		func(ctx context.Context, caller cases.Caller, in *editInput) (cases.View, error) {
+	HandleCase(router, engine, EditCaseForm,
+		func(ctx context.Context, caller cases.Caller, in *EditCaseFormInput) (cases.View, error) {
 			return engine.Edit(ctx, caller, in.Number, in.Form, in.Body)
 		})
-	HandleCase(router, engine, api.Operation{
-		Method: "POST",
-		Path:   RouteCaseFiles,
-		ID:     "add-case-file",
-		// The limit leaves room for base64 encoding.
-		BodyMax: cases.FileBytesMax * 3 / 2,
-		Summary: "Add evidence or proof",
-	},
-		func(ctx context.Context, caller cases.Caller, in *caseInput[cases.Upload]) (cases.View, error) {
+	HandleCase(router, engine, AddCaseFile,
+		func(ctx context.Context, caller cases.Caller, in *ChangeInput[cases.Upload]) (cases.View, error) {
 			return engine.Attach(ctx, caller, in.Number, in.Body)
 		})
 	HandleCase(router, engine, api.Operation{
@@ -205,73 +161,30 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 
 // registerRoutes adds the routes of registers, the record books that the emergency plan requires.
 func registerRoutes(router *api.Router, engine CasesPort) {
-	type (
-		listInput struct {
-			Site identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
-		}
-		registerInput struct {
-			ID   string        `path:"id" maxLength:"64"`
-			Site identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
-		}
-		recordInput struct {
-			ID   string `path:"id" maxLength:"64"`
-			Body cases.Entry
-		}
-	)
-	HandleCase(router, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteRegisters,
-		ID:      "registers",
-		Summary: "The plan's registers, and when each is due",
-	},
-		func(ctx context.Context, caller cases.Caller, in *listInput) ([]cases.RecordList, error) {
+	type ()
+	HandleCase(router, engine, Registers,
+		func(ctx context.Context, caller cases.Caller, in *RegistersInput) ([]cases.RecordList, error) {
 			return engine.Registers(ctx, caller, in.Site)
 		})
-	HandleCase(router, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteRegister,
-		ID:      "register",
-		Summary: "A register with its records",
-	},
-		func(ctx context.Context, caller cases.Caller, in *registerInput) (cases.RecordList, error) {
+	HandleCase(router, engine, Register,
+		func(ctx context.Context, caller cases.Caller, in *RegisterInput) (cases.RecordList, error) {
 			return engine.Register(ctx, caller, in.Site, in.ID)
 		})
-	HandleCase(router, engine, api.Operation{
-		Method:  "POST",
-		Path:    RouteRegister,
-		ID:      "add-register-record",
-		Summary: "Add a record, or replace one",
-	},
-		func(ctx context.Context, caller cases.Caller, in *recordInput) (cases.RecordList, error) {
+	HandleCase(router, engine, AddRecord,
+		func(ctx context.Context, caller cases.Caller, in *AddRecordInput) (cases.RecordList, error) {
 			return engine.Record(ctx, caller, in.ID, in.Body)
 		})
 }
 
-func caseQuery(f cases.Filter) url.Values {
-	v := api.Values("kind", string(f.Kind), "state", f.State, "scope", f.Scope, "unit", f.Unit, "class", f.Class,
-		"group", f.Group, "q", f.Text,
-		"drill", strconv.FormatBool(f.Drill), "after", f.After, "limit", strconv.Itoa(f.Limit), "source", f.Source,
-		"target", f.Target, "asset", f.Asset)
-	if f.Level != 0 {
-		v.Set("level", strconv.Itoa(f.Level))
-	}
-	for name, t := range map[string]time.Time{"from": f.From, "to": f.To} {
-		if !t.IsZero() {
-			v.Set(name, t.Format(time.RFC3339Nano))
-		}
-	}
-	return v
-}
-
 // HandleAsMember adds a route whose handler receives the caller's roles in the emergency plan.
-func HandleAsMember[I, O any](
+func HandleAsMember[I, O any, D api.Declaration[I, O]](
 	router *api.Router,
 	engine CasesPort,
 	tag string,
-	o api.Operation,
+	declared D,
 	f func(context.Context, cases.Caller, *I) (O, error),
 ) {
-	api.HandleStored(router, tag, o, func(ctx context.Context, in *I) (out O, err error) {
+	api.HandleStored(router, tag, declared, func(ctx context.Context, in *I) (out O, err error) {
 		caller, err := engine.Caller(ctx)
 		if err == nil {
 			out, err = f(ctx, caller, in)

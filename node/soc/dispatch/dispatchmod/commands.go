@@ -34,7 +34,7 @@ func directoryListCommand() command.Command {
 			return func(ctx context.Context, c *api.Client) error {
 				f.Rows(f.Args[0])
 				if f.Args[0] == "assets" {
-					found, err := Assets(ctx, c, directory.Filter{
+					found, err := Assets.Call(ctx, c, directory.Filter{
 						Scope: *site,
 						Text:  strings.Join(f.Args[1:], " "),
 						Only:  *only,
@@ -45,7 +45,7 @@ func directoryListCommand() command.Command {
 				if len(f.Args) > 1 || *only != "" {
 					return command.Usagef("only assets are searched")
 				}
-				all, err := Directory(ctx, c, *site)
+				all, err := Directory.Call(ctx, c, DirectoryInput{Site: *site})
 				if f.Args[0] == "units" {
 					return command.Present(f, all, err, dispatchtext.For(f.Env.Stdout).Units)
 				}
@@ -61,7 +61,7 @@ func directoryRolesCommand() command.Command {
     fengsui directory roles`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
 				f.Rows("roles")
-				all, err := Directory(ctx, c, "")
+				all, err := Directory.Call(ctx, c, DirectoryInput{Site: ""})
 				if err := command.Present(f, all, err, dispatchtext.For(f.Env.Stdout).Roles); err != nil {
 					return err
 				}
@@ -78,7 +78,7 @@ func directoryRolesCommand() command.Command {
 }
 
 func importEntries(ctx context.Context, f *command.Flags, c *api.Client, t TableImport) error {
-	result, err := ImportEntries(ctx, c, f.Args[0], t)
+	result, err := ImportEntries(f.Args[0]).Call(ctx, c, api.BodyOf(t))
 	summarize := func(result directory.Imported) string {
 		return dispatchtext.For(f.Env.Stdout).Imported(f.Args[0], result, t.Typed)
 	}
@@ -128,7 +128,7 @@ func directoryRemoveCommand() command.Command {
 					f.Args[1], command.Word(f.Args[0])); err != nil {
 					return err
 				}
-				return RemoveEntry(ctx, c, f.Args[0], f.Args[1])
+				return RemoveEntry(f.Args[0]).Do(ctx, c, api.PathID{ID: f.Args[1]})
 			}
 		})
 }
@@ -170,7 +170,8 @@ Entries that have changed since, or that others name, stay and are listed, and t
 					command.Word(f.Args[0]), which); err != nil {
 					return err
 				}
-				result, err := UndoImport(ctx, c, f.Args[0], strings.Join(f.Args[1:], ""))
+				result, err := UndoImport(f.Args[0]).Call(ctx, c,
+					api.BodyOf(ImportUndo{ID: strings.Join(f.Args[1:], "")}))
 				if err = command.Present(f, result, err,
 					dispatchtext.For(f.Env.Stdout).Undone); err == nil && result.Refused > 0 {
 					return command.Exit(command.ExitFailed)
@@ -269,7 +270,7 @@ func dutyShowCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				overview, err := Duty(ctx, c, within)
+				overview, err := Duty.Call(ctx, c, DutyInput{Within: within})
 				return command.Present(f, overview, err, dispatchtext.For(f.Env.Stdout).Overview)
 			}
 		})
@@ -285,7 +286,7 @@ func dutySwapCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				return SwapDuty(ctx, c, duty.Swap{Start: at, Post: f.Args[1], Person: f.Args[2]})
+				return SwapDuty.Do(ctx, c, api.BodyOf(duty.Swap{Start: at, Post: f.Args[1], Person: f.Args[2]}))
 			}
 		})
 }
@@ -300,9 +301,9 @@ func dutyNoteCommand() command.Command {
 			done := f.String("done", "", "the handover that this ends")
 			return func(ctx context.Context, c *api.Client) error {
 				if *done != "" {
-					return FinishDutyNote(ctx, c, *done, f.Args[0])
+					return FinishDutyNote.Do(ctx, c, remarkInput{ID: *done, Body: DutyRemark{f.Args[0]}})
 				}
-				return WriteDutyNote(ctx, c, DutyLine{Kind: *kind, Text: f.Args[0]})
+				return WriteDutyNote.Do(ctx, c, api.BodyOf(DutyLine{Kind: *kind, Text: f.Args[0]}))
 			}
 		})
 }
@@ -342,7 +343,7 @@ The secret is read from a file, or with - from standard input. --local allows a 
 				ch.ID = f.Args[0]
 				ch.Kind = f.Args[1]
 				ch.Address = f.Args[2]
-				existing, err := Channels(ctx, c)
+				existing, err := Channels.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
@@ -355,7 +356,7 @@ The secret is read from a file, or with - from standard input. --local allows a 
 					}
 					ch.Version = existing[i].Channel.Version
 				}
-				return SaveChannel(ctx, c, ch)
+				return SaveChannel.Do(ctx, c, api.BodyOf(ch))
 			}
 		})
 }
@@ -366,7 +367,7 @@ func channelListCommand() command.Command {
 
     fengsui channel list`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				list, err := Channels(ctx, c)
+				list, err := Channels.Call(ctx, c, api.NoInput{})
 				return command.Present(f, list, err, dispatchtext.For(f.Env.Stdout).Channels)
 			}
 		})
@@ -383,7 +384,7 @@ func channelRemoveCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return RemoveChannel(ctx, c, f.Args[0])
+				return RemoveChannel.Do(ctx, c, api.PathID{ID: f.Args[0]})
 			}
 		})
 }
@@ -394,17 +395,17 @@ func notifyRulesCommand() command.Command {
 
     fengsui notify rules`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				rules, err := NotifyRules(ctx, c)
+				rules, err := NotifyRules.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
 				if len(f.Args) == 0 {
 					return command.PrintJSON(f.Env.Stdout, rules)
 				}
-				if err := command.ReadDocument(f, &rules); err != nil {
+				if err := command.ReadDocument(f, rules); err != nil {
 					return err
 				}
-				return SetNotifyRules(ctx, c, rules)
+				return SetNotifyRules.Do(ctx, c, api.BodyOf(*rules))
 			}
 		})
 }
@@ -428,10 +429,10 @@ func notifyTestCommand() command.Command {
 				}
 				var r dispatch.Receipts
 				// Send the test once, and then poll until every delivery has been attempted.
-				for r.Notices, err = SendTestNotice(ctx, c, test); err == nil &&
+				for r.Notices, err = SendTestNotice.Call(ctx, c, api.BodyOf(test)); err == nil &&
 					slices.ContainsFunc(r.Notices, (*notify.Notice).HasUnattemptedDelivery); {
 					time.Sleep(100 * time.Millisecond)
-					r, err = Notices(ctx, c, dispatch.Filter{Key: r.Notices[0].Key, Limit: 1000})
+					r, err = Notices.Call(ctx, c, dispatch.Filter{Key: r.Notices[0].Key, Limit: 1000})
 				}
 				r.Total = cmp.Or(r.Total, len(r.Notices))
 				// The test also fails if a gateway's answer could not be checked for success.
@@ -455,7 +456,7 @@ func notifyListCommand() command.Command {
 			limit := f.Int("limit", 20, "how many")
 			f.Rows("notices")
 			return func(ctx context.Context, c *api.Client) error {
-				r, err := Notices(ctx, c, dispatch.Filter{Only: *only, Limit: *limit})
+				r, err := Notices.Call(ctx, c, dispatch.Filter{Only: *only, Limit: *limit})
 				return command.Present(f, r, err, dispatchtext.For(f.Env.Stdout).Receipts)
 			}
 		})
@@ -466,7 +467,9 @@ func notifyConfirmCommand() command.Command {
 		`Use it for a person who was reached another way. HOW is recorded in the receipt.
 
     fengsui notify confirm 9f2c41d07be3a6558c10-0 '电话找到了郑凯'`, func(f *command.Flags) command.Action {
-			return func(ctx context.Context, c *api.Client) error { return ConfirmNotice(ctx, c, f.Args[0], f.Args[1]) }
+			return func(ctx context.Context, c *api.Client) error {
+				return ConfirmNotice.Do(ctx, c, remarkInput{ID: f.Args[0], Body: DutyRemark{f.Args[1]}})
+			}
 		})
 }
 

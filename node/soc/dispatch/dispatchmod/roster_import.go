@@ -47,24 +47,17 @@ func rosterJSON(content []byte) (*duty.Roster, error) {
 
 func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 	const tag = "duty"
-	HandleWithService(router, disp, tag, api.Operation{
-		Method: "POST",
-		Path:   RouteRosterImport,
-		ID:     "import-roster",
-		Need:   user.RightTriage,
-		// The limit leaves room for base64 encoding and for the other fields.
-		BodyMax: duty.TableBytesMax*4/3 + 64<<10,
-		Summary: "Put a roster table in force, unless a row is bad",
-	}, func(ctx context.Context, svc *dispatch.Service, in *api.Body[RosterImport]) (duty.Imported, error) {
-		r, err := rosterJSON(in.Body.Content)
-		switch {
-		case err != nil:
-			return duty.Imported{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
-		case r != nil:
-			return svc.Duty.ImportRoster(ctx, *r, in.Body.DryRun)
-		}
-		return svc.Duty.Import(ctx, in.Body.Content, in.Body.Columns, in.Body.DryRun)
-	})
+	HandleWithService(router, disp, tag, ImportRoster,
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[RosterImport]) (duty.Imported, error) {
+			r, err := rosterJSON(in.Body.Content)
+			switch {
+			case err != nil:
+				return duty.Imported{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
+			case r != nil:
+				return svc.Duty.ImportRoster(ctx, *r, in.Body.DryRun)
+			}
+			return svc.Duty.Import(ctx, in.Body.Content, in.Body.Columns, in.Body.DryRun)
+		})
 
 	type (
 		templateParams struct {
@@ -106,11 +99,6 @@ func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 	})
 }
 
-// ImportRoster puts a roster file in force.
-func ImportRoster(ctx context.Context, c *api.Client, r RosterImport) (duty.Imported, error) {
-	return api.Post[duty.Imported](ctx, c, RouteRosterImport, r)
-}
-
 func dutyRosterCommand() command.Command {
 	return command.ForNode("duty roster", "FILE [--dry-run] [--column HEADING=FIELD]… [--yes] [--json]", 1, 1,
 		"apply a duty roster",
@@ -136,7 +124,7 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 				}
 				// standard input has been consumed, so it cannot hold a confirmation
 				if f.WillPrompt() && !request.DryRun && f.Args[0] != "-" {
-					overview, err := Duty(ctx, c, time.Now())
+					overview, err := Duty.Call(ctx, c, DutyInput{Within: time.Now()})
 					if err == nil && overview.Roster != nil {
 						err = f.Confirm("%s will replace the present duty roster for the days that it covers.",
 							f.Args[0])
@@ -146,9 +134,9 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 					}
 				}
 				if r != nil && !request.DryRun { // nodes of earlier releases support this route too
-					return SetRoster(ctx, c, *r)
+					return SetRoster.Do(ctx, c, api.BodyOf(*r))
 				}
-				result, err := ImportRoster(ctx, c, request)
+				result, err := ImportRoster.Call(ctx, c, api.BodyOf(request))
 				if err = command.Present(f, result, err,
 					dispatchtext.For(f.Env.Stdout).RosterImported); err == nil && len(result.Faults) > 0 {
 					return command.Exit(command.ExitFailed)

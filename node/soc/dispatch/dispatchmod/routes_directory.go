@@ -53,55 +53,40 @@ type TableExport struct {
 }
 
 // HandleWithService is like api.Handle, but passes the dispatch service to f and converts store errors to API problems.
-func HandleWithService[I, O any](
+func HandleWithService[I, O any, D api.Declaration[I, O]](
 	r *api.Router,
 	disp *dispatch.Service,
 	tag string,
-	o api.Operation,
+	declared D,
 	f func(context.Context, *dispatch.Service, *I) (O, error),
 ) {
-	api.Handle(r, tag, o, func(ctx context.Context, in *I) (O, error) {
+	api.Handle(r, tag, declared, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, disp, in)
 		return out, api.StoreProblem(err)
 	})
 }
 
 // HandleNoContent is like HandleWithService, for a route without a response body.
-func HandleNoContent[I any](
+func HandleNoContent[I any, D api.Declaration[I, struct{}]](
 	r *api.Router,
 	disp *dispatch.Service,
 	tag string,
-	o api.Operation,
+	declared D,
 	f func(context.Context, *dispatch.Service, *I) error,
 ) {
-	HandleWithService(r, disp, tag, o, func(ctx context.Context, svc *dispatch.Service, in *I) (struct{}, error) {
-		return struct{}{}, f(ctx, svc, in)
-	})
+	HandleWithService(r, disp, tag, declared,
+		func(ctx context.Context, svc *dispatch.Service, in *I) (struct{}, error) {
+			return struct{}{}, f(ctx, svc, in)
+		})
 }
 
 func directoryRoutes(r *api.Router, disp *dispatch.Service) {
 	const tag = "directory"
-	type siteParams struct {
-		// Site selects the directory of a site below. It defaults to this site.
-		Site string `query:"site" pattern:"^[0-9]{6,12}$" doc:"one below, instead of this one"`
-	}
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteDirectory,
-		ID:      "directory",
-		Need:    user.RightViewSite,
-		Summary: "Units, persons, and who holds which role of the plan",
-	},
-		func(_ context.Context, svc *dispatch.Service, in *siteParams) (dispatch.Contacts, error) {
+	HandleWithService(r, disp, tag, Directory,
+		func(_ context.Context, svc *dispatch.Service, in *DirectoryInput) (dispatch.Contacts, error) {
 			return svc.Contacts(identity.Site(in.Site))
 		})
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteAssets,
-		ID:      "assets",
-		Need:    user.RightViewSite,
-		Summary: "Assets of this site and of those below",
-	},
+	HandleWithService(r, disp, tag, Assets,
 		func(_ context.Context, svc *dispatch.Service, in *directory.Filter) (directory.Inventory, error) {
 			return svc.Directory.Search(*in, time.Now())
 		})
@@ -116,15 +101,13 @@ func directoryRoutes(r *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, svc *dispatch.Service, _ *api.NoInput) (directory.Inventory, error) {
 			return svc.OwnAssets(&api.CallerOf(ctx).Session.Account)
 		})
-	// Units and persons determine who may sign and who sees which tickets, so changing them needs the right to manage
-	// accounts.
-	entryRoutes(r, disp, tag, "unit", user.RightUsers, func(svc *dispatch.Service) *directory.Units {
+	entryRoutes(r, disp, tag, "unit", func(svc *dispatch.Service) *directory.Units {
 		return svc.Directory.Units
 	})
-	entryRoutes(r, disp, tag, "person", user.RightUsers, func(svc *dispatch.Service) *directory.Persons {
+	entryRoutes(r, disp, tag, "person", func(svc *dispatch.Service) *directory.Persons {
 		return svc.Directory.Persons
 	})
-	entryRoutes(r, disp, tag, "asset", user.RightTriage, func(svc *dispatch.Service) *directory.Assets {
+	entryRoutes(r, disp, tag, "asset", func(svc *dispatch.Service) *directory.Assets {
 		return svc.Directory.Assets
 	})
 }
@@ -134,10 +117,10 @@ func entryRoutes[E any, P directory.Pointer[E]](
 	r *api.Router,
 	disp *dispatch.Service,
 	tag, noun string,
-	need user.Right,
 	list func(*dispatch.Service) *directory.List[E, P],
 ) {
 	plural := noun + "s"
+	need := rightToEdit(plural)
 	path := RouteDirectory + "/" + plural
 	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "POST",
@@ -149,25 +132,11 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[E]) (P, error) {
 			return list(svc).Save(ctx, in.Body)
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    path + "/{id}",
-		ID:      "remove-" + noun,
-		Need:    need,
-		Summary: "Remove one of the " + plural,
-	},
+	HandleNoContent(r, disp, tag, RemoveEntry(plural),
 		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
 			return list(svc).Remove(ctx, in.ID)
 		})
-	HandleWithService(r, disp, tag, api.Operation{
-		Method: "POST",
-		Path:   path + "/import",
-		ID:     "import-" + plural,
-		Need:   need,
-		// The limit leaves room for base64 encoding and for the other fields.
-		BodyMax: TableBytesMax*4/3 + 1<<16,
-		Summary: "Enter a table of " + plural,
-	},
+	HandleWithService(r, disp, tag, ImportEntries(plural),
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[TableImport]) (directory.Imported, error) {
 			t := in.Body
 			return list(svc).Import(ctx, directory.Upload{
@@ -178,13 +147,7 @@ func entryRoutes[E any, P directory.Pointer[E]](
 				Manual:     t.Typed,
 			}, t.DryRun)
 		})
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    path + "/import/undo",
-		ID:      "undo-import-" + plural,
-		Need:    need,
-		Summary: "Undo an import of " + plural,
-	},
+	HandleWithService(r, disp, tag, UndoImport(plural),
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[ImportUndo]) (directory.Undone, error) {
 			return list(svc).Undo(ctx, in.Body.ID)
 		})

@@ -3,7 +3,6 @@ package dispatchmod
 import (
 	"cmp"
 	"context"
-	"time"
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
@@ -62,18 +61,8 @@ func callerName(ctx context.Context) string {
 
 func dutyRoutes(r *api.Router, disp *dispatch.Service) {
 	const tag = "duty"
-	type week struct {
-		// Within is any moment of the requested week. It defaults to the current week.
-		Within time.Time `query:"week" doc:"any moment of it; without one, this week"`
-	}
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteDuty,
-		ID:      "duty",
-		Need:    user.RightViewSite,
-		Summary: "Who is on duty now and in a week, and the log",
-	},
-		func(ctx context.Context, svc *dispatch.Service, in *week) (dispatch.Overview, error) {
+	HandleWithService(r, disp, tag, Duty,
+		func(ctx context.Context, svc *dispatch.Service, in *DutyInput) (dispatch.Overview, error) {
 			overview, err := svc.DutyOverview(in.Within)
 			// Only users with the right to read alerts may see the duty log.
 			if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
@@ -81,43 +70,19 @@ func dutyRoutes(r *api.Router, disp *dispatch.Service) {
 			}
 			return overview, err
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "PUT",
-		Path:    RouteRoster,
-		ID:      "set-roster",
-		Need:    user.RightTriage,
-		Summary: "Put a roster in force from a day on",
-	},
+	HandleNoContent(r, disp, tag, SetRoster,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[duty.Roster]) error {
 			return svc.Duty.SetRoster(ctx, in.Body)
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteSwaps,
-		ID:      "swap-duty",
-		Need:    user.RightTriage,
-		Summary: "Give one post of one watch to somebody else",
-	},
+	HandleNoContent(r, disp, tag, SwapDuty,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[duty.Swap]) error {
 			return svc.Duty.Swap(ctx, in.Body)
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteDutyNotes,
-		ID:      "write-duty-note",
-		Need:    user.RightTriage,
-		Summary: "Write into the log, hand over, take over",
-	},
+	HandleNoContent(r, disp, tag, WriteDutyNote,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[DutyLine]) error {
 			return svc.Duty.Write(ctx, callerName(ctx), in.Body.Kind, in.Body.Text)
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteDutyNoteDone,
-		ID:      "finish-duty-note",
-		Need:    user.RightTriage,
-		Summary: "Say that what was handed over is done",
-	},
+	HandleNoContent(r, disp, tag, FinishDutyNote,
 		func(ctx context.Context, svc *dispatch.Service, in *remarkInput) error {
 			return svc.Duty.Finish(ctx, callerName(ctx), in.ID, in.Body.Text)
 		})
@@ -125,23 +90,11 @@ func dutyRoutes(r *api.Router, disp *dispatch.Service) {
 
 func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 	const tag = "notification"
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteChannels,
-		ID:      "channels",
-		Need:    user.RightSystem,
-		Summary: "Channels without their secrets, and how they fare",
-	},
+	HandleWithService(r, disp, tag, Channels,
 		func(_ context.Context, svc *dispatch.Service, _ *api.NoInput) ([]notify.ChannelStatus, error) {
 			return svc.Notifier.Channels()
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteChannels,
-		ID:      "save-channel",
-		Need:    user.RightSystem,
-		Summary: "Enter a channel, or with its version change it",
-	},
+	HandleNoContent(r, disp, tag, SaveChannel,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[notify.Channel]) error {
 			if in.Body.Kind == gateway.File {
 				if err := r.CheckPath(ctx, in.Body.Address); err != nil {
@@ -150,64 +103,27 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 			}
 			return svc.Notifier.SetChannel(ctx, in.Body, api.CallerOf(ctx).Local())
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteChannel,
-		ID:      "remove-channel",
-		Need:    user.RightSystem,
-		Summary: "Remove a channel",
-	},
+	HandleNoContent(r, disp, tag, RemoveChannel,
 		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
 			return svc.Notifier.RemoveChannel(ctx, in.ID)
 		})
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteNotifyRules,
-		ID:      "notify-rules",
-		Need:    user.RightViewSite,
-		Summary: "What goes which way, and when",
-	},
+	HandleWithService(r, disp, tag, NotifyRules,
 		func(_ context.Context, svc *dispatch.Service, _ *api.NoInput) (*notify.Rules, error) {
 			return svc.Notifier.Rules()
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "PUT",
-		Path:    RouteNotifyRules,
-		ID:      "set-notify-rules",
-		Need:    user.RightSystem,
-		Summary: "Change what goes which way, and when",
-	},
+	HandleNoContent(r, disp, tag, SetNotifyRules,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[notify.Rules]) error {
 			return svc.Notifier.SetRules(ctx, in.Body)
 		})
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteNotifyTests,
-		ID:      "test-call",
-		Need:    user.RightTriage,
-		OrNeed:  user.RightSystem,
-		Summary: "Try whether people can be reached, or a channel",
-	},
+	HandleWithService(r, disp, tag, SendTestNotice,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[dispatch.TestRequest]) ([]*notify.Notice, error) {
 			return svc.SendTest(ctx, callerName(ctx), in.Body)
 		})
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteNotices,
-		ID:      "notices",
-		Need:    user.RightViewSite,
-		Summary: "What became of messages; all of them for who may read alerts",
-	},
+	HandleWithService(r, disp, tag, Notices,
 		func(ctx context.Context, svc *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {
 			return svc.ListReceipts(*in, api.CallerOf(ctx).HasRight(user.RightAlerts))
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteNoticeConfirm,
-		ID:      "end-call",
-		Need:    user.RightTriage,
-		Summary: "End a call, and say who was reached how",
-	},
+	HandleNoContent(r, disp, tag, ConfirmNotice,
 		func(ctx context.Context, svc *dispatch.Service, in *remarkInput) error {
 			_, err := svc.Notifier.Confirm(ctx, in.ID, "", notify.Answer{By: callerName(ctx), Note: in.Body.Text})
 			return err

@@ -23,7 +23,7 @@ func reportStatsCommand() command.Command {
     fengsui report stats month --units`, func(f *command.Flags) command.Action {
 			units := f.Bool("units", false, "")
 			return func(ctx context.Context, c *api.Client) error {
-				summary, err := Statistics(ctx, c, f.Args[0])
+				summary, err := Statistics.Call(ctx, c, PeriodInput{Period: f.Args[0]})
 				if err != nil {
 					return err
 				}
@@ -63,7 +63,7 @@ func reportListCommand() command.Command {
     fengsui report list`, func(f *command.Flags) command.Action {
 			below := f.Bool("below", false, "")
 			return func(ctx context.Context, c *api.Client) error {
-				list, err := Reports(ctx, c, *below)
+				list, err := Reports.Call(ctx, c, ReportsInput{Below: *below})
 				if err != nil {
 					return err
 				}
@@ -129,7 +129,7 @@ If the period already has a report, that one is shown.
 
     fengsui report new month`, func(f *command.Flags) command.Action {
 			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
-				return BeginReport(ctx, c, f.Args[0])
+				return BeginReport.Call(ctx, c, api.BodyOf(NewReport{f.Args[0]}))
 			})
 		})
 }
@@ -140,7 +140,7 @@ func reportShowCommand() command.Command {
 
     fengsui report show 440106-2026-12`, func(f *command.Flags) command.Action {
 			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
-				return Report(ctx, c, f.Args[0])
+				return Report.Call(ctx, c, IDInput{ID: f.Args[0]})
 			})
 		})
 }
@@ -154,7 +154,7 @@ replaced; what a person has written stays above the new text, unless you --repla
     fengsui report write 440106-2026-12 next '一月底前修复其余 {未修复} 个漏洞。'`, func(f *command.Flags) command.Action {
 			replace := f.Bool("replace", false, "")
 			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
-				v, err := Report(ctx, c, f.Args[0])
+				v, err := Report.Call(ctx, c, IDInput{ID: f.Args[0]})
 				if err != nil {
 					return v, err
 				}
@@ -169,7 +169,7 @@ replaced; what a person has written stays above the new text, unless you --repla
 						edit.BaseVersion = s.Version
 					}
 				}
-				return WriteReport(ctx, c, v.ID, f.Args[1], edit)
+				return WriteReport.Call(ctx, c, WriteReportInput{ID: v.ID, Section: f.Args[1], Body: edit})
 			})
 		})
 }
@@ -194,12 +194,12 @@ With submit, --issuer names the office under the masthead and --units sends it t
 						return periodic.View{}, err
 					}
 				}
-				return ActOnReport(ctx, c, f.Args[0], periodic.Request{
+				return ActOnReport.Call(ctx, c, ActOnReportInput{ID: f.Args[0], Body: periodic.Request{
 					Action:  f.Args[1],
 					Reason:  *reason,
 					Issuer:  *issuer,
 					ToUnits: *units,
-				})
+				}})
 			})
 		})
 }
@@ -210,7 +210,7 @@ func reportCheckCommand() command.Command {
 
     fengsui report check 440106-2026-12`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				check, err := CheckReport(ctx, c, f.Args[0])
+				check, err := CheckReport.Call(ctx, c, IDInput{ID: f.Args[0]})
 				switch {
 				case err != nil:
 					return err

@@ -48,13 +48,13 @@ func (NewReport) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Sch
 
 // handleReport registers a route whose handler needs to know if the caller has the leader role, which may issue
 // reports.
-func handleReport[I, O any](
+func handleReport[I, O any, D api.Declaration[I, O]](
 	r *api.Router,
 	engine casesmod.CasesPort,
-	o api.Operation,
+	declared D,
 	f func(context.Context, report.Caller, *I) (O, error),
 ) {
-	casesmod.HandleCase(r, engine, o, func(ctx context.Context, who cases.Caller, in *I) (O, error) {
+	casesmod.HandleCase(r, engine, declared, func(ctx context.Context, who cases.Caller, in *I) (O, error) {
 		session := api.CallerOf(ctx).Session
 		out, err := f(ctx, report.Caller{
 			Caller: who,
@@ -150,37 +150,13 @@ func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.
 func reportRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Service) {
 	svc := reports
 	type (
-		period struct {
-			Period string `query:"period" default:"month" maxLength:"30"`
-			Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
-		}
-		listInput struct {
-			Below bool `query:"below" doc:"those of the sites below, in the place of the site's own and those from above"`
-		}
-		idInput struct {
-			ID string `path:"id" maxLength:"64"`
-		}
-		edit struct {
-			ID      string `path:"id" maxLength:"64"`
-			Section string `path:"section" maxLength:"32"`
-			Body    report.Edit
-		}
-		action struct {
-			ID   string `path:"id" maxLength:"64"`
-			Body report.Request
-		}
 		printing struct {
 			ID     string `path:"id" maxLength:"64"`
 			Format string `query:"format" enum:"pdf,docx,xlsx" default:"pdf"`
 		}
 	)
-	casesmod.HandleCase(r, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteStatistics,
-		ID:      "statistics",
-		Summary: "Alerts and cases of a period, by region and unit",
-	},
-		forStaff(func(ctx context.Context, in *period) (*stats.Summary, error) {
+	casesmod.HandleCase(r, engine, Statistics,
+		forStaff(func(ctx context.Context, in *PeriodInput) (*stats.Summary, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
 				return nil, err
@@ -193,7 +169,7 @@ func reportRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Serv
 		ID:      "statistics-overview",
 		Summary: "A period beside the one before, with the response and posture of each region",
 	},
-		forStaff(func(ctx context.Context, in *period) (*stats.Overview, error) {
+		forStaff(func(ctx context.Context, in *PeriodInput) (*stats.Overview, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
 				return nil, err
@@ -209,56 +185,26 @@ func reportRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Serv
 		forStaff(func(ctx context.Context, in *stats.Selector) (stats.CaseList, error) {
 			return svc.CasesFor(ctx, *in)
 		}))
-	casesmod.HandleCase(r, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteReportCheck,
-		ID:      "check-report",
-		Summary: "Ask the questions behind a report's numbers again",
-	},
-		forStaff(func(ctx context.Context, in *idInput) (stats.Check, error) { return svc.Check(ctx, in.ID) }))
-	handleReport(r, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteReports,
-		ID:      "reports",
-		Summary: "The newest 300 periodic reports",
-	},
-		func(_ context.Context, who report.Caller, in *listInput) ([]report.Entry, error) {
+	casesmod.HandleCase(r, engine, CheckReport,
+		forStaff(func(ctx context.Context, in *IDInput) (stats.Check, error) { return svc.Check(ctx, in.ID) }))
+	handleReport(r, engine, Reports,
+		func(_ context.Context, who report.Caller, in *ReportsInput) ([]report.Entry, error) {
 			return svc.List(who, in.Below)
 		})
-	handleReport(r, engine, api.Operation{
-		Method:  "POST",
-		Path:    RouteReports,
-		ID:      "begin-report",
-		Summary: "Draft the report of a period, unless there is one",
-	},
+	handleReport(r, engine, BeginReport,
 		func(ctx context.Context, who report.Caller, in *api.Body[NewReport]) (report.View, error) {
 			return svc.Begin(ctx, who, in.Body.Period)
 		})
-	handleReport(r, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteReport,
-		ID:      "report",
-		Summary: "A periodic report, and what can be done",
-	},
-		func(_ context.Context, who report.Caller, in *idInput) (report.View, error) {
+	handleReport(r, engine, Report,
+		func(_ context.Context, who report.Caller, in *IDInput) (report.View, error) {
 			return svc.View(who, in.ID)
 		})
-	handleReport(r, engine, api.Operation{
-		Method:  "PUT",
-		Path:    RouteReportSection,
-		ID:      "write-report",
-		Summary: "Write the text of a section",
-	},
-		func(ctx context.Context, who report.Caller, in *edit) (report.View, error) {
+	handleReport(r, engine, WriteReport,
+		func(ctx context.Context, who report.Caller, in *WriteReportInput) (report.View, error) {
 			return svc.Write(ctx, who, in.ID, in.Section, in.Body)
 		})
-	handleReport(r, engine, api.Operation{
-		Method:  "POST",
-		Path:    RouteReportActions,
-		ID:      "act-on-report",
-		Summary: "Submit, sign, return, correct or receipt a report",
-	},
-		func(ctx context.Context, who report.Caller, in *action) (report.View, error) {
+	handleReport(r, engine, ActOnReport,
+		func(ctx context.Context, who report.Caller, in *ActOnReportInput) (report.View, error) {
 			return svc.Act(ctx, who, in.ID, in.Body)
 		})
 	casesmod.HandleFile(r, engine, api.Operation{

@@ -72,7 +72,7 @@ NET is an address or a network. --system takes a business system of the director
 			if err != nil {
 				return err
 			}
-			list, err := AlertGroups(ctx, c, filter)
+			list, err := AlertGroups.Call(ctx, c, triage.Query{Filter: filter})
 			if err != nil {
 				return err
 			}
@@ -127,7 +127,8 @@ func triageAttacksCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			all, err := Attacks(ctx, c, triage.Filter{Scope: triage.Scope(*scope), From: from})
+			const maxAttacks = 100
+			all, err := Attacks.Call(ctx, c, triage.Filter{Scope: triage.Scope(*scope), From: from, Limit: maxAttacks})
 			if err != nil {
 				return err
 			}
@@ -186,7 +187,7 @@ func triageShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			found, err := GetAlertGroup(ctx, c, f.Args[0])
+			found, err := GetAlertGroup.Call(ctx, c, IDInput{ID: f.Args[0]})
 			if err != nil {
 				return err
 			}
@@ -310,7 +311,7 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			if err := confirmDecision(ctx, f, c, &d); err != nil {
 				return err
 			}
-			out, err := Triage(ctx, c, d)
+			out, err := Decide(ctx, c, d)
 			if err != nil {
 				return err
 			}
@@ -334,7 +335,8 @@ func triageUndoCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			out, err := UndoTriage(ctx, c, triage.Receipt{Group: triage.ID(f.Args[0]), Act: f.Args[1]})
+			out, err := UndoTriage.Call(ctx, c,
+				api.BodyOf(UndoRequest{Acts: []triage.Receipt{{Group: triage.ID(f.Args[0]), Act: f.Args[1]}}}))
 			if err != nil {
 				return err
 			}
@@ -388,7 +390,10 @@ The audit logs of both sites record who asked, and why.
 			if err != nil {
 				return err
 			}
-			evidence, err := FetchEvidence(ctx, c, f.Args[0], *reason)
+			evidence, err := FetchEvidence.Call(ctx, c, EvidenceInput{
+				ID:   f.Args[0],
+				Body: EvidenceRequest{Why: *reason},
+			})
 			if err == nil && *outPath != "" && evidence.Capture != nil {
 				out := &command.LazyFile{Path: *outPath}
 				_, err = out.Write(evidence.Capture)

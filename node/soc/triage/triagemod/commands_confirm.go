@@ -27,7 +27,7 @@ func confirmDecision(ctx context.Context, f *command.Flags, c *api.Client, d *tr
 	}
 	var lines []string
 	for _, id := range d.Groups {
-		found, err := GetAlertGroup(ctx, c, string(id))
+		found, err := GetAlertGroup.Call(ctx, c, IDInput{ID: string(id)})
 		if err != nil {
 			return err
 		}

@@ -3,8 +3,6 @@ package triagemod
 import (
 	"context"
 	"errors"
-	"net/url"
-	"time"
 
 	"fengsui/cascade/acts"
 	"fengsui/node/api"
@@ -72,20 +70,11 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		scopeParam struct {
 			Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
 		}
-		idParam struct {
-			ID string `path:"id" maxLength:"64" doc:"of a group, or of one of its alerts"`
-		}
 	)
 	list := func(ctx context.Context, q *triage.Query) (triage.Listing, error) {
 		return MapError(svc.Search(ctx, svc.Caller(ctx), *q))
 	}
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteAlertGroups,
-		ID:      "alert-groups",
-		Need:    user.RightAlerts,
-		Summary: "Groups of like alerts, with facets and a histogram",
-	}, list)
+	api.Handle(router, tag, AlertGroups, list)
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertExport,
@@ -94,13 +83,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		Need:    user.RightAlerts,
 		Summary: "The same groups, to be written into a file",
 	}, list)
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteAttacks,
-		ID:      "attacks",
-		Need:    user.RightAlerts,
-		Summary: "Groups joined by entity and stage",
-	},
+	api.Handle(router, tag, Attacks,
 		func(ctx context.Context, f *triage.Filter) (triage.Attacks, error) {
 			return MapError(svc.Attacks(ctx, svc.Caller(ctx), *f))
 		})
@@ -124,14 +107,8 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		func(ctx context.Context, f *triage.Filter) (triage.Matches, error) {
 			return MapError(svc.Matches(ctx, svc.Caller(ctx), *f))
 		})
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteAlertGuidance,
-		ID:      "alert-guidance",
-		Need:    user.RightAlerts,
-		Summary: "What a rule from elsewhere means by its class, what to do, and its references",
-	},
-		func(ctx context.Context, in *idParam) (guidance.Guidance, error) {
+	api.Handle(router, tag, Guidance,
+		func(ctx context.Context, in *IDInput) (guidance.Guidance, error) {
 			return MapError(svc.guidance(ctx, in.ID, func(g *triage.Group) bool {
 				return builtinOf(router, builtins, g) != nil
 			}))
@@ -151,14 +128,8 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 			}
 			return waiting, err
 		})
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteAlertGroup,
-		ID:      "alert-group",
-		Need:    user.RightAlerts,
-		Summary: "One group, and who did what about it",
-	},
-		func(ctx context.Context, in *idParam) (AlertGroup, error) {
+	api.Handle(router, tag, GetAlertGroup,
+		func(ctx context.Context, in *IDInput) (AlertGroup, error) {
 			found, err := MapError(svc.Open(ctx, in.ID))
 			if err == nil {
 				found.Builtin = builtinOf(router, builtins, &found.Group)
@@ -172,7 +143,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		Need:    user.RightPolicies,
 		Summary: "The rule that raised it",
 	},
-		func(ctx context.Context, in *idParam) (AlertRule, error) { return MapError(svc.Rule(ctx, in.ID)) })
+		func(ctx context.Context, in *IDInput) (AlertRule, error) { return MapError(svc.Rule(ctx, in.ID)) })
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteColleagues,
@@ -198,28 +169,9 @@ func decisionRoutes(router *api.Router, svc *Adapter) {
 			return MapError(svc.Decide(ctx, svc.Caller(ctx), in.Body))
 		}
 	}
-	api.Handle(router, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteActs,
-		ID:      "triage",
-		Need:    user.RightTriage,
-		Summary: "Take groups, mark them false, hand them on, write a note",
-	}, decide(false))
-	api.Handle(router, tag, api.Operation{
-		Method:   "POST",
-		Path:     RouteOrders,
-		ID:       "triage-order",
-		Approval: user.ApprovePolicies,
-		Need:     user.RightTriage,
-		Summary:  "Block the attacker, isolate the victim, or suppress",
-	}, decide(true))
-	api.Handle(router, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteUndo,
-		ID:      "undo-triage",
-		Need:    user.RightTriage,
-		Summary: "Take acts back",
-	},
+	api.Handle(router, tag, Triage, decide(false))
+	api.Handle(router, tag, OrderTriage, decide(true))
+	api.Handle(router, tag, UndoTriage,
 		func(ctx context.Context, in *api.Body[UndoRequest]) (triage.Outcome, error) {
 			return MapError(svc.Undo(ctx, svc.Caller(ctx), in.Body.Acts))
 		})
@@ -236,13 +188,4 @@ func MapError[T any](v T, err error) (T, error) {
 		err = api.Problemf(api.CodeConflict, "", "%v", err)
 	}
 	return v, err
-}
-
-func withPeriod(v url.Values, f triage.Filter) url.Values {
-	for name, t := range map[string]time.Time{"from": f.From, "to": f.To} {
-		if !t.IsZero() {
-			v.Set(name, t.Format(time.RFC3339Nano))
-		}
-	}
-	return v
 }

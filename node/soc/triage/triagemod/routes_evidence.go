@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/siem/forensics"
 )
 
@@ -16,24 +15,10 @@ type EvidenceRequest struct {
 }
 
 func evidenceRoutes(router *api.Router, svc *Adapter) {
-	type evidenceInput struct {
-		ID   string `path:"id" maxLength:"64"`
-		Body EvidenceRequest
-	}
-	o := api.Operation{
-		Method:   "POST",
-		Path:     RouteAlertEvidence,
-		ID:       "alert-evidence",
-		ReadOnly: true,
-		Approval: user.ApproveRaw,
-		// Only the requester may see the response, so the requester repeats the call after approval.
-		RequesterRepeats: true,
-		Need:             user.RightRaw,
-		Summary:          "Packets with their transcript, matched bytes and log lines, from the site that raised it",
-	}
-	api.Handle(router, "triage", o, func(ctx context.Context, in *evidenceInput) (forensics.Evidence, error) {
-		return MapError(svc.FetchEvidence(ctx, in.ID, in.Body.Why))
-	})
+	api.Handle(router, "triage", FetchEvidence,
+		func(ctx context.Context, in *EvidenceInput) (forensics.Evidence, error) {
+			return MapError(svc.FetchEvidence(ctx, in.ID, in.Body.Why))
+		})
 }
 
 // FetchEvidence fetches an alert's evidence. It returns it only after both this site and the alert's origin have
@@ -55,9 +40,4 @@ func (ad *Adapter) FetchEvidence(ctx context.Context, id, reason string) (forens
 		return forensics.Evidence{}, api.LedgerProblem(err)
 	}
 	return forensics.Read(ctx, a, e)
-}
-
-// FetchEvidence fetches an alert's evidence from the site that raised it.
-func FetchEvidence(ctx context.Context, c *api.Client, id, reason string) (forensics.Evidence, error) {
-	return api.Post[forensics.Evidence](ctx, c, api.FillRoute(RouteAlertEvidence, id), EvidenceRequest{reason})
 }

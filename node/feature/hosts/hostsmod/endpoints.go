@@ -1,0 +1,179 @@
+package hostsmod
+
+import (
+	"fengsui/node/api"
+	"fengsui/node/auth/user"
+	"fengsui/node/feature/hosts"
+)
+
+// HostOverview returns the host statistics of this site and of the sites below.
+var HostOverview = api.Endpoint[api.NoInput, hosts.Overview]{
+	Method:  "GET",
+	Path:    routeHostOverview,
+	ID:      "fleet",
+	Need:    user.RightViewSite,
+	Summary: "Score and trend of the hosts of this site and those below",
+}
+
+// Hosts lists hosts, the worst first.
+var Hosts = api.Endpoint[hosts.Filter, hosts.Page]{
+	Method:  "GET",
+	Path:    routeHosts,
+	ID:      "hosts",
+	Need:    user.RightAlerts,
+	Summary: "Hosts with an agent, the worst first",
+}
+
+// Host returns the details of one host.
+var Host = api.Endpoint[HostInput, *hosts.Host]{
+	Method:  "GET",
+	Path:    routeHost,
+	ID:      "host",
+	Need:    user.RightAlerts,
+	Summary: "All that is known of a host",
+}
+
+// IsolateHost isolates a host from its network.
+var IsolateHost = api.Endpoint[hostBodyInput[HostIsolate], struct{}]{
+	Method:   "POST",
+	Path:     routeHost + "/isolation",
+	ID:       "isolate-host",
+	Need:     user.RightIssue,
+	Approval: user.ApprovePolicies,
+	Summary:  "Cut a host off its network for a time",
+}
+
+// ReleaseHost ends a host's isolation.
+var ReleaseHost = api.Endpoint[HostInput, struct{}]{
+	Method:  "DELETE",
+	Path:    routeHost + "/isolation",
+	ID:      "release-host",
+	Need:    user.RightIssue,
+	Summary: "Let an isolated host back",
+}
+
+// AcceptHostChanges accepts the file changes of a host, up to the given total.
+var AcceptHostChanges = api.Endpoint[hostBodyInput[HostAccept], struct{}]{
+	Method:  "POST",
+	Path:    routeHost + "/accept",
+	ID:      "accept-host-changes",
+	Need:    user.RightTriage,
+	Summary: "Accept the changes of a host's files",
+}
+
+// RevokeHost revokes a host's enrolment.
+var RevokeHost = api.Endpoint[hostBodyInput[HostRevoke], struct{}]{
+	Method:  "POST",
+	Path:    routeHost + "/revoke",
+	ID:      "revoke-host",
+	Need:    user.RightIssue,
+	Summary: "Shut a host out",
+}
+
+// RemoveHost deletes a revoked host.
+var RemoveHost = api.Endpoint[HostInput, struct{}]{
+	Method:  "DELETE",
+	Path:    routeHost,
+	ID:      "remove-host",
+	Need:    user.RightIssue,
+	Summary: "Forget a revoked host",
+}
+
+// InviteHosts creates an enrolment token.
+var InviteHosts = api.Endpoint[api.Body[HostInvite], *hosts.Invitation]{
+	Method:  "POST",
+	Path:    routeHostInvitations,
+	ID:      "invite-hosts",
+	Need:    user.RightIssue,
+	Summary: "Make a token with which hosts enrol",
+}
+
+// HostInvitations lists the tokens that can still be used.
+var HostInvitations = api.Endpoint[api.NoInput, []*hosts.Invitation]{
+	Method:  "GET",
+	Path:    routeHostInvitations,
+	ID:      "host-invitations",
+	Need:    user.RightIssue,
+	Summary: "Tokens that hosts can still use",
+}
+
+// UninviteHosts revokes an enrolment token.
+var UninviteHosts = api.Endpoint[idInput, struct{}]{
+	Method:  "DELETE",
+	Path:    routeHostInvitations + "/{id}",
+	ID:      "uninvite-hosts",
+	Need:    user.RightIssue,
+	Summary: "Take a token for hosts back",
+}
+
+// HostBaseline returns the current baseline checks.
+var HostBaseline = api.Endpoint[api.NoInput, *hosts.Baseline]{
+	Method:  "GET",
+	Path:    routeHostBaseline,
+	ID:      "host-baseline",
+	Need:    user.RightAlerts,
+	Summary: "The checks that hosts are held against",
+}
+
+// SetHostBaseline replaces the site's own checks.
+var SetHostBaseline = api.Endpoint[api.Body[hosts.OwnChecks], struct{}]{
+	Method:  "PUT",
+	Path:    routeHostBaseline,
+	ID:      "set-host-baseline",
+	Need:    user.RightIssue,
+	Summary: "Skip shipped checks of hosts, and add the site's own",
+}
+
+// HostUpdates lists patches and libraries.
+var HostUpdates = api.Endpoint[api.NoInput, []*hosts.Progress]{
+	Method:  "GET",
+	Path:    routeHostUpdates,
+	ID:      "host-updates",
+	Need:    user.RightAlerts,
+	Summary: "Patches and libraries, and how far hosts are with them",
+}
+
+// AnnounceHostUpdate announces an update.
+var AnnounceHostUpdate = api.Endpoint[api.Body[HostAnnounce], *hosts.Update]{
+	Method: "POST",
+	Path:   routeHostUpdates,
+	ID:     "announce-host-update",
+	Need:   user.RightIssue,
+	// Leave room for the base64 encoding of the file.
+	BodyMax: HostUpdateBytesMax * 3 / 2,
+	Summary: "Announce a patch or a library",
+}
+
+// PushHostUpdateInput is the input of [PushHostUpdate].
+type PushHostUpdateInput struct {
+	ID   string `path:"id" maxLength:"64"`
+	Body HostPush
+}
+
+// PushHostUpdate starts the roll-out of an update.
+var PushHostUpdate = api.Endpoint[PushHostUpdateInput, struct{}]{
+	Method:   "POST",
+	Path:     routeHostUpdate + "/push",
+	ID:       "push-host-update",
+	Need:     user.RightIssue,
+	Approval: user.ApprovePolicies,
+	Summary:  "Send an update to two hosts, and then to all",
+}
+
+// HaltHostUpdate stops the roll-out of an update.
+var HaltHostUpdate = api.Endpoint[idInput, struct{}]{
+	Method:  "DELETE",
+	Path:    routeHostUpdate + "/push",
+	ID:      "halt-host-update",
+	Need:    user.RightIssue,
+	Summary: "Send an update to no further host",
+}
+
+// WithdrawHostUpdate removes an announced update.
+var WithdrawHostUpdate = api.Endpoint[idInput, struct{}]{
+	Method:  "DELETE",
+	Path:    routeHostUpdate,
+	ID:      "withdraw-host-update",
+	Need:    user.RightIssue,
+	Summary: "Take the announcement of an update back",
+}

@@ -1,0 +1,120 @@
+package casesmod
+
+import (
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
+	"fengsui/node/soc/cases"
+)
+
+// Cases returns a page of cases.
+var Cases = api.Endpoint[cases.Filter, cases.Listing]{
+	Method:  "GET",
+	Path:    RouteCases,
+	ID:      "cases",
+	Summary: "Incidents, tickets, warnings and periods; a unit's user gets its own",
+}
+
+// CasePunctuality returns statistics on how punctually offices and units have reported.
+var CasePunctuality = api.Endpoint[cases.Filter, []cases.ReportingStats]{
+	Method:  "GET",
+	Path:    RouteCasePunctuality,
+	ID:      "case-conduct",
+	Summary: "Late, missing, false and withheld reports, by office and unit",
+}
+
+// OpenCase opens a case.
+var OpenCase = api.Endpoint[api.Body[cases.Opening], cases.View]{
+	Method:  "POST",
+	Path:    RouteCases,
+	ID:      "open-case",
+	Summary: "Open a case",
+}
+
+// CaseInput is the input of [Case].
+type CaseInput struct {
+	Number string `path:"number" maxLength:"100"`
+}
+
+// Case returns the current state of a case.
+var Case = api.Endpoint[CaseInput, cases.View]{
+	Method:  "GET",
+	Path:    RouteCase,
+	ID:      "case",
+	Summary: "How a case stands, and what can be done",
+}
+
+// EnterCase records an event in a case.
+var EnterCase = api.Endpoint[ChangeInput[cases.Entry], cases.View]{
+	Method:      "POST",
+	Path:        RouteCaseEvents,
+	ID:          "enter-case-event",
+	Summary:     "Write down what has happened",
+	Description: "What the plan refuses has its Chinese words in the hint.",
+}
+
+// EditCaseFormInput is the input of [EditCaseForm].
+type EditCaseFormInput struct {
+	Number string `path:"number" maxLength:"100"`
+	Form   string `path:"form" maxLength:"100"`
+	Body   cases.Edit
+}
+
+// EditCaseForm changes fields of a case's draft form.
+var EditCaseForm = api.Endpoint[EditCaseFormInput, cases.View]{
+	Method:  "PATCH",
+	Path:    RouteCaseForm,
+	ID:      "edit-case-form",
+	Summary: "Write into a draft",
+}
+
+// AddCaseFile attaches evidence or proof to a case.
+var AddCaseFile = api.Endpoint[ChangeInput[cases.Upload], cases.View]{
+	Method: "POST",
+	Path:   RouteCaseFiles,
+	ID:     "add-case-file",
+	// The limit leaves room for base64 encoding.
+	BodyMax: cases.FileBytesMax * 3 / 2,
+	Summary: "Add evidence or proof",
+}
+
+// RegistersInput is the input of [Registers].
+type RegistersInput struct {
+	Site identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
+}
+
+// Registers lists the registers of a site, which are the record books that the emergency plan requires. An empty site
+// means the node's own.
+var Registers = api.Endpoint[RegistersInput, []cases.RecordList]{
+	Method:  "GET",
+	Path:    RouteRegisters,
+	ID:      "registers",
+	Summary: "The plan's registers, and when each is due",
+}
+
+// RegisterInput is the input of [Register].
+type RegisterInput struct {
+	ID   string        `path:"id" maxLength:"64"`
+	Site identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
+}
+
+// Register returns a register with its records.
+var Register = api.Endpoint[RegisterInput, cases.RecordList]{
+	Method:  "GET",
+	Path:    RouteRegister,
+	ID:      "register",
+	Summary: "A register with its records",
+}
+
+// AddRecordInput is the input of [AddRecord].
+type AddRecordInput struct {
+	ID   string `path:"id" maxLength:"64"`
+	Body cases.Entry
+}
+
+// AddRecord adds a record to a register.
+var AddRecord = api.Endpoint[AddRecordInput, cases.RecordList]{
+	Method:  "POST",
+	Path:    RouteRegister,
+	ID:      "add-register-record",
+	Summary: "Add a record, or replace one",
+}

@@ -1,0 +1,92 @@
+package reportmod
+
+import (
+	"fengsui/node/api"
+	"fengsui/node/soc/report"
+	"fengsui/node/soc/stats"
+)
+
+// PeriodInput is the input of [Statistics] and of similar endpoints.
+type PeriodInput struct {
+	Period string `query:"period" default:"month" maxLength:"30"`
+	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
+}
+
+// Statistics returns the statistics of a period.
+var Statistics = api.Endpoint[PeriodInput, *stats.Summary]{
+	Method:  "GET",
+	Path:    RouteStatistics,
+	ID:      "statistics",
+	Summary: "Alerts and cases of a period, by region and unit",
+}
+
+// ReportsInput is the input of [Reports].
+type ReportsInput struct {
+	Below bool `query:"below" doc:"those of the sites below, in the place of the site's own and those from above"`
+}
+
+// Reports lists the site's own reports and those from above or, with below, those from the sites below.
+var Reports = api.Endpoint[ReportsInput, []report.Entry]{
+	Method:  "GET",
+	Path:    RouteReports,
+	ID:      "reports",
+	Summary: "The newest 300 periodic reports",
+}
+
+// BeginReport drafts the report of a period, or returns the existing one.
+var BeginReport = api.Endpoint[api.Body[NewReport], report.View]{
+	Method:  "POST",
+	Path:    RouteReports,
+	ID:      "begin-report",
+	Summary: "Draft the report of a period, unless there is one",
+}
+
+// IDInput is the input of [Report] and of similar endpoints.
+type IDInput struct {
+	ID string `path:"id" maxLength:"64"`
+}
+
+// Report returns one report.
+var Report = api.Endpoint[IDInput, report.View]{
+	Method:  "GET",
+	Path:    RouteReport,
+	ID:      "report",
+	Summary: "A periodic report, and what can be done",
+}
+
+// WriteReportInput is the input of [WriteReport].
+type WriteReportInput struct {
+	ID      string `path:"id" maxLength:"64"`
+	Section string `path:"section" maxLength:"32"`
+	Body    report.Edit
+}
+
+// WriteReport writes the text of a section.
+var WriteReport = api.Endpoint[WriteReportInput, report.View]{
+	Method:  "PUT",
+	Path:    RouteReportSection,
+	ID:      "write-report",
+	Summary: "Write the text of a section",
+}
+
+// ActOnReportInput is the input of [ActOnReport].
+type ActOnReportInput struct {
+	ID   string `path:"id" maxLength:"64"`
+	Body report.Request
+}
+
+// ActOnReport takes a workflow action on a report.
+var ActOnReport = api.Endpoint[ActOnReportInput, report.View]{
+	Method:  "POST",
+	Path:    RouteReportActions,
+	ID:      "act-on-report",
+	Summary: "Submit, sign, return, correct or receipt a report",
+}
+
+// CheckReport reruns the queries behind a report's numbers.
+var CheckReport = api.Endpoint[IDInput, stats.Check]{
+	Method:  "GET",
+	Path:    RouteReportCheck,
+	ID:      "check-report",
+	Summary: "Ask the questions behind a report's numbers again",
+}

@@ -1,0 +1,107 @@
+package triagemod
+
+import (
+	"context"
+
+	"fengsui/node/api"
+	"fengsui/node/auth/user"
+	"fengsui/node/siem/forensics"
+	"fengsui/node/soc/triage"
+	"fengsui/node/soc/triage/guidance"
+)
+
+// AlertGroups returns a page of groups.
+var AlertGroups = api.Endpoint[triage.Query, triage.Listing]{
+	Method:  "GET",
+	Path:    RouteAlertGroups,
+	ID:      "alert-groups",
+	Need:    user.RightAlerts,
+	Summary: "Groups of like alerts, with facets and a histogram",
+}
+
+// Attacks returns the attacks in which at least one group matches the filter.
+var Attacks = api.Endpoint[triage.Filter, triage.Attacks]{
+	Method:  "GET",
+	Path:    RouteAttacks,
+	ID:      "attacks",
+	Need:    user.RightAlerts,
+	Summary: "Groups joined by entity and stage",
+}
+
+// IDInput is the input of [Guidance] and of similar endpoints.
+type IDInput struct {
+	ID string `path:"id" maxLength:"64" doc:"of a group, or of one of its alerts"`
+}
+
+// Guidance returns the explanation of a group's rule, unless the rule is built in.
+var Guidance = api.Endpoint[IDInput, guidance.Guidance]{
+	Method:  "GET",
+	Path:    RouteAlertGuidance,
+	ID:      "alert-guidance",
+	Need:    user.RightAlerts,
+	Summary: "What a rule from elsewhere means by its class, what to do, and its references",
+}
+
+// GetAlertGroup returns a group by its id, or by that of one of its alerts.
+var GetAlertGroup = api.Endpoint[IDInput, AlertGroup]{
+	Method:  "GET",
+	Path:    RouteAlertGroup,
+	ID:      "alert-group",
+	Need:    user.RightAlerts,
+	Summary: "One group, and who did what about it",
+}
+
+// OrderTriage records a decision that also applies to future alerts.
+var OrderTriage = api.Endpoint[api.Body[triage.Decision], triage.Outcome]{
+	Method:   "POST",
+	Path:     RouteOrders,
+	ID:       "triage-order",
+	Approval: user.ApprovePolicies,
+	Need:     user.RightTriage,
+	Summary:  "Block the attacker, isolate the victim, or suppress",
+}
+
+// Triage applies a decision to alert groups.
+var Triage = api.Endpoint[api.Body[triage.Decision], triage.Outcome]{
+	Method:  "POST",
+	Path:    RouteActs,
+	ID:      "triage",
+	Need:    user.RightTriage,
+	Summary: "Take groups, mark them false, hand them on, write a note",
+}
+
+// UndoTriage undoes triage actions.
+var UndoTriage = api.Endpoint[api.Body[UndoRequest], triage.Outcome]{
+	Method:  "POST",
+	Path:    RouteUndo,
+	ID:      "undo-triage",
+	Need:    user.RightTriage,
+	Summary: "Take acts back",
+}
+
+// Decide applies a decision to alert groups. A decision that also covers future alerts has an endpoint of its own.
+func Decide(ctx context.Context, c *api.Client, decision triage.Decision) (triage.Outcome, error) {
+	if decision.CreatesOrder() {
+		return OrderTriage.Call(ctx, c, api.BodyOf(decision))
+	}
+	return Triage.Call(ctx, c, api.BodyOf(decision))
+}
+
+// EvidenceInput is the input of [FetchEvidence].
+type EvidenceInput struct {
+	ID   string `path:"id" maxLength:"64"`
+	Body EvidenceRequest
+}
+
+// FetchEvidence fetches an alert's evidence from the site that raised it.
+var FetchEvidence = api.Endpoint[EvidenceInput, forensics.Evidence]{
+	Method:   "POST",
+	Path:     RouteAlertEvidence,
+	ID:       "alert-evidence",
+	ReadOnly: true,
+	Approval: user.ApproveRaw,
+	// Only the requester may see the response, so the requester repeats the call after approval.
+	RequesterRepeats: true,
+	Need:             user.RightRaw,
+	Summary:          "Packets with their transcript, matched bytes and log lines, from the site that raised it",
+}
