@@ -12,9 +12,16 @@ function of(text: string, others: Record<string, string> = {}) {
   return { ...all, index: all.pages.get(indexes.en)! }
 }
 
-const flat = (parts: Part[]): Part[] => parts.flatMap((p) => (typeof p === 'object' && 'parts' in p ? [p, ...flat(p.parts)] : p))
+const flat = (parts: Part[]): Part[] =>
+  parts.flatMap((p) => (typeof p === 'object' && 'parts' in p ? [p, ...flat(p.parts)] : p))
 const prose = (parts: Part[]): string[] =>
-  parts.flatMap((p) => (typeof p === 'string' ? p : !('parts' in p) || ('tag' in p && ['pre', 'code'].includes(p.tag)) ? [] : prose(p.parts)))
+  parts.flatMap((p) =>
+    typeof p === 'string'
+      ? p
+      : !('parts' in p) || ('tag' in p && ['pre', 'code'].includes(p.tag))
+        ? []
+        : prose(p.parts),
+  )
 
 test('every link of the manual leads to a page, a heading or a picture', () => {
   expect(manual.dead).toEqual([])
@@ -39,15 +46,24 @@ test('no markup is left in the text', () => {
 })
 
 test('links to a missing file, a missing heading or out of the repository are dead', () => {
-  const { dead, index } = of('[a](no.md) [b](b.md#no) [c](b.md#第-2-步) [d](../../../x.md) ![e](no.png)', { 'docs/en/b.md': '## 第 2 步', '../x.md': '' })
+  const { dead, index } = of('[a](no.md) [b](b.md#no) [c](b.md#第-2-步) [d](../../../x.md) ![e](no.png)', {
+    'docs/en/b.md': '## 第 2 步',
+    '../x.md': '',
+  })
   expect(dead.map((link) => link.split(': ')[1])).toEqual(['no.md', '../../../x.md', 'no.png', 'docs/en/b.md#no'])
   expect(flat(index)).toContainEqual({ page: 'docs/en/b.md', anchor: '第-2-步', parts: ['c'] })
 })
 
 test('HTML stays text, and only web addresses become links', () => {
-  const { index } = of('<script>x</script>\n\na <img src=x onerror=y> & `<b>` [c](javascript:x) ![d](https://example.org/d.png)')
+  const { index } = of(
+    '<script>x</script>\n\na <img src=x onerror=y> & `<b>` [c](javascript:x) ![d](https://example.org/d.png)',
+  )
   expect(textOf(index).replaceAll('\n', '')).toBe('<script>x</script>a <img src=x onerror=y> & <b> c d')
-  expect(flat(index).flatMap((p) => (typeof p === 'string' ? [] : 'tag' in p ? p.tag : p))).toEqual(['p', 'code', 'span'])
+  expect(flat(index).flatMap((p) => (typeof p === 'string' ? [] : 'tag' in p ? p.tag : p))).toEqual([
+    'p',
+    'code',
+    'span',
+  ])
 })
 
 test('a file too large for the program fails the build', () => {

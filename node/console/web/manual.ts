@@ -43,7 +43,8 @@ export function manual(): Plugin {
     },
     // The Makefile builds the console again when one of these files changes.
     generateBundle() {
-      if (all) this.emitFile({ type: 'asset', fileName: '.manual', source: [...all.pages.keys(), ...all.pictures].join('\n') })
+      if (all)
+        this.emitFile({ type: 'asset', fileName: '.manual', source: [...all.pages.keys(), ...all.pictures].join('\n') })
     },
   }
 }
@@ -61,7 +62,8 @@ export function collect(read: Read = fromDisk): Manual {
     const name = path ? posix.join(posix.dirname(from), path) : from
     const content = name.startsWith('..') ? undefined : read(name)
     if (content === undefined) all.dead.push(`${from}: ${href}`)
-    if (content && content.length > fileBytesMax && !servedByNode[name]) throw new Error(`${from} links to ${name}, which is above ${fileBytesMax} bytes`)
+    if (content && content.length > fileBytesMax && !servedByNode[name])
+      throw new Error(`${from} links to ${name}, which is above ${fileBytesMax} bytes`)
     return content ? { name, anchor } : undefined
   }
 
@@ -91,26 +93,35 @@ export function collect(read: Read = fromDisk): Manual {
     }
     if (name.endsWith('.png')) all.pictures.add(name)
     const whole = name.endsWith('.png') ? { picture: name, alt: name } : element('pre', text)
-    const parts = name.endsWith('.md') ? convert(marked.lexer(text), { anchor, link: link.bind(null, name), picture: picture.bind(null, name) }) : undefined
+    const parts = name.endsWith('.md')
+      ? convert(marked.lexer(text), { anchor, link: link.bind(null, name), picture: picture.bind(null, name) })
+      : undefined
     all.pages.set(name, parts ?? [element('h2', name), whole])
   }
   all.dead.push(...toAnchors.filter(([, to]) => !anchors.has(to)).map(([from, to]) => `${from}: ${to}`))
   return all
 }
 
-type Targets = { anchor: (heading: string) => string; link: (href: string, parts: Part[]) => Part; picture: (href: string, alt: string) => Part }
+type Targets = {
+  anchor: (heading: string) => string
+  link: (href: string, parts: Part[]) => Part
+  picture: (href: string, alt: string) => Part
+}
 
 const element = (tag: string, ...parts: Part[]) => ({ tag, parts })
 
-export const textOf = (parts: Part[]): string => parts.map((p) => (typeof p === 'string' ? p : 'parts' in p ? textOf(p.parts) : '')).join('')
+export const textOf = (parts: Part[]): string =>
+  parts.map((p) => (typeof p === 'string' ? p : 'parts' in p ? textOf(p.parts) : '')).join('')
 
 // A browser shows a line break as a space, which does not belong between Chinese characters.
-const breakInChinese = /(?<=[\p{Script=Han}\u3000-\u303f\uff00-\uffef])\n(?=[\p{Script=Han}\u3000-\u303f\uff00-\uffef])/gu
+const breakInChinese =
+  /(?<=[\p{Script=Han}\u3000-\u303f\uff00-\uffef])\n(?=[\p{Script=Han}\u3000-\u303f\uff00-\uffef])/gu
 
 /** Turns Markdown into parts. No element is named by the source, so HTML in it stays text. */
 function convert(tokens: Token[], targets: Targets): Part[] {
   const inner = (t: { tokens: Token[] }) => convert(t.tokens, targets)
-  const row = (cells: Tokens.TableCell[]) => element('tr', ...cells.map((c) => element(c.header && c.text ? 'th' : 'td', ...inner(c))))
+  const row = (cells: Tokens.TableCell[]) =>
+    element('tr', ...cells.map((c) => element(c.header && c.text ? 'th' : 'td', ...inner(c))))
   return (tokens as MarkedToken[]).flatMap((t): Part | Part[] => {
     switch (t.type) {
       case 'space':
@@ -134,7 +145,10 @@ function convert(tokens: Token[], targets: Targets): Part[] {
       case 'hr':
         return element(t.type)
       case 'list':
-        return { ...element(t.ordered ? 'ol' : 'ul', ...t.items.map((item) => element('li', ...inner(item)))), start: t.start || undefined }
+        return {
+          ...element(t.ordered ? 'ol' : 'ul', ...t.items.map((item) => element('li', ...inner(item)))),
+          start: t.start || undefined,
+        }
       case 'table':
         return element('table', element('thead', row(t.header)), element('tbody', ...t.rows.map(row)))
       case 'link':

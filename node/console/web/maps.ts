@@ -27,26 +27,36 @@ export function maps(): Plugin {
   return {
     name: 'maps',
     load(id) {
-      return id.endsWith('.geojson') ? `export default ${JSON.stringify(draw(JSON.parse(readFileSync(id, 'utf8')) as GeoJSON))}` : null
+      return id.endsWith('.geojson')
+        ? `export default ${JSON.stringify(draw(JSON.parse(readFileSync(id, 'utf8')) as GeoJSON))}`
+        : null
     },
   }
 }
 
 export function draw(json: GeoJSON): Land {
   const shapes = json.features.map((f) =>
-    (f.geometry.type === 'Polygon' ? [f.geometry.coordinates as Point[][]] : (f.geometry.coordinates as Point[][][])).flat(),
+    (f.geometry.type === 'Polygon'
+      ? [f.geometry.coordinates as Point[][]]
+      : (f.geometry.coordinates as Point[][][])
+    ).flat(),
   )
   const all = shapes.flat(2)
   const [west, east] = bounds(all.map((p) => p[0]))
   const [south, north] = bounds(all.map((p) => p[1]))
   const squeeze = Math.cos((((south + north) / 2) * Math.PI) / 180)
   const scale = width / ((east - west) * squeeze)
-  const place = ([lon, lat]: Point): Point => [Math.round((lon - west) * squeeze * scale * 10) / 10, Math.round((north - lat) * scale * 10) / 10]
+  const place = ([lon, lat]: Point): Point => [
+    Math.round((lon - west) * squeeze * scale * 10) / 10,
+    Math.round((north - lat) * scale * 10) / 10,
+  ]
   const rings = shapes.map((s) => s.map((ring) => ring.slice(0, -1).map(place)))
 
   // A border belongs to two places. It is cut where a third one joins it, and each piece loses the same points on both sides.
   const owners = new Map<string, string>()
-  rings.forEach((s, i) => s.forEach((ring) => new Set(ring.map(String)).forEach((p) => owners.set(p, `${owners.get(p) ?? ''} ${i}`))))
+  rings.forEach((s, i) =>
+    s.forEach((ring) => new Set(ring.map(String)).forEach((p) => owners.set(p, `${owners.get(p) ?? ''} ${i}`))),
+  )
   const outline = (ring: Point[]) => {
     const ends = ring
       .map((_, i) => i)
@@ -93,7 +103,9 @@ function thin(line: Point[]): Point[] {
     at = 0
   for (let i = 1; i < line.length - 1; i++) {
     const p = line[i]!
-    const d = long ? Math.abs((b[0] - a[0]) * (a[1] - p[1]) - (a[0] - p[0]) * (b[1] - a[1])) / long : Math.hypot(p[0] - a[0], p[1] - a[1])
+    const d = long
+      ? Math.abs((b[0] - a[0]) * (a[1] - p[1]) - (a[0] - p[0]) * (b[1] - a[1])) / long
+      : Math.hypot(p[0] - a[0], p[1] - a[1])
     if (d > far) {
       far = d
       at = i

@@ -7,14 +7,17 @@ import { allSites, siteOf, tree } from './tree'
 /** Query parameters that were written but are not in the URL yet. Readers see them immediately. */
 const pendingWrites = shallowRef<Record<string, string[]>>({})
 
-const read = (name: string) => pendingWrites.value[name] ?? [router.currentRoute.value.query[name]].flat().filter((v) => typeof v === 'string')
+const read = (name: string) =>
+  pendingWrites.value[name] ?? [router.currentRoute.value.query[name]].flat().filter((v) => typeof v === 'string')
 
 function write(name: string, values: string[]) {
   const pending = (pendingWrites.value = { ...pendingWrites.value, [name]: values })
   queueMicrotask(async () => {
     if (pendingWrites.value !== pending) return // a later write includes this one
     const query = Object.entries({ ...router.currentRoute.value.query, ...pending }).filter(([, v]) => v?.length !== 0)
-    await router.replace({ query: Object.fromEntries(query.map(([k, v]) => [k, Array.isArray(v) && v.length === 1 ? v[0] : v])) })
+    await router.replace({
+      query: Object.fromEntries(query.map(([k, v]) => [k, Array.isArray(v) && v.length === 1 ? v[0] : v])),
+    })
     if (pendingWrites.value === pending) pendingWrites.value = {}
   })
 }

@@ -17,10 +17,14 @@ const { t } = i18n.global
 /** Polls the alert statistics of the given origins, or of all origins. */
 export function useAlertStats(origins: () => string[] | undefined) {
   const querySerializer = { array: { style: 'form', explode: false } } as const
-  return useLoad((o) => unwrap(client.GET('/api/v1/situation', { ...o, querySerializer, params: { query: { origins: origins() } } })), {
-    every: 5000,
-    watch: origins,
-  })
+  return useLoad(
+    (o) =>
+      unwrap(client.GET('/api/v1/situation', { ...o, querySerializer, params: { query: { origins: origins() } } })),
+    {
+      every: 5000,
+      watch: origins,
+    },
+  )
 }
 
 export const sum = (numbers: number[]) => numbers.reduce((a, b) => a + b, 0)
@@ -33,10 +37,15 @@ export function levelsOf(stats: AlertStats | undefined, span: 'hour' | 'day', si
 }
 
 /** Returns a link to the filtered list of alerts, if the user may see alerts. */
-export const toAlerts = (query: Record<string, string | string[] | undefined>) => (hasRight('alerts') ? { path: '/alerts', query } : undefined)
+export const toAlerts = (query: Record<string, string | string[] | undefined>) =>
+  hasRight('alerts') ? { path: '/alerts', query } : undefined
 
 /** Builds a chart of the `levels` most severe levels for each hour or day, with the most severe on top. */
-export function chartOf(periods: Schemas['Period'][], step: 'hour' | 'day', levels = 4): { series: Series[]; bars: Bar[] } {
+export function chartOf(
+  periods: Schemas['Period'][],
+  step: 'hour' | 'day',
+  levels = 4,
+): { series: Series[]; bars: Bar[] } {
   const shown = [...Array(levels).keys()].reverse()
   const severity = levels < 4 ? shown.map((i) => String(i + 1)) : undefined
   return {
@@ -66,17 +75,26 @@ export interface Place {
 /** Counts the unclaimed alert groups of a level, at a site and below it. */
 export function countUnclaimed(site: TreeSite, level: number): number {
   const codes = allSites(site).map((s) => s.site)
-  return sum((unclaimedGroups.value?.sites ?? []).filter((w) => w.level === level && codes.includes(w.site)).map((w) => w.count))
+  return sum(
+    (unclaimedGroups.value?.sites ?? []).filter((w) => w.level === level && codes.includes(w.site)).map((w) => w.count),
+  )
 }
 
 export function linkProblemOf(site: TreeSite): string {
   const state = stateOf(site)
   if (state === 'well' && site.health.state === 'stuck') return t('site_health.state.stuck')
   if (state === 'well') return site.clock_off ? t('line.clock') : ''
-  return t(`line.${site.link === 'unknown' ? site.link : state}`, { time: formatAge(site.since), n: formatCount(totalCounts(reconciliationOf(site)).pending) })
+  return t(`line.${site.link === 'unknown' ? site.link : state}`, {
+    time: formatAge(site.since),
+    n: formatCount(totalCounts(reconciliationOf(site)).pending),
+  })
 }
 
-export function placesBelow(site: TreeSite, stats: AlertStats | undefined, to: (code: string) => RouteLocationRaw): Place[] {
+export function placesBelow(
+  site: TreeSite,
+  stats: AlertStats | undefined,
+  to: (code: string) => RouteLocationRaw,
+): Place[] {
   return childrenOf(site).map((s) => ({
     key: s.site,
     name: nameOf(s.site),
@@ -93,7 +111,8 @@ export function zonesOf(stats: AlertStats | undefined, code: string | undefined,
   const loads = new Map(stats?.zones.map((z) => [z.value, z.count]))
   // The node sends the zone only for the first few unclaimed groups.
   const named = unclaimedGroups.value?.first.filter((g) => g.origin === code && g.level === 1) ?? []
-  const complete = named.length === (unclaimedGroups.value?.sites.find((w) => w.site === code && w.level === 1)?.count ?? 0)
+  const complete =
+    named.length === (unclaimedGroups.value?.sites.find((w) => w.site === code && w.level === 1)?.count ?? 0)
   return [...new Set([...known, ...[...loads.keys()].sort()])].map((name) => ({
     key: name,
     name,

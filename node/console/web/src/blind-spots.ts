@@ -11,7 +11,9 @@ export type BlindSpot = Schemas['BlindSpot']
 export const blindSpots = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.severity !== 'note'))
 
 /** The blind spots that prevent alerts from being raised. */
-export const detectionGaps = computed(() => blindSpots.value.filter((s) => s.severity === 'blind' && !['no_notification', 'nobody_on_duty'].includes(s.id)))
+export const detectionGaps = computed(() =>
+  blindSpots.value.filter((s) => s.severity === 'blind' && !['no_notification', 'nobody_on_duty'].includes(s.id)),
+)
 
 /** Returns the page on which a blind spot can be fixed, if the user may open it. */
 export function remedyOf(s: BlindSpot): { verb: string; to: string } | undefined {
@@ -32,5 +34,7 @@ export function remedyOf(s: BlindSpot): { verb: string; to: string } | undefined
 /** Returns the text for an empty list of alerts: `usual`, unless a blind spot prevents alerts. */
 export function noAlertsText(usual: string): string {
   const { t } = i18n.global
-  return detectionGaps.value.length ? t('blind.no_alerts', { why: detectionGaps.value.map((s) => localizedWording(s.title)).join(t('word.comma')) }) : usual
+  return detectionGaps.value.length
+    ? t('blind.no_alerts', { why: detectionGaps.value.map((s) => localizedWording(s.title)).join(t('word.comma')) })
+    : usual
 }

@@ -39,11 +39,19 @@ export function watchCases() {
   dueByKind.clear()
   warningsInForce.value = []
   if (!hasRight('cases')) return
-  const poll = (every: number, load: (o: CallOptions) => Promise<unknown>) => watch(lastToast, useLoad(load, { every }).refresh)
+  const poll = (every: number, load: (o: CallOptions) => Promise<unknown>) =>
+    watch(lastToast, useLoad(load, { every }).refresh)
   for (const { kind, every } of pollSchedules)
-    poll(every, async (o) => dueByKind.set(kind, await unwrap(client.GET('/api/v1/cases/due', { ...o, params: { query: { kind, limit: 100 } } }))))
+    poll(every, async (o) =>
+      dueByKind.set(
+        kind,
+        await unwrap(client.GET('/api/v1/cases/due', { ...o, params: { query: { kind, limit: 100 } } })),
+      ),
+    )
   poll(15_000, async (o) => {
-    const { rows } = await unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'warning', state: 'open' } } }))
+    const { rows } = await unwrap(
+      client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'warning', state: 'open' } } }),
+    )
     warningsInForce.value = rows.filter((w) => w.active).sort((a, b) => (a.level?.rank ?? 0) - (b.level?.rank ?? 0))
   })
 }
@@ -67,10 +75,13 @@ export const levelOf = (l?: Schemas['CaseLevel']) =>
   l ? i18n.global.t('cases.level', { key: l.key, name: readablePlanText(l.name, 'level') }) : i18n.global.t('flag.none')
 /** Formats the type and the dates of a key period or exercise. */
 export const daysOf = (c: Row) =>
-  c.mode ? `${translateValue('warnings.mode', c.mode)} ${[c.from, c.until].map((day) => toBeijingTime(day ?? '').slice(5, 10)).join(' – ')}` : ''
+  c.mode
+    ? `${translateValue('warnings.mode', c.mode)} ${[c.from, c.until].map((day) => toBeijingTime(day ?? '').slice(5, 10)).join(' – ')}`
+    : ''
 
 /** Formats the action that a clock requires, such as 电话报告 (report by phone). */
-export const obligationOf = (c: Clock) => capitalize(c.via ? i18n.global.t('cases.by_way', { via: term(c.via), what: term(c.what) }) : term(c.what))
+export const obligationOf = (c: Clock) =>
+  capitalize(c.via ? i18n.global.t('cases.by_way', { via: term(c.via), what: term(c.what) }) : term(c.what))
 export const partiesOf = (c: Clock) => [heading(c.from), terms(c.to)].filter(Boolean).join(' → ')
 
 export function deadlineTimesOf(c: Clock): DeadlineTimes {
@@ -89,5 +100,7 @@ export function isUrgent(c: Clock): boolean {
 export function countWaitingCases(rail: string): number {
   if (rail === 'tickets' && isStaff() && !hasRight('triage')) return 0
   const waits = (c: Clock) => (rail !== 'tickets' ? isUrgent(c) : c.state !== (isStaff() ? 'running' : 'paused'))
-  return new Set(openClocks.value.filter((d) => sectionOf(d.case.kind) === rail && waits(d.clock)).map((d) => d.case.number)).size
+  return new Set(
+    openClocks.value.filter((d) => sectionOf(d.case.kind) === rail && waits(d.clock)).map((d) => d.case.number),
+  ).size
 }

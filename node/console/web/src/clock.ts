@@ -17,6 +17,10 @@ client.use({
   onRequest: ({ request }) => void requestStartTimes.set(request, Date.now()),
   onResponse({ request, response }) {
     const date = Date.parse(response.headers.get('Date') ?? '')
-    if (date) clockOffsetMs = Math.min(Math.max(clockOffsetMs, date - Date.now()), date + 1000 - (requestStartTimes.get(request) ?? 0))
+    if (date)
+      clockOffsetMs = Math.min(
+        Math.max(clockOffsetMs, date - Date.now()),
+        date + 1000 - (requestStartTimes.get(request) ?? 0),
+      )
   },
 })

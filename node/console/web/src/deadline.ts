@@ -21,7 +21,13 @@ export interface DeadlineStatus {
 export function deadlineStatus(m: DeadlineTimes, now: number): DeadlineStatus {
   if (m.paused) return { state: 'paused', ms: 0, part: 0, red: false }
   const elapsed = Math.max(0, (m.done ? Date.parse(m.done) : now) - Date.parse(m.start))
-  if (!m.due) return { state: m.done ? 'met' : 'counting', ms: elapsed, part: 0, red: !m.done && !!m.alarm && now >= Date.parse(m.alarm) }
+  if (!m.due)
+    return {
+      state: m.done ? 'met' : 'counting',
+      ms: elapsed,
+      part: 0,
+      red: !m.done && !!m.alarm && now >= Date.parse(m.alarm),
+    }
   const allowed = Math.max(1, Date.parse(m.due) - Date.parse(m.start))
   if (elapsed > allowed) return { state: m.done ? 'late' : 'over', ms: elapsed - allowed, part: 1, red: true }
   const part = elapsed / allowed

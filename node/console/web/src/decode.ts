@@ -9,7 +9,8 @@ function detectUtf16(bytes: Uint8Array) {
 }
 
 function encodingOf(bytes: Uint8Array): string {
-  const known = Object.entries(byteOrderMarks).find(([, mark]) => mark.every((b, i) => bytes[i] === b))?.[0] ?? detectUtf16(bytes)
+  const known =
+    Object.entries(byteOrderMarks).find(([, mark]) => mark.every((b, i) => bytes[i] === b))?.[0] ?? detectUtf16(bytes)
   if (known) return known
   const text = new TextDecoder().decode(bytes)
   const count = (pattern: RegExp) => text.match(pattern)?.length ?? 0

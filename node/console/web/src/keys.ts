@@ -33,7 +33,8 @@ function keyName(e: KeyboardEvent): string {
 
 /** Reports whether a key press must not trigger a shortcut, for example because the focused element uses it. */
 function shouldIgnoreKey(e: KeyboardEvent): boolean {
-  if (e.defaultPrevented || e.isComposing || e.altKey || session.locked || document.querySelector('dialog[open]')) return true
+  if (e.defaultPrevented || e.isComposing || e.altKey || session.locked || document.querySelector('dialog[open]'))
+    return true
   if (e.ctrlKey || e.metaKey || e.key === 'Escape') return false
   const within = (selector: string) => e.target instanceof Element && e.target.closest(selector) !== null
   if (within('input:not([type=checkbox]), textarea, select, [contenteditable]')) return true

@@ -13,7 +13,9 @@ const lastResponseAt = ref(0)
 /** Whether the page's data is stale (`broken`), and the time at which it was last current. */
 export const live = reactive({
   broken: computed(
-    () => (lostAt.value > 0 && now.value - lostAt.value > gracePeriodMs) || (lastResponseAt.value > 0 && now.value - lastResponseAt.value > silenceTimeoutMs),
+    () =>
+      (lostAt.value > 0 && now.value - lostAt.value > gracePeriodMs) ||
+      (lastResponseAt.value > 0 && now.value - lastResponseAt.value > silenceTimeoutMs),
   ),
   last: computed(() => new Date(Math.min(lostAt.value || now.value, lastResponseAt.value || now.value))),
 })

@@ -13,7 +13,10 @@ export type CallOptions = {
  * Loads data immediately, whenever the `watch` value changes, and `every` milliseconds after each response. Only the latest request updates the result,
  * and a failed request keeps the previous data. `error` is the translated text of `rawError`.
  */
-export function useLoad<T>(request: (o: CallOptions) => Promise<T>, options: { every?: number; watch?: () => unknown } = {}) {
+export function useLoad<T>(
+  request: (o: CallOptions) => Promise<T>,
+  options: { every?: number; watch?: () => unknown } = {},
+) {
   const data = shallowRef<T>()
   const rawError = shallowRef<unknown>()
   const busy = ref(false)
@@ -43,7 +46,15 @@ export function useLoad<T>(request: (o: CallOptions) => Promise<T>, options: { e
 
   watch(() => JSON.stringify(options.watch?.()), reload, { immediate: true })
   onScopeDispose(cancel)
-  return { data, rawError, error: computed(() => (rawError.value ? describeError(rawError.value) : '')), busy, reload, refresh: () => load(true), cancel }
+  return {
+    data,
+    rawError,
+    error: computed(() => (rawError.value ? describeError(rawError.value) : '')),
+    busy,
+    reload,
+    refresh: () => load(true),
+    cancel,
+  }
 }
 
 /** Runs a user action, one at a time, and keeps its error text so that it can be shown next to the action. */

@@ -31,6 +31,12 @@ export function countsFromOrigin(reported: Record<string, number>, streams: Sche
   return [...new Set([...Object.keys(reported), ...streams.map((l) => l.class)])].map((name) => {
     const here = totalCounts(streams.filter((l) => l.class === name))
     const produced = Math.max(reported[name] ?? 0, here.produced) // records can arrive before the report that counts them
-    return { class: name, produced, delivered: here.produced - here.shed, shed: here.shed, pending: produced - here.produced }
+    return {
+      class: name,
+      produced,
+      delivered: here.produced - here.shed,
+      shed: here.shed,
+      pending: produced - here.produced,
+    }
   })
 }

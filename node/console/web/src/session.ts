@@ -33,7 +33,8 @@ export async function lock() {
 /** Polls the session, and reports typing or scrolling as activity even though it sends no request. Polling also locks a page that makes no requests. */
 export function watchActivity() {
   let active = false
-  for (const event of ['keydown', 'pointerdown', 'wheel']) window.addEventListener(event, () => (active = true), { capture: true, passive: true })
+  for (const event of ['keydown', 'pointerdown', 'wheel'])
+    window.addEventListener(event, () => (active = true), { capture: true, passive: true })
   setInterval(() => {
     if (session.me) refreshSession(active).catch(() => undefined) // the top bar says that the node does not answer
     active = false

@@ -7,7 +7,9 @@ const chosenTheme = storedRef<'dark' | 'light' | ''>('theme', '')
 const forceDark = ref(false)
 
 /** The theme follows the system until the user chooses one. */
-export const dark = computed(() => forceDark.value || (chosenTheme.value ? chosenTheme.value === 'dark' : systemDark.value))
+export const dark = computed(
+  () => forceDark.value || (chosenTheme.value ? chosenTheme.value === 'dark' : systemDark.value),
+)
 
 export function followTheme() {
   system.addEventListener('change', () => (systemDark.value = system.matches))

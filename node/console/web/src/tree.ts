@@ -19,7 +19,8 @@ export function allSites(root = tree.root): TreeSite[] {
   return root ? [root, ...childrenOf(root).flatMap((c) => allSites(c))] : []
 }
 
-export const childrenOf = (site?: TreeSite | null) => [...(site?.children ?? [])].sort((a, b) => (a.site < b.site ? -1 : 1))
+export const childrenOf = (site?: TreeSite | null) =>
+  [...(site?.children ?? [])].sort((a, b) => (a.site < b.site ? -1 : 1))
 
 const byCode = computed(() => new Map(allSites().map((s) => [s.site, s])))
 export const siteOf = (code: string) => byCode.value.get(code)
@@ -34,7 +35,8 @@ export function pathTo(code = ''): TreeSite[] {
 export const tierOf = (code: string) => (code.length > 6 ? 3 : code.endsWith('0000') ? 0 : code.endsWith('00') ? 1 : 2)
 
 /** Returns the name of a site. Only the names of the sites below are known, so the parent is named by its tier. */
-export const nameOf = (code: string) => siteOf(code)?.name || (code === tree.root?.parent ? i18n.global.t(`tier.above.${tierOf(code)}`) : code)
+export const nameOf = (code: string) =>
+  siteOf(code)?.name || (code === tree.root?.parent ? i18n.global.t(`tier.above.${tierOf(code)}`) : code)
 
 /** Returns the name of a site after that of its parent, such as 广州市 · 天河区. */
 export function placeOf(code: string): string {
@@ -54,21 +56,27 @@ export function offlineSitesBelow(site: TreeSite | null): TreeSite[] {
 }
 
 const streamsOf = (code: string) => tree.streams.filter((l) => l.origin === code)
-const countsBySite = computed(() => new Map(allSites().map((s) => [s.site, countsFromOrigin(s.counts ?? {}, streamsOf(s.site))])))
+const countsBySite = computed(
+  () => new Map(allSites().map((s) => [s.site, countsFromOrigin(s.counts ?? {}, streamsOf(s.site))])),
+)
 const countsOf = (sites: TreeSite[]) => sites.flatMap((s) => countsBySite.value.get(s.site) ?? [])
 
 /** Returns the reconciliation of a site and all below it: for delivery to this site or, for this site itself, to its parent. */
-export const reconciliationOf = (site: TreeSite) => byClass(site.link === 'self' && site.parent ? tree.streams : countsOf(allSites(site)))
+export const reconciliationOf = (site: TreeSite) =>
+  byClass(site.link === 'self' && site.parent ? tree.streams : countsOf(allSites(site)))
 
 const backlogThreshold = 1000 // records; any busy link has fewer in flight
 
 export function stateOf(site: TreeSite): LinkState {
   if (site.link !== 'online') return site.link === 'offline' ? 'offline' : site.link === 'self' ? 'well' : 'none'
-  return totalCounts(countsOf(allSites(site).filter((s) => s.link === 'online'))).pending >= backlogThreshold ? 'behind' : 'well'
+  return totalCounts(countsOf(allSites(site).filter((s) => s.link === 'online'))).pending >= backlogThreshold
+    ? 'behind'
+    : 'well'
 }
 
 /** Returns the code, name and link state of each child of a site. */
-export const childStatesOf = (site?: TreeSite | null) => childrenOf(site).map((s) => ({ code: s.site, name: nameOf(s.site), state: stateOf(s) }))
+export const childStatesOf = (site?: TreeSite | null) =>
+  childrenOf(site).map((s) => ({ code: s.site, name: nameOf(s.site), state: stateOf(s) }))
 
 /** Polls the tree every few seconds until the returned function is called. */
 export function watchTree(): () => void {

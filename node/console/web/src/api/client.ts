@@ -49,7 +49,13 @@ async function unwrap<T>(call: Promise<CallResult<T>>): Promise<T> {
   if (answer.response.ok) return answer.data as T
   const e = (answer.error ?? {}) as Partial<Schemas['ErrorModel']>
   const zh = e.detail_zh ? { detail: e.detail_zh, hint: e.hint_zh } : undefined
-  const problem = new Problem(e.code ?? 'unreadable', e.detail ?? answer.response.statusText, e.hint, answer.response.status, zh)
+  const problem = new Problem(
+    e.code ?? 'unreadable',
+    e.detail ?? answer.response.statusText,
+    e.hint,
+    answer.response.status,
+    zh,
+  )
   if (problem.code === 'login' || problem.code === 'locked') interruptionHandler(problem.code)
   throw problem
 }

@@ -1,7 +1,8 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { fetchWithRetry } from './resend'
 
-const problem = (status: number, code: string) => new Response(JSON.stringify({ code }), { status, headers: { 'Content-Type': 'application/problem+json' } })
+const problem = (status: number, code: string) =>
+  new Response(JSON.stringify({ code }), { status, headers: { 'Content-Type': 'application/problem+json' } })
 
 /** Posts to a fake node that gives these responses, then no_quorum forever. A null response is a network failure. */
 async function post(path: string, ...answers: (Response | null)[]) {
@@ -14,7 +15,9 @@ async function post(path: string, ...answers: (Response | null)[]) {
     return answer ?? problem(503, 'no_quorum')
   })
   let status = 0
-  void fetchWithRetry(new Request(`https://localhost/api/v1${path}`, { method: 'POST', body: 'typed' })).then((r) => (status = r.status))
+  void fetchWithRetry(new Request(`https://localhost/api/v1${path}`, { method: 'POST', body: 'typed' })).then(
+    (r) => (status = r.status),
+  )
   while (!status) await vi.advanceTimersByTimeAsync(50)
   return { status, sent }
 }

@@ -14,7 +14,9 @@ const { t, locale } = useI18n()
       <header>
         <Mark />
         <b>{{ t('name') }}</b>
-        <button class="language" @click="setLanguage(locale === 'zh' ? 'en' : 'zh')">{{ locale === 'zh' ? 'English' : '中文' }}</button>
+        <button class="language" @click="setLanguage(locale === 'zh' ? 'en' : 'zh')">
+          {{ locale === 'zh' ? 'English' : '中文' }}
+        </button>
       </header>
       <div class="work"><slot /></div>
       <footer class="note"><slot name="foot" /></footer>

@@ -28,7 +28,12 @@ const found = computed(() => {
     ...(number ? [{ icon: Hash, label: number, note: t('frame.case'), to: `/cases/${number}` }] : []),
     ...pagesNamed(q),
     ...sites.slice(0, 6).map((s) => ({ icon: Network, label: placeOf(s.site), note: s.site, to: `/sites/${s.site}` })),
-    ...stores.map((store) => ({ icon: Search, label: q, note: t(`search.in.${store}`), to: { path: '/search', query: { q, in: store, span: '24h' } } })),
+    ...stores.map((store) => ({
+      icon: Search,
+      label: q,
+      note: t(`search.in.${store}`),
+      to: { path: '/search', query: { q, in: store, span: '24h' } },
+    })),
     ...(isAddress(q) && hasRight('look') ? [{ icon: Server, label: q, note: t('found.page'), to: toAddress(q) }] : []),
     ...lists.map((w) => ({ icon: w.icon, label: q, note: t(`rail.${w.name}`), to: { path: w.to, query: { q } } })),
   ]
@@ -71,7 +76,15 @@ useKeys([{ keys: ['Ctrl K'], labelKey: 'keys.find', handler: () => input.value?.
     />
     <kbd>Ctrl K</kbd>
     <ul v-if="shown" id="found" class="floating" role="listbox" :aria-label="t('keys.find')" @mousedown.prevent>
-      <li v-for="(f, i) in found" :id="`found-${i}`" :key="i" role="option" :aria-selected="i === at" @pointerover="at = i" @click="go">
+      <li
+        v-for="(f, i) in found"
+        :id="`found-${i}`"
+        :key="i"
+        role="option"
+        :aria-selected="i === at"
+        @pointerover="at = i"
+        @click="go"
+      >
         <component :is="f.icon" class="icon second" aria-hidden="true" />
         <span class="clip">{{ f.label }}</span>
         <span class="note">{{ f.note }}</span>

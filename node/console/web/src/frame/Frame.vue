@@ -36,7 +36,12 @@ const otherTheme = computed(() => (dark.value ? 'light' : 'dark'))
 const switchLanguage = () => setLanguage(locale.value === 'zh' ? 'en' : 'zh')
 
 useSharedPolling()
-watchEffect(() => (document.title = [route.meta.rail && t(`rail.${route.meta.rail}`), session.me?.site, t('name')].filter(Boolean).join(' · ')))
+watchEffect(
+  () =>
+    (document.title = [route.meta.rail && t(`rail.${route.meta.rail}`), session.me?.site, t('name')]
+      .filter(Boolean)
+      .join(' · ')),
+)
 onBeforeUnmount(() => (document.title = t('name')))
 </script>
 
@@ -55,8 +60,20 @@ onBeforeUnmount(() => (document.title = t('name')))
       <OnDuty />
       <Clock class="region time wide-only" />
       <Sound v-if="hasRight('triage')" />
-      <button class="tool wide-only" :lang="t('top.other_language')" :aria-label="t('top.language_to')" @click="switchLanguage">{{ t('top.language') }}</button>
-      <button class="tool wide-only" :aria-label="t(`top.theme.${otherTheme}`)" :title="t(`top.theme.${otherTheme}`)" @click="chooseTheme(otherTheme)">
+      <button
+        class="tool wide-only"
+        :lang="t('top.other_language')"
+        :aria-label="t('top.language_to')"
+        @click="switchLanguage"
+      >
+        {{ t('top.language') }}
+      </button>
+      <button
+        class="tool wide-only"
+        :aria-label="t(`top.theme.${otherTheme}`)"
+        :title="t(`top.theme.${otherTheme}`)"
+        @click="chooseTheme(otherTheme)"
+      >
         <component :is="dark ? Sun : Moon" class="icon" />
       </button>
       <Menu class="tool" :label="me">

@@ -27,7 +27,11 @@ if (onDuty) onBeforeUnmount(subscribeToAlerts((fresh) => (alerts.value += fresh.
 
 const byProof = () => unwrap(client.POST('/api/v1/me/wake', { body: { proof: proof.value } }))
 const byPasskey = async () =>
-  unwrap(client.POST('/api/v1/me/wake/passkey', { body: await showPasskey(await unwrap(client.POST('/api/v1/me/wake/challenge'))) }))
+  unwrap(
+    client.POST('/api/v1/me/wake/passkey', {
+      body: await showPasskey(await unwrap(client.POST('/api/v1/me/wake/challenge'))),
+    }),
+  )
 async function open(how: () => Promise<unknown>) {
   await run(() => how().then(() => refreshSession()))
   proof.value = ''
@@ -35,7 +39,14 @@ async function open(how: () => Promise<unknown>) {
 </script>
 
 <template>
-  <dialog ref="dialog" class="locked" aria-labelledby="locked-title" @cancel.prevent @keydown.esc.prevent @close="cover">
+  <dialog
+    ref="dialog"
+    class="locked"
+    aria-labelledby="locked-title"
+    @cancel.prevent
+    @keydown.esc.prevent
+    @close="cover"
+  >
     <form class="floating" @submit.prevent="open(byProof)">
       <p class="inline second">
         <Mark />
@@ -50,7 +61,12 @@ async function open(how: () => Promise<unknown>) {
       <ErrorMessage :text="error" />
       <p class="buttons">
         <button class="button main" :disabled="busy">{{ t('lock.open') }}</button>
-        <button v-if="passkeysWork && session.me?.factors.some((f) => f.kind === 'passkey')" type="button" class="button" @click="open(byPasskey)">
+        <button
+          v-if="passkeysWork && session.me?.factors.some((f) => f.kind === 'passkey')"
+          type="button"
+          class="button"
+          @click="open(byPasskey)"
+        >
           <Fingerprint class="icon" aria-hidden="true" />
           {{ t('login.way.passkey') }}
         </button>

@@ -10,9 +10,12 @@ import { lastToast } from '../toast'
 
 /** Shows who is on duty and the count of the user's inbox. The count is red when a message awaits an answer. */
 const { t } = useI18n()
-const { data: overview, refresh: refreshOverview } = useLoad(async (o) => (hasRight('look') ? unwrap(client.GET('/api/v1/duty', o)) : undefined), {
-  every: 60_000,
-})
+const { data: overview, refresh: refreshOverview } = useLoad(
+  async (o) => (hasRight('look') ? unwrap(client.GET('/api/v1/duty', o)) : undefined),
+  {
+    every: 60_000,
+  },
+)
 const { data: inbox, refresh } = useLoad((o) => unwrap(client.GET('/api/v1/me/inbox', o)), { every: 4000 })
 const inboxCount = computed(() => inbox.value?.items.filter((i) => i.awaited || !i.read).length)
 watch(lastToast, (done) => done && Promise.all([refresh(), refreshOverview()]))

@@ -20,13 +20,22 @@ import { unclaimedGroups } from '../watch'
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const { data: requests } = useLoad(async (o) => (hasRight('roles') ? unwrap(client.GET('/api/v1/requests', o)) : []), { every: 10_000 })
-const undecided = () => requests.value?.filter((r) => r.state === 'waiting' && r.asked.number !== session.me?.number).length
+const { data: requests } = useLoad(async (o) => (hasRight('roles') ? unwrap(client.GET('/api/v1/requests', o)) : []), {
+  every: 10_000,
+})
+const undecided = () =>
+  requests.value?.filter((r) => r.state === 'waiting' && r.asked.number !== session.me?.number).length
 const badge = (name: string) =>
-  (name === 'alerts' && hasRight('triage') && unclaimedGroups.value?.count) || (name === 'admin' && undecided()) || countWaitingCases(name)
+  (name === 'alerts' && hasRight('triage') && unclaimedGroups.value?.count) ||
+  (name === 'admin' && undecided()) ||
+  countWaitingCases(name)
 const folded = 5
 const open = ref(false)
-useKeys(rail.value.flatMap((w) => (w.key ? [{ keys: [w.key], labelKey: `keys.${w.name}`, handler: () => router.push(w.to) }] : [])))
+useKeys(
+  rail.value.flatMap((w) =>
+    w.key ? [{ keys: [w.key], labelKey: `keys.${w.name}`, handler: () => router.push(w.to) }] : [],
+  ),
+)
 </script>
 
 <template>
@@ -34,13 +43,21 @@ useKeys(rail.value.flatMap((w) => (w.key ? [{ keys: [w.key], labelKey: `keys.${w
     <RouterLink class="mark wide-only" :to="home()" :aria-label="t('name')" :aria-current="false"><Mark /></RouterLink>
     <template v-for="(w, i) in rail" :key="w.name">
       <hr v-if="i && rail[i - 1]!.group !== w.group" class="wide-only" />
-      <RouterLink :class="{ 'wide-only': !open && i >= folded }" :to="w.to" :aria-current="route.meta.rail === w.name && 'page'">
+      <RouterLink
+        :class="{ 'wide-only': !open && i >= folded }"
+        :to="w.to"
+        :aria-current="route.meta.rail === w.name && 'page'"
+      >
         <component :is="w.icon" class="icon" aria-hidden="true" />
         {{ t(`rail.${w.name}`) }}
         <b
           v-if="badge(w.name)"
           class="badge"
-          :title="t(w.name === 'admin' ? 'requests.for_you' : w.name === 'alerts' ? 'top.waiting' : 'cases.waiting', { n: badge(w.name) })"
+          :title="
+            t(w.name === 'admin' ? 'requests.for_you' : w.name === 'alerts' ? 'top.waiting' : 'cases.waiting', {
+              n: badge(w.name),
+            })
+          "
         >
           {{ badge(w.name) > 99 ? '99+' : badge(w.name) }}
         </b>

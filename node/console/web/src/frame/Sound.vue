@@ -61,7 +61,12 @@ onBeforeUnmount(() => {
     <BellOff class="icon" />
     {{ t('top.sound.allow') }}
   </button>
-  <Menu v-else class="tool" :class="{ warn: muted }" :label="muted ? t('top.sound.muted', { until: formatTime(mutedUntil) }) : t('top.sound.title')">
+  <Menu
+    v-else
+    class="tool"
+    :class="{ warn: muted }"
+    :label="muted ? t('top.sound.muted', { until: formatTime(mutedUntil) }) : t('top.sound.title')"
+  >
     <template #button><component :is="muted ? BellOff : Bell" class="icon" /></template>
     <button @click="ring()">{{ t('top.sound.try') }}</button>
     <button v-if="muted" @click="mutedUntil = 0">{{ t('top.sound.on') }}</button>

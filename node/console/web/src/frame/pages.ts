@@ -45,7 +45,9 @@ const words = [
 /** The navigation sections that have a page the user may open. Each links to the page of the same name, or else to its first permitted page. */
 export const rail = computed(() =>
   words.flatMap((word) => {
-    const pages = router.options.routes.filter((r) => r.meta?.rail === word.name && (!r.meta.right || hasRight(r.meta.right)))
+    const pages = router.options.routes.filter(
+      (r) => r.meta?.rail === word.name && (!r.meta.right || hasRight(r.meta.right)),
+    )
     const page = pages.find((r) => r.name === word.name) ?? pages[0]
     return page ? [{ ...word, to: page.path.replace(/\/:.*$/, '') }] : []
   }),
@@ -68,7 +70,13 @@ const titles: Record<string, string> = {
 export function pagesNamed(text: string) {
   const { t } = i18n.global
   const q = text.toLowerCase()
-  const ofRail = rail.value.map((w) => ({ icon: w.icon, label: t(`rail.${w.name}`), note: w.key?.toUpperCase(), to: w.to, name: w.name }))
+  const ofRail = rail.value.map((w) => ({
+    icon: w.icon,
+    label: t(`rail.${w.name}`),
+    note: w.key?.toUpperCase(),
+    to: w.to,
+    name: w.name,
+  }))
   if (!q) return ofRail
   const others = router.options.routes.flatMap(({ path, meta }) => {
     const to = path.replace(/\/:[^/]*\?$/, '')
@@ -80,5 +88,7 @@ export function pagesNamed(text: string) {
   const all = [...ofRail, ...others]
   const byTitle = all.filter((p) => p.label.toLowerCase().includes(q) || p.name.includes(q))
   const bySynonym = all.filter((p) => synonyms[p.to]?.split(' ').some((s) => s.startsWith(q)))
-  return [...byTitle, ...bySynonym].filter((p, i, list) => list.findIndex((other) => other.to === p.to) === i).slice(0, 8)
+  return [...byTitle, ...bySynonym]
+    .filter((p, i, list) => list.findIndex((other) => other.to === p.to) === i)
+    .slice(0, 8)
 }

@@ -44,17 +44,37 @@ const selected = reactive(new Set<string>())
 const [held, pointed, scrolled, unfolded] = [ref(false), ref(false), ref(false), ref(false)]
 const still = computed(() => held.value || pointed.value || scrolled.value || !!cursor.value || selected.size > 0)
 const list = useRows(still, () => table.value?.inSight() ?? [])
-const { rows, buckets, total, folding, listing, shownFor, busy, error, waiting, indexOf, groupOf, more, showNewest, refresh } = list
+const {
+  rows,
+  buckets,
+  total,
+  folding,
+  listing,
+  shownFor,
+  busy,
+  error,
+  waiting,
+  indexOf,
+  groupOf,
+  more,
+  showNewest,
+  refresh,
+} = list
 const columns = useColumns(rows)
 const at = computed(() => indexOf(cursor.value))
 
 // The ID in the URL: that of a group, or of one of its alerts.
 const opened = computed(() => String(route.params.id ?? ''))
 const loaded = useLoad(
-  async (o) => (opened.value ? unwrap(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id: opened.value } } })) : undefined),
+  async (o) =>
+    opened.value
+      ? unwrap(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id: opened.value } } }))
+      : undefined,
   { every: 2000, watch: () => opened.value },
 )
-const detail = computed(() => [loaded.data.value].find((d) => d?.group.id === opened.value || d?.alert?.id === opened.value))
+const detail = computed(() =>
+  [loaded.data.value].find((d) => d?.group.id === opened.value || d?.alert?.id === opened.value),
+)
 const open = computed(() => detail.value?.group ?? groupOf(opened.value))
 watch(
   () => open.value?.id,
@@ -81,7 +101,9 @@ const deciding = useDeciding({
   whole: folding.whole,
   open: () => open.value,
 })
-const targets = computed(() => folding.whole((selected.size ? [...selected].map(groupOf) : [open.value ?? rows.value[at.value]]).filter((g) => !!g)))
+const targets = computed(() =>
+  folding.whole((selected.size ? [...selected].map(groupOf) : [open.value ?? rows.value[at.value]]).filter((g) => !!g)),
+)
 
 const opening = shallowRef<{ kind: Kind; groups: Group[] }>()
 const openCase = (kind: Kind, groups = targets.value) => (opening.value = { kind, groups: folding.whole(groups) })
@@ -102,7 +124,8 @@ function select(index: number, upTo: boolean) {
   anchor = index
   const idsOf = (g: Group) => folding.whole([g]).map((one) => one.id)
   const { id } = rows.value[index] ?? {}
-  if (!upTo && id && selected.has(id)) return [...idsOf(rows.value[index]!), folding.leadOf(id)].forEach((one) => selected.delete(one))
+  if (!upTo && id && selected.has(id))
+    return [...idsOf(rows.value[index]!), folding.leadOf(id)].forEach((one) => selected.delete(one))
   for (const ids of rows.value.slice(Math.min(from, index), Math.max(from, index) + 1).map(idsOf)) {
     if (selected.size + ids.length > bulkMax) break
     ids.forEach((one) => selected.add(one))
@@ -147,7 +170,12 @@ useKeys([
   { keys: ['Shift X'], labelKey: 'alerts.keys.select_to', when: onRow, handler: () => select(at.value, true) },
   { keys: ['o'], labelKey: 'alertlist.unfold', when: onRow, handler: () => folding.toggle(cursor.value) },
   { keys: ['.'], labelKey: 'alerts.keys.hold', handler: () => (held.value = !held.value) },
-  { keys: ['i'], labelKey: 'cases.from_alerts.incident', when: () => hasRight('cases') && targets.value.length > 0, handler: () => openCase('incident') },
+  {
+    keys: ['i'],
+    labelKey: 'cases.from_alerts.incident',
+    when: () => hasRight('cases') && targets.value.length > 0,
+    handler: () => openCase('incident'),
+  },
   ...Object.entries(hasRight('triage') ? verbKeys : {}).map(([verb, key]) => ({
     keys: [key],
     labelKey: `alerts.verb.${verb}`,
@@ -162,7 +190,9 @@ useKeys([
     <Facets :counts="listing?.facets" @leave="table?.focus()" />
     <div class="list">
       <Heading v-model:held="held" v-model:columns="columns" :listing :narrow @all="deciding.beginAll($event, query())">
-        <button class="button small unfold" :aria-expanded="unfolded" @click="unfolded = !unfolded">{{ t('alerts.filter') }}</button>
+        <button class="button small unfold" :aria-expanded="unfolded" @click="unfolded = !unfolded">
+          {{ t('alerts.filter') }}
+        </button>
       </Heading>
       <Attacks @open="show" @take="deciding.begin('take', $event)" @incident="openCase('incident', $event)" />
       <OpenBucket v-if="filter.bucket" :first="rows[0]" />
@@ -177,7 +207,9 @@ useKeys([
         >
           <button v-if="narrowed" class="link" @click="clear">{{ t('alerts.clear_all') }}</button>
         </Empty>
-        <button v-if="waiting" class="waiting button small" @click="toTop">{{ t('alerts.waiting', { n: waiting }) }}</button>
+        <button v-if="waiting" class="waiting button small" @click="toTop">
+          {{ t('alerts.waiting', { n: waiting }) }}
+        </button>
       </div>
       <Buckets
         v-if="buckets.length"
@@ -208,7 +240,13 @@ useKeys([
         @pointerenter="pointed = true"
         @pointerleave="pointed = false"
       />
-      <Bulk v-if="selected.size" :groups="targets" @begin="deciding.begin($event, targets)" @case="openCase" @cancel="selected.clear()" />
+      <Bulk
+        v-if="selected.size"
+        :groups="targets"
+        @begin="deciding.begin($event, targets)"
+        @case="openCase"
+        @cancel="selected.clear()"
+      />
     </div>
     <Panel
       v-if="open"

@@ -49,8 +49,16 @@ const filtering = ref(further.some((s) => s === only.value) || groupings.some((b
 const filtered = computed(() => only.value !== 'all' || !!filter.q || groupings.some((by) => filter[by]))
 const offset = useOffset(() => [filter, only.value])
 const size = 100
-const query = () => ({ ...filter, only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: size })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/inventory', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const query = () => ({
+  ...filter,
+  only: only.value === 'all' ? undefined : only.value,
+  offset: offset.value,
+  limit: size,
+})
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/inventory', { ...o, params: { query: query() } })),
+  { every: 10_000, watch: query },
+)
 
 const editing = ref<Partial<Schemas['DirectoryAsset']>>()
 const rows = computed(() => data.value?.rows ?? [])
@@ -60,12 +68,17 @@ const options = (values: readonly (typeof only.value)[]) =>
   values
     .filter((value) => value !== 'targeted' || hasRight('alerts'))
     .map((value) => ({ value, label: `${t(`assets.only.${value}`)} ${formatCount(data.value?.counts[value])}` }))
-const whose = (r: Row) => [nameOf(r.site), r.asset ? r.unit : r.unit && t('found.network', { unit: r.unit }), r.asset?.owner].filter(Boolean).join(' · ')
+const whose = (r: Row) =>
+  [nameOf(r.site), r.asset ? r.unit : r.unit && t('found.network', { unit: r.unit }), r.asset?.owner]
+    .filter(Boolean)
+    .join(' · ')
 /** The node stores the last-seen time to the hour. */
 const seen = (last: string) => (serverTime() - Date.parse(last) < 3_600_000 ? t('found.lately') : formatMinute(last))
 function serves({ machine }: Row) {
   const all = machine?.services ?? []
-  return all.length === 1 ? `${all[0]!.port} ${protocolOf(all[0]!)}` : listOf([...all.slice(0, 3).map((s) => String(s.port)), all.length > 3 && '…'])
+  return all.length === 1
+    ? `${all[0]!.port} ${protocolOf(all[0]!)}`
+    : listOf([...all.slice(0, 3).map((s) => String(s.port)), all.length > 3 && '…'])
 }
 function choose(row?: Row) {
   ip.value = row?.ip ?? ''
@@ -96,7 +109,13 @@ const columns = computed(() => [
     </Tabs>
     <div class="bar">
       <Choice v-model="only" :label="t('office.show')" :options="options(usual)" />
-      <input v-model.lazy.trim="filter.q" class="push" type="search" :aria-label="t('assets.find')" :placeholder="t('assets.find')" />
+      <input
+        v-model.lazy.trim="filter.q"
+        class="push"
+        type="search"
+        :aria-label="t('assets.find')"
+        :placeholder="t('assets.find')"
+      />
       <button class="button small quiet" :aria-expanded="filtering" @click="filtering = !filtering">
         <ListFilter class="icon" aria-hidden="true" />
         {{ t('found.filter') }}
@@ -108,26 +127,47 @@ const columns = computed(() => [
       <select v-for="by in groupings" :key="by" v-model="filter[by]" :aria-label="t(`assets.by.${by}`)">
         <option value="">{{ t(`assets.by.${by}`) }}</option>
         <option v-if="filter[by] && !data?.total">{{ filter[by] }}</option>
-        <option v-for="g in data?.groups[by]?.filter((g) => g.value)" :key="g.value" :value="g.value">{{ g.value }} {{ formatCount(g.count) }}</option>
+        <option v-for="g in data?.groups[by]?.filter((g) => g.value)" :key="g.value" :value="g.value">
+          {{ g.value }} {{ formatCount(g.count) }}
+        </option>
       </select>
     </div>
     <p class="bar note">{{ t('assets.counted') }}</p>
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !data.total" :title="t(filtered ? 'assets.none' : 'assets.empty')" :help="t('assets.none_help')" />
-    <DataTable v-else v-slot="{ row: r }" class="list" :columns :rows :row-key="(r) => r.site + r.ip" :selected="(_, i) => i === place" @pick="choose">
+    <Empty
+      v-if="data && !data.total"
+      :title="t(filtered ? 'assets.none' : 'assets.empty')"
+      :help="t('assets.none_help')"
+    />
+    <DataTable
+      v-else
+      v-slot="{ row: r }"
+      class="list"
+      :columns
+      :rows
+      :row-key="(r) => r.site + r.ip"
+      :selected="(_, i) => i === place"
+      @pick="choose"
+    >
       <td>
         <button>{{ r.ip }}</button>
         <p :class="r.asset ? 'second' : 'note'">{{ titleOf(r) }}</p>
       </td>
       <td>
         <span :class="r.standing === 'shadow' ? 'warn' : { second: !r.asset }">
-          {{ r.asset ? r.asset.system || '—' : t(r.standing === 'shadow' ? 'assets.only.shadow' : 'assets.only.unclaimed') }}
+          {{
+            r.asset
+              ? r.asset.system || '—'
+              : t(r.standing === 'shadow' ? 'assets.only.shadow' : 'assets.only.unclaimed')
+          }}
         </span>
         <p class="note">{{ whose(r) }}</p>
         <p v-if="r.unapproved" class="note warn">{{ t('assets.only.unapproved') }}</p>
       </td>
       <td v-if="r.asset">
-        <span :class="r.asset.importance === 'general' ? 'second' : 'figure'">{{ t(`assets.importance.${r.asset.importance || 'general'}`) }}</span>
+        <span :class="r.asset.importance === 'general' ? 'second' : 'figure'">
+          {{ t(`assets.importance.${r.asset.importance || 'general'}`) }}
+        </span>
         <p class="note">{{ listOf([r.asset.cii && t('assets.only.cii'), r.overdue && t('assets.only.overdue')]) }}</p>
       </td>
       <td v-else class="second">{{ t('found.undecided') }}</td>

@@ -39,22 +39,36 @@ const range = computed(() => ({
   q: find.value || undefined,
   ...(day.value && { since: fromBeijing(`${day.value}T00:00`), until: fromBeijing(`${day.value}T24:00`) }),
 }))
-const query = computed(() => ({ ...range.value, limit, topic: topic.value === 'all' ? undefined : topic.value, before: Number(before.value) || undefined }))
+const query = computed(() => ({
+  ...range.value,
+  limit,
+  topic: topic.value === 'all' ? undefined : topic.value,
+  before: Number(before.value) || undefined,
+}))
 // The response always includes the English text, so a change of language needs no new request.
 const chinese = { 'Accept-Language': 'zh' }
 const { data: lines, error } = useLoad(
-  (o) => unwrap(client.GET('/api/v1/audit', { ...o, headers: { ...o.headers, ...chinese }, params: { query: query.value } })),
+  (o) =>
+    unwrap(
+      client.GET('/api/v1/audit', { ...o, headers: { ...o.headers, ...chinese }, params: { query: query.value } }),
+    ),
   {
     watch: () => query.value,
     every: 30_000,
   },
 )
-const { data: sum, refresh: recount } = useLoad((o) => unwrap(client.GET('/api/v1/audit/summary', { ...o, params: { query: range.value } })), {
-  watch: () => range.value,
-  every: 30_000,
-})
+const { data: sum, refresh: recount } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/audit/summary', { ...o, params: { query: range.value } })),
+  {
+    watch: () => range.value,
+    every: 30_000,
+  },
+)
 const options = computed(() =>
-  topics.map((value) => ({ value, label: `${t(`audit.topic.${value}`)} ${formatCount(value === 'all' ? sum.value?.lines : sum.value?.topics[value])}` })),
+  topics.map((value) => ({
+    value,
+    label: `${t(`audit.topic.${value}`)} ${formatCount(value === 'all' ? sum.value?.lines : sum.value?.topics[value])}`,
+  })),
 )
 
 /** Formats an entry in the user's language. For a site below, only numbers are known, because names stay at the site that recorded them. */
@@ -63,8 +77,16 @@ function read(l: Line) {
   const chain = sum.value?.chains.find((c) => c.site === l.site)
   const below = chain !== sum.value?.chains[0]
   const text = describeAuditEntry(l)
-  const who = kind === 'user' && text.name ? text.name.replace(/^\S+ (?!by token)/, '') : t(`audit.${kind || 'part'}`, { n })
-  return { ...l, ...text, who, office: kind === 'user' ? rolesOf(l.roles) : text.name, place: chain?.name ?? l.site, where: below ? chain?.name : l.from }
+  const who =
+    kind === 'user' && text.name ? text.name.replace(/^\S+ (?!by token)/, '') : t(`audit.${kind || 'part'}`, { n })
+  return {
+    ...l,
+    ...text,
+    who,
+    office: kind === 'user' ? rolesOf(l.roles) : text.name,
+    place: chain?.name ?? l.site,
+    where: below ? chain?.name : l.from,
+  }
 }
 const rows = computed(() => lines.value?.map(read) ?? [])
 
@@ -73,9 +95,9 @@ const { data: chosen } = useLoad(
   async (o) => {
     const listed = lines.value?.find((l) => l.position === position.value)
     if (listed || !position.value) return listed
-    return (await unwrap(client.GET('/api/v1/audit', { ...o, params: { query: { before: position.value + 1, limit: 1 } } }))).find(
-      (l) => l.position === position.value,
-    )
+    return (
+      await unwrap(client.GET('/api/v1/audit', { ...o, params: { query: { before: position.value + 1, limit: 1 } } }))
+    ).find((l) => l.position === position.value)
   },
   { watch: () => position.value },
 )
@@ -127,11 +149,26 @@ const columns = computed(() => [
         <Choice v-model="topic" :options="options" :label="t('audit.what')" @update:model-value="before = ''" />
         <span class="filter end">
           <Search class="icon" aria-hidden="true" />
-          <input ref="finder" v-model.lazy="find" :placeholder="t('audit.find')" :aria-label="t('audit.find')" @change="before = ''" />
+          <input
+            ref="finder"
+            v-model.lazy="find"
+            :placeholder="t('audit.find')"
+            :aria-label="t('audit.find')"
+            @change="before = ''"
+          />
         </span>
       </div>
       <ErrorMessage :text="error" />
-      <DataTable v-if="rows.length" v-slot="{ row: l }" :columns :rows row-key="position" :selected="(l) => position === l.position" focusable @pick="choose">
+      <DataTable
+        v-if="rows.length"
+        v-slot="{ row: l }"
+        :columns
+        :rows
+        row-key="position"
+        :selected="(l) => position === l.position"
+        focusable
+        @pick="choose"
+      >
         <td class="second">
           {{
             toBeijingTime(l.at)
@@ -153,7 +190,9 @@ const columns = computed(() => [
       </Empty>
       <p class="head">
         <button v-if="before" class="button" @click="before = ''">{{ t('audit.newest') }}</button>
-        <button v-if="rows.length === limit" class="button" @click="before = String(rows.at(-1)?.position)">{{ t('audit.older') }}</button>
+        <button v-if="rows.length === limit" class="button" @click="before = String(rows.at(-1)?.position)">
+          {{ t('audit.older') }}
+        </button>
       </p>
     </div>
     <div class="side">
@@ -162,7 +201,10 @@ const columns = computed(() => [
         <header class="head">
           <h2 class="region">{{ t('audit.chosen') }}</h2>
           <span class="note clip">{{ t('audit.seq', { site: one.place, n: formatCount(one.seq) }) }}</span>
-          <RouterLink class="link end" :to="{ query: { topic: 'all', day: toBeijingTime(one.at).slice(0, 10), before: one.position + 11 } }">
+          <RouterLink
+            class="link end"
+            :to="{ query: { topic: 'all', day: toBeijingTime(one.at).slice(0, 10), before: one.position + 11 } }"
+          >
             {{ t('audit.around') }}
           </RouterLink>
         </header>
@@ -178,7 +220,12 @@ const columns = computed(() => [
           <dd>{{ one.verb }}</dd>
           <dt>{{ t('audit.object') }}</dt>
           <dd>
-            <RouterLink v-if="one.name && one.object?.startsWith('request ')" :to="`/me?request=${one.object.slice(8)}`">{{ one.about }}</RouterLink>
+            <RouterLink
+              v-if="one.name && one.object?.startsWith('request ')"
+              :to="`/me?request=${one.object.slice(8)}`"
+            >
+              {{ one.about }}
+            </RouterLink>
             <template v-else>{{ one.about || '—' }}</template>
           </dd>
           <dt>{{ t('audit.from') }}</dt>

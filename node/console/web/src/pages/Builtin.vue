@@ -26,7 +26,9 @@ type Detection = Schemas['BuiltinDetection']
 
 /** The detections that come with the program, and their switches. */
 const { t } = useI18n()
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/builtin', { ...o, params: { query: { select: 'all' } } })))
+const { data, error, reload } = useLoad((o) =>
+  unwrap(client.GET('/api/v1/builtin', { ...o, params: { query: { select: 'all' } } })),
+)
 const all = computed(() => data.value?.detections ?? [])
 const running = (list: Detection[]) => list.filter((d) => d.on).length
 
@@ -36,18 +38,25 @@ const wanted = useParam('category')
 const text = useParam('text')
 const ofPart = computed(() => all.value.filter((d) => part.value === 'all' || d.part === part.value))
 const categories = computed(() => (part.value === 'all' ? [] : [...new Set(ofPart.value.map((d) => d.category))]))
-const category = computed({ get: () => (categories.value.includes(wanted.value) ? wanted.value : ''), set: (v) => (wanted.value = v) })
+const category = computed({
+  get: () => (categories.value.includes(wanted.value) ? wanted.value : ''),
+  set: (v) => (wanted.value = v),
+})
 const shown = computed(() => {
   const words = text.value.toLowerCase().split(/\s+/)
-  const has = (d: Detection) => words.every((w) => [d.id, d.title.zh, d.title.en, ...d.techniques].join(' ').toLowerCase().includes(w))
+  const has = (d: Detection) =>
+    words.every((w) => [d.id, d.title.zh, d.title.en, ...d.techniques].join(' ').toLowerCase().includes(w))
   return ofPart.value.filter((d) => (!category.value || d.category === category.value) && has(d))
 })
 const id = useSelectedRow('id', () => shown.value.map((d) => d.id))
 const chosen = computed(() => all.value.find((d) => d.id === id.value))
-const offBy = (d: Detection) => (d.off_by ? t('builtin.off_by', { site: nameOf(d.off_by.split('/')[0]!) }) : t('builtin.state.off'))
+const offBy = (d: Detection) =>
+  d.off_by ? t('builtin.off_by', { site: nameOf(d.off_by.split('/')[0]!) }) : t('builtin.state.off')
 
 // A part or a category is switched by name, so that the setting also covers detections that later versions add to it.
-const selection = computed(() => (text.value.trim() ? shown.value.map((d) => d.id) : [category.value ? `${part.value}/${category.value}` : part.value]))
+const selection = computed(() =>
+  text.value.trim() ? shown.value.map((d) => d.id) : [category.value ? `${part.value}/${category.value}` : part.value],
+)
 const asking = shallowRef<{ on: boolean; select: string[]; n: number }>()
 const subtree = ref(false)
 const action = useAction()
@@ -60,7 +69,11 @@ const change = ({ on, select }: { on: boolean; select: string[] }) =>
   action.run(async () => {
     const after = await unwrap(client.POST('/api/v1/builtin', { body: { on, select, subtree: subtree.value } }))
     const held = after.detections.filter((d) => d.on !== on).length
-    toast(held ? t('builtin.held', { n: held }) : t(on ? 'builtin.done.on' : 'builtin.done.off', { n: after.detections.length }))
+    toast(
+      held
+        ? t('builtin.held', { n: held })
+        : t(on ? 'builtin.done.on' : 'builtin.done.off', { n: after.detections.length }),
+    )
     asking.value = undefined
     await reload()
   })
@@ -75,11 +88,20 @@ const columns = computed(() => [
 <template>
   <SplitView :side="t('builtin.detection')">
     <h1 class="page-title heading">{{ t('builtin.title') }}</h1>
-    <PageSummary v-if="data" :text="data.state === 'offered' ? t('builtin.offered') : t('builtin.sentence', { on: running(all), all: all.length })">
+    <PageSummary
+      v-if="data"
+      :text="
+        data.state === 'offered' ? t('builtin.offered') : t('builtin.sentence', { on: running(all), all: all.length })
+      "
+    >
       {{ t('builtin.version', { version: data.version, digest: data.digest }) }}
     </PageSummary>
     <div class="bar">
-      <Choice v-model="part" :label="t('builtin.column.category')" :options="parts.map((value) => ({ value, label: t(`builtin.part.${value}`) }))" />
+      <Choice
+        v-model="part"
+        :label="t('builtin.column.category')"
+        :options="parts.map((value) => ({ value, label: t(`builtin.part.${value}`) }))"
+      />
       <select v-if="categories.length" v-model="category" :aria-label="t('builtin.column.category')">
         <option value="">{{ t('builtin.part.all') }}</option>
         <option v-for="c in categories" :key="c" :value="c">{{ translateValue('builtin.category', c) }}</option>
@@ -87,7 +109,9 @@ const columns = computed(() => [
       <input v-model.lazy="text" type="search" :aria-label="t('builtin.find')" :placeholder="t('builtin.find')" />
       <span class="push" />
       <template v-if="hasRight('issue')">
-        <button v-if="running(shown)" class="button" @click="ask(false, selection, shown.length)">{{ t('builtin.these.off', { n: shown.length }) }}…</button>
+        <button v-if="running(shown)" class="button" @click="ask(false, selection, shown.length)">
+          {{ t('builtin.these.off', { n: shown.length }) }}…
+        </button>
         <button v-if="running(shown) < shown.length" class="button main" @click="ask(true, selection, shown.length)">
           {{ t('builtin.these.on', { n: shown.length }) }}…
         </button>

@@ -25,14 +25,21 @@ const { t } = useI18n()
 const { covers } = useScope()
 const span = useOneOf('days', ['7', '1', '30'])
 const days = computed(() => Number(span.value))
-const spans = computed(() => (['1', '7', '30'] as const).map((value) => ({ value, label: t(`business.days.${value}`) })))
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/business/systems', { ...o, params: { query: { days: days.value } } })), {
-  every: 30_000,
-  watch: () => days.value,
-})
+const spans = computed(() =>
+  (['1', '7', '30'] as const).map((value) => ({ value, label: t(`business.days.${value}`) })),
+)
+const { data, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/business/systems', { ...o, params: { query: { days: days.value } } })),
+  {
+    every: 30_000,
+    watch: () => days.value,
+  },
+)
 
 const id = useParam('system')
-const rows = computed(() => data.value?.filter((s) => covers(s.site)).map((s) => ({ ...s, key: `${s.site}/${s.name}` })) ?? [])
+const rows = computed(
+  () => data.value?.filter((s) => covers(s.site)).map((s) => ({ ...s, key: `${s.site}/${s.name}` })) ?? [],
+)
 const chosen = computed(() => rows.value.find((r) => r.key === id.value) ?? rows.value[0])
 const { traceQuery, setTraceQuery } = useTraceQuery()
 
@@ -44,7 +51,10 @@ const walk = (by: number) => choose(rows.value[rows.value.indexOf(chosen.value!)
 useListKeys(walk, choose)
 const columns = computed(() => [
   { label: t('business.system'), width: '30%' },
-  ...['acts', 'rows', 'sensitive_rows', 'alerts', 'last'].map((name) => ({ label: t(`business.${name}`), number: true })),
+  ...['acts', 'rows', 'sensitive_rows', 'alerts', 'last'].map((name) => ({
+    label: t(`business.${name}`),
+    number: true,
+  })),
 ])
 </script>
 
@@ -54,24 +64,47 @@ const columns = computed(() => [
     <ErrorMessage :text="error" />
     <Empty v-if="data && !rows.length" :title="t('business.none')" :help="t('business.none_help')" />
     <template v-else-if="chosen">
-      <PageSummary :text="t('business.summary', { n: formatCount(rows.length), troubled: formatCount(rows.filter((r) => r.alerts).length) })">
+      <PageSummary
+        :text="
+          t('business.summary', {
+            n: formatCount(rows.length),
+            troubled: formatCount(rows.filter((r) => r.alerts).length),
+          })
+        "
+      >
         <OfflineNotice />
       </PageSummary>
       <div class="systems">
-        <DataTable v-slot="{ row: r }" class="list" :columns :rows row-key="key" :selected="(r) => r === chosen" @pick="(r) => choose(r.key)">
+        <DataTable
+          v-slot="{ row: r }"
+          class="list"
+          :columns
+          :rows
+          row-key="key"
+          :selected="(r) => r === chosen"
+          @pick="(r) => choose(r.key)"
+        >
           <td>
             <button>{{ r.title }}</button>
             <p class="note">{{ nameOf(r.site) }} · {{ r.name }}</p>
           </td>
           <td v-for="(n, i) in [r.acts, r.rows, r.sensitive]" :key="i" class="number second">{{ formatCount(n) }}</td>
           <td class="number" :class="r.alerts ? 'bad figure' : 'second'">{{ formatCount(r.alerts) }}</td>
-          <td class="number" :class="r.last ? 'second' : 'warn'">{{ r.last ? formatTime(r.last) : t('business.unheard') }}</td>
+          <td class="number" :class="r.last ? 'second' : 'warn'">
+            {{ r.last ? formatTime(r.last) : t('business.unheard') }}
+          </td>
         </DataTable>
       </div>
       <Usage :key="chosen.key" :system="chosen" :days @trace="choose(chosen.key, $event)" />
     </template>
     <template v-if="chosen" #side>
-      <TracePanel v-if="traceQuery" :key="JSON.stringify(traceQuery)" :trace-query="{ ...traceQuery, system: chosen.name }" :days @close="choose()" />
+      <TracePanel
+        v-if="traceQuery"
+        :key="JSON.stringify(traceQuery)"
+        :trace-query="{ ...traceQuery, system: chosen.name }"
+        :days
+        @close="choose()"
+      />
       <SystemPanel v-else :key="chosen.key" :system="chosen" :days @trace="choose(chosen.key, $event)" />
     </template>
   </SplitView>

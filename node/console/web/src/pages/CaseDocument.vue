@@ -15,7 +15,9 @@ const caseDetails = provideCaseDetails(() => number)
 const [name, sent] = [useParam('form'), useParam('sent')]
 const meant = (form: { en: string }) => !name.value || form.en === name.value
 const form = computed(() => (sent.value ? undefined : caseDetails.view?.forms?.find((f) => meant(f.name))))
-const report = computed(() => caseDetails.view?.reports?.findLast((r) => (sent.value ? r.id === sent.value : meant(r.form))))
+const report = computed(() =>
+  caseDetails.view?.reports?.findLast((r) => (sent.value ? r.id === sent.value : meant(r.form))),
+)
 </script>
 
 <template>

@@ -6,7 +6,17 @@ import IncidentFilter from './cases/IncidentFilter.vue'
 import ListEnd from './cases/ListEnd.vue'
 import { useListing } from './cases/listing'
 import Opening from './cases/Opening.vue'
-import { casePath, daysOf, obligationOf, heading, isStaff, joinParts, deadlineTimesOf, type Kind, type Row } from '../cases'
+import {
+  casePath,
+  daysOf,
+  obligationOf,
+  heading,
+  isStaff,
+  joinParts,
+  deadlineTimesOf,
+  type Kind,
+  type Row,
+} from '../cases'
 import { useKeys } from '../keys'
 import Choice from '../parts/Choice.vue'
 import Deadline from '../parts/Deadline.vue'
@@ -24,7 +34,9 @@ const list = useListing(() => kind)
 const opening = ref(false)
 const [filter, body] = [ref<HTMLElement>(), ref<HTMLElement>()]
 
-const endsOf = (c: Row) => kind === 'incident' && joinParts([c.source_ips?.[0], c.target_ips?.[0]].filter(Boolean).join(' → '), c.asset_names?.[0])
+const endsOf = (c: Row) =>
+  kind === 'incident' &&
+  joinParts([c.source_ips?.[0], c.target_ips?.[0]].filter(Boolean).join(' → '), c.asset_names?.[0])
 
 function step(by: number) {
   const links = [...(body.value?.querySelectorAll('a') ?? [])]
@@ -40,9 +52,18 @@ useKeys([
 <template>
   <div class="case-page">
     <Tabs>
-      <input ref="filter" v-model.lazy.trim="list.text" type="search" maxlength="200" :placeholder="t('cases.find')" :aria-label="t('cases.find')" />
+      <input
+        ref="filter"
+        v-model.lazy.trim="list.text"
+        type="search"
+        maxlength="200"
+        :placeholder="t('cases.find')"
+        :aria-label="t('cases.find')"
+      />
       <Choice v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
-      <button v-if="isStaff() || kind === 'incident'" class="button main" @click="opening = true">{{ t(`cases.open.${kind}`) }}…</button>
+      <button v-if="isStaff() || kind === 'incident'" class="button main" @click="opening = true">
+        {{ t(`cases.open.${kind}`) }}…
+      </button>
     </Tabs>
     <ErrorMessage :text="list.error" />
     <div>
@@ -58,13 +79,21 @@ useKeys([
           </tr>
         </thead>
         <tbody ref="body">
-          <tr v-for="c in list.rows" :key="c.number" class="row" :class="{ second: c.closed }" @click.exact="router.push(casePath(c))">
+          <tr
+            v-for="c in list.rows"
+            :key="c.number"
+            class="row"
+            :class="{ second: c.closed }"
+            @click.exact="router.push(casePath(c))"
+          >
             <td class="second">{{ formatMinute(c.occurred ?? c.opened) }}</td>
             <td class="what">
               <div class="case-item">
                 <span><LevelFlag v-if="kind !== 'period'" :level="c.level?.rank" :warning="kind === 'warning'" /></span>
                 <div>
-                  <RouterLink class="plain clip" :class="{ open: !c.closed }" :to="casePath(c)" @click.stop>{{ c.title }}</RouterLink>
+                  <RouterLink class="plain clip" :class="{ open: !c.closed }" :to="casePath(c)" @click.stop>
+                    {{ c.title }}
+                  </RouterLink>
                   <p class="note clip">{{ joinParts(c.number, heading(c.class), daysOf(c), endsOf(c)) }}</p>
                 </div>
               </div>

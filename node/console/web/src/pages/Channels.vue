@@ -26,7 +26,9 @@ const editing = ref<Partial<Channel>>()
 const testing = ref('')
 
 async function test({ person }: { person?: string }) {
-  const [sent] = await unwrap(client.POST('/api/v1/notify/tests', { body: { channel: testing.value, to: person ? [{ person }] : [] } }))
+  const [sent] = await unwrap(
+    client.POST('/api/v1/notify/tests', { body: { channel: testing.value, to: person ? [{ person }] : [] } }),
+  )
   await router.push({ path: '/duty/notices', query: { only: 'test', notice: sent?.id } })
 }
 const columns = computed(() => [
@@ -48,7 +50,14 @@ const columns = computed(() => [
         <AddButton @click="editing = { kind: 'sms' }">{{ t('channels.add') }}</AddButton>
       </template>
       <Empty v-if="data && !data.length" :title="t('channels.none')" :help="t('channels.none_help')" />
-      <DataTable v-else v-slot="{ row: { channel: c, ...s } }" class="list" :columns :rows="data" :row-key="({ channel: c }) => c.id">
+      <DataTable
+        v-else
+        v-slot="{ row: { channel: c, ...s } }"
+        class="list"
+        :columns
+        :rows="data"
+        :row-key="({ channel: c }) => c.id"
+      >
         <td>
           {{ c.id }}
           <span v-if="c.off" class="tag">{{ t('channels.field.off') }}</span>

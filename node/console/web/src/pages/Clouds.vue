@@ -27,16 +27,25 @@ type Stats = Schemas['CloudFigures']
 const { t } = useI18n()
 const pivots = ['tenants', 'vpcs', 'platforms'] as const
 const by = useOneOf('by', pivots)
-const filter = reactive({ scope: useScope().scope, within: useParam('within'), view: useOneOf('view', ['', 'boundary', 'in-vpc', 'inter-vpc', 'management']) })
+const filter = reactive({
+  scope: useScope().scope,
+  within: useParam('within'),
+  view: useOneOf('view', ['', 'boundary', 'in-vpc', 'inter-vpc', 'management']),
+})
 const query = () => ({ ...filter, view: filter.view || undefined })
 const path = hasRight('alerts') ? '/api/v1/clouds' : '/api/v1/clouds/mine'
-const { data, error } = useLoad((o) => unwrap(client.GET(path, { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const { data, error } = useLoad((o) => unwrap(client.GET(path, { ...o, params: { query: query() } })), {
+  every: 10_000,
+  watch: query,
+})
 
 const total = (f: Stats) => f.alerts.reduce((a, b) => a + b)
 const worst = (f: Stats) => f.alerts.findIndex(Boolean) + 1
 const chosen = computed(() => pivots.flatMap((p) => data.value?.[p] ?? []).find((f) => f.key === filter.within))
 const series = computed(() => tones.map((tone, i) => ({ tone, name: t(`severity.${i + 1}`) })))
-const bars = computed(() => data.value?.hours.map((h) => ({ label: hourOf(h.at), values: [...h.levels].reverse() })) ?? [])
+const bars = computed(
+  () => data.value?.hours.map((h) => ({ label: hourOf(h.at), values: [...h.levels].reverse() })) ?? [],
+)
 const toggle = (view: string) => (filter.view = view === filter.view ? '' : (view as typeof filter.view))
 function narrow(to: Stats) {
   filter.within = to.key
@@ -69,11 +78,26 @@ const columns = computed(() => [
             <span class="second">{{ t('clouds.alerts') }}</span>
             <SeverityIcon v-if="worst(v)" :severity="worst(v)" />
           </span>
-          <span class="note">{{ t('clouds.sum', { machines: formatCount(v.instances), flows: formatCount(v.flows), bytes: formatBytes(v.bytes) }) }}</span>
+          <span class="note">
+            {{
+              t('clouds.sum', {
+                machines: formatCount(v.instances),
+                flows: formatCount(v.flows),
+                bytes: formatBytes(v.bytes),
+              })
+            }}
+          </span>
         </button>
       </div>
       <ContentSection>
-        <BarChart :title="t('clouds.hours')" :note="data.rough ? t('clouds.rough') : ''" :series="[...series].reverse()" :bars :height="90" axis />
+        <BarChart
+          :title="t('clouds.hours')"
+          :note="data.rough ? t('clouds.rough') : ''"
+          :series="[...series].reverse()"
+          :bars
+          :height="90"
+          axis
+        />
       </ContentSection>
       <div class="bar">
         <Choice
@@ -94,12 +118,27 @@ const columns = computed(() => [
             <b v-if="f.unread" class="bad">{{ t('clouds.unread') }}</b>
           </p>
         </td>
-        <td v-for="(n, i) in [formatCount(f.instances), formatCount(f.public), formatCount(f.flows), formatBytes(f.bytes)]" :key="i" class="number second">
+        <td
+          v-for="(n, i) in [
+            formatCount(f.instances),
+            formatCount(f.public),
+            formatCount(f.flows),
+            formatBytes(f.bytes),
+          ]"
+          :key="i"
+          class="number second"
+        >
           {{ n }}
         </td>
-        <td v-for="(n, i) in f.alerts" :key="tones[i]" class="number" :class="n ? { figure: true, bad: !i } : 'note'">{{ n ? formatCount(n) : '—' }}</td>
+        <td v-for="(n, i) in f.alerts" :key="tones[i]" class="number" :class="n ? { figure: true, bad: !i } : 'note'">
+          {{ n ? formatCount(n) : '—' }}
+        </td>
       </DataTable>
-      <ContentSection v-if="data.instances.length" :title="t('clouds.machines')" :note="t('clouds.first', { n: data.instances.length })">
+      <ContentSection
+        v-if="data.instances.length"
+        :title="t('clouds.machines')"
+        :note="t('clouds.first', { n: data.instances.length })"
+      >
         <DataTable v-slot="{ row: m }" class="list" :rows="data.instances">
           <td>{{ m.name || m.id }}</td>
           <td class="second">{{ [...(m.private ?? []), ...(m.public ?? [])].join(' · ') }}</td>

@@ -26,12 +26,16 @@ const clause = useParam('clause')
 
 const all = computed(
   () =>
-    data.value?.standards.flatMap((standard) => standard.clauses.map((c) => ({ ...c, standard, id: `${standard.id} ${c.number}`, first: c.findings[0]! }))) ??
-    [],
+    data.value?.standards.flatMap((standard) =>
+      standard.clauses.map((c) => ({ ...c, standard, id: `${standard.id} ${c.number}`, first: c.findings[0]! })),
+    ) ?? [],
 )
 const those = (state: string) => all.value.filter((c) => state === 'all' || c.state === state)
 const shown = computed(() => those(show.value))
-const chosen = computed(() => all.value.find((c) => c.id === clause.value) ?? shown.value.find((c) => c.state === 'missing') ?? shown.value[0])
+const chosen = computed(
+  () =>
+    all.value.find((c) => c.id === clause.value) ?? shown.value.find((c) => c.state === 'missing') ?? shown.value[0],
+)
 const hardware = computed(() => those('missing').filter((c) => c.hardware))
 
 async function open(id?: string) {
@@ -48,11 +52,14 @@ useKeys([
 type Request = Required<Schemas['ComplianceRequest']>
 const standard = ref<Request['standard']>('')
 const format = ref<Request['format']>('html')
-const options = <T extends string>(...values: T[]) => values.map((value) => ({ value, label: t(`compliance.short.${value || 'all'}`) }))
+const options = <T extends string>(...values: T[]) =>
+  values.map((value) => ({ value, label: t(`compliance.short.${value || 'all'}`) }))
 const { run, error: saveError } = useAction()
 async function save() {
   const file = await unwrap(
-    client.POST('/api/v1/compliance/export', { body: { standard: standard.value, format: format.value, language: i18n.global.locale.value } }),
+    client.POST('/api/v1/compliance/export', {
+      body: { standard: standard.value, format: format.value, language: i18n.global.locale.value },
+    }),
   )
   download(file.name, new Blob([file.text]))
 }
@@ -75,7 +82,9 @@ async function save() {
           <template #all>{{ all.length }}</template>
           <template #met>{{ those('met').length }}</template>
           <template #missing>
-            <span :class="{ bad: those('missing').length }">{{ t('compliance.lacking', { n: those('missing').length }) }}</span>
+            <span :class="{ bad: those('missing').length }">
+              {{ t('compliance.lacking', { n: those('missing').length }) }}
+            </span>
           </template>
         </i18n-t>
         <p class="second">{{ t('compliance.limits', { n: those('unknown').length, node: data.node }) }}</p>
@@ -103,7 +112,14 @@ async function save() {
               / {{ s.clauses.length }}
             </td>
           </tr>
-          <tr v-for="c in shown.filter((c) => c.standard === s)" :key="c.id" class="row" :class="c.state" :aria-selected="c === chosen" @click="open(c.id)">
+          <tr
+            v-for="c in shown.filter((c) => c.standard === s)"
+            :key="c.id"
+            class="row"
+            :class="c.state"
+            :aria-selected="c === chosen"
+            @click="open(c.id)"
+          >
             <td class="second">
               <button :tabindex="c === chosen ? 0 : -1">{{ c.number }}</button>
             </td>
@@ -123,8 +139,12 @@ async function save() {
         <p class="spread second">
           {{ localizedWording(chosen.standard.title) }} {{ chosen.number }}
           <span class="inline">
-            <button class="button small quiet" :aria-label="t('compliance.previous')" @click="walk(-1)"><ChevronUp class="icon" /></button>
-            <button class="button small quiet" :aria-label="t('compliance.next')" @click="walk(1)"><ChevronDown class="icon" /></button>
+            <button class="button small quiet" :aria-label="t('compliance.previous')" @click="walk(-1)">
+              <ChevronUp class="icon" />
+            </button>
+            <button class="button small quiet" :aria-label="t('compliance.next')" @click="walk(1)">
+              <ChevronDown class="icon" />
+            </button>
           </span>
         </p>
         <h2 class="title">{{ localizedWording(chosen.demand) }}</h2>
@@ -140,11 +160,17 @@ async function save() {
         </div>
       </ContentSection>
       <ContentSection v-if="chosen.state !== 'met'" :title="t('compliance.advice')">
-        <p v-for="f in chosen.findings.filter((f) => f.state !== 'met')" :key="f.id" class="advice">{{ localizedWording(f.advice) }}</p>
+        <p v-for="f in chosen.findings.filter((f) => f.state !== 'met')" :key="f.id" class="advice">
+          {{ localizedWording(f.advice) }}
+        </p>
       </ContentSection>
       <ContentSection :title="t('compliance.inspector')">
         <p class="choices">
-          <Choice v-model="standard" :label="t('compliance.standard')" :options="options('', 'mlps', 'crypto', 'dsag')" />
+          <Choice
+            v-model="standard"
+            :label="t('compliance.standard')"
+            :options="options('', 'mlps', 'crypto', 'dsag')"
+          />
           <Choice v-model="format" :label="t('compliance.format')" :options="options('html', 'csv')" />
         </p>
         <ul class="second">
@@ -158,7 +184,12 @@ async function save() {
         </p>
         <ErrorMessage :text="saveError" />
       </ContentSection>
-      <ContentSection v-if="hardware.length" class="hardware" :title="t('compliance.hardware')" :note="hardware[0]!.standard.number">
+      <ContentSection
+        v-if="hardware.length"
+        class="hardware"
+        :title="t('compliance.hardware')"
+        :note="hardware[0]!.standard.number"
+      >
         <p class="choices">
           <button v-for="c in hardware" :key="c.id" class="button small" @click="open(c.id)">{{ c.number }}</button>
         </p>

@@ -21,15 +21,22 @@ const { scope, site } = useScope()
 const spans = ['30', '90', '365'] as const
 const days = useOneOf('days', spans)
 const options = computed(() => spans.map((n) => ({ value: n, label: t('word.ago_d', { n }) })))
-const query = () => ({ scope: scope.value || undefined, from: new Date(serverTime() - Number(days.value) * 86_400_000).toJSON() })
-const { data: rows, error } = useLoad((o) => unwrap(client.GET('/api/v1/cases/conduct', { ...o, params: { query: query() } })), {
-  every: 15_000,
-  watch: () => [scope.value, days.value],
+const query = () => ({
+  scope: scope.value || undefined,
+  from: new Date(serverTime() - Number(days.value) * 86_400_000).toJSON(),
 })
+const { data: rows, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/cases/conduct', { ...o, params: { query: query() } })),
+  {
+    every: 15_000,
+    watch: () => [scope.value, days.value],
+  },
+)
 
 const sound = ['on_time', 'delayed'] as const
 const faults = ['late', 'missing', 'false', 'withheld'] as const
-const total = (names: typeof sound | typeof faults) => sum((rows.value ?? []).flatMap((r) => names.map((name) => r[name] ?? 0)))
+const total = (names: typeof sound | typeof faults) =>
+  sum((rows.value ?? []).flatMap((r) => names.map((name) => r[name] ?? 0)))
 const silent = computed(() => offlineSitesBelow(site.value).map((s) => nameOf(s.site)))
 const columns = computed(() => [
   t('cases.ask.site'),
@@ -44,14 +51,20 @@ const columns = computed(() => [
     <Tabs><Choice v-model="days" :options :label="t('word.time')" /></Tabs>
     <ErrorMessage :text="error" />
     <div v-if="rows" class="opening">
-      <h2 class="title">{{ rows.length ? t('conduct.sentence', { sound: total(sound) }, total(faults)) : t('conduct.none') }}</h2>
-      <p class="second">{{ joinParts(t('conduct.help'), silent.length && t('conduct.silent', { sites: formatNames(silent) })) }}</p>
+      <h2 class="title">
+        {{ rows.length ? t('conduct.sentence', { sound: total(sound) }, total(faults)) : t('conduct.none') }}
+      </h2>
+      <p class="second">
+        {{ joinParts(t('conduct.help'), silent.length && t('conduct.silent', { sites: formatNames(silent) })) }}
+      </p>
     </div>
     <DataTable v-if="rows?.length" v-slot="{ row: r }" :columns :rows :row-key="(r) => r.site + r.who.en">
       <td class="second">{{ placeOf(r.site) }}</td>
       <td>{{ heading(r.who) }}</td>
       <td v-for="name in sound" :key="name" class="number" :class="{ note: !r[name] }">{{ r[name] ?? 0 }}</td>
-      <td v-for="name in faults" :key="name" class="number" :class="r[name] ? 'bad figure' : 'note'" :data-fault="name">{{ r[name] ?? 0 }}</td>
+      <td v-for="name in faults" :key="name" class="number" :class="r[name] ? 'bad figure' : 'note'" :data-fault="name">
+        {{ r[name] ?? 0 }}
+      </td>
       <td class="cases">
         <RouterLink v-for="number in r.cases" :key="number" :to="`/incidents/${number}`">{{ number }}</RouterLink>
       </td>

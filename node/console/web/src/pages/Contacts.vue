@@ -31,10 +31,14 @@ const { data, error, reload, person, unitName, unitOptions, personOptions } = us
 const editable = computed(() => hasRight('users') && !below.value)
 const editing = ref<Partial<Unit & Person>>()
 
-const roles = computed(() => data.value?.roles.map((r) => ({ ...r, value: r.role, label: localized({ zh: r.zh, en: r.role }) })) ?? [])
+const roles = computed(
+  () => data.value?.roles.map((r) => ({ ...r, value: r.role, label: localized({ zh: r.zh, en: r.role }) })) ?? [],
+)
 const vacant = computed(() => roles.value.filter((r) => r.lack === 'nobody').length)
-const rolesOf = (entry: Unit | Person) => listOf(entry.roles?.map((role) => roles.value.find((r) => r.role === role)?.label ?? role))
-const filedAs = (u: Unit, as: string) => listOf(data.value?.persons.filter((p) => p.unit === u.id && p.filed === as).map((p) => p.name))
+const rolesOf = (entry: Unit | Person) =>
+  listOf(entry.roles?.map((role) => roles.value.find((r) => r.role === role)?.label ?? role))
+const filedAs = (u: Unit, as: string) =>
+  listOf(data.value?.persons.filter((p) => p.unit === u.id && p.filed === as).map((p) => p.name))
 const away = (p: Person) => (p.back && Date.parse(p.back) > serverTime() ? dayOf(p.back) : '')
 
 const size = 100
@@ -45,7 +49,10 @@ const rows = computed(() =>
     .filter((e) => [e.name, unitName(e.unit), e.phone, rolesOf(e)].join(' ').includes(q.value))
     .sort((a, b) => unitName(a.unit).localeCompare(unitName(b.unit), 'zh')),
 )
-const columns = { persons: ['person', 'unit', 'phone', 'filed', 'deputy'], units: ['unit', 'leader', 'responder', 'roles', 'networks'] }
+const columns = {
+  persons: ['person', 'unit', 'phone', 'filed', 'deputy'],
+  units: ['unit', 'leader', 'responder', 'roles', 'networks'],
+}
 
 const fields = computed((): Record<typeof kind.value, Field[]> => {
   const [name, held] = [
@@ -53,7 +60,13 @@ const fields = computed((): Record<typeof kind.value, Field[]> => {
     { name: 'roles', type: 'several', options: roles.value },
   ] as const
   return {
-    units: [name, { name: 'parent', options: unitOptions.value }, held, { name: 'networks', type: 'list', example: '10.20.0.0/16' }, { name: 'group' }],
+    units: [
+      name,
+      { name: 'parent', options: unitOptions.value },
+      held,
+      { name: 'networks', type: 'list', example: '10.20.0.0/16' },
+      { name: 'group' },
+    ],
     persons: [
       name,
       { name: 'unit', options: unitOptions.value },
@@ -71,9 +84,17 @@ const fields = computed((): Record<typeof kind.value, Field[]> => {
   }
 })
 const save = (e: Unit & Person) =>
-  unwrap(client.POST(`/api/v1/directory/${kind.value}`, { body: { ...e, back: e.back ? `${e.back}T00:00:00+08:00` : undefined } }))
-const remove = () => unwrap(client.DELETE(`/api/v1/directory/${kind.value}/{id}`, { params: { path: { id: editing.value!.id! } } }))
-const head = computed(() => [...columns[kind.value].map((c) => t(`entry.${c}`)), { label: t('entry.version'), number: true }])
+  unwrap(
+    client.POST(`/api/v1/directory/${kind.value}`, {
+      body: { ...e, back: e.back ? `${e.back}T00:00:00+08:00` : undefined },
+    }),
+  )
+const remove = () =>
+  unwrap(client.DELETE(`/api/v1/directory/${kind.value}/{id}`, { params: { path: { id: editing.value!.id! } } }))
+const head = computed(() => [
+  ...columns[kind.value].map((c) => t(`entry.${c}`)),
+  { label: t('entry.version'), number: true },
+])
 </script>
 
 <template>
@@ -86,12 +107,24 @@ const head = computed(() => [...columns[kind.value].map((c) => t(`entry.${c}`)),
       <Choice
         v-model="kind"
         :label="t('office.show')"
-        :options="kinds.map((value) => ({ value, label: `${t(`office.entries.${value}`)} ${data?.[value].length ?? 0}` }))"
+        :options="
+          kinds.map((value) => ({ value, label: `${t(`office.entries.${value}`)} ${data?.[value].length ?? 0}` }))
+        "
       />
-      <button v-if="data?.unfiled.length" class="warn" @click="kind = 'units'">{{ t('contacts.unfiled', { n: data.unfiled.length }) }}</button>
-      <input v-model.trim="q" class="push" type="search" :aria-label="t('contacts.find')" :placeholder="t('contacts.find')" />
+      <button v-if="data?.unfiled.length" class="warn" @click="kind = 'units'">
+        {{ t('contacts.unfiled', { n: data.unfiled.length }) }}
+      </button>
+      <input
+        v-model.trim="q"
+        class="push"
+        type="search"
+        :aria-label="t('contacts.find')"
+        :placeholder="t('contacts.find')"
+      />
       <select v-if="data && data.sites.length > 1" v-model="below" :aria-label="t('rail.sites')">
-        <option v-for="code in data.sites" :key="code" :value="code === tree.root?.site ? '' : code">{{ nameOf(code) }}</option>
+        <option v-for="code in data.sites" :key="code" :value="code === tree.root?.site ? '' : code">
+          {{ nameOf(code) }}
+        </option>
       </select>
     </div>
     <ErrorMessage :text="error" />

@@ -12,11 +12,25 @@ import { formatDateTime } from '../words/time'
 /** The cases behind one number of the statistics. */
 const { t } = useI18n()
 const levels = ['level1', 'level2', 'level3', 'level4', 'ungraded'] as const
-const measure = useOneOf('measure', ['incidents', 'major', 'faulty', ...levels, 'tickets', 'closed', 'late', 'weaknesses', 'unfixed', 'warnings'])
+const measure = useOneOf('measure', [
+  'incidents',
+  'major',
+  'faulty',
+  ...levels,
+  'tickets',
+  'closed',
+  'late',
+  'weaknesses',
+  'unfixed',
+  'warnings',
+])
 const [from, to, unit] = [useParam('from'), useParam('to'), useParam('unit')]
 const { scope, site } = useScope()
 const query = () => ({ measure: measure.value, from: from.value, to: to.value, unit: unit.value, scope: scope.value })
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/statistics/cases', { ...o, params: { query: query() } })), { watch: query })
+const { data, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/statistics/cases', { ...o, params: { query: query() } })),
+  { watch: query },
+)
 </script>
 
 <template>

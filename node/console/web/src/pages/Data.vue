@@ -24,8 +24,13 @@ const {
   data: posture,
   error,
   reload,
-} = useLoad((o) => unwrap(client.GET('/api/v1/data/posture', { ...o, params: { query: query() } })), { every: 3000, watch: query })
-const { data: classes, error: loadError } = useLoad((o) => unwrap(client.GET('/api/v1/data/classes', o)), { every: 30_000 })
+} = useLoad((o) => unwrap(client.GET('/api/v1/data/posture', { ...o, params: { query: query() } })), {
+  every: 3000,
+  watch: query,
+})
+const { data: classes, error: loadError } = useLoad((o) => unwrap(client.GET('/api/v1/data/classes', o)), {
+  every: 30_000,
+})
 </script>
 
 <template>
@@ -33,7 +38,13 @@ const { data: classes, error: loadError } = useLoad((o) => unwrap(client.GET('/a
     <Tabs />
     <div class="bar">
       <Choice v-model="view" :label="t('office.show')" :options="optionsOf('data.view', views)" />
-      <Choice v-if="view === 'posture'" v-model="span" class="push" :label="t('word.time')" :options="optionsOf('data.span', ['24h', '7d', '30d'])" />
+      <Choice
+        v-if="view === 'posture'"
+        v-model="span"
+        class="push"
+        :label="t('word.time')"
+        :options="optionsOf('data.span', ['24h', '7d', '30d'])"
+      />
     </div>
     <ErrorMessage :text="error || loadError" />
     <div v-if="posture && classes" class="view">

@@ -30,7 +30,10 @@ const {
   data: overview,
   error,
   reload,
-} = useLoad((o) => unwrap(client.GET('/api/v1/duty', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+} = useLoad((o) => unwrap(client.GET('/api/v1/duty', { ...o, params: { query: query() } })), {
+  every: 10_000,
+  watch: query,
+})
 const { person, unitName, personOptions } = useContacts()
 const staffedPosts = computed(() => overview.value?.now?.seats.map((s) => ({ ...s, who: person(s.person) })))
 const left = (w: Watch) => formatDuration(Math.max(0, Math.ceil((Date.parse(w.end) - now.value) / 60_000)) * 60_000)
@@ -59,7 +62,12 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
       <p class="second">
         {{
           overview?.now &&
-          t('duty.now', { shift: overview.now.shift, from: hourOf(overview.now.start), to: hourOf(overview.now.end), left: left(overview.now) })
+          t('duty.now', {
+            shift: overview.now.shift,
+            from: hourOf(overview.now.start),
+            to: hourOf(overview.now.end),
+            left: left(overview.now),
+          })
         }}
       </p>
       <template v-if="overview && hasRight('triage')">
@@ -99,9 +107,20 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
           </a>
         </li>
       </ul>
-      <Week v-if="overview.roster" v-model="week" :overview="overview" @swap="(watch, seat) => (swapping = { watch, seat })" />
+      <Week
+        v-if="overview.roster"
+        v-model="week"
+        :overview="overview"
+        @swap="(watch, seat) => (swapping = { watch, seat })"
+      />
       <DutyLog v-if="hasRight('alerts')" :overview="overview" :present="!week" @done="reload" />
-      <RosterForm v-if="planning" :roster="overview.roster" :people="personOptions" @done="reload" @close="planning = false" />
+      <RosterForm
+        v-if="planning"
+        :roster="overview.roster"
+        :people="personOptions"
+        @done="reload"
+        @close="planning = false"
+      />
       <RosterImport v-if="table" :file="table" @done="reload" @close="table = undefined" />
     </template>
     <Edit

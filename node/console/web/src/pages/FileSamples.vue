@@ -30,43 +30,72 @@ const only = useOneOf('verdict', verdicts)
 const text = useParam('text')
 const size = 100
 const offset = useOffset(() => [only.value, text.value])
-const query = () => ({ verdict: only.value === 'all' ? undefined : only.value, text: text.value, offset: offset.value, limit: size })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/specimens', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+const query = () => ({
+  verdict: only.value === 'all' ? undefined : only.value,
+  text: text.value,
+  offset: offset.value,
+  limit: size,
+})
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/specimens', { ...o, params: { query: query() } })),
+  { every: 5000, watch: query },
+)
 const sha256 = useSelectedRow('file', () => data.value?.files?.map((f) => f.sha256))
 const { data: chosen, error: sampleError } = useLoad(
-  async (o) => (sha256.value ? unwrap(client.GET('/api/v1/specimens/{sha256}', { ...o, params: { path: { sha256: sha256.value } } })) : undefined),
+  async (o) =>
+    sha256.value
+      ? unwrap(client.GET('/api/v1/specimens/{sha256}', { ...o, params: { path: { sha256: sha256.value } } }))
+      : undefined,
   { every: 5000, watch: () => sha256.value },
 )
 const tone = (verdict: string) => ({ malicious: 'bad', suspicious: 'warn' })[verdict] ?? 'second'
-const verdictCount = (verdict: string) => formatCount(verdict === 'all' ? sum(Object.values(data.value?.verdicts ?? {})) : (data.value?.verdicts[verdict] ?? 0))
+const verdictCount = (verdict: string) =>
+  formatCount(verdict === 'all' ? sum(Object.values(data.value?.verdicts ?? {})) : (data.value?.verdicts[verdict] ?? 0))
 const label = (verdict: string) => `${t(`specimens.verdict.${verdict}`)} ${verdictCount(verdict)}`
 
 const { run, busy, error: actionError } = useAction()
 async function handIn(file: File) {
   if (!file.size || file.size > 32 << 20) return (actionError.value = t('specimens.size'))
   await run(async () => {
-    sha256.value = (await unwrap(client.POST('/api/v1/specimens', { body: { name: file.name, content: await readAsBase64(file) } }))).sha256
+    sha256.value = (
+      await unwrap(client.POST('/api/v1/specimens', { body: { name: file.name, content: await readAsBase64(file) } }))
+    ).sha256
     await reload()
   })
 }
-const columns = computed(() => [t('specimens.column.file'), t('specimens.column.verdict'), { label: t('specimens.column.last'), width: '26%' }])
+const columns = computed(() => [
+  t('specimens.column.file'),
+  t('specimens.column.verdict'),
+  { label: t('specimens.column.last'), width: '26%' },
+])
 </script>
 
 <template>
   <SplitView :side="t('specimens.report')" :width="440">
     <Tabs />
-    <PageSummary v-if="data" :text="t('specimens.sentence', { all: verdictCount('all'), n: verdictCount('malicious') })">
+    <PageSummary
+      v-if="data"
+      :text="t('specimens.sentence', { all: verdictCount('all'), n: verdictCount('malicious') })"
+    >
       <span v-if="!data.traffic">{{ t('specimens.off') }}</span>
       <span v-if="data.missed" class="warn">{{ t('specimens.missed', { n: formatCount(data.missed) }) }}</span>
     </PageSummary>
     <div class="bar">
-      <Choice v-model="only" :label="t('specimens.column.verdict')" :options="verdicts.map((value) => ({ value, label: label(value) }))" />
+      <Choice
+        v-model="only"
+        :label="t('specimens.column.verdict')"
+        :options="verdicts.map((value) => ({ value, label: label(value) }))"
+      />
       <input v-model.lazy="text" type="search" :aria-label="t('specimens.find')" :placeholder="t('specimens.find')" />
       <span class="push note" role="status">{{ busy ? t('specimens.busy') : '' }}</span>
       <PickFile v-if="hasRight('triage')" @picked="handIn">{{ t('specimens.hand_in') }}</PickFile>
     </div>
     <ErrorMessage :text="actionError || error || sampleError" />
-    <Empty v-if="data && !data.total" :title="t(text || only !== 'all' ? 'specimens.no_match' : 'specimens.none')" :help="t('specimens.none_help')" />
+    <Empty
+      v-if="data && !data.total"
+      :title="t(text || only !== 'all' ? 'specimens.no_match' : 'specimens.none')"
+      :help="t('specimens.none_help')"
+    />
     <DataTable v-else v-model="sha256" v-slot="{ row: f }" class="list" :columns :rows="data?.files" row-key="sha256">
       <td>
         <button>{{ f.last.name || f.sha256.slice(0, 12) }}</button>
@@ -85,14 +114,19 @@ const columns = computed(() => [t('specimens.column.file'), t('specimens.column.
     <template v-if="chosen" #side>
       <ContentSection>
         <p class="spread" :class="tone(chosen.report.verdict)">
-          {{ t('specimens.score', { verdict: t(`specimens.verdict.${chosen.report.verdict}`), n: chosen.report.score }) }}
+          {{
+            t('specimens.score', { verdict: t(`specimens.verdict.${chosen.report.verdict}`), n: chosen.report.score })
+          }}
           <CloseButton @click="sha256 = ''" />
         </p>
         <h2 class="title">{{ chosen.report.parts[0]?.name || chosen.sha256.slice(0, 12) }}</h2>
         <p class="note mono">{{ chosen.sha256 }}</p>
         <p class="note">{{ t('specimens.static') }}</p>
       </ContentSection>
-      <ContentSection :title="t('specimens.parts')" :note="t('specimens.shown', { n: chosen.report.parts.length, all: chosen.report.count })">
+      <ContentSection
+        :title="t('specimens.parts')"
+        :note="t('specimens.shown', { n: chosen.report.parts.length, all: chosen.report.count })"
+      >
         <div v-for="(p, i) in chosen.report.parts" :key="i" class="part" :style="{ marginLeft: `${12 * p.depth}px` }">
           {{ p.name }}
           <p class="note">{{ formatBytes(p.size) }} · {{ p.type }}</p>
@@ -107,7 +141,10 @@ const columns = computed(() => [t('specimens.column.file'), t('specimens.column.
           <p v-if="p.tlsh && p.reasons" class="note mono">TLSH {{ p.tlsh }}</p>
         </div>
       </ContentSection>
-      <ContentSection :title="t('specimens.seen')" :note="t('specimens.times', { n: formatCount(chosen.seen), first: formatMinute(chosen.first) })">
+      <ContentSection
+        :title="t('specimens.seen')"
+        :note="t('specimens.times', { n: formatCount(chosen.seen), first: formatMinute(chosen.first) })"
+      >
         <p v-for="s in chosen.sightings" :key="s.at" class="second">
           {{ formatMinute(s.at) }} · {{ t(`specimens.from.${s.from}`) }} {{ s.where }} · {{ s.name }}
         </p>

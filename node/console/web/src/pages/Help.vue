@@ -20,7 +20,11 @@ const { t } = useI18n()
 const topics = ['signs', 'when', 'keys', 'search', 'manual'] as const
 const topic = useOneOf('topic', topics)
 const options = computed(() => topics.map((value) => ({ value, label: t(`help.topic.${value}`) })))
-const roll = (['well', 'well', 'behind', 'offline', 'none'] as const).map((state, i) => ({ code: String(i), name: '', state }))
+const roll = (['well', 'well', 'behind', 'offline', 'none'] as const).map((state, i) => ({
+  code: String(i),
+  name: '',
+  state,
+}))
 const cases = ['critical', 'incident', 'below', 'above', 'grey', 'refused', 'locked']
 const keys = {
   title: '?',
@@ -105,7 +109,9 @@ const queries = {
       <template v-for="(q, name) in queries" :key="name">
         <dt>{{ t(`help.search.${name}`) }}</dt>
         <dd>
-          <OptionalLink class="mono" :to="hasRight('alerts') ? { path: '/search', query: { q } } : undefined">{{ q }}</OptionalLink>
+          <OptionalLink class="mono" :to="hasRight('alerts') ? { path: '/search', query: { q } } : undefined">
+            {{ q }}
+          </OptionalLink>
         </dd>
       </template>
     </dl>

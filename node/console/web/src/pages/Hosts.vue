@@ -50,7 +50,11 @@ const here = computed(() => data.value?.here)
       <Trend :points="here.trend" />
     </div>
     <component :is="views[view]">
-      <Choice v-model="view" :label="t('hosts.title')" :options="names.map((value) => ({ value, label: t(`hosts.view.${value}`) }))" />
+      <Choice
+        v-model="view"
+        :label="t('hosts.title')"
+        :options="names.map((value) => ({ value, label: t(`hosts.view.${value}`) }))"
+      />
     </component>
     <HostsBelow v-if="data?.below && view === 'hosts'" :fleets="data.below" />
     <Invite v-if="inviting" @close="inviting = false" />

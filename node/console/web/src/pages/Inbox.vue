@@ -15,7 +15,8 @@ type Item = Schemas['NotifyItem']
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/inbox', o)), { every: 3000 })
 const { run, error: actionError } = useAction()
-const markRead = (items: Item[]) => unwrap(client.POST('/api/v1/me/inbox/read', { body: { ids: items.map((i) => i.id) } }))
+const markRead = (items: Item[]) =>
+  unwrap(client.POST('/api/v1/me/inbox/read', { body: { ids: items.map((i) => i.id) } }))
 
 async function readAll() {
   await markRead(data.value!.items)
@@ -35,7 +36,9 @@ async function confirm({ id }: Item) {
       <h1 class="page-title">{{ t('inbox.title') }}</h1>
       <span v-if="data" class="second">{{ t('inbox.unread', { n: data.unread }) }}</span>
       <b v-if="data?.awaited" class="bad">{{ t('inbox.awaited', { n: data.awaited }) }}</b>
-      <button class="button small push" :disabled="!data?.unread" @click="run(readAll)">{{ t('inbox.read_all') }}</button>
+      <button class="button small push" :disabled="!data?.unread" @click="run(readAll)">
+        {{ t('inbox.read_all') }}
+      </button>
     </header>
     <ErrorMessage :text="error || actionError" />
     <Empty v-if="data && !data.items.length" :title="t('inbox.none')" :help="t('inbox.none_help')" />
@@ -49,9 +52,15 @@ async function confirm({ id }: Item) {
           <span :class="{ figure: !i.read }">{{ localized(i.title) }}</span>
           <p class="note body">{{ localized(i.body) }}</p>
         </div>
-        <span v-if="i.answer" class="note">{{ t('notices.answer', { by: i.answer.by, at: formatMinute(i.answer.at) }) }}</span>
-        <button v-if="i.awaited" class="button small main" @click="run(() => confirm(i))">{{ t('inbox.confirm') }}</button>
-        <RouterLink v-if="i.link" class="button small" :to="i.link" @click="run(() => markRead([i]))">{{ t('inbox.open') }}</RouterLink>
+        <span v-if="i.answer" class="note">
+          {{ t('notices.answer', { by: i.answer.by, at: formatMinute(i.answer.at) }) }}
+        </span>
+        <button v-if="i.awaited" class="button small main" @click="run(() => confirm(i))">
+          {{ t('inbox.confirm') }}
+        </button>
+        <RouterLink v-if="i.link" class="button small" :to="i.link" @click="run(() => markRead([i]))">
+          {{ t('inbox.open') }}
+        </RouterLink>
       </li>
     </ul>
   </SplitView>

@@ -35,7 +35,9 @@ const regrade = computed(() => caseDetails.offered('regraded'))
 /** The primary button, in order of priority: verification, the earliest deadline, the user's own approval step, then the steps towards archiving. */
 const next = computed(() => {
   const verify = caseDetails.offered('verified', 'graded')
-  const clock = caseDetails.view?.clocks?.find((c) => own.value && !c.done && c.offer && !isBlocked(c.offer) && isUrgent(c))
+  const clock = caseDetails.view?.clocks?.find(
+    (c) => own.value && !c.done && c.offer && !isBlocked(c.offer) && isUrgent(c),
+  )
   const step = nextStep(caseDetails.view!)
   if (verify) return { offer: verify }
   if (clock?.offer) return { offer: clock.offer, about: partiesOf(clock) }
@@ -44,7 +46,13 @@ const next = computed(() => {
     return { offer: step.offer, about: joinParts(heading(subject), heading(step.role)) }
   }
   const rest =
-    own.value && caseDetails.offered('disposal finished', 'review finished', 'closed', ...(caseDetails.view?.stage.en === 'archive' ? ['retested'] : []))
+    own.value &&
+    caseDetails.offered(
+      'disposal finished',
+      'review finished',
+      'closed',
+      ...(caseDetails.view?.stage.en === 'archive' ? ['retested'] : []),
+    )
   return rest && { offer: rest }
 })
 
@@ -58,12 +66,20 @@ const facts = (v: View) =>
     asset: joinParts(v.asset?.name, v.address),
     origin: v.source && translateValue('cases.source', v.source),
     informant: v.informant,
-    because: v.level && v.advice?.level && joinParts(levelOf(v.advice.level), reasons(v.advice.because), v.advice.clause),
+    because:
+      v.level && v.advice?.level && joinParts(levelOf(v.advice.level), reasons(v.advice.because), v.advice.clause),
   }).filter(([, value]) => value)
 
 const warnUsers = () => caseDetails.beginOwn('users warned', ['text'])
 const note = () => caseDetails.beginOwn('noted', ['text'])
-useKeys([{ keys: ['n'], labelKey: 'cases.verb.noted', when: () => !!caseDetails.view && !caseDetails.view.closed, handler: note }])
+useKeys([
+  {
+    keys: ['n'],
+    labelKey: 'cases.verb.noted',
+    when: () => !!caseDetails.view && !caseDetails.view.closed,
+    handler: note,
+  },
+])
 </script>
 
 <template>
@@ -88,17 +104,25 @@ useKeys([{ keys: ['n'], labelKey: 'cases.verb.noted', when: () => !!caseDetails.
           <ArrowUpNarrowWide class="icon" aria-hidden="true" />
           {{ verbOf(regrade) }}…
         </button>
-        <button v-if="!isStaff() && !view.closed" class="button" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
+        <button v-if="!isStaff() && !view.closed" class="button" @click="warnUsers">
+          {{ t('cases.verb.users warned') }}…
+        </button>
         <More :view>
           <button v-if="own && view.unit" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
           <button @click="caseDetails.beginOwn('called', ['text', 'answered'])">{{ t('cases.other_call') }}…</button>
           <button @click="caseDetails.beginOwn('decided', ['text'])">{{ t('cases.verb.decided') }}…</button>
-          <button @click="caseDetails.beginOwn('hop added', ['text', 'source', 'target'])">{{ t('cases.verb.hop added') }}…</button>
+          <button @click="caseDetails.beginOwn('hop added', ['text', 'source', 'target'])">
+            {{ t('cases.verb.hop added') }}…
+          </button>
           <template #also-when-closed>
-            <button v-if="!own" @click="caseDetails.beginOwn('faulted', ['finding', 'reason'])">{{ t('cases.verb.faulted') }}…</button>
+            <button v-if="!own" @click="caseDetails.beginOwn('faulted', ['finding', 'reason'])">
+              {{ t('cases.verb.faulted') }}…
+            </button>
           </template>
         </More>
-        <button v-if="next" class="button main" @click="caseDetails.begin(next.offer, next.about)">{{ verbOf(next.offer) }}…</button>
+        <button v-if="next" class="button main" @click="caseDetails.begin(next.offer, next.about)">
+          {{ verbOf(next.offer) }}…
+        </button>
       </template>
       <template #below><Stages :stages="stagesOf(view)" /></template>
     </Heading>

@@ -30,29 +30,50 @@ import Panel from './intel/Panel.vue'
 const { t } = useI18n()
 const { scope } = useScope()
 const views = ['all', 'today', 'blocked', 'expiring', 'disputed', 'issued'] as const
-const filter = reactive({ scope, view: useOneOf('view', views), q: useParam('q'), type: useParam('type'), tag: useParam('tag'), source: useParam('source') })
+const filter = reactive({
+  scope,
+  view: useOneOf('view', views),
+  q: useParam('q'),
+  type: useParam('type'),
+  tag: useParam('tag'),
+  source: useParam('source'),
+})
 const key = useParam('key')
 const skip = useOffset(() => filter)
 const size = 100
 const query = () => ({ ...filter, view: filter.view === 'issued' ? 'all' : filter.view, skip: skip.value, limit: size })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: query() } })), { every: 5000, watch: query })
-const { data: sources } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sources', o)), { every: 30_000, watch: () => data.value?.in_force })
-const issuedQuery = () => ({ q: filter.q, skip: skip.value, limit: size })
-const { data: issued, error: issuedError } = useLoad((o) => unwrap(client.GET('/api/v1/intel/issued', { ...o, params: { query: issuedQuery() } })), {
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: query() } })),
+  { every: 5000, watch: query },
+)
+const { data: sources } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sources', o)), {
   every: 30_000,
-  watch: issuedQuery,
+  watch: () => data.value?.in_force,
 })
+const issuedQuery = () => ({ q: filter.q, skip: skip.value, limit: size })
+const { data: issued, error: issuedError } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/intel/issued', { ...o, params: { query: issuedQuery() } })),
+  {
+    every: 30_000,
+    watch: issuedQuery,
+  },
+)
 
 const adding = ref(false)
 const narrowing = ref(false)
 const narrowed = computed(() => !!(filter.type || filter.tag || filter.source))
 const rows = computed(() => data.value?.rows ?? [])
 const at = computed(() => rows.value.findIndex((r) => r.key === key.value))
-const countOf = (view: (typeof views)[number]) => (view === 'all' ? '' : formatCount(view === 'issued' ? issued.value?.total : data.value?.[view]))
-const options = computed(() => views.map((value) => ({ value, label: `${t(`intel.view.${value}`)} ${countOf(value)}` })))
+const countOf = (view: (typeof views)[number]) =>
+  view === 'all' ? '' : formatCount(view === 'issued' ? issued.value?.total : data.value?.[view])
+const options = computed(() =>
+  views.map((value) => ({ value, label: `${t(`intel.view.${value}`)} ${countOf(value)}` })),
+)
 /** When the intelligence store has nothing to show, the indicators from policies are shown instead. */
 const showsIssued = computed(
-  () => filter.view === 'issued' || (filter.view === 'all' && !narrowed.value && !!data.value && !rows.value.length && !!issued.value?.matched),
+  () =>
+    filter.view === 'issued' ||
+    (filter.view === 'all' && !narrowed.value && !!data.value && !rows.value.length && !!issued.value?.matched),
 )
 const more = computed(() => (showsIssued.value ? skip.value + size < (issued.value?.matched ?? 0) : data.value?.more))
 const feeding = computed(() => sources.value?.filter((s) => s.claims && s.heard) ?? [])
@@ -90,7 +111,13 @@ const columns = computed(() => [
     </Tabs>
     <div class="bar">
       <Choice v-model="filter.view" :label="t('office.show')" :options />
-      <input v-model.lazy.trim="filter.q" class="push" type="search" :aria-label="t('intel.find')" :placeholder="t('intel.find')" />
+      <input
+        v-model.lazy.trim="filter.q"
+        class="push"
+        type="search"
+        :aria-label="t('intel.find')"
+        :placeholder="t('intel.find')"
+      />
       <button class="button small quiet" :aria-expanded="narrowing || narrowed" @click="narrowing = !narrowing">
         <ListFilter class="icon" aria-hidden="true" />
         {{ t('intel.narrow') }}
@@ -100,13 +127,22 @@ const columns = computed(() => [
     <div v-if="narrowing || narrowed" class="bar">
       <select v-model="filter.type" :aria-label="t('intel.field.type')">
         <option value="">{{ t('intel.field.type') }}</option>
-        <option v-for="x in data?.types" :key="x.type" :value="x.type">{{ t(`intel.type.${x.type}`) }} {{ formatCount(x.count) }}</option>
+        <option v-for="x in data?.types" :key="x.type" :value="x.type">
+          {{ t(`intel.type.${x.type}`) }} {{ formatCount(x.count) }}
+        </option>
       </select>
       <select v-model="filter.source" :aria-label="t('intel.source')">
         <option value="">{{ t('intel.source') }}</option>
-        <option v-for="name in new Set(feeding.map((s) => s.name))" :key="name" :value="name">{{ name === 'hand' ? t('intel.sort.hand') : name }}</option>
+        <option v-for="name in new Set(feeding.map((s) => s.name))" :key="name" :value="name">
+          {{ name === 'hand' ? t('intel.sort.hand') : name }}
+        </option>
       </select>
-      <input v-model.lazy.trim="filter.tag" type="search" :aria-label="t('intel.field.tags')" :placeholder="t('intel.field.tags')" />
+      <input
+        v-model.lazy.trim="filter.tag"
+        type="search"
+        :aria-label="t('intel.field.tags')"
+        :placeholder="t('intel.field.tags')"
+      />
     </div>
     <ErrorMessage :text="error || issuedError" />
     <template v-if="showsIssued">
@@ -116,7 +152,11 @@ const columns = computed(() => [
       <Cloud v-if="filter.q" :key="filter.q" :value="filter.q" />
     </template>
     <template v-else-if="data && !rows.length">
-      <Empty v-if="data.in_force || issued?.total || filter.q" :title="t('intel.no_match')" :help="t('intel.no_match_help')" />
+      <Empty
+        v-if="data.in_force || issued?.total || filter.q"
+        :title="t('intel.no_match')"
+        :help="t('intel.no_match_help')"
+      />
       <Empty v-else :title="t('intel.none')" :help="t('intel.none_help')" />
       <Cloud v-if="filter.q" :key="filter.q" :value="filter.q" />
     </template>
@@ -137,7 +177,9 @@ const columns = computed(() => [
       </td>
       <td class="number">{{ r.seen?.today ? formatCount(r.seen.today) : '—' }}</td>
       <td class="number second" :class="{ warn: daysLeft(r) < 7 }">{{ expiry(r) }}</td>
-      <td class="number" :class="r.blocked ? 'figure' : 'second'">{{ t(`intel.state.${r.blocked ? 'blocked' : r.state}`) }}</td>
+      <td class="number" :class="r.blocked ? 'figure' : 'second'">
+        {{ t(`intel.state.${r.blocked ? 'blocked' : r.state}`) }}
+      </td>
     </DataTable>
     <footer class="note">
       <p v-if="skip || more" class="inline">
@@ -145,19 +187,34 @@ const columns = computed(() => [
         <button class="button small" :disabled="!more" @click="skip += size">{{ t('office.next') }}</button>
       </p>
       <p v-if="filter.q && !showsIssued && issued?.matched">
-        <button class="link" @click="filter.view = 'issued'">{{ t('intel.issued.also', { n: formatCount(issued.matched) }) }}</button>
+        <button class="link" @click="filter.view = 'issued'">
+          {{ t('intel.issued.also', { n: formatCount(issued.matched) }) }}
+        </button>
       </p>
       <p v-if="data?.cut" class="warn">{{ t('intel.cut') }}</p>
       <p v-if="data?.unevaluated" class="warn">{{ t('intel.unevaluated', { n: data.unevaluated }) }}</p>
-      <RouterLink v-if="ailing.length" class="bad" to="/intel/sources">{{ t('intel.ailing', { names: formatNames(ailing) }) }}</RouterLink>
+      <RouterLink v-if="ailing.length" class="bad" to="/intel/sources">
+        {{ t('intel.ailing', { names: formatNames(ailing) }) }}
+      </RouterLink>
       <RouterLink v-else-if="feeding.length" class="plain inline" to="/intel/sources">
         <RefreshCw class="icon" aria-hidden="true" />
-        {{ t('intel.feeding', { names: formatNames(feeding.map((s) => `${sourceName(s.site, s.name)} ${formatMinute(s.heard!)}`)) }) }}
+        {{
+          t('intel.feeding', {
+            names: formatNames(feeding.map((s) => `${sourceName(s.site, s.name)} ${formatMinute(s.heard!)}`)),
+          })
+        }}
       </RouterLink>
     </footer>
     <Add v-if="adding" @added="key = $event" @done="reload" @close="adding = false" />
     <template v-if="key" #side>
-      <Panel :id="key" :key :place="at < 0 ? '' : `${at + 1} / ${rows.length}`" @walk="walk" @done="reload" @close="key = ''" />
+      <Panel
+        :id="key"
+        :key
+        :place="at < 0 ? '' : `${at + 1} / ${rows.length}`"
+        @walk="walk"
+        @done="reload"
+        @close="key = ''"
+      />
     </template>
   </SplitView>
 </template>

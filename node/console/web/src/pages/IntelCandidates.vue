@@ -36,16 +36,30 @@ const filter = reactive({ view: useOneOf('state', views), q: useParam('q') })
 const key = useParam('key')
 const skip = useOffset(() => filter)
 const size = 100
-const query = () => ({ q: filter.q, state: filter.view === 'all' ? undefined : filter.view, skip: skip.value, limit: size })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel/candidates', { ...o, params: { query: query() } })), {
-  every: 2000,
-  watch: query,
+const query = () => ({
+  q: filter.q,
+  state: filter.view === 'all' ? undefined : filter.view,
+  skip: skip.value,
+  limit: size,
 })
-const { data: rules, reload: reloadRules } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sharing', o)), { every: 30_000 })
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/intel/candidates', { ...o, params: { query: query() } })),
+  {
+    every: 2000,
+    watch: query,
+  },
+)
+const { data: rules, reload: reloadRules } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sharing', o)), {
+  every: 30_000,
+})
 const chosen = computed(() => data.value?.rows.find((c) => c.key === key.value))
-const options = computed(() => views.map((value) => ({ value, label: `${t(`sharing.state.${value}`)} ${data.value?.states[value] ?? ''}` })))
-const decide = (act: 'adopt' | 'reject') => run(() => unwrap(client.POST('/api/v1/intel/candidates', { body: { key: key.value, act } })).then(reload))
-const evidence = (r: Schemas['IntelReport']) => (locale.value === 'zh' && r.title_zh) || r.title || r.description || r.source
+const options = computed(() =>
+  views.map((value) => ({ value, label: `${t(`sharing.state.${value}`)} ${data.value?.states[value] ?? ''}` })),
+)
+const decide = (act: 'adopt' | 'reject') =>
+  run(() => unwrap(client.POST('/api/v1/intel/candidates', { body: { key: key.value, act } })).then(reload))
+const evidence = (r: Schemas['IntelReport']) =>
+  (locale.value === 'zh' && r.title_zh) || r.title || r.description || r.source
 
 const findings = ['alert', 'honeypot', 'file'] as const
 const editing = shallowRef<Partial<Draft>>()
@@ -55,9 +69,14 @@ const fields: Field[] = [
   ...findings.map((name): Field => ({ name, type: 'checkbox' })),
 ]
 const automatic = computed(() => findings.filter((name) => !rules.value?.withhold?.includes(name)))
-const edit = () => (editing.value = { ...rules.value, ...Object.fromEntries(automatic.value.map((name) => [name, true])) })
+const edit = () =>
+  (editing.value = { ...rules.value, ...Object.fromEntries(automatic.value.map((name) => [name, true])) })
 const save = (d: Draft) =>
-  unwrap(client.PUT('/api/v1/intel/sharing', { body: { sites: d.sites, trusted: trimmed(d.trusted), withhold: findings.filter((name) => !d[name]) } }))
+  unwrap(
+    client.PUT('/api/v1/intel/sharing', {
+      body: { sites: d.sites, trusted: trimmed(d.trusted), withhold: findings.filter((name) => !d[name]) },
+    }),
+  )
 const columns = computed(() => [
   { label: t('intel.indicator'), width: '42%' },
   t('sharing.origin'),
@@ -71,10 +90,18 @@ const columns = computed(() => [
     <Tabs />
     <div class="bar">
       <Choice v-model="filter.view" :label="t('office.show')" :options />
-      <input v-model.lazy.trim="filter.q" class="push" type="search" :aria-label="t('intel.find')" :placeholder="t('intel.find')" />
+      <input
+        v-model.lazy.trim="filter.q"
+        class="push"
+        type="search"
+        :aria-label="t('intel.find')"
+        :placeholder="t('intel.find')"
+      />
     </div>
     <ErrorMessage :text="error" />
-    <p v-for="r in data?.refused" :key="r.child" class="bar" :class="r.forged ? 'bad' : 'warn'">{{ t('sharing.refused', { ...r, child: nameOf(r.child) }) }}</p>
+    <p v-for="r in data?.refused" :key="r.child" class="bar" :class="r.forged ? 'bad' : 'warn'">
+      {{ t('sharing.refused', { ...r, child: nameOf(r.child) }) }}
+    </p>
     <Empty v-if="data?.rows.length === 0" :title="t('sharing.none')" :help="t('sharing.none_help')" />
     <DataTable v-else v-model="key" v-slot="{ row: c }" class="list" :columns :rows="data?.rows" row-key="key">
       <td>
@@ -87,7 +114,9 @@ const columns = computed(() => [
     </DataTable>
     <p v-if="data && data.total > size" class="bar">
       <button class="button small" :disabled="!skip" @click="skip -= size">{{ t('office.previous') }}</button>
-      <button class="button small" :disabled="skip + size >= data.total" @click="skip += size">{{ t('office.next') }}</button>
+      <button class="button small" :disabled="skip + size >= data.total" @click="skip += size">
+        {{ t('office.next') }}
+      </button>
     </p>
     <Edit
       v-if="editing"
@@ -108,25 +137,39 @@ const columns = computed(() => [
         </p>
         <h2 class="title">{{ chosen.value }}</h2>
         <p v-if="chosen.why" class="warn">{{ t('intel.means.held', { why: chosen.why }) }}</p>
-        <p v-else-if="chosen.state !== 'rejected'" class="second">{{ t(chosen.alert_only ? 'sharing.alert_only' : 'sharing.adopt_help') }}</p>
+        <p v-else-if="chosen.state !== 'rejected'" class="second">
+          {{ t(chosen.alert_only ? 'sharing.alert_only' : 'sharing.adopt_help') }}
+        </p>
         <p class="inline">
           <template v-if="hasRight('triage')">
-            <button v-if="!chosen.why && (chosen.state !== 'adopted' || chosen.rule)" class="button main" :disabled="busy" @click="decide('adopt')">
+            <button
+              v-if="!chosen.why && (chosen.state !== 'adopted' || chosen.rule)"
+              class="button main"
+              :disabled="busy"
+              @click="decide('adopt')"
+            >
               {{ t('sharing.adopt') }}
             </button>
-            <button v-if="chosen.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">{{ t('sharing.reject') }}</button>
+            <button v-if="chosen.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">
+              {{ t('sharing.reject') }}
+            </button>
           </template>
-          <RouterLink v-if="chosen.state === 'adopted'" class="button" :to="toEntry(chosen.key)">{{ t('sharing.in_library') }}</RouterLink>
+          <RouterLink v-if="chosen.state === 'adopted'" class="button" :to="toEntry(chosen.key)">
+            {{ t('sharing.in_library') }}
+          </RouterLink>
         </p>
         <ErrorMessage :text="actionError" />
       </ContentSection>
       <ContentSection :title="t('sharing.reports')" :note="t('sharing.signed')">
         <div v-for="r in chosen.reports" :key="r.origin">
           <p class="spread">
-            {{ nameOf(r.origin) }} · {{ t(`sharing.basis.${r.basis}`) }} · {{ t('intel.field.confidence') }} {{ r.confidence }}
+            {{ nameOf(r.origin) }} · {{ t(`sharing.basis.${r.basis}`) }} · {{ t('intel.field.confidence') }}
+            {{ r.confidence }}
             <span class="note">{{ formatMinute(r.last ?? r.received) }}</span>
           </p>
-          <RouterLink v-if="r.alert" :to="`/alerts/${encodeURIComponent(r.alert)}`">{{ evidence(r) || r.alert }}</RouterLink>
+          <RouterLink v-if="r.alert" :to="`/alerts/${encodeURIComponent(r.alert)}`">
+            {{ evidence(r) || r.alert }}
+          </RouterLink>
           <p v-else class="note">{{ evidence(r) }}</p>
         </div>
       </ContentSection>
@@ -144,9 +187,13 @@ const columns = computed(() => [
           <button class="link" @click="edit">{{ t('assets.edit') }}</button>
         </template>
         <p v-if="rules.sites">{{ t('sharing.by_sites', { n: rules.sites }) }}</p>
-        <p v-if="rules.trusted">{{ t('sharing.by_trusted', { sites: formatNames(rules.trusted.map((code) => nameOf(code))) }) }}</p>
+        <p v-if="rules.trusted">
+          {{ t('sharing.by_trusted', { sites: formatNames(rules.trusted.map((code) => nameOf(code))) }) }}
+        </p>
         <p v-if="!rules.sites && !rules.trusted" class="second">{{ t('sharing.no_rule') }}</p>
-        <p v-if="automatic.length" class="second">{{ t('sharing.automatic', { list: formatNames(automatic.map((name) => t(`sharing.basis.${name}`))) }) }}</p>
+        <p v-if="automatic.length" class="second">
+          {{ t('sharing.automatic', { list: formatNames(automatic.map((name) => t(`sharing.basis.${name}`))) }) }}
+        </p>
       </ContentSection>
       <Shared />
     </template>

@@ -23,10 +23,13 @@ const { t } = useI18n()
 const { run, busy, error: actionError } = useAction()
 const q = useParam('q')
 const key = useParam('case')
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/lessons', { ...o, params: { query: { q: q.value, limit: 200 } } })), {
-  every: 5000,
-  watch: () => q.value,
-})
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/lessons', { ...o, params: { query: { q: q.value, limit: 200 } } })),
+  {
+    every: 5000,
+    watch: () => q.value,
+  },
+)
 const chosen = computed(() => data.value?.rows.find((l) => l.case === key.value))
 const texts = ['summary', 'cause', 'handling', 'advice'] as const
 const editing = shallowRef<Partial<Lesson>>()
@@ -35,10 +38,18 @@ const fields: Field[] = [
   { name: 'title' },
   ...texts.map((name): Field => ({ name, type: 'long', required: name === 'advice' })),
 ]
-const edit = (l: Lesson) => (editing.value = { case: l.case, title: l.title, class: l.class, ...Object.fromEntries(texts.map((name) => [name, l[name]])) })
+const edit = (l: Lesson) =>
+  (editing.value = {
+    case: l.case,
+    title: l.title,
+    class: l.class,
+    ...Object.fromEntries(texts.map((name) => [name, l[name]])),
+  })
 const save = (body: Lesson) => unwrap(client.POST('/api/v1/lessons', { body }))
-const remove = () => unwrap(client.DELETE('/api/v1/lessons/{case}', { params: { path: { case: editing.value!.case! } } }))
-const decide = (act: 'adopt' | 'reject') => run(() => unwrap(client.POST('/api/v1/lessons/decisions', { body: { key: key.value, act } })).then(reload))
+const remove = () =>
+  unwrap(client.DELETE('/api/v1/lessons/{case}', { params: { path: { case: editing.value!.case! } } }))
+const decide = (act: 'adopt' | 'reject') =>
+  run(() => unwrap(client.POST('/api/v1/lessons/decisions', { body: { key: key.value, act } })).then(reload))
 const columns = computed(() => [
   { label: t('sharing.lesson.title'), width: '46%' },
   t('sharing.origin'),
@@ -53,8 +64,15 @@ const columns = computed(() => [
       <AddButton v-if="hasRight('triage')" @click="editing = {}">{{ t('sharing.write') }}</AddButton>
     </Tabs>
     <div class="bar">
-      <input v-model.lazy.trim="q" type="search" :aria-label="t('sharing.find_lesson')" :placeholder="t('sharing.find_lesson')" />
-      <span v-if="data && data.total > data.rows.length" class="note">{{ t('sharing.more', { n: data.rows.length, of: data.total }) }}</span>
+      <input
+        v-model.lazy.trim="q"
+        type="search"
+        :aria-label="t('sharing.find_lesson')"
+        :placeholder="t('sharing.find_lesson')"
+      />
+      <span v-if="data && data.total > data.rows.length" class="note">
+        {{ t('sharing.more', { n: data.rows.length, of: data.total }) }}
+      </span>
     </div>
     <ErrorMessage :text="error" />
     <Empty v-if="data?.rows.length === 0" :title="t('sharing.no_lesson')" :help="t('sharing.write_help')" />
@@ -90,10 +108,17 @@ const columns = computed(() => [
         <p v-if="hasRight('triage') && chosen.state !== 'received'" class="inline">
           <button v-if="chosen.state === 'own'" class="button" @click="edit(chosen)">{{ t('assets.edit') }}</button>
           <template v-else>
-            <button v-if="chosen.state !== 'adopted' || chosen.revised" class="button main" :disabled="busy" @click="decide('adopt')">
+            <button
+              v-if="chosen.state !== 'adopted' || chosen.revised"
+              class="button main"
+              :disabled="busy"
+              @click="decide('adopt')"
+            >
               {{ t('sharing.adopt') }}
             </button>
-            <button v-if="chosen.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">{{ t('sharing.reject') }}</button>
+            <button v-if="chosen.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">
+              {{ t('sharing.reject') }}
+            </button>
           </template>
         </p>
         <ErrorMessage :text="actionError" />

@@ -28,7 +28,10 @@ type Draft = Schemas['IntelSource']
 const { t } = useI18n()
 const { run, busy, error: actionError } = useAction()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sources', o)), { every: 5000 })
-const { data: census } = useLoad((o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: { limit: 1 } } })), { watch: () => data.value })
+const { data: census } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: { limit: 1 } } })),
+  { watch: () => data.value },
+)
 const id = useParam('source')
 const idOf = (s: Source) => `${s.site}/${s.name}`
 const chosen = computed(() => data.value?.find((s) => idOf(s) === id.value))
@@ -47,15 +50,33 @@ function fields({ kind = '' }: Draft): Field[] {
         { name: 'kind', required: true, options },
       ]
     : []
-  if (kind === 'own') return [...list, { name: 'own', type: 'long', required: true, example: 'gd.gov.cn, 203.0.113.0/24' }]
+  if (kind === 'own')
+    return [...list, { name: 'own', type: 'long', required: true, example: 'gd.gov.cn, 203.0.113.0/24' }]
   if (kind !== 'file')
-    list.push({ name: 'url', wide: true, example: fresh ? 'https://' : t('intel.form.stays') }, { name: 'secret', type: 'password' }, { name: 'proxy' })
-  if (feeds.includes(kind)) list.push({ name: 'user' }, { name: 'header' }, { name: 'roots', type: 'long' }, { name: 'hours', type: 'number', required: true })
-  return clouds.includes(kind) ? list : [...list, { name: 'trust', type: 'number', required: true }, { name: 'private', type: 'checkbox' }]
+    list.push(
+      { name: 'url', wide: true, example: fresh ? 'https://' : t('intel.form.stays') },
+      { name: 'secret', type: 'password' },
+      { name: 'proxy' },
+    )
+  if (feeds.includes(kind))
+    list.push(
+      { name: 'user' },
+      { name: 'header' },
+      { name: 'roots', type: 'long' },
+      { name: 'hours', type: 'number', required: true },
+    )
+  return clouds.includes(kind)
+    ? list
+    : [...list, { name: 'trust', type: 'number', required: true }, { name: 'private', type: 'checkbox' }]
 }
-const edit = (s: Source) => (editing.value = { name: s.name, kind: s.kind, trust: s.trust, hours: s.hours ?? 6, own: s.own, private: s.private })
+const edit = (s: Source) =>
+  (editing.value = { name: s.name, kind: s.kind, trust: s.trust, hours: s.hours ?? 6, own: s.own, private: s.private })
 const save = (d: Draft) =>
-  unwrap(client.POST('/api/v1/intel/sources', { body: { ...d, own: d.kind === 'own' ? trimmed(String(d.own).split(/[\s,，、]/)) : undefined } }))
+  unwrap(
+    client.POST('/api/v1/intel/sources', {
+      body: { ...d, own: d.kind === 'own' ? trimmed(String(d.own).split(/[\s,，、]/)) : undefined },
+    }),
+  )
 const named = () => ({ params: { path: { name: chosen.value!.name } } })
 const remove = () => unwrap(client.DELETE('/api/v1/intel/sources/{name}', named()))
 const pull = () => unwrap(client.POST('/api/v1/intel/sources/{name}/pull', named())).finally(reload)
@@ -70,9 +91,19 @@ async function undo() {
 }
 async function give(format: keyof typeof formats) {
   const source = chosen.value!.name
-  const { content, indicators, losses } = await unwrap(client.POST('/api/v1/intel/export', { body: { format, source } }))
-  download(`${source}.${format}${format === 'csv' ? '' : '.json'}`, new Blob([Uint8Array.from(atob(content), (c) => c.charCodeAt(0))]))
-  toast(t(losses ? 'intel.exported_less' : 'intel.exported', { n: formatCount(indicators), lost: formatNames(losses?.map((l) => l.what) ?? []) }))
+  const { content, indicators, losses } = await unwrap(
+    client.POST('/api/v1/intel/export', { body: { format, source } }),
+  )
+  download(
+    `${source}.${format}${format === 'csv' ? '' : '.json'}`,
+    new Blob([Uint8Array.from(atob(content), (c) => c.charCodeAt(0))]),
+  )
+  toast(
+    t(losses ? 'intel.exported_less' : 'intel.exported', {
+      n: formatCount(indicators),
+      lost: formatNames(losses?.map((l) => l.what) ?? []),
+    }),
+  )
 }
 const columns = computed(() => [
   { label: t('intel.source'), width: '42%' },
@@ -85,15 +116,27 @@ const columns = computed(() => [
   <SplitView :side="t('intel.source')" :width="440">
     <Tabs>
       <Import v-if="hasRight('triage')" @done="reload" />
-      <AddButton v-if="hasRight('issue')" @click="editing = { kind: 'taxii', trust: 90, hours: 6 }">{{ t('intel.add_source') }}</AddButton>
+      <AddButton v-if="hasRight('issue')" @click="editing = { kind: 'taxii', trust: 90, hours: 6 }">
+        {{ t('intel.add_source') }}
+      </AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
     <Empty v-if="data?.length === 0" :title="t('intel.none')" :help="t('intel.none_help')" />
-    <DataTable v-else v-slot="{ row: s }" class="list" :columns :rows="data" :row-key="idOf" :selected="(s) => s === chosen" @pick="(s) => (id = idOf(s))">
+    <DataTable
+      v-else
+      v-slot="{ row: s }"
+      class="list"
+      :columns
+      :rows="data"
+      :row-key="idOf"
+      :selected="(s) => s === chosen"
+      @pick="(s) => (id = idOf(s))"
+    >
       <td>
         <button>{{ sourceName(s.site, s.name) }}</button>
         <p class="note clip" :class="{ bad: s.error }">
-          {{ s.name.startsWith('@') ? '' : t(`intel.sort.${s.kind}`) }} {{ translateServerText(s.error) || s.url || formatNames(s.own ?? []) }}
+          {{ s.name.startsWith('@') ? '' : t(`intel.sort.${s.kind}`) }}
+          {{ translateServerText(s.error) || s.url || formatNames(s.own ?? []) }}
         </p>
       </td>
       <td class="second">
@@ -126,15 +169,32 @@ const columns = computed(() => [
           <CloseButton @click="id = ''" />
         </p>
         <h2 class="title">{{ sourceName(chosen.site, chosen.name) }}</h2>
-        <p class="second">{{ chosen.parts ? t('intel.parts', { n: chosen.parts, size: formatBytes(chosen.bytes) }) : chosen.own?.join(', ') }}</p>
+        <p class="second">
+          {{
+            chosen.parts
+              ? t('intel.parts', { n: chosen.parts, size: formatBytes(chosen.bytes) })
+              : chosen.own?.join(', ')
+          }}
+        </p>
         <p class="inline wrap">
-          <RouterLink v-if="chosen.claims" class="button main" :to="{ path: '/intel', query: { source: chosen.name } }">{{ t('intel.its') }}</RouterLink>
+          <RouterLink v-if="chosen.claims" class="button main" :to="{ path: '/intel', query: { source: chosen.name } }">
+            {{ t('intel.its') }}
+          </RouterLink>
           <template v-if="chosen.mine && chosen.kind !== 'hand' && hasRight('issue')">
-            <button v-if="chosen.url && feeds.includes(chosen.kind!)" class="button" :disabled="busy" @click="run(pull)">
+            <button
+              v-if="chosen.url && feeds.includes(chosen.kind!)"
+              class="button"
+              :disabled="busy"
+              @click="run(pull)"
+            >
               {{ t(busy ? 'intel.reading' : 'intel.pull') }}
             </button>
             <button v-if="chosen.last" class="button" @click="run(undo)">{{ t('intel.undo') }}</button>
-            <button v-if="chosen.kind === 'file' && !chosen.private" class="button" @click="run(() => toggleSharing(chosen!))">
+            <button
+              v-if="chosen.kind === 'file' && !chosen.private"
+              class="button"
+              @click="run(() => toggleSharing(chosen!))"
+            >
               {{ t(chosen.shared ? 'sharing.unshare' : 'sharing.share') }}
             </button>
             <button class="button" @click="edit(chosen)">{{ t('assets.edit') }}</button>
@@ -142,19 +202,37 @@ const columns = computed(() => [
         </p>
         <ErrorMessage :text="actionError || translateServerText(chosen.error)" />
       </ContentSection>
-      <ContentSection v-if="chosen.last" :title="t('intel.heard')" :note="formatMinute(chosen.heard!)"><Outcome :update="chosen.last" /></ContentSection>
+      <ContentSection v-if="chosen.last" :title="t('intel.heard')" :note="formatMinute(chosen.heard!)">
+        <Outcome :update="chosen.last" />
+      </ContentSection>
       <ContentSection v-if="chosen.claims" :title="t('intel.export')">
         <p class="inline">
-          <button v-for="(label, format) in formats" :key="format" class="button small" @click="run(() => give(format))">{{ label }}</button>
+          <button
+            v-for="(label, format) in formats"
+            :key="format"
+            class="button small"
+            @click="run(() => give(format))"
+          >
+            {{ label }}
+          </button>
         </p>
       </ContentSection>
     </template>
     <template v-else #side>
       <ContentSection :title="t('intel.libraries')">
-        <RouterLink v-for="x in census?.types" :key="x.type" class="plain library" :to="{ path: '/intel', query: { type: x.type } }">
+        <RouterLink
+          v-for="x in census?.types"
+          :key="x.type"
+          class="plain library"
+          :to="{ path: '/intel', query: { type: x.type } }"
+        >
           {{ t(`intel.type.${x.type}`) }}
           <span class="note clip">
-            {{ x.sources ? formatNames(x.sources.map((name) => (name === 'hand' ? t('intel.sort.hand') : name))) : t('intel.no_source') }}
+            {{
+              x.sources
+                ? formatNames(x.sources.map((name) => (name === 'hand' ? t('intel.sort.hand') : name)))
+                : t('intel.no_source')
+            }}
           </span>
           {{ formatCount(x.count) }}
         </RouterLink>

@@ -24,7 +24,11 @@ const route = useRoute()
 const router = useRouter()
 const { run, busy, error } = useAction()
 const { data: ways } = useLoad((o) => unwrap(client.GET('/api/v1/login/ways', o)))
-const { data: captcha, error: captchaError, reload: reloadCaptcha } = useLoad((o) => unwrap(client.GET('/api/v1/login/picture', o)))
+const {
+  data: captcha,
+  error: captchaError,
+  reload: reloadCaptcha,
+} = useLoad((o) => unwrap(client.GET('/api/v1/login/picture', o)))
 
 const typed = reactive({ name: '', password: '', letters: '', code: '', pass: '' })
 const second = ref<Step>()
@@ -40,7 +44,9 @@ const wayOf = (kind = ''): Way => (kind.startsWith('totp') ? 'code' : kind === '
 const usable = computed(() => second.value?.kinds?.map(wayOf).includes(way.value))
 const who = computed(() => second.value?.name || typed.name)
 const seconds = computed(() => 30 - (Math.floor(now.value / 1000) % 30))
-const rule = computed(() => ways.value && t(left.value ? 'login.tries' : 'login.lock_rule', { ...ways.value, left: left.value }))
+const rule = computed(
+  () => ways.value && t(left.value ? 'login.tries' : 'login.lock_rule', { ...ways.value, left: left.value }),
+)
 
 /** Moves the focus to the control that is needed next. */
 const focus = () => nextTick(() => form.value?.querySelector<HTMLElement>(':invalid, .digits input, .main')?.focus())
@@ -79,7 +85,8 @@ function first() {
 }
 async function factor() {
   const body = { ticket: second.value?.ticket ?? '' }
-  if (recovery.value || way.value === 'code') return unwrap(client.POST('/api/v1/login/code', { body: { ...body, code: typed.code } }))
+  if (recovery.value || way.value === 'code')
+    return unwrap(client.POST('/api/v1/login/code', { body: { ...body, code: typed.code } }))
   if (way.value === 'certificate') return unwrap(client.POST('/api/v1/login/certificate', { body }))
   const signed = await showPasskey(await unwrap(client.POST('/api/v1/login/challenge', { body })))
   return unwrap(client.POST('/api/v1/login/passkey', { body: { ...body, ...signed } }))
@@ -97,7 +104,11 @@ async function toProvider() {
   location.assign(url)
 }
 onMounted(async () => {
-  const body = { ticket: sessionStorage.getItem(atProvider) ?? '', state: String(route.query.state ?? ''), code: String(route.query.code ?? '') }
+  const body = {
+    ticket: sessionStorage.getItem(atProvider) ?? '',
+    state: String(route.query.state ?? ''),
+    code: String(route.query.code ?? ''),
+  }
   sessionStorage.removeItem(atProvider)
   if (!body.ticket || !body.state) return focus()
   await router.replace('/login')
@@ -107,7 +118,9 @@ onMounted(async () => {
 
 <template>
   <Entrance>
-    <template #picture><BeaconArtwork :title="t('motto')" :help="ways ? t('purpose', { site: ways.site }) : ''" /></template>
+    <template #picture>
+      <BeaconArtwork :title="t('motto')" :help="ways ? t('purpose', { site: ways.site }) : ''" />
+    </template>
     <form v-if="!second" ref="form" @submit.prevent="step(first)">
       <header>
         <p v-if="!visiting" class="note">{{ t('login.step', { n: 1 }) }}</p>
@@ -130,8 +143,20 @@ onMounted(async () => {
           <label for="letters">{{ t('login.letters') }}</label>
           <span class="picture">
             <input id="letters" v-model="typed.letters" inputmode="numeric" autocomplete="off" required />
-            <img v-if="captcha" :src="'data:image/png;base64,' + captcha.png" :alt="t('login.picture')" width="160" height="56" />
-            <button type="button" class="button" :aria-label="t('login.another')" :title="t('login.another')" @click="reloadCaptcha">
+            <img
+              v-if="captcha"
+              :src="'data:image/png;base64,' + captcha.png"
+              :alt="t('login.picture')"
+              width="160"
+              height="56"
+            />
+            <button
+              type="button"
+              class="button"
+              :aria-label="t('login.another')"
+              :title="t('login.another')"
+              @click="reloadCaptcha"
+            >
               <RefreshCw class="icon" />
             </button>
           </span>
@@ -139,9 +164,13 @@ onMounted(async () => {
       </template>
       <ErrorMessage :text="error || captchaError" />
       <button class="button main large" :disabled="busy">{{ t(visiting ? 'login.in' : 'login.next') }}</button>
-      <button v-if="ways?.provider" type="button" class="button large" @click="run(toProvider)">{{ t('login.provider', { name: ways.provider }) }}</button>
+      <button v-if="ways?.provider" type="button" class="button large" @click="run(toProvider)">
+        {{ t('login.provider', { name: ways.provider }) }}
+      </button>
       <p class="spread">
-        <button type="button" class="link" @click="visiting = !visiting">{{ t(visiting ? 'login.own' : 'login.visit') }}</button>
+        <button type="button" class="link" @click="visiting = !visiting">
+          {{ t(visiting ? 'login.own' : 'login.visit') }}
+        </button>
         <span class="note">{{ rule }}</span>
       </p>
     </form>
@@ -170,7 +199,13 @@ onMounted(async () => {
         <p v-if="!usable" class="second">{{ t('login.not_bound') }}</p>
         <p v-else-if="way === 'passkey' && !passkeysWork" class="second">{{ t('login.no_passkeys') }}</p>
         <div v-else class="proof">
-          <CodeInput v-if="way === 'code'" v-model="typed.code" :label="t('login.second.code')" :invalid="!!error" @whole="step(factor)" />
+          <CodeInput
+            v-if="way === 'code'"
+            v-model="typed.code"
+            :label="t('login.second.code')"
+            :invalid="!!error"
+            @whole="step(factor)"
+          />
           <button v-else class="button main large" :disabled="busy">{{ t(`login.second.${way}`) }}</button>
           <p class="second">{{ t(`login.help.${way}`) }}</p>
           <div v-if="way === 'code'" class="note seconds">
@@ -181,7 +216,9 @@ onMounted(async () => {
       </template>
       <ErrorMessage :text="error" />
       <p class="spread">
-        <button type="button" class="link" @click="choose(!recovery)">{{ t(recovery ? 'login.by_factor' : 'login.recovery') }}</button>
+        <button type="button" class="link" @click="choose(!recovery)">
+          {{ t(recovery ? 'login.by_factor' : 'login.recovery') }}
+        </button>
         <span class="note">{{ rule }}</span>
       </p>
     </form>
@@ -190,7 +227,9 @@ onMounted(async () => {
         <component :is="safe ? ShieldCheck : ShieldOff" class="icon" aria-hidden="true" />
         {{ t(safe ? 'login.safe' : 'login.plain') }}
       </p>
-      <p v-if="second?.last_login" class="second">{{ t('login.last', { at: formatTime(second.last_login), from: second.last_from }) }}</p>
+      <p v-if="second?.last_login" class="second">
+        {{ t('login.last', { at: formatTime(second.last_login), from: second.last_from }) }}
+      </p>
     </template>
   </Entrance>
 </template>

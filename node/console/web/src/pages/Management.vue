@@ -25,7 +25,10 @@ const { t } = useI18n()
 const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7))
 const { scope, site, alone } = useScope()
 const query = () => ({ period: period.value, scope: scope.value || undefined })
-const { data, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/statistics/overview', { ...o, params: { query: query() } })), { watch: query })
+const { data, error, busy } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/statistics/overview', { ...o, params: { query: query() } })),
+  { watch: query },
+)
 const print = useLightPrint()
 
 const place = computed(() => {
@@ -46,7 +49,8 @@ const covers = computed(() => {
 const trends = computed(() =>
   ['alerts', 'high', 'unassigned', 'wait', 'incidents', 'late'].map((name) => {
     const { now, before } = data.value!
-    const [value, format, measure] = name === 'wait' ? [waitOf, formatDuration, 'taken'] : [(c: Counts) => c[name] ?? 0, formatCount, name]
+    const [value, format, measure] =
+      name === 'wait' ? [waitOf, formatDuration, 'taken'] : [(c: Counts) => c[name] ?? 0, formatCount, name]
     const expired = !!before.kept && name !== 'incidents' && name !== 'late' // expired data would look like a rise
     const [is, was] = [value(now.total), expired ? undefined : value(before.total)]
     const change = is === undefined || was === undefined ? undefined : changeOf(is, was)
@@ -55,7 +59,9 @@ const trends = computed(() =>
       expired,
       is: { text: is === undefined ? '–' : format(is), to: is ? behind(now, measure) : undefined },
       was: { text: was === undefined ? '–' : format(was), to: was ? behind(before, measure) : undefined },
-      change: change && t(`management.change.${change.way}`, { by: change.share === undefined ? format(is!) : percent(change.share) }),
+      change:
+        change &&
+        t(`management.change.${change.way}`, { by: change.share === undefined ? format(is!) : percent(change.share) }),
     }
   }),
 )
@@ -96,7 +102,14 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
           </div>
         </dl>
         <div class="charts">
-          <BarChart v-for="when in charts" :key="when" axis :height="88" :title="t(`management.daily.${when}`)" v-bind="daily(data[when])" />
+          <BarChart
+            v-for="when in charts"
+            :key="when"
+            axis
+            :height="88"
+            :title="t(`management.daily.${when}`)"
+            v-bind="daily(data[when])"
+          />
         </div>
         <section>
           <h2 class="region">

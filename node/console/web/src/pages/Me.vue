@@ -25,7 +25,10 @@ import Tokens from './people/Tokens.vue'
 const { t } = useI18n()
 const { run, error } = useAction()
 const changes = ref(0) // password changes, which end sessions and tokens
-const { data: sessions, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/sessions', o)), { every: 10_000, watch: () => changes.value })
+const { data: sessions, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/sessions', o)), {
+  every: 10_000,
+  watch: () => changes.value,
+})
 const doing = ref<'password' | 'factor'>()
 const dropping = ref('')
 const renewing = ref(false)
@@ -39,10 +42,20 @@ function done(codes: string[] = []) {
   doing.value = undefined
   changes.value++
 }
-const end = (id: string) => run(() => unwrap(client.DELETE('/api/v1/me/sessions/{id}', { params: { path: { id } } })).then(reload))
-const pass = () => run(async () => show('me.pass_made', [(await unwrap(client.POST('/api/v1/me/passes', { body: { site: site.value } }))).pass]))
+const end = (id: string) =>
+  run(() => unwrap(client.DELETE('/api/v1/me/sessions/{id}', { params: { path: { id } } })).then(reload))
+const pass = () =>
+  run(async () =>
+    show('me.pass_made', [(await unwrap(client.POST('/api/v1/me/passes', { body: { site: site.value } }))).pass]),
+  )
 async function drop() {
-  if (await run(() => unwrap(client.DELETE('/api/v1/me/factors/{id}', { params: { path: { id: dropping.value } } })).then(() => refreshSession())))
+  if (
+    await run(() =>
+      unwrap(client.DELETE('/api/v1/me/factors/{id}', { params: { path: { id: dropping.value } } })).then(() =>
+        refreshSession(),
+      ),
+    )
+  )
     dropping.value = ''
 }
 const renew = () =>
@@ -58,12 +71,16 @@ const renew = () =>
     <div class="list">
       <header class="head top">
         <h1 class="lead">{{ displayName(session.me) }}</h1>
-        <span class="second clip">{{ [session.me.name, rolesOf(session.me.roles), session.me.unit].filter(Boolean).join(' · ') }}</span>
+        <span class="second clip">
+          {{ [session.me.name, rolesOf(session.me.roles), session.me.unit].filter(Boolean).join(' · ') }}
+        </span>
         <button class="button small end" @click="run(lock)">
           <Lock class="icon" aria-hidden="true" />
           {{ t('me.lock') }}
         </button>
-        <button v-if="!session.me.source" class="button small" @click="doing = 'password'">{{ t('me.password') }}…</button>
+        <button v-if="!session.me.source" class="button small" @click="doing = 'password'">
+          {{ t('me.password') }}…
+        </button>
       </header>
       <ErrorMessage v-if="!dropping && !renewing" :text="error" />
       <OwnAlerts v-if="hasRight('own')" />
@@ -79,12 +96,16 @@ const renew = () =>
             <td class="second">{{ t('me.bound', { at: formatTime(f.added) }) }}</td>
             <td class="second">{{ f.name }}</td>
             <td class="number">
-              <button v-if="session.me.factors.length > 1" class="button small" @click="dropping = f.id">{{ t('me.drop') }}…</button>
+              <button v-if="session.me.factors.length > 1" class="button small" @click="dropping = f.id">
+                {{ t('me.drop') }}…
+              </button>
             </td>
           </tr>
           <tr>
             <td>{{ t('factor.recovery') }}</td>
-            <td colspan="2" :class="session.me.recovery_codes < 3 ? 'warn' : 'second'">{{ t('me.codes', { n: session.me.recovery_codes }) }}</td>
+            <td colspan="2" :class="session.me.recovery_codes < 3 ? 'warn' : 'second'">
+              {{ t('me.codes', { n: session.me.recovery_codes }) }}
+            </td>
             <td class="number">
               <button class="button small" @click="renewing = true">{{ t('me.renew') }}…</button>
             </td>
@@ -104,7 +125,12 @@ const renew = () =>
           <button v-else class="button small" @click="end(s.id)">{{ t('me.end') }}</button>
         </td>
       </DataTable>
-      <Tokens v-if="!session.me.source" :key="changes" :rights="session.me.rights" @made="show('me.token_made', [$event])" />
+      <Tokens
+        v-if="!session.me.source"
+        :key="changes"
+        :rights="session.me.rights"
+        @made="show('me.token_made', [$event])"
+      />
     </div>
     <div class="side">
       <div v-if="secret" class="block"><Secret :title="t(secret.title)" :lines="secret.lines" /></div>
@@ -119,9 +145,15 @@ const renew = () =>
       <Requests>
         <section class="block">
           <h2 class="region">{{ t('me.rights') }}</h2>
-          <p class="second">{{ listOf(session.me.rights.map((r) => translateValue('users.right', r))) || t('word.none') }}</p>
+          <p class="second">
+            {{ listOf(session.me.rights.map((r) => translateValue('users.right', r))) || t('word.none') }}
+          </p>
         </section>
-        <form v-if="session.me.source !== 'above' && (tree.root?.children.length || hasRight('audit'))" class="block" @submit.prevent="pass">
+        <form
+          v-if="session.me.source !== 'above' && (tree.root?.children.length || hasRight('audit'))"
+          class="block"
+          @submit.prevent="pass"
+        >
           <h2 class="region">{{ t('me.visit') }}</h2>
           <p class="second">{{ t('me.visit_help') }}</p>
           <p class="head">
@@ -134,8 +166,23 @@ const renew = () =>
         </form>
       </Requests>
     </div>
-    <ConfirmDialog v-if="dropping" :title="t('me.drop_ask')" :verb="t('me.drop')" :error="error" danger @yes="drop" @no="dropping = ''" />
-    <ConfirmDialog v-if="renewing" :title="t('me.renew_ask')" :verb="t('me.renew')" :error="error" @yes="renew" @no="renewing = false" />
+    <ConfirmDialog
+      v-if="dropping"
+      :title="t('me.drop_ask')"
+      :verb="t('me.drop')"
+      :error="error"
+      danger
+      @yes="drop"
+      @no="dropping = ''"
+    />
+    <ConfirmDialog
+      v-if="renewing"
+      :title="t('me.renew_ask')"
+      :verb="t('me.renew')"
+      :error="error"
+      @yes="renew"
+      @no="renewing = false"
+    />
   </div>
 </template>
 

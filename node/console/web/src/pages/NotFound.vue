@@ -11,8 +11,11 @@ import { translateValue } from '../words/node'
 const { right } = defineProps<{ right?: string }>()
 const { t } = useI18n()
 const route = useRoute()
-const named = (roles: string[] = []) => roles.map((role) => translateValue('users.role', role)).join(t('word.comma')) || t('users.role.none')
-const needed = computed(() => Object.entries(rights).flatMap(([role, held]) => (held.includes(right ?? '') ? role : [])))
+const named = (roles: string[] = []) =>
+  roles.map((role) => translateValue('users.role', role)).join(t('word.comma')) || t('users.role.none')
+const needed = computed(() =>
+  Object.entries(rights).flatMap(([role, held]) => (held.includes(right ?? '') ? role : [])),
+)
 </script>
 
 <template>

@@ -26,7 +26,10 @@ const id = useParam('notice')
 const size = 100
 const offset = useOffset(() => only.value)
 const query = () => ({ only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: size })
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: query() } })), { every: 2000, watch: query })
+const { data, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: query() } })),
+  { every: 2000, watch: query },
+)
 const chosen = computed(() => data.value?.notices.find((n) => n.id === id.value))
 const notifiedNames = (n: Notice) => listOf(n.rounds.flatMap((r) => (r.at && r.people) || []).map((p) => p.name))
 const channels = (n: Notice, failing: boolean) =>
@@ -51,11 +54,25 @@ const columns = computed(() => [
     <header class="bar">
       <h1 class="page-title">{{ t('notices.title') }}</h1>
       <RouterLink to="/duty">{{ t('duty.title') }}</RouterLink>
-      <Choice v-model="only" class="push" :label="t('office.show')" :options="selections.map((value) => ({ value, label: t(`notices.only.${value}`) }))" />
+      <Choice
+        v-model="only"
+        class="push"
+        :label="t('office.show')"
+        :options="selections.map((value) => ({ value, label: t(`notices.only.${value}`) }))"
+      />
     </header>
     <ErrorMessage :text="error" />
     <Empty v-if="data && !data.total" :title="t('notices.none')" :help="t('notices.none_help')" />
-    <DataTable v-else v-slot="{ row: n }" class="list" :columns :rows="data?.notices" row-key="id" :selected="(n) => n === chosen" @pick="(n) => (id = n.id!)">
+    <DataTable
+      v-else
+      v-slot="{ row: n }"
+      class="list"
+      :columns
+      :rows="data?.notices"
+      row-key="id"
+      :selected="(n) => n === chosen"
+      @pick="(n) => (id = n.id!)"
+    >
       <td>
         <button>{{ localized(n.title) }}</button>
         <p class="note">{{ formatMinute(n.at) }} · {{ translateValue('notices.kind', n.kind) }}</p>
@@ -68,7 +85,10 @@ const columns = computed(() => [
         {{ channels(n, false) || '—' }}
         <p v-if="channels(n, true)" class="note bad">{{ t('notices.failing', { channels: channels(n, true) }) }}</p>
       </td>
-      <td class="second" :class="{ warn: n.state === 'calling', bad: n.state === 'unanswered' || n.state === 'nobody' }">
+      <td
+        class="second"
+        :class="{ warn: n.state === 'calling', bad: n.state === 'unanswered' || n.state === 'nobody' }"
+      >
         {{ t(`notices.state.${n.state}`) }}
         <p class="note">{{ n.answer?.by }}</p>
       </td>

@@ -41,7 +41,13 @@ async function importFiles() {
       <RouterLink to="/policies">{{ t('policies.title') }}</RouterLink>
       <h1 class="page-title">{{ t('overrides.title') }}</h1>
       <p class="second">{{ t('overrides.order') }}</p>
-      <input v-model="q" class="push" type="search" :aria-label="t('overrides.find')" :placeholder="t('overrides.find')" />
+      <input
+        v-model="q"
+        class="push"
+        type="search"
+        :aria-label="t('overrides.find')"
+        :placeholder="t('overrides.find')"
+      />
       <template v-if="hasRight('issue')">
         <PickFile multiple @picked="files = [...files, $event]">{{ t('overrides.import') }}</PickFile>
         <button class="button main" @click="adding = true">
@@ -61,20 +67,28 @@ async function importFiles() {
       <tbody>
         <tr v-for="(o, i) in found.slice(0, shownMax)" :key="i">
           <td class="mono">
-            <RouterLink v-if="/^\d+$/.test(o.selector)" :to="`/policies/rules/sid/${o.selector}`">{{ o.selector }}</RouterLink>
+            <RouterLink v-if="/^\d+$/.test(o.selector)" :to="`/policies/rules/sid/${o.selector}`">
+              {{ o.selector }}
+            </RouterLink>
             <template v-else>{{ o.selector }}</template>
           </td>
           <td>{{ effectOf(o) }}</td>
           <td>
-            <span :class="{ warn: !o.matched }">{{ o.matched ? formatCount(o.matched) : t('overrides.no_match') }}</span>
+            <span :class="{ warn: !o.matched }">
+              {{ o.matched ? formatCount(o.matched) : t('overrides.no_match') }}
+            </span>
             <p v-if="o.kept" class="note">{{ t('overrides.kept', { n: formatCount(o.kept) }) }}</p>
-            <p v-if="o.failed" class="note bad">{{ t('overrides.failed', { n: formatCount(o.failed), why: o.reason }) }}</p>
+            <p v-if="o.failed" class="note bad">
+              {{ t('overrides.failed', { n: formatCount(o.failed), why: o.reason }) }}
+            </p>
           </td>
           <td class="second">{{ o.note }}</td>
           <td>
             <span class="spread second">
               {{ nameOf(o.issuer) }}
-              <button v-if="mayChange(o)" class="link" :disabled="busy" @click="run(() => takeBack(o).then(reload))">{{ t('overrides.remove') }}</button>
+              <button v-if="mayChange(o)" class="link" :disabled="busy" @click="run(() => takeBack(o).then(reload))">
+                {{ t('overrides.remove') }}
+              </button>
             </span>
           </td>
         </tr>

@@ -38,7 +38,9 @@ const example = ref<Schemas['PlanExample']>({
 
 // A draft survives a reload. The node parses it when typing pauses.
 const keptAs = `fengsui.plan.${session.me?.name}`
-const draft = ref<{ text: string; name: string; replaces?: number } | null>(JSON.parse(sessionStorage.getItem(keptAs) ?? 'null'))
+const draft = ref<{ text: string; name: string; replaces?: number } | null>(
+  JSON.parse(sessionStorage.getItem(keptAs) ?? 'null'),
+)
 const read = ref(draft.value?.text)
 watch(
   () => draft.value?.text,
@@ -53,14 +55,23 @@ const {
   data: plan,
   error,
   busy: reading,
-} = useLoad((o) => unwrap(client.POST('/api/v1/plan/study', { ...o, body: studyRequest() })), { every: 10_000, watch: studyRequest })
-const sound = computed(() => !!read.value && read.value === draft.value?.text && !reading.value && !error.value && !plan.value?.mistakes)
+} = useLoad((o) => unwrap(client.POST('/api/v1/plan/study', { ...o, body: studyRequest() })), {
+  every: 10_000,
+  watch: studyRequest,
+})
+const sound = computed(
+  () => !!read.value && read.value === draft.value?.text && !reading.value && !error.value && !plan.value?.mistakes,
+)
 
 function begin() {
   const { outline, issuer, name, versions } = plan.value!
   const text = outline.text.replace(/^version: *\d+/m, `version: ${outline.version + 1}`)
   unreadable.value = ''
-  draft.value = { text, name: name ?? 'emergency', replaces: issuer === tree.root?.site ? versions?.[0]?.version : undefined }
+  draft.value = {
+    text,
+    name: name ?? 'emergency',
+    replaces: issuer === tree.root?.site ? versions?.[0]?.version : undefined,
+  }
   view.value = 'text'
   version.value = ''
 }
@@ -81,7 +92,11 @@ const asking = ref(false)
 const { run, busy, error: actionError } = useAction()
 async function issue() {
   const { text, ...document } = draft.value!
-  await unwrap(client.POST('/api/v1/policies', { body: { ...document, kind: 'plan', body: await base64(new Blob([text])), shrink: true } }))
+  await unwrap(
+    client.POST('/api/v1/policies', {
+      body: { ...document, kind: 'plan', body: await base64(new Blob([text])), shrink: true },
+    }),
+  )
   draft.value = null
   asking.value = false
   view.value = 'table'
@@ -95,7 +110,10 @@ async function issue() {
     <template v-if="plan">
       <Heading
         :title="localizedWording(plan.outline.name)"
-        :crumbs="[{ text: t('rail.incidents'), to: hasRight('cases') ? '/incidents' : undefined }, { text: t('plan.title') }]"
+        :crumbs="[
+          { text: t('rail.incidents'), to: hasRight('cases') ? '/incidents' : undefined },
+          { text: t('plan.title') },
+        ]"
       >
         <template #tags>
           <span class="tag">
@@ -104,16 +122,24 @@ async function issue() {
           </span>
         </template>
         {{ plan.issuer ? t('plan.from', { site: nameOf(plan.issuer) }) : t('plan.configured') }}
-        <span :class="{ warn: Date.parse(plan.calendar) < serverTime() + 60 * 86_400_000 }">{{ t('plan.calendar', { day: plan.calendar }) }}</span>
+        <span :class="{ warn: Date.parse(plan.calendar) < serverTime() + 60 * 86_400_000 }">
+          {{ t('plan.calendar', { day: plan.calendar }) }}
+        </span>
         <template #end>
-          <Choice v-model="view" :label="t('plan.title')" :options="views.map((value) => ({ value, label: t(`plan.view.${value}`) }))" />
+          <Choice
+            v-model="view"
+            :label="t('plan.title')"
+            :options="views.map((value) => ({ value, label: t(`plan.view.${value}`) }))"
+          />
           <button v-if="!draft" class="button" @click="begin">
             <Pencil class="icon" aria-hidden="true" />
             {{ t('plan.draft', { n: plan.outline.version + 1 }) }}
           </button>
           <template v-else>
             <button class="button" @click="abandon">{{ t('plan.abandon') }}</button>
-            <button v-if="hasRight('issue')" class="button main" :disabled="!sound" @click="asking = true">{{ t('plan.issue') }}…</button>
+            <button v-if="hasRight('issue')" class="button main" :disabled="!sound" @click="asking = true">
+              {{ t('plan.issue') }}…
+            </button>
             <span v-if="plan.mistakes" class="bad">{{ t('plan.mistakes', { n: plan.mistakes.length }) }}</span>
             <span v-else-if="!hasRight('issue')" class="second">{{ t('plan.who_issues') }}</span>
           </template>
@@ -127,8 +153,22 @@ async function issue() {
             <button class="button small" @click="save">{{ t('plan.save') }}</button>
           </p>
           <ErrorMessage :text="unreadable" />
-          <textarea v-model="draft.text" class="mono" rows="22" wrap="off" spellcheck="false" :aria-label="t('plan.view.text')" />
-          <SourceError v-for="(m, i) in plan.mistakes" :key="i" :source="read ?? ''" :line="m.line" :column="m.column" :text="m.text" />
+          <textarea
+            v-model="draft.text"
+            class="mono"
+            rows="22"
+            wrap="off"
+            spellcheck="false"
+            :aria-label="t('plan.view.text')"
+          />
+          <SourceError
+            v-for="(m, i) in plan.mistakes"
+            :key="i"
+            :source="read ?? ''"
+            :line="m.line"
+            :column="m.column"
+            :text="m.text"
+          />
         </div>
         <pre v-else class="source mono">{{ plan.outline.text }}</pre>
         <Differences v-if="plan.changes" :title="t('plan.since', { n: plan.before })" :changes="plan.changes" />
@@ -136,7 +176,10 @@ async function issue() {
           <Example v-model="example" :outline="plan.outline" :trial="plan.trial" />
           <SideSection :title="t('plan.versions')">
             <template #note>
-              <RouterLink v-if="plan.issuer && hasRight('policies')" :to="addressOf({ issuer: plan.issuer, kind: 'plan', name: plan.name! })">
+              <RouterLink
+                v-if="plan.issuer && hasRight('policies')"
+                :to="addressOf({ issuer: plan.issuer, kind: 'plan', name: plan.name! })"
+              >
                 {{ t('plan.reach') }}
               </RouterLink>
             </template>

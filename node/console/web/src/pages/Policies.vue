@@ -36,9 +36,18 @@ const columns = computed(() => [
   <div class="page">
     <header>
       <h1 class="page-title">{{ t('policies.title') }}</h1>
-      <p class="second">{{ policies && t('policies.summary', { n: policies.length, whole: policies.filter((p) => !lagging(p).length).length }) }}</p>
-      <button class="button" :aria-expanded="!!drift" @click="drift = drift ? '' : '1'">{{ t('rollout.drift') }}</button>
-      <RouterLink class="button" :class="{ main: tree.status?.detection.builtin === 'offered' }" to="/policies/builtin">{{ t('builtin.title') }}</RouterLink>
+      <p class="second">
+        {{
+          policies &&
+          t('policies.summary', { n: policies.length, whole: policies.filter((p) => !lagging(p).length).length })
+        }}
+      </p>
+      <button class="button" :aria-expanded="!!drift" @click="drift = drift ? '' : '1'">
+        {{ t('rollout.drift') }}
+      </button>
+      <RouterLink class="button" :class="{ main: tree.status?.detection.builtin === 'offered' }" to="/policies/builtin">
+        {{ t('builtin.title') }}
+      </RouterLink>
       <RouterLink class="button" to="/policies/updates">{{ t('updates.title') }}</RouterLink>
       <RouterLink class="button" to="/policies/overrides">{{ t('overrides.title') }}</RouterLink>
       <RouterLink class="button" to="/policies/rules">
@@ -70,7 +79,9 @@ const columns = computed(() => [
         <span class="note" :class="noticeOf(p)?.tone">{{ noticeOf(p)?.text }}</span>
       </td>
       <td class="second">{{ nameOf(p.issuer) }}</td>
-      <td class="second">{{ [formatNames(p.targets.map(nameOf)) || t('policies.everywhere'), ...termsOf(p.terms)].join(' · ') }}</td>
+      <td class="second">
+        {{ [formatNames(p.targets.map(nameOf)) || t('policies.everywhere'), ...termsOf(p.terms)].join(' · ') }}
+      </td>
       <td class="number second">{{ formatBytes(p.bytes) }}</td>
       <td>
         <span class="reach">

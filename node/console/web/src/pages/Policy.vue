@@ -30,9 +30,15 @@ const issuer = useParam('issuer')
 const from = useParam('from')
 const all = useParam('all')
 const named = computed(() => ({ issuer: issuer.value, kind, name }))
-const { data: status, error, reload } = useLoad((o) => statusOf(named.value, o), { every: 1000, watch: () => named.value })
+const {
+  data: status,
+  error,
+  reload,
+} = useLoad((o) => statusOf(named.value, o), { every: 1000, watch: () => named.value })
 const policy = computed(() => status.value?.policy)
-const rollout = computed(() => (policy.value?.rollout?.version === policy.value?.version ? policy.value?.rollout : undefined))
+const rollout = computed(() =>
+  policy.value?.rollout?.version === policy.value?.version ? policy.value?.rollout : undefined,
+)
 const { data: changes, error: changesError } = useLoad(
   async (o) => {
     if (!policy.value) return undefined
@@ -40,7 +46,10 @@ const { data: changes, error: changesError } = useLoad(
     return unwrap(
       client.GET('/api/v1/policies/{kind}/{name}/changes', {
         ...o,
-        params: { path, query: { ...query, from: Number(from.value) || rollout.value?.base, to: policy.value.version } },
+        params: {
+          path,
+          query: { ...query, from: Number(from.value) || rollout.value?.base, to: policy.value.version },
+        },
       }),
     )
   },
@@ -49,7 +58,9 @@ const { data: changes, error: changesError } = useLoad(
 
 const sites = computed(() => status.value?.sites.filter((s) => covers(s.site)) ?? [])
 const applied = computed(() => those(sites.value, 'applied'))
-const received = computed(() => sites.value.filter((s) => s.received).sort((a, b) => Date.parse(a.received!) - Date.parse(b.received!)))
+const received = computed(() =>
+  sites.value.filter((s) => s.received).sort((a, b) => Date.parse(a.received!) - Date.parse(b.received!)),
+)
 function took(i: number) {
   const time = formatLatency(policy.value!.created, received.value.at(i)?.received ?? '')
   return time ? t('policies.received_in', { time }) : '—'
@@ -64,7 +75,8 @@ function answered() {
   void reload()
 }
 const { run, error: downloadError } = useAction()
-const save = () => run(async () => download(`${name}-v${policy.value!.version}.txt`, new Blob([await contentOf(named.value)])))
+const save = () =>
+  run(async () => download(`${name}-v${policy.value!.version}.txt`, new Blob([await contentOf(named.value)])))
 </script>
 
 <template>
@@ -76,7 +88,9 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
         {{ translateValue('policies.kind', kind) }}
       </p>
       <div class="spread">
-        <h1 class="title clip">{{ labelOf(named) }} {{ policy && `v${policy.version}` }}{{ changes?.title && t('policies.titled', changes) }}</h1>
+        <h1 class="title clip">
+          {{ labelOf(named) }} {{ policy && `v${policy.version}` }}{{ changes?.title && t('policies.titled', changes) }}
+        </h1>
         <div v-if="policy" class="inline">
           <button class="button" @click="save">
             <Download class="icon" aria-hidden="true" />
@@ -108,7 +122,10 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
     </header>
     <SplitView v-if="status && policy" :side="t('policies.lagging')" :width="360">
       <Reach :sites="sites" :nodes="status.nodes" />
-      <ContentSection :title="t('policies.changes')" :note="changes?.from ? `v${changes.from} → v${changes.to}` : t('policies.first')">
+      <ContentSection
+        :title="t('policies.changes')"
+        :note="changes?.from ? `v${changes.from} → v${changes.to}` : t('policies.first')"
+      >
         <template #end>
           <button v-if="changes && changes.changes.length > 12" class="link" @click="all = all ? '' : '1'">
             {{ t(all ? 'word.less' : 'policies.all_changes') }}

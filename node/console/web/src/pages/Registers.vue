@@ -36,21 +36,40 @@ const list = computed(() => [...(all.data.value ?? [])].sort((a, b) => soonest(a
 const chosen = computed(() => props.id || all.data.value?.[0]?.id)
 const { data: register, error } = useLoad(
   async (o) =>
-    chosen.value ? unwrap(client.GET('/api/v1/registers/{id}', { ...o, params: { path: { id: chosen.value }, query: { site: site.value } } })) : undefined,
+    chosen.value
+      ? unwrap(
+          client.GET('/api/v1/registers/{id}', {
+            ...o,
+            params: { path: { id: chosen.value }, query: { site: site.value } },
+          }),
+        )
+      : undefined,
   { watch: () => [chosen.value, site.value] },
 )
 const due = (c: Schemas['CaseClock']) =>
-  c.due ? t(c.state === 'overdue' ? 'register.overdue' : 'register.due', { at: formatDateTime(c.due).replace(' 23:59', '') }) : ''
+  c.due
+    ? t(c.state === 'overdue' ? 'register.overdue' : 'register.due', {
+        at: formatDateTime(c.due).replace(' 23:59', ''),
+      })
+    : ''
 
 const entry = ref<{ said?: Record<string, string>; fields: Record<string, string>; text: string }>()
 const { run, busy, error: actionError } = useAction()
 const add = (c?: Schemas['CaseClock']) =>
-  (entry.value = { said: c?.offer?.entry.said, fields: { ...c?.offer?.entry.fields }, text: c?.offer?.entry.text ?? '' })
-const correct = (r: Schemas['CaseRecord']) => (entry.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
+  (entry.value = {
+    said: c?.offer?.entry.said,
+    fields: { ...c?.offer?.entry.fields },
+    text: c?.offer?.entry.text ?? '',
+  })
+const correct = (r: Schemas['CaseRecord']) =>
+  (entry.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
 const filled = computed(() => [entry.value?.text, ...Object.values(entry.value?.fields ?? {})].some((v) => v?.trim()))
 async function save() {
   register.value = await unwrap(
-    client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body: { what: 'register entry', ...entry.value } }),
+    client.POST('/api/v1/registers/{id}', {
+      params: { path: { id: register.value!.id } },
+      body: { what: 'register entry', ...entry.value },
+    }),
   ).catch(rethrowLocalized)
   entry.value = undefined
   toast(t('register.added'))
@@ -59,9 +78,14 @@ async function save() {
 const { run: decide, busy: deciding, error: decisionError } = useAction()
 async function approve(r: Schemas['CaseRecord']) {
   const body = { what: 'register entry', said: { replaces: r.id, approves: 'true' } }
-  register.value = await unwrap(client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body })).catch(rethrowLocalized)
+  register.value = await unwrap(
+    client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body }),
+  ).catch(rethrowLocalized)
 }
-const stated = computed(() => !!register.value?.approval || !!register.value?.records?.some((r) => r.missing || r.expired || r.changes || r.plan))
+const stated = computed(
+  () =>
+    !!register.value?.approval || !!register.value?.records?.some((r) => r.missing || r.expired || r.changes || r.plan),
+)
 const columns = computed(() => [
   t('register.at'),
   ...(register.value?.fields ?? []),
@@ -77,7 +101,13 @@ const columns = computed(() => [
     <ErrorMessage :text="all.error.value || error || decisionError" />
     <div class="columns">
       <nav :aria-label="t('register.title')">
-        <RouterLink v-for="r in list" :key="r.id" class="plain spread" :class="{ chosen: r.id === chosen }" :to="`/reports/registers/${r.id}`">
+        <RouterLink
+          v-for="r in list"
+          :key="r.id"
+          class="plain spread"
+          :class="{ chosen: r.id === chosen }"
+          :to="`/reports/registers/${r.id}`"
+        >
           <span>
             {{ localizedWording(r.what) }}
             <span class="note">{{ r.count || '' }}</span>
@@ -91,10 +121,18 @@ const columns = computed(() => [
         <div class="spread top">
           <div>
             <h2 class="title">{{ localizedWording(register.what) }}</h2>
-            <p class="second">{{ register.cycle ? localizedWording(register.cycle) : t('register.on_change') }} · {{ register.clause }}</p>
+            <p class="second">
+              {{ register.cycle ? localizedWording(register.cycle) : t('register.on_change') }} · {{ register.clause }}
+            </p>
           </div>
           <p class="inline">
-            <a v-for="f in ['xlsx', 'csv']" :key="f" class="button" :href="`/api/v1/registers/${register.id}/print?format=${f}&site=${site}`" download>
+            <a
+              v-for="f in ['xlsx', 'csv']"
+              :key="f"
+              class="button"
+              :href="`/api/v1/registers/${register.id}/print?format=${f}&site=${site}`"
+              download
+            >
               <Table class="icon" aria-hidden="true" />
               {{ f.toUpperCase() }}
             </a>
@@ -110,7 +148,9 @@ const columns = computed(() => [
             {{ c.period ?? t('register.next') }} {{ c.from && localizedWording(c.from) }}
             <b :class="{ bad: c.state === 'overdue' }">{{ due(c) }}</b>
           </span>
-          <button v-if="own && (c.period || register.clocks!.length > 1)" class="link" @click="add(c)">{{ t('register.for_this') }}</button>
+          <button v-if="own && (c.period || register.clocks!.length > 1)" class="link" @click="add(c)">
+            {{ t('register.for_this') }}
+          </button>
         </p>
         <template v-if="register.records">
           <RecordSums v-for="sums in register.sums" :key="register.id + sums.by" :sums />
@@ -131,15 +171,27 @@ const columns = computed(() => [
             <p v-else-if="r.approved">{{ t('register.approved', { who: displayName(r.approver) }) }}</p>
             <p v-else-if="register.approval" class="inline">
               <span class="warn">{{ t('register.waiting') }}</span>
-              <button v-if="own && hasRight('alerts') && r.who?.name !== session.me?.name" class="link" :disabled="deciding" @click="decide(() => approve(r))">
+              <button
+                v-if="own && hasRight('alerts') && r.who?.name !== session.me?.name"
+                class="link"
+                :disabled="deciding"
+                @click="decide(() => approve(r))"
+              >
                 {{ t('register.approve') }}
               </button>
             </p>
-            <a v-if="r.plan" :href="`/api/v1/registers/${register.id}/records/${encodeURIComponent(r.id)}/plan?site=${site}`" download>{{ r.plan }}</a>
+            <a
+              v-if="r.plan"
+              :href="`/api/v1/registers/${register.id}/records/${encodeURIComponent(r.id)}/plan?site=${site}`"
+              download
+            >
+              {{ r.plan }}
+            </a>
             <details v-if="r.changes">
               <summary>{{ t('register.version', { n: r.version }) }}</summary>
               <p v-for="(c, i) in r.changes" :key="i" class="note">
-                {{ formatDateTime(c.at) }} {{ displayName(c.who) }} · {{ c.field }}: {{ c.old ?? '–' }} → {{ c.new ?? '–' }}
+                {{ formatDateTime(c.at) }} {{ displayName(c.who) }} · {{ c.field }}: {{ c.old ?? '–' }} →
+                {{ c.new ?? '–' }}
               </p>
             </details>
           </td>

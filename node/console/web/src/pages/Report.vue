@@ -29,7 +29,10 @@ const {
   data: report,
   error,
   refresh,
-} = useLoad((o) => unwrap(client.GET('/api/v1/reports/{id}', { ...o, params: { path: { id } } })), { every: 10_000, watch: () => id })
+} = useLoad((o) => unwrap(client.GET('/api/v1/reports/{id}', { ...o, params: { path: { id } } })), {
+  every: 10_000,
+  watch: () => id,
+})
 const { data: all } = useLoad((o) => unwrap(client.GET('/api/v1/reports', o)), { watch: () => id })
 const { run, busy, error: actionError } = useAction()
 const passages = useTemplateRef<InstanceType<typeof Passage>[]>('passages')
@@ -39,7 +42,11 @@ const current = ref('overview')
 const own = computed(() => report.value?.site === tree.root?.site)
 const gaps = computed(() => report.value?.sections.filter((s) => s.gap).length)
 const actions = computed(() => (report.value?.may ?? []).filter((a) => a !== 'recount') as Request['action'][])
-const others = computed(() => all.value?.filter((r) => r.id !== id && r.site === report.value?.site && r.period.kind === report.value.period.kind).slice(0, 12))
+const others = computed(() =>
+  all.value
+    ?.filter((r) => r.id !== id && r.site === report.value?.site && r.period.kind === report.value.period.kind)
+    .slice(0, 12),
+)
 const numeral = (i: number) => (locale.value === 'zh' ? '一二三四五六七八九十'[i] : i + 1)
 const sentence = computed(() => {
   const { period, until } = report.value!.figures
@@ -81,7 +88,10 @@ async function begin(action: Request['action']) {
   <div class="report">
     <ErrorMessage :text="error || actionError" />
     <template v-if="report">
-      <Heading :title="localizedWording(report.title)" :crumbs="[{ text: t('rail.reports'), to: '/reports' }, { text: report.issuer }]">
+      <Heading
+        :title="localizedWording(report.title)"
+        :crumbs="[{ text: t('rail.reports'), to: '/reports' }, { text: report.issuer }]"
+      >
         <template #tags>
           <span v-if="report.period.number" class="tag">{{ t('periodic.number', { n: report.period.number }) }}</span>
           <span v-if="report.version > 1" class="tag">{{ t('periodic.version', { n: report.version }) }}</span>
@@ -122,12 +132,22 @@ async function begin(action: Request['action']) {
           <RouterLink v-for="r in others" :key="r.id" class="plain" :to="`/reports/${r.id}`">
             {{ periodName(r.id.slice(r.site.length + 1)) }}
             <span class="note">
-              {{ r.state === 'issued' && r.receivers ? t('periodic.read_by', { n: r.receipts ?? 0, all: r.receivers }) : t(`periodic.state.${r.state}`) }}
+              {{
+                r.state === 'issued' && r.receivers
+                  ? t('periodic.read_by', { n: r.receipts ?? 0, all: r.receivers })
+                  : t(`periodic.state.${r.state}`)
+              }}
             </span>
           </RouterLink>
         </nav>
         <SplitView :side="t('periodic.check')" :width="364">
-          <section v-for="(s, i) in report.sections" :id="`section-${s.id}`" :key="s.id" class="part" @focusin="current = s.id">
+          <section
+            v-for="(s, i) in report.sections"
+            :id="`section-${s.id}`"
+            :key="s.id"
+            class="part"
+            @focusin="current = s.id"
+          >
             <Passage
               ref="passages"
               :report
@@ -137,14 +157,21 @@ async function begin(action: Request['action']) {
               @saved="follow"
             />
             <Counts v-if="s.id === 'regions' || s.id === 'units'" :stats="report.figures" :of="s.id" :linked="own" />
-            <Items v-else-if="s.id === 'incidents'" :items="report.figures.incidents" :all="report.figures.total['incidents']" :linked="own" />
+            <Items
+              v-else-if="s.id === 'incidents'"
+              :items="report.figures.incidents"
+              :all="report.figures.total['incidents']"
+              :linked="own"
+            />
             <Items
               v-else-if="s.id === 'fixes'"
               :items="report.figures.pending"
               :all="(report.figures.total['tickets'] ?? 0) - (report.figures.total['closed'] ?? 0)"
               :linked="own"
             />
-            <p v-else-if="s.id === 'risks'" class="note">{{ report.figures.kinds?.map((k) => `${k.name} ${formatCount(k.count)}`).join(' · ') }}</p>
+            <p v-else-if="s.id === 'risks'" class="note">
+              {{ report.figures.kinds?.map((k) => `${k.name} ${formatCount(k.count)}`).join(' · ') }}
+            </p>
             <Risk v-if="s.id === 'risks' && report.figures.risk" :risk="report.figures.risk" />
           </section>
           <section v-for="(a, i) in report.attachments" :key="i" class="part attachment">
@@ -152,7 +179,9 @@ async function begin(action: Request['action']) {
             <DataTable v-slot="{ row }" :columns="a.columns" :rows="a.rows">
               <td v-for="(cell, k) in row" :key="k">{{ cell }}</td>
             </DataTable>
-            <p v-if="a.count > a.rows.length" class="note">{{ t('periodic.first_of', { all: a.count, n: a.rows.length }) }}</p>
+            <p v-if="a.count > a.rows.length" class="note">
+              {{ t('periodic.first_of', { all: a.count, n: a.rows.length }) }}
+            </p>
           </section>
           <template #side>
             <Side :report :own>

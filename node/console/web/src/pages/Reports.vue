@@ -21,15 +21,21 @@ const { t } = useI18n()
 const router = useRouter()
 const sides = ['here', 'below'] as const
 const whose = useOneOf('whose', sides)
-const { data: list, error } = useLoad((o) => unwrap(client.GET('/api/v1/reports', { ...o, params: { query: { below: whose.value === 'below' } } })), {
-  every: 15_000,
-  watch: () => whose.value,
-})
+const { data: list, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/reports', { ...o, params: { query: { below: whose.value === 'below' } } })),
+  {
+    every: 15_000,
+    watch: () => whose.value,
+  },
+)
 const { run, busy, error: actionError } = useAction()
 const period = ref(toBeijingTime(serverTime()).slice(0, 7))
 const open = (r: { id: string }) => router.push(`/reports/${r.id}`)
-const begin = () => run(async () => open(await unwrap(client.POST('/api/v1/reports', { body: { period: period.value } }))))
-const columns = computed(() => ['period', 'column.title', 'issuer', 'column.stage', 'receipts'].map((c) => t(`periodic.${c}`)))
+const begin = () =>
+  run(async () => open(await unwrap(client.POST('/api/v1/reports', { body: { period: period.value } }))))
+const columns = computed(() =>
+  ['period', 'column.title', 'issuer', 'column.stage', 'receipts'].map((c) => t(`periodic.${c}`)),
+)
 </script>
 
 <template>
@@ -37,11 +43,17 @@ const columns = computed(() => ['period', 'column.title', 'issuer', 'column.stag
     <Tabs>
       <template v-if="hasRight('alerts')">
         <PickPeriod v-model="period" reports />
-        <button class="button main" :disabled="busy" @click="begin">{{ t(busy ? 'periodic.counting' : 'periodic.begin') }}</button>
+        <button class="button main" :disabled="busy" @click="begin">
+          {{ t(busy ? 'periodic.counting' : 'periodic.begin') }}
+        </button>
       </template>
     </Tabs>
     <p v-if="tree.root?.children?.length" class="whose">
-      <Choice v-model="whose" :label="t('periodic.issuer')" :options="sides.map((value) => ({ value, label: t(`periodic.whose.${value}`) }))" />
+      <Choice
+        v-model="whose"
+        :label="t('periodic.issuer')"
+        :options="sides.map((value) => ({ value, label: t(`periodic.whose.${value}`) }))"
+      />
     </p>
     <ErrorMessage :text="error || actionError" />
     <DataTable v-if="list?.length" v-slot="{ row: r }" :columns :rows="list" row-key="id" @pick="open">
@@ -53,9 +65,15 @@ const columns = computed(() => ['period', 'column.title', 'issuer', 'column.stag
       <td>{{ r.issuer }}</td>
       <td :class="{ second: r.state === 'issued' }">{{ t(`periodic.state.${r.state}`) }}</td>
       <td v-if="r.unread" class="warn">{{ t('periodic.unread') }}</td>
-      <td v-else class="second">{{ r.state === 'issued' && r.receivers ? t('periodic.read_by', { n: r.receipts ?? 0, all: r.receivers }) : '' }}</td>
+      <td v-else class="second">
+        {{ r.state === 'issued' && r.receivers ? t('periodic.read_by', { n: r.receipts ?? 0, all: r.receivers }) : '' }}
+      </td>
     </DataTable>
-    <Empty v-else-if="list" :title="t('periodic.none')" :help="t(hasRight('alerts') && whose === 'here' ? 'periodic.none_help' : 'periodic.none_sent')" />
+    <Empty
+      v-else-if="list"
+      :title="t('periodic.none')"
+      :help="t(hasRight('alerts') && whose === 'here' ? 'periodic.none_help' : 'periodic.none_sent')"
+    />
   </div>
 </template>
 

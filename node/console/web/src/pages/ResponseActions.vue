@@ -28,10 +28,13 @@ type Device = Schemas['LinkageDevice']
 const { t } = useI18n()
 const q = useParam('q')
 const limit = 200
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/linkage', { ...o, params: { query: { q: q.value, limit } } })), {
-  every: 2000,
-  watch: () => q.value,
-})
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/linkage', { ...o, params: { query: { q: q.value, limit } } })),
+  {
+    every: 2000,
+    watch: () => q.value,
+  },
+)
 const orders = computed(() => data.value?.orders ?? [])
 const devices = computed(() => data.value?.devices ?? [])
 const editing = ref<Device>()
@@ -57,10 +60,20 @@ const columns = computed(() => [
       <b v-if="data.states.waiting" class="warn">{{ t('linkage.waiting', { n: data.states.waiting }) }}</b>
       <span class="second">{{ t('linkage.summary', { n: data.states.active ?? 0, devices: devices.length }) }}</span>
       <span v-if="orders.length === limit" class="note">{{ t('linkage.first', { n: limit }) }}</span>
-      <input v-model.lazy.trim="q" class="push" type="search" :aria-label="t('linkage.find')" :placeholder="t('linkage.find')" />
+      <input
+        v-model.lazy.trim="q"
+        class="push"
+        type="search"
+        :aria-label="t('linkage.find')"
+        :placeholder="t('linkage.find')"
+      />
     </div>
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !orders.length" :title="t(q ? 'linkage.no_match' : 'linkage.none')" :help="q ? '' : t('linkage.none_help')" />
+    <Empty
+      v-if="data && !orders.length"
+      :title="t(q ? 'linkage.no_match' : 'linkage.none')"
+      :help="q ? '' : t('linkage.none_help')"
+    />
     <DataTable v-else v-model="id" v-slot="{ row: o }" class="list" :columns :rows="orders" row-key="id">
       <td class="second">{{ formatTime(o.asked) }}</td>
       <td>
@@ -72,21 +85,32 @@ const columns = computed(() => [
         <p class="note">{{ displayName(o.by) || t('linkage.by_rule', { id: o.rule }) }}</p>
       </td>
       <td>
-        <span :class="o.trouble ? 'bad' : o.state === 'waiting' ? 'warn' : o.ended ? 'second' : 'figure'">{{ t(`linkage.state.${o.state}`) }}</span>
+        <span :class="o.trouble ? 'bad' : o.state === 'waiting' ? 'warn' : o.ended ? 'second' : 'figure'">
+          {{ t(`linkage.state.${o.state}`) }}
+        </span>
         <p v-if="o.trouble" class="note">{{ t('linkage.not_followed') }}</p>
         <p v-else-if="o.began" class="note">{{ t('linkage.took', { time: formatLatency(o.decided!, o.began) }) }}</p>
       </td>
       <td class="number">{{ o.state === 'active' ? formatCountdown(Math.max(0, Date.parse(o.until) - now)) : '—' }}</td>
     </DataTable>
     <DeviceForm v-if="editing" :device="editing" @done="reload" @close="editing = undefined" />
-    <OrderForm v-if="ordering" :devices :trial="ordering.trial" @given="id = $event" @done="reload" @close="ordering = undefined" />
+    <OrderForm
+      v-if="ordering"
+      :devices
+      :trial="ordering.trial"
+      @given="id = $event"
+      @done="reload"
+      @close="ordering = undefined"
+    />
 
     <template #side>
       <OrderPanel v-if="id" :id :key="id" @done="reload" @close="id = ''" />
       <template v-else-if="data">
         <ContentSection :title="t('linkage.devices')">
           <template #end>
-            <button v-if="hasRight('issue')" class="link" @click="editing = { profile: 'nftables' }">{{ t('linkage.add') }}</button>
+            <button v-if="hasRight('issue')" class="link" @click="editing = { profile: 'nftables' }">
+              {{ t('linkage.add') }}
+            </button>
           </template>
           <p v-if="!devices.length" class="note">{{ t('linkage.no_devices') }}</p>
           <div v-for="d in devices" :key="d.id" class="device">
@@ -101,7 +125,9 @@ const columns = computed(() => [
                 <button class="button small quiet" @click="editing = d">{{ t('linkage.edit') }}</button>
               </span>
             </p>
-            <p class="note">{{ joinParts(d.profile, d.address, t(d.leased ? 'linkage.leased' : 'linkage.unleased')) }}</p>
+            <p class="note">
+              {{ joinParts(d.profile, d.address, t(d.leased ? 'linkage.leased' : 'linkage.unleased')) }}
+            </p>
           </div>
         </ContentSection>
         <ContentSection :title="t('linkage.rules')">

@@ -38,24 +38,39 @@ const {
   data: list,
   error,
   reload,
-} = useLoad((o) => unwrap(client.GET('/api/v1/rules', { ...o, params: { query: query.value } })), { watch: () => query.value })
+} = useLoad((o) => unwrap(client.GET('/api/v1/rules', { ...o, params: { query: query.value } })), {
+  watch: () => query.value,
+})
 const found = computed(() => {
   const { on = 0, off = 0 } = list.value ?? {}
   return { '': on + off, on, off }
 })
 const filters = computed(() =>
-  (['', 'on', 'off'] as const).map((value) => ({ value, label: `${t(`rules.${value || 'all'}`)} ${formatCount(found.value[value])}` })),
+  (['', 'on', 'off'] as const).map((value) => ({
+    value,
+    label: `${t(`rules.${value || 'all'}`)} ${formatCount(found.value[value])}`,
+  })),
 )
 
-const chosen = useLoad(async (o) => (Number(sid) ? unwrap(client.GET('/api/v1/rules', { ...o, params: { query: { sid: Number(sid) } } })) : undefined), {
-  watch: () => sid,
-})
+const chosen = useLoad(
+  async (o) =>
+    Number(sid) ? unwrap(client.GET('/api/v1/rules', { ...o, params: { query: { sid: Number(sid) } } })) : undefined,
+  {
+    watch: () => sid,
+  },
+)
 const rule = computed(() => chosen.data.value?.rules.find((r) => !r.off) ?? chosen.data.value?.rules[0])
 const capture = shallowRef<File>()
 
 const counted = 1000
 const { data: day } = useLoad(async (o) => {
-  const body = { expr: '*', scope: 'subtree', top: 'rule.id', limit: counted, since: new Date(serverTime() - 86_400_000).toJSON() }
+  const body = {
+    expr: '*',
+    scope: 'subtree',
+    top: 'rule.id',
+    limit: counted,
+    since: new Date(serverTime() - 86_400_000).toJSON(),
+  }
   return hasRight('alerts') ? unwrap(client.POST('/api/v1/query', { ...o, body })) : undefined
 })
 const silent = computed(() => day.value?.sites.filter((s) => s.status !== 'answered').map((s) => nameOf(s.site)) ?? [])
@@ -97,7 +112,14 @@ useKeys([
             {{ t('rules.write') }}
           </RouterLink>
         </div>
-        <input ref="field" v-model="typed" type="search" maxlength="200" :aria-label="t('rules.find')" :placeholder="t('rules.find')" />
+        <input
+          ref="field"
+          v-model="typed"
+          type="search"
+          maxlength="200"
+          :aria-label="t('rules.find')"
+          :placeholder="t('rules.find')"
+        />
         <p><Choice v-model="state" :options="filters" :label="t('policies.state')" /></p>
         <ErrorMessage :text="error || chosen.error.value" />
       </header>
@@ -115,13 +137,26 @@ useKeys([
             <span class="note clip">{{ r.sid }}:{{ r.rev }} · {{ r.builtin ? t('overrides.builtin') : r.name }}</span>
           </RouterLink>
         </li>
-        <li v-if="list && found[state] > list.rules.length" class="note end">{{ t('rules.more', { n: formatCount(found[state] - list.rules.length) }) }}</li>
-        <li v-if="list && !found[state]" class="second end">{{ t(list.total ? 'rules.no_match' : 'policies.none_help') }}</li>
+        <li v-if="list && found[state] > list.rules.length" class="note end">
+          {{ t('rules.more', { n: formatCount(found[state] - list.rules.length) }) }}
+        </li>
+        <li v-if="list && !found[state]" class="second end">
+          {{ t(list.total ? 'rules.no_match' : 'policies.none_help') }}
+        </li>
       </ul>
     </div>
     <RuleEditor v-if="sid === 'new'" v-model:capture="capture" @issued="issued" />
-    <RuleEditor v-else-if="rule" :key="`${rule.sid}/${rule.version}`" v-model:capture="capture" :rule="rule" :hits="hitsOf(rule.sid)" @issued="issued" />
-    <div v-else-if="!chosen.busy.value"><Empty :title="t(sid ? 'rules.unknown' : 'rules.pick', { sid })" :help="t('rules.pick_help')" /></div>
+    <RuleEditor
+      v-else-if="rule"
+      :key="`${rule.sid}/${rule.version}`"
+      v-model:capture="capture"
+      :rule="rule"
+      :hits="hitsOf(rule.sid)"
+      @issued="issued"
+    />
+    <div v-else-if="!chosen.busy.value">
+      <Empty :title="t(sid ? 'rules.unknown' : 'rules.pick', { sid })" :help="t('rules.pick_help')" />
+    </div>
   </div>
 </template>
 

@@ -25,7 +25,11 @@ type Scan = Schemas['InventoryScan']
 type Permit = Schemas['Permit']
 const { t } = useI18n()
 const { data: scans, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/scans', o)), { every: 2000 })
-const { data: permits, error: loadError, reload: reread } = useLoad((o) => unwrap(client.GET('/api/v1/authorisations', o)))
+const {
+  data: permits,
+  error: loadError,
+  reload: reread,
+} = useLoad((o) => unwrap(client.GET('/api/v1/authorisations', o)))
 
 const target = useParam('target')
 const scan = ref<Partial<Scan> | undefined>(target.value ? { targets: [target.value] } : undefined)
@@ -35,7 +39,8 @@ const scanFields: Field[] = [
   { name: 'every', type: 'number', example: '168' },
   { name: 'nmap', type: 'checkbox' },
 ]
-const order = (s: Scan) => unwrap(client.POST('/api/v1/scans', { body: { ...s, targets: items(s.targets), every: Number(s.every) || 0 } }))
+const order = (s: Scan) =>
+  unwrap(client.POST('/api/v1/scans', { body: { ...s, targets: items(s.targets), every: Number(s.every) || 0 } }))
 const end = () => unwrap(client.DELETE('/api/v1/scans/{id}', { params: { path: { id: scan.value!.id! } } }))
 
 const permit = ref<Partial<Permit>>()
@@ -50,9 +55,19 @@ const permitFields = (): Field[] => [
   { name: 'rate', type: 'number', required: true },
 ]
 const file = (p: Permit) =>
-  unwrap(client.POST('/api/v1/authorisations', { body: { ...p, targets: items(p.targets), exclude: items(p.exclude), until: `${p.until}T23:59:59+08:00` } }))
-const withdraw = () => unwrap(client.DELETE('/api/v1/authorisations/{id}', { params: { path: { id: permit.value!.id! } } }))
-const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.result'), { label: t('scans.next'), number: true }])
+  unwrap(
+    client.POST('/api/v1/authorisations', {
+      body: { ...p, targets: items(p.targets), exclude: items(p.exclude), until: `${p.until}T23:59:59+08:00` },
+    }),
+  )
+const withdraw = () =>
+  unwrap(client.DELETE('/api/v1/authorisations/{id}', { params: { path: { id: permit.value!.id! } } }))
+const columns = computed(() => [
+  t('scans.targets'),
+  t('scans.round'),
+  t('scans.result'),
+  { label: t('scans.next'), number: true },
+])
 </script>
 
 <template>
@@ -77,9 +92,15 @@ const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.r
         <p class="note">{{ listOf([s.ports?.replace('common', t('scans.common')), s.nmap && 'nmap']) }}</p>
       </td>
       <td>
-        <span :class="{ bad: r.state === 'failed' }">{{ t(`scans.state.${r.state}`) }} {{ r.ended && formatMinute(r.ended) }}</span>
+        <span :class="{ bad: r.state === 'failed' }">
+          {{ t(`scans.state.${r.state}`) }} {{ r.ended && formatMinute(r.ended) }}
+        </span>
         <Meter v-if="r.state === 'running'" :part="r.passed / r.total" tone="accent" />
-        <p class="note">{{ r.why || t('scans.passed', { n: formatCount(r.passed), total: formatCount(r.total), excluded: r.excluded }) }}</p>
+        <p class="note">
+          {{
+            r.why || t('scans.passed', { n: formatCount(r.passed), total: formatCount(r.total), excluded: r.excluded })
+          }}
+        </p>
       </td>
       <td>
         {{ t('scans.answered', { n: formatCount(r.answered) }) }}
@@ -119,7 +140,9 @@ const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.r
     <template #side>
       <ContentSection :title="t('permits.title')" :note="permits && formatCount(permits.length)">
         <template #end>
-          <button v-if="hasRight('issue')" class="button small" @click="permit = { purposes: ['inventory'], rate: 50 }">{{ t('permits.add') }}</button>
+          <button v-if="hasRight('issue')" class="button small" @click="permit = { purposes: ['inventory'], rate: 50 }">
+            {{ t('permits.add') }}
+          </button>
         </template>
         <p class="second">{{ t('permits.help') }}</p>
         <ErrorMessage :text="loadError" />
@@ -127,7 +150,9 @@ const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.r
       <ContentSection v-for="p in permits" :key="p.id">
         <p class="spread">
           <b>{{ p.reference }}</b>
-          <button v-if="hasRight('issue')" class="link" @click="permit = { ...p, until: dayOf(p.until) }">{{ t('permits.change') }}</button>
+          <button v-if="hasRight('issue')" class="link" @click="permit = { ...p, until: dayOf(p.until) }">
+            {{ t('permits.change') }}
+          </button>
         </p>
         <p>{{ listOf(p.targets) }}</p>
         <dl>

@@ -53,11 +53,16 @@ function zoom(first: number, last: number) {
   void go({ from: new Date(bars[first]!.at).toISOString(), to: new Date(bars[last]!.at + step).toISOString() })
 }
 const valuesOf = (field: string) =>
-  (q.facets[field] ?? []).map((v) => ({ ...v, label: field === 'event.severity' ? t(`severity.${5 - Number(v.value)}`) : valueLabel(field, v.value) }))
+  (q.facets[field] ?? []).map((v) => ({
+    ...v,
+    label: field === 'event.severity' ? t(`severity.${5 - Number(v.value)}`) : valueLabel(field, v.value),
+  }))
 
 /** The link holds absolute times, because "the last hour" would be a different hour tomorrow. */
 async function share() {
-  const { href } = router.resolve({ query: { ...route.query, span: undefined, from: q.asked?.since, to: q.asked?.until } })
+  const { href } = router.resolve({
+    query: { ...route.query, span: undefined, from: q.asked?.since, to: q.asked?.until },
+  })
   await navigator.clipboard.writeText(location.origin + href)
   toast(t('search.copied'))
 }
@@ -68,7 +73,11 @@ async function share() {
     <div class="sheet">
       <h1 class="visually-hidden">{{ t('rail.search') }}</h1>
       <div class="question">
-        <Choice v-model="q.store" :options="stores.map((value) => ({ value, label: t(`search.in.${value}`) }))" :label="t('search.where')" />
+        <Choice
+          v-model="q.store"
+          :options="stores.map((value) => ({ value, label: t(`search.in.${value}`) }))"
+          :label="t('search.where')"
+        />
         <Box v-model="typed" form="question" :invalid="!!mistake"><Saved :q="q" /></Box>
         <Range v-model:span="q.span" v-model:from="q.from" v-model:to="q.to" class="tall" />
         <form id="question" @submit.prevent="submit">
@@ -79,16 +88,33 @@ async function share() {
         </form>
       </div>
       <div class="overview">
-        <SourceError v-if="mistake" :source="q.expr" :column="Number(mistake[1])" :text="translateServerText(mistake[2])" />
+        <SourceError
+          v-if="mistake"
+          :source="q.expr"
+          :column="Number(mistake[1])"
+          :text="translateServerText(mistake[2])"
+        />
         <ErrorMessage v-else :text="q.error || sharing.error.value || translateServerText(refusal)" />
-        <Progress v-if="q.busy && !q.result" :title="t('search.asking')" :note="t('search.deadline', { n: deadline })" @cancel="q.cancel" />
+        <Progress
+          v-if="q.busy && !q.result"
+          :title="t('search.asking')"
+          :note="t('search.deadline', { n: deadline })"
+          @cancel="q.cancel"
+        />
         <div v-if="q.result && !mistake" class="summary">
           <p class="inline" role="status">
             <b class="total">{{ t('search.total', { n: formatCount(q.piped ? q.rows.length : q.result.matched) }) }}</b>
             <span class="second">
-              {{ t('search.took', { n: q.result.sites.length - q.missing.length, ms: formatCount(Math.round(q.result.elapsed_ns / 1e6)) }) }}
+              {{
+                t('search.took', {
+                  n: q.result.sites.length - q.missing.length,
+                  ms: formatCount(Math.round(q.result.elapsed_ns / 1e6)),
+                })
+              }}
             </span>
-            <span v-if="q.missing.length" class="bad">{{ t('search.missing', { sites: formatNames(q.missing.map((s) => nameOf(s.site))) }) }}</span>
+            <span v-if="q.missing.length" class="bad">
+              {{ t('search.missing', { sites: formatNames(q.missing.map((s) => nameOf(s.site))) }) }}
+            </span>
             <span v-if="q.piped" class="warn">{{ t('search.piped') }}</span>
           </p>
           <button class="link inline" @click="sharing.run(share)">
@@ -124,7 +150,9 @@ async function share() {
         </p>
       </div>
       <Empty v-else-if="q.result && !mistake" :title="t('search.none')" :help="t('search.none_help')">
-        <button v-if="q.expr !== '*'" class="link" @click="go({ q: undefined, only: undefined })">{{ t('search.clear') }}</button>
+        <button v-if="q.expr !== '*'" class="link" @click="go({ q: undefined, only: undefined })">
+          {{ t('search.clear') }}
+        </button>
       </Empty>
     </div>
     <div class="side">

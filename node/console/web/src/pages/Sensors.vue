@@ -28,14 +28,23 @@ import Stores from './sensors/Stores.vue'
 /** The sources of this node's packets and logs: a matrix of zones and collection methods, with the feeds of the selected cell below it. */
 type Feed = Schemas['Feed']
 const { t } = useI18n()
-const views = ['zones', 'list', 'coverage', 'stores', ...(hasRight('system') ? (['settings', 'test'] as const) : [])] as const
+const views = [
+  'zones',
+  'list',
+  'coverage',
+  'stores',
+  ...(hasRight('system') ? (['settings', 'test'] as const) : []),
+] as const
 const view = useOneOf('view', views)
 const cell = useParam('cell')
 const id = useParam('feed')
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/feeds', { ...o, params: { query: { id: id.value } } })), {
-  every: 3000,
-  watch: () => id.value,
-})
+const { data, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/feeds', { ...o, params: { query: { id: id.value } } })),
+  {
+    every: 3000,
+    watch: () => id.value,
+  },
+)
 
 const feeds = computed(() => data.value?.feeds ?? [])
 // These views need no source at this node.
@@ -46,7 +55,14 @@ watch(empty, (now, before) => before && !now && hasRight('system') && !standsAlo
 const dead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
 const losing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
 const rate = (n: number) => (n && n < 10 ? n.toFixed(1) : formatCount(Math.round(n)))
-const bars = { well: 'well', losing: 'behind', silent: 'offline', failed: 'offline', waiting: 'none', done: 'well' } as const
+const bars = {
+  well: 'well',
+  losing: 'behind',
+  silent: 'offline',
+  failed: 'offline',
+  waiting: 'none',
+  done: 'well',
+} as const
 const rollOf = (list: Feed[]) => list.map((f) => ({ code: f.id, name: f.asset || feedName(f), state: bars[f.state] }))
 
 const zones = computed(() => {
@@ -87,11 +103,19 @@ const columns = computed(() => [
       <span v-if="data" class="second">{{ t('sensors.summary', { n: feeds.length + data.more }) }}</span>
       <b v-if="dead(feeds)" class="bad">{{ t('sensors.dead', { n: dead(feeds) }) }}</b>
       <b v-if="losing(feeds)" class="warn">{{ t('sensors.losing', { n: losing(feeds) }) }}</b>
-      <Choice v-model="view" :label="t('sensors.title')" :options="views.map((value) => ({ value, label: t(`sensors.view.${value}`) }))" />
+      <Choice
+        v-model="view"
+        :label="t('sensors.title')"
+        :options="views.map((value) => ({ value, label: t(`sensors.view.${value}`) }))"
+      />
     </header>
     <ErrorMessage :text="error" />
     <ContentSection v-if="faults.length" :title="t('blind.title')"><BlindSpots :spots="faults" /></ContentSection>
-    <Empty v-if="empty && !standsAlone" :title="t('sensors.none')" :help="t(hasRight('system') ? 'sensors.none_add' : 'sensors.none_help')">
+    <Empty
+      v-if="empty && !standsAlone"
+      :title="t('sensors.none')"
+      :help="t(hasRight('system') ? 'sensors.none_add' : 'sensors.none_help')"
+    >
       <RouterLink v-if="hasRight('system')" to="/setup">{{ t('setup.title') }}</RouterLink>
     </Empty>
     <template v-if="view === 'test'">
@@ -121,7 +145,11 @@ const columns = computed(() => [
                 <b v-if="dead(c.feeds)" class="bad">{{ t('sensors.dead', { n: dead(c.feeds) }) }}</b>
                 <b v-else-if="losing(c.feeds)" class="warn">{{ t('sensors.losing', { n: losing(c.feeds) }) }}</b>
                 <span v-else>
-                  {{ t(r.kind === 'capture' ? 'sensors.packet_rate' : 'sensors.line_rate', { rate: rate(c.feeds.reduce((n, f) => n + f.rate, 0)) }) }}
+                  {{
+                    t(r.kind === 'capture' ? 'sensors.packet_rate' : 'sensors.line_rate', {
+                      rate: rate(c.feeds.reduce((n, f) => n + f.rate, 0)),
+                    })
+                  }}
                 </span>
               </button>
               <template v-else>—</template>
@@ -130,10 +158,19 @@ const columns = computed(() => [
         </tbody>
       </table>
       <ContentSection
-        :title="narrowed ? `${narrowed.zone ?? ''} ${translateValue('sensors.kinds', narrowed.kind)}` : t('sensors.all')"
+        :title="
+          narrowed ? `${narrowed.zone ?? ''} ${translateValue('sensors.kinds', narrowed.kind)}` : t('sensors.all')
+        "
         :note="data.more ? t('sensors.more', { n: data.more }) : String(listed.length)"
       >
-        <DataTable v-slot="{ row: f }" :columns :rows="listed" row-key="id" :selected="(f) => f === chosen" @pick="(f) => (id = f.id)">
+        <DataTable
+          v-slot="{ row: f }"
+          :columns
+          :rows="listed"
+          row-key="id"
+          :selected="(f) => f === chosen"
+          @pick="(f) => (id = f.id)"
+        >
           <td>
             <button class="name clip">{{ f.asset || feedName(f) }}</button>
           </td>

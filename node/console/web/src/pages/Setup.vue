@@ -31,8 +31,12 @@ const skip = (step: string, skipped: boolean) =>
   <SplitView side="">
     <header>
       <h1 class="page-title">{{ t('setup.title') }}</h1>
-      <span v-if="setup" class="second" role="status">{{ setup.complete ? t('setup.complete') : t('setup.progress', progress()) }}</span>
-      <RouterLink v-if="hasRight('alerts')" class="button" :class="{ main: setup?.complete }" to="/alerts">{{ t('setup.alerts') }}</RouterLink>
+      <span v-if="setup" class="second" role="status">
+        {{ setup.complete ? t('setup.complete') : t('setup.progress', progress()) }}
+      </span>
+      <RouterLink v-if="hasRight('alerts')" class="button" :class="{ main: setup?.complete }" to="/alerts">
+        {{ t('setup.alerts') }}
+      </RouterLink>
     </header>
     <ErrorMessage :text="error || loadError || actionError" />
     <ol v-if="setup && settings">
@@ -48,7 +52,11 @@ const skip = (step: string, skipped: boolean) =>
             <span class="note">{{ t(`setup.state.${state}`) }}</span>
           </h2>
           <p class="second">{{ t(`setup.${id}.help`) }}</p>
-          <button v-if="optional.includes(id) && state !== 'done'" class="link skip" @click="skip(id, state === 'open')">
+          <button
+            v-if="optional.includes(id) && state !== 'done'"
+            class="link skip"
+            @click="skip(id, state === 'open')"
+          >
             {{ t(state === 'open' ? 'setup.skip' : 'setup.unskip') }}
           </button>
         </div>

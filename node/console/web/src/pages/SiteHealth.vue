@@ -19,13 +19,21 @@ const kinds = ['all', 'stuck', 'blind', 'degraded', 'no_blocking', 'unknown'] as
 const only = useOneOf('only', kinds)
 
 function fits({ health: h }: TreeSite, kind: (typeof kinds)[number]): boolean {
-  if (kind === 'no_blocking') return h.enforcement === 'off' || h.enforcement === 'failing' || h.problems.some((p) => p.id === 'block lists')
+  if (kind === 'no_blocking')
+    return h.enforcement === 'off' || h.enforcement === 'failing' || h.problems.some((p) => p.id === 'block lists')
   return kind === 'all' || h.state === kind || (!h.stale && h.problems.some((p) => p.level === kind))
 }
 const sites = computed(() => allSites(site.value).filter((s) => covers(s.site)))
-const rows = computed(() => sites.value.filter((s) => fits(s, only.value)).sort((a, b) => order.indexOf(a.health.state) - order.indexOf(b.health.state)))
+const rows = computed(() =>
+  sites.value
+    .filter((s) => fits(s, only.value))
+    .sort((a, b) => order.indexOf(a.health.state) - order.indexOf(b.health.state)),
+)
 const options = computed(() =>
-  kinds.map((value) => ({ value, label: `${t(`site_health.state.${value}`)} ${sites.value.filter((s) => fits(s, value)).length}` })),
+  kinds.map((value) => ({
+    value,
+    label: `${t(`site_health.state.${value}`)} ${sites.value.filter((s) => fits(s, value)).length}`,
+  })),
 )
 const metrics = ['waiting', 'captures', 'inputs', 'rules'] as const
 const columns = computed(() => [
@@ -35,7 +43,10 @@ const columns = computed(() => [
   t('site_health.blocking'),
   { label: t('site_health.problems'), width: '40%' },
 ])
-const tone = (level: string) => ({ bad: level === 'stuck' || level === 'blind', warn: level === 'degraded' || level === 'unknown' })
+const tone = (level: string) => ({
+  bad: level === 'stuck' || level === 'blind',
+  warn: level === 'degraded' || level === 'unknown',
+})
 </script>
 
 <template>

@@ -44,26 +44,50 @@ const { data: stats } = useAlertStats(() => (site.value && site.value !== tree.r
 const { data: register, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/sites', o)), { every: 5000 })
 watch(decision, reload)
 const own = () => site.value?.link === 'self'
-const { data: coverage } = useLoad(async (o) => (own() ? unwrap(client.GET('/api/v1/coverage', o)) : null), { every: 3000, watch: own })
+const { data: coverage } = useLoad(async (o) => (own() ? unwrap(client.GET('/api/v1/coverage', o)) : null), {
+  every: 3000,
+  watch: own,
+})
 const cables = computed(() => (site.value ? cablesOf(site.value, coverage.value?.probes) : []))
 
-const places = computed(() => (site.value?.children.length ? placesBelow(site.value, stats.value, (c) => `/sites/${c}`) : zonesOf(stats.value, code.value)))
+const places = computed(() =>
+  site.value?.children.length
+    ? placesBelow(site.value, stats.value, (c) => `/sites/${c}`)
+    : zonesOf(stats.value, code.value),
+)
 const joining = computed(() => (register.value ?? []).filter((s) => s.state === 'pending'))
 const halted = computed(() => tree.streams.filter((l) => l.halted && codes.value.includes(l.origin)).map(resume))
-const revocable = computed(() => hasRight('sites') && register.value?.some((s) => s.site === code.value && s.state === 'approved'))
-const movable = computed(() => hasRight('sites') && !tree.root?.parent && !site.value?.foreign && tierOf(code.value) > tierOf(tree.root?.site ?? '') + 1)
+const revocable = computed(
+  () => hasRight('sites') && register.value?.some((s) => s.site === code.value && s.state === 'approved'),
+)
+const movable = computed(
+  () =>
+    hasRight('sites') &&
+    !tree.root?.parent &&
+    !site.value?.foreign &&
+    tierOf(code.value) > tierOf(tree.root?.site ?? '') + 1,
+)
 const sentence = computed(() => {
   const s = site.value!
   if (s.place && !isUnreachable(s)) {
     const { parent, next, former } = s.place
     if (s.role === 'backup' || s.role === 'direct')
       return t(`sites.says.${s.role}`, { at: formatTime(s.since), parent: nameOf(parent), other: nameOf(s.parent!) })
-    if (next || former) return t(next ? 'sites.says.moving' : 'sites.says.moved', { parent: nameOf(parent), other: nameOf(next ?? former!) })
+    if (next || former)
+      return t(next ? 'sites.says.moving' : 'sites.says.moved', {
+        parent: nameOf(parent),
+        other: nameOf(next ?? former!),
+      })
   }
   if (s.link === 'self')
-    return disconnectedSince.value ? t('sites.says.cut', { at: formatTime(disconnectedSince.value) }) : t(s.parent ? 'sites.says.self' : 'sites.says.top')
+    return disconnectedSince.value
+      ? t('sites.says.cut', { at: formatTime(disconnectedSince.value) })
+      : t(s.parent ? 'sites.says.self' : 'sites.says.top')
   const parent = s.parent ?? ''
-  return t(`sites.says.${s.link === 'unknown' ? 'hidden' : stateOf(s)}`, { at: formatTime(s.since), parent: nameOf(parent) })
+  return t(`sites.says.${s.link === 'unknown' ? 'hidden' : stateOf(s)}`, {
+    at: formatTime(s.since),
+    parent: nameOf(parent),
+  })
 })
 </script>
 
@@ -92,7 +116,9 @@ const sentence = computed(() => {
       <p v-for="(d, i) in halted" :key="i" class="waits">
         <b>{{ d.name }}</b>
         <span class="second">{{ t('sites.halted') }}</span>
-        <button v-if="hasRight('sites')" class="button small" @click="decision = d">{{ t('sites.resume.verb') }}…</button>
+        <button v-if="hasRight('sites')" class="button small" @click="decision = d">
+          {{ t('sites.resume.verb') }}…
+        </button>
       </p>
       <template v-if="site">
         <div class="opening">
@@ -113,7 +139,9 @@ const sentence = computed(() => {
               <template #button><Ellipsis class="icon" /></template>
               <button v-if="movable" @click="steering = 'move'">{{ t('sites.move.verb') }}…</button>
               <button v-if="movable" @click="steering = 'backup'">{{ t('sites.backup.verb') }}…</button>
-              <button v-if="revocable" class="bad" @click="decision = revoke(site)">{{ t('sites.revoke.verb') }}…</button>
+              <button v-if="revocable" class="bad" @click="decision = revoke(site)">
+                {{ t('sites.revoke.verb') }}…
+              </button>
             </Menu>
           </div>
           <p :class="site.link === 'offline' ? 'bad' : 'second'">{{ sentence }}</p>

@@ -24,7 +24,13 @@ const choose = (to: string) => (to === 'wall' ? router.push('/situation/wall') :
 </script>
 
 <template>
-  <component :is="view === 'brief' ? Brief : view === 'manage' ? Manage : DutyView" v-if="s.site && s.stats" :s="s" :site="s.site" :stats="s.stats">
+  <component
+    :is="view === 'brief' ? Brief : view === 'manage' ? Manage : DutyView"
+    v-if="s.site && s.stats"
+    :s="s"
+    :site="s.site"
+    :stats="s.stats"
+  >
     <Choice :model-value="view" :options="views" :label="t('situation.view.title')" @update:model-value="choose" />
   </component>
   <Empty v-else-if="tree.root && !s.site" :title="t('sites.unknown', { code: scope })">

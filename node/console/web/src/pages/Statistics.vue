@@ -22,7 +22,11 @@ const { t } = useI18n()
 const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7))
 const { scope } = useScope()
 const query = () => ({ period: period.value, scope: scope.value || undefined })
-const { data: stats, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/statistics', { ...o, params: { query: query() } })), { watch: query })
+const {
+  data: stats,
+  error,
+  busy,
+} = useLoad((o) => unwrap(client.GET('/api/v1/statistics', { ...o, params: { query: query() } })), { watch: query })
 const whole = computed(() => !scope.value || scope.value === tree.root?.site)
 const means = ['detect', 'respond', 'close'] as const
 </script>

@@ -39,11 +39,16 @@ const { data, error, reload } = useLoad(
 )
 const sum = (values: number[]) => values.reduce((a, b) => a + b, 0)
 const daysTo = (at: string) => Math.floor((Date.parse(at) - serverTime()) / 86_400_000)
-const lifetime = (days: number) => (days < 730 ? t('system.days', { n: days }) : t('system.years', { n: Math.round(days / 365) }))
+const lifetime = (days: number) =>
+  days < 730 ? t('system.days', { n: days }) : t('system.years', { n: Math.round(days / 365) })
 const diskOf = (v: Schemas['Vitals']) => v.disk_used_bytes + v.disk_free_bytes
 const sharesOf = (v: Schemas['Vitals']) => [v.cpu, v.memory, (100 * v.disk_used_bytes) / (diskOf(v) || 1)]
 
-const nodes = computed(() => data.value?.status.cluster.nodes.map((n) => ({ ...n, vitals: data.value!.nodes.find((v) => v.node === n.name) })) ?? [])
+const nodes = computed(
+  () =>
+    data.value?.status.cluster.nodes.map((n) => ({ ...n, vitals: data.value!.nodes.find((v) => v.node === n.name) })) ??
+    [],
+)
 const sentence = computed(() => {
   const voters = nodes.value.filter((n) => n.voter)
   const spare = voters.filter((n) => n.alive).length - Math.floor(voters.length / 2) - 1
@@ -53,7 +58,9 @@ const sentence = computed(() => {
     t(spare > 0 ? 'system.spare' : spare < 0 ? 'system.minority' : 'system.no_spare', { spare })
   )
 })
-const findings = computed(() => ['missing', 'unknown', 'met'].flatMap((state) => data.value?.findings.filter((f) => f.state === state) ?? []))
+const findings = computed(() =>
+  ['missing', 'unknown', 'met'].flatMap((state) => data.value?.findings.filter((f) => f.state === state) ?? []),
+)
 const faults = computed(() => findings.value.filter((f) => f.state === 'missing'))
 const shade = (i: number) => `color-mix(in srgb, var(--low) ${100 - 19 * i}%, var(--surface))`
 
@@ -70,7 +77,11 @@ const queues = computed(() => {
     }
   })
   return [
-    { what: t('system.detected'), to: t('system.shelf.ledger'), numbers: [pipeline.queued + pipeline.spooled, pipeline.committed, pipeline.shed] },
+    {
+      what: t('system.detected'),
+      to: t('system.shelf.ledger'),
+      numbers: [pipeline.queued + pipeline.spooled, pipeline.committed, pipeline.shed],
+    },
     ...upward,
     ...events.classes.map((c) => ({
       what: translateValue('system.events', c.class),
@@ -80,7 +91,11 @@ const queues = computed(() => {
   ]
 })
 
-const save = () => download(`doctor-${data.value!.status.site}-${data.value!.status.node}.json`, new Blob([JSON.stringify(data.value, null, 2)]))
+const save = () =>
+  download(
+    `doctor-${data.value!.status.site}-${data.value!.status.node}.json`,
+    new Blob([JSON.stringify(data.value, null, 2)]),
+  )
 const target = ref<string>()
 const { run, busy, error: actionError } = useAction()
 async function backup() {
@@ -93,7 +108,10 @@ const nodeColumns = computed(() => [
   ...['node', 'cpu', 'memory', 'disk'].map((h) => t(`system.${h}`)),
   ...['offset', 'certificate'].map((h) => ({ label: t(`system.${h}`), number: true })),
 ])
-const storageColumns = computed(() => [{ label: t('system.kind'), span: 2 }, ...['kept', 'takes'].map((h) => ({ label: t(`system.${h}`), number: true }))])
+const storageColumns = computed(() => [
+  { label: t('system.kind'), span: 2 },
+  ...['kept', 'takes'].map((h) => ({ label: t(`system.${h}`), number: true })),
+])
 const queueColumns = computed(() => [
   ...['what', 'to'].map((h) => t(`system.${h}`)),
   ...['pending', 'delivered', 'shed'].map((h) => ({ label: t(`system.${h}`), number: true })),
@@ -115,10 +133,14 @@ const queueColumns = computed(() => [
           <SiteIcon :nodes="nodes.length" :size="48" :state="data.status.read_only ? 'offline' : 'well'" />
           <div>
             <h2 class="title">{{ sentence }}</h2>
-            <p v-if="data.status.read_only" class="bad">{{ t('system.readonly', { why: translateServerText(data.status.read_only) }) }}</p>
+            <p v-if="data.status.read_only" class="bad">
+              {{ t('system.readonly', { why: translateServerText(data.status.read_only) }) }}
+            </p>
             <p v-else class="second">
               {{ t('system.up', { node: data.status.node, span: formatAge(data.status.started) }) }}
-              <b v-if="faults.length" class="warn">{{ t('system.faults', { names: faults.map((f) => localizedWording(f.title)).join(t('word.comma')) }) }}</b>
+              <b v-if="faults.length" class="warn">
+                {{ t('system.faults', { names: faults.map((f) => localizedWording(f.title)).join(t('word.comma')) }) }}
+              </b>
             </p>
           </div>
         </div>
@@ -135,10 +157,14 @@ const queueColumns = computed(() => [
               <span class="inline">
                 <span class="share">{{ share.toFixed(0) }}%</span>
                 <Meter :part="share / 100" :tone="share < 90 ? 'low' : 'medium'" />
-                <span v-if="i === 2" class="note">{{ formatBytes(n.vitals.disk_used_bytes) }} / {{ formatBytes(diskOf(n.vitals)) }}</span>
+                <span v-if="i === 2" class="note">
+                  {{ formatBytes(n.vitals.disk_used_bytes) }} / {{ formatBytes(diskOf(n.vitals)) }}
+                </span>
               </span>
             </td>
-            <td class="number second">{{ n.name === data.status.node ? '—' : `${(n.vitals.offset_ns / 1e6).toFixed(1)} ms` }}</td>
+            <td class="number second">
+              {{ n.name === data.status.node ? '—' : `${(n.vitals.offset_ns / 1e6).toFixed(1)} ms` }}
+            </td>
             <td class="number" :class="daysTo(n.vitals.certificate) < 14 ? 'warn' : 'second'">
               {{ t('system.days', { n: daysTo(n.vitals.certificate) }) }}
             </td>
@@ -154,7 +180,9 @@ const queueColumns = computed(() => [
               {{ localizedWording(m.title) }}
             </span>
           </td>
-          <td class="note module" :class="{ bad: m.state === 'missing' }" :title="localizedWording(m.advice)">{{ localizedWording(m.evidence) }}</td>
+          <td class="note module" :class="{ bad: m.state === 'missing' }" :title="localizedWording(m.advice)">
+            {{ localizedWording(m.evidence) }}
+          </td>
         </DataTable>
       </ContentSection>
       <ContentSection
@@ -162,7 +190,9 @@ const queueColumns = computed(() => [
         :title="t('system.storage')"
         :note="t('system.stored', { node: data.status.node, size: formatBytes(sum(data.storage.map((s) => s.bytes))) })"
       >
-        <p class="stack" aria-hidden="true"><i v-for="(s, i) in data.storage" :key="s.kind" :style="{ flexGrow: s.bytes, background: shade(i) }" /></p>
+        <p class="stack" aria-hidden="true">
+          <i v-for="(s, i) in data.storage" :key="s.kind" :style="{ flexGrow: s.bytes, background: shade(i) }" />
+        </p>
         <DataTable v-slot="{ row: s, index: i }" :columns="storageColumns" :rows="data.storage" row-key="kind">
           <td>
             <span class="inline">
@@ -181,7 +211,9 @@ const queueColumns = computed(() => [
         <DataTable v-slot="{ row: q }" :columns="queueColumns" :rows="queues" :row-key="(q) => q.what + q.to">
           <td>{{ q.what }}</td>
           <td class="second">{{ q.to }}</td>
-          <td v-for="(n, i) in q.numbers" :key="i" class="number" :class="{ second: !n, bad: n && i === 2 }">{{ formatCount(n) }}</td>
+          <td v-for="(n, i) in q.numbers" :key="i" class="number" :class="{ second: !n, bad: n && i === 2 }">
+            {{ formatCount(n) }}
+          </td>
         </DataTable>
       </ContentSection>
       <Receivers :receivers="data.status.share" />
@@ -202,12 +234,19 @@ const queueColumns = computed(() => [
       <Progress v-if="busy" :title="t('system.copying')" />
     </ConfirmDialog>
     <template v-if="data" #side>
-      <ContentSection :title="t('system.doctor')" :note="t('system.version', { v: [...new Set(data.nodes.map((n) => n.version))].join(' / ') })">
+      <ContentSection
+        :title="t('system.doctor')"
+        :note="t('system.version', { v: [...new Set(data.nodes.map((n) => n.version))].join(' / ') })"
+      >
         <ul class="findings">
           <li v-for="f in findings" :key="f.id" :class="f.state">
             <ComplianceIcon :state="f.state" />
             <span class="name">{{ localizedWording(f.title) }}</span>
-            <span class="note found" :class="{ bad: f.state === 'missing', clip: f.state === 'met' }" :title="localizedWording(f.evidence)">
+            <span
+              class="note found"
+              :class="{ bad: f.state === 'missing', clip: f.state === 'met' }"
+              :title="localizedWording(f.evidence)"
+            >
               {{ localizedWording(f.evidence) }}
             </span>
             <p v-if="f.state !== 'met'" class="note">{{ localizedWording(f.advice) }}</p>
@@ -223,7 +262,9 @@ const queueColumns = computed(() => [
       </ContentSection>
       <ContentSection :title="t('system.backups')">
         <template #end>
-          <button class="link" @click="target = data.backups[0]?.note.replace(/\/[^/]*$/, '') ?? ''">{{ t('system.backup') }}…</button>
+          <button class="link" @click="target = data.backups[0]?.note.replace(/\/[^/]*$/, '') ?? ''">
+            {{ t('system.backup') }}…
+          </button>
         </template>
         <dl v-for="b in data.backups" :key="b.at" :title="b.note">
           <dt>{{ formatTime(b.at) }}</dt>

@@ -47,7 +47,8 @@ function save(tenant: Tenant) {
   const described = vpcs.value.map((v) => ({ ...v, vni: v.vni || 0, networks: v.networks?.match(/[^\s,，]+/g) ?? [] }))
   return unwrap(client.POST('/api/v1/clouds/tenants', { body: { ...tenant, vpcs: described } }))
 }
-const remove = () => unwrap(client.DELETE('/api/v1/clouds/tenants/{id}', { params: { path: { id: editing.value!.id! } } }))
+const remove = () =>
+  unwrap(client.DELETE('/api/v1/clouds/tenants/{id}', { params: { path: { id: editing.value!.id! } } }))
 const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit', 'read']).map((o) => o.label))
 </script>
 
@@ -58,7 +59,14 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
     </Tabs>
     <ErrorMessage :text="error" />
     <Empty v-if="data?.length === 0" :title="t('tenants.none')" :help="t('tenants.help')" />
-    <DataTable v-else v-slot="{ row: { tenant, reading } }" class="list" :columns :rows="data" :row-key="({ tenant }) => tenant.id">
+    <DataTable
+      v-else
+      v-slot="{ row: { tenant, reading } }"
+      class="list"
+      :columns
+      :rows="data"
+      :row-key="({ tenant }) => tenant.id"
+    >
       <td>
         <button v-if="hasRight('system')" class="link" @click="edit(tenant)">{{ tenant.name }}</button>
         <template v-else>{{ tenant.name }}</template>
@@ -73,8 +81,12 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
       <td v-else-if="reading.of !== tenant.version" class="second">{{ t('tenants.reading') }}</td>
       <td v-else>
         {{ formatTime(reading.at!) }}
-        <p class="note">{{ t('tenants.taken', { logs: formatCount(reading.acts), findings: formatCount(reading.findings) }) }}</p>
-        <p v-for="(why, part) in reading.errors" :key="part" class="note bad">{{ t(`tenants.failed.${part}`, { why }) }}</p>
+        <p class="note">
+          {{ t('tenants.taken', { logs: formatCount(reading.acts), findings: formatCount(reading.findings) }) }}
+        </p>
+        <p v-for="(why, part) in reading.errors" :key="part" class="note bad">
+          {{ t(`tenants.failed.${part}`, { why }) }}
+        </p>
       </td>
     </DataTable>
     <Edit
@@ -97,7 +109,9 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
           <input v-model="v.management" type="checkbox" />
           {{ t('clouds.view.management') }}
         </label>
-        <button type="button" class="tool" :aria-label="t('office.remove')" @click="vpcs.splice(i, 1)"><X class="icon" /></button>
+        <button type="button" class="tool" :aria-label="t('office.remove')" @click="vpcs.splice(i, 1)">
+          <X class="icon" />
+        </button>
       </p>
       <p>
         <button type="button" class="link" @click="vpcs.push({ id: '' })">{{ t('tenants.add_vpc') }}</button>

@@ -25,7 +25,8 @@ const watches = ['event', 'weakness', 'entity', 'intel', 'endpoint'] as const
 const threats = ['malware', 'attack', 'data', 'violation'] as const
 const { data, error } = useLoad(
   async (o) => {
-    const list = (query: object) => unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), ...query, limit: 3 } } }))
+    const list = (query: object) =>
+      unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), ...query, limit: 3 } } }))
     return {
       watches: await Promise.all(watches.map(async (watch) => ({ watch, ...(await list({ watch })) }))),
       threats: await Promise.all(threats.map(async (threat) => ({ threat, ...(await list({ threat })) }))),
@@ -43,16 +44,33 @@ const chart = (threat: string, bars: Schemas['TriageBar'][]) => ({
     to: to({ threat, from: b.at, to: bars[k + 1]?.at }),
   })),
 })
-const title = (g: Schemas['TriageGroup']) => titleOf({ msg: g.msg, metadata: g.title_zh ? { title_zh: [g.title_zh] } : {} })
+const title = (g: Schemas['TriageGroup']) =>
+  titleOf({ msg: g.msg, metadata: g.title_zh ? { title_zh: [g.title_zh] } : {} })
 </script>
 
 <template>
   <div class="threats">
-    <Tabs><Choice v-model="span" :label="t('threats.span')" :options="spans.map((value) => ({ value, label: t(`threats.spans.${value}`) }))" /></Tabs>
+    <Tabs>
+      <Choice
+        v-model="span"
+        :label="t('threats.span')"
+        :options="spans.map((value) => ({ value, label: t(`threats.spans.${value}`) }))"
+      />
+    </Tabs>
     <ErrorMessage :text="error" />
-    <PageSummary v-if="data" :text="t('threats.sentence', { span: t(`threats.spans.${span}`), n: formatCount(sum(data.watches.map((w) => w.total))) })">
+    <PageSummary
+      v-if="data"
+      :text="
+        t('threats.sentence', {
+          span: t(`threats.spans.${span}`),
+          n: formatCount(sum(data.watches.map((w) => w.total))),
+        })
+      "
+    >
       {{ t('threats.counted') }}
-      <span v-if="data.watches[0]?.partial" class="warn">{{ t('threats.partial', { at: formatMinute(data.watches[0].partial) }) }}</span>
+      <span v-if="data.watches[0]?.partial" class="warn">
+        {{ t('threats.partial', { at: formatMinute(data.watches[0].partial) }) }}
+      </span>
       <OfflineNotice />
     </PageSummary>
     <div v-if="data" class="five">

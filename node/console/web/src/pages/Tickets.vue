@@ -32,15 +32,23 @@ const list = useListing(() => 'ticket')
 const caseDetails = provideCaseDetails(() => number)
 watch([() => caseDetails.view?.stage.en, () => caseDetails.view?.reach?.state], list.refresh) // keep the list consistent with the open ticket
 const opening = ref(false)
-const { data: owned } = useLoad(async (o) => (hasRight('own') ? unwrap(client.GET('/api/v1/assets/mine', o)) : undefined))
-const { data: clouds } = useLoad(async (o) => (hasRight('own') ? unwrap(client.GET('/api/v1/clouds/mine', o)) : undefined))
+const { data: owned } = useLoad(async (o) =>
+  hasRight('own') ? unwrap(client.GET('/api/v1/assets/mine', o)) : undefined,
+)
+const { data: clouds } = useLoad(async (o) =>
+  hasRight('own') ? unwrap(client.GET('/api/v1/clouds/mine', o)) : undefined,
+)
 
 /** Reports whether the next step is the user's: a unit does the fix, and the centre does everything else. */
 const mine = (c: Row) => !c.closed && (isUndelivered(c) || (c.stage.en === 'fix') !== isStaff())
 const ends = (c: Row) => Date.parse(c.urgent?.due ?? '') || Number.MAX_SAFE_INTEGER
 const rows = computed(() => list.rows.toSorted((a, b) => Number(mine(b)) - Number(mine(a)) || ends(a) - ends(b)))
 const waiting = computed(() => rows.value.filter(mine))
-const first = computed(() => (!isStaff() && waiting.value[0]?.urgent?.due ? deadlineStatus(deadlineTimesOf(waiting.value[0].urgent), now.value) : undefined))
+const first = computed(() =>
+  !isStaff() && waiting.value[0]?.urgent?.due
+    ? deadlineStatus(deadlineTimesOf(waiting.value[0].urgent), now.value)
+    : undefined,
+)
 
 const linkTo = (c: Row) => ({ path: casePath(c), query: route.query })
 const show = (c?: Row) => c && router.replace(linkTo(c))
@@ -54,30 +62,54 @@ const standing = (c: Row) =>
   joinParts(
     isStaff() && c.unit?.name,
     heading(c.stage),
-    c.closed ? formatMinute(c.closed) : c.stage.en === 'fix' && c.urgent?.due && t('deadline.due', { at: formatMinute(c.urgent.due) }),
+    c.closed
+      ? formatMinute(c.closed)
+      : c.stage.en === 'fix' && c.urgent?.due && t('deadline.due', { at: formatMinute(c.urgent.due) }),
   )
 </script>
 
 <template>
   <div class="case-page">
-    <RouterLink v-if="number" class="phone-only inline back" :to="{ path: '/tickets', query: route.query }" :aria-current="false">
+    <RouterLink
+      v-if="number"
+      class="phone-only inline back"
+      :to="{ path: '/tickets', query: route.query }"
+      :aria-current="false"
+    >
       <ChevronLeft class="icon" aria-hidden="true" />
       {{ t('tickets.all') }}
     </RouterLink>
     <header class="spread" :class="{ 'wide-only': number }">
       <div v-if="list.page">
         <h1 class="title">
-          <span>{{ t(isStaff() ? 'tickets.open' : 'tickets.for_unit', isStaff() ? list.page.open : waiting.length) }}</span>
-          <i18n-t v-if="first" tag="span" :keypath="first.state === 'over' ? 'warnings.over' : 'warnings.left'" scope="global">
+          <span>
+            {{ t(isStaff() ? 'tickets.open' : 'tickets.for_unit', isStaff() ? list.page.open : waiting.length) }}
+          </span>
+          <i18n-t
+            v-if="first"
+            tag="span"
+            :keypath="first.state === 'over' ? 'warnings.over' : 'warnings.left'"
+            scope="global"
+          >
             <template #time>
               <span :class="{ bad: first.red }">{{ formatDuration(first.ms) }}</span>
             </template>
           </i18n-t>
         </h1>
-        <p class="second">{{ isStaff() ? t('tickets.for_centre', waiting.length) : t('tickets.others', list.page.open - waiting.length) }}</p>
+        <p class="second">
+          {{
+            isStaff() ? t('tickets.for_centre', waiting.length) : t('tickets.others', list.page.open - waiting.length)
+          }}
+        </p>
       </div>
       <div class="inline tools">
-        <input v-model.lazy.trim="list.text" type="search" maxlength="200" :placeholder="t('cases.find')" :aria-label="t('cases.find')" />
+        <input
+          v-model.lazy.trim="list.text"
+          type="search"
+          maxlength="200"
+          :placeholder="t('cases.find')"
+          :aria-label="t('cases.find')"
+        />
         <Choice v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
         <button v-if="isStaff()" class="button" @click="opening = true">{{ t('cases.open.ticket') }}…</button>
       </div>
@@ -103,7 +135,9 @@ const standing = (c: Row) =>
             <span class="clip" :title="joinParts(asset.name, asset.system, asset.place)">{{ asset.name }}</span>
             <span class="note">{{ asset.ip }}</span>
           </p>
-          <p v-if="owned.total > owned.assets.length" class="note">{{ t('word.more', { n: owned.total - owned.assets.length }) }}</p>
+          <p v-if="owned.total > owned.assets.length" class="note">
+            {{ t('word.more', { n: owned.total - owned.assets.length }) }}
+          </p>
         </ContentSection>
       </nav>
       <CasePage v-slot="{ view }"><Ticket :key="view.number" :view /></CasePage>

@@ -34,15 +34,24 @@ const name = useParam('source')
 const chosen = computed(() => data.value?.sources.find((s) => s.name === name.value))
 const enabling = ref<Source>()
 const editing = ref<Partial<Settings>>()
-const titleOf = (s: Source) => (translateValue('updates.titles', s.name) === s.name ? (s.title ?? s.name) : translateValue('updates.titles', s.name))
-const licenceOf = (s: Source) => (translateValue('updates.terms', s.name) === s.name ? s.licence : translateValue('updates.terms', s.name))
+const titleOf = (s: Source) =>
+  translateValue('updates.titles', s.name) === s.name ? (s.title ?? s.name) : translateValue('updates.titles', s.name)
+const licenceOf = (s: Source) =>
+  translateValue('updates.terms', s.name) === s.name ? s.licence : translateValue('updates.terms', s.name)
 const at = (source: string) => ({ params: { path: { name: source } } })
-const save = ({ name: source, ...body }: Settings) => unwrap(client.POST('/api/v1/updates/sources/{name}', { ...at(source), body }))
+const save = ({ name: source, ...body }: Settings) =>
+  unwrap(client.POST('/api/v1/updates/sources/{name}', { ...at(source), body }))
 const remove = () => unwrap(client.DELETE('/api/v1/updates/sources/{name}', at(editing.value!.name!)))
-const contentOf = (s: Source) => (s.kind === 'indicators' ? { path: '/intel', query: { source: s.name } } : addressOf({ ...s, issuer: tree.root?.site ?? '' }))
+const contentOf = (s: Source) =>
+  s.kind === 'indicators'
+    ? { path: '/intel', query: { source: s.name } }
+    : addressOf({ ...s, issuer: tree.root?.site ?? '' })
 
 function fields(): Field[] {
-  const kinds = ['ruleset', 'sigma', 'catalog', 'indicators'].map((value) => ({ value, label: t(`updates.kind.${value}`) }))
+  const kinds = ['ruleset', 'sigma', 'catalog', 'indicators'].map((value) => ({
+    value,
+    label: t(`updates.kind.${value}`),
+  }))
   const fresh = !editing.value?.name
   const list: Field[] = [
     { name: 'url', wide: true, required: fresh, example: fresh ? 'https://' : t('updates.form.stays') },
@@ -53,8 +62,15 @@ function fields(): Field[] {
     { name: 'roots', type: 'long' },
     { name: 'at_once', type: 'checkbox' },
   ]
-  if (fresh) return [{ name: 'name', required: true, example: 'provincial-cert' }, { name: 'kind', required: true, options: kinds }, ...list]
-  return !chosen.value?.custom && (chosen.value?.own_url || chosen.value?.proxy) ? [...list, { name: 'default_url', type: 'checkbox' }] : list
+  if (fresh)
+    return [
+      { name: 'name', required: true, example: 'provincial-cert' },
+      { name: 'kind', required: true, options: kinds },
+      ...list,
+    ]
+  return !chosen.value?.custom && (chosen.value?.own_url || chosen.value?.proxy)
+    ? [...list, { name: 'default_url', type: 'checkbox' }]
+    : list
 }
 
 async function turn(s: Source, enabled: boolean) {
@@ -65,7 +81,9 @@ async function turn(s: Source, enabled: boolean) {
 
 async function pull(s: Source, shrink = false) {
   name.value = s.name
-  const result = await unwrap(client.POST('/api/v1/updates/sources/{name}/pull', { ...at(s.name), body: { shrink } })).finally(reload)
+  const result = await unwrap(
+    client.POST('/api/v1/updates/sources/{name}/pull', { ...at(s.name), body: { shrink } }),
+  ).finally(reload)
   if (result.state !== 'failed') toast(resultOf(result))
 }
 const columns = computed(() => [
@@ -82,7 +100,9 @@ const columns = computed(() => [
       <RouterLink to="/policies">{{ t('policies.title') }}</RouterLink>
       <h1 class="page-title">{{ t('updates.title') }}</h1>
       <p class="second">{{ t('updates.lead') }}</p>
-      <AddButton v-if="hasRight('issue')" class="push" @click="editing = { kind: 'ruleset', hours: 24, enabled: true }">{{ t('updates.add') }}</AddButton>
+      <AddButton v-if="hasRight('issue')" class="push" @click="editing = { kind: 'ruleset', hours: 24, enabled: true }">
+        {{ t('updates.add') }}
+      </AddButton>
     </header>
     <ErrorMessage :text="error || (enabling ? '' : actionError)" />
     <DataTable
@@ -113,7 +133,9 @@ const columns = computed(() => [
           <button class="button small" :disabled="busy" @click="s.enabled ? run(() => turn(s, false)) : (enabling = s)">
             {{ t(s.enabled ? 'updates.disable' : 'updates.enable') }}
           </button>
-          <button v-if="s.enabled" class="button small" :disabled="busy || s.running" @click="run(() => pull(s))">{{ t('updates.now') }}</button>
+          <button v-if="s.enabled" class="button small" :disabled="busy || s.running" @click="run(() => pull(s))">
+            {{ t('updates.now') }}
+          </button>
         </span>
       </td>
     </DataTable>
@@ -153,7 +175,9 @@ const columns = computed(() => [
         <dl v-if="chosen.updated">
           <dt>{{ t('updates.in_force') }}</dt>
           <dd>
-            <RouterLink :to="contentOf(chosen)">{{ t('updates.entries', { n: formatCount(chosen.entries), at: formatMinute(chosen.updated) }) }}</RouterLink>
+            <RouterLink :to="contentOf(chosen)">
+              {{ t('updates.entries', { n: formatCount(chosen.entries), at: formatMinute(chosen.updated) }) }}
+            </RouterLink>
           </dd>
         </dl>
         <dl v-if="chosen.next">
@@ -167,8 +191,18 @@ const columns = computed(() => [
           <Skipped :skipped="chosen.last.skipped" />
         </template>
         <p v-if="hasRight('issue')" class="inline">
-          <button class="button" @click="editing = { name: chosen.name, hours: chosen.hours, at_once: !!chosen.at_once }">{{ t('updates.settings') }}…</button>
-          <button v-if="chosen.enabled && chosen.last?.failure === 'shrunk'" class="button" :disabled="busy" @click="run(() => pull(chosen!, true))">
+          <button
+            class="button"
+            @click="editing = { name: chosen.name, hours: chosen.hours, at_once: !!chosen.at_once }"
+          >
+            {{ t('updates.settings') }}…
+          </button>
+          <button
+            v-if="chosen.enabled && chosen.last?.failure === 'shrunk'"
+            class="button"
+            :disabled="busy"
+            @click="run(() => pull(chosen!, true))"
+          >
             {{ t('updates.accept') }}
           </button>
         </p>

@@ -35,16 +35,26 @@ const first = ref<Schemas['FirstPassword']>()
 const few = 10
 
 const { data, error, reload } = useLoad(
-  (o) => Promise.all([unwrap(client.GET('/api/v1/users', o)), unwrap(client.GET('/api/v1/roles', o)), unwrap(client.GET('/api/v1/groups', o))]),
+  (o) =>
+    Promise.all([
+      unwrap(client.GET('/api/v1/users', o)),
+      unwrap(client.GET('/api/v1/roles', o)),
+      unwrap(client.GET('/api/v1/groups', o)),
+    ]),
   { every: 10_000 },
 )
 const users = computed(() => data.value?.[0] ?? [])
 const list = computed(() => data.value?.[1])
 const groups = computed(() => data.value?.[2] ?? [])
 const chosen = computed(() => users.value.find((u) => String(u.number) === route.params.number))
-const grantable = computed(() => list.value?.roles.map((r) => r.role).filter((r) => r !== 'security' && r !== 'auditor') ?? [])
-const builtIn = computed(() => grantable.value.filter((role) => !list.value?.roles.find((r) => r.role === role)?.custom))
-const holders = (role: string) => users.value.filter((u) => u.roles.includes(role) && !u.stopped && !past(u.until)).length
+const grantable = computed(
+  () => list.value?.roles.map((r) => r.role).filter((r) => r !== 'security' && r !== 'auditor') ?? [],
+)
+const builtIn = computed(() =>
+  grantable.value.filter((role) => !list.value?.roles.find((r) => r.role === role)?.custom),
+)
+const holders = (role: string) =>
+  users.value.filter((u) => u.roles.includes(role) && !u.stopped && !past(u.until)).length
 const thin = computed(() => exclusiveRoles.filter((o) => holders(o) < 2))
 
 /** Returns the status of an account. A lower rank needs attention sooner. */
@@ -52,15 +62,23 @@ function standing(u: User): { text: string; rank: number; tone?: string } {
   if (u.stopped) return { text: t('users.stopped', { why: u.stopped }), rank: 4 }
   if (past(u.until)) return { text: t('users.ended', { at: formatTime(u.until!) }), rank: 4 }
   if (u.unused) return { text: t('users.unused'), rank: 0, tone: 'bad' }
-  if (u.locked && !past(u.locked)) return { text: t('users.locked', { at: formatTime(u.locked) }), rank: 0, tone: 'bad' }
+  if (u.locked && !past(u.locked))
+    return { text: t('users.locked', { at: formatTime(u.locked) }), rank: 0, tone: 'bad' }
   if (u.fresh) return { text: t('users.fresh'), rank: 1, tone: 'warn' }
   if (u.until) return { text: t('users.ends', { at: formatTime(u.until) }), rank: 2 }
   return u.sessions ? { text: t('users.on'), rank: 2 } : { text: t('users.off'), rank: 3 }
 }
-const factorsOf = (u: User) => listOf([...new Set(u.factors.map((f) => translateValue('factor', f.kind)))]) || (u.source === 'above' ? t('factor.pass') : '')
+const factorsOf = (u: User) =>
+  listOf([...new Set(u.factors.map((f) => translateValue('factor', f.kind)))]) ||
+  (u.source === 'above' ? t('factor.pass') : '')
 const found = computed(() =>
   users.value
-    .filter((u) => [u.name, u.full, u.unit, rolesOf(u.roles), ...u.groups].join(' ').toLowerCase().includes(find.value.toLowerCase()))
+    .filter((u) =>
+      [u.name, u.full, u.unit, rolesOf(u.roles), ...u.groups]
+        .join(' ')
+        .toLowerCase()
+        .includes(find.value.toLowerCase()),
+    )
     .map((u) => ({ ...u, ...standing(u) }))
     .sort((a, b) => a.rank - b.rank),
 )
@@ -101,7 +119,9 @@ const columns = computed(() => [
       <template v-if="list">
         <header class="head">
           <h2 class="region">{{ t('users.title') }}</h2>
-          <span class="note">{{ t('users.people', { n: users.length, on: users.filter((u) => u.sessions).length }) }}</span>
+          <span class="note">
+            {{ t('users.people', { n: users.length, on: users.filter((u) => u.sessions).length }) }}
+          </span>
           <button v-if="found.length > few" class="link end" @click="all = all ? '' : '1'">
             {{ all ? t('word.less') : t('users.more', { n: found.length - few }) }}
           </button>
@@ -131,7 +151,9 @@ const columns = computed(() => [
       </template>
     </div>
     <div class="side">
-      <div v-if="first" class="block"><Secret :title="t('users.first', { name: displayName(first.user) })" :lines="[first.password]" /></div>
+      <div v-if="first" class="block">
+        <Secret :title="t('users.first', { name: displayName(first.user) })" :lines="[first.password]" />
+      </div>
       <UserPanel v-if="chosen" :key="chosen.number" :user="chosen" @changed="changed" @edit="editing = 'chosen'" />
       <Requests v-if="list" @changed="reload">
         <section class="block">
@@ -145,12 +167,20 @@ const columns = computed(() => [
               <span>{{ rolesOf([o]) }}</span>
             </template>
           </p>
-          <p :class="thin.length ? 'warn' : 'second'">{{ thin.length ? t('users.thin', { roles: rolesOf(thin) }) : t('users.manned') }}</p>
+          <p :class="thin.length ? 'warn' : 'second'">
+            {{ thin.length ? t('users.thin', { roles: rolesOf(thin) }) : t('users.manned') }}
+          </p>
         </section>
         <LoginRules :list="list" @changed="reload" />
       </Requests>
     </div>
-    <UserForm v-if="editing" :user="editing === 'chosen' ? chosen : undefined" :roles="grantable" :groups="groups.map((g) => g.name)" @done="changed" />
+    <UserForm
+      v-if="editing"
+      :user="editing === 'chosen' ? chosen : undefined"
+      :roles="grantable"
+      :groups="groups.map((g) => g.name)"
+      @done="changed"
+    />
   </div>
 </template>
 

@@ -39,7 +39,8 @@ onBeforeUnmount(() => removeEventListener('resize', resize))
 const shift = computed(() => ['0 0', '2px 0', '2px 2px', '0 2px'][Math.floor(now.value / 600_000) % 4])
 
 // A wall display gets no input, so it keeps its own session active, but only for a read-only account.
-if (session.me?.roles.join() === 'leader') useLoad(({ signal }) => client.GET('/api/v1/status', { signal }), { every: 30_000 })
+if (session.me?.roles.join() === 'leader')
+  useLoad(({ signal }) => client.GET('/api/v1/status', { signal }), { every: 30_000 })
 </script>
 
 <template>
@@ -47,7 +48,9 @@ if (session.me?.roles.join() === 'leader') useLoad(({ signal }) => client.GET('/
     <div class="wall" :class="{ stale: live.broken }" :style="{ zoom: scale, translate: shift }">
       <div class="first">
         <RouterLink class="plain inline" to="/situation" :aria-label="t('wall.back')"><Mark /></RouterLink>
-        <h1 v-if="live.broken || s.error" class="title bad" role="alert">{{ live.broken ? t('top.broken', { at: formatTime(live.last) }) : s.error }}</h1>
+        <h1 v-if="live.broken || s.error" class="title bad" role="alert">
+          {{ live.broken ? t('top.broken', { at: formatTime(live.last) }) : s.error }}
+        </h1>
         <Sentence v-else :s="s" />
         <Clock class="title time" />
       </div>

@@ -45,7 +45,10 @@ const hasDone = (task: string) => (r: { done?: string[] }) => r.done?.includes(t
 
 const propose = computed(() => (caseDetails.view?.active ? caseDetails.offered('warning proposed') : undefined))
 const next = computed(
-  () => caseDetails.offered('confirmed') ?? nextStep(caseDetails.view!)?.offer ?? caseDetails.offered(silent.value.length ? 'reminded' : 'warning issued'),
+  () =>
+    caseDetails.offered('confirmed') ??
+    nextStep(caseDetails.view!)?.offer ??
+    caseDetails.offered(silent.value.length ? 'reminded' : 'warning issued'),
 )
 
 /** When the plan requires a proposal first, proposing the colour already in force proposes the end of the warning. */
@@ -54,7 +57,10 @@ function clear(v: View) {
   const offer = caseDetails.offered('warning cleared')
   caseDetails.begin(offer ?? proposal, undefined, offer ? undefined : t('warnings.propose_end'))
 }
-const listOf = (v: View) => (v.kind === 'period' ? { text: t('warnings.periods'), to: '/warnings/periods' } : { text: t('rail.warnings'), to: '/warnings' })
+const listOf = (v: View) =>
+  v.kind === 'period'
+    ? { text: t('warnings.periods'), to: '/warnings/periods' }
+    : { text: t('rail.warnings'), to: '/warnings' }
 </script>
 
 <template>
@@ -67,14 +73,18 @@ const listOf = (v: View) => (v.kind === 'period' ? { text: t('warnings.periods')
       </template>
       {{
         joinParts(
-          view.active && view.level && view.sent ? t('warnings.since', { at: formatMinute(view.sent) }) : heading(view.stage),
+          view.active && view.level && view.sent
+            ? t('warnings.since', { at: formatMinute(view.sent) })
+            : heading(view.stage),
           receivers.length && t('warnings.confirmed', { n: receivers.length - silent.length, all: receivers.length }),
         )
       }}
       <template v-if="silent.length && (!view.closed || view.kind === 'warning')">
         ·
         <b>{{ t('warnings.silent', { names: formatNames(silent, 2) }) }}</b>
-        <span v-if="left" :class="{ bad: left < 0 }">{{ t(left < 0 ? 'warnings.over' : 'warnings.left', { time: formatDuration(Math.abs(left)) }) }}</span>
+        <span v-if="left" :class="{ bad: left < 0 }">
+          {{ t(left < 0 ? 'warnings.over' : 'warnings.left', { time: formatDuration(Math.abs(left)) }) }}
+        </span>
       </template>
       <template #end>
         <Print v-if="issued" :number :paper="issued.id" />
@@ -88,7 +98,11 @@ const listOf = (v: View) => (v.kind === 'period' ? { text: t('warnings.periods')
             {{ t('warnings.clear') }}…
           </button>
         </template>
-        <button v-if="!isStaff() && view.kind === 'period' && !view.closed" class="button" @click="caseDetails.beginOwn('noted', ['text'])">
+        <button
+          v-if="!isStaff() && view.kind === 'period' && !view.closed"
+          class="button"
+          @click="caseDetails.beginOwn('noted', ['text'])"
+        >
           {{ t('cases.verb.noted') }}…
         </button>
         <More :view>
@@ -108,7 +122,9 @@ const listOf = (v: View) => (v.kind === 'period' ? { text: t('warnings.periods')
           :note="issued ? t('cases.paper.version', { n: issued.version }) : t('cases.paper.draft')"
         >
           <template #end>
-            <RouterLink v-if="!issued && draft" class="link" :to="formAddress(view, draft.name.en)">{{ t('cases.paper.go_on') }}</RouterLink>
+            <RouterLink v-if="!issued && draft" class="link" :to="formAddress(view, draft.name.en)">
+              {{ t('cases.paper.go_on') }}
+            </RouterLink>
           </template>
           <Fields :fields="(issued ?? draft)!.fields" />
         </ContentSection>
@@ -124,7 +140,11 @@ const listOf = (v: View) => (v.kind === 'period' ? { text: t('warnings.periods')
           :note="t('warnings.attackers_help')"
         >
           <template #end>
-            <button v-if="!view.closed" class="link" @click="caseDetails.beginOwn('attackers named', ['text'], { text: view.attackers?.join('\n') })">
+            <button
+              v-if="!view.closed"
+              class="link"
+              @click="caseDetails.beginOwn('attackers named', ['text'], { text: view.attackers?.join('\n') })"
+            >
               {{ t('cases.add') }}
             </button>
           </template>
@@ -133,11 +153,17 @@ const listOf = (v: View) => (v.kind === 'period' ? { text: t('warnings.periods')
         </ContentSection>
         <Files v-if="view.kind === 'period'" :view :title="t('cases.file.proof')" />
         <ContentSection v-if="view.indicators" :title="t('warnings.indicators')">
-          <OptionalLink :to="hasRight('policies') ? `/policies/indicators/${encodeURIComponent(view.indicators)}` : undefined">
+          <OptionalLink
+            :to="hasRight('policies') ? `/policies/indicators/${encodeURIComponent(view.indicators)}` : undefined"
+          >
             {{ view.indicators }}
           </OptionalLink>
         </ContentSection>
-        <ContentSection v-if="view.public" :title="t('warnings.public')" :note="view.public.approval?.at ? '' : t('warnings.not_public')">
+        <ContentSection
+          v-if="view.public"
+          :title="t('warnings.public')"
+          :note="view.public.approval?.at ? '' : t('warnings.not_public')"
+        >
           <p class="prose">{{ view.public.text }}</p>
           <Steps v-if="view.public.approval" :steps="[view.public.approval]" :subject="view.public.text" />
         </ContentSection>
@@ -153,7 +179,9 @@ const listOf = (v: View) => (v.kind === 'period' ? { text: t('warnings.periods')
         <Tasks v-slot="{ task }" :view>
           <p v-if="receivers.length" class="spread">
             <SiteStatusBars :sites="rollCall(receivers, hasDone(task.id))" />
-            <span class="note done">{{ t('warnings.done', { n: receivers.filter(hasDone(task.id)).length, all: receivers.length }) }}</span>
+            <span class="note done">
+              {{ t('warnings.done', { n: receivers.filter(hasDone(task.id)).length, all: receivers.length }) }}
+            </span>
           </p>
         </Tasks>
         <Clocks v-if="view.clocks?.length" :view />

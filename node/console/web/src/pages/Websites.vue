@@ -35,8 +35,17 @@ const q = useParam('q')
 const size = 100
 const scope = computed(() => site.value?.site)
 const offset = useOffset(() => [q.value, only.value, scope.value])
-const query = () => ({ scope: scope.value, q: q.value, only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: size })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/websites', { ...o, params: { query: query() } })), { every: 3000, watch: query })
+const query = () => ({
+  scope: scope.value,
+  q: q.value,
+  only: only.value === 'all' ? undefined : only.value,
+  offset: offset.value,
+  limit: size,
+})
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/websites', { ...o, params: { query: query() } })),
+  { every: 3000, watch: query },
+)
 
 const editing = ref<Partial<Schemas['WebsiteEntry']>>()
 const checkingUrl = ref(false)
@@ -67,7 +76,11 @@ const columns = computed(() => [
       <OfflineNotice />
     </PageSummary>
     <div class="bar">
-      <Choice v-model="only" :label="t('office.show')" :options="selections.map((value) => ({ value, label: t(`websites.only.${value}`) }))" />
+      <Choice
+        v-model="only"
+        :label="t('office.show')"
+        :options="selections.map((value) => ({ value, label: t(`websites.only.${value}`) }))"
+      />
       <input v-model.lazy.trim="q" type="search" :aria-label="t('websites.find')" :placeholder="t('websites.find')" />
       <template v-if="hasRight('triage')">
         <button class="button small push" @click="checkingUrl = true">{{ t('websites.judge') }}…</button>
@@ -75,7 +88,11 @@ const columns = computed(() => [
       </template>
     </div>
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !data.matching" :title="t('websites.none')" :help="data.all ? undefined : t('websites.none_help')" />
+    <Empty
+      v-if="data && !data.matching"
+      :title="t('websites.none')"
+      :help="data.all ? undefined : t('websites.none_help')"
+    />
     <DataTable v-else v-model="chosen" v-slot="{ row: r }" class="list" :columns :rows row-key="key">
       <td>
         <button>{{ r.name || r.id }}</button>
@@ -95,7 +112,9 @@ const columns = computed(() => [
       </td>
       <td>
         <span :class="tone[r.reach]">{{ t(`websites.reach.${r.reach}`) }}</span>
-        <p class="note">{{ t('websites.reached', { n: r.vantages.filter((v) => v.reach === 'up').length, of: r.vantages.length }) }}</p>
+        <p class="note">
+          {{ t('websites.reached', { n: r.vantages.filter((v) => v.reach === 'up').length, of: r.vantages.length }) }}
+        </p>
       </td>
       <td><Uptime :hours="r.hours" /></td>
       <template v-if="!panel">

@@ -26,10 +26,13 @@ const now = computed(() => todo.value[0] ?? 'go')
 const steps = ['password', 'factor', 'go']
 const done = (step: string) => step !== 'go' && !todo.value.includes(step)
 
-const { data: glimpse } = useLoad(async (o) => (entered.value && session.me ? unwrap(client.GET('/api/v1/me/glimpse', o)) : undefined), {
-  every: 2000,
-  watch: () => entered.value,
-})
+const { data: glimpse } = useLoad(
+  async (o) => (entered.value && session.me ? unwrap(client.GET('/api/v1/me/glimpse', o)) : undefined),
+  {
+    every: 2000,
+    watch: () => entered.value,
+  },
+)
 const tree = computed(() => ((glimpse.value?.sites.length ?? 0) > 1 ? glimpse.value : undefined))
 const { data: setup, busy } = useLoad(async (o) => (entered.value && !todo.value.length ? loadSetup(o) : undefined), {
   watch: () => [entered.value, now.value],
@@ -49,7 +52,12 @@ onMounted(async () => {
 <template>
   <Entrance>
     <template #picture>
-      <BeaconArtwork v-if="tree" :tree="tree" :title="t('welcome.alive')" :help="t('welcome.sites', { site: session.me?.site, n: tree.sites.length - 1 })" />
+      <BeaconArtwork
+        v-if="tree"
+        :tree="tree"
+        :title="t('welcome.alive')"
+        :help="t('welcome.sites', { site: session.me?.site, n: tree.sites.length - 1 })"
+      />
       <BeaconArtwork v-else :title="t('motto')" :help="session.me ? t('purpose', { site: session.me.site }) : ''" />
     </template>
     <div v-if="entered && session.me">
@@ -59,7 +67,12 @@ onMounted(async () => {
         <b>{{ session.me.name }}</b>
       </p>
       <ol>
-        <li v-for="(step, i) in steps" :key="step" :class="{ done: done(step) }" :aria-current="now === step ? 'step' : undefined">
+        <li
+          v-for="(step, i) in steps"
+          :key="step"
+          :class="{ done: done(step) }"
+          :aria-current="now === step ? 'step' : undefined"
+        >
           <i aria-hidden="true">
             <Check v-if="done(step)" class="icon" />
             <template v-else>{{ i + 1 }}</template>
@@ -67,7 +80,9 @@ onMounted(async () => {
           <h2>{{ t(`welcome.${step}`) }}</h2>
           <template v-if="step === 'password'">
             <NewPassword v-if="now === step" />
-            <p v-else class="second">{{ session.me.source ? t(`users.source.${session.me.source}`) : t('welcome.set', session.me.rules) }}</p>
+            <p v-else class="second">
+              {{ session.me.source ? t(`users.source.${session.me.source}`) : t('welcome.set', session.me.rules) }}
+            </p>
           </template>
           <template v-else-if="step === 'factor'">
             <Secret v-if="codes.length" :title="t('welcome.recovery_help')" :lines="codes" />
@@ -82,7 +97,12 @@ onMounted(async () => {
               <Play class="icon" aria-hidden="true" />
               {{ t('welcome.enter') }}
             </button>
-            <button v-if="hasRight('system') && !fresh" class="button" :disabled="now !== step" @click="router.replace('/sensors')">
+            <button
+              v-if="hasRight('system') && !fresh"
+              class="button"
+              :disabled="now !== step"
+              @click="router.replace('/sensors')"
+            >
               <RadioTower class="icon" aria-hidden="true" />
               {{ t('welcome.sensors') }}
             </button>

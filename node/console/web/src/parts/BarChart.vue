@@ -52,7 +52,9 @@ const drag = ref<[number, number]>()
 const chosen = computed(() => drag.value && ([Math.min(...drag.value), Math.max(...drag.value)] as const))
 const chosenNote = computed(() => {
   const selectedBars = chosen.value ? bars.slice(chosen.value[0], chosen.value[1] + 1) : []
-  return selectedBars.length ? `${selectedBars[0]!.label} – ${selectedBars.at(-1)!.label} · ${formatCount(sum(selectedBars.flatMap((b) => b.values)))}` : ''
+  return selectedBars.length
+    ? `${selectedBars[0]!.label} – ${selectedBars.at(-1)!.label} · ${formatCount(sum(selectedBars.flatMap((b) => b.values)))}`
+    : ''
 })
 
 function barAt(e: PointerEvent): number {
@@ -87,7 +89,14 @@ const columns = computed(() => [t('word.time'), ...series.map((s) => ({ label: s
       <span class="note clip">{{ chosenNote || note }}</span>
       <TableToggle />
     </figcaption>
-    <div v-if="table" class="rows" tabindex="0" role="group" :aria-label="title" :style="{ maxHeight: `${Math.max(140, height + 26)}px` }">
+    <div
+      v-if="table"
+      class="rows"
+      tabindex="0"
+      role="group"
+      :aria-label="title"
+      :style="{ maxHeight: `${Math.max(140, height + 26)}px` }"
+    >
       <DataTable v-slot="{ row: b, index: i }" :columns :rows="bars">
         <td>
           <RouterLink v-if="b.to" :to="b.to">{{ b.label }}</RouterLink>
@@ -103,7 +112,13 @@ const columns = computed(() => [t('word.time'), ...series.map((s) => ({ label: s
           <span>{{ formatCompact(axisMax * part) }}</span>
         </p>
       </template>
-      <div class="plot" @pointerdown.left="startDrag" @pointermove="moveDrag" @pointerup="endDrag" @pointercancel="drag = undefined">
+      <div
+        class="plot"
+        @pointerdown.left="startDrag"
+        @pointermove="moveDrag"
+        @pointerup="endDrag"
+        @pointercancel="drag = undefined"
+      >
         <div
           v-for="(b, i) in bars"
           :key="i"

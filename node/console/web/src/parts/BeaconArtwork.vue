@@ -44,8 +44,20 @@ function towersOf({ sites, origin, detected }: Schemas['Glimpse']): Tower[] {
   for (let at = origin; at && !way.has(at); at = sites.find((s) => s.site === at)?.parent) way.add(at)
   const weight = (s: Schemas['GlimpseSite']) => 2 * Number(way.has(s.site)) + Number(!s.online)
   function place(s: Schemas['GlimpseSite'], tier: number, left: number, room: number, above?: Tower): Tower[] {
-    const note = !s.online ? t('welcome.cut') : s.site === origin && detected ? t('welcome.seen', { at: formatTime(detected) }) : ''
-    const tower = { x: left + room / 2, tier, name: s.name || s.site, note, lit: way.has(s.site), cut: !s.online, above }
+    const note = !s.online
+      ? t('welcome.cut')
+      : s.site === origin && detected
+        ? t('welcome.seen', { at: formatTime(detected) })
+        : ''
+    const tower = {
+      x: left + room / 2,
+      tier,
+      name: s.name || s.site,
+      note,
+      lit: way.has(s.site),
+      cut: !s.online,
+      above,
+    }
     const below = sites
       .filter((c) => tier < 2 && c.parent === s.site)
       .sort((a, b) => weight(b) - weight(a))
@@ -66,7 +78,12 @@ function line(from: Tower, to: Tower) {
 
 <template>
   <figure class="beacons">
-    <svg :viewBox="`0 0 ${width} 868`" preserveAspectRatio="xMidYMax meet" role="img" :aria-label="towers.map((p) => `${p.name} ${p.note ?? ''}`).join(', ')">
+    <svg
+      :viewBox="`0 0 ${width} 868`"
+      preserveAspectRatio="xMidYMax meet"
+      role="img"
+      :aria-label="towers.map((p) => `${p.name} ${p.note ?? ''}`).join(', ')"
+    >
       <g v-for="(hill, tier) in hills" :key="tier" :class="`tier${tier}`">
         <g v-for="p in towers.filter((p) => p.tier === tier)" :key="p.x" :class="{ lit: p.lit, cut: p.cut }">
           <path v-if="p.above" class="way" :d="line(p, p.above)" />
@@ -85,7 +102,10 @@ function line(from: Tower, to: Tower) {
         </g>
         <path class="hill" :d="`${hill}V870H-900z`" />
       </g>
-      <path class="near" d="M-900 740Q-200 790 0 764C140 744 300 728 440 738S660 766 772 758Q1000 740 1700 760V870H-900z" />
+      <path
+        class="near"
+        d="M-900 740Q-200 790 0 764C140 744 300 728 440 738S660 766 772 758Q1000 740 1700 760V870H-900z"
+      />
     </svg>
     <dl v-if="tree">
       <div>

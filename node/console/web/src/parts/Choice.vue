@@ -6,7 +6,15 @@ const chosen = defineModel<T>({ required: true })
 
 <template>
   <span class="choice" role="group" :aria-label="label">
-    <button v-for="o in options" :key="o.value" type="button" :aria-pressed="chosen === o.value" @click="chosen = o.value">{{ o.label }}</button>
+    <button
+      v-for="o in options"
+      :key="o.value"
+      type="button"
+      :aria-pressed="chosen === o.value"
+      @click="chosen = o.value"
+    >
+      {{ o.label }}
+    </button>
   </span>
 </template>
 

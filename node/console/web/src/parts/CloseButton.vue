@@ -8,5 +8,7 @@ const { t } = useI18n()
 </script>
 
 <template>
-  <button class="tool second" :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('click')"><X class="icon" /></button>
+  <button class="tool second" :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('click')">
+    <X class="icon" />
+  </button>
 </template>

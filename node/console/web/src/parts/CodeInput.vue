@@ -18,7 +18,14 @@ defineExpose({ focus: () => nextTick(() => input.value?.focus()) })
 
 <template>
   <div class="digits" :class="{ wrong: props.invalid, focused }">
-    <span v-for="(d, i) in boxes" :key="i" :class="{ now: focused && i === Math.min(code.length, 5), gap: i === 2 }" aria-hidden="true">{{ d }}</span>
+    <span
+      v-for="(d, i) in boxes"
+      :key="i"
+      :class="{ now: focused && i === Math.min(code.length, 5), gap: i === 2 }"
+      aria-hidden="true"
+    >
+      {{ d }}
+    </span>
     <input
       ref="input"
       v-model="code"

@@ -10,7 +10,13 @@ const signs = { met: Check, missing: X, unknown: Eye }
 </script>
 
 <template>
-  <component :is="signs[state]" class="icon" :class="state === 'missing' ? 'bad' : 'second'" role="img" :aria-label="t(`compliance.state.${state}`)" />
+  <component
+    :is="signs[state]"
+    class="icon"
+    :class="state === 'missing' ? 'bad' : 'second'"
+    role="img"
+    :aria-label="t(`compliance.state.${state}`)"
+  />
 </template>
 
 <style scoped>

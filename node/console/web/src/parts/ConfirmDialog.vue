@@ -4,9 +4,20 @@ import { useI18n } from 'vue-i18n'
 import ErrorMessage from './ErrorMessage.vue'
 
 /** A dialog before an action that is irreversible or needs input. `then` lists the consequences, and `verb` is the label of the button. */
-withDefaults(defineProps<{ title: string; then?: string[]; verb: string; error?: string; ready?: boolean; danger?: boolean; confirm?: string }>(), {
-  ready: true,
-})
+withDefaults(
+  defineProps<{
+    title: string
+    then?: string[]
+    verb: string
+    error?: string
+    ready?: boolean
+    danger?: boolean
+    confirm?: string
+  }>(),
+  {
+    ready: true,
+  },
+)
 const emit = defineEmits<{ yes: []; no: [] }>()
 const { t } = useI18n()
 const dialog = ref<HTMLDialogElement>()
@@ -33,7 +44,9 @@ onUnmounted(() => opener?.focus())
       <ErrorMessage :text="error ?? ''" />
       <p class="buttons">
         <button type="button" class="button" @click="emit('no')">{{ t('word.cancel') }}</button>
-        <button class="button main" :class="{ danger }" :disabled="!ready || typed !== (confirm ?? '')">{{ verb }}</button>
+        <button class="button main" :class="{ danger }" :disabled="!ready || typed !== (confirm ?? '')">
+          {{ verb }}
+        </button>
       </p>
     </form>
   </dialog>

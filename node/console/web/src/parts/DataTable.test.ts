@@ -8,7 +8,9 @@ type Row = (typeof rows)[number]
 
 /** The table's HTML without comments and empty attributes. */
 async function render(props: Record<string, unknown>) {
-  const html = await renderToString(h(DataTable as Component, { rows, ...props }, { default: ({ row }: { row: Row }) => h('td', row.id) }))
+  const html = await renderToString(
+    h(DataTable as Component, { rows, ...props }, { default: ({ row }: { row: Row }) => h('td', row.id) }),
+  )
   return html.replace(/<!--.*?-->| \w+=""/g, '')
 }
 const rowsOf = async (props: Record<string, unknown>) => (await render(props)).match(/<tr.*?>/g)
@@ -25,9 +27,15 @@ test('columns make the head', async () => {
 })
 
 test('v-model selects the row with that key', async () => {
-  expect(await rowsOf({ rowKey: 'id', modelValue: 'a' })).toEqual(['<tr class="row" aria-selected="true">', '<tr class="row" aria-selected="false">'])
+  expect(await rowsOf({ rowKey: 'id', modelValue: 'a' })).toEqual([
+    '<tr class="row" aria-selected="true">',
+    '<tr class="row" aria-selected="false">',
+  ])
 })
 
 test('only rows that can be picked look so', async () => {
-  expect(await rowsOf({ onPick: () => {}, pickable: (row: Row) => row.id === 'a' })).toEqual(['<tr class="row">', '<tr>'])
+  expect(await rowsOf({ onPick: () => {}, pickable: (row: Row) => row.id === 'a' })).toEqual([
+    '<tr class="row">',
+    '<tr>',
+  ])
 })

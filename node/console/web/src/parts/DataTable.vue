@@ -35,9 +35,13 @@ const { columns, rowKey, selected, pickable, onPick } = defineProps<{
 const model = defineModel<string>()
 defineSlots<{ default(props: { row: Row; index: number }): unknown }>()
 
-const head = computed(() => columns?.filter((c) => c !== false).map((c): Column => (typeof c === 'string' ? { label: c } : c)))
-const keyOf = (row: Row, index: number) => (rowKey === undefined ? index : typeof rowKey === 'function' ? rowKey(row) : String(row[rowKey]))
-const isSelected = (row: Row, index: number) => (model.value === undefined ? selected?.(row, index) : keyOf(row, index) === model.value)
+const head = computed(() =>
+  columns?.filter((c) => c !== false).map((c): Column => (typeof c === 'string' ? { label: c } : c)),
+)
+const keyOf = (row: Row, index: number) =>
+  rowKey === undefined ? index : typeof rowKey === 'function' ? rowKey(row) : String(row[rowKey])
+const isSelected = (row: Row, index: number) =>
+  model.value === undefined ? selected?.(row, index) : keyOf(row, index) === model.value
 const canPick = (row: Row) => (pickable ? !!pickable(row) : !!onPick || model.value !== undefined)
 function pick(row: Row, index: number) {
   if (!canPick(row)) return
@@ -50,7 +54,13 @@ function pick(row: Row, index: number) {
   <table>
     <thead v-if="head">
       <tr>
-        <th v-for="(c, i) in head" :key="i" :class="[c.class, { number: c.number }]" :style="{ width: c.width }" :colspan="c.span">
+        <th
+          v-for="(c, i) in head"
+          :key="i"
+          :class="[c.class, { number: c.number }]"
+          :style="{ width: c.width }"
+          :colspan="c.span"
+        >
           <span v-if="c.hidden" class="visually-hidden">{{ c.label }}</span>
           <template v-else>{{ c.label }}</template>
         </th>

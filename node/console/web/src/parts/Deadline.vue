@@ -17,12 +17,19 @@ const status = computed(() => deadlineStatus(props, now.value))
 const timeText = computed(() => {
   const { state } = status.value
   const unclear = state === 'counting' || (state === 'running' && props.small)
-  return unclear && !props.bare ? t(`deadline.${state}`, { time: formatDeadline(status.value) }) : formatDeadline(status.value)
+  return unclear && !props.bare
+    ? t(`deadline.${state}`, { time: formatDeadline(status.value) })
+    : formatDeadline(status.value)
 })
 const sideText = computed(() => {
-  if (props.done) return t(props.due && status.value.state === 'met' ? 'deadline.met' : 'deadline.done', { at: formatMinute(props.done) })
+  if (props.done)
+    return t(props.due && status.value.state === 'met' ? 'deadline.met' : 'deadline.done', {
+      at: formatMinute(props.done),
+    })
   if (props.paused) return ''
-  return props.due ? t('deadline.due', { at: formatMinute(props.due) }) : t('deadline.since', { at: formatMinute(props.start) })
+  return props.due
+    ? t('deadline.due', { at: formatMinute(props.due) })
+    : t('deadline.since', { at: formatMinute(props.start) })
 })
 </script>
 
@@ -30,7 +37,12 @@ const sideText = computed(() => {
   <span v-if="small" class="face" :class="[status.state, { bad: status.red }]" :title="sideText">{{ timeText }}</span>
   <div v-else class="deadline">
     <p class="spread">
-      <b class="face" :class="[status.state, { bad: status.red, near: !done && !paused && due && status.ms < 86_400_000 }]">{{ timeText }}</b>
+      <b
+        class="face"
+        :class="[status.state, { bad: status.red, near: !done && !paused && due && status.ms < 86_400_000 }]"
+      >
+        {{ timeText }}
+      </b>
       <span class="note inline">
         <Check v-if="status.state === 'met' && !verdict" class="icon" aria-hidden="true" />
         {{ verdict || sideText }}

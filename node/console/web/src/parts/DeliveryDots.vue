@@ -6,7 +6,15 @@ defineProps<{ tiers: number; reached: number; took?: string }>()
 <template>
   <span class="road">
     <svg :width="(tiers - 1) * 13 + 8" height="8" aria-hidden="true">
-      <line v-for="n in tiers - 1" :key="'l' + n" :x1="(n - 1) * 13 + 4" :x2="n * 13 + 4" y1="4" y2="4" :class="{ done: n < reached }" />
+      <line
+        v-for="n in tiers - 1"
+        :key="'l' + n"
+        :x1="(n - 1) * 13 + 4"
+        :x2="n * 13 + 4"
+        y1="4"
+        y2="4"
+        :class="{ done: n < reached }"
+      />
       <circle v-for="n in tiers" :key="n" :cx="(n - 1) * 13 + 4" cy="4" r="3" :class="{ done: n <= reached }" />
     </svg>
     <span v-if="took" class="second">{{ took }}</span>

@@ -4,7 +4,11 @@ import { useI18n } from 'vue-i18n'
 import { formatCount } from '../words/format'
 
 /** The values of one field with their counts: five, and the rest on request. A value without rows is hidden unless it is selected. */
-const props = defineProps<{ title: string; values: { value: string; label?: string; count: number }[]; labelOf?: (value: string) => string }>()
+const props = defineProps<{
+  title: string
+  values: { value: string; label?: string; count: number }[]
+  labelOf?: (value: string) => string
+}>()
 const chosen = defineModel<string[]>({ required: true })
 const { t } = useI18n()
 const all = ref(false)

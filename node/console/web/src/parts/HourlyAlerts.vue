@@ -10,7 +10,8 @@ import { formatCount } from '../words/format'
 const { stats, scope } = defineProps<{ stats: AlertStats; scope?: string }>()
 const { t } = useI18n()
 const router = useRouter()
-const between = (first: number, last: number) => toAlerts({ from: stats.hours[first]?.at, to: stats.hours[last + 1]?.at, scope })
+const between = (first: number, last: number) =>
+  toAlerts({ from: stats.hours[first]?.at, to: stats.hours[last + 1]?.at, scope })
 const chart = computed(() => chartOf(stats.hours, 'hour'))
 const bars = computed(() => chart.value.bars.map((bar, i) => ({ ...bar, to: between(i, i) })))
 const maxCount = computed(() => Math.max(...stats.hours.map((h) => sum(h.levels))))
@@ -22,5 +23,11 @@ function show(first: number, last: number) {
 </script>
 
 <template>
-  <BarChart :title="t('situation.hours')" :note="t('situation.peak', { n: formatCount(maxCount) })" :series="chart.series" :bars="bars" @range="show" />
+  <BarChart
+    :title="t('situation.hours')"
+    :note="t('situation.peak', { n: formatCount(maxCount) })"
+    :series="chart.series"
+    :bars="bars"
+    @range="show"
+  />
 </template>

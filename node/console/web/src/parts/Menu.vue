@@ -31,7 +31,15 @@ for (const event of ['pointerdown', 'focusin']) {
 
 <template>
   <div ref="root" class="menu" @keydown.esc="closeOnEscape">
-    <button ref="button" type="button" v-bind="$attrs" :aria-label="label" :title="label" :aria-expanded="open" @click="open = !open">
+    <button
+      ref="button"
+      type="button"
+      v-bind="$attrs"
+      :aria-label="label"
+      :title="label"
+      :aria-expanded="open"
+      @click="open = !open"
+    >
       <slot name="button" />
     </button>
     <div v-if="open" class="items floating" :class="{ left }" @click="closeOnChoice"><slot :close="close" /></div>

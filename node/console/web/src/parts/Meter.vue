@@ -4,7 +4,9 @@ const { tone = 'low' } = defineProps<{ part: number; tone?: 'low' | 'medium' | '
 </script>
 
 <template>
-  <span class="meter" aria-hidden="true"><i v-if="part > 0" :style="{ width: `${100 * Math.min(1, part)}%`, background: `var(--${tone})` }" /></span>
+  <span class="meter" aria-hidden="true">
+    <i v-if="part > 0" :style="{ width: `${100 * Math.min(1, part)}%`, background: `var(--${tone})` }" />
+  </span>
 </template>
 
 <style scoped>

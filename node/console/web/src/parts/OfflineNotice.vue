@@ -8,9 +8,13 @@ import { formatNames } from '../words/format'
 /** Names the sites in scope whose numbers are stale. It renders nothing while all are reachable. */
 const { t } = useI18n()
 const { site, alone } = useScope()
-const offlineSites = computed(() => (site.value && isUnreachable(site.value) ? [site.value] : alone.value ? [] : offlineSitesBelow(site.value)))
+const offlineSites = computed(() =>
+  site.value && isUnreachable(site.value) ? [site.value] : alone.value ? [] : offlineSitesBelow(site.value),
+)
 </script>
 
 <template>
-  <span v-if="offlineSites.length" class="bad">{{ t('word.silent_sites', { sites: formatNames(offlineSites.map((s) => nameOf(s.site))) }) }}</span>
+  <span v-if="offlineSites.length" class="bad">
+    {{ t('word.silent_sites', { sites: formatNames(offlineSites.map((s) => nameOf(s.site))) }) }}
+  </span>
 </template>

@@ -9,7 +9,12 @@ import { formatCount } from '../words/format'
 /** The places of a map or a tier diagram, as a table. */
 defineProps<{ places: Place[] }>()
 const { t } = useI18n()
-const columns = computed(() => [t('places.name'), t('places.line'), { label: t('places.load'), number: true }, { label: t('places.critical'), number: true }])
+const columns = computed(() => [
+  t('places.name'),
+  t('places.line'),
+  { label: t('places.load'), number: true },
+  { label: t('places.critical'), number: true },
+])
 </script>
 
 <template>

@@ -5,7 +5,9 @@ import Meter from './Meter.vue'
 import { formatCount } from '../words/format'
 
 /** A few numbers beside bars of their size. Each line links to the items that it counts. */
-const { lines } = defineProps<{ lines: { label: string; n: number; tone?: 'low' | 'medium' | 'high' | 'critical'; to?: RouteLocationRaw }[] }>()
+const { lines } = defineProps<{
+  lines: { label: string; n: number; tone?: 'low' | 'medium' | 'high' | 'critical'; to?: RouteLocationRaw }[]
+}>()
 const part = (n: number) => n / Math.max(...lines.map((l) => l.n))
 </script>
 

@@ -5,7 +5,8 @@ import { useI18n } from 'vue-i18n'
 defineProps<{ rows: Row[]; label: string; total?: number }>()
 defineSlots<{ default(props: { row: Row }): unknown }>()
 const { t } = useI18n()
-const placeOf = ({ sheet, row }: { sheet?: string; row?: number }) => (row ? t(sheet ? 'imports.sheet_row' : 'imports.row', { sheet, row }) : '')
+const placeOf = ({ sheet, row }: { sheet?: string; row?: number }) =>
+  row ? t(sheet ? 'imports.sheet_row' : 'imports.row', { sheet, row }) : ''
 </script>
 
 <template>

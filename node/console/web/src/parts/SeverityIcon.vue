@@ -10,7 +10,12 @@ const name = computed(() => ['low', 'medium', 'high', 'critical'][fires.value - 
 </script>
 
 <template>
-  <span class="fires" :class="name" :aria-label="word ? undefined : t(`severity.${5 - fires}`)" :role="word ? undefined : 'img'">
+  <span
+    class="fires"
+    :class="name"
+    :aria-label="word ? undefined : t(`severity.${5 - fires}`)"
+    :role="word ? undefined : 'img'"
+  >
     <i v-for="n in 4" :key="n" :class="{ lit: n <= fires }" aria-hidden="true" />
     <span v-if="word" class="word">{{ t(`severity.${5 - fires}`) }}</span>
   </span>

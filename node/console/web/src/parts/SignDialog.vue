@@ -8,7 +8,13 @@ import { passkeysWork, showPasskey } from '../pages/people/passkey'
 import { session } from '../session'
 
 /** Asks for confirmation before signing with the user's own key. If `act` finds the key locked, it asks for the second factor and calls `act` again. */
-const { act, ready = true } = defineProps<{ title: string; verb: string; then?: string[]; ready?: boolean; act: () => Promise<unknown> }>()
+const { act, ready = true } = defineProps<{
+  title: string
+  verb: string
+  then?: string[]
+  ready?: boolean
+  act: () => Promise<unknown>
+}>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
@@ -22,7 +28,11 @@ async function unlockWithCode() {
   if (proof) await unwrap(client.POST('/api/v1/me/wake', { body: { proof } }))
 }
 const unlockWithPasskey = async () =>
-  unwrap(client.POST('/api/v1/me/wake/passkey', { body: await showPasskey(await unwrap(client.POST('/api/v1/me/wake/challenge'))) }))
+  unwrap(
+    client.POST('/api/v1/me/wake/passkey', {
+      body: await showPasskey(await unwrap(client.POST('/api/v1/me/wake/challenge'))),
+    }),
+  )
 
 const sign = (unlock: () => Promise<unknown>) =>
   run(async () => {
@@ -49,7 +59,12 @@ const sign = (unlock: () => Promise<unknown>) =>
       </label>
       <p class="note">
         {{ t('signing.help') }}
-        <button v-if="passkeysWork && session.me?.factors.some((f) => f.kind === 'passkey')" type="button" class="link" @click="sign(unlockWithPasskey)">
+        <button
+          v-if="passkeysWork && session.me?.factors.some((f) => f.kind === 'passkey')"
+          type="button"
+          class="link"
+          @click="sign(unlockWithPasskey)"
+        >
           {{ t('login.way.passkey') }}
         </button>
       </p>

@@ -2,7 +2,10 @@
 import { useI18n } from 'vue-i18n'
 
 /** The status of the sites below: one bar for each site, in code order. */
-defineProps<{ sites: { code: string; name: string; state: 'well' | 'behind' | 'offline' | 'none' }[]; tall?: boolean }>()
+defineProps<{
+  sites: { code: string; name: string; state: 'well' | 'behind' | 'offline' | 'none' }[]
+  tall?: boolean
+}>()
 const { t } = useI18n()
 </script>
 

@@ -17,7 +17,9 @@ const parts = computed(() => {
 
 <template>
   <div class="mistake">
-    <pre class="mono"><span class="line">{{ line }}</span>{{ parts.before }}<u class="bad">{{ parts.word }}</u>{{ parts.after }}</pre>
+    <pre
+      class="mono"
+    ><span class="line">{{ line }}</span>{{ parts.before }}<u class="bad">{{ parts.word }}</u>{{ parts.after }}</pre>
     <ErrorMessage :text="t('word.place', { line, column }) + text" />
   </div>
 </template>

@@ -6,7 +6,9 @@ const { width = 392 } = defineProps<{ side: string; width?: number }>()
 <template>
   <div class="split">
     <div class="sheet" tabindex="0"><slot /></div>
-    <section v-if="$slots.side" class="side" tabindex="0" :aria-label="side" :style="{ '--width': `${width}px` }"><slot name="side" /></section>
+    <section v-if="$slots.side" class="side" tabindex="0" :aria-label="side" :style="{ '--width': `${width}px` }">
+      <slot name="side" />
+    </section>
   </div>
 </template>
 

@@ -8,7 +8,8 @@ import type { Words } from '../words'
 import common from '../words/pages/common'
 import imports from '../words/pages/imports'
 
-const column = (words: Words, i: number): object => Object.fromEntries(Object.entries(words).map(([k, w]) => [k, Array.isArray(w) ? w[i] : column(w, i)]))
+const column = (words: Words, i: number): object =>
+  Object.fromEntries(Object.entries(words).map(([k, w]) => [k, Array.isArray(w) ? w[i] : column(w, i)]))
 
 const table: Schemas['TableSummary'] = {
   format: 'csv',
@@ -19,7 +20,11 @@ const table: Schemas['TableSummary'] = {
     { name: 'ip', zh: 'IP 地址', required: true },
     { name: 'owner', zh: '责任人' },
   ],
-  columns: [{ heading: '机器', examples: ['门户', '<img src=x>'] }, { heading: 'IP', field: 'ip', examples: ['10.0.0.1'] }, { heading: 'constructor' }],
+  columns: [
+    { heading: '机器', examples: ['门户', '<img src=x>'] },
+    { heading: 'IP', field: 'ip', examples: ['10.0.0.1'] },
+    { heading: 'constructor' },
+  ],
 }
 
 async function render(more: Partial<typeof table> = {}, modelValue = {}, locale = 'zh') {
@@ -33,7 +38,8 @@ async function render(more: Partial<typeof table> = {}, modelValue = {}, locale 
 test('each column shows its examples and its field', async () => {
   const { text, chosen } = await render()
   expect(chosen).toEqual(['', 'ip', ''])
-  for (const part of ['CSV GB 18030，2 行数据', '2 列不导入', '10.0.0.1', '名称（必填）', '必填字段没有对应的列：名称']) expect(text).toContain(part)
+  for (const part of ['CSV GB 18030，2 行数据', '2 列不导入', '10.0.0.1', '名称（必填）', '必填字段没有对应的列：名称'])
+    expect(text).toContain(part)
   expect(text).not.toContain('恢复自动识别')
 })
 

@@ -13,8 +13,12 @@ const { t, locale } = useI18n()
 
 const nameOf = (f: Schemas['TableField']) => (locale.value === 'zh' && f.zh) || f.name
 const corrections = computed(() => new Map(Object.entries(mapping.value))) // a heading may be "constructor"
-const columns = computed(() => table.columns.map((c) => ({ ...c, field: corrections.value.get(c.heading) ?? c.field ?? '' })))
-const missing = computed(() => table.fields.filter((f) => f.required && !columns.value.some((c) => c.field === f.name)).map(nameOf))
+const columns = computed(() =>
+  table.columns.map((c) => ({ ...c, field: corrections.value.get(c.heading) ?? c.field ?? '' })),
+)
+const missing = computed(() =>
+  table.fields.filter((f) => f.required && !columns.value.some((c) => c.field === f.name)).map(nameOf),
+)
 const ignored = computed(() => columns.value.filter((c) => !c.field).length)
 const format = computed(() => (table.format === 'xlsx' ? 'XLSX' : `CSV ${table.encoding ?? ''}`.trim()))
 
@@ -38,16 +42,29 @@ function choose(heading: string, e: Event) {
     <div class="columns">
       <DataTable
         v-slot="{ row: c }"
-        :columns="[{ label: t('imports.heading'), width: '26%' }, t('imports.examples'), { label: t('imports.field'), width: '32%' }]"
+        :columns="[
+          { label: t('imports.heading'), width: '26%' },
+          t('imports.examples'),
+          { label: t('imports.field'), width: '32%' },
+        ]"
         :rows="columns"
       >
         <td>{{ c.heading }}</td>
         <td class="second">{{ c.examples?.join(' | ') }}</td>
         <td>
-          <select :value="c.field" :class="{ warn: !c.field }" :aria-label="t('imports.field_of', c)" @change="choose(c.heading, $event)">
+          <select
+            :value="c.field"
+            :class="{ warn: !c.field }"
+            :aria-label="t('imports.field_of', c)"
+            @change="choose(c.heading, $event)"
+          >
             <option value="">{{ t('imports.ignore') }}</option>
-            <option v-for="f in table.fields" :key="f.name" :value="f.name">{{ f.required ? t('imports.required', { name: nameOf(f) }) : nameOf(f) }}</option>
-            <option v-if="c.field && !table.fields.some((f) => f.name === c.field)" :value="c.field">{{ c.field }}</option>
+            <option v-for="f in table.fields" :key="f.name" :value="f.name">
+              {{ f.required ? t('imports.required', { name: nameOf(f) }) : nameOf(f) }}
+            </option>
+            <option v-if="c.field && !table.fields.some((f) => f.name === c.field)" :value="c.field">
+              {{ c.field }}
+            </option>
           </select>
         </td>
       </DataTable>

@@ -10,7 +10,13 @@ const { t } = useI18n()
 const route = useRoute()
 const { routes } = useRouter().options
 const pages = computed(() =>
-  routes.filter(({ meta }) => meta?.tab && meta.rail === route.meta.rail && (!meta.right || hasRight(meta.right)) && (!meta.staff || hasRight('alerts'))),
+  routes.filter(
+    ({ meta }) =>
+      meta?.tab &&
+      meta.rail === route.meta.rail &&
+      (!meta.right || hasRight(meta.right)) &&
+      (!meta.staff || hasRight('alerts')),
+  ),
 )
 </script>
 

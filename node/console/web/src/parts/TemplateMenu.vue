@@ -19,6 +19,8 @@ const formats = { xlsx: 'Excel (XLSX)', csv: 'CSV' }
       {{ t('imports.template') }}
     </template>
     <p class="note">{{ t('imports.template_help') }}</p>
-    <a v-for="(label, format) in formats" :key="format" :href="`${path}?format=${format}&language=${locale}`" download>{{ label }}</a>
+    <a v-for="(label, format) in formats" :key="format" :href="`${path}?format=${format}&language=${locale}`" download>
+      {{ label }}
+    </a>
   </Menu>
 </template>

@@ -14,7 +14,9 @@ import { formatTime, formatCount } from '../words/format'
 const { site, places } = defineProps<{ site: TreeSite; places: Place[]; pulses?: Pulse[] }>()
 const { t } = useI18n()
 const reconciliation = computed(() => totalCounts(reconciliationOf(site)))
-const offlineSince = computed(() => (site.link === 'self' ? disconnectedSince.value : isUnreachable(site) ? site.since : undefined))
+const offlineSince = computed(() =>
+  site.link === 'self' ? disconnectedSince.value : isUnreachable(site) ? site.since : undefined,
+)
 const state = computed(() => stateOf(site))
 const leader = computed(() => site.nodes.find((n) => n.leader)?.name)
 const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))
@@ -30,10 +32,21 @@ function curve(i: number): string {
     <template v-if="site.parent">
       <div class="rung">
         <b class="region second">{{ nameOf(site.parent) }}</b>
-        <SiteIcon :nodes="siteOf(site.parent)?.nodes.length ?? 1" :class="{ far: offlineSince && site.link === 'self' }" />
+        <SiteIcon
+          :nodes="siteOf(site.parent)?.nodes.length ?? 1"
+          :class="{ far: offlineSince && site.link === 'self' }"
+        />
         <p>
           {{ t('ladder.delivered', { n: formatCount(reconciliation.delivered) }) }}
-          <span class="note">{{ offlineSince ? t('ladder.last', { at: formatTime(offlineSince) }) : reconciliation.pending ? '' : t('ladder.all') }}</span>
+          <span class="note">
+            {{
+              offlineSince
+                ? t('ladder.last', { at: formatTime(offlineSince) })
+                : reconciliation.pending
+                  ? ''
+                  : t('ladder.all')
+            }}
+          </span>
         </p>
       </div>
       <div class="rung up" :class="offlineSince ? 'offline' : state">
@@ -41,7 +54,9 @@ function curve(i: number): string {
         <SiteIcon v-if="offlineSince" :nodes="1" state="offline" :size="26" />
         <span v-else />
         <p v-if="offlineSince || reconciliation.pending">
-          <b :class="{ warn: reconciliation.pending }">{{ t('line.behind', { n: formatCount(reconciliation.pending) }) }}</b>
+          <b :class="{ warn: reconciliation.pending }">
+            {{ t('line.behind', { n: formatCount(reconciliation.pending) }) }}
+          </b>
           <span v-if="offlineSince" class="note">{{ t(site.link === 'self' ? 'ladder.retries' : 'books.as_of') }}</span>
         </p>
       </div>
@@ -70,7 +85,9 @@ function curve(i: number): string {
           <OptionalLink class="plain leaf" :to="p.to" :title="`${p.name} ${p.linkProblem}`">
             <PlaceMarker :state="p.state" :critical="p.critical" :size="13" />
             <span class="name clip" :class="{ bad: p.state === 'offline' }">{{ p.name }}</span>
-            <span v-if="places.length <= 12" class="note">{{ p.linkProblem || t('ladder.rate', { n: formatCount(p.load) }) }}</span>
+            <span v-if="places.length <= 12" class="note">
+              {{ p.linkProblem || t('ladder.rate', { n: formatCount(p.load) }) }}
+            </span>
           </OptionalLink>
         </li>
       </ul>

@@ -20,10 +20,12 @@ const kinds = { issue: 301, disclosure: 530, search: 531, event: 532 }
 
 /** Splits the stored English text into an action and its detail. */
 function inEnglish({ kind, what = '', object, name, refused }: Line): Schemas['AuditText'] {
-  const [, head = '', rest = ''] = /^(searched for|traced|logged in|session unlocked|[^:,;]*)[:,;]? ?(.*)$/s.exec(what) ?? []
+  const [, head = '', rest = ''] =
+    /^(searched for|traced|logged in|session unlocked|[^:,;]*)[:,;]? ?(.*)$/s.exec(what) ?? []
   const line = { object, name, refused: refused?.replace(/^\w+$/, (code) => code.replaceAll('_', ' ')) }
   if (kind === kinds.issue) return { ...line, action: translateValue('call', 'issue-policy'), detail: what }
-  if (kind === kinds.event && head === 'call') return { ...line, action: rest.replace(/^\S+/, (call) => translateValue('call', call)) }
+  if (kind === kinds.event && head === 'call')
+    return { ...line, action: rest.replace(/^\S+/, (call) => translateValue('call', call)) }
   return { ...line, action: head, detail: rest }
 }
 
@@ -32,7 +34,9 @@ export function describeAuditEntry(l: Line) {
   const text = (i18n.global.locale.value === 'zh' && l.zh) || inEnglish(l)
   const object = l.object === l.actor ? '' : (l.whom?.replace(/^\S+ /, '') ?? text.object) // omitted for the actor's own account
   const quotesUser = l.kind === kinds.disclosure || l.kind === kinds.search
-  const detail = quotesUser ? text.detail : text.detail?.replace(/\d{4}-\d\d-\d\dT[\d:]{8}Z/g, (at) => toBeijingTime(at).slice(0, 16).replace('T', ' ') || at)
+  const detail = quotesUser
+    ? text.detail
+    : text.detail?.replace(/\d{4}-\d\d-\d\dT[\d:]{8}Z/g, (at) => toBeijingTime(at).slice(0, 16).replace('T', ' ') || at)
   return {
     name: text.name,
     verb: text.action || t('deed.command', { n: l.kind }),

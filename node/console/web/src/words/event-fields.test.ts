@@ -13,10 +13,20 @@ test('every field of the manual has a Chinese label', () => {
 })
 
 test('labels are put together with spaces beside Latin letters only', () => {
-  expect(['source.ip', 'source.mac', 'dns.question.name', 'own.field'].map(fieldLabel)).toEqual(['源地址', '源 MAC 地址', 'DNS 查询域名', 'own.field'])
+  expect(['source.ip', 'source.mac', 'dns.question.name', 'own.field'].map(fieldLabel)).toEqual([
+    '源地址',
+    '源 MAC 地址',
+    'DNS 查询域名',
+    'own.field',
+  ])
 })
 
 test('fixed values are translated by their field, and other text stays', () => {
-  expect(['flow', 'fileinfo', 'http', 'constructor'].map((v) => valueLabel('event.dataset', v))).toEqual(['会话', '文件', 'HTTP', 'constructor'])
+  expect(['flow', 'fileinfo', 'http', 'constructor'].map((v) => valueLabel('event.dataset', v))).toEqual([
+    '会话',
+    '文件',
+    'HTTP',
+    'constructor',
+  ])
   expect([valueLabel('event.outcome', 'success'), valueLabel('user.name', 'success')]).toEqual(['成功', 'success'])
 })

@@ -18,7 +18,10 @@ const groups: [prefixes: Record<string, string>, ...lines: string[]][] = [
     'ip 地址, port 端口, bytes 字节数, packets 报文数, mac MAC 地址, domain 域名, nat.ip NAT 地址, nat.port NAT 端口, geo.country_name 国家或地区',
     'geo.region_name 省份, geo.city_name 城市, as.organization.name 运营商',
   ],
-  [{ 'fengsui.source.': '源', 'fengsui.destination.': '目的' }, 'asset 资产, unit 单位, owner 责任人, first_seen 地址首次出现时间'],
+  [
+    { 'fengsui.source.': '源', 'fengsui.destination.': '目的' },
+    'asset 资产, unit 单位, owner 责任人, first_seen 地址首次出现时间',
+  ],
   [
     { 'dns.': 'DNS' },
     'type 报文类型, id 事务编号, op_code 操作码, header_flags 头部标志, question.name 查询域名, question.type 查询类型, question.class 查询类别',
@@ -80,7 +83,10 @@ const groups: [prefixes: Record<string, string>, ...lines: string[]][] = [
   [{ 'registry.': '注册表' }, 'key 项, path 路径, value 值名称, data.strings 值数据'],
   [{ 'rule.': '规则' }, 'id 编号, name 名称, category 分类, ruleset 来源, version 版本, reference 参考资料'],
   [{ 'service.': '服务' }, 'name 名称, type 类型, state 状态'],
-  [{ 'threat.': '' }, 'tactic.name 攻击战术, technique.id 攻击技术编号, indicator.type 威胁指标类型, indicator.name 威胁指标'],
+  [
+    { 'threat.': '' },
+    'tactic.name 攻击战术, technique.id 攻击技术编号, indicator.type 威胁指标类型, indicator.name 威胁指标',
+  ],
   [
     { 'tls.': 'TLS' },
     'version 版本, version_protocol 协议名称, cipher 密码套件, established 是否建立, resumed 是否会话恢复, next_protocol 协商的应用协议',
@@ -88,7 +94,10 @@ const groups: [prefixes: Record<string, string>, ...lines: string[]][] = [
     'server.x509.serial_number 服务端证书序列号, server.hash.sha1 服务端证书 SHA-1, server.not_before 证书生效时间, server.not_after 证书到期时间',
     'server.x509.alternative_names 证书备用名称, client.subject 客户端证书主体, client.issuer 客户端证书颁发者',
   ],
-  [{ 'fengsui.tls.': 'TLS' }, 'alert 警报, client.alpn 客户端应用协议, client.ja3_string JA3 原文, client.ja4 JA4 指纹, server.ja3s_string JA3S 原文'],
+  [
+    { 'fengsui.tls.': 'TLS' },
+    'alert 警报, client.alpn 客户端应用协议, client.ja3_string JA3 原文, client.ja4 JA4 指纹, server.ja3s_string JA3S 原文',
+  ],
   [
     { 'url.': 'URL' },
     'original 原文, path 路径, query 查询串, domain 域名, full 完整地址, scheme 协议, port 端口, fragment 片段, username 用户名, extension 扩展名',
@@ -220,7 +229,10 @@ const groups: [prefixes: Record<string, string>, ...lines: string[]][] = [
     'version 版本, mode 模式, leap 闰秒指示, stratum 层级, poll 轮询间隔, precision 精度, reference_id 参考源, transmit_time 发送时间, key_id 密钥编号',
     'op_code 操作码, request_code 请求码, response 是否响应, data 数据',
   ],
-  [{ 'fengsui.pop3.': 'POP3' }, 'request.command 命令, request.args 参数, response.status 响应状态, response.header 响应首行, response.data 响应内容'],
+  [
+    { 'fengsui.pop3.': 'POP3' },
+    'request.command 命令, request.args 参数, response.status 响应状态, response.header 响应首行, response.data 响应内容',
+  ],
   [{ 'fengsui.quic.': 'QUIC' }, 'version 版本, sni 服务器名称, ua 客户端标识, cyu.string CYU 原文, cyu.hash CYU 指纹'],
   [
     { 'fengsui.rdp.': 'RDP' },
@@ -251,7 +263,10 @@ const groups: [prefixes: Record<string, string>, ...lines: string[]][] = [
     'filename 文件名, directory 目录, disposition 打开方式, access 访问方式, created 创建时间, accessed 访问时间, modified 修改时间, changed 属性变更时间',
     'size 文件大小, delete 是否删除, rename.from 原文件名, rename.to 新文件名, fuid 文件标识, function 功能',
   ],
-  [{ 'fengsui.smtp.': 'SMTP' }, 'helo 客户端名称, mail_from 发件人, rcpt_to 收件人, reply_code 响应码, tls 是否启用 TLS'],
+  [
+    { 'fengsui.smtp.': 'SMTP' },
+    'helo 客户端名称, mail_from 发件人, rcpt_to 收件人, reply_code 响应码, tls 是否启用 TLS',
+  ],
   [
     { 'fengsui.snmp.': 'SNMP' },
     'version 版本, community 团体名, usm 用户名, engine_id 引擎标识, context_name 上下文, encrypted 是否加密, pdu_type 报文类型, request_id 请求编号',
@@ -263,7 +278,10 @@ const groups: [prefixes: Record<string, string>, ...lines: string[]][] = [
   ],
   [{ 'fengsui.ssh.': 'SSH' }, 'established 是否建立'],
   [{ 'fengsui.telnet.': 'Telnet' }, 'prompt 提示符, line 输入, output 输出, terminal 终端类型, environ 环境变量'],
-  [{ 'fengsui.tftp.': 'TFTP' }, 'packet 请求类型, file 文件名, mode 模式, options 选项, error_code 错误码, error_message 错误信息, blocks 块数'],
+  [
+    { 'fengsui.tftp.': 'TFTP' },
+    'packet 请求类型, file 文件名, mode 模式, options 选项, error_code 错误码, error_message 错误信息, blocks 块数',
+  ],
   [{ 'fengsui.tlcp.': 'TLCP' }, 'client.supported_ciphers 客户端密码套件, cipher 密码套件'],
   [
     { 'fengsui.tlcp.client.': 'TLCP 客户端', 'fengsui.tlcp.server.': 'TLCP 服务端' },
@@ -274,7 +292,8 @@ const groups: [prefixes: Record<string, string>, ...lines: string[]][] = [
 ]
 
 /** Joins two parts, with a space if either has a Latin letter at the joint. */
-const join = (head: string, rest: string) => (head && (/\w$/.test(head) || /^\w/.test(rest)) ? `${head} ${rest}` : head + rest)
+const join = (head: string, rest: string) =>
+  head && (/\w$/.test(head) || /^\w/.test(rest)) ? `${head} ${rest}` : head + rest
 
 const labels = new Map<string, string>()
 for (const [prefixes, ...lines] of groups)

@@ -3,7 +3,8 @@ import { fieldLabel } from './event-fields'
 import { categoryLabel } from './node'
 
 /* Chinese labels for the fixed values of event fields. Queries use the stored value, and product names are not translated. */
-const table = (text: string) => new Map(text.split(/,\s*/).map((item) => [item.slice(0, item.indexOf(' ')), item.slice(item.indexOf(' ') + 1)]))
+const table = (text: string) =>
+  new Map(text.split(/,\s*/).map((item) => [item.slice(0, item.indexOf(' ')), item.slice(item.indexOf(' ') + 1)]))
 
 const protocols = `http HTTP, http2 HTTP/2, dns DNS, tls TLS, tlcp TLCP, ssh SSH, ftp FTP, ftp-data FTP 传输, smtp SMTP, imap IMAP, pop3 POP3, smb SMB,
   dcerpc DCERPC, krb5 Kerberos, ldap LDAP, rdp RDP, rfb VNC, telnet Telnet, tftp TFTP, nfs NFS, ntp NTP, dhcp DHCP, snmp SNMP, sip SIP, ike IKE, irc IRC,
@@ -17,7 +18,8 @@ const outcomes = table('success 成功, failure 失败, unknown 未知, attempt 
 const directions = table(
   'inbound 入站, outbound 出站, internal 内部, external 外部, to_server 发往服务端, to_client 发往客户端, north-south 南北向, east-west 东西向',
 )
-const acts = table(`allow 放行, allowed 放行, permit 放行, accept 放行, pass 放行, deny 拒绝, denied 拒绝, reject 拒绝, drop 丢弃, block 封禁, blocked 封禁,
+const acts =
+  table(`allow 放行, allowed 放行, permit 放行, accept 放行, pass 放行, deny 拒绝, denied 拒绝, reject 拒绝, drop 丢弃, block 封禁, blocked 封禁,
   alert 告警, login 登录, logout 退出, password 口令认证, publickey 公钥认证, start 开始, end 结束, info 信息, connection 连接, access 访问, change 变更,
   creation 创建, deletion 删除, error 错误, log-cleared 清除日志, port_opened 端口开放, port_closed 端口关闭, found 首次发现, unregistered 未登记资产,
   shadow 影子资产, moved 地址变更, replaced 地址被占用, offline 下线, online 上线, service_changed 服务变更, print_changed 指纹变更, exposed 对互联网开放`)
@@ -31,7 +33,8 @@ const values: Record<string, Map<string, string>> = {
   'event.type': acts,
   'event.kind': table('event 事件, alert 告警, state 状态, metric 指标'),
   'event.severity': table('0 无, 1 低危, 2 中危, 3 高危, 4 危急'),
-  'event.category': table(`authentication 认证, network 网络, intrusion_detection 入侵检测, host 主机, configuration 配置, web 网站, malware 恶意代码,
+  'event.category':
+    table(`authentication 认证, network 网络, intrusion_detection 入侵检测, host 主机, configuration 配置, web 网站, malware 恶意代码,
     iam 账号管理, file 文件, email 邮件, session 会话, process 进程, database 数据库, vulnerability 漏洞, threat 威胁, registry 注册表`),
   'network.protocol': table(protocols),
   'network.transport': table(protocols),
@@ -49,5 +52,9 @@ const truth = table('true 是, false 否')
 
 export function valueLabel(field: string, value = ''): string {
   if (field === 'rule.category') return categoryLabel(value)
-  return (i18n.global.locale.value === 'zh' && (values[field]?.get(value) ?? (fieldLabel(field).includes('是否') && truth.get(value)))) || value
+  return (
+    (i18n.global.locale.value === 'zh' &&
+      (values[field]?.get(value) ?? (fieldLabel(field).includes('是否') && truth.get(value)))) ||
+    value
+  )
 }

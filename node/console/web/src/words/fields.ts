@@ -55,4 +55,5 @@ const english: Record<string, string> = {
 export const fieldName = (name: string) => (i18n.global.locale.value === 'en' && english[name]) || name
 
 /** Describes the source of a field's value: for 资产.单位, the assets. */
-export const sourceName = (source = '') => source && i18n.global.t('cases.paper.from', { source: fieldName(source.split('.')[0]!) })
+export const sourceName = (source = '') =>
+  source && i18n.global.t('cases.paper.from', { source: fieldName(source.split('.')[0]!) })

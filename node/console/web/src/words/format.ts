@@ -37,7 +37,16 @@ export function describeError(e: unknown): string {
   if (!(e instanceof Problem)) return String(e)
   const authMessage = describeAuthProblem(e)
   if (authMessage) return authMessage
-  const known = ['unreachable', 'login', 'busy', 'not_allowed', 'no_quorum', 'already_done', 'conflict', 'refused'].includes(e.code)
+  const known = [
+    'unreachable',
+    'login',
+    'busy',
+    'not_allowed',
+    'no_quorum',
+    'already_done',
+    'conflict',
+    'refused',
+  ].includes(e.code)
   const head = t(`problem.${known ? e.code : 'other'}`)
   return e.message ? `${head}${i18n.global.locale.value === 'zh' ? '：' : ': '}${detailOf(e)}` : head
 }
@@ -46,7 +55,8 @@ export function describeError(e: unknown): string {
 export const beijingOffsetMs = 8 * 3_600_000
 
 /** Formats a time as 2026-12-17T14:32:06.000 in Beijing time, in any browser time zone, so that 14:32 means the same at all three tiers. */
-export const toBeijingTime = (at: string | number | Date) => new Date(new Date(at).getTime() + beijingOffsetMs).toJSON()?.slice(0, -1) ?? ''
+export const toBeijingTime = (at: string | number | Date) =>
+  new Date(new Date(at).getTime() + beijingOffsetMs).toJSON()?.slice(0, -1) ?? ''
 
 /** Formats the time of day, with the date if it is not today. */
 export function formatTime(at: string | number | Date, millis = false): string {
@@ -72,11 +82,16 @@ export const formatCount = (n: number | undefined) => (n ?? 0).toLocaleString('e
 export function formatLatency(from: string, to: string): string {
   const ms = new Date(to).getTime() - new Date(from).getTime()
   if (!Number.isFinite(ms) || ms < 0) return ''
-  return ms < 1000 ? `${Math.round(ms)} ms` : ms < 60_000 ? `${(ms / 1000).toFixed(1)} s` : formatAge(from, new Date(to).getTime())
+  return ms < 1000
+    ? `${Math.round(ms)} ms`
+    : ms < 60_000
+      ? `${(ms / 1000).toFixed(1)} s`
+      : formatAge(from, new Date(to).getTime())
 }
 
 /** Formats a number for an axis: 1.5万, 15K. */
-export const formatCompact = (n: number) => (n < 10_000 ? formatCount(n) : n.toLocaleString(i18n.global.locale.value, { notation: 'compact' }))
+export const formatCompact = (n: number) =>
+  n < 10_000 ? formatCount(n) : n.toLocaleString(i18n.global.locale.value, { notation: 'compact' })
 
 /** Formats a size: 162 B, 3.1 KB, 41 MB. */
 export function formatBytes(n: number): string {
@@ -89,7 +104,11 @@ export function formatBytes(n: number): string {
 export function formatNames(names: string[], limit = 3): string {
   const shown = names.slice(0, limit).join(t('word.comma'))
   return names.length > limit
-    ? t('word.some', { names: i18n.global.locale.value === 'zh' ? shown.replace(/\w$/, '$& ') : shown, all: names.length, more: names.length - limit })
+    ? t('word.some', {
+        names: i18n.global.locale.value === 'zh' ? shown.replace(/\w$/, '$& ') : shown,
+        all: names.length,
+        more: names.length - limit,
+      })
     : shown
 }
 

@@ -8,7 +8,10 @@ interface Messages {
   [key: string]: string | Messages
 }
 
-const all: Words = Object.assign({}, ...Object.values(import.meta.glob<Words>('./pages/*.ts', { eager: true, import: 'default' })))
+const all: Words = Object.assign(
+  {},
+  ...Object.values(import.meta.glob<Words>('./pages/*.ts', { eager: true, import: 'default' })),
+)
 const messagesOf = (words: Words, i: 0 | 1): Messages =>
   Object.fromEntries(Object.entries(words).map(([key, w]) => [key, Array.isArray(w) ? w[i] : messagesOf(w, i)]))
 
@@ -16,7 +19,12 @@ const storageKey = 'fengsui.language'
 export type Language = 'zh' | 'en'
 
 const initialLanguage = (localStorage.getItem(storageKey) as Language | null) ?? 'zh'
-export const i18n = createI18n({ legacy: false, locale: initialLanguage, fallbackLocale: 'zh', messages: { zh: messagesOf(all, 0), en: messagesOf(all, 1) } })
+export const i18n = createI18n({
+  legacy: false,
+  locale: initialLanguage,
+  fallbackLocale: 'zh',
+  messages: { zh: messagesOf(all, 0), en: messagesOf(all, 1) },
+})
 document.documentElement.lang = initialLanguage === 'zh' ? 'zh-CN' : 'en'
 
 export function setLanguage(to: Language) {

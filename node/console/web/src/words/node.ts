@@ -79,10 +79,12 @@ const categoryLabels: Record<string, [zh: string, en: string]> = {
 const chinese = () => i18n.global.locale.value === 'zh'
 
 /** Returns the label of a rule's class. */
-export const categoryLabel = (category: string | undefined): string => categoryLabels[category ?? '']?.[chinese() ? 0 : 1] ?? category ?? ''
+export const categoryLabel = (category: string | undefined): string =>
+  categoryLabels[category ?? '']?.[chinese() ? 0 : 1] ?? category ?? ''
 
 /** Translates a single value from the node, such as a state. `group` is the prefix of its translation key. */
-export const translateValue = (group: string, name: string): string => (i18n.global.te(`${group}.${name}`) ? i18n.global.t(`${group}.${name}`) : name)
+export const translateValue = (group: string, name: string): string =>
+  i18n.global.te(`${group}.${name}`) ? i18n.global.t(`${group}.${name}`) : name
 
 /** Translates the subject of an alert that is not an address, such as "user:li, host:pc1". */
 export const entityOf = (entity = ''): string =>

@@ -9,7 +9,9 @@ const isOld = (text: string) => old.exact.includes(text) || patterns.some((p) =>
 
 const textsOf = (words: Words): string[] => Object.values(words).flatMap((w) => (Array.isArray(w) ? w : textsOf(w)))
 const pages = Object.values(import.meta.glob<Words>('./pages/*.ts', { eager: true, import: 'default' }))
-const tables = Object.values(import.meta.glob<string>(['./*.ts', '!./*.test.ts'], { eager: true, query: '?raw', import: 'default' }))
+const tables = Object.values(
+  import.meta.glob<string>(['./*.ts', '!./*.test.ts'], { eager: true, query: '?raw', import: 'default' }),
+)
 
 test('old words are told from ordinary ones', () => {
   expect(['已下令阻断', 'Line', '3 Decoys'].filter(isOld)).toHaveLength(3)
@@ -22,7 +24,9 @@ test('no page uses an old word', () => {
 
 // The English in these tables is also the node's own text, so only their Chinese lines are checked.
 test('no translation of the node uses an old word', () => {
-  const texts = tables.flatMap((source) => [...source.matchAll(/'([^'\n]*\p{Script=Han}[^'\n]*)'(?:, '([^'\n]*)'\])?/gu)].flatMap((m) => [m[1]!, m[2] ?? '']))
+  const texts = tables.flatMap((source) =>
+    [...source.matchAll(/'([^'\n]*\p{Script=Han}[^'\n]*)'(?:, '([^'\n]*)'\])?/gu)].flatMap((m) => [m[1]!, m[2] ?? '']),
+  )
   expect(texts.length).toBeGreaterThan(100)
   expect(texts.filter(isOld)).toEqual([])
 })

@@ -11,12 +11,16 @@ const batches = () => post.mock.calls.map(([, call]) => call.body.messages as st
 beforeEach(() => {
   vi.useFakeTimers()
   global.locale = ref('zh')
-  post.mockReset().mockImplementation(async (_, call) => ({ data: { messages: call.body.messages.map((m: string) => `译 ${m}`) } }))
+  post
+    .mockReset()
+    .mockImplementation(async (_, call) => ({ data: { messages: call.body.messages.map((m: string) => `译 ${m}`) } }))
 })
 afterEach(() => void vi.useRealTimers())
 
 test('what a page shows is asked for once, in one quiet call, and then replaces the English', async () => {
-  const shown = computed(() => ['disk full', 'no quorum', 'disk full', '磁盘', undefined].map((text) => translateServerText(text)))
+  const shown = computed(() =>
+    ['disk full', 'no quorum', 'disk full', '磁盘', undefined].map((text) => translateServerText(text)),
+  )
   expect(shown.value).toEqual(['disk full', 'no quorum', 'disk full', '磁盘', ''])
   await vi.runAllTimersAsync()
   expect(shown.value).toEqual(['译 disk full', '译 no quorum', '译 disk full', '磁盘', ''])

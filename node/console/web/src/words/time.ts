@@ -36,6 +36,7 @@ export function formatCountdown(ms: number): string {
 /** Formats the main text of a deadline. A completed deadline omits the seconds. */
 export function formatDeadline({ state, ms }: DeadlineStatus): string {
   if (state === 'paused') return t('deadline.paused')
-  const time = state === 'met' || state === 'late' ? formatDuration(ms < 60_000 ? ms : ms - (ms % 60_000)) : formatCountdown(ms)
+  const time =
+    state === 'met' || state === 'late' ? formatDuration(ms < 60_000 ? ms : ms - (ms % 60_000)) : formatCountdown(ms)
   return state === 'over' || state === 'late' ? t(`deadline.${state}`, { time }) : time
 }

@@ -12,7 +12,8 @@ import { formatTime } from '../../words/format'
 defineProps<{ acts: Schemas['TriageAct'][]; origin: string }>()
 defineEmits<{ undo: [act: string] }>()
 const { t, te } = useI18n()
-const undoable = (a: Schemas['TriageAct']) => hasRight('triage') && !a.undone && a.verb !== 'undo' && tierOf(tree.root?.site ?? '') <= tierOf(a.by.site)
+const undoable = (a: Schemas['TriageAct']) =>
+  hasRight('triage') && !a.undone && a.verb !== 'undo' && tierOf(tree.root?.site ?? '') <= tierOf(a.by.site)
 </script>
 
 <template>
@@ -24,7 +25,10 @@ const undoable = (a: Schemas['TriageAct']) => hasRight('triage') && !a.undone &&
           {{ who(a.by) }}
           {{
             te(`alerts.act.${a.verb}`)
-              ? t(`alerts.act.${a.late ? 'late' : a.isolate ? 'isolate' : a.verb}`, { to: who(a.to), source: a.order?.source })
+              ? t(`alerts.act.${a.late ? 'late' : a.isolate ? 'isolate' : a.verb}`, {
+                  to: who(a.to),
+                  source: a.order?.source,
+                })
               : a.verb
           }}
         </component>

@@ -30,10 +30,13 @@ watch(
   },
 )
 // Choosing an attack narrows the list below, and not this one.
-const { data: all, error } = useLoad((o) => unwrap(client.GET('/api/v1/triage/attacks', { ...o, params: { query: { ...query(), attack: undefined } } })), {
-  every: 20_000,
-  watch: () => ({ ...filter, q: words.value, attack: '' }),
-})
+const { data: all, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/triage/attacks', { ...o, params: { query: { ...query(), attack: undefined } } })),
+  {
+    every: 20_000,
+    watch: () => ({ ...filter, q: words.value, attack: '' }),
+  },
+)
 const unfolded = ref(!!filter.attack)
 const chosen = computed(() => all.value?.attacks.find((a) => a.steps.some((g) => g.id === filter.attack)))
 const ratio = ({ alerts, total, loose }: Schemas['TriageAttacks']) => (alerts / Math.max(total + loose, 1)).toFixed(1)
@@ -52,12 +55,18 @@ function moves(a: Attack) {
     else runs.push([g])
   }
   return runs.map((run) => {
-    const each = (of: (g: Group) => string | undefined, most: number) => formatNames([...new Set(run.flatMap((g) => of(g) ?? []))], most)
+    const each = (of: (g: Group) => string | undefined, most: number) =>
+      formatNames([...new Set(run.flatMap((g) => of(g) ?? []))], most)
     const [from, to] = [
       each((g) => (hasRoles(g) ? g.attacker : g.source), 1),
       each((g) => (hasRoles(g) ? g.victim : g.target) ?? (g.entity && entityOf(g.entity)), 1),
     ]
-    return { ...run[0]!, ends: between(from, to), sites: each((g) => nameOf(g.origin), 2), count: run.reduce((n, g) => n + g.count, 0) }
+    return {
+      ...run[0]!,
+      ends: between(from, to),
+      sites: each((g) => nameOf(g.origin), 2),
+      count: run.reduce((n, g) => n + g.count, 0),
+    }
   })
 }
 </script>
@@ -89,8 +98,12 @@ function moves(a: Attack) {
             <span v-if="a.techniques" class="second">ATT&amp;CK</span>
             <span v-for="technique in a.techniques" :key="technique" class="tag mono">{{ technique }}</span>
             <span class="way second">{{ a.raised ? t('attacks.raised', { n: a.stages.length }) : '' }}</span>
-            <button v-if="hasRight('triage') && a.open" class="button small" @click="$emit('take', a.steps)">{{ t('alerts.verb.take') }}</button>
-            <button v-if="hasRight('cases')" class="button small" @click="$emit('incident', gravestFirst(a))">{{ t('cases.from_alerts.incident') }}</button>
+            <button v-if="hasRight('triage') && a.open" class="button small" @click="$emit('take', a.steps)">
+              {{ t('alerts.verb.take') }}
+            </button>
+            <button v-if="hasRight('cases')" class="button small" @click="$emit('incident', gravestFirst(a))">
+              {{ t('cases.from_alerts.incident') }}
+            </button>
             <button class="button small quiet" @click="filter.attack = ''">{{ t('attacks.all') }}</button>
           </p>
           <Spread :attack="a" />
@@ -105,10 +118,14 @@ function moves(a: Attack) {
               </button>
             </li>
           </ol>
-          <p v-if="a.groups > a.steps.length" class="note">{{ t('attacks.some_steps', { n: a.steps.length, all: formatCount(a.groups) }) }}</p>
+          <p v-if="a.groups > a.steps.length" class="note">
+            {{ t('attacks.some_steps', { n: a.steps.length, all: formatCount(a.groups) }) }}
+          </p>
         </div>
       </li>
-      <li v-if="!chosen && all.total > all.attacks.length" class="story note">{{ t('attacks.gravest', { n: all.attacks.length }) }}</li>
+      <li v-if="!chosen && all.total > all.attacks.length" class="story note">
+        {{ t('attacks.gravest', { n: all.attacks.length }) }}
+      </li>
     </ul>
   </section>
 </template>

@@ -23,7 +23,11 @@ function about({ id, site, value, newest: g }: Bucket) {
 </script>
 
 <template>
-  <div class="buckets" :class="{ narrow }" @scroll.passive="$emit('scrolled', ($event.target as Element).scrollTop > 0)">
+  <div
+    class="buckets"
+    :class="{ narrow }"
+    @scroll.passive="$emit('scrolled', ($event.target as Element).scrollTop > 0)"
+  >
     <div role="table" :aria-label="t(`alertlist.by.${view.by || 'title'}`)" :aria-rowcount="total + 1">
       <div class="head note" role="row">
         <SortHeading sort="level" :label="t(narrow ? 'alerts.column.level' : 'alertlist.column.level')" />
@@ -51,7 +55,9 @@ function about({ id, site, value, newest: g }: Bucket) {
         <template v-if="!narrow">
           <span role="cell" class="number second">{{ formatCount(b.open) }}</span>
           <span role="cell" class="number second">{{ formatCount(b.alerts) }}</span>
-          <span role="cell" class="note clip apart" :class="{ bad: b.outcome === 'likely_succeeded' }">{{ outcome(b) }}</span>
+          <span role="cell" class="note clip apart" :class="{ bad: b.outcome === 'likely_succeeded' }">
+            {{ outcome(b) }}
+          </span>
           <span role="cell" class="second">{{ formatTime(b.newest.last) }}</span>
         </template>
       </div>

@@ -22,7 +22,9 @@ function label(verb: Verb) {
 
 <template>
   <div class="bulk floating">
-    <b role="status">{{ t(groups.length < bulkMax ? 'alerts.selected' : 'alerts.selected_most', { n: groups.length }) }}</b>
+    <b role="status">
+      {{ t(groups.length < bulkMax ? 'alerts.selected' : 'alerts.selected_most', { n: groups.length }) }}
+    </b>
     <template v-if="hasRight('triage')">
       <button v-for="(icon, verb) in icons" :key="verb" class="button small" @click="$emit('begin', verb)">
         <component :is="icon" class="icon" aria-hidden="true" />

@@ -16,7 +16,9 @@ const { data, error } = useLoad(
       : undefined,
   { watch: () => alert.id },
 )
-const references = computed(() => data.value?.references.map((r) => ({ ...r, url: /^https?:\/\//.test(r.url ?? '') ? r.url : undefined })) ?? [])
+const references = computed(
+  () => data.value?.references.map((r) => ({ ...r, url: /^https?:\/\//.test(r.url ?? '') ? r.url : undefined })) ?? [],
+)
 const label = (r: Schemas['RuleReference']) => (r.kind === 'url' || r.kind === 'cve' ? r.name : `${r.kind} ${r.name}`)
 </script>
 

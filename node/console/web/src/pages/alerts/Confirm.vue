@@ -10,11 +10,20 @@ defineEmits<{ yes: []; no: [] }>()
 const { t } = useI18n()
 const what = computed(() => (hosts.length === 1 ? hosts[0]!.address : t('alerts.addresses', { n: hosts.length })))
 const own = computed(() => hosts.filter((h) => h.own).length)
-const heading = computed(() => t(own.value === hosts.length ? `alerts.confirm.${verb}` : 'alertlist.block.ask', { what: what.value }))
+const heading = computed(() =>
+  t(own.value === hosts.length ? `alerts.confirm.${verb}` : 'alertlist.block.ask', { what: what.value }),
+)
 </script>
 
 <template>
-  <ConfirmDialog :title="heading" :verb="t(`alerts.confirm.${verb}_verb`, { what })" :error danger @yes="$emit('yes')" @no="$emit('no')">
+  <ConfirmDialog
+    :title="heading"
+    :verb="t(`alerts.confirm.${verb}_verb`, { what })"
+    :error
+    danger
+    @yes="$emit('yes')"
+    @no="$emit('no')"
+  >
     <ul class="hosts" tabindex="0">
       <li v-for="h in hosts" :key="h.address">
         <b v-if="h.own">{{ h.asset || t('alerts.confirm.unregistered') }}</b>
@@ -22,7 +31,9 @@ const heading = computed(() => t(own.value === hosts.length ? `alerts.confirm.${
       </li>
     </ul>
     <p v-if="own === hosts.length" class="second">{{ t(`alerts.confirm.${verb}_then`) }}</p>
-    <p v-else :class="own ? 'bad' : 'second'">{{ t(own ? 'alertlist.block.some_own' : 'alertlist.block.then', { n: own }) }}</p>
+    <p v-else :class="own ? 'bad' : 'second'">
+      {{ t(own ? 'alertlist.block.some_own' : 'alertlist.block.then', { n: own }) }}
+    </p>
     <p v-if="doubt" class="warn">{{ doubt }}</p>
   </ConfirmDialog>
 </template>

@@ -22,7 +22,9 @@ const colleagues = useLoad(async (o) => (verb === 'hand' ? unwrap(client.GET('/a
 const origins = computed(() => [...new Set(ids.map(originOf))])
 const needsWords = computed(() => verb === 'false' || verb === 'note' || verb === 'hand')
 const receivers = computed(() => {
-  const sites = [...wayUp(origins.value[0]!), tree.root?.parent ?? ''].filter((site) => site && origins.value.every((origin) => contains(site, origin)))
+  const sites = [...wayUp(origins.value[0]!), tree.root?.parent ?? ''].filter(
+    (site) => site && origins.value.every((origin) => contains(site, origin)),
+  )
   return [...(colleagues.data.value ?? []), ...sites.map((site) => ({ site }))].filter((p) => !isMe(p))
 })
 const places = computed(() => formatNames(origins.value.map(nameOf)))
@@ -34,7 +36,12 @@ function ends(kept: string) {
   return list.length ? ` (${list.join(' → ')})` : ''
 }
 function answer() {
-  emit('answer', { verb, text: text.value, to: to.value, ...(suppress.value && { suppress: suppress.value, hours: days.value * 24 }) })
+  emit('answer', {
+    verb,
+    text: text.value,
+    to: to.value,
+    ...(suppress.value && { suppress: suppress.value, hours: days.value * 24 }),
+  })
 }
 function enter(e: KeyboardEvent) {
   if (e.isComposing) return
@@ -46,7 +53,11 @@ function enter(e: KeyboardEvent) {
 
 <template>
   <ConfirmDialog
-    :title="matches ? t('alertlist.all.ask', { verb: t(`alerts.verb.${verb}`), n: formatCount(ids.length) }) : t(`alerts.ask.${verb}`)"
+    :title="
+      matches
+        ? t('alertlist.all.ask', { verb: t(`alerts.verb.${verb}`), n: formatCount(ids.length) })
+        : t(`alerts.ask.${verb}`)
+    "
     :verb="t(`alerts.verb.${verb}`)"
     :error="error || colleagues.error.value"
     :ready="!progress"
@@ -54,10 +65,14 @@ function enter(e: KeyboardEvent) {
     @no="emit('cancel')"
   >
     <template v-if="matches">
-      <p class="second">{{ t('alertlist.all.then', { n: formatCount(ids.length), limit: formatCount(matches.limit) }) }}</p>
+      <p class="second">
+        {{ t('alertlist.all.then', { n: formatCount(ids.length), limit: formatCount(matches.limit) }) }}
+      </p>
       <p v-if="matches.partial" class="warn">{{ t('alerts.partial', { at: formatTime(matches.partial) }) }}</p>
     </template>
-    <p v-else class="second clip">{{ groups.length > 1 ? t('alerts.selected', { n: groups.length }) : title(groups[0]!) }}</p>
+    <p v-else class="second clip">
+      {{ groups.length > 1 ? t('alerts.selected', { n: groups.length }) : title(groups[0]!) }}
+    </p>
     <label v-if="verb === 'hand'" class="labelled">
       {{ t('alerts.ask.to') }}
       <select v-model="to" required>
@@ -66,12 +81,20 @@ function enter(e: KeyboardEvent) {
     </label>
     <label v-if="needsWords" class="labelled">
       {{ t(`alerts.ask.${verb}_text`) }}
-      <textarea v-model.trim="text" rows="3" maxlength="1000" :required="verb !== 'hand'" @keydown.enter.exact="enter" />
+      <textarea
+        v-model.trim="text"
+        rows="3"
+        maxlength="1000"
+        :required="verb !== 'hand'"
+        @keydown.enter.exact="enter"
+      />
     </label>
     <label v-if="verb === 'false' && !matches" class="labelled">
       {{ t('alerts.suppress.title') }}
       <select v-model="suppress">
-        <option v-for="s in ['', 'pair', 'source', 'target']" :key="s" :value="s">{{ t(`alerts.suppress.${s || 'none'}`) }}{{ ends(s) }}</option>
+        <option v-for="s in ['', 'pair', 'source', 'target']" :key="s" :value="s">
+          {{ t(`alerts.suppress.${s || 'none'}`) }}{{ ends(s) }}
+        </option>
       </select>
     </label>
     <label v-if="suppress" class="labelled">

@@ -20,7 +20,8 @@ useKeys([{ keys: ['/'], labelKey: 'alerts.keys.filter', handler: () => field.val
 
 const lists = ['threat', 'cause', 'device', 'watch'] as const
 const criteria = ['source', 'target', 'system', 'min_count'] as const
-const inOrder = (name: string, values: string[]) => values.map((value) => ({ value, count: counts[name]?.find((v) => v.value === value)?.count ?? 0 }))
+const inOrder = (name: string, values: string[]) =>
+  values.map((value) => ({ value, count: counts[name]?.find((v) => v.value === value)?.count ?? 0 }))
 const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
 </script>
 
@@ -31,7 +32,14 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
         <b>{{ t('alerts.filter') }}</b>
         <button v-if="narrowed" class="note" @click="clear">{{ t('alerts.clear') }}</button>
       </p>
-      <input ref="field" v-model="filter.q" maxlength="256" :placeholder="t('alerts.query')" :aria-label="t('alerts.query')" @keydown.enter.esc.stop="leave" />
+      <input
+        ref="field"
+        v-model="filter.q"
+        maxlength="256"
+        :placeholder="t('alerts.query')"
+        :aria-label="t('alerts.query')"
+        @keydown.enter.esc.stop="leave"
+      />
       <details :open="criteria.some((name) => filter[name])">
         <summary class="note">{{ t('criteria.more') }}</summary>
         <input
@@ -49,7 +57,12 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
         {{ t('alerts.mine') }}
       </label>
     </header>
-    <Facet v-slot="{ value }" v-model="filter.level" :title="t('alerts.column.level')" :values="inOrder('level', ['1', '2', '3', '4'])">
+    <Facet
+      v-slot="{ value }"
+      v-model="filter.level"
+      :title="t('alerts.column.level')"
+      :values="inOrder('level', ['1', '2', '3', '4'])"
+    >
       <SeverityIcon :severity="Number(value)" word />
     </Facet>
     <Facet

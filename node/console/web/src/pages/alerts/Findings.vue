@@ -24,12 +24,19 @@ const {
   alert: a,
   group,
   exhibit,
-} = defineProps<{ alert: Schemas['PlacedAlert']; group: string; builtin?: Schemas['BuiltinDetection']; exhibit?: Schemas['Exhibit'] }>()
+} = defineProps<{
+  alert: Schemas['PlacedAlert']
+  group: string
+  builtin?: Schemas['BuiltinDetection']
+  exhibit?: Schemas['Exhibit']
+}>()
 const { t, locale } = useI18n()
 // A feature links from its alerts to its page with an AlertLink.vue in its folder, so it can be removed without a change here.
 const featureLinks = import.meta.glob<Component>('../*/AlertLink.vue', { eager: true, import: 'default' })
 const rule = useLoad(async (o) =>
-  hasRight('policies') ? unwrap(client.GET('/api/v1/triage/groups/{id}/rule', { ...o, params: { path: { id: group } } })) : undefined,
+  hasRight('policies')
+    ? unwrap(client.GET('/api/v1/triage/groups/{id}/rule', { ...o, params: { path: { id: group } } }))
+    : undefined,
 )
 
 const text = computed(() => exhibit?.rule || rule.data.value?.text || '')
@@ -61,14 +68,21 @@ const traceable = computed(() => system.value && a.events?.length && a.origin ==
   <section>
     <header class="spread">
       <h3>{{ t('alerts.why.title') }}</h3>
-      <RouterLink v-if="a.sid && rule.data.value?.text" :to="`/policies/rules/sid/${a.sid}`">{{ t('alerts.why.open') }}</RouterLink>
-      <RouterLink v-else-if="builtin && hasRight('policies')" :to="{ path: '/policies/builtin', query: { text: builtin.id, id: builtin.id } }">
+      <RouterLink v-if="a.sid && rule.data.value?.text" :to="`/policies/rules/sid/${a.sid}`">
+        {{ t('alerts.why.open') }}
+      </RouterLink>
+      <RouterLink
+        v-else-if="builtin && hasRight('policies')"
+        :to="{ path: '/policies/builtin', query: { text: builtin.id, id: builtin.id } }"
+      >
         {{ t('alerts.why.open') }}
       </RouterLink>
     </header>
     <Guidance v-if="builtin" :detection="builtin" />
     <ClassGuidance :alert="a" />
-    <p v-for="reason in a.metadata?.[locale === 'zh' ? 'why_zh' : 'why']" :key="reason" class="reason">{{ visible(reason) }}</p>
+    <p v-for="reason in a.metadata?.[locale === 'zh' ? 'why_zh' : 'why']" :key="reason" class="reason">
+      {{ visible(reason) }}
+    </p>
     <Why :rule="text" :signature="!!a.sid" :hits="exhibit?.hits" />
     <ErrorMessage :text="rule.error.value" />
     <p v-if="!text && !rule.busy.value && !a.metadata?.why && !builtin" class="second">
@@ -101,14 +115,19 @@ const traceable = computed(() => system.value && a.events?.length && a.origin ==
     <p v-if="traceable" class="item">
       <Footprints class="icon" aria-hidden="true" />
       {{ t('business.trace.lead') }}
-      <RouterLink class="link" :to="{ path: '/watch/business', query: { system: `${a.origin}/${system}`, alert: a.id } }">
+      <RouterLink
+        class="link"
+        :to="{ path: '/watch/business', query: { system: `${a.origin}/${system}`, alert: a.id } }"
+      >
         {{ t('business.trace.title') }}
       </RouterLink>
     </p>
     <p v-if="suspect" class="item">
       <Waypoints class="icon" aria-hidden="true" />
       {{ t('alerts.evidence.related', { source: suspect }) }}
-      <RouterLink class="link" :to="{ path: '/alerts', query: { q: suspect, span: '7d' } }">{{ t('alerts.evidence.show') }}</RouterLink>
+      <RouterLink class="link" :to="{ path: '/alerts', query: { q: suspect, span: '7d' } }">
+        {{ t('alerts.evidence.show') }}
+      </RouterLink>
     </p>
   </section>
 </template>

@@ -31,7 +31,9 @@ const view = useView()
 const { codes } = useScope()
 
 const offline = computed(() => codes.value.filter((code) => isUnreachable(siteOf(code))).map(nameOf))
-const series = computed(() => (['low', 'medium', 'high', 'critical'] as const).map((tone, i) => ({ tone, name: t(`severity.${4 - i}`) })))
+const series = computed(() =>
+  (['low', 'medium', 'high', 'critical'] as const).map((tone, i) => ({ tone, name: t(`severity.${4 - i}`) })),
+)
 const bars = computed(() => {
   const hours = listing ? (Date.parse(listing.to) - Date.parse(listing.from)) / 3_600_000 : 0
   const label = (at: string) =>
@@ -40,12 +42,15 @@ const bars = computed(() => {
       .replace('T', ' ')
   return listing?.bars.map((b) => ({ label: label(b.at), values: [...b.levels].reverse() })) ?? []
 })
-const zoom = (first: number, last: number) => Object.assign(filter, { from: listing!.bars[first]!.at, to: listing!.bars[last + 1]?.at ?? filter.to })
+const zoom = (first: number, last: number) =>
+  Object.assign(filter, { from: listing!.bars[first]!.at, to: listing!.bars[last + 1]?.at ?? filter.to })
 
 const { run, error } = useAction()
 async function save() {
   const { groups, total } = await unwrap(
-    client.GET('/api/v1/triage/export', { params: { query: { ...query(), ...(!view.buckets && view.sorting()), limit: 10_000 } } }),
+    client.GET('/api/v1/triage/export', {
+      params: { query: { ...query(), ...(!view.buckets && view.sorting()), limit: 10_000 } },
+    }),
   )
   download('alerts.csv', new Blob([csv(sheetOf(groups))], { type: 'text/csv' }))
   toast(t('alerts.exported', { n: formatCount(groups.length), all: formatCount(total) }))
@@ -57,7 +62,11 @@ async function save() {
     <header>
       <h1>{{ t('alerts.title') }}</h1>
       <p class="second clip total">
-        <i18n-t v-if="listing" :keypath="listing.rows && listing.rows < listing.total ? 'alertlist.total' : 'alerts.total'" scope="global">
+        <i18n-t
+          v-if="listing"
+          :keypath="listing.rows && listing.rows < listing.total ? 'alertlist.total' : 'alerts.total'"
+          scope="global"
+        >
           <b>{{ formatCount(listing.total) }}</b>
           <span>{{ formatCount(listing.rows) }}</span>
         </i18n-t>
@@ -69,7 +78,9 @@ async function save() {
           <Layers class="icon" aria-hidden="true" />
           {{ t(view.by ? `alertlist.by.${view.by}` : 'alertlist.by.title') }}
         </template>
-        <button v-for="by in groupings" :key="by" :aria-pressed="view.by === by" @click="view.groupBy(by)">{{ t(`alertlist.by.${by || 'none'}`) }}</button>
+        <button v-for="by in groupings" :key="by" :aria-pressed="view.by === by" @click="view.groupBy(by)">
+          {{ t(`alertlist.by.${by || 'none'}`) }}
+        </button>
         <hr />
         <label class="inline">
           <input v-model="view.fold" type="checkbox" />
@@ -87,7 +98,9 @@ async function save() {
             {{ t('alertlist.all.title') }}
           </template>
           <p class="note">{{ t('alertlist.all.head', { n: formatCount(listing?.total) }) }}</p>
-          <button v-for="verb in verbsForAll" :key="verb" @click="$emit('all', verb)">{{ t(`alerts.verb.${verb}`) }}…</button>
+          <button v-for="verb in verbsForAll" :key="verb" @click="$emit('all', verb)">
+            {{ t(`alerts.verb.${verb}`) }}…
+          </button>
         </Menu>
         <Menu v-if="!view.buckets" class="button small">
           <template #button>

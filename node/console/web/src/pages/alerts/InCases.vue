@@ -8,7 +8,9 @@ import { useLoad } from '../../load'
 const { group } = defineProps<{ group: string }>()
 defineEmits<{ open: [Kind] }>()
 const { t } = useI18n()
-const { data } = useLoad((o) => unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { group, limit: 5 } } })), { every: 10_000 })
+const { data } = useLoad((o) => unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { group, limit: 5 } } })), {
+  every: 10_000,
+})
 </script>
 
 <template>

@@ -13,7 +13,11 @@ const { filter } = useFilter()
 const view = useView()
 const name = computed(() => {
   const [, by, value] = /^(\w+):[^:]*:(.*)/s.exec(filter.bucket) ?? []
-  return (by === 'rule' && first && title(first)) || value || t(by === 'asset' ? 'alertlist.no_asset' : 'alerts.roles.unknown')
+  return (
+    (by === 'rule' && first && title(first)) ||
+    value ||
+    t(by === 'asset' ? 'alertlist.no_asset' : 'alerts.roles.unknown')
+  )
 })
 </script>
 

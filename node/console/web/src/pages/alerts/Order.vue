@@ -16,7 +16,14 @@ const path = { kind: act.verb === 'block' ? 'blocklist' : 'suppress', name: `tri
 const visible = computed(() => hasRight('policies') && contains(act.by.site, tree.root?.site ?? ''))
 const { data } = useLoad(
   async (o) =>
-    visible.value ? unwrap(client.GET('/api/v1/policies/{kind}/{name}/status', { ...o, params: { path, query: { issuer: act.by.site } } })) : undefined,
+    visible.value
+      ? unwrap(
+          client.GET('/api/v1/policies/{kind}/{name}/status', {
+            ...o,
+            params: { path, query: { issuer: act.by.site } },
+          }),
+        )
+      : undefined,
   { every: 2000 },
 )
 const nodes = computed(() => {
@@ -25,12 +32,16 @@ const nodes = computed(() => {
   return status.nodes.filter((n) => n.site === origin && n.version === status.policy.version)
 })
 const refusal = computed(() => nodes.value.find((n) => n.state === 'refused'))
-const state = computed(() => (refusal.value ? 'refused' : nodes.value.some((n) => n.state === 'applied') ? 'applied' : 'pending'))
+const state = computed(() =>
+  refusal.value ? 'refused' : nodes.value.some((n) => n.state === 'applied') ? 'applied' : 'pending',
+)
 </script>
 
 <template>
   <p class="order note" :class="[state, { bad: refusal }]">
     {{ t(`alerts.order.${path.kind}`, { until: formatTime(act.order!.until) }) }}
-    <template v-if="visible">· {{ t(`alerts.order.${state}`, { site: nameOf(origin), reason: translateServerText(refusal?.reason) }) }}</template>
+    <template v-if="visible">
+      · {{ t(`alerts.order.${state}`, { site: nameOf(origin), reason: translateServerText(refusal?.reason) }) }}
+    </template>
   </p>
 </template>

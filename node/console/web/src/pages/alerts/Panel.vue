@@ -27,7 +27,11 @@ import Viewer from '../evidence/Viewer.vue'
 import { entityOf } from '../../words/node'
 
 /** The details of one group: attacker, victim and outcome, available actions, evidence, detection reason, history and delivery. */
-const { group: g, detail, deciding } = defineProps<{ group: Group; detail?: Schemas['AlertGroup']; place: string; error: string; deciding: Deciding }>()
+const {
+  group: g,
+  detail,
+  deciding,
+} = defineProps<{ group: Group; detail?: Schemas['AlertGroup']; place: string; error: string; deciding: Deciding }>()
 defineEmits<{ step: [by: number]; case: [Kind]; close: [] }>()
 const { t } = useI18n()
 
@@ -45,19 +49,29 @@ const events = useSessionEvents(() => read.value?.alert)
 
 const verdict = computed(() => {
   const target = endpoint(g.target, g.port) || entityOf(g.entity)
-  const parties = g.source && target ? t('alerts.verdict.between', { source: g.source, target }) : g.source || target || ''
+  const parties =
+    g.source && target ? t('alerts.verdict.between', { source: g.source, target }) : g.source || target || ''
   const span = formatAge(g.first, Math.max(Date.parse(g.last), Date.parse(g.first) + 1000))
   return [
-    t(g.count > 1 ? 'alerts.verdict.many' : 'alerts.verdict.once', { parties, span, n: formatCount(g.count), place: placeOf(g.origin) }),
+    t(g.count > 1 ? 'alerts.verdict.many' : 'alerts.verdict.once', {
+      parties,
+      span,
+      n: formatCount(g.count),
+      place: placeOf(g.origin),
+    }),
     g.asset && t('alerts.verdict.asset', { name: g.asset }),
   ].join('')
 })
-const main = computed<Verb>(() => (g.state === 'false' || g.state === 'done' ? 'reopen' : g.state === 'taken' && isMe(g.holder) ? 'close' : 'take'))
+const main = computed<Verb>(() =>
+  g.state === 'false' || g.state === 'done' ? 'reopen' : g.state === 'taken' && isMe(g.holder) ? 'close' : 'take',
+)
 const begin = (verb: Verb, address?: string) => deciding.begin(verb, [g], address)
 const address = computed(() => toBlock(g))
 const blocked = computed(() => g.blocked_address === address.value)
 // Roles may be unknown or wrong, so the user may block the other endpoint too.
-const others = computed(() => [g.source, g.target].filter((end): end is string => !!end && end !== address.value && end !== toIsolate(g)))
+const others = computed(() =>
+  [g.source, g.target].filter((end): end is string => !!end && end !== address.value && end !== toIsolate(g)),
+)
 
 async function copy() {
   await navigator.clipboard.writeText(`${location.origin}/alerts/${g.id}`)
@@ -72,10 +86,16 @@ async function copy() {
         <SeverityIcon :severity="g.level" word />
         <span class="rule clip">{{ g.rule ? t('alerts.rule', { id: g.rule }) : g.indicator }}</span>
         <span class="note">{{ place }}</span>
-        <button :aria-label="t('alerts.keys.previous')" :title="t('alerts.keys.previous')" @click="$emit('step', -1)"><ChevronUp class="icon" /></button>
-        <button :aria-label="t('alerts.keys.next')" :title="t('alerts.keys.next')" @click="$emit('step', 1)"><ChevronDown class="icon" /></button>
+        <button :aria-label="t('alerts.keys.previous')" :title="t('alerts.keys.previous')" @click="$emit('step', -1)">
+          <ChevronUp class="icon" />
+        </button>
+        <button :aria-label="t('alerts.keys.next')" :title="t('alerts.keys.next')" @click="$emit('step', 1)">
+          <ChevronDown class="icon" />
+        </button>
         <button :aria-label="t('alerts.copy')" :title="t('alerts.copy')" @click="copy"><Link class="icon" /></button>
-        <button :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('close')"><X class="icon" /></button>
+        <button :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('close')">
+          <X class="icon" />
+        </button>
       </p>
       <h2 class="page-title">{{ title(g) }}</h2>
       <Roles v-if="g.source || g.target || g.outcome" :group="g" />
@@ -101,7 +121,9 @@ async function copy() {
           <Menu class="button" :label="t('alerts.further')">
             <template #button><Ellipsis class="icon" /></template>
             <button @click="begin('note')">{{ t('alerts.verb.note') }}…</button>
-            <button v-for="end in others" :key="end" @click="begin('block', end)">{{ t('alerts.block.address', { address: end }) }}</button>
+            <button v-for="end in others" :key="end" @click="begin('block', end)">
+              {{ t('alerts.block.address', { address: end }) }}
+            </button>
             <button v-if="main === 'take'" @click="begin('close')">{{ t('alerts.verb.close') }}</button>
             <button v-if="main !== 'reopen' && g.holder" @click="begin('reopen')">{{ t('alerts.verb.reopen') }}</button>
           </Menu>
@@ -112,7 +134,13 @@ async function copy() {
       <ErrorMessage :text="error" />
     </div>
     <div v-if="detail" class="rest">
-      <Viewer v-if="read && read.alert.detector !== 'website'" :key="`evidence ${read.alert.id}`" v-bind="read" :evidence :events />
+      <Viewer
+        v-if="read && read.alert.detector !== 'website'"
+        :key="`evidence ${read.alert.id}`"
+        v-bind="read"
+        :evidence
+        :events
+      />
       <section v-if="detail.acts.length">
         <header>
           <h3>{{ t('alerts.course') }}</h3>

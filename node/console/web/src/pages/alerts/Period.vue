@@ -10,7 +10,10 @@ import { toBeijingTime, formatTime } from '../../words/format'
 const { t } = useI18n()
 const { filter } = useFilter()
 const timeField = (name: 'from' | 'to') =>
-  computed({ get: () => toBeijingTime(filter[name]).slice(0, 16), set: (v) => (filter[name] = new Date(`${v}+08:00`).toJSON() ?? '') })
+  computed({
+    get: () => toBeijingTime(filter[name]).slice(0, 16),
+    set: (v) => (filter[name] = new Date(`${v}+08:00`).toJSON() ?? ''),
+  })
 const [from, to] = [timeField('from'), timeField('to')]
 const back = (span: string) => Object.assign(filter, { span, from: '', to: '' })
 </script>
@@ -19,7 +22,11 @@ const back = (span: string) => Object.assign(filter, { span, from: '', to: '' })
   <Menu class="button small">
     <template #button>
       <Clock class="icon" aria-hidden="true" />
-      {{ filter.from || filter.to ? `${formatTime(filter.from)} – ${formatTime(filter.to)}` : t(`alerts.span.${filter.span}`) }}
+      {{
+        filter.from || filter.to
+          ? `${formatTime(filter.from)} – ${formatTime(filter.to)}`
+          : t(`alerts.span.${filter.span}`)
+      }}
     </template>
     <button v-for="(_, span) in spans" :key="span" @click="back(span)">{{ t(`alerts.span.${span}`) }}</button>
     <label class="labelled note">

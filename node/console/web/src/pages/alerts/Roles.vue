@@ -29,7 +29,9 @@ const victim = computed(() => g.victim || (g.attacker && entityOf(g.entity)))
         {{ t(g.outcome ? `alerts.outcome.${g.outcome}` : 'alerts.roles.unknown') }}
       </dd>
       <dd class="note">
-        <RouterLink v-if="g.outcome_from" class="link" :to="`/alerts/${g.outcome_from}`">{{ t('alerts.roles.followed') }}</RouterLink>
+        <RouterLink v-if="g.outcome_from" class="link" :to="`/alerts/${g.outcome_from}`">
+          {{ t('alerts.roles.followed') }}
+        </RouterLink>
         <template v-else-if="g.http_status">HTTP {{ g.http_status }}</template>
       </dd>
     </div>

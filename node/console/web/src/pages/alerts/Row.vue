@@ -23,24 +23,44 @@ const { group: g, others } = defineProps<{
 defineEmits<{ open: []; select: [upTo: boolean]; unfold: [] }>()
 const { t } = useI18n()
 const tiers = computed(() => wayUp(g.origin).length)
-const took = computed(() => (g.climb_ns ? formatLatency(new Date(0).toJSON(), new Date(g.climb_ns / 1e6).toJSON()) : ''))
-const gravest = computed(() => ({ outcome: (['likely_succeeded', 'attempt', 'failed'] as const).find((o) => [g, ...others].some((one) => one.outcome === o)) }))
+const took = computed(() =>
+  g.climb_ns ? formatLatency(new Date(0).toJSON(), new Date(g.climb_ns / 1e6).toJSON()) : '',
+)
+const gravest = computed(() => ({
+  outcome: (['likely_succeeded', 'attempt', 'failed'] as const).find((o) =>
+    [g, ...others].some((one) => one.outcome === o),
+  ),
+}))
 const succeeded = computed(() => gravest.value.outcome === 'likely_succeeded')
 
 /** The two endpoints with their assets. Without roles they are labelled only as source and target. */
 const ends = computed(() =>
   hasRoles(g)
-    ? { attacker: [g.attacker, g.attacker_asset], victim: [victim(g) || entityOf(g.entity), g.victim_asset || (g.attacker_asset ? '' : g.asset)] }
+    ? {
+        attacker: [g.attacker, g.attacker_asset],
+        victim: [victim(g) || entityOf(g.entity), g.victim_asset || (g.attacker_asset ? '' : g.asset)],
+      }
     : {
         attacker: [g.source, g.source && t('alerts.column.source')],
-        victim: [endpoint(g.target, g.port) || entityOf(g.entity), [g.target && t('alerts.column.target'), g.asset].filter(Boolean).join(' · ')],
+        victim: [
+          endpoint(g.target, g.port) || entityOf(g.entity),
+          [g.target && t('alerts.column.target'), g.asset].filter(Boolean).join(' · '),
+        ],
       },
 )
-const brief = computed(() => (g.attacker && g.asset && !g.attacker_asset ? `${g.attacker} → ${subject(g)}` : parties(g) || subject(g)))
+const brief = computed(() =>
+  g.attacker && g.asset && !g.attacker_asset ? `${g.attacker} → ${subject(g)}` : parties(g) || subject(g),
+)
 </script>
 
 <template>
-  <div class="group" :class="[g.state, { narrow, inner, critical: g.level === 1 }]" role="row" :aria-selected="selected" @click="$emit('open')">
+  <div
+    class="group"
+    :class="[g.state, { narrow, inner, critical: g.level === 1 }]"
+    role="row"
+    :aria-selected="selected"
+    @click="$emit('open')"
+  >
     <div v-if="narrow" role="gridcell" class="card">
       <p class="inline">
         <SeverityIcon :severity="g.level" />
@@ -50,9 +70,17 @@ const brief = computed(() => (g.attacker && g.asset && !g.attacker_asset ? `${g.
       </p>
       <p class="inline note">
         <span>{{ formatTime(g.last) }}</span>
-        <span class="clip ends">{{ [brief, columns.includes('site') && nameOf(g.origin)].filter(Boolean).join(' · ') }}</span>
+        <span class="clip ends">
+          {{ [brief, columns.includes('site') && nameOf(g.origin)].filter(Boolean).join(' · ') }}
+        </span>
         <span v-if="g.state !== 'open'" class="clip second">{{ standing(g) }}</span>
-        <button v-if="others.length" class="link others" tabindex="-1" :aria-expanded="unfolded" @click.stop="$emit('unfold')">
+        <button
+          v-if="others.length"
+          class="link others"
+          tabindex="-1"
+          :aria-expanded="unfolded"
+          @click.stop="$emit('unfold')"
+        >
           {{ t('alertlist.others', others.length) }}
         </button>
       </p>
@@ -65,27 +93,50 @@ const brief = computed(() => (g.attacker && g.asset && !g.attacker_asset ? `${g.
       <span role="gridcell"><SeverityIcon :severity="g.level" :word="$i18n.locale === 'zh'" /></span>
       <span role="gridcell" class="named">
         <RuleTitle :group="g" />
-        <button v-if="others.length" class="link others" tabindex="-1" :aria-expanded="unfolded" @click.stop="$emit('unfold')">
+        <button
+          v-if="others.length"
+          class="link others"
+          tabindex="-1"
+          :aria-expanded="unfolded"
+          @click.stop="$emit('unfold')"
+        >
           {{ t('alertlist.others', others.length) }}
           <component :is="unfolded ? ChevronDown : ChevronRight" class="icon" aria-hidden="true" />
         </button>
       </span>
       <template v-for="([address, name], end) in ends" :key="end">
-        <span v-if="columns.includes(end)" role="gridcell" class="end" :class="end" :title="[address, name].filter(Boolean).join(' · ')">
+        <span
+          v-if="columns.includes(end)"
+          role="gridcell"
+          class="end"
+          :class="end"
+          :title="[address, name].filter(Boolean).join(' · ')"
+        >
           <span class="second clip">{{ address }}</span>
           <span v-if="name" class="note clip">{{ name }}</span>
         </span>
       </template>
-      <span v-if="columns.includes('outcome')" role="gridcell" class="note wraps" :class="{ bad: succeeded }">{{ outcome(gravest) }}</span>
+      <span v-if="columns.includes('outcome')" role="gridcell" class="note wraps" :class="{ bad: succeeded }">
+        {{ outcome(gravest) }}
+      </span>
       <span v-if="columns.includes('asset')" role="gridcell" class="second clip" :title="g.asset">{{ g.asset }}</span>
-      <span v-if="columns.includes('site')" role="gridcell" class="second clip" :title="placeOf(g.origin)">{{ nameOf(g.origin) }}</span>
+      <span v-if="columns.includes('site')" role="gridcell" class="second clip" :title="placeOf(g.origin)">
+        {{ nameOf(g.origin) }}
+      </span>
       <span v-if="columns.includes('state')" role="gridcell" class="note inline">
-        <ShieldBan v-if="g.blocked || g.isolated" class="icon" role="img" :aria-label="t(g.blocked ? 'alerts.blocked' : 'alerts.isolated')" />
+        <ShieldBan
+          v-if="g.blocked || g.isolated"
+          class="icon"
+          role="img"
+          :aria-label="t(g.blocked ? 'alerts.blocked' : 'alerts.isolated')"
+        />
         <span class="wraps" :title="standing(g)">{{ standing(g) }}</span>
       </span>
       <span v-if="columns.includes('count')" role="gridcell" class="number clip">{{ formatCount(g.count) }}</span>
       <span v-if="columns.includes('rule')" role="gridcell" class="note clip" :title="g.rule">{{ g.rule }}</span>
-      <span v-if="columns.includes('road')" role="gridcell" class="note"><DeliveryDots :tiers :reached="tiers" :took /></span>
+      <span v-if="columns.includes('road')" role="gridcell" class="note">
+        <DeliveryDots :tiers :reached="tiers" :took />
+      </span>
     </template>
   </div>
 </template>

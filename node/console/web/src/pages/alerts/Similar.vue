@@ -10,7 +10,9 @@ import { formatTime, formatCount } from '../../words/format'
 /** Other sources that have sent a similar payload or used the same tool. */
 const { group } = defineProps<{ group: string }>()
 const { t } = useI18n()
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/triage/groups/{id}/similar', { ...o, params: { path: { id: group } } })))
+const { data, error } = useLoad((o) =>
+  unwrap(client.GET('/api/v1/triage/groups/{id}/similar', { ...o, params: { path: { id: group } } })),
+)
 </script>
 
 <template>
@@ -21,11 +23,17 @@ const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/triage/groups/
     <ErrorMessage :text="error" />
     <ul v-if="data">
       <li v-for="s in data.groups" :key="s.group.id">
-        <RouterLink class="mono clip" :to="{ path: `/alerts/${s.group.id}`, query: $route.query }">{{ s.source }}</RouterLink>
+        <RouterLink class="mono clip" :to="{ path: `/alerts/${s.group.id}`, query: $route.query }">
+          {{ s.source }}
+        </RouterLink>
         <span class="clip">{{ t(`attacks.similar.${s.reason}`, { n: s.similarity, tool: s.tool }) }}</span>
-        <span class="note clip about">{{ [formatTime(s.group.last), nameOf(s.group.origin), title(s.group)].join(' · ') }}</span>
+        <span class="note clip about">
+          {{ [formatTime(s.group.last), nameOf(s.group.origin), title(s.group)].join(' · ') }}
+        </span>
       </li>
-      <li v-if="data.sources > data.groups.length" class="note">{{ t('attacks.similar.more', { n: data.groups.length, all: formatCount(data.sources) }) }}</li>
+      <li v-if="data.sources > data.groups.length" class="note">
+        {{ t('attacks.similar.more', { n: data.groups.length, all: formatCount(data.sources) }) }}
+      </li>
     </ul>
   </section>
 </template>

@@ -8,10 +8,18 @@ const view = useView()
 </script>
 
 <template>
-  <span role="columnheader" :aria-sort="view.sort === sort ? (view.order === 'asc' ? 'ascending' : 'descending') : undefined">
+  <span
+    role="columnheader"
+    :aria-sort="view.sort === sort ? (view.order === 'asc' ? 'ascending' : 'descending') : undefined"
+  >
     <button v-if="view.sortable(sort)" :class="{ chosen: view.sort === sort }" @click="view.sortBy(sort)">
       <span class="clip">{{ label }}</span>
-      <component :is="view.order === 'asc' ? ArrowUp : ArrowDown" v-if="view.sort === sort" class="icon" aria-hidden="true" />
+      <component
+        :is="view.order === 'asc' ? ArrowUp : ArrowDown"
+        v-if="view.sort === sort"
+        class="icon"
+        aria-hidden="true"
+      />
     </button>
     <span v-else class="clip">{{ label }}</span>
   </span>

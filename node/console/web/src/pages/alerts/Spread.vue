@@ -12,10 +12,16 @@ const hosts = computed(() => spreadOf(attack))
 type Place = { column: number; row: number }
 const x = (p: Place) => 1 + p.column * (width + gap)
 const y = (p: Place) => 1 + p.row * height
-const size = computed(() => ({ width: Math.max(...hosts.value.map(x)) + width + 1, height: Math.max(...hosts.value.map(y)) + box + 1 }))
-const arrow = (from: Place, to: Place) => `M${x(from) + width} ${y(from) + box / 2} h${gap / 2} V${y(to) + box / 2} H${x(to)} m-7 -4 l7 4 l-7 4`
+const size = computed(() => ({
+  width: Math.max(...hosts.value.map(x)) + width + 1,
+  height: Math.max(...hosts.value.map(y)) + box + 1,
+}))
+const arrow = (from: Place, to: Place) =>
+  `M${x(from) + width} ${y(from) + box / 2} h${gap / 2} V${y(to) + box / 2} H${x(to)} m-7 -4 l7 4 l-7 4`
 const caption = ({ order, step }: (typeof hosts.value)[number]['step']) =>
-  step ? [`${order}.`, formatTime(step.first), step.stage && t(`attacks.stage.${step.stage}`)].filter(Boolean).join(' ') : t('spread.start')
+  step
+    ? [`${order}.`, formatTime(step.first), step.stage && t(`attacks.stage.${step.stage}`)].filter(Boolean).join(' ')
+    : t('spread.start')
 </script>
 
 <template>

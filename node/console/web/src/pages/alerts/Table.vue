@@ -9,15 +9,31 @@ import type { Folding } from './rows'
 import SortHeading from './SortHeading.vue'
 
 /** The virtualized table of groups: only visible rows are rendered. */
-const props = defineProps<{ rows: Group[]; total: number; at: number; selected: Set<string>; narrow: boolean; columns: string[]; folding: Folding }>()
-const emit = defineEmits<{ open: [index: number]; select: [index: number, upTo: boolean]; all: []; more: []; scrolled: [boolean] }>()
+const props = defineProps<{
+  rows: Group[]
+  total: number
+  at: number
+  selected: Set<string>
+  narrow: boolean
+  columns: string[]
+  folding: Folding
+}>()
+const emit = defineEmits<{
+  open: [index: number]
+  select: [index: number, upTo: boolean]
+  all: []
+  more: []
+  scrolled: [boolean]
+}>()
 const { t } = useI18n()
 const box = useTemplateRef('box')
 
 const headHeight = 30
 const ahead = 100 // more rows are loaded this many rows before the end
 const headings = computed(() => ['time', 'level', 'what', ...props.columns])
-const grid = computed(() => (props.narrow ? 'minmax(0, 1fr)' : ['16px', ...headings.value.map((c) => tracks[c])].join(' ')))
+const grid = computed(() =>
+  props.narrow ? 'minmax(0, 1fr)' : ['16px', ...headings.value.map((c) => tracks[c])].join(' '),
+)
 
 const virtual = useVirtualizer(
   computed(() => ({
@@ -71,9 +87,19 @@ defineExpose({
           @change="emit('all')"
         />
       </span>
-      <SortHeading v-for="c in headings" :key="c" :sort="c === 'what' ? 'title' : c" :class="{ number: c === 'count' }" :label="t(`alerts.column.${c}`)" />
+      <SortHeading
+        v-for="c in headings"
+        :key="c"
+        :sort="c === 'what' ? 'title' : c"
+        :class="{ number: c === 'count' }"
+        :label="t(`alerts.column.${c}`)"
+      />
     </div>
-    <div class="body" role="rowgroup" :style="{ height: `${virtual.getTotalSize()}px`, paddingTop: `${items[0]?.start ?? 0}px` }">
+    <div
+      class="body"
+      role="rowgroup"
+      :style="{ height: `${virtual.getTotalSize()}px`, paddingTop: `${items[0]?.start ?? 0}px` }"
+    >
       <Row
         v-for="{ index } in items"
         :id="rows[index]!.id"

@@ -5,7 +5,11 @@ import type { Schemas } from '../../api/client'
 import Content from '../evidence/Content.vue'
 
 /** The rule, and the bytes that it matched. */
-const { rule, signature, hits = [] } = defineProps<{ rule: string; signature: boolean; hits?: Schemas['ExhibitHit'][] }>()
+const {
+  rule,
+  signature,
+  hits = [],
+} = defineProps<{ rule: string; signature: boolean; hits?: Schemas['ExhibitHit'][] }>()
 const { t } = useI18n()
 
 /** A signature is one long line. Show each match condition on its own line, with its modifiers. */
@@ -13,7 +17,10 @@ const lines = computed(() => {
   const opens = rule.indexOf('(') + 1
   const list = [rule.slice(0, opens)]
   for (const [option] of rule.slice(opens).matchAll(/(?:\\.|[^;\\])+;?/g)) {
-    const goesOn = /^\s*(nocase|depth|offset|distance|within|startswith|endswith|fast_pattern|reference|metadata|sid|rev|\))/.test(option)
+    const goesOn =
+      /^\s*(nocase|depth|offset|distance|within|startswith|endswith|fast_pattern|reference|metadata|sid|rev|\))/.test(
+        option,
+      )
     if (goesOn) list[list.length - 1] += option
     else list.push(option.trim())
   }
@@ -23,7 +30,10 @@ const lines = computed(() => {
 const hex = (text: string) => Array.from(text, (c) => c.charCodeAt(0).toString(16).padStart(2, '0')).join('')
 function excerpt({ data, from, to, offset }: Schemas['ExhibitHit']) {
   const bytes = atob(data)
-  const spans = [bytes.slice(0, from), bytes.slice(from, to), bytes.slice(to)].map((part, i) => ({ text: hex(part), match: i === 1 }))
+  const spans = [bytes.slice(0, from), bytes.slice(from, to), bytes.slice(to)].map((part, i) => ({
+    text: hex(part),
+    match: i === 1,
+  }))
   return { spans, hex: true, offset, bytes: bytes.length, shown: bytes.length }
 }
 </script>
@@ -36,7 +46,9 @@ function excerpt({ data, from, to, offset }: Schemas['ExhibitHit']) {
   </div>
   <pre v-else-if="rule" class="rule mono">{{ rule }}</pre>
   <figure v-for="(hit, i) in hits" :key="i">
-    <figcaption class="note second">{{ t('alerts.why.hit', { buffer: hit.buffer, at: hit.offset + hit.from, n: hit.to - hit.from }) }}</figcaption>
+    <figcaption class="note second">
+      {{ t('alerts.why.hit', { buffer: hit.buffer, at: hit.offset + hit.from, n: hit.to - hit.from }) }}
+    </figcaption>
     <div class="bytes"><Content :content="excerpt(hit)" :label="hit.option" /></div>
   </figure>
 </template>

@@ -36,7 +36,9 @@ function useful(column: string, rows: Group[]): boolean {
 /** The columns of the wide table. The user's choices are stored in the URL. */
 export function useColumns(rows: Ref<Group[]>) {
   const [hidden, shown] = [useList('hide'), useList('show')]
-  const now = computed(() => optional.filter((c) => !hidden.value.includes(c) && (shown.value.includes(c) || useful(c, rows.value))))
+  const now = computed(() =>
+    optional.filter((c) => !hidden.value.includes(c) && (shown.value.includes(c) || useful(c, rows.value))),
+  )
   return computed({
     get: () => now.value,
     set(wanted: string[]) {

@@ -15,7 +15,10 @@ vi.mock('../../words/server-text', () => ({ translateServerText: String }))
 
 const group = (id: string, attacker?: string) => ({ id, attacker }) as Group
 const fresh = () => useDeciding({ changed() {}, whole: (groups) => groups, open: () => undefined })
-const accept = async (_: string, { body }: { body: Decision }) => ({ done: body.groups?.map((id) => ({ group: id })), refused: [] })
+const accept = async (_: string, { body }: { body: Decision }) => ({
+  done: body.groups?.map((id) => ({ group: id })),
+  refused: [],
+})
 const idle = () => new Promise((resolve) => setTimeout(resolve))
 beforeEach(() => void post.mockReset().mockImplementation(accept))
 

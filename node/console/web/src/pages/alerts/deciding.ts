@@ -36,7 +36,8 @@ export interface DecisionPrompt {
 export type Deciding = ReturnType<typeof useDeciding>
 
 const cuts = (verb: Verb) => verb === 'block' || verb === 'isolate'
-const parts = <T>(list: T[]) => Array.from({ length: Math.ceil(list.length / bulkMax) }, (_, i) => list.slice(i * bulkMax, (i + 1) * bulkMax))
+const parts = <T>(list: T[]) =>
+  Array.from({ length: Math.ceil(list.length / bulkMax) }, (_, i) => list.slice(i * bulkMax, (i + 1) * bulkMax))
 
 /**
  * Returns the hosts that an action would block, the site's own first. The node knows more of the site's own hosts and refuses them with the code
@@ -52,10 +53,17 @@ function hostsOf(verb: Verb, groups: Group[]): Host[] {
   )
 }
 
-const distinct = (hosts: Host[]) => [...new Map(hosts.sort((a, b) => +a.own - +b.own).map((h) => [h.address, h])).values()].sort((a, b) => +b.own - +a.own)
+const distinct = (hosts: Host[]) =>
+  [...new Map(hosts.sort((a, b) => +a.own - +b.own).map((h) => [h.address, h])).values()].sort(
+    (a, b) => +b.own - +a.own,
+  )
 
 /** Runs triage actions on groups: immediately if no input is needed, otherwise after a dialog. Every action can be undone. */
-export function useDeciding(list: { changed: () => unknown; whole: (groups: Group[]) => Group[]; open: () => Group | undefined }) {
+export function useDeciding(list: {
+  changed: () => unknown
+  whole: (groups: Group[]) => Group[]
+  open: () => Group | undefined
+}) {
   const { t } = useI18n()
   const { run, error } = useAction()
   const prompt = shallowRef<DecisionPrompt>()
@@ -75,7 +83,8 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
   async function undo(receipts: Receipt[]) {
     const refused: Refusal[] = []
     try {
-      for (const acts of parts(receipts)) refused.push(...(await unwrap(client.POST('/api/v1/triage/undo', { body: { acts } }))).refused)
+      for (const acts of parts(receipts))
+        refused.push(...(await unwrap(client.POST('/api/v1/triage/undo', { body: { acts } }))).refused)
     } finally {
       list.changed()
     }
@@ -85,10 +94,16 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
   /** Explains why blocking these groups may have no effect, according to their sites' reports. */
   function doubtAbout(ids: string[]) {
     const sites = [...new Set(ids.map(originOf))]
-    const stateOf = (code: string) => (isUnreachable(siteOf(code)) ? 'offline' : (siteOf(code)?.health.enforcement ?? 'unknown'))
-    const reasons = ['off', 'failing', 'offline', 'unknown'].map((state) => ({ state, places: sites.filter((s) => stateOf(s) === state).map(nameOf) }))
+    const stateOf = (code: string) =>
+      isUnreachable(siteOf(code)) ? 'offline' : (siteOf(code)?.health.enforcement ?? 'unknown')
+    const reasons = ['off', 'failing', 'offline', 'unknown'].map((state) => ({
+      state,
+      places: sites.filter((s) => stateOf(s) === state).map(nameOf),
+    }))
     return reasons
-      .flatMap(({ state, places }) => (places.length ? t(`alertlist.block.${state}`, { places: formatNames(places) }) : []))
+      .flatMap(({ state, places }) =>
+        places.length ? t(`alertlist.block.${state}`, { places: formatNames(places) }) : [],
+      )
       .join(t('alertlist.and'))
   }
 
@@ -109,7 +124,8 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
     try {
       for (const groups of parts(ids)) {
         if (sent && asked && !dialog()) break // cancelled
-        if (ids.length > bulkMax) progress.value = t('alertlist.all.progress', { n: formatCount(sent), all: formatCount(ids.length) })
+        if (ids.length > bulkMax)
+          progress.value = t('alertlist.all.progress', { n: formatCount(sent), all: formatCount(ids.length) })
         const outcome = await unwrap(client.POST(path, { body: { ...details, groups } }))
         done.push(...outcome.done)
         all.push(...outcome.refused)
@@ -130,7 +146,9 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
       const again = unconfirmed.map((r) => r.group)
       ask(details, again, hosts, done)
     }
-    left.value = refused.length ? { details, refused, ids: refused.filter((r) => r.code === 'held').map((r) => r.group) } : undefined
+    left.value = refused.length
+      ? { details, refused, ids: refused.filter((r) => r.code === 'held').map((r) => r.group) }
+      : undefined
     list.changed()
   }
 
@@ -152,7 +170,11 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
     refusal: computed(() => {
       const [first, ...others] = left.value?.refused ?? []
       if (!first) return ''
-      const reason = t(`alerts.refused.${first.code}`, { who: who(first.holder), text: translateServerText(first.text), address: first.address })
+      const reason = t(`alerts.refused.${first.code}`, {
+        who: who(first.holder),
+        text: translateServerText(first.text),
+        address: first.address,
+      })
       return others.length ? t('alerts.refused.several', { n: others.length + 1, reason }) : reason
     }),
     /** The action that was refused only because another user has claimed the groups. */
@@ -172,12 +194,22 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
     beginAll: (verb: (typeof verbsForAll)[number], query: ReturnType<ReturnType<typeof useFilter>['query']>) =>
       inTurn(async () => {
         dismiss()
-        const { groups: ids, total, limit, partial } = await unwrap(client.GET('/api/v1/triage/matches', { params: { query } }))
+        const {
+          groups: ids,
+          total,
+          limit,
+          partial,
+        } = await unwrap(client.GET('/api/v1/triage/matches', { params: { query } }))
         if (ids.length) prompt.value = { verb, ids, groups: [], matches: { limit, partial } }
-        else error.value = total ? t('alertlist.all.too_many', { n: formatCount(total), limit: formatCount(limit) }) : t('alerts.no_match')
+        else
+          error.value = total
+            ? t('alertlist.all.too_many', { n: formatCount(total), limit: formatCount(limit) })
+            : t('alerts.no_match')
       }),
     confirm: () =>
-      answering(confirming, (asked) => decide({ ...asked.details, confirm: asked.hosts.filter((h) => h.own).map((h) => h.address) }, asked.ids, asked)),
+      answering(confirming, (asked) =>
+        decide({ ...asked.details, confirm: asked.hosts.filter((h) => h.own).map((h) => h.address) }, asked.ids, asked),
+      ),
     answer: (details: Details) => answering(prompt, (asked) => decide(details, asked.ids, asked)),
     insist: () => answering(left, ({ details, ids }) => decide({ ...details, over: true }, ids)),
     undo: (group: string, act: string) => inTurn(() => undo([{ group, act }])),

@@ -53,7 +53,8 @@ export function useFilter() {
   }
   const range = () => ({
     scope: filter.scope || undefined,
-    from: filter.from || new Date((Date.parse(filter.to) || serverTime()) - spans[filter.span] * 3_600_000).toISOString(),
+    from:
+      filter.from || new Date((Date.parse(filter.to) || serverTime()) - spans[filter.span] * 3_600_000).toISOString(),
     to: filter.to || undefined,
   })
   const query = () => ({

@@ -11,7 +11,8 @@ export type Verb = Decision['verb']
 
 export const title = (g: Group) => (i18n.global.locale.value === 'zh' && g.title_zh) || g.msg
 
-const vendorPrefix = /^((?:ET|ETPRO|GPL) [A-Z0-9_-]+|(?:APP|BROWSER|EXPLOIT|FILE|INDICATOR|MALWARE|OS|POLICY|PROTOCOL|PUA|SERVER)-[A-Z0-9_-]*) (.+)/s
+const vendorPrefix =
+  /^((?:ET|ETPRO|GPL) [A-Z0-9_-]+|(?:APP|BROWSER|EXPLOIT|FILE|INDICATOR|MALWARE|OS|POLICY|PROTOCOL|PUA|SERVER)-[A-Z0-9_-]*) (.+)/s
 
 /** A title without its vendor's prefix, such as "ET EXPLOIT". The node sorts by the same name. */
 export function splitTitle(text: string) {
@@ -22,7 +23,8 @@ export function splitTitle(text: string) {
 /** The site that has raised a group, by its id. */
 export const originOf = (id: string) => id.split('-')[0]!
 
-export const endpoint = (ip = '', port?: number) => (!port ? ip : ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`)
+export const endpoint = (ip = '', port?: number) =>
+  !port ? ip : ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`
 
 export const hasRoles = (g: Group) => !!(g.attacker || g.victim)
 
@@ -30,17 +32,21 @@ export const hasRoles = (g: Group) => !!(g.attacker || g.victim)
 export const victim = (g: Group) => (g.victim === g.target ? endpoint(g.victim, g.port) : g.victim)
 
 /** Returns the target of the attack, by name if it has one. */
-export const subject = (g: Group) => g.asset || (hasRoles(g) ? victim(g) : endpoint(g.target, g.port)) || entityOf(g.entity)
+export const subject = (g: Group) =>
+  g.asset || (hasRoles(g) ? victim(g) : endpoint(g.target, g.port)) || entityOf(g.entity)
 
 /** Formats attacker → victim. Two endpoints without roles get no arrow, which would imply roles. */
 export const parties = (g: Group) =>
-  hasRoles(g) ? `${g.attacker || '?'} → ${victim(g) || entityOf(g.entity) || '?'}` : [g.source, endpoint(g.target, g.port)].filter(Boolean).join(' ↔ ')
+  hasRoles(g)
+    ? `${g.attacker || '?'} → ${victim(g) || entityOf(g.entity) || '?'}`
+    : [g.source, endpoint(g.target, g.port)].filter(Boolean).join(' ↔ ')
 
 /** Returns the address to block: the attacker, or the source if roles are unknown. */
 export const toBlock = (g: Group) => (hasRoles(g) ? g.attacker : g.source)
 
 /** Returns the host to isolate: the victim, or a host of the site that attacks an outside address. */
-export const toIsolate = (g: Group) => (g.victim_inside ? g.victim : g.victim && g.attacker_inside ? g.attacker : undefined)
+export const toIsolate = (g: Group) =>
+  g.victim_inside ? g.victim : g.victim && g.attacker_inside ? g.attacker : undefined
 
 export const outcome = (g: Pick<Group, 'outcome'>) => (g.outcome ? i18n.global.t(`alerts.outcome.${g.outcome}`) : '')
 

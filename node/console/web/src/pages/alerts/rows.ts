@@ -27,7 +27,11 @@ export function useLoaded() {
   const changes = ref(0)
 
   const groupOf = (id: string) => (changes.value ? groups.get(id) : undefined)
-  const ids = computed(() => (unfolded.size ? topLevelIds.value.flatMap((id) => (unfolded.has(id) ? [id, ...(behind.get(id) ?? [])] : id)) : topLevelIds.value))
+  const ids = computed(() =>
+    unfolded.size
+      ? topLevelIds.value.flatMap((id) => (unfolded.has(id) ? [id, ...(behind.get(id) ?? [])] : id))
+      : topLevelIds.value,
+  )
   const places = computed(() => new Map(ids.value.map((id, i) => [id, i])))
   const rows = computed(() => (changes.value ? ids.value.map((id) => groups.get(id)!) : []))
   const others = (id: string) => (changes.value ? (behind.get(id) ?? []) : []).map((other) => groups.get(other)!)
@@ -97,7 +101,12 @@ export function useRows(still: Ref<boolean>, inSight: () => string[]) {
       restUntil = Infinity
       try {
         return {
-          ...(await unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...query(), ...view.query(), limit: firstPage } } }))),
+          ...(await unwrap(
+            client.GET('/api/v1/triage/groups', {
+              ...o,
+              params: { query: { ...query(), ...view.query(), limit: firstPage } },
+            }),
+          )),
           askedFor,
         }
       } finally {
@@ -109,7 +118,9 @@ export function useRows(still: Ref<boolean>, inSight: () => string[]) {
   const sight = useLoad(
     async (o) => {
       const id = still.value ? inSight().slice(0, 100) : []
-      return id.length ? (await unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), id } } }))).groups : []
+      return id.length
+        ? (await unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), id } } }))).groups
+        : []
     },
     { every },
   )
@@ -122,7 +133,10 @@ export function useRows(still: Ref<boolean>, inSight: () => string[]) {
     shownFor.value = head.data.value.askedFor
   }
   const empty = () => !rows.value.length && !buckets.value.length
-  watch([head.data, still], ([listing]) => (!still.value || empty() || listing?.askedFor !== shownFor.value) && showNewest())
+  watch(
+    [head.data, still],
+    ([listing]) => (!still.value || empty() || listing?.askedFor !== shownFor.value) && showNewest(),
+  )
   watch(sight.data, (groups = []) => groups.length && loaded.update(groups))
 
   const older = useAction()
@@ -131,7 +145,9 @@ export function useRows(still: Ref<boolean>, inSight: () => string[]) {
     if (!after || askedFor !== shownFor.value) return
     await older.run(async () => {
       const limit = Math.min(Math.max(2 * rows.value.length, firstPage), largestPage)
-      const page = await unwrap(client.GET('/api/v1/triage/groups', { params: { query: { ...query(), ...view.query(), after, limit } } }))
+      const page = await unwrap(
+        client.GET('/api/v1/triage/groups', { params: { query: { ...query(), ...view.query(), after, limit } } }),
+      )
       if (after !== next.value || askedFor !== shownFor.value) return // the list was reloaded meanwhile
       loaded.append(page)
       next.value = page.next

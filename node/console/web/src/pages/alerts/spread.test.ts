@@ -28,7 +28,11 @@ test('a spread over three hosts is drawn in its true order', async () => {
     ...[files, '2. 02:05 movement'],
     ...[database, '3. 02:09 movement'],
   ])
-  expect([...html.matchAll(/<path d="M(\d+) .*? H(\d+) /g)].map((m) => `${m[1]}>${m[2]}`)).toEqual(['151>211', '361>421', '571>631'])
+  expect([...html.matchAll(/<path d="M(\d+) .*? H(\d+) /g)].map((m) => `${m[1]}>${m[2]}`)).toEqual([
+    '151>211',
+    '361>421',
+    '571>631',
+  ])
 })
 
 test('a branch has its own row, and a way back makes no loop', () => {

@@ -18,10 +18,14 @@ export function spreadOf({ steps, victims = [] }: Attack): Placed<Host>[] {
   let order = 0
   for (const step of inOrder) {
     const [from, to] = step.attacker || step.victim ? [step.attacker, step.victim] : [step.source, step.target]
-    if (!from || !to || from === to || step.stage === 'reconnaissance' || !victims.includes(to) || paths.has(to)) continue
+    if (!from || !to || from === to || step.stage === 'reconnaissance' || !victims.includes(to) || paths.has(to))
+      continue
     if (!paths.has(from)) paths.set(from, [{ address: from }])
     paths.set(to, [...paths.get(from)!, { address: to, order: ++order, step }])
   }
-  const below = (path: Host[]): Host[][] => [path, ...[...paths.values()].filter((p) => p.at(-2) === path.at(-1)).flatMap(below)]
+  const below = (path: Host[]): Host[][] => [
+    path,
+    ...[...paths.values()].filter((p) => p.at(-2) === path.at(-1)).flatMap(below),
+  ]
   return layOut([...paths.values()].filter((p) => p.length === 1).flatMap(below), (host) => host.address)
 }

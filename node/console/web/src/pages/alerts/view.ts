@@ -3,7 +3,19 @@ import { useOneOf, useParam } from '../../address'
 import { i18n } from '../../words'
 
 export const groupings = ['', 'rule', 'attacker', 'victim', 'asset'] as const
-const rowSorts = ['time', 'level', 'count', 'outcome', 'title', 'rule', 'attacker', 'victim', 'asset', 'site', 'state'] as const
+const rowSorts = [
+  'time',
+  'level',
+  'count',
+  'outcome',
+  'title',
+  'rule',
+  'attacker',
+  'victim',
+  'asset',
+  'site',
+  'state',
+] as const
 const bucketSorts = ['level', 'time', 'count', 'outcome', 'name', 'groups', 'open'] as const
 const mostFirst = ['time', 'level', 'count', 'outcome', 'groups', 'open']
 const inChinese = { title: 'title_zh', name: 'name_zh' } as const
@@ -11,7 +23,12 @@ const inChinese = { title: 'title_zh', name: 'name_zh' } as const
 /** The arrangement of the list: its order, its grouping, and whether one request is one row. It is stored in the URL. */
 export function useView() {
   const by = useOneOf('by', groupings)
-  const [sortParam, orderParam, foldParam, bucket] = [useParam('sort'), useParam('order'), useParam('fold', '1'), useParam('bucket')]
+  const [sortParam, orderParam, foldParam, bucket] = [
+    useParam('sort'),
+    useParam('order'),
+    useParam('fold', '1'),
+    useParam('bucket'),
+  ]
   const buckets = computed(() => !!by.value && !bucket.value)
   const sorts = computed(() => (buckets.value ? bucketSorts : rowSorts))
   const sort = computed(() => sorts.value.find((s) => s === sortParam.value) ?? sorts.value[0])
@@ -21,7 +38,10 @@ export function useView() {
 
   function sorting() {
     const column = sort.value
-    return { sort: i18n.global.locale.value === 'zh' && (column === 'title' || column === 'name') ? inChinese[column] : column, order: order.value }
+    return {
+      sort: i18n.global.locale.value === 'zh' && (column === 'title' || column === 'name') ? inChinese[column] : column,
+      order: order.value,
+    }
   }
   /** Opens a bucket, or returns to all buckets for ''. Buckets and groups have different columns, so the sort order is reset. */
   function open(id: string) {
@@ -39,7 +59,8 @@ export function useView() {
     query: () => ({ ...sorting(), ...(buckets.value ? { by: by.value || undefined } : { fold: fold.value }) }),
     sortable: (column: string) => sorts.value.some((s) => s === column),
     sortBy(column: string) {
-      orderParam.value = column === sort.value && order.value === usual.value ? (usual.value === 'asc' ? 'desc' : 'asc') : ''
+      orderParam.value =
+        column === sort.value && order.value === usual.value ? (usual.value === 'asc' ? 'desc' : 'asc') : ''
       sortParam.value = column === sorts.value[0] ? '' : column
     },
     groupBy(what: (typeof groupings)[number]) {

@@ -31,7 +31,8 @@ const { ip, scope } = defineProps<{ ip: string; scope: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
-const profile = (o: CallOptions) => unwrap(client.GET('/api/v1/inventory/{ip}', { ...o, params: { path: { ip }, query: { scope } } }))
+const profile = (o: CallOptions) =>
+  unwrap(client.GET('/api/v1/inventory/{ip}', { ...o, params: { path: { ip }, query: { scope } } }))
 const { data: page, error: loadError, reload } = useLoad(profile, { every: 10_000 })
 const row = computed(() => page.value?.row)
 const a = computed(() => row.value?.asset)
@@ -42,7 +43,9 @@ const people = computed(() => contacts.value?.persons.filter((p) => p.filed && p
 
 async function cases(o: CallOptions) {
   if (!hasRight('cases')) return
-  const { rows } = await unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { scope, q: ip, state: 'open', limit: 500 } } }))
+  const { rows } = await unwrap(
+    client.GET('/api/v1/cases', { ...o, params: { query: { scope, q: ip, state: 'open', limit: 500 } } }),
+  )
   return rows.filter((c) => c.address === ip)
 }
 const { data: open } = useLoad(cases)
@@ -68,7 +71,14 @@ const facts = computed(() => {
 })
 
 const editing = ref<Partial<Schemas['DirectoryAsset']>>()
-const claim = () => (editing.value = { ip, name: row.value?.machine?.names?.[0], place: row.value?.machine?.zone, unit: unit.value, importance: 'general' })
+const claim = () =>
+  (editing.value = {
+    ip,
+    name: row.value?.machine?.names?.[0],
+    place: row.value?.machine?.zone,
+    unit: unit.value,
+    importance: 'general',
+  })
 function done() {
   void reload()
   emit('done')
@@ -105,14 +115,24 @@ async function forget() {
         {{ row && row.standing !== 'known' ? t(`found.standing.${row.standing}`) : '' }}
         {{
           row && a
-            ? t(row.site === tree.root?.site ? 'assets.version' : 'assets.filed', { n: a.version, at: formatDateTime(a.changed!), site: nameOf(row.site) })
+            ? t(row.site === tree.root?.site ? 'assets.version' : 'assets.filed', {
+                n: a.version,
+                at: formatDateTime(a.changed!),
+                site: nameOf(row.site),
+              })
             : ''
         }}
       </p>
       <p class="inline wraps">
         <button v-if="mine && !a" class="button main" @click="claim">{{ t('found.claim') }}</button>
-        <RouterLink v-else-if="incident" class="button main" :to="casePath(incident)">{{ t('found.incident') }}</RouterLink>
-        <RouterLink v-if="hasRight('alerts')" class="button" :to="{ path: '/search', query: { scope, in: 'events', span: '24h', q: page.searches.traffic } }">
+        <RouterLink v-else-if="incident" class="button main" :to="casePath(incident)">
+          {{ t('found.incident') }}
+        </RouterLink>
+        <RouterLink
+          v-if="hasRight('alerts')"
+          class="button"
+          :to="{ path: '/search', query: { scope, in: 'events', span: '24h', q: page.searches.traffic } }"
+        >
           {{ t('assets.traffic') }}
         </RouterLink>
         <template v-if="mine && a">
@@ -146,9 +166,16 @@ async function forget() {
       </ContentSection>
       <ContentSection class="alerts" :title="t('rail.alerts')" :note="t('assets.day', { n: page.groups })">
         <template #end>
-          <RouterLink v-if="page.groups" :to="{ path: '/alerts', query: { scope, q: ip } }">{{ t('assets.alerts') }}</RouterLink>
+          <RouterLink v-if="page.groups" :to="{ path: '/alerts', query: { scope, q: ip } }">
+            {{ t('assets.alerts') }}
+          </RouterLink>
         </template>
-        <RouterLink v-for="g in page.alerts.slice(0, row ? 4 : 8)" :key="g.id" class="plain line" :to="`/alerts/${g.id}`">
+        <RouterLink
+          v-for="g in page.alerts.slice(0, row ? 4 : 8)"
+          :key="g.id"
+          class="plain line"
+          :to="`/alerts/${g.id}`"
+        >
           <SeverityIcon :severity="g.level" />
           <span>{{ title(g) }}{{ g.count > 1 ? ` ×${formatCount(g.count)}` : '' }}</span>
           <span class="note">{{ formatTime(g.last) }}</span>

@@ -20,7 +20,12 @@ const ranks = (groups: Schemas['DirectoryGroup'][]) =>
 
 <template>
   <ContentSection :title="t('clouds.latest')">
-    <OptionalLink v-for="a in posture.latest.slice(0, 6)" :key="a.id" class="plain line" :to="hasRight('alerts') ? `/alerts/${a.id}` : undefined">
+    <OptionalLink
+      v-for="a in posture.latest.slice(0, 6)"
+      :key="a.id"
+      class="plain line"
+      :to="hasRight('alerts') ? `/alerts/${a.id}` : undefined"
+    >
       <SeverityIcon :severity="a.level" />
       <span>
         {{ localized({ zh: a.title_zh || a.msg, en: a.msg }) }}
@@ -31,7 +36,9 @@ const ranks = (groups: Schemas['DirectoryGroup'][]) =>
     </OptionalLink>
     <p v-if="!posture.latest.length" class="note">{{ t('clouds.quiet') }}</p>
   </ContentSection>
-  <ContentSection v-for="end in ends()" :key="end" :title="t(`clouds.${end}`)"><RankedBars class="addresses" :lines="ranks(posture[end])" /></ContentSection>
+  <ContentSection v-for="end in ends()" :key="end" :title="t(`clouds.${end}`)">
+    <RankedBars class="addresses" :lines="ranks(posture[end])" />
+  </ContentSection>
   <ContentSection v-if="hasRight('alerts')" :title="t('clouds.probes')">
     <p v-for="p in posture.probes" :key="p.node" class="spread">
       {{ p.node }}

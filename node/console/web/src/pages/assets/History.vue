@@ -10,11 +10,19 @@ const { machine } = defineProps<{ machine: Schemas['FoundMachine'] }>()
 const { t } = useI18n()
 const particulars = ({ what, port = '', from, to }: Schemas['FoundTurn']) =>
   what === 'found' ? t(`found.source.${to}`) : `${port} ${[from, to].filter(Boolean).join(' → ')}`
-const prints = () => [...(machine.marks ?? []), ...(machine.prints ?? []), ...(machine.services ?? []).flatMap((s) => (s.print ? `${s.port} ${s.print}` : []))]
+const prints = () => [
+  ...(machine.marks ?? []),
+  ...(machine.prints ?? []),
+  ...(machine.services ?? []).flatMap((s) => (s.print ? `${s.port} ${s.print}` : [])),
+]
 </script>
 
 <template>
-  <ContentSection class="history" :title="t('found.history')" :note="listOf(machine.sources?.map((s) => t(`found.source.${s}`)))">
+  <ContentSection
+    class="history"
+    :title="t('found.history')"
+    :note="listOf(machine.sources?.map((s) => t(`found.source.${s}`)))"
+  >
     <p v-for="(turn, i) in machine.history?.toReversed()" :key="i" class="line">
       <span class="second">{{ t(`found.turn.${turn.what}`) }}</span>
       <span>{{ particulars(turn) }}</span>

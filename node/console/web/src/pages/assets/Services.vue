@@ -17,13 +17,17 @@ const { t } = useI18n()
     :note="row.machine?.scanned ? t('found.scanned', { at: formatMinute(row.machine.scanned) }) : t('found.unscanned')"
   >
     <template #end>
-      <RouterLink v-if="scannable" :to="{ path: '/assets/scans', query: { target: row.ip } }">{{ t('scans.title') }}…</RouterLink>
+      <RouterLink v-if="scannable" :to="{ path: '/assets/scans', query: { target: row.ip } }">
+        {{ t('scans.title') }}…
+      </RouterLink>
     </template>
     <p v-for="s in row.machine?.services" :key="s.port + s.transport" class="line">
       <span>{{ s.port }}{{ s.transport === 'udp' ? '/udp' : '' }}</span>
       <span>{{ softwareOf(s) || t('found.unknown') }}</span>
       <span v-if="s.exposed" class="note warn">{{ t('found.exposed') }}</span>
-      <span v-else-if="s.clients" class="note" :title="s.clients.join(' ')">{{ s.clients.length > 2 ? t('found.inward') : formatNames(s.clients) }}</span>
+      <span v-else-if="s.clients" class="note" :title="s.clients.join(' ')">
+        {{ s.clients.length > 2 ? t('found.inward') : formatNames(s.clients) }}
+      </span>
     </p>
     <p v-if="!row.machine?.services" class="note">{{ t('found.no_services') }}</p>
   </ContentSection>

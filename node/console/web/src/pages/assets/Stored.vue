@@ -25,7 +25,10 @@ async function search(o: CallOptions) {
   const missing = new Set<string>()
   const daysAgo = (n: number) => new Date(now - n * dayMs).toISOString()
   async function find(expr: string, more: Partial<Schemas['QueryRequest']>) {
-    const found = await ask({ expr, scope, store: 'events', since: daysAgo(1), deadline_ns: deadline * 1e9, ...more }, o)
+    const found = await ask(
+      { expr, scope, store: 'events', since: daysAgo(1), deadline_ns: deadline * 1e9, ...more },
+      o,
+    )
     for (const s of found.sites) if (s.status !== 'answered') missing.add(nameOf(s.site))
     return found
   }
@@ -34,14 +37,25 @@ async function search(o: CallOptions) {
     const today = (await find(peers, top)).top ?? []
     const before = (await find(peers, { ...top, since: daysAgo(7), until: daysAgo(1) })).top ?? []
     const habits = before.length > 0 && before.length < maxPeers // without a complete history, no peer counts as new
-    return today.map((p) => ({ ...p, fresh: habits && !before.some((b) => b.value === p.value) })).sort((a, b) => Number(b.fresh) - Number(a.fresh))
+    return today
+      .map((p) => ({ ...p, fresh: habits && !before.some((b) => b.value === p.value) }))
+      .sort((a, b) => Number(b.fresh) - Number(a.fresh))
   }
   const days = async () =>
-    (await find(traffic, { since: daysAgo(180), until: daysAgo(0), step_ns: dayMs * 1e6, offset_ns: -beijingOffsetMs * 1e6 })).steps ?? []
+    (
+      await find(traffic, {
+        since: daysAgo(180),
+        until: daysAgo(0),
+        step_ns: dayMs * 1e6,
+        offset_ns: -beijingOffsetMs * 1e6,
+      })
+    ).steps ?? []
   const logged = await find(logins, { store: 'logs', limit: shown })
   const seen = await find(logins, { limit: shown })
   return {
-    logins: [logged, seen].flatMap((r) => r.events ?? []).sort((a, b) => Date.parse(b['@timestamp']!) - Date.parse(a['@timestamp']!)),
+    logins: [logged, seen]
+      .flatMap((r) => r.events ?? [])
+      .sort((a, b) => Date.parse(b['@timestamp']!) - Date.parse(a['@timestamp']!)),
     matched: logged.matched + seen.matched,
     peers: page.inside ? await places() : [],
     days: page.inside ? [] : (await days()).filter((s) => s.count),
@@ -56,7 +70,11 @@ const first = computed(() => {
 function how(e: Record<string, string>) {
   const outcome = e['event.outcome'] ?? e['fengsui.db.outcome']
   const other = page.inside ? e['source.ip'] : (e['destination.ip'] ?? e['host.name'])
-  return [e['event.dataset'], other && t(page.inside ? 'found.from' : 'found.to', { ip: other }), outcome === 'failure' && t('found.failed')]
+  return [
+    e['event.dataset'],
+    other && t(page.inside ? 'found.from' : 'found.to', { ip: other }),
+    outcome === 'failure' && t('found.failed'),
+  ]
     .filter(Boolean)
     .join(' · ')
 }
@@ -82,13 +100,23 @@ function how(e: Record<string, string>) {
     :title="t('found.peers')"
     :note="data && t('found.places', { n: data.peers.length < maxPeers ? data.peers.length : `${maxPeers}+` })"
   >
-    <RouterLink v-for="p in data?.peers.slice(0, shown)" :key="p.value" class="plain line" :to="toAddress(p.value, page.row?.site)">
+    <RouterLink
+      v-for="p in data?.peers.slice(0, shown)"
+      :key="p.value"
+      class="plain line"
+      :to="toAddress(p.value, page.row?.site)"
+    >
       <b class="bad">{{ p.fresh ? t('found.new') : '' }}</b>
       <span>{{ p.value }}</span>
       <span class="note">{{ t('found.flows', { n: formatCount(p.count) }) }}</span>
     </RouterLink>
   </ContentSection>
-  <ContentSection v-else class="first" :title="t('found.first')" :note="data && t('found.days', { n: data.days.length })">
+  <ContentSection
+    v-else
+    class="first"
+    :title="t('found.first')"
+    :note="data && t('found.days', { n: data.days.length })"
+  >
     <p v-if="first">{{ first }}</p>
     <p v-else-if="data" class="note">{{ t('found.never') }}</p>
   </ContentSection>

@@ -19,7 +19,12 @@ const own = computed(() => system.site === tree.root?.site)
 
 async function alerts(o: CallOptions) {
   const q = `rule.metadata.business_system:${JSON.stringify(system.name)}`
-  const page = await unwrap(client.GET('/api/v1/alerts', { ...o, params: { query: { q, origin: system.site, since: since(days), newest: true, limit: 50 } } }))
+  const page = await unwrap(
+    client.GET('/api/v1/alerts', {
+      ...o,
+      params: { query: { q, origin: system.site, since: since(days), newest: true, limit: 50 } },
+    }),
+  )
   return page.alerts.filter((a) => a.metadata?.business_system?.includes(system.name)) // the search also matches the name as a word within longer names
 }
 const { data, error } = useLoad(alerts, { every: 60_000, watch: () => [days, system.alerts] })
@@ -37,15 +42,31 @@ const text = ref('')
     <p class="second">{{ nameOf(system.site) }} · {{ system.name }}</p>
     <h2 class="title">{{ system.title }}</h2>
     <p class="second">
-      {{ t('business.sentence', { acts: formatCount(system.acts), rows: formatCount(system.rows), sensitive: formatCount(system.sensitive) }) }}
+      {{
+        t('business.sentence', {
+          acts: formatCount(system.acts),
+          rows: formatCount(system.rows),
+          sensitive: formatCount(system.sensitive),
+        })
+      }}
     </p>
   </ContentSection>
   <ContentSection :title="t('business.trace.title')">
     <template v-if="own" #end>
-      <Choice v-model="start" :label="t('business.trace.start')" :options="starts.map((value) => ({ value, label: t(`business.trace.by.${value}`) }))" />
+      <Choice
+        v-model="start"
+        :label="t('business.trace.start')"
+        :options="starts.map((value) => ({ value, label: t(`business.trace.by.${value}`) }))"
+      />
     </template>
     <form v-if="own" class="spread" @submit.prevent="$emit('trace', { [start]: text })">
-      <input v-model.trim="text" required autocomplete="off" :aria-label="t(`business.trace.hint.${start}`)" :placeholder="t(`business.trace.hint.${start}`)" />
+      <input
+        v-model.trim="text"
+        required
+        autocomplete="off"
+        :aria-label="t(`business.trace.hint.${start}`)"
+        :placeholder="t(`business.trace.hint.${start}`)"
+      />
       <button class="button main">{{ t('business.trace.find') }}</button>
     </form>
     <p v-else class="second">{{ t('business.trace.there', { site: nameOf(system.site) }) }}</p>
@@ -62,7 +83,9 @@ const text = ref('')
         <p class="second">{{ reason(a) }}</p>
         <p class="note">{{ formatTime(a.time) }} {{ actor(a) }}</p>
       </div>
-      <button v-if="own && a.events?.length" class="button small" @click="$emit('trace', { alert: a.id })">{{ t('business.trace.title') }}</button>
+      <button v-if="own && a.events?.length" class="button small" @click="$emit('trace', { alert: a.id })">
+        {{ t('business.trace.title') }}
+      </button>
     </div>
   </ContentSection>
 </template>

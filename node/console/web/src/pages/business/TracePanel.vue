@@ -18,7 +18,9 @@ const { traceQuery, days } = defineProps<{ traceQuery: TraceQuery; days: number 
 defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const body = () => ({ ...traceQuery, since: since(days) })
-const { data, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/business/trace', { ...o, body: body() })), { watch: () => days })
+const { data, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/business/trace', { ...o, body: body() })), {
+  watch: () => days,
+})
 
 const joined = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(' · ')
 const verdict = computed(() => {
@@ -26,11 +28,20 @@ const verdict = computed(() => {
   if (!s) return t('business.trace.nobody')
   if (others.length) return t('business.trace.several', { n: others.length + 1 })
   const where = s.machines.map((m) => m.host || m.asset || m.address).join(', ') || '?'
-  return t(s.inferred ? 'business.trace.likely' : 'business.trace.one', { who: s.account, where, rows: formatCount(s.rows) })
+  return t(s.inferred ? 'business.trace.likely' : 'business.trace.one', {
+    who: s.account,
+    where,
+    rows: formatCount(s.rows),
+  })
 })
 const lineOf = (x: Schemas['LeakStep']) => ({
   path: '/search',
-  query: { in: x.store, q: `event.id:=${x.event}`, from: new Date(Date.parse(x.at) - 60_000).toJSON(), to: new Date(Date.parse(x.at) + 60_000).toJSON() },
+  query: {
+    in: x.store,
+    q: `event.id:=${x.event}`,
+    from: new Date(Date.parse(x.at) - 60_000).toJSON(),
+    to: new Date(Date.parse(x.at) + 60_000).toJSON(),
+  },
 })
 
 const sealing = ref(false)
@@ -38,7 +49,10 @@ const wish = reactive({ why: '', clear: false })
 const { run, error: actionError } = useAction()
 async function seal() {
   const name = `evidence-${data.value?.system}.zip`
-  download(name, (await unwrap(client.POST('/api/v1/business/evidence', { body: { ...body(), ...wish }, parseAs: 'blob' }))) as Blob)
+  download(
+    name,
+    (await unwrap(client.POST('/api/v1/business/evidence', { body: { ...body(), ...wish }, parseAs: 'blob' }))) as Blob,
+  )
   toast(t('business.evidence.done', { name }))
   sealing.value = false
 }
@@ -57,8 +71,12 @@ async function seal() {
       <p v-if="data.events" class="second">{{ t('business.trace.rests', { n: formatCount(data.events) }) }}</p>
       <p v-for="gap in data.gaps" :key="gap" class="warn">{{ t(`business.gap.${gap}`) }}</p>
       <p class="inline">
-        <button v-if="data.events && hasRight('triage')" class="button main" @click="sealing = true">{{ t('business.evidence.verb') }}…</button>
-        <RouterLink v-if="traceQuery.alert" class="button" :to="`/alerts/${traceQuery.alert}`">{{ t('business.trace.alert') }}</RouterLink>
+        <button v-if="data.events && hasRight('triage')" class="button main" @click="sealing = true">
+          {{ t('business.evidence.verb') }}…
+        </button>
+        <RouterLink v-if="traceQuery.alert" class="button" :to="`/alerts/${traceQuery.alert}`">
+          {{ t('business.trace.alert') }}
+        </RouterLink>
       </p>
     </template>
   </ContentSection>
@@ -68,7 +86,12 @@ async function seal() {
         <span class="second">{{ t('business.session') }}</span>
         <b>{{ s.id || t('business.trace.no_id') }}</b>
         <span class="note">
-          {{ joined(`${formatTime(s.from)} – ${formatTime(s.to)}`, t('business.trace.amount', { acts: formatCount(s.acts), rows: formatCount(s.rows) })) }}
+          {{
+            joined(
+              `${formatTime(s.from)} – ${formatTime(s.to)}`,
+              t('business.trace.amount', { acts: formatCount(s.acts), rows: formatCount(s.rows) }),
+            )
+          }}
         </span>
         <span v-if="s.inferred" class="note warn">{{ t('business.trace.inferred') }}</span>
       </li>
@@ -80,20 +103,33 @@ async function seal() {
       <li v-for="m in s.machines" :key="m.address">
         <span class="second">{{ t('business.machine') }}</span>
         <b>{{ joined(m.host, m.address) }}</b>
-        <span class="note">{{ joined(m.mac, m.leased && t('business.trace.leased', { at: formatTime(m.leased) })) }}</span>
+        <span class="note">
+          {{ joined(m.mac, m.leased && t('business.trace.leased', { at: formatTime(m.leased) })) }}
+        </span>
         <span class="note">{{ joined(m.asset, m.place) }}</span>
         <span class="note">{{ m.agent }}</span>
       </li>
     </ol>
     <h3 class="region">{{ t('business.trace.course') }}</h3>
     <ol>
-      <li v-for="(x, k) in s.steps" :key="k" class="step" :class="{ asked: x.asked && !traceQuery.account && !traceQuery.address }">
+      <li
+        v-for="(x, k) in s.steps"
+        :key="k"
+        class="step"
+        :class="{ asked: x.asked && !traceQuery.account && !traceQuery.address }"
+      >
         <RouterLink :to="lineOf(x)">{{ toBeijingTime(x.at).slice(11, 19) }}</RouterLink>
         <span>
           {{ t(`business.verb.${x.verb}`) }} {{ x.resource }}
           <span v-if="x.acts > 1" class="second">×{{ formatCount(x.acts) }}</span>
           <span v-if="x.table || x.refused" class="tag">
-            {{ joined(x.table && t('business.table'), x.inferred && t('business.trace.guess'), x.refused && t('business.trace.refused')) }}
+            {{
+              joined(
+                x.table && t('business.table'),
+                x.inferred && t('business.trace.guess'),
+                x.refused && t('business.trace.refused'),
+              )
+            }}
           </span>
         </span>
         <span v-if="x.rows">{{ t('business.trace.rows', { n: formatCount(x.rows) }) }}</span>
@@ -103,7 +139,11 @@ async function seal() {
   <ConfirmDialog
     v-if="sealing"
     :title="t('business.evidence.title')"
-    :then="[t('business.evidence.holds', { n: formatCount(data?.events) }), t('business.evidence.audit'), t('business.evidence.verify')]"
+    :then="[
+      t('business.evidence.holds', { n: formatCount(data?.events) }),
+      t('business.evidence.audit'),
+      t('business.evidence.verify'),
+    ]"
     :verb="t('business.evidence.verb')"
     :error="actionError"
     @yes="run(seal)"

@@ -20,7 +20,13 @@ defineEmits<{ trace: [TraceQuery] }>()
 const { t } = useI18n()
 const table = useParam('table')
 const { data, error } = useLoad(
-  (o) => unwrap(client.GET('/api/v1/business/systems/{name}', { ...o, params: { path: { name: system.name }, query: { site: system.site, days } } })),
+  (o) =>
+    unwrap(
+      client.GET('/api/v1/business/systems/{name}', {
+        ...o,
+        params: { path: { name: system.name }, query: { site: system.site, days } },
+      }),
+    ),
   { watch: () => [days, system.acts] },
 )
 const graph = computed(() => flowsOf(data.value?.uses ?? [], 11))
@@ -29,11 +35,14 @@ const height = computed(() => 36 * Math.max(graph.value.readers.length, graph.va
 const maxRows = computed(() => Math.max(1, ...graph.value.flows.map((f) => f.rows)))
 
 function curve(f: Flow) {
-  const [a, b] = [(f.from + 0.5) / graph.value.readers.length, (f.to + 0.5) / graph.value.resources.length].map((part) => part * height.value)
+  const [a, b] = [(f.from + 0.5) / graph.value.readers.length, (f.to + 0.5) / graph.value.resources.length].map(
+    (part) => part * height.value,
+  )
   return `M0 ${a}C50 ${a} 50 ${b} 100 ${b}`
 }
 const pointed = ref<End>()
-const faint = (f: Flow) => pointed.value && pointed.value !== graph.value.readers[f.from] && pointed.value !== graph.value.resources[f.to]
+const faint = (f: Flow) =>
+  pointed.value && pointed.value !== graph.value.readers[f.from] && pointed.value !== graph.value.resources[f.to]
 const who = (u: Schemas['BusinessUse']) => u.account || u.role || t('business.unnamed')
 const what = (u: Schemas['BusinessUse']) => u.resource || t('business.undescribed')
 const columns = computed(() => [
@@ -57,7 +66,13 @@ const columns = computed(() => [
         <ul class="readers" :aria-label="t('business.reader')">
           <li v-for="(end, i) in graph.readers" :key="i" :class="{ alarmed: end.alerts }" @mouseenter="pointed = end">
             <template v-if="end.use?.account">
-              <button class="link clip" :title="end.use.account" @click="$emit('trace', queryForActor(end.use.account))">{{ end.use.account }}</button>
+              <button
+                class="link clip"
+                :title="end.use.account"
+                @click="$emit('trace', queryForActor(end.use.account))"
+              >
+                {{ end.use.account }}
+              </button>
               <span class="note clip" :title="end.use.role">{{ end.use.role }}</span>
             </template>
             <span v-else class="clip">{{ end.use ? who(end.use) : t('business.others', { n: end.count }) }}</span>
@@ -76,7 +91,9 @@ const columns = computed(() => [
         </svg>
         <ul class="resources" :aria-label="t('business.resource')">
           <li v-for="(end, i) in graph.resources" :key="i" :class="{ alarmed: end.alerts }" @mouseenter="pointed = end">
-            <span class="clip" :title="end.use?.resource">{{ end.use ? what(end.use) : t('business.others', { n: end.count }) }}</span>
+            <span class="clip" :title="end.use?.resource">
+              {{ end.use ? what(end.use) : t('business.others', { n: end.count }) }}
+            </span>
             <span v-if="end.use?.table" class="tag">{{ t('business.table') }}</span>
             <span v-if="end.use?.sensitive" class="tag">{{ t('business.sensitive') }}</span>
             <span class="amount">{{ formatCount(end.rows) }}</span>
@@ -85,7 +102,14 @@ const columns = computed(() => [
       </div>
     </ContentSection>
     <ContentSection>
-      <BarChart :title="t('business.hours')" :series="[{ name: t('business.acts'), tone: 'low' }]" :bars="hours" :height="96" :ticks="8" axis />
+      <BarChart
+        :title="t('business.hours')"
+        :series="[{ name: t('business.acts'), tone: 'low' }]"
+        :bars="hours"
+        :height="96"
+        :ticks="8"
+        axis
+      />
     </ContentSection>
   </template>
 </template>

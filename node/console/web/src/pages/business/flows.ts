@@ -25,7 +25,12 @@ function side(uses: Use[], keyOf: (u: Use) => string, room: number) {
   }
   const ends = [...all.values()].sort((a, b) => Math.sign(b.alerts) - Math.sign(a.alerts) || b.rows - a.rows)
   const places = new Map(ends.map((end, i) => [keyOf(end.use!), Math.min(i, room - 1)]))
-  if (ends.length > room) ends.push(ends.splice(room - 1).reduce((a, b) => ({ count: a.count + 1, rows: a.rows + b.rows, alerts: a.alerts + b.alerts })))
+  if (ends.length > room)
+    ends.push(
+      ends
+        .splice(room - 1)
+        .reduce((a, b) => ({ count: a.count + 1, rows: a.rows + b.rows, alerts: a.alerts + b.alerts })),
+    )
   return { ends, placeOf: (u: Use) => places.get(keyOf(u))! }
 }
 
@@ -40,5 +45,9 @@ export function flowsOf(all: Use[], room: number) {
     const { rows = 0, alerts = 0 } = flows.get(from * room + to) ?? {}
     flows.set(from * room + to, { from, to, rows: rows + u.rows, alerts: alerts + u.alerts })
   }
-  return { readers: readers.ends, resources: resources.ends, flows: [...flows.values()].sort((a, b) => a.alerts - b.alerts) }
+  return {
+    readers: readers.ends,
+    resources: resources.ends,
+    flows: [...flows.values()].sort((a, b) => a.alerts - b.alerts),
+  }
 }

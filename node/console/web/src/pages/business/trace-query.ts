@@ -8,19 +8,29 @@ export type TraceQuery = Schemas['LeakQuestion']
 
 /** The subject of a trace. The clue is personal data, so it is the only part kept out of the URL and the browser's history. */
 export function useTraceQuery() {
-  const parts = Object.entries({ alert: useParam('alert'), account: useParam('account'), address: useParam('address'), clue: ref('') })
+  const parts = Object.entries({
+    alert: useParam('alert'),
+    account: useParam('account'),
+    address: useParam('address'),
+    clue: ref(''),
+  })
   const traceQuery = computed<TraceQuery | undefined>(() =>
-    parts.some(([, part]) => part.value) ? Object.fromEntries(parts.map(([name, part]) => [name, part.value])) : undefined,
+    parts.some(([, part]) => part.value)
+      ? Object.fromEntries(parts.map(([name, part]) => [name, part.value]))
+      : undefined,
   )
-  const setTraceQuery = (q: TraceQuery) => parts.forEach(([name, part]) => (part.value = q[name as keyof TraceQuery] ?? ''))
+  const setTraceQuery = (q: TraceQuery) =>
+    parts.forEach(([name, part]) => (part.value = q[name as keyof TraceQuery] ?? ''))
   return { traceQuery, setTraceQuery }
 }
 
 /** Returns the query for an actor, which is an address when the log names no account. */
-export const queryForActor = (actor: string): TraceQuery => (/^(\d+\.){3}\d+$|:.*:/.test(actor) ? { address: actor } : { account: actor })
+export const queryForActor = (actor: string): TraceQuery =>
+  /^(\d+\.){3}\d+$|:.*:/.test(actor) ? { address: actor } : { account: actor }
 
 /** Returns the Beijing midnight that starts the last `days` days, including today. */
-export const since = (days: number) => `${toBeijingTime(serverTime() - (days - 1) * 86_400_000).slice(0, 10)}T00:00:00+08:00`
+export const since = (days: number) =>
+  `${toBeijingTime(serverTime() - (days - 1) * 86_400_000).slice(0, 10)}T00:00:00+08:00`
 
 /** The account in the entity of a business system's alert. */
 export const accountOf = (entity = '') => /^user:(.*), system:/.exec(entity)?.[1]

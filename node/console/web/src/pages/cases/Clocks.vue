@@ -15,7 +15,12 @@ const caseDetails = useCaseDetails()
 const clocks = computed(() => view.clocks ?? [])
 const begin = (c: Clock) => caseDetails.begin(c.offer!, partiesOf(c))
 
-const verdict = (c: Clock) => (c.state === 'delayed' || c.state === 'unclear' ? t(`cases.clock.${c.state}`) : c.may && !c.done ? t('cases.clock.may') : '')
+const verdict = (c: Clock) =>
+  c.state === 'delayed' || c.state === 'unclear'
+    ? t(`cases.clock.${c.state}`)
+    : c.may && !c.done
+      ? t('cases.clock.may')
+      : ''
 const remarks = (c: Clock) =>
   joinParts(
     c.received && t('cases.clock.received', { at: formatMinute(c.received) }),
@@ -58,8 +63,12 @@ onMounted(async () => {
         </p>
         <p v-if="remarks(c)" class="note">{{ remarks(c) }}</p>
         <p v-for="r in c.receipts" :key="r.to.en" class="spread">
-          <span class="note">{{ joinParts(term(r.to), r.at && t('cases.clock.receipt', { who: r.who, at: formatMinute(r.at) })) }}</span>
-          <button v-if="r.offer" class="link" @click="caseDetails.begin(r.offer, term(r.to))">{{ verbOf(r.offer) }}…</button>
+          <span class="note">
+            {{ joinParts(term(r.to), r.at && t('cases.clock.receipt', { who: r.who, at: formatMinute(r.at) })) }}
+          </span>
+          <button v-if="r.offer" class="link" @click="caseDetails.begin(r.offer, term(r.to))">
+            {{ verbOf(r.offer) }}…
+          </button>
         </p>
       </li>
     </ul>

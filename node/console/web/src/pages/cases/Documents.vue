@@ -12,7 +12,9 @@ import { formatMinute } from '../../words/time'
 /** The documents of a case: drafts, and those that were sent. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
-const drafts = computed(() => (view.closed ? [] : (view.forms ?? [])).filter((f) => !view.reports?.some((r) => r.form.en === f.name.en)))
+const drafts = computed(() =>
+  (view.closed ? [] : (view.forms ?? [])).filter((f) => !view.reports?.some((r) => r.form.en === f.name.en)),
+)
 const receivers = (receipts: { site: string }[] = []) => formatNames([...new Set(receipts.map((r) => nameOf(r.site)))])
 </script>
 
@@ -27,7 +29,13 @@ const receivers = (receipts: { site: string }[] = []) => formatNames([...new Set
             <span v-if="r.version > 1" class="tag">{{ t('cases.paper.version', { n: r.version }) }}</span>
           </p>
           <p class="note">
-            {{ joinParts(formatMinute(r.at), terms(r.to), r.receipts?.length && t('cases.paper.received', { sites: receivers(r.receipts) })) }}
+            {{
+              joinParts(
+                formatMinute(r.at),
+                terms(r.to),
+                r.receipts?.length && t('cases.paper.received', { sites: receivers(r.receipts) }),
+              )
+            }}
           </p>
         </div>
         <RouterLink class="link" :to="formAddress(view, r.form.en, { sent: r.id })">{{ t('needs.look') }}</RouterLink>
@@ -39,9 +47,13 @@ const receivers = (receipts: { site: string }[] = []) => formatNames([...new Set
             <component :is="f.begun ? 'b' : 'span'">{{ heading(f.name) }}</component>
             <span v-if="f.begun" class="tag">{{ t('cases.paper.draft') }}</span>
           </p>
-          <p v-if="f.begun && f.missing?.length" class="note bad">{{ t('cases.paper.lacks', { fields: fieldNames(f.missing) }) }}</p>
+          <p v-if="f.begun && f.missing?.length" class="note bad">
+            {{ t('cases.paper.lacks', { fields: fieldNames(f.missing) }) }}
+          </p>
         </div>
-        <RouterLink class="link" :to="formAddress(view, f.name.en)">{{ t(f.begun ? 'cases.paper.go_on' : 'cases.paper.begin') }}</RouterLink>
+        <RouterLink class="link" :to="formAddress(view, f.name.en)">
+          {{ t(f.begun ? 'cases.paper.go_on' : 'cases.paper.begin') }}
+        </RouterLink>
       </li>
     </ul>
   </ContentSection>

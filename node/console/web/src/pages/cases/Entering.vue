@@ -36,7 +36,11 @@ const formValues = reactive<Record<string, string | undefined>>({
   ...(asks('level') && { level: view.level?.key }),
   ...q.entry.said,
 })
-const [text, stated, at] = [ref(q.entry.text ?? ''), ref(''), ref(q.entry.at ? toBeijingTime(q.entry.at).slice(0, 19) : '')]
+const [text, stated, at] = [
+  ref(q.entry.text ?? ''),
+  ref(''),
+  ref(q.entry.at ? toBeijingTime(q.entry.at).slice(0, 19) : ''),
+]
 
 const among = (...values: string[]) => values.map((value) => ({ value, label: t(`cases.value.${value}`) }))
 const roles = computed(() => (words.value?.roles ?? []).map((r) => ({ value: r.name.en, label: heading(r.name) })))
@@ -58,15 +62,24 @@ const fields = computed(() =>
     .filter((name) => !['facts', 'class', 'text'].includes(name))
     .map((name) => ({ name: name.replace('?', ''), required: !name.endsWith('?') })),
 )
-const roleName = computed(() => term(words.value?.roles.find((r) => r.name.en === q.entry.by)?.name) || q.entry.by || q.about)
+const roleName = computed(
+  () => term(words.value?.roles.find((r) => r.name.en === q.entry.by)?.name) || q.entry.by || q.about,
+)
 const typed = fields.value.filter(({ name }) => !choices.value[name]).map(({ name }) => toRef(formValues, name))
 const unsent = keepUnsent([view.number, q.entry, q.ask], [text, stated, ...typed])
 
 async function enter() {
   const when = at.value ? fromBeijing(at.value) : undefined
   const { by = q.entry.by, to, ...rest } = formValues
-  const answers = Object.entries({ ...rest, until: formValues.until?.replace('T', ' '), at: corrects && when }).filter(([, v]) => v)
-  const entry = { ...q.entry, said: Object.fromEntries(answers.map(([name, v]) => [name, String(v)])), text: text.value, stated: stated.value }
+  const answers = Object.entries({ ...rest, until: formValues.until?.replace('T', ' '), at: corrects && when }).filter(
+    ([, v]) => v,
+  )
+  const entry = {
+    ...q.entry,
+    said: Object.fromEntries(answers.map(([name, v]) => [name, String(v)])),
+    text: text.value,
+    stated: stated.value,
+  }
   await caseDetails.enter({ ...entry, by, to: to ? [to] : q.entry.to, at: corrects ? undefined : when })
   unsent.sent()
 }
@@ -98,7 +111,15 @@ async function enter() {
           <option v-if="!required" :value="undefined">{{ t('word.none') }}</option>
           <option v-for="c in choices[name]" :key="c.value" :value="c.value">{{ c.label }}</option>
         </select>
-        <input v-else v-model.trim="formValues[name]" :name :required :type="name === 'until' ? 'datetime-local' : 'text'" maxlength="200" autocomplete="off" />
+        <input
+          v-else
+          v-model.trim="formValues[name]"
+          :name
+          :required
+          :type="name === 'until' ? 'datetime-local' : 'text'"
+          maxlength="200"
+          autocomplete="off"
+        />
       </label>
     </div>
     <label v-if="q.foreign || roleOpen" class="labelled">
@@ -110,7 +131,11 @@ async function enter() {
       {{ t('cases.ask.remark') }}
       <input v-model.trim="text" name="text" maxlength="4000" autocomplete="off" />
     </label>
-    <When v-if="!signs && !q.form && isStaff()" v-model="at" :label="t(corrects ? 'cases.when.right' : 'cases.when.title')" />
+    <When
+      v-if="!signs && !q.form && isStaff()"
+      v-model="at"
+      :label="t(corrects ? 'cases.when.right' : 'cases.when.title')"
+    />
     <ErrorMessage :text="error" />
   </SignDialog>
 </template>

@@ -31,15 +31,28 @@ const add = (files: Iterable<File> = []) =>
   run(async () => {
     const params = { path: { number: view.number } }
     for (const file of [...files]) {
-      if (file.size > bytesMax) throw new Problem('refused', t('cases.file.large', { name: file.name, size: formatBytes(file.size) }))
-      await caseDetails.change(unwrap(client.POST('/api/v1/cases/{number}/files', { params, body: { name: file.name, content: await base64(file) } })))
+      if (file.size > bytesMax)
+        throw new Problem('refused', t('cases.file.large', { name: file.name, size: formatBytes(file.size) }))
+      await caseDetails.change(
+        unwrap(
+          client.POST('/api/v1/cases/{number}/files', {
+            params,
+            body: { name: file.name, content: await base64(file) },
+          }),
+        ),
+      )
     }
   })
 
 const save = (sm3: string) =>
   run(async () => {
-    const { name, content } = await unwrap(client.GET('/api/v1/cases/{number}/files/{sm3}', { params: { path: { number: view.number, sm3 } } }))
-    download(name, new Blob([Uint8Array.from(atob(content ?? ''), (c) => c.charCodeAt(0))], { type: 'application/octet-stream' }))
+    const { name, content } = await unwrap(
+      client.GET('/api/v1/cases/{number}/files/{sm3}', { params: { path: { number: view.number, sm3 } } }),
+    )
+    download(
+      name,
+      new Blob([Uint8Array.from(atob(content ?? ''), (c) => c.charCodeAt(0))], { type: 'application/octet-stream' }),
+    )
   })
 </script>
 
@@ -51,7 +64,15 @@ const save = (sm3: string) =>
         <div>
           <p>{{ f.name }}</p>
           <p class="note">
-            {{ joinParts(formatBytes(f.bytes), displayName(f.who), formatMinute(f.at), f.text, !f.here && t('cases.file.kept', { site: nameOf(f.site) })) }}
+            {{
+              joinParts(
+                formatBytes(f.bytes),
+                displayName(f.who),
+                formatMinute(f.at),
+                f.text,
+                !f.here && t('cases.file.kept', { site: nameOf(f.site) }),
+              )
+            }}
           </p>
           <p class="note mono clip" :title="f.sm3">SM3 {{ f.sm3 }}</p>
         </div>

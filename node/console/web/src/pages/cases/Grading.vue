@@ -14,10 +14,17 @@ import { readablePlanText } from '../../plan-labels'
 const { words, number } = defineProps<{ words: Schemas['CaseVocabulary']; number: string }>()
 const answers = defineModel<Record<string, string | undefined>>({ required: true })
 const { t } = useI18n()
-const facts = computed(() => Object.fromEntries(words.facts.map((f) => [f.name.en, String(answers.value[f.name.en] ?? '')]).filter(([, answer]) => answer)))
-const { data: advice, error } = useLoad((o) => unwrap(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: facts.value } })), {
-  watch: () => facts.value,
-})
+const facts = computed(() =>
+  Object.fromEntries(
+    words.facts.map((f) => [f.name.en, String(answers.value[f.name.en] ?? '')]).filter(([, answer]) => answer),
+  ),
+)
+const { data: advice, error } = useLoad(
+  (o) => unwrap(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: facts.value } })),
+  {
+    watch: () => facts.value,
+  },
+)
 watch(advice, (fresh, before) => {
   if (!answers.value.level || answers.value.level === before?.level?.key) answers.value.level = fresh?.level?.key
 })
@@ -34,7 +41,9 @@ const yesOrNo = [
       <input v-if="f.kind === 'number'" v-model="answers[f.name.en]" :name="f.name.en" type="number" min="0" />
       <select v-else v-model="answers[f.name.en]" :name="f.name.en">
         <option :value="undefined">{{ t('cases.not_known') }}</option>
-        <option v-for="v in f.values ?? yesOrNo" :key="v.en" :value="v.en">{{ capitalize(readablePlanText(v)) }}</option>
+        <option v-for="v in f.values ?? yesOrNo" :key="v.en" :value="v.en">
+          {{ capitalize(readablePlanText(v)) }}
+        </option>
       </select>
     </label>
   </div>

@@ -18,7 +18,9 @@ const { t } = useI18n()
   </template>
   <p v-if="list.after || list.page?.next" class="inline">
     <button v-if="list.after" class="button small" @click="list.turn()">{{ t('cases.newest') }}</button>
-    <button v-if="list.page?.next" class="button small" @click="list.turn(list.page.next)">{{ t('cases.older') }}</button>
+    <button v-if="list.page?.next" class="button small" @click="list.turn(list.page.next)">
+      {{ t('cases.older') }}
+    </button>
   </p>
 </template>
 

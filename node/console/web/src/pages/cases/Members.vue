@@ -17,7 +17,9 @@ const { run, error } = useAction()
 // A site's own plan may have neither register.
 const { data: registers } = useLoad(async (call) => {
   const ids = isStaff() && !view.closed ? ['teams', 'equipment'] : []
-  const read = await Promise.allSettled(ids.map((id) => unwrap(client.GET('/api/v1/registers/{id}', { ...call, params: { path: { id } } }))))
+  const read = await Promise.allSettled(
+    ids.map((id) => unwrap(client.GET('/api/v1/registers/{id}', { ...call, params: { path: { id } } }))),
+  )
   return read.flatMap((r) => (r.status === 'fulfilled' && r.value.records?.length ? r.value : []))
 })
 
@@ -32,7 +34,11 @@ function choose(e: Event) {
 <template>
   <ContentSection :title="t('cases.members')" :note="t('cases.people', view.members?.length ?? 0)">
     <template #end>
-      <button v-if="isStaff() && !view.closed" class="link" @click="caseDetails.beginOwn('member joined', ['name', 'duty?', 'office?', 'phone?'])">
+      <button
+        v-if="isStaff() && !view.closed"
+        class="link"
+        @click="caseDetails.beginOwn('member joined', ['name', 'duty?', 'office?', 'phone?'])"
+      >
         {{ t('cases.add') }}
       </button>
     </template>
@@ -59,10 +65,17 @@ function choose(e: Event) {
         </button>
       </li>
     </ul>
-    <select v-if="registers?.length && !view.closed" name="record" :aria-label="t('cases.from_register')" @change="choose">
+    <select
+      v-if="registers?.length && !view.closed"
+      name="record"
+      :aria-label="t('cases.from_register')"
+      @change="choose"
+    >
       <option value="">{{ t('cases.from_register') }}</option>
       <optgroup v-for="r in registers" :key="r.id" :label="heading(r.what)">
-        <option v-for="record in r.records" :key="record.id" :value="`${r.id} ${record.id}`">{{ record.fields?.[r.fields?.[0] ?? ''] }}</option>
+        <option v-for="record in r.records" :key="record.id" :value="`${r.id} ${record.id}`">
+          {{ record.fields?.[r.fields?.[0] ?? ''] }}
+        </option>
       </optgroup>
     </select>
     <ErrorMessage :text="error" />

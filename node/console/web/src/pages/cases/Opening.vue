@@ -25,7 +25,8 @@ const { run, busy, error } = useAction()
 const { data: words } = useVocabulary()
 const groupsMax = 50
 const descends = kind === 'warning' || kind === 'period'
-const sources = kind === 'ticket' ? (['weakness', 'check'] as const) : (['hand', 'unit', 'public', 'department', 'above'] as const)
+const sources =
+  kind === 'ticket' ? (['weakness', 'check'] as const) : (['hand', 'unit', 'public', 'department', 'above'] as const)
 const [first] = groups
 
 // Third-party platforms keep no cases, and fetch only the warnings.
@@ -50,22 +51,34 @@ const unsent = keepUnsent([kind, !!drill, o.groups], [toRef(o, 'title'), toRef(o
 const targets = ref<string[]>([])
 
 const { data: directory } = useLoad(
-  async (call) => (descends || !isStaff() ? undefined : unwrap(client.GET('/api/v1/directory', { ...call, params: { query: { site: o.site } } }))),
+  async (call) =>
+    descends || !isStaff()
+      ? undefined
+      : unwrap(client.GET('/api/v1/directory', { ...call, params: { query: { site: o.site } } })),
   { watch: () => o.site },
 )
 /** At a site without units, groups of accounts act as units. */
 const noUnits = computed(() => directory.value?.units.length === 0)
-const { data: open } = useLoad(async (call) => first && unwrap(client.GET('/api/v1/cases', { ...call, params: { query: { kind, state: 'open' } } })))
+const { data: open } = useLoad(
+  async (call) => first && unwrap(client.GET('/api/v1/cases', { ...call, params: { query: { kind, state: 'open' } } })),
+)
 const joinable = computed(() => open.value?.rows.filter((c) => pathTo(o.site).some((s) => s.site === c.site)) ?? [])
-const { data: policies } = useLoad(async (call) => (kind === 'warning' && hasRight('policies') ? unwrap(client.GET('/api/v1/policies', call)) : []))
+const { data: policies } = useLoad(async (call) =>
+  kind === 'warning' && hasRight('policies') ? unwrap(client.GET('/api/v1/policies', call)) : [],
+)
 const lists = computed(() => policies.value?.filter((p) => p.kind === 'indicators') ?? [])
 
 function send() {
   if (into.value)
-    return client.POST('/api/v1/cases/{number}/events', { params: { path: { number: into.value } }, body: { what: 'alerts added', groups: o.groups } })
+    return client.POST('/api/v1/cases/{number}/events', {
+      params: { path: { number: into.value } },
+      body: { what: 'alerts added', groups: o.groups },
+    })
   const time = (typed: string, rest = '') => (typed ? fromBeijing(typed + rest) : undefined)
   const times = { occurred: time(occurred.value), from: time(from.value, 'T00:00'), until: time(until.value, 'T00:00') }
-  return client.POST('/api/v1/cases', { body: { ...o, ...times, targets: targets.value, tasks: tasks.value.split('\n').filter((line) => line.trim()) } })
+  return client.POST('/api/v1/cases', {
+    body: { ...o, ...times, targets: targets.value, tasks: tasks.value.split('\n').filter((line) => line.trim()) },
+  })
 }
 
 const submit = () =>
@@ -75,7 +88,9 @@ const submit = () =>
     // Opening a case from alerts claims them. If the claim fails they stay unclaimed, which is the safe outcome.
     const untaken = groups.filter((g) => g.state === 'open').map((g) => g.id)
     if (untaken.length && hasRight('triage'))
-      await unwrap(client.POST('/api/v1/triage/acts', { body: { verb: 'take', groups: untaken } })).catch(() => undefined)
+      await unwrap(client.POST('/api/v1/triage/acts', { body: { verb: 'take', groups: untaken } })).catch(
+        () => undefined,
+      )
     toast(t(into.value ? 'cases.joined' : 'cases.opened', { number: view.number }))
     const form = kind !== 'incident' && !view.sent && !o.unverified && view.forms?.[0]
     await router.push(form ? formAddress(view, form.name.en) : casePath(view))
@@ -102,7 +117,13 @@ const submit = () =>
       </label>
       <label class="labelled">
         {{ t(`cases.about.${o.mode === 'special_check' ? o.mode : kind}`) }}
-        <textarea v-model.trim="o.text" name="text" rows="2" maxlength="4000" :required="kind === 'warning' || o.mode === 'special_check'" />
+        <textarea
+          v-model.trim="o.text"
+          name="text"
+          rows="2"
+          maxlength="4000"
+          :required="kind === 'warning' || o.mode === 'special_check'"
+        />
       </label>
       <label v-if="o.text && (kind === 'ticket' || kind === 'warning')" class="inline">
         <input v-model="o.unverified" name="verified" type="checkbox" :true-value="false" :false-value="true" />
@@ -171,7 +192,9 @@ const submit = () =>
           <label class="labelled">
             {{ t('cases.ask.class') }}
             <select v-model="o.mode" name="mode">
-              <option v-for="m in ['key_period', 'exercise', 'special_check']" :key="m" :value="m">{{ t(`warnings.mode.${m}`) }}</option>
+              <option v-for="m in ['key_period', 'exercise', 'special_check']" :key="m" :value="m">
+                {{ t(`warnings.mode.${m}`) }}
+              </option>
             </select>
           </label>
         </template>

@@ -25,16 +25,24 @@ const lines = computed(() => {
   return all
 })
 const limit = ref(3)
-const assetAt = (address: string) => (address === view.address && view.asset?.name) || hops.find((h) => h.target === address && h.asset)?.asset
+const assetAt = (address: string) =>
+  (address === view.address && view.asset?.name) || hops.find((h) => h.target === address && h.asset)?.asset
 const leaves = (hop: Hop) => assetAt(hop.source) && !assetAt(hop.target)
-const stations = (line: Hop[]) => [{ address: line[0]!.source, hop: undefined }, ...line.map((hop) => ({ address: hop.target, hop }))]
+const stations = (line: Hop[]) => [
+  { address: line[0]!.source, hop: undefined },
+  ...line.map((hop) => ({ address: hop.target, hop })),
+]
 </script>
 
 <template>
   <ol class="path" :aria-label="t('cases.path')">
     <li v-for="(line, i) in lines.slice(0, limit)" :key="i">
       <template v-for="({ address, hop }, j) in stations(line)" :key="j">
-        <OptionalLink v-if="hop" class="hop note second" :to="hop.group && hasRight('alerts') ? `/alerts/${hop.group}` : undefined">
+        <OptionalLink
+          v-if="hop"
+          class="hop note second"
+          :to="hop.group && hasRight('alerts') ? `/alerts/${hop.group}` : undefined"
+        >
           <span class="arrow">{{ formatMinute(hop.at) }}</span>
           <span class="clip" :title="hop.how">{{ hop.how }}</span>
         </OptionalLink>

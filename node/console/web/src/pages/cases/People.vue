@@ -23,7 +23,10 @@ function byPhone(p: Person) {
 </script>
 
 <template>
-  <ContentSection :title="t('warnings.people')" :note="`${people.filter((p) => p.confirmed).length} / ${people.length}`">
+  <ContentSection
+    :title="t('warnings.people')"
+    :note="`${people.filter((p) => p.confirmed).length} / ${people.length}`"
+  >
     <DataTable v-slot="{ row: p }" :columns :rows="sorted" row-key="code">
       <td>{{ displayName({ name: p.name }) }}</td>
       <td class="second">{{ p.unit }}</td>

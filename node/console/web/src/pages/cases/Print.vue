@@ -14,7 +14,12 @@ const { t } = useI18n()
       <FileDown class="icon" aria-hidden="true" />
       {{ t('cases.paper.print') }}
     </template>
-    <a v-for="format in ['pdf', 'docx']" :key="format" :href="`/api/v1/cases/${number}/forms/${encodeURIComponent(paper)}/print?format=${format}`" download>
+    <a
+      v-for="format in ['pdf', 'docx']"
+      :key="format"
+      :href="`/api/v1/cases/${number}/forms/${encodeURIComponent(paper)}/print?format=${format}`"
+      download
+    >
       {{ format.toUpperCase() }}
     </a>
   </Menu>

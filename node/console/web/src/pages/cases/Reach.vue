@@ -14,7 +14,10 @@ const { t } = useI18n()
 const reach = computed(() => (sent ? view.reach : view.reach_if_sent))
 const missed = computed(() => reach.value?.state === 'nobody' || reach.value?.state === 'failed')
 const message = computed(() =>
-  t(`tickets.reach.${reach.value ? `${sent ? 'sent' : 'unsent'}.${reach.value.state}` : 'unsent.below'}`, { unit: view.unit?.name, site: nameOf(view.site) }),
+  t(`tickets.reach.${reach.value ? `${sent ? 'sent' : 'unsent'}.${reach.value.state}` : 'unsent.below'}`, {
+    unit: view.unit?.name,
+    site: nameOf(view.site),
+  }),
 )
 function ways(p: Schemas['CaseRecipient']): string {
   const each = (how: 'via' | 'waiting' | 'failed') =>
@@ -34,7 +37,9 @@ function ways(p: Schemas['CaseRecipient']): string {
       <span class="second">{{ ways(p) }}</span>
     </p>
     <template v-if="missed && hasRight('look') && view.site === tree.root?.site">
-      <RouterLink v-if="reach?.state === 'failed'" class="link" to="/duty/notices">{{ t('tickets.reach.deliveries') }}</RouterLink>
+      <RouterLink v-if="reach?.state === 'failed'" class="link" to="/duty/notices">
+        {{ t('tickets.reach.deliveries') }}
+      </RouterLink>
       <RouterLink v-else class="link" to="/assets/contacts">{{ t('cases.to_directory') }}</RouterLink>
     </template>
   </div>

@@ -32,7 +32,13 @@ const columns = computed(() => [
 <template>
   <ContentSection class="receivers" :title="t('warnings.who')" :note="share(receivers)">
     <SiteStatusBars :sites="rollCall(receivers, (r) => r.confirmed)" />
-    <DataTable v-slot="{ row: r }" :columns :rows="sorted" row-key="code" :row-attrs="(r) => ({ class: { waits: !r.confirmed } })">
+    <DataTable
+      v-slot="{ row: r }"
+      :columns
+      :rows="sorted"
+      row-key="code"
+      :row-attrs="(r) => ({ class: { waits: !r.confirmed } })"
+    >
       <td class="name">{{ r.name }}</td>
       <template v-if="r.confirmed">
         <td class="second">
@@ -42,14 +48,20 @@ const columns = computed(() => [
         <td class="second">{{ formatMinute(r.confirmed) }}</td>
       </template>
       <template v-else>
-        <td :class="{ bad: r.offline }">{{ t(r.delivered ? 'warnings.unconfirmed' : r.offline ? 'warnings.offline' : 'warnings.under_way') }}</td>
+        <td :class="{ bad: r.offline }">
+          {{ t(r.delivered ? 'warnings.unconfirmed' : r.offline ? 'warnings.offline' : 'warnings.under_way') }}
+        </td>
         <td>
-          <button v-if="!r.unit || r.site === tree.root?.site" class="link" @click="byPhone(r)">{{ t('warnings.by_phone') }}…</button>
+          <button v-if="!r.unit || r.site === tree.root?.site" class="link" @click="byPhone(r)">
+            {{ t('warnings.by_phone') }}…
+          </button>
         </td>
       </template>
       <td class="second">{{ r.reminded?.length ? formatMinute(r.reminded.at(-1)!) : '' }}</td>
       <td class="number">
-        <RouterLink v-if="r.below.length" class="plain figure" :to="{ query: { scope: r.site } }" :aria-current="false">{{ share(r.below) }}</RouterLink>
+        <RouterLink v-if="r.below.length" class="plain figure" :to="{ query: { scope: r.site } }" :aria-current="false">
+          {{ share(r.below) }}
+        </RouterLink>
       </td>
     </DataTable>
   </ContentSection>

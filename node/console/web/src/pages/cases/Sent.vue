@@ -44,16 +44,30 @@ const receipts = computed(() =>
     }}
     <template #end>
       <Print :number="view.number" :paper="report.id" />
-      <RouterLink v-if="view.forms?.some((f) => f.name.en === report.form.en)" class="button" :to="formAddress(view, report.form.en)">
+      <RouterLink
+        v-if="view.forms?.some((f) => f.name.en === report.form.en)"
+        class="button"
+        :to="formAddress(view, report.form.en)"
+      >
         {{ t('cases.paper.correct') }}
       </RouterLink>
-      <button v-if="report.offer" class="button main" @click="caseDetails.begin(report.offer)">{{ verbOf(report.offer) }}…</button>
+      <button v-if="report.offer" class="button main" @click="caseDetails.begin(report.offer)">
+        {{ verbOf(report.offer) }}…
+      </button>
     </template>
   </Heading>
   <div class="case-columns">
     <div class="desk" tabindex="0">
       <h2 class="visually-hidden">{{ t('cases.paper.preview') }}</h2>
-      <Sheet :view :form="report.form" :to="report.to ?? []" :at="report.at" :values :approvals="report.approvals" :changed="report.changed" />
+      <Sheet
+        :view
+        :form="report.form"
+        :to="report.to ?? []"
+        :at="report.at"
+        :values
+        :approvals="report.approvals"
+        :changed="report.changed"
+      />
     </div>
     <div tabindex="0">
       <ContentSection v-if="report.approvals?.length" :title="t('cases.chains')">

@@ -6,7 +6,15 @@ import type { Word } from '../../cases'
 import { toBeijingTime } from '../../words/format'
 
 /** The print preview of a form. It is always Chinese, regardless of the console's language. */
-defineProps<{ view: View; form: Word; to: Word[]; at: string; values: Record<string, string>; approvals?: Schemas['CaseStep'][]; changed?: string[] }>()
+defineProps<{
+  view: View
+  form: Word
+  to: Word[]
+  at: string
+  values: Record<string, string>
+  approvals?: Schemas['CaseStep'][]
+  changed?: string[]
+}>()
 const { t } = useI18n()
 const day = (at: string) => toBeijingTime(at).replace(/^(\d+)-0?(\d+)-0?(\d+).*/, '$1 年 $2 月 $3 日')
 </script>

@@ -28,8 +28,14 @@ const shown = computed(() =>
 <template>
   <StepList v-slot="{ step }" :steps="shown">
     <span v-if="step.unsigned" class="warn">{{ t('cases.unsigned') }}</span>
-    <span v-else-if="step.signature" class="inline" :title="t('cases.signed')"><ShieldCheck class="icon" role="img" :aria-label="t('cases.signed')" /></span>
-    <button v-if="step.offer && !isBlocked(step.offer)" class="link" @click="caseDetails.begin(step.offer, joinParts(subject, step.office), step.what)">
+    <span v-else-if="step.signature" class="inline" :title="t('cases.signed')">
+      <ShieldCheck class="icon" role="img" :aria-label="t('cases.signed')" />
+    </span>
+    <button
+      v-if="step.offer && !isBlocked(step.offer)"
+      class="link"
+      @click="caseDetails.begin(step.offer, joinParts(subject, step.office), step.what)"
+    >
       {{ step.offer.foreign ? t('cases.state') : step.offer.sign ? t('cases.sign') : verbOf(step.offer) }}…
     </button>
   </StepList>

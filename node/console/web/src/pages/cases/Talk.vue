@@ -36,8 +36,17 @@ async function send() {
     </ol>
     <ErrorMessage :text="error" />
     <form v-if="!view.closed" class="inline" @submit.prevent="send">
-      <input v-model.trim="text" maxlength="4000" autocomplete="off" :readonly="busy" :aria-label="title" :placeholder="t('tickets.write')" />
-      <button class="tool" :aria-label="t('cases.send')" :title="t('cases.send')"><SendHorizontal class="icon" /></button>
+      <input
+        v-model.trim="text"
+        maxlength="4000"
+        autocomplete="off"
+        :readonly="busy"
+        :aria-label="title"
+        :placeholder="t('tickets.write')"
+      />
+      <button class="tool" :aria-label="t('cases.send')" :title="t('cases.send')">
+        <SendHorizontal class="icon" />
+      </button>
     </form>
   </section>
 </template>

@@ -22,7 +22,11 @@ const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, error } = useAction()
 const tasks = computed(() => view.tasks ?? [])
-const note = computed(() => (tasks.value.length ? t('cases.task.count', { n: tasks.value.length, done: tasks.value.filter((task) => task.done).length }) : ''))
+const note = computed(() =>
+  tasks.value.length
+    ? t('cases.task.count', { n: tasks.value.length, done: tasks.value.filter((task) => task.done).length })
+    : '',
+)
 
 const standing = (task: Task) =>
   task.done
@@ -31,7 +35,8 @@ const standing = (task: Task) =>
 
 /** A reversible change is made immediately. A step of the plan needs confirmation. */
 function tick({ offer, id, do: what }: Task) {
-  if (offer?.entry.what === 'task done' && !offer.foreign) void run(() => caseDetails.enter(offer.entry, { what: 'task reopened', said: { task: id } }))
+  if (offer?.entry.what === 'task done' && !offer.foreign)
+    void run(() => caseDetails.enter(offer.entry, { what: 'task reopened', said: { task: id } }))
   else if (offer) caseDetails.begin(offer, heading(what))
 }
 </script>
@@ -39,7 +44,11 @@ function tick({ offer, id, do: what }: Task) {
 <template>
   <ContentSection :title="title ?? t('cases.task.title')" :note>
     <template #end>
-      <button v-if="isStaff() && !view.closed" class="link" @click="caseDetails.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])">
+      <button
+        v-if="isStaff() && !view.closed"
+        class="link"
+        @click="caseDetails.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])"
+      >
         {{ t('cases.add') }}
       </button>
     </template>
@@ -53,11 +62,17 @@ function tick({ offer, id, do: what }: Task) {
           :disabled="!!task.done || !task.offer || isBlocked(task.offer)"
           @click="tick(task)"
         >
-          <component :is="task.done ? SquareCheck : isBlocked(task.offer) ? LockKeyhole : Square" :size="18" :stroke-width="1.6" />
+          <component
+            :is="task.done ? SquareCheck : isBlocked(task.offer) ? LockKeyhole : Square"
+            :size="18"
+            :stroke-width="1.6"
+          />
         </button>
         <div>
           <p class="prose" :class="{ second: task.done }" :title="task.clause">{{ textOf(task) }}</p>
-          <p class="note" :class="{ bad: !task.done && task.due && Date.parse(task.due) < now }">{{ standing(task) }}</p>
+          <p class="note" :class="{ bad: !task.done && task.due && Date.parse(task.due) < now }">
+            {{ standing(task) }}
+          </p>
           <RouterLink v-if="task.act" class="note" :to="{ path: '/incidents/linkage', query: { q: view.number } }">
             {{ t(task.done ? 'linkage.of_case' : `linkage.on_tick.${task.act}`) }}
           </RouterLink>

@@ -26,9 +26,15 @@ const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const clock = computed(() => view.clocks?.[0])
 const notice = computed(() => view.reports?.at(-1))
-const retests = computed(() => view.timeline.filter((l) => l.what.en === 'retested').map((l) => ({ ...l, passed: l.said?.['result']?.en === 'passed' })))
+const retests = computed(() =>
+  view.timeline
+    .filter((l) => l.what.en === 'retested')
+    .map((l) => ({ ...l, passed: l.said?.['result']?.en === 'passed' })),
+)
 const isFixing = computed(() => view.stage.en === 'fix')
-const verified = computed(() => view.timeline.findLast((l) => l.what.en === 'assessed')?.said?.['result']?.en === 'passed')
+const verified = computed(
+  () => view.timeline.findLast((l) => l.what.en === 'assessed')?.said?.['result']?.en === 'passed',
+)
 const draft = computed(() => (view.sent ? undefined : view.forms?.[0]))
 const next = computed(() =>
   isStaff()
@@ -51,14 +57,24 @@ const details = computed(() => {
         <div>
           <p class="inline note">
             <SeverityIcon :severity="view.severity ?? 4" word />
-            {{ joinParts(view.number, view.unit?.name, view.drill && t('cases.drill'), view.outcome && heading(view.stage)) }}
+            {{
+              joinParts(
+                view.number,
+                view.unit?.name,
+                view.drill && t('cases.drill'),
+                view.outcome && heading(view.stage),
+              )
+            }}
           </p>
           <component :is="phone ? 'h1' : 'h2'" class="title prose">{{ view.title }}</component>
         </div>
         <Deadline v-if="clock && (clock.done || !clock.past)" v-bind="deadlineTimesOf(clock)" />
         <Stages :stages="stagesOf(view)" />
       </div>
-      <ContentSection v-if="view.sent ? view.reach : view.reach_if_sent" :title="t(view.reach ? 'tickets.reach.title' : 'tickets.reach.to')">
+      <ContentSection
+        v-if="view.sent ? view.reach : view.reach_if_sent"
+        :title="t(view.reach ? 'tickets.reach.title' : 'tickets.reach.to')"
+      >
         <template #end>
           <button
             v-if="view.reach && view.reach.state !== 'reached' && !view.closed"
@@ -79,11 +95,17 @@ const details = computed(() => {
       <ContentSection class="foot">
         <div class="inline acts">
           <button v-if="next" class="button main" @click="caseDetails.begin(next)">{{ verbOf(next) }}…</button>
-          <RouterLink v-else-if="draft" class="button main" :to="formAddress(view, draft.name.en)">{{ t('cases.paper.go_on') }}</RouterLink>
-          <button v-if="clock?.extend" class="button" @click="caseDetails.begin(clock.extend)">{{ verbOf(clock.extend) }}…</button>
+          <RouterLink v-else-if="draft" class="button main" :to="formAddress(view, draft.name.en)">
+            {{ t('cases.paper.go_on') }}
+          </RouterLink>
+          <button v-if="clock?.extend" class="button" @click="caseDetails.begin(clock.extend)">
+            {{ verbOf(clock.extend) }}…
+          </button>
           <Print v-if="notice" :number="view.number" :paper="notice.id" left />
           <More v-if="isStaff()" :view left />
-          <button class="link" :aria-expanded="whole" @click="whole = !whole">{{ t(whole ? 'word.less' : 'cases.line.title') }}</button>
+          <button class="link" :aria-expanded="whole" @click="whole = !whole">
+            {{ t(whole ? 'word.less' : 'cases.line.title') }}
+          </button>
         </div>
       </ContentSection>
       <Timeline v-if="whole" :view />
@@ -92,7 +114,12 @@ const details = computed(() => {
       <ContentSection :title="t('tickets.retest')" :note="t('tickets.retest_help')">
         <ol class="retests">
           <li v-for="(r, i) in retests" :key="r.id" class="case-item">
-            <component :is="r.passed ? CircleCheck : CircleX" class="icon" :class="r.passed ? 'second' : 'bad'" aria-hidden="true" />
+            <component
+              :is="r.passed ? CircleCheck : CircleX"
+              class="icon"
+              :class="r.passed ? 'second' : 'bad'"
+              aria-hidden="true"
+            />
             <div>
               {{ t(r.passed ? 'tickets.passed' : 'tickets.failed', { n: i + 1 }) }}
               <p class="note prose">{{ r.text }}</p>

@@ -15,11 +15,17 @@ const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const isCall = (l: Line) => l.what.en === 'called' || l.said?.['via']?.en === 'phone'
-const signOf = (l: Line) => (isCall(l) ? Phone : l.who ? User : ({ 'alerts added': ArrowUp, notified: Bell }[l.what.en] ?? Check))
+const signOf = (l: Line) =>
+  isCall(l) ? Phone : l.who ? User : ({ 'alerts added': ArrowUp, notified: Bell }[l.what.en] ?? Check)
 const filters = { all: () => true, people: (l: Line) => !!l.who, program: (l: Line) => !l.who, calls: isCall }
 const names = ['all', 'people', 'program', 'calls'] as const
 const filter = useOneOf('lines', names)
-const options = computed(() => names.map((value) => ({ value, label: `${t(`cases.line.${value}`)} ${view.timeline.filter(filters[value]).length}` })))
+const options = computed(() =>
+  names.map((value) => ({
+    value,
+    label: `${t(`cases.line.${value}`)} ${view.timeline.filter(filters[value]).length}`,
+  })),
+)
 const lines = computed(() => view.timeline.filter(filters[filter.value]).reverse())
 const limit = ref(200)
 
@@ -51,13 +57,17 @@ const source = (l: Line) =>
     heading(l.by),
     l.stated ? t('cases.line.stated', { who: displayName(l.who), stated: l.stated }) : displayName(l.who),
     l.said?.['answered'] && t('cases.line.answered', { who: term(l.said['answered']) }),
-    l.who && Date.parse(l.entered) - Date.parse(l.at) > 120_000 && t('cases.line.entered', { at: formatMinute(l.entered) }),
+    l.who &&
+      Date.parse(l.entered) - Date.parse(l.at) > 120_000 &&
+      t('cases.line.entered', { at: formatMinute(l.entered) }),
     l.corrected && t('cases.line.corrected'),
   )
 /** The events whose times determine whether clocks were met. A document is corrected by a new version instead. */
 const timed = ['occurred', 'discovered', 'verified', 'graded', 'regraded', 'reported', 'disposal finished']
-const correctable = (l: Line) => isStaff() && !view.closed && l.site === tree.root?.site && timed.includes(l.what.en) && !l.said?.['form']
-const correct = (l: Line) => caseDetails.beginOwn('corrected', ['reason'], { at: l.at, said: { event: l.id } }, sentence(l))
+const correctable = (l: Line) =>
+  isStaff() && !view.closed && l.site === tree.root?.site && timed.includes(l.what.en) && !l.said?.['form']
+const correct = (l: Line) =>
+  caseDetails.beginOwn('corrected', ['reason'], { at: l.at, said: { event: l.id } }, sentence(l))
 </script>
 
 <template>
@@ -67,16 +77,22 @@ const correct = (l: Line) => caseDetails.beginOwn('corrected', ['reason'], { at:
     <ol class="timeline">
       <li v-for="l in lines.slice(0, limit)" :key="l.id">
         <time class="note second" :datetime="l.at" :title="formatDateTime(l.at)">{{ formatMinute(l.at) }}</time>
-        <span class="sign" :class="{ attack: signOf(l) === ArrowUp }"><component :is="signOf(l)" :size="12" aria-hidden="true" /></span>
+        <span class="sign" :class="{ attack: signOf(l) === ArrowUp }">
+          <component :is="signOf(l)" :size="12" aria-hidden="true" />
+        </span>
         <div>
           <p class="prose">{{ sentence(l) }}</p>
           <p class="note">{{ source(l) }}</p>
-          <p v-if="l.objection" class="note warn">{{ t('cases.line.objection', { why: refusalText({ refusal: l.objection }) }) }}</p>
+          <p v-if="l.objection" class="note warn">
+            {{ t('cases.line.objection', { why: refusalText({ refusal: l.objection }) }) }}
+          </p>
         </div>
         <button v-if="correctable(l)" class="link" @click="correct(l)">{{ t('cases.verb.corrected') }}…</button>
       </li>
     </ol>
-    <button v-if="lines.length > limit" class="link" @click="limit += 200">{{ t('word.more', { n: lines.length - limit }) }}</button>
+    <button v-if="lines.length > limit" class="link" @click="limit += 200">
+      {{ t('word.more', { n: lines.length - limit }) }}
+    </button>
   </ContentSection>
 </template>
 

@@ -12,14 +12,20 @@ const caseDetails = useCaseDetails()
 <template>
   <ContentSection v-if="!view.closed || view.vulnerabilities?.length" :title="t('cases.vulnerabilities')">
     <template #end>
-      <button v-if="!view.closed" class="link" @click="caseDetails.beginOwn('vulnerability added', ['vulnerability'])">{{ t('cases.add') }}</button>
+      <button v-if="!view.closed" class="link" @click="caseDetails.beginOwn('vulnerability added', ['vulnerability'])">
+        {{ t('cases.add') }}
+      </button>
     </template>
     <p v-for="v in view.vulnerabilities" :key="v.name" class="spread">
       <span class="clip" :title="v.text">{{ v.name }}</span>
       <span class="note" :class="{ bad: v.retested && !v.passed }">
         {{ t(v.passed ? 'cases.value.passed' : v.retested ? 'cases.value.failed' : 'cases.not_retested') }}
       </span>
-      <button v-if="!view.closed" class="link" @click="caseDetails.beginOwn('retested', ['result'], { said: { vulnerability: v.name } }, v.name)">
+      <button
+        v-if="!view.closed"
+        class="link"
+        @click="caseDetails.beginOwn('retested', ['result'], { said: { vulnerability: v.name } }, v.name)"
+      >
         {{ t('cases.verb.retested') }}…
       </button>
     </p>

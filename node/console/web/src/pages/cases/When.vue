@@ -22,7 +22,15 @@ function choose(to: string) {
   <div class="when inline">
     <span class="second">{{ label }}</span>
     <Choice :model-value="mode" :options :label @update:model-value="choose" />
-    <input v-if="mode === 'earlier'" v-model="at" type="datetime-local" step="1" name="at" :aria-label="label" required />
+    <input
+      v-if="mode === 'earlier'"
+      v-model="at"
+      type="datetime-local"
+      step="1"
+      name="at"
+      :aria-label="label"
+      required
+    />
   </div>
 </template>
 

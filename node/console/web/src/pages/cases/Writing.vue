@@ -2,7 +2,18 @@
 import { computed, nextTick, onScopeDispose, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { onBeforeRouteLeave, useRouter } from 'vue-router'
-import { displayName, crumbsOf, fieldNames, refusalText, nextStep, useCaseDetails, verbOf, type Form, type EntryPrompt, type View } from './case-details'
+import {
+  displayName,
+  crumbsOf,
+  fieldNames,
+  refusalText,
+  nextStep,
+  useCaseDetails,
+  verbOf,
+  type Form,
+  type EntryPrompt,
+  type View,
+} from './case-details'
 import { draftOf } from './draft'
 import Print from './Print.vue'
 import Sheet from './Sheet.vue'
@@ -33,7 +44,9 @@ const params = { path: { number: view.number, form: form.name.en } }
 const draft = draftOf(
   () => form.fields,
   async (body) => {
-    const fresh = await caseDetails.change(unwrap(client.PATCH('/api/v1/cases/{number}/forms/{form}', { params, body })))
+    const fresh = await caseDetails.change(
+      unwrap(client.PATCH('/api/v1/cases/{number}/forms/{form}', { params, body })),
+    )
     savedAt.value = fresh.now
     return fresh.forms?.find((f) => f.name.en === params.path.form)?.fields ?? []
   },
@@ -54,7 +67,11 @@ onScopeDispose(() => {
 onBeforeRouteLeave(async () => (await save()) || window.confirm(t('cases.paper.abandon')))
 
 const fields = computed(() =>
-  form.fields.map((f) => ({ ...f, label: fieldName(f.name), source: f.at ? `${displayName(f.who)} ${formatMinute(f.at)}` : sourceName(f.source) })),
+  form.fields.map((f) => ({
+    ...f,
+    label: fieldName(f.name),
+    source: f.at ? `${displayName(f.who)} ${formatMinute(f.at)}` : sourceName(f.source),
+  })),
 )
 const gaps = computed(() => form.fields.map((f) => f.name).filter((name) => !values.value[name]?.trim()))
 const clocks = computed(() => (view.clocks ?? []).filter((c) => !c.done && c.offer?.form === form.name.en))
@@ -64,11 +81,17 @@ const purpose = useParam('for')
 /** The next approval, or else the send action. A report that no clock requires has no receiver yet. */
 const next = computed<EntryPrompt>(() => {
   const step = form.approvals?.find((s) => !s.at) ?? (view.kind === 'warning' ? nextStep(view) : undefined)
-  if (step?.offer) return { ...step.offer, title: heading(step.what), about: joinParts(heading(form.name), heading(step.role)) }
+  if (step?.offer)
+    return { ...step.offer, title: heading(step.what), about: joinParts(heading(form.name), heading(step.role)) }
   const offer = view.offers?.find((o) => o.form && o.entry.what === purpose.value) ?? form.send?.[0]
   if (offer && offer.entry.what !== 'reported') return { ...offer, title: verbOf(offer) }
   const owed = clocks.value.find((c) => c.from?.en === offer?.entry.by)
-  const free = { name: form.name, form: form.name.en, entry: { what: 'reported', said: { via: 'written', form: form.name.en } }, ask: ['by', 'to'] }
+  const free = {
+    name: form.name,
+    form: form.name.en,
+    entry: { what: 'reported', said: { via: 'written', form: form.name.en } },
+    ask: ['by', 'to'],
+  }
   return { ...(offer ?? free), title: t('cases.send'), about: owed && partiesOf(owed) }
 })
 
@@ -108,7 +131,9 @@ async function proceed() {
     <div>
       <ContentSection :title="t('cases.paper.fields')" :note="t('cases.paper.fields_help')">
         <template #end>
-          <span class="note saved" role="status">{{ dirty ? t('cases.paper.unsaved') : savedAt && t('cases.paper.saved', { at: formatTime(savedAt) }) }}</span>
+          <span class="note saved" role="status">
+            {{ dirty ? t('cases.paper.unsaved') : savedAt && t('cases.paper.saved', { at: formatTime(savedAt) }) }}
+          </span>
         </template>
         <FormFields v-slot="{ field }" :model-value="values" :fields gaps @typed="draft.type" @left="save">
           <p v-if="field.merged" class="note warn">{{ t('cases.paper.merged') }}</p>

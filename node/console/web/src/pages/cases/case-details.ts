@@ -38,12 +38,19 @@ function load(number: () => string) {
   const { t } = useI18n()
   const router = useRouter()
   const params = () => ({ path: { number: number() } })
-  const loaded = useLoad(async (o) => (number() ? unwrap(client.GET('/api/v1/cases/{number}', { ...o, params: params() })) : undefined), {
-    every: 3000,
-    watch: number,
-  })
+  const loaded = useLoad(
+    async (o) => (number() ? unwrap(client.GET('/api/v1/cases/{number}', { ...o, params: params() })) : undefined),
+    {
+      every: 3000,
+      watch: number,
+    },
+  )
   const view = computed(() => (loaded.data.value?.number === number() ? loaded.data.value : undefined))
-  const error = computed(() => ((loaded.rawError.value as Problem)?.code === 'not_found' ? t('cases.unknown', { number: number() }) : loaded.error.value))
+  const error = computed(() =>
+    (loaded.rawError.value as Problem)?.code === 'not_found'
+      ? t('cases.unknown', { number: number() })
+      : loaded.error.value,
+  )
   const prompt = shallowRef<EntryPrompt>()
 
   /** Shows the case that a change returns. The refresh cancels any load that began before the change. */
@@ -53,7 +60,8 @@ function load(number: () => string) {
     void loaded.refresh()
     return fresh
   }
-  const post = (body: Entry, to = params()) => change(unwrap(client.POST('/api/v1/cases/{number}/events', { params: to, body })))
+  const post = (body: Entry, to = params()) =>
+    change(unwrap(client.POST('/api/v1/cases/{number}/events', { params: to, body })))
 
   async function enter(entry: Entry, undo?: Entry) {
     const to = params()
@@ -91,10 +99,15 @@ function offersOf(v: View): Offer[] {
 
 /** Rethrows a refusal by the plan in the user's language. Its Chinese text is in the hint. */
 export function rethrowLocalized(e: unknown): never {
-  throw e instanceof Problem && e.code === 'refused' && e.hint && i18n.global.locale.value === 'zh' ? new Problem(e.code, e.hint) : e
+  throw e instanceof Problem && e.code === 'refused' && e.hint && i18n.global.locale.value === 'zh'
+    ? new Problem(e.code, e.hint)
+    : e
 }
 
-export const formAddress = (v: View, form: string, more = {}) => ({ path: `${casePath(v)}/report`, query: { form, ...more } })
+export const formAddress = (v: View, form: string, more = {}) => ({
+  path: `${casePath(v)}/report`,
+  query: { form, ...more },
+})
 export { displayName } from '../../words/node'
 export const fieldNames = (names: string[] = []) => names.map(fieldName).join(i18n.global.t('word.comma'))
 
@@ -107,10 +120,12 @@ export function verbOf(o: Offer): string {
 }
 
 /** Reports whether an offer is blocked by something that cannot be resolved on the page of its form. */
-export const isBlocked = (o?: Offer) => !!o?.refusal && !(sendsDocument(o) && (o.refusal.missing || o.entry.what === 'reported'))
+export const isBlocked = (o?: Offer) =>
+  !!o?.refusal && !(sendsDocument(o) && (o.refusal.missing || o.entry.what === 'reported'))
 
 /** Returns the next step of the case's approvals. Notification and filing steps do not block them. */
-export const nextStep = (v: View) => v.chains?.flatMap((c) => c.steps).find((s) => !s.at && s.offer && !s.offer.entry.to && !isBlocked(s.offer))
+export const nextStep = (v: View) =>
+  v.chains?.flatMap((c) => c.steps).find((s) => !s.at && s.offer && !s.offer.entry.to && !isBlocked(s.offer))
 
 /** Explains why an offer is not allowed yet. */
 export function refusalText(o?: Pick<Offer, 'refusal'>): string {

@@ -9,10 +9,27 @@ export interface Checklist {
 }
 
 export const checklists: Checklist[] = [
-  { name: 'sector', items: ['communications', 'energy', 'transport', 'water', 'finance', 'services', 'government'], fact: 'object', answer: 'cii', keeps: [] },
+  {
+    name: 'sector',
+    items: ['communications', 'energy', 'transport', 'water', 'finance', 'services', 'government'],
+    fact: 'object',
+    answer: 'cii',
+    keeps: [],
+  },
   {
     name: 'consequence',
-    items: ['defence', 'property', 'crime', 'inquiries', 'oversight', 'infrastructure', 'market', 'secrets', 'privacy', 'other'],
+    items: [
+      'defence',
+      'property',
+      'crime',
+      'inquiries',
+      'oversight',
+      'infrastructure',
+      'market',
+      'secrets',
+      'privacy',
+      'other',
+    ],
     fact: 'data.kind',
     answer: 'important sensitive information',
     keeps: ['state secret'],
@@ -24,4 +41,5 @@ export const checklistsFor = (facts: { name: { en: string }; values?: { en: stri
   checklists.filter((c) => facts.some((f) => f.name.en === c.fact && f.values?.some((v) => v.en === c.answer)))
 
 /** Returns the answer that follows from the ticks. `before` is the answer from before the first tick. */
-export const answerOf = (c: Checklist, ticked: string[], before?: string) => (ticked.length && !c.keeps.includes(before ?? '') ? c.answer : before)
+export const answerOf = (c: Checklist, ticked: string[], before?: string) =>
+  ticked.length && !c.keeps.includes(before ?? '') ? c.answer : before

@@ -36,13 +36,18 @@ export function useListing(kind: () => Kind) {
   }))
   watch(filter, () => after.value && (after.value = ''))
   const query = () => ({ ...filter.value, after: after.value, limit: 100 })
-  const { data, error, refresh } = useLoad((o) => unwrap(client.GET('/api/v1/cases', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+  const { data, error, refresh } = useLoad(
+    (o) => unwrap(client.GET('/api/v1/cases', { ...o, params: { query: query() } })),
+    { every: 5000, watch: query },
+  )
   watch(lastToast, refresh)
 
   return proxyRefs({
     page: data,
     /** The open ones first. */
-    rows: computed(() => (data.value?.rows ?? []).filter((c) => c.kind === kind()).sort((a, b) => Number(!!a.closed) - Number(!!b.closed))),
+    rows: computed(() =>
+      (data.value?.rows ?? []).filter((c) => c.kind === kind()).sort((a, b) => Number(!!a.closed) - Number(!!b.closed)),
+    ),
     error,
     refresh,
     show,
@@ -50,7 +55,9 @@ export function useListing(kind: () => Kind) {
     after,
     criteria,
     options: computed(() => names.map((value) => ({ value, label: t(`cases.show.${value}`) }))),
-    narrowed: computed(() => show.value !== 'all' || !!text.value || !!after.value || Object.values(criteria).some(Boolean)),
+    narrowed: computed(
+      () => show.value !== 'all' || !!text.value || !!after.value || Object.values(criteria).some(Boolean),
+    ),
     turn: (to = '') => (after.value = to),
     clear() {
       show.value = 'all'

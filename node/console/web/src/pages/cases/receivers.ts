@@ -20,10 +20,14 @@ export function receiversAt(site: TreeSite | null, view?: View): Receiver[] {
     const below = all.filter((r) => r !== own && within.has(r.site))
     return own ? { ...own, code: child.site, name: nameOf(child.site), offline: isUnreachable(child), below } : []
   })
-  const units = all.flatMap((r) => (r.unit && r.site === site?.site ? { ...r, code: r.unit.id, name: r.unit.name, offline: false, below: [] } : []))
+  const units = all.flatMap((r) =>
+    r.unit && r.site === site?.site ? { ...r, code: r.unit.id, name: r.unit.name, offline: false, below: [] } : [],
+  )
   return [...sites, ...units]
 }
 
 /** Returns the status of each receiver, according to whether `has` is true for it. */
 export const rollCall = (receivers: Receiver[], has: (r: Receiver) => unknown) =>
-  receivers.map((r) => ({ code: r.code, name: r.name, state: has(r) ? 'well' : r.offline ? 'offline' : 'none' }) as const)
+  receivers.map(
+    (r) => ({ code: r.code, name: r.name, state: has(r) ? 'well' : r.offline ? 'offline' : 'none' }) as const,
+  )

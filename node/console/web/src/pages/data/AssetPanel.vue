@@ -18,11 +18,18 @@ import { formatDateTime } from '../../words/time'
 const { id } = defineProps<{ id: string; classes: Class[] }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
-const { data: a, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/data/assets/{id}', { ...o, params: { path: { id } } })), { every: 10_000 })
+const {
+  data: a,
+  error,
+  reload,
+} = useLoad((o) => unwrap(client.GET('/api/v1/data/assets/{id}', { ...o, params: { path: { id } } })), {
+  every: 10_000,
+})
 const correcting = ref<Schemas['DataField']>()
 
 const corrected = (fix?: Schemas['DataCorrection']) => fix && t('data.why.person', { reason: fix.reason })
-const why = (f: Schemas['DataField']) => corrected(f.correction) ?? (f.basis && t(`data.why.${f.basis}`, { n: formatCount(f.matched ?? 1), all: f.sampled }))
+const why = (f: Schemas['DataField']) =>
+  corrected(f.correction) ?? (f.basis && t(`data.why.${f.basis}`, { n: formatCount(f.matched ?? 1), all: f.sampled }))
 
 async function changed() {
   emit('done')
@@ -33,7 +40,9 @@ async function changed() {
 <template>
   <ContentSection>
     <p class="spread second">
-      <span>{{ a && [a.source, t(`data.only.${a.kind}`), t('data.seen', { at: formatDateTime(a.seen) })].join(' · ') }}</span>
+      <span>
+        {{ a && [a.source, t(`data.only.${a.kind}`), t('data.seen', { at: formatDateTime(a.seen) })].join(' · ') }}
+      </span>
       <CloseButton @click="emit('close')" />
     </p>
     <ErrorMessage :text="error" />
@@ -45,10 +54,15 @@ async function changed() {
       </p>
       <p v-if="a.unread" class="warn">{{ t('data.unread_note', { why: t(`data.unread.${a.unread}`) }) }}</p>
       <p class="inline">
-        <RouterLink class="button main" :to="{ path: '/alerts', query: { span: '30d', kind: category, q: a.kind === 'file' ? a.source : a.name } }">
+        <RouterLink
+          class="button main"
+          :to="{ path: '/alerts', query: { span: '30d', kind: category, q: a.kind === 'file' ? a.source : a.name } }"
+        >
           {{ t('assets.alerts') }}
         </RouterLink>
-        <button v-if="hasRight('triage')" class="button" @click="correcting = { name: '', correction: a.correction }">{{ t('data.regrade') }}</button>
+        <button v-if="hasRight('triage')" class="button" @click="correcting = { name: '', correction: a.correction }">
+          {{ t('data.regrade') }}
+        </button>
       </p>
     </template>
   </ContentSection>
@@ -71,13 +85,25 @@ async function changed() {
           <p class="note">{{ why(f) }}</p>
         </div>
         <span><Grade v-if="f.grade" :grade="f.grade" /></span>
-        <button v-if="hasRight('triage')" class="button small quiet" :aria-label="t('data.correct_it', { name: f.name })" @click="correcting = f">
+        <button
+          v-if="hasRight('triage')"
+          class="button small quiet"
+          :aria-label="t('data.correct_it', { name: f.name })"
+          @click="correcting = f"
+        >
           {{ t('data.correct') }}
         </button>
       </li>
     </ul>
   </ContentSection>
-  <CorrectionForm v-if="a && correcting" :asset="a" :field="correcting" :classes="classes" @done="changed" @close="correcting = undefined" />
+  <CorrectionForm
+    v-if="a && correcting"
+    :asset="a"
+    :field="correcting"
+    :classes="classes"
+    @done="changed"
+    @close="correcting = undefined"
+  />
 </template>
 
 <style scoped>

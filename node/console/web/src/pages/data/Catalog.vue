@@ -22,11 +22,25 @@ import { formatCount } from '../../words/format'
 defineProps<{ classes: Class[] }>()
 const { t } = useI18n()
 const selections = ['all', 'table', 'file', 'endpoint', 'weak', 'unread', 'ungraded'] as const
-const filter = reactive({ q: useParam('q'), class: useParam('class'), grade: useParam('grade'), only: useOneOf('only', selections) })
+const filter = reactive({
+  q: useParam('q'),
+  class: useParam('class'),
+  grade: useParam('grade'),
+  only: useOneOf('only', selections),
+})
 const offset = useOffset(() => filter)
 const size = 100
-const query = () => ({ ...filter, grade: Number(filter.grade), only: filter.only === 'all' ? undefined : filter.only, offset: offset.value, limit: size })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/data/assets', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+const query = () => ({
+  ...filter,
+  grade: Number(filter.grade),
+  only: filter.only === 'all' ? undefined : filter.only,
+  offset: offset.value,
+  limit: size,
+})
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/data/assets', { ...o, params: { query: query() } })),
+  { every: 5000, watch: query },
+)
 
 const id = useSelectedRow('asset', () => data.value?.assets.map((a) => a.id))
 const columns = computed(() => [
@@ -45,7 +59,12 @@ const columns = computed(() => [
       <select v-model="filter.only" :aria-label="t('data.type')">
         <option v-for="value in selections" :key="value" :value="value">{{ t(`data.only.${value}`) }}</option>
       </select>
-      <select v-for="(options, by) in { grade: gradeOptions(), class: classOptions(classes) }" :key="by" v-model="filter[by]" :aria-label="t(`data.${by}`)">
+      <select
+        v-for="(options, by) in { grade: gradeOptions(), class: classOptions(classes) }"
+        :key="by"
+        v-model="filter[by]"
+        :aria-label="t(`data.${by}`)"
+      >
         <option value="">{{ t(`data.${by}`) }}</option>
         <option v-for="o in options" :key="o.value" :value="o.value">{{ o.label }}</option>
       </select>

@@ -11,7 +11,11 @@ import SplitView from '../../parts/SplitView.vue'
 /** The data classes in force, and how each is recognised. */
 defineProps<{ classes: Class[] }>()
 const { t } = useI18n()
-const columns = computed(() => [{ label: t('data.class'), width: '16%' }, { label: t('data.grade'), width: '16%' }, t('data.known_by')])
+const columns = computed(() => [
+  { label: t('data.class'), width: '16%' },
+  { label: t('data.grade'), width: '16%' },
+  t('data.known_by'),
+])
 </script>
 
 <template>
@@ -24,7 +28,13 @@ const columns = computed(() => [{ label: t('data.class'), width: '16%' }, { labe
       </td>
       <td><Grade :grade="c.grade" /></td>
       <td>
-        {{ listOf([(c.form || c.pattern) && t('data.by.values'), c.columns && t('data.by.columns'), c.phrases && t('data.by.phrases')]) }}
+        {{
+          listOf([
+            (c.form || c.pattern) && t('data.by.values'),
+            c.columns && t('data.by.columns'),
+            c.phrases && t('data.by.phrases'),
+          ])
+        }}
         <p class="note" translate="no">{{ listOf([...(c.columns ?? []), ...(c.phrases ?? [])]) }}</p>
       </td>
     </DataTable>

@@ -5,10 +5,19 @@ import Edit, { type Field } from '../dispatch/Edit.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 
 /** Corrects the classification of a field. A field without a name means the whole asset. */
-const { asset, field, classes } = defineProps<{ asset: Schemas['DataAsset']; field: Schemas['DataField']; classes: Class[] }>()
+const { asset, field, classes } = defineProps<{
+  asset: Schemas['DataAsset']
+  field: Schemas['DataField']
+  classes: Class[]
+}>()
 const { t } = useI18n()
 const earlier = field.correction
-const draft = { class: field.class, grade: earlier?.grade?.toString(), everywhere: !!earlier && !earlier.asset, reason: earlier?.reason ?? '' }
+const draft = {
+  class: field.class,
+  grade: earlier?.grade?.toString(),
+  everywhere: !!earlier && !earlier.asset,
+  reason: earlier?.reason ?? '',
+}
 const fields = (): Field[] => [
   ...(field.name ? [{ name: 'class', options: classOptions(classes) }] : []),
   { name: 'grade', options: gradeOptions(), required: !field.name },
@@ -16,9 +25,14 @@ const fields = (): Field[] => [
   { name: 'reason', required: true, wide: true },
 ]
 
-const withdraw = () => unwrap(client.DELETE('/api/v1/data/corrections/{id}', { params: { path: { id: earlier!.id! } } }))
+const withdraw = () =>
+  unwrap(client.DELETE('/api/v1/data/corrections/{id}', { params: { path: { id: earlier!.id! } } }))
 async function save({ everywhere, grade, ...rest }: typeof draft) {
-  await unwrap(client.POST('/api/v1/data/corrections', { body: { ...rest, grade: Number(grade ?? 0), field: field.name, asset: everywhere ? '' : asset.id } }))
+  await unwrap(
+    client.POST('/api/v1/data/corrections', {
+      body: { ...rest, grade: Number(grade ?? 0), field: field.name, asset: everywhere ? '' : asset.id },
+    }),
+  )
   if (everywhere && earlier?.asset) await withdraw() // otherwise it would hide the wider correction
 }
 </script>

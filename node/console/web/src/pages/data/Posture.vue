@@ -30,7 +30,8 @@ const bySite = computed(() => {
   return counts
 })
 const below = computed(() => posture.sources.some((s) => s.site !== tree.root?.site))
-const catalogued = (a: Posture['alerts'][number]) => a.site === tree.root?.site && posture.sources.some((s) => s.name === a.asset.split('/')[0])
+const catalogued = (a: Posture['alerts'][number]) =>
+  a.site === tree.root?.site && posture.sources.some((s) => s.name === a.asset.split('/')[0])
 
 // Catalogues stay at their sites, so a count that includes other sites' assets links to their sources.
 const toAssets = (query?: Record<string, string>) => (below.value ? toView('sources') : toView('assets', query))
@@ -39,22 +40,46 @@ const largest = (counts: Record<string, number> = {}) =>
     .sort((a, b) => b[1] - a[1])
     .slice(0, 8)
 const grades = computed(() =>
-  posture.grades.map((n, g) => ({ label: t(`data.grades.${g}`), n, to: toAssets(g ? { grade: String(g) } : { only: 'ungraded' }) })).reverse(),
+  posture.grades
+    .map((n, g) => ({ label: t(`data.grades.${g}`), n, to: toAssets(g ? { grade: String(g) } : { only: 'ungraded' }) }))
+    .reverse(),
 )
-const kinds = computed(() => largest(posture.classes).map(([id, n]) => ({ label: className(classes, id), n, to: toAssets({ class: id }) })))
+const kinds = computed(() =>
+  largest(posture.classes).map(([id, n]) => ({ label: className(classes, id), n, to: toAssets({ class: id }) })),
+)
 const vulnerabilities = computed(() =>
-  largest(posture.flaws).map(([type, n]) => ({ label: translateValue('data.flaws', type), n, tone: 'high' as const, to: toAssets({ only: 'weak' }) })),
+  largest(posture.flaws).map(([type, n]) => ({
+    label: translateValue('data.flaws', type),
+    n,
+    tone: 'high' as const,
+    to: toAssets({ only: 'weak' }),
+  })),
 )
-const sites = computed(() => largest(bySite.value).map(([code, n]) => ({ label: nameOf(code), n, to: toView('sources', { scope: `${code}!` }) })))
+const sites = computed(() =>
+  largest(bySite.value).map(([code, n]) => ({ label: nameOf(code), n, to: toView('sources', { scope: `${code}!` }) })),
+)
 const tiles = computed(() => ({
   threats: {
     name: t('data.threats'),
     n: posture.threats,
     note: t('data.threats_note', { n: sum(posture.levels.slice(0, 2)) }),
-    to: { path: '/alerts', query: { scope: scope.value || undefined, span, kind: category, state: ['open', 'taken', 'handed'] } },
+    to: {
+      path: '/alerts',
+      query: { scope: scope.value || undefined, span, kind: category, state: ['open', 'taken', 'handed'] },
+    },
   },
-  assets: { name: t('data.view.assets'), n: posture.assets, note: t('data.assets_note', { n: sensitive(posture), unread: posture.unread }), to: toAssets() },
-  weaknesses: { name: t('data.weaknesses'), n: sum(Object.values(posture.flaws ?? {})), note: t('data.weaknesses_note'), to: toAssets({ only: 'weak' }) },
+  assets: {
+    name: t('data.view.assets'),
+    n: posture.assets,
+    note: t('data.assets_note', { n: sensitive(posture), unread: posture.unread }),
+    to: toAssets(),
+  },
+  weaknesses: {
+    name: t('data.weaknesses'),
+    n: sum(Object.values(posture.flaws ?? {})),
+    note: t('data.weaknesses_note'),
+    to: toAssets({ only: 'weak' }),
+  },
 }))
 const columns = computed(() => [
   { label: t('word.time'), width: '100px' },
@@ -68,9 +93,13 @@ const columns = computed(() => [
 <template>
   <SplitView :side="t('data.figures')">
     <PageSummary :text="t(posture.threats ? 'data.waiting' : 'data.calm', { n: formatCount(posture.threats) })">
-      <template v-if="posture.sources.length">{{ t('data.basis', { n: posture.sources.length, sites: Object.keys(bySite).length }) }}</template>
+      <template v-if="posture.sources.length">
+        {{ t('data.basis', { n: posture.sources.length, sites: Object.keys(bySite).length }) }}
+      </template>
       <OptionalLink v-else :to="toView('sources')">{{ t('data.no_sources') }}</OptionalLink>
-      <OptionalLink v-if="unsearched" class="figure warn" :to="toView('sources')">{{ t('data.unsearched', { n: unsearched }) }}</OptionalLink>
+      <OptionalLink v-if="unsearched" class="figure warn" :to="toView('sources')">
+        {{ t('data.unsearched', { n: unsearched }) }}
+      </OptionalLink>
       <OfflineNotice />
       <span v-if="posture.partial" class="warn">{{ t('data.partial') }}</span>
       <span v-if="posture.missed" class="warn">{{ t('data.missed', { n: formatCount(posture.missed) }) }}</span>
@@ -83,17 +112,24 @@ const columns = computed(() => [
       </OptionalLink>
     </div>
     <Empty v-if="!posture.alerts.length" :title="t('data.alerts')" :help="t('data.no_alerts')" />
-    <ContentSection v-else :title="t('data.alerts')" :note="posture.threats > posture.alerts.length ? t('data.newest', { n: posture.alerts.length }) : ''">
+    <ContentSection
+      v-else
+      :title="t('data.alerts')"
+      :note="posture.threats > posture.alerts.length ? t('data.newest', { n: posture.alerts.length }) : ''"
+    >
       <DataTable v-slot="{ row: a }" class="list" :columns :rows="posture.alerts" row-key="group">
         <td class="second">{{ formatTime(a.last) }}</td>
         <td><SeverityIcon :severity="a.level" word /></td>
         <td>
           <RouterLink :to="{ path: `/alerts/${a.group}`, query: { span, kind: category } }">
-            {{ localized({ zh: a.title_zh || a.title, en: a.title }) }}{{ a.count > 1 ? ` ×${formatCount(a.count)}` : '' }}
+            {{ localized({ zh: a.title_zh || a.title, en: a.title })
+            }}{{ a.count > 1 ? ` ×${formatCount(a.count)}` : '' }}
           </RouterLink>
         </td>
         <td>
-          <OptionalLink class="plain" :to="catalogued(a) ? toView('assets', { q: a.asset }) : undefined">{{ a.asset }}</OptionalLink>
+          <OptionalLink class="plain" :to="catalogued(a) ? toView('assets', { q: a.asset }) : undefined">
+            {{ a.asset }}
+          </OptionalLink>
           <p class="note">{{ nameOf(a.site) }}</p>
         </td>
         <td class="second">{{ accountOf(a.who) || a.who || '—' }}</td>
@@ -102,7 +138,9 @@ const columns = computed(() => [
     <template #side>
       <ContentSection :title="t('data.by_grade')"><RankedBars :lines="grades" /></ContentSection>
       <ContentSection v-if="kinds.length" :title="t('data.by_class')"><RankedBars :lines="kinds" /></ContentSection>
-      <ContentSection v-if="vulnerabilities.length" :title="t('data.weaknesses')"><RankedBars :lines="vulnerabilities" /></ContentSection>
+      <ContentSection v-if="vulnerabilities.length" :title="t('data.weaknesses')">
+        <RankedBars :lines="vulnerabilities" />
+      </ContentSection>
       <ContentSection v-if="below" :title="t('data.by_site')"><RankedBars :lines="sites" /></ContentSection>
     </template>
   </SplitView>

@@ -38,7 +38,11 @@ function fields({ kind }: Source): Field[] {
 }
 
 const save = (s: Source) =>
-  unwrap(client.POST('/api/v1/data/sources', { body: { ...s, ceiling: Number(s.ceiling ?? 0), exclude: s.exclude?.map((x) => x.trim()).filter(Boolean) } }))
+  unwrap(
+    client.POST('/api/v1/data/sources', {
+      body: { ...s, ceiling: Number(s.ceiling ?? 0), exclude: s.exclude?.map((x) => x.trim()).filter(Boolean) },
+    }),
+  )
 const remove = () => unwrap(client.DELETE('/api/v1/data/sources/{id}', { params: { path: { id: source.id! } } }))
 </script>
 

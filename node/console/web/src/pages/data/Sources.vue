@@ -22,16 +22,23 @@ import { formatDateTime } from '../../words/time'
 const { summaries } = defineProps<{ summaries: Schemas['DataSummary'][] }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
-const { data: own, error: loadError, reload } = useLoad((o) => unwrap(client.GET('/api/v1/data/sources', o)), { every: 10_000 })
+const {
+  data: own,
+  error: loadError,
+  reload,
+} = useLoad((o) => unwrap(client.GET('/api/v1/data/sources', o)), { every: 10_000 })
 const { run, error } = useAction()
-const rows = computed(() => summaries.map((s) => ({ ...s, own: own.value?.find((o) => o.id === s.name && s.site === tree.root?.site) })))
+const rows = computed(() =>
+  summaries.map((s) => ({ ...s, own: own.value?.find((o) => o.id === s.name && s.site === tree.root?.site) })),
+)
 const editing = ref<Partial<Schemas['DataSource']>>()
 
 async function changed() {
   emit('done')
   await reload()
 }
-const search = (id: string) => run(() => unwrap(client.POST('/api/v1/data/sources/{id}/search', { params: { path: { id } } })).then(changed))
+const search = (id: string) =>
+  run(() => unwrap(client.POST('/api/v1/data/sources/{id}/search', { params: { path: { id } } })).then(changed))
 const columns = computed(() => [
   t('data.source.id'),
   t('data.type'),
@@ -47,7 +54,9 @@ const columns = computed(() => [
   <SplitView :side="t('data.view.sources')">
     <div class="bar">
       <span class="second">{{ t('data.source_help') }}</span>
-      <AddButton v-if="hasRight('triage')" class="push" @click="editing = { kind: 'postgresql', days: 7 }">{{ t('data.add') }}</AddButton>
+      <AddButton v-if="hasRight('triage')" class="push" @click="editing = { kind: 'postgresql', days: 7 }">
+        {{ t('data.add') }}
+      </AddButton>
     </div>
     <ErrorMessage :text="error || loadError" />
     <Empty v-if="!rows.length" :title="t('data.no_sources')" />
@@ -62,7 +71,9 @@ const columns = computed(() => [
       </td>
       <td>
         <p :class="stalled(s) ? 'warn' : 'second'">{{ t(`data.states.${s.state}`, { n: formatCount(s.read) }) }}</p>
-        <RouterLink v-if="s.own && s.state === 'unauthorised'" to="/assets/scans" :title="translateServerText(s.error)">{{ t('data.authorise') }}</RouterLink>
+        <RouterLink v-if="s.own && s.state === 'unauthorised'" to="/assets/scans" :title="translateServerText(s.error)">
+          {{ t('data.authorise') }}
+        </RouterLink>
         <p v-else class="note">{{ s.ended && formatDateTime(s.ended) }} {{ translateServerText(s.error) }}</p>
       </td>
       <td class="number">

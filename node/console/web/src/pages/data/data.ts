@@ -19,4 +19,6 @@ export function className(classes: Class[], id = ''): string {
   return known ? localized({ zh: known.name_zh, en: known.name }) : id
 }
 
-export const toView = (view: string, query: Record<string, string> = {}) => ({ query: { scope: router.currentRoute.value.query.scope, view, ...query } })
+export const toView = (view: string, query: Record<string, string> = {}) => ({
+  query: { scope: router.currentRoute.value.query.scope, view, ...query },
+})

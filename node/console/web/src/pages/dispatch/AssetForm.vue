@@ -12,7 +12,11 @@ const fields = (): Field[] => [
   ...['name', 'ip'].map((name) => ({ name, required: true })),
   ...['type', 'system', 'place', 'owner'].map((name) => ({ name })),
   { name: 'unit', options: unitOptions.value },
-  { name: 'importance', required: true, options: optionsOf('assets.importance', ['general', 'important', 'especially_important']) },
+  {
+    name: 'importance',
+    required: true,
+    options: optionsOf('assets.importance', ['general', 'important', 'especially_important']),
+  },
   { name: 'cii', type: 'checkbox' },
   { name: 'data', type: 'several', options: optionsOf('assets.data', ['state_secret', 'sensitive', 'key_data']) },
   { name: 'tags', type: 'list', wide: true },

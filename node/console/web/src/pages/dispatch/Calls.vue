@@ -16,17 +16,21 @@ import { formatCountdown, formatMinute } from '../../words/time'
 
 /** The call that has waited longest, the escalation rules, and the last test call. */
 const { t } = useI18n()
-const list = (only: 'calling' | 'test') => useLoad((o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: { only } } })), { every: 4000 })
+const list = (only: 'calling' | 'test') =>
+  useLoad((o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: { only } } })), { every: 4000 })
 const { data: calling, error, reload } = list('calling')
 const { data: tests, reload: reloadTests } = list('test')
 const { data: rules } = useLoad((o) => unwrap(client.GET('/api/v1/notify/rules', o)))
 const call = computed(() => calling.value?.notices.filter((n) => n.urgent).at(-1) ?? calling.value?.notices.at(-1))
-const test = computed(() => tests.value?.notices.filter((n) => n.confirm).filter((n, _, all) => n.key === all[0]!.key) ?? [])
+const test = computed(
+  () => tests.value?.notices.filter((n) => n.confirm).filter((n, _, all) => n.key === all[0]!.key) ?? [],
+)
 const silent = computed(() => test.value.filter((n) => !n.answer || n.rounds[1]?.at))
 
 const ending = ref<Notice>()
 const testing = ref(false)
-const end = (body: { text: string }) => unwrap(client.POST('/api/v1/notify/notices/{id}/confirm', { params: { path: { id: ending.value!.id! } }, body }))
+const end = (body: { text: string }) =>
+  unwrap(client.POST('/api/v1/notify/notices/{id}/confirm', { params: { path: { id: ending.value!.id! } }, body }))
 const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
 </script>
 
@@ -46,14 +50,18 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
       </OptionalLink>
       <p class="spread">
         <b class="title" :class="{ bad: call.urgent }">{{ formatCountdown(Math.max(0, now - Date.parse(call.at))) }}</b>
-        <span class="note">{{ t(call.rounds.at(-1)!.at ? 'notices.last' : 'notices.next', { at: formatMinute(call.next!) }) }}</span>
+        <span class="note">
+          {{ t(call.rounds.at(-1)!.at ? 'notices.last' : 'notices.next', { at: formatMinute(call.next!) }) }}
+        </span>
       </p>
       <Rounds :notice="call" />
     </template>
     <p v-else-if="calling" class="second">{{ t('notices.quiet') }}</p>
     <p class="spread">
       <RouterLink to="/duty/notices">{{ t('notices.title') }}</RouterLink>
-      <RouterLink v-if="calling && calling.total > 1" to="/duty/notices?only=calling">{{ t('notices.more', { n: calling.total - 1 }) }}</RouterLink>
+      <RouterLink v-if="calling && calling.total > 1" to="/duty/notices?only=calling">
+        {{ t('notices.more', { n: calling.total - 1 }) }}
+      </RouterLink>
     </p>
   </ContentSection>
   <ContentSection v-if="rules" :title="t('notices.rules')">
@@ -61,7 +69,15 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
       <RouterLink class="note link" to="/admin/notify">{{ t('channels.edit_rules') }}</RouterLink>
     </template>
     <dl>
-      <template v-for="(n, name) in { urgent: rules.wait_minutes, other: rules.patience_minutes, order: 0, below: rules.climb_minutes }" :key="name">
+      <template
+        v-for="(n, name) in {
+          urgent: rules.wait_minutes,
+          other: rules.patience_minutes,
+          order: 0,
+          below: rules.climb_minutes,
+        }"
+        :key="name"
+      >
         <dt>{{ t(`notices.rule.${name}`) }}</dt>
         <dd>{{ t(`notices.then.${name}`, { n }) }}</dd>
       </template>

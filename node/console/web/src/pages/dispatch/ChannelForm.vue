@@ -11,10 +11,20 @@ const { t } = useI18n()
 
 const secret: Field = { name: 'secret', type: 'password' }
 const roots: Field = { name: 'roots', type: 'long' }
-const body: Field = { name: 'body', type: 'long', example: '{"mobile": "{phone}", "content": "{text}", "key": "{secret}"}' }
+const body: Field = {
+  name: 'body',
+  type: 'long',
+  example: '{"mobile": "{phone}", "content": "{text}", "key": "{secret}"}',
+}
 const forms: Record<Channel['kind'], [example: string, ...Field[]]> = {
   sms: ['https://sms.example.gov.cn/send'],
-  mail: ['smtps://mail.example.gov.cn:465', { name: 'from', type: 'email', required: true, wide: true }, { name: 'user' }, secret, roots],
+  mail: [
+    'smtps://mail.example.gov.cn:465',
+    { name: 'from', type: 'email', required: true, wide: true },
+    { name: 'user' },
+    secret,
+    roots,
+  ],
   wecom: ['https://qyapi.weixin.qq.com/cgi-bin/webhook/send?key=…', roots],
   dingtalk: ['https://oapi.dingtalk.com/robot/send?access_token=…', secret, roots],
   webhook: ['https://oa.example.gov.cn/hook', secret, roots],
@@ -22,9 +32,17 @@ const forms: Record<Channel['kind'], [example: string, ...Field[]]> = {
 }
 function smsFields(c: Channel): Field[] {
   const protocol: Field = { name: 'protocol', options: optionsOf('channels.protocol', ['mas']), wide: true }
-  if (c.protocol === 'mas') return [protocol, ...['company', 'sign', 'user'].map((name) => ({ name, required: true })), secret, roots]
+  if (c.protocol === 'mas')
+    return [protocol, ...['company', 'sign', 'user'].map((name) => ({ name, required: true })), secret, roots]
   // `expect` is required only for a new channel, so that a stored channel without it can still be switched on and off.
-  return [protocol, { name: 'user' }, secret, body, { name: 'expect', required: !c.version, wide: true, example: '"code":0' }, roots]
+  return [
+    protocol,
+    { name: 'user' },
+    secret,
+    body,
+    { name: 'expect', required: !c.version, wide: true, example: '"code":0' },
+    roots,
+  ]
 }
 function fields(c: Channel): Field[] {
   const [example, ...rest] = forms[c.kind]
@@ -33,7 +51,12 @@ function fields(c: Channel): Field[] {
     { name: 'id', required: true },
     { name: 'kind', required: true, options: optionsOf('channels.way', ways) },
   ]
-  return [...(c.version ? [] : fresh), { name: 'address', required: true, wide: true, example }, ...more, { name: 'off', type: 'checkbox' }]
+  return [
+    ...(c.version ? [] : fresh),
+    { name: 'address', required: true, wide: true, example },
+    ...more,
+    { name: 'off', type: 'checkbox' },
+  ]
 }
 const save = (body: Channel) => unwrap(client.POST('/api/v1/notify/channels', { body }))
 const remove = () => unwrap(client.DELETE('/api/v1/notify/channels/{id}', { params: { path: { id: channel.id! } } }))

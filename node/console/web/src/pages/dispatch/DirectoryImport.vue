@@ -18,7 +18,8 @@ const content = readAsBase64(file)
 const options = reactive({ overwrite: false, clear_empty: false })
 
 type Request = Omit<Schemas['TableImport'], 'content'>
-const send = async (request: Request) => unwrap(client.POST(`/api/v1/directory/${kind}/import`, { body: { ...request, content: await content } }))
+const send = async (request: Request) =>
+  unwrap(client.POST(`/api/v1/directory/${kind}/import`, { body: { ...request, content: await content } }))
 const preview = usePreview(
   () => options,
   (request) => send({ ...request, trial: true }),
@@ -29,7 +30,8 @@ const rows = computed(() => (preview.answer ? preview.answer.added + preview.ans
 const noHeadings = computed(() => preview.answer?.faults.find((f) => !f.row))
 const conflicts = computed(() => preview.answer?.faults.some((f) => f.code === 'conflict'))
 const keeps = computed(() => preview.answer?.notes?.some((n) => n.code === 'kept'))
-const columnOf = (name: string) => name && translateValue('entry', kind === 'persons' && name === 'name' ? 'person' : name)
+const columnOf = (name: string) =>
+  name && translateValue('entry', kind === 'persons' && name === 'name' ? 'person' : name)
 </script>
 
 <template>
@@ -50,13 +52,28 @@ const columnOf = (name: string) => name && translateValue('entry', kind === 'per
     <details v-if="answer.changes?.length" :open="options.overwrite || options.clear_empty">
       <summary>{{ t('office.changes') }}</summary>
       <RowList v-slot="{ row: c }" :rows="answer.changes" :label="t('office.changes')">
-        {{ t('office.change', { name: c.name, column: columnOf(c.column), from: c.from || t('office.empty'), to: c.to || t('office.empty') }) }}
+        {{
+          t('office.change', {
+            name: c.name,
+            column: columnOf(c.column),
+            from: c.from || t('office.empty'),
+            to: c.to || t('office.empty'),
+          })
+        }}
       </RowList>
     </details>
     <template v-if="answer.bad && !noHeadings">
       <b class="bad">{{ t('office.bad', { n: answer.bad }) }}</b>
-      <RowList v-slot="{ row: f }" class="faults" :rows="answer.faults" :total="answer.bad" :label="t('office.bad', { n: answer.bad })">
-        <span :title="f.text">{{ t(`office.fault.${f.code}`, { column: columnOf(f.column), value: f.value, text: f.text }) }}</span>
+      <RowList
+        v-slot="{ row: f }"
+        class="faults"
+        :rows="answer.faults"
+        :total="answer.bad"
+        :label="t('office.bad', { n: answer.bad })"
+      >
+        <span :title="f.text">
+          {{ t(`office.fault.${f.code}`, { column: columnOf(f.column), value: f.value, text: f.text }) }}
+        </span>
       </RowList>
     </template>
     <label v-if="conflicts || options.overwrite" class="inline">

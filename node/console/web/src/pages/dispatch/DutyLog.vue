@@ -20,7 +20,9 @@ const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
 const ours = (at?: string) => !at || !overview.now || Date.parse(at) >= Date.parse(overview.now.start)
 const matters = computed(() => overview.notes.filter((n) => n.kind === 'handover' && ours(n.done)).reverse())
-const takenBy = computed(() => listOf([...new Set(overview.notes.filter((n) => n.kind === 'takeover' && ours(n.at)).map((n) => n.by))]))
+const takenBy = computed(() =>
+  listOf([...new Set(overview.notes.filter((n) => n.kind === 'takeover' && ours(n.at)).map((n) => n.by))]),
+)
 const halves = computed(() => [
   {
     kind: 'takeover' as const,
@@ -35,15 +37,24 @@ const halves = computed(() => [
 ])
 
 /** The earliest clock of each of the three most urgent cases. */
-const pressing = computed(() => openClocks.value.filter((d, i, all) => all.findIndex((other) => other.case.number === d.case.number) === i).slice(0, 3))
+const pressing = computed(() =>
+  openClocks.value
+    .filter((d, i, all) => all.findIndex((other) => other.case.number === d.case.number) === i)
+    .slice(0, 3),
+)
 
 const writing = ref<{ kind: Note['kind'] } | { kind: 'done'; note: Note }>()
 function write({ text }: { text: string }) {
   const w = writing.value!
-  if (w.kind === 'done') return unwrap(client.POST('/api/v1/duty/notes/{id}/done', { params: { path: { id: w.note.id! } }, body: { text } }))
+  if (w.kind === 'done')
+    return unwrap(client.POST('/api/v1/duty/notes/{id}/done', { params: { path: { id: w.note.id! } }, body: { text } }))
   return unwrap(client.POST('/api/v1/duty/notes', { body: { kind: w.kind, text } }))
 }
-useKeys(hasRight('triage') ? [{ keys: ['n'], labelKey: 'duty.write.log', handler: () => (writing.value = { kind: 'log' }) }] : [])
+useKeys(
+  hasRight('triage')
+    ? [{ keys: ['n'], labelKey: 'duty.write.log', handler: () => (writing.value = { kind: 'log' }) }]
+    : [],
+)
 </script>
 
 <template>
@@ -58,13 +69,17 @@ useKeys(hasRight('triage') ? [{ keys: ['n'], labelKey: 'duty.write.log', handler
           <component :is="n.done ? 's' : 'span'">{{ n.text }}</component>
           <p v-if="n.done" class="note">{{ formatMinute(n.done) }} {{ n.done_by }} · {{ n.outcome }}</p>
         </div>
-        <button v-if="!n.done && hasRight('triage')" class="note link" @click="writing = { kind: 'done', note: n }">{{ t('duty.write.done') }}</button>
+        <button v-if="!n.done && hasRight('triage')" class="note link" @click="writing = { kind: 'done', note: n }">
+          {{ t('duty.write.done') }}
+        </button>
       </div>
       <template v-if="h.kind === 'handover'">
         <RouterLink v-for="d in pressing" :key="d.case.number" :to="casePath(d.case)">
           {{ joinParts(d.case.title, obligationOf(d.clock), d.clock.due && formatMinute(d.clock.due)) }}
         </RouterLink>
-        <RouterLink v-if="unclaimedGroups?.count" to="/alerts?state=open">{{ t('duty.waiting', { n: unclaimedGroups.count }) }}</RouterLink>
+        <RouterLink v-if="unclaimedGroups?.count" to="/alerts?state=open">
+          {{ t('duty.waiting', { n: unclaimedGroups.count }) }}
+        </RouterLink>
         <RouterLink v-for="s in offlineSitesBelow(tree.root)" :key="s.site" :to="`/sites/${s.site}`">
           {{ t('duty.silent', { site: nameOf(s.site) }) }}
         </RouterLink>

@@ -37,7 +37,10 @@ const removing = ref(false)
 
 const lists = shown.value.filter((f) => f.type === 'list').map((f) => f.name)
 for (const name of lists) draft[name] = draft[name]?.join(', ') ?? ''
-const result = (): T => ({ ...draft, ...Object.fromEntries(lists.map((name) => [name, draft[name].split(/[,，、;；]/)])) })
+const result = (): T => ({
+  ...draft,
+  ...Object.fromEntries(lists.map((name) => [name, draft[name].split(/[,，、;；]/)])),
+})
 
 async function finish(action: () => Promise<unknown>, message: string) {
   const worked = await run(action)
@@ -75,8 +78,21 @@ async function finish(action: () => Promise<unknown>, message: string) {
             <option v-if="!f.required" :value="undefined">—</option>
             <option v-for="o in f.options" :key="o.value" :value="o.value">{{ o.label }}</option>
           </select>
-          <textarea v-else-if="f.type === 'long'" v-model="draft[f.name]" rows="3" :name="f.name" :required="f.required" :placeholder="f.example" />
-          <input v-else-if="f.type === 'password'" v-model="draft[f.name]" type="password" :name="f.name" autocomplete="new-password" />
+          <textarea
+            v-else-if="f.type === 'long'"
+            v-model="draft[f.name]"
+            rows="3"
+            :name="f.name"
+            :required="f.required"
+            :placeholder="f.example"
+          />
+          <input
+            v-else-if="f.type === 'password'"
+            v-model="draft[f.name]"
+            type="password"
+            :name="f.name"
+            autocomplete="new-password"
+          />
           <input
             v-else
             v-model="draft[f.name]"
@@ -90,7 +106,12 @@ async function finish(action: () => Promise<unknown>, message: string) {
       </template>
     </div>
     <slot :draft="draft as T" />
-    <button v-if="remove" type="button" class="button danger remove" @click="removing ? finish(remove, t('office.removed')) : (removing = true)">
+    <button
+      v-if="remove"
+      type="button"
+      class="button danger remove"
+      @click="removing ? finish(remove, t('office.removed')) : (removing = true)"
+    >
       {{ t(removing ? 'office.really' : 'office.remove') }}
     </button>
   </ConfirmDialog>

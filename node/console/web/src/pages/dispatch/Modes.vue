@@ -12,7 +12,11 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 const { t } = useI18n()
 const queries = [{ kind: 'period' }, { drill: true }] as const
 async function list(o: CallOptions) {
-  const pages = await Promise.all(queries.map((query) => unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { ...query, state: 'open' } } }))))
+  const pages = await Promise.all(
+    queries.map((query) =>
+      unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { ...query, state: 'open' } } })),
+    ),
+  )
   return pages.flatMap((page) => page.rows)
 }
 const { data, error } = useLoad(list, { every: 15_000 })

@@ -19,15 +19,24 @@ const editing = ref(false)
 const kinds = ['alert', 'clock', 'incident', 'warning', 'ticket', 'report', 'duty']
 const numbers = ['wait_minutes', 'patience_minutes', 'climb_minutes', 'cap'] as const
 const hours = ['quiet_from', 'quiet_until'] as const
-const required = (type: Field['type'], names: readonly string[]): Field[] => names.map((name) => ({ name, type, required: true }))
-const fields = [...required('number', numbers), ...required('time', hours), { name: 'console', wide: true }, ...required('long', ['zh', 'en'])]
+const required = (type: Field['type'], names: readonly string[]): Field[] =>
+  names.map((name) => ({ name, type, required: true }))
+const fields = [
+  ...required('number', numbers),
+  ...required('time', hours),
+  { name: 'console', wide: true },
+  ...required('long', ['zh', 'en']),
+]
 
 const put = (body: Rules) => unwrap(client.PUT('/api/v1/notify/rules', { body }))
 const save = ({ zh, en, ...rest }: Rules & Rules['template']) => put({ ...rest, template: { zh, en } })
 const uses = (kind: string, way: string) => rules.value?.ways[kind]?.includes(way) ?? false
 
 async function toggle(kind: string, way: string) {
-  await put({ ...rules.value!, ways: { ...rules.value!.ways, [kind]: ways.filter((w) => uses(kind, w) !== (w === way)) } }).finally(reload)
+  await put({
+    ...rules.value!,
+    ways: { ...rules.value!.ways, [kind]: ways.filter((w) => uses(kind, w) !== (w === way)) },
+  }).finally(reload)
   toast(t('office.saved'))
 }
 </script>
@@ -40,7 +49,9 @@ async function toggle(kind: string, way: string) {
         <tr>
           <th>{{ t('notices.column.what') }}</th>
           <th>{{ t('channels.way.page') }}</th>
-          <th v-for="way in ways" :key="way">{{ t(`channels.way.${way}`) }} {{ present.includes(way) ? '' : t('channels.absent') }}</th>
+          <th v-for="way in ways" :key="way">
+            {{ t(`channels.way.${way}`) }} {{ present.includes(way) ? '' : t('channels.absent') }}
+          </th>
         </tr>
       </thead>
       <tbody>

@@ -20,10 +20,17 @@ const shift = (name: string, start: string, turns: Schemas['DutyTurn'][] = []) =
   start,
   turns: posts.map((post) => ({ post, persons: turned(turns.find((turn) => turn.post === post)?.persons) })),
 })
-const shifts = roster?.shifts.map((s) => shift(s.name, s.start, s.turns)) ?? [shift(t('duty.day'), '08:00'), shift(t('duty.night'), '20:00')]
+const shifts = roster?.shifts.map((s) => shift(s.name, s.start, s.turns)) ?? [
+  shift(t('duty.day'), '08:00'),
+  shift(t('duty.night'), '20:00'),
+]
 
 const save = (r: Roster) =>
-  unwrap(client.PUT('/api/v1/duty/roster', { body: { ...r, shifts: r.shifts.map((s) => ({ ...s, turns: s.turns.filter((turn) => turn.persons.length) })) } }))
+  unwrap(
+    client.PUT('/api/v1/duty/roster', {
+      body: { ...r, shifts: r.shifts.map((s) => ({ ...s, turns: s.turns.filter((turn) => turn.persons.length) })) },
+    }),
+  )
 </script>
 
 <template>
@@ -38,15 +45,32 @@ const save = (r: Roster) =>
   >
     <div v-for="(s, i) in draft.shifts" :key="i" class="shift">
       <p class="spread">
-        <input v-model="s.name" :aria-label="t('duty.field.name')" :placeholder="t('duty.field.name')" maxlength="32" required />
+        <input
+          v-model="s.name"
+          :aria-label="t('duty.field.name')"
+          :placeholder="t('duty.field.name')"
+          maxlength="32"
+          required
+        />
         <input v-model="s.start" :aria-label="t('duty.field.start')" type="time" required />
-        <button type="button" class="tool" :aria-label="t('office.remove')" :disabled="!draft.shifts[1]" @click="draft.shifts.splice(i, 1)">
+        <button
+          type="button"
+          class="tool"
+          :aria-label="t('office.remove')"
+          :disabled="!draft.shifts[1]"
+          @click="draft.shifts.splice(i, 1)"
+        >
           <X class="icon" />
         </button>
       </p>
       <template v-for="turn in s.turns" :key="turn.post">
         <span class="second">{{ t(`duty.post.${turn.post}`) }}</span>
-        <Several v-model="turn.persons" again :label="`${s.name} ${t(`duty.post.${turn.post}`)}`" :options="[...people, { value: '', label: t('duty.gap') }]" />
+        <Several
+          v-model="turn.persons"
+          again
+          :label="`${s.name} ${t(`duty.post.${turn.post}`)}`"
+          :options="[...people, { value: '', label: t('duty.gap') }]"
+        />
       </template>
     </div>
     <p v-if="draft.shifts.length < 6">

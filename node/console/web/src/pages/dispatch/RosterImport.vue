@@ -18,7 +18,8 @@ const { t } = useI18n()
 const content = readAsBase64(file)
 
 type Request = Omit<Schemas['RosterImport'], 'content'>
-const send = async (request: Request) => unwrap(client.POST('/api/v1/duty/roster/import', { body: { ...request, content: await content } }))
+const send = async (request: Request) =>
+  unwrap(client.POST('/api/v1/duty/roster/import', { body: { ...request, content: await content } }))
 const preview = usePreview(
   () => ({}),
   (request) => send({ ...request, trial: true }),
@@ -31,7 +32,9 @@ async function store(request: Request) {
   emit('close')
 }
 
-const staffed = computed(() => posts.filter((post) => preview.answer?.watches.some((w) => w.seats.some((s) => s.post === post))))
+const staffed = computed(() =>
+  posts.filter((post) => preview.answer?.watches.some((w) => w.seats.some((s) => s.post === post))),
+)
 const holderOf = (seat?: Schemas['DutySeat']) => seat && (seat.name ?? t('duty.gap'))
 </script>
 
@@ -49,12 +52,18 @@ const holderOf = (seat?: Schemas['DutySeat']) => seat && (seat.name ?? t('duty.g
     <template v-if="answer.faults.length">
       <b class="bad">{{ t('duty.import.bad') }}</b>
       <RowList v-slot="{ row: f }" class="faults" :rows="answer.faults" :label="t('duty.import.bad')">
-        <span v-if="f.column || f.value">{{ t(f.value ? 'duty.import.cell' : 'duty.import.column', { column: f.column, value: f.value }) }}</span>
+        <span v-if="f.column || f.value">
+          {{ t(f.value ? 'duty.import.cell' : 'duty.import.column', { column: f.column, value: f.value }) }}
+        </span>
         {{ translateServerText(f.text) }}
       </RowList>
     </template>
     <template v-else>
-      <p>{{ t(answer.weekly || !answer.table ? 'duty.import.repeats' : 'duty.import.sets', { n: answer.watches.length }) }}</p>
+      <p>
+        {{
+          t(answer.weekly || !answer.table ? 'duty.import.repeats' : 'duty.import.sets', { n: answer.watches.length })
+        }}
+      </p>
       <div class="watches" tabindex="0" role="group" :aria-label="t('duty.other_week')">
         <DataTable
           v-slot="{ row: w }"

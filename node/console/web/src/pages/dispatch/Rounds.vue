@@ -9,9 +9,16 @@ import { formatMinute } from '../../words/time'
 type Round = Schemas['NotifyRound']
 const { notice } = defineProps<{ notice: Notice }>()
 const { t } = useI18n()
-const marks: Record<Notice['state'], StepState> = { told: 'done', confirmed: 'done', calling: 'now', unanswered: 'missed', nobody: 'missed' }
+const marks: Record<Notice['state'], StepState> = {
+  told: 'done',
+  confirmed: 'done',
+  calling: 'now',
+  unanswered: 'missed',
+  nobody: 'missed',
+}
 const mark = (r: Round, i: number) => (!r.at ? 'later' : notice.rounds[i + 1]?.at ? 'missed' : marks[notice.state])
-const which = (r: Round, person?: string) => (r.people?.[1] && person ? r.people.find((p) => p.person === person)?.name : '')
+const which = (r: Round, person?: string) =>
+  r.people?.[1] && person ? r.people.find((p) => p.person === person)?.name : ''
 </script>
 
 <template>
@@ -19,23 +26,32 @@ const which = (r: Round, person?: string) => (r.people?.[1] && person ? r.people
     <li v-for="(r, i) in notice.rounds" :key="i">
       <StepMark :state="mark(r, i)" />
       <div>
-        <span :class="{ figure: mark(r, i) === 'now' }">{{ listOf(r.people?.map((p) => p.name)) || t('notices.state.nobody') }}</span>
+        <span :class="{ figure: mark(r, i) === 'now' }">
+          {{ listOf(r.people?.map((p) => p.name)) || t('notices.state.nobody') }}
+        </span>
         <span v-if="r.as" class="note as">{{ t(`duty.post.${r.as}`) }}</span>
         <p v-if="!r.at" class="note">{{ t(notice.state === 'calling' ? 'notices.later' : 'notices.spared') }}</p>
         <template v-else>
           <p v-for="p in r.people?.filter((p) => p.account)" :key="p.account" class="note">
-            {{ r.people?.[1] && p.name }} {{ p.read ? t('notices.read', { at: formatMinute(p.read) }) : t('notices.unread') }}
+            {{ r.people?.[1] && p.name }}
+            {{ p.read ? t('notices.read', { at: formatMinute(p.read) }) : t('notices.unread') }}
           </p>
           <p v-for="(d, j) in r.deliveries" :key="j" class="note" :class="{ bad: d.error }">
-            {{ which(r, d.person) }} {{ t(`notices.delivery.${d.state}`, { channel: d.channel, at: formatMinute(d.at), n: d.tries }) }} {{ failureOf(d.error) }}
+            {{ which(r, d.person) }}
+            {{ t(`notices.delivery.${d.state}`, { channel: d.channel, at: formatMinute(d.at), n: d.tries }) }}
+            {{ failureOf(d.error) }}
           </p>
-          <p v-if="r.people && !r.deliveries && !r.people.some((p) => p.account)" class="note warn">{{ t('notices.no_way') }}</p>
+          <p v-if="r.people && !r.deliveries && !r.people.some((p) => p.account)" class="note warn">
+            {{ t('notices.no_way') }}
+          </p>
         </template>
       </div>
       <span class="note">{{ r.at && formatMinute(r.at) }}</span>
     </li>
   </ol>
-  <p v-if="notice.answer">{{ t('notices.answer', { by: notice.answer.by, at: formatMinute(notice.answer.at) }) }} {{ notice.answer.note }}</p>
+  <p v-if="notice.answer">
+    {{ t('notices.answer', { by: notice.answer.by, at: formatMinute(notice.answer.at) }) }} {{ notice.answer.note }}
+  </p>
 </template>
 
 <style scoped>

@@ -31,7 +31,9 @@ function add(e: Event) {
     </button>
     <select :aria-label="label" @change="add">
       <option disabled selected>{{ t('office.add') }}…</option>
-      <option v-for="o in options" :key="o.value" :value="o.value" :disabled="!again && chosen.includes(o.value)">{{ o.label }}</option>
+      <option v-for="o in options" :key="o.value" :value="o.value" :disabled="!again && chosen.includes(o.value)">
+        {{ o.label }}
+      </option>
     </select>
   </div>
 </template>

@@ -28,7 +28,10 @@ const partly = shallowRef<Schemas['DirectoryUndone']>()
 function imported({ added, changed, bad, undo: id }: Schemas['DirectoryImported']) {
   const of = kind // the page may show another kind by the time of the undo
   file.value = undefined
-  toast(t(bad ? 'office.imported_partly' : 'office.imported', { n: added + changed, bad }), id ? () => undo(of, id) : undefined)
+  toast(
+    t(bad ? 'office.imported_partly' : 'office.imported', { n: added + changed, bad }),
+    id ? () => undo(of, id) : undefined,
+  )
   emit('done')
 }
 async function undo(of: Entries, id?: string) {
@@ -54,7 +57,13 @@ async function give(format: 'xlsx' | 'csv') {
   <ErrorMessage :text="error" />
   <template v-if="!below">
     <PickFile @picked="file = $event">{{ t('office.import') }}</PickFile>
-    <button type="button" class="tool" :aria-label="t('office.undo.latest')" :title="t('office.undo.latest')" @click="((asking = true), (undoError = ''))">
+    <button
+      type="button"
+      class="tool"
+      :aria-label="t('office.undo.latest')"
+      :title="t('office.undo.latest')"
+      @click="((asking = true), (undoError = ''))"
+    >
       <Undo2 class="icon" aria-hidden="true" />
     </button>
     <TemplateMenu :path="`/api/v1/directory/${kind}/template`" />
@@ -80,8 +89,19 @@ async function give(format: 'xlsx' | 'csv') {
     @yes="runUndo(undoLatest)"
     @no="asking = false"
   />
-  <ConfirmDialog v-if="partly" :title="t('office.undo.partly', partly)" :verb="t('word.close')" @yes="partly = undefined" @no="partly = undefined">
-    <RowList v-slot="{ row: r }" :rows="partly.refusals" :total="partly.refused" :label="t('office.undo.partly', partly)">
+  <ConfirmDialog
+    v-if="partly"
+    :title="t('office.undo.partly', partly)"
+    :verb="t('word.close')"
+    @yes="partly = undefined"
+    @no="partly = undefined"
+  >
+    <RowList
+      v-slot="{ row: r }"
+      :rows="partly.refusals"
+      :total="partly.refused"
+      :label="t('office.undo.partly', partly)"
+    >
       <span :title="r.text">{{ t(`office.undo.refusal.${r.code}`, r) }}</span>
     </RowList>
   </ConfirmDialog>

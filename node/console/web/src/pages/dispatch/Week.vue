@@ -27,18 +27,30 @@ const shifts = computed(() =>
       const watch = watches.find((w) => dayOf(w.start) === date)
       return { date, watch, seat: watch?.seats.find((s) => s.post === post) }
     }
-    const rows = posts.map((post) => ({ post, cells: days.value.map((date) => cell(post, date)) })).filter((r) => r.cells.some((c) => c.seat))
+    const rows = posts
+      .map((post) => ({ post, cells: days.value.map((date) => cell(post, date)) }))
+      .filter((r) => r.cells.some((c) => c.seat))
     return { start, name: watches.at(-1)!.shift, end: hourOf(watches.at(-1)!.end), rows }
   }),
 )
-const gaps = computed(() => overview.watches.filter((w) => !past(w)).flatMap((w) => w.seats.filter((s) => !s.name).map((s) => ({ ...w, post: s.post }))))
+const gaps = computed(() =>
+  overview.watches
+    .filter((w) => !past(w))
+    .flatMap((w) => w.seats.filter((s) => !s.name).map((s) => ({ ...w, post: s.post }))),
+)
 </script>
 
 <template>
   <ContentSection :title="t(week ? 'duty.other_week' : 'duty.week')" :note="`${day(0)} – ${day(6).slice(5)}`">
     <template #end>
       <b v-if="gaps[0]" class="note bad">
-        {{ t('duty.short', { day: weekday(dayOf(gaps[0].start)), shift: gaps[0].shift, post: t(`duty.post.${gaps[0].post}`) }) }}
+        {{
+          t('duty.short', {
+            day: weekday(dayOf(gaps[0].start)),
+            shift: gaps[0].shift,
+            post: t(`duty.post.${gaps[0].post}`),
+          })
+        }}
         {{ gaps[1] && t('word.more', { n: gaps.length - 1 }) }}
       </b>
       <button class="tool" :aria-label="t('duty.earlier')" @click="turn(-7)"><ChevronLeft class="icon" /></button>
@@ -48,7 +60,9 @@ const gaps = computed(() => overview.watches.filter((w) => !past(w)).flatMap((w)
       <thead>
         <tr>
           <td colspan="2" />
-          <th v-for="d in days" :key="d" scope="col" :class="{ today: d === today }">{{ d === today ? t('duty.today') : weekday(d) }} {{ d.slice(8) }}</th>
+          <th v-for="d in days" :key="d" scope="col" :class="{ today: d === today }">
+            {{ d === today ? t('duty.today') : weekday(d) }} {{ d.slice(8) }}
+          </th>
         </tr>
       </thead>
       <tbody v-for="s in shifts" :key="s.start">
@@ -61,9 +75,16 @@ const gaps = computed(() => overview.watches.filter((w) => !past(w)).flatMap((w)
           <td
             v-for="{ date, watch, seat } in r.cells"
             :key="date"
-            :class="{ today: date === today, past: past(watch), gap: seat && !seat.name, figure: watch?.start === overview.now?.start }"
+            :class="{
+              today: date === today,
+              past: past(watch),
+              gap: seat && !seat.name,
+              figure: watch?.start === overview.now?.start,
+            }"
           >
-            <button v-if="seat" :disabled="past(watch) || !hasRight('triage')" @click="emit('swap', watch!, seat)">{{ seat.name ?? t('duty.gap') }}</button>
+            <button v-if="seat" :disabled="past(watch) || !hasRight('triage')" @click="emit('swap', watch!, seat)">
+              {{ seat.name ?? t('duty.gap') }}
+            </button>
           </td>
         </tr>
       </tbody>

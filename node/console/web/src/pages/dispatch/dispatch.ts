@@ -17,8 +17,10 @@ export const dayMs = 86_400_000
 export const localized = (text: { zh: string; en: string }) => text[i18n.global.locale.value]
 export const dayOf = (at: string | number) => toBeijingTime(at).slice(0, 10)
 export const hourOf = (at: string | number) => toBeijingTime(at).slice(11, 16)
-export const listOf = (texts: (string | false | undefined)[] = []) => texts.filter(Boolean).join(i18n.global.t('word.comma'))
-export const optionsOf = (group: string, values: readonly string[]): Option[] => values.map((value) => ({ value, label: i18n.global.t(`${group}.${value}`) }))
+export const listOf = (texts: (string | false | undefined)[] = []) =>
+  texts.filter(Boolean).join(i18n.global.t('word.comma'))
+export const optionsOf = (group: string, values: readonly string[]): Option[] =>
+  values.map((value) => ({ value, label: i18n.global.t(`${group}.${value}`) }))
 export const officerOf = (watch?: Watch) => watch?.seats.find((s) => s.post === 'officer')?.name
 
 const failures = {
@@ -33,12 +35,17 @@ const failures = {
 /** Explains why a gateway rejected a message. The node's text is English; common failures have a Chinese translation here. */
 export function failureOf(error = ''): string {
   const [name, pattern] = Object.entries(failures).find(([, pattern]) => pattern.test(error)) ?? []
-  return pattern && i18n.global.locale.value === 'zh' ? i18n.global.t(`channels.failure.${name}`, { n: pattern.exec(error)![1] }) : translateServerText(error)
+  return pattern && i18n.global.locale.value === 'zh'
+    ? i18n.global.t(`channels.failure.${name}`, { n: pattern.exec(error)![1] })
+    : translateServerText(error)
 }
 
 /** The units and persons of this site, or of one below. */
 export function useContacts(site = () => '') {
-  const load = useLoad((o) => unwrap(client.GET('/api/v1/directory', { ...o, params: { query: { site: site() || undefined } } })), { watch: site })
+  const load = useLoad(
+    (o) => unwrap(client.GET('/api/v1/directory', { ...o, params: { query: { site: site() || undefined } } })),
+    { watch: site },
+  )
   const units = computed(() => new Map(load.data.value?.units.map((u) => [u.id, u])))
   const persons = computed(() => new Map(load.data.value?.persons.map((p) => [p.id, p])))
   const unitName = (id?: string) => units.value.get(id)?.name ?? ''
@@ -47,6 +54,8 @@ export function useContacts(site = () => '') {
     unitName,
     person: (id?: string) => persons.value.get(id),
     unitOptions: computed(() => [...units.value.values()].map((u) => ({ value: u.id!, label: u.name }))),
-    personOptions: computed(() => [...persons.value.values()].map((p) => ({ value: p.id!, label: `${p.name} ${unitName(p.unit)}`.trim() }))),
+    personOptions: computed(() =>
+      [...persons.value.values()].map((p) => ({ value: p.id!, label: `${p.name} ${unitName(p.unit)}`.trim() })),
+    ),
   }
 }

@@ -16,7 +16,10 @@ const { alert: a, group, fetched } = defineProps<{ alert: Placed; group: string;
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const incidents = (group?: string) =>
-  useLoad((o) => unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'incident', state: 'open', group } } })), { every: 30_000 }).data
+  useLoad(
+    (o) => unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'incident', state: 'open', group } } })),
+    { every: 30_000 },
+  ).data
 const [own, all] = [incidents(group), incidents()]
 const first = computed(() => own.value?.rows[0])
 const others = computed(() => all.value?.rows.filter((c) => c.number !== first.value?.number) ?? [])
@@ -34,14 +37,17 @@ const attach = (number: string) =>
       { name: `${a.id}.pcapng`, content: fetched.capture, sm3: fetched.sm3, text: t('evidence.file.capture', about) },
       { name: `${a.id}.txt`, content: await readAsBase64(text), text: t('evidence.file.transcript', about) },
     ])
-      if (!stored(body.name)) await unwrap(client.POST('/api/v1/cases/{number}/files', { params, body })).catch(rethrowLocalized)
+      if (!stored(body.name))
+        await unwrap(client.POST('/api/v1/cases/{number}/files', { params, body })).catch(rethrowLocalized)
     added.value = number
     toast(t('evidence.attached', { number }))
   })
 </script>
 
 <template>
-  <RouterLink v-if="added" :to="casePath({ kind: 'incident', number: added })">{{ t('evidence.attached', { number: added }) }}</RouterLink>
+  <RouterLink v-if="added" :to="casePath({ kind: 'incident', number: added })">
+    {{ t('evidence.attached', { number: added }) }}
+  </RouterLink>
   <button v-else-if="first" class="button small" :disabled="busy" :title="first.title" @click="attach(first.number)">
     {{ t('evidence.attach_to', { number: first.number }) }}
   </button>

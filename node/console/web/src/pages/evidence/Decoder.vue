@@ -33,12 +33,27 @@ function decode(encoding: Encoding) {
   <div class="decoder" role="group" :aria-label="t('evidence.decode.title')">
     <p class="steps">
       <b>{{ t('evidence.decode.title') }}</b>
-      <button v-for="(_, name) in decoders" :key="name" class="button small" :disabled="!text || steps.length === stepsMax" @click="decode(name)">
+      <button
+        v-for="(_, name) in decoders"
+        :key="name"
+        class="button small"
+        :disabled="!text || steps.length === stepsMax"
+        @click="decode(name)"
+      >
         {{ t(`evidence.decode.${name}`) }}
       </button>
-      <button class="tool" :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('close')"><X class="icon" /></button>
+      <button class="tool" :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('close')">
+        <X class="icon" />
+      </button>
     </p>
-    <textarea v-model="text" class="mono" rows="1" spellcheck="false" :aria-label="t('evidence.decode.input')" :placeholder="t('evidence.decode.input')" />
+    <textarea
+      v-model="text"
+      class="mono"
+      rows="1"
+      spellcheck="false"
+      :aria-label="t('evidence.decode.input')"
+      :placeholder="t('evidence.decode.input')"
+    />
     <template v-if="steps.length">
       <p class="note spread">
         {{ steps.map((s) => t(`evidence.decode.${s.encoding}`)).join(' → ') }}
@@ -46,7 +61,9 @@ function decode(encoding: Encoding) {
       </p>
       <output class="mono" tabindex="0"><Runs :runs="result" /></output>
     </template>
-    <p v-if="failed" class="warn" role="status">{{ t('evidence.decode.failed', { name: t(`evidence.decode.${failed}`) }) }}</p>
+    <p v-if="failed" class="warn" role="status">
+      {{ t('evidence.decode.failed', { name: t(`evidence.decode.${failed}`) }) }}
+    </p>
   </div>
 </template>
 

@@ -12,7 +12,11 @@ import { masked, type Row } from '../search/rows'
 defineProps<{ alert: Placed; events: SessionEvents }>()
 const { t } = useI18n()
 const kindOf = ({ fields: f }: Row) =>
-  f['file.size'] ? t('evidence.events.file') : f['network.community_id'] ? t('evidence.events.flow') : f['network.protocol']?.toUpperCase()
+  f['file.size']
+    ? t('evidence.events.file')
+    : f['network.community_id']
+      ? t('evidence.events.flow')
+      : f['network.protocol']?.toUpperCase()
 </script>
 
 <template>
@@ -25,7 +29,9 @@ const kindOf = ({ fields: f }: Row) =>
       <span>{{ row.fields['http.response.status_code'] ?? row.fields['dns.response_code'] }}</span>
     </li>
   </ol>
-  <p v-if="events.rows && events.partial" class="warn">{{ t('evidence.events.partial', { site: nameOf(alert.origin) }) }}</p>
+  <p v-if="events.rows && events.partial" class="warn">
+    {{ t('evidence.events.partial', { site: nameOf(alert.origin) }) }}
+  </p>
   <p v-else-if="events.rows && !events.rows.length" class="second">{{ t('evidence.events.none') }}</p>
   <p v-if="events.more" class="note">{{ t('evidence.events.more', { n: formatCount(events.more) }) }}</p>
   <p class="links">

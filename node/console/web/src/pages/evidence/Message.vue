@@ -7,11 +7,19 @@ import type { Schemas } from '../../api/client'
 import { formatBytes } from '../../words/format'
 
 /** A request or a response. In a narrow layout its headers are collapsed, unless they contain the match. */
-const { side, message: m, wide } = defineProps<{ side: 'request' | 'response'; message?: Schemas['TranscriptMessage']; wide?: boolean }>()
+const {
+  side,
+  message: m,
+  wide,
+} = defineProps<{ side: 'request' | 'response'; message?: Schemas['TranscriptMessage']; wide?: boolean }>()
 const { t } = useI18n()
 const headers = ref(wide || !!m?.headers.spans.some((s) => s.match) || (side === 'response' && !m?.body.bytes))
 const facts = computed(() =>
-  [m?.body.bytes && formatBytes(m.body.bytes), m?.encoding && t('evidence.unpacked', { encoding: visible(m.encoding) }), m?.body.charset?.toUpperCase()]
+  [
+    m?.body.bytes && formatBytes(m.body.bytes),
+    m?.encoding && t('evidence.unpacked', { encoding: visible(m.encoding) }),
+    m?.body.charset?.toUpperCase(),
+  ]
     .filter(Boolean)
     .join(' · '),
 )

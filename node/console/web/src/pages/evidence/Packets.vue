@@ -8,17 +8,23 @@ const { t } = useI18n()
 const since = (at: string) => ((Date.parse(at) - Date.parse(x.packets[0]!.time)) / 1000).toFixed(3)
 function way({ source, destination }: Schemas['TranscriptPacket']) {
   if (source === x.client && destination === x.server) return t('evidence.from_client')
-  return source === x.server && destination === x.client ? t('evidence.from_server') : source && `${source} → ${destination}`
+  return source === x.server && destination === x.client
+    ? t('evidence.from_server')
+    : source && `${source} → ${destination}`
 }
 </script>
 
 <template>
-  <p class="second ends">{{ t('evidence.ends', { client: x.client, server: x.server }) }} · Community ID {{ x.community_id }}</p>
+  <p class="second ends">
+    {{ t('evidence.ends', { client: x.client, server: x.server }) }} · Community ID {{ x.community_id }}
+  </p>
   <div class="packets" role="group" tabindex="0" :aria-label="t('evidence.view.packets')">
     <table>
       <thead>
         <tr>
-          <th v-for="name in ['number', 'time', 'way', 'flags', 'bytes', 'payload']" :key="name">{{ t(`evidence.packet.${name}`) }}</th>
+          <th v-for="name in ['number', 'time', 'way', 'flags', 'bytes', 'payload']" :key="name">
+            {{ t(`evidence.packet.${name}`) }}
+          </th>
         </tr>
       </thead>
       <tbody>

@@ -17,7 +17,10 @@ import Roles from '../alerts/Roles.vue'
 const { id } = defineProps<{ id: string }>()
 const { t } = useI18n()
 const router = useRouter()
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id } } })), { watch: () => id })
+const { data, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id } } })),
+  { watch: () => id },
+)
 const alert = computed(() => data.value?.alert)
 const evidence = useEvidence(
   () => alert.value,
@@ -26,7 +29,8 @@ const evidence = useEvidence(
 const events = useSessionEvents(() => alert.value)
 
 /** The list keeps its filter in its URL, so use the browser's history when the previous entry is the list. */
-const back = () => (String(router.options.history.state.back).startsWith('/alerts/') ? router.back() : router.push(`/alerts/${id}`))
+const back = () =>
+  String(router.options.history.state.back).startsWith('/alerts/') ? router.back() : router.push(`/alerts/${id}`)
 </script>
 
 <template>

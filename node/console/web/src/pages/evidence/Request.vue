@@ -30,8 +30,12 @@ const request = computed(() => exact.value ?? events.request)
     </div>
     <div>
       <dt class="note">{{ t('evidence.status') }}</dt>
-      <dd class="status" :class="request.status ? 'mono' : 'second'">{{ request.status || t('evidence.unanswered') }}</dd>
-      <dd v-if="!exact && events.request && events.request.among > 1" class="note">{{ t('evidence.nearest', { n: events.request.among }) }}</dd>
+      <dd class="status" :class="request.status ? 'mono' : 'second'">
+        {{ request.status || t('evidence.unanswered') }}
+      </dd>
+      <dd v-if="!exact && events.request && events.request.among > 1" class="note">
+        {{ t('evidence.nearest', { n: events.request.among }) }}
+      </dd>
     </div>
   </dl>
 </template>

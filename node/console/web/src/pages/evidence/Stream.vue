@@ -19,17 +19,23 @@ const way = (c: Schemas['TranscriptChunk']) => t(c.from_client ? 'evidence.from_
 </script>
 
 <template>
-  <button v-if="from" class="link" @click="from = Math.max(from - step, 0)">{{ t('evidence.earlier', { n: from }) }}</button>
+  <button v-if="from" class="link" @click="from = Math.max(from - step, 0)">
+    {{ t('evidence.earlier', { n: from }) }}
+  </button>
   <div v-for="(c, i) in shown" :key="from + i" class="chunk" :class="{ client: c.from_client, own: c.alert }">
     <p v-if="c.missing" class="warn">{{ t('evidence.missing', { n: formatCount(c.missing) }) }}</p>
     <p class="note">
       <b>{{ way(c) }}</b>
-      {{ [instant(c.time), formatBytes(c.content.bytes), c.content.charset?.toUpperCase()].filter(Boolean).join(' · ') }}
+      {{
+        [instant(c.time), formatBytes(c.content.bytes), c.content.charset?.toUpperCase()].filter(Boolean).join(' · ')
+      }}
       <span v-if="c.alert" class="tag">{{ t('evidence.raised') }}</span>
     </p>
     <Content v-if="c.content.bytes" :content="c.content" :label="way(c)" />
   </div>
-  <button v-if="to < chunks.length" class="link" @click="to += step">{{ t('evidence.later', { n: chunks.length - to }) }}</button>
+  <button v-if="to < chunks.length" class="link" @click="to += step">
+    {{ t('evidence.later', { n: chunks.length - to }) }}
+  </button>
 </template>
 
 <style scoped>

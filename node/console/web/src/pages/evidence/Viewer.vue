@@ -19,18 +19,33 @@ import { nameOf, siteOf, isUnreachable } from '../../tree'
 import { formatMinute } from '../../words/time'
 
 /** An alert's evidence: request and response or the stream, the packets, the log lines, and the events of its session. */
-const { alert: a, evidence } = defineProps<{ alert: Placed; group: string; evidence: Evidence; events: SessionEvents; wide?: boolean }>()
+const { alert: a, evidence } = defineProps<{
+  alert: Placed
+  group: string
+  evidence: Evidence
+  events: SessionEvents
+  wide?: boolean
+}>()
 const { t } = useI18n()
 const site = computed(() => nameOf(a.origin))
 const x = computed(() => evidence.fetched?.transcript)
 
 const views = computed(() =>
-  Object.entries({ http: x.value?.exchanges, stream: x.value?.stream, packets: x.value, lines: evidence.fetched?.events, events: a.flow_id })
+  Object.entries({
+    http: x.value?.exchanges,
+    stream: x.value?.stream,
+    packets: x.value,
+    lines: evidence.fetched?.events,
+    events: a.flow_id,
+  })
     .filter(([, there]) => there)
     .map(([value]) => ({ value, label: t(`evidence.view.${value}`) })),
 )
 const chosen = ref('')
-const view = computed({ get: () => (views.value.find((v) => v.value === chosen.value) ?? views.value[0])?.value ?? '', set: (v) => (chosen.value = v) })
+const view = computed({
+  get: () => (views.value.find((v) => v.value === chosen.value) ?? views.value[0])?.value ?? '',
+  set: (v) => (chosen.value = v),
+})
 
 // Scroll to the evidence after the user requests it.
 const root = useTemplateRef('root')
@@ -62,14 +77,23 @@ onScopeDispose(() => document.removeEventListener('selectionchange', selected))
     <template v-if="!evidence.fetched">
       <p v-if="!evidence.kept" class="note">{{ t('evidence.none', { site }) }}</p>
       <p v-else-if="!hasRight('raw')" class="note">{{ t('evidence.not_yours', { site }) }}</p>
-      <p v-else-if="evidence.busy" class="second" role="status">{{ t(evidence.waiting ? 'evidence.waiting' : 'evidence.asking', { site }) }}</p>
+      <p v-else-if="evidence.busy" class="second" role="status">
+        {{ t(evidence.waiting ? 'evidence.waiting' : 'evidence.asking', { site }) }}
+      </p>
       <Reason v-else :evidence :site @asked="asked = true" />
-      <ErrorMessage :text="evidence.error || (evidence.kept && isUnreachable(siteOf(a.origin)) ? t('evidence.problem.unavailable', { site }) : '')" />
+      <ErrorMessage
+        :text="
+          evidence.error ||
+          (evidence.kept && isUnreachable(siteOf(a.origin)) ? t('evidence.problem.unavailable', { site }) : '')
+        "
+      />
     </template>
     <div v-if="views.length" class="bar">
       <Choice v-if="views.length > 1" v-model="view" :options="views" :label="t('evidence.title')" />
       <h3 v-else>{{ views[0]!.label }}</h3>
-      <RouterLink v-if="x && !wide" class="widen" :to="`/alerts/${a.id}/evidence`">{{ t('evidence.widen') }}</RouterLink>
+      <RouterLink v-if="x && !wide" class="widen" :to="`/alerts/${a.id}/evidence`">
+        {{ t('evidence.widen') }}
+      </RouterLink>
     </div>
     <Exchanges v-if="view === 'http'" :exchanges="x!.exchanges!" :wide />
     <Stream v-else-if="view === 'stream'" :chunks="x!.stream!" />
@@ -92,7 +116,12 @@ onScopeDispose(() => document.removeEventListener('selectionchange', selected))
       <div class="acts">
         <Attach v-if="x && hasRight('cases')" :alert="a" :group :fetched="evidence.fetched" />
         <button v-if="x" class="button small" @click="save">{{ t('evidence.save') }}</button>
-        <button v-if="selection === undefined" class="button small" :title="t('evidence.decode.input')" @click="selection = ''">
+        <button
+          v-if="selection === undefined"
+          class="button small"
+          :title="t('evidence.decode.input')"
+          @click="selection = ''"
+        >
           {{ t('evidence.decode.title') }}…
         </button>
       </div>
@@ -100,7 +129,12 @@ onScopeDispose(() => document.removeEventListener('selectionchange', selected))
         {{ t('evidence.fetched', { site }) }}
         <template v-if="evidence.reason">
           ·
-          {{ t(evidence.reason.group ? 'evidence.of_alert' : 'evidence.of_shift', { why: evidence.reason.why, until: formatMinute(evidence.reason.until) }) }}
+          {{
+            t(evidence.reason.group ? 'evidence.of_alert' : 'evidence.of_shift', {
+              why: evidence.reason.why,
+              until: formatMinute(evidence.reason.until),
+            })
+          }}
           <button class="link" @click="evidence.withdraw">{{ t('evidence.withdraw') }}</button>
         </template>
         <span v-if="wide && x" class="digest">SM3 {{ evidence.fetched.sm3 }}</span>

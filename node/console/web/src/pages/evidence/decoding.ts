@@ -1,7 +1,8 @@
 // Decoders take and return bytes, so that they can be chained: URL and then GBK, or Base64 twice. Bytes are strings of the characters 0 to 255.
 
 const bytesOf = (binary: string) => Uint8Array.from(binary, (c) => c.charCodeAt(0))
-export const fromText = (text: string) => Array.from(new TextEncoder().encode(text), (b) => String.fromCharCode(b)).join('')
+export const fromText = (text: string) =>
+  Array.from(new TextEncoder().encode(text), (b) => String.fromCharCode(b)).join('')
 const byte = (digits: string, base = 16) => String.fromCharCode(parseInt(digits, base))
 const character = (n: number, otherwise: string) => (n <= 0x10ffff ? fromText(String.fromCodePoint(n)) : otherwise)
 
@@ -14,7 +15,8 @@ function read(binary: string, charset: string): string | undefined {
 }
 
 /** Decodes bytes as UTF-8. If they are invalid, non-ASCII bytes are shown as \xNN, because parts of a GBK text would decode to the wrong characters. */
-export const toText = (binary: string) => read(binary, 'utf-8') ?? binary.replace(/[\x80-\xff]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`)
+export const toText = (binary: string) =>
+  read(binary, 'utf-8') ?? binary.replace(/[\x80-\xff]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`)
 
 /** Runs of \uXXXX or %uXXXX are decoded together, because a character may be a surrogate pair. */
 const utf16 = (run: string) => fromText(run.replace(/.u+(.{4})/gi, (_, unit: string) => byte(unit)))
@@ -22,17 +24,71 @@ const utf16 = (run: string) => fromText(run.replace(/.u+(.{4})/gi, (_, unit: str
 // Common HTML entities, and those that attacks use to bypass filters.
 const entities = new Map(
   Object.entries({
-    ...{ lt: '<', gt: '>', amp: '&', quot: '"', apos: "'", nbsp: '\u00a0', copy: '©', reg: '®', yen: '¥', middot: '·', times: '×', hellip: '…' },
-    ...{ ldquo: '“', rdquo: '”', lsquo: '‘', rsquo: '’', laquo: '«', raquo: '»', ndash: '–', mdash: '—', tab: '\t', newline: '\n', excl: '!', num: '#' },
-    ...{ dollar: '$', percnt: '%', lpar: '(', rpar: ')', ast: '*', plus: '+', comma: ',', period: '.', sol: '/', colon: ':', semi: ';', equals: '=' },
-    ...{ quest: '?', commat: '@', lsqb: '[', rsqb: ']', lbrack: '[', rbrack: ']', bsol: '\\', lowbar: '_', grave: '`', lcub: '{', rcub: '}', vert: '|' },
+    ...{
+      lt: '<',
+      gt: '>',
+      amp: '&',
+      quot: '"',
+      apos: "'",
+      nbsp: '\u00a0',
+      copy: '©',
+      reg: '®',
+      yen: '¥',
+      middot: '·',
+      times: '×',
+      hellip: '…',
+    },
+    ...{
+      ldquo: '“',
+      rdquo: '”',
+      lsquo: '‘',
+      rsquo: '’',
+      laquo: '«',
+      raquo: '»',
+      ndash: '–',
+      mdash: '—',
+      tab: '\t',
+      newline: '\n',
+      excl: '!',
+      num: '#',
+    },
+    ...{
+      dollar: '$',
+      percnt: '%',
+      lpar: '(',
+      rpar: ')',
+      ast: '*',
+      plus: '+',
+      comma: ',',
+      period: '.',
+      sol: '/',
+      colon: ':',
+      semi: ';',
+      equals: '=',
+    },
+    ...{
+      quest: '?',
+      commat: '@',
+      lsqb: '[',
+      rsqb: ']',
+      lbrack: '[',
+      rbrack: ']',
+      bsol: '\\',
+      lowbar: '_',
+      grave: '`',
+      lcub: '{',
+      rcub: '}',
+      vert: '|',
+    },
   }),
 )
 
 /** Each decoder returns undefined for input that is not in its encoding. */
 export const decoders = {
   url: (b: string) =>
-    b.replace(/\+|((?:%u[\da-f]{4})+)|%([\da-f]{2})/gi, (_, wide?: string, digits?: string) => (wide ? utf16(wide) : digits ? byte(digits) : ' ')),
+    b.replace(/\+|((?:%u[\da-f]{4})+)|%([\da-f]{2})/gi, (_, wide?: string, digits?: string) =>
+      wide ? utf16(wide) : digits ? byte(digits) : ' ',
+    ),
   base64(b: string) {
     const digits = b
       .trim()
@@ -42,20 +98,29 @@ export const decoders = {
     if (!/^[a-z\d+/]+$/i.test(digits) || digits.length % 4 === 1) return undefined
     const decoded = atob(digits)
     // PowerShell's -EncodedCommand is UTF-16.
-    const wide = decoded.length > 3 && [1, 3].every((i) => !decoded.charCodeAt(i) && decoded.charCodeAt(i - 1)) && read(decoded, 'utf-16le')
+    const wide =
+      decoded.length > 3 &&
+      [1, 3].every((i) => !decoded.charCodeAt(i) && decoded.charCodeAt(i - 1)) &&
+      read(decoded, 'utf-16le')
     return wide && !wide.includes('\0') ? fromText(wide) : decoded
   },
   hex(b: string) {
     const digits = b.replace(/0x|\\x|[\s,:|]/gi, '')
-    return /^[\da-f]+$/i.test(digits) && digits.length % 2 === 0 ? digits.replace(/../g, (pair) => byte(pair)) : undefined
+    return /^[\da-f]+$/i.test(digits) && digits.length % 2 === 0
+      ? digits.replace(/../g, (pair) => byte(pair))
+      : undefined
   },
   unicode: (b: string) =>
-    b.replace(/((?:(?:\\u+|%u)[\da-f]{4})+)|\\u\{([\da-f]{1,6})\}|\\x([\da-f]{2})|\\([0-3][0-7]{2})/gi, (all, ...[wide, point, digits, octal]: string[]) =>
-      wide ? utf16(wide) : point ? character(parseInt(point, 16), all) : digits ? byte(digits) : byte(octal!, 8),
+    b.replace(
+      /((?:(?:\\u+|%u)[\da-f]{4})+)|\\u\{([\da-f]{1,6})\}|\\x([\da-f]{2})|\\([0-3][0-7]{2})/gi,
+      (all, ...[wide, point, digits, octal]: string[]) =>
+        wide ? utf16(wide) : point ? character(parseInt(point, 16), all) : digits ? byte(digits) : byte(octal!, 8),
     ),
   html: (b: string) =>
     b.replace(/&#x([\da-f]+);?|&#(\d+);?|&([a-z]+);/gi, (all, ...[digits, decimal, name]: string[]) =>
-      name ? fromText(entities.get(name.toLowerCase()) ?? all) : character(digits ? parseInt(digits, 16) : Number(decimal), all),
+      name
+        ? fromText(entities.get(name.toLowerCase()) ?? all)
+        : character(digits ? parseInt(digits, 16) : Number(decimal), all),
     ),
   gbk(b: string) {
     const text = read(

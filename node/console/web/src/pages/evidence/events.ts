@@ -11,24 +11,31 @@ export type SessionEvents = ReturnType<typeof useSessionEvents>
 const eventsMax = 100
 const retry = 5000
 
-const either = (field: string, values: unknown[]) => ['source', 'destination'].map((end) => oneOf(`${end}.${field}`, values.map(String))).join(' ')
+const either = (field: string, values: unknown[]) =>
+  ['source', 'destination'].map((end) => oneOf(`${end}.${field}`, values.map(String))).join(' ')
 const between = (a: Placed) => either('ip', [a.src_ip, a.dest_ip])
 
 /** Only a flow's last event has its Community ID, but all have its number. Numbers start again at a restart, so addresses and ports are compared too. */
 function ofSession(a: Placed): string {
   const ports = a.src_port && a.dest_port && either('port', [a.src_port, a.dest_port])
-  return [Number.isSafeInteger(a.flow_id) && `fengsui.flow.id:=${a.flow_id}`, between(a), ports].filter(Boolean).join(' ')
+  return [Number.isSafeInteger(a.flow_id) && `fengsui.flow.id:=${a.flow_id}`, between(a), ports]
+    .filter(Boolean)
+    .join(' ')
 }
 
 const around = (a: Placed, hours: number) => new Date(Date.parse(listedTimeOf(a)) + hours * 3_600_000).toJSON()
-const search = (a: Placed, q: string) => ({ name: 'search', query: { in: 'events', from: around(a, -1), to: around(a, 1), scope: a.origin, q } })
+const search = (a: Placed, q: string) => ({
+  name: 'search',
+  query: { in: 'events', from: around(a, -1), to: around(a, 1), scope: a.origin, q },
+})
 export const searchSession = (a: Placed) => search(a, ofSession(a))
 export const searchBetween = (a: Placed) => search(a, between(a))
 
 /** Returns the packets' own time. The event of a replayed capture has it in addition to the time of the replay. */
 export const timeOf = (e: Fields) => e['fengsui.time.claimed'] ?? e['@timestamp'] ?? ''
 /** Converts to microseconds, because one millisecond may hold several requests. */
-const micros = (at: string) => Math.floor(Date.parse(at) / 1000) * 1e6 + Math.floor(Number(`0${/\.\d+/.exec(at)?.[0] ?? ''}`) * 1e6)
+const micros = (at: string) =>
+  Math.floor(Date.parse(at) / 1000) * 1e6 + Math.floor(Number(`0${/\.\d+/.exec(at)?.[0] ?? ''}`) * 1e6)
 
 /**
  * Returns the last request that began before an alert. The packet that triggers the evaluation of a response may also be the one that starts the next
@@ -41,7 +48,13 @@ export function requestOf(events: Fields[], a: Pick<Placed, 'time' | 'src_ip' | 
   const e = requests.findLast((e) => age(e) > 0 || (age(e) === 0 && !answered(e))) ?? requests.find((e) => age(e) === 0)
   const status = Number(e?.['http.response.status_code']) || undefined
   if (!e || (a.http_status && status !== a.http_status)) return undefined
-  return { method: e['http.request.method'], url: masked(e['url.original']), host: masked(e['url.domain']), status, among: requests.length }
+  return {
+    method: e['http.request.method'],
+    url: masked(e['url.original']),
+    host: masked(e['url.domain']),
+    status,
+    among: requests.length,
+  }
 }
 
 /** Loads the stored events of an alert's session. No reason is required, because they are masked like any search result. */
@@ -57,7 +70,14 @@ export function useSessionEvents(alert: () => Placed | undefined) {
   }
   async function load(a: Placed, headers = {}) {
     const { signal } = (asking = new AbortController())
-    const body = { store: 'events' as const, expr: ofSession(a), scope: `${a.origin}!`, since: around(a, -1), until: around(a, 1), limit: eventsMax }
+    const body = {
+      store: 'events' as const,
+      expr: ofSession(a),
+      scope: `${a.origin}!`,
+      since: around(a, -1),
+      until: around(a, 1),
+      limit: eventsMax,
+    }
     const [answer] = await Promise.allSettled([ask(body, { signal, headers })])
     if (signal.aborted) return
     error.value = answer.status === 'rejected' ? describeError(answer.reason) : ''

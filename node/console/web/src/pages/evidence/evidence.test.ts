@@ -9,7 +9,11 @@ import { session } from '../../session'
 
 vi.hoisted(() => {
   const stored = new Map<string, string>()
-  vi.stubGlobal('localStorage', { getItem: (k: string) => stored.get(k) ?? null, setItem: stored.set.bind(stored), removeItem: stored.delete.bind(stored) })
+  vi.stubGlobal('localStorage', {
+    getItem: (k: string) => stored.get(k) ?? null,
+    setItem: stored.set.bind(stored),
+    removeItem: stored.delete.bind(stored),
+  })
   vi.stubGlobal('window', { addEventListener() {}, setInterval() {} })
 })
 vi.mock('../../words', () => ({ i18n: { global: {} } }))
@@ -39,19 +43,34 @@ test.each<[string, Encoding[], string | undefined]>([
 ])('%s decodes by %s', (text, steps, want) => expect(decoded(text, ...steps)).toBe(want))
 
 test('what cannot be seen, or reorders text, becomes an escape', () => {
-  expect(visible('a\u202egpj.exe\0\x1b[2J\u200b\u2066\u{e0041}\r\n\tb\rc')).toBe('a\\u202egpj.exe\\x00\\x1b[2J\\u200b\\u2066\\u{e0041}\n\tb\\x0dc')
+  expect(visible('a\u202egpj.exe\0\x1b[2J\u200b\u2066\u{e0041}\r\n\tb\rc')).toBe(
+    'a\\u202egpj.exe\\x00\\x1b[2J\\u200b\\u2066\\u{e0041}\n\tb\\x0dc',
+  )
   expect(runs([{ text: 'a\r', match: true }, { text: '\nb' }]).map((r) => r.text)).toEqual(['a', '\nb'])
 })
 
 test('a dump keeps its mark across lines', () => {
   const { offsets, digits, letters } = dump({ offset: 16, spans: [{ text: '00' }, { text: '6964', match: true }] }, 2)
-  expect([offsets, digits[1], letters.map((r) => r.text)]).toEqual(['0010\n0012', { text: '69\n64 ', match: true }, ['·', 'i\nd']])
+  expect([offsets, digits[1], letters.map((r) => r.text)]).toEqual([
+    '0010\n0012',
+    { text: '69\n64 ', match: true },
+    ['·', 'i\nd'],
+  ])
 })
 
 test("an alert's request is the last that began before it", () => {
   const at = (n: number) => `2026-03-01T08:00:00.000${n}Z`
-  const server = { 'destination.ip': '10.0.0.1', 'destination.port': '80', 'http.request.method': 'GET', 'http.response.status_code': '200' }
-  const events = [5, 3, 1].map((n) => ({ ...server, '@timestamp': at(n), 'url.original': `/${n}?tel=<sealed_phone_x>` }))
+  const server = {
+    'destination.ip': '10.0.0.1',
+    'destination.port': '80',
+    'http.request.method': 'GET',
+    'http.response.status_code': '200',
+  }
+  const events = [5, 3, 1].map((n) => ({
+    ...server,
+    '@timestamp': at(n),
+    'url.original': `/${n}?tel=<sealed_phone_x>`,
+  }))
   const client = { src_ip: '198.51.100.7', src_port: 40000 }
   expect(requestOf(events, { ...client, time: at(4) })?.url).toBe('/3?tel=••••••')
   expect(requestOf(events, { src_ip: '10.0.0.1', src_port: 80, time: at(3) })?.url).toMatch('/1')
@@ -60,7 +79,8 @@ test("an alert's request is the last that began before it", () => {
 })
 
 test('a reason covers its group or the shift, for a time, and for one login', () => {
-  const logIn = (number: number) => Object.assign(session, { known: true, me: { site: '440106', number, until: '2999-01-01T00:00:00Z' } as Me })
+  const logIn = (number: number) =>
+    Object.assign(session, { known: true, me: { site: '440106', number, until: '2999-01-01T00:00:00Z' } as Me })
   logIn(1)
   state('one', 'a', false)
   expect([reasonFor('a')?.why, reasonFor('b')]).toEqual(['one', undefined])

@@ -44,7 +44,11 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
     const a = alert()
     if (!a || !reason.value) return reset()
     const { signal } = (asking = new AbortController())
-    const call = client.POST('/api/v1/triage/groups/{id}/evidence', { signal, params: { path: { id: a.id } }, body: { why: reason.value.why } })
+    const call = client.POST('/api/v1/triage/groups/{id}/evidence', {
+      signal,
+      params: { path: { id: a.id } },
+      body: { why: reason.value.why },
+    })
     const [answer] = await Promise.allSettled([unwrap(call)])
     if (signal.aborted) return
     const code = answer.status === 'rejected' && answer.reason instanceof Problem ? answer.reason.code : ''

@@ -44,7 +44,10 @@ export function reasonFor(group: string): Reason | undefined {
 
 export function state(why: string, group: string, shift: boolean) {
   const until = Math.min(serverTime() + shiftHours * 3_600_000, Date.parse(session.me?.until ?? '') || Infinity)
-  keep([...reasons.value.filter((r) => r.group !== group && (r.group || !shift)), { why, until, group: shift ? undefined : group }])
+  keep([
+    ...reasons.value.filter((r) => r.group !== group && (r.group || !shift)),
+    { why, until, group: shift ? undefined : group },
+  ])
 }
 
 export const withdraw = (reason: Reason) => keep(reasons.value.filter((r) => r !== reason))

@@ -57,13 +57,21 @@ export const noteOf = ({ code, n = 0 }: Schemas['TranscriptNote']) =>
 
 /** Describes which part of the content is shown. Returns '' if all of it is. */
 export const partOf = (c: Content) =>
-  c.shown < c.bytes ? t('evidence.part', { from: formatCount((c.offset ?? 0) + 1), to: formatCount((c.offset ?? 0) + c.shown), all: formatCount(c.bytes) }) : ''
+  c.shown < c.bytes
+    ? t('evidence.part', {
+        from: formatCount((c.offset ?? 0) + 1),
+        to: formatCount((c.offset ?? 0) + c.shown),
+        all: formatCount(c.bytes),
+      })
+    : ''
 
 function plain(c: Content): string {
   if (!c.hex) return [joined(runs(c.spans)), partOf(c) && `[${partOf(c)}]`].filter(Boolean).join('\n')
   const { offsets, digits, letters } = dump(c, 16)
   const [d, l] = [joined(digits).split('\n'), joined(letters).split('\n')]
-  return [...offsets.split('\n').map((at, i) => `${at}  ${d[i]?.padEnd(48)} ${l[i]}`), partOf(c) && `[${partOf(c)}]`].filter(Boolean).join('\n')
+  return [...offsets.split('\n').map((at, i) => `${at}  ${d[i]?.padEnd(48)} ${l[i]}`), partOf(c) && `[${partOf(c)}]`]
+    .filter(Boolean)
+    .join('\n')
 }
 
 export const stamp = (at: string) => toBeijingTime(at).replace('T', ' ')
@@ -74,12 +82,21 @@ export const instant = (at: string) => (formatTime(at).includes('-') ? stamp(at)
 /** Formats an event behind an alert as one line. The probe's events have no text of their own. */
 export function lineOf(e: Record<string, string>): string {
   const ends = [e['source.ip'], e['destination.ip']].filter(Boolean).join(' → ')
-  const facts = [formatTime(e['@timestamp'] ?? ''), e['event.dataset'], ends, e['user.name'], e['url.original'] ?? e['dns.question.name']]
+  const facts = [
+    formatTime(e['@timestamp'] ?? ''),
+    e['event.dataset'],
+    ends,
+    e['user.name'],
+    e['url.original'] ?? e['dns.question.name'],
+  ]
   return visible(e['event.original'] || e.message || facts.filter(Boolean).join(' '))
 }
 
 /** The transcript as a text file, which names its capture by its digest. */
-export function transcriptFile(a: Schemas['PlacedAlert'], { transcript: x, sm3, hits = [] }: Schemas['Exhibit']): string {
+export function transcriptFile(
+  a: Schemas['PlacedAlert'],
+  { transcript: x, sm3, hits = [] }: Schemas['Exhibit'],
+): string {
   const notes = (list: Schemas['TranscriptNote'][] = []) => list.map((n) => `[${noteOf(n)}]`)
   const message = (title: string, m?: Schemas['TranscriptMessage']) => [
     `\n==== ${title} ====`,

@@ -17,9 +17,16 @@ const article = ref<HTMLElement>()
 const language = computed(() => locale.value as Language)
 const asked = useParam('page')
 const name = computed(() => asked.value || indexes[language.value])
-const { data: shown, error } = useLoad(async () => ({ name: name.value, parts: (await pages.get(name.value)?.())?.default }), { watch: () => name.value })
+const { data: shown, error } = useLoad(
+  async () => ({ name: name.value, parts: (await pages.get(name.value)?.())?.default }),
+  { watch: () => name.value },
+)
 
-const address = (page?: string, anchor = '') => ({ path: '/help', query: { ...route.query, page }, hash: anchor && `#${anchor}` })
+const address = (page?: string, anchor = '') => ({
+  path: '/help',
+  query: { ...route.query, page },
+  hash: anchor && `#${anchor}`,
+})
 const idOf = (anchor: string) => `manual-${anchor}` // headings must not take the ids of the console
 
 function render(part: Part): VNodeChild {
@@ -52,9 +59,16 @@ watch(language, (to) => {
 
 <template>
   <div class="manual">
-    <RouterLink v-if="asked" class="index" :to="address()" :aria-current="false">{{ t('help.manual.index') }}</RouterLink>
+    <RouterLink v-if="asked" class="index" :to="address()" :aria-current="false">
+      {{ t('help.manual.index') }}
+    </RouterLink>
     <ErrorMessage :text="error ? t('help.manual.unread') : shown && !shown.parts ? t('help.manual.unknown') : ''" />
-    <article v-if="shown?.parts && !error" ref="article" :key="shown.name" :lang="isChinese(shown.name) ? 'zh-CN' : 'en'">
+    <article
+      v-if="shown?.parts && !error"
+      ref="article"
+      :key="shown.name"
+      :lang="isChinese(shown.name) ? 'zh-CN' : 'en'"
+    >
       <Content :parts="shown.parts" />
     </article>
   </div>

@@ -9,7 +9,10 @@ const { t } = useI18n()
 </script>
 
 <template>
-  <RouterLink v-if="alert.metadata?.touch && alert.origin === tree.root?.site" :to="{ path: '/watch/decoys', query: { touch: alert.metadata.touch[0] } }">
+  <RouterLink
+    v-if="alert.metadata?.touch && alert.origin === tree.root?.site"
+    :to="{ path: '/watch/decoys', query: { touch: alert.metadata.touch[0] } }"
+  >
     {{ t('decoys.transcript') }}
   </RouterLink>
 </template>

@@ -15,9 +15,17 @@ import { formatTime, formatLatency } from '../../words/format'
 const { id } = defineProps<{ id: string }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { data: connection, error } = useLoad((o) => unwrap(client.GET('/api/v1/decoy-touches/{id}', { ...o, params: { path: { id } } })), { every: 2000 })
+const { data: connection, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/decoy-touches/{id}', { ...o, params: { path: { id } } })),
+  { every: 2000 },
+)
 const turns = computed(() =>
-  connection.value?.lines?.map((l) => ({ label: t(`decoys.deed.${l.deed}`), said: l.text, answer: l.answer, grave: levelOf[l.deed] === 1 })),
+  connection.value?.lines?.map((l) => ({
+    label: t(`decoys.deed.${l.deed}`),
+    said: l.text,
+    answer: l.answer,
+    grave: levelOf[l.deed] === 1,
+  })),
 )
 </script>
 
@@ -42,8 +50,13 @@ const turns = computed(() =>
         }}
       </p>
       <p class="inline">
-        <RouterLink class="button main" :to="{ path: '/alerts', query: { q: connection.source } }">{{ t('decoys.alerts') }}</RouterLink>
-        <RouterLink class="button" :to="{ path: '/search', query: { in: 'events', q: `source.ip:='${connection.source}'` } }">
+        <RouterLink class="button main" :to="{ path: '/alerts', query: { q: connection.source } }">
+          {{ t('decoys.alerts') }}
+        </RouterLink>
+        <RouterLink
+          class="button"
+          :to="{ path: '/search', query: { in: 'events', q: `source.ip:='${connection.source}'` } }"
+        >
           {{ t('decoys.traffic') }}
         </RouterLink>
       </p>

@@ -29,10 +29,13 @@ const { t } = useI18n()
 const q = useParam('q')
 const limit = 200
 const { data: honeypots, reload } = useLoad((o) => unwrap(client.GET('/api/v1/decoys', o)), { every: 3000 })
-const { data: connections, error } = useLoad((o) => unwrap(client.GET('/api/v1/decoy-touches', { ...o, params: { query: { q: q.value, limit } } })), {
-  every: 5000,
-  watch: () => q.value,
-})
+const { data: connections, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/decoy-touches', { ...o, params: { query: { q: q.value, limit } } })),
+  {
+    every: 5000,
+    watch: () => q.value,
+  },
+)
 
 const editing = ref<Partial<Honeypot>>()
 const fields = (d: Honeypot): Field[] => [
@@ -44,9 +47,13 @@ const fields = (d: Honeypot): Field[] => [
   { name: 'ignore', type: 'list' },
   { name: 'off', type: 'checkbox' },
 ]
-const save = (d: Honeypot) => unwrap(client.POST('/api/v1/decoys', { body: { ...d, ignore: d.ignore?.map((text) => text.trim()).filter(Boolean) } }))
+const save = (d: Honeypot) =>
+  unwrap(
+    client.POST('/api/v1/decoys', { body: { ...d, ignore: d.ignore?.map((text) => text.trim()).filter(Boolean) } }),
+  )
 const remove = () => unwrap(client.DELETE('/api/v1/decoys/{id}', { params: { path: { id: editing.value!.id! } } }))
-const standing = ({ off, state }: Honeypot) => state?.trouble ?? t(`decoys.state.${off ? 'off' : !state ? 'silent' : state.namespaces ? 'cell' : 'filter'}`)
+const standing = ({ off, state }: Honeypot) =>
+  state?.trouble ?? t(`decoys.state.${off ? 'off' : !state ? 'silent' : state.namespaces ? 'cell' : 'filter'}`)
 
 const id = useSelectedRow('touch', () => connections.value?.map((x) => x.id))
 const columns = computed(() => [
@@ -62,13 +69,19 @@ const columns = computed(() => [
     <Tabs>
       <AddButton v-if="hasRight('issue')" @click="editing = { service: 'ssh' }">{{ t('decoys.add') }}</AddButton>
     </Tabs>
-    <PageSummary v-if="honeypots" :text="t('decoys.summary', { n: honeypots.filter((d) => d.state?.address).length })">{{ t('decoys.alarms') }}</PageSummary>
+    <PageSummary v-if="honeypots" :text="t('decoys.summary', { n: honeypots.filter((d) => d.state?.address).length })">
+      {{ t('decoys.alarms') }}
+    </PageSummary>
     <div class="bar">
       <input v-model.lazy.trim="q" type="search" :aria-label="t('decoys.find')" :placeholder="t('decoys.find')" />
       <span v-if="connections?.length === limit" class="note">{{ t('decoys.newest', { n: limit }) }}</span>
     </div>
     <ErrorMessage :text="error" />
-    <Empty v-if="connections && !connections.length" :title="t(q ? 'decoys.no_match' : 'decoys.none')" :help="q ? '' : t('decoys.none_help')" />
+    <Empty
+      v-if="connections && !connections.length"
+      :title="t(q ? 'decoys.no_match' : 'decoys.none')"
+      :help="q ? '' : t('decoys.none_help')"
+    />
     <DataTable v-else v-model="id" v-slot="{ row: x }" class="list" :columns :rows="connections" row-key="id">
       <td class="second">{{ formatTime(x.began) }}</td>
       <td>
@@ -111,9 +124,13 @@ const columns = computed(() => [
                 <b>{{ d.id }}</b>
                 <span class="tag">{{ services[d.service] }}</span>
               </span>
-              <button v-if="hasRight('issue')" class="button small quiet" @click="editing = d">{{ t('decoys.edit') }}</button>
+              <button v-if="hasRight('issue')" class="button small quiet" @click="editing = d">
+                {{ t('decoys.edit') }}
+              </button>
             </p>
-            <p class="note" :class="{ bad: d.state?.trouble }">{{ joinParts(d.node, d.state?.address ?? d.listen, standing(d)) }}</p>
+            <p class="note" :class="{ bad: d.state?.trouble }">
+              {{ joinParts(d.node, d.state?.address ?? d.listen, standing(d)) }}
+            </p>
           </div>
         </ContentSection>
       </template>

@@ -18,19 +18,31 @@ const emit = defineEmits<{ source: [address: string] }>()
 const { t } = useI18n()
 const id = useParam('report', 'current')
 const { data: written } = useLoad((o) => unwrap(client.GET('/api/v1/decoy-reports', o)))
-const { data: report, error } = useLoad((o) => unwrap(client.GET('/api/v1/decoy-reports/{id}', { ...o, params: { path: { id: id.value } } })), {
-  every: 15_000,
-  watch: () => id.value,
-})
+const { data: report, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/decoy-reports/{id}', { ...o, params: { path: { id: id.value } } })),
+  {
+    every: 15_000,
+    watch: () => id.value,
+  },
+)
 const day = (n: number) => toBeijingTime(Date.parse(report.value!.from) + n * 86_400_000).slice(5, 10)
 const bars = computed(() => report.value?.days.map((n, i) => ({ label: day(i), values: [n] })) ?? [])
 </script>
 
 <template>
-  <ContentSection class="hunt" :title="t('decoys.report')" :note="report?.id === 'current' ? t('decoys.due', { day: day(6) }) : ''">
+  <ContentSection
+    class="hunt"
+    :title="t('decoys.report')"
+    :note="report?.id === 'current' ? t('decoys.due', { day: day(6) }) : ''"
+  >
     <template #end>
       <template v-if="report && hasRight('cases')">
-        <a v-for="format in ['pdf', 'docx']" :key="format" :href="`/api/v1/decoy-reports/${report.id}/print?format=${format}`" download>
+        <a
+          v-for="format in ['pdf', 'docx']"
+          :key="format"
+          :href="`/api/v1/decoy-reports/${report.id}/print?format=${format}`"
+          download
+        >
           {{ format.toUpperCase() }}
         </a>
       </template>
@@ -45,7 +57,13 @@ const bars = computed(() => report.value?.days.map((n, i) => ({ label: day(i), v
         {{ t('decoys.sum', { n: formatCount(report.touches), addresses: formatCount(report.addresses) }) }}
         <b v-if="report.inside" class="bad">{{ t('decoys.insiders', { n: report.inside }) }}</b>
       </p>
-      <BarChart :title="t('decoys.daily')" :series="[{ name: t('decoys.touches'), tone: 'low' }]" :bars :ticks="7" axis />
+      <BarChart
+        :title="t('decoys.daily')"
+        :series="[{ name: t('decoys.touches'), tone: 'low' }]"
+        :bars
+        :ticks="7"
+        axis
+      />
       <p v-for="s in report.sources?.slice(0, 8)" :key="s.address" class="spread">
         <span class="inline">
           <SeverityIcon :severity="levelOf[s.deed]" />

@@ -19,14 +19,20 @@ function picked(chosen: File) {
   error.value = chosen.size > 32 << 20 ? t('hosts.too_large') : ''
   if (error.value) return
   file.value = chosen
-  const [, name, to, arch] = /^(.+)_(.+)_(.+)\.deb$/.exec(chosen.name) ?? /^(.+)-([^-]+-[^-]+)\.(\w+)\.rpm$/.exec(chosen.name) ?? []
-  Object.assign(form, to ? { kind: 'patch', name, to: to.replace('%3a', ':'), arch } : { kind: 'library', name: chosen.name })
+  const [, name, to, arch] =
+    /^(.+)_(.+)_(.+)\.deb$/.exec(chosen.name) ?? /^(.+)-([^-]+-[^-]+)\.(\w+)\.rpm$/.exec(chosen.name) ?? []
+  Object.assign(
+    form,
+    to ? { kind: 'patch', name, to: to.replace('%3a', ':'), arch } : { kind: 'library', name: chosen.name },
+  )
 }
 
 const announce = () =>
   run(async () => {
     await unwrap(
-      client.POST('/api/v1/fleet/updates', { body: { ...form, fixes: items(fixes.value), content: file.value && (await readAsBase64(file.value)) } }),
+      client.POST('/api/v1/fleet/updates', {
+        body: { ...form, fixes: items(fixes.value), content: file.value && (await readAsBase64(file.value)) },
+      }),
     )
     emit('made')
     emit('close')

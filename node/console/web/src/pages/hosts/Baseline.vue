@@ -15,7 +15,11 @@ import { fires } from './hosts'
 /** The baseline checks for hosts, with the most frequently failed first. */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/baseline', o)), { every: 10_000 })
-const rows = computed(() => data.value?.checks.map((c) => ({ ...c, failing: data.value?.failing[c.id] ?? 0 })).sort((a, b) => b.failing - a.failing))
+const rows = computed(() =>
+  data.value?.checks
+    .map((c) => ({ ...c, failing: data.value?.failing[c.id] ?? 0 }))
+    .sort((a, b) => b.failing - a.failing),
+)
 const { run, error: actionError } = useAction()
 const draft = ref<Schemas['FleetOwnChecks']>()
 const example =
@@ -35,7 +39,9 @@ const columns = computed(() => [
 <template>
   <div class="bar">
     <slot />
-    <button v-if="data && hasRight('issue')" class="button small push" @click="draft = { ...data.own }">{{ t('hosts.own_checks') }}</button>
+    <button v-if="data && hasRight('issue')" class="button small push" @click="draft = { ...data.own }">
+      {{ t('hosts.own_checks') }}
+    </button>
   </div>
   <ErrorMessage :text="error" />
   <DataTable v-slot="{ row: c }" class="list" :columns :rows row-key="id">

@@ -40,7 +40,12 @@ async function act(what: keyof typeof calls) {
   </p>
   <p v-else class="inline">
     <button v-if="host.isolation" class="button main" @click="act('release')">{{ t('hosts.release') }}</button>
-    <button class="button" :class="{ main: !host.isolation && allowed }" :disabled="!allowed" @click="asking = 'isolate'">
+    <button
+      class="button"
+      :class="{ main: !host.isolation && allowed }"
+      :disabled="!allowed"
+      @click="asking = 'isolate'"
+    >
       {{ t(host.isolation ? 'hosts.isolate_anew' : 'hosts.isolate') }}
     </button>
     <button class="button" @click="asking = 'revoke'">{{ t('hosts.revoke') }}</button>

@@ -21,10 +21,21 @@ const state = useOneOf('state', ['', ...states])
 const [text, lacks, fails] = [useParam('q'), useParam('lacks'), useParam('fails')]
 const size = 100
 const offset = useOffset(() => [state.value, text.value, lacks.value, fails.value])
-const query = () => ({ q: text.value, state: state.value, lacks: lacks.value, fails: fails.value, offset: offset.value, limit: size })
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/hosts', { ...o, params: { query: query() } })), { every: 2000, watch: query })
+const query = () => ({
+  q: text.value,
+  state: state.value,
+  lacks: lacks.value,
+  fails: fails.value,
+  offset: offset.value,
+  limit: size,
+})
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/hosts', { ...o, params: { query: query() } })), {
+  every: 2000,
+  watch: query,
+})
 const host = useSelectedRow('host', () => data.value?.rows?.map((h) => h.name))
-const rest = (h: Schemas['FleetRow']) => (['failed', 'changed'] as const).filter((k) => h[k]).map((k) => t(`hosts.has.${k}`, { n: h[k] }))
+const rest = (h: Schemas['FleetRow']) =>
+  (['failed', 'changed'] as const).filter((k) => h[k]).map((k) => t(`hosts.has.${k}`, { n: h[k] }))
 const columns = computed(() => [
   t('hosts.column.host'),
   { label: t('hosts.column.system'), width: '28%' },
@@ -42,14 +53,29 @@ const columns = computed(() => [
       {{ fails ? t('hosts.only_failing', { check: fails }) : t('hosts.only_lacking') }}
       <X class="icon" aria-hidden="true" />
     </button>
-    <input v-model.lazy="text" class="push" type="search" maxlength="100" :aria-label="t('hosts.find')" :placeholder="t('hosts.find')" />
+    <input
+      v-model.lazy="text"
+      class="push"
+      type="search"
+      maxlength="100"
+      :aria-label="t('hosts.find')"
+      :placeholder="t('hosts.find')"
+    />
     <select v-model="state" :aria-label="t('hosts.column.state')">
       <option value="">{{ t('hosts.any_state') }}</option>
       <option v-for="s in states" :key="s" :value="s">{{ t(`hosts.state.${s}`) }}</option>
     </select>
   </div>
   <ErrorMessage :text="error" />
-  <DataTable v-if="data?.total" v-model="host" v-slot="{ row: h }" class="list" :columns :rows="data.rows" row-key="name">
+  <DataTable
+    v-if="data?.total"
+    v-model="host"
+    v-slot="{ row: h }"
+    class="list"
+    :columns
+    :rows="data.rows"
+    row-key="name"
+  >
     <td>
       <button>{{ h.name }}</button>
       <p class="note">{{ h.address }}</p>

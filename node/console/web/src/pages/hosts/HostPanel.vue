@@ -22,16 +22,26 @@ const props = defineProps<{ name: string; fleet: Schemas['FleetOverview'] }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const params = { path: { host: props.name } }
-const { data: host, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/hosts/{host}', { ...o, params })), { every: 2000 })
-const checked = (state: string) => (host.value?.checks ?? []).filter((c) => c.state === state).sort((a, b) => fires(a.severity) - fires(b.severity))
+const {
+  data: host,
+  error,
+  reload,
+} = useLoad((o) => unwrap(client.GET('/api/v1/hosts/{host}', { ...o, params })), { every: 2000 })
+const checked = (state: string) =>
+  (host.value?.checks ?? []).filter((c) => c.state === state).sort((a, b) => fires(a.severity) - fires(b.severity))
 const allChanges = ref(false)
 const changes = computed(() => host.value?.changes?.slice(0, allChanges.value ? undefined : 8) ?? [])
 const accepted = computed(() => host.value?.changes?.filter((c) => !c.package).slice(host.value.changed) ?? [])
 const wanted = ref('')
-const programs = computed(() => host.value?.inventory?.programs?.filter((p) => (wanted.value ? p.path.includes(wanted.value) : p.ports)))
-const packages = computed(() => (wanted.value ? host.value?.inventory?.packages?.filter((p) => p.name.includes(wanted.value)) : host.value?.libraries))
+const programs = computed(() =>
+  host.value?.inventory?.programs?.filter((p) => (wanted.value ? p.path.includes(wanted.value) : p.ports)),
+)
+const packages = computed(() =>
+  wanted.value ? host.value?.inventory?.packages?.filter((p) => p.name.includes(wanted.value)) : host.value?.libraries,
+)
 const { run, error: actionError } = useAction()
-const accept = (counted: number) => run(() => unwrap(client.POST('/api/v1/hosts/{host}/accept', { params, body: { counted } })).then(reload))
+const accept = (counted: number) =>
+  run(() => unwrap(client.POST('/api/v1/hosts/{host}/accept', { params, body: { counted } })).then(reload))
 </script>
 
 <template>
@@ -46,10 +56,18 @@ const accept = (counted: number) => run(() => unwrap(client.POST('/api/v1/hosts/
       <p role="status">
         <b :class="stateTone[host.state]">{{ t(`hosts.state.${host.state}`) }}</b>
         {{ host.revoked || host.trouble }}
-        <span v-if="host.isolation" class="second">{{ t('hosts.until', { at: formatDateTime(host.isolation.until), reason: host.isolation.reason }) }}</span>
+        <span v-if="host.isolation" class="second">
+          {{ t('hosts.until', { at: formatDateTime(host.isolation.until), reason: host.isolation.reason }) }}
+        </span>
       </p>
       <p v-if="host.isolation?.allow" class="note">{{ t('hosts.allow') }} {{ host.isolation.allow.join(', ') }}</p>
-      <HostActs v-if="hasRight('issue')" :host="host" :pace="Math.round(fleet.pace_ns / 1e9)" @changed="reload" @removed="emit('close')" />
+      <HostActs
+        v-if="hasRight('issue')"
+        :host="host"
+        :pace="Math.round(fleet.pace_ns / 1e9)"
+        @changed="reload"
+        @removed="emit('close')"
+      />
     </template>
   </ContentSection>
   <template v-if="host">
@@ -61,9 +79,14 @@ const accept = (counted: number) => run(() => unwrap(client.POST('/api/v1/hosts/
       <div v-for="m in host.missing" :key="m.update" class="item">
         <SeverityIcon :severity="fires(m.severity)" />
         <div>
-          <RouterLink :to="{ query: { view: 'updates' } }">{{ m.name }} {{ m.restart ? '' : `${m.has ?? ''} →` }} {{ m.to }}</RouterLink>
+          <RouterLink :to="{ query: { view: 'updates' } }">
+            {{ m.name }} {{ m.restart ? '' : `${m.has ?? ''} →` }} {{ m.to }}
+          </RouterLink>
           <p class="note">{{ m.note }} {{ m.fixes?.join(' ') }}</p>
-          <p v-if="m.programs" class="bad">{{ t(m.restart ? 'hosts.restart' : 'hosts.in_use', { programs: m.programs.join(', ') }) }} {{ portsOf(m.ports) }}</p>
+          <p v-if="m.programs" class="bad">
+            {{ t(m.restart ? 'hosts.restart' : 'hosts.in_use', { programs: m.programs.join(', ') }) }}
+            {{ portsOf(m.ports) }}
+          </p>
         </div>
       </div>
     </ContentSection>
@@ -86,12 +109,15 @@ const accept = (counted: number) => run(() => unwrap(client.POST('/api/v1/hosts/
         <button class="button small" @click="accept(host.counted)">{{ t('hosts.accept', { n: host.changed }) }}</button>
       </template>
       <ErrorMessage :text="actionError" />
-      <p v-if="host.agent.unwatched" class="warn">{{ t('hosts.unwatched', { n: formatCount(host.agent.unwatched) }) }}</p>
+      <p v-if="host.agent.unwatched" class="warn">
+        {{ t('hosts.unwatched', { n: formatCount(host.agent.unwatched) }) }}
+      </p>
       <details v-for="c in changes" :key="c.path + c.at">
         <summary>
           {{ c.path }}
           <span class="note">
-            {{ formatMinute(c.at) }} · {{ c.package ? t('hosts.by_package', { name: c.package }) : translateValue('hosts.change', c.what) }}
+            {{ formatMinute(c.at) }} ·
+            {{ c.package ? t('hosts.by_package', { name: c.package }) : translateValue('hosts.change', c.what) }}
           </span>
           <span v-if="accepted.includes(c)" class="note">{{ ' · ' + t('hosts.change_accepted') }}</span>
         </summary>
@@ -101,8 +127,17 @@ const accept = (counted: number) => run(() => unwrap(client.POST('/api/v1/hosts/
         <button class="link" @click="allChanges = true">{{ t('hosts.all_changes') }}</button>
       </p>
     </ContentSection>
-    <ContentSection v-if="host.inventory" :title="t('hosts.software')" :note="t('hosts.packages', { n: formatCount(host.inventory.packages?.length) })">
-      <input v-model.trim="wanted" type="search" :aria-label="t('hosts.find_software')" :placeholder="t('hosts.find_software')" />
+    <ContentSection
+      v-if="host.inventory"
+      :title="t('hosts.software')"
+      :note="t('hosts.packages', { n: formatCount(host.inventory.packages?.length) })"
+    >
+      <input
+        v-model.trim="wanted"
+        type="search"
+        :aria-label="t('hosts.find_software')"
+        :placeholder="t('hosts.find_software')"
+      />
       <p v-for="p in programs" :key="p.path" class="spread">
         {{ p.path }}
         <span class="second">{{ portsOf(p.ports) }}</span>
@@ -114,7 +149,9 @@ const accept = (counted: number) => run(() => unwrap(client.POST('/api/v1/hosts/
     </ContentSection>
     <ContentSection :title="t('hosts.agent')" :note="host.agent.version">
       <template #end>
-        <RouterLink :to="{ path: '/search', query: { in: 'logs', q: `host.name:=${JSON.stringify(host.name)}` } }">{{ t('hosts.events') }}</RouterLink>
+        <RouterLink :to="{ path: '/search', query: { in: 'logs', q: `host.name:=${JSON.stringify(host.name)}` } }">
+          {{ t('hosts.events') }}
+        </RouterLink>
       </template>
       <dl>
         <dt>{{ t('hosts.allows') }}</dt>

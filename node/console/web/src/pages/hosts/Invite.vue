@@ -14,17 +14,25 @@ const { run, error } = useAction()
 const body = reactive({ group: '', hosts: 1, valid_ns: 24 * 60 * minuteNs })
 const token = ref<string>()
 const { data: open, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/invitations', o)))
-const takeBack = (id: string) => run(() => unwrap(client.DELETE('/api/v1/fleet/invitations/{id}', { params: { path: { id } } })).then(reload))
+const takeBack = (id: string) =>
+  run(() => unwrap(client.DELETE('/api/v1/fleet/invitations/{id}', { params: { path: { id } } })).then(reload))
 
 async function next() {
-  if (!token.value) return run(async () => (token.value = (await unwrap(client.POST('/api/v1/fleet/invitations', { body }))).token))
+  if (!token.value)
+    return run(async () => (token.value = (await unwrap(client.POST('/api/v1/fleet/invitations', { body }))).token))
   download('token.txt', new Blob([token.value]))
   emit('close')
 }
 </script>
 
 <template>
-  <ConfirmDialog :title="t('hosts.invite')" :verb="t(token ? 'hosts.save_token' : 'hosts.make_token')" :error="error" @yes="next" @no="emit('close')">
+  <ConfirmDialog
+    :title="t('hosts.invite')"
+    :verb="t(token ? 'hosts.save_token' : 'hosts.make_token')"
+    :error="error"
+    @yes="next"
+    @no="emit('close')"
+  >
     <template v-if="token">
       <label class="labelled">
         {{ t('hosts.token') }}

@@ -13,7 +13,10 @@ const table = useParam('table')
 const steps = computed(() => {
   const times = points.map((p) => Date.parse(p.at))
   const span = Math.max(serverTime(), ...times) - times[0]! + 1000
-  return points.map((p, i) => (i ? `H${(100 * (times[i]! - times[0]!)) / span}V` : 'M0 ') + (100 - p.score)).join('') + 'H100'
+  return (
+    points.map((p, i) => (i ? `H${(100 * (times[i]! - times[0]!)) / span}V` : 'M0 ') + (100 - p.score)).join('') +
+    'H100'
+  )
 })
 </script>
 
@@ -27,7 +30,12 @@ const steps = computed(() => {
     </tbody>
   </table>
   <figure v-else-if="points[0]" :class="{ small }">
-    <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" :aria-label="t('hosts.went', { from: points[0].score, to: points.at(-1)?.score })">
+    <svg
+      viewBox="0 0 100 100"
+      preserveAspectRatio="none"
+      role="img"
+      :aria-label="t('hosts.went', { from: points[0].score, to: points.at(-1)?.score })"
+    >
       <path class="area" :d="`${steps}V100H0Z`" />
       <path v-if="!small" class="rule" d="M0 0H100M0 40H100" />
       <path :d="steps" />

@@ -25,7 +25,12 @@ const form = reactive({ first: '', minutes: 30 })
 const of = (u: Update) => ({ params: { path: { id: u.id! } } })
 const calls = {
   push: (u: Update) =>
-    unwrap(client.POST('/api/v1/fleet/updates/{id}/push', { ...of(u), body: { first: items(form.first), soak_ns: form.minutes * minuteNs } })),
+    unwrap(
+      client.POST('/api/v1/fleet/updates/{id}/push', {
+        ...of(u),
+        body: { first: items(form.first), soak_ns: form.minutes * minuteNs },
+      }),
+    ),
   halt: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}/push', of(u))),
   withdraw: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}', of(u))),
 }
@@ -37,13 +42,17 @@ async function act(what: keyof typeof calls, update: Update) {
 <template>
   <div class="bar">
     <slot />
-    <button v-if="hasRight('issue')" class="button small push" @click="announcing = true">{{ t('hosts.announce') }}</button>
+    <button v-if="hasRight('issue')" class="button small push" @click="announcing = true">
+      {{ t('hosts.announce') }}
+    </button>
   </div>
   <ErrorMessage :text="error || (asking ? '' : actionError)" />
   <table v-if="data?.length" class="list">
     <thead>
       <tr>
-        <th v-for="c in ['update', 'severity', 'state', 'progress']" :key="c" :class="`of-${c}`">{{ t(`hosts.column.${c}`) }}</th>
+        <th v-for="c in ['update', 'severity', 'state', 'progress']" :key="c" :class="`of-${c}`">
+          {{ t(`hosts.column.${c}`) }}
+        </th>
         <td v-if="hasRight('issue')" class="of-acts" />
       </tr>
     </thead>
@@ -51,12 +60,16 @@ async function act(what: keyof typeof calls, update: Update) {
       <tr v-for="u in data" :key="u.id" class="update">
         <td>
           {{ u.name }} {{ u.to }}
-          <p class="note">{{ [t(`hosts.kind.${u.kind}`), u.system, u.note, ...(u.fixes ?? [])].filter(Boolean).join(' · ') }}</p>
+          <p class="note">
+            {{ [t(`hosts.kind.${u.kind}`), u.system, u.note, ...(u.fixes ?? [])].filter(Boolean).join(' · ') }}
+          </p>
         </td>
         <td><SeverityIcon :severity="fires(u.severity)" word /></td>
         <td>
           <span :class="{ bad: u.state === 'halted' }">{{ t(`hosts.stage.${u.state}`) }}</span>
-          <p v-if="u.first" class="note">{{ u.why || t('hosts.went_first', { hosts: Object.keys(u.first).join(', ') }) }}</p>
+          <p v-if="u.first" class="note">
+            {{ u.why || t('hosts.went_first', { hosts: Object.keys(u.first).join(', ') }) }}
+          </p>
           <p v-else-if="!u.file" class="note">{{ t('hosts.no_file') }}</p>
         </td>
         <td>
@@ -66,9 +79,15 @@ async function act(what: keyof typeof calls, update: Update) {
         </td>
         <td v-if="hasRight('issue')" class="number">
           <span class="inline">
-            <button v-if="u.state === 'trial' || u.state === 'general'" class="button small" @click="act('halt', u)">{{ t('hosts.halt') }}</button>
-            <button v-else-if="u.file" class="button small" @click="asking = { what: 'push', update: u }">{{ t('hosts.push') }}</button>
-            <button class="button small" @click="asking = { what: 'withdraw', update: u }">{{ t('hosts.withdraw') }}</button>
+            <button v-if="u.state === 'trial' || u.state === 'general'" class="button small" @click="act('halt', u)">
+              {{ t('hosts.halt') }}
+            </button>
+            <button v-else-if="u.file" class="button small" @click="asking = { what: 'push', update: u }">
+              {{ t('hosts.push') }}
+            </button>
+            <button class="button small" @click="asking = { what: 'withdraw', update: u }">
+              {{ t('hosts.withdraw') }}
+            </button>
           </span>
         </td>
       </tr>

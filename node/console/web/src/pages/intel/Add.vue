@@ -18,17 +18,35 @@ const fields = computed((): Field[] => [
   { name: 'until', type: 'date' },
   ...['family', 'actor', 'stage', 'platform'].map((name) => ({ name })),
   { name: 'tags', type: 'list' },
-  { name: 'tlp', options: Object.entries({ red: 'tlp:red', strict: 'tlp:amber+strict' }).map(([word, value]) => ({ value, label: t(`intel.light.${word}`) })) },
+  {
+    name: 'tlp',
+    options: Object.entries({ red: 'tlp:red', strict: 'tlp:amber+strict' }).map(([word, value]) => ({
+      value,
+      label: t(`intel.light.${word}`),
+    })),
+  },
   { name: 'description', wide: true },
   { name: 'share', type: 'checkbox' },
 ])
 
 async function save(draft: Draft) {
-  const { key } = await decide({ ...draft, tags: trimmed(draft.tags), until: draft.until ? `${draft.until}T23:59:59+08:00` : undefined })
+  const { key } = await decide({
+    ...draft,
+    tags: trimmed(draft.tags),
+    until: draft.until ? `${draft.until}T23:59:59+08:00` : undefined,
+  })
   emit('added', key)
 }
 </script>
 
 <template>
-  <Edit :title="t('intel.add_title')" :help="t('intel.add_help')" :verb="t('intel.add_verb')" words="intel.field" :value="blank" :fields :save />
+  <Edit
+    :title="t('intel.add_title')"
+    :help="t('intel.add_help')"
+    :verb="t('intel.add_verb')"
+    words="intel.field"
+    :value="blank"
+    :fields
+    :save
+  />
 </template>

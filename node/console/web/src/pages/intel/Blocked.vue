@@ -13,21 +13,33 @@ import { formatNames } from '../../words/format'
 const { block, seen = [] } = defineProps<{ block: Schemas['IntelBlock']; seen?: Schemas['IntelSighting'][] }>()
 const { t } = useI18n()
 const params = { path: { kind: 'blocklist', name: block.list }, query: { issuer: block.issuer } }
-const { data } = useLoad(async (o) => (hasRight('policies') ? unwrap(client.GET('/api/v1/policies/{kind}/{name}/status', { ...o, params })) : undefined), {
-  every: 5000,
-})
-const stateOf = (s: Schemas['PolicySite']): LinkState => (s.state === 'applied' ? 'well' : isUnreachable(siteOf(s.site)) ? 'offline' : 'none')
+const { data } = useLoad(
+  async (o) =>
+    hasRight('policies') ? unwrap(client.GET('/api/v1/policies/{kind}/{name}/status', { ...o, params })) : undefined,
+  {
+    every: 5000,
+  },
+)
+const stateOf = (s: Schemas['PolicySite']): LinkState =>
+  s.state === 'applied' ? 'well' : isUnreachable(siteOf(s.site)) ? 'offline' : 'none'
 const roll = computed(
-  () => data.value?.sites.filter((s) => (block.site ?? s.site) === s.site).map((s) => ({ code: s.site, name: nameOf(s.site), state: stateOf(s) })) ?? [],
+  () =>
+    data.value?.sites
+      .filter((s) => (block.site ?? s.site) === s.site)
+      .map((s) => ({ code: s.site, name: nameOf(s.site), state: stateOf(s) })) ?? [],
 )
 const lacking = computed(() => roll.value.filter((s) => s.state !== 'well').map((s) => s.name))
-const since = computed(() => seen.filter((s) => Date.parse(s.last) > Date.parse(block.issued)).map((s) => nameOf(s.site!)))
+const since = computed(() =>
+  seen.filter((s) => Date.parse(s.last) > Date.parse(block.issued)).map((s) => nameOf(s.site!)),
+)
 </script>
 
 <template>
   <ContentSection :title="t('intel.block.title')" :note="t('intel.block.note', block)">
     <template v-if="data" #end>
-      <RouterLink :to="{ path: `/policies/blocklist/${block.list}`, query: params.query }">{{ t('intel.block.open') }}</RouterLink>
+      <RouterLink :to="{ path: `/policies/blocklist/${block.list}`, query: params.query }">
+        {{ t('intel.block.open') }}
+      </RouterLink>
     </template>
     <p v-if="roll.length" class="inline">
       <SiteStatusBars v-if="roll.length <= 30" :sites="roll" />

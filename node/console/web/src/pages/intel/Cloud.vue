@@ -19,7 +19,9 @@ const ask = async () => (answers.value = await unwrap(client.POST('/api/v1/intel
 <template>
   <ContentSection v-if="hasRight('triage')" :title="t('intel.cloud.title')" :note="t('intel.cloud.note')">
     <template #end>
-      <button class="link" :disabled="busy" @click="run(ask)">{{ t(busy ? 'intel.cloud.asking' : 'intel.cloud.ask') }}</button>
+      <button class="link" :disabled="busy" @click="run(ask)">
+        {{ t(busy ? 'intel.cloud.asking' : 'intel.cloud.ask') }}
+      </button>
     </template>
     <ErrorMessage :text="error" />
     <RouterLink v-if="answers?.length === 0" to="/intel/sources">{{ t('intel.cloud.none') }}</RouterLink>

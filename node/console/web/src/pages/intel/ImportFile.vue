@@ -20,7 +20,8 @@ const source = file.name
 const how = reactive({ source, as: '' as Schemas['IntelImport']['as'], replace: false, share: false })
 
 type Request = Omit<Schemas['IntelImport'], 'body'>
-const send = async (request: Request) => unwrap(client.POST('/api/v1/intel/import', { body: { ...request, file: file.name, body: await content } }))
+const send = async (request: Request) =>
+  unwrap(client.POST('/api/v1/intel/import', { body: { ...request, file: file.name, body: await content } }))
 const preview = usePreview(
   () => how,
   (request) => send({ ...request, trial: true }),
@@ -53,7 +54,9 @@ async function store(request: Request) {
         <label class="labelled">
           {{ t('intel.as.label') }}
           <select v-model="how.as" @change="preview.columns = {}">
-            <option v-for="as in ['', 'warninglist', 'sample']" :key="as" :value="as">{{ t(`intel.as.${as || 'feed'}`) }}</option>
+            <option v-for="as in ['', 'warninglist', 'sample']" :key="as" :value="as">
+              {{ t(`intel.as.${as || 'feed'}`) }}
+            </option>
           </select>
         </label>
       </div>

@@ -12,7 +12,12 @@ import { nameOf } from '../../tree'
 /** Indicators that came as policies. They raise alerts, and are changed in their policy. */
 defineProps<{ rows: Schemas['IntelIssuedIndicator'][] }>()
 const { t } = useI18n()
-const columns = computed(() => [t('intel.indicator'), t('intel.issued.name'), t('intel.issued.policy'), { label: t('rail.alerts'), width: '110px' }])
+const columns = computed(() => [
+  t('intel.indicator'),
+  t('intel.issued.name'),
+  t('intel.issued.policy'),
+  { label: t('rail.alerts'), width: '110px' },
+])
 </script>
 
 <template>
@@ -23,7 +28,9 @@ const columns = computed(() => [t('intel.indicator'), t('intel.issued.name'), t(
     </td>
     <td class="clip second">{{ r.name || '—' }}</td>
     <td class="clip">
-      <OptionalLink :to="hasRight('policies') ? addressOf({ issuer: r.issuer, kind: 'indicators', name: r.policy }) : undefined">
+      <OptionalLink
+        :to="hasRight('policies') ? addressOf({ issuer: r.issuer, kind: 'indicators', name: r.policy }) : undefined"
+      >
         {{ nameOf(r.issuer) }} · {{ r.policy }}
       </OptionalLink>
     </td>

@@ -21,7 +21,9 @@ function reason(why: string): string {
 
 <template>
   <ErrorMessage v-if="update.refusal" :text="t('imports.refusal', { why: translateServerText(update.refusal) })" />
-  <p v-else class="outcome">{{ update.format === 'warninglist' ? t('intel.list_read') : t('intel.outcome', update) }}</p>
+  <p v-else class="outcome">
+    {{ update.format === 'warninglist' ? t('intel.list_read') : t('intel.outcome', update) }}
+  </p>
   <p v-if="update.incomplete" class="warn">{{ t('intel.incomplete') }}</p>
   <details v-if="update.faults?.length">
     <summary>{{ t('intel.rows', { rows: 0, skipped: 0, ...update }) }}</summary>

@@ -30,13 +30,21 @@ const emit = defineEmits<{ walk: [by: number]; done: []; close: [] }>()
 const { t } = useI18n()
 const { scope } = useScope()
 const { run, error } = useAction()
-const entry = (o: CallOptions) => unwrap(client.GET('/api/v1/intel/entry', { ...o, params: { query: { key: id, scope: scope.value } } }))
+const entry = (o: CallOptions) =>
+  unwrap(client.GET('/api/v1/intel/entry', { ...o, params: { query: { key: id, scope: scope.value } } }))
 const { data: d, error: loadError, reload } = useLoad(entry, { every: 2000, watch: () => scope.value })
 
 const value = valueOf(id)
 async function alerts(o: CallOptions) {
-  const { groups } = await unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { scope: scope.value, q: value.slice(0, 200), limit: 1000 } } }))
-  return groups.filter((g) => g.indicator === id || g.source === value || g.target === value).sort((a, b) => a.level - b.level)
+  const { groups } = await unwrap(
+    client.GET('/api/v1/triage/groups', {
+      ...o,
+      params: { query: { scope: scope.value, q: value.slice(0, 200), limit: 1000 } },
+    }),
+  )
+  return groups
+    .filter((g) => g.indicator === id || g.source === value || g.target === value)
+    .sort((a, b) => a.level - b.level)
 }
 const { data: groups } = useLoad(alerts, { every: 5000, watch: () => d.value?.sightings })
 
@@ -55,7 +63,9 @@ const report = () => share({ key: id }).then(() => toast(t('sharing.shared')))
 async function withdraw() {
   const { site, source, trust, weight, ...decision } = ours.value! // eslint-disable-line @typescript-eslint/no-unused-vars -- the rest is the decision
   await save({ act: 'withdraw', value: id })
-  toast(t('intel.withdrawn'), () => save({ ...decision, act: decision.benign ? 'dismiss' : decision.confidence ? 'add' : 'tag', value }))
+  toast(t('intel.withdrawn'), () =>
+    save({ ...decision, act: decision.benign ? 'dismiss' : decision.confidence ? 'add' : 'tag', value }),
+  )
   if (d.value?.voices.length === 1) emit('close')
   else await reload()
 }
@@ -71,8 +81,12 @@ async function withdraw() {
       </span>
       <span class="inline tools">
         <span class="note">{{ place }}</span>
-        <button class="tool" :aria-label="t('intel.previous')" @click="emit('walk', -1)"><ChevronUp class="icon" /></button>
-        <button class="tool" :aria-label="t('intel.next')" @click="emit('walk', 1)"><ChevronDown class="icon" /></button>
+        <button class="tool" :aria-label="t('intel.previous')" @click="emit('walk', -1)">
+          <ChevronUp class="icon" />
+        </button>
+        <button class="tool" :aria-label="t('intel.next')" @click="emit('walk', 1)">
+          <ChevronDown class="icon" />
+        </button>
         <CloseButton @click="emit('close')" />
       </span>
     </p>
@@ -95,9 +109,15 @@ async function withdraw() {
       <p class="inline wrap">
         <RouterLink v-if="d.search" class="button main" :to="search">{{ t('intel.traffic') }}</RouterLink>
         <template v-if="hasRight('triage')">
-          <button v-if="d.state !== 'dismissed'" class="button" @click="deciding = { act: 'dismiss', value: id }">{{ t('intel.dismiss') }}…</button>
-          <button class="button" @click="deciding = { act: 'tag', value: id, tags: ours?.tags }">{{ t('intel.tag') }}…</button>
-          <button v-if="ours?.confidence && !ours.benign && ours.tlp !== 'tlp:red'" class="button" @click="run(report)">{{ t('sharing.share') }}</button>
+          <button v-if="d.state !== 'dismissed'" class="button" @click="deciding = { act: 'dismiss', value: id }">
+            {{ t('intel.dismiss') }}…
+          </button>
+          <button class="button" @click="deciding = { act: 'tag', value: id, tags: ours?.tags }">
+            {{ t('intel.tag') }}…
+          </button>
+          <button v-if="ours?.confidence && !ours.benign && ours.tlp !== 'tlp:red'" class="button" @click="run(report)">
+            {{ t('sharing.share') }}
+          </button>
           <button v-if="ours" class="button" @click="run(withdraw)">{{ t('intel.withdraw') }}</button>
         </template>
       </p>
@@ -109,7 +129,10 @@ async function withdraw() {
       <div class="inline">
         <h2 class="region">{{ t('intel.field.confidence') }}</h2>
         <b class="title">{{ d.confidence ?? 0 }}</b>
-        <span class="note grow">{{ t(`intel.grade.${d.grade}`) }}{{ t('intel.comma') }}{{ t(d.disputed ? 'intel.view.disputed' : 'intel.weighed') }}</span>
+        <span class="note grow">
+          {{ t(`intel.grade.${d.grade}`) }}{{ t('intel.comma')
+          }}{{ t(d.disputed ? 'intel.view.disputed' : 'intel.weighed') }}
+        </span>
         <button class="link" :aria-expanded="explained" @click="explained = !explained">{{ t('intel.how') }}</button>
       </div>
       <p v-if="explained" class="second">{{ t('intel.how_text') }}</p>
@@ -117,7 +140,13 @@ async function withdraw() {
         <div>
           {{ sourceName(v.site, v.source) }}
           <span v-if="v.benign" class="tag">{{ t('intel.harmless') }}</span>
-          <p class="note">{{ explained ? t('intel.weight', { said: v.confidence ?? 0, trust: v.trust, weight: v.weight }) : v.description || v.name }}</p>
+          <p class="note">
+            {{
+              explained
+                ? t('intel.weight', { said: v.confidence ?? 0, trust: v.trust, weight: v.weight })
+                : v.description || v.name
+            }}
+          </p>
         </div>
         <span class="number">{{ v.weight }}</span>
         <Meter :part="v.weight / 100" />
@@ -168,7 +197,11 @@ async function withdraw() {
     :help="t(`intel.${deciding.act}_help`)"
     words="intel.field"
     :value="deciding"
-    :fields="[deciding.act === 'tag' ? { name: 'tags', type: 'list', wide: true } : { name: 'description', type: 'long', required: true }]"
+    :fields="[
+      deciding.act === 'tag'
+        ? { name: 'tags', type: 'list', wide: true }
+        : { name: 'description', type: 'long', required: true },
+    ]"
     :save
     @done="reload"
     @close="deciding = undefined"

@@ -12,22 +12,37 @@ import { formatCount } from '../../words/format'
 const { t } = useI18n()
 const { run, busy, error: actionError } = useAction()
 const q = ref('')
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel/shared', { ...o, params: { query: { q: q.value, limit: 20 } } })), {
-  every: 5000,
-  watch: () => q.value,
-})
-const note = computed(() => data.value && t(data.value.parent ? 'sharing.total' : 'sharing.no_parent', { n: formatCount(data.value.total) }))
-const withdraw = (key: string) => run(() => unwrap(client.POST('/api/v1/intel/shared', { body: { key, withdraw: true } })).then(reload))
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/intel/shared', { ...o, params: { query: { q: q.value, limit: 20 } } })),
+  {
+    every: 5000,
+    watch: () => q.value,
+  },
+)
+const note = computed(
+  () =>
+    data.value && t(data.value.parent ? 'sharing.total' : 'sharing.no_parent', { n: formatCount(data.value.total) }),
+)
+const withdraw = (key: string) =>
+  run(() => unwrap(client.POST('/api/v1/intel/shared', { body: { key, withdraw: true } })).then(reload))
 </script>
 
 <template>
   <ContentSection :title="t('sharing.ours')" :note>
-    <input v-if="q || (data?.total ?? 0) > 20" v-model.lazy.trim="q" type="search" :aria-label="t('sharing.find_ours')" :placeholder="t('sharing.find_ours')" />
+    <input
+      v-if="q || (data?.total ?? 0) > 20"
+      v-model.lazy.trim="q"
+      type="search"
+      :aria-label="t('sharing.find_ours')"
+      :placeholder="t('sharing.find_ours')"
+    />
     <ErrorMessage :text="error || actionError" />
     <p v-if="data?.left_out" class="warn">{{ t('sharing.left_out', { n: data.left_out }) }}</p>
     <p v-for="r in data?.rows" :key="r.key" class="spread">
       <span class="clip" :title="r.value">{{ r.value }} · {{ t(`sharing.basis.${r.evidence.basis}`) }}</span>
-      <button v-if="hasRight('triage')" class="link" :disabled="busy" @click="withdraw(r.key)">{{ t('sharing.withdraw') }}</button>
+      <button v-if="hasRight('triage')" class="link" :disabled="busy" @click="withdraw(r.key)">
+        {{ t('sharing.withdraw') }}
+      </button>
     </p>
   </ContentSection>
 </template>

@@ -18,7 +18,9 @@ const asTable = ref(false)
 const seen = computed(() => d.sightings ?? [])
 const unsearched = computed(() => codes.value.filter((code) => !d.hunted?.includes(code)).map(nameOf))
 const stops = computed(() => {
-  const list = seen.value.slice(0, 4).map((s, i) => ({ label: nameOf(s.site!), at: Date.parse(s.first), sort: i ? '' : 'first' }))
+  const list = seen.value
+    .slice(0, 4)
+    .map((s, i) => ({ label: nameOf(s.site!), at: Date.parse(s.first), sort: i ? '' : 'first' }))
   const last = Math.max(...seen.value.map((s) => Date.parse(s.last)))
   if (last - list.at(-1)!.at > 60_000) list.push({ label: t('intel.latest'), at: last, sort: '' })
   if (d.blocks) list.push({ label: t('intel.block.issued'), at: Date.parse(d.blocks[0]!.issued), sort: 'block' })
@@ -58,7 +60,9 @@ const columns = computed(() => [
       </li>
     </ol>
     <p v-if="!d.search" class="note">{{ t('intel.unhuntable') }}</p>
-    <p v-else-if="unsearched.length" class="note warn">{{ t('intel.unsearched', { sites: formatNames(unsearched) }) }}</p>
+    <p v-else-if="unsearched.length" class="note warn">
+      {{ t('intel.unsearched', { sites: formatNames(unsearched) }) }}
+    </p>
     <p v-else class="note">{{ t('intel.searched', { n: codes.length }) }}</p>
   </ContentSection>
 </template>

@@ -10,14 +10,19 @@ import { formatNames } from '../../words/format'
 /** The intelligence store's verdict on a value, for use on other pages. */
 const { value } = defineProps<{ value: string }>()
 const { t } = useI18n()
-const { data, error } = useLoad((o) => unwrap(client.POST('/api/v1/intel/lookup', { ...o, body: { values: [value] } })), { watch: () => value })
+const { data, error } = useLoad(
+  (o) => unwrap(client.POST('/api/v1/intel/lookup', { ...o, body: { values: [value] } })),
+  { watch: () => value },
+)
 </script>
 
 <template>
   <ErrorMessage :text="error" />
   <p v-for="e in data?.[0]?.entries" :key="e.key" class="spread">
     <RouterLink :to="toEntry(e.key)">{{ e.value }} · {{ summaryOf(e) }}{{ e.actor ? ` · ${e.actor}` : '' }}</RouterLink>
-    <span :class="e.state === 'active' ? 'bad' : 'second'">{{ t('intel.field.confidence') }} {{ e.confidence ?? 0 }} · {{ t(`intel.state.${e.state}`) }}</span>
+    <span :class="e.state === 'active' ? 'bad' : 'second'">
+      {{ t('intel.field.confidence') }} {{ e.confidence ?? 0 }} · {{ t(`intel.state.${e.state}`) }}
+    </span>
   </p>
   <p v-for="c in data?.[0]?.candidates?.filter((c) => c.state === 'new')" :key="c.key" class="spread">
     <RouterLink :to="{ path: '/intel/candidates', query: { q: c.value, key: c.key } }">

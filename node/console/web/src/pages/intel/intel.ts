@@ -10,7 +10,17 @@ export type Source = Schemas['IntelSourceState']
 
 const { t, te } = i18n.global
 export const day = 86_400_000
-export const types = ['rat', 'apt', 'ransomware', 'hacktool', 'rogueware', 'stealer', 'worm', 'botnet', 'malware'] as const
+export const types = [
+  'rat',
+  'apt',
+  'ransomware',
+  'hacktool',
+  'rogueware',
+  'stealer',
+  'worm',
+  'botnet',
+  'malware',
+] as const
 
 export const decide = (body: Schemas['IntelDecision']) => unwrap(client.POST('/api/v1/intel', { body }))
 export const toEntry = (key: string) => ({ path: '/intel', query: { key } })
@@ -19,7 +29,8 @@ export const trimmed = (texts: string[] = []) => texts.map((text) => text.trim()
 export const share = (body: Schemas['IntelShare']) => unwrap(client.POST('/api/v1/intel/shared', { body }))
 
 export function sourceName(site: string, name: string): string {
-  if (name === '@adopted' || name === '@unconfirmed') return t(`sharing.source.${name.slice(1)}`, { site: nameOf(site) })
+  if (name === '@adopted' || name === '@unconfirmed')
+    return t(`sharing.source.${name.slice(1)}`, { site: nameOf(site) })
   return name === 'hand' ? t('intel.by_hand', { site: nameOf(site) }) : name
 }
 
@@ -30,9 +41,12 @@ export function kindOf({ kind = '' }: Pick<Entry, 'kind'>): string {
 
 /** Summarizes an indicator in a few words. */
 export const summaryOf = (e: Entry) =>
-  [...new Set([e.name || e.description, e.family, !(e.name && e.type === 'malware') && t(`intel.type.${e.type}`)])].filter(Boolean).join(t('intel.comma'))
+  [...new Set([e.name || e.description, e.family, !(e.name && e.type === 'malware') && t(`intel.type.${e.type}`)])]
+    .filter(Boolean)
+    .join(t('intel.comma'))
 
 export const daysLeft = (e: Entry) => (e.expires ? (Date.parse(e.expires) - serverTime()) / day : Infinity)
 
 /** Formats the expiry date, without the year when that is unambiguous. */
-export const expiry = (e: Entry) => (e.expires ? toBeijingTime(e.expires).slice(Math.abs(daysLeft(e)) < 183 ? 5 : 0, 10) : t('intel.never'))
+export const expiry = (e: Entry) =>
+  e.expires ? toBeijingTime(e.expires).slice(Math.abs(daysLeft(e)) < 183 ? 5 : 0, 10) : t('intel.never')

@@ -13,14 +13,23 @@ const { t } = useI18n()
 const { run, busy, error } = useAction()
 const span = ref<'day' | 'month' | 'other'>('day')
 const format = ref<'csv' | 'fsx'>('csv')
-const spans = computed(() => (['day', 'month', 'other'] as const).map((value) => ({ value, label: t(`audit.span.${value}`) })))
+const spans = computed(() =>
+  (['day', 'month', 'other'] as const).map((value) => ({ value, label: t(`audit.span.${value}`) })),
+)
 const formats = computed(() => (['csv', 'fsx'] as const).map((value) => ({ value, label: t(`audit.format.${value}`) })))
 const form = reactive({ open: false, first: '', last: '', why: '' })
 
-const begin = () => Object.assign(form, { open: true, first: { day, month: `${day.slice(0, 8)}01`, other: '' }[span.value], last: day })
+const begin = () =>
+  Object.assign(form, { open: true, first: { day, month: `${day.slice(0, 8)}01`, other: '' }[span.value], last: day })
 const save = () =>
   run(async () => {
-    const body = { format: format.value, site, why: form.why, since: fromBeijing(`${form.first}T00:00`), until: fromBeijing(`${form.last}T24:00`) }
+    const body = {
+      format: format.value,
+      site,
+      why: form.why,
+      since: fromBeijing(`${form.first}T00:00`),
+      until: fromBeijing(`${form.last}T24:00`),
+    }
     const file: unknown = await unwrap(client.POST('/api/v1/audit/export', { body, parseAs: 'blob' }))
     download(`audit-${form.first}.${format.value}`, file as Blob)
     form.open = false

@@ -20,9 +20,12 @@ const shown = ref(false)
 const code = ref('')
 
 const kind = computed(() => (national.value ? 'totp-sm3' : 'totp'))
-const { data: offer, error: offerError } = useLoad((o) => unwrap(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: kind.value } })), {
-  watch: () => kind.value,
-})
+const { data: offer, error: offerError } = useLoad(
+  (o) => unwrap(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: kind.value } })),
+  {
+    watch: () => kind.value,
+  },
+)
 const square = computed(() => {
   const qr = qrcode(0, 'L')
   qr.addData(offer.value?.url ?? '')
@@ -34,9 +37,17 @@ const square = computed(() => {
 })
 
 const binders = {
-  code: () => unwrap(client.POST('/api/v1/me/factors', { body: { kind: kind.value, secret: offer.value?.secret, code: code.value } })),
+  code: () =>
+    unwrap(
+      client.POST('/api/v1/me/factors', { body: { kind: kind.value, secret: offer.value?.secret, code: code.value } }),
+    ),
   certificate: () => unwrap(client.POST('/api/v1/me/factors/certificate', { body: {} })),
-  passkey: async () => unwrap(client.POST('/api/v1/me/passkeys', { body: await makePasskey(await unwrap(client.POST('/api/v1/me/passkeys/offer'))) })),
+  passkey: async () =>
+    unwrap(
+      client.POST('/api/v1/me/passkeys', {
+        body: await makePasskey(await unwrap(client.POST('/api/v1/me/passkeys/offer'))),
+      }),
+    ),
 }
 async function bind() {
   await run(async () => {
@@ -51,7 +62,9 @@ async function bind() {
   <div class="bind">
     <FactorTabs v-model="way" @update:model-value="error = ''" />
     <div v-if="way === 'code' && offer" class="scan">
-      <svg :viewBox="`-3 -3 ${square.size + 6} ${square.size + 6}`" role="img" :aria-label="t('welcome.square')"><path :d="square.path" /></svg>
+      <svg :viewBox="`-3 -3 ${square.size + 6} ${square.size + 6}`" role="img" :aria-label="t('welcome.square')">
+        <path :d="square.path" />
+      </svg>
       <div>
         <p>{{ t('welcome.help.code') }}</p>
         <CodeInput v-model="code" class="small" :label="t('login.second.code')" :invalid="!!error" @whole="bind" />

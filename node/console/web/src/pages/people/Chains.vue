@@ -11,17 +11,28 @@ import { formatTime, formatCount, formatNames } from '../../words/format'
 const { own, below } = defineProps<{ own: Schemas['AuditChain']; below: Schemas['AuditChain'][] }>()
 const emit = defineEmits<{ checked: [] }>()
 const { t } = useI18n()
-const { data: proof, error, busy, reload } = useLoad(async (o) => ({ ...(await unwrap(client.GET('/api/v1/audit/proof', o))), at: serverTime() }))
+const {
+  data: proof,
+  error,
+  busy,
+  reload,
+} = useLoad(async (o) => ({ ...(await unwrap(client.GET('/api/v1/audit/proof', o))), at: serverTime() }))
 watch(proof, () => emit('checked')) // otherwise more entries could appear verified than written
 
 const linksShown = 22
 const anchored = computed(() => Math.min(own.written, (own.top ? proof.value?.lines : own.receipt?.through) ?? 0))
-const links = computed(() => Array.from({ length: Math.min(linksShown, own.written) }, (_, i) => own.written - i).reverse())
+const links = computed(() =>
+  Array.from({ length: Math.min(linksShown, own.written) }, (_, i) => own.written - i).reverse(),
+)
 const disputed = computed(() => below.filter((c) => c.disputed).map((c) => c.name))
 const verdict = computed(() => {
   const p = proof.value
   if (!p) return t('audit.checking')
-  return t(!p.holds ? 'audit.broken' : p.given_up ? 'audit.gaps' : 'audit.holds', { n: formatCount(p.lines), gone: formatCount(p.given_up), fault: p.fault })
+  return t(!p.holds ? 'audit.broken' : p.given_up ? 'audit.gaps' : 'audit.holds', {
+    n: formatCount(p.lines),
+    gone: formatCount(p.given_up),
+    fault: p.fault,
+  })
 })
 </script>
 
@@ -29,7 +40,9 @@ const verdict = computed(() => {
   <section class="block">
     <header class="head">
       <h2 class="region">{{ t('audit.chain') }}</h2>
-      <button class="link end" :disabled="busy" @click="reload">{{ t(busy ? 'audit.checking' : 'audit.verify') }}</button>
+      <button class="link end" :disabled="busy" @click="reload">
+        {{ t(busy ? 'audit.checking' : 'audit.verify') }}
+      </button>
     </header>
     <ErrorMessage v-if="error" :text="error" />
     <p v-else class="lead" :class="{ bad: proof && !proof.holds }" role="status">{{ verdict }}</p>
@@ -55,7 +68,13 @@ const verdict = computed(() => {
         </dd>
       </template>
     </dl>
-    <p class="note">{{ t(own.top ? 'audit.top' : own.written > anchored ? 'audit.unsigned' : 'audit.signed', { n: formatCount(own.written - anchored) }) }}</p>
+    <p class="note">
+      {{
+        t(own.top ? 'audit.top' : own.written > anchored ? 'audit.unsigned' : 'audit.signed', {
+          n: formatCount(own.written - anchored),
+        })
+      }}
+    </p>
   </section>
   <section v-if="below.length" class="block">
     <header class="head">
@@ -63,7 +82,12 @@ const verdict = computed(() => {
       <span class="note end">{{ t('audit.lines', { n: formatCount(below.reduce((n, c) => n + c.written, 0)) }) }}</span>
     </header>
     <p class="roll">
-      <i v-for="c in below" :key="c.site" :class="{ disputed: c.disputed }" :title="`${c.name} ${formatCount(c.written)}`" />
+      <i
+        v-for="c in below"
+        :key="c.site"
+        :class="{ disputed: c.disputed }"
+        :title="`${c.name} ${formatCount(c.written)}`"
+      />
       <b v-if="disputed.length" class="bad">{{ t('audit.disputed', { names: formatNames(disputed) }) }}</b>
       <span v-else>{{ t('audit.agree', { n: below.length }) }}</span>
     </p>

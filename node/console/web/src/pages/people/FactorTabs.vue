@@ -12,7 +12,14 @@ const icons = { code: Smartphone, certificate: KeyRound, passkey: Fingerprint }
 
 <template>
   <div class="ways" role="group" :aria-label="t('users.factor')">
-    <button v-for="(icon, name) in icons" :key="name" type="button" class="inline" :aria-pressed="way === name" @click="way = name">
+    <button
+      v-for="(icon, name) in icons"
+      :key="name"
+      type="button"
+      class="inline"
+      :aria-pressed="way === name"
+      @click="way = name"
+    >
       <component :is="icon" class="icon" aria-hidden="true" />
       {{ t(`login.way.${name}`) }}
     </button>

@@ -18,7 +18,13 @@ const removing = ref('')
 const members = (name: string) => users.filter((u) => u.groups.includes(name)).map(displayName)
 
 function edit(g?: Schemas['Group']) {
-  form.value = { name: g?.name ?? '', roles: g?.roles ?? [], external: g?.external ?? '', networks: g?.networks?.join(' ') ?? '', known: !!g }
+  form.value = {
+    name: g?.name ?? '',
+    roles: g?.roles ?? [],
+    external: g?.external ?? '',
+    networks: g?.networks?.join(' ') ?? '',
+    known: !!g,
+  }
 }
 function close() {
   form.value = undefined
@@ -28,7 +34,9 @@ function close() {
 function save() {
   const { name, roles, external, networks } = form.value!
   return run(() =>
-    unwrap(client.POST('/api/v1/groups', { body: { name, roles, external, networks: networks.match(/[^\s,，]+/g) ?? [] } }))
+    unwrap(
+      client.POST('/api/v1/groups', { body: { name, roles, external, networks: networks.match(/[^\s,，]+/g) ?? [] } }),
+    )
       .catch(filed)
       .then(close),
   )
@@ -60,12 +68,24 @@ const remove = () =>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('groups.none') }}</p>
-  <ConfirmDialog v-if="form" :title="form.known ? form.name : t('groups.add')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
+  <ConfirmDialog
+    v-if="form"
+    :title="form.known ? form.name : t('groups.add')"
+    :verb="t('users.save')"
+    :error="error"
+    @yes="save"
+    @no="close"
+  >
     <label v-if="!form.known" class="labelled">
       {{ t('groups.name') }}
       <input v-model.trim="form.name" required />
     </label>
-    <Ticks v-model="form.roles" :title="t('users.roles')" :values="roles.filter((r) => !exclusiveRoles.includes(r))" words="users.role" />
+    <Ticks
+      v-model="form.roles"
+      :title="t('users.roles')"
+      :values="roles.filter((r) => !exclusiveRoles.includes(r))"
+      words="users.role"
+    />
     <label class="labelled">
       {{ t('groups.networks') }}
       <input v-model="form.networks" placeholder="10.101.8.0/24" />

@@ -17,7 +17,9 @@ const { t } = useI18n()
 const { run, error } = useAction()
 const form = ref<Rules>()
 const { data: directories } = useLoad((o) => unwrap(client.GET('/api/v1/directories', o)))
-const sources = computed(() => [t('directories.own'), directories.value?.ldap?.url ?? '', directories.value?.oidc?.title ?? ''].filter(Boolean))
+const sources = computed(() =>
+  [t('directories.own'), directories.value?.ldap?.url ?? '', directories.value?.oidc?.title ?? ''].filter(Boolean),
+)
 
 function close() {
   form.value = undefined
@@ -36,7 +38,9 @@ const save = () =>
   <section class="block">
     <header class="head">
       <h2 class="region">{{ t('users.rules') }}</h2>
-      <button v-if="hasRight('roles')" class="link end" @click="form = { ...list.rules }">{{ t('users.change') }}</button>
+      <button v-if="hasRight('roles')" class="link end" @click="form = { ...list.rules }">
+        {{ t('users.change') }}
+      </button>
     </header>
     <dl class="facts">
       <template v-for="rule in ['password', 'failures', 'idle', 'unused']" :key="rule">

@@ -33,7 +33,14 @@ async function save() {
     </label>
     <label v-for="f in ['fresh', 'again'] as const" :key="f" class="labelled">
       {{ t(`welcome.${f}`) }}
-      <input :id="f" v-model="typed[f]" type="password" autocomplete="new-password" :minlength="session.me.rules.length" required />
+      <input
+        :id="f"
+        v-model="typed[f]"
+        type="password"
+        autocomplete="new-password"
+        :minlength="session.me.rules.length"
+        required
+      />
     </label>
     <ErrorMessage :text="error" />
     <p>

@@ -41,7 +41,9 @@ const emptyText = computed(() => {
   </DataTable>
   <p v-else-if="own && !own.partial" class="nothing">{{ emptyText }}</p>
   <p v-if="own && (own.next || pageNumber > 1)" class="pages inline second">
-    <button class="button small" :disabled="busy || pageNumber === 1" @click="showPreviousPage">{{ t('office.previous') }}</button>
+    <button class="button small" :disabled="busy || pageNumber === 1" @click="showPreviousPage">
+      {{ t('office.previous') }}
+    </button>
     <button class="button small" :disabled="busy || !own.next" @click="showNextPage">{{ t('office.next') }}</button>
     {{ t('me.alerts_page', { page: pageNumber, n: formatCount(own.total) }) }}
   </p>

@@ -33,12 +33,18 @@ async function step(action: () => Promise<unknown>) {
   emit('moved', request.number)
 }
 const move = (verb: 'agree' | 'decline' | 'explain' | 'withdraw') =>
-  step(() => unwrap(client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text: asking.value && text.value } })))
+  step(() =>
+    unwrap(client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text: asking.value && text.value } })),
+  )
 const carryOut = () => step(async () => (secret.value = await fetchAnswer(call.value!)))
 
 const signatures = computed(() => {
   const { asked, decided, state } = request
-  const signed = (by: Schemas['Signature']) => ({ who: by.number ? by.name : t('audit.operator'), office: rolesOf(by.roles), when: formatTime(by.at) })
+  const signed = (by: Schemas['Signature']) => ({
+    who: by.number ? by.name : t('audit.operator'),
+    office: rolesOf(by.roles),
+    when: formatTime(by.at),
+  })
   const awaited = {
     who: hasRight('roles') && !mine.value ? t('requests.you') : '',
     office: rolesOf(['security']),
@@ -63,7 +69,9 @@ const signatures = computed(() => {
 
 <template>
   <div>
-    <h3 class="lead">{{ t('requests.wants', { who: request.asked.name, what: translateValue('call', request.operation) }) }}</h3>
+    <h3 class="lead">
+      {{ t('requests.wants', { who: request.asked.name, what: translateValue('call', request.operation) }) }}
+    </h3>
     <p class="second">{{ request.why ? t('requests.why', { why: request.why }) : t('requests.no_why') }}</p>
   </div>
   <div v-if="call" class="well" tabindex="0" role="group" :aria-label="t('requests.then')">
@@ -71,7 +79,9 @@ const signatures = computed(() => {
       <b>{{ t('requests.then') }}</b>
       <code class="note target">{{ call.method }} {{ call.target.replace('/api/v1', '') }}</code>
     </p>
-    <p v-if="!whole(call)" class="warn target">{{ t('requests.cut', { size: formatBytes(call.bytes), digest: call.digest }) }}</p>
+    <p v-if="!whole(call)" class="warn target">
+      {{ t('requests.cut', { size: formatBytes(call.bytes), digest: call.digest }) }}
+    </p>
     <dl class="facts">
       <template v-if="data?.whom">
         <dt>{{ t('audit.object') }}</dt>
@@ -84,8 +94,12 @@ const signatures = computed(() => {
     </dl>
   </div>
   <p v-if="mine && (request.state === 'waiting' || request.state === 'agreed')" class="acts">
-    <button v-if="request.state === 'waiting'" class="button" @click="asking = 'explain'">{{ t('requests.explain') }}…</button>
-    <button v-else-if="call && whole(call)" class="button main" :disabled="busy" @click="carryOut">{{ t('requests.carry_out') }}</button>
+    <button v-if="request.state === 'waiting'" class="button" @click="asking = 'explain'">
+      {{ t('requests.explain') }}…
+    </button>
+    <button v-else-if="call && whole(call)" class="button main" :disabled="busy" @click="carryOut">
+      {{ t('requests.carry_out') }}
+    </button>
     <span v-else class="second">{{ t('requests.again') }}</span>
     <button class="button" :disabled="busy" @click="move('withdraw')">{{ t('requests.withdraw') }}</button>
   </p>
@@ -100,7 +114,9 @@ const signatures = computed(() => {
   <ErrorMessage :text="asking ? '' : error || (request.remark ?? '')" />
   <ol>
     <li v-for="s in signatures" :key="s.step" class="head">
-      <i :class="s.mark"><component :is="s.mark === 'no' ? X : Check" v-if="s.mark === 'signed' || s.mark === 'no'" aria-hidden="true" /></i>
+      <i :class="s.mark">
+        <component :is="s.mark === 'no' ? X : Check" v-if="s.mark === 'signed' || s.mark === 'no'" aria-hidden="true" />
+      </i>
       <span class="second">{{ t(`requests.step.${s.step}`) }}</span>
       <b v-if="s.who">{{ s.who }}</b>
       <span class="note clip">{{ s.office }}</span>
@@ -108,7 +124,14 @@ const signatures = computed(() => {
     </li>
   </ol>
   <p class="note">{{ t('requests.rule') }}</p>
-  <ConfirmDialog v-if="asking" :title="t(`requests.${asking}`)" :verb="t(`requests.${asking}`)" :error="error" @yes="move(asking)" @no="asking = undefined">
+  <ConfirmDialog
+    v-if="asking"
+    :title="t(`requests.${asking}`)"
+    :verb="t(`requests.${asking}`)"
+    :error="error"
+    @yes="move(asking)"
+    @no="asking = undefined"
+  >
     <label class="labelled">
       {{ t('users.why') }}
       <input v-model="text" maxlength="500" required />

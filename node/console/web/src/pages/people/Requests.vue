@@ -18,7 +18,11 @@ const chosen = useParam('request')
 
 const all = computed(() => data.value ?? [])
 const mine = (r: { asked: { number: number } }) => r.asked.number === session.me?.number
-const open = computed(() => all.value.filter((r) => (r.state === 'waiting' && (mine(r) || hasRight('roles'))) || (r.state === 'agreed' && mine(r))))
+const open = computed(() =>
+  all.value.filter(
+    (r) => (r.state === 'waiting' && (mine(r) || hasRight('roles'))) || (r.state === 'agreed' && mine(r)),
+  ),
+)
 const shown = computed(() => all.value.find((r) => String(r.number) === chosen.value) ?? open.value.at(-1))
 const listed = computed(() => all.value.filter((r, i) => i < 8 || open.value.includes(r)))
 
@@ -32,7 +36,9 @@ async function moved(number: number) {
 <template>
   <section v-if="shown || hasRight('roles')" class="block">
     <header class="head">
-      <h2 class="region">{{ t(hasRight('roles') && !(shown && mine(shown)) ? 'requests.for_you' : 'requests.for_another') }}</h2>
+      <h2 class="region">
+        {{ t(hasRight('roles') && !(shown && mine(shown)) ? 'requests.for_you' : 'requests.for_another') }}
+      </h2>
       <span class="note">{{ t('requests.count', { n: open.length }) }}</span>
     </header>
     <RequestCard v-if="shown" :key="shown.number" :request="shown" @moved="moved" />
@@ -50,7 +56,9 @@ async function moved(number: number) {
         <button class="head" @click="chosen = String(r.number)">
           <span class="note">{{ formatTime(r.asked.at) }}</span>
           <span class="clip">{{ r.asked.name }} {{ translateValue('call', r.operation) }}</span>
-          <span class="note end" :class="{ bad: r.state === 'declined' || r.state === 'failed' }">{{ t(`requests.state.${r.state}`) }}</span>
+          <span class="note end" :class="{ bad: r.state === 'declined' || r.state === 'failed' }">
+            {{ t(`requests.state.${r.state}`) }}
+          </span>
         </button>
       </li>
     </ul>

@@ -10,12 +10,19 @@ import { exclusiveRoles } from './people'
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
 const { t } = useI18n()
 const reading: Record<string, string> = { users: 'people', issue: 'policies', triage: 'alerts', sites: 'look' }
-const approvalClasses: Record<string, string> = { users: 'users', issue: 'policies', sites: 'sites', system: 'system', raw: 'raw' }
+const approvalClasses: Record<string, string> = {
+  users: 'users',
+  issue: 'policies',
+  sites: 'sites',
+  system: 'system',
+  raw: 'raw',
+}
 const roles = computed(() => list.roles.filter((r) => !r.custom))
 const rows = computed(() => list.rights.filter((r) => !Object.values(reading).includes(r)))
 
 function cell(right: string, held: string[]) {
-  const two = right === 'roles' ? list.rules.second.length > 0 : list.rules.second.includes(approvalClasses[right] ?? '')
+  const two =
+    right === 'roles' ? list.rules.second.length > 0 : list.rules.second.includes(approvalClasses[right] ?? '')
   if (held.includes(right)) return two ? 'two' : 'may'
   if (two && held.includes('roles')) return 'agrees'
   return held.includes(reading[right] ?? '') ? 'reads' : 'not'
@@ -49,7 +56,9 @@ function cell(right: string, held: string[]) {
       <tr v-for="right in rows" :key="right">
         <th scope="row">{{ translateValue('users.right', right) }}</th>
         <td v-for="{ role, rights } in roles" :key="role" :class="{ tint: exclusiveRoles.includes(role) }">
-          <i v-if="cell(right, rights) === 'may'" class="is-may" role="img" :aria-label="t('users.cell.may')"><Check aria-hidden="true" /></i>
+          <i v-if="cell(right, rights) === 'may'" class="is-may" role="img" :aria-label="t('users.cell.may')">
+            <Check aria-hidden="true" />
+          </i>
           <i v-else :class="`is-${cell(right, rights)}`">{{ t(`users.cell.${cell(right, rights)}`) }}</i>
         </td>
       </tr>

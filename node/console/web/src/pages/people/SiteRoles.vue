@@ -65,7 +65,14 @@ const remove = () =>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('site_roles.none') }}</p>
-  <ConfirmDialog v-if="form" :title="form.known ? form.role : t('site_roles.add')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
+  <ConfirmDialog
+    v-if="form"
+    :title="form.known ? form.role : t('site_roles.add')"
+    :verb="t('users.save')"
+    :error="error"
+    @yes="save"
+    @no="close"
+  >
     <label v-if="!form.known" class="labelled">
       {{ t('site_roles.name') }}
       <input v-model.trim="form.role" required />

@@ -27,7 +27,8 @@ const make = () =>
     form.value = undefined
     await reload()
   })
-const end = (id: string) => run(() => unwrap(client.DELETE('/api/v1/me/tokens/{id}', { params: { path: { id } } })).then(reload))
+const end = (id: string) =>
+  run(() => unwrap(client.DELETE('/api/v1/me/tokens/{id}', { params: { path: { id } } })).then(reload))
 </script>
 
 <template>
@@ -48,7 +49,14 @@ const end = (id: string) => run(() => unwrap(client.DELETE('/api/v1/me/tokens/{i
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('me.no_tokens') }}</p>
-  <ConfirmDialog v-if="form" :title="t('me.make_token')" :verb="t('me.make_token')" :error="error" @yes="make" @no="form = undefined">
+  <ConfirmDialog
+    v-if="form"
+    :title="t('me.make_token')"
+    :verb="t('me.make_token')"
+    :error="error"
+    @yes="make"
+    @no="form = undefined"
+  >
     <label class="labelled">
       {{ t('me.token_for') }}
       <input v-model.trim="form.name" maxlength="64" required />

@@ -31,14 +31,27 @@ const save = () =>
       Object.entries(form).filter(([name, value]) => String(value) !== String(before[name as keyof typeof before])),
     )
     if ('until' in body) body.until = form.until ? fromBeijing(form.until) : never
-    if (!user) return emit('done', await unwrap(client.POST('/api/v1/users', { body: { ...body, name: form.name } })).catch(filed))
-    if (Object.keys(body).length) await unwrap(client.PATCH('/api/v1/users/{number}', { params: { path: { number: user.number } }, body })).catch(filed)
+    if (!user)
+      return emit(
+        'done',
+        await unwrap(client.POST('/api/v1/users', { body: { ...body, name: form.name } })).catch(filed),
+      )
+    if (Object.keys(body).length)
+      await unwrap(client.PATCH('/api/v1/users/{number}', { params: { path: { number: user.number } }, body })).catch(
+        filed,
+      )
     emit('done')
   })
 </script>
 
 <template>
-  <ConfirmDialog :title="user ? displayName(user) : t('users.add')" :verb="t(user ? 'users.save' : 'users.add')" :error="error" @yes="save" @no="emit('done')">
+  <ConfirmDialog
+    :title="user ? displayName(user) : t('users.add')"
+    :verb="t(user ? 'users.save' : 'users.add')"
+    :error="error"
+    @yes="save"
+    @no="emit('done')"
+  >
     <label v-if="!user" class="labelled">
       {{ t('users.name') }}
       <input v-model.trim="form.name" autocomplete="off" required />

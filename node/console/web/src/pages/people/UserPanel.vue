@@ -16,7 +16,9 @@ const emit = defineEmits<{ changed: [made?: Schemas['FirstPassword']]; edit: [] 
 const { t } = useI18n()
 const { run, error } = useAction()
 const params = { path: { number: user.number } }
-const { data: sessions } = useLoad((o) => unwrap(client.GET('/api/v1/users/{number}/sessions', { ...o, params })), { watch: () => user.sessions })
+const { data: sessions } = useLoad((o) => unwrap(client.GET('/api/v1/users/{number}/sessions', { ...o, params })), {
+  watch: () => user.sessions,
+})
 const asking = ref<'reset' | 'stop'>()
 const why = ref('')
 
@@ -51,7 +53,9 @@ async function act(verb: keyof typeof calls) {
   <section class="block">
     <header class="head">
       <h2 class="lead">{{ displayName(user) }}</h2>
-      <RouterLink class="link end" :to="{ path: '/admin/users', query: $route.query }">{{ t('word.close') }}</RouterLink>
+      <RouterLink class="link end" :to="{ path: '/admin/users', query: $route.query }">
+        {{ t('word.close') }}
+      </RouterLink>
     </header>
     <dl class="facts">
       <template v-for="[name, value] in facts" :key="name">
@@ -62,7 +66,9 @@ async function act(verb: keyof typeof calls) {
     <p v-if="hasRight('users')" class="acts">
       <span v-if="watches" class="note">{{ t('users.by_operator') }}</span>
       <template v-else>
-        <button v-if="user.unused || (user.locked && !past(user.locked))" class="button main" @click="act('unlock')">{{ t('users.unlock') }}</button>
+        <button v-if="user.unused || (user.locked && !past(user.locked))" class="button main" @click="act('unlock')">
+          {{ t('users.unlock') }}
+        </button>
         <button v-if="user.sessions" class="button" @click="act('out')">{{ t('users.out') }}</button>
         <button class="button" @click="emit('edit')">{{ t('users.change') }}</button>
         <button class="button" @click="asking = 'reset'">{{ t('users.reset') }}…</button>

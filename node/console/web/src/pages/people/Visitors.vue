@@ -19,12 +19,15 @@ const { data: admissions, reload } = useLoad((o) => unwrap(client.GET('/api/v1/a
 const form = ref<{ site: string; name: string; roles: string[]; until: string }>()
 const shift = 8 * 3_600_000
 
-const begin = () => (form.value = { site: parent, name: '', roles: [], until: toBeijingTime(Date.now() + shift).slice(0, 16) })
+const begin = () =>
+  (form.value = { site: parent, name: '', roles: [], until: toBeijingTime(Date.now() + shift).slice(0, 16) })
 async function admit() {
   const body = { ...form.value!, until: fromBeijing(form.value!.until) }
-  if (await run(() => unwrap(client.POST('/api/v1/admissions', { body })).catch(filed).then(reload))) form.value = undefined
+  if (await run(() => unwrap(client.POST('/api/v1/admissions', { body })).catch(filed).then(reload)))
+    form.value = undefined
 }
-const end = (id = '') => run(() => unwrap(client.DELETE('/api/v1/admissions/{id}', { params: { path: { id } } })).then(reload))
+const end = (id = '') =>
+  run(() => unwrap(client.DELETE('/api/v1/admissions/{id}', { params: { path: { id } } })).then(reload))
 </script>
 
 <template>
@@ -43,7 +46,14 @@ const end = (id = '') => run(() => unwrap(client.DELETE('/api/v1/admissions/{id}
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('visitors.none') }}</p>
-  <ConfirmDialog v-if="form" :title="t('visitors.admit')" :verb="t('visitors.admit')" :error="error" @yes="admit" @no="form = undefined">
+  <ConfirmDialog
+    v-if="form"
+    :title="t('visitors.admit')"
+    :verb="t('visitors.admit')"
+    :error="error"
+    @yes="admit"
+    @no="form = undefined"
+  >
     <label class="labelled">
       {{ t('visitors.site') }}
       <input v-model.trim="form.site" required />

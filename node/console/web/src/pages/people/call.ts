@@ -24,9 +24,13 @@ function formatField(name: string, value: unknown): string {
 /** Lists every field of a call, translated where possible. None is omitted, because the approver agrees to all of them. */
 export function fieldsOf(call: Call): [name: string, value: string][] {
   const text = textOf(call.body) || '{}'
-  const label = (name: string) => translateValue(i18n.global.te(`users.bound.${name}`) ? 'users.bound' : 'requests.field', name)
+  const label = (name: string) =>
+    translateValue(i18n.global.te(`users.bound.${name}`) ? 'users.bound' : 'requests.field', name)
   try {
-    return Object.entries(JSON.parse(text) as object).map(([name, value]) => [label(name), formatField(name, value) || '—'])
+    return Object.entries(JSON.parse(text) as object).map(([name, value]) => [
+      label(name),
+      formatField(name, value) || '—',
+    ])
   } catch {
     return [[label('body'), text]] // not a valid body for the call
   }
@@ -39,7 +43,13 @@ export async function fetchAnswer(call: Call): Promise<string> {
     body: bytesOf(call.body),
     headers: { 'Accept-Language': language(), 'Content-Type': 'application/json' },
   })
-  const answer = await unwrap(asking.then(async (response) => ({ response, data: response, error: response.ok ? undefined : await response.json() })))
+  const answer = await unwrap(
+    asking.then(async (response) => ({
+      response,
+      data: response,
+      error: response.ok ? undefined : await response.json(),
+    })),
+  )
   const content = await answer.blob()
   if (call.operation.endsWith('-user')) {
     const { password, link } = JSON.parse(await content.text()) as { password: string; link?: string }

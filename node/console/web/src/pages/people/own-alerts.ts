@@ -28,5 +28,13 @@ export function useOwnAlerts() {
   function showPreviousPage() {
     cursors.value.pop()
   }
-  return { own: data, error, busy, search, pageNumber: computed(() => cursors.value.length + 1), showNextPage, showPreviousPage }
+  return {
+    own: data,
+    error,
+    busy,
+    search,
+    pageNumber: computed(() => cursors.value.length + 1),
+    showNextPage,
+    showPreviousPage,
+  }
 }

@@ -27,6 +27,9 @@ export function filed(e: unknown): undefined {
 /** Rethrows an error with the node's codes for rights replaced by the labels that the form shows. */
 export function withRightsInWords(e: unknown): never {
   if (!(e instanceof Problem) || !e.zh || !e.message.startsWith('the right ')) throw e
-  const detail = e.zh.detail.replace(/ ?\b([a-z]+)\b ?/g, (_, right: string) => `“${translateValue('users.right', right)}”`)
+  const detail = e.zh.detail.replace(
+    / ?\b([a-z]+)\b ?/g,
+    (_, right: string) => `“${translateValue('users.right', right)}”`,
+  )
   throw new Problem(e.code, e.message, e.hint, e.status, { ...e.zh, detail })
 }

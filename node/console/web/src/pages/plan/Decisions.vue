@@ -14,10 +14,17 @@ const { t } = useI18n()
 const allTimes = ref(false)
 const allSteps = ref(false)
 const levels = computed(() => (outline.levels ?? []).map((name, i) => ({ name, rank: i + 1 })).reverse())
-const groups = computed(() => ({ criteria: outline.criteria, times: outline.times?.filter((r) => r.timed || allTimes.value), chains: outline.chains }))
-const procedures = computed(() => outline.procedures?.filter((p) => allSteps.value || trial?.procedures?.includes(p.id)))
+const groups = computed(() => ({
+  criteria: outline.criteria,
+  times: outline.times?.filter((r) => r.timed || allTimes.value),
+  chains: outline.chains,
+}))
+const procedures = computed(() =>
+  outline.procedures?.filter((p) => allSteps.value || trial?.procedures?.includes(p.id)),
+)
 const cells = (row: Schemas['PlanRow'], rank: number) => row.cells.filter((c) => c.level === rank)
-const cellText = (row: Schemas['PlanRow'], rank: number) => [...new Set(cells(row, rank).map((c) => readablePlanText(c.say)))].join(' / ') || '–'
+const cellText = (row: Schemas['PlanRow'], rank: number) =>
+  [...new Set(cells(row, rank).map((c) => readablePlanText(c.say)))].join(' / ') || '–'
 </script>
 
 <template>
@@ -27,7 +34,9 @@ const cellText = (row: Schemas['PlanRow'], rank: number) => [...new Set(cells(ro
         <th>
           <span class="spread">
             <span class="region">{{ t(`plan.${group}`) }}</span>
-            <button v-if="group === 'times'" class="link note" @click="allTimes = !allTimes">{{ t(allTimes ? 'plan.timed' : 'plan.untimed') }}</button>
+            <button v-if="group === 'times'" class="link note" @click="allTimes = !allTimes">
+              {{ t(allTimes ? 'plan.timed' : 'plan.untimed') }}
+            </button>
           </span>
         </th>
         <th v-for="l in levels" :key="l.rank" :class="{ applies: l.rank === trial?.level }">
@@ -47,7 +56,10 @@ const cellText = (row: Schemas['PlanRow'], rank: number) => [...new Set(cells(ro
           :key="l.rank"
           class="second"
           :title="cells(row, l.rank)[0]?.clause"
-          :class="{ applies: l.rank === trial?.level, decides: cells(row, l.rank).some((c) => c.rule && c.rule === trial?.rule) }"
+          :class="{
+            applies: l.rank === trial?.level,
+            decides: cells(row, l.rank).some((c) => c.rule && c.rule === trial?.rule),
+          }"
         >
           {{ cellText(row, l.rank) }}
         </td>

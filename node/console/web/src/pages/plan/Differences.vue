@@ -16,9 +16,16 @@ const limit = ref(6)
         <span class="region">{{ title }}</span>
         <span class="note">{{ t('plan.places', { n: changes.length }) }}</span>
       </h2>
-      <button v-if="changes.length > limit" class="link note" @click="limit = Infinity">{{ t('plan.all_changes') }}</button>
+      <button v-if="changes.length > limit" class="link note" @click="limit = Infinity">
+        {{ t('plan.all_changes') }}
+      </button>
     </div>
-    <p v-for="c in changes.slice(0, limit)" :key="c.where" class="spread" :class="c.old ? (c.new ? 'changed' : 'removed') : 'added'">
+    <p
+      v-for="c in changes.slice(0, limit)"
+      :key="c.where"
+      class="spread"
+      :class="c.old ? (c.new ? 'changed' : 'removed') : 'added'"
+    >
       <span>
         {{ c.about && localizedWording(c.about) }}
         <del v-if="c.old" class="second">{{ c.old }}</del>

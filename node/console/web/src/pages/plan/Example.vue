@@ -14,8 +14,10 @@ const example = defineModel<Schemas['PlanExample']>({ required: true })
 const { t } = useI18n()
 const timeFields = ['occurred', 'verified'] as const
 const valueOf = (e: Event) => (e.target as HTMLInputElement).value
-const answer = (fact: string, e: Event) => (example.value = { ...example.value, facts: { ...example.value.facts, [fact]: valueOf(e) } })
-const setTime = (moment: string, e: Event) => valueOf(e) && (example.value = { ...example.value, [moment]: `${valueOf(e)}:00+08:00` })
+const answer = (fact: string, e: Event) =>
+  (example.value = { ...example.value, facts: { ...example.value.facts, [fact]: valueOf(e) } })
+const setTime = (moment: string, e: Event) =>
+  valueOf(e) && (example.value = { ...example.value, [moment]: `${valueOf(e)}:00+08:00` })
 </script>
 
 <template>
@@ -31,7 +33,12 @@ const setTime = (moment: string, e: Event) => valueOf(e) && (example.value = { .
       </label>
       <label v-for="f in outline.facts" :key="f.name.en">
         <span>{{ readablePlanText(f.name) }}</span>
-        <select v-if="f.values" :name="f.name.en" :value="example.facts[f.name.en] ?? ''" @change="answer(f.name.en, $event)">
+        <select
+          v-if="f.values"
+          :name="f.name.en"
+          :value="example.facts[f.name.en] ?? ''"
+          @change="answer(f.name.en, $event)"
+        >
           <option value="">–</option>
           <option v-for="v in f.values" :key="v.en" :value="v.en">{{ readablePlanText(v) }}</option>
         </select>
@@ -46,7 +53,9 @@ const setTime = (moment: string, e: Event) => valueOf(e) && (example.value = { .
         <div class="verdict" role="status">
           <LevelFlag :level="trial.level" />
           <div>
-            <p class="page-title">{{ trial.level ? readablePlanText(outline.levels![trial.level - 1]!, 'level') : t('flag.none') }}</p>
+            <p class="page-title">
+              {{ trial.level ? readablePlanText(outline.levels![trial.level - 1]!, 'level') : t('flag.none') }}
+            </p>
             <p v-if="trial.clause" class="note">{{ t('plan.because', { clause: trial.clause }) }}</p>
           </div>
         </div>

@@ -14,8 +14,13 @@ const signs = { added: '+', changed: '~', removed: '−' }
 /** Lists are combined, so a changed line may have no effect. */
 function effectOf({ held_by, held_at }: Schemas['PolicyChange'], how: keyof typeof signs) {
   if (!held_by) return t(`policies.how.${how}`)
-  const lists = held_by.map((key) => key.split('/')).map(([issuer, name]) => (issuer === tree.root?.site ? name! : `${nameOf(issuer!)} ${name}`))
-  return t(`covers.held.${how}`, { lists: formatNames(lists, 2) }) + (held_at ? t('covers.held.at', { sites: formatNames(held_at.map(nameOf), 2) }) : '')
+  const lists = held_by
+    .map((key) => key.split('/'))
+    .map(([issuer, name]) => (issuer === tree.root?.site ? name! : `${nameOf(issuer!)} ${name}`))
+  return (
+    t(`covers.held.${how}`, { lists: formatNames(lists, 2) }) +
+    (held_at ? t('covers.held.at', { sites: formatNames(held_at.map(nameOf), 2) }) : '')
+  )
 }
 const rows = computed(() =>
   changes.changes.slice(0, limit).map((c) => {
@@ -39,7 +44,9 @@ const more = computed(() => changes.added + changes.changed + changes.removed - 
   <ul v-if="rows.length" class="changes">
     <li v-for="(c, i) in rows" :key="i" :class="c.how">
       <code aria-hidden="true">{{ c.kept ? '=' : signs[c.how] }}</code>
-      <RouterLink v-if="c.sid && changes.to" class="mono plain" :to="`/policies/rules/sid/${c.sid}`">{{ c.sid }}</RouterLink>
+      <RouterLink v-if="c.sid && changes.to" class="mono plain" :to="`/policies/rules/sid/${c.sid}`">
+        {{ c.sid }}
+      </RouterLink>
       <code v-if="c.parts" class="text" :title="c.text">
         <del>{{ c.parts.went }}</del>
         <ins>{{ c.parts.came }}</ins>

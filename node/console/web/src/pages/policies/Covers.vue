@@ -12,13 +12,17 @@ const { t } = useI18n()
 const heading = computed(() => {
   const [first] = covers.entries
   if (first && !first.line) return t('covers.one', { address: first.entry })
-  return t(covers.asset_count ? 'covers.assets' : 'covers.networks', { entries: formatCount(covers.entry_count), assets: formatCount(covers.asset_count) })
+  return t(covers.asset_count ? 'covers.assets' : 'covers.networks', {
+    entries: formatCount(covers.entry_count),
+    assets: formatCount(covers.asset_count),
+  })
 })
 const assetsOf = ({ assets = [], asset_count }: Schemas['CoveredEntry']) => [
   ...assets.map((a) => t('covers.asset', { ...a, site: nameOf(a.site) })),
   ...(asset_count > assets.length ? [t('covers.more_assets', { n: formatCount(asset_count) })] : []),
 ]
-const networksOf = ({ networks = [] }: Schemas['CoveredEntry']) => networks.map((n) => t(`covers.network.${n.kind}`, { ...n, site: nameOf(n.site ?? '') }))
+const networksOf = ({ networks = [] }: Schemas['CoveredEntry']) =>
+  networks.map((n) => t(`covers.network.${n.kind}`, { ...n, site: nameOf(n.site ?? '') }))
 </script>
 
 <template>
@@ -35,7 +39,9 @@ const networksOf = ({ networks = [] }: Schemas['CoveredEntry']) => networks.map(
         <p v-if="e.asset_count" class="bad">{{ assetsOf(e).join(' · ') }}</p>
         <p v-if="e.networks" class="second">{{ networksOf(e).join(' · ') }}</p>
       </div>
-      <p v-if="covers.entry_count > covers.entries.length">{{ t('covers.more_entries', { n: formatCount(covers.entry_count - covers.entries.length) }) }}</p>
+      <p v-if="covers.entry_count > covers.entries.length">
+        {{ t('covers.more_entries', { n: formatCount(covers.entry_count - covers.entries.length) }) }}
+      </p>
     </div>
     <label v-if="act" class="inline bad">
       <input v-model="confirmed" type="checkbox" />

@@ -14,7 +14,9 @@ import { repair } from './policy'
 /** The nodes whose running policy, when queried, differs from the issued one. */
 const { t } = useI18n()
 const { data: drift, error } = useLoad((o) => unwrap(client.GET('/api/v1/policy-drift', { ...o })), { every: 15_000 })
-const astray = computed(() => [...new Set(drift.value?.findings.filter((f) => f.finding !== 'unknown').map((f) => f.site))])
+const astray = computed(() => [
+  ...new Set(drift.value?.findings.filter((f) => f.finding !== 'unknown').map((f) => f.site)),
+])
 const { run, busy, error: repairError } = useAction()
 const columns = computed(() => [t('policies.site'), t('policies.name'), t('policies.state'), t('rollout.why')])
 </script>
@@ -26,7 +28,12 @@ const columns = computed(() => [t('policies.site'), t('policies.name'), t('polic
     :note="drift ? t('rollout.drift_sum', { nodes: drift.nodes, n: drift.findings.length }) : t('rollout.asking')"
   >
     <template #end>
-      <button v-if="astray.length && hasRight('issue')" class="button small" :disabled="busy" @click="run(() => repair(astray))">
+      <button
+        v-if="astray.length && hasRight('issue')"
+        class="button small"
+        :disabled="busy"
+        @click="run(() => repair(astray))"
+      >
         {{ t('rollout.retry') }}
       </button>
     </template>

@@ -12,7 +12,11 @@ import { formatCount, formatNames } from '../../words/format'
 const { request } = defineProps<{ request: Schemas['PolicyRequest'] }>()
 const { t } = useI18n()
 const dry_run = ['ruleset', 'indicators', 'blocklist'].includes(request.kind)
-const { data: check, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/policy-check', { ...o, body: { ...request, dry_run } })))
+const {
+  data: check,
+  error,
+  busy,
+} = useLoad((o) => unwrap(client.POST('/api/v1/policy-check', { ...o, body: { ...request, dry_run } })))
 const verdicts = computed(() =>
   (['accepts', 'refuses', 'holds', 'unknown'] as const)
     .map((state) => ({ state, sites: check.value?.sites.filter((s) => s.state === state) ?? [] }))
@@ -22,7 +26,8 @@ const runs = computed(() => check.value?.sites.flatMap((s) => (s.dry_run?.packet
 const sum = (of: 'packets' | 'before' | 'after') => formatCount(runs.value.reduce((n, r) => n + r[of], 0))
 const hits = computed(() => {
   const changes = new Map<string, number>()
-  for (const h of runs.value.flatMap((r) => r.hits ?? [])) changes.set(h.what, (changes.get(h.what) ?? 0) + h.after - h.before)
+  for (const h of runs.value.flatMap((r) => r.hits ?? []))
+    changes.set(h.what, (changes.get(h.what) ?? 0) + h.after - h.before)
   return [...changes].sort((a, b) => Math.abs(b[1]) - Math.abs(a[1])).slice(0, 3)
 })
 </script>
@@ -40,7 +45,9 @@ const hits = computed(() => {
         })
       }}
     </p>
-    <p v-if="runs.length">{{ t('rollout.tried', { n: runs.length, packets: sum('packets'), before: sum('before'), after: sum('after') }) }}</p>
+    <p v-if="runs.length">
+      {{ t('rollout.tried', { n: runs.length, packets: sum('packets'), before: sum('before'), after: sum('after') }) }}
+    </p>
     <p v-else-if="check && dry_run" class="second">{{ t('rollout.no_traffic') }}</p>
     <p v-for="[what, more] in hits" :key="what" class="spread second">
       {{ what }}

@@ -13,9 +13,14 @@ import { fails, paramsOf, type Policy, type Rollout } from './policy'
 /** The limits that a wave must meet, with the values that the sites report now or, once the gate has decided, the values at that time. */
 const { policy, rollout } = defineProps<{ policy: Policy; rollout: Rollout }>()
 const { t } = useI18n()
-const live = computed(() => policy.issuer === tree.root?.site && ['running', 'paused'].includes(rollout.state) && !rollout.gate.some(fails))
+const live = computed(
+  () => policy.issuer === tree.root?.site && ['running', 'paused'].includes(rollout.state) && !rollout.gate.some(fails),
+)
 const { data: now, error } = useLoad(
-  async (o) => (live.value ? unwrap(client.GET('/api/v1/policies/{kind}/{name}/gate', { ...o, params: { path: paramsOf(policy).path } })) : undefined),
+  async (o) =>
+    live.value
+      ? unwrap(client.GET('/api/v1/policies/{kind}/{name}/gate', { ...o, params: { path: paramsOf(policy).path } }))
+      : undefined,
   { every: 5000, watch: () => [live.value, rollout.version] },
 )
 const readings = computed(() => now.value ?? rollout.gate)

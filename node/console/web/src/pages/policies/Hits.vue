@@ -43,7 +43,9 @@ const columns = computed(() => [
   </DataTable>
   <div class="spread">
     <p role="status">{{ t('rules.outcome', { before: hits('before'), draft: hits('draft') }) }}</p>
-    <button v-if="shown.length < trial.hits.length" class="link" @click="all = true">{{ t('word.more', { n: trial.hits.length - shown.length }) }}</button>
+    <button v-if="shown.length < trial.hits.length" class="link" @click="all = true">
+      {{ t('word.more', { n: trial.hits.length - shown.length }) }}
+    </button>
   </div>
   <p v-if="trial.miss" class="second">{{ t('rules.miss', trial) }}</p>
   <p v-if="trial.cut" class="warn">{{ t('rules.cut') }}</p>

@@ -55,7 +55,12 @@ const editableBytes = 256 << 10
 const uploadBytesMax = 32 << 20
 
 const base = props.after // the version when the form opened; the node refuses if a newer one exists
-const form = reactive({ kind: base?.kind ?? props.kind ?? 'ruleset', name: base?.name ?? '', targets: base?.targets ?? [], text: '' })
+const form = reactive({
+  kind: base?.kind ?? props.kind ?? 'ruleset',
+  name: base?.name ?? '',
+  targets: base?.targets ?? [],
+  text: '',
+})
 const terms = ref({ ...base?.terms })
 const plan = ref(base?.rollout && usualPlan()) // a policy that was rolled out in waves must not go to all sites at once by mistake
 const files = shallowRef<File[]>([])
@@ -79,26 +84,40 @@ if (base && base.bytes <= editableBytes)
     form.text = decodeText(await contentOf(base)) ?? '' // empty if the content is packed
   })
 
-const reach = (targets: string[]) => (targets.length ? t('policies.below', { names: formatNames(targets.map(nameOf)) }) : t('policies.everywhere'))
+const reach = (targets: string[]) =>
+  targets.length ? t('policies.below', { names: formatNames(targets.map(nameOf)) }) : t('policies.everywhere')
 const consequences = computed(() => {
   const c = draft.value?.changes
   const where = [reach(form.targets), ...termsOf(terms.value)].join(' · ')
   return c && !refusal.value
-    ? [t('policies.sum', { ...c, n: formatCount(c.entries_after) }), t(plan.value ? 'rollout.goes' : 'policies.goes', { where })]
+    ? [
+        t('policies.sum', { ...c, n: formatCount(c.entries_after) }),
+        t(plan.value ? 'rollout.goes' : 'policies.goes', { where }),
+      ]
     : undefined
 })
 const loses = computed(() => !!draft.value?.changes.shrinks || !!draft.value?.changes.leaves)
 const refusal = computed(() => draft.value?.changes.refusal ?? '')
-const maySkip = computed(() => refusal.value && ['ruleset', 'sigma'].includes(form.kind) && !draft.value?.request.skip_refused)
+const maySkip = computed(
+  () => refusal.value && ['ruleset', 'sigma'].includes(form.kind) && !draft.value?.request.skip_refused,
+)
 const covers = computed(() => (refusal.value ? undefined : draft.value?.changes.covers))
-const signable = computed(() => !!preview.checked && !refusal.value && (!loses.value || meant.value) && (!covers.value || cutMeant.value))
+const signable = computed(
+  () => !!preview.checked && !refusal.value && (!loses.value || meant.value) && (!covers.value || cutMeant.value),
+)
 const ready = computed(() => !busy.value && !preview.busy && (draft.value ? signable.value : !tooLarge.value))
 const isTable = computed(() => tableKinds.includes(form.kind))
 
 // The node may ask for a decision on columns that it detected correctly, and a select cannot choose its current value again.
-const detected = computed(() => draft.value?.changes.table?.columns.filter((c) => !Object.hasOwn(preview.columns, c.heading)) ?? [])
+const detected = computed(
+  () => draft.value?.changes.table?.columns.filter((c) => !Object.hasOwn(preview.columns, c.heading)) ?? [],
+)
 const mayConfirm = computed(() => refusal.value.includes('--column') && detected.value.length > 0)
-const confirmColumns = () => (preview.columns = { ...preview.columns, ...Object.fromEntries(detected.value.map((c) => [c.heading, c.field ?? ''])) })
+const confirmColumns = () =>
+  (preview.columns = {
+    ...preview.columns,
+    ...Object.fromEntries(detected.value.map((c) => [c.heading, c.field ?? ''])),
+  })
 
 async function submit() {
   submitted.value = {
@@ -115,7 +134,9 @@ async function issue() {
   if (!signable.value) return
   const { request, changes } = draft.value!
   const p = await unwrap(
-    client.POST('/api/v1/policies', { body: { ...request, replaces: base?.version ?? changes.from, shrink: meant.value, empty: meant.value } }),
+    client.POST('/api/v1/policies', {
+      body: { ...request, replaces: base?.version ?? changes.from, shrink: meant.value, empty: meant.value },
+    }),
   )
   toast(t('policies.done', { n: p.version }))
   emit('done')
@@ -126,7 +147,9 @@ async function issue() {
 <template>
   <ConfirmDialog
     class="issue"
-    :title="draft ? t('policies.ask', { name: labelOf({ ...form, issuer: '' }) }) : base ? labelOf(base) : t('policies.fresh')"
+    :title="
+      draft ? t('policies.ask', { name: labelOf({ ...form, issuer: '' }) }) : base ? labelOf(base) : t('policies.fresh')
+    "
     :then="consequences"
     :verb="t(draft ? 'policies.sign' : 'policies.preview')"
     :ready="ready"
@@ -154,17 +177,30 @@ async function issue() {
       <ErrorMessage
         v-for="m in draft.changes.mistakes?.slice(0, 3)"
         :key="m.line"
-        :text="t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${translateServerText(m.reason)}` })"
+        :text="
+          t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${translateServerText(m.reason)}` })
+        "
       />
       <ErrorMessage
         v-if="refusal"
-        :text="draft.changes.mistakes?.length ? t('updates.not_signed') : t('updates.refusal', { why: translateServerText(refusal) })"
+        :text="
+          draft.changes.mistakes?.length
+            ? t('updates.not_signed')
+            : t('updates.refusal', { why: translateServerText(refusal) })
+        "
       />
       <p v-if="mayConfirm">
-        <button type="button" class="button small" :disabled="preview.busy" @click="confirmColumns">{{ t('imports.confirm') }}</button>
+        <button type="button" class="button small" :disabled="preview.busy" @click="confirmColumns">
+          {{ t('imports.confirm') }}
+        </button>
       </p>
       <p v-if="maySkip">
-        <button type="button" class="button small" :disabled="preview.busy" @click="submitted = { ...submitted!, skip_refused: true }">
+        <button
+          type="button"
+          class="button small"
+          :disabled="preview.busy"
+          @click="submitted = { ...submitted!, skip_refused: true }"
+        >
           {{ t('updates.skip') }}
         </button>
       </p>
@@ -179,7 +215,9 @@ async function issue() {
         {{ t('policies.leaves', { names: formatNames(draft.changes.leaves.map(nameOf)) }) }}
       </label>
       <p>
-        <button type="button" class="link" :disabled="busy" @click="submitted = undefined">{{ t('policies.edit') }}</button>
+        <button type="button" class="link" :disabled="busy" @click="submitted = undefined">
+          {{ t('policies.edit') }}
+        </button>
       </p>
     </template>
     <template v-else>
@@ -205,7 +243,14 @@ async function issue() {
       </label>
       <label v-if="!files.length" class="labelled">
         {{ t('policies.content') }}
-        <textarea v-model="form.text" class="mono" rows="8" wrap="off" spellcheck="false" :disabled="busy || preview.busy" />
+        <textarea
+          v-model="form.text"
+          class="mono"
+          rows="8"
+          wrap="off"
+          spellcheck="false"
+          :disabled="busy || preview.busy"
+        />
       </label>
       <div class="inline">
         <PickFile multiple @picked="choose">{{ t('policies.choose') }}</PickFile>
@@ -213,7 +258,13 @@ async function issue() {
         <span class="note">{{ t(isTable ? 'imports.formats' : 'updates.formats') }}</span>
       </div>
       <p v-if="files.length" class="inline files">
-        <button v-for="f in files" :key="f.name" type="button" class="button small" @click="files = files.filter((other) => other !== f)">
+        <button
+          v-for="f in files"
+          :key="f.name"
+          type="button"
+          class="button small"
+          @click="files = files.filter((other) => other !== f)"
+        >
           {{ f.name }} · {{ formatBytes(f.size) }}
           <X class="icon" role="img" :aria-label="t('rollout.remove')" />
         </button>

@@ -40,7 +40,10 @@ function reasonOf({ state, reason }: Reached) {
   if (!reason) return t(state === 'unknown' ? 'policies.next.offline' : 'policies.next.pending')
   for (const [saying, pattern] of Object.entries(sayings)) {
     const [whole, what = ''] = pattern.exec(reason) ?? []
-    if (whole && state !== 'held') return t(`rollout.because.${saying}`, { what: ['until', 'expired'].includes(saying) ? formatTime(what) : nameOf(what) })
+    if (whole && state !== 'held')
+      return t(`rollout.because.${saying}`, {
+        what: ['until', 'expired'].includes(saying) ? formatTime(what) : nameOf(what),
+      })
   }
   return translateServerText(reason)
 }
@@ -50,7 +53,9 @@ const { run, busy, error } = useAction()
 <template>
   <ContentSection :title="t('policies.lagging')" :note="String(lagging.length)">
     <template #end>
-      <button v-if="lagging.length > groups.length && !table" class="link" @click="table = '1'">{{ t('rollout.list') }}</button>
+      <button v-if="lagging.length > groups.length && !table" class="link" @click="table = '1'">
+        {{ t('rollout.list') }}
+      </button>
     </template>
     <p v-if="!lagging.length" class="second">{{ t(sites.length ? 'policies.whole' : 'policies.nobody') }}</p>
     <ErrorMessage :text="error" />
@@ -61,11 +66,15 @@ const { run, busy, error } = useAction()
         <Cell :state="g.state" />
         <b>{{ g.codes.length > 1 ? formatNames(g.codes.map(nameOf), 2) : placeOf(g.site) }}</b>
       </RouterLink>
-      <span class="note when">{{ t(`policies.said.${g.state}`) }} {{ g.at && (g.state === 'unknown' ? formatAge(g.at) : formatTime(g.at)) }}</span>
+      <span class="note when">
+        {{ t(`policies.said.${g.state}`) }} {{ g.at && (g.state === 'unknown' ? formatAge(g.at) : formatTime(g.at)) }}
+      </span>
     </p>
     <p class="second">{{ g.holds && t('policies.holds', g) }}{{ reasonOf(g) }}</p>
     <p v-if="g.state === 'refused' && hasRight('issue')">
-      <button class="button small main" :disabled="busy" @click="run(() => repair(g.codes))">{{ t('rollout.retry') }}</button>
+      <button class="button small main" :disabled="busy" @click="run(() => repair(g.codes))">
+        {{ t('rollout.retry') }}
+      </button>
     </p>
   </ContentSection>
 </template>

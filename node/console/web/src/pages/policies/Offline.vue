@@ -24,15 +24,22 @@ const file = shallowRef<File>()
 const shrink = ref(false)
 const results = shallowRef<Schemas['UpdateResult'][]>([])
 const trusting = ref(false)
-const refusals: Record<string, string> = { "package's key is not trusted": 'untrusted', 'no update package': 'damaged', 'package is older': 'older' }
+const refusals: Record<string, string> = {
+  "package's key is not trusted": 'untrusted',
+  'no update package': 'damaged',
+  'package is older': 'older',
+}
 const refusal = ref('')
 
 async function upload() {
   refusal.value = ''
   try {
-    results.value = await unwrap(client.POST('/api/v1/updates/package', { body: { body: await readAsBase64(file.value!), shrink: shrink.value } }))
+    results.value = await unwrap(
+      client.POST('/api/v1/updates/package', { body: { body: await readAsBase64(file.value!), shrink: shrink.value } }),
+    )
   } catch (e) {
-    refusal.value = Object.entries(refusals).find(([text]) => e instanceof Problem && e.message.includes(text))?.[1] ?? ''
+    refusal.value =
+      Object.entries(refusals).find(([text]) => e instanceof Problem && e.message.includes(text))?.[1] ?? ''
     throw e
   }
   close()
@@ -45,7 +52,9 @@ function close() {
 }
 const trust = (body: Schemas['UpdateKey']) => unwrap(client.POST('/api/v1/updates/keys', { body }))
 const distrust = (fingerprint: string) =>
-  unwrap(client.DELETE('/api/v1/updates/keys/{fingerprint}', { params: { path: { fingerprint } } })).then(() => emit('changed'))
+  unwrap(client.DELETE('/api/v1/updates/keys/{fingerprint}', { params: { path: { fingerprint } } })).then(() =>
+    emit('changed'),
+  )
 </script>
 
 <template>
@@ -77,7 +86,9 @@ const distrust = (fingerprint: string) =>
         <input v-model="shrink" type="checkbox" />
         {{ t('updates.allow_shrink') }}
       </label>
-      <ErrorMessage :text="file.size > packageBytesMax ? t('updates.too_large', { size: formatBytes(packageBytesMax) }) : ''" />
+      <ErrorMessage
+        :text="file.size > packageBytesMax ? t('updates.too_large', { size: formatBytes(packageBytesMax) }) : ''"
+      />
       <Working v-if="busy" :title="t('updates.checking')" />
     </ConfirmDialog>
   </ContentSection>
@@ -89,7 +100,9 @@ const distrust = (fingerprint: string) =>
     <div v-for="k in updates.keys" :key="k.fingerprint">
       <p class="spread">
         <span>{{ k.note }}</span>
-        <button v-if="hasRight('issue')" class="link" :disabled="busy" @click="run(() => distrust(k.fingerprint))">{{ t('updates.distrust') }}</button>
+        <button v-if="hasRight('issue')" class="link" :disabled="busy" @click="run(() => distrust(k.fingerprint))">
+          {{ t('updates.distrust') }}
+        </button>
       </p>
       <code class="note long">{{ k.fingerprint }}</code>
     </div>

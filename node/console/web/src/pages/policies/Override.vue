@@ -35,8 +35,14 @@ const { run, busy, error } = useAction()
 async function add() {
   const threshold = `type ${form.type}, track ${form.track}, count ${form.count}, seconds ${form.seconds}`
   const value = { disable: '', enable: '', level: form.level, threshold }[form.action]
-  const [added] = (await change({ add: [`${form.action} "${form.selector.replace(/[\\"]/g, '\\$&')}" ${value} # ${form.note}`] })).added
-  toast(added?.matched ? t('overrides.added', { n: formatCount(added.matched - (added.failed ?? 0)) }) : t('overrides.added_none'))
+  const [added] = (
+    await change({ add: [`${form.action} "${form.selector.replace(/[\\"]/g, '\\$&')}" ${value} # ${form.note}`] })
+  ).added
+  toast(
+    added?.matched
+      ? t('overrides.added', { n: formatCount(added.matched - (added.failed ?? 0)) })
+      : t('overrides.added_none'),
+  )
   emit('done')
   emit('close')
 }
@@ -56,7 +62,9 @@ async function add() {
     <label v-if="!rule" class="labelled">
       {{ t('overrides.what') }}
       <select v-model="form.action" name="action">
-        <option v-for="a in ['disable', 'enable', 'level', 'threshold']" :key="a" :value="a">{{ t(`overrides.action.${a}`) }}</option>
+        <option v-for="a in ['disable', 'enable', 'level', 'threshold']" :key="a" :value="a">
+          {{ t(`overrides.action.${a}`) }}
+        </option>
       </select>
     </label>
     <label class="labelled">
@@ -81,7 +89,9 @@ async function add() {
       <label class="labelled">
         {{ t('overrides.per') }}
         <select v-model="form.track" name="track">
-          <option v-for="x in ['by_src', 'by_dst', 'by_both', 'by_rule']" :key="x" :value="x">{{ t(`overrides.track.${x}`) }}</option>
+          <option v-for="x in ['by_src', 'by_dst', 'by_both', 'by_rule']" :key="x" :value="x">
+            {{ t(`overrides.track.${x}`) }}
+          </option>
         </select>
       </label>
       <label class="labelled">

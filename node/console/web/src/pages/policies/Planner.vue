@@ -34,7 +34,11 @@ function addCanary(event: Event) {
       {{ t('rollout.tiers') }}
       <select v-model="terms.tiers">
         <option :value="undefined">{{ t('rollout.any_tier') }}</option>
-        <option v-for="tiers in [['province'], ['city'], ['county'], ['city', 'county']]" :key="tiers.join()" :value="tiers">
+        <option
+          v-for="tiers in [['province'], ['city'], ['county'], ['city', 'county']]"
+          :key="tiers.join()"
+          :value="tiers"
+        >
           {{ tiers.map((x) => t(`rollout.tier.${x}`)).join(t('word.comma')) }}
         </option>
       </select>
@@ -42,7 +46,9 @@ function addCanary(event: Event) {
     <label class="labelled">
       {{ t('rollout.binds') }}
       <select v-model="terms.binding">
-        <option v-for="b in [undefined, 'mandatory', 'default']" :key="String(b)" :value="b">{{ t(`rollout.binding.${b ?? 'plain'}`) }}</option>
+        <option v-for="b in [undefined, 'mandatory', 'default']" :key="String(b)" :value="b">
+          {{ t(`rollout.binding.${b ?? 'plain'}`) }}
+        </option>
       </select>
     </label>
     <label class="labelled">
@@ -85,7 +91,13 @@ function addCanary(event: Event) {
       </label>
     </div>
     <p v-if="plan.canaries?.length" class="inline chosen">
-      <button v-for="(c, i) in plan.canaries" :key="c" type="button" class="button small" @click="plan.canaries.splice(i, 1)">
+      <button
+        v-for="(c, i) in plan.canaries"
+        :key="c"
+        type="button"
+        class="button small"
+        @click="plan.canaries.splice(i, 1)"
+      >
         {{ nameOf(c) }}
         <X class="icon" role="img" :aria-label="t('rollout.remove')" />
       </button>

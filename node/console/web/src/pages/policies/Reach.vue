@@ -19,7 +19,9 @@ const table = useParam('table')
 const branches = computed(() => {
   const byCode = new Map(sites.map((s) => [s.site, s]))
   const tops = tree.root ? [{ ...tree.root, children: [] }, ...tree.root.children] : []
-  return tops.map((top) => ({ code: top.site, sites: allSites(top).flatMap((s) => byCode.get(s.site) ?? []) })).filter((b) => b.sites.length)
+  return tops
+    .map((top) => ({ code: top.site, sites: allSites(top).flatMap((s) => byCode.get(s.site) ?? []) }))
+    .filter((b) => b.sites.length)
 })
 const legend = computed(() => states.filter((s) => s === 'applied' || those(sites, s).length))
 const describeState = (s: Reached) => `${nameOf(s.site)} ${t(`policies.said.${s.state}`)}`
@@ -28,7 +30,12 @@ const nodesOf = (s: Reached) =>
     .filter((n) => n.site === s.site)
     .map((n) => `${n.node} v${n.version} ${translateValue('policies.said', n.state)}`)
     .join(' · ')
-const columns = computed(() => [t('policies.site'), t('policies.state'), t('policies.nodes'), { label: t('word.time'), number: true }])
+const columns = computed(() => [
+  t('policies.site'),
+  t('policies.state'),
+  t('policies.nodes'),
+  { label: t('word.time'), number: true },
+])
 </script>
 
 <template>
@@ -58,10 +65,20 @@ const columns = computed(() => [t('policies.site'), t('policies.state'), t('poli
       <li v-for="b in branches" :key="b.code">
         <RouterLink class="plain" :to="`/sites/${b.code}`">{{ nameOf(b.code) }}</RouterLink>
         <span class="cells" role="img" :aria-label="b.sites.map(describeState).join(', ')">
-          <Cell v-for="s in b.sites" :key="s.site" :state="s.state" :wide="s.site === b.code" :title="describeState(s)" />
+          <Cell
+            v-for="s in b.sites"
+            :key="s.site"
+            :state="s.state"
+            :wide="s.site === b.code"
+            :title="describeState(s)"
+          />
         </span>
-        <span v-if="b.sites.every((s) => s.state === 'unknown')" class="note bad">{{ t('policies.said.unknown') }}</span>
-        <span v-else class="note" :class="{ bad: those(b.sites, 'refused').length }">{{ those(b.sites, 'applied').length }}/{{ b.sites.length }}</span>
+        <span v-if="b.sites.every((s) => s.state === 'unknown')" class="note bad">
+          {{ t('policies.said.unknown') }}
+        </span>
+        <span v-else class="note" :class="{ bad: those(b.sites, 'refused').length }">
+          {{ those(b.sites, 'applied').length }}/{{ b.sites.length }}
+        </span>
       </li>
     </ul>
   </ContentSection>

@@ -16,17 +16,28 @@ const { t } = useI18n()
 const { path, query } = paramsOf(props.policy)
 const [from, to] = [props.policy.version, props.to] // fixed when the dialog opens, even if a version is issued meanwhile
 const { data: changes, error: loadError } = useLoad((o) =>
-  unwrap(client.GET('/api/v1/policies/{kind}/{name}/changes', { ...o, params: { path, query: { ...query, from, to } } })),
+  unwrap(
+    client.GET('/api/v1/policies/{kind}/{name}/changes', { ...o, params: { path, query: { ...query, from, to } } }),
+  ),
 )
 const consequences = computed(
-  () => changes.value && [t('policies.back_as', { to, next: from + 1 }), t('policies.sum', { ...changes.value, n: formatCount(changes.value.entries_after) })],
+  () =>
+    changes.value && [
+      t('policies.back_as', { to, next: from + 1 }),
+      t('policies.sum', { ...changes.value, n: formatCount(changes.value.entries_after) }),
+    ],
 )
 const meant = ref(false)
 const cutMeant = ref(false)
 const { run, busy, error } = useAction()
 
 async function rollback() {
-  const p = await unwrap(client.POST('/api/v1/policies/{kind}/{name}/rollback', { params: { path }, body: { to, replaces: from, shrink: meant.value } }))
+  const p = await unwrap(
+    client.POST('/api/v1/policies/{kind}/{name}/rollback', {
+      params: { path },
+      body: { to, replaces: from, shrink: meant.value },
+    }),
+  )
   toast(t('policies.done', { n: p.version }))
   emit('done')
 }

@@ -29,7 +29,8 @@ const { rule } = defineProps<{ rule?: Schemas['TrafficRule']; hits?: string }>()
 const capture = defineModel<File>('capture')
 const emit = defineEmits<{ issued: [sid: string] }>()
 const { t } = useI18n()
-const blank = 'alert http $EXTERNAL_NET any -> $HOME_NET any (msg:"LOCAL"; flow:established,to_server; http.uri; content:"/shell.jsp"; sid:1000001; rev:1;)'
+const blank =
+  'alert http $EXTERNAL_NET any -> $HOME_NET any (msg:"LOCAL"; flow:established,to_server; http.uri; content:"/shell.jsp"; sid:1000001; rev:1;)'
 const captureBytesMax = 8 << 20
 
 const original = unfold(rule?.text ?? blank)
@@ -46,7 +47,9 @@ watch(text, (now) => {
 })
 onScopeDispose(() => clearTimeout(typing))
 
-const check = useLoad((o) => unwrap(client.POST('/api/v1/rules/check', { ...o, body: { text: rested.value } })), { watch: () => rested.value })
+const check = useLoad((o) => unwrap(client.POST('/api/v1/rules/check', { ...o, body: { text: rested.value } })), {
+  watch: () => rested.value,
+})
 const mistake = computed(() => (rested.value === text.value && !check.busy.value ? check.data.value?.[0] : undefined))
 
 const trial = shallowRef<Schemas['Trial'] & { text: string }>()
@@ -82,7 +85,9 @@ const name = ref(rule?.name ?? 'local')
 const { run, busy, error } = useAction()
 async function issue() {
   const edit = { text: text.value, off: rule?.commented }
-  const p = await unwrap(client.POST('/api/v1/rules', { body: { ...edit, name: name.value, sid: rule?.sid, replaces: rule?.version } }))
+  const p = await unwrap(
+    client.POST('/api/v1/rules', { body: { ...edit, name: name.value, sid: rule?.sid, replaces: rule?.version } }),
+  )
   sessionStorage.removeItem(draftKey)
   asking.value = false
   toast(t('policies.done', { n: p.version }))
@@ -97,7 +102,11 @@ async function issue() {
         <div class="spread">
           <h2 class="title clip">{{ rule ? titleOf(rule) || rule.sid : t('rules.fresh') }}</h2>
           <p class="inline">
-            <button v-if="rule && hasRight('issue')" class="button" @click="overriding = rule.off ? 'enable' : 'disable'">
+            <button
+              v-if="rule && hasRight('issue')"
+              class="button"
+              @click="overriding = rule.off ? 'enable' : 'disable'"
+            >
               {{ t(rule.off ? 'overrides.action.enable' : 'overrides.action.disable') }}…
             </button>
             <button v-if="!rule?.builtin" class="button main" :disabled="!!hindrance" @click="asking = true">
@@ -107,7 +116,10 @@ async function issue() {
         </div>
         <p class="spread">
           <span class="inline second">
-            {{ rule && `${rule.sid}:${rule.rev} · ${rule.builtin ? t('overrides.builtin') : `${rule.name} v${rule.version}`}` }}
+            {{
+              rule &&
+              `${rule.sid}:${rule.rev} · ${rule.builtin ? t('overrides.builtin') : `${rule.name} v${rule.version}`}`
+            }}
             <span v-if="rule?.off" class="tag">{{ t('rules.off') }}</span>
             <button v-if="changed" class="link" @click="text = original">{{ t('rules.discard') }}</button>
           </span>
@@ -117,7 +129,10 @@ async function issue() {
       <RuleText v-model="text" :original="original" :mistake="mistake" />
       <ErrorMessage :text="check.error.value" />
     </ContentSection>
-    <ContentSection :title="t('rules.try')" :note="trial && t(trial.text === text ? 'rules.this_draft' : 'rules.older_draft')">
+    <ContentSection
+      :title="t('rules.try')"
+      :note="trial && t(trial.text === text ? 'rules.this_draft' : 'rules.older_draft')"
+    >
       <template #end>
         <button v-if="capture" class="button small" @click="tryOn(capture)">{{ t('rules.again') }}</button>
         <PickFile @picked="tryOn">{{ t(capture ? 'rules.another' : 'rules.choose') }}</PickFile>
@@ -147,7 +162,13 @@ async function issue() {
         <input v-model.trim="name" required />
       </label>
     </ConfirmDialog>
-    <Override v-if="overriding" :action="overriding" :rule @done="emit('issued', String(rule?.sid))" @close="overriding = undefined" />
+    <Override
+      v-if="overriding"
+      :action="overriding"
+      :rule
+      @done="emit('issued', String(rule?.sid))"
+      @close="overriding = undefined"
+    />
     <template #side>
       <ContentSection v-if="rule" :title="t('overrides.local')">
         <template #end>
@@ -156,7 +177,12 @@ async function issue() {
         <p v-for="o in rule.overrides" :key="o.issuer + o.text">
           {{ effectOf(o) }}
           <span class="note">{{ [o.selector, nameOf(o.issuer), o.note].filter(Boolean).join(' · ') }}</span>
-          <button v-if="mayChange(o)" class="link undo" :disabled="busy" @click="run(() => takeBack(o).then(() => emit('issued', String(rule.sid))))">
+          <button
+            v-if="mayChange(o)"
+            class="link undo"
+            :disabled="busy"
+            @click="run(() => takeBack(o).then(() => emit('issued', String(rule.sid))))"
+          >
             {{ t('overrides.remove') }}
           </button>
         </p>
@@ -164,7 +190,9 @@ async function issue() {
         <p v-else-if="!rule.overrides" class="second">{{ t('overrides.lasts') }}</p>
         <ErrorMessage :text="asking ? '' : error" />
         <p v-if="hasRight('issue')" class="inline">
-          <button v-for="a in ['level', 'threshold'] as const" :key="a" class="button small" @click="overriding = a">{{ t(`overrides.action.${a}`) }}…</button>
+          <button v-for="a in ['level', 'threshold'] as const" :key="a" class="button small" @click="overriding = a">
+            {{ t(`overrides.action.${a}`) }}…
+          </button>
         </p>
       </ContentSection>
       <ContentSection :title="t('rules.cost')" :note="t('rules.on_capture')">

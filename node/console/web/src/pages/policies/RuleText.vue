@@ -17,7 +17,9 @@ const lines = computed(() =>
   })),
 )
 function applyFix() {
-  text.value = lines.value.map(({ parts: [before, word, after] }) => `${before}${word && mistake!.instead}${after}`).join('\n')
+  text.value = lines.value
+    .map(({ parts: [before, word, after] }) => `${before}${word && mistake!.instead}${after}`)
+    .join('\n')
 }
 </script>
 
@@ -31,12 +33,24 @@ function applyFix() {
           <span v-text="l.parts[2]" />
         </li>
       </ol>
-      <textarea v-model="text" spellcheck="false" maxlength="16384" :aria-label="t('rules.text')" :aria-invalid="!!mistake" />
+      <textarea
+        v-model="text"
+        spellcheck="false"
+        maxlength="16384"
+        :aria-label="t('rules.text')"
+        :aria-invalid="!!mistake"
+      />
     </div>
     <p v-if="mistake" class="mistake bad" role="alert">
       <CircleAlert class="icon" aria-hidden="true" />
       <b>{{ t('word.place', mistake) }}</b>
-      <span>{{ mistake.instead ? t('rules.instead', mistake) : [mistake.keyword, translateServerText(mistake.reason)].filter(Boolean).join(': ') }}</span>
+      <span>
+        {{
+          mistake.instead
+            ? t('rules.instead', mistake)
+            : [mistake.keyword, translateServerText(mistake.reason)].filter(Boolean).join(': ')
+        }}
+      </span>
       <button v-if="mistake.instead" class="button small" @click="applyFix">{{ t('rules.mend', mistake) }}</button>
     </p>
   </div>

@@ -18,7 +18,16 @@ async function entriesOf(policy: Policy) {
   return lines.flatMap((line) => {
     const value = (name: string) => new RegExp(`^(?:[^#]* )?${name}="?([^\\s"]+)`).exec(line)?.[1] ?? ''
     const stands = value('rule') === String(sid) && !(Date.parse(value('until')) < serverTime())
-    return stands ? [{ policy, site: value('site'), until: value('until'), ends: `${value('source') || '*'} → ${value('target') || '*'}` }] : []
+    return stands
+      ? [
+          {
+            policy,
+            site: value('site'),
+            until: value('until'),
+            ends: `${value('source') || '*'} → ${value('target') || '*'}`,
+          },
+        ]
+      : []
   })
 }
 const { data: entries, error } = useLoad(async (o) => {
@@ -33,7 +42,10 @@ const { data: entries, error } = useLoad(async (o) => {
     <p v-if="entries?.length === 0" class="second">{{ t('rules.not_silenced') }}</p>
     <div v-for="(e, i) in entries" :key="i">
       <RouterLink class="plain" :to="addressOf(e.policy)">{{ e.ends }}</RouterLink>
-      <p class="note">{{ nameOf(e.site) || t('policies.everywhere') }} · {{ e.until ? t('rules.until', { at: formatTime(e.until) }) : t('rules.for_ever') }}</p>
+      <p class="note">
+        {{ nameOf(e.site) || t('policies.everywhere') }} ·
+        {{ e.until ? t('rules.until', { at: formatTime(e.until) }) : t('rules.for_ever') }}
+      </p>
     </div>
   </ContentSection>
 </template>

@@ -27,7 +27,8 @@ const verbs = computed(() => {
   }
   return hasRight('issue') && !policy.withdrawn ? (Object.keys(offered) as Verb[]).filter((v) => offered[v]) : []
 })
-const asks = (verb: Verb) => verb === 'withdraw' || verb === 'hold' || (verb === 'resume' && policy.rollout?.gate.some(fails))
+const asks = (verb: Verb) =>
+  verb === 'withdraw' || verb === 'hold' || (verb === 'resume' && policy.rollout?.gate.some(fails))
 const asking = ref<Verb>()
 const why = ref('')
 const { run, busy, error } = useAction()
@@ -35,7 +36,9 @@ const { run, busy, error } = useAction()
 const act = (verb: Verb) =>
   run(async () => {
     const body = { issuer: policy.issuer, why: why.value, version: verb === 'hold' ? 0 : policy.version }
-    await unwrap(client.POST(`/api/v1/policies/{kind}/{name}/${verb}`, { params: { path: paramsOf(policy).path }, body }))
+    await unwrap(
+      client.POST(`/api/v1/policies/{kind}/{name}/${verb}`, { params: { path: paramsOf(policy).path }, body }),
+    )
     toast(t(`rollout.done.${verb}`))
     asking.value = undefined
     emit('done')
@@ -45,7 +48,12 @@ const act = (verb: Verb) =>
 <template>
   <ErrorMessage v-if="!asking" :text="error" />
   <button v-for="v in verbs" :key="v" class="button" :disabled="busy" @click="asks(v) ? (asking = v) : act(v)">
-    <component :is="v === 'pause' ? Pause : Play" v-if="v === 'pause' || v === 'resume'" class="icon" aria-hidden="true" />
+    <component
+      :is="v === 'pause' ? Pause : Play"
+      v-if="v === 'pause' || v === 'resume'"
+      class="icon"
+      aria-hidden="true"
+    />
     {{ t(`rollout.verb.${v}`) }}{{ asks(v) ? '…' : '' }}
   </button>
   <ConfirmDialog

@@ -39,7 +39,12 @@ const waves = computed(() =>
 
 <template>
   <ol class="waves">
-    <li v-for="w in waves" :key="w.share" :style="{ flexGrow: 50 + w.share }" :aria-current="w.current ? 'step' : undefined">
+    <li
+      v-for="w in waves"
+      :key="w.share"
+      :style="{ flexGrow: 50 + w.share }"
+      :aria-current="w.current ? 'step' : undefined"
+    >
       <p class="spread" :class="{ second: !w.current }">
         <b class="inline">
           <Check v-if="w.passed" class="icon" role="img" :aria-label="t('rollout.through')" />

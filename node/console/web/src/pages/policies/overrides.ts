@@ -14,7 +14,8 @@ export const change = (body: Schemas['OverrideRequest']) => unwrap(client.POST('
 export function effectOf(o: Override): string {
   const { type, track, count, seconds } = Object.fromEntries((o.value ?? '').split(', ').map((part) => part.split(' ')))
   if (o.action === 'level') return t('overrides.level_is', { level: t(`severity.${levels.indexOf(o.value!) + 1}`) })
-  if (o.action === 'threshold' && seconds) return `${t(`overrides.track.${track}`)} · ${t(`overrides.type.${type}`, { count, seconds })}`
+  if (o.action === 'threshold' && seconds)
+    return `${t(`overrides.track.${track}`)} · ${t(`overrides.type.${type}`, { count, seconds })}`
   if (o.action === 'modify') return `${t('overrides.action.modify')} ${o.value} → ${o.with ?? ''}`
   return `${t(`overrides.action.${o.action}`)} ${o.value ?? ''}`.trim()
 }

@@ -15,20 +15,35 @@ export type Named = Pick<Policy, 'issuer' | 'kind' | 'name'>
 export const states = ['applied', 'issued', 'received', 'waiting', 'held', 'ended', 'refused', 'unknown'] as const
 
 export const labelOf = (p: Named) => `${translateValue('policies.kind', p.kind)} ${p.name}`
-export const addressOf = (p: Named) => ({ name: 'policy', params: { kind: p.kind, name: p.name }, query: { issuer: p.issuer } })
+export const addressOf = (p: Named) => ({
+  name: 'policy',
+  params: { kind: p.kind, name: p.name },
+  query: { issuer: p.issuer },
+})
 export const paramsOf = (p: Named) => ({ path: { kind: p.kind, name: p.name }, query: { issuer: p.issuer } })
-export const statusOf = (p: Named, o: CallOptions) => unwrap(client.GET('/api/v1/policies/{kind}/{name}/status', { ...o, params: paramsOf(p) }))
-export const those = (sites: Reached[], ...wanted: Reached['state'][]) => wanted.flatMap((state) => sites.filter((s) => s.state === state))
+export const statusOf = (p: Named, o: CallOptions) =>
+  unwrap(client.GET('/api/v1/policies/{kind}/{name}/status', { ...o, params: paramsOf(p) }))
+export const those = (sites: Reached[], ...wanted: Reached['state'][]) =>
+  wanted.flatMap((state) => sites.filter((s) => s.state === state))
 export const fails = (r: Schemas['GateReading']) => r.value > r.limit
 
 const { t } = i18n.global
 
 export const minute = 60e9
-export const usualPlan = (): Schemas['RolloutPlan'] => ({ canaries: [], shares: [25], watch_ns: 5 * minute, on_failure: 'pause' })
+export const usualPlan = (): Schemas['RolloutPlan'] => ({
+  canaries: [],
+  shares: [25],
+  watch_ns: 5 * minute,
+  on_failure: 'pause',
+})
 
 export function lasting(ns: number) {
   const s = Math.round(ns / 1e9)
-  return s % 60 ? t('rollout.unit.seconds', { n: s }) : s % 3600 ? t('rollout.unit.minutes', { n: s / 60 }) : t('rollout.unit.hours', { n: s / 3600 })
+  return s % 60
+    ? t('rollout.unit.seconds', { n: s })
+    : s % 3600
+      ? t('rollout.unit.minutes', { n: s / 60 })
+      : t('rollout.unit.hours', { n: s / 3600 })
 }
 
 /** Describes where and when a policy is in force, apart from its targets. */
@@ -49,7 +64,11 @@ export function noticeOf(p: Policy): { text: string; tone?: 'bad' | 'warn' } | u
   const [state, failure] = [t(`rollout.state.${p.rollout.state}`, p.rollout), p.rollout.gate.find(fails)]
   if (!failure) return { text: state, tone: p.rollout.state === 'paused' ? 'warn' : undefined }
   return {
-    text: t('rollout.failed', { state, measure: t(`rollout.measure.${failure.measure}`), names: formatNames((failure.sites ?? []).map(nameOf)) }),
+    text: t('rollout.failed', {
+      state,
+      measure: t(`rollout.measure.${failure.measure}`),
+      names: formatNames((failure.sites ?? []).map(nameOf)),
+    }),
     tone: 'bad',
   }
 }
@@ -60,7 +79,8 @@ export async function repair(sites: string[]) {
 }
 
 /** Only the site that issued a policy can issue its next version. */
-export const mayChange = (p: { issuer: string; kind?: string }) => hasRight('issue') && p.kind !== 'library' && p.issuer === tree.root?.site
+export const mayChange = (p: { issuer: string; kind?: string }) =>
+  hasRight('issue') && p.kind !== 'library' && p.issuer === tree.root?.site
 
 export async function base64(content: Blob): Promise<string> {
   const bytes = new Uint8Array(await content.arrayBuffer())
@@ -69,7 +89,8 @@ export async function base64(content: Blob): Promise<string> {
   return btoa(text)
 }
 
-export const filesOf = (files: File[]) => Promise.all(files.map(async (f) => ({ name: f.name, content: await base64(f) })))
+export const filesOf = (files: File[]) =>
+  Promise.all(files.map(async (f) => ({ name: f.name, content: await base64(f) })))
 
 export async function contentOf(p: Named) {
   const { body = '' } = await unwrap(client.GET('/api/v1/policies/{kind}/{name}', { params: paramsOf(p) }))

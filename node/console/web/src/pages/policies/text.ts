@@ -1,7 +1,9 @@
 /** Splits a rule into its header and options. A semicolon after a backslash does not end an option. */
 function partsOf(rule: string): string[] {
   const open = rule.indexOf('(') + 1
-  return [rule.slice(0, open), ...(rule.slice(open).match(/(?:\\.|[^;])+;?(?:\s*\)$)?/g) ?? [])].map((p) => p.trim()).filter(Boolean)
+  return [rule.slice(0, open), ...(rule.slice(open).match(/(?:\\.|[^;])+;?(?:\s*\)$)?/g) ?? [])]
+    .map((p) => p.trim())
+    .filter(Boolean)
 }
 
 /** Breaks a rule into lines for reading. A modifier stays on the line of the option that it modifies. */

@@ -11,14 +11,31 @@ import { formatCount } from '../../words/format'
  * Counts by region or unit: the first few, the rest in one row, and the total. With `linked`, each number links to the items that it counts. `live` is
  * for regions counted now, which show their open vulnerabilities and link to their own statistics.
  */
-const { stats, of, linked, live, limit = 4 } = defineProps<{ stats: Stats; of: 'regions' | 'units'; linked?: boolean; live?: boolean; limit?: number }>()
+const {
+  stats,
+  of,
+  linked,
+  live,
+  limit = 4,
+} = defineProps<{ stats: Stats; of: 'regions' | 'units'; linked?: boolean; live?: boolean; limit?: number }>()
 const { t } = useI18n()
-const measures = computed(() => ['alerts', 'high', ...(live ? ['findings'] : []), 'weaknesses', 'unfixed', 'tickets', 'closed', 'late', 'incidents'])
+const measures = computed(() => [
+  'alerts',
+  'high',
+  ...(live ? ['findings'] : []),
+  'weaknesses',
+  'unfixed',
+  'tickets',
+  'closed',
+  'late',
+  'incidents',
+])
 const unfolded = ref(false)
 const all = computed(() => stats[of] ?? [])
 const cut = computed(() => (unfolded.value || all.value.length <= limit + 1 ? Infinity : limit))
 const rest = computed(() => all.value.slice(cut.value))
-const to = (measure: string, row?: Schemas['StatsRow']) => (linked && (row?.counts ?? stats.total)[measure] ? behind(stats, measure, row) : undefined)
+const to = (measure: string, row?: Schemas['StatsRow']) =>
+  linked && (row?.counts ?? stats.total)[measure] ? behind(stats, measure, row) : undefined
 </script>
 
 <template>
@@ -47,7 +64,9 @@ const to = (measure: string, row?: Schemas['StatsRow']) => (linked && (row?.coun
         <td>
           <button class="link" @click="unfolded = true">{{ t('periodic.rest', { n: rest.length }) }}</button>
         </td>
-        <td v-for="m in measures" :key="m" class="number">{{ formatCount(rest.reduce((sum, row) => sum + (row.counts[m] ?? 0), 0)) }}</td>
+        <td v-for="m in measures" :key="m" class="number">
+          {{ formatCount(rest.reduce((sum, row) => sum + (row.counts[m] ?? 0), 0)) }}
+        </td>
       </tr>
     </tbody>
     <tfoot>

@@ -9,6 +9,8 @@ const { t } = useI18n()
 </script>
 
 <template>
-  <p v-if="stats.missing" class="bad" role="status">{{ t('periodic.incomplete', { names: formatNames(stats.missing, 30) }) }}</p>
+  <p v-if="stats.missing" class="bad" role="status">
+    {{ t('periodic.incomplete', { names: formatNames(stats.missing, 30) }) }}
+  </p>
   <p v-if="stats.kept" class="bad">{{ t('periodic.expired', { day: stats.kept }) }}</p>
 </template>

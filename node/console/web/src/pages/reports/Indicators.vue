@@ -10,9 +10,12 @@ import { localizedWording } from '../../words/wording'
 const { period } = defineProps<{ period: string }>()
 const { t } = useI18n()
 const router = useRouter()
-const { data: sheet, error } = useLoad((o) => unwrap(client.GET('/api/v1/statistics/indicators', { ...o, params: { query: { period } } })), {
-  watch: () => period,
-})
+const { data: sheet, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/statistics/indicators', { ...o, params: { query: { period } } })),
+  {
+    watch: () => period,
+  },
+)
 const { run, busy, error: actionError } = useAction()
 async function record() {
   await unwrap(client.POST('/api/v1/statistics/indicators', { body: { period } }))

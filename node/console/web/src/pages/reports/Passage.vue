@@ -16,7 +16,12 @@ import { displayName } from '../../words/node'
  * A section's heading and text. Input is saved automatically and stays in the field until the node has stored it. Typing `#` offers the report's
  * numbers.
  */
-const { report, section } = defineProps<{ report: Report; section: Schemas['ReportSection']; heading: string; linked: boolean }>()
+const { report, section } = defineProps<{
+  report: Report
+  section: Schemas['ReportSection']
+  heading: string
+  linked: boolean
+}>()
 const emit = defineEmits<{ saved: [Report] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
@@ -30,7 +35,9 @@ const paragraphs = computed(() =>
   section.body
     .split('\n')
     .filter(Boolean)
-    .map((p) => p.split(/(\{[^{}]+\})/).map((words) => ({ words, number: report.numbers.find((n) => words === `{${n.name}}`) }))),
+    .map((p) =>
+      p.split(/(\{[^{}]+\})/).map((words) => ({ words, number: report.numbers.find((n) => words === `{${n.name}}`) })),
+    ),
 )
 
 async function edit() {
@@ -44,7 +51,12 @@ async function put() {
   if (!dirty.value) return
   const body = text.value
   const path = { id: report.id, section: section.id }
-  const now = await unwrap(client.PUT('/api/v1/reports/{id}/sections/{section}', { params: { path }, body: { body, seen: base.value.version } }))
+  const now = await unwrap(
+    client.PUT('/api/v1/reports/{id}/sections/{section}', {
+      params: { path },
+      body: { body, seen: base.value.version },
+    }),
+  )
   const kept = now.sections.find((s) => s.id === section.id)!
   if (text.value === body) text.value = kept.body
   if (text.value === kept.body || !kept.merged) base.value = kept // otherwise the field lacks the other user's paragraphs, and the next save must merge again
@@ -64,7 +76,9 @@ onBeforeRouteUpdate(mayLeave)
 
 const sought = ref<string>()
 const chosen = ref(0)
-const offers = computed(() => report.numbers.filter((n) => sought.value !== undefined && n.name.includes(sought.value.slice(1))))
+const offers = computed(() =>
+  report.numbers.filter((n) => sought.value !== undefined && n.name.includes(sought.value.slice(1))),
+)
 let timer = 0
 function typed() {
   sought.value = /[#＃][^\s#＃]*$/.exec(text.value.slice(0, field.value!.selectionStart))?.[0]
@@ -83,7 +97,8 @@ function steer(e: KeyboardEvent) {
   const n = offers.value.length
   if (!n || e.isComposing) return
   if (e.key === 'Enter') insert(`{${offers.value[chosen.value]!.name}}`)
-  else if (e.key === 'ArrowDown' || e.key === 'ArrowUp') chosen.value = (chosen.value + (e.key === 'ArrowUp' ? n - 1 : 1)) % n
+  else if (e.key === 'ArrowDown' || e.key === 'ArrowUp')
+    chosen.value = (chosen.value + (e.key === 'ArrowUp' ? n - 1 : 1)) % n
   else return void (sought.value = undefined)
   e.preventDefault()
 }
@@ -93,7 +108,9 @@ function steer(e: KeyboardEvent) {
   <div class="spread">
     <h2 class="page-title">{{ heading }}</h2>
     <span v-if="report.state === 'draft' && !editing" class="note inline">
-      {{ section.at ? `${displayName(section.who)} ${formatMinute(section.at)}` : section.body && t('periodic.suggested') }}
+      {{
+        section.at ? `${displayName(section.who)} ${formatMinute(section.at)}` : section.body && t('periodic.suggested')
+      }}
       <button class="link" @click="edit">{{ t('periodic.edit') }}</button>
     </span>
   </div>
@@ -104,7 +121,9 @@ function steer(e: KeyboardEvent) {
         {{ t('periodic.insert') }}
       </button>
       <span class="inline">
-        <span role="status">{{ dirty ? t('periodic.writing') : section.at && t('periodic.saved', { at: formatMinute(section.at) }) }}</span>
+        <span role="status">
+          {{ dirty ? t('periodic.writing') : section.at && t('periodic.saved', { at: formatMinute(section.at) }) }}
+        </span>
         <button class="link" @click="finish">{{ t('periodic.finish') }}</button>
       </span>
     </p>
@@ -138,7 +157,13 @@ function steer(e: KeyboardEvent) {
   <template v-else>
     <p v-for="(parts, i) in paragraphs" :key="i" class="text" lang="zh-CN">
       <template v-for="({ words, number }, k) in parts" :key="k">
-        <OptionalLink v-if="number" class="counted figure" :to="linked ? behind(report.figures, number.measure) : undefined">{{ number.value }}</OptionalLink>
+        <OptionalLink
+          v-if="number"
+          class="counted figure"
+          :to="linked ? behind(report.figures, number.measure) : undefined"
+        >
+          {{ number.value }}
+        </OptionalLink>
         <template v-else>{{ words }}</template>
       </template>
     </p>

@@ -21,20 +21,34 @@ const days = computed(() => parts.value.slice(0, 2))
 const purposes = ['key', 'daily', 'first', 'accept']
 const purpose = computed({
   get: () => (parts.value.length === 1 ? 'daily' : (parts.value[2] ?? 'key')),
-  set: (p: string) => (period.value = p === 'daily' ? days.value.at(-1)! : [days.value[0], days.value.at(-1), ...(p === 'key' ? [] : [p])].join('_')),
+  set: (p: string) =>
+    (period.value =
+      p === 'daily' ? days.value.at(-1)! : [days.value[0], days.value.at(-1), ...(p === 'key' ? [] : [p])].join('_')),
 })
-const setDay = (which: number, e: Event) => (period.value = parts.value.map((d, i) => (i === which && (e.target as HTMLInputElement).value) || d).join('_'))
+const setDay = (which: number, e: Event) =>
+  (period.value = parts.value.map((d, i) => (i === which && (e.target as HTMLInputElement).value) || d).join('_'))
 const label = (k: Kind) => t(reports && k === 'key' ? 'periodic.other_kind' : `periodic.kind.${k}`)
 </script>
 
 <template>
   <span class="inline">
-    <Choice v-model="kind" :label="t('periodic.period')" :options="kinds.map((value) => ({ value, label: label(value) }))" />
+    <Choice
+      v-model="kind"
+      :label="t('periodic.period')"
+      :options="kinds.map((value) => ({ value, label: label(value) }))"
+    />
     <template v-if="kind === 'key'">
       <select v-if="reports" v-model="purpose" :aria-label="t('periodic.other_kind')">
         <option v-for="p in purposes" :key="p" :value="p">{{ t(`periodic.purpose.${p}`) }}</option>
       </select>
-      <input v-for="(day, i) in days" :key="i" type="date" :value="day" :aria-label="t(i ? 'periodic.last' : 'periodic.first')" @change="setDay(i, $event)" />
+      <input
+        v-for="(day, i) in days"
+        :key="i"
+        type="date"
+        :value="day"
+        :aria-label="t(i ? 'periodic.last' : 'periodic.first')"
+        @change="setDay(i, $event)"
+      />
     </template>
     <select v-else v-model="period" :aria-label="t('periodic.period')">
       <option v-for="name in recent(kind, today)" :key="name">{{ name }}</option>

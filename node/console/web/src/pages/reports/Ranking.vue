@@ -16,7 +16,20 @@ import { formatDuration } from '../../words/time'
 type Row = Schemas['StatsRow']
 const { overview } = defineProps<{ overview: Schemas['StatsOverview'] }>()
 const { t } = useI18n()
-const names = ['unassigned', 'wait', 'incidents', 'level1', 'level2', 'level3', 'level4', 'ungraded', 'late', 'remediation', 'score', 'coverage'] as const
+const names = [
+  'unassigned',
+  'wait',
+  'incidents',
+  'level1',
+  'level2',
+  'level3',
+  'level4',
+  'ungraded',
+  'late',
+  'remediation',
+  'score',
+  'coverage',
+] as const
 type Name = (typeof names)[number]
 const by = useOneOf('by', names)
 const monitors = (s: TreeSite) => !isUnreachable(s) && !s.health.stale && s.health.captures + s.health.inputs > 0
@@ -37,14 +50,19 @@ function cell(name: Name, row?: Row): { value?: number; text: string; to?: Retur
     case 'coverage': {
       const sites = sitesIn(scope)
       const n = sites.filter(monitors).length
-      return shown(sites.length ? n / sites.length : undefined, () => `${n} / ${sites.length}`, { path: '/sites/health', query: { scope } })
+      return shown(sites.length ? n / sites.length : undefined, () => `${n} / ${sites.length}`, {
+        path: '/sites/health',
+        query: { scope },
+      })
     }
     default:
       return shown(counts[name] ?? 0, formatCount, counts[name] ? behind(overview.now, name, row) : undefined)
   }
 }
 const cells = (row?: Row) => names.map((name) => ({ name, ...cell(name, row) }))
-const rows = computed(() => ranked(overview.now.regions, (r) => cell(by.value, r).value, ['remediation', 'score', 'coverage'].includes(by.value)))
+const rows = computed(() =>
+  ranked(overview.now.regions, (r) => cell(by.value, r).value, ['remediation', 'score', 'coverage'].includes(by.value)),
+)
 </script>
 
 <template>
@@ -66,7 +84,13 @@ const rows = computed(() => ranked(overview.now.regions, (r) => cell(by.value, r
           <span class="note place">{{ i + 1 }}</span>
           <RegionName :stats="overview.now" :row />
         </td>
-        <td v-for="c in cells(row)" :key="c.name" class="number" :class="{ note: !c.to, figure: c.name === by }" :data-figure="c.name">
+        <td
+          v-for="c in cells(row)"
+          :key="c.name"
+          class="number"
+          :class="{ note: !c.to, figure: c.name === by }"
+          :data-figure="c.name"
+        >
           <OptionalLink class="counted" :to="c.to">{{ c.text }}</OptionalLink>
         </td>
       </tr>

@@ -9,7 +9,8 @@ const values = defineModel<Record<string, string>>({ required: true })
 const { t } = useI18n()
 const id = useId()
 const examples: Record<string, string> = { date: '2027-03-31 09:30', address: '10.1.2.3', number: '0' }
-const set = (name: string, e: Event) => (values.value = { ...values.value, [name]: (e.target as HTMLInputElement).value })
+const set = (name: string, e: Event) =>
+  (values.value = { ...values.value, [name]: (e.target as HTMLInputElement).value })
 </script>
 
 <template>
@@ -19,7 +20,13 @@ const set = (name: string, e: Event) => (values.value = { ...values.value, [name
         {{ c.name }}
         <span v-if="c.required" class="note">{{ t('register.required') }}</span>
       </label>
-      <select v-if="c.kind === 'choice'" :id="`${id}-${i}`" :name="c.name" :value="values[c.name] ?? ''" @change="set(c.name, $event)">
+      <select
+        v-if="c.kind === 'choice'"
+        :id="`${id}-${i}`"
+        :name="c.name"
+        :value="values[c.name] ?? ''"
+        @change="set(c.name, $event)"
+      >
         <option value="" />
         <option v-for="v in c.values" :key="v">{{ v }}</option>
       </select>
@@ -37,7 +44,15 @@ const set = (name: string, e: Event) => (values.value = { ...values.value, [name
           <option v-for="v in c.values" :key="v" :value="v" />
         </datalist>
       </div>
-      <textarea v-else :id="`${id}-${i}`" rows="1" :name="c.name" :value="values[c.name]" maxlength="4000" @input="set(c.name, $event)" />
+      <textarea
+        v-else
+        :id="`${id}-${i}`"
+        rows="1"
+        :name="c.name"
+        :value="values[c.name]"
+        maxlength="4000"
+        @input="set(c.name, $event)"
+      />
     </template>
   </div>
 </template>

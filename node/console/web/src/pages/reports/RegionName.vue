@@ -13,12 +13,16 @@ const { t } = useI18n()
 const route = useRoute()
 const sites = computed(() => sitesIn(row.scope))
 const offline = computed(() => sites.value.filter(isUnreachable).length)
-const to = computed(() => (sites.value.length && stats.regions.length > 1 ? { query: { ...route.query, scope: row.scope } } : undefined))
+const to = computed(() =>
+  sites.value.length && stats.regions.length > 1 ? { query: { ...route.query, scope: row.scope } } : undefined,
+)
 </script>
 
 <template>
   <OptionalLink :to>{{ row.name || t('periodic.unlisted') }}</OptionalLink>
-  <span v-if="offline" class="note bad">{{ offline === sites.length ? t('periodic.offline') : t('periodic.partly_offline', offline) }}</span>
+  <span v-if="offline" class="note bad">
+    {{ offline === sites.length ? t('periodic.offline') : t('periodic.partly_offline', offline) }}
+  </span>
 </template>
 
 <style scoped>

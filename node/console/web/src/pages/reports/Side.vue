@@ -21,23 +21,34 @@ const {
   data: check,
   error,
   busy,
-} = useLoad(async (o) => (own ? unwrap(client.GET('/api/v1/reports/{id}/check', { ...o, params: { path: { id: report.id } } })) : undefined), {
-  watch: () => [own, report.figures],
-})
+} = useLoad(
+  async (o) =>
+    own ? unwrap(client.GET('/api/v1/reports/{id}/check', { ...o, params: { path: { id: report.id } } })) : undefined,
+  {
+    watch: () => [own, report.figures],
+  },
+)
 const findings = computed(() => {
   const { numbers, differ = [], ties } = check.value ?? {}
   const { missing = [], kept } = report.figures
-  const changes = differ.map((d) => `${d.row ?? ''} ${t(`periodic.measure.${d.measure}`)} ${formatCount(d.was)} → ${formatCount(d.is)}`)
+  const changes = differ.map(
+    (d) => `${d.row ?? ''} ${t(`periodic.measure.${d.measure}`)} ${formatCount(d.was)} → ${formatCount(d.is)}`,
+  )
   const counted = [
     {
       well: !differ.length,
-      message: differ.length ? t('periodic.differ', { which: formatNames(changes, 2) }) : t('periodic.equal', { n: formatCount(numbers) }),
+      message: differ.length
+        ? t('periodic.differ', { which: formatNames(changes, 2) })
+        : t('periodic.equal', { n: formatCount(numbers) }),
     },
     { well: ties, message: t(ties ? 'periodic.ties' : 'periodic.untied') },
   ]
   return [
     ...(check.value && !busy.value ? counted : []),
-    { well: !missing.length, message: missing.length ? t('periodic.missing', { names: formatNames(missing) }) : t('periodic.whole') },
+    {
+      well: !missing.length,
+      message: missing.length ? t('periodic.missing', { names: formatNames(missing) }) : t('periodic.whole'),
+    },
     ...(kept ? [{ well: false, message: t('periodic.expired', { day: kept }) }] : []),
     ...report.sections.flatMap((s) => (s.gap ? { well: false, message: localizedWording(s.gap) } : [])),
   ]
@@ -56,7 +67,9 @@ const steps = computed(() =>
   }),
 )
 const receivers = computed(() => report.receivers ?? [])
-const addressed = computed(() => (report.state === 'draft' ? (tree.root?.children?.length ?? 0) : receivers.value.length))
+const addressed = computed(() =>
+  report.state === 'draft' ? (tree.root?.children?.length ?? 0) : receivers.value.length,
+)
 </script>
 
 <template>
@@ -73,7 +86,12 @@ const addressed = computed(() => (report.state === 'draft' ? (tree.root?.childre
   </SideSection>
   <SideSection :title="t('periodic.approval')">
     <p v-if="report.returned" class="warn">
-      {{ t(`periodic.since.${report.returned.action}`, { who: displayName(report.returned.who), why: report.returned.reason }) }}
+      {{
+        t(`periodic.since.${report.returned.action}`, {
+          who: displayName(report.returned.who),
+          why: report.returned.reason,
+        })
+      }}
     </p>
     <StepList :steps />
   </SideSection>
@@ -105,7 +123,9 @@ const addressed = computed(() => (report.state === 'draft' ? (tree.root?.childre
     <ul class="findings">
       <li v-for="r in receivers" :key="r.unit ?? r.site" class="spread">
         {{ r.name }}
-        <span :class="r.read ? 'note' : 'warn'">{{ r.read ? `${r.who} ${formatMinute(r.read)}` : t('periodic.unread') }}</span>
+        <span :class="r.read ? 'note' : 'warn'">
+          {{ r.read ? `${r.who} ${formatMinute(r.read)}` : t('periodic.unread') }}
+        </span>
       </li>
     </ul>
   </SideSection>

@@ -15,17 +15,28 @@ const { period, scope } = defineProps<{ period: string; scope?: string }>()
 const { t } = useI18n()
 const table = useParam('table')
 const query = () => ({ period, scope: scope || undefined })
-const { data: months, error } = useLoad((o) => unwrap(client.GET('/api/v1/statistics/trend', { ...o, params: { query: query() } })), { watch: query })
+const { data: months, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/statistics/trend', { ...o, params: { query: query() } })),
+  { watch: query },
+)
 const length = (m: Schemas['StatsMean']) => (m.cases ? m.minutes * 60_000 : undefined)
 const lines = computed(() =>
   (['detect', 'respond', 'incidents'] as const).map((name) => {
     const values = (months.value ?? []).map((m) => (name === 'incidents' ? m.incidents : length(m[name])))
     const format = (v?: number) => (v === undefined ? '–' : name === 'incidents' ? formatCount(v) : formatDuration(v))
     const known = values.filter((v) => v !== undefined)
-    return { title: t(`periodic.trend.${name}`), points: place(values), texts: values.map(format), top: format(known.length ? Math.max(...known) : undefined) }
+    return {
+      title: t(`periodic.trend.${name}`),
+      points: place(values),
+      texts: values.map(format),
+      top: format(known.length ? Math.max(...known) : undefined),
+    }
   }),
 )
-const columns = computed(() => [t('periodic.kind.month'), ...lines.value.map((l) => ({ label: l.title, number: true }))])
+const columns = computed(() => [
+  t('periodic.kind.month'),
+  ...lines.value.map((l) => ({ label: l.title, number: true })),
+])
 </script>
 
 <template>

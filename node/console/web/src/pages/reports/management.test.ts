@@ -3,7 +3,11 @@ import { changeOf, percent, ranked, remediationOf, waitOf } from './management'
 
 test('a mean or a share of nothing is none', () => {
   expect([waitOf({}), remediationOf({}), changeOf(3, 0).share]).toEqual([undefined, undefined, undefined])
-  expect([waitOf({ taken: 2, take_seconds: 180 }), remediationOf({ fixed: 1, findings: 3 }), remediationOf({ findings: 3 })]).toEqual([90_000, 0.25, 0])
+  expect([
+    waitOf({ taken: 2, take_seconds: 180 }),
+    remediationOf({ fixed: 1, findings: 3 }),
+    remediationOf({ findings: 3 }),
+  ]).toEqual([90_000, 0.25, 0])
 })
 
 test('100% is all', () => {
@@ -11,7 +15,11 @@ test('100% is all', () => {
 })
 
 test('a change has a way and a share', () => {
-  expect([changeOf(15, 10), changeOf(0, 4), changeOf(2, 2).way]).toEqual([{ way: 'more', share: 0.5 }, { way: 'less', share: 1 }, 'same'])
+  expect([changeOf(15, 10), changeOf(0, 4), changeOf(2, 2).way]).toEqual([
+    { way: 'more', share: 0.5 },
+    { way: 'less', share: 1 },
+    'same',
+  ])
 })
 
 test('the worst come first, and rows without the figure last', () => {

@@ -6,14 +6,18 @@ export type Counts = Schemas['StatsRow']['counts']
 export const waitOf = (c: Counts) => (c.taken ? ((c.take_seconds ?? 0) * 1000) / c.taken : undefined)
 
 /** The share of vulnerabilities that are fixed. */
-export const remediationOf = ({ fixed = 0, findings = 0 }: Counts) => (fixed + findings ? fixed / (fixed + findings) : undefined)
+export const remediationOf = ({ fixed = 0, findings = 0 }: Counts) =>
+  fixed + findings ? fixed / (fixed + findings) : undefined
 
 /** Formats a percentage, rounded down so that 100% means all. */
 export const percent = (share: number) => `${Math.floor(share * 1000 + 1e-9) / 10}%`
 
 /** Returns the change of a value. There is no relative change from zero. */
 export function changeOf(now: number, before: number): { way: 'same' | 'more' | 'less'; share?: number } {
-  return { way: now === before ? 'same' : now > before ? 'more' : 'less', share: before ? Math.abs(now - before) / before : undefined }
+  return {
+    way: now === before ? 'same' : now > before ? 'more' : 'less',
+    share: before ? Math.abs(now - before) / before : undefined,
+  }
 }
 
 /** Sorts rows worst first, and those without a value last. */

@@ -1,10 +1,15 @@
 import { expect, test, vi } from 'vitest'
 import { periodName, recent } from './periods'
 
-vi.mock('../../words', () => ({ i18n: { global: { t: (key: string) => key, te: (key: string) => key.endsWith('.first') } } }))
+vi.mock('../../words', () => ({
+  i18n: { global: { t: (key: string) => key, te: (key: string) => key.endsWith('.first') } },
+}))
 
 test('a report with a purpose is listed by that purpose', () => {
-  expect(['2026-W51', '2026-10-01_2026-10-07_first'].map(periodName)).toEqual(['2026-W51', 'periodic.purpose.first 2026-10-07'])
+  expect(['2026-W51', '2026-10-01_2026-10-07_first'].map(periodName)).toEqual([
+    '2026-W51',
+    'periodic.purpose.first 2026-10-07',
+  ])
 })
 
 test('periods are named as the node names them, also at the turn of a year', () => {

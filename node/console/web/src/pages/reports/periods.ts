@@ -17,7 +17,9 @@ export function recent(kind: Kind, today: string): string[] {
   const names = Array.from({ length: 730 }, (_, back) => {
     const day = new Date(Date.parse(today) - back * dayMs)
     if (kind === 'week') return weekOf(day)
-    return kind === 'half' ? `${day.getUTCFullYear()}-H${day.getUTCMonth() < 6 ? 1 : 2}` : day.toJSON().slice(0, kind === 'year' ? 4 : 7)
+    return kind === 'half'
+      ? `${day.getUTCFullYear()}-H${day.getUTCMonth() < 6 ? 1 : 2}`
+      : day.toJSON().slice(0, kind === 'year' ? 4 : 7)
   })
   return [...new Set(names)]
 }
@@ -25,5 +27,7 @@ export function recent(kind: Kind, today: string): string[] {
 /** Formats a period for a list. A period with a purpose, such as 2026-10-01_2026-10-07_first, is shown as that purpose and its last day. */
 export function periodName(period: string): string {
   const [, last, purpose] = period.split('_')
-  return purpose && i18n.global.te(`periodic.purpose.${purpose}`) ? `${i18n.global.t(`periodic.purpose.${purpose}`)} ${last}` : period
+  return purpose && i18n.global.te(`periodic.purpose.${purpose}`)
+    ? `${i18n.global.t(`periodic.purpose.${purpose}`)} ${last}`
+    : period
 }

@@ -19,7 +19,9 @@ const settingsOf = (d: Draft) => (d.profile ? profileOf(d)?.settings : device.se
 
 function fields(d: Draft): Field[] {
   const via = profileOf(d)?.via
-  const kinds = (profiles.value ?? []).filter((p) => p.via !== 'script').map((p) => ({ value: p.name, label: heading(p.title) }))
+  const kinds = (profiles.value ?? [])
+    .filter((p) => p.via !== 'script')
+    .map((p) => ({ value: p.name, label: heading(p.title) }))
   const all: (Field | false)[] = [
     !device.id && { name: 'id', required: true },
     { name: 'profile', wide: !!device.id, options: kinds },
@@ -39,7 +41,13 @@ function fields(d: Draft): Field[] {
 function save({ key, ...d }: Draft) {
   const trimAll = (list?: string[]) => list?.map((text) => text.trim()).filter(Boolean)
   const given = Object.fromEntries(Object.entries(settings).filter(([name, value]) => value && name in settingsOf(d)))
-  const body = { ...d, secret: key || d.secret, networks: trimAll(d.networks), spare: trimAll(d.spare), settings: given }
+  const body = {
+    ...d,
+    secret: key || d.secret,
+    networks: trimAll(d.networks),
+    spare: trimAll(d.spare),
+    settings: given,
+  }
   return unwrap(client.POST('/api/v1/linkage/devices', { body }))
 }
 const remove = () => unwrap(client.DELETE('/api/v1/linkage/devices/{id}', { params: { path: { id: device.id! } } }))

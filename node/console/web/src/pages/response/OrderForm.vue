@@ -14,14 +14,23 @@ type Draft = Omit<Schemas['LinkageRequest'], 'for_ns'> & { minutes: string }
 const { devices, trial } = defineProps<{ devices: Device[]; trial?: Device }>()
 const emit = defineEmits<{ given: [id: string] }>()
 const { t } = useI18n()
-const acts = (['block', 'isolate'] as const).filter((act) => (trial ? [trial] : devices).some((d) => d.acts?.includes(act)))
+const acts = (['block', 'isolate'] as const).filter((act) =>
+  (trial ? [trial] : devices).some((d) => d.acts?.includes(act)),
+)
 const blank: Partial<Draft> = { act: acts[0], minutes: '60', reason: trial && t('linkage.try') }
 const what: Field[] = [
   { name: 'act', required: true, options: acts.map((value) => ({ value, label: t(`linkage.act.${value}`) })) },
   { name: 'target', required: true, example: '203.0.113.9' },
 ]
 const how: Field[] = [
-  { name: 'minutes', required: true, options: [10, 60, 480, 1440, 7 * 1440, 30 * 1440].map((n) => ({ value: String(n), label: formatDuration(n * 60_000) })) },
+  {
+    name: 'minutes',
+    required: true,
+    options: [10, 60, 480, 1440, 7 * 1440, 30 * 1440].map((n) => ({
+      value: String(n),
+      label: formatDuration(n * 60_000),
+    })),
+  },
   { name: 'reason', required: true },
   { name: 'devices', type: 'several', options: devices.map((d) => ({ value: d.id!, label: d.id! })) },
   { name: 'dry', type: 'checkbox' },
@@ -29,7 +38,8 @@ const how: Field[] = [
 
 const asked = shallowRef<{ act: string; target: string; covers?: Schemas['Coverage'] }>()
 const confirmed = ref(false)
-const coversOf = (d: Partial<Draft>) => (!d.dry && d.act === asked.value?.act && d.target?.trim() === asked.value?.target ? asked.value?.covers : undefined)
+const coversOf = (d: Partial<Draft>) =>
+  !d.dry && d.act === asked.value?.act && d.target?.trim() === asked.value?.target ? asked.value?.covers : undefined
 
 /** An address of the site's own needs confirmation first. A confirmation applies only to that address and action. */
 async function confirm({ act, target }: Pick<Draft, 'act' | 'target'>) {

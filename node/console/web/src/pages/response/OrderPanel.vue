@@ -22,7 +22,11 @@ const { id } = defineProps<{ id: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const params = { path: { id } }
-const { data: order, error: loadError, reload } = useLoad((o) => unwrap(client.GET('/api/v1/linkage/orders/{id}', { ...o, params })), { every: 1000 })
+const {
+  data: order,
+  error: loadError,
+  reload,
+} = useLoad((o) => unwrap(client.GET('/api/v1/linkage/orders/{id}', { ...o, params })), { every: 1000 })
 const waiting = () => (order.value?.state === 'waiting' ? order.value.target : undefined)
 const { data: covers } = useLoad(async (o) => (waiting() ? coverageOf(waiting()!, o) : undefined), { watch: waiting })
 const { run, error } = useAction()
@@ -31,10 +35,33 @@ const ending = ref<'decline' | 'lift' | 'forget'>()
 const steps = computed<Signature[]>(() => {
   const o = order.value!
   const all = [
-    { what: t('linkage.step.asked'), at: o.asked, who: displayName(o.by), office: o.rule && t('linkage.by_rule', { id: o.rule }) },
-    ...(o.approvals ?? []).map((a) => ({ what: t('linkage.step.approved'), at: a.at, who: displayName(a.who), office: heading(a.role) })),
-    ...(o.dry ? [] : [{ what: t('linkage.step.began'), at: o.began, office: o.began && t('linkage.took', { time: formatLatency(o.decided!, o.began) }) }]),
-    { what: t('linkage.step.ended'), at: o.ended, who: displayName(o.lifted?.who), office: o.lifted?.reason ?? (o.began && t('linkage.by_itself')) },
+    {
+      what: t('linkage.step.asked'),
+      at: o.asked,
+      who: displayName(o.by),
+      office: o.rule && t('linkage.by_rule', { id: o.rule }),
+    },
+    ...(o.approvals ?? []).map((a) => ({
+      what: t('linkage.step.approved'),
+      at: a.at,
+      who: displayName(a.who),
+      office: heading(a.role),
+    })),
+    ...(o.dry
+      ? []
+      : [
+          {
+            what: t('linkage.step.began'),
+            at: o.began,
+            office: o.began && t('linkage.took', { time: formatLatency(o.decided!, o.began) }),
+          },
+        ]),
+    {
+      what: t('linkage.step.ended'),
+      at: o.ended,
+      who: displayName(o.lifted?.who),
+      office: o.lifted?.reason ?? (o.began && t('linkage.by_itself')),
+    },
   ]
   const next = all.find((s) => !s.at)
   return all.map((s) => ({ ...s, state: s.at ? 'done' : s !== next ? 'later' : o.ended ? 'missed' : 'now' }))
@@ -55,7 +82,9 @@ async function changed() {
 const approve = () => run(() => unwrap(client.POST('/api/v1/linkage/orders/{id}/approve', { params })).then(changed))
 function end({ reason }: { reason: string }) {
   const verb = ending.value === 'decline' ? 'decline' : 'lift'
-  return unwrap(client.POST(`/api/v1/linkage/orders/{id}/${verb}`, { params, body: { reason, forget: ending.value === 'forget' } }))
+  return unwrap(
+    client.POST(`/api/v1/linkage/orders/{id}/${verb}`, { params, body: { reason, forget: ending.value === 'forget' } }),
+  )
 }
 </script>
 
@@ -73,18 +102,27 @@ function end({ reason }: { reason: string }) {
       <p class="second">{{ order.reason }} · {{ formatDuration(order.for_ns / 1e6) }}</p>
       <Covers v-if="covers" :covers />
       <p v-if="order.theirs" class="second">{{ t('linkage.theirs') }}</p>
-      <p v-if="order.trouble" class="bad">{{ t(order.ended ? 'linkage.failed' : 'linkage.retrying', { why: order.trouble }) }}</p>
+      <p v-if="order.trouble" class="bad">
+        {{ t(order.ended ? 'linkage.failed' : 'linkage.retrying', { why: order.trouble }) }}
+      </p>
       <p class="inline">
         <template v-if="order.state === 'waiting' && hasRight('cases')">
           <button class="button main" @click="approve">{{ t('linkage.approve') }}</button>
           <button class="button" @click="ending = 'decline'">{{ t('linkage.decline') }}</button>
         </template>
         <template v-if="!order.ended && hasRight('triage')">
-          <button v-if="order.state === 'undoing'" class="button danger" @click="ending = 'forget'">{{ t('linkage.forget') }}</button>
+          <button v-if="order.state === 'undoing'" class="button danger" @click="ending = 'forget'">
+            {{ t('linkage.forget') }}
+          </button>
           <button v-else class="button" @click="ending = 'lift'">{{ t('linkage.lift') }}</button>
         </template>
-        <RouterLink v-if="order.case && hasRight('cases')" class="button" :to="`/incidents/${order.case}`">{{ order.case }}</RouterLink>
-        <RouterLink class="button" :to="order.group ? `/alerts/${order.group}` : { path: '/alerts', query: { q: order.target } }">
+        <RouterLink v-if="order.case && hasRight('cases')" class="button" :to="`/incidents/${order.case}`">
+          {{ order.case }}
+        </RouterLink>
+        <RouterLink
+          class="button"
+          :to="order.group ? `/alerts/${order.group}` : { path: '/alerts', query: { q: order.target } }"
+        >
           {{ t('linkage.alerts') }}
         </RouterLink>
       </p>
@@ -92,7 +130,11 @@ function end({ reason }: { reason: string }) {
     <ErrorMessage :text="error || loadError" />
   </ContentSection>
   <ContentSection v-if="order"><StepList :steps /></ContentSection>
-  <ContentSection v-if="turns" :title="t('linkage.said')" :note="t(order?.dry ? 'linkage.said_dry' : 'linkage.said_note')">
+  <ContentSection
+    v-if="turns"
+    :title="t('linkage.said')"
+    :note="t(order?.dry ? 'linkage.said_dry' : 'linkage.said_note')"
+  >
     <Transcript :turns />
   </ContentSection>
   <Edit

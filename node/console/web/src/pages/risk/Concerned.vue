@@ -12,11 +12,19 @@ const { warning } = defineProps<{ warning: string }>()
 const { t } = useI18n()
 const { scope } = useScope()
 const query = () => ({ warning, scope: scope.value })
-const { data } = useLoad((o) => unwrap(client.GET('/api/v1/risk/exposure', { ...o, params: { query: query() } })), { every: 15_000, watch: query })
+const { data } = useLoad((o) => unwrap(client.GET('/api/v1/risk/exposure', { ...o, params: { query: query() } })), {
+  every: 15_000,
+  watch: query,
+})
 </script>
 
 <template>
-  <ContentSection v-if="data?.numbers.length" class="concerned" :title="t('exposure.title')" :note="data.numbers.join(' ')">
+  <ContentSection
+    v-if="data?.numbers.length"
+    class="concerned"
+    :title="t('exposure.title')"
+    :note="data.numbers.join(' ')"
+  >
     <template #end>
       <RouterLink :to="{ path: '/risk/exposure', query: { warning } }">{{ t('word.all') }}</RouterLink>
     </template>

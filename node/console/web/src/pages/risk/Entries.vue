@@ -20,20 +20,32 @@ type Entry = Schemas['PostureEntry']
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/risk/entries', o)))
 const editing = ref<Partial<Entry>>()
-const fresh: Partial<Entry> = { treatment: 'reduce', factors: { confidentiality: 3, integrity: 3, availability: 3, threat: 3, weakness: 3 } }
+const fresh: Partial<Entry> = {
+  treatment: 'reduce',
+  factors: { confidentiality: 3, integrity: 3, availability: 3, threat: 3, weakness: 3 },
+}
 const graded = ['confidentiality', 'integrity', 'availability', 'threat', 'weakness'] as const
 const fields = (): Field[] => [
   { name: 'asset', required: true },
-  { name: 'threat', required: true, options: optionsOf('assessment.threats', ['people', 'system', 'environment', 'nature']) },
+  {
+    name: 'threat',
+    required: true,
+    options: optionsOf('assessment.threats', ['people', 'system', 'environment', 'nature']),
+  },
   { name: 'weakness', required: true },
   { name: 'kind', required: true, options: optionsOf('assessment.kinds', ['technical', 'operational', 'managerial']) },
   { name: 'controls' },
-  { name: 'treatment', required: true, options: optionsOf('assessment.treatments', ['reduce', 'avoid', 'transfer', 'accept']) },
+  {
+    name: 'treatment',
+    required: true,
+    options: optionsOf('assessment.treatments', ['reduce', 'avoid', 'transfer', 'accept']),
+  },
   { name: 'plan' },
   { name: 'owner' },
 ]
 const save = (body: Entry) => unwrap(client.POST('/api/v1/risk/entries', { body }))
-const remove = () => unwrap(client.DELETE('/api/v1/risk/entries/{id}', { params: { path: { id: editing.value!.id! } } }))
+const remove = () =>
+  unwrap(client.DELETE('/api/v1/risk/entries/{id}', { params: { path: { id: editing.value!.id! } } }))
 const columns = computed(() => [
   { label: t('rail.risk'), width: '130px' },
   ...['asset', 'weakness', 'plan'].map((name) => t(`assessment.form.${name}`)),
@@ -65,7 +77,9 @@ const columns = computed(() => [
       </td>
       <td>
         {{ e.weakness }}
-        <p class="note">{{ joinParts(t(`assessment.kinds.${e.kind}`), t(`assessment.threats.${e.threat}`), e.controls) }}</p>
+        <p class="note">
+          {{ joinParts(t(`assessment.kinds.${e.kind}`), t(`assessment.threats.${e.threat}`), e.controls) }}
+        </p>
       </td>
       <td>
         {{ e.plan }}

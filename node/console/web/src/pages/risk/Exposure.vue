@@ -30,7 +30,10 @@ const name = computed({
   set: (to) => ([named.value, q.value, warning.value] = [to, '', '']),
 })
 const query = () => ({ scope: scope.value, package: name.value, q: q.value, warning: warning.value })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/risk/exposure', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/risk/exposure', { ...o, params: { query: query() } })),
+  { every: 5000, watch: query },
+)
 const chosen = useSelectedRow('weakness', () => data.value?.assets.flatMap((a) => a.weakness?.id ?? []))
 const issuing = ref(false)
 
@@ -42,17 +45,25 @@ const past = (at?: string) => (at && Date.parse(at) <= Date.parse(hour.value!.at
 const turns = ['weak', 'attacked', 'fell', 'mended'] as const
 const rows = computed(() => data.value?.assets.filter((a) => turns.some((turn) => past(a[turn]))) ?? [])
 const timeline = computed(() =>
-  rows.value.flatMap((a) => turns.filter((turn) => past(a[turn])).map((turn) => ({ a, turn, at: Date.parse(a[turn]!) }))).sort((x, y) => x.at - y.at),
+  rows.value
+    .flatMap((a) => turns.filter((turn) => past(a[turn])).map((turn) => ({ a, turn, at: Date.parse(a[turn]!) })))
+    .sort((x, y) => x.at - y.at),
 )
 const charts = computed(() => [
   {
     title: t('exposure.mending'),
-    series: [{ name: t('exposure.turn.mended'), tone: 'low' } as const, { name: t('exposure.turn.weak'), tone: 'medium' } as const],
+    series: [
+      { name: t('exposure.turn.mended'), tone: 'low' } as const,
+      { name: t('exposure.turn.weak'), tone: 'medium' } as const,
+    ],
     bars: data.value!.hours.map((h) => ({ label: formatMinute(h.at), values: [h.mended, h.weak] })),
   },
   {
     title: t('exposure.attacks'),
-    series: [{ name: t('exposure.held'), tone: 'high' } as const, { name: t('exposure.turn.fell'), tone: 'critical' } as const],
+    series: [
+      { name: t('exposure.held'), tone: 'high' } as const,
+      { name: t('exposure.turn.fell'), tone: 'critical' } as const,
+    ],
     bars: data.value!.hours.map((h) => ({ label: formatMinute(h.at), values: [h.attacked - h.fallen, h.fallen] })),
   },
 ])
@@ -67,20 +78,42 @@ const charts = computed(() => [
         <option v-for="p in packages" :key="p.issuer + p.name" :value="p.name">{{ p.title }}</option>
       </select>
       <input v-model.lazy.trim="q" type="search" :aria-label="t('exposure.find')" :placeholder="t('exposure.find')" />
-      <OptionalLink v-if="name && hasRight('policies')" :to="`/policies/catalog/${encodeURIComponent(name)}`">{{ t('exposure.reach') }}</OptionalLink>
-      <button v-if="hasRight('issue')" class="button small push" @click="issuing = true">{{ t('exposure.issue') }}…</button>
+      <OptionalLink v-if="name && hasRight('policies')" :to="`/policies/catalog/${encodeURIComponent(name)}`">
+        {{ t('exposure.reach') }}
+      </OptionalLink>
+      <button v-if="hasRight('issue')" class="button small push" @click="issuing = true">
+        {{ t('exposure.issue') }}…
+      </button>
     </div>
     <ErrorMessage :text="error" />
     <Empty v-if="data && !data.numbers.length" :title="t('exposure.none')" :help="t('exposure.none_help')" />
-    <Sentence v-else-if="data && hour" :text="t('exposure.sentence', hour)" :unsurveyed="data.unsurveyed" :partial="data.partial">
-      {{ joinParts(...data.numbers.slice(0, 4), data.numbers.length > 4 && t('word.more', { n: data.numbers.length - 4 })) }}
+    <Sentence
+      v-else-if="data && hour"
+      :text="t('exposure.sentence', hour)"
+      :unsurveyed="data.unsurveyed"
+      :partial="data.partial"
+    >
+      {{
+        joinParts(
+          ...data.numbers.slice(0, 4),
+          data.numbers.length > 4 && t('word.more', { n: data.numbers.length - 4 }),
+        )
+      }}
     </Sentence>
     <template v-if="data?.total && hour">
       <ContentSection>
-        <div class="charts"><BarChart v-for="c in charts" :key="c.title" v-bind="c" :height="72" :ticks="3" axis /></div>
+        <div class="charts">
+          <BarChart v-for="c in charts" :key="c.title" v-bind="c" :height="72" :ticks="3" axis />
+        </div>
         <label class="replay">
           {{ t('exposure.replay') }}
-          <input v-model.number="back" type="range" :min="1 - data.hours.length" max="0" :aria-valuetext="formatMinute(hour.at)" />
+          <input
+            v-model.number="back"
+            type="range"
+            :min="1 - data.hours.length"
+            max="0"
+            :aria-valuetext="formatMinute(hour.at)"
+          />
           <b class="number">{{ formatMinute(hour.at) }}</b>
         </label>
       </ContentSection>
@@ -93,22 +126,37 @@ const charts = computed(() => [
           </tr>
         </thead>
         <tbody>
-          <tr v-for="a in rows" :key="keyOf(a)" :class="{ row: a.weakness }" :aria-selected="a.weakness?.id === chosen" @click="chosen = a.weakness?.id ?? ''">
+          <tr
+            v-for="a in rows"
+            :key="keyOf(a)"
+            :class="{ row: a.weakness }"
+            :aria-selected="a.weakness?.id === chosen"
+            @click="chosen = a.weakness?.id ?? ''"
+          >
             <td>
               <component :is="a.weakness ? 'button' : 'span'">{{ a.name ?? t('risk.mark.unregistered') }}</component>
               <p class="note">{{ joinParts(a.host, a.weakness?.component) }}</p>
             </td>
             <td>
               {{ a.unit }}
-              <p class="note">{{ joinParts(elsewhere(a.site), a.weakness && t(`weakness.state.${a.weakness.state}`)) }}</p>
+              <p class="note">
+                {{ joinParts(elsewhere(a.site), a.weakness && t(`weakness.state.${a.weakness.state}`)) }}
+              </p>
             </td>
-            <td v-for="turn in turns" :key="turn" class="number" :class="past(a[turn]) ? { 'bad figure': turn === 'fell' } : 'note'">
+            <td
+              v-for="turn in turns"
+              :key="turn"
+              class="number"
+              :class="past(a[turn]) ? { 'bad figure': turn === 'fell' } : 'note'"
+            >
               {{ past(a[turn]) ? formatMinute(a[turn]!) : '—' }}
             </td>
           </tr>
         </tbody>
       </table>
-      <ContentSection v-if="data.total > data.assets.length" class="note">{{ t('risk.first', { n: data.assets.length }) }}</ContentSection>
+      <ContentSection v-if="data.total > data.assets.length" class="note">
+        {{ t('risk.first', { n: data.assets.length }) }}
+      </ContentSection>
     </template>
     <Issue v-if="issuing" kind="catalog" @done="issuing = false" />
     <template v-if="chosen || data?.total" #side>

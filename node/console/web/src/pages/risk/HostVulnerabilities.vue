@@ -11,7 +11,10 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 const { site, host } = defineProps<{ site: string; host: string }>()
 const { t } = useI18n()
 const query = () => ({ scope: `${site}!`, host, limit: 8 })
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/weaknesses', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/weaknesses', { ...o, params: { query: query() } })), {
+  every: 10_000,
+  watch: query,
+})
 </script>
 
 <template>

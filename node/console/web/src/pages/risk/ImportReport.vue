@@ -19,7 +19,8 @@ const form = reactive({ retest: false, tool: '', hosts: '' })
 const outcome = shallowRef<Schemas['WeaknessImported']>()
 
 type Request = Omit<Schemas['WeaknessUpload'], 'content'>
-const send = async (request: Request) => unwrap(client.POST('/api/v1/weaknesses/import', { body: { ...request, content: await content } }))
+const send = async (request: Request) =>
+  unwrap(client.POST('/api/v1/weaknesses/import', { body: { ...request, content: await content } }))
 const preview = usePreview(
   (): Request => (form.retest ? { ...form, hosts: form.hosts.split(/[\s,，、;；]+/).filter(Boolean) } : {}),
   (request) => send({ ...request, trial: true }),

@@ -21,7 +21,9 @@ const steps = computed(
     <figure v-for="s in steps" :key="s.name">
       <div class="cells" aria-hidden="true">
         <template v-for="(cells, r) in method[s.name].cells" :key="r">
-          <span v-for="(n, c) in cells" :key="c" :class="{ along: r + 1 === s.row, down: c + 1 === s.column }">{{ n }}</span>
+          <span v-for="(n, c) in cells" :key="c" :class="{ along: r + 1 === s.row, down: c + 1 === s.column }">
+            {{ n }}
+          </span>
         </template>
       </div>
       <figcaption>

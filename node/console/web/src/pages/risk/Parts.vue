@@ -15,7 +15,13 @@ function change(i: number): string {
 <template>
   <div>
     <p class="note">{{ t('posture.better') }}</p>
-    <RouterLink v-for="(p, i) in posture.parts" :key="p.name" class="plain part" :to="`/risk?part=${p.name}`" :aria-current="false">
+    <RouterLink
+      v-for="(p, i) in posture.parts"
+      :key="p.name"
+      class="plain part"
+      :to="`/risk?part=${p.name}`"
+      :aria-current="false"
+    >
       {{ t(`posture.part.${p.name}`) }}
       <Meter :part="(p.score ?? 0) / 100" :tone="toneOf(p.score)" />
       <b class="number" :class="{ bad: toneOf(p.score) === 'critical' }">{{ p.score ?? '—' }}</b>

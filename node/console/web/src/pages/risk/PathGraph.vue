@@ -19,14 +19,18 @@ const outside = { x: 72, y: box.height / 2 }
 const nodes = computed(() => layOut(paths, keyOf))
 const left = (p: { column: number }) => box.left + p.column * (box.width + box.across)
 const top = (p: { row: number }) => p.row * (box.height + box.down)
-const size = computed(() => ({ width: Math.max(...nodes.value.map(left)) + box.width + 20, height: Math.max(...nodes.value.map(top)) + box.height }))
+const size = computed(() => ({
+  width: Math.max(...nodes.value.map(left)) + box.width + 20,
+  height: Math.max(...nodes.value.map(top)) + box.height,
+}))
 
 function line(p: Placed<Step>): string {
   const from = p.from ? { x: left(p.from) + box.width, y: top(p.from) + box.height / 2 } : outside
   const y = top(p) + box.height / 2
   return `${y === from.y ? `M${from.x} ${y}` : `M${from.x + 12} ${from.y}V${y - 8}q0 8 8 8`}H${left(p) - 2}`
 }
-const leadsTo = (s: Step) => (s.weakness ? { query: { weakness: s.weakness.id } } : { path: '/risk/assets', query: { q: s.host, asset: keyOf(s) } })
+const leadsTo = (s: Step) =>
+  s.weakness ? { query: { weakness: s.weakness.id } } : { path: '/risk/assets', query: { q: s.host, asset: keyOf(s) } }
 </script>
 
 <template>
@@ -39,7 +43,11 @@ const leadsTo = (s: Step) => (s.weakness ? { query: { weakness: s.weakness.id } 
         <text :x="left(p) - 12" :y="top(p) + box.height / 2 - 8">{{ t(`paths.how.${p.step.how}`) }}</text>
       </g>
     </svg>
-    <p v-if="nodes.some((n) => n.step.how === 'outside')" class="world second" :style="{ width: `${outside.x}px`, height: `${box.height}px` }">
+    <p
+      v-if="nodes.some((n) => n.step.how === 'outside')"
+      class="world second"
+      :style="{ width: `${outside.x}px`, height: `${box.height}px` }"
+    >
       <Globe :size="26" :stroke-width="1.5" aria-hidden="true" />
       {{ t('paths.internet') }}
     </p>

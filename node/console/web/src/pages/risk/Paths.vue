@@ -21,8 +21,13 @@ const { t } = useI18n()
 const { scope } = useScope()
 const table = useParam('table')
 const query = () => ({ scope: scope.value })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/risk/paths', { ...o, params: { query: query() } })), { every: 5000, watch: query })
-const chosen = useSelectedRow('weakness', () => [...new Set(data.value?.paths.flat().flatMap((s) => s.weakness?.id ?? []))])
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/risk/paths', { ...o, params: { query: query() } })),
+  { every: 5000, watch: query },
+)
+const chosen = useSelectedRow('weakness', () => [
+  ...new Set(data.value?.paths.flat().flatMap((s) => s.weakness?.id ?? [])),
+])
 const first = computed(() => data.value?.paths[0]?.[0])
 </script>
 
@@ -31,11 +36,18 @@ const first = computed(() => data.value?.paths[0]?.[0])
     <Tabs />
     <ErrorMessage :text="error" />
     <template v-if="data">
-      <Sentence :text="t(first ? 'paths.sentence' : 'paths.none', { n: data.total, all: data.important })" :unsurveyed="data.unsurveyed">
+      <Sentence
+        :text="t(first ? 'paths.sentence' : 'paths.none', { n: data.total, all: data.important })"
+        :unsurveyed="data.unsurveyed"
+      >
         {{ first ? t('paths.begin', { name: first.name ?? first.host, n: first.paths }) : t('paths.by_now') }}
       </Sentence>
       <div class="bar">
-        <span class="note">{{ joinParts(t('paths.legend'), data.total > data.paths.length && t('risk.first', { n: data.paths.length })) }}</span>
+        <span class="note">
+          {{
+            joinParts(t('paths.legend'), data.total > data.paths.length && t('risk.first', { n: data.paths.length }))
+          }}
+        </span>
         <TableToggle class="push" icon />
       </div>
       <Empty v-if="!first" :title="t('paths.empty')" :help="t('paths.empty_help')" />
@@ -62,7 +74,9 @@ const first = computed(() => data.value?.paths[0]?.[0])
       </table>
       <div v-else class="drawing"><PathGraph :paths="data.paths" :chosen /></div>
     </template>
-    <template v-if="chosen" #side><VulnerabilityPanel :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" /></template>
+    <template v-if="chosen" #side>
+      <VulnerabilityPanel :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" />
+    </template>
   </SplitView>
 </template>
 

@@ -27,10 +27,16 @@ const { data, error } = usePosture()
 const part = useParam('part')
 const message = computed(() => {
   const [worst] = [...data.value!.parts].sort((a, b) => (a.score ?? 100) - (b.score ?? 100))
-  return t((worst?.score ?? 100) < 100 ? 'posture.sentence' : 'posture.flawless', { n: data.value!.score, part: t(`posture.part.${worst?.name}`) })
+  return t((worst?.score ?? 100) < 100 ? 'posture.sentence' : 'posture.flawless', {
+    n: data.value!.score,
+    part: t(`posture.part.${worst?.name}`),
+  })
 })
 const bars = computed(() =>
-  data.value!.trend.map((p) => ({ label: data.value!.cycle.period ? formatMinute(p.at) : formatDateTime(p.at).slice(5, 10), values: [p.score] })),
+  data.value!.trend.map((p) => ({
+    label: data.value!.cycle.period ? formatMinute(p.at) : formatDateTime(p.at).slice(5, 10),
+    values: [p.score],
+  })),
 )
 const toAssets = (only: string, n: number) => (n && hasRight('alerts') ? `/risk/assets?only=${only}` : undefined)
 const scoreOf = (name: string) => t('posture.part_score', { part: t(`posture.part.${name}`) })
@@ -49,19 +55,32 @@ const columns = computed(() => [
     <Empty v-if="data && !data.assets" :title="t('posture.none')" :help="t('posture.none_help')" />
     <template v-else-if="data">
       <Sentence :text="message" :partial="data.partial">
-        {{ joinParts(t('posture.counted', { n: formatCount(data.assets), paths: data.paths }), data.cycle.period && t('posture.key_period', data.cycle)) }}
+        {{
+          joinParts(
+            t('posture.counted', { n: formatCount(data.assets), paths: data.paths }),
+            data.cycle.period && t('posture.key_period', data.cycle),
+          )
+        }}
       </Sentence>
       <ContentSection>
         <div class="score">
           <p>
             <b>{{ data.score }}</b>
-            <span class="note">{{ joinParts('/ 100', !!data.yesterday?.assets && t('posture.yesterday', { n: data.yesterday.score })) }}</span>
+            <span class="note">
+              {{ joinParts('/ 100', !!data.yesterday?.assets && t('posture.yesterday', { n: data.yesterday.score })) }}
+            </span>
           </p>
           <Parts :posture="data" />
         </div>
       </ContentSection>
       <ContentSection v-if="bars.length > 1">
-        <BarChart :title="t('posture.trend')" :series="[{ name: t('posture.score'), tone: 'low' }]" :bars :height="96" axis />
+        <BarChart
+          :title="t('posture.trend')"
+          :series="[{ name: t('posture.score'), tone: 'low' }]"
+          :bars
+          :height="96"
+          axis
+        />
       </ContentSection>
       <Threats v-if="hasRight('alerts')" />
       <ContentSection :title="t('posture.sites')" :note="t('posture.comparable')">
@@ -71,7 +90,9 @@ const columns = computed(() => [
           </td>
           <td class="gauge"><Meter :part="s.score! / 100" :tone="toneOf(s.score)" /></td>
           <td class="figure">{{ s.score }}</td>
-          <td v-for="p in s.parts" :key="p.name" class="number" :class="{ bad: toneOf(p.score) === 'critical' }">{{ p.score ?? '—' }}</td>
+          <td v-for="p in s.parts" :key="p.name" class="number" :class="{ bad: toneOf(p.score) === 'critical' }">
+            {{ p.score ?? '—' }}
+          </td>
           <td class="number second">{{ formatCount(s.assets) }}</td>
         </DataTable>
       </ContentSection>
@@ -81,7 +102,12 @@ const columns = computed(() => [
         <p class="note">{{ t('posture.rule') }}</p>
         <p class="note">{{ t('risk.counted') }}</p>
       </ContentSection>
-      <ContentSection v-for="p in data.parts" :key="p.name" :title="scoreOf(p.name)" :class="{ chosen: p.name === part }">
+      <ContentSection
+        v-for="p in data.parts"
+        :key="p.name"
+        :title="scoreOf(p.name)"
+        :class="{ chosen: p.name === part }"
+      >
         <template #end>
           <b class="region">{{ p.score ?? '—' }}</b>
         </template>

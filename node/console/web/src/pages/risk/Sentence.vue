@@ -11,7 +11,9 @@ const { t } = useI18n()
 <template>
   <PageSummary :text>
     <span><slot /></span>
-    <RouterLink v-if="unsurveyed" class="figure" to="/risk/assets?only=unsurveyed">{{ t('risk.unsurveyed', { n: unsurveyed }) }}</RouterLink>
+    <RouterLink v-if="unsurveyed" class="figure" to="/risk/assets?only=unsurveyed">
+      {{ t('risk.unsurveyed', { n: unsurveyed }) }}
+    </RouterLink>
     <span v-if="partial" class="warn">{{ t('risk.partial') }}</span>
     <OfflineNotice />
   </PageSummary>

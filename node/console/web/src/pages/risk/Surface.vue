@@ -33,16 +33,26 @@ const { t, te } = useI18n()
 const filter = reactive({ scope: useScope().scope, q: useParam('q'), only: useParam('only') })
 const offset = useOffset(() => filter)
 const query = () => ({ ...filter, offset: offset.value, limit: pageSize })
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/risk/assets', { ...o, params: { query: query() } })), { every: 15_000, watch: query })
+const { data, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/risk/assets', { ...o, params: { query: query() } })),
+  { every: 15_000, watch: query },
+)
 const chosen = useSelectedRow('asset', () => data.value?.rows.map(keyOf))
 const asset = computed(() => data.value?.rows.find((a) => keyOf(a) === chosen.value))
 
 const labelOf = (only: string) => t([`posture.input.${only}`, `risk.mark.${only}`].find((key) => te(key)) ?? 'risk.all')
 const options = computed(() =>
-  [...new Set(['', 'important', 'exposed', 'targeted', 'unregistered', filter.only])].map((value) => ({ value, label: labelOf(value) })),
+  [...new Set(['', 'important', 'exposed', 'targeted', 'unregistered', filter.only])].map((value) => ({
+    value,
+    label: labelOf(value),
+  })),
 )
 const marked = (a: Asset, ...marks: string[]) => listOf(marks.map((m) => a.marks.includes(m) && t(`risk.mark.${m}`)))
-const nameOf = (a: Asset) => a.name ?? (a.marks.includes('unregistered') ? t(a.marks.includes('exposed') ? 'risk.shadow' : 'risk.mark.unregistered') : a.host)
+const nameOf = (a: Asset) =>
+  a.name ??
+  (a.marks.includes('unregistered')
+    ? t(a.marks.includes('exposed') ? 'risk.shadow' : 'risk.mark.unregistered')
+    : a.host)
 const alertsOf = (a: Asset) => ({
   path: '/alerts',
   query: { scope: `${a.site}!`, q: a.host, from: new Date(Date.parse(data.value!.at) - 7 * 86_400_000).toJSON() },
@@ -59,7 +69,10 @@ const columns = computed(() => [
 <template>
   <SplitView :side="t('risk.asset')" :width="480">
     <Tabs />
-    <Sentence v-if="data" :text="t('risk.sentence', { n: formatCount(sum(data.grades.slice(3))), all: formatCount(data.total) })">
+    <Sentence
+      v-if="data"
+      :text="t('risk.sentence', { n: formatCount(sum(data.grades.slice(3))), all: formatCount(data.total) })"
+    >
       {{ joinParts(...data.grades.map((n, i) => `${t(`risk.grade.${i + 1}`)} ${formatCount(n)}`).reverse()) }}
     </Sentence>
     <div class="bar">
@@ -99,7 +112,9 @@ const columns = computed(() => [
       </td>
       <td>
         <SeverityIcon v-if="a.worst" :severity="a.levels.findIndex(Boolean) + 1" word />
-        <p class="note">{{ a.worst || a.marks.includes('surveyed') ? t('risk.in_all', { n: sum(a.levels) }) : t('risk.not_looked') }}</p>
+        <p class="note">
+          {{ a.worst || a.marks.includes('surveyed') ? t('risk.in_all', { n: sum(a.levels) }) : t('risk.not_looked') }}
+        </p>
       </td>
     </DataTable>
     <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
@@ -113,7 +128,9 @@ const columns = computed(() => [
         <p class="second">{{ marked(asset, 'fallen', 'attacked', 'exposed', 'reachable', 'exploitable') }}</p>
         <p class="inline">
           <RouterLink class="button" :to="alertsOf(asset)">{{ t('risk.see_alerts') }}</RouterLink>
-          <RouterLink v-if="asset.marks.includes('reachable')" class="button" :to="`/risk/paths?scope=${asset.site}!`">{{ t('paths.title') }}</RouterLink>
+          <RouterLink v-if="asset.marks.includes('reachable')" class="button" :to="`/risk/paths?scope=${asset.site}!`">
+            {{ t('paths.title') }}
+          </RouterLink>
         </p>
       </ContentSection>
       <ContentSection v-if="asset.rating" :title="t('risk.method')">

@@ -16,10 +16,15 @@ type Threat = Schemas['PostureThreat']
 const { t } = useI18n()
 const { scope } = useScope()
 const query = () => ({ scope: scope.value })
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/risk/threats', { ...o, params: { query: query() } })), { every: 30_000, watch: query })
-const nameOf = (x: Threat) => (x.kind === 'category' ? categoryLabel(x.value) || t('weakness.rest') : joinParts(x.value, either(x.title_zh, x.title)))
+const { data, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/risk/threats', { ...o, params: { query: query() } })),
+  { every: 30_000, watch: query },
+)
+const nameOf = (x: Threat) =>
+  x.kind === 'category' ? categoryLabel(x.value) || t('weakness.rest') : joinParts(x.value, either(x.title_zh, x.title))
 function addressOf({ kind, value }: Threat) {
-  if (kind === 'category') return { path: '/alerts', query: { kind: value, from: new Date(serverTime() - 7 * 86_400_000).toJSON() } }
+  if (kind === 'category')
+    return { path: '/alerts', query: { kind: value, from: new Date(serverTime() - 7 * 86_400_000).toJSON() } }
   return { path: kind === 'flaw' ? '/risk/exposure' : '/intel', query: { q: value } }
 }
 </script>

@@ -17,13 +17,17 @@ const fields = (): Field[] => [
 async function send({ unit, others }: { unit?: string; others?: boolean }) {
   const query = { scope: `${vulnerability.site}!`, host: vulnerability.host, state: 'open', limit: 19 } as const
   const more = others ? (await unwrap(client.GET('/api/v1/weaknesses', { params: { query } }))).rows : []
-  await unwrap(client.POST('/api/v1/weaknesses/ticket', { body: { ids: [vulnerability, ...more].map((w) => w.id), unit } }))
+  await unwrap(
+    client.POST('/api/v1/weaknesses/ticket', { body: { ids: [vulnerability, ...more].map((w) => w.id), unit } }),
+  )
 }
 </script>
 
 <template>
   <Edit
-    :title="vulnerability.asset.unit ? t('weakness.ticket_to', { unit: vulnerability.asset.unit }) : t('weakness.ticket')"
+    :title="
+      vulnerability.asset.unit ? t('weakness.ticket_to', { unit: vulnerability.asset.unit }) : t('weakness.ticket')
+    "
     :verb="t('weakness.ticket')"
     :help="t('weakness.ticket_help')"
     words="weakness.form"

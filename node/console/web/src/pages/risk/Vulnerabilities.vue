@@ -29,7 +29,18 @@ import { formatMinute } from '../../words/time'
 /** Vulnerabilities in order of priority, or their counts by asset, zone or system. */
 const { t } = useI18n()
 const states = ['open', 'ticketed', 'accepted', 'false', 'mended'] as const
-const selections = ['exploited', 'exposed', 'important', 'critical', 'high', 'medium', 'low', 'flaw', 'configuration', 'password'] as const
+const selections = [
+  'exploited',
+  'exposed',
+  'important',
+  'critical',
+  'high',
+  'medium',
+  'low',
+  'flaw',
+  'configuration',
+  'password',
+] as const
 const views = ['list', 'asset', 'zone', 'system'] as const
 const state = useOneOf('state', ['', ...states])
 const only = useOneOf('only', ['', ...selections])
@@ -37,10 +48,24 @@ const by = useOneOf('by', views)
 const q = useParam('q')
 const { scope } = useScope()
 const within = reactive({ host: useParam('host'), zone: useParam('zone'), system: useParam('system') })
-const filter = () => ({ ...within, scope: scope.value, q: q.value, state: state.value || undefined, only: only.value || undefined })
+const filter = () => ({
+  ...within,
+  scope: scope.value,
+  q: q.value,
+  state: state.value || undefined,
+  only: only.value || undefined,
+})
 const offset = useOffset(filter)
-const query = () => ({ ...filter(), by: by.value === 'list' ? undefined : by.value, offset: offset.value, limit: pageSize })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/weaknesses', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const query = () => ({
+  ...filter(),
+  by: by.value === 'list' ? undefined : by.value,
+  offset: offset.value,
+  limit: pageSize,
+})
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/weaknesses', { ...o, params: { query: query() } })),
+  { every: 10_000, watch: query },
+)
 const chosen = useSelectedRow('weakness', () => data.value?.rows.map((w) => w.id))
 const report = shallowRef<File>()
 
@@ -69,18 +94,34 @@ const columns = computed(() => [
 <template>
   <SplitView :side="t('weakness.title')" :width="480">
     <Tabs />
-    <Sentence v-if="data" :text="t(state ? 'weakness.sentence' : 'weakness.sentence_waiting', { n: formatCount(data.total), hosts: formatCount(data.hosts) })">
+    <Sentence
+      v-if="data"
+      :text="
+        t(state ? 'weakness.sentence' : 'weakness.sentence_waiting', {
+          n: formatCount(data.total),
+          hosts: formatCount(data.hosts),
+        })
+      "
+    >
       <span :class="{ warn: !data.catalog }">{{ t(data.catalog ? 'weakness.order' : 'weakness.no_catalog') }}</span>
     </Sentence>
     <div class="bar">
-      <Choice v-model="by" :label="t('office.show')" :options="views.map((value) => ({ value, label: t(`weakness.by.${value}`) }))" />
+      <Choice
+        v-model="by"
+        :label="t('office.show')"
+        :options="views.map((value) => ({ value, label: t(`weakness.by.${value}`) }))"
+      />
       <select v-model="state" :aria-label="t('weakness.form.state')">
         <option value="">{{ t('weakness.waiting') }}</option>
-        <option v-for="s in states" :key="s" :value="s">{{ t(`weakness.state.${s}`) }} {{ formatCount(data?.counts[s]) }}</option>
+        <option v-for="s in states" :key="s" :value="s">
+          {{ t(`weakness.state.${s}`) }} {{ formatCount(data?.counts[s]) }}
+        </option>
       </select>
       <select v-model="only" :aria-label="t('weakness.any')">
         <option value="">{{ t('weakness.any') }}</option>
-        <option v-for="s in selections" :key="s" :value="s">{{ t(`weakness.only.${s}`) }} {{ formatCount(data?.counts[s]) }}</option>
+        <option v-for="s in selections" :key="s" :value="s">
+          {{ t(`weakness.only.${s}`) }} {{ formatCount(data?.counts[s]) }}
+        </option>
       </select>
       <input v-model.lazy.trim="q" type="search" :aria-label="t('weakness.find')" :placeholder="t('weakness.find')" />
       <template v-for="(value, name) in within" :key="name">
@@ -118,7 +159,9 @@ const columns = computed(() => [
         <template v-else>{{ t('weakness.rest') }}</template>
       </td>
       <td class="number second">{{ formatCount(g.hosts) }}</td>
-      <td v-for="(n, i) in g.levels" :key="i" class="number" :class="{ bad: n && !i, note: !n }">{{ formatCount(n) }}</td>
+      <td v-for="(n, i) in g.levels" :key="i" class="number" :class="{ bad: n && !i, note: !n }">
+        {{ formatCount(n) }}
+      </td>
       <td class="number figure">{{ formatCount(sum(g.levels)) }}</td>
     </DataTable>
     <template v-else-if="data">
@@ -126,11 +169,17 @@ const columns = computed(() => [
         <td class="page-title">{{ w.priority }}</td>
         <td>
           <button>{{ titleOf(w) }}</button>
-          <p class="note">{{ joinParts(w.number ?? t(`weakness.only.${w.kind}`), w.component, w.potential && t('weakness.unconfirmed')) }}</p>
+          <p class="note">
+            {{
+              joinParts(w.number ?? t(`weakness.only.${w.kind}`), w.component, w.potential && t('weakness.unconfirmed'))
+            }}
+          </p>
         </td>
         <td>
           <span :class="{ warn: !w.asset.name }">{{ w.asset.name ?? t('risk.mark.unregistered') }}</span>
-          <p class="note">{{ joinParts(elsewhere(w.site), endpointOf(w), !!w.points.exposed && t('risk.mark.exposed')) }}</p>
+          <p class="note">
+            {{ joinParts(elsewhere(w.site), endpointOf(w), !!w.points.exposed && t('risk.mark.exposed')) }}
+          </p>
         </td>
         <td>
           <SeverityIcon :severity="levelOf(w)" word />
@@ -144,7 +193,9 @@ const columns = computed(() => [
       <Pager v-model="offset" :total="Math.min(data.total, 100 * pageSize)" :size="pageSize" />
     </template>
     <ImportReport v-if="report" :file="report" @done="reload" @close="report = undefined" />
-    <template v-if="chosen" #side><VulnerabilityPanel :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" /></template>
+    <template v-if="chosen" #side>
+      <VulnerabilityPanel :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" />
+    </template>
   </SplitView>
 </template>
 

@@ -3,5 +3,11 @@ import { layOut } from './layout'
 
 test('a shared machine stands once, and no two in one place', () => {
   const placed = layOut([['a'], ['a', 'b', 'c'], ['a', 'd'], ['e']], String)
-  expect(placed.map((p) => `${p.from?.step ?? ''}>${p.step} ${p.row},${p.column}`)).toEqual(['>a 0,0', 'a>b 0,1', 'b>c 0,2', 'a>d 1,1', '>e 2,0'])
+  expect(placed.map((p) => `${p.from?.step ?? ''}>${p.step} ${p.row},${p.column}`)).toEqual([
+    '>a 0,0',
+    'a>b 0,1',
+    'b>c 0,2',
+    'a>d 1,1',
+    '>e 2,0',
+  ])
 })

@@ -14,13 +14,17 @@ export const pageSize = 100
 export const either = (zh?: string, en?: string) => (i18n.global.locale.value === 'zh' ? zh || en : en || zh)
 export const titleOf = (w: Vulnerability) => (w.title === w.number && w.title_zh) || either(w.title_zh, w.title)
 export const levelOf = (w: Vulnerability) => ['critical', 'high', 'medium'].indexOf(w.severity) + 1 || 4
-export const endpointOf = ({ host, port }: { host: string; port?: number }) => (!port ? host : host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`)
+export const endpointOf = ({ host, port }: { host: string; port?: number }) =>
+  !port ? host : host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 export const keyOf = (a: Asset) => `${a.site}-${a.host}`
 
 /** The name of a site, unless it is this one. */
 export const elsewhere = (site: string) => site !== tree.root?.site && nameOf(site)
 
-export const toVulnerabilities = (a: Asset, weakness?: string) => ({ path: '/risk/weaknesses', query: { scope: `${a.site}!`, host: a.host, weakness } })
+export const toVulnerabilities = (a: Asset, weakness?: string) => ({
+  path: '/risk/weaknesses',
+  query: { scope: `${a.site}!`, host: a.host, weakness },
+})
 
 /** Returns the colour for a score. Grey means healthy. */
 export const toneOf = (score = 100) => (score < 50 ? 'critical' : score < 70 ? 'high' : 'low')
@@ -31,8 +35,11 @@ export function fileOf(path: string, query: Record<string, string | undefined>):
 
 export function usePosture() {
   const { scope } = useScope()
-  return useLoad((o) => unwrap(client.GET('/api/v1/risk/posture', { ...o, params: { query: { scope: scope.value } } })), {
-    every: 30_000,
-    watch: () => scope.value,
-  })
+  return useLoad(
+    (o) => unwrap(client.GET('/api/v1/risk/posture', { ...o, params: { query: { scope: scope.value } } })),
+    {
+      every: 30_000,
+      watch: () => scope.value,
+    },
+  )
 }

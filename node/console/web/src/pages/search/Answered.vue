@@ -29,9 +29,17 @@ const all = ref(false)
 function lineOf(code: string, list: Answer[]) {
   const failed = list.filter((a) => a.status !== 'answered')
   const own = failed.find((a) => a.site === code)
-  const state: LinkState = !failed.length ? 'well' : list.some((a) => a.status === 'answered' || a.status === 'partial') ? 'behind' : 'offline'
+  const state: LinkState = !failed.length
+    ? 'well'
+    : list.some((a) => a.status === 'answered' || a.status === 'partial')
+      ? 'behind'
+      : 'offline'
   const took = `${formatCount(Math.max(...list.map((a) => a.elapsed_ns)) / 1e6)} ms`
-  const note = own ? t(`search.status.${own.status}`) : failed.length ? t('search.some', { n: list.length - failed.length, of: list.length }) : took
+  const note = own
+    ? t(`search.status.${own.status}`)
+    : failed.length
+      ? t('search.some', { n: list.length - failed.length, of: list.length })
+      : took
   const copied = list.some((a) => a.from_copy)
   const to = { query: { ...route.query, scope: list.length > 1 ? code : `${code}!` } }
   return {
@@ -46,7 +54,8 @@ function lineOf(code: string, list: Answer[]) {
   }
 }
 const lines = computed(() => {
-  const headOf = (a: Answer) => (answers.length > few && pathTo(a.site).find((s) => s.parent === site.value?.site)?.site) || a.site
+  const headOf = (a: Answer) =>
+    (answers.length > few && pathTo(a.site).find((s) => s.parent === site.value?.site)?.site) || a.site
   return [...new Set(answers.map(headOf))].sort().map((code) =>
     lineOf(
       code,
@@ -54,10 +63,17 @@ const lines = computed(() => {
     ),
   )
 })
-const ranked = computed(() => [...lines.value].sort((a, b) => Number(a.state === 'well') - Number(b.state === 'well') || b.rows - a.rows))
+const ranked = computed(() =>
+  [...lines.value].sort((a, b) => Number(a.state === 'well') - Number(b.state === 'well') || b.rows - a.rows),
+)
 const shown = computed(() => ranked.value.filter((l, i) => all.value || i < few || l.state !== 'well'))
 const tone = { well: '', none: '', behind: 'warn', offline: 'bad' }
-const tally = computed(() => (['well', 'behind', 'offline'] as const).map((state) => ({ state, n: lines.value.filter((l) => l.state === state).length })))
+const tally = computed(() =>
+  (['well', 'behind', 'offline'] as const).map((state) => ({
+    state,
+    n: lines.value.filter((l) => l.state === state).length,
+  })),
+)
 </script>
 
 <template>
@@ -83,7 +99,9 @@ const tally = computed(() => (['well', 'behind', 'offline'] as const).map((state
         </RouterLink>
       </li>
     </ul>
-    <button v-if="shown.length < lines.length" class="link" @click="all = true">{{ t('word.more', { n: lines.length - shown.length }) }}</button>
+    <button v-if="shown.length < lines.length" class="link" @click="all = true">
+      {{ t('word.more', { n: lines.length - shown.length }) }}
+    </button>
   </SideSection>
 </template>
 

@@ -26,7 +26,8 @@ const names = computed(() =>
     .sort(),
 )
 // Fields that the row already shows, and bookkeeping fields, are hidden behind a button.
-const plain = /^(event\.(category|dataset|ingested|sequence)|fengsui\.(collector|flow|http|node|site|tx|zone)|network\.|http\.version|url\.path|source\.port)/
+const plain =
+  /^(event\.(category|dataset|ingested|sequence)|fengsui\.(collector|flow|http|node|site|tx|zone)|network\.|http\.version|url\.path|source\.port)/
 const all = ref(false)
 const listed = computed(() => names.value.filter((name) => all.value || !plain.test(name)))
 const shown = (name: string) => masked(clear.value?.[name] ?? row.fields[name])
@@ -35,7 +36,9 @@ const condition = (name: string) => oneOf(name, [row.fields[name]!]) // uses the
 
 async function unmask() {
   if (store === 'alerts') return
-  const { events } = await unwrap(client.POST('/api/v1/events/unmask', { body: { store, events: [row.id], why: why.value! } }))
+  const { events } = await unwrap(
+    client.POST('/api/v1/events/unmask', { body: { store, events: [row.id], why: why.value! } }),
+  )
   if (!events[0]) throw new Problem('not_found', t('search.gone'))
   clear.value = events[0]
   why.value = undefined
@@ -50,18 +53,38 @@ async function unmask() {
         <dt class="note clip" :class="{ mono: fieldLabel(name) === name }" :title="name">{{ fieldLabel(name) }}</dt>
         <dd>{{ valueLabel(name, shown(name)) }}</dd>
         <dd class="acts">
-          <button class="tool" :title="t('search.only', { name: fieldLabel(name) })" @click="emit('narrow', condition(name))"><Plus class="icon" /></button>
-          <button class="tool" :title="t('search.not', { name: fieldLabel(name) })" @click="emit('narrow', `!${condition(name)}`)">
+          <button
+            class="tool"
+            :title="t('search.only', { name: fieldLabel(name) })"
+            @click="emit('narrow', condition(name))"
+          >
+            <Plus class="icon" />
+          </button>
+          <button
+            class="tool"
+            :title="t('search.not', { name: fieldLabel(name) })"
+            @click="emit('narrow', `!${condition(name)}`)"
+          >
             <Minus class="icon" />
           </button>
-          <button class="tool" :title="t('search.column', { name: fieldLabel(name) })" @click="emit('column', name)"><Columns3 class="icon" /></button>
+          <button class="tool" :title="t('search.column', { name: fieldLabel(name) })" @click="emit('column', name)">
+            <Columns3 class="icon" />
+          </button>
         </dd>
       </div>
     </dl>
     <p class="inline">
-      <button v-if="listed.length < names.length" class="button small" @click="all = true">{{ t('search.fields', names.length) }}</button>
-      <RouterLink v-if="store === 'alerts'" class="button small" :to="`/alerts/${row.id}`">{{ t('search.to_alert') }}</RouterLink>
-      <button v-else-if="sealed && hasRight('raw') && row.fields['fengsui.site'] === tree.root?.site" class="button small" @click="why = ''">
+      <button v-if="listed.length < names.length" class="button small" @click="all = true">
+        {{ t('search.fields', names.length) }}
+      </button>
+      <RouterLink v-if="store === 'alerts'" class="button small" :to="`/alerts/${row.id}`">
+        {{ t('search.to_alert') }}
+      </RouterLink>
+      <button
+        v-else-if="sealed && hasRight('raw') && row.fields['fengsui.site'] === tree.root?.site"
+        class="button small"
+        @click="why = ''"
+      >
         <Eye class="icon" />
         {{ t('search.unmask') }}…
       </button>

@@ -23,14 +23,19 @@ const formats = [
   { value: 'parquet', label: 'Parquet' },
 ] as const
 const wish = reactive({ format: 'csv' as (typeof formats)[number]['value'], clear: false, why: '' })
-const gap = computed(() => (q.missing.length ? t('search.export.gap', { sites: formatNames(q.missing.map((s) => nameOf(s.site))) }) : ''))
+const gap = computed(() =>
+  q.missing.length ? t('search.export.gap', { sites: formatNames(q.missing.map((s) => nameOf(s.site))) }) : '',
+)
 const writing = new AbortController()
 onBeforeUnmount(() => writing.abort())
 
 async function write() {
   const name = `${q.store}.${wish.format}`
   const body = { ...q.asked!, ...wish, all: true, excel: wish.format === 'csv' }
-  download(name, (await unwrap(client.POST('/api/v1/events/export', { body, parseAs: 'blob', signal: writing.signal }))) as Blob)
+  download(
+    name,
+    (await unwrap(client.POST('/api/v1/events/export', { body, parseAs: 'blob', signal: writing.signal }))) as Blob,
+  )
   toast(t('search.export.done', { name }))
   emit('close')
 }

@@ -21,7 +21,8 @@ const open = useParam('row')
 const columns = useList('column')
 const computedColumns = computed(() => [...new Set(q.rows.flatMap((r) => Object.keys(r.fields)))])
 
-const toggle = (name: string) => (columns.value = columns.value.includes(name) ? columns.value.filter((c) => c !== name) : [...columns.value, name])
+const toggle = (name: string) =>
+  (columns.value = columns.value.includes(name) ? columns.value.filter((c) => c !== name) : [...columns.value, name])
 function target({ 'destination.ip': ip, 'destination.port': port, 'host.name': host }: Fields) {
   return ip && port ? `${ip.includes(':') ? `[${ip}]` : ip}:${port}` : (ip ?? host)
 }
@@ -59,7 +60,9 @@ useKeys([
   <table v-else class="found">
     <thead>
       <tr>
-        <th v-for="c in ['time', 'site', 'kind', 'source', 'target', 'result']" :key="c" :class="c">{{ t(`search.head.${c}`) }}</th>
+        <th v-for="c in ['time', 'site', 'kind', 'source', 'target', 'result']" :key="c" :class="c">
+          {{ t(`search.head.${c}`) }}
+        </th>
         <th v-for="c in columns" :key="c">
           <button class="inline" :title="t('search.no_column', { name: fieldLabel(c) })" @click="toggle(c)">
             <span class="clip">{{ fieldLabel(c) }}</span>
@@ -73,7 +76,12 @@ useKeys([
       <template v-for="r in q.rows" :key="r.id">
         <tr class="row" :class="{ open: open === r.id }" @click="open = open === r.id ? '' : r.id">
           <td>
-            <button :id="r.id" class="second" :aria-expanded="open === r.id" :title="`${toBeijingTime(r.fields['@timestamp'] ?? '')}+08:00`">
+            <button
+              :id="r.id"
+              class="second"
+              :aria-expanded="open === r.id"
+              :title="`${toBeijingTime(r.fields['@timestamp'] ?? '')}+08:00`"
+            >
               {{ formatTime(r.fields['@timestamp'] ?? '', true) }}
             </button>
           </td>
@@ -81,15 +89,31 @@ useKeys([
           <td class="clip second">{{ firstOf(r.fields, 'event.dataset', 'network.protocol', 'network.transport') }}</td>
           <td class="clip">{{ r.fields['source.ip'] }}</td>
           <td class="clip">{{ target(r.fields) }}</td>
-          <td class="clip second">{{ firstOf(r.fields, 'http.response.status_code', 'dns.response_code', 'event.outcome', 'fengsui.alert.outcome') }}</td>
+          <td class="clip second">
+            {{
+              firstOf(
+                r.fields,
+                'http.response.status_code',
+                'dns.response_code',
+                'event.outcome',
+                'fengsui.alert.outcome',
+              )
+            }}
+          </td>
           <td v-for="c in columns" :key="c" class="clip">{{ firstOf(r.fields, c) }}</td>
-          <td class="clip" :class="r.fields['url.original'] ? 'mono' : 'second'" :translate="r.fields['event.original'] ? 'no' : undefined">
+          <td
+            class="clip"
+            :class="r.fields['url.original'] ? 'mono' : 'second'"
+            :translate="r.fields['event.original'] ? 'no' : undefined"
+          >
             <SeverityIcon v-if="r.level" :severity="r.level" />
             {{ masked(r.summary) }}
           </td>
         </tr>
         <tr v-if="open === r.id" class="opened">
-          <td :colspan="7 + columns.length"><Detail :row="r" :store="q.store" @narrow="emit('narrow', $event)" @column="toggle" /></td>
+          <td :colspan="7 + columns.length">
+            <Detail :row="r" :store="q.store" @narrow="emit('narrow', $event)" @column="toggle" />
+          </td>
         </tr>
       </template>
     </tbody>

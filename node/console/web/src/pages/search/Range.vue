@@ -15,7 +15,9 @@ const { t } = useI18n()
 const typed = reactive({ from: '', to: '' })
 const label = computed(() => {
   if (from.value) return `${formatTime(from.value)} – ${to.value ? formatTime(to.value) : t('search.now')}`
-  return spans.includes(span.value) ? t(`search.span.${span.value}`) : t('search.last', { time: formatAge(0, lengthOf(span.value)) })
+  return spans.includes(span.value)
+    ? t(`search.span.${span.value}`)
+    : t('search.last', { time: formatAge(0, lengthOf(span.value)) })
 })
 
 function prefill() {
@@ -41,7 +43,9 @@ function between(close: () => void) {
       <ChevronDown class="icon" aria-hidden="true" />
     </template>
     <template #default="{ close }">
-      <button v-for="s in spans" :key="s" :aria-pressed="!from && s === span" @click="back(s)">{{ t(`search.span.${s}`) }}</button>
+      <button v-for="s in spans" :key="s" :aria-pressed="!from && s === span" @click="back(s)">
+        {{ t(`search.span.${s}`) }}
+      </button>
       <hr />
       <form @submit.prevent="between(close)">
         <label class="labelled">

@@ -52,13 +52,25 @@ async function forget(s: Saved) {
     <p v-for="s in list" :key="s.id">
       <RouterLink class="plain clip name" :to="addressOf(s)" :title="s.expr">{{ s.name }}</RouterLink>
       <span v-if="s.shared" class="tag">{{ t('search.saved.shared') }}</span>
-      <button v-if="s.mine" class="tool second" :aria-label="t('search.saved.forget', { name: s.name })" @click.stop="run(() => forget(s))">
+      <button
+        v-if="s.mine"
+        class="tool second"
+        :aria-label="t('search.saved.forget', { name: s.name })"
+        @click.stop="run(() => forget(s))"
+      >
         <Trash2 class="icon" />
       </button>
     </p>
     <ErrorMessage :text="loadError || error" />
   </Menu>
-  <ConfirmDialog v-if="draft" :title="t('search.saved.save')" :verb="t('search.saved.verb')" :error="error" @yes="run(save)" @no="draft = undefined">
+  <ConfirmDialog
+    v-if="draft"
+    :title="t('search.saved.save')"
+    :verb="t('search.saved.verb')"
+    :error="error"
+    @yes="run(save)"
+    @no="draft = undefined"
+  >
     <code class="second clip">{{ q.expr }}</code>
     <label class="labelled">
       {{ t('search.saved.name') }}

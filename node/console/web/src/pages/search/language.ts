@@ -4,7 +4,10 @@ const token = /"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|[\w.@]+:?|[^]/gu
 
 /** Splits a query into tokens whose concatenation is the query. */
 export function pieces(query: string) {
-  return (query.match(token) ?? []).map((text) => ({ text, kind: /^[a-z_@].*:$/i.test(text) ? 'field' : /^(and|or|not|[|!])$/i.test(text) ? 'joint' : '' }))
+  return (query.match(token) ?? []).map((text) => ({
+    text,
+    kind: /^[a-z_@].*:$/i.test(text) ? 'field' : /^(and|or|not|[|!])$/i.test(text) ? 'joint' : '',
+  }))
 }
 
 /** Splits a query at the first `|` into its filter and its pipes. */

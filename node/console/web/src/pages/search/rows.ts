@@ -17,7 +17,8 @@ export interface Row {
   level: number
 }
 
-const filled = (fields: Record<string, unknown>): Fields => Object.fromEntries(Object.entries(fields).flatMap(([name, v]) => (v ? [[name, String(v)]] : [])))
+const filled = (fields: Record<string, unknown>): Fields =>
+  Object.fromEntries(Object.entries(fields).flatMap(([name, v]) => (v ? [[name, String(v)]] : [])))
 
 function ofAlert(a: Alert): Row {
   const fields = filled({
@@ -44,10 +45,15 @@ function ofAlert(a: Alert): Row {
 function summaryOf(e: Fields): string {
   if (e['event.dataset'] === 'asset') return translateServerText(e.message) // the node wrote this message
   if (e['url.original']) return [e['http.request.method'], e['url.original']].filter(Boolean).join(' ')
-  const summary = ['dns.question.name', 'tls.client.server_name', 'file.name', 'message', 'event.original'].map((name) => e[name]).find((v) => v && v !== '-')
+  const summary = ['dns.question.name', 'tls.client.server_name', 'file.name', 'message', 'event.original']
+    .map((name) => e[name])
+    .find((v) => v && v !== '-')
   if (summary) return summary === e.message || summary === e['event.original'] ? withoutHeader(summary) : summary
   if (e['source.bytes'])
-    return i18n.global.t('search.flow', { sent: formatBytes(Number(e['source.bytes'])), got: formatBytes(Number(e['destination.bytes'] ?? 0)) })
+    return i18n.global.t('search.flow', {
+      sent: formatBytes(Number(e['source.bytes'])),
+      got: formatBytes(Number(e['destination.bytes'] ?? 0)),
+    })
   return [e['file.mime_type'], e['file.size'] && formatBytes(Number(e['file.size']))].filter(Boolean).join(' · ')
 }
 

@@ -30,7 +30,9 @@ export function lengthOf(span: string): number {
 
 /** A round step, in milliseconds, that cuts a time into at most 100 bars. */
 const stepOf = (length: number) =>
-  1000 * ([1, 5, 10, 30, 60, 300, 900, 3600, 10_800, 43_200].find((s) => length <= s * 100_000) ?? 86_400 * Math.ceil(length / 8.64e9))
+  1000 *
+  ([1, 5, 10, 30, 60, 300, 900, 3600, 10_800, 43_200].find((s) => length <= s * 100_000) ??
+    86_400 * Math.ceil(length / 8.64e9))
 
 /** The node runs two queries of a user at a time, and needs a moment to notice that one was cancelled, so this retries. */
 export async function ask(body: Request, o?: CallOptions, tries = 10): Promise<Result> {
@@ -53,7 +55,8 @@ export function useSearch() {
   const to = useParam('to')
   const ticked = useList('only') // field=value
 
-  const chosen = (field: string) => ticked.value.filter((x) => x.startsWith(`${field}=`)).map((x) => x.slice(field.length + 1))
+  const chosen = (field: string) =>
+    ticked.value.filter((x) => x.startsWith(`${field}=`)).map((x) => x.slice(field.length + 1))
   const choose = (field: string, values: string[]) =>
     (ticked.value = [...ticked.value.filter((x) => !x.startsWith(`${field}=`)), ...values.map((v) => `${field}=${v}`)])
   const fields = computed(() => facetFields[store.value])
@@ -74,7 +77,13 @@ export function useSearch() {
   async function answer(o: CallOptions) {
     const until = Date.parse(to.value) || serverTime()
     const since = Date.parse(from.value) || until - lengthOf(span.value)
-    const where = scope.value ? (piped.value ? scope.value.replace(/!?$/, '!') : scope.value) : piped.value ? 'site' : 'subtree'
+    const where = scope.value
+      ? piped.value
+        ? scope.value.replace(/!?$/, '!')
+        : scope.value
+      : piped.value
+        ? 'site'
+        : 'subtree'
     const body = {
       expr: expr.value,
       store: store.value,
@@ -101,7 +110,9 @@ export function useSearch() {
       facets.value[top] = (values.top ?? []).filter((v) => v.value)
     }
   }
-  const load = useLoad(answer, { watch: () => [expr.value, store.value, span.value, from.value, to.value, scope.value] })
+  const load = useLoad(answer, {
+    watch: () => [expr.value, store.value, span.value, from.value, to.value, scope.value],
+  })
 
   const result = computed(() => pages.value[0])
   const rows = computed(() => pages.value.flatMap(rowsOf))
@@ -125,10 +136,30 @@ export function useSearch() {
   // A site can be online shortly before it accepts queries, so check on every update of the tree, not only when the site's state changes.
   const follow = ref(true)
   watch(site, () => {
-    if (follow.value && missing.value.some((s) => s.status === 'offline' && siteOf(s.site)?.link === 'online' && !siteOf(s.site)?.foreign)) void load.refresh()
+    if (
+      follow.value &&
+      missing.value.some((s) => s.status === 'offline' && siteOf(s.site)?.link === 'online' && !siteOf(s.site)?.foreign)
+    )
+      void load.refresh()
   })
 
   const error = computed(() => load.error.value || paging.error.value)
   const address = { text, store, span, from, to, scope, ticked, chosen, choose }
-  return proxyRefs({ ...load, ...address, error, expr, piped, fields, asked, result, rows, missing, histogram, facets, next, more, follow })
+  return proxyRefs({
+    ...load,
+    ...address,
+    error,
+    expr,
+    piped,
+    fields,
+    asked,
+    result,
+    rows,
+    missing,
+    histogram,
+    facets,
+    next,
+    more,
+    follow,
+  })
 }

@@ -12,7 +12,9 @@ const { t } = useI18n()
   <p v-for="a in region.areas" :key="a.area" class="inline">
     <ComplianceIcon :state="a.state" />
     {{ t(`coverage.area.${a.area}`) }}
-    <span class="note" :class="{ bad: a.state === 'missing' }">{{ t(`coverage.state.${a.probes.length ? a.state : 'none'}`) }}</span>
+    <span class="note" :class="{ bad: a.state === 'missing' }">
+      {{ t(`coverage.state.${a.probes.length ? a.state : 'none'}`) }}
+    </span>
   </p>
 </template>
 

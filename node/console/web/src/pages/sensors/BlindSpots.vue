@@ -11,7 +11,9 @@ const { t } = useI18n()
 <template>
   <ul v-if="spots?.length" class="spots">
     <li v-for="(s, i) in spots" :key="i">
-      <b :class="{ bad: s.severity === 'blind', warn: s.severity === 'warning' }">{{ t(`blind.state.${s.severity}`) }}</b>
+      <b :class="{ bad: s.severity === 'blind', warn: s.severity === 'warning' }">
+        {{ t(`blind.state.${s.severity}`) }}
+      </b>
       <div>
         <p>{{ t('cases.colon', [localizedWording(s.title), localizedWording(s.detail)]) }}</p>
         <p v-if="s.severity !== 'note'" class="second">{{ localizedWording(s.advice) }}</p>

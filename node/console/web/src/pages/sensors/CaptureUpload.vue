@@ -49,18 +49,40 @@ async function upload(file: File) {
 <template>
   <ContentSection class="capture-upload" :title="t('upload.title')">
     <template #end>
-      <PickFile v-if="hasRight('system') && !busy" @picked="(file) => run(() => upload(file))">{{ t('upload.pick') }}</PickFile>
+      <PickFile v-if="hasRight('system') && !busy" @picked="(file) => run(() => upload(file))">
+        {{ t('upload.pick') }}
+      </PickFile>
     </template>
     <p class="second">{{ t(hasRight('system') ? 'upload.help' : 'upload.right') }}</p>
     <Progress v-if="busy" :title="t('upload.sending', { name })" :part @cancel="cancel" />
     <ErrorMessage :text="error" />
     <div v-if="result" class="result" role="status">
       <p class="spread">
-        <b>{{ t('upload.done', { name, packets: formatCount(result.packets), flows: formatCount(result.flows), alerts: formatCount(result.alerts) }) }}</b>
-        <RouterLink v-if="result.alerts && hasRight('alerts')" :to="{ path: '/alerts', query: { from: result.started } }">{{ t('upload.alerts') }}</RouterLink>
+        <b>
+          {{
+            t('upload.done', {
+              name,
+              packets: formatCount(result.packets),
+              flows: formatCount(result.flows),
+              alerts: formatCount(result.alerts),
+            })
+          }}
+        </b>
+        <RouterLink
+          v-if="result.alerts && hasRight('alerts')"
+          :to="{ path: '/alerts', query: { from: result.started } }"
+        >
+          {{ t('upload.alerts') }}
+        </RouterLink>
       </p>
       <p v-if="result.first_packet && result.last_packet" class="second">
-        {{ t('upload.times', { first: formatDateTime(result.first_packet), last: formatDateTime(result.last_packet), at: formatTime(result.started) }) }}
+        {{
+          t('upload.times', {
+            first: formatDateTime(result.first_packet),
+            last: formatDateTime(result.last_packet),
+            at: formatTime(result.started),
+          })
+        }}
       </p>
       <p v-if="result.cut_off" class="warn">{{ t('upload.cut') }}</p>
       <BlindSpots :spots="result.hints" />

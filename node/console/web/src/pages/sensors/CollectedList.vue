@@ -24,12 +24,19 @@ const removing = ref('')
 const shown = ref('')
 
 // A source or input that was just added shows its packets or lines immediately.
-watch(list, (now, before) => (shown.value = now.find((c) => !before.some((b) => b.name === c.name))?.name ?? shown.value))
+watch(
+  list,
+  (now, before) => (shown.value = now.find((c) => !before.some((b) => b.name === c.name))?.name ?? shown.value),
+)
 
 function where({ name, settings: s }: Collected) {
   if (kind === 'sources') return [s.interface ?? s.pcap, s.filter].filter((text) => text && text !== name).join(' · ')
   const place = s.listen ?? s.paths ?? s.units ?? s.address ?? s.brokers ?? s.targets
-  return [translateValue('sensors.kinds', String(s.type)), s.protocol && String(s.protocol).toUpperCase(), place && [place].flat().join(' ')]
+  return [
+    translateValue('sensors.kinds', String(s.type)),
+    s.protocol && String(s.protocol).toUpperCase(),
+    place && [place].flat().join(' '),
+  ]
     .filter(Boolean)
     .join(' · ')
 }
@@ -57,12 +64,21 @@ const remove = () =>
         <span :class="c.error ? 'bad' : 'second'">{{ translateValue('collect.state', c.state) }}</span>
         <span class="second number">{{ t(`collect.${kind}.count`, { n: formatCount(c.count) }) }}</span>
         <span class="inline tools">
-          <span v-if="c.origin === 'file'" class="tag" :title="t('collect.from_file_help')">{{ t('collect.from_file') }}</span>
-          <button v-if="c.state !== 'unused'" class="button small" :aria-expanded="shown === c.name" @click="shown = shown === c.name ? '' : c.name">
+          <span v-if="c.origin === 'file'" class="tag" :title="t('collect.from_file_help')">
+            {{ t('collect.from_file') }}
+          </span>
+          <button
+            v-if="c.state !== 'unused'"
+            class="button small"
+            :aria-expanded="shown === c.name"
+            @click="shown = shown === c.name ? '' : c.name"
+          >
             {{ t(`collect.${kind}.newest`) }}
           </button>
           <template v-if="c.origin !== 'file'">
-            <button v-if="editable(c)" class="button small" @click="editing = { one: c }">{{ t('office.edit') }}</button>
+            <button v-if="editable(c)" class="button small" @click="editing = { one: c }">
+              {{ t('office.edit') }}
+            </button>
             <button class="button small" @click="removing = c.name">{{ t('office.remove') }}</button>
           </template>
         </span>
@@ -77,7 +93,13 @@ const remove = () =>
       </button>
     </p>
     <SourceForm v-if="editing && kind === 'sources'" :source="editing.one" @close="close" />
-    <InputForm v-else-if="editing" :input="editing.one" :directories="settings.log_directories" :names="list.map((c) => c.name)" @close="close" />
+    <InputForm
+      v-else-if="editing"
+      :input="editing.one"
+      :directories="settings.log_directories"
+      :names="list.map((c) => c.name)"
+      @close="close"
+    />
     <ConfirmDialog
       v-if="removing"
       danger

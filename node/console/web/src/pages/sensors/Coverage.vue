@@ -21,7 +21,8 @@ const { run, busy, error: actionError } = useAction()
 const attempts = ref(0)
 async function toggle(p: Probe, area: Area) {
   const areas = p.areas.includes(area) ? p.areas.filter((a) => a !== area) : [...p.areas, area]
-  if (!(await run(() => unwrap(client.PUT('/api/v1/coverage', { body: { probe: p.id, areas } })).then(reload)))) attempts.value++
+  if (!(await run(() => unwrap(client.PUT('/api/v1/coverage', { body: { probe: p.id, areas } })).then(reload))))
+    attempts.value++
 }
 const columns = computed(() => ['probe', 'state', 'areas'].map((h) => t(`coverage.column.${h}`)))
 const probesOf = (region: string) => data.value?.probes.filter((p) => p.region === region) ?? []
@@ -31,7 +32,14 @@ const probesOf = (region: string) => data.value?.probes.filter((p) => p.region =
   <ErrorMessage :text="error || actionError" />
   <ContentSection v-for="r in data?.regions" :key="r.region" :title="nameOf(r.region)" :note="t('coverage.help')">
     <Areas :region="r" />
-    <DataTable v-if="probesOf(r.region).length" v-slot="{ row: p }" :key="attempts" :columns :rows="probesOf(r.region)" row-key="id">
+    <DataTable
+      v-if="probesOf(r.region).length"
+      v-slot="{ row: p }"
+      :key="attempts"
+      :columns
+      :rows="probesOf(r.region)"
+      row-key="id"
+    >
       <td>
         {{ p.name }}
         <span class="note">{{ p.node ?? p.id }}</span>
@@ -39,7 +47,12 @@ const probesOf = (region: string) => data.value?.probes.filter((p) => p.region =
       <td :class="p.state === 'up' ? 'second' : 'bad'">{{ t(`coverage.probe.${p.state}`) }}</td>
       <td>
         <label v-for="a in r.areas" :key="a.area" class="inline">
-          <input type="checkbox" :checked="p.areas.includes(a.area)" :disabled="busy || !hasRight('system')" @change="toggle(p, a.area)" />
+          <input
+            type="checkbox"
+            :checked="p.areas.includes(a.area)"
+            :disabled="busy || !hasRight('system')"
+            @change="toggle(p, a.area)"
+          />
           {{ t(`coverage.area.${a.area}`) }}
         </label>
       </td>

@@ -40,7 +40,9 @@ const bars = computed(() => {
   <ContentSection>
     <p class="spread second">
       <span class="clip">{{ [feed.input, feedName(feed), feed.zone].filter(Boolean).join(' · ') }}</span>
-      <button class="button small quiet" :aria-label="t('word.close')" @click="emit('close')"><X class="icon" /></button>
+      <button class="button small quiet" :aria-label="t('word.close')" @click="emit('close')">
+        <X class="icon" />
+      </button>
     </p>
     <h2 class="title">{{ feed.asset || feedName(feed) }}</h2>
     <p class="second">{{ t(`sensors.means.${feed.state}`, { span: feed.last && formatAge(feed.last) }) }}</p>

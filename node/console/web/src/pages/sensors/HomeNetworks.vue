@@ -15,7 +15,9 @@ const { run, busy, error } = useAction()
 const text = ref(home.networks.join(', '))
 const save = () =>
   run(async () => {
-    const { networks } = await changed(client.PUT('/api/v1/settings/home-networks', { body: { networks: [text.value] } }))
+    const { networks } = await changed(
+      client.PUT('/api/v1/settings/home-networks', { body: { networks: [text.value] } }),
+    )
     text.value = networks.join(', ')
     toast(t('office.saved'))
     emit('changed')
@@ -30,8 +32,18 @@ const save = () =>
   </p>
   <form v-else class="home" @submit.prevent="save">
     <div class="line">
-      <textarea v-model="text" name="networks" class="mono" rows="2" required :aria-label="t('collect.home.title')" :aria-invalid="!!error" />
-      <button class="button" :class="{ main: home.origin === 'default' }" :disabled="busy">{{ t('office.save') }}</button>
+      <textarea
+        v-model="text"
+        name="networks"
+        class="mono"
+        rows="2"
+        required
+        :aria-label="t('collect.home.title')"
+        :aria-invalid="!!error"
+      />
+      <button class="button" :class="{ main: home.origin === 'default' }" :disabled="busy">
+        {{ t('office.save') }}
+      </button>
     </div>
     <ErrorMessage :text="error" />
   </form>

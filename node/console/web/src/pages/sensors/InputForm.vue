@@ -15,7 +15,9 @@ const { t } = useI18n()
 const { run, busy, error } = useAction()
 const lists = ['paths', 'units']
 const asText = (settings: Record<string, unknown>) =>
-  Object.fromEntries(Object.entries(settings).map(([key, v]) => [key, lists.includes(key) && Array.isArray(v) ? v.join('\n') : v])) as Record<string, string>
+  Object.fromEntries(
+    Object.entries(settings).map(([key, v]) => [key, lists.includes(key) && Array.isArray(v) ? v.join('\n') : v]),
+  ) as Record<string, string>
 const fresh = (type: string) => asText({ ...inputTypes[type], type })
 const form = ref(input ? asText(input.settings) : fresh('syslog'))
 const type = computed(() => form.value.type!)
@@ -23,11 +25,14 @@ const has = (key: string) => key in inputTypes[type.value]!
 const secure = computed(() => has('tls') && form.value.protocol !== 'udp')
 
 /** HTTP senders authenticate with a token, which is generated here and shown once. */
-const newToken = () => [...crypto.getRandomValues(new Uint8Array(20))].map((b) => b.toString(16).padStart(2, '0')).join('')
+const newToken = () =>
+  [...crypto.getRandomValues(new Uint8Array(20))].map((b) => b.toString(16).padStart(2, '0')).join('')
 const token = ref(input ? '' : newToken())
 const text = ref('')
 const fileKey = computed(() => ({ wef: 'clients', snmptrap: 'secrets_file' })[type.value])
-const unusedName = computed(() => Array.from({ length: 99 }, (_, i) => type.value + (i ? `-${i + 1}` : '')).find((name) => !names.includes(name)))
+const unusedName = computed(() =>
+  Array.from({ length: 99 }, (_, i) => type.value + (i ? `-${i + 1}` : '')).find((name) => !names.includes(name)),
+)
 
 function choose(e: Event) {
   const { name = '', unit = '' } = form.value
@@ -38,7 +43,8 @@ function choose(e: Event) {
 const save = () =>
   run(async () => {
     const values: Record<string, unknown> = { ...form.value, name: form.value.name || input?.name || unusedName.value }
-    for (const key of lists) if (has(key)) values[key] = (form.value[key] ?? '').split('\n').flatMap((line) => line.trim() || [])
+    for (const key of lists)
+      if (has(key)) values[key] = (form.value[key] ?? '').split('\n').flatMap((line) => line.trim() || [])
     if (has('listen')) values.listen = form.value.listen!.replace('：', ':').replace(/^:?(\d+)$/, '0.0.0.0:$1')
     if (has('tls') && !secure.value) values.tls = false
     const files: Record<string, string> = {}
@@ -63,7 +69,9 @@ const save = () =>
       <label class="labelled">
         {{ t('collect.field.type') }}
         <select :value="type" name="type" :disabled="!!input" @change="choose">
-          <option v-for="(_, name) in inputTypes" :key="name" :value="name">{{ translateValue('sensors.kinds', name) }} ({{ name }})</option>
+          <option v-for="(_, name) in inputTypes" :key="name" :value="name">
+            {{ translateValue('sensors.kinds', name) }} ({{ name }})
+          </option>
         </select>
       </label>
       <label class="labelled">
@@ -104,7 +112,13 @@ const save = () =>
     </label>
     <label v-if="fileKey" class="labelled">
       {{ t(`collect.field.${fileKey}`) }}
-      <textarea v-model="text" class="mono" rows="3" :required="type === 'wef' && !input" :placeholder="form[fileKey] ? t('collect.unchanged') : ''" />
+      <textarea
+        v-model="text"
+        class="mono"
+        rows="3"
+        :required="type === 'wef' && !input"
+        :placeholder="form[fileKey] ? t('collect.unchanged') : ''"
+      />
     </label>
     <label v-if="secure" class="inline">
       <input v-model="form.tls" type="checkbox" />

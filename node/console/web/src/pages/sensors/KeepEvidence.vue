@@ -42,10 +42,20 @@ const set = (choice: string) =>
       @update:model-value="set"
     />
     <p v-if="kept?.oldest" class="note">
-      {{ t('collect.evidence.reach', { used: formatBytes(kept.bytes), most: formatBytes(kept.bytes_max ?? 0), oldest: formatTime(kept.oldest) }) }}
+      {{
+        t('collect.evidence.reach', {
+          used: formatBytes(kept.bytes),
+          most: formatBytes(kept.bytes_max ?? 0),
+          oldest: formatTime(kept.oldest),
+        })
+      }}
     </p>
-    <p v-if="kept?.not_kept" class="note bad">{{ t('collect.evidence.not_kept', { n: formatCount(kept.not_kept) }) }}</p>
-    <p v-if="kept?.displaced" class="note bad">{{ t('collect.evidence.displaced', { n: formatCount(kept.displaced) }) }}</p>
+    <p v-if="kept?.not_kept" class="note bad">
+      {{ t('collect.evidence.not_kept', { n: formatCount(kept.not_kept) }) }}
+    </p>
+    <p v-if="kept?.displaced" class="note bad">
+      {{ t('collect.evidence.displaced', { n: formatCount(kept.displaced) }) }}
+    </p>
     <ErrorMessage :text="error" />
   </div>
 </template>

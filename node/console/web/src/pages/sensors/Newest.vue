@@ -19,7 +19,11 @@ async function rows(o: CallOptions) {
   return (await unwrap(client.GET('/api/v1/settings/sources/{name}/packets', options))).map((p) => ({
     time: p.time,
     sender: p.protocol,
-    text: [p.src_ip && `${end(p.src_ip, p.src_port)} → ${end(p.dest_ip, p.dest_port)}`, p.vlan && `VLAN ${p.vlan}`, formatBytes(p.length)]
+    text: [
+      p.src_ip && `${end(p.src_ip, p.src_port)} → ${end(p.dest_ip, p.dest_port)}`,
+      p.vlan && `VLAN ${p.vlan}`,
+      formatBytes(p.length),
+    ]
       .filter(Boolean)
       .join('  '),
   }))

@@ -25,14 +25,18 @@ async function test() {
 <template>
   <ContentSection class="selftest" :title="t('selftest.title')">
     <template #end>
-      <button v-if="hasRight('system')" class="button small" :disabled="busy" @click="run(test)">{{ t('selftest.run') }}</button>
+      <button v-if="hasRight('system')" class="button small" :disabled="busy" @click="run(test)">
+        {{ t('selftest.run') }}
+      </button>
     </template>
     <p class="second">{{ t(hasRight('system') ? 'selftest.help' : 'selftest.right') }}</p>
     <Progress v-if="busy" :title="t('selftest.running')" />
     <ErrorMessage :text="error" />
     <ol v-if="result" aria-live="polite">
       <li v-for="s in result.stages" :key="s.id">
-        <b :class="{ bad: s.state === 'failed', second: s.state === 'not_set_up' || s.state === 'skipped' }">{{ t(`selftest.state.${s.state}`) }}</b>
+        <b :class="{ bad: s.state === 'failed', second: s.state === 'not_set_up' || s.state === 'skipped' }">
+          {{ t(`selftest.state.${s.state}`) }}
+        </b>
         <div>
           <p>{{ t('cases.colon', [localizedWording(s.title), localizedWording(s.detail)]) }}</p>
           <p v-if="localizedWording(s.advice)" class="second">{{ localizedWording(s.advice) }}</p>

@@ -31,14 +31,18 @@ const { data, error: loadError } = useLoad(
   { every: 1500 },
 )
 const taken = (i: Schemas['NetworkInterface']) => !!i.source && i.source !== source?.name
-const stateOf = (i: Schemas['NetworkInterface']) => (taken(i) ? 'taken' : !i.up ? 'down' : i.loopback ? 'loopback' : i.carrier ? 'up' : 'no_link')
+const stateOf = (i: Schemas['NetworkInterface']) =>
+  taken(i) ? 'taken' : !i.up ? 'down' : i.loopback ? 'loopback' : i.carrier ? 'up' : 'no_link'
 
 const save = () =>
   run(async () => {
     toast(t('collect.capturing', await put('sources', source?.name, form)))
     emit('close')
   })
-const columns = computed(() => [...['interface', 'addresses', 'state'].map((h) => t(`collect.column.${h}`)), { label: t('collect.column.rate'), number: true }])
+const columns = computed(() => [
+  ...['interface', 'addresses', 'state'].map((h) => t(`collect.column.${h}`)),
+  { label: t('collect.column.rate'), number: true },
+])
 </script>
 
 <template>

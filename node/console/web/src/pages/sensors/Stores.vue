@@ -50,7 +50,13 @@ const columns = computed(() => [
       </td>
       <td class="number second">{{ c.days ? t('system.days', { n: c.days }) : '—' }}</td>
       <td class="number">
-        <span class="note">{{ c.counted === 'all' ? '' : t(`stores.counted.${c.class === 'vulnerabilities' ? 'unfixed' : c.counted}`) + ' ' }}</span>
+        <span class="note">
+          {{
+            c.counted === 'all'
+              ? ''
+              : t(`stores.counted.${c.class === 'vulnerabilities' ? 'unfixed' : c.counted}`) + ' '
+          }}
+        </span>
         <OptionalLink :to="pageOf(c)">{{ formatCount(c.count) }}</OptionalLink>
       </td>
     </DataTable>

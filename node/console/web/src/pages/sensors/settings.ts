@@ -7,7 +7,8 @@ export type Collected = Schemas['Collected']
 export type Kind = 'sources' | 'inputs'
 
 /** Loads this node's collection settings, if the user may change them. */
-export const useSettings = () => useLoad(async (o) => (hasRight('system') ? unwrap(client.GET('/api/v1/settings', o)) : undefined), { every: 3000 })
+export const useSettings = () =>
+  useLoad(async (o) => (hasRight('system') ? unwrap(client.GET('/api/v1/settings', o)) : undefined), { every: 3000 })
 
 /** The inputs that the console may set, with the keys that its form shows. The node keeps the others as they are. */
 export const inputTypes: Record<string, Record<string, string | boolean>> = {
@@ -57,7 +58,16 @@ export const changed = <T>(call: Promise<{ data?: T; error?: unknown; response: 
   unwrap(call).catch((e) => Promise.reject((e instanceof Problem && causeOf(e.message)) || e))
 
 /** Adds a source or input, or replaces the one of that name. Empty values mean the default. */
-export function put(kind: Kind, name: string | undefined, values: Record<string, unknown>, files?: Record<string, string>) {
+export function put(
+  kind: Kind,
+  name: string | undefined,
+  values: Record<string, unknown>,
+  files?: Record<string, string>,
+) {
   const body = { settings: Object.fromEntries(Object.entries(values).filter(([, v]) => String(v ?? '') !== '')), files }
-  return changed(name ? client.PUT(`/api/v1/settings/${kind}/{name}`, { params: { path: { name } }, body }) : client.POST(`/api/v1/settings/${kind}`, { body }))
+  return changed(
+    name
+      ? client.PUT(`/api/v1/settings/${kind}/{name}`, { params: { path: { name } }, body })
+      : client.POST(`/api/v1/settings/${kind}`, { body }),
+  )
 }

@@ -12,7 +12,9 @@ const archives = /^(504b0304|52617221|377abcaf|fd377a58|425a68)/
 export async function refusalOf(file: Blob): Promise<'empty' | 'large' | 'archive' | 'format' | undefined> {
   if (!file.size) return 'empty'
   if (file.size > bytesMax) return 'large'
-  const head = [...new Uint8Array(await file.slice(0, 4).arrayBuffer())].map((b) => b.toString(16).padStart(2, '0')).join('')
+  const head = [...new Uint8Array(await file.slice(0, 4).arrayBuffer())]
+    .map((b) => b.toString(16).padStart(2, '0'))
+    .join('')
   return captures.test(head) ? undefined : archives.test(head) ? 'archive' : 'format'
 }
 
@@ -26,7 +28,11 @@ export const send = (file: File, signal: AbortSignal, progress: (part: number) =
     call.responseType = 'json'
     call.upload.onprogress = (e) => progress(e.loaded / file.size)
     call.onload = () =>
-      resolve({ data: call.response, error: call.response, response: new Response(null, { status: call.status, statusText: call.statusText }) })
+      resolve({
+        data: call.response,
+        error: call.response,
+        response: new Response(null, { status: call.status, statusText: call.statusText }),
+      })
     call.onerror = call.onabort = reject
     signal.onabort = () => call.abort()
     call.send(file)

@@ -15,7 +15,13 @@ const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/users', o)))
 const users = computed(() => data.value?.filter((u) => !u.stopped) ?? [])
 const held = (...roles: string[]) => users.value.some((u) => roles.every((r) => u.roles.some((own) => own === r)))
-const roles = computed(() => ['system', ...(hasRight('roles') ? ['security', 'auditor'] : []), 'duty', 'analyst', 'leader'])
+const roles = computed(() => [
+  'system',
+  ...(hasRight('roles') ? ['security', 'auditor'] : []),
+  'duty',
+  'analyst',
+  'leader',
+])
 const adding = ref(false)
 const made = ref<Schemas['FirstPassword']>()
 
@@ -37,7 +43,9 @@ function done(first?: Schemas['FirstPassword']) {
   </ul>
   <p v-if="held('system', 'security')" class="second">
     {{ t('setup.account.sole') }}
-    <RouterLink :to="{ path: '/admin/compliance', query: { clause: 'mlps 8.1.4.2 d' } }">{{ t('setup.account.compliance') }}</RouterLink>
+    <RouterLink :to="{ path: '/admin/compliance', query: { clause: 'mlps 8.1.4.2 d' } }">
+      {{ t('setup.account.compliance') }}
+    </RouterLink>
   </p>
   <p v-if="data && !held('security')" class="warn">
     {{ t('setup.account.no_security') }}

@@ -13,7 +13,11 @@ import { dayOf, listOf, useContacts } from '../dispatch/dispatch'
 /** An alert reaches a person when there is a channel and a person is on duty. A site's only officer is on duty around the clock. */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { data: channels, error, reload: reloadChannels } = useLoad((o) => unwrap(client.GET('/api/v1/notify/channels', o)))
+const {
+  data: channels,
+  error,
+  reload: reloadChannels,
+} = useLoad((o) => unwrap(client.GET('/api/v1/notify/channels', o)))
 const { data: duty, reload: reloadDuty } = useLoad((o) => unwrap(client.GET('/api/v1/duty', o)))
 const { data: contacts, reload: reloadContacts } = useContacts()
 const open = ref<'channel' | 'duty'>()
@@ -22,9 +26,13 @@ const mine = computed(() => contacts.value?.persons.find((p) => p.account === se
 
 async function takeDuty(person: Schemas['DirectoryPerson']) {
   const { id } = await unwrap(
-    client.POST('/api/v1/directory/persons', { body: { ...person, ...(mine.value && { id: mine.value.id, version: mine.value.version }) } }),
+    client.POST('/api/v1/directory/persons', {
+      body: { ...person, ...(mine.value && { id: mine.value.id, version: mine.value.version }) },
+    }),
   )
-  const shifts = [{ name: t('setup.notification.all_day'), start: '00:00', turns: [{ post: 'officer' as const, persons: [id!] }] }]
+  const shifts = [
+    { name: t('setup.notification.all_day'), start: '00:00', turns: [{ post: 'officer' as const, persons: [id!] }] },
+  ]
   await unwrap(client.PUT('/api/v1/duty/roster', { body: { from: dayOf(serverTime()), shifts } }))
 }
 function done() {
@@ -36,17 +44,33 @@ function done() {
 <template>
   <ErrorMessage :text="error" />
   <p class="spread">
-    <span>{{ on.length ? t('setup.notification.channels', { names: listOf(on) }) : t('setup.notification.no_channel') }}</span>
+    <span>
+      {{ on.length ? t('setup.notification.channels', { names: listOf(on) }) : t('setup.notification.no_channel') }}
+    </span>
     <span class="inline">
       <RouterLink v-if="on.length" to="/admin/notify">{{ t('setup.notification.test') }}</RouterLink>
-      <button class="button" :class="{ main: !on.length }" @click="open = 'channel'">{{ t('setup.notification.add') }}</button>
+      <button class="button" :class="{ main: !on.length }" @click="open = 'channel'">
+        {{ t('setup.notification.add') }}
+      </button>
     </span>
   </p>
   <p v-if="duty" class="spread">
-    <span>{{ t(duty.roster ? 'setup.notification.roster' : hasRight('triage') ? 'setup.notification.no_roster' : 'setup.notification.others') }}</span>
+    <span>
+      {{
+        t(
+          duty.roster
+            ? 'setup.notification.roster'
+            : hasRight('triage')
+              ? 'setup.notification.no_roster'
+              : 'setup.notification.others',
+        )
+      }}
+    </span>
     <span class="inline">
       <RouterLink to="/duty">{{ t('setup.notification.plan') }}</RouterLink>
-      <button v-if="!duty.roster && hasRight('triage')" class="button main" @click="open = 'duty'">{{ t('setup.notification.me') }}</button>
+      <button v-if="!duty.roster && hasRight('triage')" class="button main" @click="open = 'duty'">
+        {{ t('setup.notification.me') }}
+      </button>
     </span>
   </p>
   <ChannelForm v-if="open === 'channel'" :channel="{ kind: 'sms' }" @done="done" @close="open = undefined" />

@@ -17,7 +17,9 @@ const own = computed(() => site.link === 'self')
 const removable = computed(() => own.value && hasRight('system') && site.nodes.length > 1)
 
 function offset(ms: number): string {
-  const [unit, size] = Object.entries({ h: 3_600_000, min: 60_000, s: 1000 }).find(([, size]) => Math.abs(ms) >= size) ?? ['ms', 1]
+  const [unit, size] = Object.entries({ h: 3_600_000, min: 60_000, s: 1000 }).find(
+    ([, size]) => Math.abs(ms) >= size,
+  ) ?? ['ms', 1]
   const text = `${(ms / size).toLocaleString('en', { signDisplay: 'exceptZero', maximumFractionDigits: 1 })} ${unit}`
   return site.clock_off ? t('sites.clock_off', { text }) : text
 }
@@ -36,18 +38,27 @@ const line = computed(() => {
   return Object.entries(facts).filter(([, text]) => text)
 })
 const recent = computed(() => {
-  const changed = isUnreachable(site) ? [site] : [...allSites(site).filter((s) => s.link === 'online'), ...offlineSitesBelow(site)]
+  const changed = isUnreachable(site)
+    ? [site]
+    : [...allSites(site).filter((s) => s.link === 'online'), ...offlineSitesBelow(site)]
   const decided = register.filter((s) => s.state !== 'pending' && (own.value || s.site === site.site))
   const all = [
     ...changed.map((s) => ({ at: s.since, text: t(`sites.event.${s.link}`, { name: nameOf(s.site) }) })),
-    ...decided.map((s) => ({ at: s.decided, text: `${t(`sites.event.${s.state}`, { name: s.name || s.site })} ${(s.state !== 'moved' && s.reason) || ''}` })),
+    ...decided.map((s) => ({
+      at: s.decided,
+      text: `${t(`sites.event.${s.state}`, { name: s.name || s.site })} ${(s.state !== 'moved' && s.reason) || ''}`,
+    })),
   ]
   return all.sort((a, b) => Date.parse(b.at) - Date.parse(a.at)).slice(0, 8)
 })
 </script>
 
 <template>
-  <SideSection v-if="site.nodes.length" :title="t('sites.nodes')" :note="site.version && t('sites.version', { v: site.version })">
+  <SideSection
+    v-if="site.nodes.length"
+    :title="t('sites.nodes')"
+    :note="site.version && t('sites.version', { v: site.version })"
+  >
     <p v-for="n in site.nodes" :key="n.name" class="spread node">
       <span class="inline">
         {{ n.name }}
@@ -55,15 +66,21 @@ const recent = computed(() => {
       </span>
       <span class="second clip">{{ n.addr }}</span>
       <span v-if="n.version !== site.version" class="tag">{{ n.version }}</span>
-      <span :class="{ bad: !n.alive }">{{ t(isUnreachable(site) ? 'sites.unseen' : n.alive ? 'sites.alive' : 'sites.gone') }}</span>
-      <button v-if="removable" class="link" @click="emit('decide', remove(site, n.name))">{{ t('sites.remove.verb') }}…</button>
+      <span :class="{ bad: !n.alive }">
+        {{ t(isUnreachable(site) ? 'sites.unseen' : n.alive ? 'sites.alive' : 'sites.gone') }}
+      </span>
+      <button v-if="removable" class="link" @click="emit('decide', remove(site, n.name))">
+        {{ t('sites.remove.verb') }}…
+      </button>
     </p>
   </SideSection>
   <SideSection v-if="site.parent" :title="t('places.line')">
     <dl>
       <template v-for="[name, text] in line" :key="name">
         <dt class="second">{{ t(`sites.line.${name}`) }}</dt>
-        <dd :class="{ mono: name === 'key', bad: name === 'error', warn: name === 'offset' && site.clock_off }">{{ text }}</dd>
+        <dd :class="{ mono: name === 'key', bad: name === 'error', warn: name === 'offset' && site.clock_off }">
+          {{ text }}
+        </dd>
       </template>
     </dl>
   </SideSection>

@@ -15,14 +15,23 @@ const input = ref<HTMLInputElement>()
 const filter = ref('')
 const large = computed(() => allSites(root).length > 20)
 
-const worry = (s: TreeSite) => ({ offline: 3, behind: 2, none: 0, well: Number(offlineSitesBelow(s).length > 0) })[stateOf(s)]
+const worry = (s: TreeSite) =>
+  ({ offline: 3, behind: 2, none: 0, well: Number(offlineSitesBelow(s).length > 0) })[stateOf(s)]
 const ranked = (s?: TreeSite) => childrenOf(s).sort((a, b) => worry(b) - worry(a))
-const unfold = (s: TreeSite): TreeSite[] => [s, ...(!large.value || s === root || pathTo(chosen).includes(s) ? ranked(s).flatMap(unfold) : [])]
-const sites = computed(() => (filter.value ? allSites(root).filter((s) => `${s.site} ${s.name}`.includes(filter.value)) : unfold(root)))
+const unfold = (s: TreeSite): TreeSite[] => [
+  s,
+  ...(!large.value || s === root || pathTo(chosen).includes(s) ? ranked(s).flatMap(unfold) : []),
+]
+const sites = computed(() =>
+  filter.value ? allSites(root).filter((s) => `${s.site} ${s.name}`.includes(filter.value)) : unfold(root),
+)
 
 function noteOf(s: TreeSite): string {
   if (s === root || !s.children.length) return linkProblemOf(s) || s.site
-  return linkProblemOf(s) || (worry(s) ? t('sites.silent', offlineSitesBelow(s).length) : t('sites.below', s.children.length))
+  return (
+    linkProblemOf(s) ||
+    (worry(s) ? t('sites.silent', offlineSitesBelow(s).length) : t('sites.below', s.children.length))
+  )
 }
 function walk(list: TreeSite[], by: number) {
   const next = list[list.findIndex((s) => s.site === chosen) + by]
@@ -31,14 +40,26 @@ function walk(list: TreeSite[], by: number) {
 useKeys([
   { keys: ['j'], labelKey: 'keys.next', handler: () => walk(sites.value, 1) },
   { keys: ['k'], labelKey: 'keys.previous', handler: () => walk(sites.value, -1) },
-  { keys: ['[', ']'], labelKey: 'keys.sibling', handler: (e) => walk(ranked(siteOf(siteOf(chosen)?.parent ?? '')), e.key === ']' ? 1 : -1) },
+  {
+    keys: ['[', ']'],
+    labelKey: 'keys.sibling',
+    handler: (e) => walk(ranked(siteOf(siteOf(chosen)?.parent ?? '')), e.key === ']' ? 1 : -1),
+  },
   { keys: ['/'], labelKey: 'keys.filter', handler: () => input.value?.select(), when: () => large.value },
 ])
 </script>
 
 <template>
   <nav :aria-label="t('rail.sites')">
-    <p v-if="large"><input ref="input" v-model.trim="filter" type="search" :placeholder="t('sites.filter')" :aria-label="t('sites.filter')" /></p>
+    <p v-if="large">
+      <input
+        ref="input"
+        v-model.trim="filter"
+        type="search"
+        :placeholder="t('sites.filter')"
+        :aria-label="t('sites.filter')"
+      />
+    </p>
     <RouterLink
       v-for="s in sites"
       :key="s.site"
@@ -48,8 +69,12 @@ useKeys([
       :style="{ '--depth': pathTo(s.site).length }"
     >
       <SiteStatusBars :sites="[{ code: s.site, name: s.name, state: stateOf(s) }]" aria-hidden="true" />
-      <component :is="s === root ? 'b' : 'span'" class="clip" :class="{ bad: s.link === 'offline' }">{{ nameOf(s.site) }}</component>
-      <span class="note" :class="s !== root && worry(s) > 0 && (stateOf(s) === 'behind' ? 'warn' : 'bad')">{{ noteOf(s) }}</span>
+      <component :is="s === root ? 'b' : 'span'" class="clip" :class="{ bad: s.link === 'offline' }">
+        {{ nameOf(s.site) }}
+      </component>
+      <span class="note" :class="s !== root && worry(s) > 0 && (stateOf(s) === 'behind' ? 'warn' : 'bad')">
+        {{ noteOf(s) }}
+      </span>
     </RouterLink>
     <p v-if="!sites.length" class="note">{{ t('search.none') }}</p>
   </nav>

@@ -11,7 +11,11 @@ import { formatCount } from '../../words/format'
 defineProps<{ receivers: Schemas['ShareStatus'][] }>()
 const { t } = useI18n()
 const numbers = ['sent', 'left', 'refused', 'missed'] as const
-const columns = computed(() => [t('receivers.name'), t('receivers.state'), ...numbers.map((n) => ({ label: t(`receivers.${n}`), number: true }))])
+const columns = computed(() => [
+  t('receivers.name'),
+  t('receivers.state'),
+  ...numbers.map((n) => ({ label: t(`receivers.${n}`), number: true })),
+])
 </script>
 
 <template>
@@ -21,7 +25,9 @@ const columns = computed(() => [t('receivers.name'), t('receivers.state'), ...nu
         {{ r.name }}
         <span class="note">{{ r.type }}</span>
       </td>
-      <td :class="r.error ? 'bad' : 'second'" :title="translateServerText(r.error)">{{ translateServerText(r.error) || t('receivers.well') }}</td>
+      <td :class="r.error ? 'bad' : 'second'" :title="translateServerText(r.error)">
+        {{ translateServerText(r.error) || t('receivers.well') }}
+      </td>
       <td v-for="n in numbers" :key="n" class="number" :class="{ second: !r[n] }">{{ formatCount(r[n]) }}</td>
     </DataTable>
     <p v-else class="second">{{ t('receivers.none') }}</p>

@@ -21,7 +21,10 @@ const note = computed(() => {
 })
 const levels: Record<string, string[]> = { alarm: ['1', '2'], alert: ['3', '4'] }
 const behind = (name: string) => levels[name] && toAlerts({ scope: site.site, severity: levels[name], span: '30d' })
-const columns = computed(() => [{ label: t('books.order'), span: 2 }, ...countNames.map((term) => ({ label: t(`books.${term}`), number: true }))])
+const columns = computed(() => [
+  { label: t('books.order'), span: 2 },
+  ...countNames.map((term) => ({ label: t(`books.${term}`), number: true })),
+])
 </script>
 
 <template>
@@ -31,16 +34,22 @@ const columns = computed(() => [{ label: t('books.order'), span: 2 }, ...countNa
         <ReconciliationTotals class="equation" :sums="sums" />
         <span class="note">{{ note }}</span>
       </div>
-      <p class="shares whole"><i v-for="term in countNames.slice(1)" :key="term" :class="term" :style="{ flex: sums[term] }" /></p>
+      <p class="shares whole">
+        <i v-for="term in countNames.slice(1)" :key="term" :class="term" :style="{ flex: sums[term] }" />
+      </p>
     </div>
     <DataTable v-if="reconciliation.length" v-slot="{ row: b }" :columns :rows="reconciliation" row-key="class">
       <td>
         <OptionalLink :to="behind(b.class)">{{ translateValue('class', b.class) }}</OptionalLink>
       </td>
       <td class="wide">
-        <p class="shares"><i v-for="term in countNames.slice(1)" :key="term" :class="term" :style="{ flex: b[term] }" /></p>
+        <p class="shares">
+          <i v-for="term in countNames.slice(1)" :key="term" :class="term" :style="{ flex: b[term] }" />
+        </p>
       </td>
-      <td v-for="(term, i) in countNames" :key="term" class="number" :class="!b[term] ? 'second' : i > 1 && 'warn'">{{ formatCount(b[term]) }}</td>
+      <td v-for="(term, i) in countNames" :key="term" class="number" :class="!b[term] ? 'second' : i > 1 && 'warn'">
+        {{ formatCount(b[term]) }}
+      </td>
     </DataTable>
   </section>
 </template>

@@ -17,19 +17,33 @@ const to = ref((verb === 'backup' && site.place?.backup) || '')
 const direct = ref(verb === 'backup' && !!site.place?.direct)
 const textOf = (what: string) => t(`sites.${verb}.${what}`, { name: nameOf(site.site), parent: nameOf(parent ?? '') })
 
-const takes = (s: TreeSite) => tierOf(s.site) < tierOf(site.site) && !isUnreachable(s) && !s.probe && !s.foreign && !s.place?.drained
+const takes = (s: TreeSite) =>
+  tierOf(s.site) < tierOf(site.site) && !isUnreachable(s) && !s.probe && !s.foreign && !s.place?.drained
 // The current parent is offered during a move; choosing it cancels the move.
-const parents = computed(() => allSites().filter((s) => takes(s) && (s.site !== parent || (verb === 'move' && site.place?.next))))
+const parents = computed(() =>
+  allSites().filter((s) => takes(s) && (s.site !== parent || (verb === 'move' && site.place?.next))),
+)
 
 async function order() {
-  await unwrap(client.POST('/api/v1/topology/orders', { body: { verb, site: site.site, to: to.value || undefined, direct: direct.value } }))
+  await unwrap(
+    client.POST('/api/v1/topology/orders', {
+      body: { verb, site: site.site, to: to.value || undefined, direct: direct.value },
+    }),
+  )
   toast(textOf('done'))
   emit('close')
 }
 </script>
 
 <template>
-  <ConfirmDialog :title="textOf('title')" :then="[textOf('first'), textOf('then')]" :verb="textOf('verb')" :error="error" @yes="run(order)" @no="emit('close')">
+  <ConfirmDialog
+    :title="textOf('title')"
+    :then="[textOf('first'), textOf('then')]"
+    :verb="textOf('verb')"
+    :error="error"
+    @yes="run(order)"
+    @no="emit('close')"
+  >
     <label class="labelled">
       {{ textOf('to') }}
       <select v-model="to" :required="verb === 'move'">

@@ -9,7 +9,8 @@ vi.mock('vue-i18n', () => ({ useI18n: () => ({ t: (key: string) => key }) }))
 
 const site = (link: string, health: object = {}) =>
   ({ name: '天河区', link, health: { captures: 1, problems: [], ...health } }) as unknown as Schemas['TopologySite']
-const drawn = async (cables: Cable[]) => [...(await renderToString(h(Cables, { cables }))).matchAll(/<li class="(\w+)"/g)].map((m) => m[1])
+const drawn = async (cables: Cable[]) =>
+  [...(await renderToString(h(Cables, { cables }))).matchAll(/<li class="(\w+)"/g)].map((m) => m[1])
 
 test('a pulled cable is drawn broken in the topology of its site', async () => {
   const probes = [

@@ -12,10 +12,22 @@ export interface Cable {
  * known of an unreachable site, so none of its cables is drawn as working.
  */
 export function cablesOf(site: Schemas['TopologySite'], own: Schemas['ProbeState'][] = []): Cable[] {
-  if (site.link === 'self') return own.map((p) => (p.node ? { from: p.name, to: p.node, state: p.state } : { from: '', to: p.name, state: p.state }))
+  if (site.link === 'self')
+    return own.map((p) =>
+      p.node ? { from: p.name, to: p.node, state: p.state } : { from: '', to: p.name, state: p.state },
+    )
   const { captures, problems, stale } = site.health
   const dead = problems.filter((p) => p.id === 'no_traffic' && p.level === 'blind')
-  const cables: Cable[] = dead.map((p) => ({ from: p.detail ?? '', to: p.node ?? site.name, state: stale ? 'offline' : 'silent' }))
-  if (captures > dead.length) cables.push({ from: `× ${captures - dead.length}`, to: site.name, state: stale ? 'offline' : dead.length ? 'unknown' : 'up' })
+  const cables: Cable[] = dead.map((p) => ({
+    from: p.detail ?? '',
+    to: p.node ?? site.name,
+    state: stale ? 'offline' : 'silent',
+  }))
+  if (captures > dead.length)
+    cables.push({
+      from: `× ${captures - dead.length}`,
+      to: site.name,
+      state: stale ? 'offline' : dead.length ? 'unknown' : 'up',
+    })
   return cables
 }

@@ -49,12 +49,16 @@ export const remove = (s: TreeSite, node: string): Decision => ({
   name: node,
   consequences: [t('sites.remove.then'), t('sites.remove.left', s.nodes.length - 1)],
   confirm: `${s.site}/${node}`,
-  carryOut: (reason) => unwrap(client.DELETE('/api/v1/nodes/{node}', { params: { path: { node }, query: { reason } } })),
+  carryOut: (reason) =>
+    unwrap(client.DELETE('/api/v1/nodes/{node}', { params: { path: { node }, query: { reason } } })),
 })
 
 export const resume = (stream: Schemas['Balance']): Decision => ({
   kind: 'resume',
   name: `${nameOf(stream.origin)} · ${translateValue('class', stream.class)}`,
   consequences: [t('sites.resume.then', { n: formatCount(stream.disputed) })],
-  carryOut: (why) => unwrap(client.POST('/api/v1/ledger/resume', { body: { lane: `${stream.origin}/${stream.epoch}/${stream.class}`, why } })),
+  carryOut: (why) =>
+    unwrap(
+      client.POST('/api/v1/ledger/resume', { body: { lane: `${stream.origin}/${stream.epoch}/${stream.class}`, why } }),
+    ),
 })

@@ -35,7 +35,11 @@ const urgent = computed(() => s.needs.filter((n) => n.urgent).length)
 const busiest = computed(() => {
   if (s.zoned) return s.places.map((p) => ({ label: p.name, n: p.load, to: p.to })).sort((a, b) => b.n - a.n)
   return childrenOf(site)
-    .map((c) => ({ label: nameOf(c.site), n: sum(levelsOf(stats, 'day', c)), to: toAlerts({ scope: c.site, from: from.value }) }))
+    .map((c) => ({
+      label: nameOf(c.site),
+      n: sum(levelsOf(stats, 'day', c)),
+      to: toAlerts({ scope: c.site, from: from.value }),
+    }))
     .sort((a, b) => b.n - a.n)
 })
 
@@ -44,15 +48,24 @@ const { data: incidents, error } = useLoad(
   async (o) => {
     if (!hasRight('cases')) return undefined
     const list = (state: 'open' | 'closed', limit: number) =>
-      unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'incident', scope: scope.value || undefined, state, limit } } }))
+      unwrap(
+        client.GET('/api/v1/cases', {
+          ...o,
+          params: { query: { kind: 'incident', scope: scope.value || undefined, state, limit } },
+        }),
+      )
     const [open, closed] = await Promise.all([list('open', 200), list('closed', 4)])
-    return { open: open.open, rows: [...open.rows.sort((a, b) => (a.level?.rank ?? 99) - (b.level?.rank ?? 99)), ...closed.rows] }
+    return {
+      open: open.open,
+      rows: [...open.rows.sort((a, b) => (a.level?.rank ?? 99) - (b.level?.rank ?? 99)), ...closed.rows],
+    }
   },
   { every: 10_000, watch: () => scope.value },
 )
 const sentence = computed(() => {
   const graded = incidents.value?.rows.filter((c) => c.level && !c.closed) ?? []
-  if (graded[0]) return t('brief.handling', { site: nameOf(site.site), level: term(graded[0].level?.name) }, graded.length)
+  if (graded[0])
+    return t('brief.handling', { site: nameOf(site.site), level: term(graded[0].level?.name) }, graded.length)
   if (s.own && detectionGaps.value.length) return t('blind.opening', s.needs.length)
   return unclaimedGroups.value ? t('brief.sentence', { site: nameOf(site.site) }, urgent.value) : t('situation.asking')
 })
@@ -64,7 +77,9 @@ const sentence = computed(() => {
       <div>
         <h1>{{ sentence }}</h1>
         <p class="second">{{ s.limits || t('brief.whole') }}</p>
-        <RouterLink v-if="hasRight('cases') && hasRight('alerts')" class="link" to="/reports/management">{{ t('management.more') }}</RouterLink>
+        <RouterLink v-if="hasRight('cases') && hasRight('alerts')" class="link" to="/reports/management">
+          {{ t('management.more') }}
+        </RouterLink>
         <ErrorMessage :text="s.error || error" />
       </div>
       <div class="views"><slot /></div>
@@ -73,18 +88,28 @@ const sentence = computed(() => {
       <section>
         <h2>{{ t('brief.grave') }}</h2>
         <p class="one">
-          <OptionalLink class="plain large" :to="toAlerts({ from, severity: ['1', '2'] })">{{ formatCount(grave(day)) }}</OptionalLink>
+          <OptionalLink class="plain large" :to="toAlerts({ from, severity: ['1', '2'] })">
+            {{ formatCount(grave(day)) }}
+          </OptionalLink>
           <span class="note">
             {{ t('search.span.24h') }}
             <br />
-            <OptionalLink class="plain" :to="toAlerts({ from })">{{ t('brief.of', { n: formatCount(sum(day)) }) }}</OptionalLink>
+            <OptionalLink class="plain" :to="toAlerts({ from })">
+              {{ t('brief.of', { n: formatCount(sum(day)) }) }}
+            </OptionalLink>
           </span>
         </p>
         <Levels :stats="stats" />
       </section>
       <section class="trend">
         <HourlyAlerts :stats="stats" :height="112" axis />
-        <BarChart :title="t('brief.month')" :note="t('brief.daily')" v-bind="chartOf(stats.days, 'day', 2)" :height="80" axis />
+        <BarChart
+          :title="t('brief.month')"
+          :note="t('brief.daily')"
+          v-bind="chartOf(stats.days, 'day', 2)"
+          :height="80"
+          axis
+        />
       </section>
     </div>
     <div v-if="posture?.assets" class="halves lower posture">

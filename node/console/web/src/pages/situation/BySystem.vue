@@ -14,10 +14,13 @@ import { useFilter } from '../alerts/filter'
 const { limit } = defineProps<{ limit: number }>()
 const { t } = useI18n()
 const { filter, range } = useFilter()
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/triage/systems', { ...o, params: { query: range() } })), {
-  every: 30_000,
-  watch: () => [filter.scope, filter.span],
-})
+const { data, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/triage/systems', { ...o, params: { query: range() } })),
+  {
+    every: 30_000,
+    watch: () => [filter.scope, filter.span],
+  },
+)
 const lines = computed(() => {
   const shown = (data.value?.systems ?? []).slice(0, limit).map((s) => ({
     label: s.system === '-' ? t('by_system.none') : s.system,

@@ -11,14 +11,31 @@ type Feed = Schemas['Feed']
 /** This node's sensors by kind, in a table aligned below the zones of the diagram in the slot. Sensors without a zone are listed beside their kind. */
 const { sensors, zones } = defineProps<{ sensors: Schemas['Feeds']; zones: Place[] }>()
 const { t } = useI18n()
-const states = { well: 'well', done: 'well', losing: 'behind', silent: 'offline', failed: 'offline', waiting: 'none' } as const
+const states = {
+  well: 'well',
+  done: 'well',
+  losing: 'behind',
+  silent: 'offline',
+  failed: 'offline',
+  waiting: 'none',
+} as const
 const kindOf = (f: Feed) => (f.kind === 'capture' || f.kind === 'agent' ? f.kind : 'logs')
 
 function cell(kind: string, zone: string) {
-  const all = sensors.feeds.filter((f) => kindOf(f) === kind && (f.zone ?? '') === zone).map((f) => ({ code: f.id, name: feedName(f), state: states[f.state] }))
-  return { n: all.length, roll: all.sort((a, b) => Number(a.state === 'well') - Number(b.state === 'well')).slice(0, 8) }
+  const all = sensors.feeds
+    .filter((f) => kindOf(f) === kind && (f.zone ?? '') === zone)
+    .map((f) => ({ code: f.id, name: feedName(f), state: states[f.state] }))
+  return {
+    n: all.length,
+    roll: all.sort((a, b) => Number(a.state === 'well') - Number(b.state === 'well')).slice(0, 8),
+  }
 }
-const rows = computed(() => ['capture', 'logs', 'agent'].map((kind) => ({ kind, cells: ['', ...zones.map((z) => z.key)].map((zone) => cell(kind, zone)) })))
+const rows = computed(() =>
+  ['capture', 'logs', 'agent'].map((kind) => ({
+    kind,
+    cells: ['', ...zones.map((z) => z.key)].map((zone) => cell(kind, zone)),
+  })),
+)
 </script>
 
 <template>
@@ -27,7 +44,12 @@ const rows = computed(() => ['capture', 'logs', 'agent'].map((kind) => ({ kind, 
     <table :aria-label="t('rail.sensors')">
       <tbody>
         <tr v-for="r in rows" :key="r.kind">
-          <td v-for="(c, i) in r.cells" :key="i" class="second clip" :title="zones[i - 1]?.name ?? t('sensors.no_zone')">
+          <td
+            v-for="(c, i) in r.cells"
+            :key="i"
+            class="second clip"
+            :title="zones[i - 1]?.name ?? t('sensors.no_zone')"
+          >
             {{ !i ? t(`situation.sensors.${r.kind}`) : c.n ? '' : '—' }}
             <RouterLink v-if="c.n" class="plain inline" to="/sensors">
               <SiteStatusBars :sites="c.roll" />

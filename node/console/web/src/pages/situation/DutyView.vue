@@ -54,10 +54,14 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (held.value = !hel
           <Sentence :s="s" />
           <i18n-t :keypath="s.cut ? 'situation.cut_help' : 'situation.hour'" tag="p" class="second" scope="global">
             <template #n>
-              <OptionalLink class="figure" :to="toAlerts({ from: stats.since })">{{ formatCount(s.hour) }}</OptionalLink>
+              <OptionalLink class="figure" :to="toAlerts({ from: stats.since })">
+                {{ formatCount(s.hour) }}
+              </OptionalLink>
             </template>
             <template #pending>
-              <RouterLink class="figure warn" to="/sites">{{ formatCount(totalCounts(tree.streams).pending) }}</RouterLink>
+              <RouterLink class="figure warn" to="/sites">
+                {{ formatCount(totalCounts(tree.streams).pending) }}
+              </RouterLink>
             </template>
             <template #limits>{{ s.limits && `· ${s.limits}` }}</template>
           </i18n-t>
@@ -81,7 +85,9 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (held.value = !hel
       <section v-if="hasRight('alerts')" class="live">
         <div class="inline">
           <h2 class="region">{{ t('situation.live') }}</h2>
-          <span class="note wide-only">{{ s.median === undefined ? '' : t('situation.median', { ms: formatCount(s.median) }) }}</span>
+          <span class="note wide-only">
+            {{ s.median === undefined ? '' : t('situation.median', { ms: formatCount(s.median) }) }}
+          </span>
           <button class="link" @click="held = !held">{{ t(held ? 'situation.resume' : 'situation.hold') }}</button>
           <RouterLink to="/alerts">{{ t('situation.all') }}</RouterLink>
         </div>

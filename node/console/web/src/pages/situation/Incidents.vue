@@ -8,7 +8,10 @@ import { formatMinute, formatDuration } from '../../words/time'
 defineProps<{ open: number; rows: Row[] }>()
 const { t } = useI18n()
 const standing = (c: Row) =>
-  joinParts(heading(c.stage), c.closed && t('brief.took', { time: formatDuration(Date.parse(c.closed) - Date.parse(c.occurred ?? c.opened)) }))
+  joinParts(
+    heading(c.stage),
+    c.closed && t('brief.took', { time: formatDuration(Date.parse(c.closed) - Date.parse(c.occurred ?? c.opened)) }),
+  )
 </script>
 
 <template>

@@ -14,7 +14,13 @@ import { formatCount } from '../../words/format'
 type Point = { x: number; y: number }
 
 /** The map of a site with its children at their locations. Each place is a link, and an area without a site stays empty. */
-const { land, places } = defineProps<{ land: Land; site: TreeSite; places: Place[]; pulses: Pulse[]; legend?: boolean }>()
+const { land, places } = defineProps<{
+  land: Land
+  site: TreeSite
+  places: Place[]
+  pulses: Pulse[]
+  legend?: boolean
+}>()
 const { t, locale } = useI18n()
 
 const stage = ref<HTMLElement>()
@@ -26,7 +32,8 @@ onBeforeUnmount(() => watcher.disconnect())
 const areas = computed(() => land.places.map((area) => ({ ...area, place: places.find((p) => p.key === area.code) })))
 const unmapped = computed(() => places.filter((p) => !land.places.some((area) => area.code === p.key)))
 const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))
-const fill = (p?: Place) => (p?.state === 'offline' ? 'url(#unknown)' : `var(--land${p ? 2 + Math.round((3 * p.load) / maxLoad.value) : 1})`)
+const fill = (p?: Place) =>
+  p?.state === 'offline' ? 'url(#unknown)' : `var(--land${p ? 2 + Math.round((3 * p.load) / maxLoad.value) : 1})`
 
 // The site itself is drawn slightly above its first city, where there is space for its name.
 const hub = computed(() => ({ x: land.places[0]!.x - 56, y: land.places[0]!.y - 48 }))
@@ -61,13 +68,27 @@ const marks = computed(() => {
           <rect width="1.6" height="12" fill="var(--low)" />
         </pattern>
         <path v-for="a in areas" :key="a.code" :d="a.outline" class="area" :fill="fill(a.place)" />
-        <LinkLine v-for="m in marks" :key="m.key" :d="m.d" :state="m.state" :width="0.7" :pulses="pulses.filter((p) => p.place === m.key)" />
+        <LinkLine
+          v-for="m in marks"
+          :key="m.key"
+          :d="m.d"
+          :state="m.state"
+          :width="0.7"
+          :pulses="pulses.filter((p) => p.place === m.key)"
+        />
       </svg>
       <RouterLink class="plain hub" :to="`/sites/${site.site}`" :style="at(pixels(hub))">
         <b>{{ site.name }}</b>
         <SiteIcon :nodes="site.nodes.length" :size="28" />
       </RouterLink>
-      <OptionalLink v-for="m in marks" :key="m.key" class="plain place" :class="{ reached: pulses.some((p) => p.place === m.key) }" :to="m.to" :style="at(m)">
+      <OptionalLink
+        v-for="m in marks"
+        :key="m.key"
+        class="plain place"
+        :class="{ reached: pulses.some((p) => p.place === m.key) }"
+        :to="m.to"
+        :style="at(m)"
+      >
         <PlaceMarker class="sign" :state="m.state" :critical="m.critical" :size="9" />
         <span class="name" :class="{ bad: m.state === 'offline', grave: m.critical }" :style="at(m.beside)">
           {{ m.text }}

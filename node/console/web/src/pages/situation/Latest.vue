@@ -21,19 +21,34 @@ function road(a: Alert) {
   if (!tree.root?.parent) return { tiers: here, reached: here, took }
   const stream = tree.streams.find((l) => l.origin === a.origin && l.epoch === a.epoch && l.class === a.class)
   const above = !!stream && a.seq <= stream.produced - stream.pending
-  return { tiers: here + 1, reached: here + Number(above), took: !above && disconnectedSince.value ? t('books.pending') : took }
+  return {
+    tiers: here + 1,
+    reached: here + Number(above),
+    took: !above && disconnectedSince.value ? t('books.pending') : took,
+  }
 }
 </script>
 
 <template>
-  <DataTable v-slot="{ row: a }" class="latest" :aria-label="t('situation.live')" :rows="alerts" row-key="id" @pick="(a) => router.push(`/alerts/${a.id}`)">
+  <DataTable
+    v-slot="{ row: a }"
+    class="latest"
+    :aria-label="t('situation.live')"
+    :rows="alerts"
+    row-key="id"
+    @pick="(a) => router.push(`/alerts/${a.id}`)"
+  >
     <td class="when second">{{ formatTime(listedTimeOf(a)) }}</td>
     <td class="level"><SeverityIcon :severity="a.level" word /></td>
     <td class="what clip">
-      <RouterLink class="plain" :class="{ grave: a.level === 1 }" :to="`/alerts/${a.id}`" @click.stop>{{ titleOf(a) }}</RouterLink>
+      <RouterLink class="plain" :class="{ grave: a.level === 1 }" :to="`/alerts/${a.id}`" @click.stop>
+        {{ titleOf(a) }}
+      </RouterLink>
     </td>
     <td v-if="!discreet" class="whom clip second">{{ a.asset || a.victim || a.dest_ip || entityOf(a.entity) }}</td>
-    <td v-if="replayNote(a)" class="where clip note" :title="`${placeOf(a.origin)} · ${replayNote(a, true)}`">{{ replayNote(a) }}</td>
+    <td v-if="replayNote(a)" class="where clip note" :title="`${placeOf(a.origin)} · ${replayNote(a, true)}`">
+      {{ replayNote(a) }}
+    </td>
     <td v-else class="where clip second">{{ (zoned && a.zone) || placeOf(a.origin) }}</td>
     <td class="times number second">{{ a.count > 1 ? `×${formatCount(a.count)}` : '' }}</td>
     <td class="far"><DeliveryDots v-bind="road(a)" /></td>

@@ -22,7 +22,14 @@ const { t } = useI18n()
 const { scope } = useScope()
 const { data: groups, error } = useLoad(
   async (o) =>
-    hasRight('alerts') ? unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { scope: scope.value || undefined, limit: 1 } } })) : null,
+    hasRight('alerts')
+      ? unwrap(
+          client.GET('/api/v1/triage/groups', {
+            ...o,
+            params: { query: { scope: scope.value || undefined, limit: 1 } },
+          }),
+        )
+      : null,
   { every: 30_000, watch: () => scope.value },
 )
 const handling = computed(() =>
@@ -34,7 +41,11 @@ const handling = computed(() =>
 )
 const health = computed(() =>
   ['ok', 'degraded', 'blind', 'stuck', 'unknown']
-    .map((state) => ({ label: t(`site_health.state.${state}`), n: allSites(site).filter((x) => x.health.state === state).length, to: '/sites/health' }))
+    .map((state) => ({
+      label: t(`site_health.state.${state}`),
+      n: allSites(site).filter((x) => x.health.state === state).length,
+      to: '/sites/health',
+    }))
     .filter((line) => line.n),
 )
 const { data: coverage } = useLoad((o) => unwrap(client.GET('/api/v1/coverage', o)), { every: 10_000 })
@@ -47,7 +58,9 @@ const region = computed(() => coverage.value?.regions.find((r) => r.region === s
       <div>
         <h1 class="title">{{ t('manage.heading', { site: nameOf(site.site) }) }}</h1>
         <p class="second">{{ s.limits }}</p>
-        <RouterLink v-if="hasRight('cases') && hasRight('alerts')" class="link" to="/reports/management">{{ t('management.more') }}</RouterLink>
+        <RouterLink v-if="hasRight('cases') && hasRight('alerts')" class="link" to="/reports/management">
+          {{ t('management.more') }}
+        </RouterLink>
         <ErrorMessage :text="s.error || error" />
       </div>
       <slot />

@@ -9,9 +9,18 @@ import { formatCount } from '../../words/format'
 const { status, health } = defineProps<{ status: Schemas['Status']; health: Schemas['Health'] }>()
 const { t } = useI18n()
 const lines = computed(() =>
-  Object.entries({ capture: status.detection.signatures, enforcement: status.detection.blocked, ledger: 0, disk: 0 }).map(([name, n]) => {
+  Object.entries({
+    capture: status.detection.signatures,
+    enforcement: status.detection.blocked,
+    ledger: 0,
+    disk: 0,
+  }).map(([name, n]) => {
     const fault = health.checks.find((c) => c.name === name && c.status !== 'ok')
-    return { name, fault, help: fault ? translateServerText(fault.detail) : t(`meanwhile.help.${name}`, { n: formatCount(n) }) }
+    return {
+      name,
+      fault,
+      help: fault ? translateServerText(fault.detail) : t(`meanwhile.help.${name}`, { n: formatCount(n) }),
+    }
   }),
 )
 </script>

@@ -41,13 +41,25 @@ function waited(since: string): string {
           <span class="note second clip" :title="n.help">{{ n.help }}</span>
           <Meter v-if="n.clock?.due" :part="deadlineStatus(n.clock, now).part" :tone="n.urgent ? 'critical' : 'low'" />
         </p>
-        <RouterLink v-if="acts && n.to" class="button small" :class="{ main: !i }" :to="n.to" :aria-describedby="`need-${i}`">
+        <RouterLink
+          v-if="acts && n.to"
+          class="button small"
+          :class="{ main: !i }"
+          :to="n.to"
+          :aria-describedby="`need-${i}`"
+        >
           {{ n.verb ?? t('needs.look') }}
         </RouterLink>
       </li>
     </ul>
     <Empty v-else-if="unclaimedGroups" :title="t('needs.none')" :help="t('needs.none_help')" />
-    <component :is="acts ? 'button' : 'p'" v-if="shown.length < needs.length" class="more" :class="{ link: acts }" @click="all = true">
+    <component
+      :is="acts ? 'button' : 'p'"
+      v-if="shown.length < needs.length"
+      class="more"
+      :class="{ link: acts }"
+      @click="all = true"
+    >
       {{ t('word.more', { n: needs.length - shown.length }) }}
     </component>
   </div>

@@ -24,8 +24,15 @@ const first = computed(() => (s.needs[0]?.clock?.due ? deadlineStatus(s.needs[0]
         <span class="bad">{{ formatAge(s.cut, now) }}</span>
       </template>
     </i18n-t>
-    <span v-else-if="s.own && detectionGaps.length && !first" class="bad">{{ t('blind.opening', s.needs.length) }}</span>
-    <i18n-t v-else-if="first" :keypath="first.state === 'over' ? 'situation.over' : 'situation.left'" :plural="s.needs.length" scope="global">
+    <span v-else-if="s.own && detectionGaps.length && !first" class="bad">
+      {{ t('blind.opening', s.needs.length) }}
+    </span>
+    <i18n-t
+      v-else-if="first"
+      :keypath="first.state === 'over' ? 'situation.over' : 'situation.left'"
+      :plural="s.needs.length"
+      scope="global"
+    >
       <template #n>{{ s.needs.length }}</template>
       <template #time>
         <span :class="{ bad: first.red }">{{ formatDuration(first.ms) }}</span>

@@ -32,17 +32,27 @@ const reconciliationNote = computed(() => {
 
 const { data: posture } = usePosture()
 const { covers } = useScope()
-const repairs = computed(() => openClocks.value.filter((d) => d.case.kind === 'ticket' && covers(d.case.site)).slice(0, 4))
+const repairs = computed(() =>
+  openClocks.value.filter((d) => d.case.kind === 'ticket' && covers(d.case.site)).slice(0, 4),
+)
 
 const aspects = ['kinds', 'attackers', 'victims'] as const
 const aspect = useOneOf('most', aspects)
-const options = computed(() => aspects.slice(0, hasRight('alerts') ? 3 : 1).map((value) => ({ value, label: t(`situation.${value}`) })))
+const options = computed(() =>
+  aspects.slice(0, hasRight('alerts') ? 3 : 1).map((value) => ({ value, label: t(`situation.${value}`) })),
+)
 const topValues = computed(() =>
   stats[aspect.value]
     .slice(0, 5)
-    .map(({ value, count: n }) => ({ label: categoryLabel(value), n, to: toAlerts({ [aspect.value === 'kinds' ? 'kind' : 'q']: value, from: stats.since }) })),
+    .map(({ value, count: n }) => ({
+      label: categoryLabel(value),
+      n,
+      to: toAlerts({ [aspect.value === 'kinds' ? 'kind' : 'q']: value, from: stats.since }),
+    })),
 )
-const policies = computed(() => [...(s.policies ?? [])].sort((a, b) => Date.parse(b.created) - Date.parse(a.created)).slice(0, 3))
+const policies = computed(() =>
+  [...(s.policies ?? [])].sort((a, b) => Date.parse(b.created) - Date.parse(a.created)).slice(0, 3),
+)
 </script>
 
 <template>
@@ -53,7 +63,9 @@ const policies = computed(() => [...(s.policies ?? [])].sort((a, b) => Date.pars
     </div>
     <NeedList class="list" :needs="s.needs" acts />
     <SideSection :title="t('books.title')" :note="reconciliationNote">
-      <RouterLink class="plain books" :to="`/sites/${site.site}`"><ReconciliationTotals :sums="totalCounts(reconciliation)" /></RouterLink>
+      <RouterLink class="plain books" :to="`/sites/${site.site}`">
+        <ReconciliationTotals :sums="totalCounts(reconciliation)" />
+      </RouterLink>
     </SideSection>
     <SideSection v-if="s.cut && queued.length" :title="t('situation.queue')">
       <RouterLink v-for="(b, i) in queued" :key="b.class" class="plain line" to="/sites">
@@ -85,7 +97,12 @@ const policies = computed(() => [...(s.policies ?? [])].sort((a, b) => Date.pars
       <p v-if="!topValues.length" class="note">{{ t('situation.quiet') }}</p>
     </SideSection>
     <SideSection v-if="s.own && !s.cut && s.needs.length < 4 && policies.length" :title="t('situation.policies')">
-      <RouterLink v-for="p in policies" :key="p.issuer + p.kind + p.name" class="plain line" :to="`/policies/${p.kind}/${encodeURIComponent(p.name)}`">
+      <RouterLink
+        v-for="p in policies"
+        :key="p.issuer + p.kind + p.name"
+        class="plain line"
+        :to="`/policies/${p.kind}/${encodeURIComponent(p.name)}`"
+      >
         <span class="note">{{ formatTime(p.created).slice(0, 5) }}</span>
         <span class="clip">{{ translateValue('policies.kind', p.kind) }} {{ p.name }} v{{ p.version }}</span>
         <span class="note">{{ t('situation.applied', p.states?.['applied'] ?? 0) }}</span>

@@ -8,11 +8,13 @@ export interface Box {
 /** A place at x, y with a marker of radius r and a label of size w by h. */
 export type Named = Box & { r: number }
 
-const common = (a: number, aLong: number, b: number, bLong: number) => Math.max(0, Math.min(a + aLong, b + bLong) - Math.max(a, b))
+const common = (a: number, aLong: number, b: number, bLong: number) =>
+  Math.max(0, Math.min(a + aLong, b + bLong) - Math.max(a, b))
 const overlap = (a: Box, b: Box) => common(a.x, a.w, b.x, b.w) * common(a.y, a.h, b.y, b.h)
 
 /** Estimates the width of a text at 12 px. */
-export const widthOf = (text: string) => [...text].reduce((sum, c) => sum + (c > '\u2e80' ? 12 : c === ' ' ? 4 : 7.2), 0)
+export const widthOf = (text: string) =>
+  [...text].reduce((sum, c) => sum + (c > '\u2e80' ? 12 : c === ' ' ? 4 : 7.2), 0)
 
 /** Returns the candidate positions of a label, best first: away from its line to the hub, the opposite side, below, above, then the corners. */
 function sides({ x, y, w, h, r }: Named, hub: Box): Box[] {

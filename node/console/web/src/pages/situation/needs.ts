@@ -42,11 +42,18 @@ export function useNeeds() {
   const { site, alone, covers } = useScope()
   const every = 10_000
   const { data: health } = useLoad((o) => unwrap(client.GET('/api/v1/health', o)), { every })
-  const { data: policies } = useLoad(async (o) => (hasRight('policies') ? unwrap(client.GET('/api/v1/policies', o)) : []), { every })
-  const { data: register } = useLoad(async (o) => (hasRight('sites') ? unwrap(client.GET('/api/v1/sites', o)) : []), { every })
+  const { data: policies } = useLoad(
+    async (o) => (hasRight('policies') ? unwrap(client.GET('/api/v1/policies', o)) : []),
+    { every },
+  )
+  const { data: register } = useLoad(async (o) => (hasRight('sites') ? unwrap(client.GET('/api/v1/sites', o)) : []), {
+    every,
+  })
 
   function alerts(level: number): Need[] {
-    const sites = (unclaimedGroups.value?.sites ?? []).filter((w) => w.level === level && covers(w.site)).sort((a, b) => b.count - a.count)
+    const sites = (unclaimedGroups.value?.sites ?? [])
+      .filter((w) => w.level === level && covers(w.site))
+      .sort((a, b) => b.count - a.count)
     if (!sites.length) return []
     const n = sum(sites.map((w) => w.count))
     return [
@@ -87,7 +94,9 @@ export function useNeeds() {
       })
   }
 
-  const silent = computed(() => (site.value && isUnreachable(site.value) ? [site.value] : alone.value ? [] : offlineSitesBelow(site.value)))
+  const silent = computed(() =>
+    site.value && isUnreachable(site.value) ? [site.value] : alone.value ? [] : offlineSitesBelow(site.value),
+  )
   const line = (code: string, since: string, help: string, to: string): Need => ({
     key: code,
     urgent: true,
@@ -97,8 +106,10 @@ export function useNeeds() {
     help,
     to,
   })
-  const below = () => silent.value.map((s) => line(s.site, s.since, t('needs.behind_it', allSites(s).length - 1), `/sites/${s.site}`))
-  const above = () => (disconnectedSince.value ? [line(tree.root?.parent ?? '', disconnectedSince.value, t('needs.phone'), '/sites')] : [])
+  const below = () =>
+    silent.value.map((s) => line(s.site, s.since, t('needs.behind_it', allSites(s).length - 1), `/sites/${s.site}`))
+  const above = () =>
+    disconnectedSince.value ? [line(tree.root?.parent ?? '', disconnectedSince.value, t('needs.phone'), '/sites')] : []
 
   const stopped = (p: Policy) => p.rollout?.state === 'paused' && p.issuer === tree.root?.site
   const refused = () =>
@@ -110,7 +121,9 @@ export function useNeeds() {
         since: p.created,
         state: t(stopped(p) ? 'rollout.state.paused' : 'needs.refused'),
         title: t('needs.not_in_force', { kind: translateValue('policies.kind', p.kind), version: p.version }),
-        help: stopped(p) ? `${p.name} ${noticeOf(p)?.text}` : t('needs.refused_by', { name: p.name, n: p.states?.['refused'] }),
+        help: stopped(p)
+          ? `${p.name} ${noticeOf(p)?.text}`
+          : t('needs.refused_by', { name: p.name, n: p.states?.['refused'] }),
         to: `/policies/${p.kind}/${encodeURIComponent(p.name)}`,
       }))
   const joining = () =>

@@ -28,9 +28,14 @@ export function useSituation() {
 
   const own = computed(() => site.value === tree.root)
   const zoned = computed(() => alone.value || !site.value?.children.length)
-  const { data: land } = useLoad(async () => (await lands[`../../../maps/${site.value?.site}.geojson`]?.()) ?? null, { watch: () => site.value?.site })
+  const { data: land } = useLoad(async () => (await lands[`../../../maps/${site.value?.site}.geojson`]?.()) ?? null, {
+    watch: () => site.value?.site,
+  })
   const sensing = () => !!site.value && own.value && zoned.value
-  const { data: sensors } = useLoad(async (o) => (sensing() ? unwrap(client.GET('/api/v1/feeds', o)) : null), { every: 10_000, watch: sensing })
+  const { data: sensors } = useLoad(async (o) => (sensing() ? unwrap(client.GET('/api/v1/feeds', o)) : null), {
+    every: 10_000,
+    watch: sensing,
+  })
   const places = computed(() =>
     zoned.value
       ? zonesOf(stats.value, site.value?.site, sensors.value?.zones)
@@ -47,29 +52,62 @@ export function useSituation() {
 
   /** The median time from detection to this site's ledger for the latest alerts, in milliseconds. */
   const median = computed(
-    () => latest.value.map((a) => Math.max(0, Date.parse(a.received) - Date.parse(a.detected))).sort((a, b) => a - b)[latest.value.length >> 1],
+    () =>
+      latest.value.map((a) => Math.max(0, Date.parse(a.received) - Date.parse(a.detected))).sort((a, b) => a - b)[
+        latest.value.length >> 1
+      ],
   )
 
   /** Notes on the data that the numbers omit. */
   const limits = computed(() => {
-    const without = silent.value.length && t('situation.without', { sites: formatNames(silent.value.map((s) => nameOf(s.site))) })
+    const without =
+      silent.value.length && t('situation.without', { sites: formatNames(silent.value.map((s) => nameOf(s.site))) })
     const behind = places.value.filter((p) => p.state === 'behind').map((p) => p.name)
-    return [without, behind.length && t('situation.behind', { sites: formatNames(behind) }), stats.value?.counting && t('situation.counting')]
+    return [
+      without,
+      behind.length && t('situation.behind', { sites: formatNames(behind) }),
+      stats.value?.counting && t('situation.counting'),
+    ]
       .filter(Boolean)
       .join(' · ')
   })
   const cut = computed(() => (own.value ? disconnectedSince.value : undefined))
   const hour = computed(() => sum(levelsOf(stats.value, 'hour')))
-  return proxyRefs({ site, own, zoned, cut, stats, error, hour, limits, needs, health, policies, sensors, land, places, pulses, latest, median })
+  return proxyRefs({
+    site,
+    own,
+    zoned,
+    cut,
+    stats,
+    error,
+    hour,
+    limits,
+    needs,
+    health,
+    policies,
+    sensors,
+    land,
+    places,
+    pulses,
+    latest,
+    median,
+  })
 }
 
 /** The newest alerts of some origins, from the ledger and then from the stream. */
-function useLatest(origins: () => string[] | undefined, covers: (code: string) => boolean, arrives: (a: Alert) => void) {
+function useLatest(
+  origins: () => string[] | undefined,
+  covers: (code: string) => boolean,
+  arrives: (a: Alert) => void,
+) {
   const limit = 50
   const streamed = shallowRef<Alert[]>([])
   if (!hasRight('alerts')) return streamed
   const q = () => origins() && `fengsui.site:in(${origins()})`
-  const { data } = useLoad((o) => unwrap(client.GET('/api/v1/alerts', { ...o, params: { query: { newest: true, limit, q: q() } } })), { watch: q })
+  const { data } = useLoad(
+    (o) => unwrap(client.GET('/api/v1/alerts', { ...o, params: { query: { newest: true, limit, q: q() } } })),
+    { watch: q },
+  )
   const stop = subscribeToAlerts((fresh) => {
     const ours = fresh.filter((a) => covers(a.origin)).slice(0, limit)
     streamed.value = [...ours, ...streamed.value].slice(0, limit)
@@ -78,7 +116,9 @@ function useLatest(origins: () => string[] | undefined, covers: (code: string) =
   onScopeDispose(stop)
   return computed(() => {
     const once = new Map([...streamed.value, ...(data.value?.alerts ?? [])].map((a) => [a.id, a]))
-    return [...once.values()].filter((a) => covers(a.origin)).sort((a, b) => Date.parse(listedTimeOf(b)) - Date.parse(listedTimeOf(a)))
+    return [...once.values()]
+      .filter((a) => covers(a.origin))
+      .sort((a, b) => Date.parse(listedTimeOf(b)) - Date.parse(listedTimeOf(a)))
   })
 }
 

@@ -13,7 +13,9 @@ import { toBeijingTime } from '../../words/format'
 /** The site's availability by month, and its maintenance windows. */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/availability', { ...o })), { every: 60_000 })
-const rows = computed(() => (data.value?.months.length ? [{ ...data.value.year, month: t('availability.year') }, ...data.value.months] : []))
+const rows = computed(() =>
+  data.value?.months.length ? [{ ...data.value.year, month: t('availability.year') }, ...data.value.months] : [],
+)
 const columns = computed(() => [
   t('availability.month'),
   ...['percent', 'planned', 'unplanned', 'target'].map((h) => ({ label: t(`availability.${h}`), number: true })),
@@ -25,10 +27,13 @@ const shown = (at: string) => minute(at).replace('T', ' ')
 
 const draft = ref<{ from: string; to: string; reason: string }>()
 const { run, busy, error: actionError } = useAction()
-const begin = () => (draft.value = { from: minute(serverTime() + 600_000), to: minute(serverTime() + 4_200_000), reason: '' })
+const begin = () =>
+  (draft.value = { from: minute(serverTime() + 600_000), to: minute(serverTime() + 4_200_000), reason: '' })
 async function announce() {
   const { from, to, reason } = draft.value!
-  await unwrap(client.POST('/api/v1/maintenance-windows', { body: { from: `${from}:00+08:00`, to: `${to}:00+08:00`, reason } }))
+  await unwrap(
+    client.POST('/api/v1/maintenance-windows', { body: { from: `${from}:00+08:00`, to: `${to}:00+08:00`, reason } }),
+  )
   draft.value = undefined
   await reload()
 }
@@ -39,14 +44,23 @@ async function cancel(id: string) {
 </script>
 
 <template>
-  <ContentSection class="dense" :title="t('availability.title')" :note="data && t('availability.note', { target: data.target_percent })">
+  <ContentSection
+    class="dense"
+    :title="t('availability.title')"
+    :note="data && t('availability.note', { target: data.target_percent })"
+  >
     <template #end>
       <button class="button small" @click="begin">{{ t('availability.announce') }}</button>
     </template>
     <ErrorMessage :text="error || (draft ? '' : actionError)" />
     <p v-for="w in data?.maintenance" :key="w.id" class="inline">
       {{ t('availability.window', { from: shown(w.from), to: shown(w.to), reason: w.reason }) }}
-      <button v-if="Date.parse(w.from) > serverTime()" class="button small" :disabled="busy" @click="run(() => cancel(w.id!))">
+      <button
+        v-if="Date.parse(w.from) > serverTime()"
+        class="button small"
+        :disabled="busy"
+        @click="run(() => cancel(w.id!))"
+      >
         {{ t('availability.cancel') }}
       </button>
     </p>
@@ -77,7 +91,9 @@ async function cancel(id: string) {
       <td class="number">{{ m.percent.toFixed(3) }}%</td>
       <td class="number second">{{ length(m.planned_seconds) }}</td>
       <td class="number" :class="{ second: !m.unplanned_seconds }">{{ length(m.unplanned_seconds) }}</td>
-      <td class="number" :class="m.met ? 'second' : 'bad'">{{ t(m.met ? 'availability.met' : 'availability.missed') }}</td>
+      <td class="number" :class="m.met ? 'second' : 'bad'">
+        {{ t(m.met ? 'availability.met' : 'availability.missed') }}
+      </td>
     </DataTable>
   </ContentSection>
 </template>

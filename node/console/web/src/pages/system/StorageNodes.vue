@@ -15,11 +15,19 @@ const { data } = useLoad((o) => unwrap(client.GET('/api/v1/storage-nodes', { ...
 
 <template>
   <ContentSection v-if="data?.length" class="dense" :title="t('availability.nodes')">
-    <DataTable v-slot="{ row: n }" :columns="[t('availability.address'), t('availability.disk')]" :rows="data" row-key="address">
+    <DataTable
+      v-slot="{ row: n }"
+      :columns="[t('availability.address'), t('availability.disk')]"
+      :rows="data"
+      row-key="address"
+    >
       <td>{{ n.address }}</td>
       <td v-if="n.up">
         <span class="inline">
-          <Meter :part="1 - n.free_bytes / (n.size_bytes || 1)" :tone="n.free_bytes > n.size_bytes / 5 ? 'low' : 'medium'" />
+          <Meter
+            :part="1 - n.free_bytes / (n.size_bytes || 1)"
+            :tone="n.free_bytes > n.size_bytes / 5 ? 'low' : 'medium'"
+          />
           <span class="note">{{ formatBytes(n.size_bytes - n.free_bytes) }} / {{ formatBytes(n.size_bytes) }}</span>
         </span>
       </td>

@@ -12,17 +12,26 @@ import { formatTime } from '../../words/format'
 /** A page before and after a change. Its screenshot arrives later than the rest, with the browser's next visit. */
 const { site, id, visited } = defineProps<{ site: string; id: string; visited?: string; past: boolean }>()
 const { t } = useI18n()
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/website-evidence/{site}/{id}', { ...o, params: { path: { site, id } } })), {
-  watch: () => visited,
-})
+const { data, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/website-evidence/{site}/{id}', { ...o, params: { path: { site, id } } })),
+  {
+    watch: () => visited,
+  },
+)
 const save = (name: string, content: BlobPart) => download(`${site}-${id}-${name}`, new Blob([content]))
 const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0))
 </script>
 
 <template>
-  <ContentSection class="evidence" :title="t('websites.evidence')" :note="data && `${nameOf(site)} ${formatTime(data.at)}`">
+  <ContentSection
+    class="evidence"
+    :title="t('websites.evidence')"
+    :note="data && `${nameOf(site)} ${formatTime(data.at)}`"
+  >
     <template #end>
-      <button v-if="data?.source" class="link" @click="save('source.txt', data.source)">{{ t('websites.source') }}</button>
+      <button v-if="data?.source" class="link" @click="save('source.txt', data.source)">
+        {{ t('websites.source') }}
+      </button>
     </template>
     <ErrorMessage :text="error" />
     <template v-if="data">
@@ -37,7 +46,13 @@ const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charC
         </figure>
       </div>
       <p v-if="Object.values(data.change).some(Boolean)" class="second">{{ t('websites.change', data.change) }}</p>
-      <div v-if="data.added || data.removed" class="lines" role="group" tabindex="0" :aria-label="t('websites.evidence')">
+      <div
+        v-if="data.added || data.removed"
+        class="lines"
+        role="group"
+        tabindex="0"
+        :aria-label="t('websites.evidence')"
+      >
         <p v-for="(line, i) in data.added" :key="`+${i}`" class="added">+ {{ line }}</p>
         <p v-for="(line, i) in data.removed" :key="i" class="second">− {{ line }}</p>
       </div>

@@ -6,12 +6,17 @@ import type { Alert } from '../../api/client'
 const { alert } = defineProps<{ alert: Alert }>()
 const { t } = useI18n()
 const label = (name: string) => alert.metadata?.[`website_${name}`]?.[0]
-const query = () => ({ website: `${label('owner')}/${label('id')}`, evidence: label('evidence') && `${label('id')}/${alert.origin}/${label('evidence')}` })
+const query = () => ({
+  website: `${label('owner')}/${label('id')}`,
+  evidence: label('evidence') && `${label('id')}/${alert.origin}/${label('evidence')}`,
+})
 </script>
 
 <template>
   <p class="of-website spread">
     <span>{{ t('websites.entry.id') }} {{ label('id') }} · {{ label('url') }}</span>
-    <RouterLink class="button small" :to="{ path: '/watch/websites', query: query() }">{{ t('websites.open') }}</RouterLink>
+    <RouterLink class="button small" :to="{ path: '/watch/websites', query: query() }">
+      {{ t('websites.open') }}
+    </RouterLink>
   </p>
 </template>

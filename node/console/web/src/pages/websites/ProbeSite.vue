@@ -15,9 +15,14 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
 </script>
 
 <template>
-  <ContentSection :title="t('websites.vantage', { site: nameOf(site) })" :note="sighting?.at && formatTime(sighting.at)">
+  <ContentSection
+    :title="t('websites.vantage', { site: nameOf(site) })"
+    :note="sighting?.at && formatTime(sighting.at)"
+  >
     <template #end>
-      <span :class="tone[reach]">{{ [t(`websites.reach.${reach}`), sighting?.status].filter(Boolean).join(' · ') }}</span>
+      <span :class="tone[reach]">
+        {{ [t(`websites.reach.${reach}`), sighting?.status].filter(Boolean).join(' · ') }}
+      </span>
     </template>
     <template v-if="sighting">
       <ul class="spread">
@@ -30,7 +35,9 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
         <template v-for="(r, i) in sighting.names" :key="i">
           <dt>{{ r.resolver || t('websites.resolver') }}</dt>
           <dd>
-            <span :class="{ bad: r.wrong || r.error }">{{ translateServerText(r.error) || r.addresses?.join(', ') }}</span>
+            <span :class="{ bad: r.wrong || r.error }">
+              {{ translateServerText(r.error) || r.addresses?.join(', ') }}
+            </span>
           </dd>
         </template>
         <template v-if="sighting.certificate">

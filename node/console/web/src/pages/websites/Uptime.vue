@@ -12,13 +12,20 @@ const bars = computed(() =>
   (hours.rounds ?? []).map((rounds, i) => {
     const failed = hours.failed?.[i] ?? 0
     const at = formatDateTime(new Date(Date.parse(hours.newest!) - i * 3_600_000).toJSON())
-    return { state: { looked: rounds, failed, all: failed && failed === rounds }, title: `${at} ${t('websites.failed', { rounds, failed })}` }
+    return {
+      state: { looked: rounds, failed, all: failed && failed === rounds },
+      title: `${at} ${t('websites.failed', { rounds, failed })}`,
+    }
   }),
 )
 </script>
 
 <template>
-  <span class="uptime" role="img" :aria-label="t('websites.failed', { rounds: sum(hours.rounds ?? []), failed: sum(hours.failed ?? []) })">
+  <span
+    class="uptime"
+    role="img"
+    :aria-label="t('websites.failed', { rounds: sum(hours.rounds ?? []), failed: sum(hours.failed ?? []) })"
+  >
     <i v-for="b in bars" :key="b.title" :class="b.state" :title="b.title" />
   </span>
 </template>

@@ -51,7 +51,9 @@ async function checkUrl() {
         <p v-for="(s, i) in found.trace" :key="i" class="step">
           <span class="note">{{ s.type }}</span>
           <code>{{ s.url }}</code>
-          <span :class="s.inward || s.program ? 'bad' : 'second'" :title="s.error">{{ s.inward ? t('websites.inward') : s.status || '—' }}</span>
+          <span :class="s.inward || s.program ? 'bad' : 'second'" :title="s.error">
+            {{ s.inward ? t('websites.inward') : s.status || '—' }}
+          </span>
         </p>
       </details>
     </template>

@@ -22,7 +22,8 @@ const fields: Field[] = [
   { name: 'inside', type: 'checkbox' },
   { name: 'paused', type: 'checkbox' },
 ]
-const normalize = (value: Entry[keyof Entry]) => (Array.isArray(value) ? value.map((v) => v.trim()).filter(Boolean) : value || undefined)
+const normalize = (value: Entry[keyof Entry]) =>
+  Array.isArray(value) ? value.map((v) => v.trim()).filter(Boolean) : value || undefined
 
 async function save(draft: Entry) {
   const { id, url } = draft
@@ -40,5 +41,12 @@ async function remove() {
 </script>
 
 <template>
-  <Edit :title="entry.id ?? t('websites.add')" words="websites.entry" :value="entry" :fields="fields" :save="save" :remove="entry.id ? remove : undefined" />
+  <Edit
+    :title="entry.id ?? t('websites.add')"
+    words="websites.entry"
+    :value="entry"
+    :fields="fields"
+    :save="save"
+    :remove="entry.id ? remove : undefined"
+  />
 </template>

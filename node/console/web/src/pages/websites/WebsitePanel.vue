@@ -28,16 +28,23 @@ const { t, locale } = useI18n()
 const { run, error } = useAction()
 const [owner, id = ''] = which.split('/')
 const params = { path: { id } }
-const { data: w, error: loadError } = useLoad((o) => unwrap(client.GET('/api/v1/websites/{id}', { ...o, params: { ...params, query: { owner } } })), {
-  every: 2000,
-})
+const { data: w, error: loadError } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/websites/{id}', { ...o, params: { ...params, query: { owner } } })),
+  {
+    every: 2000,
+  },
+)
 
 const findings = computed(() => (w.value ? findingsOf(w.value) : []))
 const acceptable = computed(() => findings.value.filter((f) => f.lens !== 'reach' && f.lens !== 'checkup'))
-const sightings = computed(() => w.value?.vantages.flatMap((v) => (v.sighting ? { ...v.sighting, site: v.site } : [])) ?? [])
+const sightings = computed(
+  () => w.value?.vantages.flatMap((v) => (v.sighting ? { ...v.sighting, site: v.site } : [])) ?? [],
+)
 const checker = computed(() => sightings.value.find((s) => s.checkups) ?? sightings.value[0])
 const episodes = computed(() =>
-  sightings.value.flatMap((s) => s.episodes?.map((e) => ({ ...e, site: s.site })) ?? []).sort((a, b) => Date.parse(b.since) - Date.parse(a.since)),
+  sightings.value
+    .flatMap((s) => s.episodes?.map((e) => ({ ...e, site: s.site })) ?? [])
+    .sort((a, b) => Date.parse(b.since) - Date.parse(a.since)),
 )
 
 /** The evidence that the URL names as website/probe site/id, or else that of the ongoing problem. */
@@ -58,7 +65,9 @@ const evidence = computed(() => {
 /** Only the findings that the dialog showed are accepted, and none that arrived since. */
 const accepting = ref<typeof acceptable.value>()
 async function accept() {
-  await unwrap(client.POST('/api/v1/websites/{id}/accept', { params, body: { findings: accepting.value!.flatMap((f) => f.ids) } }))
+  await unwrap(
+    client.POST('/api/v1/websites/{id}/accept', { params, body: { findings: accepting.value!.flatMap((f) => f.ids) } }),
+  )
   accepting.value = undefined
   toast(t('websites.accepted'))
 }
@@ -77,13 +86,21 @@ async function check() {
     <template v-if="w">
       <h2 class="title">{{ w.name || w.id }}</h2>
       <p class="second">
-        {{ [w.unit, t('websites.entered', { site: nameOf(w.owner) }), `${t('websites.month')} ${available(w)}`].filter(Boolean).join(' · ') }}
+        {{
+          [w.unit, t('websites.entered', { site: nameOf(w.owner) }), `${t('websites.month')} ${available(w)}`]
+            .filter(Boolean)
+            .join(' · ')
+        }}
       </p>
       <p class="inline">
-        <RouterLink class="button main" :to="{ path: '/alerts', query: { q: `website:${id}` } }">{{ t('assets.alerts') }}</RouterLink>
+        <RouterLink class="button main" :to="{ path: '/alerts', query: { q: `website:${id}` } }">
+          {{ t('assets.alerts') }}
+        </RouterLink>
         <template v-if="owner === tree.root?.site && hasRight('triage')">
           <button class="button" @click="run(check)">{{ t('websites.check') }}</button>
-          <button v-if="acceptable.length" class="button" @click="accepting = acceptable">{{ t('websites.accept') }}…</button>
+          <button v-if="acceptable.length" class="button" @click="accepting = acceptable">
+            {{ t('websites.accept') }}…
+          </button>
           <button class="button" @click="emit('edit', w)">{{ t('assets.edit') }}</button>
         </template>
       </p>
@@ -104,7 +121,9 @@ async function check() {
   >
     <p v-if="checker.forbidden" class="second inline" :title="checker.forbidden">
       {{ t('websites.forbidden') }}
-      <RouterLink v-if="checker.site === tree.root?.site" class="button small" to="/assets/scans">{{ t('websites.authorise') }}</RouterLink>
+      <RouterLink v-if="checker.site === tree.root?.site" class="button small" to="/assets/scans">
+        {{ t('websites.authorise') }}
+      </RouterLink>
     </p>
     <details v-for="(c, i) in checker.checkups" :key="c.at" :open="!i">
       <summary>{{ formatDateTime(c.at) }} {{ t('websites.checkup', { ...c, n: c.weaknesses?.length ?? 0 }) }}</summary>
@@ -119,12 +138,22 @@ async function check() {
     <p v-for="(e, i) in episodes" :key="i" class="line">
       <span class="note">{{ formatTime(e.since) }}</span>
       <span>
-        {{ t(`websites.kind.${e.kind}`) }} · {{ nameOf(e.site) }} · {{ e.until ? t('websites.ended', { at: formatTime(e.until) }) : t('websites.ongoing') }}
+        {{ t(`websites.kind.${e.kind}`) }} · {{ nameOf(e.site) }} ·
+        {{ e.until ? t('websites.ended', { at: formatTime(e.until) }) : t('websites.ongoing') }}
       </span>
-      <button v-if="e.evidence" class="link" @click="named = `${id}/${e.site}/${e.evidence}`">{{ t('websites.evidence') }}</button>
+      <button v-if="e.evidence" class="link" @click="named = `${id}/${e.site}/${e.evidence}`">
+        {{ t('websites.evidence') }}
+      </button>
     </p>
   </ContentSection>
-  <ConfirmDialog v-if="accepting" :title="w?.name || id" :verb="t('websites.accept')" :error="error" @yes="run(accept)" @no="accepting = undefined">
+  <ConfirmDialog
+    v-if="accepting"
+    :title="w?.name || id"
+    :verb="t('websites.accept')"
+    :error="error"
+    @yes="run(accept)"
+    @no="accepting = undefined"
+  >
     <p class="second">{{ t('websites.accept_then') }}</p>
     <Reason v-for="f in accepting" :key="f.id" :sign="f" />
   </ConfirmDialog>

@@ -4,7 +4,10 @@ export default {
   alertlist: {
     total: ['{0} 组，归并为 {1} 行', '{0} groups in {1} rows'],
     others: ['另 {n} 条规则', 'and 1 more rule | and {n} more rules'],
-    alongside: ['同一请求另有 {n} 组告警，此处的操作一并生效。', 'The same request raised {n} more. Actions here apply to them too.'],
+    alongside: [
+      '同一请求另有 {n} 组告警，此处的操作一并生效。',
+      'The same request raised {n} more. Actions here apply to them too.',
+    ],
     fold: ['合并同一请求的告警', 'One row per request'],
     unfold: ['展开或收起同一请求的告警', 'Show or hide the other rules of a request'],
     more: ['加载更多（已显示 {n} 行，共 {all} 行）', 'Show more ({n} of {all})'],
@@ -15,7 +18,10 @@ export default {
     no_asset: ['未关联资产', 'No asset'],
     and: ['；', '; '],
     references: ['参考资料', 'References'],
-    by_class: ['以上是该类规则的通用说明，请结合证据研判。', 'This holds for the class of the rule; judge by the evidence.'],
+    by_class: [
+      '以上是该类规则的通用说明，请结合证据研判。',
+      'This holds for the class of the rule; judge by the evidence.',
+    ],
     by: {
       title: ['分组', 'Group by'],
       none: ['不分组', 'No grouping'],
@@ -38,7 +44,10 @@ export default {
         '将作用于符合当前筛选条件的 {n} 组，含尚未加载的，不含此后新增的。一次最多 {limit} 组，完成后可撤销。',
         'This applies to the {n} groups that match the filter now, loaded or not. The limit is {limit} at once. It can be undone.',
       ],
-      too_many: ['符合条件的有 {n} 组，超过一次 {limit} 组的上限，请缩小筛选范围', '{n} groups match, over the limit of {limit} at once. Narrow the filter'],
+      too_many: [
+        '符合条件的有 {n} 组，超过一次 {limit} 组的上限，请缩小筛选范围',
+        '{n} groups match, over the limit of {limit} at once. Narrow the filter',
+      ],
       progress: ['已处理 {n} 组，共 {all} 组', '{n} of {all} done'],
     },
     block: {

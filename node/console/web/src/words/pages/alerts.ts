@@ -38,8 +38,15 @@ export default {
     blocked: ['已下令封禁', 'Block ordered'],
     isolated: ['已下令隔离', 'Isolation ordered'],
     addresses: ['{n} 个地址', '{n} addresses'],
-    block: { address: ['封禁 {address}', 'Block {address}'], done: ['已下令封禁 {address}', 'Block of {address} ordered'] },
-    outcome: { attempt: ['攻击尝试', 'Attempt'], failed: ['攻击失败', 'Failed'], likely_succeeded: ['疑似成功', 'Likely succeeded'] },
+    block: {
+      address: ['封禁 {address}', 'Block {address}'],
+      done: ['已下令封禁 {address}', 'Block of {address} ordered'],
+    },
+    outcome: {
+      attempt: ['攻击尝试', 'Attempt'],
+      failed: ['攻击失败', 'Failed'],
+      likely_succeeded: ['疑似成功', 'Likely succeeded'],
+    },
     roles: {
       unknown: ['无法判定', 'Unknown'],
       inside: ['内网地址', 'Internal address'],
@@ -140,12 +147,21 @@ export default {
       held: ['{who} 已先行处置', '{who} got there first'],
       unknown: ['本站点已无该告警', 'This site has the alert no longer'],
       address: ['该地址不能封禁：{text}', 'Not blocked: {text}'],
-      victim: ['{address} 是受害主机；要切断它，请使用“隔离主机”', '{address} is the victim; to cut it off, isolate it'],
+      victim: [
+        '{address} 是受害主机；要切断它，请使用“隔离主机”',
+        '{address} is the victim; to cut it off, isolate it',
+      ],
       no_attacker: ['这条告警没有攻击源地址，无法封禁', 'The alert has no address of an attacker to block'],
       no_victim: ['无法判定受害主机', 'The alert does not tell which host is the victim'],
-      broad: ['这条告警没有规则号或这一端的地址，抑制会波及别的告警', 'It names no rule or no such end, so other alerts would be suppressed too'],
+      broad: [
+        '这条告警没有规则号或这一端的地址，抑制会波及别的告警',
+        'It names no rule or no such end, so other alerts would be suppressed too',
+      ],
       site: ['目标站点无法查看该告警', 'That site does not see this alert'],
-      foreign: ['这条告警来自第三方平台，抑制下发不到那里', 'A third-party platform has raised it, and takes no suppressions'],
+      foreign: [
+        '这条告警来自第三方平台，抑制下发不到那里',
+        'A third-party platform has raised it, and takes no suppressions',
+      ],
       old: ['该告警已过保存期，不再保存处置记录', 'It is too old for decisions about it to be kept'],
       several: ['{n} 组未处理。第一组：{reason}', '{n} were left alone. The first: {reason}'],
     },
@@ -165,7 +181,10 @@ export default {
       source: ['该来源，不再告警', 'Is silent for this source'],
       target: ['该目标，不再告警', 'Is silent for this target'],
       days: ['有效天数', 'For how many days'],
-      then: ['作为策略下发到{places}；其间只计数，不留告警。', 'Goes to {places} as a policy. Matches are counted and leave no alert.'],
+      then: [
+        '作为策略下发到{places}；其间只计数，不留告警。',
+        'Goes to {places} as a policy. Matches are counted and leave no alert.',
+      ],
     },
     order: {
       blocklist: ['封禁至 {until}', 'Block until {until}'],
@@ -177,7 +196,10 @@ export default {
     verdict: {
       between: ['{source} → {target}', '{source} → {target}'],
       once: ['{parties} 命中 1 次，在{place}发现。', '{parties} matched once, seen in {place}.'],
-      many: ['{parties} 在 {span}内命中 {n} 次，在{place}发现。', '{parties} matched {n} times in {span}, seen in {place}.'],
+      many: [
+        '{parties} 在 {span}内命中 {n} 次，在{place}发现。',
+        '{parties} matched {n} times in {span}, seen in {place}.',
+      ],
       asset: ['涉及{name}。', ' It concerns {name}.'],
     },
     road: {
@@ -190,7 +212,10 @@ export default {
       here: ['当前站点', 'you see it here'],
       delivered: ['已上报', 'Delivered upward'],
       pending: ['待上报', 'Pending upward'],
-      gone: ['记录库已不再保存这条记录，只剩事件库里的摘要。', 'The ledger keeps the record no longer; the event store has this summary.'],
+      gone: [
+        '记录库已不再保存这条记录，只剩事件库里的摘要。',
+        'The ledger keeps the record no longer; the event store has this summary.',
+      ],
     },
     why: {
       title: ['告警依据', 'Why it was raised'],
@@ -208,7 +233,10 @@ export default {
       asset: ['资产', 'Asset'],
       session: ['会话', 'Session'],
       amount: ['{n} 包 {bytes}', '{n} packets, {bytes}'],
-      figures: ['{protocols}，发 {sent}，收 {received}，历时 {seconds} 秒', '{protocols}; sent {sent}; got {received}; {seconds} s'],
+      figures: [
+        '{protocols}，发 {sent}，收 {received}，历时 {seconds} 秒',
+        '{protocols}; sent {sent}; got {received}; {seconds} s',
+      ],
     },
     evidence: {
       title: ['证据与相关', 'Evidence and related'],

@@ -4,12 +4,21 @@ export default {
   attacks: {
     title: ['攻击链', 'Attacks'],
     breaches: ['{n} 条疑似攻击成功', '{n} with signs of a breach'],
-    ratio: ['原始告警 {alerts} 条，归并后另余 {loose} 组，压缩比 {ratio} : 1', '{alerts} alerts → these attacks and {loose} groups ({ratio} : 1)'],
+    ratio: [
+      '原始告警 {alerts} 条，归并后另余 {loose} 组，压缩比 {ratio} : 1',
+      '{alerts} alerts → these attacks and {loose} groups ({ratio} : 1)',
+    ],
     size: ['{n} 条告警，{open} 组无人处理', '{n} alerts, {open} open'],
     victims: ['受害目标', 'Victims'],
-    raised: ['经过 {n} 个阶段且已进入内部，等级高于其中任何一条', 'More severe than any of its alerts: {n} stages, and inside'],
+    raised: [
+      '经过 {n} 个阶段且已进入内部，等级高于其中任何一条',
+      'More severe than any of its alerts: {n} stages, and inside',
+    ],
     all: ['全部攻击链', 'All attacks'],
-    some_steps: ['此处及按钮仅涉及 {all} 组中的 {n} 组，完整内容见下方列表', 'These, and the buttons, cover {n} of {all} groups; the list below has all'],
+    some_steps: [
+      '此处及按钮仅涉及 {all} 组中的 {n} 组，完整内容见下方列表',
+      'These, and the buttons, cover {n} of {all} groups; the list below has all',
+    ],
     gravest: ['只列出最严重的 {n} 条', 'Only the {n} most severe are listed'],
     similar: {
       title: ['其他来源的相似攻击', 'Similar attacks from other sources'],

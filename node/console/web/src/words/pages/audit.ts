@@ -3,7 +3,10 @@ import type { Words } from '..'
 export default {
   audit: {
     title: ['审计', 'Audit'],
-    sum: ['{day} {n} 条，{refused} 条被拒绝，{locked} 个账号锁定过', '{day} {n} records, {refused} refused, accounts locked: {locked}'],
+    sum: [
+      '{day} {n} 条，{refused} 条被拒绝，{locked} 个账号锁定过',
+      '{day} {n} records, {refused} refused, accounts locked: {locked}',
+    ],
     today: ['今天', 'Today'],
     day: ['日期，留空为全部', 'Day; empty for all'],
     all_sites: ['本站和全部下级', 'This site and all below'],
@@ -47,7 +50,10 @@ export default {
       'The {n} hollow ones are not signed for yet. A change to the others would be found out.',
     ],
     signed: ['上级已全部签收，记录如被篡改可被发现。', 'All are signed for above: a change here would be found out.'],
-    top: ['本站无上级签收，请定期导出校验文件并异地保存。', 'No site above signs for this one: export the proof now and then, and keep it elsewhere.'],
+    top: [
+      '本站无上级签收，请定期导出校验文件并异地保存。',
+      'No site above signs for this one: export the proof now and then, and keep it elsewhere.',
+    ],
     below: ['下级的链', 'Chains below'],
     agree: ['{n} 个下级送来的均校验通过', 'All that was sent holds (sites: {n})'],
     disputed: ['{names}不一致', 'Does not hold: {names}'],
@@ -69,7 +75,10 @@ export default {
     },
     first: ['开始日期', 'First day'],
     last: ['结束日期', 'Last day'],
-    export_help: ['校验文件可离线校验。导出操作将记入审计。', 'A proof is checked without a network. The export gets a record too.'],
+    export_help: [
+      '校验文件可离线校验。导出操作将记入审计。',
+      'A proof is checked without a network. The export gets a record too.',
+    ],
     part: ['系统', 'system'],
     user: ['用户 {n}', 'user {n}'],
     stranger: ['未登录用户', 'not logged in'],

@@ -22,7 +22,10 @@ export default {
     unheard: ['无日志', 'no events'],
     idle: ['该时段无日志或流量符合它的描述', 'No event of these days fits its description'],
     idle_help: ['请用 fengsui business check 对其日志进行测试。', 'Try it on its logs with fengsui business check.'],
-    sentence: ['{acts} 次操作，读取 {rows} 条，其中敏感数据 {sensitive} 条。', '{acts} acts read {rows} rows, {sensitive} of them sensitive.'],
+    sentence: [
+      '{acts} 次操作，读取 {rows} 条，其中敏感数据 {sensitive} 条。',
+      '{acts} acts read {rows} rows, {sensitive} of them sensitive.',
+    ],
     newest: ['最近的告警', 'Newest alerts'],
     calm: ['该时段无异常行为。', 'Nothing abnormal in these days.'],
     graph: ['数据访问关系', 'Who reads what'],
@@ -78,15 +81,30 @@ export default {
       rows: ['{n} 条', '{n} rows'],
     },
     gap: {
-      events: ['无匹配的记录：可能尚未入库，或已过保存期。', 'No stored event fits: they may not have arrived yet, or are no longer kept.'],
-      cut: ['记录未完整读取或有节点未响应，实际数量可能更多。', 'Not all events were read, or a node has not answered: amounts are at least these.'],
-      person: ['部分账号无法通过通讯录和日志关联到人员。', 'Neither the directory nor the log says whose an account is.'],
-      machine: ['部分地址无法通过 DHCP 记录和资产关联到终端。', 'Neither a DHCP lease nor the assets say which machine had an address.'],
+      events: [
+        '无匹配的记录：可能尚未入库，或已过保存期。',
+        'No stored event fits: they may not have arrived yet, or are no longer kept.',
+      ],
+      cut: [
+        '记录未完整读取或有节点未响应，实际数量可能更多。',
+        'Not all events were read, or a node has not answered: amounts are at least these.',
+      ],
+      person: [
+        '部分账号无法通过通讯录和日志关联到人员。',
+        'Neither the directory nor the log says whose an account is.',
+      ],
+      machine: [
+        '部分地址无法通过 DHCP 记录和资产关联到终端。',
+        'Neither a DHCP lease nor the assets say which machine had an address.',
+      ],
     },
     evidence: {
       title: ['把这次溯源封成证据包？', 'Seal this trace as evidence?'],
       verb: ['生成证据包', 'Seal evidence'],
-      holds: ['包含溯源结果和 {n} 条原始记录，由本级用 SM2 签名', 'It holds the trace and {n} events, signed by this site with SM2'],
+      holds: [
+        '包含溯源结果和 {n} 条原始记录，由本级用 SM2 签名',
+        'It holds the trace and {n} events, signed by this site with SM2',
+      ],
       audit: ['SM3 摘要、取证人和理由记入审计', 'Its SM3 digest, your name and the reason go into the audit'],
       verify: ['fengsui business verify 可以离线验证', 'fengsui business verify checks it offline'],
       why: ['理由', 'Reason'],

@@ -28,9 +28,15 @@ export default {
     archived: ['{at} 归档，只能查看', 'Archived {at}, read-only'],
     not_known: ['待核实', 'not known yet'],
     advice: ['预案建议：{level}', 'The plan advises: {level}'],
-    regrade_help: ['级别变更后，报告和处置时限重新起算。', 'With a new level, the clocks for reports and remediation start again.'],
+    regrade_help: [
+      '级别变更后，报告和处置时限重新起算。',
+      'With a new level, the clocks for reports and remediation start again.',
+    ],
     stated_help: ['记录会写明由你代记。', 'The record says that you wrote it down for them.'],
-    stated_unsigned: ['按电话意见记录后可继续办理，本人须在时限内补签。', 'Work goes on by their word; they owe the signature within its time.'],
+    stated_unsigned: [
+      '按电话意见记录后可继续办理，本人须在时限内补签。',
+      'Work goes on by their word; they owe the signature within its time.',
+    ],
     unsigned: ['待补签', 'unsigned'],
     signed: ['已用本人的 SM2 密钥签名', 'Signed with their own SM2 key'],
     chains: ['审批与签名', 'Approvals'],
@@ -45,7 +51,10 @@ export default {
     not_retested: ['未复测', 'Not retested'],
     seal: {
       title: ['档案核对', 'Archive check'],
-      same: ['本级的 {n} 条记录与{site}结案时的摘要一致。', 'The {n} events here match the digest that {site} took at closing.'],
+      same: [
+        '本级的 {n} 条记录与{site}结案时的摘要一致。',
+        'The {n} events here match the digest that {site} took at closing.',
+      ],
       differs: [
         '本级记录与{site}结案时的摘要不一致，缺少 {missing} 条。',
         'The events here do not match the digest that {site} took at closing; {missing} are missing.',
@@ -71,10 +80,19 @@ export default {
       },
       consequence: {
         defence: ['损害国防或国际关系', 'Harm defence or international relations'],
-        property: ['损害国家财产、公共利益，或个人财产、人身安全', 'Harm state property, the public interest, or people and their property'],
-        crime: ['妨碍防范和打击间谍、渗透及有组织犯罪', 'Hinder work against espionage, infiltration or organised crime'],
+        property: [
+          '损害国家财产、公共利益，或个人财产、人身安全',
+          'Harm state property, the public interest, or people and their property',
+        ],
+        crime: [
+          '妨碍防范和打击间谍、渗透及有组织犯罪',
+          'Hinder work against espionage, infiltration or organised crime',
+        ],
         inquiries: ['妨碍行政机关查处违法、渎职行为', 'Hinder inquiries into offences or neglect of duty'],
-        oversight: ['干扰政府部门的监督、管理、检查和审计', 'Disturb supervision, administration, inspections or audits'],
+        oversight: [
+          '干扰政府部门的监督、管理、检查和审计',
+          'Disturb supervision, administration, inspections or audits',
+        ],
         infrastructure: ['危害关键基础设施或政府信息系统', 'Endanger critical infrastructure or government systems'],
         market: ['扰乱市场秩序，造成不公平竞争', 'Distort markets or competition'],
         secrets: ['可据以推断国家秘密', 'Let a state secret be inferred'],
@@ -313,10 +331,16 @@ export default {
       saved: ['{at} 已保存', 'saved {at}'],
       unsaved: ['未保存', 'not saved yet'],
       abandon: ['内容未能保存，是否仍要离开？', 'What you typed last could not be saved. Leave all the same?'],
-      merged: ['多人同时编辑此项，内容均已保留，请合并后报送。', 'Somebody wrote here at the same time. Both texts are kept: make one of them.'],
+      merged: [
+        '多人同时编辑此项，内容均已保留，请合并后报送。',
+        'Somebody wrote here at the same time. Both texts are kept: make one of them.',
+      ],
       preview: ['预览', 'Preview'],
       to_sign: ['待签', 'unsigned'],
-      anew: ['签名仅对签署时的内容有效，修改后须重新签名。', 'A signature holds for the text that was signed; a change needs new ones.'],
+      anew: [
+        '签名仅对签署时的内容有效，修改后须重新签名。',
+        'A signature holds for the text that was signed; a change needs new ones.',
+      ],
       changed: ['已修改{fields}', 'changed: {fields}'],
       correct: ['新建版本', 'Write a new version'],
       receipts: ['回执', 'Receipts'],

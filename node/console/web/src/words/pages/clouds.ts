@@ -25,7 +25,10 @@ export default {
     sources: ['告警最多的来源', 'Sources of most alerts'],
     targets: ['告警最多的目标', 'Targets of most alerts'],
     probes: ['看到这些流量的探针', 'Probes that see this traffic'],
-    blind: ['近 24 小时没有探针看到这里的流量，无告警不代表安全。', 'No probe has seen traffic here in 24 hours, so no alerts does not mean all is well.'],
+    blind: [
+      '近 24 小时没有探针看到这里的流量，无告警不代表安全。',
+      'No probe has seen traffic here in 24 hours, so no alerts does not mean all is well.',
+    ],
     view: {
       boundary: ['云边界', 'Boundary'],
       'in-vpc': ['VPC 内部', 'In VPCs'],
@@ -57,7 +60,10 @@ export default {
     secret: ['密钥（留空则不变）', 'Secret (none: as it was)'],
     endpoint: ['专有云的接口地址', 'Endpoint of a dedicated cloud'],
     roots: ['它的根证书（PEM）', 'Its root certificate (PEM)'],
-    vpcs: ['私网流量按 VNI 或这里写的网段归到 VPC。', 'Private traffic belongs to a VPC by its VNI, or by the networks given here.'],
+    vpcs: [
+      '私网流量按 VNI 或这里写的网段归到 VPC。',
+      'Private traffic belongs to a VPC by its VNI, or by the networks given here.',
+    ],
     add_vpc: ['新增 VPC', 'Add a VPC'],
     read: ['上次读取', 'Last read'],
     reading: ['正在读取', 'being read'],

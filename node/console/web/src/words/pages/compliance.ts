@@ -27,7 +27,10 @@ export default {
     means: {
       met: ['系统检查项全部符合。', 'Everything that the system looks at holds.'],
       missing: ['当前不符合，导出文件将如实记录。', 'Not met now; an exported file says so too.'],
-      unknown: ['系统无法自证，需向检查人员出示材料。', 'The system cannot prove this by itself: show it to the inspector.'],
+      unknown: [
+        '系统无法自证，需向检查人员出示材料。',
+        'The system cannot prove this by itself: show it to the inspector.',
+      ],
     },
     looked: ['检查内容', 'Checks'],
     advice: ['整改建议', 'Remediation'],
@@ -51,6 +54,9 @@ export default {
     },
     export: ['导出 {n} 条', 'Export {n} clauses'],
     hardware: ['软件密钥无法满足的条款', 'Beyond keys in software'],
-    hardware_help: ['这些条款要求经认证的密码机或密码卡，无法通过配置满足。', 'These ask for a certified hardware module; no setting meets them.'],
+    hardware_help: [
+      '这些条款要求经认证的密码机或密码卡，无法通过配置满足。',
+      'These ask for a certified hardware module; no setting meets them.',
+    ],
   },
 } satisfies Words

@@ -2,7 +2,10 @@ import type { Words } from '..'
 
 export default {
   covers: {
-    assets: ['{entries} 个条目涉及内部地址，覆盖 {assets} 项已登记资产', 'Entries that cover internal addresses: {entries}. Registered assets: {assets}'],
+    assets: [
+      '{entries} 个条目涉及内部地址，覆盖 {assets} 项已登记资产',
+      'Entries that cover internal addresses: {entries}. Registered assets: {assets}',
+    ],
     networks: ['{entries} 个条目涉及内部地址', 'Entries that cover internal addresses: {entries}'],
     one: ['{address} 是内部地址或已登记资产', '{address} is an internal address or a registered asset'],
     line: ['第 {n} 行', 'line {n}'],
@@ -15,7 +18,10 @@ export default {
     more_assets: ['等 {n} 项资产', '{n} assets in all'],
     more_entries: ['另有 {n} 个条目', 'and {n} more entries'],
     confirm: {
-      block: ['已核实，确认封禁以上地址；相关业务将中断', 'Block these addresses, and interrupt the services that use them'],
+      block: [
+        '已核实，确认封禁以上地址；相关业务将中断',
+        'Block these addresses, and interrupt the services that use them',
+      ],
       isolate: ['已核实，确认隔离该主机；相关业务将中断', 'Isolate this host, and interrupt the services that use it'],
     },
     unconfirmed: ['请先核实并勾选确认', 'Check the address, and tick the confirmation first'],
@@ -24,6 +30,9 @@ export default {
       added: ['新增，已由 {lists} 覆盖', 'added, already covered by {lists}'],
       at: ['（仅限{sites}）', ' (only at {sites})'],
     },
-    adds_up: ['不同名称的名单叠加生效，其他名单不受影响。', 'Lists of different names add up: the others stay in force.'],
+    adds_up: [
+      '不同名称的名单叠加生效，其他名单不受影响。',
+      'Lists of different names add up: the others stay in force.',
+    ],
   },
 } satisfies Words

@@ -3,14 +3,22 @@ import type { Words } from '..'
 export default {
   data: {
     title: ['政务数据', 'Data'],
-    view: { posture: ['态势', 'Posture'], assets: ['数据资产', 'Assets'], sources: ['数据源', 'Sources'], classes: ['分类分级规则', 'Classes'] },
+    view: {
+      posture: ['态势', 'Posture'],
+      assets: ['数据资产', 'Assets'],
+      sources: ['数据源', 'Sources'],
+      classes: ['分类分级规则', 'Classes'],
+    },
     span: { '24h': ['24 小时', '24 hours'], '7d': ['7 天', '7 days'], '30d': ['30 天', '30 days'] },
     waiting: ['{n} 组数据安全告警尚未办结', 'Alerts about data that are not closed: {n}'],
     calm: ['无未办结的数据安全告警', 'No alert about data is open'],
     basis: ['依据 {sites} 个站点的 {n} 个数据源。', 'Sources: {n}, at sites: {sites}. '],
     unsearched: ['{n} 个数据源未能检索。', 'Sources that could not be searched: {n}. '],
     partial: ['较早的告警未计入。', 'Older alerts are not counted. '],
-    missed: ['本节点有 {n} 次接口调用未及时分析或登记。', 'Calls to APIs that this node could not judge or list: {n}. '],
+    missed: [
+      '本节点有 {n} 次接口调用未及时分析或登记。',
+      'Calls to APIs that this node could not judge or list: {n}. ',
+    ],
     threats: ['威胁', 'Threats'],
     threats_note: ['危急和高危 {n} 组', '{n} critical or high'],
     assets_note: ['3 级及以上 {n} 项，{unread} 项未完整读取', '{n} of grade 3 or more, {unread} not read whole'],
@@ -18,7 +26,10 @@ export default {
     weaknesses_note: ['从流量中发现，不主动探测', 'Seen in traffic, never probed'],
     alerts: ['数据安全告警', 'Alerts about data'],
     newest: ['最新的 {n} 组', 'the newest {n}'],
-    no_alerts: ['泄露、异常访问和接口漏洞会连同涉及的数据资产列在这里。', 'Leaks, abnormal access and weak APIs stand here with the asset they concern.'],
+    no_alerts: [
+      '泄露、异常访问和接口漏洞会连同涉及的数据资产列在这里。',
+      'Leaks, abnormal access and weak APIs stand here with the asset they concern.',
+    ],
     by_grade: ['按级别', 'By grade'],
     by_class: ['按类别', 'By class'],
     by_site: ['各站点 3 级及以上的资产', 'Grade 3 or more, by site'],
@@ -147,7 +158,11 @@ export default {
       credential: ['鉴别信息', 'Credentials'],
     },
     known_by: ['识别依据', 'Known by'],
-    by: { values: ['取值的格式', 'The form of its values'], columns: ['字段名或注释', 'Name or comment'], phrases: ['文中字样', 'Phrases'] },
+    by: {
+      values: ['取值的格式', 'The form of its values'],
+      columns: ['字段名或注释', 'Name or comment'],
+      phrases: ['文中字样', 'Phrases'],
+    },
     classes_help: [
       '本级或上级下发“数据分类分级”策略，即可增补或替换这些规则。',
       'A policy “Classes of data” from this site or one above adds to these or replaces them.',

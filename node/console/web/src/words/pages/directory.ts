@@ -20,8 +20,14 @@ export default {
     import_rows: ['导入 {n} 行', 'Import {n} rows'],
     imported: ['已导入 {n} 行', '{n} rows imported'],
     imported_partly: ['已导入 {n} 行，{bad} 行有错未导入', '{n} rows imported, {bad} bad rows left out'],
-    trial: ['将新增 {added} 条，修改 {changed} 条；{unchanged} 条没有变化。', '{added} will be new and {changed} changed; {unchanged} stay as they are.'],
-    bad: ['{n} 行有错，不导入；改好后可以整表再导一次。', '{n} bad rows are left out. The corrected table can be imported again.'],
+    trial: [
+      '将新增 {added} 条，修改 {changed} 条；{unchanged} 条没有变化。',
+      '{added} will be new and {changed} changed; {unchanged} stay as they are.',
+    ],
+    bad: [
+      '{n} 行有错，不导入；改好后可以整表再导一次。',
+      '{n} bad rows are left out. The corrected table can be imported again.',
+    ],
     fault: {
       missing: ['{column}未填写', '{column} is empty'],
       long: ['{column}太长', '{column} is too long'],
@@ -35,7 +41,10 @@ export default {
       ],
       unreadable: ['单元格有错误值，或者引号不配对（{text}）', '{text}'],
     },
-    overwrite: ['覆盖冲突的记录（勾选后可先查看将被替换的内容）', 'Overwrite conflicting entries (the preview shows what is replaced)'],
+    overwrite: [
+      '覆盖冲突的记录（勾选后可先查看将被替换的内容）',
+      'Overwrite conflicting entries (the preview shows what is replaced)',
+    ],
     clear_empty: ['空单元格清除原有的值', 'Empty cells clear stored values'],
     changes: ['将被替换的内容', 'Values that will be replaced'],
     change: ['{name}的{column}：{from} → {to}', '{name}, {column}: {from} → {to}'],
@@ -46,20 +55,32 @@ export default {
         '{n} 行的“编号”按表内序号处理；如果它是记录的编号，请把该列导入为“编号”。',
         'Rows whose ID is taken as the numbering of the table: {n}. If it is an ID, import the column as “id”.',
       ],
-      sheet_unit: ['{n} 行按工作表名称或上方标题归入单位。', 'Rows that take their unit from their sheet or a heading above: {n}.'],
+      sheet_unit: [
+        '{n} 行按工作表名称或上方标题归入单位。',
+        'Rows that take their unit from their sheet or a heading above: {n}.',
+      ],
       no_unit: ['{n} 条新记录无所属单位。', 'New entries without a unit: {n}.'],
       kept: ['{n} 个空单元格保留原有的值。', 'Empty cells that keep a stored value: {n}.'],
-      reference: ['{n} 行的上级单位或代理人所在的行有错，这一项暂不导入。', 'Rows entered without their parent or deputy, whose own row is bad: {n}.'],
+      reference: [
+        '{n} 行的上级单位或代理人所在的行有错，这一项暂不导入。',
+        'Rows entered without their parent or deputy, whose own row is bad: {n}.',
+      ],
     },
     undo: {
       latest: ['撤销最近一次导入', 'Undo the latest import'],
-      which: ['撤销本级最近一次{kind}导入，不论是谁导入的。', '{kind}: the latest import at this site is undone, whoever made it.'],
+      which: [
+        '撤销本级最近一次{kind}导入，不论是谁导入的。',
+        '{kind}: the latest import at this site is undone, whoever made it.',
+      ],
       effect: [
         '删除它新增的记录，恢复它修改的记录；导入后又改过的记录保持不变。',
         'What it added is removed, and what it changed is restored. Entries edited since then stay.',
       ],
       none: ['无可撤销的导入。', 'There is no import to undo.'],
-      done: ['已撤销导入：删除 {removed} 条，恢复 {restored} 条', 'Import undone: {removed} removed, {restored} restored'],
+      done: [
+        '已撤销导入：删除 {removed} 条，恢复 {restored} 条',
+        'Import undone: {removed} removed, {restored} restored',
+      ],
       partly: [
         '已部分撤销：删除 {removed} 条，恢复 {restored} 条，{refused} 条未撤销',
         'Partly undone: {removed} removed, {restored} restored, {refused} not undone',
@@ -180,7 +201,10 @@ export default {
     not_filed: ['未备案', 'not filed'],
     away: ['本人不在岗，{day} 回来', 'away until {day}'],
     roles: ['预案角色分工', 'Who holds the roles of the plan'],
-    vacant: ['{n} 个本级角色无人担任，暂由值班的人代办。', 'Roles of this tier that nobody holds: {n}. The duty room stands in.'],
+    vacant: [
+      '{n} 个本级角色无人担任，暂由值班的人代办。',
+      'Roles of this tier that nobody holds: {n}. The duty room stands in.',
+    ],
     filled: ['本级的角色都有人担任。', 'All roles of this tier are held.'],
     below: ['仅显示下级已备案的人员。', 'Only those who are filed are known here.'],
     add: {
@@ -188,8 +212,14 @@ export default {
       persons: ['新增人员', 'Add a person'],
     },
     help: {
-      units: ['单位的人员和账号组的成员，都以单位的角色办事。', 'Its persons, and the members of its group, act in its roles.'],
-      persons: ['备案人员及其电话上报上级，其余人员仅本级可见。', 'Who is filed is known to the sites above, with their number. Others are known only here.'],
+      units: [
+        '单位的人员和账号组的成员，都以单位的角色办事。',
+        'Its persons, and the members of its group, act in its roles.',
+      ],
+      persons: [
+        '备案人员及其电话上报上级，其余人员仅本级可见。',
+        'Who is filed is known to the sites above, with their number. Others are known only here.',
+      ],
     },
     filed: {
       leader: ['负责人', 'Leader'],

@@ -13,11 +13,17 @@ export default {
     import: {
       title: ['导入值班表', 'Import a roster'],
       done: ['值班表已生效', 'The roster is in force'],
-      bad: ['值班表有错，整表都不导入；请改正后重新选择文件。', 'The table has errors, so none of it is imported. Correct it and choose it again.'],
+      bad: [
+        '值班表有错，整表都不导入；请改正后重新选择文件。',
+        'The table has errors, so none of it is imported. Correct it and choose it again.',
+      ],
       cell: ['{column}“{value}”：', '{column} “{value}”:'],
       column: ['{column}：', '{column}:'],
       sets: ['将排定以下 {n} 个班次，其他日期不变。', 'It sets these shifts ({n}), and leaves other days as they are.'],
-      repeats: ['将替换现有排班并循环执行，第一周如下。', 'It replaces the roster and repeats. This is its first week.'],
+      repeats: [
+        '将替换现有排班并循环执行，第一周如下。',
+        'It replaces the roster and repeats. This is its first week.',
+      ],
       start: ['开始时间', 'Start'],
       shift: ['班次', 'Shift'],
     },

@@ -13,7 +13,10 @@ export default {
 
     reason: ['查看理由，如：核实攻击是否成功', 'Reason, such as: to see whether it worked'],
     fetch: ['查看证据', 'Show evidence'],
-    for_shift: ['本班次沿用此理由（最长 {hours} 小时，退出登录即失效）', 'Use it for my shift (up to {hours} hours, until I log out)'],
+    for_shift: [
+      '本班次沿用此理由（最长 {hours} 小时，退出登录即失效）',
+      'Use it for my shift (up to {hours} hours, until I log out)',
+    ],
     audited: [
       '证据留存在{site}，每次查看均将姓名和理由记入两端的审计日志',
       'It is kept in {site}. Each fetch is audited at both ends with your name and reason',
@@ -28,11 +31,20 @@ export default {
     ],
     fetched: ['取自{site}', 'From {site}'],
     none: ['{site}未留存这条告警的报文', '{site} has kept no packets of this alert'],
-    not_yours: ['原始证据留存在{site}，需分析员角色方可查看', 'The raw evidence is kept in {site}; analysts may see it'],
+    not_yours: [
+      '原始证据留存在{site}，需分析员角色方可查看',
+      'The raw evidence is kept in {site}; analysts may see it',
+    ],
     problem: {
-      unavailable: ['{site}失联。证据留存在该站点，请在链路恢复后重试', '{site} is offline. The evidence stays there until it is back'],
+      unavailable: [
+        '{site}失联。证据留存在该站点，请在链路恢复后重试',
+        '{site} is offline. The evidence stays there until it is back',
+      ],
       timeout: ['{site}响应超时，请重试', '{site} did not answer in time. Try again'],
-      not_found: ['{site}暂无该证据：仍在留存，或因存储已满而删除', '{site} does not have it: it is still being recorded, or was deleted to make room'],
+      not_found: [
+        '{site}暂无该证据：仍在留存，或因存储已满而删除',
+        '{site} does not have it: it is still being recorded, or was deleted to make room',
+      ],
     },
 
     view: {
@@ -49,14 +61,20 @@ export default {
     show_headers: ['展开头部', 'Show headers'],
     hide_headers: ['收起头部', 'Hide headers'],
     unpacked: ['已解压 {encoding}', '{encoding} decompressed'],
-    no_request: ['留存的报文中无对应请求：请求早于留存范围，或未被采集到', 'The kept packets lack the request: it came before them, or was not captured'],
+    no_request: [
+      '留存的报文中无对应请求：请求早于留存范围，或未被采集到',
+      'The kept packets lack the request: it came before them, or was not captured',
+    ],
     no_response: [
       '留存的报文中无响应：服务器未响应、响应晚于留存范围，或未被采集到。不能据此认定攻击失败',
       'The kept packets lack a response: there was none, it came after them, or it was not captured. The attack may still have worked',
     ],
     absent: ['留存的报文中无此内容', 'Not in the kept packets'],
     others: ['以上为第 {own} 个请求。本会话的其他请求：', 'That was request {own}. The others of this session:'],
-    part: ['共 {all} 字节，此处显示第 {from} 至 {to} 字节；其余请下载报文查看', 'Bytes {from} to {to} of {all}; download the packets for the rest'],
+    part: [
+      '共 {all} 字节，此处显示第 {from} 至 {to} 字节；其余请下载报文查看',
+      'Bytes {from} to {to} of {all}; download the packets for the rest',
+    ],
     from_client: ['客户端 → 服务器', 'Client → server'],
     from_server: ['服务器 → 客户端', 'Server → client'],
     ends: ['客户端 {client}，服务器 {server}', 'Client {client}, server {server}'],
@@ -75,11 +93,20 @@ export default {
     note: {
       damaged: ['报文文件已损坏，仅显示可读取的部分', 'The capture is damaged; what could be read is shown'],
       no_start: ['留存的报文不含会话的开始', 'The kept packets lack the beginning of the session'],
-      no_end: ['留存的报文不含会话的结束，之后可能还有数据', 'The kept packets lack the end of the session; more may have followed'],
+      no_end: [
+        '留存的报文不含会话的结束，之后可能还有数据',
+        'The kept packets lack the end of the session; more may have followed',
+      ],
       one_sided: ['留存的报文只有一个方向', 'The kept packets go in one direction only'],
       snapped: ['{n} 个报文在采集时被截断', '{n} packets were cut short when they were captured'],
-      not_reassembled: ['报文无法重组为 TCP 数据流，按原始报文逐个显示', 'The packets form no TCP stream, and are shown one by one'],
-      encrypted: ['会话已加密，握手之后的内容无法查看', 'The session is encrypted: what follows its handshake cannot be read'],
+      not_reassembled: [
+        '报文无法重组为 TCP 数据流，按原始报文逐个显示',
+        'The packets form no TCP stream, and are shown one by one',
+      ],
+      encrypted: [
+        '会话已加密，握手之后的内容无法查看',
+        'The session is encrypted: what follows its handshake cannot be read',
+      ],
       match_not_shown: [
         '命中内容经过解码或变换，未能在原文中标出，请参见告警依据',
         'The match is in decoded or transformed data and is not marked here; see why it was raised',
@@ -87,15 +114,24 @@ export default {
       packets_limit: ['另有 {n} 个报文未列出', '{n} more packets are not listed'],
       exchanges_limit: ['另有 {n} 个请求未显示', '{n} more requests are not shown'],
       stream_limit: ['数据流另有 {n} 段未显示', '{n} more parts of the stream are not shown'],
-      unpacked_limit: ['解压总量已达上限 {size}，之后的报文未读取', 'The bodies reach the limit of {size} decompressed; later packets were not read'],
+      unpacked_limit: [
+        '解压总量已达上限 {size}，之后的报文未读取',
+        'The bodies reach the limit of {size} decompressed; later packets were not read',
+      ],
       gap: ['部分报文未采集到，内容不完整', 'Some packets were not captured, so it is incomplete'],
       incomplete: ['内容在留存的报文中未结束', 'It does not end within the kept packets'],
       short: ['内容不完整：比声明的长度少 {n} 字节', 'It is {n} bytes short of its declared length'],
       body_limit: ['正文超出上限，仅读取前 {size}', 'The body is over the limit; its first {size} were read'],
-      not_unpacked: ['未能按声明的压缩方式解压，原始字节见数据流', 'It could not be decompressed as declared; the stream has its bytes'],
+      not_unpacked: [
+        '未能按声明的压缩方式解压，原始字节见数据流',
+        'It could not be decompressed as declared; the stream has its bytes',
+      ],
     },
     events: {
-      none: ['暂无本会话的日志：尚未入库，或已过保存期限', 'No events of this session: they are not stored yet, or no longer'],
+      none: [
+        '暂无本会话的日志：尚未入库，或已过保存期限',
+        'No events of this session: they are not stored yet, or no longer',
+      ],
       partial: ['{site}未完整响应，日志可能不全', '{site} did not answer in full; events may be missing'],
       more: ['另有 {n} 条较早的日志', '{n} earlier events are not shown'],
       session: ['检索本会话', 'Search this session'],
@@ -126,7 +162,10 @@ export default {
       head: ['告警 {id}，站点 {site}，北京时间 {at}', 'Alert {id}, site {site}, {at} Beijing time'],
       hit: ['命中 {buffer}：{option}', 'Matched in {buffer}: {option}'],
       capture: ['告警 {id} 的原始报文，取自站点 {site}', 'The packets of alert {id}, from site {site}'],
-      transcript: ['告警 {id} 的会话还原文本，所据报文的 SM3 为 {sm3}', 'The transcript of alert {id}, read from the packets with SM3 {sm3}'],
+      transcript: [
+        '告警 {id} 的会话还原文本，所据报文的 SM3 为 {sm3}',
+        'The transcript of alert {id}, read from the packets with SM3 {sm3}',
+      ],
     },
   },
 } satisfies Words

@@ -12,7 +12,12 @@ export default {
       clean: ['未见异常', 'Nothing found'],
     },
     column: { file: ['文件', 'File'], verdict: ['结论', 'Verdict'], last: ['最近出现', 'Last seen'] },
-    from: { traffic: ['流量', 'Traffic'], mail: ['邮件', 'Mail'], host: ['主机', 'Host'], person: ['人工提交', 'Submitted'] },
+    from: {
+      traffic: ['流量', 'Traffic'],
+      mail: ['邮件', 'Mail'],
+      host: ['主机', 'Host'],
+      person: ['人工提交', 'Submitted'],
+    },
     unread: {
       encrypted: ['已加密，无法读取', 'Encrypted, so not read'],
       damaged: ['已损坏，只读了一部分', 'Damaged: read in part'],
@@ -33,7 +38,10 @@ export default {
     sentence: ['{all} 个文件中，{n} 个判为恶意', 'Files judged malicious: {n} of {all}'],
     none: ['尚未分析过文件', 'No file has been judged yet'],
     no_match: ['无匹配的文件', 'No such files'],
-    none_help: ['提交的文件只在本站点拆解，不会运行，也不保存。', 'A file that you submit is taken apart at this site. It is neither run nor kept.'],
+    none_help: [
+      '提交的文件只在本站点拆解，不会运行，也不保存。',
+      'A file that you submit is taken apart at this site. It is neither run nor kept.',
+    ],
     score: ['{verdict} · {n} 分', '{verdict} · score {n}'],
     static: [
       '静态分析：35 分起为可疑，70 分起为恶意。未见异常不等于无害。',

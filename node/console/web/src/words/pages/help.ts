@@ -3,7 +3,13 @@ import type { Words } from '..'
 export default {
   help: {
     title: ['帮助', 'Help'],
-    topic: { signs: ['图例', 'Signs'], when: ['常见情形', 'What to do'], keys: ['按键', 'Keys'], search: ['检索条件', 'Queries'], manual: ['手册', 'Manual'] },
+    topic: {
+      signs: ['图例', 'Signs'],
+      when: ['常见情形', 'What to do'],
+      keys: ['按键', 'Keys'],
+      search: ['检索条件', 'Queries'],
+      manual: ['手册', 'Manual'],
+    },
     manual: {
       index: ['手册目录', 'Index of the manual'],
       unknown: ['手册中没有此页。', 'The manual has no such page.'],
@@ -14,7 +20,10 @@ export default {
         '灰色表示正常，彩色表示需要关注。各标记不依赖颜色也可识别。',
         'Grey means normal; colour needs attention. Every sign also reads without its colour.',
       ],
-      when: ['待办事项列在态势页右侧，按紧急程度排序。', 'Whatever needs attention is listed at the right of the situation page, the most urgent first.'],
+      when: [
+        '待办事项列在态势页右侧，按紧急程度排序。',
+        'Whatever needs attention is listed at the right of the situation page, the most urgent first.',
+      ],
       keys: [
         '在输入框里和用输入法时，字母键不起作用。每一页按 ? 可看它自己的按键。',
         'Letters do nothing while you type in a field. On any page, ? lists its own keys.',
@@ -42,7 +51,10 @@ export default {
         '站点。三个点是多节点，一个点是单节点；黄圈在补传，红叉失联。',
         'A site: three dots for several nodes, one for a single node; amber is catching up, a cross offline.',
       ],
-      ring: ['待处置的危急告警组数，认领后消失。', 'Groups of critical alerts that nobody has taken there. It goes when somebody does.'],
+      ring: [
+        '待处置的危急告警组数，认领后消失。',
+        'Groups of critical alerts that nobody has taken there. It goes when somebody does.',
+      ],
       books: [
         '每条记录均可对账。磁盘不足时先丢弃低优先级记录，并计数。',
         'Every record is accounted for. When the disk runs out the least urgent are dropped, and counted.',
@@ -78,14 +90,20 @@ export default {
         '浏览器无法连接节点，顶栏写着数据停在何时。它会自动重连；也可以换本站另一个节点。',
         'The node does not answer; the top bar says since when. The page keeps trying. Any other node of the site will do too.',
       ],
-      refused: ['在策略页打开它，每个节点都写了原因。改好后签发新版本。', 'Open it under Policies: each node says why. Fix that, and issue a new version.'],
+      refused: [
+        '在策略页打开它，每个节点都写了原因。改好后签发新版本。',
+        'Open it under Policies: each node says why. Fix that, and issue a new version.',
+      ],
       locked: [
         '连续失败 5 次将暂时锁定，请联系系统管理员；管理员无法登录时，在节点上运行 fengsui user reset。',
         'Five failures lock an account for a while. Ask the system administrator, who has fengsui user reset on the node.',
       ],
     },
     search: {
-      word: ['任何字段里的一个词，不分大小写；中文可以是句子的一部分', 'A word in any field, in any case; Chinese also inside a sentence'],
+      word: [
+        '任何字段里的一个词，不分大小写；中文可以是句子的一部分',
+        'A word in any field, in any case; Chinese also inside a sentence',
+      ],
       exact: ['精确匹配', 'Exactly this value'],
       network: ['一个网段', 'A network'],
       several: ['几个值之一', 'One of several values'],

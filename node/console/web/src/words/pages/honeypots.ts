@@ -9,7 +9,10 @@ export default {
     newest: ['只列出最近 {n} 次', 'The newest {n} are listed'],
     find: ['来源、蜜罐、命令', 'Source, honeypot, command'],
     none: ['暂无蜜罐访问记录', 'No honeypot connections'],
-    none_help: ['蜜罐是无业务用途的仿真服务，任何访问均属可疑。', 'A honeypot is a service that nobody has a reason to use. Whoever connects is suspect.'],
+    none_help: [
+      '蜜罐是无业务用途的仿真服务，任何访问均属可疑。',
+      'A honeypot is a service that nobody has a reason to use. Whoever connects is suspect.',
+    ],
     no_match: ['无匹配的访问', 'No connection matches'],
     no_decoys: ['默认不开启，由安全管理员布设。', 'There are none until the security administrator sets one out.'],
     source: ['来源', 'Source'],

@@ -9,9 +9,15 @@ export default {
       baseline: ['等保基线', 'Baseline'],
     },
     fleet_score: ['本级终端得分', 'Fleet score'],
-    formula: ['一半是全部主机的平均分，一半是最差十分之一的平均分', 'Half the mean of all hosts, half the mean of the worst tenth'],
+    formula: [
+      '一半是全部主机的平均分，一半是最差十分之一的平均分',
+      'Half the mean of all hosts, half the mean of the worst tenth',
+    ],
     lead: ['{hosts} 台主机，没有在运行缺补丁的程序', 'No host of {hosts} runs a program that lacks a patch'],
-    lead_in_use: ['{hosts} 台主机，{in_use} 台存在运行中漏洞', 'A vulnerability is in use on {in_use} of {hosts} hosts'],
+    lead_in_use: [
+      '{hosts} 台主机，{in_use} 台存在运行中漏洞',
+      'A vulnerability is in use on {in_use} of {hosts} hosts',
+    ],
     tally: [
       '良好 {sound}，一般 {fair}，较差 {poor}；已隔离 {isolated}，失联 {silent}',
       '{sound} sound, {fair} fair, {poor} poor; {isolated} isolated, {silent} silent',
@@ -96,7 +102,10 @@ export default {
     remove: ['删除', 'Remove'],
     remove_then: ['它的清单、得分和文件改动记录将被删除。', 'Its inventory, scores and changes of files are deleted.'],
     remove_after: ['这个名称可以重新接入。', 'The name can be enrolled again.'],
-    not_allowed: ['不能隔离：它的代理没有带 --allow isolate 运行。', 'It cannot be isolated: its agent does not run with --allow isolate.'],
+    not_allowed: [
+      '不能隔离：它的代理没有带 --allow isolate 运行。',
+      'It cannot be isolated: its agent does not run with --allow isolate.',
+    ],
     reason: ['原因', 'Reason'],
     hours: ['时长（小时）', 'For how many hours'],
     allow: ['仍可通信的地址', 'Still reachable'],
@@ -160,7 +169,10 @@ export default {
     ],
     pick: ['选择文件', 'Choose a file'],
     no_file: ['没有文件：只通告，不能下发', 'Without a file it cannot be pushed'],
-    too_large: ['超过 32 MiB 的文件请在节点上用 fengsui host announce 发布。', 'Announce files of more than 32 MiB on the node, with fengsui host announce.'],
+    too_large: [
+      '超过 32 MiB 的文件请在节点上用 fengsui host announce 发布。',
+      'Announce files of more than 32 MiB on the node, with fengsui host announce.',
+    ],
     field: {
       kind: ['类型', 'Kind'],
       name: ['软件包名或文件名', 'Package or file name'],
@@ -177,7 +189,10 @@ export default {
       halted: ['已停止', 'Halted'],
     },
     went_first: ['先行：{hosts}', 'First: {hosts}'],
-    progress: ['完成 {done}，待装 {pending}，属主自理 {declines}，失败 {failed}', '{done} done, {pending} pending, {declines} left to owners, {failed} failed'],
+    progress: [
+      '完成 {done}，待装 {pending}，属主自理 {declines}，失败 {failed}',
+      '{done} done, {pending} pending, {declines} left to owners, {failed} failed',
+    ],
     push: ['下发', 'Push'],
     push_then: [
       '两台主机先装。观察期后它们仍在上报、端口仍在服务，其余主机才跟进；否则自动停止。',

@@ -10,7 +10,10 @@ export default {
     storing: ['正在导入…', 'Importing…'],
     refusal: ['无法导入：{why}', 'It cannot be imported: {why}'],
     formats: ['Excel、CSV 或文本，可多选', 'XLSX, CSV or text; several at once'],
-    account: ['读取 {rows} 行，得到 {entries} 条，跳过 {skipped} 行。', 'Rows read: {rows}; entries made: {entries}; rows skipped: {skipped}.'],
+    account: [
+      '读取 {rows} 行，得到 {entries} 条，跳过 {skipped} 行。',
+      'Rows read: {rows}; entries made: {entries}; rows skipped: {skipped}.',
+    ],
     retry: ['重试', 'Try again'],
     mapping: ['字段映射', 'Column mapping'],
     read: ['{format}，{n} 行数据', '{format}, rows: {n}'],

@@ -7,7 +7,10 @@ export default {
     sources: ['来源', 'Sources'],
     source: ['来源', 'Source'],
     comma: ['，', ', '],
-    sum: ['情报库 {n} 条有效，今日命中 {today} 条；策略下发 {issued} 条', 'Library: {n} in force, {today} hit today. From policies: {issued}'],
+    sum: [
+      '情报库 {n} 条有效，今日命中 {today} 条；策略下发 {issued} 条',
+      'Library: {n} in force, {today} hit today. From policies: {issued}',
+    ],
     issued: {
       help: [
         '以下威胁指标由策略下发，命中即告警，不计入情报库；请在所属策略中修改。',
@@ -36,10 +39,16 @@ export default {
     ],
     no_match: ['无匹配的情报', 'The library has nothing like that'],
     no_match_help: ['未收录不代表无害，可放宽条件重新查询。', 'That does not make it harmless. Try fewer filters.'],
-    cut: ['5 秒内未查完整个情报库，请输入完整的值或限定来源。', 'Five seconds were not enough for the whole library: give a whole value, or a source.'],
+    cut: [
+      '5 秒内未查完整个情报库，请输入完整的值或限定来源。',
+      'Five seconds were not enough for the whole library: give a whole value, or a source.',
+    ],
     unevaluated: ['模式太多，有 {n} 条未参加比对。', 'There are too many patterns: {n} are not evaluated.'],
     ailing: ['这些来源未更新：{names}', 'These sources are not up to date: {names}'],
-    feeding: ['最近更新：{names}。订阅源满 24 小时未更新会告警。', 'Last updates: {names}. A feed silent for 24 hours raises an alert.'],
+    feeding: [
+      '最近更新：{names}。订阅源满 24 小时未更新会告警。',
+      'Last updates: {names}. A feed silent for 24 hours raises an alert.',
+    ],
     site: ['站点', 'Site'],
     first_seen: ['首次发现', 'First seen'],
     last_seen: ['最近发现', 'Last seen'],
@@ -102,7 +111,10 @@ export default {
       description: ['说明', 'Description'],
       share: ['同时上报给上级', 'Also report it to the sites above'],
     },
-    light: { red: ['不出本站（TLP:RED）', 'This site only (TLP:RED)'], strict: ['只给下级（TLP:AMBER+STRICT）', 'Our sites only (TLP:AMBER+STRICT)'] },
+    light: {
+      red: ['不出本站（TLP:RED）', 'This site only (TLP:RED)'],
+      strict: ['只给下级（TLP:AMBER+STRICT）', 'Our sites only (TLP:AMBER+STRICT)'],
+    },
     add: ['新增情报', 'Add'],
     add_title: ['新增情报', 'Add an indicator'],
     add_help: [
@@ -147,7 +159,10 @@ export default {
       applied: ['{n} / {of} 个站点生效', 'in force at {n} of {of} sites'],
       lacking: ['未生效', 'Not at'],
       since: ['签发以后', 'Since then'],
-      still: ['{sites}仍见到它。探针在封禁点外侧时，拦下的尝试照样算。', 'Still met in {sites}. A probe outside the firewall also counts what is stopped.'],
+      still: [
+        '{sites}仍见到它。探针在封禁点外侧时，拦下的尝试照样算。',
+        'Still met in {sites}. A probe outside the firewall also counts what is stopped.',
+      ],
       quiet: ['未再命中。', 'It has not been met.'],
     },
     alerts: ['相关告警', 'Alerts'],
@@ -182,12 +197,21 @@ export default {
     },
     import: ['导入', 'Import'],
     reading: ['正在读取', 'Reading'],
-    rows: ['读取 {rows} 行，其中 {skipped} 行被跳过或只读出一部分。', 'Rows read: {rows}; skipped or read in part: {skipped}.'],
-    incomplete: ['文件未完整读出，因此不会撤下任何已有指标。', 'The file was not read completely, so no indicator is removed.'],
+    rows: [
+      '读取 {rows} 行，其中 {skipped} 行被跳过或只读出一部分。',
+      'Rows read: {rows}; skipped or read in part: {skipped}.',
+    ],
+    incomplete: [
+      '文件未完整读出，因此不会撤下任何已有指标。',
+      'The file was not read completely, so no indicator is removed.',
+    ],
     imported: ['已导入 {name}', 'Imported {name}'],
     as: {
       label: ['文件类型', 'The file is'],
-      feed: ['情报：STIX、MISP、GB/T 36643、CSV 或一行一个值', 'Intelligence: STIX, MISP, GB/T 36643, CSV, or a value a line'],
+      feed: [
+        '情报：STIX、MISP、GB/T 36643、CSV 或一行一个值',
+        'Intelligence: STIX, MISP, GB/T 36643, CSV, or a value a line',
+      ],
       warninglist: ['防误报名单', 'A warning list'],
       sample: ['恶意样本，从中提取指标', 'A malicious sample, to make indicators of'],
     },
@@ -229,7 +253,10 @@ export default {
       kind: ['种类', 'Kind'],
       own: ['永远不当作指标的域名和网段', 'Names and networks that are never indicators'],
       url: ['网址', 'URL'],
-      stays: ['留空则连接设置不变；填了就要重填密钥等各项', 'Empty keeps the connection as it is; with a URL, give secret and the rest anew'],
+      stays: [
+        '留空则连接设置不变；填了就要重填密钥等各项',
+        'Empty keeps the connection as it is; with a URL, give secret and the rest anew',
+      ],
       secret: ['口令或密钥', 'Password or key'],
       proxy: ['代理', 'Proxy'],
       user: ['用户名', 'User'],

@@ -7,13 +7,19 @@ export default {
     name: ['用户名', 'User name'],
     password: ['口令', 'Password'],
     letters: ['图中的数字', 'Digits in the picture'],
-    picture: ['五个斜写的数字，看不见时找管理员要一次性链接', 'Five leaning digits; who cannot see them asks the administrator for a link'],
+    picture: [
+      '五个斜写的数字，看不见时找管理员要一次性链接',
+      'Five leaning digits; who cannot see them asks the administrator for a link',
+    ],
     another: ['换一张', 'Another one'],
     next: ['下一步', 'Next'],
     in: ['登录', 'Log in'],
     provider: ['用{name}登录', 'Log in with {name}'],
     visit: ['凭上级通行证登录', 'Log in with a pass'],
-    pass: ['在上级控制台“我的账号”里领通行证，贴在这里', 'Fetch a pass under “My account” at the site above, and paste it here'],
+    pass: [
+      '在上级控制台“我的账号”里领通行证，贴在这里',
+      'Fetch a pass under “My account” at the site above, and paste it here',
+    ],
     own: ['用本站账号登录', 'Use an account of this site'],
     passed: ['第一步已通过', 'First step passed'],
     someone_else: ['切换账号', 'Another account'],
@@ -29,9 +35,18 @@ export default {
       recovery: ['输入恢复码', 'Enter a recovery code'],
     },
     help: {
-      code: ['打开手机上的验证器，输入 6 位数字，输完自动登录。', 'Open the authenticator on your phone and type its 6 digits; the last one logs you in.'],
-      certificate: ['插上 UKey，用国密浏览器打开本页。', 'Plug in your key, and open this page in a browser that speaks TLCP.'],
-      passkey: ['按浏览器的提示，触摸安全密钥或验证指纹。', 'Touch your security key, or show your finger, when the browser asks.'],
+      code: [
+        '打开手机上的验证器，输入 6 位数字，输完自动登录。',
+        'Open the authenticator on your phone and type its 6 digits; the last one logs you in.',
+      ],
+      certificate: [
+        '插上 UKey，用国密浏览器打开本页。',
+        'Plug in your key, and open this page in a browser that speaks TLCP.',
+      ],
+      passkey: [
+        '按浏览器的提示，触摸安全密钥或验证指纹。',
+        'Touch your security key, or show your finger, when the browser asks.',
+      ],
     },
     denied: {
       picture: ['图中的数字错误', 'Those are not the digits of the picture'],
@@ -39,18 +54,30 @@ export default {
       code: ['验证失败：输入错误或已使用', 'Not accepted: it is wrong, or was used before'],
       device: ['设备未响应或操作已取消', 'The device did not answer, or was cancelled'],
     },
-    not_bound: ['该账号未绑定此方式，登录后可在“我的账号”中绑定。', 'This account has none of this kind. Bind one under “My account”.'],
+    not_bound: [
+      '该账号未绑定此方式，登录后可在“我的账号”中绑定。',
+      'This account has none of this kind. Bind one under “My account”.',
+    ],
     no_passkeys: [
       '通行密钥要用域名打开控制台（本机是 localhost），浏览器不认 IP 地址。',
       'Passkeys need the console opened by a host name (on this machine: localhost), not by an address.',
     ],
     recovery: ['使用恢复码', 'Use a recovery code'],
     by_factor: ['使用双因素认证', 'Use a second factor'],
-    lock_rule: ['连续失败 {failures} 次锁定 {locked_minutes} 分钟', '{failures} failures lock for {locked_minutes} minutes'],
+    lock_rule: [
+      '连续失败 {failures} 次锁定 {locked_minutes} 分钟',
+      '{failures} failures lock for {locked_minutes} minutes',
+    ],
     tries: ['连续失败 {failures} 次锁定 {locked_minutes} 分钟，还可试 {left} 次', '{left} of {failures} tries left'],
-    locked: ['失败次数过多，锁定到 {at}。等到那时，或联系系统管理员解锁。', 'Too many failures: locked until {at}. Wait, or ask a system administrator.'],
+    locked: [
+      '失败次数过多，锁定到 {at}。等到那时，或联系系统管理员解锁。',
+      'Too many failures: locked until {at}. Wait, or ask a system administrator.',
+    ],
     seconds: ['{n} 秒后换新的一组', 'new code in {n} s'],
-    last: ['上次登录：{at}，来自 {from}。不是你？立即联系安全管理员。', 'Last login {at}, from {from}. Not you? Call the security administrator now.'],
+    last: [
+      '上次登录：{at}，来自 {from}。不是你？立即联系安全管理员。',
+      'Last login {at}, from {from}. Not you? Call the security administrator now.',
+    ],
     safe: ['加密连接，口令不以明文传送', 'Encrypted connection, no password in clear'],
     plain: ['本机连接，未加密', 'Connection on this machine, not encrypted'],
     tier: {
@@ -61,7 +88,10 @@ export default {
   },
   lock: {
     title: ['屏幕已锁', 'The screen is locked'],
-    help: ['页面和未提交的内容已保留，验证身份后即可解锁。', 'The page is as you left it, also what you were typing. One factor opens it.'],
+    help: [
+      '页面和未提交的内容已保留，验证身份后即可解锁。',
+      'The page is as you left it, also what you were typing. One factor opens it.',
+    ],
     proof: ['口令或动态口令', 'Password or one-time code'],
     pass: ['新的通行证或动态口令', 'A new pass, or a one-time code'],
     open: ['解锁', 'Unlock'],

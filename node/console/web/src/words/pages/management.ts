@@ -6,15 +6,27 @@ export default {
     more: ['按统计期查看各地排名和趋势', 'Trends and the ranking of regions'],
     heading: ['{site}网络安全运行情况', 'Security operations of {site}'],
     alone: ['{site}本级', '{site} alone'],
-    covers: ['统计期 {from} 至 {until}；对比上期 {earlier} 至 {then}。', 'From {from} to {until}, compared with {earlier} to {then}.'],
+    covers: [
+      '统计期 {from} 至 {until}；对比上期 {earlier} 至 {then}。',
+      'From {from} to {until}, compared with {earlier} to {then}.',
+    ],
     print: ['打印', 'Print'],
-    partial: ['告警组过多或事件库未应答，待处置数和认领用时可能不全', 'Some alert groups could not be counted: Unassigned and Time to assign may be short'],
+    partial: [
+      '告警组过多或事件库未应答，待处置数和认领用时可能不全',
+      'Some alert groups could not be counted: Unassigned and Time to assign may be short',
+    ],
     was: ['上期', 'Before'],
     expired: ['上期数据已过保存期限', 'The period before has expired'],
     change: { same: ['持平', 'unchanged'], more: ['增加 {by}', 'up {by}'], less: ['减少 {by}', 'down {by}'] },
-    daily: { now: ['本期每日高危以上告警（条）', 'High and critical alerts a day'], before: ['上期每日高危以上告警（条）', 'The same in the period before'] },
+    daily: {
+      now: ['本期每日高危以上告警（条）', 'High and critical alerts a day'],
+      before: ['上期每日高危以上告警（条）', 'The same in the period before'],
+    },
     ranking: ['各地排名', 'Regions ranked'],
-    order: ['点击表头排序，问题突出的在前；点击地区查看其下级', 'A heading sorts, the worst first. A region opens its own regions.'],
+    order: [
+      '点击表头排序，问题突出的在前；点击地区查看其下级',
+      'A heading sorts, the worst first. A region opens its own regions.',
+    ],
     figure: {
       alerts: ['告警（条）', 'Alerts'],
       high: ['高危以上（条）', 'High and critical'],

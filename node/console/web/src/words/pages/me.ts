@@ -18,7 +18,10 @@ export default {
     renew: ['重新生成', 'Replace'],
     renew_ask: ['现有恢复码将全部作废，确认重新生成？', 'Replace the recovery codes? The present ones end.'],
     sessions: ['登录会话', 'Where I am logged in'],
-    sessions_help: ['空闲 {idle} 分钟锁屏，{hours} 小时后要重新登录', 'locks after {idle} idle minutes, ends after {hours} hours'],
+    sessions_help: [
+      '空闲 {idle} 分钟锁屏，{hours} 小时后要重新登录',
+      'locks after {idle} idle minutes, ends after {hours} hours',
+    ],
     this: ['当前会话', 'here'],
     end: ['结束', 'End'],
     tokens: ['令牌', 'Tokens'],
@@ -41,13 +44,19 @@ export default {
     ],
     site: ['站点代码', 'Code of the site'],
     pass: ['领取通行证', 'Fetch a pass'],
-    pass_made: ['5 分钟内贴到下级的登录页，只能用一次。', 'Paste it into that login page within 5 minutes. It is good once.'],
+    pass_made: [
+      '5 分钟内贴到下级的登录页，只能用一次。',
+      'Paste it into that login page within 5 minutes. It is good once.',
+    ],
     alerts: ['本单位最近的告警', 'Recent alerts about my unit'],
     no_alerts: ['近 30 天没有告警涉及这些网段。', 'No alert of the last 30 days is about these networks.'],
     find_alerts: ['告警名称、地址或网段', 'Name, address or network'],
     no_match: ['没有符合条件的告警。', 'No alert matches.'],
     alerts_page: ['第 {page} 页，共 {n} 条', 'Page {page}, {n} alerts in all'],
-    alerts_partial: ['列表可能不全：节点仍在读取告警，或有文件损坏。', 'The list may be incomplete: the node is still reading alerts, or a file is damaged.'],
+    alerts_partial: [
+      '列表可能不全：节点仍在读取告警，或有文件损坏。',
+      'The list may be incomplete: the node is still reading alerts, or a file is damaged.',
+    ],
     alerts_truncated: [
       '告警过多，{at} 之前的未全部列出。如需查询，请联系值班员。',
       'There are too many alerts to list all before {at}. Ask the duty staff for those.',

@@ -20,8 +20,14 @@ export default {
     title: ['通知记录', 'Deliveries'],
     receipt: ['回执', 'Receipt'],
     none: ['无匹配的通知', 'No such messages'],
-    none_help: ['高危以上告警、时限、预警和工单会自动发出通知。', 'High and critical alerts, time limits, warnings and tickets send them by themselves.'],
-    proof: ['网关接收不代表本人知悉，本人确认后才停止呼叫。', 'A gateway’s yes does not mean that anybody knows: only a person’s confirmation ends a call.'],
+    none_help: [
+      '高危以上告警、时限、预警和工单会自动发出通知。',
+      'High and critical alerts, time limits, warnings and tickets send them by themselves.',
+    ],
+    proof: [
+      '网关接收不代表本人知悉，本人确认后才停止呼叫。',
+      'A gateway’s yes does not mean that anybody knows: only a person’s confirmation ends a call.',
+    ],
     failing: ['{channels}发送失败', 'not sent: {channels}'],
     calling: ['正在呼叫', 'Calling'],
     quiet: ['当前无呼叫。', 'Nobody is being called.'],
@@ -38,7 +44,10 @@ export default {
     rules: ['升级规则', 'Escalation'],
     test: ['试呼', 'Test call'],
     last_test: ['上次试呼', 'Last test call'],
-    test_help: ['现在就给所有在班的人发一条要确认的通知，夜里也发。', 'Everybody on duty gets a message to confirm, now, also at night.'],
+    test_help: [
+      '现在就给所有在班的人发一条要确认的通知，夜里也发。',
+      'Everybody on duty gets a message to confirm, now, also at night.',
+    ],
     reached: ['{all} 人中 {n} 人首次呼叫即确认。', '{n} of {all} were reached at the first call.'],
     silent: ['未应答：{names}', 'Silent: {names}'],
     never: ['尚未试呼。', 'None so far.'],
@@ -79,7 +88,10 @@ export default {
     delivery: {
       waiting: ['{channel}：等到 {at} 发', '{channel}: waits until {at}'],
       accepted: ['{channel}：{at} 网关已收', '{channel}: accepted {at}'],
-      unchecked: ['{channel}：{at} 已发出，未核对应答，请为通道填写成功时的应答', '{channel}: sent {at}, unchecked: set the answer that the channel expects'],
+      unchecked: [
+        '{channel}：{at} 已发出，未核对应答，请为通道填写成功时的应答',
+        '{channel}: sent {at}, unchecked: set the answer that the channel expects',
+      ],
       failed: ['{channel}：尝试 {n} 次，发送失败', '{channel}: given up at try {n}'],
       dropped: ['{channel}：已有人确认，不再发', '{channel}: no longer needed'],
     },
@@ -102,7 +114,10 @@ export default {
     waiting: ['待发送', 'Waiting'],
     failed: ['发送失败', 'Failed'],
     none: ['暂无通道，通知只出现在平台里', 'No channel yet: messages appear in the console alone'],
-    none_help: ['新增短信、邮件或群机器人通道，以通知不在控制台前的人员。', 'Add one for SMS, mail or a robot, to reach who is away from the screen.'],
+    none_help: [
+      '新增短信、邮件或群机器人通道，以通知不在控制台前的人员。',
+      'Add one for SMS, mail or a robot, to reach who is away from the screen.',
+    ],
     help: [
       '密钥和地址里问号后的部分加密保存，不再显示；改通道时要重新填。',
       'The secret and the query of the address are encrypted and never shown again: to change a channel, enter them anew.',

@@ -7,7 +7,10 @@ export default {
     earlier: ['未施行', 'Not in force'],
     from: ['现行预案由{site}下发。', 'The plan in force was issued by {site}.'],
     configured: ['现行预案来自节点的配置。', "The plan in force is that of the node's configuration."],
-    calendar: ['节假日表到 {day}，之后暂按周一至周五算。', 'Holidays are known up to {day}; after that Monday to Friday count.'],
+    calendar: [
+      '节假日表到 {day}，之后暂按周一至周五算。',
+      'Holidays are known up to {day}; after that Monday to Friday count.',
+    ],
     view: { table: ['决策表', 'Tables'], text: ['正文', 'Text'] },
     criteria: ['定级标准', 'Grading'],
     times: ['时限', 'Time limits'],
@@ -40,7 +43,10 @@ export default {
     issue: ['签名并下发', 'Sign and issue'],
     ask: ['下发第 {n} 版？', 'Issue version {n}?'],
     then: {
-      reach: ['{n} 处改动，在本级和没有自己预案的下级生效。', '{n} changes take effect here, and below wherever a site has no plan of its own.'],
+      reach: [
+        '{n} 处改动，在本级和没有自己预案的下级生效。',
+        '{n} changes take effect here, and below wherever a site has no plan of its own.',
+      ],
       cases: ['正在处理的事件仍按立案时的版本。', 'Running cases keep the version they were opened under.'],
     },
     issued: ['预案已下发', 'Plan issued'],

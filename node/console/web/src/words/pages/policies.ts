@@ -47,7 +47,10 @@ export default {
     download: ['下载', 'Download'],
     titled: ['：{title}', ': {title}'],
     issued: ['{by} {at} 签发', 'Issued by {by}, {at}'],
-    sum: ['{n} 条，新增 {added}、修改 {changed}、去掉 {removed}', '{n} in all: {added} added, {changed} changed, {removed} removed'],
+    sum: [
+      '{n} 条，新增 {added}、修改 {changed}、去掉 {removed}',
+      '{n} in all: {added} added, {changed} changed, {removed} removed',
+    ],
     in_force: ['已生效 {n} / {all}', 'In force at {n} / {all}'],
     sites: ['各站点', 'Sites'],
     site: ['站点', 'Site'],

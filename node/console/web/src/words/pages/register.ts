@@ -24,7 +24,10 @@ export default {
     expired: ['已到期', 'Expired'],
     age: ['距今 {n} 天', '{n} days ago'],
     version: ['第 {n} 版', 'Version {n}'],
-    unfiled: ['现行预案尚未备案。登记后，预案全文随记录报送上级。', 'The plan in force is not filed. A new record takes its text to the sites above.'],
+    unfiled: [
+      '现行预案尚未备案。登记后，预案全文随记录报送上级。',
+      'The plan in force is not filed. A new record takes its text to the sites above.',
+    ],
     sums: ['按{by}汇总', 'By {by}'],
     count: ['记录数', 'Records'],
     mean: ['平均{of}', 'Mean {of}'],

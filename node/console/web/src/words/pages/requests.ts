@@ -9,7 +9,10 @@ export default {
     for_you: ['待我审批', 'Waiting for you'],
     for_another: ['需双人复核', 'Needs approval'],
     count: ['{n} 件', '{n}'],
-    none: ['暂无待审批的申请。双人复核事项在登录规则中设置。', 'Nothing waits. The login rules say what takes two people.'],
+    none: [
+      '暂无待审批的申请。双人复核事项在登录规则中设置。',
+      'Nothing waits. The login rules say what takes two people.',
+    ],
     lately: ['最近的申请', 'Recent requests'],
     wants: ['{who}要{what}', '{who}: {what}'],
     why: ['理由：{why}', 'Reason: {why}'],
@@ -29,7 +32,10 @@ export default {
     you: ['本人', 'you'],
     itself: ['自动', 'by itself'],
     waited: ['已等待 {time}', 'waiting for {time}'],
-    rule: ['申请人不能自行审批，24 小时未审批则作废。', 'Nobody agrees to their own request. It lapses after 24 hours.'],
+    rule: [
+      '申请人不能自行审批，24 小时未审批则作废。',
+      'Nobody agrees to their own request. It lapses after 24 hours.',
+    ],
     step: {
       ask: ['提出', 'Asked'],
       agree: ['同意', 'Agreed'],

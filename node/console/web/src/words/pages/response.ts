@@ -26,7 +26,10 @@ export default {
     retrying: ['设备未执行，正在重试：{why}', 'The device does not follow, and is tried again: {why}'],
     theirs: ['设备上原本就有这一条，结束时不会删除。', 'The device did this already. That stays when the order ends.'],
     give: ['下达指令', 'Give an order'],
-    give_help: ['到期自动解除。预案要求审批的，批准之后才执行。', 'It ends by itself. Where the plan asks for approval, it waits for that.'],
+    give_help: [
+      '到期自动解除。预案要求审批的，批准之后才执行。',
+      'It ends by itself. Where the plan asks for approval, it waits for that.',
+    ],
     approve: ['批准', 'Approve'],
     decline: ['不批准', 'Decline'],
     lift: ['提前结束', 'End now'],
@@ -49,13 +52,19 @@ export default {
     setting: ['参数 {name}', 'Setting {name}'],
     edit: ['修改', 'Edit'],
     try: ['试运行', 'Dry run'],
-    try_help: ['登录设备并查询，列出将要发送的命令，不做任何改动。', 'Logs in, asks, and shows what would be sent. Nothing is changed.'],
+    try_help: [
+      '登录设备并查询，列出将要发送的命令，不做任何改动。',
+      'Logs in, asks, and shows what would be sent. Nothing is changed.',
+    ],
     dry: ['仅试运行', 'Dry'],
     leased: ['失联后设备自行解除', 'lets go when the link is lost'],
     unleased: ['失联期间保持原状', 'holds while the link is lost'],
     rules: ['预案里的规则', 'Rules of the plan'],
     plan: ['查看预案', 'The plan'],
-    no_rules: ['现行预案没有联动规则，设备只执行手动下达的指令。', 'The plan in force has none: devices act on orders by hand alone.'],
+    no_rules: [
+      '现行预案没有联动规则，设备只执行手动下达的指令。',
+      'The plan in force has none: devices act on orders by hand alone.',
+    ],
     approver: ['由{who}审批', 'approved by {who}'],
     at_once: ['无须审批', 'no approval'],
     on_tick: {

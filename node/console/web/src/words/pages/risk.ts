@@ -25,7 +25,13 @@ export default {
     see_alerts: ['查看告警', 'Alerts'],
     services: ['开放的服务', 'Open services'],
     method: ['矩阵法', 'By the matrices'],
-    grade: { 1: ['很低', 'very low'], 2: ['低', 'low'], 3: ['中', 'medium'], 4: ['高', 'high'], 5: ['很高', 'very high'] },
+    grade: {
+      1: ['很低', 'very low'],
+      2: ['低', 'low'],
+      3: ['中', 'medium'],
+      4: ['高', 'high'],
+      5: ['很高', 'very high'],
+    },
     from: {
       likelihood: ['威胁 {row} 级，脆弱性 {column} 级', 'Threat {row}, vulnerability {column}'],
       loss: ['价值 {row} 级，脆弱性 {column} 级', 'Value {row}, vulnerability {column}'],
@@ -61,7 +67,10 @@ export default {
     trend: ['走势', 'Trend'],
     sites: ['各站点', 'Sites'],
     assets: ['资产数', 'Count'],
-    comparable: ['得分越高越好，按比例计算，各站点可比；低分在前', 'Higher is better. Scores use shares, so sites compare; lowest first'],
+    comparable: [
+      '得分越高越好，按比例计算，各站点可比；低分在前',
+      'Higher is better. Scores use shares, so sites compare; lowest first',
+    ],
     how: ['计算方法', 'How it is calculated'],
     rule: [
       '每一项扣分 = 分值 × √占比。无对象的项不计，其余折算为百分制。总分为各部分的平均值，越高越好。',
@@ -71,7 +80,10 @@ export default {
     suffered: ['已发现的威胁', 'Observed threats'],
     suffered_help: ['近 7 天的告警', 'Alerts of the last 7 days'],
     looming: ['潜在威胁', 'Potential threats'],
-    looming_help: ['别处已被利用的漏洞，和点到本地资产的情报', 'Vulnerabilities exploited elsewhere; indicators that name an asset'],
+    looming_help: [
+      '别处已被利用的漏洞，和点到本地资产的情报',
+      'Vulnerabilities exploited elsewhere; indicators that name an asset',
+    ],
     concerns: ['{assets} 台，重要 {important}', '{assets} assets, {important} important'],
     no_threat: ['暂未发现', 'None is known'],
     none: ['暂无资产，无法评分', 'No asset is known, so there is no score'],
@@ -105,13 +117,19 @@ export default {
     title: ['漏洞', 'Vulnerabilities'],
     sentence: ['{hosts} 台主机上的 {n} 个漏洞', 'Vulnerabilities: {n}, on hosts: {hosts}'],
     sentence_waiting: ['{hosts} 台主机上有 {n} 个漏洞待修复', 'Vulnerabilities to fix: {n}, on hosts: {hosts}'],
-    order: ['按在野利用、暴露面和资产重要性排序，而非仅按等级。', 'Ranked by exploitation, exposure and the importance of the asset, not by severity alone.'],
+    order: [
+      '按在野利用、暴露面和资产重要性排序，而非仅按等级。',
+      'Ranked by exploitation, exposure and the importance of the asset, not by severity alone.',
+    ],
     no_catalog: [
       '暂无漏洞库：不比对版本，也不知道哪些有在野利用。在“策略”里下发。',
       'Without a catalogue no version is matched and nothing is known to be exploited. Issue one under Policies.',
     ],
     none_here: ['暂无待修复的漏洞', 'No known vulnerability to fix'],
-    none_help: ['漏洞来自扫描报告、主机代理、网站监测和流量。', "Vulnerabilities come from scanners' reports, agents, watched websites and traffic."],
+    none_help: [
+      '漏洞来自扫描报告、主机代理、网站监测和流量。',
+      "Vulnerabilities come from scanners' reports, agents, watched websites and traffic.",
+    ],
     find: ['编号、名称、地址、单位', 'Number, title, address, unit'],
     waiting: ['待修复', 'Waiting'],
     any: ['全部类型', 'Any kind'],
@@ -154,7 +172,10 @@ export default {
       '同一工具在这些主机上不再发现的漏洞记为已修复。扫描须和以前一样全面。',
       'What the same tool no longer finds on these hosts is fixed. The scan must be as thorough as those before.',
     ],
-    imported: ['{tool}：{hosts} 台主机，新增 {new} 个漏洞，{mended} 个已修复。', '{tool}: hosts {hosts}, new vulnerabilities {new}, fixed {mended}.'],
+    imported: [
+      '{tool}：{hosts} 台主机，新增 {new} 个漏洞，{mended} 个已修复。',
+      '{tool}: hosts {hosts}, new vulnerabilities {new}, fixed {mended}.',
+    ],
     left_out: [
       '{findings} 条结果中，{information} 条只是信息，{stale} 条早于上次复测，{dropped} 条没有主机或放不下。',
       'Of {findings} findings, {information} are information, {stale} older than the last retest, {dropped} without host or room.',
@@ -163,9 +184,17 @@ export default {
       '{tool}：{hosts} 台主机，{findings} 条结果，其中 {information} 条只是信息，{dropped} 条没有主机或放不下。',
       '{tool}: hosts {hosts}, findings {findings}, of which {information} are information and {dropped} without host or room.',
     ],
-    gaps: ['报告未完整读出，不能作为复测：{n} 类问题', 'The report was not read completely, so it cannot be a retest. Causes: {n}'],
+    gaps: [
+      '报告未完整读出，不能作为复测：{n} 类问题',
+      'The report was not read completely, so it cannot be a retest. Causes: {n}',
+    ],
     losses: ['{n} 类内容未读', 'Kinds of content not read: {n}'],
-    by: { list: ['清单', 'List'], asset: ['按资产', 'By asset'], zone: ['按安全域', 'By zone'], system: ['按系统', 'By system'] },
+    by: {
+      list: ['清单', 'List'],
+      asset: ['按资产', 'By asset'],
+      zone: ['按安全域', 'By zone'],
+      system: ['按系统', 'By system'],
+    },
     state: {
       open: ['待处理', 'Open'],
       ticketed: ['已派单', 'Ticketed'],
@@ -201,13 +230,20 @@ export default {
       important: ['在重要资产上', 'On an important asset'],
       unconfirmed: ['由版本推断，未验证', 'Concluded from a version, not tried'],
     },
-    verdicts: { accepted: ['暂时接受', 'Accepted for a time'], false: ['误报', 'False'], mended: ['人工复测通过', 'Passed a retest by hand'] },
+    verdicts: {
+      accepted: ['暂时接受', 'Accepted for a time'],
+      false: ['误报', 'False'],
+      mended: ['人工复测通过', 'Passed a retest by hand'],
+    },
     form: {
       state: ['状态', 'State'],
       until: ['接受期限', 'Until'],
       reason: ['理由', 'Reason'],
       unit: ['单位', 'Unit'],
-      others: ['连同这台主机上其他待处理的漏洞，最多 20 个', 'With the other open vulnerabilities of this host, 20 at most'],
+      others: [
+        '连同这台主机上其他待处理的漏洞，最多 20 个',
+        'With the other open vulnerabilities of this host, 20 at most',
+      ],
       retest: ['这是一次复测', 'This is a retest'],
       tool: ['工具（报告为空时填）', 'Tool, if the report is empty'],
       hosts: ['扫过而报告未列出的主机', 'Hosts that were scanned and are not in it'],
@@ -238,7 +274,10 @@ export default {
       neighbour: ['同一网段', 'same segment'],
       access: ['持有凭据', 'has access'],
     },
-    without: { fallen: ['告警显示主机已被入侵', 'Alerts show the attacker inside'], access: ['用前一台主机上的凭据', 'By the keys of the one before'] },
+    without: {
+      fallen: ['告警显示主机已被入侵', 'Alerts show the attacker inside'],
+      access: ['用前一台主机上的凭据', 'By the keys of the one before'],
+    },
   },
   exposure: {
     title: ['预警排查', 'Who is exposed'],
@@ -251,13 +290,21 @@ export default {
     reach: ['站点接收情况', 'Which sites have it'],
     issue: ['导入预警包', 'Import a package'],
     none: ['暂无要排查的漏洞', 'No vulnerability is named'],
-    none_help: ['选一个预警包，或贴入带漏洞编号的通告。', 'Choose a package, or paste a notice with the numbers of vulnerabilities.'],
+    none_help: [
+      '选一个预警包，或贴入带漏洞编号的通告。',
+      'Choose a package, or paste a notice with the numbers of vulnerabilities.',
+    ],
     mending: ['有漏洞（黄）和已修复', 'Exposed (amber) and fixed'],
     attacks: ['被攻击和失陷（红）', 'Attacked and compromised (red)'],
     held: ['被攻击，未失陷', 'Attacked, not compromised'],
     replay: ['逐小时回放', 'Replay'],
     course: ['事态发展', 'Timeline'],
-    turn: { weak: ['发现漏洞', 'Exposed'], attacked: ['被攻击', 'Attacked'], fell: ['失陷', 'Compromised'], mended: ['修复', 'Fixed'] },
+    turn: {
+      weak: ['发现漏洞', 'Exposed'],
+      attacked: ['被攻击', 'Attacked'],
+      fell: ['失陷', 'Compromised'],
+      mended: ['修复', 'Fixed'],
+    },
   },
   assessment: {
     title: ['人工评估', 'Risk register'],
@@ -269,10 +316,27 @@ export default {
     ],
     rated: ['上次评定', 'Rated'],
     stale: ['待重评', 'due again'],
-    grades: ['价值 {value} · 威胁 {threat} · 脆弱性 {weakness}', 'value {value} · threat {threat} · vulnerability {weakness}'],
-    threats: { people: ['人为', 'People'], system: ['系统', 'System'], environment: ['环境', 'Environment'], nature: ['自然', 'Nature'] },
-    kinds: { technical: ['技术', 'Technical'], operational: ['运行', 'Operational'], managerial: ['管理', 'Managerial'] },
-    treatments: { reduce: ['降低', 'Reduce'], avoid: ['规避', 'Avoid'], transfer: ['转移', 'Transfer'], accept: ['接受', 'Accept'] },
+    grades: [
+      '价值 {value} · 威胁 {threat} · 脆弱性 {weakness}',
+      'value {value} · threat {threat} · vulnerability {weakness}',
+    ],
+    threats: {
+      people: ['人为', 'People'],
+      system: ['系统', 'System'],
+      environment: ['环境', 'Environment'],
+      nature: ['自然', 'Nature'],
+    },
+    kinds: {
+      technical: ['技术', 'Technical'],
+      operational: ['运行', 'Operational'],
+      managerial: ['管理', 'Managerial'],
+    },
+    treatments: {
+      reduce: ['降低', 'Reduce'],
+      avoid: ['规避', 'Avoid'],
+      transfer: ['转移', 'Transfer'],
+      accept: ['接受', 'Accept'],
+    },
     form: {
       asset: ['资产', 'Asset'],
       threat: ['威胁来源', 'Source of the threat'],

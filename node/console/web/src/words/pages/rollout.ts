@@ -75,9 +75,18 @@ export default {
     },
     ask: ['{verb}{name}？', '{verb} {name}?'],
     then: {
-      resume: ['超限的站点在那一项上不再计入，其余条件照旧。', 'The sites named no longer count in the measure that failed. Everything else still does.'],
-      withdraw: ['所有站点立即停用它，暂缓的也一样。', 'Every site puts it out of force at once, also those that hold it.'],
-      hold: ['本站点停在现行版本，下级照常更新。签发方会看到原因。', 'This site stays on its version; those below go on. The issuer reads the reason.'],
+      resume: [
+        '超限的站点在那一项上不再计入，其余条件照旧。',
+        'The sites named no longer count in the measure that failed. Everything else still does.',
+      ],
+      withdraw: [
+        '所有站点立即停用它，暂缓的也一样。',
+        'Every site puts it out of force at once, also those that hold it.',
+      ],
+      hold: [
+        '本站点停在现行版本，下级照常更新。签发方会看到原因。',
+        'This site stays on its version; those below go on. The issuer reads the reason.',
+      ],
     },
     why: ['原因', 'Reason'],
     tiers: ['层级', 'Tier'],

@@ -15,7 +15,10 @@ export default {
     more: ['另有 {n} 条，请补充关键词', '{n} more: type another word'],
     no_match: ['无匹配的规则，请减少关键词。', 'No rule matches: try fewer words.'],
     pick: ['请在左侧选择规则', 'Choose a rule on the left'],
-    pick_help: ['可修改规则、用报文测试，再随规则集下发。', 'Change it, try it on a capture, and issue it with its set.'],
+    pick_help: [
+      '可修改规则、用报文测试，再随规则集下发。',
+      'Change it, try it on a capture, and issue it with its set.',
+    ],
     unknown: ['本站的规则集里没有 {sid}', 'No rule set of this site has {sid}'],
     next: ['下一条规则', 'Next rule'],
     previous: ['上一条规则', 'Previous rule'],
@@ -39,7 +42,10 @@ export default {
       '如果该规则集来自更新源或厂商，对原文的修改会在下次更新时丢失；停用、级别和阈值请用“本地调整”',
       'If the set comes from a source or a vendor, its next update undoes this edit; overrides last',
     ],
-    then: ['规则集 {name} 的下一个版本会立即下发，其余规则不变', 'The next version of the rule set {name} goes out at once; its other rules stay'],
+    then: [
+      '规则集 {name} 的下一个版本会立即下发，其余规则不变',
+      'The next version of the rule set {name} goes out at once; its other rules stay',
+    ],
     try: ['报文测试', 'Try it on a capture'],
     try_help: [
       'pcap 或 pcapng，最大 8 MB。只跑这一条规则；报文不保存，也不产生告警。',
@@ -61,7 +67,10 @@ export default {
     lost: ['不再命中', 'lost'],
     outcome: ['命中 {before} → {draft} 处', 'Hits: {before} → {draft}'],
     miss: ['最接近的一次：{miss}', 'The closest: {miss}'],
-    cut: ['已达上限，结果不完整，请换用较小的报文。', 'A bound was reached, so not all is tried or listed: take a smaller capture.'],
+    cut: [
+      '已达上限，结果不完整，请换用较小的报文。',
+      'A bound was reached, so not all is tried or listed: take a smaller capture.',
+    ],
     about: ['开销和生效范围', 'Cost and reach'],
     cost: ['开销', 'Cost'],
     on_capture: ['在试过的报文上', 'on the capture tried'],

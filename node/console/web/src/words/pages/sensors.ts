@@ -19,7 +19,10 @@ export default {
       '请系统管理员在本页新增采集网卡或日志接入。下级站点的采集情况在各自的控制台中查看。',
       'A system administrator adds interfaces and log inputs on this page. Sensors of sites below show in their own consoles.',
     ],
-    none_add: ['在下方新增采集网卡或日志接入，或者按步骤完成', 'Add an interface or a log input below, or go through the steps:'],
+    none_add: [
+      '在下方新增采集网卡或日志接入，或者按步骤完成',
+      'Add an interface or a log input below, or go through the steps:',
+    ],
     replays: ['抓包回放', 'Replayed captures'],
     no_zone: ['未分区', 'No zone'],
     kinds: {
@@ -67,7 +70,10 @@ export default {
         '最近一分钟有数据丢失。请分流，或为节点扩充处理器和磁盘。',
         'Some found no room in the last minute. Move part of it elsewhere, or give the node more processors and disk.',
       ],
-      silent: ['已经 {span}没有数据。查看设备、镜像口和中间的防火墙。', 'Nothing for {span}. Look at the device, the mirror port and the firewall between.'],
+      silent: [
+        '已经 {span}没有数据。查看设备、镜像口和中间的防火墙。',
+        'Nothing for {span}. Look at the device, the mirror port and the firewall between.',
+      ],
       failed: ['该数据源已停止。', 'It has stopped.'],
       waiting: ['入口已配置，尚无设备发来数据。', 'The input is set up; nobody has sent anything yet.'],
       done: ['已经读到末尾。', 'It was read to its end.'],

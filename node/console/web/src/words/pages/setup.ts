@@ -4,8 +4,14 @@ export default {
   setup: {
     title: ['初始设置', 'Setup'],
     short: ['初始设置 {done}/{all}', 'Setup {done}/{all}'],
-    progress: ['已完成 {done} 项，共 {all} 项。各项保存后立即生效，无需重启。', '{done} of {all} done. Each takes effect at once, without a restart.'],
-    complete: ['已全部完成。以后可在“采集”和“管理”中修改。', 'All done. Sensors and Admin have these settings from now on.'],
+    progress: [
+      '已完成 {done} 项，共 {all} 项。各项保存后立即生效，无需重启。',
+      '{done} of {all} done. Each takes effect at once, without a restart.',
+    ],
+    complete: [
+      '已全部完成。以后可在“采集”和“管理”中修改。',
+      'All done. Sensors and Admin have these settings from now on.',
+    ],
     alerts: ['查看告警', 'See the alerts'],
     skip: ['暂不需要，跳过', 'Not needed: skip'],
     unskip: ['取消跳过', 'Do not skip'],
@@ -25,8 +31,14 @@ export default {
         'One account is both system and security administrator, which does not meet the separation of duties of MLPS. Separate them when there are more people.',
       ],
       compliance: ['查看合规影响', 'See what that costs'],
-      no_security: ['暂无安全管理员，无人能下发策略。请在节点上执行：', 'Nobody may issue policies yet. At the node, run:'],
-      no_triage: ['暂无值班员或分析员，无人能处置告警。', 'Nobody may handle alerts yet: add a duty officer or an analyst.'],
+      no_security: [
+        '暂无安全管理员，无人能下发策略。请在节点上执行：',
+        'Nobody may issue policies yet. At the node, run:',
+      ],
+      no_triage: [
+        '暂无值班员或分析员，无人能处置告警。',
+        'Nobody may handle alerts yet: add a duty officer or an analyst.',
+      ],
       add: ['新增用户', 'Add a user'],
       password: ['{name} 的初始口令，只显示这一次', 'First password of {name}; it is shown only now'],
     },
@@ -46,7 +58,10 @@ export default {
     },
     inputs: {
       title: ['日志接入', 'Log inputs'],
-      help: ['接收防火墙、服务器和应用的日志。多数设备使用 Syslog。', 'Take the logs of firewalls, servers and applications. Most devices send syslog.'],
+      help: [
+        '接收防火墙、服务器和应用的日志。多数设备使用 Syslog。',
+        'Take the logs of firewalls, servers and applications. Most devices send syslog.',
+      ],
     },
     evidence: {
       title: ['证据留存', 'Evidence'],
@@ -57,13 +72,19 @@ export default {
     },
     notification: {
       title: ['告警通知', 'Notification'],
-      help: ['高危告警通过短信、邮件或群机器人通知值班人员。', 'High and critical alerts reach who is on duty by SMS, mail or a chat robot.'],
+      help: [
+        '高危告警通过短信、邮件或群机器人通知值班人员。',
+        'High and critical alerts reach who is on duty by SMS, mail or a chat robot.',
+      ],
       no_channel: ['暂无通知通道。', 'There is no channel yet.'],
       channels: ['通知通道：{names}', 'Channels: {names}'],
       add: ['新增通道', 'Add a channel'],
       test: ['发送测试', 'Send a test'],
       no_roster: ['暂无值班人员。', 'Nobody is on duty yet.'],
-      others: ['暂无值班人员，请值班员或分析员登录后排班。', 'Nobody is on duty yet. A duty officer or an analyst makes the roster.'],
+      others: [
+        '暂无值班人员，请值班员或分析员登录后排班。',
+        'Nobody is on duty yet. A duty officer or an analyst makes the roster.',
+      ],
       roster: ['已排班。', 'There is a roster.'],
       plan: ['值班表', 'Roster'],
       me: ['由我接收告警', 'Notify me'],
@@ -82,13 +103,19 @@ export default {
   collect: {
     at_once: ['节点 {node}，保存后立即生效', 'of node {node}; changes take effect at once'],
     from_file: ['来自配置文件', 'from the configuration file'],
-    from_file_help: ['由运维人员在节点的配置文件中修改。', 'The operator changes it in the configuration file of the node.'],
+    from_file_help: [
+      '由运维人员在节点的配置文件中修改。',
+      'The operator changes it in the configuration file of the node.',
+    ],
     sources: {
       title: ['采集网卡', 'Capture interfaces'],
       add: ['新增网卡', 'Add an interface'],
       count: ['{n} 个包', '{n} packets'],
       newest: ['最新报文', 'Newest packets'],
-      nothing: ['尚未收到报文。请检查网线和交换机的镜像配置。', 'No packet yet. Check the cable and the mirroring of the switch.'],
+      nothing: [
+        '尚未收到报文。请检查网线和交换机的镜像配置。',
+        'No packet yet. Check the cable and the mirroring of the switch.',
+      ],
       remove_then: ['立即停止检测这块网卡上的流量', 'Its traffic is no longer inspected'],
     },
     inputs: {
@@ -96,7 +123,10 @@ export default {
       add: ['新增日志接入', 'Add a log input'],
       count: ['{n} 条', '{n} lines'],
       newest: ['最新日志', 'Newest lines'],
-      nothing: ['尚未收到日志。请检查发送方的配置和中间的防火墙。', 'No line yet. Check the sender and the firewall between.'],
+      nothing: [
+        '尚未收到日志。请检查发送方的配置和中间的防火墙。',
+        'No line yet. Check the sender and the firewall between.',
+      ],
       remove_then: ['立即停止接收这一路日志', 'Its logs are no longer taken'],
     },
     home: {
@@ -110,7 +140,10 @@ export default {
       off: ['不留存', 'Keep none'],
       reach: ['已用 {used}，上限 {most}，最早 {oldest}', '{used} of {most} used, back to {oldest}'],
       not_kept: ['{n} 条告警的报文未能留存', 'Alerts whose packets were not kept: {n}'],
-      displaced: ['存储已满，已删除未办结告警组或事件的 {n} 个文件', 'Full. Files of open groups or incidents deleted: {n}'],
+      displaced: [
+        '存储已满，已删除未办结告警组或事件的 {n} 个文件',
+        'Full. Files of open groups or incidents deleted: {n}',
+      ],
     },
     state: {
       starting: ['启动中', 'starting'],
@@ -123,7 +156,10 @@ export default {
       done: ['已完成', 'done'],
       unused: ['未启用', 'not used'],
     },
-    choose: ['镜像口通常没有地址，且每秒收包数较大。', 'A mirror port usually has no address, and receives many packets.'],
+    choose: [
+      '镜像口通常没有地址，且每秒收包数较大。',
+      'A mirror port usually has no address, and receives many packets.',
+    ],
     column: {
       interface: ['网卡', 'Interface'],
       addresses: ['地址', 'Addresses'],
@@ -144,7 +180,10 @@ export default {
     receiving: ['{name} 已开始接收', '{name} is receiving'],
     remove: ['删除 {name}', 'Remove {name}'],
     remove_stays: ['已有的告警和记录保留', 'What it has collected stays'],
-    not_for_you: ['查看内容需要告警查看权限（安全管理员、值班员或分析员）。', 'Reading them takes the right to read alerts.'],
+    not_for_you: [
+      '查看内容需要告警查看权限（安全管理员、值班员或分析员）。',
+      'Reading them takes the right to read alerts.',
+    ],
     field: {
       name: ['名称（选填）', 'Name (optional)'],
       filter: ['过滤条件（tcpdump 语法，选填）', 'Filter (as for tcpdump; optional)'],
@@ -154,25 +193,46 @@ export default {
       protocol: ['协议', 'Protocol'],
       start: ['已有内容', 'What is there already'],
       unit: ['所属单位（选填）', 'Unit of the senders (optional)'],
-      paths: ['文件路径，每行一个，可用 * 通配。须位于 {directories} 之下', 'Files, one a line, with * as a wildcard. They must lie in {directories}'],
+      paths: [
+        '文件路径，每行一个，可用 * 通配。须位于 {directories} 之下',
+        'Files, one a line, with * as a wildcard. They must lie in {directories}',
+      ],
       units: ['服务名，每行一个；不填为全部', 'Services, one a line; none means all'],
       tls: ['要求 TLS 加密', 'Require TLS'],
       clients: ['签发各主机证书的 CA 证书（PEM）', 'The authority that issues the certificates of the hosts (PEM)'],
-      secrets_file: ['团体名，每行写 community 团体名；留空则接受任意团体名', 'A line “community TEXT” for each; none accepts any community'],
+      secrets_file: [
+        '团体名，每行写 community 团体名；留空则接受任意团体名',
+        'A line “community TEXT” for each; none accepts any community',
+      ],
     },
     start_at: {
       end: ['跳过，只读新增的', 'Skip it'],
       beginning: ['从头读取', 'Read it'],
     },
     type: {
-      syslog: ['在设备上把日志服务器设为本节点的地址和这里的端口。', 'On the device, set the log server to the address of this node and this port.'],
+      syslog: [
+        '在设备上把日志服务器设为本节点的地址和这里的端口。',
+        'On the device, set the log server to the address of this node and this port.',
+      ],
       file: ['持续读取本节点机器上的日志文件。', 'Follows log files on the machine of this node.'],
-      http: ['接收 Filebeat、Fluent Bit、Vector、OpenTelemetry 等推送的日志。', 'Takes what Filebeat, Fluent Bit, Vector, OpenTelemetry and others push.'],
-      netflow: ['接收交换机、路由器发来的 NetFlow、IPFIX 和 sFlow。', 'Takes NetFlow, IPFIX and sFlow of switches and routers.'],
+      http: [
+        '接收 Filebeat、Fluent Bit、Vector、OpenTelemetry 等推送的日志。',
+        'Takes what Filebeat, Fluent Bit, Vector, OpenTelemetry and others push.',
+      ],
+      netflow: [
+        '接收交换机、路由器发来的 NetFlow、IPFIX 和 sFlow。',
+        'Takes NetFlow, IPFIX and sFlow of switches and routers.',
+      ],
       snmptrap: ['接收设备发来的 SNMP Trap。', 'Takes the SNMP traps of devices.'],
       journald: ['读取本节点机器的 systemd 日志。', 'Reads the systemd journal of the machine of this node.'],
-      agent: ['接收已登记主机上的代理发来的日志和进程、连接记录。', 'Takes logs, processes and connections from the agents of enrolled hosts.'],
-      wef: ['接收 Windows 事件转发，主机上无需安装软件。', 'Takes Windows event forwarding; nothing is installed on the hosts.'],
+      agent: [
+        '接收已登记主机上的代理发来的日志和进程、连接记录。',
+        'Takes logs, processes and connections from the agents of enrolled hosts.',
+      ],
+      wef: [
+        '接收 Windows 事件转发，主机上无需安装软件。',
+        'Takes Windows event forwarding; nothing is installed on the hosts.',
+      ],
       suricata: ['读取 Suricata 的 EVE 文件。', 'Follows the EVE files of a Suricata.'],
       zeek: ['读取 Zeek 的日志文件。', 'Follows the logs of a Zeek.'],
     },
@@ -189,22 +249,37 @@ export default {
         '{0} cannot be captured: the process lacks CAP_NET_RAW. Run it as root or as the packaged service, or run setcap cap_net_raw,cap_net_admin+ep PROGRAM and restart the node.',
       ],
       no_interface: ['本机没有网卡 {0}。请重新选择。', 'This machine has no interface {0}. Choose another.'],
-      down: ['网卡 {0} 未启用。请在节点上执行 ip link set {0} up。', 'The interface {0} is down. At the node, run: ip link set {0} up'],
+      down: [
+        '网卡 {0} 未启用。请在节点上执行 ip link set {0} up。',
+        'The interface {0} is down. At the node, run: ip link set {0} up',
+      ],
       captured: ['网卡 {0} 已在采集。', 'The interface {0} is captured already.'],
-      in_use: ['{0} 已被占用。请换一个端口，或停止占用它的程序。', '{0} is in use. Choose another port, or stop the program that holds it.'],
+      in_use: [
+        '{0} 已被占用。请换一个端口，或停止占用它的程序。',
+        '{0} is in use. Choose another port, or stop the program that holds it.',
+      ],
       low_port: [
         '无法监听 {0}：1024 以下的端口需要 CAP_NET_BIND_SERVICE 权限。请改用更大的端口，如 5514。',
         '{0} cannot be opened: a port below 1024 takes CAP_NET_BIND_SERVICE. Choose a higher one, such as 5514.',
       ],
-      foreign: ['{0} 不是本机的地址。0.0.0.0 表示本机所有地址。', '{0} is no address of this machine. 0.0.0.0 stands for all of them.'],
-      address: ['监听地址“{0}”格式错误，应写成 0.0.0.0:514 的形式。', '“{0}” is no address to listen on. Write such as 0.0.0.0:514.'],
+      foreign: [
+        '{0} 不是本机的地址。0.0.0.0 表示本机所有地址。',
+        '{0} is no address of this machine. 0.0.0.0 stands for all of them.',
+      ],
+      address: [
+        '监听地址“{0}”格式错误，应写成 0.0.0.0:514 的形式。',
+        '“{0}” is no address to listen on. Write such as 0.0.0.0:514.',
+      ],
       outside: [
         '{0} 不在允许读取的目录（{1}）中。其他位置的文件请在节点上用 fengsui input add 添加。',
         '{0} is not in a directory that the console may read ({1}). Add other files at the node with fengsui input add.',
       ],
       relative: ['“{0}”不是绝对路径，应以 / 开头。', '“{0}” is not an absolute path: begin with /.'],
       no_directory: ['节点所在机器上没有目录 {0}。', 'There is no directory {0} on the machine of the node.'],
-      directory: ['{0} 是目录，请写明其中的文件，如 {0}/*.log。', '{0} is a directory. Name its files, such as {0}/*.log.'],
+      directory: [
+        '{0} 是目录，请写明其中的文件，如 {0}/*.log。',
+        '{0} is a directory. Name its files, such as {0}/*.log.',
+      ],
       unreadable: [
         '节点无权读取 {0}。请授予读权限，如 setfacl -m u:fengsui:rX {0}。',
         'The node may not read {0}. Allow it, such as by: setfacl -m u:fengsui:rX {0}',

@@ -24,7 +24,10 @@ export default {
       honeypot: ['蜜罐', 'honeypot'],
       file: ['文件分析', 'file analysis'],
     },
-    rule: { sites: ['（多个独立站点上报）', 'by rule: independent sites'], trusted: ['（可信站点上报）', 'by rule: trusted site'] },
+    rule: {
+      sites: ['（多个独立站点上报）', 'by rule: independent sites'],
+      trusted: ['（可信站点上报）', 'by rule: trusted site'],
+    },
     none: ['无符合条件的候选情报', 'No such candidates'],
     none_help: [
       '下级站点上报的指标会列在这里。采纳后下发到所有下级。',
@@ -77,7 +80,10 @@ export default {
     shared: ['已上报', 'Shared'],
     unshare: ['停止上报', 'Stop sharing'],
     share_source: ['将此来源的指标上报给上级', 'Report the indicators of this source to the sites above'],
-    source: { adopted: ['{site}采纳', 'Adopted by {site}'], unconfirmed: ['{site}采纳（只告警）', 'Adopted by {site}, alerts only'] },
+    source: {
+      adopted: ['{site}采纳', 'Adopted by {site}'],
+      unconfirmed: ['{site}采纳（只告警）', 'Adopted by {site}, alerts only'],
+    },
     write: ['编写案例', 'Write a lesson'],
     write_help: [
       '为本站已办结的事件编写案例。个人信息脱敏后，案例下发给下级，并上报给上级审核。',
@@ -86,7 +92,10 @@ export default {
     no_lesson: ['无符合条件的知识案例', 'No such lessons'],
     find_lesson: ['按关键词查找', 'Search by words'],
     more: ['显示 {n} 条，共 {of} 条，请缩小范围。', '{n} of {of} are shown: add words.'],
-    revised: ['上报站点在采纳后修改了内容。再次采纳才会下发新内容。', 'Its origin has revised it since. Adopt it again to pass this text down.'],
+    revised: [
+      '上报站点在采纳后修改了内容。再次采纳才会下发新内容。',
+      'Its origin has revised it since. Adopt it again to pass this text down.',
+    ],
     lesson: {
       case: ['事件编号', 'Incident number'],
       title: ['标题', 'Title'],

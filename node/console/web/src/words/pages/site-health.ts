@@ -19,7 +19,12 @@ export default {
     inputs: ['日志接入', 'Log inputs'],
     rules: ['规则', 'Rules'],
     blocking: ['封禁', 'Blocking'],
-    enforcement: { on: ['已开启，{n} 条', 'on, {n} entries'], off: ['未开启', 'off'], failing: ['故障', 'failing'], unknown: ['未知', 'unknown'] },
+    enforcement: {
+      on: ['已开启，{n} 条', 'on, {n} entries'],
+      off: ['未开启', 'off'],
+      failing: ['故障', 'failing'],
+      unknown: ['未知', 'unknown'],
+    },
     problems: ['问题', 'Problems'],
     stale: ['站点不在线，以下是最后一次上报', 'Not online: this is its last report'],
     silent: ['未上报：失联、版本较旧或是第三方平台', 'No report: offline, an older release or a third-party platform'],

@@ -2,7 +2,12 @@ import type { Words } from '..'
 
 export default {
   tier: {
-    above: { '0': ['省平台', 'Province'], '1': ['市平台', 'City'], '2': ['县区平台', 'County'], '3': ['上级', 'Parent'] },
+    above: {
+      '0': ['省平台', 'Province'],
+      '1': ['市平台', 'City'],
+      '2': ['县区平台', 'County'],
+      '3': ['上级', 'Parent'],
+    },
     online: {
       '0': ['{n}/{of} 地市在线', '{n}/{of} cities online'],
       '1': ['{n}/{of} 县区在线', '{n}/{of} counties online'],
@@ -58,21 +63,48 @@ export default {
     situation: ['查看态势', 'Situation'],
     more: ['更多操作', 'More actions'],
     says: {
-      top: ['最上级站点：下级的记录汇到这里，策略从这里下发。', 'The topmost site: records go up to here, policies descend from here.'],
-      self: ['本站。自己的和下级的记录都从这里送往上级。', 'This site. Its own records and those from below go up from here.'],
-      cut: ['{at} 起与上级断开。检测照常，记录复联后补传。', 'No link upward since {at}. Detection goes on; records follow later.'],
+      top: [
+        '最上级站点：下级的记录汇到这里，策略从这里下发。',
+        'The topmost site: records go up to here, policies descend from here.',
+      ],
+      self: [
+        '本站。自己的和下级的记录都从这里送往上级。',
+        'This site. Its own records and those from below go up from here.',
+      ],
+      cut: [
+        '{at} 起与上级断开。检测照常，记录复联后补传。',
+        'No link upward since {at}. Detection goes on; records follow later.',
+      ],
       well: ['{at} 起已连接{parent}，无积压。', 'Connected to {parent} since {at}, without a backlog.'],
-      behind: ['{at} 起已连接{parent}，积压正在补传，重要记录优先。', 'Connected to {parent} since {at} and catching up, the most urgent first.'],
+      behind: [
+        '{at} 起已连接{parent}，积压正在补传，重要记录优先。',
+        'Connected to {parent} since {at} and catching up, the most urgent first.',
+      ],
       offline: ['{at} 起失联。下面是最后一次联系时的情况。', 'Offline since {at}. What follows is as of last contact.'],
-      hidden: ['{at} 起情况未知：{parent}失联，这里随之不可见。', 'Unknown since {at}: out of sight, because {parent} is offline.'],
-      backup: ['无法连接{parent}，{at} 起改用备用上级{other}，恢复后自动切回。', '{parent} does not answer: {other} stands in since {at}, until it is back.'],
+      hidden: [
+        '{at} 起情况未知：{parent}失联，这里随之不可见。',
+        'Unknown since {at}: out of sight, because {parent} is offline.',
+      ],
+      backup: [
+        '无法连接{parent}，{at} 起改用备用上级{other}，恢复后自动切回。',
+        '{parent} does not answer: {other} stands in since {at}, until it is back.',
+      ],
       direct: [
         '无法连接{parent}，{at} 起事件和高危告警直报{other}，其余留在当地。',
         '{parent} does not answer: since {at} cases and high-severity alerts go straight to {other}, the rest waits.',
       ],
-      moving: ['正在改接到{other}，接通之前仍走{parent}。', 'Moving to {other}; it stays with {parent} until that link stands.'],
-      moved: ['已改接到{parent}，{other}正在交认领里的记录。', 'Moved to {parent}; {other} is handing over what it holds.'],
-      none: ['已同意加入，从未连接。在那边运行 fengsui node run。', 'Approved, and never seen yet. Run fengsui node run there.'],
+      moving: [
+        '正在改接到{other}，接通之前仍走{parent}。',
+        'Moving to {other}; it stays with {parent} until that link stands.',
+      ],
+      moved: [
+        '已改接到{parent}，{other}正在交认领里的记录。',
+        'Moved to {parent}; {other} is handing over what it holds.',
+      ],
+      none: [
+        '已同意加入，从未连接。在那边运行 fengsui node run。',
+        'Approved, and never seen yet. Run fengsui node run there.',
+      ],
     },
     nodes: ['节点', 'Nodes'],
     version: ['版本 {v}', 'version {v}'],
@@ -131,7 +163,10 @@ export default {
       title: ['让{name}退出级联？', 'Take {name} out of the tree?'],
       verb: ['退出级联', 'Revoke'],
       done: ['{name}已退出级联', 'Revoked {name}'],
-      alerts: ['不再收到它的告警 | 不再收到它和下级共 {n} 个站点的告警', 'No more alerts come from it | No more alerts come from its {n} sites'],
+      alerts: [
+        '不再收到它的告警 | 不再收到它和下级共 {n} 个站点的告警',
+        'No more alerts come from it | No more alerts come from its {n} sites',
+      ],
       pending: ['链路立即断开，{n} 条待上报记录留在当地', 'The link closes at once; {n} pending records stay there'],
       then: ['当地检测和封禁照常，规则不再更新', 'It goes on detecting and blocking, with the rules it has'],
     },
@@ -150,7 +185,10 @@ export default {
       none: ['不设', 'None'],
       done: ['已设置{name}的备用上级', 'Set the backup parent of {name}'],
       first: ['{parent} 8 秒无响应则改用备用上级', 'It stands in when {parent} has not answered for 8 seconds'],
-      then: ['备用上级能看到它的记录和事件，不能向它下发策略', 'It sees the records and cases of {name}, and issues no policies to it'],
+      then: [
+        '备用上级能看到它的记录和事件，不能向它下发策略',
+        'It sees the records and cases of {name}, and issues no policies to it',
+      ],
     },
     remove: {
       title: ['移除节点 {name}？', 'Remove the node {name}?'],

@@ -2,11 +2,26 @@ import type { Words } from '..'
 
 export default {
   situation: {
-    view: { title: ['视图', 'View'], desk: ['值班', 'Duty'], manage: ['管理', 'Management'], brief: ['领导', 'Summary'], wall: ['大屏', 'Wall'] },
+    view: {
+      title: ['视图', 'View'],
+      desk: ['值班', 'Duty'],
+      manage: ['管理', 'Management'],
+      brief: ['领导', 'Summary'],
+      wall: ['大屏', 'Wall'],
+    },
     asking: ['正在加载待办', 'Looking for what needs attention'],
-    needs: ['暂无待办 | 待办 1 项 | 待办 {n} 项', 'Nothing needs attention | 1 item needs attention | {n} items need attention'],
-    left: ['待办 {n} 项，最紧急的还剩 {time}', '1 item needs attention within {time} | {n} items need attention; the first has {time} left'],
-    over: ['待办 {n} 项，最紧急的已超时 {time}', '1 item needs attention, overdue by {time} | {n} items need attention; the first is overdue by {time}'],
+    needs: [
+      '暂无待办 | 待办 1 项 | 待办 {n} 项',
+      'Nothing needs attention | 1 item needs attention | {n} items need attention',
+    ],
+    left: [
+      '待办 {n} 项，最紧急的还剩 {time}',
+      '1 item needs attention within {time} | {n} items need attention; the first has {time} left',
+    ],
+    over: [
+      '待办 {n} 项，最紧急的已超时 {time}',
+      '1 item needs attention, overdue by {time} | {n} items need attention; the first is overdue by {time}',
+    ],
     waited: [
       '待办 1 项，已等待 {time} | 待办 {n} 项，最紧急的已等待 {time}',
       '1 item has waited for {time} | {n} items need attention; the first has waited {time}',
@@ -27,7 +42,10 @@ export default {
     resume: ['已暂停，继续', 'Paused: resume'],
     all: ['全部告警', 'All alerts'],
     none: ['暂无告警', 'No alerts yet'],
-    none_help: ['规则在流量或日志里发现的，会立即出现在这里。', 'What rules find in traffic or logs appears here at once.'],
+    none_help: [
+      '规则在流量或日志里发现的，会立即出现在这里。',
+      'What rules find in traffic or logs appears here at once.',
+    ],
     to_sensors: ['查看采集', 'See the sensors'],
     hours: ['24 小时告警', 'Alerts, 24 h'],
     peak: ['最高 {n} 条/时', 'peak {n} an hour'],

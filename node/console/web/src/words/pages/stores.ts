@@ -4,7 +4,13 @@ export default {
   stores: {
     title: ['本站各类数据', 'The data of this site'],
     partial: ['统计不完整 {why}', 'Not counted in full. {why}'],
-    column: { class: ['类别', 'Class'], store: ['存储', 'Store'], nodes: ['分布', 'Nodes'], days: ['保存期限', 'Kept'], count: ['数量', 'Count'] },
+    column: {
+      class: ['类别', 'Class'],
+      store: ['存储', 'Store'],
+      nodes: ['分布', 'Nodes'],
+      days: ['保存期限', 'Kept'],
+      count: ['数量', 'Count'],
+    },
     class: {
       traffic: ['流量元数据', 'Traffic metadata'],
       logs: ['安全日志', 'Logs'],
@@ -38,7 +44,11 @@ export default {
     cables: ['探针接线', 'Cables of probes'],
     mirror: ['镜像口', 'Mirror port'],
     column: { probe: ['探针', 'Probe'], state: ['状态', 'State'], areas: ['监测区域', 'Watches'] },
-    area: { wan: ['下级广域网接入区', 'Lines of the tier below'], man: ['城域网接入区', 'Metropolitan network'], cloud: ['政务云平台', 'Government cloud'] },
+    area: {
+      wan: ['下级广域网接入区', 'Lines of the tier below'],
+      man: ['城域网接入区', 'Metropolitan network'],
+      cloud: ['政务云平台', 'Government cloud'],
+    },
     state: {
       met: ['已覆盖', 'covered'],
       missing: ['探针未在采集', 'its probes capture nothing'],

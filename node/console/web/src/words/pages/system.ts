@@ -42,7 +42,10 @@ export default {
       waiting: ['等待入库', 'for the store or the ledger'],
     },
     queues: ['队列', 'Queues'],
-    queues_help: ['无法发送时暂存磁盘，存满后丢弃', 'what cannot go waits on disk, and is dropped only when that is full'],
+    queues_help: [
+      '无法发送时暂存磁盘，存满后丢弃',
+      'what cannot go waits on disk, and is dropped only when that is full',
+    ],
     what: ['数据', 'What'],
     to: ['目的地', 'To'],
     parent: ['上级 {site}', 'Parent {site}'],

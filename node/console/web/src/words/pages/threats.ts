@@ -7,11 +7,19 @@ export default {
     spans: { '1h': ['1 小时', '1 hour'], '24h': ['24 小时', '24 hours'], '7d': ['7 天', '7 days'] },
     sentence: ['近 {span}有 {n} 组告警', 'Groups of alerts in {span}: {n}'],
     quiet: ['该时段无告警', 'No alert in this time'],
-    counted: ['含已处理的。故障和资产变动不属于四类威胁。', 'Handled ones count too. Faults and changes of assets are none of the four threats.'],
+    counted: [
+      '含已处理的。故障和资产变动不属于四类威胁。',
+      'Handled ones count too. Faults and changes of assets are none of the four threats.',
+    ],
     partial: ['{at} 之前的不全。', 'Before {at} some are missing.'],
   },
   category: {
-    by: { threat: ['威胁类别', 'Threat'], cause: ['告警原因', 'Cause'], device: ['影响对象', 'Affected'], watch: ['监测类别', 'Monitoring'] },
+    by: {
+      threat: ['威胁类别', 'Threat'],
+      cause: ['告警原因', 'Cause'],
+      device: ['影响对象', 'Affected'],
+      watch: ['监测类别', 'Monitoring'],
+    },
     threat: {
       malware: ['有害程序', 'Malware'],
       attack: ['网络攻击', 'Network attacks'],

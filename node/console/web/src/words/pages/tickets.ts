@@ -2,8 +2,14 @@ import type { Words } from '..'
 
 export default {
   tickets: {
-    open: ['没有在办的工单 | 1 张工单未办结 | {n} 张工单未办结', 'No ticket is open | 1 ticket is open | {n} tickets are open'],
-    for_unit: ['没有待整改的工单 | 1 张工单待整改 | {n} 张工单待整改', 'No ticket waits for you | 1 ticket waits for you | {n} tickets wait for you'],
+    open: [
+      '没有在办的工单 | 1 张工单未办结 | {n} 张工单未办结',
+      'No ticket is open | 1 ticket is open | {n} tickets are open',
+    ],
+    for_unit: [
+      '没有待整改的工单 | 1 张工单待整改 | {n} 张工单待整改',
+      'No ticket waits for you | 1 ticket waits for you | {n} tickets wait for you',
+    ],
     for_centre: [
       '这一页没有等运营中心办的。 | 这一页有 1 张等发出、复测或结案。 | 这一页有 {n} 张等发出、复测或结案。',
       'None on this page waits for the centre. | 1 on this page is to be sent, retested or closed. | {n} on this page are to be sent, retested or closed.',
@@ -35,7 +41,10 @@ export default {
           '无人会收到通知：{unit}没有可通过账号、短信或邮件通知的人员。',
           'Nobody will be notified: {unit} has no person whom an account, SMS or mail reaches.',
         ],
-        below: ['由{site}按其通讯录通知{unit}，结果将显示在工单上。', '{site} notifies {unit} by its own directory, and the ticket will show the result.'],
+        below: [
+          '由{site}按其通讯录通知{unit}，结果将显示在工单上。',
+          '{site} notifies {unit} by its own directory, and the ticket will show the result.',
+        ],
       },
       sent: {
         pending: ['{unit}尚无通知结果。', 'It is not known yet whether {unit} was notified.'],
@@ -44,7 +53,10 @@ export default {
           '未通知到任何人：{unit}没有可通过账号、短信或邮件通知的人员。',
           'Nobody was notified: {unit} has no person whom an account, SMS or mail reaches.',
         ],
-        failed: ['未通知到任何人：发往{unit}的通知全部发送失败。', 'Nobody was notified: every delivery to {unit} has failed.'],
+        failed: [
+          '未通知到任何人：发往{unit}的通知全部发送失败。',
+          'Nobody was notified: every delivery to {unit} has failed.',
+        ],
       },
       advice: ['整改时限已开始计算，请电话通知该单位。', 'The deadline is running: telephone the unit.'],
       via: ['{way}', '{way}'],

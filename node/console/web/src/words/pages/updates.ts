@@ -1,11 +1,17 @@
 import type { Words } from '..'
 
-const abuse: [string, string] = ['abuse.ch 使用条款（非营利使用，可能需要 Auth-Key）', 'abuse.ch terms of use (not for profit; may need an Auth-Key)']
+const abuse: [string, string] = [
+  'abuse.ch 使用条款（非营利使用，可能需要 Auth-Key）',
+  'abuse.ch terms of use (not for profit; may need an Auth-Key)',
+]
 
 export default {
   updates: {
     title: ['规则更新', 'Rule updates'],
-    lead: ['在最上级站点启用即可，未启用的更新源不会联网。', 'Turn sources on at the top site. One that is off is never contacted.'],
+    lead: [
+      '在最上级站点启用即可，未启用的更新源不会联网。',
+      'Turn sources on at the top site. One that is off is never contacted.',
+    ],
     source: ['更新源', 'Source'],
     state: ['自动更新', 'Schedule'],
     last: ['最近结果', 'Last result'],
@@ -18,7 +24,12 @@ export default {
       'et-compromised': ['Emerging Threats 失陷主机', 'Emerging Threats compromised hosts'],
       threatfox: ['abuse.ch ThreatFox 域名', 'abuse.ch ThreatFox domains'],
     },
-    terms: { epss: ['免费使用，须注明来自 FIRST', 'free with attribution to FIRST'], feodo: abuse, urlhaus: abuse, threatfox: abuse },
+    terms: {
+      epss: ['免费使用，须注明来自 FIRST', 'free with attribution to FIRST'],
+      feodo: abuse,
+      urlhaus: abuse,
+      threatfox: abuse,
+    },
     kind: {
       ruleset: ['流量规则', 'Signatures'],
       sigma: ['日志规则', 'Sigma rules'],
@@ -35,7 +46,10 @@ export default {
     accept: ['确认无误，仍然更新', 'Take it anyway'],
     enable_ask: ['启用 {name}？', 'Turn on {name}?'],
     fetches: ['立即从 {url} 下载，此后每 {n} 小时一次', 'It is downloaded from {url} now, and every {n} hours'],
-    goes_staged: ['有下级站点时分批下发，出现异常自动暂停', 'It goes to the sites below in waves, which stop if it does harm'],
+    goes_staged: [
+      '有下级站点时分批下发，出现异常自动暂停',
+      'It goes to the sites below in waves, which stop if it does harm',
+    ],
     goes_at_once: ['更新后立即下发到全部站点', 'It goes to all sites at once'],
     running: ['正在更新', 'Updating'],
     in_force: ['现行内容', 'In force'],
@@ -64,7 +78,10 @@ export default {
       hours: ['更新间隔（小时）', 'Hours between updates'],
       proxy: ['代理', 'Proxy'],
       user: ['用户名', 'User'],
-      secret: ['密码或令牌（更换地址、代理或证书后须重填）', 'Password or token (again with a new URL, proxy or roots)'],
+      secret: [
+        '密码或令牌（更换地址、代理或证书后须重填）',
+        'Password or token (again with a new URL, proxy or roots)',
+      ],
       roots: ['根证书（PEM）', 'Root certificates (PEM)'],
       at_once: ['不分批，直接下发到全部站点', 'To all sites at once, without waves'],
       default_url: ['恢复官方地址，不使用代理', 'Back to the publisher’s URL, without a proxy'],
@@ -78,7 +95,10 @@ export default {
     ],
     upload: ['上传更新包', 'Upload a package'],
     upload_ask: ['导入离线更新包？', 'Import this package?'],
-    upload_then: ['验证签名后逐项校验并下发，本地调整保持不变', 'Its signature is checked, then each source is checked and rolled out; overrides stay'],
+    upload_then: [
+      '验证签名后逐项校验并下发，本地调整保持不变',
+      'Its signature is checked, then each source is checked and rolled out; overrides stay',
+    ],
     allow_shrink: ['允许条目数量明显少于现行版本', 'It may be much smaller than what is in force'],
     package: ['最近导入的包制作于', 'Last package made'],
     package_is: {
@@ -86,7 +106,10 @@ export default {
         '已拒绝：签名密钥不在信任列表中。请向制作方核实指纹后添加。',
         'Refused: its key is not trusted. Ask its maker for the fingerprint, and add it.',
       ],
-      damaged: ['已拒绝：不是更新包，或文件不完整、签名后被改动。', 'Refused: it is no update package, or was cut off or changed after signing.'],
+      damaged: [
+        '已拒绝：不是更新包，或文件不完整、签名后被改动。',
+        'Refused: it is no update package, or was cut off or changed after signing.',
+      ],
       older: ['已拒绝：该包早于已导入的更新包。', 'Refused: it is older than the package that was applied.'],
     },
     keys: ['信任的签名密钥', 'Trusted keys'],
@@ -175,7 +198,10 @@ export default {
     no_match: ['本站无匹配规则', 'None at this site'],
     kept: ['{n} 条被其他规则依赖，继续运行但不告警', '{n} run on without alerts, for other rules'],
     failed: ['{n} 条未能调整：{why}', '{n} left unchanged: {why}'],
-    silent: ['其他规则依赖它设置的会话标记（flowbits），因此继续运行，但不告警。', 'Other rules need its flowbits, so it runs on without alerts.'],
+    silent: [
+      '其他规则依赖它设置的会话标记（flowbits），因此继续运行，但不告警。',
+      'Other rules need its flowbits, so it runs on without alerts.',
+    ],
     added: ['已调整 {n} 条规则', 'Saved, for {n} rules'],
     added_none: ['已保存，但本站目前没有匹配的规则', 'Saved, but no rule of this site matches'],
     remove: ['撤销', 'Remove'],

@@ -82,7 +82,10 @@ export default {
     on: ['在线', 'online'],
     off: ['离线', 'offline'],
     no_factor: ['尚未绑定', 'none yet'],
-    first: ['{name} 的初始口令，7 天内有效，只显示这一次。', 'First password of {name}: good for 7 days, shown only now.'],
+    first: [
+      '{name} 的初始口令，7 天内有效，只显示这一次。',
+      'First password of {name}: good for 7 days, shown only now.',
+    ],
     unlock: ['解锁', 'Unlock'],
     out: ['结束全部会话', 'End all sessions'],
     resume: ['恢复', 'Enable'],
@@ -102,8 +105,14 @@ export default {
       reset: ['已重置 {name}', '{name} reset'],
     },
     rules: ['登录规则', 'Login rules'],
-    floors: ['取值须在右侧范围内，以满足等保三级要求。', 'Only within the ranges shown: anything laxer fails an inspection.'],
-    second_help: ['此后改这些规则也要另一位安全管理员同意。', 'From then on changing these rules takes another security administrator too.'],
+    floors: [
+      '取值须在右侧范围内，以满足等保三级要求。',
+      'Only within the ranges shown: anything laxer fails an inspection.',
+    ],
+    second_help: [
+      '此后改这些规则也要另一位安全管理员同意。',
+      'From then on changing these rules takes another security administrator too.',
+    ],
     rule: {
       password: ['口令', 'Password'],
       failures: ['连续失败 {failures} 次', '{failures} failures'],
@@ -111,7 +120,10 @@ export default {
       unused: ['{unused} 天未登录', 'Unused for {unused} days'],
     },
     ruled: {
-      password: ['至少 {length} 位、{classes} 类字符，{days} 天更换', '{length} characters of {classes} kinds, for {days} days'],
+      password: [
+        '至少 {length} 位、{classes} 类字符，{days} 天更换',
+        '{length} characters of {classes} kinds, for {days} days',
+      ],
       failures: ['锁 {locked} 分钟', 'lock for {locked} min'],
       idle: ['锁屏，告警仍有提示音', 'the screen locks, alerts still sound'],
       unused: ['锁定，须由系统管理员解锁', 'locked until an administrator opens it'],
@@ -150,7 +162,10 @@ export default {
   },
   site_roles: {
     title: ['自定义角色', 'Custom roles'],
-    help: ['由安全管理员定义，系统管理员分配', 'defined by the security administrator, assigned by the system administrator'],
+    help: [
+      '由安全管理员定义，系统管理员分配',
+      'defined by the security administrator, assigned by the system administrator',
+    ],
     none: ['暂无自定义角色。', 'No custom role yet.'],
     add: ['新建角色', 'Add a role'],
     name: ['角色名称', 'Name'],
@@ -172,7 +187,10 @@ export default {
     none: ['暂无组。一个班次、一个单位可以建成一组。', 'No group yet. A shift or a unit may be one.'],
     add: ['新建用户组', 'Add a group'],
     name: ['组名', 'Name'],
-    networks: ['本单位的网段：“单位”角色只看这些地址的告警', 'Its networks: the role Unit sees only alerts about these'],
+    networks: [
+      '本单位的网段：“单位”角色只看这些地址的告警',
+      'Its networks: the role Unit sees only alerts about these',
+    ],
     external: ['对应 LDAP 或 OIDC 中的用户组（选填）', 'Its group in LDAP or OIDC, if any'],
     remove: ['删除', 'Remove'],
     remove_ask: ['删除用户组 {name}？', 'Remove the group {name}?'],
@@ -184,7 +202,10 @@ export default {
     none: ['当前未放行任何上级人员。', 'Nobody from above may come in now.'],
     admit: ['放行', 'Admit'],
     site: ['上级站点代码', 'Code of the site above'],
-    name: ['在上级的用户名；不填就委托给在那里有同样角色的人', 'Their user name there; empty delegates to whoever holds the role there'],
+    name: [
+      '在上级的用户名；不填就委托给在那里有同样角色的人',
+      'Their user name there; empty delegates to whoever holds the role there',
+    ],
     whoever: ['上级有这个角色的人', 'whoever holds the role'],
     until: ['截止时间', 'Until'],
     end: ['收回', 'End'],

@@ -19,7 +19,10 @@ export default {
     who: ['确认情况', 'Who has confirmed'],
     people: ['本级人员确认情况', 'People at this site'],
     attackers: ['攻击队', 'Attacking team'],
-    attackers_help: ['来自这些地址的告警自动归入本次演习，下级不可见', 'their alerts are added to this exercise; sites below do not see this'],
+    attackers_help: [
+      '来自这些地址的告警自动归入本次演习，下级不可见',
+      'their alerts are added to this exercise; sites below do not see this',
+    ],
     summary: ['总结', 'Summary'],
     confirmer: ['确认人', 'By'],
     reminded: ['催办', 'Reminded'],

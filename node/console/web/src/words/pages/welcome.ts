@@ -28,7 +28,10 @@ export default {
     factor: ['绑定双因素认证', 'Bind a second factor'],
     square: ['给验证器扫的二维码', 'QR code for an authenticator'],
     help: {
-      code: ['用手机上的验证器扫码，再填它显示的 6 位数字。', 'Scan this with the authenticator on your phone, then type the 6 digits it shows.'],
+      code: [
+        '用手机上的验证器扫码，再填它显示的 6 位数字。',
+        'Scan this with the authenticator on your phone, then type the 6 digits it shows.',
+      ],
       certificate: [
         '插上 UKey，用国密浏览器打开本页，绑定这次连接出示的证书。',
         'Plug in your key and open this page in a browser that speaks TLCP: the certificate that it shows is bound.',
