@@ -5,18 +5,18 @@ import Frame from './frame/Frame.vue'
 import Locked from './frame/Locked.vue'
 import { hasRight, session } from './session'
 
-const Nowhere = defineAsyncComponent(() => import('./pages/NotFound.vue'))
+const NotFound = defineAsyncComponent(() => import('./pages/NotFound.vue'))
 const route = useRoute()
-const bare = computed(() => route.meta.open || !session.me)
-const lacking = computed(() => (route.meta.right && !hasRight(route.meta.right) ? route.meta.right : undefined))
+const withoutFrame = computed(() => route.meta.open || !session.me)
+const missingRight = computed(() => (route.meta.right && !hasRight(route.meta.right) ? route.meta.right : undefined))
 </script>
 
 <template>
-  <RouterView v-if="bare" />
+  <RouterView v-if="withoutFrame" />
   <template v-else>
-    <RouterView v-if="route.meta.fullScreen && !lacking" :inert="session.locked" />
+    <RouterView v-if="route.meta.fullScreen && !missingRight" :inert="session.locked" />
     <Frame v-else :inert="session.locked">
-      <Nowhere v-if="lacking" :right="lacking" />
+      <NotFound v-if="missingRight" :right="missingRight" />
       <RouterView v-else />
     </Frame>
     <Locked v-if="session.locked" />

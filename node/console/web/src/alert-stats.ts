@@ -28,6 +28,7 @@ export function useAlertStats(origins: () => string[] | undefined) {
 }
 
 export const sum = (numbers: number[]) => numbers.reduce((a, b) => a + b, 0)
+/** The colour of each alert level, from level 1 (critical) to level 4 (low). */
 export const tones = ['critical', 'high', 'medium', 'low'] as const
 
 /** Counts alerts by level for the last hour or 24 hours: all of them, or those of `site` and the sites below it. */
@@ -110,16 +111,16 @@ export function placesBelow(
 export function zonesOf(stats: AlertStats | undefined, code: string | undefined, known: string[] = []): Place[] {
   const loads = new Map(stats?.zones.map((z) => [z.value, z.count]))
   // The node sends the zone only for the first few unclaimed groups.
-  const named = unclaimedGroups.value?.first.filter((g) => g.origin === code && g.level === 1) ?? []
-  const complete =
-    named.length === (unclaimedGroups.value?.sites.find((w) => w.site === code && w.level === 1)?.count ?? 0)
+  const criticalGroups = unclaimedGroups.value?.first.filter((g) => g.origin === code && g.level === 1) ?? []
+  const allZonesKnown =
+    criticalGroups.length === (unclaimedGroups.value?.sites.find((w) => w.site === code && w.level === 1)?.count ?? 0)
   return [...new Set([...known, ...[...loads.keys()].sort()])].map((name) => ({
     key: name,
     name,
     state: 'well',
     linkProblem: '',
     load: loads.get(name) ?? 0,
-    critical: complete ? named.filter((g) => g.zone === name).length : undefined,
+    critical: allZonesKnown ? criticalGroups.filter((g) => g.zone === name).length : undefined,
     to: toAlerts({ scope: `${code}!`, zone: name, from: stats?.since }),
   }))
 }

@@ -82,6 +82,7 @@ export const daysOf = (c: Row) =>
 /** Formats the action that a clock requires, such as 电话报告 (report by phone). */
 export const obligationOf = (c: Clock) =>
   capitalize(c.via ? i18n.global.t('cases.by_way', { via: term(c.via), what: term(c.what) }) : term(c.what))
+/** Formats who has to act and towards whom, as "from → to". */
 export const partiesOf = (c: Clock) => [heading(c.from), terms(c.to)].filter(Boolean).join(' → ')
 
 export function deadlineTimesOf(c: Clock): DeadlineTimes {
@@ -92,15 +93,20 @@ const urgentWithinMs = 4 * 3_600_000 // later deadlines are left to the next shi
 
 /** Reports whether a clock needs attention now. */
 export function isUrgent(c: Clock): boolean {
-  const r = deadlineStatus(deadlineTimesOf(c), now.value)
-  return r.red || (r.state === 'running' && r.ms < urgentWithinMs) || (r.state === 'counting' && !!c.alarm)
+  const status = deadlineStatus(deadlineTimesOf(c), now.value)
+  return (
+    status.red ||
+    (status.state === 'running' && status.ms < urgentWithinMs) ||
+    (status.state === 'counting' && !!c.alarm)
+  )
 }
 
 /** Counts the cases that wait for the user in a navigation section. A ticket waits for its unit while its clock runs, and for the centre otherwise. */
 export function countWaitingCases(rail: string): number {
   if (rail === 'tickets' && isStaff() && !hasRight('triage')) return 0
-  const waits = (c: Clock) => (rail !== 'tickets' ? isUrgent(c) : c.state !== (isStaff() ? 'running' : 'paused'))
+  const ticketStateOfOtherParty = isStaff() ? 'running' : 'paused'
+  const waitsForUser = (c: Clock) => (rail === 'tickets' ? c.state !== ticketStateOfOtherParty : isUrgent(c))
   return new Set(
-    openClocks.value.filter((d) => sectionOf(d.case.kind) === rail && waits(d.clock)).map((d) => d.case.number),
+    openClocks.value.filter((d) => sectionOf(d.case.kind) === rail && waitsForUser(d.clock)).map((d) => d.case.number),
   ).size
 }

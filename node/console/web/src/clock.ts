@@ -17,10 +17,9 @@ client.use({
   onRequest: ({ request }) => void requestStartTimes.set(request, Date.now()),
   onResponse({ request, response }) {
     const date = Date.parse(response.headers.get('Date') ?? '')
-    if (date)
-      clockOffsetMs = Math.min(
-        Math.max(clockOffsetMs, date - Date.now()),
-        date + 1000 - (requestStartTimes.get(request) ?? 0),
-      )
+    if (!date) return
+    const minOffsetMs = date - Date.now()
+    const maxOffsetMs = date + 1000 - (requestStartTimes.get(request) ?? 0)
+    clockOffsetMs = Math.min(Math.max(clockOffsetMs, minOffsetMs), maxOffsetMs)
   },
 })

@@ -50,8 +50,8 @@ export function handleKey(e: KeyboardEvent) {
   if (!e.key || shouldIgnoreKey(e)) return // password autofill sends an event without a key
   const name = e.timeStamp - firstKey.at < sequenceTimeoutMs ? `${firstKey.name} ${keyName(e)}` : keyName(e)
   const usable = bindings().filter((b) => b.when?.() ?? true)
-  const begins = name.length === 1 && usable.some((b) => b.keys.some((k) => k.startsWith(`${name} `)))
-  firstKey = { name, at: begins ? e.timeStamp : -Infinity }
+  const startsSequence = name.length === 1 && usable.some((b) => b.keys.some((k) => k.startsWith(`${name} `)))
+  firstKey = { name, at: startsSequence ? e.timeStamp : -Infinity }
   const found = usable.find((b) => b.keys.includes(name))
   if (!found) return
   e.preventDefault()

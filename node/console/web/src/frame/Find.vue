@@ -15,17 +15,17 @@ const router = useRouter()
 const input = ref<HTMLInputElement>()
 const text = ref('')
 const open = ref(false)
-const at = ref(0)
+const activeIndex = ref(0)
 
-const found = computed(() => {
+const results = computed(() => {
   const q = text.value.trim()
-  const fits = (...names: string[]) => names.some((name) => name.toLowerCase().includes(q.toLowerCase()))
-  const number = hasRight('cases') && /^\d{6,12}-\d{4}-\d{4,}$/.exec(q.normalize('NFKC'))?.[0]
-  const sites = q && hasRight('look') ? allSites().filter((s) => fits(s.site, s.name)) : []
+  const matchesQuery = (...names: string[]) => names.some((name) => name.toLowerCase().includes(q.toLowerCase()))
+  const caseNumber = hasRight('cases') && /^\d{6,12}-\d{4}-\d{4,}$/.exec(q.normalize('NFKC'))?.[0]
+  const sites = q && hasRight('look') ? allSites().filter((s) => matchesQuery(s.site, s.name)) : []
   const stores = q && hasRight('alerts') ? ['events', 'logs', 'alerts'] : []
-  const lists = rail.value.filter((w) => q && ['incidents', 'tickets'].includes(w.name))
+  const caseSections = rail.value.filter((w) => q && ['incidents', 'tickets'].includes(w.name))
   return [
-    ...(number ? [{ icon: Hash, label: number, note: t('frame.case'), to: `/cases/${number}` }] : []),
+    ...(caseNumber ? [{ icon: Hash, label: caseNumber, note: t('frame.case'), to: `/cases/${caseNumber}` }] : []),
     ...pagesNamed(q),
     ...sites.slice(0, 6).map((s) => ({ icon: Network, label: placeOf(s.site), note: s.site, to: `/sites/${s.site}` })),
     ...stores.map((store) => ({
@@ -35,28 +35,34 @@ const found = computed(() => {
       to: { path: '/search', query: { q, in: store, span: '24h' } },
     })),
     ...(isAddress(q) && hasRight('look') ? [{ icon: Server, label: q, note: t('found.page'), to: toAddress(q) }] : []),
-    ...lists.map((w) => ({ icon: w.icon, label: q, note: t(`rail.${w.name}`), to: { path: w.to, query: { q } } })),
+    ...caseSections.map((w) => ({
+      icon: w.icon,
+      label: q,
+      note: t(`rail.${w.name}`),
+      to: { path: w.to, query: { q } },
+    })),
   ]
 })
-const shown = computed(() => open.value && found.value.length > 0)
-watch([text, open], () => (at.value = 0))
+const showsResults = computed(() => open.value && results.value.length > 0)
+watch([text, open], () => (activeIndex.value = 0))
 
-const move = (by: number) => (at.value = (at.value + by + found.value.length) % found.value.length)
-function leave() {
+const move = (by: number) =>
+  (activeIndex.value = (activeIndex.value + by + results.value.length) % results.value.length)
+function clearAndLeave() {
   text.value = ''
   document.querySelector('main')?.focus()
 }
-function go() {
-  const chosen = found.value[at.value]
+function openActiveResult() {
+  const chosen = results.value[activeIndex.value]
   if (!chosen) return
-  leave()
+  clearAndLeave()
   void router.push(chosen.to)
 }
 useKeys([{ keys: ['Ctrl K'], labelKey: 'keys.find', handler: () => input.value?.focus() }])
 </script>
 
 <template>
-  <form class="find" role="search" :aria-label="t('keys.find')" @submit.prevent="go">
+  <form class="find" role="search" :aria-label="t('keys.find')" @submit.prevent="openActiveResult">
     <Search class="icon glass second" aria-hidden="true" />
     <input
       ref="input"
@@ -64,26 +70,26 @@ useKeys([{ keys: ['Ctrl K'], labelKey: 'keys.find', handler: () => input.value?.
       role="combobox"
       autocomplete="off"
       aria-controls="found"
-      :aria-expanded="shown"
-      :aria-activedescendant="shown ? `found-${at}` : undefined"
+      :aria-expanded="showsResults"
+      :aria-activedescendant="showsResults ? `found-${activeIndex}` : undefined"
       :aria-label="t('keys.find')"
       :placeholder="t(hasRight('alerts') ? 'top.find' : 'keys.find')"
       @focus="open = true"
       @blur="open = false"
       @keydown.down.prevent="move(1)"
       @keydown.up.prevent="move(-1)"
-      @keydown.esc.prevent="leave"
+      @keydown.esc.prevent="clearAndLeave"
     />
     <kbd>Ctrl K</kbd>
-    <ul v-if="shown" id="found" class="floating" role="listbox" :aria-label="t('keys.find')" @mousedown.prevent>
+    <ul v-if="showsResults" id="found" class="floating" role="listbox" :aria-label="t('keys.find')" @mousedown.prevent>
       <li
-        v-for="(f, i) in found"
+        v-for="(f, i) in results"
         :id="`found-${i}`"
         :key="i"
         role="option"
-        :aria-selected="i === at"
-        @pointerover="at = i"
-        @click="go"
+        :aria-selected="i === activeIndex"
+        @pointerover="activeIndex = i"
+        @click="openActiveResult"
       >
         <component :is="f.icon" class="icon second" aria-hidden="true" />
         <span class="clip">{{ f.label }}</span>

@@ -7,8 +7,8 @@ import { bindings, singleKeyShortcutsOn, handleKey, useKeys, type Binding } from
 const { t } = useI18n()
 const dialog = ref<HTMLDialogElement>()
 const listed = shallowRef<Binding[]>([])
-const caps: Record<string, string> = { ArrowDown: '↓', ArrowUp: '↑', Escape: 'Esc' }
-const cap = (key: string) => caps[key] ?? key.replace(/\b[a-z]\b/g, (c) => c.toUpperCase())
+const keyLabels: Record<string, string> = { ArrowDown: '↓', ArrowUp: '↑', Escape: 'Esc' }
+const labelOfKey = (key: string) => keyLabels[key] ?? key.replace(/\b[a-z]\b/g, (c) => c.toUpperCase())
 
 function show() {
   listed.value = [...new Map(bindings().map((b) => [b.labelKey, b])).values()]
@@ -28,7 +28,7 @@ defineExpose({ show })
         <div v-for="b in listed" :key="b.labelKey" class="spread">
           <dt>{{ t(b.labelKey) }}</dt>
           <dd class="inline">
-            <kbd v-for="k in b.keys" :key="k">{{ cap(k) }}</kbd>
+            <kbd v-for="k in b.keys" :key="k">{{ labelOfKey(k) }}</kbd>
           </dd>
         </div>
       </dl>

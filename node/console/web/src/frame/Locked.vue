@@ -15,25 +15,26 @@ import Mark from './Mark.vue'
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const dialog = ref<HTMLDialogElement>()
+/** The secret that the user types to unlock the session. */
 const proof = ref('')
-const alerts = ref(0)
+const newAlertCount = ref(0)
 const onDuty = hasRight('triage') && !session.me?.todo.length
 
-const cover = () => dialog.value?.showModal()
-const opener = document.activeElement as HTMLElement | null
-onMounted(cover)
-onUnmounted(() => opener?.focus())
-if (onDuty) onBeforeUnmount(subscribeToAlerts((fresh) => (alerts.value += fresh.length)))
+const showLockScreen = () => dialog.value?.showModal()
+const previouslyFocused = document.activeElement as HTMLElement | null
+onMounted(showLockScreen)
+onUnmounted(() => previouslyFocused?.focus())
+if (onDuty) onBeforeUnmount(subscribeToAlerts((fresh) => (newAlertCount.value += fresh.length)))
 
-const byProof = () => unwrap(client.POST('/api/v1/me/wake', { body: { proof: proof.value } }))
-const byPasskey = async () =>
+const unlockWithProof = () => unwrap(client.POST('/api/v1/me/wake', { body: { proof: proof.value } }))
+const unlockWithPasskey = async () =>
   unwrap(
     client.POST('/api/v1/me/wake/passkey', {
       body: await showPasskey(await unwrap(client.POST('/api/v1/me/wake/challenge'))),
     }),
   )
-async function open(how: () => Promise<unknown>) {
-  await run(() => how().then(() => refreshSession()))
+async function unlock(sendFactor: () => Promise<unknown>) {
+  await run(() => sendFactor().then(() => refreshSession()))
   proof.value = ''
 }
 </script>
@@ -45,9 +46,9 @@ async function open(how: () => Promise<unknown>) {
     aria-labelledby="locked-title"
     @cancel.prevent
     @keydown.esc.prevent
-    @close="cover"
+    @close="showLockScreen"
   >
-    <form class="floating" @submit.prevent="open(byProof)">
+    <form class="floating" @submit.prevent="unlock(unlockWithProof)">
       <p class="inline second">
         <Mark />
         {{ session.me?.site }} · {{ session.me?.full || session.me?.name }}
@@ -65,16 +66,20 @@ async function open(how: () => Promise<unknown>) {
           v-if="passkeysWork && session.me?.factors.some((f) => f.kind === 'passkey')"
           type="button"
           class="button"
-          @click="open(byPasskey)"
+          @click="unlock(unlockWithPasskey)"
         >
           <Fingerprint class="icon" aria-hidden="true" />
           {{ t('login.way.passkey') }}
         </button>
         <button type="button" class="link" @click="logOut">{{ t('lock.leave') }}</button>
       </p>
-      <p v-if="onDuty" class="inline bell" :class="live.broken || alerts ? 'bad' : 'second'" role="status">
+      <p v-if="onDuty" class="inline bell" :class="live.broken || newAlertCount ? 'bad' : 'second'" role="status">
         <BellRing class="icon" aria-hidden="true" />
-        {{ t(live.broken ? 'lock.deaf' : alerts ? 'lock.alerts' : 'lock.listening', { n: formatCount(alerts) }) }}
+        {{
+          t(live.broken ? 'lock.deaf' : newAlertCount ? 'lock.alerts' : 'lock.listening', {
+            n: formatCount(newAlertCount),
+          })
+        }}
       </p>
     </form>
   </dialog>

@@ -23,13 +23,17 @@ const router = useRouter()
 const { data: requests } = useLoad(async (o) => (hasRight('roles') ? unwrap(client.GET('/api/v1/requests', o)) : []), {
   every: 10_000,
 })
-const undecided = () =>
+const countUndecidedRequests = () =>
   requests.value?.filter((r) => r.state === 'waiting' && r.asked.number !== session.me?.number).length
-const badge = (name: string) =>
+const badgeCountOf = (name: string) =>
   (name === 'alerts' && hasRight('triage') && unclaimedGroups.value?.count) ||
-  (name === 'admin' && undecided()) ||
+  (name === 'admin' && countUndecidedRequests()) ||
   countWaitingCases(name)
-const folded = 5
+function badgeTitleKeyOf(section: string) {
+  if (section === 'admin') return 'requests.for_you'
+  return section === 'alerts' ? 'top.waiting' : 'cases.waiting'
+}
+const collapsedItemCount = 5
 const open = ref(false)
 useKeys(
   rail.value.flatMap((w) =>
@@ -44,30 +48,22 @@ useKeys(
     <template v-for="(w, i) in rail" :key="w.name">
       <hr v-if="i && rail[i - 1]!.group !== w.group" class="wide-only" />
       <RouterLink
-        :class="{ 'wide-only': !open && i >= folded }"
+        :class="{ 'wide-only': !open && i >= collapsedItemCount }"
         :to="w.to"
         :aria-current="route.meta.rail === w.name && 'page'"
       >
         <component :is="w.icon" class="icon" aria-hidden="true" />
         {{ t(`rail.${w.name}`) }}
-        <b
-          v-if="badge(w.name)"
-          class="badge"
-          :title="
-            t(w.name === 'admin' ? 'requests.for_you' : w.name === 'alerts' ? 'top.waiting' : 'cases.waiting', {
-              n: badge(w.name),
-            })
-          "
-        >
-          {{ badge(w.name) > 99 ? '99+' : badge(w.name) }}
+        <b v-if="badgeCountOf(w.name)" class="badge" :title="t(badgeTitleKeyOf(w.name), { n: badgeCountOf(w.name) })">
+          {{ badgeCountOf(w.name) > 99 ? '99+' : badgeCountOf(w.name) }}
         </b>
       </RouterLink>
     </template>
-    <RouterLink class="help" :class="{ 'wide-only': !open && rail.length > folded }" to="/help">
+    <RouterLink class="help" :class="{ 'wide-only': !open && rail.length > collapsedItemCount }" to="/help">
       <CircleHelp class="icon" aria-hidden="true" />
       {{ t('help.title') }}
     </RouterLink>
-    <button v-if="rail.length > folded" class="phone-only" :aria-expanded="open" @click.stop="open = !open">
+    <button v-if="rail.length > collapsedItemCount" class="phone-only" :aria-expanded="open" @click.stop="open = !open">
       <component :is="open ? ChevronDown : Ellipsis" class="icon" aria-hidden="true" />
       {{ t(open ? 'frame.less' : 'frame.more') }}
     </button>

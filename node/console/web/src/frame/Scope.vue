@@ -16,49 +16,53 @@ import { childrenOf, disconnectedSince, nameOf, pathTo, childStatesOf, tierOf, t
 const { root } = defineProps<{ root: TreeSite }>()
 const { t } = useI18n()
 const { scope, site, alone } = useScope()
-const here = computed(() => site.value ?? root)
-const path = computed(() => pathTo(here.value.site))
-const roll = computed(() => childStatesOf(here.value))
-const online = computed(() => here.value.children.filter((s) => s.link === 'online').length)
-const go = (code: string) => (scope.value = code === root.site ? '' : code)
+const currentSite = computed(() => site.value ?? root)
+const path = computed(() => pathTo(currentSite.value.site))
+const childStates = computed(() => childStatesOf(currentSite.value))
+const onlineCount = computed(() => currentSite.value.children.filter((s) => s.link === 'online').length)
+const setScope = (code: string) => (scope.value = code === root.site ? '' : code)
 
-function sideways(e: KeyboardEvent) {
-  const tier = childrenOf(path.value.at(-2))
-  go(tier.at((tier.indexOf(here.value) + (e.key === ']' ? 1 : -1)) % tier.length)!.site)
+function moveToSibling(e: KeyboardEvent) {
+  const siblings = childrenOf(path.value.at(-2))
+  const step = e.key === ']' ? 1 : -1
+  const index = (siblings.indexOf(currentSite.value) + step) % siblings.length
+  setScope(siblings.at(index)!.site)
 }
-useKeys([{ keys: ['[', ']'], labelKey: 'keys.sibling', handler: sideways, when: () => path.value.length > 1 }])
+useKeys([{ keys: ['[', ']'], labelKey: 'keys.sibling', handler: moveToSibling, when: () => path.value.length > 1 }])
 </script>
 
 <template>
   <div class="scope">
     <template v-for="(s, i) in path" :key="s.site">
       <ChevronRight v-if="i" class="icon second" aria-hidden="true" />
-      <button class="clip" :class="{ region: s === here }" @click="go(s.site)">{{ nameOf(s.site) }}</button>
+      <button class="clip" :class="{ region: s === currentSite }" @click="setScope(s.site)">
+        {{ nameOf(s.site) }}
+      </button>
     </template>
-    <span class="second wide-only">{{ here.site }}</span>
-    <template v-if="roll.length">
+    <span class="second wide-only">{{ currentSite.site }}</span>
+    <template v-if="childStates.length">
       <ChevronRight class="icon second wide-only" aria-hidden="true" />
       <Menu class="inline" left>
         <template #button>
           <span :class="{ 'visually-hidden': phone && !alone }">{{ t(alone ? 'top.alone' : 'top.all') }}</span>
           <ChevronsUpDown class="icon second" aria-hidden="true" />
         </template>
-        <button :aria-pressed="!alone" @click="go(here.site)">{{ t('top.all') }}</button>
-        <button :aria-pressed="alone" @click="go(`${here.site}!`)">{{ t('top.alone') }}</button>
+        <button :aria-pressed="!alone" @click="setScope(currentSite.site)">{{ t('top.all') }}</button>
+        <button :aria-pressed="alone" @click="setScope(`${currentSite.site}!`)">{{ t('top.alone') }}</button>
         <hr />
-        <button v-for="s in roll" :key="s.code" @click="go(s.code)">
+        <button v-for="s in childStates" :key="s.code" @click="setScope(s.code)">
           <SiteStatusBars :sites="[s]" aria-hidden="true" />
           {{ s.name }}
           <span class="note">{{ s.code }}</span>
         </button>
       </Menu>
-      <RouterLink class="plain inline apart wide-only" :to="`/sites/${here.site}`">
-        <SiteStatusBars :sites="roll" />
-        <i18n-t :keypath="`tier.online.${tierOf(here.site)}`" tag="span" scope="global">
+      <RouterLink class="plain inline apart wide-only" :to="`/sites/${currentSite.site}`">
+        <SiteStatusBars :sites="childStates" />
+        <i18n-t :keypath="`tier.online.${tierOf(currentSite.site)}`" tag="span" scope="global">
           <template #n>
-            <b>{{ online }}</b>
+            <b>{{ onlineCount }}</b>
           </template>
-          <template #of>{{ roll.length }}</template>
+          <template #of>{{ childStates.length }}</template>
         </i18n-t>
       </RouterLink>
     </template>

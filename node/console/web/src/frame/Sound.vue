@@ -18,16 +18,20 @@ const { t } = useI18n()
 const mutedUntil = storedRef('muted', 0)
 const muted = computed(() => mutedUntil.value > now.value)
 const blocked = ref(false) // browsers block audio until the user interacts with the page
-const pause = 5000 // a burst of alerts plays one tone
+const minToneIntervalMs = 5000 // a burst of alerts plays one tone
 let audio: AudioContext | undefined
-let last = 0
+let lastToneAt = 0
 
-function ring(tune = [880, 660, 880]) {
+const criticalAlertHz = [880, 660, 880]
+const missedDeadlineHz = [660, 520, 390]
+const noteIntervalSeconds = 0.22
+
+function playTone(frequenciesHz = criticalAlertHz) {
   blocked.value = navigator.userActivation?.hasBeenActive === false
   if (blocked.value) return
   audio ??= new AudioContext()
-  for (const [i, frequency] of tune.entries()) {
-    const at = audio.currentTime + i * 0.22
+  for (const [i, frequency] of frequenciesHz.entries()) {
+    const at = audio.currentTime + i * noteIntervalSeconds
     const tone = new OscillatorNode(audio, { frequency })
     const volume = new GainNode(audio)
     volume.gain.setValueAtTime(0.3, at).exponentialRampToValueAtTime(0.001, at + 0.3)
@@ -36,28 +40,28 @@ function ring(tune = [880, 660, 880]) {
     tone.stop(at + 0.3)
   }
 }
-const stop = subscribeToAlerts((fresh) => {
-  if (muted.value || now.value - last < pause || !fresh.some((a) => a.level === 1)) return
-  last = now.value
-  ring()
+const unsubscribe = subscribeToAlerts((fresh) => {
+  if (muted.value || now.value - lastToneAt < minToneIntervalMs || !fresh.some((a) => a.level === 1)) return
+  lastToneAt = now.value
+  playTone()
 })
 watch(now, (at, before) => {
-  const ends = openClocks.value.map((d) => Date.parse(d.clock.state === 'paused' ? '' : (d.clock.due ?? '')))
-  if (!muted.value && ends.some((end) => before < end && end <= at)) ring([660, 520, 390])
+  const dueTimes = openClocks.value.map((d) => Date.parse(d.clock.state === 'paused' ? '' : (d.clock.due ?? '')))
+  if (!muted.value && dueTimes.some((end) => before < end && end <= at)) playTone(missedDeadlineHz)
 })
 // A locked session cannot reopen its alert stream. The user has to be called to unlock it, or later alerts would make no sound.
 watch(
   () => session.locked && live.broken,
-  (deaf) => deaf && ring(),
+  (streamLost) => streamLost && playTone(),
 )
 onBeforeUnmount(() => {
-  stop()
+  unsubscribe()
   void audio?.close()
 })
 </script>
 
 <template>
-  <button v-if="blocked" class="inline warn" @click="ring()">
+  <button v-if="blocked" class="inline warn" @click="playTone()">
     <BellOff class="icon" />
     {{ t('top.sound.allow') }}
   </button>
@@ -68,7 +72,7 @@ onBeforeUnmount(() => {
     :label="muted ? t('top.sound.muted', { until: formatTime(mutedUntil) }) : t('top.sound.title')"
   >
     <template #button><component :is="muted ? BellOff : Bell" class="icon" /></template>
-    <button @click="ring()">{{ t('top.sound.try') }}</button>
+    <button @click="playTone()">{{ t('top.sound.try') }}</button>
     <button v-if="muted" @click="mutedUntil = 0">{{ t('top.sound.on') }}</button>
     <button v-else @click="mutedUntil = now + 15 * 60_000">{{ t('top.sound.mute') }}</button>
   </Menu>

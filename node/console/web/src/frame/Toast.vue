@@ -10,14 +10,14 @@ import { lastToast, toast } from '../toast'
 /** Shows the last action, with an undo button. It stays for ten seconds, and for as long as the pointer is on it. */
 const { t } = useI18n()
 const { run, busy, error } = useAction()
-const held = ref(false)
+const hovered = ref(false)
 
 function dismiss() {
   lastToast.value = undefined
-  held.value = false
+  hovered.value = false
 }
 watchEffect((cleanUp) => {
-  if (!lastToast.value || held.value || busy.value) return
+  if (!lastToast.value || hovered.value || busy.value) return
   const timer = setTimeout(dismiss, 10_000)
   cleanUp(() => clearTimeout(timer))
 })
@@ -33,7 +33,7 @@ useKeys([{ keys: ['z'], labelKey: 'keys.undo', handler: undo, when: () => !!last
 
 <template>
   <div class="toasts" role="status">
-    <div v-if="lastToast" class="toast floating" @pointerenter="held = true" @pointerleave="held = false">
+    <div v-if="lastToast" class="toast floating" @pointerenter="hovered = true" @pointerleave="hovered = false">
       <p class="spread">
         <span class="inline">
           <TriangleAlert v-if="lastToast.warning" class="icon warn" aria-hidden="true" />

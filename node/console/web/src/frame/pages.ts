@@ -23,7 +23,7 @@ import { router } from '../router'
 import { hasRight } from '../session'
 import { i18n } from '../words'
 
-const words = [
+const sections = [
   { name: 'situation', icon: Radar, group: 'watch', key: 'g s' },
   { name: 'alerts', icon: Siren, group: 'watch', key: 'g a' },
   { name: 'incidents', icon: Flame, group: 'watch', key: 'g i' },
@@ -44,12 +44,12 @@ const words = [
 
 /** The navigation sections that have a page the user may open. Each links to the page of the same name, or else to its first permitted page. */
 export const rail = computed(() =>
-  words.flatMap((word) => {
+  sections.flatMap((section) => {
     const pages = router.options.routes.filter(
-      (r) => r.meta?.rail === word.name && (!r.meta.right || hasRight(r.meta.right)),
+      (r) => r.meta?.rail === section.name && (!r.meta.right || hasRight(r.meta.right)),
     )
-    const page = pages.find((r) => r.name === word.name) ?? pages[0]
-    return page ? [{ ...word, to: page.path.replace(/\/:.*$/, '') }] : []
+    const page = pages.find((r) => r.name === section.name) ?? pages[0]
+    return page ? [{ ...section, to: page.path.replace(/\/:.*$/, '') }] : []
   }),
 )
 
@@ -70,22 +70,22 @@ const titles: Record<string, string> = {
 export function pagesNamed(text: string) {
   const { t } = i18n.global
   const q = text.toLowerCase()
-  const ofRail = rail.value.map((w) => ({
+  const sectionLinks = rail.value.map((w) => ({
     icon: w.icon,
     label: t(`rail.${w.name}`),
     note: w.key?.toUpperCase(),
     to: w.to,
     name: w.name,
   }))
-  if (!q) return ofRail
-  const others = router.options.routes.flatMap(({ path, meta }) => {
+  if (!q) return sectionLinks
+  const pageLinks = router.options.routes.flatMap(({ path, meta }) => {
     const to = path.replace(/\/:[^/]*\?$/, '')
     const title = meta?.tab ?? titles[to]
     if (!title || (meta?.right && !hasRight(meta.right)) || (meta?.staff && !hasRight('alerts'))) return []
-    const icon = words.find((w) => w.name === meta?.rail)?.icon ?? ArrowRight
+    const icon = sections.find((w) => w.name === meta?.rail)?.icon ?? ArrowRight
     return { icon, label: t(title), note: meta?.rail && t(`rail.${meta.rail}`), to, name: '' }
   })
-  const all = [...ofRail, ...others]
+  const all = [...sectionLinks, ...pageLinks]
   const byTitle = all.filter((p) => p.label.toLowerCase().includes(q) || p.name.includes(q))
   const bySynonym = all.filter((p) => synonyms[p.to]?.split(' ').some((s) => s.startsWith(q)))
   return [...byTitle, ...bySynonym]

@@ -41,9 +41,12 @@ const table = useTemplateRef<InstanceType<typeof Table>>('table')
 
 const cursor = ref('') // the group that shortcuts act on
 const selected = reactive(new Set<string>())
-const [held, pointed, scrolled, unfolded] = [ref(false), ref(false), ref(false), ref(false)]
-const still = computed(() => held.value || pointed.value || scrolled.value || !!cursor.value || selected.size > 0)
-const list = useRows(still, () => table.value?.inSight() ?? [])
+const [paused, hovered, scrolled, unfolded] = [ref(false), ref(false), ref(false), ref(false)]
+/** Whether the rows must not move, because the user has paused the list or is working in it. */
+const rowsFrozen = computed(
+  () => paused.value || hovered.value || scrolled.value || !!cursor.value || selected.size > 0,
+)
+const list = useRows(rowsFrozen, () => table.value?.inSight() ?? [])
 const {
   rows,
   buckets,
@@ -61,70 +64,77 @@ const {
   refresh,
 } = list
 const columns = useColumns(rows)
-const at = computed(() => indexOf(cursor.value))
+const cursorIndex = computed(() => indexOf(cursor.value))
 
 // The ID in the URL: that of a group, or of one of its alerts.
-const opened = computed(() => String(route.params.id ?? ''))
-const loaded = useLoad(
+const openId = computed(() => String(route.params.id ?? ''))
+const detailRequest = useLoad(
   async (o) =>
-    opened.value
-      ? unwrap(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id: opened.value } } }))
+    openId.value
+      ? unwrap(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id: openId.value } } }))
       : undefined,
-  { every: 2000, watch: () => opened.value },
+  { every: 2000, watch: () => openId.value },
 )
-const detail = computed(() =>
-  [loaded.data.value].find((d) => d?.group.id === opened.value || d?.alert?.id === opened.value),
-)
-const open = computed(() => detail.value?.group ?? groupOf(opened.value))
+/** The loaded details, unless they still belong to the group that was open before. */
+const detail = computed(() => {
+  const data = detailRequest.data.value
+  const isCurrent = data?.group.id === openId.value || data?.alert?.id === openId.value
+  return isCurrent ? data : undefined
+})
+const openGroup = computed(() => detail.value?.group ?? groupOf(openId.value))
 watch(
-  () => open.value?.id,
+  () => openGroup.value?.id,
   (id) => id && (cursor.value = id),
 )
-watch([() => open.value?.id, shownFor], ([id]) => id && folding.reveal(id))
+watch([() => openGroup.value?.id, shownFor], ([id]) => id && folding.reveal(id))
 
 function useMedia(condition: string) {
   const media = matchMedia(condition)
-  const holds = ref(media.matches)
-  media.onchange = () => (holds.value = media.matches)
+  const matches = ref(media.matches)
+  media.onchange = () => (matches.value = media.matches)
   onScopeDispose(() => (media.onchange = null))
-  return holds
+  return matches
 }
-const [roomy, phone] = [useMedia('(min-width: 1900px)'), useMedia('(max-width: 700px)')]
-const narrow = computed(() => phone.value || (!!open.value && !roomy.value))
+const [wideScreen, phone] = [useMedia('(min-width: 1900px)'), useMedia('(max-width: 700px)')]
+const narrow = computed(() => phone.value || (!!openGroup.value && !wideScreen.value))
 
+/** The triage actions, such as claim, close and block, with their dialogs. */
 const deciding = useDeciding({
   changed() {
     selected.clear()
     void refresh()
-    void loaded.refresh()
+    void detailRequest.refresh()
   },
   whole: folding.whole,
-  open: () => open.value,
+  open: () => openGroup.value,
 })
-const targets = computed(() =>
-  folding.whole((selected.size ? [...selected].map(groupOf) : [open.value ?? rows.value[at.value]]).filter((g) => !!g)),
-)
+/** The groups that an action applies to: the selected ones, or else the open one or the one under the cursor. */
+const actionTargets = computed(() => {
+  const groups = selected.size ? [...selected].map(groupOf) : [openGroup.value ?? rows.value[cursorIndex.value]]
+  return folding.whole(groups.filter((g) => !!g))
+})
 
-const opening = shallowRef<{ kind: Kind; groups: Group[] }>()
-const openCase = (kind: Kind, groups = targets.value) => (opening.value = { kind, groups: folding.whole(groups) })
+const newCase = shallowRef<{ kind: Kind; groups: Group[] }>()
+const openCase = (kind: Kind, groups = actionTargets.value) => (newCase.value = { kind, groups: folding.whole(groups) })
 
-const show = (id: string) => router.replace({ params: { id }, query: route.query })
-function go(index: number, opens = !!opened.value) {
+const showGroup = (id: string) => router.replace({ params: { id }, query: route.query })
+function moveCursorTo(index: number, openPanel = !!openId.value) {
   const g = rows.value[Math.max(0, index)]
   if (!g) return
   cursor.value = g.id
   deciding.dismiss()
   table.value?.focus()
-  if (opens) void show(g.id)
+  if (openPanel) void showGroup(g.id)
 }
 
-let anchor = 0
-function select(index: number, upTo: boolean) {
-  const from = upTo ? anchor : index
-  anchor = index
+let selectionAnchor = 0
+/** Toggles a row with the groups folded under it, or selects all rows from the last selected one to it. */
+function select(index: number, extendRange: boolean) {
+  const from = extendRange ? selectionAnchor : index
+  selectionAnchor = index
   const idsOf = (g: Group) => folding.whole([g]).map((one) => one.id)
   const { id } = rows.value[index] ?? {}
-  if (!upTo && id && selected.has(id))
+  if (!extendRange && id && selected.has(id))
     return [...idsOf(rows.value[index]!), folding.leadOf(id)].forEach((one) => selected.delete(one))
   for (const ids of rows.value.slice(Math.min(from, index), Math.max(from, index) + 1).map(idsOf)) {
     if (selected.size + ids.length > bulkMax) break
@@ -132,55 +142,60 @@ function select(index: number, upTo: boolean) {
   }
 }
 function selectAll() {
-  anchor = 0
+  selectionAnchor = 0
   if (selected.size) selected.clear()
   else select(bulkMax - 1, true)
 }
-function toTop() {
+function jumpToNewest() {
   showNewest()
   for (const id of selected) if (!groupOf(id)) selected.delete(id)
-  cursor.value = open.value?.id ?? ''
+  cursor.value = openGroup.value?.id ?? ''
   table.value?.top()
 }
 watch(shownFor, () => {
-  scrolled.value = pointed.value = false // the table that set these flags may be unmounted
-  toTop()
+  scrolled.value = hovered.value = false // the table that set these flags may be unmounted
+  jumpToNewest()
 })
 
-function close() {
+function closePanel() {
   table.value?.focus()
-  cursor.value = rows.value[at.value]?.id ?? ''
-  void show('')
+  cursor.value = rows.value[cursorIndex.value]?.id ?? ''
+  void showGroup('')
 }
-function back() {
+function handleEscape() {
   deciding.dismiss()
   if (selected.size) selected.clear()
-  else if (opened.value) close()
+  else if (openId.value) closePanel()
   else if (cursor.value) cursor.value = ''
   else if (filter.bucket) view.open('')
 }
 
-const onRow = () => at.value >= 0
+const isCursorOnRow = () => cursorIndex.value >= 0
 useKeys([
-  { keys: ['j', 'ArrowDown'], labelKey: 'alerts.keys.next', handler: () => go(at.value + 1) },
-  { keys: ['k', 'ArrowUp'], labelKey: 'alerts.keys.previous', handler: () => go(at.value - 1) },
-  { keys: ['Enter'], labelKey: 'alerts.keys.open', handler: () => go(at.value, true) },
-  { keys: ['Escape'], labelKey: 'alerts.keys.back', handler: back },
-  { keys: ['x'], labelKey: 'alerts.keys.select', when: onRow, handler: () => select(at.value, false) },
-  { keys: ['Shift X'], labelKey: 'alerts.keys.select_to', when: onRow, handler: () => select(at.value, true) },
-  { keys: ['o'], labelKey: 'alertlist.unfold', when: onRow, handler: () => folding.toggle(cursor.value) },
-  { keys: ['.'], labelKey: 'alerts.keys.hold', handler: () => (held.value = !held.value) },
+  { keys: ['j', 'ArrowDown'], labelKey: 'alerts.keys.next', handler: () => moveCursorTo(cursorIndex.value + 1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'alerts.keys.previous', handler: () => moveCursorTo(cursorIndex.value - 1) },
+  { keys: ['Enter'], labelKey: 'alerts.keys.open', handler: () => moveCursorTo(cursorIndex.value, true) },
+  { keys: ['Escape'], labelKey: 'alerts.keys.back', handler: handleEscape },
+  { keys: ['x'], labelKey: 'alerts.keys.select', when: isCursorOnRow, handler: () => select(cursorIndex.value, false) },
+  {
+    keys: ['Shift X'],
+    labelKey: 'alerts.keys.select_to',
+    when: isCursorOnRow,
+    handler: () => select(cursorIndex.value, true),
+  },
+  { keys: ['o'], labelKey: 'alertlist.unfold', when: isCursorOnRow, handler: () => folding.toggle(cursor.value) },
+  { keys: ['.'], labelKey: 'alerts.keys.hold', handler: () => (paused.value = !paused.value) },
   {
     keys: ['i'],
     labelKey: 'cases.from_alerts.incident',
-    when: () => hasRight('cases') && targets.value.length > 0,
+    when: () => hasRight('cases') && actionTargets.value.length > 0,
     handler: () => openCase('incident'),
   },
   ...Object.entries(hasRight('triage') ? verbKeys : {}).map(([verb, key]) => ({
     keys: [key],
     labelKey: `alerts.verb.${verb}`,
-    when: () => targets.value.length > 0,
-    handler: () => deciding.begin(verb as Verb, targets.value),
+    when: () => actionTargets.value.length > 0,
+    handler: () => deciding.begin(verb as Verb, actionTargets.value),
   })),
 ])
 </script>
@@ -189,16 +204,22 @@ useKeys([
   <div class="alerts" :class="{ unfolded }">
     <Facets :counts="listing?.facets" @leave="table?.focus()" />
     <div class="list">
-      <Heading v-model:held="held" v-model:columns="columns" :listing :narrow @all="deciding.beginAll($event, query())">
+      <Heading
+        v-model:held="paused"
+        v-model:columns="columns"
+        :listing
+        :narrow
+        @all="deciding.beginAll($event, query())"
+      >
         <button class="button small unfold" :aria-expanded="unfolded" @click="unfolded = !unfolded">
           {{ t('alerts.filter') }}
         </button>
       </Heading>
-      <Attacks @open="show" @take="deciding.begin('take', $event)" @incident="openCase('incident', $event)" />
+      <Attacks @open="showGroup" @take="deciding.begin('take', $event)" @incident="openCase('incident', $event)" />
       <OpenBucket v-if="filter.bucket" :first="rows[0]" />
       <div class="notices">
-        <ErrorMessage :text="error || (open ? '' : loaded.error.value)" />
-        <Refused v-if="!open" :deciding />
+        <ErrorMessage :text="error || (openGroup ? '' : detailRequest.error.value)" />
+        <Refused v-if="!openGroup" :deciding />
         <Progress v-if="busy" :title="t('alerts.gathering')" />
         <Empty
           v-else-if="listing && !rows.length && !buckets.length"
@@ -207,7 +228,7 @@ useKeys([
         >
           <button v-if="narrowed" class="link" @click="clear">{{ t('alerts.clear_all') }}</button>
         </Empty>
-        <button v-if="waiting" class="waiting button small" @click="toTop">
+        <button v-if="waiting" class="waiting button small" @click="jumpToNewest">
           {{ t('alerts.waiting', { n: waiting }) }}
         </button>
       </div>
@@ -219,8 +240,8 @@ useKeys([
         :narrow
         @more="more"
         @scrolled="scrolled = $event"
-        @pointerenter="pointed = true"
-        @pointerleave="pointed = false"
+        @pointerenter="hovered = true"
+        @pointerleave="hovered = false"
       />
       <Table
         v-else-if="rows.length"
@@ -229,37 +250,37 @@ useKeys([
         :total
         :columns
         :folding
-        :at
+        :at="cursorIndex"
         :selected
         :narrow
-        @open="go($event, true)"
+        @open="moveCursorTo($event, true)"
         @select="select"
         @all="selectAll"
         @more="more"
         @scrolled="scrolled = $event"
-        @pointerenter="pointed = true"
-        @pointerleave="pointed = false"
+        @pointerenter="hovered = true"
+        @pointerleave="hovered = false"
       />
       <Bulk
         v-if="selected.size"
-        :groups="targets"
-        @begin="deciding.begin($event, targets)"
+        :groups="actionTargets"
+        @begin="deciding.begin($event, actionTargets)"
         @case="openCase"
         @cancel="selected.clear()"
       />
     </div>
     <Panel
-      v-if="open"
-      :group="open"
+      v-if="openGroup"
+      :group="openGroup"
       :detail
-      :place="at < 0 ? '' : `${formatCount(at + 1)} / ${formatCount(Math.max(rows.length, total))}`"
-      :error="loaded.error.value"
+      :place="cursorIndex < 0 ? '' : `${formatCount(cursorIndex + 1)} / ${formatCount(Math.max(rows.length, total))}`"
+      :error="detailRequest.error.value"
       :deciding
-      @step="go(at + $event)"
-      @case="openCase($event, [open])"
-      @close="close"
+      @step="moveCursorTo(cursorIndex + $event)"
+      @case="openCase($event, [openGroup])"
+      @close="closePanel"
     />
-    <Opening v-if="opening" v-bind="opening" @close="opening = undefined" />
+    <Opening v-if="newCase" v-bind="newCase" @close="newCase = undefined" />
     <Confirm
       v-if="deciding.confirming"
       :verb="deciding.confirming.details.verb"

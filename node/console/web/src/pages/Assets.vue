@@ -30,10 +30,10 @@ import Transfer from './dispatch/Transfer.vue'
 /** The registered and discovered assets of this site and those below, with a detail panel for any address. */
 const { t } = useI18n()
 const { scope, site } = useScope()
-const usual = ['all', 'exposed', 'targeted', 'unclaimed'] as const
-const further = ['shadow', 'unseen', 'important', 'cii', 'overdue', 'unapproved'] as const
+const mainFilters = ['all', 'exposed', 'targeted', 'unclaimed'] as const
+const extraFilters = ['shadow', 'unseen', 'important', 'cii', 'overdue', 'unapproved'] as const
 const groupings = ['type', 'place', 'system', 'tag', 'zone'] as const
-const only = useOneOf('only', [...usual, ...further])
+const only = useOneOf('only', [...mainFilters, ...extraFilters])
 const filter = reactive({
   scope,
   q: useParam('q'),
@@ -44,16 +44,16 @@ const filter = reactive({
   zone: useParam('zone'),
 })
 const ip = useParam('ip')
-const at = useParam('at')
-const filtering = ref(further.some((s) => s === only.value) || groupings.some((by) => filter[by]))
+const selectedSite = useParam('at')
+const showsFilterBar = ref(extraFilters.some((s) => s === only.value) || groupings.some((by) => filter[by]))
 const filtered = computed(() => only.value !== 'all' || !!filter.q || groupings.some((by) => filter[by]))
 const offset = useOffset(() => [filter, only.value])
-const size = 100
+const pageSize = 100
 const query = () => ({
   ...filter,
   only: only.value === 'all' ? undefined : only.value,
   offset: offset.value,
-  limit: size,
+  limit: pageSize,
 })
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/inventory', { ...o, params: { query: query() } })),
@@ -62,33 +62,34 @@ const { data, error, reload } = useLoad(
 
 const editing = ref<Partial<Schemas['DirectoryAsset']>>()
 const rows = computed(() => data.value?.rows ?? [])
-const place = computed(() => rows.value.findIndex((r) => r.ip === ip.value && r.site === at.value))
-const below = computed(() => (site.value?.site === tree.root?.site ? undefined : site.value?.site))
-const options = (values: readonly (typeof only.value)[]) =>
+const selectedIndex = computed(() => rows.value.findIndex((r) => r.ip === ip.value && r.site === selectedSite.value))
+const lowerSiteCode = computed(() => (site.value?.site === tree.root?.site ? undefined : site.value?.site))
+const filterOptionsOf = (values: readonly (typeof only.value)[]) =>
   values
     .filter((value) => value !== 'targeted' || hasRight('alerts'))
     .map((value) => ({ value, label: `${t(`assets.only.${value}`)} ${formatCount(data.value?.counts[value])}` }))
-const whose = (r: Row) =>
+const describeOwner = (r: Row) =>
   [nameOf(r.site), r.asset ? r.unit : r.unit && t('found.network', { unit: r.unit }), r.asset?.owner]
     .filter(Boolean)
     .join(' · ')
 /** The node stores the last-seen time to the hour. */
-const seen = (last: string) => (serverTime() - Date.parse(last) < 3_600_000 ? t('found.lately') : formatMinute(last))
-function serves({ machine }: Row) {
+const formatLastSeen = (last: string) =>
+  serverTime() - Date.parse(last) < 3_600_000 ? t('found.lately') : formatMinute(last)
+function describeServices({ machine }: Row) {
   const all = machine?.services ?? []
   return all.length === 1
     ? `${all[0]!.port} ${protocolOf(all[0]!)}`
     : listOf([...all.slice(0, 3).map((s) => String(s.port)), all.length > 3 && '…'])
 }
-function choose(row?: Row) {
+function selectRow(row?: Row) {
   ip.value = row?.ip ?? ''
-  at.value = row?.site ?? ''
+  selectedSite.value = row?.site ?? ''
 }
-function walk(by: number) {
-  const next = rows.value[place.value + by]
-  if (next) choose(next)
+function moveSelection(by: number) {
+  const next = rows.value[selectedIndex.value + by]
+  if (next) selectRow(next)
 }
-useListKeys(walk, choose)
+useListKeys(moveSelection, selectRow)
 const columns = computed(() => [
   t('assets.asset'),
   t('assets.whose'),
@@ -103,12 +104,12 @@ const columns = computed(() => [
   <SplitView :side="t('assets.asset')" :width="520">
     <Tabs>
       <template v-if="hasRight('triage')">
-        <Transfer kind="assets" :below="below" @done="reload" />
-        <AddButton v-if="!below" @click="editing = { importance: 'general' }">{{ t('assets.add') }}</AddButton>
+        <Transfer kind="assets" :below="lowerSiteCode" @done="reload" />
+        <AddButton v-if="!lowerSiteCode" @click="editing = { importance: 'general' }">{{ t('assets.add') }}</AddButton>
       </template>
     </Tabs>
     <div class="bar">
-      <Choice v-model="only" :label="t('office.show')" :options="options(usual)" />
+      <Choice v-model="only" :label="t('office.show')" :options="filterOptionsOf(mainFilters)" />
       <input
         v-model.lazy.trim="filter.q"
         class="push"
@@ -116,14 +117,14 @@ const columns = computed(() => [
         :aria-label="t('assets.find')"
         :placeholder="t('assets.find')"
       />
-      <button class="button small quiet" :aria-expanded="filtering" @click="filtering = !filtering">
+      <button class="button small quiet" :aria-expanded="showsFilterBar" @click="showsFilterBar = !showsFilterBar">
         <ListFilter class="icon" aria-hidden="true" />
         {{ t('found.filter') }}
       </button>
       <OfflineNotice />
     </div>
-    <div v-if="filtering" class="bar">
-      <Choice v-model="only" :label="t('found.more')" :options="options(further)" />
+    <div v-if="showsFilterBar" class="bar">
+      <Choice v-model="only" :label="t('found.more')" :options="filterOptionsOf(extraFilters)" />
       <select v-for="by in groupings" :key="by" v-model="filter[by]" :aria-label="t(`assets.by.${by}`)">
         <option value="">{{ t(`assets.by.${by}`) }}</option>
         <option v-if="filter[by] && !data?.total">{{ filter[by] }}</option>
@@ -146,8 +147,8 @@ const columns = computed(() => [
       :columns
       :rows
       :row-key="(r) => r.site + r.ip"
-      :selected="(_, i) => i === place"
-      @pick="choose"
+      :selected="(_, i) => i === selectedIndex"
+      @pick="selectRow"
     >
       <td>
         <button>{{ r.ip }}</button>
@@ -161,7 +162,7 @@ const columns = computed(() => [
               : t(r.standing === 'shadow' ? 'assets.only.shadow' : 'assets.only.unclaimed')
           }}
         </span>
-        <p class="note">{{ whose(r) }}</p>
+        <p class="note">{{ describeOwner(r) }}</p>
         <p v-if="r.unapproved" class="note warn">{{ t('assets.only.unapproved') }}</p>
       </td>
       <td v-if="r.asset">
@@ -172,7 +173,7 @@ const columns = computed(() => [
       </td>
       <td v-else class="second">{{ t('found.undecided') }}</td>
       <td class="second">
-        {{ r.machine ? serves(r) || t('found.nothing') : '—' }}
+        {{ r.machine ? describeServices(r) || t('found.nothing') : '—' }}
         <p v-if="r.machine?.services?.some((s) => s.exposed)" class="note">{{ t('assets.only.exposed') }}</p>
       </td>
       <td v-if="hasRight('alerts')">
@@ -183,19 +184,29 @@ const columns = computed(() => [
         <span v-else class="note">—</span>
       </td>
       <td class="number second">
-        {{ r.machine ? seen(r.machine.last) : t('found.unseen') }}
+        {{ r.machine ? formatLastSeen(r.machine.last) : t('found.unseen') }}
         <p v-if="isUnreachable(siteOf(r.site))" class="note bad">{{ t('found.cut') }}</p>
         <p v-else-if="r.machine?.offline" class="note warn">{{ t('found.turn.offline') }}</p>
       </td>
     </DataTable>
-    <Pager v-model="offset" :total="data?.total ?? 0" :size="size" />
+    <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
     <AssetForm v-if="editing" :asset="editing" @done="reload" @close="editing = undefined" />
     <template v-if="ip" #side>
-      <Address :key="at + scope + ip" :ip :scope="at ? `${at}!` : scope" @done="reload" @close="choose()">
-        <template v-if="place >= 0">
-          {{ formatCount(offset + place + 1) }} / {{ formatCount(data?.total) }}
-          <button class="tool" :aria-label="t('assets.previous')" @click="walk(-1)"><ChevronUp class="icon" /></button>
-          <button class="tool" :aria-label="t('assets.next')" @click="walk(1)"><ChevronDown class="icon" /></button>
+      <Address
+        :key="selectedSite + scope + ip"
+        :ip
+        :scope="selectedSite ? `${selectedSite}!` : scope"
+        @done="reload"
+        @close="selectRow()"
+      >
+        <template v-if="selectedIndex >= 0">
+          {{ formatCount(offset + selectedIndex + 1) }} / {{ formatCount(data?.total) }}
+          <button class="tool" :aria-label="t('assets.previous')" @click="moveSelection(-1)">
+            <ChevronUp class="icon" />
+          </button>
+          <button class="tool" :aria-label="t('assets.next')" @click="moveSelection(1)">
+            <ChevronDown class="icon" />
+          </button>
         </template>
       </Address>
     </template>

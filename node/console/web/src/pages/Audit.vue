@@ -29,14 +29,15 @@ const today = toBeijingTime(serverTime()).slice(0, 10)
 const topic = useOneOf('topic', topics)
 const day = useParam('day', today) // empty means all days
 const site = useParam('site')
-const find = useParam('q')
+const searchText = useParam('q')
+/** The position in the log before which entries are listed. It is empty for the newest page. */
 const before = useParam('before')
-const finder = ref<HTMLInputElement>()
+const searchInput = ref<HTMLInputElement>()
 const limit = 200
 
 const range = computed(() => ({
   site: site.value || undefined,
-  q: find.value || undefined,
+  q: searchText.value || undefined,
   ...(day.value && { since: fromBeijing(`${day.value}T00:00`), until: fromBeijing(`${day.value}T24:00`) }),
 }))
 const query = computed(() => ({
@@ -57,7 +58,7 @@ const { data: lines, error } = useLoad(
     every: 30_000,
   },
 )
-const { data: sum, refresh: recount } = useLoad(
+const { data: summary, refresh: refreshSummary } = useLoad(
   (o) => unwrap(client.GET('/api/v1/audit/summary', { ...o, params: { query: range.value } })),
   {
     watch: () => range.value,
@@ -67,15 +68,16 @@ const { data: sum, refresh: recount } = useLoad(
 const options = computed(() =>
   topics.map((value) => ({
     value,
-    label: `${t(`audit.topic.${value}`)} ${formatCount(value === 'all' ? sum.value?.lines : sum.value?.topics[value])}`,
+    label: `${t(`audit.topic.${value}`)} ${formatCount(value === 'all' ? summary.value?.lines : summary.value?.topics[value])}`,
   })),
 )
 
 /** Formats an entry in the user's language. For a site below, only numbers are known, because names stay at the site that recorded them. */
-function read(l: Line) {
+function formatEntry(l: Line) {
   const [kind = '', n = ''] = l.actor.split(' ')
-  const chain = sum.value?.chains.find((c) => c.site === l.site)
-  const below = chain !== sum.value?.chains[0]
+  // Each site has its own hash chain, and this site's comes first.
+  const chain = summary.value?.chains.find((c) => c.site === l.site)
+  const isFromLowerSite = chain !== summary.value?.chains[0]
   const text = describeAuditEntry(l)
   const who =
     kind === 'user' && text.name ? text.name.replace(/^\S+ (?!by token)/, '') : t(`audit.${kind || 'part'}`, { n })
@@ -85,10 +87,10 @@ function read(l: Line) {
     who,
     office: kind === 'user' ? rolesOf(l.roles) : text.name,
     place: chain?.name ?? l.site,
-    where: below ? chain?.name : l.from,
+    where: isFromLowerSite ? chain?.name : l.from,
   }
 }
-const rows = computed(() => lines.value?.map(read) ?? [])
+const rows = computed(() => lines.value?.map(formatEntry) ?? [])
 
 const position = computed(() => Number(route.params.seq) || 0)
 const { data: chosen } = useLoad(
@@ -101,19 +103,19 @@ const { data: chosen } = useLoad(
   },
   { watch: () => position.value },
 )
-const one = computed(() => chosen.value && read(chosen.value))
-const choose = (l?: Line) => router.replace({ path: l ? `/audit/${l.position}` : '/audit', query: route.query })
-async function walk(by: number) {
-  await choose(rows.value[rows.value.findIndex((l) => l.position === position.value) + by] ?? chosen.value)
+const selectedEntry = computed(() => chosen.value && formatEntry(chosen.value))
+const selectEntry = (l?: Line) => router.replace({ path: l ? `/audit/${l.position}` : '/audit', query: route.query })
+async function moveSelection(by: number) {
+  await selectEntry(rows.value[rows.value.findIndex((l) => l.position === position.value) + by] ?? chosen.value)
   document.querySelector<HTMLElement>('.row[aria-selected=true]')?.focus()
 }
 useKeys([
-  { keys: ['j', 'ArrowDown'], labelKey: 'audit.next', handler: () => walk(1) },
-  { keys: ['k', 'ArrowUp'], labelKey: 'audit.previous', handler: () => walk(-1) },
-  { keys: ['/'], labelKey: 'audit.find', handler: () => finder.value?.focus() },
-  { keys: ['Escape'], labelKey: 'word.close', handler: () => choose() },
+  { keys: ['j', 'ArrowDown'], labelKey: 'audit.next', handler: () => moveSelection(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'audit.previous', handler: () => moveSelection(-1) },
+  { keys: ['/'], labelKey: 'audit.find', handler: () => searchInput.value?.focus() },
+  { keys: ['Escape'], labelKey: 'word.close', handler: () => selectEntry() },
 ])
-const short = (hash: string) => `${hash.slice(0, 8)}…${hash.slice(-8)}`
+const abbreviateHash = (hash: string) => `${hash.slice(0, 8)}…${hash.slice(-8)}`
 const columns = computed(() => [
   { label: t('audit.time'), width: day.value ? '96px' : '176px' },
   { label: t('audit.who'), width: '17%' },
@@ -129,19 +131,19 @@ const columns = computed(() => [
     <div class="list">
       <header class="head" @change="before = ''">
         <h1 class="lead">{{ t('audit.title') }}</h1>
-        <span v-if="sum" class="second clip">
+        <span v-if="summary" class="second clip">
           {{
             t('audit.sum', {
               day: day === today ? t('audit.today') : day,
-              n: formatCount(sum.lines),
-              refused: formatCount(sum.topics['refused']),
-              locked: sum.locked,
+              n: formatCount(summary.lines),
+              refused: formatCount(summary.topics['refused']),
+              locked: summary.locked,
             })
           }}
         </span>
         <select v-model="site" class="end" :aria-label="t('audit.site')">
           <option value="">{{ t('audit.all_sites') }}</option>
-          <option v-for="c in sum?.chains" :key="c.site" :value="c.site">{{ c.name }}</option>
+          <option v-for="c in summary?.chains" :key="c.site" :value="c.site">{{ c.name }}</option>
         </select>
         <input v-model="day" type="date" :aria-label="t('audit.day')" />
       </header>
@@ -150,8 +152,8 @@ const columns = computed(() => [
         <span class="filter end">
           <Search class="icon" aria-hidden="true" />
           <input
-            ref="finder"
-            v-model.lazy="find"
+            ref="searchInput"
+            v-model.lazy="searchText"
             :placeholder="t('audit.find')"
             :aria-label="t('audit.find')"
             @change="before = ''"
@@ -167,7 +169,7 @@ const columns = computed(() => [
         row-key="position"
         :selected="(l) => position === l.position"
         focusable
-        @pick="choose"
+        @pick="selectEntry"
       >
         <td class="second">
           {{
@@ -196,46 +198,59 @@ const columns = computed(() => [
       </p>
     </div>
     <div class="side">
-      <Chains v-if="sum?.chains[0]" :own="sum.chains[0]" :below="sum.chains.slice(1)" @checked="recount" />
-      <section v-if="one" class="block">
+      <Chains
+        v-if="summary?.chains[0]"
+        :own="summary.chains[0]"
+        :below="summary.chains.slice(1)"
+        @checked="refreshSummary"
+      />
+      <section v-if="selectedEntry" class="block">
         <header class="head">
           <h2 class="region">{{ t('audit.chosen') }}</h2>
-          <span class="note clip">{{ t('audit.seq', { site: one.place, n: formatCount(one.seq) }) }}</span>
+          <span class="note clip">
+            {{ t('audit.seq', { site: selectedEntry.place, n: formatCount(selectedEntry.seq) }) }}
+          </span>
           <RouterLink
             class="link end"
-            :to="{ query: { topic: 'all', day: toBeijingTime(one.at).slice(0, 10), before: one.position + 11 } }"
+            :to="{
+              query: {
+                topic: 'all',
+                day: toBeijingTime(selectedEntry.at).slice(0, 10),
+                before: selectedEntry.position + 11,
+              },
+            }"
           >
             {{ t('audit.around') }}
           </RouterLink>
         </header>
         <dl class="facts">
           <dt>{{ t('audit.time') }}</dt>
-          <dd>{{ toBeijingTime(one.at).replace('T', ' ') }} +08:00</dd>
+          <dd>{{ toBeijingTime(selectedEntry.at).replace('T', ' ') }} +08:00</dd>
           <dt>{{ t('audit.who') }}</dt>
           <dd>
-            {{ one.name || one.who }}
-            <span class="note">{{ rolesOf(one.roles) }}</span>
+            {{ selectedEntry.name || selectedEntry.who }}
+            <span class="note">{{ rolesOf(selectedEntry.roles) }}</span>
           </dd>
           <dt>{{ t('audit.what') }}</dt>
-          <dd>{{ one.verb }}</dd>
+          <dd>{{ selectedEntry.verb }}</dd>
           <dt>{{ t('audit.object') }}</dt>
           <dd>
             <RouterLink
-              v-if="one.name && one.object?.startsWith('request ')"
-              :to="`/me?request=${one.object.slice(8)}`"
+              v-if="selectedEntry.name && selectedEntry.object?.startsWith('request ')"
+              :to="`/me?request=${selectedEntry.object.slice('request '.length)}`"
             >
-              {{ one.about }}
+              {{ selectedEntry.about }}
             </RouterLink>
-            <template v-else>{{ one.about || '—' }}</template>
+            <template v-else>{{ selectedEntry.about || '—' }}</template>
           </dd>
           <dt>{{ t('audit.from') }}</dt>
-          <dd>{{ one.where || '—' }}</dd>
+          <dd>{{ selectedEntry.where || '—' }}</dd>
           <dt>{{ t('audit.result') }}</dt>
-          <dd>{{ t(`audit.${one.result}`) }}</dd>
+          <dd>{{ t(`audit.${selectedEntry.result}`) }}</dd>
           <dt>{{ t('audit.after') }}</dt>
-          <dd class="mono" :title="one.after">{{ short(one.after) }}</dd>
+          <dd class="mono" :title="selectedEntry.after">{{ abbreviateHash(selectedEntry.after) }}</dd>
           <dt>{{ t('audit.before') }}</dt>
-          <dd class="mono" :title="one.before">{{ short(one.before) }}</dd>
+          <dd class="mono" :title="selectedEntry.before">{{ abbreviateHash(selectedEntry.before) }}</dd>
         </dl>
       </section>
       <AuditExport :day="day || today" :site="site" />

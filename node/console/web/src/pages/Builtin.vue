@@ -30,51 +30,53 @@ const { data, error, reload } = useLoad((o) =>
   unwrap(client.GET('/api/v1/builtin', { ...o, params: { query: { select: 'all' } } })),
 )
 const all = computed(() => data.value?.detections ?? [])
-const running = (list: Detection[]) => list.filter((d) => d.on).length
+const countEnabled = (list: Detection[]) => list.filter((d) => d.on).length
 
 const parts = ['all', 'signatures', 'web', 'scenarios', 'sigma'] as const
 const part = useOneOf('part', parts)
-const wanted = useParam('category')
+const categoryParam = useParam('category')
 const text = useParam('text')
-const ofPart = computed(() => all.value.filter((d) => part.value === 'all' || d.part === part.value))
-const categories = computed(() => (part.value === 'all' ? [] : [...new Set(ofPart.value.map((d) => d.category))]))
+const detectionsOfPart = computed(() => all.value.filter((d) => part.value === 'all' || d.part === part.value))
+const categories = computed(() =>
+  part.value === 'all' ? [] : [...new Set(detectionsOfPart.value.map((d) => d.category))],
+)
 const category = computed({
-  get: () => (categories.value.includes(wanted.value) ? wanted.value : ''),
-  set: (v) => (wanted.value = v),
+  get: () => (categories.value.includes(categoryParam.value) ? categoryParam.value : ''),
+  set: (v) => (categoryParam.value = v),
 })
 const shown = computed(() => {
   const words = text.value.toLowerCase().split(/\s+/)
-  const has = (d: Detection) =>
+  const matchesText = (d: Detection) =>
     words.every((w) => [d.id, d.title.zh, d.title.en, ...d.techniques].join(' ').toLowerCase().includes(w))
-  return ofPart.value.filter((d) => (!category.value || d.category === category.value) && has(d))
+  return detectionsOfPart.value.filter((d) => (!category.value || d.category === category.value) && matchesText(d))
 })
 const id = useSelectedRow('id', () => shown.value.map((d) => d.id))
 const chosen = computed(() => all.value.find((d) => d.id === id.value))
-const offBy = (d: Detection) =>
+const describeDisabled = (d: Detection) =>
   d.off_by ? t('builtin.off_by', { site: nameOf(d.off_by.split('/')[0]!) }) : t('builtin.state.off')
 
 // A part or a category is switched by name, so that the setting also covers detections that later versions add to it.
 const selection = computed(() =>
   text.value.trim() ? shown.value.map((d) => d.id) : [category.value ? `${part.value}/${category.value}` : part.value],
 )
-const asking = shallowRef<{ on: boolean; select: string[]; n: number }>()
+const pendingChange = shallowRef<{ on: boolean; select: string[]; n: number }>()
 const subtree = ref(false)
 const action = useAction()
-function ask(on: boolean, select: string[], n: number) {
-  asking.value = { on, select, n }
+function askToConfirm(on: boolean, select: string[], n: number) {
+  pendingChange.value = { on, select, n }
   subtree.value = false
   action.error.value = ''
 }
-const change = ({ on, select }: { on: boolean; select: string[] }) =>
+const applyChange = ({ on, select }: { on: boolean; select: string[] }) =>
   action.run(async () => {
     const after = await unwrap(client.POST('/api/v1/builtin', { body: { on, select, subtree: subtree.value } }))
-    const held = after.detections.filter((d) => d.on !== on).length
+    const unchangedCount = after.detections.filter((d) => d.on !== on).length
     toast(
-      held
-        ? t('builtin.held', { n: held })
+      unchangedCount
+        ? t('builtin.held', { n: unchangedCount })
         : t(on ? 'builtin.done.on' : 'builtin.done.off', { n: after.detections.length }),
     )
-    asking.value = undefined
+    pendingChange.value = undefined
     await reload()
   })
 const columns = computed(() => [
@@ -91,7 +93,9 @@ const columns = computed(() => [
     <PageSummary
       v-if="data"
       :text="
-        data.state === 'offered' ? t('builtin.offered') : t('builtin.sentence', { on: running(all), all: all.length })
+        data.state === 'offered'
+          ? t('builtin.offered')
+          : t('builtin.sentence', { on: countEnabled(all), all: all.length })
       "
     >
       {{ t('builtin.version', { version: data.version, digest: data.digest }) }}
@@ -109,10 +113,14 @@ const columns = computed(() => [
       <input v-model.lazy="text" type="search" :aria-label="t('builtin.find')" :placeholder="t('builtin.find')" />
       <span class="push" />
       <template v-if="hasRight('issue')">
-        <button v-if="running(shown)" class="button" @click="ask(false, selection, shown.length)">
+        <button v-if="countEnabled(shown)" class="button" @click="askToConfirm(false, selection, shown.length)">
           {{ t('builtin.these.off', { n: shown.length }) }}…
         </button>
-        <button v-if="running(shown) < shown.length" class="button main" @click="ask(true, selection, shown.length)">
+        <button
+          v-if="countEnabled(shown) < shown.length"
+          class="button main"
+          @click="askToConfirm(true, selection, shown.length)"
+        >
           {{ t('builtin.these.on', { n: shown.length }) }}…
         </button>
       </template>
@@ -125,18 +133,18 @@ const columns = computed(() => [
         <button>{{ localized(d.title) }}</button>
       </td>
       <td class="second">{{ t(`builtin.part.${d.part}`) }} · {{ translateValue('builtin.category', d.category) }}</td>
-      <td :class="d.on ? 'second' : 'warn'">{{ d.on ? t('builtin.state.on') : offBy(d) }}</td>
+      <td :class="d.on ? 'second' : 'warn'">{{ d.on ? t('builtin.state.on') : describeDisabled(d) }}</td>
     </DataTable>
     <ConfirmDialog
-      v-if="asking"
-      :title="t(asking.on ? 'builtin.these.on' : 'builtin.these.off', { n: asking.n })"
-      :then="[t(asking.on ? 'builtin.then.on' : 'builtin.then.off')]"
-      :verb="t(asking.on ? 'builtin.verb.on' : 'builtin.verb.off')"
-      :danger="!asking.on"
+      v-if="pendingChange"
+      :title="t(pendingChange.on ? 'builtin.these.on' : 'builtin.these.off', { n: pendingChange.n })"
+      :then="[t(pendingChange.on ? 'builtin.then.on' : 'builtin.then.off')]"
+      :verb="t(pendingChange.on ? 'builtin.verb.on' : 'builtin.verb.off')"
+      :danger="!pendingChange.on"
       :ready="!action.busy.value"
       :error="action.error.value"
-      @yes="change(asking)"
-      @no="asking = undefined"
+      @yes="applyChange(pendingChange)"
+      @no="pendingChange = undefined"
     >
       <label v-if="tree.root?.children?.length" class="inline">
         <input v-model="subtree" type="checkbox" />
@@ -155,8 +163,8 @@ const columns = computed(() => [
       <ContentSection><Guidance :detection="chosen" /></ContentSection>
       <ContentSection>
         <p class="spread">
-          <span :class="{ warn: !chosen.on }">{{ chosen.on ? t('builtin.state.on') : offBy(chosen) }}</span>
-          <button v-if="hasRight('issue')" class="button" @click="ask(!chosen.on, [chosen.id], 1)">
+          <span :class="{ warn: !chosen.on }">{{ chosen.on ? t('builtin.state.on') : describeDisabled(chosen) }}</span>
+          <button v-if="hasRight('issue')" class="button" @click="askToConfirm(!chosen.on, [chosen.id], 1)">
             {{ t(chosen.on ? 'builtin.verb.off' : 'builtin.verb.on') }}…
           </button>
         </p>

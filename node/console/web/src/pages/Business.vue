@@ -43,12 +43,12 @@ const rows = computed(
 const chosen = computed(() => rows.value.find((r) => r.key === id.value) ?? rows.value[0])
 const { traceQuery, setTraceQuery } = useTraceQuery()
 
-function choose(key = chosen.value?.key ?? '', about = {}) {
+function selectSystem(key = chosen.value?.key ?? '', newTraceQuery = {}) {
   id.value = key
-  setTraceQuery(about)
+  setTraceQuery(newTraceQuery)
 }
-const walk = (by: number) => choose(rows.value[rows.value.indexOf(chosen.value!) + by]?.key)
-useListKeys(walk, choose)
+const moveSelection = (by: number) => selectSystem(rows.value[rows.value.indexOf(chosen.value!) + by]?.key)
+useListKeys(moveSelection, selectSystem)
 const columns = computed(() => [
   { label: t('business.system'), width: '30%' },
   ...['acts', 'rows', 'sensitive_rows', 'alerts', 'last'].map((name) => ({
@@ -82,7 +82,7 @@ const columns = computed(() => [
           :rows
           row-key="key"
           :selected="(r) => r === chosen"
-          @pick="(r) => choose(r.key)"
+          @pick="(r) => selectSystem(r.key)"
         >
           <td>
             <button>{{ r.title }}</button>
@@ -95,7 +95,7 @@ const columns = computed(() => [
           </td>
         </DataTable>
       </div>
-      <Usage :key="chosen.key" :system="chosen" :days @trace="choose(chosen.key, $event)" />
+      <Usage :key="chosen.key" :system="chosen" :days @trace="selectSystem(chosen.key, $event)" />
     </template>
     <template v-if="chosen" #side>
       <TracePanel
@@ -103,9 +103,9 @@ const columns = computed(() => [
         :key="JSON.stringify(traceQuery)"
         :trace-query="{ ...traceQuery, system: chosen.name }"
         :days
-        @close="choose()"
+        @close="selectSystem()"
       />
-      <SystemPanel v-else :key="chosen.key" :system="chosen" :days @trace="choose(chosen.key, $event)" />
+      <SystemPanel v-else :key="chosen.key" :system="chosen" :days @trace="selectSystem(chosen.key, $event)" />
     </template>
   </SplitView>
 </template>

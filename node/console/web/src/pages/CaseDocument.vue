@@ -12,11 +12,15 @@ import Heading from '../parts/Heading.vue'
 const { number } = defineProps<{ number: string }>()
 const { t } = useI18n()
 const caseDetails = provideCaseDetails(() => number)
-const [name, sent] = [useParam('form'), useParam('sent')]
-const meant = (form: { en: string }) => !name.value || form.en === name.value
-const form = computed(() => (sent.value ? undefined : caseDetails.view?.forms?.find((f) => meant(f.name))))
+const [formName, sentReportId] = [useParam('form'), useParam('sent')]
+const isRequestedForm = (form: { en: string }) => !formName.value || form.en === formName.value
+const form = computed(() =>
+  sentReportId.value ? undefined : caseDetails.view?.forms?.find((f) => isRequestedForm(f.name)),
+)
 const report = computed(() =>
-  caseDetails.view?.reports?.findLast((r) => (sent.value ? r.id === sent.value : meant(r.form))),
+  caseDetails.view?.reports?.findLast((r) =>
+    sentReportId.value ? r.id === sentReportId.value : isRequestedForm(r.form),
+  ),
 )
 </script>
 

@@ -32,20 +32,20 @@ const { t } = useI18n()
 const router = useRouter()
 const list = useListing(() => kind)
 const opening = ref(false)
-const [filter, body] = [ref<HTMLElement>(), ref<HTMLElement>()]
+const [searchInput, tableBody] = [ref<HTMLElement>(), ref<HTMLElement>()]
 
-const endsOf = (c: Row) =>
+const describeEndpoints = (c: Row) =>
   kind === 'incident' &&
   joinParts([c.source_ips?.[0], c.target_ips?.[0]].filter(Boolean).join(' → '), c.asset_names?.[0])
 
-function step(by: number) {
-  const links = [...(body.value?.querySelectorAll('a') ?? [])]
+function moveFocus(by: number) {
+  const links = [...(tableBody.value?.querySelectorAll('a') ?? [])]
   links[links.findIndex((a) => a === document.activeElement) + by]?.focus()
 }
 useKeys([
-  { keys: ['j', 'ArrowDown'], labelKey: 'keys.next', handler: () => step(1) },
-  { keys: ['k', 'ArrowUp'], labelKey: 'keys.previous', handler: () => step(-1) },
-  { keys: ['/'], labelKey: 'keys.filter', handler: () => filter.value?.focus() },
+  { keys: ['j', 'ArrowDown'], labelKey: 'keys.next', handler: () => moveFocus(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'keys.previous', handler: () => moveFocus(-1) },
+  { keys: ['/'], labelKey: 'keys.filter', handler: () => searchInput.value?.focus() },
 ])
 </script>
 
@@ -53,7 +53,7 @@ useKeys([
   <div class="case-page">
     <Tabs>
       <input
-        ref="filter"
+        ref="searchInput"
         v-model.lazy.trim="list.text"
         type="search"
         maxlength="200"
@@ -78,7 +78,7 @@ useKeys([
             <th>{{ t('cases.stage') }}</th>
           </tr>
         </thead>
-        <tbody ref="body">
+        <tbody ref="tableBody">
           <tr
             v-for="c in list.rows"
             :key="c.number"
@@ -94,7 +94,7 @@ useKeys([
                   <RouterLink class="plain clip" :class="{ open: !c.closed }" :to="casePath(c)" @click.stop>
                     {{ c.title }}
                   </RouterLink>
-                  <p class="note clip">{{ joinParts(c.number, heading(c.class), daysOf(c), endsOf(c)) }}</p>
+                  <p class="note clip">{{ joinParts(c.number, heading(c.class), daysOf(c), describeEndpoints(c)) }}</p>
                 </div>
               </div>
             </td>

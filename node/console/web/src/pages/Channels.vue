@@ -23,11 +23,11 @@ const router = useRouter()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/notify/channels', o)), { every: 5000 })
 const { personOptions } = useContacts()
 const editing = ref<Partial<Channel>>()
-const testing = ref('')
+const testedChannelId = ref('')
 
-async function test({ person }: { person?: string }) {
+async function sendTest({ person }: { person?: string }) {
   const [sent] = await unwrap(
-    client.POST('/api/v1/notify/tests', { body: { channel: testing.value, to: person ? [{ person }] : [] } }),
+    client.POST('/api/v1/notify/tests', { body: { channel: testedChannelId.value, to: person ? [{ person }] : [] } }),
   )
   await router.push({ path: '/duty/notices', query: { only: 'test', notice: sent?.id } })
 }
@@ -72,7 +72,7 @@ const columns = computed(() => [
         <td class="number" :class="{ bad: s.failed }">{{ s.failed }}</td>
         <td class="number">
           <span class="inline">
-            <button class="button small" @click="testing = c.id!">{{ t('channels.test') }}</button>
+            <button class="button small" @click="testedChannelId = c.id!">{{ t('channels.test') }}</button>
             <button class="button small" @click="editing = c">{{ t('office.edit') }}</button>
           </span>
         </td>
@@ -81,14 +81,14 @@ const columns = computed(() => [
     <NotifyRules v-if="data" :present="data.filter((s) => !s.channel.off).map((s) => s.channel.kind)" />
     <ChannelForm v-if="editing" :channel="editing" @done="reload" @close="editing = undefined" />
     <Edit
-      v-if="testing"
-      :title="testing"
+      v-if="testedChannelId"
+      :title="testedChannelId"
       :verb="t('channels.test')"
       words="channels.field"
       :value="{}"
       :fields="[{ name: 'person', wide: true, options: personOptions }]"
-      :save="test"
-      @close="testing = ''"
+      :save="sendTest"
+      @close="testedChannelId = ''"
     />
   </SplitView>
 </template>

@@ -26,7 +26,7 @@ import { translateServerText } from '../words/node'
 type Stats = Schemas['CloudFigures']
 const { t } = useI18n()
 const pivots = ['tenants', 'vpcs', 'platforms'] as const
-const by = useOneOf('by', pivots)
+const groupBy = useOneOf('by', pivots)
 const filter = reactive({
   scope: useScope().scope,
   within: useParam('within'),
@@ -39,20 +39,21 @@ const { data, error } = useLoad((o) => unwrap(client.GET(path, { ...o, params: {
   watch: query,
 })
 
-const total = (f: Stats) => f.alerts.reduce((a, b) => a + b)
-const worst = (f: Stats) => f.alerts.findIndex(Boolean) + 1
+const countAlerts = (f: Stats) => f.alerts.reduce((a, b) => a + b)
+/** Returns the most severe level that has alerts, where 1 is critical, or 0 if there is no alert. */
+const worstLevelOf = (f: Stats) => f.alerts.findIndex(Boolean) + 1
 const chosen = computed(() => pivots.flatMap((p) => data.value?.[p] ?? []).find((f) => f.key === filter.within))
 const series = computed(() => tones.map((tone, i) => ({ tone, name: t(`severity.${i + 1}`) })))
 const bars = computed(
   () => data.value?.hours.map((h) => ({ label: hourOf(h.at), values: [...h.levels].reverse() })) ?? [],
 )
-const toggle = (view: string) => (filter.view = view === filter.view ? '' : (view as typeof filter.view))
-function narrow(to: Stats) {
+const toggleView = (view: string) => (filter.view = view === filter.view ? '' : (view as typeof filter.view))
+function drillDownTo(to: Stats) {
   filter.within = to.key
-  by.value = by.value === 'platforms' ? 'tenants' : 'vpcs'
+  groupBy.value = groupBy.value === 'platforms' ? 'tenants' : 'vpcs'
 }
 const columns = computed(() => [
-  { label: t(`clouds.by.${by.value}`), width: '24%' },
+  { label: t(`clouds.by.${groupBy.value}`), width: '24%' },
   ...optionsOf('clouds', ['machines', 'public', 'flows', 'bytes']).map((o) => ({ label: o.label, number: true })),
   ...series.value.map((s) => ({ label: s.name, number: true })),
 ])
@@ -68,15 +69,15 @@ const columns = computed(() => [
     <Empty v-if="data && !data.tenants.length && !filter.within" :title="t('tenants.none')" :help="t('tenants.help')" />
     <template v-else-if="data">
       <div class="tiles views" role="group" :aria-label="t('clouds.views')">
-        <button v-for="v in data.views" :key="v.key" :aria-pressed="filter.view === v.key" @click="toggle(v.key)">
+        <button v-for="v in data.views" :key="v.key" :aria-pressed="filter.view === v.key" @click="toggleView(v.key)">
           <span class="spread">
             <b>{{ t(`clouds.view.${v.key}`) }}</b>
             <span class="note">{{ t(v.key.endsWith('vpc') ? 'clouds.east_west' : 'clouds.north_south') }}</span>
           </span>
           <span class="inline">
-            <span class="title">{{ formatCount(total(v)) }}</span>
+            <span class="title">{{ formatCount(countAlerts(v)) }}</span>
             <span class="second">{{ t('clouds.alerts') }}</span>
-            <SeverityIcon v-if="worst(v)" :severity="worst(v)" />
+            <SeverityIcon v-if="worstLevelOf(v)" :severity="worstLevelOf(v)" />
           </span>
           <span class="note">
             {{
@@ -101,7 +102,7 @@ const columns = computed(() => [
       </ContentSection>
       <div class="bar">
         <Choice
-          v-model="by"
+          v-model="groupBy"
           :label="t('office.show')"
           :options="pivots.map((value) => ({ value, label: `${t(`clouds.by.${value}`)} ${data![value].length}` }))"
         />
@@ -110,7 +111,7 @@ const columns = computed(() => [
           <X class="icon" aria-hidden="true" />
         </button>
       </div>
-      <DataTable v-slot="{ row: f }" class="list" :columns :rows="data[by]" row-key="key" @pick="narrow">
+      <DataTable v-slot="{ row: f }" class="list" :columns :rows="data[groupBy]" row-key="key" @pick="drillDownTo">
         <td>
           <button>{{ f.name }}</button>
           <p class="note">

@@ -21,41 +21,43 @@ import { localizedWording } from '../words/wording'
 const { t } = useI18n()
 const { data, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/compliance', { ...o })), { every: 60_000 })
 const filters = ['all', 'missing', 'unknown'] as const
-const show = useOneOf('show', filters)
+const stateFilter = useOneOf('show', filters)
 const clause = useParam('clause')
 
-const all = computed(
+const clauses = computed(
   () =>
     data.value?.standards.flatMap((standard) =>
       standard.clauses.map((c) => ({ ...c, standard, id: `${standard.id} ${c.number}`, first: c.findings[0]! })),
     ) ?? [],
 )
-const those = (state: string) => all.value.filter((c) => state === 'all' || c.state === state)
-const shown = computed(() => those(show.value))
+const clausesInState = (state: string) => clauses.value.filter((c) => state === 'all' || c.state === state)
+const shown = computed(() => clausesInState(stateFilter.value))
 const chosen = computed(
   () =>
-    all.value.find((c) => c.id === clause.value) ?? shown.value.find((c) => c.state === 'missing') ?? shown.value[0],
+    clauses.value.find((c) => c.id === clause.value) ??
+    shown.value.find((c) => c.state === 'missing') ??
+    shown.value[0],
 )
-const hardware = computed(() => those('missing').filter((c) => c.hardware))
+const missingHardwareClauses = computed(() => clausesInState('missing').filter((c) => c.hardware))
 
-async function open(id?: string) {
+async function selectClause(id?: string) {
   if (id) clause.value = id
   await nextTick()
   document.querySelector('tr[aria-selected=true]')?.scrollIntoView({ block: 'nearest' })
 }
-const walk = (by: number) => open(shown.value[shown.value.indexOf(chosen.value!) + by]?.id)
+const moveSelection = (by: number) => selectClause(shown.value[shown.value.indexOf(chosen.value!) + by]?.id)
 useKeys([
-  { keys: ['j', 'ArrowDown'], labelKey: 'compliance.next', handler: () => walk(1) },
-  { keys: ['k', 'ArrowUp'], labelKey: 'compliance.previous', handler: () => walk(-1) },
+  { keys: ['j', 'ArrowDown'], labelKey: 'compliance.next', handler: () => moveSelection(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'compliance.previous', handler: () => moveSelection(-1) },
 ])
 
 type Request = Required<Schemas['ComplianceRequest']>
 const standard = ref<Request['standard']>('')
 const format = ref<Request['format']>('html')
-const options = <T extends string>(...values: T[]) =>
+const exportOptionsOf = <T extends string>(...values: T[]) =>
   values.map((value) => ({ value, label: t(`compliance.short.${value || 'all'}`) }))
 const { run, error: saveError } = useAction()
-async function save() {
+async function exportReport() {
   const file = await unwrap(
     client.POST('/api/v1/compliance/export', {
       body: { standard: standard.value, format: format.value, language: i18n.global.locale.value },
@@ -69,9 +71,11 @@ async function save() {
   <SplitView :side="t('compliance.clause')" :width="420">
     <Tabs>
       <Choice
-        v-model="show"
+        v-model="stateFilter"
         :label="t('compliance.verdict')"
-        :options="filters.map((value) => ({ value, label: `${t(`compliance.show.${value}`)} ${those(value).length}` }))"
+        :options="
+          filters.map((value) => ({ value, label: `${t(`compliance.show.${value}`)} ${clausesInState(value).length}` }))
+        "
       />
     </Tabs>
     <ErrorMessage :text="error" />
@@ -79,15 +83,15 @@ async function save() {
     <ContentSection v-if="data">
       <div>
         <i18n-t keypath="compliance.sentence" tag="h2" class="title" scope="global">
-          <template #all>{{ all.length }}</template>
-          <template #met>{{ those('met').length }}</template>
+          <template #all>{{ clauses.length }}</template>
+          <template #met>{{ clausesInState('met').length }}</template>
           <template #missing>
-            <span :class="{ bad: those('missing').length }">
-              {{ t('compliance.lacking', { n: those('missing').length }) }}
+            <span :class="{ bad: clausesInState('missing').length }">
+              {{ t('compliance.lacking', { n: clausesInState('missing').length }) }}
             </span>
           </template>
         </i18n-t>
-        <p class="second">{{ t('compliance.limits', { n: those('unknown').length, node: data.node }) }}</p>
+        <p class="second">{{ t('compliance.limits', { n: clausesInState('unknown').length, node: data.node }) }}</p>
       </div>
       <table>
         <thead>
@@ -118,7 +122,7 @@ async function save() {
             class="row"
             :class="c.state"
             :aria-selected="c === chosen"
-            @click="open(c.id)"
+            @click="selectClause(c.id)"
           >
             <td class="second">
               <button :tabindex="c === chosen ? 0 : -1">{{ c.number }}</button>
@@ -139,10 +143,10 @@ async function save() {
         <p class="spread second">
           {{ localizedWording(chosen.standard.title) }} {{ chosen.number }}
           <span class="inline">
-            <button class="button small quiet" :aria-label="t('compliance.previous')" @click="walk(-1)">
+            <button class="button small quiet" :aria-label="t('compliance.previous')" @click="moveSelection(-1)">
               <ChevronUp class="icon" />
             </button>
-            <button class="button small quiet" :aria-label="t('compliance.next')" @click="walk(1)">
+            <button class="button small quiet" :aria-label="t('compliance.next')" @click="moveSelection(1)">
               <ChevronDown class="icon" />
             </button>
           </span>
@@ -169,29 +173,31 @@ async function save() {
           <Choice
             v-model="standard"
             :label="t('compliance.standard')"
-            :options="options('', 'mlps', 'crypto', 'dsag')"
+            :options="exportOptionsOf('', 'mlps', 'crypto', 'dsag')"
           />
-          <Choice v-model="format" :label="t('compliance.format')" :options="options('html', 'csv')" />
+          <Choice v-model="format" :label="t('compliance.format')" :options="exportOptionsOf('html', 'csv')" />
         </p>
         <ul class="second">
           <li v-for="k in ['whole', 'nameless', 'signed']" :key="k">{{ t(`compliance.file.${k}`) }}</li>
         </ul>
         <p>
-          <button class="button" @click="run(save)">
+          <button class="button" @click="run(exportReport)">
             <FileDown class="icon" aria-hidden="true" />
-            {{ t('compliance.export', { n: all.filter((c) => !standard || c.standard.id === standard).length }) }}
+            {{ t('compliance.export', { n: clauses.filter((c) => !standard || c.standard.id === standard).length }) }}
           </button>
         </p>
         <ErrorMessage :text="saveError" />
       </ContentSection>
       <ContentSection
-        v-if="hardware.length"
+        v-if="missingHardwareClauses.length"
         class="hardware"
         :title="t('compliance.hardware')"
-        :note="hardware[0]!.standard.number"
+        :note="missingHardwareClauses[0]!.standard.number"
       >
         <p class="choices">
-          <button v-for="c in hardware" :key="c.id" class="button small" @click="open(c.id)">{{ c.number }}</button>
+          <button v-for="c in missingHardwareClauses" :key="c.id" class="button small" @click="selectClause(c.id)">
+            {{ c.number }}
+          </button>
         </p>
         <p class="second">{{ t('compliance.hardware_help') }}</p>
       </ContentSection>

@@ -33,15 +33,15 @@ const { data: rows, error } = useLoad(
   },
 )
 
-const sound = ['on_time', 'delayed'] as const
+const compliantOutcomes = ['on_time', 'delayed'] as const
 const faults = ['late', 'missing', 'false', 'withheld'] as const
-const total = (names: typeof sound | typeof faults) =>
+const total = (names: typeof compliantOutcomes | typeof faults) =>
   sum((rows.value ?? []).flatMap((r) => names.map((name) => r[name] ?? 0)))
-const silent = computed(() => offlineSitesBelow(site.value).map((s) => nameOf(s.site)))
+const offlineSiteNames = computed(() => offlineSitesBelow(site.value).map((s) => nameOf(s.site)))
 const columns = computed(() => [
   t('cases.ask.site'),
   t('cases.ask.unit'),
-  ...[...sound, ...faults].map((name) => ({ label: t(`conduct.${name}`), number: true })),
+  ...[...compliantOutcomes, ...faults].map((name) => ({ label: t(`conduct.${name}`), number: true })),
   { label: t('class.incident'), class: 'cases' },
 ])
 </script>
@@ -52,16 +52,25 @@ const columns = computed(() => [
     <ErrorMessage :text="error" />
     <div v-if="rows" class="opening">
       <h2 class="title">
-        {{ rows.length ? t('conduct.sentence', { sound: total(sound) }, total(faults)) : t('conduct.none') }}
+        {{
+          rows.length ? t('conduct.sentence', { sound: total(compliantOutcomes) }, total(faults)) : t('conduct.none')
+        }}
       </h2>
       <p class="second">
-        {{ joinParts(t('conduct.help'), silent.length && t('conduct.silent', { sites: formatNames(silent) })) }}
+        {{
+          joinParts(
+            t('conduct.help'),
+            offlineSiteNames.length && t('conduct.silent', { sites: formatNames(offlineSiteNames) }),
+          )
+        }}
       </p>
     </div>
     <DataTable v-if="rows?.length" v-slot="{ row: r }" :columns :rows :row-key="(r) => r.site + r.who.en">
       <td class="second">{{ placeOf(r.site) }}</td>
       <td>{{ heading(r.who) }}</td>
-      <td v-for="name in sound" :key="name" class="number" :class="{ note: !r[name] }">{{ r[name] ?? 0 }}</td>
+      <td v-for="name in compliantOutcomes" :key="name" class="number" :class="{ note: !r[name] }">
+        {{ r[name] ?? 0 }}
+      </td>
       <td v-for="name in faults" :key="name" class="number" :class="r[name] ? 'bad figure' : 'note'" :data-fault="name">
         {{ r[name] ?? 0 }}
       </td>

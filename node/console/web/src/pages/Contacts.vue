@@ -25,25 +25,27 @@ type Person = Schemas['DirectoryPerson']
 const { t } = useI18n()
 const kinds = ['persons', 'units'] as const
 const kind = useOneOf('show', kinds)
-const below = useParam('site')
+const lowerSiteCode = useParam('site')
 const q = useParam('q')
-const { data, error, reload, person, unitName, unitOptions, personOptions } = useContacts(() => below.value)
-const editable = computed(() => hasRight('users') && !below.value)
+const { data, error, reload, person, unitName, unitOptions, personOptions } = useContacts(() => lowerSiteCode.value)
+const editable = computed(() => hasRight('users') && !lowerSiteCode.value)
 const editing = ref<Partial<Unit & Person>>()
 
 const roles = computed(
   () => data.value?.roles.map((r) => ({ ...r, value: r.role, label: localized({ zh: r.zh, en: r.role }) })) ?? [],
 )
-const vacant = computed(() => roles.value.filter((r) => r.lack === 'nobody').length)
+const vacantRoleCount = computed(() => roles.value.filter((r) => r.lack === 'nobody').length)
 const rolesOf = (entry: Unit | Person) =>
   listOf(entry.roles?.map((role) => roles.value.find((r) => r.role === role)?.label ?? role))
-const filedAs = (u: Unit, as: string) =>
+/** Lists the persons who are registered as a unit's leader or as its responder. */
+const namesFiledAs = (u: Unit, as: string) =>
   listOf(data.value?.persons.filter((p) => p.unit === u.id && p.filed === as).map((p) => p.name))
-const away = (p: Person) => (p.back && Date.parse(p.back) > serverTime() ? dayOf(p.back) : '')
+/** Returns the day on which an absent person is back, or '' if the person is not away. */
+const returnDayOf = (p: Person) => (p.back && Date.parse(p.back) > serverTime() ? dayOf(p.back) : '')
 
-const size = 100
+const pageSize = 100
 const offset = ref(0)
-watch([kind, below, q], () => (offset.value = 0))
+watch([kind, lowerSiteCode, q], () => (offset.value = 0))
 const rows = computed(() =>
   ((data.value?.[kind.value] ?? []) as (Unit & Person)[])
     .filter((e) => [e.name, unitName(e.unit), e.phone, rolesOf(e)].join(' ').includes(q.value))
@@ -55,20 +57,18 @@ const columns = {
 }
 
 const fields = computed((): Record<typeof kind.value, Field[]> => {
-  const [name, held] = [
-    { name: 'name', required: true },
-    { name: 'roles', type: 'several', options: roles.value },
-  ] as const
+  const nameField: Field = { name: 'name', required: true }
+  const rolesField: Field = { name: 'roles', type: 'several', options: roles.value }
   return {
     units: [
-      name,
+      nameField,
       { name: 'parent', options: unitOptions.value },
-      held,
+      rolesField,
       { name: 'networks', type: 'list', example: '10.20.0.0/16' },
       { name: 'group' },
     ],
     persons: [
-      name,
+      nameField,
       { name: 'unit', options: unitOptions.value },
       { name: 'title' },
       { name: 'filed', options: optionsOf('contacts.filed', ['leader', 'responder']) },
@@ -76,7 +76,7 @@ const fields = computed((): Record<typeof kind.value, Field[]> => {
       { name: 'mail', type: 'email' },
       { name: 'account' },
       { name: 'language', options: optionsOf('contacts.language', ['zh', 'en']) },
-      held,
+      rolesField,
       { name: 'logins', type: 'list', example: 'benefits:li.na' },
       { name: 'deputy', options: personOptions.value },
       { name: 'back', type: 'date' },
@@ -91,7 +91,7 @@ const save = (e: Unit & Person) =>
   )
 const remove = () =>
   unwrap(client.DELETE(`/api/v1/directory/${kind.value}/{id}`, { params: { path: { id: editing.value!.id! } } }))
-const head = computed(() => [
+const headings = computed(() => [
   ...columns[kind.value].map((c) => t(`entry.${c}`)),
   { label: t('entry.version'), number: true },
 ])
@@ -100,7 +100,7 @@ const head = computed(() => [
 <template>
   <SplitView :side="t('contacts.roles')" :width="340">
     <Tabs>
-      <Transfer v-if="hasRight('users')" :kind="kind" :below="below || undefined" @done="reload" />
+      <Transfer v-if="hasRight('users')" :kind="kind" :below="lowerSiteCode || undefined" @done="reload" />
       <AddButton v-if="editable" @click="editing = {}">{{ t(`contacts.add.${kind}`) }}</AddButton>
     </Tabs>
     <div class="bar">
@@ -121,7 +121,7 @@ const head = computed(() => [
         :aria-label="t('contacts.find')"
         :placeholder="t('contacts.find')"
       />
-      <select v-if="data && data.sites.length > 1" v-model="below" :aria-label="t('rail.sites')">
+      <select v-if="data && data.sites.length > 1" v-model="lowerSiteCode" :aria-label="t('rail.sites')">
         <option v-for="code in data.sites" :key="code" :value="code === tree.root?.site ? '' : code">
           {{ nameOf(code) }}
         </option>
@@ -133,11 +133,11 @@ const head = computed(() => [
       v-else
       v-slot="{ row: e }"
       class="list"
-      :columns="head"
-      :rows="rows.slice(offset, offset + size)"
+      :columns="headings"
+      :rows="rows.slice(offset, offset + pageSize)"
       row-key="id"
       :pickable="() => editable"
-      @pick="(e) => (editing = { ...e, back: away(e) })"
+      @pick="(e) => (editing = { ...e, back: returnDayOf(e) })"
     >
       <td>
         <component :is="editable ? 'button' : 'span'">{{ e.name }}</component>
@@ -155,19 +155,19 @@ const head = computed(() => [
         <td class="second">{{ e.filed && t(`contacts.filed.${e.filed}`) }}</td>
         <td class="second">
           {{ person(e.deputy)?.name }}
-          <p v-if="away(e)" class="note warn">{{ t('contacts.away', { day: away(e) }) }}</p>
+          <p v-if="returnDayOf(e)" class="note warn">{{ t('contacts.away', { day: returnDayOf(e) }) }}</p>
         </td>
       </template>
       <template v-else>
-        <td v-for="as in ['leader', 'responder']" :key="as" :class="{ warn: !filedAs(e, as) }">
-          {{ filedAs(e, as) || (e.parent ? '' : t('contacts.not_filed')) }}
+        <td v-for="as in ['leader', 'responder']" :key="as" :class="{ warn: !namesFiledAs(e, as) }">
+          {{ namesFiledAs(e, as) || (e.parent ? '' : t('contacts.not_filed')) }}
         </td>
         <td class="note">{{ rolesOf(e) }}</td>
         <td class="second">{{ listOf(e.networks) }}</td>
       </template>
       <td class="number note">v{{ e.version }} · {{ dayOf(e.changed!) }}</td>
     </DataTable>
-    <Pager v-model="offset" :total="rows.length" :size="size" />
+    <Pager v-model="offset" :total="rows.length" :size="pageSize" />
     <Edit
       v-if="editing"
       :title="editing.name ?? t(`contacts.add.${kind}`)"
@@ -182,8 +182,12 @@ const head = computed(() => [
     />
     <template #side>
       <ContentSection :title="t('contacts.roles')">
-        <p v-if="data" class="second" :class="{ bad: vacant }">
-          {{ t(below ? 'contacts.below' : vacant ? 'contacts.vacant' : 'contacts.filled', { n: vacant }) }}
+        <p v-if="data" class="second" :class="{ bad: vacantRoleCount }">
+          {{
+            t(lowerSiteCode ? 'contacts.below' : vacantRoleCount ? 'contacts.vacant' : 'contacts.filled', {
+              n: vacantRoleCount,
+            })
+          }}
         </p>
         <div v-for="r in roles.filter((r) => r.ours || r.persons.length)" :key="r.role">
           {{ r.label }}

@@ -36,18 +36,19 @@ const {
 })
 const { person, unitName, personOptions } = useContacts()
 const staffedPosts = computed(() => overview.value?.now?.seats.map((s) => ({ ...s, who: person(s.person) })))
-const left = (w: Watch) => formatDuration(Math.max(0, Math.ceil((Date.parse(w.end) - now.value) / 60_000)) * 60_000)
+const formatTimeLeft = (w: Watch) =>
+  formatDuration(Math.max(0, Math.ceil((Date.parse(w.end) - now.value) / 60_000)) * 60_000)
 
-const planning = ref(false)
-const table = shallowRef<File>()
-const swapping = ref<{ watch: Watch; seat?: Schemas['DutySeat'] }>()
+const editingRoster = ref(false)
+const importFile = shallowRef<File>()
+const pendingSwap = ref<{ watch: Watch; seat?: Schemas['DutySeat'] }>()
 const swapFields = (): Field[] => [
   {
     name: 'post',
     required: true,
     options: optionsOf(
       'duty.post',
-      swapping.value!.watch.seats.map((s) => s.post),
+      pendingSwap.value!.watch.seats.map((s) => s.post),
     ),
   },
   { name: 'person', options: personOptions.value },
@@ -66,7 +67,7 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
             shift: overview.now.shift,
             from: hourOf(overview.now.start),
             to: hourOf(overview.now.end),
-            left: left(overview.now),
+            left: formatTimeLeft(overview.now),
           })
         }}
       </p>
@@ -74,16 +75,16 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
         <button
           v-if="overview.now"
           class="button small"
-          @click="swapping = { watch: overview.now, seat: overview.now.seats.find((s) => s.post === 'officer') }"
+          @click="pendingSwap = { watch: overview.now, seat: overview.now.seats.find((s) => s.post === 'officer') }"
         >
           <ArrowLeftRight class="icon" aria-hidden="true" />
           {{ t('duty.swap') }}…
         </button>
-        <button class="button small" @click="planning = true">
+        <button class="button small" @click="editingRoster = true">
           <CalendarCog class="icon" aria-hidden="true" />
           {{ t('duty.plan') }}
         </button>
-        <PickFile @picked="table = $event">{{ t('office.import') }}</PickFile>
+        <PickFile @picked="importFile = $event">{{ t('office.import') }}</PickFile>
         <TemplateMenu path="/api/v1/duty/roster/template" />
       </template>
     </header>
@@ -111,27 +112,27 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
         v-if="overview.roster"
         v-model="week"
         :overview="overview"
-        @swap="(watch, seat) => (swapping = { watch, seat })"
+        @swap="(watch, seat) => (pendingSwap = { watch, seat })"
       />
       <DutyLog v-if="hasRight('alerts')" :overview="overview" :present="!week" @done="reload" />
       <RosterForm
-        v-if="planning"
+        v-if="editingRoster"
         :roster="overview.roster"
         :people="personOptions"
         @done="reload"
-        @close="planning = false"
+        @close="editingRoster = false"
       />
-      <RosterImport v-if="table" :file="table" @done="reload" @close="table = undefined" />
+      <RosterImport v-if="importFile" :file="importFile" @done="reload" @close="importFile = undefined" />
     </template>
     <Edit
-      v-if="swapping"
-      :title="`${t('duty.swap')} · ${formatDateTime(swapping.watch.start)} ${swapping.watch.shift}`"
+      v-if="pendingSwap"
+      :title="`${t('duty.swap')} · ${formatDateTime(pendingSwap.watch.start)} ${pendingSwap.watch.shift}`"
       words="duty.field"
-      :value="{ start: swapping.watch.start, post: swapping.seat?.post, person: swapping.seat?.person }"
+      :value="{ start: pendingSwap.watch.start, post: pendingSwap.seat?.post, person: pendingSwap.seat?.person }"
       :fields="swapFields"
       :save="swap"
       @done="reload"
-      @close="swapping = undefined"
+      @close="pendingSwap = undefined"
     />
     <template #side>
       <Calls />

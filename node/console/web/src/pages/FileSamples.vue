@@ -26,15 +26,15 @@ import Pager from './dispatch/Pager.vue'
 /** Analysed file samples, each with the reasons for its verdict, part by part. */
 const { t } = useI18n()
 const verdicts = ['all', 'malicious', 'suspicious', 'unknown', 'clean'] as const
-const only = useOneOf('verdict', verdicts)
+const verdictFilter = useOneOf('verdict', verdicts)
 const text = useParam('text')
-const size = 100
-const offset = useOffset(() => [only.value, text.value])
+const pageSize = 100
+const offset = useOffset(() => [verdictFilter.value, text.value])
 const query = () => ({
-  verdict: only.value === 'all' ? undefined : only.value,
+  verdict: verdictFilter.value === 'all' ? undefined : verdictFilter.value,
   text: text.value,
   offset: offset.value,
-  limit: size,
+  limit: pageSize,
 })
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/specimens', { ...o, params: { query: query() } })),
@@ -54,8 +54,9 @@ const verdictCount = (verdict: string) =>
 const label = (verdict: string) => `${t(`specimens.verdict.${verdict}`)} ${verdictCount(verdict)}`
 
 const { run, busy, error: actionError } = useAction()
-async function handIn(file: File) {
-  if (!file.size || file.size > 32 << 20) return (actionError.value = t('specimens.size'))
+const maxSampleBytes = 32 << 20
+async function uploadSample(file: File) {
+  if (!file.size || file.size > maxSampleBytes) return (actionError.value = t('specimens.size'))
   await run(async () => {
     sha256.value = (
       await unwrap(client.POST('/api/v1/specimens', { body: { name: file.name, content: await readAsBase64(file) } }))
@@ -82,18 +83,18 @@ const columns = computed(() => [
     </PageSummary>
     <div class="bar">
       <Choice
-        v-model="only"
+        v-model="verdictFilter"
         :label="t('specimens.column.verdict')"
         :options="verdicts.map((value) => ({ value, label: label(value) }))"
       />
       <input v-model.lazy="text" type="search" :aria-label="t('specimens.find')" :placeholder="t('specimens.find')" />
       <span class="push note" role="status">{{ busy ? t('specimens.busy') : '' }}</span>
-      <PickFile v-if="hasRight('triage')" @picked="handIn">{{ t('specimens.hand_in') }}</PickFile>
+      <PickFile v-if="hasRight('triage')" @picked="uploadSample">{{ t('specimens.hand_in') }}</PickFile>
     </div>
     <ErrorMessage :text="actionError || error || sampleError" />
     <Empty
       v-if="data && !data.total"
-      :title="t(text || only !== 'all' ? 'specimens.no_match' : 'specimens.none')"
+      :title="t(text || verdictFilter !== 'all' ? 'specimens.no_match' : 'specimens.none')"
       :help="t('specimens.none_help')"
     />
     <DataTable v-else v-model="sha256" v-slot="{ row: f }" class="list" :columns :rows="data?.files" row-key="sha256">
@@ -110,7 +111,7 @@ const columns = computed(() => [
         <p class="note">{{ t(`specimens.from.${f.last.from}`) }} {{ f.last.where }}</p>
       </td>
     </DataTable>
-    <Pager v-model="offset" :total="data?.total ?? 0" :size="size" />
+    <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
     <template v-if="chosen" #side>
       <ContentSection>
         <p class="spread" :class="tone(chosen.report.verdict)">

@@ -20,12 +20,12 @@ const { t } = useI18n()
 const topics = ['signs', 'when', 'keys', 'search', 'manual'] as const
 const topic = useOneOf('topic', topics)
 const options = computed(() => topics.map((value) => ({ value, label: t(`help.topic.${value}`) })))
-const roll = (['well', 'well', 'behind', 'offline', 'none'] as const).map((state, i) => ({
+const exampleSites = (['well', 'well', 'behind', 'offline', 'none'] as const).map((state, i) => ({
   code: String(i),
   name: '',
   state,
 }))
-const cases = ['critical', 'incident', 'below', 'above', 'grey', 'refused', 'locked']
+const procedures = ['critical', 'incident', 'below', 'above', 'grey', 'refused', 'locked']
 const keys = {
   title: '?',
   find: 'Ctrl K',
@@ -75,7 +75,7 @@ const queries = {
         <DeliveryDots :tiers="3" :reached="2" :took="t('books.pending')" />
       </dt>
       <dd>{{ t('help.signs.road') }}</dd>
-      <dt><SiteStatusBars :sites="roll" tall aria-hidden="true" /></dt>
+      <dt><SiteStatusBars :sites="exampleSites" tall aria-hidden="true" /></dt>
       <dd>{{ t('help.signs.roll') }}</dd>
       <dt>
         <SiteIcon :nodes="3" :size="30" />
@@ -90,7 +90,7 @@ const queries = {
       <dd>{{ t('help.signs.books') }}</dd>
     </dl>
     <dl v-else-if="topic === 'when'">
-      <template v-for="c in cases" :key="c">
+      <template v-for="c in procedures" :key="c">
         <dt>
           <b>{{ t(`help.when.${c}`) }}</b>
         </dt>

@@ -28,7 +28,7 @@ const view = useOneOf('view', names)
 const host = useParam('host')
 const inviting = ref(false)
 const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/fleet', o)), { every: 2000 })
-const here = computed(() => data.value?.here)
+const ownFleet = computed(() => data.value?.here)
 </script>
 
 <template>
@@ -37,17 +37,17 @@ const here = computed(() => data.value?.here)
       <AddButton v-if="hasRight('issue')" @click="inviting = true">{{ t('hosts.invite') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
-    <div v-if="here && here.sound + here.fair + here.poor" class="fleet">
+    <div v-if="ownFleet && ownFleet.sound + ownFleet.fair + ownFleet.poor" class="fleet">
       <p :title="t('hosts.formula')">
-        <b class="score" :class="scoreTone(here.score)">{{ here.score }}</b>
+        <b class="score" :class="scoreTone(ownFleet.score)">{{ ownFleet.score }}</b>
         <span class="note">{{ t('hosts.fleet_score') }}</span>
       </p>
       <div>
-        <h2 class="title">{{ t(here.in_use ? 'hosts.lead_in_use' : 'hosts.lead', { ...here }) }}</h2>
-        <p class="second">{{ t('hosts.tally', { ...here }) }}</p>
+        <h2 class="title">{{ t(ownFleet.in_use ? 'hosts.lead_in_use' : 'hosts.lead', { ...ownFleet }) }}</h2>
+        <p class="second">{{ t('hosts.tally', { ...ownFleet }) }}</p>
         <p class="note"><TableToggle /></p>
       </div>
-      <Trend :points="here.trend" />
+      <Trend :points="ownFleet.trend" />
     </div>
     <component :is="views[view]">
       <Choice

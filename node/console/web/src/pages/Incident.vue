@@ -29,14 +29,14 @@ import { formatDateTime } from '../words/time'
 const { number } = defineProps<{ number: string }>()
 const { t } = useI18n()
 const caseDetails = provideCaseDetails(() => number)
-const own = computed(() => caseDetails.view?.site === tree.root?.site)
+const isOwnCase = computed(() => caseDetails.view?.site === tree.root?.site)
 const regrade = computed(() => caseDetails.offered('regraded'))
 
 /** The primary button, in order of priority: verification, the earliest deadline, the user's own approval step, then the steps towards archiving. */
-const next = computed(() => {
+const primaryAction = computed(() => {
   const verify = caseDetails.offered('verified', 'graded')
   const clock = caseDetails.view?.clocks?.find(
-    (c) => own.value && !c.done && c.offer && !isBlocked(c.offer) && isUrgent(c),
+    (c) => isOwnCase.value && !c.done && c.offer && !isBlocked(c.offer) && isUrgent(c),
   )
   const step = nextStep(caseDetails.view!)
   if (verify) return { offer: verify }
@@ -45,15 +45,15 @@ const next = computed(() => {
     const subject = caseDetails.view?.chains?.find((c) => c.steps.includes(step))?.subject
     return { offer: step.offer, about: joinParts(heading(subject), heading(step.role)) }
   }
-  const rest =
-    own.value &&
+  const closingOffer =
+    isOwnCase.value &&
     caseDetails.offered(
       'disposal finished',
       'review finished',
       'closed',
       ...(caseDetails.view?.stage.en === 'archive' ? ['retested'] : []),
     )
-  return rest && { offer: rest }
+  return closingOffer && { offer: closingOffer }
 })
 
 const crumbs = (v: View) => [
@@ -71,13 +71,13 @@ const facts = (v: View) =>
   }).filter(([, value]) => value)
 
 const warnUsers = () => caseDetails.beginOwn('users warned', ['text'])
-const note = () => caseDetails.beginOwn('noted', ['text'])
+const addNote = () => caseDetails.beginOwn('noted', ['text'])
 useKeys([
   {
     keys: ['n'],
     labelKey: 'cases.verb.noted',
     when: () => !!caseDetails.view && !caseDetails.view.closed,
-    handler: note,
+    handler: addNote,
   },
 ])
 </script>
@@ -95,7 +95,7 @@ useKeys([
           <Archive class="icon" aria-hidden="true" />
           {{ t('cases.archived', { at: formatDateTime(view.closed) }) }}
         </span>
-        <button v-else class="button" @click="note">
+        <button v-else class="button" @click="addNote">
           <MessageSquarePlus class="icon" aria-hidden="true" />
           {{ t('cases.verb.noted') }}
           <kbd>N</kbd>
@@ -108,20 +108,24 @@ useKeys([
           {{ t('cases.verb.users warned') }}…
         </button>
         <More :view>
-          <button v-if="own && view.unit" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
+          <button v-if="isOwnCase && view.unit" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
           <button @click="caseDetails.beginOwn('called', ['text', 'answered'])">{{ t('cases.other_call') }}…</button>
           <button @click="caseDetails.beginOwn('decided', ['text'])">{{ t('cases.verb.decided') }}…</button>
           <button @click="caseDetails.beginOwn('hop added', ['text', 'source', 'target'])">
             {{ t('cases.verb.hop added') }}…
           </button>
           <template #also-when-closed>
-            <button v-if="!own" @click="caseDetails.beginOwn('faulted', ['finding', 'reason'])">
+            <button v-if="!isOwnCase" @click="caseDetails.beginOwn('faulted', ['finding', 'reason'])">
               {{ t('cases.verb.faulted') }}…
             </button>
           </template>
         </More>
-        <button v-if="next" class="button main" @click="caseDetails.begin(next.offer, next.about)">
-          {{ verbOf(next.offer) }}…
+        <button
+          v-if="primaryAction"
+          class="button main"
+          @click="caseDetails.begin(primaryAction.offer, primaryAction.about)"
+        >
+          {{ verbOf(primaryAction.offer) }}…
         </button>
       </template>
       <template #below><Stages :stages="stagesOf(view)" /></template>

@@ -39,9 +39,14 @@ const filter = reactive({
   source: useParam('source'),
 })
 const key = useParam('key')
-const skip = useOffset(() => filter)
-const size = 100
-const query = () => ({ ...filter, view: filter.view === 'issued' ? 'all' : filter.view, skip: skip.value, limit: size })
+const offset = useOffset(() => filter)
+const pageSize = 100
+const query = () => ({
+  ...filter,
+  view: filter.view === 'issued' ? 'all' : filter.view,
+  skip: offset.value,
+  limit: pageSize,
+})
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: query() } })),
   { every: 5000, watch: query },
@@ -50,7 +55,8 @@ const { data: sources } = useLoad((o) => unwrap(client.GET('/api/v1/intel/source
   every: 30_000,
   watch: () => data.value?.in_force,
 })
-const issuedQuery = () => ({ q: filter.q, skip: skip.value, limit: size })
+/** "Issued" indicators are those that policies distribute, as opposed to those in the intelligence store. */
+const issuedQuery = () => ({ q: filter.q, skip: offset.value, limit: pageSize })
 const { data: issued, error: issuedError } = useLoad(
   (o) => unwrap(client.GET('/api/v1/intel/issued', { ...o, params: { query: issuedQuery() } })),
   {
@@ -60,10 +66,10 @@ const { data: issued, error: issuedError } = useLoad(
 )
 
 const adding = ref(false)
-const narrowing = ref(false)
-const narrowed = computed(() => !!(filter.type || filter.tag || filter.source))
+const showsFilterBar = ref(false)
+const hasFilters = computed(() => !!(filter.type || filter.tag || filter.source))
 const rows = computed(() => data.value?.rows ?? [])
-const at = computed(() => rows.value.findIndex((r) => r.key === key.value))
+const selectedIndex = computed(() => rows.value.findIndex((r) => r.key === key.value))
 const countOf = (view: (typeof views)[number]) =>
   view === 'all' ? '' : formatCount(view === 'issued' ? issued.value?.total : data.value?.[view])
 const options = computed(() =>
@@ -73,13 +79,15 @@ const options = computed(() =>
 const showsIssued = computed(
   () =>
     filter.view === 'issued' ||
-    (filter.view === 'all' && !narrowed.value && !!data.value && !rows.value.length && !!issued.value?.matched),
+    (filter.view === 'all' && !hasFilters.value && !!data.value && !rows.value.length && !!issued.value?.matched),
 )
-const more = computed(() => (showsIssued.value ? skip.value + size < (issued.value?.matched ?? 0) : data.value?.more))
-const feeding = computed(() => sources.value?.filter((s) => s.claims && s.heard) ?? [])
-const ailing = computed(() => sources.value?.filter((s) => s.silent || s.error).map((s) => s.name) ?? [])
-const walk = (by: number) => (key.value = rows.value[at.value + by]?.key ?? key.value)
-useListKeys(walk, () => (key.value = ''))
+const hasNextPage = computed(() =>
+  showsIssued.value ? offset.value + pageSize < (issued.value?.matched ?? 0) : data.value?.more,
+)
+const activeSources = computed(() => sources.value?.filter((s) => s.claims && s.heard) ?? [])
+const failingSourceNames = computed(() => sources.value?.filter((s) => s.silent || s.error).map((s) => s.name) ?? [])
+const moveSelection = (by: number) => (key.value = rows.value[selectedIndex.value + by]?.key ?? key.value)
+useListKeys(moveSelection, () => (key.value = ''))
 const columns = computed(() => [
   t('intel.indicator'),
   { label: t('intel.last_seen'), width: '140px' },
@@ -118,13 +126,17 @@ const columns = computed(() => [
         :aria-label="t('intel.find')"
         :placeholder="t('intel.find')"
       />
-      <button class="button small quiet" :aria-expanded="narrowing || narrowed" @click="narrowing = !narrowing">
+      <button
+        class="button small quiet"
+        :aria-expanded="showsFilterBar || hasFilters"
+        @click="showsFilterBar = !showsFilterBar"
+      >
         <ListFilter class="icon" aria-hidden="true" />
         {{ t('intel.narrow') }}
       </button>
       <OfflineNotice />
     </div>
-    <div v-if="narrowing || narrowed" class="bar">
+    <div v-if="showsFilterBar || hasFilters" class="bar">
       <select v-model="filter.type" :aria-label="t('intel.field.type')">
         <option value="">{{ t('intel.field.type') }}</option>
         <option v-for="x in data?.types" :key="x.type" :value="x.type">
@@ -133,7 +145,7 @@ const columns = computed(() => [
       </select>
       <select v-model="filter.source" :aria-label="t('intel.source')">
         <option value="">{{ t('intel.source') }}</option>
-        <option v-for="name in new Set(feeding.map((s) => s.name))" :key="name" :value="name">
+        <option v-for="name in new Set(activeSources.map((s) => s.name))" :key="name" :value="name">
           {{ name === 'hand' ? t('intel.sort.hand') : name }}
         </option>
       </select>
@@ -182,9 +194,11 @@ const columns = computed(() => [
       </td>
     </DataTable>
     <footer class="note">
-      <p v-if="skip || more" class="inline">
-        <button class="button small" :disabled="!skip" @click="skip -= size">{{ t('office.previous') }}</button>
-        <button class="button small" :disabled="!more" @click="skip += size">{{ t('office.next') }}</button>
+      <p v-if="offset || hasNextPage" class="inline">
+        <button class="button small" :disabled="!offset" @click="offset -= pageSize">{{ t('office.previous') }}</button>
+        <button class="button small" :disabled="!hasNextPage" @click="offset += pageSize">
+          {{ t('office.next') }}
+        </button>
       </p>
       <p v-if="filter.q && !showsIssued && issued?.matched">
         <button class="link" @click="filter.view = 'issued'">
@@ -193,14 +207,14 @@ const columns = computed(() => [
       </p>
       <p v-if="data?.cut" class="warn">{{ t('intel.cut') }}</p>
       <p v-if="data?.unevaluated" class="warn">{{ t('intel.unevaluated', { n: data.unevaluated }) }}</p>
-      <RouterLink v-if="ailing.length" class="bad" to="/intel/sources">
-        {{ t('intel.ailing', { names: formatNames(ailing) }) }}
+      <RouterLink v-if="failingSourceNames.length" class="bad" to="/intel/sources">
+        {{ t('intel.ailing', { names: formatNames(failingSourceNames) }) }}
       </RouterLink>
-      <RouterLink v-else-if="feeding.length" class="plain inline" to="/intel/sources">
+      <RouterLink v-else-if="activeSources.length" class="plain inline" to="/intel/sources">
         <RefreshCw class="icon" aria-hidden="true" />
         {{
           t('intel.feeding', {
-            names: formatNames(feeding.map((s) => `${sourceName(s.site, s.name)} ${formatMinute(s.heard!)}`)),
+            names: formatNames(activeSources.map((s) => `${sourceName(s.site, s.name)} ${formatMinute(s.heard!)}`)),
           })
         }}
       </RouterLink>
@@ -210,8 +224,8 @@ const columns = computed(() => [
       <Panel
         :id="key"
         :key
-        :place="at < 0 ? '' : `${at + 1} / ${rows.length}`"
-        @walk="walk"
+        :place="selectedIndex < 0 ? '' : `${selectedIndex + 1} / ${rows.length}`"
+        @walk="moveSelection"
         @done="reload"
         @close="key = ''"
       />

@@ -34,13 +34,13 @@ const { run, busy, error: actionError } = useAction()
 const views = ['all', 'new', 'adopted', 'rejected', 'held'] as const
 const filter = reactive({ view: useOneOf('state', views), q: useParam('q') })
 const key = useParam('key')
-const skip = useOffset(() => filter)
-const size = 100
+const offset = useOffset(() => filter)
+const pageSize = 100
 const query = () => ({
   q: filter.q,
   state: filter.view === 'all' ? undefined : filter.view,
-  skip: skip.value,
-  limit: size,
+  skip: offset.value,
+  limit: pageSize,
 })
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/intel/candidates', { ...o, params: { query: query() } })),
@@ -58,23 +58,23 @@ const options = computed(() =>
 )
 const decide = (act: 'adopt' | 'reject') =>
   run(() => unwrap(client.POST('/api/v1/intel/candidates', { body: { key: key.value, act } })).then(reload))
-const evidence = (r: Schemas['IntelReport']) =>
+const describeReport = (r: Schemas['IntelReport']) =>
   (locale.value === 'zh' && r.title_zh) || r.title || r.description || r.source
 
-const findings = ['alert', 'honeypot', 'file'] as const
+const findingKinds = ['alert', 'honeypot', 'file'] as const
 const editing = shallowRef<Partial<Draft>>()
 const fields: Field[] = [
   { name: 'sites', type: 'number', required: true },
   { name: 'trusted', type: 'list', example: '440106, 440300' },
-  ...findings.map((name): Field => ({ name, type: 'checkbox' })),
+  ...findingKinds.map((name): Field => ({ name, type: 'checkbox' })),
 ]
-const automatic = computed(() => findings.filter((name) => !rules.value?.withhold?.includes(name)))
-const edit = () =>
-  (editing.value = { ...rules.value, ...Object.fromEntries(automatic.value.map((name) => [name, true])) })
+const autoReportedKinds = computed(() => findingKinds.filter((name) => !rules.value?.withhold?.includes(name)))
+const editRules = () =>
+  (editing.value = { ...rules.value, ...Object.fromEntries(autoReportedKinds.value.map((name) => [name, true])) })
 const save = (d: Draft) =>
   unwrap(
     client.PUT('/api/v1/intel/sharing', {
-      body: { sites: d.sites, trusted: trimmed(d.trusted), withhold: findings.filter((name) => !d[name]) },
+      body: { sites: d.sites, trusted: trimmed(d.trusted), withhold: findingKinds.filter((name) => !d[name]) },
     }),
   )
 const columns = computed(() => [
@@ -112,9 +112,9 @@ const columns = computed(() => [
       <td class="number">{{ c.independent }}</td>
       <td class="number" :class="{ second: c.state !== 'new' }">{{ t(`sharing.state.${c.state}`) }}</td>
     </DataTable>
-    <p v-if="data && data.total > size" class="bar">
-      <button class="button small" :disabled="!skip" @click="skip -= size">{{ t('office.previous') }}</button>
-      <button class="button small" :disabled="skip + size >= data.total" @click="skip += size">
+    <p v-if="data && data.total > pageSize" class="bar">
+      <button class="button small" :disabled="!offset" @click="offset -= pageSize">{{ t('office.previous') }}</button>
+      <button class="button small" :disabled="offset + pageSize >= data.total" @click="offset += pageSize">
         {{ t('office.next') }}
       </button>
     </p>
@@ -168,9 +168,9 @@ const columns = computed(() => [
             <span class="note">{{ formatMinute(r.last ?? r.received) }}</span>
           </p>
           <RouterLink v-if="r.alert" :to="`/alerts/${encodeURIComponent(r.alert)}`">
-            {{ evidence(r) || r.alert }}
+            {{ describeReport(r) || r.alert }}
           </RouterLink>
-          <p v-else class="note">{{ evidence(r) }}</p>
+          <p v-else class="note">{{ describeReport(r) }}</p>
         </div>
       </ContentSection>
       <ContentSection :title="t('intel.trail')">
@@ -184,15 +184,17 @@ const columns = computed(() => [
     <template v-else #side>
       <ContentSection v-if="rules" :title="t('sharing.rules')">
         <template v-if="hasRight('issue')" #end>
-          <button class="link" @click="edit">{{ t('assets.edit') }}</button>
+          <button class="link" @click="editRules">{{ t('assets.edit') }}</button>
         </template>
         <p v-if="rules.sites">{{ t('sharing.by_sites', { n: rules.sites }) }}</p>
         <p v-if="rules.trusted">
           {{ t('sharing.by_trusted', { sites: formatNames(rules.trusted.map((code) => nameOf(code))) }) }}
         </p>
         <p v-if="!rules.sites && !rules.trusted" class="second">{{ t('sharing.no_rule') }}</p>
-        <p v-if="automatic.length" class="second">
-          {{ t('sharing.automatic', { list: formatNames(automatic.map((name) => t(`sharing.basis.${name}`))) }) }}
+        <p v-if="autoReportedKinds.length" class="second">
+          {{
+            t('sharing.automatic', { list: formatNames(autoReportedKinds.map((name) => t(`sharing.basis.${name}`))) })
+          }}
         </p>
       </ContentSection>
       <Shared />

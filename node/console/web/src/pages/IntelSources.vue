@@ -28,7 +28,7 @@ type Draft = Schemas['IntelSource']
 const { t } = useI18n()
 const { run, busy, error: actionError } = useAction()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sources', o)), { every: 5000 })
-const { data: census } = useLoad(
+const { data: indicatorStats } = useLoad(
   (o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: { limit: 1 } } })),
   { watch: () => data.value },
 )
@@ -36,15 +36,18 @@ const id = useParam('source')
 const idOf = (s: Source) => `${s.site}/${s.name}`
 const chosen = computed(() => data.value?.find((s) => idOf(s) === id.value))
 const editing = ref<Partial<Draft>>()
-const clouds = ['threatbook', 'virustotal']
-const feeds = ['taxii', 'misp-feed', 'url', 'warninglist']
+const cloudKinds = ['threatbook', 'virustotal']
+const feedKinds = ['taxii', 'misp-feed', 'url', 'warninglist']
 const formats = { stix: 'STIX 2.1', gbt36643: 'GB/T 36643', misp: 'MISP', csv: 'CSV' }
-const discovery = `${location.origin}/taxii2/`
+const taxiiDiscoveryUrl = `${location.origin}/taxii2/`
 
 function fields({ kind = '' }: Draft): Field[] {
-  const fresh = !editing.value?.name
-  const options = [...feeds, 'file', 'own', ...clouds].map((value) => ({ value, label: t(`intel.sort.${value}`) }))
-  const list: Field[] = fresh
+  const isNew = !editing.value?.name
+  const options = [...feedKinds, 'file', 'own', ...cloudKinds].map((value) => ({
+    value,
+    label: t(`intel.sort.${value}`),
+  }))
+  const list: Field[] = isNew
     ? [
         { name: 'name', required: true },
         { name: 'kind', required: true, options },
@@ -54,18 +57,18 @@ function fields({ kind = '' }: Draft): Field[] {
     return [...list, { name: 'own', type: 'long', required: true, example: 'gd.gov.cn, 203.0.113.0/24' }]
   if (kind !== 'file')
     list.push(
-      { name: 'url', wide: true, example: fresh ? 'https://' : t('intel.form.stays') },
+      { name: 'url', wide: true, example: isNew ? 'https://' : t('intel.form.stays') },
       { name: 'secret', type: 'password' },
       { name: 'proxy' },
     )
-  if (feeds.includes(kind))
+  if (feedKinds.includes(kind))
     list.push(
       { name: 'user' },
       { name: 'header' },
       { name: 'roots', type: 'long' },
       { name: 'hours', type: 'number', required: true },
     )
-  return clouds.includes(kind)
+  return cloudKinds.includes(kind)
     ? list
     : [...list, { name: 'trust', type: 'number', required: true }, { name: 'private', type: 'checkbox' }]
 }
@@ -77,19 +80,20 @@ const save = (d: Draft) =>
       body: { ...d, own: d.kind === 'own' ? trimmed(String(d.own).split(/[\s,，、]/)) : undefined },
     }),
   )
-const named = () => ({ params: { path: { name: chosen.value!.name } } })
-const remove = () => unwrap(client.DELETE('/api/v1/intel/sources/{name}', named()))
-const pull = () => unwrap(client.POST('/api/v1/intel/sources/{name}/pull', named())).finally(reload)
+const chosenSourceParams = () => ({ params: { path: { name: chosen.value!.name } } })
+const remove = () => unwrap(client.DELETE('/api/v1/intel/sources/{name}', chosenSourceParams()))
+const pull = () => unwrap(client.POST('/api/v1/intel/sources/{name}/pull', chosenSourceParams())).finally(reload)
 
 const toggleSharing = (s: Source) => share({ source: s.name, withdraw: s.shared }).then(reload)
 
-async function undo() {
-  const which = named()
-  const flip = () => unwrap(client.POST('/api/v1/intel/sources/{name}/undo', which)).then(reload)
-  await flip()
-  toast(t('intel.undone'), flip)
+async function undoLastUpdate() {
+  const requestOptions = chosenSourceParams()
+  // A second call undoes the first, so the same call serves as the toast's undo action.
+  const toggleLastUpdate = () => unwrap(client.POST('/api/v1/intel/sources/{name}/undo', requestOptions)).then(reload)
+  await toggleLastUpdate()
+  toast(t('intel.undone'), toggleLastUpdate)
 }
-async function give(format: keyof typeof formats) {
+async function exportIndicators(format: keyof typeof formats) {
   const source = chosen.value!.name
   const { content, indicators, losses } = await unwrap(
     client.POST('/api/v1/intel/export', { body: { format, source } }),
@@ -182,14 +186,14 @@ const columns = computed(() => [
           </RouterLink>
           <template v-if="chosen.mine && chosen.kind !== 'hand' && hasRight('issue')">
             <button
-              v-if="chosen.url && feeds.includes(chosen.kind!)"
+              v-if="chosen.url && feedKinds.includes(chosen.kind!)"
               class="button"
               :disabled="busy"
               @click="run(pull)"
             >
               {{ t(busy ? 'intel.reading' : 'intel.pull') }}
             </button>
-            <button v-if="chosen.last" class="button" @click="run(undo)">{{ t('intel.undo') }}</button>
+            <button v-if="chosen.last" class="button" @click="run(undoLastUpdate)">{{ t('intel.undo') }}</button>
             <button
               v-if="chosen.kind === 'file' && !chosen.private"
               class="button"
@@ -211,7 +215,7 @@ const columns = computed(() => [
             v-for="(label, format) in formats"
             :key="format"
             class="button small"
-            @click="run(() => give(format))"
+            @click="run(() => exportIndicators(format))"
           >
             {{ label }}
           </button>
@@ -221,7 +225,7 @@ const columns = computed(() => [
     <template v-else #side>
       <ContentSection :title="t('intel.libraries')">
         <RouterLink
-          v-for="x in census?.types"
+          v-for="x in indicatorStats?.types"
           :key="x.type"
           class="plain library"
           :to="{ path: '/intel', query: { type: x.type } }"
@@ -239,7 +243,7 @@ const columns = computed(() => [
       </ContentSection>
       <ContentSection :title="t('intel.sharing')">
         <p class="second">{{ t('intel.sharing_help') }}</p>
-        <code>{{ discovery }}</code>
+        <code>{{ taxiiDiscoveryUrl }}</code>
       </ContentSection>
     </template>
   </SplitView>

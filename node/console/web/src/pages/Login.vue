@@ -19,11 +19,12 @@ import { passkeysWork, showPasskey } from './people/passkey'
 
 type Step = Schemas['LoginStep']
 
+/** The login page: a password with a captcha and then a second factor, a visitor's pass, or an identity provider. */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const { run, busy, error } = useAction()
-const { data: ways } = useLoad((o) => unwrap(client.GET('/api/v1/login/ways', o)))
+const { data: loginOptions } = useLoad((o) => unwrap(client.GET('/api/v1/login/ways', o)))
 const {
   data: captcha,
   error: captchaError,
@@ -31,21 +32,26 @@ const {
 } = useLoad((o) => unwrap(client.GET('/api/v1/login/picture', o)))
 
 const typed = reactive({ name: '', password: '', letters: '', code: '', pass: '' })
-const second = ref<Step>()
-const way = ref<Way>('code')
+const secondStep = ref<Step>()
+const factorMethod = ref<Way>('code')
 const recovery = ref(false)
-const visiting = ref(false)
-const left = ref('')
+const usesVisitorPass = ref(false)
+const triesLeft = ref('')
 const form = ref<HTMLFormElement>()
-const safe = location.protocol === 'https:'
-const atProvider = 'fengsui.provider'
+const isHttps = location.protocol === 'https:'
+const providerTicketKey = 'fengsui.provider'
 
-const wayOf = (kind = ''): Way => (kind.startsWith('totp') ? 'code' : kind === 'passkey' ? kind : 'certificate')
-const usable = computed(() => second.value?.kinds?.map(wayOf).includes(way.value))
-const who = computed(() => second.value?.name || typed.name)
-const seconds = computed(() => 30 - (Math.floor(now.value / 1000) % 30))
-const rule = computed(
-  () => ways.value && t(left.value ? 'login.tries' : 'login.lock_rule', { ...ways.value, left: left.value }),
+function methodOf(kind = ''): Way {
+  if (kind.startsWith('totp')) return 'code'
+  return kind === 'passkey' ? 'passkey' : 'certificate'
+}
+const methodIsEnrolled = computed(() => secondStep.value?.kinds?.map(methodOf).includes(factorMethod.value))
+const userName = computed(() => secondStep.value?.name || typed.name)
+const codeSecondsLeft = computed(() => 30 - (Math.floor(now.value / 1000) % 30))
+const lockoutNote = computed(
+  () =>
+    loginOptions.value &&
+    t(triesLeft.value ? 'login.tries' : 'login.lock_rule', { ...loginOptions.value, left: triesLeft.value }),
 )
 
 /** Moves the focus to the control that is needed next. */
@@ -53,80 +59,82 @@ const focus = () => nextTick(() => form.value?.querySelector<HTMLElement>(':inva
 
 function startOver(keepPassword = false) {
   Object.assign(typed, { letters: '', password: keepPassword ? typed.password : '' })
-  second.value = undefined
+  secondStep.value = undefined
   recovery.value = false
   void reloadCaptcha()
 }
-function refused(e: Problem): never {
-  left.value = /(\d+) tries left/.exec(e.message)?.[1] ?? ''
+function handleRefusal(e: Problem): never {
+  triesLeft.value = /(\d+) tries left/.exec(e.message)?.[1] ?? ''
   typed.code = ''
-  if (!second.value || e.code === 'login') startOver(e.hint === 'picture')
+  if (!secondStep.value || e.code === 'login') startOver(e.hint === 'picture')
   throw e
 }
-async function step(call: () => Promise<Step>) {
+async function runLoginStep(call: () => Promise<Step>) {
   await run(async () => {
-    const next = await call().catch(refused)
+    const next = await call().catch(handleRefusal)
     if (next.next === 'code') {
-      second.value = next
-      way.value = wayOf(next.kinds?.[0])
+      secondStep.value = next
+      factorMethod.value = methodOf(next.kinds?.[0])
       return
     }
     await refreshSession()
     const back = String(route.query.back ?? '')
-    await router.replace(/^\/[^/\\]/.test(back) ? back : home())
+    const isLocalPath = /^\/[^/\\]/.test(back)
+    await router.replace(isLocalPath ? back : home())
   })
   await focus()
 }
 
-function first() {
+function submitCredentials() {
   const { name, password, letters, pass } = typed
-  if (visiting.value) return unwrap(client.POST('/api/v1/login/pass', { body: { pass } }))
+  if (usesVisitorPass.value) return unwrap(client.POST('/api/v1/login/pass', { body: { pass } }))
   return unwrap(client.POST('/api/v1/login', { body: { name, password, letters, picture: captcha.value?.id ?? '' } }))
 }
-async function factor() {
-  const body = { ticket: second.value?.ticket ?? '' }
-  if (recovery.value || way.value === 'code')
+async function submitSecondFactor() {
+  const body = { ticket: secondStep.value?.ticket ?? '' }
+  if (recovery.value || factorMethod.value === 'code')
     return unwrap(client.POST('/api/v1/login/code', { body: { ...body, code: typed.code } }))
-  if (way.value === 'certificate') return unwrap(client.POST('/api/v1/login/certificate', { body }))
+  if (factorMethod.value === 'certificate') return unwrap(client.POST('/api/v1/login/certificate', { body }))
   const signed = await showPasskey(await unwrap(client.POST('/api/v1/login/challenge', { body })))
   return unwrap(client.POST('/api/v1/login/passkey', { body: { ...body, ...signed } }))
 }
-function choose(byRecovery: boolean) {
+function setRecoveryMode(byRecovery: boolean) {
   recovery.value = byRecovery
   typed.code = error.value = ''
   void focus()
 }
 
 // The login ticket is stored only in this tab, so a provider response that another person obtained cannot log in here.
-async function toProvider() {
+async function redirectToProvider() {
   const { ticket, url = '' } = await unwrap(client.POST('/api/v1/login/provider'))
-  sessionStorage.setItem(atProvider, ticket)
+  sessionStorage.setItem(providerTicketKey, ticket)
   location.assign(url)
 }
+// Completes the login when the browser returns from the identity provider.
 onMounted(async () => {
   const body = {
-    ticket: sessionStorage.getItem(atProvider) ?? '',
+    ticket: sessionStorage.getItem(providerTicketKey) ?? '',
     state: String(route.query.state ?? ''),
     code: String(route.query.code ?? ''),
   }
-  sessionStorage.removeItem(atProvider)
+  sessionStorage.removeItem(providerTicketKey)
   if (!body.ticket || !body.state) return focus()
   await router.replace('/login')
-  await step(() => unwrap(client.POST('/api/v1/login/provider/return', { body })))
+  await runLoginStep(() => unwrap(client.POST('/api/v1/login/provider/return', { body })))
 })
 </script>
 
 <template>
   <Entrance>
     <template #picture>
-      <BeaconArtwork :title="t('motto')" :help="ways ? t('purpose', { site: ways.site }) : ''" />
+      <BeaconArtwork :title="t('motto')" :help="loginOptions ? t('purpose', { site: loginOptions.site }) : ''" />
     </template>
-    <form v-if="!second" ref="form" @submit.prevent="step(first)">
+    <form v-if="!secondStep" ref="form" @submit.prevent="runLoginStep(submitCredentials)">
       <header>
-        <p v-if="!visiting" class="note">{{ t('login.step', { n: 1 }) }}</p>
-        <h1>{{ t(visiting ? 'login.visit' : 'login.title') }}</h1>
+        <p v-if="!usesVisitorPass" class="note">{{ t('login.step', { n: 1 }) }}</p>
+        <h1>{{ t(usesVisitorPass ? 'login.visit' : 'login.title') }}</h1>
       </header>
-      <label v-if="visiting" class="labelled">
+      <label v-if="usesVisitorPass" class="labelled">
         {{ t('login.pass') }}
         <textarea v-model.trim="typed.pass" class="mono" rows="5" spellcheck="false" required />
       </label>
@@ -163,26 +171,26 @@ onMounted(async () => {
         </p>
       </template>
       <ErrorMessage :text="error || captchaError" />
-      <button class="button main large" :disabled="busy">{{ t(visiting ? 'login.in' : 'login.next') }}</button>
-      <button v-if="ways?.provider" type="button" class="button large" @click="run(toProvider)">
-        {{ t('login.provider', { name: ways.provider }) }}
+      <button class="button main large" :disabled="busy">{{ t(usesVisitorPass ? 'login.in' : 'login.next') }}</button>
+      <button v-if="loginOptions?.provider" type="button" class="button large" @click="run(redirectToProvider)">
+        {{ t('login.provider', { name: loginOptions.provider }) }}
       </button>
       <p class="spread">
-        <button type="button" class="link" @click="visiting = !visiting">
-          {{ t(visiting ? 'login.own' : 'login.visit') }}
+        <button type="button" class="link" @click="usesVisitorPass = !usesVisitorPass">
+          {{ t(usesVisitorPass ? 'login.own' : 'login.visit') }}
         </button>
-        <span class="note">{{ rule }}</span>
+        <span class="note">{{ lockoutNote }}</span>
       </p>
     </form>
-    <form v-else ref="form" @submit.prevent="step(factor)">
+    <form v-else ref="form" @submit.prevent="runLoginStep(submitSecondFactor)">
       <header>
         <p class="note">{{ t('login.step', { n: 2 }) }}</p>
-        <h1>{{ t(`login.second.${recovery ? 'recovery' : way}`) }}</h1>
+        <h1>{{ t(`login.second.${recovery ? 'recovery' : factorMethod}`) }}</h1>
       </header>
       <p class="who">
-        <i aria-hidden="true">{{ who.slice(0, 1) }}</i>
+        <i aria-hidden="true">{{ userName.slice(0, 1) }}</i>
         <span>
-          {{ who }}
+          {{ userName }}
           <span class="note">{{ t('login.passed') }}</span>
         </span>
         <button type="button" class="link" @click="startOver()">{{ t('login.someone_else') }}</button>
@@ -195,40 +203,40 @@ onMounted(async () => {
         <button class="button main large" :disabled="busy">{{ t('login.in') }}</button>
       </template>
       <template v-else>
-        <FactorTabs v-model="way" class="tabs" @update:model-value="choose(false)" />
-        <p v-if="!usable" class="second">{{ t('login.not_bound') }}</p>
-        <p v-else-if="way === 'passkey' && !passkeysWork" class="second">{{ t('login.no_passkeys') }}</p>
+        <FactorTabs v-model="factorMethod" class="tabs" @update:model-value="setRecoveryMode(false)" />
+        <p v-if="!methodIsEnrolled" class="second">{{ t('login.not_bound') }}</p>
+        <p v-else-if="factorMethod === 'passkey' && !passkeysWork" class="second">{{ t('login.no_passkeys') }}</p>
         <div v-else class="proof">
           <CodeInput
-            v-if="way === 'code'"
+            v-if="factorMethod === 'code'"
             v-model="typed.code"
             :label="t('login.second.code')"
             :invalid="!!error"
-            @whole="step(factor)"
+            @whole="runLoginStep(submitSecondFactor)"
           />
-          <button v-else class="button main large" :disabled="busy">{{ t(`login.second.${way}`) }}</button>
-          <p class="second">{{ t(`login.help.${way}`) }}</p>
-          <div v-if="way === 'code'" class="note seconds">
-            <Meter :part="seconds / 30" />
-            {{ t('login.seconds', { n: seconds }) }}
+          <button v-else class="button main large" :disabled="busy">{{ t(`login.second.${factorMethod}`) }}</button>
+          <p class="second">{{ t(`login.help.${factorMethod}`) }}</p>
+          <div v-if="factorMethod === 'code'" class="note seconds">
+            <Meter :part="codeSecondsLeft / 30" />
+            {{ t('login.seconds', { n: codeSecondsLeft }) }}
           </div>
         </div>
       </template>
       <ErrorMessage :text="error" />
       <p class="spread">
-        <button type="button" class="link" @click="choose(!recovery)">
+        <button type="button" class="link" @click="setRecoveryMode(!recovery)">
           {{ t(recovery ? 'login.by_factor' : 'login.recovery') }}
         </button>
-        <span class="note">{{ rule }}</span>
+        <span class="note">{{ lockoutNote }}</span>
       </p>
     </form>
     <template #foot>
       <p class="inline">
-        <component :is="safe ? ShieldCheck : ShieldOff" class="icon" aria-hidden="true" />
-        {{ t(safe ? 'login.safe' : 'login.plain') }}
+        <component :is="isHttps ? ShieldCheck : ShieldOff" class="icon" aria-hidden="true" />
+        {{ t(isHttps ? 'login.safe' : 'login.plain') }}
       </p>
-      <p v-if="second?.last_login" class="second">
-        {{ t('login.last', { at: formatTime(second.last_login), from: second.last_from }) }}
+      <p v-if="secondStep?.last_login" class="second">
+        {{ t('login.last', { at: formatTime(secondStep.last_login), from: secondStep.last_from }) }}
       </p>
     </template>
   </Entrance>

@@ -31,37 +31,44 @@ const { data, error, busy } = useLoad(
 )
 const print = useLightPrint()
 
-const place = computed(() => {
+const scopeName = computed(() => {
   const name = nameOf(site.value?.site ?? '')
   return alone.value && site.value?.children.length ? t('management.alone', { site: name }) : name
 })
-const last = (until: string) => formatDateTime(Date.parse(until) - 1)
-const covers = computed(() => {
+const formatInclusiveEnd = (until: string) => formatDateTime(Date.parse(until) - 1)
+const periodsText = computed(() => {
   const { now, before } = data.value!
   return t('management.covers', {
     from: formatDateTime(now.period.from),
-    until: last(now.until),
+    until: formatInclusiveEnd(now.until),
     earlier: formatDateTime(before.period.from),
-    then: last(before.until),
+    then: formatInclusiveEnd(before.until),
   })
 })
 
 const trends = computed(() =>
   ['alerts', 'high', 'unassigned', 'wait', 'incidents', 'late'].map((name) => {
     const { now, before } = data.value!
-    const [value, format, measure] =
-      name === 'wait' ? [waitOf, formatDuration, 'taken'] : [(c: Counts) => c[name] ?? 0, formatCount, name]
+    const isWait = name === 'wait'
+    const value = isWait ? waitOf : (c: Counts) => c[name] ?? 0
+    const format = isWait ? formatDuration : formatCount
+    const measure = isWait ? 'taken' : name
     const expired = !!before.kept && name !== 'incidents' && name !== 'late' // expired data would look like a rise
-    const [is, was] = [value(now.total), expired ? undefined : value(before.total)]
-    const change = is === undefined || was === undefined ? undefined : changeOf(is, was)
+    const [current, previous] = [value(now.total), expired ? undefined : value(before.total)]
+    const change = current === undefined || previous === undefined ? undefined : changeOf(current, previous)
     return {
       name,
       expired,
-      is: { text: is === undefined ? '–' : format(is), to: is ? behind(now, measure) : undefined },
-      was: { text: was === undefined ? '–' : format(was), to: was ? behind(before, measure) : undefined },
+      is: { text: current === undefined ? '–' : format(current), to: current ? behind(now, measure) : undefined },
+      was: {
+        text: previous === undefined ? '–' : format(previous),
+        to: previous ? behind(before, measure) : undefined,
+      },
       change:
         change &&
-        t(`management.change.${change.way}`, { by: change.share === undefined ? format(is!) : percent(change.share) }),
+        t(`management.change.${change.way}`, {
+          by: change.share === undefined ? format(current!) : percent(change.share),
+        }),
     }
   }),
 )
@@ -82,8 +89,8 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
       <p v-else-if="busy" class="second" role="status">{{ t('periodic.counting') }}</p>
       <template v-else-if="data">
         <div>
-          <h2 class="title">{{ t('management.heading', { site: place }) }}</h2>
-          <p class="second">{{ covers }}</p>
+          <h2 class="title">{{ t('management.heading', { site: scopeName }) }}</h2>
+          <p class="second">{{ periodsText }}</p>
           <Gaps :stats="data.now" />
           <p v-if="data.partial" class="bad">{{ t('management.partial') }}</p>
         </div>

@@ -29,38 +29,35 @@ const { data: sessions, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/
   every: 10_000,
   watch: () => changes.value,
 })
-const doing = ref<'password' | 'factor'>()
-const dropping = ref('')
+const openForm = ref<'password' | 'factor'>()
+const factorToRemove = ref('')
 const renewing = ref(false)
 const secret = ref<{ title: string; lines: string[] }>()
 const site = ref('')
 
-const show = (title: string, lines: string[]) => (secret.value = lines.length ? { title, lines } : undefined)
-function done(codes: string[] = []) {
-  toast(t(`me.did.${doing.value}`))
-  show('welcome.recovery_help', codes)
-  doing.value = undefined
+const showSecret = (title: string, lines: string[]) => (secret.value = lines.length ? { title, lines } : undefined)
+function finishForm(codes: string[] = []) {
+  toast(t(`me.did.${openForm.value}`))
+  showSecret('welcome.recovery_help', codes)
+  openForm.value = undefined
   changes.value++
 }
-const end = (id: string) =>
+const endSession = (id: string) =>
   run(() => unwrap(client.DELETE('/api/v1/me/sessions/{id}', { params: { path: { id } } })).then(reload))
-const pass = () =>
+const createVisitorPass = () =>
   run(async () =>
-    show('me.pass_made', [(await unwrap(client.POST('/api/v1/me/passes', { body: { site: site.value } }))).pass]),
+    showSecret('me.pass_made', [(await unwrap(client.POST('/api/v1/me/passes', { body: { site: site.value } }))).pass]),
   )
-async function drop() {
-  if (
-    await run(() =>
-      unwrap(client.DELETE('/api/v1/me/factors/{id}', { params: { path: { id: dropping.value } } })).then(() =>
-        refreshSession(),
-      ),
-    )
-  )
-    dropping.value = ''
+async function removeFactor() {
+  const removed = await run(async () => {
+    await unwrap(client.DELETE('/api/v1/me/factors/{id}', { params: { path: { id: factorToRemove.value } } }))
+    await refreshSession()
+  })
+  if (removed) factorToRemove.value = ''
 }
-const renew = () =>
+const renewRecoveryCodes = () =>
   run(async () => {
-    show('welcome.recovery_help', (await unwrap(client.POST('/api/v1/me/recovery'))).codes)
+    showSecret('welcome.recovery_help', (await unwrap(client.POST('/api/v1/me/recovery'))).codes)
     renewing.value = false
     await refreshSession()
   })
@@ -78,16 +75,16 @@ const renew = () =>
           <Lock class="icon" aria-hidden="true" />
           {{ t('me.lock') }}
         </button>
-        <button v-if="!session.me.source" class="button small" @click="doing = 'password'">
+        <button v-if="!session.me.source" class="button small" @click="openForm = 'password'">
           {{ t('me.password') }}…
         </button>
       </header>
-      <ErrorMessage v-if="!dropping && !renewing" :text="error" />
+      <ErrorMessage v-if="!factorToRemove && !renewing" :text="error" />
       <OwnAlerts v-if="hasRight('own')" />
       <header class="head">
         <h2 class="region">{{ t('me.factors') }}</h2>
         <span class="note clip">{{ t('me.factors_help') }}</span>
-        <button class="link end" @click="doing = 'factor'">{{ t('me.factor') }}…</button>
+        <button class="link end" @click="openForm = 'factor'">{{ t('me.factor') }}…</button>
       </header>
       <table>
         <tbody>
@@ -96,7 +93,7 @@ const renew = () =>
             <td class="second">{{ t('me.bound', { at: formatTime(f.added) }) }}</td>
             <td class="second">{{ f.name }}</td>
             <td class="number">
-              <button v-if="session.me.factors.length > 1" class="button small" @click="dropping = f.id">
+              <button v-if="session.me.factors.length > 1" class="button small" @click="factorToRemove = f.id">
                 {{ t('me.drop') }}…
               </button>
             </td>
@@ -122,25 +119,25 @@ const renew = () =>
         <td class="second">{{ formatTime(s.began) }} – {{ formatTime(s.until) }}</td>
         <td class="number">
           <span v-if="s.this" class="second">{{ t('me.this') }}</span>
-          <button v-else class="button small" @click="end(s.id)">{{ t('me.end') }}</button>
+          <button v-else class="button small" @click="endSession(s.id)">{{ t('me.end') }}</button>
         </td>
       </DataTable>
       <Tokens
         v-if="!session.me.source"
         :key="changes"
         :rights="session.me.rights"
-        @made="show('me.token_made', [$event])"
+        @made="showSecret('me.token_made', [$event])"
       />
     </div>
     <div class="side">
       <div v-if="secret" class="block"><Secret :title="t(secret.title)" :lines="secret.lines" /></div>
-      <section v-if="doing" class="block">
+      <section v-if="openForm" class="block">
         <header class="head">
-          <h2 class="region">{{ t(`me.${doing}`) }}</h2>
-          <button class="link end" @click="doing = undefined">{{ t('word.cancel') }}</button>
+          <h2 class="region">{{ t(`me.${openForm}`) }}</h2>
+          <button class="link end" @click="openForm = undefined">{{ t('word.cancel') }}</button>
         </header>
-        <NewPassword v-if="doing === 'password'" @set="done" />
-        <BindFactor v-else @bound="done" />
+        <NewPassword v-if="openForm === 'password'" @set="finishForm" />
+        <BindFactor v-else @bound="finishForm" />
       </section>
       <Requests>
         <section class="block">
@@ -152,7 +149,7 @@ const renew = () =>
         <form
           v-if="session.me.source !== 'above' && (tree.root?.children.length || hasRight('audit'))"
           class="block"
-          @submit.prevent="pass"
+          @submit.prevent="createVisitorPass"
         >
           <h2 class="region">{{ t('me.visit') }}</h2>
           <p class="second">{{ t('me.visit_help') }}</p>
@@ -167,20 +164,20 @@ const renew = () =>
       </Requests>
     </div>
     <ConfirmDialog
-      v-if="dropping"
+      v-if="factorToRemove"
       :title="t('me.drop_ask')"
       :verb="t('me.drop')"
       :error="error"
       danger
-      @yes="drop"
-      @no="dropping = ''"
+      @yes="removeFactor"
+      @no="factorToRemove = ''"
     />
     <ConfirmDialog
       v-if="renewing"
       :title="t('me.renew_ask')"
       :verb="t('me.renew')"
       :error="error"
-      @yes="renew"
+      @yes="renewRecoveryCodes"
       @no="renewing = false"
     />
   </div>

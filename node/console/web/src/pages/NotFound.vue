@@ -11,9 +11,9 @@ import { translateValue } from '../words/node'
 const { right } = defineProps<{ right?: string }>()
 const { t } = useI18n()
 const route = useRoute()
-const named = (roles: string[] = []) =>
+const formatRoles = (roles: string[] = []) =>
   roles.map((role) => translateValue('users.role', role)).join(t('word.comma')) || t('users.role.none')
-const needed = computed(() =>
+const rolesWithRight = computed(() =>
   Object.entries(rights).flatMap(([role, held]) => (held.includes(right ?? '') ? role : [])),
 )
 </script>
@@ -21,7 +21,9 @@ const needed = computed(() =>
 <template>
   <div class="nowhere">
     <h1 class="title">{{ t(right ? 'frame.denied' : 'frame.unknown') }}</h1>
-    <p v-if="right">{{ t('frame.needs', { roles: named(needed), own: named(session.me?.roles) }) }}</p>
+    <p v-if="right">
+      {{ t('frame.needs', { roles: formatRoles(rolesWithRight), own: formatRoles(session.me?.roles) }) }}
+    </p>
     <p v-else>{{ t('frame.no_page', { path: route.path }) }}</p>
     <RouterLink class="button" :to="home()">{{ t('frame.home') }}</RouterLink>
   </div>

@@ -23,16 +23,16 @@ const { t } = useI18n()
 const selections = ['all', 'calling', 'troubled', 'test'] as const
 const only = useOneOf('only', selections)
 const id = useParam('notice')
-const size = 100
+const pageSize = 100
 const offset = useOffset(() => only.value)
-const query = () => ({ only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: size })
+const query = () => ({ only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: pageSize })
 const { data, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: query() } })),
   { every: 2000, watch: query },
 )
 const chosen = computed(() => data.value?.notices.find((n) => n.id === id.value))
 const notifiedNames = (n: Notice) => listOf(n.rounds.flatMap((r) => (r.at && r.people) || []).map((p) => p.name))
-const channels = (n: Notice, failing: boolean) =>
+const listChannels = (n: Notice, failing: boolean) =>
   listOf([
     ...new Set(
       n.rounds
@@ -41,6 +41,8 @@ const channels = (n: Notice, failing: boolean) =>
         .map((d) => d.channel),
     ),
   ])
+const acceptedChannels = (n: Notice) => listChannels(n, false)
+const failingChannels = (n: Notice) => listChannels(n, true)
 const columns = computed(() => [
   { label: t('notices.column.what'), width: '44%' },
   t('notices.column.whom'),
@@ -82,8 +84,8 @@ const columns = computed(() => [
         <p class="note">{{ n.for.post ? t(`duty.post.${n.for.post}`) : (n.for.unit ?? n.for.role) }}</p>
       </td>
       <td class="second">
-        {{ channels(n, false) || '—' }}
-        <p v-if="channels(n, true)" class="note bad">{{ t('notices.failing', { channels: channels(n, true) }) }}</p>
+        {{ acceptedChannels(n) || '—' }}
+        <p v-if="failingChannels(n)" class="note bad">{{ t('notices.failing', { channels: failingChannels(n) }) }}</p>
       </td>
       <td
         class="second"
@@ -93,7 +95,7 @@ const columns = computed(() => [
         <p class="note">{{ n.answer?.by }}</p>
       </td>
     </DataTable>
-    <Pager v-model="offset" :total="data?.total ?? 0" :size="size" />
+    <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
     <template v-if="chosen" #side>
       <ContentSection>
         <p class="spread second">

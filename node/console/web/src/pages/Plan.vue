@@ -37,36 +37,41 @@ const example = ref<Schemas['PlanExample']>({
 })
 
 // A draft survives a reload. The node parses it when typing pauses.
-const keptAs = `fengsui.plan.${session.me?.name}`
+const draftStorageKey = `fengsui.plan.${session.me?.name}`
 const draft = ref<{ text: string; name: string; replaces?: number } | null>(
-  JSON.parse(sessionStorage.getItem(keptAs) ?? 'null'),
+  JSON.parse(sessionStorage.getItem(draftStorageKey) ?? 'null'),
 )
-const read = ref(draft.value?.text)
+const debouncedText = ref(draft.value?.text)
 watch(
   () => draft.value?.text,
   (text, _, onCleanup) => {
-    sessionStorage.setItem(keptAs, JSON.stringify(draft.value))
-    const timer = setTimeout(() => (read.value = text), text ? 500 : 0)
+    sessionStorage.setItem(draftStorageKey, JSON.stringify(draft.value))
+    const timer = setTimeout(() => (debouncedText.value = text), text ? 500 : 0)
     onCleanup(() => clearTimeout(timer))
   },
 )
-const studyRequest = () => ({ draft: read.value, version: Number(version.value) || 0, example: example.value })
+const studyRequest = () => ({ draft: debouncedText.value, version: Number(version.value) || 0, example: example.value })
 const {
   data: plan,
   error,
-  busy: reading,
+  busy: parsing,
 } = useLoad((o) => unwrap(client.POST('/api/v1/plan/study', { ...o, body: studyRequest() })), {
   every: 10_000,
   watch: studyRequest,
 })
-const sound = computed(
-  () => !!read.value && read.value === draft.value?.text && !reading.value && !error.value && !plan.value?.mistakes,
+const draftIsValid = computed(
+  () =>
+    !!debouncedText.value &&
+    debouncedText.value === draft.value?.text &&
+    !parsing.value &&
+    !error.value &&
+    !plan.value?.mistakes,
 )
 
-function begin() {
+function startDraft() {
   const { outline, issuer, name, versions } = plan.value!
   const text = outline.text.replace(/^version: *\d+/m, `version: ${outline.version + 1}`)
-  unreadable.value = ''
+  fileError.value = ''
   draft.value = {
     text,
     name: name ?? 'emergency',
@@ -75,20 +80,20 @@ function begin() {
   view.value = 'text'
   version.value = ''
 }
-const unreadable = ref('')
-async function open(file: File) {
+const fileError = ref('')
+async function loadDraftFile(file: File) {
   const text = decodeText(new Uint8Array(await file.arrayBuffer()))
-  unreadable.value = text === undefined ? t('imports.not_text', { name: file.name }) : ''
+  fileError.value = text === undefined ? t('imports.not_text', { name: file.name }) : ''
   if (text !== undefined) draft.value!.text = text
 }
-const save = () => download('plan.yaml', new Blob([draft.value!.text]))
-function abandon() {
-  const was = draft.value
+const downloadDraft = () => download('plan.yaml', new Blob([draft.value!.text]))
+function discardDraft() {
+  const discarded = draft.value
   draft.value = null
-  toast(t('plan.abandoned'), async () => void (draft.value = was))
+  toast(t('plan.abandoned'), async () => void (draft.value = discarded))
 }
 
-const asking = ref(false)
+const confirmingIssue = ref(false)
 const { run, busy, error: actionError } = useAction()
 async function issue() {
   const { text, ...document } = draft.value!
@@ -98,7 +103,7 @@ async function issue() {
     }),
   )
   draft.value = null
-  asking.value = false
+  confirmingIssue.value = false
   view.value = 'table'
   toast(t('plan.issued'))
 }
@@ -131,13 +136,18 @@ async function issue() {
             :label="t('plan.title')"
             :options="views.map((value) => ({ value, label: t(`plan.view.${value}`) }))"
           />
-          <button v-if="!draft" class="button" @click="begin">
+          <button v-if="!draft" class="button" @click="startDraft">
             <Pencil class="icon" aria-hidden="true" />
             {{ t('plan.draft', { n: plan.outline.version + 1 }) }}
           </button>
           <template v-else>
-            <button class="button" @click="abandon">{{ t('plan.abandon') }}</button>
-            <button v-if="hasRight('issue')" class="button main" :disabled="!sound" @click="asking = true">
+            <button class="button" @click="discardDraft">{{ t('plan.abandon') }}</button>
+            <button
+              v-if="hasRight('issue')"
+              class="button main"
+              :disabled="!draftIsValid"
+              @click="confirmingIssue = true"
+            >
               {{ t('plan.issue') }}…
             </button>
             <span v-if="plan.mistakes" class="bad">{{ t('plan.mistakes', { n: plan.mistakes.length }) }}</span>
@@ -149,10 +159,10 @@ async function issue() {
         <Decisions v-if="view === 'table' && !plan.mistakes" :outline="plan.outline" :trial="plan.trial" />
         <div v-else-if="draft" class="source">
           <p class="inline">
-            <PickFile @picked="open">{{ t('plan.open') }}</PickFile>
-            <button class="button small" @click="save">{{ t('plan.save') }}</button>
+            <PickFile @picked="loadDraftFile">{{ t('plan.open') }}</PickFile>
+            <button class="button small" @click="downloadDraft">{{ t('plan.save') }}</button>
           </p>
-          <ErrorMessage :text="unreadable" />
+          <ErrorMessage :text="fileError" />
           <textarea
             v-model="draft.text"
             class="mono"
@@ -164,7 +174,7 @@ async function issue() {
           <SourceError
             v-for="(m, i) in plan.mistakes"
             :key="i"
-            :source="read ?? ''"
+            :source="debouncedText ?? ''"
             :line="m.line"
             :column="m.column"
             :text="m.text"
@@ -195,14 +205,14 @@ async function issue() {
         </template>
       </SplitView>
       <ConfirmDialog
-        v-if="asking"
+        v-if="confirmingIssue"
         :title="t('plan.ask', { n: plan.outline.version })"
         :then="[t('plan.then.reach', { n: plan.changes?.length ?? 0 }), t('plan.then.cases')]"
         :verb="t('plan.issue')"
         :error="actionError"
         :ready="!busy"
         @yes="run(issue)"
-        @no="asking = false"
+        @no="confirmingIssue = false"
       />
     </template>
   </div>

@@ -22,9 +22,9 @@ const { t } = useI18n()
 const { data: policies, error } = useLoad((o) => unwrap(client.GET('/api/v1/policies', { ...o })), { every: 3000 })
 const drift = useParam('drift')
 const issuing = ref(false)
-const applied = (p: Policy) => p.sites?.applied ?? 0
-const meant = (p: Policy) => Object.values(p.sites ?? {}).reduce((a, b) => a + b, 0)
-const lagging = (p: Policy) => states.filter((s) => s !== 'applied' && p.sites?.[s])
+const countAppliedSites = (p: Policy) => p.sites?.applied ?? 0
+const countTargetSites = (p: Policy) => Object.values(p.sites ?? {}).reduce((a, b) => a + b, 0)
+const laggingStatesOf = (p: Policy) => states.filter((s) => s !== 'applied' && p.sites?.[s])
 const columns = computed(() => [
   ...['created', 'name', 'version', 'issuer', 'targets'].map((h) => t(`policies.${h}`)),
   { label: t('policies.size'), number: true },
@@ -39,7 +39,10 @@ const columns = computed(() => [
       <p class="second">
         {{
           policies &&
-          t('policies.summary', { n: policies.length, whole: policies.filter((p) => !lagging(p).length).length })
+          t('policies.summary', {
+            n: policies.length,
+            whole: policies.filter((p) => !laggingStatesOf(p).length).length,
+          })
         }}
       </p>
       <button class="button" :aria-expanded="!!drift" @click="drift = drift ? '' : '1'">
@@ -85,12 +88,12 @@ const columns = computed(() => [
       <td class="number second">{{ formatBytes(p.bytes) }}</td>
       <td>
         <span class="reach">
-          <span v-for="s in lagging(p)" :key="s" class="inline" :class="{ bad: s === 'refused' }">
+          <span v-for="s in laggingStatesOf(p)" :key="s" class="inline" :class="{ bad: s === 'refused' }">
             <Cell :state="s" />
             {{ t(`policies.said.${s}`) }} {{ p.sites?.[s] }}
           </span>
-          <Meter :part="applied(p) / meant(p)" />
-          {{ applied(p) }} / {{ meant(p) }}
+          <Meter :part="countAppliedSites(p) / countTargetSites(p)" />
+          {{ countAppliedSites(p) }} / {{ countTargetSites(p) }}
         </span>
       </td>
     </DataTable>

@@ -27,14 +27,14 @@ const { kind, name } = defineProps<{ kind: string; name: string }>()
 const { t } = useI18n()
 const { covers } = useScope()
 const issuer = useParam('issuer')
-const from = useParam('from')
-const all = useParam('all')
-const named = computed(() => ({ issuer: issuer.value, kind, name }))
+const comparedVersion = useParam('from')
+const showsAllChanges = useParam('all')
+const policyId = computed(() => ({ issuer: issuer.value, kind, name }))
 const {
   data: status,
   error,
   reload,
-} = useLoad((o) => statusOf(named.value, o), { every: 1000, watch: () => named.value })
+} = useLoad((o) => statusOf(policyId.value, o), { every: 1000, watch: () => policyId.value })
 const policy = computed(() => status.value?.policy)
 const rollout = computed(() =>
   policy.value?.rollout?.version === policy.value?.version ? policy.value?.rollout : undefined,
@@ -48,35 +48,36 @@ const { data: changes, error: changesError } = useLoad(
         ...o,
         params: {
           path,
-          query: { ...query, from: Number(from.value) || rollout.value?.base, to: policy.value.version },
+          query: { ...query, from: Number(comparedVersion.value) || rollout.value?.base, to: policy.value.version },
         },
       }),
     )
   },
-  { watch: () => [policy.value?.created, from.value] },
+  { watch: () => [policy.value?.created, comparedVersion.value] },
 )
 
 const sites = computed(() => status.value?.sites.filter((s) => covers(s.site)) ?? [])
 const applied = computed(() => those(sites.value, 'applied'))
-const received = computed(() =>
+const sitesByReceipt = computed(() =>
   sites.value.filter((s) => s.received).sort((a, b) => Date.parse(a.received!) - Date.parse(b.received!)),
 )
-function took(i: number) {
-  const time = formatLatency(policy.value!.created, received.value.at(i)?.received ?? '')
+/** Formats how long the policy took to reach the site at index `i` in the order of receipt; -1 is the slowest. */
+function formatDeliveryTime(i: number) {
+  const time = formatLatency(policy.value!.created, sitesByReceipt.value.at(i)?.received ?? '')
   return time ? t('policies.received_in', { time }) : '—'
 }
 const notice = computed(() => policy.value && noticeOf(policy.value))
 // An abandoned version is not offered as a rollback target.
-const wayBack = computed(() => !!changes.value?.from && changes.value.from !== policy.value?.rollout?.version)
+const canRollBack = computed(() => !!changes.value?.from && changes.value.from !== policy.value?.rollout?.version)
 
-const asking = ref<'issue' | 'back'>()
-function answered() {
-  asking.value = undefined
+const openDialog = ref<'issue' | 'back'>()
+function closeDialogAndReload() {
+  openDialog.value = undefined
   void reload()
 }
 const { run, error: downloadError } = useAction()
-const save = () =>
-  run(async () => download(`${name}-v${policy.value!.version}.txt`, new Blob([await contentOf(named.value)])))
+const downloadPolicy = () =>
+  run(async () => download(`${name}-v${policy.value!.version}.txt`, new Blob([await contentOf(policyId.value)])))
 </script>
 
 <template>
@@ -89,16 +90,19 @@ const save = () =>
       </p>
       <div class="spread">
         <h1 class="title clip">
-          {{ labelOf(named) }} {{ policy && `v${policy.version}` }}{{ changes?.title && t('policies.titled', changes) }}
+          {{ labelOf(policyId) }} {{ policy && `v${policy.version}`
+          }}{{ changes?.title && t('policies.titled', changes) }}
         </h1>
         <div v-if="policy" class="inline">
-          <button class="button" @click="save">
+          <button class="button" @click="downloadPolicy">
             <Download class="icon" aria-hidden="true" />
             {{ t('policies.download') }}
           </button>
-          <button v-if="mayChange(policy)" class="button" @click="asking = 'issue'">{{ t('policies.issue') }}</button>
+          <button v-if="mayChange(policy)" class="button" @click="openDialog = 'issue'">
+            {{ t('policies.issue') }}
+          </button>
           <Steer :policy="policy" @done="reload" />
-          <button v-if="mayChange(policy) && changes && wayBack" class="button bad" @click="asking = 'back'">
+          <button v-if="mayChange(policy) && changes && canRollBack" class="button bad" @click="openDialog = 'back'">
             <Undo2 class="icon" aria-hidden="true" />
             {{ t('policies.back', { to: changes.from }) }}…
           </button>
@@ -127,12 +131,16 @@ const save = () =>
         :note="changes?.from ? `v${changes.from} → v${changes.to}` : t('policies.first')"
       >
         <template #end>
-          <button v-if="changes && changes.changes.length > 12" class="link" @click="all = all ? '' : '1'">
-            {{ t(all ? 'word.less' : 'policies.all_changes') }}
+          <button
+            v-if="changes && changes.changes.length > 12"
+            class="link"
+            @click="showsAllChanges = showsAllChanges ? '' : '1'"
+          >
+            {{ t(showsAllChanges ? 'word.less' : 'policies.all_changes') }}
           </button>
         </template>
         <ErrorMessage :text="changesError" />
-        <Changes v-if="changes" :changes="changes" :limit="all ? Infinity : 12" />
+        <Changes v-if="changes" :changes="changes" :limit="showsAllChanges ? Infinity : 12" />
       </ContentSection>
       <template #side>
         <Lagging :sites="sites" />
@@ -140,9 +148,9 @@ const save = () =>
         <ContentSection :title="t('policies.speed')">
           <dl>
             <dt>{{ t('policies.half') }}</dt>
-            <dd>{{ took(Math.ceil(sites.length / 2) - 1) }}</dd>
+            <dd>{{ formatDeliveryTime(Math.ceil(sites.length / 2) - 1) }}</dd>
             <dt>{{ t('policies.slowest') }}</dt>
-            <dd>{{ nameOf(received.at(-1)?.site ?? '') }} {{ took(-1) }}</dd>
+            <dd>{{ nameOf(sitesByReceipt.at(-1)?.site ?? '') }} {{ formatDeliveryTime(-1) }}</dd>
             <dt>{{ t('policies.signature') }}</dt>
             <dd>{{ t('policies.signed', { by: nameOf(policy.issuer) }) }}</dd>
             <dt>SM3</dt>
@@ -155,13 +163,20 @@ const save = () =>
             <span class="second">{{ formatTime(v.created) }} · {{ formatBytes(v.bytes) }}</span>
             <span v-if="v.version === policy.version" class="note">{{ t('policies.newest') }}</span>
             <span v-else-if="v.version === changes?.from" class="note">{{ t('policies.compared') }}</span>
-            <button v-else class="link" @click="from = String(v.version)">{{ t('policies.compare', v) }}</button>
+            <button v-else class="link" @click="comparedVersion = String(v.version)">
+              {{ t('policies.compare', v) }}
+            </button>
           </p>
         </ContentSection>
       </template>
     </SplitView>
-    <Issue v-if="asking === 'issue'" :after="policy" @done="answered" />
-    <Rollback v-if="asking === 'back' && policy && changes" :policy="policy" :to="changes.from" @done="answered" />
+    <Issue v-if="openDialog === 'issue'" :after="policy" @done="closeDialogAndReload" />
+    <Rollback
+      v-if="openDialog === 'back' && policy && changes"
+      :policy="policy"
+      :to="changes.from"
+      @done="closeDialogAndReload"
+    />
   </div>
 </template>
 

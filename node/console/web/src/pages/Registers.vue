@@ -26,14 +26,20 @@ const props = defineProps<{ id?: string }>()
 const { t } = useI18n()
 const { scope } = useScope()
 const site = computed(() => scope.value.replace('!', ''))
-const own = computed(() => !site.value || site.value === tree.root?.site)
-const all = useLoad((o) => unwrap(client.GET('/api/v1/registers', { ...o, params: { query: { site: site.value } } })), {
-  every: 60_000,
-  watch: () => site.value,
-})
-const soonest = (r: Schemas['CaseRegister']) => Date.parse(r.clocks?.[0]?.due ?? '9999')
-const list = computed(() => [...(all.data.value ?? [])].sort((a, b) => soonest(a) - soonest(b)))
-const chosen = computed(() => props.id || all.data.value?.[0]?.id)
+const isOwnSite = computed(() => !site.value || site.value === tree.root?.site)
+const registersRequest = useLoad(
+  (o) => unwrap(client.GET('/api/v1/registers', { ...o, params: { query: { site: site.value } } })),
+  {
+    every: 60_000,
+    watch: () => site.value,
+  },
+)
+/** Returns the time of a register's next deadline. The year 9999 sorts registers without one last. */
+const nextDueTimeOf = (r: Schemas['CaseRegister']) => Date.parse(r.clocks?.[0]?.due ?? '9999')
+const registersByDueTime = computed(() =>
+  [...(registersRequest.data.value ?? [])].sort((a, b) => nextDueTimeOf(a) - nextDueTimeOf(b)),
+)
+const chosen = computed(() => props.id || registersRequest.data.value?.[0]?.id)
 const { data: register, error } = useLoad(
   async (o) =>
     chosen.value
@@ -46,13 +52,14 @@ const { data: register, error } = useLoad(
       : undefined,
   { watch: () => [chosen.value, site.value] },
 )
-const due = (c: Schemas['CaseClock']) =>
+const formatDue = (c: Schemas['CaseClock']) =>
   c.due
     ? t(c.state === 'overdue' ? 'register.overdue' : 'register.due', {
         at: formatDateTime(c.due).replace(' 23:59', ''),
       })
     : ''
 
+/** The record being edited. `said` holds parameters for the node, such as the ID of the record that it replaces. */
 const entry = ref<{ said?: Record<string, string>; fields: Record<string, string>; text: string }>()
 const { run, busy, error: actionError } = useAction()
 const add = (c?: Schemas['CaseClock']) =>
@@ -63,7 +70,9 @@ const add = (c?: Schemas['CaseClock']) =>
   })
 const correct = (r: Schemas['CaseRecord']) =>
   (entry.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
-const filled = computed(() => [entry.value?.text, ...Object.values(entry.value?.fields ?? {})].some((v) => v?.trim()))
+const entryHasContent = computed(() =>
+  [entry.value?.text, ...Object.values(entry.value?.fields ?? {})].some((v) => v?.trim()),
+)
 async function save() {
   register.value = await unwrap(
     client.POST('/api/v1/registers/{id}', {
@@ -73,16 +82,16 @@ async function save() {
   ).catch(rethrowLocalized)
   entry.value = undefined
   toast(t('register.added'))
-  await all.refresh()
+  await registersRequest.refresh()
 }
-const { run: decide, busy: deciding, error: decisionError } = useAction()
+const { run: runApproval, busy: approving, error: decisionError } = useAction()
 async function approve(r: Schemas['CaseRecord']) {
   const body = { what: 'register entry', said: { replaces: r.id, approves: 'true' } }
   register.value = await unwrap(
     client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body }),
   ).catch(rethrowLocalized)
 }
-const stated = computed(
+const showsStateColumn = computed(
   () =>
     !!register.value?.approval || !!register.value?.records?.some((r) => r.missing || r.expired || r.changes || r.plan),
 )
@@ -90,7 +99,7 @@ const columns = computed(() => [
   t('register.at'),
   ...(register.value?.fields ?? []),
   t('register.text'),
-  stated.value && t('register.state'),
+  showsStateColumn.value && t('register.state'),
   t('register.who'),
 ])
 </script>
@@ -98,11 +107,11 @@ const columns = computed(() => [
 <template>
   <div class="registers">
     <Tabs />
-    <ErrorMessage :text="all.error.value || error || decisionError" />
+    <ErrorMessage :text="registersRequest.error.value || error || decisionError" />
     <div class="columns">
       <nav :aria-label="t('register.title')">
         <RouterLink
-          v-for="r in list"
+          v-for="r in registersByDueTime"
           :key="r.id"
           class="plain spread"
           :class="{ chosen: r.id === chosen }"
@@ -113,7 +122,7 @@ const columns = computed(() => [
             <span class="note">{{ r.count || '' }}</span>
           </span>
           <span class="note" :class="{ bad: r.clocks?.[0]?.state === 'overdue' }">
-            {{ r.clocks?.[0] ? due(r.clocks[0]) : r.cycle && localizedWording(r.cycle) }}
+            {{ r.clocks?.[0] ? formatDue(r.clocks[0]) : r.cycle && localizedWording(r.cycle) }}
           </span>
         </RouterLink>
       </nav>
@@ -136,7 +145,7 @@ const columns = computed(() => [
               <Table class="icon" aria-hidden="true" />
               {{ f.toUpperCase() }}
             </a>
-            <button v-if="own" class="button main" @click="add()">
+            <button v-if="isOwnSite" class="button main" @click="add()">
               <Plus class="icon" aria-hidden="true" />
               {{ t('register.add') }}…
             </button>
@@ -146,9 +155,9 @@ const columns = computed(() => [
         <p v-for="(c, i) in register.clocks" :key="i" class="spread owed">
           <span>
             {{ c.period ?? t('register.next') }} {{ c.from && localizedWording(c.from) }}
-            <b :class="{ bad: c.state === 'overdue' }">{{ due(c) }}</b>
+            <b :class="{ bad: c.state === 'overdue' }">{{ formatDue(c) }}</b>
           </span>
-          <button v-if="own && (c.period || register.clocks!.length > 1)" class="link" @click="add(c)">
+          <button v-if="isOwnSite && (c.period || register.clocks!.length > 1)" class="link" @click="add(c)">
             {{ t('register.for_this') }}
           </button>
         </p>
@@ -165,17 +174,17 @@ const columns = computed(() => [
             <p v-if="r.ages?.[f] !== undefined" class="note">{{ t('register.age', { n: r.ages[f] }) }}</p>
           </td>
           <td class="words">{{ r.text }}</td>
-          <td v-if="stated" class="words">
+          <td v-if="showsStateColumn" class="words">
             <p v-if="r.expired" class="bad">{{ t('register.expired') }}</p>
             <p v-if="r.missing" class="warn">{{ t('register.missing', { fields: listOf(r.missing) }) }}</p>
             <p v-else-if="r.approved">{{ t('register.approved', { who: displayName(r.approver) }) }}</p>
             <p v-else-if="register.approval" class="inline">
               <span class="warn">{{ t('register.waiting') }}</span>
               <button
-                v-if="own && hasRight('alerts') && r.who?.name !== session.me?.name"
+                v-if="isOwnSite && hasRight('alerts') && r.who?.name !== session.me?.name"
                 class="link"
-                :disabled="deciding"
-                @click="decide(() => approve(r))"
+                :disabled="approving"
+                @click="runApproval(() => approve(r))"
               >
                 {{ t('register.approve') }}
               </button>
@@ -198,7 +207,7 @@ const columns = computed(() => [
           <td>
             <span class="spread">
               {{ r.by && localizedWording(r.by) }} {{ displayName(r.who) }}
-              <button v-if="own" class="link" @click="correct(r)">{{ t('register.correct') }}</button>
+              <button v-if="isOwnSite" class="link" @click="correct(r)">{{ t('register.correct') }}</button>
             </span>
           </td>
         </DataTable>
@@ -210,7 +219,7 @@ const columns = computed(() => [
       :title="localizedWording(register.what)"
       :verb="t('register.add')"
       :error="actionError"
-      :ready="filled && !busy"
+      :ready="entryHasContent && !busy"
       @yes="run(save)"
       @no="entry = undefined"
     >

@@ -22,6 +22,7 @@ import { formatCount } from '../words/format'
 import { formatDateTime } from '../words/time'
 import { localizedWording } from '../words/wording'
 
+/** One periodic report: its sections and attachments, and the actions that take it from draft to issue. */
 const { id } = defineProps<{ id: string }>()
 const { t, locale } = useI18n()
 const router = useRouter()
@@ -33,22 +34,22 @@ const {
   every: 10_000,
   watch: () => id,
 })
-const { data: all } = useLoad((o) => unwrap(client.GET('/api/v1/reports', o)), { watch: () => id })
+const { data: allReports } = useLoad((o) => unwrap(client.GET('/api/v1/reports', o)), { watch: () => id })
 const { run, busy, error: actionError } = useAction()
 const passages = useTemplateRef<InstanceType<typeof Passage>[]>('passages')
-const asking = ref<Request['action']>()
-const current = ref('overview')
+const actionToConfirm = ref<Request['action']>()
+const currentSection = ref('overview')
 
-const own = computed(() => report.value?.site === tree.root?.site)
-const gaps = computed(() => report.value?.sections.filter((s) => s.gap).length)
+const isOwnReport = computed(() => report.value?.site === tree.root?.site)
+const incompleteSectionCount = computed(() => report.value?.sections.filter((s) => s.gap).length)
 const actions = computed(() => (report.value?.may ?? []).filter((a) => a !== 'recount') as Request['action'][])
-const others = computed(() =>
-  all.value
+const relatedReports = computed(() =>
+  allReports.value
     ?.filter((r) => r.id !== id && r.site === report.value?.site && r.period.kind === report.value.period.kind)
     .slice(0, 12),
 )
 const numeral = (i: number) => (locale.value === 'zh' ? '一二三四五六七八九十'[i] : i + 1)
-const sentence = computed(() => {
+const periodText = computed(() => {
   const { period, until } = report.value!.figures
   const days = {
     from: formatDateTime(period.from).slice(5, 10),
@@ -57,7 +58,7 @@ const sentence = computed(() => {
   }
   return t(Date.parse(until) < Date.parse(period.to) ? 'periodic.running' : 'periodic.ended', days)
 })
-const sizes = computed<Record<string, string | number | undefined>>(() => {
+const sectionCounts = computed<Record<string, string | number | undefined>>(() => {
   const { regions, units, total } = report.value!.figures
   return {
     regions: regions.length,
@@ -67,20 +68,21 @@ const sizes = computed<Record<string, string | number | undefined>>(() => {
   }
 })
 
-function show(section: string) {
-  current.value = section
+function scrollToSection(section: string) {
+  currentSection.value = section
   document.getElementById(`section-${section}`)?.scrollIntoView()
 }
-async function follow(next: Report) {
-  if (asking.value === 'discard') return router.push('/reports')
+async function showUpdatedReport(next: Report) {
+  if (actionToConfirm.value === 'discard') return router.push('/reports')
   if (next.id !== id) return router.push(`/reports/${next.id}`)
   report.value = next
   void refresh() // an older response may still be in flight
 }
-async function begin(action: Request['action']) {
-  if (['recount', 'send', 'read'].includes(action)) return run(async () => follow(await act(report.value!, { action })))
+async function startAction(action: Request['action']) {
+  if (['recount', 'send', 'read'].includes(action))
+    return run(async () => showUpdatedReport(await act(report.value!, { action })))
   const unsaved = await Promise.all(passages.value!.map((p) => p.finish()))
-  if (!unsaved.includes(true)) asking.value = action
+  if (!unsaved.includes(true)) actionToConfirm.value = action
 }
 </script>
 
@@ -97,7 +99,7 @@ async function begin(action: Request['action']) {
           <span v-if="report.version > 1" class="tag">{{ t('periodic.version', { n: report.version }) }}</span>
           <span class="tag">{{ t(`periodic.state.${report.state}`) }}</span>
         </template>
-        {{ sentence }}
+        {{ periodText }}
         <template #end>
           <a class="button" :href="printed(report, 'pdf')" target="_blank">
             <Eye class="icon" aria-hidden="true" />
@@ -108,28 +110,35 @@ async function begin(action: Request['action']) {
             :key="a"
             class="button"
             :class="{ main: !['discard', 'return', 'correct'].includes(a) }"
-            :disabled="busy || (a === 'submit' && !!gaps)"
-            @click="begin(a)"
+            :disabled="busy || (a === 'submit' && !!incompleteSectionCount)"
+            @click="startAction(a)"
           >
             {{ t(`periodic.action.${a}`) + (a === 'read' || a === 'send' ? '' : '…') }}
           </button>
-          <span v-if="gaps" class="second">{{ t('periodic.gaps', { n: gaps }) }}</span>
+          <span v-if="incompleteSectionCount" class="second">
+            {{ t('periodic.gaps', { n: incompleteSectionCount }) }}
+          </span>
         </template>
       </Heading>
       <div :key="report.id" class="columns">
         <nav class="contents wide-only" :aria-label="t('periodic.contents')">
           <h2 class="region">{{ t('periodic.contents') }}</h2>
-          <button v-for="(s, i) in report.sections" :key="s.id" :aria-current="current === s.id" @click="show(s.id)">
+          <button
+            v-for="(s, i) in report.sections"
+            :key="s.id"
+            :aria-current="currentSection === s.id"
+            @click="scrollToSection(s.id)"
+          >
             <span class="second">{{ numeral(i) }}</span>
             {{ localizedWording(s.title) }}
             <b v-if="s.gap" class="note link">{{ t('periodic.open') }}</b>
             <span v-else class="note inline">
-              {{ sizes[s.id] }}
+              {{ sectionCounts[s.id] }}
               <Check :size="14" aria-hidden="true" />
             </span>
           </button>
-          <h2 v-if="others?.length" class="region">{{ t('periodic.others') }}</h2>
-          <RouterLink v-for="r in others" :key="r.id" class="plain" :to="`/reports/${r.id}`">
+          <h2 v-if="relatedReports?.length" class="region">{{ t('periodic.others') }}</h2>
+          <RouterLink v-for="r in relatedReports" :key="r.id" class="plain" :to="`/reports/${r.id}`">
             {{ periodName(r.id.slice(r.site.length + 1)) }}
             <span class="note">
               {{
@@ -146,28 +155,33 @@ async function begin(action: Request['action']) {
             :id="`section-${s.id}`"
             :key="s.id"
             class="part"
-            @focusin="current = s.id"
+            @focusin="currentSection = s.id"
           >
             <Passage
               ref="passages"
               :report
               :section="s"
-              :linked="own"
+              :linked="isOwnReport"
               :heading="t('periodic.heading', { n: numeral(i), title: localizedWording(s.title) })"
-              @saved="follow"
+              @saved="showUpdatedReport"
             />
-            <Counts v-if="s.id === 'regions' || s.id === 'units'" :stats="report.figures" :of="s.id" :linked="own" />
+            <Counts
+              v-if="s.id === 'regions' || s.id === 'units'"
+              :stats="report.figures"
+              :of="s.id"
+              :linked="isOwnReport"
+            />
             <Items
               v-else-if="s.id === 'incidents'"
               :items="report.figures.incidents"
               :all="report.figures.total['incidents']"
-              :linked="own"
+              :linked="isOwnReport"
             />
             <Items
               v-else-if="s.id === 'fixes'"
               :items="report.figures.pending"
               :all="(report.figures.total['tickets'] ?? 0) - (report.figures.total['closed'] ?? 0)"
-              :linked="own"
+              :linked="isOwnReport"
             />
             <p v-else-if="s.id === 'risks'" class="note">
               {{ report.figures.kinds?.map((k) => `${k.name} ${formatCount(k.count)}`).join(' · ') }}
@@ -184,15 +198,26 @@ async function begin(action: Request['action']) {
             </p>
           </section>
           <template #side>
-            <Side :report :own>
-              <button v-if="report.may.includes('recount')" class="link" :disabled="busy" @click="begin('recount')">
+            <Side :report :own="isOwnReport">
+              <button
+                v-if="report.may.includes('recount')"
+                class="link"
+                :disabled="busy"
+                @click="startAction('recount')"
+              >
                 {{ t(busy ? 'periodic.counting' : 'periodic.action.recount') }}
               </button>
             </Side>
           </template>
         </SplitView>
       </div>
-      <Decide v-if="asking" :report :action="asking" @done="follow" @close="asking = undefined" />
+      <Decide
+        v-if="actionToConfirm"
+        :report
+        :action="actionToConfirm"
+        @done="showUpdatedReport"
+        @close="actionToConfirm = undefined"
+      />
     </template>
   </div>
 </template>

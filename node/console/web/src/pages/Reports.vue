@@ -17,21 +17,22 @@ import { tree } from '../tree'
 import { toBeijingTime } from '../words/format'
 import { localizedWording } from '../words/wording'
 
+/** The periodic reports of this site or of the sites below, and a control that starts a new one. */
 const { t } = useI18n()
 const router = useRouter()
-const sides = ['here', 'below'] as const
-const whose = useOneOf('whose', sides)
+const issuerFilters = ['here', 'below'] as const
+const issuerFilter = useOneOf('whose', issuerFilters)
 const { data: list, error } = useLoad(
-  (o) => unwrap(client.GET('/api/v1/reports', { ...o, params: { query: { below: whose.value === 'below' } } })),
+  (o) => unwrap(client.GET('/api/v1/reports', { ...o, params: { query: { below: issuerFilter.value === 'below' } } })),
   {
     every: 15_000,
-    watch: () => whose.value,
+    watch: () => issuerFilter.value,
   },
 )
 const { run, busy, error: actionError } = useAction()
 const period = ref(toBeijingTime(serverTime()).slice(0, 7))
 const open = (r: { id: string }) => router.push(`/reports/${r.id}`)
-const begin = () =>
+const createReport = () =>
   run(async () => open(await unwrap(client.POST('/api/v1/reports', { body: { period: period.value } }))))
 const columns = computed(() =>
   ['period', 'column.title', 'issuer', 'column.stage', 'receipts'].map((c) => t(`periodic.${c}`)),
@@ -43,16 +44,16 @@ const columns = computed(() =>
     <Tabs>
       <template v-if="hasRight('alerts')">
         <PickPeriod v-model="period" reports />
-        <button class="button main" :disabled="busy" @click="begin">
+        <button class="button main" :disabled="busy" @click="createReport">
           {{ t(busy ? 'periodic.counting' : 'periodic.begin') }}
         </button>
       </template>
     </Tabs>
     <p v-if="tree.root?.children?.length" class="whose">
       <Choice
-        v-model="whose"
+        v-model="issuerFilter"
         :label="t('periodic.issuer')"
-        :options="sides.map((value) => ({ value, label: t(`periodic.whose.${value}`) }))"
+        :options="issuerFilters.map((value) => ({ value, label: t(`periodic.whose.${value}`) }))"
       />
     </p>
     <ErrorMessage :text="error || actionError" />
@@ -72,7 +73,7 @@ const columns = computed(() =>
     <Empty
       v-else-if="list"
       :title="t('periodic.none')"
-      :help="t(hasRight('alerts') && whose === 'here' ? 'periodic.none_help' : 'periodic.none_sent')"
+      :help="t(hasRight('alerts') && issuerFilter === 'here' ? 'periodic.none_help' : 'periodic.none_sent')"
     />
   </div>
 </template>

@@ -25,13 +25,13 @@ const router = useRouter()
 const q = useParam('q')
 const state = useOneOf('state', ['', 'on', 'off'])
 const typed = ref(q.value)
-let typing = 0
+let debounceTimer = 0
 watch(q, (now) => (typed.value = now))
 watch(typed, (now) => {
-  clearTimeout(typing)
-  typing = window.setTimeout(() => (q.value = now), 250)
+  clearTimeout(debounceTimer)
+  debounceTimer = window.setTimeout(() => (q.value = now), 250)
 })
-onScopeDispose(() => clearTimeout(typing))
+onScopeDispose(() => clearTimeout(debounceTimer))
 
 const query = computed(() => ({ q: q.value, state: state.value }))
 const {
@@ -41,62 +41,65 @@ const {
 } = useLoad((o) => unwrap(client.GET('/api/v1/rules', { ...o, params: { query: query.value } })), {
   watch: () => query.value,
 })
-const found = computed(() => {
+const countByState = computed(() => {
   const { on = 0, off = 0 } = list.value ?? {}
   return { '': on + off, on, off }
 })
 const filters = computed(() =>
   (['', 'on', 'off'] as const).map((value) => ({
     value,
-    label: `${t(`rules.${value || 'all'}`)} ${formatCount(found.value[value])}`,
+    label: `${t(`rules.${value || 'all'}`)} ${formatCount(countByState.value[value])}`,
   })),
 )
 
-const chosen = useLoad(
+const ruleRequest = useLoad(
   async (o) =>
     Number(sid) ? unwrap(client.GET('/api/v1/rules', { ...o, params: { query: { sid: Number(sid) } } })) : undefined,
   {
     watch: () => sid,
   },
 )
-const rule = computed(() => chosen.data.value?.rules.find((r) => !r.off) ?? chosen.data.value?.rules[0])
+const rule = computed(() => ruleRequest.data.value?.rules.find((r) => !r.off) ?? ruleRequest.data.value?.rules[0])
 const capture = shallowRef<File>()
 
-const counted = 1000
-const { data: day } = useLoad(async (o) => {
+const maxCountedRules = 1000
+const { data: hitsLastDay } = useLoad(async (o) => {
   const body = {
     expr: '*',
     scope: 'subtree',
     top: 'rule.id',
-    limit: counted,
+    limit: maxCountedRules,
     since: new Date(serverTime() - 86_400_000).toJSON(),
   }
   return hasRight('alerts') ? unwrap(client.POST('/api/v1/query', { ...o, body })) : undefined
 })
-const silent = computed(() => day.value?.sites.filter((s) => s.status !== 'answered').map((s) => nameOf(s.site)) ?? [])
-function hitsOf(id: number): string {
-  if (!day.value) return ''
-  const { top = [], complete } = day.value
+const unansweredSites = computed(
+  () => hitsLastDay.value?.sites.filter((s) => s.status !== 'answered').map((s) => nameOf(s.site)) ?? [],
+)
+/** Formats a rule's hits in the last day. Incomplete results give a lower bound, and an unknown count gives ''. */
+function formatHits(id: number): string {
+  if (!hitsLastDay.value) return ''
+  const { top = [], complete } = hitsLastDay.value
   const n = top.find((v) => v.value === String(id))?.count
-  if (complete && (n || top.length < counted)) return formatCount(n)
+  if (complete && (n || top.length < maxCountedRules)) return formatCount(n)
   return n ? `≥ ${formatCount(n)}` : ''
 }
 
 const addressOf = (id: number | string) => ({ path: `/policies/rules/sid/${id}`, query: route.query })
-async function issued(id: string) {
+async function showIssuedRule(id: string) {
   await router.replace(addressOf(id))
-  await Promise.all([reload(), chosen.reload()])
+  await Promise.all([reload(), ruleRequest.reload()])
 }
-function walk(by: number) {
+function moveSelection(by: number) {
   const rules = list.value?.rules ?? []
   const next = rules[rules.findIndex((r) => r.sid === Number(sid)) + by]
   if (next) void router.replace(addressOf(next.sid))
 }
-const field = ref<HTMLInputElement>()
+const searchInput = ref<HTMLInputElement>()
 useKeys([
-  { keys: ['j'], labelKey: 'rules.next', handler: () => walk(1) },
-  { keys: ['k'], labelKey: 'rules.previous', handler: () => walk(-1) },
-  { keys: ['/'], labelKey: 'rules.find', handler: () => field.value?.focus() },
+  { keys: ['j'], labelKey: 'rules.next', handler: () => moveSelection(1) },
+  { keys: ['k'], labelKey: 'rules.previous', handler: () => moveSelection(-1) },
+  { keys: ['/'], labelKey: 'rules.find', handler: () => searchInput.value?.focus() },
 ])
 </script>
 
@@ -113,7 +116,7 @@ useKeys([
           </RouterLink>
         </div>
         <input
-          ref="field"
+          ref="searchInput"
           v-model="typed"
           type="search"
           maxlength="200"
@@ -121,40 +124,42 @@ useKeys([
           :placeholder="t('rules.find')"
         />
         <p><Choice v-model="state" :options="filters" :label="t('policies.state')" /></p>
-        <ErrorMessage :text="error || chosen.error.value" />
+        <ErrorMessage :text="error || ruleRequest.error.value" />
       </header>
       <p class="spread note columns">
-        <span v-if="silent.length" class="warn">{{ t('rules.without', { names: formatNames(silent, 1) }) }}</span>
+        <span v-if="unansweredSites.length" class="warn">
+          {{ t('rules.without', { names: formatNames(unansweredSites, 1) }) }}
+        </span>
         <span v-else>{{ t('rules.title') }}</span>
-        <span v-if="day">{{ t('rules.hits') }}</span>
+        <span v-if="hitsLastDay">{{ t('rules.hits') }}</span>
       </p>
       <ul>
         <li v-for="(r, i) in list?.rules" :key="i">
           <RouterLink class="plain" :class="{ chosen: r.sid === Number(sid) }" :to="addressOf(r.sid)">
             <SeverityIcon :severity="r.level" />
             <span class="clip name">{{ titleOf(r) || r.text }}</span>
-            <span>{{ r.off ? t('rules.off') : hitsOf(r.sid) }}</span>
+            <span>{{ r.off ? t('rules.off') : formatHits(r.sid) }}</span>
             <span class="note clip">{{ r.sid }}:{{ r.rev }} · {{ r.builtin ? t('overrides.builtin') : r.name }}</span>
           </RouterLink>
         </li>
-        <li v-if="list && found[state] > list.rules.length" class="note end">
-          {{ t('rules.more', { n: formatCount(found[state] - list.rules.length) }) }}
+        <li v-if="list && countByState[state] > list.rules.length" class="note end">
+          {{ t('rules.more', { n: formatCount(countByState[state] - list.rules.length) }) }}
         </li>
-        <li v-if="list && !found[state]" class="second end">
+        <li v-if="list && !countByState[state]" class="second end">
           {{ t(list.total ? 'rules.no_match' : 'policies.none_help') }}
         </li>
       </ul>
     </div>
-    <RuleEditor v-if="sid === 'new'" v-model:capture="capture" @issued="issued" />
+    <RuleEditor v-if="sid === 'new'" v-model:capture="capture" @issued="showIssuedRule" />
     <RuleEditor
       v-else-if="rule"
       :key="`${rule.sid}/${rule.version}`"
       v-model:capture="capture"
       :rule="rule"
-      :hits="hitsOf(rule.sid)"
-      @issued="issued"
+      :hits="formatHits(rule.sid)"
+      @issued="showIssuedRule"
     />
-    <div v-else-if="!chosen.busy.value">
+    <div v-else-if="!ruleRequest.busy.value">
       <Empty :title="t(sid ? 'rules.unknown' : 'rules.pick', { sid })" :help="t('rules.pick_help')" />
     </div>
   </div>

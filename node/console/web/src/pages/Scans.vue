@@ -28,22 +28,23 @@ const { data: scans, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1
 const {
   data: permits,
   error: loadError,
-  reload: reread,
+  reload: reloadPermits,
 } = useLoad((o) => unwrap(client.GET('/api/v1/authorisations', o)))
 
 const target = useParam('target')
-const scan = ref<Partial<Scan> | undefined>(target.value ? { targets: [target.value] } : undefined)
+const editedScan = ref<Partial<Scan> | undefined>(target.value ? { targets: [target.value] } : undefined)
 const scanFields: Field[] = [
   { name: 'targets', type: 'list', required: true, wide: true, example: '10.106.8.0/24' },
   { name: 'ports', example: 'common,8000-8100' },
   { name: 'every', type: 'number', example: '168' },
   { name: 'nmap', type: 'checkbox' },
 ]
-const order = (s: Scan) =>
+const startScan = (s: Scan) =>
   unwrap(client.POST('/api/v1/scans', { body: { ...s, targets: items(s.targets), every: Number(s.every) || 0 } }))
-const end = () => unwrap(client.DELETE('/api/v1/scans/{id}', { params: { path: { id: scan.value!.id! } } }))
+const deleteScan = () =>
+  unwrap(client.DELETE('/api/v1/scans/{id}', { params: { path: { id: editedScan.value!.id! } } }))
 
-const permit = ref<Partial<Permit>>()
+const editedPermit = ref<Partial<Permit>>()
 const permitFields = (): Field[] => [
   { name: 'reference', required: true },
   { name: 'granted_by', required: true },
@@ -54,14 +55,14 @@ const permitFields = (): Field[] => [
   { name: 'hours', example: '22:00-06:00' },
   { name: 'rate', type: 'number', required: true },
 ]
-const file = (p: Permit) =>
+const savePermit = (p: Permit) =>
   unwrap(
     client.POST('/api/v1/authorisations', {
       body: { ...p, targets: items(p.targets), exclude: items(p.exclude), until: `${p.until}T23:59:59+08:00` },
     }),
   )
-const withdraw = () =>
-  unwrap(client.DELETE('/api/v1/authorisations/{id}', { params: { path: { id: permit.value!.id! } } }))
+const withdrawPermit = () =>
+  unwrap(client.DELETE('/api/v1/authorisations/{id}', { params: { path: { id: editedPermit.value!.id! } } }))
 const columns = computed(() => [
   t('scans.targets'),
   t('scans.round'),
@@ -73,7 +74,7 @@ const columns = computed(() => [
 <template>
   <SplitView :side="t('permits.title')" :width="440">
     <Tabs>
-      <AddButton v-if="hasRight('triage')" @click="scan = {}">{{ t('scans.add') }}</AddButton>
+      <AddButton v-if="hasRight('triage')" @click="editedScan = {}">{{ t('scans.add') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
     <Empty v-if="scans?.length === 0" :title="t('scans.none')" :help="t('scans.help')" />
@@ -87,7 +88,7 @@ const columns = computed(() => [
       :row-attrs="({ round: r }) => ({ 'data-state': r.state })"
     >
       <td>
-        <button v-if="hasRight('triage')" class="link" @click="scan = s">{{ formatNames(s.targets) }}</button>
+        <button v-if="hasRight('triage')" class="link" @click="editedScan = s">{{ formatNames(s.targets) }}</button>
         <template v-else>{{ formatNames(s.targets) }}</template>
         <p class="note">{{ listOf([s.ports?.replace('common', t('scans.common')), s.nmap && 'nmap']) }}</p>
       </td>
@@ -114,33 +115,37 @@ const columns = computed(() => [
       </td>
     </DataTable>
     <Edit
-      v-if="scan"
+      v-if="editedScan"
       :title="t('scans.title')"
       :help="t('scans.help')"
       :verb="t('scans.start')"
       words="scans"
-      :value="scan"
+      :value="editedScan"
       :fields="scanFields"
-      :save="order"
-      :remove="scan.id ? end : undefined"
+      :save="startScan"
+      :remove="editedScan.id ? deleteScan : undefined"
       @done="reload"
-      @close="scan = undefined"
+      @close="editedScan = undefined"
     />
     <Edit
-      v-if="permit"
+      v-if="editedPermit"
       :title="t('permits.add')"
       words="permits"
-      :value="permit"
+      :value="editedPermit"
       :fields="permitFields"
-      :save="file"
-      :remove="permit.id ? withdraw : undefined"
-      @done="reread"
-      @close="permit = undefined"
+      :save="savePermit"
+      :remove="editedPermit.id ? withdrawPermit : undefined"
+      @done="reloadPermits"
+      @close="editedPermit = undefined"
     />
     <template #side>
       <ContentSection :title="t('permits.title')" :note="permits && formatCount(permits.length)">
         <template #end>
-          <button v-if="hasRight('issue')" class="button small" @click="permit = { purposes: ['inventory'], rate: 50 }">
+          <button
+            v-if="hasRight('issue')"
+            class="button small"
+            @click="editedPermit = { purposes: ['inventory'], rate: 50 }"
+          >
             {{ t('permits.add') }}
           </button>
         </template>
@@ -150,7 +155,7 @@ const columns = computed(() => [
       <ContentSection v-for="p in permits" :key="p.id">
         <p class="spread">
           <b>{{ p.reference }}</b>
-          <button v-if="hasRight('issue')" class="link" @click="permit = { ...p, until: dayOf(p.until) }">
+          <button v-if="hasRight('issue')" class="link" @click="editedPermit = { ...p, until: dayOf(p.until) }">
             {{ t('permits.change') }}
           </button>
         </p>

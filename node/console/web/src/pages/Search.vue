@@ -31,29 +31,38 @@ import { formatAge, toBeijingTime, formatCount, formatNames } from '../words/for
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const q = useSearch()
-const typed = ref('')
+const search = useSearch()
+const typedQuery = ref('')
 const exporting = ref(false)
 const sharing = useAction()
-watchEffect(() => (typed.value = q.text))
+watchEffect(() => (typedQuery.value = search.text))
 
 /** Each new query adds a browser history entry, so Back returns to the previous query. */
-const go = (change: LocationQueryRaw) => router.push({ query: { ...route.query, row: undefined, ...change } })
-const submit = () => (typed.value === q.text ? q.reload() : go({ q: typed.value || undefined }))
+const pushQuery = (change: LocationQueryRaw) => router.push({ query: { ...route.query, row: undefined, ...change } })
+const submit = () =>
+  typedQuery.value === search.text ? search.reload() : pushQuery({ q: typedQuery.value || undefined })
 
-const refusal = computed(() => q.missing.find((s) => s.status === 'refused')?.reason)
-const mistake = computed(() => /(?:column|第) (\d+)(?:: | 列：)(.*)/s.exec(q.error || refusal.value || ''))
+const refusal = computed(() => search.missing.find((s) => s.status === 'refused')?.reason)
+/** Matches the node's syntax error in English or Chinese. Group 1 is the column, and group 2 is the message. */
+const syntaxError = computed(() => /(?:column|第) (\d+)(?:: | 列：)(.*)/s.exec(search.error || refusal.value || ''))
+/** Returns the part of an ISO timestamp that labels bars of the given width. */
+function labelRangeOf(stepMs: number) {
+  if (stepMs < 60_000) return [11, 19] // HH:mm:ss
+  if (stepMs < 3_600_000) return [11, 16] // HH:mm
+  return [5, 16] // MM-DD HH:mm
+}
 const bars = computed(() => {
-  const { step = 0, bars = [] } = q.histogram ?? {}
-  const [start, end] = step < 60_000 ? [11, 19] : step < 3_600_000 ? [11, 16] : [5, 16]
+  const { step = 0, bars = [] } = search.histogram ?? {}
+  const [start, end] = labelRangeOf(step)
   return bars.map((b) => ({ label: toBeijingTime(b.at).slice(start, end).replace('T', ' '), values: [b.n] }))
 })
 function zoom(first: number, last: number) {
-  const { step, bars } = q.histogram!
-  void go({ from: new Date(bars[first]!.at).toISOString(), to: new Date(bars[last]!.at + step).toISOString() })
+  const { step, bars } = search.histogram!
+  void pushQuery({ from: new Date(bars[first]!.at).toISOString(), to: new Date(bars[last]!.at + step).toISOString() })
 }
+/** Returns a facet's values with labels. `event.severity` rises with severity, whereas level 1 is the most severe. */
 const valuesOf = (field: string) =>
-  (q.facets[field] ?? []).map((v) => ({
+  (search.facets[field] ?? []).map((v) => ({
     ...v,
     label: field === 'event.severity' ? t(`severity.${5 - Number(v.value)}`) : valueLabel(field, v.value),
   }))
@@ -61,7 +70,7 @@ const valuesOf = (field: string) =>
 /** The link holds absolute times, because "the last hour" would be a different hour tomorrow. */
 async function share() {
   const { href } = router.resolve({
-    query: { ...route.query, span: undefined, from: q.asked?.since, to: q.asked?.until },
+    query: { ...route.query, span: undefined, from: search.asked?.since, to: search.asked?.until },
   })
   await navigator.clipboard.writeText(location.origin + href)
   toast(t('search.copied'))
@@ -74,12 +83,12 @@ async function share() {
       <h1 class="visually-hidden">{{ t('rail.search') }}</h1>
       <div class="question">
         <Choice
-          v-model="q.store"
+          v-model="search.store"
           :options="stores.map((value) => ({ value, label: t(`search.in.${value}`) }))"
           :label="t('search.where')"
         />
-        <Box v-model="typed" form="question" :invalid="!!mistake"><Saved :q="q" /></Box>
-        <Range v-model:span="q.span" v-model:from="q.from" v-model:to="q.to" class="tall" />
+        <Box v-model="typedQuery" form="question" :invalid="!!syntaxError"><Saved :q="search" /></Box>
+        <Range v-model:span="search.span" v-model:from="search.from" v-model:to="search.to" class="tall" />
         <form id="question" @submit.prevent="submit">
           <button class="button main tall">
             {{ t('search.ask') }}
@@ -89,52 +98,59 @@ async function share() {
       </div>
       <div class="overview">
         <SourceError
-          v-if="mistake"
-          :source="q.expr"
-          :column="Number(mistake[1])"
-          :text="translateServerText(mistake[2])"
+          v-if="syntaxError"
+          :source="search.expr"
+          :column="Number(syntaxError[1])"
+          :text="translateServerText(syntaxError[2])"
         />
-        <ErrorMessage v-else :text="q.error || sharing.error.value || translateServerText(refusal)" />
+        <ErrorMessage v-else :text="search.error || sharing.error.value || translateServerText(refusal)" />
         <Progress
-          v-if="q.busy && !q.result"
+          v-if="search.busy && !search.result"
           :title="t('search.asking')"
           :note="t('search.deadline', { n: deadline })"
-          @cancel="q.cancel"
+          @cancel="search.cancel"
         />
-        <div v-if="q.result && !mistake" class="summary">
+        <div v-if="search.result && !syntaxError" class="summary">
           <p class="inline" role="status">
-            <b class="total">{{ t('search.total', { n: formatCount(q.piped ? q.rows.length : q.result.matched) }) }}</b>
+            <b class="total">
+              {{ t('search.total', { n: formatCount(search.piped ? search.rows.length : search.result.matched) }) }}
+            </b>
             <span class="second">
               {{
                 t('search.took', {
-                  n: q.result.sites.length - q.missing.length,
-                  ms: formatCount(Math.round(q.result.elapsed_ns / 1e6)),
+                  n: search.result.sites.length - search.missing.length,
+                  ms: formatCount(Math.round(search.result.elapsed_ns / 1e6)),
                 })
               }}
             </span>
-            <span v-if="q.missing.length" class="bad">
-              {{ t('search.missing', { sites: formatNames(q.missing.map((s) => nameOf(s.site))) }) }}
+            <span v-if="search.missing.length" class="bad">
+              {{ t('search.missing', { sites: formatNames(search.missing.map((s) => nameOf(s.site))) }) }}
             </span>
-            <span v-if="q.piped" class="warn">{{ t('search.piped') }}</span>
+            <span v-if="search.piped" class="warn">{{ t('search.piped') }}</span>
           </p>
           <button class="link inline" @click="sharing.run(share)">
             <Share2 class="icon" />
             {{ t('search.share') }}
           </button>
-          <button v-if="q.rows.length" class="link inline" @click="exporting = true">
+          <button v-if="search.rows.length" class="link inline" @click="exporting = true">
             <Download class="icon" />
             {{ t('search.export.verb') }}…
           </button>
         </div>
-        <p v-for="w in mistake ? [] : (q.result?.warnings ?? [])" :key="w.code + w.term" class="warn" role="status">
+        <p
+          v-for="w in syntaxError ? [] : (search.result?.warnings ?? [])"
+          :key="w.code + w.term"
+          class="warn"
+          role="status"
+        >
           {{ t(`search.warning.${w.code}`, { term: w.term }) }}
           <template v-if="w.suggestion">{{ t('search.warning.instead', { text: w.suggestion }) }}</template>
         </p>
         <BarChart
-          v-if="q.rows.length && !q.piped"
+          v-if="search.rows.length && !search.piped"
           :title="t('search.histogram')"
-          :note="q.histogram && t('search.step', { time: formatAge(0, q.histogram.step) })"
-          :series="[{ name: t(`search.in.${q.store}`), tone: 'low' }]"
+          :note="search.histogram && t('search.step', { time: formatAge(0, search.histogram.step) })"
+          :series="[{ name: t(`search.in.${search.store}`), tone: 'low' }]"
           :bars="bars"
           :height="88"
           :ticks="7"
@@ -142,36 +158,36 @@ async function share() {
           @range="zoom"
         />
       </div>
-      <div v-if="q.rows.length" class="answer" tabindex="0" role="group" :aria-label="t('search.rows')">
-        <Found :q="q" @narrow="go({ q: narrowed(q.text, [$event]) })" />
-        <p v-if="!q.piped && q.rows.length < (q.result?.matched ?? 0)" class="inline end">
-          <span class="note">{{ t('search.newest', { n: formatCount(q.rows.length) }) }}</span>
-          <button v-if="q.next" class="button small" @click="q.more">{{ t('search.older') }}</button>
+      <div v-if="search.rows.length" class="answer" tabindex="0" role="group" :aria-label="t('search.rows')">
+        <Found :q="search" @narrow="pushQuery({ q: narrowed(search.text, [$event]) })" />
+        <p v-if="!search.piped && search.rows.length < (search.result?.matched ?? 0)" class="inline end">
+          <span class="note">{{ t('search.newest', { n: formatCount(search.rows.length) }) }}</span>
+          <button v-if="search.next" class="button small" @click="search.more">{{ t('search.older') }}</button>
         </p>
       </div>
-      <Empty v-else-if="q.result && !mistake" :title="t('search.none')" :help="t('search.none_help')">
-        <button v-if="q.expr !== '*'" class="link" @click="go({ q: undefined, only: undefined })">
+      <Empty v-else-if="search.result && !syntaxError" :title="t('search.none')" :help="t('search.none_help')">
+        <button v-if="search.expr !== '*'" class="link" @click="pushQuery({ q: undefined, only: undefined })">
           {{ t('search.clear') }}
         </button>
       </Empty>
     </div>
     <div class="side">
-      <Answered v-if="q.result" v-model:follow="q.follow" :answers="q.result.sites" />
+      <Answered v-if="search.result" v-model:follow="search.follow" :answers="search.result.sites" />
       <SideSection :title="t('search.facets')">
         <template #note>
           <RouterLink to="/help?topic=search">{{ t('search.language') }}</RouterLink>
         </template>
         <Facet
-          v-for="f in q.fields"
+          v-for="f in search.fields"
           :key="f"
           :title="fieldLabel(f)"
-          :values="q.piped || q.rawError ? [] : valuesOf(f)"
-          :model-value="q.chosen(f)"
-          @update:model-value="q.choose(f, $event)"
+          :values="search.piped || search.rawError ? [] : valuesOf(f)"
+          :model-value="search.chosen(f)"
+          @update:model-value="search.choose(f, $event)"
         />
       </SideSection>
     </div>
-    <Export v-if="exporting" :q="q" @close="exporting = false" />
+    <Export v-if="exporting" :q="search" @close="exporting = false" />
   </div>
 </template>
 

@@ -48,14 +48,17 @@ const { data, error } = useLoad(
 
 const feeds = computed(() => data.value?.feeds ?? [])
 // These views need no source at this node.
-const standsAlone = computed(() => ['test', 'coverage', 'stores'].includes(view.value))
+const viewNeedsNoSource = computed(() => ['test', 'coverage', 'stores'].includes(view.value))
 // When nothing is collected yet, the settings are shown. They stay open after the first source is added.
 const empty = computed(() => !!data.value && !feeds.value.length)
-watch(empty, (now, before) => before && !now && hasRight('system') && !standsAlone.value && (view.value = 'settings'))
-const dead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
-const losing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
-const rate = (n: number) => (n && n < 10 ? n.toFixed(1) : formatCount(Math.round(n)))
-const bars = {
+watch(empty, (isEmpty, wasEmpty) => {
+  const firstSourceAdded = wasEmpty && !isEmpty
+  if (firstSourceAdded && hasRight('system') && !viewNeedsNoSource.value) view.value = 'settings'
+})
+const countDead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
+const countLosing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
+const formatRate = (n: number) => (n && n < 10 ? n.toFixed(1) : formatCount(Math.round(n)))
+const barStateByFeedState = {
   well: 'well',
   losing: 'behind',
   silent: 'offline',
@@ -63,7 +66,8 @@ const bars = {
   waiting: 'none',
   done: 'well',
 } as const
-const rollOf = (list: Feed[]) => list.map((f) => ({ code: f.id, name: f.asset || feedName(f), state: bars[f.state] }))
+const statusBarsOf = (list: Feed[]) =>
+  list.map((f) => ({ code: f.id, name: f.asset || feedName(f), state: barStateByFeedState[f.state] }))
 
 const zones = computed(() => {
   const named = data.value?.zones ?? []
@@ -80,14 +84,15 @@ const rows = computed(() =>
       .map((key) => ({ key, feeds: feeds.value.filter((f) => cellOf(f) === key) })),
   })),
 )
-const narrowed = computed(() => view.value === 'zones' && feeds.value.find((f) => cellOf(f) === cell.value))
-const listed = computed(() => feeds.value.filter((f) => !narrowed.value || cellOf(f) === cell.value))
+const feedOfSelectedCell = computed(() => view.value === 'zones' && feeds.value.find((f) => cellOf(f) === cell.value))
+const listed = computed(() => feeds.value.filter((f) => !feedOfSelectedCell.value || cellOf(f) === cell.value))
 const faults = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.source))
 const chosen = computed(() => feeds.value.find((f) => f.id === id.value))
-const walk = (by: number) => (id.value = listed.value[listed.value.indexOf(chosen.value!) + by]?.id ?? id.value)
+const moveSelection = (by: number) =>
+  (id.value = listed.value[listed.value.indexOf(chosen.value!) + by]?.id ?? id.value)
 useKeys([
-  { keys: ['j', 'ArrowDown'], labelKey: 'sensors.next', handler: () => walk(1) },
-  { keys: ['k', 'ArrowUp'], labelKey: 'sensors.previous', handler: () => walk(-1) },
+  { keys: ['j', 'ArrowDown'], labelKey: 'sensors.next', handler: () => moveSelection(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'sensors.previous', handler: () => moveSelection(-1) },
   { keys: ['Escape'], labelKey: 'word.close', handler: () => (id.value = '') },
 ])
 const columns = computed(() => [
@@ -101,8 +106,8 @@ const columns = computed(() => [
     <header>
       <h1 class="page-title">{{ t('sensors.title') }}</h1>
       <span v-if="data" class="second">{{ t('sensors.summary', { n: feeds.length + data.more }) }}</span>
-      <b v-if="dead(feeds)" class="bad">{{ t('sensors.dead', { n: dead(feeds) }) }}</b>
-      <b v-if="losing(feeds)" class="warn">{{ t('sensors.losing', { n: losing(feeds) }) }}</b>
+      <b v-if="countDead(feeds)" class="bad">{{ t('sensors.dead', { n: countDead(feeds) }) }}</b>
+      <b v-if="countLosing(feeds)" class="warn">{{ t('sensors.losing', { n: countLosing(feeds) }) }}</b>
       <Choice
         v-model="view"
         :label="t('sensors.title')"
@@ -112,7 +117,7 @@ const columns = computed(() => [
     <ErrorMessage :text="error" />
     <ContentSection v-if="faults.length" :title="t('blind.title')"><BlindSpots :spots="faults" /></ContentSection>
     <Empty
-      v-if="empty && !standsAlone"
+      v-if="empty && !viewNeedsNoSource"
       :title="t('sensors.none')"
       :help="t(hasRight('system') ? 'sensors.none_add' : 'sensors.none_help')"
     >
@@ -140,14 +145,16 @@ const columns = computed(() => [
             </td>
             <td v-for="c in r.cells" :key="c.key" :colspan="zones.length / r.cells.length" class="note">
               <button v-if="c.feeds.length" :aria-pressed="cell === c.key" @click="cell = cell === c.key ? '' : c.key">
-                <SiteStatusBars v-if="c.feeds.length <= 14" :sites="rollOf(c.feeds)" />
+                <SiteStatusBars v-if="c.feeds.length <= 14" :sites="statusBarsOf(c.feeds)" />
                 <span v-else>{{ c.feeds.length }}</span>
-                <b v-if="dead(c.feeds)" class="bad">{{ t('sensors.dead', { n: dead(c.feeds) }) }}</b>
-                <b v-else-if="losing(c.feeds)" class="warn">{{ t('sensors.losing', { n: losing(c.feeds) }) }}</b>
+                <b v-if="countDead(c.feeds)" class="bad">{{ t('sensors.dead', { n: countDead(c.feeds) }) }}</b>
+                <b v-else-if="countLosing(c.feeds)" class="warn">
+                  {{ t('sensors.losing', { n: countLosing(c.feeds) }) }}
+                </b>
                 <span v-else>
                   {{
                     t(r.kind === 'capture' ? 'sensors.packet_rate' : 'sensors.line_rate', {
-                      rate: rate(c.feeds.reduce((n, f) => n + f.rate, 0)),
+                      rate: formatRate(c.feeds.reduce((n, f) => n + f.rate, 0)),
                     })
                   }}
                 </span>
@@ -159,7 +166,9 @@ const columns = computed(() => [
       </table>
       <ContentSection
         :title="
-          narrowed ? `${narrowed.zone ?? ''} ${translateValue('sensors.kinds', narrowed.kind)}` : t('sensors.all')
+          feedOfSelectedCell
+            ? `${feedOfSelectedCell.zone ?? ''} ${translateValue('sensors.kinds', feedOfSelectedCell.kind)}`
+            : t('sensors.all')
         "
         :note="data.more ? t('sensors.more', { n: data.more }) : String(listed.length)"
       >
@@ -175,8 +184,10 @@ const columns = computed(() => [
             <button class="name clip">{{ f.asset || feedName(f) }}</button>
           </td>
           <td class="second">{{ translateValue('sensors.kinds', f.kind) }}</td>
-          <td class="second" :class="{ bad: dead([f]), warn: losing([f]) }">{{ t(`sensors.states.${f.state}`) }}</td>
-          <td class="number">{{ rate(f.rate) }}</td>
+          <td class="second" :class="{ bad: countDead([f]), warn: countLosing([f]) }">
+            {{ t(`sensors.states.${f.state}`) }}
+          </td>
+          <td class="number">{{ formatRate(f.rate) }}</td>
           <td class="number">{{ formatCount(f.total.read) }}</td>
           <td class="number second">{{ formatCount(f.total.unread) }}</td>
           <td class="number second" :class="{ warn: f.total.lost }">{{ formatCount(f.total.lost) }}</td>

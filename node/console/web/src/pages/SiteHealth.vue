@@ -14,11 +14,11 @@ import { localizedWording } from '../words/wording'
 /** Every site's health as it last reported, the worst first. */
 const { t } = useI18n()
 const { site, covers } = useScope()
-const order = ['stuck', 'blind', 'degraded', 'unknown', 'ok']
+const statesWorstFirst = ['stuck', 'blind', 'degraded', 'unknown', 'ok']
 const kinds = ['all', 'stuck', 'blind', 'degraded', 'no_blocking', 'unknown'] as const
 const only = useOneOf('only', kinds)
 
-function fits({ health: h }: TreeSite, kind: (typeof kinds)[number]): boolean {
+function matchesFilter({ health: h }: TreeSite, kind: (typeof kinds)[number]): boolean {
   if (kind === 'no_blocking')
     return h.enforcement === 'off' || h.enforcement === 'failing' || h.problems.some((p) => p.id === 'block lists')
   return kind === 'all' || h.state === kind || (!h.stale && h.problems.some((p) => p.level === kind))
@@ -26,13 +26,13 @@ function fits({ health: h }: TreeSite, kind: (typeof kinds)[number]): boolean {
 const sites = computed(() => allSites(site.value).filter((s) => covers(s.site)))
 const rows = computed(() =>
   sites.value
-    .filter((s) => fits(s, only.value))
-    .sort((a, b) => order.indexOf(a.health.state) - order.indexOf(b.health.state)),
+    .filter((s) => matchesFilter(s, only.value))
+    .sort((a, b) => statesWorstFirst.indexOf(a.health.state) - statesWorstFirst.indexOf(b.health.state)),
 )
 const options = computed(() =>
   kinds.map((value) => ({
     value,
-    label: `${t(`site_health.state.${value}`)} ${sites.value.filter((s) => fits(s, value)).length}`,
+    label: `${t(`site_health.state.${value}`)} ${sites.value.filter((s) => matchesFilter(s, value)).length}`,
   })),
 )
 const metrics = ['waiting', 'captures', 'inputs', 'rules'] as const

@@ -32,21 +32,21 @@ import { formatTime } from '../words/format'
 const { t } = useI18n()
 const route = useRoute()
 const scope = useScope()
-const table = useParam('table')
+const showsTable = useParam('table')
 const inviting = useParam('invite')
 const decision = shallowRef<Decision>()
-const steering = shallowRef<'move' | 'backup'>()
+const reparentAction = shallowRef<'move' | 'backup'>()
 
 const code = computed(() => String(route.params.code || (scope.site.value ?? tree.root)?.site))
 const site = computed(() => siteOf(code.value) ?? null)
 const codes = computed(() => allSites(site.value).map((s) => s.site))
 const { data: stats } = useAlertStats(() => (site.value && site.value !== tree.root ? codes.value : undefined))
-const { data: register, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/sites', o)), { every: 5000 })
+const { data: registrations, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/sites', o)), { every: 5000 })
 watch(decision, reload)
-const own = () => site.value?.link === 'self'
-const { data: coverage } = useLoad(async (o) => (own() ? unwrap(client.GET('/api/v1/coverage', o)) : null), {
+const isOwnSite = () => site.value?.link === 'self'
+const { data: coverage } = useLoad(async (o) => (isOwnSite() ? unwrap(client.GET('/api/v1/coverage', o)) : null), {
   every: 3000,
-  watch: own,
+  watch: isOwnSite,
 })
 const cables = computed(() => (site.value ? cablesOf(site.value, coverage.value?.probes) : []))
 
@@ -55,11 +55,17 @@ const places = computed(() =>
     ? placesBelow(site.value, stats.value, (c) => `/sites/${c}`)
     : zonesOf(stats.value, code.value),
 )
-const joining = computed(() => (register.value ?? []).filter((s) => s.state === 'pending'))
-const halted = computed(() => tree.streams.filter((l) => l.halted && codes.value.includes(l.origin)).map(resume))
-const revocable = computed(
-  () => hasRight('sites') && register.value?.some((s) => s.site === code.value && s.state === 'approved'),
+const joinRequests = computed(() => (registrations.value ?? []).filter((s) => s.state === 'pending'))
+const resumeDecisions = computed(() =>
+  tree.streams.filter((l) => l.halted && codes.value.includes(l.origin)).map(resume),
 )
+const revocable = computed(
+  () => hasRight('sites') && registrations.value?.some((s) => s.site === code.value && s.state === 'approved'),
+)
+/**
+ * Whether this site is the top of the tree and the shown site is at least two tiers below it, so that it can be
+ * moved.
+ */
 const movable = computed(
   () =>
     hasRight('sites') &&
@@ -67,7 +73,7 @@ const movable = computed(
     !site.value?.foreign &&
     tierOf(code.value) > tierOf(tree.root?.site ?? '') + 1,
 )
-const sentence = computed(() => {
+const linkStatusText = computed(() => {
   const s = site.value!
   if (s.place && !isUnreachable(s)) {
     const { parent, next, former } = s.place
@@ -105,7 +111,7 @@ const sentence = computed(() => {
       <List :root="tree.root" :chosen="code" />
     </div>
     <div class="one">
-      <p v-for="s in joining" :key="s.site" class="waits">
+      <p v-for="s in joinRequests" :key="s.site" class="waits">
         <b>{{ t('needs.joins', { site: s.name || s.site }) }}</b>
         <span class="second">{{ s.site }} · {{ formatTime(s.requested) }}</span>
         <template v-if="hasRight('sites')">
@@ -113,7 +119,7 @@ const sentence = computed(() => {
           <button class="button small main" @click="decision = approve(s)">{{ t('sites.approve.verb') }}…</button>
         </template>
       </p>
-      <p v-for="(d, i) in halted" :key="i" class="waits">
+      <p v-for="(d, i) in resumeDecisions" :key="i" class="waits">
         <b>{{ d.name }}</b>
         <span class="second">{{ t('sites.halted') }}</span>
         <button v-if="hasRight('sites')" class="button small" @click="decision = d">
@@ -137,17 +143,17 @@ const sentence = computed(() => {
             </RouterLink>
             <Menu v-if="revocable || movable" class="button small" :label="t('sites.more')">
               <template #button><Ellipsis class="icon" /></template>
-              <button v-if="movable" @click="steering = 'move'">{{ t('sites.move.verb') }}…</button>
-              <button v-if="movable" @click="steering = 'backup'">{{ t('sites.backup.verb') }}…</button>
+              <button v-if="movable" @click="reparentAction = 'move'">{{ t('sites.move.verb') }}…</button>
+              <button v-if="movable" @click="reparentAction = 'backup'">{{ t('sites.backup.verb') }}…</button>
               <button v-if="revocable" class="bad" @click="decision = revoke(site)">
                 {{ t('sites.revoke.verb') }}…
               </button>
             </Menu>
           </div>
-          <p :class="site.link === 'offline' ? 'bad' : 'second'">{{ sentence }}</p>
+          <p :class="site.link === 'offline' ? 'bad' : 'second'">{{ linkStatusText }}</p>
           <ErrorMessage :text="error" />
         </div>
-        <PlaceTable v-if="table" :places="places" />
+        <PlaceTable v-if="showsTable" :places="places" />
         <TierDiagram v-else class="drawing" :site="site" :places="places" />
         <Cables v-if="cables.length" class="cables" :cables />
         <Reconciliation :site="site" />
@@ -156,10 +162,10 @@ const sentence = computed(() => {
     </div>
     <div v-if="site" class="facts">
       <HourlyAlerts v-if="stats" class="hours" :stats="stats" :scope="code" :height="140" axis />
-      <Facts :site="site" :register="register ?? []" @decide="decision = $event" />
+      <Facts :site="site" :register="registrations ?? []" @decide="decision = $event" />
     </div>
     <Invite v-if="inviting && hasRight('sites')" @close="inviting = ''" />
-    <Steer v-else-if="steering && site" :site="site" :verb="steering" @close="steering = undefined" />
+    <Steer v-else-if="reparentAction && site" :site="site" :verb="reparentAction" @close="reparentAction = undefined" />
     <Decide v-else-if="decision" :decision="decision" @close="decision = undefined" />
   </div>
 </template>

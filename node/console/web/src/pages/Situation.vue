@@ -16,25 +16,29 @@ import { tree } from '../tree'
 /** The home page of a site, with views for duty officers, management and leaders. */
 const { t } = useI18n()
 const router = useRouter()
-const s = useSituation()
+const situation = useSituation()
 const { scope } = useScope()
 const view = useParam('view', homeOf(session.me?.roles))
 const views = computed(() => [...homes, 'wall'].map((value) => ({ value, label: t(`situation.view.${value}`) })))
+const viewComponent = computed(() => {
+  if (view.value === 'brief') return Brief
+  return view.value === 'manage' ? Manage : DutyView
+})
 const choose = (to: string) => (to === 'wall' ? router.push('/situation/wall') : (view.value = to))
 </script>
 
 <template>
   <component
-    :is="view === 'brief' ? Brief : view === 'manage' ? Manage : DutyView"
-    v-if="s.site && s.stats"
-    :s="s"
-    :site="s.site"
-    :stats="s.stats"
+    :is="viewComponent"
+    v-if="situation.site && situation.stats"
+    :s="situation"
+    :site="situation.site"
+    :stats="situation.stats"
   >
     <Choice :model-value="view" :options="views" :label="t('situation.view.title')" @update:model-value="choose" />
   </component>
-  <Empty v-else-if="tree.root && !s.site" :title="t('sites.unknown', { code: scope })">
+  <Empty v-else-if="tree.root && !situation.site" :title="t('sites.unknown', { code: scope })">
     <button class="link" @click="scope = ''">{{ t('top.all') }}</button>
   </Empty>
-  <Empty v-else-if="s.error" :title="s.error" />
+  <Empty v-else-if="situation.error" :title="situation.error" />
 </template>

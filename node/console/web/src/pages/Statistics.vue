@@ -18,6 +18,7 @@ import { tree } from '../tree'
 import { toBeijingTime, formatCount } from '../words/format'
 import { formatDuration } from '../words/time'
 
+/** The statistics of a period: mean times to detect, respond and close, daily counts, and counts by region and unit. */
 const { t } = useI18n()
 const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7))
 const { scope } = useScope()
@@ -27,8 +28,8 @@ const {
   error,
   busy,
 } = useLoad((o) => unwrap(client.GET('/api/v1/statistics', { ...o, params: { query: query() } })), { watch: query })
-const whole = computed(() => !scope.value || scope.value === tree.root?.site)
-const means = ['detect', 'respond', 'close'] as const
+const coversWholeTree = computed(() => !scope.value || scope.value === tree.root?.site)
+const meanTimeKinds = ['detect', 'respond', 'close'] as const
 </script>
 
 <template>
@@ -40,14 +41,14 @@ const means = ['detect', 'respond', 'close'] as const
       <template v-else-if="stats">
         <Gaps :stats />
         <dl>
-          <div v-for="m in means" :key="m">
+          <div v-for="m in meanTimeKinds" :key="m">
             <dt class="note">{{ t(`periodic.mean.${m}`, { n: formatCount(stats[m].cases) }) }}</dt>
             <dd class="title">{{ stats[m].cases ? formatDuration(stats[m].minutes * 60_000) : '–' }}</dd>
           </div>
         </dl>
         <BarChart axis :height="96" :title="t('periodic.daily')" v-bind="daily(stats)" />
         <Trend :period :scope />
-        <Indicators v-if="stats.period.kind === 'year' && whole" :period />
+        <Indicators v-if="stats.period.kind === 'year' && coversWholeTree" :period />
         <Counts :stats of="regions" :limit="25" linked live />
         <p class="note">{{ t('periodic.findings_note') }}</p>
         <Counts :stats of="units" :limit="25" linked />

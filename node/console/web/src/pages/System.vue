@@ -39,24 +39,32 @@ const { data, error, reload } = useLoad(
 )
 const sum = (values: number[]) => values.reduce((a, b) => a + b, 0)
 const daysTo = (at: string) => Math.floor((Date.parse(at) - serverTime()) / 86_400_000)
-const lifetime = (days: number) =>
+const formatLifetime = (days: number) =>
   days < 730 ? t('system.days', { n: days }) : t('system.years', { n: Math.round(days / 365) })
-const diskOf = (v: Schemas['Vitals']) => v.disk_used_bytes + v.disk_free_bytes
-const sharesOf = (v: Schemas['Vitals']) => [v.cpu, v.memory, (100 * v.disk_used_bytes) / (diskOf(v) || 1)]
+const diskSizeOf = (v: Schemas['Vitals']) => v.disk_used_bytes + v.disk_free_bytes
+const usagePercentagesOf = (v: Schemas['Vitals']) => [v.cpu, v.memory, (100 * v.disk_used_bytes) / (diskSizeOf(v) || 1)]
 
 const nodes = computed(
   () =>
     data.value?.status.cluster.nodes.map((n) => ({ ...n, vitals: data.value!.nodes.find((v) => v.node === n.name) })) ??
     [],
 )
-const sentence = computed(() => {
+function availabilityKeyOf(total: number, alive: number) {
+  if (total === 1) return 'system.one'
+  return alive === total ? 'system.all' : 'system.some'
+}
+/** `spare` is the number of voters that can fail before the site loses its quorum. */
+function quorumKeyOf(spare: number) {
+  if (spare > 0) return 'system.spare'
+  return spare < 0 ? 'system.minority' : 'system.no_spare'
+}
+const clusterSummary = computed(() => {
   const voters = nodes.value.filter((n) => n.voter)
-  const spare = voters.filter((n) => n.alive).length - Math.floor(voters.length / 2) - 1
-  const [n, on] = [nodes.value.length, nodes.value.filter((n) => n.alive).length]
-  return (
-    t(n === 1 ? 'system.one' : on === n ? 'system.all' : 'system.some', { n, on }) +
-    t(spare > 0 ? 'system.spare' : spare < 0 ? 'system.minority' : 'system.no_spare', { spare })
-  )
+  const quorum = Math.floor(voters.length / 2) + 1
+  const spare = voters.filter((n) => n.alive).length - quorum
+  const total = nodes.value.length
+  const alive = nodes.value.filter((n) => n.alive).length
+  return t(availabilityKeyOf(total, alive), { n: total, on: alive }) + t(quorumKeyOf(spare), { spare })
 })
 const findings = computed(() =>
   ['missing', 'unknown', 'met'].flatMap((state) => data.value?.findings.filter((f) => f.state === state) ?? []),
@@ -64,16 +72,17 @@ const findings = computed(() =>
 const faults = computed(() => findings.value.filter((f) => f.state === 'missing'))
 const shade = (i: number) => `color-mix(in srgb, var(--low) ${100 - 19 * i}%, var(--surface))`
 
+/** The node's queues. `numbers` holds the pending, delivered and dropped counts, in that order. */
 const queues = computed(() => {
   if (!data.value) return []
   const { pipeline, events, parent } = data.value.status
   const streams = parent ? data.value.reconciliation.lanes : []
-  const upward = [...new Set(streams.map((l) => l.class))].map((c) => {
-    const of = streams.filter((l) => l.class === c)
+  const queuesToParent = [...new Set(streams.map((l) => l.class))].map((c) => {
+    const classStreams = streams.filter((l) => l.class === c)
     return {
       what: translateValue('class', c),
       to: t('system.parent', { site: nameOf(parent!.site) }),
-      numbers: (['pending', 'delivered', 'shed'] as const).map((k) => sum(of.map((l) => l[k]))),
+      numbers: (['pending', 'delivered', 'shed'] as const).map((k) => sum(classStreams.map((l) => l[k]))),
     }
   })
   return [
@@ -82,7 +91,7 @@ const queues = computed(() => {
       to: t('system.shelf.ledger'),
       numbers: [pipeline.queued + pipeline.spooled, pipeline.committed, pipeline.shed],
     },
-    ...upward,
+    ...queuesToParent,
     ...events.classes.map((c) => ({
       what: translateValue('system.events', c.class),
       to: t('system.shelf.store'),
@@ -91,16 +100,16 @@ const queues = computed(() => {
   ]
 })
 
-const save = () =>
+const downloadDiagnostics = () =>
   download(
     `doctor-${data.value!.status.site}-${data.value!.status.node}.json`,
     new Blob([JSON.stringify(data.value, null, 2)]),
   )
-const target = ref<string>()
+const backupDirectory = ref<string>()
 const { run, busy, error: actionError } = useAction()
-async function backup() {
-  await unwrap(client.POST('/api/v1/backups', { body: { to: target.value! } }))
-  target.value = undefined
+async function createBackup() {
+  await unwrap(client.POST('/api/v1/backups', { body: { to: backupDirectory.value! } }))
+  backupDirectory.value = undefined
   toast(t('system.backed_up'))
   await reload()
 }
@@ -121,7 +130,7 @@ const queueColumns = computed(() => [
 <template>
   <SplitView :side="t('system.doctor')">
     <Tabs>
-      <button v-if="data" class="button small" @click="save">
+      <button v-if="data" class="button small" @click="downloadDiagnostics">
         <FileDown class="icon" aria-hidden="true" />
         {{ t('system.save') }}
       </button>
@@ -132,7 +141,7 @@ const queueColumns = computed(() => [
         <div class="sentence">
           <SiteIcon :nodes="nodes.length" :size="48" :state="data.status.read_only ? 'offline' : 'well'" />
           <div>
-            <h2 class="title">{{ sentence }}</h2>
+            <h2 class="title">{{ clusterSummary }}</h2>
             <p v-if="data.status.read_only" class="bad">
               {{ t('system.readonly', { why: translateServerText(data.status.read_only) }) }}
             </p>
@@ -153,12 +162,12 @@ const queueColumns = computed(() => [
             </span>
           </td>
           <template v-if="n.vitals">
-            <td v-for="(share, i) in sharesOf(n.vitals)" :key="i">
+            <td v-for="(share, i) in usagePercentagesOf(n.vitals)" :key="i">
               <span class="inline">
                 <span class="share">{{ share.toFixed(0) }}%</span>
                 <Meter :part="share / 100" :tone="share < 90 ? 'low' : 'medium'" />
                 <span v-if="i === 2" class="note">
-                  {{ formatBytes(n.vitals.disk_used_bytes) }} / {{ formatBytes(diskOf(n.vitals)) }}
+                  {{ formatBytes(n.vitals.disk_used_bytes) }} / {{ formatBytes(diskSizeOf(n.vitals)) }}
                 </span>
               </span>
             </td>
@@ -219,17 +228,17 @@ const queueColumns = computed(() => [
       <Receivers :receivers="data.status.share" />
     </template>
     <ConfirmDialog
-      v-if="target !== undefined"
+      v-if="backupDirectory !== undefined"
       :title="t('system.backup_ask')"
       :verb="t('system.backup')"
       :ready="!busy"
       :error="actionError"
-      @yes="run(backup)"
-      @no="target = undefined"
+      @yes="run(createBackup)"
+      @no="backupDirectory = undefined"
     >
       <label class="labelled">
         {{ t('system.directory') }}
-        <input v-model.trim="target" required />
+        <input v-model.trim="backupDirectory" required />
       </label>
       <Progress v-if="busy" :title="t('system.copying')" />
     </ConfirmDialog>
@@ -257,12 +266,14 @@ const queueColumns = computed(() => [
         <p v-for="c in data.certificates" :key="c.kind" class="expiry">
           {{ t(`system.of.${c.kind}`) }}
           <span class="second">{{ toBeijingTime(c.until).slice(0, 10) }}</span>
-          <span class="number" :class="daysTo(c.until) < 14 ? 'warn' : 'second'">{{ lifetime(daysTo(c.until)) }}</span>
+          <span class="number" :class="daysTo(c.until) < 14 ? 'warn' : 'second'">
+            {{ formatLifetime(daysTo(c.until)) }}
+          </span>
         </p>
       </ContentSection>
       <ContentSection :title="t('system.backups')">
         <template #end>
-          <button class="link" @click="target = data.backups[0]?.note.replace(/\/[^/]*$/, '') ?? ''">
+          <button class="link" @click="backupDirectory = data.backups[0]?.note.replace(/\/[^/]*$/, '') ?? ''">
             {{ t('system.backup') }}…
           </button>
         </template>

@@ -27,7 +27,7 @@ function edit(tenant: Partial<Tenant>) {
   editing.value = tenant
   vpcs.value = tenant.vpcs?.map((v) => ({ ...v, networks: v.networks?.join(' ') })) ?? []
 }
-const access = (draft: Tenant): Field[] => [
+const credentialFields = (draft: Tenant): Field[] => [
   { name: 'region', required: true, example: 'cn-south-1' },
   { name: 'key_id', required: true },
   { name: 'secret', type: 'password' },
@@ -41,7 +41,7 @@ const fields = (draft: Tenant): Field[] => [
   { name: 'platform', required: true },
   { name: 'unit', options: unitOptions.value },
   { name: 'provider', options: optionsOf('tenants.maker', ['alibaba', 'huawei', 'tencent']) },
-  ...(draft.provider ? access(draft) : []),
+  ...(draft.provider ? credentialFields(draft) : []),
 ]
 function save(tenant: Tenant) {
   const described = vpcs.value.map((v) => ({ ...v, vni: v.vni || 0, networks: v.networks?.match(/[^\s,，]+/g) ?? [] }))

@@ -21,27 +21,27 @@ const { t } = useI18n()
 const { filter, range } = useFilter()
 const spans = ['1h', '24h', '7d'] as const
 const span = useOneOf('span', ['24h', '1h', '7d'])
-const watches = ['event', 'weakness', 'entity', 'intel', 'endpoint'] as const
-const threats = ['malware', 'attack', 'data', 'violation'] as const
+const monitoringKinds = ['event', 'weakness', 'entity', 'intel', 'endpoint'] as const
+const threatKinds = ['malware', 'attack', 'data', 'violation'] as const
 const { data, error } = useLoad(
   async (o) => {
     const list = (query: object) =>
       unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), ...query, limit: 3 } } }))
     return {
-      watches: await Promise.all(watches.map(async (watch) => ({ watch, ...(await list({ watch })) }))),
-      threats: await Promise.all(threats.map(async (threat) => ({ threat, ...(await list({ threat })) }))),
+      watches: await Promise.all(monitoringKinds.map(async (watch) => ({ watch, ...(await list({ watch })) }))),
+      threats: await Promise.all(threatKinds.map(async (threat) => ({ threat, ...(await list({ threat })) }))),
     }
   },
   { every: 30_000, watch: () => [filter.scope, span.value] },
 )
-const to = (query: object) => ({ path: '/alerts', query: { span: span.value, ...query } })
+const alertsLink = (query: object) => ({ path: '/alerts', query: { span: span.value, ...query } })
 const levels = [3, 2, 1, 0]
 const chart = (threat: string, bars: Schemas['TriageBar'][]) => ({
   series: levels.map((i) => ({ name: t(`severity.${i + 1}`), tone: tones[i]! })),
   bars: bars.map((b, k) => ({
     label: span.value === '7d' ? toBeijingTime(b.at).slice(5, 10) : toBeijingTime(b.at).slice(11, 16),
     values: levels.map((i) => b.levels[i] ?? 0),
-    to: to({ threat, from: b.at, to: bars[k + 1]?.at }),
+    to: alertsLink({ threat, from: b.at, to: bars[k + 1]?.at }),
   })),
 })
 const title = (g: Schemas['TriageGroup']) =>
@@ -76,7 +76,7 @@ const title = (g: Schemas['TriageGroup']) =>
     <div v-if="data" class="five">
       <section v-for="w in data.watches" :key="w.watch" :class="w.watch">
         <h2 class="region">{{ t(`category.watch.${w.watch}`) }}</h2>
-        <RouterLink class="figure title" :to="to({ watch: w.watch })">{{ formatCount(w.total) }}</RouterLink>
+        <RouterLink class="figure title" :to="alertsLink({ watch: w.watch })">{{ formatCount(w.total) }}</RouterLink>
         <p v-if="!w.total" class="note">{{ t('threats.quiet') }}</p>
         <RouterLink v-for="g in w.groups" :key="g.id" class="newest" :to="`/alerts/${g.id}`">
           <p class="clip" :title="title(g)">{{ title(g) }}</p>
@@ -90,7 +90,7 @@ const title = (g: Schemas['TriageGroup']) =>
     <div class="four">
       <section v-for="s in data?.threats" :key="s.threat" :class="s.threat">
         <BarChart :title="t(`category.threat.${s.threat}`)" v-bind="chart(s.threat, s.bars)" :height="110" axis>
-          <RouterLink class="figure" :to="to({ threat: s.threat })">{{ formatCount(s.total) }}</RouterLink>
+          <RouterLink class="figure" :to="alertsLink({ threat: s.threat })">{{ formatCount(s.total) }}</RouterLink>
         </BarChart>
       </section>
     </div>

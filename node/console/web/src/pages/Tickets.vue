@@ -32,7 +32,7 @@ const list = useListing(() => 'ticket')
 const caseDetails = provideCaseDetails(() => number)
 watch([() => caseDetails.view?.stage.en, () => caseDetails.view?.reach?.state], list.refresh) // keep the list consistent with the open ticket
 const opening = ref(false)
-const { data: owned } = useLoad(async (o) =>
+const { data: ownAssets } = useLoad(async (o) =>
   hasRight('own') ? unwrap(client.GET('/api/v1/assets/mine', o)) : undefined,
 )
 const { data: clouds } = useLoad(async (o) =>
@@ -40,11 +40,13 @@ const { data: clouds } = useLoad(async (o) =>
 )
 
 /** Reports whether the next step is the user's: a unit does the fix, and the centre does everything else. */
-const mine = (c: Row) => !c.closed && (isUndelivered(c) || (c.stage.en === 'fix') !== isStaff())
-const ends = (c: Row) => Date.parse(c.urgent?.due ?? '') || Number.MAX_SAFE_INTEGER
-const rows = computed(() => list.rows.toSorted((a, b) => Number(mine(b)) - Number(mine(a)) || ends(a) - ends(b)))
-const waiting = computed(() => rows.value.filter(mine))
-const first = computed(() =>
+const isUsersTurn = (c: Row) => !c.closed && (isUndelivered(c) || (c.stage.en === 'fix') !== isStaff())
+const dueTimeOf = (c: Row) => Date.parse(c.urgent?.due ?? '') || Number.MAX_SAFE_INTEGER
+const rows = computed(() =>
+  list.rows.toSorted((a, b) => Number(isUsersTurn(b)) - Number(isUsersTurn(a)) || dueTimeOf(a) - dueTimeOf(b)),
+)
+const waiting = computed(() => rows.value.filter(isUsersTurn))
+const nextDeadline = computed(() =>
   !isStaff() && waiting.value[0]?.urgent?.due
     ? deadlineStatus(deadlineTimesOf(waiting.value[0].urgent), now.value)
     : undefined,
@@ -52,13 +54,16 @@ const first = computed(() =>
 
 const linkTo = (c: Row) => ({ path: casePath(c), query: route.query })
 const show = (c?: Row) => c && router.replace(linkTo(c))
-const step = (by: number) => show(rows.value[rows.value.findIndex((c) => c.number === number) + by])
-watch([rows, () => number, phone], () => number || phone.value || show(rows.value[0]))
+const moveSelection = (by: number) => show(rows.value[rows.value.findIndex((c) => c.number === number) + by])
+// Except on a phone, the first ticket opens when none is open.
+watch([rows, () => number, phone], () => {
+  if (!number && !phone.value) return show(rows.value[0])
+})
 useKeys([
-  { keys: ['j'], labelKey: 'keys.next', handler: () => step(1) },
-  { keys: ['k'], labelKey: 'keys.previous', handler: () => step(-1) },
+  { keys: ['j'], labelKey: 'keys.next', handler: () => moveSelection(1) },
+  { keys: ['k'], labelKey: 'keys.previous', handler: () => moveSelection(-1) },
 ])
-const standing = (c: Row) =>
+const describeStatus = (c: Row) =>
   joinParts(
     isStaff() && c.unit?.name,
     heading(c.stage),
@@ -86,13 +91,13 @@ const standing = (c: Row) =>
             {{ t(isStaff() ? 'tickets.open' : 'tickets.for_unit', isStaff() ? list.page.open : waiting.length) }}
           </span>
           <i18n-t
-            v-if="first"
+            v-if="nextDeadline"
             tag="span"
-            :keypath="first.state === 'over' ? 'warnings.over' : 'warnings.left'"
+            :keypath="nextDeadline.state === 'over' ? 'warnings.over' : 'warnings.left'"
             scope="global"
           >
             <template #time>
-              <span :class="{ bad: first.red }">{{ formatDuration(first.ms) }}</span>
+              <span :class="{ bad: nextDeadline.red }">{{ formatDuration(nextDeadline.ms) }}</span>
             </template>
           </i18n-t>
         </h1>
@@ -121,8 +126,8 @@ const standing = (c: Row) =>
           <Check v-if="c.closed" class="icon second" aria-hidden="true" />
           <SeverityIcon v-else :severity="c.severity ?? 4" />
           <div>
-            <component :is="mine(c) ? 'b' : 'span'" class="prose">{{ c.title }}</component>
-            <p class="note" :class="{ bad: c.urgent?.state === 'overdue' }">{{ standing(c) }}</p>
+            <component :is="isUsersTurn(c) ? 'b' : 'span'" class="prose">{{ c.title }}</component>
+            <p class="note" :class="{ bad: c.urgent?.state === 'overdue' }">{{ describeStatus(c) }}</p>
             <p v-if="!c.closed && isUndelivered(c)" class="note bad">{{ t('tickets.reach.missed') }}</p>
           </div>
         </RouterLink>
@@ -130,13 +135,13 @@ const standing = (c: Row) =>
         <ContentSection v-if="clouds?.tenants.length">
           <RouterLink to="/me/clouds">{{ t('clouds.mine') }}</RouterLink>
         </ContentSection>
-        <ContentSection v-if="owned?.total" :title="t('tickets.assets')" :note="String(owned.total)">
-          <p v-for="{ asset } in owned.assets" :key="asset.id" class="spread">
+        <ContentSection v-if="ownAssets?.total" :title="t('tickets.assets')" :note="String(ownAssets.total)">
+          <p v-for="{ asset } in ownAssets.assets" :key="asset.id" class="spread">
             <span class="clip" :title="joinParts(asset.name, asset.system, asset.place)">{{ asset.name }}</span>
             <span class="note">{{ asset.ip }}</span>
           </p>
-          <p v-if="owned.total > owned.assets.length" class="note">
-            {{ t('word.more', { n: owned.total - owned.assets.length }) }}
+          <p v-if="ownAssets.total > ownAssets.assets.length" class="note">
+            {{ t('word.more', { n: ownAssets.total - ownAssets.assets.length }) }}
           </p>
         </ContentSection>
       </nav>

@@ -34,15 +34,16 @@ const name = useParam('source')
 const chosen = computed(() => data.value?.sources.find((s) => s.name === name.value))
 const enabling = ref<Source>()
 const editing = ref<Partial<Settings>>()
+/** Returns a source's translated title, or else its own. `translateValue` returns the name if it has no translation. */
 const titleOf = (s: Source) =>
   translateValue('updates.titles', s.name) === s.name ? (s.title ?? s.name) : translateValue('updates.titles', s.name)
 const licenceOf = (s: Source) =>
   translateValue('updates.terms', s.name) === s.name ? s.licence : translateValue('updates.terms', s.name)
-const at = (source: string) => ({ params: { path: { name: source } } })
+const sourceParams = (source: string) => ({ params: { path: { name: source } } })
 const save = ({ name: source, ...body }: Settings) =>
-  unwrap(client.POST('/api/v1/updates/sources/{name}', { ...at(source), body }))
-const remove = () => unwrap(client.DELETE('/api/v1/updates/sources/{name}', at(editing.value!.name!)))
-const contentOf = (s: Source) =>
+  unwrap(client.POST('/api/v1/updates/sources/{name}', { ...sourceParams(source), body }))
+const remove = () => unwrap(client.DELETE('/api/v1/updates/sources/{name}', sourceParams(editing.value!.name!)))
+const contentLinkOf = (s: Source) =>
   s.kind === 'indicators'
     ? { path: '/intel', query: { source: s.name } }
     : addressOf({ ...s, issuer: tree.root?.site ?? '' })
@@ -52,9 +53,9 @@ function fields(): Field[] {
     value,
     label: t(`updates.kind.${value}`),
   }))
-  const fresh = !editing.value?.name
+  const isNew = !editing.value?.name
   const list: Field[] = [
-    { name: 'url', wide: true, required: fresh, example: fresh ? 'https://' : t('updates.form.stays') },
+    { name: 'url', wide: true, required: isNew, example: isNew ? 'https://' : t('updates.form.stays') },
     { name: 'hours', type: 'number', required: true },
     { name: 'proxy', example: 'http://' },
     { name: 'user' },
@@ -62,7 +63,7 @@ function fields(): Field[] {
     { name: 'roots', type: 'long' },
     { name: 'at_once', type: 'checkbox' },
   ]
-  if (fresh)
+  if (isNew)
     return [
       { name: 'name', required: true, example: 'provincial-cert' },
       { name: 'kind', required: true, options: kinds },
@@ -73,16 +74,16 @@ function fields(): Field[] {
     : list
 }
 
-async function turn(s: Source, enabled: boolean) {
+async function setEnabled(s: Source, enabled: boolean) {
   await save({ name: s.name, enabled })
   enabling.value = undefined
   await reload()
 }
 
-async function pull(s: Source, shrink = false) {
+async function pull(s: Source, acceptShrinkage = false) {
   name.value = s.name
   const result = await unwrap(
-    client.POST('/api/v1/updates/sources/{name}/pull', { ...at(s.name), body: { shrink } }),
+    client.POST('/api/v1/updates/sources/{name}/pull', { ...sourceParams(s.name), body: { shrink: acceptShrinkage } }),
   ).finally(reload)
   if (result.state !== 'failed') toast(resultOf(result))
 }
@@ -130,7 +131,11 @@ const columns = computed(() => [
       </td>
       <td v-if="hasRight('issue')" @click.stop>
         <span class="inline">
-          <button class="button small" :disabled="busy" @click="s.enabled ? run(() => turn(s, false)) : (enabling = s)">
+          <button
+            class="button small"
+            :disabled="busy"
+            @click="s.enabled ? run(() => setEnabled(s, false)) : (enabling = s)"
+          >
             {{ t(s.enabled ? 'updates.disable' : 'updates.enable') }}
           </button>
           <button v-if="s.enabled" class="button small" :disabled="busy || s.running" @click="run(() => pull(s))">
@@ -150,7 +155,7 @@ const columns = computed(() => [
       :verb="t('updates.enable')"
       :ready="!busy"
       :error="actionError"
-      @yes="run(() => turn(enabling!, true))"
+      @yes="run(() => setEnabled(enabling!, true))"
       @no="enabling = undefined"
     />
     <Edit
@@ -175,7 +180,7 @@ const columns = computed(() => [
         <dl v-if="chosen.updated">
           <dt>{{ t('updates.in_force') }}</dt>
           <dd>
-            <RouterLink :to="contentOf(chosen)">
+            <RouterLink :to="contentLinkOf(chosen)">
               {{ t('updates.entries', { n: formatCount(chosen.entries), at: formatMinute(chosen.updated) }) }}
             </RouterLink>
           </dd>

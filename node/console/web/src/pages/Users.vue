@@ -28,11 +28,11 @@ import Visitors from './people/Visitors.vue'
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const find = useParam('q')
-const all = useParam('all')
+const searchText = useParam('q')
+const showsAll = useParam('all')
 const editing = ref<'new' | 'chosen'>()
-const first = ref<Schemas['FirstPassword']>()
-const few = 10
+const initialPassword = ref<Schemas['FirstPassword']>()
+const collapsedRowCount = 10
 
 const { data, error, reload } = useLoad(
   (o) =>
@@ -44,21 +44,21 @@ const { data, error, reload } = useLoad(
   { every: 10_000 },
 )
 const users = computed(() => data.value?.[0] ?? [])
-const list = computed(() => data.value?.[1])
+const roleList = computed(() => data.value?.[1])
 const groups = computed(() => data.value?.[2] ?? [])
 const chosen = computed(() => users.value.find((u) => String(u.number) === route.params.number))
 const grantable = computed(
-  () => list.value?.roles.map((r) => r.role).filter((r) => r !== 'security' && r !== 'auditor') ?? [],
+  () => roleList.value?.roles.map((r) => r.role).filter((r) => r !== 'security' && r !== 'auditor') ?? [],
 )
 const builtIn = computed(() =>
-  grantable.value.filter((role) => !list.value?.roles.find((r) => r.role === role)?.custom),
+  grantable.value.filter((role) => !roleList.value?.roles.find((r) => r.role === role)?.custom),
 )
-const holders = (role: string) =>
+const countHolders = (role: string) =>
   users.value.filter((u) => u.roles.includes(role) && !u.stopped && !past(u.until)).length
-const thin = computed(() => exclusiveRoles.filter((o) => holders(o) < 2))
+const understaffedRoles = computed(() => exclusiveRoles.filter((o) => countHolders(o) < 2))
 
 /** Returns the status of an account. A lower rank needs attention sooner. */
-function standing(u: User): { text: string; rank: number; tone?: string } {
+function accountStatusOf(u: User): { text: string; rank: number; tone?: string } {
   if (u.stopped) return { text: t('users.stopped', { why: u.stopped }), rank: 4 }
   if (past(u.until)) return { text: t('users.ended', { at: formatTime(u.until!) }), rank: 4 }
   if (u.unused) return { text: t('users.unused'), rank: 0, tone: 'bad' }
@@ -77,15 +77,15 @@ const found = computed(() =>
       [u.name, u.full, u.unit, rolesOf(u.roles), ...u.groups]
         .join(' ')
         .toLowerCase()
-        .includes(find.value.toLowerCase()),
+        .includes(searchText.value.toLowerCase()),
     )
-    .map((u) => ({ ...u, ...standing(u) }))
+    .map((u) => ({ ...u, ...accountStatusOf(u) }))
     .sort((a, b) => a.rank - b.rank),
 )
 
 const choose = (u: User) => router.replace({ path: `/admin/users/${u.number}`, query: route.query })
-function changed(made?: Schemas['FirstPassword']) {
-  if (made?.password) first.value = made
+function handleChange(made?: Schemas['FirstPassword']) {
+  if (made?.password) initialPassword.value = made
   editing.value = undefined
   void reload()
 }
@@ -107,7 +107,7 @@ const columns = computed(() => [
         <span class="acts">
           <span class="filter">
             <Search class="icon" aria-hidden="true" />
-            <input v-model="find" :placeholder="t('users.find')" :aria-label="t('users.find')" />
+            <input v-model="searchText" :placeholder="t('users.find')" :aria-label="t('users.find')" />
           </span>
           <button v-if="hasRight('users')" class="button small" @click="editing = 'new'">
             <UserPlus class="icon" aria-hidden="true" />
@@ -116,20 +116,20 @@ const columns = computed(() => [
         </span>
       </Tabs>
       <ErrorMessage :text="error" />
-      <template v-if="list">
+      <template v-if="roleList">
         <header class="head">
           <h2 class="region">{{ t('users.title') }}</h2>
           <span class="note">
             {{ t('users.people', { n: users.length, on: users.filter((u) => u.sessions).length }) }}
           </span>
-          <button v-if="found.length > few" class="link end" @click="all = all ? '' : '1'">
-            {{ all ? t('word.less') : t('users.more', { n: found.length - few }) }}
+          <button v-if="found.length > collapsedRowCount" class="link end" @click="showsAll = showsAll ? '' : '1'">
+            {{ showsAll ? t('word.less') : t('users.more', { n: found.length - collapsedRowCount }) }}
           </button>
         </header>
         <DataTable
           v-slot="{ row: u }"
           :columns
-          :rows="all ? found : found.slice(0, few)"
+          :rows="showsAll ? found : found.slice(0, collapsedRowCount)"
           row-key="number"
           :selected="(u) => chosen?.number === u.number"
           focusable
@@ -144,18 +144,21 @@ const columns = computed(() => [
           <td class="number" :class="u.tone ?? 'second'">{{ u.text }}</td>
         </DataTable>
         <p v-if="!found.length" class="nothing">{{ t('users.nobody') }}</p>
-        <RoleMatrix :list="list" :holders="holders" />
-        <SiteRoles :list="list" :holders="holders" @changed="reload" />
+        <RoleMatrix :list="roleList" :holders="countHolders" />
+        <SiteRoles :list="roleList" :holders="countHolders" @changed="reload" />
         <Groups :groups="groups" :users="users" :roles="grantable" @changed="reload" />
         <Visitors v-if="tree.root?.parent" :parent="tree.root.parent" :roles="builtIn" />
       </template>
     </div>
     <div class="side">
-      <div v-if="first" class="block">
-        <Secret :title="t('users.first', { name: displayName(first.user) })" :lines="[first.password]" />
+      <div v-if="initialPassword" class="block">
+        <Secret
+          :title="t('users.first', { name: displayName(initialPassword.user) })"
+          :lines="[initialPassword.password]"
+        />
       </div>
-      <UserPanel v-if="chosen" :key="chosen.number" :user="chosen" @changed="changed" @edit="editing = 'chosen'" />
-      <Requests v-if="list" @changed="reload">
+      <UserPanel v-if="chosen" :key="chosen.number" :user="chosen" @changed="handleChange" @edit="editing = 'chosen'" />
+      <Requests v-if="roleList" @changed="reload">
         <section class="block">
           <header class="head">
             <h2 class="region">{{ t('users.apart') }}</h2>
@@ -167,11 +170,11 @@ const columns = computed(() => [
               <span>{{ rolesOf([o]) }}</span>
             </template>
           </p>
-          <p :class="thin.length ? 'warn' : 'second'">
-            {{ thin.length ? t('users.thin', { roles: rolesOf(thin) }) : t('users.manned') }}
+          <p :class="understaffedRoles.length ? 'warn' : 'second'">
+            {{ understaffedRoles.length ? t('users.thin', { roles: rolesOf(understaffedRoles) }) : t('users.manned') }}
           </p>
         </section>
-        <LoginRules :list="list" @changed="reload" />
+        <LoginRules :list="roleList" @changed="reload" />
       </Requests>
     </div>
     <UserForm
@@ -179,7 +182,7 @@ const columns = computed(() => [
       :user="editing === 'chosen' ? chosen : undefined"
       :roles="grantable"
       :groups="groups.map((g) => g.name)"
-      @done="changed"
+      @done="handleChange"
     />
   </div>
 </template>

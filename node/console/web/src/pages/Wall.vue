@@ -27,11 +27,11 @@ import { formatTime, formatCount } from '../words/format'
 const { t } = useI18n()
 useDark()
 useSharedPolling()
-const s = useSituation()
+const situation = useSituation()
 
-const fit = () => Math.min(innerWidth / 1280, innerHeight / 720)
-const scale = ref(fit())
-const resize = () => (scale.value = fit())
+const scaleToFit = () => Math.min(innerWidth / 1280, innerHeight / 720)
+const scale = ref(scaleToFit())
+const resize = () => (scale.value = scaleToFit())
 addEventListener('resize', resize)
 onBeforeUnmount(() => removeEventListener('resize', resize))
 
@@ -48,47 +48,53 @@ if (session.me?.roles.join() === 'leader')
     <div class="wall" :class="{ stale: live.broken }" :style="{ zoom: scale, translate: shift }">
       <div class="first">
         <RouterLink class="plain inline" to="/situation" :aria-label="t('wall.back')"><Mark /></RouterLink>
-        <h1 v-if="live.broken || s.error" class="title bad" role="alert">
-          {{ live.broken ? t('top.broken', { at: formatTime(live.last) }) : s.error }}
+        <h1 v-if="live.broken || situation.error" class="title bad" role="alert">
+          {{ live.broken ? t('top.broken', { at: formatTime(live.last) }) : situation.error }}
         </h1>
-        <Sentence v-else :s="s" />
+        <Sentence v-else :s="situation" />
         <Clock class="title time" />
       </div>
-      <template v-if="s.site && s.stats">
+      <template v-if="situation.site && situation.stats">
         <dl>
           <dt>{{ t('places.load') }}</dt>
           <dd>
-            <b>{{ formatCount(s.hour) }}</b>
-            <p>{{ s.limits }}</p>
+            <b>{{ formatCount(situation.hour) }}</b>
+            <p>{{ situation.limits }}</p>
           </dd>
-          <template v-if="!s.zoned">
+          <template v-if="!situation.zoned">
             <dt>{{ t('wall.online') }}</dt>
             <dd>
-              <b>{{ s.site.children.filter((c) => c.link === 'online').length }}</b>
-              <span class="of">/{{ s.site.children.length }}</span>
+              <b>{{ situation.site.children.filter((c) => c.link === 'online').length }}</b>
+              <span class="of">/{{ situation.site.children.length }}</span>
             </dd>
           </template>
-          <template v-if="s.median !== undefined">
+          <template v-if="situation.median !== undefined">
             <dt>{{ t('wall.median') }}</dt>
             <dd>
-              <b>{{ formatCount(s.median) }}</b>
+              <b>{{ formatCount(situation.median) }}</b>
               ms
             </dd>
           </template>
         </dl>
-        <div class="where" :class="{ mapped: s.land && !s.zoned }">
-          <LandMap v-if="s.land && !s.zoned" :land="s.land" :site="s.site" :places="s.places" :pulses="s.pulses" />
-          <TierDiagram v-else :site="s.site" :places="s.places" :pulses="s.pulses" />
-          <HourlyAlerts class="hours" :stats="s.stats" :height="50" />
+        <div class="where" :class="{ mapped: situation.land && !situation.zoned }">
+          <LandMap
+            v-if="situation.land && !situation.zoned"
+            :land="situation.land"
+            :site="situation.site"
+            :places="situation.places"
+            :pulses="situation.pulses"
+          />
+          <TierDiagram v-else :site="situation.site" :places="situation.places" :pulses="situation.pulses" />
+          <HourlyAlerts class="hours" :stats="situation.stats" :height="50" />
         </div>
-        <NeedList class="who" :needs="s.needs" />
-        <div class="newest"><Latest :alerts="s.latest.slice(0, 5)" :zoned="s.zoned" discreet /></div>
+        <NeedList class="who" :needs="situation.needs" />
+        <div class="newest"><Latest :alerts="situation.latest.slice(0, 5)" :zoned="situation.zoned" discreet /></div>
         <section>
           <h2 class="spread">
             <b>{{ t('situation.levels') }}</b>
             <span class="second">{{ t('search.span.24h') }}</span>
           </h2>
-          <Levels :stats="s.stats" />
+          <Levels :stats="situation.stats" />
         </section>
       </template>
     </div>

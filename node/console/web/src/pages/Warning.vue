@@ -37,27 +37,31 @@ const { t } = useI18n()
 const caseDetails = provideCaseDetails(() => number)
 const { site } = useScope()
 const receivers = computed(() => receiversAt(site.value, caseDetails.view))
-const silent = computed(() => receivers.value.filter((r) => !r.confirmed).map((r) => r.name))
-const left = computed(() => Date.parse(caseDetails.view?.confirm_by ?? '') - now.value)
-const issued = computed(() => caseDetails.view?.reports?.at(-1))
+const unconfirmedNames = computed(() => receivers.value.filter((r) => !r.confirmed).map((r) => r.name))
+const confirmMsLeft = computed(() => Date.parse(caseDetails.view?.confirm_by ?? '') - now.value)
+const latestReport = computed(() => caseDetails.view?.reports?.at(-1))
 const draft = computed(() => caseDetails.view?.forms?.[0])
 const hasDone = (task: string) => (r: { done?: string[] }) => r.done?.includes(task)
 
-const propose = computed(() => (caseDetails.view?.active ? caseDetails.offered('warning proposed') : undefined))
-const next = computed(
+const proposalOffer = computed(() => (caseDetails.view?.active ? caseDetails.offered('warning proposed') : undefined))
+const primaryOffer = computed(
   () =>
     caseDetails.offered('confirmed') ??
     nextStep(caseDetails.view!)?.offer ??
-    caseDetails.offered(silent.value.length ? 'reminded' : 'warning issued'),
+    caseDetails.offered(unconfirmedNames.value.length ? 'reminded' : 'warning issued'),
 )
 
 /** When the plan requires a proposal first, proposing the colour already in force proposes the end of the warning. */
-function clear(v: View) {
-  const proposal = { ...propose.value!, ask: [], entry: { what: 'warning proposed', said: { colour: v.colour!.en } } }
+function endWarning(v: View) {
+  const proposal = {
+    ...proposalOffer.value!,
+    ask: [],
+    entry: { what: 'warning proposed', said: { colour: v.colour!.en } },
+  }
   const offer = caseDetails.offered('warning cleared')
   caseDetails.begin(offer ?? proposal, undefined, offer ? undefined : t('warnings.propose_end'))
 }
-const listOf = (v: View) =>
+const listCrumbOf = (v: View) =>
   v.kind === 'period'
     ? { text: t('warnings.periods'), to: '/warnings/periods' }
     : { text: t('rail.warnings'), to: '/warnings' }
@@ -65,7 +69,7 @@ const listOf = (v: View) =>
 
 <template>
   <CasePage v-slot="{ view }">
-    <Heading :title="view.title" :crumbs="[listOf(view), { text: view.number }]">
+    <Heading :title="view.title" :crumbs="[listCrumbOf(view), { text: view.number }]">
       <template #sign><LevelFlag v-if="view.level" :level="view.level.rank" warning /></template>
       <template #tags>
         <span class="tag">{{ daysOf(view) || levelOf(view.level) }}</span>
@@ -76,24 +80,27 @@ const listOf = (v: View) =>
           view.active && view.level && view.sent
             ? t('warnings.since', { at: formatMinute(view.sent) })
             : heading(view.stage),
-          receivers.length && t('warnings.confirmed', { n: receivers.length - silent.length, all: receivers.length }),
+          receivers.length &&
+            t('warnings.confirmed', { n: receivers.length - unconfirmedNames.length, all: receivers.length }),
         )
       }}
-      <template v-if="silent.length && (!view.closed || view.kind === 'warning')">
+      <template v-if="unconfirmedNames.length && (!view.closed || view.kind === 'warning')">
         ·
-        <b>{{ t('warnings.silent', { names: formatNames(silent, 2) }) }}</b>
-        <span v-if="left" :class="{ bad: left < 0 }">
-          {{ t(left < 0 ? 'warnings.over' : 'warnings.left', { time: formatDuration(Math.abs(left)) }) }}
+        <b>{{ t('warnings.silent', { names: formatNames(unconfirmedNames, 2) }) }}</b>
+        <span v-if="confirmMsLeft" :class="{ bad: confirmMsLeft < 0 }">
+          {{
+            t(confirmMsLeft < 0 ? 'warnings.over' : 'warnings.left', { time: formatDuration(Math.abs(confirmMsLeft)) })
+          }}
         </span>
       </template>
       <template #end>
-        <Print v-if="issued" :number :paper="issued.id" />
-        <template v-if="propose">
-          <button class="button" @click="caseDetails.begin(propose, undefined, t('warnings.change'))">
+        <Print v-if="latestReport" :number :paper="latestReport.id" />
+        <template v-if="proposalOffer">
+          <button class="button" @click="caseDetails.begin(proposalOffer, undefined, t('warnings.change'))">
             <ArrowUpNarrowWide class="icon" aria-hidden="true" />
             {{ t('warnings.change') }}…
           </button>
-          <button class="button" @click="clear(view)">
+          <button class="button" @click="endWarning(view)">
             <FlagOff class="icon" aria-hidden="true" />
             {{ t('warnings.clear') }}…
           </button>
@@ -111,22 +118,24 @@ const listOf = (v: View) =>
             {{ t('cases.verb.public drafted') }}…
           </button>
         </More>
-        <button v-if="next" class="button main" @click="caseDetails.begin(next)">{{ verbOf(next) }}…</button>
+        <button v-if="primaryOffer" class="button main" @click="caseDetails.begin(primaryOffer)">
+          {{ verbOf(primaryOffer) }}…
+        </button>
       </template>
     </Heading>
     <div class="case-columns">
       <div tabindex="0">
         <ContentSection
-          v-if="issued || draft"
+          v-if="latestReport || draft"
           :title="t('warnings.content')"
-          :note="issued ? t('cases.paper.version', { n: issued.version }) : t('cases.paper.draft')"
+          :note="latestReport ? t('cases.paper.version', { n: latestReport.version }) : t('cases.paper.draft')"
         >
           <template #end>
-            <RouterLink v-if="!issued && draft" class="link" :to="formAddress(view, draft.name.en)">
+            <RouterLink v-if="!latestReport && draft" class="link" :to="formAddress(view, draft.name.en)">
               {{ t('cases.paper.go_on') }}
             </RouterLink>
           </template>
-          <Fields :fields="(issued ?? draft)!.fields" />
+          <Fields :fields="(latestReport ?? draft)!.fields" />
         </ContentSection>
         <ContentSection v-if="view.text" :title="t(`cases.about.${view.kind}`)">
           <p class="prose">{{ view.text }}</p>

@@ -32,7 +32,7 @@ const { site } = useScope()
 const selections = ['all', 'unsafe', 'unreachable'] as const
 const only = useOneOf('only', selections)
 const q = useParam('q')
-const size = 100
+const pageSize = 100
 const scope = computed(() => site.value?.site)
 const offset = useOffset(() => [q.value, only.value, scope.value])
 const query = () => ({
@@ -40,7 +40,7 @@ const query = () => ({
   q: q.value,
   only: only.value === 'all' ? undefined : only.value,
   offset: offset.value,
-  limit: size,
+  limit: pageSize,
 })
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/websites', { ...o, params: { query: query() } })),
@@ -51,16 +51,16 @@ const editing = ref<Partial<Schemas['WebsiteEntry']>>()
 const checkingUrl = ref(false)
 const rows = computed(() => data.value?.rows.map((r) => ({ ...r, key: `${r.owner}/${r.id}` })) ?? [])
 const chosen = useSelectedRow('website', () => rows.value.map((r) => r.key))
-const panel = computed(() => chosen.value && hasRight('alerts'))
+const showsPanel = computed(() => chosen.value && hasRight('alerts'))
 const columns = computed(() => [
   t('websites.website'),
-  !panel.value && { label: t('websites.entry.unit'), width: '180px' },
+  !showsPanel.value && { label: t('websites.entry.unit'), width: '180px' },
   { label: t('websites.safety'), width: '180px' },
   { label: t('websites.availability'), width: '128px' },
   { label: t('websites.day'), width: '180px' },
-  !panel.value && { label: t('websites.month'), width: '128px', number: true },
-  !panel.value && { label: t('websites.took'), width: '128px', number: true },
-  !panel.value && { label: t('websites.until'), width: '128px', number: true },
+  !showsPanel.value && { label: t('websites.month'), width: '128px', number: true },
+  !showsPanel.value && { label: t('websites.took'), width: '128px', number: true },
+  !showsPanel.value && { label: t('websites.until'), width: '128px', number: true },
 ])
 </script>
 
@@ -98,7 +98,7 @@ const columns = computed(() => [
         <button>{{ r.name || r.id }}</button>
         <p class="note">{{ r.id }} · {{ r.url }}</p>
       </td>
-      <td v-if="!panel" class="second">
+      <td v-if="!showsPanel" class="second">
         {{ r.unit }}
         <p class="note">{{ t('websites.entered', { site: nameOf(r.owner) }) }}</p>
       </td>
@@ -117,16 +117,16 @@ const columns = computed(() => [
         </p>
       </td>
       <td><Uptime :hours="r.hours" /></td>
-      <template v-if="!panel">
+      <template v-if="!showsPanel">
         <td class="number">{{ available(r) }}</td>
         <td class="number second">{{ r.took_ns ? `${millis(r.took_ns)} ms` : '—' }}</td>
         <td class="number second">{{ r.certificate_until ? dayOf(r.certificate_until) : '—' }}</td>
       </template>
     </DataTable>
-    <Pager v-model="offset" :total="data?.matching ?? 0" :size="size" />
+    <Pager v-model="offset" :total="data?.matching ?? 0" :size="pageSize" />
     <WebsiteForm v-if="editing" :entry="editing" @done="reload" @removed="chosen = ''" @close="editing = undefined" />
     <UrlCheck v-if="checkingUrl" @close="checkingUrl = false" />
-    <template v-if="panel" #side>
+    <template v-if="showsPanel" #side>
       <WebsitePanel :key="chosen" :which="chosen" @edit="editing = $event" @close="chosen = ''" />
     </template>
   </SplitView>

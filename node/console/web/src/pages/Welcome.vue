@@ -18,34 +18,34 @@ import Secret from './people/Secret.vue'
 /** Makes the user set a password and a second factor before anything else. It is reached from a single-use link or at the first login. */
 const { t } = useI18n()
 const router = useRouter()
-const entered = ref(false)
-const over = ref(false)
-const codes = ref<string[]>([])
+const loggedIn = ref(false)
+const linkExpired = ref(false)
+const recoveryCodes = ref<string[]>([])
 const todo = computed(() => session.me?.todo ?? [])
-const now = computed(() => todo.value[0] ?? 'go')
+const currentStep = computed(() => todo.value[0] ?? 'go')
 const steps = ['password', 'factor', 'go']
-const done = (step: string) => step !== 'go' && !todo.value.includes(step)
+const isDone = (step: string) => step !== 'go' && !todo.value.includes(step)
 
-const { data: glimpse } = useLoad(
-  async (o) => (entered.value && session.me ? unwrap(client.GET('/api/v1/me/glimpse', o)) : undefined),
+const { data: treePreview } = useLoad(
+  async (o) => (loggedIn.value && session.me ? unwrap(client.GET('/api/v1/me/glimpse', o)) : undefined),
   {
     every: 2000,
-    watch: () => entered.value,
+    watch: () => loggedIn.value,
   },
 )
-const tree = computed(() => ((glimpse.value?.sites.length ?? 0) > 1 ? glimpse.value : undefined))
-const { data: setup, busy } = useLoad(async (o) => (entered.value && !todo.value.length ? loadSetup(o) : undefined), {
-  watch: () => [entered.value, now.value],
+const tree = computed(() => ((treePreview.value?.sites.length ?? 0) > 1 ? treePreview.value : undefined))
+const { data: setup, busy } = useLoad(async (o) => (loggedIn.value && !todo.value.length ? loadSetup(o) : undefined), {
+  watch: () => [loggedIn.value, currentStep.value],
 })
 /** Whether this is a site without children whose setup checklist is incomplete. It is assumed to be until that is known. */
-const fresh = computed(() => hasRight('system') && !tree.value && (busy.value || !setup.value?.complete))
+const needsSetup = computed(() => hasRight('system') && !tree.value && (busy.value || !setup.value?.complete))
 
 onMounted(async () => {
   const link = location.hash.slice(1)
   await router.replace('/welcome') // remove the single-use link from the URL
-  if (link) await unwrap(client.POST('/api/v1/login/link', { body: { link } })).catch(() => (over.value = true))
-  entered.value = !!(await refreshSession())?.todo.length
-  if (!entered.value && !over.value) await router.replace(home())
+  if (link) await unwrap(client.POST('/api/v1/login/link', { body: { link } })).catch(() => (linkExpired.value = true))
+  loggedIn.value = !!(await refreshSession())?.todo.length
+  if (!loggedIn.value && !linkExpired.value) await router.replace(home())
 })
 </script>
 
@@ -60,7 +60,7 @@ onMounted(async () => {
       />
       <BeaconArtwork v-else :title="t('motto')" :help="session.me ? t('purpose', { site: session.me.site }) : ''" />
     </template>
-    <div v-if="entered && session.me">
+    <div v-if="loggedIn && session.me">
       <h1>{{ t(`welcome.left${todo.length}`) }}</h1>
       <p class="second">
         {{ t('welcome.who') }}
@@ -70,49 +70,59 @@ onMounted(async () => {
         <li
           v-for="(step, i) in steps"
           :key="step"
-          :class="{ done: done(step) }"
-          :aria-current="now === step ? 'step' : undefined"
+          :class="{ done: isDone(step) }"
+          :aria-current="currentStep === step ? 'step' : undefined"
         >
           <i aria-hidden="true">
-            <Check v-if="done(step)" class="icon" />
+            <Check v-if="isDone(step)" class="icon" />
             <template v-else>{{ i + 1 }}</template>
           </i>
           <h2>{{ t(`welcome.${step}`) }}</h2>
           <template v-if="step === 'password'">
-            <NewPassword v-if="now === step" />
+            <NewPassword v-if="currentStep === step" />
             <p v-else class="second">
               {{ session.me.source ? t(`users.source.${session.me.source}`) : t('welcome.set', session.me.rules) }}
             </p>
           </template>
           <template v-else-if="step === 'factor'">
-            <Secret v-if="codes.length" :title="t('welcome.recovery_help')" :lines="codes" />
-            <BindFactor v-else-if="now === step" @bound="codes = $event" />
+            <Secret v-if="recoveryCodes.length" :title="t('welcome.recovery_help')" :lines="recoveryCodes" />
+            <BindFactor v-else-if="currentStep === step" @bound="recoveryCodes = $event" />
           </template>
           <p v-else class="go">
-            <button v-if="fresh" class="button main" :disabled="now !== step" @click="router.replace('/setup')">
+            <button
+              v-if="needsSetup"
+              class="button main"
+              :disabled="currentStep !== step"
+              @click="router.replace('/setup')"
+            >
               <ListChecks class="icon" aria-hidden="true" />
               {{ t('welcome.setup') }}
             </button>
-            <button class="button" :class="{ main: !fresh }" :disabled="now !== step" @click="router.replace(home())">
+            <button
+              class="button"
+              :class="{ main: !needsSetup }"
+              :disabled="currentStep !== step"
+              @click="router.replace(home())"
+            >
               <Play class="icon" aria-hidden="true" />
               {{ t('welcome.enter') }}
             </button>
             <button
-              v-if="hasRight('system') && !fresh"
+              v-if="hasRight('system') && !needsSetup"
               class="button"
-              :disabled="now !== step"
+              :disabled="currentStep !== step"
               @click="router.replace('/sensors')"
             >
               <RadioTower class="icon" aria-hidden="true" />
               {{ t('welcome.sensors') }}
             </button>
-            <span v-if="now !== step" class="note">{{ t('welcome.not_yet') }}</span>
+            <span v-if="currentStep !== step" class="note">{{ t('welcome.not_yet') }}</span>
           </p>
         </li>
       </ol>
       <Locked v-if="session.locked" />
     </div>
-    <div v-else-if="over || entered">
+    <div v-else-if="linkExpired || loggedIn">
       <h1>{{ t('welcome.link_over') }}</h1>
       <p class="second">{{ t('welcome.link_help') }}</p>
       <p class="go">

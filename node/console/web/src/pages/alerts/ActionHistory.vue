@@ -12,6 +12,10 @@ import { formatTime } from '../../words/format'
 defineProps<{ acts: Schemas['TriageAct'][]; origin: string }>()
 defineEmits<{ undo: [act: string] }>()
 const { t, te } = useI18n()
+function actionKeyOf(a: Schemas['TriageAct']) {
+  if (a.late) return 'alerts.act.late'
+  return a.isolate ? 'alerts.act.isolate' : `alerts.act.${a.verb}`
+}
 const undoable = (a: Schemas['TriageAct']) =>
   hasRight('triage') && !a.undone && a.verb !== 'undo' && tierOf(tree.root?.site ?? '') <= tierOf(a.by.site)
 </script>
@@ -25,7 +29,7 @@ const undoable = (a: Schemas['TriageAct']) =>
           {{ who(a.by) }}
           {{
             te(`alerts.act.${a.verb}`)
-              ? t(`alerts.act.${a.late ? 'late' : a.isolate ? 'isolate' : a.verb}`, {
+              ? t(actionKeyOf(a), {
                   to: who(a.to),
                   source: a.order?.source,
                 })

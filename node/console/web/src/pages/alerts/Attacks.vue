@@ -21,50 +21,51 @@ defineEmits<{ open: [id: string]; take: [Group[]]; incident: [Group[]] }>()
 const { t } = useI18n()
 const { filter, query } = useFilter()
 // Correlation costs more than listing, so it waits until the user stops typing.
-const words = ref(filter.q)
+const debouncedSearch = ref(filter.q)
 watch(
   () => filter.q,
   (q, _, cleanUp) => {
-    const timer = setTimeout(() => (words.value = q), 500)
+    const timer = setTimeout(() => (debouncedSearch.value = q), 500)
     cleanUp(() => clearTimeout(timer))
   },
 )
 // Choosing an attack narrows the list below, and not this one.
-const { data: all, error } = useLoad(
+const { data: listing, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/triage/attacks', { ...o, params: { query: { ...query(), attack: undefined } } })),
   {
     every: 20_000,
-    watch: () => ({ ...filter, q: words.value, attack: '' }),
+    watch: () => ({ ...filter, q: debouncedSearch.value, attack: '' }),
   },
 )
 const unfolded = ref(!!filter.attack)
-const chosen = computed(() => all.value?.attacks.find((a) => a.steps.some((g) => g.id === filter.attack)))
-const ratio = ({ alerts, total, loose }: Schemas['TriageAttacks']) => (alerts / Math.max(total + loose, 1)).toFixed(1)
-const between = (...ends: (string | undefined)[]) => ends.filter(Boolean).join(' → ')
-const parties = (a: Attack) => between(formatNames(a.attackers ?? [], 1), formatNames(a.victims ?? [], 1))
+const chosen = computed(() => listing.value?.attacks.find((a) => a.steps.some((g) => g.id === filter.attack)))
+const alertsPerItem = ({ alerts, total, loose }: Schemas['TriageAttacks']) =>
+  (alerts / Math.max(total + loose, 1)).toFixed(1)
+const joinWithArrow = (...ends: (string | undefined)[]) => ends.filter(Boolean).join(' → ')
+const parties = (a: Attack) => joinWithArrow(formatNames(a.attackers ?? [], 1), formatNames(a.victims ?? [], 1))
 const stage = (name?: string) => (name ? t(`attacks.stage.${name}`) : '–')
 
-/** An incident is named after the first of its groups. */
-const gravestFirst = (a: Attack) => [...a.steps].sort((x, y) => x.level - y.level)
+/** Sorts the most severe step first, because an incident is named after the first of its groups. */
+const stepsBySeverity = (a: Attack) => [...a.steps].sort((x, y) => x.level - y.level)
 
 /** Merges consecutive equal steps, so that a scan of forty machines takes one line. */
-function moves(a: Attack) {
+function mergeSteps(a: Attack) {
   const runs: Group[][] = []
   for (const g of a.steps) {
     if (runs.at(-1)?.[0]?.msg === g.msg) runs.at(-1)!.push(g)
     else runs.push([g])
   }
   return runs.map((run) => {
-    const each = (of: (g: Group) => string | undefined, most: number) =>
-      formatNames([...new Set(run.flatMap((g) => of(g) ?? []))], most)
+    const listDistinct = (valueOf: (g: Group) => string | undefined, maxNames: number) =>
+      formatNames([...new Set(run.flatMap((g) => valueOf(g) ?? []))], maxNames)
     const [from, to] = [
-      each((g) => (hasRoles(g) ? g.attacker : g.source), 1),
-      each((g) => (hasRoles(g) ? g.victim : g.target) ?? (g.entity && entityOf(g.entity)), 1),
+      listDistinct((g) => (hasRoles(g) ? g.attacker : g.source), 1),
+      listDistinct((g) => (hasRoles(g) ? g.victim : g.target) ?? (g.entity && entityOf(g.entity)), 1),
     ]
     return {
       ...run[0]!,
-      ends: between(from, to),
-      sites: each((g) => nameOf(g.origin), 2),
+      ends: joinWithArrow(from, to),
+      sites: listDistinct((g) => nameOf(g.origin), 2),
       count: run.reduce((n, g) => n + g.count, 0),
     }
   })
@@ -73,17 +74,25 @@ function moves(a: Attack) {
 
 <template>
   <section class="attacks" :aria-label="t('attacks.title')">
-    <button class="sum" :aria-expanded="unfolded" :disabled="!all?.total" @click="unfolded = !unfolded">
+    <button class="sum" :aria-expanded="unfolded" :disabled="!listing?.total" @click="unfolded = !unfolded">
       <component :is="unfolded ? ChevronDown : ChevronRight" class="icon" aria-hidden="true" />
-      <b>{{ t('attacks.title') }} {{ all && formatCount(all.total) }}</b>
-      <span v-if="all?.breaches" class="bad">{{ t('attacks.breaches', { n: formatCount(all.breaches) }) }}</span>
-      <span v-if="all?.alerts" class="second clip">
-        {{ t('attacks.ratio', { alerts: formatCount(all.alerts), loose: formatCount(all.loose), ratio: ratio(all) }) }}
+      <b>{{ t('attacks.title') }} {{ listing && formatCount(listing.total) }}</b>
+      <span v-if="listing?.breaches" class="bad">
+        {{ t('attacks.breaches', { n: formatCount(listing.breaches) }) }}
+      </span>
+      <span v-if="listing?.alerts" class="second clip">
+        {{
+          t('attacks.ratio', {
+            alerts: formatCount(listing.alerts),
+            loose: formatCount(listing.loose),
+            ratio: alertsPerItem(listing),
+          })
+        }}
       </span>
     </button>
     <ErrorMessage :text="unfolded ? error : ''" />
-    <ul v-if="unfolded && all?.total">
-      <li v-for="a in chosen ? [chosen] : all.attacks" :key="a.id">
+    <ul v-if="unfolded && listing?.total">
+      <li v-for="a in chosen ? [chosen] : listing.attacks" :key="a.id">
         <button class="attack" :aria-expanded="a === chosen" @click="filter.attack = a === chosen ? '' : a.id">
           <SeverityIcon :severity="a.level" word />
           <span class="mono clip">{{ parties(a) }}</span>
@@ -101,14 +110,14 @@ function moves(a: Attack) {
             <button v-if="hasRight('triage') && a.open" class="button small" @click="$emit('take', a.steps)">
               {{ t('alerts.verb.take') }}
             </button>
-            <button v-if="hasRight('cases')" class="button small" @click="$emit('incident', gravestFirst(a))">
+            <button v-if="hasRight('cases')" class="button small" @click="$emit('incident', stepsBySeverity(a))">
               {{ t('cases.from_alerts.incident') }}
             </button>
             <button class="button small quiet" @click="filter.attack = ''">{{ t('attacks.all') }}</button>
           </p>
           <Spread :attack="a" />
           <ol>
-            <li v-for="g in moves(a)" :key="g.id">
+            <li v-for="g in mergeSteps(a)" :key="g.id">
               <button class="move" @click="$emit('open', g.id)">
                 <span class="mono second">{{ formatTime(g.first) }}</span>
                 <span class="clip">{{ stage(g.stage) }}</span>
@@ -123,8 +132,8 @@ function moves(a: Attack) {
           </p>
         </div>
       </li>
-      <li v-if="!chosen && all.total > all.attacks.length" class="story note">
-        {{ t('attacks.gravest', { n: all.attacks.length }) }}
+      <li v-if="!chosen && listing.total > listing.attacks.length" class="story note">
+        {{ t('attacks.gravest', { n: listing.attacks.length }) }}
       </li>
     </ul>
   </section>

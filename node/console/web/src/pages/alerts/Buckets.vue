@@ -16,8 +16,10 @@ const { t } = useI18n()
 const view = useView()
 
 /** Describes the asset at a bucket's address, and its site. */
-function about({ id, site, value, newest: g }: Bucket) {
-  const asset = value && (id.startsWith('attacker:') ? g.attacker_asset : id.startsWith('victim:') && g.victim_asset)
+function describeAsset({ id, site, value, newest: g }: Bucket) {
+  let asset: string | undefined
+  if (value && id.startsWith('attacker:')) asset = g.attacker_asset
+  else if (value && id.startsWith('victim:')) asset = g.victim_asset
   return [asset, site && tree.root?.children?.length && nameOf(site)].filter(Boolean).join(' · ')
 }
 </script>
@@ -48,7 +50,7 @@ function about({ id, site, value, newest: g }: Bucket) {
             <span v-else class="clip" :class="{ second: !b.value }">
               {{ b.value || t(view.by === 'asset' ? 'alertlist.no_asset' : 'alerts.roles.unknown') }}
             </span>
-            <span v-if="about(b)" class="note clip">{{ about(b) }}</span>
+            <span v-if="describeAsset(b)" class="note clip">{{ describeAsset(b) }}</span>
           </button>
         </span>
         <span role="cell" class="number">{{ formatCount(b.groups) }}</span>

@@ -9,9 +9,9 @@ const { verb, hosts } = defineProps<{ verb: string; hosts: Host[]; doubt: string
 defineEmits<{ yes: []; no: [] }>()
 const { t } = useI18n()
 const what = computed(() => (hosts.length === 1 ? hosts[0]!.address : t('alerts.addresses', { n: hosts.length })))
-const own = computed(() => hosts.filter((h) => h.own).length)
+const ownHostCount = computed(() => hosts.filter((h) => h.own).length)
 const heading = computed(() =>
-  t(own.value === hosts.length ? `alerts.confirm.${verb}` : 'alertlist.block.ask', { what: what.value }),
+  t(ownHostCount.value === hosts.length ? `alerts.confirm.${verb}` : 'alertlist.block.ask', { what: what.value }),
 )
 </script>
 
@@ -30,9 +30,9 @@ const heading = computed(() =>
         <span class="mono second">{{ h.address }}</span>
       </li>
     </ul>
-    <p v-if="own === hosts.length" class="second">{{ t(`alerts.confirm.${verb}_then`) }}</p>
-    <p v-else :class="own ? 'bad' : 'second'">
-      {{ t(own ? 'alertlist.block.some_own' : 'alertlist.block.then', { n: own }) }}
+    <p v-if="ownHostCount === hosts.length" class="second">{{ t(`alerts.confirm.${verb}_then`) }}</p>
+    <p v-else :class="ownHostCount ? 'bad' : 'second'">
+      {{ t(ownHostCount ? 'alertlist.block.some_own' : 'alertlist.block.then', { n: ownHostCount }) }}
     </p>
     <p v-if="doubt" class="warn">{{ doubt }}</p>
   </ConfirmDialog>

@@ -16,34 +16,35 @@ const { t } = useI18n()
 const text = ref('')
 const suppress = ref<Decision['suppress'] | ''>('')
 const days = ref(30)
-const to = ref<Person>()
+const assignee = ref<Person>()
 
 const colleagues = useLoad(async (o) => (verb === 'hand' ? unwrap(client.GET('/api/v1/triage/people', o)) : []))
 const origins = computed(() => [...new Set(ids.map(originOf))])
-const needsWords = computed(() => verb === 'false' || verb === 'note' || verb === 'hand')
-const receivers = computed(() => {
+const hasTextField = computed(() => verb === 'false' || verb === 'note' || verb === 'hand')
+const possibleAssignees = computed(() => {
   const sites = [...wayUp(origins.value[0]!), tree.root?.parent ?? ''].filter(
     (site) => site && origins.value.every((origin) => contains(site, origin)),
   )
   return [...(colleagues.data.value ?? []), ...sites.map((site) => ({ site }))].filter((p) => !isMe(p))
 })
-const places = computed(() => formatNames(origins.value.map(nameOf)))
+const originNames = computed(() => formatNames(origins.value.map(nameOf)))
 
 /** A suppression applies to the packets' source and target, and either may be the victim, so both are named. */
-function ends(kept: string) {
+function formatSuppressedEndpoints(suppressBy: string) {
   const [g, second] = groups
-  const list = second || !kept ? [] : [kept !== 'target' && g?.source, kept !== 'source' && g?.target].filter(Boolean)
+  if (second || !suppressBy) return ''
+  const list = [suppressBy !== 'target' && g?.source, suppressBy !== 'source' && g?.target].filter(Boolean)
   return list.length ? ` (${list.join(' → ')})` : ''
 }
 function answer() {
   emit('answer', {
     verb,
     text: text.value,
-    to: to.value,
+    to: assignee.value,
     ...(suppress.value && { suppress: suppress.value, hours: days.value * 24 }),
   })
 }
-function enter(e: KeyboardEvent) {
+function submitOnEnter(e: KeyboardEvent) {
   if (e.isComposing) return
   e.preventDefault()
   const field = e.target as HTMLTextAreaElement
@@ -75,32 +76,32 @@ function enter(e: KeyboardEvent) {
     </p>
     <label v-if="verb === 'hand'" class="labelled">
       {{ t('alerts.ask.to') }}
-      <select v-model="to" required>
-        <option v-for="p in receivers" :key="JSON.stringify(p)" :value="p">{{ who(p) }}</option>
+      <select v-model="assignee" required>
+        <option v-for="p in possibleAssignees" :key="JSON.stringify(p)" :value="p">{{ who(p) }}</option>
       </select>
     </label>
-    <label v-if="needsWords" class="labelled">
+    <label v-if="hasTextField" class="labelled">
       {{ t(`alerts.ask.${verb}_text`) }}
       <textarea
         v-model.trim="text"
         rows="3"
         maxlength="1000"
         :required="verb !== 'hand'"
-        @keydown.enter.exact="enter"
+        @keydown.enter.exact="submitOnEnter"
       />
     </label>
     <label v-if="verb === 'false' && !matches" class="labelled">
       {{ t('alerts.suppress.title') }}
       <select v-model="suppress">
         <option v-for="s in ['', 'pair', 'source', 'target']" :key="s" :value="s">
-          {{ t(`alerts.suppress.${s || 'none'}`) }}{{ ends(s) }}
+          {{ t(`alerts.suppress.${s || 'none'}`) }}{{ formatSuppressedEndpoints(s) }}
         </option>
       </select>
     </label>
     <label v-if="suppress" class="labelled">
       {{ t('alerts.suppress.days') }}
       <input v-model="days" type="number" min="1" max="90" required />
-      <span class="note">{{ t('alerts.suppress.then', { places }) }}</span>
+      <span class="note">{{ t('alerts.suppress.then', { places: originNames }) }}</span>
     </label>
     <p v-if="progress" class="note" role="status">{{ progress }}</p>
   </ConfirmDialog>

@@ -14,21 +14,27 @@ const { alert: a, parent } = defineProps<{ alert: Schemas['PlacedAlert']; parent
 const { t } = useI18n()
 
 const steps = computed(() => {
-  const after = (at: string) => formatLatency(a.detected, at).replace(/^./, '+ $&')
-  const seen = [t('alerts.road.sensor', { name: a.sensor }), a.zone].filter(Boolean).join(' · ')
+  const formatDelay = (at: string) => formatLatency(a.detected, at).replace(/^./, '+ $&')
+  const sensorNote = [t('alerts.road.sensor', { name: a.sensor }), a.zone].filter(Boolean).join(' · ')
   const list = [
     {
       at: formatTime(a.detected, true),
       what: t('alerts.road.seen', { site: nameOf(a.origin) }),
-      note: seen,
+      note: sensorNote,
       state: '',
     },
   ]
   wayUp(a.origin).forEach((site, i, all) => {
     const what = t('alerts.road.committed', { site: nameOf(site) })
-    if (i === all.length - 1) list.push({ at: after(a.received), what, note: t('alerts.road.here'), state: 'here' })
+    if (i === all.length - 1)
+      list.push({ at: formatDelay(a.received), what, note: t('alerts.road.here'), state: 'here' })
     else if (i === 0)
-      list.push({ at: after(a.committed), what, note: t('alerts.road.number', { n: formatCount(a.seq) }), state: '' })
+      list.push({
+        at: formatDelay(a.committed),
+        what,
+        note: t('alerts.road.number', { n: formatCount(a.seq) }),
+        state: '',
+      })
     else list.push({ at: '', what, note: t('alerts.road.relayed'), state: '' })
   })
   const state = a.delivered ? 'delivered' : 'pending'

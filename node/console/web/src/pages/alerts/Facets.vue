@@ -18,9 +18,9 @@ const { filter, narrowed, clear } = useFilter()
 const field = useTemplateRef('field')
 useKeys([{ keys: ['/'], labelKey: 'alerts.keys.filter', handler: () => field.value?.select() }])
 
-const lists = ['threat', 'cause', 'device', 'watch'] as const
+const categoryFacets = ['threat', 'cause', 'device', 'watch'] as const
 const criteria = ['source', 'target', 'system', 'min_count'] as const
-const inOrder = (name: string, values: string[]) =>
+const countsInOrder = (name: string, values: string[]) =>
   values.map((value) => ({ value, count: counts[name]?.find((v) => v.value === value)?.count ?? 0 }))
 const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
 </script>
@@ -61,27 +61,27 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
       v-slot="{ value }"
       v-model="filter.level"
       :title="t('alerts.column.level')"
-      :values="inOrder('level', ['1', '2', '3', '4'])"
+      :values="countsInOrder('level', ['1', '2', '3', '4'])"
     >
       <SeverityIcon :severity="Number(value)" word />
     </Facet>
     <Facet
       v-model="filter.state"
       :title="t('alerts.column.state')"
-      :values="inOrder('state', ['open', 'taken', 'handed', 'false', 'done'])"
+      :values="countsInOrder('state', ['open', 'taken', 'handed', 'false', 'done'])"
       :label-of="(value) => t(`alerts.state.${value}`)"
     />
     <Facet
       v-model="filter.outcome"
       :title="t('alerts.column.outcome')"
-      :values="inOrder('outcome', ['likely_succeeded', 'attempt', 'failed'])"
+      :values="countsInOrder('outcome', ['likely_succeeded', 'attempt', 'failed'])"
       :label-of="(value) => t(`alerts.outcome.${value}`)"
     />
     <Facet v-model="filter.kind" :title="t('alerts.kind')" :values="counts.kind ?? []" :label-of="categoryLabel" />
     <Facet v-model="filter.site" :title="t('alerts.column.site')" :values="counts.site ?? []" :label-of="nameOf" />
     <Facet v-model="filter.zone" :title="t('alerts.zone')" :values="counts.zone ?? []" />
     <Facet
-      v-for="by in lists"
+      v-for="by in categoryFacets"
       :key="by"
       v-model="filter[by]"
       :title="t(`category.by.${by}`)"

@@ -39,8 +39,8 @@ const rule = useLoad(async (o) =>
     : undefined,
 )
 
-const text = computed(() => exhibit?.rule || rule.data.value?.text || '')
-const session = computed(() => {
+const ruleText = computed(() => exhibit?.rule || rule.data.value?.text || '')
+const sessionSummary = computed(() => {
   const e = exhibit
   const protocols = [a.proto, a.app_proto]
     .filter((p) => p && p !== 'unknown')
@@ -50,12 +50,13 @@ const session = computed(() => {
   const [sent, received] = e.packets.map((n, i) => t('alerts.flow.amount', { n, bytes: formatBytes(e.bytes[i]!) }))
   return t('alerts.flow.figures', { protocols, sent, received, seconds: (e.span_ns / 1e9).toFixed(2) })
 })
+/** The rows of the flow's table, each as [translation key, text, address to link to]. */
 const facts = computed(() =>
   [
     ['column.source', endpoint(a.src_ip, a.src_port), a.src_ip],
     ['column.target', endpoint(a.dest_ip, a.dest_port), a.dest_ip],
     ['flow.asset', [a.asset, a.unit, entityOf(a.entity)].filter(Boolean).join(' · ')],
-    ['flow.session', session.value],
+    ['flow.session', sessionSummary.value],
     ['flow.replay', replayNote(a, true)],
   ].filter(([, value]) => value),
 )
@@ -83,9 +84,9 @@ const traceable = computed(() => system.value && a.events?.length && a.origin ==
     <p v-for="reason in a.metadata?.[locale === 'zh' ? 'why_zh' : 'why']" :key="reason" class="reason">
       {{ visible(reason) }}
     </p>
-    <Why :rule="text" :signature="!!a.sid" :hits="exhibit?.hits" />
+    <Why :rule="ruleText" :signature="!!a.sid" :hits="exhibit?.hits" />
     <ErrorMessage :text="rule.error.value" />
-    <p v-if="!text && !rule.busy.value && !a.metadata?.why && !builtin" class="second">
+    <p v-if="!ruleText && !rule.busy.value && !a.metadata?.why && !builtin" class="second">
       {{ a.indicator ? t('alerts.why.indicator', { name: a.indicator }) : a.msg }}
     </p>
     <IntelVerdict v-if="a.detector === 'intel' && a.indicator && hasRight('alerts')" :value="a.indicator" />

@@ -30,23 +30,23 @@ const { filter, query } = useFilter()
 const view = useView()
 const { codes } = useScope()
 
-const offline = computed(() => codes.value.filter((code) => isUnreachable(siteOf(code))).map(nameOf))
+const offlineSiteNames = computed(() => codes.value.filter((code) => isUnreachable(siteOf(code))).map(nameOf))
 const series = computed(() =>
   (['low', 'medium', 'high', 'critical'] as const).map((tone, i) => ({ tone, name: t(`severity.${4 - i}`) })),
 )
 const bars = computed(() => {
   const hours = listing ? (Date.parse(listing.to) - Date.parse(listing.from)) / 3_600_000 : 0
-  const label = (at: string) =>
-    toBeijingTime(at)
-      .slice(hours > 25 ? 5 : 11, hours < 0.9 ? 19 : 16)
-      .replace('T', ' ')
+  // A label is a slice of an ISO timestamp, with the date for long ranges and the seconds for short ones.
+  const start = hours > 25 ? 5 : 11
+  const end = hours < 0.9 ? 19 : 16
+  const label = (at: string) => toBeijingTime(at).slice(start, end).replace('T', ' ')
   return listing?.bars.map((b) => ({ label: label(b.at), values: [...b.levels].reverse() })) ?? []
 })
 const zoom = (first: number, last: number) =>
   Object.assign(filter, { from: listing!.bars[first]!.at, to: listing!.bars[last + 1]?.at ?? filter.to })
 
 const { run, error } = useAction()
-async function save() {
+async function exportCsv() {
   const { groups, total } = await unwrap(
     client.GET('/api/v1/triage/export', {
       params: { query: { ...query(), ...(!view.buckets && view.sorting()), limit: 10_000 } },
@@ -112,13 +112,15 @@ async function save() {
             {{ t(`alerts.column.${c}`) }}
           </label>
         </Menu>
-        <button class="button small" @click="run(save)">
+        <button class="button small" @click="run(exportCsv)">
           <Download class="icon" aria-hidden="true" />
           {{ t('alerts.export') }}
         </button>
       </template>
     </header>
-    <p v-if="offline.length" class="bad">{{ t('alerts.offline', { places: formatNames(offline) }) }}</p>
+    <p v-if="offlineSiteNames.length" class="bad">
+      {{ t('alerts.offline', { places: formatNames(offlineSiteNames) }) }}
+    </p>
     <p v-if="listing?.partial" class="warn">{{ t('alerts.partial', { at: formatTime(listing.partial) }) }}</p>
     <ErrorMessage :text="error" />
     <BarChart :title="t('alerts.histogram')" :series :bars :height="36" @range="zoom" />

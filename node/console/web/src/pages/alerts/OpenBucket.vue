@@ -12,6 +12,7 @@ const { t } = useI18n()
 const { filter } = useFilter()
 const view = useView()
 const name = computed(() => {
+  // A bucket's ID has the form grouping:site:value.
   const [, by, value] = /^(\w+):[^:]*:(.*)/s.exec(filter.bucket) ?? []
   return (
     (by === 'rule' && first && title(first)) ||

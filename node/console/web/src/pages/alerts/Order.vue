@@ -32,9 +32,10 @@ const nodes = computed(() => {
   return status.nodes.filter((n) => n.site === origin && n.version === status.policy.version)
 })
 const refusal = computed(() => nodes.value.find((n) => n.state === 'refused'))
-const state = computed(() =>
-  refusal.value ? 'refused' : nodes.value.some((n) => n.state === 'applied') ? 'applied' : 'pending',
-)
+const state = computed(() => {
+  if (refusal.value) return 'refused'
+  return nodes.value.some((n) => n.state === 'applied') ? 'applied' : 'pending'
+})
 </script>
 
 <template>

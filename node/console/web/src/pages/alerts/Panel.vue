@@ -36,18 +36,18 @@ defineEmits<{ step: [by: number]; case: [Kind]; close: [] }>()
 const { t } = useI18n()
 
 // The displayed alert and its evidence stay when a newer alert joins the group.
-const read = shallowRef<{ group: string; alert: Schemas['PlacedAlert'] }>()
+const displayed = shallowRef<{ group: string; alert: Schemas['PlacedAlert'] }>()
 watchEffect(() => {
-  if (read.value?.group !== g.id) read.value = detail?.alert && { group: g.id, alert: detail.alert }
+  if (displayed.value?.group !== g.id) displayed.value = detail?.alert && { group: g.id, alert: detail.alert }
 })
 
 const evidence = useEvidence(
-  () => read.value?.alert,
+  () => displayed.value?.alert,
   () => g.id,
 )
-const events = useSessionEvents(() => read.value?.alert)
+const events = useSessionEvents(() => displayed.value?.alert)
 
-const verdict = computed(() => {
+const summary = computed(() => {
   const target = endpoint(g.target, g.port) || entityOf(g.entity)
   const parties =
     g.source && target ? t('alerts.verdict.between', { source: g.source, target }) : g.source || target || ''
@@ -62,18 +62,19 @@ const verdict = computed(() => {
     g.asset && t('alerts.verdict.asset', { name: g.asset }),
   ].join('')
 })
-const main = computed<Verb>(() =>
-  g.state === 'false' || g.state === 'done' ? 'reopen' : g.state === 'taken' && isMe(g.holder) ? 'close' : 'take',
-)
+const primaryVerb = computed<Verb>(() => {
+  if (g.state === 'false' || g.state === 'done') return 'reopen'
+  return g.state === 'taken' && isMe(g.holder) ? 'close' : 'take'
+})
 const begin = (verb: Verb, address?: string) => deciding.begin(verb, [g], address)
 const address = computed(() => toBlock(g))
 const blocked = computed(() => g.blocked_address === address.value)
 // Roles may be unknown or wrong, so the user may block the other endpoint too.
-const others = computed(() =>
+const otherEndpoints = computed(() =>
   [g.source, g.target].filter((end): end is string => !!end && end !== address.value && end !== toIsolate(g)),
 )
 
-async function copy() {
+async function copyLink() {
   await navigator.clipboard.writeText(`${location.origin}/alerts/${g.id}`)
   toast(t('alerts.copied'))
 }
@@ -92,7 +93,9 @@ async function copy() {
         <button :aria-label="t('alerts.keys.next')" :title="t('alerts.keys.next')" @click="$emit('step', 1)">
           <ChevronDown class="icon" />
         </button>
-        <button :aria-label="t('alerts.copy')" :title="t('alerts.copy')" @click="copy"><Link class="icon" /></button>
+        <button :aria-label="t('alerts.copy')" :title="t('alerts.copy')" @click="copyLink">
+          <Link class="icon" />
+        </button>
         <button :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('close')">
           <X class="icon" />
         </button>
@@ -101,14 +104,14 @@ async function copy() {
       <Roles v-if="g.source || g.target || g.outcome" :group="g" />
       <Request :evidence :events />
       <p class="second">
-        {{ verdict }}
+        {{ summary }}
         <b v-if="g.state !== 'open'" class="standing">{{ standing(g) }}</b>
       </p>
       <div v-if="hasRight('triage') || hasRight('cases')" class="actions">
         <template v-if="hasRight('triage')">
-          <button class="button" :class="{ main: main !== 'reopen' }" @click="begin(main)">
-            {{ t(`alerts.verb.${main}`) }}
-            <kbd v-if="main !== 'reopen'">{{ main === 'take' ? 'A' : 'C' }}</kbd>
+          <button class="button" :class="{ main: primaryVerb !== 'reopen' }" @click="begin(primaryVerb)">
+            {{ t(`alerts.verb.${primaryVerb}`) }}
+            <kbd v-if="primaryVerb !== 'reopen'">{{ primaryVerb === 'take' ? 'A' : 'C' }}</kbd>
           </button>
           <button class="button" @click="begin('hand')">{{ t('alerts.verb.hand') }}…</button>
           <button v-if="address" class="button" :disabled="blocked" @click="begin('block')">
@@ -121,11 +124,13 @@ async function copy() {
           <Menu class="button" :label="t('alerts.further')">
             <template #button><Ellipsis class="icon" /></template>
             <button @click="begin('note')">{{ t('alerts.verb.note') }}…</button>
-            <button v-for="end in others" :key="end" @click="begin('block', end)">
+            <button v-for="end in otherEndpoints" :key="end" @click="begin('block', end)">
               {{ t('alerts.block.address', { address: end }) }}
             </button>
-            <button v-if="main === 'take'" @click="begin('close')">{{ t('alerts.verb.close') }}</button>
-            <button v-if="main !== 'reopen' && g.holder" @click="begin('reopen')">{{ t('alerts.verb.reopen') }}</button>
+            <button v-if="primaryVerb === 'take'" @click="begin('close')">{{ t('alerts.verb.close') }}</button>
+            <button v-if="primaryVerb !== 'reopen' && g.holder" @click="begin('reopen')">
+              {{ t('alerts.verb.reopen') }}
+            </button>
           </Menu>
         </template>
         <InCases v-if="hasRight('cases')" :key="g.id" :group="g.id" @open="$emit('case', $event)" />
@@ -135,9 +140,9 @@ async function copy() {
     </div>
     <div v-if="detail" class="rest">
       <Viewer
-        v-if="read && read.alert.detector !== 'website'"
-        :key="`evidence ${read.alert.id}`"
-        v-bind="read"
+        v-if="displayed && displayed.alert.detector !== 'website'"
+        :key="`evidence ${displayed.alert.id}`"
+        v-bind="displayed"
         :evidence
         :events
       />
@@ -147,7 +152,13 @@ async function copy() {
         </header>
         <ActionHistory :acts="detail.acts" :origin="g.origin" @undo="deciding.undo(g.id, $event)" />
       </section>
-      <Findings v-if="read" :key="read.alert.id" v-bind="read" :builtin="detail.builtin" :exhibit="evidence.fetched" />
+      <Findings
+        v-if="displayed"
+        :key="displayed.alert.id"
+        v-bind="displayed"
+        :builtin="detail.builtin"
+        :exhibit="evidence.fetched"
+      />
       <Similar :key="`similar ${g.id}`" :group="g.id" />
       <section>
         <header>

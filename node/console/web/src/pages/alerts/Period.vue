@@ -15,7 +15,7 @@ const timeField = (name: 'from' | 'to') =>
     set: (v) => (filter[name] = new Date(`${v}+08:00`).toJSON() ?? ''),
   })
 const [from, to] = [timeField('from'), timeField('to')]
-const back = (span: string) => Object.assign(filter, { span, from: '', to: '' })
+const setRelativeSpan = (span: string) => Object.assign(filter, { span, from: '', to: '' })
 </script>
 
 <template>
@@ -28,7 +28,9 @@ const back = (span: string) => Object.assign(filter, { span, from: '', to: '' })
           : t(`alerts.span.${filter.span}`)
       }}
     </template>
-    <button v-for="(_, span) in spans" :key="span" @click="back(span)">{{ t(`alerts.span.${span}`) }}</button>
+    <button v-for="(_, span) in spans" :key="span" @click="setRelativeSpan(span)">
+      {{ t(`alerts.span.${span}`) }}
+    </button>
     <label class="labelled note">
       {{ t('alerts.span.from') }}
       <input v-model.lazy="from" type="datetime-local" />

@@ -7,7 +7,7 @@ import { entityOf } from '../../words/node'
 /** The attacker, the victim and the outcome. */
 const { group: g } = defineProps<{ group: Group }>()
 const { t } = useI18n()
-const own = (inside?: boolean, asset?: string) => (inside ? asset || t('alerts.roles.inside') : '')
+const internalHostLabel = (inside?: boolean, asset?: string) => (inside ? asset || t('alerts.roles.inside') : '')
 const victim = computed(() => g.victim || (g.attacker && entityOf(g.entity)))
 </script>
 
@@ -16,12 +16,12 @@ const victim = computed(() => g.victim || (g.attacker && entityOf(g.entity)))
     <div class="attacker">
       <dt class="note">{{ t('alerts.column.attacker') }}</dt>
       <dd :class="g.attacker ? 'mono' : 'second'">{{ g.attacker || t('alerts.roles.unknown') }}</dd>
-      <dd class="note">{{ own(g.attacker_inside, g.attacker_asset) }}</dd>
+      <dd class="note">{{ internalHostLabel(g.attacker_inside, g.attacker_asset) }}</dd>
     </div>
     <div class="victim">
       <dt class="note">{{ t('alerts.column.victim') }}</dt>
       <dd :class="victim ? 'mono' : 'second'">{{ victim || t('alerts.roles.unknown') }}</dd>
-      <dd class="note">{{ own(g.victim_inside, g.victim_asset) }}</dd>
+      <dd class="note">{{ internalHostLabel(g.victim_inside, g.victim_asset) }}</dd>
     </div>
     <div class="outcome">
       <dt class="note">{{ t('alerts.column.outcome') }}</dt>

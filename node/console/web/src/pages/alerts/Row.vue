@@ -23,18 +23,22 @@ const { group: g, others } = defineProps<{
 defineEmits<{ open: []; select: [upTo: boolean]; unfold: [] }>()
 const { t } = useI18n()
 const tiers = computed(() => wayUp(g.origin).length)
-const took = computed(() =>
+/**
+ * The time that the alert took from its origin to this site. `formatLatency` takes two times, so it gets the epoch
+ * as the start.
+ */
+const deliveryTime = computed(() =>
   g.climb_ns ? formatLatency(new Date(0).toJSON(), new Date(g.climb_ns / 1e6).toJSON()) : '',
 )
-const gravest = computed(() => ({
+const worstOutcome = computed(() => ({
   outcome: (['likely_succeeded', 'attempt', 'failed'] as const).find((o) =>
     [g, ...others].some((one) => one.outcome === o),
   ),
 }))
-const succeeded = computed(() => gravest.value.outcome === 'likely_succeeded')
+const succeeded = computed(() => worstOutcome.value.outcome === 'likely_succeeded')
 
 /** The two endpoints with their assets. Without roles they are labelled only as source and target. */
-const ends = computed(() =>
+const endpoints = computed(() =>
   hasRoles(g)
     ? {
         attacker: [g.attacker, g.attacker_asset],
@@ -48,7 +52,7 @@ const ends = computed(() =>
         ],
       },
 )
-const brief = computed(() =>
+const cardSummary = computed(() =>
   g.attacker && g.asset && !g.attacker_asset ? `${g.attacker} → ${subject(g)}` : parties(g) || subject(g),
 )
 </script>
@@ -65,13 +69,13 @@ const brief = computed(() =>
       <p class="inline">
         <SeverityIcon :severity="g.level" />
         <RuleTitle :group="g" one-line />
-        <span v-if="succeeded" class="tag bad">{{ outcome(gravest) }}</span>
+        <span v-if="succeeded" class="tag bad">{{ outcome(worstOutcome) }}</span>
         <span v-if="g.count > 1" class="tag">×{{ formatCount(g.count) }}</span>
       </p>
       <p class="inline note">
         <span>{{ formatTime(g.last) }}</span>
         <span class="clip ends">
-          {{ [brief, columns.includes('site') && nameOf(g.origin)].filter(Boolean).join(' · ') }}
+          {{ [cardSummary, columns.includes('site') && nameOf(g.origin)].filter(Boolean).join(' · ') }}
         </span>
         <span v-if="g.state !== 'open'" class="clip second">{{ standing(g) }}</span>
         <button
@@ -104,7 +108,7 @@ const brief = computed(() =>
           <component :is="unfolded ? ChevronDown : ChevronRight" class="icon" aria-hidden="true" />
         </button>
       </span>
-      <template v-for="([address, name], end) in ends" :key="end">
+      <template v-for="([address, name], end) in endpoints" :key="end">
         <span
           v-if="columns.includes(end)"
           role="gridcell"
@@ -117,7 +121,7 @@ const brief = computed(() =>
         </span>
       </template>
       <span v-if="columns.includes('outcome')" role="gridcell" class="note wraps" :class="{ bad: succeeded }">
-        {{ outcome(gravest) }}
+        {{ outcome(worstOutcome) }}
       </span>
       <span v-if="columns.includes('asset')" role="gridcell" class="second clip" :title="g.asset">{{ g.asset }}</span>
       <span v-if="columns.includes('site')" role="gridcell" class="second clip" :title="placeOf(g.origin)">
@@ -135,7 +139,7 @@ const brief = computed(() =>
       <span v-if="columns.includes('count')" role="gridcell" class="number clip">{{ formatCount(g.count) }}</span>
       <span v-if="columns.includes('rule')" role="gridcell" class="note clip" :title="g.rule">{{ g.rule }}</span>
       <span v-if="columns.includes('road')" role="gridcell" class="note">
-        <DeliveryDots :tiers :reached="tiers" :took />
+        <DeliveryDots :tiers :reached="tiers" :took="deliveryTime" />
       </span>
     </template>
   </div>

@@ -5,13 +5,11 @@ import { useView } from './view'
 /** A column heading. A click sorts by the column, and another click reverses the order. */
 defineProps<{ sort: string; label: string }>()
 const view = useView()
+const ariaSort = { asc: 'ascending', desc: 'descending' } as const
 </script>
 
 <template>
-  <span
-    role="columnheader"
-    :aria-sort="view.sort === sort ? (view.order === 'asc' ? 'ascending' : 'descending') : undefined"
-  >
+  <span role="columnheader" :aria-sort="view.sort === sort ? ariaSort[view.order] : undefined">
     <button v-if="view.sortable(sort)" :class="{ chosen: view.sort === sort }" @click="view.sortBy(sort)">
       <span class="clip">{{ label }}</span>
       <component

@@ -7,17 +7,20 @@ import { formatTime } from '../../words/format'
 /** The path of an attack from host to host, numbered in the order in which the hosts were reached. */
 const { attack } = defineProps<{ attack: Attack }>()
 const { t } = useI18n()
-const [width, gap, height, box] = [150, 60, 56, 44]
+const boxWidth = 150
+const boxHeight = 44
+const columnGap = 60
+const rowHeight = 56
 const hosts = computed(() => spreadOf(attack))
 type Place = { column: number; row: number }
-const x = (p: Place) => 1 + p.column * (width + gap)
-const y = (p: Place) => 1 + p.row * height
+const x = (p: Place) => 1 + p.column * (boxWidth + columnGap)
+const y = (p: Place) => 1 + p.row * rowHeight
 const size = computed(() => ({
-  width: Math.max(...hosts.value.map(x)) + width + 1,
-  height: Math.max(...hosts.value.map(y)) + box + 1,
+  width: Math.max(...hosts.value.map(x)) + boxWidth + 1,
+  height: Math.max(...hosts.value.map(y)) + boxHeight + 1,
 }))
-const arrow = (from: Place, to: Place) =>
-  `M${x(from) + width} ${y(from) + box / 2} h${gap / 2} V${y(to) + box / 2} H${x(to)} m-7 -4 l7 4 l-7 4`
+const arrowPath = (from: Place, to: Place) =>
+  `M${x(from) + boxWidth} ${y(from) + boxHeight / 2} h${columnGap / 2} V${y(to) + boxHeight / 2} H${x(to)} m-7 -4 l7 4 l-7 4`
 const caption = ({ order, step }: (typeof hosts.value)[number]['step']) =>
   step
     ? [`${order}.`, formatTime(step.first), step.stage && t(`attacks.stage.${step.stage}`)].filter(Boolean).join(' ')
@@ -29,9 +32,9 @@ const caption = ({ order, step }: (typeof hosts.value)[number]['step']) =>
     <svg v-bind="size">
       <g v-for="h in hosts" :key="h.step.address" :class="{ victim: h.from }">
         <title>{{ h.step.address }}</title>
-        <path v-if="h.from" :d="arrow(h.from, h)" />
-        <svg :x="x(h)" :y="y(h)" :width :height="box">
-          <rect x="0.5" y="0.5" :width="width - 1" :height="box - 1" rx="6" />
+        <path v-if="h.from" :d="arrowPath(h.from, h)" />
+        <svg :x="x(h)" :y="y(h)" :width="boxWidth" :height="boxHeight">
+          <rect x="0.5" y="0.5" :width="boxWidth - 1" :height="boxHeight - 1" rx="6" />
           <text x="8" y="18" class="mono">{{ h.step.address }}</text>
           <text x="8" y="35" class="caption">{{ caption(h.step) }}</text>
         </svg>

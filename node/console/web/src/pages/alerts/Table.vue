@@ -12,6 +12,7 @@ import SortHeading from './SortHeading.vue'
 const props = defineProps<{
   rows: Group[]
   total: number
+  /** The index of the row under the keyboard cursor, or -1. */
   at: number
   selected: Set<string>
   narrow: boolean
@@ -29,13 +30,13 @@ const { t } = useI18n()
 const box = useTemplateRef('box')
 
 const headHeight = 30
-const ahead = 100 // more rows are loaded this many rows before the end
+const prefetchRows = 100 // more rows are loaded this many rows before the end
 const headings = computed(() => ['time', 'level', 'what', ...props.columns])
 const grid = computed(() =>
   props.narrow ? 'minmax(0, 1fr)' : ['16px', ...headings.value.map((c) => tracks[c])].join(' '),
 )
 
-const virtual = useVirtualizer(
+const virtualizer = useVirtualizer(
   computed(() => ({
     count: props.rows.length,
     getScrollElement: () => box.value,
@@ -44,18 +45,18 @@ const virtual = useVirtualizer(
     overscan: 4,
   })),
 )
-const items = computed(() => virtual.value.getVirtualItems().filter((item) => item.index < props.rows.length))
+const items = computed(() => virtualizer.value.getVirtualItems().filter((item) => item.index < props.rows.length))
 
 watch([() => props.narrow, () => props.at], ([narrow, at], [wasNarrow]) => {
-  if (narrow !== wasNarrow) virtual.value.measure()
-  if (at >= 0) requestAnimationFrame(() => virtual.value.scrollToIndex(at))
+  if (narrow !== wasNarrow) virtualizer.value.measure()
+  if (at >= 0) requestAnimationFrame(() => virtualizer.value.scrollToIndex(at))
 })
-function scrolled() {
+function reportScroll() {
   emit('scrolled', box.value!.scrollTop > 0)
 }
 watch(
   () => items.value.at(-1)?.index ?? 0,
-  (last) => last > props.rows.length - ahead && emit('more'),
+  (last) => last > props.rows.length - prefetchRows && emit('more'),
 )
 defineExpose({
   inSight: () => items.value.map((item) => props.rows[item.index]!.id),
@@ -75,7 +76,7 @@ defineExpose({
     :aria-rowcount="Math.max(total, rows.length) + 1"
     :aria-activedescendant="items.some((item) => item.index === at) ? rows[at]!.id : undefined"
     :style="{ '--columns': grid }"
-    @scroll.passive="scrolled"
+    @scroll.passive="reportScroll"
   >
     <div v-if="!narrow" class="head note" role="row" aria-rowindex="1">
       <span role="gridcell" class="inline">
@@ -98,7 +99,7 @@ defineExpose({
     <div
       class="body"
       role="rowgroup"
-      :style="{ height: `${virtual.getTotalSize()}px`, paddingTop: `${items[0]?.start ?? 0}px` }"
+      :style="{ height: `${virtualizer.getTotalSize()}px`, paddingTop: `${items[0]?.start ?? 0}px` }"
     >
       <Row
         v-for="{ index } in items"

@@ -14,24 +14,24 @@ const { t } = useI18n()
 
 /** A signature is one long line. Show each match condition on its own line, with its modifiers. */
 const lines = computed(() => {
-  const opens = rule.indexOf('(') + 1
-  const list = [rule.slice(0, opens)]
-  for (const [option] of rule.slice(opens).matchAll(/(?:\\.|[^;\\])+;?/g)) {
-    const goesOn =
+  const optionsStart = rule.indexOf('(') + 1
+  const list = [rule.slice(0, optionsStart)]
+  for (const [option] of rule.slice(optionsStart).matchAll(/(?:\\.|[^;\\])+;?/g)) {
+    const continuesLine =
       /^\s*(nocase|depth|offset|distance|within|startswith|endswith|fast_pattern|reference|metadata|sid|rev|\))/.test(
         option,
       )
-    if (goesOn) list[list.length - 1] += option
+    if (continuesLine) list[list.length - 1] += option
     else list.push(option.trim())
   }
   return list
 })
 
-const hex = (text: string) => Array.from(text, (c) => c.charCodeAt(0).toString(16).padStart(2, '0')).join('')
+const toHex = (text: string) => Array.from(text, (c) => c.charCodeAt(0).toString(16).padStart(2, '0')).join('')
 function excerpt({ data, from, to, offset }: Schemas['ExhibitHit']) {
   const bytes = atob(data)
   const spans = [bytes.slice(0, from), bytes.slice(from, to), bytes.slice(to)].map((part, i) => ({
-    text: hex(part),
+    text: toHex(part),
     match: i === 1,
   }))
   return { spans, hex: true, offset, bytes: bytes.length, shown: bytes.length }

@@ -2,6 +2,7 @@ import { computed, type Ref } from 'vue'
 import type { Group } from './group'
 import { useList } from '../../address'
 
+/** The columns that the user can show or hide. `road` is the alert's delivery up the tree of sites. */
 export const optional = ['attacker', 'victim', 'outcome', 'asset', 'site', 'state', 'count', 'rule', 'road']
 
 /** The grid track of each column. The title takes the remaining width. */
@@ -21,8 +22,8 @@ export const tracks: Record<string, string> = {
 }
 
 /** Reports whether a column is shown by default: not when it is empty or equal in every row. The asset is shown under its address. */
-function useful(column: string, rows: Group[]): boolean {
-  const some: Record<string, (g: Group) => unknown> = {
+function isShownByDefault(column: string, rows: Group[]): boolean {
+  const hasValue: Record<string, (g: Group) => unknown> = {
     attacker: (g) => g.attacker || g.source,
     victim: (g) => g.victim || g.target || g.entity || g.asset,
     outcome: (g) => g.outcome,
@@ -30,19 +31,19 @@ function useful(column: string, rows: Group[]): boolean {
     count: (g) => g.count > 1,
     state: () => true, // it shows the result of every action
   }
-  return column in some && rows.some(some[column]!)
+  return column in hasValue && rows.some(hasValue[column]!)
 }
 
 /** The columns of the wide table. The user's choices are stored in the URL. */
 export function useColumns(rows: Ref<Group[]>) {
   const [hidden, shown] = [useList('hide'), useList('show')]
-  const now = computed(() =>
-    optional.filter((c) => !hidden.value.includes(c) && (shown.value.includes(c) || useful(c, rows.value))),
+  const visibleColumns = computed(() =>
+    optional.filter((c) => !hidden.value.includes(c) && (shown.value.includes(c) || isShownByDefault(c, rows.value))),
   )
   return computed({
-    get: () => now.value,
+    get: () => visibleColumns.value,
     set(wanted: string[]) {
-      const changed = optional.filter((c) => wanted.includes(c) !== now.value.includes(c))
+      const changed = optional.filter((c) => wanted.includes(c) !== visibleColumns.value.includes(c))
       hidden.value = optional.filter((c) => (changed.includes(c) ? !wanted.includes(c) : hidden.value.includes(c)))
       shown.value = optional.filter((c) => (changed.includes(c) ? wanted.includes(c) : shown.value.includes(c)))
     },

@@ -35,8 +35,8 @@ export interface DecisionPrompt {
 }
 export type Deciding = ReturnType<typeof useDeciding>
 
-const cuts = (verb: Verb) => verb === 'block' || verb === 'isolate'
-const parts = <T>(list: T[]) =>
+const blocksTraffic = (verb: Verb) => verb === 'block' || verb === 'isolate'
+const splitIntoBatches = <T>(list: T[]) =>
   Array.from({ length: Math.ceil(list.length / bulkMax) }, (_, i) => list.slice(i * bulkMax, (i + 1) * bulkMax))
 
 /**
@@ -44,7 +44,7 @@ const parts = <T>(list: T[]) =>
  * `confirm`. Asking first avoids a second approval.
  */
 function hostsOf(verb: Verb, groups: Group[]): Host[] {
-  return distinct(
+  return distinctHosts(
     groups.flatMap((g) => {
       const address = verb === 'isolate' ? toIsolate(g) : toBlock(g)
       const asset = address === g.attacker ? g.attacker_asset : g.victim_asset
@@ -53,37 +53,40 @@ function hostsOf(verb: Verb, groups: Group[]): Host[] {
   )
 }
 
-const distinct = (hosts: Host[]) =>
-  [...new Map(hosts.sort((a, b) => +a.own - +b.own).map((h) => [h.address, h])).values()].sort(
-    (a, b) => +b.own - +a.own,
-  )
+/** Returns one host for each address, the site's own first. An address is the site's own if any entry says so. */
+function distinctHosts(hosts: Host[]): Host[] {
+  const ownLast = hosts.sort((a, b) => Number(a.own) - Number(b.own))
+  const byAddress = new Map(ownLast.map((h) => [h.address, h]))
+  return [...byAddress.values()].sort((a, b) => Number(b.own) - Number(a.own))
+}
 
 /** Runs triage actions on groups: immediately if no input is needed, otherwise after a dialog. Every action can be undone. */
 export function useDeciding(list: {
   changed: () => unknown
+  /** Adds the groups that are folded under the given ones. */
   whole: (groups: Group[]) => Group[]
   open: () => Group | undefined
 }) {
   const { t } = useI18n()
   const { run, error } = useAction()
   const prompt = shallowRef<DecisionPrompt>()
-  const left = shallowRef<{ details: Details; ids: string[]; refused: Refusal[] }>()
+  const lastRefusals = shallowRef<{ details: Details; ids: string[]; refused: Refusal[] }>()
   const confirming = shallowRef<{ details: Details; ids: string[]; hosts: Host[]; doubt: string; done: Receipt[] }>()
   const progress = ref('')
-  let last = Promise.resolve(true)
+  let queueTail = Promise.resolve(true)
 
   /** Key presses can come faster than commits, so actions are queued and none is lost. */
-  const inTurn = (action: () => Promise<unknown>) => (last = last.then(() => run(action)))
+  const enqueue = (action: () => Promise<unknown>) => (queueTail = queueTail.then(() => run(action)))
   /** A confirmation applies to the dialog that was shown when it was given. A double click must not confirm the dialog that its first click opened. */
-  function answering<T>(shown: ShallowRef<T | undefined>, action: (asked: T) => Promise<unknown>) {
+  function enqueueAnswer<T>(shown: ShallowRef<T | undefined>, action: (asked: T) => Promise<unknown>) {
     const asked = shown.value
-    return (last = last.then(() => !!asked && asked === shown.value && run(() => action(asked))))
+    return (queueTail = queueTail.then(() => !!asked && asked === shown.value && run(() => action(asked))))
   }
 
   async function undo(receipts: Receipt[]) {
     const refused: Refusal[] = []
     try {
-      for (const acts of parts(receipts))
+      for (const acts of splitIntoBatches(receipts))
         refused.push(...(await unwrap(client.POST('/api/v1/triage/undo', { body: { acts } }))).refused)
     } finally {
       list.changed()
@@ -92,7 +95,7 @@ export function useDeciding(list: {
   }
 
   /** Explains why blocking these groups may have no effect, according to their sites' reports. */
-  function doubtAbout(ids: string[]) {
+  function describeBlockDoubts(ids: string[]) {
     const sites = [...new Set(ids.map(originOf))]
     const stateOf = (code: string) =>
       isUnreachable(siteOf(code)) ? 'offline' : (siteOf(code)?.health.enforcement ?? 'unknown')
@@ -109,26 +112,32 @@ export function useDeciding(list: {
 
   function showToast({ verb, to }: Details, done: Receipt[]) {
     const addresses = [...new Set(done.flatMap((d) => d.address ?? []))]
-    const did = t(`alerts.did.${verb}`, { n: formatCount(done.length), what: formatNames(addresses), who: who(to) })
-    const doubt = cuts(verb) && doubtAbout(done.map((d) => d.group))
-    toast([did, doubt].filter(Boolean).join(t('alertlist.and')), () => undo(done), { warning: !!doubt })
+    const doneText = t(`alerts.did.${verb}`, {
+      n: formatCount(done.length),
+      what: formatNames(addresses),
+      who: who(to),
+    })
+    const doubt = blocksTraffic(verb) && describeBlockDoubts(done.map((d) => d.group))
+    toast([doneText, doubt].filter(Boolean).join(t('alertlist.and')), () => undo(done), { warning: !!doubt })
   }
 
   /** `asked` is the dialog being submitted; another may open meanwhile. One undo also reverts the actions that were completed earlier. */
-  async function decide(details: Details, ids: string[], asked?: { done?: Receipt[] }) {
-    const before = asked?.done ?? []
+  async function submitDecision(details: Details, ids: string[], asked?: { done?: Receipt[] }) {
+    const doneEarlier = asked?.done ?? []
+    // Returns the ref of the submitted dialog, if that dialog is still open.
     const dialog = () => asked && [prompt, confirming].find((shown) => shown.value === asked)
-    const path = cuts(details.verb) || details.suppress ? '/api/v1/triage/orders' : '/api/v1/triage/acts'
-    const [done, all] = [[...before], [] as Refusal[]]
+    const path = blocksTraffic(details.verb) || details.suppress ? '/api/v1/triage/orders' : '/api/v1/triage/acts'
+    const done = [...doneEarlier]
+    const refusals: Refusal[] = []
     let sent = 0
     try {
-      for (const groups of parts(ids)) {
+      for (const groups of splitIntoBatches(ids)) {
         if (sent && asked && !dialog()) break // cancelled
         if (ids.length > bulkMax)
           progress.value = t('alertlist.all.progress', { n: formatCount(sent), all: formatCount(ids.length) })
         const outcome = await unwrap(client.POST(path, { body: { ...details, groups } }))
         done.push(...outcome.done)
-        all.push(...outcome.refused)
+        refusals.push(...outcome.refused)
         sent += groups.length
       }
     } catch (e) {
@@ -136,28 +145,29 @@ export function useDeciding(list: {
       throw e
     } finally {
       progress.value = ''
-      if (done.length > before.length) showToast(details, done) // even if a later batch fails, so that completed actions can be undone
+      if (done.length > doneEarlier.length) showToast(details, done) // even if a later batch fails, so that completed actions can be undone
     }
     const answered = dialog()
     if (answered) answered.value = undefined
-    const [unconfirmed, refused] = [all.filter((r) => r.code === 'confirm'), all.filter((r) => r.code !== 'confirm')]
+    const unconfirmed = refusals.filter((r) => r.code === 'confirm')
+    const refused = refusals.filter((r) => r.code !== 'confirm')
     if (unconfirmed.length) {
-      const hosts = distinct(unconfirmed.map(({ address = '', asset }) => ({ address, asset, own: true })))
-      const again = unconfirmed.map((r) => r.group)
-      ask(details, again, hosts, done)
+      const hosts = distinctHosts(unconfirmed.map(({ address = '', asset }) => ({ address, asset, own: true })))
+      const unconfirmedIds = unconfirmed.map((r) => r.group)
+      askToConfirm(details, unconfirmedIds, hosts, done)
     }
-    left.value = refused.length
+    lastRefusals.value = refused.length
       ? { details, refused, ids: refused.filter((r) => r.code === 'held').map((r) => r.group) }
       : undefined
     list.changed()
   }
 
-  function ask(details: Details, ids: string[], hosts: Host[], done: Receipt[] = []) {
-    confirming.value = { details, ids, hosts, done, doubt: doubtAbout(ids) }
+  function askToConfirm(details: Details, ids: string[], hosts: Host[], done: Receipt[] = []) {
+    confirming.value = { details, ids, hosts, done, doubt: describeBlockDoubts(ids) }
   }
 
   function dismiss() {
-    prompt.value = confirming.value = left.value = undefined
+    prompt.value = confirming.value = lastRefusals.value = undefined
     error.value = ''
   }
 
@@ -168,7 +178,7 @@ export function useDeciding(list: {
     error,
     dismiss,
     refusal: computed(() => {
-      const [first, ...others] = left.value?.refused ?? []
+      const [first, ...others] = lastRefusals.value?.refused ?? []
       if (!first) return ''
       const reason = t(`alerts.refused.${first.code}`, {
         who: who(first.holder),
@@ -178,21 +188,21 @@ export function useDeciding(list: {
       return others.length ? t('alerts.refused.several', { n: others.length + 1, reason }) : reason
     }),
     /** The action that was refused only because another user has claimed the groups. */
-    contested: computed(() => (left.value?.ids.length ? left.value.details.verb : undefined)),
+    contested: computed(() => (lastRefusals.value?.ids.length ? lastRefusals.value.details.verb : undefined)),
     /** The number of other groups affected by a decision on the open group. */
     alongside: computed(() => Math.max(0, list.whole([list.open()].filter((g) => !!g)).length - 1)),
     begin(verb: Verb, rows: Group[], address?: string) {
       dismiss()
       const groups = list.whole(rows)
       const ids = groups.map((g) => g.id)
-      const hosts = address || !cuts(verb) ? [] : hostsOf(verb, groups)
+      const hosts = address || !blocksTraffic(verb) ? [] : hostsOf(verb, groups)
       if (verb === 'false' || verb === 'note' || verb === 'hand') prompt.value = { verb, ids, groups }
-      else if (hosts.length > 1 || hosts[0]?.own) ask({ verb }, ids, hosts)
-      else void inTurn(() => decide({ verb, address }, ids))
+      else if (hosts.length > 1 || hosts[0]?.own) askToConfirm({ verb }, ids, hosts)
+      else void enqueue(() => submitDecision({ verb, address }, ids))
     },
     /** Counts the groups that match a filter and asks for confirmation. The action then applies to exactly those groups. */
     beginAll: (verb: (typeof verbsForAll)[number], query: ReturnType<ReturnType<typeof useFilter>['query']>) =>
-      inTurn(async () => {
+      enqueue(async () => {
         dismiss()
         const {
           groups: ids,
@@ -207,11 +217,16 @@ export function useDeciding(list: {
             : t('alerts.no_match')
       }),
     confirm: () =>
-      answering(confirming, (asked) =>
-        decide({ ...asked.details, confirm: asked.hosts.filter((h) => h.own).map((h) => h.address) }, asked.ids, asked),
+      enqueueAnswer(confirming, (asked) =>
+        submitDecision(
+          { ...asked.details, confirm: asked.hosts.filter((h) => h.own).map((h) => h.address) },
+          asked.ids,
+          asked,
+        ),
       ),
-    answer: (details: Details) => answering(prompt, (asked) => decide(details, asked.ids, asked)),
-    insist: () => answering(left, ({ details, ids }) => decide({ ...details, over: true }, ids)),
-    undo: (group: string, act: string) => inTurn(() => undo([{ group, act }])),
+    answer: (details: Details) => enqueueAnswer(prompt, (asked) => submitDecision(details, asked.ids, asked)),
+    /** Repeats the refused action, overriding the other user's claim. */
+    insist: () => enqueueAnswer(lastRefusals, ({ details, ids }) => submitDecision({ ...details, over: true }, ids)),
+    undo: (group: string, act: string) => enqueue(() => undo([{ group, act }])),
   })
 }

@@ -3,6 +3,7 @@ import type { Group } from './group'
 import { useList, useOneOf, useParam } from '../../address'
 import { serverTime } from '../../clock'
 
+/** The length of each relative time range, in hours. */
 export const spans = { '1h': 1, '24h': 24, '7d': 7 * 24, '30d': 30 * 24, '180d': 180 * 24 }
 
 /** The filter of the list. It is stored in the URL, so all components of the page share it. */
@@ -31,7 +32,7 @@ export function useFilter() {
     watch: useList('watch'),
     outcome: useList('outcome'),
   })
-  const open = {
+  const emptyCriteria = {
     q: '',
     attack: '',
     mine: '',
@@ -78,6 +79,8 @@ export function useFilter() {
     watch: filter.watch,
     outcome: filter.outcome as NonNullable<Group['outcome']>[],
   })
-  const narrowed = computed(() => (Object.keys(open) as (keyof typeof open)[]).some((name) => filter[name].length))
-  return { filter, range, query, narrowed, clear: () => Object.assign(filter, open) }
+  const narrowed = computed(() =>
+    (Object.keys(emptyCriteria) as (keyof typeof emptyCriteria)[]).some((name) => filter[name].length),
+  )
+  return { filter, range, query, narrowed, clear: () => Object.assign(filter, emptyCriteria) }
 }

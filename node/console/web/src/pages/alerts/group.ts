@@ -20,11 +20,13 @@ export function splitTitle(text: string) {
   return { prefix, name }
 }
 
-/** The site that has raised a group, by its id. */
+/** Returns the code of the site that raised a group, which is the first part of the group's ID. */
 export const originOf = (id: string) => id.split('-')[0]!
 
-export const endpoint = (ip = '', port?: number) =>
-  !port ? ip : ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`
+export function endpoint(ip = '', port?: number) {
+  if (!port) return ip
+  return ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`
+}
 
 export const hasRoles = (g: Group) => !!(g.attacker || g.victim)
 
@@ -45,8 +47,10 @@ export const parties = (g: Group) =>
 export const toBlock = (g: Group) => (hasRoles(g) ? g.attacker : g.source)
 
 /** Returns the host to isolate: the victim, or a host of the site that attacks an outside address. */
-export const toIsolate = (g: Group) =>
-  g.victim_inside ? g.victim : g.victim && g.attacker_inside ? g.attacker : undefined
+export function toIsolate(g: Group) {
+  if (g.victim_inside) return g.victim
+  return g.victim && g.attacker_inside ? g.attacker : undefined
+}
 
 export const outcome = (g: Pick<Group, 'outcome'>) => (g.outcome ? i18n.global.t(`alerts.outcome.${g.outcome}`) : '')
 
@@ -59,6 +63,7 @@ export function who(p?: Person): string {
 
 export const isMe = (p?: Person) => !!p && p.site === tree.root?.site && (!p.name || p.name === session.me?.name)
 
+/** Formats a group's triage state, with the user who holds it. */
 export const standing = (g: Group) => i18n.global.t(`alerts.standing.${g.state}`, { who: who(g.holder) })
 
 /** Reports whether `site` contains `other`. It uses the tree if `other` is in it, because a moved county keeps its code. Otherwise it compares the codes. */

@@ -11,9 +11,9 @@ export type Bucket = Schemas['TriageBucket']
 export type Folding = ReturnType<typeof useLoaded>['folding']
 type Page = Pick<Schemas['TriageListing'], 'groups' | 'folded' | 'buckets'>
 
-const firstPage = 200
-const largestPage = 5000
-const every = 3000 // milliseconds until colleagues' decisions show; new alerts do not wait for this poll
+const firstPageSize = 200
+const maxPageSize = 5000
+const pollIntervalMs = 3000 // milliseconds until colleagues' decisions show; new alerts do not wait for this poll
 
 const groupsOf = (page: Page) => page.groups.flatMap((g) => [g, ...(page.folded?.[g.id] ?? [])])
 
@@ -23,29 +23,32 @@ export function useLoaded() {
   const buckets = shallowRef<Bucket[]>([])
   const unfolded = shallowReactive(new Set<string>())
   // These maps are not reactive, because they may hold 100 000 entries. Every reader must also read `changes`.
-  const [groups, behind, leadIds] = [new Map<string, Group>(), new Map<string, string[]>(), new Map<string, string>()]
+  const groups = new Map<string, Group>()
+  const foldedIdsByLead = new Map<string, string[]>()
+  const leadIds = new Map<string, string>()
   const changes = ref(0)
 
   const groupOf = (id: string) => (changes.value ? groups.get(id) : undefined)
   const ids = computed(() =>
     unfolded.size
-      ? topLevelIds.value.flatMap((id) => (unfolded.has(id) ? [id, ...(behind.get(id) ?? [])] : id))
+      ? topLevelIds.value.flatMap((id) => (unfolded.has(id) ? [id, ...(foldedIdsByLead.get(id) ?? [])] : id))
       : topLevelIds.value,
   )
-  const places = computed(() => new Map(ids.value.map((id, i) => [id, i])))
+  const indexById = computed(() => new Map(ids.value.map((id, i) => [id, i])))
   const rows = computed(() => (changes.value ? ids.value.map((id) => groups.get(id)!) : []))
-  const others = (id: string) => (changes.value ? (behind.get(id) ?? []) : []).map((other) => groups.get(other)!)
+  const others = (id: string) =>
+    (changes.value ? (foldedIdsByLead.get(id) ?? []) : []).map((other) => groups.get(other)!)
   const leadOf = (id: string) => leadIds.get(id) ?? id
 
   return {
     rows,
     buckets,
     groupOf,
-    indexOf: (id: string) => places.value.get(id) ?? -1,
+    indexOf: (id: string) => indexById.value.get(id) ?? -1,
     /** How many rows unfolding has added. */
     added: computed(() => ids.value.length - topLevelIds.value.length),
     clear() {
-      for (const map of [groups, behind, leadIds]) map.clear()
+      for (const map of [groups, foldedIdsByLead, leadIds]) map.clear()
       topLevelIds.value = []
       buckets.value = []
     },
@@ -56,7 +59,7 @@ export function useLoaded() {
         for (const one of [lead, ...rest]) groups.set(one.id, one)
         for (const one of rest) leadIds.set(one.id, lead.id)
         if (rest.length)
-          behind.set(
+          foldedIdsByLead.set(
             lead.id,
             rest.map((one) => one.id),
           )
@@ -75,9 +78,15 @@ export function useLoaded() {
       unfolded,
       others,
       leadOf,
+      /** Reports whether a group is folded under a lead. */
       inner: (id: string) => leadIds.has(id),
-      toggle: (id: string) => void (unfolded.delete(id) || (behind.has(id) && unfolded.add(id))),
-      reveal: (id: string) => void (leadIds.has(id) && unfolded.add(leadOf(id))),
+      toggle(id: string) {
+        if (unfolded.has(id)) unfolded.delete(id)
+        else if (foldedIdsByLead.has(id)) unfolded.add(id)
+      },
+      reveal(id: string) {
+        if (leadIds.has(id)) unfolded.add(leadOf(id))
+      },
       /** Returns the groups that an action on some rows affects: a lead includes all groups folded under it. */
       whole: (list: Group[]) => [...new Map(list.flatMap((g) => [g, ...others(g.id)]).map((g) => [g.id, g])).values()],
     }),
@@ -85,100 +94,105 @@ export function useLoaded() {
 }
 
 /** The rows or buckets of the list. While `still` is true, no row moves: visible groups are updated in place, and new ones are only counted. */
-export function useRows(still: Ref<boolean>, inSight: () => string[]) {
+export function useRows(still: Ref<boolean>, visibleIds: () => string[]) {
   const { filter, range, query } = useFilter()
   const view = useView()
   const loaded = useLoaded()
   const { rows, buckets } = loaded
-  const next = ref<string>()
+  const nextPageCursor = ref<string>()
+  // The filter and view, as JSON, for which the shown rows were loaded.
   const shownFor = ref('')
-  const wanted = () => JSON.stringify([filter, view.query()])
-  let restUntil = 0
+  const currentQueryKey = () => JSON.stringify([filter, view.query()])
+  let noRefreshUntil = 0
 
-  const head = useLoad(
+  const firstPageRequest = useLoad(
     async (o) => {
-      const [askedFor, began] = [wanted(), Date.now()]
-      restUntil = Infinity
+      const [askedFor, began] = [currentQueryKey(), Date.now()]
+      noRefreshUntil = Infinity
       try {
         return {
           ...(await unwrap(
             client.GET('/api/v1/triage/groups', {
               ...o,
-              params: { query: { ...query(), ...view.query(), limit: firstPage } },
+              params: { query: { ...query(), ...view.query(), limit: firstPageSize } },
             }),
           )),
           askedFor,
         }
       } finally {
-        restUntil = Date.now() + 4 * (Date.now() - began) // in an alert flood, a page keeps the node busy for at most a fifth of the time
+        noRefreshUntil = Date.now() + 4 * (Date.now() - began) // in an alert flood, a page keeps the node busy for at most a fifth of the time
       }
     },
-    { every, watch: wanted },
+    { every: pollIntervalMs, watch: currentQueryKey },
   )
-  const sight = useLoad(
+  const visibleRowsRequest = useLoad(
     async (o) => {
-      const id = still.value ? inSight().slice(0, 100) : []
+      const id = still.value ? visibleIds().slice(0, 100) : []
       return id.length
         ? (await unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), id } } }))).groups
         : []
     },
-    { every },
+    { every: pollIntervalMs },
   )
 
   function showNewest() {
-    if (!head.data.value) return
+    if (!firstPageRequest.data.value) return
     loaded.clear()
-    loaded.append(head.data.value)
-    next.value = head.data.value.next
-    shownFor.value = head.data.value.askedFor
+    loaded.append(firstPageRequest.data.value)
+    nextPageCursor.value = firstPageRequest.data.value.next
+    shownFor.value = firstPageRequest.data.value.askedFor
   }
-  const empty = () => !rows.value.length && !buckets.value.length
-  watch(
-    [head.data, still],
-    ([listing]) => (!still.value || empty() || listing?.askedFor !== shownFor.value) && showNewest(),
-  )
-  watch(sight.data, (groups = []) => groups.length && loaded.update(groups))
+  const isEmpty = () => !rows.value.length && !buckets.value.length
+  watch([firstPageRequest.data, still], ([listing]) => {
+    if (!still.value || isEmpty() || listing?.askedFor !== shownFor.value) showNewest()
+  })
+  watch(visibleRowsRequest.data, (groups = []) => groups.length && loaded.update(groups))
 
-  const older = useAction()
-  async function more() {
-    const [after, askedFor] = [next.value, wanted()]
+  const nextPageAction = useAction()
+  async function loadNextPage() {
+    const [after, askedFor] = [nextPageCursor.value, currentQueryKey()]
     if (!after || askedFor !== shownFor.value) return
-    await older.run(async () => {
-      const limit = Math.min(Math.max(2 * rows.value.length, firstPage), largestPage)
+    await nextPageAction.run(async () => {
+      const limit = Math.min(Math.max(2 * rows.value.length, firstPageSize), maxPageSize)
       const page = await unwrap(
         client.GET('/api/v1/triage/groups', { params: { query: { ...query(), ...view.query(), after, limit } } }),
       )
-      if (after !== next.value || askedFor !== shownFor.value) return // the list was reloaded meanwhile
+      if (after !== nextPageCursor.value || askedFor !== shownFor.value) return // the list was reloaded meanwhile
       loaded.append(page)
-      next.value = page.next
+      nextPageCursor.value = page.next
     })
   }
 
   let timer = 0
-  function arrived() {
+  function refreshAfterNewAlerts() {
     clearTimeout(timer)
-    if (Date.now() < restUntil) timer = window.setTimeout(arrived, 100)
-    else if (!session.locked) void head.refresh()
+    if (Date.now() < noRefreshUntil) timer = window.setTimeout(refreshAfterNewAlerts, 100)
+    else if (!session.locked) void firstPageRequest.refresh()
   }
-  onScopeDispose(subscribeToAlerts(arrived))
+  onScopeDispose(subscribeToAlerts(refreshAfterNewAlerts))
   onScopeDispose(() => clearTimeout(timer))
 
   return {
     ...loaded,
     shownFor,
-    listing: head.data,
-    total: computed(() => (head.data.value?.rows ?? head.data.value?.total ?? 0) + loaded.added.value),
-    busy: head.busy,
-    error: computed(() => head.error.value || older.error.value),
+    listing: firstPageRequest.data,
+    total: computed(
+      () => (firstPageRequest.data.value?.rows ?? firstPageRequest.data.value?.total ?? 0) + loaded.added.value,
+    ),
+    busy: firstPageRequest.busy,
+    error: computed(() => firstPageRequest.error.value || nextPageAction.error.value),
+    /** The number of new groups that are not shown yet. */
     waiting: computed(() => {
-      if (!head.data.value) return 0
+      if (!firstPageRequest.data.value) return 0
       const newestFirst = view.sort === 'time' && view.order === 'desc'
-      const oldest = next.value && newestFirst ? Date.parse(rows.value.at(-1)?.last ?? '') : -Infinity
-      const n = groupsOf(head.data.value).filter((g) => !loaded.groupOf(g.id) && Date.parse(g.last) > oldest).length
-      return n >= firstPage ? `${firstPage}+` : n
+      const oldest = nextPageCursor.value && newestFirst ? Date.parse(rows.value.at(-1)?.last ?? '') : -Infinity
+      const n = groupsOf(firstPageRequest.data.value).filter(
+        (g) => !loaded.groupOf(g.id) && Date.parse(g.last) > oldest,
+      ).length
+      return n >= firstPageSize ? `${firstPageSize}+` : n
     }),
-    more,
+    more: loadNextPage,
     showNewest,
-    refresh: () => Promise.all([head.refresh(), sight.refresh()]),
+    refresh: () => Promise.all([firstPageRequest.refresh(), visibleRowsRequest.refresh()]),
   }
 }

@@ -13,6 +13,7 @@ export interface Host {
 
 /** Lays out how an attack went from host to host. Hosts that were only scanned or tried are no victims, and are left out. */
 export function spreadOf({ steps, victims = [] }: Attack): Placed<Host>[] {
+  // Maps each address to the chain of hosts through which the attack reached it, ending with its own.
   const paths = new Map<string, Host[]>()
   const inOrder = [...steps].sort((a, b) => Date.parse(a.first) - Date.parse(b.first))
   let order = 0
@@ -23,9 +24,9 @@ export function spreadOf({ steps, victims = [] }: Attack): Placed<Host>[] {
     if (!paths.has(from)) paths.set(from, [{ address: from }])
     paths.set(to, [...paths.get(from)!, { address: to, order: ++order, step }])
   }
-  const below = (path: Host[]): Host[][] => [
+  const withDescendants = (path: Host[]): Host[][] => [
     path,
-    ...[...paths.values()].filter((p) => p.at(-2) === path.at(-1)).flatMap(below),
+    ...[...paths.values()].filter((p) => p.at(-2) === path.at(-1)).flatMap(withDescendants),
   ]
-  return layOut([...paths.values()].filter((p) => p.length === 1).flatMap(below), (host) => host.address)
+  return layOut([...paths.values()].filter((p) => p.length === 1).flatMap(withDescendants), (host) => host.address)
 }

@@ -17,8 +17,8 @@ const rowSorts = [
   'state',
 ] as const
 const bucketSorts = ['level', 'time', 'count', 'outcome', 'name', 'groups', 'open'] as const
-const mostFirst = ['time', 'level', 'count', 'outcome', 'groups', 'open']
-const inChinese = { title: 'title_zh', name: 'name_zh' } as const
+const descendingByDefault = ['time', 'level', 'count', 'outcome', 'groups', 'open']
+const chineseSortKeys = { title: 'title_zh', name: 'name_zh' } as const
 
 /** The arrangement of the list: its order, its grouping, and whether one request is one row. It is stored in the URL. */
 export function useView() {
@@ -29,17 +29,20 @@ export function useView() {
     useParam('fold', '1'),
     useParam('bucket'),
   ]
-  const buckets = computed(() => !!by.value && !bucket.value)
-  const sorts = computed(() => (buckets.value ? bucketSorts : rowSorts))
+  const showsBuckets = computed(() => !!by.value && !bucket.value)
+  const sorts = computed(() => (showsBuckets.value ? bucketSorts : rowSorts))
   const sort = computed(() => sorts.value.find((s) => s === sortParam.value) ?? sorts.value[0])
-  const usual = computed(() => (mostFirst.includes(sort.value) ? 'desc' : 'asc'))
-  const order = computed(() => (['asc', 'desc'] as const).find((o) => o === orderParam.value) ?? usual.value)
+  const defaultOrder = computed(() => (descendingByDefault.includes(sort.value) ? 'desc' : 'asc'))
+  const order = computed(() => (['asc', 'desc'] as const).find((o) => o === orderParam.value) ?? defaultOrder.value)
   const fold = computed({ get: () => foldParam.value !== '0', set: (on) => (foldParam.value = on ? '1' : '0') })
 
   function sorting() {
     const column = sort.value
     return {
-      sort: i18n.global.locale.value === 'zh' && (column === 'title' || column === 'name') ? inChinese[column] : column,
+      sort:
+        i18n.global.locale.value === 'zh' && (column === 'title' || column === 'name')
+          ? chineseSortKeys[column]
+          : column,
       order: order.value,
     }
   }
@@ -50,17 +53,18 @@ export function useView() {
   }
   return reactive({
     by,
-    buckets,
+    buckets: showsBuckets,
     sort,
     order,
     fold,
     sorting,
     open,
-    query: () => ({ ...sorting(), ...(buckets.value ? { by: by.value || undefined } : { fold: fold.value }) }),
+    query: () => ({ ...sorting(), ...(showsBuckets.value ? { by: by.value || undefined } : { fold: fold.value }) }),
     sortable: (column: string) => sorts.value.some((s) => s === column),
     sortBy(column: string) {
-      orderParam.value =
-        column === sort.value && order.value === usual.value ? (usual.value === 'asc' ? 'desc' : 'asc') : ''
+      const reverses = column === sort.value && order.value === defaultOrder.value
+      const reversedOrder = defaultOrder.value === 'asc' ? 'desc' : 'asc'
+      orderParam.value = reverses ? reversedOrder : ''
       sortParam.value = column === sorts.value[0] ? '' : column
     },
     groupBy(what: (typeof groupings)[number]) {

@@ -31,26 +31,26 @@ const { ip, scope } = defineProps<{ ip: string; scope: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
-const profile = (o: CallOptions) =>
+const loadProfile = (o: CallOptions) =>
   unwrap(client.GET('/api/v1/inventory/{ip}', { ...o, params: { path: { ip }, query: { scope } } }))
-const { data: page, error: loadError, reload } = useLoad(profile, { every: 10_000 })
+const { data: page, error: loadError, reload } = useLoad(loadProfile, { every: 10_000 })
 const row = computed(() => page.value?.row)
-const a = computed(() => row.value?.asset)
-const mine = computed(() => row.value && row.value.site === tree.root?.site && hasRight('triage'))
+const registeredAsset = computed(() => row.value?.asset)
+const canEdit = computed(() => row.value && row.value.site === tree.root?.site && hasRight('triage'))
 const { data: contacts } = useContacts(() => row.value?.site ?? '')
 const unit = computed(() => contacts.value?.units.find((u) => u.name === row.value?.unit)?.id)
 const people = computed(() => contacts.value?.persons.filter((p) => p.filed && p.unit && p.unit === unit.value) ?? [])
 
-async function cases(o: CallOptions) {
+async function loadOpenCases(o: CallOptions) {
   if (!hasRight('cases')) return
   const { rows } = await unwrap(
     client.GET('/api/v1/cases', { ...o, params: { query: { scope, q: ip, state: 'open', limit: 500 } } }),
   )
   return rows.filter((c) => c.address === ip)
 }
-const { data: open } = useLoad(cases)
-const incident = computed(() => open.value?.find((c) => c.kind === 'incident'))
-const grave = computed(() => page.value?.alerts.filter((g) => g.level <= 2 && g.state === 'open').length)
+const { data: openCases } = useLoad(loadOpenCases)
+const incident = computed(() => openCases.value?.find((c) => c.kind === 'incident'))
+const severeAlertCount = computed(() => page.value?.alerts.filter((g) => g.level <= 2 && g.state === 'open').length)
 const facts = computed(() => {
   const { asset, machine, twins, unit } = row.value ?? {}
   return Object.entries({
@@ -71,7 +71,7 @@ const facts = computed(() => {
 })
 
 const editing = ref<Partial<Schemas['DirectoryAsset']>>()
-const claim = () =>
+const registerAsset = () =>
   (editing.value = {
     ip,
     name: row.value?.machine?.names?.[0],
@@ -79,19 +79,19 @@ const claim = () =>
     unit: unit.value,
     importance: 'general',
   })
-function done() {
+function reloadAndNotify() {
   void reload()
   emit('done')
 }
-async function check() {
-  await unwrap(client.POST('/api/v1/directory/assets', { body: a.value! }))
+async function markAsChecked() {
+  await unwrap(client.POST('/api/v1/directory/assets', { body: registeredAsset.value! }))
   toast(t('assets.was_checked'))
-  done()
+  reloadAndNotify()
 }
-async function forget() {
+async function forgetMachine() {
   await unwrap(client.DELETE('/api/v1/inventory/{ip}', { params: { path: { ip } } }))
   toast(t('found.forgotten'))
-  done()
+  reloadAndNotify()
 }
 </script>
 
@@ -100,8 +100,10 @@ async function forget() {
     <p class="spread second">
       <span class="inline">
         {{ page && !row ? t(page.inside ? 'found.vacant' : 'found.outside') : ip }}
-        <span v-if="a" class="tag">{{ t(`assets.importance.${a.importance || 'general'}`) }}</span>
-        <span v-if="a?.cii" class="tag">{{ t('assets.only.cii') }}</span>
+        <span v-if="registeredAsset" class="tag">
+          {{ t(`assets.importance.${registeredAsset.importance || 'general'}`) }}
+        </span>
+        <span v-if="registeredAsset?.cii" class="tag">{{ t('assets.only.cii') }}</span>
       </span>
       <span class="inline">
         <slot />
@@ -111,20 +113,22 @@ async function forget() {
     <template v-if="page">
       <h2 class="title">{{ row ? titleOf(row) : ip }}</h2>
       <p class="second">
-        <b v-if="grave" class="bad">{{ t('assets.grave', { n: grave }) }}</b>
+        <b v-if="severeAlertCount" class="bad">{{ t('assets.grave', { n: severeAlertCount }) }}</b>
         {{ row && row.standing !== 'known' ? t(`found.standing.${row.standing}`) : '' }}
         {{
-          row && a
+          row && registeredAsset
             ? t(row.site === tree.root?.site ? 'assets.version' : 'assets.filed', {
-                n: a.version,
-                at: formatDateTime(a.changed!),
+                n: registeredAsset.version,
+                at: formatDateTime(registeredAsset.changed!),
                 site: nameOf(row.site),
               })
             : ''
         }}
       </p>
       <p class="inline wraps">
-        <button v-if="mine && !a" class="button main" @click="claim">{{ t('found.claim') }}</button>
+        <button v-if="canEdit && !registeredAsset" class="button main" @click="registerAsset">
+          {{ t('found.claim') }}
+        </button>
         <RouterLink v-else-if="incident" class="button main" :to="casePath(incident)">
           {{ t('found.incident') }}
         </RouterLink>
@@ -135,11 +139,11 @@ async function forget() {
         >
           {{ t('assets.traffic') }}
         </RouterLink>
-        <template v-if="mine && a">
-          <button class="button" @click="editing = a">{{ t('assets.edit') }}</button>
-          <button class="button" @click="run(check)">{{ t('assets.check') }}</button>
+        <template v-if="canEdit && registeredAsset">
+          <button class="button" @click="editing = registeredAsset">{{ t('assets.edit') }}</button>
+          <button class="button" @click="run(markAsChecked)">{{ t('assets.check') }}</button>
         </template>
-        <button v-else-if="mine" class="button" @click="run(forget)">{{ t('found.forget') }}</button>
+        <button v-else-if="canEdit" class="button" @click="run(forgetMachine)">{{ t('found.forget') }}</button>
       </p>
       <p v-if="page.elsewhere" class="inline wraps note">
         {{ t('found.elsewhere') }}
@@ -157,7 +161,7 @@ async function forget() {
         </li>
       </ul>
     </ContentSection>
-    <Services v-if="row" :row :scannable="!!mine" />
+    <Services v-if="row" :row :scannable="!!canEdit" />
     <template v-if="hasRight('alerts')">
       <ContentSection v-if="!page.inside" :title="t('found.verdict')">
         <Verdict :value="ip">
@@ -184,8 +188,8 @@ async function forget() {
       <HostVulnerabilities v-if="row" :site="row.site" :host="ip" />
       <Stored :page />
     </template>
-    <ContentSection v-if="open?.length" :title="t('assets.cases')">
-      <RouterLink v-for="c in open" :key="c.number" class="line" :to="casePath(c)">
+    <ContentSection v-if="openCases?.length" :title="t('assets.cases')">
+      <RouterLink v-for="c in openCases" :key="c.number" class="line" :to="casePath(c)">
         <span class="second">{{ t(`rail.${sectionOf(c.kind)}`) }}</span>
         <span>{{ c.title }}</span>
         <span class="note">{{ heading(c.stage) }}</span>
@@ -200,7 +204,7 @@ async function forget() {
     </ContentSection>
     <History v-if="row?.machine" :machine="row.machine" />
   </div>
-  <AssetForm v-if="editing" :asset="editing" @done="done" @close="editing = undefined" />
+  <AssetForm v-if="editing" :asset="editing" @done="reloadAndNotify" @close="editing = undefined" />
 </template>
 
 <style scoped src="./address.css"></style>

@@ -13,8 +13,8 @@ import { formatBytes, formatTime } from '../../words/format'
 /** The side column of the cloud statistics: the latest alerts, their endpoints, and the reporting probes. */
 const { posture } = defineProps<{ posture: Schemas['CloudPosture'] }>()
 const { t } = useI18n()
-const ends = () => (['sources', 'targets'] as const).filter((end) => posture[end].length)
-const ranks = (groups: Schemas['DirectoryGroup'][]) =>
+const nonEmptyRankings = () => (['sources', 'targets'] as const).filter((end) => posture[end].length)
+const rankedLinesOf = (groups: Schemas['DirectoryGroup'][]) =>
   groups.map((g) => ({ label: g.value, n: g.count, to: hasRight('alerts') ? toAddress(g.value) : undefined }))
 </script>
 
@@ -36,8 +36,8 @@ const ranks = (groups: Schemas['DirectoryGroup'][]) =>
     </OptionalLink>
     <p v-if="!posture.latest.length" class="note">{{ t('clouds.quiet') }}</p>
   </ContentSection>
-  <ContentSection v-for="end in ends()" :key="end" :title="t(`clouds.${end}`)">
-    <RankedBars class="addresses" :lines="ranks(posture[end])" />
+  <ContentSection v-for="end in nonEmptyRankings()" :key="end" :title="t(`clouds.${end}`)">
+    <RankedBars class="addresses" :lines="rankedLinesOf(posture[end])" />
   </ContentSection>
   <ContentSection v-if="hasRight('alerts')" :title="t('clouds.probes')">
     <p v-for="p in posture.probes" :key="p.node" class="spread">

@@ -8,9 +8,9 @@ import { formatTime } from '../../words/format'
 /** The changes of a machine, and the attributes that identify it. */
 const { machine } = defineProps<{ machine: Schemas['FoundMachine'] }>()
 const { t } = useI18n()
-const particulars = ({ what, port = '', from, to }: Schemas['FoundTurn']) =>
+const describeChange = ({ what, port = '', from, to }: Schemas['FoundTurn']) =>
   what === 'found' ? t(`found.source.${to}`) : `${port} ${[from, to].filter(Boolean).join(' → ')}`
-const prints = () => [
+const fingerprints = () => [
   ...(machine.marks ?? []),
   ...(machine.prints ?? []),
   ...(machine.services ?? []).flatMap((s) => (s.print ? `${s.port} ${s.print}` : [])),
@@ -25,12 +25,12 @@ const prints = () => [
   >
     <p v-for="(turn, i) in machine.history?.toReversed()" :key="i" class="line">
       <span class="second">{{ t(`found.turn.${turn.what}`) }}</span>
-      <span>{{ particulars(turn) }}</span>
+      <span>{{ describeChange(turn) }}</span>
       <span class="note">{{ formatTime(turn.at) }}</span>
     </p>
   </ContentSection>
-  <ContentSection v-if="prints().length" :title="t('found.prints')">
-    <p v-for="print in prints()" :key="print" class="note mono">{{ print }}</p>
+  <ContentSection v-if="fingerprints().length" :title="t('found.prints')">
+    <p v-for="print in fingerprints()" :key="print" class="note mono">{{ print }}</p>
   </ContentSection>
 </template>
 

@@ -16,7 +16,7 @@ import { formatDateTime } from '../../words/time'
 /** A summary of the stored events of an address. It is loaded only once, because every search is audited. */
 const { page } = defineProps<{ page: Schemas['InventoryProfile'] }>()
 const { t } = useI18n()
-const shown = 4
+const maxShownRows = 4
 const maxPeers = 500
 const now = serverTime()
 
@@ -32,16 +32,16 @@ async function search(o: CallOptions) {
     for (const s of found.sites) if (s.status !== 'answered') missing.add(nameOf(s.site))
     return found
   }
-  async function places() {
+  async function loadPeers() {
     const top = { top: 'destination.ip', limit: maxPeers }
     const today = (await find(peers, top)).top ?? []
     const before = (await find(peers, { ...top, since: daysAgo(7), until: daysAgo(1) })).top ?? []
-    const habits = before.length > 0 && before.length < maxPeers // without a complete history, no peer counts as new
+    const hasFullHistory = before.length > 0 && before.length < maxPeers // without a complete history, no peer counts as new
     return today
-      .map((p) => ({ ...p, fresh: habits && !before.some((b) => b.value === p.value) }))
+      .map((p) => ({ ...p, fresh: hasFullHistory && !before.some((b) => b.value === p.value) }))
       .sort((a, b) => Number(b.fresh) - Number(a.fresh))
   }
-  const days = async () =>
+  const loadDailyCounts = async () =>
     (
       await find(traffic, {
         since: daysAgo(180),
@@ -50,24 +50,28 @@ async function search(o: CallOptions) {
         offset_ns: -beijingOffsetMs * 1e6,
       })
     ).steps ?? []
-  const logged = await find(logins, { store: 'logs', limit: shown })
-  const seen = await find(logins, { limit: shown })
+  const loginsInLogs = await find(logins, { store: 'logs', limit: maxShownRows })
+  const loginsInTraffic = await find(logins, { limit: maxShownRows })
   return {
-    logins: [logged, seen]
+    logins: [loginsInLogs, loginsInTraffic]
       .flatMap((r) => r.events ?? [])
       .sort((a, b) => Date.parse(b['@timestamp']!) - Date.parse(a['@timestamp']!)),
-    matched: logged.matched + seen.matched,
-    peers: page.inside ? await places() : [],
-    days: page.inside ? [] : (await days()).filter((s) => s.count),
+    matched: loginsInLogs.matched + loginsInTraffic.matched,
+    peers: page.inside ? await loadPeers() : [],
+    days: page.inside ? [] : (await loadDailyCounts()).filter((s) => s.count),
     missing: [...missing],
   }
 }
 const { data, error } = useLoad(search)
-const first = computed(() => {
+/**
+ * When the address was first seen: the earlier of the inventory's record (`met`) and the first day with stored
+ * traffic.
+ */
+const firstSeenText = computed(() => {
   const day = data.value?.days[0]?.at
   return page.met && (!day || dayOf(page.met.first) <= dayOf(day)) ? formatDateTime(page.met.first) : day && dayOf(day)
 })
-function how(e: Record<string, string>) {
+function describeLogin(e: Record<string, string>) {
   const outcome = e['event.outcome'] ?? e['fengsui.db.outcome']
   const other = page.inside ? e['source.ip'] : (e['destination.ip'] ?? e['host.name'])
   return [
@@ -88,9 +92,9 @@ function how(e: Record<string, string>) {
   >
     <ErrorMessage :text="error" />
     <p v-if="data?.missing.length" class="note warn">{{ t('found.missing', { sites: formatNames(data.missing) }) }}</p>
-    <p v-for="(e, i) in data?.logins.slice(0, shown)" :key="i" class="line">
+    <p v-for="(e, i) in data?.logins.slice(0, maxShownRows)" :key="i" class="line">
       <span>{{ e['user.name'] ?? e['fengsui.db.user'] ?? '—' }}</span>
-      <span>{{ how(e) }}</span>
+      <span>{{ describeLogin(e) }}</span>
       <span class="note">{{ formatTime(e['@timestamp']!) }}</span>
     </p>
   </ContentSection>
@@ -101,7 +105,7 @@ function how(e: Record<string, string>) {
     :note="data && t('found.places', { n: data.peers.length < maxPeers ? data.peers.length : `${maxPeers}+` })"
   >
     <RouterLink
-      v-for="p in data?.peers.slice(0, shown)"
+      v-for="p in data?.peers.slice(0, maxShownRows)"
       :key="p.value"
       class="plain line"
       :to="toAddress(p.value, page.row?.site)"
@@ -117,7 +121,7 @@ function how(e: Record<string, string>) {
     :title="t('found.first')"
     :note="data && t('found.days', { n: data.days.length })"
   >
-    <p v-if="first">{{ first }}</p>
+    <p v-if="firstSeenText">{{ firstSeenText }}</p>
     <p v-else-if="data" class="note">{{ t('found.never') }}</p>
   </ContentSection>
 </template>

@@ -15,9 +15,9 @@ import { formatTime, formatCount, titleOf } from '../../words/format'
 const { system, days } = defineProps<{ system: Schemas['BusinessSystem']; days: number }>()
 defineEmits<{ trace: [TraceQuery] }>()
 const { t, locale } = useI18n()
-const own = computed(() => system.site === tree.root?.site)
+const isOwnSystem = computed(() => system.site === tree.root?.site)
 
-async function alerts(o: CallOptions) {
+async function loadAlerts(o: CallOptions) {
   const q = `rule.metadata.business_system:${JSON.stringify(system.name)}`
   const page = await unwrap(
     client.GET('/api/v1/alerts', {
@@ -27,13 +27,13 @@ async function alerts(o: CallOptions) {
   )
   return page.alerts.filter((a) => a.metadata?.business_system?.includes(system.name)) // the search also matches the name as a word within longer names
 }
-const { data, error } = useLoad(alerts, { every: 60_000, watch: () => [days, system.alerts] })
+const { data, error } = useLoad(loadAlerts, { every: 60_000, watch: () => [days, system.alerts] })
 const heading = (a: Alert) => titleOf(a).replace(`${system.title}：`, '').replace(`${system.title}: `, '')
 const actor = (a: Alert) => [accountOf(a.entity), a.src_ip].filter(Boolean).join(' · ')
 const reason = (a: Alert) => a.metadata?.[locale.value === 'zh' ? 'why_zh' : 'why']?.join(' ')
 
-const starts = ['clue', 'account', 'address'] as const
-const start = ref<(typeof starts)[number]>('clue')
+const traceStartKinds = ['clue', 'account', 'address'] as const
+const traceStartKind = ref<(typeof traceStartKinds)[number]>('clue')
 const text = ref('')
 </script>
 
@@ -52,20 +52,20 @@ const text = ref('')
     </p>
   </ContentSection>
   <ContentSection :title="t('business.trace.title')">
-    <template v-if="own" #end>
+    <template v-if="isOwnSystem" #end>
       <Choice
-        v-model="start"
+        v-model="traceStartKind"
         :label="t('business.trace.start')"
-        :options="starts.map((value) => ({ value, label: t(`business.trace.by.${value}`) }))"
+        :options="traceStartKinds.map((value) => ({ value, label: t(`business.trace.by.${value}`) }))"
       />
     </template>
-    <form v-if="own" class="spread" @submit.prevent="$emit('trace', { [start]: text })">
+    <form v-if="isOwnSystem" class="spread" @submit.prevent="$emit('trace', { [traceStartKind]: text })">
       <input
         v-model.trim="text"
         required
         autocomplete="off"
-        :aria-label="t(`business.trace.hint.${start}`)"
-        :placeholder="t(`business.trace.hint.${start}`)"
+        :aria-label="t(`business.trace.hint.${traceStartKind}`)"
+        :placeholder="t(`business.trace.hint.${traceStartKind}`)"
       />
       <button class="button main">{{ t('business.trace.find') }}</button>
     </form>
@@ -83,7 +83,7 @@ const text = ref('')
         <p class="second">{{ reason(a) }}</p>
         <p class="note">{{ formatTime(a.time) }} {{ actor(a) }}</p>
       </div>
-      <button v-if="own && a.events?.length" class="button small" @click="$emit('trace', { alert: a.id })">
+      <button v-if="isOwnSystem && a.events?.length" class="button small" @click="$emit('trace', { alert: a.id })">
         {{ t('business.trace.title') }}
       </button>
     </div>

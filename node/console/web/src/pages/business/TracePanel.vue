@@ -22,7 +22,7 @@ const { data, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/busines
   watch: () => days,
 })
 
-const joined = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(' · ')
+const joinParts = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(' · ')
 const verdict = computed(() => {
   const [s, ...others] = data.value?.sessions.filter((s) => s.account && !s.program) ?? []
   if (!s) return t('business.trace.nobody')
@@ -34,7 +34,7 @@ const verdict = computed(() => {
     rows: formatCount(s.rows),
   })
 })
-const lineOf = (x: Schemas['LeakStep']) => ({
+const searchLinkOf = (x: Schemas['LeakStep']) => ({
   path: '/search',
   query: {
     in: x.store,
@@ -44,24 +44,27 @@ const lineOf = (x: Schemas['LeakStep']) => ({
   },
 })
 
-const sealing = ref(false)
-const wish = reactive({ why: '', clear: false })
+const confirmingExport = ref(false)
+/** The reason for the export, and whether the package holds unmasked data (`clear`). */
+const exportOptions = reactive({ why: '', clear: false })
 const { run, error: actionError } = useAction()
-async function seal() {
+async function exportEvidence() {
   const name = `evidence-${data.value?.system}.zip`
   download(
     name,
-    (await unwrap(client.POST('/api/v1/business/evidence', { body: { ...body(), ...wish }, parseAs: 'blob' }))) as Blob,
+    (await unwrap(
+      client.POST('/api/v1/business/evidence', { body: { ...body(), ...exportOptions }, parseAs: 'blob' }),
+    )) as Blob,
   )
   toast(t('business.evidence.done', { name }))
-  sealing.value = false
+  confirmingExport.value = false
 }
 </script>
 
 <template>
   <ContentSection>
     <p class="spread second">
-      {{ joined(t('business.trace.title'), data?.title) }}
+      {{ joinParts(t('business.trace.title'), data?.title) }}
       <CloseButton @click="$emit('close')" />
     </p>
     <Progress v-if="busy" :title="t('business.trace.busy')" @cancel="$emit('close')" />
@@ -71,7 +74,7 @@ async function seal() {
       <p v-if="data.events" class="second">{{ t('business.trace.rests', { n: formatCount(data.events) }) }}</p>
       <p v-for="gap in data.gaps" :key="gap" class="warn">{{ t(`business.gap.${gap}`) }}</p>
       <p class="inline">
-        <button v-if="data.events && hasRight('triage')" class="button main" @click="sealing = true">
+        <button v-if="data.events && hasRight('triage')" class="button main" @click="confirmingExport = true">
           {{ t('business.evidence.verb') }}…
         </button>
         <RouterLink v-if="traceQuery.alert" class="button" :to="`/alerts/${traceQuery.alert}`">
@@ -87,7 +90,7 @@ async function seal() {
         <b>{{ s.id || t('business.trace.no_id') }}</b>
         <span class="note">
           {{
-            joined(
+            joinParts(
               `${formatTime(s.from)} – ${formatTime(s.to)}`,
               t('business.trace.amount', { acts: formatCount(s.acts), rows: formatCount(s.rows) }),
             )
@@ -97,16 +100,16 @@ async function seal() {
       </li>
       <li>
         <span class="second">{{ t(s.program ? 'business.program' : 'business.person') }}</span>
-        <b>{{ joined(s.person, s.account) || t('business.unnamed') }}</b>
-        <span class="note">{{ joined(s.unit, s.role) }}</span>
+        <b>{{ joinParts(s.person, s.account) || t('business.unnamed') }}</b>
+        <span class="note">{{ joinParts(s.unit, s.role) }}</span>
       </li>
       <li v-for="m in s.machines" :key="m.address">
         <span class="second">{{ t('business.machine') }}</span>
-        <b>{{ joined(m.host, m.address) }}</b>
+        <b>{{ joinParts(m.host, m.address) }}</b>
         <span class="note">
-          {{ joined(m.mac, m.leased && t('business.trace.leased', { at: formatTime(m.leased) })) }}
+          {{ joinParts(m.mac, m.leased && t('business.trace.leased', { at: formatTime(m.leased) })) }}
         </span>
-        <span class="note">{{ joined(m.asset, m.place) }}</span>
+        <span class="note">{{ joinParts(m.asset, m.place) }}</span>
         <span class="note">{{ m.agent }}</span>
       </li>
     </ol>
@@ -118,13 +121,13 @@ async function seal() {
         class="step"
         :class="{ asked: x.asked && !traceQuery.account && !traceQuery.address }"
       >
-        <RouterLink :to="lineOf(x)">{{ toBeijingTime(x.at).slice(11, 19) }}</RouterLink>
+        <RouterLink :to="searchLinkOf(x)">{{ toBeijingTime(x.at).slice(11, 19) }}</RouterLink>
         <span>
           {{ t(`business.verb.${x.verb}`) }} {{ x.resource }}
           <span v-if="x.acts > 1" class="second">×{{ formatCount(x.acts) }}</span>
           <span v-if="x.table || x.refused" class="tag">
             {{
-              joined(
+              joinParts(
                 x.table && t('business.table'),
                 x.inferred && t('business.trace.guess'),
                 x.refused && t('business.trace.refused'),
@@ -137,7 +140,7 @@ async function seal() {
     </ol>
   </ContentSection>
   <ConfirmDialog
-    v-if="sealing"
+    v-if="confirmingExport"
     :title="t('business.evidence.title')"
     :then="[
       t('business.evidence.holds', { n: formatCount(data?.events) }),
@@ -146,15 +149,15 @@ async function seal() {
     ]"
     :verb="t('business.evidence.verb')"
     :error="actionError"
-    @yes="run(seal)"
-    @no="sealing = false"
+    @yes="run(exportEvidence)"
+    @no="confirmingExport = false"
   >
     <label class="labelled">
       {{ t('business.evidence.why') }}
-      <input v-model.trim="wish.why" required maxlength="150" />
+      <input v-model.trim="exportOptions.why" required maxlength="150" />
     </label>
     <label v-if="hasRight('raw')" class="inline">
-      <input v-model="wish.clear" type="checkbox" />
+      <input v-model="exportOptions.clear" type="checkbox" />
       {{ t('business.evidence.clear') }}
     </label>
   </ConfirmDialog>

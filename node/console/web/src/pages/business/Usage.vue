@@ -18,7 +18,7 @@ import { formatCount } from '../../words/format'
 const { system, days } = defineProps<{ system: Schemas['BusinessSystem']; days: number }>()
 defineEmits<{ trace: [TraceQuery] }>()
 const { t } = useI18n()
-const table = useParam('table')
+const showsTable = useParam('table')
 const { data, error } = useLoad(
   (o) =>
     unwrap(
@@ -29,22 +29,25 @@ const { data, error } = useLoad(
     ),
   { watch: () => [days, system.acts] },
 )
-const graph = computed(() => flowsOf(data.value?.uses ?? [], 11))
+const maxEntriesPerSide = 11
+const graph = computed(() => flowsOf(data.value?.uses ?? [], maxEntriesPerSide))
 const hours = computed(() => data.value?.hours.map((n, hour) => ({ label: `${hour}:00`, values: [n] })) ?? [])
 const height = computed(() => 36 * Math.max(graph.value.readers.length, graph.value.resources.length))
 const maxRows = computed(() => Math.max(1, ...graph.value.flows.map((f) => f.rows)))
 
-function curve(f: Flow) {
+function curvePathOf(f: Flow) {
   const [a, b] = [(f.from + 0.5) / graph.value.readers.length, (f.to + 0.5) / graph.value.resources.length].map(
     (part) => part * height.value,
   )
   return `M0 ${a}C50 ${a} 50 ${b} 100 ${b}`
 }
-const pointed = ref<End>()
-const faint = (f: Flow) =>
-  pointed.value && pointed.value !== graph.value.readers[f.from] && pointed.value !== graph.value.resources[f.to]
-const who = (u: Schemas['BusinessUse']) => u.account || u.role || t('business.unnamed')
-const what = (u: Schemas['BusinessUse']) => u.resource || t('business.undescribed')
+const hoveredEnd = ref<End>()
+const isDimmed = (f: Flow) =>
+  hoveredEnd.value &&
+  hoveredEnd.value !== graph.value.readers[f.from] &&
+  hoveredEnd.value !== graph.value.resources[f.to]
+const readerNameOf = (u: Schemas['BusinessUse']) => u.account || u.role || t('business.unnamed')
+const resourceNameOf = (u: Schemas['BusinessUse']) => u.resource || t('business.undescribed')
 const columns = computed(() => [
   ...['reader', 'resource'].map((name) => t(`business.${name}`)),
   ...['reads', 'rows', 'changes', 'alerts'].map((name) => ({ label: t(`business.${name}`), number: true })),
@@ -57,14 +60,19 @@ const columns = computed(() => [
   <template v-else-if="data">
     <ContentSection :title="t('business.graph')" :note="t(data.named ? 'business.graph_note' : 'business.by_role')">
       <template #end><TableToggle icon /></template>
-      <DataTable v-if="table" v-slot="{ row: u }" class="list uses" :columns :rows="data.uses">
-        <td>{{ who(u) }}</td>
-        <td>{{ what(u) }}</td>
+      <DataTable v-if="showsTable" v-slot="{ row: u }" class="list uses" :columns :rows="data.uses">
+        <td>{{ readerNameOf(u) }}</td>
+        <td>{{ resourceNameOf(u) }}</td>
         <td v-for="(n, k) in [u.reads, u.rows, u.changes, u.alerts]" :key="k" class="number">{{ formatCount(n) }}</td>
       </DataTable>
-      <div v-else class="graph" @mouseleave="pointed = undefined">
+      <div v-else class="graph" @mouseleave="hoveredEnd = undefined">
         <ul class="readers" :aria-label="t('business.reader')">
-          <li v-for="(end, i) in graph.readers" :key="i" :class="{ alarmed: end.alerts }" @mouseenter="pointed = end">
+          <li
+            v-for="(end, i) in graph.readers"
+            :key="i"
+            :class="{ alarmed: end.alerts }"
+            @mouseenter="hoveredEnd = end"
+          >
             <template v-if="end.use?.account">
               <button
                 class="link clip"
@@ -75,7 +83,9 @@ const columns = computed(() => [
               </button>
               <span class="note clip" :title="end.use.role">{{ end.use.role }}</span>
             </template>
-            <span v-else class="clip">{{ end.use ? who(end.use) : t('business.others', { n: end.count }) }}</span>
+            <span v-else class="clip">
+              {{ end.use ? readerNameOf(end.use) : t('business.others', { n: end.count }) }}
+            </span>
             <span v-if="end.alerts" class="tag bad">{{ t('business.alarmed') }}</span>
             <span class="amount">{{ formatCount(end.rows) }}</span>
           </li>
@@ -84,15 +94,20 @@ const columns = computed(() => [
           <path
             v-for="(f, i) in graph.flows"
             :key="i"
-            :d="curve(f)"
+            :d="curvePathOf(f)"
             :stroke-width="1 + 19 * Math.sqrt(f.rows / maxRows)"
-            :class="{ alarmed: f.alerts, faint: faint(f) }"
+            :class="{ alarmed: f.alerts, faint: isDimmed(f) }"
           />
         </svg>
         <ul class="resources" :aria-label="t('business.resource')">
-          <li v-for="(end, i) in graph.resources" :key="i" :class="{ alarmed: end.alerts }" @mouseenter="pointed = end">
+          <li
+            v-for="(end, i) in graph.resources"
+            :key="i"
+            :class="{ alarmed: end.alerts }"
+            @mouseenter="hoveredEnd = end"
+          >
             <span class="clip" :title="end.use?.resource">
-              {{ end.use ? what(end.use) : t('business.others', { n: end.count }) }}
+              {{ end.use ? resourceNameOf(end.use) : t('business.others', { n: end.count }) }}
             </span>
             <span v-if="end.use?.table" class="tag">{{ t('business.table') }}</span>
             <span v-if="end.use?.sensitive" class="tag">{{ t('business.sensitive') }}</span>

@@ -15,12 +15,10 @@ const caseDetails = useCaseDetails()
 const clocks = computed(() => view.clocks ?? [])
 const begin = (c: Clock) => caseDetails.begin(c.offer!, partiesOf(c))
 
-const verdict = (c: Clock) =>
-  c.state === 'delayed' || c.state === 'unclear'
-    ? t(`cases.clock.${c.state}`)
-    : c.may && !c.done
-      ? t('cases.clock.may')
-      : ''
+function verdict(c: Clock) {
+  if (c.state === 'delayed' || c.state === 'unclear') return t(`cases.clock.${c.state}`)
+  return c.may && !c.done ? t('cases.clock.may') : ''
+}
 const remarks = (c: Clock) =>
   joinParts(
     c.received && t('cases.clock.received', { at: formatMinute(c.received) }),
@@ -32,11 +30,11 @@ const remarks = (c: Clock) =>
 
 // A link from the home page opens the obligation directly. This happens once, and not again on navigating back.
 const router = useRouter()
-const { clock: meant, ...query } = useRoute().query
+const { clock: linkedClockId, ...query } = useRoute().query
 onMounted(async () => {
-  if (!meant) return
+  if (!linkedClockId) return
   await router.replace({ query })
-  const c = clocks.value.find((c) => c.id === meant && c.offer && !isBlocked(c.offer))
+  const c = clocks.value.find((c) => c.id === linkedClockId && c.offer && !isBlocked(c.offer))
   if (c) begin(c)
 })
 </script>

@@ -19,68 +19,72 @@ import { fromBeijing } from '../people/people'
  * Asks for the values that an offer (an action that the node allows) leaves open, and records the entry in the case. A field requested with a question
  * mark is optional.
  */
-const { prompt: q, view } = defineProps<{ prompt: EntryPrompt; view: View }>()
+const { prompt: offer, view } = defineProps<{ prompt: EntryPrompt; view: View }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
-const { data: words, error } = useVocabulary(view.number)
-const asks = (name: string) => q.ask?.includes(name) ?? false
-const corrects = q.entry.what === 'corrected'
-const signs = q.sign && !q.foreign
-const roleOpen = !q.entry.by && (asks('colour') || asks('by')) // the acting role depends on the answers
-const toCall = asks('answered') ? q.entry.to : q.foreign && q.entry.by && [q.entry.by]
-const title = computed(() => q.title ?? verbOf(q))
+const { data: vocabulary, error } = useVocabulary(view.number)
+const asksFor = (name: string) => offer.ask?.includes(name) ?? false
+const isCorrection = offer.entry.what === 'corrected'
+/** A `foreign` offer records the act of another party, which the user cannot sign. */
+const needsSignature = offer.sign && !offer.foreign
+const roleUndecided = !offer.entry.by && (asksFor('colour') || asksFor('by')) // the acting role depends on the answers
+const rolesToCall = asksFor('answered') ? offer.entry.to : offer.foreign && offer.entry.by && [offer.entry.by]
+const title = computed(() => offer.title ?? verbOf(offer))
 
 const formValues = reactive<Record<string, string | undefined>>({
-  ...(asks('facts') && view.facts),
-  ...(asks('class') && { class: view.class?.en }),
-  ...(asks('level') && { level: view.level?.key }),
-  ...q.entry.said,
+  ...(asksFor('facts') && view.facts),
+  ...(asksFor('class') && { class: view.class?.en }),
+  ...(asksFor('level') && { level: view.level?.key }),
+  ...offer.entry.said,
 })
-const [text, stated, at] = [
-  ref(q.entry.text ?? ''),
-  ref(''),
-  ref(q.entry.at ? toBeijingTime(q.entry.at).slice(0, 19) : ''),
-]
+const text = ref(offer.entry.text ?? '')
+/** The person on whose behalf the user records the entry. */
+const statedBy = ref('')
+const at = ref(offer.entry.at ? toBeijingTime(offer.entry.at).slice(0, 19) : '')
 
-const among = (...values: string[]) => values.map((value) => ({ value, label: t(`cases.value.${value}`) }))
-const roles = computed(() => (words.value?.roles ?? []).map((r) => ({ value: r.name.en, label: heading(r.name) })))
+const optionsOf = (...values: string[]) => values.map((value) => ({ value, label: t(`cases.value.${value}`) }))
+const roles = computed(() => (vocabulary.value?.roles ?? []).map((r) => ({ value: r.name.en, label: heading(r.name) })))
 const choices = computed<Record<string, { value: string; label: string }[]>>(() => ({
-  level: (words.value?.levels ?? []).map((l) => ({ value: l.key, label: levelOf(l) })),
-  colour: (words.value?.colours ?? []).map((c) => ({ value: c.en, label: heading(c) })),
+  level: (vocabulary.value?.levels ?? []).map((l) => ({ value: l.key, label: levelOf(l) })),
+  colour: (vocabulary.value?.colours ?? []).map((c) => ({ value: c.en, label: heading(c) })),
   needs: [
     ...(view.tasks ?? []).filter((task) => !task.done).map((task) => ({ value: task.id, label: heading(task.do) })),
-    ...(words.value?.events ?? []).map((e) => ({ value: e.en, label: heading(e) })),
+    ...(vocabulary.value?.events ?? []).map((e) => ({ value: e.en, label: heading(e) })),
   ],
   by: roles.value,
   to: roles.value,
-  result: among('passed', 'failed'),
-  outcome: among('false alarm', 'handed over', 'withdrawn'),
-  finding: among('false', 'withheld'),
+  result: optionsOf('passed', 'failed'),
+  outcome: optionsOf('false alarm', 'handed over', 'withdrawn'),
+  finding: optionsOf('false', 'withheld'),
 }))
 const fields = computed(() =>
-  [...(q.ask ?? []), ...(formValues.outcome === 'handed over' ? ['receiver'] : [])]
+  [...(offer.ask ?? []), ...(formValues.outcome === 'handed over' ? ['receiver'] : [])]
     .filter((name) => !['facts', 'class', 'text'].includes(name))
     .map((name) => ({ name: name.replace('?', ''), required: !name.endsWith('?') })),
 )
 const roleName = computed(
-  () => term(words.value?.roles.find((r) => r.name.en === q.entry.by)?.name) || q.entry.by || q.about,
+  () => term(vocabulary.value?.roles.find((r) => r.name.en === offer.entry.by)?.name) || offer.entry.by || offer.about,
 )
-const typed = fields.value.filter(({ name }) => !choices.value[name]).map(({ name }) => toRef(formValues, name))
-const unsent = keepUnsent([view.number, q.entry, q.ask], [text, stated, ...typed])
+const freeTextValues = fields.value
+  .filter(({ name }) => !choices.value[name])
+  .map(({ name }) => toRef(formValues, name))
+const unsent = keepUnsent([view.number, offer.entry, offer.ask], [text, statedBy, ...freeTextValues])
 
-async function enter() {
+async function submitEntry() {
   const when = at.value ? fromBeijing(at.value) : undefined
-  const { by = q.entry.by, to, ...rest } = formValues
-  const answers = Object.entries({ ...rest, until: formValues.until?.replace('T', ' '), at: corrects && when }).filter(
-    ([, v]) => v,
-  )
+  const { by = offer.entry.by, to, ...rest } = formValues
+  const answers = Object.entries({
+    ...rest,
+    until: formValues.until?.replace('T', ' '),
+    at: isCorrection && when,
+  }).filter(([, v]) => v)
   const entry = {
-    ...q.entry,
+    ...offer.entry,
     said: Object.fromEntries(answers.map(([name, v]) => [name, String(v)])),
     text: text.value,
-    stated: stated.value,
+    stated: statedBy.value,
   }
-  await caseDetails.enter({ ...entry, by, to: to ? [to] : q.entry.to, at: corrects ? undefined : when })
+  await caseDetails.enter({ ...entry, by, to: to ? [to] : offer.entry.to, at: isCorrection ? undefined : when })
   unsent.sent()
 }
 </script>
@@ -89,21 +93,26 @@ async function enter() {
   <SignDialog
     class="case-dialog"
     :title
-    :verb="t(signs ? 'cases.sign' : q.form && !q.sign ? 'cases.send' : 'cases.enter')"
-    :act="enter"
+    :verb="t(needsSignature ? 'cases.sign' : offer.form && !offer.sign ? 'cases.send' : 'cases.enter')"
+    :act="submitEntry"
     @close="caseDetails.prompt = undefined"
   >
-    <p class="second prose">{{ q.about || view.title }}</p>
+    <p class="second prose">{{ offer.about || view.title }}</p>
     <p v-if="unsent.restored" class="note">{{ t('cases.draft_kept') }}</p>
-    <Reach v-if="q.entry.what === 'notice sent'" :view />
-    <Phones v-if="isStaff() && toCall" :roles="toCall" />
-    <p v-if="['closed', 'dismissed'].includes(q.entry.what)" class="warn">{{ t('cases.final') }}</p>
-    <label v-if="asks('text')" class="labelled">
+    <Reach v-if="offer.entry.what === 'notice sent'" :view />
+    <Phones v-if="isStaff() && rolesToCall" :roles="rolesToCall" />
+    <p v-if="['closed', 'dismissed'].includes(offer.entry.what)" class="warn">{{ t('cases.final') }}</p>
+    <label v-if="asksFor('text')" class="labelled">
       {{ t('cases.ask.text') }}
       <textarea v-model.trim="text" name="text" rows="3" maxlength="4000" required />
     </label>
-    <Classes v-if="asks('class')" v-model="formValues.class" :classes="words?.classes" required />
-    <Grading v-if="asks('facts') && words" :model-value="formValues" :words :number="view.number" />
+    <Classes v-if="asksFor('class')" v-model="formValues.class" :classes="vocabulary?.classes" required />
+    <Grading
+      v-if="asksFor('facts') && vocabulary"
+      :model-value="formValues"
+      :words="vocabulary"
+      :number="view.number"
+    />
     <div v-if="fields.length" :class="{ pair: fields.length > 1 }">
       <label v-for="{ name, required } in fields" :key="name" class="labelled">
         {{ translateValue('cases.ask', name) }}
@@ -122,19 +131,19 @@ async function enter() {
         />
       </label>
     </div>
-    <label v-if="q.foreign || roleOpen" class="labelled">
-      {{ roleOpen ? t('cases.ask.stated_if') : t('cases.ask.stated', { office: roleName }) }}
-      <input v-model.trim="stated" name="stated" maxlength="100" :required="!roleOpen" />
-      <span class="note">{{ t(q.sign ? 'cases.stated_unsigned' : 'cases.stated_help') }}</span>
+    <label v-if="offer.foreign || roleUndecided" class="labelled">
+      {{ roleUndecided ? t('cases.ask.stated_if') : t('cases.ask.stated', { office: roleName }) }}
+      <input v-model.trim="statedBy" name="stated" maxlength="100" :required="!roleUndecided" />
+      <span class="note">{{ t(offer.sign ? 'cases.stated_unsigned' : 'cases.stated_help') }}</span>
     </label>
-    <label v-if="!asks('text') && !asks('reason')" class="labelled">
+    <label v-if="!asksFor('text') && !asksFor('reason')" class="labelled">
       {{ t('cases.ask.remark') }}
       <input v-model.trim="text" name="text" maxlength="4000" autocomplete="off" />
     </label>
     <When
-      v-if="!signs && !q.form && isStaff()"
+      v-if="!needsSignature && !offer.form && isStaff()"
       v-model="at"
-      :label="t(corrects ? 'cases.when.right' : 'cases.when.title')"
+      :label="t(isCorrection ? 'cases.when.right' : 'cases.when.title')"
     />
     <ErrorMessage :text="error" />
   </SignDialog>

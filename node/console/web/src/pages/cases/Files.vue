@@ -19,7 +19,7 @@ const caseDetails = useCaseDetails()
 const { run, busy, error } = useAction()
 const bytesMax = 8 << 20
 
-const base64 = (file: File) =>
+const readAsBase64 = (file: File) =>
   new Promise<string>((resolve, reject) => {
     const reader = new FileReader()
     reader.onload = () => resolve(String(reader.result).split(',')[1] ?? '')
@@ -27,7 +27,7 @@ const base64 = (file: File) =>
     reader.readAsDataURL(file)
   })
 
-const add = (files: Iterable<File> = []) =>
+const uploadFiles = (files: Iterable<File> = []) =>
   run(async () => {
     const params = { path: { number: view.number } }
     for (const file of [...files]) {
@@ -37,14 +37,14 @@ const add = (files: Iterable<File> = []) =>
         unwrap(
           client.POST('/api/v1/cases/{number}/files', {
             params,
-            body: { name: file.name, content: await base64(file) },
+            body: { name: file.name, content: await readAsBase64(file) },
           }),
         ),
       )
     }
   })
 
-const save = (sm3: string) =>
+const downloadFile = (sm3: string) =>
   run(async () => {
     const { name, content } = await unwrap(
       client.GET('/api/v1/cases/{number}/files/{sm3}', { params: { path: { number: view.number, sm3 } } }),
@@ -77,7 +77,7 @@ const save = (sm3: string) =>
           <p class="note mono clip" :title="f.sm3">SM3 {{ f.sm3 }}</p>
         </div>
         <span v-if="f.here" class="inline">
-          <button class="link" @click="save(f.sm3)">{{ t('cases.file.fetch') }}</button>
+          <button class="link" @click="downloadFile(f.sm3)">{{ t('cases.file.fetch') }}</button>
           <button
             v-if="!view.closed"
             class="tool second"
@@ -90,9 +90,14 @@ const save = (sm3: string) =>
         </span>
       </li>
     </ul>
-    <p v-if="!view.closed" class="drop inline second" @dragover.prevent @drop.prevent="add($event.dataTransfer?.files)">
+    <p
+      v-if="!view.closed"
+      class="drop inline second"
+      @dragover.prevent
+      @drop.prevent="uploadFiles($event.dataTransfer?.files)"
+    >
       <span role="status">{{ t(busy ? 'cases.file.sending' : 'cases.file.drop') }}</span>
-      <PickFile v-if="!busy" @picked="add([$event])">{{ t('cases.file.pick') }}</PickFile>
+      <PickFile v-if="!busy" @picked="uploadFiles([$event])">{{ t('cases.file.pick') }}</PickFile>
     </p>
     <ErrorMessage :text="error" />
   </ContentSection>

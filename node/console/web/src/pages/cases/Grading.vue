@@ -25,6 +25,7 @@ const { data: advice, error } = useLoad(
     watch: () => facts.value,
   },
 )
+// The level follows the advice until the user chooses another one.
 watch(advice, (fresh, before) => {
   if (!answers.value.level || answers.value.level === before?.level?.key) answers.value.level = fresh?.level?.key
 })

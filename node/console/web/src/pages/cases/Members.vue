@@ -14,16 +14,16 @@ const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, error } = useAction()
 
-// A site's own plan may have neither register.
+// Failures are ignored, because a site's own plan may define neither register.
 const { data: registers } = useLoad(async (call) => {
   const ids = isStaff() && !view.closed ? ['teams', 'equipment'] : []
-  const read = await Promise.allSettled(
+  const results = await Promise.allSettled(
     ids.map((id) => unwrap(client.GET('/api/v1/registers/{id}', { ...call, params: { path: { id } } }))),
   )
-  return read.flatMap((r) => (r.status === 'fulfilled' && r.value.records?.length ? r.value : []))
+  return results.flatMap((r) => (r.status === 'fulfilled' && r.value.records?.length ? r.value : []))
 })
 
-function choose(e: Event) {
+function addFromRegister(e: Event) {
   const select = e.target as HTMLSelectElement
   const [register = '', record = ''] = select.value.split(' ')
   select.value = ''
@@ -69,7 +69,7 @@ function choose(e: Event) {
       v-if="registers?.length && !view.closed"
       name="record"
       :aria-label="t('cases.from_register')"
-      @change="choose"
+      @change="addFromRegister"
     >
       <option value="">{{ t('cases.from_register') }}</option>
       <optgroup v-for="r in registers" :key="r.id" :label="heading(r.what)">

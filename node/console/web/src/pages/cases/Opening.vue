@@ -22,62 +22,72 @@ const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const router = useRouter()
 const { run, busy, error } = useAction()
-const { data: words } = useVocabulary()
+const { data: vocabulary } = useVocabulary()
 const groupsMax = 50
-const descends = kind === 'warning' || kind === 'period'
+const goesToLowerSites = kind === 'warning' || kind === 'period'
 const sources =
   kind === 'ticket' ? (['weakness', 'check'] as const) : (['hand', 'unit', 'public', 'department', 'above'] as const)
-const [first] = groups
+const [firstGroup] = groups
 
 // Third-party platforms keep no cases, and fetch only the warnings.
 const sites = allSites().filter((s) => !s.foreign)
-const below = childrenOf(tree.root).filter((s) => !s.foreign || kind === 'warning')
+const childSites = childrenOf(tree.root).filter((s) => !s.foreign || kind === 'warning')
 /** The lowest site that contains all the alerts. */
-const common = pathTo(first?.origin).findLast((s) => !s.foreign && groups.every((g) => pathTo(g.origin).includes(s)))
-const o = reactive<Schemas['CaseOpening']>({
+const commonSite = pathTo(firstGroup?.origin).findLast(
+  (s) => !s.foreign && groups.every((g) => pathTo(g.origin).includes(s)),
+)
+const newCase = reactive<Schemas['CaseOpening']>({
   kind,
   drill,
   unit: '',
   unverified: false,
-  site: (common ?? tree.root)?.site,
-  title: first && [first.asset, titleOf(first)].filter(Boolean).join('：'),
-  source: first || descends ? undefined : sources[0],
+  site: (commonSite ?? tree.root)?.site,
+  title: firstGroup && [firstGroup.asset, titleOf(firstGroup)].filter(Boolean).join('：'),
+  source: firstGroup || goesToLowerSites ? undefined : sources[0],
   groups: groups.map((g) => g.id),
-  ...(kind === 'ticket' && { severity: first?.level ?? 3 }),
+  ...(kind === 'ticket' && { severity: firstGroup?.level ?? 3 }),
   ...(kind === 'period' && { mode: 'key_period' }),
 })
-const [into, occurred, from, until, tasks] = [ref(''), ref(''), ref(''), ref(''), ref('')]
-const unsent = keepUnsent([kind, !!drill, o.groups], [toRef(o, 'title'), toRef(o, 'text'), tasks])
+const [caseToJoin, occurred, from, until, tasks] = [ref(''), ref(''), ref(''), ref(''), ref('')]
+const unsent = keepUnsent([kind, !!drill, newCase.groups], [toRef(newCase, 'title'), toRef(newCase, 'text'), tasks])
 const targets = ref<string[]>([])
 
 const { data: directory } = useLoad(
   async (call) =>
-    descends || !isStaff()
+    goesToLowerSites || !isStaff()
       ? undefined
-      : unwrap(client.GET('/api/v1/directory', { ...call, params: { query: { site: o.site } } })),
-  { watch: () => o.site },
+      : unwrap(client.GET('/api/v1/directory', { ...call, params: { query: { site: newCase.site } } })),
+  { watch: () => newCase.site },
 )
 /** At a site without units, groups of accounts act as units. */
 const noUnits = computed(() => directory.value?.units.length === 0)
-const { data: open } = useLoad(
-  async (call) => first && unwrap(client.GET('/api/v1/cases', { ...call, params: { query: { kind, state: 'open' } } })),
+const { data: openCases } = useLoad(
+  async (call) =>
+    firstGroup && unwrap(client.GET('/api/v1/cases', { ...call, params: { query: { kind, state: 'open' } } })),
 )
-const joinable = computed(() => open.value?.rows.filter((c) => pathTo(o.site).some((s) => s.site === c.site)) ?? [])
+const joinable = computed(
+  () => openCases.value?.rows.filter((c) => pathTo(newCase.site).some((s) => s.site === c.site)) ?? [],
+)
 const { data: policies } = useLoad(async (call) =>
   kind === 'warning' && hasRight('policies') ? unwrap(client.GET('/api/v1/policies', call)) : [],
 )
-const lists = computed(() => policies.value?.filter((p) => p.kind === 'indicators') ?? [])
+const indicatorLists = computed(() => policies.value?.filter((p) => p.kind === 'indicators') ?? [])
 
 function send() {
-  if (into.value)
+  if (caseToJoin.value)
     return client.POST('/api/v1/cases/{number}/events', {
-      params: { path: { number: into.value } },
-      body: { what: 'alerts added', groups: o.groups },
+      params: { path: { number: caseToJoin.value } },
+      body: { what: 'alerts added', groups: newCase.groups },
     })
   const time = (typed: string, rest = '') => (typed ? fromBeijing(typed + rest) : undefined)
   const times = { occurred: time(occurred.value), from: time(from.value, 'T00:00'), until: time(until.value, 'T00:00') }
   return client.POST('/api/v1/cases', {
-    body: { ...o, ...times, targets: targets.value, tasks: tasks.value.split('\n').filter((line) => line.trim()) },
+    body: {
+      ...newCase,
+      ...times,
+      targets: targets.value,
+      tasks: tasks.value.split('\n').filter((line) => line.trim()),
+    },
   })
 }
 
@@ -86,13 +96,13 @@ const submit = () =>
     const view = await unwrap(send()).catch(rethrowLocalized)
     unsent.sent()
     // Opening a case from alerts claims them. If the claim fails they stay unclaimed, which is the safe outcome.
-    const untaken = groups.filter((g) => g.state === 'open').map((g) => g.id)
-    if (untaken.length && hasRight('triage'))
-      await unwrap(client.POST('/api/v1/triage/acts', { body: { verb: 'take', groups: untaken } })).catch(
+    const unclaimedIds = groups.filter((g) => g.state === 'open').map((g) => g.id)
+    if (unclaimedIds.length && hasRight('triage'))
+      await unwrap(client.POST('/api/v1/triage/acts', { body: { verb: 'take', groups: unclaimedIds } })).catch(
         () => undefined,
       )
-    toast(t(into.value ? 'cases.joined' : 'cases.opened', { number: view.number }))
-    const form = kind !== 'incident' && !view.sent && !o.unverified && view.forms?.[0]
+    toast(t(caseToJoin.value ? 'cases.joined' : 'cases.opened', { number: view.number }))
+    const form = kind !== 'incident' && !view.sent && !newCase.unverified && view.forms?.[0]
     await router.push(form ? formAddress(view, form.name.en) : casePath(view))
     emit('close')
   })
@@ -102,82 +112,87 @@ const submit = () =>
   <ConfirmDialog
     class="case-dialog"
     :title="t(`cases.open.${kind}`)"
-    :verb="t(into ? 'cases.join' : `cases.open.${kind}`)"
+    :verb="t(caseToJoin ? 'cases.join' : `cases.open.${kind}`)"
     :error="groups.length > groupsMax ? t('cases.too_many', { n: groupsMax }) : error"
     :ready="!busy && groups.length <= groupsMax"
     @yes="submit"
     @no="emit('close')"
   >
-    <p v-if="first" class="second">{{ t('cases.of_groups', groups.length) }}</p>
+    <p v-if="firstGroup" class="second">{{ t('cases.of_groups', groups.length) }}</p>
     <p v-if="unsent.restored" class="note">{{ t('cases.draft_kept') }}</p>
-    <template v-if="!into">
+    <template v-if="!caseToJoin">
       <label class="labelled">
         {{ t('cases.ask.title') }}
-        <input v-model.trim="o.title" name="title" maxlength="200" autocomplete="off" required />
+        <input v-model.trim="newCase.title" name="title" maxlength="200" autocomplete="off" required />
       </label>
       <label class="labelled">
-        {{ t(`cases.about.${o.mode === 'special_check' ? o.mode : kind}`) }}
+        {{ t(`cases.about.${newCase.mode === 'special_check' ? newCase.mode : kind}`) }}
         <textarea
-          v-model.trim="o.text"
+          v-model.trim="newCase.text"
           name="text"
           rows="2"
           maxlength="4000"
-          :required="kind === 'warning' || o.mode === 'special_check'"
+          :required="kind === 'warning' || newCase.mode === 'special_check'"
         />
       </label>
-      <label v-if="o.text && (kind === 'ticket' || kind === 'warning')" class="inline">
-        <input v-model="o.unverified" name="verified" type="checkbox" :true-value="false" :false-value="true" />
+      <label v-if="newCase.text && (kind === 'ticket' || kind === 'warning')" class="inline">
+        <input v-model="newCase.unverified" name="verified" type="checkbox" :true-value="false" :false-value="true" />
         {{ t('cases.verified') }}
       </label>
       <div v-if="isStaff()" class="pair">
-        <template v-if="!descends && !first">
+        <template v-if="!goesToLowerSites && !firstGroup">
           <label class="labelled">
             {{ t('cases.ask.origin') }}
-            <select v-model="o.source" name="source">
+            <select v-model="newCase.source" name="source">
               <option v-for="s in sources" :key="s" :value="s">{{ t(`cases.source.${s}`) }}</option>
             </select>
           </label>
-          <label v-if="kind === 'incident' && o.source !== 'hand'" class="labelled">
+          <label v-if="kind === 'incident' && newCase.source !== 'hand'" class="labelled">
             {{ t('cases.ask.informant') }}
-            <input v-model.trim="o.informant" name="informant" maxlength="200" autocomplete="off" />
+            <input v-model.trim="newCase.informant" name="informant" maxlength="200" autocomplete="off" />
           </label>
           <label v-if="sites.length > 1" class="labelled">
             {{ t('cases.ask.site') }}
-            <select v-model="o.site" name="site" @change="o.unit = ''">
+            <select v-model="newCase.site" name="site" @change="newCase.unit = ''">
               <option v-for="s in sites" :key="s.site" :value="s.site">{{ placeOf(s.site) }}</option>
             </select>
           </label>
           <label class="labelled">
             {{ t('cases.ask.address') }}
-            <input v-model.trim="o.address" name="address" maxlength="64" />
+            <input v-model.trim="newCase.address" name="address" maxlength="64" />
           </label>
         </template>
-        <label v-if="!descends" class="labelled">
+        <label v-if="!goesToLowerSites" class="labelled">
           {{ t('cases.ask.unit') }}
-          <select v-if="!noUnits" v-model="o.unit" name="unit" :required="kind === 'ticket' && !first && !o.address">
+          <select
+            v-if="!noUnits"
+            v-model="newCase.unit"
+            name="unit"
+            :required="kind === 'ticket' && !firstGroup && !newCase.address"
+          >
             <option value="">{{ t('cases.owner') }}</option>
             <option v-for="u in directory?.units" :key="u.id" :value="u.id">{{ u.name }}</option>
           </select>
-          <input v-else v-model.trim="o.unit" name="unit" maxlength="100" />
+          <input v-else v-model.trim="newCase.unit" name="unit" maxlength="100" />
         </label>
-        <Classes v-if="kind !== 'period'" v-model="o.class" :classes="words?.classes" />
+        <Classes v-if="kind !== 'period'" v-model="newCase.class" :classes="vocabulary?.classes" />
         <label v-if="kind === 'ticket'" class="labelled">
           {{ t('cases.ask.severity') }}
-          <select v-model="o.severity" name="severity">
+          <select v-model="newCase.severity" name="severity">
             <option v-for="n in 4" :key="n" :value="n">{{ t(`severity.${n}`) }}</option>
           </select>
         </label>
         <label v-if="kind === 'warning'" class="labelled">
           {{ t('cases.ask.colour') }}
-          <select v-model="o.colour" name="colour" required>
-            <option v-for="c in words?.colours" :key="c.en" :value="c.en">{{ heading(c) }}</option>
+          <select v-model="newCase.colour" name="colour" required>
+            <option v-for="c in vocabulary?.colours" :key="c.en" :value="c.en">{{ heading(c) }}</option>
           </select>
         </label>
-        <label v-if="lists.length" class="labelled">
+        <label v-if="indicatorLists.length" class="labelled">
           {{ t('warnings.indicators') }}
-          <select v-model="o.indicators" name="indicators">
+          <select v-model="newCase.indicators" name="indicators">
             <option :value="undefined">{{ t('word.none') }}</option>
-            <option v-for="p in lists" :key="p.issuer + p.name">{{ p.name }}</option>
+            <option v-for="p in indicatorLists" :key="p.issuer + p.name">{{ p.name }}</option>
           </select>
         </label>
         <template v-if="kind === 'period'">
@@ -191,7 +206,7 @@ const submit = () =>
           </label>
           <label class="labelled">
             {{ t('cases.ask.class') }}
-            <select v-model="o.mode" name="mode">
+            <select v-model="newCase.mode" name="mode">
               <option v-for="m in ['key_period', 'exercise', 'special_check']" :key="m" :value="m">
                 {{ t(`warnings.mode.${m}`) }}
               </option>
@@ -201,7 +216,7 @@ const submit = () =>
       </div>
       <label v-else class="labelled">
         {{ t('cases.ask.address') }}
-        <input v-model.trim="o.address" name="address" maxlength="64" />
+        <input v-model.trim="newCase.address" name="address" maxlength="64" />
       </label>
       <p v-if="kind === 'ticket' && noUnits" class="warn">
         {{ t('tickets.no_units') }}
@@ -211,22 +226,22 @@ const submit = () =>
         {{ t('cases.ask.tasks') }}
         <textarea v-model="tasks" name="tasks" rows="3" />
       </label>
-      <When v-else-if="!first" v-model="occurred" :label="t('cases.when.occurred')" />
-      <fieldset v-if="descends && below.length">
+      <When v-else-if="!firstGroup" v-model="occurred" :label="t('cases.when.occurred')" />
+      <fieldset v-if="goesToLowerSites && childSites.length">
         <legend class="second">{{ t('warnings.targets') }}</legend>
-        <label v-for="s in below" :key="s.site" class="inline">
+        <label v-for="s in childSites" :key="s.site" class="inline">
           <input v-model="targets" type="checkbox" :value="s.site" />
           {{ s.name }}
         </label>
       </fieldset>
       <label v-if="isStaff()" class="inline">
-        <input v-model="o.drill" name="drill" type="checkbox" />
+        <input v-model="newCase.drill" name="drill" type="checkbox" />
         {{ t('cases.as_drill') }}
       </label>
     </template>
     <label v-if="joinable.length" class="labelled">
       {{ t('cases.or_join') }}
-      <select v-model="into" name="into">
+      <select v-model="caseToJoin" name="into">
         <option value="">{{ t('cases.a_new_one') }}</option>
         <option v-for="c in joinable" :key="c.number" :value="c.number">{{ joinParts(c.number, c.title) }}</option>
       </select>

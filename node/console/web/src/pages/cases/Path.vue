@@ -19,7 +19,7 @@ const lines = computed(() => {
   const all: Hop[][] = []
   for (const hop of hops) {
     const last = all.at(-1)
-    if (last?.length === 1 && last[0]!.target === hop.source && !leaves(last[0]!)) last.push(hop)
+    if (last?.length === 1 && last[0]!.target === hop.source && !goesToUnknownAddress(last[0]!)) last.push(hop)
     else all.push([hop])
   }
   return all
@@ -27,8 +27,8 @@ const lines = computed(() => {
 const limit = ref(3)
 const assetAt = (address: string) =>
   (address === view.address && view.asset?.name) || hops.find((h) => h.target === address && h.asset)?.asset
-const leaves = (hop: Hop) => assetAt(hop.source) && !assetAt(hop.target)
-const stations = (line: Hop[]) => [
+const goesToUnknownAddress = (hop: Hop) => assetAt(hop.source) && !assetAt(hop.target)
+const hostsOnLine = (line: Hop[]) => [
   { address: line[0]!.source, hop: undefined },
   ...line.map((hop) => ({ address: hop.target, hop })),
 ]
@@ -37,7 +37,7 @@ const stations = (line: Hop[]) => [
 <template>
   <ol class="path" :aria-label="t('cases.path')">
     <li v-for="(line, i) in lines.slice(0, limit)" :key="i">
-      <template v-for="({ address, hop }, j) in stations(line)" :key="j">
+      <template v-for="({ address, hop }, j) in hostsOnLine(line)" :key="j">
         <OptionalLink
           v-if="hop"
           class="hop note second"

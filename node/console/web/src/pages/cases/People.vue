@@ -16,7 +16,7 @@ const caseDetails = useCaseDetails()
 const sorted = computed(() => people.toSorted((a, b) => Number(!!a.confirmed) - Number(!!b.confirmed)))
 const columns = computed(() => [t('cases.ask.name'), t('cases.ask.unit'), t('word.time')])
 
-function byPhone(p: Person) {
+function confirmByPhone(p: Person) {
   const entry = { what: 'confirmed', to: [p.code], said: { via: 'phone' } }
   caseDetails.begin({ name: { zh: '确认收到', en: 'confirmed' }, entry, foreign: true }, p.name, t('warnings.by_phone'))
 }
@@ -35,7 +35,7 @@ function byPhone(p: Person) {
         <span v-if="p.via" class="tag">{{ t('cases.ask.phone') }}</span>
       </td>
       <td v-else>
-        <button class="link" @click="byPhone(p)">{{ t('warnings.by_phone') }}…</button>
+        <button class="link" @click="confirmByPhone(p)">{{ t('warnings.by_phone') }}…</button>
       </td>
     </DataTable>
   </ContentSection>

@@ -19,10 +19,10 @@ const message = computed(() =>
     site: nameOf(view.site),
   }),
 )
-function ways(p: Schemas['CaseRecipient']): string {
-  const each = (how: 'via' | 'waiting' | 'failed') =>
+function describeDeliveries(p: Schemas['CaseRecipient']): string {
+  const labelsOf = (how: 'via' | 'waiting' | 'failed') =>
     (p[how] ?? []).map((way) => t(`tickets.reach.${sent ? how : 'via'}`, { way: translateValue('tickets.way', way) }))
-  return joinParts(...each('via'), ...each('waiting'), ...each('failed')) || t('tickets.reach.no_way')
+  return joinParts(...labelsOf('via'), ...labelsOf('waiting'), ...labelsOf('failed')) || t('tickets.reach.no_way')
 }
 </script>
 
@@ -34,7 +34,7 @@ function ways(p: Schemas['CaseRecipient']): string {
     </p>
     <p v-for="(p, i) in reach?.people" :key="i" class="person">
       <b>{{ p.name }}</b>
-      <span class="second">{{ ways(p) }}</span>
+      <span class="second">{{ describeDeliveries(p) }}</span>
     </p>
     <template v-if="missed && hasRight('look') && view.site === tree.root?.site">
       <RouterLink v-if="reach?.state === 'failed'" class="link" to="/duty/notices">

@@ -14,11 +14,16 @@ const { receivers } = defineProps<{ receivers: Receiver[] }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const sorted = computed(() => receivers.toSorted((a, b) => Number(!!a.confirmed) - Number(!!b.confirmed)))
-const share = (all: { confirmed?: string }[]) => `${all.filter((r) => r.confirmed).length} / ${all.length}`
+const formatConfirmedCount = (all: { confirmed?: string }[]) =>
+  `${all.filter((r) => r.confirmed).length} / ${all.length}`
 
-function byPhone(r: Receiver) {
+function confirmByPhone(r: Receiver) {
   const entry = { what: 'confirmed', to: [r.code], said: { via: 'phone' } }
   caseDetails.begin({ name: { zh: '确认收到', en: 'confirmed' }, entry, foreign: true }, r.name, t('warnings.by_phone'))
+}
+function unconfirmedKeyOf(r: Receiver) {
+  if (r.delivered) return 'warnings.unconfirmed'
+  return r.offline ? 'warnings.offline' : 'warnings.under_way'
 }
 const columns = computed(() => [
   t('cases.ask.unit'),
@@ -30,7 +35,7 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <ContentSection class="receivers" :title="t('warnings.who')" :note="share(receivers)">
+  <ContentSection class="receivers" :title="t('warnings.who')" :note="formatConfirmedCount(receivers)">
     <SiteStatusBars :sites="rollCall(receivers, (r) => r.confirmed)" />
     <DataTable
       v-slot="{ row: r }"
@@ -49,10 +54,10 @@ const columns = computed(() => [
       </template>
       <template v-else>
         <td :class="{ bad: r.offline }">
-          {{ t(r.delivered ? 'warnings.unconfirmed' : r.offline ? 'warnings.offline' : 'warnings.under_way') }}
+          {{ t(unconfirmedKeyOf(r)) }}
         </td>
         <td>
-          <button v-if="!r.unit || r.site === tree.root?.site" class="link" @click="byPhone(r)">
+          <button v-if="!r.unit || r.site === tree.root?.site" class="link" @click="confirmByPhone(r)">
             {{ t('warnings.by_phone') }}…
           </button>
         </td>
@@ -60,7 +65,7 @@ const columns = computed(() => [
       <td class="second">{{ r.reminded?.length ? formatMinute(r.reminded.at(-1)!) : '' }}</td>
       <td class="number">
         <RouterLink v-if="r.below.length" class="plain figure" :to="{ query: { scope: r.site } }" :aria-current="false">
-          {{ share(r.below) }}
+          {{ formatConfirmedCount(r.below) }}
         </RouterLink>
       </td>
     </DataTable>

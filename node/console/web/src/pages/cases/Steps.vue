@@ -14,13 +14,21 @@ import StepList from '../../parts/StepList.vue'
 const { steps, subject } = defineProps<{ steps: Schemas['CaseStep'][]; subject: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
+function stateOf(s: Schemas['CaseStep']): 'done' | 'now' | 'later' {
+  if (s.at) return 'done'
+  return s.offer && !isBlocked(s.offer) ? 'now' : 'later'
+}
+function buttonLabelOf(offer: Schemas['CaseOffer']) {
+  if (offer.foreign) return t('cases.state')
+  return offer.sign ? t('cases.sign') : verbOf(offer)
+}
 const shown = computed(() =>
   steps.map((s) => ({
     ...s,
     what: heading(s.what),
     who: s.stated || displayName(s.who),
     office: heading(s.role),
-    state: s.at ? ('done' as const) : s.offer && !isBlocked(s.offer) ? ('now' as const) : ('later' as const),
+    state: stateOf(s),
   })),
 )
 </script>
@@ -36,7 +44,7 @@ const shown = computed(() =>
       class="link"
       @click="caseDetails.begin(step.offer, joinParts(subject, step.office), step.what)"
     >
-      {{ step.offer.foreign ? t('cases.state') : step.offer.sign ? t('cases.sign') : verbOf(step.offer) }}…
+      {{ buttonLabelOf(step.offer) }}…
     </button>
   </StepList>
 </template>

@@ -28,13 +28,13 @@ const note = computed(() =>
     : '',
 )
 
-const standing = (task: Task) =>
+const describeStatus = (task: Task) =>
   task.done
     ? joinParts(displayName(task.who), formatMinute(task.done))
     : joinParts(task.owner, task.due && t('deadline.due', { at: formatMinute(task.due) }), refusalText(task.offer))
 
 /** A reversible change is made immediately. A step of the plan needs confirmation. */
-function tick({ offer, id, do: what }: Task) {
+function completeTask({ offer, id, do: what }: Task) {
   if (offer?.entry.what === 'task done' && !offer.foreign)
     void run(() => caseDetails.enter(offer.entry, { what: 'task reopened', said: { task: id } }))
   else if (offer) caseDetails.begin(offer, heading(what))
@@ -60,7 +60,7 @@ function tick({ offer, id, do: what }: Task) {
           :aria-checked="!!task.done"
           :aria-label="textOf(task)"
           :disabled="!!task.done || !task.offer || isBlocked(task.offer)"
-          @click="tick(task)"
+          @click="completeTask(task)"
         >
           <component
             :is="task.done ? SquareCheck : isBlocked(task.offer) ? LockKeyhole : Square"
@@ -71,7 +71,7 @@ function tick({ offer, id, do: what }: Task) {
         <div>
           <p class="prose" :class="{ second: task.done }" :title="task.clause">{{ textOf(task) }}</p>
           <p class="note" :class="{ bad: !task.done && task.due && Date.parse(task.due) < now }">
-            {{ standing(task) }}
+            {{ describeStatus(task) }}
           </p>
           <RouterLink v-if="task.act" class="note" :to="{ path: '/incidents/linkage', query: { q: view.number } }">
             {{ t(task.done ? 'linkage.of_case' : `linkage.on_tick.${task.act}`) }}

@@ -36,12 +36,12 @@ const verified = computed(
   () => view.timeline.findLast((l) => l.what.en === 'assessed')?.said?.['result']?.en === 'passed',
 )
 const draft = computed(() => (view.sent ? undefined : view.forms?.[0]))
-const next = computed(() =>
+const primaryOffer = computed(() =>
   isStaff()
     ? caseDetails.offered(...(verified.value ? [] : ['assessed']), 'notice sent', 'closed', 'retested')
     : isFixing.value && caseDetails.offered('retest asked for'),
 )
-const whole = ref(false)
+const showsTimeline = ref(false)
 
 /** The notice, without the fields that the page already shows. */
 const details = computed(() => {
@@ -94,7 +94,9 @@ const details = computed(() => {
       <Files :view :title="t('cases.file.proof')" />
       <ContentSection class="foot">
         <div class="inline acts">
-          <button v-if="next" class="button main" @click="caseDetails.begin(next)">{{ verbOf(next) }}…</button>
+          <button v-if="primaryOffer" class="button main" @click="caseDetails.begin(primaryOffer)">
+            {{ verbOf(primaryOffer) }}…
+          </button>
           <RouterLink v-else-if="draft" class="button main" :to="formAddress(view, draft.name.en)">
             {{ t('cases.paper.go_on') }}
           </RouterLink>
@@ -103,12 +105,12 @@ const details = computed(() => {
           </button>
           <Print v-if="notice" :number="view.number" :paper="notice.id" left />
           <More v-if="isStaff()" :view left />
-          <button class="link" :aria-expanded="whole" @click="whole = !whole">
-            {{ t(whole ? 'word.less' : 'cases.line.title') }}
+          <button class="link" :aria-expanded="showsTimeline" @click="showsTimeline = !showsTimeline">
+            {{ t(showsTimeline ? 'word.less' : 'cases.line.title') }}
           </button>
         </div>
       </ContentSection>
-      <Timeline v-if="whole" :view />
+      <Timeline v-if="showsTimeline" :view />
     </div>
     <div class="beside">
       <ContentSection :title="t('tickets.retest')" :note="t('tickets.retest_help')">

@@ -15,8 +15,11 @@ const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const isCall = (l: Line) => l.what.en === 'called' || l.said?.['via']?.en === 'phone'
-const signOf = (l: Line) =>
-  isCall(l) ? Phone : l.who ? User : ({ 'alerts added': ArrowUp, notified: Bell }[l.what.en] ?? Check)
+function iconOf(l: Line) {
+  if (isCall(l)) return Phone
+  if (l.who) return User
+  return { 'alerts added': ArrowUp, notified: Bell }[l.what.en] ?? Check
+}
 const filters = { all: () => true, people: (l: Line) => !!l.who, program: (l: Line) => !l.who, calls: isCall }
 const names = ['all', 'people', 'program', 'calls'] as const
 const filter = useOneOf('lines', names)
@@ -27,9 +30,11 @@ const options = computed(() =>
   })),
 )
 const lines = computed(() => view.timeline.filter(filters[filter.value]).reverse())
+const lateEntryMs = 120_000
 const limit = ref(200)
 
-function sentence({ what, said = {}, to, text }: Line): string {
+/** Describes an event by its action (`what`), its recipients and the values that were entered with it (`said`). */
+function describeEvent({ what, said = {}, to, text }: Line): string {
   if (what.en === 'noted') return text ?? ''
   const action = said['via'] ? t('cases.line.via', { via: term(said['via']), what: term(what) }) : term(what)
   const answers = [
@@ -46,28 +51,28 @@ function sentence({ what, said = {}, to, text }: Line): string {
     'until',
     'reason',
   ].map((name) => said[name]?.zh !== what.zh && term(said[name]))
-  const more = joinParts(terms(to), ...answers, text)
-  return capitalize(more && more !== action ? t('cases.colon', [action, more]) : action)
+  const details = joinParts(terms(to), ...answers, text)
+  return capitalize(details && details !== action ? t('cases.colon', [action, details]) : action)
 }
 
 /** An entry that was recorded after the event is marked, because this may decide whether a report was on time. */
-const source = (l: Line) =>
+const describeSource = (l: Line) =>
   joinParts(
     nameOf(l.site),
     heading(l.by),
     l.stated ? t('cases.line.stated', { who: displayName(l.who), stated: l.stated }) : displayName(l.who),
     l.said?.['answered'] && t('cases.line.answered', { who: term(l.said['answered']) }),
     l.who &&
-      Date.parse(l.entered) - Date.parse(l.at) > 120_000 &&
+      Date.parse(l.entered) - Date.parse(l.at) > lateEntryMs &&
       t('cases.line.entered', { at: formatMinute(l.entered) }),
     l.corrected && t('cases.line.corrected'),
   )
 /** The events whose times determine whether clocks were met. A document is corrected by a new version instead. */
-const timed = ['occurred', 'discovered', 'verified', 'graded', 'regraded', 'reported', 'disposal finished']
+const timedEvents = ['occurred', 'discovered', 'verified', 'graded', 'regraded', 'reported', 'disposal finished']
 const correctable = (l: Line) =>
-  isStaff() && !view.closed && l.site === tree.root?.site && timed.includes(l.what.en) && !l.said?.['form']
+  isStaff() && !view.closed && l.site === tree.root?.site && timedEvents.includes(l.what.en) && !l.said?.['form']
 const correct = (l: Line) =>
-  caseDetails.beginOwn('corrected', ['reason'], { at: l.at, said: { event: l.id } }, sentence(l))
+  caseDetails.beginOwn('corrected', ['reason'], { at: l.at, said: { event: l.id } }, describeEvent(l))
 </script>
 
 <template>
@@ -77,12 +82,12 @@ const correct = (l: Line) =>
     <ol class="timeline">
       <li v-for="l in lines.slice(0, limit)" :key="l.id">
         <time class="note second" :datetime="l.at" :title="formatDateTime(l.at)">{{ formatMinute(l.at) }}</time>
-        <span class="sign" :class="{ attack: signOf(l) === ArrowUp }">
-          <component :is="signOf(l)" :size="12" aria-hidden="true" />
+        <span class="sign" :class="{ attack: iconOf(l) === ArrowUp }">
+          <component :is="iconOf(l)" :size="12" aria-hidden="true" />
         </span>
         <div>
-          <p class="prose">{{ sentence(l) }}</p>
-          <p class="note">{{ source(l) }}</p>
+          <p class="prose">{{ describeEvent(l) }}</p>
+          <p class="note">{{ describeSource(l) }}</p>
           <p v-if="l.objection" class="note warn">
             {{ t('cases.line.objection', { why: refusalText({ refusal: l.objection }) }) }}
           </p>

@@ -58,11 +58,11 @@ async function save(): Promise<boolean> {
   return !error.value
 }
 const timer = setInterval(save, 15_000) // also saved on leaving a field; every save stays in the ledger
-const warn = (e: Event) => dirty.value && e.preventDefault()
-window.addEventListener('beforeunload', warn)
+const warnIfUnsaved = (e: Event) => dirty.value && e.preventDefault()
+window.addEventListener('beforeunload', warnIfUnsaved)
 onScopeDispose(() => {
   clearInterval(timer)
-  window.removeEventListener('beforeunload', warn)
+  window.removeEventListener('beforeunload', warnIfUnsaved)
 })
 onBeforeRouteLeave(async () => (await save()) || window.confirm(t('cases.paper.abandon')))
 
@@ -73,26 +73,26 @@ const fields = computed(() =>
     source: f.at ? `${displayName(f.who)} ${formatMinute(f.at)}` : sourceName(f.source),
   })),
 )
-const gaps = computed(() => form.fields.map((f) => f.name).filter((name) => !values.value[name]?.trim()))
+const emptyFieldNames = computed(() => form.fields.map((f) => f.name).filter((name) => !values.value[name]?.trim()))
 const clocks = computed(() => (view.clocks ?? []).filter((c) => !c.done && c.offer?.form === form.name.en))
-const to = computed(() => clocks.value.flatMap((c) => c.to ?? []))
+const recipients = computed(() => clocks.value.flatMap((c) => c.to ?? []))
 const purpose = useParam('for')
 
 /** The next approval, or else the send action. A report that no clock requires has no receiver yet. */
-const next = computed<EntryPrompt>(() => {
+const nextPrompt = computed<EntryPrompt>(() => {
   const step = form.approvals?.find((s) => !s.at) ?? (view.kind === 'warning' ? nextStep(view) : undefined)
   if (step?.offer)
     return { ...step.offer, title: heading(step.what), about: joinParts(heading(form.name), heading(step.role)) }
   const offer = view.offers?.find((o) => o.form && o.entry.what === purpose.value) ?? form.send?.[0]
   if (offer && offer.entry.what !== 'reported') return { ...offer, title: verbOf(offer) }
-  const owed = clocks.value.find((c) => c.from?.en === offer?.entry.by)
-  const free = {
+  const matchingClock = clocks.value.find((c) => c.from?.en === offer?.entry.by)
+  const voluntaryReport = {
     name: form.name,
     form: form.name.en,
     entry: { what: 'reported', said: { via: 'written', form: form.name.en } },
     ask: ['by', 'to'],
   }
-  return { ...(offer ?? free), title: t('cases.send'), about: owed && partiesOf(owed) }
+  return { ...(offer ?? voluntaryReport), title: t('cases.send'), about: matchingClock && partiesOf(matchingClock) }
 })
 
 // Once the report has been sent to the last required receiver, return to the case.
@@ -102,28 +102,30 @@ watch(
 )
 
 async function proceed() {
-  if (gaps.value[0]) return document.getElementsByName(gaps.value[0])[0]?.focus()
+  if (emptyFieldNames.value[0]) return document.getElementsByName(emptyFieldNames.value[0])[0]?.focus()
   if (!(await save())) return
   await nextTick() // saving changes the available offers
-  error.value = refusalText(next.value)
-  if (!error.value) caseDetails.prompt = next.value
+  error.value = refusalText(nextPrompt.value)
+  if (!error.value) caseDetails.prompt = nextPrompt.value
 }
 </script>
 
 <template>
   <Heading :title="heading(form.name)" :crumbs="crumbsOf(view)">
-    <i18n-t v-if="gaps.length" keypath="cases.paper.gaps" scope="global">
-      <template #n>{{ fields.length - gaps.length }}</template>
+    <i18n-t v-if="emptyFieldNames.length" keypath="cases.paper.gaps" scope="global">
+      <template #n>{{ fields.length - emptyFieldNames.length }}</template>
       <template #fields>
-        <b class="bad">{{ fieldNames(gaps) }}</b>
+        <b class="bad">{{ fieldNames(emptyFieldNames) }}</b>
       </template>
     </i18n-t>
     <template v-else>{{ t('cases.paper.whole', { n: fields.length }) }}</template>
-    {{ to.length ? t('cases.paper.goes', { to: terms(to) }) : '' }}
+    {{ recipients.length ? t('cases.paper.goes', { to: terms(recipients) }) : '' }}
     <template #end>
       <Deadline v-if="clocks[0]" class="owed" v-bind="deadlineTimesOf(clocks[0])" />
       <Print :number="view.number" :paper="form.name.en" />
-      <button class="button main" @click="proceed">{{ gaps.length ? t('cases.paper.fill') : `${next.title}…` }}</button>
+      <button class="button main" @click="proceed">
+        {{ emptyFieldNames.length ? t('cases.paper.fill') : `${nextPrompt.title}…` }}
+      </button>
     </template>
   </Heading>
   <ErrorMessage :text="error" />
@@ -142,7 +144,7 @@ async function proceed() {
     </div>
     <div class="desk" tabindex="0">
       <ContentSection :title="t('cases.paper.preview')" :note="form.clause">
-        <Sheet :view :form="form.name" :to :at="view.now" :values :approvals="form.approvals" />
+        <Sheet :view :form="form.name" :to="recipients" :at="view.now" :values :approvals="form.approvals" />
         <template v-if="form.approvals?.length">
           <Steps :steps="form.approvals" :subject="heading(form.name)" />
           <p class="note">{{ t('cases.paper.anew') }}</p>

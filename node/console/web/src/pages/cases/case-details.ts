@@ -19,22 +19,22 @@ export type Line = Schemas['CaseLine']
 /** An offer (an action that the node allows on a case) as it is shown to the user. `about` names its subject. */
 export type EntryPrompt = Offer & { about?: string; title?: string }
 
-export type CaseDetails = ReturnType<typeof load>
-const key: InjectionKey<CaseDetails> = Symbol('dossier')
+export type CaseDetails = ReturnType<typeof createCaseDetails>
+const injectionKey: InjectionKey<CaseDetails> = Symbol('dossier')
 
 /**
  * Keeps one case current for a page and its components. The node decides which actions are offered; the page only asks for the values that are left
  * open.
  */
 export function provideCaseDetails(number: () => string): CaseDetails {
-  const caseDetails = load(number)
-  provide(key, caseDetails)
+  const caseDetails = createCaseDetails(number)
+  provide(injectionKey, caseDetails)
   return caseDetails
 }
 
-export const useCaseDetails = () => inject(key)!
+export const useCaseDetails = () => inject(injectionKey)!
 
-function load(number: () => string) {
+function createCaseDetails(number: () => string) {
   const { t } = useI18n()
   const router = useRouter()
   const params = () => ({ path: { number: number() } })
@@ -115,13 +115,17 @@ export const fieldNames = (names: string[] = []) => names.map(fieldName).join(i1
 export function verbOf(o: Offer): string {
   const { t, te } = i18n.global
   if (o.entry.what === 'reported' && o.form) return t('cases.write')
-  const name = `cases.verb.${o.entry.said?.['via'] === 'phone' && o.entry.what === 'reported' ? 'called' : o.entry.what}`
+  const isPhoneReport = o.entry.said?.['via'] === 'phone' && o.entry.what === 'reported'
+  const name = `cases.verb.${isPhoneReport ? 'called' : o.entry.what}`
   return te(name) ? t(name) : heading(o.name)
 }
 
 /** Reports whether an offer is blocked by something that cannot be resolved on the page of its form. */
-export const isBlocked = (o?: Offer) =>
-  !!o?.refusal && !(sendsDocument(o) && (o.refusal.missing || o.entry.what === 'reported'))
+export function isBlocked(o?: Offer): boolean {
+  if (!o?.refusal) return false
+  const resolvableInForm = sendsDocument(o) && (o.refusal.missing || o.entry.what === 'reported')
+  return !resolvableInForm
+}
 
 /** Returns the next step of the case's approvals. Notification and filing steps do not block them. */
 export const nextStep = (v: View) =>
@@ -145,7 +149,11 @@ export function useVocabulary(number?: string) {
 export const stagesOf = (v: View) =>
   (v.stages ?? []).map((s): Stage => {
     const passed = s.at && !(s.name.en === 'notice' && v.reach?.state === 'pending')
-    return { what: heading(s.name), at: s.at, state: s.missed ? 'missed' : s.now ? 'now' : passed ? 'done' : 'later' }
+    let state: Stage['state'] = 'later'
+    if (s.missed) state = 'missed'
+    else if (s.now) state = 'now'
+    else if (passed) state = 'done'
+    return { what: heading(s.name), at: s.at, state }
   })
 
 /** Returns the breadcrumbs from a document back to its case. */

@@ -28,6 +28,7 @@ export function receiversAt(site: TreeSite | null, view?: View): Receiver[] {
 
 /** Returns the status of each receiver, according to whether `has` is true for it. */
 export const rollCall = (receivers: Receiver[], has: (r: Receiver) => unknown) =>
-  receivers.map(
-    (r) => ({ code: r.code, name: r.name, state: has(r) ? 'well' : r.offline ? 'offline' : 'none' }) as const,
-  )
+  receivers.map((r) => {
+    const otherwise = r.offline ? 'offline' : 'none'
+    return { code: r.code, name: r.name, state: has(r) ? 'well' : otherwise } as const
+  })

@@ -1,24 +1,24 @@
 import { onBeforeUnmount, type Ref } from 'vue'
 import { session } from '../../session'
 
-const keptMax = 50
-const kept = new Map<string, (string | undefined)[]>()
+const maxDialogs = 50
+const unsentByDialog = new Map<string, (string | undefined)[]>()
 
 /** Keeps the input of a dialog that is closed without being submitted, for the same user and until the tab is reloaded. */
 export function keepUnsent(dialog: unknown, fields: Ref<string | undefined>[]) {
   const key = JSON.stringify([session.me?.name, dialog])
-  const given = fields.map((f) => f.value)
-  const before = kept.get(key)
-  before?.forEach((value, i) => (fields[i]!.value = value))
+  const initialValues = fields.map((f) => f.value)
+  const savedValues = unsentByDialog.get(key)
+  savedValues?.forEach((value, i) => (fields[i]!.value = value))
   let sent = false
   onBeforeUnmount(() => {
-    kept.delete(key)
-    if (sent || fields.every((f, i) => (f.value ?? '') === (given[i] ?? ''))) return
-    kept.set(
+    unsentByDialog.delete(key)
+    if (sent || fields.every((f, i) => (f.value ?? '') === (initialValues[i] ?? ''))) return
+    unsentByDialog.set(
       key,
       fields.map((f) => f.value),
     )
-    if (kept.size > keptMax) kept.delete(kept.keys().next().value!)
+    if (unsentByDialog.size > maxDialogs) unsentByDialog.delete(unsentByDialog.keys().next().value!)
   })
-  return { restored: !!before, sent: () => void (sent = true) }
+  return { restored: !!savedValues, sent: () => void (sent = true) }
 }

@@ -19,7 +19,7 @@ const { id } = defineProps<{ id: string; classes: Class[] }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const {
-  data: a,
+  data: asset,
   error,
   reload,
 } = useLoad((o) => unwrap(client.GET('/api/v1/data/assets/{id}', { ...o, params: { path: { id } } })), {
@@ -27,11 +27,12 @@ const {
 })
 const correcting = ref<Schemas['DataField']>()
 
-const corrected = (fix?: Schemas['DataCorrection']) => fix && t('data.why.person', { reason: fix.reason })
-const why = (f: Schemas['DataField']) =>
-  corrected(f.correction) ?? (f.basis && t(`data.why.${f.basis}`, { n: formatCount(f.matched ?? 1), all: f.sampled }))
+const describeCorrection = (fix?: Schemas['DataCorrection']) => fix && t('data.why.person', { reason: fix.reason })
+const describeBasis = (f: Schemas['DataField']) =>
+  describeCorrection(f.correction) ??
+  (f.basis && t(`data.why.${f.basis}`, { n: formatCount(f.matched ?? 1), all: f.sampled }))
 
-async function changed() {
+async function reloadAndNotify() {
   emit('done')
   await reload()
 }
@@ -41,33 +42,46 @@ async function changed() {
   <ContentSection>
     <p class="spread second">
       <span>
-        {{ a && [a.source, t(`data.only.${a.kind}`), t('data.seen', { at: formatDateTime(a.seen) })].join(' · ') }}
+        {{
+          asset &&
+          [asset.source, t(`data.only.${asset.kind}`), t('data.seen', { at: formatDateTime(asset.seen) })].join(' · ')
+        }}
       </span>
       <CloseButton @click="emit('close')" />
     </p>
     <ErrorMessage :text="error" />
-    <template v-if="a">
-      <h2 class="title">{{ a.name }}</h2>
+    <template v-if="asset">
+      <h2 class="title">{{ asset.name }}</h2>
       <p class="second">
-        <Grade :grade="a.grade" />
-        {{ corrected(a.correction) ?? t(`data.graded.${a.bulk ? 'bulk' : a.grade ? 'fields' : 'none'}`) }}
+        <Grade :grade="asset.grade" />
+        {{
+          describeCorrection(asset.correction) ??
+          t(`data.graded.${asset.bulk ? 'bulk' : asset.grade ? 'fields' : 'none'}`)
+        }}
       </p>
-      <p v-if="a.unread" class="warn">{{ t('data.unread_note', { why: t(`data.unread.${a.unread}`) }) }}</p>
+      <p v-if="asset.unread" class="warn">{{ t('data.unread_note', { why: t(`data.unread.${asset.unread}`) }) }}</p>
       <p class="inline">
         <RouterLink
           class="button main"
-          :to="{ path: '/alerts', query: { span: '30d', kind: category, q: a.kind === 'file' ? a.source : a.name } }"
+          :to="{
+            path: '/alerts',
+            query: { span: '30d', kind: category, q: asset.kind === 'file' ? asset.source : asset.name },
+          }"
         >
           {{ t('assets.alerts') }}
         </RouterLink>
-        <button v-if="hasRight('triage')" class="button" @click="correcting = { name: '', correction: a.correction }">
+        <button
+          v-if="hasRight('triage')"
+          class="button"
+          @click="correcting = { name: '', correction: asset.correction }"
+        >
           {{ t('data.regrade') }}
         </button>
       </p>
     </template>
   </ContentSection>
-  <ContentSection v-if="a?.flaws" :title="t('data.weaknesses')">
-    <p v-for="f in a.flaws" :key="f.type" class="spread">
+  <ContentSection v-if="asset?.flaws" :title="t('data.weaknesses')">
+    <p v-for="f in asset.flaws" :key="f.type" class="spread">
       <span class="inline">
         <SeverityIcon :severity="f.level" />
         {{ t(`data.flaws.${f.type}`) }}
@@ -76,13 +90,13 @@ async function changed() {
       <span class="note">{{ formatDateTime(f.since) }}</span>
     </p>
   </ContentSection>
-  <ContentSection v-if="a?.fields" :title="t('data.fields')" :note="t('data.no_values')">
+  <ContentSection v-if="asset?.fields" :title="t('data.fields')" :note="t('data.no_values')">
     <ul>
-      <li v-for="f in a.fields" :key="f.name" class="field">
+      <li v-for="f in asset.fields" :key="f.name" class="field">
         <code>{{ f.name }}</code>
         <div>
           {{ className(classes, f.class) || '—' }}
-          <p class="note">{{ why(f) }}</p>
+          <p class="note">{{ describeBasis(f) }}</p>
         </div>
         <span><Grade v-if="f.grade" :grade="f.grade" /></span>
         <button
@@ -97,11 +111,11 @@ async function changed() {
     </ul>
   </ContentSection>
   <CorrectionForm
-    v-if="a && correcting"
-    :asset="a"
+    v-if="asset && correcting"
+    :asset="asset"
     :field="correcting"
     :classes="classes"
-    @done="changed"
+    @done="reloadAndNotify"
     @close="correcting = undefined"
   />
 </template>

@@ -23,19 +23,20 @@ import { formatTime, formatCount } from '../../words/format'
 const { posture, classes, span } = defineProps<{ posture: Posture; classes: Class[]; span: string }>()
 const { t } = useI18n()
 const { scope } = useScope()
-const unsearched = computed(() => posture.sources.filter(stalled).length)
+const stalledSourceCount = computed(() => posture.sources.filter(stalled).length)
 const bySite = computed(() => {
   const counts: Record<string, number> = {}
   for (const s of posture.sources) counts[s.site] = (counts[s.site] ?? 0) + sensitive(s)
   return counts
 })
-const below = computed(() => posture.sources.some((s) => s.site !== tree.root?.site))
-const catalogued = (a: Posture['alerts'][number]) =>
+const includesLowerSites = computed(() => posture.sources.some((s) => s.site !== tree.root?.site))
+const isInOwnCatalog = (a: Posture['alerts'][number]) =>
   a.site === tree.root?.site && posture.sources.some((s) => s.name === a.asset.split('/')[0])
 
 // Catalogues stay at their sites, so a count that includes other sites' assets links to their sources.
-const toAssets = (query?: Record<string, string>) => (below.value ? toView('sources') : toView('assets', query))
-const largest = (counts: Record<string, number> = {}) =>
+const toAssets = (query?: Record<string, string>) =>
+  includesLowerSites.value ? toView('sources') : toView('assets', query)
+const topEntries = (counts: Record<string, number> = {}) =>
   Object.entries(counts)
     .sort((a, b) => b[1] - a[1])
     .slice(0, 8)
@@ -45,10 +46,10 @@ const grades = computed(() =>
     .reverse(),
 )
 const kinds = computed(() =>
-  largest(posture.classes).map(([id, n]) => ({ label: className(classes, id), n, to: toAssets({ class: id }) })),
+  topEntries(posture.classes).map(([id, n]) => ({ label: className(classes, id), n, to: toAssets({ class: id }) })),
 )
 const vulnerabilities = computed(() =>
-  largest(posture.flaws).map(([type, n]) => ({
+  topEntries(posture.flaws).map(([type, n]) => ({
     label: translateValue('data.flaws', type),
     n,
     tone: 'high' as const,
@@ -56,7 +57,11 @@ const vulnerabilities = computed(() =>
   })),
 )
 const sites = computed(() =>
-  largest(bySite.value).map(([code, n]) => ({ label: nameOf(code), n, to: toView('sources', { scope: `${code}!` }) })),
+  topEntries(bySite.value).map(([code, n]) => ({
+    label: nameOf(code),
+    n,
+    to: toView('sources', { scope: `${code}!` }),
+  })),
 )
 const tiles = computed(() => ({
   threats: {
@@ -97,8 +102,8 @@ const columns = computed(() => [
         {{ t('data.basis', { n: posture.sources.length, sites: Object.keys(bySite).length }) }}
       </template>
       <OptionalLink v-else :to="toView('sources')">{{ t('data.no_sources') }}</OptionalLink>
-      <OptionalLink v-if="unsearched" class="figure warn" :to="toView('sources')">
-        {{ t('data.unsearched', { n: unsearched }) }}
+      <OptionalLink v-if="stalledSourceCount" class="figure warn" :to="toView('sources')">
+        {{ t('data.unsearched', { n: stalledSourceCount }) }}
       </OptionalLink>
       <OfflineNotice />
       <span v-if="posture.partial" class="warn">{{ t('data.partial') }}</span>
@@ -127,7 +132,7 @@ const columns = computed(() => [
           </RouterLink>
         </td>
         <td>
-          <OptionalLink class="plain" :to="catalogued(a) ? toView('assets', { q: a.asset }) : undefined">
+          <OptionalLink class="plain" :to="isInOwnCatalog(a) ? toView('assets', { q: a.asset }) : undefined">
             {{ a.asset }}
           </OptionalLink>
           <p class="note">{{ nameOf(a.site) }}</p>
@@ -141,7 +146,9 @@ const columns = computed(() => [
       <ContentSection v-if="vulnerabilities.length" :title="t('data.weaknesses')">
         <RankedBars :lines="vulnerabilities" />
       </ContentSection>
-      <ContentSection v-if="below" :title="t('data.by_site')"><RankedBars :lines="sites" /></ContentSection>
+      <ContentSection v-if="includesLowerSites" :title="t('data.by_site')">
+        <RankedBars :lines="sites" />
+      </ContentSection>
     </template>
   </SplitView>
 </template>

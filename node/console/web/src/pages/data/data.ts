@@ -10,10 +10,11 @@ export const category = 'data-security'
 
 export const gradeOptions = () => optionsOf('data.grades', ['4', '3', '2', '1'])
 export const classOptions = (classes: Class[]) => classes.map((c) => ({ value: c.id, label: className(classes, c.id) }))
+/** Counts the assets of the two highest grades, 3 and 4. */
 export const sensitive = ({ grades }: { grades: number[] }) => grades[3]! + grades[4]!
 export const stalled = ({ state }: Schemas['DataSummary']) => state === 'failed' || state === 'unauthorised'
 
-/** A site below may have classes that this one does not know. */
+/** Returns a class's name, or its ID for a class that only a site below knows. */
 export function className(classes: Class[], id = ''): string {
   const known = classes.find((c) => c.id === id)
   return known ? localized({ zh: known.name_zh, en: known.name }) : id

@@ -16,45 +16,52 @@ import { formatCountdown, formatMinute } from '../../words/time'
 
 /** The call that has waited longest, the escalation rules, and the last test call. */
 const { t } = useI18n()
-const list = (only: 'calling' | 'test') =>
+const pollNotices = (only: 'calling' | 'test') =>
   useLoad((o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: { only } } })), { every: 4000 })
-const { data: calling, error, reload } = list('calling')
-const { data: tests, reload: reloadTests } = list('test')
+const { data: calling, error, reload } = pollNotices('calling')
+const { data: tests, reload: reloadTests } = pollNotices('test')
 const { data: rules } = useLoad((o) => unwrap(client.GET('/api/v1/notify/rules', o)))
-const call = computed(() => calling.value?.notices.filter((n) => n.urgent).at(-1) ?? calling.value?.notices.at(-1))
-const test = computed(
+const longestCall = computed(
+  () => calling.value?.notices.filter((n) => n.urgent).at(-1) ?? calling.value?.notices.at(-1),
+)
+const lastTestNotices = computed(
   () => tests.value?.notices.filter((n) => n.confirm).filter((n, _, all) => n.key === all[0]!.key) ?? [],
 )
-const silent = computed(() => test.value.filter((n) => !n.answer || n.rounds[1]?.at))
+/** The test calls that got no answer, or had to be escalated to a second round. */
+const missedTestNotices = computed(() => lastTestNotices.value.filter((n) => !n.answer || n.rounds[1]?.at))
 
 const ending = ref<Notice>()
 const testing = ref(false)
-const end = (body: { text: string }) =>
+const endCall = (body: { text: string }) =>
   unwrap(client.POST('/api/v1/notify/notices/{id}/confirm', { params: { path: { id: ending.value!.id! } }, body }))
 const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
 </script>
 
 <template>
   <ContentSection class="call" :title="t('notices.calling')">
-    <template v-if="call && hasRight('triage')" #end>
-      <button class="button small" @click="ending = call">
+    <template v-if="longestCall && hasRight('triage')" #end>
+      <button class="button small" @click="ending = longestCall">
         <PhoneOff class="icon" aria-hidden="true" />
         {{ t('notices.end') }}
       </button>
     </template>
     <ErrorMessage :text="error" />
-    <template v-if="call">
-      <p class="note">{{ localized(call.body) }}</p>
-      <OptionalLink class="plain" :to="call.link">
-        <b>{{ localized(call.title) }}</b>
+    <template v-if="longestCall">
+      <p class="note">{{ localized(longestCall.body) }}</p>
+      <OptionalLink class="plain" :to="longestCall.link">
+        <b>{{ localized(longestCall.title) }}</b>
       </OptionalLink>
       <p class="spread">
-        <b class="title" :class="{ bad: call.urgent }">{{ formatCountdown(Math.max(0, now - Date.parse(call.at))) }}</b>
+        <b class="title" :class="{ bad: longestCall.urgent }">
+          {{ formatCountdown(Math.max(0, now - Date.parse(longestCall.at))) }}
+        </b>
         <span class="note">
-          {{ t(call.rounds.at(-1)!.at ? 'notices.last' : 'notices.next', { at: formatMinute(call.next!) }) }}
+          {{
+            t(longestCall.rounds.at(-1)!.at ? 'notices.last' : 'notices.next', { at: formatMinute(longestCall.next!) })
+          }}
         </span>
       </p>
-      <Rounds :notice="call" />
+      <Rounds :notice="longestCall" />
     </template>
     <p v-else-if="calling" class="second">{{ t('notices.quiet') }}</p>
     <p class="spread">
@@ -83,14 +90,26 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
       </template>
     </dl>
   </ContentSection>
-  <ContentSection class="test" :title="t('notices.last_test')" :note="test[0] && formatMinute(test[0].at)">
+  <ContentSection
+    class="test"
+    :title="t('notices.last_test')"
+    :note="lastTestNotices[0] && formatMinute(lastTestNotices[0].at)"
+  >
     <template v-if="hasRight('triage') || hasRight('system')" #end>
       <button class="note link" @click="testing = true">{{ t('notices.test') }}…</button>
     </template>
     <p class="second">
-      {{ test[0] ? t('notices.reached', { n: test.length - silent.length, all: test.length }) : t('notices.never') }}
-      <RouterLink v-if="silent[0]" class="figure" to="/duty/notices?only=test">
-        {{ t('notices.silent', { names: listOf(silent.map((n) => n.rounds[0]?.people?.[0]?.name ?? t('duty.gap'))) }) }}
+      {{
+        lastTestNotices[0]
+          ? t('notices.reached', { n: lastTestNotices.length - missedTestNotices.length, all: lastTestNotices.length })
+          : t('notices.never')
+      }}
+      <RouterLink v-if="missedTestNotices[0]" class="figure" to="/duty/notices?only=test">
+        {{
+          t('notices.silent', {
+            names: listOf(missedTestNotices.map((n) => n.rounds[0]?.people?.[0]?.name ?? t('duty.gap'))),
+          })
+        }}
       </RouterLink>
     </p>
   </ContentSection>
@@ -102,7 +121,7 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
     words="notices.field"
     :value="{ text: '' }"
     :fields="[{ name: 'text', required: true, wide: true }]"
-    :save="end"
+    :save="endCall"
     @done="reload"
     @close="ending = undefined"
   />

@@ -47,12 +47,12 @@ function smsFields(c: Channel): Field[] {
 function fields(c: Channel): Field[] {
   const [example, ...rest] = forms[c.kind]
   const more = c.kind === 'sms' ? smsFields(c) : rest
-  const fresh = [
+  const newChannelFields = [
     { name: 'id', required: true },
     { name: 'kind', required: true, options: optionsOf('channels.way', ways) },
   ]
   return [
-    ...(c.version ? [] : fresh),
+    ...(c.version ? [] : newChannelFields),
     { name: 'address', required: true, wide: true, example },
     ...more,
     { name: 'off', type: 'checkbox' },

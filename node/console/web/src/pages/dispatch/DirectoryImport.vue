@@ -26,10 +26,10 @@ const preview = usePreview(
 )
 const store = async (request: Request) => emit('done', await send(request))
 
-const rows = computed(() => (preview.answer ? preview.answer.added + preview.answer.changed : 0))
-const noHeadings = computed(() => preview.answer?.faults.find((f) => !f.row))
-const conflicts = computed(() => preview.answer?.faults.some((f) => f.code === 'conflict'))
-const keeps = computed(() => preview.answer?.notes?.some((n) => n.code === 'kept'))
+const importedRowCount = computed(() => (preview.answer ? preview.answer.added + preview.answer.changed : 0))
+const headingError = computed(() => preview.answer?.faults.find((f) => !f.row))
+const hasConflicts = computed(() => preview.answer?.faults.some((f) => f.code === 'conflict'))
+const keepsOldValues = computed(() => preview.answer?.notes?.some((n) => n.code === 'kept'))
 const columnOf = (name: string) =>
   name && translateValue('entry', kind === 'persons' && name === 'name' ? 'person' : name)
 </script>
@@ -39,14 +39,14 @@ const columnOf = (name: string) =>
     v-slot="{ answer }"
     v-model:columns="preview.columns"
     :title="file.name"
-    :verb="t('office.import_rows', { n: rows })"
+    :verb="t('office.import_rows', { n: importedRowCount })"
     :preview
-    :storable="rows > 0"
+    :storable="importedRowCount > 0"
     :danger="options.overwrite || options.clear_empty"
     :store
     @close="emit('close')"
   >
-    <ErrorMessage v-if="noHeadings" :text="translateServerText(noHeadings.text)" />
+    <ErrorMessage v-if="headingError" :text="translateServerText(headingError.text)" />
     <p v-else>{{ t('office.trial', { added: answer.added, changed: answer.changed, unchanged: answer.unchanged }) }}</p>
     <p v-for="n in answer.notes" :key="n.code" class="second">{{ t(`office.note.${n.code}`, { n: n.count }) }}</p>
     <details v-if="answer.changes?.length" :open="options.overwrite || options.clear_empty">
@@ -62,7 +62,7 @@ const columnOf = (name: string) =>
         }}
       </RowList>
     </details>
-    <template v-if="answer.bad && !noHeadings">
+    <template v-if="answer.bad && !headingError">
       <b class="bad">{{ t('office.bad', { n: answer.bad }) }}</b>
       <RowList
         v-slot="{ row: f }"
@@ -76,11 +76,11 @@ const columnOf = (name: string) =>
         </span>
       </RowList>
     </template>
-    <label v-if="conflicts || options.overwrite" class="inline">
+    <label v-if="hasConflicts || options.overwrite" class="inline">
       <input v-model="options.overwrite" type="checkbox" name="overwrite" />
       {{ t('office.overwrite') }}
     </label>
-    <label v-if="keeps || options.clear_empty" class="inline">
+    <label v-if="keepsOldValues || options.clear_empty" class="inline">
       <input v-model="options.clear_empty" type="checkbox" name="clear_empty" />
       {{ t('office.clear_empty') }}
     </label>

@@ -18,26 +18,29 @@ type Note = Schemas['DutyNote']
 const { overview } = defineProps<{ overview: Schemas['OfficeBoard']; present: boolean }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
-const ours = (at?: string) => !at || !overview.now || Date.parse(at) >= Date.parse(overview.now.start)
-const matters = computed(() => overview.notes.filter((n) => n.kind === 'handover' && ours(n.done)).reverse())
-const takenBy = computed(() =>
-  listOf([...new Set(overview.notes.filter((n) => n.kind === 'takeover' && ours(n.at)).map((n) => n.by))]),
+/** Reports whether a time is in the current shift. It is also true without a time, or when no shift is running. */
+const isInCurrentShift = (at?: string) => !at || !overview.now || Date.parse(at) >= Date.parse(overview.now.start)
+const handoverNotes = computed(() =>
+  overview.notes.filter((n) => n.kind === 'handover' && isInCurrentShift(n.done)).reverse(),
 )
-const halves = computed(() => [
+const takenBy = computed(() =>
+  listOf([...new Set(overview.notes.filter((n) => n.kind === 'takeover' && isInCurrentShift(n.at)).map((n) => n.by))]),
+)
+const handoverColumns = computed(() => [
   {
     kind: 'takeover' as const,
     note: takenBy.value ? t('duty.taken', { by: takenBy.value }) : t('duty.not_taken'),
-    list: matters.value.filter((n) => !ours(n.at)),
+    list: handoverNotes.value.filter((n) => !isInCurrentShift(n.at)),
   },
   {
     kind: 'handover' as const,
     note: overview.next && `${officerOf(overview.next) ?? t('duty.gap')} ${hourOf(overview.next.start)}`,
-    list: matters.value.filter((n) => ours(n.at)),
+    list: handoverNotes.value.filter((n) => isInCurrentShift(n.at)),
   },
 ])
 
 /** The earliest clock of each of the three most urgent cases. */
-const pressing = computed(() =>
+const urgentClocks = computed(() =>
   openClocks.value
     .filter((d, i, all) => all.findIndex((other) => other.case.number === d.case.number) === i)
     .slice(0, 3),
@@ -59,7 +62,13 @@ useKeys(
 
 <template>
   <div v-if="present" class="halves">
-    <ContentSection v-for="h in halves" :key="h.kind" :class="h.kind" :title="t(`duty.half.${h.kind}`)" :note="h.note">
+    <ContentSection
+      v-for="h in handoverColumns"
+      :key="h.kind"
+      :class="h.kind"
+      :title="t(`duty.half.${h.kind}`)"
+      :note="h.note"
+    >
       <template v-if="hasRight('triage')" #end>
         <button class="note link" @click="writing = { kind: h.kind }">{{ t(`duty.write.${h.kind}`) }}</button>
       </template>
@@ -74,7 +83,7 @@ useKeys(
         </button>
       </div>
       <template v-if="h.kind === 'handover'">
-        <RouterLink v-for="d in pressing" :key="d.case.number" :to="casePath(d.case)">
+        <RouterLink v-for="d in urgentClocks" :key="d.case.number" :to="casePath(d.case)">
           {{ joinParts(d.case.title, obligationOf(d.clock), d.clock.due && formatMinute(d.clock.due)) }}
         </RouterLink>
         <RouterLink v-if="unclaimedGroups?.count" to="/alerts?state=open">

@@ -33,19 +33,19 @@ const { t } = useI18n()
 const { run, busy, error } = useAction()
 const draft = reactive(JSON.parse(JSON.stringify(props.value)))
 const shown = computed(() => (Array.isArray(props.fields) ? props.fields : props.fields(draft)))
-const removing = ref(false)
+const confirmingRemoval = ref(false)
 
-const lists = shown.value.filter((f) => f.type === 'list').map((f) => f.name)
-for (const name of lists) draft[name] = draft[name]?.join(', ') ?? ''
-const result = (): T => ({
+const listFieldNames = shown.value.filter((f) => f.type === 'list').map((f) => f.name)
+for (const name of listFieldNames) draft[name] = draft[name]?.join(', ') ?? ''
+const editedValue = (): T => ({
   ...draft,
-  ...Object.fromEntries(lists.map((name) => [name, draft[name].split(/[,，、;；]/)])),
+  ...Object.fromEntries(listFieldNames.map((name) => [name, draft[name].split(/[,，、;；]/)])),
 })
 
-async function finish(action: () => Promise<unknown>, message: string) {
-  const worked = await run(action)
+async function runAndClose(action: () => Promise<unknown>, message: string) {
+  const succeeded = await run(action)
   emit('done') // also after a refusal, which may be due to a change that the page has not loaded
-  if (!worked) return
+  if (!succeeded) return
   toast(message)
   emit('close')
 }
@@ -58,7 +58,7 @@ async function finish(action: () => Promise<unknown>, message: string) {
     :verb="verb ?? t('office.save')"
     :error="error"
     :ready="!busy"
-    @yes="finish(() => save(result()), t(verb ? 'office.done' : 'office.saved'))"
+    @yes="runAndClose(() => save(editedValue()), t(verb ? 'office.done' : 'office.saved'))"
     @no="emit('close')"
   >
     <p v-if="help" class="second">{{ help }}</p>
@@ -110,9 +110,9 @@ async function finish(action: () => Promise<unknown>, message: string) {
       v-if="remove"
       type="button"
       class="button danger remove"
-      @click="removing ? finish(remove, t('office.removed')) : (removing = true)"
+      @click="confirmingRemoval ? runAndClose(remove, t('office.removed')) : (confirmingRemoval = true)"
     >
-      {{ t(removing ? 'office.really' : 'office.remove') }}
+      {{ t(confirmingRemoval ? 'office.really' : 'office.remove') }}
     </button>
   </ConfirmDialog>
 </template>

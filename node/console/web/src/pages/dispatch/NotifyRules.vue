@@ -19,13 +19,13 @@ const editing = ref(false)
 const kinds = ['alert', 'clock', 'incident', 'warning', 'ticket', 'report', 'duty']
 const numbers = ['wait_minutes', 'patience_minutes', 'climb_minutes', 'cap'] as const
 const hours = ['quiet_from', 'quiet_until'] as const
-const required = (type: Field['type'], names: readonly string[]): Field[] =>
+const requiredFields = (type: Field['type'], names: readonly string[]): Field[] =>
   names.map((name) => ({ name, type, required: true }))
 const fields = [
-  ...required('number', numbers),
-  ...required('time', hours),
+  ...requiredFields('number', numbers),
+  ...requiredFields('time', hours),
   { name: 'console', wide: true },
-  ...required('long', ['zh', 'en']),
+  ...requiredFields('long', ['zh', 'en']),
 ]
 
 const put = (body: Rules) => unwrap(client.PUT('/api/v1/notify/rules', { body }))
@@ -33,10 +33,8 @@ const save = ({ zh, en, ...rest }: Rules & Rules['template']) => put({ ...rest, 
 const uses = (kind: string, way: string) => rules.value?.ways[kind]?.includes(way) ?? false
 
 async function toggle(kind: string, way: string) {
-  await put({
-    ...rules.value!,
-    ways: { ...rules.value!.ways, [kind]: ways.filter((w) => uses(kind, w) !== (w === way)) },
-  }).finally(reload)
+  const enabledWays = ways.filter((w) => (w === way ? !uses(kind, w) : uses(kind, w)))
+  await put({ ...rules.value!, ways: { ...rules.value!.ways, [kind]: enabledWays } }).finally(reload)
   toast(t('office.saved'))
 }
 </script>

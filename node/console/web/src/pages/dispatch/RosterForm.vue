@@ -13,16 +13,16 @@ const { roster } = defineProps<{ roster?: Roster; people: Option[] }>()
 const { t } = useI18n()
 const today = dayOf(serverTime())
 const from = roster && roster.from > today ? roster.from : today
-const passed = (Date.parse(from) - Date.parse(roster?.from ?? from)) / dayMs
-const turned = (persons: string[] = []) => persons.map((_, i) => persons[(i + passed) % persons.length]!)
-const shift = (name: string, start: string, turns: Schemas['DutyTurn'][] = []) => ({
+const daysSinceStart = (Date.parse(from) - Date.parse(roster?.from ?? from)) / dayMs
+const rotateToToday = (persons: string[] = []) => persons.map((_, i) => persons[(i + daysSinceStart) % persons.length]!)
+const makeShift = (name: string, start: string, turns: Schemas['DutyTurn'][] = []) => ({
   name,
   start,
-  turns: posts.map((post) => ({ post, persons: turned(turns.find((turn) => turn.post === post)?.persons) })),
+  turns: posts.map((post) => ({ post, persons: rotateToToday(turns.find((turn) => turn.post === post)?.persons) })),
 })
-const shifts = roster?.shifts.map((s) => shift(s.name, s.start, s.turns)) ?? [
-  shift(t('duty.day'), '08:00'),
-  shift(t('duty.night'), '20:00'),
+const shifts = roster?.shifts.map((s) => makeShift(s.name, s.start, s.turns)) ?? [
+  makeShift(t('duty.day'), '08:00'),
+  makeShift(t('duty.night'), '20:00'),
 ]
 
 const save = (r: Roster) =>
@@ -74,7 +74,9 @@ const save = (r: Roster) =>
       </template>
     </div>
     <p v-if="draft.shifts.length < 6">
-      <button type="button" class="link" @click="draft.shifts.push(shift('', ''))">{{ t('duty.add_shift') }}</button>
+      <button type="button" class="link" @click="draft.shifts.push(makeShift('', ''))">
+        {{ t('duty.add_shift') }}
+      </button>
     </p>
   </Edit>
 </template>

@@ -9,24 +9,28 @@ import { formatMinute } from '../../words/time'
 type Round = Schemas['NotifyRound']
 const { notice } = defineProps<{ notice: Notice }>()
 const { t } = useI18n()
-const marks: Record<Notice['state'], StepState> = {
+const stepStateByNoticeState: Record<Notice['state'], StepState> = {
   told: 'done',
   confirmed: 'done',
   calling: 'now',
   unanswered: 'missed',
   nobody: 'missed',
 }
-const mark = (r: Round, i: number) => (!r.at ? 'later' : notice.rounds[i + 1]?.at ? 'missed' : marks[notice.state])
-const which = (r: Round, person?: string) =>
+function stepStateOf(r: Round, i: number): StepState {
+  if (!r.at) return 'later'
+  const escalated = notice.rounds[i + 1]?.at
+  return escalated ? 'missed' : stepStateByNoticeState[notice.state]
+}
+const nameIfSeveral = (r: Round, person?: string) =>
   r.people?.[1] && person ? r.people.find((p) => p.person === person)?.name : ''
 </script>
 
 <template>
   <ol class="rounds">
     <li v-for="(r, i) in notice.rounds" :key="i">
-      <StepMark :state="mark(r, i)" />
+      <StepMark :state="stepStateOf(r, i)" />
       <div>
-        <span :class="{ figure: mark(r, i) === 'now' }">
+        <span :class="{ figure: stepStateOf(r, i) === 'now' }">
           {{ listOf(r.people?.map((p) => p.name)) || t('notices.state.nobody') }}
         </span>
         <span v-if="r.as" class="note as">{{ t(`duty.post.${r.as}`) }}</span>
@@ -37,7 +41,7 @@ const which = (r: Round, person?: string) =>
             {{ p.read ? t('notices.read', { at: formatMinute(p.read) }) : t('notices.unread') }}
           </p>
           <p v-for="(d, j) in r.deliveries" :key="j" class="note" :class="{ bad: d.error }">
-            {{ which(r, d.person) }}
+            {{ nameIfSeveral(r, d.person) }}
             {{ t(`notices.delivery.${d.state}`, { channel: d.channel, at: formatMinute(d.at), n: d.tries }) }}
             {{ failureOf(d.error) }}
           </p>

@@ -22,22 +22,22 @@ const { t, locale } = useI18n()
 const { run, error } = useAction()
 const { run: runUndo, busy: undoing, error: undoError } = useAction()
 const file = shallowRef<File>()
-const asking = ref(false)
-const partly = shallowRef<Schemas['DirectoryUndone']>()
+const confirmingUndo = ref(false)
+const partialUndo = shallowRef<Schemas['DirectoryUndone']>()
 
-function imported({ added, changed, bad, undo: id }: Schemas['DirectoryImported']) {
-  const of = kind // the page may show another kind by the time of the undo
+function finishImport({ added, changed, bad, undo: id }: Schemas['DirectoryImported']) {
+  const importedKind = kind // the page may show another kind by the time of the undo
   file.value = undefined
   toast(
     t(bad ? 'office.imported_partly' : 'office.imported', { n: added + changed, bad }),
-    id ? () => undo(of, id) : undefined,
+    id ? () => undo(importedKind, id) : undefined,
   )
   emit('done')
 }
-async function undo(of: Entries, id?: string) {
-  const undone = await unwrap(client.POST(`/api/v1/directory/${of}/import/undo`, { body: { id } }))
-  asking.value = false
-  partly.value = undone.refused ? undone : undefined
+async function undo(importedKind: Entries, id?: string) {
+  const undone = await unwrap(client.POST(`/api/v1/directory/${importedKind}/import/undo`, { body: { id } }))
+  confirmingUndo.value = false
+  partialUndo.value = undone.refused ? undone : undefined
   toast(t(undone.refused ? 'office.undo.partly' : 'office.undo.done', undone))
   emit('done')
 }
@@ -46,7 +46,7 @@ const undoLatest = () =>
     if (!(e instanceof Problem && e.status === 404)) throw e
     undoError.value = t('office.undo.none')
   })
-async function give(format: 'xlsx' | 'csv') {
+async function exportTable(format: 'xlsx' | 'csv') {
   const body = { format, site: below, language: locale.value as Language }
   const file: unknown = await unwrap(client.POST(`/api/v1/directory/${kind}/export`, { body, parseAs: 'blob' }))
   download(`${t(`office.entries.${kind}`)}${below ?? ''}.${format}`, file as Blob)
@@ -62,7 +62,7 @@ async function give(format: 'xlsx' | 'csv') {
       class="tool"
       :aria-label="t('office.undo.latest')"
       :title="t('office.undo.latest')"
-      @click="((asking = true), (undoError = ''))"
+      @click="((confirmingUndo = true), (undoError = ''))"
     >
       <Undo2 class="icon" aria-hidden="true" />
     </button>
@@ -74,12 +74,12 @@ async function give(format: 'xlsx' | 'csv') {
       {{ t('office.export') }}
     </template>
     <p class="note">{{ below ? t('office.export_below', { site: below }) : t('office.export_own') }}</p>
-    <button @click="run(() => give('xlsx'))">Excel (XLSX)</button>
-    <button @click="run(() => give('csv'))">CSV</button>
+    <button @click="run(() => exportTable('xlsx'))">Excel (XLSX)</button>
+    <button @click="run(() => exportTable('csv'))">CSV</button>
   </Menu>
-  <DirectoryImport v-if="file" :key="kind" :kind :file @done="imported" @close="file = undefined" />
+  <DirectoryImport v-if="file" :key="kind" :kind :file @done="finishImport" @close="file = undefined" />
   <ConfirmDialog
-    v-if="asking"
+    v-if="confirmingUndo"
     :title="t('office.undo.latest')"
     :then="[t('office.undo.which', { kind: t(`office.entries.${kind}`) }), t('office.undo.effect')]"
     :verb="t('word.undo')"
@@ -87,20 +87,20 @@ async function give(format: 'xlsx' | 'csv') {
     :ready="!undoing"
     danger
     @yes="runUndo(undoLatest)"
-    @no="asking = false"
+    @no="confirmingUndo = false"
   />
   <ConfirmDialog
-    v-if="partly"
-    :title="t('office.undo.partly', partly)"
+    v-if="partialUndo"
+    :title="t('office.undo.partly', partialUndo)"
     :verb="t('word.close')"
-    @yes="partly = undefined"
-    @no="partly = undefined"
+    @yes="partialUndo = undefined"
+    @no="partialUndo = undefined"
   >
     <RowList
       v-slot="{ row: r }"
-      :rows="partly.refusals"
-      :total="partly.refused"
-      :label="t('office.undo.partly', partly)"
+      :rows="partialUndo.refusals"
+      :total="partialUndo.refused"
+      :label="t('office.undo.partly', partialUndo)"
     >
       <span :title="r.text">{{ t(`office.undo.refusal.${r.code}`, r) }}</span>
     </RowList>

@@ -13,12 +13,15 @@ const { overview } = defineProps<{ overview: Schemas['OfficeBoard'] }>()
 const emit = defineEmits<{ swap: [Watch, Schemas['DutySeat']] }>()
 const week = defineModel<string>({ required: true })
 const { t, locale } = useI18n()
-const day = (n: number) => dayOf(Date.parse(overview.monday) + n * dayMs)
-const days = computed(() => Array.from({ length: 7 }, (_, n) => day(n)))
+const dayAfterMonday = (n: number) => dayOf(Date.parse(overview.monday) + n * dayMs)
+const days = computed(() => Array.from({ length: 7 }, (_, n) => dayAfterMonday(n)))
 const today = computed(() => dayOf(now.value))
 const weekday = (date: string) => new Date(date).toLocaleDateString(locale.value, { weekday: 'short', timeZone: 'UTC' })
-const past = (w?: Watch) => !w || Date.parse(w.end) <= now.value
-const turn = (by: number) => (week.value = day(by) <= today.value && today.value <= day(by + 6) ? '' : day(by))
+const isPast = (w?: Watch) => !w || Date.parse(w.end) <= now.value
+function moveByDays(offset: number) {
+  const isCurrentWeek = dayAfterMonday(offset) <= today.value && today.value <= dayAfterMonday(offset + 6)
+  week.value = isCurrentWeek ? '' : dayAfterMonday(offset)
+}
 
 const shifts = computed(() =>
   [...new Set(overview.watches.map((w) => hourOf(w.start)))].sort().map((start) => {
@@ -33,28 +36,31 @@ const shifts = computed(() =>
     return { start, name: watches.at(-1)!.shift, end: hourOf(watches.at(-1)!.end), rows }
   }),
 )
-const gaps = computed(() =>
+const vacantSeats = computed(() =>
   overview.watches
-    .filter((w) => !past(w))
+    .filter((w) => !isPast(w))
     .flatMap((w) => w.seats.filter((s) => !s.name).map((s) => ({ ...w, post: s.post }))),
 )
 </script>
 
 <template>
-  <ContentSection :title="t(week ? 'duty.other_week' : 'duty.week')" :note="`${day(0)} – ${day(6).slice(5)}`">
+  <ContentSection
+    :title="t(week ? 'duty.other_week' : 'duty.week')"
+    :note="`${dayAfterMonday(0)} – ${dayAfterMonday(6).slice(5)}`"
+  >
     <template #end>
-      <b v-if="gaps[0]" class="note bad">
+      <b v-if="vacantSeats[0]" class="note bad">
         {{
           t('duty.short', {
-            day: weekday(dayOf(gaps[0].start)),
-            shift: gaps[0].shift,
-            post: t(`duty.post.${gaps[0].post}`),
+            day: weekday(dayOf(vacantSeats[0].start)),
+            shift: vacantSeats[0].shift,
+            post: t(`duty.post.${vacantSeats[0].post}`),
           })
         }}
-        {{ gaps[1] && t('word.more', { n: gaps.length - 1 }) }}
+        {{ vacantSeats[1] && t('word.more', { n: vacantSeats.length - 1 }) }}
       </b>
-      <button class="tool" :aria-label="t('duty.earlier')" @click="turn(-7)"><ChevronLeft class="icon" /></button>
-      <button class="tool" :aria-label="t('duty.later')" @click="turn(7)"><ChevronRight class="icon" /></button>
+      <button class="tool" :aria-label="t('duty.earlier')" @click="moveByDays(-7)"><ChevronLeft class="icon" /></button>
+      <button class="tool" :aria-label="t('duty.later')" @click="moveByDays(7)"><ChevronRight class="icon" /></button>
     </template>
     <table class="week">
       <thead>
@@ -77,12 +83,12 @@ const gaps = computed(() =>
             :key="date"
             :class="{
               today: date === today,
-              past: past(watch),
+              past: isPast(watch),
               gap: seat && !seat.name,
               figure: watch?.start === overview.now?.start,
             }"
           >
-            <button v-if="seat" :disabled="past(watch) || !hasRight('triage')" @click="emit('swap', watch!, seat)">
+            <button v-if="seat" :disabled="isPast(watch) || !hasRight('triage')" @click="emit('swap', watch!, seat)">
               {{ seat.name ?? t('duty.gap') }}
             </button>
           </td>

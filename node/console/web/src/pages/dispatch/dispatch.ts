@@ -6,11 +6,13 @@ import { toBeijingTime } from '../../words/format'
 import { translateServerText } from '../../words/node'
 
 export type Notice = Schemas['NotifyNotice']
+/** One shift on one day, with the person at each post. */
 export type Watch = Schemas['DutyWatch']
 export type Entries = 'units' | 'persons' | 'assets'
 export type Option = { value: string; label: string }
 
 export const posts = ['leader', 'officer', 'analyst', 'backup'] as const
+/** The kinds of channel through which a notification can be delivered. */
 export const ways = ['sms', 'mail', 'wecom', 'dingtalk', 'webhook', 'file'] as const
 export const dayMs = 86_400_000
 
@@ -23,7 +25,7 @@ export const optionsOf = (group: string, values: readonly string[]): Option[] =>
   values.map((value) => ({ value, label: i18n.global.t(`${group}.${value}`) }))
 export const officerOf = (watch?: Watch) => watch?.seats.find((s) => s.post === 'officer')?.name
 
-const failures = {
+const failurePatterns = {
   inward: /own machine/,
   contact: /directory has no/,
   off: /switched off/,
@@ -34,7 +36,7 @@ const failures = {
 
 /** Explains why a gateway rejected a message. The node's text is English; common failures have a Chinese translation here. */
 export function failureOf(error = ''): string {
-  const [name, pattern] = Object.entries(failures).find(([, pattern]) => pattern.test(error)) ?? []
+  const [name, pattern] = Object.entries(failurePatterns).find(([, pattern]) => pattern.test(error)) ?? []
   return pattern && i18n.global.locale.value === 'zh'
     ? i18n.global.t(`channels.failure.${name}`, { n: pattern.exec(error)![1] })
     : translateServerText(error)

@@ -15,15 +15,15 @@ import { rethrowLocalized } from '../cases/case-details'
 const { alert: a, group, fetched } = defineProps<{ alert: Placed; group: string; fetched: Schemas['Exhibit'] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
-const incidents = (group?: string) =>
+const pollOpenIncidents = (group?: string) =>
   useLoad(
     (o) => unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'incident', state: 'open', group } } })),
     { every: 30_000 },
   ).data
-const [own, all] = [incidents(group), incidents()]
-const first = computed(() => own.value?.rows[0])
-const others = computed(() => all.value?.rows.filter((c) => c.number !== first.value?.number) ?? [])
-const added = ref('')
+const [incidentsOfGroup, allIncidents] = [pollOpenIncidents(group), pollOpenIncidents()]
+const linkedIncident = computed(() => incidentsOfGroup.value?.rows[0])
+const others = computed(() => allIncidents.value?.rows.filter((c) => c.number !== linkedIncident.value?.number) ?? [])
+const attachedTo = ref('')
 
 const attach = (number: string) =>
   run(async () => {
@@ -32,27 +32,33 @@ const attach = (number: string) =>
     const params = { path: { number } }
     // A case's record cannot be edited, so files that it already has are not added again.
     const { files = [] } = await unwrap(client.GET('/api/v1/cases/{number}', { params }))
-    const stored = (name: string) => files.some((f) => f.sm3 === about.sm3) && files.some((f) => f.name === name)
+    const isStored = (name: string) => files.some((f) => f.sm3 === about.sm3) && files.some((f) => f.name === name)
     for (const body of [
       { name: `${a.id}.pcapng`, content: fetched.capture, sm3: fetched.sm3, text: t('evidence.file.capture', about) },
       { name: `${a.id}.txt`, content: await readAsBase64(text), text: t('evidence.file.transcript', about) },
     ])
-      if (!stored(body.name))
+      if (!isStored(body.name))
         await unwrap(client.POST('/api/v1/cases/{number}/files', { params, body })).catch(rethrowLocalized)
-    added.value = number
+    attachedTo.value = number
     toast(t('evidence.attached', { number }))
   })
 </script>
 
 <template>
-  <RouterLink v-if="added" :to="casePath({ kind: 'incident', number: added })">
-    {{ t('evidence.attached', { number: added }) }}
+  <RouterLink v-if="attachedTo" :to="casePath({ kind: 'incident', number: attachedTo })">
+    {{ t('evidence.attached', { number: attachedTo }) }}
   </RouterLink>
-  <button v-else-if="first" class="button small" :disabled="busy" :title="first.title" @click="attach(first.number)">
-    {{ t('evidence.attach_to', { number: first.number }) }}
+  <button
+    v-else-if="linkedIncident"
+    class="button small"
+    :disabled="busy"
+    :title="linkedIncident.title"
+    @click="attach(linkedIncident.number)"
+  >
+    {{ t('evidence.attach_to', { number: linkedIncident.number }) }}
   </button>
-  <Menu v-if="others.length || !first" class="button small" :disabled="busy" left>
-    <template #button>{{ t(first ? 'evidence.attach_other' : 'evidence.attach') }}…</template>
+  <Menu v-if="others.length || !linkedIncident" class="button small" :disabled="busy" left>
+    <template #button>{{ t(linkedIncident ? 'evidence.attach_other' : 'evidence.attach') }}…</template>
     <button v-for="c in others" :key="c.number" class="incident" @click="attach(c.number)">
       <span class="clip">{{ joinParts(c.number, c.title) }}</span>
     </button>

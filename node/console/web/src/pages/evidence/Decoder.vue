@@ -15,11 +15,11 @@ const steps = ref<{ encoding: Encoding; bytes: string }[]>([])
 const failed = ref<Encoding>()
 const result = computed(() => runs([{ text: toText(steps.value.at(-1)?.bytes ?? '') }]))
 
-function back(to: number) {
+function truncateSteps(to: number) {
   steps.value = steps.value.slice(0, to)
   failed.value = undefined
 }
-watch(text, () => back(0))
+watch(text, () => truncateSteps(0))
 
 function decode(encoding: Encoding) {
   const before = steps.value.at(-1)?.bytes ?? fromText(text.value)
@@ -57,7 +57,7 @@ function decode(encoding: Encoding) {
     <template v-if="steps.length">
       <p class="note spread">
         {{ steps.map((s) => t(`evidence.decode.${s.encoding}`)).join(' → ') }}
-        <button class="link" @click="back(-1)">{{ t('evidence.decode.back') }}</button>
+        <button class="link" @click="truncateSteps(-1)">{{ t('evidence.decode.back') }}</button>
       </p>
       <output class="mono" tabindex="0"><Runs :runs="result" /></output>
     </template>

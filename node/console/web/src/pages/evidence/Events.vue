@@ -11,12 +11,11 @@ import { masked, type Row } from '../search/rows'
 /** The stored events of the alert's session, and a link to all other events between its two addresses. */
 defineProps<{ alert: Placed; events: SessionEvents }>()
 const { t } = useI18n()
-const kindOf = ({ fields: f }: Row) =>
-  f['file.size']
-    ? t('evidence.events.file')
-    : f['network.community_id']
-      ? t('evidence.events.flow')
-      : f['network.protocol']?.toUpperCase()
+function kindOf({ fields }: Row) {
+  if (fields['file.size']) return t('evidence.events.file')
+  if (fields['network.community_id']) return t('evidence.events.flow')
+  return fields['network.protocol']?.toUpperCase()
+}
 </script>
 
 <template>

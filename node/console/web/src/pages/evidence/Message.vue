@@ -13,7 +13,7 @@ const {
   wide,
 } = defineProps<{ side: 'request' | 'response'; message?: Schemas['TranscriptMessage']; wide?: boolean }>()
 const { t } = useI18n()
-const headers = ref(wide || !!m?.headers.spans.some((s) => s.match) || (side === 'response' && !m?.body.bytes))
+const showsHeaders = ref(wide || !!m?.headers.spans.some((s) => s.match) || (side === 'response' && !m?.body.bytes))
 const facts = computed(() =>
   [
     m?.body.bytes && formatBytes(m.body.bytes),
@@ -30,15 +30,15 @@ const facts = computed(() =>
     <p class="caption">
       <b>{{ t(`evidence.${side}`) }}</b>
       <span class="note">{{ facts }}</span>
-      <button v-if="m?.headers.bytes" class="link" :aria-expanded="headers" @click="headers = !headers">
-        {{ t(headers ? 'evidence.hide_headers' : 'evidence.show_headers') }}
+      <button v-if="m?.headers.bytes" class="link" :aria-expanded="showsHeaders" @click="showsHeaders = !showsHeaders">
+        {{ t(showsHeaders ? 'evidence.hide_headers' : 'evidence.show_headers') }}
       </button>
     </p>
     <p v-if="!m" class="second said">{{ t(`evidence.no_${side}`) }}</p>
     <template v-else>
       <div class="head">
         <Content v-if="m.line.bytes" :content="m.line" :label="t(`evidence.${side}`)" />
-        <Content v-if="headers && m.headers.bytes" :content="m.headers" :label="t('evidence.headers')" />
+        <Content v-if="showsHeaders && m.headers.bytes" :content="m.headers" :label="t('evidence.headers')" />
       </div>
       <div v-if="m.body.bytes" class="body"><Content :content="m.body" :label="t('evidence.body')" /></div>
       <p v-for="n in m.notes" :key="n.code" class="warn said">{{ noteOf(n) }}</p>

@@ -3,20 +3,20 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 
 /** The packets of the capture. The session's endpoints are named once, above them. */
-const { transcript: x } = defineProps<{ transcript: Schemas['Transcript'] }>()
+const { transcript } = defineProps<{ transcript: Schemas['Transcript'] }>()
 const { t } = useI18n()
-const since = (at: string) => ((Date.parse(at) - Date.parse(x.packets[0]!.time)) / 1000).toFixed(3)
-function way({ source, destination }: Schemas['TranscriptPacket']) {
-  if (source === x.client && destination === x.server) return t('evidence.from_client')
-  return source === x.server && destination === x.client
-    ? t('evidence.from_server')
-    : source && `${source} → ${destination}`
+const secondsSinceStart = (at: string) => ((Date.parse(at) - Date.parse(transcript.packets[0]!.time)) / 1000).toFixed(3)
+function directionOf({ source, destination }: Schemas['TranscriptPacket']) {
+  if (source === transcript.client && destination === transcript.server) return t('evidence.from_client')
+  if (source === transcript.server && destination === transcript.client) return t('evidence.from_server')
+  return source && `${source} → ${destination}`
 }
 </script>
 
 <template>
   <p class="second ends">
-    {{ t('evidence.ends', { client: x.client, server: x.server }) }} · Community ID {{ x.community_id }}
+    {{ t('evidence.ends', { client: transcript.client, server: transcript.server }) }} · Community ID
+    {{ transcript.community_id }}
   </p>
   <div class="packets" role="group" tabindex="0" :aria-label="t('evidence.view.packets')">
     <table>
@@ -28,13 +28,13 @@ function way({ source, destination }: Schemas['TranscriptPacket']) {
         </tr>
       </thead>
       <tbody>
-        <tr v-for="(p, i) in x.packets" :key="i" :class="{ own: p.alert }">
+        <tr v-for="(p, i) in transcript.packets" :key="i" :class="{ own: p.alert }">
           <td>
             {{ i + 1 }}
             <b v-if="p.alert">{{ t('evidence.raised') }}</b>
           </td>
-          <td>{{ since(p.time) }}</td>
-          <td>{{ way(p) }}</td>
+          <td>{{ secondsSinceStart(p.time) }}</td>
+          <td>{{ directionOf(p) }}</td>
           <td>{{ p.protocol?.toUpperCase() }} {{ p.flags }}</td>
           <td>{{ p.bytes }}</td>
           <td>{{ p.payload || '' }}</td>

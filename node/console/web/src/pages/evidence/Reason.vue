@@ -10,14 +10,14 @@ const { evidence } = defineProps<{ evidence: Evidence; site: string }>()
 const emit = defineEmits<{ asked: [] }>()
 const { t } = useI18n()
 const why = ref(evidence.reason?.why ?? '')
-const shift = ref(!!evidence.reason && !evidence.reason.group)
+const forWholeShift = ref(!!evidence.reason && !evidence.reason.group)
 const field = useTemplateRef('field')
 useKeys([{ keys: ['e'], labelKey: 'alerts.keys.evidence', handler: () => field.value?.focus() }])
 
 function submit() {
   field.value?.blur() // re-enables the list's shortcuts
   emit('asked')
-  return evidence.fetch(why.value, shift.value)
+  return evidence.fetch(why.value, forWholeShift.value)
 }
 </script>
 
@@ -38,7 +38,7 @@ function submit() {
       <kbd>E</kbd>
     </button>
     <label class="inline">
-      <input v-model="shift" type="checkbox" />
+      <input v-model="forWholeShift" type="checkbox" />
       {{ t('evidence.for_shift', { hours: shiftHours }) }}
     </label>
     <p class="note">{{ t('evidence.audited', { site }) }}</p>

@@ -11,8 +11,11 @@ import { visible } from './text'
  */
 const { evidence, events } = defineProps<{ evidence: Evidence; events: SessionEvents }>()
 const { t } = useI18n()
-const exact = computed(() => [evidence.fetched?.transcript?.exchanges?.[0]].find((e) => e?.method))
-const request = computed(() => exact.value ?? events.request)
+const capturedRequest = computed(() => {
+  const exchange = evidence.fetched?.transcript?.exchanges?.[0]
+  return exchange?.method ? exchange : undefined
+})
+const request = computed(() => capturedRequest.value ?? events.request)
 </script>
 
 <template>
@@ -33,7 +36,7 @@ const request = computed(() => exact.value ?? events.request)
       <dd class="status" :class="request.status ? 'mono' : 'second'">
         {{ request.status || t('evidence.unanswered') }}
       </dd>
-      <dd v-if="!exact && events.request && events.request.among > 1" class="note">
+      <dd v-if="!capturedRequest && events.request && events.request.among > 1" class="note">
         {{ t('evidence.nearest', { n: events.request.among }) }}
       </dd>
     </div>
