@@ -5,6 +5,7 @@ import { refreshSession, hasRight, session } from './session'
 
 declare module 'vue-router' {
   interface RouteMeta {
+    /** The page can be opened without logging in. */
     open?: boolean
     right?: string
     rail?: string

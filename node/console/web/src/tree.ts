@@ -28,11 +28,16 @@ export const siteOf = (code: string) => byCode.value.get(code)
 /** The sites from this one down to a site. */
 export function pathTo(code = ''): TreeSite[] {
   const site = siteOf(code)
-  return !site ? [] : site === tree.root ? [site] : [...pathTo(site.parent), site]
+  if (!site) return []
+  return site === tree.root ? [site] : [...pathTo(site.parent), site]
 }
 
 /** Returns the tier of a GB/T 2260 code: 0 for a province, 1 for a city, 2 for a county, and 3 below that. */
-export const tierOf = (code: string) => (code.length > 6 ? 3 : code.endsWith('0000') ? 0 : code.endsWith('00') ? 1 : 2)
+export function tierOf(code: string) {
+  if (code.length > 6) return 3
+  if (code.endsWith('0000')) return 0
+  return code.endsWith('00') ? 1 : 2
+}
 
 /** Returns the name of a site. Only the names of the sites below are known, so the parent is named by its tier. */
 export const nameOf = (code: string) =>
@@ -68,10 +73,11 @@ export const reconciliationOf = (site: TreeSite) =>
 const backlogThreshold = 1000 // records; any busy link has fewer in flight
 
 export function stateOf(site: TreeSite): LinkState {
-  if (site.link !== 'online') return site.link === 'offline' ? 'offline' : site.link === 'self' ? 'well' : 'none'
-  return totalCounts(countsOf(allSites(site).filter((s) => s.link === 'online'))).pending >= backlogThreshold
-    ? 'behind'
-    : 'well'
+  if (site.link === 'self') return 'well'
+  if (site.link === 'offline') return 'offline'
+  if (site.link !== 'online') return 'none'
+  const onlineSites = allSites(site).filter((s) => s.link === 'online')
+  return totalCounts(countsOf(onlineSites)).pending >= backlogThreshold ? 'behind' : 'well'
 }
 
 /** Returns the code, name and link state of each child of a site. */

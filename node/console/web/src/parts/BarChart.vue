@@ -42,16 +42,16 @@ const table = useParam('table')
 const sum = (values: number[]) => values.reduce((a, b) => a + b, 0)
 const axisMax = computed(() => {
   const max = Math.max(2, ...bars.map((b) => sum(b.values)))
-  const round = 2 * 10 ** Math.floor(Math.log10(max / 2)) // so that half of it is a round number too
-  return axis ? Math.ceil(max / round) * round : max
+  const roundingStep = 2 * 10 ** Math.floor(Math.log10(max / 2)) // so that half of it is a round number too
+  return axis ? Math.ceil(max / roundingStep) * roundingStep : max
 })
 const tickInterval = computed(() => Math.ceil(bars.length / ticks))
 const describe = (b: Bar) => [b.label, ...series.map((s, i) => `${s.name} ${formatCount(b.values[i])}`)].join('\n')
 
 const drag = ref<[number, number]>()
-const chosen = computed(() => drag.value && ([Math.min(...drag.value), Math.max(...drag.value)] as const))
+const draggedRange = computed(() => drag.value && ([Math.min(...drag.value), Math.max(...drag.value)] as const))
 const chosenNote = computed(() => {
-  const selectedBars = chosen.value ? bars.slice(chosen.value[0], chosen.value[1] + 1) : []
+  const selectedBars = draggedRange.value ? bars.slice(draggedRange.value[0], draggedRange.value[1] + 1) : []
   return selectedBars.length
     ? `${selectedBars[0]!.label} – ${selectedBars.at(-1)!.label} · ${formatCount(sum(selectedBars.flatMap((b) => b.values)))}`
     : ''
@@ -71,8 +71,8 @@ function moveDrag(e: PointerEvent) {
   if (drag.value && onRange) drag.value[1] = barAt(e)
 }
 function endDrag() {
-  if (!chosen.value) return
-  const [first, last] = chosen.value
+  if (!draggedRange.value) return
+  const [first, last] = draggedRange.value
   const to = bars[first]?.to
   drag.value = undefined
   if (first === last && to) void router.push(to)
@@ -123,13 +123,13 @@ const columns = computed(() => [t('word.time'), ...series.map((s) => ({ label: s
           v-for="(b, i) in bars"
           :key="i"
           class="bar"
-          :class="{ leads: b.to || onRange, chosen: chosen && i >= chosen[0] && i <= chosen[1] }"
+          :class="{ leads: b.to || onRange, chosen: draggedRange && i >= draggedRange[0] && i <= draggedRange[1] }"
           :title="describe(b)"
         >
           <template v-for="(s, k) in series" :key="s.name">
             <i v-if="b.values[k]" :class="s.tone" :style="{ height: `${(100 * b.values[k]) / axisMax}%` }" />
           </template>
-          <span v-if="i % tickInterval === tickInterval >> 1">{{ b.label }}</span>
+          <span v-if="i % tickInterval === Math.floor(tickInterval / 2)">{{ b.label }}</span>
         </div>
       </div>
     </div>

@@ -32,7 +32,7 @@ const hills = [
   'M-900 640Q-200 690 0 672C110 668 200 646 330 650S560 680 772 648Q1000 620 1700 670',
 ]
 
-function emblem(): Tower[] {
+function decorativeTowers(): Tower[] {
   const province = { x: 570, tier: 0, name: t('login.tier.province'), lit: true }
   const city = { x: 200, tier: 1, name: t('login.tier.city'), lit: true, above: province }
   return [province, city, { x: 520, tier: 2, name: t('login.tier.county'), lit: true, above: city }]
@@ -40,37 +40,43 @@ function emblem(): Tower[] {
 
 /** There is space for two sites below each site, so those with activity are shown. */
 function towersOf({ sites, origin, detected }: Schemas['Glimpse']): Tower[] {
-  const way = new Set<string>()
-  for (let at = origin; at && !way.has(at); at = sites.find((s) => s.site === at)?.parent) way.add(at)
-  const weight = (s: Schemas['GlimpseSite']) => 2 * Number(way.has(s.site)) + Number(!s.online)
-  function place(s: Schemas['GlimpseSite'], tier: number, left: number, room: number, above?: Tower): Tower[] {
-    const note = !s.online
-      ? t('welcome.cut')
-      : s.site === origin && detected
-        ? t('welcome.seen', { at: formatTime(detected) })
-        : ''
+  const alertPath = new Set<string>()
+  for (let at = origin; at && !alertPath.has(at); at = sites.find((s) => s.site === at)?.parent) alertPath.add(at)
+  const priorityOf = (s: Schemas['GlimpseSite']) => 2 * Number(alertPath.has(s.site)) + Number(!s.online)
+  function layOutTowers(
+    s: Schemas['GlimpseSite'],
+    tier: number,
+    left: number,
+    availableWidth: number,
+    above?: Tower,
+  ): Tower[] {
+    let note = ''
+    if (!s.online) note = t('welcome.cut')
+    else if (s.site === origin && detected) note = t('welcome.seen', { at: formatTime(detected) })
     const tower = {
-      x: left + room / 2,
+      x: left + availableWidth / 2,
       tier,
       name: s.name || s.site,
       note,
-      lit: way.has(s.site),
+      lit: alertPath.has(s.site),
       cut: !s.online,
       above,
     }
     const below = sites
       .filter((c) => tier < 2 && c.parent === s.site)
-      .sort((a, b) => weight(b) - weight(a))
+      .sort((a, b) => priorityOf(b) - priorityOf(a))
       .slice(0, 2)
       .sort((a, b) => a.site.localeCompare(b.site))
-    const each = below.length > 1 ? room / 2 : room * 0.75
-    return [tower, ...below.flatMap((c, i) => place(c, tier + 1, left + i * each, each, tower))]
+    const childWidth = below.length > 1 ? availableWidth / 2 : availableWidth * 0.75
+    return [tower, ...below.flatMap((c, i) => layOutTowers(c, tier + 1, left + i * childWidth, childWidth, tower))]
   }
-  return place(sites[0]!, 0, 0, width - 40)
+  return layOutTowers(sites[0]!, 0, 0, width - 40)
 }
-const towers = computed(() => (tree ? towersOf(tree) : emblem()).map((tower) => ({ ...tower, ...tiers[tower.tier]! })))
+const towers = computed(() =>
+  (tree ? towersOf(tree) : decorativeTowers()).map((tower) => ({ ...tower, ...tiers[tower.tier]! })),
+)
 
-function line(from: Tower, to: Tower) {
+function signalPath(from: Tower, to: Tower) {
   const [y, top] = [tiers[from.tier]!.y - (from.lit ? 48 : 12), tiers[to.tier]!.y + 34]
   return `M${from.x} ${y}Q${from.x + (to.x - from.x) / 5} ${top} ${to.x + 28 * Math.sign(from.x - to.x)} ${top}`
 }
@@ -86,7 +92,7 @@ function line(from: Tower, to: Tower) {
     >
       <g v-for="(hill, tier) in hills" :key="tier" :class="`tier${tier}`">
         <g v-for="p in towers.filter((p) => p.tier === tier)" :key="p.x" :class="{ lit: p.lit, cut: p.cut }">
-          <path v-if="p.above" class="way" :d="line(p, p.above)" />
+          <path v-if="p.above" class="way" :d="signalPath(p, p.above)" />
           <g :transform="`translate(${p.x} ${p.y}) scale(${p.size})`">
             <path class="tower" d="M-27 0h9v7h6V0h9v7h6V0h9v7h6V0h9v20h-2l9 110h-68l9-110h-2z" />
             <path class="window" d="M-16 52v-8a5 5 0 0 1 10 0v8zM6 52v-8a5 5 0 0 1 10 0v8z" />

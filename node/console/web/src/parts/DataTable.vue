@@ -38,8 +38,10 @@ defineSlots<{ default(props: { row: Row; index: number }): unknown }>()
 const head = computed(() =>
   columns?.filter((c) => c !== false).map((c): Column => (typeof c === 'string' ? { label: c } : c)),
 )
-const keyOf = (row: Row, index: number) =>
-  rowKey === undefined ? index : typeof rowKey === 'function' ? rowKey(row) : String(row[rowKey])
+function keyOf(row: Row, index: number) {
+  if (rowKey === undefined) return index
+  return typeof rowKey === 'function' ? rowKey(row) : String(row[rowKey])
+}
 const isSelected = (row: Row, index: number) =>
   model.value === undefined ? selected?.(row, index) : keyOf(row, index) === model.value
 const canPick = (row: Row) => (pickable ? !!pickable(row) : !!onPick || model.value !== undefined)

@@ -11,27 +11,27 @@ const props = defineProps<{
 }>()
 const chosen = defineModel<string[]>({ required: true })
 const { t } = useI18n()
-const all = ref(false)
+const showAll = ref(false)
 const present = computed<typeof props.values>(() => [
   ...props.values.filter((v) => v.count || chosen.value.includes(v.value)),
   ...chosen.value.filter((value) => !props.values.some((v) => v.value === value)).map((value) => ({ value, count: 0 })),
 ])
-const shown = (v: (typeof props.values)[number]) => v.label ?? props.labelOf?.(v.value) ?? v.value
-const first = computed(() => present.value.filter((v, i) => i < 5 || chosen.value.includes(v.value)))
+const displayLabel = (v: (typeof props.values)[number]) => v.label ?? props.labelOf?.(v.value) ?? v.value
+const shortList = computed(() => present.value.filter((v, i) => i < 5 || chosen.value.includes(v.value)))
 </script>
 
 <template>
   <fieldset v-if="present.length" class="facet">
     <legend class="note">{{ title }}</legend>
-    <label v-for="v in all ? present : first" :key="v.value">
+    <label v-for="v in showAll ? present : shortList" :key="v.value">
       <input v-model="chosen" type="checkbox" :value="v.value" />
-      <span class="clip" :title="shown(v)">
-        <slot :value="v.value">{{ shown(v) }}</slot>
+      <span class="clip" :title="displayLabel(v)">
+        <slot :value="v.value">{{ displayLabel(v) }}</slot>
       </span>
       <span class="note">{{ formatCount(v.count) }}</span>
     </label>
-    <button v-if="first.length < present.length" type="button" class="link" @click="all = !all">
-      {{ all ? t('word.less') : t('word.more', { n: present.length - first.length }) }}
+    <button v-if="shortList.length < present.length" type="button" class="link" @click="showAll = !showAll">
+      {{ showAll ? t('word.less') : t('word.more', { n: present.length - shortList.length }) }}
     </button>
   </fieldset>
 </template>

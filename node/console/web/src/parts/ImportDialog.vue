@@ -23,12 +23,15 @@ const emit = defineEmits<{ close: [] }>()
 defineSlots<{ options(): unknown; default(props: { answer: Answer }): unknown }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
-const state = computed(() =>
-  busy.value ? 'storing' : preview.busy ? 'reading' : preview.error ? 'failed' : 'previewed',
-)
+const state = computed(() => {
+  if (busy.value) return 'storing'
+  if (preview.busy) return 'reading'
+  return preview.error ? 'failed' : 'previewed'
+})
 const failure = computed(() => {
   const e = preview.error
-  return e instanceof Problem && e.code === 'bad_request' ? detailOf(e) : e ? describeError(e) : ''
+  if (!e) return ''
+  return e instanceof Problem && e.code === 'bad_request' ? detailOf(e) : describeError(e)
 })
 watch(
   () => preview.checked,

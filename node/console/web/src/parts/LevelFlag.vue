@@ -6,9 +6,10 @@ import { useI18n } from 'vue-i18n'
 const { level = 0, warning } = defineProps<{ level?: number; warning?: boolean }>()
 const { t, locale } = useI18n()
 const numeral = computed(() => ['', 'I', 'II', 'III', 'IV', 'V'][level] ?? String(level))
-const label = computed(() =>
-  !level ? t('flag.none') : warning ? t(`flag.colour.${level}`) : t('flag.level', { level: numeral.value }),
-)
+const label = computed(() => {
+  if (!level) return t('flag.none')
+  return warning ? t(`flag.colour.${level}`) : t('flag.level', { level: numeral.value })
+})
 </script>
 
 <template>

@@ -8,9 +8,10 @@ import { formatNames } from '../words/format'
 /** Names the sites in scope whose numbers are stale. It renders nothing while all are reachable. */
 const { t } = useI18n()
 const { site, alone } = useScope()
-const offlineSites = computed(() =>
-  site.value && isUnreachable(site.value) ? [site.value] : alone.value ? [] : offlineSitesBelow(site.value),
-)
+const offlineSites = computed(() => {
+  if (site.value && isUnreachable(site.value)) return [site.value]
+  return alone.value ? [] : offlineSitesBelow(site.value)
+})
 </script>
 
 <template>

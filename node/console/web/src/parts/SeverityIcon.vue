@@ -5,19 +5,19 @@ import { useI18n } from 'vue-i18n'
 /** The severity of an alert as one to four flames. Severity 1 is the worst, as in Suricata. */
 const props = defineProps<{ severity: number; word?: boolean }>()
 const { t } = useI18n()
-const fires = computed(() => Math.max(1, 5 - Math.min(4, props.severity || 4)))
-const name = computed(() => ['low', 'medium', 'high', 'critical'][fires.value - 1])
+const litFlames = computed(() => Math.max(1, 5 - Math.min(4, props.severity || 4)))
+const name = computed(() => ['low', 'medium', 'high', 'critical'][litFlames.value - 1])
 </script>
 
 <template>
   <span
     class="fires"
     :class="name"
-    :aria-label="word ? undefined : t(`severity.${5 - fires}`)"
+    :aria-label="word ? undefined : t(`severity.${5 - litFlames}`)"
     :role="word ? undefined : 'img'"
   >
-    <i v-for="n in 4" :key="n" :class="{ lit: n <= fires }" aria-hidden="true" />
-    <span v-if="word" class="word">{{ t(`severity.${5 - fires}`) }}</span>
+    <i v-for="n in 4" :key="n" :class="{ lit: n <= litFlames }" aria-hidden="true" />
+    <span v-if="word" class="word">{{ t(`severity.${5 - litFlames}`) }}</span>
   </span>
 </template>
 

@@ -14,9 +14,10 @@ import { formatTime, formatCount } from '../words/format'
 const { site, places } = defineProps<{ site: TreeSite; places: Place[]; pulses?: Pulse[] }>()
 const { t } = useI18n()
 const reconciliation = computed(() => totalCounts(reconciliationOf(site)))
-const offlineSince = computed(() =>
-  site.link === 'self' ? disconnectedSince.value : isUnreachable(site) ? site.since : undefined,
-)
+const offlineSince = computed(() => {
+  if (site.link === 'self') return disconnectedSince.value
+  return isUnreachable(site) ? site.since : undefined
+})
 const state = computed(() => stateOf(site))
 const leader = computed(() => site.nodes.find((n) => n.leader)?.name)
 const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))

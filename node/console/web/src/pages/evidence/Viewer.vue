@@ -28,17 +28,17 @@ const { alert: a, evidence } = defineProps<{
 }>()
 const { t } = useI18n()
 const site = computed(() => nameOf(a.origin))
-const x = computed(() => evidence.fetched?.transcript)
+const transcript = computed(() => evidence.fetched?.transcript)
 
 const views = computed(() =>
   Object.entries({
-    http: x.value?.exchanges,
-    stream: x.value?.stream,
-    packets: x.value,
+    http: transcript.value?.exchanges,
+    stream: transcript.value?.stream,
+    packets: transcript.value,
     lines: evidence.fetched?.events,
     events: a.flow_id,
   })
-    .filter(([, there]) => there)
+    .filter(([, available]) => available)
     .map(([value]) => ({ value, label: t(`evidence.view.${value}`) })),
 )
 const chosen = ref('')
@@ -50,26 +50,30 @@ const view = computed({
 // Scroll to the evidence after the user requests it.
 const root = useTemplateRef('root')
 const asked = ref(false)
-watch(x, async () => {
+watch(transcript, async () => {
   await nextTick()
   if (asked.value) root.value?.querySelector('.own .response, .chunk.own')?.scrollIntoView({ block: 'nearest' })
 })
 
-const save = () => download(`${a.id}.pcapng`, new Blob([captureOf(evidence.fetched!)]))
+const saveCapture = () => download(`${a.id}.pcapng`, new Blob([captureOf(evidence.fetched!)]))
 
+/** The number of selected characters that are passed to the decoder. */
 const selectionMax = 64 << 10
 const selection = ref<string>()
-let settling = 0
-function selected() {
-  clearTimeout(settling)
-  settling = window.setTimeout(() => {
-    const s = getSelection()
-    const from = (s?.anchorNode instanceof Element ? s.anchorNode : s?.anchorNode?.parentElement)?.closest('.captured')
-    if (s && !s.isCollapsed && from && root.value?.contains(from)) selection.value = s.toString().slice(0, selectionMax)
+let selectionTimer = 0
+function rememberSelection() {
+  clearTimeout(selectionTimer)
+  selectionTimer = window.setTimeout(() => {
+    const current = getSelection()
+    const from = (
+      current?.anchorNode instanceof Element ? current.anchorNode : current?.anchorNode?.parentElement
+    )?.closest('.captured')
+    if (current && !current.isCollapsed && from && root.value?.contains(from))
+      selection.value = current.toString().slice(0, selectionMax)
   }, 200)
 }
-document.addEventListener('selectionchange', selected)
-onScopeDispose(() => document.removeEventListener('selectionchange', selected))
+document.addEventListener('selectionchange', rememberSelection)
+onScopeDispose(() => document.removeEventListener('selectionchange', rememberSelection))
 </script>
 
 <template>
@@ -91,13 +95,13 @@ onScopeDispose(() => document.removeEventListener('selectionchange', selected))
     <div v-if="views.length" class="bar">
       <Choice v-if="views.length > 1" v-model="view" :options="views" :label="t('evidence.title')" />
       <h3 v-else>{{ views[0]!.label }}</h3>
-      <RouterLink v-if="x && !wide" class="widen" :to="`/alerts/${a.id}/evidence`">
+      <RouterLink v-if="transcript && !wide" class="widen" :to="`/alerts/${a.id}/evidence`">
         {{ t('evidence.widen') }}
       </RouterLink>
     </div>
-    <Exchanges v-if="view === 'http'" :exchanges="x!.exchanges!" :wide />
-    <Stream v-else-if="view === 'stream'" :chunks="x!.stream!" />
-    <Packets v-else-if="view === 'packets'" :transcript="x!" />
+    <Exchanges v-if="view === 'http'" :exchanges="transcript!.exchanges!" :wide />
+    <Stream v-else-if="view === 'stream'" :chunks="transcript!.stream!" />
+    <Packets v-else-if="view === 'packets'" :transcript="transcript!" />
     <Events v-else-if="view === 'events'" :alert="a" :events />
     <template v-else>
       <details v-for="(e, i) in evidence.fetched?.events" :key="i" class="captured mono">
@@ -110,12 +114,12 @@ onScopeDispose(() => document.removeEventListener('selectionchange', selected))
         </dl>
       </details>
     </template>
-    <p v-for="n in x?.notes" :key="n.code" class="note">{{ noteOf(n) }}</p>
+    <p v-for="n in transcript?.notes" :key="n.code" class="note">{{ noteOf(n) }}</p>
     <Decoder v-if="evidence.fetched && selection !== undefined" v-model="selection" @close="selection = undefined" />
     <template v-if="evidence.fetched">
       <div class="acts">
-        <Attach v-if="x && hasRight('cases')" :alert="a" :group :fetched="evidence.fetched" />
-        <button v-if="x" class="button small" @click="save">{{ t('evidence.save') }}</button>
+        <Attach v-if="transcript && hasRight('cases')" :alert="a" :group :fetched="evidence.fetched" />
+        <button v-if="transcript" class="button small" @click="saveCapture">{{ t('evidence.save') }}</button>
         <button
           v-if="selection === undefined"
           class="button small"
@@ -137,7 +141,7 @@ onScopeDispose(() => document.removeEventListener('selectionchange', selected))
           }}
           <button class="link" @click="evidence.withdraw">{{ t('evidence.withdraw') }}</button>
         </template>
-        <span v-if="wide && x" class="digest">SM3 {{ evidence.fetched.sm3 }}</span>
+        <span v-if="wide && transcript" class="digest">SM3 {{ evidence.fetched.sm3 }}</span>
       </p>
     </template>
   </section>

@@ -2,11 +2,12 @@
 
 const bytesOf = (binary: string) => Uint8Array.from(binary, (c) => c.charCodeAt(0))
 export const fromText = (text: string) =>
-  Array.from(new TextEncoder().encode(text), (b) => String.fromCharCode(b)).join('')
-const byte = (digits: string, base = 16) => String.fromCharCode(parseInt(digits, base))
-const character = (n: number, otherwise: string) => (n <= 0x10ffff ? fromText(String.fromCodePoint(n)) : otherwise)
+  Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join('')
+const fromDigits = (digits: string, base = 16) => String.fromCharCode(parseInt(digits, base))
+const encodeCodePoint = (n: number, otherwise: string) =>
+  n <= 0x10ffff ? fromText(String.fromCodePoint(n)) : otherwise
 
-function read(binary: string, charset: string): string | undefined {
+function decodeCharset(binary: string, charset: string): string | undefined {
   try {
     return new TextDecoder(charset, { fatal: true, ignoreBOM: true }).decode(bytesOf(binary))
   } catch {
@@ -16,10 +17,10 @@ function read(binary: string, charset: string): string | undefined {
 
 /** Decodes bytes as UTF-8. If they are invalid, non-ASCII bytes are shown as \xNN, because parts of a GBK text would decode to the wrong characters. */
 export const toText = (binary: string) =>
-  read(binary, 'utf-8') ?? binary.replace(/[\x80-\xff]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`)
+  decodeCharset(binary, 'utf-8') ?? binary.replace(/[\x80-\xff]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`)
 
 /** Runs of \uXXXX or %uXXXX are decoded together, because a character may be a surrogate pair. */
-const utf16 = (run: string) => fromText(run.replace(/.u+(.{4})/gi, (_, unit: string) => byte(unit)))
+const decodeUtf16Escapes = (run: string) => fromText(run.replace(/.u+(.{4})/gi, (_, unit: string) => fromDigits(unit)))
 
 // Common HTML entities, and those that attacks use to bypass filters.
 const entities = new Map(
@@ -85,12 +86,13 @@ const entities = new Map(
 
 /** Each decoder returns undefined for input that is not in its encoding. */
 export const decoders = {
-  url: (b: string) =>
-    b.replace(/\+|((?:%u[\da-f]{4})+)|%([\da-f]{2})/gi, (_, wide?: string, digits?: string) =>
-      wide ? utf16(wide) : digits ? byte(digits) : ' ',
-    ),
-  base64(b: string) {
-    const digits = b
+  url: (input: string) =>
+    input.replace(/\+|((?:%u[\da-f]{4})+)|%([\da-f]{2})/gi, (_, utf16Run?: string, digits?: string) => {
+      if (utf16Run) return decodeUtf16Escapes(utf16Run)
+      return digits ? fromDigits(digits) : ' '
+    }),
+  base64(input: string) {
+    const digits = input
       .trim()
       .replace(/\s*\n\s*|=+$/g, '')
       .replace(/[ -]/g, '+') // URL decoding turns plus signs into spaces
@@ -98,33 +100,35 @@ export const decoders = {
     if (!/^[a-z\d+/]+$/i.test(digits) || digits.length % 4 === 1) return undefined
     const decoded = atob(digits)
     // PowerShell's -EncodedCommand is UTF-16.
-    const wide =
-      decoded.length > 3 &&
-      [1, 3].every((i) => !decoded.charCodeAt(i) && decoded.charCodeAt(i - 1)) &&
-      read(decoded, 'utf-16le')
-    return wide && !wide.includes('\0') ? fromText(wide) : decoded
+    const hasAsciiUnitAt = (i: number) => decoded.charCodeAt(i) !== 0 && decoded.charCodeAt(i + 1) === 0
+    const looksLikeUtf16 = decoded.length >= 4 && hasAsciiUnitAt(0) && hasAsciiUnitAt(2)
+    const text = looksLikeUtf16 && decodeCharset(decoded, 'utf-16le')
+    return text && !text.includes('\0') ? fromText(text) : decoded
   },
-  hex(b: string) {
-    const digits = b.replace(/0x|\\x|[\s,:|]/gi, '')
+  hex(input: string) {
+    const digits = input.replace(/0x|\\x|[\s,:|]/gi, '')
     return /^[\da-f]+$/i.test(digits) && digits.length % 2 === 0
-      ? digits.replace(/../g, (pair) => byte(pair))
+      ? digits.replace(/../g, (pair) => fromDigits(pair))
       : undefined
   },
-  unicode: (b: string) =>
-    b.replace(
+  unicode: (input: string) =>
+    input.replace(
       /((?:(?:\\u+|%u)[\da-f]{4})+)|\\u\{([\da-f]{1,6})\}|\\x([\da-f]{2})|\\([0-3][0-7]{2})/gi,
-      (all, ...[wide, point, digits, octal]: string[]) =>
-        wide ? utf16(wide) : point ? character(parseInt(point, 16), all) : digits ? byte(digits) : byte(octal!, 8),
+      (all, ...[utf16Run, codePoint, hexDigits, octal]: string[]) => {
+        if (utf16Run) return decodeUtf16Escapes(utf16Run)
+        if (codePoint) return encodeCodePoint(parseInt(codePoint, 16), all)
+        return hexDigits ? fromDigits(hexDigits) : fromDigits(octal!, 8)
+      },
     ),
-  html: (b: string) =>
-    b.replace(/&#x([\da-f]+);?|&#(\d+);?|&([a-z]+);/gi, (all, ...[digits, decimal, name]: string[]) =>
+  html: (input: string) =>
+    input.replace(/&#x([\da-f]+);?|&#(\d+);?|&([a-z]+);/gi, (all, ...[digits, decimal, name]: string[]) =>
       name
         ? fromText(entities.get(name.toLowerCase()) ?? all)
-        : character(digits ? parseInt(digits, 16) : Number(decimal), all),
+        : encodeCodePoint(digits ? parseInt(digits, 16) : Number(decimal), all),
     ),
-  gbk(b: string) {
-    const text = read(
-      b.replace(/\\x([\da-f]{2})/gi, (_, digits: string) => byte(digits)),
+  gbk(input: string) {
+    const text = decodeCharset(
+      input.replace(/\\x([\da-f]{2})/gi, (_, digits: string) => fromDigits(digits)),
       'gb18030',
     )
     return text && fromText(text)

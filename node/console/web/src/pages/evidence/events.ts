@@ -9,32 +9,32 @@ import { masked, rowsOf, type Fields, type Row } from '../search/rows'
 
 export type SessionEvents = ReturnType<typeof useSessionEvents>
 const eventsMax = 100
-const retry = 5000
+const retryMs = 5000
 
-const either = (field: string, values: unknown[]) =>
+const matchBothEnds = (field: string, values: unknown[]) =>
   ['source', 'destination'].map((end) => oneOf(`${end}.${field}`, values.map(String))).join(' ')
-const between = (a: Placed) => either('ip', [a.src_ip, a.dest_ip])
+const addressFilter = (a: Placed) => matchBothEnds('ip', [a.src_ip, a.dest_ip])
 
 /** Only a flow's last event has its Community ID, but all have its number. Numbers start again at a restart, so addresses and ports are compared too. */
-function ofSession(a: Placed): string {
-  const ports = a.src_port && a.dest_port && either('port', [a.src_port, a.dest_port])
-  return [Number.isSafeInteger(a.flow_id) && `fengsui.flow.id:=${a.flow_id}`, between(a), ports]
+function sessionFilter(a: Placed): string {
+  const ports = a.src_port && a.dest_port && matchBothEnds('port', [a.src_port, a.dest_port])
+  return [Number.isSafeInteger(a.flow_id) && `fengsui.flow.id:=${a.flow_id}`, addressFilter(a), ports]
     .filter(Boolean)
     .join(' ')
 }
 
-const around = (a: Placed, hours: number) => new Date(Date.parse(listedTimeOf(a)) + hours * 3_600_000).toJSON()
-const search = (a: Placed, q: string) => ({
+const shiftAlertTime = (a: Placed, hours: number) => new Date(Date.parse(listedTimeOf(a)) + hours * 3_600_000).toJSON()
+const searchLink = (a: Placed, q: string) => ({
   name: 'search',
-  query: { in: 'events', from: around(a, -1), to: around(a, 1), scope: a.origin, q },
+  query: { in: 'events', from: shiftAlertTime(a, -1), to: shiftAlertTime(a, 1), scope: a.origin, q },
 })
-export const searchSession = (a: Placed) => search(a, ofSession(a))
-export const searchBetween = (a: Placed) => search(a, between(a))
+export const searchSession = (a: Placed) => searchLink(a, sessionFilter(a))
+export const searchBetween = (a: Placed) => searchLink(a, addressFilter(a))
 
 /** Returns the packets' own time. The event of a replayed capture has it in addition to the time of the replay. */
 export const timeOf = (e: Fields) => e['fengsui.time.claimed'] ?? e['@timestamp'] ?? ''
 /** Converts to microseconds, because one millisecond may hold several requests. */
-const micros = (at: string) =>
+const toMicroseconds = (at: string) =>
   Math.floor(Date.parse(at) / 1000) * 1e6 + Math.floor(Number(`0${/\.\d+/.exec(at)?.[0] ?? ''}`) * 1e6)
 
 /**
@@ -42,10 +42,14 @@ const micros = (at: string) =>
  * request.
  */
 export function requestOf(events: Fields[], a: Pick<Placed, 'time' | 'src_ip' | 'src_port' | 'http_status'>) {
-  const requests = events.filter((e) => e['http.request.method']).sort((x, y) => micros(timeOf(x)) - micros(timeOf(y)))
-  const age = (e: Fields) => micros(a.time) - micros(timeOf(e))
-  const answered = (e: Fields) => e['destination.ip'] === a.src_ip && e['destination.port'] === String(a.src_port)
-  const e = requests.findLast((e) => age(e) > 0 || (age(e) === 0 && !answered(e))) ?? requests.find((e) => age(e) === 0)
+  const requests = events
+    .filter((e) => e['http.request.method'])
+    .sort((x, y) => toMicroseconds(timeOf(x)) - toMicroseconds(timeOf(y)))
+  const age = (e: Fields) => toMicroseconds(a.time) - toMicroseconds(timeOf(e))
+  const isResponseAlert = (e: Fields) =>
+    e['destination.ip'] === a.src_ip && e['destination.port'] === String(a.src_port)
+  const beganBeforeAlert = (e: Fields) => age(e) > 0 || (age(e) === 0 && !isResponseAlert(e))
+  const e = requests.findLast(beganBeforeAlert) ?? requests.find((e) => age(e) === 0)
   const status = Number(e?.['http.response.status_code']) || undefined
   if (!e || (a.http_status && status !== a.http_status)) return undefined
   return {
@@ -60,22 +64,24 @@ export function requestOf(events: Fields[], a: Pick<Placed, 'time' | 'src_ip' | 
 /** Loads the stored events of an alert's session. No reason is required, because they are masked like any search result. */
 export function useSessionEvents(alert: () => Placed | undefined) {
   const rows = shallowRef<Row[]>()
-  const [more, partial, error] = [ref(0), ref(false), ref('')]
-  let asking: AbortController | undefined
+  const omittedCount = ref(0)
+  const partial = ref(false)
+  const error = ref('')
+  let controller: AbortController | undefined
   let timer = 0
 
   function cancel() {
     clearTimeout(timer)
-    asking?.abort()
+    controller?.abort()
   }
   async function load(a: Placed, headers = {}) {
-    const { signal } = (asking = new AbortController())
+    const { signal } = (controller = new AbortController())
     const body = {
       store: 'events' as const,
-      expr: ofSession(a),
-      scope: `${a.origin}!`,
-      since: around(a, -1),
-      until: around(a, 1),
+      expr: sessionFilter(a),
+      scope: `${a.origin}!`, // "!" leaves out the sites below
+      since: shiftAlertTime(a, -1),
+      until: shiftAlertTime(a, 1),
       limit: eventsMax,
     }
     const [answer] = await Promise.allSettled([ask(body, { signal, headers })])
@@ -83,11 +89,11 @@ export function useSessionEvents(alert: () => Placed | undefined) {
     error.value = answer.status === 'rejected' ? describeError(answer.reason) : ''
     if (answer.status === 'rejected') return
     rows.value = rowsOf(answer.value).reverse()
-    more.value = Math.max(answer.value.matched - rows.value.length, 0)
+    omittedCount.value = Math.max(answer.value.matched - rows.value.length, 0)
     partial.value = !answer.value.complete
     // Events take a few seconds to reach the store. Searches are audited, so repeat them no more than necessary.
     const settled = a.app_proto === 'http' ? request.value?.among === 1 : rows.value.length > 0
-    if (!settled && isFresh(a)) timer = window.setTimeout(() => load(a, backgroundHeaders), retry)
+    if (!settled && isFresh(a)) timer = window.setTimeout(() => load(a, backgroundHeaders), retryMs)
   }
   const request = computed(() => {
     const a = alert()
@@ -99,7 +105,7 @@ export function useSessionEvents(alert: () => Placed | undefined) {
     () => {
       cancel()
       rows.value = undefined
-      more.value = 0
+      omittedCount.value = 0
       error.value = ''
       const a = alert()
       if (a?.flow_id) timer = window.setTimeout(() => load(a), pause)
@@ -107,5 +113,5 @@ export function useSessionEvents(alert: () => Placed | undefined) {
     { immediate: true },
   )
   onScopeDispose(cancel)
-  return reactive({ rows, more, partial, error, request })
+  return reactive({ rows, more: omittedCount, partial, error, request })
 }

@@ -14,11 +14,12 @@ export type Evidence = ReturnType<typeof useEvidence>
 export const pause = 300
 /** A node writes the packets 30 s after the alert, unless their flow has ended before. */
 export const isFresh = (a: Placed) => serverTime() - Date.parse(a.received) < 60_000
-const retry = 4000
+const retryMs = 4000
 
 /** An approval is valid for one fetch, so its result is kept for when the user returns. */
 let approved: { id: string; fetched: Schemas['Exhibit'] } | undefined
 watch(login, () => (approved = undefined), { flush: 'sync' })
+/** `rules.second` lists the actions that a second person must approve, and "raw" is the viewing of raw data. */
 const needsApproval = () => !!session.me?.rules.second?.includes('raw')
 
 export const captureOf = (e: Schemas['Exhibit']) => Uint8Array.from(atob(e.capture ?? ''), (c) => c.charCodeAt(0))
@@ -26,15 +27,19 @@ export const captureOf = (e: Schemas['Exhibit']) => Uint8Array.from(atob(e.captu
 /** Loads the evidence of an alert. It loads automatically while a reason is in force, unless each fetch would file a request for approval. */
 export function useEvidence(alert: () => Placed | undefined, group: () => string) {
   const fetched = shallowRef<Schemas['Exhibit']>()
-  const [busy, waiting, error] = [ref(false), ref(false), ref('')]
+  const busy = ref(false)
+  /** The node has not yet written the packets of a fresh alert, so the fetch will be repeated. */
+  const waiting = ref(false)
+  const error = ref('')
+  /** Whether the site that raised the alert has stored any evidence for it. */
   const kept = computed(() => !!(alert()?.metadata?.evidence || alert()?.events?.length))
   const reason = computed(() => reasonFor(group()))
-  let asking: AbortController | undefined
+  let controller: AbortController | undefined
   let timer = 0
 
   function reset() {
     clearTimeout(timer)
-    asking?.abort()
+    controller?.abort()
     busy.value = waiting.value = false
     error.value = ''
     fetched.value = undefined
@@ -43,7 +48,7 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
   async function load() {
     const a = alert()
     if (!a || !reason.value) return reset()
-    const { signal } = (asking = new AbortController())
+    const { signal } = (controller = new AbortController())
     const call = client.POST('/api/v1/triage/groups/{id}/evidence', {
       signal,
       params: { path: { id: a.id } },
@@ -56,7 +61,7 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
     if (answer.status === 'fulfilled') {
       fetched.value = answer.value
       if (needsApproval()) approved = { id: a.id, fetched: answer.value }
-    } else if (waiting.value) timer = window.setTimeout(load, retry)
+    } else if (waiting.value) timer = window.setTimeout(load, retryMs)
     else
       error.value = i18n.global.te(`evidence.problem.${code}`)
         ? i18n.global.t(`evidence.problem.${code}`, { site: nameOf(a.origin) })
@@ -84,8 +89,10 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
     error,
     kept,
     reason,
-    fetch(text: string, shift: boolean) {
-      if (text !== reason.value?.why || shift !== !reason.value.group) state(text, group(), shift) // repeating a reason does not extend it
+    fetch(text: string, forShift: boolean) {
+      const reasonCoversShift = !reason.value?.group
+      const isRepeated = text === reason.value?.why && forShift === reasonCoversShift
+      if (!isRepeated) state(text, group(), forShift) // repeating a reason does not extend it
       reset()
       busy.value = true
       return load()

@@ -12,28 +12,32 @@ export interface Reason {
 
 export const shiftHours = 8
 const reasonsMax = 200
-const key = 'fengsui.reasons'
+const storageKey = 'fengsui.reasons'
 
 /** Identifies one login of one user: no two sessions end at the same nanosecond. */
 export const login = computed(() => (session.me ? `${session.me.site}/${session.me.number}/${session.me.until}` : ''))
 const reasons = shallowRef<Reason[]>([])
 
-function read() {
+function loadReasons() {
   try {
-    const stored = JSON.parse(localStorage.getItem(key) ?? '') as { login: string; reasons: Reason[] }
+    const stored = JSON.parse(localStorage.getItem(storageKey) ?? '') as { login: string; reasons: Reason[] }
     if (login.value && stored.login === login.value) return (reasons.value = [...stored.reasons])
   } catch {
     // there are none, or another version wrote them
   }
-  localStorage.removeItem(key)
+  localStorage.removeItem(storageKey)
   reasons.value = []
 }
-watch([login, () => session.known], () => session.known && read(), { immediate: true, flush: 'sync' })
-window.addEventListener('storage', (e) => e.key === key && (e.newValue ? read() : (reasons.value = [])))
+watch([login, () => session.known], () => session.known && loadReasons(), { immediate: true, flush: 'sync' })
+window.addEventListener('storage', (e) => {
+  if (e.key !== storageKey) return
+  if (e.newValue) loadReasons()
+  else reasons.value = []
+})
 
-function keep(list: Reason[]) {
+function storeReasons(list: Reason[]) {
   reasons.value = list.filter((r) => r.until > serverTime()).slice(-reasonsMax)
-  localStorage.setItem(key, JSON.stringify({ login: login.value, reasons: reasons.value }))
+  localStorage.setItem(storageKey, JSON.stringify({ login: login.value, reasons: reasons.value }))
 }
 
 /** The reason in force for a group: its own, or else that of the shift. */
@@ -42,12 +46,11 @@ export function reasonFor(group: string): Reason | undefined {
   return valid.find((r) => r.group === group) ?? valid.find((r) => !r.group)
 }
 
-export function state(why: string, group: string, shift: boolean) {
+/** Records a reason for one alert group or for the whole shift. It replaces the earlier reason for the same. */
+export function state(why: string, group: string, forShift: boolean) {
   const until = Math.min(serverTime() + shiftHours * 3_600_000, Date.parse(session.me?.until ?? '') || Infinity)
-  keep([
-    ...reasons.value.filter((r) => r.group !== group && (r.group || !shift)),
-    { why, until, group: shift ? undefined : group },
-  ])
+  const isReplaced = (r: Reason) => r.group === group || (forShift && !r.group)
+  storeReasons([...reasons.value.filter((r) => !isReplaced(r)), { why, until, group: forShift ? undefined : group }])
 }
 
-export const withdraw = (reason: Reason) => keep(reasons.value.filter((r) => r !== reason))
+export const withdraw = (reason: Reason) => storeReasons(reasons.value.filter((r) => r !== reason))

@@ -11,43 +11,48 @@ export interface Run {
 }
 const { t } = i18n.global
 
-const unseen = /((?:(?![\t\n])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}])+)/u
+const invisibleRun = /((?:(?![\t\n])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}])+)/u
 const hex = (n: number, digits: number) => n.toString(16).padStart(digits, '0')
-const escaped = (text: string) =>
+function escapeCodePoint(n: number) {
+  if (n < 0x80) return `\\x${hex(n, 2)}`
+  return n > 0xffff ? `\\u{${hex(n, 5)}}` : `\\u${hex(n, 4)}`
+}
+const escapeText = (text: string) =>
   Array.from(text, (c) => c.codePointAt(0)!)
-    .map((n) => (n < 0x80 ? `\\x${hex(n, 2)}` : n > 0xffff ? `\\u{${hex(n, 5)}}` : `\\u${hex(n, 4)}`))
+    .map(escapeCodePoint)
     .join('')
 
 /** Captured text as it may be shown: control, bidirectional and invisible characters become escapes. */
 export const runs = (spans: Run[]): Run[] =>
   spans.flatMap(({ text, match }, n) =>
     text
+      // Drop the CR of each CRLF, even if the LF begins the next span.
       .replace(spans[n + 1]?.text.startsWith('\n') ? /\r(?=\n|$)/g : /\r(?=\n)/g, '')
-      .split(unseen)
-      .map((part, i) => (i % 2 ? { text: escaped(part), match, escape: true } : { text: part, match }))
+      .split(invisibleRun) // the parts at odd indexes are the invisible ones
+      .map((part, i) => (i % 2 ? { text: escapeText(part), match, escape: true } : { text: part, match }))
       .filter((run) => run.text),
   )
 
-const joined = (list: Run[]) => list.map((run) => run.text).join('')
-export const visible = (text = '') => joined(runs([{ text }]))
+const joinRuns = (list: Run[]) => list.map((run) => run.text).join('')
+export const visible = (text = '') => joinRuns(runs([{ text }]))
 
 /** A hex dump in three columns, so that each can be selected by itself. */
 export function dump({ spans, offset = 0 }: Pick<Content, 'spans' | 'offset'>, perLine: number) {
   const [offsets, digits, letters]: [string[], Run[], Run[]] = [[], [], []]
   let at = 0
   for (const { text, match } of spans) {
-    const [d, l] = [
-      { text: '', match },
-      { text: '', match },
-    ]
+    const hexColumn = { text: '', match }
+    const textColumn = { text: '', match }
     for (const pair of text.match(/../g) ?? []) {
       if (at % perLine === 0) offsets.push(hex(offset + at, 4))
-      const [byte, last] = [parseInt(pair, 16), ++at % perLine === 0]
-      d.text += pair + (last ? '\n' : ' ')
-      l.text += (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '·') + (last ? '\n' : '')
+      const byte = parseInt(pair, 16)
+      at++
+      const endsLine = at % perLine === 0
+      hexColumn.text += pair + (endsLine ? '\n' : ' ')
+      textColumn.text += (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '·') + (endsLine ? '\n' : '')
     }
-    digits.push(d)
-    letters.push(l)
+    digits.push(hexColumn)
+    letters.push(textColumn)
   }
   return { offsets: offsets.join('\n'), digits, letters }
 }
@@ -65,11 +70,14 @@ export const partOf = (c: Content) =>
       })
     : ''
 
-function plain(c: Content): string {
-  if (!c.hex) return [joined(runs(c.spans)), partOf(c) && `[${partOf(c)}]`].filter(Boolean).join('\n')
+function toPlainText(c: Content): string {
+  if (!c.hex) return [joinRuns(runs(c.spans)), partOf(c) && `[${partOf(c)}]`].filter(Boolean).join('\n')
   const { offsets, digits, letters } = dump(c, 16)
-  const [d, l] = [joined(digits).split('\n'), joined(letters).split('\n')]
-  return [...offsets.split('\n').map((at, i) => `${at}  ${d[i]?.padEnd(48)} ${l[i]}`), partOf(c) && `[${partOf(c)}]`]
+  const [hexColumn, textColumn] = [joinRuns(digits).split('\n'), joinRuns(letters).split('\n')]
+  return [
+    ...offsets.split('\n').map((at, i) => `${at}  ${hexColumn[i]?.padEnd(48)} ${textColumn[i]}`),
+    partOf(c) && `[${partOf(c)}]`,
+  ]
     .filter(Boolean)
     .join('\n')
 }
@@ -93,30 +101,29 @@ export function lineOf(e: Record<string, string>): string {
 }
 
 /** The transcript as a text file, which names its capture by its digest. */
-export function transcriptFile(
-  a: Schemas['PlacedAlert'],
-  { transcript: x, sm3, hits = [] }: Schemas['Exhibit'],
-): string {
+export function transcriptFile(a: Schemas['PlacedAlert'], { transcript, sm3, hits = [] }: Schemas['Exhibit']): string {
   const notes = (list: Schemas['TranscriptNote'][] = []) => list.map((n) => `[${noteOf(n)}]`)
   const message = (title: string, m?: Schemas['TranscriptMessage']) => [
     `\n==== ${title} ====`,
-    ...(m ? [plain(m.line), plain(m.headers), '', plain(m.body), ...notes(m.notes)] : [`[${t('evidence.absent')}]`]),
+    ...(m
+      ? [toPlainText(m.line), toPlainText(m.headers), '', toPlainText(m.body), ...notes(m.notes)]
+      : [`[${t('evidence.absent')}]`]),
   ]
   return [
     visible(a.msg),
     t('evidence.file.head', { id: a.id, site: a.origin, at: stamp(a.time) }),
-    `${x?.client} → ${x?.server}  Community ID ${x?.community_id}`,
+    `${transcript?.client} → ${transcript?.server}  Community ID ${transcript?.community_id}`,
     `${a.id}.pcapng  SM3 ${sm3}`,
     ...hits.map((h) => t('evidence.file.hit', { buffer: visible(h.buffer), option: visible(h.option) })),
-    ...notes(x?.notes),
-    ...(x?.exchanges ?? []).flatMap((e) => [
+    ...notes(transcript?.notes),
+    ...(transcript?.exchanges ?? []).flatMap((e) => [
       ...message(`${t('evidence.request')} ${e.number}`, e.request),
       ...message(`${t('evidence.response')} ${e.number}`, e.response),
     ]),
-    ...(x?.stream ?? []).flatMap((c) => [
+    ...(transcript?.stream ?? []).flatMap((c) => [
       `\n==== ${t('evidence.view.stream')} ${t(c.from_client ? 'evidence.from_client' : 'evidence.from_server')} ${stamp(c.time)} ====`,
       ...(c.missing ? [`[${t('evidence.missing', { n: formatCount(c.missing) })}]`] : []),
-      plain(c.content),
+      toPlainText(c.content),
     ]),
     '',
   ].join('\n')

@@ -15,14 +15,14 @@ const route = useRoute()
 const router = useRouter()
 const article = ref<HTMLElement>()
 const language = computed(() => locale.value as Language)
-const asked = useParam('page')
-const name = computed(() => asked.value || indexes[language.value])
+const pageParam = useParam('page')
+const name = computed(() => pageParam.value || indexes[language.value])
 const { data: shown, error } = useLoad(
   async () => ({ name: name.value, parts: (await pages.get(name.value)?.())?.default }),
   { watch: () => name.value },
 )
 
-const address = (page?: string, anchor = '') => ({
+const linkTo = (page?: string, anchor = '') => ({
   path: '/help',
   query: { ...route.query, page },
   hash: anchor && `#${anchor}`,
@@ -33,7 +33,7 @@ function render(part: Part): VNodeChild {
   if (typeof part === 'string') return part
   if ('picture' in part) return h('img', { src: pictures.get(part.picture), alt: part.alt })
   const inner = () => part.parts.map(render)
-  if ('page' in part) return h(RouterLink, { to: address(part.page, part.anchor), 'aria-current': false }, inner)
+  if ('page' in part) return h(RouterLink, { to: linkTo(part.page, part.anchor), 'aria-current': false }, inner)
   if ('href' in part) return h('a', { href: part.href, target: '_blank', rel: 'noreferrer' }, inner())
   if (part.tag === 'table') return h('div', { class: 'wide', tabindex: 0 }, h('table', inner()))
   if (part.tag === 'pre') return h('pre', { class: 'wide mono', tabindex: 0 }, inner())
@@ -42,24 +42,24 @@ function render(part: Part): VNodeChild {
 const Content = (props: { parts: Part[] }) => props.parts.map(render)
 
 /** Scrolls to the heading named in the URL, or to the top. Images above a heading shift it until they have loaded. */
-async function scroll() {
+async function scrollToHeading() {
   if (shown.value?.name !== name.value) return
   const heading = document.getElementById(idOf(route.hash.slice(1)))
   if (!heading) return article.value?.closest('main')?.scrollTo(0, 0)
   await Promise.allSettled([...(article.value?.querySelectorAll('img') ?? [])].map((picture) => picture.decode()))
   heading.scrollIntoView()
 }
-watch([shown, () => route.hash], scroll, { flush: 'post' })
+watch([shown, () => route.hash], scrollToHeading, { flush: 'post' })
 
 watch(language, (to) => {
-  const other = twin(asked.value, to)
-  if (other !== asked.value && pages.has(other)) void router.replace(address(other))
+  const translatedPage = twin(pageParam.value, to)
+  if (translatedPage !== pageParam.value && pages.has(translatedPage)) void router.replace(linkTo(translatedPage))
 })
 </script>
 
 <template>
   <div class="manual">
-    <RouterLink v-if="asked" class="index" :to="address()" :aria-current="false">
+    <RouterLink v-if="pageParam" class="index" :to="linkTo()" :aria-current="false">
       {{ t('help.manual.index') }}
     </RouterLink>
     <ErrorMessage :text="error ? t('help.manual.unread') : shown && !shown.parts ? t('help.manual.unknown') : ''" />

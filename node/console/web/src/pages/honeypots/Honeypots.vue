@@ -38,8 +38,8 @@ const { data: connections, error } = useLoad(
 )
 
 const editing = ref<Partial<Honeypot>>()
-const fields = (d: Honeypot): Field[] => [
-  ...(d.version ? [] : [{ name: 'id', required: true }]),
+const fields = (honeypot: Honeypot): Field[] => [
+  ...(honeypot.version ? [] : [{ name: 'id', required: true }]),
   { name: 'service', required: true, options: Object.entries(services).map(([value, label]) => ({ value, label })) },
   { name: 'listen', required: true, example: '10.0.0.99:22' },
   { name: 'node' },
@@ -47,15 +47,21 @@ const fields = (d: Honeypot): Field[] => [
   { name: 'ignore', type: 'list' },
   { name: 'off', type: 'checkbox' },
 ]
-const save = (d: Honeypot) =>
+const save = (honeypot: Honeypot) =>
   unwrap(
-    client.POST('/api/v1/decoys', { body: { ...d, ignore: d.ignore?.map((text) => text.trim()).filter(Boolean) } }),
+    client.POST('/api/v1/decoys', {
+      body: { ...honeypot, ignore: honeypot.ignore?.map((text) => text.trim()).filter(Boolean) },
+    }),
   )
 const remove = () => unwrap(client.DELETE('/api/v1/decoys/{id}', { params: { path: { id: editing.value!.id! } } }))
-const standing = ({ off, state }: Honeypot) =>
-  state?.trouble ?? t(`decoys.state.${off ? 'off' : !state ? 'silent' : state.namespaces ? 'cell' : 'filter'}`)
+function describeState({ off, state }: Honeypot) {
+  if (state?.trouble !== undefined) return state.trouble
+  if (off) return t('decoys.state.off')
+  if (!state) return t('decoys.state.silent')
+  return t(state.namespaces ? 'decoys.state.cell' : 'decoys.state.filter')
+}
 
-const id = useSelectedRow('touch', () => connections.value?.map((x) => x.id))
+const id = useSelectedRow('touch', () => connections.value?.map((connection) => connection.id))
 const columns = computed(() => [
   { label: t('word.time'), width: '13%' },
   { label: t('decoys.source'), width: '18%' },
@@ -69,7 +75,10 @@ const columns = computed(() => [
     <Tabs>
       <AddButton v-if="hasRight('issue')" @click="editing = { service: 'ssh' }">{{ t('decoys.add') }}</AddButton>
     </Tabs>
-    <PageSummary v-if="honeypots" :text="t('decoys.summary', { n: honeypots.filter((d) => d.state?.address).length })">
+    <PageSummary
+      v-if="honeypots"
+      :text="t('decoys.summary', { n: honeypots.filter((honeypot) => honeypot.state?.address).length })"
+    >
       {{ t('decoys.alarms') }}
     </PageSummary>
     <div class="bar">
@@ -82,21 +91,21 @@ const columns = computed(() => [
       :title="t(q ? 'decoys.no_match' : 'decoys.none')"
       :help="q ? '' : t('decoys.none_help')"
     />
-    <DataTable v-else v-model="id" v-slot="{ row: x }" class="list" :columns :rows="connections" row-key="id">
-      <td class="second">{{ formatTime(x.began) }}</td>
+    <DataTable v-else v-model="id" v-slot="{ row: connection }" class="list" :columns :rows="connections" row-key="id">
+      <td class="second">{{ formatTime(connection.began) }}</td>
       <td>
-        <button>{{ x.source }}</button>
+        <button>{{ connection.source }}</button>
       </td>
       <td>
-        {{ x.decoy }}
-        <p class="note">{{ services[x.service] }}</p>
+        {{ connection.decoy }}
+        <p class="note">{{ services[connection.service] }}</p>
       </td>
       <td>
         <span class="inline">
-          <SeverityIcon :severity="levelOf[x.deed]" />
-          {{ t(`decoys.deed.${x.deed}`) }}
+          <SeverityIcon :severity="levelOf[connection.deed]" />
+          {{ t(`decoys.deed.${connection.deed}`) }}
         </span>
-        <p class="note mono">{{ x.gist }}</p>
+        <p class="note mono">{{ connection.gist }}</p>
       </td>
     </DataTable>
     <Edit
@@ -118,18 +127,18 @@ const columns = computed(() => [
         <Hunt v-if="honeypots.length || connections?.length" @source="q = $event" />
         <ContentSection :title="t('decoys.title')">
           <p v-if="!honeypots.length" class="note">{{ t('decoys.no_decoys') }}</p>
-          <div v-for="d in honeypots" :key="d.id" class="decoy">
+          <div v-for="honeypot in honeypots" :key="honeypot.id" class="decoy">
             <p class="spread">
               <span class="inline">
-                <b>{{ d.id }}</b>
-                <span class="tag">{{ services[d.service] }}</span>
+                <b>{{ honeypot.id }}</b>
+                <span class="tag">{{ services[honeypot.service] }}</span>
               </span>
-              <button v-if="hasRight('issue')" class="button small quiet" @click="editing = d">
+              <button v-if="hasRight('issue')" class="button small quiet" @click="editing = honeypot">
                 {{ t('decoys.edit') }}
               </button>
             </p>
-            <p class="note" :class="{ bad: d.state?.trouble }">
-              {{ joinParts(d.node, d.state?.address ?? d.listen, standing(d)) }}
+            <p class="note" :class="{ bad: honeypot.state?.trouble }">
+              {{ joinParts(honeypot.node, honeypot.state?.address ?? honeypot.listen, describeState(honeypot)) }}
             </p>
           </div>
         </ContentSection>

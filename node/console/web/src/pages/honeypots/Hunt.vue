@@ -17,7 +17,7 @@ import { toBeijingTime, formatCount } from '../../words/format'
 const emit = defineEmits<{ source: [address: string] }>()
 const { t } = useI18n()
 const id = useParam('report', 'current')
-const { data: written } = useLoad((o) => unwrap(client.GET('/api/v1/decoy-reports', o)))
+const { data: pastReports } = useLoad((o) => unwrap(client.GET('/api/v1/decoy-reports', o)))
 const { data: report, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/decoy-reports/{id}', { ...o, params: { path: { id: id.value } } })),
   {
@@ -25,15 +25,16 @@ const { data: report, error } = useLoad(
     watch: () => id.value,
   },
 )
-const day = (n: number) => toBeijingTime(Date.parse(report.value!.from) + n * 86_400_000).slice(5, 10)
-const bars = computed(() => report.value?.days.map((n, i) => ({ label: day(i), values: [n] })) ?? [])
+/** Formats the report's day `n`, counted from 0, as MM-DD. */
+const formatDay = (n: number) => toBeijingTime(Date.parse(report.value!.from) + n * 86_400_000).slice(5, 10)
+const bars = computed(() => report.value?.days.map((n, i) => ({ label: formatDay(i), values: [n] })) ?? [])
 </script>
 
 <template>
   <ContentSection
     class="hunt"
     :title="t('decoys.report')"
-    :note="report?.id === 'current' ? t('decoys.due', { day: day(6) }) : ''"
+    :note="report?.id === 'current' ? t('decoys.due', { day: formatDay(6) }) : ''"
   >
     <template #end>
       <template v-if="report && hasRight('cases')">
@@ -47,9 +48,9 @@ const bars = computed(() => report.value?.days.map((n, i) => ({ label: day(i), v
         </a>
       </template>
     </template>
-    <select v-if="written?.length" v-model="id" :aria-label="t('decoys.report')">
+    <select v-if="pastReports?.length" v-model="id" :aria-label="t('decoys.report')">
       <option value="current">{{ t('decoys.current') }}</option>
-      <option v-for="r in written" :key="r.id" :value="r.id">{{ t('decoys.from', { day: r.id }) }}</option>
+      <option v-for="r in pastReports" :key="r.id" :value="r.id">{{ t('decoys.from', { day: r.id }) }}</option>
     </select>
     <ErrorMessage :text="error" />
     <template v-if="report">

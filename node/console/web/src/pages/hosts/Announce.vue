@@ -15,8 +15,11 @@ const form = reactive<Schemas['HostAnnounce']>({ kind: 'patch', name: '', to: ''
 const fixes = ref('')
 const file = ref<File>()
 
-function picked(chosen: File) {
-  error.value = chosen.size > 32 << 20 ? t('hosts.too_large') : ''
+const fileBytesMax = 32 << 20
+
+/** Takes the name, the version (`to`) and the architecture from a package's file name. Any other file is a library. */
+function fillFormFromFile(chosen: File) {
+  error.value = chosen.size > fileBytesMax ? t('hosts.too_large') : ''
   if (error.value) return
   file.value = chosen
   const [, name, to, arch] =
@@ -50,7 +53,7 @@ const announce = () =>
     @no="emit('close')"
   >
     <p class="inline">
-      <PickFile @picked="picked">{{ t('hosts.pick') }}</PickFile>
+      <PickFile @picked="fillFormFromFile">{{ t('hosts.pick') }}</PickFile>
       <span class="note">{{ file?.name ?? t('hosts.no_file') }}</span>
     </p>
     <div class="two">

@@ -13,9 +13,9 @@ const props = defineProps<{ host: Schemas['FleetHost']; pace: number }>()
 const emit = defineEmits<{ changed: []; removed: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
-const asking = ref<'isolate' | 'revoke' | 'remove'>()
+const pendingAction = ref<'isolate' | 'revoke' | 'remove'>()
 const form = reactive({ reason: '', hours: 4, allow: '' })
-const allowed = computed(() => props.host.agent.allows?.includes('isolate'))
+const mayIsolate = computed(() => props.host.agent.allows?.includes('isolate'))
 const params = { path: { host: props.host.name } }
 const isolation = () => ({ reason: form.reason, for_ns: form.hours * 60 * minuteNs, allow: items(form.allow) })
 const calls = {
@@ -25,9 +25,9 @@ const calls = {
   remove: () => unwrap(client.DELETE('/api/v1/hosts/{host}', { params })),
 }
 
-async function act(what: keyof typeof calls) {
+async function performAction(what: keyof typeof calls) {
   if (!(await run(calls[what]))) return
-  asking.value = undefined
+  pendingAction.value = undefined
   form.reason = ''
   if (what === 'remove') emit('removed')
   else emit('changed')
@@ -36,36 +36,38 @@ async function act(what: keyof typeof calls) {
 
 <template>
   <p v-if="host.revoked">
-    <button class="button" @click="asking = 'remove'">{{ t('hosts.remove') }}</button>
+    <button class="button" @click="pendingAction = 'remove'">{{ t('hosts.remove') }}</button>
   </p>
   <p v-else class="inline">
-    <button v-if="host.isolation" class="button main" @click="act('release')">{{ t('hosts.release') }}</button>
+    <button v-if="host.isolation" class="button main" @click="performAction('release')">
+      {{ t('hosts.release') }}
+    </button>
     <button
       class="button"
-      :class="{ main: !host.isolation && allowed }"
-      :disabled="!allowed"
-      @click="asking = 'isolate'"
+      :class="{ main: !host.isolation && mayIsolate }"
+      :disabled="!mayIsolate"
+      @click="pendingAction = 'isolate'"
     >
       {{ t(host.isolation ? 'hosts.isolate_anew' : 'hosts.isolate') }}
     </button>
-    <button class="button" @click="asking = 'revoke'">{{ t('hosts.revoke') }}</button>
+    <button class="button" @click="pendingAction = 'revoke'">{{ t('hosts.revoke') }}</button>
   </p>
-  <p v-if="!allowed && !host.revoked" class="note">{{ t('hosts.not_allowed') }}</p>
+  <p v-if="!mayIsolate && !host.revoked" class="note">{{ t('hosts.not_allowed') }}</p>
   <ConfirmDialog
-    v-if="asking"
-    :title="`${t(`hosts.${asking}`)} ${host.name}`"
-    :then="[t(`hosts.${asking}_then`, { pace }), t(`hosts.${asking}_after`)]"
-    :verb="t(`hosts.${asking}`)"
+    v-if="pendingAction"
+    :title="`${t(`hosts.${pendingAction}`)} ${host.name}`"
+    :then="[t(`hosts.${pendingAction}_then`, { pace }), t(`hosts.${pendingAction}_after`)]"
+    :verb="t(`hosts.${pendingAction}`)"
     :error="error"
     danger
-    @yes="act(asking)"
-    @no="asking = undefined"
+    @yes="performAction(pendingAction)"
+    @no="pendingAction = undefined"
   >
-    <label v-if="asking !== 'remove'" class="labelled">
+    <label v-if="pendingAction !== 'remove'" class="labelled">
       {{ t('hosts.reason') }}
       <input v-model="form.reason" maxlength="500" required />
     </label>
-    <template v-if="asking === 'isolate'">
+    <template v-if="pendingAction === 'isolate'">
       <label class="labelled">
         {{ t('hosts.hours') }}
         <input v-model.number="form.hours" type="number" min="1" max="168" required />

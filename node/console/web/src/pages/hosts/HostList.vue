@@ -18,23 +18,23 @@ import Trend from './Trend.vue'
 const { t } = useI18n()
 const states = Object.keys(stateTone) as Schemas['FleetRow']['state'][]
 const state = useOneOf('state', ['', ...states])
-const [text, lacks, fails] = [useParam('q'), useParam('lacks'), useParam('fails')]
-const size = 100
-const offset = useOffset(() => [state.value, text.value, lacks.value, fails.value])
+const [text, missingUpdate, failedCheck] = [useParam('q'), useParam('lacks'), useParam('fails')]
+const pageSize = 100
+const offset = useOffset(() => [state.value, text.value, missingUpdate.value, failedCheck.value])
 const query = () => ({
   q: text.value,
   state: state.value,
-  lacks: lacks.value,
-  fails: fails.value,
+  lacks: missingUpdate.value,
+  fails: failedCheck.value,
   offset: offset.value,
-  limit: size,
+  limit: pageSize,
 })
 const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/hosts', { ...o, params: { query: query() } })), {
   every: 2000,
   watch: query,
 })
 const host = useSelectedRow('host', () => data.value?.rows?.map((h) => h.name))
-const rest = (h: Schemas['FleetRow']) =>
+const otherFindings = (h: Schemas['FleetRow']) =>
   (['failed', 'changed'] as const).filter((k) => h[k]).map((k) => t(`hosts.has.${k}`, { n: h[k] }))
 const columns = computed(() => [
   t('hosts.column.host'),
@@ -49,8 +49,8 @@ const columns = computed(() => [
 <template>
   <div class="bar">
     <slot />
-    <button v-if="lacks || fails" class="button small" @click="lacks = fails = ''">
-      {{ fails ? t('hosts.only_failing', { check: fails }) : t('hosts.only_lacking') }}
+    <button v-if="missingUpdate || failedCheck" class="button small" @click="missingUpdate = failedCheck = ''">
+      {{ failedCheck ? t('hosts.only_failing', { check: failedCheck }) : t('hosts.only_lacking') }}
       <X class="icon" aria-hidden="true" />
     </button>
     <input
@@ -91,16 +91,16 @@ const columns = computed(() => [
     <td>
       <b v-if="h.in_use" class="bad">{{ t('hosts.has.in_use', { n: h.in_use }) }}</b>
       <span v-else-if="h.lacks">{{ t('hosts.has.lacks', { n: h.lacks }) }}</span>
-      <p class="note">{{ rest(h).join(' · ') }}</p>
+      <p class="note">{{ otherFindings(h).join(' · ') }}</p>
     </td>
     <td>
       <span :class="stateTone[h.state]">{{ t(`hosts.state.${h.state}`) }}</span>
       <p v-if="h.seen" class="note">{{ formatMinute(h.seen) }}</p>
     </td>
   </DataTable>
-  <Empty v-else-if="text || state || lacks || fails" :title="t('hosts.none_found')" />
+  <Empty v-else-if="text || state || missingUpdate || failedCheck" :title="t('hosts.none_found')" />
   <Empty v-else-if="data" :title="t('hosts.none')" :help="t('hosts.none_help')" />
-  <Pager v-model="offset" :total="data?.total ?? 0" :size="size" />
+  <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
 </template>
 
 <style scoped src="../dispatch/dispatch.css"></style>

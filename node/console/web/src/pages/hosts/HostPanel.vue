@@ -27,20 +27,25 @@ const {
   error,
   reload,
 } = useLoad((o) => unwrap(client.GET('/api/v1/hosts/{host}', { ...o, params })), { every: 2000 })
-const checked = (state: string) =>
+const checksInState = (state: string) =>
   (host.value?.checks ?? []).filter((c) => c.state === state).sort((a, b) => fires(a.severity) - fires(b.severity))
-const allChanges = ref(false)
-const changes = computed(() => host.value?.changes?.slice(0, allChanges.value ? undefined : 8) ?? [])
+const showAllChanges = ref(false)
+const changes = computed(() => host.value?.changes?.slice(0, showAllChanges.value ? undefined : 8) ?? [])
+/** Of the changes that no package made, the first `host.changed` await acceptance, and the rest are accepted. */
 const accepted = computed(() => host.value?.changes?.filter((c) => !c.package).slice(host.value.changed) ?? [])
-const wanted = ref('')
+const softwareFilter = ref('')
 const programs = computed(() =>
-  host.value?.inventory?.programs?.filter((p) => (wanted.value ? p.path.includes(wanted.value) : p.ports)),
+  host.value?.inventory?.programs?.filter((p) =>
+    softwareFilter.value ? p.path.includes(softwareFilter.value) : p.ports,
+  ),
 )
 const packages = computed(() =>
-  wanted.value ? host.value?.inventory?.packages?.filter((p) => p.name.includes(wanted.value)) : host.value?.libraries,
+  softwareFilter.value
+    ? host.value?.inventory?.packages?.filter((p) => p.name.includes(softwareFilter.value))
+    : host.value?.libraries,
 )
 const { run, error: actionError } = useAction()
-const accept = (counted: number) =>
+const acceptChanges = (counted: number) =>
   run(() => unwrap(client.POST('/api/v1/hosts/{host}/accept', { params, body: { counted } })).then(reload))
 </script>
 
@@ -93,9 +98,9 @@ const accept = (counted: number) =>
     <ContentSection
       v-if="host.checks"
       :title="t('hosts.view.baseline')"
-      :note="t('hosts.checked', { passed: checked('passed').length, absent: checked('absent').length })"
+      :note="t('hosts.checked', { passed: checksInState('passed').length, absent: checksInState('absent').length })"
     >
-      <div v-for="c in [...checked('failed'), ...checked('unreadable')]" :key="c.id" class="item">
+      <div v-for="c in [...checksInState('failed'), ...checksInState('unreadable')]" :key="c.id" class="item">
         <SeverityIcon :severity="fires(c.severity)" />
         <div>
           {{ t(`hosts.check.${c.state}`, { title: localized(c.title) }) }}
@@ -106,7 +111,9 @@ const accept = (counted: number) =>
     </ContentSection>
     <ContentSection :title="t('hosts.files')" :note="t('hosts.watched', { n: formatCount(host.agent.watched) })">
       <template v-if="host.changed && hasRight('triage')" #end>
-        <button class="button small" @click="accept(host.counted)">{{ t('hosts.accept', { n: host.changed }) }}</button>
+        <button class="button small" @click="acceptChanges(host.counted)">
+          {{ t('hosts.accept', { n: host.changed }) }}
+        </button>
       </template>
       <ErrorMessage :text="actionError" />
       <p v-if="host.agent.unwatched" class="warn">
@@ -124,7 +131,7 @@ const accept = (counted: number) =>
         <p class="note mono">{{ c.before }} → {{ c.after }}</p>
       </details>
       <p v-if="changes.length < (host.changes?.length ?? 0)">
-        <button class="link" @click="allChanges = true">{{ t('hosts.all_changes') }}</button>
+        <button class="link" @click="showAllChanges = true">{{ t('hosts.all_changes') }}</button>
       </p>
     </ContentSection>
     <ContentSection
@@ -133,7 +140,7 @@ const accept = (counted: number) =>
       :note="t('hosts.packages', { n: formatCount(host.inventory.packages?.length) })"
     >
       <input
-        v-model.trim="wanted"
+        v-model.trim="softwareFilter"
         type="search"
         :aria-label="t('hosts.find_software')"
         :placeholder="t('hosts.find_software')"

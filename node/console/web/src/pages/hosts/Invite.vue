@@ -13,11 +13,11 @@ const { t } = useI18n()
 const { run, error } = useAction()
 const body = reactive({ group: '', hosts: 1, valid_ns: 24 * 60 * minuteNs })
 const token = ref<string>()
-const { data: open, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/invitations', o)))
-const takeBack = (id: string) =>
+const { data: openTokens, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/invitations', o)))
+const revokeToken = (id: string) =>
   run(() => unwrap(client.DELETE('/api/v1/fleet/invitations/{id}', { params: { path: { id } } })).then(reload))
 
-async function next() {
+async function createOrSaveToken() {
   if (!token.value)
     return run(async () => (token.value = (await unwrap(client.POST('/api/v1/fleet/invitations', { body }))).token))
   download('token.txt', new Blob([token.value]))
@@ -30,7 +30,7 @@ async function next() {
     :title="t('hosts.invite')"
     :verb="t(token ? 'hosts.save_token' : 'hosts.make_token')"
     :error="error"
-    @yes="next"
+    @yes="createOrSaveToken"
     @no="emit('close')"
   >
     <template v-if="token">
@@ -54,9 +54,9 @@ async function next() {
         {{ t('hosts.group') }}
         <input v-model.trim="body.group" maxlength="64" />
       </label>
-      <p v-for="i in open" :key="i.id" class="spread note">
+      <p v-for="i in openTokens" :key="i.id" class="spread note">
         {{ i.group }} {{ t('hosts.token_open', { n: i.left, at: formatDateTime(i.until) }) }}
-        <button type="button" class="button small" @click="takeBack(i.id!)">{{ t('hosts.withdraw') }}</button>
+        <button type="button" class="button small" @click="revokeToken(i.id!)">{{ t('hosts.withdraw') }}</button>
       </p>
     </template>
   </ConfirmDialog>

@@ -10,13 +10,15 @@ import { formatDateTime, formatMinute } from '../../words/time'
 const { points = [], small } = defineProps<{ points?: Schemas['FleetPoint'][]; small?: boolean }>()
 const { t } = useI18n()
 const table = useParam('table')
-const steps = computed(() => {
+const stepPath = computed(() => {
   const times = points.map((p) => Date.parse(p.at))
   const span = Math.max(serverTime(), ...times) - times[0]! + 1000
-  return (
-    points.map((p, i) => (i ? `H${(100 * (times[i]! - times[0]!)) / span}V` : 'M0 ') + (100 - p.score)).join('') +
-    'H100'
-  )
+  const segments = points.map((point, i) => {
+    const x = (100 * (times[i]! - times[0]!)) / span
+    const y = 100 - point.score
+    return i === 0 ? `M0 ${y}` : `H${x}V${y}`
+  })
+  return `${segments.join('')}H100`
 })
 </script>
 
@@ -36,9 +38,9 @@ const steps = computed(() => {
       role="img"
       :aria-label="t('hosts.went', { from: points[0].score, to: points.at(-1)?.score })"
     >
-      <path class="area" :d="`${steps}V100H0Z`" />
+      <path class="area" :d="`${stepPath}V100H0Z`" />
       <path v-if="!small" class="rule" d="M0 0H100M0 40H100" />
-      <path :d="steps" />
+      <path :d="stepPath" />
     </svg>
     <figcaption v-if="!small" class="spread note">
       <span>{{ formatMinute(points[0].at) }}</span>

@@ -20,22 +20,22 @@ const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/updates', o)), { every: 2000 })
 const { run, error: actionError } = useAction()
 const announcing = ref(false)
-const asking = ref<{ what: 'push' | 'withdraw'; update: Update }>()
+const pendingAction = ref<{ what: 'push' | 'withdraw'; update: Update }>()
 const form = reactive({ first: '', minutes: 30 })
-const of = (u: Update) => ({ params: { path: { id: u.id! } } })
+const requestOptions = (u: Update) => ({ params: { path: { id: u.id! } } })
 const calls = {
   push: (u: Update) =>
     unwrap(
       client.POST('/api/v1/fleet/updates/{id}/push', {
-        ...of(u),
+        ...requestOptions(u),
         body: { first: items(form.first), soak_ns: form.minutes * minuteNs },
       }),
     ),
-  halt: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}/push', of(u))),
-  withdraw: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}', of(u))),
+  halt: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}/push', requestOptions(u))),
+  withdraw: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}', requestOptions(u))),
 }
-async function act(what: keyof typeof calls, update: Update) {
-  if (await run(() => calls[what](update).catch(filed).then(reload))) asking.value = undefined
+async function performAction(what: keyof typeof calls, update: Update) {
+  if (await run(() => calls[what](update).catch(filed).then(reload))) pendingAction.value = undefined
 }
 </script>
 
@@ -46,7 +46,7 @@ async function act(what: keyof typeof calls, update: Update) {
       {{ t('hosts.announce') }}
     </button>
   </div>
-  <ErrorMessage :text="error || (asking ? '' : actionError)" />
+  <ErrorMessage :text="error || (pendingAction ? '' : actionError)" />
   <table v-if="data?.length" class="list">
     <thead>
       <tr>
@@ -79,13 +79,17 @@ async function act(what: keyof typeof calls, update: Update) {
         </td>
         <td v-if="hasRight('issue')" class="number">
           <span class="inline">
-            <button v-if="u.state === 'trial' || u.state === 'general'" class="button small" @click="act('halt', u)">
+            <button
+              v-if="u.state === 'trial' || u.state === 'general'"
+              class="button small"
+              @click="performAction('halt', u)"
+            >
               {{ t('hosts.halt') }}
             </button>
-            <button v-else-if="u.file" class="button small" @click="asking = { what: 'push', update: u }">
+            <button v-else-if="u.file" class="button small" @click="pendingAction = { what: 'push', update: u }">
               {{ t('hosts.push') }}
             </button>
-            <button class="button small" @click="asking = { what: 'withdraw', update: u }">
+            <button class="button small" @click="pendingAction = { what: 'withdraw', update: u }">
               {{ t('hosts.withdraw') }}
             </button>
           </span>
@@ -96,15 +100,15 @@ async function act(what: keyof typeof calls, update: Update) {
   <Empty v-else-if="data" :title="t('hosts.no_updates')" :help="t('hosts.announce_then')" />
   <Announce v-if="announcing" @made="reload" @close="announcing = false" />
   <ConfirmDialog
-    v-if="asking"
-    :title="`${t(`hosts.${asking.what}`)} ${asking.update.name} ${asking.update.to}`"
-    :then="[t(`hosts.${asking.what}_then`), t('hosts.stays')]"
-    :verb="t(`hosts.${asking.what}`)"
+    v-if="pendingAction"
+    :title="`${t(`hosts.${pendingAction.what}`)} ${pendingAction.update.name} ${pendingAction.update.to}`"
+    :then="[t(`hosts.${pendingAction.what}_then`), t('hosts.stays')]"
+    :verb="t(`hosts.${pendingAction.what}`)"
     :error="actionError"
-    @yes="act(asking.what, asking.update)"
-    @no="asking = undefined"
+    @yes="performAction(pendingAction.what, pendingAction.update)"
+    @no="pendingAction = undefined"
   >
-    <template v-if="asking.what === 'push'">
+    <template v-if="pendingAction.what === 'push'">
       <label class="labelled">
         {{ t('hosts.first') }}
         <input v-model="form.first" />

@@ -20,16 +20,18 @@ const { data } = useLoad(
     every: 5000,
   },
 )
-const stateOf = (s: Schemas['PolicySite']): LinkState =>
-  s.state === 'applied' ? 'well' : isUnreachable(siteOf(s.site)) ? 'offline' : 'none'
-const roll = computed(
+function stateOf(s: Schemas['PolicySite']): LinkState {
+  if (s.state === 'applied') return 'well'
+  return isUnreachable(siteOf(s.site)) ? 'offline' : 'none'
+}
+const siteStates = computed(
   () =>
     data.value?.sites
-      .filter((s) => (block.site ?? s.site) === s.site)
+      .filter((s) => block.site === undefined || block.site === s.site)
       .map((s) => ({ code: s.site, name: nameOf(s.site), state: stateOf(s) })) ?? [],
 )
-const lacking = computed(() => roll.value.filter((s) => s.state !== 'well').map((s) => s.name))
-const since = computed(() =>
+const sitesWithoutBlock = computed(() => siteStates.value.filter((s) => s.state !== 'well').map((s) => s.name))
+const sitesWithLaterSighting = computed(() =>
   seen.filter((s) => Date.parse(s.last) > Date.parse(block.issued)).map((s) => nameOf(s.site!)),
 )
 </script>
@@ -41,18 +43,22 @@ const since = computed(() =>
         {{ t('intel.block.open') }}
       </RouterLink>
     </template>
-    <p v-if="roll.length" class="inline">
-      <SiteStatusBars v-if="roll.length <= 30" :sites="roll" />
-      {{ t('intel.block.applied', { n: roll.length - lacking.length, of: roll.length }) }}
+    <p v-if="siteStates.length" class="inline">
+      <SiteStatusBars v-if="siteStates.length <= 30" :sites="siteStates" />
+      {{ t('intel.block.applied', { n: siteStates.length - sitesWithoutBlock.length, of: siteStates.length }) }}
     </p>
     <ul class="facts">
-      <li v-if="lacking.length">
+      <li v-if="sitesWithoutBlock.length">
         <span class="second">{{ t('intel.block.lacking') }}</span>
-        <span class="bad">{{ formatNames(lacking) }}</span>
+        <span class="bad">{{ formatNames(sitesWithoutBlock) }}</span>
       </li>
       <li>
         <span class="second">{{ t('intel.block.since') }}</span>
-        {{ since.length ? t('intel.block.still', { sites: formatNames(since) }) : t('intel.block.quiet') }}
+        {{
+          sitesWithLaterSighting.length
+            ? t('intel.block.still', { sites: formatNames(sitesWithLaterSighting) })
+            : t('intel.block.quiet')
+        }}
       </li>
     </ul>
   </ContentSection>

@@ -17,13 +17,13 @@ const source = file.name
   .split('.')[0]!
   .replace(/[^\p{L}\p{N}_-]+/gu, '-')
   .slice(0, 32)
-const how = reactive({ source, as: '' as Schemas['IntelImport']['as'], replace: false, share: false })
+const options = reactive({ source, as: '' as Schemas['IntelImport']['as'], replace: false, share: false })
 
 type Request = Omit<Schemas['IntelImport'], 'body'>
 const send = async (request: Request) =>
   unwrap(client.POST('/api/v1/intel/import', { body: { ...request, file: file.name, body: await content } }))
 const preview = usePreview(
-  () => how,
+  () => options,
   (request) => send({ ...request, trial: true }),
 )
 async function store(request: Request) {
@@ -49,11 +49,11 @@ async function store(request: Request) {
       <div class="pair">
         <label class="labelled">
           {{ t('intel.source') }}
-          <input v-model.trim.lazy="how.source" name="source" required />
+          <input v-model.trim.lazy="options.source" name="source" required />
         </label>
         <label class="labelled">
           {{ t('intel.as.label') }}
-          <select v-model="how.as" @change="preview.columns = {}">
+          <select v-model="options.as" @change="preview.columns = {}">
             <option v-for="as in ['', 'warninglist', 'sample']" :key="as" :value="as">
               {{ t(`intel.as.${as || 'feed'}`) }}
             </option>
@@ -61,11 +61,11 @@ async function store(request: Request) {
         </label>
       </div>
       <label class="inline">
-        <input v-model="how.replace" type="checkbox" />
+        <input v-model="options.replace" type="checkbox" />
         {{ t('intel.replace') }}
       </label>
       <label class="inline">
-        <input v-model="how.share" type="checkbox" />
+        <input v-model="options.share" type="checkbox" />
         {{ t('sharing.share_source') }}
       </label>
     </template>

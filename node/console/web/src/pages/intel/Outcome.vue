@@ -10,12 +10,13 @@ import { formatCount } from '../../words/format'
 defineProps<{ update: Schemas['IntelUpdate'] }>()
 const { t, te } = useI18n()
 
-function reason(why: string): string {
-  const word = `intel.why.${why
+/** The translation key is made from the first clause of the node's English message. */
+function translateReason(why: string): string {
+  const translationKey = `intel.why.${why
     .replace(/^held back: |[:;"].*/g, '')
     .trim()
     .replace(/\W+/g, '_')}`
-  return te(word) ? t(word, { why }) : translateServerText(why)
+  return te(translationKey) ? t(translationKey, { why }) : translateServerText(why)
 }
 </script>
 
@@ -29,14 +30,14 @@ function reason(why: string): string {
     <summary>{{ t('intel.rows', { rows: 0, skipped: 0, ...update }) }}</summary>
     <RowList v-slot="{ row: f }" :rows="update.faults" :total="update.skipped" :label="t('intel.losses')">
       <span class="second">{{ translateServerText(f.place) }}</span>
-      {{ f.value }}: {{ reason(f.text) }}
+      {{ f.value }}: {{ translateReason(f.text) }}
     </RowList>
   </details>
   <ul v-if="update.losses" tabindex="0" :aria-label="t('intel.losses')">
     <li v-for="(l, i) in update.losses" :key="i">
       <span class="number">{{ formatCount(l.count) }}</span>
       <span>
-        {{ l.what }}: {{ reason(l.why) }}
+        {{ l.what }}: {{ translateReason(l.why) }}
         <span class="note">{{ l.example }}</span>
       </span>
     </li>

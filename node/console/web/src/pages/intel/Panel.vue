@@ -30,12 +30,12 @@ const emit = defineEmits<{ walk: [by: number]; done: []; close: [] }>()
 const { t } = useI18n()
 const { scope } = useScope()
 const { run, error } = useAction()
-const entry = (o: CallOptions) =>
+const loadIndicator = (o: CallOptions) =>
   unwrap(client.GET('/api/v1/intel/entry', { ...o, params: { query: { key: id, scope: scope.value } } }))
-const { data: d, error: loadError, reload } = useLoad(entry, { every: 2000, watch: () => scope.value })
+const { data: indicator, error: loadError, reload } = useLoad(loadIndicator, { every: 2000, watch: () => scope.value })
 
 const value = valueOf(id)
-async function alerts(o: CallOptions) {
+async function loadAlertGroups(o: CallOptions) {
   const { groups } = await unwrap(
     client.GET('/api/v1/triage/groups', {
       ...o,
@@ -46,27 +46,37 @@ async function alerts(o: CallOptions) {
     .filter((g) => g.indicator === id || g.source === value || g.target === value)
     .sort((a, b) => a.level - b.level)
 }
-const { data: groups } = useLoad(alerts, { every: 5000, watch: () => d.value?.sightings })
+const { data: groups } = useLoad(loadAlertGroups, { every: 5000, watch: () => indicator.value?.sightings })
 
 const deciding = ref<Decision>()
-const explained = ref(false)
-const ours = computed(() => d.value?.voices.find((v) => v.source === 'hand' && v.site === tree.root?.site))
-const first = computed(() => d.value?.sightings?.[0]?.first)
-const days = computed(() => Math.floor((serverTime() - Date.parse(first.value ?? '')) / day))
-const search = computed(() => ({ path: '/search', query: { in: 'events', q: d.value?.search, from: first.value } }))
+const showWeights = ref(false)
+/** `voices` has the verdict of each source. This is the one that a user of this site entered. */
+const ownManualEntry = computed(() =>
+  indicator.value?.voices.find((v) => v.source === 'hand' && v.site === tree.root?.site),
+)
+const firstSeen = computed(() => indicator.value?.sightings?.[0]?.first)
+const daysSinceFirstSeen = computed(() => Math.floor((serverTime() - Date.parse(firstSeen.value ?? '')) / day))
+const searchLink = computed(() => ({
+  path: '/search',
+  query: { in: 'events', q: indicator.value?.search, from: firstSeen.value },
+}))
 
 async function save(draft: Decision) {
   await decide({ ...draft, tags: trimmed(draft.tags) })
   emit('done')
 }
-const report = () => share({ key: id }).then(() => toast(t('sharing.shared')))
+const shareIndicator = () => share({ key: id }).then(() => toast(t('sharing.shared')))
+/** Returns the action that restores a withdrawn decision. */
+function restoringActOf({ benign, confidence }: Pick<Decision, 'confidence'> & { benign?: boolean }) {
+  if (benign) return 'dismiss'
+  return confidence ? 'add' : 'tag'
+}
+
 async function withdraw() {
-  const { site, source, trust, weight, ...decision } = ours.value! // eslint-disable-line @typescript-eslint/no-unused-vars -- the rest is the decision
+  const { site, source, trust, weight, ...decision } = ownManualEntry.value! // eslint-disable-line @typescript-eslint/no-unused-vars -- the rest is the decision
   await save({ act: 'withdraw', value: id })
-  toast(t('intel.withdrawn'), () =>
-    save({ ...decision, act: decision.benign ? 'dismiss' : decision.confidence ? 'add' : 'tag', value }),
-  )
-  if (d.value?.voices.length === 1) emit('close')
+  toast(t('intel.withdrawn'), () => save({ ...decision, act: restoringActOf(decision), value }))
+  if (indicator.value?.voices.length === 1) emit('close')
   else await reload()
 }
 </script>
@@ -75,9 +85,9 @@ async function withdraw() {
   <ContentSection>
     <p class="spread second">
       <span class="inline wrap">
-        {{ d && kindOf(d) }}
-        <span v-for="tag in d?.tags" :key="tag" class="tag clip">{{ tag }}</span>
-        <span v-if="d?.tlp" class="tag">{{ d.tlp.toUpperCase() }}</span>
+        {{ indicator && kindOf(indicator) }}
+        <span v-for="tag in indicator?.tags" :key="tag" class="tag clip">{{ tag }}</span>
+        <span v-if="indicator?.tlp" class="tag">{{ indicator.tlp.toUpperCase() }}</span>
       </span>
       <span class="inline tools">
         <span class="note">{{ place }}</span>
@@ -91,58 +101,68 @@ async function withdraw() {
       </span>
     </p>
     <h2 class="title">{{ value }}</h2>
-    <template v-if="d">
+    <template v-if="indicator">
       <p class="second verdict">
-        <b v-if="first" class="bad">
+        <b v-if="firstSeen" class="bad">
           {{
-            t(days > 0 ? 'intel.first_days' : 'intel.first_at', {
-              n: days,
-              at: formatMinute(first),
-              sites: formatNames(d.sightings!.map((s) => nameOf(s.site!))),
+            t(daysSinceFirstSeen > 0 ? 'intel.first_days' : 'intel.first_at', {
+              n: daysSinceFirstSeen,
+              at: formatMinute(firstSeen),
+              sites: formatNames(indicator.sightings!.map((s) => nameOf(s.site!))),
             })
           }}
         </b>
         <template v-else>{{ t('intel.unseen') }}</template>
-        {{ t(`intel.means.${d.state}`, { why: d.why }) }}
-        <template v-if="d.alert_only">{{ t('sharing.alert_only') }}</template>
+        {{ t(`intel.means.${indicator.state}`, { why: indicator.why }) }}
+        <template v-if="indicator.alert_only">{{ t('sharing.alert_only') }}</template>
       </p>
       <p class="inline wrap">
-        <RouterLink v-if="d.search" class="button main" :to="search">{{ t('intel.traffic') }}</RouterLink>
+        <RouterLink v-if="indicator.search" class="button main" :to="searchLink">{{ t('intel.traffic') }}</RouterLink>
         <template v-if="hasRight('triage')">
-          <button v-if="d.state !== 'dismissed'" class="button" @click="deciding = { act: 'dismiss', value: id }">
+          <button
+            v-if="indicator.state !== 'dismissed'"
+            class="button"
+            @click="deciding = { act: 'dismiss', value: id }"
+          >
             {{ t('intel.dismiss') }}…
           </button>
-          <button class="button" @click="deciding = { act: 'tag', value: id, tags: ours?.tags }">
+          <button class="button" @click="deciding = { act: 'tag', value: id, tags: ownManualEntry?.tags }">
             {{ t('intel.tag') }}…
           </button>
-          <button v-if="ours?.confidence && !ours.benign && ours.tlp !== 'tlp:red'" class="button" @click="run(report)">
+          <button
+            v-if="ownManualEntry?.confidence && !ownManualEntry.benign && ownManualEntry.tlp !== 'tlp:red'"
+            class="button"
+            @click="run(shareIndicator)"
+          >
             {{ t('sharing.share') }}
           </button>
-          <button v-if="ours" class="button" @click="run(withdraw)">{{ t('intel.withdraw') }}</button>
+          <button v-if="ownManualEntry" class="button" @click="run(withdraw)">{{ t('intel.withdraw') }}</button>
         </template>
       </p>
     </template>
     <ErrorMessage :text="error || loadError" />
   </ContentSection>
-  <div v-if="d" class="rest">
+  <div v-if="indicator" class="rest">
     <ContentSection>
       <div class="inline">
         <h2 class="region">{{ t('intel.field.confidence') }}</h2>
-        <b class="title">{{ d.confidence ?? 0 }}</b>
+        <b class="title">{{ indicator.confidence ?? 0 }}</b>
         <span class="note grow">
-          {{ t(`intel.grade.${d.grade}`) }}{{ t('intel.comma')
-          }}{{ t(d.disputed ? 'intel.view.disputed' : 'intel.weighed') }}
+          {{ t(`intel.grade.${indicator.grade}`) }}{{ t('intel.comma')
+          }}{{ t(indicator.disputed ? 'intel.view.disputed' : 'intel.weighed') }}
         </span>
-        <button class="link" :aria-expanded="explained" @click="explained = !explained">{{ t('intel.how') }}</button>
+        <button class="link" :aria-expanded="showWeights" @click="showWeights = !showWeights">
+          {{ t('intel.how') }}
+        </button>
       </div>
-      <p v-if="explained" class="second">{{ t('intel.how_text') }}</p>
-      <div v-for="v in d.voices" :key="v.site + v.source" class="voice">
+      <p v-if="showWeights" class="second">{{ t('intel.how_text') }}</p>
+      <div v-for="v in indicator.voices" :key="v.site + v.source" class="voice">
         <div>
           {{ sourceName(v.site, v.source) }}
           <span v-if="v.benign" class="tag">{{ t('intel.harmless') }}</span>
           <p class="note">
             {{
-              explained
+              showWeights
                 ? t('intel.weight', { said: v.confidence ?? 0, trust: v.trust, weight: v.weight })
                 : v.description || v.name
             }}
@@ -153,8 +173,13 @@ async function withdraw() {
         <span class="note number">{{ formatMinute(v.seen!) }}</span>
       </div>
     </ContentSection>
-    <Trail :d />
-    <Blocked v-for="block in d.blocks?.slice(0, 3)" :key="Object.values(block).join()" :block :seen="d.sightings" />
+    <Trail :d="indicator" />
+    <Blocked
+      v-for="block in indicator.blocks?.slice(0, 3)"
+      :key="Object.values(block).join()"
+      :block
+      :seen="indicator.sightings"
+    />
     <ContentSection v-if="groups?.length" :title="t('intel.alerts')" :note="t('assets.day', { n: groups.length })">
       <template #end>
         <RouterLink :to="{ path: '/alerts', query: { q: value.slice(0, 200) } }">{{ t('intel.view.all') }}</RouterLink>
@@ -170,20 +195,22 @@ async function withdraw() {
       <ul class="facts">
         <li>
           <span class="second">{{ t('intel.field.type') }}</span>
-          {{ t(`intel.type.${d.type}`) }}
+          {{ t(`intel.type.${indicator.type}`) }}
         </li>
         <li v-for="name in ['stage', 'family', 'actor', 'platform'] as const" :key="name">
           <span class="second">{{ t(`intel.field.${name}`) }}</span>
-          {{ d[name] || '—' }}
+          {{ indicator[name] || '—' }}
         </li>
         <li>
           <span class="second">{{ t('intel.expires') }}</span>
-          {{ expiry(d) }}
+          {{ expiry(indicator) }}
         </li>
-        <li v-if="d.kin" class="wide">
+        <li v-if="indicator.kin" class="wide">
           <span class="second">{{ t('intel.kin') }}</span>
           <span class="inline wrap">
-            <RouterLink v-for="other in d.kin" :key="other" :to="toEntry(other)">{{ valueOf(other) }}</RouterLink>
+            <RouterLink v-for="other in indicator.kin" :key="other" :to="toEntry(other)">
+              {{ valueOf(other) }}
+            </RouterLink>
           </span>
         </li>
       </ul>

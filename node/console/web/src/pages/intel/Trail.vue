@@ -11,25 +11,26 @@ import { formatCount, formatNames } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
 /** The sightings of an indicator, in order. They are evenly spaced, because a gap of a month may be next to one of a minute. */
-const { d } = defineProps<{ d: IndicatorDetails }>()
+const { d: indicator } = defineProps<{ d: IndicatorDetails }>()
 const { t } = useI18n()
 const { codes } = useScope()
 const asTable = ref(false)
-const seen = computed(() => d.sightings ?? [])
-const unsearched = computed(() => codes.value.filter((code) => !d.hunted?.includes(code)).map(nameOf))
-const stops = computed(() => {
-  const list = seen.value
+const sightings = computed(() => indicator.sightings ?? [])
+const unsearched = computed(() => codes.value.filter((code) => !indicator.hunted?.includes(code)).map(nameOf))
+const timeline = computed(() => {
+  const list = sightings.value
     .slice(0, 4)
     .map((s, i) => ({ label: nameOf(s.site!), at: Date.parse(s.first), sort: i ? '' : 'first' }))
-  const last = Math.max(...seen.value.map((s) => Date.parse(s.last)))
+  const last = Math.max(...sightings.value.map((s) => Date.parse(s.last)))
   if (last - list.at(-1)!.at > 60_000) list.push({ label: t('intel.latest'), at: last, sort: '' })
-  if (d.blocks) list.push({ label: t('intel.block.issued'), at: Date.parse(d.blocks[0]!.issued), sort: 'block' })
+  if (indicator.blocks)
+    list.push({ label: t('intel.block.issued'), at: Date.parse(indicator.blocks[0]!.issued), sort: 'block' })
   return list.sort((a, b) => a.at - b.at)
 })
 const totals = computed(() => ({
-  n: seen.value.length,
-  hits: formatCount(sum(seen.value.map((s) => s.hits))),
-  stored: formatCount(sum(seen.value.map((s) => s.stored))),
+  n: sightings.value.length,
+  hits: formatCount(sum(sightings.value.map((s) => s.hits))),
+  stored: formatCount(sum(sightings.value.map((s) => s.stored))),
 }))
 const columns = computed(() => [
   t('intel.site'),
@@ -41,25 +42,25 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <ContentSection class="trail" :title="t('intel.trail')" :note="seen.length ? t('intel.trail_note', totals) : ''">
-    <template v-if="seen.length" #end>
+  <ContentSection class="trail" :title="t('intel.trail')" :note="sightings.length ? t('intel.trail_note', totals) : ''">
+    <template v-if="sightings.length" #end>
       <button class="link" :aria-pressed="asTable" @click="asTable = !asTable">{{ t('intel.as_table') }}</button>
     </template>
-    <DataTable v-if="asTable" v-slot="{ row: s }" :columns :rows="seen" row-key="site">
+    <DataTable v-if="asTable" v-slot="{ row: s }" :columns :rows="sightings" row-key="site">
       <td>{{ nameOf(s.site!) }}</td>
       <td>{{ formatMinute(s.first) }}</td>
       <td>{{ formatMinute(s.last) }}</td>
       <td class="number">{{ formatCount(s.stored) }}</td>
       <td class="number">{{ formatCount(s.hits) }}</td>
     </DataTable>
-    <ol v-else-if="seen.length">
-      <li v-for="(s, i) in stops" :key="i" :class="s.sort">
+    <ol v-else-if="sightings.length">
+      <li v-for="(s, i) in timeline" :key="i" :class="s.sort">
         {{ s.label }}
         <i aria-hidden="true" />
         <span class="note">{{ formatMinute(s.at) }}</span>
       </li>
     </ol>
-    <p v-if="!d.search" class="note">{{ t('intel.unhuntable') }}</p>
+    <p v-if="!indicator.search" class="note">{{ t('intel.unhuntable') }}</p>
     <p v-else-if="unsearched.length" class="note warn">
       {{ t('intel.unsearched', { sites: formatNames(unsearched) }) }}
     </p>

@@ -24,6 +24,7 @@ export const types = [
 
 export const decide = (body: Schemas['IntelDecision']) => unwrap(client.POST('/api/v1/intel', { body }))
 export const toEntry = (key: string) => ({ path: '/intel', query: { key } })
+/** Returns an indicator's value: its key without the prefix that names its kind. */
 export const valueOf = (key: string) => key.replace(/^\w+:(port:)?/, '')
 export const trimmed = (texts: string[] = []) => texts.map((text) => text.trim()).filter(Boolean)
 export const share = (body: Schemas['IntelShare']) => unwrap(client.POST('/api/v1/intel/shared', { body }))
@@ -35,18 +36,23 @@ export function sourceName(site: string, name: string): string {
 }
 
 export function kindOf({ kind = '' }: Pick<Entry, 'kind'>): string {
-  const word = `intel.kind.${kind.replace(':', '_')}`
-  return te(word) ? t(word) : kind.toUpperCase()
+  const translationKey = `intel.kind.${kind.replace(':', '_')}`
+  return te(translationKey) ? t(translationKey) : kind.toUpperCase()
 }
 
 /** Summarizes an indicator in a few words. */
-export const summaryOf = (e: Entry) =>
-  [...new Set([e.name || e.description, e.family, !(e.name && e.type === 'malware') && t(`intel.type.${e.type}`)])]
-    .filter(Boolean)
-    .join(t('intel.comma'))
+export function summaryOf(e: Entry) {
+  const isNamedMalware = e.name && e.type === 'malware'
+  const parts = [e.name || e.description, e.family, !isNamedMalware && t(`intel.type.${e.type}`)]
+  return [...new Set(parts)].filter(Boolean).join(t('intel.comma'))
+}
 
 export const daysLeft = (e: Entry) => (e.expires ? (Date.parse(e.expires) - serverTime()) / day : Infinity)
 
 /** Formats the expiry date, without the year when that is unambiguous. */
-export const expiry = (e: Entry) =>
-  e.expires ? toBeijingTime(e.expires).slice(Math.abs(daysLeft(e)) < 183 ? 5 : 0, 10) : t('intel.never')
+export function expiry(e: Entry) {
+  if (!e.expires) return t('intel.never')
+  const date = toBeijingTime(e.expires).slice(0, 10)
+  const isWithinHalfYear = Math.abs(daysLeft(e)) < 183
+  return isWithinHalfYear ? date.slice('YYYY-'.length) : date
+}

@@ -8,6 +8,7 @@ import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import Choice from '../../parts/Choice.vue'
 import { fromBeijing } from './people'
 
+/** Exports a site's audit log for a day, a month or any range of days. */
 const { day, site } = defineProps<{ day: string; site: string }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
@@ -19,7 +20,7 @@ const spans = computed(() =>
 const formats = computed(() => (['csv', 'fsx'] as const).map((value) => ({ value, label: t(`audit.format.${value}`) })))
 const form = reactive({ open: false, first: '', last: '', why: '' })
 
-const begin = () =>
+const openForm = () =>
   Object.assign(form, { open: true, first: { day, month: `${day.slice(0, 8)}01`, other: '' }[span.value], last: day })
 const save = () =>
   run(async () => {
@@ -42,7 +43,7 @@ const save = () =>
     <p class="head acts">
       <Choice v-model="span" :options="spans" :label="t('audit.time')" />
       <Choice v-model="format" :options="formats" :label="t('requests.field.format')" />
-      <button class="button small main end" @click="begin">
+      <button class="button small main end" @click="openForm">
         <Download class="icon" aria-hidden="true" />
         {{ t('audit.export') }}…
       </button>

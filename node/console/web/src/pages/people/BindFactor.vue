@@ -14,19 +14,19 @@ import { makePasskey, passkeysWork } from './passkey'
 const emit = defineEmits<{ bound: [codes: string[]] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
-const way = ref<Way>('code')
-const national = ref(false)
-const shown = ref(false)
+const factorType = ref<Way>('code')
+const useSm3 = ref(false)
+const showSecret = ref(false)
 const code = ref('')
 
-const kind = computed(() => (national.value ? 'totp-sm3' : 'totp'))
+const kind = computed(() => (useSm3.value ? 'totp-sm3' : 'totp'))
 const { data: offer, error: offerError } = useLoad(
   (o) => unwrap(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: kind.value } })),
   {
     watch: () => kind.value,
   },
 )
-const square = computed(() => {
+const qrCode = computed(() => {
   const qr = qrcode(0, 'L')
   qr.addData(offer.value?.url ?? '')
   qr.make()
@@ -51,7 +51,7 @@ const binders = {
 }
 async function bind() {
   await run(async () => {
-    emit('bound', (await binders[way.value]()).codes)
+    emit('bound', (await binders[factorType.value]()).codes)
     await refreshSession()
   })
   code.value = ''
@@ -60,27 +60,29 @@ async function bind() {
 
 <template>
   <div class="bind">
-    <FactorTabs v-model="way" @update:model-value="error = ''" />
-    <div v-if="way === 'code' && offer" class="scan">
-      <svg :viewBox="`-3 -3 ${square.size + 6} ${square.size + 6}`" role="img" :aria-label="t('welcome.square')">
-        <path :d="square.path" />
+    <FactorTabs v-model="factorType" @update:model-value="error = ''" />
+    <div v-if="factorType === 'code' && offer" class="scan">
+      <svg :viewBox="`-3 -3 ${qrCode.size + 6} ${qrCode.size + 6}`" role="img" :aria-label="t('welcome.square')">
+        <path :d="qrCode.path" />
       </svg>
       <div>
         <p>{{ t('welcome.help.code') }}</p>
         <CodeInput v-model="code" class="small" :label="t('login.second.code')" :invalid="!!error" @whole="bind" />
-        <code v-if="shown" class="secret">{{ offer.secret }}</code>
-        <button v-else type="button" class="link" @click="shown = true">{{ t('welcome.cannot_scan') }}</button>
+        <code v-if="showSecret" class="secret">{{ offer.secret }}</code>
+        <button v-else type="button" class="link" @click="showSecret = true">{{ t('welcome.cannot_scan') }}</button>
         <label class="inline note">
-          <input v-model="national" type="checkbox" />
+          <input v-model="useSm3" type="checkbox" />
           {{ t('welcome.sm3') }}
         </label>
       </div>
     </div>
-    <p v-else-if="way === 'passkey' && !passkeysWork" class="second">{{ t('login.no_passkeys') }}</p>
-    <template v-else-if="way !== 'code'">
-      <p>{{ t(`welcome.help.${way}`) }}</p>
+    <p v-else-if="factorType === 'passkey' && !passkeysWork" class="second">{{ t('login.no_passkeys') }}</p>
+    <template v-else-if="factorType !== 'code'">
+      <p>{{ t(`welcome.help.${factorType}`) }}</p>
       <p>
-        <button type="button" class="button main" :disabled="busy" @click="bind">{{ t(`welcome.bind.${way}`) }}</button>
+        <button type="button" class="button main" :disabled="busy" @click="bind">
+          {{ t(`welcome.bind.${factorType}`) }}
+        </button>
       </p>
     </template>
     <ErrorMessage :text="error || offerError" />

@@ -20,15 +20,17 @@ const {
 watch(proof, () => emit('checked')) // otherwise more entries could appear verified than written
 
 const linksShown = 22
-const anchored = computed(() => Math.min(own.written, (own.top ? proof.value?.lines : own.receipt?.through) ?? 0))
-const links = computed(() =>
+/** The number of entries that the parent has signed a receipt for or, at the top site, that have been verified. */
+const anchoredCount = computed(() => Math.min(own.written, (own.top ? proof.value?.lines : own.receipt?.through) ?? 0))
+const newestEntryNumbers = computed(() =>
   Array.from({ length: Math.min(linksShown, own.written) }, (_, i) => own.written - i).reverse(),
 )
 const disputed = computed(() => below.filter((c) => c.disputed).map((c) => c.name))
 const verdict = computed(() => {
   const p = proof.value
   if (!p) return t('audit.checking')
-  return t(!p.holds ? 'audit.broken' : p.given_up ? 'audit.gaps' : 'audit.holds', {
+  const intactKey = p.given_up ? 'audit.gaps' : 'audit.holds'
+  return t(p.holds ? intactKey : 'audit.broken', {
     n: formatCount(p.lines),
     gone: formatCount(p.given_up),
     fault: p.fault,
@@ -46,7 +48,9 @@ const verdict = computed(() => {
     </header>
     <ErrorMessage v-if="error" :text="error" />
     <p v-else class="lead" :class="{ bad: proof && !proof.holds }" role="status">{{ verdict }}</p>
-    <p class="links" aria-hidden="true"><i v-for="n in links" :key="n" :class="{ filled: n <= anchored }" /></p>
+    <p class="links" aria-hidden="true">
+      <i v-for="n in newestEntryNumbers" :key="n" :class="{ filled: n <= anchoredCount }" />
+    </p>
     <dl class="facts">
       <dt>{{ t('audit.written') }}</dt>
       <dd>
@@ -70,8 +74,8 @@ const verdict = computed(() => {
     </dl>
     <p class="note">
       {{
-        t(own.top ? 'audit.top' : own.written > anchored ? 'audit.unsigned' : 'audit.signed', {
-          n: formatCount(own.written - anchored),
+        t(own.top ? 'audit.top' : own.written > anchoredCount ? 'audit.unsigned' : 'audit.signed', {
+          n: formatCount(own.written - anchoredCount),
         })
       }}
     </p>

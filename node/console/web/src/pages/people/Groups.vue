@@ -9,6 +9,7 @@ import { hasRight } from '../../session'
 import { displayName, filed, listOf, exclusiveRoles, rolesOf, type User } from './people'
 import Ticks from './Ticks.vue'
 
+/** The user groups with their roles and members, and the dialogs that edit and remove them. */
 const { users } = defineProps<{ groups: Schemas['Group'][]; users: User[]; roles: string[] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()

@@ -11,6 +11,10 @@ import Ticks from './Ticks.vue'
 
 type Rules = Schemas['RoleList']['rules']
 
+/**
+ * The site's rules for passwords, lockouts and sessions, and the actions that a second person must approve
+ * (`second`).
+ */
 defineProps<{ list: Schemas['RoleList'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()

@@ -6,6 +6,7 @@ import { useAction } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { refreshSession, session } from '../../session'
 
+/** The form in which users set their own password. */
 const emit = defineEmits<{ set: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()

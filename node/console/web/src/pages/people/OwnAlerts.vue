@@ -10,6 +10,7 @@ import { formatTime, formatCount, formatNames } from '../../words/format'
 const { t, locale } = useI18n()
 const { own, error, busy, search, pageNumber, showNextPage, showPreviousPage } = useOwnAlerts()
 
+/** A single address is shown without its /32 or /128. */
 const networks = computed(() => own.value?.networks.map((n) => n.replace(/^([\d.]+)\/32$|\/128$/, '$1')) ?? [])
 const emptyText = computed(() => {
   if (!networks.value.length) return t('me.no_networks')

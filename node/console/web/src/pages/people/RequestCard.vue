@@ -22,40 +22,42 @@ const { run, busy, error } = useAction()
 const params = { path: { number: request.number } }
 const { data } = useLoad((o) => unwrap(client.GET('/api/v1/requests/{number}', { ...o, params })))
 const call = computed(() => data.value?.call)
-const mine = computed(() => request.asked.number === session.me?.number)
-const asking = ref<'decline' | 'explain'>()
+const isOwnRequest = computed(() => request.asked.number === session.me?.number)
+const pendingAction = ref<'decline' | 'explain'>()
 const text = ref('')
 const secret = ref('')
 
-async function step(action: () => Promise<unknown>) {
+async function runStep(action: () => Promise<unknown>) {
   emit('moved', request.number) // so that this card stays when the request is no longer open
-  if (await run(action)) asking.value = undefined
+  if (await run(action)) pendingAction.value = undefined
   emit('moved', request.number)
 }
-const move = (verb: 'agree' | 'decline' | 'explain' | 'withdraw') =>
-  step(() =>
-    unwrap(client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text: asking.value && text.value } })),
+const sendDecision = (verb: 'agree' | 'decline' | 'explain' | 'withdraw') =>
+  runStep(() =>
+    unwrap(
+      client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text: pendingAction.value && text.value } }),
+    ),
   )
-const carryOut = () => step(async () => (secret.value = await fetchAnswer(call.value!)))
+const carryOut = () => runStep(async () => (secret.value = await fetchAnswer(call.value!)))
 
 const signatures = computed(() => {
   const { asked, decided, state } = request
-  const signed = (by: Schemas['Signature']) => ({
+  const describeSignature = (by: Schemas['Signature']) => ({
     who: by.number ? by.name : t('audit.operator'),
     office: rolesOf(by.roles),
     when: formatTime(by.at),
   })
-  const awaited = {
-    who: hasRight('roles') && !mine.value ? t('requests.you') : '',
+  const awaitedApprover = {
+    who: hasRight('roles') && !isOwnRequest.value ? t('requests.you') : '',
     office: rolesOf(['security']),
     when: state === 'waiting' ? t('requests.waited', { time: formatAge(asked.at, now.value) }) : '',
   }
   const marks: Record<string, string> = { agreed: 'now', done: 'signed', failed: 'no' }
   return [
-    { step: 'ask', mark: 'signed', ...signed(asked) },
+    { step: 'ask', mark: 'signed', ...describeSignature(asked) },
     decided
-      ? { step: 'agree', mark: state === 'declined' ? 'no' : 'signed', ...signed(decided) }
-      : { step: 'agree', mark: state === 'waiting' ? 'now' : '', ...awaited },
+      ? { step: 'agree', mark: state === 'declined' ? 'no' : 'signed', ...describeSignature(decided) }
+      : { step: 'agree', mark: state === 'waiting' ? 'now' : '', ...awaitedApprover },
     {
       step: 'effect',
       mark: marks[state],
@@ -93,25 +95,25 @@ const signatures = computed(() => {
       </template>
     </dl>
   </div>
-  <p v-if="mine && (request.state === 'waiting' || request.state === 'agreed')" class="acts">
-    <button v-if="request.state === 'waiting'" class="button" @click="asking = 'explain'">
+  <p v-if="isOwnRequest && (request.state === 'waiting' || request.state === 'agreed')" class="acts">
+    <button v-if="request.state === 'waiting'" class="button" @click="pendingAction = 'explain'">
       {{ t('requests.explain') }}…
     </button>
     <button v-else-if="call && whole(call)" class="button main" :disabled="busy" @click="carryOut">
       {{ t('requests.carry_out') }}
     </button>
     <span v-else class="second">{{ t('requests.again') }}</span>
-    <button class="button" :disabled="busy" @click="move('withdraw')">{{ t('requests.withdraw') }}</button>
+    <button class="button" :disabled="busy" @click="sendDecision('withdraw')">{{ t('requests.withdraw') }}</button>
   </p>
   <p v-else-if="call && request.state === 'waiting' && hasRight('roles')" class="acts">
-    <button class="button main" :disabled="busy" @click="move('agree')">
+    <button class="button main" :disabled="busy" @click="sendDecision('agree')">
       <Check class="icon" aria-hidden="true" />
       {{ t('requests.agree') }}
     </button>
-    <button class="button" @click="asking = 'decline'">{{ t('requests.decline') }}…</button>
+    <button class="button" @click="pendingAction = 'decline'">{{ t('requests.decline') }}…</button>
   </p>
   <Secret v-if="secret" :title="t('requests.secret')" :lines="[secret]" />
-  <ErrorMessage :text="asking ? '' : error || (request.remark ?? '')" />
+  <ErrorMessage :text="pendingAction ? '' : error || (request.remark ?? '')" />
   <ol>
     <li v-for="s in signatures" :key="s.step" class="head">
       <i :class="s.mark">
@@ -125,12 +127,12 @@ const signatures = computed(() => {
   </ol>
   <p class="note">{{ t('requests.rule') }}</p>
   <ConfirmDialog
-    v-if="asking"
-    :title="t(`requests.${asking}`)"
-    :verb="t(`requests.${asking}`)"
+    v-if="pendingAction"
+    :title="t(`requests.${pendingAction}`)"
+    :verb="t(`requests.${pendingAction}`)"
     :error="error"
-    @yes="move(asking)"
-    @no="asking = undefined"
+    @yes="sendDecision(pendingAction)"
+    @no="pendingAction = undefined"
   >
     <label class="labelled">
       {{ t('users.why') }}

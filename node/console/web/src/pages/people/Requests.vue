@@ -17,16 +17,17 @@ const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/reques
 const chosen = useParam('request')
 
 const all = computed(() => data.value ?? [])
-const mine = (r: { asked: { number: number } }) => r.asked.number === session.me?.number
-const open = computed(() =>
+const isOwnRequest = (r: { asked: { number: number } }) => r.asked.number === session.me?.number
+const actionable = computed(() =>
   all.value.filter(
-    (r) => (r.state === 'waiting' && (mine(r) || hasRight('roles'))) || (r.state === 'agreed' && mine(r)),
+    (r) =>
+      (r.state === 'waiting' && (isOwnRequest(r) || hasRight('roles'))) || (r.state === 'agreed' && isOwnRequest(r)),
   ),
 )
-const shown = computed(() => all.value.find((r) => String(r.number) === chosen.value) ?? open.value.at(-1))
-const listed = computed(() => all.value.filter((r, i) => i < 8 || open.value.includes(r)))
+const shown = computed(() => all.value.find((r) => String(r.number) === chosen.value) ?? actionable.value.at(-1))
+const listed = computed(() => all.value.filter((r, i) => i < 8 || actionable.value.includes(r)))
 
-async function moved(number: number) {
+async function showChangedRequest(number: number) {
   chosen.value = String(number)
   emit('changed')
   await reload()
@@ -37,11 +38,11 @@ async function moved(number: number) {
   <section v-if="shown || hasRight('roles')" class="block">
     <header class="head">
       <h2 class="region">
-        {{ t(hasRight('roles') && !(shown && mine(shown)) ? 'requests.for_you' : 'requests.for_another') }}
+        {{ t(hasRight('roles') && !(shown && isOwnRequest(shown)) ? 'requests.for_you' : 'requests.for_another') }}
       </h2>
-      <span class="note">{{ t('requests.count', { n: open.length }) }}</span>
+      <span class="note">{{ t('requests.count', { n: actionable.length }) }}</span>
     </header>
-    <RequestCard v-if="shown" :key="shown.number" :request="shown" @moved="moved" />
+    <RequestCard v-if="shown" :key="shown.number" :request="shown" @moved="showChangedRequest" />
     <p v-else class="second">{{ t('requests.none') }}</p>
     <ErrorMessage :text="error" />
   </section>

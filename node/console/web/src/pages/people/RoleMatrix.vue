@@ -9,7 +9,8 @@ import { exclusiveRoles } from './people'
 /** The rights of each built-in role, as the node defines them. A right to read shares its row with the right to change. */
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
 const { t } = useI18n()
-const reading: Record<string, string> = { users: 'people', issue: 'policies', triage: 'alerts', sites: 'look' }
+const readRightOf: Record<string, string> = { users: 'people', issue: 'policies', triage: 'alerts', sites: 'look' }
+/** The name of each right in `rules.second`, the list of actions that a second person must approve. */
 const approvalClasses: Record<string, string> = {
   users: 'users',
   issue: 'policies',
@@ -18,14 +19,18 @@ const approvalClasses: Record<string, string> = {
   raw: 'raw',
 }
 const roles = computed(() => list.roles.filter((r) => !r.custom))
-const rows = computed(() => list.rights.filter((r) => !Object.values(reading).includes(r)))
+const rows = computed(() => list.rights.filter((r) => !Object.values(readRightOf).includes(r)))
 
-function cell(right: string, held: string[]) {
-  const two =
+/**
+ * Returns a role's access to a right: alone ("may"), with approval ("two"), as the approver ("agrees"), read-only
+ * ("reads") or none ("not").
+ */
+function accessOf(right: string, heldRights: string[]) {
+  const needsApproval =
     right === 'roles' ? list.rules.second.length > 0 : list.rules.second.includes(approvalClasses[right] ?? '')
-  if (held.includes(right)) return two ? 'two' : 'may'
-  if (two && held.includes('roles')) return 'agrees'
-  return held.includes(reading[right] ?? '') ? 'reads' : 'not'
+  if (heldRights.includes(right)) return needsApproval ? 'two' : 'may'
+  if (needsApproval && heldRights.includes('roles')) return 'agrees'
+  return heldRights.includes(readRightOf[right] ?? '') ? 'reads' : 'not'
 }
 </script>
 
@@ -56,10 +61,10 @@ function cell(right: string, held: string[]) {
       <tr v-for="right in rows" :key="right">
         <th scope="row">{{ translateValue('users.right', right) }}</th>
         <td v-for="{ role, rights } in roles" :key="role" :class="{ tint: exclusiveRoles.includes(role) }">
-          <i v-if="cell(right, rights) === 'may'" class="is-may" role="img" :aria-label="t('users.cell.may')">
+          <i v-if="accessOf(right, rights) === 'may'" class="is-may" role="img" :aria-label="t('users.cell.may')">
             <Check aria-hidden="true" />
           </i>
-          <i v-else :class="`is-${cell(right, rights)}`">{{ t(`users.cell.${cell(right, rights)}`) }}</i>
+          <i v-else :class="`is-${accessOf(right, rights)}`">{{ t(`users.cell.${accessOf(right, rights)}`) }}</i>
         </td>
       </tr>
     </tbody>

@@ -19,7 +19,7 @@ const { run, error } = useAction()
 const { data: tokens, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/tokens', o)))
 const form = ref<{ name: string; rights: string[]; days: number; request?: string }>()
 
-const make = () =>
+const createToken = () =>
   run(async () => {
     const { token, certificate } = await unwrap(client.POST('/api/v1/me/tokens', { body: form.value! }))
     if (token) emit('made', token)
@@ -27,7 +27,7 @@ const make = () =>
     form.value = undefined
     await reload()
   })
-const end = (id: string) =>
+const revokeToken = (id: string) =>
   run(() => unwrap(client.DELETE('/api/v1/me/tokens/{id}', { params: { path: { id } } })).then(reload))
 </script>
 
@@ -45,7 +45,7 @@ const end = (id: string) =>
     <td class="second">{{ listOf(token.rights.map((r) => translateValue('users.right', r))) }}</td>
     <td class="second">{{ t('users.ends', { at: formatTime(token.until) }) }}</td>
     <td class="number">
-      <button class="button small" @click="end(token.id)">{{ t('me.end') }}</button>
+      <button class="button small" @click="revokeToken(token.id)">{{ t('me.end') }}</button>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('me.no_tokens') }}</p>
@@ -54,7 +54,7 @@ const end = (id: string) =>
     :title="t('me.make_token')"
     :verb="t('me.make_token')"
     :error="error"
-    @yes="make"
+    @yes="createToken"
     @no="form = undefined"
   >
     <label class="labelled">

@@ -13,7 +13,7 @@ const { user } = defineProps<{ user?: User; roles: string[]; groups: string[] }>
 const emit = defineEmits<{ done: [made?: Schemas['FirstPassword']] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
-const before = {
+const initial = {
   name: user?.name ?? '',
   full: user?.full ?? '',
   unit: user?.unit ?? '',
@@ -22,15 +22,15 @@ const before = {
   groups: user?.groups ?? [],
   until: user?.until ? toBeijingTime(user.until).slice(0, 16) : '',
 }
-const form = reactive({ ...before })
-const never = '0001-01-01T00:00:00Z'
+const form = reactive({ ...initial })
+const noExpiry = '0001-01-01T00:00:00Z'
 
 const save = () =>
   run(async () => {
-    const body: Partial<typeof before> = Object.fromEntries(
-      Object.entries(form).filter(([name, value]) => String(value) !== String(before[name as keyof typeof before])),
+    const body: Partial<typeof initial> = Object.fromEntries(
+      Object.entries(form).filter(([name, value]) => String(value) !== String(initial[name as keyof typeof initial])),
     )
-    if ('until' in body) body.until = form.until ? fromBeijing(form.until) : never
+    if ('until' in body) body.until = form.until ? fromBeijing(form.until) : noExpiry
     if (!user)
       return emit(
         'done',

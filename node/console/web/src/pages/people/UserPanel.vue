@@ -19,10 +19,10 @@ const params = { path: { number: user.number } }
 const { data: sessions } = useLoad((o) => unwrap(client.GET('/api/v1/users/{number}/sessions', { ...o, params })), {
   watch: () => user.sessions,
 })
-const asking = ref<'reset' | 'stop'>()
+const pendingAction = ref<'reset' | 'stop'>()
 const why = ref('')
 
-const watches = computed(() => user.roles.some((r) => r === 'security' || r === 'auditor'))
+const hasOversightRole = computed(() => user.roles.some((r) => r === 'security' || r === 'auditor'))
 const facts = computed(() =>
   Object.entries({
     'users.name': user.name,
@@ -42,9 +42,9 @@ const calls = {
   resume: () => unwrap(client.PATCH('/api/v1/users/{number}', { params, body: { stopped: '' } })),
   reset: async () => emit('changed', await unwrap(client.POST('/api/v1/users/{number}/reset', { params }))),
 }
-async function act(verb: keyof typeof calls) {
+async function performAction(verb: keyof typeof calls) {
   const showToast = () => toast(t(`users.did.${verb}`, { name: displayName(user) }))
-  if (await run(() => calls[verb]().then(showToast, filed))) asking.value = undefined
+  if (await run(() => calls[verb]().then(showToast, filed))) pendingAction.value = undefined
   emit('changed')
 }
 </script>
@@ -64,29 +64,33 @@ async function act(verb: keyof typeof calls) {
       </template>
     </dl>
     <p v-if="hasRight('users')" class="acts">
-      <span v-if="watches" class="note">{{ t('users.by_operator') }}</span>
+      <span v-if="hasOversightRole" class="note">{{ t('users.by_operator') }}</span>
       <template v-else>
-        <button v-if="user.unused || (user.locked && !past(user.locked))" class="button main" @click="act('unlock')">
+        <button
+          v-if="user.unused || (user.locked && !past(user.locked))"
+          class="button main"
+          @click="performAction('unlock')"
+        >
           {{ t('users.unlock') }}
         </button>
-        <button v-if="user.sessions" class="button" @click="act('out')">{{ t('users.out') }}</button>
+        <button v-if="user.sessions" class="button" @click="performAction('out')">{{ t('users.out') }}</button>
         <button class="button" @click="emit('edit')">{{ t('users.change') }}</button>
-        <button class="button" @click="asking = 'reset'">{{ t('users.reset') }}…</button>
-        <button v-if="user.stopped" class="button" @click="act('resume')">{{ t('users.resume') }}</button>
-        <button v-else class="button danger" @click="asking = 'stop'">{{ t('users.stop') }}…</button>
+        <button class="button" @click="pendingAction = 'reset'">{{ t('users.reset') }}…</button>
+        <button v-if="user.stopped" class="button" @click="performAction('resume')">{{ t('users.resume') }}</button>
+        <button v-else class="button danger" @click="pendingAction = 'stop'">{{ t('users.stop') }}…</button>
       </template>
     </p>
     <ConfirmDialog
-      v-if="asking"
-      :title="t(`users.${asking}_ask`, { name: displayName(user) })"
-      :then="[t('users.sessions_end'), t(`users.${asking}_then`)]"
-      :verb="t(`users.${asking}`)"
+      v-if="pendingAction"
+      :title="t(`users.${pendingAction}_ask`, { name: displayName(user) })"
+      :then="[t('users.sessions_end'), t(`users.${pendingAction}_then`)]"
+      :verb="t(`users.${pendingAction}`)"
       :error="error"
       danger
-      @yes="act(asking)"
-      @no="asking = undefined"
+      @yes="performAction(pendingAction)"
+      @no="pendingAction = undefined"
     >
-      <label v-if="asking === 'stop'" class="labelled">
+      <label v-if="pendingAction === 'stop'" class="labelled">
         {{ t('users.why') }}
         <input v-model="why" maxlength="200" required />
       </label>

@@ -17,16 +17,16 @@ const { t } = useI18n()
 const { run, error } = useAction()
 const { data: admissions, reload } = useLoad((o) => unwrap(client.GET('/api/v1/admissions', o)), { every: 10_000 })
 const form = ref<{ site: string; name: string; roles: string[]; until: string }>()
-const shift = 8 * 3_600_000
+const shiftMs = 8 * 3_600_000
 
-const begin = () =>
-  (form.value = { site: parent, name: '', roles: [], until: toBeijingTime(Date.now() + shift).slice(0, 16) })
+const openForm = () =>
+  (form.value = { site: parent, name: '', roles: [], until: toBeijingTime(Date.now() + shiftMs).slice(0, 16) })
 async function admit() {
   const body = { ...form.value!, until: fromBeijing(form.value!.until) }
   if (await run(() => unwrap(client.POST('/api/v1/admissions', { body })).catch(filed).then(reload)))
     form.value = undefined
 }
-const end = (id = '') =>
+const endAdmission = (id = '') =>
   run(() => unwrap(client.DELETE('/api/v1/admissions/{id}', { params: { path: { id } } })).then(reload))
 </script>
 
@@ -34,7 +34,7 @@ const end = (id = '') =>
   <header class="head">
     <h2 class="region">{{ t('visitors.title') }}</h2>
     <span class="note clip">{{ t('visitors.help') }}</span>
-    <button v-if="hasRight('users')" class="link end" @click="begin">{{ t('visitors.admit') }}…</button>
+    <button v-if="hasRight('users')" class="link end" @click="openForm">{{ t('visitors.admit') }}…</button>
   </header>
   <DataTable v-if="admissions?.length" v-slot="{ row: a }" :rows="admissions" row-key="id">
     <td>{{ a.name || t('visitors.whoever') }}</td>
@@ -42,7 +42,7 @@ const end = (id = '') =>
     <td class="second">{{ a.site }}</td>
     <td class="second">{{ t('users.ends', { at: formatTime(a.until) }) }}</td>
     <td class="number">
-      <button v-if="hasRight('users')" class="button small" @click="end(a.id)">{{ t('visitors.end') }}</button>
+      <button v-if="hasRight('users')" class="button small" @click="endAdmission(a.id)">{{ t('visitors.end') }}</button>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('visitors.none') }}</p>

@@ -38,13 +38,13 @@ export function fieldsOf(call: Call): [name: string, value: string][] {
 
 /** Repeats an approved call. A password or link in the response is returned; any other response is downloaded as a file. */
 export async function fetchAnswer(call: Call): Promise<string> {
-  const asking = fetch(call.target, {
+  const pendingResponse = fetch(call.target, {
     method: call.method,
     body: bytesOf(call.body),
     headers: { 'Accept-Language': language(), 'Content-Type': 'application/json' },
   })
   const answer = await unwrap(
-    asking.then(async (response) => ({
+    pendingResponse.then(async (response) => ({
       response,
       data: response,
       error: response.ok ? undefined : await response.json(),

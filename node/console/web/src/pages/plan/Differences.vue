@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { localizedWording } from '../../words/wording'
 
+/** The settings that differ between two versions of a response plan. */
 defineProps<{ title: string; changes: Schemas['PlanChange'][] }>()
 const { t } = useI18n()
 const limit = ref(6)

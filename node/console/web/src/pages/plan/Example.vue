@@ -9,12 +9,13 @@ import { formatMinute } from '../../words/time'
 import { translateServerText } from '../../words/server-text'
 import { localizedWording } from '../../words/wording'
 
+/** A form for an example incident, with the level and the deadlines that the response plan gives it (`trial`). */
 defineProps<{ outline: Schemas['PlanOutline']; trial?: Schemas['PlanTrial'] }>()
 const example = defineModel<Schemas['PlanExample']>({ required: true })
 const { t } = useI18n()
 const timeFields = ['occurred', 'verified'] as const
 const valueOf = (e: Event) => (e.target as HTMLInputElement).value
-const answer = (fact: string, e: Event) =>
+const setFact = (fact: string, e: Event) =>
   (example.value = { ...example.value, facts: { ...example.value.facts, [fact]: valueOf(e) } })
 const setTime = (moment: string, e: Event) =>
   valueOf(e) && (example.value = { ...example.value, [moment]: `${valueOf(e)}:00+08:00` })
@@ -25,7 +26,7 @@ const setTime = (moment: string, e: Event) =>
     <div class="example">
       <label v-if="outline.classes">
         <span>{{ t('plan.what') }}</span>
-        <select name="class" :value="example.facts['class']" @change="answer('class', $event)">
+        <select name="class" :value="example.facts['class']" @change="setFact('class', $event)">
           <optgroup v-for="g in outline.classes" :key="g.name.en" :label="localizedWording(g.name)">
             <option v-for="v in g.values" :key="v.en" :value="v.en">{{ localizedWording(v) }}</option>
           </optgroup>
@@ -37,12 +38,12 @@ const setTime = (moment: string, e: Event) =>
           v-if="f.values"
           :name="f.name.en"
           :value="example.facts[f.name.en] ?? ''"
-          @change="answer(f.name.en, $event)"
+          @change="setFact(f.name.en, $event)"
         >
           <option value="">–</option>
           <option v-for="v in f.values" :key="v.en" :value="v.en">{{ readablePlanText(v) }}</option>
         </select>
-        <input v-else type="number" min="0" @change="answer(f.name.en, $event)" />
+        <input v-else type="number" min="0" @change="setFact(f.name.en, $event)" />
       </label>
       <label v-for="m in timeFields" :key="m">
         <span>{{ t(`plan.${m}`) }}</span>

@@ -11,25 +11,33 @@ const { changes, limit = Infinity } = defineProps<{ changes: Schemas['PolicyChan
 const { t } = useI18n()
 const signs = { added: '+', changed: '~', removed: '−' }
 
-/** Lists are combined, so a changed line may have no effect. */
-function effectOf({ held_by, held_at }: Schemas['PolicyChange'], how: keyof typeof signs) {
-  if (!held_by) return t(`policies.how.${how}`)
+/**
+ * Lists are combined, so a changed line has no effect while other lists (`held_by`) contain it. If that is so only
+ * at some sites, `held_at` names them.
+ */
+function effectOf({ held_by, held_at }: Schemas['PolicyChange'], changeKind: keyof typeof signs) {
+  if (!held_by) return t(`policies.how.${changeKind}`)
   const lists = held_by
     .map((key) => key.split('/'))
     .map(([issuer, name]) => (issuer === tree.root?.site ? name! : `${nameOf(issuer!)} ${name}`))
   return (
-    t(`covers.held.${how}`, { lists: formatNames(lists, 2) }) +
+    t(`covers.held.${changeKind}`, { lists: formatNames(lists, 2) }) +
     (held_at ? t('covers.held.at', { sites: formatNames(held_at.map(nameOf), 2) }) : '')
   )
 }
+function changeKindOf(change: Schemas['PolicyChange']): keyof typeof signs {
+  if (!change.old) return 'added'
+  return change.new ? 'changed' : 'removed'
+}
+
 const rows = computed(() =>
   changes.changes.slice(0, limit).map((c) => {
     const text = c.new ?? c.old ?? ''
-    const how: keyof typeof signs = !c.old ? 'added' : c.new ? 'changed' : 'removed'
+    const changeKind = changeKindOf(c)
     return {
       sid: c.sid,
-      how,
-      effect: effectOf(c, how),
+      how: changeKind,
+      effect: effectOf(c, changeKind),
       kept: !!c.held_by && !c.held_at,
       text,
       brief: c.sid ? text.slice(text.indexOf('(') + 1, -1) : text,

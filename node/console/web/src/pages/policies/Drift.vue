@@ -14,7 +14,7 @@ import { repair } from './policy'
 /** The nodes whose running policy, when queried, differs from the issued one. */
 const { t } = useI18n()
 const { data: drift, error } = useLoad((o) => unwrap(client.GET('/api/v1/policy-drift', { ...o })), { every: 15_000 })
-const astray = computed(() => [
+const driftedSites = computed(() => [
   ...new Set(drift.value?.findings.filter((f) => f.finding !== 'unknown').map((f) => f.site)),
 ])
 const { run, busy, error: repairError } = useAction()
@@ -29,10 +29,10 @@ const columns = computed(() => [t('policies.site'), t('policies.name'), t('polic
   >
     <template #end>
       <button
-        v-if="astray.length && hasRight('issue')"
+        v-if="driftedSites.length && hasRight('issue')"
         class="button small"
         :disabled="busy"
-        @click="run(() => repair(astray))"
+        @click="run(() => repair(driftedSites))"
       >
         {{ t('rollout.retry') }}
       </button>

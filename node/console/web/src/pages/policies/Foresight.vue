@@ -22,11 +22,12 @@ const verdicts = computed(() =>
     .map((state) => ({ state, sites: check.value?.sites.filter((s) => s.state === state) ?? [] }))
     .filter((v) => v.sites.length),
 )
-const runs = computed(() => check.value?.sites.flatMap((s) => (s.dry_run?.packets ? s.dry_run : [])) ?? [])
-const sum = (of: 'packets' | 'before' | 'after') => formatCount(runs.value.reduce((n, r) => n + r[of], 0))
-const hits = computed(() => {
+const dryRuns = computed(() => check.value?.sites.flatMap((s) => (s.dry_run?.packets ? s.dry_run : [])) ?? [])
+const formatTotal = (field: 'packets' | 'before' | 'after') =>
+  formatCount(dryRuns.value.reduce((n, r) => n + r[field], 0))
+const largestHitChanges = computed(() => {
   const changes = new Map<string, number>()
-  for (const h of runs.value.flatMap((r) => r.hits ?? []))
+  for (const h of dryRuns.value.flatMap((r) => r.hits ?? []))
     changes.set(h.what, (changes.get(h.what) ?? 0) + h.after - h.before)
   return [...changes].sort((a, b) => Math.abs(b[1]) - Math.abs(a[1])).slice(0, 3)
 })
@@ -45,13 +46,20 @@ const hits = computed(() => {
         })
       }}
     </p>
-    <p v-if="runs.length">
-      {{ t('rollout.tried', { n: runs.length, packets: sum('packets'), before: sum('before'), after: sum('after') }) }}
+    <p v-if="dryRuns.length">
+      {{
+        t('rollout.tried', {
+          n: dryRuns.length,
+          packets: formatTotal('packets'),
+          before: formatTotal('before'),
+          after: formatTotal('after'),
+        })
+      }}
     </p>
     <p v-else-if="check && dry_run" class="second">{{ t('rollout.no_traffic') }}</p>
-    <p v-for="[what, more] in hits" :key="what" class="spread second">
+    <p v-for="[what, difference] in largestHitChanges" :key="what" class="spread second">
       {{ what }}
-      <b>{{ more > 0 ? '+' : '' }}{{ formatCount(more) }}</b>
+      <b>{{ difference > 0 ? '+' : '' }}{{ formatCount(difference) }}</b>
     </p>
   </div>
 </template>

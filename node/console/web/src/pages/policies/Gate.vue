@@ -13,17 +13,17 @@ import { fails, paramsOf, type Policy, type Rollout } from './policy'
 /** The limits that a wave must meet, with the values that the sites report now or, once the gate has decided, the values at that time. */
 const { policy, rollout } = defineProps<{ policy: Policy; rollout: Rollout }>()
 const { t } = useI18n()
-const live = computed(
+const isMeasuring = computed(
   () => policy.issuer === tree.root?.site && ['running', 'paused'].includes(rollout.state) && !rollout.gate.some(fails),
 )
-const { data: now, error } = useLoad(
+const { data: liveReadings, error } = useLoad(
   async (o) =>
-    live.value
+    isMeasuring.value
       ? unwrap(client.GET('/api/v1/policies/{kind}/{name}/gate', { ...o, params: { path: paramsOf(policy).path } }))
       : undefined,
-  { every: 5000, watch: () => [live.value, rollout.version] },
+  { every: 5000, watch: () => [isMeasuring.value, rollout.version] },
 )
-const readings = computed(() => now.value ?? rollout.gate)
+const readings = computed(() => liveReadings.value ?? rollout.gate)
 const rounded = (n: number) => Number(n.toFixed(n < 1 ? 2 : 1))
 </script>
 

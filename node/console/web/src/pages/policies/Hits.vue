@@ -8,14 +8,21 @@ import { formatCount } from '../../words/format'
 /** The matches of a rule in a capture, before and after the edit. */
 const { trial } = defineProps<{ trial: Schemas['Trial'] }>()
 const { t } = useI18n()
+const hitsShownPerKind = 3
 const sides = ['before', 'draft'] as const
-const hits = (side: (typeof sides)[number]) => trial.hits.filter((h) => h[side]).length
+const countHits = (side: (typeof sides)[number]) => trial.hits.filter((h) => h[side]).length
 
 /** Show only a few matches of each kind at first, so that gained and lost matches are not hidden among unchanged ones. */
-const all = ref(false)
+const showAll = ref(false)
 const shown = computed(() => {
-  const seen = [0, 0, 0, 0]
-  return trial.hits.filter((h) => all.value || seen[2 * Number(h.before) + Number(h.draft)]!++ < 3)
+  if (showAll.value) return trial.hits
+  const countByKind = new Map<string, number>()
+  return trial.hits.filter((hit) => {
+    const kind = `${hit.before} ${hit.draft}`
+    const count = (countByKind.get(kind) ?? 0) + 1
+    countByKind.set(kind, count)
+    return count <= hitsShownPerKind
+  })
 })
 const columns = computed(() => [
   t('rules.packet'),
@@ -42,8 +49,8 @@ const columns = computed(() => [
     </td>
   </DataTable>
   <div class="spread">
-    <p role="status">{{ t('rules.outcome', { before: hits('before'), draft: hits('draft') }) }}</p>
-    <button v-if="shown.length < trial.hits.length" class="link" @click="all = true">
+    <p role="status">{{ t('rules.outcome', { before: countHits('before'), draft: countHits('draft') }) }}</p>
+    <button v-if="shown.length < trial.hits.length" class="link" @click="showAll = true">
       {{ t('word.more', { n: trial.hits.length - shown.length }) }}
     </button>
   </div>

@@ -54,41 +54,41 @@ const listKinds = ['blocklist', 'indicators', 'suppress']
 const editableBytes = 256 << 10
 const uploadBytesMax = 32 << 20
 
-const base = props.after // the version when the form opened; the node refuses if a newer one exists
+const previous = props.after // the version when the form opened; the node refuses if a newer one exists
 const form = reactive({
-  kind: base?.kind ?? props.kind ?? 'ruleset',
-  name: base?.name ?? '',
-  targets: base?.targets ?? [],
+  kind: previous?.kind ?? props.kind ?? 'ruleset',
+  name: previous?.name ?? '',
+  targets: previous?.targets ?? [],
   text: '',
 })
-const terms = ref({ ...base?.terms })
-const plan = ref(base?.rollout && usualPlan()) // a policy that was rolled out in waves must not go to all sites at once by mistake
+const terms = ref({ ...previous?.terms })
+const plan = ref(previous?.rollout && usualPlan()) // a policy that was rolled out in waves must not go to all sites at once by mistake
 const files = shallowRef<File[]>([])
 const tooLarge = computed(() => files.value.reduce((n, f) => n + f.size, 0) > uploadBytesMax)
-const choose = (file: File) => (files.value = [...files.value.filter((f) => f.name !== file.name), file])
+const addFile = (file: File) => (files.value = [...files.value.filter((f) => f.name !== file.name), file])
 const submitted = shallowRef<Schemas['PolicyRequest']>()
 const preview = usePreview(
   () => submitted.value,
   async (request) => ({ request, changes: await unwrap(client.POST('/api/v1/policy-preview', { body: request })) }),
 )
 const draft = computed(() => preview.answer)
-const meant = ref(false)
-const cutMeant = ref(false)
-watch(draft, () => (meant.value = cutMeant.value = false))
+const lossConfirmed = ref(false)
+const cutOffConfirmed = ref(false)
+watch(draft, () => (lossConfirmed.value = cutOffConfirmed.value = false))
 const { run, busy, error } = useAction()
 // Discard the preview on an edit. Otherwise an edit made while it loads would be shown but not signed.
 watch([form, files, terms, plan], () => (submitted.value = undefined), { deep: true })
 
-if (base && base.bytes <= editableBytes)
+if (previous && previous.bytes <= editableBytes)
   void run(async () => {
-    form.text = decodeText(await contentOf(base)) ?? '' // empty if the content is packed
+    form.text = decodeText(await contentOf(previous)) ?? '' // empty if the content is packed
   })
 
-const reach = (targets: string[]) =>
+const describeTargets = (targets: string[]) =>
   targets.length ? t('policies.below', { names: formatNames(targets.map(nameOf)) }) : t('policies.everywhere')
 const consequences = computed(() => {
   const c = draft.value?.changes
-  const where = [reach(form.targets), ...termsOf(terms.value)].join(' · ')
+  const where = [describeTargets(form.targets), ...termsOf(terms.value)].join(' · ')
   return c && !refusal.value
     ? [
         t('policies.sum', { ...c, n: formatCount(c.entries_after) }),
@@ -96,27 +96,32 @@ const consequences = computed(() => {
       ]
     : undefined
 })
-const loses = computed(() => !!draft.value?.changes.shrinks || !!draft.value?.changes.leaves)
+const losesEntriesOrSites = computed(() => !!draft.value?.changes.shrinks || !!draft.value?.changes.leaves)
 const refusal = computed(() => draft.value?.changes.refusal ?? '')
 const maySkip = computed(
   () => refusal.value && ['ruleset', 'sigma'].includes(form.kind) && !draft.value?.request.skip_refused,
 )
+/** The site's own networks and assets that the draft would block. */
 const covers = computed(() => (refusal.value ? undefined : draft.value?.changes.covers))
 const signable = computed(
-  () => !!preview.checked && !refusal.value && (!loses.value || meant.value) && (!covers.value || cutMeant.value),
+  () =>
+    !!preview.checked &&
+    !refusal.value &&
+    (!losesEntriesOrSites.value || lossConfirmed.value) &&
+    (!covers.value || cutOffConfirmed.value),
 )
 const ready = computed(() => !busy.value && !preview.busy && (draft.value ? signable.value : !tooLarge.value))
 const isTable = computed(() => tableKinds.includes(form.kind))
 
 // The node may ask for a decision on columns that it detected correctly, and a select cannot choose its current value again.
-const detected = computed(
+const detectedColumns = computed(
   () => draft.value?.changes.table?.columns.filter((c) => !Object.hasOwn(preview.columns, c.heading)) ?? [],
 )
-const mayConfirm = computed(() => refusal.value.includes('--column') && detected.value.length > 0)
+const mayConfirm = computed(() => refusal.value.includes('--column') && detectedColumns.value.length > 0)
 const confirmColumns = () =>
   (preview.columns = {
     ...preview.columns,
-    ...Object.fromEntries(detected.value.map((c) => [c.heading, c.field ?? ''])),
+    ...Object.fromEntries(detectedColumns.value.map((c) => [c.heading, c.field ?? ''])),
   })
 
 async function submit() {
@@ -135,7 +140,12 @@ async function issue() {
   const { request, changes } = draft.value!
   const p = await unwrap(
     client.POST('/api/v1/policies', {
-      body: { ...request, replaces: base?.version ?? changes.from, shrink: meant.value, empty: meant.value },
+      body: {
+        ...request,
+        replaces: previous?.version ?? changes.from,
+        shrink: lossConfirmed.value,
+        empty: lossConfirmed.value,
+      },
     }),
   )
   toast(t('policies.done', { n: p.version }))
@@ -148,13 +158,17 @@ async function issue() {
   <ConfirmDialog
     class="issue"
     :title="
-      draft ? t('policies.ask', { name: labelOf({ ...form, issuer: '' }) }) : base ? labelOf(base) : t('policies.fresh')
+      draft
+        ? t('policies.ask', { name: labelOf({ ...form, issuer: '' }) })
+        : previous
+          ? labelOf(previous)
+          : t('policies.fresh')
     "
     :then="consequences"
     :verb="t(draft ? 'policies.sign' : 'policies.preview')"
     :ready="ready"
     :error="preview.error ? describeError(preview.error) : error"
-    :danger="loses || !!covers"
+    :danger="losesEntriesOrSites || !!covers"
     @yes="run(draft ? issue : submit)"
     @no="emit('done')"
   >
@@ -173,7 +187,7 @@ async function issue() {
       </template>
       <Changes v-if="!refusal || draft.changes.changes.length" :changes="draft.changes" :limit="6" />
       <p v-if="!refusal && listKinds.includes(form.kind)" class="note">{{ t('covers.adds_up') }}</p>
-      <Covers v-if="covers" v-model="cutMeant" :covers act="block" />
+      <Covers v-if="covers" v-model="cutOffConfirmed" :covers act="block" />
       <ErrorMessage
         v-for="m in draft.changes.mistakes?.slice(0, 3)"
         :key="m.line"
@@ -207,11 +221,11 @@ async function issue() {
       <Skipped :skipped="draft.changes.skipped" />
       <Foresight v-if="preview.checked && !refusal" :request="draft.request" />
       <label v-if="draft.changes.shrinks" class="inline bad">
-        <input v-model="meant" type="checkbox" />
+        <input v-model="lossConfirmed" type="checkbox" />
         {{ t('policies.shrinks', draft.changes) }}
       </label>
       <label v-if="draft.changes.leaves" class="inline bad">
-        <input v-model="meant" type="checkbox" />
+        <input v-model="lossConfirmed" type="checkbox" />
         {{ t('policies.leaves', { names: formatNames(draft.changes.leaves.map(nameOf)) }) }}
       </label>
       <p>
@@ -221,7 +235,7 @@ async function issue() {
       </p>
     </template>
     <template v-else>
-      <template v-if="!base">
+      <template v-if="!previous">
         <label class="labelled">
           {{ t('policies.which') }}
           <select v-model="form.kind" name="kind">
@@ -236,8 +250,10 @@ async function issue() {
       <label class="labelled">
         {{ t('policies.targets') }}
         <select v-model="form.targets">
-          <option :value="[]">{{ reach([]) }}</option>
-          <option v-if="base?.targets.length" :value="base.targets">{{ reach(base.targets) }}</option>
+          <option :value="[]">{{ describeTargets([]) }}</option>
+          <option v-if="previous?.targets.length" :value="previous.targets">
+            {{ describeTargets(previous.targets) }}
+          </option>
           <option v-for="s in allSites().slice(1)" :key="s.site" :value="[s.site]">{{ placeOf(s.site) }}</option>
         </select>
       </label>
@@ -253,7 +269,7 @@ async function issue() {
         />
       </label>
       <div class="inline">
-        <PickFile multiple @picked="choose">{{ t('policies.choose') }}</PickFile>
+        <PickFile multiple @picked="addFile">{{ t('policies.choose') }}</PickFile>
         <TemplateMenu v-if="isTable" :path="`/api/v1/policy-templates/${form.kind}`" left />
         <span class="note">{{ t(isTable ? 'imports.formats' : 'updates.formats') }}</span>
       </div>

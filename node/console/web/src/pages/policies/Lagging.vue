@@ -18,17 +18,17 @@ const { t } = useI18n()
 const table = useParam('table')
 const lagging = computed(() => those(sites, 'refused', 'held', 'unknown', 'issued', 'received', 'waiting', 'ended'))
 const groups = computed(() => {
-  const alike = new Map<string, Reached & { codes: string[] }>()
+  const groupByStatus = new Map<string, Reached & { codes: string[] }>()
   for (const s of lagging.value) {
     const key = [s.state, s.holds, s.reason, s.state === 'unknown' && s.at].join()
-    if (!alike.has(key)) alike.set(key, { ...s, codes: [] })
-    alike.get(key)!.codes.push(s.site)
+    if (!groupByStatus.has(key)) groupByStatus.set(key, { ...s, codes: [] })
+    groupByStatus.get(key)!.codes.push(s.site)
   }
-  return [...alike.values()]
+  return [...groupByStatus.values()]
 })
 
 // The nodes' messages about policy terms: see cascade/issue.
-const sayings = {
+const reasonPatterns = {
   wave: /^for wave (\d+)$/,
   need: /^for (.+) version \d+$/,
   until: /^until (.+)/,
@@ -38,11 +38,11 @@ const sayings = {
 }
 function reasonOf({ state, reason }: Reached) {
   if (!reason) return t(state === 'unknown' ? 'policies.next.offline' : 'policies.next.pending')
-  for (const [saying, pattern] of Object.entries(sayings)) {
-    const [whole, what = ''] = pattern.exec(reason) ?? []
-    if (whole && state !== 'held')
-      return t(`rollout.because.${saying}`, {
-        what: ['until', 'expired'].includes(saying) ? formatTime(what) : nameOf(what),
+  for (const [reasonKey, pattern] of Object.entries(reasonPatterns)) {
+    const [match, what = ''] = pattern.exec(reason) ?? []
+    if (match && state !== 'held')
+      return t(`rollout.because.${reasonKey}`, {
+        what: ['until', 'expired'].includes(reasonKey) ? formatTime(what) : nameOf(what),
       })
   }
   return translateServerText(reason)

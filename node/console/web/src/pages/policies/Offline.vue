@@ -21,10 +21,10 @@ const { t } = useI18n()
 const { run, busy, error } = useAction()
 const packageBytesMax = 64 << 20
 const file = shallowRef<File>()
-const shrink = ref(false)
+const allowShrink = ref(false)
 const results = shallowRef<Schemas['UpdateResult'][]>([])
-const trusting = ref(false)
-const refusals: Record<string, string> = {
+const addingKey = ref(false)
+const refusalKeyByMessage: Record<string, string> = {
   "package's key is not trusted": 'untrusted',
   'no update package': 'damaged',
   'package is older': 'older',
@@ -35,11 +35,13 @@ async function upload() {
   refusal.value = ''
   try {
     results.value = await unwrap(
-      client.POST('/api/v1/updates/package', { body: { body: await readAsBase64(file.value!), shrink: shrink.value } }),
+      client.POST('/api/v1/updates/package', {
+        body: { body: await readAsBase64(file.value!), shrink: allowShrink.value },
+      }),
     )
   } catch (e) {
     refusal.value =
-      Object.entries(refusals).find(([text]) => e instanceof Problem && e.message.includes(text))?.[1] ?? ''
+      Object.entries(refusalKeyByMessage).find(([text]) => e instanceof Problem && e.message.includes(text))?.[1] ?? ''
     throw e
   }
   close()
@@ -47,7 +49,7 @@ async function upload() {
 }
 function close() {
   file.value = undefined
-  shrink.value = false
+  allowShrink.value = false
   error.value = refusal.value = ''
 }
 const trust = (body: Schemas['UpdateKey']) => unwrap(client.POST('/api/v1/updates/keys', { body }))
@@ -83,7 +85,7 @@ const distrust = (fingerprint: string) =>
       @no="close"
     >
       <label class="inline">
-        <input v-model="shrink" type="checkbox" />
+        <input v-model="allowShrink" type="checkbox" />
         {{ t('updates.allow_shrink') }}
       </label>
       <ErrorMessage
@@ -94,7 +96,7 @@ const distrust = (fingerprint: string) =>
   </ContentSection>
   <ContentSection :title="t('updates.keys')">
     <template #end>
-      <button v-if="hasRight('issue')" class="button small" @click="trusting = true">{{ t('updates.trust') }}</button>
+      <button v-if="hasRight('issue')" class="button small" @click="addingKey = true">{{ t('updates.trust') }}</button>
     </template>
     <p v-if="!updates.keys.length" class="second">{{ t('updates.no_key') }}</p>
     <div v-for="k in updates.keys" :key="k.fingerprint">
@@ -108,7 +110,7 @@ const distrust = (fingerprint: string) =>
     </div>
     <ErrorMessage :text="file ? '' : error" />
     <Edit
-      v-if="trusting"
+      v-if="addingKey"
       :title="t('updates.trust')"
       :help="t('updates.trust_help')"
       words="updates.form"
@@ -119,7 +121,7 @@ const distrust = (fingerprint: string) =>
       ]"
       :save="trust"
       @done="emit('changed')"
-      @close="trusting = false"
+      @close="addingKey = false"
     />
   </ContentSection>
 </template>

@@ -27,15 +27,15 @@ const consequences = computed(
       t('policies.sum', { ...changes.value, n: formatCount(changes.value.entries_after) }),
     ],
 )
-const meant = ref(false)
-const cutMeant = ref(false)
+const shrinkConfirmed = ref(false)
+const cutOffConfirmed = ref(false)
 const { run, busy, error } = useAction()
 
 async function rollback() {
   const p = await unwrap(
     client.POST('/api/v1/policies/{kind}/{name}/rollback', {
       params: { path },
-      body: { to, replaces: from, shrink: meant.value },
+      body: { to, replaces: from, shrink: shrinkConfirmed.value },
     }),
   )
   toast(t('policies.done', { n: p.version }))
@@ -49,14 +49,14 @@ async function rollback() {
     :title="t('policies.back_ask', { to })"
     :then="consequences"
     :verb="t('policies.back', { to })"
-    :ready="!!changes && !busy && (!changes.shrinks || meant) && (!changes.covers || cutMeant)"
+    :ready="!!changes && !busy && (!changes.shrinks || shrinkConfirmed) && (!changes.covers || cutOffConfirmed)"
     :error="error || loadError"
     @yes="run(rollback)"
     @no="emit('done')"
   >
-    <Covers v-if="changes?.covers" v-model="cutMeant" :covers="changes.covers" act="block" />
+    <Covers v-if="changes?.covers" v-model="cutOffConfirmed" :covers="changes.covers" act="block" />
     <label v-if="changes?.shrinks" class="inline bad">
-      <input v-model="meant" type="checkbox" />
+      <input v-model="shrinkConfirmed" type="checkbox" />
       {{ t('policies.shrinks', changes) }}
     </label>
   </ConfirmDialog>

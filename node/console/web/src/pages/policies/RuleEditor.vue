@@ -29,34 +29,39 @@ const { rule } = defineProps<{ rule?: Schemas['TrafficRule']; hits?: string }>()
 const capture = defineModel<File>('capture')
 const emit = defineEmits<{ issued: [sid: string] }>()
 const { t } = useI18n()
-const blank =
+const exampleRule =
   'alert http $EXTERNAL_NET any -> $HOME_NET any (msg:"LOCAL"; flow:established,to_server; http.uri; content:"/shell.jsp"; sid:1000001; rev:1;)'
 const captureBytesMax = 8 << 20
 
-const original = unfold(rule?.text ?? blank)
+const original = unfold(rule?.text ?? exampleRule)
 const draftKey = `fengsui.rule.${session.me?.name}.${rule?.sid ?? 'new'}`
 const text = ref(sessionStorage.getItem(draftKey) ?? original)
-const rested = ref(text.value)
+const debouncedText = ref(text.value)
 const changed = computed(() => text.value !== original)
-let typing = 0
-watch(text, (now) => {
-  if (changed.value) sessionStorage.setItem(draftKey, now)
+let debounceTimer = 0
+watch(text, (newText) => {
+  if (changed.value) sessionStorage.setItem(draftKey, newText)
   else sessionStorage.removeItem(draftKey)
-  clearTimeout(typing)
-  typing = window.setTimeout(() => (rested.value = now), 250)
+  clearTimeout(debounceTimer)
+  debounceTimer = window.setTimeout(() => (debouncedText.value = newText), 250)
 })
-onScopeDispose(() => clearTimeout(typing))
+onScopeDispose(() => clearTimeout(debounceTimer))
 
-const check = useLoad((o) => unwrap(client.POST('/api/v1/rules/check', { ...o, body: { text: rested.value } })), {
-  watch: () => rested.value,
-})
-const mistake = computed(() => (rested.value === text.value && !check.busy.value ? check.data.value?.[0] : undefined))
+const check = useLoad(
+  (o) => unwrap(client.POST('/api/v1/rules/check', { ...o, body: { text: debouncedText.value } })),
+  {
+    watch: () => debouncedText.value,
+  },
+)
+const mistake = computed(() =>
+  debouncedText.value === text.value && !check.busy.value ? check.data.value?.[0] : undefined,
+)
 
 const trial = shallowRef<Schemas['Trial'] & { text: string }>()
-const { run: attempt, busy: trying, error: trialError } = useAction()
-function tryOn(file: File) {
+const { run: runTrial, busy: trying, error: trialError } = useAction()
+function tryOnCapture(file: File) {
   if (file.size > captureBytesMax) return void (trialError.value = t('rules.large'))
-  void attempt(async () => {
+  void runTrial(async () => {
     capture.value = file
     trial.value = undefined
     const body = { text: text.value, before: rule?.text, capture: await base64(file) }
@@ -64,22 +69,23 @@ function tryOn(file: File) {
   })
 }
 
-const set = rule && !rule.builtin ? { ...rule, kind: 'ruleset' } : undefined
-const { data: status } = useLoad(async (o) => set && statusOf(set, o), { every: 3000 })
+const ruleSet = rule && !rule.builtin ? { ...rule, kind: 'ruleset' } : undefined
+const { data: status } = useLoad(async (o) => ruleSet && statusOf(ruleSet, o), { every: 3000 })
 const lagging = computed(() =>
   states
-    .slice(1)
+    .filter((state) => state !== 'applied')
     .map((state) => ({ state, sites: those(status.value?.sites ?? [], state) }))
     .filter((l) => l.sites.length),
 )
 
-const hindrance = computed(() => {
+const whyNotIssuable = computed(() => {
   if (!hasRight('issue')) return t('rules.no_right')
   if (rule?.builtin) return t('rules.builtin')
   if (rule && !mayChange(rule)) return t('rules.from_above', { site: nameOf(rule.issuer) })
-  return mistake.value ? t('rules.wrong') : changed.value ? '' : t('rules.unchanged')
+  if (mistake.value) return t('rules.wrong')
+  return changed.value ? '' : t('rules.unchanged')
 })
-const asking = ref(false)
+const confirmingIssue = ref(false)
 const overriding = ref<Action>()
 const name = ref(rule?.name ?? 'local')
 const { run, busy, error } = useAction()
@@ -89,7 +95,7 @@ async function issue() {
     client.POST('/api/v1/rules', { body: { ...edit, name: name.value, sid: rule?.sid, replaces: rule?.version } }),
   )
   sessionStorage.removeItem(draftKey)
-  asking.value = false
+  confirmingIssue.value = false
   toast(t('policies.done', { n: p.version }))
   emit('issued', /[;(]\s*sid\s*:\s*(\d+)/.exec(edit.text)?.[1] ?? '')
 }
@@ -109,7 +115,12 @@ async function issue() {
             >
               {{ t(rule.off ? 'overrides.action.enable' : 'overrides.action.disable') }}…
             </button>
-            <button v-if="!rule?.builtin" class="button main" :disabled="!!hindrance" @click="asking = true">
+            <button
+              v-if="!rule?.builtin"
+              class="button main"
+              :disabled="!!whyNotIssuable"
+              @click="confirmingIssue = true"
+            >
               {{ rule ? t('rules.into', { n: rule.version + 1 }) : t('rules.verb.put') }}…
             </button>
           </p>
@@ -123,7 +134,7 @@ async function issue() {
             <span v-if="rule?.off" class="tag">{{ t('rules.off') }}</span>
             <button v-if="changed" class="link" @click="text = original">{{ t('rules.discard') }}</button>
           </span>
-          <span class="note">{{ hindrance }}</span>
+          <span class="note">{{ whyNotIssuable }}</span>
         </p>
       </div>
       <RuleText v-model="text" :original="original" :mistake="mistake" />
@@ -134,8 +145,8 @@ async function issue() {
       :note="trial && t(trial.text === text ? 'rules.this_draft' : 'rules.older_draft')"
     >
       <template #end>
-        <button v-if="capture" class="button small" @click="tryOn(capture)">{{ t('rules.again') }}</button>
-        <PickFile @picked="tryOn">{{ t(capture ? 'rules.another' : 'rules.choose') }}</PickFile>
+        <button v-if="capture" class="button small" @click="tryOnCapture(capture)">{{ t('rules.again') }}</button>
+        <PickFile @picked="tryOnCapture">{{ t(capture ? 'rules.another' : 'rules.choose') }}</PickFile>
       </template>
       <p v-if="capture" class="inline">
         <Package class="icon" aria-hidden="true" />
@@ -148,14 +159,14 @@ async function issue() {
       <Hits v-if="trial" :trial="trial" />
     </ContentSection>
     <ConfirmDialog
-      v-if="asking"
+      v-if="confirmingIssue"
       :title="t('rules.ask.put')"
       :then="[t('rules.then', { name }), ...(rule?.group ? [t('rules.edit_lost')] : [])]"
       :verb="t('rules.verb.put')"
       :ready="!busy"
       :error="error"
       @yes="run(issue)"
-      @no="asking = false"
+      @no="confirmingIssue = false"
     >
       <label v-if="!rule" class="labelled">
         {{ t('policies.kind.ruleset') }}
@@ -188,7 +199,7 @@ async function issue() {
         </p>
         <p v-if="rule.silent" class="second">{{ t('overrides.silent') }}</p>
         <p v-else-if="!rule.overrides" class="second">{{ t('overrides.lasts') }}</p>
-        <ErrorMessage :text="asking ? '' : error" />
+        <ErrorMessage :text="confirmingIssue ? '' : error" />
         <p v-if="hasRight('issue')" class="inline">
           <button v-for="a in ['level', 'threshold'] as const" :key="a" class="button small" @click="overriding = a">
             {{ t(`overrides.action.${a}`) }}…

@@ -16,9 +16,10 @@ const { t } = useI18n()
 async function entriesOf(policy: Policy) {
   const lines = new TextDecoder().decode(await contentOf(policy)).split('\n')
   return lines.flatMap((line) => {
+    /** Returns the value of name=value in the line, unless it is in a comment. */
     const value = (name: string) => new RegExp(`^(?:[^#]* )?${name}="?([^\\s"]+)`).exec(line)?.[1] ?? ''
-    const stands = value('rule') === String(sid) && !(Date.parse(value('until')) < serverTime())
-    return stands
+    const isInForce = value('rule') === String(sid) && !(Date.parse(value('until')) < serverTime())
+    return isInForce
       ? [
           {
             policy,

@@ -27,47 +27,53 @@ const verbs = computed(() => {
   }
   return hasRight('issue') && !policy.withdrawn ? (Object.keys(offered) as Verb[]).filter((v) => offered[v]) : []
 })
-const asks = (verb: Verb) =>
+const needsConfirmation = (verb: Verb) =>
   verb === 'withdraw' || verb === 'hold' || (verb === 'resume' && policy.rollout?.gate.some(fails))
-const asking = ref<Verb>()
+const pendingVerb = ref<Verb>()
 const why = ref('')
 const { run, busy, error } = useAction()
 
-const act = (verb: Verb) =>
+const performAction = (verb: Verb) =>
   run(async () => {
     const body = { issuer: policy.issuer, why: why.value, version: verb === 'hold' ? 0 : policy.version }
     await unwrap(
       client.POST(`/api/v1/policies/{kind}/{name}/${verb}`, { params: { path: paramsOf(policy).path }, body }),
     )
     toast(t(`rollout.done.${verb}`))
-    asking.value = undefined
+    pendingVerb.value = undefined
     emit('done')
   })
 </script>
 
 <template>
-  <ErrorMessage v-if="!asking" :text="error" />
-  <button v-for="v in verbs" :key="v" class="button" :disabled="busy" @click="asks(v) ? (asking = v) : act(v)">
+  <ErrorMessage v-if="!pendingVerb" :text="error" />
+  <button
+    v-for="v in verbs"
+    :key="v"
+    class="button"
+    :disabled="busy"
+    @click="needsConfirmation(v) ? (pendingVerb = v) : performAction(v)"
+  >
     <component
       :is="v === 'pause' ? Pause : Play"
       v-if="v === 'pause' || v === 'resume'"
       class="icon"
       aria-hidden="true"
     />
-    {{ t(`rollout.verb.${v}`) }}{{ asks(v) ? '…' : '' }}
+    {{ t(`rollout.verb.${v}`) }}{{ needsConfirmation(v) ? '…' : '' }}
   </button>
   <ConfirmDialog
-    v-if="asking"
-    :title="t('rollout.ask', { verb: t(`rollout.verb.${asking}`), name: labelOf(policy) })"
-    :then="[t(`rollout.then.${asking}`)]"
-    :verb="t(`rollout.verb.${asking}`)"
-    :danger="asking !== 'hold'"
+    v-if="pendingVerb"
+    :title="t('rollout.ask', { verb: t(`rollout.verb.${pendingVerb}`), name: labelOf(policy) })"
+    :then="[t(`rollout.then.${pendingVerb}`)]"
+    :verb="t(`rollout.verb.${pendingVerb}`)"
+    :danger="pendingVerb !== 'hold'"
     :ready="!busy"
     :error="error"
-    @yes="act(asking)"
-    @no="asking = undefined"
+    @yes="performAction(pendingVerb)"
+    @no="pendingVerb = undefined"
   >
-    <label v-if="asking === 'hold'" class="labelled">
+    <label v-if="pendingVerb === 'hold'" class="labelled">
       {{ t('rollout.why') }}
       <input v-model.trim="why" required maxlength="300" autocomplete="off" />
     </label>

@@ -12,19 +12,21 @@ const { rollout, sites } = defineProps<{ rollout: Rollout; sites: Reached[] }>()
 const { t } = useI18n()
 
 function describeWave(wave: Rollout['waves'][number], reached: Reached[]) {
-  const watch = lasting(rollout.watch_ns)
-  if (!wave.share) return t('rollout.canaries_are', { names: formatNames(reached.map((s) => nameOf(s.site))), watch })
+  const observationTime = lasting(rollout.watch_ns)
+  if (!wave.share)
+    return t('rollout.canaries_are', { names: formatNames(reached.map((s) => nameOf(s.site))), watch: observationTime })
   if (!wave.opened) return t('rollout.later')
   const opened = formatTime(wave.opened)
   if (wave.passed) return t('rollout.passed', { opened, passed: formatTime(wave.passed) })
   const n = those(reached, 'issued', 'received', 'waiting').length
-  return t(n ? 'rollout.awaits' : 'rollout.watched', { opened, n, watch })
+  return t(n ? 'rollout.awaits' : 'rollout.watched', { opened, n, watch: observationTime })
 }
 
 const waves = computed(() =>
   rollout.waves.map((wave, i) => {
     const reached = sites.filter((s) => (s.wave ?? 0) <= i + 1)
-    const name = t(wave.share === 100 ? 'rollout.all' : wave.share ? 'rollout.share' : 'rollout.canaries', wave)
+    const partialWaveKey = wave.share ? 'rollout.share' : 'rollout.canaries'
+    const name = t(wave.share === 100 ? 'rollout.all' : partialWaveKey, wave)
     return {
       ...wave,
       name,

@@ -8,6 +8,7 @@ import { translateValue } from '../../words/node'
 import { formatTime, formatNames } from '../../words/format'
 
 export type Policy = Schemas['Policy']
+/** The state of a policy at one site. */
 export type Reached = Schemas['PolicySite']
 export type Rollout = Schemas['Rollout']
 export type Named = Pick<Policy, 'issuer' | 'kind' | 'name'>
@@ -23,12 +24,14 @@ export const addressOf = (p: Named) => ({
 export const paramsOf = (p: Named) => ({ path: { kind: p.kind, name: p.name }, query: { issuer: p.issuer } })
 export const statusOf = (p: Named, o: CallOptions) =>
   unwrap(client.GET('/api/v1/policies/{kind}/{name}/status', { ...o, params: paramsOf(p) }))
+/** Returns the sites that are in one of the wanted states, in the order of those states. */
 export const those = (sites: Reached[], ...wanted: Reached['state'][]) =>
   wanted.flatMap((state) => sites.filter((s) => s.state === state))
 export const fails = (r: Schemas['GateReading']) => r.value > r.limit
 
 const { t } = i18n.global
 
+/** One minute in nanoseconds. */
 export const minute = 60e9
 export const usualPlan = (): Schemas['RolloutPlan'] => ({
   canaries: [],
@@ -37,13 +40,12 @@ export const usualPlan = (): Schemas['RolloutPlan'] => ({
   on_failure: 'pause',
 })
 
+/** Formats a duration in the largest unit that divides it evenly. */
 export function lasting(ns: number) {
-  const s = Math.round(ns / 1e9)
-  return s % 60
-    ? t('rollout.unit.seconds', { n: s })
-    : s % 3600
-      ? t('rollout.unit.minutes', { n: s / 60 })
-      : t('rollout.unit.hours', { n: s / 3600 })
+  const seconds = Math.round(ns / 1e9)
+  if (seconds % 60) return t('rollout.unit.seconds', { n: seconds })
+  if (seconds % 3600) return t('rollout.unit.minutes', { n: seconds / 60 })
+  return t('rollout.unit.hours', { n: seconds / 3600 })
 }
 
 /** Describes where and when a policy is in force, apart from its targets. */

@@ -8,9 +8,9 @@ function partsOf(rule: string): string[] {
 
 /** Breaks a rule into lines for reading. A modifier stays on the line of the option that it modifies. */
 export function unfold(rule: string): string {
-  const follows = /^(nocase|depth|offset|distance|within|fast_pattern|startswith|endswith|reference|rev)\b/
+  const modifier = /^(nocase|depth|offset|distance|within|fast_pattern|startswith|endswith|reference|rev)\b/
   return partsOf(rule)
-    .map((p, i) => (i === 0 ? p : (follows.test(p) ? ' ' : '\n  ') + p))
+    .map((p, i) => (i === 0 ? p : (modifier.test(p) ? ' ' : '\n  ') + p))
     .join('')
 }
 

@@ -31,10 +31,10 @@ const measures = computed(() => [
   'incidents',
 ])
 const unfolded = ref(false)
-const all = computed(() => stats[of] ?? [])
-const cut = computed(() => (unfolded.value || all.value.length <= limit + 1 ? Infinity : limit))
-const rest = computed(() => all.value.slice(cut.value))
-const to = (measure: string, row?: Schemas['StatsRow']) =>
+const allRows = computed(() => stats[of] ?? [])
+const rowsShown = computed(() => (unfolded.value || allRows.value.length <= limit + 1 ? Infinity : limit))
+const foldedRows = computed(() => allRows.value.slice(rowsShown.value))
+const linkTo = (measure: string, row?: Schemas['StatsRow']) =>
   linked && (row?.counts ?? stats.total)[measure] ? behind(stats, measure, row) : undefined
 </script>
 
@@ -47,7 +47,7 @@ const to = (measure: string, row?: Schemas['StatsRow']) =>
       </tr>
     </thead>
     <tbody>
-      <tr v-for="(row, i) in all.slice(0, cut)" :key="i">
+      <tr v-for="(row, i) in allRows.slice(0, rowsShown)" :key="i">
         <td v-if="live" class="words"><RegionName :stats :row /></td>
         <td v-else class="words">{{ row.name || t('periodic.unlisted') }}</td>
         <td
@@ -57,15 +57,15 @@ const to = (measure: string, row?: Schemas['StatsRow']) =>
           class="number"
           :class="{ warn: row.counts[m] && ['unfixed', 'late'].includes(m), note: !row.counts[m] }"
         >
-          <OptionalLink class="counted" :to="to(m, row)">{{ formatCount(row.counts[m]) }}</OptionalLink>
+          <OptionalLink class="counted" :to="linkTo(m, row)">{{ formatCount(row.counts[m]) }}</OptionalLink>
         </td>
       </tr>
-      <tr v-if="rest.length">
+      <tr v-if="foldedRows.length">
         <td>
-          <button class="link" @click="unfolded = true">{{ t('periodic.rest', { n: rest.length }) }}</button>
+          <button class="link" @click="unfolded = true">{{ t('periodic.rest', { n: foldedRows.length }) }}</button>
         </td>
         <td v-for="m in measures" :key="m" class="number">
-          {{ formatCount(rest.reduce((sum, row) => sum + (row.counts[m] ?? 0), 0)) }}
+          {{ formatCount(foldedRows.reduce((sum, row) => sum + (row.counts[m] ?? 0), 0)) }}
         </td>
       </tr>
     </tbody>
@@ -73,7 +73,7 @@ const to = (measure: string, row?: Schemas['StatsRow']) =>
       <tr>
         <td>{{ t('periodic.total') }}</td>
         <td v-for="m in measures" :key="m" :data-measure="m" class="number">
-          <OptionalLink class="counted" :to="to(m)">{{ formatCount(stats.total[m]) }}</OptionalLink>
+          <OptionalLink class="counted" :to="linkTo(m)">{{ formatCount(stats.total[m]) }}</OptionalLink>
         </td>
       </tr>
     </tfoot>

@@ -29,8 +29,8 @@ const id = useId()
 const field = ref<HTMLTextAreaElement>()
 const editing = ref(report.state === 'draft' && !!section.gap)
 const text = ref(section.body)
-const base = ref({ body: section.body, version: section.version })
-const dirty = computed(() => text.value !== base.value.body)
+const lastSaved = ref({ body: section.body, version: section.version })
+const dirty = computed(() => text.value !== lastSaved.value.body)
 const paragraphs = computed(() =>
   section.body
     .split('\n')
@@ -41,65 +41,71 @@ const paragraphs = computed(() =>
 )
 
 async function edit() {
-  base.value = section
+  lastSaved.value = section
   text.value = section.body
   editing.value = true
   await nextTick(() => field.value?.focus())
 }
 
-async function put() {
+async function sendSection() {
   if (!dirty.value) return
   const body = text.value
   const path = { id: report.id, section: section.id }
-  const now = await unwrap(
+  const savedReport = await unwrap(
     client.PUT('/api/v1/reports/{id}/sections/{section}', {
       params: { path },
-      body: { body, seen: base.value.version },
+      body: { body, seen: lastSaved.value.version },
     }),
   )
-  const kept = now.sections.find((s) => s.id === section.id)!
-  if (text.value === body) text.value = kept.body
-  if (text.value === kept.body || !kept.merged) base.value = kept // otherwise the field lacks the other user's paragraphs, and the next save must merge again
-  emit('saved', now)
+  const savedSection = savedReport.sections.find((s) => s.id === section.id)!
+  if (text.value === body) text.value = savedSection.body
+  if (text.value === savedSection.body || !savedSection.merged) lastSaved.value = savedSection // otherwise the field lacks the other user's paragraphs, and the next save must merge again
+  emit('saved', savedReport)
 }
 let saving = Promise.resolve(true)
-const save = () => (saving = saving.then(() => run(put)))
+/** Queues a save behind the one in progress, and resolves to whether it succeeded. */
+const save = () => (saving = saving.then(() => run(sendSection)))
 const finish = async () => (editing.value = !(await save()))
 defineExpose({ finish })
 
-const warn = (e: Event) => dirty.value && e.preventDefault()
+const warnIfUnsaved = (e: Event) => dirty.value && e.preventDefault()
 const mayLeave = async () => (await save()) || window.confirm(t('periodic.unsaved'))
-window.addEventListener('beforeunload', warn)
-onBeforeUnmount(() => window.removeEventListener('beforeunload', warn))
+window.addEventListener('beforeunload', warnIfUnsaved)
+onBeforeUnmount(() => window.removeEventListener('beforeunload', warnIfUnsaved))
 onBeforeRouteLeave(mayLeave)
 onBeforeRouteUpdate(mayLeave)
 
-const sought = ref<string>()
-const chosen = ref(0)
-const offers = computed(() =>
-  report.numbers.filter((n) => sought.value !== undefined && n.name.includes(sought.value.slice(1))),
+const typedHashtag = ref<string>()
+const selectedIndex = ref(0)
+const suggestions = computed(() =>
+  report.numbers.filter((n) => typedHashtag.value !== undefined && n.name.includes(typedHashtag.value.slice(1))),
 )
-let timer = 0
-function typed() {
-  sought.value = /[#＃][^\s#＃]*$/.exec(text.value.slice(0, field.value!.selectionStart))?.[0]
-  chosen.value = 0
-  clearTimeout(timer)
-  timer = window.setTimeout(save, 2000)
+let autosaveTimer = 0
+function onInput() {
+  typedHashtag.value = /[#＃][^\s#＃]*$/.exec(text.value.slice(0, field.value!.selectionStart))?.[0]
+  selectedIndex.value = 0
+  clearTimeout(autosaveTimer)
+  autosaveTimer = window.setTimeout(save, 2000)
 }
 function insert(words: string) {
   const f = field.value!
-  f.setRangeText(words, f.selectionStart - (offers.value.length ? sought.value!.length : 0), f.selectionEnd, 'end')
+  f.setRangeText(
+    words,
+    f.selectionStart - (suggestions.value.length ? typedHashtag.value!.length : 0),
+    f.selectionEnd,
+    'end',
+  )
   f.focus()
   text.value = f.value
-  typed()
+  onInput()
 }
-function steer(e: KeyboardEvent) {
-  const n = offers.value.length
+function onSuggestionKey(e: KeyboardEvent) {
+  const n = suggestions.value.length
   if (!n || e.isComposing) return
-  if (e.key === 'Enter') insert(`{${offers.value[chosen.value]!.name}}`)
+  if (e.key === 'Enter') insert(`{${suggestions.value[selectedIndex.value]!.name}}`)
   else if (e.key === 'ArrowDown' || e.key === 'ArrowUp')
-    chosen.value = (chosen.value + (e.key === 'ArrowUp' ? n - 1 : 1)) % n
-  else return void (sought.value = undefined)
+    selectedIndex.value = (selectedIndex.value + (e.key === 'ArrowUp' ? n - 1 : 1)) % n
+  else return void (typedHashtag.value = undefined)
   e.preventDefault()
 }
 </script>
@@ -133,20 +139,20 @@ function steer(e: KeyboardEvent) {
       rows="3"
       maxlength="8000"
       :aria-label="localizedWording(section.title)"
-      :aria-activedescendant="offers.length ? `${id}-${chosen}` : undefined"
-      @input="typed"
-      @keydown="steer"
-      @click="sought = undefined"
+      :aria-activedescendant="suggestions.length ? `${id}-${selectedIndex}` : undefined"
+      @input="onInput"
+      @keydown="onSuggestionKey"
+      @click="typedHashtag = undefined"
       @blur="save"
     />
-    <ul v-if="offers.length" class="floating" role="listbox" :aria-label="t('periodic.insert')">
+    <ul v-if="suggestions.length" class="floating" role="listbox" :aria-label="t('periodic.insert')">
       <li
-        v-for="(n, i) in offers"
+        v-for="(n, i) in suggestions"
         :id="`${id}-${i}`"
         :key="n.name"
         class="spread"
         role="option"
-        :aria-selected="i === chosen"
+        :aria-selected="i === selectedIndex"
         @mousedown.prevent="insert(`{${n.name}}`)"
       >
         {{ n.name }}

@@ -6,14 +6,18 @@ import { serverTime } from '../../clock'
 import Choice from '../../parts/Choice.vue'
 import { toBeijingTime } from '../../words/format'
 
-/** With `reports` it also offers the kinds that only reports have. */
+/**
+ * Chooses a period: a month, a week, a half year, a year, or a range of days (the kind "key"). A range is written
+ * FIRST_LAST or FIRST_LAST_PURPOSE, and a daily report's period is one date. With `reports` the purpose can be
+ * chosen too.
+ */
 const { reports } = defineProps<{ reports?: boolean }>()
 const period = defineModel<string>({ required: true })
 const { t } = useI18n()
 const today = toBeijingTime(serverTime()).slice(0, 10)
-const marks = { month: /^\d+-\d+$/, week: /W/, half: /H/, year: /^\d+$/, key: /_|^\d+-\d+-\d+$/ }
+const patternByKind = { month: /^\d+-\d+$/, week: /W/, half: /H/, year: /^\d+$/, key: /_|^\d+-\d+-\d+$/ }
 const kind = computed({
-  get: () => kinds.find((k) => marks[k].test(period.value)) ?? 'month',
+  get: () => kinds.find((k) => patternByKind[k].test(period.value)) ?? 'month',
   set: (k: Kind) => (period.value = k === 'key' ? `${today}_${today}` : recent(k, today)[0]!),
 })
 const parts = computed(() => period.value.split('_'))
@@ -21,12 +25,17 @@ const days = computed(() => parts.value.slice(0, 2))
 const purposes = ['key', 'daily', 'first', 'accept']
 const purpose = computed({
   get: () => (parts.value.length === 1 ? 'daily' : (parts.value[2] ?? 'key')),
-  set: (p: string) =>
-    (period.value =
-      p === 'daily' ? days.value.at(-1)! : [days.value[0], days.value.at(-1), ...(p === 'key' ? [] : [p])].join('_')),
+  set(chosen: string) {
+    const lastDay = days.value.at(-1)!
+    const range = `${days.value[0]}_${lastDay}`
+    if (chosen === 'daily') period.value = lastDay
+    else period.value = chosen === 'key' ? range : `${range}_${chosen}`
+  },
 })
-const setDay = (which: number, e: Event) =>
-  (period.value = parts.value.map((d, i) => (i === which && (e.target as HTMLInputElement).value) || d).join('_'))
+function setDay(index: number, e: Event) {
+  const typedDay = (e.target as HTMLInputElement).value
+  period.value = parts.value.map((part, i) => (i === index && typedDay ? typedDay : part)).join('_')
+}
 const label = (k: Kind) => t(reports && k === 'key' ? 'periodic.other_kind' : `periodic.kind.${k}`)
 </script>
 

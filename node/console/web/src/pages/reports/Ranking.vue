@@ -16,7 +16,7 @@ import { formatDuration } from '../../words/time'
 type Row = Schemas['StatsRow']
 const { overview } = defineProps<{ overview: Schemas['StatsOverview'] }>()
 const { t } = useI18n()
-const names = [
+const statistics = [
   'unassigned',
   'wait',
   'incidents',
@@ -30,38 +30,42 @@ const names = [
   'score',
   'coverage',
 ] as const
-type Name = (typeof names)[number]
-const by = useOneOf('by', names)
-const monitors = (s: TreeSite) => !isUnreachable(s) && !s.health.stale && s.health.captures + s.health.inputs > 0
+type Name = (typeof statistics)[number]
+const sortBy = useOneOf('by', statistics)
+const isMonitoring = (s: TreeSite) => !isUnreachable(s) && !s.health.stale && s.health.captures + s.health.inputs > 0
 
 /** Returns a statistic of `row`, or of the total if there is no row. */
 function cell(name: Name, row?: Row): { value?: number; text: string; to?: ReturnType<typeof behind> } {
   const counts = row?.counts ?? overview.now.total
   const scope = row ? row.scope : (overview.now.scope ?? tree.root?.site)
-  const shown = (value: number | undefined, say: (n: number) => string, to: ReturnType<typeof behind>) =>
-    value === undefined ? { text: '–' } : { value, text: say(value), to }
+  const makeCell = (value: number | undefined, format: (n: number) => string, to: ReturnType<typeof behind>) =>
+    value === undefined ? { text: '–' } : { value, text: format(value), to }
   switch (name) {
     case 'wait':
-      return shown(waitOf(counts), formatDuration, behind(overview.now, 'taken', row))
+      return makeCell(waitOf(counts), formatDuration, behind(overview.now, 'taken', row))
     case 'remediation':
-      return shown(remediationOf(counts), percent, behind(overview.now, counts.fixed ? 'fixed' : 'findings', row))
+      return makeCell(remediationOf(counts), percent, behind(overview.now, counts.fixed ? 'fixed' : 'findings', row))
     case 'score':
-      return shown(row ? overview.scores[scope ?? ''] : overview.score, String, { path: '/risk', query: { scope } })
+      return makeCell(row ? overview.scores[scope ?? ''] : overview.score, String, { path: '/risk', query: { scope } })
     case 'coverage': {
       const sites = sitesIn(scope)
-      const n = sites.filter(monitors).length
-      return shown(sites.length ? n / sites.length : undefined, () => `${n} / ${sites.length}`, {
+      const n = sites.filter(isMonitoring).length
+      return makeCell(sites.length ? n / sites.length : undefined, () => `${n} / ${sites.length}`, {
         path: '/sites/health',
         query: { scope },
       })
     }
     default:
-      return shown(counts[name] ?? 0, formatCount, counts[name] ? behind(overview.now, name, row) : undefined)
+      return makeCell(counts[name] ?? 0, formatCount, counts[name] ? behind(overview.now, name, row) : undefined)
   }
 }
-const cells = (row?: Row) => names.map((name) => ({ name, ...cell(name, row) }))
+const cells = (row?: Row) => statistics.map((name) => ({ name, ...cell(name, row) }))
 const rows = computed(() =>
-  ranked(overview.now.regions, (r) => cell(by.value, r).value, ['remediation', 'score', 'coverage'].includes(by.value)),
+  ranked(
+    overview.now.regions,
+    (r) => cell(sortBy.value, r).value,
+    ['remediation', 'score', 'coverage'].includes(sortBy.value),
+  ),
 )
 </script>
 
@@ -70,9 +74,9 @@ const rows = computed(() =>
     <thead>
       <tr>
         <th>{{ t('periodic.regions') }}</th>
-        <th v-for="name in names" :key="name" class="number" :aria-sort="name === by ? 'other' : undefined">
-          <button @click="by = name">
-            <ArrowDown v-if="name === by" class="icon" aria-hidden="true" />
+        <th v-for="name in statistics" :key="name" class="number" :aria-sort="name === sortBy ? 'other' : undefined">
+          <button @click="sortBy = name">
+            <ArrowDown v-if="name === sortBy" class="icon" aria-hidden="true" />
             {{ t(`management.figure.${name}`) }}
           </button>
         </th>
@@ -88,7 +92,7 @@ const rows = computed(() =>
           v-for="c in cells(row)"
           :key="c.name"
           class="number"
-          :class="{ note: !c.to, figure: c.name === by }"
+          :class="{ note: !c.to, figure: c.name === sortBy }"
           :data-figure="c.name"
         >
           <OptionalLink class="counted" :to="c.to">{{ c.text }}</OptionalLink>

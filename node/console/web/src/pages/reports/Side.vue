@@ -34,7 +34,7 @@ const findings = computed(() => {
   const changes = differ.map(
     (d) => `${d.row ?? ''} ${t(`periodic.measure.${d.measure}`)} ${formatCount(d.was)} → ${formatCount(d.is)}`,
   )
-  const counted = [
+  const recountFindings = [
     {
       well: !differ.length,
       message: differ.length
@@ -44,7 +44,7 @@ const findings = computed(() => {
     { well: ties, message: t(ties ? 'periodic.ties' : 'periodic.untied') },
   ]
   return [
-    ...(check.value && !busy.value ? counted : []),
+    ...(check.value && !busy.value ? recountFindings : []),
     {
       well: !missing.length,
       message: missing.length ? t('periodic.missing', { names: formatNames(missing) }) : t('periodic.whole'),
@@ -56,18 +56,21 @@ const findings = computed(() => {
 const steps = computed(() =>
   ['submit', 'review', 'issue'].map((action, i) => {
     const step = report.steps?.[i]
-    const state = step ? ('done' as const) : i === (report.steps?.length ?? 0) ? ('now' as const) : ('later' as const)
+    const isNext = i === (report.steps?.length ?? 0)
+    const pendingState = isNext ? ('now' as const) : ('later' as const)
+    const state = step ? ('done' as const) : pendingState
+    const signedNote = action === 'submit' ? '' : t('periodic.signed')
     return {
       what: t(`periodic.step.${action}`),
       state,
       who: displayName(step?.who),
       at: step?.at,
-      office: step ? (i ? t('periodic.signed') : '') : t(`periodic.by.${action}`),
+      office: step ? signedNote : t(`periodic.by.${action}`),
     }
   }),
 )
 const receivers = computed(() => report.receivers ?? [])
-const addressed = computed(() =>
+const receiverCount = computed(() =>
   report.state === 'draft' ? (tree.root?.children?.length ?? 0) : receivers.value.length,
 )
 </script>
@@ -99,7 +102,7 @@ const addressed = computed(() =>
     <ul class="findings second">
       <li>
         <Send class="icon" aria-hidden="true" />
-        {{ addressed ? t('periodic.goes', { n: addressed }) : t('periodic.goes_up') }}
+        {{ receiverCount ? t('periodic.goes', { n: receiverCount }) : t('periodic.goes_up') }}
       </li>
       <li>
         <Archive class="icon" aria-hidden="true" />

@@ -19,11 +19,12 @@ const { data: months, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/statistics/trend', { ...o, params: { query: query() } })),
   { watch: query },
 )
-const length = (m: Schemas['StatsMean']) => (m.cases ? m.minutes * 60_000 : undefined)
+const meanMs = (m: Schemas['StatsMean']) => (m.cases ? m.minutes * 60_000 : undefined)
 const lines = computed(() =>
   (['detect', 'respond', 'incidents'] as const).map((name) => {
-    const values = (months.value ?? []).map((m) => (name === 'incidents' ? m.incidents : length(m[name])))
-    const format = (v?: number) => (v === undefined ? '–' : name === 'incidents' ? formatCount(v) : formatDuration(v))
+    const values = (months.value ?? []).map((m) => (name === 'incidents' ? m.incidents : meanMs(m[name])))
+    const formatValue = name === 'incidents' ? formatCount : formatDuration
+    const format = (v?: number) => (v === undefined ? '–' : formatValue(v))
     const known = values.filter((v) => v !== undefined)
     return {
       title: t(`periodic.trend.${name}`),

@@ -14,8 +14,9 @@ export const percent = (share: number) => `${Math.floor(share * 1000 + 1e-9) / 1
 
 /** Returns the change of a value. There is no relative change from zero. */
 export function changeOf(now: number, before: number): { way: 'same' | 'more' | 'less'; share?: number } {
+  const direction = now > before ? 'more' : 'less'
   return {
-    way: now === before ? 'same' : now > before ? 'more' : 'less',
+    way: now === before ? 'same' : direction,
     share: before ? Math.abs(now - before) / before : undefined,
   }
 }

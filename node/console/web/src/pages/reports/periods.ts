@@ -7,15 +7,17 @@ const dayMs = 86_400_000
 
 /** A week belongs to the year of its Thursday (ISO 8601). */
 function weekOf(day: Date): string {
-  const thursday = new Date(day.getTime() + (3 - ((day.getUTCDay() + 6) % 7)) * dayMs)
+  const daysSinceMonday = (day.getUTCDay() + 6) % 7
+  const thursday = new Date(day.getTime() + (3 - daysSinceMonday) * dayMs)
   const year = thursday.getUTCFullYear()
-  return `${year}-W${String(1 + Math.floor((thursday.getTime() - Date.UTC(year, 0)) / dayMs / 7)).padStart(2, '0')}`
+  const week = 1 + Math.floor((thursday.getTime() - Date.UTC(year, 0)) / dayMs / 7)
+  return `${year}-W${String(week).padStart(2, '0')}`
 }
 
 /** The names of the periods of a kind in the two years up to a day, the newest first. */
 export function recent(kind: Kind, today: string): string[] {
-  const names = Array.from({ length: 730 }, (_, back) => {
-    const day = new Date(Date.parse(today) - back * dayMs)
+  const names = Array.from({ length: 730 }, (_, daysAgo) => {
+    const day = new Date(Date.parse(today) - daysAgo * dayMs)
     if (kind === 'week') return weekOf(day)
     return kind === 'half'
       ? `${day.getUTCFullYear()}-H${day.getUTCMonth() < 6 ? 1 : 2}`

@@ -14,13 +14,13 @@ export const printed = (r: Report, format: string) =>
   `/api/v1/reports/${encodeURIComponent(r.id)}/print?format=${format}`
 
 /** Returns the link for a number: the same query that counted it. */
-export function behind(f: Stats, measure?: string, row?: Schemas['StatsRow']): RouteLocationRaw | undefined {
+export function behind(stats: Stats, measure?: string, row?: Schemas['StatsRow']): RouteLocationRaw | undefined {
   if (!measure || !hasRight('alerts') || row?.name === '') return
   const unit = row?.scope ? undefined : row
-  const scope = row?.scope ?? f.scope
+  const scope = row?.scope ?? stats.scope
   if (measure === 'findings' || measure === 'fixed')
     return { path: '/risk/weaknesses', query: { scope, state: measure === 'fixed' ? 'mended' : undefined } }
-  const query = { from: f.period.from, to: f.until, scope }
+  const query = { from: stats.period.from, to: stats.until, scope }
   if (measure === 'unassigned') return { path: '/alerts', query: { ...query, state: 'open' } }
   if (measure === 'taken') return { path: '/alerts', query: { ...query, state: ['taken', 'false', 'done'] } }
   if (measure !== 'alerts' && measure !== 'high')
@@ -37,18 +37,20 @@ export function behind(f: Stats, measure?: string, row?: Schemas['StatsRow']): R
 }
 
 /** The high and critical alerts of each day, for `BarChart`. */
-export function daily(f: Stats) {
-  const dawn = (day: number) =>
-    new Date(Math.min(Date.parse(f.period.from) + day * 86_400_000, Date.parse(f.until))).toJSON()
-  const to = (day: number) => behind({ ...f, period: { ...f.period, from: dawn(day) }, until: dawn(day + 1) }, 'high')
+export function daily(stats: Stats) {
+  const startOfDay = (day: number) =>
+    new Date(Math.min(Date.parse(stats.period.from) + day * 86_400_000, Date.parse(stats.until))).toJSON()
+  const linkToDay = (day: number) =>
+    behind({ ...stats, period: { ...stats.period, from: startOfDay(day) }, until: startOfDay(day + 1) }, 'high')
   return {
     series: [{ name: i18n.global.t('periodic.measure.high'), tone: 'low' as const }],
-    bars: f.days?.map((d, i) => ({ label: d.name, values: [d.count], to: to(i) })) ?? [],
+    bars: stats.days?.map((d, i) => ({ label: d.name, values: [d.count], to: linkToDay(i) })) ?? [],
   }
 }
 
-/** The sites of a row's scope; none once they have left the tree. */
+/** Returns the sites of a row's scope, or none if they have left the tree. A final "!" excludes the sites below. */
 export function sitesIn(scope = '') {
   const site = siteOf(scope.replace('!', ''))
-  return !site ? [] : scope.endsWith('!') ? [site] : allSites(site)
+  if (!site) return []
+  return scope.endsWith('!') ? [site] : allSites(site)
 }

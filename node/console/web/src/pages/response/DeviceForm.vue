@@ -13,19 +13,19 @@ type Draft = Device & { key?: string }
 const { device } = defineProps<{ device: Device }>()
 const { t } = useI18n()
 const { data: profiles } = useLoad((o) => unwrap(client.GET('/api/v1/linkage/profiles', o)))
-const profileOf = (d: Draft) => profiles.value?.find((p) => p.name === d.profile)
+const profileOf = (edited: Draft) => profiles.value?.find((p) => p.name === edited.profile)
 const settings = reactive({ ...device.settings })
-const settingsOf = (d: Draft) => (d.profile ? profileOf(d)?.settings : device.settings) ?? {}
+const settingsOf = (edited: Draft) => (edited.profile ? profileOf(edited)?.settings : device.settings) ?? {}
 
-function fields(d: Draft): Field[] {
-  const via = profileOf(d)?.via
-  const kinds = (profiles.value ?? [])
+function fields(edited: Draft): Field[] {
+  const via = profileOf(edited)?.via
+  const profileOptions = (profiles.value ?? [])
     .filter((p) => p.via !== 'script')
     .map((p) => ({ value: p.name, label: heading(p.title) }))
   const all: (Field | false)[] = [
     !device.id && { name: 'id', required: true },
-    { name: 'profile', wide: !!device.id, options: kinds },
-    !d.profile && { name: 'text', type: 'long', required: true },
+    { name: 'profile', wide: !!device.id, options: profileOptions },
+    !edited.profile && { name: 'text', type: 'long', required: true },
     via !== 'agent' && { name: 'address', required: true, example: via === 'http' ? 'https://…' : '10.0.0.1:22' },
     via !== 'agent' && { name: 'fingerprint', example: 'SHA256:…' },
     via !== 'agent' && { name: 'user' },
@@ -38,15 +38,17 @@ function fields(d: Draft): Field[] {
   return all.filter((f) => !!f)
 }
 
-function save({ key, ...d }: Draft) {
+function save({ key, ...edited }: Draft) {
   const trimAll = (list?: string[]) => list?.map((text) => text.trim()).filter(Boolean)
-  const given = Object.fromEntries(Object.entries(settings).filter(([name, value]) => value && name in settingsOf(d)))
+  const filledSettings = Object.fromEntries(
+    Object.entries(settings).filter(([name, value]) => value && name in settingsOf(edited)),
+  )
   const body = {
-    ...d,
-    secret: key || d.secret,
-    networks: trimAll(d.networks),
-    spare: trimAll(d.spare),
-    settings: given,
+    ...edited,
+    secret: key || edited.secret,
+    networks: trimAll(edited.networks),
+    spare: trimAll(edited.spare),
+    settings: filledSettings,
   }
   return unwrap(client.POST('/api/v1/linkage/devices', { body }))
 }
@@ -65,9 +67,9 @@ const remove = () => unwrap(client.DELETE('/api/v1/linkage/devices/{id}', { para
     :remove="device.id ? remove : undefined"
   >
     <div class="settings">
-      <label v-for="(usual, name) in settingsOf(draft)" :key="name" class="labelled">
+      <label v-for="(defaultValue, name) in settingsOf(draft)" :key="name" class="labelled">
         {{ t('linkage.setting', { name }) }}
-        <input v-model.trim="settings[name]" :placeholder="usual" :required="!usual" />
+        <input v-model.trim="settings[name]" :placeholder="defaultValue" :required="!defaultValue" />
       </label>
     </div>
   </Edit>

@@ -18,11 +18,11 @@ const acts = (['block', 'isolate'] as const).filter((act) =>
   (trial ? [trial] : devices).some((d) => d.acts?.includes(act)),
 )
 const blank: Partial<Draft> = { act: acts[0], minutes: '60', reason: trial && t('linkage.try') }
-const what: Field[] = [
+const targetFields: Field[] = [
   { name: 'act', required: true, options: acts.map((value) => ({ value, label: t(`linkage.act.${value}`) })) },
   { name: 'target', required: true, example: '203.0.113.9' },
 ]
-const how: Field[] = [
+const orderFields: Field[] = [
   {
     name: 'minutes',
     required: true,
@@ -36,23 +36,30 @@ const how: Field[] = [
   { name: 'dry', type: 'checkbox' },
 ]
 
-const asked = shallowRef<{ act: string; target: string; covers?: Schemas['Coverage'] }>()
+const lastChecked = shallowRef<{ act: string; target: string; covers?: Schemas['Coverage'] }>()
 const confirmed = ref(false)
+/**
+ * Returns the site's own networks and assets that a draft would cut off, if its action and target have been
+ * checked.
+ */
 const coversOf = (d: Partial<Draft>) =>
-  !d.dry && d.act === asked.value?.act && d.target?.trim() === asked.value?.target ? asked.value?.covers : undefined
+  !d.dry && d.act === lastChecked.value?.act && d.target?.trim() === lastChecked.value?.target
+    ? lastChecked.value?.covers
+    : undefined
 
 /** An address of the site's own needs confirmation first. A confirmation applies only to that address and action. */
-async function confirm({ act, target }: Pick<Draft, 'act' | 'target'>) {
+async function requireConfirmation({ act, target }: Pick<Draft, 'act' | 'target'>) {
   if (!coversOf({ act, target })) {
     confirmed.value = false
-    asked.value = { act, target, covers: await coverageOf(target) }
+    lastChecked.value = { act, target, covers: await coverageOf(target) }
   }
-  if (asked.value?.covers && !confirmed.value) throw Object.assign(new Error(t('covers.unconfirmed')), { name: '' }) // a request for confirmation, not a failure
+  if (lastChecked.value?.covers && !confirmed.value)
+    throw Object.assign(new Error(t('covers.unconfirmed')), { name: '' }) // a request for confirmation, not a failure
 }
 
 async function save({ minutes, ...draft }: Draft) {
   const body = { ...draft, target: draft.target.trim(), for_ns: Number(minutes) * 60e9 }
-  if (!trial && !body.dry) await confirm(body)
+  if (!trial && !body.dry) await requireConfirmation(body)
   const [first] = trial
     ? await unwrap(client.POST('/api/v1/linkage/devices/{id}/trials', { params: { path: { id: trial.id! } }, body }))
     : await unwrap(client.POST('/api/v1/linkage/orders', { body }))
@@ -68,7 +75,7 @@ async function save({ minutes, ...draft }: Draft) {
     :verb="t(trial ? 'linkage.try' : 'linkage.give')"
     :help="t(trial ? 'linkage.try_help' : 'linkage.give_help')"
     :value="blank"
-    :fields="trial ? what : [...what, ...how]"
+    :fields="trial ? targetFields : [...targetFields, ...orderFields]"
     :save
   >
     <Covers v-if="coversOf(draft)" v-model="confirmed" :covers="coversOf(draft)!" :act="draft.act" />

@@ -27,8 +27,10 @@ const {
   error: loadError,
   reload,
 } = useLoad((o) => unwrap(client.GET('/api/v1/linkage/orders/{id}', { ...o, params })), { every: 1000 })
-const waiting = () => (order.value?.state === 'waiting' ? order.value.target : undefined)
-const { data: covers } = useLoad(async (o) => (waiting() ? coverageOf(waiting()!, o) : undefined), { watch: waiting })
+const waitingTarget = () => (order.value?.state === 'waiting' ? order.value.target : undefined)
+const { data: covers } = useLoad(async (o) => (waitingTarget() ? coverageOf(waitingTarget()!, o) : undefined), {
+  watch: waitingTarget,
+})
 const { run, error } = useAction()
 const ending = ref<'decline' | 'lift' | 'forget'>()
 
@@ -64,7 +66,12 @@ const steps = computed<Signature[]>(() => {
     },
   ]
   const next = all.find((s) => !s.at)
-  return all.map((s) => ({ ...s, state: s.at ? 'done' : s !== next ? 'later' : o.ended ? 'missed' : 'now' }))
+  function stateOf(step: (typeof all)[number]) {
+    if (step.at) return 'done'
+    if (step !== next) return 'later'
+    return o.ended ? 'missed' : 'now'
+  }
+  return all.map((step) => ({ ...step, state: stateOf(step) }))
 })
 const turns = computed(() =>
   order.value?.said?.map((e) => ({
@@ -75,12 +82,12 @@ const turns = computed(() =>
   })),
 )
 
-async function changed() {
+async function refresh() {
   emit('done')
   await reload()
 }
-const approve = () => run(() => unwrap(client.POST('/api/v1/linkage/orders/{id}/approve', { params })).then(changed))
-function end({ reason }: { reason: string }) {
+const approve = () => run(() => unwrap(client.POST('/api/v1/linkage/orders/{id}/approve', { params })).then(refresh))
+function endOrder({ reason }: { reason: string }) {
   const verb = ending.value === 'decline' ? 'decline' : 'lift'
   return unwrap(
     client.POST(`/api/v1/linkage/orders/{id}/${verb}`, { params, body: { reason, forget: ending.value === 'forget' } }),
@@ -145,8 +152,8 @@ function end({ reason }: { reason: string }) {
     :help="ending === 'forget' ? t('linkage.forget_help') : ''"
     :value="{ reason: '' }"
     :fields="[{ name: 'reason', required: true, wide: true }]"
-    :save="end"
-    @done="changed"
+    :save="endOrder"
+    @done="refresh"
     @close="ending = undefined"
   />
 </template>

@@ -20,11 +20,11 @@ type Entry = Schemas['PostureEntry']
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/risk/entries', o)))
 const editing = ref<Partial<Entry>>()
-const fresh: Partial<Entry> = {
+const newEntry: Partial<Entry> = {
   treatment: 'reduce',
   factors: { confidentiality: 3, integrity: 3, availability: 3, threat: 3, weakness: 3 },
 }
-const graded = ['confidentiality', 'integrity', 'availability', 'threat', 'weakness'] as const
+const gradedFactors = ['confidentiality', 'integrity', 'availability', 'threat', 'weakness'] as const
 const fields = (): Field[] => [
   { name: 'asset', required: true },
   {
@@ -56,7 +56,7 @@ const columns = computed(() => [
 <template>
   <div>
     <Tabs>
-      <AddButton v-if="hasRight('triage')" @click="editing = fresh">{{ t('assessment.add') }}</AddButton>
+      <AddButton v-if="hasRight('triage')" @click="editing = newEntry">{{ t('assessment.add') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
     <Empty v-if="data && !data.length" :title="t('assessment.none')" :help="t('assessment.none_help')" />
@@ -103,7 +103,7 @@ const columns = computed(() => [
       @close="editing = undefined"
     >
       <div class="factors">
-        <label v-for="name in graded" :key="name" class="labelled">
+        <label v-for="name in gradedFactors" :key="name" class="labelled">
           {{ t(`assessment.factor.${name}`) }}
           <select v-model="draft.factors[name]" :name="`factors.${name}`">
             <option v-for="n in 5" :key="n" :value="n">{{ n }} {{ t(`risk.grade.${n}`) }}</option>

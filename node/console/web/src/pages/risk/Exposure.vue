@@ -23,13 +23,13 @@ import { formatMinute } from '../../words/time'
 /** The assets that a warning concerns: vulnerable, attacked, compromised and fixed, now or at any earlier hour. */
 const { t } = useI18n()
 const { scope } = useScope()
-const [named, q, warning] = [useParam('package'), useParam('q'), useParam('warning')]
+const [packageParam, q, warning] = [useParam('package'), useParam('q'), useParam('warning')]
 const { data: packages } = useLoad((o) => unwrap(client.GET('/api/v1/risk/packages', o)), { every: 10_000 })
-const name = computed({
-  get: () => (q.value || warning.value ? '' : named.value || (packages.value?.[0]?.name ?? '')),
-  set: (to) => ([named.value, q.value, warning.value] = [to, '', '']),
+const packageName = computed({
+  get: () => (q.value || warning.value ? '' : packageParam.value || (packages.value?.[0]?.name ?? '')),
+  set: (to) => ([packageParam.value, q.value, warning.value] = [to, '', '']),
 })
-const query = () => ({ scope: scope.value, package: name.value, q: q.value, warning: warning.value })
+const query = () => ({ scope: scope.value, package: packageName.value, q: q.value, warning: warning.value })
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/risk/exposure', { ...o, params: { query: query() } })),
   { every: 5000, watch: query },
@@ -38,15 +38,22 @@ const chosen = useSelectedRow('weakness', () => data.value?.assets.flatMap((a) =
 const issuing = ref(false)
 
 /** 0 is now, -1 the last full hour. */
-const back = ref(0)
-watch([name, q, warning, scope], () => (back.value = 0))
-const hour = computed(() => data.value?.hours.at(back.value - 1) ?? data.value?.now)
-const past = (at?: string) => (at && Date.parse(at) <= Date.parse(hour.value!.at) ? at : '')
-const turns = ['weak', 'attacked', 'fell', 'mended'] as const
-const rows = computed(() => data.value?.assets.filter((a) => turns.some((turn) => past(a[turn]))) ?? [])
+const hourOffset = ref(0)
+watch([packageName, q, warning, scope], () => (hourOffset.value = 0))
+const hour = computed(() => data.value?.hours.at(hourOffset.value - 1) ?? data.value?.now)
+const hasHappened = (at?: string) => !!at && Date.parse(at) <= Date.parse(hour.value!.at)
+/** The fields of an asset that hold when it became vulnerable, was attacked, was compromised and was fixed. */
+const milestones = ['weak', 'attacked', 'fell', 'mended'] as const
+const rows = computed(
+  () => data.value?.assets.filter((a) => milestones.some((milestone) => hasHappened(a[milestone]))) ?? [],
+)
 const timeline = computed(() =>
   rows.value
-    .flatMap((a) => turns.filter((turn) => past(a[turn])).map((turn) => ({ a, turn, at: Date.parse(a[turn]!) })))
+    .flatMap((a) =>
+      milestones
+        .filter((milestone) => hasHappened(a[milestone]))
+        .map((milestone) => ({ a, milestone, at: Date.parse(a[milestone]!) })),
+    )
     .sort((x, y) => x.at - y.at),
 )
 const charts = computed(() => [
@@ -73,12 +80,15 @@ const charts = computed(() => [
   <SplitView :side="t(chosen ? 'weakness.title' : 'exposure.course')" :width="chosen ? 480 : 392">
     <Tabs />
     <div class="bar">
-      <select v-model="name" class="package" :aria-label="t('exposure.package')">
+      <select v-model="packageName" class="package" :aria-label="t('exposure.package')">
         <option value="" disabled>{{ warning || t('exposure.package') }}</option>
         <option v-for="p in packages" :key="p.issuer + p.name" :value="p.name">{{ p.title }}</option>
       </select>
       <input v-model.lazy.trim="q" type="search" :aria-label="t('exposure.find')" :placeholder="t('exposure.find')" />
-      <OptionalLink v-if="name && hasRight('policies')" :to="`/policies/catalog/${encodeURIComponent(name)}`">
+      <OptionalLink
+        v-if="packageName && hasRight('policies')"
+        :to="`/policies/catalog/${encodeURIComponent(packageName)}`"
+      >
         {{ t('exposure.reach') }}
       </OptionalLink>
       <button v-if="hasRight('issue')" class="button small push" @click="issuing = true">
@@ -108,7 +118,7 @@ const charts = computed(() => [
         <label class="replay">
           {{ t('exposure.replay') }}
           <input
-            v-model.number="back"
+            v-model.number="hourOffset"
             type="range"
             :min="1 - data.hours.length"
             max="0"
@@ -122,7 +132,9 @@ const charts = computed(() => [
           <tr>
             <th>{{ t('risk.asset') }}</th>
             <th>{{ t('risk.whose') }}</th>
-            <th v-for="turn in turns" :key="turn" class="narrow number">{{ t(`exposure.turn.${turn}`) }}</th>
+            <th v-for="milestone in milestones" :key="milestone" class="narrow number">
+              {{ t(`exposure.turn.${milestone}`) }}
+            </th>
           </tr>
         </thead>
         <tbody>
@@ -144,12 +156,12 @@ const charts = computed(() => [
               </p>
             </td>
             <td
-              v-for="turn in turns"
-              :key="turn"
+              v-for="milestone in milestones"
+              :key="milestone"
               class="number"
-              :class="past(a[turn]) ? { 'bad figure': turn === 'fell' } : 'note'"
+              :class="hasHappened(a[milestone]) ? { 'bad figure': milestone === 'fell' } : 'note'"
             >
-              {{ past(a[turn]) ? formatMinute(a[turn]!) : '—' }}
+              {{ hasHappened(a[milestone]) ? formatMinute(a[milestone]!) : '—' }}
             </td>
           </tr>
         </tbody>
@@ -162,10 +174,10 @@ const charts = computed(() => [
     <template v-if="chosen || data?.total" #side>
       <VulnerabilityPanel v-if="chosen" :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" />
       <ContentSection v-else class="course" :title="t('exposure.course')">
-        <p v-for="{ a, turn, at } in timeline" :key="keyOf(a) + turn" class="turn">
+        <p v-for="{ a, milestone, at } in timeline" :key="keyOf(a) + milestone" class="turn">
           <span class="note">{{ formatMinute(at) }}</span>
           {{ a.name ?? a.host }}
-          <span :class="turn === 'fell' ? 'bad figure' : 'second'">{{ t(`exposure.turn.${turn}`) }}</span>
+          <span :class="milestone === 'fell' ? 'bad figure' : 'second'">{{ t(`exposure.turn.${milestone}`) }}</span>
         </p>
       </ContentSection>
     </template>

@@ -14,8 +14,9 @@ type Step = Schemas['PostureStep']
 /** Attack paths from left to right. A dashed line is a step that has not been observed. */
 const { paths } = defineProps<{ paths: Step[][]; chosen: string }>()
 const { t } = useI18n()
+/** The size of a machine's box, the gaps `across` and `down` between boxes, and the `left` margin, in pixels. */
 const box = { width: 236, height: 76, across: 112, down: 20, left: 168 }
-const outside = { x: 72, y: box.height / 2 }
+const internetAnchor = { x: 72, y: box.height / 2 }
 const nodes = computed(() => layOut(paths, keyOf))
 const left = (p: { column: number }) => box.left + p.column * (box.width + box.across)
 const top = (p: { row: number }) => p.row * (box.height + box.down)
@@ -24,12 +25,14 @@ const size = computed(() => ({
   height: Math.max(...nodes.value.map(top)) + box.height,
 }))
 
-function line(p: Placed<Step>): string {
-  const from = p.from ? { x: left(p.from) + box.width, y: top(p.from) + box.height / 2 } : outside
+function edgePath(p: Placed<Step>): string {
+  const from = p.from ? { x: left(p.from) + box.width, y: top(p.from) + box.height / 2 } : internetAnchor
   const y = top(p) + box.height / 2
-  return `${y === from.y ? `M${from.x} ${y}` : `M${from.x + 12} ${from.y}V${y - 8}q0 8 8 8`}H${left(p) - 2}`
+  // A branch to a lower row runs down, and turns right at a rounded corner.
+  const start = y === from.y ? `M${from.x} ${y}` : `M${from.x + 12} ${from.y}V${y - 8}q0 8 8 8`
+  return `${start}H${left(p) - 2}`
 }
-const leadsTo = (s: Step) =>
+const linkTo = (s: Step) =>
   s.weakness ? { query: { weakness: s.weakness.id } } : { path: '/risk/assets', query: { q: s.host, asset: keyOf(s) } }
 </script>
 
@@ -37,8 +40,8 @@ const leadsTo = (s: Step) =>
   <div class="graph">
     <svg v-bind="size" aria-hidden="true">
       <g v-for="p in nodes.filter((n) => n.step.how !== 'fallen')" :key="keyOf(p.step)" :class="p.step.how">
-        <path v-if="!p.from" class="line" :d="`M${outside.x} ${outside.y}h12`" />
-        <path class="line" :d="line(p)" />
+        <path v-if="!p.from" class="line" :d="`M${internetAnchor.x} ${internetAnchor.y}h12`" />
+        <path class="line" :d="edgePath(p)" />
         <path class="head" :d="`M${left(p)} ${top(p) + box.height / 2}l-8 -4v8z`" />
         <text :x="left(p) - 12" :y="top(p) + box.height / 2 - 8">{{ t(`paths.how.${p.step.how}`) }}</text>
       </g>
@@ -46,7 +49,7 @@ const leadsTo = (s: Step) =>
     <p
       v-if="nodes.some((n) => n.step.how === 'outside')"
       class="world second"
-      :style="{ width: `${outside.x}px`, height: `${box.height}px` }"
+      :style="{ width: `${internetAnchor.x}px`, height: `${box.height}px` }"
     >
       <Globe :size="26" :stroke-width="1.5" aria-hidden="true" />
       {{ t('paths.internet') }}
@@ -57,7 +60,7 @@ const leadsTo = (s: Step) =>
       class="plain machine"
       :class="{ important: s.marks.includes('important'), chosen: s.weakness?.id === chosen }"
       :style="{ left: `${left(p)}px`, top: `${top(p)}px`, width: `${box.width}px`, height: `${box.height}px` }"
-      :to="leadsTo(s)"
+      :to="linkTo(s)"
     >
       <span class="spread">
         <b class="clip" :title="s.name">{{ s.name ?? t('risk.mark.unregistered') }}</b>

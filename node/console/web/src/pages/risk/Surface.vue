@@ -47,12 +47,12 @@ const options = computed(() =>
     label: labelOf(value),
   })),
 )
-const marked = (a: Asset, ...marks: string[]) => listOf(marks.map((m) => a.marks.includes(m) && t(`risk.mark.${m}`)))
-const nameOf = (a: Asset) =>
-  a.name ??
-  (a.marks.includes('unregistered')
-    ? t(a.marks.includes('exposed') ? 'risk.shadow' : 'risk.mark.unregistered')
-    : a.host)
+const describeMarks = (a: Asset, ...marks: string[]) =>
+  listOf(marks.map((m) => a.marks.includes(m) && t(`risk.mark.${m}`)))
+function nameOf(a: Asset) {
+  const unregisteredKey = a.marks.includes('exposed') ? 'risk.shadow' : 'risk.mark.unregistered'
+  return a.name ?? (a.marks.includes('unregistered') ? t(unregisteredKey) : a.host)
+}
 const alertsOf = (a: Asset) => ({
   path: '/alerts',
   query: { scope: `${a.site}!`, q: a.host, from: new Date(Date.parse(data.value!.at) - 7 * 86_400_000).toJSON() },
@@ -99,7 +99,7 @@ const columns = computed(() => [
       <td><Grade :risk="a.rating?.risk" /></td>
       <td>
         <button :class="{ warn: a.marks.includes('unregistered') }">{{ nameOf(a) }}</button>
-        <p class="note">{{ joinParts(a.host, marked(a, 'important')) }}</p>
+        <p class="note">{{ joinParts(a.host, describeMarks(a, 'important')) }}</p>
       </td>
       <td>
         {{ a.system }}
@@ -107,8 +107,8 @@ const columns = computed(() => [
       </td>
       <td>
         <b v-if="a.marks.includes('fallen')" class="bad">{{ t('risk.mark.fallen') }}</b>
-        <template v-else>{{ marked(a, 'attacked') }}</template>
-        <p class="note">{{ marked(a, 'exposed', 'reachable') }}</p>
+        <template v-else>{{ describeMarks(a, 'attacked') }}</template>
+        <p class="note">{{ describeMarks(a, 'exposed', 'reachable') }}</p>
       </td>
       <td>
         <SeverityIcon v-if="a.worst" :severity="a.levels.findIndex(Boolean) + 1" word />
@@ -121,11 +121,11 @@ const columns = computed(() => [
     <template v-if="data && asset" #side>
       <ContentSection>
         <p class="spread second">
-          {{ joinParts(asset.host, marked(asset, 'important', 'data')) }}
+          {{ joinParts(asset.host, describeMarks(asset, 'important', 'data')) }}
           <CloseButton @click="chosen = ''" />
         </p>
         <h2 class="title">{{ nameOf(asset) }}</h2>
-        <p class="second">{{ marked(asset, 'fallen', 'attacked', 'exposed', 'reachable', 'exploitable') }}</p>
+        <p class="second">{{ describeMarks(asset, 'fallen', 'attacked', 'exposed', 'reachable', 'exploitable') }}</p>
         <p class="inline">
           <RouterLink class="button" :to="alertsOf(asset)">{{ t('risk.see_alerts') }}</RouterLink>
           <RouterLink v-if="asset.marks.includes('reachable')" class="button" :to="`/risk/paths?scope=${asset.site}!`">

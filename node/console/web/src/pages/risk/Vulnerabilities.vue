@@ -44,12 +44,12 @@ const selections = [
 const views = ['list', 'asset', 'zone', 'system'] as const
 const state = useOneOf('state', ['', ...states])
 const only = useOneOf('only', ['', ...selections])
-const by = useOneOf('by', views)
+const groupBy = useOneOf('by', views)
 const q = useParam('q')
 const { scope } = useScope()
-const within = reactive({ host: useParam('host'), zone: useParam('zone'), system: useParam('system') })
+const groupFilter = reactive({ host: useParam('host'), zone: useParam('zone'), system: useParam('system') })
 const filter = () => ({
-  ...within,
+  ...groupFilter,
   scope: scope.value,
   q: q.value,
   state: state.value || undefined,
@@ -58,7 +58,7 @@ const filter = () => ({
 const offset = useOffset(filter)
 const query = () => ({
   ...filter(),
-  by: by.value === 'list' ? undefined : by.value,
+  by: groupBy.value === 'list' ? undefined : groupBy.value,
   offset: offset.value,
   limit: pageSize,
 })
@@ -69,15 +69,15 @@ const { data, error, reload } = useLoad(
 const chosen = useSelectedRow('weakness', () => data.value?.rows.map((w) => w.id))
 const report = shallowRef<File>()
 
-const filtered = () => Object.values({ ...filter(), scope: '' }).some(Boolean)
-const named = (value: string) => (value === '-' ? t('weakness.unassigned') : value)
-function descend(g: Schemas['WeaknessGroup']) {
+const isFiltered = () => Object.values({ ...filter(), scope: '' }).some(Boolean)
+const groupLabel = (value: string) => (value === '-' ? t('weakness.unassigned') : value)
+function openGroup(g: Schemas['WeaknessGroup']) {
   if (g.site) scope.value = `${g.site}!`
-  within[by.value === 'zone' || by.value === 'system' ? by.value : 'host'] = g.value
-  by.value = 'list'
+  groupFilter[groupBy.value === 'zone' || groupBy.value === 'system' ? groupBy.value : 'host'] = g.value
+  groupBy.value = 'list'
 }
 const groupColumns = computed(() => [
-  { label: t(`weakness.by.${by.value}`), width: '36%' },
+  { label: t(`weakness.by.${groupBy.value}`), width: '36%' },
   { label: t('weakness.hosts'), number: true },
   ...[1, 2, 3, 4].map((level) => ({ label: t(`severity.${level}`), number: true })),
   { label: t('weakness.sum'), number: true },
@@ -107,7 +107,7 @@ const columns = computed(() => [
     </Sentence>
     <div class="bar">
       <Choice
-        v-model="by"
+        v-model="groupBy"
         :label="t('office.show')"
         :options="views.map((value) => ({ value, label: t(`weakness.by.${value}`) }))"
       />
@@ -124,9 +124,9 @@ const columns = computed(() => [
         </option>
       </select>
       <input v-model.lazy.trim="q" type="search" :aria-label="t('weakness.find')" :placeholder="t('weakness.find')" />
-      <template v-for="(value, name) in within" :key="name">
-        <button v-if="value" class="button small" :title="t('risk.unfilter')" @click="within[name] = ''">
-          {{ named(value) }}
+      <template v-for="(value, name) in groupFilter" :key="name">
+        <button v-if="value" class="button small" :title="t('risk.unfilter')" @click="groupFilter[name] = ''">
+          {{ groupLabel(value) }}
           <X class="icon" aria-hidden="true" />
         </button>
       </template>
@@ -140,7 +140,7 @@ const columns = computed(() => [
       </span>
     </div>
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !data.total && filtered()" :title="t('risk.no_match')">
+    <Empty v-if="data && !data.total && isFiltered()" :title="t('risk.no_match')">
       <RouterLink to="/risk/weaknesses" :aria-current="false">{{ t('risk.unfilter') }}</RouterLink>
     </Empty>
     <Empty v-else-if="data && !data.total" :title="t('weakness.none_here')" :help="t('weakness.none_help')" />
@@ -152,10 +152,10 @@ const columns = computed(() => [
       :rows="data.groups"
       :row-key="(g) => g.site + g.value"
       :pickable="(g) => g.value"
-      @pick="descend"
+      @pick="openGroup"
     >
       <td>
-        <button v-if="g.value">{{ joinParts(g.name, named(g.value), g.site && elsewhere(g.site)) }}</button>
+        <button v-if="g.value">{{ joinParts(g.name, groupLabel(g.value), g.site && elsewhere(g.site)) }}</button>
         <template v-else>{{ t('weakness.rest') }}</template>
       </td>
       <td class="number second">{{ formatCount(g.hosts) }}</td>

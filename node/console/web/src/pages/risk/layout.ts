@@ -13,7 +13,9 @@ export function layOut<T>(paths: T[][], keyOf: (step: T) => string): Placed<T>[]
     let from: Placed<T> | undefined
     for (const [column, step] of path.entries()) {
       if (!placed.has(keyOf(step))) {
-        last = { step, column, from, row: !last ? 0 : from === last ? last.row : last.row + 1 }
+        const startsBranch = from !== last
+        const row = (last?.row ?? 0) + (startsBranch ? 1 : 0)
+        last = { step, column, from, row }
         placed.set(keyOf(step), last)
       }
       from = placed.get(keyOf(step))

@@ -13,9 +13,12 @@ export const pageSize = 100
 /** Returns the text in the user's language, or the other if it is missing. */
 export const either = (zh?: string, en?: string) => (i18n.global.locale.value === 'zh' ? zh || en : en || zh)
 export const titleOf = (w: Vulnerability) => (w.title === w.number && w.title_zh) || either(w.title_zh, w.title)
+/** Converts a severity to a level from 1 (critical) to 4 (low or unknown). */
 export const levelOf = (w: Vulnerability) => ['critical', 'high', 'medium'].indexOf(w.severity) + 1 || 4
-export const endpointOf = ({ host, port }: { host: string; port?: number }) =>
-  !port ? host : host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
+export function endpointOf({ host, port }: { host: string; port?: number }) {
+  if (!port) return host
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
+}
 export const keyOf = (a: Asset) => `${a.site}-${a.host}`
 
 /** The name of a site, unless it is this one. */
@@ -29,6 +32,7 @@ export const toVulnerabilities = (a: Asset, weakness?: string) => ({
 /** Returns the colour for a score. Grey means healthy. */
 export const toneOf = (score = 100) => (score < 50 ? 'critical' : score < 70 ? 'high' : 'low')
 
+/** Returns the URL of a download, without empty parameters. */
 export function fileOf(path: string, query: Record<string, string | undefined>): string {
   return `/api/v1${path}?${new URLSearchParams(Object.entries(query).filter((pair): pair is [string, string] => !!pair[1]))}`
 }

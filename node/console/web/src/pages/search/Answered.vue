@@ -23,23 +23,19 @@ const follow = defineModel<boolean>('follow', { required: true })
 const { t } = useI18n()
 const route = useRoute()
 const { site } = useScope()
-const few = 7
-const all = ref(false)
+const linesShownMax = 7
+const showAll = ref(false)
 
 function lineOf(code: string, list: Answer[]) {
   const failed = list.filter((a) => a.status !== 'answered')
-  const own = failed.find((a) => a.site === code)
-  const state: LinkState = !failed.length
-    ? 'well'
-    : list.some((a) => a.status === 'answered' || a.status === 'partial')
-      ? 'behind'
-      : 'offline'
+  const ownFailure = failed.find((a) => a.site === code)
+  const anyAnswered = list.some((a) => a.status === 'answered' || a.status === 'partial')
+  const failureState = anyAnswered ? 'behind' : 'offline'
+  const state: LinkState = failed.length ? failureState : 'well'
   const took = `${formatCount(Math.max(...list.map((a) => a.elapsed_ns)) / 1e6)} ms`
-  const note = own
-    ? t(`search.status.${own.status}`)
-    : failed.length
-      ? t('search.some', { n: list.length - failed.length, of: list.length })
-      : took
+  let note = took
+  if (ownFailure) note = t(`search.status.${ownFailure.status}`)
+  else if (failed.length) note = t('search.some', { n: list.length - failed.length, of: list.length })
   const copied = list.some((a) => a.from_copy)
   const to = { query: { ...route.query, scope: list.length > 1 ? code : `${code}!` } }
   return {
@@ -54,19 +50,19 @@ function lineOf(code: string, list: Answer[]) {
   }
 }
 const lines = computed(() => {
-  const headOf = (a: Answer) =>
-    (answers.length > few && pathTo(a.site).find((s) => s.parent === site.value?.site)?.site) || a.site
-  return [...new Set(answers.map(headOf))].sort().map((code) =>
+  const groupCodeOf = (a: Answer) =>
+    (answers.length > linesShownMax && pathTo(a.site).find((s) => s.parent === site.value?.site)?.site) || a.site
+  return [...new Set(answers.map(groupCodeOf))].sort().map((code) =>
     lineOf(
       code,
-      answers.filter((a) => headOf(a) === code),
+      answers.filter((a) => groupCodeOf(a) === code),
     ),
   )
 })
 const ranked = computed(() =>
   [...lines.value].sort((a, b) => Number(a.state === 'well') - Number(b.state === 'well') || b.rows - a.rows),
 )
-const shown = computed(() => ranked.value.filter((l, i) => all.value || i < few || l.state !== 'well'))
+const shown = computed(() => ranked.value.filter((l, i) => showAll.value || i < linesShownMax || l.state !== 'well'))
 const tone = { well: '', none: '', behind: 'warn', offline: 'bad' }
 const tally = computed(() =>
   (['well', 'behind', 'offline'] as const).map((state) => ({
@@ -99,7 +95,7 @@ const tally = computed(() =>
         </RouterLink>
       </li>
     </ul>
-    <button v-if="shown.length < lines.length" class="link" @click="all = true">
+    <button v-if="shown.length < lines.length" class="link" @click="showAll = true">
       {{ t('word.more', { n: lines.length - shown.length }) }}
     </button>
   </SideSection>

@@ -17,7 +17,7 @@ const { row, store } = defineProps<{ row: Row; store: 'events' | 'logs' | 'alert
 const emit = defineEmits<{ narrow: [condition: string]; column: [field: string] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
-const clear = shallowRef<Fields>()
+const decryptedFields = shallowRef<Fields>()
 const why = ref<string>()
 
 const names = computed(() =>
@@ -26,12 +26,14 @@ const names = computed(() =>
     .sort(),
 )
 // Fields that the row already shows, and bookkeeping fields, are hidden behind a button.
-const plain =
+const hiddenFields =
   /^(event\.(category|dataset|ingested|sequence)|fengsui\.(collector|flow|http|node|site|tx|zone)|network\.|http\.version|url\.path|source\.port)/
-const all = ref(false)
-const listed = computed(() => names.value.filter((name) => all.value || !plain.test(name)))
-const shown = (name: string) => masked(clear.value?.[name] ?? row.fields[name])
-const sealed = computed(() => !clear.value && Object.values(row.fields).some((v) => masked(v) !== v))
+const showAll = ref(false)
+const listed = computed(() => names.value.filter((name) => showAll.value || !hiddenFields.test(name)))
+const displayValue = (name: string) => masked(decryptedFields.value?.[name] ?? row.fields[name])
+const hasEncryptedValues = computed(
+  () => !decryptedFields.value && Object.values(row.fields).some((v) => masked(v) !== v),
+)
 const condition = (name: string) => oneOf(name, [row.fields[name]!]) // uses the encrypted value, because a plaintext one would appear in the URL
 
 async function unmask() {
@@ -40,18 +42,18 @@ async function unmask() {
     client.POST('/api/v1/events/unmask', { body: { store, events: [row.id], why: why.value! } }),
   )
   if (!events[0]) throw new Problem('not_found', t('search.gone'))
-  clear.value = events[0]
+  decryptedFields.value = events[0]
   why.value = undefined
 }
 </script>
 
 <template>
   <div class="detail">
-    <pre v-if="row.fields['event.original']" class="mono raw">{{ shown('event.original') }}</pre>
+    <pre v-if="row.fields['event.original']" class="mono raw">{{ displayValue('event.original') }}</pre>
     <dl>
       <div v-for="name in listed" :key="name">
         <dt class="note clip" :class="{ mono: fieldLabel(name) === name }" :title="name">{{ fieldLabel(name) }}</dt>
-        <dd>{{ valueLabel(name, shown(name)) }}</dd>
+        <dd>{{ valueLabel(name, displayValue(name)) }}</dd>
         <dd class="acts">
           <button
             class="tool"
@@ -74,21 +76,21 @@ async function unmask() {
       </div>
     </dl>
     <p class="inline">
-      <button v-if="listed.length < names.length" class="button small" @click="all = true">
+      <button v-if="listed.length < names.length" class="button small" @click="showAll = true">
         {{ t('search.fields', names.length) }}
       </button>
       <RouterLink v-if="store === 'alerts'" class="button small" :to="`/alerts/${row.id}`">
         {{ t('search.to_alert') }}
       </RouterLink>
       <button
-        v-else-if="sealed && hasRight('raw') && row.fields['fengsui.site'] === tree.root?.site"
+        v-else-if="hasEncryptedValues && hasRight('raw') && row.fields['fengsui.site'] === tree.root?.site"
         class="button small"
         @click="why = ''"
       >
         <Eye class="icon" />
         {{ t('search.unmask') }}…
       </button>
-      <span v-else-if="sealed" class="note">{{ t('search.sealed') }}</span>
+      <span v-else-if="hasEncryptedValues" class="note">{{ t('search.sealed') }}</span>
     </p>
     <ConfirmDialog
       v-if="why !== undefined"

@@ -22,19 +22,19 @@ const formats = [
   { value: 'jsonl', label: 'JSON Lines' },
   { value: 'parquet', label: 'Parquet' },
 ] as const
-const wish = reactive({ format: 'csv' as (typeof formats)[number]['value'], clear: false, why: '' })
-const gap = computed(() =>
+const options = reactive({ format: 'csv' as (typeof formats)[number]['value'], clear: false, why: '' })
+const missingSitesError = computed(() =>
   q.missing.length ? t('search.export.gap', { sites: formatNames(q.missing.map((s) => nameOf(s.site))) }) : '',
 )
-const writing = new AbortController()
-onBeforeUnmount(() => writing.abort())
+const controller = new AbortController()
+onBeforeUnmount(() => controller.abort())
 
-async function write() {
-  const name = `${q.store}.${wish.format}`
-  const body = { ...q.asked!, ...wish, all: true, excel: wish.format === 'csv' }
+async function exportResults() {
+  const name = `${q.store}.${options.format}`
+  const body = { ...q.asked!, ...options, all: true, excel: options.format === 'csv' }
   download(
     name,
-    (await unwrap(client.POST('/api/v1/events/export', { body, parseAs: 'blob', signal: writing.signal }))) as Blob,
+    (await unwrap(client.POST('/api/v1/events/export', { body, parseAs: 'blob', signal: controller.signal }))) as Blob,
   )
   toast(t('search.export.done', { name }))
   emit('close')
@@ -46,19 +46,19 @@ async function write() {
     :title="t('search.export.title', { n: formatCount(q.result?.matched) })"
     :then="[t('search.export.audited')]"
     :verb="t('search.export.verb')"
-    :error="gap || error"
-    :ready="!gap"
-    @yes="run(write)"
+    :error="missingSitesError || error"
+    :ready="!missingSitesError"
+    @yes="run(exportResults)"
     @no="emit('close')"
   >
-    <p><Choice v-model="wish.format" :options="formats" :label="t('search.export.format')" /></p>
+    <p><Choice v-model="options.format" :options="formats" :label="t('search.export.format')" /></p>
     <label v-if="hasRight('raw') && q.store !== 'alerts'" class="inline">
-      <input v-model="wish.clear" type="checkbox" />
+      <input v-model="options.clear" type="checkbox" />
       {{ t('search.export.clear') }}
     </label>
     <label class="labelled">
       {{ t('search.why') }}
-      <input v-model.trim="wish.why" :required="wish.clear" maxlength="500" />
+      <input v-model.trim="options.why" :required="options.clear" maxlength="500" />
     </label>
     <Progress v-if="busy" :title="t('search.export.writing')" />
   </ConfirmDialog>

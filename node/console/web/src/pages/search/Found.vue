@@ -17,11 +17,11 @@ import { toBeijingTime, formatTime } from '../../words/format'
 const { q } = defineProps<{ q: SearchState }>()
 const emit = defineEmits<{ narrow: [condition: string] }>()
 const { t } = useI18n()
-const open = useParam('row')
+const openRowId = useParam('row')
 const columns = useList('column')
 const computedColumns = computed(() => [...new Set(q.rows.flatMap((r) => Object.keys(r.fields)))])
 
-const toggle = (name: string) =>
+const toggleColumn = (name: string) =>
   (columns.value = columns.value.includes(name) ? columns.value.filter((c) => c !== name) : [...columns.value, name])
 function target({ 'destination.ip': ip, 'destination.port': port, 'host.name': host }: Fields) {
   return ip && port ? `${ip.includes(':') ? `[${ip}]` : ip}:${port}` : (ip ?? host)
@@ -31,16 +31,16 @@ function firstOf(fields: Fields, ...names: string[]) {
   const name = names.find((n) => fields[n])
   return name && masked(valueLabel(name, fields[name]))
 }
-function walk(by: number) {
-  const row = q.rows[q.rows.findIndex((r) => r.id === open.value) + by]
+function moveSelection(by: number) {
+  const row = q.rows[q.rows.findIndex((r) => r.id === openRowId.value) + by]
   if (!row) return
-  open.value = row.id
+  openRowId.value = row.id
   document.getElementById(row.id)?.focus()
 }
 useKeys([
-  { keys: ['j', 'ArrowDown'], labelKey: 'keys.next', handler: () => walk(1) },
-  { keys: ['k', 'ArrowUp'], labelKey: 'keys.previous', handler: () => walk(-1) },
-  { keys: ['Escape'], labelKey: 'keys.close', handler: () => (open.value = ''), when: () => !!open.value },
+  { keys: ['j', 'ArrowDown'], labelKey: 'keys.next', handler: () => moveSelection(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'keys.previous', handler: () => moveSelection(-1) },
+  { keys: ['Escape'], labelKey: 'keys.close', handler: () => (openRowId.value = ''), when: () => !!openRowId.value },
 ])
 </script>
 
@@ -64,7 +64,7 @@ useKeys([
           {{ t(`search.head.${c}`) }}
         </th>
         <th v-for="c in columns" :key="c">
-          <button class="inline" :title="t('search.no_column', { name: fieldLabel(c) })" @click="toggle(c)">
+          <button class="inline" :title="t('search.no_column', { name: fieldLabel(c) })" @click="toggleColumn(c)">
             <span class="clip">{{ fieldLabel(c) }}</span>
             <X class="icon" />
           </button>
@@ -74,12 +74,12 @@ useKeys([
     </thead>
     <tbody>
       <template v-for="r in q.rows" :key="r.id">
-        <tr class="row" :class="{ open: open === r.id }" @click="open = open === r.id ? '' : r.id">
+        <tr class="row" :class="{ open: openRowId === r.id }" @click="openRowId = openRowId === r.id ? '' : r.id">
           <td>
             <button
               :id="r.id"
               class="second"
-              :aria-expanded="open === r.id"
+              :aria-expanded="openRowId === r.id"
               :title="`${toBeijingTime(r.fields['@timestamp'] ?? '')}+08:00`"
             >
               {{ formatTime(r.fields['@timestamp'] ?? '', true) }}
@@ -110,9 +110,9 @@ useKeys([
             {{ masked(r.summary) }}
           </td>
         </tr>
-        <tr v-if="open === r.id" class="opened">
+        <tr v-if="openRowId === r.id" class="opened">
           <td :colspan="7 + columns.length">
-            <Detail :row="r" :store="q.store" @narrow="emit('narrow', $event)" @column="toggle" />
+            <Detail :row="r" :store="q.store" @narrow="emit('narrow', $event)" @column="toggleColumn" />
           </td>
         </tr>
       </template>

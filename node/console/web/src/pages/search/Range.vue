@@ -24,11 +24,11 @@ function prefill() {
   typed.from = toBeijingTime(from.value || serverTime() - lengthOf(span.value)).slice(0, 16)
   typed.to = toBeijingTime(to.value || serverTime()).slice(0, 16)
 }
-function back(length: string) {
+function chooseRelativeRange(length: string) {
   span.value = length
   from.value = to.value = ''
 }
-function between(close: () => void) {
+function chooseTypedRange(close: () => void) {
   from.value = new Date(`${typed.from}+08:00`).toISOString()
   to.value = new Date(`${typed.to}+08:00`).toISOString()
   close()
@@ -43,11 +43,11 @@ function between(close: () => void) {
       <ChevronDown class="icon" aria-hidden="true" />
     </template>
     <template #default="{ close }">
-      <button v-for="s in spans" :key="s" :aria-pressed="!from && s === span" @click="back(s)">
+      <button v-for="s in spans" :key="s" :aria-pressed="!from && s === span" @click="chooseRelativeRange(s)">
         {{ t(`search.span.${s}`) }}
       </button>
       <hr />
-      <form @submit.prevent="between(close)">
+      <form @submit.prevent="chooseTypedRange(close)">
         <label class="labelled">
           {{ t('search.from') }}
           <input v-model="typed.from" type="datetime-local" required :max="typed.to" />

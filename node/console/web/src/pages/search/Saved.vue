@@ -21,23 +21,32 @@ const { run, error } = useAction()
 const draft = ref<{ name: string; shared: boolean }>()
 
 function addressOf(s: Saved) {
-  const length = (s.span_ns ?? 0) / 1e6
-  const span = spans.find((x) => lengthOf(x) === length) ?? (length ? `${Math.ceil(length / 60_000)}m` : '366d')
-  const scope = s.scope === 'subtree' ? undefined : !s.scope || s.scope === 'site' ? `${tree.root?.site}!` : s.scope
+  const spanMs = (s.span_ns ?? 0) / 1e6
+  const span = spans.find((x) => lengthOf(x) === spanMs) ?? (spanMs ? `${Math.ceil(spanMs / 60_000)}m` : '366d')
+  const isThisSiteOnly = !s.scope || s.scope === 'site'
+  const namedScope = s.scope === 'subtree' ? undefined : s.scope
+  const scope = isThisSiteOnly ? `${tree.root?.site}!` : namedScope
   return { path: '/search', query: { q: s.expr, in: s.store || 'alerts', span, scope } }
 }
-const keep = (body: Saved) => unwrap(client.POST('/api/v1/searches', { body })).then(reload)
+const storeSearch = (body: Saved) => unwrap(client.POST('/api/v1/searches', { body })).then(reload)
 
 async function save() {
   const { name, shared } = draft.value!
-  await keep({ name, shared, expr: q.expr, store: q.store, scope: q.asked?.scope, span_ns: lengthOf(q.span) * 1e6 })
+  await storeSearch({
+    name,
+    shared,
+    expr: q.expr,
+    store: q.store,
+    scope: q.asked?.scope,
+    span_ns: lengthOf(q.span) * 1e6,
+  })
   draft.value = undefined
   toast(t('search.saved.done', { name }))
 }
-async function forget(s: Saved) {
+async function deleteSearch(s: Saved) {
   await unwrap(client.DELETE('/api/v1/searches/{id}', { params: { path: { id: s.id! } } }))
   await reload()
-  toast(t('search.saved.forgotten', { name: s.name }), () => keep({ ...s, id: undefined }))
+  toast(t('search.saved.forgotten', { name: s.name }), () => storeSearch({ ...s, id: undefined }))
 }
 </script>
 
@@ -56,7 +65,7 @@ async function forget(s: Saved) {
         v-if="s.mine"
         class="tool second"
         :aria-label="t('search.saved.forget', { name: s.name })"
-        @click.stop="run(() => forget(s))"
+        @click.stop="run(() => deleteSearch(s))"
       >
         <Trash2 class="icon" />
       </button>

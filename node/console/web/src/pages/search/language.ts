@@ -2,11 +2,16 @@
 
 const token = /"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|[\w.@]+:?|[^]/gu
 
+function kindOf(text: string) {
+  if (/^[a-z_@].*:$/i.test(text)) return 'field'
+  return /^(and|or|not|[|!])$/i.test(text) ? 'joint' : '' // "joint" is the CSS class of an operator
+}
+
 /** Splits a query into tokens whose concatenation is the query. */
 export function pieces(query: string) {
   return (query.match(token) ?? []).map((text) => ({
     text,
-    kind: /^[a-z_@].*:$/i.test(text) ? 'field' : /^(and|or|not|[|!])$/i.test(text) ? 'joint' : '',
+    kind: kindOf(text),
   }))
 }
 
@@ -30,6 +35,6 @@ export const oneOf = (field: string, values: string[]) =>
 export function narrowed(query: string, conditions: string[]): string {
   if (!conditions.length) return query.trim() || '*'
   const [filter, pipes] = split(query)
-  const own = pieces(filter).some((p) => p.text.toLowerCase() === 'or') ? `(${filter.trim()})` : filter.trim()
-  return [own, ...conditions, pipes].filter(Boolean).join(' ')
+  const groupedFilter = pieces(filter).some((p) => p.text.toLowerCase() === 'or') ? `(${filter.trim()})` : filter.trim()
+  return [groupedFilter, ...conditions, pipes].filter(Boolean).join(' ')
 }

@@ -17,11 +17,11 @@ export interface Row {
   level: number
 }
 
-const filled = (fields: Record<string, unknown>): Fields =>
+const nonEmptyFields = (fields: Record<string, unknown>): Fields =>
   Object.fromEntries(Object.entries(fields).flatMap(([name, v]) => (v ? [[name, String(v)]] : [])))
 
-function ofAlert(a: Alert): Row {
-  const fields = filled({
+function alertToRow(a: Alert): Row {
+  const fields = nonEmptyFields({
     '@timestamp': listedTimeOf(a),
     'fengsui.time.claimed': listedTimeOf(a) !== a.time && a.time,
     message: a.msg,
@@ -57,7 +57,7 @@ function summaryOf(e: Fields): string {
   return [e['file.mime_type'], e['file.size'] && formatBytes(Number(e['file.size']))].filter(Boolean).join(' · ')
 }
 
-function ofEvent(e: Fields, i: number): Row {
+function eventToRow(e: Fields, i: number): Row {
   const severity = Number(e['event.severity']) // for events, a higher number is more severe
   return {
     id: e['event.sequence'] ? `${e['fengsui.node']}/${e['event.sequence']}` : String(i),
@@ -67,7 +67,10 @@ function ofEvent(e: Fields, i: number): Row {
   }
 }
 
-export const rowsOf = (r: Schemas['QueryResult']): Row[] => [...r.rows.map(ofAlert), ...(r.events ?? []).map(ofEvent)]
+export const rowsOf = (r: Schemas['QueryResult']): Row[] => [
+  ...r.rows.map(alertToRow),
+  ...(r.events ?? []).map(eventToRow),
+]
 
 /** Replaces the encrypted values in a text with dots. */
 export const masked = (text = '') => text.replace(/<sealed_[^>]*>/g, '••••••')

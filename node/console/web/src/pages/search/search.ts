@@ -14,7 +14,7 @@ export type SearchState = ReturnType<typeof useSearch>
 export const stores = ['events', 'logs', 'alerts'] as const
 export const spans = ['15m', '1h', '24h', '7d', '30d']
 export const deadline = 10 // seconds that sites have for an answer
-const page = 100
+const pageSize = 100
 const maxRows = 2000 // more rows need an export
 const facetFields = {
   events: ['event.dataset', 'source.ip', 'destination.ip', 'destination.port'],
@@ -29,10 +29,12 @@ export function lengthOf(span: string): number {
 }
 
 /** A round step, in milliseconds, that cuts a time into at most 100 bars. */
-const stepOf = (length: number) =>
-  1000 *
-  ([1, 5, 10, 30, 60, 300, 900, 3600, 10_800, 43_200].find((s) => length <= s * 100_000) ??
-    86_400 * Math.ceil(length / 8.64e9))
+function stepOf(lengthMs: number) {
+  const barsMax = 100
+  const dayMs = 86_400_000
+  const roundStepsMs = [1, 5, 10, 30, 60, 300, 900, 3600, 10_800, 43_200].map((seconds) => seconds * 1000)
+  return roundStepsMs.find((step) => lengthMs <= step * barsMax) ?? dayMs * Math.ceil(lengthMs / (dayMs * barsMax))
+}
 
 /** The node runs two queries of a user at a time, and needs a moment to notice that one was cancelled, so this retries. */
 export async function ask(body: Request, o?: CallOptions, tries = 10): Promise<Result> {
@@ -40,7 +42,7 @@ export async function ask(body: Request, o?: CallOptions, tries = 10): Promise<R
     return await unwrap(client.POST('/api/v1/query', { ...o, body }))
   } catch (e) {
     if (!(e instanceof Problem) || e.code !== 'busy' || !tries) throw e
-    await new Promise((later) => setTimeout(later, 300))
+    await new Promise((resolve) => setTimeout(resolve, 300))
     return ask(body, o, tries - 1)
   }
 }
@@ -53,12 +55,15 @@ export function useSearch() {
   const span = useParam('span', '1h')
   const from = useParam('from')
   const to = useParam('to')
-  const ticked = useList('only') // field=value
+  const facetFilters = useList('only') // field=value
 
   const chosen = (field: string) =>
-    ticked.value.filter((x) => x.startsWith(`${field}=`)).map((x) => x.slice(field.length + 1))
+    facetFilters.value.filter((x) => x.startsWith(`${field}=`)).map((x) => x.slice(field.length + 1))
   const choose = (field: string, values: string[]) =>
-    (ticked.value = [...ticked.value.filter((x) => !x.startsWith(`${field}=`)), ...values.map((v) => `${field}=${v}`)])
+    (facetFilters.value = [
+      ...facetFilters.value.filter((x) => !x.startsWith(`${field}=`)),
+      ...values.map((v) => `${field}=${v}`),
+    ])
   const fields = computed(() => facetFields[store.value])
   const exprWithout = (field?: string) =>
     narrowed(
@@ -74,20 +79,19 @@ export function useSearch() {
   const histogram = shallowRef<{ step: number; bars: { at: number; n: number }[] }>()
   const facets = ref<Record<string, Schemas['ValueCount'][]>>({})
 
-  async function answer(o: CallOptions) {
+  /** Narrows the scope to one site for a query with pipes. A final "!" excludes the sites below. */
+  function queryScope() {
+    if (!scope.value) return piped.value ? 'site' : 'subtree'
+    return piped.value ? scope.value.replace(/!?$/, '!') : scope.value
+  }
+
+  async function runSearch(o: CallOptions) {
     const until = Date.parse(to.value) || serverTime()
     const since = Date.parse(from.value) || until - lengthOf(span.value)
-    const where = scope.value
-      ? piped.value
-        ? scope.value.replace(/!?$/, '!')
-        : scope.value
-      : piped.value
-        ? 'site'
-        : 'subtree'
     const body = {
       expr: expr.value,
       store: store.value,
-      scope: where,
+      scope: queryScope(),
       since: new Date(since).toISOString(),
       until: new Date(until).toISOString(),
       deadline_ns: deadline * 1e9,
@@ -96,7 +100,7 @@ export function useSearch() {
     asked.value = body
     pages.value = []
     histogram.value = undefined
-    pages.value = [await ask({ ...body, limit: page }, o)]
+    pages.value = [await ask({ ...body, limit: pageSize }, o)]
     if (piped.value) return
 
     const step = stepOf(until - since)
@@ -110,7 +114,7 @@ export function useSearch() {
       facets.value[top] = (values.top ?? []).filter((v) => v.value)
     }
   }
-  const load = useLoad(answer, {
+  const load = useLoad(runSearch, {
     watch: () => [expr.value, store.value, span.value, from.value, to.value, scope.value],
   })
 
@@ -129,22 +133,20 @@ export function useSearch() {
   const more = () =>
     paging.run(async () => {
       const body = asked.value!
-      const further = await ask({ ...body, limit: page, after: next.value })
-      if (body === asked.value) pages.value = [...pages.value, further]
+      const nextPage = await ask({ ...body, limit: pageSize, after: next.value })
+      if (body === asked.value) pages.value = [...pages.value, nextPage]
     })
 
   // A site can be online shortly before it accepts queries, so check on every update of the tree, not only when the site's state changes.
   const follow = ref(true)
   watch(site, () => {
-    if (
-      follow.value &&
-      missing.value.some((s) => s.status === 'offline' && siteOf(s.site)?.link === 'online' && !siteOf(s.site)?.foreign)
-    )
-      void load.refresh()
+    const isBackOnline = (s: Schemas['SiteAnswer']) =>
+      s.status === 'offline' && siteOf(s.site)?.link === 'online' && !siteOf(s.site)?.foreign
+    if (follow.value && missing.value.some(isBackOnline)) void load.refresh()
   })
 
   const error = computed(() => load.error.value || paging.error.value)
-  const address = { text, store, span, from, to, scope, ticked, chosen, choose }
+  const address = { text, store, span, from, to, scope, ticked: facetFilters, chosen, choose }
   return proxyRefs({
     ...load,
     ...address,

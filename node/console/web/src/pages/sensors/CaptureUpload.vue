@@ -18,16 +18,16 @@ const emit = defineEmits<{ done: [Schemas['Replay']] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const name = ref('')
-const part = ref(0)
+const progress = ref(0)
 const result = shallowRef<Schemas['Replay']>()
-let sending: AbortController | undefined
-const cancel = () => sending?.abort()
+let controller: AbortController | undefined
+const cancel = () => controller?.abort()
 onBeforeUnmount(cancel)
 
 async function upload(file: File) {
-  const { signal } = (sending = new AbortController())
+  const { signal } = (controller = new AbortController())
   name.value = file.name
-  part.value = 0
+  progress.value = 0
   result.value = undefined
   const refusal = await refusalOf(file)
   if (refusal) {
@@ -35,7 +35,7 @@ async function upload(file: File) {
     return
   }
   try {
-    result.value = (await unwrap(send(file, signal, (p) => (part.value = p)))) as Schemas['Replay']
+    result.value = (await unwrap(send(file, signal, (p) => (progress.value = p)))) as Schemas['Replay']
   } catch (e) {
     if (!signal.aborted) throw e
     error.value = t('upload.cancelled')
@@ -54,7 +54,7 @@ async function upload(file: File) {
       </PickFile>
     </template>
     <p class="second">{{ t(hasRight('system') ? 'upload.help' : 'upload.right') }}</p>
-    <Progress v-if="busy" :title="t('upload.sending', { name })" :part @cancel="cancel" />
+    <Progress v-if="busy" :title="t('upload.sending', { name })" :part="progress" @cancel="cancel" />
     <ErrorMessage :text="error" />
     <div v-if="result" class="result" role="status">
       <p class="spread">

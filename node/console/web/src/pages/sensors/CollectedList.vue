@@ -21,15 +21,16 @@ const { run, busy, error } = useAction()
 const list = computed(() => settings[kind])
 const editing = ref<{ one?: Collected }>()
 const removing = ref('')
-const shown = ref('')
+const previewedName = ref('')
 
 // A source or input that was just added shows its packets or lines immediately.
 watch(
   list,
-  (now, before) => (shown.value = now.find((c) => !before.some((b) => b.name === c.name))?.name ?? shown.value),
+  (now, before) =>
+    (previewedName.value = now.find((c) => !before.some((b) => b.name === c.name))?.name ?? previewedName.value),
 )
 
-function where({ name, settings: s }: Collected) {
+function describeOrigin({ name, settings: s }: Collected) {
   if (kind === 'sources') return [s.interface ?? s.pcap, s.filter].filter((text) => text && text !== name).join(' · ')
   const place = s.listen ?? s.paths ?? s.units ?? s.address ?? s.brokers ?? s.targets
   return [
@@ -60,7 +61,7 @@ const remove = () =>
     <div v-for="c in list" :key="c.origin + c.name" class="one">
       <div class="line">
         <b class="clip name">{{ c.name }}</b>
-        <span class="second clip where" :title="where(c)">{{ where(c) }}</span>
+        <span class="second clip where" :title="describeOrigin(c)">{{ describeOrigin(c) }}</span>
         <span :class="c.error ? 'bad' : 'second'">{{ translateValue('collect.state', c.state) }}</span>
         <span class="second number">{{ t(`collect.${kind}.count`, { n: formatCount(c.count) }) }}</span>
         <span class="inline tools">
@@ -70,8 +71,8 @@ const remove = () =>
           <button
             v-if="c.state !== 'unused'"
             class="button small"
-            :aria-expanded="shown === c.name"
-            @click="shown = shown === c.name ? '' : c.name"
+            :aria-expanded="previewedName === c.name"
+            @click="previewedName = previewedName === c.name ? '' : c.name"
           >
             {{ t(`collect.${kind}.newest`) }}
           </button>
@@ -84,7 +85,7 @@ const remove = () =>
         </span>
       </div>
       <p v-if="c.error" class="bad">{{ causeOf(c.error) ?? translateServerText(c.error) }}</p>
-      <Newest v-if="shown === c.name && c.state !== 'unused'" :kind :name="c.name" />
+      <Newest v-if="previewedName === c.name && c.state !== 'unused'" :kind :name="c.name" />
     </div>
     <p>
       <button class="button add" :class="{ main: !list.length }" @click="editing = {}">

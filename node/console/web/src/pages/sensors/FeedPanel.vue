@@ -20,9 +20,9 @@ const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { data: status } = useLoad((o) => unwrap(client.GET('/api/v1/status', { ...o })), { every: 5000 })
 const tones = { read: 'low', unread: 'medium', lost: 'critical' } as const
-const probe = computed(() => feed.kind === 'capture')
-const kind = computed(() => (probe.value ? 'sources' : 'inputs'))
-const terms = computed(() => (probe.value ? (['read', 'lost'] as const) : (['read', 'unread', 'lost'] as const)))
+const isProbe = computed(() => feed.kind === 'capture')
+const kind = computed(() => (isProbe.value ? 'sources' : 'inputs'))
+const counters = computed(() => (isProbe.value ? (['read', 'lost'] as const) : (['read', 'unread', 'lost'] as const)))
 const input = computed(() => status.value?.inputs.find((i) => i.name === feed.input))
 
 /** There are always sixty bars. Those from before the node knew this feed are empty. */
@@ -31,7 +31,7 @@ const bars = computed(() => {
   const end = Date.parse(samples.at(-1)?.at ?? feed.total.at)
   return Array.from({ length: 60 }, (_, i) => ({
     label: formatTime(end - (59 - i) * seconds * 1000),
-    values: terms.value.map((k) => samples.at(i - 60)?.[k] ?? 0),
+    values: counters.value.map((k) => samples.at(i - 60)?.[k] ?? 0),
   }))
 })
 </script>
@@ -52,8 +52,8 @@ const bars = computed(() => {
     <BarChart
       axis
       :height="88"
-      :title="t(probe ? 'sensors.packets' : 'sensors.lines', { seconds })"
-      :series="terms.map((k) => ({ name: t(`sensors.${k}`), tone: tones[k] }))"
+      :title="t(isProbe ? 'sensors.packets' : 'sensors.lines', { seconds })"
+      :series="counters.map((k) => ({ name: t(`sensors.${k}`), tone: tones[k] }))"
       :bars="bars"
     />
     <div class="spread equation">
@@ -61,7 +61,7 @@ const bars = computed(() => {
         <b>{{ formatCount(feed.total.read + feed.total.unread + feed.total.lost) }}</b>
         <span class="note">{{ t('sensors.came') }}</span>
       </p>
-      <template v-for="(k, i) in terms" :key="k">
+      <template v-for="(k, i) in counters" :key="k">
         <span class="second">{{ i ? '+' : '=' }}</span>
         <p>
           <b :class="{ warn: i && feed.total[k] }">{{ formatCount(feed.total[k]) }}</b>
@@ -74,7 +74,7 @@ const bars = computed(() => {
     <Newest :kind :name="feed.input ?? feed.name" />
   </ContentSection>
   <ContentSection
-    v-if="probe && status"
+    v-if="isProbe && status"
     :title="t('sensors.load')"
     :note="status.load.cpu_limit ? t('sensors.limit', { n: status.load.cpu_limit }) : t('sensors.no_limit')"
   >

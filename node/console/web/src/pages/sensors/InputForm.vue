@@ -13,43 +13,44 @@ const { input, directories, names } = defineProps<{ input?: Collected; directori
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
-const lists = ['paths', 'units']
+const listKeys = ['paths', 'units']
 const asText = (settings: Record<string, unknown>) =>
   Object.fromEntries(
-    Object.entries(settings).map(([key, v]) => [key, lists.includes(key) && Array.isArray(v) ? v.join('\n') : v]),
+    Object.entries(settings).map(([key, v]) => [key, listKeys.includes(key) && Array.isArray(v) ? v.join('\n') : v]),
   ) as Record<string, string>
-const fresh = (type: string) => asText({ ...inputTypes[type], type })
-const form = ref(input ? asText(input.settings) : fresh('syslog'))
+const defaultsFor = (type: string) => asText({ ...inputTypes[type], type })
+const form = ref(input ? asText(input.settings) : defaultsFor('syslog'))
 const type = computed(() => form.value.type!)
-const has = (key: string) => key in inputTypes[type.value]!
-const secure = computed(() => has('tls') && form.value.protocol !== 'udp')
+const hasSetting = (key: string) => key in inputTypes[type.value]!
+const supportsTls = computed(() => hasSetting('tls') && form.value.protocol !== 'udp')
 
 /** HTTP senders authenticate with a token, which is generated here and shown once. */
 const newToken = () =>
   [...crypto.getRandomValues(new Uint8Array(20))].map((b) => b.toString(16).padStart(2, '0')).join('')
 const token = ref(input ? '' : newToken())
-const text = ref('')
+const fileContent = ref('')
+/** The setting that names a file whose content is typed into the form, for the input types that have one. */
 const fileKey = computed(() => ({ wef: 'clients', snmptrap: 'secrets_file' })[type.value])
 const unusedName = computed(() =>
   Array.from({ length: 99 }, (_, i) => type.value + (i ? `-${i + 1}` : '')).find((name) => !names.includes(name)),
 )
 
-function choose(e: Event) {
+function changeType(e: Event) {
   const { name = '', unit = '' } = form.value
-  form.value = { ...fresh((e.target as HTMLSelectElement).value), name, unit }
-  text.value = ''
+  form.value = { ...defaultsFor((e.target as HTMLSelectElement).value), name, unit }
+  fileContent.value = ''
 }
 
 const save = () =>
   run(async () => {
     const values: Record<string, unknown> = { ...form.value, name: form.value.name || input?.name || unusedName.value }
-    for (const key of lists)
-      if (has(key)) values[key] = (form.value[key] ?? '').split('\n').flatMap((line) => line.trim() || [])
-    if (has('listen')) values.listen = form.value.listen!.replace('：', ':').replace(/^:?(\d+)$/, '0.0.0.0:$1')
-    if (has('tls') && !secure.value) values.tls = false
+    for (const key of listKeys)
+      if (hasSetting(key)) values[key] = (form.value[key] ?? '').split('\n').flatMap((line) => line.trim() || [])
+    if (hasSetting('listen')) values.listen = form.value.listen!.replace('：', ':').replace(/^:?(\d+)$/, '0.0.0.0:$1')
+    if (hasSetting('tls') && !supportsTls.value) values.tls = false
     const files: Record<string, string> = {}
     if (type.value === 'http' && token.value) files.tokens_file = `${token.value}\n`
-    if (fileKey.value && text.value.trim()) files[fileKey.value] = text.value
+    if (fileKey.value && fileContent.value.trim()) files[fileKey.value] = fileContent.value
     toast(t('collect.receiving', await put('inputs', input?.name, values, files)))
     emit('close')
   })
@@ -68,7 +69,7 @@ const save = () =>
     <div class="pair">
       <label class="labelled">
         {{ t('collect.field.type') }}
-        <select :value="type" name="type" :disabled="!!input" @change="choose">
+        <select :value="type" name="type" :disabled="!!input" @change="changeType">
           <option v-for="(_, name) in inputTypes" :key="name" :value="name">
             {{ translateValue('sensors.kinds', name) }} ({{ name }})
           </option>
@@ -81,17 +82,17 @@ const save = () =>
     </div>
     <p class="second">{{ t(`collect.type.${type}`) }}</p>
     <div class="pair">
-      <label v-if="has('listen')" class="labelled">
+      <label v-if="hasSetting('listen')" class="labelled">
         {{ t('collect.field.listen') }}
         <input v-model.trim="form.listen" name="listen" required autocomplete="off" />
       </label>
-      <label v-if="has('protocol')" class="labelled">
+      <label v-if="hasSetting('protocol')" class="labelled">
         {{ t('collect.field.protocol') }}
         <select v-model="form.protocol" name="protocol">
           <option v-for="p in ['udp', 'tcp', 'relp']" :key="p" :value="p">{{ p.toUpperCase() }}</option>
         </select>
       </label>
-      <label v-if="has('start')" class="labelled">
+      <label v-if="hasSetting('start')" class="labelled">
         {{ t('collect.field.start') }}
         <select v-model="form.start" name="start">
           <option v-for="s in ['end', 'beginning']" :key="s" :value="s">{{ t(`collect.start_at.${s}`) }}</option>
@@ -102,25 +103,25 @@ const save = () =>
         <input v-model.trim="form.unit" name="unit" maxlength="64" autocomplete="off" />
       </label>
     </div>
-    <label v-if="has('paths')" class="labelled">
+    <label v-if="hasSetting('paths')" class="labelled">
       {{ t('collect.field.paths', { directories: directories.join(t('word.comma')) }) }}
       <textarea v-model="form.paths" name="paths" class="mono" rows="3" required placeholder="/var/log/nginx/*.log" />
     </label>
-    <label v-if="has('units')" class="labelled">
+    <label v-if="hasSetting('units')" class="labelled">
       {{ t('collect.field.units') }}
       <textarea v-model="form.units" name="units" class="mono" rows="2" placeholder="sshd.service" />
     </label>
     <label v-if="fileKey" class="labelled">
       {{ t(`collect.field.${fileKey}`) }}
       <textarea
-        v-model="text"
+        v-model="fileContent"
         class="mono"
         rows="3"
         :required="type === 'wef' && !input"
         :placeholder="form[fileKey] ? t('collect.unchanged') : ''"
       />
     </label>
-    <label v-if="secure" class="inline">
+    <label v-if="supportsTls" class="inline">
       <input v-model="form.tls" type="checkbox" />
       {{ t('collect.field.tls') }}
     </label>

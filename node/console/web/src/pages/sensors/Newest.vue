@@ -10,9 +10,9 @@ import { formatBytes, formatTime } from '../../words/format'
 /** The newest packets of a source or lines of an input: proof that the right traffic arrives. */
 const { kind, name } = defineProps<{ kind: Kind; name: string }>()
 const { t } = useI18n()
-const end = (ip = '', port = 0) => (port ? `${ip.includes(':') ? `[${ip}]` : ip}:${port}` : ip)
+const formatEndpoint = (ip = '', port = 0) => (port ? `${ip.includes(':') ? `[${ip}]` : ip}:${port}` : ip)
 
-async function rows(o: CallOptions) {
+async function loadRows(o: CallOptions) {
   const options = { ...o, params: { path: { name } } }
   if (!hasRight('alerts')) return
   if (kind === 'inputs') return unwrap(client.GET('/api/v1/settings/inputs/{name}/lines', options))
@@ -20,7 +20,7 @@ async function rows(o: CallOptions) {
     time: p.time,
     sender: p.protocol,
     text: [
-      p.src_ip && `${end(p.src_ip, p.src_port)} → ${end(p.dest_ip, p.dest_port)}`,
+      p.src_ip && `${formatEndpoint(p.src_ip, p.src_port)} → ${formatEndpoint(p.dest_ip, p.dest_port)}`,
       p.vlan && `VLAN ${p.vlan}`,
       formatBytes(p.length),
     ]
@@ -28,7 +28,7 @@ async function rows(o: CallOptions) {
       .join('  '),
   }))
 }
-const { data, error } = useLoad(rows, { every: 2000, watch: () => [kind, name] })
+const { data, error } = useLoad(loadRows, { every: 2000, watch: () => [kind, name] })
 </script>
 
 <template>

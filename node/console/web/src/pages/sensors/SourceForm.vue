@@ -15,24 +15,28 @@ const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const form = reactive({ interface: '', name: '', filter: '', promiscuous: true, ...source?.settings })
-const rates = ref<Record<string, number>>({})
-let before: { at: number; list: Schemas['NetworkInterface'][] } | undefined
+const packetRates = ref<Record<string, number>>({})
+let lastSample: { at: number; list: Schemas['NetworkInterface'][] } | undefined
 const { data, error: loadError } = useLoad(
   async (o) => {
     const list = await unwrap(client.GET('/api/v1/settings/interfaces', o))
     const at = performance.now()
-    for (const old of before?.list ?? []) {
+    for (const old of lastSample?.list ?? []) {
       const received = list.find((i) => i.name === old.name)?.received ?? 0
-      rates.value[old.name] = Math.max(0, Math.round(((received - old.received) * 1000) / (at - before!.at)))
+      packetRates.value[old.name] = Math.max(0, Math.round(((received - old.received) * 1000) / (at - lastSample!.at)))
     }
-    before = { at, list }
+    lastSample = { at, list }
     return list.sort((a, b) => Number(a.loopback) - Number(b.loopback))
   },
   { every: 1500 },
 )
-const taken = (i: Schemas['NetworkInterface']) => !!i.source && i.source !== source?.name
-const stateOf = (i: Schemas['NetworkInterface']) =>
-  taken(i) ? 'taken' : !i.up ? 'down' : i.loopback ? 'loopback' : i.carrier ? 'up' : 'no_link'
+const isUsedByOtherSource = (i: Schemas['NetworkInterface']) => !!i.source && i.source !== source?.name
+function stateOf(i: Schemas['NetworkInterface']) {
+  if (isUsedByOtherSource(i)) return 'taken'
+  if (!i.up) return 'down'
+  if (i.loopback) return 'loopback'
+  return i.carrier ? 'up' : 'no_link'
+}
 
 const save = () =>
   run(async () => {
@@ -63,17 +67,23 @@ const columns = computed(() => [
         :rows="data"
         row-key="name"
         :selected="(i) => form.interface === i.name"
-        @pick="(i) => taken(i) || (form.interface = i.name)"
+        @pick="(i) => isUsedByOtherSource(i) || (form.interface = i.name)"
       >
         <td>
           <label class="inline">
-            <input v-model="form.interface" type="radio" name="interface" :value="i.name" :disabled="taken(i)" />
+            <input
+              v-model="form.interface"
+              type="radio"
+              name="interface"
+              :value="i.name"
+              :disabled="isUsedByOtherSource(i)"
+            />
             <b>{{ i.name }}</b>
           </label>
         </td>
         <td class="mono clip addresses">{{ i.addresses.join(' ') || t('collect.no_address') }}</td>
         <td class="second">{{ t(`collect.link.${stateOf(i)}`) }}</td>
-        <td class="number">{{ i.name in rates ? formatCount(rates[i.name]) : '…' }}</td>
+        <td class="number">{{ i.name in packetRates ? formatCount(packetRates[i.name]) : '…' }}</td>
       </DataTable>
     </div>
     <div class="pair">

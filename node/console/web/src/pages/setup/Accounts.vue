@@ -14,7 +14,8 @@ const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/users', o)))
 const users = computed(() => data.value?.filter((u) => !u.stopped) ?? [])
-const held = (...roles: string[]) => users.value.some((u) => roles.every((r) => u.roles.some((own) => own === r)))
+const someUserHasRoles = (...roles: string[]) =>
+  users.value.some((u) => roles.every((r) => u.roles.some((own) => own === r)))
 const roles = computed(() => [
   'system',
   ...(hasRight('roles') ? ['security', 'auditor'] : []),
@@ -23,11 +24,11 @@ const roles = computed(() => [
   'leader',
 ])
 const adding = ref(false)
-const made = ref<Schemas['FirstPassword']>()
+const newAccount = ref<Schemas['FirstPassword']>()
 
 function done(first?: Schemas['FirstPassword']) {
   adding.value = false
-  made.value = first ?? made.value
+  newAccount.value = first ?? newAccount.value
   reload()
   emit('changed')
 }
@@ -41,18 +42,20 @@ function done(first?: Schemas['FirstPassword']) {
       <span class="second">{{ rolesOf(u.roles) }}</span>
     </li>
   </ul>
-  <p v-if="held('system', 'security')" class="second">
+  <p v-if="someUserHasRoles('system', 'security')" class="second">
     {{ t('setup.account.sole') }}
     <RouterLink :to="{ path: '/admin/compliance', query: { clause: 'mlps 8.1.4.2 d' } }">
       {{ t('setup.account.compliance') }}
     </RouterLink>
   </p>
-  <p v-if="data && !held('security')" class="warn">
+  <p v-if="data && !someUserHasRoles('security')" class="warn">
     {{ t('setup.account.no_security') }}
     <code>fengsui user add NAME --role security,analyst --link</code>
   </p>
-  <p v-if="data && !held('duty') && !held('analyst')" class="warn">{{ t('setup.account.no_triage') }}</p>
-  <Secret v-if="made" :title="t('setup.account.password', made.user)" :lines="[made.password]" />
+  <p v-if="data && !someUserHasRoles('duty') && !someUserHasRoles('analyst')" class="warn">
+    {{ t('setup.account.no_triage') }}
+  </p>
+  <Secret v-if="newAccount" :title="t('setup.account.password', newAccount.user)" :lines="[newAccount.password]" />
   <p>
     <button class="button" @click="adding = true">{{ t('setup.account.add') }}</button>
   </p>

@@ -20,14 +20,16 @@ const {
 } = useLoad((o) => unwrap(client.GET('/api/v1/notify/channels', o)))
 const { data: duty, reload: reloadDuty } = useLoad((o) => unwrap(client.GET('/api/v1/duty', o)))
 const { data: contacts, reload: reloadContacts } = useContacts()
-const open = ref<'channel' | 'duty'>()
-const on = computed(() => channels.value?.filter((s) => !s.channel.off).map((s) => s.channel.id) ?? [])
-const mine = computed(() => contacts.value?.persons.find((p) => p.account === session.me?.name))
+const openDialog = ref<'channel' | 'duty'>()
+const enabledChannels = computed(() => channels.value?.filter((s) => !s.channel.off).map((s) => s.channel.id) ?? [])
+const ownContact = computed(() => contacts.value?.persons.find((p) => p.account === session.me?.name))
+
+const noRosterKey = () => (hasRight('triage') ? 'setup.notification.no_roster' : 'setup.notification.others')
 
 async function takeDuty(person: Schemas['DirectoryPerson']) {
   const { id } = await unwrap(
     client.POST('/api/v1/directory/persons', {
-      body: { ...person, ...(mine.value && { id: mine.value.id, version: mine.value.version }) },
+      body: { ...person, ...(ownContact.value && { id: ownContact.value.id, version: ownContact.value.version }) },
     }),
   )
   const shifts = [
@@ -45,41 +47,42 @@ function done() {
   <ErrorMessage :text="error" />
   <p class="spread">
     <span>
-      {{ on.length ? t('setup.notification.channels', { names: listOf(on) }) : t('setup.notification.no_channel') }}
+      {{
+        enabledChannels.length
+          ? t('setup.notification.channels', { names: listOf(enabledChannels) })
+          : t('setup.notification.no_channel')
+      }}
     </span>
     <span class="inline">
-      <RouterLink v-if="on.length" to="/admin/notify">{{ t('setup.notification.test') }}</RouterLink>
-      <button class="button" :class="{ main: !on.length }" @click="open = 'channel'">
+      <RouterLink v-if="enabledChannels.length" to="/admin/notify">{{ t('setup.notification.test') }}</RouterLink>
+      <button class="button" :class="{ main: !enabledChannels.length }" @click="openDialog = 'channel'">
         {{ t('setup.notification.add') }}
       </button>
     </span>
   </p>
   <p v-if="duty" class="spread">
     <span>
-      {{
-        t(
-          duty.roster
-            ? 'setup.notification.roster'
-            : hasRight('triage')
-              ? 'setup.notification.no_roster'
-              : 'setup.notification.others',
-        )
-      }}
+      {{ t(duty.roster ? 'setup.notification.roster' : noRosterKey()) }}
     </span>
     <span class="inline">
       <RouterLink to="/duty">{{ t('setup.notification.plan') }}</RouterLink>
-      <button v-if="!duty.roster && hasRight('triage')" class="button main" @click="open = 'duty'">
+      <button v-if="!duty.roster && hasRight('triage')" class="button main" @click="openDialog = 'duty'">
         {{ t('setup.notification.me') }}
       </button>
     </span>
   </p>
-  <ChannelForm v-if="open === 'channel'" :channel="{ kind: 'sms' }" @done="done" @close="open = undefined" />
+  <ChannelForm
+    v-if="openDialog === 'channel'"
+    :channel="{ kind: 'sms' }"
+    @done="done"
+    @close="openDialog = undefined"
+  />
   <Edit
-    v-if="open === 'duty'"
+    v-if="openDialog === 'duty'"
     :title="t('setup.notification.me')"
     :help="t('setup.notification.me_help')"
     words="setup.notification.field"
-    :value="mine ?? { name: session.me?.full, account: session.me?.name }"
+    :value="ownContact ?? { name: session.me?.full, account: session.me?.name }"
     :fields="[
       { name: 'name', required: true, wide: true },
       { name: 'phone', type: 'tel' },
@@ -87,6 +90,6 @@ function done() {
     ]"
     :save="takeDuty"
     @done="done"
-    @close="open = undefined"
+    @close="openDialog = undefined"
   />
 </template>

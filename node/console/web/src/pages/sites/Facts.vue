@@ -13,10 +13,10 @@ import { formatTime, formatCount } from '../../words/format'
 const { site, register } = defineProps<{ site: TreeSite; register: Schemas['Site'][] }>()
 const emit = defineEmits<{ decide: [Decision] }>()
 const { t } = useI18n()
-const own = computed(() => site.link === 'self')
-const removable = computed(() => own.value && hasRight('system') && site.nodes.length > 1)
+const isThisSite = computed(() => site.link === 'self')
+const removable = computed(() => isThisSite.value && hasRight('system') && site.nodes.length > 1)
 
-function offset(ms: number): string {
+function formatClockOffset(ms: number): string {
   const [unit, size] = Object.entries({ h: 3_600_000, min: 60_000, s: 1000 }).find(
     ([, size]) => Math.abs(ms) >= size,
   ) ?? ['ms', 1]
@@ -24,12 +24,12 @@ function offset(ms: number): string {
   return site.clock_off ? t('sites.clock_off', { text }) : text
 }
 
-const line = computed(() => {
-  const parent = own.value ? tree.status?.parent : undefined
+const linkFacts = computed(() => {
+  const parent = isThisSite.value ? tree.status?.parent : undefined
   const facts = {
     peer: [nameOf(site.parent ?? ''), parent?.addr].filter(Boolean).join(' '),
     cipher: site.foreign ? 'HTTPS' : t('sites.line.sm'),
-    offset: site.offset_ns !== undefined && offset(site.offset_ns / 1e6),
+    offset: site.offset_ns !== undefined && formatClockOffset(site.offset_ns / 1e6),
     backlog: !site.foreign && formatCount(site.backlog ?? 0),
     backup: [nameOf(site.place?.backup ?? ''), site.place?.direct && t('sites.direct')].filter(Boolean).join(' · '),
     key: site.key?.replace(/.{8}/g, '$& '),
@@ -37,11 +37,11 @@ const line = computed(() => {
   }
   return Object.entries(facts).filter(([, text]) => text)
 })
-const recent = computed(() => {
+const recentEvents = computed(() => {
   const changed = isUnreachable(site)
     ? [site]
     : [...allSites(site).filter((s) => s.link === 'online'), ...offlineSitesBelow(site)]
-  const decided = register.filter((s) => s.state !== 'pending' && (own.value || s.site === site.site))
+  const decided = register.filter((s) => s.state !== 'pending' && (isThisSite.value || s.site === site.site))
   const all = [
     ...changed.map((s) => ({ at: s.since, text: t(`sites.event.${s.link}`, { name: nameOf(s.site) }) })),
     ...decided.map((s) => ({
@@ -76,7 +76,7 @@ const recent = computed(() => {
   </SideSection>
   <SideSection v-if="site.parent" :title="t('places.line')">
     <dl>
-      <template v-for="[name, text] in line" :key="name">
+      <template v-for="[name, text] in linkFacts" :key="name">
         <dt class="second">{{ t(`sites.line.${name}`) }}</dt>
         <dd :class="{ mono: name === 'key', bad: name === 'error', warn: name === 'offset' && site.clock_off }">
           {{ text }}
@@ -84,9 +84,9 @@ const recent = computed(() => {
       </template>
     </dl>
   </SideSection>
-  <SideSection v-if="recent.length" :title="t('sites.recent')">
+  <SideSection v-if="recentEvents.length" :title="t('sites.recent')">
     <dl>
-      <template v-for="(e, i) in recent" :key="i">
+      <template v-for="(e, i) in recentEvents" :key="i">
         <dt class="second">{{ formatTime(e.at) }}</dt>
         <dd>{{ e.text }}</dd>
       </template>

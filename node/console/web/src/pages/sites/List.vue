@@ -13,45 +13,45 @@ const { t } = useI18n()
 const router = useRouter()
 const input = ref<HTMLInputElement>()
 const filter = ref('')
-const large = computed(() => allSites(root).length > 20)
+const isLarge = computed(() => allSites(root).length > 20)
 
-const worry = (s: TreeSite) =>
+const problemRank = (s: TreeSite) =>
   ({ offline: 3, behind: 2, none: 0, well: Number(offlineSitesBelow(s).length > 0) })[stateOf(s)]
-const ranked = (s?: TreeSite) => childrenOf(s).sort((a, b) => worry(b) - worry(a))
-const unfold = (s: TreeSite): TreeSite[] => [
+const childrenWorstFirst = (s?: TreeSite) => childrenOf(s).sort((a, b) => problemRank(b) - problemRank(a))
+const visibleSubtree = (s: TreeSite): TreeSite[] => [
   s,
-  ...(!large.value || s === root || pathTo(chosen).includes(s) ? ranked(s).flatMap(unfold) : []),
+  ...(!isLarge.value || s === root || pathTo(chosen).includes(s) ? childrenWorstFirst(s).flatMap(visibleSubtree) : []),
 ]
 const sites = computed(() =>
-  filter.value ? allSites(root).filter((s) => `${s.site} ${s.name}`.includes(filter.value)) : unfold(root),
+  filter.value ? allSites(root).filter((s) => `${s.site} ${s.name}`.includes(filter.value)) : visibleSubtree(root),
 )
 
 function noteOf(s: TreeSite): string {
   if (s === root || !s.children.length) return linkProblemOf(s) || s.site
   return (
     linkProblemOf(s) ||
-    (worry(s) ? t('sites.silent', offlineSitesBelow(s).length) : t('sites.below', s.children.length))
+    (problemRank(s) ? t('sites.silent', offlineSitesBelow(s).length) : t('sites.below', s.children.length))
   )
 }
-function walk(list: TreeSite[], by: number) {
+function moveSelection(list: TreeSite[], by: number) {
   const next = list[list.findIndex((s) => s.site === chosen) + by]
   if (next) void router.push(`/sites/${next.site}`)
 }
 useKeys([
-  { keys: ['j'], labelKey: 'keys.next', handler: () => walk(sites.value, 1) },
-  { keys: ['k'], labelKey: 'keys.previous', handler: () => walk(sites.value, -1) },
+  { keys: ['j'], labelKey: 'keys.next', handler: () => moveSelection(sites.value, 1) },
+  { keys: ['k'], labelKey: 'keys.previous', handler: () => moveSelection(sites.value, -1) },
   {
     keys: ['[', ']'],
     labelKey: 'keys.sibling',
-    handler: (e) => walk(ranked(siteOf(siteOf(chosen)?.parent ?? '')), e.key === ']' ? 1 : -1),
+    handler: (e) => moveSelection(childrenWorstFirst(siteOf(siteOf(chosen)?.parent ?? '')), e.key === ']' ? 1 : -1),
   },
-  { keys: ['/'], labelKey: 'keys.filter', handler: () => input.value?.select(), when: () => large.value },
+  { keys: ['/'], labelKey: 'keys.filter', handler: () => input.value?.select(), when: () => isLarge.value },
 ])
 </script>
 
 <template>
   <nav :aria-label="t('rail.sites')">
-    <p v-if="large">
+    <p v-if="isLarge">
       <input
         ref="input"
         v-model.trim="filter"
@@ -72,7 +72,7 @@ useKeys([
       <component :is="s === root ? 'b' : 'span'" class="clip" :class="{ bad: s.link === 'offline' }">
         {{ nameOf(s.site) }}
       </component>
-      <span class="note" :class="s !== root && worry(s) > 0 && (stateOf(s) === 'behind' ? 'warn' : 'bad')">
+      <span class="note" :class="s !== root && problemRank(s) > 0 && (stateOf(s) === 'behind' ? 'warn' : 'bad')">
         {{ noteOf(s) }}
       </span>
     </RouterLink>

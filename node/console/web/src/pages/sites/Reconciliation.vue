@@ -17,10 +17,12 @@ const reconciliation = computed(() => reconciliationOf(site))
 const sums = computed(() => totalCounts(reconciliation.value))
 const note = computed(() => {
   if (site.link === 'self' && site.parent) return t('books.to', { site: nameOf(site.parent) })
-  return t(isUnreachable(site) ? 'books.as_of' : offlineSitesBelow(site).length ? 'books.partly' : 'books.here')
+  if (isUnreachable(site)) return t('books.as_of')
+  return t(offlineSitesBelow(site).length ? 'books.partly' : 'books.here')
 })
-const levels: Record<string, string[]> = { alarm: ['1', '2'], alert: ['3', '4'] }
-const behind = (name: string) => levels[name] && toAlerts({ scope: site.site, severity: levels[name], span: '30d' })
+const severitiesByClass: Record<string, string[]> = { alarm: ['1', '2'], alert: ['3', '4'] }
+const alertsLinkOf = (name: string) =>
+  severitiesByClass[name] && toAlerts({ scope: site.site, severity: severitiesByClass[name], span: '30d' })
 const columns = computed(() => [
   { label: t('books.order'), span: 2 },
   ...countNames.map((term) => ({ label: t(`books.${term}`), number: true })),
@@ -40,7 +42,7 @@ const columns = computed(() => [
     </div>
     <DataTable v-if="reconciliation.length" v-slot="{ row: b }" :columns :rows="reconciliation" row-key="class">
       <td>
-        <OptionalLink :to="behind(b.class)">{{ translateValue('class', b.class) }}</OptionalLink>
+        <OptionalLink :to="alertsLinkOf(b.class)">{{ translateValue('class', b.class) }}</OptionalLink>
       </td>
       <td class="wide">
         <p class="shares">

@@ -13,21 +13,21 @@ const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
 const parent = site.place?.parent ?? site.parent
-const to = ref((verb === 'backup' && site.place?.backup) || '')
+const newParent = ref((verb === 'backup' && site.place?.backup) || '')
 const direct = ref(verb === 'backup' && !!site.place?.direct)
 const textOf = (what: string) => t(`sites.${verb}.${what}`, { name: nameOf(site.site), parent: nameOf(parent ?? '') })
 
-const takes = (s: TreeSite) =>
+const canBeParent = (s: TreeSite) =>
   tierOf(s.site) < tierOf(site.site) && !isUnreachable(s) && !s.probe && !s.foreign && !s.place?.drained
 // The current parent is offered during a move; choosing it cancels the move.
 const parents = computed(() =>
-  allSites().filter((s) => takes(s) && (s.site !== parent || (verb === 'move' && site.place?.next))),
+  allSites().filter((s) => canBeParent(s) && (s.site !== parent || (verb === 'move' && site.place?.next))),
 )
 
-async function order() {
+async function sendOrder() {
   await unwrap(
     client.POST('/api/v1/topology/orders', {
-      body: { verb, site: site.site, to: to.value || undefined, direct: direct.value },
+      body: { verb, site: site.site, to: newParent.value || undefined, direct: direct.value },
     }),
   )
   toast(textOf('done'))
@@ -41,12 +41,12 @@ async function order() {
     :then="[textOf('first'), textOf('then')]"
     :verb="textOf('verb')"
     :error="error"
-    @yes="run(order)"
+    @yes="run(sendOrder)"
     @no="emit('close')"
   >
     <label class="labelled">
       {{ textOf('to') }}
-      <select v-model="to" :required="verb === 'move'">
+      <select v-model="newParent" :required="verb === 'move'">
         <option v-if="verb === 'backup'" value="">{{ textOf('none') }}</option>
         <option v-for="s in parents" :key="s.site" :value="s.site">{{ nameOf(s.site) }} {{ s.site }}</option>
       </select>

@@ -23,11 +23,13 @@ export function cablesOf(site: Schemas['TopologySite'], own: Schemas['ProbeState
     to: p.node ?? site.name,
     state: stale ? 'offline' : 'silent',
   }))
+  // A site reports only its first dead cable, so the state of the others is unknown once there is one.
+  const stateOfOthers = dead.length ? 'unknown' : 'up'
   if (captures > dead.length)
     cables.push({
       from: `× ${captures - dead.length}`,
       to: site.name,
-      state: stale ? 'offline' : dead.length ? 'unknown' : 'up',
+      state: stale ? 'offline' : stateOfOthers,
     })
   return cables
 }

@@ -16,20 +16,20 @@ export interface Decision {
 }
 
 const { t } = i18n.global
-const about = (site: string, reason: string) => ({ params: { path: { site } }, body: { reason } })
+const requestOptions = (site: string, reason: string) => ({ params: { path: { site } }, body: { reason } })
 
 export const approve = (s: Schemas['Site']): Decision => ({
   kind: 'approve',
   name: s.name || s.site,
   consequences: [t('sites.approve.compare', { print: s.fingerprint.replace(/.{8}/g, '$& ') }), t('sites.approve.then')],
-  carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/approve', about(s.site, reason))),
+  carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/approve', requestOptions(s.site, reason))),
 })
 
 export const reject = (s: Schemas['Site']): Decision => ({
   kind: 'reject',
   name: s.name || s.site,
   consequences: [t('sites.reject.then')],
-  carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/reject', about(s.site, reason))),
+  carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/reject', requestOptions(s.site, reason))),
 })
 
 export const revoke = (s: TreeSite): Decision => ({
@@ -41,7 +41,7 @@ export const revoke = (s: TreeSite): Decision => ({
     t('sites.revoke.then'),
   ],
   confirm: s.site,
-  carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/revoke', about(s.site, reason))),
+  carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/revoke', requestOptions(s.site, reason))),
 })
 
 export const remove = (s: TreeSite, node: string): Decision => ({

@@ -25,15 +25,16 @@ import { unclaimedGroups } from '../../watch'
 import { formatAge, formatCount } from '../../words/format'
 
 /** The view for leaders: a summary, one key number, the trend and the open items. */
-const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
+const { s: situation, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
 const { data: posture } = usePosture()
 const from = computed(() => stats.hours[0]?.at)
-const day = computed(() => levelsOf(stats, 'day'))
-const grave = (levels: number[]) => sum(levels.slice(0, 2))
-const urgent = computed(() => s.needs.filter((n) => n.urgent).length)
+const dayCountsByLevel = computed(() => levelsOf(stats, 'day'))
+const countCriticalAndHigh = (levels: number[]) => sum(levels.slice(0, 2))
+const urgentCount = computed(() => situation.needs.filter((n) => n.urgent).length)
 const busiest = computed(() => {
-  if (s.zoned) return s.places.map((p) => ({ label: p.name, n: p.load, to: p.to })).sort((a, b) => b.n - a.n)
+  if (situation.zoned)
+    return situation.places.map((p) => ({ label: p.name, n: p.load, to: p.to })).sort((a, b) => b.n - a.n)
   return childrenOf(site)
     .map((c) => ({
       label: nameOf(c.site),
@@ -66,8 +67,10 @@ const sentence = computed(() => {
   const graded = incidents.value?.rows.filter((c) => c.level && !c.closed) ?? []
   if (graded[0])
     return t('brief.handling', { site: nameOf(site.site), level: term(graded[0].level?.name) }, graded.length)
-  if (s.own && detectionGaps.value.length) return t('blind.opening', s.needs.length)
-  return unclaimedGroups.value ? t('brief.sentence', { site: nameOf(site.site) }, urgent.value) : t('situation.asking')
+  if (situation.own && detectionGaps.value.length) return t('blind.opening', situation.needs.length)
+  return unclaimedGroups.value
+    ? t('brief.sentence', { site: nameOf(site.site) }, urgentCount.value)
+    : t('situation.asking')
 })
 </script>
 
@@ -76,11 +79,11 @@ const sentence = computed(() => {
     <div class="spread opening">
       <div>
         <h1>{{ sentence }}</h1>
-        <p class="second">{{ s.limits || t('brief.whole') }}</p>
+        <p class="second">{{ situation.limits || t('brief.whole') }}</p>
         <RouterLink v-if="hasRight('cases') && hasRight('alerts')" class="link" to="/reports/management">
           {{ t('management.more') }}
         </RouterLink>
-        <ErrorMessage :text="s.error || error" />
+        <ErrorMessage :text="situation.error || error" />
       </div>
       <div class="views"><slot /></div>
     </div>
@@ -89,13 +92,13 @@ const sentence = computed(() => {
         <h2>{{ t('brief.grave') }}</h2>
         <p class="one">
           <OptionalLink class="plain large" :to="toAlerts({ from, severity: ['1', '2'] })">
-            {{ formatCount(grave(day)) }}
+            {{ formatCount(countCriticalAndHigh(dayCountsByLevel)) }}
           </OptionalLink>
           <span class="note">
             {{ t('search.span.24h') }}
             <br />
             <OptionalLink class="plain" :to="toAlerts({ from })">
-              {{ t('brief.of', { n: formatCount(sum(day)) }) }}
+              {{ t('brief.of', { n: formatCount(sum(dayCountsByLevel)) }) }}
             </OptionalLink>
           </span>
         </p>
@@ -129,19 +132,19 @@ const sentence = computed(() => {
     <Incidents v-if="incidents" class="lower" v-bind="incidents" />
     <div class="halves lower">
       <section>
-        <h2>{{ t(s.zoned ? 'brief.zones' : 'brief.sites') }}</h2>
+        <h2>{{ t(situation.zoned ? 'brief.zones' : 'brief.sites') }}</h2>
         <RankedBars class="busiest" :lines="busiest.slice(0, 5)" />
       </section>
       <section>
         <h2>{{ t('brief.open') }}</h2>
-        <OptionalLink v-for="n in s.needs.slice(0, 5)" :key="n.key" class="plain spread open" :to="n.to">
+        <OptionalLink v-for="n in situation.needs.slice(0, 5)" :key="n.key" class="plain spread open" :to="n.to">
           <component :is="n.urgent ? 'b' : 'span'" class="clip">{{ n.title }}</component>
           <span class="note clip">{{ n.help }}</span>
           <Deadline v-if="n.clock" v-bind="n.clock" small />
           <span v-else-if="n.since" class="note" :class="{ bad: n.urgent }">{{ formatAge(n.since, now) }}</span>
         </OptionalLink>
-        <p v-if="s.needs.length > 5" class="note">{{ t('word.more', { n: s.needs.length - 5 }) }}</p>
-        <p v-if="unclaimedGroups && !s.needs.length" class="second">{{ t('needs.none') }}</p>
+        <p v-if="situation.needs.length > 5" class="note">{{ t('word.more', { n: situation.needs.length - 5 }) }}</p>
+        <p v-if="unclaimedGroups && !situation.needs.length" class="second">{{ t('needs.none') }}</p>
       </section>
     </div>
   </div>

@@ -26,24 +26,24 @@ import { tree, type TreeSite } from '../../tree'
 import { formatCount } from '../../words/format'
 
 /** The home view for duty officers, the same at every tier. Items that need a person come before the general situation. */
-const { s, site } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
+const { s: situation, site } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
 const table = useParam('table')
-const mapped = computed(() => !s.zoned && !s.cut && s.land)
+const shownMap = computed(() => !situation.zoned && !situation.cut && situation.land)
 
 // Rows never move while the user is about to click one.
-const held = ref(false)
-const pointed = ref(false)
+const paused = ref(false)
+const hovered = ref(false)
 const focused = ref(false)
 const rows = shallowRef<Alert[]>([])
 watchEffect(() => {
-  if (!held.value && !pointed.value && !focused.value) rows.value = s.latest.slice(0, 6)
+  if (!paused.value && !hovered.value && !focused.value) rows.value = situation.latest.slice(0, 6)
 })
 watch(
   () => site.site,
-  () => (held.value = pointed.value = focused.value = false),
+  () => (paused.value = hovered.value = focused.value = false),
 )
-useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (held.value = !held.value) }])
+useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !paused.value) }])
 </script>
 
 <template>
@@ -51,11 +51,16 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (held.value = !hel
     <div class="world">
       <div class="spread opening">
         <div>
-          <Sentence :s="s" />
-          <i18n-t :keypath="s.cut ? 'situation.cut_help' : 'situation.hour'" tag="p" class="second" scope="global">
+          <Sentence :s="situation" />
+          <i18n-t
+            :keypath="situation.cut ? 'situation.cut_help' : 'situation.hour'"
+            tag="p"
+            class="second"
+            scope="global"
+          >
             <template #n>
               <OptionalLink class="figure" :to="toAlerts({ from: stats.since })">
-                {{ formatCount(s.hour) }}
+                {{ formatCount(situation.hour) }}
               </OptionalLink>
             </template>
             <template #pending>
@@ -63,40 +68,58 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (held.value = !hel
                 {{ formatCount(totalCounts(tree.streams).pending) }}
               </RouterLink>
             </template>
-            <template #limits>{{ s.limits && `· ${s.limits}` }}</template>
+            <template #limits>{{ situation.limits && `· ${situation.limits}` }}</template>
           </i18n-t>
-          <ErrorMessage :text="s.error" />
+          <ErrorMessage :text="situation.error" />
         </div>
         <div class="inline views">
           <TableToggle icon />
           <slot />
         </div>
       </div>
-      <div class="scene" :class="{ mapped: mapped && !table }">
-        <div v-if="table" class="listed"><PlaceTable :places="s.places" /></div>
-        <LandMap v-else-if="mapped" :land="mapped" :site="site" :places="s.places" :pulses="s.pulses" legend />
-        <Collectors v-else-if="s.sensors && !s.cut" :sensors="s.sensors" :zones="s.places">
-          <TierDiagram :site="site" :places="s.places" :pulses="s.pulses" />
+      <div class="scene" :class="{ mapped: shownMap && !table }">
+        <div v-if="table" class="listed"><PlaceTable :places="situation.places" /></div>
+        <LandMap
+          v-else-if="shownMap"
+          :land="shownMap"
+          :site="site"
+          :places="situation.places"
+          :pulses="situation.pulses"
+          legend
+        />
+        <Collectors
+          v-else-if="situation.sensors && !situation.cut"
+          :sensors="situation.sensors"
+          :zones="situation.places"
+        >
+          <TierDiagram :site="site" :places="situation.places" :pulses="situation.pulses" />
         </Collectors>
-        <TierDiagram v-else :site="site" :places="s.places" :pulses="s.pulses" />
-        <Meanwhile v-if="s.cut && tree.status && s.health" class="beside" :status="tree.status" :health="s.health" />
+        <TierDiagram v-else :site="site" :places="situation.places" :pulses="situation.pulses" />
+        <Meanwhile
+          v-if="situation.cut && tree.status && situation.health"
+          class="beside"
+          :status="tree.status"
+          :health="situation.health"
+        />
         <HourlyAlerts v-else class="hours" :class="{ beside: table }" :stats="stats" :height="56" />
       </div>
       <section v-if="hasRight('alerts')" class="live">
         <div class="inline">
           <h2 class="region">{{ t('situation.live') }}</h2>
           <span class="note wide-only">
-            {{ s.median === undefined ? '' : t('situation.median', { ms: formatCount(s.median) }) }}
+            {{ situation.median === undefined ? '' : t('situation.median', { ms: formatCount(situation.median) }) }}
           </span>
-          <button class="link" @click="held = !held">{{ t(held ? 'situation.resume' : 'situation.hold') }}</button>
+          <button class="link" @click="paused = !paused">
+            {{ t(paused ? 'situation.resume' : 'situation.hold') }}
+          </button>
           <RouterLink to="/alerts">{{ t('situation.all') }}</RouterLink>
         </div>
         <Latest
           v-if="rows.length"
           :alerts="rows"
-          :zoned="s.zoned"
-          @pointerenter="pointed = true"
-          @pointerleave="pointed = false"
+          :zoned="situation.zoned"
+          @pointerenter="hovered = true"
+          @pointerleave="hovered = false"
           @focusin="focused = true"
           @focusout="focused = false"
         />
@@ -105,7 +128,7 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (held.value = !hel
         </Empty>
       </section>
     </div>
-    <Side class="people" :s="s" :site="site" :stats="stats" />
+    <Side class="people" :s="situation" :site="site" :stats="stats" />
   </div>
 </template>
 

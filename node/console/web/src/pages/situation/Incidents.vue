@@ -7,7 +7,7 @@ import { formatMinute, formatDuration } from '../../words/time'
 /** For leaders: the incidents that are open, then the last that were closed. */
 defineProps<{ open: number; rows: Row[] }>()
 const { t } = useI18n()
-const standing = (c: Row) =>
+const describeProgress = (c: Row) =>
   joinParts(
     heading(c.stage),
     c.closed && t('brief.took', { time: formatDuration(Date.parse(c.closed) - Date.parse(c.occurred ?? c.opened)) }),
@@ -24,7 +24,7 @@ const standing = (c: Row) =>
       <LevelFlag :level="c.level?.rank" />
       <component :is="c.closed ? 'span' : 'b'" class="clip">{{ c.title }}</component>
       <span class="note">{{ formatMinute(c.occurred ?? c.opened) }}</span>
-      <span class="note second">{{ standing(c) }}</span>
+      <span class="note second">{{ describeProgress(c) }}</span>
       <span class="note" :class="{ bad: c.late }">{{ t('cases.late', c.late ?? 0) }}</span>
     </RouterLink>
     <p v-if="!rows.length" class="second">{{ t('brief.no_incidents') }}</p>

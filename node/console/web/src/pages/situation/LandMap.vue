@@ -25,37 +25,39 @@ const { t, locale } = useI18n()
 
 const stage = ref<HTMLElement>()
 const scale = ref(0.7) // pixels per map unit
-const watcher = new ResizeObserver(([e]) => (scale.value = e!.contentRect.width / land.width))
-onMounted(() => watcher.observe(stage.value!))
-onBeforeUnmount(() => watcher.disconnect())
+const resizeObserver = new ResizeObserver(([e]) => (scale.value = e!.contentRect.width / land.width))
+onMounted(() => resizeObserver.observe(stage.value!))
+onBeforeUnmount(() => resizeObserver.disconnect())
 
 const areas = computed(() => land.places.map((area) => ({ ...area, place: places.find((p) => p.key === area.code) })))
 const unmapped = computed(() => places.filter((p) => !land.places.some((area) => area.code === p.key)))
 const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))
+/** An offline area is hatched. Shade 1 is for an area without a site, and shades 2 to 5 show the load. */
 const fill = (p?: Place) =>
   p?.state === 'offline' ? 'url(#unknown)' : `var(--land${p ? 2 + Math.round((3 * p.load) / maxLoad.value) : 1})`
 
 // The site itself is drawn slightly above its first city, where there is space for its name.
 const hub = computed(() => ({ x: land.places[0]!.x - 56, y: land.places[0]!.y - 48 }))
-const pixels = (p: Point) => ({ x: p.x * scale.value, y: p.y * scale.value })
-const at = (p: Point) => ({ left: `${p.x}px`, top: `${p.y}px` })
-const curve = (p: Point) =>
+const toPixels = (p: Point) => ({ x: p.x * scale.value, y: p.y * scale.value })
+const positionStyle = (p: Point) => ({ left: `${p.x}px`, top: `${p.y}px` })
+const curveToHub = (p: Point) =>
   `M${p.x} ${p.y}Q${(p.x + hub.value.x) / 2} ${(p.y + hub.value.y) / 2 - Math.abs(p.x - hub.value.x) / 7} ${hub.value.x} ${hub.value.y}`
 
 const marks = computed(() => {
   const list = areas.value.flatMap(({ place, ...area }) => {
     if (!place) return []
     const text = `${locale.value === 'zh' ? area.name : area.en} ${place.state === 'offline' ? '' : formatCount(place.load)}`
+    const plainRadius = place.state === 'offline' ? 11 : 7
     const size = {
       w: Math.max(widthOf(text), widthOf(place.linkProblem)),
       h: place.linkProblem ? 32 : 16,
-      r: place.critical ? 15 : place.state === 'offline' ? 11 : 7,
+      r: place.critical ? 15 : plainRadius,
     }
-    return [{ ...place, ...pixels(area), ...size, text, d: curve(area) }]
+    return [{ ...place, ...toPixels(area), ...size, text, d: curveToHub(area) }]
   })
-  const { x, y } = pixels(hub.value)
-  const names = arrange(list, { x: x - 22, y: y - 34, w: 44, h: 48 })
-  return list.map((mark, i) => ({ ...mark, beside: { x: names[i]!.x - mark.x, y: names[i]!.y - mark.y } }))
+  const { x, y } = toPixels(hub.value)
+  const labelBoxes = arrange(list, { x: x - 22, y: y - 34, w: 44, h: 48 })
+  return list.map((mark, i) => ({ ...mark, beside: { x: labelBoxes[i]!.x - mark.x, y: labelBoxes[i]!.y - mark.y } }))
 })
 </script>
 
@@ -77,7 +79,7 @@ const marks = computed(() => {
           :pulses="pulses.filter((p) => p.place === m.key)"
         />
       </svg>
-      <RouterLink class="plain hub" :to="`/sites/${site.site}`" :style="at(pixels(hub))">
+      <RouterLink class="plain hub" :to="`/sites/${site.site}`" :style="positionStyle(toPixels(hub))">
         <b>{{ site.name }}</b>
         <SiteIcon :nodes="site.nodes.length" :size="28" />
       </RouterLink>
@@ -87,10 +89,10 @@ const marks = computed(() => {
         class="plain place"
         :class="{ reached: pulses.some((p) => p.place === m.key) }"
         :to="m.to"
-        :style="at(m)"
+        :style="positionStyle(m)"
       >
         <PlaceMarker class="sign" :state="m.state" :critical="m.critical" :size="9" />
-        <span class="name" :class="{ bad: m.state === 'offline', grave: m.critical }" :style="at(m.beside)">
+        <span class="name" :class="{ bad: m.state === 'offline', grave: m.critical }" :style="positionStyle(m.beside)">
           {{ m.text }}
           <br />
           {{ m.linkProblem }}

@@ -15,16 +15,16 @@ defineProps<{ alerts: Alert[]; zoned: boolean; discreet?: boolean }>()
 const { t } = useI18n()
 const router = useRouter()
 
-function road(a: Alert) {
-  const here = pathTo(a.origin).length || 1
+function deliveryOf(a: Alert) {
+  const tiersToThisSite = pathTo(a.origin).length || 1
   const took = formatLatency(a.detected, a.received)
-  if (!tree.root?.parent) return { tiers: here, reached: here, took }
+  if (!tree.root?.parent) return { tiers: tiersToThisSite, reached: tiersToThisSite, took }
   const stream = tree.streams.find((l) => l.origin === a.origin && l.epoch === a.epoch && l.class === a.class)
-  const above = !!stream && a.seq <= stream.produced - stream.pending
+  const reachedParent = !!stream && a.seq <= stream.produced - stream.pending
   return {
-    tiers: here + 1,
-    reached: here + Number(above),
-    took: !above && disconnectedSince.value ? t('books.pending') : took,
+    tiers: tiersToThisSite + 1,
+    reached: tiersToThisSite + Number(reachedParent),
+    took: !reachedParent && disconnectedSince.value ? t('books.pending') : took,
   }
 }
 </script>
@@ -51,7 +51,7 @@ function road(a: Alert) {
     </td>
     <td v-else class="where clip second">{{ (zoned && a.zone) || placeOf(a.origin) }}</td>
     <td class="times number second">{{ a.count > 1 ? `×${formatCount(a.count)}` : '' }}</td>
-    <td class="far"><DeliveryDots v-bind="road(a)" /></td>
+    <td class="far"><DeliveryDots v-bind="deliveryOf(a)" /></td>
   </DataTable>
 </template>
 

@@ -17,7 +17,7 @@ import { hasRight } from '../../session'
 import { allSites, nameOf, type TreeSite } from '../../tree'
 
 /** The view for managers of the monitoring: whether alerts are handled, where they occur, and whether sites and probes work. */
-const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
+const { s: situation, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
 const { scope } = useScope()
 const { data: groups, error } = useLoad(
@@ -57,11 +57,11 @@ const region = computed(() => coverage.value?.regions.find((r) => r.region === s
     <div class="spread opening">
       <div>
         <h1 class="title">{{ t('manage.heading', { site: nameOf(site.site) }) }}</h1>
-        <p class="second">{{ s.limits }}</p>
+        <p class="second">{{ situation.limits }}</p>
         <RouterLink v-if="hasRight('cases') && hasRight('alerts')" class="link" to="/reports/management">
           {{ t('management.more') }}
         </RouterLink>
-        <ErrorMessage :text="s.error || error" />
+        <ErrorMessage :text="situation.error || error" />
       </div>
       <slot />
     </div>
@@ -76,7 +76,7 @@ const region = computed(() => coverage.value?.regions.find((r) => r.region === s
       <BySystem v-if="hasRight('alerts')" :limit="6" />
       <section>
         <h2 class="region">{{ t('needs.title') }}</h2>
-        <NeedList :needs="s.needs" acts />
+        <NeedList :needs="situation.needs" acts />
       </section>
       <section>
         <h2 class="region">{{ t('manage.sites') }}</h2>

@@ -11,39 +11,48 @@ import { formatAge } from '../../words/format'
 import { formatDuration } from '../../words/time'
 
 /** The summary sentence: that the link is down, or how many items need a person. It reports that none does only when that is known. */
-const { s } = defineProps<{ s: Situation }>()
+const { s: situation } = defineProps<{ s: Situation }>()
 const { t } = useI18n()
-const first = computed(() => (s.needs[0]?.clock?.due ? deadlineStatus(s.needs[0].clock, now.value) : undefined))
+const firstDeadline = computed(() =>
+  situation.needs[0]?.clock?.due ? deadlineStatus(situation.needs[0].clock, now.value) : undefined,
+)
 </script>
 
 <template>
   <h1 class="title">
-    <i18n-t v-if="s.cut" keypath="situation.cut" scope="global">
-      <template #site>{{ nameOf(s.site?.parent ?? '') }}</template>
+    <i18n-t v-if="situation.cut" keypath="situation.cut" scope="global">
+      <template #site>{{ nameOf(situation.site?.parent ?? '') }}</template>
       <template #time>
-        <span class="bad">{{ formatAge(s.cut, now) }}</span>
+        <span class="bad">{{ formatAge(situation.cut, now) }}</span>
       </template>
     </i18n-t>
-    <span v-else-if="s.own && detectionGaps.length && !first" class="bad">
-      {{ t('blind.opening', s.needs.length) }}
+    <span v-else-if="situation.own && detectionGaps.length && !firstDeadline" class="bad">
+      {{ t('blind.opening', situation.needs.length) }}
     </span>
     <i18n-t
-      v-else-if="first"
-      :keypath="first.state === 'over' ? 'situation.over' : 'situation.left'"
-      :plural="s.needs.length"
+      v-else-if="firstDeadline"
+      :keypath="firstDeadline.state === 'over' ? 'situation.over' : 'situation.left'"
+      :plural="situation.needs.length"
       scope="global"
     >
-      <template #n>{{ s.needs.length }}</template>
+      <template #n>{{ situation.needs.length }}</template>
       <template #time>
-        <span :class="{ bad: first.red }">{{ formatDuration(first.ms) }}</span>
+        <span :class="{ bad: firstDeadline.red }">{{ formatDuration(firstDeadline.ms) }}</span>
       </template>
     </i18n-t>
-    <i18n-t v-else-if="s.needs[0]?.since" keypath="situation.waited" :plural="s.needs.length" scope="global">
-      <template #n>{{ s.needs.length }}</template>
+    <i18n-t
+      v-else-if="situation.needs[0]?.since"
+      keypath="situation.waited"
+      :plural="situation.needs.length"
+      scope="global"
+    >
+      <template #n>{{ situation.needs.length }}</template>
       <template #time>
-        <span :class="{ bad: s.needs[0].urgent }">{{ formatAge(s.needs[0].since, now) }}</span>
+        <span :class="{ bad: situation.needs[0].urgent }">{{ formatAge(situation.needs[0].since, now) }}</span>
       </template>
     </i18n-t>
-    <template v-else>{{ unclaimedGroups ? t('situation.needs', s.needs.length) : t('situation.asking') }}</template>
+    <template v-else>
+      {{ unclaimedGroups ? t('situation.needs', situation.needs.length) : t('situation.asking') }}
+    </template>
   </h1>
 </template>

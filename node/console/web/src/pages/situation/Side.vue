@@ -21,18 +21,18 @@ import { categoryLabel, translateValue } from '../../words/node'
 import { formatTime, formatCount } from '../../words/format'
 
 /** The right column of the duty view: required actions, then the reconciliation, then a breakdown of the alerts. */
-const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
+const { s: situation, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
 const reconciliation = computed(() => reconciliationOf(site))
 const queued = computed(() => reconciliation.value.filter((b) => b.pending))
 const reconciliationNote = computed(() => {
-  if (s.own && site.parent) return t('books.to', { site: nameOf(site.parent) })
+  if (situation.own && site.parent) return t('books.to', { site: nameOf(site.parent) })
   return t(isUnreachable(site) || offlineSitesBelow(site).length ? 'books.partly' : 'books.here')
 })
 
 const { data: posture } = usePosture()
 const { covers } = useScope()
-const repairs = computed(() =>
+const ticketDeadlines = computed(() =>
   openClocks.value.filter((d) => d.case.kind === 'ticket' && covers(d.case.site)).slice(0, 4),
 )
 
@@ -42,16 +42,14 @@ const options = computed(() =>
   aspects.slice(0, hasRight('alerts') ? 3 : 1).map((value) => ({ value, label: t(`situation.${value}`) })),
 )
 const topValues = computed(() =>
-  stats[aspect.value]
-    .slice(0, 5)
-    .map(({ value, count: n }) => ({
-      label: categoryLabel(value),
-      n,
-      to: toAlerts({ [aspect.value === 'kinds' ? 'kind' : 'q']: value, from: stats.since }),
-    })),
+  stats[aspect.value].slice(0, 5).map(({ value, count: n }) => ({
+    label: categoryLabel(value),
+    n,
+    to: toAlerts({ [aspect.value === 'kinds' ? 'kind' : 'q']: value, from: stats.since }),
+  })),
 )
 const policies = computed(() =>
-  [...(s.policies ?? [])].sort((a, b) => Date.parse(b.created) - Date.parse(a.created)).slice(0, 3),
+  [...(situation.policies ?? [])].sort((a, b) => Date.parse(b.created) - Date.parse(a.created)).slice(0, 3),
 )
 </script>
 
@@ -61,13 +59,13 @@ const policies = computed(() =>
       <h2 class="region">{{ t('needs.title') }}</h2>
       <span class="note">{{ t('needs.order') }}</span>
     </div>
-    <NeedList class="list" :needs="s.needs" acts />
+    <NeedList class="list" :needs="situation.needs" acts />
     <SideSection :title="t('books.title')" :note="reconciliationNote">
       <RouterLink class="plain books" :to="`/sites/${site.site}`">
         <ReconciliationTotals :sums="totalCounts(reconciliation)" />
       </RouterLink>
     </SideSection>
-    <SideSection v-if="s.cut && queued.length" :title="t('situation.queue')">
+    <SideSection v-if="situation.cut && queued.length" :title="t('situation.queue')">
       <RouterLink v-for="(b, i) in queued" :key="b.class" class="plain line" to="/sites">
         <span class="note">{{ i + 1 }}</span>
         <span>{{ translateValue('class', b.class) }}</span>
@@ -80,11 +78,16 @@ const policies = computed(() =>
       </template>
       <Parts :posture />
     </SideSection>
-    <SideSection v-if="repairs.length" :title="t('tickets.by_unit')">
+    <SideSection v-if="ticketDeadlines.length" :title="t('tickets.by_unit')">
       <template #note>
         <RouterLink to="/tickets">{{ t('word.all') }}</RouterLink>
       </template>
-      <RouterLink v-for="{ case: c, clock: k } in repairs" :key="c.number + k.id" class="plain line" :to="casePath(c)">
+      <RouterLink
+        v-for="{ case: c, clock: k } in ticketDeadlines"
+        :key="c.number + k.id"
+        class="plain line"
+        :to="casePath(c)"
+      >
         <span>{{ c.unit?.name }}</span>
         <span class="clip second">{{ c.title }}</span>
         <Deadline v-bind="deadlineTimesOf(k)" small />
@@ -96,7 +99,10 @@ const policies = computed(() =>
       <RankedBars class="most" :lines="topValues" />
       <p v-if="!topValues.length" class="note">{{ t('situation.quiet') }}</p>
     </SideSection>
-    <SideSection v-if="s.own && !s.cut && s.needs.length < 4 && policies.length" :title="t('situation.policies')">
+    <SideSection
+      v-if="situation.own && !situation.cut && situation.needs.length < 4 && policies.length"
+      :title="t('situation.policies')"
+    >
       <RouterLink
         v-for="p in policies"
         :key="p.issuer + p.kind + p.name"

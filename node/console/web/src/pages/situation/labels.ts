@@ -8,16 +8,21 @@ export interface Box {
 /** A place at x, y with a marker of radius r and a label of size w by h. */
 export type Named = Box & { r: number }
 
-const common = (a: number, aLong: number, b: number, bLong: number) =>
-  Math.max(0, Math.min(a + aLong, b + bLong) - Math.max(a, b))
-const overlap = (a: Box, b: Box) => common(a.x, a.w, b.x, b.w) * common(a.y, a.h, b.y, b.h)
+const overlapLength = (a: number, aLength: number, b: number, bLength: number) =>
+  Math.max(0, Math.min(a + aLength, b + bLength) - Math.max(a, b))
+const overlap = (a: Box, b: Box) => overlapLength(a.x, a.w, b.x, b.w) * overlapLength(a.y, a.h, b.y, b.h)
 
 /** Estimates the width of a text at 12 px. */
-export const widthOf = (text: string) =>
-  [...text].reduce((sum, c) => sum + (c > '\u2e80' ? 12 : c === ' ' ? 4 : 7.2), 0)
+export const widthOf = (text: string) => [...text].reduce((sum, c) => sum + characterWidth(c), 0)
+
+function characterWidth(c: string) {
+  const isCjk = c > '\u2e80'
+  if (isCjk) return 12
+  return c === ' ' ? 4 : 7.2
+}
 
 /** Returns the candidate positions of a label, best first: away from its line to the hub, the opposite side, below, above, then the corners. */
-function sides({ x, y, w, h, r }: Named, hub: Box): Box[] {
+function candidateBoxes({ x, y, w, h, r }: Named, hub: Box): Box[] {
   const [right, left, below, above] = [x + r, x - r - w, y + r, y - r - h]
   const corners = [right - 3, left + 3].flatMap((x) => [below - 5, above + 5].map((y) => [x, y]))
   const beside = (x < hub.x + hub.w / 2 ? [left, right] : [right, left]).map((x) => [x, y - h / 2])
@@ -26,14 +31,14 @@ function sides({ x, y, w, h, r }: Named, hub: Box): Box[] {
 
 /** Places each label where it least overlaps markers, other labels and the hub. It runs a few rounds, so that early labels can make way for later ones. */
 export function arrange(places: Named[], hub: Box): Box[] {
-  const signs = places.map(({ x, y, r }) => ({ x: x - r, y: y - r, w: 2 * r, h: 2 * r }))
-  const names: Box[] = []
+  const markers = places.map(({ x, y, r }) => ({ x: x - r, y: y - r, w: 2 * r, h: 2 * r }))
+  const labels: Box[] = []
   for (let round = 0; round < 4; round++) {
     places.forEach((place, i) => {
-      const others = [hub, ...signs, ...names].filter((box) => box !== signs[i] && box !== names[i])
+      const others = [hub, ...markers, ...labels].filter((box) => box !== markers[i] && box !== labels[i])
       const cost = (box: Box) => others.reduce((sum, other) => sum + overlap(box, other), 0)
-      names[i] = sides(place, hub).reduce((best, box) => (cost(box) < cost(best) ? box : best))
+      labels[i] = candidateBoxes(place, hub).reduce((best, box) => (cost(box) < cost(best) ? box : best))
     })
   }
-  return names
+  return labels
 }

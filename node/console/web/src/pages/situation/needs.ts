@@ -33,8 +33,8 @@ export interface Need {
   to?: RouteLocationRaw
 }
 
-const ends = (n: Need) => Date.parse(n.clock?.due ?? n.clock?.alarm ?? '') || Number.MAX_SAFE_INTEGER
-const began = (n: Need) => (n.since ? Date.parse(n.since) : Number.MAX_SAFE_INTEGER)
+const deadlineOf = (n: Need) => Date.parse(n.clock?.due ?? n.clock?.alarm ?? '') || Number.MAX_SAFE_INTEGER
+const waitStartOf = (n: Need) => (n.since ? Date.parse(n.since) : Number.MAX_SAFE_INTEGER)
 
 /** The items in scope that need a person: urgent ones first, then by time left, then by time waited. */
 export function useNeeds() {
@@ -46,11 +46,14 @@ export function useNeeds() {
     async (o) => (hasRight('policies') ? unwrap(client.GET('/api/v1/policies', o)) : []),
     { every },
   )
-  const { data: register } = useLoad(async (o) => (hasRight('sites') ? unwrap(client.GET('/api/v1/sites', o)) : []), {
-    every,
-  })
+  const { data: registeredSites } = useLoad(
+    async (o) => (hasRight('sites') ? unwrap(client.GET('/api/v1/sites', o)) : []),
+    {
+      every,
+    },
+  )
 
-  function alerts(level: number): Need[] {
+  function unclaimedAlertNeeds(level: number): Need[] {
     const sites = (unclaimedGroups.value?.sites ?? [])
       .filter((w) => w.level === level && covers(w.site))
       .sort((a, b) => b.count - a.count)
@@ -73,31 +76,36 @@ export function useNeeds() {
   }
 
   /** Returns each urgent clock of this site's own cases, and the first of each case below. Tickets have their own section. */
-  function clocks(): Need[] {
-    const ours = (code: string) => code === tree.root?.site || !siteOf(code) // a warning from above is this site's to handle
+  function deadlineNeeds(): Need[] {
+    const isHandledHere = (code: string) => code === tree.root?.site || !siteOf(code) // a warning from above is this site's to handle
     return openClocks.value
       .filter((d) => d.case.kind !== 'ticket' && covers(d.case.site) && isUrgent(d.clock))
-      .filter((d, i, all) => ours(d.case.site) || all.findIndex((other) => other.case.number === d.case.number) === i)
+      .filter(
+        (d, i, all) =>
+          isHandledHere(d.case.site) || all.findIndex((other) => other.case.number === d.case.number) === i,
+      )
       .map(({ case: c, clock }) => {
         const { red, state } = deadlineStatus(deadlineTimesOf(clock), now.value)
-        const way = ours(c.site) && c.kind === 'incident' ? clock.via?.en : undefined
+        const reportingMethod = isHandledHere(c.site) && c.kind === 'incident' ? clock.via?.en : undefined
         return {
           key: joinParts(c.number, clock.id, clock.from?.en, clock.period),
           urgent: red,
           clock: deadlineTimesOf(clock),
           state: t(`needs.clock.${state}`),
           title: clock.to ? t('cases.colon', [obligationOf(clock), terms(clock.to)]) : obligationOf(clock),
-          help: joinParts(!ours(c.site) && nameOf(c.site), c.title),
-          verb: way && t(way === 'written' ? 'cases.write' : 'cases.verb.called'),
-          to: { path: casePath(c), query: { clock: way && clock.id } },
+          help: joinParts(!isHandledHere(c.site) && nameOf(c.site), c.title),
+          verb: reportingMethod && t(reportingMethod === 'written' ? 'cases.write' : 'cases.verb.called'),
+          to: { path: casePath(c), query: { clock: reportingMethod && clock.id } },
         }
       })
   }
 
-  const silent = computed(() =>
-    site.value && isUnreachable(site.value) ? [site.value] : alone.value ? [] : offlineSitesBelow(site.value),
-  )
-  const line = (code: string, since: string, help: string, to: string): Need => ({
+  /** The sites in scope that cannot be reached. */
+  const silent = computed(() => {
+    if (site.value && isUnreachable(site.value)) return [site.value]
+    return alone.value ? [] : offlineSitesBelow(site.value)
+  })
+  const offlineNeed = (code: string, since: string, help: string, to: string): Need => ({
     key: code,
     urgent: true,
     since,
@@ -106,28 +114,32 @@ export function useNeeds() {
     help,
     to,
   })
-  const below = () =>
-    silent.value.map((s) => line(s.site, s.since, t('needs.behind_it', allSites(s).length - 1), `/sites/${s.site}`))
-  const above = () =>
-    disconnectedSince.value ? [line(tree.root?.parent ?? '', disconnectedSince.value, t('needs.phone'), '/sites')] : []
+  const offlineSiteNeeds = () =>
+    silent.value.map((s) =>
+      offlineNeed(s.site, s.since, t('needs.behind_it', allSites(s).length - 1), `/sites/${s.site}`),
+    )
+  const parentLinkNeeds = () =>
+    disconnectedSince.value
+      ? [offlineNeed(tree.root?.parent ?? '', disconnectedSince.value, t('needs.phone'), '/sites')]
+      : []
 
-  const stopped = (p: Policy) => p.rollout?.state === 'paused' && p.issuer === tree.root?.site
-  const refused = () =>
+  const isOwnPausedRollout = (p: Policy) => p.rollout?.state === 'paused' && p.issuer === tree.root?.site
+  const policyNeeds = () =>
     (policies.value ?? [])
-      .filter((p) => p.states?.['refused'] || stopped(p))
+      .filter((p) => p.states?.['refused'] || isOwnPausedRollout(p))
       .map<Need>((p) => ({
         key: `${p.issuer}/${p.kind}/${p.name}`,
         urgent: false,
         since: p.created,
-        state: t(stopped(p) ? 'rollout.state.paused' : 'needs.refused'),
+        state: t(isOwnPausedRollout(p) ? 'rollout.state.paused' : 'needs.refused'),
         title: t('needs.not_in_force', { kind: translateValue('policies.kind', p.kind), version: p.version }),
-        help: stopped(p)
+        help: isOwnPausedRollout(p)
           ? `${p.name} ${noticeOf(p)?.text}`
           : t('needs.refused_by', { name: p.name, n: p.states?.['refused'] }),
         to: `/policies/${p.kind}/${encodeURIComponent(p.name)}`,
       }))
-  const joining = () =>
-    (register.value ?? [])
+  const enrolmentNeeds = () =>
+    (registeredSites.value ?? [])
       .filter((s) => s.state === 'pending')
       .map<Need>((s) => ({
         key: `join ${s.site}`,
@@ -138,7 +150,7 @@ export function useNeeds() {
         help: t('needs.compare'),
         to: '/sites',
       }))
-  const blind = () =>
+  const blindSpotNeeds = () =>
     blindSpots.value.map<Need>((s) => {
       const remedy = remedyOf(s)
       return {
@@ -151,7 +163,7 @@ export function useNeeds() {
         to: remedy?.to,
       }
     })
-  const unwell = () =>
+  const healthNeeds = () =>
     (health.value?.checks ?? [])
       .filter((c) => c.status !== 'ok' && !(c.name === 'parent' && disconnectedSince.value))
       .map<Need>((c) => ({
@@ -164,9 +176,18 @@ export function useNeeds() {
       }))
 
   const needs = computed(() => {
-    const own = site.value === tree.root ? [...above(), ...blind(), ...refused(), ...joining(), ...unwell()] : []
-    return [...clocks(), ...alerts(1), ...alerts(2), ...below(), ...own].sort(
-      (a, b) => Number(b.urgent) - Number(a.urgent) || ends(a) - ends(b) || began(a) - began(b),
+    const own =
+      site.value === tree.root
+        ? [...parentLinkNeeds(), ...blindSpotNeeds(), ...policyNeeds(), ...enrolmentNeeds(), ...healthNeeds()]
+        : []
+    return [
+      ...deadlineNeeds(),
+      ...unclaimedAlertNeeds(1),
+      ...unclaimedAlertNeeds(2),
+      ...offlineSiteNeeds(),
+      ...own,
+    ].sort(
+      (a, b) => Number(b.urgent) - Number(a.urgent) || deadlineOf(a) - deadlineOf(b) || waitStartOf(a) - waitStartOf(b),
     )
   })
   return { needs, silent, health, policies }

@@ -13,7 +13,7 @@ import { hasRight } from '../../session'
 import { disconnectedSince, nameOf, pathTo, tree } from '../../tree'
 import { formatNames } from '../../words/format'
 
-const lands = import.meta.glob<Land>('../../../maps/*.geojson', { import: 'default' })
+const mapLoaders = import.meta.glob<Land>('../../../maps/*.geojson', { import: 'default' })
 
 export type Situation = ReturnType<typeof useSituation>
 
@@ -26,15 +26,20 @@ export function useSituation() {
   const { needs, silent, health, policies } = useNeeds()
   const { pulses, pulse } = usePulses()
 
+  /** Whether the scope is this site. */
   const own = computed(() => site.value === tree.root)
+  /** Whether the diagram shows the site's network zones instead of the sites below it. */
   const zoned = computed(() => alone.value || !site.value?.children.length)
-  const { data: land } = useLoad(async () => (await lands[`../../../maps/${site.value?.site}.geojson`]?.()) ?? null, {
-    watch: () => site.value?.site,
-  })
-  const sensing = () => !!site.value && own.value && zoned.value
-  const { data: sensors } = useLoad(async (o) => (sensing() ? unwrap(client.GET('/api/v1/feeds', o)) : null), {
+  const { data: land } = useLoad(
+    async () => (await mapLoaders[`../../../maps/${site.value?.site}.geojson`]?.()) ?? null,
+    {
+      watch: () => site.value?.site,
+    },
+  )
+  const showsSensors = () => !!site.value && own.value && zoned.value
+  const { data: sensors } = useLoad(async (o) => (showsSensors() ? unwrap(client.GET('/api/v1/feeds', o)) : null), {
     every: 10_000,
-    watch: sensing,
+    watch: showsSensors,
   })
   const places = computed(() =>
     zoned.value
@@ -45,18 +50,17 @@ export function useSituation() {
   const latest = useLatest(origins, covers, (a) => {
     if (a.level <= 2) pulse(zoned.value ? a.zone : pathTo(a.origin).find((s) => s.parent === site.value?.site)?.site)
   })
+  // A new version of a policy sends a pulse down to every reachable place.
   watch(
     () => policies.value?.map((p) => p.version).join(),
     (_, before) => before !== undefined && places.value.forEach((p) => p.state !== 'offline' && pulse(p.key, true)),
   )
 
   /** The median time from detection to this site's ledger for the latest alerts, in milliseconds. */
-  const median = computed(
-    () =>
-      latest.value.map((a) => Math.max(0, Date.parse(a.received) - Date.parse(a.detected))).sort((a, b) => a - b)[
-        latest.value.length >> 1
-      ],
-  )
+  const median = computed(() => {
+    const latencies = latest.value.map((a) => Math.max(0, Date.parse(a.received) - Date.parse(a.detected)))
+    return latencies.sort((a, b) => a - b)[Math.floor(latencies.length / 2)]
+  })
 
   /** Notes on the data that the numbers omit. */
   const limits = computed(() => {
@@ -71,7 +75,9 @@ export function useSituation() {
       .filter(Boolean)
       .join(' · ')
   })
+  /** When this site lost the link to its parent, if the scope is this site. */
   const cut = computed(() => (own.value ? disconnectedSince.value : undefined))
+  /** The number of alerts in the last hour. */
   const hour = computed(() => sum(levelsOf(stats.value, 'hour')))
   return proxyRefs({
     site,
@@ -98,7 +104,7 @@ export function useSituation() {
 function useLatest(
   origins: () => string[] | undefined,
   covers: (code: string) => boolean,
-  arrives: (a: Alert) => void,
+  onArrival: (a: Alert) => void,
 ) {
   const limit = 50
   const streamed = shallowRef<Alert[]>([])
@@ -111,12 +117,12 @@ function useLatest(
   const stop = subscribeToAlerts((fresh) => {
     const ours = fresh.filter((a) => covers(a.origin)).slice(0, limit)
     streamed.value = [...ours, ...streamed.value].slice(0, limit)
-    ours.forEach(arrives)
+    ours.forEach(onArrival)
   })
   onScopeDispose(stop)
   return computed(() => {
-    const once = new Map([...streamed.value, ...(data.value?.alerts ?? [])].map((a) => [a.id, a]))
-    return [...once.values()]
+    const alertById = new Map([...streamed.value, ...(data.value?.alerts ?? [])].map((a) => [a.id, a]))
+    return [...alertById.values()]
       .filter((a) => covers(a.origin))
       .sort((a, b) => Date.parse(listedTimeOf(b)) - Date.parse(listedTimeOf(a)))
   })
@@ -125,10 +131,10 @@ function useLatest(
 /** Each link shows one pulse at a time, so that a burst of alerts does not flood the diagram. */
 function usePulses() {
   const pulses = shallowRef<Pulse[]>([])
-  let made = 0
+  let nextId = 0
   function pulse(place?: string, down = false) {
     if (!place || pulses.value.some((p) => p.place === place)) return
-    pulses.value = [...pulses.value, { id: made++, place, down }]
+    pulses.value = [...pulses.value, { id: nextId++, place, down }]
     setTimeout(() => (pulses.value = pulses.value.slice(1)), 2000)
   }
   return { pulses, pulse }

@@ -20,15 +20,17 @@ const columns = computed(() => [
   t('availability.month'),
   ...['percent', 'planned', 'unplanned', 'target'].map((h) => ({ label: t(`availability.${h}`), number: true })),
 ])
-const two = (n: number) => String(Math.floor(n)).padStart(2, '0')
-const length = (seconds: number) => `${Math.floor(seconds / 3600)}:${two((seconds / 60) % 60)}:${two(seconds % 60)}`
-const minute = (at: string | number) => toBeijingTime(at).slice(0, 16)
-const shown = (at: string) => minute(at).replace('T', ' ')
+const twoDigits = (n: number) => String(Math.floor(n)).padStart(2, '0')
+const formatSeconds = (seconds: number) =>
+  `${Math.floor(seconds / 3600)}:${twoDigits((seconds / 60) % 60)}:${twoDigits(seconds % 60)}`
+const toInputTime = (at: string | number) => toBeijingTime(at).slice(0, 16)
+const formatWindowTime = (at: string) => toInputTime(at).replace('T', ' ')
 
 const draft = ref<{ from: string; to: string; reason: string }>()
 const { run, busy, error: actionError } = useAction()
-const begin = () =>
-  (draft.value = { from: minute(serverTime() + 600_000), to: minute(serverTime() + 4_200_000), reason: '' })
+/** Proposes a window of one hour that starts in ten minutes. */
+const openForm = () =>
+  (draft.value = { from: toInputTime(serverTime() + 600_000), to: toInputTime(serverTime() + 4_200_000), reason: '' })
 async function announce() {
   const { from, to, reason } = draft.value!
   await unwrap(
@@ -50,11 +52,11 @@ async function cancel(id: string) {
     :note="data && t('availability.note', { target: data.target_percent })"
   >
     <template #end>
-      <button class="button small" @click="begin">{{ t('availability.announce') }}</button>
+      <button class="button small" @click="openForm">{{ t('availability.announce') }}</button>
     </template>
     <ErrorMessage :text="error || (draft ? '' : actionError)" />
     <p v-for="w in data?.maintenance" :key="w.id" class="inline">
-      {{ t('availability.window', { from: shown(w.from), to: shown(w.to), reason: w.reason }) }}
+      {{ t('availability.window', { from: formatWindowTime(w.from), to: formatWindowTime(w.to), reason: w.reason }) }}
       <button
         v-if="Date.parse(w.from) > serverTime()"
         class="button small"
@@ -89,8 +91,8 @@ async function cancel(id: string) {
     <DataTable v-slot="{ row: m }" :columns :rows row-key="month">
       <td>{{ m.month }}</td>
       <td class="number">{{ m.percent.toFixed(3) }}%</td>
-      <td class="number second">{{ length(m.planned_seconds) }}</td>
-      <td class="number" :class="{ second: !m.unplanned_seconds }">{{ length(m.unplanned_seconds) }}</td>
+      <td class="number second">{{ formatSeconds(m.planned_seconds) }}</td>
+      <td class="number" :class="{ second: !m.unplanned_seconds }">{{ formatSeconds(m.unplanned_seconds) }}</td>
       <td class="number" :class="m.met ? 'second' : 'bad'">
         {{ t(m.met ? 'availability.met' : 'availability.missed') }}
       </td>

@@ -5,6 +5,7 @@ import { allSites, placeOf, tree } from '../../tree'
 import Edit, { type Field } from '../dispatch/Edit.vue'
 
 type Entry = Schemas['WebsiteEntry']
+/** The form that adds a monitored website, or edits or removes one. */
 const { entry } = defineProps<{ entry: Partial<Entry> }>()
 const emit = defineEmits<{ removed: [] }>()
 const { t } = useI18n()

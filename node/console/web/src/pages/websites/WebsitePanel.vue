@@ -28,19 +28,20 @@ const { t, locale } = useI18n()
 const { run, error } = useAction()
 const [owner, id = ''] = which.split('/')
 const params = { path: { id } }
-const { data: w, error: loadError } = useLoad(
+const { data: website, error: loadError } = useLoad(
   (o) => unwrap(client.GET('/api/v1/websites/{id}', { ...o, params: { ...params, query: { owner } } })),
   {
     every: 2000,
   },
 )
 
-const findings = computed(() => (w.value ? findingsOf(w.value) : []))
+const findings = computed(() => (website.value ? findingsOf(website.value) : []))
 const acceptable = computed(() => findings.value.filter((f) => f.lens !== 'reach' && f.lens !== 'checkup'))
+/** The latest results from each probe site (`vantages`). */
 const sightings = computed(
-  () => w.value?.vantages.flatMap((v) => (v.sighting ? { ...v.sighting, site: v.site } : [])) ?? [],
+  () => website.value?.vantages.flatMap((v) => (v.sighting ? { ...v.sighting, site: v.site } : [])) ?? [],
 )
-const checker = computed(() => sightings.value.find((s) => s.checkups) ?? sightings.value[0])
+const checkupSighting = computed(() => sightings.value.find((s) => s.checkups) ?? sightings.value[0])
 const episodes = computed(() =>
   sightings.value
     .flatMap((s) => s.episodes?.map((e) => ({ ...e, site: s.site })) ?? [])
@@ -48,11 +49,11 @@ const episodes = computed(() =>
 )
 
 /** The evidence that the URL names as website/probe site/id, or else that of the ongoing problem. */
-const named = useParam('evidence')
+const evidenceParam = useParam('evidence')
 const evidence = computed(() => {
   const open = episodes.value.filter((e) => e.evidence && !e.until)
-  const [of, site, kept] = named.value.split('/')
-  const e = of === id ? { site, evidence: kept } : open.at(-1)
+  const [websiteId, site, evidenceId] = evidenceParam.value.split('/')
+  const e = websiteId === id ? { site, evidence: evidenceId } : open.at(-1)
   if (!e?.site || !e.evidence) return undefined
   return {
     site: e.site,
@@ -80,14 +81,18 @@ async function check() {
 <template>
   <ContentSection>
     <p class="spread second">
-      {{ id }} · {{ w?.url }}
+      {{ id }} · {{ website?.url }}
       <CloseButton @click="emit('close')" />
     </p>
-    <template v-if="w">
-      <h2 class="title">{{ w.name || w.id }}</h2>
+    <template v-if="website">
+      <h2 class="title">{{ website.name || website.id }}</h2>
       <p class="second">
         {{
-          [w.unit, t('websites.entered', { site: nameOf(w.owner) }), `${t('websites.month')} ${available(w)}`]
+          [
+            website.unit,
+            t('websites.entered', { site: nameOf(website.owner) }),
+            `${t('websites.month')} ${available(website)}`,
+          ]
             .filter(Boolean)
             .join(' · ')
         }}
@@ -101,7 +106,7 @@ async function check() {
           <button v-if="acceptable.length" class="button" @click="accepting = acceptable">
             {{ t('websites.accept') }}…
           </button>
-          <button class="button" @click="emit('edit', w)">{{ t('assets.edit') }}</button>
+          <button class="button" @click="emit('edit', website)">{{ t('assets.edit') }}</button>
         </template>
       </p>
     </template>
@@ -113,19 +118,21 @@ async function check() {
     </Reason>
   </ContentSection>
   <Evidence v-if="evidence" :key="evidence.id" v-bind="evidence" />
-  <ProbeSite v-for="v in w?.vantages" :key="v.site" v-bind="v" />
+  <ProbeSite v-for="v in website?.vantages" :key="v.site" v-bind="v" />
   <ContentSection
-    v-if="checker?.checkups || checker?.forbidden"
+    v-if="checkupSighting?.checkups || checkupSighting?.forbidden"
     :title="t('websites.checkups')"
-    :note="checker.next_checkup && t('websites.next_checkup', { at: formatDateTime(checker.next_checkup) })"
+    :note="
+      checkupSighting.next_checkup && t('websites.next_checkup', { at: formatDateTime(checkupSighting.next_checkup) })
+    "
   >
-    <p v-if="checker.forbidden" class="second inline" :title="checker.forbidden">
+    <p v-if="checkupSighting.forbidden" class="second inline" :title="checkupSighting.forbidden">
       {{ t('websites.forbidden') }}
-      <RouterLink v-if="checker.site === tree.root?.site" class="button small" to="/assets/scans">
+      <RouterLink v-if="checkupSighting.site === tree.root?.site" class="button small" to="/assets/scans">
         {{ t('websites.authorise') }}
       </RouterLink>
     </p>
-    <details v-for="(c, i) in checker.checkups" :key="c.at" :open="!i">
+    <details v-for="(c, i) in checkupSighting.checkups" :key="c.at" :open="!i">
       <summary>{{ formatDateTime(c.at) }} {{ t('websites.checkup', { ...c, n: c.weaknesses?.length ?? 0 }) }}</summary>
       <p v-if="c.error" class="warn">{{ translateServerText(c.error) }}</p>
       <p v-for="x in c.weaknesses" :key="x.id + x.path" class="line">
@@ -141,14 +148,14 @@ async function check() {
         {{ t(`websites.kind.${e.kind}`) }} · {{ nameOf(e.site) }} ·
         {{ e.until ? t('websites.ended', { at: formatTime(e.until) }) : t('websites.ongoing') }}
       </span>
-      <button v-if="e.evidence" class="link" @click="named = `${id}/${e.site}/${e.evidence}`">
+      <button v-if="e.evidence" class="link" @click="evidenceParam = `${id}/${e.site}/${e.evidence}`">
         {{ t('websites.evidence') }}
       </button>
     </p>
   </ContentSection>
   <ConfirmDialog
     v-if="accepting"
-    :title="w?.name || id"
+    :title="website?.name || id"
     :verb="t('websites.accept')"
     :error="error"
     @yes="run(accept)"
