@@ -1,20 +1,20 @@
 import { readdirSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { collect, textOf } from './manual.ts'
-import { indexes, twin, type Part } from './src/pages/help/parts.ts'
+import { indexPages, pageInLanguage, type ManualPart } from './src/pages/help/parts.ts'
 
 const manual = collect()
 
 /** The manual whose English index is `text`. */
 function of(text: string, others: Record<string, string> = {}) {
-  const files: Record<string, string> = { [indexes.zh]: '', [indexes.en]: text, ...others }
+  const files: Record<string, string> = { [indexPages.zh]: '', [indexPages.en]: text, ...others }
   const all = collect((name) => (name in files ? Buffer.from(files[name]!) : undefined))
-  return { ...all, index: all.pages.get(indexes.en)! }
+  return { ...all, index: all.pages.get(indexPages.en)! }
 }
 
-const flat = (parts: Part[]): Part[] =>
+const flat = (parts: ManualPart[]): ManualPart[] =>
   parts.flatMap((p) => (typeof p === 'object' && 'parts' in p ? [p, ...flat(p.parts)] : p))
-const prose = (parts: Part[]): string[] =>
+const prose = (parts: ManualPart[]): string[] =>
   parts.flatMap((p) =>
     typeof p === 'string'
       ? p
@@ -31,7 +31,7 @@ test('every link of the manual leads to a page, a heading or a picture', () => {
 test('every page of both languages and of the reference is carried, with its twin', () => {
   for (const folder of ['docs/zh', 'docs/en', 'docs/reference'])
     for (const file of readdirSync(new URL(`../../../${folder}`, import.meta.url))) {
-      const twins = [twin(`${folder}/${file}`, 'zh'), twin(`${folder}/${file}`, 'en')]
+      const twins = [pageInLanguage(`${folder}/${file}`, 'zh'), pageInLanguage(`${folder}/${file}`, 'en')]
       expect(new Set(twins).size).toBe(2)
       expect(twins.filter((name) => !manual.pages.has(name))).toEqual([])
     }

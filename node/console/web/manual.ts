@@ -4,10 +4,10 @@ import { fileURLToPath } from 'node:url'
 import Slugger from 'github-slugger'
 import { marked, type MarkedToken, type Token, type Tokens } from 'marked'
 import type { Plugin } from 'vite'
-import { indexes, type Part } from './src/pages/help/parts.ts'
+import { indexPages, type ManualPart } from './src/pages/help/parts.ts'
 
 /** Files are named by their path in the repository. `dead` lists the links that lead to no file or heading. */
-export type Manual = { pages: Map<string, Part[]>; pictures: Set<string>; dead: string[] }
+export type Manual = { pages: Map<string, ManualPart[]>; pictures: Set<string>; dead: string[] }
 
 /** Returns a file's content, null for a folder, and undefined if there is neither. */
 export type Read = (name: string) => Buffer | null | undefined
@@ -52,7 +52,7 @@ export function manual(): Plugin {
 /** Reads both indexes and every file that can be reached from them. A file that is not Markdown is shown as text. */
 export function collect(read: Read = fromDisk): Manual {
   const all: Manual = { pages: new Map(), pictures: new Set(), dead: [] }
-  const wanted = new Set(Object.values(indexes)) // grows while it is walked
+  const wanted = new Set(Object.values(indexPages)) // grows while it is walked
   const anchors = new Set<string>()
   const toAnchors: [from: string, to: string][] = []
 
@@ -67,7 +67,7 @@ export function collect(read: Read = fromDisk): Manual {
     return content ? { name, anchor } : undefined
   }
 
-  function link(from: string, href: string, parts: Part[]): Part {
+  function link(from: string, href: string, parts: ManualPart[]): ManualPart {
     if (/^https?:\/\//.test(href)) return { href, parts }
     const to = find(from, href)
     if (!to) return { tag: 'span', parts }
@@ -77,7 +77,7 @@ export function collect(read: Read = fromDisk): Manual {
     return { page: to.name, anchor: to.anchor, parts }
   }
 
-  function picture(from: string, href: string, alt: string): Part {
+  function picture(from: string, href: string, alt: string): ManualPart {
     const to = find(from, href)
     if (to) all.pictures.add(to.name)
     return to ? { picture: to.name, alt } : alt
@@ -104,13 +104,13 @@ export function collect(read: Read = fromDisk): Manual {
 
 type Targets = {
   anchor: (heading: string) => string
-  link: (href: string, parts: Part[]) => Part
-  picture: (href: string, alt: string) => Part
+  link: (href: string, parts: ManualPart[]) => ManualPart
+  picture: (href: string, alt: string) => ManualPart
 }
 
-const element = (tag: string, ...parts: Part[]) => ({ tag, parts })
+const element = (tag: string, ...parts: ManualPart[]) => ({ tag, parts })
 
-export const textOf = (parts: Part[]): string =>
+export const textOf = (parts: ManualPart[]): string =>
   parts.map((p) => (typeof p === 'string' ? p : 'parts' in p ? textOf(p.parts) : '')).join('')
 
 // A browser shows a line break as a space, which does not belong between Chinese characters.
@@ -118,11 +118,11 @@ const breakInChinese =
   /(?<=[\p{Script=Han}\u3000-\u303f\uff00-\uffef])\n(?=[\p{Script=Han}\u3000-\u303f\uff00-\uffef])/gu
 
 /** Turns Markdown into parts. No element is named by the source, so HTML in it stays text. */
-function convert(tokens: Token[], targets: Targets): Part[] {
+function convert(tokens: Token[], targets: Targets): ManualPart[] {
   const inner = (t: { tokens: Token[] }) => convert(t.tokens, targets)
   const row = (cells: Tokens.TableCell[]) =>
     element('tr', ...cells.map((c) => element(c.header && c.text ? 'th' : 'td', ...inner(c))))
-  return (tokens as MarkedToken[]).flatMap((t): Part | Part[] => {
+  return (tokens as MarkedToken[]).flatMap((t): ManualPart | ManualPart[] => {
     switch (t.type) {
       case 'space':
       case 'def':

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, defineAsyncComponent } from 'vue'
 import { useRoute } from 'vue-router'
-import Frame from './frame/Frame.vue'
-import Locked from './frame/Locked.vue'
+import AppLayout from './frame/AppLayout.vue'
+import LockScreen from './frame/LockScreen.vue'
 import { hasRight, session } from './session'
 
 const NotFound = defineAsyncComponent(() => import('./pages/NotFound.vue'))
@@ -15,10 +15,10 @@ const missingRight = computed(() => (route.meta.right && !hasRight(route.meta.ri
   <RouterView v-if="withoutFrame" />
   <template v-else>
     <RouterView v-if="route.meta.fullScreen && !missingRight" :inert="session.locked" />
-    <Frame v-else :inert="session.locked">
+    <AppLayout v-else :inert="session.locked">
       <NotFound v-if="missingRight" :right="missingRight" />
       <RouterView v-else />
-    </Frame>
-    <Locked v-if="session.locked" />
+    </AppLayout>
+    <LockScreen v-if="session.locked" />
   </template>
 </template>

@@ -5,7 +5,7 @@ import { useLoad } from './load'
 import type { Bar, Series } from './parts/BarChart.vue'
 import { hasRight } from './session'
 import { reconciliationOf, childrenOf, allSites, nameOf, stateOf, type LinkState, type TreeSite } from './tree'
-import { unclaimedGroups } from './watch'
+import { unclaimedGroups } from './polling'
 import { i18n } from './words'
 import { formatAge, toBeijingTime, formatCount } from './words/format'
 
@@ -29,20 +29,20 @@ export function useAlertStats(origins: () => string[] | undefined) {
 
 export const sum = (numbers: number[]) => numbers.reduce((a, b) => a + b, 0)
 /** The colour of each alert level, from level 1 (critical) to level 4 (low). */
-export const tones = ['critical', 'high', 'medium', 'low'] as const
+export const levelTones = ['critical', 'high', 'medium', 'low'] as const
 
 /** Counts alerts by level for the last hour or 24 hours: all of them, or those of `site` and the sites below it. */
-export function levelsOf(stats: AlertStats | undefined, span: 'hour' | 'day', site?: TreeSite): number[] {
+export function countByLevel(stats: AlertStats | undefined, span: 'hour' | 'day', site?: TreeSite): number[] {
   const codes = site ? allSites(site).map((s) => s.site) : Object.keys(stats?.sites ?? {})
-  return tones.map((_, i) => sum(codes.map((code) => stats?.sites[code]?.[span][i] ?? 0)))
+  return levelTones.map((_, i) => sum(codes.map((code) => stats?.sites[code]?.[span][i] ?? 0)))
 }
 
 /** Returns a link to the filtered list of alerts, if the user may see alerts. */
-export const toAlerts = (query: Record<string, string | string[] | undefined>) =>
+export const alertsLink = (query: Record<string, string | string[] | undefined>) =>
   hasRight('alerts') ? { path: '/alerts', query } : undefined
 
 /** Builds a chart of the `levels` most severe levels for each hour or day, with the most severe on top. */
-export function chartOf(
+export function buildAlertChart(
   periods: Schemas['Period'][],
   step: 'hour' | 'day',
   levels = 4,
@@ -50,11 +50,11 @@ export function chartOf(
   const shown = [...Array(levels).keys()].reverse()
   const severity = levels < 4 ? shown.map((i) => String(i + 1)) : undefined
   return {
-    series: shown.map((i) => ({ name: t(`severity.${i + 1}`), tone: tones[i]! })),
+    series: shown.map((i) => ({ name: t(`severity.${i + 1}`), tone: levelTones[i]! })),
     bars: periods.map((p, k) => ({
       label: step === 'hour' ? toBeijingTime(p.at).slice(11, 16) : toBeijingTime(p.at).slice(5, 10),
       values: shown.map((i) => p.levels[i] ?? 0),
-      to: toAlerts({ from: p.at, to: periods[k + 1]?.at, severity }),
+      to: alertsLink({ from: p.at, to: periods[k + 1]?.at, severity }),
     })),
   }
 }
@@ -101,7 +101,7 @@ export function placesBelow(
     name: nameOf(s.site),
     state: stateOf(s),
     linkProblem: linkProblemOf(s),
-    load: sum(levelsOf(stats, 'hour', s)),
+    load: sum(countByLevel(stats, 'hour', s)),
     critical: countUnclaimed(s, 1),
     to: to(s.site),
   }))
@@ -121,6 +121,6 @@ export function zonesOf(stats: AlertStats | undefined, code: string | undefined,
     linkProblem: '',
     load: loads.get(name) ?? 0,
     critical: allZonesKnown ? criticalGroups.filter((g) => g.zone === name).length : undefined,
-    to: toAlerts({ scope: `${code}!`, zone: name, from: stats?.since }),
+    to: alertsLink({ scope: `${code}!`, zone: name, from: stats?.since }),
   }))
 }

@@ -12,10 +12,10 @@ import { toBeijingTime } from './words/format'
 
 // State and helpers for incidents, warnings and tickets, shared by all pages.
 
-export type Row = Schemas['CaseRow']
+export type CaseRow = Schemas['CaseRow']
 export type Clock = Schemas['CaseClock']
-export type Word = Schemas['CaseWord']
-export type Kind = Schemas['CaseOpening']['kind']
+export type PlanTerm = Schemas['CaseWord']
+export type CaseKind = Schemas['CaseOpening']['kind']
 
 // Each kind is polled separately, so that a hundred overdue tickets cannot push an incident's due phone call out of the result.
 const pollSchedules = [
@@ -24,15 +24,15 @@ const pollSchedules = [
   { kind: 'ticket', every: 15_000 },
   { kind: 'period', every: 60_000 },
 ] as const
-const dueByKind = shallowReactive(new Map<Kind, Schemas['CaseDue'][]>())
+const dueByKind = shallowReactive(new Map<CaseKind, Schemas['CaseDue'][]>())
 
 /** Reports whether a ticket was sent but reached no recipient. */
-export const isUndelivered = (c: Row) => c.reach?.state === 'nobody' || c.reach?.state === 'failed'
+export const isUndelivered = (c: CaseRow) => c.reach?.state === 'nobody' || c.reach?.state === 'failed'
 
 /** The open clocks (deadlines) of all cases that the user may see. Within each kind, the soonest is first. */
 export const openClocks = computed(() => [...dueByKind.values()].flat())
 /** The warnings in force, most severe first. */
-export const warningsInForce = shallowRef<Row[]>([])
+export const warningsInForce = shallowRef<CaseRow[]>([])
 
 /** Keeps `openClocks` and `warningsInForce` current. */
 export function watchCases() {
@@ -60,30 +60,34 @@ export function watchCases() {
 export const isStaff = () => hasRight('alerts')
 
 export const sectionOf = (kind: string) => (kind === 'period' ? 'warnings' : `${kind}s`)
-export const casePath = (c: Pick<Row, 'kind' | 'number'>) => `/${sectionOf(c.kind)}/${c.number}`
+export const casePath = (c: Pick<CaseRow, 'kind' | 'number'>) => `/${sectionOf(c.kind)}/${c.number}`
 
-/** Formats a term of the plan for use within a sentence. `terms` formats a list, and `heading` capitalizes a term. */
-export const term = (w?: Word) => (w ? planWord(w) : '')
-export const terms = (words: Word[] = []) => words.map(term).join(i18n.global.t('word.comma'))
+/** Formats a term of the plan for use within a sentence. `formatTerms` formats a list, and `formatTermHeading` capitalizes a term. */
+export const formatTerm = (w?: PlanTerm) => (w ? planWord(w) : '')
+export const formatTerms = (words: PlanTerm[] = []) => words.map(formatTerm).join(i18n.global.t('word.comma'))
 /** Formats the grading answers that determine a level. */
-export const reasons = (words: Word[] = []) => words.map((w) => readablePlanText(w)).join(i18n.global.t('word.comma'))
+export const formatGradingReasons = (words: PlanTerm[] = []) =>
+  words.map((w) => readablePlanText(w)).join(i18n.global.t('word.comma'))
 export const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1)
-export const heading = (w?: Word) => capitalize(term(w))
+export const formatTermHeading = (w?: PlanTerm) => capitalize(formatTerm(w))
 export const joinParts = (...parts: unknown[]) => parts.filter(Boolean).join(' · ')
 
-export const levelOf = (l?: Schemas['CaseLevel']) =>
+export const formatCaseLevel = (l?: Schemas['CaseLevel']) =>
   l ? i18n.global.t('cases.level', { key: l.key, name: readablePlanText(l.name, 'level') }) : i18n.global.t('flag.none')
 /** Formats the type and the dates of a key period or exercise. */
-export const daysOf = (c: Row) =>
+export const formatPeriodDates = (c: CaseRow) =>
   c.mode
     ? `${translateValue('warnings.mode', c.mode)} ${[c.from, c.until].map((day) => toBeijingTime(day ?? '').slice(5, 10)).join(' – ')}`
     : ''
 
 /** Formats the action that a clock requires, such as 电话报告 (report by phone). */
-export const obligationOf = (c: Clock) =>
-  capitalize(c.via ? i18n.global.t('cases.by_way', { via: term(c.via), what: term(c.what) }) : term(c.what))
+export const formatObligation = (c: Clock) =>
+  capitalize(
+    c.via ? i18n.global.t('cases.by_way', { via: formatTerm(c.via), what: formatTerm(c.what) }) : formatTerm(c.what),
+  )
 /** Formats who has to act and towards whom, as "from → to". */
-export const partiesOf = (c: Clock) => [heading(c.from), terms(c.to)].filter(Boolean).join(' → ')
+export const formatClockParties = (c: Clock) =>
+  [formatTermHeading(c.from), formatTerms(c.to)].filter(Boolean).join(' → ')
 
 export function deadlineTimesOf(c: Clock): DeadlineTimes {
   return { start: c.start ?? '', due: c.due, alarm: c.alarm ?? c.again, done: c.done, paused: c.state === 'paused' }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { csv } from './csv'
+import { toCsv } from './csv'
 
 test('no cell of an export runs as a formula', () => {
   for (const text of ['=1', '+1', '-1', '@a', '＝1', '  =1', "'=1", '\tx'])
-    expect(csv([[text]])).toBe(`\ufeff"'${text}"\r\n`)
-  expect(csv([['a=1', 'say "x"', 3, undefined]])).toBe('\ufeff"a=1","say ""x""","3",""\r\n')
+    expect(toCsv([[text]])).toBe(`\ufeff"'${text}"\r\n`)
+  expect(toCsv([['a=1', 'say "x"', 3, undefined]])).toBe('\ufeff"a=1","say ""x""","3",""\r\n')
 })

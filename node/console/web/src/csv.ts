@@ -10,5 +10,5 @@ function cell(value: unknown = '') {
 }
 
 /** Rows as CSV for a spreadsheet. Without the byte order mark a Chinese Excel reads it as GBK. */
-export const csv = (rows: unknown[][]): string =>
+export const toCsv = (rows: unknown[][]): string =>
   '\ufeff' + rows.map((row) => row.map((value) => cell(value)).join() + '\r\n').join('')

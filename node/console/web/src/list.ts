@@ -1,5 +1,5 @@
 import { computed, nextTick, ref, watch } from 'vue'
-import { useParam } from './address'
+import { useParam } from './url-state'
 import { useKeys } from './keys'
 
 /** Returns the offset of a list. It is reset to 0 when the filter changes. */

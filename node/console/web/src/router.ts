@@ -35,7 +35,7 @@ const routes: RouteRecordRaw[] = [
   {
     path: '/situation/wall',
     name: 'wall',
-    component: () => import('./pages/Wall.vue'),
+    component: () => import('./pages/WallDisplay.vue'),
     meta: { right: 'look', fullScreen: true },
   },
   { path: '/help', name: 'help', component: () => import('./pages/Help.vue') },
@@ -48,7 +48,7 @@ const routes: RouteRecordRaw[] = [
   {
     path: '/alerts/:id/evidence',
     props: true,
-    component: () => import('./pages/evidence/Page.vue'),
+    component: () => import('./pages/evidence/EvidencePage.vue'),
     meta: { right: 'alerts', rail: 'alerts' },
   },
   {
@@ -77,7 +77,7 @@ const routes: RouteRecordRaw[] = [
   },
   {
     path: '/incidents/conduct',
-    component: () => import('./pages/Conduct.vue'),
+    component: () => import('./pages/ReportingRecord.vue'),
     meta: { right: 'cases', rail: 'incidents', tab: 'conduct.title' },
   },
   {
@@ -125,7 +125,7 @@ const routes: RouteRecordRaw[] = [
   },
   {
     path: '/watch/business',
-    component: () => import('./pages/Business.vue'),
+    component: () => import('./pages/BusinessSystems.vue'),
     meta: { right: 'alerts', rail: 'watch', tab: 'business.title' },
   },
   {
@@ -179,7 +179,7 @@ const routes: RouteRecordRaw[] = [
   },
   {
     path: '/risk/assets',
-    component: () => import('./pages/risk/Surface.vue'),
+    component: () => import('./pages/risk/AttackSurface.vue'),
     meta: { right: 'alerts', rail: 'risk', tab: 'risk.title' },
   },
   {
@@ -194,7 +194,7 @@ const routes: RouteRecordRaw[] = [
   },
   {
     path: '/risk/entries',
-    component: () => import('./pages/risk/Entries.vue'),
+    component: () => import('./pages/risk/ManualRisks.vue'),
     meta: { right: 'alerts', rail: 'risk', tab: 'assessment.title' },
   },
   {
@@ -212,7 +212,7 @@ const routes: RouteRecordRaw[] = [
   },
   {
     path: '/policies/builtin',
-    component: () => import('./pages/Builtin.vue'),
+    component: () => import('./pages/BuiltinDetections.vue'),
     meta: { right: 'policies', rail: 'policies' },
   },
   {
@@ -274,7 +274,11 @@ const routes: RouteRecordRaw[] = [
     component: () => import('./pages/Registers.vue'),
     meta: { right: 'cases', rail: 'reports', tab: 'register.title' },
   },
-  { path: '/reports/cases', component: () => import('./pages/Counted.vue'), meta: { right: 'cases', rail: 'reports' } },
+  {
+    path: '/reports/cases',
+    component: () => import('./pages/CountedCases.vue'),
+    meta: { right: 'cases', rail: 'reports' },
+  },
   {
     path: '/reports/:id',
     props: true,
@@ -369,7 +373,7 @@ const routes: RouteRecordRaw[] = [
   { path: '/duty', name: 'duty', component: () => import('./pages/Duty.vue'), meta: { right: 'look' } },
   { path: '/duty/notices', name: 'notices', component: () => import('./pages/Notices.vue'), meta: { right: 'look' } },
   { path: '/inbox', name: 'inbox', component: () => import('./pages/Inbox.vue') },
-  { path: '/me', name: 'me', component: () => import('./pages/Me.vue') },
+  { path: '/me', name: 'me', component: () => import('./pages/MyAccount.vue') },
   { path: '/me/clouds', name: 'own-clouds', component: () => import('./pages/Clouds.vue'), meta: { right: 'own' } },
   { path: '/:rest(.*)*', name: 'home', component: NotFound },
 ]
@@ -383,17 +387,17 @@ async function pageOfCase(number: string): Promise<string> {
 export const router = createRouter({ history: createWebHistory(), routes })
 
 /** Returns the first page that the user may open. */
-export function home(): string {
+export function homePath(): string {
   const first = routes.find((r) => r.meta?.right && hasRight(r.meta.right))
   return first ? first.path.replace(/\/:.*$/, '') : '/me'
 }
 
 router.beforeEach(async (to) => {
   if (!session.known) await refreshSession()
-  if (to.meta.open) return to.name === 'login' && session.me && !session.me.todo.length ? home() : true
+  if (to.meta.open) return to.name === 'login' && session.me && !session.me.todo.length ? homePath() : true
   if (!session.me) return { name: 'login', query: { back: to.fullPath } }
   if (session.me.todo.length) return { name: 'welcome' }
-  return to.path === '/' ? home() : true
+  return to.path === '/' ? homePath() : true
 })
 
 // Carry the scope over to the next page, except on back navigation, where the URL has already changed before the page.

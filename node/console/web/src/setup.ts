@@ -9,7 +9,7 @@ export const setup = shallowRef<Schemas['Setup']>()
 export const loadSetup = async (o: CallOptions) =>
   (setup.value = hasRight('system') ? await unwrap(client.GET('/api/v1/setup', o)) : undefined)
 
-export const progress = () => ({
+export const setupProgress = () => ({
   done: setup.value?.steps.filter((s) => s.state !== 'open').length,
   all: setup.value?.steps.length,
 })

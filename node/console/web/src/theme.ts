@@ -7,13 +7,13 @@ const chosenTheme = storedRef<'dark' | 'light' | ''>('theme', '')
 const forceDark = ref(false)
 
 /** The theme follows the system until the user chooses one. */
-export const dark = computed(
+export const isDark = computed(
   () => forceDark.value || (chosenTheme.value ? chosenTheme.value === 'dark' : systemDark.value),
 )
 
 export function followTheme() {
   system.addEventListener('change', () => (systemDark.value = system.matches))
-  watchEffect(() => document.documentElement.classList.toggle('dark', dark.value))
+  watchEffect(() => document.documentElement.classList.toggle('dark', isDark.value))
 }
 
 export function chooseTheme(to: 'dark' | 'light') {
@@ -22,7 +22,7 @@ export function chooseTheme(to: 'dark' | 'light') {
 
 /** Makes a page print in the light theme, regardless of the chosen theme. Returns a function that prints it. */
 export function useLightPrint() {
-  const paint = (e: Event) => document.documentElement.classList.toggle('dark', dark.value && e.type === 'afterprint')
+  const paint = (e: Event) => document.documentElement.classList.toggle('dark', isDark.value && e.type === 'afterprint')
   for (const event of ['beforeprint', 'afterprint']) {
     window.addEventListener(event, paint)
     onScopeDispose(() => window.removeEventListener(event, paint))

@@ -2,7 +2,7 @@
 import { ListChecks } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import { useLoad } from '../load'
-import { loadSetup, progress, setup } from '../setup'
+import { loadSetup, setupProgress, setup } from '../setup'
 
 /** A link to the setup checklist, shown above every page until the checklist is complete. */
 const { t } = useI18n()
@@ -12,6 +12,6 @@ useLoad(loadSetup, { every: 30_000 })
 <template>
   <RouterLink v-if="setup && !setup.complete" class="inline" to="/setup">
     <ListChecks class="icon" aria-hidden="true" />
-    {{ t('setup.short', progress()) }}
+    {{ t('setup.short', setupProgress()) }}
   </RouterLink>
 </template>

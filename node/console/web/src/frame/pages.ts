@@ -43,7 +43,7 @@ const sections = [
 ]
 
 /** The navigation sections that have a page the user may open. Each links to the page of the same name, or else to its first permitted page. */
-export const rail = computed(() =>
+export const navSections = computed(() =>
   sections.flatMap((section) => {
     const pages = router.options.routes.filter(
       (r) => r.meta?.rail === section.name && (!r.meta.right || hasRight(r.meta.right)),
@@ -67,10 +67,10 @@ const titles: Record<string, string> = {
 }
 
 /** Returns the permitted pages that match a text, by title first and then by synonym. For an empty text it returns the navigation sections. */
-export function pagesNamed(text: string) {
+export function findPagesByName(text: string) {
   const { t } = i18n.global
   const q = text.toLowerCase()
-  const sectionLinks = rail.value.map((w) => ({
+  const sectionLinks = navSections.value.map((w) => ({
     icon: w.icon,
     label: t(`rail.${w.name}`),
     note: w.key?.toUpperCase(),

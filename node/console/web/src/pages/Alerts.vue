@@ -4,28 +4,28 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import Attacks from './alerts/Attacks.vue'
 import Buckets from './alerts/Buckets.vue'
-import Bulk from './alerts/Bulk.vue'
+import BulkActions from './alerts/BulkActions.vue'
 import { useColumns } from './alerts/columns'
-import Confirm from './alerts/Confirm.vue'
-import { bulkMax, useDeciding, verbKeys } from './alerts/deciding'
+import ConfirmHostsDialog from './alerts/ConfirmHostsDialog.vue'
+import { maxBulkGroups, useTriageActions, verbShortcuts } from './alerts/triage-actions'
 import Facets from './alerts/Facets.vue'
-import { useFilter } from './alerts/filter'
+import { useAlertFilter } from './alerts/filter'
 import type { Group, Verb } from './alerts/group'
-import Heading from './alerts/Heading.vue'
-import OpenBucket from './alerts/OpenBucket.vue'
-import Panel from './alerts/Panel.vue'
+import ListHeader from './alerts/ListHeader.vue'
+import BucketBreadcrumb from './alerts/BucketBreadcrumb.vue'
+import AlertPanel from './alerts/AlertPanel.vue'
 import DecisionDialog from './alerts/DecisionDialog.vue'
-import Refused from './alerts/Refused.vue'
-import { useRows } from './alerts/rows'
-import Table from './alerts/Table.vue'
-import { useView } from './alerts/view'
-import Opening from './cases/Opening.vue'
+import DecisionFeedback from './alerts/DecisionFeedback.vue'
+import { useAlertRows } from './alerts/rows'
+import AlertTable from './alerts/AlertTable.vue'
+import { useListLayout } from './alerts/list-layout'
+import NewCaseDialog from './cases/NewCaseDialog.vue'
 import { client, unwrap } from '../api/client'
-import type { Kind } from '../cases'
+import type { CaseKind } from '../cases'
 import { noAlertsText } from '../blind-spots'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Progress from '../parts/Progress.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
@@ -35,9 +35,9 @@ import { formatCount } from '../words/format'
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const { filter, query, narrowed, clear } = useFilter()
-const view = useView()
-const table = useTemplateRef<InstanceType<typeof Table>>('table')
+const { filter, query, narrowed, clear } = useAlertFilter()
+const view = useListLayout()
+const table = useTemplateRef<InstanceType<typeof AlertTable>>('table')
 
 const cursor = ref('') // the group that shortcuts act on
 const selected = reactive(new Set<string>())
@@ -46,7 +46,7 @@ const [paused, hovered, scrolled, unfolded] = [ref(false), ref(false), ref(false
 const rowsFrozen = computed(
   () => paused.value || hovered.value || scrolled.value || !!cursor.value || selected.size > 0,
 )
-const list = useRows(rowsFrozen, () => table.value?.inSight() ?? [])
+const list = useAlertRows(rowsFrozen, () => table.value?.inSight() ?? [])
 const {
   rows,
   buckets,
@@ -99,30 +99,31 @@ const [wideScreen, phone] = [useMedia('(min-width: 1900px)'), useMedia('(max-wid
 const narrow = computed(() => phone.value || (!!openGroup.value && !wideScreen.value))
 
 /** The triage actions, such as claim, close and block, with their dialogs. */
-const deciding = useDeciding({
+const triage = useTriageActions({
   changed() {
     selected.clear()
     void refresh()
     void detailRequest.refresh()
   },
-  whole: folding.whole,
+  withFoldedGroups: folding.withFoldedGroups,
   open: () => openGroup.value,
 })
 /** The groups that an action applies to: the selected ones, or else the open one or the one under the cursor. */
 const actionTargets = computed(() => {
   const groups = selected.size ? [...selected].map(groupOf) : [openGroup.value ?? rows.value[cursorIndex.value]]
-  return folding.whole(groups.filter((g) => !!g))
+  return folding.withFoldedGroups(groups.filter((g) => !!g))
 })
 
-const newCase = shallowRef<{ kind: Kind; groups: Group[] }>()
-const openCase = (kind: Kind, groups = actionTargets.value) => (newCase.value = { kind, groups: folding.whole(groups) })
+const newCase = shallowRef<{ kind: CaseKind; groups: Group[] }>()
+const openCase = (kind: CaseKind, groups = actionTargets.value) =>
+  (newCase.value = { kind, groups: folding.withFoldedGroups(groups) })
 
 const showGroup = (id: string) => router.replace({ params: { id }, query: route.query })
 function moveCursorTo(index: number, openPanel = !!openId.value) {
   const g = rows.value[Math.max(0, index)]
   if (!g) return
   cursor.value = g.id
-  deciding.dismiss()
+  triage.dismiss()
   table.value?.focus()
   if (openPanel) void showGroup(g.id)
 }
@@ -132,19 +133,19 @@ let selectionAnchor = 0
 function select(index: number, extendRange: boolean) {
   const from = extendRange ? selectionAnchor : index
   selectionAnchor = index
-  const idsOf = (g: Group) => folding.whole([g]).map((one) => one.id)
+  const idsOf = (g: Group) => folding.withFoldedGroups([g]).map((one) => one.id)
   const { id } = rows.value[index] ?? {}
   if (!extendRange && id && selected.has(id))
     return [...idsOf(rows.value[index]!), folding.leadOf(id)].forEach((one) => selected.delete(one))
   for (const ids of rows.value.slice(Math.min(from, index), Math.max(from, index) + 1).map(idsOf)) {
-    if (selected.size + ids.length > bulkMax) break
+    if (selected.size + ids.length > maxBulkGroups) break
     ids.forEach((one) => selected.add(one))
   }
 }
 function selectAll() {
   selectionAnchor = 0
   if (selected.size) selected.clear()
-  else select(bulkMax - 1, true)
+  else select(maxBulkGroups - 1, true)
 }
 function jumpToNewest() {
   showNewest()
@@ -163,7 +164,7 @@ function closePanel() {
   void showGroup('')
 }
 function handleEscape() {
-  deciding.dismiss()
+  triage.dismiss()
   if (selected.size) selected.clear()
   else if (openId.value) closePanel()
   else if (cursor.value) cursor.value = ''
@@ -191,11 +192,11 @@ useKeys([
     when: () => hasRight('cases') && actionTargets.value.length > 0,
     handler: () => openCase('incident'),
   },
-  ...Object.entries(hasRight('triage') ? verbKeys : {}).map(([verb, key]) => ({
+  ...Object.entries(hasRight('triage') ? verbShortcuts : {}).map(([verb, key]) => ({
     keys: [key],
     labelKey: `alerts.verb.${verb}`,
     when: () => actionTargets.value.length > 0,
-    handler: () => deciding.begin(verb as Verb, actionTargets.value),
+    handler: () => triage.begin(verb as Verb, actionTargets.value),
   })),
 ])
 </script>
@@ -204,30 +205,30 @@ useKeys([
   <div class="alerts" :class="{ unfolded }">
     <Facets :counts="listing?.facets" @leave="table?.focus()" />
     <div class="list">
-      <Heading
+      <ListHeader
         v-model:held="paused"
         v-model:columns="columns"
         :listing
         :narrow
-        @all="deciding.beginAll($event, query())"
+        @all="triage.beginAll($event, query())"
       >
         <button class="button small unfold" :aria-expanded="unfolded" @click="unfolded = !unfolded">
           {{ t('alerts.filter') }}
         </button>
-      </Heading>
-      <Attacks @open="showGroup" @take="deciding.begin('take', $event)" @incident="openCase('incident', $event)" />
-      <OpenBucket v-if="filter.bucket" :first="rows[0]" />
+      </ListHeader>
+      <Attacks @open="showGroup" @take="triage.begin('take', $event)" @incident="openCase('incident', $event)" />
+      <BucketBreadcrumb v-if="filter.bucket" :first="rows[0]" />
       <div class="notices">
         <ErrorMessage :text="error || (openGroup ? '' : detailRequest.error.value)" />
-        <Refused v-if="!openGroup" :deciding />
+        <DecisionFeedback v-if="!openGroup" :triage="triage" />
         <Progress v-if="busy" :title="t('alerts.gathering')" />
-        <Empty
+        <EmptyState
           v-else-if="listing && !rows.length && !buckets.length"
           :title="t(narrowed ? 'alerts.no_match' : 'alerts.none')"
           :help="filter.q ? t('alertlist.words_help') : narrowed ? '' : noAlertsText(t('alerts.none_help'))"
         >
           <button v-if="narrowed" class="link" @click="clear">{{ t('alerts.clear_all') }}</button>
-        </Empty>
+        </EmptyState>
         <button v-if="waiting" class="waiting button small" @click="jumpToNewest">
           {{ t('alerts.waiting', { n: waiting }) }}
         </button>
@@ -238,65 +239,65 @@ useKeys([
         :buckets
         :total
         :narrow
-        @more="more"
+        @load-more="more"
         @scrolled="scrolled = $event"
         @pointerenter="hovered = true"
         @pointerleave="hovered = false"
       />
-      <Table
+      <AlertTable
         v-else-if="rows.length"
         ref="table"
         :rows
         :total
         :columns
         :folding
-        :at="cursorIndex"
+        :active-index="cursorIndex"
         :selected
         :narrow
         @open="moveCursorTo($event, true)"
         @select="select"
-        @all="selectAll"
-        @more="more"
+        @select-all="selectAll"
+        @load-more="more"
         @scrolled="scrolled = $event"
         @pointerenter="hovered = true"
         @pointerleave="hovered = false"
       />
-      <Bulk
+      <BulkActions
         v-if="selected.size"
         :groups="actionTargets"
-        @begin="deciding.begin($event, actionTargets)"
+        @begin="triage.begin($event, actionTargets)"
         @case="openCase"
         @cancel="selected.clear()"
       />
     </div>
-    <Panel
+    <AlertPanel
       v-if="openGroup"
       :group="openGroup"
       :detail
       :place="cursorIndex < 0 ? '' : `${formatCount(cursorIndex + 1)} / ${formatCount(Math.max(rows.length, total))}`"
       :error="detailRequest.error.value"
-      :deciding
+      :triage="triage"
       @step="moveCursorTo(cursorIndex + $event)"
       @case="openCase($event, [openGroup])"
       @close="closePanel"
     />
-    <Opening v-if="newCase" v-bind="newCase" @close="newCase = undefined" />
-    <Confirm
-      v-if="deciding.confirming"
-      :verb="deciding.confirming.details.verb"
-      :hosts="deciding.confirming.hosts"
-      :doubt="deciding.confirming.doubt"
-      :error="deciding.error"
-      @yes="deciding.confirm"
-      @no="deciding.dismiss"
+    <NewCaseDialog v-if="newCase" v-bind="newCase" @close="newCase = undefined" />
+    <ConfirmHostsDialog
+      v-if="triage.confirming"
+      :verb="triage.confirming.details.verb"
+      :hosts="triage.confirming.hosts"
+      :doubt="triage.confirming.doubt"
+      :error="triage.error"
+      @confirm="triage.confirm"
+      @cancel="triage.dismiss"
     />
     <DecisionDialog
-      v-if="deciding.prompt"
-      v-bind="deciding.prompt"
-      :progress="deciding.progress"
-      :error="deciding.error"
-      @answer="deciding.answer"
-      @cancel="deciding.dismiss"
+      v-if="triage.prompt"
+      v-bind="triage.prompt"
+      :progress="triage.progress"
+      :error="triage.error"
+      @answer="triage.answer"
+      @cancel="triage.dismiss"
     />
   </div>
 </template>

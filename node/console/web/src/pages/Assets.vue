@@ -2,15 +2,15 @@
 import { ChevronDown, ChevronUp, ListFilter } from '@lucide/vue'
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam, useScope } from '../address'
+import { useEnumParam, useParam, useScope } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
 import { useOffset, useListKeys } from '../list'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SeverityIcon from '../parts/SeverityIcon.vue'
 import OfflineNotice from '../parts/OfflineNotice.vue'
 import SplitView from '../parts/SplitView.vue'
@@ -20,12 +20,12 @@ import { hasRight } from '../session'
 import { nameOf, siteOf, tree, isUnreachable } from '../tree'
 import { formatCount } from '../words/format'
 import { formatMinute } from '../words/time'
-import Address from './assets/Address.vue'
-import { protocolOf, titleOf, type Row } from './assets/assets'
+import AddressPanel from './assets/AddressPanel.vue'
+import { protocolOf, assetTitle, type InventoryRow } from './assets/assets'
 import AssetForm from './dispatch/AssetForm.vue'
-import { listOf } from './dispatch/dispatch'
+import { formatList } from './dispatch/dispatch'
 import Pager from './dispatch/Pager.vue'
-import Transfer from './dispatch/Transfer.vue'
+import ImportExport from './dispatch/ImportExport.vue'
 
 /** The registered and discovered assets of this site and those below, with a detail panel for any address. */
 const { t } = useI18n()
@@ -33,7 +33,7 @@ const { scope, site } = useScope()
 const mainFilters = ['all', 'exposed', 'targeted', 'unclaimed'] as const
 const extraFilters = ['shadow', 'unseen', 'important', 'cii', 'overdue', 'unapproved'] as const
 const groupings = ['type', 'place', 'system', 'tag', 'zone'] as const
-const only = useOneOf('only', [...mainFilters, ...extraFilters])
+const only = useEnumParam('only', [...mainFilters, ...extraFilters])
 const filter = reactive({
   scope,
   q: useParam('q'),
@@ -68,20 +68,20 @@ const filterOptionsOf = (values: readonly (typeof only.value)[]) =>
   values
     .filter((value) => value !== 'targeted' || hasRight('alerts'))
     .map((value) => ({ value, label: `${t(`assets.only.${value}`)} ${formatCount(data.value?.counts[value])}` }))
-const describeOwner = (r: Row) =>
+const describeOwner = (r: InventoryRow) =>
   [nameOf(r.site), r.asset ? r.unit : r.unit && t('found.network', { unit: r.unit }), r.asset?.owner]
     .filter(Boolean)
     .join(' · ')
 /** The node stores the last-seen time to the hour. */
 const formatLastSeen = (last: string) =>
   serverTime() - Date.parse(last) < 3_600_000 ? t('found.lately') : formatMinute(last)
-function describeServices({ machine }: Row) {
+function describeServices({ machine }: InventoryRow) {
   const all = machine?.services ?? []
   return all.length === 1
     ? `${all[0]!.port} ${protocolOf(all[0]!)}`
-    : listOf([...all.slice(0, 3).map((s) => String(s.port)), all.length > 3 && '…'])
+    : formatList([...all.slice(0, 3).map((s) => String(s.port)), all.length > 3 && '…'])
 }
-function selectRow(row?: Row) {
+function selectRow(row?: InventoryRow) {
   ip.value = row?.ip ?? ''
   selectedSite.value = row?.site ?? ''
 }
@@ -104,12 +104,12 @@ const columns = computed(() => [
   <SplitView :side="t('assets.asset')" :width="520">
     <Tabs>
       <template v-if="hasRight('triage')">
-        <Transfer kind="assets" :below="lowerSiteCode" @done="reload" />
+        <ImportExport kind="assets" :below="lowerSiteCode" @done="reload" />
         <AddButton v-if="!lowerSiteCode" @click="editing = { importance: 'general' }">{{ t('assets.add') }}</AddButton>
       </template>
     </Tabs>
     <div class="bar">
-      <Choice v-model="only" :label="t('office.show')" :options="filterOptionsOf(mainFilters)" />
+      <SegmentedControl v-model="only" :label="t('office.show')" :options="filterOptionsOf(mainFilters)" />
       <input
         v-model.lazy.trim="filter.q"
         class="push"
@@ -124,7 +124,7 @@ const columns = computed(() => [
       <OfflineNotice />
     </div>
     <div v-if="showsFilterBar" class="bar">
-      <Choice v-model="only" :label="t('found.more')" :options="filterOptionsOf(extraFilters)" />
+      <SegmentedControl v-model="only" :label="t('found.more')" :options="filterOptionsOf(extraFilters)" />
       <select v-for="by in groupings" :key="by" v-model="filter[by]" :aria-label="t(`assets.by.${by}`)">
         <option value="">{{ t(`assets.by.${by}`) }}</option>
         <option v-if="filter[by] && !data?.total">{{ filter[by] }}</option>
@@ -135,7 +135,7 @@ const columns = computed(() => [
     </div>
     <p class="bar note">{{ t('assets.counted') }}</p>
     <ErrorMessage :text="error" />
-    <Empty
+    <EmptyState
       v-if="data && !data.total"
       :title="t(filtered ? 'assets.none' : 'assets.empty')"
       :help="t('assets.none_help')"
@@ -152,7 +152,7 @@ const columns = computed(() => [
     >
       <td>
         <button>{{ r.ip }}</button>
-        <p :class="r.asset ? 'second' : 'note'">{{ titleOf(r) }}</p>
+        <p :class="r.asset ? 'second' : 'note'">{{ assetTitle(r) }}</p>
       </td>
       <td>
         <span :class="r.standing === 'shadow' ? 'warn' : { second: !r.asset }">
@@ -169,7 +169,9 @@ const columns = computed(() => [
         <span :class="r.asset.importance === 'general' ? 'second' : 'figure'">
           {{ t(`assets.importance.${r.asset.importance || 'general'}`) }}
         </span>
-        <p class="note">{{ listOf([r.asset.cii && t('assets.only.cii'), r.overdue && t('assets.only.overdue')]) }}</p>
+        <p class="note">
+          {{ formatList([r.asset.cii && t('assets.only.cii'), r.overdue && t('assets.only.overdue')]) }}
+        </p>
       </td>
       <td v-else class="second">{{ t('found.undecided') }}</td>
       <td class="second">
@@ -178,7 +180,7 @@ const columns = computed(() => [
       </td>
       <td v-if="hasRight('alerts')">
         <template v-if="r.weak">
-          <SeverityIcon :severity="r.weak.level" word />
+          <SeverityIcon :severity="r.weak.level" show-label />
           <p v-if="r.weak.count > 1" class="note">{{ t('found.in_all', { n: r.weak.count }) }}</p>
         </template>
         <span v-else class="note">—</span>
@@ -192,7 +194,7 @@ const columns = computed(() => [
     <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
     <AssetForm v-if="editing" :asset="editing" @done="reload" @close="editing = undefined" />
     <template v-if="ip" #side>
-      <Address
+      <AddressPanel
         :key="selectedSite + scope + ip"
         :ip
         :scope="selectedSite ? `${selectedSite}!` : scope"
@@ -208,7 +210,7 @@ const columns = computed(() => [
             <ChevronDown class="icon" />
           </button>
         </template>
-      </Address>
+      </AddressPanel>
     </template>
   </SplitView>
 </template>

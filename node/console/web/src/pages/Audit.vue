@@ -3,20 +3,20 @@ import { Search } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { describeAuditEntry } from '../words/audit'
 import { toBeijingTime, formatCount } from '../words/format'
 import AuditExport from './people/AuditExport.vue'
-import Chains from './people/Chains.vue'
-import { fromBeijing, rolesOf } from './people/people'
+import AuditChains from './people/AuditChains.vue'
+import { parseBeijingTime, formatRoles } from './people/people'
 
 type Line = Schemas['AuditLine']
 
@@ -26,7 +26,7 @@ const route = useRoute()
 const router = useRouter()
 const topics = ['notable', 'all', 'login', 'rights', 'policy', 'data', 'export', 'refused'] as const
 const today = toBeijingTime(serverTime()).slice(0, 10)
-const topic = useOneOf('topic', topics)
+const topic = useEnumParam('topic', topics)
 const day = useParam('day', today) // empty means all days
 const site = useParam('site')
 const searchText = useParam('q')
@@ -38,7 +38,7 @@ const limit = 200
 const range = computed(() => ({
   site: site.value || undefined,
   q: searchText.value || undefined,
-  ...(day.value && { since: fromBeijing(`${day.value}T00:00`), until: fromBeijing(`${day.value}T24:00`) }),
+  ...(day.value && { since: parseBeijingTime(`${day.value}T00:00`), until: parseBeijingTime(`${day.value}T24:00`) }),
 }))
 const query = computed(() => ({
   ...range.value,
@@ -85,7 +85,7 @@ function formatEntry(l: Line) {
     ...l,
     ...text,
     who,
-    office: kind === 'user' ? rolesOf(l.roles) : text.name,
+    office: kind === 'user' ? formatRoles(l.roles) : text.name,
     place: chain?.name ?? l.site,
     where: isFromLowerSite ? chain?.name : l.from,
   }
@@ -148,7 +148,12 @@ const columns = computed(() => [
         <input v-model="day" type="date" :aria-label="t('audit.day')" />
       </header>
       <div class="head acts topics">
-        <Choice v-model="topic" :options="options" :label="t('audit.what')" @update:model-value="before = ''" />
+        <SegmentedControl
+          v-model="topic"
+          :options="options"
+          :label="t('audit.what')"
+          @update:model-value="before = ''"
+        />
         <span class="filter end">
           <Search class="icon" aria-hidden="true" />
           <input
@@ -187,9 +192,9 @@ const columns = computed(() => [
         <td class="second">{{ l.where || '—' }}</td>
         <td class="number" :class="l.result === 'ok' ? 'second' : 'bad'">{{ t(`audit.${l.result}`) }}</td>
       </DataTable>
-      <Empty v-else-if="lines" :title="t('audit.none')">
+      <EmptyState v-else-if="lines" :title="t('audit.none')">
         <RouterLink to="/audit?topic=all&day=">{{ t('audit.everything') }}</RouterLink>
-      </Empty>
+      </EmptyState>
       <p class="head">
         <button v-if="before" class="button" @click="before = ''">{{ t('audit.newest') }}</button>
         <button v-if="rows.length === limit" class="button" @click="before = String(rows.at(-1)?.position)">
@@ -198,7 +203,7 @@ const columns = computed(() => [
       </p>
     </div>
     <div class="side">
-      <Chains
+      <AuditChains
         v-if="summary?.chains[0]"
         :own="summary.chains[0]"
         :below="summary.chains.slice(1)"
@@ -229,7 +234,7 @@ const columns = computed(() => [
           <dt>{{ t('audit.who') }}</dt>
           <dd>
             {{ selectedEntry.name || selectedEntry.who }}
-            <span class="note">{{ rolesOf(selectedEntry.roles) }}</span>
+            <span class="note">{{ formatRoles(selectedEntry.roles) }}</span>
           </dd>
           <dt>{{ t('audit.what') }}</dt>
           <dd>{{ selectedEntry.verb }}</dd>

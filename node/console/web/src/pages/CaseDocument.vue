@@ -2,11 +2,11 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import CasePage from './cases/CasePage.vue'
-import { crumbsOf, provideCaseDetails } from './cases/case-details'
-import Sent from './cases/Sent.vue'
-import Writing from './cases/Writing.vue'
-import { useParam } from '../address'
-import Heading from '../parts/Heading.vue'
+import { breadcrumbsOf, provideCaseDetails } from './cases/case-details'
+import SentDocument from './cases/SentDocument.vue'
+import DocumentEditor from './cases/DocumentEditor.vue'
+import { useParam } from '../url-state'
+import PageHeader from '../parts/PageHeader.vue'
 
 /** A document of a case: the draft named by `?form=`, or the sent report named by `?sent=`. */
 const { number } = defineProps<{ number: string }>()
@@ -26,8 +26,8 @@ const report = computed(() =>
 
 <template>
   <CasePage v-slot="{ view }">
-    <Writing v-if="form" :key="form.name.en" :view :form />
-    <Sent v-else-if="report" :view :report />
-    <Heading v-else :title="t('cases.paper.none')" :crumbs="crumbsOf(view)" />
+    <DocumentEditor v-if="form" :key="form.name.en" :view :form />
+    <SentDocument v-else-if="report" :view :report />
+    <PageHeader v-else :title="t('cases.paper.none')" :crumbs="breadcrumbsOf(view)" />
   </CasePage>
 </template>

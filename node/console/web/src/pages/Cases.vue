@@ -3,22 +3,22 @@ import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import IncidentFilter from './cases/IncidentFilter.vue'
-import ListEnd from './cases/ListEnd.vue'
-import { useListing } from './cases/listing'
-import Opening from './cases/Opening.vue'
+import ListFooter from './cases/ListFooter.vue'
+import { useCaseList } from './cases/case-list'
+import NewCaseDialog from './cases/NewCaseDialog.vue'
 import {
   casePath,
-  daysOf,
-  obligationOf,
-  heading,
+  formatPeriodDates,
+  formatObligation,
+  formatTermHeading,
   isStaff,
   joinParts,
   deadlineTimesOf,
-  type Kind,
-  type Row,
+  type CaseKind,
+  type CaseRow,
 } from '../cases'
 import { useKeys } from '../keys'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import Deadline from '../parts/Deadline.vue'
 import LevelFlag from '../parts/LevelFlag.vue'
 import Tabs from '../parts/Tabs.vue'
@@ -27,14 +27,14 @@ import { placeOf } from '../tree'
 import { formatMinute } from '../words/time'
 
 /** The incidents, warnings or key periods in scope, each with its next obligation. */
-const { kind } = defineProps<{ kind: Kind }>()
+const { kind } = defineProps<{ kind: CaseKind }>()
 const { t } = useI18n()
 const router = useRouter()
-const list = useListing(() => kind)
+const list = useCaseList(() => kind)
 const opening = ref(false)
 const [searchInput, tableBody] = [ref<HTMLElement>(), ref<HTMLElement>()]
 
-const describeEndpoints = (c: Row) =>
+const describeEndpoints = (c: CaseRow) =>
   kind === 'incident' &&
   joinParts([c.source_ips?.[0], c.target_ips?.[0]].filter(Boolean).join(' → '), c.asset_names?.[0])
 
@@ -60,7 +60,7 @@ useKeys([
         :placeholder="t('cases.find')"
         :aria-label="t('cases.find')"
       />
-      <Choice v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
+      <SegmentedControl v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
       <button v-if="isStaff() || kind === 'incident'" class="button main" @click="opening = true">
         {{ t(`cases.open.${kind}`) }}…
       </button>
@@ -94,7 +94,9 @@ useKeys([
                   <RouterLink class="plain clip" :class="{ open: !c.closed }" :to="casePath(c)" @click.stop>
                     {{ c.title }}
                   </RouterLink>
-                  <p class="note clip">{{ joinParts(c.number, heading(c.class), daysOf(c), describeEndpoints(c)) }}</p>
+                  <p class="note clip">
+                    {{ joinParts(c.number, formatTermHeading(c.class), formatPeriodDates(c), describeEndpoints(c)) }}
+                  </p>
                 </div>
               </div>
             </td>
@@ -105,19 +107,19 @@ useKeys([
             <td>
               <template v-if="c.urgent">
                 <Deadline v-bind="deadlineTimesOf(c.urgent)" small />
-                <p class="note">{{ obligationOf(c.urgent) }}</p>
+                <p class="note">{{ formatObligation(c.urgent) }}</p>
               </template>
             </td>
             <td>
-              {{ heading(c.stage) }}
+              {{ formatTermHeading(c.stage) }}
               <p v-if="c.late" class="note bad">{{ t('cases.late', c.late) }}</p>
             </td>
           </tr>
         </tbody>
       </table>
-      <ListEnd :list :kind />
+      <ListFooter :list :kind />
     </div>
-    <Opening v-if="opening" :kind @close="opening = false" />
+    <NewCaseDialog v-if="opening" :kind @close="opening = false" />
   </div>
 </template>
 

@@ -6,15 +6,15 @@ import { client, unwrap, type Schemas } from '../api/client'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import ChannelForm from './dispatch/ChannelForm.vue'
-import Edit from './dispatch/Edit.vue'
+import EditDialog from './dispatch/EditDialog.vue'
 import NotifyRules from './dispatch/NotifyRules.vue'
-import { failureOf, useContacts } from './dispatch/dispatch'
+import { describeDeliveryFailure, useContacts } from './dispatch/dispatch'
 
 /** The notification channels, and the rules that use them. */
 type Channel = Schemas['NotifyChannel']
@@ -49,7 +49,7 @@ const columns = computed(() => [
       <template #end>
         <AddButton @click="editing = { kind: 'sms' }">{{ t('channels.add') }}</AddButton>
       </template>
-      <Empty v-if="data && !data.length" :title="t('channels.none')" :help="t('channels.none_help')" />
+      <EmptyState v-if="data && !data.length" :title="t('channels.none')" :help="t('channels.none_help')" />
       <DataTable
         v-else
         v-slot="{ row: { channel: c, ...s } }"
@@ -65,7 +65,7 @@ const columns = computed(() => [
         </td>
         <td>
           <code class="second">{{ c.address }}</code>
-          <p class="note bad" :title="s.error">{{ failureOf(s.error) }}</p>
+          <p class="note bad" :title="s.error">{{ describeDeliveryFailure(s.error) }}</p>
         </td>
         <td class="number">{{ s.accepted }}</td>
         <td class="number" :class="{ warn: s.waiting }">{{ s.waiting }}</td>
@@ -80,11 +80,11 @@ const columns = computed(() => [
     </ContentSection>
     <NotifyRules v-if="data" :present="data.filter((s) => !s.channel.off).map((s) => s.channel.kind)" />
     <ChannelForm v-if="editing" :channel="editing" @done="reload" @close="editing = undefined" />
-    <Edit
+    <EditDialog
       v-if="testedChannelId"
       :title="testedChannelId"
-      :verb="t('channels.test')"
-      words="channels.field"
+      :confirm-label="t('channels.test')"
+      label-group="channels.field"
       :value="{}"
       :fields="[{ name: 'person', wide: true, options: personOptions }]"
       :save="sendTest"

@@ -2,14 +2,14 @@
 import { X } from '@lucide/vue'
 import { computed, reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam, useScope } from '../address'
+import { useEnumParam, useParam, useScope } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
-import { tones } from '../alert-stats'
+import { levelTones } from '../alert-stats'
 import { useLoad } from '../load'
 import BarChart from '../parts/BarChart.vue'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SeverityIcon from '../parts/SeverityIcon.vue'
 import OfflineNotice from '../parts/OfflineNotice.vue'
 import SplitView from '../parts/SplitView.vue'
@@ -18,19 +18,19 @@ import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { formatBytes, formatCount } from '../words/format'
-import CloudSide from './assets/CloudSide.vue'
-import { hourOf, optionsOf } from './dispatch/dispatch'
+import CloudSidebar from './assets/CloudSidebar.vue'
+import { formatTimeOfDay, optionsOf } from './dispatch/dispatch'
 import { translateServerText } from '../words/node'
 
 /** Cloud activity of the last 24 hours in four views, by platform, tenant or VPC. A unit's users see only their own tenants. */
 type Stats = Schemas['CloudFigures']
 const { t } = useI18n()
 const pivots = ['tenants', 'vpcs', 'platforms'] as const
-const groupBy = useOneOf('by', pivots)
+const groupBy = useEnumParam('by', pivots)
 const filter = reactive({
   scope: useScope().scope,
   within: useParam('within'),
-  view: useOneOf('view', ['', 'boundary', 'in-vpc', 'inter-vpc', 'management']),
+  view: useEnumParam('view', ['', 'boundary', 'in-vpc', 'inter-vpc', 'management']),
 })
 const query = () => ({ ...filter, view: filter.view || undefined })
 const path = hasRight('alerts') ? '/api/v1/clouds' : '/api/v1/clouds/mine'
@@ -43,9 +43,9 @@ const countAlerts = (f: Stats) => f.alerts.reduce((a, b) => a + b)
 /** Returns the most severe level that has alerts, where 1 is critical, or 0 if there is no alert. */
 const worstLevelOf = (f: Stats) => f.alerts.findIndex(Boolean) + 1
 const chosen = computed(() => pivots.flatMap((p) => data.value?.[p] ?? []).find((f) => f.key === filter.within))
-const series = computed(() => tones.map((tone, i) => ({ tone, name: t(`severity.${i + 1}`) })))
+const series = computed(() => levelTones.map((tone, i) => ({ tone, name: t(`severity.${i + 1}`) })))
 const bars = computed(
-  () => data.value?.hours.map((h) => ({ label: hourOf(h.at), values: [...h.levels].reverse() })) ?? [],
+  () => data.value?.hours.map((h) => ({ label: formatTimeOfDay(h.at), values: [...h.levels].reverse() })) ?? [],
 )
 const toggleView = (view: string) => (filter.view = view === filter.view ? '' : (view as typeof filter.view))
 function drillDownTo(to: Stats) {
@@ -66,7 +66,11 @@ const columns = computed(() => [
       <h1 class="page-title">{{ t('clouds.mine') }}</h1>
     </header>
     <ErrorMessage :text="error || translateServerText(data?.trouble)" />
-    <Empty v-if="data && !data.tenants.length && !filter.within" :title="t('tenants.none')" :help="t('tenants.help')" />
+    <EmptyState
+      v-if="data && !data.tenants.length && !filter.within"
+      :title="t('tenants.none')"
+      :help="t('tenants.help')"
+    />
     <template v-else-if="data">
       <div class="tiles views" role="group" :aria-label="t('clouds.views')">
         <button v-for="v in data.views" :key="v.key" :aria-pressed="filter.view === v.key" @click="toggleView(v.key)">
@@ -101,7 +105,7 @@ const columns = computed(() => [
         />
       </ContentSection>
       <div class="bar">
-        <Choice
+        <SegmentedControl
           v-model="groupBy"
           :label="t('office.show')"
           :options="pivots.map((value) => ({ value, label: `${t(`clouds.by.${value}`)} ${data![value].length}` }))"
@@ -131,7 +135,12 @@ const columns = computed(() => [
         >
           {{ n }}
         </td>
-        <td v-for="(n, i) in f.alerts" :key="tones[i]" class="number" :class="n ? { figure: true, bad: !i } : 'note'">
+        <td
+          v-for="(n, i) in f.alerts"
+          :key="levelTones[i]"
+          class="number"
+          :class="n ? { figure: true, bad: !i } : 'note'"
+        >
           {{ n ? formatCount(n) : '—' }}
         </td>
       </DataTable>
@@ -148,7 +157,7 @@ const columns = computed(() => [
         </DataTable>
       </ContentSection>
     </template>
-    <template v-if="data?.tenants.length" #side><CloudSide :posture="data" /></template>
+    <template v-if="data?.tenants.length" #side><CloudSidebar :posture="data" /></template>
   </SplitView>
 </template>
 

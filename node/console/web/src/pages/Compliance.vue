@@ -2,11 +2,11 @@
 import { ChevronDown, ChevronUp, FileDown } from '@lucide/vue'
 import { computed, nextTick, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useKeys } from '../keys'
 import { download, useAction, useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import Progress from '../parts/Progress.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
@@ -21,7 +21,7 @@ import { localizedWording } from '../words/wording'
 const { t } = useI18n()
 const { data, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/compliance', { ...o })), { every: 60_000 })
 const filters = ['all', 'missing', 'unknown'] as const
-const stateFilter = useOneOf('show', filters)
+const stateFilter = useEnumParam('show', filters)
 const clause = useParam('clause')
 
 const clauses = computed(
@@ -70,7 +70,7 @@ async function exportReport() {
 <template>
   <SplitView :side="t('compliance.clause')" :width="420">
     <Tabs>
-      <Choice
+      <SegmentedControl
         v-model="stateFilter"
         :label="t('compliance.verdict')"
         :options="
@@ -170,12 +170,16 @@ async function exportReport() {
       </ContentSection>
       <ContentSection :title="t('compliance.inspector')">
         <p class="choices">
-          <Choice
+          <SegmentedControl
             v-model="standard"
             :label="t('compliance.standard')"
             :options="exportOptionsOf('', 'mlps', 'crypto', 'dsag')"
           />
-          <Choice v-model="format" :label="t('compliance.format')" :options="exportOptionsOf('html', 'csv')" />
+          <SegmentedControl
+            v-model="format"
+            :label="t('compliance.format')"
+            :options="exportOptionsOf('html', 'csv')"
+          />
         </p>
         <ul class="second">
           <li v-for="k in ['whole', 'nameless', 'signed']" :key="k">{{ t(`compliance.file.${k}`) }}</li>

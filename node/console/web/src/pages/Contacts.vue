@@ -1,30 +1,30 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
 import AddButton from '../parts/AddButton.vue'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { nameOf, tree } from '../tree'
-import Edit, { type Field } from './dispatch/Edit.vue'
-import { dayOf, listOf, optionsOf, localized, useContacts } from './dispatch/dispatch'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
+import { dayOf, formatList, optionsOf, localized, useContacts } from './dispatch/dispatch'
 import Pager from './dispatch/Pager.vue'
-import Transfer from './dispatch/Transfer.vue'
+import ImportExport from './dispatch/ImportExport.vue'
 
 /** The directory of units and persons, with the holders of each role of the plan beside it. */
 type Unit = Schemas['DirectoryUnit']
 type Person = Schemas['DirectoryPerson']
 const { t } = useI18n()
 const kinds = ['persons', 'units'] as const
-const kind = useOneOf('show', kinds)
+const kind = useEnumParam('show', kinds)
 const lowerSiteCode = useParam('site')
 const q = useParam('q')
 const { data, error, reload, person, unitName, unitOptions, personOptions } = useContacts(() => lowerSiteCode.value)
@@ -36,10 +36,10 @@ const roles = computed(
 )
 const vacantRoleCount = computed(() => roles.value.filter((r) => r.lack === 'nobody').length)
 const rolesOf = (entry: Unit | Person) =>
-  listOf(entry.roles?.map((role) => roles.value.find((r) => r.role === role)?.label ?? role))
+  formatList(entry.roles?.map((role) => roles.value.find((r) => r.role === role)?.label ?? role))
 /** Lists the persons who are registered as a unit's leader or as its responder. */
 const namesFiledAs = (u: Unit, as: string) =>
-  listOf(data.value?.persons.filter((p) => p.unit === u.id && p.filed === as).map((p) => p.name))
+  formatList(data.value?.persons.filter((p) => p.unit === u.id && p.filed === as).map((p) => p.name))
 /** Returns the day on which an absent person is back, or '' if the person is not away. */
 const returnDayOf = (p: Person) => (p.back && Date.parse(p.back) > serverTime() ? dayOf(p.back) : '')
 
@@ -100,11 +100,11 @@ const headings = computed(() => [
 <template>
   <SplitView :side="t('contacts.roles')" :width="340">
     <Tabs>
-      <Transfer v-if="hasRight('users')" :kind="kind" :below="lowerSiteCode || undefined" @done="reload" />
+      <ImportExport v-if="hasRight('users')" :kind="kind" :below="lowerSiteCode || undefined" @done="reload" />
       <AddButton v-if="editable" @click="editing = {}">{{ t(`contacts.add.${kind}`) }}</AddButton>
     </Tabs>
     <div class="bar">
-      <Choice
+      <SegmentedControl
         v-model="kind"
         :label="t('office.show')"
         :options="
@@ -128,7 +128,7 @@ const headings = computed(() => [
       </select>
     </div>
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !rows.length" :title="t('contacts.none')" :help="t('contacts.none_help')" />
+    <EmptyState v-if="data && !rows.length" :title="t('contacts.none')" :help="t('contacts.none_help')" />
     <DataTable
       v-else
       v-slot="{ row: e }"
@@ -163,16 +163,16 @@ const headings = computed(() => [
           {{ namesFiledAs(e, as) || (e.parent ? '' : t('contacts.not_filed')) }}
         </td>
         <td class="note">{{ rolesOf(e) }}</td>
-        <td class="second">{{ listOf(e.networks) }}</td>
+        <td class="second">{{ formatList(e.networks) }}</td>
       </template>
       <td class="number note">v{{ e.version }} · {{ dayOf(e.changed!) }}</td>
     </DataTable>
     <Pager v-model="offset" :total="rows.length" :size="pageSize" />
-    <Edit
+    <EditDialog
       v-if="editing"
       :title="editing.name ?? t(`contacts.add.${kind}`)"
       :help="t(`contacts.help.${kind}`)"
-      words="entry"
+      label-group="entry"
       :value="editing"
       :fields="fields[kind]"
       :save="save"
@@ -192,7 +192,7 @@ const headings = computed(() => [
         <div v-for="r in roles.filter((r) => r.ours || r.persons.length)" :key="r.role">
           {{ r.label }}
           <p class="note">
-            {{ listOf(r.persons.slice(0, 4).map((id) => person(id)?.name)) }}
+            {{ formatList(r.persons.slice(0, 4).map((id) => person(id)?.name)) }}
             {{ r.persons.length > 4 ? t('word.more', { n: r.persons.length - 4 }) : '' }}
             <b v-if="r.lack" :class="r.lack === 'nobody' ? 'bad' : 'warn'">{{ t(`contacts.lack.${r.lack}`) }}</b>
           </p>

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useScope } from '../address'
+import { useEnumParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { spans } from './alerts/filter'
+import { timeRangeHours } from './alerts/filter'
 import Catalog from './data/Catalog.vue'
 import Classes from './data/Classes.vue'
 import Posture from './data/Posture.vue'
@@ -17,9 +17,12 @@ import { optionsOf } from './dispatch/dispatch'
 const { t } = useI18n()
 const { scope } = useScope()
 const views = ['posture', 'assets', 'sources', 'classes'] as const
-const view = useOneOf<string>('view', views)
-const span = useOneOf<string>('span', ['7d', '24h', '30d'])
-const query = () => ({ scope: scope.value || undefined, days: spans[span.value as keyof typeof spans] / 24 })
+const view = useEnumParam<string>('view', views)
+const span = useEnumParam<string>('span', ['7d', '24h', '30d'])
+const query = () => ({
+  scope: scope.value || undefined,
+  days: timeRangeHours[span.value as keyof typeof timeRangeHours] / 24,
+})
 const {
   data: posture,
   error,
@@ -37,8 +40,8 @@ const { data: classes, error: loadError } = useLoad((o) => unwrap(client.GET('/a
   <div class="data">
     <Tabs />
     <div class="bar">
-      <Choice v-model="view" :label="t('office.show')" :options="optionsOf('data.view', views)" />
-      <Choice
+      <SegmentedControl v-model="view" :label="t('office.show')" :options="optionsOf('data.view', views)" />
+      <SegmentedControl
         v-if="view === 'posture'"
         v-model="span"
         class="push"

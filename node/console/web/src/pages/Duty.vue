@@ -2,25 +2,25 @@
 import { ArrowLeftRight, CalendarCog, Phone } from '@lucide/vue'
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { now } from '../clock'
 import { useLoad } from '../load'
-import Empty from '../parts/Empty.vue'
-import PickFile from '../parts/PickFile.vue'
+import EmptyState from '../parts/EmptyState.vue'
+import FilePicker from '../parts/FilePicker.vue'
 import SplitView from '../parts/SplitView.vue'
 import TemplateMenu from '../parts/TemplateMenu.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight, session } from '../session'
 import { formatDateTime, formatDuration } from '../words/time'
-import Calls from './dispatch/Calls.vue'
+import EscalationCalls from './dispatch/EscalationCalls.vue'
 import DutyLog from './dispatch/DutyLog.vue'
-import Edit, { type Field } from './dispatch/Edit.vue'
-import Modes from './dispatch/Modes.vue'
-import { hourOf, optionsOf, useContacts, type Watch } from './dispatch/dispatch'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
+import ActivePeriods from './dispatch/ActivePeriods.vue'
+import { formatTimeOfDay, optionsOf, useContacts, type DutyShift } from './dispatch/dispatch'
 import RosterForm from './dispatch/RosterForm.vue'
 import RosterImport from './dispatch/RosterImport.vue'
-import Week from './dispatch/Week.vue'
+import WeekRoster from './dispatch/WeekRoster.vue'
 
 /** The duty roster for now and this week, the handover log, and the calls in progress. */
 const { t } = useI18n()
@@ -36,12 +36,12 @@ const {
 })
 const { person, unitName, personOptions } = useContacts()
 const staffedPosts = computed(() => overview.value?.now?.seats.map((s) => ({ ...s, who: person(s.person) })))
-const formatTimeLeft = (w: Watch) =>
+const formatTimeLeft = (w: DutyShift) =>
   formatDuration(Math.max(0, Math.ceil((Date.parse(w.end) - now.value) / 60_000)) * 60_000)
 
 const editingRoster = ref(false)
 const importFile = shallowRef<File>()
-const pendingSwap = ref<{ watch: Watch; seat?: Schemas['DutySeat'] }>()
+const pendingSwap = ref<{ watch: DutyShift; seat?: Schemas['DutySeat'] }>()
 const swapFields = (): Field[] => [
   {
     name: 'post',
@@ -65,8 +65,8 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
           overview?.now &&
           t('duty.now', {
             shift: overview.now.shift,
-            from: hourOf(overview.now.start),
-            to: hourOf(overview.now.end),
+            from: formatTimeOfDay(overview.now.start),
+            to: formatTimeOfDay(overview.now.end),
             left: formatTimeLeft(overview.now),
           })
         }}
@@ -84,15 +84,15 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
           <CalendarCog class="icon" aria-hidden="true" />
           {{ t('duty.plan') }}
         </button>
-        <PickFile @picked="importFile = $event">{{ t('office.import') }}</PickFile>
+        <FilePicker @picked="importFile = $event">{{ t('office.import') }}</FilePicker>
         <TemplateMenu path="/api/v1/duty/roster/template" />
       </template>
     </header>
     <ErrorMessage :text="error" />
     <template v-if="overview">
-      <Empty v-if="!staffedPosts" :title="t('duty.none')" :help="t('duty.none_help')">
+      <EmptyState v-if="!staffedPosts" :title="t('duty.none')" :help="t('duty.none_help')">
         <RouterLink class="figure" to="/assets/contacts">{{ t('contacts.title') }}</RouterLink>
-      </Empty>
+      </EmptyState>
       <ul v-else class="seats">
         <li v-for="s in staffedPosts" :key="s.post">
           <p class="note">{{ t(`duty.post.${s.post}`) }}</p>
@@ -108,13 +108,13 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
           </a>
         </li>
       </ul>
-      <Week
+      <WeekRoster
         v-if="overview.roster"
         v-model="week"
         :overview="overview"
         @swap="(watch, seat) => (pendingSwap = { watch, seat })"
       />
-      <DutyLog v-if="hasRight('alerts')" :overview="overview" :present="!week" @done="reload" />
+      <DutyLog v-if="hasRight('alerts')" :overview="overview" :is-current-week="!week" @done="reload" />
       <RosterForm
         v-if="editingRoster"
         :roster="overview.roster"
@@ -124,10 +124,10 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
       />
       <RosterImport v-if="importFile" :file="importFile" @done="reload" @close="importFile = undefined" />
     </template>
-    <Edit
+    <EditDialog
       v-if="pendingSwap"
       :title="`${t('duty.swap')} · ${formatDateTime(pendingSwap.watch.start)} ${pendingSwap.watch.shift}`"
-      words="duty.field"
+      label-group="duty.field"
       :value="{ start: pendingSwap.watch.start, post: pendingSwap.seat?.post, person: pendingSwap.seat?.person }"
       :fields="swapFields"
       :save="swap"
@@ -135,8 +135,8 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
       @close="pendingSwap = undefined"
     />
     <template #side>
-      <Calls />
-      <Modes v-if="hasRight('cases')" />
+      <EscalationCalls />
+      <ActivePeriods v-if="hasRight('cases')" />
     </template>
   </SplitView>
 </template>

@@ -1,17 +1,17 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { sum } from '../alert-stats'
 import { useSelectedRow, useOffset } from '../list'
 import { readAsBase64, useAction, useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import PageSummary from '../parts/PageSummary.vue'
-import PickFile from '../parts/PickFile.vue'
+import FilePicker from '../parts/FilePicker.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
@@ -26,7 +26,7 @@ import Pager from './dispatch/Pager.vue'
 /** Analysed file samples, each with the reasons for its verdict, part by part. */
 const { t } = useI18n()
 const verdicts = ['all', 'malicious', 'suspicious', 'unknown', 'clean'] as const
-const verdictFilter = useOneOf('verdict', verdicts)
+const verdictFilter = useEnumParam('verdict', verdicts)
 const text = useParam('text')
 const pageSize = 100
 const offset = useOffset(() => [verdictFilter.value, text.value])
@@ -82,17 +82,17 @@ const columns = computed(() => [
       <span v-if="data.missed" class="warn">{{ t('specimens.missed', { n: formatCount(data.missed) }) }}</span>
     </PageSummary>
     <div class="bar">
-      <Choice
+      <SegmentedControl
         v-model="verdictFilter"
         :label="t('specimens.column.verdict')"
         :options="verdicts.map((value) => ({ value, label: label(value) }))"
       />
       <input v-model.lazy="text" type="search" :aria-label="t('specimens.find')" :placeholder="t('specimens.find')" />
       <span class="push note" role="status">{{ busy ? t('specimens.busy') : '' }}</span>
-      <PickFile v-if="hasRight('triage')" @picked="uploadSample">{{ t('specimens.hand_in') }}</PickFile>
+      <FilePicker v-if="hasRight('triage')" @picked="uploadSample">{{ t('specimens.hand_in') }}</FilePicker>
     </div>
     <ErrorMessage :text="actionError || error || sampleError" />
-    <Empty
+    <EmptyState
       v-if="data && !data.total"
       :title="t(text || verdictFilter !== 'all' ? 'specimens.no_match' : 'specimens.none')"
       :help="t('specimens.none_help')"

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf } from '../address'
-import Choice from '../parts/Choice.vue'
+import { useEnumParam } from '../url-state'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import SeverityIcon from '../parts/SeverityIcon.vue'
 import LevelFlag from '../parts/LevelFlag.vue'
 import OptionalLink from '../parts/OptionalLink.vue'
@@ -18,7 +18,7 @@ const Manual = defineAsyncComponent(() => import('./help/Manual.vue'))
 /** Help: the meaning of symbols, procedures, shortcuts, query syntax and the manual. It is embedded in the program, so a disconnected site has it too. */
 const { t } = useI18n()
 const topics = ['signs', 'when', 'keys', 'search', 'manual'] as const
-const topic = useOneOf('topic', topics)
+const topic = useEnumParam('topic', topics)
 const options = computed(() => topics.map((value) => ({ value, label: t(`help.topic.${value}`) })))
 const exampleSites = (['well', 'well', 'behind', 'offline', 'none'] as const).map((state, i) => ({
   code: String(i),
@@ -60,13 +60,13 @@ const queries = {
   <div class="help">
     <div class="head">
       <h1 class="page-title">{{ t('help.title') }}</h1>
-      <Choice v-model="topic" :options="options" :label="t('help.title')" />
+      <SegmentedControl v-model="topic" :options="options" :label="t('help.title')" />
       <span class="note">{{ t('name') }} {{ tree.status?.version }}</span>
     </div>
     <p v-if="topic !== 'manual'" class="second">{{ t(`help.about.${topic}`) }}</p>
     <Manual v-if="topic === 'manual'" />
     <dl v-else-if="topic === 'signs'">
-      <dt><SeverityIcon v-for="level in [4, 3, 2, 1]" :key="level" :severity="level" word /></dt>
+      <dt><SeverityIcon v-for="level in [4, 3, 2, 1]" :key="level" :severity="level" show-label /></dt>
       <dd>{{ t('help.signs.fires') }}</dd>
       <dt><LevelFlag v-for="level in [4, 3, 2, 1]" :key="level" :level /></dt>
       <dd>{{ t('help.signs.flag') }}</dd>

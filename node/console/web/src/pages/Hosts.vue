@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import TableToggle from '../parts/TableToggle.vue'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
@@ -16,15 +16,15 @@ import HostsBelow from './hosts/HostsBelow.vue'
 import HostList from './hosts/HostList.vue'
 import HostPanel from './hosts/HostPanel.vue'
 import { scoreTone } from './hosts/hosts'
-import Invite from './hosts/Invite.vue'
-import Trend from './hosts/Trend.vue'
+import EnrolHostsDialog from './hosts/EnrolHostsDialog.vue'
+import ScoreTrend from './hosts/ScoreTrend.vue'
 import Updates from './hosts/Updates.vue'
 
 /** Hosts with an agent: their overall state, the shortcomings of each, and the updates sent to them. */
 const { t } = useI18n()
 const views = { hosts: HostList, updates: Updates, baseline: Baseline }
 const names = ['hosts', 'updates', 'baseline'] as const
-const view = useOneOf('view', names)
+const view = useEnumParam('view', names)
 const host = useParam('host')
 const inviting = ref(false)
 const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/fleet', o)), { every: 2000 })
@@ -47,17 +47,17 @@ const ownFleet = computed(() => data.value?.here)
         <p class="second">{{ t('hosts.tally', { ...ownFleet }) }}</p>
         <p class="note"><TableToggle /></p>
       </div>
-      <Trend :points="ownFleet.trend" />
+      <ScoreTrend :points="ownFleet.trend" />
     </div>
     <component :is="views[view]">
-      <Choice
+      <SegmentedControl
         v-model="view"
         :label="t('hosts.title')"
         :options="names.map((value) => ({ value, label: t(`hosts.view.${value}`) }))"
       />
     </component>
     <HostsBelow v-if="data?.below && view === 'hosts'" :fleets="data.below" />
-    <Invite v-if="inviting" @close="inviting = false" />
+    <EnrolHostsDialog v-if="inviting" @close="inviting = false" />
     <template v-if="host && data" #side>
       <HostPanel :key="host" :name="host" :fleet="data" @close="host = ''" />
     </template>

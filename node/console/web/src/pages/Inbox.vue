@@ -2,7 +2,7 @@
 import { useI18n } from 'vue-i18n'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { toast } from '../toast'
@@ -41,7 +41,7 @@ async function confirm({ id }: Item) {
       </button>
     </header>
     <ErrorMessage :text="error || actionError" />
-    <Empty v-if="data && !data.items.length" :title="t('inbox.none')" :help="t('inbox.none_help')" />
+    <EmptyState v-if="data && !data.items.length" :title="t('inbox.none')" :help="t('inbox.none_help')" />
     <ul class="inbox">
       <li v-for="i in data?.items" :key="i.id" class="spread" :class="{ unread: !i.read }">
         <span class="note when">

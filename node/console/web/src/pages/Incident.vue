@@ -3,22 +3,31 @@ import { Archive, ArrowUpNarrowWide, MessageSquarePlus } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import CasePage from './cases/CasePage.vue'
-import Chains from './cases/Chains.vue'
-import Clocks from './cases/Clocks.vue'
-import { isBlocked, nextStep, provideCaseDetails, stagesOf, verbOf, type View } from './cases/case-details'
+import ApprovalChains from './cases/ApprovalChains.vue'
+import Obligations from './cases/Obligations.vue'
+import { isBlocked, nextStep, provideCaseDetails, stagesOf, offerLabel, type CaseView } from './cases/case-details'
 import Files from './cases/Files.vue'
-import Members from './cases/Members.vue'
-import More from './cases/More.vue'
+import WorkingGroup from './cases/WorkingGroup.vue'
+import MoreActionsMenu from './cases/MoreActionsMenu.vue'
 import Documents from './cases/Documents.vue'
-import Path from './cases/Path.vue'
-import Seal from './cases/Seal.vue'
+import AttackPath from './cases/AttackPath.vue'
+import SealStatus from './cases/SealStatus.vue'
 import Tasks from './cases/Tasks.vue'
 import Timeline from './cases/Timeline.vue'
 import Vulnerabilities from './cases/Vulnerabilities.vue'
-import { casePath, heading, isStaff, joinParts, levelOf, partiesOf, isUrgent, reasons } from '../cases'
+import {
+  casePath,
+  formatTermHeading,
+  isStaff,
+  joinParts,
+  formatCaseLevel,
+  formatClockParties,
+  isUrgent,
+  formatGradingReasons,
+} from '../cases'
 import { useKeys } from '../keys'
 import LevelFlag from '../parts/LevelFlag.vue'
-import Heading from '../parts/Heading.vue'
+import PageHeader from '../parts/PageHeader.vue'
 import Stages from '../parts/Stages.vue'
 import ContentSection from '../parts/ContentSection.vue'
 import { placeOf, tree } from '../tree'
@@ -40,10 +49,10 @@ const primaryAction = computed(() => {
   )
   const step = nextStep(caseDetails.view!)
   if (verify) return { offer: verify }
-  if (clock?.offer) return { offer: clock.offer, about: partiesOf(clock) }
+  if (clock?.offer) return { offer: clock.offer, about: formatClockParties(clock) }
   if (step?.offer && !step.offer.foreign) {
     const subject = caseDetails.view?.chains?.find((c) => c.steps.includes(step))?.subject
-    return { offer: step.offer, about: joinParts(heading(subject), heading(step.role)) }
+    return { offer: step.offer, about: joinParts(formatTermHeading(subject), formatTermHeading(step.role)) }
   }
   const closingOffer =
     isOwnCase.value &&
@@ -56,18 +65,22 @@ const primaryAction = computed(() => {
   return closingOffer && { offer: closingOffer }
 })
 
-const crumbs = (v: View) => [
+const crumbs = (v: CaseView) => [
   { text: t('class.incident'), to: '/incidents' },
-  { text: joinParts(v.number, placeOf(v.site), [v.family, v.class].map(heading).filter(Boolean).join(' / ')) },
+  {
+    text: joinParts(v.number, placeOf(v.site), [v.family, v.class].map(formatTermHeading).filter(Boolean).join(' / ')),
+  },
 ]
-const facts = (v: View) =>
+const facts = (v: CaseView) =>
   Object.entries({
     unit: v.unit?.name,
     asset: joinParts(v.asset?.name, v.address),
     origin: v.source && translateValue('cases.source', v.source),
     informant: v.informant,
     because:
-      v.level && v.advice?.level && joinParts(levelOf(v.advice.level), reasons(v.advice.because), v.advice.clause),
+      v.level &&
+      v.advice?.level &&
+      joinParts(formatCaseLevel(v.advice.level), formatGradingReasons(v.advice.because), v.advice.clause),
   }).filter(([, value]) => value)
 
 const warnUsers = () => caseDetails.beginOwn('users warned', ['text'])
@@ -84,10 +97,10 @@ useKeys([
 
 <template>
   <CasePage v-slot="{ view }">
-    <Heading :title="view.title" :crumbs="crumbs(view)">
+    <PageHeader :title="view.title" :crumbs="crumbs(view)">
       <template #sign><LevelFlag :level="view.level?.rank" /></template>
       <template #tags>
-        <span class="tag">{{ view.outcome ? heading(view.stage) : levelOf(view.level) }}</span>
+        <span class="tag">{{ view.outcome ? formatTermHeading(view.stage) : formatCaseLevel(view.level) }}</span>
         <b v-if="view.drill" class="tag">{{ t('cases.drill') }}</b>
       </template>
       <template #end>
@@ -102,12 +115,12 @@ useKeys([
         </button>
         <button v-if="regrade" class="button" @click="caseDetails.begin(regrade, t('cases.regrade_help'))">
           <ArrowUpNarrowWide class="icon" aria-hidden="true" />
-          {{ verbOf(regrade) }}…
+          {{ offerLabel(regrade) }}…
         </button>
         <button v-if="!isStaff() && !view.closed" class="button" @click="warnUsers">
           {{ t('cases.verb.users warned') }}…
         </button>
-        <More :view>
+        <MoreActionsMenu :view>
           <button v-if="isOwnCase && view.unit" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
           <button @click="caseDetails.beginOwn('called', ['text', 'answered'])">{{ t('cases.other_call') }}…</button>
           <button @click="caseDetails.beginOwn('decided', ['text'])">{{ t('cases.verb.decided') }}…</button>
@@ -119,29 +132,29 @@ useKeys([
               {{ t('cases.verb.faulted') }}…
             </button>
           </template>
-        </More>
+        </MoreActionsMenu>
         <button
           v-if="primaryAction"
           class="button main"
           @click="caseDetails.begin(primaryAction.offer, primaryAction.about)"
         >
-          {{ verbOf(primaryAction.offer) }}…
+          {{ offerLabel(primaryAction.offer) }}…
         </button>
       </template>
       <template #below><Stages :stages="stagesOf(view)" /></template>
-    </Heading>
+    </PageHeader>
     <div class="case-columns">
-      <div tabindex="0"><Clocks :view /></div>
+      <div tabindex="0"><Obligations :view /></div>
       <div tabindex="0">
-        <Timeline :view><Path v-if="view.path?.length" :hops="view.path" :view /></Timeline>
+        <Timeline :view><AttackPath v-if="view.path?.length" :hops="view.path" :view /></Timeline>
       </div>
       <div tabindex="0">
         <Tasks :view />
         <Documents :view />
-        <Chains :view />
-        <Members :view />
+        <ApprovalChains :view />
+        <WorkingGroup :view />
         <Vulnerabilities v-if="isStaff()" :view />
-        <Seal v-if="view.seal" :seal="view.seal" />
+        <SealStatus v-if="view.seal" :seal="view.seal" />
         <Files :view :title="t('cases.file.evidence')" />
         <ContentSection :title="t('cases.facts')">
           <p v-if="view.text" class="prose">{{ view.text }}</p>

@@ -2,14 +2,14 @@
 import { ListFilter, RefreshCw } from '@lucide/vue'
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam, useScope } from '../address'
+import { useEnumParam, useParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { useOffset, useListKeys } from '../list'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Meter from '../parts/Meter.vue'
 import OfflineNotice from '../parts/OfflineNotice.vue'
 import SplitView from '../parts/SplitView.vue'
@@ -19,12 +19,12 @@ import { hasRight } from '../session'
 import { nameOf } from '../tree'
 import { formatCount, formatNames } from '../words/format'
 import { formatMinute } from '../words/time'
-import Add from './intel/Add.vue'
-import Cloud from './intel/Cloud.vue'
-import Import from './intel/Import.vue'
-import { daysLeft, expiry, summaryOf, kindOf, sourceName } from './intel/intel'
-import Issued from './intel/Issued.vue'
-import Panel from './intel/Panel.vue'
+import AddIndicatorDialog from './intel/AddIndicatorDialog.vue'
+import CloudVerdicts from './intel/CloudVerdicts.vue'
+import ImportButtons from './intel/ImportButtons.vue'
+import { daysLeft, formatExpiry, summarizeIndicator, formatIndicatorKind, sourceName } from './intel/intel'
+import IssuedIndicators from './intel/IssuedIndicators.vue'
+import IndicatorPanel from './intel/IndicatorPanel.vue'
 
 /** Threat intelligence: the indicators, with those seen in the tree of sites first, and the details of one indicator. */
 const { t } = useI18n()
@@ -32,7 +32,7 @@ const { scope } = useScope()
 const views = ['all', 'today', 'blocked', 'expiring', 'disputed', 'issued'] as const
 const filter = reactive({
   scope,
-  view: useOneOf('view', views),
+  view: useEnumParam('view', views),
   q: useParam('q'),
   type: useParam('type'),
   tag: useParam('tag'),
@@ -113,12 +113,12 @@ const columns = computed(() => [
         </template>
       </i18n-t>
       <template v-if="hasRight('triage')">
-        <Import @done="reload" />
+        <ImportButtons @done="reload" />
         <AddButton @click="adding = true">{{ t('intel.add') }}</AddButton>
       </template>
     </Tabs>
     <div class="bar">
-      <Choice v-model="filter.view" :label="t('office.show')" :options />
+      <SegmentedControl v-model="filter.view" :label="t('office.show')" :options />
       <input
         v-model.lazy.trim="filter.q"
         class="push"
@@ -159,36 +159,36 @@ const columns = computed(() => [
     <ErrorMessage :text="error || issuedError" />
     <template v-if="showsIssued">
       <p class="bar note">{{ t('intel.issued.help') }}</p>
-      <Issued v-if="issued?.rows.length" :rows="issued.rows" />
-      <Empty v-else-if="issued" :title="t('intel.no_match')" />
-      <Cloud v-if="filter.q" :key="filter.q" :value="filter.q" />
+      <IssuedIndicators v-if="issued?.rows.length" :rows="issued.rows" />
+      <EmptyState v-else-if="issued" :title="t('intel.no_match')" />
+      <CloudVerdicts v-if="filter.q" :key="filter.q" :value="filter.q" />
     </template>
     <template v-else-if="data && !rows.length">
-      <Empty
+      <EmptyState
         v-if="data.in_force || issued?.total || filter.q"
         :title="t('intel.no_match')"
         :help="t('intel.no_match_help')"
       />
-      <Empty v-else :title="t('intel.none')" :help="t('intel.none_help')" />
-      <Cloud v-if="filter.q" :key="filter.q" :value="filter.q" />
+      <EmptyState v-else :title="t('intel.none')" :help="t('intel.none_help')" />
+      <CloudVerdicts v-if="filter.q" :key="filter.q" :value="filter.q" />
     </template>
     <DataTable v-else v-model="key" v-slot="{ row: r }" class="list" :columns :rows row-key="key">
       <td>
         <p class="what">
           <button class="clip" :title="r.value">{{ r.value }}</button>
-          <span class="note">{{ kindOf(r) }}</span>
+          <span class="note">{{ formatIndicatorKind(r) }}</span>
         </p>
-        <p class="note clip" :title="summaryOf(r)">{{ summaryOf(r) }}</p>
+        <p class="note clip" :title="summarizeIndicator(r)">{{ summarizeIndicator(r) }}</p>
       </td>
       <td class="second">{{ r.seen ? `${nameOf(r.seen.site!)} ${formatMinute(r.seen.last)}` : '—' }}</td>
       <td>
         <span class="gauge">
           {{ r.confidence ?? 0 }}
-          <Meter :part="(r.confidence ?? 0) / 100" />
+          <Meter :fraction="(r.confidence ?? 0) / 100" />
         </span>
       </td>
       <td class="number">{{ r.seen?.today ? formatCount(r.seen.today) : '—' }}</td>
-      <td class="number second" :class="{ warn: daysLeft(r) < 7 }">{{ expiry(r) }}</td>
+      <td class="number second" :class="{ warn: daysLeft(r) < 7 }">{{ formatExpiry(r) }}</td>
       <td class="number" :class="r.blocked ? 'figure' : 'second'">
         {{ t(`intel.state.${r.blocked ? 'blocked' : r.state}`) }}
       </td>
@@ -219,13 +219,13 @@ const columns = computed(() => [
         }}
       </RouterLink>
     </footer>
-    <Add v-if="adding" @added="key = $event" @done="reload" @close="adding = false" />
+    <AddIndicatorDialog v-if="adding" @added="key = $event" @done="reload" @close="adding = false" />
     <template v-if="key" #side>
-      <Panel
+      <IndicatorPanel
         :id="key"
         :key
         :place="selectedIndex < 0 ? '' : `${selectedIndex + 1} / ${rows.length}`"
-        @walk="moveSelection"
+        @step="moveSelection"
         @done="reload"
         @close="key = ''"
       />

@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { computed, reactive, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useOffset } from '../list'
 import { useAction, useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
@@ -17,9 +17,9 @@ import { hasRight } from '../session'
 import { nameOf } from '../tree'
 import { formatCount, formatNames } from '../words/format'
 import { formatMinute } from '../words/time'
-import { toEntry, trimmed } from './intel/intel'
-import Shared from './intel/Shared.vue'
-import Edit, { type Field } from './dispatch/Edit.vue'
+import { indicatorLink, trimmed } from './intel/intel'
+import SharedIndicators from './intel/SharedIndicators.vue'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 
 /** Candidate indicators reported by the sites below. The side panel shows one candidate, or the rules and this site's own reports. */
 interface Draft {
@@ -32,7 +32,7 @@ interface Draft {
 const { t, locale } = useI18n()
 const { run, busy, error: actionError } = useAction()
 const views = ['all', 'new', 'adopted', 'rejected', 'held'] as const
-const filter = reactive({ view: useOneOf('state', views), q: useParam('q') })
+const filter = reactive({ view: useEnumParam('state', views), q: useParam('q') })
 const key = useParam('key')
 const offset = useOffset(() => filter)
 const pageSize = 100
@@ -89,7 +89,7 @@ const columns = computed(() => [
   <SplitView :side="t('sharing.candidates')" :width="460">
     <Tabs />
     <div class="bar">
-      <Choice v-model="filter.view" :label="t('office.show')" :options />
+      <SegmentedControl v-model="filter.view" :label="t('office.show')" :options />
       <input
         v-model.lazy.trim="filter.q"
         class="push"
@@ -102,7 +102,7 @@ const columns = computed(() => [
     <p v-for="r in data?.refused" :key="r.child" class="bar" :class="r.forged ? 'bad' : 'warn'">
       {{ t('sharing.refused', { ...r, child: nameOf(r.child) }) }}
     </p>
-    <Empty v-if="data?.rows.length === 0" :title="t('sharing.none')" :help="t('sharing.none_help')" />
+    <EmptyState v-if="data?.rows.length === 0" :title="t('sharing.none')" :help="t('sharing.none_help')" />
     <DataTable v-else v-model="key" v-slot="{ row: c }" class="list" :columns :rows="data?.rows" row-key="key">
       <td>
         <button class="clip" :title="c.value">{{ c.value }}</button>
@@ -118,11 +118,11 @@ const columns = computed(() => [
         {{ t('office.next') }}
       </button>
     </p>
-    <Edit
+    <EditDialog
       v-if="editing"
       :title="t('sharing.rules')"
       :help="t('sharing.rules_help')"
-      words="sharing.form"
+      label-group="sharing.form"
       :value="editing"
       :fields
       :save
@@ -154,7 +154,7 @@ const columns = computed(() => [
               {{ t('sharing.reject') }}
             </button>
           </template>
-          <RouterLink v-if="chosen.state === 'adopted'" class="button" :to="toEntry(chosen.key)">
+          <RouterLink v-if="chosen.state === 'adopted'" class="button" :to="indicatorLink(chosen.key)">
             {{ t('sharing.in_library') }}
           </RouterLink>
         </p>
@@ -197,7 +197,7 @@ const columns = computed(() => [
           }}
         </p>
       </ContentSection>
-      <Shared />
+      <SharedIndicators />
     </template>
   </SplitView>
 </template>

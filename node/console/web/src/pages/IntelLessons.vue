@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
@@ -15,7 +15,7 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { nameOf } from '../tree'
 import { formatMinute } from '../words/time'
-import Edit, { type Field } from './dispatch/Edit.vue'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 
 /** Lessons from closed incidents: this site's own, those from below, and those from above. */
 type Lesson = Schemas['Lesson']
@@ -75,7 +75,7 @@ const columns = computed(() => [
       </span>
     </div>
     <ErrorMessage :text="error" />
-    <Empty v-if="data?.rows.length === 0" :title="t('sharing.no_lesson')" :help="t('sharing.write_help')" />
+    <EmptyState v-if="data?.rows.length === 0" :title="t('sharing.no_lesson')" :help="t('sharing.write_help')" />
     <DataTable v-else v-model="key" v-slot="{ row: l }" class="list" :columns :rows="data?.rows" row-key="case">
       <td>
         <button class="clip">{{ l.title || l.case }}</button>
@@ -85,11 +85,11 @@ const columns = computed(() => [
       <td class="number second">{{ formatMinute(l.added) }}</td>
       <td class="number" :class="{ second: l.state !== 'new' }">{{ t(`sharing.state.${l.state}`) }}</td>
     </DataTable>
-    <Edit
+    <EditDialog
       v-if="editing"
       :title="t('sharing.write')"
       :help="t('sharing.write_help')"
-      words="sharing.lesson"
+      label-group="sharing.lesson"
       :value="editing"
       :fields
       :save

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { download, useAction, useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
@@ -17,10 +17,10 @@ import { toast } from '../toast'
 import { nameOf } from '../tree'
 import { formatBytes, formatCount, formatNames } from '../words/format'
 import { formatMinute } from '../words/time'
-import Import from './intel/Import.vue'
-import { share, sourceName, trimmed, type Source } from './intel/intel'
-import Outcome from './intel/Outcome.vue'
-import Edit, { type Field } from './dispatch/Edit.vue'
+import ImportButtons from './intel/ImportButtons.vue'
+import { shareIndicator, sourceName, trimmed, type IntelSource } from './intel/intel'
+import ImportResult from './intel/ImportResult.vue'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 import { translateServerText } from '../words/node'
 
 /** The intelligence sources and their status. The side panel shows the nine intelligence categories or one source. */
@@ -33,7 +33,7 @@ const { data: indicatorStats } = useLoad(
   { watch: () => data.value },
 )
 const id = useParam('source')
-const idOf = (s: Source) => `${s.site}/${s.name}`
+const idOf = (s: IntelSource) => `${s.site}/${s.name}`
 const chosen = computed(() => data.value?.find((s) => idOf(s) === id.value))
 const editing = ref<Partial<Draft>>()
 const cloudKinds = ['threatbook', 'virustotal']
@@ -72,7 +72,7 @@ function fields({ kind = '' }: Draft): Field[] {
     ? list
     : [...list, { name: 'trust', type: 'number', required: true }, { name: 'private', type: 'checkbox' }]
 }
-const edit = (s: Source) =>
+const edit = (s: IntelSource) =>
   (editing.value = { name: s.name, kind: s.kind, trust: s.trust, hours: s.hours ?? 6, own: s.own, private: s.private })
 const save = (d: Draft) =>
   unwrap(
@@ -84,7 +84,7 @@ const chosenSourceParams = () => ({ params: { path: { name: chosen.value!.name }
 const remove = () => unwrap(client.DELETE('/api/v1/intel/sources/{name}', chosenSourceParams()))
 const pull = () => unwrap(client.POST('/api/v1/intel/sources/{name}/pull', chosenSourceParams())).finally(reload)
 
-const toggleSharing = (s: Source) => share({ source: s.name, withdraw: s.shared }).then(reload)
+const toggleSharing = (s: IntelSource) => shareIndicator({ source: s.name, withdraw: s.shared }).then(reload)
 
 async function undoLastUpdate() {
   const requestOptions = chosenSourceParams()
@@ -119,13 +119,13 @@ const columns = computed(() => [
 <template>
   <SplitView :side="t('intel.source')" :width="440">
     <Tabs>
-      <Import v-if="hasRight('triage')" @done="reload" />
+      <ImportButtons v-if="hasRight('triage')" @done="reload" />
       <AddButton v-if="hasRight('issue')" @click="editing = { kind: 'taxii', trust: 90, hours: 6 }">
         {{ t('intel.add_source') }}
       </AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
-    <Empty v-if="data?.length === 0" :title="t('intel.none')" :help="t('intel.none_help')" />
+    <EmptyState v-if="data?.length === 0" :title="t('intel.none')" :help="t('intel.none_help')" />
     <DataTable
       v-else
       v-slot="{ row: s }"
@@ -155,10 +155,10 @@ const columns = computed(() => [
         <b v-if="s.silent" class="bad">{{ t('intel.silent') }}</b>
       </td>
     </DataTable>
-    <Edit
+    <EditDialog
       v-if="editing"
       :title="editing.name ?? t('intel.add_source')"
-      words="intel.form"
+      label-group="intel.form"
       :value="editing"
       :fields
       :save
@@ -207,7 +207,7 @@ const columns = computed(() => [
         <ErrorMessage :text="actionError || translateServerText(chosen.error)" />
       </ContentSection>
       <ContentSection v-if="chosen.last" :title="t('intel.heard')" :note="formatMinute(chosen.heard!)">
-        <Outcome :update="chosen.last" />
+        <ImportResult :update="chosen.last" />
       </ContentSection>
       <ContentSection v-if="chosen.claims" :title="t('intel.export')">
         <p class="inline">

@@ -5,17 +5,17 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { client, Problem, unwrap, type Schemas } from '../api/client'
 import { now } from '../clock'
-import Entrance from '../frame/Entrance.vue'
+import LoginLayout from '../frame/LoginLayout.vue'
 import { useAction, useLoad } from '../load'
 import BeaconArtwork from '../parts/BeaconArtwork.vue'
 import CodeInput from '../parts/CodeInput.vue'
 import Meter from '../parts/Meter.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { home } from '../router'
+import { homePath } from '../router'
 import { refreshSession } from '../session'
 import { formatTime } from '../words/format'
 import FactorTabs, { type Way } from './people/FactorTabs.vue'
-import { passkeysWork, showPasskey } from './people/passkey'
+import { passkeysSupported, signWithPasskey } from './people/passkey'
 
 type Step = Schemas['LoginStep']
 
@@ -80,7 +80,7 @@ async function runLoginStep(call: () => Promise<Step>) {
     await refreshSession()
     const back = String(route.query.back ?? '')
     const isLocalPath = /^\/[^/\\]/.test(back)
-    await router.replace(isLocalPath ? back : home())
+    await router.replace(isLocalPath ? back : homePath())
   })
   await focus()
 }
@@ -95,7 +95,7 @@ async function submitSecondFactor() {
   if (recovery.value || factorMethod.value === 'code')
     return unwrap(client.POST('/api/v1/login/code', { body: { ...body, code: typed.code } }))
   if (factorMethod.value === 'certificate') return unwrap(client.POST('/api/v1/login/certificate', { body }))
-  const signed = await showPasskey(await unwrap(client.POST('/api/v1/login/challenge', { body })))
+  const signed = await signWithPasskey(await unwrap(client.POST('/api/v1/login/challenge', { body })))
   return unwrap(client.POST('/api/v1/login/passkey', { body: { ...body, ...signed } }))
 }
 function setRecoveryMode(byRecovery: boolean) {
@@ -125,7 +125,7 @@ onMounted(async () => {
 </script>
 
 <template>
-  <Entrance>
+  <LoginLayout>
     <template #picture>
       <BeaconArtwork :title="t('motto')" :help="loginOptions ? t('purpose', { site: loginOptions.site }) : ''" />
     </template>
@@ -205,19 +205,19 @@ onMounted(async () => {
       <template v-else>
         <FactorTabs v-model="factorMethod" class="tabs" @update:model-value="setRecoveryMode(false)" />
         <p v-if="!methodIsEnrolled" class="second">{{ t('login.not_bound') }}</p>
-        <p v-else-if="factorMethod === 'passkey' && !passkeysWork" class="second">{{ t('login.no_passkeys') }}</p>
+        <p v-else-if="factorMethod === 'passkey' && !passkeysSupported" class="second">{{ t('login.no_passkeys') }}</p>
         <div v-else class="proof">
           <CodeInput
             v-if="factorMethod === 'code'"
             v-model="typed.code"
             :label="t('login.second.code')"
             :invalid="!!error"
-            @whole="runLoginStep(submitSecondFactor)"
+            @complete="runLoginStep(submitSecondFactor)"
           />
           <button v-else class="button main large" :disabled="busy">{{ t(`login.second.${factorMethod}`) }}</button>
           <p class="second">{{ t(`login.help.${factorMethod}`) }}</p>
           <div v-if="factorMethod === 'code'" class="note seconds">
-            <Meter :part="codeSecondsLeft / 30" />
+            <Meter :fraction="codeSecondsLeft / 30" />
             {{ t('login.seconds', { n: codeSecondsLeft }) }}
           </div>
         </div>
@@ -239,7 +239,7 @@ onMounted(async () => {
         {{ t('login.last', { at: formatTime(secondStep.last_login), from: secondStep.last_from }) }}
       </p>
     </template>
-  </Entrance>
+  </LoginLayout>
 </template>
 
 <style scoped>

@@ -2,12 +2,12 @@
 import { Printer } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Gaps from './reports/Gaps.vue'
-import { changeOf, percent, waitOf, type Counts } from './reports/management'
-import PickPeriod from './reports/PickPeriod.vue'
+import DataGaps from './reports/DataGaps.vue'
+import { changeOf, formatPercent, meanClaimWaitMs, type Counts } from './reports/management'
+import PeriodPicker from './reports/PeriodPicker.vue'
 import Ranking from './reports/Ranking.vue'
-import { behind, daily } from './reports/report'
-import { useParam, useScope } from '../address'
+import { drillDownLink, buildDailyChart } from './reports/report'
+import { useParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { serverTime } from '../clock'
 import { useLoad } from '../load'
@@ -50,7 +50,7 @@ const trends = computed(() =>
   ['alerts', 'high', 'unassigned', 'wait', 'incidents', 'late'].map((name) => {
     const { now, before } = data.value!
     const isWait = name === 'wait'
-    const value = isWait ? waitOf : (c: Counts) => c[name] ?? 0
+    const value = isWait ? meanClaimWaitMs : (c: Counts) => c[name] ?? 0
     const format = isWait ? formatDuration : formatCount
     const measure = isWait ? 'taken' : name
     const expired = !!before.kept && name !== 'incidents' && name !== 'late' // expired data would look like a rise
@@ -59,15 +59,18 @@ const trends = computed(() =>
     return {
       name,
       expired,
-      is: { text: current === undefined ? '–' : format(current), to: current ? behind(now, measure) : undefined },
+      is: {
+        text: current === undefined ? '–' : format(current),
+        to: current ? drillDownLink(now, measure) : undefined,
+      },
       was: {
         text: previous === undefined ? '–' : format(previous),
-        to: previous ? behind(before, measure) : undefined,
+        to: previous ? drillDownLink(before, measure) : undefined,
       },
       change:
         change &&
         t(`management.change.${change.way}`, {
-          by: change.share === undefined ? format(current!) : percent(change.share),
+          by: change.share === undefined ? format(current!) : formatPercent(change.share),
         }),
     }
   }),
@@ -78,7 +81,7 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
 <template>
   <div class="management">
     <Tabs class="screen">
-      <PickPeriod v-model="period" />
+      <PeriodPicker v-model="period" />
       <button class="button" :disabled="!data || busy || !!error" @click="print">
         <Printer class="icon" aria-hidden="true" />
         {{ t('management.print') }}
@@ -91,7 +94,7 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
         <div>
           <h2 class="title">{{ t('management.heading', { site: scopeName }) }}</h2>
           <p class="second">{{ periodsText }}</p>
-          <Gaps :stats="data.now" />
+          <DataGaps :stats="data.now" />
           <p v-if="data.partial" class="bad">{{ t('management.partial') }}</p>
         </div>
         <dl>
@@ -115,7 +118,7 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
             axis
             :height="88"
             :title="t(`management.daily.${when}`)"
-            v-bind="daily(data[when])"
+            v-bind="buildDailyChart(data[when])"
           />
         </div>
         <section>

@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import rights from '../frame/rights.json' // not every role may fetch this from the node; a browser test compares the two
-import { home } from '../router'
+import { homePath } from '../router'
 import { session } from '../session'
 import { translateValue } from '../words/node'
 
@@ -25,7 +25,7 @@ const rolesWithRight = computed(() =>
       {{ t('frame.needs', { roles: formatRoles(rolesWithRight), own: formatRoles(session.me?.roles) }) }}
     </p>
     <p v-else>{{ t('frame.no_page', { path: route.path }) }}</p>
-    <RouterLink class="button" :to="home()">{{ t('frame.home') }}</RouterLink>
+    <RouterLink class="button" :to="homePath()">{{ t('frame.home') }}</RouterLink>
   </div>
 </template>
 

@@ -1,27 +1,27 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { useOffset } from '../list'
 import { useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { translateValue } from '../words/node'
 import { formatDateTime, formatMinute } from '../words/time'
-import { listOf, localized, type Notice } from './dispatch/dispatch'
+import { formatList, localized, type Notice } from './dispatch/dispatch'
 import Pager from './dispatch/Pager.vue'
-import Rounds from './dispatch/Rounds.vue'
+import DeliveryLog from './dispatch/DeliveryLog.vue'
 
 /** The delivery status of every notification. */
 const { t } = useI18n()
 const selections = ['all', 'calling', 'troubled', 'test'] as const
-const only = useOneOf('only', selections)
+const only = useEnumParam('only', selections)
 const id = useParam('notice')
 const pageSize = 100
 const offset = useOffset(() => only.value)
@@ -31,9 +31,9 @@ const { data, error } = useLoad(
   { every: 2000, watch: query },
 )
 const chosen = computed(() => data.value?.notices.find((n) => n.id === id.value))
-const notifiedNames = (n: Notice) => listOf(n.rounds.flatMap((r) => (r.at && r.people) || []).map((p) => p.name))
+const notifiedNames = (n: Notice) => formatList(n.rounds.flatMap((r) => (r.at && r.people) || []).map((p) => p.name))
 const listChannels = (n: Notice, failing: boolean) =>
-  listOf([
+  formatList([
     ...new Set(
       n.rounds
         .flatMap((r) => r.deliveries ?? [])
@@ -56,7 +56,7 @@ const columns = computed(() => [
     <header class="bar">
       <h1 class="page-title">{{ t('notices.title') }}</h1>
       <RouterLink to="/duty">{{ t('duty.title') }}</RouterLink>
-      <Choice
+      <SegmentedControl
         v-model="only"
         class="push"
         :label="t('office.show')"
@@ -64,7 +64,7 @@ const columns = computed(() => [
       />
     </header>
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !data.total" :title="t('notices.none')" :help="t('notices.none_help')" />
+    <EmptyState v-if="data && !data.total" :title="t('notices.none')" :help="t('notices.none_help')" />
     <DataTable
       v-else
       v-slot="{ row: n }"
@@ -109,7 +109,7 @@ const columns = computed(() => [
         </p>
       </ContentSection>
       <ContentSection :title="t('notices.receipt')">
-        <Rounds :notice="chosen" />
+        <DeliveryLog :notice="chosen" />
         <p class="note">{{ t('notices.proof') }}</p>
       </ContentSection>
     </template>

@@ -2,20 +2,20 @@
 import { Plus } from '@lucide/vue'
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { useAction, useLoad } from '../load'
 import ConfirmDialog from '../parts/ConfirmDialog.vue'
-import Empty from '../parts/Empty.vue'
-import PickFile from '../parts/PickFile.vue'
+import EmptyState from '../parts/EmptyState.vue'
+import FilePicker from '../parts/FilePicker.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { toast } from '../toast'
 import { nameOf } from '../tree'
 import { formatCount } from '../words/format'
-import Override from './policies/Override.vue'
-import { change, effectOf, takeBack } from './policies/overrides'
-import { filesOf, mayChange } from './policies/policy'
+import OverrideDialog from './policies/OverrideDialog.vue'
+import { changeOverrides, describeOverride, removeOverride } from './policies/overrides'
+import { encodeFiles, mayChangePolicy } from './policies/policy'
 
 /** The local changes to rules that are in force at this site, in the order in which they apply. */
 const { t } = useI18n()
@@ -28,7 +28,7 @@ const adding = ref(false)
 const files = shallowRef<File[]>([])
 
 async function importFiles() {
-  const { added } = await change({ files: await filesOf(files.value) })
+  const { added } = await changeOverrides({ files: await encodeFiles(files.value) })
   files.value = []
   toast(t('overrides.imported', { n: formatCount(added.length) }))
   await reload()
@@ -49,7 +49,7 @@ async function importFiles() {
         :placeholder="t('overrides.find')"
       />
       <template v-if="hasRight('issue')">
-        <PickFile multiple @picked="files = [...files, $event]">{{ t('overrides.import') }}</PickFile>
+        <FilePicker multiple @picked="files = [...files, $event]">{{ t('overrides.import') }}</FilePicker>
         <button class="button main" @click="adding = true">
           <Plus class="icon" aria-hidden="true" />
           {{ t('overrides.add') }}…
@@ -57,7 +57,7 @@ async function importFiles() {
       </template>
     </header>
     <ErrorMessage :text="error || (files.length ? '' : actionError)" />
-    <Empty v-if="data?.length === 0" :title="t('overrides.none')" :help="t('overrides.none_help')" />
+    <EmptyState v-if="data?.length === 0" :title="t('overrides.none')" :help="t('overrides.none_help')" />
     <table v-else-if="data" class="list">
       <thead>
         <tr>
@@ -72,7 +72,7 @@ async function importFiles() {
             </RouterLink>
             <template v-else>{{ o.selector }}</template>
           </td>
-          <td>{{ effectOf(o) }}</td>
+          <td>{{ describeOverride(o) }}</td>
           <td>
             <span :class="{ warn: !o.matched }">
               {{ o.matched ? formatCount(o.matched) : t('overrides.no_match') }}
@@ -86,7 +86,12 @@ async function importFiles() {
           <td>
             <span class="spread second">
               {{ nameOf(o.issuer) }}
-              <button v-if="mayChange(o)" class="link" :disabled="busy" @click="run(() => takeBack(o).then(reload))">
+              <button
+                v-if="mayChangePolicy(o)"
+                class="link"
+                :disabled="busy"
+                @click="run(() => removeOverride(o).then(reload))"
+              >
                 {{ t('overrides.remove') }}
               </button>
             </span>
@@ -97,16 +102,16 @@ async function importFiles() {
         </tr>
       </tbody>
     </table>
-    <Override v-if="adding" action="disable" @done="reload" @close="adding = false" />
+    <OverrideDialog v-if="adding" action="disable" @done="reload" @close="adding = false" />
     <ConfirmDialog
       v-if="files.length"
       :title="t('overrides.import_ask')"
-      :then="[files.map((f) => f.name).join(t('word.comma')), t('overrides.reach')]"
-      :verb="t('overrides.import_verb')"
+      :consequences="[files.map((f) => f.name).join(t('word.comma')), t('overrides.reach')]"
+      :confirm-label="t('overrides.import_verb')"
       :ready="!busy"
       :error="actionError"
-      @yes="run(importFiles)"
-      @no="((files = []), (actionError = ''))"
+      @confirmed="run(importFiles)"
+      @cancel="((files = []), (actionError = ''))"
     />
   </div>
 </template>

@@ -2,20 +2,20 @@
 import { Pencil } from '@lucide/vue'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Decisions from './plan/Decisions.vue'
+import GradingTable from './plan/GradingTable.vue'
 import Differences from './plan/Differences.vue'
-import Example from './plan/Example.vue'
-import { addressOf, base64 } from './policies/policy'
-import { useOneOf, useParam } from '../address'
+import ExampleIncident from './plan/ExampleIncident.vue'
+import { policyLink, encodeBase64 } from './policies/policy'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
 import { decodeText } from '../decode'
 import { download, useAction, useLoad } from '../load'
 import ConfirmDialog from '../parts/ConfirmDialog.vue'
-import Choice from '../parts/Choice.vue'
-import Heading from '../parts/Heading.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
+import PageHeader from '../parts/PageHeader.vue'
 import SourceError from '../parts/SourceError.vue'
-import PickFile from '../parts/PickFile.vue'
+import FilePicker from '../parts/FilePicker.vue'
 import SideSection from '../parts/SideSection.vue'
 import SplitView from '../parts/SplitView.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
@@ -28,7 +28,7 @@ import { localizedWording } from '../words/wording'
 /** The emergency plan in force, an earlier version or a draft. Each can be shown as tables, tried on an example, and compared with its predecessor. */
 const { t } = useI18n()
 const views = ['table', 'text'] as const
-const view = useOneOf('view', views)
+const view = useEnumParam('view', views)
 const version = useParam('version')
 const example = ref<Schemas['PlanExample']>({
   facts: { class: 'backdoor implantation', object: 'important', loss: 'fairly_large' },
@@ -99,7 +99,7 @@ async function issue() {
   const { text, ...document } = draft.value!
   await unwrap(
     client.POST('/api/v1/policies', {
-      body: { ...document, kind: 'plan', body: await base64(new Blob([text])), shrink: true },
+      body: { ...document, kind: 'plan', body: await encodeBase64(new Blob([text])), shrink: true },
     }),
   )
   draft.value = null
@@ -113,7 +113,7 @@ async function issue() {
   <div class="plan">
     <ErrorMessage :text="error" />
     <template v-if="plan">
-      <Heading
+      <PageHeader
         :title="localizedWording(plan.outline.name)"
         :crumbs="[
           { text: t('rail.incidents'), to: hasRight('cases') ? '/incidents' : undefined },
@@ -131,7 +131,7 @@ async function issue() {
           {{ t('plan.calendar', { day: plan.calendar }) }}
         </span>
         <template #end>
-          <Choice
+          <SegmentedControl
             v-model="view"
             :label="t('plan.title')"
             :options="views.map((value) => ({ value, label: t(`plan.view.${value}`) }))"
@@ -154,12 +154,12 @@ async function issue() {
             <span v-else-if="!hasRight('issue')" class="second">{{ t('plan.who_issues') }}</span>
           </template>
         </template>
-      </Heading>
+      </PageHeader>
       <SplitView class="body" :side="t('plan.try')" :width="364">
-        <Decisions v-if="view === 'table' && !plan.mistakes" :outline="plan.outline" :trial="plan.trial" />
+        <GradingTable v-if="view === 'table' && !plan.mistakes" :outline="plan.outline" :trial="plan.trial" />
         <div v-else-if="draft" class="source">
           <p class="inline">
-            <PickFile @picked="loadDraftFile">{{ t('plan.open') }}</PickFile>
+            <FilePicker @picked="loadDraftFile">{{ t('plan.open') }}</FilePicker>
             <button class="button small" @click="downloadDraft">{{ t('plan.save') }}</button>
           </p>
           <ErrorMessage :text="fileError" />
@@ -183,12 +183,12 @@ async function issue() {
         <pre v-else class="source mono">{{ plan.outline.text }}</pre>
         <Differences v-if="plan.changes" :title="t('plan.since', { n: plan.before })" :changes="plan.changes" />
         <template #side>
-          <Example v-model="example" :outline="plan.outline" :trial="plan.trial" />
+          <ExampleIncident v-model="example" :outline="plan.outline" :trial="plan.trial" />
           <SideSection :title="t('plan.versions')">
             <template #note>
               <RouterLink
                 v-if="plan.issuer && hasRight('policies')"
-                :to="addressOf({ issuer: plan.issuer, kind: 'plan', name: plan.name! })"
+                :to="policyLink({ issuer: plan.issuer, kind: 'plan', name: plan.name! })"
               >
                 {{ t('plan.reach') }}
               </RouterLink>
@@ -207,12 +207,12 @@ async function issue() {
       <ConfirmDialog
         v-if="confirmingIssue"
         :title="t('plan.ask', { n: plan.outline.version })"
-        :then="[t('plan.then.reach', { n: plan.changes?.length ?? 0 }), t('plan.then.cases')]"
-        :verb="t('plan.issue')"
+        :consequences="[t('plan.then.reach', { n: plan.changes?.length ?? 0 }), t('plan.then.cases')]"
+        :confirm-label="t('plan.issue')"
         :error="actionError"
         :ready="!busy"
-        @yes="run(issue)"
-        @no="confirmingIssue = false"
+        @confirmed="run(issue)"
+        @cancel="confirmingIssue = false"
       />
     </template>
   </div>

@@ -2,20 +2,20 @@
 import { Plus, Search } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { useLoad } from '../load'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Meter from '../parts/Meter.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { nameOf, tree } from '../tree'
 import { formatBytes, formatTime, formatNames } from '../words/format'
-import Cell from './policies/Cell.vue'
+import PolicyStateIcon from './policies/PolicyStateIcon.vue'
 import Drift from './policies/Drift.vue'
-import Issue from './policies/Issue.vue'
-import { addressOf, labelOf, noticeOf, states, termsOf, type Policy } from './policies/policy'
+import IssuePolicyDialog from './policies/IssuePolicyDialog.vue'
+import { policyLink, policyLabel, noticeOf, policyStates, describeTerms, type Policy } from './policies/policy'
 
 /** All policies that this site holds: its own and those from above. */
 const { t } = useI18n()
@@ -24,7 +24,7 @@ const drift = useParam('drift')
 const issuing = ref(false)
 const countAppliedSites = (p: Policy) => p.sites?.applied ?? 0
 const countTargetSites = (p: Policy) => Object.values(p.sites ?? {}).reduce((a, b) => a + b, 0)
-const laggingStatesOf = (p: Policy) => states.filter((s) => s !== 'applied' && p.sites?.[s])
+const laggingStatesOf = (p: Policy) => policyStates.filter((s) => s !== 'applied' && p.sites?.[s])
 const columns = computed(() => [
   ...['created', 'name', 'version', 'issuer', 'targets'].map((h) => t(`policies.${h}`)),
   { label: t('policies.size'), number: true },
@@ -64,18 +64,18 @@ const columns = computed(() => [
     </header>
     <ErrorMessage :text="error" />
     <Drift v-if="drift" />
-    <Empty v-if="policies?.length === 0" :title="t('policies.none')" :help="t('policies.none_help')" />
+    <EmptyState v-if="policies?.length === 0" :title="t('policies.none')" :help="t('policies.none_help')" />
     <DataTable
       v-else-if="policies"
       v-slot="{ row: p }"
       :columns
       :rows="policies"
       :row-key="(p) => `${p.issuer}/${p.kind}/${p.name}`"
-      @pick="(p) => $router.push(addressOf(p))"
+      @pick="(p) => $router.push(policyLink(p))"
     >
       <td class="second">{{ formatTime(p.created) }}</td>
       <td>
-        <RouterLink :to="addressOf(p)" @click.stop>{{ labelOf(p) }}</RouterLink>
+        <RouterLink :to="policyLink(p)" @click.stop>{{ policyLabel(p) }}</RouterLink>
       </td>
       <td>
         v{{ p.version }}
@@ -83,21 +83,21 @@ const columns = computed(() => [
       </td>
       <td class="second">{{ nameOf(p.issuer) }}</td>
       <td class="second">
-        {{ [formatNames(p.targets.map(nameOf)) || t('policies.everywhere'), ...termsOf(p.terms)].join(' · ') }}
+        {{ [formatNames(p.targets.map(nameOf)) || t('policies.everywhere'), ...describeTerms(p.terms)].join(' · ') }}
       </td>
       <td class="number second">{{ formatBytes(p.bytes) }}</td>
       <td>
         <span class="reach">
           <span v-for="s in laggingStatesOf(p)" :key="s" class="inline" :class="{ bad: s === 'refused' }">
-            <Cell :state="s" />
+            <PolicyStateIcon :state="s" />
             {{ t(`policies.said.${s}`) }} {{ p.sites?.[s] }}
           </span>
-          <Meter :part="countAppliedSites(p) / countTargetSites(p)" />
+          <Meter :fraction="countAppliedSites(p) / countTargetSites(p)" />
           {{ countAppliedSites(p) }} / {{ countTargetSites(p) }}
         </span>
       </td>
     </DataTable>
-    <Issue v-if="issuing" @done="issuing = false" />
+    <IssuePolicyDialog v-if="issuing" @done="issuing = false" />
   </div>
 </template>
 

@@ -2,7 +2,7 @@
 import { ChevronRight, Download, Undo2 } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam, useScope } from '../address'
+import { useParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { download, useAction, useLoad } from '../load'
 import Meter from '../parts/Meter.vue'
@@ -13,14 +13,23 @@ import { nameOf } from '../tree'
 import { translateValue } from '../words/node'
 import { formatBytes, formatTime, formatCount, formatLatency } from '../words/format'
 import Changes from './policies/Changes.vue'
-import Gate from './policies/Gate.vue'
-import Issue from './policies/Issue.vue'
-import Lagging from './policies/Lagging.vue'
-import { contentOf, labelOf, mayChange, noticeOf, paramsOf, statusOf, termsOf, those } from './policies/policy'
-import Reach from './policies/Reach.vue'
-import Rollback from './policies/Rollback.vue'
-import Steer from './policies/Steer.vue'
-import Waves from './policies/Waves.vue'
+import RolloutGate from './policies/RolloutGate.vue'
+import IssuePolicyDialog from './policies/IssuePolicyDialog.vue'
+import LaggingSites from './policies/LaggingSites.vue'
+import {
+  fetchPolicyContent,
+  policyLabel,
+  mayChangePolicy,
+  noticeOf,
+  policyParams,
+  statusOf,
+  describeTerms,
+  sitesInStates,
+} from './policies/policy'
+import SiteStatusGrid from './policies/SiteStatusGrid.vue'
+import RollbackDialog from './policies/RollbackDialog.vue'
+import PolicyActions from './policies/PolicyActions.vue'
+import RolloutWaves from './policies/RolloutWaves.vue'
 
 /** The distribution of one policy: the sites where it is in force, those where it is not and why, and its changes. */
 const { kind, name } = defineProps<{ kind: string; name: string }>()
@@ -42,7 +51,7 @@ const rollout = computed(() =>
 const { data: changes, error: changesError } = useLoad(
   async (o) => {
     if (!policy.value) return undefined
-    const { path, query } = paramsOf(policy.value)
+    const { path, query } = policyParams(policy.value)
     return unwrap(
       client.GET('/api/v1/policies/{kind}/{name}/changes', {
         ...o,
@@ -57,7 +66,7 @@ const { data: changes, error: changesError } = useLoad(
 )
 
 const sites = computed(() => status.value?.sites.filter((s) => covers(s.site)) ?? [])
-const applied = computed(() => those(sites.value, 'applied'))
+const applied = computed(() => sitesInStates(sites.value, 'applied'))
 const sitesByReceipt = computed(() =>
   sites.value.filter((s) => s.received).sort((a, b) => Date.parse(a.received!) - Date.parse(b.received!)),
 )
@@ -77,7 +86,9 @@ function closeDialogAndReload() {
 }
 const { run, error: downloadError } = useAction()
 const downloadPolicy = () =>
-  run(async () => download(`${name}-v${policy.value!.version}.txt`, new Blob([await contentOf(policyId.value)])))
+  run(async () =>
+    download(`${name}-v${policy.value!.version}.txt`, new Blob([await fetchPolicyContent(policyId.value)])),
+  )
 </script>
 
 <template>
@@ -90,7 +101,7 @@ const downloadPolicy = () =>
       </p>
       <div class="spread">
         <h1 class="title clip">
-          {{ labelOf(policyId) }} {{ policy && `v${policy.version}`
+          {{ policyLabel(policyId) }} {{ policy && `v${policy.version}`
           }}{{ changes?.title && t('policies.titled', changes) }}
         </h1>
         <div v-if="policy" class="inline">
@@ -98,11 +109,15 @@ const downloadPolicy = () =>
             <Download class="icon" aria-hidden="true" />
             {{ t('policies.download') }}
           </button>
-          <button v-if="mayChange(policy)" class="button" @click="openDialog = 'issue'">
+          <button v-if="mayChangePolicy(policy)" class="button" @click="openDialog = 'issue'">
             {{ t('policies.issue') }}
           </button>
-          <Steer :policy="policy" @done="reload" />
-          <button v-if="mayChange(policy) && changes && canRollBack" class="button bad" @click="openDialog = 'back'">
+          <PolicyActions :policy="policy" @done="reload" />
+          <button
+            v-if="mayChangePolicy(policy) && changes && canRollBack"
+            class="button bad"
+            @click="openDialog = 'back'"
+          >
             <Undo2 class="icon" aria-hidden="true" />
             {{ t('policies.back', { to: changes.from }) }}…
           </button>
@@ -113,19 +128,19 @@ const downloadPolicy = () =>
         <p class="second">
           {{ t('policies.issued', { by: nameOf(policy.issuer), at: formatTime(policy.created) }) }} ·
           {{ changes && t('policies.sum', { ...changes, n: formatCount(changes.entries_after) }) }}
-          {{ ['', ...termsOf(policy.terms)].join(' · ') }}
+          {{ ['', ...describeTerms(policy.terms)].join(' · ') }}
           <b v-if="notice" class="notice" :class="notice.tone">{{ notice.text }}</b>
         </p>
-        <Waves v-if="rollout" :rollout="rollout" :sites="sites" />
+        <RolloutWaves v-if="rollout" :rollout="rollout" :sites="sites" />
         <p v-else class="spread progress">
           <b>{{ policy.targets.map(nameOf).join(t('word.comma')) || t('policies.everywhere') }}</b>
           <span role="status">{{ t('policies.in_force', { n: applied.length, all: sites.length }) }}</span>
         </p>
-        <Meter v-if="!rollout" :part="applied.length / sites.length" tone="accent" />
+        <Meter v-if="!rollout" :fraction="applied.length / sites.length" tone="accent" />
       </template>
     </header>
     <SplitView v-if="status && policy" :side="t('policies.lagging')" :width="360">
-      <Reach :sites="sites" :nodes="status.nodes" />
+      <SiteStatusGrid :sites="sites" :nodes="status.nodes" />
       <ContentSection
         :title="t('policies.changes')"
         :note="changes?.from ? `v${changes.from} → v${changes.to}` : t('policies.first')"
@@ -143,8 +158,8 @@ const downloadPolicy = () =>
         <Changes v-if="changes" :changes="changes" :limit="showsAllChanges ? Infinity : 12" />
       </ContentSection>
       <template #side>
-        <Lagging :sites="sites" />
-        <Gate v-if="policy.rollout" :policy="policy" :rollout="policy.rollout" />
+        <LaggingSites :sites="sites" />
+        <RolloutGate v-if="policy.rollout" :policy="policy" :rollout="policy.rollout" />
         <ContentSection :title="t('policies.speed')">
           <dl>
             <dt>{{ t('policies.half') }}</dt>
@@ -170,8 +185,8 @@ const downloadPolicy = () =>
         </ContentSection>
       </template>
     </SplitView>
-    <Issue v-if="openDialog === 'issue'" :after="policy" @done="closeDialogAndReload" />
-    <Rollback
+    <IssuePolicyDialog v-if="openDialog === 'issue'" :after="policy" @done="closeDialogAndReload" />
+    <RollbackDialog
       v-if="openDialog === 'back' && policy && changes"
       :policy="policy"
       :to="changes.from"

@@ -3,15 +3,15 @@ import { Plus, Table } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { rethrowLocalized } from './cases/case-details'
-import { listOf } from './dispatch/dispatch'
+import { formatList } from './dispatch/dispatch'
 import RecordForm from './reports/RecordForm.vue'
-import RecordSums from './reports/RecordSums.vue'
-import { useScope } from '../address'
+import RecordTotals from './reports/RecordTotals.vue'
+import { useScope } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import ConfirmDialog from '../parts/ConfirmDialog.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight, session } from '../session'
@@ -162,7 +162,7 @@ const columns = computed(() => [
           </button>
         </p>
         <template v-if="register.records">
-          <RecordSums v-for="sums in register.sums" :key="register.id + sums.by" :sums />
+          <RecordTotals v-for="sums in register.sums" :key="register.id + sums.by" :sums />
         </template>
         <DataTable v-if="register.records" v-slot="{ row: r }" :columns :rows="register.records" row-key="id">
           <td>
@@ -176,7 +176,7 @@ const columns = computed(() => [
           <td class="words">{{ r.text }}</td>
           <td v-if="showsStateColumn" class="words">
             <p v-if="r.expired" class="bad">{{ t('register.expired') }}</p>
-            <p v-if="r.missing" class="warn">{{ t('register.missing', { fields: listOf(r.missing) }) }}</p>
+            <p v-if="r.missing" class="warn">{{ t('register.missing', { fields: formatList(r.missing) }) }}</p>
             <p v-else-if="r.approved">{{ t('register.approved', { who: displayName(r.approver) }) }}</p>
             <p v-else-if="register.approval" class="inline">
               <span class="warn">{{ t('register.waiting') }}</span>
@@ -211,17 +211,17 @@ const columns = computed(() => [
             </span>
           </td>
         </DataTable>
-        <Empty v-else :title="t('register.none')" :help="register.cycle && t('register.none_help')" />
+        <EmptyState v-else :title="t('register.none')" :help="register.cycle && t('register.none_help')" />
       </section>
     </div>
     <ConfirmDialog
       v-if="entry && register"
       :title="localizedWording(register.what)"
-      :verb="t('register.add')"
+      :confirm-label="t('register.add')"
       :error="actionError"
       :ready="entryHasContent && !busy"
-      @yes="run(save)"
-      @no="entry = undefined"
+      @confirmed="run(save)"
+      @cancel="entry = undefined"
     >
       <RecordForm v-model="entry.fields" :columns="register.columns ?? []" />
       <label class="labelled">

@@ -3,18 +3,18 @@ import { Check, Eye } from '@lucide/vue'
 import { computed, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import Counts from './reports/Counts.vue'
+import CountsTable from './reports/CountsTable.vue'
 import { periodName } from './reports/periods'
-import Decide from './reports/Decide.vue'
-import Items from './reports/Items.vue'
-import Passage from './reports/Passage.vue'
+import ReportActionDialog from './reports/ReportActionDialog.vue'
+import CaseTable from './reports/CaseTable.vue'
+import SectionEditor from './reports/SectionEditor.vue'
 import Risk from './reports/Risk.vue'
-import Side from './reports/Side.vue'
-import { act, printed, type Report, type Request } from './reports/report'
+import ReportSidebar from './reports/ReportSidebar.vue'
+import { submitReportAction, printUrl, type Report, type ReportRequest } from './reports/report'
 import { client, unwrap } from '../api/client'
 import { useAction, useLoad } from '../load'
 import DataTable from '../parts/DataTable.vue'
-import Heading from '../parts/Heading.vue'
+import PageHeader from '../parts/PageHeader.vue'
 import SplitView from '../parts/SplitView.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { tree } from '../tree'
@@ -36,13 +36,13 @@ const {
 })
 const { data: allReports } = useLoad((o) => unwrap(client.GET('/api/v1/reports', o)), { watch: () => id })
 const { run, busy, error: actionError } = useAction()
-const passages = useTemplateRef<InstanceType<typeof Passage>[]>('passages')
-const actionToConfirm = ref<Request['action']>()
+const passages = useTemplateRef<InstanceType<typeof SectionEditor>[]>('passages')
+const actionToConfirm = ref<ReportRequest['action']>()
 const currentSection = ref('overview')
 
 const isOwnReport = computed(() => report.value?.site === tree.root?.site)
 const incompleteSectionCount = computed(() => report.value?.sections.filter((s) => s.gap).length)
-const actions = computed(() => (report.value?.may ?? []).filter((a) => a !== 'recount') as Request['action'][])
+const actions = computed(() => (report.value?.may ?? []).filter((a) => a !== 'recount') as ReportRequest['action'][])
 const relatedReports = computed(() =>
   allReports.value
     ?.filter((r) => r.id !== id && r.site === report.value?.site && r.period.kind === report.value.period.kind)
@@ -78,9 +78,9 @@ async function showUpdatedReport(next: Report) {
   report.value = next
   void refresh() // an older response may still be in flight
 }
-async function startAction(action: Request['action']) {
+async function startAction(action: ReportRequest['action']) {
   if (['recount', 'send', 'read'].includes(action))
-    return run(async () => showUpdatedReport(await act(report.value!, { action })))
+    return run(async () => showUpdatedReport(await submitReportAction(report.value!, { action })))
   const unsaved = await Promise.all(passages.value!.map((p) => p.finish()))
   if (!unsaved.includes(true)) actionToConfirm.value = action
 }
@@ -90,7 +90,7 @@ async function startAction(action: Request['action']) {
   <div class="report">
     <ErrorMessage :text="error || actionError" />
     <template v-if="report">
-      <Heading
+      <PageHeader
         :title="localizedWording(report.title)"
         :crumbs="[{ text: t('rail.reports'), to: '/reports' }, { text: report.issuer }]"
       >
@@ -101,7 +101,7 @@ async function startAction(action: Request['action']) {
         </template>
         {{ periodText }}
         <template #end>
-          <a class="button" :href="printed(report, 'pdf')" target="_blank">
+          <a class="button" :href="printUrl(report, 'pdf')" target="_blank">
             <Eye class="icon" aria-hidden="true" />
             {{ t('periodic.preview') }}
           </a>
@@ -119,7 +119,7 @@ async function startAction(action: Request['action']) {
             {{ t('periodic.gaps', { n: incompleteSectionCount }) }}
           </span>
         </template>
-      </Heading>
+      </PageHeader>
       <div :key="report.id" class="columns">
         <nav class="contents wide-only" :aria-label="t('periodic.contents')">
           <h2 class="region">{{ t('periodic.contents') }}</h2>
@@ -157,7 +157,7 @@ async function startAction(action: Request['action']) {
             class="part"
             @focusin="currentSection = s.id"
           >
-            <Passage
+            <SectionEditor
               ref="passages"
               :report
               :section="s"
@@ -165,19 +165,19 @@ async function startAction(action: Request['action']) {
               :heading="t('periodic.heading', { n: numeral(i), title: localizedWording(s.title) })"
               @saved="showUpdatedReport"
             />
-            <Counts
+            <CountsTable
               v-if="s.id === 'regions' || s.id === 'units'"
               :stats="report.figures"
               :of="s.id"
               :linked="isOwnReport"
             />
-            <Items
+            <CaseTable
               v-else-if="s.id === 'incidents'"
               :items="report.figures.incidents"
               :all="report.figures.total['incidents']"
               :linked="isOwnReport"
             />
-            <Items
+            <CaseTable
               v-else-if="s.id === 'fixes'"
               :items="report.figures.pending"
               :all="(report.figures.total['tickets'] ?? 0) - (report.figures.total['closed'] ?? 0)"
@@ -198,7 +198,7 @@ async function startAction(action: Request['action']) {
             </p>
           </section>
           <template #side>
-            <Side :report :own="isOwnReport">
+            <ReportSidebar :report :own="isOwnReport">
               <button
                 v-if="report.may.includes('recount')"
                 class="link"
@@ -207,11 +207,11 @@ async function startAction(action: Request['action']) {
               >
                 {{ t(busy ? 'periodic.counting' : 'periodic.action.recount') }}
               </button>
-            </Side>
+            </ReportSidebar>
           </template>
         </SplitView>
       </div>
-      <Decide
+      <ReportActionDialog
         v-if="actionToConfirm"
         :report
         :action="actionToConfirm"

@@ -2,14 +2,14 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import PickPeriod from './reports/PickPeriod.vue'
-import { useOneOf } from '../address'
+import PeriodPicker from './reports/PeriodPicker.vue'
+import { useEnumParam } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { serverTime } from '../clock'
 import { useAction, useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
@@ -21,7 +21,7 @@ import { localizedWording } from '../words/wording'
 const { t } = useI18n()
 const router = useRouter()
 const issuerFilters = ['here', 'below'] as const
-const issuerFilter = useOneOf('whose', issuerFilters)
+const issuerFilter = useEnumParam('whose', issuerFilters)
 const { data: list, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/reports', { ...o, params: { query: { below: issuerFilter.value === 'below' } } })),
   {
@@ -43,14 +43,14 @@ const columns = computed(() =>
   <div>
     <Tabs>
       <template v-if="hasRight('alerts')">
-        <PickPeriod v-model="period" reports />
+        <PeriodPicker v-model="period" reports />
         <button class="button main" :disabled="busy" @click="createReport">
           {{ t(busy ? 'periodic.counting' : 'periodic.begin') }}
         </button>
       </template>
     </Tabs>
     <p v-if="tree.root?.children?.length" class="whose">
-      <Choice
+      <SegmentedControl
         v-model="issuerFilter"
         :label="t('periodic.issuer')"
         :options="issuerFilters.map((value) => ({ value, label: t(`periodic.whose.${value}`) }))"
@@ -70,7 +70,7 @@ const columns = computed(() =>
         {{ r.state === 'issued' && r.receivers ? t('periodic.read_by', { n: r.receipts ?? 0, all: r.receivers }) : '' }}
       </td>
     </DataTable>
-    <Empty
+    <EmptyState
       v-else-if="list"
       :title="t('periodic.none')"
       :help="t(hasRight('alerts') && issuerFilter === 'here' ? 'periodic.none_help' : 'periodic.none_sent')"

@@ -1,15 +1,15 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
-import { heading, joinParts, terms } from '../cases'
+import { formatTermHeading, joinParts, formatTerms } from '../cases'
 import { now } from '../clock'
 import { useSelectedRow } from '../list'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
@@ -69,7 +69,7 @@ const columns = computed(() => [
       />
     </div>
     <ErrorMessage :text="error" />
-    <Empty
+    <EmptyState
       v-if="data && !orders.length"
       :title="t(q ? 'linkage.no_match' : 'linkage.none')"
       :help="q ? '' : t('linkage.none_help')"
@@ -98,7 +98,7 @@ const columns = computed(() => [
       v-if="ordering"
       :devices
       :trial="ordering.trial"
-      @given="id = $event"
+      @submitted="id = $event"
       @done="reload"
       @close="ordering = undefined"
     />
@@ -136,13 +136,15 @@ const columns = computed(() => [
           </template>
           <p v-if="!data.rules.length" class="note">{{ t('linkage.no_rules') }}</p>
           <div v-for="r in data.rules" :key="r.id" class="rule">
-            <p>{{ heading(r.when) }} → {{ t(`linkage.act.${r.act}`) }} {{ formatDuration(r.for_ns / 1e6) }}</p>
+            <p>
+              {{ formatTermHeading(r.when) }} → {{ t(`linkage.act.${r.act}`) }} {{ formatDuration(r.for_ns / 1e6) }}
+            </p>
             <p class="note">
               {{
                 joinParts(
                   r.id,
                   ...(r.devices ?? []),
-                  r.approve ? t('linkage.approver', { who: terms(r.approve) }) : t('linkage.at_once'),
+                  r.approve ? t('linkage.approver', { who: formatTerms(r.approve) }) : t('linkage.at_once'),
                   r.dry && t('linkage.dry'),
                   r.clause,
                 )

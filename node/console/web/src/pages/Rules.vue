@@ -3,18 +3,18 @@ import { Plus } from '@lucide/vue'
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { serverTime } from '../clock'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
-import Empty from '../parts/Empty.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SeverityIcon from '../parts/SeverityIcon.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { nameOf } from '../tree'
-import { formatCount, formatNames, titleOf } from '../words/format'
+import { formatCount, formatNames, alertTitle } from '../words/format'
 import RuleEditor from './policies/RuleEditor.vue'
 
 /** The rules of all rule sets, with an editor for one of them. */
@@ -23,7 +23,7 @@ const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const q = useParam('q')
-const state = useOneOf('state', ['', 'on', 'off'])
+const state = useEnumParam('state', ['', 'on', 'off'])
 const typed = ref(q.value)
 let debounceTimer = 0
 watch(q, (now) => (typed.value = now))
@@ -123,7 +123,7 @@ useKeys([
           :aria-label="t('rules.find')"
           :placeholder="t('rules.find')"
         />
-        <p><Choice v-model="state" :options="filters" :label="t('policies.state')" /></p>
+        <p><SegmentedControl v-model="state" :options="filters" :label="t('policies.state')" /></p>
         <ErrorMessage :text="error || ruleRequest.error.value" />
       </header>
       <p class="spread note columns">
@@ -137,7 +137,7 @@ useKeys([
         <li v-for="(r, i) in list?.rules" :key="i">
           <RouterLink class="plain" :class="{ chosen: r.sid === Number(sid) }" :to="addressOf(r.sid)">
             <SeverityIcon :severity="r.level" />
-            <span class="clip name">{{ titleOf(r) || r.text }}</span>
+            <span class="clip name">{{ alertTitle(r) || r.text }}</span>
             <span>{{ r.off ? t('rules.off') : formatHits(r.sid) }}</span>
             <span class="note clip">{{ r.sid }}:{{ r.rev }} · {{ r.builtin ? t('overrides.builtin') : r.name }}</span>
           </RouterLink>
@@ -160,7 +160,7 @@ useKeys([
       @issued="showIssuedRule"
     />
     <div v-else-if="!ruleRequest.busy.value">
-      <Empty :title="t(sid ? 'rules.unknown' : 'rules.pick', { sid })" :help="t('rules.pick_help')" />
+      <EmptyState :title="t(sid ? 'rules.unknown' : 'rules.pick', { sid })" :help="t('rules.pick_help')" />
     </div>
   </div>
 </template>

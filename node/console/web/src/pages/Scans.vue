@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { now } from '../clock'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Meter from '../parts/Meter.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
@@ -16,9 +16,9 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { formatCount, formatNames } from '../words/format'
 import { formatMinute } from '../words/time'
-import { items } from './assets/assets'
-import Edit, { type Field } from './dispatch/Edit.vue'
-import { dayOf, listOf, optionsOf } from './dispatch/dispatch'
+import { splitItems } from './assets/assets'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
+import { dayOf, formatList, optionsOf } from './dispatch/dispatch'
 
 /** This site's scans, and the authorisations that every scan requires. */
 type Scan = Schemas['InventoryScan']
@@ -40,7 +40,7 @@ const scanFields: Field[] = [
   { name: 'nmap', type: 'checkbox' },
 ]
 const startScan = (s: Scan) =>
-  unwrap(client.POST('/api/v1/scans', { body: { ...s, targets: items(s.targets), every: Number(s.every) || 0 } }))
+  unwrap(client.POST('/api/v1/scans', { body: { ...s, targets: splitItems(s.targets), every: Number(s.every) || 0 } }))
 const deleteScan = () =>
   unwrap(client.DELETE('/api/v1/scans/{id}', { params: { path: { id: editedScan.value!.id! } } }))
 
@@ -58,7 +58,12 @@ const permitFields = (): Field[] => [
 const savePermit = (p: Permit) =>
   unwrap(
     client.POST('/api/v1/authorisations', {
-      body: { ...p, targets: items(p.targets), exclude: items(p.exclude), until: `${p.until}T23:59:59+08:00` },
+      body: {
+        ...p,
+        targets: splitItems(p.targets),
+        exclude: splitItems(p.exclude),
+        until: `${p.until}T23:59:59+08:00`,
+      },
     }),
   )
 const withdrawPermit = () =>
@@ -77,7 +82,7 @@ const columns = computed(() => [
       <AddButton v-if="hasRight('triage')" @click="editedScan = {}">{{ t('scans.add') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
-    <Empty v-if="scans?.length === 0" :title="t('scans.none')" :help="t('scans.help')" />
+    <EmptyState v-if="scans?.length === 0" :title="t('scans.none')" :help="t('scans.help')" />
     <DataTable
       v-else
       v-slot="{ row: { scan: s, round: r, next } }"
@@ -90,13 +95,13 @@ const columns = computed(() => [
       <td>
         <button v-if="hasRight('triage')" class="link" @click="editedScan = s">{{ formatNames(s.targets) }}</button>
         <template v-else>{{ formatNames(s.targets) }}</template>
-        <p class="note">{{ listOf([s.ports?.replace('common', t('scans.common')), s.nmap && 'nmap']) }}</p>
+        <p class="note">{{ formatList([s.ports?.replace('common', t('scans.common')), s.nmap && 'nmap']) }}</p>
       </td>
       <td>
         <span :class="{ bad: r.state === 'failed' }">
           {{ t(`scans.state.${r.state}`) }} {{ r.ended && formatMinute(r.ended) }}
         </span>
-        <Meter v-if="r.state === 'running'" :part="r.passed / r.total" tone="accent" />
+        <Meter v-if="r.state === 'running'" :fraction="r.passed / r.total" tone="accent" />
         <p class="note">
           {{
             r.why || t('scans.passed', { n: formatCount(r.passed), total: formatCount(r.total), excluded: r.excluded })
@@ -114,12 +119,12 @@ const columns = computed(() => [
         <p class="note">{{ s.every ? t('scans.each', { n: s.every }) : t('scans.once') }}</p>
       </td>
     </DataTable>
-    <Edit
+    <EditDialog
       v-if="editedScan"
       :title="t('scans.title')"
       :help="t('scans.help')"
-      :verb="t('scans.start')"
-      words="scans"
+      :confirm-label="t('scans.start')"
+      label-group="scans"
       :value="editedScan"
       :fields="scanFields"
       :save="startScan"
@@ -127,10 +132,10 @@ const columns = computed(() => [
       @done="reload"
       @close="editedScan = undefined"
     />
-    <Edit
+    <EditDialog
       v-if="editedPermit"
       :title="t('permits.add')"
-      words="permits"
+      label-group="permits"
       :value="editedPermit"
       :fields="permitFields"
       :save="savePermit"
@@ -159,12 +164,12 @@ const columns = computed(() => [
             {{ t('permits.change') }}
           </button>
         </p>
-        <p>{{ listOf(p.targets) }}</p>
+        <p>{{ formatList(p.targets) }}</p>
         <dl>
           <dt>{{ t('permits.exclude') }}</dt>
-          <dd>{{ listOf(p.exclude) || '—' }}</dd>
+          <dd>{{ formatList(p.exclude) || '—' }}</dd>
           <dt>{{ t('permits.purposes') }}</dt>
-          <dd>{{ listOf(p.purposes.map((purpose) => t(`permits.purpose.${purpose}`))) }}</dd>
+          <dd>{{ formatList(p.purposes.map((purpose) => t(`permits.purpose.${purpose}`))) }}</dd>
           <dt>{{ t('permits.hours') }}</dt>
           <dd>{{ p.hours ?? t('permits.always') }} · {{ t('permits.pace', { n: p.rate }) }}</dd>
           <dt>{{ t('permits.granted_by') }}</dt>

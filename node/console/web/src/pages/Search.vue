@@ -3,18 +3,18 @@ import { Download, Share2 } from '@lucide/vue'
 import { computed, ref, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter, type LocationQueryRaw } from 'vue-router'
-import Answered from './search/Answered.vue'
-import Box from './search/Box.vue'
-import Export from './search/Export.vue'
-import Found from './search/Found.vue'
-import { narrowed } from './search/language'
-import { deadline, stores, useSearch } from './search/search'
-import Range from './search/Range.vue'
-import Saved from './search/Saved.vue'
+import SiteResponses from './search/SiteResponses.vue'
+import QueryInput from './search/QueryInput.vue'
+import ExportDialog from './search/ExportDialog.vue'
+import ResultTable from './search/ResultTable.vue'
+import { addConditions } from './search/query-syntax'
+import { timeoutSeconds, stores, useSearch } from './search/search'
+import TimeRangeMenu from './search/TimeRangeMenu.vue'
+import SavedSearches from './search/SavedSearches.vue'
 import { useAction } from '../load'
 import BarChart from '../parts/BarChart.vue'
-import Choice from '../parts/Choice.vue'
-import Empty from '../parts/Empty.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Facet from '../parts/Facet.vue'
 import SourceError from '../parts/SourceError.vue'
 import Progress from '../parts/Progress.vue'
@@ -70,7 +70,7 @@ const valuesOf = (field: string) =>
 /** The link holds absolute times, because "the last hour" would be a different hour tomorrow. */
 async function share() {
   const { href } = router.resolve({
-    query: { ...route.query, span: undefined, from: search.asked?.since, to: search.asked?.until },
+    query: { ...route.query, span: undefined, from: search.lastRequest?.since, to: search.lastRequest?.until },
   })
   await navigator.clipboard.writeText(location.origin + href)
   toast(t('search.copied'))
@@ -82,13 +82,15 @@ async function share() {
     <div class="sheet">
       <h1 class="visually-hidden">{{ t('rail.search') }}</h1>
       <div class="question">
-        <Choice
+        <SegmentedControl
           v-model="search.store"
           :options="stores.map((value) => ({ value, label: t(`search.in.${value}`) }))"
           :label="t('search.where')"
         />
-        <Box v-model="typedQuery" form="question" :invalid="!!syntaxError"><Saved :q="search" /></Box>
-        <Range v-model:span="search.span" v-model:from="search.from" v-model:to="search.to" class="tall" />
+        <QueryInput v-model="typedQuery" form="question" :invalid="!!syntaxError">
+          <SavedSearches :search="search" />
+        </QueryInput>
+        <TimeRangeMenu v-model:span="search.span" v-model:from="search.from" v-model:to="search.to" class="tall" />
         <form id="question" @submit.prevent="submit">
           <button class="button main tall">
             {{ t('search.ask') }}
@@ -107,13 +109,13 @@ async function share() {
         <Progress
           v-if="search.busy && !search.result"
           :title="t('search.asking')"
-          :note="t('search.deadline', { n: deadline })"
+          :note="t('search.deadline', { n: timeoutSeconds })"
           @cancel="search.cancel"
         />
         <div v-if="search.result && !syntaxError" class="summary">
           <p class="inline" role="status">
             <b class="total">
-              {{ t('search.total', { n: formatCount(search.piped ? search.rows.length : search.result.matched) }) }}
+              {{ t('search.total', { n: formatCount(search.hasPipes ? search.rows.length : search.result.matched) }) }}
             </b>
             <span class="second">
               {{
@@ -126,7 +128,7 @@ async function share() {
             <span v-if="search.missing.length" class="bad">
               {{ t('search.missing', { sites: formatNames(search.missing.map((s) => nameOf(s.site))) }) }}
             </span>
-            <span v-if="search.piped" class="warn">{{ t('search.piped') }}</span>
+            <span v-if="search.hasPipes" class="warn">{{ t('search.piped') }}</span>
           </p>
           <button class="link inline" @click="sharing.run(share)">
             <Share2 class="icon" />
@@ -147,7 +149,7 @@ async function share() {
           <template v-if="w.suggestion">{{ t('search.warning.instead', { text: w.suggestion }) }}</template>
         </p>
         <BarChart
-          v-if="search.rows.length && !search.piped"
+          v-if="search.rows.length && !search.hasPipes"
           :title="t('search.histogram')"
           :note="search.histogram && t('search.step', { time: formatAge(0, search.histogram.step) })"
           :series="[{ name: t(`search.in.${search.store}`), tone: 'low' }]"
@@ -159,20 +161,20 @@ async function share() {
         />
       </div>
       <div v-if="search.rows.length" class="answer" tabindex="0" role="group" :aria-label="t('search.rows')">
-        <Found :q="search" @narrow="pushQuery({ q: narrowed(search.text, [$event]) })" />
-        <p v-if="!search.piped && search.rows.length < (search.result?.matched ?? 0)" class="inline end">
+        <ResultTable :search="search" @narrow="pushQuery({ q: addConditions(search.text, [$event]) })" />
+        <p v-if="!search.hasPipes && search.rows.length < (search.result?.matched ?? 0)" class="inline end">
           <span class="note">{{ t('search.newest', { n: formatCount(search.rows.length) }) }}</span>
-          <button v-if="search.next" class="button small" @click="search.more">{{ t('search.older') }}</button>
+          <button v-if="search.next" class="button small" @click="search.loadMore">{{ t('search.older') }}</button>
         </p>
       </div>
-      <Empty v-else-if="search.result && !syntaxError" :title="t('search.none')" :help="t('search.none_help')">
+      <EmptyState v-else-if="search.result && !syntaxError" :title="t('search.none')" :help="t('search.none_help')">
         <button v-if="search.expr !== '*'" class="link" @click="pushQuery({ q: undefined, only: undefined })">
           {{ t('search.clear') }}
         </button>
-      </Empty>
+      </EmptyState>
     </div>
     <div class="side">
-      <Answered v-if="search.result" v-model:follow="search.follow" :answers="search.result.sites" />
+      <SiteResponses v-if="search.result" v-model:follow="search.follow" :answers="search.result.sites" />
       <SideSection :title="t('search.facets')">
         <template #note>
           <RouterLink to="/help?topic=search">{{ t('search.language') }}</RouterLink>
@@ -181,13 +183,13 @@ async function share() {
           v-for="f in search.fields"
           :key="f"
           :title="fieldLabel(f)"
-          :values="search.piped || search.rawError ? [] : valuesOf(f)"
+          :values="search.hasPipes || search.rawError ? [] : valuesOf(f)"
           :model-value="search.chosen(f)"
           @update:model-value="search.choose(f, $event)"
         />
       </SideSection>
     </div>
-    <Export v-if="exporting" :q="search" @close="exporting = false" />
+    <ExportDialog v-if="exporting" :search="search" @close="exporting = false" />
   </div>
 </template>
 

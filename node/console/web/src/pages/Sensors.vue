@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SiteStatusBars from '../parts/SiteStatusBars.vue'
 import SplitView from '../parts/SplitView.vue'
 import ContentSection from '../parts/ContentSection.vue'
@@ -18,7 +18,7 @@ import { translateValue } from '../words/node'
 import { formatTime, formatCount } from '../words/format'
 import BlindSpots from './sensors/BlindSpots.vue'
 import CaptureUpload from './sensors/CaptureUpload.vue'
-import CollectSettings from './sensors/CollectSettings.vue'
+import CollectionSettings from './sensors/CollectionSettings.vue'
 import Coverage from './sensors/Coverage.vue'
 import { feedName } from './sensors/feed'
 import FeedPanel from './sensors/FeedPanel.vue'
@@ -35,7 +35,7 @@ const views = [
   'stores',
   ...(hasRight('system') ? (['settings', 'test'] as const) : []),
 ] as const
-const view = useOneOf('view', views)
+const view = useEnumParam('view', views)
 const cell = useParam('cell')
 const id = useParam('feed')
 const { data, error } = useLoad(
@@ -108,7 +108,7 @@ const columns = computed(() => [
       <span v-if="data" class="second">{{ t('sensors.summary', { n: feeds.length + data.more }) }}</span>
       <b v-if="countDead(feeds)" class="bad">{{ t('sensors.dead', { n: countDead(feeds) }) }}</b>
       <b v-if="countLosing(feeds)" class="warn">{{ t('sensors.losing', { n: countLosing(feeds) }) }}</b>
-      <Choice
+      <SegmentedControl
         v-model="view"
         :label="t('sensors.title')"
         :options="views.map((value) => ({ value, label: t(`sensors.view.${value}`) }))"
@@ -116,20 +116,20 @@ const columns = computed(() => [
     </header>
     <ErrorMessage :text="error" />
     <ContentSection v-if="faults.length" :title="t('blind.title')"><BlindSpots :spots="faults" /></ContentSection>
-    <Empty
+    <EmptyState
       v-if="empty && !viewNeedsNoSource"
       :title="t('sensors.none')"
       :help="t(hasRight('system') ? 'sensors.none_add' : 'sensors.none_help')"
     >
       <RouterLink v-if="hasRight('system')" to="/setup">{{ t('setup.title') }}</RouterLink>
-    </Empty>
+    </EmptyState>
     <template v-if="view === 'test'">
       <SelfTest />
       <CaptureUpload />
     </template>
     <Coverage v-else-if="view === 'coverage'" />
     <Stores v-else-if="view === 'stores'" />
-    <CollectSettings v-else-if="hasRight('system') && (view === 'settings' || empty)" />
+    <CollectionSettings v-else-if="hasRight('system') && (view === 'settings' || empty)" />
     <template v-else-if="data && feeds.length">
       <table v-if="view === 'zones'" class="matrix">
         <thead>

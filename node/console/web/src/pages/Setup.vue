@@ -6,20 +6,20 @@ import { useAction, useLoad } from '../load'
 import SplitView from '../parts/SplitView.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
-import { loadSetup, progress, setup } from '../setup'
+import { loadSetup, setupProgress, setup } from '../setup'
 import CaptureUpload from './sensors/CaptureUpload.vue'
-import CollectedList from './sensors/CollectedList.vue'
+import CollectorList from './sensors/CollectorList.vue'
 import HomeNetworks from './sensors/HomeNetworks.vue'
-import KeepEvidence from './sensors/KeepEvidence.vue'
+import EvidenceRetention from './sensors/EvidenceRetention.vue'
 import SelfTest from './sensors/SelfTest.vue'
-import { useSettings } from './sensors/settings'
+import { useCollectionSettings } from './sensors/settings'
 import Accounts from './setup/Accounts.vue'
 import Notification from './setup/Notification.vue'
 
 /** The setup checklist of a node. Each step is done on this page, in any order. */
 const { t } = useI18n()
 const { error, reload: reloadSteps } = useLoad(loadSetup, { every: 5000 })
-const { data: settings, error: loadError, reload: reloadSettings } = useSettings()
+const { data: settings, error: loadError, reload: reloadSettings } = useCollectionSettings()
 const { run, error: actionError } = useAction()
 const reload = () => Promise.all([reloadSteps(), reloadSettings()])
 const optional = ['interface', 'inputs', 'notification']
@@ -32,7 +32,7 @@ const skip = (step: string, skipped: boolean) =>
     <header>
       <h1 class="page-title">{{ t('setup.title') }}</h1>
       <span v-if="setup" class="second" role="status">
-        {{ setup.complete ? t('setup.complete') : t('setup.progress', progress()) }}
+        {{ setup.complete ? t('setup.complete') : t('setup.progress', setupProgress()) }}
       </span>
       <RouterLink v-if="hasRight('alerts')" class="button" :class="{ main: setup?.complete }" to="/alerts">
         {{ t('setup.alerts') }}
@@ -63,9 +63,9 @@ const skip = (step: string, skipped: boolean) =>
         <div class="work">
           <Accounts v-if="id === 'account'" @changed="reload" />
           <HomeNetworks v-else-if="id === 'home_networks'" :home="settings.home_networks" @changed="reload" />
-          <CollectedList v-else-if="id === 'interface'" kind="sources" :settings @changed="reload" />
-          <CollectedList v-else-if="id === 'inputs'" kind="inputs" :settings @changed="reload" />
-          <KeepEvidence v-else-if="id === 'evidence'" :evidence="settings.evidence" @changed="reload" />
+          <CollectorList v-else-if="id === 'interface'" kind="sources" :settings @changed="reload" />
+          <CollectorList v-else-if="id === 'inputs'" kind="inputs" :settings @changed="reload" />
+          <EvidenceRetention v-else-if="id === 'evidence'" :evidence="settings.evidence" @changed="reload" />
           <Notification v-else @changed="reload" />
         </div>
       </li>

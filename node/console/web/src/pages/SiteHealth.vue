@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useScope } from '../address'
-import Choice from '../parts/Choice.vue'
+import { useEnumParam, useScope } from '../url-state'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Tabs from '../parts/Tabs.vue'
 import { allSites, placeOf, type TreeSite } from '../tree'
 import { translateServerText } from '../words/node'
@@ -16,7 +16,7 @@ const { t } = useI18n()
 const { site, covers } = useScope()
 const statesWorstFirst = ['stuck', 'blind', 'degraded', 'unknown', 'ok']
 const kinds = ['all', 'stuck', 'blind', 'degraded', 'no_blocking', 'unknown'] as const
-const only = useOneOf('only', kinds)
+const only = useEnumParam('only', kinds)
 
 function matchesFilter({ health: h }: TreeSite, kind: (typeof kinds)[number]): boolean {
   if (kind === 'no_blocking')
@@ -51,8 +51,8 @@ const tone = (level: string) => ({
 
 <template>
   <div>
-    <Tabs always><Choice v-model="only" :options :label="t('site_health.title')" /></Tabs>
-    <Empty v-if="!rows.length" :title="t('search.none')" />
+    <Tabs always><SegmentedControl v-model="only" :options :label="t('site_health.title')" /></Tabs>
+    <EmptyState v-if="!rows.length" :title="t('search.none')" />
     <DataTable v-else v-slot="{ row: s }" class="list" :columns :rows row-key="site">
       <td>
         <RouterLink :to="`/sites/${s.site}`">{{ placeOf(s.site) }}</RouterLink>

@@ -6,22 +6,28 @@ import { useRoute } from 'vue-router'
 import Reconciliation from './sites/Reconciliation.vue'
 import { cablesOf } from './sites/cables'
 import Cables from './sites/Cables.vue'
-import Decide from './sites/Decide.vue'
-import { approve, reject, resume, revoke, type Decision } from './sites/decisions'
-import Facts from './sites/Facts.vue'
-import Invite from './sites/Invite.vue'
-import List from './sites/List.vue'
-import Steer from './sites/Steer.vue'
-import { useParam, useScope } from '../address'
+import SiteDecisionDialog from './sites/SiteDecisionDialog.vue'
+import {
+  approveSiteDecision,
+  rejectSiteDecision,
+  resumeStreamDecision,
+  revokeSiteDecision,
+  type SiteDecision,
+} from './sites/decisions'
+import SiteDetails from './sites/SiteDetails.vue'
+import EnrolSiteDialog from './sites/EnrolSiteDialog.vue'
+import SiteTree from './sites/SiteTree.vue'
+import ChangeParentDialog from './sites/ChangeParentDialog.vue'
+import { useParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { placesBelow, useAlertStats, zonesOf } from '../alert-stats'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import TableToggle from '../parts/TableToggle.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import HourlyAlerts from '../parts/HourlyAlerts.vue'
 import TierDiagram from '../parts/TierDiagram.vue'
-import Menu from '../parts/Menu.vue'
+import DropdownMenu from '../parts/DropdownMenu.vue'
 import PlaceTable from '../parts/PlaceTable.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
@@ -34,7 +40,7 @@ const route = useRoute()
 const scope = useScope()
 const showsTable = useParam('table')
 const inviting = useParam('invite')
-const decision = shallowRef<Decision>()
+const decision = shallowRef<SiteDecision>()
 const reparentAction = shallowRef<'move' | 'backup'>()
 
 const code = computed(() => String(route.params.code || (scope.site.value ?? tree.root)?.site))
@@ -57,7 +63,7 @@ const places = computed(() =>
 )
 const joinRequests = computed(() => (registrations.value ?? []).filter((s) => s.state === 'pending'))
 const resumeDecisions = computed(() =>
-  tree.streams.filter((l) => l.halted && codes.value.includes(l.origin)).map(resume),
+  tree.streams.filter((l) => l.halted && codes.value.includes(l.origin)).map(resumeStreamDecision),
 )
 const revocable = computed(
   () => hasRight('sites') && registrations.value?.some((s) => s.site === code.value && s.state === 'approved'),
@@ -108,15 +114,17 @@ const linkStatusText = computed(() => {
         <AddButton v-if="hasRight('sites')" @click="inviting = '1'">{{ t('sites.invite.verb') }}</AddButton>
       </div>
       <RouterLink class="health" to="/sites/health">{{ t('site_health.title') }} →</RouterLink>
-      <List :root="tree.root" :chosen="code" />
+      <SiteTree :root="tree.root" :chosen="code" />
     </div>
     <div class="one">
       <p v-for="s in joinRequests" :key="s.site" class="waits">
         <b>{{ t('needs.joins', { site: s.name || s.site }) }}</b>
         <span class="second">{{ s.site }} · {{ formatTime(s.requested) }}</span>
         <template v-if="hasRight('sites')">
-          <button class="button small" @click="decision = reject(s)">{{ t('sites.reject.verb') }}…</button>
-          <button class="button small main" @click="decision = approve(s)">{{ t('sites.approve.verb') }}…</button>
+          <button class="button small" @click="decision = rejectSiteDecision(s)">{{ t('sites.reject.verb') }}…</button>
+          <button class="button small main" @click="decision = approveSiteDecision(s)">
+            {{ t('sites.approve.verb') }}…
+          </button>
         </template>
       </p>
       <p v-for="(d, i) in resumeDecisions" :key="i" class="waits">
@@ -141,14 +149,14 @@ const linkStatusText = computed(() => {
               <Radar class="icon" />
               {{ t('sites.situation') }}
             </RouterLink>
-            <Menu v-if="revocable || movable" class="button small" :label="t('sites.more')">
+            <DropdownMenu v-if="revocable || movable" class="button small" :label="t('sites.more')">
               <template #button><Ellipsis class="icon" /></template>
               <button v-if="movable" @click="reparentAction = 'move'">{{ t('sites.move.verb') }}…</button>
               <button v-if="movable" @click="reparentAction = 'backup'">{{ t('sites.backup.verb') }}…</button>
-              <button v-if="revocable" class="bad" @click="decision = revoke(site)">
+              <button v-if="revocable" class="bad" @click="decision = revokeSiteDecision(site)">
                 {{ t('sites.revoke.verb') }}…
               </button>
-            </Menu>
+            </DropdownMenu>
           </div>
           <p :class="site.link === 'offline' ? 'bad' : 'second'">{{ linkStatusText }}</p>
           <ErrorMessage :text="error" />
@@ -158,15 +166,20 @@ const linkStatusText = computed(() => {
         <Cables v-if="cables.length" class="cables" :cables />
         <Reconciliation :site="site" />
       </template>
-      <Empty v-else :title="t('sites.unknown', { code })" />
+      <EmptyState v-else :title="t('sites.unknown', { code })" />
     </div>
     <div v-if="site" class="facts">
       <HourlyAlerts v-if="stats" class="hours" :stats="stats" :scope="code" :height="140" axis />
-      <Facts :site="site" :register="registrations ?? []" @decide="decision = $event" />
+      <SiteDetails :site="site" :register="registrations ?? []" @decide="decision = $event" />
     </div>
-    <Invite v-if="inviting && hasRight('sites')" @close="inviting = ''" />
-    <Steer v-else-if="reparentAction && site" :site="site" :verb="reparentAction" @close="reparentAction = undefined" />
-    <Decide v-else-if="decision" :decision="decision" @close="decision = undefined" />
+    <EnrolSiteDialog v-if="inviting && hasRight('sites')" @close="inviting = ''" />
+    <ChangeParentDialog
+      v-else-if="reparentAction && site"
+      :site="site"
+      :verb="reparentAction"
+      @close="reparentAction = undefined"
+    />
+    <SiteDecisionDialog v-else-if="decision" :decision="decision" @close="decision = undefined" />
   </div>
 </template>
 

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Counts from './reports/Counts.vue'
-import Gaps from './reports/Gaps.vue'
+import CountsTable from './reports/CountsTable.vue'
+import DataGaps from './reports/DataGaps.vue'
 import Indicators from './reports/Indicators.vue'
-import PickPeriod from './reports/PickPeriod.vue'
-import { daily } from './reports/report'
+import PeriodPicker from './reports/PeriodPicker.vue'
+import { buildDailyChart } from './reports/report'
 import Trend from './reports/Trend.vue'
-import { useParam, useScope } from '../address'
+import { useParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { serverTime } from '../clock'
 import { useLoad } from '../load'
@@ -34,24 +34,24 @@ const meanTimeKinds = ['detect', 'respond', 'close'] as const
 
 <template>
   <div>
-    <Tabs><PickPeriod v-model="period" /></Tabs>
+    <Tabs><PeriodPicker v-model="period" /></Tabs>
     <div class="sheet">
       <ErrorMessage v-if="error" :text="error" />
       <p v-else-if="busy" class="second" role="status">{{ t('periodic.counting') }}</p>
       <template v-else-if="stats">
-        <Gaps :stats />
+        <DataGaps :stats />
         <dl>
           <div v-for="m in meanTimeKinds" :key="m">
             <dt class="note">{{ t(`periodic.mean.${m}`, { n: formatCount(stats[m].cases) }) }}</dt>
             <dd class="title">{{ stats[m].cases ? formatDuration(stats[m].minutes * 60_000) : '–' }}</dd>
           </div>
         </dl>
-        <BarChart axis :height="96" :title="t('periodic.daily')" v-bind="daily(stats)" />
+        <BarChart axis :height="96" :title="t('periodic.daily')" v-bind="buildDailyChart(stats)" />
         <Trend :period :scope />
         <Indicators v-if="stats.period.kind === 'year' && coversWholeTree" :period />
-        <Counts :stats of="regions" :limit="25" linked live />
+        <CountsTable :stats of="regions" :limit="25" linked live />
         <p class="note">{{ t('periodic.findings_note') }}</p>
-        <Counts :stats of="units" :limit="25" linked />
+        <CountsTable :stats of="units" :limit="25" linked />
       </template>
     </div>
   </div>

@@ -165,7 +165,7 @@ const queueColumns = computed(() => [
             <td v-for="(share, i) in usagePercentagesOf(n.vitals)" :key="i">
               <span class="inline">
                 <span class="share">{{ share.toFixed(0) }}%</span>
-                <Meter :part="share / 100" :tone="share < 90 ? 'low' : 'medium'" />
+                <Meter :fraction="share / 100" :tone="share < 90 ? 'low' : 'medium'" />
                 <span v-if="i === 2" class="note">
                   {{ formatBytes(n.vitals.disk_used_bytes) }} / {{ formatBytes(diskSizeOf(n.vitals)) }}
                 </span>
@@ -230,11 +230,11 @@ const queueColumns = computed(() => [
     <ConfirmDialog
       v-if="backupDirectory !== undefined"
       :title="t('system.backup_ask')"
-      :verb="t('system.backup')"
+      :confirm-label="t('system.backup')"
       :ready="!busy"
       :error="actionError"
-      @yes="run(createBackup)"
-      @no="backupDirectory = undefined"
+      @confirmed="run(createBackup)"
+      @cancel="backupDirectory = undefined"
     >
       <label class="labelled">
         {{ t('system.directory') }}

@@ -6,13 +6,13 @@ import { client, unwrap, type Schemas } from '../api/client'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { formatTime, formatCount } from '../words/format'
-import Edit, { type Field } from './dispatch/Edit.vue'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 import { optionsOf, useContacts } from './dispatch/dispatch'
 
 /** This site's cloud tenants, and the result of the last read of each. */
@@ -58,7 +58,7 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
       <AddButton v-if="hasRight('system')" @click="edit({})">{{ t('tenants.add') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
-    <Empty v-if="data?.length === 0" :title="t('tenants.none')" :help="t('tenants.help')" />
+    <EmptyState v-if="data?.length === 0" :title="t('tenants.none')" :help="t('tenants.help')" />
     <DataTable
       v-else
       v-slot="{ row: { tenant, reading } }"
@@ -89,10 +89,10 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
         </p>
       </td>
     </DataTable>
-    <Edit
+    <EditDialog
       v-if="editing"
       :title="editing.name ?? t('tenants.add')"
-      words="tenants"
+      label-group="tenants"
       :value="editing"
       :fields
       :save
@@ -116,7 +116,7 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
       <p>
         <button type="button" class="link" @click="vpcs.push({ id: '' })">{{ t('tenants.add_vpc') }}</button>
       </p>
-    </Edit>
+    </EditDialog>
   </SplitView>
 </template>
 

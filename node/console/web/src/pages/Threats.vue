@@ -1,26 +1,26 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { useOneOf } from '../address'
+import { useEnumParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
-import { sum, tones } from '../alert-stats'
+import { sum, levelTones } from '../alert-stats'
 import { useLoad } from '../load'
 import BarChart from '../parts/BarChart.vue'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import SeverityIcon from '../parts/SeverityIcon.vue'
 import PageSummary from '../parts/PageSummary.vue'
 import OfflineNotice from '../parts/OfflineNotice.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { formatAge, toBeijingTime, formatCount, titleOf } from '../words/format'
+import { formatAge, toBeijingTime, formatCount, alertTitle } from '../words/format'
 import { formatMinute } from '../words/time'
-import { useFilter } from './alerts/filter'
-import BySystem from './situation/BySystem.vue'
+import { useAlertFilter } from './alerts/filter'
+import AlertsBySystem from './situation/AlertsBySystem.vue'
 
 /** The five kinds of monitoring and the four kinds of threats. Each count links to the list of alerts with the matching filter. */
 const { t } = useI18n()
-const { filter, range } = useFilter()
+const { filter, range } = useAlertFilter()
 const spans = ['1h', '24h', '7d'] as const
-const span = useOneOf('span', ['24h', '1h', '7d'])
+const span = useEnumParam('span', ['24h', '1h', '7d'])
 const monitoringKinds = ['event', 'weakness', 'entity', 'intel', 'endpoint'] as const
 const threatKinds = ['malware', 'attack', 'data', 'violation'] as const
 const { data, error } = useLoad(
@@ -37,7 +37,7 @@ const { data, error } = useLoad(
 const alertsLink = (query: object) => ({ path: '/alerts', query: { span: span.value, ...query } })
 const levels = [3, 2, 1, 0]
 const chart = (threat: string, bars: Schemas['TriageBar'][]) => ({
-  series: levels.map((i) => ({ name: t(`severity.${i + 1}`), tone: tones[i]! })),
+  series: levels.map((i) => ({ name: t(`severity.${i + 1}`), tone: levelTones[i]! })),
   bars: bars.map((b, k) => ({
     label: span.value === '7d' ? toBeijingTime(b.at).slice(5, 10) : toBeijingTime(b.at).slice(11, 16),
     values: levels.map((i) => b.levels[i] ?? 0),
@@ -45,13 +45,13 @@ const chart = (threat: string, bars: Schemas['TriageBar'][]) => ({
   })),
 })
 const title = (g: Schemas['TriageGroup']) =>
-  titleOf({ msg: g.msg, metadata: g.title_zh ? { title_zh: [g.title_zh] } : {} })
+  alertTitle({ msg: g.msg, metadata: g.title_zh ? { title_zh: [g.title_zh] } : {} })
 </script>
 
 <template>
   <div class="threats">
     <Tabs>
-      <Choice
+      <SegmentedControl
         v-model="span"
         :label="t('threats.span')"
         :options="spans.map((value) => ({ value, label: t(`threats.spans.${value}`) }))"
@@ -94,7 +94,7 @@ const title = (g: Schemas['TriageGroup']) =>
         </BarChart>
       </section>
     </div>
-    <BySystem :limit="20" />
+    <AlertsBySystem :limit="20" />
   </div>
 </template>
 

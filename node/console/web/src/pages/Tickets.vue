@@ -5,18 +5,18 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import CasePage from './cases/CasePage.vue'
 import { provideCaseDetails } from './cases/case-details'
-import ListEnd from './cases/ListEnd.vue'
-import { useListing } from './cases/listing'
-import Opening from './cases/Opening.vue'
+import ListFooter from './cases/ListFooter.vue'
+import { useCaseList } from './cases/case-list'
+import NewCaseDialog from './cases/NewCaseDialog.vue'
 import Ticket from './cases/Ticket.vue'
 import { client, unwrap } from '../api/client'
-import { casePath, heading, isStaff, joinParts, isUndelivered, deadlineTimesOf, type Row } from '../cases'
+import { casePath, formatTermHeading, isStaff, joinParts, isUndelivered, deadlineTimesOf, type CaseRow } from '../cases'
 import { now } from '../clock'
 import { deadlineStatus } from '../deadline'
-import { phone } from '../frame/phone'
+import { isPhone } from '../frame/phone'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import SeverityIcon from '../parts/SeverityIcon.vue'
 import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
@@ -28,7 +28,7 @@ const { number = '' } = defineProps<{ number?: string }>()
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const list = useListing(() => 'ticket')
+const list = useCaseList(() => 'ticket')
 const caseDetails = provideCaseDetails(() => number)
 watch([() => caseDetails.view?.stage.en, () => caseDetails.view?.reach?.state], list.refresh) // keep the list consistent with the open ticket
 const opening = ref(false)
@@ -40,8 +40,8 @@ const { data: clouds } = useLoad(async (o) =>
 )
 
 /** Reports whether the next step is the user's: a unit does the fix, and the centre does everything else. */
-const isUsersTurn = (c: Row) => !c.closed && (isUndelivered(c) || (c.stage.en === 'fix') !== isStaff())
-const dueTimeOf = (c: Row) => Date.parse(c.urgent?.due ?? '') || Number.MAX_SAFE_INTEGER
+const isUsersTurn = (c: CaseRow) => !c.closed && (isUndelivered(c) || (c.stage.en === 'fix') !== isStaff())
+const dueTimeOf = (c: CaseRow) => Date.parse(c.urgent?.due ?? '') || Number.MAX_SAFE_INTEGER
 const rows = computed(() =>
   list.rows.toSorted((a, b) => Number(isUsersTurn(b)) - Number(isUsersTurn(a)) || dueTimeOf(a) - dueTimeOf(b)),
 )
@@ -52,21 +52,21 @@ const nextDeadline = computed(() =>
     : undefined,
 )
 
-const linkTo = (c: Row) => ({ path: casePath(c), query: route.query })
-const show = (c?: Row) => c && router.replace(linkTo(c))
+const linkTo = (c: CaseRow) => ({ path: casePath(c), query: route.query })
+const show = (c?: CaseRow) => c && router.replace(linkTo(c))
 const moveSelection = (by: number) => show(rows.value[rows.value.findIndex((c) => c.number === number) + by])
 // Except on a phone, the first ticket opens when none is open.
-watch([rows, () => number, phone], () => {
-  if (!number && !phone.value) return show(rows.value[0])
+watch([rows, () => number, isPhone], () => {
+  if (!number && !isPhone.value) return show(rows.value[0])
 })
 useKeys([
   { keys: ['j'], labelKey: 'keys.next', handler: () => moveSelection(1) },
   { keys: ['k'], labelKey: 'keys.previous', handler: () => moveSelection(-1) },
 ])
-const describeStatus = (c: Row) =>
+const describeStatus = (c: CaseRow) =>
   joinParts(
     isStaff() && c.unit?.name,
-    heading(c.stage),
+    formatTermHeading(c.stage),
     c.closed
       ? formatMinute(c.closed)
       : c.stage.en === 'fix' && c.urgent?.due && t('deadline.due', { at: formatMinute(c.urgent.due) }),
@@ -115,7 +115,7 @@ const describeStatus = (c: Row) =>
           :placeholder="t('cases.find')"
           :aria-label="t('cases.find')"
         />
-        <Choice v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
+        <SegmentedControl v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
         <button v-if="isStaff()" class="button" @click="opening = true">{{ t('cases.open.ticket') }}…</button>
       </div>
     </header>
@@ -131,7 +131,7 @@ const describeStatus = (c: Row) =>
             <p v-if="!c.closed && isUndelivered(c)" class="note bad">{{ t('tickets.reach.missed') }}</p>
           </div>
         </RouterLink>
-        <ListEnd :list kind="ticket" />
+        <ListFooter :list kind="ticket" />
         <ContentSection v-if="clouds?.tenants.length">
           <RouterLink to="/me/clouds">{{ t('clouds.mine') }}</RouterLink>
         </ContentSection>
@@ -147,7 +147,7 @@ const describeStatus = (c: Row) =>
       </nav>
       <CasePage v-slot="{ view }"><Ticket :key="view.number" :view /></CasePage>
     </div>
-    <Opening v-if="opening" kind="ticket" @close="opening = false" />
+    <NewCaseDialog v-if="opening" kind="ticket" @close="opening = false" />
   </div>
 </template>
 

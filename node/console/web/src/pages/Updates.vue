@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
@@ -17,12 +17,12 @@ import { tree } from '../tree'
 import { translateServerText, translateValue } from '../words/node'
 import { formatCount } from '../words/format'
 import { formatMinute } from '../words/time'
-import Edit, { type Field } from './dispatch/Edit.vue'
-import Offline from './policies/Offline.vue'
-import { addressOf } from './policies/policy'
-import Skipped from './policies/Skipped.vue'
-import { resultOf } from './policies/updates'
-import Working from './policies/Working.vue'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
+import OfflinePackages from './policies/OfflinePackages.vue'
+import { policyLink } from './policies/policy'
+import SkippedRules from './policies/SkippedRules.vue'
+import { describeUpdateResult } from './policies/updates'
+import CompileProgress from './policies/CompileProgress.vue'
 
 /** The update sources for rules and data, and the result of the last update from each. */
 type Source = Schemas['UpdateSource']
@@ -46,7 +46,7 @@ const remove = () => unwrap(client.DELETE('/api/v1/updates/sources/{name}', sour
 const contentLinkOf = (s: Source) =>
   s.kind === 'indicators'
     ? { path: '/intel', query: { source: s.name } }
-    : addressOf({ ...s, issuer: tree.root?.site ?? '' })
+    : policyLink({ ...s, issuer: tree.root?.site ?? '' })
 
 function fields(): Field[] {
   const kinds = ['ruleset', 'sigma', 'catalog', 'indicators'].map((value) => ({
@@ -85,7 +85,7 @@ async function pull(s: Source, acceptShrinkage = false) {
   const result = await unwrap(
     client.POST('/api/v1/updates/sources/{name}/pull', { ...sourceParams(s.name), body: { shrink: acceptShrinkage } }),
   ).finally(reload)
-  if (result.state !== 'failed') toast(resultOf(result))
+  if (result.state !== 'failed') toast(describeUpdateResult(result))
 }
 const columns = computed(() => [
   { label: t('updates.source'), width: '38%' },
@@ -124,7 +124,7 @@ const columns = computed(() => [
       <td>
         <span v-if="s.running">{{ t('updates.running') }}</span>
         <template v-else-if="s.last">
-          <span :class="{ bad: s.last.state === 'failed' }">{{ resultOf(s.last) }}</span>
+          <span :class="{ bad: s.last.state === 'failed' }">{{ describeUpdateResult(s.last) }}</span>
           <p class="note">{{ formatMinute(s.last.at) }} {{ s.last.offline ? t('updates.offline') : '' }}</p>
         </template>
         <span v-else class="second">—</span>
@@ -147,21 +147,21 @@ const columns = computed(() => [
     <ConfirmDialog
       v-if="enabling"
       :title="t('updates.enable_ask', { name: titleOf(enabling) })"
-      :then="[
+      :consequences="[
         t('updates.fetches', { url: enabling.url ?? '—', n: enabling.hours }),
         t(enabling.at_once || enabling.kind === 'indicators' ? 'updates.goes_at_once' : 'updates.goes_staged'),
         ...(enabling.licence ? [`${t('updates.licence')}: ${licenceOf(enabling)}`] : []),
       ]"
-      :verb="t('updates.enable')"
+      :confirm-label="t('updates.enable')"
       :ready="!busy"
       :error="actionError"
-      @yes="run(() => setEnabled(enabling!, true))"
-      @no="enabling = undefined"
+      @confirmed="run(() => setEnabled(enabling!, true))"
+      @cancel="enabling = undefined"
     />
-    <Edit
+    <EditDialog
       v-if="editing"
       :title="editing.name ?? t('updates.add')"
-      words="updates.form"
+      label-group="updates.form"
       :value="editing"
       :fields
       :save
@@ -189,11 +189,14 @@ const columns = computed(() => [
           <dt>{{ t('updates.next') }}</dt>
           <dd>{{ formatMinute(chosen.next) }}</dd>
         </dl>
-        <Working v-if="chosen.running" :title="t('updates.running')" />
+        <CompileProgress v-if="chosen.running" :title="t('updates.running')" />
         <template v-else-if="chosen.last">
-          <ErrorMessage v-if="chosen.last.error" :text="t('updates.untouched', { result: resultOf(chosen.last) })" />
+          <ErrorMessage
+            v-if="chosen.last.error"
+            :text="t('updates.untouched', { result: describeUpdateResult(chosen.last) })"
+          />
           <p class="note long">{{ translateServerText(chosen.last.error) }}</p>
-          <Skipped :skipped="chosen.last.skipped" />
+          <SkippedRules :skipped="chosen.last.skipped" />
         </template>
         <p v-if="hasRight('issue')" class="inline">
           <button
@@ -212,7 +215,7 @@ const columns = computed(() => [
           </button>
         </p>
       </ContentSection>
-      <Offline v-if="data" :updates="data" @changed="reload" />
+      <OfflinePackages v-if="data" :updates="data" @changed="reload" />
     </template>
   </SplitView>
 </template>

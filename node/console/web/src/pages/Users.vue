@@ -3,7 +3,7 @@ import { Search, UserPlus } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useLoad } from '../load'
 import DataTable from '../parts/DataTable.vue'
@@ -15,10 +15,10 @@ import { translateValue } from '../words/node'
 import { formatTime } from '../words/format'
 import Groups from './people/Groups.vue'
 import LoginRules from './people/LoginRules.vue'
-import { displayName, listOf, exclusiveRoles, past, rolesOf, type User } from './people/people'
-import Requests from './people/Requests.vue'
+import { displayName, formatList, exclusiveRoles, isPast, formatRoles, type User } from './people/people'
+import ApprovalRequests from './people/ApprovalRequests.vue'
 import RoleMatrix from './people/RoleMatrix.vue'
-import Secret from './people/Secret.vue'
+import OneTimeSecret from './people/OneTimeSecret.vue'
 import SiteRoles from './people/SiteRoles.vue'
 import UserForm from './people/UserForm.vue'
 import UserPanel from './people/UserPanel.vue'
@@ -54,27 +54,27 @@ const builtIn = computed(() =>
   grantable.value.filter((role) => !roleList.value?.roles.find((r) => r.role === role)?.custom),
 )
 const countHolders = (role: string) =>
-  users.value.filter((u) => u.roles.includes(role) && !u.stopped && !past(u.until)).length
+  users.value.filter((u) => u.roles.includes(role) && !u.stopped && !isPast(u.until)).length
 const understaffedRoles = computed(() => exclusiveRoles.filter((o) => countHolders(o) < 2))
 
 /** Returns the status of an account. A lower rank needs attention sooner. */
 function accountStatusOf(u: User): { text: string; rank: number; tone?: string } {
   if (u.stopped) return { text: t('users.stopped', { why: u.stopped }), rank: 4 }
-  if (past(u.until)) return { text: t('users.ended', { at: formatTime(u.until!) }), rank: 4 }
+  if (isPast(u.until)) return { text: t('users.ended', { at: formatTime(u.until!) }), rank: 4 }
   if (u.unused) return { text: t('users.unused'), rank: 0, tone: 'bad' }
-  if (u.locked && !past(u.locked))
+  if (u.locked && !isPast(u.locked))
     return { text: t('users.locked', { at: formatTime(u.locked) }), rank: 0, tone: 'bad' }
   if (u.fresh) return { text: t('users.fresh'), rank: 1, tone: 'warn' }
   if (u.until) return { text: t('users.ends', { at: formatTime(u.until) }), rank: 2 }
   return u.sessions ? { text: t('users.on'), rank: 2 } : { text: t('users.off'), rank: 3 }
 }
 const factorsOf = (u: User) =>
-  listOf([...new Set(u.factors.map((f) => translateValue('factor', f.kind)))]) ||
+  formatList([...new Set(u.factors.map((f) => translateValue('factor', f.kind)))]) ||
   (u.source === 'above' ? t('factor.pass') : '')
 const found = computed(() =>
   users.value
     .filter((u) =>
-      [u.name, u.full, u.unit, rolesOf(u.roles), ...u.groups]
+      [u.name, u.full, u.unit, formatRoles(u.roles), ...u.groups]
         .join(' ')
         .toLowerCase()
         .includes(searchText.value.toLowerCase()),
@@ -137,7 +137,7 @@ const columns = computed(() => [
         >
           <td :class="{ strong: u.tone }">{{ displayName(u) }}</td>
           <td class="second">{{ u.source === 'above' ? t('users.sent', { site: u.unit }) : u.unit || '—' }}</td>
-          <td>{{ rolesOf(u.roles) }}</td>
+          <td>{{ formatRoles(u.roles) }}</td>
           <td :class="factorsOf(u) ? 'second' : 'warn'">{{ factorsOf(u) || t('users.no_factor') }}</td>
           <td class="second">{{ u.seen ? formatTime(u.seen) : t('users.never') }}</td>
           <td class="second">{{ u.from || '—' }}</td>
@@ -152,13 +152,13 @@ const columns = computed(() => [
     </div>
     <div class="side">
       <div v-if="initialPassword" class="block">
-        <Secret
+        <OneTimeSecret
           :title="t('users.first', { name: displayName(initialPassword.user) })"
           :lines="[initialPassword.password]"
         />
       </div>
       <UserPanel v-if="chosen" :key="chosen.number" :user="chosen" @changed="handleChange" @edit="editing = 'chosen'" />
-      <Requests v-if="roleList" @changed="reload">
+      <ApprovalRequests v-if="roleList" @changed="reload">
         <section class="block">
           <header class="head">
             <h2 class="region">{{ t('users.apart') }}</h2>
@@ -167,15 +167,17 @@ const columns = computed(() => [
           <p class="apart">
             <template v-for="(o, i) in exclusiveRoles" :key="o">
               <i v-if="i" aria-hidden="true">×</i>
-              <span>{{ rolesOf([o]) }}</span>
+              <span>{{ formatRoles([o]) }}</span>
             </template>
           </p>
           <p :class="understaffedRoles.length ? 'warn' : 'second'">
-            {{ understaffedRoles.length ? t('users.thin', { roles: rolesOf(understaffedRoles) }) : t('users.manned') }}
+            {{
+              understaffedRoles.length ? t('users.thin', { roles: formatRoles(understaffedRoles) }) : t('users.manned')
+            }}
           </p>
         </section>
         <LoginRules :list="roleList" @changed="reload" />
-      </Requests>
+      </ApprovalRequests>
     </div>
     <UserForm
       v-if="editing"

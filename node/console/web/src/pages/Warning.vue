@@ -3,26 +3,26 @@ import { ArrowUpNarrowWide, FlagOff } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import CasePage from './cases/CasePage.vue'
-import Chains from './cases/Chains.vue'
-import Clocks from './cases/Clocks.vue'
-import { formAddress, nextStep, provideCaseDetails, verbOf, type View } from './cases/case-details'
-import Fields from './cases/Fields.vue'
+import ApprovalChains from './cases/ApprovalChains.vue'
+import Obligations from './cases/Obligations.vue'
+import { formLink, nextStep, provideCaseDetails, offerLabel, type CaseView } from './cases/case-details'
+import NoticeFields from './cases/NoticeFields.vue'
 import Files from './cases/Files.vue'
-import More from './cases/More.vue'
-import Path from './cases/Path.vue'
-import People from './cases/People.vue'
-import Print from './cases/Print.vue'
-import { receiversAt, rollCall } from './cases/receivers'
+import MoreActionsMenu from './cases/MoreActionsMenu.vue'
+import AttackPath from './cases/AttackPath.vue'
+import NotifiedPeople from './cases/NotifiedPeople.vue'
+import PrintMenu from './cases/PrintMenu.vue'
+import { receiversAt, receiverStatuses } from './cases/receivers'
 import Receivers from './cases/Receivers.vue'
-import Steps from './cases/Steps.vue'
+import ApprovalSteps from './cases/ApprovalSteps.vue'
 import Tasks from './cases/Tasks.vue'
 import Timeline from './cases/Timeline.vue'
-import Concerned from './risk/Concerned.vue'
-import { useScope } from '../address'
-import { daysOf, heading, isStaff, joinParts, levelOf } from '../cases'
+import AffectedAssets from './risk/AffectedAssets.vue'
+import { useScope } from '../url-state'
+import { formatPeriodDates, formatTermHeading, isStaff, joinParts, formatCaseLevel } from '../cases'
 import { now } from '../clock'
 import LevelFlag from '../parts/LevelFlag.vue'
-import Heading from '../parts/Heading.vue'
+import PageHeader from '../parts/PageHeader.vue'
 import OptionalLink from '../parts/OptionalLink.vue'
 import SiteStatusBars from '../parts/SiteStatusBars.vue'
 import ContentSection from '../parts/ContentSection.vue'
@@ -52,7 +52,7 @@ const primaryOffer = computed(
 )
 
 /** When the plan requires a proposal first, proposing the colour already in force proposes the end of the warning. */
-function endWarning(v: View) {
+function endWarning(v: CaseView) {
   const proposal = {
     ...proposalOffer.value!,
     ask: [],
@@ -61,7 +61,7 @@ function endWarning(v: View) {
   const offer = caseDetails.offered('warning cleared')
   caseDetails.begin(offer ?? proposal, undefined, offer ? undefined : t('warnings.propose_end'))
 }
-const listCrumbOf = (v: View) =>
+const listCrumbOf = (v: CaseView) =>
   v.kind === 'period'
     ? { text: t('warnings.periods'), to: '/warnings/periods' }
     : { text: t('rail.warnings'), to: '/warnings' }
@@ -69,17 +69,17 @@ const listCrumbOf = (v: View) =>
 
 <template>
   <CasePage v-slot="{ view }">
-    <Heading :title="view.title" :crumbs="[listCrumbOf(view), { text: view.number }]">
+    <PageHeader :title="view.title" :crumbs="[listCrumbOf(view), { text: view.number }]">
       <template #sign><LevelFlag v-if="view.level" :level="view.level.rank" warning /></template>
       <template #tags>
-        <span class="tag">{{ daysOf(view) || levelOf(view.level) }}</span>
+        <span class="tag">{{ formatPeriodDates(view) || formatCaseLevel(view.level) }}</span>
         <b v-if="view.drill" class="tag">{{ t('cases.drill') }}</b>
       </template>
       {{
         joinParts(
           view.active && view.level && view.sent
             ? t('warnings.since', { at: formatMinute(view.sent) })
-            : heading(view.stage),
+            : formatTermHeading(view.stage),
           receivers.length &&
             t('warnings.confirmed', { n: receivers.length - unconfirmedNames.length, all: receivers.length }),
         )
@@ -94,7 +94,7 @@ const listCrumbOf = (v: View) =>
         </span>
       </template>
       <template #end>
-        <Print v-if="latestReport" :number :paper="latestReport.id" />
+        <PrintMenu v-if="latestReport" :number :paper="latestReport.id" />
         <template v-if="proposalOffer">
           <button class="button" @click="caseDetails.begin(proposalOffer, undefined, t('warnings.change'))">
             <ArrowUpNarrowWide class="icon" aria-hidden="true" />
@@ -112,17 +112,17 @@ const listCrumbOf = (v: View) =>
         >
           {{ t('cases.verb.noted') }}…
         </button>
-        <More :view>
+        <MoreActionsMenu :view>
           <button @click="caseDetails.beginOwn('noted', ['text'])">{{ t('cases.verb.noted') }}…</button>
           <button v-if="draft" @click="caseDetails.beginOwn('public drafted', ['text'], { text: view.public?.text })">
             {{ t('cases.verb.public drafted') }}…
           </button>
-        </More>
+        </MoreActionsMenu>
         <button v-if="primaryOffer" class="button main" @click="caseDetails.begin(primaryOffer)">
-          {{ verbOf(primaryOffer) }}…
+          {{ offerLabel(primaryOffer) }}…
         </button>
       </template>
-    </Heading>
+    </PageHeader>
     <div class="case-columns">
       <div tabindex="0">
         <ContentSection
@@ -131,11 +131,11 @@ const listCrumbOf = (v: View) =>
           :note="latestReport ? t('cases.paper.version', { n: latestReport.version }) : t('cases.paper.draft')"
         >
           <template #end>
-            <RouterLink v-if="!latestReport && draft" class="link" :to="formAddress(view, draft.name.en)">
+            <RouterLink v-if="!latestReport && draft" class="link" :to="formLink(view, draft.name.en)">
               {{ t('cases.paper.go_on') }}
             </RouterLink>
           </template>
-          <Fields :fields="(latestReport ?? draft)!.fields" />
+          <NoticeFields :fields="(latestReport ?? draft)!.fields" />
         </ContentSection>
         <ContentSection v-if="view.text" :title="t(`cases.about.${view.kind}`)">
           <p class="prose">{{ view.text }}</p>
@@ -158,7 +158,7 @@ const listCrumbOf = (v: View) =>
             </button>
           </template>
           <p class="prose">{{ view.attackers?.join(t('word.comma')) }}</p>
-          <Path v-if="view.path?.length" :hops="view.path" :view />
+          <AttackPath v-if="view.path?.length" :hops="view.path" :view />
         </ContentSection>
         <Files v-if="view.kind === 'period'" :view :title="t('cases.file.proof')" />
         <ContentSection v-if="view.indicators" :title="t('warnings.indicators')">
@@ -174,26 +174,26 @@ const listCrumbOf = (v: View) =>
           :note="view.public.approval?.at ? '' : t('warnings.not_public')"
         >
           <p class="prose">{{ view.public.text }}</p>
-          <Steps v-if="view.public.approval" :steps="[view.public.approval]" :subject="view.public.text" />
+          <ApprovalSteps v-if="view.public.approval" :steps="[view.public.approval]" :subject="view.public.text" />
         </ContentSection>
       </div>
       <div tabindex="0">
-        <Concerned v-if="view.kind === 'warning' && hasRight('alerts')" :warning="number" />
+        <AffectedAssets v-if="view.kind === 'warning' && hasRight('alerts')" :warning="number" />
         <Receivers v-if="receivers.length" :receivers />
-        <People v-if="view.people?.length" :people="view.people" />
+        <NotifiedPeople v-if="view.people?.length" :people="view.people" />
         <Timeline :view />
       </div>
       <div tabindex="0">
-        <Chains :view />
+        <ApprovalChains :view />
         <Tasks v-slot="{ task }" :view>
           <p v-if="receivers.length" class="spread">
-            <SiteStatusBars :sites="rollCall(receivers, hasDone(task.id))" />
+            <SiteStatusBars :sites="receiverStatuses(receivers, hasDone(task.id))" />
             <span class="note done">
               {{ t('warnings.done', { n: receivers.filter(hasDone(task.id)).length, all: receivers.length }) }}
             </span>
           </p>
         </Tasks>
-        <Clocks v-if="view.clocks?.length" :view />
+        <Obligations v-if="view.clocks?.length" :view />
       </div>
     </div>
   </CasePage>

@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam, useScope } from '../address'
+import { useEnumParam, useParam, useScope } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useSelectedRow, useOffset } from '../list'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SeverityIcon from '../parts/SeverityIcon.vue'
 import PageSummary from '../parts/PageSummary.vue'
 import OfflineNotice from '../parts/OfflineNotice.vue'
@@ -18,11 +18,11 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { nameOf } from '../tree'
 import { formatCount } from '../words/format'
-import { dayOf, listOf } from './dispatch/dispatch'
+import { dayOf, formatList } from './dispatch/dispatch'
 import Pager from './dispatch/Pager.vue'
 import UrlCheck from './websites/UrlCheck.vue'
 import Uptime from './websites/Uptime.vue'
-import { available, millis, tone } from './websites/website'
+import { formatAvailability, formatMilliseconds, stateTone } from './websites/website'
 import WebsiteForm from './websites/WebsiteForm.vue'
 import WebsitePanel from './websites/WebsitePanel.vue'
 
@@ -30,7 +30,7 @@ import WebsitePanel from './websites/WebsitePanel.vue'
 const { t } = useI18n()
 const { site } = useScope()
 const selections = ['all', 'unsafe', 'unreachable'] as const
-const only = useOneOf('only', selections)
+const only = useEnumParam('only', selections)
 const q = useParam('q')
 const pageSize = 100
 const scope = computed(() => site.value?.site)
@@ -70,13 +70,13 @@ const columns = computed(() => [
     <PageSummary v-if="data?.all" :text="t('websites.watched', { n: formatCount(data.all) })">
       <b v-if="data.unsafe" class="bad">{{ t('websites.are.unsafe', { n: data.unsafe }) }}</b>
       <template v-for="r in ['down', 'partly', 'unknown'] as const" :key="r">
-        <b v-if="data.reach[r]" :class="tone[r]">{{ t(`websites.are.${r}`, { n: data.reach[r] }) }}</b>
+        <b v-if="data.reach[r]" :class="stateTone[r]">{{ t(`websites.are.${r}`, { n: data.reach[r] }) }}</b>
       </template>
-      <span>{{ t('websites.month') }} {{ available(data) }}</span>
+      <span>{{ t('websites.month') }} {{ formatAvailability(data) }}</span>
       <OfflineNotice />
     </PageSummary>
     <div class="bar">
-      <Choice
+      <SegmentedControl
         v-model="only"
         :label="t('office.show')"
         :options="selections.map((value) => ({ value, label: t(`websites.only.${value}`) }))"
@@ -88,7 +88,7 @@ const columns = computed(() => [
       </template>
     </div>
     <ErrorMessage :text="error" />
-    <Empty
+    <EmptyState
       v-if="data && !data.matching"
       :title="t('websites.none')"
       :help="data.all ? undefined : t('websites.none_help')"
@@ -105,21 +105,21 @@ const columns = computed(() => [
       <td>
         <span v-if="r.troubles && r.level" class="inline">
           <SeverityIcon :severity="r.level" />
-          <b>{{ listOf(r.troubles.map((k) => t(`websites.kind.${k}`))) }}</b>
+          <b>{{ formatList(r.troubles.map((k) => t(`websites.kind.${k}`))) }}</b>
         </span>
         <span v-else-if="!r.unread" class="second">{{ r.took_ns ? t('websites.sound') : '—' }}</span>
         <p v-if="r.unread" class="warn">{{ t('websites.unread_count', { n: r.unread }) }}</p>
       </td>
       <td>
-        <span :class="tone[r.reach]">{{ t(`websites.reach.${r.reach}`) }}</span>
+        <span :class="stateTone[r.reach]">{{ t(`websites.reach.${r.reach}`) }}</span>
         <p class="note">
           {{ t('websites.reached', { n: r.vantages.filter((v) => v.reach === 'up').length, of: r.vantages.length }) }}
         </p>
       </td>
       <td><Uptime :hours="r.hours" /></td>
       <template v-if="!showsPanel">
-        <td class="number">{{ available(r) }}</td>
-        <td class="number second">{{ r.took_ns ? `${millis(r.took_ns)} ms` : '—' }}</td>
+        <td class="number">{{ formatAvailability(r) }}</td>
+        <td class="number second">{{ r.took_ns ? `${formatMilliseconds(r.took_ns)} ms` : '—' }}</td>
         <td class="number second">{{ r.certificate_until ? dayOf(r.certificate_until) : '—' }}</td>
       </template>
     </DataTable>
@@ -127,7 +127,7 @@ const columns = computed(() => [
     <WebsiteForm v-if="editing" :entry="editing" @done="reload" @removed="chosen = ''" @close="editing = undefined" />
     <UrlCheck v-if="checkingUrl" @close="checkingUrl = false" />
     <template v-if="showsPanel" #side>
-      <WebsitePanel :key="chosen" :which="chosen" @edit="editing = $event" @close="chosen = ''" />
+      <WebsitePanel :key="chosen" :website-key="chosen" @edit="editing = $event" @close="chosen = ''" />
     </template>
   </SplitView>
 </template>

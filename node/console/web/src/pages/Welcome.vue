@@ -4,16 +4,16 @@ import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { client, unwrap } from '../api/client'
-import Entrance from '../frame/Entrance.vue'
-import Locked from '../frame/Locked.vue'
+import LoginLayout from '../frame/LoginLayout.vue'
+import LockScreen from '../frame/LockScreen.vue'
 import { useLoad } from '../load'
 import BeaconArtwork from '../parts/BeaconArtwork.vue'
-import { home } from '../router'
+import { homePath } from '../router'
 import { refreshSession, hasRight, session } from '../session'
 import { loadSetup } from '../setup'
 import BindFactor from './people/BindFactor.vue'
 import NewPassword from './people/NewPassword.vue'
-import Secret from './people/Secret.vue'
+import OneTimeSecret from './people/OneTimeSecret.vue'
 
 /** Makes the user set a password and a second factor before anything else. It is reached from a single-use link or at the first login. */
 const { t } = useI18n()
@@ -45,12 +45,12 @@ onMounted(async () => {
   await router.replace('/welcome') // remove the single-use link from the URL
   if (link) await unwrap(client.POST('/api/v1/login/link', { body: { link } })).catch(() => (linkExpired.value = true))
   loggedIn.value = !!(await refreshSession())?.todo.length
-  if (!loggedIn.value && !linkExpired.value) await router.replace(home())
+  if (!loggedIn.value && !linkExpired.value) await router.replace(homePath())
 })
 </script>
 
 <template>
-  <Entrance>
+  <LoginLayout>
     <template #picture>
       <BeaconArtwork
         v-if="tree"
@@ -85,7 +85,7 @@ onMounted(async () => {
             </p>
           </template>
           <template v-else-if="step === 'factor'">
-            <Secret v-if="recoveryCodes.length" :title="t('welcome.recovery_help')" :lines="recoveryCodes" />
+            <OneTimeSecret v-if="recoveryCodes.length" :title="t('welcome.recovery_help')" :lines="recoveryCodes" />
             <BindFactor v-else-if="currentStep === step" @bound="recoveryCodes = $event" />
           </template>
           <p v-else class="go">
@@ -102,7 +102,7 @@ onMounted(async () => {
               class="button"
               :class="{ main: !needsSetup }"
               :disabled="currentStep !== step"
-              @click="router.replace(home())"
+              @click="router.replace(homePath())"
             >
               <Play class="icon" aria-hidden="true" />
               {{ t('welcome.enter') }}
@@ -120,7 +120,7 @@ onMounted(async () => {
           </p>
         </li>
       </ol>
-      <Locked v-if="session.locked" />
+      <LockScreen v-if="session.locked" />
     </div>
     <div v-else-if="linkExpired || loggedIn">
       <h1>{{ t('welcome.link_over') }}</h1>
@@ -135,7 +135,7 @@ onMounted(async () => {
         {{ t('welcome.sealed') }}
       </p>
     </template>
-  </Entrance>
+  </LoginLayout>
 </template>
 
 <style scoped>

@@ -3,7 +3,7 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter, type RouteLocationRaw } from 'vue-router'
 import TableToggle from './TableToggle.vue'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { formatCompact, formatCount } from '../words/format'
 import DataTable from './DataTable.vue'
 

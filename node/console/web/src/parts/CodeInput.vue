@@ -4,14 +4,14 @@ import { computed, nextTick, ref } from 'vue'
 /** Six boxes for a one-time code. They are backed by a single input, so that paste, autofill and delete work as usual. */
 const props = defineProps<{ label: string; invalid?: boolean; disabled?: boolean }>()
 const code = defineModel<string>({ required: true })
-const emit = defineEmits<{ whole: [string] }>()
+const emit = defineEmits<{ complete: [string] }>()
 const input = ref<HTMLInputElement>()
 const focused = ref(false)
 const boxes = computed(() => Array.from({ length: 6 }, (_, i) => code.value[i] ?? ''))
 
 function onInput() {
   code.value = code.value.replace(/\D/g, '').slice(0, 6)
-  if (code.value.length === 6) emit('whole', code.value)
+  if (code.value.length === 6) emit('complete', code.value)
 }
 defineExpose({ focus: () => nextTick(() => input.value?.focus()) })
 </script>

@@ -3,12 +3,12 @@ import { onMounted, onUnmounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ErrorMessage from './ErrorMessage.vue'
 
-/** A dialog before an action that is irreversible or needs input. `then` lists the consequences, and `verb` is the label of the button. */
+/** A dialog before an action that is irreversible or needs input. */
 withDefaults(
   defineProps<{
     title: string
-    then?: string[]
-    verb: string
+    consequences?: string[]
+    confirmLabel: string
     error?: string
     ready?: boolean
     danger?: boolean
@@ -18,7 +18,7 @@ withDefaults(
     ready: true,
   },
 )
-const emit = defineEmits<{ yes: []; no: [] }>()
+const emit = defineEmits<{ confirmed: []; cancel: [] }>()
 const { t } = useI18n()
 const dialog = ref<HTMLDialogElement>()
 const typed = ref('')
@@ -30,11 +30,11 @@ onUnmounted(() => opener?.focus())
 </script>
 
 <template>
-  <dialog ref="dialog" :aria-label="title" @close="emit('no')">
-    <form method="dialog" @submit.prevent="emit('yes')">
+  <dialog ref="dialog" :aria-label="title" @close="emit('cancel')">
+    <form method="dialog" @submit.prevent="emit('confirmed')">
       <h2>{{ title }}</h2>
-      <ul v-if="then?.length">
-        <li v-for="x in then" :key="x">{{ x }}</li>
+      <ul v-if="consequences?.length">
+        <li v-for="x in consequences" :key="x">{{ x }}</li>
       </ul>
       <slot />
       <label v-if="confirm" class="labelled">
@@ -43,9 +43,9 @@ onUnmounted(() => opener?.focus())
       </label>
       <ErrorMessage :text="error ?? ''" />
       <p class="buttons">
-        <button type="button" class="button" @click="emit('no')">{{ t('word.cancel') }}</button>
+        <button type="button" class="button" @click="emit('cancel')">{{ t('word.cancel') }}</button>
         <button class="button main" :class="{ danger }" :disabled="!ready || typed !== (confirm ?? '')">
-          {{ verb }}
+          {{ confirmLabel }}
         </button>
       </p>
     </form>

@@ -48,7 +48,7 @@ const sideText = computed(() => {
         {{ verdict || sideText }}
       </span>
     </p>
-    <Meter v-if="due" :part="status.part" :tone="status.red ? 'critical' : 'low'" />
+    <Meter v-if="due" :fraction="status.part" :tone="status.red ? 'critical' : 'low'" />
     <slot />
   </div>
 </template>

@@ -16,7 +16,7 @@ export interface FormField {
  */
 defineProps<{ fields: T[]; gaps?: boolean; readonly?: boolean }>()
 const values = defineModel<Record<string, string>>({ required: true })
-const emit = defineEmits<{ typed: [name: string, value: string]; left: [name: string] }>()
+const emit = defineEmits<{ typed: [name: string, value: string]; leave: [name: string] }>()
 const { t } = useI18n()
 const id = useId()
 
@@ -40,7 +40,7 @@ function typed(name: string, value: string) {
           :placeholder="f.optional ? '' : t('form_field.gap')"
           :aria-invalid="gaps && !f.optional && !values[f.name]?.trim()"
           @input="typed(f.name, ($event.target as HTMLTextAreaElement).value)"
-          @blur="emit('left', f.name)"
+          @blur="emit('leave', f.name)"
         />
         <slot :field="f" />
       </div>

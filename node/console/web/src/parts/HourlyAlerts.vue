@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { chartOf, sum, toAlerts, type AlertStats } from '../alert-stats'
+import { buildAlertChart, sum, alertsLink, type AlertStats } from '../alert-stats'
 import BarChart from './BarChart.vue'
 import { formatCount } from '../words/format'
 
@@ -11,8 +11,8 @@ const { stats, scope } = defineProps<{ stats: AlertStats; scope?: string }>()
 const { t } = useI18n()
 const router = useRouter()
 const between = (first: number, last: number) =>
-  toAlerts({ from: stats.hours[first]?.at, to: stats.hours[last + 1]?.at, scope })
-const chart = computed(() => chartOf(stats.hours, 'hour'))
+  alertsLink({ from: stats.hours[first]?.at, to: stats.hours[last + 1]?.at, scope })
+const chart = computed(() => buildAlertChart(stats.hours, 'hour'))
 const bars = computed(() => chart.value.bars.map((bar, i) => ({ ...bar, to: between(i, i) })))
 const maxCount = computed(() => Math.max(...stats.hours.map((h) => sum(h.levels))))
 

@@ -6,12 +6,12 @@ import TablePreview from './TablePreview.vue'
 import { Problem, type Schemas } from '../api/client'
 import { useAction } from '../load'
 import type { Mapping, Preview } from '../preview'
-import { detailOf, describeError } from '../words/format'
+import { errorDetailOf, describeError } from '../words/format'
 
 /** An import dialog: the options, the column mapping and a preview of the result. `store` receives only a request that was previewed. */
 const { preview, store, storable } = defineProps<{
   title: string
-  verb: string
+  confirmLabel: string
   preview: Preview<Request, Answer>
   /** Whether the preview has anything to store. */
   storable: boolean
@@ -31,7 +31,7 @@ const state = computed(() => {
 const failure = computed(() => {
   const e = preview.error
   if (!e) return ''
-  return e instanceof Problem && e.code === 'bad_request' ? detailOf(e) : describeError(e)
+  return e instanceof Problem && e.code === 'bad_request' ? errorDetailOf(e) : describeError(e)
 })
 watch(
   () => preview.checked,
@@ -48,12 +48,12 @@ function confirm() {
   <ConfirmDialog
     class="import"
     :title
-    :verb
+    :confirm-label="confirmLabel"
     :danger
     :error="failure || error"
     :ready="!busy && !!preview.checked && storable"
-    @yes="confirm"
-    @no="emit('close')"
+    @confirmed="confirm"
+    @cancel="emit('close')"
   >
     <p class="inline second">
       <span role="status">{{ t(`imports.${state}`) }}</span>

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** A bar for a fraction from 0 to 1. Its number is shown beside it. */
-const { tone = 'low' } = defineProps<{ part: number; tone?: 'low' | 'medium' | 'high' | 'critical' | 'accent' }>()
+const { tone = 'low' } = defineProps<{ fraction: number; tone?: 'low' | 'medium' | 'high' | 'critical' | 'accent' }>()
 </script>
 
 <template>
   <span class="meter" aria-hidden="true">
-    <i v-if="part > 0" :style="{ width: `${100 * Math.min(1, part)}%`, background: `var(--${tone})` }" />
+    <i v-if="fraction > 0" :style="{ width: `${100 * Math.min(1, fraction)}%`, background: `var(--${tone})` }" />
   </span>
 </template>
 

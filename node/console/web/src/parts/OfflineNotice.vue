@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useScope } from '../address'
+import { useScope } from '../url-state'
 import { nameOf, offlineSitesBelow, isUnreachable } from '../tree'
 import { formatNames } from '../words/format'
 

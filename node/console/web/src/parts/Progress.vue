@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import Meter from './Meter.vue'
 
 /** A running operation, with its progress and a cancel button. Nothing is shown for an operation that ends within 300 ms. */
-defineProps<{ title: string; part?: number; note?: string; onCancel?: () => void }>()
+defineProps<{ title: string; fraction?: number; note?: string; onCancel?: () => void }>()
 const { t } = useI18n()
 const long = ref(false)
 const timer = setTimeout(() => (long.value = true), 300)
@@ -17,7 +17,7 @@ onBeforeUnmount(() => clearTimeout(timer))
       <b>{{ title }}</b>
       <button v-if="onCancel" type="button" class="link" @click="onCancel()">{{ t('word.cancel') }}</button>
     </p>
-    <Meter v-if="part !== undefined" :part="part" tone="accent" />
+    <Meter v-if="fraction !== undefined" :fraction="fraction" tone="accent" />
     <p v-if="note" class="note">{{ note }}</p>
   </div>
 </template>

@@ -15,7 +15,7 @@ const part = (n: number) => n / Math.max(...lines.map((l) => l.n))
   <div class="ranks">
     <OptionalLink v-for="(l, i) in lines" :key="i" class="plain rank" :to="l.to">
       <span class="clip" :title="l.label">{{ l.label }}</span>
-      <Meter :part="part(l.n)" :tone="l.tone" />
+      <Meter :fraction="part(l.n)" :tone="l.tone" />
       <b class="number">{{ formatCount(l.n) }}</b>
     </OptionalLink>
   </div>

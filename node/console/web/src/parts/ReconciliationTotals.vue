@@ -4,7 +4,7 @@ import { countNames, type RecordCounts } from '../reconciliation'
 import { formatCount } from '../words/format'
 
 /** The four counts of a reconciliation, shown even when they are 0. */
-defineProps<{ sums: RecordCounts }>()
+defineProps<{ totals: RecordCounts }>()
 const { t } = useI18n()
 </script>
 
@@ -13,7 +13,7 @@ const { t } = useI18n()
     <template v-for="(term, i) in countNames" :key="term">
       <span v-if="i" class="note">{{ i === 1 ? '=' : '+' }}</span>
       <span>
-        <b :class="{ warn: i > 1 && sums[term] }">{{ formatCount(sums[term]) }}</b>
+        <b :class="{ warn: i > 1 && totals[term] }">{{ formatCount(totals[term]) }}</b>
         <span class="note">{{ t(`books.${term}`) }}</span>
       </span>
     </template>

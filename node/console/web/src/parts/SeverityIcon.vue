@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 
 /** The severity of an alert as one to four flames. Severity 1 is the worst, as in Suricata. */
-const props = defineProps<{ severity: number; word?: boolean }>()
+const props = defineProps<{ severity: number; showLabel?: boolean }>()
 const { t } = useI18n()
 const litFlames = computed(() => Math.max(1, 5 - Math.min(4, props.severity || 4)))
 const name = computed(() => ['low', 'medium', 'high', 'critical'][litFlames.value - 1])
@@ -13,11 +13,11 @@ const name = computed(() => ['low', 'medium', 'high', 'critical'][litFlames.valu
   <span
     class="fires"
     :class="name"
-    :aria-label="word ? undefined : t(`severity.${5 - litFlames}`)"
-    :role="word ? undefined : 'img'"
+    :aria-label="showLabel ? undefined : t(`severity.${5 - litFlames}`)"
+    :role="showLabel ? undefined : 'img'"
   >
     <i v-for="n in 4" :key="n" :class="{ lit: n <= litFlames }" aria-hidden="true" />
-    <span v-if="word" class="word">{{ t(`severity.${5 - litFlames}`) }}</span>
+    <span v-if="showLabel" class="word">{{ t(`severity.${5 - litFlames}`) }}</span>
   </span>
 </template>
 

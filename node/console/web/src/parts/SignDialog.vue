@@ -4,16 +4,16 @@ import { useI18n } from 'vue-i18n'
 import ConfirmDialog from './ConfirmDialog.vue'
 import { client, Problem, unwrap } from '../api/client'
 import { useAction } from '../load'
-import { passkeysWork, showPasskey } from '../pages/people/passkey'
+import { passkeysSupported, signWithPasskey } from '../pages/people/passkey'
 import { session } from '../session'
 
-/** Asks for confirmation before signing with the user's own key. If `act` finds the key locked, it asks for the second factor and calls `act` again. */
-const { act, ready = true } = defineProps<{
+/** Asks for confirmation before signing with the user's own key. If `submit` finds the key locked, it asks for the second factor and calls `submit` again. */
+const { submit, ready = true } = defineProps<{
   title: string
-  verb: string
-  then?: string[]
+  confirmLabel: string
+  consequences?: string[]
   ready?: boolean
-  act: () => Promise<unknown>
+  submit: () => Promise<unknown>
 }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
@@ -30,7 +30,7 @@ async function unlockWithCode() {
 const unlockWithPasskey = async () =>
   unwrap(
     client.POST('/api/v1/me/wake/passkey', {
-      body: await showPasskey(await unwrap(client.POST('/api/v1/me/wake/challenge'))),
+      body: await signWithPasskey(await unwrap(client.POST('/api/v1/me/wake/challenge'))),
     }),
   )
 
@@ -39,7 +39,7 @@ const sign = (unlock: () => Promise<unknown>) =>
     await unlock()
     needsFactor.value = false
     try {
-      await act()
+      await submit()
       emit('close')
     } catch (e) {
       if (!(e instanceof Problem && e.code === 'factor_needed')) throw e
@@ -50,7 +50,15 @@ const sign = (unlock: () => Promise<unknown>) =>
 </script>
 
 <template>
-  <ConfirmDialog :title :verb :then :error :ready="ready && !busy" @yes="sign(unlockWithCode)" @no="emit('close')">
+  <ConfirmDialog
+    :title
+    :confirm-label="confirmLabel"
+    :consequences="consequences"
+    :error
+    :ready="ready && !busy"
+    @confirmed="sign(unlockWithCode)"
+    @cancel="emit('close')"
+  >
     <slot />
     <template v-if="needsFactor">
       <label class="labelled">
@@ -60,7 +68,7 @@ const sign = (unlock: () => Promise<unknown>) =>
       <p class="note">
         {{ t('signing.help') }}
         <button
-          v-if="passkeysWork && session.me?.factors.some((f) => f.kind === 'passkey')"
+          v-if="passkeysSupported && session.me?.factors.some((f) => f.kind === 'passkey')"
           type="button"
           class="link"
           @click="sign(unlockWithPasskey)"

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import DataTable from './DataTable.vue'
-import RowList from './RowList.vue'
+import ImportRemarks from './ImportRemarks.vue'
 import type { Schemas } from '../api/client'
 import type { Mapping } from '../preview'
 
@@ -73,10 +73,10 @@ function choose(heading: string, e: Event) {
     <p v-for="s in sheets" :key="s.sheet" class="warn">{{ t(`imports.skip.${s.code}`, { sheet: s.sheet }) }}</p>
     <details v-if="rows.length">
       <summary class="second">{{ t('imports.skipped', { n: rows.filter((s) => s.code !== 'more').length }) }}</summary>
-      <RowList v-slot="{ row: s }" :rows :label="t('imports.skipped', { n: rows.length })">
+      <ImportRemarks v-slot="{ row: s }" :rows :label="t('imports.skipped', { n: rows.length })">
         {{ t(`imports.skip.${s.code}`) }}
         <span class="second">{{ s.text }}</span>
-      </RowList>
+      </ImportRemarks>
     </details>
   </section>
 </template>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { ChartColumn, Table2 } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { useKeys } from '../keys'
 
 /** Switches the charts of a page to tables and back: `?table=1`. */

@@ -1,19 +1,19 @@
 <script setup lang="ts">
 import { FileSpreadsheet } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import Menu from './Menu.vue'
+import DropdownMenu from './DropdownMenu.vue'
 import type { paths } from '../api/schema'
 
 export type TemplatePath = Extract<keyof paths, `${string}/template`> | `/api/v1/policy-templates/${string}`
 
 /** Downloads of the table that an import takes, with headings in the reader's language. */
-defineProps<{ path: TemplatePath; left?: boolean }>()
+defineProps<{ path: TemplatePath; alignLeft?: boolean }>()
 const { t, locale } = useI18n()
 const formats = { xlsx: 'Excel (XLSX)', csv: 'CSV' }
 </script>
 
 <template>
-  <Menu class="button small" :left>
+  <DropdownMenu class="button small" :align-left="alignLeft">
     <template #button>
       <FileSpreadsheet class="icon" aria-hidden="true" />
       {{ t('imports.template') }}
@@ -22,5 +22,5 @@ const formats = { xlsx: 'Excel (XLSX)', csv: 'CSV' }
     <a v-for="(label, format) in formats" :key="format" :href="`${path}?format=${format}&language=${locale}`" download>
       {{ label }}
     </a>
-  </Menu>
+  </DropdownMenu>
 </template>

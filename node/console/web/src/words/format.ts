@@ -14,7 +14,7 @@ const weakPasswordPatterns = {
 }
 
 /** Returns the node's own description of a problem, with its hint, in the user's language. */
-export function detailOf(e: Problem): string {
+export function errorDetailOf(e: Problem): string {
   if (i18n.global.locale.value === 'zh' && e.zh) return e.zh.hint ? `${e.zh.detail}（${e.zh.hint}）` : e.zh.detail
   return e.hint && e.code !== 'denied' && !/\p{Script=Han}/u.test(e.hint) ? `${e.message} (${e.hint})` : e.message
 }
@@ -22,7 +22,7 @@ export function detailOf(e: Problem): string {
 /** Fully translates the errors that any user may meet at login or when setting a password. */
 function describeAuthProblem(e: Problem): string | undefined {
   const { code, hint, message } = e
-  if (code === 'denied') return hint === 'others' ? detailOf(e) : t(`login.denied.${hint}`)
+  if (code === 'denied') return hint === 'others' ? errorDetailOf(e) : t(`login.denied.${hint}`)
   if (code === 'second_person') return t('requests.filed', { n: /\d+/.exec(message)?.[0] })
   const until = /^locked until (\S+)/.exec(message)?.[1]
   if (until) return t('login.locked', { at: formatTime(until) })
@@ -48,7 +48,7 @@ export function describeError(e: unknown): string {
     'refused',
   ].includes(e.code)
   const head = t(`problem.${known ? e.code : 'other'}`)
-  return e.message ? `${head}${i18n.global.locale.value === 'zh' ? '：' : ': '}${detailOf(e)}` : head
+  return e.message ? `${head}${i18n.global.locale.value === 'zh' ? '：' : ': '}${errorDetailOf(e)}` : head
 }
 
 /** How far Beijing time is ahead of UTC. */
@@ -113,6 +113,6 @@ export function formatNames(names: string[], limit = 3): string {
 }
 
 /** Returns the title of an alert's rule. In Chinese it is the Chinese title, if the rule set has one (`metadata: title_zh …`). */
-export function titleOf(alert: { msg: string; metadata?: Record<string, string[]> }): string {
+export function alertTitle(alert: { msg: string; metadata?: Record<string, string[]> }): string {
   return (i18n.global.locale.value === 'zh' && alert.metadata?.['title_zh']?.[0]) || alert.msg
 }

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { who } from './group'
-import Order from './Order.vue'
+import { formatPerson } from './group'
+import OrderStatus from './OrderStatus.vue'
 import type { Schemas } from '../../api/client'
 import { now } from '../../clock'
 import { hasRight } from '../../session'
@@ -9,7 +9,7 @@ import { tierOf, tree } from '../../tree'
 import { formatTime } from '../../words/format'
 
 /** The actions taken on a group, at any tier, and who took them. */
-defineProps<{ acts: Schemas['TriageAct'][]; origin: string }>()
+defineProps<{ actions: Schemas['TriageAct'][]; origin: string }>()
 defineEmits<{ undo: [act: string] }>()
 const { t, te } = useI18n()
 function actionKeyOf(a: Schemas['TriageAct']) {
@@ -22,22 +22,22 @@ const undoable = (a: Schemas['TriageAct']) =>
 
 <template>
   <ol class="course">
-    <li v-for="a in acts" :key="a.id">
+    <li v-for="a in actions" :key="a.id">
       <span class="second">{{ formatTime(a.at) }}</span>
       <div>
         <component :is="a.undone ? 's' : 'span'">
-          {{ who(a.by) }}
+          {{ formatPerson(a.by) }}
           {{
             te(`alerts.act.${a.verb}`)
               ? t(actionKeyOf(a), {
-                  to: who(a.to),
+                  to: formatPerson(a.to),
                   source: a.order?.source,
                 })
               : a.verb
           }}
         </component>
         <p v-if="a.text" class="second text">{{ a.text }}</p>
-        <Order v-if="a.order && !a.undone && Date.parse(a.order.until) > now" :act="a" :origin />
+        <OrderStatus v-if="a.order && !a.undone && Date.parse(a.order.until) > now" :act="a" :origin />
       </div>
       <button v-if="undoable(a)" class="link" @click="$emit('undo', a.id)">{{ t('word.undo') }}</button>
     </li>

@@ -2,9 +2,9 @@
 import { ChevronDown, ChevronRight } from '@lucide/vue'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useFilter } from './filter'
-import { hasRoles, outcome, title, type Group } from './group'
-import Spread from './Spread.vue'
+import { useAlertFilter } from './filter'
+import { hasRoles, formatOutcome, groupTitle, type Group } from './group'
+import AttackGraph from './AttackGraph.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
@@ -19,7 +19,7 @@ type Attack = Schemas['TriageAttack']
 /** The attacks in which at least one group matches the filter. Selecting an attack shows its steps in order and narrows the list below to it. */
 defineEmits<{ open: [id: string]; take: [Group[]]; incident: [Group[]] }>()
 const { t } = useI18n()
-const { filter, query } = useFilter()
+const { filter, query } = useAlertFilter()
 // Correlation costs more than listing, so it waits until the user stops typing.
 const debouncedSearch = ref(filter.q)
 watch(
@@ -94,10 +94,10 @@ function mergeSteps(a: Attack) {
     <ul v-if="unfolded && listing?.total">
       <li v-for="a in chosen ? [chosen] : listing.attacks" :key="a.id">
         <button class="attack" :aria-expanded="a === chosen" @click="filter.attack = a === chosen ? '' : a.id">
-          <SeverityIcon :severity="a.level" word />
+          <SeverityIcon :severity="a.level" show-label />
           <span class="mono clip">{{ parties(a) }}</span>
           <span class="way clip">{{ a.stages.map(stage).join(' › ') }}</span>
-          <span v-if="a.outcome === 'likely_succeeded'" class="bad">{{ outcome(a) }}</span>
+          <span v-if="a.outcome === 'likely_succeeded'" class="bad">{{ formatOutcome(a) }}</span>
           <span class="second">{{ t('attacks.size', { n: formatCount(a.alerts), open: formatCount(a.open) }) }}</span>
         </button>
         <div v-if="a === chosen" class="story">
@@ -115,13 +115,13 @@ function mergeSteps(a: Attack) {
             </button>
             <button class="button small quiet" @click="filter.attack = ''">{{ t('attacks.all') }}</button>
           </p>
-          <Spread :attack="a" />
+          <AttackGraph :attack="a" />
           <ol>
             <li v-for="g in mergeSteps(a)" :key="g.id">
               <button class="move" @click="$emit('open', g.id)">
                 <span class="mono second">{{ formatTime(g.first) }}</span>
                 <span class="clip">{{ stage(g.stage) }}</span>
-                <span class="clip">{{ title(g) }}</span>
+                <span class="clip">{{ groupTitle(g) }}</span>
                 <span class="mono second clip">{{ g.ends }}</span>
                 <span class="second clip">{{ g.sites }} ×{{ formatCount(g.count) }}</span>
               </button>

@@ -1,19 +1,19 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { outcome } from './group'
+import { formatOutcome } from './group'
 import type { Bucket } from './rows'
 import RuleTitle from './RuleTitle.vue'
 import SortHeading from './SortHeading.vue'
-import { useView } from './view'
+import { useListLayout } from './list-layout'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import { nameOf, tree } from '../../tree'
 import { formatTime, formatCount } from '../../words/format'
 
 /** The groups counted by rule, attacker, victim or asset. A click opens one bucket into its groups. */
 defineProps<{ buckets: Bucket[]; total: number; narrow: boolean }>()
-defineEmits<{ more: []; scrolled: [boolean] }>()
+defineEmits<{ loadMore: []; scrolled: [boolean] }>()
 const { t } = useI18n()
-const view = useView()
+const view = useListLayout()
 
 /** Describes the asset at a bucket's address, and its site. */
 function describeAsset({ id, site, value, newest: g }: Bucket) {
@@ -43,7 +43,7 @@ function describeAsset({ id, site, value, newest: g }: Bucket) {
         </template>
       </div>
       <div v-for="b in buckets" :key="b.id" class="bucket" role="row" @click="view.open(b.id)">
-        <span role="cell"><SeverityIcon :severity="b.level" :word="!narrow" /></span>
+        <span role="cell"><SeverityIcon :severity="b.level" :show-label="!narrow" /></span>
         <span role="cell">
           <button class="name">
             <RuleTitle v-if="b.id.startsWith('rule:')" :group="b.newest" />
@@ -58,13 +58,13 @@ function describeAsset({ id, site, value, newest: g }: Bucket) {
           <span role="cell" class="number second">{{ formatCount(b.open) }}</span>
           <span role="cell" class="number second">{{ formatCount(b.alerts) }}</span>
           <span role="cell" class="note clip apart" :class="{ bad: b.outcome === 'likely_succeeded' }">
-            {{ outcome(b) }}
+            {{ formatOutcome(b) }}
           </span>
           <span role="cell" class="second">{{ formatTime(b.newest.last) }}</span>
         </template>
       </div>
     </div>
-    <button v-if="buckets.length < total" class="link more" @click="$emit('more')">
+    <button v-if="buckets.length < total" class="link more" @click="$emit('loadMore')">
       {{ t('alertlist.more', { n: formatCount(buckets.length), all: formatCount(total) }) }}
     </button>
   </div>

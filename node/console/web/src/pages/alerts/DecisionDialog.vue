@@ -1,8 +1,17 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { DecisionPrompt } from './deciding'
-import { contains, isMe, originOf, title, wayUp, who, type Decision, type Person } from './group'
+import type { DecisionPrompt } from './triage-actions'
+import {
+  siteContains,
+  isMe,
+  originOf,
+  groupTitle,
+  sitesFromOrigin,
+  formatPerson,
+  type Decision,
+  type Person,
+} from './group'
 import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
@@ -22,8 +31,8 @@ const colleagues = useLoad(async (o) => (verb === 'hand' ? unwrap(client.GET('/a
 const origins = computed(() => [...new Set(ids.map(originOf))])
 const hasTextField = computed(() => verb === 'false' || verb === 'note' || verb === 'hand')
 const possibleAssignees = computed(() => {
-  const sites = [...wayUp(origins.value[0]!), tree.root?.parent ?? ''].filter(
-    (site) => site && origins.value.every((origin) => contains(site, origin)),
+  const sites = [...sitesFromOrigin(origins.value[0]!), tree.root?.parent ?? ''].filter(
+    (site) => site && origins.value.every((origin) => siteContains(site, origin)),
   )
   return [...(colleagues.data.value ?? []), ...sites.map((site) => ({ site }))].filter((p) => !isMe(p))
 })
@@ -59,11 +68,11 @@ function submitOnEnter(e: KeyboardEvent) {
         ? t('alertlist.all.ask', { verb: t(`alerts.verb.${verb}`), n: formatCount(ids.length) })
         : t(`alerts.ask.${verb}`)
     "
-    :verb="t(`alerts.verb.${verb}`)"
+    :confirm-label="t(`alerts.verb.${verb}`)"
     :error="error || colleagues.error.value"
     :ready="!progress"
-    @yes="answer"
-    @no="emit('cancel')"
+    @confirmed="answer"
+    @cancel="emit('cancel')"
   >
     <template v-if="matches">
       <p class="second">
@@ -72,12 +81,12 @@ function submitOnEnter(e: KeyboardEvent) {
       <p v-if="matches.partial" class="warn">{{ t('alerts.partial', { at: formatTime(matches.partial) }) }}</p>
     </template>
     <p v-else class="second clip">
-      {{ groups.length > 1 ? t('alerts.selected', { n: groups.length }) : title(groups[0]!) }}
+      {{ groups.length > 1 ? t('alerts.selected', { n: groups.length }) : groupTitle(groups[0]!) }}
     </p>
     <label v-if="verb === 'hand'" class="labelled">
       {{ t('alerts.ask.to') }}
       <select v-model="assignee" required>
-        <option v-for="p in possibleAssignees" :key="JSON.stringify(p)" :value="p">{{ who(p) }}</option>
+        <option v-for="p in possibleAssignees" :key="JSON.stringify(p)" :value="p">{{ formatPerson(p) }}</option>
       </select>
     </label>
     <label v-if="hasTextField" class="labelled">

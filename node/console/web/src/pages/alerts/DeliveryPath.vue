@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { wayUp } from './group'
+import { sitesFromOrigin } from './group'
 import type { Schemas } from '../../api/client'
 import { nameOf } from '../../tree'
 import { formatTime, formatCount, formatLatency } from '../../words/format'
@@ -24,7 +24,7 @@ const steps = computed(() => {
       state: '',
     },
   ]
-  wayUp(a.origin).forEach((site, i, all) => {
+  sitesFromOrigin(a.origin).forEach((site, i, all) => {
     const what = t('alerts.road.committed', { site: nameOf(site) })
     if (i === all.length - 1)
       list.push({ at: formatDelay(a.received), what, note: t('alerts.road.here'), state: 'here' })

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useFilter } from './filter'
+import { useAlertFilter } from './filter'
 import type { Schemas } from '../../api/client'
 import { useKeys } from '../../keys'
 import Facet from '../../parts/Facet.vue'
@@ -14,7 +14,7 @@ import { categoryLabel, translateValue } from '../../words/node'
 const { counts = {} } = defineProps<{ counts?: Schemas['TriageListing']['facets'] }>()
 const emit = defineEmits<{ leave: [] }>()
 const { t } = useI18n()
-const { filter, narrowed, clear } = useFilter()
+const { filter, narrowed, clear } = useAlertFilter()
 const field = useTemplateRef('field')
 useKeys([{ keys: ['/'], labelKey: 'alerts.keys.filter', handler: () => field.value?.select() }])
 
@@ -63,7 +63,7 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
       :title="t('alerts.column.level')"
       :values="countsInOrder('level', ['1', '2', '3', '4'])"
     >
-      <SeverityIcon :severity="Number(value)" word />
+      <SeverityIcon :severity="Number(value)" show-label />
     </Facet>
     <Facet
       v-model="filter.state"

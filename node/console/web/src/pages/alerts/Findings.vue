@@ -2,11 +2,11 @@
 import { Footprints, Waypoints } from '@lucide/vue'
 import { computed, type Component } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { toAddress } from '../assets/assets'
+import { addressLink } from '../assets/assets'
 import ClassGuidance from './ClassGuidance.vue'
-import { endpoint } from './group'
-import Why from './Why.vue'
-import { visible } from '../evidence/text'
+import { formatEndpoint } from './group'
+import RuleMatch from './RuleMatch.vue'
+import { escapeText } from '../evidence/text'
 import IntelVerdict from '../intel/Verdict.vue'
 import Guidance from '../policies/Guidance.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
@@ -16,7 +16,7 @@ import { replayNote } from '../../replayed'
 import { hasRight } from '../../session'
 import { tree } from '../../tree'
 import { formatBytes } from '../../words/format'
-import OfWebsite from '../websites/OfAlert.vue'
+import AlertWebsite from '../websites/AlertWebsite.vue'
 import { entityOf } from '../../words/node'
 
 /** Why an alert was raised, its endpoints, and related items. */
@@ -53,8 +53,8 @@ const sessionSummary = computed(() => {
 /** The rows of the flow's table, each as [translation key, text, address to link to]. */
 const facts = computed(() =>
   [
-    ['column.source', endpoint(a.src_ip, a.src_port), a.src_ip],
-    ['column.target', endpoint(a.dest_ip, a.dest_port), a.dest_ip],
+    ['column.source', formatEndpoint(a.src_ip, a.src_port), a.src_ip],
+    ['column.target', formatEndpoint(a.dest_ip, a.dest_port), a.dest_ip],
     ['flow.asset', [a.asset, a.unit, entityOf(a.entity)].filter(Boolean).join(' · ')],
     ['flow.session', sessionSummary.value],
     ['flow.replay', replayNote(a, true)],
@@ -82,15 +82,15 @@ const traceable = computed(() => system.value && a.events?.length && a.origin ==
     <Guidance v-if="builtin" :detection="builtin" />
     <ClassGuidance :alert="a" />
     <p v-for="reason in a.metadata?.[locale === 'zh' ? 'why_zh' : 'why']" :key="reason" class="reason">
-      {{ visible(reason) }}
+      {{ escapeText(reason) }}
     </p>
-    <Why :rule="ruleText" :signature="!!a.sid" :hits="exhibit?.hits" />
+    <RuleMatch :rule="ruleText" :signature="!!a.sid" :hits="exhibit?.hits" />
     <ErrorMessage :text="rule.error.value" />
     <p v-if="!ruleText && !rule.busy.value && !a.metadata?.why && !builtin" class="second">
       {{ a.indicator ? t('alerts.why.indicator', { name: a.indicator }) : a.msg }}
     </p>
     <IntelVerdict v-if="a.detector === 'intel' && a.indicator && hasRight('alerts')" :value="a.indicator" />
-    <p v-if="a.line" class="line mono">{{ visible(a.line) }}</p>
+    <p v-if="a.line" class="line mono">{{ escapeText(a.line) }}</p>
     <component :is="link" v-for="(link, file) in featureLinks" :key="file" :alert="a" />
     <p v-if="a.sid && exhibit && !exhibit.hits" class="note after">{{ t('alerts.why.no_bytes') }}</p>
   </section>
@@ -102,7 +102,7 @@ const traceable = computed(() => system.value && a.events?.length && a.origin ==
       <template v-for="[name, value, ip] in facts" :key="name">
         <dt>{{ t(`alerts.${name}`) }}</dt>
         <dd v-if="ip">
-          <RouterLink :to="toAddress(ip, a.origin)">{{ value }}</RouterLink>
+          <RouterLink :to="addressLink(ip, a.origin)">{{ value }}</RouterLink>
         </dd>
         <dd v-else>{{ value }}</dd>
       </template>
@@ -112,7 +112,7 @@ const traceable = computed(() => system.value && a.events?.length && a.origin ==
     <header>
       <h3>{{ t(a.detector === 'website' ? 'alerts.evidence.title' : 'evidence.related') }}</h3>
     </header>
-    <OfWebsite v-if="a.detector === 'website'" :alert="a" />
+    <AlertWebsite v-if="a.detector === 'website'" :alert="a" />
     <p v-if="traceable" class="item">
       <Footprints class="icon" aria-hidden="true" />
       {{ t('business.trace.lead') }}

@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { splitTitle, title, type Group } from './group'
+import { splitTitle, groupTitle, type Group } from './group'
 
 /** A group's title, on one or at most two lines. The vendor's prefix follows as a tag, so that titles begin with their distinguishing words. */
 const { group: g } = defineProps<{ group: Group; oneLine?: boolean }>()
-const parts = computed(() => splitTitle(title(g)))
+const parts = computed(() => splitTitle(groupTitle(g)))
 </script>
 
 <template>
-  <span class="what" :class="oneLine ? 'clip' : 'two'" :title="title(g)">
+  <span class="what" :class="oneLine ? 'clip' : 'two'" :title="groupTitle(g)">
     {{ parts.name }}
     <span v-if="parts.prefix" class="tag">{{ parts.prefix }}</span>
     <span v-else-if="g.detector === 'signature'" class="note">{{ $t('alerts.rule', { id: g.rule }) }}</span>

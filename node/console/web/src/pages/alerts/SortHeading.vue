@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { ArrowDown, ArrowUp } from '@lucide/vue'
-import { useView } from './view'
+import { useListLayout } from './list-layout'
 
 /** A column heading. A click sorts by the column, and another click reverses the order. */
 defineProps<{ sort: string; label: string }>()
-const view = useView()
+const view = useListLayout()
 const ariaSort = { asc: 'ascending', desc: 'descending' } as const
 </script>
 

@@ -1,12 +1,12 @@
 import { computed, type Ref } from 'vue'
 import type { Group } from './group'
-import { useList } from '../../address'
+import { useListParam } from '../../url-state'
 
 /** The columns that the user can show or hide. `road` is the alert's delivery up the tree of sites. */
-export const optional = ['attacker', 'victim', 'outcome', 'asset', 'site', 'state', 'count', 'rule', 'road']
+export const optionalColumns = ['attacker', 'victim', 'outcome', 'asset', 'site', 'state', 'count', 'rule', 'road']
 
 /** The grid track of each column. The title takes the remaining width. */
-export const tracks: Record<string, string> = {
+export const columnTracks: Record<string, string> = {
   time: '78px',
   level: '56px',
   what: 'minmax(200px, 1fr)',
@@ -36,16 +36,20 @@ function isShownByDefault(column: string, rows: Group[]): boolean {
 
 /** The columns of the wide table. The user's choices are stored in the URL. */
 export function useColumns(rows: Ref<Group[]>) {
-  const [hidden, shown] = [useList('hide'), useList('show')]
+  const [hidden, shown] = [useListParam('hide'), useListParam('show')]
   const visibleColumns = computed(() =>
-    optional.filter((c) => !hidden.value.includes(c) && (shown.value.includes(c) || isShownByDefault(c, rows.value))),
+    optionalColumns.filter(
+      (c) => !hidden.value.includes(c) && (shown.value.includes(c) || isShownByDefault(c, rows.value)),
+    ),
   )
   return computed({
     get: () => visibleColumns.value,
     set(wanted: string[]) {
-      const changed = optional.filter((c) => wanted.includes(c) !== visibleColumns.value.includes(c))
-      hidden.value = optional.filter((c) => (changed.includes(c) ? !wanted.includes(c) : hidden.value.includes(c)))
-      shown.value = optional.filter((c) => (changed.includes(c) ? wanted.includes(c) : shown.value.includes(c)))
+      const changed = optionalColumns.filter((c) => wanted.includes(c) !== visibleColumns.value.includes(c))
+      hidden.value = optionalColumns.filter((c) =>
+        changed.includes(c) ? !wanted.includes(c) : hidden.value.includes(c),
+      )
+      shown.value = optionalColumns.filter((c) => (changed.includes(c) ? wanted.includes(c) : shown.value.includes(c)))
     },
   })
 }

@@ -1,16 +1,16 @@
 import { computed, reactive } from 'vue'
 import type { Group } from './group'
-import { useList, useOneOf, useParam } from '../../address'
+import { useListParam, useEnumParam, useParam } from '../../url-state'
 import { serverTime } from '../../clock'
 
 /** The length of each relative time range, in hours. */
-export const spans = { '1h': 1, '24h': 24, '7d': 7 * 24, '30d': 30 * 24, '180d': 180 * 24 }
+export const timeRangeHours = { '1h': 1, '24h': 24, '7d': 7 * 24, '30d': 30 * 24, '180d': 180 * 24 }
 
 /** The filter of the list. It is stored in the URL, so all components of the page share it. */
-export function useFilter() {
+export function useAlertFilter() {
   const filter = reactive({
     scope: useParam('scope'),
-    span: useOneOf('span', ['24h', '1h', '7d', '30d', '180d']),
+    span: useEnumParam('span', ['24h', '1h', '7d', '30d', '180d']),
     from: useParam('from'),
     to: useParam('to'),
     q: useParam('q'),
@@ -21,16 +21,16 @@ export function useFilter() {
     target: useParam('target'),
     system: useParam('system'),
     min_count: useParam('min_count'),
-    level: useList('severity'),
-    state: useList('state'),
-    kind: useList('kind'),
-    site: useList('site'),
-    zone: useList('zone'),
-    threat: useList('threat'),
-    cause: useList('cause'),
-    device: useList('device'),
-    watch: useList('watch'),
-    outcome: useList('outcome'),
+    level: useListParam('severity'),
+    state: useListParam('state'),
+    kind: useListParam('kind'),
+    site: useListParam('site'),
+    zone: useListParam('zone'),
+    threat: useListParam('threat'),
+    cause: useListParam('cause'),
+    device: useListParam('device'),
+    watch: useListParam('watch'),
+    outcome: useListParam('outcome'),
   })
   const emptyCriteria = {
     q: '',
@@ -55,7 +55,8 @@ export function useFilter() {
   const range = () => ({
     scope: filter.scope || undefined,
     from:
-      filter.from || new Date((Date.parse(filter.to) || serverTime()) - spans[filter.span] * 3_600_000).toISOString(),
+      filter.from ||
+      new Date((Date.parse(filter.to) || serverTime()) - timeRangeHours[filter.span] * 3_600_000).toISOString(),
     to: filter.to || undefined,
   })
   const query = () => ({

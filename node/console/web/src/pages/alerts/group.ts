@@ -9,7 +9,7 @@ export type Person = Schemas['TriagePerson']
 export type Decision = Schemas['TriageDecision']
 export type Verb = Decision['verb']
 
-export const title = (g: Group) => (i18n.global.locale.value === 'zh' && g.title_zh) || g.msg
+export const groupTitle = (g: Group) => (i18n.global.locale.value === 'zh' && g.title_zh) || g.msg
 
 const vendorPrefix =
   /^((?:ET|ETPRO|GPL) [A-Z0-9_-]+|(?:APP|BROWSER|EXPLOIT|FILE|INDICATOR|MALWARE|OS|POLICY|PROTOCOL|PUA|SERVER)-[A-Z0-9_-]*) (.+)/s
@@ -23,7 +23,7 @@ export function splitTitle(text: string) {
 /** Returns the code of the site that raised a group, which is the first part of the group's ID. */
 export const originOf = (id: string) => id.split('-')[0]!
 
-export function endpoint(ip = '', port?: number) {
+export function formatEndpoint(ip = '', port?: number) {
   if (!port) return ip
   return ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`
 }
@@ -31,31 +31,32 @@ export function endpoint(ip = '', port?: number) {
 export const hasRoles = (g: Group) => !!(g.attacker || g.victim)
 
 /** The victim, with its port where it is the target of the packets. */
-export const victim = (g: Group) => (g.victim === g.target ? endpoint(g.victim, g.port) : g.victim)
+export const formatVictim = (g: Group) => (g.victim === g.target ? formatEndpoint(g.victim, g.port) : g.victim)
 
 /** Returns the target of the attack, by name if it has one. */
-export const subject = (g: Group) =>
-  g.asset || (hasRoles(g) ? victim(g) : endpoint(g.target, g.port)) || entityOf(g.entity)
+export const formatTarget = (g: Group) =>
+  g.asset || (hasRoles(g) ? formatVictim(g) : formatEndpoint(g.target, g.port)) || entityOf(g.entity)
 
 /** Formats attacker → victim. Two endpoints without roles get no arrow, which would imply roles. */
-export const parties = (g: Group) =>
+export const formatParties = (g: Group) =>
   hasRoles(g)
-    ? `${g.attacker || '?'} → ${victim(g) || entityOf(g.entity) || '?'}`
-    : [g.source, endpoint(g.target, g.port)].filter(Boolean).join(' ↔ ')
+    ? `${g.attacker || '?'} → ${formatVictim(g) || entityOf(g.entity) || '?'}`
+    : [g.source, formatEndpoint(g.target, g.port)].filter(Boolean).join(' ↔ ')
 
 /** Returns the address to block: the attacker, or the source if roles are unknown. */
-export const toBlock = (g: Group) => (hasRoles(g) ? g.attacker : g.source)
+export const addressToBlock = (g: Group) => (hasRoles(g) ? g.attacker : g.source)
 
 /** Returns the host to isolate: the victim, or a host of the site that attacks an outside address. */
-export function toIsolate(g: Group) {
+export function hostToIsolate(g: Group) {
   if (g.victim_inside) return g.victim
   return g.victim && g.attacker_inside ? g.attacker : undefined
 }
 
-export const outcome = (g: Pick<Group, 'outcome'>) => (g.outcome ? i18n.global.t(`alerts.outcome.${g.outcome}`) : '')
+export const formatOutcome = (g: Pick<Group, 'outcome'>) =>
+  g.outcome ? i18n.global.t(`alerts.outcome.${g.outcome}`) : ''
 
 /** Returns a user's name, with the site if the user belongs to another site. */
-export function who(p?: Person): string {
+export function formatPerson(p?: Person): string {
   const name = displayName(p)
   if (!p || !name) return nameOf(p?.site ?? '')
   return p.site === tree.root?.site ? name : `${name} · ${nameOf(p.site)}`
@@ -64,16 +65,17 @@ export function who(p?: Person): string {
 export const isMe = (p?: Person) => !!p && p.site === tree.root?.site && (!p.name || p.name === session.me?.name)
 
 /** Formats a group's triage state, with the user who holds it. */
-export const standing = (g: Group) => i18n.global.t(`alerts.standing.${g.state}`, { who: who(g.holder) })
+export const formatTriageState = (g: Group) =>
+  i18n.global.t(`alerts.standing.${g.state}`, { who: formatPerson(g.holder) })
 
 /** Reports whether `site` contains `other`. It uses the tree if `other` is in it, because a moved county keeps its code. Otherwise it compares the codes. */
-export function contains(site: string, other: string): boolean {
+export function siteContains(site: string, other: string): boolean {
   const parent = siteOf(other)?.parent
-  return site === other || (parent ? contains(site, parent) : other.startsWith(site.replace(/(00)+$/, '')))
+  return site === other || (parent ? siteContains(site, parent) : other.startsWith(site.replace(/(00)+$/, '')))
 }
 
 /** The codes of the sites from where an alert was raised up to this one. */
-export function wayUp(origin: string): string[] {
-  const above = allSites().filter((s) => s.site !== origin && contains(s.site, origin))
+export function sitesFromOrigin(origin: string): string[] {
+  const above = allSites().filter((s) => s.site !== origin && siteContains(s.site, origin))
   return [origin, ...above.map((s) => s.site).reverse()]
 }

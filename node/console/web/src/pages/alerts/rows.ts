@@ -1,14 +1,14 @@
 import { computed, onScopeDispose, reactive, ref, shallowReactive, shallowRef, watch, type Ref } from 'vue'
-import { useFilter } from './filter'
+import { useAlertFilter } from './filter'
 import type { Group } from './group'
-import { useView } from './view'
+import { useListLayout } from './list-layout'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { subscribeToAlerts } from '../../live'
 import { useAction, useLoad } from '../../load'
 import { session } from '../../session'
 
 export type Bucket = Schemas['TriageBucket']
-export type Folding = ReturnType<typeof useLoaded>['folding']
+export type Folding = ReturnType<typeof useLoadedPages>['folding']
 type Page = Pick<Schemas['TriageListing'], 'groups' | 'folded' | 'buckets'>
 
 const firstPageSize = 200
@@ -18,7 +18,7 @@ const pollIntervalMs = 3000 // milliseconds until colleagues' decisions show; ne
 const groupsOf = (page: Page) => page.groups.flatMap((g) => [g, ...(page.folded?.[g.id] ?? [])])
 
 /** The loaded pages. The groups of one request are folded under the first of them, the lead, and are rows only while the lead is unfolded. */
-export function useLoaded() {
+export function useLoadedPages() {
   const topLevelIds = shallowRef<string[]>([])
   const buckets = shallowRef<Bucket[]>([])
   const unfolded = shallowReactive(new Set<string>())
@@ -36,7 +36,7 @@ export function useLoaded() {
   )
   const indexById = computed(() => new Map(ids.value.map((id, i) => [id, i])))
   const rows = computed(() => (changes.value ? ids.value.map((id) => groups.get(id)!) : []))
-  const others = (id: string) =>
+  const foldedUnder = (id: string) =>
     (changes.value ? (foldedIdsByLead.get(id) ?? []) : []).map((other) => groups.get(other)!)
   const leadOf = (id: string) => leadIds.get(id) ?? id
 
@@ -76,10 +76,10 @@ export function useLoaded() {
     },
     folding: reactive({
       unfolded,
-      others,
+      foldedUnder,
       leadOf,
       /** Reports whether a group is folded under a lead. */
-      inner: (id: string) => leadIds.has(id),
+      isNested: (id: string) => leadIds.has(id),
       toggle(id: string) {
         if (unfolded.has(id)) unfolded.delete(id)
         else if (foldedIdsByLead.has(id)) unfolded.add(id)
@@ -88,16 +88,18 @@ export function useLoaded() {
         if (leadIds.has(id)) unfolded.add(leadOf(id))
       },
       /** Returns the groups that an action on some rows affects: a lead includes all groups folded under it. */
-      whole: (list: Group[]) => [...new Map(list.flatMap((g) => [g, ...others(g.id)]).map((g) => [g.id, g])).values()],
+      withFoldedGroups: (list: Group[]) => [
+        ...new Map(list.flatMap((g) => [g, ...foldedUnder(g.id)]).map((g) => [g.id, g])).values(),
+      ],
     }),
   }
 }
 
 /** The rows or buckets of the list. While `still` is true, no row moves: visible groups are updated in place, and new ones are only counted. */
-export function useRows(still: Ref<boolean>, visibleIds: () => string[]) {
-  const { filter, range, query } = useFilter()
-  const view = useView()
-  const loaded = useLoaded()
+export function useAlertRows(still: Ref<boolean>, visibleIds: () => string[]) {
+  const { filter, range, query } = useAlertFilter()
+  const view = useListLayout()
+  const loaded = useLoadedPages()
   const { rows, buckets } = loaded
   const nextPageCursor = ref<string>()
   // The filter and view, as JSON, for which the shown rows were loaded.

@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest'
 import { h } from 'vue'
 import { renderToString } from 'vue/server-renderer'
-import { spreadOf, type Attack } from './spread'
-import Spread from './Spread.vue'
+import { layOutAttack, type Attack } from './spread'
+import AttackGraph from './AttackGraph.vue'
 
 vi.mock('vue-i18n', () => ({ useI18n: () => ({ t: (key: string) => key.replace(/.*\./, '') }) }))
 vi.mock('../../words/format', () => ({ formatTime: (at: string) => at.slice(11, 16) }))
@@ -21,7 +21,7 @@ const steps = [
 const victims = [portal, files, database]
 
 test('a spread over three hosts is drawn in its true order', async () => {
-  const html = await renderToString(h(Spread, { attack: { steps, victims } }))
+  const html = await renderToString(h(AttackGraph, { attack: { steps, victims } }))
   expect([...html.matchAll(/<text.*?>(.*?)</g)].map((m) => m[1])).toEqual([
     ...[intruder, 'start'],
     ...[portal, '1. 02:01 access'],
@@ -37,7 +37,7 @@ test('a spread over three hosts is drawn in its true order', async () => {
 
 test('a branch has its own row, and a way back makes no loop', () => {
   const more = [step(6, 'movement', portal, '10.0.1.6'), step(7, 'movement', files, portal)]
-  const placed = spreadOf({ steps: [...steps, ...more], victims: [...victims, '10.0.1.6'] })
+  const placed = layOutAttack({ steps: [...steps, ...more], victims: [...victims, '10.0.1.6'] })
   expect(placed.map((p) => `${p.step.address} ${p.column},${p.row}`)).toEqual([
     `${intruder} 0,0`,
     `${portal} 1,0`,

@@ -1,5 +1,5 @@
 import type { Schemas } from '../../api/client'
-import { layOut, type Placed } from '../risk/layout'
+import { layOutPaths, type PlacedStep } from '../risk/layout'
 
 export type Attack = Pick<Schemas['TriageAttack'], 'steps' | 'victims'>
 
@@ -12,7 +12,7 @@ export interface Host {
 }
 
 /** Lays out how an attack went from host to host. Hosts that were only scanned or tried are no victims, and are left out. */
-export function spreadOf({ steps, victims = [] }: Attack): Placed<Host>[] {
+export function layOutAttack({ steps, victims = [] }: Attack): PlacedStep<Host>[] {
   // Maps each address to the chain of hosts through which the attack reached it, ending with its own.
   const paths = new Map<string, Host[]>()
   const inOrder = [...steps].sort((a, b) => Date.parse(a.first) - Date.parse(b.first))
@@ -28,5 +28,5 @@ export function spreadOf({ steps, victims = [] }: Attack): Placed<Host>[] {
     path,
     ...[...paths.values()].filter((p) => p.at(-2) === path.at(-1)).flatMap(withDescendants),
   ]
-  return layOut([...paths.values()].filter((p) => p.length === 1).flatMap(withDescendants), (host) => host.address)
+  return layOutPaths([...paths.values()].filter((p) => p.length === 1).flatMap(withDescendants), (host) => host.address)
 }

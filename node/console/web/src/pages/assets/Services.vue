@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { softwareOf, type Row } from './assets'
+import { softwareOf, type InventoryRow } from './assets'
 import ContentSection from '../../parts/ContentSection.vue'
 import { formatNames } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
 /** The services of a machine, and their clients. */
-defineProps<{ row: Row; scannable: boolean }>()
+defineProps<{ row: InventoryRow; scannable: boolean }>()
 const { t } = useI18n()
 </script>
 

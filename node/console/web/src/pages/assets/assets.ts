@@ -1,7 +1,7 @@
 import type { Schemas } from '../../api/client'
 import { i18n } from '../../words'
 
-export type Row = Schemas['InventoryRow']
+export type InventoryRow = Schemas['InventoryRow']
 export type Service = Schemas['FoundOpenPort']
 
 const protocols: Record<string, string> = {
@@ -16,11 +16,11 @@ const protocols: Record<string, string> = {
 
 export const protocolOf = ({ protocol = '' }: Service) => protocols[protocol] ?? protocol.toUpperCase()
 export const softwareOf = (s: Service) => (s.product ? `${s.product} ${s.version ?? ''}` : protocolOf(s))
-export const titleOf = (r: Row) => r.asset?.name ?? r.machine?.names?.[0] ?? i18n.global.t('found.nameless')
+export const assetTitle = (r: InventoryRow) => r.asset?.name ?? r.machine?.names?.[0] ?? i18n.global.t('found.nameless')
 export const isAddress = (text: string) => /^(\d{1,3}(\.\d{1,3}){3}|[\da-f]*:[\da-f]*:[\da-f:]*)$/i.test(text)
 
 /** Returns a link to the details of an address at a site. */
-export const toAddress = (ip: string, site?: string) => ({ path: '/assets', query: { ip, at: site } })
+export const addressLink = (ip: string, site?: string) => ({ path: '/assets', query: { ip, at: site } })
 
 /** Splits the items of a comma-separated field at whitespace, and drops empty ones. */
-export const items = (list: string[] = []) => list.flatMap((text) => text.split(/\s+/)).filter(Boolean)
+export const splitItems = (list: string[] = []) => list.flatMap((text) => text.split(/\s+/)).filter(Boolean)

@@ -1,15 +1,15 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { accountOf, since, type TraceQuery } from './trace-query'
+import { accountOf, startOfLastDays, type TraceQuery } from './trace-query'
 import { client, unwrap, type Alert, type Schemas } from '../../api/client'
 import { useLoad, type CallOptions } from '../../load'
-import Choice from '../../parts/Choice.vue'
+import SegmentedControl from '../../parts/SegmentedControl.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf, tree } from '../../tree'
-import { formatTime, formatCount, titleOf } from '../../words/format'
+import { formatTime, formatCount, alertTitle } from '../../words/format'
 
 /** One system: its newest alerts, and the form that starts a trace. */
 const { system, days } = defineProps<{ system: Schemas['BusinessSystem']; days: number }>()
@@ -22,13 +22,13 @@ async function loadAlerts(o: CallOptions) {
   const page = await unwrap(
     client.GET('/api/v1/alerts', {
       ...o,
-      params: { query: { q, origin: system.site, since: since(days), newest: true, limit: 50 } },
+      params: { query: { q, origin: system.site, since: startOfLastDays(days), newest: true, limit: 50 } },
     }),
   )
   return page.alerts.filter((a) => a.metadata?.business_system?.includes(system.name)) // the search also matches the name as a word within longer names
 }
 const { data, error } = useLoad(loadAlerts, { every: 60_000, watch: () => [days, system.alerts] })
-const heading = (a: Alert) => titleOf(a).replace(`${system.title}：`, '').replace(`${system.title}: `, '')
+const heading = (a: Alert) => alertTitle(a).replace(`${system.title}：`, '').replace(`${system.title}: `, '')
 const actor = (a: Alert) => [accountOf(a.entity), a.src_ip].filter(Boolean).join(' · ')
 const reason = (a: Alert) => a.metadata?.[locale.value === 'zh' ? 'why_zh' : 'why']?.join(' ')
 
@@ -53,7 +53,7 @@ const text = ref('')
   </ContentSection>
   <ContentSection :title="t('business.trace.title')">
     <template v-if="isOwnSystem" #end>
-      <Choice
+      <SegmentedControl
         v-model="traceStartKind"
         :label="t('business.trace.start')"
         :options="traceStartKinds.map((value) => ({ value, label: t(`business.trace.by.${value}`) }))"

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { since, type TraceQuery } from './trace-query'
+import { startOfLastDays, type TraceQuery } from './trace-query'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { download, useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
@@ -17,7 +17,7 @@ import { toBeijingTime, formatTime, formatCount } from '../../words/format'
 const { traceQuery, days } = defineProps<{ traceQuery: TraceQuery; days: number }>()
 defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const body = () => ({ ...traceQuery, since: since(days) })
+const body = () => ({ ...traceQuery, since: startOfLastDays(days) })
 const { data, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/business/trace', { ...o, body: body() })), {
   watch: () => days,
 })
@@ -142,15 +142,15 @@ async function exportEvidence() {
   <ConfirmDialog
     v-if="confirmingExport"
     :title="t('business.evidence.title')"
-    :then="[
+    :consequences="[
       t('business.evidence.holds', { n: formatCount(data?.events) }),
       t('business.evidence.audit'),
       t('business.evidence.verify'),
     ]"
-    :verb="t('business.evidence.verb')"
+    :confirm-label="t('business.evidence.verb')"
     :error="actionError"
-    @yes="run(exportEvidence)"
-    @no="confirmingExport = false"
+    @confirmed="run(exportEvidence)"
+    @cancel="confirmingExport = false"
   >
     <label class="labelled">
       {{ t('business.evidence.why') }}

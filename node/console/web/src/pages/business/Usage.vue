@@ -1,15 +1,15 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { flowsOf, type End, type Flow } from './flows'
+import { buildFlows, type FlowEndpoint, type Flow } from './flows'
 import { queryForActor, type TraceQuery } from './trace-query'
-import { useParam } from '../../address'
+import { useParam } from '../../url-state'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import TableToggle from '../../parts/TableToggle.vue'
 import BarChart from '../../parts/BarChart.vue'
 import DataTable from '../../parts/DataTable.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatCount } from '../../words/format'
@@ -30,7 +30,7 @@ const { data, error } = useLoad(
   { watch: () => [days, system.acts] },
 )
 const maxEntriesPerSide = 11
-const graph = computed(() => flowsOf(data.value?.uses ?? [], maxEntriesPerSide))
+const graph = computed(() => buildFlows(data.value?.uses ?? [], maxEntriesPerSide))
 const hours = computed(() => data.value?.hours.map((n, hour) => ({ label: `${hour}:00`, values: [n] })) ?? [])
 const height = computed(() => 36 * Math.max(graph.value.readers.length, graph.value.resources.length))
 const maxRows = computed(() => Math.max(1, ...graph.value.flows.map((f) => f.rows)))
@@ -41,7 +41,7 @@ function curvePathOf(f: Flow) {
   )
   return `M0 ${a}C50 ${a} 50 ${b} 100 ${b}`
 }
-const hoveredEnd = ref<End>()
+const hoveredEnd = ref<FlowEndpoint>()
 const isDimmed = (f: Flow) =>
   hoveredEnd.value &&
   hoveredEnd.value !== graph.value.readers[f.from] &&
@@ -56,7 +56,7 @@ const columns = computed(() => [
 
 <template>
   <ErrorMessage :text="error" />
-  <Empty v-if="data && !data.acts" :title="t('business.idle')" :help="t('business.idle_help')" />
+  <EmptyState v-if="data && !data.acts" :title="t('business.idle')" :help="t('business.idle_help')" />
   <template v-else-if="data">
     <ContentSection :title="t('business.graph')" :note="t(data.named ? 'business.graph_note' : 'business.by_role')">
       <template #end><TableToggle icon /></template>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { flowsOf } from './flows'
+import { buildFlows } from './flows'
 
 test('a small reader with an alert keeps a place, and no row is lost among the others', () => {
   const uses = [1, 20, 30, 40, 50].map((rows) => ({
@@ -11,7 +11,7 @@ test('a small reader with an alert keeps a place, and no row is lost among the o
     rows,
     alerts: Number(rows === 1),
   }))
-  const { readers, flows } = flowsOf(uses, 3)
+  const { readers, flows } = buildFlows(uses, 3)
   expect(readers.map((r) => r.use?.account ?? r.count)).toEqual(['a1', 'a50', 3])
   expect(flows.map((f) => f.rows)).toEqual([90, 50, 1])
 })

@@ -3,7 +3,7 @@ import type { Schemas } from '../../api/client'
 type Use = Schemas['BusinessUse']
 
 /** A reader or a resource. `use` is one of its uses, and is absent when this entry represents `count` others. */
-export interface End {
+export interface FlowEndpoint {
   use?: Use
   count: number
   rows: number
@@ -18,7 +18,7 @@ export interface Flow {
 
 /** Builds one side of the diagram: entries with alerts first, then by row count. The last entry combines all that do not fit. */
 function buildSide(uses: Use[], keyOf: (u: Use) => string, maxEntries: number) {
-  const all = new Map<string, End>()
+  const all = new Map<string, FlowEndpoint>()
   for (const use of uses) {
     const { rows = 0, alerts = 0 } = all.get(keyOf(use)) ?? {}
     all.set(keyOf(use), { use, count: 1, rows: rows + use.rows, alerts: alerts + use.alerts })
@@ -35,7 +35,7 @@ function buildSide(uses: Use[], keyOf: (u: Use) => string, maxEntries: number) {
 }
 
 /** Builds the flows from readers to resources, limited to a readable number. Every row is in exactly one flow. Flows with alerts are drawn last. */
-export function flowsOf(all: Use[], maxEntries: number) {
+export function buildFlows(all: Use[], maxEntries: number) {
   const uses = all.filter((u) => u.reads || u.alerts)
   // The prefixes keep a role apart from an account of the same name, and a table apart from another resource.
   const readers = buildSide(uses, (u) => u.account || `\n${u.role}`, maxEntries)

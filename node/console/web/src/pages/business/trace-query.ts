@@ -1,5 +1,5 @@
 import { computed, ref } from 'vue'
-import { useParam } from '../../address'
+import { useParam } from '../../url-state'
 import type { Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 import { toBeijingTime } from '../../words/format'
@@ -29,7 +29,7 @@ export const queryForActor = (actor: string): TraceQuery =>
   /^(\d+\.){3}\d+$|:.*:/.test(actor) ? { address: actor } : { account: actor }
 
 /** Returns the Beijing midnight that starts the last `days` days, including today. */
-export const since = (days: number) =>
+export const startOfLastDays = (days: number) =>
   `${toBeijingTime(serverTime() - (days - 1) * 86_400_000).slice(0, 10)}T00:00:00+08:00`
 
 /** The account in the entity of a business system's alert. */

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useCaseDetails } from './case-details'
-import Entering from './Entering.vue'
+import EntryDialog from './EntryDialog.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
 /** The wrapper of a case page. It shows the load error and the open entry dialog. */
@@ -12,7 +12,7 @@ const caseDetails = useCaseDetails()
     <ErrorMessage :text="caseDetails.error" />
     <template v-if="caseDetails.view">
       <slot :view="caseDetails.view" />
-      <Entering v-if="caseDetails.prompt" :prompt="caseDetails.prompt" :view="caseDetails.view" />
+      <EntryDialog v-if="caseDetails.prompt" :prompt="caseDetails.prompt" :view="caseDetails.view" />
     </template>
   </div>
 </template>

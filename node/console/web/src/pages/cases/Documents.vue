@@ -2,15 +2,15 @@
 import { FileCheck, FilePen } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { fieldNames, formAddress, type View } from './case-details'
-import { heading, joinParts, terms } from '../../cases'
+import { formatFieldNames, formLink, type CaseView } from './case-details'
+import { formatTermHeading, joinParts, formatTerms } from '../../cases'
 import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf } from '../../tree'
 import { formatNames } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
 /** The documents of a case: drafts, and those that were sent. */
-const { view } = defineProps<{ view: View }>()
+const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const drafts = computed(() =>
   (view.closed ? [] : (view.forms ?? [])).filter((f) => !view.reports?.some((r) => r.form.en === f.name.en)),
@@ -25,33 +25,33 @@ const receivers = (receipts: { site: string }[] = []) => formatNames([...new Set
         <FileCheck class="icon" aria-hidden="true" />
         <div>
           <p class="inline">
-            <b>{{ heading(r.form) }}</b>
+            <b>{{ formatTermHeading(r.form) }}</b>
             <span v-if="r.version > 1" class="tag">{{ t('cases.paper.version', { n: r.version }) }}</span>
           </p>
           <p class="note">
             {{
               joinParts(
                 formatMinute(r.at),
-                terms(r.to),
+                formatTerms(r.to),
                 r.receipts?.length && t('cases.paper.received', { sites: receivers(r.receipts) }),
               )
             }}
           </p>
         </div>
-        <RouterLink class="link" :to="formAddress(view, r.form.en, { sent: r.id })">{{ t('needs.look') }}</RouterLink>
+        <RouterLink class="link" :to="formLink(view, r.form.en, { sent: r.id })">{{ t('needs.look') }}</RouterLink>
       </li>
       <li v-for="f in drafts" :key="f.name.en" class="case-item" :class="{ second: !f.begun }">
         <FilePen class="icon" aria-hidden="true" />
         <div>
           <p class="inline">
-            <component :is="f.begun ? 'b' : 'span'">{{ heading(f.name) }}</component>
+            <component :is="f.begun ? 'b' : 'span'">{{ formatTermHeading(f.name) }}</component>
             <span v-if="f.begun" class="tag">{{ t('cases.paper.draft') }}</span>
           </p>
           <p v-if="f.begun && f.missing?.length" class="note bad">
-            {{ t('cases.paper.lacks', { fields: fieldNames(f.missing) }) }}
+            {{ t('cases.paper.lacks', { fields: formatFieldNames(f.missing) }) }}
           </p>
         </div>
-        <RouterLink class="link" :to="formAddress(view, f.name.en)">
+        <RouterLink class="link" :to="formLink(view, f.name.en)">
           {{ t(f.begun ? 'cases.paper.go_on' : 'cases.paper.begin') }}
         </RouterLink>
       </li>

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { FileDigit, X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import { displayName, useCaseDetails, type View } from './case-details'
+import { displayName, useCaseDetails, type CaseView } from './case-details'
 import { client, Problem, unwrap } from '../../api/client'
 import { joinParts } from '../../cases'
 import { download, useAction } from '../../load'
-import PickFile from '../../parts/PickFile.vue'
+import FilePicker from '../../parts/FilePicker.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
@@ -13,7 +13,7 @@ import { formatBytes } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
 /** Evidence and proof files. The digest is replicated with the case, but the content stays at the site that received it. */
-const { view } = defineProps<{ view: View; title: string }>()
+const { view } = defineProps<{ view: CaseView; title: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, busy, error } = useAction()
@@ -97,7 +97,7 @@ const downloadFile = (sm3: string) =>
       @drop.prevent="uploadFiles($event.dataTransfer?.files)"
     >
       <span role="status">{{ t(busy ? 'cases.file.sending' : 'cases.file.drop') }}</span>
-      <PickFile v-if="!busy" @picked="uploadFiles([$event])">{{ t('cases.file.pick') }}</PickFile>
+      <FilePicker v-if="!busy" @picked="uploadFiles([$event])">{{ t('cases.file.pick') }}</FilePicker>
     </p>
     <ErrorMessage :text="error" />
   </ContentSection>

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { checklistsFor } from './checklist'
 import Checklist from './Checklist.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
-import { capitalize, joinParts, levelOf, reasons } from '../../cases'
+import { capitalize, joinParts, formatCaseLevel, formatGradingReasons } from '../../cases'
 import { useLoad } from '../../load'
 import LevelFlag from '../../parts/LevelFlag.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -52,9 +52,11 @@ const yesOrNo = [
   <div v-if="advice?.level" class="advice case-item" role="status">
     <LevelFlag :level="advice.level.rank" />
     <div>
-      <b>{{ t('cases.advice', { level: levelOf(advice.level) }) }}</b>
-      <p class="note">{{ joinParts(reasons(advice.because), advice.clause) }}</p>
-      <p v-if="advice.unanswered" class="note warn">{{ t('cases.unanswered', [reasons(advice.unanswered)]) }}</p>
+      <b>{{ t('cases.advice', { level: formatCaseLevel(advice.level) }) }}</b>
+      <p class="note">{{ joinParts(formatGradingReasons(advice.because), advice.clause) }}</p>
+      <p v-if="advice.unanswered" class="note warn">
+        {{ t('cases.unanswered', [formatGradingReasons(advice.unanswered)]) }}
+      </p>
     </div>
   </div>
   <ErrorMessage :text="error" />

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { displayName, useCaseDetails } from './case-details'
-import { rollCall, type Receiver } from './receivers'
+import { receiverStatuses, type Receiver } from './receivers'
 import DataTable from '../../parts/DataTable.vue'
 import SiteStatusBars from '../../parts/SiteStatusBars.vue'
 import ContentSection from '../../parts/ContentSection.vue'
@@ -36,7 +36,7 @@ const columns = computed(() => [
 
 <template>
   <ContentSection class="receivers" :title="t('warnings.who')" :note="formatConfirmedCount(receivers)">
-    <SiteStatusBars :sites="rollCall(receivers, (r) => r.confirmed)" />
+    <SiteStatusBars :sites="receiverStatuses(receivers, (r) => r.confirmed)" />
     <DataTable
       v-slot="{ row: r }"
       :columns

@@ -2,9 +2,9 @@
 import { LockKeyhole, Square, SquareCheck } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { displayName, isBlocked, refusalText, useCaseDetails, type View } from './case-details'
+import { displayName, isBlocked, refusalText, useCaseDetails, type CaseView } from './case-details'
 import type { Schemas } from '../../api/client'
-import { heading, isStaff, joinParts } from '../../cases'
+import { formatTermHeading, isStaff, joinParts } from '../../cases'
 import { now } from '../../clock'
 import { useAction } from '../../load'
 import ContentSection from '../../parts/ContentSection.vue'
@@ -14,10 +14,10 @@ import { formatMinute } from '../../words/time'
 type Task = Schemas['CaseTask']
 
 /** Removes the trailing ID, which the node uses to find a task's vulnerability but which means nothing to a reader. */
-const textOf = (task: Task) => heading(task.do).replace(/ \[[a-z]{16}\]$/, '')
+const textOf = (task: Task) => formatTermHeading(task.do).replace(/ \[[a-z]{16}\]$/, '')
 
 /** The tasks of a case. A blocked task shows a lock and the reason. The slot is rendered below each task. */
-const { view } = defineProps<{ view: View; title?: string }>()
+const { view } = defineProps<{ view: CaseView; title?: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, error } = useAction()
@@ -37,7 +37,7 @@ const describeStatus = (task: Task) =>
 function completeTask({ offer, id, do: what }: Task) {
   if (offer?.entry.what === 'task done' && !offer.foreign)
     void run(() => caseDetails.enter(offer.entry, { what: 'task reopened', said: { task: id } }))
-  else if (offer) caseDetails.begin(offer, heading(what))
+  else if (offer) caseDetails.begin(offer, formatTermHeading(what))
 }
 </script>
 

@@ -2,18 +2,18 @@
 import { CircleCheck, CircleDashed, CircleX } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { formAddress, stagesOf, useCaseDetails, verbOf, type View } from './case-details'
-import Fields from './Fields.vue'
+import { formLink, stagesOf, useCaseDetails, offerLabel, type CaseView } from './case-details'
+import NoticeFields from './NoticeFields.vue'
 import Files from './Files.vue'
-import More from './More.vue'
-import Print from './Print.vue'
-import Reach from './Reach.vue'
-import Seal from './Seal.vue'
-import Talk from './Talk.vue'
+import MoreActionsMenu from './MoreActionsMenu.vue'
+import PrintMenu from './PrintMenu.vue'
+import TicketRecipients from './TicketRecipients.vue'
+import SealStatus from './SealStatus.vue'
+import TicketMessages from './TicketMessages.vue'
 import Tasks from './Tasks.vue'
 import Timeline from './Timeline.vue'
-import { heading, isStaff, joinParts, deadlineTimesOf } from '../../cases'
-import { phone } from '../../frame/phone'
+import { formatTermHeading, isStaff, joinParts, deadlineTimesOf } from '../../cases'
+import { isPhone } from '../../frame/phone'
 import Deadline from '../../parts/Deadline.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import Stages from '../../parts/Stages.vue'
@@ -21,7 +21,7 @@ import ContentSection from '../../parts/ContentSection.vue'
 import { formatMinute } from '../../words/time'
 
 /** One ticket, for the unit that has to fix it: the findings, the tasks, the proof and the retest. */
-const { view } = defineProps<{ view: View }>()
+const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const clock = computed(() => view.clocks?.[0])
@@ -56,17 +56,17 @@ const details = computed(() => {
       <div class="head">
         <div>
           <p class="inline note">
-            <SeverityIcon :severity="view.severity ?? 4" word />
+            <SeverityIcon :severity="view.severity ?? 4" show-label />
             {{
               joinParts(
                 view.number,
                 view.unit?.name,
                 view.drill && t('cases.drill'),
-                view.outcome && heading(view.stage),
+                view.outcome && formatTermHeading(view.stage),
               )
             }}
           </p>
-          <component :is="phone ? 'h1' : 'h2'" class="title prose">{{ view.title }}</component>
+          <component :is="isPhone ? 'h1' : 'h2'" class="title prose">{{ view.title }}</component>
         </div>
         <Deadline v-if="clock && (clock.done || !clock.past)" v-bind="deadlineTimesOf(clock)" />
         <Stages :stages="stagesOf(view)" />
@@ -84,27 +84,27 @@ const details = computed(() => {
             {{ t('tickets.reach.call') }}…
           </button>
         </template>
-        <Reach :view :sent="!!view.reach" />
+        <TicketRecipients :view :sent="!!view.reach" />
       </ContentSection>
       <ContentSection :title="t('cases.about.ticket')" :note="view.asset?.name">
         <p v-if="view.text" class="prose reading">{{ view.text }}</p>
-        <Fields v-if="details" :fields="details" />
+        <NoticeFields v-if="details" :fields="details" />
       </ContentSection>
       <Tasks :view :title="t('tickets.how')" />
       <Files :view :title="t('cases.file.proof')" />
       <ContentSection class="foot">
         <div class="inline acts">
           <button v-if="primaryOffer" class="button main" @click="caseDetails.begin(primaryOffer)">
-            {{ verbOf(primaryOffer) }}…
+            {{ offerLabel(primaryOffer) }}…
           </button>
-          <RouterLink v-else-if="draft" class="button main" :to="formAddress(view, draft.name.en)">
+          <RouterLink v-else-if="draft" class="button main" :to="formLink(view, draft.name.en)">
             {{ t('cases.paper.go_on') }}
           </RouterLink>
           <button v-if="clock?.extend" class="button" @click="caseDetails.begin(clock.extend)">
-            {{ verbOf(clock.extend) }}…
+            {{ offerLabel(clock.extend) }}…
           </button>
-          <Print v-if="notice" :number="view.number" :paper="notice.id" left />
-          <More v-if="isStaff()" :view left />
+          <PrintMenu v-if="notice" :number="view.number" :paper="notice.id" align-left />
+          <MoreActionsMenu v-if="isStaff()" :view align-left />
           <button class="link" :aria-expanded="showsTimeline" @click="showsTimeline = !showsTimeline">
             {{ t(showsTimeline ? 'word.less' : 'cases.line.title') }}
           </button>
@@ -134,8 +134,8 @@ const details = computed(() => {
           </li>
         </ol>
       </ContentSection>
-      <Seal v-if="view.seal" :seal="view.seal" />
-      <Talk :view />
+      <SealStatus v-if="view.seal" :seal="view.seal" />
+      <TicketMessages :view />
     </div>
   </div>
 </template>

@@ -2,27 +2,27 @@
 import { ArrowUp, Bell, Check, Phone, User } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { displayName, refusalText, useCaseDetails, type Line, type View } from './case-details'
-import { useOneOf } from '../../address'
-import { capitalize, heading, isStaff, joinParts, term, terms } from '../../cases'
-import Choice from '../../parts/Choice.vue'
+import { displayName, refusalText, useCaseDetails, type CaseLine, type CaseView } from './case-details'
+import { useEnumParam } from '../../url-state'
+import { capitalize, formatTermHeading, isStaff, joinParts, formatTerm, formatTerms } from '../../cases'
+import SegmentedControl from '../../parts/SegmentedControl.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf, tree } from '../../tree'
 import { formatDateTime, formatMinute } from '../../words/time'
 
 /** The events of a case, newest first. Filtered to calls, it is the telephone log. */
-const { view } = defineProps<{ view: View }>()
+const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
-const isCall = (l: Line) => l.what.en === 'called' || l.said?.['via']?.en === 'phone'
-function iconOf(l: Line) {
+const isCall = (l: CaseLine) => l.what.en === 'called' || l.said?.['via']?.en === 'phone'
+function iconOf(l: CaseLine) {
   if (isCall(l)) return Phone
   if (l.who) return User
   return { 'alerts added': ArrowUp, notified: Bell }[l.what.en] ?? Check
 }
-const filters = { all: () => true, people: (l: Line) => !!l.who, program: (l: Line) => !l.who, calls: isCall }
+const filters = { all: () => true, people: (l: CaseLine) => !!l.who, program: (l: CaseLine) => !l.who, calls: isCall }
 const names = ['all', 'people', 'program', 'calls'] as const
-const filter = useOneOf('lines', names)
+const filter = useEnumParam('lines', names)
 const options = computed(() =>
   names.map((value) => ({
     value,
@@ -34,9 +34,11 @@ const lateEntryMs = 120_000
 const limit = ref(200)
 
 /** Describes an event by its action (`what`), its recipients and the values that were entered with it (`said`). */
-function describeEvent({ what, said = {}, to, text }: Line): string {
+function describeEvent({ what, said = {}, to, text }: CaseLine): string {
   if (what.en === 'noted') return text ?? ''
-  const action = said['via'] ? t('cases.line.via', { via: term(said['via']), what: term(what) }) : term(what)
+  const action = said['via']
+    ? t('cases.line.via', { via: formatTerm(said['via']), what: formatTerm(what) })
+    : formatTerm(what)
   const answers = [
     'subject',
     said['colour'] ? 'colour' : 'form',
@@ -50,18 +52,18 @@ function describeEvent({ what, said = {}, to, text }: Line): string {
     'vulnerability',
     'until',
     'reason',
-  ].map((name) => said[name]?.zh !== what.zh && term(said[name]))
-  const details = joinParts(terms(to), ...answers, text)
+  ].map((name) => said[name]?.zh !== what.zh && formatTerm(said[name]))
+  const details = joinParts(formatTerms(to), ...answers, text)
   return capitalize(details && details !== action ? t('cases.colon', [action, details]) : action)
 }
 
 /** An entry that was recorded after the event is marked, because this may decide whether a report was on time. */
-const describeSource = (l: Line) =>
+const describeSource = (l: CaseLine) =>
   joinParts(
     nameOf(l.site),
-    heading(l.by),
+    formatTermHeading(l.by),
     l.stated ? t('cases.line.stated', { who: displayName(l.who), stated: l.stated }) : displayName(l.who),
-    l.said?.['answered'] && t('cases.line.answered', { who: term(l.said['answered']) }),
+    l.said?.['answered'] && t('cases.line.answered', { who: formatTerm(l.said['answered']) }),
     l.who &&
       Date.parse(l.entered) - Date.parse(l.at) > lateEntryMs &&
       t('cases.line.entered', { at: formatMinute(l.entered) }),
@@ -69,15 +71,15 @@ const describeSource = (l: Line) =>
   )
 /** The events whose times determine whether clocks were met. A document is corrected by a new version instead. */
 const timedEvents = ['occurred', 'discovered', 'verified', 'graded', 'regraded', 'reported', 'disposal finished']
-const correctable = (l: Line) =>
+const correctable = (l: CaseLine) =>
   isStaff() && !view.closed && l.site === tree.root?.site && timedEvents.includes(l.what.en) && !l.said?.['form']
-const correct = (l: Line) =>
+const correct = (l: CaseLine) =>
   caseDetails.beginOwn('corrected', ['reason'], { at: l.at, said: { event: l.id } }, describeEvent(l))
 </script>
 
 <template>
   <ContentSection :title="t('cases.line.title')">
-    <template #end><Choice v-model="filter" :options :label="t('cases.line.title')" /></template>
+    <template #end><SegmentedControl v-model="filter" :options :label="t('cases.line.title')" /></template>
     <slot />
     <ol class="timeline">
       <li v-for="l in lines.slice(0, limit)" :key="l.id">

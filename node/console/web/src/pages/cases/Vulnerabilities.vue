@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { useCaseDetails, type View } from './case-details'
+import { useCaseDetails, type CaseView } from './case-details'
 import ContentSection from '../../parts/ContentSection.vue'
 
 /** The vulnerabilities exploited in an incident. The incident closes when each has passed its own retest. */
-defineProps<{ view: View }>()
+defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 </script>

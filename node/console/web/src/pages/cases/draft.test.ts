@@ -1,11 +1,11 @@
 import { expect, test, vi } from 'vitest'
 import { reactive } from 'vue'
-import { draftOf } from './draft'
+import { createDraft } from './draft'
 
 function setUp() {
   const field = reactive({ name: 'cause', value: 'first', version: 1 })
   const send = vi.fn().mockResolvedValue([field])
-  return { field, send, draft: draftOf(() => [field], send) }
+  return { field, send, draft: createDraft(() => [field], send) }
 }
 
 test("a colleague's text neither replaces what is being typed nor counts as seen", async () => {

@@ -12,7 +12,7 @@ type Send = (edit: { fields: Record<string, string>; seen: Record<string, number
  * One user's view of a form: the stored values, overlaid with unsaved edits. Each edit names the version that it started from, so that the node can keep
  * both texts when another user has written meanwhile.
  */
-export function draftOf(fields: () => Field[], send: Send) {
+export function createDraft(fields: () => Field[], send: Send) {
   const unsaved = reactive(new Map<string, { value: string; seen: number }>())
   let saving = Promise.resolve()
 

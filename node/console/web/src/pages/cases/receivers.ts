@@ -1,4 +1,4 @@
-import type { View } from './case-details'
+import type { CaseView } from './case-details'
 import type { Schemas } from '../../api/client'
 import { childrenOf, allSites, nameOf, isUnreachable, type TreeSite } from '../../tree'
 
@@ -12,7 +12,7 @@ export type Receiver = Schemas['CaseReceiver'] & {
 }
 
 /** Returns the direct receivers of a warning at a site: its child sites, then its own units. */
-export function receiversAt(site: TreeSite | null, view?: View): Receiver[] {
+export function receiversAt(site: TreeSite | null, view?: CaseView): Receiver[] {
   const all = view?.receivers ?? []
   const sites = childrenOf(site).flatMap((child) => {
     const within = new Set(allSites(child).map((s) => s.site))
@@ -27,7 +27,7 @@ export function receiversAt(site: TreeSite | null, view?: View): Receiver[] {
 }
 
 /** Returns the status of each receiver, according to whether `has` is true for it. */
-export const rollCall = (receivers: Receiver[], has: (r: Receiver) => unknown) =>
+export const receiverStatuses = (receivers: Receiver[], has: (r: Receiver) => unknown) =>
   receivers.map((r) => {
     const otherwise = r.offline ? 'offline' : 'none'
     return { code: r.code, name: r.name, state: has(r) ? 'well' : otherwise } as const

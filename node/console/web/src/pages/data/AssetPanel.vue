@@ -2,7 +2,7 @@
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import CorrectionForm from './CorrectionForm.vue'
-import { category, className, type Class } from './data'
+import { dataAlertCategory, className, type DataClass } from './data'
 import Grade from './Grade.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
@@ -15,7 +15,7 @@ import { formatCount } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 
 /** One data asset: its grade and each field's class, with the reasons. */
-const { id } = defineProps<{ id: string; classes: Class[] }>()
+const { id } = defineProps<{ id: string; classes: DataClass[] }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const {
@@ -65,7 +65,7 @@ async function reloadAndNotify() {
           class="button main"
           :to="{
             path: '/alerts',
-            query: { span: '30d', kind: category, q: asset.kind === 'file' ? asset.source : asset.name },
+            query: { span: '30d', kind: dataAlertCategory, q: asset.kind === 'file' ? asset.source : asset.name },
           }"
         >
           {{ t('assets.alerts') }}

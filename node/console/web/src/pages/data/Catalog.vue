@@ -2,16 +2,16 @@
 import { computed, reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
 import AssetPanel from './AssetPanel.vue'
-import { className, classOptions, gradeOptions, type Class } from './data'
+import { className, classOptions, gradeOptions, type DataClass } from './data'
 import Grade from './Grade.vue'
-import { listOf } from '../dispatch/dispatch'
+import { formatList } from '../dispatch/dispatch'
 import Pager from '../dispatch/Pager.vue'
-import { useOneOf, useParam } from '../../address'
+import { useEnumParam, useParam } from '../../url-state'
 import { client, unwrap } from '../../api/client'
 import { useSelectedRow, useOffset } from '../../list'
 import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import SplitView from '../../parts/SplitView.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -19,14 +19,14 @@ import { tree } from '../../tree'
 import { formatCount } from '../../words/format'
 
 /** The tables, files and endpoints of this site. */
-defineProps<{ classes: Class[] }>()
+defineProps<{ classes: DataClass[] }>()
 const { t } = useI18n()
 const selections = ['all', 'table', 'file', 'endpoint', 'weak', 'unread', 'ungraded'] as const
 const filter = reactive({
   q: useParam('q'),
   class: useParam('class'),
   grade: useParam('grade'),
-  only: useOneOf('only', selections),
+  only: useEnumParam('only', selections),
 })
 const offset = useOffset(() => filter)
 const size = 100
@@ -71,14 +71,14 @@ const columns = computed(() => [
       <span v-if="tree.root?.children?.length" class="note">{{ t('data.own_only') }}</span>
     </div>
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !data.total" :title="t('data.no_assets')" :help="t('data.no_assets_help')" />
+    <EmptyState v-if="data && !data.total" :title="t('data.no_assets')" :help="t('data.no_assets_help')" />
     <DataTable v-else v-model="id" v-slot="{ row: a }" class="list" :columns :rows="data?.assets" row-key="id">
       <td>
         <button>{{ a.name }}</button>
         <p class="note">{{ a.source }} · {{ t(`data.only.${a.kind}`) }}</p>
       </td>
       <td><Grade :grade="a.grade" /></td>
-      <td class="second">{{ listOf(a.classes?.map((c) => className(classes, c))) }}</td>
+      <td class="second">{{ formatList(a.classes?.map((c) => className(classes, c))) }}</td>
       <td>
         <p v-for="f in a.flaws" :key="f.type">
           <SeverityIcon :severity="f.level" />

@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { classOptions, gradeOptions, type Class } from './data'
-import Edit, { type Field } from '../dispatch/Edit.vue'
+import { classOptions, gradeOptions, type DataClass } from './data'
+import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 
 /** Corrects the classification of a field. A field without a name means the whole asset. */
 const { asset, field, classes } = defineProps<{
   asset: Schemas['DataAsset']
   field: Schemas['DataField']
-  classes: Class[]
+  classes: DataClass[]
 }>()
 const { t } = useI18n()
 const earlier = field.correction
@@ -38,8 +38,8 @@ async function save({ everywhere, grade, ...rest }: typeof draft) {
 </script>
 
 <template>
-  <Edit
-    words="data.correction"
+  <EditDialog
+    label-group="data.correction"
     :title="t('data.correct_it', { name: field.name || asset.name })"
     :help="t('data.correct_help')"
     :value="draft"

@@ -1,13 +1,21 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { category, className, sensitive, stalled, toView, type Class, type Posture } from './data'
+import {
+  dataAlertCategory,
+  className,
+  countSensitiveAssets,
+  isStalled,
+  viewLink,
+  type DataClass,
+  type Posture,
+} from './data'
 import { accountOf } from '../business/trace-query'
 import { localized } from '../dispatch/dispatch'
-import { useScope } from '../../address'
+import { useScope } from '../../url-state'
 import { sum } from '../../alert-stats'
 import DataTable from '../../parts/DataTable.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import PageSummary from '../../parts/PageSummary.vue'
@@ -20,13 +28,13 @@ import { translateValue } from '../../words/node'
 import { formatTime, formatCount } from '../../words/format'
 
 /** The threats, assets and vulnerabilities of the data in scope, and the alerts with their type, level and asset. */
-const { posture, classes, span } = defineProps<{ posture: Posture; classes: Class[]; span: string }>()
+const { posture, classes, span } = defineProps<{ posture: Posture; classes: DataClass[]; span: string }>()
 const { t } = useI18n()
 const { scope } = useScope()
-const stalledSourceCount = computed(() => posture.sources.filter(stalled).length)
+const stalledSourceCount = computed(() => posture.sources.filter(isStalled).length)
 const bySite = computed(() => {
   const counts: Record<string, number> = {}
-  for (const s of posture.sources) counts[s.site] = (counts[s.site] ?? 0) + sensitive(s)
+  for (const s of posture.sources) counts[s.site] = (counts[s.site] ?? 0) + countSensitiveAssets(s)
   return counts
 })
 const includesLowerSites = computed(() => posture.sources.some((s) => s.site !== tree.root?.site))
@@ -35,7 +43,7 @@ const isInOwnCatalog = (a: Posture['alerts'][number]) =>
 
 // Catalogues stay at their sites, so a count that includes other sites' assets links to their sources.
 const toAssets = (query?: Record<string, string>) =>
-  includesLowerSites.value ? toView('sources') : toView('assets', query)
+  includesLowerSites.value ? viewLink('sources') : viewLink('assets', query)
 const topEntries = (counts: Record<string, number> = {}) =>
   Object.entries(counts)
     .sort((a, b) => b[1] - a[1])
@@ -60,7 +68,7 @@ const sites = computed(() =>
   topEntries(bySite.value).map(([code, n]) => ({
     label: nameOf(code),
     n,
-    to: toView('sources', { scope: `${code}!` }),
+    to: viewLink('sources', { scope: `${code}!` }),
   })),
 )
 const tiles = computed(() => ({
@@ -70,13 +78,13 @@ const tiles = computed(() => ({
     note: t('data.threats_note', { n: sum(posture.levels.slice(0, 2)) }),
     to: {
       path: '/alerts',
-      query: { scope: scope.value || undefined, span, kind: category, state: ['open', 'taken', 'handed'] },
+      query: { scope: scope.value || undefined, span, kind: dataAlertCategory, state: ['open', 'taken', 'handed'] },
     },
   },
   assets: {
     name: t('data.view.assets'),
     n: posture.assets,
-    note: t('data.assets_note', { n: sensitive(posture), unread: posture.unread }),
+    note: t('data.assets_note', { n: countSensitiveAssets(posture), unread: posture.unread }),
     to: toAssets(),
   },
   weaknesses: {
@@ -101,8 +109,8 @@ const columns = computed(() => [
       <template v-if="posture.sources.length">
         {{ t('data.basis', { n: posture.sources.length, sites: Object.keys(bySite).length }) }}
       </template>
-      <OptionalLink v-else :to="toView('sources')">{{ t('data.no_sources') }}</OptionalLink>
-      <OptionalLink v-if="stalledSourceCount" class="figure warn" :to="toView('sources')">
+      <OptionalLink v-else :to="viewLink('sources')">{{ t('data.no_sources') }}</OptionalLink>
+      <OptionalLink v-if="stalledSourceCount" class="figure warn" :to="viewLink('sources')">
         {{ t('data.unsearched', { n: stalledSourceCount }) }}
       </OptionalLink>
       <OfflineNotice />
@@ -116,7 +124,7 @@ const columns = computed(() => [
         <span class="note">{{ tile.note }}</span>
       </OptionalLink>
     </div>
-    <Empty v-if="!posture.alerts.length" :title="t('data.alerts')" :help="t('data.no_alerts')" />
+    <EmptyState v-if="!posture.alerts.length" :title="t('data.alerts')" :help="t('data.no_alerts')" />
     <ContentSection
       v-else
       :title="t('data.alerts')"
@@ -124,15 +132,15 @@ const columns = computed(() => [
     >
       <DataTable v-slot="{ row: a }" class="list" :columns :rows="posture.alerts" row-key="group">
         <td class="second">{{ formatTime(a.last) }}</td>
-        <td><SeverityIcon :severity="a.level" word /></td>
+        <td><SeverityIcon :severity="a.level" show-label /></td>
         <td>
-          <RouterLink :to="{ path: `/alerts/${a.group}`, query: { span, kind: category } }">
+          <RouterLink :to="{ path: `/alerts/${a.group}`, query: { span, kind: dataAlertCategory } }">
             {{ localized({ zh: a.title_zh || a.title, en: a.title })
             }}{{ a.count > 1 ? ` ×${formatCount(a.count)}` : '' }}
           </RouterLink>
         </td>
         <td>
-          <OptionalLink class="plain" :to="isInOwnCatalog(a) ? toView('assets', { q: a.asset }) : undefined">
+          <OptionalLink class="plain" :to="isInOwnCatalog(a) ? viewLink('assets', { q: a.asset }) : undefined">
             {{ a.asset }}
           </OptionalLink>
           <p class="note">{{ nameOf(a.site) }}</p>

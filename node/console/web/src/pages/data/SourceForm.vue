@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import { gradeOptions } from './data'
-import Edit, { type Field } from '../dispatch/Edit.vue'
+import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 import { optionsOf } from '../dispatch/dispatch'
 import { client, unwrap, type Schemas } from '../../api/client'
 
@@ -47,8 +47,8 @@ const remove = () => unwrap(client.DELETE('/api/v1/data/sources/{id}', { params:
 </script>
 
 <template>
-  <Edit
-    words="data.source"
+  <EditDialog
+    label-group="data.source"
     :title="source.id ?? t('data.add')"
     :help="t('data.source_help')"
     :value="source"

@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { sensitive, stalled, toView } from './data'
+import { countSensitiveAssets, isStalled, viewLink } from './data'
 import SourceForm from './SourceForm.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { sum } from '../../alert-stats'
 import { useAction, useLoad } from '../../load'
 import AddButton from '../../parts/AddButton.vue'
 import DataTable from '../../parts/DataTable.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import SplitView from '../../parts/SplitView.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -59,10 +59,10 @@ const columns = computed(() => [
       </AddButton>
     </div>
     <ErrorMessage :text="error || loadError" />
-    <Empty v-if="!rows.length" :title="t('data.no_sources')" />
+    <EmptyState v-if="!rows.length" :title="t('data.no_sources')" />
     <DataTable v-else v-slot="{ row: s }" class="list" :columns :rows :row-key="(s) => s.site + s.name">
       <td>
-        <OptionalLink :to="s.own && toView('assets', { q: `${s.name}/` })">{{ s.name }}</OptionalLink>
+        <OptionalLink :to="s.own && viewLink('assets', { q: `${s.name}/` })">{{ s.name }}</OptionalLink>
         <p class="note">{{ nameOf(s.site) }}</p>
       </td>
       <td>
@@ -70,7 +70,7 @@ const columns = computed(() => [
         <p class="note">{{ s.own?.address }}</p>
       </td>
       <td>
-        <p :class="stalled(s) ? 'warn' : 'second'">{{ t(`data.states.${s.state}`, { n: formatCount(s.read) }) }}</p>
+        <p :class="isStalled(s) ? 'warn' : 'second'">{{ t(`data.states.${s.state}`, { n: formatCount(s.read) }) }}</p>
         <RouterLink v-if="s.own && s.state === 'unauthorised'" to="/assets/scans" :title="translateServerText(s.error)">
           {{ t('data.authorise') }}
         </RouterLink>
@@ -80,7 +80,7 @@ const columns = computed(() => [
         {{ formatCount(s.assets) }}
         <p v-if="s.unread" class="note warn">{{ t('data.only.unread') }} {{ formatCount(s.unread) }}</p>
       </td>
-      <td class="number">{{ formatCount(sensitive(s)) }}</td>
+      <td class="number">{{ formatCount(countSensitiveAssets(s)) }}</td>
       <td class="number">{{ s.kind === 'api' ? formatCount(sum(Object.values(s.flaws ?? {}))) : '—' }}</td>
       <td class="number">
         <span v-if="s.own && hasRight('triage')" class="inline">

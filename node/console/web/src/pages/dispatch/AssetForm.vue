@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import Edit, { type Field } from './Edit.vue'
+import EditDialog, { type Field } from './EditDialog.vue'
 import { optionsOf, useContacts } from './dispatch'
 import { client, unwrap, type Schemas } from '../../api/client'
 
@@ -26,10 +26,10 @@ const remove = () => unwrap(client.DELETE('/api/v1/directory/assets/{id}', { par
 </script>
 
 <template>
-  <Edit
+  <EditDialog
     :title="asset.name ?? t('assets.add')"
     :help="t('assets.required')"
-    words="entry"
+    label-group="entry"
     :value="asset"
     :fields="fields"
     :save="save"

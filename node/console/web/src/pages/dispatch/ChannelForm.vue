@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import Edit, { type Field } from './Edit.vue'
-import { optionsOf, ways } from './dispatch'
+import EditDialog, { type Field } from './EditDialog.vue'
+import { optionsOf, channelKinds } from './dispatch'
 import { client, unwrap, type Schemas } from '../../api/client'
 
 /** A new channel, or changes to one. */
@@ -49,7 +49,7 @@ function fields(c: Channel): Field[] {
   const more = c.kind === 'sms' ? smsFields(c) : rest
   const newChannelFields = [
     { name: 'id', required: true },
-    { name: 'kind', required: true, options: optionsOf('channels.way', ways) },
+    { name: 'kind', required: true, options: optionsOf('channels.way', channelKinds) },
   ]
   return [
     ...(c.version ? [] : newChannelFields),
@@ -63,10 +63,10 @@ const remove = () => unwrap(client.DELETE('/api/v1/notify/channels/{id}', { para
 </script>
 
 <template>
-  <Edit
+  <EditDialog
     :title="channel.id ?? t('channels.add')"
     :help="t('channels.help')"
-    words="channels.field"
+    label-group="channels.field"
     :value="channel"
     :fields="fields"
     :save="save"

@@ -5,7 +5,7 @@ import type { Entries } from './dispatch'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { readAsBase64 } from '../../load'
 import ImportDialog from '../../parts/ImportDialog.vue'
-import RowList from '../../parts/RowList.vue'
+import ImportRemarks from '../../parts/ImportRemarks.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { usePreview } from '../../preview'
 import { translateServerText, translateValue } from '../../words/node'
@@ -39,7 +39,7 @@ const columnOf = (name: string) =>
     v-slot="{ answer }"
     v-model:columns="preview.columns"
     :title="file.name"
-    :verb="t('office.import_rows', { n: importedRowCount })"
+    :confirm-label="t('office.import_rows', { n: importedRowCount })"
     :preview
     :storable="importedRowCount > 0"
     :danger="options.overwrite || options.clear_empty"
@@ -51,7 +51,7 @@ const columnOf = (name: string) =>
     <p v-for="n in answer.notes" :key="n.code" class="second">{{ t(`office.note.${n.code}`, { n: n.count }) }}</p>
     <details v-if="answer.changes?.length" :open="options.overwrite || options.clear_empty">
       <summary>{{ t('office.changes') }}</summary>
-      <RowList v-slot="{ row: c }" :rows="answer.changes" :label="t('office.changes')">
+      <ImportRemarks v-slot="{ row: c }" :rows="answer.changes" :label="t('office.changes')">
         {{
           t('office.change', {
             name: c.name,
@@ -60,11 +60,11 @@ const columnOf = (name: string) =>
             to: c.to || t('office.empty'),
           })
         }}
-      </RowList>
+      </ImportRemarks>
     </details>
     <template v-if="answer.bad && !headingError">
       <b class="bad">{{ t('office.bad', { n: answer.bad }) }}</b>
-      <RowList
+      <ImportRemarks
         v-slot="{ row: f }"
         class="faults"
         :rows="answer.faults"
@@ -74,7 +74,7 @@ const columnOf = (name: string) =>
         <span :title="f.text">
           {{ t(`office.fault.${f.code}`, { column: columnOf(f.column), value: f.value, text: f.text }) }}
         </span>
-      </RowList>
+      </ImportRemarks>
     </template>
     <label v-if="hasConflicts || options.overwrite" class="inline">
       <input v-model="options.overwrite" type="checkbox" name="overwrite" />

@@ -2,20 +2,20 @@
 import { MessageSquarePlus } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Edit from './Edit.vue'
-import { hourOf, listOf, officerOf } from './dispatch'
+import EditDialog from './EditDialog.vue'
+import { formatTimeOfDay, formatList, officerOf } from './dispatch'
 import { client, unwrap, type Schemas } from '../../api/client'
-import { casePath, openClocks, obligationOf, joinParts } from '../../cases'
+import { casePath, openClocks, formatObligation, joinParts } from '../../cases'
 import { useKeys } from '../../keys'
 import ContentSection from '../../parts/ContentSection.vue'
 import { hasRight } from '../../session'
 import { nameOf, offlineSitesBelow, tree } from '../../tree'
-import { unclaimedGroups } from '../../watch'
+import { unclaimedGroups } from '../../polling'
 import { formatMinute } from '../../words/time'
 
-/** The duty log of a week. For the `present` week it also shows the handover from the last shift and to the next. */
+/** The duty log of a week. For the `isCurrentWeek` week it also shows the handover from the last shift and to the next. */
 type Note = Schemas['DutyNote']
-const { overview } = defineProps<{ overview: Schemas['OfficeBoard']; present: boolean }>()
+const { overview } = defineProps<{ overview: Schemas['OfficeBoard']; isCurrentWeek: boolean }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
 /** Reports whether a time is in the current shift. It is also true without a time, or when no shift is running. */
@@ -24,7 +24,9 @@ const handoverNotes = computed(() =>
   overview.notes.filter((n) => n.kind === 'handover' && isInCurrentShift(n.done)).reverse(),
 )
 const takenBy = computed(() =>
-  listOf([...new Set(overview.notes.filter((n) => n.kind === 'takeover' && isInCurrentShift(n.at)).map((n) => n.by))]),
+  formatList([
+    ...new Set(overview.notes.filter((n) => n.kind === 'takeover' && isInCurrentShift(n.at)).map((n) => n.by)),
+  ]),
 )
 const handoverColumns = computed(() => [
   {
@@ -34,7 +36,7 @@ const handoverColumns = computed(() => [
   },
   {
     kind: 'handover' as const,
-    note: overview.next && `${officerOf(overview.next) ?? t('duty.gap')} ${hourOf(overview.next.start)}`,
+    note: overview.next && `${officerOf(overview.next) ?? t('duty.gap')} ${formatTimeOfDay(overview.next.start)}`,
     list: handoverNotes.value.filter((n) => isInCurrentShift(n.at)),
   },
 ])
@@ -61,7 +63,7 @@ useKeys(
 </script>
 
 <template>
-  <div v-if="present" class="halves">
+  <div v-if="isCurrentWeek" class="halves">
     <ContentSection
       v-for="h in handoverColumns"
       :key="h.kind"
@@ -84,7 +86,7 @@ useKeys(
       </div>
       <template v-if="h.kind === 'handover'">
         <RouterLink v-for="d in urgentClocks" :key="d.case.number" :to="casePath(d.case)">
-          {{ joinParts(d.case.title, obligationOf(d.clock), d.clock.due && formatMinute(d.clock.due)) }}
+          {{ joinParts(d.case.title, formatObligation(d.clock), d.clock.due && formatMinute(d.clock.due)) }}
         </RouterLink>
         <RouterLink v-if="unclaimedGroups?.count" to="/alerts?state=open">
           {{ t('duty.waiting', { n: unclaimedGroups.count }) }}
@@ -115,11 +117,11 @@ useKeys(
       <span class="note">{{ n.by === '(operator)' ? t('duty.operator') : n.by }}</span>
     </p>
   </ContentSection>
-  <Edit
+  <EditDialog
     v-if="writing"
     :title="t(`duty.write.${writing.kind}`)"
     :help="writing.kind === 'done' ? writing.note.text : undefined"
-    words="duty.field"
+    label-group="duty.field"
     :value="{ text: '' }"
     :fields="[{ name: 'text', type: 'long', required: writing.kind !== 'takeover' }]"
     :save="write"

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Edit, { type Field } from './Edit.vue'
-import { ways } from './dispatch'
+import EditDialog, { type Field } from './EditDialog.vue'
+import { channelKinds } from './dispatch'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import ContentSection from '../../parts/ContentSection.vue'
@@ -33,7 +33,7 @@ const save = ({ zh, en, ...rest }: Rules & Rules['template']) => put({ ...rest, 
 const uses = (kind: string, way: string) => rules.value?.ways[kind]?.includes(way) ?? false
 
 async function toggle(kind: string, way: string) {
-  const enabledWays = ways.filter((w) => (w === way ? !uses(kind, w) : uses(kind, w)))
+  const enabledWays = channelKinds.filter((w) => (w === way ? !uses(kind, w) : uses(kind, w)))
   await put({ ...rules.value!, ways: { ...rules.value!.ways, [kind]: enabledWays } }).finally(reload)
   toast(t('office.saved'))
 }
@@ -47,7 +47,7 @@ async function toggle(kind: string, way: string) {
         <tr>
           <th>{{ t('notices.column.what') }}</th>
           <th>{{ t('channels.way.page') }}</th>
-          <th v-for="way in ways" :key="way">
+          <th v-for="way in channelKinds" :key="way">
             {{ t(`channels.way.${way}`) }} {{ present.includes(way) ? '' : t('channels.absent') }}
           </th>
         </tr>
@@ -59,7 +59,7 @@ async function toggle(kind: string, way: string) {
             <span v-if="!present.some((way) => uses(kind, way))" class="note warn">{{ t('channels.lonely') }}</span>
           </td>
           <td class="second">{{ t('channels.always') }}</td>
-          <td v-for="way in ways" :key="way">
+          <td v-for="way in channelKinds" :key="way">
             <input
               type="checkbox"
               :class="{ absent: !present.includes(way) }"
@@ -82,10 +82,10 @@ async function toggle(kind: string, way: string) {
         <p class="note">{{ t(`channels.rule.${name}`) }}</p>
       </li>
     </ul>
-    <Edit
+    <EditDialog
       v-if="editing"
       :title="t('channels.times')"
-      words="channels.rule"
+      label-group="channels.rule"
       :value="{ ...rules, ...rules.template }"
       :fields="fields"
       :save="save"
@@ -93,7 +93,7 @@ async function toggle(kind: string, way: string) {
       @close="editing = false"
     >
       <code class="second">{site} {title} {body} {time} {link}</code>
-    </Edit>
+    </EditDialog>
   </ContentSection>
 </template>
 

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import Edit from './Edit.vue'
-import { dayMs, dayOf, posts, type Option } from './dispatch'
-import Several from './Several.vue'
+import EditDialog from './EditDialog.vue'
+import { dayMs, dayOf, dutyPosts, type Option } from './dispatch'
+import MultiSelect from './MultiSelect.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 
@@ -18,7 +18,7 @@ const rotateToToday = (persons: string[] = []) => persons.map((_, i) => persons[
 const makeShift = (name: string, start: string, turns: Schemas['DutyTurn'][] = []) => ({
   name,
   start,
-  turns: posts.map((post) => ({ post, persons: rotateToToday(turns.find((turn) => turn.post === post)?.persons) })),
+  turns: dutyPosts.map((post) => ({ post, persons: rotateToToday(turns.find((turn) => turn.post === post)?.persons) })),
 })
 const shifts = roster?.shifts.map((s) => makeShift(s.name, s.start, s.turns)) ?? [
   makeShift(t('duty.day'), '08:00'),
@@ -34,11 +34,11 @@ const save = (r: Roster) =>
 </script>
 
 <template>
-  <Edit
+  <EditDialog
     v-slot="{ draft }"
     :title="t('duty.plan')"
     :help="t('duty.plan_help')"
-    words="duty.field"
+    label-group="duty.field"
     :value="{ ...roster, from, shifts }"
     :fields="[{ name: 'from', type: 'date', required: true }]"
     :save="save"
@@ -65,9 +65,9 @@ const save = (r: Roster) =>
       </p>
       <template v-for="turn in s.turns" :key="turn.post">
         <span class="second">{{ t(`duty.post.${turn.post}`) }}</span>
-        <Several
+        <MultiSelect
           v-model="turn.persons"
-          again
+          allow-repeats
           :label="`${s.name} ${t(`duty.post.${turn.post}`)}`"
           :options="[...people, { value: '', label: t('duty.gap') }]"
         />
@@ -78,7 +78,7 @@ const save = (r: Roster) =>
         {{ t('duty.add_shift') }}
       </button>
     </p>
-  </Edit>
+  </EditDialog>
 </template>
 
 <style scoped>

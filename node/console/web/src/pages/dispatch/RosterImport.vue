@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { dayOf, hourOf, posts } from './dispatch'
+import { dayOf, formatTimeOfDay, dutyPosts } from './dispatch'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { readAsBase64 } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
 import ImportDialog from '../../parts/ImportDialog.vue'
-import RowList from '../../parts/RowList.vue'
+import ImportRemarks from '../../parts/ImportRemarks.vue'
 import { usePreview } from '../../preview'
 import { toast } from '../../toast'
 import { translateServerText } from '../../words/node'
@@ -33,7 +33,7 @@ async function store(request: Request) {
 }
 
 const staffed = computed(() =>
-  posts.filter((post) => preview.answer?.watches.some((w) => w.seats.some((s) => s.post === post))),
+  dutyPosts.filter((post) => preview.answer?.watches.some((w) => w.seats.some((s) => s.post === post))),
 )
 const holderOf = (seat?: Schemas['DutySeat']) => seat && (seat.name ?? t('duty.gap'))
 </script>
@@ -43,7 +43,7 @@ const holderOf = (seat?: Schemas['DutySeat']) => seat && (seat.name ?? t('duty.g
     v-slot="{ answer }"
     v-model:columns="preview.columns"
     :title="file.name"
-    :verb="t('duty.import.title')"
+    :confirm-label="t('duty.import.title')"
     :preview
     :storable="!preview.answer?.faults.length"
     :store
@@ -51,12 +51,12 @@ const holderOf = (seat?: Schemas['DutySeat']) => seat && (seat.name ?? t('duty.g
   >
     <template v-if="answer.faults.length">
       <b class="bad">{{ t('duty.import.bad') }}</b>
-      <RowList v-slot="{ row: f }" class="faults" :rows="answer.faults" :label="t('duty.import.bad')">
+      <ImportRemarks v-slot="{ row: f }" class="faults" :rows="answer.faults" :label="t('duty.import.bad')">
         <span v-if="f.column || f.value">
           {{ t(f.value ? 'duty.import.cell' : 'duty.import.column', { column: f.column, value: f.value }) }}
         </span>
         {{ translateServerText(f.text) }}
-      </RowList>
+      </ImportRemarks>
     </template>
     <template v-else>
       <p>
@@ -70,7 +70,7 @@ const holderOf = (seat?: Schemas['DutySeat']) => seat && (seat.name ?? t('duty.g
           :columns="[t('duty.import.start'), t('duty.import.shift'), ...staffed.map((post) => t(`duty.post.${post}`))]"
           :rows="answer.watches"
         >
-          <td>{{ dayOf(w.start) }} {{ hourOf(w.start) }}</td>
+          <td>{{ dayOf(w.start) }} {{ formatTimeOfDay(w.start) }}</td>
           <td>{{ w.shift }}</td>
           <td v-for="post in staffed" :key="post">{{ holderOf(w.seats.find((s) => s.post === post)) }}</td>
         </DataTable>

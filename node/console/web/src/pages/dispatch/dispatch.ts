@@ -7,23 +7,23 @@ import { translateServerText } from '../../words/node'
 
 export type Notice = Schemas['NotifyNotice']
 /** One shift on one day, with the person at each post. */
-export type Watch = Schemas['DutyWatch']
+export type DutyShift = Schemas['DutyWatch']
 export type Entries = 'units' | 'persons' | 'assets'
 export type Option = { value: string; label: string }
 
-export const posts = ['leader', 'officer', 'analyst', 'backup'] as const
+export const dutyPosts = ['leader', 'officer', 'analyst', 'backup'] as const
 /** The kinds of channel through which a notification can be delivered. */
-export const ways = ['sms', 'mail', 'wecom', 'dingtalk', 'webhook', 'file'] as const
+export const channelKinds = ['sms', 'mail', 'wecom', 'dingtalk', 'webhook', 'file'] as const
 export const dayMs = 86_400_000
 
 export const localized = (text: { zh: string; en: string }) => text[i18n.global.locale.value]
 export const dayOf = (at: string | number) => toBeijingTime(at).slice(0, 10)
-export const hourOf = (at: string | number) => toBeijingTime(at).slice(11, 16)
-export const listOf = (texts: (string | false | undefined)[] = []) =>
+export const formatTimeOfDay = (at: string | number) => toBeijingTime(at).slice(11, 16)
+export const formatList = (texts: (string | false | undefined)[] = []) =>
   texts.filter(Boolean).join(i18n.global.t('word.comma'))
 export const optionsOf = (group: string, values: readonly string[]): Option[] =>
   values.map((value) => ({ value, label: i18n.global.t(`${group}.${value}`) }))
-export const officerOf = (watch?: Watch) => watch?.seats.find((s) => s.post === 'officer')?.name
+export const officerOf = (watch?: DutyShift) => watch?.seats.find((s) => s.post === 'officer')?.name
 
 const failurePatterns = {
   inward: /own machine/,
@@ -35,7 +35,7 @@ const failurePatterns = {
 }
 
 /** Explains why a gateway rejected a message. The node's text is English; common failures have a Chinese translation here. */
-export function failureOf(error = ''): string {
+export function describeDeliveryFailure(error = ''): string {
   const [name, pattern] = Object.entries(failurePatterns).find(([, pattern]) => pattern.test(error)) ?? []
   return pattern && i18n.global.locale.value === 'zh'
     ? i18n.global.t(`channels.failure.${name}`, { n: pattern.exec(error)![1] })

@@ -2,9 +2,9 @@
 import { X } from '@lucide/vue'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { decoders, fromText, toText, type Encoding } from './decoding'
-import Runs from './Runs.vue'
-import { runs } from './text'
+import { decoders, textToBinary, binaryToText, type Encoding } from './decoding'
+import CapturedText from './CapturedText.vue'
+import { escapeRuns } from './text'
 
 /** Decodes a selection, one step after another. */
 const text = defineModel<string>({ required: true })
@@ -13,7 +13,7 @@ const { t } = useI18n()
 const stepsMax = 16
 const steps = ref<{ encoding: Encoding; bytes: string }[]>([])
 const failed = ref<Encoding>()
-const result = computed(() => runs([{ text: toText(steps.value.at(-1)?.bytes ?? '') }]))
+const result = computed(() => escapeRuns([{ text: binaryToText(steps.value.at(-1)?.bytes ?? '') }]))
 
 function truncateSteps(to: number) {
   steps.value = steps.value.slice(0, to)
@@ -22,7 +22,7 @@ function truncateSteps(to: number) {
 watch(text, () => truncateSteps(0))
 
 function decode(encoding: Encoding) {
-  const before = steps.value.at(-1)?.bytes ?? fromText(text.value)
+  const before = steps.value.at(-1)?.bytes ?? textToBinary(text.value)
   const bytes = decoders[encoding](before)
   failed.value = !bytes || bytes === before ? encoding : undefined
   if (bytes && !failed.value) steps.value.push({ encoding, bytes })
@@ -59,7 +59,7 @@ function decode(encoding: Encoding) {
         {{ steps.map((s) => t(`evidence.decode.${s.encoding}`)).join(' → ') }}
         <button class="link" @click="truncateSteps(-1)">{{ t('evidence.decode.back') }}</button>
       </p>
-      <output class="mono" tabindex="0"><Runs :runs="result" /></output>
+      <output class="mono" tabindex="0"><CapturedText :runs="result" /></output>
     </template>
     <p v-if="failed" class="warn" role="status">
       {{ t('evidence.decode.failed', { name: t(`evidence.decode.${failed}`) }) }}

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Message from './Message.vue'
-import { visible } from './text'
+import HttpMessage from './HttpMessage.vue'
+import { escapeText } from './text'
 import type { Schemas } from '../../api/client'
 
 /** The alert's request and response, with the session's other exchanges collapsed below them. */
@@ -16,12 +16,12 @@ const opened = reactive(new Set<number>())
     <p v-if="i === 1" class="note">{{ t('evidence.others', { own: exchanges[0]!.number }) }}</p>
     <button v-if="i" class="other mono" :aria-expanded="opened.has(i)" @click="opened.delete(i) || opened.add(i)">
       <span class="note">{{ e.number }}</span>
-      <span class="link clip">{{ visible(e.method) }} {{ visible(e.url) }}</span>
+      <span class="link clip">{{ escapeText(e.method) }} {{ escapeText(e.url) }}</span>
       <span>{{ e.status }}</span>
     </button>
     <div v-if="!i || opened.has(i)" class="exchange" :class="{ wide, own: !i }">
-      <Message side="request" :message="e.request" :wide />
-      <Message side="response" :message="e.response" :wide />
+      <HttpMessage side="request" :message="e.request" :wide />
+      <HttpMessage side="response" :message="e.response" :wide />
     </div>
   </template>
 </template>

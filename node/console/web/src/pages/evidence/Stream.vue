@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Content from './Content.vue'
-import { instant } from './text'
+import CapturedContent from './CapturedContent.vue'
+import { formatPreciseTime } from './text'
 import type { Schemas } from '../../api/client'
 import { formatBytes, formatCount } from '../../words/format'
 
@@ -28,11 +28,13 @@ const directionOf = (c: Schemas['TranscriptChunk']) =>
     <p class="note">
       <b>{{ directionOf(c) }}</b>
       {{
-        [instant(c.time), formatBytes(c.content.bytes), c.content.charset?.toUpperCase()].filter(Boolean).join(' · ')
+        [formatPreciseTime(c.time), formatBytes(c.content.bytes), c.content.charset?.toUpperCase()]
+          .filter(Boolean)
+          .join(' · ')
       }}
       <span v-if="c.alert" class="tag">{{ t('evidence.raised') }}</span>
     </p>
-    <Content v-if="c.content.bytes" :content="c.content" :label="directionOf(c)" />
+    <CapturedContent v-if="c.content.bytes" :content="c.content" :label="directionOf(c)" />
   </div>
   <button v-if="to < chunks.length" class="link" @click="to += chunksPerPage">
     {{ t('evidence.later', { n: chunks.length - to }) }}

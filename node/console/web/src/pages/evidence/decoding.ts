@@ -1,11 +1,11 @@
 // Decoders take and return bytes, so that they can be chained: URL and then GBK, or Base64 twice. Bytes are strings of the characters 0 to 255.
 
 const bytesOf = (binary: string) => Uint8Array.from(binary, (c) => c.charCodeAt(0))
-export const fromText = (text: string) =>
+export const textToBinary = (text: string) =>
   Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join('')
 const fromDigits = (digits: string, base = 16) => String.fromCharCode(parseInt(digits, base))
 const encodeCodePoint = (n: number, otherwise: string) =>
-  n <= 0x10ffff ? fromText(String.fromCodePoint(n)) : otherwise
+  n <= 0x10ffff ? textToBinary(String.fromCodePoint(n)) : otherwise
 
 function decodeCharset(binary: string, charset: string): string | undefined {
   try {
@@ -16,11 +16,12 @@ function decodeCharset(binary: string, charset: string): string | undefined {
 }
 
 /** Decodes bytes as UTF-8. If they are invalid, non-ASCII bytes are shown as \xNN, because parts of a GBK text would decode to the wrong characters. */
-export const toText = (binary: string) =>
+export const binaryToText = (binary: string) =>
   decodeCharset(binary, 'utf-8') ?? binary.replace(/[\x80-\xff]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`)
 
 /** Runs of \uXXXX or %uXXXX are decoded together, because a character may be a surrogate pair. */
-const decodeUtf16Escapes = (run: string) => fromText(run.replace(/.u+(.{4})/gi, (_, unit: string) => fromDigits(unit)))
+const decodeUtf16Escapes = (run: string) =>
+  textToBinary(run.replace(/.u+(.{4})/gi, (_, unit: string) => fromDigits(unit)))
 
 // Common HTML entities, and those that attacks use to bypass filters.
 const entities = new Map(
@@ -103,7 +104,7 @@ export const decoders = {
     const hasAsciiUnitAt = (i: number) => decoded.charCodeAt(i) !== 0 && decoded.charCodeAt(i + 1) === 0
     const looksLikeUtf16 = decoded.length >= 4 && hasAsciiUnitAt(0) && hasAsciiUnitAt(2)
     const text = looksLikeUtf16 && decodeCharset(decoded, 'utf-16le')
-    return text && !text.includes('\0') ? fromText(text) : decoded
+    return text && !text.includes('\0') ? textToBinary(text) : decoded
   },
   hex(input: string) {
     const digits = input.replace(/0x|\\x|[\s,:|]/gi, '')
@@ -123,7 +124,7 @@ export const decoders = {
   html: (input: string) =>
     input.replace(/&#x([\da-f]+);?|&#(\d+);?|&([a-z]+);/gi, (all, ...[digits, decimal, name]: string[]) =>
       name
-        ? fromText(entities.get(name.toLowerCase()) ?? all)
+        ? textToBinary(entities.get(name.toLowerCase()) ?? all)
         : encodeCodePoint(digits ? parseInt(digits, 16) : Number(decimal), all),
     ),
   gbk(input: string) {
@@ -131,7 +132,7 @@ export const decoders = {
       input.replace(/\\x([\da-f]{2})/gi, (_, digits: string) => fromDigits(digits)),
       'gb18030',
     )
-    return text && fromText(text)
+    return text && textToBinary(text)
   },
 }
 export type Encoding = keyof typeof decoders

@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest'
-import { decoders, fromText, toText, type Encoding } from './decoding'
-import { requestOf } from './events'
-import { reasonFor, shiftHours, state, withdraw } from './reason'
-import { dump, runs, visible } from './text'
+import { decoders, textToBinary, binaryToText, type Encoding } from './decoding'
+import { findRequestBeforeAlert } from './events'
+import { reasonFor, shiftHours, recordReason, withdrawReason } from './reason'
+import { hexDump, escapeRuns, escapeText } from './text'
 import type { Me } from '../../api/client'
 import { now } from '../../clock'
 import { session } from '../../session'
@@ -21,8 +21,8 @@ vi.mock('../../tree', () => ({}))
 vi.mock('../search/search', () => ({}))
 
 function decoded(text: string, ...steps: Encoding[]) {
-  const bytes = steps.reduce<string | undefined>((b, step) => b && decoders[step](b), fromText(text))
-  return bytes && toText(bytes)
+  const bytes = steps.reduce<string | undefined>((b, step) => b && decoders[step](b), textToBinary(text))
+  return bytes && binaryToText(bytes)
 }
 
 test.each<[string, Encoding[], string | undefined]>([
@@ -43,14 +43,17 @@ test.each<[string, Encoding[], string | undefined]>([
 ])('%s decodes by %s', (text, steps, want) => expect(decoded(text, ...steps)).toBe(want))
 
 test('what cannot be seen, or reorders text, becomes an escape', () => {
-  expect(visible('a\u202egpj.exe\0\x1b[2J\u200b\u2066\u{e0041}\r\n\tb\rc')).toBe(
+  expect(escapeText('a\u202egpj.exe\0\x1b[2J\u200b\u2066\u{e0041}\r\n\tb\rc')).toBe(
     'a\\u202egpj.exe\\x00\\x1b[2J\\u200b\\u2066\\u{e0041}\n\tb\\x0dc',
   )
-  expect(runs([{ text: 'a\r', match: true }, { text: '\nb' }]).map((r) => r.text)).toEqual(['a', '\nb'])
+  expect(escapeRuns([{ text: 'a\r', match: true }, { text: '\nb' }]).map((r) => r.text)).toEqual(['a', '\nb'])
 })
 
 test('a dump keeps its mark across lines', () => {
-  const { offsets, digits, letters } = dump({ offset: 16, spans: [{ text: '00' }, { text: '6964', match: true }] }, 2)
+  const { offsets, digits, letters } = hexDump(
+    { offset: 16, spans: [{ text: '00' }, { text: '6964', match: true }] },
+    2,
+  )
   expect([offsets, digits[1], letters.map((r) => r.text)]).toEqual([
     '0010\n0012',
     { text: '69\n64 ', match: true },
@@ -72,21 +75,21 @@ test("an alert's request is the last that began before it", () => {
     'url.original': `/${n}?tel=<sealed_phone_x>`,
   }))
   const client = { src_ip: '198.51.100.7', src_port: 40000 }
-  expect(requestOf(events, { ...client, time: at(4) })?.url).toBe('/3?tel=••••••')
-  expect(requestOf(events, { src_ip: '10.0.0.1', src_port: 80, time: at(3) })?.url).toMatch('/1')
-  expect(requestOf(events, { ...client, time: at(0) })).toBeUndefined()
-  expect(requestOf(events, { ...client, time: at(4), http_status: 404 })).toBeUndefined()
+  expect(findRequestBeforeAlert(events, { ...client, time: at(4) })?.url).toBe('/3?tel=••••••')
+  expect(findRequestBeforeAlert(events, { src_ip: '10.0.0.1', src_port: 80, time: at(3) })?.url).toMatch('/1')
+  expect(findRequestBeforeAlert(events, { ...client, time: at(0) })).toBeUndefined()
+  expect(findRequestBeforeAlert(events, { ...client, time: at(4), http_status: 404 })).toBeUndefined()
 })
 
 test('a reason covers its group or the shift, for a time, and for one login', () => {
   const logIn = (number: number) =>
     Object.assign(session, { known: true, me: { site: '440106', number, until: '2999-01-01T00:00:00Z' } as Me })
   logIn(1)
-  state('one', 'a', false)
+  recordReason('one', 'a', false)
   expect([reasonFor('a')?.why, reasonFor('b')]).toEqual(['one', undefined])
-  state('night', 'b', true)
+  recordReason('night', 'b', true)
   expect([reasonFor('a')?.why, reasonFor('c')?.why]).toEqual(['one', 'night'])
-  withdraw(reasonFor('c')!)
+  withdrawReason(reasonFor('c')!)
   expect(reasonFor('c')).toBeUndefined()
 
   const before = now.value
@@ -96,7 +99,7 @@ test('a reason covers its group or the shift, for a time, and for one login', ()
   logIn(2)
   expect(reasonFor('a')).toBeUndefined()
 
-  state('night', 'b', true)
+  recordReason('night', 'b', true)
   session.me = null
   expect([reasonFor('b'), localStorage.getItem('fengsui.reasons')]).toEqual([undefined, null])
 })

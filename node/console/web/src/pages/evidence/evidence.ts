@@ -1,5 +1,5 @@
 import { computed, onScopeDispose, reactive, ref, shallowRef, watch } from 'vue'
-import { login, reasonFor, state, withdraw } from './reason'
+import { loginId, reasonFor, recordReason, withdrawReason } from './reason'
 import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 import { hasRight, session } from '../../session'
@@ -7,25 +7,25 @@ import { nameOf } from '../../tree'
 import { i18n } from '../../words'
 import { describeError } from '../../words/format'
 
-export type Placed = Schemas['PlacedAlert']
+export type PlacedAlert = Schemas['PlacedAlert']
 export type Evidence = ReturnType<typeof useEvidence>
 
 /** The delay before fetching, so that alerts that the user steps past in the list are neither fetched nor audited. */
-export const pause = 300
+export const fetchDelayMs = 300
 /** A node writes the packets 30 s after the alert, unless their flow has ended before. */
-export const isFresh = (a: Placed) => serverTime() - Date.parse(a.received) < 60_000
+export const isFresh = (a: PlacedAlert) => serverTime() - Date.parse(a.received) < 60_000
 const retryMs = 4000
 
 /** An approval is valid for one fetch, so its result is kept for when the user returns. */
 let approved: { id: string; fetched: Schemas['Exhibit'] } | undefined
-watch(login, () => (approved = undefined), { flush: 'sync' })
+watch(loginId, () => (approved = undefined), { flush: 'sync' })
 /** `rules.second` lists the actions that a second person must approve, and "raw" is the viewing of raw data. */
 const needsApproval = () => !!session.me?.rules.second?.includes('raw')
 
-export const captureOf = (e: Schemas['Exhibit']) => Uint8Array.from(atob(e.capture ?? ''), (c) => c.charCodeAt(0))
+export const decodeCapture = (e: Schemas['Exhibit']) => Uint8Array.from(atob(e.capture ?? ''), (c) => c.charCodeAt(0))
 
 /** Loads the evidence of an alert. It loads automatically while a reason is in force, unless each fetch would file a request for approval. */
-export function useEvidence(alert: () => Placed | undefined, group: () => string) {
+export function useEvidence(alert: () => PlacedAlert | undefined, group: () => string) {
   const fetched = shallowRef<Schemas['Exhibit']>()
   const busy = ref(false)
   /** The node has not yet written the packets of a fresh alert, so the fetch will be repeated. */
@@ -75,7 +75,7 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
       if (id && id === approved?.id) fetched.value = approved.fetched
       else if (kept.value && hasRight('raw') && reason.value && !needsApproval()) {
         busy.value = true
-        timer = window.setTimeout(load, pause)
+        timer = window.setTimeout(load, fetchDelayMs)
       }
     },
     { immediate: true },
@@ -92,13 +92,13 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
     fetch(text: string, forShift: boolean) {
       const reasonCoversShift = !reason.value?.group
       const isRepeated = text === reason.value?.why && forShift === reasonCoversShift
-      if (!isRepeated) state(text, group(), forShift) // repeating a reason does not extend it
+      if (!isRepeated) recordReason(text, group(), forShift) // repeating a reason does not extend it
       reset()
       busy.value = true
       return load()
     },
     withdraw() {
-      if (reason.value) withdraw(reason.value)
+      if (reason.value) withdrawReason(reason.value)
       approved = undefined
       reset()
     },

@@ -3,7 +3,7 @@ import { now, serverTime } from '../../clock'
 import { session } from '../../session'
 
 /** The user's reason for viewing evidence. The browser stores it only to save retyping: every fetch sends it and is audited with it. */
-export interface Reason {
+export interface AccessReason {
   why: string
   until: number
   /** The alert group that it covers. Without one it covers the shift. */
@@ -15,42 +15,42 @@ const reasonsMax = 200
 const storageKey = 'fengsui.reasons'
 
 /** Identifies one login of one user: no two sessions end at the same nanosecond. */
-export const login = computed(() => (session.me ? `${session.me.site}/${session.me.number}/${session.me.until}` : ''))
-const reasons = shallowRef<Reason[]>([])
+export const loginId = computed(() => (session.me ? `${session.me.site}/${session.me.number}/${session.me.until}` : ''))
+const reasons = shallowRef<AccessReason[]>([])
 
 function loadReasons() {
   try {
-    const stored = JSON.parse(localStorage.getItem(storageKey) ?? '') as { login: string; reasons: Reason[] }
-    if (login.value && stored.login === login.value) return (reasons.value = [...stored.reasons])
+    const stored = JSON.parse(localStorage.getItem(storageKey) ?? '') as { login: string; reasons: AccessReason[] }
+    if (loginId.value && stored.login === loginId.value) return (reasons.value = [...stored.reasons])
   } catch {
     // there are none, or another version wrote them
   }
   localStorage.removeItem(storageKey)
   reasons.value = []
 }
-watch([login, () => session.known], () => session.known && loadReasons(), { immediate: true, flush: 'sync' })
+watch([loginId, () => session.known], () => session.known && loadReasons(), { immediate: true, flush: 'sync' })
 window.addEventListener('storage', (e) => {
   if (e.key !== storageKey) return
   if (e.newValue) loadReasons()
   else reasons.value = []
 })
 
-function storeReasons(list: Reason[]) {
+function storeReasons(list: AccessReason[]) {
   reasons.value = list.filter((r) => r.until > serverTime()).slice(-reasonsMax)
-  localStorage.setItem(storageKey, JSON.stringify({ login: login.value, reasons: reasons.value }))
+  localStorage.setItem(storageKey, JSON.stringify({ login: loginId.value, reasons: reasons.value }))
 }
 
 /** The reason in force for a group: its own, or else that of the shift. */
-export function reasonFor(group: string): Reason | undefined {
+export function reasonFor(group: string): AccessReason | undefined {
   const valid = reasons.value.filter((r) => r.until > now.value)
   return valid.find((r) => r.group === group) ?? valid.find((r) => !r.group)
 }
 
 /** Records a reason for one alert group or for the whole shift. It replaces the earlier reason for the same. */
-export function state(why: string, group: string, forShift: boolean) {
+export function recordReason(why: string, group: string, forShift: boolean) {
   const until = Math.min(serverTime() + shiftHours * 3_600_000, Date.parse(session.me?.until ?? '') || Infinity)
-  const isReplaced = (r: Reason) => r.group === group || (forShift && !r.group)
+  const isReplaced = (r: AccessReason) => r.group === group || (forShift && !r.group)
   storeReasons([...reasons.value.filter((r) => !isReplaced(r)), { why, until, group: forShift ? undefined : group }])
 }
 
-export const withdraw = (reason: Reason) => storeReasons(reasons.value.filter((r) => r !== reason))
+export const withdrawReason = (reason: AccessReason) => storeReasons(reasons.value.filter((r) => r !== reason))

@@ -3,11 +3,11 @@ import { pages, pictures } from 'virtual:manual'
 import { computed, h, ref, watch, type VNodeChild } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink, useRoute, useRouter } from 'vue-router'
-import { useParam } from '../../address'
+import { useParam } from '../../url-state'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import type { Language } from '../../words'
-import { indexes, isChinese, twin, type Part } from './parts'
+import { indexPages, isChinese, pageInLanguage, type ManualPart } from './parts'
 
 /** The manual. `?page=` names a file of the repository; without it, the index in the console's language is shown. */
 const { t, locale } = useI18n()
@@ -16,7 +16,7 @@ const router = useRouter()
 const article = ref<HTMLElement>()
 const language = computed(() => locale.value as Language)
 const pageParam = useParam('page')
-const name = computed(() => pageParam.value || indexes[language.value])
+const name = computed(() => pageParam.value || indexPages[language.value])
 const { data: shown, error } = useLoad(
   async () => ({ name: name.value, parts: (await pages.get(name.value)?.())?.default }),
   { watch: () => name.value },
@@ -29,7 +29,7 @@ const linkTo = (page?: string, anchor = '') => ({
 })
 const idOf = (anchor: string) => `manual-${anchor}` // headings must not take the ids of the console
 
-function render(part: Part): VNodeChild {
+function render(part: ManualPart): VNodeChild {
   if (typeof part === 'string') return part
   if ('picture' in part) return h('img', { src: pictures.get(part.picture), alt: part.alt })
   const inner = () => part.parts.map(render)
@@ -39,7 +39,7 @@ function render(part: Part): VNodeChild {
   if (part.tag === 'pre') return h('pre', { class: 'wide mono', tabindex: 0 }, inner())
   return h(part.tag, { id: part.anchor && idOf(part.anchor), start: part.start }, inner())
 }
-const Content = (props: { parts: Part[] }) => props.parts.map(render)
+const Content = (props: { parts: ManualPart[] }) => props.parts.map(render)
 
 /** Scrolls to the heading named in the URL, or to the top. Images above a heading shift it until they have loaded. */
 async function scrollToHeading() {
@@ -52,7 +52,7 @@ async function scrollToHeading() {
 watch([shown, () => route.hash], scrollToHeading, { flush: 'post' })
 
 watch(language, (to) => {
-  const translatedPage = twin(pageParam.value, to)
+  const translatedPage = pageInLanguage(pageParam.value, to)
   if (translatedPage !== pageParam.value && pages.has(translatedPage)) void router.replace(linkTo(translatedPage))
 })
 </script>

@@ -1,15 +1,15 @@
 /** A page of the manual is a list of parts, which manual.ts makes from Markdown when the console is built. */
-export type Part =
+export type ManualPart =
   | string
-  | { tag: string; parts: Part[]; anchor?: string; start?: number }
-  | { page: string; anchor: string; parts: Part[] }
-  | { href: string; parts: Part[] }
+  | { tag: string; parts: ManualPart[]; anchor?: string; start?: number }
+  | { page: string; anchor: string; parts: ManualPart[] }
+  | { href: string; parts: ManualPart[] }
   | { picture: string; alt: string }
 
-export const indexes = { zh: 'docs/zh/README.md', en: 'docs/en/README.md' }
+export const indexPages = { zh: 'docs/zh/README.md', en: 'docs/en/README.md' }
 
 /** The name that a page would have in a language. Not every page exists in both. */
-export function twin(page: string, language: keyof typeof indexes) {
+export function pageInLanguage(page: string, language: keyof typeof indexPages) {
   if (/^docs\/(zh|en)\//.test(page)) return page.replace(/\/(zh|en)\//, `/${language}/`)
   return page.replace(/(\.zh-CN)?\.md$/, language === 'zh' ? '.zh-CN.md' : '.md')
 }

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { levelOf, services } from './activity'
+import { levelByAction, serviceLabels } from './activity'
 import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 import CloseButton from '../../parts/CloseButton.vue'
@@ -24,7 +24,7 @@ const turns = computed(() =>
     label: t(`decoys.deed.${l.deed}`),
     said: l.text,
     answer: l.answer,
-    grave: levelOf[l.deed] === 1,
+    grave: levelByAction[l.deed] === 1,
   })),
 )
 </script>
@@ -33,9 +33,9 @@ const turns = computed(() =>
   <ContentSection>
     <p class="spread second">
       <span v-if="connection" class="inline">
-        <SeverityIcon :severity="levelOf[connection.deed]" word />
+        <SeverityIcon :severity="levelByAction[connection.deed]" show-label />
         {{ connection.decoy }}
-        <span class="tag">{{ services[connection.service] }}</span>
+        <span class="tag">{{ serviceLabels[connection.service] }}</span>
       </span>
       <CloseButton @click="emit('close')" />
     </p>

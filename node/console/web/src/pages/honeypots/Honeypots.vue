@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../../address'
+import { useParam } from '../../url-state'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { joinParts } from '../../cases'
 import { useSelectedRow } from '../../list'
 import { useLoad } from '../../load'
 import AddButton from '../../parts/AddButton.vue'
 import DataTable from '../../parts/DataTable.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import PageSummary from '../../parts/PageSummary.vue'
 import SplitView from '../../parts/SplitView.vue'
@@ -17,10 +17,10 @@ import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { formatTime } from '../../words/format'
-import { levelOf, services } from './activity'
-import Hunt from './Hunt.vue'
+import { levelByAction, serviceLabels } from './activity'
+import WeeklyActivity from './WeeklyActivity.vue'
 import ConnectionPanel from './ConnectionPanel.vue'
-import Edit, { type Field } from '../dispatch/Edit.vue'
+import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 
 type Honeypot = Schemas['DecoyDecoy']
 
@@ -40,7 +40,11 @@ const { data: connections, error } = useLoad(
 const editing = ref<Partial<Honeypot>>()
 const fields = (honeypot: Honeypot): Field[] => [
   ...(honeypot.version ? [] : [{ name: 'id', required: true }]),
-  { name: 'service', required: true, options: Object.entries(services).map(([value, label]) => ({ value, label })) },
+  {
+    name: 'service',
+    required: true,
+    options: Object.entries(serviceLabels).map(([value, label]) => ({ value, label })),
+  },
   { name: 'listen', required: true, example: '10.0.0.99:22' },
   { name: 'node' },
   { name: 'host', example: 'app-02' },
@@ -86,7 +90,7 @@ const columns = computed(() => [
       <span v-if="connections?.length === limit" class="note">{{ t('decoys.newest', { n: limit }) }}</span>
     </div>
     <ErrorMessage :text="error" />
-    <Empty
+    <EmptyState
       v-if="connections && !connections.length"
       :title="t(q ? 'decoys.no_match' : 'decoys.none')"
       :help="q ? '' : t('decoys.none_help')"
@@ -98,19 +102,19 @@ const columns = computed(() => [
       </td>
       <td>
         {{ connection.decoy }}
-        <p class="note">{{ services[connection.service] }}</p>
+        <p class="note">{{ serviceLabels[connection.service] }}</p>
       </td>
       <td>
         <span class="inline">
-          <SeverityIcon :severity="levelOf[connection.deed]" />
+          <SeverityIcon :severity="levelByAction[connection.deed]" />
           {{ t(`decoys.deed.${connection.deed}`) }}
         </span>
         <p class="note mono">{{ connection.gist }}</p>
       </td>
     </DataTable>
-    <Edit
+    <EditDialog
       v-if="editing"
-      words="decoys.field"
+      label-group="decoys.field"
       :title="editing.id ?? t('decoys.add')"
       :help="t('decoys.add_help')"
       :value="editing"
@@ -124,14 +128,14 @@ const columns = computed(() => [
     <template #side>
       <ConnectionPanel v-if="id" :id :key="id" @close="id = ''" />
       <template v-else-if="honeypots">
-        <Hunt v-if="honeypots.length || connections?.length" @source="q = $event" />
+        <WeeklyActivity v-if="honeypots.length || connections?.length" @source="q = $event" />
         <ContentSection :title="t('decoys.title')">
           <p v-if="!honeypots.length" class="note">{{ t('decoys.no_decoys') }}</p>
           <div v-for="honeypot in honeypots" :key="honeypot.id" class="decoy">
             <p class="spread">
               <span class="inline">
                 <b>{{ honeypot.id }}</b>
-                <span class="tag">{{ services[honeypot.service] }}</span>
+                <span class="tag">{{ serviceLabels[honeypot.service] }}</span>
               </span>
               <button v-if="hasRight('issue')" class="button small quiet" @click="editing = honeypot">
                 {{ t('decoys.edit') }}

@@ -1,4 +1,10 @@
 /** The level of the alert that each kind of attacker action raises. */
-export const levelOf = { connect: 3, login: 2, command: 2, exploit: 1, bridge: 1 }
+export const levelByAction = { connect: 3, login: 2, command: 2, exploit: 1, bridge: 1 }
 
-export const services: Record<string, string> = { ssh: 'SSH', web: 'Web', smb: 'SMB', redis: 'Redis', mysql: 'MySQL' }
+export const serviceLabels: Record<string, string> = {
+  ssh: 'SSH',
+  web: 'Web',
+  smb: 'SMB',
+  redis: 'Redis',
+  mysql: 'MySQL',
+}

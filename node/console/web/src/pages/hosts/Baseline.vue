@@ -10,7 +10,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { formatCount } from '../../words/format'
 import { localized } from '../dispatch/dispatch'
-import { fires } from './hosts'
+import { severityLevel } from './hosts'
 
 /** The baseline checks for hosts, with the most frequently failed first. */
 const { t } = useI18n()
@@ -51,7 +51,7 @@ const columns = computed(() => [
     </td>
     <td class="mono second">{{ c.mend }}</td>
     <td class="second">{{ c.own ? t('hosts.own_checks') : c.clause }}</td>
-    <td><SeverityIcon :severity="fires(c.severity)" word /></td>
+    <td><SeverityIcon :severity="severityLevel(c.severity)" show-label /></td>
     <td class="number">
       <RouterLink v-if="c.failing" :to="{ query: { fails: c.id } }">{{ formatCount(c.failing) }}</RouterLink>
       <span v-else class="note">{{ data?.checked[c.id] ? 0 : t('hosts.not_applicable') }}</span>
@@ -60,11 +60,11 @@ const columns = computed(() => [
   <ConfirmDialog
     v-if="draft"
     :title="t('hosts.own_checks')"
-    :then="[t('hosts.own_then')]"
-    :verb="t('hosts.save')"
+    :consequences="[t('hosts.own_then')]"
+    :confirm-label="t('hosts.save')"
     :error="actionError"
-    @yes="save(draft)"
-    @no="draft = undefined"
+    @confirmed="save(draft)"
+    @cancel="draft = undefined"
   >
     <textarea v-model="draft.text" class="mono" rows="14" spellcheck="false" aria-label="YAML" :placeholder="example" />
   </ConfirmDialog>

@@ -2,22 +2,22 @@
 import { X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../../address'
+import { useEnumParam, useParam } from '../../url-state'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useSelectedRow, useOffset } from '../../list'
 import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatMinute } from '../../words/time'
 import Pager from '../dispatch/Pager.vue'
 import { scoreTone, stateTone } from './hosts'
-import Trend from './Trend.vue'
+import ScoreTrend from './ScoreTrend.vue'
 
 /** The hosts of this site, the worst first. */
 const { t } = useI18n()
 const states = Object.keys(stateTone) as Schemas['FleetRow']['state'][]
-const state = useOneOf('state', ['', ...states])
+const state = useEnumParam('state', ['', ...states])
 const [text, missingUpdate, failedCheck] = [useParam('q'), useParam('lacks'), useParam('fails')]
 const pageSize = 100
 const offset = useOffset(() => [state.value, text.value, missingUpdate.value, failedCheck.value])
@@ -87,7 +87,7 @@ const columns = computed(() => [
     <td>
       <b v-if="h.scored" :class="scoreTone(h.score)">{{ h.score }}</b>
     </td>
-    <td><Trend v-if="h.scored" :points="h.trend" small /></td>
+    <td><ScoreTrend v-if="h.scored" :points="h.trend" small /></td>
     <td>
       <b v-if="h.in_use" class="bad">{{ t('hosts.has.in_use', { n: h.in_use }) }}</b>
       <span v-else-if="h.lacks">{{ t('hosts.has.lacks', { n: h.lacks }) }}</span>
@@ -98,8 +98,8 @@ const columns = computed(() => [
       <p v-if="h.seen" class="note">{{ formatMinute(h.seen) }}</p>
     </td>
   </DataTable>
-  <Empty v-else-if="text || state || missingUpdate || failedCheck" :title="t('hosts.none_found')" />
-  <Empty v-else-if="data" :title="t('hosts.none')" :help="t('hosts.none_help')" />
+  <EmptyState v-else-if="text || state || missingUpdate || failedCheck" :title="t('hosts.none_found')" />
+  <EmptyState v-else-if="data" :title="t('hosts.none')" :help="t('hosts.none_help')" />
   <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
 </template>
 

@@ -13,9 +13,9 @@ import { formatCount } from '../../words/format'
 import { formatDateTime, formatMinute } from '../../words/time'
 import { translateServerText } from '../../words/server-text'
 import { localized } from '../dispatch/dispatch'
-import HostActs from './HostActs.vue'
-import { fires, portsOf, stateTone } from './hosts'
-import Trend from './Trend.vue'
+import HostActions from './HostActions.vue'
+import { severityLevel, formatPorts, stateTone } from './hosts'
+import ScoreTrend from './ScoreTrend.vue'
 
 /** One host: its state, its actions, and every input of its score. */
 const props = defineProps<{ name: string; fleet: Schemas['FleetOverview'] }>()
@@ -28,7 +28,9 @@ const {
   reload,
 } = useLoad((o) => unwrap(client.GET('/api/v1/hosts/{host}', { ...o, params })), { every: 2000 })
 const checksInState = (state: string) =>
-  (host.value?.checks ?? []).filter((c) => c.state === state).sort((a, b) => fires(a.severity) - fires(b.severity))
+  (host.value?.checks ?? [])
+    .filter((c) => c.state === state)
+    .sort((a, b) => severityLevel(a.severity) - severityLevel(b.severity))
 const showAllChanges = ref(false)
 const changes = computed(() => host.value?.changes?.slice(0, showAllChanges.value ? undefined : 8) ?? [])
 /** Of the changes that no package made, the first `host.changed` await acceptance, and the rest are accepted. */
@@ -66,10 +68,10 @@ const acceptChanges = (counted: number) =>
         </span>
       </p>
       <p v-if="host.isolation?.allow" class="note">{{ t('hosts.allow') }} {{ host.isolation.allow.join(', ') }}</p>
-      <HostActs
+      <HostActions
         v-if="hasRight('issue')"
         :host="host"
-        :pace="Math.round(fleet.pace_ns / 1e9)"
+        :interval-seconds="Math.round(fleet.pace_ns / 1e9)"
         @changed="reload"
         @removed="emit('close')"
       />
@@ -78,11 +80,11 @@ const acceptChanges = (counted: number) =>
   <template v-if="host">
     <ContentSection v-if="host.scored" :title="`${t('hosts.column.score')} ${host.score}`">
       <p class="note">{{ t('hosts.costs', { ...host.costs }) }}</p>
-      <Trend :points="host.trend" />
+      <ScoreTrend :points="host.trend" />
     </ContentSection>
     <ContentSection v-if="host.missing" class="missing" :title="t('hosts.missing')">
       <div v-for="m in host.missing" :key="m.update" class="item">
-        <SeverityIcon :severity="fires(m.severity)" />
+        <SeverityIcon :severity="severityLevel(m.severity)" />
         <div>
           <RouterLink :to="{ query: { view: 'updates' } }">
             {{ m.name }} {{ m.restart ? '' : `${m.has ?? ''} →` }} {{ m.to }}
@@ -90,7 +92,7 @@ const acceptChanges = (counted: number) =>
           <p class="note">{{ m.note }} {{ m.fixes?.join(' ') }}</p>
           <p v-if="m.programs" class="bad">
             {{ t(m.restart ? 'hosts.restart' : 'hosts.in_use', { programs: m.programs.join(', ') }) }}
-            {{ portsOf(m.ports) }}
+            {{ formatPorts(m.ports) }}
           </p>
         </div>
       </div>
@@ -101,7 +103,7 @@ const acceptChanges = (counted: number) =>
       :note="t('hosts.checked', { passed: checksInState('passed').length, absent: checksInState('absent').length })"
     >
       <div v-for="c in [...checksInState('failed'), ...checksInState('unreadable')]" :key="c.id" class="item">
-        <SeverityIcon :severity="fires(c.severity)" />
+        <SeverityIcon :severity="severityLevel(c.severity)" />
         <div>
           {{ t(`hosts.check.${c.state}`, { title: localized(c.title) }) }}
           <p class="note mono">{{ translateServerText(c.found) }}</p>
@@ -147,7 +149,7 @@ const acceptChanges = (counted: number) =>
       />
       <p v-for="p in programs" :key="p.path" class="spread">
         {{ p.path }}
-        <span class="second">{{ portsOf(p.ports) }}</span>
+        <span class="second">{{ formatPorts(p.ports) }}</span>
       </p>
       <p v-for="(p, i) in packages" :key="i" class="spread">
         {{ p.name }}

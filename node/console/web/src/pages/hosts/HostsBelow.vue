@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useScope } from '../../address'
+import { useScope } from '../../url-state'
 import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
 import ContentSection from '../../parts/ContentSection.vue'
@@ -9,7 +9,7 @@ import { nameOf } from '../../tree'
 import { formatCount } from '../../words/format'
 import { formatMinute } from '../../words/time'
 import { scoreTone } from './hosts'
-import Trend from './Trend.vue'
+import ScoreTrend from './ScoreTrend.vue'
 
 /** The host statistics reported by the sites below, worst first. */
 const props = defineProps<{ fleets: Schemas['FleetFigures'][] }>()
@@ -28,7 +28,7 @@ const columns = computed(() => [
     <DataTable v-slot="{ row: f }" :columns :rows row-key="site">
       <td>{{ nameOf(f.site) }}</td>
       <td :class="scoreTone(f.score)">{{ f.score }}</td>
-      <td><Trend :points="f.trend" small /></td>
+      <td><ScoreTrend :points="f.trend" small /></td>
       <td v-for="c in counts" :key="c" class="number">{{ formatCount(f[c]) }}</td>
       <td class="number second">{{ formatMinute(f.at) }}</td>
     </DataTable>

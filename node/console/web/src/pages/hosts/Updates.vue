@@ -4,14 +4,14 @@ import { useI18n } from 'vue-i18n'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import Meter from '../../parts/Meter.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
-import { filed } from '../people/people'
-import Announce from './Announce.vue'
-import { fires, items, minuteNs } from './hosts'
+import { handlePendingApproval } from '../people/people'
+import RegisterUpdateDialog from './RegisterUpdateDialog.vue'
+import { severityLevel, splitItems, minuteNs } from './hosts'
 import { translateServerText } from '../../words/node'
 
 /** Patches and libraries, and the progress of each. */
@@ -28,14 +28,14 @@ const calls = {
     unwrap(
       client.POST('/api/v1/fleet/updates/{id}/push', {
         ...requestOptions(u),
-        body: { first: items(form.first), soak_ns: form.minutes * minuteNs },
+        body: { first: splitItems(form.first), soak_ns: form.minutes * minuteNs },
       }),
     ),
   halt: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}/push', requestOptions(u))),
   withdraw: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}', requestOptions(u))),
 }
 async function performAction(what: keyof typeof calls, update: Update) {
-  if (await run(() => calls[what](update).catch(filed).then(reload))) pendingAction.value = undefined
+  if (await run(() => calls[what](update).catch(handlePendingApproval).then(reload))) pendingAction.value = undefined
 }
 </script>
 
@@ -64,7 +64,7 @@ async function performAction(what: keyof typeof calls, update: Update) {
             {{ [t(`hosts.kind.${u.kind}`), u.system, u.note, ...(u.fixes ?? [])].filter(Boolean).join(' · ') }}
           </p>
         </td>
-        <td><SeverityIcon :severity="fires(u.severity)" word /></td>
+        <td><SeverityIcon :severity="severityLevel(u.severity)" show-label /></td>
         <td>
           <span :class="{ bad: u.state === 'halted' }">{{ t(`hosts.stage.${u.state}`) }}</span>
           <p v-if="u.first" class="note">
@@ -74,7 +74,7 @@ async function performAction(what: keyof typeof calls, update: Update) {
         </td>
         <td>
           <RouterLink :to="{ query: { lacks: u.id } }">{{ t('hosts.progress', { ...u }) }}</RouterLink>
-          <Meter :part="u.done / (u.done + u.pending + u.declines + u.failed)" tone="accent" />
+          <Meter :fraction="u.done / (u.done + u.pending + u.declines + u.failed)" tone="accent" />
           <p v-for="f in u.failures" :key="f.host" class="note bad">{{ f.host }}: {{ translateServerText(f.error) }}</p>
         </td>
         <td v-if="hasRight('issue')" class="number">
@@ -97,16 +97,16 @@ async function performAction(what: keyof typeof calls, update: Update) {
       </tr>
     </tbody>
   </table>
-  <Empty v-else-if="data" :title="t('hosts.no_updates')" :help="t('hosts.announce_then')" />
-  <Announce v-if="announcing" @made="reload" @close="announcing = false" />
+  <EmptyState v-else-if="data" :title="t('hosts.no_updates')" :help="t('hosts.announce_then')" />
+  <RegisterUpdateDialog v-if="announcing" @created="reload" @close="announcing = false" />
   <ConfirmDialog
     v-if="pendingAction"
     :title="`${t(`hosts.${pendingAction.what}`)} ${pendingAction.update.name} ${pendingAction.update.to}`"
-    :then="[t(`hosts.${pendingAction.what}_then`), t('hosts.stays')]"
-    :verb="t(`hosts.${pendingAction.what}`)"
+    :consequences="[t(`hosts.${pendingAction.what}_then`), t('hosts.stays')]"
+    :confirm-label="t(`hosts.${pendingAction.what}`)"
     :error="actionError"
-    @yes="performAction(pendingAction.what, pendingAction.update)"
-    @no="pendingAction = undefined"
+    @confirmed="performAction(pendingAction.what, pendingAction.update)"
+    @cancel="pendingAction = undefined"
   >
     <template v-if="pendingAction.what === 'push'">
       <label class="labelled">

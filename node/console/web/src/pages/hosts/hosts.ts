@@ -4,7 +4,7 @@ export const severities = ['critical', 'high', 'medium', 'low'] as const
 export const minuteNs = 60e9
 
 /** Converts a severity to the number that SeverityIcon takes. */
-export const fires = (severity: (typeof severities)[number]) => severities.indexOf(severity) + 1
+export const severityLevel = (severity: (typeof severities)[number]) => severities.indexOf(severity) + 1
 
 export const scoreTone = (score: number) => (score < 60 ? 'bad' : score < 85 ? 'warn' : '')
 
@@ -20,6 +20,7 @@ export const stateTone: Record<Schemas['FleetRow']['state'], string> = {
 }
 
 /** Splits typed text into a list. */
-export const items = (text: string) => text.split(/[\s,，、]+/).filter(Boolean)
+export const splitItems = (text: string) => text.split(/[\s,，、]+/).filter(Boolean)
 
-export const portsOf = (ports: Schemas['FleetPort'][] = []) => ports.map((p) => `${p.number}/${p.transport}`).join(' ')
+export const formatPorts = (ports: Schemas['FleetPort'][] = []) =>
+  ports.map((p) => `${p.number}/${p.transport}`).join(' ')

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { summaryOf, toEntry } from './intel'
+import { summarizeIndicator, indicatorLink } from './intel'
 import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -19,7 +19,9 @@ const { data, error } = useLoad(
 <template>
   <ErrorMessage :text="error" />
   <p v-for="e in data?.[0]?.entries" :key="e.key" class="spread">
-    <RouterLink :to="toEntry(e.key)">{{ e.value }} · {{ summaryOf(e) }}{{ e.actor ? ` · ${e.actor}` : '' }}</RouterLink>
+    <RouterLink :to="indicatorLink(e.key)">
+      {{ e.value }} · {{ summarizeIndicator(e) }}{{ e.actor ? ` · ${e.actor}` : '' }}
+    </RouterLink>
     <span :class="e.state === 'active' ? 'bad' : 'second'">
       {{ t('intel.field.confidence') }} {{ e.confidence ?? 0 }} · {{ t(`intel.state.${e.state}`) }}
     </span>

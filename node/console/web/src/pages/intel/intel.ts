@@ -4,13 +4,13 @@ import { nameOf } from '../../tree'
 import { i18n } from '../../words'
 import { toBeijingTime } from '../../words/format'
 
-export type Entry = Schemas['IntelEntry']
+export type IntelEntry = Schemas['IntelEntry']
 export type IndicatorDetails = Schemas['IntelDossier']
-export type Source = Schemas['IntelSourceState']
+export type IntelSource = Schemas['IntelSourceState']
 
 const { t, te } = i18n.global
-export const day = 86_400_000
-export const types = [
+export const dayMs = 86_400_000
+export const threatTypes = [
   'rat',
   'apt',
   'ransomware',
@@ -22,12 +22,12 @@ export const types = [
   'malware',
 ] as const
 
-export const decide = (body: Schemas['IntelDecision']) => unwrap(client.POST('/api/v1/intel', { body }))
-export const toEntry = (key: string) => ({ path: '/intel', query: { key } })
+export const submitDecision = (body: Schemas['IntelDecision']) => unwrap(client.POST('/api/v1/intel', { body }))
+export const indicatorLink = (key: string) => ({ path: '/intel', query: { key } })
 /** Returns an indicator's value: its key without the prefix that names its kind. */
-export const valueOf = (key: string) => key.replace(/^\w+:(port:)?/, '')
+export const indicatorValue = (key: string) => key.replace(/^\w+:(port:)?/, '')
 export const trimmed = (texts: string[] = []) => texts.map((text) => text.trim()).filter(Boolean)
-export const share = (body: Schemas['IntelShare']) => unwrap(client.POST('/api/v1/intel/shared', { body }))
+export const shareIndicator = (body: Schemas['IntelShare']) => unwrap(client.POST('/api/v1/intel/shared', { body }))
 
 export function sourceName(site: string, name: string): string {
   if (name === '@adopted' || name === '@unconfirmed')
@@ -35,22 +35,22 @@ export function sourceName(site: string, name: string): string {
   return name === 'hand' ? t('intel.by_hand', { site: nameOf(site) }) : name
 }
 
-export function kindOf({ kind = '' }: Pick<Entry, 'kind'>): string {
+export function formatIndicatorKind({ kind = '' }: Pick<IntelEntry, 'kind'>): string {
   const translationKey = `intel.kind.${kind.replace(':', '_')}`
   return te(translationKey) ? t(translationKey) : kind.toUpperCase()
 }
 
 /** Summarizes an indicator in a few words. */
-export function summaryOf(e: Entry) {
+export function summarizeIndicator(e: IntelEntry) {
   const isNamedMalware = e.name && e.type === 'malware'
   const parts = [e.name || e.description, e.family, !isNamedMalware && t(`intel.type.${e.type}`)]
   return [...new Set(parts)].filter(Boolean).join(t('intel.comma'))
 }
 
-export const daysLeft = (e: Entry) => (e.expires ? (Date.parse(e.expires) - serverTime()) / day : Infinity)
+export const daysLeft = (e: IntelEntry) => (e.expires ? (Date.parse(e.expires) - serverTime()) / dayMs : Infinity)
 
 /** Formats the expiry date, without the year when that is unambiguous. */
-export function expiry(e: Entry) {
+export function formatExpiry(e: IntelEntry) {
   if (!e.expires) return t('intel.never')
   const date = toBeijingTime(e.expires).slice(0, 10)
   const isWithinHalfYear = Math.abs(daysLeft(e)) < 183

@@ -5,8 +5,8 @@ import { useI18n } from 'vue-i18n'
 import { client, unwrap } from '../../api/client'
 import { download, useAction } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
-import Choice from '../../parts/Choice.vue'
-import { fromBeijing } from './people'
+import SegmentedControl from '../../parts/SegmentedControl.vue'
+import { parseBeijingTime } from './people'
 
 /** Exports a site's audit log for a day, a month or any range of days. */
 const { day, site } = defineProps<{ day: string; site: string }>()
@@ -28,8 +28,8 @@ const save = () =>
       format: format.value,
       site,
       why: form.why,
-      since: fromBeijing(`${form.first}T00:00`),
-      until: fromBeijing(`${form.last}T24:00`),
+      since: parseBeijingTime(`${form.first}T00:00`),
+      until: parseBeijingTime(`${form.last}T24:00`),
     }
     const file: unknown = await unwrap(client.POST('/api/v1/audit/export', { body, parseAs: 'blob' }))
     download(`audit-${form.first}.${format.value}`, file as Blob)
@@ -41,8 +41,8 @@ const save = () =>
   <section class="block">
     <h2 class="region">{{ t('audit.export') }}</h2>
     <p class="head acts">
-      <Choice v-model="span" :options="spans" :label="t('audit.time')" />
-      <Choice v-model="format" :options="formats" :label="t('requests.field.format')" />
+      <SegmentedControl v-model="span" :options="spans" :label="t('audit.time')" />
+      <SegmentedControl v-model="format" :options="formats" :label="t('requests.field.format')" />
       <button class="button small main end" @click="openForm">
         <Download class="icon" aria-hidden="true" />
         {{ t('audit.export') }}…
@@ -52,10 +52,10 @@ const save = () =>
     <ConfirmDialog
       v-if="form.open"
       :title="t('call.export-audit')"
-      :verb="t(busy ? 'word.loading' : 'audit.export')"
+      :confirm-label="t(busy ? 'word.loading' : 'audit.export')"
       :error="error"
-      @yes="save"
-      @no="form.open = false"
+      @confirmed="save"
+      @cancel="form.open = false"
     >
       <label class="labelled">
         {{ t('users.why') }}

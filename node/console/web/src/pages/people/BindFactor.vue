@@ -8,7 +8,7 @@ import CodeInput from '../../parts/CodeInput.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { refreshSession } from '../../session'
 import FactorTabs, { type Way } from './FactorTabs.vue'
-import { makePasskey, passkeysWork } from './passkey'
+import { createPasskey, passkeysSupported } from './passkey'
 
 /** Binds a second factor of any kind. The first one comes with recovery codes. */
 const emit = defineEmits<{ bound: [codes: string[]] }>()
@@ -45,7 +45,7 @@ const binders = {
   passkey: async () =>
     unwrap(
       client.POST('/api/v1/me/passkeys', {
-        body: await makePasskey(await unwrap(client.POST('/api/v1/me/passkeys/offer'))),
+        body: await createPasskey(await unwrap(client.POST('/api/v1/me/passkeys/offer'))),
       }),
     ),
 }
@@ -67,7 +67,7 @@ async function bind() {
       </svg>
       <div>
         <p>{{ t('welcome.help.code') }}</p>
-        <CodeInput v-model="code" class="small" :label="t('login.second.code')" :invalid="!!error" @whole="bind" />
+        <CodeInput v-model="code" class="small" :label="t('login.second.code')" :invalid="!!error" @complete="bind" />
         <code v-if="showSecret" class="secret">{{ offer.secret }}</code>
         <button v-else type="button" class="link" @click="showSecret = true">{{ t('welcome.cannot_scan') }}</button>
         <label class="inline note">
@@ -76,7 +76,7 @@ async function bind() {
         </label>
       </div>
     </div>
-    <p v-else-if="factorType === 'passkey' && !passkeysWork" class="second">{{ t('login.no_passkeys') }}</p>
+    <p v-else-if="factorType === 'passkey' && !passkeysSupported" class="second">{{ t('login.no_passkeys') }}</p>
     <template v-else-if="factorType !== 'code'">
       <p>{{ t(`welcome.help.${factorType}`) }}</p>
       <p>

@@ -6,8 +6,8 @@ import { useAction } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import DataTable from '../../parts/DataTable.vue'
 import { hasRight } from '../../session'
-import { displayName, filed, listOf, exclusiveRoles, rolesOf, type User } from './people'
-import Ticks from './Ticks.vue'
+import { displayName, handlePendingApproval, formatList, exclusiveRoles, formatRoles, type User } from './people'
+import CheckboxGroup from './CheckboxGroup.vue'
 
 /** The user groups with their roles and members, and the dialogs that edit and remove them. */
 const { users } = defineProps<{ groups: Schemas['Group'][]; users: User[]; roles: string[] }>()
@@ -38,14 +38,14 @@ function save() {
     unwrap(
       client.POST('/api/v1/groups', { body: { name, roles, external, networks: networks.match(/[^\s,，]+/g) ?? [] } }),
     )
-      .catch(filed)
+      .catch(handlePendingApproval)
       .then(close),
   )
 }
 const remove = () =>
   run(() =>
     unwrap(client.DELETE('/api/v1/groups/{name}', { params: { path: { name: removing.value } } }))
-      .catch(filed)
+      .catch(handlePendingApproval)
       .then(close),
   )
 </script>
@@ -58,8 +58,8 @@ const remove = () =>
   </header>
   <DataTable v-if="groups.length" v-slot="{ row: g }" :rows="groups" row-key="name">
     <td>{{ g.name }}</td>
-    <td>{{ rolesOf(g.roles) }}</td>
-    <td class="second">{{ listOf(members(g.name)) || '—' }}</td>
+    <td>{{ formatRoles(g.roles) }}</td>
+    <td class="second">{{ formatList(members(g.name)) || '—' }}</td>
     <td class="second">{{ [g.external, ...(g.networks ?? [])].join(' ') }}</td>
     <td class="number">
       <span v-if="hasRight('users')" class="inline">
@@ -72,20 +72,20 @@ const remove = () =>
   <ConfirmDialog
     v-if="form"
     :title="form.known ? form.name : t('groups.add')"
-    :verb="t('users.save')"
+    :confirm-label="t('users.save')"
     :error="error"
-    @yes="save"
-    @no="close"
+    @confirmed="save"
+    @cancel="close"
   >
     <label v-if="!form.known" class="labelled">
       {{ t('groups.name') }}
       <input v-model.trim="form.name" required />
     </label>
-    <Ticks
+    <CheckboxGroup
       v-model="form.roles"
       :title="t('users.roles')"
       :values="roles.filter((r) => !exclusiveRoles.includes(r))"
-      words="users.role"
+      label-group="users.role"
     />
     <label class="labelled">
       {{ t('groups.networks') }}
@@ -99,11 +99,11 @@ const remove = () =>
   <ConfirmDialog
     v-if="removing"
     :title="t('groups.remove_ask', { name: removing })"
-    :then="[t('groups.remove_then', { n: members(removing).length })]"
-    :verb="t('groups.remove')"
+    :consequences="[t('groups.remove_then', { n: members(removing).length })]"
+    :confirm-label="t('groups.remove')"
     :error="error"
     danger
-    @yes="remove"
-    @no="close"
+    @confirmed="remove"
+    @cancel="close"
   />
 </template>

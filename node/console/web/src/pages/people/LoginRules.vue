@@ -6,8 +6,8 @@ import { useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { hasRight } from '../../session'
 import { translateValue } from '../../words/node'
-import { filed, listOf } from './people'
-import Ticks from './Ticks.vue'
+import { handlePendingApproval, formatList } from './people'
+import CheckboxGroup from './CheckboxGroup.vue'
 
 type Rules = Schemas['RoleList']['rules']
 
@@ -33,7 +33,7 @@ function close() {
 const save = () =>
   run(() =>
     unwrap(client.PUT('/api/v1/roles/rules', { body: form.value! }))
-      .catch(filed)
+      .catch(handlePendingApproval)
       .then(close),
   )
 </script>
@@ -52,13 +52,20 @@ const save = () =>
         <dd>{{ t(`users.ruled.${rule}`, list.rules) }}</dd>
       </template>
       <dt>{{ t('users.bound.second') }}</dt>
-      <dd>{{ listOf(list.rules.second.map((m) => translateValue('users.matter', m))) || t('word.none') }}</dd>
+      <dd>{{ formatList(list.rules.second.map((m) => translateValue('users.matter', m))) || t('word.none') }}</dd>
       <dt>{{ t('directories.title') }}</dt>
       <dd>
-        {{ listOf(sources) }}
+        {{ formatList(sources) }}
       </dd>
     </dl>
-    <ConfirmDialog v-if="form" :title="t('users.rules')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
+    <ConfirmDialog
+      v-if="form"
+      :title="t('users.rules')"
+      :confirm-label="t('users.save')"
+      :error="error"
+      @confirmed="save"
+      @cancel="close"
+    >
       <p class="note">{{ t('users.floors') }}</p>
       <div class="two">
         <label v-for="b in list.bounds" :key="b.name" class="labelled">
@@ -69,7 +76,12 @@ const save = () =>
           <input v-model.number="form[b.name as keyof Rules]" type="number" :min="b.least" :max="b.most" required />
         </label>
       </div>
-      <Ticks v-model="form.second" :title="t('users.bound.second')" :values="list.matters" words="users.matter" />
+      <CheckboxGroup
+        v-model="form.second"
+        :title="t('users.bound.second')"
+        :values="list.matters"
+        label-group="users.matter"
+      />
       <p v-if="form.second.length" class="note">{{ t('users.second_help') }}</p>
     </ConfirmDialog>
   </section>

@@ -10,13 +10,13 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight, session } from '../../session'
 import { translateValue } from '../../words/node'
 import { formatAge, formatBytes, formatTime } from '../../words/format'
-import { fetchAnswer, fieldsOf, whole } from './call'
-import { rolesOf } from './people'
-import Secret from './Secret.vue'
+import { repeatApprovedCall, listCallFields, hasCompleteBody } from './approval-call'
+import { formatRoles } from './people'
+import OneTimeSecret from './OneTimeSecret.vue'
 
 /** One approval request: its exact effect, and who has signed it. */
 const { request } = defineProps<{ request: Schemas['Request'] }>()
-const emit = defineEmits<{ moved: [number: number] }>()
+const emit = defineEmits<{ changed: [number: number] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const params = { path: { number: request.number } }
@@ -28,9 +28,9 @@ const text = ref('')
 const secret = ref('')
 
 async function runStep(action: () => Promise<unknown>) {
-  emit('moved', request.number) // so that this card stays when the request is no longer open
+  emit('changed', request.number) // so that this card stays when the request is no longer open
   if (await run(action)) pendingAction.value = undefined
-  emit('moved', request.number)
+  emit('changed', request.number)
 }
 const sendDecision = (verb: 'agree' | 'decline' | 'explain' | 'withdraw') =>
   runStep(() =>
@@ -38,18 +38,18 @@ const sendDecision = (verb: 'agree' | 'decline' | 'explain' | 'withdraw') =>
       client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text: pendingAction.value && text.value } }),
     ),
   )
-const carryOut = () => runStep(async () => (secret.value = await fetchAnswer(call.value!)))
+const carryOut = () => runStep(async () => (secret.value = await repeatApprovedCall(call.value!)))
 
 const signatures = computed(() => {
   const { asked, decided, state } = request
   const describeSignature = (by: Schemas['Signature']) => ({
     who: by.number ? by.name : t('audit.operator'),
-    office: rolesOf(by.roles),
+    office: formatRoles(by.roles),
     when: formatTime(by.at),
   })
   const awaitedApprover = {
     who: hasRight('roles') && !isOwnRequest.value ? t('requests.you') : '',
-    office: rolesOf(['security']),
+    office: formatRoles(['security']),
     when: state === 'waiting' ? t('requests.waited', { time: formatAge(asked.at, now.value) }) : '',
   }
   const marks: Record<string, string> = { agreed: 'now', done: 'signed', failed: 'no' }
@@ -61,7 +61,7 @@ const signatures = computed(() => {
     {
       step: 'effect',
       mark: marks[state],
-      who: call.value && (call.value.fetch || !whole(call.value)) ? asked.name : t('requests.itself'),
+      who: call.value && (call.value.fetch || !hasCompleteBody(call.value)) ? asked.name : t('requests.itself'),
       office: '',
       when: state === 'waiting' ? '' : t(`requests.state.${state}`),
     },
@@ -81,7 +81,7 @@ const signatures = computed(() => {
       <b>{{ t('requests.then') }}</b>
       <code class="note target">{{ call.method }} {{ call.target.replace('/api/v1', '') }}</code>
     </p>
-    <p v-if="!whole(call)" class="warn target">
+    <p v-if="!hasCompleteBody(call)" class="warn target">
       {{ t('requests.cut', { size: formatBytes(call.bytes), digest: call.digest }) }}
     </p>
     <dl class="facts">
@@ -89,7 +89,7 @@ const signatures = computed(() => {
         <dt>{{ t('audit.object') }}</dt>
         <dd>{{ data.whom }}</dd>
       </template>
-      <template v-for="[name, value] in fieldsOf(call)" :key="name">
+      <template v-for="[name, value] in listCallFields(call)" :key="name">
         <dt>{{ name }}</dt>
         <dd>{{ value }}</dd>
       </template>
@@ -99,7 +99,7 @@ const signatures = computed(() => {
     <button v-if="request.state === 'waiting'" class="button" @click="pendingAction = 'explain'">
       {{ t('requests.explain') }}…
     </button>
-    <button v-else-if="call && whole(call)" class="button main" :disabled="busy" @click="carryOut">
+    <button v-else-if="call && hasCompleteBody(call)" class="button main" :disabled="busy" @click="carryOut">
       {{ t('requests.carry_out') }}
     </button>
     <span v-else class="second">{{ t('requests.again') }}</span>
@@ -112,7 +112,7 @@ const signatures = computed(() => {
     </button>
     <button class="button" @click="pendingAction = 'decline'">{{ t('requests.decline') }}…</button>
   </p>
-  <Secret v-if="secret" :title="t('requests.secret')" :lines="[secret]" />
+  <OneTimeSecret v-if="secret" :title="t('requests.secret')" :lines="[secret]" />
   <ErrorMessage :text="pendingAction ? '' : error || (request.remark ?? '')" />
   <ol>
     <li v-for="s in signatures" :key="s.step" class="head">
@@ -129,10 +129,10 @@ const signatures = computed(() => {
   <ConfirmDialog
     v-if="pendingAction"
     :title="t(`requests.${pendingAction}`)"
-    :verb="t(`requests.${pendingAction}`)"
+    :confirm-label="t(`requests.${pendingAction}`)"
     :error="error"
-    @yes="sendDecision(pendingAction)"
-    @no="pendingAction = undefined"
+    @confirmed="sendDecision(pendingAction)"
+    @cancel="pendingAction = undefined"
   >
     <label class="labelled">
       {{ t('users.why') }}

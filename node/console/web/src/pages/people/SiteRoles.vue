@@ -7,8 +7,8 @@ import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import DataTable from '../../parts/DataTable.vue'
 import { hasRight, session } from '../../session'
 import { translateValue } from '../../words/node'
-import { filed, listOf, withRightsInWords } from './people'
-import Ticks from './Ticks.vue'
+import { handlePendingApproval, formatList, rethrowWithRightLabels } from './people'
+import CheckboxGroup from './CheckboxGroup.vue'
 
 /** The site's custom roles. Users cannot change a role that they hold. */
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
@@ -33,15 +33,15 @@ function save() {
   if (!rights.length) return void (error.value = t('site_roles.no_rights'))
   return run(() =>
     unwrap(client.POST('/api/v1/roles', { body: { role, rights, description } }))
-      .catch(filed)
-      .catch(withRightsInWords)
+      .catch(handlePendingApproval)
+      .catch(rethrowWithRightLabels)
       .then(close),
   )
 }
 const remove = () =>
   run(() =>
     unwrap(client.DELETE('/api/v1/roles/{role}', { params: { path: { role: removing.value } } }))
-      .catch(filed)
+      .catch(handlePendingApproval)
       .then(close),
   )
 </script>
@@ -54,7 +54,7 @@ const remove = () =>
   </header>
   <DataTable v-if="roles.length" v-slot="{ row: r }" :rows="roles" row-key="role">
     <td>{{ r.role }}</td>
-    <td>{{ listOf(r.rights.map((right) => translateValue('users.right', right))) }}</td>
+    <td>{{ formatList(r.rights.map((right) => translateValue('users.right', right))) }}</td>
     <td class="second">{{ r.description || '—' }}</td>
     <td class="second">{{ t('site_roles.holders', { n: holders(r.role) }) }}</td>
     <td class="number">
@@ -68,16 +68,21 @@ const remove = () =>
   <ConfirmDialog
     v-if="form"
     :title="form.known ? form.role : t('site_roles.add')"
-    :verb="t('users.save')"
+    :confirm-label="t('users.save')"
     :error="error"
-    @yes="save"
-    @no="close"
+    @confirmed="save"
+    @cancel="close"
   >
     <label v-if="!form.known" class="labelled">
       {{ t('site_roles.name') }}
       <input v-model.trim="form.role" required />
     </label>
-    <Ticks v-model="form.rights" :title="t('site_roles.rights')" :values="list.site_rights ?? []" words="users.right" />
+    <CheckboxGroup
+      v-model="form.rights"
+      :title="t('site_roles.rights')"
+      :values="list.site_rights ?? []"
+      label-group="users.right"
+    />
     <p class="note">{{ t('site_roles.limits') }}</p>
     <label class="labelled">
       {{ t('site_roles.description') }}
@@ -87,11 +92,11 @@ const remove = () =>
   <ConfirmDialog
     v-if="removing"
     :title="t('site_roles.remove_ask', { name: removing })"
-    :then="[t('site_roles.remove_then')]"
-    :verb="t('groups.remove')"
+    :consequences="[t('site_roles.remove_then')]"
+    :confirm-label="t('groups.remove')"
     :error="error"
     danger
-    @yes="remove"
-    @no="close"
+    @confirmed="remove"
+    @cancel="close"
   />
 </template>

@@ -8,12 +8,12 @@ import DataTable from '../../parts/DataTable.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { translateValue } from '../../words/node'
 import { formatTime } from '../../words/format'
-import { listOf } from './people'
-import Ticks from './Ticks.vue'
+import { formatList } from './people'
+import CheckboxGroup from './CheckboxGroup.vue'
 
 /** The user's API tokens, with which programs act on the user's behalf. */
 defineProps<{ rights: string[] }>()
-const emit = defineEmits<{ made: [token: string] }>()
+const emit = defineEmits<{ created: [token: string] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
 const { data: tokens, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/tokens', o)))
@@ -22,7 +22,7 @@ const form = ref<{ name: string; rights: string[]; days: number; request?: strin
 const createToken = () =>
   run(async () => {
     const { token, certificate } = await unwrap(client.POST('/api/v1/me/tokens', { body: form.value! }))
-    if (token) emit('made', token)
+    if (token) emit('created', token)
     if (certificate) download(`${form.value!.name}.pem`, new Blob([certificate]))
     form.value = undefined
     await reload()
@@ -42,7 +42,7 @@ const revokeToken = (id: string) =>
       {{ token.name }}
       <span v-if="token.certificate" class="tag">{{ t('factor.certificate') }}</span>
     </td>
-    <td class="second">{{ listOf(token.rights.map((r) => translateValue('users.right', r))) }}</td>
+    <td class="second">{{ formatList(token.rights.map((r) => translateValue('users.right', r))) }}</td>
     <td class="second">{{ t('users.ends', { at: formatTime(token.until) }) }}</td>
     <td class="number">
       <button class="button small" @click="revokeToken(token.id)">{{ t('me.end') }}</button>
@@ -52,16 +52,16 @@ const revokeToken = (id: string) =>
   <ConfirmDialog
     v-if="form"
     :title="t('me.make_token')"
-    :verb="t('me.make_token')"
+    :confirm-label="t('me.make_token')"
     :error="error"
-    @yes="createToken"
-    @no="form = undefined"
+    @confirmed="createToken"
+    @cancel="form = undefined"
   >
     <label class="labelled">
       {{ t('me.token_for') }}
       <input v-model.trim="form.name" maxlength="64" required />
     </label>
-    <Ticks v-model="form.rights" :title="t('me.token_may')" :values="rights" words="users.right" />
+    <CheckboxGroup v-model="form.rights" :title="t('me.token_may')" :values="rights" label-group="users.right" />
     <label class="labelled">
       {{ t('me.token_days') }}
       <input v-model.number="form.days" type="number" min="1" max="365" required />

@@ -5,8 +5,8 @@ import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toBeijingTime } from '../../words/format'
-import { displayName, filed, fromBeijing, type User } from './people'
-import Ticks from './Ticks.vue'
+import { displayName, handlePendingApproval, parseBeijingTime, type User } from './people'
+import CheckboxGroup from './CheckboxGroup.vue'
 
 /** Creates or edits an account. Only changed fields are sent, because the audit log and the approver see exactly the request. */
 const { user } = defineProps<{ user?: User; roles: string[]; groups: string[] }>()
@@ -30,15 +30,15 @@ const save = () =>
     const body: Partial<typeof initial> = Object.fromEntries(
       Object.entries(form).filter(([name, value]) => String(value) !== String(initial[name as keyof typeof initial])),
     )
-    if ('until' in body) body.until = form.until ? fromBeijing(form.until) : noExpiry
+    if ('until' in body) body.until = form.until ? parseBeijingTime(form.until) : noExpiry
     if (!user)
       return emit(
         'done',
-        await unwrap(client.POST('/api/v1/users', { body: { ...body, name: form.name } })).catch(filed),
+        await unwrap(client.POST('/api/v1/users', { body: { ...body, name: form.name } })).catch(handlePendingApproval),
       )
     if (Object.keys(body).length)
       await unwrap(client.PATCH('/api/v1/users/{number}', { params: { path: { number: user.number } }, body })).catch(
-        filed,
+        handlePendingApproval,
       )
     emit('done')
   })
@@ -47,10 +47,10 @@ const save = () =>
 <template>
   <ConfirmDialog
     :title="user ? displayName(user) : t('users.add')"
-    :verb="t(user ? 'users.save' : 'users.add')"
+    :confirm-label="t(user ? 'users.save' : 'users.add')"
     :error="error"
-    @yes="save"
-    @no="emit('done')"
+    @confirmed="save"
+    @cancel="emit('done')"
   >
     <label v-if="!user" class="labelled">
       {{ t('users.name') }}
@@ -61,9 +61,9 @@ const save = () =>
       <input v-model.trim="form[f]" autocomplete="off" />
     </label>
     <template v-if="!user?.source">
-      <Ticks v-model="form.roles" :title="t('users.roles')" :values="roles" words="users.role" />
+      <CheckboxGroup v-model="form.roles" :title="t('users.roles')" :values="roles" label-group="users.role" />
       <p class="note">{{ t('users.by_operator') }}</p>
-      <Ticks v-model="form.groups" :title="t('groups.title')" :values="groups" />
+      <CheckboxGroup v-model="form.groups" :title="t('groups.title')" :values="groups" />
       <label class="labelled">
         {{ t('users.until') }}
         <input v-model="form.until" type="datetime-local" />

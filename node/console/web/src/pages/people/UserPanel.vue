@@ -8,7 +8,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { formatTime } from '../../words/format'
-import { displayName, filed, listOf, past, rolesOf, type User } from './people'
+import { displayName, handlePendingApproval, formatList, isPast, formatRoles, type User } from './people'
 
 /** One account, and the administrator's actions on it. */
 const { user } = defineProps<{ user: User }>()
@@ -28,10 +28,10 @@ const facts = computed(() =>
     'users.name': user.name,
     'users.unit': user.unit,
     'users.phone': user.phone,
-    'users.roles': rolesOf(user.roles),
-    'groups.title': listOf(user.groups),
+    'users.roles': formatRoles(user.roles),
+    'groups.title': formatList(user.groups),
     'users.vouched': user.source && t(`users.source.${user.source}`),
-    'users.sessions': listOf(sessions.value?.map((s) => `${s.from} (${formatTime(s.began)})`) ?? []),
+    'users.sessions': formatList(sessions.value?.map((s) => `${s.from} (${formatTime(s.began)})`) ?? []),
   }).filter(([, value]) => value),
 )
 
@@ -44,7 +44,7 @@ const calls = {
 }
 async function performAction(verb: keyof typeof calls) {
   const showToast = () => toast(t(`users.did.${verb}`, { name: displayName(user) }))
-  if (await run(() => calls[verb]().then(showToast, filed))) pendingAction.value = undefined
+  if (await run(() => calls[verb]().then(showToast, handlePendingApproval))) pendingAction.value = undefined
   emit('changed')
 }
 </script>
@@ -67,7 +67,7 @@ async function performAction(verb: keyof typeof calls) {
       <span v-if="hasOversightRole" class="note">{{ t('users.by_operator') }}</span>
       <template v-else>
         <button
-          v-if="user.unused || (user.locked && !past(user.locked))"
+          v-if="user.unused || (user.locked && !isPast(user.locked))"
           class="button main"
           @click="performAction('unlock')"
         >
@@ -83,12 +83,12 @@ async function performAction(verb: keyof typeof calls) {
     <ConfirmDialog
       v-if="pendingAction"
       :title="t(`users.${pendingAction}_ask`, { name: displayName(user) })"
-      :then="[t('users.sessions_end'), t(`users.${pendingAction}_then`)]"
-      :verb="t(`users.${pendingAction}`)"
+      :consequences="[t('users.sessions_end'), t(`users.${pendingAction}_then`)]"
+      :confirm-label="t(`users.${pendingAction}`)"
       :error="error"
       danger
-      @yes="performAction(pendingAction)"
-      @no="pendingAction = undefined"
+      @confirmed="performAction(pendingAction)"
+      @cancel="pendingAction = undefined"
     >
       <label v-if="pendingAction === 'stop'" class="labelled">
         {{ t('users.why') }}

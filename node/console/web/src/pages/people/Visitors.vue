@@ -8,8 +8,8 @@ import DataTable from '../../parts/DataTable.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { toBeijingTime, formatTime } from '../../words/format'
-import { filed, fromBeijing, rolesOf } from './people'
-import Ticks from './Ticks.vue'
+import { handlePendingApproval, parseBeijingTime, formatRoles } from './people'
+import CheckboxGroup from './CheckboxGroup.vue'
 
 /** The visitors admitted from the sites above, with their roles and expiry. */
 const { parent } = defineProps<{ parent: string; roles: string[] }>()
@@ -22,8 +22,8 @@ const shiftMs = 8 * 3_600_000
 const openForm = () =>
   (form.value = { site: parent, name: '', roles: [], until: toBeijingTime(Date.now() + shiftMs).slice(0, 16) })
 async function admit() {
-  const body = { ...form.value!, until: fromBeijing(form.value!.until) }
-  if (await run(() => unwrap(client.POST('/api/v1/admissions', { body })).catch(filed).then(reload)))
+  const body = { ...form.value!, until: parseBeijingTime(form.value!.until) }
+  if (await run(() => unwrap(client.POST('/api/v1/admissions', { body })).catch(handlePendingApproval).then(reload)))
     form.value = undefined
 }
 const endAdmission = (id = '') =>
@@ -38,7 +38,7 @@ const endAdmission = (id = '') =>
   </header>
   <DataTable v-if="admissions?.length" v-slot="{ row: a }" :rows="admissions" row-key="id">
     <td>{{ a.name || t('visitors.whoever') }}</td>
-    <td>{{ rolesOf(a.roles) }}</td>
+    <td>{{ formatRoles(a.roles) }}</td>
     <td class="second">{{ a.site }}</td>
     <td class="second">{{ t('users.ends', { at: formatTime(a.until) }) }}</td>
     <td class="number">
@@ -49,10 +49,10 @@ const endAdmission = (id = '') =>
   <ConfirmDialog
     v-if="form"
     :title="t('visitors.admit')"
-    :verb="t('visitors.admit')"
+    :confirm-label="t('visitors.admit')"
     :error="error"
-    @yes="admit"
-    @no="form = undefined"
+    @confirmed="admit"
+    @cancel="form = undefined"
   >
     <label class="labelled">
       {{ t('visitors.site') }}
@@ -62,7 +62,7 @@ const endAdmission = (id = '') =>
       {{ t('visitors.name') }}
       <input v-model.trim="form.name" />
     </label>
-    <Ticks v-model="form.roles" :title="t('users.roles')" :values="roles" words="users.role" />
+    <CheckboxGroup v-model="form.roles" :title="t('users.roles')" :values="roles" label-group="users.role" />
     <label class="labelled">
       {{ t('visitors.until') }}
       <input v-model="form.until" type="datetime-local" required />

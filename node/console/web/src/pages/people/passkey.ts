@@ -13,7 +13,7 @@ const toDescriptors = (list: { id: string }[] = []) =>
   list.map(({ id }) => ({ type: 'public-key' as const, id: fromBase64Url(id) }))
 
 /** Browsers bind a passkey to a host name, never to an address. */
-export const passkeysWork = 'PublicKeyCredential' in window && !/^[\d.]+$|:/.test(location.hostname)
+export const passkeysSupported = 'PublicKeyCredential' in window && !/^[\d.]+$|:/.test(location.hostname)
 
 async function encodeAnswer(
   challenge: string,
@@ -35,7 +35,7 @@ async function encodeAnswer(
 }
 
 /** Asks an authenticator to create a passkey. */
-export function makePasskey({ id, options }: Schemas['Challenge']) {
+export function createPasskey({ id, options }: Schemas['Challenge']) {
   const { rp, user, challenge, pubKeyCredParams, excludeCredentials, timeout } =
     options as PublicKeyCredentialCreationOptionsJSON
   const publicKey = {
@@ -50,7 +50,7 @@ export function makePasskey({ id, options }: Schemas['Challenge']) {
 }
 
 /** Asks an authenticator to sign with a passkey. */
-export function showPasskey({ id, options }: Schemas['Challenge']) {
+export function signWithPasskey({ id, options }: Schemas['Challenge']) {
   const { rpId, challenge, allowCredentials, timeout } = options as PublicKeyCredentialRequestOptionsJSON
   return encodeAnswer(
     id,

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { withRightsInWords } from './people'
+import { rethrowWithRightLabels } from './people'
 import { Problem } from '../../api/client'
 
 vi.mock('../../toast', () => ({}))
@@ -11,7 +11,7 @@ vi.mock('../../words/node', () => ({
 
 const inChinese = (en: string, detail: string) =>
   Promise.reject(new Problem('bad_request', en, '', 400, { detail }))
-    .catch(withRightsInWords)
+    .catch(rethrowWithRightLabels)
     .catch((e: Problem) => e.zh?.detail)
 
 test('a refusal names rights as the form does, and leaves the name of a role alone', async () => {

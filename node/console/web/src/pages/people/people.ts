@@ -10,22 +10,22 @@ export type User = Schemas['User']
 /** The three administrative roles. One person may hold at most one of them. */
 export const exclusiveRoles = ['system', 'security', 'auditor']
 
-export const listOf = (items: string[]) => items.join(i18n.global.t('word.comma'))
-export const rolesOf = (roles: string[] = []) => listOf(roles.map((r) => translateValue('users.role', r)))
+export const formatList = (items: string[]) => items.join(i18n.global.t('word.comma'))
+export const formatRoles = (roles: string[] = []) => formatList(roles.map((r) => translateValue('users.role', r)))
 export { displayName } from '../../words/node'
-export const past = (at?: string) => !!at && Date.parse(at) < Date.now()
+export const isPast = (at?: string) => !!at && Date.parse(at) < Date.now()
 
 /** Converts the value of a datetime-local input, which is Beijing time like every time in the console. */
-export const fromBeijing = (typed: string) => new Date(`${typed}+08:00`).toJSON()
+export const parseBeijingTime = (typed: string) => new Date(`${typed}+08:00`).toJSON()
 
 /** Handles the error of a call that now waits for an approver. The form can close, because the request is shown beside the list. */
-export function filed(e: unknown): undefined {
+export function handlePendingApproval(e: unknown): undefined {
   if (!(e instanceof Problem) || e.code !== 'second_person') throw e
   toast(describeError(e))
 }
 
 /** Rethrows an error with the node's codes for rights replaced by the labels that the form shows. */
-export function withRightsInWords(e: unknown): never {
+export function rethrowWithRightLabels(e: unknown): never {
   if (!(e instanceof Problem) || !e.zh || !e.message.startsWith('the right ')) throw e
   const detail = e.zh.detail.replace(
     / ?\b([a-z]+)\b ?/g,

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { nameOf, tree } from '../../tree'
 import { formatCount, formatNames } from '../../words/format'
-import { differing } from './text'
+import { diffRuleOptions } from './rule-text'
 
 /** The lines that were added, changed and removed. */
 const { changes, limit = Infinity } = defineProps<{ changes: Schemas['PolicyChanges']; limit?: number }>()
@@ -41,7 +41,7 @@ const rows = computed(() =>
       kept: !!c.held_by && !c.held_at,
       text,
       brief: c.sid ? text.slice(text.indexOf('(') + 1, -1) : text,
-      parts: c.old && c.new ? differing(c.old, c.new) : undefined,
+      parts: c.old && c.new ? diffRuleOptions(c.old, c.new) : undefined,
     }
   }),
 )

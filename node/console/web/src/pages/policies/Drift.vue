@@ -9,7 +9,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { placeOf } from '../../tree'
 import { translateServerText } from '../../words/node'
-import { repair } from './policy'
+import { repairPolicies } from './policy'
 
 /** The nodes whose running policy, when queried, differs from the issued one. */
 const { t } = useI18n()
@@ -32,7 +32,7 @@ const columns = computed(() => [t('policies.site'), t('policies.name'), t('polic
         v-if="driftedSites.length && hasRight('issue')"
         class="button small"
         :disabled="busy"
-        @click="run(() => repair(driftedSites))"
+        @click="run(() => repairPolicies(driftedSites))"
       >
         {{ t('rollout.retry') }}
       </button>

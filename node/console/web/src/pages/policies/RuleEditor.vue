@@ -6,7 +6,7 @@ import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import Meter from '../../parts/Meter.vue'
-import PickFile from '../../parts/PickFile.vue'
+import FilePicker from '../../parts/FilePicker.vue'
 import Progress from '../../parts/Progress.vue'
 import SplitView from '../../parts/SplitView.vue'
 import ContentSection from '../../parts/ContentSection.vue'
@@ -14,15 +14,15 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight, session } from '../../session'
 import { toast } from '../../toast'
 import { nameOf } from '../../tree'
-import { formatBytes, formatTime, formatCount, formatNames, titleOf } from '../../words/format'
-import Cell from './Cell.vue'
-import Hits from './Hits.vue'
-import Override from './Override.vue'
-import { effectOf, takeBack, type Action } from './overrides'
-import { addressOf, base64, mayChange, states, statusOf, those } from './policy'
+import { formatBytes, formatTime, formatCount, formatNames, alertTitle } from '../../words/format'
+import PolicyStateIcon from './PolicyStateIcon.vue'
+import RuleTestMatches from './RuleTestMatches.vue'
+import OverrideDialog from './OverrideDialog.vue'
+import { describeOverride, removeOverride, type OverrideAction } from './overrides'
+import { policyLink, encodeBase64, mayChangePolicy, policyStates, statusOf, sitesInStates } from './policy'
 import RuleText from './RuleText.vue'
-import Silenced from './Silenced.vue'
-import { unfold } from './text'
+import RuleSuppressions from './RuleSuppressions.vue'
+import { wrapRule } from './rule-text'
 
 /** The editor for an existing or new rule. The node checks the rule as it is typed; it can be tried on a capture and issued with its rule set. */
 const { rule } = defineProps<{ rule?: Schemas['TrafficRule']; hits?: string }>()
@@ -33,7 +33,7 @@ const exampleRule =
   'alert http $EXTERNAL_NET any -> $HOME_NET any (msg:"LOCAL"; flow:established,to_server; http.uri; content:"/shell.jsp"; sid:1000001; rev:1;)'
 const captureBytesMax = 8 << 20
 
-const original = unfold(rule?.text ?? exampleRule)
+const original = wrapRule(rule?.text ?? exampleRule)
 const draftKey = `fengsui.rule.${session.me?.name}.${rule?.sid ?? 'new'}`
 const text = ref(sessionStorage.getItem(draftKey) ?? original)
 const debouncedText = ref(text.value)
@@ -64,7 +64,7 @@ function tryOnCapture(file: File) {
   void runTrial(async () => {
     capture.value = file
     trial.value = undefined
-    const body = { text: text.value, before: rule?.text, capture: await base64(file) }
+    const body = { text: text.value, before: rule?.text, capture: await encodeBase64(file) }
     trial.value = { ...(await unwrap(client.POST('/api/v1/rules/trial', { body }))), text: body.text }
   })
 }
@@ -72,21 +72,21 @@ function tryOnCapture(file: File) {
 const ruleSet = rule && !rule.builtin ? { ...rule, kind: 'ruleset' } : undefined
 const { data: status } = useLoad(async (o) => ruleSet && statusOf(ruleSet, o), { every: 3000 })
 const lagging = computed(() =>
-  states
+  policyStates
     .filter((state) => state !== 'applied')
-    .map((state) => ({ state, sites: those(status.value?.sites ?? [], state) }))
+    .map((state) => ({ state, sites: sitesInStates(status.value?.sites ?? [], state) }))
     .filter((l) => l.sites.length),
 )
 
 const whyNotIssuable = computed(() => {
   if (!hasRight('issue')) return t('rules.no_right')
   if (rule?.builtin) return t('rules.builtin')
-  if (rule && !mayChange(rule)) return t('rules.from_above', { site: nameOf(rule.issuer) })
+  if (rule && !mayChangePolicy(rule)) return t('rules.from_above', { site: nameOf(rule.issuer) })
   if (mistake.value) return t('rules.wrong')
   return changed.value ? '' : t('rules.unchanged')
 })
 const confirmingIssue = ref(false)
-const overriding = ref<Action>()
+const overriding = ref<OverrideAction>()
 const name = ref(rule?.name ?? 'local')
 const { run, busy, error } = useAction()
 async function issue() {
@@ -106,7 +106,7 @@ async function issue() {
     <ContentSection>
       <div>
         <div class="spread">
-          <h2 class="title clip">{{ rule ? titleOf(rule) || rule.sid : t('rules.fresh') }}</h2>
+          <h2 class="title clip">{{ rule ? alertTitle(rule) || rule.sid : t('rules.fresh') }}</h2>
           <p class="inline">
             <button
               v-if="rule && hasRight('issue')"
@@ -146,7 +146,7 @@ async function issue() {
     >
       <template #end>
         <button v-if="capture" class="button small" @click="tryOnCapture(capture)">{{ t('rules.again') }}</button>
-        <PickFile @picked="tryOnCapture">{{ t(capture ? 'rules.another' : 'rules.choose') }}</PickFile>
+        <FilePicker @picked="tryOnCapture">{{ t(capture ? 'rules.another' : 'rules.choose') }}</FilePicker>
       </template>
       <p v-if="capture" class="inline">
         <Package class="icon" aria-hidden="true" />
@@ -156,24 +156,24 @@ async function issue() {
       <p v-else class="second">{{ t('rules.try_help') }}</p>
       <Progress v-if="trying" :title="t('rules.trying')" />
       <ErrorMessage :text="trialError" />
-      <Hits v-if="trial" :trial="trial" />
+      <RuleTestMatches v-if="trial" :trial="trial" />
     </ContentSection>
     <ConfirmDialog
       v-if="confirmingIssue"
       :title="t('rules.ask.put')"
-      :then="[t('rules.then', { name }), ...(rule?.group ? [t('rules.edit_lost')] : [])]"
-      :verb="t('rules.verb.put')"
+      :consequences="[t('rules.then', { name }), ...(rule?.group ? [t('rules.edit_lost')] : [])]"
+      :confirm-label="t('rules.verb.put')"
       :ready="!busy"
       :error="error"
-      @yes="run(issue)"
-      @no="confirmingIssue = false"
+      @confirmed="run(issue)"
+      @cancel="confirmingIssue = false"
     >
       <label v-if="!rule" class="labelled">
         {{ t('policies.kind.ruleset') }}
         <input v-model.trim="name" required />
       </label>
     </ConfirmDialog>
-    <Override
+    <OverrideDialog
       v-if="overriding"
       :action="overriding"
       :rule
@@ -186,13 +186,13 @@ async function issue() {
           <RouterLink to="/policies/overrides">{{ t('overrides.all') }}</RouterLink>
         </template>
         <p v-for="o in rule.overrides" :key="o.issuer + o.text">
-          {{ effectOf(o) }}
+          {{ describeOverride(o) }}
           <span class="note">{{ [o.selector, nameOf(o.issuer), o.note].filter(Boolean).join(' · ') }}</span>
           <button
-            v-if="mayChange(o)"
+            v-if="mayChangePolicy(o)"
             class="link undo"
             :disabled="busy"
-            @click="run(() => takeBack(o).then(() => emit('issued', String(rule.sid))))"
+            @click="run(() => removeOverride(o).then(() => emit('issued', String(rule.sid))))"
           >
             {{ t('overrides.remove') }}
           </button>
@@ -213,7 +213,7 @@ async function issue() {
               {{ t(`rules.${k}`) }}
               <b>{{ formatCount(trial[k]) }}</b>
             </p>
-            <Meter :part="Math.log1p(trial[k]) / Math.log1p(trial.packets)" />
+            <Meter :fraction="Math.log1p(trial[k]) / Math.log1p(trial.packets)" />
           </div>
           <p class="note">{{ t('rules.time', { n: formatCount(Math.round(trial.time_ns / 1000)) }) }}</p>
         </template>
@@ -221,16 +221,20 @@ async function issue() {
       </ContentSection>
       <ContentSection v-if="status" :title="t('rules.where')">
         <template #end>
-          <RouterLink :to="addressOf(status.policy)">{{ t('rules.rollout') }}</RouterLink>
+          <RouterLink :to="policyLink(status.policy)">{{ t('rules.rollout') }}</RouterLink>
         </template>
-        <p class="cells"><Cell v-for="s in status.sites" :key="s.site" :state="s.state" :title="nameOf(s.site)" /></p>
-        <p>{{ t('policies.in_force', { n: those(status.sites, 'applied').length, all: status.sites.length }) }}</p>
+        <p class="cells">
+          <PolicyStateIcon v-for="s in status.sites" :key="s.site" :state="s.state" :title="nameOf(s.site)" />
+        </p>
+        <p>
+          {{ t('policies.in_force', { n: sitesInStates(status.sites, 'applied').length, all: status.sites.length }) }}
+        </p>
         <dl v-for="l in lagging" :key="l.state">
           <dt :class="{ bad: ['refused', 'unknown'].includes(l.state) }">{{ t(`policies.said.${l.state}`) }}</dt>
           <dd>{{ formatNames(l.sites.map((s) => nameOf(s.site))) }}</dd>
         </dl>
       </ContentSection>
-      <Silenced v-if="rule" :sid="rule.sid" />
+      <RuleSuppressions v-if="rule" :sid="rule.sid" />
       <ContentSection v-if="rule && hits" :title="t('rules.hits')">
         <template #end>
           <RouterLink :to="{ path: '/alerts', query: { q: rule.sid } }">{{ hits }}</RouterLink>

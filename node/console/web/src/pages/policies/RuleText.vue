@@ -3,7 +3,7 @@ import { CircleAlert } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import { around } from './text'
+import { splitAtColumn } from './rule-text'
 import { translateServerText } from '../../words/node'
 
 /** A plain text field with line numbers, changed lines and the error drawn behind it, so that input methods, undo and screen readers work natively. */
@@ -13,7 +13,7 @@ const { t } = useI18n()
 const lines = computed(() =>
   text.value.split('\n').map((line, i) => ({
     changed: original && !original.split('\n').includes(line),
-    parts: mistake?.line === i + 1 ? around(line, mistake.column) : [line, '', ''],
+    parts: mistake?.line === i + 1 ? splitAtColumn(line, mistake.column) : [line, '', ''],
   })),
 )
 function applyFix() {

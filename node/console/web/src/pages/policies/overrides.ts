@@ -3,15 +3,16 @@ import { toast } from '../../toast'
 import { i18n } from '../../words'
 
 export type Override = Schemas['RuleOverride']
-export type Action = 'disable' | 'enable' | 'level' | 'threshold'
+export type OverrideAction = 'disable' | 'enable' | 'level' | 'threshold'
 
 const { t } = i18n.global
 
 export const levels = ['critical', 'high', 'medium', 'low']
-export const change = (body: Schemas['OverrideRequest']) => unwrap(client.POST('/api/v1/rule-overrides', { body }))
+export const changeOverrides = (body: Schemas['OverrideRequest']) =>
+  unwrap(client.POST('/api/v1/rule-overrides', { body }))
 
 /** Describes the effect of an override in the user's language. */
-export function effectOf(o: Override): string {
+export function describeOverride(o: Override): string {
   const { type, track, count, seconds } = Object.fromEntries((o.value ?? '').split(', ').map((part) => part.split(' ')))
   if (o.action === 'level') return t('overrides.level_is', { level: t(`severity.${levels.indexOf(o.value!) + 1}`) })
   if (o.action === 'threshold' && seconds)
@@ -20,7 +21,7 @@ export function effectOf(o: Override): string {
   return `${t(`overrides.action.${o.action}`)} ${o.value ?? ''}`.trim()
 }
 
-export async function takeBack(o: Override) {
-  await change({ name: o.name, remove: [o.text] })
+export async function removeOverride(o: Override) {
+  await changeOverrides({ name: o.name, remove: [o.text] })
   toast(t('overrides.removed'))
 }

@@ -2,10 +2,10 @@
 import { ArrowDown } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { percent, ranked, remediationOf, waitOf } from './management'
+import { formatPercent, sortWorstFirst, remediationRate, meanClaimWaitMs } from './management'
 import RegionName from './RegionName.vue'
-import { behind, sitesIn } from './report'
-import { useOneOf } from '../../address'
+import { drillDownLink, sitesInScope } from './report'
+import { useEnumParam } from '../../url-state'
 import type { Schemas } from '../../api/client'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import { tree, isUnreachable, type TreeSite } from '../../tree'
@@ -31,24 +31,28 @@ const statistics = [
   'coverage',
 ] as const
 type Name = (typeof statistics)[number]
-const sortBy = useOneOf('by', statistics)
+const sortBy = useEnumParam('by', statistics)
 const isMonitoring = (s: TreeSite) => !isUnreachable(s) && !s.health.stale && s.health.captures + s.health.inputs > 0
 
 /** Returns a statistic of `row`, or of the total if there is no row. */
-function cell(name: Name, row?: Row): { value?: number; text: string; to?: ReturnType<typeof behind> } {
+function cell(name: Name, row?: Row): { value?: number; text: string; to?: ReturnType<typeof drillDownLink> } {
   const counts = row?.counts ?? overview.now.total
   const scope = row ? row.scope : (overview.now.scope ?? tree.root?.site)
-  const makeCell = (value: number | undefined, format: (n: number) => string, to: ReturnType<typeof behind>) =>
+  const makeCell = (value: number | undefined, format: (n: number) => string, to: ReturnType<typeof drillDownLink>) =>
     value === undefined ? { text: '–' } : { value, text: format(value), to }
   switch (name) {
     case 'wait':
-      return makeCell(waitOf(counts), formatDuration, behind(overview.now, 'taken', row))
+      return makeCell(meanClaimWaitMs(counts), formatDuration, drillDownLink(overview.now, 'taken', row))
     case 'remediation':
-      return makeCell(remediationOf(counts), percent, behind(overview.now, counts.fixed ? 'fixed' : 'findings', row))
+      return makeCell(
+        remediationRate(counts),
+        formatPercent,
+        drillDownLink(overview.now, counts.fixed ? 'fixed' : 'findings', row),
+      )
     case 'score':
       return makeCell(row ? overview.scores[scope ?? ''] : overview.score, String, { path: '/risk', query: { scope } })
     case 'coverage': {
-      const sites = sitesIn(scope)
+      const sites = sitesInScope(scope)
       const n = sites.filter(isMonitoring).length
       return makeCell(sites.length ? n / sites.length : undefined, () => `${n} / ${sites.length}`, {
         path: '/sites/health',
@@ -56,12 +60,12 @@ function cell(name: Name, row?: Row): { value?: number; text: string; to?: Retur
       })
     }
     default:
-      return makeCell(counts[name] ?? 0, formatCount, counts[name] ? behind(overview.now, name, row) : undefined)
+      return makeCell(counts[name] ?? 0, formatCount, counts[name] ? drillDownLink(overview.now, name, row) : undefined)
   }
 }
 const cells = (row?: Row) => statistics.map((name) => ({ name, ...cell(name, row) }))
 const rows = computed(() =>
-  ranked(
+  sortWorstFirst(
     overview.now.regions,
     (r) => cell(sortBy.value, r).value,
     ['remediation', 'score', 'coverage'].includes(sortBy.value),

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import { sitesIn, type Stats } from './report'
+import { sitesInScope, type Stats } from './report'
 import type { Schemas } from '../../api/client'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import { isUnreachable } from '../../tree'
@@ -11,7 +11,7 @@ import { isUnreachable } from '../../tree'
 const { stats, row } = defineProps<{ stats: Stats; row: Schemas['StatsRow'] }>()
 const { t } = useI18n()
 const route = useRoute()
-const sites = computed(() => sitesIn(row.scope))
+const sites = computed(() => sitesInScope(row.scope))
 const offline = computed(() => sites.value.filter(isUnreachable).length)
 const to = computed(() =>
   sites.value.length && stats.regions.length > 1 ? { query: { ...route.query, scope: row.scope } } : undefined,

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { pathOf, place } from './trend'
-import { useParam } from '../../address'
+import { toSvgPath, scalePoints } from './trend'
+import { useParam } from '../../url-state'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
@@ -28,7 +28,7 @@ const lines = computed(() =>
     const known = values.filter((v) => v !== undefined)
     return {
       title: t(`periodic.trend.${name}`),
-      points: place(values),
+      points: scalePoints(values),
       texts: values.map(format),
       top: format(known.length ? Math.max(...known) : undefined),
     }
@@ -55,7 +55,7 @@ const columns = computed(() => [
           <span class="note">{{ t('periodic.trend.top', { value: l.top }) }}</span>
         </figcaption>
         <div class="plot" role="img" :aria-label="l.title">
-          <svg viewBox="0 0 100 100" preserveAspectRatio="none"><path :d="pathOf(l.points)" /></svg>
+          <svg viewBox="0 0 100 100" preserveAspectRatio="none"><path :d="toSvgPath(l.points)" /></svg>
           <template v-for="(p, i) in l.points" :key="i">
             <i v-if="p" :style="{ left: `${p.x}%`, top: `${p.y}%` }" :title="`${months[i]?.month} ${l.texts[i]}`" />
           </template>

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest'
-import { changeOf, percent, ranked, remediationOf, waitOf } from './management'
+import { changeOf, formatPercent, sortWorstFirst, remediationRate, meanClaimWaitMs } from './management'
 
 test('a mean or a share of nothing is none', () => {
-  expect([waitOf({}), remediationOf({}), changeOf(3, 0).share]).toEqual([undefined, undefined, undefined])
+  expect([meanClaimWaitMs({}), remediationRate({}), changeOf(3, 0).share]).toEqual([undefined, undefined, undefined])
   expect([
-    waitOf({ taken: 2, take_seconds: 180 }),
-    remediationOf({ fixed: 1, findings: 3 }),
-    remediationOf({ findings: 3 }),
+    meanClaimWaitMs({ taken: 2, take_seconds: 180 }),
+    remediationRate({ fixed: 1, findings: 3 }),
+    remediationRate({ findings: 3 }),
   ]).toEqual([90_000, 0.25, 0])
 })
 
 test('100% is all', () => {
-  expect([0.9999, 1, 0.29, 0].map(percent)).toEqual(['99.9%', '100%', '29%', '0%'])
+  expect([0.9999, 1, 0.29, 0].map(formatPercent)).toEqual(['99.9%', '100%', '29%', '0%'])
 })
 
 test('a change has a way and a share', () => {
@@ -24,6 +24,6 @@ test('a change has a way and a share', () => {
 
 test('the worst come first, and rows without the figure last', () => {
   const rows = [{ n: 2 }, {}, { n: 0 }, { n: 9 }]
-  expect(ranked(rows, (r) => r.n).map((r) => r.n)).toEqual([9, 2, 0, undefined])
-  expect(ranked(rows, (r) => r.n, true).map((r) => r.n)).toEqual([0, 2, 9, undefined])
+  expect(sortWorstFirst(rows, (r) => r.n).map((r) => r.n)).toEqual([9, 2, 0, undefined])
+  expect(sortWorstFirst(rows, (r) => r.n, true).map((r) => r.n)).toEqual([0, 2, 9, undefined])
 })

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { periodName, recent } from './periods'
+import { periodName, recentPeriods } from './periods'
 
 vi.mock('../../words', () => ({
   i18n: { global: { t: (key: string) => key, te: (key: string) => key.endsWith('.first') } },
@@ -13,7 +13,7 @@ test('a report with a purpose is listed by that purpose', () => {
 })
 
 test('periods are named as the node names them, also at the turn of a year', () => {
-  expect(recent('week', '2027-01-04').slice(0, 3)).toEqual(['2027-W01', '2026-W53', '2026-W52'])
-  expect(recent('half', '2027-01-01').slice(0, 2)).toEqual(['2027-H1', '2026-H2'])
-  expect(recent('month', '2027-01-31').slice(0, 2)).toEqual(['2027-01', '2026-12'])
+  expect(recentPeriods('week', '2027-01-04').slice(0, 3)).toEqual(['2027-W01', '2026-W53', '2026-W52'])
+  expect(recentPeriods('half', '2027-01-01').slice(0, 2)).toEqual(['2027-H1', '2026-H2'])
+  expect(recentPeriods('month', '2027-01-31').slice(0, 2)).toEqual(['2027-01', '2026-12'])
 })

@@ -1,7 +1,7 @@
 import { i18n } from '../../words'
 
-export const kinds = ['month', 'week', 'half', 'year', 'key'] as const
-export type Kind = (typeof kinds)[number]
+export const periodKinds = ['month', 'week', 'half', 'year', 'key'] as const
+export type PeriodKind = (typeof periodKinds)[number]
 
 const dayMs = 86_400_000
 
@@ -15,7 +15,7 @@ function weekOf(day: Date): string {
 }
 
 /** The names of the periods of a kind in the two years up to a day, the newest first. */
-export function recent(kind: Kind, today: string): string[] {
+export function recentPeriods(kind: PeriodKind, today: string): string[] {
   const names = Array.from({ length: 730 }, (_, daysAgo) => {
     const day = new Date(Date.parse(today) - daysAgo * dayMs)
     if (kind === 'week') return weekOf(day)

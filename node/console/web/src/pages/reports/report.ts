@@ -6,15 +6,15 @@ import { i18n } from '../../words'
 
 export type Report = Schemas['ReportView']
 export type Stats = Schemas['StatsFigures']
-export type Request = Schemas['ReportRequest']
+export type ReportRequest = Schemas['ReportRequest']
 
-export const act = (r: Report, body: Request) =>
+export const submitReportAction = (r: Report, body: ReportRequest) =>
   unwrap(client.POST('/api/v1/reports/{id}/actions', { params: { path: { id: r.id } }, body }))
-export const printed = (r: Report, format: string) =>
+export const printUrl = (r: Report, format: string) =>
   `/api/v1/reports/${encodeURIComponent(r.id)}/print?format=${format}`
 
 /** Returns the link for a number: the same query that counted it. */
-export function behind(stats: Stats, measure?: string, row?: Schemas['StatsRow']): RouteLocationRaw | undefined {
+export function drillDownLink(stats: Stats, measure?: string, row?: Schemas['StatsRow']): RouteLocationRaw | undefined {
   if (!measure || !hasRight('alerts') || row?.name === '') return
   const unit = row?.scope ? undefined : row
   const scope = row?.scope ?? stats.scope
@@ -37,11 +37,11 @@ export function behind(stats: Stats, measure?: string, row?: Schemas['StatsRow']
 }
 
 /** The high and critical alerts of each day, for `BarChart`. */
-export function daily(stats: Stats) {
+export function buildDailyChart(stats: Stats) {
   const startOfDay = (day: number) =>
     new Date(Math.min(Date.parse(stats.period.from) + day * 86_400_000, Date.parse(stats.until))).toJSON()
   const linkToDay = (day: number) =>
-    behind({ ...stats, period: { ...stats.period, from: startOfDay(day) }, until: startOfDay(day + 1) }, 'high')
+    drillDownLink({ ...stats, period: { ...stats.period, from: startOfDay(day) }, until: startOfDay(day + 1) }, 'high')
   return {
     series: [{ name: i18n.global.t('periodic.measure.high'), tone: 'low' as const }],
     bars: stats.days?.map((d, i) => ({ label: d.name, values: [d.count], to: linkToDay(i) })) ?? [],
@@ -49,7 +49,7 @@ export function daily(stats: Stats) {
 }
 
 /** Returns the sites of a row's scope, or none if they have left the tree. A final "!" excludes the sites below. */
-export function sitesIn(scope = '') {
+export function sitesInScope(scope = '') {
   const site = siteOf(scope.replace('!', ''))
   if (!site) return []
   return scope.endsWith('!') ? [site] : allSites(site)

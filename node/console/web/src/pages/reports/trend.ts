@@ -4,7 +4,7 @@ export interface Point {
 }
 
 /** Places values in a box of 100 by 100 with 0 at the bottom. A month without a value has no point. */
-export function place(values: (number | undefined)[]): (Point | undefined)[] {
+export function scalePoints(values: (number | undefined)[]): (Point | undefined)[] {
   const top = Math.max(1, ...values.map((v) => v ?? 0))
   return values.map((v, i) =>
     v === undefined ? undefined : { x: (100 * (i + 0.5)) / values.length, y: 100 - (100 * v) / top },
@@ -12,5 +12,5 @@ export function place(values: (number | undefined)[]): (Point | undefined)[] {
 }
 
 /** The SVG path through points, broken where one is missing. */
-export const pathOf = (points: (Point | undefined)[]) =>
+export const toSvgPath = (points: (Point | undefined)[]) =>
   points.map((p, i) => (p ? `${points[i - 1] ? 'L' : 'M'}${p.x} ${p.y}` : '')).join('')

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Edit, { type Field } from '../dispatch/Edit.vue'
+import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
-import { heading } from '../../cases'
+import { formatTermHeading } from '../../cases'
 import { useLoad } from '../../load'
 
 type Device = Schemas['LinkageDevice']
@@ -21,7 +21,7 @@ function fields(edited: Draft): Field[] {
   const via = profileOf(edited)?.via
   const profileOptions = (profiles.value ?? [])
     .filter((p) => p.via !== 'script')
-    .map((p) => ({ value: p.name, label: heading(p.title) }))
+    .map((p) => ({ value: p.name, label: formatTermHeading(p.title) }))
   const all: (Field | false)[] = [
     !device.id && { name: 'id', required: true },
     { name: 'profile', wide: !!device.id, options: profileOptions },
@@ -56,9 +56,9 @@ const remove = () => unwrap(client.DELETE('/api/v1/linkage/devices/{id}', { para
 </script>
 
 <template>
-  <Edit
+  <EditDialog
     v-slot="{ draft }"
-    words="linkage.field"
+    label-group="linkage.field"
     :title="device.id ?? t('linkage.add')"
     :help="t('linkage.add_help')"
     :value="device"
@@ -72,7 +72,7 @@ const remove = () => unwrap(client.DELETE('/api/v1/linkage/devices/{id}', { para
         <input v-model.trim="settings[name]" :placeholder="defaultValue" :required="!defaultValue" />
       </label>
     </div>
-  </Edit>
+  </EditDialog>
 </template>
 
 <style scoped>

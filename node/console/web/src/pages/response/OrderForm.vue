@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { coverageOf } from './coverage'
-import Edit, { type Field } from '../dispatch/Edit.vue'
-import Covers from '../policies/Covers.vue'
+import { fetchAffectedAssets } from './coverage'
+import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
+import AffectedAssets from '../policies/AffectedAssets.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { formatDuration } from '../../words/time'
 
@@ -12,7 +12,7 @@ type Draft = Omit<Schemas['LinkageRequest'], 'for_ns'> & { minutes: string }
 
 /** A manual order or, with `trial`, a dry run for that device. */
 const { devices, trial } = defineProps<{ devices: Device[]; trial?: Device }>()
-const emit = defineEmits<{ given: [id: string] }>()
+const emit = defineEmits<{ submitted: [id: string] }>()
 const { t } = useI18n()
 const acts = (['block', 'isolate'] as const).filter((act) =>
   (trial ? [trial] : devices).some((d) => d.acts?.includes(act)),
@@ -51,7 +51,7 @@ const coversOf = (d: Partial<Draft>) =>
 async function requireConfirmation({ act, target }: Pick<Draft, 'act' | 'target'>) {
   if (!coversOf({ act, target })) {
     confirmed.value = false
-    lastChecked.value = { act, target, covers: await coverageOf(target) }
+    lastChecked.value = { act, target, covers: await fetchAffectedAssets(target) }
   }
   if (lastChecked.value?.covers && !confirmed.value)
     throw Object.assign(new Error(t('covers.unconfirmed')), { name: '' }) // a request for confirmation, not a failure
@@ -63,21 +63,21 @@ async function save({ minutes, ...draft }: Draft) {
   const [first] = trial
     ? await unwrap(client.POST('/api/v1/linkage/devices/{id}/trials', { params: { path: { id: trial.id! } }, body }))
     : await unwrap(client.POST('/api/v1/linkage/orders', { body }))
-  emit('given', first!.id!)
+  emit('submitted', first!.id!)
 }
 </script>
 
 <template>
-  <Edit
+  <EditDialog
     v-slot="{ draft }"
-    words="linkage.field"
+    label-group="linkage.field"
     :title="trial?.id ?? t('linkage.give')"
-    :verb="t(trial ? 'linkage.try' : 'linkage.give')"
+    :confirm-label="t(trial ? 'linkage.try' : 'linkage.give')"
     :help="t(trial ? 'linkage.try_help' : 'linkage.give_help')"
     :value="blank"
     :fields="trial ? targetFields : [...targetFields, ...orderFields]"
     :save
   >
-    <Covers v-if="coversOf(draft)" v-model="confirmed" :covers="coversOf(draft)!" :act="draft.act" />
-  </Edit>
+    <AffectedAssets v-if="coversOf(draft)" v-model="confirmed" :covers="coversOf(draft)!" :act="draft.act" />
+  </EditDialog>
 </template>

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { coverageOf } from './coverage'
-import Edit from '../dispatch/Edit.vue'
-import Covers from '../policies/Covers.vue'
+import { fetchAffectedAssets } from './coverage'
+import EditDialog from '../dispatch/EditDialog.vue'
+import AffectedAssets from '../policies/AffectedAssets.vue'
 import { client, unwrap } from '../../api/client'
-import { heading } from '../../cases'
+import { formatTermHeading } from '../../cases'
 import { useAction, useLoad } from '../../load'
 import CloseButton from '../../parts/CloseButton.vue'
 import StepList, { type Signature } from '../../parts/StepList.vue'
@@ -28,9 +28,12 @@ const {
   reload,
 } = useLoad((o) => unwrap(client.GET('/api/v1/linkage/orders/{id}', { ...o, params })), { every: 1000 })
 const waitingTarget = () => (order.value?.state === 'waiting' ? order.value.target : undefined)
-const { data: covers } = useLoad(async (o) => (waitingTarget() ? coverageOf(waitingTarget()!, o) : undefined), {
-  watch: waitingTarget,
-})
+const { data: covers } = useLoad(
+  async (o) => (waitingTarget() ? fetchAffectedAssets(waitingTarget()!, o) : undefined),
+  {
+    watch: waitingTarget,
+  },
+)
 const { run, error } = useAction()
 const ending = ref<'decline' | 'lift' | 'forget'>()
 
@@ -47,7 +50,7 @@ const steps = computed<Signature[]>(() => {
       what: t('linkage.step.approved'),
       at: a.at,
       who: displayName(a.who),
-      office: heading(a.role),
+      office: formatTermHeading(a.role),
     })),
     ...(o.dry
       ? []
@@ -107,7 +110,7 @@ function endOrder({ reason }: { reason: string }) {
     <template v-if="order">
       <h2 class="title">{{ t(`linkage.act.${order.act}`) }} {{ order.target }}</h2>
       <p class="second">{{ order.reason }} · {{ formatDuration(order.for_ns / 1e6) }}</p>
-      <Covers v-if="covers" :covers />
+      <AffectedAssets v-if="covers" :covers />
       <p v-if="order.theirs" class="second">{{ t('linkage.theirs') }}</p>
       <p v-if="order.trouble" class="bad">
         {{ t(order.ended ? 'linkage.failed' : 'linkage.retrying', { why: order.trouble }) }}
@@ -144,11 +147,11 @@ function endOrder({ reason }: { reason: string }) {
   >
     <Transcript :turns />
   </ContentSection>
-  <Edit
+  <EditDialog
     v-if="ending"
-    words="linkage.field"
+    label-group="linkage.field"
     :title="t(`linkage.${ending}`)"
-    :verb="t(`linkage.${ending}`)"
+    :confirm-label="t(`linkage.${ending}`)"
     :help="ending === 'forget' ? t('linkage.forget_help') : ''"
     :value="{ reason: '' }"
     :fields="[{ name: 'reason', required: true, wide: true }]"

@@ -1,17 +1,17 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { elsewhere, keyOf } from './risk'
-import Sentence from './Sentence.vue'
+import { remoteSiteName, assetKey } from './risk'
+import RiskSummary from './RiskSummary.vue'
 import VulnerabilityPanel from './VulnerabilityPanel.vue'
-import Issue from '../policies/Issue.vue'
-import { useParam, useScope } from '../../address'
+import IssuePolicyDialog from '../policies/IssuePolicyDialog.vue'
+import { useParam, useScope } from '../../url-state'
 import { client, unwrap } from '../../api/client'
 import { joinParts } from '../../cases'
 import { useSelectedRow } from '../../list'
 import { useLoad } from '../../load'
 import BarChart from '../../parts/BarChart.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
@@ -96,8 +96,8 @@ const charts = computed(() => [
       </button>
     </div>
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !data.numbers.length" :title="t('exposure.none')" :help="t('exposure.none_help')" />
-    <Sentence
+    <EmptyState v-if="data && !data.numbers.length" :title="t('exposure.none')" :help="t('exposure.none_help')" />
+    <RiskSummary
       v-else-if="data && hour"
       :text="t('exposure.sentence', hour)"
       :unsurveyed="data.unsurveyed"
@@ -109,7 +109,7 @@ const charts = computed(() => [
           data.numbers.length > 4 && t('word.more', { n: data.numbers.length - 4 }),
         )
       }}
-    </Sentence>
+    </RiskSummary>
     <template v-if="data?.total && hour">
       <ContentSection>
         <div class="charts">
@@ -140,7 +140,7 @@ const charts = computed(() => [
         <tbody>
           <tr
             v-for="a in rows"
-            :key="keyOf(a)"
+            :key="assetKey(a)"
             :class="{ row: a.weakness }"
             :aria-selected="a.weakness?.id === chosen"
             @click="chosen = a.weakness?.id ?? ''"
@@ -152,7 +152,7 @@ const charts = computed(() => [
             <td>
               {{ a.unit }}
               <p class="note">
-                {{ joinParts(elsewhere(a.site), a.weakness && t(`weakness.state.${a.weakness.state}`)) }}
+                {{ joinParts(remoteSiteName(a.site), a.weakness && t(`weakness.state.${a.weakness.state}`)) }}
               </p>
             </td>
             <td
@@ -170,11 +170,11 @@ const charts = computed(() => [
         {{ t('risk.first', { n: data.assets.length }) }}
       </ContentSection>
     </template>
-    <Issue v-if="issuing" kind="catalog" @done="issuing = false" />
+    <IssuePolicyDialog v-if="issuing" kind="catalog" @done="issuing = false" />
     <template v-if="chosen || data?.total" #side>
       <VulnerabilityPanel v-if="chosen" :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" />
       <ContentSection v-else class="course" :title="t('exposure.course')">
-        <p v-for="{ a, milestone, at } in timeline" :key="keyOf(a) + milestone" class="turn">
+        <p v-for="{ a, milestone, at } in timeline" :key="assetKey(a) + milestone" class="turn">
           <span class="note">{{ formatMinute(at) }}</span>
           {{ a.name ?? a.host }}
           <span :class="milestone === 'fell' ? 'bad figure' : 'second'">{{ t(`exposure.turn.${milestone}`) }}</span>

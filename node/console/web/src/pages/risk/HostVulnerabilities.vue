@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { levelOf, titleOf, toVulnerabilities } from './risk'
+import { vulnerabilityLevel, vulnerabilityTitle, vulnerabilitiesLink } from './risk'
 import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
@@ -20,12 +20,12 @@ const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/weaknesses', {
 <template>
   <ContentSection class="host-weaknesses" :title="t('weakness.title')" :note="data && String(data.total)">
     <template #end>
-      <RouterLink v-if="data?.total" :to="toVulnerabilities({ site, host })">{{ t('word.all') }}</RouterLink>
+      <RouterLink v-if="data?.total" :to="vulnerabilitiesLink({ site, host })">{{ t('word.all') }}</RouterLink>
     </template>
     <ErrorMessage :text="error" />
-    <RouterLink v-for="w in data?.rows" :key="w.id" class="plain line" :to="toVulnerabilities(w, w.id)">
-      <SeverityIcon :severity="levelOf(w)" />
-      <span>{{ titleOf(w) }}</span>
+    <RouterLink v-for="w in data?.rows" :key="w.id" class="plain line" :to="vulnerabilitiesLink(w, w.id)">
+      <SeverityIcon :severity="vulnerabilityLevel(w)" />
+      <span>{{ vulnerabilityTitle(w) }}</span>
       <span class="note">{{ t(`weakness.only.${w.exploited ? 'exploited' : w.kind}`) }}</span>
     </RouterLink>
     <p v-if="data && !data.total" class="note">{{ t('weakness.none_here') }}</p>

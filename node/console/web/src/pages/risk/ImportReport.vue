@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { reactive, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import ReportLosses from './ReportLosses.vue'
+import ImportGaps from './ImportGaps.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { readAsBase64 } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
@@ -32,16 +32,22 @@ async function store(request: Request) {
 </script>
 
 <template>
-  <ConfirmDialog v-if="outcome" :title="file.name" :verb="t('word.close')" @yes="emit('close')" @no="emit('close')">
+  <ConfirmDialog
+    v-if="outcome"
+    :title="file.name"
+    :confirm-label="t('word.close')"
+    @confirmed="emit('close')"
+    @cancel="emit('close')"
+  >
     <p role="status">{{ t('weakness.imported', outcome) }}</p>
     <p class="second">{{ t('weakness.left_out', outcome) }}</p>
-    <ReportLosses :report="outcome" />
+    <ImportGaps :report="outcome" />
   </ConfirmDialog>
   <ImportDialog
     v-else
     v-model:columns="preview.columns"
     :title="file.name"
-    :verb="t('weakness.import')"
+    :confirm-label="t('weakness.import')"
     :preview
     :storable="!preview.answer?.refusal"
     :danger="form.retest"
@@ -61,7 +67,7 @@ async function store(request: Request) {
     </template>
     <template #default="{ answer }">
       <p>{{ t('weakness.previewed', answer) }}</p>
-      <ReportLosses :report="answer" />
+      <ImportGaps :report="answer" />
       <ErrorMessage :text="answer.refusal ? t('imports.refusal', { why: translateServerText(answer.refusal) }) : ''" />
     </template>
   </ImportDialog>

@@ -2,8 +2,8 @@
 import { Globe } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { layOut, type Placed } from './layout'
-import { elsewhere, endpointOf, keyOf, levelOf, titleOf } from './risk'
+import { layOutPaths, type PlacedStep } from './layout'
+import { remoteSiteName, endpointOf, assetKey, vulnerabilityLevel, vulnerabilityTitle } from './risk'
 import type { Schemas } from '../../api/client'
 import { joinParts } from '../../cases'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
@@ -17,7 +17,7 @@ const { t } = useI18n()
 /** The size of a machine's box, the gaps `across` and `down` between boxes, and the `left` margin, in pixels. */
 const box = { width: 236, height: 76, across: 112, down: 20, left: 168 }
 const internetAnchor = { x: 72, y: box.height / 2 }
-const nodes = computed(() => layOut(paths, keyOf))
+const nodes = computed(() => layOutPaths(paths, assetKey))
 const left = (p: { column: number }) => box.left + p.column * (box.width + box.across)
 const top = (p: { row: number }) => p.row * (box.height + box.down)
 const size = computed(() => ({
@@ -25,7 +25,7 @@ const size = computed(() => ({
   height: Math.max(...nodes.value.map(top)) + box.height,
 }))
 
-function edgePath(p: Placed<Step>): string {
+function edgePath(p: PlacedStep<Step>): string {
   const from = p.from ? { x: left(p.from) + box.width, y: top(p.from) + box.height / 2 } : internetAnchor
   const y = top(p) + box.height / 2
   // A branch to a lower row runs down, and turns right at a rounded corner.
@@ -33,13 +33,15 @@ function edgePath(p: Placed<Step>): string {
   return `${start}H${left(p) - 2}`
 }
 const linkTo = (s: Step) =>
-  s.weakness ? { query: { weakness: s.weakness.id } } : { path: '/risk/assets', query: { q: s.host, asset: keyOf(s) } }
+  s.weakness
+    ? { query: { weakness: s.weakness.id } }
+    : { path: '/risk/assets', query: { q: s.host, asset: assetKey(s) } }
 </script>
 
 <template>
   <div class="graph">
     <svg v-bind="size" aria-hidden="true">
-      <g v-for="p in nodes.filter((n) => n.step.how !== 'fallen')" :key="keyOf(p.step)" :class="p.step.how">
+      <g v-for="p in nodes.filter((n) => n.step.how !== 'fallen')" :key="assetKey(p.step)" :class="p.step.how">
         <path v-if="!p.from" class="line" :d="`M${internetAnchor.x} ${internetAnchor.y}h12`" />
         <path class="line" :d="edgePath(p)" />
         <path class="head" :d="`M${left(p)} ${top(p) + box.height / 2}l-8 -4v8z`" />
@@ -56,7 +58,7 @@ const linkTo = (s: Step) =>
     </p>
     <OptionalLink
       v-for="{ step: s, ...p } in nodes"
-      :key="keyOf(s)"
+      :key="assetKey(s)"
       class="plain machine"
       :class="{ important: s.marks.includes('important'), chosen: s.weakness?.id === chosen }"
       :style="{ left: `${left(p)}px`, top: `${top(p)}px`, width: `${box.width}px`, height: `${box.height}px` }"
@@ -67,10 +69,10 @@ const linkTo = (s: Step) =>
         <span v-if="s.marks.includes('fallen')" class="tag bad">{{ t('risk.mark.fallen') }}</span>
         <span v-else-if="s.marks.includes('important')" class="tag">{{ t('risk.mark.important') }}</span>
       </span>
-      <span class="note clip">{{ joinParts(elsewhere(s.site), endpointOf(s)) }}</span>
+      <span class="note clip">{{ joinParts(remoteSiteName(s.site), endpointOf(s)) }}</span>
       <span v-if="s.weakness" class="inline">
-        <SeverityIcon :severity="levelOf(s.weakness)" />
-        <span class="clip" :title="titleOf(s.weakness)">{{ titleOf(s.weakness) }}</span>
+        <SeverityIcon :severity="vulnerabilityLevel(s.weakness)" />
+        <span class="clip" :title="vulnerabilityTitle(s.weakness)">{{ vulnerabilityTitle(s.weakness) }}</span>
         <span v-if="s.others" class="note">+{{ s.others }}</span>
       </span>
       <span v-else class="second clip">{{ t(`paths.without.${s.how}`) }}</span>

@@ -2,16 +2,16 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import PathGraph from './PathGraph.vue'
-import { elsewhere, endpointOf, titleOf } from './risk'
-import Sentence from './Sentence.vue'
+import { remoteSiteName, endpointOf, vulnerabilityTitle } from './risk'
+import RiskSummary from './RiskSummary.vue'
 import VulnerabilityPanel from './VulnerabilityPanel.vue'
-import { useParam, useScope } from '../../address'
+import { useParam, useScope } from '../../url-state'
 import { client, unwrap } from '../../api/client'
 import { joinParts } from '../../cases'
 import { useSelectedRow } from '../../list'
 import { useLoad } from '../../load'
 import TableToggle from '../../parts/TableToggle.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -36,12 +36,12 @@ const first = computed(() => data.value?.paths[0]?.[0])
     <Tabs />
     <ErrorMessage :text="error" />
     <template v-if="data">
-      <Sentence
+      <RiskSummary
         :text="t(first ? 'paths.sentence' : 'paths.none', { n: data.total, all: data.important })"
         :unsurveyed="data.unsurveyed"
       >
         {{ first ? t('paths.begin', { name: first.name ?? first.host, n: first.paths }) : t('paths.by_now') }}
-      </Sentence>
+      </RiskSummary>
       <div class="bar">
         <span class="note">
           {{
@@ -50,7 +50,7 @@ const first = computed(() => data.value?.paths[0]?.[0])
         </span>
         <TableToggle class="push" icon />
       </div>
-      <Empty v-if="!first" :title="t('paths.empty')" :help="t('paths.empty_help')" />
+      <EmptyState v-if="!first" :title="t('paths.empty')" :help="t('paths.empty_help')" />
       <table v-else-if="table" class="list">
         <thead>
           <tr>
@@ -62,11 +62,13 @@ const first = computed(() => data.value?.paths[0]?.[0])
         </thead>
         <tbody v-for="(path, n) in data.paths" :key="n">
           <tr v-for="(s, i) in path" :key="i">
-            <td>{{ i ? '' : joinParts(elsewhere(s.site), path.at(-1)!.name) }}</td>
+            <td>{{ i ? '' : joinParts(remoteSiteName(s.site), path.at(-1)!.name) }}</td>
             <td>{{ i + 1 }}. {{ t(`paths.how.${s.how}`) }}</td>
             <td>{{ joinParts(s.name, endpointOf(s)) }}</td>
             <td>
-              <button v-if="s.weakness" class="link" @click="chosen = s.weakness.id">{{ titleOf(s.weakness) }}</button>
+              <button v-if="s.weakness" class="link" @click="chosen = s.weakness.id">
+                {{ vulnerabilityTitle(s.weakness) }}
+              </button>
               <template v-else>{{ t(`paths.without.${s.how}`) }}</template>
             </td>
           </tr>

@@ -1,15 +1,15 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Parts from './Parts.vue'
-import { toneOf, usePosture } from './risk'
-import Sentence from './Sentence.vue'
+import PostureBreakdown from './PostureBreakdown.vue'
+import { scoreTone, usePosture } from './risk'
+import RiskSummary from './RiskSummary.vue'
 import Threats from './Threats.vue'
-import { useParam } from '../../address'
+import { useParam } from '../../url-state'
 import { joinParts } from '../../cases'
 import BarChart from '../../parts/BarChart.vue'
 import DataTable from '../../parts/DataTable.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import Meter from '../../parts/Meter.vue'
 import SplitView from '../../parts/SplitView.vue'
@@ -52,16 +52,16 @@ const columns = computed(() => [
   <SplitView :side="t('posture.how')" :width="480">
     <Tabs />
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !data.assets" :title="t('posture.none')" :help="t('posture.none_help')" />
+    <EmptyState v-if="data && !data.assets" :title="t('posture.none')" :help="t('posture.none_help')" />
     <template v-else-if="data">
-      <Sentence :text="message" :partial="data.partial">
+      <RiskSummary :text="message" :partial="data.partial">
         {{
           joinParts(
             t('posture.counted', { n: formatCount(data.assets), paths: data.paths }),
             data.cycle.period && t('posture.key_period', data.cycle),
           )
         }}
-      </Sentence>
+      </RiskSummary>
       <ContentSection>
         <div class="score">
           <p>
@@ -70,7 +70,7 @@ const columns = computed(() => [
               {{ joinParts('/ 100', !!data.yesterday?.assets && t('posture.yesterday', { n: data.yesterday.score })) }}
             </span>
           </p>
-          <Parts :posture="data" />
+          <PostureBreakdown :posture="data" />
         </div>
       </ContentSection>
       <ContentSection v-if="bars.length > 1">
@@ -88,9 +88,9 @@ const columns = computed(() => [
           <td>
             <OptionalLink :to="{ query: { scope: `${s.site}!` } }">{{ nameOf(s.site) }}</OptionalLink>
           </td>
-          <td class="gauge"><Meter :part="s.score! / 100" :tone="toneOf(s.score)" /></td>
+          <td class="gauge"><Meter :fraction="s.score! / 100" :tone="scoreTone(s.score)" /></td>
           <td class="figure">{{ s.score }}</td>
-          <td v-for="p in s.parts" :key="p.name" class="number" :class="{ bad: toneOf(p.score) === 'critical' }">
+          <td v-for="p in s.parts" :key="p.name" class="number" :class="{ bad: scoreTone(p.score) === 'critical' }">
             {{ p.score ?? '—' }}
           </td>
           <td class="number second">{{ formatCount(s.assets) }}</td>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { either } from './risk'
-import { useScope } from '../../address'
+import { pickLocalized } from './risk'
+import { useScope } from '../../url-state'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { joinParts } from '../../cases'
 import { serverTime } from '../../clock'
@@ -21,7 +21,9 @@ const { data, error } = useLoad(
   { every: 30_000, watch: query },
 )
 const nameOf = (x: Threat) =>
-  x.kind === 'category' ? categoryLabel(x.value) || t('weakness.rest') : joinParts(x.value, either(x.title_zh, x.title))
+  x.kind === 'category'
+    ? categoryLabel(x.value) || t('weakness.rest')
+    : joinParts(x.value, pickLocalized(x.title_zh, x.title))
 function addressOf({ kind, value }: Threat) {
   if (kind === 'category')
     return { path: '/alerts', query: { kind: value, from: new Date(serverTime() - 7 * 86_400_000).toJSON() } }

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Vulnerability } from './risk'
-import Edit, { type Field } from '../dispatch/Edit.vue'
+import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 import { useContacts } from '../dispatch/dispatch'
 import { client, unwrap } from '../../api/client'
 
@@ -24,13 +24,13 @@ async function send({ unit, others }: { unit?: string; others?: boolean }) {
 </script>
 
 <template>
-  <Edit
+  <EditDialog
     :title="
       vulnerability.asset.unit ? t('weakness.ticket_to', { unit: vulnerability.asset.unit }) : t('weakness.ticket')
     "
-    :verb="t('weakness.ticket')"
+    :confirm-label="t('weakness.ticket')"
     :help="t('weakness.ticket_help')"
-    words="weakness.form"
+    label-group="weakness.form"
     :value="{}"
     :fields="fields"
     :save="send"

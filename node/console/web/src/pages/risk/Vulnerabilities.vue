@@ -3,21 +3,21 @@ import { Download, X } from '@lucide/vue'
 import { computed, reactive, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ImportReport from './ImportReport.vue'
-import { elsewhere, endpointOf, fileOf, levelOf, pageSize, titleOf } from './risk'
-import Sentence from './Sentence.vue'
+import { remoteSiteName, endpointOf, downloadUrl, vulnerabilityLevel, pageSize, vulnerabilityTitle } from './risk'
+import RiskSummary from './RiskSummary.vue'
 import VulnerabilityPanel from './VulnerabilityPanel.vue'
 import Pager from '../dispatch/Pager.vue'
-import { useOneOf, useParam, useScope } from '../../address'
+import { useEnumParam, useParam, useScope } from '../../url-state'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { joinParts } from '../../cases'
 import { sum } from '../../alert-stats'
 import { useSelectedRow, useOffset } from '../../list'
 import { useLoad } from '../../load'
-import Choice from '../../parts/Choice.vue'
+import SegmentedControl from '../../parts/SegmentedControl.vue'
 import DataTable from '../../parts/DataTable.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
-import PickFile from '../../parts/PickFile.vue'
+import FilePicker from '../../parts/FilePicker.vue'
 import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
 import TemplateMenu from '../../parts/TemplateMenu.vue'
@@ -42,9 +42,9 @@ const selections = [
   'password',
 ] as const
 const views = ['list', 'asset', 'zone', 'system'] as const
-const state = useOneOf('state', ['', ...states])
-const only = useOneOf('only', ['', ...selections])
-const groupBy = useOneOf('by', views)
+const state = useEnumParam('state', ['', ...states])
+const only = useEnumParam('only', ['', ...selections])
+const groupBy = useEnumParam('by', views)
 const q = useParam('q')
 const { scope } = useScope()
 const groupFilter = reactive({ host: useParam('host'), zone: useParam('zone'), system: useParam('system') })
@@ -94,7 +94,7 @@ const columns = computed(() => [
 <template>
   <SplitView :side="t('weakness.title')" :width="480">
     <Tabs />
-    <Sentence
+    <RiskSummary
       v-if="data"
       :text="
         t(state ? 'weakness.sentence' : 'weakness.sentence_waiting', {
@@ -104,9 +104,9 @@ const columns = computed(() => [
       "
     >
       <span :class="{ warn: !data.catalog }">{{ t(data.catalog ? 'weakness.order' : 'weakness.no_catalog') }}</span>
-    </Sentence>
+    </RiskSummary>
     <div class="bar">
-      <Choice
+      <SegmentedControl
         v-model="groupBy"
         :label="t('office.show')"
         :options="views.map((value) => ({ value, label: t(`weakness.by.${value}`) }))"
@@ -131,19 +131,19 @@ const columns = computed(() => [
         </button>
       </template>
       <span v-if="!chosen" class="inline push">
-        <PickFile v-if="hasRight('triage')" @picked="report = $event">{{ t('weakness.import') }}</PickFile>
+        <FilePicker v-if="hasRight('triage')" @picked="report = $event">{{ t('weakness.import') }}</FilePicker>
         <TemplateMenu v-if="hasRight('triage')" path="/api/v1/weaknesses/template" />
-        <a class="button small" :href="fileOf('/weaknesses/table', filter())" download>
+        <a class="button small" :href="downloadUrl('/weaknesses/table', filter())" download>
           <Download class="icon" aria-hidden="true" />
           {{ t('weakness.export') }}
         </a>
       </span>
     </div>
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !data.total && isFiltered()" :title="t('risk.no_match')">
+    <EmptyState v-if="data && !data.total && isFiltered()" :title="t('risk.no_match')">
       <RouterLink to="/risk/weaknesses" :aria-current="false">{{ t('risk.unfilter') }}</RouterLink>
-    </Empty>
-    <Empty v-else-if="data && !data.total" :title="t('weakness.none_here')" :help="t('weakness.none_help')" />
+    </EmptyState>
+    <EmptyState v-else-if="data && !data.total" :title="t('weakness.none_here')" :help="t('weakness.none_help')" />
     <DataTable
       v-else-if="data?.groups"
       v-slot="{ row: g }"
@@ -155,7 +155,7 @@ const columns = computed(() => [
       @pick="openGroup"
     >
       <td>
-        <button v-if="g.value">{{ joinParts(g.name, groupLabel(g.value), g.site && elsewhere(g.site)) }}</button>
+        <button v-if="g.value">{{ joinParts(g.name, groupLabel(g.value), g.site && remoteSiteName(g.site)) }}</button>
         <template v-else>{{ t('weakness.rest') }}</template>
       </td>
       <td class="number second">{{ formatCount(g.hosts) }}</td>
@@ -168,7 +168,7 @@ const columns = computed(() => [
       <DataTable v-model="chosen" v-slot="{ row: w }" class="list" :columns :rows="data.rows" row-key="id">
         <td class="page-title">{{ w.priority }}</td>
         <td>
-          <button>{{ titleOf(w) }}</button>
+          <button>{{ vulnerabilityTitle(w) }}</button>
           <p class="note">
             {{
               joinParts(w.number ?? t(`weakness.only.${w.kind}`), w.component, w.potential && t('weakness.unconfirmed'))
@@ -178,11 +178,11 @@ const columns = computed(() => [
         <td>
           <span :class="{ warn: !w.asset.name }">{{ w.asset.name ?? t('risk.mark.unregistered') }}</span>
           <p class="note">
-            {{ joinParts(elsewhere(w.site), endpointOf(w), !!w.points.exposed && t('risk.mark.exposed')) }}
+            {{ joinParts(remoteSiteName(w.site), endpointOf(w), !!w.points.exposed && t('risk.mark.exposed')) }}
           </p>
         </td>
         <td>
-          <SeverityIcon :severity="levelOf(w)" word />
+          <SeverityIcon :severity="vulnerabilityLevel(w)" show-label />
           <p v-if="w.exploited" class="note">{{ t('weakness.only.exploited') }}</p>
         </td>
         <td class="number">

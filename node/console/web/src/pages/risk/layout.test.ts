@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { layOut } from './layout'
+import { layOutPaths } from './layout'
 
 test('a shared machine stands once, and no two in one place', () => {
-  const placed = layOut([['a'], ['a', 'b', 'c'], ['a', 'd'], ['e']], String)
+  const placed = layOutPaths([['a'], ['a', 'b', 'c'], ['a', 'd'], ['e']], String)
   expect(placed.map((p) => `${p.from?.step ?? ''}>${p.step} ${p.row},${p.column}`)).toEqual([
     '>a 0,0',
     'a>b 0,1',

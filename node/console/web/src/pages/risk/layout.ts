@@ -1,16 +1,16 @@
-export interface Placed<T> {
+export interface PlacedStep<T> {
   step: T
   column: number
   row: number
-  from?: Placed<T>
+  from?: PlacedStep<T>
 }
 
 /** Lays out paths as trees: a shared machine appears once, and each branch has a row. Paths with a common prefix must be adjacent. */
-export function layOut<T>(paths: T[][], keyOf: (step: T) => string): Placed<T>[] {
-  const placed = new Map<string, Placed<T>>()
-  let last: Placed<T> | undefined
+export function layOutPaths<T>(paths: T[][], keyOf: (step: T) => string): PlacedStep<T>[] {
+  const placed = new Map<string, PlacedStep<T>>()
+  let last: PlacedStep<T> | undefined
   for (const path of paths) {
-    let from: Placed<T> | undefined
+    let from: PlacedStep<T> | undefined
     for (const [column, step] of path.entries()) {
       if (!placed.has(keyOf(step))) {
         const startsBranch = from !== last

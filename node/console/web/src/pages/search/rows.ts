@@ -1,7 +1,7 @@
-import { withoutHeader } from './syslog'
+import { stripSyslogHeader } from './syslog'
 import type { Alert, Schemas } from '../../api/client'
 import { i18n } from '../../words'
-import { formatBytes, titleOf } from '../../words/format'
+import { formatBytes, alertTitle } from '../../words/format'
 import { translateServerText } from '../../words/server-text'
 import { listedTimeOf } from '../../replayed'
 
@@ -9,7 +9,7 @@ import { listedTimeOf } from '../../replayed'
 export type Fields = Record<string, string>
 
 /** One search result, from any store. */
-export interface Row {
+export interface ResultRow {
   id: string
   fields: Fields
   summary: string
@@ -20,7 +20,7 @@ export interface Row {
 const nonEmptyFields = (fields: Record<string, unknown>): Fields =>
   Object.fromEntries(Object.entries(fields).flatMap(([name, v]) => (v ? [[name, String(v)]] : [])))
 
-function alertToRow(a: Alert): Row {
+function alertToRow(a: Alert): ResultRow {
   const fields = nonEmptyFields({
     '@timestamp': listedTimeOf(a),
     'fengsui.time.claimed': listedTimeOf(a) !== a.time && a.time,
@@ -39,7 +39,7 @@ function alertToRow(a: Alert): Row {
     'network.transport': a.proto.toLowerCase(),
     'event.original': a.line,
   })
-  return { id: a.id, fields, summary: [titleOf(a), a.asset].filter(Boolean).join(' · '), level: a.level }
+  return { id: a.id, fields, summary: [alertTitle(a), a.asset].filter(Boolean).join(' · '), level: a.level }
 }
 
 function summaryOf(e: Fields): string {
@@ -48,7 +48,7 @@ function summaryOf(e: Fields): string {
   const summary = ['dns.question.name', 'tls.client.server_name', 'file.name', 'message', 'event.original']
     .map((name) => e[name])
     .find((v) => v && v !== '-')
-  if (summary) return summary === e.message || summary === e['event.original'] ? withoutHeader(summary) : summary
+  if (summary) return summary === e.message || summary === e['event.original'] ? stripSyslogHeader(summary) : summary
   if (e['source.bytes'])
     return i18n.global.t('search.flow', {
       sent: formatBytes(Number(e['source.bytes'])),
@@ -57,7 +57,7 @@ function summaryOf(e: Fields): string {
   return [e['file.mime_type'], e['file.size'] && formatBytes(Number(e['file.size']))].filter(Boolean).join(' · ')
 }
 
-function eventToRow(e: Fields, i: number): Row {
+function eventToRow(e: Fields, i: number): ResultRow {
   const severity = Number(e['event.severity']) // for events, a higher number is more severe
   return {
     id: e['event.sequence'] ? `${e['fengsui.node']}/${e['event.sequence']}` : String(i),
@@ -67,10 +67,10 @@ function eventToRow(e: Fields, i: number): Row {
   }
 }
 
-export const rowsOf = (r: Schemas['QueryResult']): Row[] => [
+export const toResultRows = (r: Schemas['QueryResult']): ResultRow[] => [
   ...r.rows.map(alertToRow),
   ...(r.events ?? []).map(eventToRow),
 ]
 
 /** Replaces the encrypted values in a text with dots. */
-export const masked = (text = '') => text.replace(/<sealed_[^>]*>/g, '••••••')
+export const maskEncrypted = (text = '') => text.replace(/<sealed_[^>]*>/g, '••••••')

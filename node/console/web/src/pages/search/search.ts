@@ -1,7 +1,7 @@
 import { computed, proxyRefs, ref, shallowRef, watch } from 'vue'
-import { narrowed, oneOf, split } from './language'
-import { rowsOf } from './rows'
-import { useList, useOneOf, useParam, useScope } from '../../address'
+import { addConditions, buildOneOfCondition, splitFilterAndPipes } from './query-syntax'
+import { toResultRows } from './rows'
+import { useListParam, useEnumParam, useParam, useScope } from '../../url-state'
 import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 import { useAction, useLoad, type CallOptions } from '../../load'
@@ -12,8 +12,8 @@ type Result = Schemas['QueryResult']
 export type SearchState = ReturnType<typeof useSearch>
 
 export const stores = ['events', 'logs', 'alerts'] as const
-export const spans = ['15m', '1h', '24h', '7d', '30d']
-export const deadline = 10 // seconds that sites have for an answer
+export const timeRanges = ['15m', '1h', '24h', '7d', '30d']
+export const timeoutSeconds = 10 // seconds that sites have for an answer
 const pageSize = 100
 const maxRows = 2000 // more rows need an export
 const facetFields = {
@@ -23,7 +23,7 @@ const facetFields = {
 }
 
 /** Converts 15m, 24h or 7d to milliseconds. Any other text is an hour. */
-export function lengthOf(span: string): number {
+export function parseSpanMs(span: string): number {
   const [, n = '1', unit = 'h'] = /^([1-9]\d{0,6})([mhd])$/.exec(span) ?? []
   return Number(n) * { m: 60_000, h: 3_600_000, d: 86_400_000 }[unit]!
 }
@@ -37,13 +37,13 @@ function stepOf(lengthMs: number) {
 }
 
 /** The node runs two queries of a user at a time, and needs a moment to notice that one was cancelled, so this retries. */
-export async function ask(body: Request, o?: CallOptions, tries = 10): Promise<Result> {
+export async function runQuery(body: Request, o?: CallOptions, tries = 10): Promise<Result> {
   try {
     return await unwrap(client.POST('/api/v1/query', { ...o, body }))
   } catch (e) {
     if (!(e instanceof Problem) || e.code !== 'busy' || !tries) throw e
     await new Promise((resolve) => setTimeout(resolve, 300))
-    return ask(body, o, tries - 1)
+    return runQuery(body, o, tries - 1)
   }
 }
 
@@ -51,11 +51,11 @@ export async function ask(body: Request, o?: CallOptions, tries = 10): Promise<R
 export function useSearch() {
   const { scope, site } = useScope()
   const text = useParam('q')
-  const store = useOneOf('in', stores)
+  const store = useEnumParam('in', stores)
   const span = useParam('span', '1h')
   const from = useParam('from')
   const to = useParam('to')
-  const facetFilters = useList('only') // field=value
+  const facetFilters = useListParam('only') // field=value
 
   const chosen = (field: string) =>
     facetFilters.value.filter((x) => x.startsWith(`${field}=`)).map((x) => x.slice(field.length + 1))
@@ -66,51 +66,51 @@ export function useSearch() {
     ])
   const fields = computed(() => facetFields[store.value])
   const exprWithout = (field?: string) =>
-    narrowed(
+    addConditions(
       text.value,
-      fields.value.filter((f) => f !== field && chosen(f).length).map((f) => oneOf(f, chosen(f))),
+      fields.value.filter((f) => f !== field && chosen(f).length).map((f) => buildOneOfCondition(f, chosen(f))),
     )
   const expr = computed(() => exprWithout())
   /** A query with pipes is computed by a single site. */
-  const piped = computed(() => split(text.value)[1] !== '')
+  const hasPipes = computed(() => splitFilterAndPipes(text.value)[1] !== '')
 
-  const asked = shallowRef<Request>()
+  const lastRequest = shallowRef<Request>()
   const pages = shallowRef<Result[]>([])
   const histogram = shallowRef<{ step: number; bars: { at: number; n: number }[] }>()
   const facets = ref<Record<string, Schemas['ValueCount'][]>>({})
 
   /** Narrows the scope to one site for a query with pipes. A final "!" excludes the sites below. */
   function queryScope() {
-    if (!scope.value) return piped.value ? 'site' : 'subtree'
-    return piped.value ? scope.value.replace(/!?$/, '!') : scope.value
+    if (!scope.value) return hasPipes.value ? 'site' : 'subtree'
+    return hasPipes.value ? scope.value.replace(/!?$/, '!') : scope.value
   }
 
   async function runSearch(o: CallOptions) {
     const until = Date.parse(to.value) || serverTime()
-    const since = Date.parse(from.value) || until - lengthOf(span.value)
+    const since = Date.parse(from.value) || until - parseSpanMs(span.value)
     const body = {
       expr: expr.value,
       store: store.value,
       scope: queryScope(),
       since: new Date(since).toISOString(),
       until: new Date(until).toISOString(),
-      deadline_ns: deadline * 1e9,
+      deadline_ns: timeoutSeconds * 1e9,
     }
-    if (body.store !== asked.value?.store) facets.value = {}
-    asked.value = body
+    if (body.store !== lastRequest.value?.store) facets.value = {}
+    lastRequest.value = body
     pages.value = []
     histogram.value = undefined
-    pages.value = [await ask({ ...body, limit: pageSize }, o)]
-    if (piped.value) return
+    pages.value = [await runQuery({ ...body, limit: pageSize }, o)]
+    if (hasPipes.value) return
 
     const step = stepOf(until - since)
-    const steps = await ask({ ...body, step_ns: step * 1e6 }, o)
+    const steps = await runQuery({ ...body, step_ns: step * 1e6 }, o)
     const counts = new Map(steps.steps?.map((s) => [Date.parse(s.at), s.count]))
     const first = since - (since % step)
     const times = Array.from({ length: Math.ceil((until - first) / step) }, (_, i) => first + i * step)
     histogram.value = { step, bars: times.map((at) => ({ at, n: counts.get(at) ?? 0 })) }
     for (const top of fields.value) {
-      const values = await ask({ ...body, expr: exprWithout(top), top, limit: 15 }, o)
+      const values = await runQuery({ ...body, expr: exprWithout(top), top, limit: 15 }, o)
       facets.value[top] = (values.top ?? []).filter((v) => v.value)
     }
   }
@@ -119,7 +119,7 @@ export function useSearch() {
   })
 
   const result = computed(() => pages.value[0])
-  const rows = computed(() => pages.value.flatMap(rowsOf))
+  const rows = computed(() => pages.value.flatMap(toResultRows))
   const missing = computed(() => [
     ...new Map(
       pages.value
@@ -130,11 +130,11 @@ export function useSearch() {
   ])
   const next = computed(() => (rows.value.length < maxRows ? pages.value.at(-1)?.next : undefined))
   const paging = useAction()
-  const more = () =>
+  const loadMore = () =>
     paging.run(async () => {
-      const body = asked.value!
-      const nextPage = await ask({ ...body, limit: pageSize, after: next.value })
-      if (body === asked.value) pages.value = [...pages.value, nextPage]
+      const body = lastRequest.value!
+      const nextPage = await runQuery({ ...body, limit: pageSize, after: next.value })
+      if (body === lastRequest.value) pages.value = [...pages.value, nextPage]
     })
 
   // A site can be online shortly before it accepts queries, so check on every update of the tree, not only when the site's state changes.
@@ -152,16 +152,16 @@ export function useSearch() {
     ...address,
     error,
     expr,
-    piped,
+    hasPipes,
     fields,
-    asked,
+    lastRequest,
     result,
     rows,
     missing,
     histogram,
     facets,
     next,
-    more,
+    loadMore,
     follow,
   })
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { withoutHeader } from './syslog'
+import { stripSyslogHeader } from './syslog'
 
 test.each([
   ['<13>1 2026-12-17T09:08:00.1+08:00 oa portal 12 - - \ufeff用户张三登录失败', '用户张三登录失败'],
@@ -10,4 +10,4 @@ test.each([
   ['<13>error: disk full', 'error: disk full'],
   ['error: disk full', 'error: disk full'],
   ['<13>1 - oa app - - [only data="1"]', '<13>1 - oa app - - [only data="1"]'],
-])('%s', (line, message) => expect(withoutHeader(line)).toBe(message))
+])('%s', (line, message) => expect(stripSyslogHeader(line)).toBe(message))

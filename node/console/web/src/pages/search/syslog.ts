@@ -5,7 +5,7 @@ const time =
 const hostAndProgram = /^(?:[\w.:-]+ )?[\w./-]+(?:\[\d+\])?: +/
 
 /** A log line without its syslog header, whose time and host have columns of their own. */
-export function withoutHeader(line: string): string {
+export function stripSyslogHeader(line: string): string {
   if (rfc5424.test(line)) return line.replace(rfc5424, '') || line
   const rest = line.replace(priority, '')
   return (time.test(rest) ? rest.replace(time, '').replace(hostAndProgram, '') : rest) || line

@@ -2,10 +2,10 @@
 import { onBeforeUnmount, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import BlindSpots from './BlindSpots.vue'
-import { refusalOf, send } from './upload'
+import { checkCaptureFile, uploadCapture } from './upload'
 import { unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import PickFile from '../../parts/PickFile.vue'
+import FilePicker from '../../parts/FilePicker.vue'
 import Progress from '../../parts/Progress.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -29,13 +29,13 @@ async function upload(file: File) {
   name.value = file.name
   progress.value = 0
   result.value = undefined
-  const refusal = await refusalOf(file)
+  const refusal = await checkCaptureFile(file)
   if (refusal) {
     error.value = t(`upload.${refusal}`, { name: file.name, size: formatBytes(file.size) })
     return
   }
   try {
-    result.value = (await unwrap(send(file, signal, (p) => (progress.value = p)))) as Schemas['Replay']
+    result.value = (await unwrap(uploadCapture(file, signal, (p) => (progress.value = p)))) as Schemas['Replay']
   } catch (e) {
     if (!signal.aborted) throw e
     error.value = t('upload.cancelled')
@@ -49,12 +49,12 @@ async function upload(file: File) {
 <template>
   <ContentSection class="capture-upload" :title="t('upload.title')">
     <template #end>
-      <PickFile v-if="hasRight('system') && !busy" @picked="(file) => run(() => upload(file))">
+      <FilePicker v-if="hasRight('system') && !busy" @picked="(file) => run(() => upload(file))">
         {{ t('upload.pick') }}
-      </PickFile>
+      </FilePicker>
     </template>
     <p class="second">{{ t(hasRight('system') ? 'upload.help' : 'upload.right') }}</p>
-    <Progress v-if="busy" :title="t('upload.sending', { name })" :part="progress" @cancel="cancel" />
+    <Progress v-if="busy" :title="t('upload.sending', { name })" :fraction="progress" @cancel="cancel" />
     <ErrorMessage :text="error" />
     <div v-if="result" class="result" role="status">
       <p class="spread">

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Areas from './Areas.vue'
+import RequiredAreas from './RequiredAreas.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
@@ -31,7 +31,7 @@ const probesOf = (region: string) => data.value?.probes.filter((p) => p.region =
 <template>
   <ErrorMessage :text="error || actionError" />
   <ContentSection v-for="r in data?.regions" :key="r.region" :title="nameOf(r.region)" :note="t('coverage.help')">
-    <Areas :region="r" />
+    <RequiredAreas :region="r" />
     <DataTable
       v-if="probesOf(r.region).length"
       v-slot="{ row: p }"

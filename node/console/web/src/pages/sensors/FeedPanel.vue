@@ -3,8 +3,8 @@ import { X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { feedName } from './feed'
-import Newest from './Newest.vue'
-import { causeOf } from './settings'
+import InputPreview from './InputPreview.vue'
+import { explainOpenFailure } from './settings'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import BarChart from '../../parts/BarChart.vue'
@@ -46,7 +46,7 @@ const bars = computed(() => {
     </p>
     <h2 class="title">{{ feed.asset || feedName(feed) }}</h2>
     <p class="second">{{ t(`sensors.means.${feed.state}`, { span: feed.last && formatAge(feed.last) }) }}</p>
-    <ErrorMessage :text="causeOf(feed.error) ?? translateServerText(feed.error)" />
+    <ErrorMessage :text="explainOpenFailure(feed.error) ?? translateServerText(feed.error)" />
   </ContentSection>
   <ContentSection>
     <BarChart
@@ -71,7 +71,7 @@ const bars = computed(() => {
     </div>
   </ContentSection>
   <ContentSection v-if="hasRight('alerts') && feed.id !== 'capture:replays'" :title="t(`collect.${kind}.newest`)">
-    <Newest :kind :name="feed.input ?? feed.name" />
+    <InputPreview :kind :name="feed.input ?? feed.name" />
   </ContentSection>
   <ContentSection
     v-if="isProbe && status"

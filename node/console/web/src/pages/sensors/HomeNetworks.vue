@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { changed } from './settings'
+import { unwrapSettingsChange } from './settings'
 import { client, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -15,7 +15,7 @@ const { run, busy, error } = useAction()
 const text = ref(home.networks.join(', '))
 const save = () =>
   run(async () => {
-    const { networks } = await changed(
+    const { networks } = await unwrapSettingsChange(
       client.PUT('/api/v1/settings/home-networks', { body: { networks: [text.value] } }),
     )
     text.value = networks.join(', ')

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { inputTypes, put, type Collected } from './settings'
+import { inputTypes, saveCollector, type Collected } from './settings'
 import { useAction } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
 import { translateValue } from '../../words/node'
-import Secret from '../people/Secret.vue'
+import OneTimeSecret from '../people/OneTimeSecret.vue'
 
 /** A log input. The form shows the keys that people usually set; others that the input has stay as they are. */
 const { input, directories, names } = defineProps<{ input?: Collected; directories: string[]; names: string[] }>()
@@ -51,7 +51,7 @@ const save = () =>
     const files: Record<string, string> = {}
     if (type.value === 'http' && token.value) files.tokens_file = `${token.value}\n`
     if (fileKey.value && fileContent.value.trim()) files[fileKey.value] = fileContent.value
-    toast(t('collect.receiving', await put('inputs', input?.name, values, files)))
+    toast(t('collect.receiving', await saveCollector('inputs', input?.name, values, files)))
     emit('close')
   })
 </script>
@@ -60,11 +60,11 @@ const save = () =>
   <ConfirmDialog
     class="wide"
     :title="input?.name ?? t('collect.inputs.add')"
-    :verb="t(input ? 'office.save' : 'collect.receive')"
+    :confirm-label="t(input ? 'office.save' : 'collect.receive')"
     :error="error"
     :ready="!busy"
-    @yes="save"
-    @no="emit('close')"
+    @confirmed="save"
+    @cancel="emit('close')"
   >
     <div class="pair">
       <label class="labelled">
@@ -126,7 +126,7 @@ const save = () =>
       {{ t('collect.field.tls') }}
     </label>
     <template v-if="type === 'http'">
-      <Secret v-if="token" :title="t('collect.token')" :lines="[token]" />
+      <OneTimeSecret v-if="token" :title="t('collect.token')" :lines="[token]" />
       <p v-else>
         <button type="button" class="link" @click="token = newToken()">{{ t('collect.new_token') }}</button>
       </p>

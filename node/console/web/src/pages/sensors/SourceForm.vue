@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { put, type Collected } from './settings'
+import { saveCollector, type Collected } from './settings'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
@@ -40,7 +40,7 @@ function stateOf(i: Schemas['NetworkInterface']) {
 
 const save = () =>
   run(async () => {
-    toast(t('collect.capturing', await put('sources', source?.name, form)))
+    toast(t('collect.capturing', await saveCollector('sources', source?.name, form)))
     emit('close')
   })
 const columns = computed(() => [
@@ -53,11 +53,11 @@ const columns = computed(() => [
   <ConfirmDialog
     class="wide"
     :title="source?.name ?? t('collect.sources.add')"
-    :verb="t(source ? 'office.save' : 'collect.start')"
+    :confirm-label="t(source ? 'office.save' : 'collect.start')"
     :error="error || loadError"
     :ready="!busy && !!form.interface"
-    @yes="save"
-    @no="emit('close')"
+    @confirmed="save"
+    @cancel="emit('close')"
   >
     <p class="second">{{ t('collect.choose') }}</p>
     <div class="interfaces">

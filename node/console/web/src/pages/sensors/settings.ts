@@ -4,10 +4,10 @@ import { hasRight } from '../../session'
 import { i18n } from '../../words'
 
 export type Collected = Schemas['Collected']
-export type Kind = 'sources' | 'inputs'
+export type CollectorKind = 'sources' | 'inputs'
 
 /** Loads this node's collection settings, if the user may change them. */
-export const useSettings = () =>
+export const useCollectionSettings = () =>
   useLoad(async (o) => (hasRight('system') ? unwrap(client.GET('/api/v1/settings', o)) : undefined), { every: 3000 })
 
 /** The inputs that the console may set, with the keys that its form shows. The node keeps the others as they are. */
@@ -46,7 +46,7 @@ const causes = {
 }
 
 /** Explains why a source or input does not open, with the remedy, in the user's language. Returns undefined for a rare cause. */
-export function causeOf(text = ''): string | undefined {
+export function explainOpenFailure(text = ''): string | undefined {
   for (const [name, pattern] of Object.entries(causes)) {
     const found = pattern.exec(text)
     if (found) return i18n.global.t(`collect.cause.${name}`, found.slice(1))
@@ -54,18 +54,18 @@ export function causeOf(text = ''): string | undefined {
 }
 
 /** Unwraps the response to a change. A common refusal is thrown in the user's language. */
-export const changed = <T>(call: Promise<{ data?: T; error?: unknown; response: Response }>) =>
-  unwrap(call).catch((e) => Promise.reject((e instanceof Problem && causeOf(e.message)) || e))
+export const unwrapSettingsChange = <T>(call: Promise<{ data?: T; error?: unknown; response: Response }>) =>
+  unwrap(call).catch((e) => Promise.reject((e instanceof Problem && explainOpenFailure(e.message)) || e))
 
 /** Adds a source or input, or replaces the one of that name. Empty values mean the default. */
-export function put(
-  kind: Kind,
+export function saveCollector(
+  kind: CollectorKind,
   name: string | undefined,
   values: Record<string, unknown>,
   files?: Record<string, string>,
 ) {
   const body = { settings: Object.fromEntries(Object.entries(values).filter(([, v]) => String(v ?? '') !== '')), files }
-  return changed(
+  return unwrapSettingsChange(
     name
       ? client.PUT(`/api/v1/settings/${kind}/{name}`, { params: { path: { name } }, body })
       : client.POST(`/api/v1/settings/${kind}`, { body }),

@@ -9,7 +9,7 @@ const captureMagic = /^(a1b2c3d4|d4c3b2a1|a1b23c4d|4d3cb2a1|0a0d0d0a|1f8b|28b52f
 const archiveMagic = /^(504b0304|52617221|377abcaf|fd377a58|425a68)/
 
 /** Returns why the node would refuse a file. It is checked first, because a browser that is refused during an upload may never read the response. */
-export async function refusalOf(file: Blob): Promise<'empty' | 'large' | 'archive' | 'format' | undefined> {
+export async function checkCaptureFile(file: Blob): Promise<'empty' | 'large' | 'archive' | 'format' | undefined> {
   if (!file.size) return 'empty'
   if (file.size > bytesMax) return 'large'
   const head = [...new Uint8Array(await file.slice(0, 4).arrayBuffer())]
@@ -20,7 +20,7 @@ export async function refusalOf(file: Blob): Promise<'empty' | 'large' | 'archiv
 }
 
 /** Uploads the file as it is read from disk. It avoids fetch, which cannot report upload progress. */
-export const send = (file: File, signal: AbortSignal, progress: (part: number) => void) =>
+export const uploadCapture = (file: File, signal: AbortSignal, progress: (part: number) => void) =>
   new Promise<{ data?: unknown; error?: unknown; response: Response }>((resolve, reject) => {
     const xhr = new XMLHttpRequest()
     xhr.open('POST', `/api/v1/replay-upload?${new URLSearchParams({ name: file.name.slice(-200) })}`)

@@ -5,8 +5,8 @@ import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
-import { displayName, rolesOf } from '../people/people'
-import Secret from '../people/Secret.vue'
+import { displayName, formatRoles } from '../people/people'
+import OneTimeSecret from '../people/OneTimeSecret.vue'
 import UserForm from '../people/UserForm.vue'
 
 /** The site's accounts, the drawbacks of one account for everything, and the tasks that no account may do yet. */
@@ -39,7 +39,7 @@ function done(first?: Schemas['FirstPassword']) {
   <ul>
     <li v-for="u in users.slice(0, 8)" :key="u.number" class="inline account">
       <b>{{ displayName(u) }}</b>
-      <span class="second">{{ rolesOf(u.roles) }}</span>
+      <span class="second">{{ formatRoles(u.roles) }}</span>
     </li>
   </ul>
   <p v-if="someUserHasRoles('system', 'security')" class="second">
@@ -55,7 +55,11 @@ function done(first?: Schemas['FirstPassword']) {
   <p v-if="data && !someUserHasRoles('duty') && !someUserHasRoles('analyst')" class="warn">
     {{ t('setup.account.no_triage') }}
   </p>
-  <Secret v-if="newAccount" :title="t('setup.account.password', newAccount.user)" :lines="[newAccount.password]" />
+  <OneTimeSecret
+    v-if="newAccount"
+    :title="t('setup.account.password', newAccount.user)"
+    :lines="[newAccount.password]"
+  />
   <p>
     <button class="button" @click="adding = true">{{ t('setup.account.add') }}</button>
   </p>

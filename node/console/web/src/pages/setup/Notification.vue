@@ -7,8 +7,8 @@ import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight, session } from '../../session'
 import ChannelForm from '../dispatch/ChannelForm.vue'
-import Edit from '../dispatch/Edit.vue'
-import { dayOf, listOf, useContacts } from '../dispatch/dispatch'
+import EditDialog from '../dispatch/EditDialog.vue'
+import { dayOf, formatList, useContacts } from '../dispatch/dispatch'
 
 /** An alert reaches a person when there is a channel and a person is on duty. A site's only officer is on duty around the clock. */
 const emit = defineEmits<{ changed: [] }>()
@@ -49,7 +49,7 @@ function done() {
     <span>
       {{
         enabledChannels.length
-          ? t('setup.notification.channels', { names: listOf(enabledChannels) })
+          ? t('setup.notification.channels', { names: formatList(enabledChannels) })
           : t('setup.notification.no_channel')
       }}
     </span>
@@ -77,11 +77,11 @@ function done() {
     @done="done"
     @close="openDialog = undefined"
   />
-  <Edit
+  <EditDialog
     v-if="openDialog === 'duty'"
     :title="t('setup.notification.me')"
     :help="t('setup.notification.me_help')"
-    words="setup.notification.field"
+    label-group="setup.notification.field"
     :value="ownContact ?? { name: session.me?.full, account: session.me?.name }"
     :fields="[
       { name: 'name', required: true, wide: true },

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { countNames, totalCounts } from '../../reconciliation'
-import { toAlerts } from '../../alert-stats'
+import { alertsLink } from '../../alert-stats'
 import ReconciliationTotals from '../../parts/ReconciliationTotals.vue'
 import DataTable from '../../parts/DataTable.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
@@ -22,7 +22,7 @@ const note = computed(() => {
 })
 const severitiesByClass: Record<string, string[]> = { alarm: ['1', '2'], alert: ['3', '4'] }
 const alertsLinkOf = (name: string) =>
-  severitiesByClass[name] && toAlerts({ scope: site.site, severity: severitiesByClass[name], span: '30d' })
+  severitiesByClass[name] && alertsLink({ scope: site.site, severity: severitiesByClass[name], span: '30d' })
 const columns = computed(() => [
   { label: t('books.order'), span: 2 },
   ...countNames.map((term) => ({ label: t(`books.${term}`), number: true })),
@@ -33,7 +33,7 @@ const columns = computed(() => [
   <section class="books">
     <div class="sums">
       <div class="spread">
-        <ReconciliationTotals class="equation" :sums="sums" />
+        <ReconciliationTotals class="equation" :totals="sums" />
         <span class="note">{{ note }}</span>
       </div>
       <p class="shares whole">

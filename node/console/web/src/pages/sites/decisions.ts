@@ -6,7 +6,7 @@ import { translateValue } from '../../words/node'
 import { formatCount } from '../../words/format'
 
 /** An irreversible change to the tree. Its texts are under `sites.<kind>`. */
-export interface Decision {
+export interface SiteDecision {
   kind: 'approve' | 'reject' | 'revoke' | 'remove' | 'resume'
   name: string
   consequences: string[]
@@ -18,21 +18,21 @@ export interface Decision {
 const { t } = i18n.global
 const requestOptions = (site: string, reason: string) => ({ params: { path: { site } }, body: { reason } })
 
-export const approve = (s: Schemas['Site']): Decision => ({
+export const approveSiteDecision = (s: Schemas['Site']): SiteDecision => ({
   kind: 'approve',
   name: s.name || s.site,
   consequences: [t('sites.approve.compare', { print: s.fingerprint.replace(/.{8}/g, '$& ') }), t('sites.approve.then')],
   carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/approve', requestOptions(s.site, reason))),
 })
 
-export const reject = (s: Schemas['Site']): Decision => ({
+export const rejectSiteDecision = (s: Schemas['Site']): SiteDecision => ({
   kind: 'reject',
   name: s.name || s.site,
   consequences: [t('sites.reject.then')],
   carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/reject', requestOptions(s.site, reason))),
 })
 
-export const revoke = (s: TreeSite): Decision => ({
+export const revokeSiteDecision = (s: TreeSite): SiteDecision => ({
   kind: 'revoke',
   name: nameOf(s.site),
   consequences: [
@@ -44,7 +44,7 @@ export const revoke = (s: TreeSite): Decision => ({
   carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/revoke', requestOptions(s.site, reason))),
 })
 
-export const remove = (s: TreeSite, node: string): Decision => ({
+export const removeNodeDecision = (s: TreeSite, node: string): SiteDecision => ({
   kind: 'remove',
   name: node,
   consequences: [t('sites.remove.then'), t('sites.remove.left', s.nodes.length - 1)],
@@ -53,7 +53,7 @@ export const remove = (s: TreeSite, node: string): Decision => ({
     unwrap(client.DELETE('/api/v1/nodes/{node}', { params: { path: { node }, query: { reason } } })),
 })
 
-export const resume = (stream: Schemas['Balance']): Decision => ({
+export const resumeStreamDecision = (stream: Schemas['Balance']): SiteDecision => ({
   kind: 'resume',
   name: `${nameOf(stream.origin)} · ${translateValue('class', stream.class)}`,
   consequences: [t('sites.resume.then', { n: formatCount(stream.disputed) })],

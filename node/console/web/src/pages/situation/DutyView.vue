@@ -3,19 +3,19 @@ import { computed, ref, shallowRef, watch, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Collectors from './Collectors.vue'
 import LandMap from './LandMap.vue'
-import Latest from './Latest.vue'
-import Meanwhile from './Meanwhile.vue'
-import Sentence from './Sentence.vue'
-import Side from './Side.vue'
+import LatestAlerts from './LatestAlerts.vue'
+import OfflineCapabilities from './OfflineCapabilities.vue'
+import SituationSummary from './SituationSummary.vue'
+import DutySidebar from './DutySidebar.vue'
 import type { Situation } from './situation'
-import { useParam } from '../../address'
+import { useParam } from '../../url-state'
 import type { Alert } from '../../api/client'
 import { noAlertsText } from '../../blind-spots'
 import { totalCounts } from '../../reconciliation'
-import { toAlerts, type AlertStats } from '../../alert-stats'
+import { alertsLink, type AlertStats } from '../../alert-stats'
 import { useKeys } from '../../keys'
 import TableToggle from '../../parts/TableToggle.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import HourlyAlerts from '../../parts/HourlyAlerts.vue'
 import TierDiagram from '../../parts/TierDiagram.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
@@ -26,7 +26,7 @@ import { tree, type TreeSite } from '../../tree'
 import { formatCount } from '../../words/format'
 
 /** The home view for duty officers, the same at every tier. Items that need a person come before the general situation. */
-const { s: situation, site } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
+const { situation, site } = defineProps<{ situation: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
 const table = useParam('table')
 const shownMap = computed(() => !situation.zoned && !situation.cut && situation.land)
@@ -51,7 +51,7 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !p
     <div class="world">
       <div class="spread opening">
         <div>
-          <Sentence :s="situation" />
+          <SituationSummary :situation="situation" />
           <i18n-t
             :keypath="situation.cut ? 'situation.cut_help' : 'situation.hour'"
             tag="p"
@@ -59,7 +59,7 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !p
             scope="global"
           >
             <template #n>
-              <OptionalLink class="figure" :to="toAlerts({ from: stats.since })">
+              <OptionalLink class="figure" :to="alertsLink({ from: stats.since })">
                 {{ formatCount(situation.hour) }}
               </OptionalLink>
             </template>
@@ -95,7 +95,7 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !p
           <TierDiagram :site="site" :places="situation.places" :pulses="situation.pulses" />
         </Collectors>
         <TierDiagram v-else :site="site" :places="situation.places" :pulses="situation.pulses" />
-        <Meanwhile
+        <OfflineCapabilities
           v-if="situation.cut && tree.status && situation.health"
           class="beside"
           :status="tree.status"
@@ -114,7 +114,7 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !p
           </button>
           <RouterLink to="/alerts">{{ t('situation.all') }}</RouterLink>
         </div>
-        <Latest
+        <LatestAlerts
           v-if="rows.length"
           :alerts="rows"
           :zoned="situation.zoned"
@@ -123,12 +123,12 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !p
           @focusin="focused = true"
           @focusout="focused = false"
         />
-        <Empty v-else :title="t('situation.none')" :help="noAlertsText(t('situation.none_help'))">
+        <EmptyState v-else :title="t('situation.none')" :help="noAlertsText(t('situation.none_help'))">
           <RouterLink to="/sensors">{{ t('situation.to_sensors') }}</RouterLink>
-        </Empty>
+        </EmptyState>
       </section>
     </div>
-    <Side class="people" :s="situation" :site="site" :stats="stats" />
+    <DutySidebar class="people" :situation="situation" :site="site" :stats="stats" />
   </div>
 </template>
 

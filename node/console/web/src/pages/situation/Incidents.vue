@@ -1,15 +1,15 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { casePath, heading, joinParts, type Row } from '../../cases'
+import { casePath, formatTermHeading, joinParts, type CaseRow } from '../../cases'
 import LevelFlag from '../../parts/LevelFlag.vue'
 import { formatMinute, formatDuration } from '../../words/time'
 
 /** For leaders: the incidents that are open, then the last that were closed. */
-defineProps<{ open: number; rows: Row[] }>()
+defineProps<{ open: number; rows: CaseRow[] }>()
 const { t } = useI18n()
-const describeProgress = (c: Row) =>
+const describeProgress = (c: CaseRow) =>
   joinParts(
-    heading(c.stage),
+    formatTermHeading(c.stage),
     c.closed && t('brief.took', { time: formatDuration(Date.parse(c.closed) - Date.parse(c.occurred ?? c.opened)) }),
   )
 </script>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { arrange, widthOf } from './labels'
+import { placeLabels, estimateTextWidth } from './labels'
 import type { Land } from '../../../maps'
 import type { Place } from '../../alert-stats'
 import OptionalLink from '../../parts/OptionalLink.vue'
@@ -49,14 +49,14 @@ const marks = computed(() => {
     const text = `${locale.value === 'zh' ? area.name : area.en} ${place.state === 'offline' ? '' : formatCount(place.load)}`
     const plainRadius = place.state === 'offline' ? 11 : 7
     const size = {
-      w: Math.max(widthOf(text), widthOf(place.linkProblem)),
+      w: Math.max(estimateTextWidth(text), estimateTextWidth(place.linkProblem)),
       h: place.linkProblem ? 32 : 16,
       r: place.critical ? 15 : plainRadius,
     }
     return [{ ...place, ...toPixels(area), ...size, text, d: curveToHub(area) }]
   })
   const { x, y } = toPixels(hub.value)
-  const labelBoxes = arrange(list, { x: x - 22, y: y - 34, w: 44, h: 48 })
+  const labelBoxes = placeLabels(list, { x: x - 22, y: y - 34, w: 44, h: 48 })
   return list.map((mark, i) => ({ ...mark, beside: { x: labelBoxes[i]!.x - mark.x, y: labelBoxes[i]!.y - mark.y } }))
 })
 </script>

@@ -8,13 +8,13 @@ vi.mock('vue-i18n', () => ({ useI18n: () => ({ t: String }) }))
 vi.mock('vue-router', () => ({ useRouter: () => ({}) }))
 vi.mock('../../session', () => ({ session }))
 vi.mock('../../tree', () => ({ tree: {} }))
-vi.mock('../../address', () => ({
+vi.mock('../../url-state', () => ({
   useScope: () => ({ scope: ref('') }),
   useParam: (_: string, fallback: string) => ref(fallback),
 }))
 vi.mock('./situation', () => ({ useSituation: () => ({ site: {}, stats: {} }) }))
-vi.mock('./Brief.vue', () => ({ default: () => h('p', 'decision') }))
-vi.mock('./Manage.vue', () => ({ default: () => h('p', 'management') }))
+vi.mock('./LeaderView.vue', () => ({ default: () => h('p', 'decision') }))
+vi.mock('./ManagerView.vue', () => ({ default: () => h('p', 'management') }))
 vi.mock('./DutyView.vue', () => ({ default: () => h('p', 'execution') }))
 
 async function homePage(...roles: string[]) {

@@ -6,14 +6,14 @@ export interface Box {
 }
 
 /** A place at x, y with a marker of radius r and a label of size w by h. */
-export type Named = Box & { r: number }
+export type LabelledPlace = Box & { r: number }
 
 const overlapLength = (a: number, aLength: number, b: number, bLength: number) =>
   Math.max(0, Math.min(a + aLength, b + bLength) - Math.max(a, b))
 const overlap = (a: Box, b: Box) => overlapLength(a.x, a.w, b.x, b.w) * overlapLength(a.y, a.h, b.y, b.h)
 
 /** Estimates the width of a text at 12 px. */
-export const widthOf = (text: string) => [...text].reduce((sum, c) => sum + characterWidth(c), 0)
+export const estimateTextWidth = (text: string) => [...text].reduce((sum, c) => sum + characterWidth(c), 0)
 
 function characterWidth(c: string) {
   const isCjk = c > '\u2e80'
@@ -22,7 +22,7 @@ function characterWidth(c: string) {
 }
 
 /** Returns the candidate positions of a label, best first: away from its line to the hub, the opposite side, below, above, then the corners. */
-function candidateBoxes({ x, y, w, h, r }: Named, hub: Box): Box[] {
+function candidateBoxes({ x, y, w, h, r }: LabelledPlace, hub: Box): Box[] {
   const [right, left, below, above] = [x + r, x - r - w, y + r, y - r - h]
   const corners = [right - 3, left + 3].flatMap((x) => [below - 5, above + 5].map((y) => [x, y]))
   const beside = (x < hub.x + hub.w / 2 ? [left, right] : [right, left]).map((x) => [x, y - h / 2])
@@ -30,7 +30,7 @@ function candidateBoxes({ x, y, w, h, r }: Named, hub: Box): Box[] {
 }
 
 /** Places each label where it least overlaps markers, other labels and the hub. It runs a few rounds, so that early labels can make way for later ones. */
-export function arrange(places: Named[], hub: Box): Box[] {
+export function placeLabels(places: LabelledPlace[], hub: Box): Box[] {
   const markers = places.map(({ x, y, r }) => ({ x: x - r, y: y - r, w: 2 * r, h: 2 * r }))
   const labels: Box[] = []
   for (let round = 0; round < 4; round++) {

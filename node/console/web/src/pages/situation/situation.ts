@@ -1,10 +1,10 @@
 import { computed, onScopeDispose, proxyRefs, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useNeeds } from './needs'
+import { useActionItems } from './action-items'
 import type { Land } from '../../../maps'
-import { useScope } from '../../address'
+import { useScope } from '../../url-state'
 import { client, unwrap, type Alert } from '../../api/client'
-import { levelsOf, placesBelow, sum, useAlertStats, zonesOf } from '../../alert-stats'
+import { countByLevel, placesBelow, sum, useAlertStats, zonesOf } from '../../alert-stats'
 import { subscribeToAlerts } from '../../live'
 import { useLoad } from '../../load'
 import type { Pulse } from '../../parts/LinkLine.vue'
@@ -23,7 +23,7 @@ export function useSituation() {
   const { scope, site, alone, codes, covers } = useScope()
   const origins = () => (scope.value && site.value ? codes.value : undefined)
   const { data: stats, error } = useAlertStats(origins)
-  const { needs, silent, health, policies } = useNeeds()
+  const { needs, silent, health, policies } = useActionItems()
   const { pulses, pulse } = usePulses()
 
   /** Whether the scope is this site. */
@@ -78,7 +78,7 @@ export function useSituation() {
   /** When this site lost the link to its parent, if the scope is this site. */
   const cut = computed(() => (own.value ? disconnectedSince.value : undefined))
   /** The number of alerts in the last hour. */
-  const hour = computed(() => sum(levelsOf(stats.value, 'hour')))
+  const hour = computed(() => sum(countByLevel(stats.value, 'hour')))
   return proxyRefs({
     site,
     own,

@@ -69,11 +69,11 @@ async function cancel(id: string) {
     <ConfirmDialog
       v-if="draft"
       :title="t('availability.announce')"
-      :verb="t('availability.announce')"
+      :confirm-label="t('availability.announce')"
       :ready="!busy"
       :error="actionError"
-      @yes="run(announce)"
-      @no="draft = undefined"
+      @confirmed="run(announce)"
+      @cancel="draft = undefined"
     >
       <label class="labelled">
         {{ t('availability.from') }}

@@ -25,7 +25,7 @@ const { data } = useLoad((o) => unwrap(client.GET('/api/v1/storage-nodes', { ...
       <td v-if="n.up">
         <span class="inline">
           <Meter
-            :part="1 - n.free_bytes / (n.size_bytes || 1)"
+            :fraction="1 - n.free_bytes / (n.size_bytes || 1)"
             :tone="n.free_bytes > n.size_bytes / 5 ? 'low' : 'medium'"
           />
           <span class="note">{{ formatBytes(n.size_bytes - n.free_bytes) }} / {{ formatBytes(n.size_bytes) }}</span>

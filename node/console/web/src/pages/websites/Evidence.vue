@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import Reason from './Reason.vue'
+import VerdictReason from './VerdictReason.vue'
 import { jpeg } from './website'
 import { client, unwrap } from '../../api/client'
 import { download, useLoad } from '../../load'
@@ -35,7 +35,7 @@ const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charC
     </template>
     <ErrorMessage :text="error" />
     <template v-if="data">
-      <Reason v-for="(s, i) in past ? data.signs : []" :key="i" :sign="s" />
+      <VerdictReason v-for="(s, i) in past ? data.signs : []" :key="i" :sign="s" />
       <div v-if="data.before || data.after" class="pictures">
         <figure v-for="when in ['before', 'after'] as const" :key="when">
           <button v-if="data[when]" class="picture" @click="save(`${when}.jpg`, bytesOf(data[when]))">

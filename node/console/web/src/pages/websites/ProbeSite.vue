@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { millis, tone } from './website'
+import { formatMilliseconds, stateTone } from './website'
 import type { Schemas } from '../../api/client'
 import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf } from '../../tree'
@@ -20,14 +20,14 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
     :note="sighting?.at && formatTime(sighting.at)"
   >
     <template #end>
-      <span :class="tone[reach]">
+      <span :class="stateTone[reach]">
         {{ [t(`websites.reach.${reach}`), sighting?.status].filter(Boolean).join(' · ') }}
       </span>
     </template>
     <template v-if="sighting">
       <ul class="spread">
         <li v-for="p in phases" :key="p">
-          <b>{{ millis(sighting.phases[`${p}_ns`]) }} ms</b>
+          <b>{{ formatMilliseconds(sighting.phases[`${p}_ns`]) }} ms</b>
           <p class="note">{{ t(`websites.phase.${p}`) }}</p>
         </li>
       </ul>

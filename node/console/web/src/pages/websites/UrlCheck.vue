@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Reason from './Reason.vue'
+import VerdictReason from './VerdictReason.vue'
 import { jpeg } from './website'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
@@ -25,11 +25,11 @@ async function checkUrl() {
   <ConfirmDialog
     class="judge"
     :title="t('websites.judge')"
-    :verb="t(busy ? 'websites.judging' : 'websites.judge')"
+    :confirm-label="t(busy ? 'websites.judging' : 'websites.judge')"
     :ready="!busy"
     :error="error"
-    @yes="run(checkUrl)"
-    @no="$emit('close')"
+    @confirmed="run(checkUrl)"
+    @cancel="$emit('close')"
   >
     <label class="labelled">
       {{ t('websites.judge_help') }}
@@ -45,7 +45,7 @@ async function checkUrl() {
         </div>
         <img v-if="found.picture" :src="jpeg(found.picture)" :alt="found.url" />
       </div>
-      <Reason v-for="(s, i) in found.signs" :key="i" :sign="s" :calm="!s.weight" />
+      <VerdictReason v-for="(s, i) in found.signs" :key="i" :sign="s" :calm="!s.weight" />
       <details v-if="found.trace" :open="found.trace.length < 10">
         <summary>{{ t('websites.trace', { n: found.trace.length }) }}</summary>
         <p v-for="(s, i) in found.trace" :key="i" class="step">

@@ -2,7 +2,7 @@
 import { useI18n } from 'vue-i18n'
 import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { allSites, placeOf, tree } from '../../tree'
-import Edit, { type Field } from '../dispatch/Edit.vue'
+import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 
 type Entry = Schemas['WebsiteEntry']
 /** The form that adds a monitored website, or edits or removes one. */
@@ -42,9 +42,9 @@ async function remove() {
 </script>
 
 <template>
-  <Edit
+  <EditDialog
     :title="entry.id ?? t('websites.add')"
-    words="websites.entry"
+    label-group="websites.entry"
     :value="entry"
     :fields="fields"
     :save="save"

@@ -2,12 +2,12 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Evidence from './Evidence.vue'
-import Reason from './Reason.vue'
+import VerdictReason from './VerdictReason.vue'
 import ProbeSite from './ProbeSite.vue'
-import { available, findingsOf, type Website } from './website'
-import { useParam } from '../../address'
+import { formatAvailability, findingsOf, type Website } from './website'
+import { useParam } from '../../url-state'
 import { client, unwrap } from '../../api/client'
-import { tones } from '../../alert-stats'
+import { levelTones } from '../../alert-stats'
 import { useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import CloseButton from '../../parts/CloseButton.vue'
@@ -22,11 +22,11 @@ import { formatDateTime } from '../../words/time'
 import { translateServerText } from '../../words/node'
 
 /** One website, named as owner/id: its problems, the evidence, and the result from each probe site. */
-const { which } = defineProps<{ which: string }>()
+const { websiteKey } = defineProps<{ websiteKey: string }>()
 const emit = defineEmits<{ edit: [Website]; close: [] }>()
 const { t, locale } = useI18n()
 const { run, error } = useAction()
-const [owner, id = ''] = which.split('/')
+const [owner, id = ''] = websiteKey.split('/')
 const params = { path: { id } }
 const { data: website, error: loadError } = useLoad(
   (o) => unwrap(client.GET('/api/v1/websites/{id}', { ...o, params: { ...params, query: { owner } } })),
@@ -91,7 +91,7 @@ async function check() {
           [
             website.unit,
             t('websites.entered', { site: nameOf(website.owner) }),
-            `${t('websites.month')} ${available(website)}`,
+            `${t('websites.month')} ${formatAvailability(website)}`,
           ]
             .filter(Boolean)
             .join(' · ')
@@ -113,9 +113,9 @@ async function check() {
     <ErrorMessage :text="error || loadError" />
   </ContentSection>
   <ContentSection v-if="findings.length" :title="t('websites.findings')">
-    <Reason v-for="f in findings" :key="f.id" :sign="f">
+    <VerdictReason v-for="f in findings" :key="f.id" :sign="f">
       {{ t('websites.seen', { sites: formatNames([...f.sites].map(nameOf)), at: formatTime(f.since) }) }}
-    </Reason>
+    </VerdictReason>
   </ContentSection>
   <Evidence v-if="evidence" :key="evidence.id" v-bind="evidence" />
   <ProbeSite v-for="v in website?.vantages" :key="v.site" v-bind="v" />
@@ -136,7 +136,7 @@ async function check() {
       <summary>{{ formatDateTime(c.at) }} {{ t('websites.checkup', { ...c, n: c.weaknesses?.length ?? 0 }) }}</summary>
       <p v-if="c.error" class="warn">{{ translateServerText(c.error) }}</p>
       <p v-for="x in c.weaknesses" :key="x.id + x.path" class="line">
-        <SeverityIcon :severity="tones.indexOf(x.severity) + 1" />
+        <SeverityIcon :severity="levelTones.indexOf(x.severity) + 1" />
         <span>{{ locale === 'zh' ? x.title_zh : x.title }} {{ x.path }}</span>
       </p>
     </details>
@@ -156,13 +156,13 @@ async function check() {
   <ConfirmDialog
     v-if="accepting"
     :title="website?.name || id"
-    :verb="t('websites.accept')"
+    :confirm-label="t('websites.accept')"
     :error="error"
-    @yes="run(accept)"
-    @no="accepting = undefined"
+    @confirmed="run(accept)"
+    @cancel="accepting = undefined"
   >
     <p class="second">{{ t('websites.accept_then') }}</p>
-    <Reason v-for="f in accepting" :key="f.id" :sign="f" />
+    <VerdictReason v-for="f in accepting" :key="f.id" :sign="f" />
   </ConfirmDialog>
 </template>
 

@@ -4,11 +4,11 @@ import { formatCount } from '../../words/format'
 export type Website = Schemas['WebsiteRow']
 
 /** Formats the availability, rounded down so that 100% means no failure. */
-export const available = ({ rounds, failed }: { rounds: number; failed: number }) =>
+export const formatAvailability = ({ rounds, failed }: { rounds: number; failed: number }) =>
   rounds ? `${Math.floor((10_000 * (rounds - failed)) / rounds) / 100}%` : '—'
-export const millis = (ns: number) => formatCount(Math.round(ns / 1e6))
+export const formatMilliseconds = (ns: number) => formatCount(Math.round(ns / 1e6))
 export const jpeg = (base64: string) => `data:image/jpeg;base64,${base64}`
-export const tone = { up: 'second', paused: 'second', unknown: 'warn', partly: 'warn', down: 'bad' }
+export const stateTone = { up: 'second', paused: 'second', unknown: 'warn', partly: 'warn', down: 'bad' }
 
 /** Returns each finding once, with the probe sites that report it. */
 export function findingsOf(website: Website) {

@@ -1,0 +1,79 @@
+<script setup lang="ts">
+import { Bell, BellOff } from '@lucide/vue'
+import { computed, onBeforeUnmount, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { openClocks } from '../cases'
+import { now } from '../clock'
+import { storedRef } from '../stored-ref'
+import { subscribeToAlerts, live } from '../live'
+import DropdownMenu from '../parts/DropdownMenu.vue'
+import { session } from '../session'
+import { formatTime } from '../words/format'
+
+/**
+ * Plays one tone for a critical alert and another for a missed deadline, even while the session is locked. Tones cannot be switched off, only muted for
+ * 15 minutes.
+ */
+const { t } = useI18n()
+const mutedUntil = storedRef('muted', 0)
+const muted = computed(() => mutedUntil.value > now.value)
+const blocked = ref(false) // browsers block audio until the user interacts with the page
+const minToneIntervalMs = 5000 // a burst of alerts plays one tone
+let audio: AudioContext | undefined
+let lastToneAt = 0
+
+const criticalAlertHz = [880, 660, 880]
+const missedDeadlineHz = [660, 520, 390]
+const noteIntervalSeconds = 0.22
+
+function playTone(frequenciesHz = criticalAlertHz) {
+  blocked.value = navigator.userActivation?.hasBeenActive === false
+  if (blocked.value) return
+  audio ??= new AudioContext()
+  for (const [i, frequency] of frequenciesHz.entries()) {
+    const at = audio.currentTime + i * noteIntervalSeconds
+    const tone = new OscillatorNode(audio, { frequency })
+    const volume = new GainNode(audio)
+    volume.gain.setValueAtTime(0.3, at).exponentialRampToValueAtTime(0.001, at + 0.3)
+    tone.connect(volume).connect(audio.destination)
+    tone.start(at)
+    tone.stop(at + 0.3)
+  }
+}
+const unsubscribe = subscribeToAlerts((fresh) => {
+  if (muted.value || now.value - lastToneAt < minToneIntervalMs || !fresh.some((a) => a.level === 1)) return
+  lastToneAt = now.value
+  playTone()
+})
+watch(now, (at, before) => {
+  const dueTimes = openClocks.value.map((d) => Date.parse(d.clock.state === 'paused' ? '' : (d.clock.due ?? '')))
+  if (!muted.value && dueTimes.some((end) => before < end && end <= at)) playTone(missedDeadlineHz)
+})
+// A locked session cannot reopen its alert stream. The user has to be called to unlock it, or later alerts would make no sound.
+watch(
+  () => session.locked && live.broken,
+  (streamLost) => streamLost && playTone(),
+)
+onBeforeUnmount(() => {
+  unsubscribe()
+  void audio?.close()
+})
+</script>
+
+<template>
+  <button v-if="blocked" class="inline warn" @click="playTone()">
+    <BellOff class="icon" />
+    {{ t('top.sound.allow') }}
+  </button>
+  <DropdownMenu
+    v-else
+    class="tool"
+    :class="{ warn: muted }"
+    :label="muted ? t('top.sound.muted', { until: formatTime(mutedUntil) }) : t('top.sound.title')"
+  >
+    <template #button><component :is="muted ? BellOff : Bell" class="icon" /></template>
+    <button @click="playTone()">{{ t('top.sound.try') }}</button>
+    <button v-if="muted" @click="mutedUntil = 0">{{ t('top.sound.on') }}</button>
+    <button v-else @click="mutedUntil = now + 15 * 60_000">{{ t('top.sound.mute') }}</button>
+  </DropdownMenu>
+</template>

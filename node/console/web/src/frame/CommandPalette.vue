@@ -1,0 +1,182 @@
+<script setup lang="ts">
+import { Hash, Network, Search, Server } from '@lucide/vue'
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { findPagesByName, navSections } from './pages'
+import { useKeys } from '../keys'
+import { isAddress, addressLink } from '../pages/assets/assets'
+import { hasRight } from '../session'
+import { allSites, placeOf } from '../tree'
+
+/** The Ctrl K box. It finds a case by number, a page or a site, or searches for the typed text. */
+const { t } = useI18n()
+const router = useRouter()
+const input = ref<HTMLInputElement>()
+const text = ref('')
+const open = ref(false)
+const activeIndex = ref(0)
+
+const results = computed(() => {
+  const q = text.value.trim()
+  const matchesQuery = (...names: string[]) => names.some((name) => name.toLowerCase().includes(q.toLowerCase()))
+  const caseNumber = hasRight('cases') && /^\d{6,12}-\d{4}-\d{4,}$/.exec(q.normalize('NFKC'))?.[0]
+  const sites = q && hasRight('look') ? allSites().filter((s) => matchesQuery(s.site, s.name)) : []
+  const stores = q && hasRight('alerts') ? ['events', 'logs', 'alerts'] : []
+  const caseSections = navSections.value.filter((w) => q && ['incidents', 'tickets'].includes(w.name))
+  return [
+    ...(caseNumber ? [{ icon: Hash, label: caseNumber, note: t('frame.case'), to: `/cases/${caseNumber}` }] : []),
+    ...findPagesByName(q),
+    ...sites.slice(0, 6).map((s) => ({ icon: Network, label: placeOf(s.site), note: s.site, to: `/sites/${s.site}` })),
+    ...stores.map((store) => ({
+      icon: Search,
+      label: q,
+      note: t(`search.in.${store}`),
+      to: { path: '/search', query: { q, in: store, span: '24h' } },
+    })),
+    ...(isAddress(q) && hasRight('look')
+      ? [{ icon: Server, label: q, note: t('found.page'), to: addressLink(q) }]
+      : []),
+    ...caseSections.map((w) => ({
+      icon: w.icon,
+      label: q,
+      note: t(`rail.${w.name}`),
+      to: { path: w.to, query: { q } },
+    })),
+  ]
+})
+const showsResults = computed(() => open.value && results.value.length > 0)
+watch([text, open], () => (activeIndex.value = 0))
+
+const move = (by: number) =>
+  (activeIndex.value = (activeIndex.value + by + results.value.length) % results.value.length)
+function clearAndLeave() {
+  text.value = ''
+  document.querySelector('main')?.focus()
+}
+function openActiveResult() {
+  const chosen = results.value[activeIndex.value]
+  if (!chosen) return
+  clearAndLeave()
+  void router.push(chosen.to)
+}
+useKeys([{ keys: ['Ctrl K'], labelKey: 'keys.find', handler: () => input.value?.focus() }])
+</script>
+
+<template>
+  <form class="find" role="search" :aria-label="t('keys.find')" @submit.prevent="openActiveResult">
+    <Search class="icon glass second" aria-hidden="true" />
+    <input
+      ref="input"
+      v-model="text"
+      role="combobox"
+      autocomplete="off"
+      aria-controls="found"
+      :aria-expanded="showsResults"
+      :aria-activedescendant="showsResults ? `found-${activeIndex}` : undefined"
+      :aria-label="t('keys.find')"
+      :placeholder="t(hasRight('alerts') ? 'top.find' : 'keys.find')"
+      @focus="open = true"
+      @blur="open = false"
+      @keydown.down.prevent="move(1)"
+      @keydown.up.prevent="move(-1)"
+      @keydown.esc.prevent="clearAndLeave"
+    />
+    <kbd>Ctrl K</kbd>
+    <ul v-if="showsResults" id="found" class="floating" role="listbox" :aria-label="t('keys.find')" @mousedown.prevent>
+      <li
+        v-for="(f, i) in results"
+        :id="`found-${i}`"
+        :key="i"
+        role="option"
+        :aria-selected="i === activeIndex"
+        @pointerover="activeIndex = i"
+        @click="openActiveResult"
+      >
+        <component :is="f.icon" class="icon second" aria-hidden="true" />
+        <span class="clip">{{ f.label }}</span>
+        <span class="note">{{ f.note }}</span>
+      </li>
+    </ul>
+  </form>
+</template>
+
+<style scoped>
+.find {
+  position: relative;
+  flex: 0 1 290px;
+  min-width: 120px;
+}
+input {
+  height: 32px;
+  padding: 0 56px 0 32px;
+  text-overflow: ellipsis;
+}
+.glass {
+  position: absolute;
+  top: 8px;
+  left: 10px;
+}
+kbd {
+  position: absolute;
+  top: 6px;
+  right: 6px;
+}
+ul {
+  position: absolute;
+  top: 38px;
+  z-index: 50;
+  width: 380px;
+  padding: 6px;
+}
+li {
+  display: grid;
+  grid-template-columns: auto 1fr auto;
+  align-items: center;
+  gap: 10px;
+  height: 32px;
+  padding: 0 10px;
+  border-radius: 6px;
+  cursor: pointer;
+}
+[aria-selected='true'] {
+  background: var(--soft);
+}
+@media (max-width: 700px) {
+  /* An icon that expands over the top bar while it has the focus. */
+  .find {
+    flex: none;
+    width: 40px;
+    min-width: 0;
+  }
+  .find:not(:focus-within) input {
+    padding: 0;
+    opacity: 0;
+    cursor: pointer;
+  }
+  .find:focus-within {
+    position: absolute;
+    inset: 4px 8px auto;
+    z-index: 55;
+    width: auto;
+  }
+  input {
+    display: block;
+    padding-right: 10px;
+  }
+  .glass {
+    top: 12px;
+    left: 12px;
+    pointer-events: none;
+  }
+  ul {
+    top: 44px;
+    width: 100%;
+    max-height: 60vh;
+    overflow: auto;
+  }
+  li {
+    height: 44px;
+  }
+}
+</style>

@@ -1,0 +1,181 @@
+<script setup lang="ts">
+import { computed, ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useEnumParam, useParam } from '../url-state'
+import { client, unwrap, type Schemas } from '../api/client'
+import { useSelectedRow } from '../list'
+import { useAction, useLoad } from '../load'
+import ConfirmDialog from '../parts/ConfirmDialog.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
+import CloseButton from '../parts/CloseButton.vue'
+import DataTable from '../parts/DataTable.vue'
+import EmptyState from '../parts/EmptyState.vue'
+import SeverityIcon from '../parts/SeverityIcon.vue'
+import PageSummary from '../parts/PageSummary.vue'
+import SplitView from '../parts/SplitView.vue'
+import ContentSection from '../parts/ContentSection.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
+import { hasRight } from '../session'
+import { toast } from '../toast'
+import { nameOf, tree } from '../tree'
+import { translateValue } from '../words/node'
+import { localized } from './dispatch/dispatch'
+import Guidance from './policies/Guidance.vue'
+
+type Detection = Schemas['BuiltinDetection']
+
+/** The detections that come with the program, and their switches. */
+const { t } = useI18n()
+const { data, error, reload } = useLoad((o) =>
+  unwrap(client.GET('/api/v1/builtin', { ...o, params: { query: { select: 'all' } } })),
+)
+const all = computed(() => data.value?.detections ?? [])
+const countEnabled = (list: Detection[]) => list.filter((d) => d.on).length
+
+const parts = ['all', 'signatures', 'web', 'scenarios', 'sigma'] as const
+const part = useEnumParam('part', parts)
+const categoryParam = useParam('category')
+const text = useParam('text')
+const detectionsOfPart = computed(() => all.value.filter((d) => part.value === 'all' || d.part === part.value))
+const categories = computed(() =>
+  part.value === 'all' ? [] : [...new Set(detectionsOfPart.value.map((d) => d.category))],
+)
+const category = computed({
+  get: () => (categories.value.includes(categoryParam.value) ? categoryParam.value : ''),
+  set: (v) => (categoryParam.value = v),
+})
+const shown = computed(() => {
+  const words = text.value.toLowerCase().split(/\s+/)
+  const matchesText = (d: Detection) =>
+    words.every((w) => [d.id, d.title.zh, d.title.en, ...d.techniques].join(' ').toLowerCase().includes(w))
+  return detectionsOfPart.value.filter((d) => (!category.value || d.category === category.value) && matchesText(d))
+})
+const id = useSelectedRow('id', () => shown.value.map((d) => d.id))
+const chosen = computed(() => all.value.find((d) => d.id === id.value))
+const describeDisabled = (d: Detection) =>
+  d.off_by ? t('builtin.off_by', { site: nameOf(d.off_by.split('/')[0]!) }) : t('builtin.state.off')
+
+// A part or a category is switched by name, so that the setting also covers detections that later versions add to it.
+const selection = computed(() =>
+  text.value.trim() ? shown.value.map((d) => d.id) : [category.value ? `${part.value}/${category.value}` : part.value],
+)
+const pendingChange = shallowRef<{ on: boolean; select: string[]; n: number }>()
+const subtree = ref(false)
+const action = useAction()
+function askToConfirm(on: boolean, select: string[], n: number) {
+  pendingChange.value = { on, select, n }
+  subtree.value = false
+  action.error.value = ''
+}
+const applyChange = ({ on, select }: { on: boolean; select: string[] }) =>
+  action.run(async () => {
+    const after = await unwrap(client.POST('/api/v1/builtin', { body: { on, select, subtree: subtree.value } }))
+    const unchangedCount = after.detections.filter((d) => d.on !== on).length
+    toast(
+      unchangedCount
+        ? t('builtin.held', { n: unchangedCount })
+        : t(on ? 'builtin.done.on' : 'builtin.done.off', { n: after.detections.length }),
+    )
+    pendingChange.value = undefined
+    await reload()
+  })
+const columns = computed(() => [
+  { label: t('builtin.column.level'), width: '110px' },
+  t('builtin.column.title'),
+  { label: t('builtin.column.category'), width: '30%' },
+  { label: t('builtin.column.state'), width: '150px' },
+])
+</script>
+
+<template>
+  <SplitView :side="t('builtin.detection')">
+    <h1 class="page-title heading">{{ t('builtin.title') }}</h1>
+    <PageSummary
+      v-if="data"
+      :text="
+        data.state === 'offered'
+          ? t('builtin.offered')
+          : t('builtin.sentence', { on: countEnabled(all), all: all.length })
+      "
+    >
+      {{ t('builtin.version', { version: data.version, digest: data.digest }) }}
+    </PageSummary>
+    <div class="bar">
+      <SegmentedControl
+        v-model="part"
+        :label="t('builtin.column.category')"
+        :options="parts.map((value) => ({ value, label: t(`builtin.part.${value}`) }))"
+      />
+      <select v-if="categories.length" v-model="category" :aria-label="t('builtin.column.category')">
+        <option value="">{{ t('builtin.part.all') }}</option>
+        <option v-for="c in categories" :key="c" :value="c">{{ translateValue('builtin.category', c) }}</option>
+      </select>
+      <input v-model.lazy="text" type="search" :aria-label="t('builtin.find')" :placeholder="t('builtin.find')" />
+      <span class="push" />
+      <template v-if="hasRight('issue')">
+        <button v-if="countEnabled(shown)" class="button" @click="askToConfirm(false, selection, shown.length)">
+          {{ t('builtin.these.off', { n: shown.length }) }}…
+        </button>
+        <button
+          v-if="countEnabled(shown) < shown.length"
+          class="button main"
+          @click="askToConfirm(true, selection, shown.length)"
+        >
+          {{ t('builtin.these.on', { n: shown.length }) }}…
+        </button>
+      </template>
+    </div>
+    <ErrorMessage :text="error" />
+    <EmptyState v-if="data && !shown.length" :title="t('builtin.no_match')" :help="t('builtin.no_match_help')" />
+    <DataTable v-else v-model="id" v-slot="{ row: d }" class="list" :columns :rows="shown" row-key="id">
+      <td><SeverityIcon :severity="d.level" show-label /></td>
+      <td>
+        <button>{{ localized(d.title) }}</button>
+      </td>
+      <td class="second">{{ t(`builtin.part.${d.part}`) }} · {{ translateValue('builtin.category', d.category) }}</td>
+      <td :class="d.on ? 'second' : 'warn'">{{ d.on ? t('builtin.state.on') : describeDisabled(d) }}</td>
+    </DataTable>
+    <ConfirmDialog
+      v-if="pendingChange"
+      :title="t(pendingChange.on ? 'builtin.these.on' : 'builtin.these.off', { n: pendingChange.n })"
+      :consequences="[t(pendingChange.on ? 'builtin.then.on' : 'builtin.then.off')]"
+      :confirm-label="t(pendingChange.on ? 'builtin.verb.on' : 'builtin.verb.off')"
+      :danger="!pendingChange.on"
+      :ready="!action.busy.value"
+      :error="action.error.value"
+      @confirmed="applyChange(pendingChange)"
+      @cancel="pendingChange = undefined"
+    >
+      <label v-if="tree.root?.children?.length" class="inline">
+        <input v-model="subtree" type="checkbox" />
+        {{ t('builtin.subtree') }}
+      </label>
+    </ConfirmDialog>
+    <template v-if="chosen" #side>
+      <ContentSection>
+        <p class="spread">
+          <SeverityIcon :severity="chosen.level" show-label />
+          <CloseButton @click="id = ''" />
+        </p>
+        <h2 class="title">{{ localized(chosen.title) }}</h2>
+        <p class="note mono">{{ chosen.id }}</p>
+      </ContentSection>
+      <ContentSection><Guidance :detection="chosen" /></ContentSection>
+      <ContentSection>
+        <p class="spread">
+          <span :class="{ warn: !chosen.on }">{{ chosen.on ? t('builtin.state.on') : describeDisabled(chosen) }}</span>
+          <button v-if="hasRight('issue')" class="button" @click="askToConfirm(!chosen.on, [chosen.id], 1)">
+            {{ t(chosen.on ? 'builtin.verb.off' : 'builtin.verb.on') }}…
+          </button>
+        </p>
+      </ContentSection>
+    </template>
+  </SplitView>
+</template>
+
+<style scoped src="./dispatch/dispatch.css"></style>
+<style scoped>
+.heading {
+  padding: 12px 20px 0;
+}
+</style>

@@ -1,0 +1,251 @@
+<script setup lang="ts">
+import { ChevronDown, ChevronUp, Ellipsis, Link, X } from '@lucide/vue'
+import { computed, shallowRef, watchEffect } from 'vue'
+import { useI18n } from 'vue-i18n'
+import DeliveryPath from './DeliveryPath.vue'
+import ActionHistory from './ActionHistory.vue'
+import type { TriageActions } from './triage-actions'
+import Findings from './Findings.vue'
+import {
+  formatEndpoint,
+  isMe,
+  formatTriageState,
+  groupTitle,
+  addressToBlock,
+  hostToIsolate,
+  type Group,
+  type Verb,
+} from './group'
+import LinkedCases from './LinkedCases.vue'
+import DecisionFeedback from './DecisionFeedback.vue'
+import AttackParties from './AttackParties.vue'
+import SimilarSources from './SimilarSources.vue'
+import type { Schemas } from '../../api/client'
+import type { CaseKind } from '../../cases'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import DropdownMenu from '../../parts/DropdownMenu.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { toast } from '../../toast'
+import { placeOf } from '../../tree'
+import { formatAge, formatCount } from '../../words/format'
+import { useSessionEvents } from '../evidence/events'
+import { useEvidence } from '../evidence/evidence'
+import RequestSummary from '../evidence/RequestSummary.vue'
+import EvidenceViewer from '../evidence/EvidenceViewer.vue'
+import { entityOf } from '../../words/node'
+
+/** The details of one group: attacker, victim and outcome, available actions, evidence, detection reason, history and delivery. */
+const {
+  group: g,
+  detail,
+  triage,
+} = defineProps<{ group: Group; detail?: Schemas['AlertGroup']; place: string; error: string; triage: TriageActions }>()
+defineEmits<{ step: [by: number]; case: [CaseKind]; close: [] }>()
+const { t } = useI18n()
+
+// The displayed alert and its evidence stay when a newer alert joins the group.
+const displayed = shallowRef<{ group: string; alert: Schemas['PlacedAlert'] }>()
+watchEffect(() => {
+  if (displayed.value?.group !== g.id) displayed.value = detail?.alert && { group: g.id, alert: detail.alert }
+})
+
+const evidence = useEvidence(
+  () => displayed.value?.alert,
+  () => g.id,
+)
+const events = useSessionEvents(() => displayed.value?.alert)
+
+const summary = computed(() => {
+  const target = formatEndpoint(g.target, g.port) || entityOf(g.entity)
+  const parties =
+    g.source && target ? t('alerts.verdict.between', { source: g.source, target }) : g.source || target || ''
+  const span = formatAge(g.first, Math.max(Date.parse(g.last), Date.parse(g.first) + 1000))
+  return [
+    t(g.count > 1 ? 'alerts.verdict.many' : 'alerts.verdict.once', {
+      parties,
+      span,
+      n: formatCount(g.count),
+      place: placeOf(g.origin),
+    }),
+    g.asset && t('alerts.verdict.asset', { name: g.asset }),
+  ].join('')
+})
+const primaryVerb = computed<Verb>(() => {
+  if (g.state === 'false' || g.state === 'done') return 'reopen'
+  return g.state === 'taken' && isMe(g.holder) ? 'close' : 'take'
+})
+const begin = (verb: Verb, address?: string) => triage.begin(verb, [g], address)
+const address = computed(() => addressToBlock(g))
+const blocked = computed(() => g.blocked_address === address.value)
+// Roles may be unknown or wrong, so the user may block the other endpoint too.
+const otherEndpoints = computed(() =>
+  [g.source, g.target].filter((end): end is string => !!end && end !== address.value && end !== hostToIsolate(g)),
+)
+
+async function copyLink() {
+  await navigator.clipboard.writeText(`${location.origin}/alerts/${g.id}`)
+  toast(t('alerts.copied'))
+}
+</script>
+
+<template>
+  <aside class="panel" :aria-label="t('alerts.panel')">
+    <div class="top">
+      <p class="tools">
+        <SeverityIcon :severity="g.level" show-label />
+        <span class="rule clip">{{ g.rule ? t('alerts.rule', { id: g.rule }) : g.indicator }}</span>
+        <span class="note">{{ place }}</span>
+        <button :aria-label="t('alerts.keys.previous')" :title="t('alerts.keys.previous')" @click="$emit('step', -1)">
+          <ChevronUp class="icon" />
+        </button>
+        <button :aria-label="t('alerts.keys.next')" :title="t('alerts.keys.next')" @click="$emit('step', 1)">
+          <ChevronDown class="icon" />
+        </button>
+        <button :aria-label="t('alerts.copy')" :title="t('alerts.copy')" @click="copyLink">
+          <Link class="icon" />
+        </button>
+        <button :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('close')">
+          <X class="icon" />
+        </button>
+      </p>
+      <h2 class="page-title">{{ groupTitle(g) }}</h2>
+      <AttackParties v-if="g.source || g.target || g.outcome" :group="g" />
+      <RequestSummary :evidence :events />
+      <p class="second">
+        {{ summary }}
+        <b v-if="g.state !== 'open'" class="standing">{{ formatTriageState(g) }}</b>
+      </p>
+      <div v-if="hasRight('triage') || hasRight('cases')" class="actions">
+        <template v-if="hasRight('triage')">
+          <button class="button" :class="{ main: primaryVerb !== 'reopen' }" @click="begin(primaryVerb)">
+            {{ t(`alerts.verb.${primaryVerb}`) }}
+            <kbd v-if="primaryVerb !== 'reopen'">{{ primaryVerb === 'take' ? 'A' : 'C' }}</kbd>
+          </button>
+          <button class="button" @click="begin('hand')">{{ t('alerts.verb.hand') }}…</button>
+          <button v-if="address" class="button" :disabled="blocked" @click="begin('block')">
+            {{ t(blocked ? 'alerts.block.done' : 'alerts.block.address', { address }) }}
+          </button>
+          <button v-if="hostToIsolate(g)" class="button" :disabled="!!g.isolated" @click="begin('isolate')">
+            {{ g.isolated ? t('alerts.isolated') : `${t('alerts.verb.isolate')}…` }}
+          </button>
+          <button class="button" @click="begin('false')">{{ t('alerts.verb.false') }}…</button>
+          <DropdownMenu class="button" :label="t('alerts.further')">
+            <template #button><Ellipsis class="icon" /></template>
+            <button @click="begin('note')">{{ t('alerts.verb.note') }}…</button>
+            <button v-for="end in otherEndpoints" :key="end" @click="begin('block', end)">
+              {{ t('alerts.block.address', { address: end }) }}
+            </button>
+            <button v-if="primaryVerb === 'take'" @click="begin('close')">{{ t('alerts.verb.close') }}</button>
+            <button v-if="primaryVerb !== 'reopen' && g.holder" @click="begin('reopen')">
+              {{ t('alerts.verb.reopen') }}
+            </button>
+          </DropdownMenu>
+        </template>
+        <LinkedCases v-if="hasRight('cases')" :key="g.id" :group="g.id" @open="$emit('case', $event)" />
+      </div>
+      <DecisionFeedback :triage="triage" />
+      <ErrorMessage :text="error" />
+    </div>
+    <div v-if="detail" class="rest">
+      <EvidenceViewer
+        v-if="displayed && displayed.alert.detector !== 'website'"
+        :key="`evidence ${displayed.alert.id}`"
+        v-bind="displayed"
+        :evidence
+        :events
+      />
+      <section v-if="detail.acts.length">
+        <header>
+          <h3>{{ t('alerts.course') }}</h3>
+        </header>
+        <ActionHistory :actions="detail.acts" :origin="g.origin" @undo="triage.undo(g.id, $event)" />
+      </section>
+      <Findings
+        v-if="displayed"
+        :key="displayed.alert.id"
+        v-bind="displayed"
+        :builtin="detail.builtin"
+        :exhibit="evidence.fetched"
+      />
+      <SimilarSources :key="`similar ${g.id}`" :group="g.id" />
+      <section>
+        <header>
+          <h3>{{ t('alerts.road.title') }}</h3>
+        </header>
+        <DeliveryPath v-if="detail.alert" :alert="detail.alert" :parent="detail.parent" />
+        <p v-else class="note">{{ t('alerts.road.gone') }}</p>
+      </section>
+    </div>
+  </aside>
+</template>
+
+<style scoped>
+.panel {
+  overflow: auto;
+  border-left: 1px solid var(--line);
+  background: var(--surface);
+}
+.top {
+  padding: 12px 20px;
+  border-bottom: 1px solid var(--line);
+  overflow-wrap: anywhere;
+}
+.tools {
+  display: flex;
+  align-items: center;
+  gap: 2px;
+  white-space: nowrap;
+}
+.tools .rule {
+  flex: 1;
+  margin-inline: 6px;
+  color: var(--ink3);
+}
+.tools button {
+  display: grid;
+  place-items: center;
+  width: 24px;
+  height: 24px;
+  color: var(--ink2);
+}
+.page-title {
+  margin: 4px 0 2px;
+}
+.standing {
+  color: var(--ink);
+}
+.actions {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: 8px;
+  margin-top: 12px;
+}
+.rest {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: 16px;
+  padding: 12px 20px 24px;
+}
+.rest :deep(header) {
+  margin-bottom: 8px;
+}
+.rest :deep(h3) {
+  font-weight: 600;
+}
+@media (max-width: 700px) {
+  .top,
+  .rest {
+    padding-inline: 12px;
+  }
+  .tools button {
+    flex: none;
+    width: 36px;
+    height: 36px;
+  }
+  .panel :deep(kbd) {
+    display: none;
+  }
+}
+</style>

@@ -1,0 +1,222 @@
+<script setup lang="ts">
+import { ChevronDown, ChevronRight, ShieldBan } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import {
+  formatEndpoint,
+  hasRoles,
+  formatOutcome,
+  formatParties,
+  formatTriageState,
+  formatTarget,
+  formatVictim,
+  sitesFromOrigin,
+  type Group,
+} from './group'
+import RuleTitle from './RuleTitle.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import DeliveryDots from '../../parts/DeliveryDots.vue'
+import { nameOf, placeOf } from '../../tree'
+import { formatTime, formatCount, formatLatency } from '../../words/format'
+import { entityOf } from '../../words/node'
+
+/** One group, or the first of the groups that one request raised. It is a row of the wide table, or a two-line card. */
+const { group: g, foldedGroups } = defineProps<{
+  group: Group
+  foldedGroups: Group[]
+  unfolded: boolean
+  nested: boolean
+  narrow: boolean
+  columns: string[]
+  selected: boolean
+}>()
+defineEmits<{ open: []; select: [upTo: boolean]; unfold: [] }>()
+const { t } = useI18n()
+const tiers = computed(() => sitesFromOrigin(g.origin).length)
+/**
+ * The time that the alert took from its origin to this site. `formatLatency` takes two times, so it gets the epoch
+ * as the start.
+ */
+const deliveryTime = computed(() =>
+  g.climb_ns ? formatLatency(new Date(0).toJSON(), new Date(g.climb_ns / 1e6).toJSON()) : '',
+)
+const worstOutcome = computed(() => ({
+  outcome: (['likely_succeeded', 'attempt', 'failed'] as const).find((o) =>
+    [g, ...foldedGroups].some((one) => one.outcome === o),
+  ),
+}))
+const succeeded = computed(() => worstOutcome.value.outcome === 'likely_succeeded')
+
+/** The two endpoints with their assets. Without roles they are labelled only as source and target. */
+const endpoints = computed(() =>
+  hasRoles(g)
+    ? {
+        attacker: [g.attacker, g.attacker_asset],
+        victim: [formatVictim(g) || entityOf(g.entity), g.victim_asset || (g.attacker_asset ? '' : g.asset)],
+      }
+    : {
+        attacker: [g.source, g.source && t('alerts.column.source')],
+        victim: [
+          formatEndpoint(g.target, g.port) || entityOf(g.entity),
+          [g.target && t('alerts.column.target'), g.asset].filter(Boolean).join(' · '),
+        ],
+      },
+)
+const cardSummary = computed(() =>
+  g.attacker && g.asset && !g.attacker_asset
+    ? `${g.attacker} → ${formatTarget(g)}`
+    : formatParties(g) || formatTarget(g),
+)
+</script>
+
+<template>
+  <div
+    class="group"
+    :class="[g.state, { narrow, inner: nested, critical: g.level === 1 }]"
+    role="row"
+    :aria-selected="selected"
+    @click="$emit('open')"
+  >
+    <div v-if="narrow" role="gridcell" class="card">
+      <p class="inline">
+        <SeverityIcon :severity="g.level" />
+        <RuleTitle :group="g" one-line />
+        <span v-if="succeeded" class="tag bad">{{ formatOutcome(worstOutcome) }}</span>
+        <span v-if="g.count > 1" class="tag">×{{ formatCount(g.count) }}</span>
+      </p>
+      <p class="inline note">
+        <span>{{ formatTime(g.last) }}</span>
+        <span class="clip ends">
+          {{ [cardSummary, columns.includes('site') && nameOf(g.origin)].filter(Boolean).join(' · ') }}
+        </span>
+        <span v-if="g.state !== 'open'" class="clip second">{{ formatTriageState(g) }}</span>
+        <button
+          v-if="foldedGroups.length"
+          class="link others"
+          tabindex="-1"
+          :aria-expanded="unfolded"
+          @click.stop="$emit('unfold')"
+        >
+          {{ t('alertlist.others', foldedGroups.length) }}
+        </button>
+      </p>
+    </div>
+    <template v-else>
+      <span role="gridcell" class="pick" @click.stop="$emit('select', $event.shiftKey)">
+        <input type="checkbox" tabindex="-1" :checked="selected" :aria-label="t('alerts.keys.select')" />
+      </span>
+      <span role="gridcell" class="second">{{ formatTime(g.last) }}</span>
+      <span role="gridcell"><SeverityIcon :severity="g.level" :show-label="$i18n.locale === 'zh'" /></span>
+      <span role="gridcell" class="named">
+        <RuleTitle :group="g" />
+        <button
+          v-if="foldedGroups.length"
+          class="link others"
+          tabindex="-1"
+          :aria-expanded="unfolded"
+          @click.stop="$emit('unfold')"
+        >
+          {{ t('alertlist.others', foldedGroups.length) }}
+          <component :is="unfolded ? ChevronDown : ChevronRight" class="icon" aria-hidden="true" />
+        </button>
+      </span>
+      <template v-for="([address, name], end) in endpoints" :key="end">
+        <span
+          v-if="columns.includes(end)"
+          role="gridcell"
+          class="end"
+          :class="end"
+          :title="[address, name].filter(Boolean).join(' · ')"
+        >
+          <span class="second clip">{{ address }}</span>
+          <span v-if="name" class="note clip">{{ name }}</span>
+        </span>
+      </template>
+      <span v-if="columns.includes('outcome')" role="gridcell" class="note wraps" :class="{ bad: succeeded }">
+        {{ formatOutcome(worstOutcome) }}
+      </span>
+      <span v-if="columns.includes('asset')" role="gridcell" class="second clip" :title="g.asset">{{ g.asset }}</span>
+      <span v-if="columns.includes('site')" role="gridcell" class="second clip" :title="placeOf(g.origin)">
+        {{ nameOf(g.origin) }}
+      </span>
+      <span v-if="columns.includes('state')" role="gridcell" class="note inline">
+        <ShieldBan
+          v-if="g.blocked || g.isolated"
+          class="icon"
+          role="img"
+          :aria-label="t(g.blocked ? 'alerts.blocked' : 'alerts.isolated')"
+        />
+        <span class="wraps" :title="formatTriageState(g)">{{ formatTriageState(g) }}</span>
+      </span>
+      <span v-if="columns.includes('count')" role="gridcell" class="number clip">{{ formatCount(g.count) }}</span>
+      <span v-if="columns.includes('rule')" role="gridcell" class="note clip" :title="g.rule">{{ g.rule }}</span>
+      <span v-if="columns.includes('road')" role="gridcell" class="note">
+        <DeliveryDots :tiers :reached="tiers" :took="deliveryTime" />
+      </span>
+    </template>
+  </div>
+</template>
+
+<style scoped>
+.group {
+  height: 48px;
+  cursor: pointer;
+}
+.group.narrow {
+  height: 56px;
+}
+.pick {
+  display: flex;
+  align-items: center;
+  align-self: stretch;
+  margin-inline: -16px -8px;
+  padding-left: 16px;
+}
+.card,
+.end {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+}
+.card .fires,
+.others {
+  flex: none;
+}
+.named {
+  display: flex;
+  align-items: center;
+  gap: 8px;
+  min-width: 0;
+}
+.what,
+.ends {
+  flex: 1;
+}
+.others {
+  display: inline-flex;
+  align-items: center;
+  min-height: 24px;
+  font-size: 12px;
+}
+.inner :is(.named, .card) {
+  padding-left: 12px;
+  border-left: 2px solid var(--line2);
+}
+.wraps {
+  display: -webkit-box;
+  -webkit-box-orient: vertical;
+  -webkit-line-clamp: 2;
+  overflow: hidden;
+  white-space: normal;
+  word-break: keep-all;
+  overflow-wrap: anywhere;
+}
+.group .bad {
+  color: var(--critical-text);
+}
+.critical.open .what {
+  font-weight: 600;
+}
+:is(.false, .done) .what {
+  color: var(--ink3);
+}
+</style>

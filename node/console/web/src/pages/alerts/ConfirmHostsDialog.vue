@@ -1,0 +1,53 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Host } from './triage-actions'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+
+/** Asks for confirmation before several addresses, or any of the site's own, are blocked. It lists the addresses and their assets. */
+const { verb, hosts } = defineProps<{ verb: string; hosts: Host[]; doubt: string; error: string }>()
+defineEmits<{ confirm: []; cancel: [] }>()
+const { t } = useI18n()
+const what = computed(() => (hosts.length === 1 ? hosts[0]!.address : t('alerts.addresses', { n: hosts.length })))
+const ownHostCount = computed(() => hosts.filter((h) => h.own).length)
+const heading = computed(() =>
+  t(ownHostCount.value === hosts.length ? `alerts.confirm.${verb}` : 'alertlist.block.ask', { what: what.value }),
+)
+</script>
+
+<template>
+  <ConfirmDialog
+    :title="heading"
+    :confirm-label="t(`alerts.confirm.${verb}_verb`, { what })"
+    :error
+    danger
+    @confirmed="$emit('confirm')"
+    @cancel="$emit('cancel')"
+  >
+    <ul class="hosts" tabindex="0">
+      <li v-for="h in hosts" :key="h.address">
+        <b v-if="h.own">{{ h.asset || t('alerts.confirm.unregistered') }}</b>
+        <span class="mono second">{{ h.address }}</span>
+      </li>
+    </ul>
+    <p v-if="ownHostCount === hosts.length" class="second">{{ t(`alerts.confirm.${verb}_then`) }}</p>
+    <p v-else :class="ownHostCount ? 'bad' : 'second'">
+      {{ t(ownHostCount ? 'alertlist.block.some_own' : 'alertlist.block.then', { n: ownHostCount }) }}
+    </p>
+    <p v-if="doubt" class="warn">{{ doubt }}</p>
+  </ConfirmDialog>
+</template>
+
+<style scoped>
+.hosts {
+  max-height: 200px;
+  overflow: auto;
+  overflow-wrap: anywhere;
+}
+li {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: baseline;
+  gap: 0 8px;
+}
+</style>

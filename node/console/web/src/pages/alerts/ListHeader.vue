@@ -1,0 +1,177 @@
+<script setup lang="ts">
+import { Columns3, Download, Layers, ListChecks, Pause, Play } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { optionalColumns } from './columns'
+import { selectAllVerbs } from './triage-actions'
+import { useAlertFilter } from './filter'
+import TimeRangeMenu from './TimeRangeMenu.vue'
+import { toSpreadsheetRows } from './spreadsheet'
+import { groupings, useListLayout } from './list-layout'
+import { useScope } from '../../url-state'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { toCsv } from '../../csv'
+import { download, useAction } from '../../load'
+import BarChart from '../../parts/BarChart.vue'
+import DropdownMenu from '../../parts/DropdownMenu.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { toast } from '../../toast'
+import { nameOf, siteOf, isUnreachable } from '../../tree'
+import { toBeijingTime, formatTime, formatCount, formatNames } from '../../words/format'
+
+/** The header of the list: the total, the data that the total omits, and the distribution over time. */
+const { listing } = defineProps<{ listing?: Schemas['TriageListing']; narrow: boolean }>()
+const held = defineModel<boolean>('held', { required: true })
+const columns = defineModel<string[]>('columns', { required: true })
+defineEmits<{ all: [(typeof selectAllVerbs)[number]] }>()
+const { t } = useI18n()
+const { filter, query } = useAlertFilter()
+const view = useListLayout()
+const { codes } = useScope()
+
+const offlineSiteNames = computed(() => codes.value.filter((code) => isUnreachable(siteOf(code))).map(nameOf))
+const series = computed(() =>
+  (['low', 'medium', 'high', 'critical'] as const).map((tone, i) => ({ tone, name: t(`severity.${4 - i}`) })),
+)
+const bars = computed(() => {
+  const hours = listing ? (Date.parse(listing.to) - Date.parse(listing.from)) / 3_600_000 : 0
+  // A label is a slice of an ISO timestamp, with the date for long ranges and the seconds for short ones.
+  const start = hours > 25 ? 5 : 11
+  const end = hours < 0.9 ? 19 : 16
+  const label = (at: string) => toBeijingTime(at).slice(start, end).replace('T', ' ')
+  return listing?.bars.map((b) => ({ label: label(b.at), values: [...b.levels].reverse() })) ?? []
+})
+const zoom = (first: number, last: number) =>
+  Object.assign(filter, { from: listing!.bars[first]!.at, to: listing!.bars[last + 1]?.at ?? filter.to })
+
+const { run, error } = useAction()
+async function exportCsv() {
+  const { groups, total } = await unwrap(
+    client.GET('/api/v1/triage/export', {
+      params: { query: { ...query(), ...(!view.buckets && view.sorting()), limit: 10_000 } },
+    }),
+  )
+  download('alerts.csv', new Blob([toCsv(toSpreadsheetRows(groups))], { type: 'text/csv' }))
+  toast(t('alerts.exported', { n: formatCount(groups.length), all: formatCount(total) }))
+}
+</script>
+
+<template>
+  <div class="heading">
+    <header>
+      <h1>{{ t('alerts.title') }}</h1>
+      <p class="second clip total">
+        <i18n-t
+          v-if="listing"
+          :keypath="listing.rows && listing.rows < listing.total ? 'alertlist.total' : 'alerts.total'"
+          scope="global"
+        >
+          <b>{{ formatCount(listing.total) }}</b>
+          <span>{{ formatCount(listing.rows) }}</span>
+        </i18n-t>
+      </p>
+      <slot />
+      <TimeRangeMenu />
+      <DropdownMenu class="button small">
+        <template #button>
+          <Layers class="icon" aria-hidden="true" />
+          {{ t(view.by ? `alertlist.by.${view.by}` : 'alertlist.by.title') }}
+        </template>
+        <button v-for="by in groupings" :key="by" :aria-pressed="view.by === by" @click="view.groupBy(by)">
+          {{ t(`alertlist.by.${by || 'none'}`) }}
+        </button>
+        <hr />
+        <label class="inline">
+          <input v-model="view.fold" type="checkbox" />
+          {{ t('alertlist.fold') }}
+        </label>
+      </DropdownMenu>
+      <button class="button small pause" @click="held = !held">
+        <component :is="held ? Play : Pause" class="icon" aria-hidden="true" />
+        {{ t(held ? 'alerts.go' : 'alerts.hold') }}
+      </button>
+      <template v-if="!narrow">
+        <DropdownMenu v-if="hasRight('triage')" class="button small" :disabled="!listing?.total">
+          <template #button>
+            <ListChecks class="icon" aria-hidden="true" />
+            {{ t('alertlist.all.title') }}
+          </template>
+          <p class="note">{{ t('alertlist.all.head', { n: formatCount(listing?.total) }) }}</p>
+          <button v-for="verb in selectAllVerbs" :key="verb" @click="$emit('all', verb)">
+            {{ t(`alerts.verb.${verb}`) }}…
+          </button>
+        </DropdownMenu>
+        <DropdownMenu v-if="!view.buckets" class="button small">
+          <template #button>
+            <Columns3 class="icon" aria-hidden="true" />
+            {{ t('alerts.columns') }}
+          </template>
+          <label v-for="c in optionalColumns" :key="c" class="inline">
+            <input v-model="columns" type="checkbox" :value="c" />
+            {{ t(`alerts.column.${c}`) }}
+          </label>
+        </DropdownMenu>
+        <button class="button small" @click="run(exportCsv)">
+          <Download class="icon" aria-hidden="true" />
+          {{ t('alerts.export') }}
+        </button>
+      </template>
+    </header>
+    <p v-if="offlineSiteNames.length" class="bad">
+      {{ t('alerts.offline', { places: formatNames(offlineSiteNames) }) }}
+    </p>
+    <p v-if="listing?.partial" class="warn">{{ t('alerts.partial', { at: formatTime(listing.partial) }) }}</p>
+    <ErrorMessage :text="error" />
+    <BarChart :title="t('alerts.histogram')" :series :bars :height="36" @range="zoom" />
+  </div>
+</template>
+
+<style scoped>
+.heading {
+  padding: 12px 16px 4px;
+}
+header {
+  display: flex;
+  align-items: center;
+  gap: 8px;
+  margin-bottom: 4px;
+}
+h1 {
+  font: 600 16px/24px var(--sans);
+  white-space: nowrap;
+}
+.total {
+  flex: 1;
+  margin-left: 4px;
+}
+label {
+  margin: 0;
+  padding: 5px 12px;
+  color: var(--ink);
+  white-space: nowrap;
+}
+.heading :deep(figcaption) {
+  margin-bottom: 0;
+}
+.heading :deep(figcaption b) {
+  font: 400 12px/18px var(--sans);
+  color: var(--ink3);
+}
+@media (max-width: 700px) {
+  header {
+    position: relative;
+    flex-wrap: wrap;
+  }
+  .total {
+    flex-basis: 70%;
+  }
+  .pause {
+    display: none;
+  }
+  /* A menu is anchored to the header's edge. Anchored to its button, it would overflow the screen. */
+  header > :deep(.menu) {
+    position: static;
+  }
+}
+</style>

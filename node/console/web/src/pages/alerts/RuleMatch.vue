@@ -1,0 +1,81 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Schemas } from '../../api/client'
+import CapturedContent from '../evidence/CapturedContent.vue'
+
+/** The rule, and the bytes that it matched. */
+const {
+  rule,
+  signature,
+  hits = [],
+} = defineProps<{ rule: string; signature: boolean; hits?: Schemas['ExhibitHit'][] }>()
+const { t } = useI18n()
+
+/** A signature is one long line. Show each match condition on its own line, with its modifiers. */
+const lines = computed(() => {
+  const optionsStart = rule.indexOf('(') + 1
+  const list = [rule.slice(0, optionsStart)]
+  for (const [option] of rule.slice(optionsStart).matchAll(/(?:\\.|[^;\\])+;?/g)) {
+    const continuesLine =
+      /^\s*(nocase|depth|offset|distance|within|startswith|endswith|fast_pattern|reference|metadata|sid|rev|\))/.test(
+        option,
+      )
+    if (continuesLine) list[list.length - 1] += option
+    else list.push(option.trim())
+  }
+  return list
+})
+
+const toHex = (text: string) => Array.from(text, (c) => c.charCodeAt(0).toString(16).padStart(2, '0')).join('')
+function excerpt({ data, from, to, offset }: Schemas['ExhibitHit']) {
+  const bytes = atob(data)
+  const spans = [bytes.slice(0, from), bytes.slice(from, to), bytes.slice(to)].map((part, i) => ({
+    text: toHex(part),
+    match: i === 1,
+  }))
+  return { spans, hex: true, offset, bytes: bytes.length, shown: bytes.length }
+}
+</script>
+
+<template>
+  <div v-if="rule && signature" class="rule mono">
+    <p v-for="(line, i) in lines" :key="i">
+      <span :class="{ hit: /^(content|pcre):/.test(line) }">{{ line }}</span>
+    </p>
+  </div>
+  <pre v-else-if="rule" class="rule mono">{{ rule }}</pre>
+  <figure v-for="(hit, i) in hits" :key="i">
+    <figcaption class="note second">
+      {{ t('alerts.why.hit', { buffer: hit.buffer, at: hit.offset + hit.from, n: hit.to - hit.from }) }}
+    </figcaption>
+    <div class="bytes"><CapturedContent :content="excerpt(hit)" :label="hit.option" /></div>
+  </figure>
+</template>
+
+<style scoped>
+.rule {
+  margin: 0;
+  padding: 8px 12px;
+  border-radius: 6px;
+  line-height: 19px;
+  background: var(--sunken);
+  color: var(--ink2);
+  white-space: pre-wrap;
+  overflow-wrap: anywhere;
+}
+.rule p + p {
+  padding-left: 2ch;
+}
+figcaption {
+  margin: 8px 0 4px;
+}
+.bytes {
+  border: 1px solid var(--line);
+  border-radius: 6px;
+}
+.hit {
+  background: color-mix(in srgb, var(--high) 13%, var(--surface));
+  color: var(--high-text);
+}
+</style>

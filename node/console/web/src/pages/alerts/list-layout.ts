@@ -1,0 +1,75 @@
+import { computed, reactive } from 'vue'
+import { useEnumParam, useParam } from '../../url-state'
+import { i18n } from '../../words'
+
+export const groupings = ['', 'rule', 'attacker', 'victim', 'asset'] as const
+const rowSorts = [
+  'time',
+  'level',
+  'count',
+  'outcome',
+  'title',
+  'rule',
+  'attacker',
+  'victim',
+  'asset',
+  'site',
+  'state',
+] as const
+const bucketSorts = ['level', 'time', 'count', 'outcome', 'name', 'groups', 'open'] as const
+const descendingByDefault = ['time', 'level', 'count', 'outcome', 'groups', 'open']
+const chineseSortKeys = { title: 'title_zh', name: 'name_zh' } as const
+
+/** The arrangement of the list: its order, its grouping, and whether one request is one row. It is stored in the URL. */
+export function useListLayout() {
+  const by = useEnumParam('by', groupings)
+  const [sortParam, orderParam, foldParam, bucket] = [
+    useParam('sort'),
+    useParam('order'),
+    useParam('fold', '1'),
+    useParam('bucket'),
+  ]
+  const showsBuckets = computed(() => !!by.value && !bucket.value)
+  const sorts = computed(() => (showsBuckets.value ? bucketSorts : rowSorts))
+  const sort = computed(() => sorts.value.find((s) => s === sortParam.value) ?? sorts.value[0])
+  const defaultOrder = computed(() => (descendingByDefault.includes(sort.value) ? 'desc' : 'asc'))
+  const order = computed(() => (['asc', 'desc'] as const).find((o) => o === orderParam.value) ?? defaultOrder.value)
+  const fold = computed({ get: () => foldParam.value !== '0', set: (on) => (foldParam.value = on ? '1' : '0') })
+
+  function sorting() {
+    const column = sort.value
+    return {
+      sort:
+        i18n.global.locale.value === 'zh' && (column === 'title' || column === 'name')
+          ? chineseSortKeys[column]
+          : column,
+      order: order.value,
+    }
+  }
+  /** Opens a bucket, or returns to all buckets for ''. Buckets and groups have different columns, so the sort order is reset. */
+  function open(id: string) {
+    bucket.value = id
+    sortParam.value = orderParam.value = ''
+  }
+  return reactive({
+    by,
+    buckets: showsBuckets,
+    sort,
+    order,
+    fold,
+    sorting,
+    open,
+    query: () => ({ ...sorting(), ...(showsBuckets.value ? { by: by.value || undefined } : { fold: fold.value }) }),
+    sortable: (column: string) => sorts.value.some((s) => s === column),
+    sortBy(column: string) {
+      const reverses = column === sort.value && order.value === defaultOrder.value
+      const reversedOrder = defaultOrder.value === 'asc' ? 'desc' : 'asc'
+      orderParam.value = reverses ? reversedOrder : ''
+      sortParam.value = column === sorts.value[0] ? '' : column
+    },
+    groupBy(what: (typeof groupings)[number]) {
+      by.value = what
+      open('')
+    },
+  })
+}

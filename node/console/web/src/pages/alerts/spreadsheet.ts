@@ -1,0 +1,30 @@
+import { formatOutcome, formatTriageState, groupTitle, type Group } from './group'
+import { nameOf } from '../../tree'
+import { i18n } from '../../words'
+import { toBeijingTime } from '../../words/format'
+
+// New columns go at the end, because spreadsheets refer to columns by position.
+const cells: Record<string, (g: Group) => unknown> = {
+  time: (g) => toBeijingTime(g.last),
+  level: (g) => i18n.global.t(`severity.${g.level}`),
+  what: groupTitle,
+  source: (g) => g.source,
+  target: (g) => g.target,
+  asset: (g) => g.asset,
+  site: (g) => nameOf(g.origin),
+  state: formatTriageState,
+  count: (g) => g.count,
+  attacker: (g) => g.attacker,
+  victim: (g) => g.victim,
+  outcome: formatOutcome,
+  rule: (g) => g.rule,
+  source_port: (g) => g.source_port,
+  port: (g) => g.port,
+  id: (g) => g.id,
+}
+
+/** Groups as the rows of a spreadsheet, under their headings. */
+export const toSpreadsheetRows = (groups: Group[]) => [
+  Object.keys(cells).map((column) => i18n.global.t(`alerts.column.${column}`)),
+  ...groups.map((g) => Object.values(cells).map((cell) => cell(g))),
+]

@@ -1,0 +1,235 @@
+import { computed, reactive, ref, shallowRef, type ShallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { useAlertFilter } from './filter'
+import { originOf, addressToBlock, hostToIsolate, formatPerson, type Decision, type Group, type Verb } from './group'
+import { client, Problem, unwrap, type Schemas } from '../../api/client'
+import { useAction } from '../../load'
+import { toast } from '../../toast'
+import { nameOf, siteOf, isUnreachable } from '../../tree'
+import { formatCount, formatNames } from '../../words/format'
+import { translateServerText } from '../../words/server-text'
+
+/** How many groups one call may name. */
+export const maxBulkGroups = 500
+
+export const verbShortcuts = { take: 'a', false: 'f', block: 'b', note: 'n', hand: 'h', close: 'c' }
+
+/** The actions allowed on all groups that match a filter. None of them blocks traffic or suppresses a rule. */
+export const selectAllVerbs = ['take', 'close', 'false', 'note', 'hand'] as const
+
+type Details = Omit<Decision, 'groups'>
+type Receipt = Schemas['TriageReceipt']
+type Refusal = Schemas['TriageRefusal']
+export interface Host {
+  address: string
+  asset?: string
+  own: boolean
+}
+export interface DecisionPrompt {
+  verb: Verb
+  ids: string[]
+  groups: Group[]
+  matches?: { limit: number; partial?: string }
+  /** The actions that were completed before the submission failed. */
+  done?: Receipt[]
+}
+export type TriageActions = ReturnType<typeof useTriageActions>
+
+const blocksTraffic = (verb: Verb) => verb === 'block' || verb === 'isolate'
+const splitIntoBatches = <T>(list: T[]) =>
+  Array.from({ length: Math.ceil(list.length / maxBulkGroups) }, (_, i) =>
+    list.slice(i * maxBulkGroups, (i + 1) * maxBulkGroups),
+  )
+
+/**
+ * Returns the hosts that an action would block, the site's own first. The node knows more of the site's own hosts and refuses them with the code
+ * `confirm`. Asking first avoids a second approval.
+ */
+function hostsOf(verb: Verb, groups: Group[]): Host[] {
+  return distinctHosts(
+    groups.flatMap((g) => {
+      const address = verb === 'isolate' ? hostToIsolate(g) : addressToBlock(g)
+      const asset = address === g.attacker ? g.attacker_asset : g.victim_asset
+      return address ? { address, asset, own: verb === 'isolate' || !!g.attacker_inside || !!asset } : []
+    }),
+  )
+}
+
+/** Returns one host for each address, the site's own first. An address is the site's own if any entry says so. */
+function distinctHosts(hosts: Host[]): Host[] {
+  const ownLast = hosts.sort((a, b) => Number(a.own) - Number(b.own))
+  const byAddress = new Map(ownLast.map((h) => [h.address, h]))
+  return [...byAddress.values()].sort((a, b) => Number(b.own) - Number(a.own))
+}
+
+/** Runs triage actions on groups: immediately if no input is needed, otherwise after a dialog. Every action can be undone. */
+export function useTriageActions(list: {
+  changed: () => unknown
+  /** Adds the groups that are folded under the given ones. */
+  withFoldedGroups: (groups: Group[]) => Group[]
+  open: () => Group | undefined
+}) {
+  const { t } = useI18n()
+  const { run, error } = useAction()
+  const prompt = shallowRef<DecisionPrompt>()
+  const lastRefusals = shallowRef<{ details: Details; ids: string[]; refused: Refusal[] }>()
+  const confirming = shallowRef<{ details: Details; ids: string[]; hosts: Host[]; doubt: string; done: Receipt[] }>()
+  const progress = ref('')
+  let queueTail = Promise.resolve(true)
+
+  /** Key presses can come faster than commits, so actions are queued and none is lost. */
+  const enqueue = (action: () => Promise<unknown>) => (queueTail = queueTail.then(() => run(action)))
+  /** A confirmation applies to the dialog that was shown when it was given. A double click must not confirm the dialog that its first click opened. */
+  function enqueueAnswer<T>(shown: ShallowRef<T | undefined>, action: (asked: T) => Promise<unknown>) {
+    const asked = shown.value
+    return (queueTail = queueTail.then(() => !!asked && asked === shown.value && run(() => action(asked))))
+  }
+
+  async function undo(receipts: Receipt[]) {
+    const refused: Refusal[] = []
+    try {
+      for (const acts of splitIntoBatches(receipts))
+        refused.push(...(await unwrap(client.POST('/api/v1/triage/undo', { body: { acts } }))).refused)
+    } finally {
+      list.changed()
+    }
+    if (refused[0]) throw new Problem('refused', refused[0].text)
+  }
+
+  /** Explains why blocking these groups may have no effect, according to their sites' reports. */
+  function describeBlockDoubts(ids: string[]) {
+    const sites = [...new Set(ids.map(originOf))]
+    const stateOf = (code: string) =>
+      isUnreachable(siteOf(code)) ? 'offline' : (siteOf(code)?.health.enforcement ?? 'unknown')
+    const reasons = ['off', 'failing', 'offline', 'unknown'].map((state) => ({
+      state,
+      places: sites.filter((s) => stateOf(s) === state).map(nameOf),
+    }))
+    return reasons
+      .flatMap(({ state, places }) =>
+        places.length ? t(`alertlist.block.${state}`, { places: formatNames(places) }) : [],
+      )
+      .join(t('alertlist.and'))
+  }
+
+  function showToast({ verb, to }: Details, done: Receipt[]) {
+    const addresses = [...new Set(done.flatMap((d) => d.address ?? []))]
+    const doneText = t(`alerts.did.${verb}`, {
+      n: formatCount(done.length),
+      what: formatNames(addresses),
+      who: formatPerson(to),
+    })
+    const doubt = blocksTraffic(verb) && describeBlockDoubts(done.map((d) => d.group))
+    toast([doneText, doubt].filter(Boolean).join(t('alertlist.and')), () => undo(done), { warning: !!doubt })
+  }
+
+  /** `asked` is the dialog being submitted; another may open meanwhile. One undo also reverts the actions that were completed earlier. */
+  async function submitDecision(details: Details, ids: string[], asked?: { done?: Receipt[] }) {
+    const doneEarlier = asked?.done ?? []
+    // Returns the ref of the submitted dialog, if that dialog is still open.
+    const dialog = () => asked && [prompt, confirming].find((shown) => shown.value === asked)
+    const path = blocksTraffic(details.verb) || details.suppress ? '/api/v1/triage/orders' : '/api/v1/triage/acts'
+    const done = [...doneEarlier]
+    const refusals: Refusal[] = []
+    let sent = 0
+    try {
+      for (const groups of splitIntoBatches(ids)) {
+        if (sent && asked && !dialog()) break // cancelled
+        if (ids.length > maxBulkGroups)
+          progress.value = t('alertlist.all.progress', { n: formatCount(sent), all: formatCount(ids.length) })
+        const outcome = await unwrap(client.POST(path, { body: { ...details, groups } }))
+        done.push(...outcome.done)
+        refusals.push(...outcome.refused)
+        sent += groups.length
+      }
+    } catch (e) {
+      if (sent && prompt.value && prompt.value === asked) prompt.value = { ...prompt.value, ids: ids.slice(sent), done } // only the remaining groups are retried
+      throw e
+    } finally {
+      progress.value = ''
+      if (done.length > doneEarlier.length) showToast(details, done) // even if a later batch fails, so that completed actions can be undone
+    }
+    const answered = dialog()
+    if (answered) answered.value = undefined
+    const unconfirmed = refusals.filter((r) => r.code === 'confirm')
+    const refused = refusals.filter((r) => r.code !== 'confirm')
+    if (unconfirmed.length) {
+      const hosts = distinctHosts(unconfirmed.map(({ address = '', asset }) => ({ address, asset, own: true })))
+      const unconfirmedIds = unconfirmed.map((r) => r.group)
+      askToConfirm(details, unconfirmedIds, hosts, done)
+    }
+    lastRefusals.value = refused.length
+      ? { details, refused, ids: refused.filter((r) => r.code === 'held').map((r) => r.group) }
+      : undefined
+    list.changed()
+  }
+
+  function askToConfirm(details: Details, ids: string[], hosts: Host[], done: Receipt[] = []) {
+    confirming.value = { details, ids, hosts, done, doubt: describeBlockDoubts(ids) }
+  }
+
+  function dismiss() {
+    prompt.value = confirming.value = lastRefusals.value = undefined
+    error.value = ''
+  }
+
+  return reactive({
+    prompt,
+    confirming,
+    progress,
+    error,
+    dismiss,
+    refusal: computed(() => {
+      const [first, ...others] = lastRefusals.value?.refused ?? []
+      if (!first) return ''
+      const reason = t(`alerts.refused.${first.code}`, {
+        who: formatPerson(first.holder),
+        text: translateServerText(first.text),
+        address: first.address,
+      })
+      return others.length ? t('alerts.refused.several', { n: others.length + 1, reason }) : reason
+    }),
+    /** The action that was refused only because another user has claimed the groups. */
+    contestedVerb: computed(() => (lastRefusals.value?.ids.length ? lastRefusals.value.details.verb : undefined)),
+    /** The number of other groups affected by a decision on the open group. */
+    otherAffectedCount: computed(() => Math.max(0, list.withFoldedGroups([list.open()].filter((g) => !!g)).length - 1)),
+    begin(verb: Verb, rows: Group[], address?: string) {
+      dismiss()
+      const groups = list.withFoldedGroups(rows)
+      const ids = groups.map((g) => g.id)
+      const hosts = address || !blocksTraffic(verb) ? [] : hostsOf(verb, groups)
+      if (verb === 'false' || verb === 'note' || verb === 'hand') prompt.value = { verb, ids, groups }
+      else if (hosts.length > 1 || hosts[0]?.own) askToConfirm({ verb }, ids, hosts)
+      else void enqueue(() => submitDecision({ verb, address }, ids))
+    },
+    /** Counts the groups that match a filter and asks for confirmation. The action then applies to exactly those groups. */
+    beginAll: (verb: (typeof selectAllVerbs)[number], query: ReturnType<ReturnType<typeof useAlertFilter>['query']>) =>
+      enqueue(async () => {
+        dismiss()
+        const {
+          groups: ids,
+          total,
+          limit,
+          partial,
+        } = await unwrap(client.GET('/api/v1/triage/matches', { params: { query } }))
+        if (ids.length) prompt.value = { verb, ids, groups: [], matches: { limit, partial } }
+        else
+          error.value = total
+            ? t('alertlist.all.too_many', { n: formatCount(total), limit: formatCount(limit) })
+            : t('alerts.no_match')
+      }),
+    confirm: () =>
+      enqueueAnswer(confirming, (asked) =>
+        submitDecision(
+          { ...asked.details, confirm: asked.hosts.filter((h) => h.own).map((h) => h.address) },
+          asked.ids,
+          asked,
+        ),
+      ),
+    answer: (details: Details) => enqueueAnswer(prompt, (asked) => submitDecision(details, asked.ids, asked)),
+    /** Repeats the refused action, overriding the other user's claim. */
+    overrideClaim: () =>
+      enqueueAnswer(lastRefusals, ({ details, ids }) => submitDecision({ ...details, over: true }, ids)),
+    undo: (group: string, act: string) => enqueue(() => undo([{ group, act }])),
+  })
+}

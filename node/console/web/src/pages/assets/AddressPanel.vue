@@ -1,0 +1,238 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { assetTitle, addressLink } from './assets'
+import MachineHistory from './MachineHistory.vue'
+import Services from './Services.vue'
+import StoredEvents from './StoredEvents.vue'
+import { groupTitle } from '../alerts/group'
+import Verdict from '../intel/Verdict.vue'
+import AssetForm from '../dispatch/AssetForm.vue'
+import { formatList, useContacts } from '../dispatch/dispatch'
+import HostVulnerabilities from '../risk/HostVulnerabilities.vue'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { casePath, formatTermHeading, sectionOf } from '../../cases'
+import { useAction, useLoad, type CallOptions } from '../../load'
+import CloseButton from '../../parts/CloseButton.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { toast } from '../../toast'
+import { nameOf, tree } from '../../tree'
+import { formatTime, formatCount } from '../../words/format'
+import { formatDateTime } from '../../words/time'
+
+/**
+ * The details of an address. An internal one shows its asset, services, alerts, vulnerabilities, logins and connections. An external one shows its
+ * threat, verdict, logins and when it was first seen.
+ */
+const { ip, scope } = defineProps<{ ip: string; scope: string }>()
+const emit = defineEmits<{ done: []; close: [] }>()
+const { t } = useI18n()
+const { run, error } = useAction()
+const loadProfile = (o: CallOptions) =>
+  unwrap(client.GET('/api/v1/inventory/{ip}', { ...o, params: { path: { ip }, query: { scope } } }))
+const { data: page, error: loadError, reload } = useLoad(loadProfile, { every: 10_000 })
+const row = computed(() => page.value?.row)
+const registeredAsset = computed(() => row.value?.asset)
+const canEdit = computed(() => row.value && row.value.site === tree.root?.site && hasRight('triage'))
+const { data: contacts } = useContacts(() => row.value?.site ?? '')
+const unit = computed(() => contacts.value?.units.find((u) => u.name === row.value?.unit)?.id)
+const people = computed(() => contacts.value?.persons.filter((p) => p.filed && p.unit && p.unit === unit.value) ?? [])
+
+async function loadOpenCases(o: CallOptions) {
+  if (!hasRight('cases')) return
+  const { rows } = await unwrap(
+    client.GET('/api/v1/cases', { ...o, params: { query: { scope, q: ip, state: 'open', limit: 500 } } }),
+  )
+  return rows.filter((c) => c.address === ip)
+}
+const { data: openCases } = useLoad(loadOpenCases)
+const incident = computed(() => openCases.value?.find((c) => c.kind === 'incident'))
+const severeAlertCount = computed(() => page.value?.alerts.filter((g) => g.level <= 2 && g.state === 'open').length)
+const facts = computed(() => {
+  const { asset, machine, twins, unit } = row.value ?? {}
+  return Object.entries({
+    'entry.type': asset?.type,
+    'entry.place': asset?.place,
+    'entry.system': asset?.system,
+    'entry.owner': asset?.owner,
+    'entry.unit': unit,
+    'entry.data': formatList(asset?.data?.map((d) => t(`assets.data.${d}`))),
+    'entry.tags': formatList(asset?.tags),
+    'found.os': machine?.os,
+    'found.zone': machine?.zone,
+    'found.names': formatList(machine?.names?.slice(0, 3)),
+    'found.addresses': formatList(
+      [...new Set([asset?.ip, ...(machine?.addresses ?? [])])].filter((other) => other !== ip),
+    ),
+    'found.twins': formatList(twins?.map((twin) => twin.name)),
+    'found.first': machine && formatDateTime(machine.first),
+  }).filter(([, value]) => value)
+})
+
+const editing = ref<Partial<Schemas['DirectoryAsset']>>()
+const registerAsset = () =>
+  (editing.value = {
+    ip,
+    name: row.value?.machine?.names?.[0],
+    place: row.value?.machine?.zone,
+    unit: unit.value,
+    importance: 'general',
+  })
+function reloadAndNotify() {
+  void reload()
+  emit('done')
+}
+async function markAsChecked() {
+  await unwrap(client.POST('/api/v1/directory/assets', { body: registeredAsset.value! }))
+  toast(t('assets.was_checked'))
+  reloadAndNotify()
+}
+async function forgetMachine() {
+  await unwrap(client.DELETE('/api/v1/inventory/{ip}', { params: { path: { ip } } }))
+  toast(t('found.forgotten'))
+  reloadAndNotify()
+}
+</script>
+
+<template>
+  <ContentSection>
+    <p class="spread second">
+      <span class="inline">
+        {{ page && !row ? t(page.inside ? 'found.vacant' : 'found.outside') : ip }}
+        <span v-if="registeredAsset" class="tag">
+          {{ t(`assets.importance.${registeredAsset.importance || 'general'}`) }}
+        </span>
+        <span v-if="registeredAsset?.cii" class="tag">{{ t('assets.only.cii') }}</span>
+      </span>
+      <span class="inline">
+        <slot />
+        <CloseButton @click="emit('close')" />
+      </span>
+    </p>
+    <template v-if="page">
+      <h2 class="title">{{ row ? assetTitle(row) : ip }}</h2>
+      <p class="second">
+        <b v-if="severeAlertCount" class="bad">{{ t('assets.grave', { n: severeAlertCount }) }}</b>
+        {{ row && row.standing !== 'known' ? t(`found.standing.${row.standing}`) : '' }}
+        {{
+          row && registeredAsset
+            ? t(row.site === tree.root?.site ? 'assets.version' : 'assets.filed', {
+                n: registeredAsset.version,
+                at: formatDateTime(registeredAsset.changed!),
+                site: nameOf(row.site),
+              })
+            : ''
+        }}
+      </p>
+      <p class="inline wraps">
+        <button v-if="canEdit && !registeredAsset" class="button main" @click="registerAsset">
+          {{ t('found.claim') }}
+        </button>
+        <RouterLink v-else-if="incident" class="button main" :to="casePath(incident)">
+          {{ t('found.incident') }}
+        </RouterLink>
+        <RouterLink
+          v-if="hasRight('alerts')"
+          class="button"
+          :to="{ path: '/search', query: { scope, in: 'events', span: '24h', q: page.searches.traffic } }"
+        >
+          {{ t('assets.traffic') }}
+        </RouterLink>
+        <template v-if="canEdit && registeredAsset">
+          <button class="button" @click="editing = registeredAsset">{{ t('assets.edit') }}</button>
+          <button class="button" @click="run(markAsChecked)">{{ t('assets.check') }}</button>
+        </template>
+        <button v-else-if="canEdit" class="button" @click="run(forgetMachine)">{{ t('found.forget') }}</button>
+      </p>
+      <p v-if="page.elsewhere" class="inline wraps note">
+        {{ t('found.elsewhere') }}
+        <RouterLink v-for="site in page.elsewhere" :key="site" :to="addressLink(ip, site)">
+          {{ nameOf(site) }}
+        </RouterLink>
+      </p>
+    </template>
+    <ErrorMessage :text="error || loadError" />
+  </ContentSection>
+  <div v-if="page" class="blocks">
+    <ContentSection v-if="row">
+      <ul class="facts">
+        <li v-for="[name, value] in facts" :key="name">
+          <span class="second">{{ t(name) }}</span>
+          {{ value }}
+        </li>
+      </ul>
+    </ContentSection>
+    <Services v-if="row" :row :scannable="!!canEdit" />
+    <template v-if="hasRight('alerts')">
+      <ContentSection v-if="!page.inside" :title="t('found.verdict')">
+        <Verdict :value="ip">
+          <p class="note">{{ t('found.unlisted') }}</p>
+        </Verdict>
+      </ContentSection>
+      <ContentSection class="alerts" :title="t('rail.alerts')" :note="t('assets.day', { n: page.groups })">
+        <template #end>
+          <RouterLink v-if="page.groups" :to="{ path: '/alerts', query: { scope, q: ip } }">
+            {{ t('assets.alerts') }}
+          </RouterLink>
+        </template>
+        <RouterLink
+          v-for="g in page.alerts.slice(0, row ? 4 : 8)"
+          :key="g.id"
+          class="plain line"
+          :to="`/alerts/${g.id}`"
+        >
+          <SeverityIcon :severity="g.level" />
+          <span>{{ groupTitle(g) }}{{ g.count > 1 ? ` ×${formatCount(g.count)}` : '' }}</span>
+          <span class="note">{{ formatTime(g.last) }}</span>
+        </RouterLink>
+      </ContentSection>
+      <HostVulnerabilities v-if="row" :site="row.site" :host="ip" />
+      <StoredEvents :page />
+    </template>
+    <ContentSection v-if="openCases?.length" :title="t('assets.cases')">
+      <RouterLink v-for="c in openCases" :key="c.number" class="line" :to="casePath(c)">
+        <span class="second">{{ t(`rail.${sectionOf(c.kind)}`) }}</span>
+        <span>{{ c.title }}</span>
+        <span class="note">{{ formatTermHeading(c.stage) }}</span>
+      </RouterLink>
+    </ContentSection>
+    <ContentSection v-if="people.length" :title="t('assets.call')" :note="row?.unit">
+      <p v-for="p in people" :key="p.id" class="line">
+        <span class="second">{{ t(`contacts.filed.${p.filed}`) }}</span>
+        <span>{{ p.name }} {{ p.title }}</span>
+        <a v-if="p.phone" :href="`tel:${p.phone}`">{{ p.phone }}</a>
+      </p>
+    </ContentSection>
+    <MachineHistory v-if="row?.machine" :machine="row.machine" />
+  </div>
+  <AssetForm v-if="editing" :asset="editing" @done="reloadAndNotify" @close="editing = undefined" />
+</template>
+
+<style scoped src="./address.css"></style>
+<style scoped>
+.blocks {
+  padding-block: 6px;
+  border-top: 1px solid var(--line);
+}
+div.blocks :deep(.topic) {
+  gap: 6px;
+  padding-block: 9px;
+  border: 0;
+}
+.wraps {
+  flex-wrap: wrap;
+}
+.facts {
+  display: grid;
+  grid-template-columns: 1fr 1fr;
+  gap: 5px 16px;
+}
+.facts li {
+  display: grid;
+  grid-template-columns: 68px 1fr;
+  gap: 4px;
+}
+</style>

@@ -1,0 +1,129 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { addressLink } from './assets'
+import { dayMs, dayOf } from '../dispatch/dispatch'
+import { runQuery, timeoutSeconds } from '../search/search'
+import type { Schemas } from '../../api/client'
+import { serverTime } from '../../clock'
+import { useLoad, type CallOptions } from '../../load'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { nameOf } from '../../tree'
+import { beijingOffsetMs, formatTime, formatCount, formatNames } from '../../words/format'
+import { formatDateTime } from '../../words/time'
+
+/** A summary of the stored events of an address. It is loaded only once, because every search is audited. */
+const { page } = defineProps<{ page: Schemas['InventoryProfile'] }>()
+const { t } = useI18n()
+const maxShownRows = 4
+const maxPeers = 500
+const now = serverTime()
+
+async function search(o: CallOptions) {
+  const { scope, logins, peers, traffic } = page.searches
+  const missing = new Set<string>()
+  const daysAgo = (n: number) => new Date(now - n * dayMs).toISOString()
+  async function find(expr: string, more: Partial<Schemas['QueryRequest']>) {
+    const found = await runQuery(
+      { expr, scope, store: 'events', since: daysAgo(1), deadline_ns: timeoutSeconds * 1e9, ...more },
+      o,
+    )
+    for (const s of found.sites) if (s.status !== 'answered') missing.add(nameOf(s.site))
+    return found
+  }
+  async function loadPeers() {
+    const top = { top: 'destination.ip', limit: maxPeers }
+    const today = (await find(peers, top)).top ?? []
+    const before = (await find(peers, { ...top, since: daysAgo(7), until: daysAgo(1) })).top ?? []
+    const hasFullHistory = before.length > 0 && before.length < maxPeers // without a complete history, no peer counts as new
+    return today
+      .map((p) => ({ ...p, fresh: hasFullHistory && !before.some((b) => b.value === p.value) }))
+      .sort((a, b) => Number(b.fresh) - Number(a.fresh))
+  }
+  const loadDailyCounts = async () =>
+    (
+      await find(traffic, {
+        since: daysAgo(180),
+        until: daysAgo(0),
+        step_ns: dayMs * 1e6,
+        offset_ns: -beijingOffsetMs * 1e6,
+      })
+    ).steps ?? []
+  const loginsInLogs = await find(logins, { store: 'logs', limit: maxShownRows })
+  const loginsInTraffic = await find(logins, { limit: maxShownRows })
+  return {
+    logins: [loginsInLogs, loginsInTraffic]
+      .flatMap((r) => r.events ?? [])
+      .sort((a, b) => Date.parse(b['@timestamp']!) - Date.parse(a['@timestamp']!)),
+    matched: loginsInLogs.matched + loginsInTraffic.matched,
+    peers: page.inside ? await loadPeers() : [],
+    days: page.inside ? [] : (await loadDailyCounts()).filter((s) => s.count),
+    missing: [...missing],
+  }
+}
+const { data, error } = useLoad(search)
+/**
+ * When the address was first seen: the earlier of the inventory's record (`met`) and the first day with stored
+ * traffic.
+ */
+const firstSeenText = computed(() => {
+  const day = data.value?.days[0]?.at
+  return page.met && (!day || dayOf(page.met.first) <= dayOf(day)) ? formatDateTime(page.met.first) : day && dayOf(day)
+})
+function describeLogin(e: Record<string, string>) {
+  const outcome = e['event.outcome'] ?? e['fengsui.db.outcome']
+  const other = page.inside ? e['source.ip'] : (e['destination.ip'] ?? e['host.name'])
+  return [
+    e['event.dataset'],
+    other && t(page.inside ? 'found.from' : 'found.to', { ip: other }),
+    outcome === 'failure' && t('found.failed'),
+  ]
+    .filter(Boolean)
+    .join(' · ')
+}
+</script>
+
+<template>
+  <ContentSection
+    class="logins"
+    :title="t(page.inside ? 'found.logins' : 'found.logins_inward')"
+    :note="data && t('found.times', { n: formatCount(data.matched) })"
+  >
+    <ErrorMessage :text="error" />
+    <p v-if="data?.missing.length" class="note warn">{{ t('found.missing', { sites: formatNames(data.missing) }) }}</p>
+    <p v-for="(e, i) in data?.logins.slice(0, maxShownRows)" :key="i" class="line">
+      <span>{{ e['user.name'] ?? e['fengsui.db.user'] ?? '—' }}</span>
+      <span>{{ describeLogin(e) }}</span>
+      <span class="note">{{ formatTime(e['@timestamp']!) }}</span>
+    </p>
+  </ContentSection>
+  <ContentSection
+    v-if="page.inside"
+    class="peers"
+    :title="t('found.peers')"
+    :note="data && t('found.places', { n: data.peers.length < maxPeers ? data.peers.length : `${maxPeers}+` })"
+  >
+    <RouterLink
+      v-for="p in data?.peers.slice(0, maxShownRows)"
+      :key="p.value"
+      class="plain line"
+      :to="addressLink(p.value, page.row?.site)"
+    >
+      <b class="bad">{{ p.fresh ? t('found.new') : '' }}</b>
+      <span>{{ p.value }}</span>
+      <span class="note">{{ t('found.flows', { n: formatCount(p.count) }) }}</span>
+    </RouterLink>
+  </ContentSection>
+  <ContentSection
+    v-else
+    class="first"
+    :title="t('found.first')"
+    :note="data && t('found.days', { n: data.days.length })"
+  >
+    <p v-if="firstSeenText">{{ firstSeenText }}</p>
+    <p v-else-if="data" class="note">{{ t('found.never') }}</p>
+  </ContentSection>
+</template>
+
+<style scoped src="./address.css"></style>

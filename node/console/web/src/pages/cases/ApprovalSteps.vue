@@ -1,0 +1,50 @@
+<script setup lang="ts">
+import { ShieldCheck } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { displayName, isBlocked, useCaseDetails, offerLabel } from './case-details'
+import type { Schemas } from '../../api/client'
+import { formatTermHeading, joinParts } from '../../cases'
+import StepList from '../../parts/StepList.vue'
+
+/**
+ * The steps of an approval chain: who has approved, and who is next. Another authority's approval by phone is recorded here, with its signature still
+ * due.
+ */
+const { steps, subject } = defineProps<{ steps: Schemas['CaseStep'][]; subject: string }>()
+const { t } = useI18n()
+const caseDetails = useCaseDetails()
+function stateOf(s: Schemas['CaseStep']): 'done' | 'now' | 'later' {
+  if (s.at) return 'done'
+  return s.offer && !isBlocked(s.offer) ? 'now' : 'later'
+}
+function buttonLabelOf(offer: Schemas['CaseOffer']) {
+  if (offer.foreign) return t('cases.state')
+  return offer.sign ? t('cases.sign') : offerLabel(offer)
+}
+const shown = computed(() =>
+  steps.map((s) => ({
+    ...s,
+    what: formatTermHeading(s.what),
+    who: s.stated || displayName(s.who),
+    office: formatTermHeading(s.role),
+    state: stateOf(s),
+  })),
+)
+</script>
+
+<template>
+  <StepList v-slot="{ step }" :steps="shown">
+    <span v-if="step.unsigned" class="warn">{{ t('cases.unsigned') }}</span>
+    <span v-else-if="step.signature" class="inline" :title="t('cases.signed')">
+      <ShieldCheck class="icon" role="img" :aria-label="t('cases.signed')" />
+    </span>
+    <button
+      v-if="step.offer && !isBlocked(step.offer)"
+      class="link"
+      @click="caseDetails.begin(step.offer, joinParts(subject, step.office), step.what)"
+    >
+      {{ buttonLabelOf(step.offer) }}…
+    </button>
+  </StepList>
+</template>

@@ -1,0 +1,183 @@
+<script setup lang="ts">
+import { computed, nextTick, onScopeDispose, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { onBeforeRouteLeave, useRouter } from 'vue-router'
+import {
+  displayName,
+  breadcrumbsOf,
+  formatFieldNames,
+  refusalText,
+  nextStep,
+  useCaseDetails,
+  offerLabel,
+  type CaseForm,
+  type EntryPrompt,
+  type CaseView,
+} from './case-details'
+import { createDraft } from './draft'
+import PrintMenu from './PrintMenu.vue'
+import PrintPreview from './PrintPreview.vue'
+import ApprovalSteps from './ApprovalSteps.vue'
+import { useParam } from '../../url-state'
+import { client, unwrap } from '../../api/client'
+import { casePath, formatTermHeading, joinParts, deadlineTimesOf, formatClockParties, formatTerms } from '../../cases'
+import Deadline from '../../parts/Deadline.vue'
+import FormFields from '../../parts/FormFields.vue'
+import PageHeader from '../../parts/PageHeader.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { fieldName, sourceName } from '../../words/fields'
+import { formatTime, describeError } from '../../words/format'
+import { formatMinute } from '../../words/time'
+
+/**
+ * An official form beside its print preview. It saves automatically. Its one button goes to the first empty field, then through the approvals, and then
+ * sends it.
+ */
+const { view, form } = defineProps<{ view: CaseView; form: CaseForm }>()
+const { t } = useI18n()
+const router = useRouter()
+const caseDetails = useCaseDetails()
+const [error, savedAt] = [ref(''), ref('')]
+
+const params = { path: { number: view.number, form: form.name.en } }
+const draft = createDraft(
+  () => form.fields,
+  async (body) => {
+    const fresh = await caseDetails.change(
+      unwrap(client.PATCH('/api/v1/cases/{number}/forms/{form}', { params, body })),
+    )
+    savedAt.value = fresh.now
+    return fresh.forms?.find((f) => f.name.en === params.path.form)?.fields ?? []
+  },
+)
+const { values, dirty } = draft
+
+async function save(): Promise<boolean> {
+  error.value = await draft.save().then(() => '', describeError)
+  return !error.value
+}
+const timer = setInterval(save, 15_000) // also saved on leaving a field; every save stays in the ledger
+const warnIfUnsaved = (e: Event) => dirty.value && e.preventDefault()
+window.addEventListener('beforeunload', warnIfUnsaved)
+onScopeDispose(() => {
+  clearInterval(timer)
+  window.removeEventListener('beforeunload', warnIfUnsaved)
+})
+onBeforeRouteLeave(async () => (await save()) || window.confirm(t('cases.paper.abandon')))
+
+const fields = computed(() =>
+  form.fields.map((f) => ({
+    ...f,
+    label: fieldName(f.name),
+    source: f.at ? `${displayName(f.who)} ${formatMinute(f.at)}` : sourceName(f.source),
+  })),
+)
+const emptyFieldNames = computed(() => form.fields.map((f) => f.name).filter((name) => !values.value[name]?.trim()))
+const clocks = computed(() => (view.clocks ?? []).filter((c) => !c.done && c.offer?.form === form.name.en))
+const recipients = computed(() => clocks.value.flatMap((c) => c.to ?? []))
+const purpose = useParam('for')
+
+/** The next approval, or else the send action. A report that no clock requires has no receiver yet. */
+const nextPrompt = computed<EntryPrompt>(() => {
+  const step = form.approvals?.find((s) => !s.at) ?? (view.kind === 'warning' ? nextStep(view) : undefined)
+  if (step?.offer)
+    return {
+      ...step.offer,
+      title: formatTermHeading(step.what),
+      about: joinParts(formatTermHeading(form.name), formatTermHeading(step.role)),
+    }
+  const offer = view.offers?.find((o) => o.form && o.entry.what === purpose.value) ?? form.send?.[0]
+  if (offer && offer.entry.what !== 'reported') return { ...offer, title: offerLabel(offer) }
+  const matchingClock = clocks.value.find((c) => c.from?.en === offer?.entry.by)
+  const voluntaryReport = {
+    name: form.name,
+    form: form.name.en,
+    entry: { what: 'reported', said: { via: 'written', form: form.name.en } },
+    ask: ['by', 'to'],
+  }
+  return {
+    ...(offer ?? voluntaryReport),
+    title: t('cases.send'),
+    about: matchingClock && formatClockParties(matchingClock),
+  }
+})
+
+// Once the report has been sent to the last required receiver, return to the case.
+watch(
+  () => view.reports?.length,
+  () => form.send?.some((o) => o.entry.what === 'reported') || router.push(casePath(view)),
+)
+
+async function proceed() {
+  if (emptyFieldNames.value[0]) return document.getElementsByName(emptyFieldNames.value[0])[0]?.focus()
+  if (!(await save())) return
+  await nextTick() // saving changes the available offers
+  error.value = refusalText(nextPrompt.value)
+  if (!error.value) caseDetails.prompt = nextPrompt.value
+}
+</script>
+
+<template>
+  <PageHeader :title="formatTermHeading(form.name)" :crumbs="breadcrumbsOf(view)">
+    <i18n-t v-if="emptyFieldNames.length" keypath="cases.paper.gaps" scope="global">
+      <template #n>{{ fields.length - emptyFieldNames.length }}</template>
+      <template #fields>
+        <b class="bad">{{ formatFieldNames(emptyFieldNames) }}</b>
+      </template>
+    </i18n-t>
+    <template v-else>{{ t('cases.paper.whole', { n: fields.length }) }}</template>
+    {{ recipients.length ? t('cases.paper.goes', { to: formatTerms(recipients) }) : '' }}
+    <template #end>
+      <Deadline v-if="clocks[0]" class="owed" v-bind="deadlineTimesOf(clocks[0])" />
+      <PrintMenu :number="view.number" :paper="form.name.en" />
+      <button class="button main" @click="proceed">
+        {{ emptyFieldNames.length ? t('cases.paper.fill') : `${nextPrompt.title}…` }}
+      </button>
+    </template>
+  </PageHeader>
+  <ErrorMessage :text="error" />
+  <div class="case-columns">
+    <div>
+      <ContentSection :title="t('cases.paper.fields')" :note="t('cases.paper.fields_help')">
+        <template #end>
+          <span class="note saved" role="status">
+            {{ dirty ? t('cases.paper.unsaved') : savedAt && t('cases.paper.saved', { at: formatTime(savedAt) }) }}
+          </span>
+        </template>
+        <FormFields v-slot="{ field }" :model-value="values" :fields gaps @typed="draft.type" @leave="save">
+          <p v-if="field.merged" class="note warn">{{ t('cases.paper.merged') }}</p>
+        </FormFields>
+      </ContentSection>
+    </div>
+    <div class="desk" tabindex="0">
+      <ContentSection :title="t('cases.paper.preview')" :note="form.clause">
+        <PrintPreview :view :form="form.name" :to="recipients" :at="view.now" :values :approvals="form.approvals" />
+        <template v-if="form.approvals?.length">
+          <ApprovalSteps :steps="form.approvals" :subject="formatTermHeading(form.name)" />
+          <p class="note">{{ t('cases.paper.anew') }}</p>
+        </template>
+      </ContentSection>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.case-columns {
+  grid-template-columns: 58fr 42fr;
+}
+.owed {
+  width: 240px;
+  margin-inline: 20px;
+}
+.desk {
+  --inset: 24px;
+  background: var(--sunken);
+}
+@media (max-width: 700px) {
+  .owed {
+    width: 100%;
+    margin: 0;
+  }
+}
+</style>

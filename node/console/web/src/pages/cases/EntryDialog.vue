@@ -1,0 +1,157 @@
+<script setup lang="ts">
+import { computed, reactive, ref, toRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import IncidentClassSelect from './IncidentClassSelect.vue'
+import { useCaseDetails, useVocabulary, offerLabel, type EntryPrompt, type CaseView } from './case-details'
+import Grading from './Grading.vue'
+import PhoneContacts from './PhoneContacts.vue'
+import TicketRecipients from './TicketRecipients.vue'
+import { keepUnsentInput } from './unsent-input'
+import EventTimeInput from './EventTimeInput.vue'
+import { formatTermHeading, isStaff, formatCaseLevel, formatTerm } from '../../cases'
+import SignDialog from '../../parts/SignDialog.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { translateValue } from '../../words/node'
+import { toBeijingTime } from '../../words/format'
+import { parseBeijingTime } from '../people/people'
+
+/**
+ * Asks for the values that an offer (an action that the node allows) leaves open, and records the entry in the case. A field requested with a question
+ * mark is optional.
+ */
+const { prompt: offer, view } = defineProps<{ prompt: EntryPrompt; view: CaseView }>()
+const { t } = useI18n()
+const caseDetails = useCaseDetails()
+const { data: vocabulary, error } = useVocabulary(view.number)
+const asksFor = (name: string) => offer.ask?.includes(name) ?? false
+const isCorrection = offer.entry.what === 'corrected'
+/** A `foreign` offer records the act of another party, which the user cannot sign. */
+const needsSignature = offer.sign && !offer.foreign
+const roleUndecided = !offer.entry.by && (asksFor('colour') || asksFor('by')) // the acting role depends on the answers
+const rolesToCall = asksFor('answered') ? offer.entry.to : offer.foreign && offer.entry.by && [offer.entry.by]
+const title = computed(() => offer.title ?? offerLabel(offer))
+
+const formValues = reactive<Record<string, string | undefined>>({
+  ...(asksFor('facts') && view.facts),
+  ...(asksFor('class') && { class: view.class?.en }),
+  ...(asksFor('level') && { level: view.level?.key }),
+  ...offer.entry.said,
+})
+const text = ref(offer.entry.text ?? '')
+/** The person on whose behalf the user records the entry. */
+const statedBy = ref('')
+const at = ref(offer.entry.at ? toBeijingTime(offer.entry.at).slice(0, 19) : '')
+
+const optionsOf = (...values: string[]) => values.map((value) => ({ value, label: t(`cases.value.${value}`) }))
+const roles = computed(() =>
+  (vocabulary.value?.roles ?? []).map((r) => ({ value: r.name.en, label: formatTermHeading(r.name) })),
+)
+const choices = computed<Record<string, { value: string; label: string }[]>>(() => ({
+  level: (vocabulary.value?.levels ?? []).map((l) => ({ value: l.key, label: formatCaseLevel(l) })),
+  colour: (vocabulary.value?.colours ?? []).map((c) => ({ value: c.en, label: formatTermHeading(c) })),
+  needs: [
+    ...(view.tasks ?? [])
+      .filter((task) => !task.done)
+      .map((task) => ({ value: task.id, label: formatTermHeading(task.do) })),
+    ...(vocabulary.value?.events ?? []).map((e) => ({ value: e.en, label: formatTermHeading(e) })),
+  ],
+  by: roles.value,
+  to: roles.value,
+  result: optionsOf('passed', 'failed'),
+  outcome: optionsOf('false alarm', 'handed over', 'withdrawn'),
+  finding: optionsOf('false', 'withheld'),
+}))
+const fields = computed(() =>
+  [...(offer.ask ?? []), ...(formValues.outcome === 'handed over' ? ['receiver'] : [])]
+    .filter((name) => !['facts', 'class', 'text'].includes(name))
+    .map((name) => ({ name: name.replace('?', ''), required: !name.endsWith('?') })),
+)
+const roleName = computed(
+  () =>
+    formatTerm(vocabulary.value?.roles.find((r) => r.name.en === offer.entry.by)?.name) ||
+    offer.entry.by ||
+    offer.about,
+)
+const freeTextValues = fields.value
+  .filter(({ name }) => !choices.value[name])
+  .map(({ name }) => toRef(formValues, name))
+const unsent = keepUnsentInput([view.number, offer.entry, offer.ask], [text, statedBy, ...freeTextValues])
+
+async function submitEntry() {
+  const when = at.value ? parseBeijingTime(at.value) : undefined
+  const { by = offer.entry.by, to, ...rest } = formValues
+  const answers = Object.entries({
+    ...rest,
+    until: formValues.until?.replace('T', ' '),
+    at: isCorrection && when,
+  }).filter(([, v]) => v)
+  const entry = {
+    ...offer.entry,
+    said: Object.fromEntries(answers.map(([name, v]) => [name, String(v)])),
+    text: text.value,
+    stated: statedBy.value,
+  }
+  await caseDetails.enter({ ...entry, by, to: to ? [to] : offer.entry.to, at: isCorrection ? undefined : when })
+  unsent.sent()
+}
+</script>
+
+<template>
+  <SignDialog
+    class="case-dialog"
+    :title
+    :confirm-label="t(needsSignature ? 'cases.sign' : offer.form && !offer.sign ? 'cases.send' : 'cases.enter')"
+    :submit="submitEntry"
+    @close="caseDetails.prompt = undefined"
+  >
+    <p class="second prose">{{ offer.about || view.title }}</p>
+    <p v-if="unsent.restored" class="note">{{ t('cases.draft_kept') }}</p>
+    <TicketRecipients v-if="offer.entry.what === 'notice sent'" :view />
+    <PhoneContacts v-if="isStaff() && rolesToCall" :roles="rolesToCall" />
+    <p v-if="['closed', 'dismissed'].includes(offer.entry.what)" class="warn">{{ t('cases.final') }}</p>
+    <label v-if="asksFor('text')" class="labelled">
+      {{ t('cases.ask.text') }}
+      <textarea v-model.trim="text" name="text" rows="3" maxlength="4000" required />
+    </label>
+    <IncidentClassSelect v-if="asksFor('class')" v-model="formValues.class" :classes="vocabulary?.classes" required />
+    <Grading
+      v-if="asksFor('facts') && vocabulary"
+      :model-value="formValues"
+      :words="vocabulary"
+      :number="view.number"
+    />
+    <div v-if="fields.length" :class="{ pair: fields.length > 1 }">
+      <label v-for="{ name, required } in fields" :key="name" class="labelled">
+        {{ translateValue('cases.ask', name) }}
+        <select v-if="choices[name]" v-model="formValues[name]" :name :required>
+          <option v-if="!required" :value="undefined">{{ t('word.none') }}</option>
+          <option v-for="c in choices[name]" :key="c.value" :value="c.value">{{ c.label }}</option>
+        </select>
+        <input
+          v-else
+          v-model.trim="formValues[name]"
+          :name
+          :required
+          :type="name === 'until' ? 'datetime-local' : 'text'"
+          maxlength="200"
+          autocomplete="off"
+        />
+      </label>
+    </div>
+    <label v-if="offer.foreign || roleUndecided" class="labelled">
+      {{ roleUndecided ? t('cases.ask.stated_if') : t('cases.ask.stated', { office: roleName }) }}
+      <input v-model.trim="statedBy" name="stated" maxlength="100" :required="!roleUndecided" />
+      <span class="note">{{ t(offer.sign ? 'cases.stated_unsigned' : 'cases.stated_help') }}</span>
+    </label>
+    <label v-if="!asksFor('text') && !asksFor('reason')" class="labelled">
+      {{ t('cases.ask.remark') }}
+      <input v-model.trim="text" name="text" maxlength="4000" autocomplete="off" />
+    </label>
+    <EventTimeInput
+      v-if="!needsSignature && !offer.form && isStaff()"
+      v-model="at"
+      :label="t(isCorrection ? 'cases.when.right' : 'cases.when.title')"
+    />
+    <ErrorMessage :text="error" />
+  </SignDialog>
+</template>

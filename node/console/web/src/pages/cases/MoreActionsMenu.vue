@@ -1,0 +1,36 @@
+<script setup lang="ts">
+import { Ellipsis } from '@lucide/vue'
+import { useI18n } from 'vue-i18n'
+import { isBlocked, refusalText, useCaseDetails, offerLabel, type CaseView } from './case-details'
+import { isStaff } from '../../cases'
+import DropdownMenu from '../../parts/DropdownMenu.vue'
+
+/** The remaining actions that the plan offers. An action that is not allowed yet shows the reason. */
+defineProps<{ view: CaseView }>()
+const { t } = useI18n()
+const caseDetails = useCaseDetails()
+</script>
+
+<template>
+  <DropdownMenu v-if="isStaff() || view.offers?.length" class="button" :label="t('cases.more')">
+    <template #button><Ellipsis class="icon" /></template>
+    <button v-for="(o, i) in view.offers" :key="i" :disabled="isBlocked(o)" @click="caseDetails.begin(o)">
+      {{ offerLabel(o) }}…
+      <span v-if="isBlocked(o)" class="note clip" :title="refusalText(o)">{{ refusalText(o) }}</span>
+    </button>
+    <template v-if="isStaff()">
+      <hr v-if="view.offers?.length" />
+      <slot v-if="!view.closed" />
+      <slot name="also-when-closed" />
+      <a :href="`/api/v1/cases/${view.number}/export`" download>{{ t('cases.export') }}</a>
+    </template>
+  </DropdownMenu>
+</template>
+
+<style scoped>
+button:disabled {
+  color: var(--ink3);
+  cursor: default;
+  white-space: nowrap;
+}
+</style>

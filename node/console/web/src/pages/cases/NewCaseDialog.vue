@@ -1,0 +1,264 @@
+<script setup lang="ts">
+import { computed, reactive, ref, toRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import IncidentClassSelect from './IncidentClassSelect.vue'
+import { formLink, rethrowLocalized, useVocabulary } from './case-details'
+import { keepUnsentInput } from './unsent-input'
+import EventTimeInput from './EventTimeInput.vue'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { casePath, formatTermHeading, isStaff, joinParts, type CaseKind } from '../../cases'
+import { useAction, useLoad } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { hasRight } from '../../session'
+import { toast } from '../../toast'
+import { childrenOf, allSites, pathTo, placeOf, tree } from '../../tree'
+import { groupTitle, type Group } from '../alerts/group'
+import { parseBeijingTime } from '../people/people'
+
+/** Opens a case, manually or from alerts. It asks for few fields, because an incident's clocks must not wait for a form. */
+const { kind, groups = [], drill } = defineProps<{ kind: CaseKind; groups?: Group[]; drill?: boolean }>()
+const emit = defineEmits<{ close: [] }>()
+const { t } = useI18n()
+const router = useRouter()
+const { run, busy, error } = useAction()
+const { data: vocabulary } = useVocabulary()
+const groupsMax = 50
+const goesToLowerSites = kind === 'warning' || kind === 'period'
+const sources =
+  kind === 'ticket' ? (['weakness', 'check'] as const) : (['hand', 'unit', 'public', 'department', 'above'] as const)
+const [firstGroup] = groups
+
+// Third-party platforms keep no cases, and fetch only the warnings.
+const sites = allSites().filter((s) => !s.foreign)
+const childSites = childrenOf(tree.root).filter((s) => !s.foreign || kind === 'warning')
+/** The lowest site that contains all the alerts. */
+const commonSite = pathTo(firstGroup?.origin).findLast(
+  (s) => !s.foreign && groups.every((g) => pathTo(g.origin).includes(s)),
+)
+const newCase = reactive<Schemas['CaseOpening']>({
+  kind,
+  drill,
+  unit: '',
+  unverified: false,
+  site: (commonSite ?? tree.root)?.site,
+  title: firstGroup && [firstGroup.asset, groupTitle(firstGroup)].filter(Boolean).join('：'),
+  source: firstGroup || goesToLowerSites ? undefined : sources[0],
+  groups: groups.map((g) => g.id),
+  ...(kind === 'ticket' && { severity: firstGroup?.level ?? 3 }),
+  ...(kind === 'period' && { mode: 'key_period' }),
+})
+const [caseToJoin, occurred, from, until, tasks] = [ref(''), ref(''), ref(''), ref(''), ref('')]
+const unsent = keepUnsentInput(
+  [kind, !!drill, newCase.groups],
+  [toRef(newCase, 'title'), toRef(newCase, 'text'), tasks],
+)
+const targets = ref<string[]>([])
+
+const { data: directory } = useLoad(
+  async (call) =>
+    goesToLowerSites || !isStaff()
+      ? undefined
+      : unwrap(client.GET('/api/v1/directory', { ...call, params: { query: { site: newCase.site } } })),
+  { watch: () => newCase.site },
+)
+/** At a site without units, groups of accounts act as units. */
+const noUnits = computed(() => directory.value?.units.length === 0)
+const { data: openCases } = useLoad(
+  async (call) =>
+    firstGroup && unwrap(client.GET('/api/v1/cases', { ...call, params: { query: { kind, state: 'open' } } })),
+)
+const joinable = computed(
+  () => openCases.value?.rows.filter((c) => pathTo(newCase.site).some((s) => s.site === c.site)) ?? [],
+)
+const { data: policies } = useLoad(async (call) =>
+  kind === 'warning' && hasRight('policies') ? unwrap(client.GET('/api/v1/policies', call)) : [],
+)
+const indicatorLists = computed(() => policies.value?.filter((p) => p.kind === 'indicators') ?? [])
+
+function send() {
+  if (caseToJoin.value)
+    return client.POST('/api/v1/cases/{number}/events', {
+      params: { path: { number: caseToJoin.value } },
+      body: { what: 'alerts added', groups: newCase.groups },
+    })
+  const time = (typed: string, rest = '') => (typed ? parseBeijingTime(typed + rest) : undefined)
+  const times = { occurred: time(occurred.value), from: time(from.value, 'T00:00'), until: time(until.value, 'T00:00') }
+  return client.POST('/api/v1/cases', {
+    body: {
+      ...newCase,
+      ...times,
+      targets: targets.value,
+      tasks: tasks.value.split('\n').filter((line) => line.trim()),
+    },
+  })
+}
+
+const submit = () =>
+  run(async () => {
+    const view = await unwrap(send()).catch(rethrowLocalized)
+    unsent.sent()
+    // Opening a case from alerts claims them. If the claim fails they stay unclaimed, which is the safe outcome.
+    const unclaimedIds = groups.filter((g) => g.state === 'open').map((g) => g.id)
+    if (unclaimedIds.length && hasRight('triage'))
+      await unwrap(client.POST('/api/v1/triage/acts', { body: { verb: 'take', groups: unclaimedIds } })).catch(
+        () => undefined,
+      )
+    toast(t(caseToJoin.value ? 'cases.joined' : 'cases.opened', { number: view.number }))
+    const form = kind !== 'incident' && !view.sent && !newCase.unverified && view.forms?.[0]
+    await router.push(form ? formLink(view, form.name.en) : casePath(view))
+    emit('close')
+  })
+</script>
+
+<template>
+  <ConfirmDialog
+    class="case-dialog"
+    :title="t(`cases.open.${kind}`)"
+    :confirm-label="t(caseToJoin ? 'cases.join' : `cases.open.${kind}`)"
+    :error="groups.length > groupsMax ? t('cases.too_many', { n: groupsMax }) : error"
+    :ready="!busy && groups.length <= groupsMax"
+    @confirmed="submit"
+    @cancel="emit('close')"
+  >
+    <p v-if="firstGroup" class="second">{{ t('cases.of_groups', groups.length) }}</p>
+    <p v-if="unsent.restored" class="note">{{ t('cases.draft_kept') }}</p>
+    <template v-if="!caseToJoin">
+      <label class="labelled">
+        {{ t('cases.ask.title') }}
+        <input v-model.trim="newCase.title" name="title" maxlength="200" autocomplete="off" required />
+      </label>
+      <label class="labelled">
+        {{ t(`cases.about.${newCase.mode === 'special_check' ? newCase.mode : kind}`) }}
+        <textarea
+          v-model.trim="newCase.text"
+          name="text"
+          rows="2"
+          maxlength="4000"
+          :required="kind === 'warning' || newCase.mode === 'special_check'"
+        />
+      </label>
+      <label v-if="newCase.text && (kind === 'ticket' || kind === 'warning')" class="inline">
+        <input v-model="newCase.unverified" name="verified" type="checkbox" :true-value="false" :false-value="true" />
+        {{ t('cases.verified') }}
+      </label>
+      <div v-if="isStaff()" class="pair">
+        <template v-if="!goesToLowerSites && !firstGroup">
+          <label class="labelled">
+            {{ t('cases.ask.origin') }}
+            <select v-model="newCase.source" name="source">
+              <option v-for="s in sources" :key="s" :value="s">{{ t(`cases.source.${s}`) }}</option>
+            </select>
+          </label>
+          <label v-if="kind === 'incident' && newCase.source !== 'hand'" class="labelled">
+            {{ t('cases.ask.informant') }}
+            <input v-model.trim="newCase.informant" name="informant" maxlength="200" autocomplete="off" />
+          </label>
+          <label v-if="sites.length > 1" class="labelled">
+            {{ t('cases.ask.site') }}
+            <select v-model="newCase.site" name="site" @change="newCase.unit = ''">
+              <option v-for="s in sites" :key="s.site" :value="s.site">{{ placeOf(s.site) }}</option>
+            </select>
+          </label>
+          <label class="labelled">
+            {{ t('cases.ask.address') }}
+            <input v-model.trim="newCase.address" name="address" maxlength="64" />
+          </label>
+        </template>
+        <label v-if="!goesToLowerSites" class="labelled">
+          {{ t('cases.ask.unit') }}
+          <select
+            v-if="!noUnits"
+            v-model="newCase.unit"
+            name="unit"
+            :required="kind === 'ticket' && !firstGroup && !newCase.address"
+          >
+            <option value="">{{ t('cases.owner') }}</option>
+            <option v-for="u in directory?.units" :key="u.id" :value="u.id">{{ u.name }}</option>
+          </select>
+          <input v-else v-model.trim="newCase.unit" name="unit" maxlength="100" />
+        </label>
+        <IncidentClassSelect v-if="kind !== 'period'" v-model="newCase.class" :classes="vocabulary?.classes" />
+        <label v-if="kind === 'ticket'" class="labelled">
+          {{ t('cases.ask.severity') }}
+          <select v-model="newCase.severity" name="severity">
+            <option v-for="n in 4" :key="n" :value="n">{{ t(`severity.${n}`) }}</option>
+          </select>
+        </label>
+        <label v-if="kind === 'warning'" class="labelled">
+          {{ t('cases.ask.colour') }}
+          <select v-model="newCase.colour" name="colour" required>
+            <option v-for="c in vocabulary?.colours" :key="c.en" :value="c.en">{{ formatTermHeading(c) }}</option>
+          </select>
+        </label>
+        <label v-if="indicatorLists.length" class="labelled">
+          {{ t('warnings.indicators') }}
+          <select v-model="newCase.indicators" name="indicators">
+            <option :value="undefined">{{ t('word.none') }}</option>
+            <option v-for="p in indicatorLists" :key="p.issuer + p.name">{{ p.name }}</option>
+          </select>
+        </label>
+        <template v-if="kind === 'period'">
+          <label class="labelled">
+            {{ t('warnings.from') }}
+            <input v-model="from" name="from" type="date" required />
+          </label>
+          <label class="labelled">
+            {{ t('warnings.until') }}
+            <input v-model="until" name="until" type="date" :min="from" required />
+          </label>
+          <label class="labelled">
+            {{ t('cases.ask.class') }}
+            <select v-model="newCase.mode" name="mode">
+              <option v-for="m in ['key_period', 'exercise', 'special_check']" :key="m" :value="m">
+                {{ t(`warnings.mode.${m}`) }}
+              </option>
+            </select>
+          </label>
+        </template>
+      </div>
+      <label v-else class="labelled">
+        {{ t('cases.ask.address') }}
+        <input v-model.trim="newCase.address" name="address" maxlength="64" />
+      </label>
+      <p v-if="kind === 'ticket' && noUnits" class="warn">
+        {{ t('tickets.no_units') }}
+        <RouterLink to="/assets/contacts" @click="emit('close')">{{ t('cases.to_directory') }}</RouterLink>
+      </p>
+      <label v-if="kind !== 'incident'" class="labelled">
+        {{ t('cases.ask.tasks') }}
+        <textarea v-model="tasks" name="tasks" rows="3" />
+      </label>
+      <EventTimeInput v-else-if="!firstGroup" v-model="occurred" :label="t('cases.when.occurred')" />
+      <fieldset v-if="goesToLowerSites && childSites.length">
+        <legend class="second">{{ t('warnings.targets') }}</legend>
+        <label v-for="s in childSites" :key="s.site" class="inline">
+          <input v-model="targets" type="checkbox" :value="s.site" />
+          {{ s.name }}
+        </label>
+      </fieldset>
+      <label v-if="isStaff()" class="inline">
+        <input v-model="newCase.drill" name="drill" type="checkbox" />
+        {{ t('cases.as_drill') }}
+      </label>
+    </template>
+    <label v-if="joinable.length" class="labelled">
+      {{ t('cases.or_join') }}
+      <select v-model="caseToJoin" name="into">
+        <option value="">{{ t('cases.a_new_one') }}</option>
+        <option v-for="c in joinable" :key="c.number" :value="c.number">{{ joinParts(c.number, c.title) }}</option>
+      </select>
+    </label>
+  </ConfirmDialog>
+</template>
+
+<style scoped>
+fieldset {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 6px 16px;
+  margin: 0;
+  padding: 6px 0 0;
+  border: 0;
+}
+</style>

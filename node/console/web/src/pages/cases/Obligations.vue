@@ -1,0 +1,121 @@
+<script setup lang="ts">
+import { computed, onMounted } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRoute, useRouter } from 'vue-router'
+import { isBlocked, refusalText, useCaseDetails, offerLabel, type CaseView } from './case-details'
+import { formatObligation, joinParts, deadlineTimesOf, formatClockParties, formatTerm, type Clock } from '../../cases'
+import Deadline from '../../parts/Deadline.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import { formatMinute } from '../../words/time'
+
+/** The obligations of a case, with parties and deadlines: open ones first, then completed ones with their result. */
+const { view } = defineProps<{ view: CaseView }>()
+const { t } = useI18n()
+const caseDetails = useCaseDetails()
+const clocks = computed(() => view.clocks ?? [])
+const begin = (c: Clock) => caseDetails.begin(c.offer!, formatClockParties(c))
+
+function verdict(c: Clock) {
+  if (c.state === 'delayed' || c.state === 'unclear') return t(`cases.clock.${c.state}`)
+  return c.may && !c.done ? t('cases.clock.may') : ''
+}
+const remarks = (c: Clock) =>
+  joinParts(
+    c.received && t('cases.clock.received', { at: formatMinute(c.received) }),
+    c.unproven && t('cases.clock.unproven'),
+    c.again && t('cases.clock.again', { at: formatMinute(c.again) }),
+    c.provisional && t('cases.clock.provisional'),
+    isBlocked(c.offer) && refusalText(c.offer),
+  )
+
+// A link from the home page opens the obligation directly. This happens once, and not again on navigating back.
+const router = useRouter()
+const { clock: linkedClockId, ...query } = useRoute().query
+onMounted(async () => {
+  if (!linkedClockId) return
+  await router.replace({ query })
+  const c = clocks.value.find((c) => c.id === linkedClockId && c.offer && !isBlocked(c.offer))
+  if (c) begin(c)
+})
+</script>
+
+<template>
+  <ContentSection :title="t('cases.clock.title')" :note="t('cases.clock.by_plan', { version: view.plan.version })">
+    <ul class="clocks">
+      <li v-for="(c, i) in clocks" :key="i" :data-clock="c.id">
+        <p v-if="c.past && !c.done" class="spread">
+          <b class="page-title bad">{{ t('cases.clock.missed') }}</b>
+          <span v-if="c.due" class="note">{{ t('deadline.due', { at: formatMinute(c.due) }) }}</span>
+        </p>
+        <Deadline v-else v-bind="deadlineTimesOf(c)" :verdict="verdict(c)" />
+        <p class="spread">
+          <b class="duty">{{ formatObligation(c) }}</b>
+          <span class="note clip" :title="c.clause">
+            {{
+              c.after
+                ? t('cases.clock.within', { after: formatTerm(c.after), within: formatTerm(c.within) })
+                : formatTerm(c.within)
+            }}
+          </span>
+        </p>
+        <p class="spread last">
+          <span class="note second">{{ formatClockParties(c) || c.clause }}</span>
+          <button v-if="c.extend" class="link" @click="caseDetails.begin(c.extend)">{{ offerLabel(c.extend) }}…</button>
+          <button v-if="c.offer && !isBlocked(c.offer)" class="link" @click="begin(c)">
+            {{ offerLabel(c.offer) }}…
+          </button>
+        </p>
+        <p v-if="remarks(c)" class="note">{{ remarks(c) }}</p>
+        <p v-for="r in c.receipts" :key="r.to.en" class="spread">
+          <span class="note">
+            {{ joinParts(formatTerm(r.to), r.at && t('cases.clock.receipt', { who: r.who, at: formatMinute(r.at) })) }}
+          </span>
+          <button v-if="r.offer" class="link" @click="caseDetails.begin(r.offer, formatTerm(r.to))">
+            {{ offerLabel(r.offer) }}…
+          </button>
+        </p>
+      </li>
+    </ul>
+    <p v-if="!clocks.length" class="note">{{ t('cases.clock.none') }}</p>
+  </ContentSection>
+</template>
+
+<style scoped>
+.clocks {
+  margin: 2px calc(-1 * var(--inset, 20px)) 0;
+}
+li {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: 2px;
+  padding: 10px var(--inset, 20px);
+  border-top: 1px solid var(--line);
+}
+.duty {
+  flex: none;
+}
+.last {
+  align-items: end;
+}
+.last .note {
+  flex: 1;
+}
+.link {
+  margin-block: -3px;
+}
+@media (max-width: 700px) {
+  .spread {
+    flex-wrap: wrap;
+    row-gap: 0;
+  }
+  .last {
+    align-items: center;
+  }
+  .last .note {
+    min-width: 40%;
+  }
+  .link {
+    margin-block: -6px;
+  }
+}
+</style>

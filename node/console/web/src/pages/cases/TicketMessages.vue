@@ -1,0 +1,92 @@
+<script setup lang="ts">
+import { SendHorizontal } from '@lucide/vue'
+import { computed, ref, watchPostEffect } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { displayName, useCaseDetails, type CaseView } from './case-details'
+import { isStaff, joinParts } from '../../cases'
+import { useAction } from '../../load'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { formatMinute } from '../../words/time'
+
+/** The messages between the unit and the centre about a ticket. They are part of the record. */
+const { view } = defineProps<{ view: CaseView }>()
+const { t } = useI18n()
+const caseDetails = useCaseDetails()
+const { run, busy, error } = useAction()
+const title = computed(() => t(isStaff() ? 'tickets.talk_unit' : 'tickets.talk_centre'))
+const lines = computed(() => view.timeline.filter((l) => l.what.en === 'noted'))
+const newest = computed(() => lines.value.at(-1)?.id)
+const list = ref<HTMLElement>()
+watchPostEffect(() => newest.value && list.value?.scrollTo(0, list.value.scrollHeight))
+
+const text = ref('')
+async function send() {
+  if (text.value && (await run(() => caseDetails.post({ what: 'noted', text: text.value })))) text.value = ''
+}
+</script>
+
+<template>
+  <section class="talk">
+    <h2 class="region">{{ title }}</h2>
+    <ol ref="list" tabindex="0" aria-live="polite">
+      <li v-for="l in lines" :key="l.id" :class="{ ours: !l.of_unit === isStaff() }">
+        <span class="note">{{ joinParts(displayName(l.who), formatMinute(l.at)) }}</span>
+        <p class="prose">{{ l.text }}</p>
+      </li>
+    </ol>
+    <ErrorMessage :text="error" />
+    <form v-if="!view.closed" class="inline" @submit.prevent="send">
+      <input
+        v-model.trim="text"
+        maxlength="4000"
+        autocomplete="off"
+        :readonly="busy"
+        :aria-label="title"
+        :placeholder="t('tickets.write')"
+      />
+      <button class="tool" :aria-label="t('cases.send')" :title="t('cases.send')">
+        <SendHorizontal class="icon" />
+      </button>
+    </form>
+  </section>
+</template>
+
+<style scoped>
+.talk {
+  display: flex;
+  flex: 1;
+  flex-direction: column;
+  gap: 8px;
+  min-height: 240px;
+  padding: 12px 20px 16px;
+  border-top: 1px solid var(--line);
+}
+ol {
+  flex: 1;
+  overflow: auto;
+}
+li {
+  display: grid;
+  justify-items: start;
+  gap: 3px;
+  margin-bottom: 14px;
+}
+li p {
+  max-width: 88%;
+  padding: 8px 12px;
+  border-radius: 6px;
+  background: var(--sunken);
+}
+.ours {
+  justify-items: end;
+}
+.ours p {
+  background: var(--soft);
+}
+@media (max-width: 700px) {
+  .talk {
+    min-height: 0;
+    padding-inline: 16px;
+  }
+}
+</style>

@@ -1,0 +1,92 @@
+<script setup lang="ts">
+import { X } from '@lucide/vue'
+import { useI18n } from 'vue-i18n'
+import { useCaseDetails, type CaseView } from './case-details'
+import { client, unwrap } from '../../api/client'
+import { formatTermHeading, isStaff, formatTerms } from '../../cases'
+import { useAction, useLoad } from '../../load'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+
+/** The person in charge, and the working group with phone numbers. */
+const { view } = defineProps<{ view: CaseView }>()
+const { t } = useI18n()
+const caseDetails = useCaseDetails()
+const { run, error } = useAction()
+
+// Failures are ignored, because a site's own plan may define neither register.
+const { data: registers } = useLoad(async (call) => {
+  const ids = isStaff() && !view.closed ? ['teams', 'equipment'] : []
+  const results = await Promise.allSettled(
+    ids.map((id) => unwrap(client.GET('/api/v1/registers/{id}', { ...call, params: { path: { id } } }))),
+  )
+  return results.flatMap((r) => (r.status === 'fulfilled' && r.value.records?.length ? r.value : []))
+})
+
+function addFromRegister(e: Event) {
+  const select = e.target as HTMLSelectElement
+  const [register = '', record = ''] = select.value.split(' ')
+  select.value = ''
+  void run(() => caseDetails.enter({ what: 'member joined', said: { register, record } }))
+}
+</script>
+
+<template>
+  <ContentSection :title="t('cases.members')" :note="t('cases.people', view.members?.length ?? 0)">
+    <template #end>
+      <button
+        v-if="isStaff() && !view.closed"
+        class="link"
+        @click="caseDetails.beginOwn('member joined', ['name', 'duty?', 'office?', 'phone?'])"
+      >
+        {{ t('cases.add') }}
+      </button>
+    </template>
+    <p v-if="view.in_charge" class="spread">
+      <span class="tag">{{ t(view.in_charge.emergency ? 'cases.emergency' : 'cases.standing') }}</span>
+      <span class="clip" :title="formatTerms(view.in_charge.roles)">{{ formatTerms(view.in_charge.roles) }}</span>
+    </p>
+    <ul v-if="view.members?.length">
+      <li v-for="{ name, duty, office, phone } in view.members" :key="name" class="spread">
+        <span class="second">{{ duty }}</span>
+        <span class="clip">
+          {{ name }}
+          <span class="note">{{ office }}</span>
+        </span>
+        <a v-if="phone" class="link" :href="`tel:${phone}`">{{ phone }}</a>
+        <button
+          v-if="isStaff() && !view.closed"
+          class="tool second"
+          :aria-label="t('cases.verb.member left')"
+          :title="t('cases.verb.member left')"
+          @click="caseDetails.beginOwn('member left', [], { said: { name } }, name)"
+        >
+          <X :size="14" />
+        </button>
+      </li>
+    </ul>
+    <select
+      v-if="registers?.length && !view.closed"
+      name="record"
+      :aria-label="t('cases.from_register')"
+      @change="addFromRegister"
+    >
+      <option value="">{{ t('cases.from_register') }}</option>
+      <optgroup v-for="r in registers" :key="r.id" :label="formatTermHeading(r.what)">
+        <option v-for="record in r.records" :key="record.id" :value="`${r.id} ${record.id}`">
+          {{ record.fields?.[r.fields?.[0] ?? ''] }}
+        </option>
+      </optgroup>
+    </select>
+    <ErrorMessage :text="error" />
+  </ContentSection>
+</template>
+
+<style scoped>
+select {
+  width: 100%;
+}
+.clip {
+  flex: 1;
+}
+</style>

@@ -1,0 +1,81 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { describeDeliveryFailure, formatList, type Notice } from './dispatch'
+import type { Schemas } from '../../api/client'
+import StepMark, { type StepState } from '../../parts/StepMark.vue'
+import { formatMinute } from '../../words/time'
+
+/** The delivery record of a notice: who was notified, when and by which channel, and who is next. */
+type Round = Schemas['NotifyRound']
+const { notice } = defineProps<{ notice: Notice }>()
+const { t } = useI18n()
+const stepStateByNoticeState: Record<Notice['state'], StepState> = {
+  told: 'done',
+  confirmed: 'done',
+  calling: 'now',
+  unanswered: 'missed',
+  nobody: 'missed',
+}
+function stepStateOf(r: Round, i: number): StepState {
+  if (!r.at) return 'later'
+  const escalated = notice.rounds[i + 1]?.at
+  return escalated ? 'missed' : stepStateByNoticeState[notice.state]
+}
+const nameIfSeveral = (r: Round, person?: string) =>
+  r.people?.[1] && person ? r.people.find((p) => p.person === person)?.name : ''
+</script>
+
+<template>
+  <ol class="rounds">
+    <li v-for="(r, i) in notice.rounds" :key="i">
+      <StepMark :state="stepStateOf(r, i)" />
+      <div>
+        <span :class="{ figure: stepStateOf(r, i) === 'now' }">
+          {{ formatList(r.people?.map((p) => p.name)) || t('notices.state.nobody') }}
+        </span>
+        <span v-if="r.as" class="note as">{{ t(`duty.post.${r.as}`) }}</span>
+        <p v-if="!r.at" class="note">{{ t(notice.state === 'calling' ? 'notices.later' : 'notices.spared') }}</p>
+        <template v-else>
+          <p v-for="p in r.people?.filter((p) => p.account)" :key="p.account" class="note">
+            {{ r.people?.[1] && p.name }}
+            {{ p.read ? t('notices.read', { at: formatMinute(p.read) }) : t('notices.unread') }}
+          </p>
+          <p v-for="(d, j) in r.deliveries" :key="j" class="note" :class="{ bad: d.error }">
+            {{ nameIfSeveral(r, d.person) }}
+            {{ t(`notices.delivery.${d.state}`, { channel: d.channel, at: formatMinute(d.at), n: d.tries }) }}
+            {{ describeDeliveryFailure(d.error) }}
+          </p>
+          <p v-if="r.people && !r.deliveries && !r.people.some((p) => p.account)" class="note warn">
+            {{ t('notices.no_way') }}
+          </p>
+        </template>
+      </div>
+      <span class="note">{{ r.at && formatMinute(r.at) }}</span>
+    </li>
+  </ol>
+  <p v-if="notice.answer">
+    {{ t('notices.answer', { by: notice.answer.by, at: formatMinute(notice.answer.at) }) }} {{ notice.answer.note }}
+  </p>
+</template>
+
+<style scoped>
+li {
+  position: relative;
+  display: grid;
+  grid-template-columns: 20px 1fr auto;
+  gap: 12px;
+  padding-bottom: 12px;
+}
+li > :first-child {
+  justify-self: center;
+}
+li:not(:last-child)::before {
+  content: '';
+  position: absolute;
+  inset: 20px auto 0 9px;
+  border-left: 2px solid var(--line2);
+}
+.as {
+  margin-left: 6px;
+}
+</style>

@@ -1,0 +1,140 @@
+<script setup lang="ts">
+import { PhoneOff } from '@lucide/vue'
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import EditDialog from './EditDialog.vue'
+import { formatList, localized, type Notice } from './dispatch'
+import DeliveryLog from './DeliveryLog.vue'
+import { client, unwrap } from '../../api/client'
+import { now } from '../../clock'
+import { useLoad } from '../../load'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { formatCountdown, formatMinute } from '../../words/time'
+
+/** The call that has waited longest, the escalation rules, and the last test call. */
+const { t } = useI18n()
+const pollNotices = (only: 'calling' | 'test') =>
+  useLoad((o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: { only } } })), { every: 4000 })
+const { data: calling, error, reload } = pollNotices('calling')
+const { data: tests, reload: reloadTests } = pollNotices('test')
+const { data: rules } = useLoad((o) => unwrap(client.GET('/api/v1/notify/rules', o)))
+const longestCall = computed(
+  () => calling.value?.notices.filter((n) => n.urgent).at(-1) ?? calling.value?.notices.at(-1),
+)
+const lastTestNotices = computed(
+  () => tests.value?.notices.filter((n) => n.confirm).filter((n, _, all) => n.key === all[0]!.key) ?? [],
+)
+/** The test calls that got no answer, or had to be escalated to a second round. */
+const missedTestNotices = computed(() => lastTestNotices.value.filter((n) => !n.answer || n.rounds[1]?.at))
+
+const ending = ref<Notice>()
+const testing = ref(false)
+const endCall = (body: { text: string }) =>
+  unwrap(client.POST('/api/v1/notify/notices/{id}/confirm', { params: { path: { id: ending.value!.id! } }, body }))
+const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
+</script>
+
+<template>
+  <ContentSection class="call" :title="t('notices.calling')">
+    <template v-if="longestCall && hasRight('triage')" #end>
+      <button class="button small" @click="ending = longestCall">
+        <PhoneOff class="icon" aria-hidden="true" />
+        {{ t('notices.end') }}
+      </button>
+    </template>
+    <ErrorMessage :text="error" />
+    <template v-if="longestCall">
+      <p class="note">{{ localized(longestCall.body) }}</p>
+      <OptionalLink class="plain" :to="longestCall.link">
+        <b>{{ localized(longestCall.title) }}</b>
+      </OptionalLink>
+      <p class="spread">
+        <b class="title" :class="{ bad: longestCall.urgent }">
+          {{ formatCountdown(Math.max(0, now - Date.parse(longestCall.at))) }}
+        </b>
+        <span class="note">
+          {{
+            t(longestCall.rounds.at(-1)!.at ? 'notices.last' : 'notices.next', { at: formatMinute(longestCall.next!) })
+          }}
+        </span>
+      </p>
+      <DeliveryLog :notice="longestCall" />
+    </template>
+    <p v-else-if="calling" class="second">{{ t('notices.quiet') }}</p>
+    <p class="spread">
+      <RouterLink to="/duty/notices">{{ t('notices.title') }}</RouterLink>
+      <RouterLink v-if="calling && calling.total > 1" to="/duty/notices?only=calling">
+        {{ t('notices.more', { n: calling.total - 1 }) }}
+      </RouterLink>
+    </p>
+  </ContentSection>
+  <ContentSection v-if="rules" :title="t('notices.rules')">
+    <template v-if="hasRight('system')" #end>
+      <RouterLink class="note link" to="/admin/notify">{{ t('channels.edit_rules') }}</RouterLink>
+    </template>
+    <dl>
+      <template
+        v-for="(n, name) in {
+          urgent: rules.wait_minutes,
+          other: rules.patience_minutes,
+          order: 0,
+          below: rules.climb_minutes,
+        }"
+        :key="name"
+      >
+        <dt>{{ t(`notices.rule.${name}`) }}</dt>
+        <dd>{{ t(`notices.then.${name}`, { n }) }}</dd>
+      </template>
+    </dl>
+  </ContentSection>
+  <ContentSection
+    class="test"
+    :title="t('notices.last_test')"
+    :note="lastTestNotices[0] && formatMinute(lastTestNotices[0].at)"
+  >
+    <template v-if="hasRight('triage') || hasRight('system')" #end>
+      <button class="note link" @click="testing = true">{{ t('notices.test') }}…</button>
+    </template>
+    <p class="second">
+      {{
+        lastTestNotices[0]
+          ? t('notices.reached', { n: lastTestNotices.length - missedTestNotices.length, all: lastTestNotices.length })
+          : t('notices.never')
+      }}
+      <RouterLink v-if="missedTestNotices[0]" class="figure" to="/duty/notices?only=test">
+        {{
+          t('notices.silent', {
+            names: formatList(missedTestNotices.map((n) => n.rounds[0]?.people?.[0]?.name ?? t('duty.gap'))),
+          })
+        }}
+      </RouterLink>
+    </p>
+  </ContentSection>
+  <EditDialog
+    v-if="ending"
+    :title="t('notices.end')"
+    :confirm-label="t('notices.end')"
+    :help="localized(ending.title)"
+    label-group="notices.field"
+    :value="{ text: '' }"
+    :fields="[{ name: 'text', required: true, wide: true }]"
+    :save="endCall"
+    @done="reload"
+    @close="ending = undefined"
+  />
+  <EditDialog
+    v-if="testing"
+    :title="t('notices.test')"
+    :confirm-label="t('notices.test')"
+    :help="t('notices.test_help')"
+    label-group=""
+    :value="{}"
+    :fields="[]"
+    :save="sendTest"
+    @done="reloadTests"
+    @close="testing = false"
+  />
+</template>

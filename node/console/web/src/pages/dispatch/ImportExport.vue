@@ -1,0 +1,114 @@
+<script setup lang="ts">
+import { Download, Undo2 } from '@lucide/vue'
+import { ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import DirectoryImport from './DirectoryImport.vue'
+import type { Entries } from './dispatch'
+import { client, Problem, unwrap, type Schemas } from '../../api/client'
+import { download, useAction } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import DropdownMenu from '../../parts/DropdownMenu.vue'
+import FilePicker from '../../parts/FilePicker.vue'
+import ImportRemarks from '../../parts/ImportRemarks.vue'
+import TemplateMenu from '../../parts/TemplateMenu.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { toast } from '../../toast'
+import type { Language } from '../../words'
+
+/** Imports and exports tables, and undoes an import. The entries filed by a site `below` can only be exported. */
+const { kind, below } = defineProps<{ kind: Entries; below?: string }>()
+const emit = defineEmits<{ done: [] }>()
+const { t, locale } = useI18n()
+const { run, error } = useAction()
+const { run: runUndo, busy: undoing, error: undoError } = useAction()
+const file = shallowRef<File>()
+const confirmingUndo = ref(false)
+const partialUndo = shallowRef<Schemas['DirectoryUndone']>()
+
+function finishImport({ added, changed, bad, undo: id }: Schemas['DirectoryImported']) {
+  const importedKind = kind // the page may show another kind by the time of the undo
+  file.value = undefined
+  toast(
+    t(bad ? 'office.imported_partly' : 'office.imported', { n: added + changed, bad }),
+    id ? () => undo(importedKind, id) : undefined,
+  )
+  emit('done')
+}
+async function undo(importedKind: Entries, id?: string) {
+  const undone = await unwrap(client.POST(`/api/v1/directory/${importedKind}/import/undo`, { body: { id } }))
+  confirmingUndo.value = false
+  partialUndo.value = undone.refused ? undone : undefined
+  toast(t(undone.refused ? 'office.undo.partly' : 'office.undo.done', undone))
+  emit('done')
+}
+const undoLatest = () =>
+  undo(kind).catch((e: unknown) => {
+    if (!(e instanceof Problem && e.status === 404)) throw e
+    undoError.value = t('office.undo.none')
+  })
+async function exportTable(format: 'xlsx' | 'csv') {
+  const body = { format, site: below, language: locale.value as Language }
+  const file: unknown = await unwrap(client.POST(`/api/v1/directory/${kind}/export`, { body, parseAs: 'blob' }))
+  download(`${t(`office.entries.${kind}`)}${below ?? ''}.${format}`, file as Blob)
+}
+</script>
+
+<template>
+  <ErrorMessage :text="error" />
+  <template v-if="!below">
+    <FilePicker @picked="file = $event">{{ t('office.import') }}</FilePicker>
+    <button
+      type="button"
+      class="tool"
+      :aria-label="t('office.undo.latest')"
+      :title="t('office.undo.latest')"
+      @click="((confirmingUndo = true), (undoError = ''))"
+    >
+      <Undo2 class="icon" aria-hidden="true" />
+    </button>
+    <TemplateMenu :path="`/api/v1/directory/${kind}/template`" />
+  </template>
+  <DropdownMenu class="button small">
+    <template #button>
+      <Download class="icon" aria-hidden="true" />
+      {{ t('office.export') }}
+    </template>
+    <p class="note">{{ below ? t('office.export_below', { site: below }) : t('office.export_own') }}</p>
+    <button @click="run(() => exportTable('xlsx'))">Excel (XLSX)</button>
+    <button @click="run(() => exportTable('csv'))">CSV</button>
+  </DropdownMenu>
+  <DirectoryImport v-if="file" :key="kind" :kind :file @done="finishImport" @close="file = undefined" />
+  <ConfirmDialog
+    v-if="confirmingUndo"
+    :title="t('office.undo.latest')"
+    :consequences="[t('office.undo.which', { kind: t(`office.entries.${kind}`) }), t('office.undo.effect')]"
+    :confirm-label="t('word.undo')"
+    :error="undoError"
+    :ready="!undoing"
+    danger
+    @confirmed="runUndo(undoLatest)"
+    @cancel="confirmingUndo = false"
+  />
+  <ConfirmDialog
+    v-if="partialUndo"
+    :title="t('office.undo.partly', partialUndo)"
+    :confirm-label="t('word.close')"
+    @confirmed="partialUndo = undefined"
+    @cancel="partialUndo = undefined"
+  >
+    <ImportRemarks
+      v-slot="{ row: r }"
+      :rows="partialUndo.refusals"
+      :total="partialUndo.refused"
+      :label="t('office.undo.partly', partialUndo)"
+    >
+      <span :title="r.text">{{ t(`office.undo.refusal.${r.code}`, r) }}</span>
+    </ImportRemarks>
+  </ConfirmDialog>
+</template>
+
+<style scoped>
+dialog {
+  white-space: normal;
+}
+</style>

@@ -1,0 +1,205 @@
+<script setup lang="ts">
+import { computed, nextTick, onScopeDispose, ref, useTemplateRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import AttachToIncident from './AttachToIncident.vue'
+import Decoder from './Decoder.vue'
+import type { SessionEvents } from './events'
+import SessionEventList from './SessionEventList.vue'
+import { decodeCapture, type Evidence, type PlacedAlert } from './evidence'
+import Exchanges from './Exchanges.vue'
+import Packets from './Packets.vue'
+import AccessReasonForm from './AccessReasonForm.vue'
+import Stream from './Stream.vue'
+import { formatEventLine, formatTranscriptNote, escapeText } from './text'
+import { download } from '../../load'
+import SegmentedControl from '../../parts/SegmentedControl.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { nameOf, siteOf, isUnreachable } from '../../tree'
+import { formatMinute } from '../../words/time'
+
+/** An alert's evidence: request and response or the stream, the packets, the log lines, and the events of its session. */
+const { alert: a, evidence } = defineProps<{
+  alert: PlacedAlert
+  group: string
+  evidence: Evidence
+  events: SessionEvents
+  wide?: boolean
+}>()
+const { t } = useI18n()
+const site = computed(() => nameOf(a.origin))
+const transcript = computed(() => evidence.fetched?.transcript)
+
+const views = computed(() =>
+  Object.entries({
+    http: transcript.value?.exchanges,
+    stream: transcript.value?.stream,
+    packets: transcript.value,
+    lines: evidence.fetched?.events,
+    events: a.flow_id,
+  })
+    .filter(([, available]) => available)
+    .map(([value]) => ({ value, label: t(`evidence.view.${value}`) })),
+)
+const chosen = ref('')
+const view = computed({
+  get: () => (views.value.find((v) => v.value === chosen.value) ?? views.value[0])?.value ?? '',
+  set: (v) => (chosen.value = v),
+})
+
+// Scroll to the evidence after the user requests it.
+const root = useTemplateRef('root')
+const asked = ref(false)
+watch(transcript, async () => {
+  await nextTick()
+  if (asked.value) root.value?.querySelector('.own .response, .chunk.own')?.scrollIntoView({ block: 'nearest' })
+})
+
+const saveCapture = () => download(`${a.id}.pcapng`, new Blob([decodeCapture(evidence.fetched!)]))
+
+/** The number of selected characters that are passed to the decoder. */
+const selectionMax = 64 << 10
+const selection = ref<string>()
+let selectionTimer = 0
+function rememberSelection() {
+  clearTimeout(selectionTimer)
+  selectionTimer = window.setTimeout(() => {
+    const current = getSelection()
+    const from = (
+      current?.anchorNode instanceof Element ? current.anchorNode : current?.anchorNode?.parentElement
+    )?.closest('.captured')
+    if (current && !current.isCollapsed && from && root.value?.contains(from))
+      selection.value = current.toString().slice(0, selectionMax)
+  }, 200)
+}
+document.addEventListener('selectionchange', rememberSelection)
+onScopeDispose(() => document.removeEventListener('selectionchange', rememberSelection))
+</script>
+
+<template>
+  <section ref="root" class="viewer" :aria-label="t('evidence.title')">
+    <template v-if="!evidence.fetched">
+      <p v-if="!evidence.kept" class="note">{{ t('evidence.none', { site }) }}</p>
+      <p v-else-if="!hasRight('raw')" class="note">{{ t('evidence.not_yours', { site }) }}</p>
+      <p v-else-if="evidence.busy" class="second" role="status">
+        {{ t(evidence.waiting ? 'evidence.waiting' : 'evidence.asking', { site }) }}
+      </p>
+      <AccessReasonForm v-else :evidence :site @asked="asked = true" />
+      <ErrorMessage
+        :text="
+          evidence.error ||
+          (evidence.kept && isUnreachable(siteOf(a.origin)) ? t('evidence.problem.unavailable', { site }) : '')
+        "
+      />
+    </template>
+    <div v-if="views.length" class="bar">
+      <SegmentedControl v-if="views.length > 1" v-model="view" :options="views" :label="t('evidence.title')" />
+      <h3 v-else>{{ views[0]!.label }}</h3>
+      <RouterLink v-if="transcript && !wide" class="widen" :to="`/alerts/${a.id}/evidence`">
+        {{ t('evidence.widen') }}
+      </RouterLink>
+    </div>
+    <Exchanges v-if="view === 'http'" :exchanges="transcript!.exchanges!" :wide />
+    <Stream v-else-if="view === 'stream'" :chunks="transcript!.stream!" />
+    <Packets v-else-if="view === 'packets'" :transcript="transcript!" />
+    <SessionEventList v-else-if="view === 'events'" :alert="a" :events />
+    <template v-else>
+      <details v-for="(e, i) in evidence.fetched?.events" :key="i" class="captured mono">
+        <summary>{{ formatEventLine(e) }}</summary>
+        <dl>
+          <template v-for="(value, name) in e" :key="name">
+            <dt>{{ escapeText(name) }}</dt>
+            <dd>{{ escapeText(value) }}</dd>
+          </template>
+        </dl>
+      </details>
+    </template>
+    <p v-for="n in transcript?.notes" :key="n.code" class="note">{{ formatTranscriptNote(n) }}</p>
+    <Decoder v-if="evidence.fetched && selection !== undefined" v-model="selection" @close="selection = undefined" />
+    <template v-if="evidence.fetched">
+      <div class="acts">
+        <AttachToIncident v-if="transcript && hasRight('cases')" :alert="a" :group :fetched="evidence.fetched" />
+        <button v-if="transcript" class="button small" @click="saveCapture">{{ t('evidence.save') }}</button>
+        <button
+          v-if="selection === undefined"
+          class="button small"
+          :title="t('evidence.decode.input')"
+          @click="selection = ''"
+        >
+          {{ t('evidence.decode.title') }}…
+        </button>
+      </div>
+      <p class="note provenance">
+        {{ t('evidence.fetched', { site }) }}
+        <template v-if="evidence.reason">
+          ·
+          {{
+            t(evidence.reason.group ? 'evidence.of_alert' : 'evidence.of_shift', {
+              why: evidence.reason.why,
+              until: formatMinute(evidence.reason.until),
+            })
+          }}
+          <button class="link" @click="evidence.withdraw">{{ t('evidence.withdraw') }}</button>
+        </template>
+        <span v-if="wide && transcript" class="digest">SM3 {{ evidence.fetched.sm3 }}</span>
+      </p>
+    </template>
+  </section>
+</template>
+
+<style scoped>
+.viewer {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: 8px;
+}
+h3 {
+  font-weight: 600;
+}
+.trouble {
+  margin: 0;
+}
+.bar,
+.acts {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: 8px;
+}
+.bar .choice {
+  flex-wrap: wrap;
+  max-width: 100%;
+}
+.widen {
+  margin-left: auto;
+}
+.provenance {
+  overflow-wrap: anywhere;
+}
+.digest {
+  display: block;
+}
+details {
+  padding: 6px 12px;
+  border: 1px solid var(--line);
+  border-radius: 6px;
+  white-space: pre-line;
+  overflow-wrap: anywhere;
+}
+dl {
+  display: grid;
+  grid-template-columns: fit-content(45%) minmax(0, 1fr);
+  gap: 3px 20px;
+}
+dt {
+  color: var(--ink3);
+}
+@media (max-width: 700px) {
+  .widen {
+    display: none;
+  }
+  .bar .choice :deep(button) {
+    padding-inline: 7px;
+  }
+}
+</style>

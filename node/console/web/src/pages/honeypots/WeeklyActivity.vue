@@ -1,0 +1,78 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { levelByAction } from './activity'
+import { useParam } from '../../url-state'
+import { client, unwrap } from '../../api/client'
+import { joinParts } from '../../cases'
+import { useLoad } from '../../load'
+import BarChart from '../../parts/BarChart.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { toBeijingTime, formatCount } from '../../words/format'
+
+/** Seven days of honeypot activity: the current period, or that of a report. */
+const emit = defineEmits<{ source: [address: string] }>()
+const { t } = useI18n()
+const id = useParam('report', 'current')
+const { data: pastReports } = useLoad((o) => unwrap(client.GET('/api/v1/decoy-reports', o)))
+const { data: report, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/decoy-reports/{id}', { ...o, params: { path: { id: id.value } } })),
+  {
+    every: 15_000,
+    watch: () => id.value,
+  },
+)
+/** Formats the report's day `n`, counted from 0, as MM-DD. */
+const formatDay = (n: number) => toBeijingTime(Date.parse(report.value!.from) + n * 86_400_000).slice(5, 10)
+const bars = computed(() => report.value?.days.map((n, i) => ({ label: formatDay(i), values: [n] })) ?? [])
+</script>
+
+<template>
+  <ContentSection
+    class="hunt"
+    :title="t('decoys.report')"
+    :note="report?.id === 'current' ? t('decoys.due', { day: formatDay(6) }) : ''"
+  >
+    <template #end>
+      <template v-if="report && hasRight('cases')">
+        <a
+          v-for="format in ['pdf', 'docx']"
+          :key="format"
+          :href="`/api/v1/decoy-reports/${report.id}/print?format=${format}`"
+          download
+        >
+          {{ format.toUpperCase() }}
+        </a>
+      </template>
+    </template>
+    <select v-if="pastReports?.length" v-model="id" :aria-label="t('decoys.report')">
+      <option value="current">{{ t('decoys.current') }}</option>
+      <option v-for="r in pastReports" :key="r.id" :value="r.id">{{ t('decoys.from', { day: r.id }) }}</option>
+    </select>
+    <ErrorMessage :text="error" />
+    <template v-if="report">
+      <p>
+        {{ t('decoys.sum', { n: formatCount(report.touches), addresses: formatCount(report.addresses) }) }}
+        <b v-if="report.inside" class="bad">{{ t('decoys.insiders', { n: report.inside }) }}</b>
+      </p>
+      <BarChart
+        :title="t('decoys.daily')"
+        :series="[{ name: t('decoys.touches'), tone: 'low' }]"
+        :bars
+        :ticks="7"
+        axis
+      />
+      <p v-for="s in report.sources?.slice(0, 8)" :key="s.address" class="spread">
+        <span class="inline">
+          <SeverityIcon :severity="levelByAction[s.deed]" />
+          <button class="link" @click="emit('source', s.address)">{{ s.address }}</button>
+          <span class="note">{{ joinParts(s.inside && t('decoys.inside'), s.asset, t(`decoys.deed.${s.deed}`)) }}</span>
+        </span>
+        <span class="second">×{{ formatCount(s.touches) }}</span>
+      </p>
+    </template>
+  </ContentSection>
+</template>

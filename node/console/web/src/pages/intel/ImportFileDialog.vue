@@ -1,0 +1,84 @@
+<script setup lang="ts">
+import { reactive } from 'vue'
+import { useI18n } from 'vue-i18n'
+import ImportResult from './ImportResult.vue'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { readAsBase64 } from '../../load'
+import ImportDialog from '../../parts/ImportDialog.vue'
+import { usePreview } from '../../preview'
+import { toast } from '../../toast'
+
+/** Previews the import of an intelligence file: the changes, and the parts that cannot be read. */
+const { file } = defineProps<{ file: File }>()
+const emit = defineEmits<{ done: []; close: [] }>()
+const { t } = useI18n()
+const content = readAsBase64(file)
+const source = file.name
+  .split('.')[0]!
+  .replace(/[^\p{L}\p{N}_-]+/gu, '-')
+  .slice(0, 32)
+const options = reactive({ source, as: '' as Schemas['IntelImport']['as'], replace: false, share: false })
+
+type Request = Omit<Schemas['IntelImport'], 'body'>
+const send = async (request: Request) =>
+  unwrap(client.POST('/api/v1/intel/import', { body: { ...request, file: file.name, body: await content } }))
+const preview = usePreview(
+  () => options,
+  (request) => send({ ...request, trial: true }),
+)
+async function store(request: Request) {
+  await send(request)
+  toast(t('intel.imported', { name: request.source }))
+  emit('done')
+  emit('close')
+}
+</script>
+
+<template>
+  <ImportDialog
+    v-model:columns="preview.columns"
+    :title="file.name"
+    :confirm-label="t('intel.import')"
+    :preview
+    :storable="!preview.answer?.refusal"
+    :danger="!!preview.answer?.removed"
+    :store
+    @close="emit('close')"
+  >
+    <template #options>
+      <div class="pair">
+        <label class="labelled">
+          {{ t('intel.source') }}
+          <input v-model.trim.lazy="options.source" name="source" required />
+        </label>
+        <label class="labelled">
+          {{ t('intel.as.label') }}
+          <select v-model="options.as" @change="preview.columns = {}">
+            <option v-for="as in ['', 'warninglist', 'sample']" :key="as" :value="as">
+              {{ t(`intel.as.${as || 'feed'}`) }}
+            </option>
+          </select>
+        </label>
+      </div>
+      <label class="inline">
+        <input v-model="options.replace" type="checkbox" />
+        {{ t('intel.replace') }}
+      </label>
+      <label class="inline">
+        <input v-model="options.share" type="checkbox" />
+        {{ t('sharing.share_source') }}
+      </label>
+    </template>
+    <template #default="{ answer }">
+      <ImportResult :update="answer" />
+    </template>
+  </ImportDialog>
+</template>
+
+<style scoped>
+.pair {
+  display: grid;
+  grid-template-columns: 1fr 1fr;
+  gap: 12px;
+}
+</style>

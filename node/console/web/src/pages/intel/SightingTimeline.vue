@@ -1,0 +1,115 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { IndicatorDetails } from './intel'
+import { useScope } from '../../url-state'
+import { sum } from '../../alert-stats'
+import DataTable from '../../parts/DataTable.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import { nameOf } from '../../tree'
+import { formatCount, formatNames } from '../../words/format'
+import { formatMinute } from '../../words/time'
+
+/** The sightings of an indicator, in order. They are evenly spaced, because a gap of a month may be next to one of a minute. */
+const { indicator } = defineProps<{ indicator: IndicatorDetails }>()
+const { t } = useI18n()
+const { codes } = useScope()
+const asTable = ref(false)
+const sightings = computed(() => indicator.sightings ?? [])
+const unsearched = computed(() => codes.value.filter((code) => !indicator.hunted?.includes(code)).map(nameOf))
+const timeline = computed(() => {
+  const list = sightings.value
+    .slice(0, 4)
+    .map((s, i) => ({ label: nameOf(s.site!), at: Date.parse(s.first), sort: i ? '' : 'first' }))
+  const last = Math.max(...sightings.value.map((s) => Date.parse(s.last)))
+  if (last - list.at(-1)!.at > 60_000) list.push({ label: t('intel.latest'), at: last, sort: '' })
+  if (indicator.blocks)
+    list.push({ label: t('intel.block.issued'), at: Date.parse(indicator.blocks[0]!.issued), sort: 'block' })
+  return list.sort((a, b) => a.at - b.at)
+})
+const totals = computed(() => ({
+  n: sightings.value.length,
+  hits: formatCount(sum(sightings.value.map((s) => s.hits))),
+  stored: formatCount(sum(sightings.value.map((s) => s.stored))),
+}))
+const columns = computed(() => [
+  t('intel.site'),
+  t('intel.first_seen'),
+  t('intel.last_seen'),
+  { label: t('intel.stored'), number: true },
+  { label: t('intel.hits'), number: true },
+])
+</script>
+
+<template>
+  <ContentSection class="trail" :title="t('intel.trail')" :note="sightings.length ? t('intel.trail_note', totals) : ''">
+    <template v-if="sightings.length" #end>
+      <button class="link" :aria-pressed="asTable" @click="asTable = !asTable">{{ t('intel.as_table') }}</button>
+    </template>
+    <DataTable v-if="asTable" v-slot="{ row: s }" :columns :rows="sightings" row-key="site">
+      <td>{{ nameOf(s.site!) }}</td>
+      <td>{{ formatMinute(s.first) }}</td>
+      <td>{{ formatMinute(s.last) }}</td>
+      <td class="number">{{ formatCount(s.stored) }}</td>
+      <td class="number">{{ formatCount(s.hits) }}</td>
+    </DataTable>
+    <ol v-else-if="sightings.length">
+      <li v-for="(s, i) in timeline" :key="i" :class="s.sort">
+        {{ s.label }}
+        <i aria-hidden="true" />
+        <span class="note">{{ formatMinute(s.at) }}</span>
+      </li>
+    </ol>
+    <p v-if="!indicator.search" class="note">{{ t('intel.unhuntable') }}</p>
+    <p v-else-if="unsearched.length" class="note warn">
+      {{ t('intel.unsearched', { sites: formatNames(unsearched) }) }}
+    </p>
+    <p v-else class="note">{{ t('intel.searched', { n: codes.length }) }}</p>
+  </ContentSection>
+</template>
+
+<style scoped>
+ol {
+  display: flex;
+  align-items: end;
+  font-size: 12px;
+  text-align: center;
+}
+li {
+  flex: 1;
+}
+i {
+  position: relative;
+  display: block;
+  height: 2px;
+  margin: 9px 0;
+  background: var(--line2);
+}
+i::after {
+  content: '';
+  position: absolute;
+  inset: -4px calc(50% - 5px);
+  border-radius: 50%;
+  background: var(--low);
+}
+.first i::after {
+  background: var(--critical);
+}
+.block {
+  color: var(--accent);
+}
+.block i::after {
+  inset: -6px calc(50% - 1px);
+  border-radius: 0;
+  background: var(--accent);
+}
+.block i::before {
+  content: '';
+  position: absolute;
+  inset: 0 0 0 50%;
+}
+.block i::before,
+.block ~ li i {
+  background: var(--accent);
+}
+</style>

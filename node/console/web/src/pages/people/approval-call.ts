@@ -1,0 +1,60 @@
+import { language, unwrap, type Schemas } from '../../api/client'
+import { download } from '../../load'
+import { i18n } from '../../words'
+import { translateValue } from '../../words/node'
+import { formatList, formatRoles } from './people'
+
+type Call = Schemas['Call']
+
+const bytesOf = (base64 = '') => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0))
+const textOf = (base64?: string) => new TextDecoder().decode(bytesOf(base64))
+
+/** Reports whether the node has stored the complete body of a call. */
+export const hasCompleteBody = (call: Call) => bytesOf(call.body).length === call.bytes
+
+function formatField(name: string, value: unknown): string {
+  if (name === 'body') return textOf(value as string).trimEnd() // the body of a policy
+  if (name === 'roles') return formatRoles(value as string[])
+  if (name === 'rights') return formatList((value as string[]).map((r) => translateValue('users.right', r)))
+  if (name === 'kind') return translateValue('requests.kind', value as string)
+  if (name === 'second') return formatList((value as string[]).map((m) => translateValue('users.matter', m)))
+  return typeof value === 'string' ? value : JSON.stringify(value)
+}
+
+/** Lists every field of a call, translated where possible. None is omitted, because the approver agrees to all of them. */
+export function listCallFields(call: Call): [name: string, value: string][] {
+  const text = textOf(call.body) || '{}'
+  const label = (name: string) =>
+    translateValue(i18n.global.te(`users.bound.${name}`) ? 'users.bound' : 'requests.field', name)
+  try {
+    return Object.entries(JSON.parse(text) as object).map(([name, value]) => [
+      label(name),
+      formatField(name, value) || '—',
+    ])
+  } catch {
+    return [[label('body'), text]] // not a valid body for the call
+  }
+}
+
+/** Repeats an approved call. A password or link in the response is returned; any other response is downloaded as a file. */
+export async function repeatApprovedCall(call: Call): Promise<string> {
+  const pendingResponse = fetch(call.target, {
+    method: call.method,
+    body: bytesOf(call.body),
+    headers: { 'Accept-Language': language(), 'Content-Type': 'application/json' },
+  })
+  const answer = await unwrap(
+    pendingResponse.then(async (response) => ({
+      response,
+      data: response,
+      error: response.ok ? undefined : await response.json(),
+    })),
+  )
+  const content = await answer.blob()
+  if (call.operation.endsWith('-user')) {
+    const { password, link } = JSON.parse(await content.text()) as { password: string; link?: string }
+    return link ? `${location.origin}/welcome#${link}` : password
+  }
+  download(/filename="(.+)"/.exec(answer.headers.get('Content-Disposition') ?? '')?.[1] ?? call.operation, content)
+  return ''
+}

@@ -1,0 +1,318 @@
+<script setup lang="ts">
+import { X } from '@lucide/vue'
+import { computed, reactive, ref, shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { decodeText } from '../../decode'
+import { useAction } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import FilePicker from '../../parts/FilePicker.vue'
+import ImportRemarks from '../../parts/ImportRemarks.vue'
+import TablePreview from '../../parts/TablePreview.vue'
+import TemplateMenu from '../../parts/TemplateMenu.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { usePreview } from '../../preview'
+import { toast } from '../../toast'
+import { allSites, nameOf, placeOf } from '../../tree'
+import { translateServerText } from '../../words/node'
+import { formatBytes, formatCount, formatNames, describeError } from '../../words/format'
+import Changes from './Changes.vue'
+import AffectedAssets from './AffectedAssets.vue'
+import ImpactPreview from './ImpactPreview.vue'
+import RolloutPlanner from './RolloutPlanner.vue'
+import {
+  policyLink,
+  encodeBase64,
+  fetchPolicyContent,
+  encodeFiles,
+  policyLabel,
+  describeTerms,
+  defaultRolloutPlan,
+  type Policy,
+} from './policy'
+import SkippedRules from './SkippedRules.vue'
+import CompileProgress from './CompileProgress.vue'
+
+/** Creates a policy or its next version: first the content, then a preview of the changes. */
+const props = defineProps<{ after?: Policy; kind?: string }>()
+const emit = defineEmits<{ done: [] }>()
+const { t } = useI18n()
+const router = useRouter()
+const kinds = [
+  'ruleset',
+  'sigma',
+  'overrides',
+  'scenario',
+  'business',
+  'websites',
+  'model',
+  'traits',
+  'indicators',
+  'blocklist',
+  'suppress',
+  'packs',
+  'masking',
+  'dataclasses',
+  'plan',
+  'calendar',
+  'catalog',
+]
+const tableKinds = ['blocklist', 'calendar', 'websites']
+const listKinds = ['blocklist', 'indicators', 'suppress']
+const editableBytes = 256 << 10
+const uploadBytesMax = 32 << 20
+
+const previous = props.after // the version when the form opened; the node refuses if a newer one exists
+const form = reactive({
+  kind: previous?.kind ?? props.kind ?? 'ruleset',
+  name: previous?.name ?? '',
+  targets: previous?.targets ?? [],
+  text: '',
+})
+const terms = ref({ ...previous?.terms })
+const plan = ref(previous?.rollout && defaultRolloutPlan()) // a policy that was rolled out in waves must not go to all sites at once by mistake
+const files = shallowRef<File[]>([])
+const tooLarge = computed(() => files.value.reduce((n, f) => n + f.size, 0) > uploadBytesMax)
+const addFile = (file: File) => (files.value = [...files.value.filter((f) => f.name !== file.name), file])
+const submitted = shallowRef<Schemas['PolicyRequest']>()
+const preview = usePreview(
+  () => submitted.value,
+  async (request) => ({ request, changes: await unwrap(client.POST('/api/v1/policy-preview', { body: request })) }),
+)
+const draft = computed(() => preview.answer)
+const lossConfirmed = ref(false)
+const cutOffConfirmed = ref(false)
+watch(draft, () => (lossConfirmed.value = cutOffConfirmed.value = false))
+const { run, busy, error } = useAction()
+// Discard the preview on an edit. Otherwise an edit made while it loads would be shown but not signed.
+watch([form, files, terms, plan], () => (submitted.value = undefined), { deep: true })
+
+if (previous && previous.bytes <= editableBytes)
+  void run(async () => {
+    form.text = decodeText(await fetchPolicyContent(previous)) ?? '' // empty if the content is packed
+  })
+
+const describeTargets = (targets: string[]) =>
+  targets.length ? t('policies.below', { names: formatNames(targets.map(nameOf)) }) : t('policies.everywhere')
+const consequences = computed(() => {
+  const c = draft.value?.changes
+  const where = [describeTargets(form.targets), ...describeTerms(terms.value)].join(' · ')
+  return c && !refusal.value
+    ? [
+        t('policies.sum', { ...c, n: formatCount(c.entries_after) }),
+        t(plan.value ? 'rollout.goes' : 'policies.goes', { where }),
+      ]
+    : undefined
+})
+const losesEntriesOrSites = computed(() => !!draft.value?.changes.shrinks || !!draft.value?.changes.leaves)
+const refusal = computed(() => draft.value?.changes.refusal ?? '')
+const maySkip = computed(
+  () => refusal.value && ['ruleset', 'sigma'].includes(form.kind) && !draft.value?.request.skip_refused,
+)
+/** The site's own networks and assets that the draft would block. */
+const covers = computed(() => (refusal.value ? undefined : draft.value?.changes.covers))
+const signable = computed(
+  () =>
+    !!preview.checked &&
+    !refusal.value &&
+    (!losesEntriesOrSites.value || lossConfirmed.value) &&
+    (!covers.value || cutOffConfirmed.value),
+)
+const ready = computed(() => !busy.value && !preview.busy && (draft.value ? signable.value : !tooLarge.value))
+const isTable = computed(() => tableKinds.includes(form.kind))
+
+// The node may ask for a decision on columns that it detected correctly, and a select cannot choose its current value again.
+const detectedColumns = computed(
+  () => draft.value?.changes.table?.columns.filter((c) => !Object.hasOwn(preview.columns, c.heading)) ?? [],
+)
+const mayConfirm = computed(() => refusal.value.includes('--column') && detectedColumns.value.length > 0)
+const confirmColumns = () =>
+  (preview.columns = {
+    ...preview.columns,
+    ...Object.fromEntries(detectedColumns.value.map((c) => [c.heading, c.field ?? ''])),
+  })
+
+async function submit() {
+  submitted.value = {
+    kind: form.kind,
+    name: form.name,
+    targets: form.targets,
+    terms: terms.value,
+    rollout: plan.value,
+    ...(files.value.length
+      ? { files: await encodeFiles(files.value) }
+      : { body: await encodeBase64(new Blob([form.text])) }),
+  }
+}
+
+async function issue() {
+  if (!signable.value) return
+  const { request, changes } = draft.value!
+  const p = await unwrap(
+    client.POST('/api/v1/policies', {
+      body: {
+        ...request,
+        replaces: previous?.version ?? changes.from,
+        shrink: lossConfirmed.value,
+        empty: lossConfirmed.value,
+      },
+    }),
+  )
+  toast(t('policies.done', { n: p.version }))
+  emit('done')
+  await router.push(policyLink(p))
+}
+</script>
+
+<template>
+  <ConfirmDialog
+    class="issue"
+    :title="
+      draft
+        ? t('policies.ask', { name: policyLabel({ ...form, issuer: '' }) })
+        : previous
+          ? policyLabel(previous)
+          : t('policies.fresh')
+    "
+    :consequences="consequences"
+    :confirm-label="t(draft ? 'policies.sign' : 'policies.preview')"
+    :ready="ready"
+    :error="preview.error ? describeError(preview.error) : error"
+    :danger="losesEntriesOrSites || !!covers"
+    @confirmed="run(draft ? issue : submit)"
+    @cancel="emit('done')"
+  >
+    <template v-if="draft">
+      <TablePreview v-if="draft.changes.table" v-model="preview.columns" :table="draft.changes.table" :inert="busy" />
+      <template v-if="draft.changes.account && !refusal">
+        <p>{{ t('imports.account', draft.changes.account) }}</p>
+        <ImportRemarks
+          v-slot="{ row }"
+          :rows="draft.changes.account.notes?.map((text) => ({ text })) ?? []"
+          :total="(draft.changes.account.notes?.length ?? 0) + (draft.changes.account.more_notes ?? 0)"
+          :label="t('imports.account', draft.changes.account)"
+        >
+          {{ translateServerText(row.text) }}
+        </ImportRemarks>
+      </template>
+      <Changes v-if="!refusal || draft.changes.changes.length" :changes="draft.changes" :limit="6" />
+      <p v-if="!refusal && listKinds.includes(form.kind)" class="note">{{ t('covers.adds_up') }}</p>
+      <AffectedAssets v-if="covers" v-model="cutOffConfirmed" :covers act="block" />
+      <ErrorMessage
+        v-for="m in draft.changes.mistakes?.slice(0, 3)"
+        :key="m.line"
+        :text="
+          t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${translateServerText(m.reason)}` })
+        "
+      />
+      <ErrorMessage
+        v-if="refusal"
+        :text="
+          draft.changes.mistakes?.length
+            ? t('updates.not_signed')
+            : t('updates.refusal', { why: translateServerText(refusal) })
+        "
+      />
+      <p v-if="mayConfirm">
+        <button type="button" class="button small" :disabled="preview.busy" @click="confirmColumns">
+          {{ t('imports.confirm') }}
+        </button>
+      </p>
+      <p v-if="maySkip">
+        <button
+          type="button"
+          class="button small"
+          :disabled="preview.busy"
+          @click="submitted = { ...submitted!, skip_refused: true }"
+        >
+          {{ t('updates.skip') }}
+        </button>
+      </p>
+      <SkippedRules :skipped="draft.changes.skipped" />
+      <ImpactPreview v-if="preview.checked && !refusal" :request="draft.request" />
+      <label v-if="draft.changes.shrinks" class="inline bad">
+        <input v-model="lossConfirmed" type="checkbox" />
+        {{ t('policies.shrinks', draft.changes) }}
+      </label>
+      <label v-if="draft.changes.leaves" class="inline bad">
+        <input v-model="lossConfirmed" type="checkbox" />
+        {{ t('policies.leaves', { names: formatNames(draft.changes.leaves.map(nameOf)) }) }}
+      </label>
+      <p>
+        <button type="button" class="link" :disabled="busy" @click="submitted = undefined">
+          {{ t('policies.edit') }}
+        </button>
+      </p>
+    </template>
+    <template v-else>
+      <template v-if="!previous">
+        <label class="labelled">
+          {{ t('policies.which') }}
+          <select v-model="form.kind" name="kind">
+            <option v-for="k in kinds" :key="k" :value="k">{{ t(`policies.kind.${k}`) }}</option>
+          </select>
+        </label>
+        <label class="labelled">
+          {{ t('policies.name') }}
+          <input v-model.trim="form.name" name="name" required autocomplete="off" />
+        </label>
+      </template>
+      <label class="labelled">
+        {{ t('policies.targets') }}
+        <select v-model="form.targets">
+          <option :value="[]">{{ describeTargets([]) }}</option>
+          <option v-if="previous?.targets.length" :value="previous.targets">
+            {{ describeTargets(previous.targets) }}
+          </option>
+          <option v-for="s in allSites().slice(1)" :key="s.site" :value="[s.site]">{{ placeOf(s.site) }}</option>
+        </select>
+      </label>
+      <label v-if="!files.length" class="labelled">
+        {{ t('policies.content') }}
+        <textarea
+          v-model="form.text"
+          class="mono"
+          rows="8"
+          wrap="off"
+          spellcheck="false"
+          :disabled="busy || preview.busy"
+        />
+      </label>
+      <div class="inline">
+        <FilePicker multiple @picked="addFile">{{ t('policies.choose') }}</FilePicker>
+        <TemplateMenu v-if="isTable" :path="`/api/v1/policy-templates/${form.kind}`" align-left />
+        <span class="note">{{ t(isTable ? 'imports.formats' : 'updates.formats') }}</span>
+      </div>
+      <p v-if="files.length" class="inline files">
+        <button
+          v-for="f in files"
+          :key="f.name"
+          type="button"
+          class="button small"
+          @click="files = files.filter((other) => other !== f)"
+        >
+          {{ f.name }} · {{ formatBytes(f.size) }}
+          <X class="icon" role="img" :aria-label="t('rollout.remove')" />
+        </button>
+      </p>
+      <ErrorMessage :text="tooLarge ? t('updates.too_large', { size: formatBytes(uploadBytesMax) }) : ''" />
+      <RolloutPlanner v-model:terms="terms" v-model:plan="plan" />
+    </template>
+    <CompileProgress
+      v-if="preview.busy || (busy && draft)"
+      :title="t(preview.busy ? 'updates.checking' : 'updates.signing')"
+    />
+  </ConfirmDialog>
+</template>
+
+<style scoped>
+dialog.issue {
+  width: 720px;
+}
+.files {
+  flex-wrap: wrap;
+  max-height: 120px;
+  overflow: auto;
+}
+</style>

@@ -1,0 +1,88 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useParam } from '../../url-state'
+import { useAction } from '../../load'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { nameOf, placeOf } from '../../tree'
+import { translateServerText } from '../../words/node'
+import { formatAge, formatTime, formatNames } from '../../words/format'
+import PolicyStateIcon from './PolicyStateIcon.vue'
+import { repairPolicies, sitesInStates, type PolicySiteStatus } from './policy'
+
+/** The sites where a policy is not in force, those that need attention first. Sites with the same status are grouped. */
+const { sites } = defineProps<{ sites: PolicySiteStatus[] }>()
+const { t } = useI18n()
+const table = useParam('table')
+const lagging = computed(() =>
+  sitesInStates(sites, 'refused', 'held', 'unknown', 'issued', 'received', 'waiting', 'ended'),
+)
+const groups = computed(() => {
+  const groupByStatus = new Map<string, PolicySiteStatus & { codes: string[] }>()
+  for (const s of lagging.value) {
+    const key = [s.state, s.holds, s.reason, s.state === 'unknown' && s.at].join()
+    if (!groupByStatus.has(key)) groupByStatus.set(key, { ...s, codes: [] })
+    groupByStatus.get(key)!.codes.push(s.site)
+  }
+  return [...groupByStatus.values()]
+})
+
+// The nodes' messages about policy terms: see cascade/issue.
+const reasonPatterns = {
+  wave: /^for wave (\d+)$/,
+  need: /^for (.+) version \d+$/,
+  until: /^until (.+)/,
+  expired: /^expired at (.+)/,
+  withdrawn: /^withdrawn$/,
+  overridden: /^overridden by (\d+)/,
+}
+function reasonOf({ state, reason }: PolicySiteStatus) {
+  if (!reason) return t(state === 'unknown' ? 'policies.next.offline' : 'policies.next.pending')
+  for (const [reasonKey, pattern] of Object.entries(reasonPatterns)) {
+    const [match, what = ''] = pattern.exec(reason) ?? []
+    if (match && state !== 'held')
+      return t(`rollout.because.${reasonKey}`, {
+        what: ['until', 'expired'].includes(reasonKey) ? formatTime(what) : nameOf(what),
+      })
+  }
+  return translateServerText(reason)
+}
+const { run, busy, error } = useAction()
+</script>
+
+<template>
+  <ContentSection :title="t('policies.lagging')" :note="String(lagging.length)">
+    <template #end>
+      <button v-if="lagging.length > groups.length && !table" class="link" @click="table = '1'">
+        {{ t('rollout.list') }}
+      </button>
+    </template>
+    <p v-if="!lagging.length" class="second">{{ t(sites.length ? 'policies.whole' : 'policies.nobody') }}</p>
+    <ErrorMessage :text="error" />
+  </ContentSection>
+  <ContentSection v-for="g in groups" :key="g.site" class="lagging">
+    <p class="spread">
+      <RouterLink class="inline plain" :to="`/sites/${g.site}`">
+        <PolicyStateIcon :state="g.state" />
+        <b>{{ g.codes.length > 1 ? formatNames(g.codes.map(nameOf), 2) : placeOf(g.site) }}</b>
+      </RouterLink>
+      <span class="note when">
+        {{ t(`policies.said.${g.state}`) }} {{ g.at && (g.state === 'unknown' ? formatAge(g.at) : formatTime(g.at)) }}
+      </span>
+    </p>
+    <p class="second">{{ g.holds && t('policies.holds', g) }}{{ reasonOf(g) }}</p>
+    <p v-if="g.state === 'refused' && hasRight('issue')">
+      <button class="button small main" :disabled="busy" @click="run(() => repairPolicies(g.codes))">
+        {{ t('rollout.retry') }}
+      </button>
+    </p>
+  </ContentSection>
+</template>
+
+<style scoped>
+.when {
+  flex: none;
+}
+</style>

@@ -1,0 +1,133 @@
+<script setup lang="ts">
+import { ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { client, Problem, unwrap, type Schemas } from '../../api/client'
+import { readAsBase64, useAction } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import FilePicker from '../../parts/FilePicker.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { formatBytes } from '../../words/format'
+import { formatDateTime } from '../../words/time'
+import EditDialog from '../dispatch/EditDialog.vue'
+import { describeUpdateResult } from './updates'
+import CompileProgress from './CompileProgress.vue'
+
+/** Offline packages: the upload, its result, and the keys that may sign packages. */
+defineProps<{ updates: Schemas['Updates'] }>()
+const emit = defineEmits<{ changed: [] }>()
+const { t } = useI18n()
+const { run, busy, error } = useAction()
+const packageBytesMax = 64 << 20
+const file = shallowRef<File>()
+const allowShrink = ref(false)
+const results = shallowRef<Schemas['UpdateResult'][]>([])
+const addingKey = ref(false)
+const refusalKeyByMessage: Record<string, string> = {
+  "package's key is not trusted": 'untrusted',
+  'no update package': 'damaged',
+  'package is older': 'older',
+}
+const refusal = ref('')
+
+async function upload() {
+  refusal.value = ''
+  try {
+    results.value = await unwrap(
+      client.POST('/api/v1/updates/package', {
+        body: { body: await readAsBase64(file.value!), shrink: allowShrink.value },
+      }),
+    )
+  } catch (e) {
+    refusal.value =
+      Object.entries(refusalKeyByMessage).find(([text]) => e instanceof Problem && e.message.includes(text))?.[1] ?? ''
+    throw e
+  }
+  close()
+  emit('changed')
+}
+function close() {
+  file.value = undefined
+  allowShrink.value = false
+  error.value = refusal.value = ''
+}
+const trust = (body: Schemas['UpdateKey']) => unwrap(client.POST('/api/v1/updates/keys', { body }))
+const distrust = (fingerprint: string) =>
+  unwrap(client.DELETE('/api/v1/updates/keys/{fingerprint}', { params: { path: { fingerprint } } })).then(() =>
+    emit('changed'),
+  )
+</script>
+
+<template>
+  <ContentSection :title="t('updates.offline')">
+    <template #end>
+      <FilePicker v-if="hasRight('issue')" @picked="file = $event">{{ t('updates.upload') }}</FilePicker>
+    </template>
+    <p class="second">{{ t('updates.offline_help') }}</p>
+    <code class="long">fengsui updates pack et-open sigmahq cisa-kev epss --key updates.key --out updates.tar.zst</code>
+    <dl v-if="updates.package">
+      <dt>{{ t('updates.package') }}</dt>
+      <dd>{{ formatDateTime(updates.package) }}</dd>
+    </dl>
+    <dl v-for="r in results" :key="r.source">
+      <dt>{{ r.source }}</dt>
+      <dd :class="{ bad: r.state === 'failed' }">{{ describeUpdateResult(r) }}</dd>
+    </dl>
+    <ConfirmDialog
+      v-if="file"
+      :title="t('updates.upload_ask')"
+      :consequences="[`${file.name} · ${formatBytes(file.size)}`, t('updates.upload_then')]"
+      :confirm-label="t('overrides.import_verb')"
+      :ready="!busy && file.size <= packageBytesMax"
+      :error="refusal ? t(`updates.package_is.${refusal}`) : error"
+      @confirmed="run(upload)"
+      @cancel="close"
+    >
+      <label class="inline">
+        <input v-model="allowShrink" type="checkbox" />
+        {{ t('updates.allow_shrink') }}
+      </label>
+      <ErrorMessage
+        :text="file.size > packageBytesMax ? t('updates.too_large', { size: formatBytes(packageBytesMax) }) : ''"
+      />
+      <CompileProgress v-if="busy" :title="t('updates.checking')" />
+    </ConfirmDialog>
+  </ContentSection>
+  <ContentSection :title="t('updates.keys')">
+    <template #end>
+      <button v-if="hasRight('issue')" class="button small" @click="addingKey = true">{{ t('updates.trust') }}</button>
+    </template>
+    <p v-if="!updates.keys.length" class="second">{{ t('updates.no_key') }}</p>
+    <div v-for="k in updates.keys" :key="k.fingerprint">
+      <p class="spread">
+        <span>{{ k.note }}</span>
+        <button v-if="hasRight('issue')" class="link" :disabled="busy" @click="run(() => distrust(k.fingerprint))">
+          {{ t('updates.distrust') }}
+        </button>
+      </p>
+      <code class="note long">{{ k.fingerprint }}</code>
+    </div>
+    <ErrorMessage :text="file ? '' : error" />
+    <EditDialog
+      v-if="addingKey"
+      :title="t('updates.trust')"
+      :help="t('updates.trust_help')"
+      label-group="updates.form"
+      :value="{}"
+      :fields="[
+        { name: 'fingerprint', required: true, wide: true },
+        { name: 'note', wide: true },
+      ]"
+      :save="trust"
+      @done="emit('changed')"
+      @close="addingKey = false"
+    />
+  </ContentSection>
+</template>
+
+<style scoped>
+.long {
+  overflow-wrap: anywhere;
+}
+</style>

@@ -1,0 +1,125 @@
+<script setup lang="ts">
+import { computed, reactive } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Schemas } from '../../api/client'
+import { useAction } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { toast } from '../../toast'
+import { formatCount } from '../../words/format'
+import { changeOverrides, levels, type OverrideAction } from './overrides'
+import CompileProgress from './CompileProgress.vue'
+
+/** A new override for one rule, its file or its class. Without a `rule`, the user types the target. */
+const { action, rule } = defineProps<{ action: OverrideAction; rule?: Schemas['TrafficRule'] }>()
+const emit = defineEmits<{ done: []; close: [] }>()
+const { t } = useI18n()
+const form = reactive({
+  action,
+  selector: String(rule?.sid ?? ''),
+  level: levels[(rule?.level || 4) - 1],
+  type: 'limit',
+  track: 'by_src',
+  count: 1,
+  seconds: 300,
+  note: '',
+})
+const scopes = computed(() =>
+  [
+    { value: String(rule?.sid), label: t('overrides.scope.rule', { sid: rule?.sid }) },
+    rule?.group && { value: `group:${rule.group}`, label: t('overrides.scope.group', { name: rule.group }) },
+    rule?.class && { value: `classtype:${rule.class}`, label: t('overrides.scope.class', { name: rule.class }) },
+  ].flatMap((s) => s || []),
+)
+const { run, busy, error } = useAction()
+
+async function add() {
+  const threshold = `type ${form.type}, track ${form.track}, count ${form.count}, seconds ${form.seconds}`
+  const value = { disable: '', enable: '', level: form.level, threshold }[form.action]
+  const [added] = (
+    await changeOverrides({
+      add: [`${form.action} "${form.selector.replace(/[\\"]/g, '\\$&')}" ${value} # ${form.note}`],
+    })
+  ).added
+  toast(
+    added?.matched
+      ? t('overrides.added', { n: formatCount(added.matched - (added.failed ?? 0)) })
+      : t('overrides.added_none'),
+  )
+  emit('done')
+  emit('close')
+}
+</script>
+
+<template>
+  <ConfirmDialog
+    class="override"
+    :title="rule ? t(`overrides.ask.${action}`) : t('overrides.add')"
+    :consequences="[t('overrides.reach'), t('overrides.lasts')]"
+    :confirm-label="t(`overrides.action.${form.action}`)"
+    :ready="!busy"
+    :error
+    @confirmed="run(add)"
+    @cancel="emit('close')"
+  >
+    <label v-if="!rule" class="labelled">
+      {{ t('overrides.what') }}
+      <select v-model="form.action" name="action">
+        <option v-for="a in ['disable', 'enable', 'level', 'threshold']" :key="a" :value="a">
+          {{ t(`overrides.action.${a}`) }}
+        </option>
+      </select>
+    </label>
+    <label class="labelled">
+      {{ t('overrides.selector') }}
+      <select v-if="rule" v-model="form.selector" name="selector">
+        <option v-for="s in scopes" :key="s.value" :value="s.value">{{ s.label }}</option>
+      </select>
+      <input v-else v-model.trim="form.selector" name="selector" required autocomplete="off" />
+    </label>
+    <p v-if="!rule" class="note">{{ t('overrides.selector_help') }}</p>
+    <label v-if="form.action === 'level'" class="labelled">
+      {{ t('overrides.level') }}
+      <select v-model="form.level" name="level">
+        <option v-for="(l, i) in levels" :key="l" :value="l">{{ t(`severity.${i + 1}`) }}</option>
+      </select>
+    </label>
+    <div v-if="form.action === 'threshold'" class="fields">
+      <label v-for="n in ['seconds', 'count'] as const" :key="n" class="labelled">
+        {{ t(`overrides.${n}`) }}
+        <input v-model="form[n]" :name="n" type="number" min="1" max="1000000" required />
+      </label>
+      <label class="labelled">
+        {{ t('overrides.per') }}
+        <select v-model="form.track" name="track">
+          <option v-for="x in ['by_src', 'by_dst', 'by_both', 'by_rule']" :key="x" :value="x">
+            {{ t(`overrides.track.${x}`) }}
+          </option>
+        </select>
+      </label>
+      <label class="labelled">
+        {{ t('overrides.how') }}
+        <select v-model="form.type" name="type">
+          <option v-for="x in ['limit', 'both', 'threshold']" :key="x" :value="x">
+            {{ t(`overrides.type.${x}`, { count: form.count, seconds: form.seconds }) }}
+          </option>
+        </select>
+      </label>
+    </div>
+    <label class="labelled">
+      {{ t('overrides.note') }}
+      <input v-model.trim="form.note" name="note" maxlength="200" autocomplete="off" />
+    </label>
+    <CompileProgress v-if="busy" :title="t('updates.signing')" />
+  </ConfirmDialog>
+</template>
+
+<style scoped>
+dialog.override {
+  width: 600px;
+}
+.fields {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr) minmax(0, 2fr);
+  gap: 12px;
+}
+</style>

@@ -1,0 +1,81 @@
+<script setup lang="ts">
+import { Pause, Play } from '@lucide/vue'
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { client, unwrap } from '../../api/client'
+import { useAction } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { toast } from '../../toast'
+import { exceedsLimit, policyLabel, mayChangePolicy, policyParams, type Policy } from './policy'
+
+type Verb = 'pause' | 'resume' | 'withdraw' | 'hold' | 'release'
+
+/** The actions for a policy in its current state: the issuer can pause, resume and withdraw it, and a site below can hold and release it. */
+const { policy } = defineProps<{ policy: Policy }>()
+const emit = defineEmits<{ done: [] }>()
+const { t } = useI18n()
+const verbs = computed(() => {
+  const [own, state] = [mayChangePolicy(policy), policy.rollout?.state]
+  const offered: Record<Verb, boolean> = {
+    withdraw: own,
+    hold: !own && !policy.hold && policy.terms.binding !== 'mandatory',
+    release: !!policy.hold,
+    pause: own && state === 'running',
+    resume: own && state === 'paused',
+  }
+  return hasRight('issue') && !policy.withdrawn ? (Object.keys(offered) as Verb[]).filter((v) => offered[v]) : []
+})
+const needsConfirmation = (verb: Verb) =>
+  verb === 'withdraw' || verb === 'hold' || (verb === 'resume' && policy.rollout?.gate.some(exceedsLimit))
+const pendingVerb = ref<Verb>()
+const why = ref('')
+const { run, busy, error } = useAction()
+
+const performAction = (verb: Verb) =>
+  run(async () => {
+    const body = { issuer: policy.issuer, why: why.value, version: verb === 'hold' ? 0 : policy.version }
+    await unwrap(
+      client.POST(`/api/v1/policies/{kind}/{name}/${verb}`, { params: { path: policyParams(policy).path }, body }),
+    )
+    toast(t(`rollout.done.${verb}`))
+    pendingVerb.value = undefined
+    emit('done')
+  })
+</script>
+
+<template>
+  <ErrorMessage v-if="!pendingVerb" :text="error" />
+  <button
+    v-for="v in verbs"
+    :key="v"
+    class="button"
+    :disabled="busy"
+    @click="needsConfirmation(v) ? (pendingVerb = v) : performAction(v)"
+  >
+    <component
+      :is="v === 'pause' ? Pause : Play"
+      v-if="v === 'pause' || v === 'resume'"
+      class="icon"
+      aria-hidden="true"
+    />
+    {{ t(`rollout.verb.${v}`) }}{{ needsConfirmation(v) ? '…' : '' }}
+  </button>
+  <ConfirmDialog
+    v-if="pendingVerb"
+    :title="t('rollout.ask', { verb: t(`rollout.verb.${pendingVerb}`), name: policyLabel(policy) })"
+    :consequences="[t(`rollout.then.${pendingVerb}`)]"
+    :confirm-label="t(`rollout.verb.${pendingVerb}`)"
+    :danger="pendingVerb !== 'hold'"
+    :ready="!busy"
+    :error="error"
+    @confirmed="performAction(pendingVerb)"
+    @cancel="pendingVerb = undefined"
+  >
+    <label v-if="pendingVerb === 'hold'" class="labelled">
+      {{ t('rollout.why') }}
+      <input v-model.trim="why" required maxlength="300" autocomplete="off" />
+    </label>
+  </ConfirmDialog>
+</template>

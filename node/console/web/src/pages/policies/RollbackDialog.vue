@@ -1,0 +1,63 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { client, unwrap } from '../../api/client'
+import { useAction, useLoad } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { toast } from '../../toast'
+import { formatCount } from '../../words/format'
+import AffectedAssets from './AffectedAssets.vue'
+import { policyParams, type Policy } from './policy'
+
+/** The confirmation dialog for issuing earlier content again. */
+const props = defineProps<{ policy: Policy; to: number }>()
+const emit = defineEmits<{ done: [] }>()
+const { t } = useI18n()
+const { path, query } = policyParams(props.policy)
+const [from, to] = [props.policy.version, props.to] // fixed when the dialog opens, even if a version is issued meanwhile
+const { data: changes, error: loadError } = useLoad((o) =>
+  unwrap(
+    client.GET('/api/v1/policies/{kind}/{name}/changes', { ...o, params: { path, query: { ...query, from, to } } }),
+  ),
+)
+const consequences = computed(
+  () =>
+    changes.value && [
+      t('policies.back_as', { to, next: from + 1 }),
+      t('policies.sum', { ...changes.value, n: formatCount(changes.value.entries_after) }),
+    ],
+)
+const shrinkConfirmed = ref(false)
+const cutOffConfirmed = ref(false)
+const { run, busy, error } = useAction()
+
+async function rollback() {
+  const p = await unwrap(
+    client.POST('/api/v1/policies/{kind}/{name}/rollback', {
+      params: { path },
+      body: { to, replaces: from, shrink: shrinkConfirmed.value },
+    }),
+  )
+  toast(t('policies.done', { n: p.version }))
+  emit('done')
+}
+</script>
+
+<template>
+  <ConfirmDialog
+    danger
+    :title="t('policies.back_ask', { to })"
+    :consequences="consequences"
+    :confirm-label="t('policies.back', { to })"
+    :ready="!!changes && !busy && (!changes.shrinks || shrinkConfirmed) && (!changes.covers || cutOffConfirmed)"
+    :error="error || loadError"
+    @confirmed="run(rollback)"
+    @cancel="emit('done')"
+  >
+    <AffectedAssets v-if="changes?.covers" v-model="cutOffConfirmed" :covers="changes.covers" act="block" />
+    <label v-if="changes?.shrinks" class="inline bad">
+      <input v-model="shrinkConfirmed" type="checkbox" />
+      {{ t('policies.shrinks', changes) }}
+    </label>
+  </ConfirmDialog>
+</template>

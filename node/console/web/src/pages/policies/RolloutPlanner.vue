@@ -1,0 +1,123 @@
+<script setup lang="ts">
+import { X } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Schemas } from '../../api/client'
+import { allSites, nameOf, placeOf } from '../../tree'
+import { toBeijingTime } from '../../words/format'
+import { formatExactDuration, minuteNs, defaultRolloutPlan } from './policy'
+
+/** The terms of a draft, and its waves. Labels, requirements and the start time are kept from the previous version. */
+const terms = defineModel<Schemas['PolicyTerms']>('terms', { required: true })
+const plan = defineModel<Schemas['RolloutPlan'] | undefined>('plan')
+const { t } = useI18n()
+const staged = computed({
+  get: () => !!plan.value,
+  set: (on) => (plan.value = on ? defaultRolloutPlan() : undefined),
+})
+const until = computed({
+  get: () => (terms.value.until ? toBeijingTime(terms.value.until).slice(0, 16) : ''),
+  set: (at) => (terms.value = { ...terms.value, until: at ? `${at}:00+08:00` : undefined }),
+})
+const others = computed(() => allSites().filter((s) => !s.foreign && !plan.value?.canaries?.includes(s.site)))
+
+function addCanary(event: Event) {
+  const select = event.target as HTMLSelectElement
+  plan.value?.canaries?.push(select.value)
+  select.value = ''
+}
+</script>
+
+<template>
+  <div class="fields">
+    <label class="labelled">
+      {{ t('rollout.tiers') }}
+      <select v-model="terms.tiers">
+        <option :value="undefined">{{ t('rollout.any_tier') }}</option>
+        <option
+          v-for="tiers in [['province'], ['city'], ['county'], ['city', 'county']]"
+          :key="tiers.join()"
+          :value="tiers"
+        >
+          {{ tiers.map((x) => t(`rollout.tier.${x}`)).join(t('word.comma')) }}
+        </option>
+      </select>
+    </label>
+    <label class="labelled">
+      {{ t('rollout.binds') }}
+      <select v-model="terms.binding">
+        <option v-for="b in [undefined, 'mandatory', 'default']" :key="String(b)" :value="b">
+          {{ t(`rollout.binding.${b ?? 'plain'}`) }}
+        </option>
+      </select>
+    </label>
+    <label class="labelled">
+      {{ t('rollout.valid') }}
+      <input v-model="until" type="datetime-local" />
+    </label>
+  </div>
+  <label class="inline">
+    <input v-model="staged" type="checkbox" />
+    {{ t('rollout.staged') }}
+  </label>
+  <template v-if="plan">
+    <div class="fields">
+      <label class="labelled">
+        {{ t('rollout.canaries') }}
+        <select name="canary" @change="addCanary">
+          <option value="">{{ t('rollout.add') }}</option>
+          <option v-for="s in others" :key="s.site" :value="s.site">{{ placeOf(s.site) }}</option>
+        </select>
+      </label>
+      <label class="labelled">
+        {{ t('rollout.next') }}
+        <select v-model="plan.shares">
+          <option v-for="shares in [[], [25], [10, 50]]" :key="shares.length" :value="shares">
+            {{ [...shares.map((s) => `${s}%`), t('rollout.all')].join(' → ') }}
+          </option>
+        </select>
+      </label>
+      <label class="labelled">
+        {{ t('rollout.watch') }}
+        <select v-model="plan.watch_ns">
+          <option v-for="m in [1, 5, 30, 240, 1440]" :key="m" :value="m * minuteNs">
+            {{ formatExactDuration(m * minuteNs) }}
+          </option>
+        </select>
+      </label>
+      <label class="labelled">
+        {{ t('rollout.gate') }}
+        <select v-model="plan.on_failure">
+          <option v-for="f in ['pause', 'rollback']" :key="f" :value="f">{{ t(`rollout.on_failure.${f}`) }}</option>
+        </select>
+      </label>
+    </div>
+    <p v-if="plan.canaries?.length" class="inline chosen">
+      <button
+        v-for="(c, i) in plan.canaries"
+        :key="c"
+        type="button"
+        class="button small"
+        @click="plan.canaries.splice(i, 1)"
+      >
+        {{ nameOf(c) }}
+        <X class="icon" role="img" :aria-label="t('rollout.remove')" />
+      </button>
+    </p>
+  </template>
+</template>
+
+<style scoped>
+.fields {
+  display: grid;
+  grid-auto-columns: minmax(0, 1fr);
+  grid-auto-flow: column;
+  gap: 12px;
+}
+.fields :is(select, input) {
+  width: 100%;
+}
+.chosen {
+  flex-wrap: wrap;
+}
+</style>

@@ -1,0 +1,83 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import RegionName from './RegionName.vue'
+import { drillDownLink, type Stats } from './report'
+import type { Schemas } from '../../api/client'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import { formatCount } from '../../words/format'
+
+/**
+ * Counts by region or unit: the first few, the rest in one row, and the total. With `linked`, each number links to the items that it counts. `live` is
+ * for regions counted now, which show their open vulnerabilities and link to their own statistics.
+ */
+const {
+  stats,
+  of,
+  linked,
+  live,
+  limit = 4,
+} = defineProps<{ stats: Stats; of: 'regions' | 'units'; linked?: boolean; live?: boolean; limit?: number }>()
+const { t } = useI18n()
+const measures = computed(() => [
+  'alerts',
+  'high',
+  ...(live ? ['findings'] : []),
+  'weaknesses',
+  'unfixed',
+  'tickets',
+  'closed',
+  'late',
+  'incidents',
+])
+const unfolded = ref(false)
+const allRows = computed(() => stats[of] ?? [])
+const rowsShown = computed(() => (unfolded.value || allRows.value.length <= limit + 1 ? Infinity : limit))
+const foldedRows = computed(() => allRows.value.slice(rowsShown.value))
+const linkTo = (measure: string, row?: Schemas['StatsRow']) =>
+  linked && (row?.counts ?? stats.total)[measure] ? drillDownLink(stats, measure, row) : undefined
+</script>
+
+<template>
+  <table class="report-table">
+    <thead>
+      <tr>
+        <th>{{ t(`periodic.${of}`) }}</th>
+        <th v-for="m in measures" :key="m" class="number">{{ t(`periodic.measure.${m}`) }}</th>
+      </tr>
+    </thead>
+    <tbody>
+      <tr v-for="(row, i) in allRows.slice(0, rowsShown)" :key="i">
+        <td v-if="live" class="words"><RegionName :stats :row /></td>
+        <td v-else class="words">{{ row.name || t('periodic.unlisted') }}</td>
+        <td
+          v-for="m in measures"
+          :key="m"
+          :data-measure="m"
+          class="number"
+          :class="{ warn: row.counts[m] && ['unfixed', 'late'].includes(m), note: !row.counts[m] }"
+        >
+          <OptionalLink class="counted" :to="linkTo(m, row)">{{ formatCount(row.counts[m]) }}</OptionalLink>
+        </td>
+      </tr>
+      <tr v-if="foldedRows.length">
+        <td>
+          <button class="link" @click="unfolded = true">{{ t('periodic.rest', { n: foldedRows.length }) }}</button>
+        </td>
+        <td v-for="m in measures" :key="m" class="number">
+          {{ formatCount(foldedRows.reduce((sum, row) => sum + (row.counts[m] ?? 0), 0)) }}
+        </td>
+      </tr>
+    </tbody>
+    <tfoot>
+      <tr>
+        <td>{{ t('periodic.total') }}</td>
+        <td v-for="m in measures" :key="m" :data-measure="m" class="number">
+          <OptionalLink class="counted" :to="linkTo(m)">{{ formatCount(stats.total[m]) }}</OptionalLink>
+        </td>
+      </tr>
+    </tfoot>
+  </table>
+</template>
+
+<style src="./report.css"></style>

@@ -1,0 +1,74 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { periodKinds, recentPeriods, type PeriodKind } from './periods'
+import { serverTime } from '../../clock'
+import SegmentedControl from '../../parts/SegmentedControl.vue'
+import { toBeijingTime } from '../../words/format'
+
+/**
+ * Chooses a period: a month, a week, a half year, a year, or a range of days (the kind "key"). A range is written
+ * FIRST_LAST or FIRST_LAST_PURPOSE, and a daily report's period is one date. With `reports` the purpose can be
+ * chosen too.
+ */
+const { reports } = defineProps<{ reports?: boolean }>()
+const period = defineModel<string>({ required: true })
+const { t } = useI18n()
+const today = toBeijingTime(serverTime()).slice(0, 10)
+const patternByKind = { month: /^\d+-\d+$/, week: /W/, half: /H/, year: /^\d+$/, key: /_|^\d+-\d+-\d+$/ }
+const kind = computed({
+  get: () => periodKinds.find((k) => patternByKind[k].test(period.value)) ?? 'month',
+  set: (k: PeriodKind) => (period.value = k === 'key' ? `${today}_${today}` : recentPeriods(k, today)[0]!),
+})
+const parts = computed(() => period.value.split('_'))
+const days = computed(() => parts.value.slice(0, 2))
+const purposes = ['key', 'daily', 'first', 'accept']
+const purpose = computed({
+  get: () => (parts.value.length === 1 ? 'daily' : (parts.value[2] ?? 'key')),
+  set(chosen: string) {
+    const lastDay = days.value.at(-1)!
+    const range = `${days.value[0]}_${lastDay}`
+    if (chosen === 'daily') period.value = lastDay
+    else period.value = chosen === 'key' ? range : `${range}_${chosen}`
+  },
+})
+function setDay(index: number, e: Event) {
+  const typedDay = (e.target as HTMLInputElement).value
+  period.value = parts.value.map((part, i) => (i === index && typedDay ? typedDay : part)).join('_')
+}
+const label = (k: PeriodKind) => t(reports && k === 'key' ? 'periodic.other_kind' : `periodic.kind.${k}`)
+</script>
+
+<template>
+  <span class="inline">
+    <SegmentedControl
+      v-model="kind"
+      :label="t('periodic.period')"
+      :options="periodKinds.map((value) => ({ value, label: label(value) }))"
+    />
+    <template v-if="kind === 'key'">
+      <select v-if="reports" v-model="purpose" :aria-label="t('periodic.other_kind')">
+        <option v-for="p in purposes" :key="p" :value="p">{{ t(`periodic.purpose.${p}`) }}</option>
+      </select>
+      <input
+        v-for="(day, i) in days"
+        :key="i"
+        type="date"
+        :value="day"
+        :aria-label="t(i ? 'periodic.last' : 'periodic.first')"
+        @change="setDay(i, $event)"
+      />
+    </template>
+    <select v-else v-model="period" :aria-label="t('periodic.period')">
+      <option v-for="name in recentPeriods(kind, today)" :key="name">{{ name }}</option>
+    </select>
+  </span>
+</template>
+
+<style scoped>
+input,
+select {
+  width: auto;
+  height: 30px;
+}
+</style>

@@ -1,0 +1,146 @@
+<script setup lang="ts">
+import { Archive, Check, CircleDashed, FileText, Send, Table } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { printUrl, type Report } from './report'
+import { client, unwrap } from '../../api/client'
+import { useLoad } from '../../load'
+import SideSection from '../../parts/SideSection.vue'
+import StepList from '../../parts/StepList.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { tree } from '../../tree'
+import { formatCount, formatNames } from '../../words/format'
+import { formatMinute } from '../../words/time'
+import { localizedWording } from '../../words/wording'
+import { displayName } from '../../words/node'
+
+/** The side column of a report: whether its numbers are valid, who has signed it and who has read it. The slot is at the right of the first section. */
+const { report, own } = defineProps<{ report: Report; own: boolean }>()
+const { t } = useI18n()
+const {
+  data: check,
+  error,
+  busy,
+} = useLoad(
+  async (o) =>
+    own ? unwrap(client.GET('/api/v1/reports/{id}/check', { ...o, params: { path: { id: report.id } } })) : undefined,
+  {
+    watch: () => [own, report.figures],
+  },
+)
+const findings = computed(() => {
+  const { numbers, differ = [], ties } = check.value ?? {}
+  const { missing = [], kept } = report.figures
+  const changes = differ.map(
+    (d) => `${d.row ?? ''} ${t(`periodic.measure.${d.measure}`)} ${formatCount(d.was)} → ${formatCount(d.is)}`,
+  )
+  const recountFindings = [
+    {
+      well: !differ.length,
+      message: differ.length
+        ? t('periodic.differ', { which: formatNames(changes, 2) })
+        : t('periodic.equal', { n: formatCount(numbers) }),
+    },
+    { well: ties, message: t(ties ? 'periodic.ties' : 'periodic.untied') },
+  ]
+  return [
+    ...(check.value && !busy.value ? recountFindings : []),
+    {
+      well: !missing.length,
+      message: missing.length ? t('periodic.missing', { names: formatNames(missing) }) : t('periodic.whole'),
+    },
+    ...(kept ? [{ well: false, message: t('periodic.expired', { day: kept }) }] : []),
+    ...report.sections.flatMap((s) => (s.gap ? { well: false, message: localizedWording(s.gap) } : [])),
+  ]
+})
+const steps = computed(() =>
+  ['submit', 'review', 'issue'].map((action, i) => {
+    const step = report.steps?.[i]
+    const isNext = i === (report.steps?.length ?? 0)
+    const pendingState = isNext ? ('now' as const) : ('later' as const)
+    const state = step ? ('done' as const) : pendingState
+    const signedNote = action === 'submit' ? '' : t('periodic.signed')
+    return {
+      what: t(`periodic.step.${action}`),
+      state,
+      who: displayName(step?.who),
+      at: step?.at,
+      office: step ? signedNote : t(`periodic.by.${action}`),
+    }
+  }),
+)
+const receivers = computed(() => report.receivers ?? [])
+const receiverCount = computed(() =>
+  report.state === 'draft' ? (tree.root?.children?.length ?? 0) : receivers.value.length,
+)
+</script>
+
+<template>
+  <SideSection :title="t('periodic.check')">
+    <template #note><slot /></template>
+    <ul class="findings">
+      <li v-if="busy" class="second">{{ t('periodic.counting') }}</li>
+      <li v-for="f in findings" :key="f.message" :class="{ second: f.well }">
+        <component :is="f.well ? Check : CircleDashed" class="icon" :class="{ bad: !f.well }" aria-hidden="true" />
+        {{ f.message }}
+      </li>
+    </ul>
+    <ErrorMessage :text="error" />
+  </SideSection>
+  <SideSection :title="t('periodic.approval')">
+    <p v-if="report.returned" class="warn">
+      {{
+        t(`periodic.since.${report.returned.action}`, {
+          who: displayName(report.returned.who),
+          why: report.returned.reason,
+        })
+      }}
+    </p>
+    <StepList :steps />
+  </SideSection>
+  <SideSection v-if="report.state !== 'issued'" :title="t('periodic.afterwards')">
+    <ul class="findings second">
+      <li>
+        <Send class="icon" aria-hidden="true" />
+        {{ receiverCount ? t('periodic.goes', { n: receiverCount }) : t('periodic.goes_up') }}
+      </li>
+      <li>
+        <Archive class="icon" aria-hidden="true" />
+        {{ t('periodic.final') }}
+      </li>
+    </ul>
+  </SideSection>
+  <SideSection :title="t('periodic.export')" :note="report.state === 'issued' ? '' : t('periodic.watermark')">
+    <p class="inline">
+      <a v-for="f in ['pdf', 'docx', 'xlsx']" :key="f" class="button small" :href="printUrl(report, f)" download>
+        <component :is="f === 'xlsx' ? Table : FileText" class="icon" aria-hidden="true" />
+        {{ t(`periodic.format.${f}`) }}
+      </a>
+    </p>
+  </SideSection>
+  <SideSection
+    v-if="report.state === 'issued' && receivers.length"
+    :title="t('periodic.receipts')"
+    :note="t('periodic.read_by', { n: receivers.filter((r) => r.read).length, all: receivers.length })"
+  >
+    <ul class="findings">
+      <li v-for="r in receivers" :key="r.unit ?? r.site" class="spread">
+        {{ r.name }}
+        <span :class="r.read ? 'note' : 'warn'">
+          {{ r.read ? `${r.who} ${formatMinute(r.read)}` : t('periodic.unread') }}
+        </span>
+      </li>
+    </ul>
+  </SideSection>
+</template>
+
+<style scoped>
+.findings li {
+  display: flex;
+  gap: 8px;
+  padding: 3px 0;
+}
+.findings .icon {
+  margin-top: 2px;
+}
+</style>

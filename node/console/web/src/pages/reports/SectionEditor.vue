@@ -1,0 +1,230 @@
+<script setup lang="ts">
+import { Hash } from '@lucide/vue'
+import { computed, nextTick, onBeforeUnmount, ref, useId } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { onBeforeRouteLeave, onBeforeRouteUpdate } from 'vue-router'
+import { drillDownLink, type Report } from './report'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { useAction } from '../../load'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { formatMinute } from '../../words/time'
+import { localizedWording } from '../../words/wording'
+import { displayName } from '../../words/node'
+
+/**
+ * A section's heading and text. Input is saved automatically and stays in the field until the node has stored it. Typing `#` offers the report's
+ * numbers.
+ */
+const { report, section } = defineProps<{
+  report: Report
+  section: Schemas['ReportSection']
+  heading: string
+  linked: boolean
+}>()
+const emit = defineEmits<{ saved: [Report] }>()
+const { t } = useI18n()
+const { run, error } = useAction()
+const id = useId()
+const field = ref<HTMLTextAreaElement>()
+const editing = ref(report.state === 'draft' && !!section.gap)
+const text = ref(section.body)
+const lastSaved = ref({ body: section.body, version: section.version })
+const dirty = computed(() => text.value !== lastSaved.value.body)
+const paragraphs = computed(() =>
+  section.body
+    .split('\n')
+    .filter(Boolean)
+    .map((p) =>
+      p.split(/(\{[^{}]+\})/).map((words) => ({ words, number: report.numbers.find((n) => words === `{${n.name}}`) })),
+    ),
+)
+
+async function edit() {
+  lastSaved.value = section
+  text.value = section.body
+  editing.value = true
+  await nextTick(() => field.value?.focus())
+}
+
+async function sendSection() {
+  if (!dirty.value) return
+  const body = text.value
+  const path = { id: report.id, section: section.id }
+  const savedReport = await unwrap(
+    client.PUT('/api/v1/reports/{id}/sections/{section}', {
+      params: { path },
+      body: { body, seen: lastSaved.value.version },
+    }),
+  )
+  const savedSection = savedReport.sections.find((s) => s.id === section.id)!
+  if (text.value === body) text.value = savedSection.body
+  if (text.value === savedSection.body || !savedSection.merged) lastSaved.value = savedSection // otherwise the field lacks the other user's paragraphs, and the next save must merge again
+  emit('saved', savedReport)
+}
+let saving = Promise.resolve(true)
+/** Queues a save behind the one in progress, and resolves to whether it succeeded. */
+const save = () => (saving = saving.then(() => run(sendSection)))
+const finish = async () => (editing.value = !(await save()))
+defineExpose({ finish })
+
+const warnIfUnsaved = (e: Event) => dirty.value && e.preventDefault()
+const mayLeave = async () => (await save()) || window.confirm(t('periodic.unsaved'))
+window.addEventListener('beforeunload', warnIfUnsaved)
+onBeforeUnmount(() => window.removeEventListener('beforeunload', warnIfUnsaved))
+onBeforeRouteLeave(mayLeave)
+onBeforeRouteUpdate(mayLeave)
+
+const typedHashtag = ref<string>()
+const selectedIndex = ref(0)
+const suggestions = computed(() =>
+  report.numbers.filter((n) => typedHashtag.value !== undefined && n.name.includes(typedHashtag.value.slice(1))),
+)
+let autosaveTimer = 0
+function onInput() {
+  typedHashtag.value = /[#＃][^\s#＃]*$/.exec(text.value.slice(0, field.value!.selectionStart))?.[0]
+  selectedIndex.value = 0
+  clearTimeout(autosaveTimer)
+  autosaveTimer = window.setTimeout(save, 2000)
+}
+function insert(words: string) {
+  const f = field.value!
+  f.setRangeText(
+    words,
+    f.selectionStart - (suggestions.value.length ? typedHashtag.value!.length : 0),
+    f.selectionEnd,
+    'end',
+  )
+  f.focus()
+  text.value = f.value
+  onInput()
+}
+function onSuggestionKey(e: KeyboardEvent) {
+  const n = suggestions.value.length
+  if (!n || e.isComposing) return
+  if (e.key === 'Enter') insert(`{${suggestions.value[selectedIndex.value]!.name}}`)
+  else if (e.key === 'ArrowDown' || e.key === 'ArrowUp')
+    selectedIndex.value = (selectedIndex.value + (e.key === 'ArrowUp' ? n - 1 : 1)) % n
+  else return void (typedHashtag.value = undefined)
+  e.preventDefault()
+}
+</script>
+
+<template>
+  <div class="spread">
+    <h2 class="page-title">{{ heading }}</h2>
+    <span v-if="report.state === 'draft' && !editing" class="note inline">
+      {{
+        section.at ? `${displayName(section.who)} ${formatMinute(section.at)}` : section.body && t('periodic.suggested')
+      }}
+      <button class="link" @click="edit">{{ t('periodic.edit') }}</button>
+    </span>
+  </div>
+  <div v-if="editing && (report.state === 'draft' || dirty)" class="editor">
+    <p class="spread note">
+      <button class="inline second" @click="insert('#')">
+        <Hash class="icon" aria-hidden="true" />
+        {{ t('periodic.insert') }}
+      </button>
+      <span class="inline">
+        <span role="status">
+          {{ dirty ? t('periodic.writing') : section.at && t('periodic.saved', { at: formatMinute(section.at) }) }}
+        </span>
+        <button class="link" @click="finish">{{ t('periodic.finish') }}</button>
+      </span>
+    </p>
+    <textarea
+      ref="field"
+      v-model="text"
+      rows="3"
+      maxlength="8000"
+      :aria-label="localizedWording(section.title)"
+      :aria-activedescendant="suggestions.length ? `${id}-${selectedIndex}` : undefined"
+      @input="onInput"
+      @keydown="onSuggestionKey"
+      @click="typedHashtag = undefined"
+      @blur="save"
+    />
+    <ul v-if="suggestions.length" class="floating" role="listbox" :aria-label="t('periodic.insert')">
+      <li
+        v-for="(n, i) in suggestions"
+        :id="`${id}-${i}`"
+        :key="n.name"
+        class="spread"
+        role="option"
+        :aria-selected="i === selectedIndex"
+        @mousedown.prevent="insert(`{${n.name}}`)"
+      >
+        {{ n.name }}
+        <b>{{ n.value }}</b>
+      </li>
+    </ul>
+  </div>
+  <template v-else>
+    <p v-for="(parts, i) in paragraphs" :key="i" class="text" lang="zh-CN">
+      <template v-for="({ words, number }, k) in parts" :key="k">
+        <OptionalLink
+          v-if="number"
+          class="counted figure"
+          :to="linked ? drillDownLink(report.figures, number.measure) : undefined"
+        >
+          {{ number.value }}
+        </OptionalLink>
+        <template v-else>{{ words }}</template>
+      </template>
+    </p>
+  </template>
+  <p v-if="section.merged && report.state === 'draft'" class="warn" role="status">{{ t('periodic.merged') }}</p>
+  <ErrorMessage :text="error" />
+</template>
+
+<style scoped>
+.text,
+textarea {
+  font-size: 14px;
+  line-height: 25px;
+  overflow-wrap: anywhere;
+}
+.editor {
+  position: relative;
+  margin: 4px -14px 0;
+  border: 1px solid var(--edge);
+  border-radius: 6px;
+}
+.editor:focus-within {
+  border-color: var(--accent);
+  outline: 3px solid var(--soft);
+}
+.editor > p {
+  padding: 0 14px;
+  border-bottom: 1px solid var(--line);
+  line-height: 34px;
+}
+textarea {
+  display: block;
+  min-height: 66px;
+  padding: 8px 14px;
+  border: 0;
+  outline: none;
+  resize: vertical;
+  field-sizing: content;
+}
+ul {
+  position: absolute;
+  z-index: 2;
+  bottom: calc(100% - 30px);
+  left: 120px;
+  width: 560px;
+  padding: 4px;
+  columns: 3;
+}
+li {
+  padding: 5px 10px;
+  border-radius: 4px;
+  cursor: pointer;
+}
+li:hover,
+li[aria-selected='true'] {
+  background: var(--soft);
+}
+</style>

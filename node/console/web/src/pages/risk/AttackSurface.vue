@@ -1,0 +1,156 @@
+<script setup lang="ts">
+import { FileText } from '@lucide/vue'
+import { computed, reactive } from 'vue'
+import { useI18n } from 'vue-i18n'
+import RiskGrade from './RiskGrade.vue'
+import HostVulnerabilities from './HostVulnerabilities.vue'
+import Matrices from './Matrices.vue'
+import { remoteSiteName, downloadUrl, assetKey, pageSize } from './risk'
+import RiskSummary from './RiskSummary.vue'
+import { formatList } from '../dispatch/dispatch'
+import Pager from '../dispatch/Pager.vue'
+import { useParam, useScope } from '../../url-state'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { joinParts } from '../../cases'
+import { sum } from '../../alert-stats'
+import { useSelectedRow, useOffset } from '../../list'
+import { useLoad } from '../../load'
+import SegmentedControl from '../../parts/SegmentedControl.vue'
+import CloseButton from '../../parts/CloseButton.vue'
+import DataTable from '../../parts/DataTable.vue'
+import EmptyState from '../../parts/EmptyState.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import SplitView from '../../parts/SplitView.vue'
+import Tabs from '../../parts/Tabs.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { formatCount } from '../../words/format'
+
+type Asset = Schemas['PostureAsset']
+
+/** Assets by risk, each with its attack surface. */
+const { t, te } = useI18n()
+const filter = reactive({ scope: useScope().scope, q: useParam('q'), only: useParam('only') })
+const offset = useOffset(() => filter)
+const query = () => ({ ...filter, offset: offset.value, limit: pageSize })
+const { data, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/risk/assets', { ...o, params: { query: query() } })),
+  { every: 15_000, watch: query },
+)
+const chosen = useSelectedRow('asset', () => data.value?.rows.map(assetKey))
+const asset = computed(() => data.value?.rows.find((a) => assetKey(a) === chosen.value))
+
+const labelOf = (only: string) => t([`posture.input.${only}`, `risk.mark.${only}`].find((key) => te(key)) ?? 'risk.all')
+const options = computed(() =>
+  [...new Set(['', 'important', 'exposed', 'targeted', 'unregistered', filter.only])].map((value) => ({
+    value,
+    label: labelOf(value),
+  })),
+)
+const describeMarks = (a: Asset, ...marks: string[]) =>
+  formatList(marks.map((m) => a.marks.includes(m) && t(`risk.mark.${m}`)))
+function nameOf(a: Asset) {
+  const unregisteredKey = a.marks.includes('exposed') ? 'risk.shadow' : 'risk.mark.unregistered'
+  return a.name ?? (a.marks.includes('unregistered') ? t(unregisteredKey) : a.host)
+}
+const alertsOf = (a: Asset) => ({
+  path: '/alerts',
+  query: { scope: `${a.site}!`, q: a.host, from: new Date(Date.parse(data.value!.at) - 7 * 86_400_000).toJSON() },
+})
+const columns = computed(() => [
+  { label: t('rail.risk'), width: '120px' },
+  t('risk.asset'),
+  t('risk.whose'),
+  t('posture.part.threat'),
+  { label: t('weakness.title'), width: '120px' },
+])
+</script>
+
+<template>
+  <SplitView :side="t('risk.asset')" :width="480">
+    <Tabs />
+    <RiskSummary
+      v-if="data"
+      :text="t('risk.sentence', { n: formatCount(sum(data.grades.slice(3))), all: formatCount(data.total) })"
+    >
+      {{ joinParts(...data.grades.map((n, i) => `${t(`risk.grade.${i + 1}`)} ${formatCount(n)}`).reverse()) }}
+    </RiskSummary>
+    <div class="bar">
+      <SegmentedControl v-model="filter.only" :label="t('office.show')" :options />
+      <input v-model.lazy.trim="filter.q" type="search" :aria-label="t('risk.find')" :placeholder="t('risk.find')" />
+      <a
+        v-if="!asset"
+        class="button small push"
+        :href="downloadUrl('/risk/report', { ...filter, format: 'docx' })"
+        download
+      >
+        <FileText class="icon" aria-hidden="true" />
+        {{ t('risk.report') }}
+      </a>
+    </div>
+    <p class="bar note">{{ t('risk.counted') }}</p>
+    <ErrorMessage :text="error" />
+    <EmptyState v-if="data && !data.total" :title="t('risk.no_match')" />
+    <DataTable
+      v-else-if="data"
+      v-slot="{ row: a }"
+      class="list"
+      :columns
+      :rows="data.rows"
+      :row-key="assetKey"
+      :selected="(a) => a === asset"
+      @pick="(a) => (chosen = assetKey(a))"
+    >
+      <td><RiskGrade :risk="a.rating?.risk" /></td>
+      <td>
+        <button :class="{ warn: a.marks.includes('unregistered') }">{{ nameOf(a) }}</button>
+        <p class="note">{{ joinParts(a.host, describeMarks(a, 'important')) }}</p>
+      </td>
+      <td>
+        {{ a.system }}
+        <p class="note">{{ joinParts(remoteSiteName(a.site), a.unit) }}</p>
+      </td>
+      <td>
+        <b v-if="a.marks.includes('fallen')" class="bad">{{ t('risk.mark.fallen') }}</b>
+        <template v-else>{{ describeMarks(a, 'attacked') }}</template>
+        <p class="note">{{ describeMarks(a, 'exposed', 'reachable') }}</p>
+      </td>
+      <td>
+        <SeverityIcon v-if="a.worst" :severity="a.levels.findIndex(Boolean) + 1" show-label />
+        <p class="note">
+          {{ a.worst || a.marks.includes('surveyed') ? t('risk.in_all', { n: sum(a.levels) }) : t('risk.not_looked') }}
+        </p>
+      </td>
+    </DataTable>
+    <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
+    <template v-if="data && asset" #side>
+      <ContentSection>
+        <p class="spread second">
+          {{ joinParts(asset.host, describeMarks(asset, 'important', 'data')) }}
+          <CloseButton @click="chosen = ''" />
+        </p>
+        <h2 class="title">{{ nameOf(asset) }}</h2>
+        <p class="second">{{ describeMarks(asset, 'fallen', 'attacked', 'exposed', 'reachable', 'exploitable') }}</p>
+        <p class="inline">
+          <RouterLink class="button" :to="alertsOf(asset)">{{ t('risk.see_alerts') }}</RouterLink>
+          <RouterLink v-if="asset.marks.includes('reachable')" class="button" :to="`/risk/paths?scope=${asset.site}!`">
+            {{ t('paths.title') }}
+          </RouterLink>
+        </p>
+      </ContentSection>
+      <ContentSection v-if="asset.rating" :title="t('risk.method')">
+        <template #end><RiskGrade :risk="asset.rating.risk" /></template>
+        <Matrices :method="data.method" :rating="asset.rating" />
+      </ContentSection>
+      <ContentSection v-if="asset.services" :title="t('risk.services')">
+        <p v-for="s in asset.services" :key="s.port" class="spread">
+          {{ joinParts(s.port, s.software) }}
+          <span v-if="s.exposed" class="note">{{ t('risk.mark.exposed') }}</span>
+        </p>
+      </ContentSection>
+      <HostVulnerabilities :site="asset.site" :host="asset.worst?.host ?? asset.host" />
+    </template>
+  </SplitView>
+</template>
+
+<style scoped src="../dispatch/dispatch.css"></style>

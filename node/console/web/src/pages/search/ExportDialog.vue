@@ -1,0 +1,67 @@
+<script setup lang="ts">
+import { computed, onBeforeUnmount, reactive } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { SearchState } from './search'
+import { client, unwrap } from '../../api/client'
+import { download, useAction } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import SegmentedControl from '../../parts/SegmentedControl.vue'
+import Progress from '../../parts/Progress.vue'
+import { hasRight } from '../../session'
+import { toast } from '../../toast'
+import { nameOf } from '../../tree'
+import { formatCount, formatNames } from '../../words/format'
+
+/** Exports all results as a file. A file cannot show which sites are missing, so the export is refused while any is. */
+const { search } = defineProps<{ search: SearchState }>()
+const emit = defineEmits<{ close: [] }>()
+const { t } = useI18n()
+const { run, busy, error } = useAction()
+const formats = [
+  { value: 'csv', label: 'CSV' },
+  { value: 'jsonl', label: 'JSON Lines' },
+  { value: 'parquet', label: 'Parquet' },
+] as const
+const options = reactive({ format: 'csv' as (typeof formats)[number]['value'], clear: false, why: '' })
+const missingSitesError = computed(() =>
+  search.missing.length
+    ? t('search.export.gap', { sites: formatNames(search.missing.map((s) => nameOf(s.site))) })
+    : '',
+)
+const controller = new AbortController()
+onBeforeUnmount(() => controller.abort())
+
+async function exportResults() {
+  const name = `${search.store}.${options.format}`
+  const body = { ...search.lastRequest!, ...options, all: true, excel: options.format === 'csv' }
+  download(
+    name,
+    (await unwrap(client.POST('/api/v1/events/export', { body, parseAs: 'blob', signal: controller.signal }))) as Blob,
+  )
+  toast(t('search.export.done', { name }))
+  emit('close')
+}
+</script>
+
+<template>
+  <ConfirmDialog
+    :title="t('search.export.title', { n: formatCount(search.result?.matched) })"
+    :consequences="[t('search.export.audited')]"
+    :confirm-label="t('search.export.verb')"
+    :error="missingSitesError || error"
+    :ready="!missingSitesError"
+    @confirmed="run(exportResults)"
+    @cancel="emit('close')"
+  >
+    <p><SegmentedControl v-model="options.format" :options="formats" :label="t('search.export.format')" /></p>
+    <label v-if="hasRight('raw') && search.store !== 'alerts'" class="inline">
+      <input v-model="options.clear" type="checkbox" />
+      {{ t('search.export.clear') }}
+    </label>
+    <label class="labelled">
+      {{ t('search.why') }}
+      <input v-model.trim="options.why" :required="options.clear" maxlength="500" />
+    </label>
+    <Progress v-if="busy" :title="t('search.export.writing')" />
+  </ConfirmDialog>
+</template>

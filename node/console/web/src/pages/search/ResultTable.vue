@@ -1,0 +1,161 @@
+<script setup lang="ts">
+import { X } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import RowDetails from './RowDetails.vue'
+import type { SearchState } from './search'
+import { maskEncrypted, type Fields } from './rows'
+import { useListParam, useParam } from '../../url-state'
+import { useKeys } from '../../keys'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import { nameOf } from '../../tree'
+import { fieldLabel } from '../../words/event-fields'
+import { valueLabel } from '../../words/event-values'
+import { toBeijingTime, formatTime } from '../../words/format'
+
+/** The result rows, with one of them open. A result computed by a pipe has the columns that the pipe produced. */
+const { search } = defineProps<{ search: SearchState }>()
+const emit = defineEmits<{ narrow: [condition: string] }>()
+const { t } = useI18n()
+const openRowId = useParam('row')
+const columns = useListParam('column')
+const computedColumns = computed(() => [...new Set(search.rows.flatMap((r) => Object.keys(r.fields)))])
+
+const toggleColumn = (name: string) =>
+  (columns.value = columns.value.includes(name) ? columns.value.filter((c) => c !== name) : [...columns.value, name])
+function target({ 'destination.ip': ip, 'destination.port': port, 'host.name': host }: Fields) {
+  return ip && port ? `${ip.includes(':') ? `[${ip}]` : ip}:${port}` : (ip ?? host)
+}
+/** Returns the first of `names` that a row has, formatted for display. */
+function firstOf(fields: Fields, ...names: string[]) {
+  const name = names.find((n) => fields[n])
+  return name && maskEncrypted(valueLabel(name, fields[name]))
+}
+function moveSelection(by: number) {
+  const row = search.rows[search.rows.findIndex((r) => r.id === openRowId.value) + by]
+  if (!row) return
+  openRowId.value = row.id
+  document.getElementById(row.id)?.focus()
+}
+useKeys([
+  { keys: ['j', 'ArrowDown'], labelKey: 'keys.next', handler: () => moveSelection(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'keys.previous', handler: () => moveSelection(-1) },
+  { keys: ['Escape'], labelKey: 'keys.close', handler: () => (openRowId.value = ''), when: () => !!openRowId.value },
+])
+</script>
+
+<template>
+  <table v-if="search.hasPipes" class="computed">
+    <thead>
+      <tr>
+        <th v-for="c in computedColumns" :key="c" :title="c">{{ fieldLabel(c) }}</th>
+      </tr>
+    </thead>
+    <tbody>
+      <tr v-for="r in search.rows" :key="r.id">
+        <td v-for="c in computedColumns" :key="c">{{ firstOf(r.fields, c) }}</td>
+      </tr>
+    </tbody>
+  </table>
+  <table v-else class="found">
+    <thead>
+      <tr>
+        <th v-for="c in ['time', 'site', 'kind', 'source', 'target', 'result']" :key="c" :class="c">
+          {{ t(`search.head.${c}`) }}
+        </th>
+        <th v-for="c in columns" :key="c">
+          <button class="inline" :title="t('search.no_column', { name: fieldLabel(c) })" @click="toggleColumn(c)">
+            <span class="clip">{{ fieldLabel(c) }}</span>
+            <X class="icon" />
+          </button>
+        </th>
+        <th>{{ t('search.head.summary') }}</th>
+      </tr>
+    </thead>
+    <tbody>
+      <template v-for="r in search.rows" :key="r.id">
+        <tr class="row" :class="{ open: openRowId === r.id }" @click="openRowId = openRowId === r.id ? '' : r.id">
+          <td>
+            <button
+              :id="r.id"
+              class="second"
+              :aria-expanded="openRowId === r.id"
+              :title="`${toBeijingTime(r.fields['@timestamp'] ?? '')}+08:00`"
+            >
+              {{ formatTime(r.fields['@timestamp'] ?? '', true) }}
+            </button>
+          </td>
+          <td class="clip">{{ nameOf(r.fields['fengsui.site'] ?? '') }}</td>
+          <td class="clip second">{{ firstOf(r.fields, 'event.dataset', 'network.protocol', 'network.transport') }}</td>
+          <td class="clip">{{ r.fields['source.ip'] }}</td>
+          <td class="clip">{{ target(r.fields) }}</td>
+          <td class="clip second">
+            {{
+              firstOf(
+                r.fields,
+                'http.response.status_code',
+                'dns.response_code',
+                'event.outcome',
+                'fengsui.alert.outcome',
+              )
+            }}
+          </td>
+          <td v-for="c in columns" :key="c" class="clip">{{ firstOf(r.fields, c) }}</td>
+          <td
+            class="clip"
+            :class="r.fields['url.original'] ? 'mono' : 'second'"
+            :translate="r.fields['event.original'] ? 'no' : undefined"
+          >
+            <SeverityIcon v-if="r.level" :severity="r.level" />
+            {{ maskEncrypted(r.summary) }}
+          </td>
+        </tr>
+        <tr v-if="openRowId === r.id" class="opened">
+          <td :colspan="7 + columns.length">
+            <RowDetails :row="r" :store="search.store" @narrow="emit('narrow', $event)" @column="toggleColumn" />
+          </td>
+        </tr>
+      </template>
+    </tbody>
+  </table>
+</template>
+
+<style scoped>
+.found {
+  table-layout: fixed;
+}
+th {
+  z-index: 1;
+}
+th button {
+  max-width: 100%;
+}
+td button {
+  margin: 0 -4px;
+  padding: 2px 4px;
+  border-radius: 3px;
+  scroll-margin: 40px 0 240px;
+}
+.time {
+  width: 134px;
+}
+.site,
+.kind {
+  width: 92px;
+}
+.source {
+  width: 124px;
+}
+.target {
+  width: 154px;
+}
+.result {
+  width: 76px;
+}
+tr.row.open {
+  background: var(--soft);
+}
+.opened {
+  background: var(--hover);
+}
+</style>

@@ -1,0 +1,71 @@
+<script setup lang="ts">
+import { ChevronDown, Clock } from '@lucide/vue'
+import { computed, reactive } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { parseSpanMs, timeRanges } from './search'
+import { serverTime } from '../../clock'
+import DropdownMenu from '../../parts/DropdownMenu.vue'
+import { formatAge, toBeijingTime, formatTime } from '../../words/format'
+
+/** The time range of a search: relative to now, or between two times in Beijing time. */
+const span = defineModel<string>('span', { required: true })
+const from = defineModel<string>('from', { required: true })
+const to = defineModel<string>('to', { required: true })
+const { t } = useI18n()
+const typed = reactive({ from: '', to: '' })
+const label = computed(() => {
+  if (from.value) return `${formatTime(from.value)} – ${to.value ? formatTime(to.value) : t('search.now')}`
+  return timeRanges.includes(span.value)
+    ? t(`search.span.${span.value}`)
+    : t('search.last', { time: formatAge(0, parseSpanMs(span.value)) })
+})
+
+function prefill() {
+  typed.from = toBeijingTime(from.value || serverTime() - parseSpanMs(span.value)).slice(0, 16)
+  typed.to = toBeijingTime(to.value || serverTime()).slice(0, 16)
+}
+function chooseRelativeRange(length: string) {
+  span.value = length
+  from.value = to.value = ''
+}
+function chooseTypedRange(close: () => void) {
+  from.value = new Date(`${typed.from}+08:00`).toISOString()
+  to.value = new Date(`${typed.to}+08:00`).toISOString()
+  close()
+}
+</script>
+
+<template>
+  <DropdownMenu class="button" @click="prefill">
+    <template #button>
+      <Clock class="icon" aria-hidden="true" />
+      {{ label }}
+      <ChevronDown class="icon" aria-hidden="true" />
+    </template>
+    <template #default="{ close }">
+      <button v-for="s in timeRanges" :key="s" :aria-pressed="!from && s === span" @click="chooseRelativeRange(s)">
+        {{ t(`search.span.${s}`) }}
+      </button>
+      <hr />
+      <form @submit.prevent="chooseTypedRange(close)">
+        <label class="labelled">
+          {{ t('search.from') }}
+          <input v-model="typed.from" type="datetime-local" required :max="typed.to" />
+        </label>
+        <label class="labelled">
+          {{ t('search.to') }}
+          <input v-model="typed.to" type="datetime-local" required max="2200-01-01T00:00" />
+        </label>
+        <button type="submit" class="button">{{ t('search.between') }}</button>
+      </form>
+    </template>
+  </DropdownMenu>
+</template>
+
+<style scoped>
+form {
+  display: grid;
+  gap: 8px;
+  padding: 4px 10px 8px;
+}
+</style>

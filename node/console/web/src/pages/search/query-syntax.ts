@@ -1,0 +1,42 @@
+// Just enough LogsQL parsing to highlight a query and add conditions to it. The node validates the query.
+
+const token = /"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|[\w.@]+:?|[^]/gu
+
+function kindOf(text: string) {
+  if (/^[a-z_@].*:$/i.test(text)) return 'field'
+  return /^(and|or|not|[|!])$/i.test(text) ? 'joint' : '' // "joint" is the CSS class of an operator
+}
+
+/** Splits a query into tokens whose concatenation is the query. */
+export function tokenizeQuery(query: string) {
+  return (query.match(token) ?? []).map((text) => ({
+    text,
+    kind: kindOf(text),
+  }))
+}
+
+/** Splits a query at the first `|` into its filter and its pipes. */
+export function splitFilterAndPipes(query: string): [filter: string, pipes: string] {
+  let depth = 0
+  for (const { 0: text, index } of query.matchAll(token)) {
+    depth += Number(text === '(') - Number(text === ')')
+    if (text === '|' && depth === 0) return [query.slice(0, index), query.slice(index)]
+  }
+  return [query, '']
+}
+
+const quote = (text: string) => (/^[\w.]+$/.test(text) && !/^(and|or|not)$/i.test(text) ? text : JSON.stringify(text))
+
+/** Builds the condition that a field has one of some values. Both come from events, and so from attackers, and must never be read as query syntax. */
+export const buildOneOfCondition = (field: string, values: string[]) =>
+  `${quote(field)}:${values.length === 1 ? `=${quote(values[0]!)}` : `in(${values.map(quote).join(', ')})`}`
+
+/** The query with more conditions, all of which must hold. */
+export function addConditions(query: string, conditions: string[]): string {
+  if (!conditions.length) return query.trim() || '*'
+  const [filter, pipes] = splitFilterAndPipes(query)
+  const groupedFilter = tokenizeQuery(filter).some((p) => p.text.toLowerCase() === 'or')
+    ? `(${filter.trim()})`
+    : filter.trim()
+  return [groupedFilter, ...conditions, pipes].filter(Boolean).join(' ')
+}

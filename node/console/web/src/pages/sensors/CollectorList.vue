@@ -1,0 +1,146 @@
+<script setup lang="ts">
+import { Plus } from '@lucide/vue'
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import InputForm from './InputForm.vue'
+import InputPreview from './InputPreview.vue'
+import { explainOpenFailure, unwrapSettingsChange, inputTypes, type Collected, type CollectorKind } from './settings'
+import SourceForm from './SourceForm.vue'
+import { client, type Schemas } from '../../api/client'
+import { useAction } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { toast } from '../../toast'
+import { translateServerText, translateValue } from '../../words/node'
+import { formatCount } from '../../words/format'
+
+/** The capture sources or the log inputs of this node, to add, change and remove. */
+const { kind, settings } = defineProps<{ kind: CollectorKind; settings: Schemas['Settings'] }>()
+const emit = defineEmits<{ changed: [] }>()
+const { t } = useI18n()
+const { run, busy, error } = useAction()
+const list = computed(() => settings[kind])
+const editing = ref<{ one?: Collected }>()
+const removing = ref('')
+const previewedName = ref('')
+
+// A source or input that was just added shows its packets or lines immediately.
+watch(
+  list,
+  (now, before) =>
+    (previewedName.value = now.find((c) => !before.some((b) => b.name === c.name))?.name ?? previewedName.value),
+)
+
+function describeOrigin({ name, settings: s }: Collected) {
+  if (kind === 'sources') return [s.interface ?? s.pcap, s.filter].filter((text) => text && text !== name).join(' · ')
+  const place = s.listen ?? s.paths ?? s.units ?? s.address ?? s.brokers ?? s.targets
+  return [
+    translateValue('sensors.kinds', String(s.type)),
+    s.protocol && String(s.protocol).toUpperCase(),
+    place && [place].flat().join(' '),
+  ]
+    .filter(Boolean)
+    .join(' · ')
+}
+const editable = (c: Collected) => kind === 'sources' || String(c.settings.type) in inputTypes
+
+function close() {
+  editing.value = undefined
+  removing.value = error.value = ''
+  emit('changed')
+}
+const remove = () =>
+  run(async () => {
+    await unwrapSettingsChange(
+      client.DELETE(`/api/v1/settings/${kind}/{name}`, { params: { path: { name: removing.value } } }),
+    )
+    toast(t('office.removed'))
+    close()
+  })
+</script>
+
+<template>
+  <div class="collected" :class="kind">
+    <div v-for="c in list" :key="c.origin + c.name" class="one">
+      <div class="line">
+        <b class="clip name">{{ c.name }}</b>
+        <span class="second clip where" :title="describeOrigin(c)">{{ describeOrigin(c) }}</span>
+        <span :class="c.error ? 'bad' : 'second'">{{ translateValue('collect.state', c.state) }}</span>
+        <span class="second number">{{ t(`collect.${kind}.count`, { n: formatCount(c.count) }) }}</span>
+        <span class="inline tools">
+          <span v-if="c.origin === 'file'" class="tag" :title="t('collect.from_file_help')">
+            {{ t('collect.from_file') }}
+          </span>
+          <button
+            v-if="c.state !== 'unused'"
+            class="button small"
+            :aria-expanded="previewedName === c.name"
+            @click="previewedName = previewedName === c.name ? '' : c.name"
+          >
+            {{ t(`collect.${kind}.newest`) }}
+          </button>
+          <template v-if="c.origin !== 'file'">
+            <button v-if="editable(c)" class="button small" @click="editing = { one: c }">
+              {{ t('office.edit') }}
+            </button>
+            <button class="button small" @click="removing = c.name">{{ t('office.remove') }}</button>
+          </template>
+        </span>
+      </div>
+      <p v-if="c.error" class="bad">{{ explainOpenFailure(c.error) ?? translateServerText(c.error) }}</p>
+      <InputPreview v-if="previewedName === c.name && c.state !== 'unused'" :kind :name="c.name" />
+    </div>
+    <p>
+      <button class="button add" :class="{ main: !list.length }" @click="editing = {}">
+        <Plus class="icon" aria-hidden="true" />
+        {{ t(`collect.${kind}.add`) }}
+      </button>
+    </p>
+    <SourceForm v-if="editing && kind === 'sources'" :source="editing.one" @close="close" />
+    <InputForm
+      v-else-if="editing"
+      :input="editing.one"
+      :directories="settings.log_directories"
+      :names="list.map((c) => c.name)"
+      @close="close"
+    />
+    <ConfirmDialog
+      v-if="removing"
+      danger
+      :title="t('collect.remove', { name: removing })"
+      :consequences="[t(`collect.${kind}.remove_then`), t('collect.remove_stays')]"
+      :confirm-label="t('office.remove')"
+      :error
+      :ready="!busy"
+      @confirmed="remove"
+      @cancel="close"
+    />
+  </div>
+</template>
+
+<style scoped>
+.collected,
+.one {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: 8px;
+}
+.one {
+  padding-bottom: 8px;
+  border-bottom: 1px solid var(--line);
+}
+.line {
+  display: flex;
+  align-items: center;
+  gap: 14px;
+  white-space: nowrap;
+}
+.name {
+  max-width: 180px;
+}
+.where {
+  flex: 1;
+}
+.tools {
+  flex: none;
+}
+</style>

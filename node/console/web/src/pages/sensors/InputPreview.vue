@@ -1,0 +1,74 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import type { CollectorKind } from './settings'
+import { client, unwrap } from '../../api/client'
+import { useLoad, type CallOptions } from '../../load'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { formatBytes, formatTime } from '../../words/format'
+
+/** The newest packets of a source or lines of an input: proof that the right traffic arrives. */
+const { kind, name } = defineProps<{ kind: CollectorKind; name: string }>()
+const { t } = useI18n()
+const formatEndpoint = (ip = '', port = 0) => (port ? `${ip.includes(':') ? `[${ip}]` : ip}:${port}` : ip)
+
+async function loadRows(o: CallOptions) {
+  const options = { ...o, params: { path: { name } } }
+  if (!hasRight('alerts')) return
+  if (kind === 'inputs') return unwrap(client.GET('/api/v1/settings/inputs/{name}/lines', options))
+  return (await unwrap(client.GET('/api/v1/settings/sources/{name}/packets', options))).map((p) => ({
+    time: p.time,
+    sender: p.protocol,
+    text: [
+      p.src_ip && `${formatEndpoint(p.src_ip, p.src_port)} → ${formatEndpoint(p.dest_ip, p.dest_port)}`,
+      p.vlan && `VLAN ${p.vlan}`,
+      formatBytes(p.length),
+    ]
+      .filter(Boolean)
+      .join('  '),
+  }))
+}
+const { data, error } = useLoad(loadRows, { every: 2000, watch: () => [kind, name] })
+</script>
+
+<template>
+  <div class="newest">
+    <ErrorMessage :text="error" />
+    <p v-if="!hasRight('alerts')" class="note">{{ t('collect.not_for_you') }}</p>
+    <p v-else-if="data && !data.length" class="note">{{ t(`collect.${kind}.nothing`) }}</p>
+    <ol v-else class="mono" tabindex="0" :aria-label="t(`collect.${kind}.newest`)">
+      <li v-for="(r, i) in data" :key="i">
+        <span class="note">{{ formatTime(r.time) }}</span>
+        <span class="second clip sender" :title="r.sender">{{ r.sender }}</span>
+        <span class="text">{{ r.text }}</span>
+      </li>
+    </ol>
+  </div>
+</template>
+
+<style scoped>
+.newest {
+  padding: 8px 12px;
+  border-radius: 6px;
+  background: var(--sunken);
+}
+ol {
+  max-height: 168px;
+  overflow: auto;
+}
+li {
+  display: flex;
+  align-items: baseline;
+  gap: 10px;
+}
+li > .note,
+.sender {
+  flex: none;
+  max-width: 25%;
+}
+.text {
+  min-width: 0;
+  white-space: pre-wrap;
+  overflow-wrap: anywhere;
+}
+</style>

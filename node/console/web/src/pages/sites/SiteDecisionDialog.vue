@@ -1,0 +1,40 @@
+<script setup lang="ts">
+import { ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { SiteDecision } from './decisions'
+import { useAction } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { toast } from '../../toast'
+
+/** Describes the effect of a decision, asks for the reason for the audit log, and carries it out. */
+const { decision } = defineProps<{ decision: SiteDecision }>()
+const emit = defineEmits<{ close: [] }>()
+const { t } = useI18n()
+const { run, error } = useAction()
+const reason = ref('')
+const textOf = (what: string) => t(`sites.${decision.kind}.${what}`, { name: decision.name })
+
+async function carryOut() {
+  await decision.carryOut(reason.value)
+  toast(textOf('done'))
+  emit('close')
+}
+</script>
+
+<template>
+  <ConfirmDialog
+    :title="textOf('title')"
+    :consequences="decision.consequences"
+    :confirm-label="textOf('verb')"
+    :confirm="decision.confirm"
+    :danger="!!decision.confirm"
+    :error="error"
+    @confirmed="run(carryOut)"
+    @cancel="emit('close')"
+  >
+    <label v-if="decision.kind !== 'approve'" class="labelled">
+      {{ t('sites.reason') }}
+      <input v-model.trim="reason" required maxlength="200" />
+    </label>
+  </ConfirmDialog>
+</template>

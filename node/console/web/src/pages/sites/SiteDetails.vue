@@ -1,0 +1,119 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { removeNodeDecision, type SiteDecision } from './decisions'
+import type { Schemas } from '../../api/client'
+import SideSection from '../../parts/SideSection.vue'
+import { hasRight } from '../../session'
+import { disconnectedSince, allSites, nameOf, offlineSitesBelow, tree, isUnreachable, type TreeSite } from '../../tree'
+import { translateServerText } from '../../words/node'
+import { formatTime, formatCount } from '../../words/format'
+
+/** A site's nodes, its link to the parent, and the latest events at and below it. */
+const { site, register } = defineProps<{ site: TreeSite; register: Schemas['Site'][] }>()
+const emit = defineEmits<{ decide: [SiteDecision] }>()
+const { t } = useI18n()
+const isThisSite = computed(() => site.link === 'self')
+const removable = computed(() => isThisSite.value && hasRight('system') && site.nodes.length > 1)
+
+function formatClockOffset(ms: number): string {
+  const [unit, size] = Object.entries({ h: 3_600_000, min: 60_000, s: 1000 }).find(
+    ([, size]) => Math.abs(ms) >= size,
+  ) ?? ['ms', 1]
+  const text = `${(ms / size).toLocaleString('en', { signDisplay: 'exceptZero', maximumFractionDigits: 1 })} ${unit}`
+  return site.clock_off ? t('sites.clock_off', { text }) : text
+}
+
+const linkFacts = computed(() => {
+  const parent = isThisSite.value ? tree.status?.parent : undefined
+  const facts = {
+    peer: [nameOf(site.parent ?? ''), parent?.addr].filter(Boolean).join(' '),
+    cipher: site.foreign ? 'HTTPS' : t('sites.line.sm'),
+    offset: site.offset_ns !== undefined && formatClockOffset(site.offset_ns / 1e6),
+    backlog: !site.foreign && formatCount(site.backlog ?? 0),
+    backup: [nameOf(site.place?.backup ?? ''), site.place?.direct && t('sites.direct')].filter(Boolean).join(' · '),
+    key: site.key?.replace(/.{8}/g, '$& '),
+    error: site.trouble || (disconnectedSince.value && translateServerText(parent?.error)),
+  }
+  return Object.entries(facts).filter(([, text]) => text)
+})
+const recentEvents = computed(() => {
+  const changed = isUnreachable(site)
+    ? [site]
+    : [...allSites(site).filter((s) => s.link === 'online'), ...offlineSitesBelow(site)]
+  const decided = register.filter((s) => s.state !== 'pending' && (isThisSite.value || s.site === site.site))
+  const all = [
+    ...changed.map((s) => ({ at: s.since, text: t(`sites.event.${s.link}`, { name: nameOf(s.site) }) })),
+    ...decided.map((s) => ({
+      at: s.decided,
+      text: `${t(`sites.event.${s.state}`, { name: s.name || s.site })} ${(s.state !== 'moved' && s.reason) || ''}`,
+    })),
+  ]
+  return all.sort((a, b) => Date.parse(b.at) - Date.parse(a.at)).slice(0, 8)
+})
+</script>
+
+<template>
+  <SideSection
+    v-if="site.nodes.length"
+    :title="t('sites.nodes')"
+    :note="site.version && t('sites.version', { v: site.version })"
+  >
+    <p v-for="n in site.nodes" :key="n.name" class="spread node">
+      <span class="inline">
+        {{ n.name }}
+        <span v-if="n.leader" class="tag">{{ t('sites.leader') }}</span>
+      </span>
+      <span class="second clip">{{ n.addr }}</span>
+      <span v-if="n.version !== site.version" class="tag">{{ n.version }}</span>
+      <span :class="{ bad: !n.alive }">
+        {{ t(isUnreachable(site) ? 'sites.unseen' : n.alive ? 'sites.alive' : 'sites.gone') }}
+      </span>
+      <button v-if="removable" class="link" @click="emit('decide', removeNodeDecision(site, n.name))">
+        {{ t('sites.remove.verb') }}…
+      </button>
+    </p>
+  </SideSection>
+  <SideSection v-if="site.parent" :title="t('places.line')">
+    <dl>
+      <template v-for="[name, text] in linkFacts" :key="name">
+        <dt class="second">{{ t(`sites.line.${name}`) }}</dt>
+        <dd :class="{ mono: name === 'key', bad: name === 'error', warn: name === 'offset' && site.clock_off }">
+          {{ text }}
+        </dd>
+      </template>
+    </dl>
+  </SideSection>
+  <SideSection v-if="recentEvents.length" :title="t('sites.recent')">
+    <dl>
+      <template v-for="(e, i) in recentEvents" :key="i">
+        <dt class="second">{{ formatTime(e.at) }}</dt>
+        <dd>{{ e.text }}</dd>
+      </template>
+    </dl>
+  </SideSection>
+</template>
+
+<style scoped>
+.node {
+  height: 32px;
+  white-space: nowrap;
+}
+.node + .node {
+  border-top: 1px solid var(--line);
+}
+.node .inline {
+  min-width: 76px;
+}
+.node .clip {
+  flex: 1;
+}
+dl {
+  display: grid;
+  grid-template-columns: auto minmax(0, 1fr);
+  gap: 4px 16px;
+}
+dd {
+  overflow-wrap: anywhere;
+}
+</style>

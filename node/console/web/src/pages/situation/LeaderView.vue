@@ -1,0 +1,223 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import Incidents from './Incidents.vue'
+import AlertsByLevel from './AlertsByLevel.vue'
+import type { Situation } from './situation'
+import PostureBreakdown from '../risk/PostureBreakdown.vue'
+import { usePosture } from '../risk/risk'
+import { useScope } from '../../url-state'
+import { client, unwrap } from '../../api/client'
+import { detectionGaps } from '../../blind-spots'
+import { formatTerm } from '../../cases'
+import { now } from '../../clock'
+import { buildAlertChart, countByLevel, sum, alertsLink, type AlertStats } from '../../alert-stats'
+import { useLoad } from '../../load'
+import BarChart from '../../parts/BarChart.vue'
+import Deadline from '../../parts/Deadline.vue'
+import HourlyAlerts from '../../parts/HourlyAlerts.vue'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import RankedBars from '../../parts/RankedBars.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { childrenOf, nameOf, type TreeSite } from '../../tree'
+import { unclaimedGroups } from '../../polling'
+import { formatAge, formatCount } from '../../words/format'
+
+/** The view for leaders: a summary, one key number, the trend and the open items. */
+const { situation, site, stats } = defineProps<{ situation: Situation; site: TreeSite; stats: AlertStats }>()
+const { t } = useI18n()
+const { data: posture } = usePosture()
+const from = computed(() => stats.hours[0]?.at)
+const dayCountsByLevel = computed(() => countByLevel(stats, 'day'))
+const countCriticalAndHigh = (levels: number[]) => sum(levels.slice(0, 2))
+const urgentCount = computed(() => situation.needs.filter((n) => n.urgent).length)
+const busiest = computed(() => {
+  if (situation.zoned)
+    return situation.places.map((p) => ({ label: p.name, n: p.load, to: p.to })).sort((a, b) => b.n - a.n)
+  return childrenOf(site)
+    .map((c) => ({
+      label: nameOf(c.site),
+      n: sum(countByLevel(stats, 'day', c)),
+      to: alertsLink({ scope: c.site, from: from.value }),
+    }))
+    .sort((a, b) => b.n - a.n)
+})
+
+const { scope } = useScope()
+const { data: incidents, error } = useLoad(
+  async (o) => {
+    if (!hasRight('cases')) return undefined
+    const list = (state: 'open' | 'closed', limit: number) =>
+      unwrap(
+        client.GET('/api/v1/cases', {
+          ...o,
+          params: { query: { kind: 'incident', scope: scope.value || undefined, state, limit } },
+        }),
+      )
+    const [open, closed] = await Promise.all([list('open', 200), list('closed', 4)])
+    return {
+      open: open.open,
+      rows: [...open.rows.sort((a, b) => (a.level?.rank ?? 99) - (b.level?.rank ?? 99)), ...closed.rows],
+    }
+  },
+  { every: 10_000, watch: () => scope.value },
+)
+const sentence = computed(() => {
+  const graded = incidents.value?.rows.filter((c) => c.level && !c.closed) ?? []
+  if (graded[0])
+    return t('brief.handling', { site: nameOf(site.site), level: formatTerm(graded[0].level?.name) }, graded.length)
+  if (situation.own && detectionGaps.value.length) return t('blind.opening', situation.needs.length)
+  return unclaimedGroups.value
+    ? t('brief.sentence', { site: nameOf(site.site) }, urgentCount.value)
+    : t('situation.asking')
+})
+</script>
+
+<template>
+  <div class="brief">
+    <div class="spread opening">
+      <div>
+        <h1>{{ sentence }}</h1>
+        <p class="second">{{ situation.limits || t('brief.whole') }}</p>
+        <RouterLink v-if="hasRight('cases') && hasRight('alerts')" class="link" to="/reports/management">
+          {{ t('management.more') }}
+        </RouterLink>
+        <ErrorMessage :text="situation.error || error" />
+      </div>
+      <div class="views"><slot /></div>
+    </div>
+    <div class="halves">
+      <section>
+        <h2>{{ t('brief.grave') }}</h2>
+        <p class="one">
+          <OptionalLink class="plain large" :to="alertsLink({ from, severity: ['1', '2'] })">
+            {{ formatCount(countCriticalAndHigh(dayCountsByLevel)) }}
+          </OptionalLink>
+          <span class="note">
+            {{ t('search.span.24h') }}
+            <br />
+            <OptionalLink class="plain" :to="alertsLink({ from })">
+              {{ t('brief.of', { n: formatCount(sum(dayCountsByLevel)) }) }}
+            </OptionalLink>
+          </span>
+        </p>
+        <AlertsByLevel :stats="stats" />
+      </section>
+      <section class="trend">
+        <HourlyAlerts :stats="stats" :height="112" axis />
+        <BarChart
+          :title="t('brief.month')"
+          :note="t('brief.daily')"
+          v-bind="buildAlertChart(stats.days, 'day', 2)"
+          :height="80"
+          axis
+        />
+      </section>
+    </div>
+    <div v-if="posture?.assets" class="halves lower posture">
+      <section>
+        <h2>{{ t('posture.title') }}</h2>
+        <p class="one">
+          <RouterLink class="plain score" to="/risk">{{ posture.score }}</RouterLink>
+          <span class="note">
+            / 100
+            <br />
+            {{ t('posture.counted', { n: formatCount(posture.assets), paths: posture.paths }) }}
+          </span>
+        </p>
+      </section>
+      <PostureBreakdown :posture />
+    </div>
+    <Incidents v-if="incidents" class="lower" v-bind="incidents" />
+    <div class="halves lower">
+      <section>
+        <h2>{{ t(situation.zoned ? 'brief.zones' : 'brief.sites') }}</h2>
+        <RankedBars class="busiest" :lines="busiest.slice(0, 5)" />
+      </section>
+      <section>
+        <h2>{{ t('brief.open') }}</h2>
+        <OptionalLink v-for="n in situation.needs.slice(0, 5)" :key="n.key" class="plain spread open" :to="n.to">
+          <component :is="n.urgent ? 'b' : 'span'" class="clip">{{ n.title }}</component>
+          <span class="note clip">{{ n.help }}</span>
+          <Deadline v-if="n.clock" v-bind="n.clock" small />
+          <span v-else-if="n.since" class="note" :class="{ bad: n.urgent }">{{ formatAge(n.since, now) }}</span>
+        </OptionalLink>
+        <p v-if="situation.needs.length > 5" class="note">{{ t('word.more', { n: situation.needs.length - 5 }) }}</p>
+        <p v-if="unclaimedGroups && !situation.needs.length" class="second">{{ t('needs.none') }}</p>
+      </section>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.brief {
+  --row: 46px;
+  font-size: 16px;
+  line-height: 24px;
+}
+.brief :deep(:is(.note, .link)) {
+  font-size: 14px;
+  line-height: 22px;
+}
+.opening {
+  align-items: start;
+  padding: 32px 40px 20px;
+}
+.views {
+  font-size: 13px;
+  line-height: 20px;
+}
+h1 {
+  font-size: 28px;
+  line-height: 40px;
+  font-weight: 600;
+}
+h2 {
+  margin-bottom: 8px;
+  font-weight: 600;
+}
+.halves {
+  display: grid;
+  grid-template-columns: minmax(0, 5fr) minmax(0, 6fr);
+  gap: 64px;
+  padding: 24px 40px;
+}
+.lower {
+  border-top: 1px solid var(--line);
+}
+.one {
+  display: flex;
+  align-items: center;
+  gap: 16px;
+  margin-bottom: 20px;
+}
+.posture {
+  --row: 28px;
+}
+.large,
+.score {
+  font-size: 72px;
+  line-height: 80px;
+  font-weight: 600;
+}
+.trend {
+  display: grid;
+  gap: 20px;
+}
+.busiest {
+  --label: 7em;
+}
+.open,
+:deep(.rank) {
+  min-height: var(--row);
+  border-top: 1px solid var(--line);
+  white-space: nowrap;
+}
+.open .note.clip {
+  flex: 1;
+}
+:deep(.meter) {
+  height: 6px;
+}
+</style>

@@ -1,0 +1,122 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import AlertsBySystem from './AlertsBySystem.vue'
+import ActionItemList from './ActionItemList.vue'
+import type { Situation } from './situation'
+import RequiredAreas from '../sensors/RequiredAreas.vue'
+import { useScope } from '../../url-state'
+import { client, unwrap } from '../../api/client'
+import { buildAlertChart, alertsLink, type AlertStats } from '../../alert-stats'
+import { useLoad } from '../../load'
+import BarChart from '../../parts/BarChart.vue'
+import HourlyAlerts from '../../parts/HourlyAlerts.vue'
+import RankedBars from '../../parts/RankedBars.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { allSites, nameOf, type TreeSite } from '../../tree'
+
+/** The view for managers of the monitoring: whether alerts are handled, where they occur, and whether sites and probes work. */
+const { situation, site, stats } = defineProps<{ situation: Situation; site: TreeSite; stats: AlertStats }>()
+const { t } = useI18n()
+const { scope } = useScope()
+const { data: groups, error } = useLoad(
+  async (o) =>
+    hasRight('alerts')
+      ? unwrap(
+          client.GET('/api/v1/triage/groups', {
+            ...o,
+            params: { query: { scope: scope.value || undefined, limit: 1 } },
+          }),
+        )
+      : null,
+  { every: 30_000, watch: () => scope.value },
+)
+const handling = computed(() =>
+  ['open', 'taken', 'handed', 'done', 'false'].map((state) => ({
+    label: t(`alerts.state.${state}`),
+    n: groups.value?.facets['state']?.find((v) => v.value === state)?.count ?? 0,
+    to: alertsLink({ state }),
+  })),
+)
+const health = computed(() =>
+  ['ok', 'degraded', 'blind', 'stuck', 'unknown']
+    .map((state) => ({
+      label: t(`site_health.state.${state}`),
+      n: allSites(site).filter((x) => x.health.state === state).length,
+      to: '/sites/health',
+    }))
+    .filter((line) => line.n),
+)
+const { data: coverage } = useLoad((o) => unwrap(client.GET('/api/v1/coverage', o)), { every: 10_000 })
+const region = computed(() => coverage.value?.regions.find((r) => r.region === site.site))
+</script>
+
+<template>
+  <div>
+    <div class="spread opening">
+      <div>
+        <h1 class="title">{{ t('manage.heading', { site: nameOf(site.site) }) }}</h1>
+        <p class="second">{{ situation.limits }}</p>
+        <RouterLink v-if="hasRight('cases') && hasRight('alerts')" class="link" to="/reports/management">
+          {{ t('management.more') }}
+        </RouterLink>
+        <ErrorMessage :text="situation.error || error" />
+      </div>
+      <slot />
+    </div>
+    <div class="panels">
+      <section><HourlyAlerts :stats :height="112" axis /></section>
+      <section>
+        <BarChart :title="t('manage.month')" v-bind="buildAlertChart(stats.days, 'day')" :height="112" axis />
+      </section>
+      <section v-if="groups">
+        <h2 class="region">{{ t('manage.handling') }}</h2>
+        <RankedBars v-if="groups.total" :lines="handling" />
+        <p v-else class="second">{{ t('situation.none') }}</p>
+      </section>
+      <AlertsBySystem v-if="hasRight('alerts')" :limit="6" />
+      <section>
+        <h2 class="region">{{ t('needs.title') }}</h2>
+        <ActionItemList :needs="situation.needs" show-actions />
+      </section>
+      <section>
+        <h2 class="region">{{ t('manage.sites') }}</h2>
+        <RankedBars :lines="health" />
+        <template v-if="region">
+          <h2 class="region coverage">
+            <RouterLink to="/sensors?view=coverage">{{ t('sensors.view.coverage') }}</RouterLink>
+          </h2>
+          <RequiredAreas :region />
+        </template>
+      </section>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.opening {
+  flex-wrap: wrap;
+  align-items: start;
+  padding: 16px 20px;
+}
+.panels {
+  display: grid;
+  grid-template-columns: repeat(2, minmax(0, 1fr));
+}
+.panels > section {
+  padding: 14px 20px;
+  border-top: 1px solid var(--line);
+}
+h2 {
+  margin-bottom: 8px;
+}
+.coverage {
+  margin-top: 16px;
+}
+@media (max-width: 700px) {
+  .panels {
+    grid-template-columns: minmax(0, 1fr);
+  }
+}
+</style>

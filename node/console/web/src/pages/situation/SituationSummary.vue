@@ -1,0 +1,58 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Situation } from './situation'
+import { detectionGaps } from '../../blind-spots'
+import { now } from '../../clock'
+import { deadlineStatus } from '../../deadline'
+import { nameOf } from '../../tree'
+import { unclaimedGroups } from '../../polling'
+import { formatAge } from '../../words/format'
+import { formatDuration } from '../../words/time'
+
+/** The summary sentence: that the link is down, or how many items need a person. It reports that none does only when that is known. */
+const { situation } = defineProps<{ situation: Situation }>()
+const { t } = useI18n()
+const firstDeadline = computed(() =>
+  situation.needs[0]?.clock?.due ? deadlineStatus(situation.needs[0].clock, now.value) : undefined,
+)
+</script>
+
+<template>
+  <h1 class="title">
+    <i18n-t v-if="situation.cut" keypath="situation.cut" scope="global">
+      <template #site>{{ nameOf(situation.site?.parent ?? '') }}</template>
+      <template #time>
+        <span class="bad">{{ formatAge(situation.cut, now) }}</span>
+      </template>
+    </i18n-t>
+    <span v-else-if="situation.own && detectionGaps.length && !firstDeadline" class="bad">
+      {{ t('blind.opening', situation.needs.length) }}
+    </span>
+    <i18n-t
+      v-else-if="firstDeadline"
+      :keypath="firstDeadline.state === 'over' ? 'situation.over' : 'situation.left'"
+      :plural="situation.needs.length"
+      scope="global"
+    >
+      <template #n>{{ situation.needs.length }}</template>
+      <template #time>
+        <span :class="{ bad: firstDeadline.red }">{{ formatDuration(firstDeadline.ms) }}</span>
+      </template>
+    </i18n-t>
+    <i18n-t
+      v-else-if="situation.needs[0]?.since"
+      keypath="situation.waited"
+      :plural="situation.needs.length"
+      scope="global"
+    >
+      <template #n>{{ situation.needs.length }}</template>
+      <template #time>
+        <span :class="{ bad: situation.needs[0].urgent }">{{ formatAge(situation.needs[0].since, now) }}</span>
+      </template>
+    </i18n-t>
+    <template v-else>
+      {{ unclaimedGroups ? t('situation.needs', situation.needs.length) : t('situation.asking') }}
+    </template>
+  </h1>
+</template>

@@ -1,0 +1,196 @@
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RouteLocationRaw } from 'vue-router'
+import { useScope } from '../../url-state'
+import { client, unwrap } from '../../api/client'
+import { blindSpots, remedyOf } from '../../blind-spots'
+import { casePath, openClocks, formatObligation, joinParts, deadlineTimesOf, isUrgent, formatTerms } from '../../cases'
+import { now } from '../../clock'
+import { deadlineStatus, type DeadlineTimes } from '../../deadline'
+import { sum, alertsLink } from '../../alert-stats'
+import { useLoad } from '../../load'
+import { hasRight } from '../../session'
+import { disconnectedSince, allSites, nameOf, offlineSitesBelow, siteOf, tree, isUnreachable } from '../../tree'
+import { unclaimedGroups } from '../../polling'
+import { translateServerText, translateValue } from '../../words/node'
+import { formatCount, formatNames } from '../../words/format'
+import { localizedWording } from '../../words/wording'
+import { noticeOf, type Policy } from '../policies/policy'
+
+/** An item that needs a person's attention. */
+export interface ActionItem {
+  key: string
+  urgent: boolean
+  /** When it began to wait, if known. */
+  since?: string
+  /** Its deadline, where it has one. */
+  clock?: DeadlineTimes
+  /** The label of its button, if the button does more than show the item. */
+  verb?: string
+  state: string
+  title: string
+  help: string
+  to?: RouteLocationRaw
+}
+
+const deadlineOf = (n: ActionItem) => Date.parse(n.clock?.due ?? n.clock?.alarm ?? '') || Number.MAX_SAFE_INTEGER
+const waitStartOf = (n: ActionItem) => (n.since ? Date.parse(n.since) : Number.MAX_SAFE_INTEGER)
+
+/** The items in scope that need a person: urgent ones first, then by time left, then by time waited. */
+export function useActionItems() {
+  const { t } = useI18n()
+  const { site, alone, covers } = useScope()
+  const every = 10_000
+  const { data: health } = useLoad((o) => unwrap(client.GET('/api/v1/health', o)), { every })
+  const { data: policies } = useLoad(
+    async (o) => (hasRight('policies') ? unwrap(client.GET('/api/v1/policies', o)) : []),
+    { every },
+  )
+  const { data: registeredSites } = useLoad(
+    async (o) => (hasRight('sites') ? unwrap(client.GET('/api/v1/sites', o)) : []),
+    {
+      every,
+    },
+  )
+
+  function unclaimedAlertNeeds(level: number): ActionItem[] {
+    const sites = (unclaimedGroups.value?.sites ?? [])
+      .filter((w) => w.level === level && covers(w.site))
+      .sort((a, b) => b.count - a.count)
+    if (!sites.length) return []
+    const n = sum(sites.map((w) => w.count))
+    return [
+      {
+        key: `level ${level}`,
+        urgent: level === 1,
+        since: new Date(Math.min(...sites.map((w) => Date.parse(w.oldest)))).toISOString(),
+        state: t('needs.untaken'),
+        title: t(`needs.level.${level}`, { n: formatCount(n) }, n),
+        help: formatNames(
+          sites.map((w) => `${nameOf(w.site)} ${formatCount(w.count)}`),
+          2,
+        ),
+        to: alertsLink({ severity: String(level), state: 'open', span: '7d' }),
+      },
+    ]
+  }
+
+  /** Returns each urgent clock of this site's own cases, and the first of each case below. Tickets have their own section. */
+  function deadlineNeeds(): ActionItem[] {
+    const isHandledHere = (code: string) => code === tree.root?.site || !siteOf(code) // a warning from above is this site's to handle
+    return openClocks.value
+      .filter((d) => d.case.kind !== 'ticket' && covers(d.case.site) && isUrgent(d.clock))
+      .filter(
+        (d, i, all) =>
+          isHandledHere(d.case.site) || all.findIndex((other) => other.case.number === d.case.number) === i,
+      )
+      .map(({ case: c, clock }) => {
+        const { red, state } = deadlineStatus(deadlineTimesOf(clock), now.value)
+        const reportingMethod = isHandledHere(c.site) && c.kind === 'incident' ? clock.via?.en : undefined
+        return {
+          key: joinParts(c.number, clock.id, clock.from?.en, clock.period),
+          urgent: red,
+          clock: deadlineTimesOf(clock),
+          state: t(`needs.clock.${state}`),
+          title: clock.to
+            ? t('cases.colon', [formatObligation(clock), formatTerms(clock.to)])
+            : formatObligation(clock),
+          help: joinParts(!isHandledHere(c.site) && nameOf(c.site), c.title),
+          verb: reportingMethod && t(reportingMethod === 'written' ? 'cases.write' : 'cases.verb.called'),
+          to: { path: casePath(c), query: { clock: reportingMethod && clock.id } },
+        }
+      })
+  }
+
+  /** The sites in scope that cannot be reached. */
+  const silent = computed(() => {
+    if (site.value && isUnreachable(site.value)) return [site.value]
+    return alone.value ? [] : offlineSitesBelow(site.value)
+  })
+  const offlineNeed = (code: string, since: string, help: string, to: string): ActionItem => ({
+    key: code,
+    urgent: true,
+    since,
+    state: t('needs.offline'),
+    title: t('needs.silent', { site: nameOf(code) }),
+    help,
+    to,
+  })
+  const offlineSiteNeeds = () =>
+    silent.value.map((s) =>
+      offlineNeed(s.site, s.since, t('needs.behind_it', allSites(s).length - 1), `/sites/${s.site}`),
+    )
+  const parentLinkNeeds = () =>
+    disconnectedSince.value
+      ? [offlineNeed(tree.root?.parent ?? '', disconnectedSince.value, t('needs.phone'), '/sites')]
+      : []
+
+  const isOwnPausedRollout = (p: Policy) => p.rollout?.state === 'paused' && p.issuer === tree.root?.site
+  const policyNeeds = () =>
+    (policies.value ?? [])
+      .filter((p) => p.states?.['refused'] || isOwnPausedRollout(p))
+      .map<ActionItem>((p) => ({
+        key: `${p.issuer}/${p.kind}/${p.name}`,
+        urgent: false,
+        since: p.created,
+        state: t(isOwnPausedRollout(p) ? 'rollout.state.paused' : 'needs.refused'),
+        title: t('needs.not_in_force', { kind: translateValue('policies.kind', p.kind), version: p.version }),
+        help: isOwnPausedRollout(p)
+          ? `${p.name} ${noticeOf(p)?.text}`
+          : t('needs.refused_by', { name: p.name, n: p.states?.['refused'] }),
+        to: `/policies/${p.kind}/${encodeURIComponent(p.name)}`,
+      }))
+  const enrolmentNeeds = () =>
+    (registeredSites.value ?? [])
+      .filter((s) => s.state === 'pending')
+      .map<ActionItem>((s) => ({
+        key: `join ${s.site}`,
+        urgent: false,
+        since: s.requested,
+        state: t('needs.pending'),
+        title: t('needs.joins', { site: s.name || s.site }),
+        help: t('needs.compare'),
+        to: '/sites',
+      }))
+  const blindSpotNeeds = () =>
+    blindSpots.value.map<ActionItem>((s) => {
+      const remedy = remedyOf(s)
+      return {
+        key: `${s.id} ${s.source}`,
+        urgent: s.severity === 'blind',
+        state: t(`blind.state.${s.severity}`),
+        title: localizedWording(s.title),
+        help: localizedWording(s.detail),
+        verb: remedy && t(`blind.verb.${remedy.verb}`),
+        to: remedy?.to,
+      }
+    })
+  const healthNeeds = () =>
+    (health.value?.checks ?? [])
+      .filter((c) => c.status !== 'ok' && !(c.name === 'parent' && disconnectedSince.value))
+      .map<ActionItem>((c) => ({
+        key: c.name,
+        urgent: c.status === 'failing',
+        state: t('needs.node'),
+        title: t('needs.check', { name: translateValue('check', c.name) }),
+        help: translateServerText(c.detail),
+        to: hasRight('system') ? '/admin/system' : undefined,
+      }))
+
+  const needs = computed(() => {
+    const own =
+      site.value === tree.root
+        ? [...parentLinkNeeds(), ...blindSpotNeeds(), ...policyNeeds(), ...enrolmentNeeds(), ...healthNeeds()]
+        : []
+    return [
+      ...deadlineNeeds(),
+      ...unclaimedAlertNeeds(1),
+      ...unclaimedAlertNeeds(2),
+      ...offlineSiteNeeds(),
+      ...own,
+    ].sort(
+      (a, b) => Number(b.urgent) - Number(a.urgent) || deadlineOf(a) - deadlineOf(b) || waitStartOf(a) - waitStartOf(b),
+    )
+  })
+  return { needs, silent, health, policies }
+}
