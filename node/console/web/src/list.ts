@@ -1,5 +1,5 @@
 import { computed, nextTick, ref, watch } from 'vue'
-import { useParam } from './address'
+import { useParam } from './url-state'
 import { useKeys } from './keys'
 
 /** Returns the offset of a list. It is reset to 0 when the filter changes. */
@@ -29,7 +29,10 @@ export function useListKeys(move: (by: number) => unknown, close: () => unknown)
 /** Binds the row whose panel is open to a query parameter, which the list's shortcuts change. */
 export function useSelectedRow(name: string, ids: () => string[] | undefined) {
   const selected = useParam(name)
-  const move = (by: number, all = ids() ?? []) => (selected.value = all[all.indexOf(selected.value) + by] ?? selected.value)
+  function move(by: number) {
+    const all = ids() ?? []
+    selected.value = all[all.indexOf(selected.value) + by] ?? selected.value
+  }
   useListKeys(move, () => (selected.value = ''))
   return selected
 }

@@ -5,6 +5,7 @@ import { refreshSession, hasRight, session } from './session'
 
 declare module 'vue-router' {
   interface RouteMeta {
+    /** The page can be opened without logging in. */
     open?: boolean
     right?: string
     rail?: string
@@ -25,52 +26,238 @@ const CaseDocument = () => import('./pages/CaseDocument.vue')
 const routes: RouteRecordRaw[] = [
   { path: '/login', name: 'login', component: () => import('./pages/Login.vue'), meta: { open: true } },
   { path: '/welcome', name: 'welcome', component: () => import('./pages/Welcome.vue'), meta: { open: true } },
-  { path: '/situation', name: 'situation', component: () => import('./pages/Situation.vue'), meta: { right: 'look', rail: 'situation' } },
-  { path: '/situation/wall', name: 'wall', component: () => import('./pages/Wall.vue'), meta: { right: 'look', fullScreen: true } },
+  {
+    path: '/situation',
+    name: 'situation',
+    component: () => import('./pages/Situation.vue'),
+    meta: { right: 'look', rail: 'situation' },
+  },
+  {
+    path: '/situation/wall',
+    name: 'wall',
+    component: () => import('./pages/WallDisplay.vue'),
+    meta: { right: 'look', fullScreen: true },
+  },
   { path: '/help', name: 'help', component: () => import('./pages/Help.vue') },
-  { path: '/alerts/:id?', name: 'alerts', component: () => import('./pages/Alerts.vue'), meta: { right: 'alerts', rail: 'alerts' } },
-  { path: '/alerts/:id/evidence', props: true, component: () => import('./pages/evidence/Page.vue'), meta: { right: 'alerts', rail: 'alerts' } },
-  { path: '/tickets/:number?', name: 'tickets', props: true, component: () => import('./pages/Tickets.vue'), meta: { right: 'cases', rail: 'tickets' } },
-  { path: '/watch/threats', component: () => import('./pages/Threats.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'threats.title' } },
-  { path: '/incidents', name: 'incidents', props: { kind: 'incident' }, component: Cases, meta: { right: 'cases', rail: 'incidents', tab: 'class.incident' } },
-  { path: '/incidents/linkage', component: () => import('./pages/ResponseActions.vue'), meta: { right: 'alerts', rail: 'incidents', tab: 'linkage.title' } },
-  { path: '/incidents/conduct', component: () => import('./pages/Conduct.vue'), meta: { right: 'cases', rail: 'incidents', tab: 'conduct.title' } },
-  { path: '/incidents/:number', props: true, component: () => import('./pages/Incident.vue'), meta: { right: 'cases', rail: 'incidents' } },
-  { path: '/warnings', name: 'warnings', props: { kind: 'warning' }, component: Cases, meta: { right: 'cases', rail: 'warnings', tab: 'rail.warnings' } },
-  { path: '/warnings/periods', props: { kind: 'period' }, component: Cases, meta: { right: 'cases', rail: 'warnings', tab: 'warnings.periods' } },
-  { path: '/warnings/:number', props: true, component: () => import('./pages/Warning.vue'), meta: { right: 'cases', rail: 'warnings' } },
+  {
+    path: '/alerts/:id?',
+    name: 'alerts',
+    component: () => import('./pages/Alerts.vue'),
+    meta: { right: 'alerts', rail: 'alerts' },
+  },
+  {
+    path: '/alerts/:id/evidence',
+    props: true,
+    component: () => import('./pages/evidence/EvidencePage.vue'),
+    meta: { right: 'alerts', rail: 'alerts' },
+  },
+  {
+    path: '/tickets/:number?',
+    name: 'tickets',
+    props: true,
+    component: () => import('./pages/Tickets.vue'),
+    meta: { right: 'cases', rail: 'tickets' },
+  },
+  {
+    path: '/watch/threats',
+    component: () => import('./pages/Threats.vue'),
+    meta: { right: 'alerts', rail: 'watch', tab: 'threats.title' },
+  },
+  {
+    path: '/incidents',
+    name: 'incidents',
+    props: { kind: 'incident' },
+    component: Cases,
+    meta: { right: 'cases', rail: 'incidents', tab: 'class.incident' },
+  },
+  {
+    path: '/incidents/linkage',
+    component: () => import('./pages/ResponseActions.vue'),
+    meta: { right: 'alerts', rail: 'incidents', tab: 'linkage.title' },
+  },
+  {
+    path: '/incidents/conduct',
+    component: () => import('./pages/ReportingRecord.vue'),
+    meta: { right: 'cases', rail: 'incidents', tab: 'conduct.title' },
+  },
+  {
+    path: '/incidents/:number',
+    props: true,
+    component: () => import('./pages/Incident.vue'),
+    meta: { right: 'cases', rail: 'incidents' },
+  },
+  {
+    path: '/warnings',
+    name: 'warnings',
+    props: { kind: 'warning' },
+    component: Cases,
+    meta: { right: 'cases', rail: 'warnings', tab: 'rail.warnings' },
+  },
+  {
+    path: '/warnings/periods',
+    props: { kind: 'period' },
+    component: Cases,
+    meta: { right: 'cases', rail: 'warnings', tab: 'warnings.periods' },
+  },
+  {
+    path: '/warnings/:number',
+    props: true,
+    component: () => import('./pages/Warning.vue'),
+    meta: { right: 'cases', rail: 'warnings' },
+  },
   ...['incidents', 'warnings', 'tickets'].map((rail) => ({
     path: `/${rail}/:number/report`,
     props: true,
     component: CaseDocument,
     meta: { right: 'cases', rail },
   })),
-  { path: '/cases/:number', component: NotFound, beforeEnter: (to) => pageOfCase(String(to.params['number'])), meta: { right: 'cases' } },
-  { path: '/watch/websites', name: 'watch', component: () => import('./pages/Websites.vue'), meta: { right: 'look', rail: 'watch', tab: 'websites.title' } },
-  { path: '/watch/business', component: () => import('./pages/Business.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'business.title' } },
-  { path: '/search', name: 'search', component: () => import('./pages/Search.vue'), meta: { right: 'alerts', rail: 'search' } },
-  { path: '/intel', name: 'intel', component: () => import('./pages/Intel.vue'), meta: { right: 'alerts', rail: 'intel', tab: 'intel.indicators' } },
-  { path: '/intel/sources', component: () => import('./pages/IntelSources.vue'), meta: { right: 'alerts', rail: 'intel', tab: 'intel.sources' } },
-  { path: '/intel/candidates', component: () => import('./pages/IntelCandidates.vue'), meta: { right: 'alerts', rail: 'intel', tab: 'sharing.candidates' } },
-  { path: '/intel/lessons', component: () => import('./pages/IntelLessons.vue'), meta: { right: 'alerts', rail: 'intel', tab: 'sharing.lessons' } },
-  { path: '/sites/:code?', name: 'sites', component: () => import('./pages/Sites.vue'), meta: { right: 'look', rail: 'sites', tab: 'site_health.tree' } },
-  { path: '/sites/health', component: () => import('./pages/SiteHealth.vue'), meta: { right: 'look', rail: 'sites', tab: 'site_health.title' } },
-  { path: '/risk', name: 'risk', component: () => import('./pages/risk/Posture.vue'), meta: { right: 'look', rail: 'risk', tab: 'posture.title' } },
-  { path: '/risk/weaknesses', component: () => import('./pages/risk/Vulnerabilities.vue'), meta: { right: 'alerts', rail: 'risk', tab: 'weakness.title' } },
-  { path: '/risk/assets', component: () => import('./pages/risk/Surface.vue'), meta: { right: 'alerts', rail: 'risk', tab: 'risk.title' } },
-  { path: '/risk/paths', component: () => import('./pages/risk/Paths.vue'), meta: { right: 'alerts', rail: 'risk', tab: 'paths.title' } },
-  { path: '/risk/exposure', component: () => import('./pages/risk/Exposure.vue'), meta: { right: 'alerts', rail: 'risk', tab: 'exposure.title' } },
-  { path: '/risk/entries', component: () => import('./pages/risk/Entries.vue'), meta: { right: 'alerts', rail: 'risk', tab: 'assessment.title' } },
-  { path: '/policies', name: 'policies', component: () => import('./pages/Policies.vue'), meta: { right: 'policies', rail: 'policies' } },
-  { path: '/policies/:kind/:name', name: 'policy', props: true, component: () => import('./pages/Policy.vue'), meta: { right: 'policies', rail: 'policies' } },
-  { path: '/policies/builtin', component: () => import('./pages/Builtin.vue'), meta: { right: 'policies', rail: 'policies' } },
-  { path: '/policies/updates', name: 'updates', component: () => import('./pages/Updates.vue'), meta: { right: 'policies', rail: 'policies' } },
-  { path: '/policies/overrides', name: 'overrides', component: () => import('./pages/Overrides.vue'), meta: { right: 'policies', rail: 'policies' } },
-  { path: '/policies/rules', name: 'rules', component: () => import('./pages/Rules.vue'), meta: { right: 'policies', rail: 'policies' } },
-  { path: '/policies/rules/sid/:sid', name: 'rule', props: true, component: () => import('./pages/Rules.vue'), meta: { right: 'policies', rail: 'policies' } },
-  { path: '/sensors', name: 'sensors', component: () => import('./pages/Sensors.vue'), meta: { right: 'look', rail: 'sensors' } },
-  { path: '/setup', name: 'setup', component: () => import('./pages/Setup.vue'), meta: { right: 'system', rail: 'sensors' } },
-  { path: '/reports', name: 'reports', component: () => import('./pages/Reports.vue'), meta: { right: 'cases', rail: 'reports', tab: 'periodic.reports' } },
+  {
+    path: '/cases/:number',
+    component: NotFound,
+    beforeEnter: (to) => pageOfCase(String(to.params['number'])),
+    meta: { right: 'cases' },
+  },
+  {
+    path: '/watch/websites',
+    name: 'watch',
+    component: () => import('./pages/Websites.vue'),
+    meta: { right: 'look', rail: 'watch', tab: 'websites.title' },
+  },
+  {
+    path: '/watch/business',
+    component: () => import('./pages/BusinessSystems.vue'),
+    meta: { right: 'alerts', rail: 'watch', tab: 'business.title' },
+  },
+  {
+    path: '/search',
+    name: 'search',
+    component: () => import('./pages/Search.vue'),
+    meta: { right: 'alerts', rail: 'search' },
+  },
+  {
+    path: '/intel',
+    name: 'intel',
+    component: () => import('./pages/Intel.vue'),
+    meta: { right: 'alerts', rail: 'intel', tab: 'intel.indicators' },
+  },
+  {
+    path: '/intel/sources',
+    component: () => import('./pages/IntelSources.vue'),
+    meta: { right: 'alerts', rail: 'intel', tab: 'intel.sources' },
+  },
+  {
+    path: '/intel/candidates',
+    component: () => import('./pages/IntelCandidates.vue'),
+    meta: { right: 'alerts', rail: 'intel', tab: 'sharing.candidates' },
+  },
+  {
+    path: '/intel/lessons',
+    component: () => import('./pages/IntelLessons.vue'),
+    meta: { right: 'alerts', rail: 'intel', tab: 'sharing.lessons' },
+  },
+  {
+    path: '/sites/:code?',
+    name: 'sites',
+    component: () => import('./pages/Sites.vue'),
+    meta: { right: 'look', rail: 'sites', tab: 'site_health.tree' },
+  },
+  {
+    path: '/sites/health',
+    component: () => import('./pages/SiteHealth.vue'),
+    meta: { right: 'look', rail: 'sites', tab: 'site_health.title' },
+  },
+  {
+    path: '/risk',
+    name: 'risk',
+    component: () => import('./pages/risk/Posture.vue'),
+    meta: { right: 'look', rail: 'risk', tab: 'posture.title' },
+  },
+  {
+    path: '/risk/weaknesses',
+    component: () => import('./pages/risk/Vulnerabilities.vue'),
+    meta: { right: 'alerts', rail: 'risk', tab: 'weakness.title' },
+  },
+  {
+    path: '/risk/assets',
+    component: () => import('./pages/risk/AttackSurface.vue'),
+    meta: { right: 'alerts', rail: 'risk', tab: 'risk.title' },
+  },
+  {
+    path: '/risk/paths',
+    component: () => import('./pages/risk/Paths.vue'),
+    meta: { right: 'alerts', rail: 'risk', tab: 'paths.title' },
+  },
+  {
+    path: '/risk/exposure',
+    component: () => import('./pages/risk/Exposure.vue'),
+    meta: { right: 'alerts', rail: 'risk', tab: 'exposure.title' },
+  },
+  {
+    path: '/risk/entries',
+    component: () => import('./pages/risk/ManualRisks.vue'),
+    meta: { right: 'alerts', rail: 'risk', tab: 'assessment.title' },
+  },
+  {
+    path: '/policies',
+    name: 'policies',
+    component: () => import('./pages/Policies.vue'),
+    meta: { right: 'policies', rail: 'policies' },
+  },
+  {
+    path: '/policies/:kind/:name',
+    name: 'policy',
+    props: true,
+    component: () => import('./pages/Policy.vue'),
+    meta: { right: 'policies', rail: 'policies' },
+  },
+  {
+    path: '/policies/builtin',
+    component: () => import('./pages/BuiltinDetections.vue'),
+    meta: { right: 'policies', rail: 'policies' },
+  },
+  {
+    path: '/policies/updates',
+    name: 'updates',
+    component: () => import('./pages/Updates.vue'),
+    meta: { right: 'policies', rail: 'policies' },
+  },
+  {
+    path: '/policies/overrides',
+    name: 'overrides',
+    component: () => import('./pages/Overrides.vue'),
+    meta: { right: 'policies', rail: 'policies' },
+  },
+  {
+    path: '/policies/rules',
+    name: 'rules',
+    component: () => import('./pages/Rules.vue'),
+    meta: { right: 'policies', rail: 'policies' },
+  },
+  {
+    path: '/policies/rules/sid/:sid',
+    name: 'rule',
+    props: true,
+    component: () => import('./pages/Rules.vue'),
+    meta: { right: 'policies', rail: 'policies' },
+  },
+  {
+    path: '/sensors',
+    name: 'sensors',
+    component: () => import('./pages/Sensors.vue'),
+    meta: { right: 'look', rail: 'sensors' },
+  },
+  {
+    path: '/setup',
+    name: 'setup',
+    component: () => import('./pages/Setup.vue'),
+    meta: { right: 'system', rail: 'sensors' },
+  },
+  {
+    path: '/reports',
+    name: 'reports',
+    component: () => import('./pages/Reports.vue'),
+    meta: { right: 'cases', rail: 'reports', tab: 'periodic.reports' },
+  },
   {
     path: '/reports/statistics',
     component: () => import('./pages/Statistics.vue'),
@@ -87,37 +274,106 @@ const routes: RouteRecordRaw[] = [
     component: () => import('./pages/Registers.vue'),
     meta: { right: 'cases', rail: 'reports', tab: 'register.title' },
   },
-  { path: '/reports/cases', component: () => import('./pages/Counted.vue'), meta: { right: 'cases', rail: 'reports' } },
-  { path: '/reports/:id', props: true, component: () => import('./pages/Report.vue'), meta: { right: 'cases', rail: 'reports' } },
-  { path: '/incidents/plans', component: () => import('./pages/Plan.vue'), meta: { right: 'alerts', rail: 'incidents', tab: 'plan.title' } },
-  { path: '/audit/:seq?', name: 'audit', component: () => import('./pages/Audit.vue'), meta: { right: 'audit', rail: 'audit' } },
-  { path: '/admin/users/:number?', name: 'users', component: () => import('./pages/Users.vue'), meta: { right: 'people', rail: 'admin', tab: 'admin.users' } },
-  { path: '/admin/system', name: 'system', component: () => import('./pages/System.vue'), meta: { right: 'system', rail: 'admin', tab: 'admin.system' } },
-  { path: '/admin/notify', name: 'channels', component: () => import('./pages/Channels.vue'), meta: { right: 'system', rail: 'admin', tab: 'admin.notify' } },
+  {
+    path: '/reports/cases',
+    component: () => import('./pages/CountedCases.vue'),
+    meta: { right: 'cases', rail: 'reports' },
+  },
+  {
+    path: '/reports/:id',
+    props: true,
+    component: () => import('./pages/Report.vue'),
+    meta: { right: 'cases', rail: 'reports' },
+  },
+  {
+    path: '/incidents/plans',
+    component: () => import('./pages/Plan.vue'),
+    meta: { right: 'alerts', rail: 'incidents', tab: 'plan.title' },
+  },
+  {
+    path: '/audit/:seq?',
+    name: 'audit',
+    component: () => import('./pages/Audit.vue'),
+    meta: { right: 'audit', rail: 'audit' },
+  },
+  {
+    path: '/admin/users/:number?',
+    name: 'users',
+    component: () => import('./pages/Users.vue'),
+    meta: { right: 'people', rail: 'admin', tab: 'admin.users' },
+  },
+  {
+    path: '/admin/system',
+    name: 'system',
+    component: () => import('./pages/System.vue'),
+    meta: { right: 'system', rail: 'admin', tab: 'admin.system' },
+  },
+  {
+    path: '/admin/notify',
+    name: 'channels',
+    component: () => import('./pages/Channels.vue'),
+    meta: { right: 'system', rail: 'admin', tab: 'admin.notify' },
+  },
   {
     path: '/admin/compliance',
     name: 'compliance',
     component: () => import('./pages/Compliance.vue'),
     meta: { right: 'system', rail: 'admin', tab: 'admin.compliance' },
   },
-  { path: '/assets', name: 'assets', component: () => import('./pages/Assets.vue'), meta: { right: 'look', rail: 'assets', tab: 'assets.title' } },
-  { path: '/assets/scans', name: 'scans', component: () => import('./pages/Scans.vue'), meta: { right: 'look', rail: 'assets', tab: 'scans.title' } },
-  { path: '/assets/clouds', name: 'clouds', component: () => import('./pages/Clouds.vue'), meta: { right: 'alerts', rail: 'assets', tab: 'clouds.title' } },
-  { path: '/assets/tenants', name: 'tenants', component: () => import('./pages/Tenants.vue'), meta: { right: 'look', rail: 'assets', tab: 'tenants.title' } },
+  {
+    path: '/assets',
+    name: 'assets',
+    component: () => import('./pages/Assets.vue'),
+    meta: { right: 'look', rail: 'assets', tab: 'assets.title' },
+  },
+  {
+    path: '/assets/scans',
+    name: 'scans',
+    component: () => import('./pages/Scans.vue'),
+    meta: { right: 'look', rail: 'assets', tab: 'scans.title' },
+  },
+  {
+    path: '/assets/clouds',
+    name: 'clouds',
+    component: () => import('./pages/Clouds.vue'),
+    meta: { right: 'alerts', rail: 'assets', tab: 'clouds.title' },
+  },
+  {
+    path: '/assets/tenants',
+    name: 'tenants',
+    component: () => import('./pages/Tenants.vue'),
+    meta: { right: 'look', rail: 'assets', tab: 'tenants.title' },
+  },
   {
     path: '/assets/contacts',
     name: 'contacts',
     component: () => import('./pages/Contacts.vue'),
     meta: { right: 'look', rail: 'assets', tab: 'contacts.title' },
   },
-  { path: '/watch/data', component: () => import('./pages/Data.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'data.title' } },
-  { path: '/watch/hosts', component: () => import('./pages/Hosts.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'hosts.title' } },
-  { path: '/watch/decoys', component: () => import('./pages/honeypots/Honeypots.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'decoys.title' } },
-  { path: '/watch/files', component: () => import('./pages/FileSamples.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'specimens.title' } },
+  {
+    path: '/watch/data',
+    component: () => import('./pages/Data.vue'),
+    meta: { right: 'alerts', rail: 'watch', tab: 'data.title' },
+  },
+  {
+    path: '/watch/hosts',
+    component: () => import('./pages/Hosts.vue'),
+    meta: { right: 'alerts', rail: 'watch', tab: 'hosts.title' },
+  },
+  {
+    path: '/watch/decoys',
+    component: () => import('./pages/honeypots/Honeypots.vue'),
+    meta: { right: 'alerts', rail: 'watch', tab: 'decoys.title' },
+  },
+  {
+    path: '/watch/files',
+    component: () => import('./pages/FileSamples.vue'),
+    meta: { right: 'alerts', rail: 'watch', tab: 'specimens.title' },
+  },
   { path: '/duty', name: 'duty', component: () => import('./pages/Duty.vue'), meta: { right: 'look' } },
   { path: '/duty/notices', name: 'notices', component: () => import('./pages/Notices.vue'), meta: { right: 'look' } },
   { path: '/inbox', name: 'inbox', component: () => import('./pages/Inbox.vue') },
-  { path: '/me', name: 'me', component: () => import('./pages/Me.vue') },
+  { path: '/me', name: 'me', component: () => import('./pages/MyAccount.vue') },
   { path: '/me/clouds', name: 'own-clouds', component: () => import('./pages/Clouds.vue'), meta: { right: 'own' } },
   { path: '/:rest(.*)*', name: 'home', component: NotFound },
 ]
@@ -131,17 +387,17 @@ async function pageOfCase(number: string): Promise<string> {
 export const router = createRouter({ history: createWebHistory(), routes })
 
 /** Returns the first page that the user may open. */
-export function home(): string {
+export function homePath(): string {
   const first = routes.find((r) => r.meta?.right && hasRight(r.meta.right))
   return first ? first.path.replace(/\/:.*$/, '') : '/me'
 }
 
 router.beforeEach(async (to) => {
   if (!session.known) await refreshSession()
-  if (to.meta.open) return to.name === 'login' && session.me && !session.me.todo.length ? home() : true
+  if (to.meta.open) return to.name === 'login' && session.me && !session.me.todo.length ? homePath() : true
   if (!session.me) return { name: 'login', query: { back: to.fullPath } }
   if (session.me.todo.length) return { name: 'welcome' }
-  return to.path === '/' ? home() : true
+  return to.path === '/' ? homePath() : true
 })
 
 // Carry the scope over to the next page, except on back navigation, where the URL has already changed before the page.

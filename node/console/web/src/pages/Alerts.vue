@@ -4,28 +4,28 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import Attacks from './alerts/Attacks.vue'
 import Buckets from './alerts/Buckets.vue'
-import Bulk from './alerts/Bulk.vue'
+import BulkActions from './alerts/BulkActions.vue'
 import { useColumns } from './alerts/columns'
-import Confirm from './alerts/Confirm.vue'
-import { bulkMax, useDeciding, verbKeys } from './alerts/deciding'
+import ConfirmHostsDialog from './alerts/ConfirmHostsDialog.vue'
+import { maxBulkGroups, useTriageActions, verbShortcuts } from './alerts/triage-actions'
 import Facets from './alerts/Facets.vue'
-import { useFilter } from './alerts/filter'
+import { useAlertFilter } from './alerts/filter'
 import type { Group, Verb } from './alerts/group'
-import Heading from './alerts/Heading.vue'
-import OpenBucket from './alerts/OpenBucket.vue'
-import Panel from './alerts/Panel.vue'
+import ListHeader from './alerts/ListHeader.vue'
+import BucketBreadcrumb from './alerts/BucketBreadcrumb.vue'
+import AlertPanel from './alerts/AlertPanel.vue'
 import DecisionDialog from './alerts/DecisionDialog.vue'
-import Refused from './alerts/Refused.vue'
-import { useRows } from './alerts/rows'
-import Table from './alerts/Table.vue'
-import { useView } from './alerts/view'
-import Opening from './cases/Opening.vue'
+import DecisionFeedback from './alerts/DecisionFeedback.vue'
+import { useAlertRows } from './alerts/rows'
+import AlertTable from './alerts/AlertTable.vue'
+import { useListLayout } from './alerts/list-layout'
+import NewCaseDialog from './cases/NewCaseDialog.vue'
 import { client, unwrap } from '../api/client'
-import type { Kind } from '../cases'
+import type { CaseKind } from '../cases'
 import { noAlertsText } from '../blind-spots'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Progress from '../parts/Progress.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
@@ -35,124 +35,168 @@ import { formatCount } from '../words/format'
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const { filter, query, narrowed, clear } = useFilter()
-const view = useView()
-const table = useTemplateRef<InstanceType<typeof Table>>('table')
+const { filter, query, narrowed, clear } = useAlertFilter()
+const view = useListLayout()
+const table = useTemplateRef<InstanceType<typeof AlertTable>>('table')
 
 const cursor = ref('') // the group that shortcuts act on
 const selected = reactive(new Set<string>())
-const [held, pointed, scrolled, unfolded] = [ref(false), ref(false), ref(false), ref(false)]
-const still = computed(() => held.value || pointed.value || scrolled.value || !!cursor.value || selected.size > 0)
-const list = useRows(still, () => table.value?.inSight() ?? [])
-const { rows, buckets, total, folding, listing, shownFor, busy, error, waiting, indexOf, groupOf, more, showNewest, refresh } = list
+const [paused, hovered, scrolled, unfolded] = [ref(false), ref(false), ref(false), ref(false)]
+/** Whether the rows must not move, because the user has paused the list or is working in it. */
+const rowsFrozen = computed(
+  () => paused.value || hovered.value || scrolled.value || !!cursor.value || selected.size > 0,
+)
+const list = useAlertRows(rowsFrozen, () => table.value?.inSight() ?? [])
+const {
+  rows,
+  buckets,
+  total,
+  folding,
+  listing,
+  shownFor,
+  busy,
+  error,
+  waiting,
+  indexOf,
+  groupOf,
+  more,
+  showNewest,
+  refresh,
+} = list
 const columns = useColumns(rows)
-const at = computed(() => indexOf(cursor.value))
+const cursorIndex = computed(() => indexOf(cursor.value))
 
 // The ID in the URL: that of a group, or of one of its alerts.
-const opened = computed(() => String(route.params.id ?? ''))
-const loaded = useLoad(
-  async (o) => (opened.value ? unwrap(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id: opened.value } } })) : undefined),
-  { every: 2000, watch: () => opened.value },
+const openId = computed(() => String(route.params.id ?? ''))
+const detailRequest = useLoad(
+  async (o) =>
+    openId.value
+      ? unwrap(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id: openId.value } } }))
+      : undefined,
+  { every: 2000, watch: () => openId.value },
 )
-const detail = computed(() => [loaded.data.value].find((d) => d?.group.id === opened.value || d?.alert?.id === opened.value))
-const open = computed(() => detail.value?.group ?? groupOf(opened.value))
+/** The loaded details, unless they still belong to the group that was open before. */
+const detail = computed(() => {
+  const data = detailRequest.data.value
+  const isCurrent = data?.group.id === openId.value || data?.alert?.id === openId.value
+  return isCurrent ? data : undefined
+})
+const openGroup = computed(() => detail.value?.group ?? groupOf(openId.value))
 watch(
-  () => open.value?.id,
+  () => openGroup.value?.id,
   (id) => id && (cursor.value = id),
 )
-watch([() => open.value?.id, shownFor], ([id]) => id && folding.reveal(id))
+watch([() => openGroup.value?.id, shownFor], ([id]) => id && folding.reveal(id))
 
 function useMedia(condition: string) {
   const media = matchMedia(condition)
-  const holds = ref(media.matches)
-  media.onchange = () => (holds.value = media.matches)
+  const matches = ref(media.matches)
+  media.onchange = () => (matches.value = media.matches)
   onScopeDispose(() => (media.onchange = null))
-  return holds
+  return matches
 }
-const [roomy, phone] = [useMedia('(min-width: 1900px)'), useMedia('(max-width: 700px)')]
-const narrow = computed(() => phone.value || (!!open.value && !roomy.value))
+const [wideScreen, phone] = [useMedia('(min-width: 1900px)'), useMedia('(max-width: 700px)')]
+const narrow = computed(() => phone.value || (!!openGroup.value && !wideScreen.value))
 
-const deciding = useDeciding({
+/** The triage actions, such as claim, close and block, with their dialogs. */
+const triage = useTriageActions({
   changed() {
     selected.clear()
     void refresh()
-    void loaded.refresh()
+    void detailRequest.refresh()
   },
-  whole: folding.whole,
-  open: () => open.value,
+  withFoldedGroups: folding.withFoldedGroups,
+  open: () => openGroup.value,
 })
-const targets = computed(() => folding.whole((selected.size ? [...selected].map(groupOf) : [open.value ?? rows.value[at.value]]).filter((g) => !!g)))
+/** The groups that an action applies to: the selected ones, or else the open one or the one under the cursor. */
+const actionTargets = computed(() => {
+  const groups = selected.size ? [...selected].map(groupOf) : [openGroup.value ?? rows.value[cursorIndex.value]]
+  return folding.withFoldedGroups(groups.filter((g) => !!g))
+})
 
-const opening = shallowRef<{ kind: Kind; groups: Group[] }>()
-const openCase = (kind: Kind, groups = targets.value) => (opening.value = { kind, groups: folding.whole(groups) })
+const newCase = shallowRef<{ kind: CaseKind; groups: Group[] }>()
+const openCase = (kind: CaseKind, groups = actionTargets.value) =>
+  (newCase.value = { kind, groups: folding.withFoldedGroups(groups) })
 
-const show = (id: string) => router.replace({ params: { id }, query: route.query })
-function go(index: number, opens = !!opened.value) {
+const showGroup = (id: string) => router.replace({ params: { id }, query: route.query })
+function moveCursorTo(index: number, openPanel = !!openId.value) {
   const g = rows.value[Math.max(0, index)]
   if (!g) return
   cursor.value = g.id
-  deciding.dismiss()
+  triage.dismiss()
   table.value?.focus()
-  if (opens) void show(g.id)
+  if (openPanel) void showGroup(g.id)
 }
 
-let anchor = 0
-function select(index: number, upTo: boolean) {
-  const from = upTo ? anchor : index
-  anchor = index
-  const idsOf = (g: Group) => folding.whole([g]).map((one) => one.id)
+let selectionAnchor = 0
+/** Toggles a row with the groups folded under it, or selects all rows from the last selected one to it. */
+function select(index: number, extendRange: boolean) {
+  const from = extendRange ? selectionAnchor : index
+  selectionAnchor = index
+  const idsOf = (g: Group) => folding.withFoldedGroups([g]).map((one) => one.id)
   const { id } = rows.value[index] ?? {}
-  if (!upTo && id && selected.has(id)) return [...idsOf(rows.value[index]!), folding.leadOf(id)].forEach((one) => selected.delete(one))
+  if (!extendRange && id && selected.has(id))
+    return [...idsOf(rows.value[index]!), folding.leadOf(id)].forEach((one) => selected.delete(one))
   for (const ids of rows.value.slice(Math.min(from, index), Math.max(from, index) + 1).map(idsOf)) {
-    if (selected.size + ids.length > bulkMax) break
+    if (selected.size + ids.length > maxBulkGroups) break
     ids.forEach((one) => selected.add(one))
   }
 }
 function selectAll() {
-  anchor = 0
+  selectionAnchor = 0
   if (selected.size) selected.clear()
-  else select(bulkMax - 1, true)
+  else select(maxBulkGroups - 1, true)
 }
-function toTop() {
+function jumpToNewest() {
   showNewest()
   for (const id of selected) if (!groupOf(id)) selected.delete(id)
-  cursor.value = open.value?.id ?? ''
+  cursor.value = openGroup.value?.id ?? ''
   table.value?.top()
 }
 watch(shownFor, () => {
-  scrolled.value = pointed.value = false // the table that set these flags may be unmounted
-  toTop()
+  scrolled.value = hovered.value = false // the table that set these flags may be unmounted
+  jumpToNewest()
 })
 
-function close() {
+function closePanel() {
   table.value?.focus()
-  cursor.value = rows.value[at.value]?.id ?? ''
-  void show('')
+  cursor.value = rows.value[cursorIndex.value]?.id ?? ''
+  void showGroup('')
 }
-function back() {
-  deciding.dismiss()
+function handleEscape() {
+  triage.dismiss()
   if (selected.size) selected.clear()
-  else if (opened.value) close()
+  else if (openId.value) closePanel()
   else if (cursor.value) cursor.value = ''
   else if (filter.bucket) view.open('')
 }
 
-const onRow = () => at.value >= 0
+const isCursorOnRow = () => cursorIndex.value >= 0
 useKeys([
-  { keys: ['j', 'ArrowDown'], labelKey: 'alerts.keys.next', handler: () => go(at.value + 1) },
-  { keys: ['k', 'ArrowUp'], labelKey: 'alerts.keys.previous', handler: () => go(at.value - 1) },
-  { keys: ['Enter'], labelKey: 'alerts.keys.open', handler: () => go(at.value, true) },
-  { keys: ['Escape'], labelKey: 'alerts.keys.back', handler: back },
-  { keys: ['x'], labelKey: 'alerts.keys.select', when: onRow, handler: () => select(at.value, false) },
-  { keys: ['Shift X'], labelKey: 'alerts.keys.select_to', when: onRow, handler: () => select(at.value, true) },
-  { keys: ['o'], labelKey: 'alertlist.unfold', when: onRow, handler: () => folding.toggle(cursor.value) },
-  { keys: ['.'], labelKey: 'alerts.keys.hold', handler: () => (held.value = !held.value) },
-  { keys: ['i'], labelKey: 'cases.from_alerts.incident', when: () => hasRight('cases') && targets.value.length > 0, handler: () => openCase('incident') },
-  ...Object.entries(hasRight('triage') ? verbKeys : {}).map(([verb, key]) => ({
+  { keys: ['j', 'ArrowDown'], labelKey: 'alerts.keys.next', handler: () => moveCursorTo(cursorIndex.value + 1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'alerts.keys.previous', handler: () => moveCursorTo(cursorIndex.value - 1) },
+  { keys: ['Enter'], labelKey: 'alerts.keys.open', handler: () => moveCursorTo(cursorIndex.value, true) },
+  { keys: ['Escape'], labelKey: 'alerts.keys.back', handler: handleEscape },
+  { keys: ['x'], labelKey: 'alerts.keys.select', when: isCursorOnRow, handler: () => select(cursorIndex.value, false) },
+  {
+    keys: ['Shift X'],
+    labelKey: 'alerts.keys.select_to',
+    when: isCursorOnRow,
+    handler: () => select(cursorIndex.value, true),
+  },
+  { keys: ['o'], labelKey: 'alertlist.unfold', when: isCursorOnRow, handler: () => folding.toggle(cursor.value) },
+  { keys: ['.'], labelKey: 'alerts.keys.hold', handler: () => (paused.value = !paused.value) },
+  {
+    keys: ['i'],
+    labelKey: 'cases.from_alerts.incident',
+    when: () => hasRight('cases') && actionTargets.value.length > 0,
+    handler: () => openCase('incident'),
+  },
+  ...Object.entries(hasRight('triage') ? verbShortcuts : {}).map(([verb, key]) => ({
     keys: [key],
     labelKey: `alerts.verb.${verb}`,
-    when: () => targets.value.length > 0,
-    handler: () => deciding.begin(verb as Verb, targets.value),
+    when: () => actionTargets.value.length > 0,
+    handler: () => triage.begin(verb as Verb, actionTargets.value),
   })),
 ])
 </script>
@@ -161,23 +205,33 @@ useKeys([
   <div class="alerts" :class="{ unfolded }">
     <Facets :counts="listing?.facets" @leave="table?.focus()" />
     <div class="list">
-      <Heading v-model:held="held" v-model:columns="columns" :listing :narrow @all="deciding.beginAll($event, query())">
-        <button class="button small unfold" :aria-expanded="unfolded" @click="unfolded = !unfolded">{{ t('alerts.filter') }}</button>
-      </Heading>
-      <Attacks @open="show" @take="deciding.begin('take', $event)" @incident="openCase('incident', $event)" />
-      <OpenBucket v-if="filter.bucket" :first="rows[0]" />
+      <ListHeader
+        v-model:held="paused"
+        v-model:columns="columns"
+        :listing
+        :narrow
+        @all="triage.beginAll($event, query())"
+      >
+        <button class="button small unfold" :aria-expanded="unfolded" @click="unfolded = !unfolded">
+          {{ t('alerts.filter') }}
+        </button>
+      </ListHeader>
+      <Attacks @open="showGroup" @take="triage.begin('take', $event)" @incident="openCase('incident', $event)" />
+      <BucketBreadcrumb v-if="filter.bucket" :first="rows[0]" />
       <div class="notices">
-        <ErrorMessage :text="error || (open ? '' : loaded.error.value)" />
-        <Refused v-if="!open" :deciding />
+        <ErrorMessage :text="error || (openGroup ? '' : detailRequest.error.value)" />
+        <DecisionFeedback v-if="!openGroup" :triage="triage" />
         <Progress v-if="busy" :title="t('alerts.gathering')" />
-        <Empty
+        <EmptyState
           v-else-if="listing && !rows.length && !buckets.length"
           :title="t(narrowed ? 'alerts.no_match' : 'alerts.none')"
           :help="filter.q ? t('alertlist.words_help') : narrowed ? '' : noAlertsText(t('alerts.none_help'))"
         >
           <button v-if="narrowed" class="link" @click="clear">{{ t('alerts.clear_all') }}</button>
-        </Empty>
-        <button v-if="waiting" class="waiting button small" @click="toTop">{{ t('alerts.waiting', { n: waiting }) }}</button>
+        </EmptyState>
+        <button v-if="waiting" class="waiting button small" @click="jumpToNewest">
+          {{ t('alerts.waiting', { n: waiting }) }}
+        </button>
       </div>
       <Buckets
         v-if="buckets.length"
@@ -185,59 +239,65 @@ useKeys([
         :buckets
         :total
         :narrow
-        @more="more"
+        @load-more="more"
         @scrolled="scrolled = $event"
-        @pointerenter="pointed = true"
-        @pointerleave="pointed = false"
+        @pointerenter="hovered = true"
+        @pointerleave="hovered = false"
       />
-      <Table
+      <AlertTable
         v-else-if="rows.length"
         ref="table"
         :rows
         :total
         :columns
         :folding
-        :at
+        :active-index="cursorIndex"
         :selected
         :narrow
-        @open="go($event, true)"
+        @open="moveCursorTo($event, true)"
         @select="select"
-        @all="selectAll"
-        @more="more"
+        @select-all="selectAll"
+        @load-more="more"
         @scrolled="scrolled = $event"
-        @pointerenter="pointed = true"
-        @pointerleave="pointed = false"
+        @pointerenter="hovered = true"
+        @pointerleave="hovered = false"
       />
-      <Bulk v-if="selected.size" :groups="targets" @begin="deciding.begin($event, targets)" @case="openCase" @cancel="selected.clear()" />
+      <BulkActions
+        v-if="selected.size"
+        :groups="actionTargets"
+        @begin="triage.begin($event, actionTargets)"
+        @case="openCase"
+        @cancel="selected.clear()"
+      />
     </div>
-    <Panel
-      v-if="open"
-      :group="open"
+    <AlertPanel
+      v-if="openGroup"
+      :group="openGroup"
       :detail
-      :place="at < 0 ? '' : `${formatCount(at + 1)} / ${formatCount(Math.max(rows.length, total))}`"
-      :error="loaded.error.value"
-      :deciding
-      @step="go(at + $event)"
-      @case="openCase($event, [open])"
-      @close="close"
+      :place="cursorIndex < 0 ? '' : `${formatCount(cursorIndex + 1)} / ${formatCount(Math.max(rows.length, total))}`"
+      :error="detailRequest.error.value"
+      :triage="triage"
+      @step="moveCursorTo(cursorIndex + $event)"
+      @case="openCase($event, [openGroup])"
+      @close="closePanel"
     />
-    <Opening v-if="opening" v-bind="opening" @close="opening = undefined" />
-    <Confirm
-      v-if="deciding.confirming"
-      :verb="deciding.confirming.details.verb"
-      :hosts="deciding.confirming.hosts"
-      :doubt="deciding.confirming.doubt"
-      :error="deciding.error"
-      @yes="deciding.confirm"
-      @no="deciding.dismiss"
+    <NewCaseDialog v-if="newCase" v-bind="newCase" @close="newCase = undefined" />
+    <ConfirmHostsDialog
+      v-if="triage.confirming"
+      :verb="triage.confirming.details.verb"
+      :hosts="triage.confirming.hosts"
+      :doubt="triage.confirming.doubt"
+      :error="triage.error"
+      @confirm="triage.confirm"
+      @cancel="triage.dismiss"
     />
     <DecisionDialog
-      v-if="deciding.prompt"
-      v-bind="deciding.prompt"
-      :progress="deciding.progress"
-      :error="deciding.error"
-      @answer="deciding.answer"
-      @cancel="deciding.dismiss"
+      v-if="triage.prompt"
+      v-bind="triage.prompt"
+      :progress="triage.progress"
+      :error="triage.error"
+      @answer="triage.answer"
+      @cancel="triage.dismiss"
     />
   </div>
 </template>

@@ -3,12 +3,22 @@ import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import IncidentFilter from './cases/IncidentFilter.vue'
-import ListEnd from './cases/ListEnd.vue'
-import { useListing } from './cases/listing'
-import Opening from './cases/Opening.vue'
-import { casePath, daysOf, obligationOf, heading, isStaff, joinParts, deadlineTimesOf, type Kind, type Row } from '../cases'
+import ListFooter from './cases/ListFooter.vue'
+import { useCaseList } from './cases/case-list'
+import NewCaseDialog from './cases/NewCaseDialog.vue'
+import {
+  casePath,
+  formatPeriodDates,
+  formatObligation,
+  formatTermHeading,
+  isStaff,
+  joinParts,
+  deadlineTimesOf,
+  type CaseKind,
+  type CaseRow,
+} from '../cases'
 import { useKeys } from '../keys'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import Deadline from '../parts/Deadline.vue'
 import LevelFlag from '../parts/LevelFlag.vue'
 import Tabs from '../parts/Tabs.vue'
@@ -17,32 +27,43 @@ import { placeOf } from '../tree'
 import { formatMinute } from '../words/time'
 
 /** The incidents, warnings or key periods in scope, each with its next obligation. */
-const { kind } = defineProps<{ kind: Kind }>()
+const { kind } = defineProps<{ kind: CaseKind }>()
 const { t } = useI18n()
 const router = useRouter()
-const list = useListing(() => kind)
+const list = useCaseList(() => kind)
 const opening = ref(false)
-const [filter, body] = [ref<HTMLElement>(), ref<HTMLElement>()]
+const [searchInput, tableBody] = [ref<HTMLElement>(), ref<HTMLElement>()]
 
-const endsOf = (c: Row) => kind === 'incident' && joinParts([c.source_ips?.[0], c.target_ips?.[0]].filter(Boolean).join(' → '), c.asset_names?.[0])
+const describeEndpoints = (c: CaseRow) =>
+  kind === 'incident' &&
+  joinParts([c.source_ips?.[0], c.target_ips?.[0]].filter(Boolean).join(' → '), c.asset_names?.[0])
 
-function step(by: number) {
-  const links = [...(body.value?.querySelectorAll('a') ?? [])]
+function moveFocus(by: number) {
+  const links = [...(tableBody.value?.querySelectorAll('a') ?? [])]
   links[links.findIndex((a) => a === document.activeElement) + by]?.focus()
 }
 useKeys([
-  { keys: ['j', 'ArrowDown'], labelKey: 'keys.next', handler: () => step(1) },
-  { keys: ['k', 'ArrowUp'], labelKey: 'keys.previous', handler: () => step(-1) },
-  { keys: ['/'], labelKey: 'keys.filter', handler: () => filter.value?.focus() },
+  { keys: ['j', 'ArrowDown'], labelKey: 'keys.next', handler: () => moveFocus(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'keys.previous', handler: () => moveFocus(-1) },
+  { keys: ['/'], labelKey: 'keys.filter', handler: () => searchInput.value?.focus() },
 ])
 </script>
 
 <template>
   <div class="case-page">
     <Tabs>
-      <input ref="filter" v-model.lazy.trim="list.text" type="search" maxlength="200" :placeholder="t('cases.find')" :aria-label="t('cases.find')" />
-      <Choice v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
-      <button v-if="isStaff() || kind === 'incident'" class="button main" @click="opening = true">{{ t(`cases.open.${kind}`) }}…</button>
+      <input
+        ref="searchInput"
+        v-model.lazy.trim="list.text"
+        type="search"
+        maxlength="200"
+        :placeholder="t('cases.find')"
+        :aria-label="t('cases.find')"
+      />
+      <SegmentedControl v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
+      <button v-if="isStaff() || kind === 'incident'" class="button main" @click="opening = true">
+        {{ t(`cases.open.${kind}`) }}…
+      </button>
     </Tabs>
     <ErrorMessage :text="list.error" />
     <div>
@@ -57,15 +78,25 @@ useKeys([
             <th>{{ t('cases.stage') }}</th>
           </tr>
         </thead>
-        <tbody ref="body">
-          <tr v-for="c in list.rows" :key="c.number" class="row" :class="{ second: c.closed }" @click.exact="router.push(casePath(c))">
+        <tbody ref="tableBody">
+          <tr
+            v-for="c in list.rows"
+            :key="c.number"
+            class="row"
+            :class="{ second: c.closed }"
+            @click.exact="router.push(casePath(c))"
+          >
             <td class="second">{{ formatMinute(c.occurred ?? c.opened) }}</td>
             <td class="what">
               <div class="case-item">
                 <span><LevelFlag v-if="kind !== 'period'" :level="c.level?.rank" :warning="kind === 'warning'" /></span>
                 <div>
-                  <RouterLink class="plain clip" :class="{ open: !c.closed }" :to="casePath(c)" @click.stop>{{ c.title }}</RouterLink>
-                  <p class="note clip">{{ joinParts(c.number, heading(c.class), daysOf(c), endsOf(c)) }}</p>
+                  <RouterLink class="plain clip" :class="{ open: !c.closed }" :to="casePath(c)" @click.stop>
+                    {{ c.title }}
+                  </RouterLink>
+                  <p class="note clip">
+                    {{ joinParts(c.number, formatTermHeading(c.class), formatPeriodDates(c), describeEndpoints(c)) }}
+                  </p>
                 </div>
               </div>
             </td>
@@ -76,19 +107,19 @@ useKeys([
             <td>
               <template v-if="c.urgent">
                 <Deadline v-bind="deadlineTimesOf(c.urgent)" small />
-                <p class="note">{{ obligationOf(c.urgent) }}</p>
+                <p class="note">{{ formatObligation(c.urgent) }}</p>
               </template>
             </td>
             <td>
-              {{ heading(c.stage) }}
+              {{ formatTermHeading(c.stage) }}
               <p v-if="c.late" class="note bad">{{ t('cases.late', c.late) }}</p>
             </td>
           </tr>
         </tbody>
       </table>
-      <ListEnd :list :kind />
+      <ListFooter :list :kind />
     </div>
-    <Opening v-if="opening" :kind @close="opening = false" />
+    <NewCaseDialog v-if="opening" :kind @close="opening = false" />
   </div>
 </template>
 

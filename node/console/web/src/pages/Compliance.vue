@@ -2,11 +2,11 @@
 import { ChevronDown, ChevronUp, FileDown } from '@lucide/vue'
 import { computed, nextTick, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useKeys } from '../keys'
 import { download, useAction, useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import Progress from '../parts/Progress.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
@@ -21,38 +21,47 @@ import { localizedWording } from '../words/wording'
 const { t } = useI18n()
 const { data, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/compliance', { ...o })), { every: 60_000 })
 const filters = ['all', 'missing', 'unknown'] as const
-const show = useOneOf('show', filters)
+const stateFilter = useEnumParam('show', filters)
 const clause = useParam('clause')
 
-const all = computed(
+const clauses = computed(
   () =>
-    data.value?.standards.flatMap((standard) => standard.clauses.map((c) => ({ ...c, standard, id: `${standard.id} ${c.number}`, first: c.findings[0]! }))) ??
-    [],
+    data.value?.standards.flatMap((standard) =>
+      standard.clauses.map((c) => ({ ...c, standard, id: `${standard.id} ${c.number}`, first: c.findings[0]! })),
+    ) ?? [],
 )
-const those = (state: string) => all.value.filter((c) => state === 'all' || c.state === state)
-const shown = computed(() => those(show.value))
-const chosen = computed(() => all.value.find((c) => c.id === clause.value) ?? shown.value.find((c) => c.state === 'missing') ?? shown.value[0])
-const hardware = computed(() => those('missing').filter((c) => c.hardware))
+const clausesInState = (state: string) => clauses.value.filter((c) => state === 'all' || c.state === state)
+const shown = computed(() => clausesInState(stateFilter.value))
+const chosen = computed(
+  () =>
+    clauses.value.find((c) => c.id === clause.value) ??
+    shown.value.find((c) => c.state === 'missing') ??
+    shown.value[0],
+)
+const missingHardwareClauses = computed(() => clausesInState('missing').filter((c) => c.hardware))
 
-async function open(id?: string) {
+async function selectClause(id?: string) {
   if (id) clause.value = id
   await nextTick()
   document.querySelector('tr[aria-selected=true]')?.scrollIntoView({ block: 'nearest' })
 }
-const walk = (by: number) => open(shown.value[shown.value.indexOf(chosen.value!) + by]?.id)
+const moveSelection = (by: number) => selectClause(shown.value[shown.value.indexOf(chosen.value!) + by]?.id)
 useKeys([
-  { keys: ['j', 'ArrowDown'], labelKey: 'compliance.next', handler: () => walk(1) },
-  { keys: ['k', 'ArrowUp'], labelKey: 'compliance.previous', handler: () => walk(-1) },
+  { keys: ['j', 'ArrowDown'], labelKey: 'compliance.next', handler: () => moveSelection(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'compliance.previous', handler: () => moveSelection(-1) },
 ])
 
 type Request = Required<Schemas['ComplianceRequest']>
 const standard = ref<Request['standard']>('')
 const format = ref<Request['format']>('html')
-const options = <T extends string>(...values: T[]) => values.map((value) => ({ value, label: t(`compliance.short.${value || 'all'}`) }))
+const exportOptionsOf = <T extends string>(...values: T[]) =>
+  values.map((value) => ({ value, label: t(`compliance.short.${value || 'all'}`) }))
 const { run, error: saveError } = useAction()
-async function save() {
+async function exportReport() {
   const file = await unwrap(
-    client.POST('/api/v1/compliance/export', { body: { standard: standard.value, format: format.value, language: i18n.global.locale.value } }),
+    client.POST('/api/v1/compliance/export', {
+      body: { standard: standard.value, format: format.value, language: i18n.global.locale.value },
+    }),
   )
   download(file.name, new Blob([file.text]))
 }
@@ -61,10 +70,12 @@ async function save() {
 <template>
   <SplitView :side="t('compliance.clause')" :width="420">
     <Tabs>
-      <Choice
-        v-model="show"
+      <SegmentedControl
+        v-model="stateFilter"
         :label="t('compliance.verdict')"
-        :options="filters.map((value) => ({ value, label: `${t(`compliance.show.${value}`)} ${those(value).length}` }))"
+        :options="
+          filters.map((value) => ({ value, label: `${t(`compliance.show.${value}`)} ${clausesInState(value).length}` }))
+        "
       />
     </Tabs>
     <ErrorMessage :text="error" />
@@ -72,13 +83,15 @@ async function save() {
     <ContentSection v-if="data">
       <div>
         <i18n-t keypath="compliance.sentence" tag="h2" class="title" scope="global">
-          <template #all>{{ all.length }}</template>
-          <template #met>{{ those('met').length }}</template>
+          <template #all>{{ clauses.length }}</template>
+          <template #met>{{ clausesInState('met').length }}</template>
           <template #missing>
-            <span :class="{ bad: those('missing').length }">{{ t('compliance.lacking', { n: those('missing').length }) }}</span>
+            <span :class="{ bad: clausesInState('missing').length }">
+              {{ t('compliance.lacking', { n: clausesInState('missing').length }) }}
+            </span>
           </template>
         </i18n-t>
-        <p class="second">{{ t('compliance.limits', { n: those('unknown').length, node: data.node }) }}</p>
+        <p class="second">{{ t('compliance.limits', { n: clausesInState('unknown').length, node: data.node }) }}</p>
       </div>
       <table>
         <thead>
@@ -103,7 +116,14 @@ async function save() {
               / {{ s.clauses.length }}
             </td>
           </tr>
-          <tr v-for="c in shown.filter((c) => c.standard === s)" :key="c.id" class="row" :class="c.state" :aria-selected="c === chosen" @click="open(c.id)">
+          <tr
+            v-for="c in shown.filter((c) => c.standard === s)"
+            :key="c.id"
+            class="row"
+            :class="c.state"
+            :aria-selected="c === chosen"
+            @click="selectClause(c.id)"
+          >
             <td class="second">
               <button :tabindex="c === chosen ? 0 : -1">{{ c.number }}</button>
             </td>
@@ -123,8 +143,12 @@ async function save() {
         <p class="spread second">
           {{ localizedWording(chosen.standard.title) }} {{ chosen.number }}
           <span class="inline">
-            <button class="button small quiet" :aria-label="t('compliance.previous')" @click="walk(-1)"><ChevronUp class="icon" /></button>
-            <button class="button small quiet" :aria-label="t('compliance.next')" @click="walk(1)"><ChevronDown class="icon" /></button>
+            <button class="button small quiet" :aria-label="t('compliance.previous')" @click="moveSelection(-1)">
+              <ChevronUp class="icon" />
+            </button>
+            <button class="button small quiet" :aria-label="t('compliance.next')" @click="moveSelection(1)">
+              <ChevronDown class="icon" />
+            </button>
           </span>
         </p>
         <h2 class="title">{{ localizedWording(chosen.demand) }}</h2>
@@ -140,27 +164,44 @@ async function save() {
         </div>
       </ContentSection>
       <ContentSection v-if="chosen.state !== 'met'" :title="t('compliance.advice')">
-        <p v-for="f in chosen.findings.filter((f) => f.state !== 'met')" :key="f.id" class="advice">{{ localizedWording(f.advice) }}</p>
+        <p v-for="f in chosen.findings.filter((f) => f.state !== 'met')" :key="f.id" class="advice">
+          {{ localizedWording(f.advice) }}
+        </p>
       </ContentSection>
       <ContentSection :title="t('compliance.inspector')">
         <p class="choices">
-          <Choice v-model="standard" :label="t('compliance.standard')" :options="options('', 'mlps', 'crypto', 'dsag')" />
-          <Choice v-model="format" :label="t('compliance.format')" :options="options('html', 'csv')" />
+          <SegmentedControl
+            v-model="standard"
+            :label="t('compliance.standard')"
+            :options="exportOptionsOf('', 'mlps', 'crypto', 'dsag')"
+          />
+          <SegmentedControl
+            v-model="format"
+            :label="t('compliance.format')"
+            :options="exportOptionsOf('html', 'csv')"
+          />
         </p>
         <ul class="second">
           <li v-for="k in ['whole', 'nameless', 'signed']" :key="k">{{ t(`compliance.file.${k}`) }}</li>
         </ul>
         <p>
-          <button class="button" @click="run(save)">
+          <button class="button" @click="run(exportReport)">
             <FileDown class="icon" aria-hidden="true" />
-            {{ t('compliance.export', { n: all.filter((c) => !standard || c.standard.id === standard).length }) }}
+            {{ t('compliance.export', { n: clauses.filter((c) => !standard || c.standard.id === standard).length }) }}
           </button>
         </p>
         <ErrorMessage :text="saveError" />
       </ContentSection>
-      <ContentSection v-if="hardware.length" class="hardware" :title="t('compliance.hardware')" :note="hardware[0]!.standard.number">
+      <ContentSection
+        v-if="missingHardwareClauses.length"
+        class="hardware"
+        :title="t('compliance.hardware')"
+        :note="missingHardwareClauses[0]!.standard.number"
+      >
         <p class="choices">
-          <button v-for="c in hardware" :key="c.id" class="button small" @click="open(c.id)">{{ c.number }}</button>
+          <button v-for="c in missingHardwareClauses" :key="c.id" class="button small" @click="selectClause(c.id)">
+            {{ c.number }}
+          </button>
         </p>
         <p class="second">{{ t('compliance.hardware_help') }}</p>
       </ContentSection>

@@ -1,61 +1,74 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
 import AddButton from '../parts/AddButton.vue'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { nameOf, tree } from '../tree'
-import Edit, { type Field } from './dispatch/Edit.vue'
-import { dayOf, listOf, optionsOf, localized, useContacts } from './dispatch/dispatch'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
+import { dayOf, formatList, optionsOf, localized, useContacts } from './dispatch/dispatch'
 import Pager from './dispatch/Pager.vue'
-import Transfer from './dispatch/Transfer.vue'
+import ImportExport from './dispatch/ImportExport.vue'
 
 /** The directory of units and persons, with the holders of each role of the plan beside it. */
 type Unit = Schemas['DirectoryUnit']
 type Person = Schemas['DirectoryPerson']
 const { t } = useI18n()
 const kinds = ['persons', 'units'] as const
-const kind = useOneOf('show', kinds)
-const below = useParam('site')
+const kind = useEnumParam('show', kinds)
+const lowerSiteCode = useParam('site')
 const q = useParam('q')
-const { data, error, reload, person, unitName, unitOptions, personOptions } = useContacts(() => below.value)
-const editable = computed(() => hasRight('users') && !below.value)
+const { data, error, reload, person, unitName, unitOptions, personOptions } = useContacts(() => lowerSiteCode.value)
+const editable = computed(() => hasRight('users') && !lowerSiteCode.value)
 const editing = ref<Partial<Unit & Person>>()
 
-const roles = computed(() => data.value?.roles.map((r) => ({ ...r, value: r.role, label: localized({ zh: r.zh, en: r.role }) })) ?? [])
-const vacant = computed(() => roles.value.filter((r) => r.lack === 'nobody').length)
-const rolesOf = (entry: Unit | Person) => listOf(entry.roles?.map((role) => roles.value.find((r) => r.role === role)?.label ?? role))
-const filedAs = (u: Unit, as: string) => listOf(data.value?.persons.filter((p) => p.unit === u.id && p.filed === as).map((p) => p.name))
-const away = (p: Person) => (p.back && Date.parse(p.back) > serverTime() ? dayOf(p.back) : '')
+const roles = computed(
+  () => data.value?.roles.map((r) => ({ ...r, value: r.role, label: localized({ zh: r.zh, en: r.role }) })) ?? [],
+)
+const vacantRoleCount = computed(() => roles.value.filter((r) => r.lack === 'nobody').length)
+const rolesOf = (entry: Unit | Person) =>
+  formatList(entry.roles?.map((role) => roles.value.find((r) => r.role === role)?.label ?? role))
+/** Lists the persons who are registered as a unit's leader or as its responder. */
+const namesFiledAs = (u: Unit, as: string) =>
+  formatList(data.value?.persons.filter((p) => p.unit === u.id && p.filed === as).map((p) => p.name))
+/** Returns the day on which an absent person is back, or '' if the person is not away. */
+const returnDayOf = (p: Person) => (p.back && Date.parse(p.back) > serverTime() ? dayOf(p.back) : '')
 
-const size = 100
+const pageSize = 100
 const offset = ref(0)
-watch([kind, below, q], () => (offset.value = 0))
+watch([kind, lowerSiteCode, q], () => (offset.value = 0))
 const rows = computed(() =>
   ((data.value?.[kind.value] ?? []) as (Unit & Person)[])
     .filter((e) => [e.name, unitName(e.unit), e.phone, rolesOf(e)].join(' ').includes(q.value))
     .sort((a, b) => unitName(a.unit).localeCompare(unitName(b.unit), 'zh')),
 )
-const columns = { persons: ['person', 'unit', 'phone', 'filed', 'deputy'], units: ['unit', 'leader', 'responder', 'roles', 'networks'] }
+const columns = {
+  persons: ['person', 'unit', 'phone', 'filed', 'deputy'],
+  units: ['unit', 'leader', 'responder', 'roles', 'networks'],
+}
 
 const fields = computed((): Record<typeof kind.value, Field[]> => {
-  const [name, held] = [
-    { name: 'name', required: true },
-    { name: 'roles', type: 'several', options: roles.value },
-  ] as const
+  const nameField: Field = { name: 'name', required: true }
+  const rolesField: Field = { name: 'roles', type: 'several', options: roles.value }
   return {
-    units: [name, { name: 'parent', options: unitOptions.value }, held, { name: 'networks', type: 'list', example: '10.20.0.0/16' }, { name: 'group' }],
+    units: [
+      nameField,
+      { name: 'parent', options: unitOptions.value },
+      rolesField,
+      { name: 'networks', type: 'list', example: '10.20.0.0/16' },
+      { name: 'group' },
+    ],
     persons: [
-      name,
+      nameField,
       { name: 'unit', options: unitOptions.value },
       { name: 'title' },
       { name: 'filed', options: optionsOf('contacts.filed', ['leader', 'responder']) },
@@ -63,7 +76,7 @@ const fields = computed((): Record<typeof kind.value, Field[]> => {
       { name: 'mail', type: 'email' },
       { name: 'account' },
       { name: 'language', options: optionsOf('contacts.language', ['zh', 'en']) },
-      held,
+      rolesField,
       { name: 'logins', type: 'list', example: 'benefits:li.na' },
       { name: 'deputy', options: personOptions.value },
       { name: 'back', type: 'date' },
@@ -71,40 +84,60 @@ const fields = computed((): Record<typeof kind.value, Field[]> => {
   }
 })
 const save = (e: Unit & Person) =>
-  unwrap(client.POST(`/api/v1/directory/${kind.value}`, { body: { ...e, back: e.back ? `${e.back}T00:00:00+08:00` : undefined } }))
-const remove = () => unwrap(client.DELETE(`/api/v1/directory/${kind.value}/{id}`, { params: { path: { id: editing.value!.id! } } }))
-const head = computed(() => [...columns[kind.value].map((c) => t(`entry.${c}`)), { label: t('entry.version'), number: true }])
+  unwrap(
+    client.POST(`/api/v1/directory/${kind.value}`, {
+      body: { ...e, back: e.back ? `${e.back}T00:00:00+08:00` : undefined },
+    }),
+  )
+const remove = () =>
+  unwrap(client.DELETE(`/api/v1/directory/${kind.value}/{id}`, { params: { path: { id: editing.value!.id! } } }))
+const headings = computed(() => [
+  ...columns[kind.value].map((c) => t(`entry.${c}`)),
+  { label: t('entry.version'), number: true },
+])
 </script>
 
 <template>
   <SplitView :side="t('contacts.roles')" :width="340">
     <Tabs>
-      <Transfer v-if="hasRight('users')" :kind="kind" :below="below || undefined" @done="reload" />
+      <ImportExport v-if="hasRight('users')" :kind="kind" :below="lowerSiteCode || undefined" @done="reload" />
       <AddButton v-if="editable" @click="editing = {}">{{ t(`contacts.add.${kind}`) }}</AddButton>
     </Tabs>
     <div class="bar">
-      <Choice
+      <SegmentedControl
         v-model="kind"
         :label="t('office.show')"
-        :options="kinds.map((value) => ({ value, label: `${t(`office.entries.${value}`)} ${data?.[value].length ?? 0}` }))"
+        :options="
+          kinds.map((value) => ({ value, label: `${t(`office.entries.${value}`)} ${data?.[value].length ?? 0}` }))
+        "
       />
-      <button v-if="data?.unfiled.length" class="warn" @click="kind = 'units'">{{ t('contacts.unfiled', { n: data.unfiled.length }) }}</button>
-      <input v-model.trim="q" class="push" type="search" :aria-label="t('contacts.find')" :placeholder="t('contacts.find')" />
-      <select v-if="data && data.sites.length > 1" v-model="below" :aria-label="t('rail.sites')">
-        <option v-for="code in data.sites" :key="code" :value="code === tree.root?.site ? '' : code">{{ nameOf(code) }}</option>
+      <button v-if="data?.unfiled.length" class="warn" @click="kind = 'units'">
+        {{ t('contacts.unfiled', { n: data.unfiled.length }) }}
+      </button>
+      <input
+        v-model.trim="q"
+        class="push"
+        type="search"
+        :aria-label="t('contacts.find')"
+        :placeholder="t('contacts.find')"
+      />
+      <select v-if="data && data.sites.length > 1" v-model="lowerSiteCode" :aria-label="t('rail.sites')">
+        <option v-for="code in data.sites" :key="code" :value="code === tree.root?.site ? '' : code">
+          {{ nameOf(code) }}
+        </option>
       </select>
     </div>
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !rows.length" :title="t('contacts.none')" :help="t('contacts.none_help')" />
+    <EmptyState v-if="data && !rows.length" :title="t('contacts.none')" :help="t('contacts.none_help')" />
     <DataTable
       v-else
       v-slot="{ row: e }"
       class="list"
-      :columns="head"
-      :rows="rows.slice(offset, offset + size)"
+      :columns="headings"
+      :rows="rows.slice(offset, offset + pageSize)"
       row-key="id"
       :pickable="() => editable"
-      @pick="(e) => (editing = { ...e, back: away(e) })"
+      @pick="(e) => (editing = { ...e, back: returnDayOf(e) })"
     >
       <td>
         <component :is="editable ? 'button' : 'span'">{{ e.name }}</component>
@@ -122,24 +155,24 @@ const head = computed(() => [...columns[kind.value].map((c) => t(`entry.${c}`)),
         <td class="second">{{ e.filed && t(`contacts.filed.${e.filed}`) }}</td>
         <td class="second">
           {{ person(e.deputy)?.name }}
-          <p v-if="away(e)" class="note warn">{{ t('contacts.away', { day: away(e) }) }}</p>
+          <p v-if="returnDayOf(e)" class="note warn">{{ t('contacts.away', { day: returnDayOf(e) }) }}</p>
         </td>
       </template>
       <template v-else>
-        <td v-for="as in ['leader', 'responder']" :key="as" :class="{ warn: !filedAs(e, as) }">
-          {{ filedAs(e, as) || (e.parent ? '' : t('contacts.not_filed')) }}
+        <td v-for="as in ['leader', 'responder']" :key="as" :class="{ warn: !namesFiledAs(e, as) }">
+          {{ namesFiledAs(e, as) || (e.parent ? '' : t('contacts.not_filed')) }}
         </td>
         <td class="note">{{ rolesOf(e) }}</td>
-        <td class="second">{{ listOf(e.networks) }}</td>
+        <td class="second">{{ formatList(e.networks) }}</td>
       </template>
       <td class="number note">v{{ e.version }} · {{ dayOf(e.changed!) }}</td>
     </DataTable>
-    <Pager v-model="offset" :total="rows.length" :size="size" />
-    <Edit
+    <Pager v-model="offset" :total="rows.length" :size="pageSize" />
+    <EditDialog
       v-if="editing"
       :title="editing.name ?? t(`contacts.add.${kind}`)"
       :help="t(`contacts.help.${kind}`)"
-      words="entry"
+      label-group="entry"
       :value="editing"
       :fields="fields[kind]"
       :save="save"
@@ -149,13 +182,17 @@ const head = computed(() => [...columns[kind.value].map((c) => t(`entry.${c}`)),
     />
     <template #side>
       <ContentSection :title="t('contacts.roles')">
-        <p v-if="data" class="second" :class="{ bad: vacant }">
-          {{ t(below ? 'contacts.below' : vacant ? 'contacts.vacant' : 'contacts.filled', { n: vacant }) }}
+        <p v-if="data" class="second" :class="{ bad: vacantRoleCount }">
+          {{
+            t(lowerSiteCode ? 'contacts.below' : vacantRoleCount ? 'contacts.vacant' : 'contacts.filled', {
+              n: vacantRoleCount,
+            })
+          }}
         </p>
         <div v-for="r in roles.filter((r) => r.ours || r.persons.length)" :key="r.role">
           {{ r.label }}
           <p class="note">
-            {{ listOf(r.persons.slice(0, 4).map((id) => person(id)?.name)) }}
+            {{ formatList(r.persons.slice(0, 4).map((id) => person(id)?.name)) }}
             {{ r.persons.length > 4 ? t('word.more', { n: r.persons.length - 4 }) : '' }}
             <b v-if="r.lack" :class="r.lack === 'nobody' ? 'bad' : 'warn'">{{ t(`contacts.lack.${r.lack}`) }}</b>
           </p>

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useScope } from '../address'
+import { useEnumParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { spans } from './alerts/filter'
+import { timeRangeHours } from './alerts/filter'
 import Catalog from './data/Catalog.vue'
 import Classes from './data/Classes.vue'
 import Posture from './data/Posture.vue'
@@ -17,23 +17,37 @@ import { optionsOf } from './dispatch/dispatch'
 const { t } = useI18n()
 const { scope } = useScope()
 const views = ['posture', 'assets', 'sources', 'classes'] as const
-const view = useOneOf<string>('view', views)
-const span = useOneOf<string>('span', ['7d', '24h', '30d'])
-const query = () => ({ scope: scope.value || undefined, days: spans[span.value as keyof typeof spans] / 24 })
+const view = useEnumParam<string>('view', views)
+const span = useEnumParam<string>('span', ['7d', '24h', '30d'])
+const query = () => ({
+  scope: scope.value || undefined,
+  days: timeRangeHours[span.value as keyof typeof timeRangeHours] / 24,
+})
 const {
   data: posture,
   error,
   reload,
-} = useLoad((o) => unwrap(client.GET('/api/v1/data/posture', { ...o, params: { query: query() } })), { every: 3000, watch: query })
-const { data: classes, error: loadError } = useLoad((o) => unwrap(client.GET('/api/v1/data/classes', o)), { every: 30_000 })
+} = useLoad((o) => unwrap(client.GET('/api/v1/data/posture', { ...o, params: { query: query() } })), {
+  every: 3000,
+  watch: query,
+})
+const { data: classes, error: loadError } = useLoad((o) => unwrap(client.GET('/api/v1/data/classes', o)), {
+  every: 30_000,
+})
 </script>
 
 <template>
   <div class="data">
     <Tabs />
     <div class="bar">
-      <Choice v-model="view" :label="t('office.show')" :options="optionsOf('data.view', views)" />
-      <Choice v-if="view === 'posture'" v-model="span" class="push" :label="t('word.time')" :options="optionsOf('data.span', ['24h', '7d', '30d'])" />
+      <SegmentedControl v-model="view" :label="t('office.show')" :options="optionsOf('data.view', views)" />
+      <SegmentedControl
+        v-if="view === 'posture'"
+        v-model="span"
+        class="push"
+        :label="t('word.time')"
+        :options="optionsOf('data.span', ['24h', '7d', '30d'])"
+      />
     </div>
     <ErrorMessage :text="error || loadError" />
     <div v-if="posture && classes" class="view">

@@ -2,25 +2,25 @@
 import { ArrowLeftRight, CalendarCog, Phone } from '@lucide/vue'
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { now } from '../clock'
 import { useLoad } from '../load'
-import Empty from '../parts/Empty.vue'
-import PickFile from '../parts/PickFile.vue'
+import EmptyState from '../parts/EmptyState.vue'
+import FilePicker from '../parts/FilePicker.vue'
 import SplitView from '../parts/SplitView.vue'
 import TemplateMenu from '../parts/TemplateMenu.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight, session } from '../session'
 import { formatDateTime, formatDuration } from '../words/time'
-import Calls from './dispatch/Calls.vue'
+import EscalationCalls from './dispatch/EscalationCalls.vue'
 import DutyLog from './dispatch/DutyLog.vue'
-import Edit, { type Field } from './dispatch/Edit.vue'
-import Modes from './dispatch/Modes.vue'
-import { hourOf, optionsOf, useContacts, type Watch } from './dispatch/dispatch'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
+import ActivePeriods from './dispatch/ActivePeriods.vue'
+import { formatTimeOfDay, optionsOf, useContacts, type DutyShift } from './dispatch/dispatch'
 import RosterForm from './dispatch/RosterForm.vue'
 import RosterImport from './dispatch/RosterImport.vue'
-import Week from './dispatch/Week.vue'
+import WeekRoster from './dispatch/WeekRoster.vue'
 
 /** The duty roster for now and this week, the handover log, and the calls in progress. */
 const { t } = useI18n()
@@ -30,21 +30,25 @@ const {
   data: overview,
   error,
   reload,
-} = useLoad((o) => unwrap(client.GET('/api/v1/duty', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+} = useLoad((o) => unwrap(client.GET('/api/v1/duty', { ...o, params: { query: query() } })), {
+  every: 10_000,
+  watch: query,
+})
 const { person, unitName, personOptions } = useContacts()
 const staffedPosts = computed(() => overview.value?.now?.seats.map((s) => ({ ...s, who: person(s.person) })))
-const left = (w: Watch) => formatDuration(Math.max(0, Math.ceil((Date.parse(w.end) - now.value) / 60_000)) * 60_000)
+const formatTimeLeft = (w: DutyShift) =>
+  formatDuration(Math.max(0, Math.ceil((Date.parse(w.end) - now.value) / 60_000)) * 60_000)
 
-const planning = ref(false)
-const table = shallowRef<File>()
-const swapping = ref<{ watch: Watch; seat?: Schemas['DutySeat'] }>()
+const editingRoster = ref(false)
+const importFile = shallowRef<File>()
+const pendingSwap = ref<{ watch: DutyShift; seat?: Schemas['DutySeat'] }>()
 const swapFields = (): Field[] => [
   {
     name: 'post',
     required: true,
     options: optionsOf(
       'duty.post',
-      swapping.value!.watch.seats.map((s) => s.post),
+      pendingSwap.value!.watch.seats.map((s) => s.post),
     ),
   },
   { name: 'person', options: personOptions.value },
@@ -59,31 +63,36 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
       <p class="second">
         {{
           overview?.now &&
-          t('duty.now', { shift: overview.now.shift, from: hourOf(overview.now.start), to: hourOf(overview.now.end), left: left(overview.now) })
+          t('duty.now', {
+            shift: overview.now.shift,
+            from: formatTimeOfDay(overview.now.start),
+            to: formatTimeOfDay(overview.now.end),
+            left: formatTimeLeft(overview.now),
+          })
         }}
       </p>
       <template v-if="overview && hasRight('triage')">
         <button
           v-if="overview.now"
           class="button small"
-          @click="swapping = { watch: overview.now, seat: overview.now.seats.find((s) => s.post === 'officer') }"
+          @click="pendingSwap = { watch: overview.now, seat: overview.now.seats.find((s) => s.post === 'officer') }"
         >
           <ArrowLeftRight class="icon" aria-hidden="true" />
           {{ t('duty.swap') }}…
         </button>
-        <button class="button small" @click="planning = true">
+        <button class="button small" @click="editingRoster = true">
           <CalendarCog class="icon" aria-hidden="true" />
           {{ t('duty.plan') }}
         </button>
-        <PickFile @picked="table = $event">{{ t('office.import') }}</PickFile>
+        <FilePicker @picked="importFile = $event">{{ t('office.import') }}</FilePicker>
         <TemplateMenu path="/api/v1/duty/roster/template" />
       </template>
     </header>
     <ErrorMessage :text="error" />
     <template v-if="overview">
-      <Empty v-if="!staffedPosts" :title="t('duty.none')" :help="t('duty.none_help')">
+      <EmptyState v-if="!staffedPosts" :title="t('duty.none')" :help="t('duty.none_help')">
         <RouterLink class="figure" to="/assets/contacts">{{ t('contacts.title') }}</RouterLink>
-      </Empty>
+      </EmptyState>
       <ul v-else class="seats">
         <li v-for="s in staffedPosts" :key="s.post">
           <p class="note">{{ t(`duty.post.${s.post}`) }}</p>
@@ -99,24 +108,35 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
           </a>
         </li>
       </ul>
-      <Week v-if="overview.roster" v-model="week" :overview="overview" @swap="(watch, seat) => (swapping = { watch, seat })" />
-      <DutyLog v-if="hasRight('alerts')" :overview="overview" :present="!week" @done="reload" />
-      <RosterForm v-if="planning" :roster="overview.roster" :people="personOptions" @done="reload" @close="planning = false" />
-      <RosterImport v-if="table" :file="table" @done="reload" @close="table = undefined" />
+      <WeekRoster
+        v-if="overview.roster"
+        v-model="week"
+        :overview="overview"
+        @swap="(watch, seat) => (pendingSwap = { watch, seat })"
+      />
+      <DutyLog v-if="hasRight('alerts')" :overview="overview" :is-current-week="!week" @done="reload" />
+      <RosterForm
+        v-if="editingRoster"
+        :roster="overview.roster"
+        :people="personOptions"
+        @done="reload"
+        @close="editingRoster = false"
+      />
+      <RosterImport v-if="importFile" :file="importFile" @done="reload" @close="importFile = undefined" />
     </template>
-    <Edit
-      v-if="swapping"
-      :title="`${t('duty.swap')} · ${formatDateTime(swapping.watch.start)} ${swapping.watch.shift}`"
-      words="duty.field"
-      :value="{ start: swapping.watch.start, post: swapping.seat?.post, person: swapping.seat?.person }"
+    <EditDialog
+      v-if="pendingSwap"
+      :title="`${t('duty.swap')} · ${formatDateTime(pendingSwap.watch.start)} ${pendingSwap.watch.shift}`"
+      label-group="duty.field"
+      :value="{ start: pendingSwap.watch.start, post: pendingSwap.seat?.post, person: pendingSwap.seat?.person }"
       :fields="swapFields"
       :save="swap"
       @done="reload"
-      @close="swapping = undefined"
+      @close="pendingSwap = undefined"
     />
     <template #side>
-      <Calls />
-      <Modes v-if="hasRight('cases')" />
+      <EscalationCalls />
+      <ActivePeriods v-if="hasRight('cases')" />
     </template>
   </SplitView>
 </template>

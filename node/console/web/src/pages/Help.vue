@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf } from '../address'
-import Choice from '../parts/Choice.vue'
+import { useEnumParam } from '../url-state'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import SeverityIcon from '../parts/SeverityIcon.vue'
 import LevelFlag from '../parts/LevelFlag.vue'
 import OptionalLink from '../parts/OptionalLink.vue'
@@ -18,10 +18,14 @@ const Manual = defineAsyncComponent(() => import('./help/Manual.vue'))
 /** Help: the meaning of symbols, procedures, shortcuts, query syntax and the manual. It is embedded in the program, so a disconnected site has it too. */
 const { t } = useI18n()
 const topics = ['signs', 'when', 'keys', 'search', 'manual'] as const
-const topic = useOneOf('topic', topics)
+const topic = useEnumParam('topic', topics)
 const options = computed(() => topics.map((value) => ({ value, label: t(`help.topic.${value}`) })))
-const roll = (['well', 'well', 'behind', 'offline', 'none'] as const).map((state, i) => ({ code: String(i), name: '', state }))
-const cases = ['critical', 'incident', 'below', 'above', 'grey', 'refused', 'locked']
+const exampleSites = (['well', 'well', 'behind', 'offline', 'none'] as const).map((state, i) => ({
+  code: String(i),
+  name: '',
+  state,
+}))
+const procedures = ['critical', 'incident', 'below', 'above', 'grey', 'refused', 'locked']
 const keys = {
   title: '?',
   find: 'Ctrl K',
@@ -56,13 +60,13 @@ const queries = {
   <div class="help">
     <div class="head">
       <h1 class="page-title">{{ t('help.title') }}</h1>
-      <Choice v-model="topic" :options="options" :label="t('help.title')" />
+      <SegmentedControl v-model="topic" :options="options" :label="t('help.title')" />
       <span class="note">{{ t('name') }} {{ tree.status?.version }}</span>
     </div>
     <p v-if="topic !== 'manual'" class="second">{{ t(`help.about.${topic}`) }}</p>
     <Manual v-if="topic === 'manual'" />
     <dl v-else-if="topic === 'signs'">
-      <dt><SeverityIcon v-for="level in [4, 3, 2, 1]" :key="level" :severity="level" word /></dt>
+      <dt><SeverityIcon v-for="level in [4, 3, 2, 1]" :key="level" :severity="level" show-label /></dt>
       <dd>{{ t('help.signs.fires') }}</dd>
       <dt><LevelFlag v-for="level in [4, 3, 2, 1]" :key="level" :level /></dt>
       <dd>{{ t('help.signs.flag') }}</dd>
@@ -71,7 +75,7 @@ const queries = {
         <DeliveryDots :tiers="3" :reached="2" :took="t('books.pending')" />
       </dt>
       <dd>{{ t('help.signs.road') }}</dd>
-      <dt><SiteStatusBars :sites="roll" tall aria-hidden="true" /></dt>
+      <dt><SiteStatusBars :sites="exampleSites" tall aria-hidden="true" /></dt>
       <dd>{{ t('help.signs.roll') }}</dd>
       <dt>
         <SiteIcon :nodes="3" :size="30" />
@@ -86,7 +90,7 @@ const queries = {
       <dd>{{ t('help.signs.books') }}</dd>
     </dl>
     <dl v-else-if="topic === 'when'">
-      <template v-for="c in cases" :key="c">
+      <template v-for="c in procedures" :key="c">
         <dt>
           <b>{{ t(`help.when.${c}`) }}</b>
         </dt>
@@ -105,7 +109,9 @@ const queries = {
       <template v-for="(q, name) in queries" :key="name">
         <dt>{{ t(`help.search.${name}`) }}</dt>
         <dd>
-          <OptionalLink class="mono" :to="hasRight('alerts') ? { path: '/search', query: { q } } : undefined">{{ q }}</OptionalLink>
+          <OptionalLink class="mono" :to="hasRight('alerts') ? { path: '/search', query: { q } } : undefined">
+            {{ q }}
+          </OptionalLink>
         </dd>
       </template>
     </dl>

@@ -2,14 +2,14 @@
 import { ListFilter, RefreshCw } from '@lucide/vue'
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam, useScope } from '../address'
+import { useEnumParam, useParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { useOffset, useListKeys } from '../list'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Meter from '../parts/Meter.vue'
 import OfflineNotice from '../parts/OfflineNotice.vue'
 import SplitView from '../parts/SplitView.vue'
@@ -19,46 +19,75 @@ import { hasRight } from '../session'
 import { nameOf } from '../tree'
 import { formatCount, formatNames } from '../words/format'
 import { formatMinute } from '../words/time'
-import Add from './intel/Add.vue'
-import Cloud from './intel/Cloud.vue'
-import Import from './intel/Import.vue'
-import { daysLeft, expiry, summaryOf, kindOf, sourceName } from './intel/intel'
-import Issued from './intel/Issued.vue'
-import Panel from './intel/Panel.vue'
+import AddIndicatorDialog from './intel/AddIndicatorDialog.vue'
+import CloudVerdicts from './intel/CloudVerdicts.vue'
+import ImportButtons from './intel/ImportButtons.vue'
+import { daysLeft, formatExpiry, summarizeIndicator, formatIndicatorKind, sourceName } from './intel/intel'
+import IssuedIndicators from './intel/IssuedIndicators.vue'
+import IndicatorPanel from './intel/IndicatorPanel.vue'
 
 /** Threat intelligence: the indicators, with those seen in the tree of sites first, and the details of one indicator. */
 const { t } = useI18n()
 const { scope } = useScope()
 const views = ['all', 'today', 'blocked', 'expiring', 'disputed', 'issued'] as const
-const filter = reactive({ scope, view: useOneOf('view', views), q: useParam('q'), type: useParam('type'), tag: useParam('tag'), source: useParam('source') })
-const key = useParam('key')
-const skip = useOffset(() => filter)
-const size = 100
-const query = () => ({ ...filter, view: filter.view === 'issued' ? 'all' : filter.view, skip: skip.value, limit: size })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: query() } })), { every: 5000, watch: query })
-const { data: sources } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sources', o)), { every: 30_000, watch: () => data.value?.in_force })
-const issuedQuery = () => ({ q: filter.q, skip: skip.value, limit: size })
-const { data: issued, error: issuedError } = useLoad((o) => unwrap(client.GET('/api/v1/intel/issued', { ...o, params: { query: issuedQuery() } })), {
-  every: 30_000,
-  watch: issuedQuery,
+const filter = reactive({
+  scope,
+  view: useEnumParam('view', views),
+  q: useParam('q'),
+  type: useParam('type'),
+  tag: useParam('tag'),
+  source: useParam('source'),
 })
+const key = useParam('key')
+const offset = useOffset(() => filter)
+const pageSize = 100
+const query = () => ({
+  ...filter,
+  view: filter.view === 'issued' ? 'all' : filter.view,
+  skip: offset.value,
+  limit: pageSize,
+})
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: query() } })),
+  { every: 5000, watch: query },
+)
+const { data: sources } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sources', o)), {
+  every: 30_000,
+  watch: () => data.value?.in_force,
+})
+/** "Issued" indicators are those that policies distribute, as opposed to those in the intelligence store. */
+const issuedQuery = () => ({ q: filter.q, skip: offset.value, limit: pageSize })
+const { data: issued, error: issuedError } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/intel/issued', { ...o, params: { query: issuedQuery() } })),
+  {
+    every: 30_000,
+    watch: issuedQuery,
+  },
+)
 
 const adding = ref(false)
-const narrowing = ref(false)
-const narrowed = computed(() => !!(filter.type || filter.tag || filter.source))
+const showsFilterBar = ref(false)
+const hasFilters = computed(() => !!(filter.type || filter.tag || filter.source))
 const rows = computed(() => data.value?.rows ?? [])
-const at = computed(() => rows.value.findIndex((r) => r.key === key.value))
-const countOf = (view: (typeof views)[number]) => (view === 'all' ? '' : formatCount(view === 'issued' ? issued.value?.total : data.value?.[view]))
-const options = computed(() => views.map((value) => ({ value, label: `${t(`intel.view.${value}`)} ${countOf(value)}` })))
+const selectedIndex = computed(() => rows.value.findIndex((r) => r.key === key.value))
+const countOf = (view: (typeof views)[number]) =>
+  view === 'all' ? '' : formatCount(view === 'issued' ? issued.value?.total : data.value?.[view])
+const options = computed(() =>
+  views.map((value) => ({ value, label: `${t(`intel.view.${value}`)} ${countOf(value)}` })),
+)
 /** When the intelligence store has nothing to show, the indicators from policies are shown instead. */
 const showsIssued = computed(
-  () => filter.view === 'issued' || (filter.view === 'all' && !narrowed.value && !!data.value && !rows.value.length && !!issued.value?.matched),
+  () =>
+    filter.view === 'issued' ||
+    (filter.view === 'all' && !hasFilters.value && !!data.value && !rows.value.length && !!issued.value?.matched),
 )
-const more = computed(() => (showsIssued.value ? skip.value + size < (issued.value?.matched ?? 0) : data.value?.more))
-const feeding = computed(() => sources.value?.filter((s) => s.claims && s.heard) ?? [])
-const ailing = computed(() => sources.value?.filter((s) => s.silent || s.error).map((s) => s.name) ?? [])
-const walk = (by: number) => (key.value = rows.value[at.value + by]?.key ?? key.value)
-useListKeys(walk, () => (key.value = ''))
+const hasNextPage = computed(() =>
+  showsIssued.value ? offset.value + pageSize < (issued.value?.matched ?? 0) : data.value?.more,
+)
+const activeSources = computed(() => sources.value?.filter((s) => s.claims && s.heard) ?? [])
+const failingSourceNames = computed(() => sources.value?.filter((s) => s.silent || s.error).map((s) => s.name) ?? [])
+const moveSelection = (by: number) => (key.value = rows.value[selectedIndex.value + by]?.key ?? key.value)
+useListKeys(moveSelection, () => (key.value = ''))
 const columns = computed(() => [
   t('intel.indicator'),
   { label: t('intel.last_seen'), width: '140px' },
@@ -84,80 +113,122 @@ const columns = computed(() => [
         </template>
       </i18n-t>
       <template v-if="hasRight('triage')">
-        <Import @done="reload" />
+        <ImportButtons @done="reload" />
         <AddButton @click="adding = true">{{ t('intel.add') }}</AddButton>
       </template>
     </Tabs>
     <div class="bar">
-      <Choice v-model="filter.view" :label="t('office.show')" :options />
-      <input v-model.lazy.trim="filter.q" class="push" type="search" :aria-label="t('intel.find')" :placeholder="t('intel.find')" />
-      <button class="button small quiet" :aria-expanded="narrowing || narrowed" @click="narrowing = !narrowing">
+      <SegmentedControl v-model="filter.view" :label="t('office.show')" :options />
+      <input
+        v-model.lazy.trim="filter.q"
+        class="push"
+        type="search"
+        :aria-label="t('intel.find')"
+        :placeholder="t('intel.find')"
+      />
+      <button
+        class="button small quiet"
+        :aria-expanded="showsFilterBar || hasFilters"
+        @click="showsFilterBar = !showsFilterBar"
+      >
         <ListFilter class="icon" aria-hidden="true" />
         {{ t('intel.narrow') }}
       </button>
       <OfflineNotice />
     </div>
-    <div v-if="narrowing || narrowed" class="bar">
+    <div v-if="showsFilterBar || hasFilters" class="bar">
       <select v-model="filter.type" :aria-label="t('intel.field.type')">
         <option value="">{{ t('intel.field.type') }}</option>
-        <option v-for="x in data?.types" :key="x.type" :value="x.type">{{ t(`intel.type.${x.type}`) }} {{ formatCount(x.count) }}</option>
+        <option v-for="x in data?.types" :key="x.type" :value="x.type">
+          {{ t(`intel.type.${x.type}`) }} {{ formatCount(x.count) }}
+        </option>
       </select>
       <select v-model="filter.source" :aria-label="t('intel.source')">
         <option value="">{{ t('intel.source') }}</option>
-        <option v-for="name in new Set(feeding.map((s) => s.name))" :key="name" :value="name">{{ name === 'hand' ? t('intel.sort.hand') : name }}</option>
+        <option v-for="name in new Set(activeSources.map((s) => s.name))" :key="name" :value="name">
+          {{ name === 'hand' ? t('intel.sort.hand') : name }}
+        </option>
       </select>
-      <input v-model.lazy.trim="filter.tag" type="search" :aria-label="t('intel.field.tags')" :placeholder="t('intel.field.tags')" />
+      <input
+        v-model.lazy.trim="filter.tag"
+        type="search"
+        :aria-label="t('intel.field.tags')"
+        :placeholder="t('intel.field.tags')"
+      />
     </div>
     <ErrorMessage :text="error || issuedError" />
     <template v-if="showsIssued">
       <p class="bar note">{{ t('intel.issued.help') }}</p>
-      <Issued v-if="issued?.rows.length" :rows="issued.rows" />
-      <Empty v-else-if="issued" :title="t('intel.no_match')" />
-      <Cloud v-if="filter.q" :key="filter.q" :value="filter.q" />
+      <IssuedIndicators v-if="issued?.rows.length" :rows="issued.rows" />
+      <EmptyState v-else-if="issued" :title="t('intel.no_match')" />
+      <CloudVerdicts v-if="filter.q" :key="filter.q" :value="filter.q" />
     </template>
     <template v-else-if="data && !rows.length">
-      <Empty v-if="data.in_force || issued?.total || filter.q" :title="t('intel.no_match')" :help="t('intel.no_match_help')" />
-      <Empty v-else :title="t('intel.none')" :help="t('intel.none_help')" />
-      <Cloud v-if="filter.q" :key="filter.q" :value="filter.q" />
+      <EmptyState
+        v-if="data.in_force || issued?.total || filter.q"
+        :title="t('intel.no_match')"
+        :help="t('intel.no_match_help')"
+      />
+      <EmptyState v-else :title="t('intel.none')" :help="t('intel.none_help')" />
+      <CloudVerdicts v-if="filter.q" :key="filter.q" :value="filter.q" />
     </template>
     <DataTable v-else v-model="key" v-slot="{ row: r }" class="list" :columns :rows row-key="key">
       <td>
         <p class="what">
           <button class="clip" :title="r.value">{{ r.value }}</button>
-          <span class="note">{{ kindOf(r) }}</span>
+          <span class="note">{{ formatIndicatorKind(r) }}</span>
         </p>
-        <p class="note clip" :title="summaryOf(r)">{{ summaryOf(r) }}</p>
+        <p class="note clip" :title="summarizeIndicator(r)">{{ summarizeIndicator(r) }}</p>
       </td>
       <td class="second">{{ r.seen ? `${nameOf(r.seen.site!)} ${formatMinute(r.seen.last)}` : '—' }}</td>
       <td>
         <span class="gauge">
           {{ r.confidence ?? 0 }}
-          <Meter :part="(r.confidence ?? 0) / 100" />
+          <Meter :fraction="(r.confidence ?? 0) / 100" />
         </span>
       </td>
       <td class="number">{{ r.seen?.today ? formatCount(r.seen.today) : '—' }}</td>
-      <td class="number second" :class="{ warn: daysLeft(r) < 7 }">{{ expiry(r) }}</td>
-      <td class="number" :class="r.blocked ? 'figure' : 'second'">{{ t(`intel.state.${r.blocked ? 'blocked' : r.state}`) }}</td>
+      <td class="number second" :class="{ warn: daysLeft(r) < 7 }">{{ formatExpiry(r) }}</td>
+      <td class="number" :class="r.blocked ? 'figure' : 'second'">
+        {{ t(`intel.state.${r.blocked ? 'blocked' : r.state}`) }}
+      </td>
     </DataTable>
     <footer class="note">
-      <p v-if="skip || more" class="inline">
-        <button class="button small" :disabled="!skip" @click="skip -= size">{{ t('office.previous') }}</button>
-        <button class="button small" :disabled="!more" @click="skip += size">{{ t('office.next') }}</button>
+      <p v-if="offset || hasNextPage" class="inline">
+        <button class="button small" :disabled="!offset" @click="offset -= pageSize">{{ t('office.previous') }}</button>
+        <button class="button small" :disabled="!hasNextPage" @click="offset += pageSize">
+          {{ t('office.next') }}
+        </button>
       </p>
       <p v-if="filter.q && !showsIssued && issued?.matched">
-        <button class="link" @click="filter.view = 'issued'">{{ t('intel.issued.also', { n: formatCount(issued.matched) }) }}</button>
+        <button class="link" @click="filter.view = 'issued'">
+          {{ t('intel.issued.also', { n: formatCount(issued.matched) }) }}
+        </button>
       </p>
       <p v-if="data?.cut" class="warn">{{ t('intel.cut') }}</p>
       <p v-if="data?.unevaluated" class="warn">{{ t('intel.unevaluated', { n: data.unevaluated }) }}</p>
-      <RouterLink v-if="ailing.length" class="bad" to="/intel/sources">{{ t('intel.ailing', { names: formatNames(ailing) }) }}</RouterLink>
-      <RouterLink v-else-if="feeding.length" class="plain inline" to="/intel/sources">
+      <RouterLink v-if="failingSourceNames.length" class="bad" to="/intel/sources">
+        {{ t('intel.ailing', { names: formatNames(failingSourceNames) }) }}
+      </RouterLink>
+      <RouterLink v-else-if="activeSources.length" class="plain inline" to="/intel/sources">
         <RefreshCw class="icon" aria-hidden="true" />
-        {{ t('intel.feeding', { names: formatNames(feeding.map((s) => `${sourceName(s.site, s.name)} ${formatMinute(s.heard!)}`)) }) }}
+        {{
+          t('intel.feeding', {
+            names: formatNames(activeSources.map((s) => `${sourceName(s.site, s.name)} ${formatMinute(s.heard!)}`)),
+          })
+        }}
       </RouterLink>
     </footer>
-    <Add v-if="adding" @added="key = $event" @done="reload" @close="adding = false" />
+    <AddIndicatorDialog v-if="adding" @added="key = $event" @done="reload" @close="adding = false" />
     <template v-if="key" #side>
-      <Panel :id="key" :key :place="at < 0 ? '' : `${at + 1} / ${rows.length}`" @walk="walk" @done="reload" @close="key = ''" />
+      <IndicatorPanel
+        :id="key"
+        :key
+        :place="selectedIndex < 0 ? '' : `${selectedIndex + 1} / ${rows.length}`"
+        @step="moveSelection"
+        @done="reload"
+        @close="key = ''"
+      />
     </template>
   </SplitView>
 </template>

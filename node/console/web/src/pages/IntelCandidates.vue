@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { computed, reactive, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useOffset } from '../list'
 import { useAction, useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
@@ -17,9 +17,9 @@ import { hasRight } from '../session'
 import { nameOf } from '../tree'
 import { formatCount, formatNames } from '../words/format'
 import { formatMinute } from '../words/time'
-import { toEntry, trimmed } from './intel/intel'
-import Shared from './intel/Shared.vue'
-import Edit, { type Field } from './dispatch/Edit.vue'
+import { indicatorLink, trimmed } from './intel/intel'
+import SharedIndicators from './intel/SharedIndicators.vue'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 
 /** Candidate indicators reported by the sites below. The side panel shows one candidate, or the rules and this site's own reports. */
 interface Draft {
@@ -32,32 +32,51 @@ interface Draft {
 const { t, locale } = useI18n()
 const { run, busy, error: actionError } = useAction()
 const views = ['all', 'new', 'adopted', 'rejected', 'held'] as const
-const filter = reactive({ view: useOneOf('state', views), q: useParam('q') })
+const filter = reactive({ view: useEnumParam('state', views), q: useParam('q') })
 const key = useParam('key')
-const skip = useOffset(() => filter)
-const size = 100
-const query = () => ({ q: filter.q, state: filter.view === 'all' ? undefined : filter.view, skip: skip.value, limit: size })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel/candidates', { ...o, params: { query: query() } })), {
-  every: 2000,
-  watch: query,
+const offset = useOffset(() => filter)
+const pageSize = 100
+const query = () => ({
+  q: filter.q,
+  state: filter.view === 'all' ? undefined : filter.view,
+  skip: offset.value,
+  limit: pageSize,
 })
-const { data: rules, reload: reloadRules } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sharing', o)), { every: 30_000 })
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/intel/candidates', { ...o, params: { query: query() } })),
+  {
+    every: 2000,
+    watch: query,
+  },
+)
+const { data: rules, reload: reloadRules } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sharing', o)), {
+  every: 30_000,
+})
 const chosen = computed(() => data.value?.rows.find((c) => c.key === key.value))
-const options = computed(() => views.map((value) => ({ value, label: `${t(`sharing.state.${value}`)} ${data.value?.states[value] ?? ''}` })))
-const decide = (act: 'adopt' | 'reject') => run(() => unwrap(client.POST('/api/v1/intel/candidates', { body: { key: key.value, act } })).then(reload))
-const evidence = (r: Schemas['IntelReport']) => (locale.value === 'zh' && r.title_zh) || r.title || r.description || r.source
+const options = computed(() =>
+  views.map((value) => ({ value, label: `${t(`sharing.state.${value}`)} ${data.value?.states[value] ?? ''}` })),
+)
+const decide = (act: 'adopt' | 'reject') =>
+  run(() => unwrap(client.POST('/api/v1/intel/candidates', { body: { key: key.value, act } })).then(reload))
+const describeReport = (r: Schemas['IntelReport']) =>
+  (locale.value === 'zh' && r.title_zh) || r.title || r.description || r.source
 
-const findings = ['alert', 'honeypot', 'file'] as const
+const findingKinds = ['alert', 'honeypot', 'file'] as const
 const editing = shallowRef<Partial<Draft>>()
 const fields: Field[] = [
   { name: 'sites', type: 'number', required: true },
   { name: 'trusted', type: 'list', example: '440106, 440300' },
-  ...findings.map((name): Field => ({ name, type: 'checkbox' })),
+  ...findingKinds.map((name): Field => ({ name, type: 'checkbox' })),
 ]
-const automatic = computed(() => findings.filter((name) => !rules.value?.withhold?.includes(name)))
-const edit = () => (editing.value = { ...rules.value, ...Object.fromEntries(automatic.value.map((name) => [name, true])) })
+const autoReportedKinds = computed(() => findingKinds.filter((name) => !rules.value?.withhold?.includes(name)))
+const editRules = () =>
+  (editing.value = { ...rules.value, ...Object.fromEntries(autoReportedKinds.value.map((name) => [name, true])) })
 const save = (d: Draft) =>
-  unwrap(client.PUT('/api/v1/intel/sharing', { body: { sites: d.sites, trusted: trimmed(d.trusted), withhold: findings.filter((name) => !d[name]) } }))
+  unwrap(
+    client.PUT('/api/v1/intel/sharing', {
+      body: { sites: d.sites, trusted: trimmed(d.trusted), withhold: findingKinds.filter((name) => !d[name]) },
+    }),
+  )
 const columns = computed(() => [
   { label: t('intel.indicator'), width: '42%' },
   t('sharing.origin'),
@@ -70,12 +89,20 @@ const columns = computed(() => [
   <SplitView :side="t('sharing.candidates')" :width="460">
     <Tabs />
     <div class="bar">
-      <Choice v-model="filter.view" :label="t('office.show')" :options />
-      <input v-model.lazy.trim="filter.q" class="push" type="search" :aria-label="t('intel.find')" :placeholder="t('intel.find')" />
+      <SegmentedControl v-model="filter.view" :label="t('office.show')" :options />
+      <input
+        v-model.lazy.trim="filter.q"
+        class="push"
+        type="search"
+        :aria-label="t('intel.find')"
+        :placeholder="t('intel.find')"
+      />
     </div>
     <ErrorMessage :text="error" />
-    <p v-for="r in data?.refused" :key="r.child" class="bar" :class="r.forged ? 'bad' : 'warn'">{{ t('sharing.refused', { ...r, child: nameOf(r.child) }) }}</p>
-    <Empty v-if="data?.rows.length === 0" :title="t('sharing.none')" :help="t('sharing.none_help')" />
+    <p v-for="r in data?.refused" :key="r.child" class="bar" :class="r.forged ? 'bad' : 'warn'">
+      {{ t('sharing.refused', { ...r, child: nameOf(r.child) }) }}
+    </p>
+    <EmptyState v-if="data?.rows.length === 0" :title="t('sharing.none')" :help="t('sharing.none_help')" />
     <DataTable v-else v-model="key" v-slot="{ row: c }" class="list" :columns :rows="data?.rows" row-key="key">
       <td>
         <button class="clip" :title="c.value">{{ c.value }}</button>
@@ -85,15 +112,17 @@ const columns = computed(() => [
       <td class="number">{{ c.independent }}</td>
       <td class="number" :class="{ second: c.state !== 'new' }">{{ t(`sharing.state.${c.state}`) }}</td>
     </DataTable>
-    <p v-if="data && data.total > size" class="bar">
-      <button class="button small" :disabled="!skip" @click="skip -= size">{{ t('office.previous') }}</button>
-      <button class="button small" :disabled="skip + size >= data.total" @click="skip += size">{{ t('office.next') }}</button>
+    <p v-if="data && data.total > pageSize" class="bar">
+      <button class="button small" :disabled="!offset" @click="offset -= pageSize">{{ t('office.previous') }}</button>
+      <button class="button small" :disabled="offset + pageSize >= data.total" @click="offset += pageSize">
+        {{ t('office.next') }}
+      </button>
     </p>
-    <Edit
+    <EditDialog
       v-if="editing"
       :title="t('sharing.rules')"
       :help="t('sharing.rules_help')"
-      words="sharing.form"
+      label-group="sharing.form"
       :value="editing"
       :fields
       :save
@@ -108,26 +137,40 @@ const columns = computed(() => [
         </p>
         <h2 class="title">{{ chosen.value }}</h2>
         <p v-if="chosen.why" class="warn">{{ t('intel.means.held', { why: chosen.why }) }}</p>
-        <p v-else-if="chosen.state !== 'rejected'" class="second">{{ t(chosen.alert_only ? 'sharing.alert_only' : 'sharing.adopt_help') }}</p>
+        <p v-else-if="chosen.state !== 'rejected'" class="second">
+          {{ t(chosen.alert_only ? 'sharing.alert_only' : 'sharing.adopt_help') }}
+        </p>
         <p class="inline">
           <template v-if="hasRight('triage')">
-            <button v-if="!chosen.why && (chosen.state !== 'adopted' || chosen.rule)" class="button main" :disabled="busy" @click="decide('adopt')">
+            <button
+              v-if="!chosen.why && (chosen.state !== 'adopted' || chosen.rule)"
+              class="button main"
+              :disabled="busy"
+              @click="decide('adopt')"
+            >
               {{ t('sharing.adopt') }}
             </button>
-            <button v-if="chosen.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">{{ t('sharing.reject') }}</button>
+            <button v-if="chosen.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">
+              {{ t('sharing.reject') }}
+            </button>
           </template>
-          <RouterLink v-if="chosen.state === 'adopted'" class="button" :to="toEntry(chosen.key)">{{ t('sharing.in_library') }}</RouterLink>
+          <RouterLink v-if="chosen.state === 'adopted'" class="button" :to="indicatorLink(chosen.key)">
+            {{ t('sharing.in_library') }}
+          </RouterLink>
         </p>
         <ErrorMessage :text="actionError" />
       </ContentSection>
       <ContentSection :title="t('sharing.reports')" :note="t('sharing.signed')">
         <div v-for="r in chosen.reports" :key="r.origin">
           <p class="spread">
-            {{ nameOf(r.origin) }} · {{ t(`sharing.basis.${r.basis}`) }} · {{ t('intel.field.confidence') }} {{ r.confidence }}
+            {{ nameOf(r.origin) }} · {{ t(`sharing.basis.${r.basis}`) }} · {{ t('intel.field.confidence') }}
+            {{ r.confidence }}
             <span class="note">{{ formatMinute(r.last ?? r.received) }}</span>
           </p>
-          <RouterLink v-if="r.alert" :to="`/alerts/${encodeURIComponent(r.alert)}`">{{ evidence(r) || r.alert }}</RouterLink>
-          <p v-else class="note">{{ evidence(r) }}</p>
+          <RouterLink v-if="r.alert" :to="`/alerts/${encodeURIComponent(r.alert)}`">
+            {{ describeReport(r) || r.alert }}
+          </RouterLink>
+          <p v-else class="note">{{ describeReport(r) }}</p>
         </div>
       </ContentSection>
       <ContentSection :title="t('intel.trail')">
@@ -141,14 +184,20 @@ const columns = computed(() => [
     <template v-else #side>
       <ContentSection v-if="rules" :title="t('sharing.rules')">
         <template v-if="hasRight('issue')" #end>
-          <button class="link" @click="edit">{{ t('assets.edit') }}</button>
+          <button class="link" @click="editRules">{{ t('assets.edit') }}</button>
         </template>
         <p v-if="rules.sites">{{ t('sharing.by_sites', { n: rules.sites }) }}</p>
-        <p v-if="rules.trusted">{{ t('sharing.by_trusted', { sites: formatNames(rules.trusted.map((code) => nameOf(code))) }) }}</p>
+        <p v-if="rules.trusted">
+          {{ t('sharing.by_trusted', { sites: formatNames(rules.trusted.map((code) => nameOf(code))) }) }}
+        </p>
         <p v-if="!rules.sites && !rules.trusted" class="second">{{ t('sharing.no_rule') }}</p>
-        <p v-if="automatic.length" class="second">{{ t('sharing.automatic', { list: formatNames(automatic.map((name) => t(`sharing.basis.${name}`))) }) }}</p>
+        <p v-if="autoReportedKinds.length" class="second">
+          {{
+            t('sharing.automatic', { list: formatNames(autoReportedKinds.map((name) => t(`sharing.basis.${name}`))) })
+          }}
+        </p>
       </ContentSection>
-      <Shared />
+      <SharedIndicators />
     </template>
   </SplitView>
 </template>

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { download, useAction, useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
@@ -17,10 +17,10 @@ import { toast } from '../toast'
 import { nameOf } from '../tree'
 import { formatBytes, formatCount, formatNames } from '../words/format'
 import { formatMinute } from '../words/time'
-import Import from './intel/Import.vue'
-import { share, sourceName, trimmed, type Source } from './intel/intel'
-import Outcome from './intel/Outcome.vue'
-import Edit, { type Field } from './dispatch/Edit.vue'
+import ImportButtons from './intel/ImportButtons.vue'
+import { shareIndicator, sourceName, trimmed, type IntelSource } from './intel/intel'
+import ImportResult from './intel/ImportResult.vue'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 import { translateServerText } from '../words/node'
 
 /** The intelligence sources and their status. The side panel shows the nine intelligence categories or one source. */
@@ -28,51 +28,86 @@ type Draft = Schemas['IntelSource']
 const { t } = useI18n()
 const { run, busy, error: actionError } = useAction()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sources', o)), { every: 5000 })
-const { data: census } = useLoad((o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: { limit: 1 } } })), { watch: () => data.value })
+const { data: indicatorStats } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: { limit: 1 } } })),
+  { watch: () => data.value },
+)
 const id = useParam('source')
-const idOf = (s: Source) => `${s.site}/${s.name}`
+const idOf = (s: IntelSource) => `${s.site}/${s.name}`
 const chosen = computed(() => data.value?.find((s) => idOf(s) === id.value))
 const editing = ref<Partial<Draft>>()
-const clouds = ['threatbook', 'virustotal']
-const feeds = ['taxii', 'misp-feed', 'url', 'warninglist']
+const cloudKinds = ['threatbook', 'virustotal']
+const feedKinds = ['taxii', 'misp-feed', 'url', 'warninglist']
 const formats = { stix: 'STIX 2.1', gbt36643: 'GB/T 36643', misp: 'MISP', csv: 'CSV' }
-const discovery = `${location.origin}/taxii2/`
+const taxiiDiscoveryUrl = `${location.origin}/taxii2/`
 
 function fields({ kind = '' }: Draft): Field[] {
-  const fresh = !editing.value?.name
-  const options = [...feeds, 'file', 'own', ...clouds].map((value) => ({ value, label: t(`intel.sort.${value}`) }))
-  const list: Field[] = fresh
+  const isNew = !editing.value?.name
+  const options = [...feedKinds, 'file', 'own', ...cloudKinds].map((value) => ({
+    value,
+    label: t(`intel.sort.${value}`),
+  }))
+  const list: Field[] = isNew
     ? [
         { name: 'name', required: true },
         { name: 'kind', required: true, options },
       ]
     : []
-  if (kind === 'own') return [...list, { name: 'own', type: 'long', required: true, example: 'gd.gov.cn, 203.0.113.0/24' }]
+  if (kind === 'own')
+    return [...list, { name: 'own', type: 'long', required: true, example: 'gd.gov.cn, 203.0.113.0/24' }]
   if (kind !== 'file')
-    list.push({ name: 'url', wide: true, example: fresh ? 'https://' : t('intel.form.stays') }, { name: 'secret', type: 'password' }, { name: 'proxy' })
-  if (feeds.includes(kind)) list.push({ name: 'user' }, { name: 'header' }, { name: 'roots', type: 'long' }, { name: 'hours', type: 'number', required: true })
-  return clouds.includes(kind) ? list : [...list, { name: 'trust', type: 'number', required: true }, { name: 'private', type: 'checkbox' }]
+    list.push(
+      { name: 'url', wide: true, example: isNew ? 'https://' : t('intel.form.stays') },
+      { name: 'secret', type: 'password' },
+      { name: 'proxy' },
+    )
+  if (feedKinds.includes(kind))
+    list.push(
+      { name: 'user' },
+      { name: 'header' },
+      { name: 'roots', type: 'long' },
+      { name: 'hours', type: 'number', required: true },
+    )
+  return cloudKinds.includes(kind)
+    ? list
+    : [...list, { name: 'trust', type: 'number', required: true }, { name: 'private', type: 'checkbox' }]
 }
-const edit = (s: Source) => (editing.value = { name: s.name, kind: s.kind, trust: s.trust, hours: s.hours ?? 6, own: s.own, private: s.private })
+const edit = (s: IntelSource) =>
+  (editing.value = { name: s.name, kind: s.kind, trust: s.trust, hours: s.hours ?? 6, own: s.own, private: s.private })
 const save = (d: Draft) =>
-  unwrap(client.POST('/api/v1/intel/sources', { body: { ...d, own: d.kind === 'own' ? trimmed(String(d.own).split(/[\s,，、]/)) : undefined } }))
-const named = () => ({ params: { path: { name: chosen.value!.name } } })
-const remove = () => unwrap(client.DELETE('/api/v1/intel/sources/{name}', named()))
-const pull = () => unwrap(client.POST('/api/v1/intel/sources/{name}/pull', named())).finally(reload)
+  unwrap(
+    client.POST('/api/v1/intel/sources', {
+      body: { ...d, own: d.kind === 'own' ? trimmed(String(d.own).split(/[\s,，、]/)) : undefined },
+    }),
+  )
+const chosenSourceParams = () => ({ params: { path: { name: chosen.value!.name } } })
+const remove = () => unwrap(client.DELETE('/api/v1/intel/sources/{name}', chosenSourceParams()))
+const pull = () => unwrap(client.POST('/api/v1/intel/sources/{name}/pull', chosenSourceParams())).finally(reload)
 
-const toggleSharing = (s: Source) => share({ source: s.name, withdraw: s.shared }).then(reload)
+const toggleSharing = (s: IntelSource) => shareIndicator({ source: s.name, withdraw: s.shared }).then(reload)
 
-async function undo() {
-  const which = named()
-  const flip = () => unwrap(client.POST('/api/v1/intel/sources/{name}/undo', which)).then(reload)
-  await flip()
-  toast(t('intel.undone'), flip)
+async function undoLastUpdate() {
+  const requestOptions = chosenSourceParams()
+  // A second call undoes the first, so the same call serves as the toast's undo action.
+  const toggleLastUpdate = () => unwrap(client.POST('/api/v1/intel/sources/{name}/undo', requestOptions)).then(reload)
+  await toggleLastUpdate()
+  toast(t('intel.undone'), toggleLastUpdate)
 }
-async function give(format: keyof typeof formats) {
+async function exportIndicators(format: keyof typeof formats) {
   const source = chosen.value!.name
-  const { content, indicators, losses } = await unwrap(client.POST('/api/v1/intel/export', { body: { format, source } }))
-  download(`${source}.${format}${format === 'csv' ? '' : '.json'}`, new Blob([Uint8Array.from(atob(content), (c) => c.charCodeAt(0))]))
-  toast(t(losses ? 'intel.exported_less' : 'intel.exported', { n: formatCount(indicators), lost: formatNames(losses?.map((l) => l.what) ?? []) }))
+  const { content, indicators, losses } = await unwrap(
+    client.POST('/api/v1/intel/export', { body: { format, source } }),
+  )
+  download(
+    `${source}.${format}${format === 'csv' ? '' : '.json'}`,
+    new Blob([Uint8Array.from(atob(content), (c) => c.charCodeAt(0))]),
+  )
+  toast(
+    t(losses ? 'intel.exported_less' : 'intel.exported', {
+      n: formatCount(indicators),
+      lost: formatNames(losses?.map((l) => l.what) ?? []),
+    }),
+  )
 }
 const columns = computed(() => [
   { label: t('intel.source'), width: '42%' },
@@ -84,16 +119,28 @@ const columns = computed(() => [
 <template>
   <SplitView :side="t('intel.source')" :width="440">
     <Tabs>
-      <Import v-if="hasRight('triage')" @done="reload" />
-      <AddButton v-if="hasRight('issue')" @click="editing = { kind: 'taxii', trust: 90, hours: 6 }">{{ t('intel.add_source') }}</AddButton>
+      <ImportButtons v-if="hasRight('triage')" @done="reload" />
+      <AddButton v-if="hasRight('issue')" @click="editing = { kind: 'taxii', trust: 90, hours: 6 }">
+        {{ t('intel.add_source') }}
+      </AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
-    <Empty v-if="data?.length === 0" :title="t('intel.none')" :help="t('intel.none_help')" />
-    <DataTable v-else v-slot="{ row: s }" class="list" :columns :rows="data" :row-key="idOf" :selected="(s) => s === chosen" @pick="(s) => (id = idOf(s))">
+    <EmptyState v-if="data?.length === 0" :title="t('intel.none')" :help="t('intel.none_help')" />
+    <DataTable
+      v-else
+      v-slot="{ row: s }"
+      class="list"
+      :columns
+      :rows="data"
+      :row-key="idOf"
+      :selected="(s) => s === chosen"
+      @pick="(s) => (id = idOf(s))"
+    >
       <td>
         <button>{{ sourceName(s.site, s.name) }}</button>
         <p class="note clip" :class="{ bad: s.error }">
-          {{ s.name.startsWith('@') ? '' : t(`intel.sort.${s.kind}`) }} {{ translateServerText(s.error) || s.url || formatNames(s.own ?? []) }}
+          {{ s.name.startsWith('@') ? '' : t(`intel.sort.${s.kind}`) }}
+          {{ translateServerText(s.error) || s.url || formatNames(s.own ?? []) }}
         </p>
       </td>
       <td class="second">
@@ -108,10 +155,10 @@ const columns = computed(() => [
         <b v-if="s.silent" class="bad">{{ t('intel.silent') }}</b>
       </td>
     </DataTable>
-    <Edit
+    <EditDialog
       v-if="editing"
       :title="editing.name ?? t('intel.add_source')"
-      words="intel.form"
+      label-group="intel.form"
       :value="editing"
       :fields
       :save
@@ -126,15 +173,32 @@ const columns = computed(() => [
           <CloseButton @click="id = ''" />
         </p>
         <h2 class="title">{{ sourceName(chosen.site, chosen.name) }}</h2>
-        <p class="second">{{ chosen.parts ? t('intel.parts', { n: chosen.parts, size: formatBytes(chosen.bytes) }) : chosen.own?.join(', ') }}</p>
+        <p class="second">
+          {{
+            chosen.parts
+              ? t('intel.parts', { n: chosen.parts, size: formatBytes(chosen.bytes) })
+              : chosen.own?.join(', ')
+          }}
+        </p>
         <p class="inline wrap">
-          <RouterLink v-if="chosen.claims" class="button main" :to="{ path: '/intel', query: { source: chosen.name } }">{{ t('intel.its') }}</RouterLink>
+          <RouterLink v-if="chosen.claims" class="button main" :to="{ path: '/intel', query: { source: chosen.name } }">
+            {{ t('intel.its') }}
+          </RouterLink>
           <template v-if="chosen.mine && chosen.kind !== 'hand' && hasRight('issue')">
-            <button v-if="chosen.url && feeds.includes(chosen.kind!)" class="button" :disabled="busy" @click="run(pull)">
+            <button
+              v-if="chosen.url && feedKinds.includes(chosen.kind!)"
+              class="button"
+              :disabled="busy"
+              @click="run(pull)"
+            >
               {{ t(busy ? 'intel.reading' : 'intel.pull') }}
             </button>
-            <button v-if="chosen.last" class="button" @click="run(undo)">{{ t('intel.undo') }}</button>
-            <button v-if="chosen.kind === 'file' && !chosen.private" class="button" @click="run(() => toggleSharing(chosen!))">
+            <button v-if="chosen.last" class="button" @click="run(undoLastUpdate)">{{ t('intel.undo') }}</button>
+            <button
+              v-if="chosen.kind === 'file' && !chosen.private"
+              class="button"
+              @click="run(() => toggleSharing(chosen!))"
+            >
               {{ t(chosen.shared ? 'sharing.unshare' : 'sharing.share') }}
             </button>
             <button class="button" @click="edit(chosen)">{{ t('assets.edit') }}</button>
@@ -142,26 +206,44 @@ const columns = computed(() => [
         </p>
         <ErrorMessage :text="actionError || translateServerText(chosen.error)" />
       </ContentSection>
-      <ContentSection v-if="chosen.last" :title="t('intel.heard')" :note="formatMinute(chosen.heard!)"><Outcome :update="chosen.last" /></ContentSection>
+      <ContentSection v-if="chosen.last" :title="t('intel.heard')" :note="formatMinute(chosen.heard!)">
+        <ImportResult :update="chosen.last" />
+      </ContentSection>
       <ContentSection v-if="chosen.claims" :title="t('intel.export')">
         <p class="inline">
-          <button v-for="(label, format) in formats" :key="format" class="button small" @click="run(() => give(format))">{{ label }}</button>
+          <button
+            v-for="(label, format) in formats"
+            :key="format"
+            class="button small"
+            @click="run(() => exportIndicators(format))"
+          >
+            {{ label }}
+          </button>
         </p>
       </ContentSection>
     </template>
     <template v-else #side>
       <ContentSection :title="t('intel.libraries')">
-        <RouterLink v-for="x in census?.types" :key="x.type" class="plain library" :to="{ path: '/intel', query: { type: x.type } }">
+        <RouterLink
+          v-for="x in indicatorStats?.types"
+          :key="x.type"
+          class="plain library"
+          :to="{ path: '/intel', query: { type: x.type } }"
+        >
           {{ t(`intel.type.${x.type}`) }}
           <span class="note clip">
-            {{ x.sources ? formatNames(x.sources.map((name) => (name === 'hand' ? t('intel.sort.hand') : name))) : t('intel.no_source') }}
+            {{
+              x.sources
+                ? formatNames(x.sources.map((name) => (name === 'hand' ? t('intel.sort.hand') : name)))
+                : t('intel.no_source')
+            }}
           </span>
           {{ formatCount(x.count) }}
         </RouterLink>
       </ContentSection>
       <ContentSection :title="t('intel.sharing')">
         <p class="second">{{ t('intel.sharing_help') }}</p>
-        <code>{{ discovery }}</code>
+        <code>{{ taxiiDiscoveryUrl }}</code>
       </ContentSection>
     </template>
   </SplitView>

@@ -2,12 +2,12 @@
 import { Printer } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Gaps from './reports/Gaps.vue'
-import { changeOf, percent, waitOf, type Counts } from './reports/management'
-import PickPeriod from './reports/PickPeriod.vue'
+import DataGaps from './reports/DataGaps.vue'
+import { changeOf, formatPercent, meanClaimWaitMs, type Counts } from './reports/management'
+import PeriodPicker from './reports/PeriodPicker.vue'
 import Ranking from './reports/Ranking.vue'
-import { behind, daily } from './reports/report'
-import { useParam, useScope } from '../address'
+import { drillDownLink, buildDailyChart } from './reports/report'
+import { useParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { serverTime } from '../clock'
 import { useLoad } from '../load'
@@ -25,37 +25,53 @@ const { t } = useI18n()
 const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7))
 const { scope, site, alone } = useScope()
 const query = () => ({ period: period.value, scope: scope.value || undefined })
-const { data, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/statistics/overview', { ...o, params: { query: query() } })), { watch: query })
+const { data, error, busy } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/statistics/overview', { ...o, params: { query: query() } })),
+  { watch: query },
+)
 const print = useLightPrint()
 
-const place = computed(() => {
+const scopeName = computed(() => {
   const name = nameOf(site.value?.site ?? '')
   return alone.value && site.value?.children.length ? t('management.alone', { site: name }) : name
 })
-const last = (until: string) => formatDateTime(Date.parse(until) - 1)
-const covers = computed(() => {
+const formatInclusiveEnd = (until: string) => formatDateTime(Date.parse(until) - 1)
+const periodsText = computed(() => {
   const { now, before } = data.value!
   return t('management.covers', {
     from: formatDateTime(now.period.from),
-    until: last(now.until),
+    until: formatInclusiveEnd(now.until),
     earlier: formatDateTime(before.period.from),
-    then: last(before.until),
+    then: formatInclusiveEnd(before.until),
   })
 })
 
 const trends = computed(() =>
   ['alerts', 'high', 'unassigned', 'wait', 'incidents', 'late'].map((name) => {
     const { now, before } = data.value!
-    const [value, format, measure] = name === 'wait' ? [waitOf, formatDuration, 'taken'] : [(c: Counts) => c[name] ?? 0, formatCount, name]
+    const isWait = name === 'wait'
+    const value = isWait ? meanClaimWaitMs : (c: Counts) => c[name] ?? 0
+    const format = isWait ? formatDuration : formatCount
+    const measure = isWait ? 'taken' : name
     const expired = !!before.kept && name !== 'incidents' && name !== 'late' // expired data would look like a rise
-    const [is, was] = [value(now.total), expired ? undefined : value(before.total)]
-    const change = is === undefined || was === undefined ? undefined : changeOf(is, was)
+    const [current, previous] = [value(now.total), expired ? undefined : value(before.total)]
+    const change = current === undefined || previous === undefined ? undefined : changeOf(current, previous)
     return {
       name,
       expired,
-      is: { text: is === undefined ? '–' : format(is), to: is ? behind(now, measure) : undefined },
-      was: { text: was === undefined ? '–' : format(was), to: was ? behind(before, measure) : undefined },
-      change: change && t(`management.change.${change.way}`, { by: change.share === undefined ? format(is!) : percent(change.share) }),
+      is: {
+        text: current === undefined ? '–' : format(current),
+        to: current ? drillDownLink(now, measure) : undefined,
+      },
+      was: {
+        text: previous === undefined ? '–' : format(previous),
+        to: previous ? drillDownLink(before, measure) : undefined,
+      },
+      change:
+        change &&
+        t(`management.change.${change.way}`, {
+          by: change.share === undefined ? format(current!) : formatPercent(change.share),
+        }),
     }
   }),
 )
@@ -65,7 +81,7 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
 <template>
   <div class="management">
     <Tabs class="screen">
-      <PickPeriod v-model="period" />
+      <PeriodPicker v-model="period" />
       <button class="button" :disabled="!data || busy || !!error" @click="print">
         <Printer class="icon" aria-hidden="true" />
         {{ t('management.print') }}
@@ -76,9 +92,9 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
       <p v-else-if="busy" class="second" role="status">{{ t('periodic.counting') }}</p>
       <template v-else-if="data">
         <div>
-          <h2 class="title">{{ t('management.heading', { site: place }) }}</h2>
-          <p class="second">{{ covers }}</p>
-          <Gaps :stats="data.now" />
+          <h2 class="title">{{ t('management.heading', { site: scopeName }) }}</h2>
+          <p class="second">{{ periodsText }}</p>
+          <DataGaps :stats="data.now" />
           <p v-if="data.partial" class="bad">{{ t('management.partial') }}</p>
         </div>
         <dl>
@@ -96,7 +112,14 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
           </div>
         </dl>
         <div class="charts">
-          <BarChart v-for="when in charts" :key="when" axis :height="88" :title="t(`management.daily.${when}`)" v-bind="daily(data[when])" />
+          <BarChart
+            v-for="when in charts"
+            :key="when"
+            axis
+            :height="88"
+            :title="t(`management.daily.${when}`)"
+            v-bind="buildDailyChart(data[when])"
+          />
         </div>
         <section>
           <h2 class="region">

@@ -1,36 +1,39 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { useOffset } from '../list'
 import { useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { translateValue } from '../words/node'
 import { formatDateTime, formatMinute } from '../words/time'
-import { listOf, localized, type Notice } from './dispatch/dispatch'
+import { formatList, localized, type Notice } from './dispatch/dispatch'
 import Pager from './dispatch/Pager.vue'
-import Rounds from './dispatch/Rounds.vue'
+import DeliveryLog from './dispatch/DeliveryLog.vue'
 
 /** The delivery status of every notification. */
 const { t } = useI18n()
 const selections = ['all', 'calling', 'troubled', 'test'] as const
-const only = useOneOf('only', selections)
+const only = useEnumParam('only', selections)
 const id = useParam('notice')
-const size = 100
+const pageSize = 100
 const offset = useOffset(() => only.value)
-const query = () => ({ only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: size })
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: query() } })), { every: 2000, watch: query })
+const query = () => ({ only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: pageSize })
+const { data, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: query() } })),
+  { every: 2000, watch: query },
+)
 const chosen = computed(() => data.value?.notices.find((n) => n.id === id.value))
-const notifiedNames = (n: Notice) => listOf(n.rounds.flatMap((r) => (r.at && r.people) || []).map((p) => p.name))
-const channels = (n: Notice, failing: boolean) =>
-  listOf([
+const notifiedNames = (n: Notice) => formatList(n.rounds.flatMap((r) => (r.at && r.people) || []).map((p) => p.name))
+const listChannels = (n: Notice, failing: boolean) =>
+  formatList([
     ...new Set(
       n.rounds
         .flatMap((r) => r.deliveries ?? [])
@@ -38,6 +41,8 @@ const channels = (n: Notice, failing: boolean) =>
         .map((d) => d.channel),
     ),
   ])
+const acceptedChannels = (n: Notice) => listChannels(n, false)
+const failingChannels = (n: Notice) => listChannels(n, true)
 const columns = computed(() => [
   { label: t('notices.column.what'), width: '44%' },
   t('notices.column.whom'),
@@ -51,11 +56,25 @@ const columns = computed(() => [
     <header class="bar">
       <h1 class="page-title">{{ t('notices.title') }}</h1>
       <RouterLink to="/duty">{{ t('duty.title') }}</RouterLink>
-      <Choice v-model="only" class="push" :label="t('office.show')" :options="selections.map((value) => ({ value, label: t(`notices.only.${value}`) }))" />
+      <SegmentedControl
+        v-model="only"
+        class="push"
+        :label="t('office.show')"
+        :options="selections.map((value) => ({ value, label: t(`notices.only.${value}`) }))"
+      />
     </header>
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !data.total" :title="t('notices.none')" :help="t('notices.none_help')" />
-    <DataTable v-else v-slot="{ row: n }" class="list" :columns :rows="data?.notices" row-key="id" :selected="(n) => n === chosen" @pick="(n) => (id = n.id!)">
+    <EmptyState v-if="data && !data.total" :title="t('notices.none')" :help="t('notices.none_help')" />
+    <DataTable
+      v-else
+      v-slot="{ row: n }"
+      class="list"
+      :columns
+      :rows="data?.notices"
+      row-key="id"
+      :selected="(n) => n === chosen"
+      @pick="(n) => (id = n.id!)"
+    >
       <td>
         <button>{{ localized(n.title) }}</button>
         <p class="note">{{ formatMinute(n.at) }} · {{ translateValue('notices.kind', n.kind) }}</p>
@@ -65,15 +84,18 @@ const columns = computed(() => [
         <p class="note">{{ n.for.post ? t(`duty.post.${n.for.post}`) : (n.for.unit ?? n.for.role) }}</p>
       </td>
       <td class="second">
-        {{ channels(n, false) || '—' }}
-        <p v-if="channels(n, true)" class="note bad">{{ t('notices.failing', { channels: channels(n, true) }) }}</p>
+        {{ acceptedChannels(n) || '—' }}
+        <p v-if="failingChannels(n)" class="note bad">{{ t('notices.failing', { channels: failingChannels(n) }) }}</p>
       </td>
-      <td class="second" :class="{ warn: n.state === 'calling', bad: n.state === 'unanswered' || n.state === 'nobody' }">
+      <td
+        class="second"
+        :class="{ warn: n.state === 'calling', bad: n.state === 'unanswered' || n.state === 'nobody' }"
+      >
         {{ t(`notices.state.${n.state}`) }}
         <p class="note">{{ n.answer?.by }}</p>
       </td>
     </DataTable>
-    <Pager v-model="offset" :total="data?.total ?? 0" :size="size" />
+    <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
     <template v-if="chosen" #side>
       <ContentSection>
         <p class="spread second">
@@ -87,7 +109,7 @@ const columns = computed(() => [
         </p>
       </ContentSection>
       <ContentSection :title="t('notices.receipt')">
-        <Rounds :notice="chosen" />
+        <DeliveryLog :notice="chosen" />
         <p class="note">{{ t('notices.proof') }}</p>
       </ContentSection>
     </template>

@@ -2,20 +2,20 @@
 import { Pencil } from '@lucide/vue'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Decisions from './plan/Decisions.vue'
+import GradingTable from './plan/GradingTable.vue'
 import Differences from './plan/Differences.vue'
-import Example from './plan/Example.vue'
-import { addressOf, base64 } from './policies/policy'
-import { useOneOf, useParam } from '../address'
+import ExampleIncident from './plan/ExampleIncident.vue'
+import { policyLink, encodeBase64 } from './policies/policy'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
 import { decodeText } from '../decode'
 import { download, useAction, useLoad } from '../load'
 import ConfirmDialog from '../parts/ConfirmDialog.vue'
-import Choice from '../parts/Choice.vue'
-import Heading from '../parts/Heading.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
+import PageHeader from '../parts/PageHeader.vue'
 import SourceError from '../parts/SourceError.vue'
-import PickFile from '../parts/PickFile.vue'
+import FilePicker from '../parts/FilePicker.vue'
 import SideSection from '../parts/SideSection.vue'
 import SplitView from '../parts/SplitView.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
@@ -28,7 +28,7 @@ import { localizedWording } from '../words/wording'
 /** The emergency plan in force, an earlier version or a draft. Each can be shown as tables, tried on an example, and compared with its predecessor. */
 const { t } = useI18n()
 const views = ['table', 'text'] as const
-const view = useOneOf('view', views)
+const view = useEnumParam('view', views)
 const version = useParam('version')
 const example = ref<Schemas['PlanExample']>({
   facts: { class: 'backdoor implantation', object: 'important', loss: 'fairly_large' },
@@ -37,53 +37,73 @@ const example = ref<Schemas['PlanExample']>({
 })
 
 // A draft survives a reload. The node parses it when typing pauses.
-const keptAs = `fengsui.plan.${session.me?.name}`
-const draft = ref<{ text: string; name: string; replaces?: number } | null>(JSON.parse(sessionStorage.getItem(keptAs) ?? 'null'))
-const read = ref(draft.value?.text)
+const draftStorageKey = `fengsui.plan.${session.me?.name}`
+const draft = ref<{ text: string; name: string; replaces?: number } | null>(
+  JSON.parse(sessionStorage.getItem(draftStorageKey) ?? 'null'),
+)
+const debouncedText = ref(draft.value?.text)
 watch(
   () => draft.value?.text,
   (text, _, onCleanup) => {
-    sessionStorage.setItem(keptAs, JSON.stringify(draft.value))
-    const timer = setTimeout(() => (read.value = text), text ? 500 : 0)
+    sessionStorage.setItem(draftStorageKey, JSON.stringify(draft.value))
+    const timer = setTimeout(() => (debouncedText.value = text), text ? 500 : 0)
     onCleanup(() => clearTimeout(timer))
   },
 )
-const studyRequest = () => ({ draft: read.value, version: Number(version.value) || 0, example: example.value })
+const studyRequest = () => ({ draft: debouncedText.value, version: Number(version.value) || 0, example: example.value })
 const {
   data: plan,
   error,
-  busy: reading,
-} = useLoad((o) => unwrap(client.POST('/api/v1/plan/study', { ...o, body: studyRequest() })), { every: 10_000, watch: studyRequest })
-const sound = computed(() => !!read.value && read.value === draft.value?.text && !reading.value && !error.value && !plan.value?.mistakes)
+  busy: parsing,
+} = useLoad((o) => unwrap(client.POST('/api/v1/plan/study', { ...o, body: studyRequest() })), {
+  every: 10_000,
+  watch: studyRequest,
+})
+const draftIsValid = computed(
+  () =>
+    !!debouncedText.value &&
+    debouncedText.value === draft.value?.text &&
+    !parsing.value &&
+    !error.value &&
+    !plan.value?.mistakes,
+)
 
-function begin() {
+function startDraft() {
   const { outline, issuer, name, versions } = plan.value!
   const text = outline.text.replace(/^version: *\d+/m, `version: ${outline.version + 1}`)
-  unreadable.value = ''
-  draft.value = { text, name: name ?? 'emergency', replaces: issuer === tree.root?.site ? versions?.[0]?.version : undefined }
+  fileError.value = ''
+  draft.value = {
+    text,
+    name: name ?? 'emergency',
+    replaces: issuer === tree.root?.site ? versions?.[0]?.version : undefined,
+  }
   view.value = 'text'
   version.value = ''
 }
-const unreadable = ref('')
-async function open(file: File) {
+const fileError = ref('')
+async function loadDraftFile(file: File) {
   const text = decodeText(new Uint8Array(await file.arrayBuffer()))
-  unreadable.value = text === undefined ? t('imports.not_text', { name: file.name }) : ''
+  fileError.value = text === undefined ? t('imports.not_text', { name: file.name }) : ''
   if (text !== undefined) draft.value!.text = text
 }
-const save = () => download('plan.yaml', new Blob([draft.value!.text]))
-function abandon() {
-  const was = draft.value
+const downloadDraft = () => download('plan.yaml', new Blob([draft.value!.text]))
+function discardDraft() {
+  const discarded = draft.value
   draft.value = null
-  toast(t('plan.abandoned'), async () => void (draft.value = was))
+  toast(t('plan.abandoned'), async () => void (draft.value = discarded))
 }
 
-const asking = ref(false)
+const confirmingIssue = ref(false)
 const { run, busy, error: actionError } = useAction()
 async function issue() {
   const { text, ...document } = draft.value!
-  await unwrap(client.POST('/api/v1/policies', { body: { ...document, kind: 'plan', body: await base64(new Blob([text])), shrink: true } }))
+  await unwrap(
+    client.POST('/api/v1/policies', {
+      body: { ...document, kind: 'plan', body: await encodeBase64(new Blob([text])), shrink: true },
+    }),
+  )
   draft.value = null
-  asking.value = false
+  confirmingIssue.value = false
   view.value = 'table'
   toast(t('plan.issued'))
 }
@@ -93,9 +113,12 @@ async function issue() {
   <div class="plan">
     <ErrorMessage :text="error" />
     <template v-if="plan">
-      <Heading
+      <PageHeader
         :title="localizedWording(plan.outline.name)"
-        :crumbs="[{ text: t('rail.incidents'), to: hasRight('cases') ? '/incidents' : undefined }, { text: t('plan.title') }]"
+        :crumbs="[
+          { text: t('rail.incidents'), to: hasRight('cases') ? '/incidents' : undefined },
+          { text: t('plan.title') },
+        ]"
       >
         <template #tags>
           <span class="tag">
@@ -104,39 +127,69 @@ async function issue() {
           </span>
         </template>
         {{ plan.issuer ? t('plan.from', { site: nameOf(plan.issuer) }) : t('plan.configured') }}
-        <span :class="{ warn: Date.parse(plan.calendar) < serverTime() + 60 * 86_400_000 }">{{ t('plan.calendar', { day: plan.calendar }) }}</span>
+        <span :class="{ warn: Date.parse(plan.calendar) < serverTime() + 60 * 86_400_000 }">
+          {{ t('plan.calendar', { day: plan.calendar }) }}
+        </span>
         <template #end>
-          <Choice v-model="view" :label="t('plan.title')" :options="views.map((value) => ({ value, label: t(`plan.view.${value}`) }))" />
-          <button v-if="!draft" class="button" @click="begin">
+          <SegmentedControl
+            v-model="view"
+            :label="t('plan.title')"
+            :options="views.map((value) => ({ value, label: t(`plan.view.${value}`) }))"
+          />
+          <button v-if="!draft" class="button" @click="startDraft">
             <Pencil class="icon" aria-hidden="true" />
             {{ t('plan.draft', { n: plan.outline.version + 1 }) }}
           </button>
           <template v-else>
-            <button class="button" @click="abandon">{{ t('plan.abandon') }}</button>
-            <button v-if="hasRight('issue')" class="button main" :disabled="!sound" @click="asking = true">{{ t('plan.issue') }}…</button>
+            <button class="button" @click="discardDraft">{{ t('plan.abandon') }}</button>
+            <button
+              v-if="hasRight('issue')"
+              class="button main"
+              :disabled="!draftIsValid"
+              @click="confirmingIssue = true"
+            >
+              {{ t('plan.issue') }}…
+            </button>
             <span v-if="plan.mistakes" class="bad">{{ t('plan.mistakes', { n: plan.mistakes.length }) }}</span>
             <span v-else-if="!hasRight('issue')" class="second">{{ t('plan.who_issues') }}</span>
           </template>
         </template>
-      </Heading>
+      </PageHeader>
       <SplitView class="body" :side="t('plan.try')" :width="364">
-        <Decisions v-if="view === 'table' && !plan.mistakes" :outline="plan.outline" :trial="plan.trial" />
+        <GradingTable v-if="view === 'table' && !plan.mistakes" :outline="plan.outline" :trial="plan.trial" />
         <div v-else-if="draft" class="source">
           <p class="inline">
-            <PickFile @picked="open">{{ t('plan.open') }}</PickFile>
-            <button class="button small" @click="save">{{ t('plan.save') }}</button>
+            <FilePicker @picked="loadDraftFile">{{ t('plan.open') }}</FilePicker>
+            <button class="button small" @click="downloadDraft">{{ t('plan.save') }}</button>
           </p>
-          <ErrorMessage :text="unreadable" />
-          <textarea v-model="draft.text" class="mono" rows="22" wrap="off" spellcheck="false" :aria-label="t('plan.view.text')" />
-          <SourceError v-for="(m, i) in plan.mistakes" :key="i" :source="read ?? ''" :line="m.line" :column="m.column" :text="m.text" />
+          <ErrorMessage :text="fileError" />
+          <textarea
+            v-model="draft.text"
+            class="mono"
+            rows="22"
+            wrap="off"
+            spellcheck="false"
+            :aria-label="t('plan.view.text')"
+          />
+          <SourceError
+            v-for="(m, i) in plan.mistakes"
+            :key="i"
+            :source="debouncedText ?? ''"
+            :line="m.line"
+            :column="m.column"
+            :text="m.text"
+          />
         </div>
         <pre v-else class="source mono">{{ plan.outline.text }}</pre>
         <Differences v-if="plan.changes" :title="t('plan.since', { n: plan.before })" :changes="plan.changes" />
         <template #side>
-          <Example v-model="example" :outline="plan.outline" :trial="plan.trial" />
+          <ExampleIncident v-model="example" :outline="plan.outline" :trial="plan.trial" />
           <SideSection :title="t('plan.versions')">
             <template #note>
-              <RouterLink v-if="plan.issuer && hasRight('policies')" :to="addressOf({ issuer: plan.issuer, kind: 'plan', name: plan.name! })">
+              <RouterLink
+                v-if="plan.issuer && hasRight('policies')"
+                :to="policyLink({ issuer: plan.issuer, kind: 'plan', name: plan.name! })"
+              >
                 {{ t('plan.reach') }}
               </RouterLink>
             </template>
@@ -152,14 +205,14 @@ async function issue() {
         </template>
       </SplitView>
       <ConfirmDialog
-        v-if="asking"
+        v-if="confirmingIssue"
         :title="t('plan.ask', { n: plan.outline.version })"
-        :then="[t('plan.then.reach', { n: plan.changes?.length ?? 0 }), t('plan.then.cases')]"
-        :verb="t('plan.issue')"
+        :consequences="[t('plan.then.reach', { n: plan.changes?.length ?? 0 }), t('plan.then.cases')]"
+        :confirm-label="t('plan.issue')"
         :error="actionError"
         :ready="!busy"
-        @yes="run(issue)"
-        @no="asking = false"
+        @confirmed="run(issue)"
+        @cancel="confirmingIssue = false"
       />
     </template>
   </div>

@@ -2,7 +2,7 @@
 import { ChevronRight, Download, Undo2 } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam, useScope } from '../address'
+import { useParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { download, useAction, useLoad } from '../load'
 import Meter from '../parts/Meter.vue'
@@ -13,58 +13,82 @@ import { nameOf } from '../tree'
 import { translateValue } from '../words/node'
 import { formatBytes, formatTime, formatCount, formatLatency } from '../words/format'
 import Changes from './policies/Changes.vue'
-import Gate from './policies/Gate.vue'
-import Issue from './policies/Issue.vue'
-import Lagging from './policies/Lagging.vue'
-import { contentOf, labelOf, mayChange, noticeOf, paramsOf, statusOf, termsOf, those } from './policies/policy'
-import Reach from './policies/Reach.vue'
-import Rollback from './policies/Rollback.vue'
-import Steer from './policies/Steer.vue'
-import Waves from './policies/Waves.vue'
+import RolloutGate from './policies/RolloutGate.vue'
+import IssuePolicyDialog from './policies/IssuePolicyDialog.vue'
+import LaggingSites from './policies/LaggingSites.vue'
+import {
+  fetchPolicyContent,
+  policyLabel,
+  mayChangePolicy,
+  noticeOf,
+  policyParams,
+  statusOf,
+  describeTerms,
+  sitesInStates,
+} from './policies/policy'
+import SiteStatusGrid from './policies/SiteStatusGrid.vue'
+import RollbackDialog from './policies/RollbackDialog.vue'
+import PolicyActions from './policies/PolicyActions.vue'
+import RolloutWaves from './policies/RolloutWaves.vue'
 
 /** The distribution of one policy: the sites where it is in force, those where it is not and why, and its changes. */
 const { kind, name } = defineProps<{ kind: string; name: string }>()
 const { t } = useI18n()
 const { covers } = useScope()
 const issuer = useParam('issuer')
-const from = useParam('from')
-const all = useParam('all')
-const named = computed(() => ({ issuer: issuer.value, kind, name }))
-const { data: status, error, reload } = useLoad((o) => statusOf(named.value, o), { every: 1000, watch: () => named.value })
+const comparedVersion = useParam('from')
+const showsAllChanges = useParam('all')
+const policyId = computed(() => ({ issuer: issuer.value, kind, name }))
+const {
+  data: status,
+  error,
+  reload,
+} = useLoad((o) => statusOf(policyId.value, o), { every: 1000, watch: () => policyId.value })
 const policy = computed(() => status.value?.policy)
-const rollout = computed(() => (policy.value?.rollout?.version === policy.value?.version ? policy.value?.rollout : undefined))
+const rollout = computed(() =>
+  policy.value?.rollout?.version === policy.value?.version ? policy.value?.rollout : undefined,
+)
 const { data: changes, error: changesError } = useLoad(
   async (o) => {
     if (!policy.value) return undefined
-    const { path, query } = paramsOf(policy.value)
+    const { path, query } = policyParams(policy.value)
     return unwrap(
       client.GET('/api/v1/policies/{kind}/{name}/changes', {
         ...o,
-        params: { path, query: { ...query, from: Number(from.value) || rollout.value?.base, to: policy.value.version } },
+        params: {
+          path,
+          query: { ...query, from: Number(comparedVersion.value) || rollout.value?.base, to: policy.value.version },
+        },
       }),
     )
   },
-  { watch: () => [policy.value?.created, from.value] },
+  { watch: () => [policy.value?.created, comparedVersion.value] },
 )
 
 const sites = computed(() => status.value?.sites.filter((s) => covers(s.site)) ?? [])
-const applied = computed(() => those(sites.value, 'applied'))
-const received = computed(() => sites.value.filter((s) => s.received).sort((a, b) => Date.parse(a.received!) - Date.parse(b.received!)))
-function took(i: number) {
-  const time = formatLatency(policy.value!.created, received.value.at(i)?.received ?? '')
+const applied = computed(() => sitesInStates(sites.value, 'applied'))
+const sitesByReceipt = computed(() =>
+  sites.value.filter((s) => s.received).sort((a, b) => Date.parse(a.received!) - Date.parse(b.received!)),
+)
+/** Formats how long the policy took to reach the site at index `i` in the order of receipt; -1 is the slowest. */
+function formatDeliveryTime(i: number) {
+  const time = formatLatency(policy.value!.created, sitesByReceipt.value.at(i)?.received ?? '')
   return time ? t('policies.received_in', { time }) : '—'
 }
 const notice = computed(() => policy.value && noticeOf(policy.value))
 // An abandoned version is not offered as a rollback target.
-const wayBack = computed(() => !!changes.value?.from && changes.value.from !== policy.value?.rollout?.version)
+const canRollBack = computed(() => !!changes.value?.from && changes.value.from !== policy.value?.rollout?.version)
 
-const asking = ref<'issue' | 'back'>()
-function answered() {
-  asking.value = undefined
+const openDialog = ref<'issue' | 'back'>()
+function closeDialogAndReload() {
+  openDialog.value = undefined
   void reload()
 }
 const { run, error: downloadError } = useAction()
-const save = () => run(async () => download(`${name}-v${policy.value!.version}.txt`, new Blob([await contentOf(named.value)])))
+const downloadPolicy = () =>
+  run(async () =>
+    download(`${name}-v${policy.value!.version}.txt`, new Blob([await fetchPolicyContent(policyId.value)])),
+  )
 </script>
 
 <template>
@@ -76,15 +100,24 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
         {{ translateValue('policies.kind', kind) }}
       </p>
       <div class="spread">
-        <h1 class="title clip">{{ labelOf(named) }} {{ policy && `v${policy.version}` }}{{ changes?.title && t('policies.titled', changes) }}</h1>
+        <h1 class="title clip">
+          {{ policyLabel(policyId) }} {{ policy && `v${policy.version}`
+          }}{{ changes?.title && t('policies.titled', changes) }}
+        </h1>
         <div v-if="policy" class="inline">
-          <button class="button" @click="save">
+          <button class="button" @click="downloadPolicy">
             <Download class="icon" aria-hidden="true" />
             {{ t('policies.download') }}
           </button>
-          <button v-if="mayChange(policy)" class="button" @click="asking = 'issue'">{{ t('policies.issue') }}</button>
-          <Steer :policy="policy" @done="reload" />
-          <button v-if="mayChange(policy) && changes && wayBack" class="button bad" @click="asking = 'back'">
+          <button v-if="mayChangePolicy(policy)" class="button" @click="openDialog = 'issue'">
+            {{ t('policies.issue') }}
+          </button>
+          <PolicyActions :policy="policy" @done="reload" />
+          <button
+            v-if="mayChangePolicy(policy) && changes && canRollBack"
+            class="button bad"
+            @click="openDialog = 'back'"
+          >
             <Undo2 class="icon" aria-hidden="true" />
             {{ t('policies.back', { to: changes.from }) }}…
           </button>
@@ -95,37 +128,44 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
         <p class="second">
           {{ t('policies.issued', { by: nameOf(policy.issuer), at: formatTime(policy.created) }) }} ·
           {{ changes && t('policies.sum', { ...changes, n: formatCount(changes.entries_after) }) }}
-          {{ ['', ...termsOf(policy.terms)].join(' · ') }}
+          {{ ['', ...describeTerms(policy.terms)].join(' · ') }}
           <b v-if="notice" class="notice" :class="notice.tone">{{ notice.text }}</b>
         </p>
-        <Waves v-if="rollout" :rollout="rollout" :sites="sites" />
+        <RolloutWaves v-if="rollout" :rollout="rollout" :sites="sites" />
         <p v-else class="spread progress">
           <b>{{ policy.targets.map(nameOf).join(t('word.comma')) || t('policies.everywhere') }}</b>
           <span role="status">{{ t('policies.in_force', { n: applied.length, all: sites.length }) }}</span>
         </p>
-        <Meter v-if="!rollout" :part="applied.length / sites.length" tone="accent" />
+        <Meter v-if="!rollout" :fraction="applied.length / sites.length" tone="accent" />
       </template>
     </header>
     <SplitView v-if="status && policy" :side="t('policies.lagging')" :width="360">
-      <Reach :sites="sites" :nodes="status.nodes" />
-      <ContentSection :title="t('policies.changes')" :note="changes?.from ? `v${changes.from} → v${changes.to}` : t('policies.first')">
+      <SiteStatusGrid :sites="sites" :nodes="status.nodes" />
+      <ContentSection
+        :title="t('policies.changes')"
+        :note="changes?.from ? `v${changes.from} → v${changes.to}` : t('policies.first')"
+      >
         <template #end>
-          <button v-if="changes && changes.changes.length > 12" class="link" @click="all = all ? '' : '1'">
-            {{ t(all ? 'word.less' : 'policies.all_changes') }}
+          <button
+            v-if="changes && changes.changes.length > 12"
+            class="link"
+            @click="showsAllChanges = showsAllChanges ? '' : '1'"
+          >
+            {{ t(showsAllChanges ? 'word.less' : 'policies.all_changes') }}
           </button>
         </template>
         <ErrorMessage :text="changesError" />
-        <Changes v-if="changes" :changes="changes" :limit="all ? Infinity : 12" />
+        <Changes v-if="changes" :changes="changes" :limit="showsAllChanges ? Infinity : 12" />
       </ContentSection>
       <template #side>
-        <Lagging :sites="sites" />
-        <Gate v-if="policy.rollout" :policy="policy" :rollout="policy.rollout" />
+        <LaggingSites :sites="sites" />
+        <RolloutGate v-if="policy.rollout" :policy="policy" :rollout="policy.rollout" />
         <ContentSection :title="t('policies.speed')">
           <dl>
             <dt>{{ t('policies.half') }}</dt>
-            <dd>{{ took(Math.ceil(sites.length / 2) - 1) }}</dd>
+            <dd>{{ formatDeliveryTime(Math.ceil(sites.length / 2) - 1) }}</dd>
             <dt>{{ t('policies.slowest') }}</dt>
-            <dd>{{ nameOf(received.at(-1)?.site ?? '') }} {{ took(-1) }}</dd>
+            <dd>{{ nameOf(sitesByReceipt.at(-1)?.site ?? '') }} {{ formatDeliveryTime(-1) }}</dd>
             <dt>{{ t('policies.signature') }}</dt>
             <dd>{{ t('policies.signed', { by: nameOf(policy.issuer) }) }}</dd>
             <dt>SM3</dt>
@@ -138,13 +178,20 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
             <span class="second">{{ formatTime(v.created) }} · {{ formatBytes(v.bytes) }}</span>
             <span v-if="v.version === policy.version" class="note">{{ t('policies.newest') }}</span>
             <span v-else-if="v.version === changes?.from" class="note">{{ t('policies.compared') }}</span>
-            <button v-else class="link" @click="from = String(v.version)">{{ t('policies.compare', v) }}</button>
+            <button v-else class="link" @click="comparedVersion = String(v.version)">
+              {{ t('policies.compare', v) }}
+            </button>
           </p>
         </ContentSection>
       </template>
     </SplitView>
-    <Issue v-if="asking === 'issue'" :after="policy" @done="answered" />
-    <Rollback v-if="asking === 'back' && policy && changes" :policy="policy" :to="changes.from" @done="answered" />
+    <IssuePolicyDialog v-if="openDialog === 'issue'" :after="policy" @done="closeDialogAndReload" />
+    <RollbackDialog
+      v-if="openDialog === 'back' && policy && changes"
+      :policy="policy"
+      :to="changes.from"
+      @done="closeDialogAndReload"
+    />
   </div>
 </template>
 

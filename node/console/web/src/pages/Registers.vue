@@ -3,15 +3,15 @@ import { Plus, Table } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { rethrowLocalized } from './cases/case-details'
-import { listOf } from './dispatch/dispatch'
+import { formatList } from './dispatch/dispatch'
 import RecordForm from './reports/RecordForm.vue'
-import RecordSums from './reports/RecordSums.vue'
-import { useScope } from '../address'
+import RecordTotals from './reports/RecordTotals.vue'
+import { useScope } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import ConfirmDialog from '../parts/ConfirmDialog.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight, session } from '../session'
@@ -26,47 +26,80 @@ const props = defineProps<{ id?: string }>()
 const { t } = useI18n()
 const { scope } = useScope()
 const site = computed(() => scope.value.replace('!', ''))
-const own = computed(() => !site.value || site.value === tree.root?.site)
-const all = useLoad((o) => unwrap(client.GET('/api/v1/registers', { ...o, params: { query: { site: site.value } } })), {
-  every: 60_000,
-  watch: () => site.value,
-})
-const soonest = (r: Schemas['CaseRegister']) => Date.parse(r.clocks?.[0]?.due ?? '9999')
-const list = computed(() => [...(all.data.value ?? [])].sort((a, b) => soonest(a) - soonest(b)))
-const chosen = computed(() => props.id || all.data.value?.[0]?.id)
+const isOwnSite = computed(() => !site.value || site.value === tree.root?.site)
+const registersRequest = useLoad(
+  (o) => unwrap(client.GET('/api/v1/registers', { ...o, params: { query: { site: site.value } } })),
+  {
+    every: 60_000,
+    watch: () => site.value,
+  },
+)
+/** Returns the time of a register's next deadline. The year 9999 sorts registers without one last. */
+const nextDueTimeOf = (r: Schemas['CaseRegister']) => Date.parse(r.clocks?.[0]?.due ?? '9999')
+const registersByDueTime = computed(() =>
+  [...(registersRequest.data.value ?? [])].sort((a, b) => nextDueTimeOf(a) - nextDueTimeOf(b)),
+)
+const chosen = computed(() => props.id || registersRequest.data.value?.[0]?.id)
 const { data: register, error } = useLoad(
   async (o) =>
-    chosen.value ? unwrap(client.GET('/api/v1/registers/{id}', { ...o, params: { path: { id: chosen.value }, query: { site: site.value } } })) : undefined,
+    chosen.value
+      ? unwrap(
+          client.GET('/api/v1/registers/{id}', {
+            ...o,
+            params: { path: { id: chosen.value }, query: { site: site.value } },
+          }),
+        )
+      : undefined,
   { watch: () => [chosen.value, site.value] },
 )
-const due = (c: Schemas['CaseClock']) =>
-  c.due ? t(c.state === 'overdue' ? 'register.overdue' : 'register.due', { at: formatDateTime(c.due).replace(' 23:59', '') }) : ''
+const formatDue = (c: Schemas['CaseClock']) =>
+  c.due
+    ? t(c.state === 'overdue' ? 'register.overdue' : 'register.due', {
+        at: formatDateTime(c.due).replace(' 23:59', ''),
+      })
+    : ''
 
+/** The record being edited. `said` holds parameters for the node, such as the ID of the record that it replaces. */
 const entry = ref<{ said?: Record<string, string>; fields: Record<string, string>; text: string }>()
 const { run, busy, error: actionError } = useAction()
 const add = (c?: Schemas['CaseClock']) =>
-  (entry.value = { said: c?.offer?.entry.said, fields: { ...c?.offer?.entry.fields }, text: c?.offer?.entry.text ?? '' })
-const correct = (r: Schemas['CaseRecord']) => (entry.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
-const filled = computed(() => [entry.value?.text, ...Object.values(entry.value?.fields ?? {})].some((v) => v?.trim()))
+  (entry.value = {
+    said: c?.offer?.entry.said,
+    fields: { ...c?.offer?.entry.fields },
+    text: c?.offer?.entry.text ?? '',
+  })
+const correct = (r: Schemas['CaseRecord']) =>
+  (entry.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
+const entryHasContent = computed(() =>
+  [entry.value?.text, ...Object.values(entry.value?.fields ?? {})].some((v) => v?.trim()),
+)
 async function save() {
   register.value = await unwrap(
-    client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body: { what: 'register entry', ...entry.value } }),
+    client.POST('/api/v1/registers/{id}', {
+      params: { path: { id: register.value!.id } },
+      body: { what: 'register entry', ...entry.value },
+    }),
   ).catch(rethrowLocalized)
   entry.value = undefined
   toast(t('register.added'))
-  await all.refresh()
+  await registersRequest.refresh()
 }
-const { run: decide, busy: deciding, error: decisionError } = useAction()
+const { run: runApproval, busy: approving, error: decisionError } = useAction()
 async function approve(r: Schemas['CaseRecord']) {
   const body = { what: 'register entry', said: { replaces: r.id, approves: 'true' } }
-  register.value = await unwrap(client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body })).catch(rethrowLocalized)
+  register.value = await unwrap(
+    client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body }),
+  ).catch(rethrowLocalized)
 }
-const stated = computed(() => !!register.value?.approval || !!register.value?.records?.some((r) => r.missing || r.expired || r.changes || r.plan))
+const showsStateColumn = computed(
+  () =>
+    !!register.value?.approval || !!register.value?.records?.some((r) => r.missing || r.expired || r.changes || r.plan),
+)
 const columns = computed(() => [
   t('register.at'),
   ...(register.value?.fields ?? []),
   t('register.text'),
-  stated.value && t('register.state'),
+  showsStateColumn.value && t('register.state'),
   t('register.who'),
 ])
 </script>
@@ -74,16 +107,22 @@ const columns = computed(() => [
 <template>
   <div class="registers">
     <Tabs />
-    <ErrorMessage :text="all.error.value || error || decisionError" />
+    <ErrorMessage :text="registersRequest.error.value || error || decisionError" />
     <div class="columns">
       <nav :aria-label="t('register.title')">
-        <RouterLink v-for="r in list" :key="r.id" class="plain spread" :class="{ chosen: r.id === chosen }" :to="`/reports/registers/${r.id}`">
+        <RouterLink
+          v-for="r in registersByDueTime"
+          :key="r.id"
+          class="plain spread"
+          :class="{ chosen: r.id === chosen }"
+          :to="`/reports/registers/${r.id}`"
+        >
           <span>
             {{ localizedWording(r.what) }}
             <span class="note">{{ r.count || '' }}</span>
           </span>
           <span class="note" :class="{ bad: r.clocks?.[0]?.state === 'overdue' }">
-            {{ r.clocks?.[0] ? due(r.clocks[0]) : r.cycle && localizedWording(r.cycle) }}
+            {{ r.clocks?.[0] ? formatDue(r.clocks[0]) : r.cycle && localizedWording(r.cycle) }}
           </span>
         </RouterLink>
       </nav>
@@ -91,14 +130,22 @@ const columns = computed(() => [
         <div class="spread top">
           <div>
             <h2 class="title">{{ localizedWording(register.what) }}</h2>
-            <p class="second">{{ register.cycle ? localizedWording(register.cycle) : t('register.on_change') }} · {{ register.clause }}</p>
+            <p class="second">
+              {{ register.cycle ? localizedWording(register.cycle) : t('register.on_change') }} · {{ register.clause }}
+            </p>
           </div>
           <p class="inline">
-            <a v-for="f in ['xlsx', 'csv']" :key="f" class="button" :href="`/api/v1/registers/${register.id}/print?format=${f}&site=${site}`" download>
+            <a
+              v-for="f in ['xlsx', 'csv']"
+              :key="f"
+              class="button"
+              :href="`/api/v1/registers/${register.id}/print?format=${f}&site=${site}`"
+              download
+            >
               <Table class="icon" aria-hidden="true" />
               {{ f.toUpperCase() }}
             </a>
-            <button v-if="own" class="button main" @click="add()">
+            <button v-if="isOwnSite" class="button main" @click="add()">
               <Plus class="icon" aria-hidden="true" />
               {{ t('register.add') }}…
             </button>
@@ -108,12 +155,14 @@ const columns = computed(() => [
         <p v-for="(c, i) in register.clocks" :key="i" class="spread owed">
           <span>
             {{ c.period ?? t('register.next') }} {{ c.from && localizedWording(c.from) }}
-            <b :class="{ bad: c.state === 'overdue' }">{{ due(c) }}</b>
+            <b :class="{ bad: c.state === 'overdue' }">{{ formatDue(c) }}</b>
           </span>
-          <button v-if="own && (c.period || register.clocks!.length > 1)" class="link" @click="add(c)">{{ t('register.for_this') }}</button>
+          <button v-if="isOwnSite && (c.period || register.clocks!.length > 1)" class="link" @click="add(c)">
+            {{ t('register.for_this') }}
+          </button>
         </p>
         <template v-if="register.records">
-          <RecordSums v-for="sums in register.sums" :key="register.id + sums.by" :sums />
+          <RecordTotals v-for="sums in register.sums" :key="register.id + sums.by" :sums />
         </template>
         <DataTable v-if="register.records" v-slot="{ row: r }" :columns :rows="register.records" row-key="id">
           <td>
@@ -125,42 +174,54 @@ const columns = computed(() => [
             <p v-if="r.ages?.[f] !== undefined" class="note">{{ t('register.age', { n: r.ages[f] }) }}</p>
           </td>
           <td class="words">{{ r.text }}</td>
-          <td v-if="stated" class="words">
+          <td v-if="showsStateColumn" class="words">
             <p v-if="r.expired" class="bad">{{ t('register.expired') }}</p>
-            <p v-if="r.missing" class="warn">{{ t('register.missing', { fields: listOf(r.missing) }) }}</p>
+            <p v-if="r.missing" class="warn">{{ t('register.missing', { fields: formatList(r.missing) }) }}</p>
             <p v-else-if="r.approved">{{ t('register.approved', { who: displayName(r.approver) }) }}</p>
             <p v-else-if="register.approval" class="inline">
               <span class="warn">{{ t('register.waiting') }}</span>
-              <button v-if="own && hasRight('alerts') && r.who?.name !== session.me?.name" class="link" :disabled="deciding" @click="decide(() => approve(r))">
+              <button
+                v-if="isOwnSite && hasRight('alerts') && r.who?.name !== session.me?.name"
+                class="link"
+                :disabled="approving"
+                @click="runApproval(() => approve(r))"
+              >
                 {{ t('register.approve') }}
               </button>
             </p>
-            <a v-if="r.plan" :href="`/api/v1/registers/${register.id}/records/${encodeURIComponent(r.id)}/plan?site=${site}`" download>{{ r.plan }}</a>
+            <a
+              v-if="r.plan"
+              :href="`/api/v1/registers/${register.id}/records/${encodeURIComponent(r.id)}/plan?site=${site}`"
+              download
+            >
+              {{ r.plan }}
+            </a>
             <details v-if="r.changes">
               <summary>{{ t('register.version', { n: r.version }) }}</summary>
               <p v-for="(c, i) in r.changes" :key="i" class="note">
-                {{ formatDateTime(c.at) }} {{ displayName(c.who) }} · {{ c.field }}: {{ c.old ?? '–' }} → {{ c.new ?? '–' }}
+                {{ formatDateTime(c.at) }} {{ displayName(c.who) }} · {{ c.field }}: {{ c.old ?? '–' }} →
+                {{ c.new ?? '–' }}
               </p>
             </details>
           </td>
           <td>
             <span class="spread">
               {{ r.by && localizedWording(r.by) }} {{ displayName(r.who) }}
-              <button v-if="own" class="link" @click="correct(r)">{{ t('register.correct') }}</button>
+              <button v-if="isOwnSite" class="link" @click="correct(r)">{{ t('register.correct') }}</button>
             </span>
           </td>
         </DataTable>
-        <Empty v-else :title="t('register.none')" :help="register.cycle && t('register.none_help')" />
+        <EmptyState v-else :title="t('register.none')" :help="register.cycle && t('register.none_help')" />
       </section>
     </div>
     <ConfirmDialog
       v-if="entry && register"
       :title="localizedWording(register.what)"
-      :verb="t('register.add')"
+      :confirm-label="t('register.add')"
       :error="actionError"
-      :ready="filled && !busy"
-      @yes="run(save)"
-      @no="entry = undefined"
+      :ready="entryHasContent && !busy"
+      @confirmed="run(save)"
+      @cancel="entry = undefined"
     >
       <RecordForm v-model="entry.fields" :columns="register.columns ?? []" />
       <label class="labelled">

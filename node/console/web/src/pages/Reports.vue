@@ -2,14 +2,14 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import PickPeriod from './reports/PickPeriod.vue'
-import { useOneOf } from '../address'
+import PeriodPicker from './reports/PeriodPicker.vue'
+import { useEnumParam } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { serverTime } from '../clock'
 import { useAction, useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
@@ -17,31 +17,44 @@ import { tree } from '../tree'
 import { toBeijingTime } from '../words/format'
 import { localizedWording } from '../words/wording'
 
+/** The periodic reports of this site or of the sites below, and a control that starts a new one. */
 const { t } = useI18n()
 const router = useRouter()
-const sides = ['here', 'below'] as const
-const whose = useOneOf('whose', sides)
-const { data: list, error } = useLoad((o) => unwrap(client.GET('/api/v1/reports', { ...o, params: { query: { below: whose.value === 'below' } } })), {
-  every: 15_000,
-  watch: () => whose.value,
-})
+const issuerFilters = ['here', 'below'] as const
+const issuerFilter = useEnumParam('whose', issuerFilters)
+const { data: list, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/reports', { ...o, params: { query: { below: issuerFilter.value === 'below' } } })),
+  {
+    every: 15_000,
+    watch: () => issuerFilter.value,
+  },
+)
 const { run, busy, error: actionError } = useAction()
 const period = ref(toBeijingTime(serverTime()).slice(0, 7))
 const open = (r: { id: string }) => router.push(`/reports/${r.id}`)
-const begin = () => run(async () => open(await unwrap(client.POST('/api/v1/reports', { body: { period: period.value } }))))
-const columns = computed(() => ['period', 'column.title', 'issuer', 'column.stage', 'receipts'].map((c) => t(`periodic.${c}`)))
+const createReport = () =>
+  run(async () => open(await unwrap(client.POST('/api/v1/reports', { body: { period: period.value } }))))
+const columns = computed(() =>
+  ['period', 'column.title', 'issuer', 'column.stage', 'receipts'].map((c) => t(`periodic.${c}`)),
+)
 </script>
 
 <template>
   <div>
     <Tabs>
       <template v-if="hasRight('alerts')">
-        <PickPeriod v-model="period" reports />
-        <button class="button main" :disabled="busy" @click="begin">{{ t(busy ? 'periodic.counting' : 'periodic.begin') }}</button>
+        <PeriodPicker v-model="period" reports />
+        <button class="button main" :disabled="busy" @click="createReport">
+          {{ t(busy ? 'periodic.counting' : 'periodic.begin') }}
+        </button>
       </template>
     </Tabs>
     <p v-if="tree.root?.children?.length" class="whose">
-      <Choice v-model="whose" :label="t('periodic.issuer')" :options="sides.map((value) => ({ value, label: t(`periodic.whose.${value}`) }))" />
+      <SegmentedControl
+        v-model="issuerFilter"
+        :label="t('periodic.issuer')"
+        :options="issuerFilters.map((value) => ({ value, label: t(`periodic.whose.${value}`) }))"
+      />
     </p>
     <ErrorMessage :text="error || actionError" />
     <DataTable v-if="list?.length" v-slot="{ row: r }" :columns :rows="list" row-key="id" @pick="open">
@@ -53,9 +66,15 @@ const columns = computed(() => ['period', 'column.title', 'issuer', 'column.stag
       <td>{{ r.issuer }}</td>
       <td :class="{ second: r.state === 'issued' }">{{ t(`periodic.state.${r.state}`) }}</td>
       <td v-if="r.unread" class="warn">{{ t('periodic.unread') }}</td>
-      <td v-else class="second">{{ r.state === 'issued' && r.receivers ? t('periodic.read_by', { n: r.receipts ?? 0, all: r.receivers }) : '' }}</td>
+      <td v-else class="second">
+        {{ r.state === 'issued' && r.receivers ? t('periodic.read_by', { n: r.receipts ?? 0, all: r.receivers }) : '' }}
+      </td>
     </DataTable>
-    <Empty v-else-if="list" :title="t('periodic.none')" :help="t(hasRight('alerts') && whose === 'here' ? 'periodic.none_help' : 'periodic.none_sent')" />
+    <EmptyState
+      v-else-if="list"
+      :title="t('periodic.none')"
+      :help="t(hasRight('alerts') && issuerFilter === 'here' ? 'periodic.none_help' : 'periodic.none_sent')"
+    />
   </div>
 </template>
 

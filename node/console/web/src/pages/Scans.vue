@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { now } from '../clock'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Meter from '../parts/Meter.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
@@ -16,29 +16,35 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { formatCount, formatNames } from '../words/format'
 import { formatMinute } from '../words/time'
-import { items } from './assets/assets'
-import Edit, { type Field } from './dispatch/Edit.vue'
-import { dayOf, listOf, optionsOf } from './dispatch/dispatch'
+import { splitItems } from './assets/assets'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
+import { dayOf, formatList, optionsOf } from './dispatch/dispatch'
 
 /** This site's scans, and the authorisations that every scan requires. */
 type Scan = Schemas['InventoryScan']
 type Permit = Schemas['Permit']
 const { t } = useI18n()
 const { data: scans, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/scans', o)), { every: 2000 })
-const { data: permits, error: loadError, reload: reread } = useLoad((o) => unwrap(client.GET('/api/v1/authorisations', o)))
+const {
+  data: permits,
+  error: loadError,
+  reload: reloadPermits,
+} = useLoad((o) => unwrap(client.GET('/api/v1/authorisations', o)))
 
 const target = useParam('target')
-const scan = ref<Partial<Scan> | undefined>(target.value ? { targets: [target.value] } : undefined)
+const editedScan = ref<Partial<Scan> | undefined>(target.value ? { targets: [target.value] } : undefined)
 const scanFields: Field[] = [
   { name: 'targets', type: 'list', required: true, wide: true, example: '10.106.8.0/24' },
   { name: 'ports', example: 'common,8000-8100' },
   { name: 'every', type: 'number', example: '168' },
   { name: 'nmap', type: 'checkbox' },
 ]
-const order = (s: Scan) => unwrap(client.POST('/api/v1/scans', { body: { ...s, targets: items(s.targets), every: Number(s.every) || 0 } }))
-const end = () => unwrap(client.DELETE('/api/v1/scans/{id}', { params: { path: { id: scan.value!.id! } } }))
+const startScan = (s: Scan) =>
+  unwrap(client.POST('/api/v1/scans', { body: { ...s, targets: splitItems(s.targets), every: Number(s.every) || 0 } }))
+const deleteScan = () =>
+  unwrap(client.DELETE('/api/v1/scans/{id}', { params: { path: { id: editedScan.value!.id! } } }))
 
-const permit = ref<Partial<Permit>>()
+const editedPermit = ref<Partial<Permit>>()
 const permitFields = (): Field[] => [
   { name: 'reference', required: true },
   { name: 'granted_by', required: true },
@@ -49,19 +55,34 @@ const permitFields = (): Field[] => [
   { name: 'hours', example: '22:00-06:00' },
   { name: 'rate', type: 'number', required: true },
 ]
-const file = (p: Permit) =>
-  unwrap(client.POST('/api/v1/authorisations', { body: { ...p, targets: items(p.targets), exclude: items(p.exclude), until: `${p.until}T23:59:59+08:00` } }))
-const withdraw = () => unwrap(client.DELETE('/api/v1/authorisations/{id}', { params: { path: { id: permit.value!.id! } } }))
-const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.result'), { label: t('scans.next'), number: true }])
+const savePermit = (p: Permit) =>
+  unwrap(
+    client.POST('/api/v1/authorisations', {
+      body: {
+        ...p,
+        targets: splitItems(p.targets),
+        exclude: splitItems(p.exclude),
+        until: `${p.until}T23:59:59+08:00`,
+      },
+    }),
+  )
+const withdrawPermit = () =>
+  unwrap(client.DELETE('/api/v1/authorisations/{id}', { params: { path: { id: editedPermit.value!.id! } } }))
+const columns = computed(() => [
+  t('scans.targets'),
+  t('scans.round'),
+  t('scans.result'),
+  { label: t('scans.next'), number: true },
+])
 </script>
 
 <template>
   <SplitView :side="t('permits.title')" :width="440">
     <Tabs>
-      <AddButton v-if="hasRight('triage')" @click="scan = {}">{{ t('scans.add') }}</AddButton>
+      <AddButton v-if="hasRight('triage')" @click="editedScan = {}">{{ t('scans.add') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
-    <Empty v-if="scans?.length === 0" :title="t('scans.none')" :help="t('scans.help')" />
+    <EmptyState v-if="scans?.length === 0" :title="t('scans.none')" :help="t('scans.help')" />
     <DataTable
       v-else
       v-slot="{ row: { scan: s, round: r, next } }"
@@ -72,14 +93,20 @@ const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.r
       :row-attrs="({ round: r }) => ({ 'data-state': r.state })"
     >
       <td>
-        <button v-if="hasRight('triage')" class="link" @click="scan = s">{{ formatNames(s.targets) }}</button>
+        <button v-if="hasRight('triage')" class="link" @click="editedScan = s">{{ formatNames(s.targets) }}</button>
         <template v-else>{{ formatNames(s.targets) }}</template>
-        <p class="note">{{ listOf([s.ports?.replace('common', t('scans.common')), s.nmap && 'nmap']) }}</p>
+        <p class="note">{{ formatList([s.ports?.replace('common', t('scans.common')), s.nmap && 'nmap']) }}</p>
       </td>
       <td>
-        <span :class="{ bad: r.state === 'failed' }">{{ t(`scans.state.${r.state}`) }} {{ r.ended && formatMinute(r.ended) }}</span>
-        <Meter v-if="r.state === 'running'" :part="r.passed / r.total" tone="accent" />
-        <p class="note">{{ r.why || t('scans.passed', { n: formatCount(r.passed), total: formatCount(r.total), excluded: r.excluded }) }}</p>
+        <span :class="{ bad: r.state === 'failed' }">
+          {{ t(`scans.state.${r.state}`) }} {{ r.ended && formatMinute(r.ended) }}
+        </span>
+        <Meter v-if="r.state === 'running'" :fraction="r.passed / r.total" tone="accent" />
+        <p class="note">
+          {{
+            r.why || t('scans.passed', { n: formatCount(r.passed), total: formatCount(r.total), excluded: r.excluded })
+          }}
+        </p>
       </td>
       <td>
         {{ t('scans.answered', { n: formatCount(r.answered) }) }}
@@ -92,34 +119,40 @@ const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.r
         <p class="note">{{ s.every ? t('scans.each', { n: s.every }) : t('scans.once') }}</p>
       </td>
     </DataTable>
-    <Edit
-      v-if="scan"
+    <EditDialog
+      v-if="editedScan"
       :title="t('scans.title')"
       :help="t('scans.help')"
-      :verb="t('scans.start')"
-      words="scans"
-      :value="scan"
+      :confirm-label="t('scans.start')"
+      label-group="scans"
+      :value="editedScan"
       :fields="scanFields"
-      :save="order"
-      :remove="scan.id ? end : undefined"
+      :save="startScan"
+      :remove="editedScan.id ? deleteScan : undefined"
       @done="reload"
-      @close="scan = undefined"
+      @close="editedScan = undefined"
     />
-    <Edit
-      v-if="permit"
+    <EditDialog
+      v-if="editedPermit"
       :title="t('permits.add')"
-      words="permits"
-      :value="permit"
+      label-group="permits"
+      :value="editedPermit"
       :fields="permitFields"
-      :save="file"
-      :remove="permit.id ? withdraw : undefined"
-      @done="reread"
-      @close="permit = undefined"
+      :save="savePermit"
+      :remove="editedPermit.id ? withdrawPermit : undefined"
+      @done="reloadPermits"
+      @close="editedPermit = undefined"
     />
     <template #side>
       <ContentSection :title="t('permits.title')" :note="permits && formatCount(permits.length)">
         <template #end>
-          <button v-if="hasRight('issue')" class="button small" @click="permit = { purposes: ['inventory'], rate: 50 }">{{ t('permits.add') }}</button>
+          <button
+            v-if="hasRight('issue')"
+            class="button small"
+            @click="editedPermit = { purposes: ['inventory'], rate: 50 }"
+          >
+            {{ t('permits.add') }}
+          </button>
         </template>
         <p class="second">{{ t('permits.help') }}</p>
         <ErrorMessage :text="loadError" />
@@ -127,14 +160,16 @@ const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.r
       <ContentSection v-for="p in permits" :key="p.id">
         <p class="spread">
           <b>{{ p.reference }}</b>
-          <button v-if="hasRight('issue')" class="link" @click="permit = { ...p, until: dayOf(p.until) }">{{ t('permits.change') }}</button>
+          <button v-if="hasRight('issue')" class="link" @click="editedPermit = { ...p, until: dayOf(p.until) }">
+            {{ t('permits.change') }}
+          </button>
         </p>
-        <p>{{ listOf(p.targets) }}</p>
+        <p>{{ formatList(p.targets) }}</p>
         <dl>
           <dt>{{ t('permits.exclude') }}</dt>
-          <dd>{{ listOf(p.exclude) || '—' }}</dd>
+          <dd>{{ formatList(p.exclude) || '—' }}</dd>
           <dt>{{ t('permits.purposes') }}</dt>
-          <dd>{{ listOf(p.purposes.map((purpose) => t(`permits.purpose.${purpose}`))) }}</dd>
+          <dd>{{ formatList(p.purposes.map((purpose) => t(`permits.purpose.${purpose}`))) }}</dd>
           <dt>{{ t('permits.hours') }}</dt>
           <dd>{{ p.hours ?? t('permits.always') }} · {{ t('permits.pace', { n: p.rate }) }}</dd>
           <dt>{{ t('permits.granted_by') }}</dt>

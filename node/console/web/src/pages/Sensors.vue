@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SiteStatusBars from '../parts/SiteStatusBars.vue'
 import SplitView from '../parts/SplitView.vue'
 import ContentSection from '../parts/ContentSection.vue'
@@ -18,7 +18,7 @@ import { translateValue } from '../words/node'
 import { formatTime, formatCount } from '../words/format'
 import BlindSpots from './sensors/BlindSpots.vue'
 import CaptureUpload from './sensors/CaptureUpload.vue'
-import CollectSettings from './sensors/CollectSettings.vue'
+import CollectionSettings from './sensors/CollectionSettings.vue'
 import Coverage from './sensors/Coverage.vue'
 import { feedName } from './sensors/feed'
 import FeedPanel from './sensors/FeedPanel.vue'
@@ -28,26 +28,46 @@ import Stores from './sensors/Stores.vue'
 /** The sources of this node's packets and logs: a matrix of zones and collection methods, with the feeds of the selected cell below it. */
 type Feed = Schemas['Feed']
 const { t } = useI18n()
-const views = ['zones', 'list', 'coverage', 'stores', ...(hasRight('system') ? (['settings', 'test'] as const) : [])] as const
-const view = useOneOf('view', views)
+const views = [
+  'zones',
+  'list',
+  'coverage',
+  'stores',
+  ...(hasRight('system') ? (['settings', 'test'] as const) : []),
+] as const
+const view = useEnumParam('view', views)
 const cell = useParam('cell')
 const id = useParam('feed')
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/feeds', { ...o, params: { query: { id: id.value } } })), {
-  every: 3000,
-  watch: () => id.value,
-})
+const { data, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/feeds', { ...o, params: { query: { id: id.value } } })),
+  {
+    every: 3000,
+    watch: () => id.value,
+  },
+)
 
 const feeds = computed(() => data.value?.feeds ?? [])
 // These views need no source at this node.
-const standsAlone = computed(() => ['test', 'coverage', 'stores'].includes(view.value))
+const viewNeedsNoSource = computed(() => ['test', 'coverage', 'stores'].includes(view.value))
 // When nothing is collected yet, the settings are shown. They stay open after the first source is added.
 const empty = computed(() => !!data.value && !feeds.value.length)
-watch(empty, (now, before) => before && !now && hasRight('system') && !standsAlone.value && (view.value = 'settings'))
-const dead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
-const losing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
-const rate = (n: number) => (n && n < 10 ? n.toFixed(1) : formatCount(Math.round(n)))
-const bars = { well: 'well', losing: 'behind', silent: 'offline', failed: 'offline', waiting: 'none', done: 'well' } as const
-const rollOf = (list: Feed[]) => list.map((f) => ({ code: f.id, name: f.asset || feedName(f), state: bars[f.state] }))
+watch(empty, (isEmpty, wasEmpty) => {
+  const firstSourceAdded = wasEmpty && !isEmpty
+  if (firstSourceAdded && hasRight('system') && !viewNeedsNoSource.value) view.value = 'settings'
+})
+const countDead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
+const countLosing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
+const formatRate = (n: number) => (n && n < 10 ? n.toFixed(1) : formatCount(Math.round(n)))
+const barStateByFeedState = {
+  well: 'well',
+  losing: 'behind',
+  silent: 'offline',
+  failed: 'offline',
+  waiting: 'none',
+  done: 'well',
+} as const
+const statusBarsOf = (list: Feed[]) =>
+  list.map((f) => ({ code: f.id, name: f.asset || feedName(f), state: barStateByFeedState[f.state] }))
 
 const zones = computed(() => {
   const named = data.value?.zones ?? []
@@ -64,14 +84,15 @@ const rows = computed(() =>
       .map((key) => ({ key, feeds: feeds.value.filter((f) => cellOf(f) === key) })),
   })),
 )
-const narrowed = computed(() => view.value === 'zones' && feeds.value.find((f) => cellOf(f) === cell.value))
-const listed = computed(() => feeds.value.filter((f) => !narrowed.value || cellOf(f) === cell.value))
+const feedOfSelectedCell = computed(() => view.value === 'zones' && feeds.value.find((f) => cellOf(f) === cell.value))
+const listed = computed(() => feeds.value.filter((f) => !feedOfSelectedCell.value || cellOf(f) === cell.value))
 const faults = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.source))
 const chosen = computed(() => feeds.value.find((f) => f.id === id.value))
-const walk = (by: number) => (id.value = listed.value[listed.value.indexOf(chosen.value!) + by]?.id ?? id.value)
+const moveSelection = (by: number) =>
+  (id.value = listed.value[listed.value.indexOf(chosen.value!) + by]?.id ?? id.value)
 useKeys([
-  { keys: ['j', 'ArrowDown'], labelKey: 'sensors.next', handler: () => walk(1) },
-  { keys: ['k', 'ArrowUp'], labelKey: 'sensors.previous', handler: () => walk(-1) },
+  { keys: ['j', 'ArrowDown'], labelKey: 'sensors.next', handler: () => moveSelection(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'sensors.previous', handler: () => moveSelection(-1) },
   { keys: ['Escape'], labelKey: 'word.close', handler: () => (id.value = '') },
 ])
 const columns = computed(() => [
@@ -85,22 +106,30 @@ const columns = computed(() => [
     <header>
       <h1 class="page-title">{{ t('sensors.title') }}</h1>
       <span v-if="data" class="second">{{ t('sensors.summary', { n: feeds.length + data.more }) }}</span>
-      <b v-if="dead(feeds)" class="bad">{{ t('sensors.dead', { n: dead(feeds) }) }}</b>
-      <b v-if="losing(feeds)" class="warn">{{ t('sensors.losing', { n: losing(feeds) }) }}</b>
-      <Choice v-model="view" :label="t('sensors.title')" :options="views.map((value) => ({ value, label: t(`sensors.view.${value}`) }))" />
+      <b v-if="countDead(feeds)" class="bad">{{ t('sensors.dead', { n: countDead(feeds) }) }}</b>
+      <b v-if="countLosing(feeds)" class="warn">{{ t('sensors.losing', { n: countLosing(feeds) }) }}</b>
+      <SegmentedControl
+        v-model="view"
+        :label="t('sensors.title')"
+        :options="views.map((value) => ({ value, label: t(`sensors.view.${value}`) }))"
+      />
     </header>
     <ErrorMessage :text="error" />
     <ContentSection v-if="faults.length" :title="t('blind.title')"><BlindSpots :spots="faults" /></ContentSection>
-    <Empty v-if="empty && !standsAlone" :title="t('sensors.none')" :help="t(hasRight('system') ? 'sensors.none_add' : 'sensors.none_help')">
+    <EmptyState
+      v-if="empty && !viewNeedsNoSource"
+      :title="t('sensors.none')"
+      :help="t(hasRight('system') ? 'sensors.none_add' : 'sensors.none_help')"
+    >
       <RouterLink v-if="hasRight('system')" to="/setup">{{ t('setup.title') }}</RouterLink>
-    </Empty>
+    </EmptyState>
     <template v-if="view === 'test'">
       <SelfTest />
       <CaptureUpload />
     </template>
     <Coverage v-else-if="view === 'coverage'" />
     <Stores v-else-if="view === 'stores'" />
-    <CollectSettings v-else-if="hasRight('system') && (view === 'settings' || empty)" />
+    <CollectionSettings v-else-if="hasRight('system') && (view === 'settings' || empty)" />
     <template v-else-if="data && feeds.length">
       <table v-if="view === 'zones'" class="matrix">
         <thead>
@@ -116,12 +145,18 @@ const columns = computed(() => [
             </td>
             <td v-for="c in r.cells" :key="c.key" :colspan="zones.length / r.cells.length" class="note">
               <button v-if="c.feeds.length" :aria-pressed="cell === c.key" @click="cell = cell === c.key ? '' : c.key">
-                <SiteStatusBars v-if="c.feeds.length <= 14" :sites="rollOf(c.feeds)" />
+                <SiteStatusBars v-if="c.feeds.length <= 14" :sites="statusBarsOf(c.feeds)" />
                 <span v-else>{{ c.feeds.length }}</span>
-                <b v-if="dead(c.feeds)" class="bad">{{ t('sensors.dead', { n: dead(c.feeds) }) }}</b>
-                <b v-else-if="losing(c.feeds)" class="warn">{{ t('sensors.losing', { n: losing(c.feeds) }) }}</b>
+                <b v-if="countDead(c.feeds)" class="bad">{{ t('sensors.dead', { n: countDead(c.feeds) }) }}</b>
+                <b v-else-if="countLosing(c.feeds)" class="warn">
+                  {{ t('sensors.losing', { n: countLosing(c.feeds) }) }}
+                </b>
                 <span v-else>
-                  {{ t(r.kind === 'capture' ? 'sensors.packet_rate' : 'sensors.line_rate', { rate: rate(c.feeds.reduce((n, f) => n + f.rate, 0)) }) }}
+                  {{
+                    t(r.kind === 'capture' ? 'sensors.packet_rate' : 'sensors.line_rate', {
+                      rate: formatRate(c.feeds.reduce((n, f) => n + f.rate, 0)),
+                    })
+                  }}
                 </span>
               </button>
               <template v-else>—</template>
@@ -130,16 +165,29 @@ const columns = computed(() => [
         </tbody>
       </table>
       <ContentSection
-        :title="narrowed ? `${narrowed.zone ?? ''} ${translateValue('sensors.kinds', narrowed.kind)}` : t('sensors.all')"
+        :title="
+          feedOfSelectedCell
+            ? `${feedOfSelectedCell.zone ?? ''} ${translateValue('sensors.kinds', feedOfSelectedCell.kind)}`
+            : t('sensors.all')
+        "
         :note="data.more ? t('sensors.more', { n: data.more }) : String(listed.length)"
       >
-        <DataTable v-slot="{ row: f }" :columns :rows="listed" row-key="id" :selected="(f) => f === chosen" @pick="(f) => (id = f.id)">
+        <DataTable
+          v-slot="{ row: f }"
+          :columns
+          :rows="listed"
+          row-key="id"
+          :selected="(f) => f === chosen"
+          @pick="(f) => (id = f.id)"
+        >
           <td>
             <button class="name clip">{{ f.asset || feedName(f) }}</button>
           </td>
           <td class="second">{{ translateValue('sensors.kinds', f.kind) }}</td>
-          <td class="second" :class="{ bad: dead([f]), warn: losing([f]) }">{{ t(`sensors.states.${f.state}`) }}</td>
-          <td class="number">{{ rate(f.rate) }}</td>
+          <td class="second" :class="{ bad: countDead([f]), warn: countLosing([f]) }">
+            {{ t(`sensors.states.${f.state}`) }}
+          </td>
+          <td class="number">{{ formatRate(f.rate) }}</td>
           <td class="number">{{ formatCount(f.total.read) }}</td>
           <td class="number second">{{ formatCount(f.total.unread) }}</td>
           <td class="number second" :class="{ warn: f.total.lost }">{{ formatCount(f.total.lost) }}</td>

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useScope } from '../address'
-import Choice from '../parts/Choice.vue'
+import { useEnumParam, useScope } from '../url-state'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Tabs from '../parts/Tabs.vue'
 import { allSites, placeOf, type TreeSite } from '../tree'
 import { translateServerText } from '../words/node'
@@ -14,18 +14,26 @@ import { localizedWording } from '../words/wording'
 /** Every site's health as it last reported, the worst first. */
 const { t } = useI18n()
 const { site, covers } = useScope()
-const order = ['stuck', 'blind', 'degraded', 'unknown', 'ok']
+const statesWorstFirst = ['stuck', 'blind', 'degraded', 'unknown', 'ok']
 const kinds = ['all', 'stuck', 'blind', 'degraded', 'no_blocking', 'unknown'] as const
-const only = useOneOf('only', kinds)
+const only = useEnumParam('only', kinds)
 
-function fits({ health: h }: TreeSite, kind: (typeof kinds)[number]): boolean {
-  if (kind === 'no_blocking') return h.enforcement === 'off' || h.enforcement === 'failing' || h.problems.some((p) => p.id === 'block lists')
+function matchesFilter({ health: h }: TreeSite, kind: (typeof kinds)[number]): boolean {
+  if (kind === 'no_blocking')
+    return h.enforcement === 'off' || h.enforcement === 'failing' || h.problems.some((p) => p.id === 'block lists')
   return kind === 'all' || h.state === kind || (!h.stale && h.problems.some((p) => p.level === kind))
 }
 const sites = computed(() => allSites(site.value).filter((s) => covers(s.site)))
-const rows = computed(() => sites.value.filter((s) => fits(s, only.value)).sort((a, b) => order.indexOf(a.health.state) - order.indexOf(b.health.state)))
+const rows = computed(() =>
+  sites.value
+    .filter((s) => matchesFilter(s, only.value))
+    .sort((a, b) => statesWorstFirst.indexOf(a.health.state) - statesWorstFirst.indexOf(b.health.state)),
+)
 const options = computed(() =>
-  kinds.map((value) => ({ value, label: `${t(`site_health.state.${value}`)} ${sites.value.filter((s) => fits(s, value)).length}` })),
+  kinds.map((value) => ({
+    value,
+    label: `${t(`site_health.state.${value}`)} ${sites.value.filter((s) => matchesFilter(s, value)).length}`,
+  })),
 )
 const metrics = ['waiting', 'captures', 'inputs', 'rules'] as const
 const columns = computed(() => [
@@ -35,13 +43,16 @@ const columns = computed(() => [
   t('site_health.blocking'),
   { label: t('site_health.problems'), width: '40%' },
 ])
-const tone = (level: string) => ({ bad: level === 'stuck' || level === 'blind', warn: level === 'degraded' || level === 'unknown' })
+const tone = (level: string) => ({
+  bad: level === 'stuck' || level === 'blind',
+  warn: level === 'degraded' || level === 'unknown',
+})
 </script>
 
 <template>
   <div>
-    <Tabs always><Choice v-model="only" :options :label="t('site_health.title')" /></Tabs>
-    <Empty v-if="!rows.length" :title="t('search.none')" />
+    <Tabs always><SegmentedControl v-model="only" :options :label="t('site_health.title')" /></Tabs>
+    <EmptyState v-if="!rows.length" :title="t('search.none')" />
     <DataTable v-else v-slot="{ row: s }" class="list" :columns :rows row-key="site">
       <td>
         <RouterLink :to="`/sites/${s.site}`">{{ placeOf(s.site) }}</RouterLink>

@@ -6,22 +6,28 @@ import { useRoute } from 'vue-router'
 import Reconciliation from './sites/Reconciliation.vue'
 import { cablesOf } from './sites/cables'
 import Cables from './sites/Cables.vue'
-import Decide from './sites/Decide.vue'
-import { approve, reject, resume, revoke, type Decision } from './sites/decisions'
-import Facts from './sites/Facts.vue'
-import Invite from './sites/Invite.vue'
-import List from './sites/List.vue'
-import Steer from './sites/Steer.vue'
-import { useParam, useScope } from '../address'
+import SiteDecisionDialog from './sites/SiteDecisionDialog.vue'
+import {
+  approveSiteDecision,
+  rejectSiteDecision,
+  resumeStreamDecision,
+  revokeSiteDecision,
+  type SiteDecision,
+} from './sites/decisions'
+import SiteDetails from './sites/SiteDetails.vue'
+import EnrolSiteDialog from './sites/EnrolSiteDialog.vue'
+import SiteTree from './sites/SiteTree.vue'
+import ChangeParentDialog from './sites/ChangeParentDialog.vue'
+import { useParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { placesBelow, useAlertStats, zonesOf } from '../alert-stats'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import TableToggle from '../parts/TableToggle.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import HourlyAlerts from '../parts/HourlyAlerts.vue'
 import TierDiagram from '../parts/TierDiagram.vue'
-import Menu from '../parts/Menu.vue'
+import DropdownMenu from '../parts/DropdownMenu.vue'
 import PlaceTable from '../parts/PlaceTable.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
@@ -32,38 +38,68 @@ import { formatTime } from '../words/format'
 const { t } = useI18n()
 const route = useRoute()
 const scope = useScope()
-const table = useParam('table')
+const showsTable = useParam('table')
 const inviting = useParam('invite')
-const decision = shallowRef<Decision>()
-const steering = shallowRef<'move' | 'backup'>()
+const decision = shallowRef<SiteDecision>()
+const reparentAction = shallowRef<'move' | 'backup'>()
 
 const code = computed(() => String(route.params.code || (scope.site.value ?? tree.root)?.site))
 const site = computed(() => siteOf(code.value) ?? null)
 const codes = computed(() => allSites(site.value).map((s) => s.site))
 const { data: stats } = useAlertStats(() => (site.value && site.value !== tree.root ? codes.value : undefined))
-const { data: register, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/sites', o)), { every: 5000 })
+const { data: registrations, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/sites', o)), { every: 5000 })
 watch(decision, reload)
-const own = () => site.value?.link === 'self'
-const { data: coverage } = useLoad(async (o) => (own() ? unwrap(client.GET('/api/v1/coverage', o)) : null), { every: 3000, watch: own })
+const isOwnSite = () => site.value?.link === 'self'
+const { data: coverage } = useLoad(async (o) => (isOwnSite() ? unwrap(client.GET('/api/v1/coverage', o)) : null), {
+  every: 3000,
+  watch: isOwnSite,
+})
 const cables = computed(() => (site.value ? cablesOf(site.value, coverage.value?.probes) : []))
 
-const places = computed(() => (site.value?.children.length ? placesBelow(site.value, stats.value, (c) => `/sites/${c}`) : zonesOf(stats.value, code.value)))
-const joining = computed(() => (register.value ?? []).filter((s) => s.state === 'pending'))
-const halted = computed(() => tree.streams.filter((l) => l.halted && codes.value.includes(l.origin)).map(resume))
-const revocable = computed(() => hasRight('sites') && register.value?.some((s) => s.site === code.value && s.state === 'approved'))
-const movable = computed(() => hasRight('sites') && !tree.root?.parent && !site.value?.foreign && tierOf(code.value) > tierOf(tree.root?.site ?? '') + 1)
-const sentence = computed(() => {
+const places = computed(() =>
+  site.value?.children.length
+    ? placesBelow(site.value, stats.value, (c) => `/sites/${c}`)
+    : zonesOf(stats.value, code.value),
+)
+const joinRequests = computed(() => (registrations.value ?? []).filter((s) => s.state === 'pending'))
+const resumeDecisions = computed(() =>
+  tree.streams.filter((l) => l.halted && codes.value.includes(l.origin)).map(resumeStreamDecision),
+)
+const revocable = computed(
+  () => hasRight('sites') && registrations.value?.some((s) => s.site === code.value && s.state === 'approved'),
+)
+/**
+ * Whether this site is the top of the tree and the shown site is at least two tiers below it, so that it can be
+ * moved.
+ */
+const movable = computed(
+  () =>
+    hasRight('sites') &&
+    !tree.root?.parent &&
+    !site.value?.foreign &&
+    tierOf(code.value) > tierOf(tree.root?.site ?? '') + 1,
+)
+const linkStatusText = computed(() => {
   const s = site.value!
   if (s.place && !isUnreachable(s)) {
     const { parent, next, former } = s.place
     if (s.role === 'backup' || s.role === 'direct')
       return t(`sites.says.${s.role}`, { at: formatTime(s.since), parent: nameOf(parent), other: nameOf(s.parent!) })
-    if (next || former) return t(next ? 'sites.says.moving' : 'sites.says.moved', { parent: nameOf(parent), other: nameOf(next ?? former!) })
+    if (next || former)
+      return t(next ? 'sites.says.moving' : 'sites.says.moved', {
+        parent: nameOf(parent),
+        other: nameOf(next ?? former!),
+      })
   }
   if (s.link === 'self')
-    return disconnectedSince.value ? t('sites.says.cut', { at: formatTime(disconnectedSince.value) }) : t(s.parent ? 'sites.says.self' : 'sites.says.top')
+    return disconnectedSince.value
+      ? t('sites.says.cut', { at: formatTime(disconnectedSince.value) })
+      : t(s.parent ? 'sites.says.self' : 'sites.says.top')
   const parent = s.parent ?? ''
-  return t(`sites.says.${s.link === 'unknown' ? 'hidden' : stateOf(s)}`, { at: formatTime(s.since), parent: nameOf(parent) })
+  return t(`sites.says.${s.link === 'unknown' ? 'hidden' : stateOf(s)}`, {
+    at: formatTime(s.since),
+    parent: nameOf(parent),
+  })
 })
 </script>
 
@@ -78,21 +114,25 @@ const sentence = computed(() => {
         <AddButton v-if="hasRight('sites')" @click="inviting = '1'">{{ t('sites.invite.verb') }}</AddButton>
       </div>
       <RouterLink class="health" to="/sites/health">{{ t('site_health.title') }} →</RouterLink>
-      <List :root="tree.root" :chosen="code" />
+      <SiteTree :root="tree.root" :chosen="code" />
     </div>
     <div class="one">
-      <p v-for="s in joining" :key="s.site" class="waits">
+      <p v-for="s in joinRequests" :key="s.site" class="waits">
         <b>{{ t('needs.joins', { site: s.name || s.site }) }}</b>
         <span class="second">{{ s.site }} · {{ formatTime(s.requested) }}</span>
         <template v-if="hasRight('sites')">
-          <button class="button small" @click="decision = reject(s)">{{ t('sites.reject.verb') }}…</button>
-          <button class="button small main" @click="decision = approve(s)">{{ t('sites.approve.verb') }}…</button>
+          <button class="button small" @click="decision = rejectSiteDecision(s)">{{ t('sites.reject.verb') }}…</button>
+          <button class="button small main" @click="decision = approveSiteDecision(s)">
+            {{ t('sites.approve.verb') }}…
+          </button>
         </template>
       </p>
-      <p v-for="(d, i) in halted" :key="i" class="waits">
+      <p v-for="(d, i) in resumeDecisions" :key="i" class="waits">
         <b>{{ d.name }}</b>
         <span class="second">{{ t('sites.halted') }}</span>
-        <button v-if="hasRight('sites')" class="button small" @click="decision = d">{{ t('sites.resume.verb') }}…</button>
+        <button v-if="hasRight('sites')" class="button small" @click="decision = d">
+          {{ t('sites.resume.verb') }}…
+        </button>
       </p>
       <template v-if="site">
         <div class="opening">
@@ -109,30 +149,37 @@ const sentence = computed(() => {
               <Radar class="icon" />
               {{ t('sites.situation') }}
             </RouterLink>
-            <Menu v-if="revocable || movable" class="button small" :label="t('sites.more')">
+            <DropdownMenu v-if="revocable || movable" class="button small" :label="t('sites.more')">
               <template #button><Ellipsis class="icon" /></template>
-              <button v-if="movable" @click="steering = 'move'">{{ t('sites.move.verb') }}…</button>
-              <button v-if="movable" @click="steering = 'backup'">{{ t('sites.backup.verb') }}…</button>
-              <button v-if="revocable" class="bad" @click="decision = revoke(site)">{{ t('sites.revoke.verb') }}…</button>
-            </Menu>
+              <button v-if="movable" @click="reparentAction = 'move'">{{ t('sites.move.verb') }}…</button>
+              <button v-if="movable" @click="reparentAction = 'backup'">{{ t('sites.backup.verb') }}…</button>
+              <button v-if="revocable" class="bad" @click="decision = revokeSiteDecision(site)">
+                {{ t('sites.revoke.verb') }}…
+              </button>
+            </DropdownMenu>
           </div>
-          <p :class="site.link === 'offline' ? 'bad' : 'second'">{{ sentence }}</p>
+          <p :class="site.link === 'offline' ? 'bad' : 'second'">{{ linkStatusText }}</p>
           <ErrorMessage :text="error" />
         </div>
-        <PlaceTable v-if="table" :places="places" />
+        <PlaceTable v-if="showsTable" :places="places" />
         <TierDiagram v-else class="drawing" :site="site" :places="places" />
         <Cables v-if="cables.length" class="cables" :cables />
         <Reconciliation :site="site" />
       </template>
-      <Empty v-else :title="t('sites.unknown', { code })" />
+      <EmptyState v-else :title="t('sites.unknown', { code })" />
     </div>
     <div v-if="site" class="facts">
       <HourlyAlerts v-if="stats" class="hours" :stats="stats" :scope="code" :height="140" axis />
-      <Facts :site="site" :register="register ?? []" @decide="decision = $event" />
+      <SiteDetails :site="site" :register="registrations ?? []" @decide="decision = $event" />
     </div>
-    <Invite v-if="inviting && hasRight('sites')" @close="inviting = ''" />
-    <Steer v-else-if="steering && site" :site="site" :verb="steering" @close="steering = undefined" />
-    <Decide v-else-if="decision" :decision="decision" @close="decision = undefined" />
+    <EnrolSiteDialog v-if="inviting && hasRight('sites')" @close="inviting = ''" />
+    <ChangeParentDialog
+      v-else-if="reparentAction && site"
+      :site="site"
+      :verb="reparentAction"
+      @close="reparentAction = undefined"
+    />
+    <SiteDecisionDialog v-else-if="decision" :decision="decision" @close="decision = undefined" />
   </div>
 </template>
 

@@ -39,39 +39,59 @@ const { data, error, reload } = useLoad(
 )
 const sum = (values: number[]) => values.reduce((a, b) => a + b, 0)
 const daysTo = (at: string) => Math.floor((Date.parse(at) - serverTime()) / 86_400_000)
-const lifetime = (days: number) => (days < 730 ? t('system.days', { n: days }) : t('system.years', { n: Math.round(days / 365) }))
-const diskOf = (v: Schemas['Vitals']) => v.disk_used_bytes + v.disk_free_bytes
-const sharesOf = (v: Schemas['Vitals']) => [v.cpu, v.memory, (100 * v.disk_used_bytes) / (diskOf(v) || 1)]
+const formatLifetime = (days: number) =>
+  days < 730 ? t('system.days', { n: days }) : t('system.years', { n: Math.round(days / 365) })
+const diskSizeOf = (v: Schemas['Vitals']) => v.disk_used_bytes + v.disk_free_bytes
+const usagePercentagesOf = (v: Schemas['Vitals']) => [v.cpu, v.memory, (100 * v.disk_used_bytes) / (diskSizeOf(v) || 1)]
 
-const nodes = computed(() => data.value?.status.cluster.nodes.map((n) => ({ ...n, vitals: data.value!.nodes.find((v) => v.node === n.name) })) ?? [])
-const sentence = computed(() => {
+const nodes = computed(
+  () =>
+    data.value?.status.cluster.nodes.map((n) => ({ ...n, vitals: data.value!.nodes.find((v) => v.node === n.name) })) ??
+    [],
+)
+function availabilityKeyOf(total: number, alive: number) {
+  if (total === 1) return 'system.one'
+  return alive === total ? 'system.all' : 'system.some'
+}
+/** `spare` is the number of voters that can fail before the site loses its quorum. */
+function quorumKeyOf(spare: number) {
+  if (spare > 0) return 'system.spare'
+  return spare < 0 ? 'system.minority' : 'system.no_spare'
+}
+const clusterSummary = computed(() => {
   const voters = nodes.value.filter((n) => n.voter)
-  const spare = voters.filter((n) => n.alive).length - Math.floor(voters.length / 2) - 1
-  const [n, on] = [nodes.value.length, nodes.value.filter((n) => n.alive).length]
-  return (
-    t(n === 1 ? 'system.one' : on === n ? 'system.all' : 'system.some', { n, on }) +
-    t(spare > 0 ? 'system.spare' : spare < 0 ? 'system.minority' : 'system.no_spare', { spare })
-  )
+  const quorum = Math.floor(voters.length / 2) + 1
+  const spare = voters.filter((n) => n.alive).length - quorum
+  const total = nodes.value.length
+  const alive = nodes.value.filter((n) => n.alive).length
+  return t(availabilityKeyOf(total, alive), { n: total, on: alive }) + t(quorumKeyOf(spare), { spare })
 })
-const findings = computed(() => ['missing', 'unknown', 'met'].flatMap((state) => data.value?.findings.filter((f) => f.state === state) ?? []))
+const findings = computed(() =>
+  ['missing', 'unknown', 'met'].flatMap((state) => data.value?.findings.filter((f) => f.state === state) ?? []),
+)
 const faults = computed(() => findings.value.filter((f) => f.state === 'missing'))
 const shade = (i: number) => `color-mix(in srgb, var(--low) ${100 - 19 * i}%, var(--surface))`
 
+/** The node's queues. `numbers` holds the pending, delivered and dropped counts, in that order. */
 const queues = computed(() => {
   if (!data.value) return []
   const { pipeline, events, parent } = data.value.status
   const streams = parent ? data.value.reconciliation.lanes : []
-  const upward = [...new Set(streams.map((l) => l.class))].map((c) => {
-    const of = streams.filter((l) => l.class === c)
+  const queuesToParent = [...new Set(streams.map((l) => l.class))].map((c) => {
+    const classStreams = streams.filter((l) => l.class === c)
     return {
       what: translateValue('class', c),
       to: t('system.parent', { site: nameOf(parent!.site) }),
-      numbers: (['pending', 'delivered', 'shed'] as const).map((k) => sum(of.map((l) => l[k]))),
+      numbers: (['pending', 'delivered', 'shed'] as const).map((k) => sum(classStreams.map((l) => l[k]))),
     }
   })
   return [
-    { what: t('system.detected'), to: t('system.shelf.ledger'), numbers: [pipeline.queued + pipeline.spooled, pipeline.committed, pipeline.shed] },
-    ...upward,
+    {
+      what: t('system.detected'),
+      to: t('system.shelf.ledger'),
+      numbers: [pipeline.queued + pipeline.spooled, pipeline.committed, pipeline.shed],
+    },
+    ...queuesToParent,
     ...events.classes.map((c) => ({
       what: translateValue('system.events', c.class),
       to: t('system.shelf.store'),
@@ -80,12 +100,16 @@ const queues = computed(() => {
   ]
 })
 
-const save = () => download(`doctor-${data.value!.status.site}-${data.value!.status.node}.json`, new Blob([JSON.stringify(data.value, null, 2)]))
-const target = ref<string>()
+const downloadDiagnostics = () =>
+  download(
+    `doctor-${data.value!.status.site}-${data.value!.status.node}.json`,
+    new Blob([JSON.stringify(data.value, null, 2)]),
+  )
+const backupDirectory = ref<string>()
 const { run, busy, error: actionError } = useAction()
-async function backup() {
-  await unwrap(client.POST('/api/v1/backups', { body: { to: target.value! } }))
-  target.value = undefined
+async function createBackup() {
+  await unwrap(client.POST('/api/v1/backups', { body: { to: backupDirectory.value! } }))
+  backupDirectory.value = undefined
   toast(t('system.backed_up'))
   await reload()
 }
@@ -93,7 +117,10 @@ const nodeColumns = computed(() => [
   ...['node', 'cpu', 'memory', 'disk'].map((h) => t(`system.${h}`)),
   ...['offset', 'certificate'].map((h) => ({ label: t(`system.${h}`), number: true })),
 ])
-const storageColumns = computed(() => [{ label: t('system.kind'), span: 2 }, ...['kept', 'takes'].map((h) => ({ label: t(`system.${h}`), number: true }))])
+const storageColumns = computed(() => [
+  { label: t('system.kind'), span: 2 },
+  ...['kept', 'takes'].map((h) => ({ label: t(`system.${h}`), number: true })),
+])
 const queueColumns = computed(() => [
   ...['what', 'to'].map((h) => t(`system.${h}`)),
   ...['pending', 'delivered', 'shed'].map((h) => ({ label: t(`system.${h}`), number: true })),
@@ -103,7 +130,7 @@ const queueColumns = computed(() => [
 <template>
   <SplitView :side="t('system.doctor')">
     <Tabs>
-      <button v-if="data" class="button small" @click="save">
+      <button v-if="data" class="button small" @click="downloadDiagnostics">
         <FileDown class="icon" aria-hidden="true" />
         {{ t('system.save') }}
       </button>
@@ -114,11 +141,15 @@ const queueColumns = computed(() => [
         <div class="sentence">
           <SiteIcon :nodes="nodes.length" :size="48" :state="data.status.read_only ? 'offline' : 'well'" />
           <div>
-            <h2 class="title">{{ sentence }}</h2>
-            <p v-if="data.status.read_only" class="bad">{{ t('system.readonly', { why: translateServerText(data.status.read_only) }) }}</p>
+            <h2 class="title">{{ clusterSummary }}</h2>
+            <p v-if="data.status.read_only" class="bad">
+              {{ t('system.readonly', { why: translateServerText(data.status.read_only) }) }}
+            </p>
             <p v-else class="second">
               {{ t('system.up', { node: data.status.node, span: formatAge(data.status.started) }) }}
-              <b v-if="faults.length" class="warn">{{ t('system.faults', { names: faults.map((f) => localizedWording(f.title)).join(t('word.comma')) }) }}</b>
+              <b v-if="faults.length" class="warn">
+                {{ t('system.faults', { names: faults.map((f) => localizedWording(f.title)).join(t('word.comma')) }) }}
+              </b>
             </p>
           </div>
         </div>
@@ -131,14 +162,18 @@ const queueColumns = computed(() => [
             </span>
           </td>
           <template v-if="n.vitals">
-            <td v-for="(share, i) in sharesOf(n.vitals)" :key="i">
+            <td v-for="(share, i) in usagePercentagesOf(n.vitals)" :key="i">
               <span class="inline">
                 <span class="share">{{ share.toFixed(0) }}%</span>
-                <Meter :part="share / 100" :tone="share < 90 ? 'low' : 'medium'" />
-                <span v-if="i === 2" class="note">{{ formatBytes(n.vitals.disk_used_bytes) }} / {{ formatBytes(diskOf(n.vitals)) }}</span>
+                <Meter :fraction="share / 100" :tone="share < 90 ? 'low' : 'medium'" />
+                <span v-if="i === 2" class="note">
+                  {{ formatBytes(n.vitals.disk_used_bytes) }} / {{ formatBytes(diskSizeOf(n.vitals)) }}
+                </span>
               </span>
             </td>
-            <td class="number second">{{ n.name === data.status.node ? '—' : `${(n.vitals.offset_ns / 1e6).toFixed(1)} ms` }}</td>
+            <td class="number second">
+              {{ n.name === data.status.node ? '—' : `${(n.vitals.offset_ns / 1e6).toFixed(1)} ms` }}
+            </td>
             <td class="number" :class="daysTo(n.vitals.certificate) < 14 ? 'warn' : 'second'">
               {{ t('system.days', { n: daysTo(n.vitals.certificate) }) }}
             </td>
@@ -154,7 +189,9 @@ const queueColumns = computed(() => [
               {{ localizedWording(m.title) }}
             </span>
           </td>
-          <td class="note module" :class="{ bad: m.state === 'missing' }" :title="localizedWording(m.advice)">{{ localizedWording(m.evidence) }}</td>
+          <td class="note module" :class="{ bad: m.state === 'missing' }" :title="localizedWording(m.advice)">
+            {{ localizedWording(m.evidence) }}
+          </td>
         </DataTable>
       </ContentSection>
       <ContentSection
@@ -162,7 +199,9 @@ const queueColumns = computed(() => [
         :title="t('system.storage')"
         :note="t('system.stored', { node: data.status.node, size: formatBytes(sum(data.storage.map((s) => s.bytes))) })"
       >
-        <p class="stack" aria-hidden="true"><i v-for="(s, i) in data.storage" :key="s.kind" :style="{ flexGrow: s.bytes, background: shade(i) }" /></p>
+        <p class="stack" aria-hidden="true">
+          <i v-for="(s, i) in data.storage" :key="s.kind" :style="{ flexGrow: s.bytes, background: shade(i) }" />
+        </p>
         <DataTable v-slot="{ row: s, index: i }" :columns="storageColumns" :rows="data.storage" row-key="kind">
           <td>
             <span class="inline">
@@ -181,33 +220,42 @@ const queueColumns = computed(() => [
         <DataTable v-slot="{ row: q }" :columns="queueColumns" :rows="queues" :row-key="(q) => q.what + q.to">
           <td>{{ q.what }}</td>
           <td class="second">{{ q.to }}</td>
-          <td v-for="(n, i) in q.numbers" :key="i" class="number" :class="{ second: !n, bad: n && i === 2 }">{{ formatCount(n) }}</td>
+          <td v-for="(n, i) in q.numbers" :key="i" class="number" :class="{ second: !n, bad: n && i === 2 }">
+            {{ formatCount(n) }}
+          </td>
         </DataTable>
       </ContentSection>
       <Receivers :receivers="data.status.share" />
     </template>
     <ConfirmDialog
-      v-if="target !== undefined"
+      v-if="backupDirectory !== undefined"
       :title="t('system.backup_ask')"
-      :verb="t('system.backup')"
+      :confirm-label="t('system.backup')"
       :ready="!busy"
       :error="actionError"
-      @yes="run(backup)"
-      @no="target = undefined"
+      @confirmed="run(createBackup)"
+      @cancel="backupDirectory = undefined"
     >
       <label class="labelled">
         {{ t('system.directory') }}
-        <input v-model.trim="target" required />
+        <input v-model.trim="backupDirectory" required />
       </label>
       <Progress v-if="busy" :title="t('system.copying')" />
     </ConfirmDialog>
     <template v-if="data" #side>
-      <ContentSection :title="t('system.doctor')" :note="t('system.version', { v: [...new Set(data.nodes.map((n) => n.version))].join(' / ') })">
+      <ContentSection
+        :title="t('system.doctor')"
+        :note="t('system.version', { v: [...new Set(data.nodes.map((n) => n.version))].join(' / ') })"
+      >
         <ul class="findings">
           <li v-for="f in findings" :key="f.id" :class="f.state">
             <ComplianceIcon :state="f.state" />
             <span class="name">{{ localizedWording(f.title) }}</span>
-            <span class="note found" :class="{ bad: f.state === 'missing', clip: f.state === 'met' }" :title="localizedWording(f.evidence)">
+            <span
+              class="note found"
+              :class="{ bad: f.state === 'missing', clip: f.state === 'met' }"
+              :title="localizedWording(f.evidence)"
+            >
               {{ localizedWording(f.evidence) }}
             </span>
             <p v-if="f.state !== 'met'" class="note">{{ localizedWording(f.advice) }}</p>
@@ -218,12 +266,16 @@ const queueColumns = computed(() => [
         <p v-for="c in data.certificates" :key="c.kind" class="expiry">
           {{ t(`system.of.${c.kind}`) }}
           <span class="second">{{ toBeijingTime(c.until).slice(0, 10) }}</span>
-          <span class="number" :class="daysTo(c.until) < 14 ? 'warn' : 'second'">{{ lifetime(daysTo(c.until)) }}</span>
+          <span class="number" :class="daysTo(c.until) < 14 ? 'warn' : 'second'">
+            {{ formatLifetime(daysTo(c.until)) }}
+          </span>
         </p>
       </ContentSection>
       <ContentSection :title="t('system.backups')">
         <template #end>
-          <button class="link" @click="target = data.backups[0]?.note.replace(/\/[^/]*$/, '') ?? ''">{{ t('system.backup') }}…</button>
+          <button class="link" @click="backupDirectory = data.backups[0]?.note.replace(/\/[^/]*$/, '') ?? ''">
+            {{ t('system.backup') }}…
+          </button>
         </template>
         <dl v-for="b in data.backups" :key="b.at" :title="b.note">
           <dt>{{ formatTime(b.at) }}</dt>

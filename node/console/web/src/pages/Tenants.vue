@@ -6,13 +6,13 @@ import { client, unwrap, type Schemas } from '../api/client'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { formatTime, formatCount } from '../words/format'
-import Edit, { type Field } from './dispatch/Edit.vue'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 import { optionsOf, useContacts } from './dispatch/dispatch'
 
 /** This site's cloud tenants, and the result of the last read of each. */
@@ -27,7 +27,7 @@ function edit(tenant: Partial<Tenant>) {
   editing.value = tenant
   vpcs.value = tenant.vpcs?.map((v) => ({ ...v, networks: v.networks?.join(' ') })) ?? []
 }
-const access = (draft: Tenant): Field[] => [
+const credentialFields = (draft: Tenant): Field[] => [
   { name: 'region', required: true, example: 'cn-south-1' },
   { name: 'key_id', required: true },
   { name: 'secret', type: 'password' },
@@ -41,13 +41,14 @@ const fields = (draft: Tenant): Field[] => [
   { name: 'platform', required: true },
   { name: 'unit', options: unitOptions.value },
   { name: 'provider', options: optionsOf('tenants.maker', ['alibaba', 'huawei', 'tencent']) },
-  ...(draft.provider ? access(draft) : []),
+  ...(draft.provider ? credentialFields(draft) : []),
 ]
 function save(tenant: Tenant) {
   const described = vpcs.value.map((v) => ({ ...v, vni: v.vni || 0, networks: v.networks?.match(/[^\s,，]+/g) ?? [] }))
   return unwrap(client.POST('/api/v1/clouds/tenants', { body: { ...tenant, vpcs: described } }))
 }
-const remove = () => unwrap(client.DELETE('/api/v1/clouds/tenants/{id}', { params: { path: { id: editing.value!.id! } } }))
+const remove = () =>
+  unwrap(client.DELETE('/api/v1/clouds/tenants/{id}', { params: { path: { id: editing.value!.id! } } }))
 const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit', 'read']).map((o) => o.label))
 </script>
 
@@ -57,8 +58,15 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
       <AddButton v-if="hasRight('system')" @click="edit({})">{{ t('tenants.add') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
-    <Empty v-if="data?.length === 0" :title="t('tenants.none')" :help="t('tenants.help')" />
-    <DataTable v-else v-slot="{ row: { tenant, reading } }" class="list" :columns :rows="data" :row-key="({ tenant }) => tenant.id">
+    <EmptyState v-if="data?.length === 0" :title="t('tenants.none')" :help="t('tenants.help')" />
+    <DataTable
+      v-else
+      v-slot="{ row: { tenant, reading } }"
+      class="list"
+      :columns
+      :rows="data"
+      :row-key="({ tenant }) => tenant.id"
+    >
       <td>
         <button v-if="hasRight('system')" class="link" @click="edit(tenant)">{{ tenant.name }}</button>
         <template v-else>{{ tenant.name }}</template>
@@ -73,14 +81,18 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
       <td v-else-if="reading.of !== tenant.version" class="second">{{ t('tenants.reading') }}</td>
       <td v-else>
         {{ formatTime(reading.at!) }}
-        <p class="note">{{ t('tenants.taken', { logs: formatCount(reading.acts), findings: formatCount(reading.findings) }) }}</p>
-        <p v-for="(why, part) in reading.errors" :key="part" class="note bad">{{ t(`tenants.failed.${part}`, { why }) }}</p>
+        <p class="note">
+          {{ t('tenants.taken', { logs: formatCount(reading.acts), findings: formatCount(reading.findings) }) }}
+        </p>
+        <p v-for="(why, part) in reading.errors" :key="part" class="note bad">
+          {{ t(`tenants.failed.${part}`, { why }) }}
+        </p>
       </td>
     </DataTable>
-    <Edit
+    <EditDialog
       v-if="editing"
       :title="editing.name ?? t('tenants.add')"
-      words="tenants"
+      label-group="tenants"
       :value="editing"
       :fields
       :save
@@ -97,12 +109,14 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
           <input v-model="v.management" type="checkbox" />
           {{ t('clouds.view.management') }}
         </label>
-        <button type="button" class="tool" :aria-label="t('office.remove')" @click="vpcs.splice(i, 1)"><X class="icon" /></button>
+        <button type="button" class="tool" :aria-label="t('office.remove')" @click="vpcs.splice(i, 1)">
+          <X class="icon" />
+        </button>
       </p>
       <p>
         <button type="button" class="link" @click="vpcs.push({ id: '' })">{{ t('tenants.add_vpc') }}</button>
       </p>
-    </Edit>
+    </EditDialog>
   </SplitView>
 </template>
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
@@ -17,12 +17,12 @@ import { tree } from '../tree'
 import { translateServerText, translateValue } from '../words/node'
 import { formatCount } from '../words/format'
 import { formatMinute } from '../words/time'
-import Edit, { type Field } from './dispatch/Edit.vue'
-import Offline from './policies/Offline.vue'
-import { addressOf } from './policies/policy'
-import Skipped from './policies/Skipped.vue'
-import { resultOf } from './policies/updates'
-import Working from './policies/Working.vue'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
+import OfflinePackages from './policies/OfflinePackages.vue'
+import { policyLink } from './policies/policy'
+import SkippedRules from './policies/SkippedRules.vue'
+import { describeUpdateResult } from './policies/updates'
+import CompileProgress from './policies/CompileProgress.vue'
 
 /** The update sources for rules and data, and the result of the last update from each. */
 type Source = Schemas['UpdateSource']
@@ -34,18 +34,28 @@ const name = useParam('source')
 const chosen = computed(() => data.value?.sources.find((s) => s.name === name.value))
 const enabling = ref<Source>()
 const editing = ref<Partial<Settings>>()
-const titleOf = (s: Source) => (translateValue('updates.titles', s.name) === s.name ? (s.title ?? s.name) : translateValue('updates.titles', s.name))
-const licenceOf = (s: Source) => (translateValue('updates.terms', s.name) === s.name ? s.licence : translateValue('updates.terms', s.name))
-const at = (source: string) => ({ params: { path: { name: source } } })
-const save = ({ name: source, ...body }: Settings) => unwrap(client.POST('/api/v1/updates/sources/{name}', { ...at(source), body }))
-const remove = () => unwrap(client.DELETE('/api/v1/updates/sources/{name}', at(editing.value!.name!)))
-const contentOf = (s: Source) => (s.kind === 'indicators' ? { path: '/intel', query: { source: s.name } } : addressOf({ ...s, issuer: tree.root?.site ?? '' }))
+/** Returns a source's translated title, or else its own. `translateValue` returns the name if it has no translation. */
+const titleOf = (s: Source) =>
+  translateValue('updates.titles', s.name) === s.name ? (s.title ?? s.name) : translateValue('updates.titles', s.name)
+const licenceOf = (s: Source) =>
+  translateValue('updates.terms', s.name) === s.name ? s.licence : translateValue('updates.terms', s.name)
+const sourceParams = (source: string) => ({ params: { path: { name: source } } })
+const save = ({ name: source, ...body }: Settings) =>
+  unwrap(client.POST('/api/v1/updates/sources/{name}', { ...sourceParams(source), body }))
+const remove = () => unwrap(client.DELETE('/api/v1/updates/sources/{name}', sourceParams(editing.value!.name!)))
+const contentLinkOf = (s: Source) =>
+  s.kind === 'indicators'
+    ? { path: '/intel', query: { source: s.name } }
+    : policyLink({ ...s, issuer: tree.root?.site ?? '' })
 
 function fields(): Field[] {
-  const kinds = ['ruleset', 'sigma', 'catalog', 'indicators'].map((value) => ({ value, label: t(`updates.kind.${value}`) }))
-  const fresh = !editing.value?.name
+  const kinds = ['ruleset', 'sigma', 'catalog', 'indicators'].map((value) => ({
+    value,
+    label: t(`updates.kind.${value}`),
+  }))
+  const isNew = !editing.value?.name
   const list: Field[] = [
-    { name: 'url', wide: true, required: fresh, example: fresh ? 'https://' : t('updates.form.stays') },
+    { name: 'url', wide: true, required: isNew, example: isNew ? 'https://' : t('updates.form.stays') },
     { name: 'hours', type: 'number', required: true },
     { name: 'proxy', example: 'http://' },
     { name: 'user' },
@@ -53,20 +63,29 @@ function fields(): Field[] {
     { name: 'roots', type: 'long' },
     { name: 'at_once', type: 'checkbox' },
   ]
-  if (fresh) return [{ name: 'name', required: true, example: 'provincial-cert' }, { name: 'kind', required: true, options: kinds }, ...list]
-  return !chosen.value?.custom && (chosen.value?.own_url || chosen.value?.proxy) ? [...list, { name: 'default_url', type: 'checkbox' }] : list
+  if (isNew)
+    return [
+      { name: 'name', required: true, example: 'provincial-cert' },
+      { name: 'kind', required: true, options: kinds },
+      ...list,
+    ]
+  return !chosen.value?.custom && (chosen.value?.own_url || chosen.value?.proxy)
+    ? [...list, { name: 'default_url', type: 'checkbox' }]
+    : list
 }
 
-async function turn(s: Source, enabled: boolean) {
+async function setEnabled(s: Source, enabled: boolean) {
   await save({ name: s.name, enabled })
   enabling.value = undefined
   await reload()
 }
 
-async function pull(s: Source, shrink = false) {
+async function pull(s: Source, acceptShrinkage = false) {
   name.value = s.name
-  const result = await unwrap(client.POST('/api/v1/updates/sources/{name}/pull', { ...at(s.name), body: { shrink } })).finally(reload)
-  if (result.state !== 'failed') toast(resultOf(result))
+  const result = await unwrap(
+    client.POST('/api/v1/updates/sources/{name}/pull', { ...sourceParams(s.name), body: { shrink: acceptShrinkage } }),
+  ).finally(reload)
+  if (result.state !== 'failed') toast(describeUpdateResult(result))
 }
 const columns = computed(() => [
   { label: t('updates.source'), width: '38%' },
@@ -82,7 +101,9 @@ const columns = computed(() => [
       <RouterLink to="/policies">{{ t('policies.title') }}</RouterLink>
       <h1 class="page-title">{{ t('updates.title') }}</h1>
       <p class="second">{{ t('updates.lead') }}</p>
-      <AddButton v-if="hasRight('issue')" class="push" @click="editing = { kind: 'ruleset', hours: 24, enabled: true }">{{ t('updates.add') }}</AddButton>
+      <AddButton v-if="hasRight('issue')" class="push" @click="editing = { kind: 'ruleset', hours: 24, enabled: true }">
+        {{ t('updates.add') }}
+      </AddButton>
     </header>
     <ErrorMessage :text="error || (enabling ? '' : actionError)" />
     <DataTable
@@ -103,38 +124,44 @@ const columns = computed(() => [
       <td>
         <span v-if="s.running">{{ t('updates.running') }}</span>
         <template v-else-if="s.last">
-          <span :class="{ bad: s.last.state === 'failed' }">{{ resultOf(s.last) }}</span>
+          <span :class="{ bad: s.last.state === 'failed' }">{{ describeUpdateResult(s.last) }}</span>
           <p class="note">{{ formatMinute(s.last.at) }} {{ s.last.offline ? t('updates.offline') : '' }}</p>
         </template>
         <span v-else class="second">—</span>
       </td>
       <td v-if="hasRight('issue')" @click.stop>
         <span class="inline">
-          <button class="button small" :disabled="busy" @click="s.enabled ? run(() => turn(s, false)) : (enabling = s)">
+          <button
+            class="button small"
+            :disabled="busy"
+            @click="s.enabled ? run(() => setEnabled(s, false)) : (enabling = s)"
+          >
             {{ t(s.enabled ? 'updates.disable' : 'updates.enable') }}
           </button>
-          <button v-if="s.enabled" class="button small" :disabled="busy || s.running" @click="run(() => pull(s))">{{ t('updates.now') }}</button>
+          <button v-if="s.enabled" class="button small" :disabled="busy || s.running" @click="run(() => pull(s))">
+            {{ t('updates.now') }}
+          </button>
         </span>
       </td>
     </DataTable>
     <ConfirmDialog
       v-if="enabling"
       :title="t('updates.enable_ask', { name: titleOf(enabling) })"
-      :then="[
+      :consequences="[
         t('updates.fetches', { url: enabling.url ?? '—', n: enabling.hours }),
         t(enabling.at_once || enabling.kind === 'indicators' ? 'updates.goes_at_once' : 'updates.goes_staged'),
         ...(enabling.licence ? [`${t('updates.licence')}: ${licenceOf(enabling)}`] : []),
       ]"
-      :verb="t('updates.enable')"
+      :confirm-label="t('updates.enable')"
       :ready="!busy"
       :error="actionError"
-      @yes="run(() => turn(enabling!, true))"
-      @no="enabling = undefined"
+      @confirmed="run(() => setEnabled(enabling!, true))"
+      @cancel="enabling = undefined"
     />
-    <Edit
+    <EditDialog
       v-if="editing"
       :title="editing.name ?? t('updates.add')"
-      words="updates.form"
+      label-group="updates.form"
       :value="editing"
       :fields
       :save
@@ -153,27 +180,42 @@ const columns = computed(() => [
         <dl v-if="chosen.updated">
           <dt>{{ t('updates.in_force') }}</dt>
           <dd>
-            <RouterLink :to="contentOf(chosen)">{{ t('updates.entries', { n: formatCount(chosen.entries), at: formatMinute(chosen.updated) }) }}</RouterLink>
+            <RouterLink :to="contentLinkOf(chosen)">
+              {{ t('updates.entries', { n: formatCount(chosen.entries), at: formatMinute(chosen.updated) }) }}
+            </RouterLink>
           </dd>
         </dl>
         <dl v-if="chosen.next">
           <dt>{{ t('updates.next') }}</dt>
           <dd>{{ formatMinute(chosen.next) }}</dd>
         </dl>
-        <Working v-if="chosen.running" :title="t('updates.running')" />
+        <CompileProgress v-if="chosen.running" :title="t('updates.running')" />
         <template v-else-if="chosen.last">
-          <ErrorMessage v-if="chosen.last.error" :text="t('updates.untouched', { result: resultOf(chosen.last) })" />
+          <ErrorMessage
+            v-if="chosen.last.error"
+            :text="t('updates.untouched', { result: describeUpdateResult(chosen.last) })"
+          />
           <p class="note long">{{ translateServerText(chosen.last.error) }}</p>
-          <Skipped :skipped="chosen.last.skipped" />
+          <SkippedRules :skipped="chosen.last.skipped" />
         </template>
         <p v-if="hasRight('issue')" class="inline">
-          <button class="button" @click="editing = { name: chosen.name, hours: chosen.hours, at_once: !!chosen.at_once }">{{ t('updates.settings') }}…</button>
-          <button v-if="chosen.enabled && chosen.last?.failure === 'shrunk'" class="button" :disabled="busy" @click="run(() => pull(chosen!, true))">
+          <button
+            class="button"
+            @click="editing = { name: chosen.name, hours: chosen.hours, at_once: !!chosen.at_once }"
+          >
+            {{ t('updates.settings') }}…
+          </button>
+          <button
+            v-if="chosen.enabled && chosen.last?.failure === 'shrunk'"
+            class="button"
+            :disabled="busy"
+            @click="run(() => pull(chosen!, true))"
+          >
             {{ t('updates.accept') }}
           </button>
         </p>
       </ContentSection>
-      <Offline v-if="data" :updates="data" @changed="reload" />
+      <OfflinePackages v-if="data" :updates="data" @changed="reload" />
     </template>
   </SplitView>
 </template>

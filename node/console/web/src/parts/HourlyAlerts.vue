@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { chartOf, sum, toAlerts, type AlertStats } from '../alert-stats'
+import { buildAlertChart, sum, alertsLink, type AlertStats } from '../alert-stats'
 import BarChart from './BarChart.vue'
 import { formatCount } from '../words/format'
 
@@ -10,8 +10,9 @@ import { formatCount } from '../words/format'
 const { stats, scope } = defineProps<{ stats: AlertStats; scope?: string }>()
 const { t } = useI18n()
 const router = useRouter()
-const between = (first: number, last: number) => toAlerts({ from: stats.hours[first]?.at, to: stats.hours[last + 1]?.at, scope })
-const chart = computed(() => chartOf(stats.hours, 'hour'))
+const between = (first: number, last: number) =>
+  alertsLink({ from: stats.hours[first]?.at, to: stats.hours[last + 1]?.at, scope })
+const chart = computed(() => buildAlertChart(stats.hours, 'hour'))
 const bars = computed(() => chart.value.bars.map((bar, i) => ({ ...bar, to: between(i, i) })))
 const maxCount = computed(() => Math.max(...stats.hours.map((h) => sum(h.levels))))
 
@@ -22,5 +23,11 @@ function show(first: number, last: number) {
 </script>
 
 <template>
-  <BarChart :title="t('situation.hours')" :note="t('situation.peak', { n: formatCount(maxCount) })" :series="chart.series" :bars="bars" @range="show" />
+  <BarChart
+    :title="t('situation.hours')"
+    :note="t('situation.peak', { n: formatCount(maxCount) })"
+    :series="chart.series"
+    :bars="bars"
+    @range="show"
+  />
 </template>

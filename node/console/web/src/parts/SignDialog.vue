@@ -4,11 +4,17 @@ import { useI18n } from 'vue-i18n'
 import ConfirmDialog from './ConfirmDialog.vue'
 import { client, Problem, unwrap } from '../api/client'
 import { useAction } from '../load'
-import { passkeysWork, showPasskey } from '../pages/people/passkey'
+import { passkeysSupported, signWithPasskey } from '../pages/people/passkey'
 import { session } from '../session'
 
-/** Asks for confirmation before signing with the user's own key. If `act` finds the key locked, it asks for the second factor and calls `act` again. */
-const { act, ready = true } = defineProps<{ title: string; verb: string; then?: string[]; ready?: boolean; act: () => Promise<unknown> }>()
+/** Asks for confirmation before signing with the user's own key. If `submit` finds the key locked, it asks for the second factor and calls `submit` again. */
+const { submit, ready = true } = defineProps<{
+  title: string
+  confirmLabel: string
+  consequences?: string[]
+  ready?: boolean
+  submit: () => Promise<unknown>
+}>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
@@ -22,14 +28,18 @@ async function unlockWithCode() {
   if (proof) await unwrap(client.POST('/api/v1/me/wake', { body: { proof } }))
 }
 const unlockWithPasskey = async () =>
-  unwrap(client.POST('/api/v1/me/wake/passkey', { body: await showPasskey(await unwrap(client.POST('/api/v1/me/wake/challenge'))) }))
+  unwrap(
+    client.POST('/api/v1/me/wake/passkey', {
+      body: await signWithPasskey(await unwrap(client.POST('/api/v1/me/wake/challenge'))),
+    }),
+  )
 
 const sign = (unlock: () => Promise<unknown>) =>
   run(async () => {
     await unlock()
     needsFactor.value = false
     try {
-      await act()
+      await submit()
       emit('close')
     } catch (e) {
       if (!(e instanceof Problem && e.code === 'factor_needed')) throw e
@@ -40,7 +50,15 @@ const sign = (unlock: () => Promise<unknown>) =>
 </script>
 
 <template>
-  <ConfirmDialog :title :verb :then :error :ready="ready && !busy" @yes="sign(unlockWithCode)" @no="emit('close')">
+  <ConfirmDialog
+    :title
+    :confirm-label="confirmLabel"
+    :consequences="consequences"
+    :error
+    :ready="ready && !busy"
+    @confirmed="sign(unlockWithCode)"
+    @cancel="emit('close')"
+  >
     <slot />
     <template v-if="needsFactor">
       <label class="labelled">
@@ -49,7 +67,12 @@ const sign = (unlock: () => Promise<unknown>) =>
       </label>
       <p class="note">
         {{ t('signing.help') }}
-        <button v-if="passkeysWork && session.me?.factors.some((f) => f.kind === 'passkey')" type="button" class="link" @click="sign(unlockWithPasskey)">
+        <button
+          v-if="passkeysSupported && session.me?.factors.some((f) => f.kind === 'passkey')"
+          type="button"
+          class="link"
+          @click="sign(unlockWithPasskey)"
+        >
           {{ t('login.way.passkey') }}
         </button>
       </p>

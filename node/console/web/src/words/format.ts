@@ -14,7 +14,7 @@ const weakPasswordPatterns = {
 }
 
 /** Returns the node's own description of a problem, with its hint, in the user's language. */
-export function detailOf(e: Problem): string {
+export function errorDetailOf(e: Problem): string {
   if (i18n.global.locale.value === 'zh' && e.zh) return e.zh.hint ? `${e.zh.detail}（${e.zh.hint}）` : e.zh.detail
   return e.hint && e.code !== 'denied' && !/\p{Script=Han}/u.test(e.hint) ? `${e.message} (${e.hint})` : e.message
 }
@@ -22,7 +22,7 @@ export function detailOf(e: Problem): string {
 /** Fully translates the errors that any user may meet at login or when setting a password. */
 function describeAuthProblem(e: Problem): string | undefined {
   const { code, hint, message } = e
-  if (code === 'denied') return hint === 'others' ? detailOf(e) : t(`login.denied.${hint}`)
+  if (code === 'denied') return hint === 'others' ? errorDetailOf(e) : t(`login.denied.${hint}`)
   if (code === 'second_person') return t('requests.filed', { n: /\d+/.exec(message)?.[0] })
   const until = /^locked until (\S+)/.exec(message)?.[1]
   if (until) return t('login.locked', { at: formatTime(until) })
@@ -37,16 +37,26 @@ export function describeError(e: unknown): string {
   if (!(e instanceof Problem)) return String(e)
   const authMessage = describeAuthProblem(e)
   if (authMessage) return authMessage
-  const known = ['unreachable', 'login', 'busy', 'not_allowed', 'no_quorum', 'already_done', 'conflict', 'refused'].includes(e.code)
+  const known = [
+    'unreachable',
+    'login',
+    'busy',
+    'not_allowed',
+    'no_quorum',
+    'already_done',
+    'conflict',
+    'refused',
+  ].includes(e.code)
   const head = t(`problem.${known ? e.code : 'other'}`)
-  return e.message ? `${head}${i18n.global.locale.value === 'zh' ? '：' : ': '}${detailOf(e)}` : head
+  return e.message ? `${head}${i18n.global.locale.value === 'zh' ? '：' : ': '}${errorDetailOf(e)}` : head
 }
 
 /** How far Beijing time is ahead of UTC. */
 export const beijingOffsetMs = 8 * 3_600_000
 
 /** Formats a time as 2026-12-17T14:32:06.000 in Beijing time, in any browser time zone, so that 14:32 means the same at all three tiers. */
-export const toBeijingTime = (at: string | number | Date) => new Date(new Date(at).getTime() + beijingOffsetMs).toJSON()?.slice(0, -1) ?? ''
+export const toBeijingTime = (at: string | number | Date) =>
+  new Date(new Date(at).getTime() + beijingOffsetMs).toJSON()?.slice(0, -1) ?? ''
 
 /** Formats the time of day, with the date if it is not today. */
 export function formatTime(at: string | number | Date, millis = false): string {
@@ -72,11 +82,16 @@ export const formatCount = (n: number | undefined) => (n ?? 0).toLocaleString('e
 export function formatLatency(from: string, to: string): string {
   const ms = new Date(to).getTime() - new Date(from).getTime()
   if (!Number.isFinite(ms) || ms < 0) return ''
-  return ms < 1000 ? `${Math.round(ms)} ms` : ms < 60_000 ? `${(ms / 1000).toFixed(1)} s` : formatAge(from, new Date(to).getTime())
+  return ms < 1000
+    ? `${Math.round(ms)} ms`
+    : ms < 60_000
+      ? `${(ms / 1000).toFixed(1)} s`
+      : formatAge(from, new Date(to).getTime())
 }
 
 /** Formats a number for an axis: 1.5万, 15K. */
-export const formatCompact = (n: number) => (n < 10_000 ? formatCount(n) : n.toLocaleString(i18n.global.locale.value, { notation: 'compact' }))
+export const formatCompact = (n: number) =>
+  n < 10_000 ? formatCount(n) : n.toLocaleString(i18n.global.locale.value, { notation: 'compact' })
 
 /** Formats a size: 162 B, 3.1 KB, 41 MB. */
 export function formatBytes(n: number): string {
@@ -89,11 +104,15 @@ export function formatBytes(n: number): string {
 export function formatNames(names: string[], limit = 3): string {
   const shown = names.slice(0, limit).join(t('word.comma'))
   return names.length > limit
-    ? t('word.some', { names: i18n.global.locale.value === 'zh' ? shown.replace(/\w$/, '$& ') : shown, all: names.length, more: names.length - limit })
+    ? t('word.some', {
+        names: i18n.global.locale.value === 'zh' ? shown.replace(/\w$/, '$& ') : shown,
+        all: names.length,
+        more: names.length - limit,
+      })
     : shown
 }
 
 /** Returns the title of an alert's rule. In Chinese it is the Chinese title, if the rule set has one (`metadata: title_zh …`). */
-export function titleOf(alert: { msg: string; metadata?: Record<string, string[]> }): string {
+export function alertTitle(alert: { msg: string; metadata?: Record<string, string[]> }): string {
   return (i18n.global.locale.value === 'zh' && alert.metadata?.['title_zh']?.[0]) || alert.msg
 }

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { who } from './group'
-import Order from './Order.vue'
+import { formatPerson } from './group'
+import OrderStatus from './OrderStatus.vue'
 import type { Schemas } from '../../api/client'
 import { now } from '../../clock'
 import { hasRight } from '../../session'
@@ -9,27 +9,35 @@ import { tierOf, tree } from '../../tree'
 import { formatTime } from '../../words/format'
 
 /** The actions taken on a group, at any tier, and who took them. */
-defineProps<{ acts: Schemas['TriageAct'][]; origin: string }>()
+defineProps<{ actions: Schemas['TriageAct'][]; origin: string }>()
 defineEmits<{ undo: [act: string] }>()
 const { t, te } = useI18n()
-const undoable = (a: Schemas['TriageAct']) => hasRight('triage') && !a.undone && a.verb !== 'undo' && tierOf(tree.root?.site ?? '') <= tierOf(a.by.site)
+function actionKeyOf(a: Schemas['TriageAct']) {
+  if (a.late) return 'alerts.act.late'
+  return a.isolate ? 'alerts.act.isolate' : `alerts.act.${a.verb}`
+}
+const undoable = (a: Schemas['TriageAct']) =>
+  hasRight('triage') && !a.undone && a.verb !== 'undo' && tierOf(tree.root?.site ?? '') <= tierOf(a.by.site)
 </script>
 
 <template>
   <ol class="course">
-    <li v-for="a in acts" :key="a.id">
+    <li v-for="a in actions" :key="a.id">
       <span class="second">{{ formatTime(a.at) }}</span>
       <div>
         <component :is="a.undone ? 's' : 'span'">
-          {{ who(a.by) }}
+          {{ formatPerson(a.by) }}
           {{
             te(`alerts.act.${a.verb}`)
-              ? t(`alerts.act.${a.late ? 'late' : a.isolate ? 'isolate' : a.verb}`, { to: who(a.to), source: a.order?.source })
+              ? t(actionKeyOf(a), {
+                  to: formatPerson(a.to),
+                  source: a.order?.source,
+                })
               : a.verb
           }}
         </component>
         <p v-if="a.text" class="second text">{{ a.text }}</p>
-        <Order v-if="a.order && !a.undone && Date.parse(a.order.until) > now" :act="a" :origin />
+        <OrderStatus v-if="a.order && !a.undone && Date.parse(a.order.until) > now" :act="a" :origin />
       </div>
       <button v-if="undoable(a)" class="link" @click="$emit('undo', a.id)">{{ t('word.undo') }}</button>
     </li>

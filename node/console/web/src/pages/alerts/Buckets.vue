@@ -1,29 +1,35 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { outcome } from './group'
+import { formatOutcome } from './group'
 import type { Bucket } from './rows'
 import RuleTitle from './RuleTitle.vue'
 import SortHeading from './SortHeading.vue'
-import { useView } from './view'
+import { useListLayout } from './list-layout'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import { nameOf, tree } from '../../tree'
 import { formatTime, formatCount } from '../../words/format'
 
 /** The groups counted by rule, attacker, victim or asset. A click opens one bucket into its groups. */
 defineProps<{ buckets: Bucket[]; total: number; narrow: boolean }>()
-defineEmits<{ more: []; scrolled: [boolean] }>()
+defineEmits<{ loadMore: []; scrolled: [boolean] }>()
 const { t } = useI18n()
-const view = useView()
+const view = useListLayout()
 
 /** Describes the asset at a bucket's address, and its site. */
-function about({ id, site, value, newest: g }: Bucket) {
-  const asset = value && (id.startsWith('attacker:') ? g.attacker_asset : id.startsWith('victim:') && g.victim_asset)
+function describeAsset({ id, site, value, newest: g }: Bucket) {
+  let asset: string | undefined
+  if (value && id.startsWith('attacker:')) asset = g.attacker_asset
+  else if (value && id.startsWith('victim:')) asset = g.victim_asset
   return [asset, site && tree.root?.children?.length && nameOf(site)].filter(Boolean).join(' · ')
 }
 </script>
 
 <template>
-  <div class="buckets" :class="{ narrow }" @scroll.passive="$emit('scrolled', ($event.target as Element).scrollTop > 0)">
+  <div
+    class="buckets"
+    :class="{ narrow }"
+    @scroll.passive="$emit('scrolled', ($event.target as Element).scrollTop > 0)"
+  >
     <div role="table" :aria-label="t(`alertlist.by.${view.by || 'title'}`)" :aria-rowcount="total + 1">
       <div class="head note" role="row">
         <SortHeading sort="level" :label="t(narrow ? 'alerts.column.level' : 'alertlist.column.level')" />
@@ -37,26 +43,28 @@ function about({ id, site, value, newest: g }: Bucket) {
         </template>
       </div>
       <div v-for="b in buckets" :key="b.id" class="bucket" role="row" @click="view.open(b.id)">
-        <span role="cell"><SeverityIcon :severity="b.level" :word="!narrow" /></span>
+        <span role="cell"><SeverityIcon :severity="b.level" :show-label="!narrow" /></span>
         <span role="cell">
           <button class="name">
             <RuleTitle v-if="b.id.startsWith('rule:')" :group="b.newest" />
             <span v-else class="clip" :class="{ second: !b.value }">
               {{ b.value || t(view.by === 'asset' ? 'alertlist.no_asset' : 'alerts.roles.unknown') }}
             </span>
-            <span v-if="about(b)" class="note clip">{{ about(b) }}</span>
+            <span v-if="describeAsset(b)" class="note clip">{{ describeAsset(b) }}</span>
           </button>
         </span>
         <span role="cell" class="number">{{ formatCount(b.groups) }}</span>
         <template v-if="!narrow">
           <span role="cell" class="number second">{{ formatCount(b.open) }}</span>
           <span role="cell" class="number second">{{ formatCount(b.alerts) }}</span>
-          <span role="cell" class="note clip apart" :class="{ bad: b.outcome === 'likely_succeeded' }">{{ outcome(b) }}</span>
+          <span role="cell" class="note clip apart" :class="{ bad: b.outcome === 'likely_succeeded' }">
+            {{ formatOutcome(b) }}
+          </span>
           <span role="cell" class="second">{{ formatTime(b.newest.last) }}</span>
         </template>
       </div>
     </div>
-    <button v-if="buckets.length < total" class="link more" @click="$emit('more')">
+    <button v-if="buckets.length < total" class="link more" @click="$emit('loadMore')">
       {{ t('alertlist.more', { n: formatCount(buckets.length), all: formatCount(total) }) }}
     </button>
   </div>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useFilter } from './filter'
+import { useAlertFilter } from './filter'
 import type { Schemas } from '../../api/client'
 import { useKeys } from '../../keys'
 import Facet from '../../parts/Facet.vue'
@@ -14,13 +14,14 @@ import { categoryLabel, translateValue } from '../../words/node'
 const { counts = {} } = defineProps<{ counts?: Schemas['TriageListing']['facets'] }>()
 const emit = defineEmits<{ leave: [] }>()
 const { t } = useI18n()
-const { filter, narrowed, clear } = useFilter()
+const { filter, narrowed, clear } = useAlertFilter()
 const field = useTemplateRef('field')
 useKeys([{ keys: ['/'], labelKey: 'alerts.keys.filter', handler: () => field.value?.select() }])
 
-const lists = ['threat', 'cause', 'device', 'watch'] as const
+const categoryFacets = ['threat', 'cause', 'device', 'watch'] as const
 const criteria = ['source', 'target', 'system', 'min_count'] as const
-const inOrder = (name: string, values: string[]) => values.map((value) => ({ value, count: counts[name]?.find((v) => v.value === value)?.count ?? 0 }))
+const countsInOrder = (name: string, values: string[]) =>
+  values.map((value) => ({ value, count: counts[name]?.find((v) => v.value === value)?.count ?? 0 }))
 const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
 </script>
 
@@ -31,7 +32,14 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
         <b>{{ t('alerts.filter') }}</b>
         <button v-if="narrowed" class="note" @click="clear">{{ t('alerts.clear') }}</button>
       </p>
-      <input ref="field" v-model="filter.q" maxlength="256" :placeholder="t('alerts.query')" :aria-label="t('alerts.query')" @keydown.enter.esc.stop="leave" />
+      <input
+        ref="field"
+        v-model="filter.q"
+        maxlength="256"
+        :placeholder="t('alerts.query')"
+        :aria-label="t('alerts.query')"
+        @keydown.enter.esc.stop="leave"
+      />
       <details :open="criteria.some((name) => filter[name])">
         <summary class="note">{{ t('criteria.more') }}</summary>
         <input
@@ -49,26 +57,31 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
         {{ t('alerts.mine') }}
       </label>
     </header>
-    <Facet v-slot="{ value }" v-model="filter.level" :title="t('alerts.column.level')" :values="inOrder('level', ['1', '2', '3', '4'])">
-      <SeverityIcon :severity="Number(value)" word />
+    <Facet
+      v-slot="{ value }"
+      v-model="filter.level"
+      :title="t('alerts.column.level')"
+      :values="countsInOrder('level', ['1', '2', '3', '4'])"
+    >
+      <SeverityIcon :severity="Number(value)" show-label />
     </Facet>
     <Facet
       v-model="filter.state"
       :title="t('alerts.column.state')"
-      :values="inOrder('state', ['open', 'taken', 'handed', 'false', 'done'])"
+      :values="countsInOrder('state', ['open', 'taken', 'handed', 'false', 'done'])"
       :label-of="(value) => t(`alerts.state.${value}`)"
     />
     <Facet
       v-model="filter.outcome"
       :title="t('alerts.column.outcome')"
-      :values="inOrder('outcome', ['likely_succeeded', 'attempt', 'failed'])"
+      :values="countsInOrder('outcome', ['likely_succeeded', 'attempt', 'failed'])"
       :label-of="(value) => t(`alerts.outcome.${value}`)"
     />
     <Facet v-model="filter.kind" :title="t('alerts.kind')" :values="counts.kind ?? []" :label-of="categoryLabel" />
     <Facet v-model="filter.site" :title="t('alerts.column.site')" :values="counts.site ?? []" :label-of="nameOf" />
     <Facet v-model="filter.zone" :title="t('alerts.zone')" :values="counts.zone ?? []" />
     <Facet
-      v-for="by in lists"
+      v-for="by in categoryFacets"
       :key="by"
       v-model="filter[by]"
       :title="t(`category.by.${by}`)"

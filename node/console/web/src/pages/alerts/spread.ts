@@ -1,5 +1,5 @@
 import type { Schemas } from '../../api/client'
-import { layOut, type Placed } from '../risk/layout'
+import { layOutPaths, type PlacedStep } from '../risk/layout'
 
 export type Attack = Pick<Schemas['TriageAttack'], 'steps' | 'victims'>
 
@@ -12,16 +12,21 @@ export interface Host {
 }
 
 /** Lays out how an attack went from host to host. Hosts that were only scanned or tried are no victims, and are left out. */
-export function spreadOf({ steps, victims = [] }: Attack): Placed<Host>[] {
+export function layOutAttack({ steps, victims = [] }: Attack): PlacedStep<Host>[] {
+  // Maps each address to the chain of hosts through which the attack reached it, ending with its own.
   const paths = new Map<string, Host[]>()
   const inOrder = [...steps].sort((a, b) => Date.parse(a.first) - Date.parse(b.first))
   let order = 0
   for (const step of inOrder) {
     const [from, to] = step.attacker || step.victim ? [step.attacker, step.victim] : [step.source, step.target]
-    if (!from || !to || from === to || step.stage === 'reconnaissance' || !victims.includes(to) || paths.has(to)) continue
+    if (!from || !to || from === to || step.stage === 'reconnaissance' || !victims.includes(to) || paths.has(to))
+      continue
     if (!paths.has(from)) paths.set(from, [{ address: from }])
     paths.set(to, [...paths.get(from)!, { address: to, order: ++order, step }])
   }
-  const below = (path: Host[]): Host[][] => [path, ...[...paths.values()].filter((p) => p.at(-2) === path.at(-1)).flatMap(below)]
-  return layOut([...paths.values()].filter((p) => p.length === 1).flatMap(below), (host) => host.address)
+  const withDescendants = (path: Host[]): Host[][] => [
+    path,
+    ...[...paths.values()].filter((p) => p.at(-2) === path.at(-1)).flatMap(withDescendants),
+  ]
+  return layOutPaths([...paths.values()].filter((p) => p.length === 1).flatMap(withDescendants), (host) => host.address)
 }

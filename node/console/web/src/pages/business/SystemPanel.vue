@@ -1,34 +1,39 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { accountOf, since, type TraceQuery } from './trace-query'
+import { accountOf, startOfLastDays, type TraceQuery } from './trace-query'
 import { client, unwrap, type Alert, type Schemas } from '../../api/client'
 import { useLoad, type CallOptions } from '../../load'
-import Choice from '../../parts/Choice.vue'
+import SegmentedControl from '../../parts/SegmentedControl.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf, tree } from '../../tree'
-import { formatTime, formatCount, titleOf } from '../../words/format'
+import { formatTime, formatCount, alertTitle } from '../../words/format'
 
 /** One system: its newest alerts, and the form that starts a trace. */
 const { system, days } = defineProps<{ system: Schemas['BusinessSystem']; days: number }>()
 defineEmits<{ trace: [TraceQuery] }>()
 const { t, locale } = useI18n()
-const own = computed(() => system.site === tree.root?.site)
+const isOwnSystem = computed(() => system.site === tree.root?.site)
 
-async function alerts(o: CallOptions) {
+async function loadAlerts(o: CallOptions) {
   const q = `rule.metadata.business_system:${JSON.stringify(system.name)}`
-  const page = await unwrap(client.GET('/api/v1/alerts', { ...o, params: { query: { q, origin: system.site, since: since(days), newest: true, limit: 50 } } }))
+  const page = await unwrap(
+    client.GET('/api/v1/alerts', {
+      ...o,
+      params: { query: { q, origin: system.site, since: startOfLastDays(days), newest: true, limit: 50 } },
+    }),
+  )
   return page.alerts.filter((a) => a.metadata?.business_system?.includes(system.name)) // the search also matches the name as a word within longer names
 }
-const { data, error } = useLoad(alerts, { every: 60_000, watch: () => [days, system.alerts] })
-const heading = (a: Alert) => titleOf(a).replace(`${system.title}：`, '').replace(`${system.title}: `, '')
+const { data, error } = useLoad(loadAlerts, { every: 60_000, watch: () => [days, system.alerts] })
+const heading = (a: Alert) => alertTitle(a).replace(`${system.title}：`, '').replace(`${system.title}: `, '')
 const actor = (a: Alert) => [accountOf(a.entity), a.src_ip].filter(Boolean).join(' · ')
 const reason = (a: Alert) => a.metadata?.[locale.value === 'zh' ? 'why_zh' : 'why']?.join(' ')
 
-const starts = ['clue', 'account', 'address'] as const
-const start = ref<(typeof starts)[number]>('clue')
+const traceStartKinds = ['clue', 'account', 'address'] as const
+const traceStartKind = ref<(typeof traceStartKinds)[number]>('clue')
 const text = ref('')
 </script>
 
@@ -37,15 +42,31 @@ const text = ref('')
     <p class="second">{{ nameOf(system.site) }} · {{ system.name }}</p>
     <h2 class="title">{{ system.title }}</h2>
     <p class="second">
-      {{ t('business.sentence', { acts: formatCount(system.acts), rows: formatCount(system.rows), sensitive: formatCount(system.sensitive) }) }}
+      {{
+        t('business.sentence', {
+          acts: formatCount(system.acts),
+          rows: formatCount(system.rows),
+          sensitive: formatCount(system.sensitive),
+        })
+      }}
     </p>
   </ContentSection>
   <ContentSection :title="t('business.trace.title')">
-    <template v-if="own" #end>
-      <Choice v-model="start" :label="t('business.trace.start')" :options="starts.map((value) => ({ value, label: t(`business.trace.by.${value}`) }))" />
+    <template v-if="isOwnSystem" #end>
+      <SegmentedControl
+        v-model="traceStartKind"
+        :label="t('business.trace.start')"
+        :options="traceStartKinds.map((value) => ({ value, label: t(`business.trace.by.${value}`) }))"
+      />
     </template>
-    <form v-if="own" class="spread" @submit.prevent="$emit('trace', { [start]: text })">
-      <input v-model.trim="text" required autocomplete="off" :aria-label="t(`business.trace.hint.${start}`)" :placeholder="t(`business.trace.hint.${start}`)" />
+    <form v-if="isOwnSystem" class="spread" @submit.prevent="$emit('trace', { [traceStartKind]: text })">
+      <input
+        v-model.trim="text"
+        required
+        autocomplete="off"
+        :aria-label="t(`business.trace.hint.${traceStartKind}`)"
+        :placeholder="t(`business.trace.hint.${traceStartKind}`)"
+      />
       <button class="button main">{{ t('business.trace.find') }}</button>
     </form>
     <p v-else class="second">{{ t('business.trace.there', { site: nameOf(system.site) }) }}</p>
@@ -62,7 +83,9 @@ const text = ref('')
         <p class="second">{{ reason(a) }}</p>
         <p class="note">{{ formatTime(a.time) }} {{ actor(a) }}</p>
       </div>
-      <button v-if="own && a.events?.length" class="button small" @click="$emit('trace', { alert: a.id })">{{ t('business.trace.title') }}</button>
+      <button v-if="isOwnSystem && a.events?.length" class="button small" @click="$emit('trace', { alert: a.id })">
+        {{ t('business.trace.title') }}
+      </button>
     </div>
   </ContentSection>
 </template>

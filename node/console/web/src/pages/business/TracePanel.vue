@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { since, type TraceQuery } from './trace-query'
+import { startOfLastDays, type TraceQuery } from './trace-query'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { download, useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
@@ -17,37 +17,54 @@ import { toBeijingTime, formatTime, formatCount } from '../../words/format'
 const { traceQuery, days } = defineProps<{ traceQuery: TraceQuery; days: number }>()
 defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const body = () => ({ ...traceQuery, since: since(days) })
-const { data, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/business/trace', { ...o, body: body() })), { watch: () => days })
+const body = () => ({ ...traceQuery, since: startOfLastDays(days) })
+const { data, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/business/trace', { ...o, body: body() })), {
+  watch: () => days,
+})
 
-const joined = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(' · ')
+const joinParts = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(' · ')
 const verdict = computed(() => {
   const [s, ...others] = data.value?.sessions.filter((s) => s.account && !s.program) ?? []
   if (!s) return t('business.trace.nobody')
   if (others.length) return t('business.trace.several', { n: others.length + 1 })
   const where = s.machines.map((m) => m.host || m.asset || m.address).join(', ') || '?'
-  return t(s.inferred ? 'business.trace.likely' : 'business.trace.one', { who: s.account, where, rows: formatCount(s.rows) })
+  return t(s.inferred ? 'business.trace.likely' : 'business.trace.one', {
+    who: s.account,
+    where,
+    rows: formatCount(s.rows),
+  })
 })
-const lineOf = (x: Schemas['LeakStep']) => ({
+const searchLinkOf = (x: Schemas['LeakStep']) => ({
   path: '/search',
-  query: { in: x.store, q: `event.id:=${x.event}`, from: new Date(Date.parse(x.at) - 60_000).toJSON(), to: new Date(Date.parse(x.at) + 60_000).toJSON() },
+  query: {
+    in: x.store,
+    q: `event.id:=${x.event}`,
+    from: new Date(Date.parse(x.at) - 60_000).toJSON(),
+    to: new Date(Date.parse(x.at) + 60_000).toJSON(),
+  },
 })
 
-const sealing = ref(false)
-const wish = reactive({ why: '', clear: false })
+const confirmingExport = ref(false)
+/** The reason for the export, and whether the package holds unmasked data (`clear`). */
+const exportOptions = reactive({ why: '', clear: false })
 const { run, error: actionError } = useAction()
-async function seal() {
+async function exportEvidence() {
   const name = `evidence-${data.value?.system}.zip`
-  download(name, (await unwrap(client.POST('/api/v1/business/evidence', { body: { ...body(), ...wish }, parseAs: 'blob' }))) as Blob)
+  download(
+    name,
+    (await unwrap(
+      client.POST('/api/v1/business/evidence', { body: { ...body(), ...exportOptions }, parseAs: 'blob' }),
+    )) as Blob,
+  )
   toast(t('business.evidence.done', { name }))
-  sealing.value = false
+  confirmingExport.value = false
 }
 </script>
 
 <template>
   <ContentSection>
     <p class="spread second">
-      {{ joined(t('business.trace.title'), data?.title) }}
+      {{ joinParts(t('business.trace.title'), data?.title) }}
       <CloseButton @click="$emit('close')" />
     </p>
     <Progress v-if="busy" :title="t('business.trace.busy')" @cancel="$emit('close')" />
@@ -57,8 +74,12 @@ async function seal() {
       <p v-if="data.events" class="second">{{ t('business.trace.rests', { n: formatCount(data.events) }) }}</p>
       <p v-for="gap in data.gaps" :key="gap" class="warn">{{ t(`business.gap.${gap}`) }}</p>
       <p class="inline">
-        <button v-if="data.events && hasRight('triage')" class="button main" @click="sealing = true">{{ t('business.evidence.verb') }}…</button>
-        <RouterLink v-if="traceQuery.alert" class="button" :to="`/alerts/${traceQuery.alert}`">{{ t('business.trace.alert') }}</RouterLink>
+        <button v-if="data.events && hasRight('triage')" class="button main" @click="confirmingExport = true">
+          {{ t('business.evidence.verb') }}…
+        </button>
+        <RouterLink v-if="traceQuery.alert" class="button" :to="`/alerts/${traceQuery.alert}`">
+          {{ t('business.trace.alert') }}
+        </RouterLink>
       </p>
     </template>
   </ContentSection>
@@ -68,32 +89,50 @@ async function seal() {
         <span class="second">{{ t('business.session') }}</span>
         <b>{{ s.id || t('business.trace.no_id') }}</b>
         <span class="note">
-          {{ joined(`${formatTime(s.from)} – ${formatTime(s.to)}`, t('business.trace.amount', { acts: formatCount(s.acts), rows: formatCount(s.rows) })) }}
+          {{
+            joinParts(
+              `${formatTime(s.from)} – ${formatTime(s.to)}`,
+              t('business.trace.amount', { acts: formatCount(s.acts), rows: formatCount(s.rows) }),
+            )
+          }}
         </span>
         <span v-if="s.inferred" class="note warn">{{ t('business.trace.inferred') }}</span>
       </li>
       <li>
         <span class="second">{{ t(s.program ? 'business.program' : 'business.person') }}</span>
-        <b>{{ joined(s.person, s.account) || t('business.unnamed') }}</b>
-        <span class="note">{{ joined(s.unit, s.role) }}</span>
+        <b>{{ joinParts(s.person, s.account) || t('business.unnamed') }}</b>
+        <span class="note">{{ joinParts(s.unit, s.role) }}</span>
       </li>
       <li v-for="m in s.machines" :key="m.address">
         <span class="second">{{ t('business.machine') }}</span>
-        <b>{{ joined(m.host, m.address) }}</b>
-        <span class="note">{{ joined(m.mac, m.leased && t('business.trace.leased', { at: formatTime(m.leased) })) }}</span>
-        <span class="note">{{ joined(m.asset, m.place) }}</span>
+        <b>{{ joinParts(m.host, m.address) }}</b>
+        <span class="note">
+          {{ joinParts(m.mac, m.leased && t('business.trace.leased', { at: formatTime(m.leased) })) }}
+        </span>
+        <span class="note">{{ joinParts(m.asset, m.place) }}</span>
         <span class="note">{{ m.agent }}</span>
       </li>
     </ol>
     <h3 class="region">{{ t('business.trace.course') }}</h3>
     <ol>
-      <li v-for="(x, k) in s.steps" :key="k" class="step" :class="{ asked: x.asked && !traceQuery.account && !traceQuery.address }">
-        <RouterLink :to="lineOf(x)">{{ toBeijingTime(x.at).slice(11, 19) }}</RouterLink>
+      <li
+        v-for="(x, k) in s.steps"
+        :key="k"
+        class="step"
+        :class="{ asked: x.asked && !traceQuery.account && !traceQuery.address }"
+      >
+        <RouterLink :to="searchLinkOf(x)">{{ toBeijingTime(x.at).slice(11, 19) }}</RouterLink>
         <span>
           {{ t(`business.verb.${x.verb}`) }} {{ x.resource }}
           <span v-if="x.acts > 1" class="second">×{{ formatCount(x.acts) }}</span>
           <span v-if="x.table || x.refused" class="tag">
-            {{ joined(x.table && t('business.table'), x.inferred && t('business.trace.guess'), x.refused && t('business.trace.refused')) }}
+            {{
+              joinParts(
+                x.table && t('business.table'),
+                x.inferred && t('business.trace.guess'),
+                x.refused && t('business.trace.refused'),
+              )
+            }}
           </span>
         </span>
         <span v-if="x.rows">{{ t('business.trace.rows', { n: formatCount(x.rows) }) }}</span>
@@ -101,20 +140,24 @@ async function seal() {
     </ol>
   </ContentSection>
   <ConfirmDialog
-    v-if="sealing"
+    v-if="confirmingExport"
     :title="t('business.evidence.title')"
-    :then="[t('business.evidence.holds', { n: formatCount(data?.events) }), t('business.evidence.audit'), t('business.evidence.verify')]"
-    :verb="t('business.evidence.verb')"
+    :consequences="[
+      t('business.evidence.holds', { n: formatCount(data?.events) }),
+      t('business.evidence.audit'),
+      t('business.evidence.verify'),
+    ]"
+    :confirm-label="t('business.evidence.verb')"
     :error="actionError"
-    @yes="run(seal)"
-    @no="sealing = false"
+    @confirmed="run(exportEvidence)"
+    @cancel="confirmingExport = false"
   >
     <label class="labelled">
       {{ t('business.evidence.why') }}
-      <input v-model.trim="wish.why" required maxlength="150" />
+      <input v-model.trim="exportOptions.why" required maxlength="150" />
     </label>
     <label v-if="hasRight('raw')" class="inline">
-      <input v-model="wish.clear" type="checkbox" />
+      <input v-model="exportOptions.clear" type="checkbox" />
       {{ t('business.evidence.clear') }}
     </label>
   </ConfirmDialog>

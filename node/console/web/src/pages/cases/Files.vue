@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { FileDigit, X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import { displayName, useCaseDetails, type View } from './case-details'
+import { displayName, useCaseDetails, type CaseView } from './case-details'
 import { client, Problem, unwrap } from '../../api/client'
 import { joinParts } from '../../cases'
 import { download, useAction } from '../../load'
-import PickFile from '../../parts/PickFile.vue'
+import FilePicker from '../../parts/FilePicker.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
@@ -13,13 +13,13 @@ import { formatBytes } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
 /** Evidence and proof files. The digest is replicated with the case, but the content stays at the site that received it. */
-const { view } = defineProps<{ view: View; title: string }>()
+const { view } = defineProps<{ view: CaseView; title: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, busy, error } = useAction()
 const bytesMax = 8 << 20
 
-const base64 = (file: File) =>
+const readAsBase64 = (file: File) =>
   new Promise<string>((resolve, reject) => {
     const reader = new FileReader()
     reader.onload = () => resolve(String(reader.result).split(',')[1] ?? '')
@@ -27,19 +27,32 @@ const base64 = (file: File) =>
     reader.readAsDataURL(file)
   })
 
-const add = (files: Iterable<File> = []) =>
+const uploadFiles = (files: Iterable<File> = []) =>
   run(async () => {
     const params = { path: { number: view.number } }
     for (const file of [...files]) {
-      if (file.size > bytesMax) throw new Problem('refused', t('cases.file.large', { name: file.name, size: formatBytes(file.size) }))
-      await caseDetails.change(unwrap(client.POST('/api/v1/cases/{number}/files', { params, body: { name: file.name, content: await base64(file) } })))
+      if (file.size > bytesMax)
+        throw new Problem('refused', t('cases.file.large', { name: file.name, size: formatBytes(file.size) }))
+      await caseDetails.change(
+        unwrap(
+          client.POST('/api/v1/cases/{number}/files', {
+            params,
+            body: { name: file.name, content: await readAsBase64(file) },
+          }),
+        ),
+      )
     }
   })
 
-const save = (sm3: string) =>
+const downloadFile = (sm3: string) =>
   run(async () => {
-    const { name, content } = await unwrap(client.GET('/api/v1/cases/{number}/files/{sm3}', { params: { path: { number: view.number, sm3 } } }))
-    download(name, new Blob([Uint8Array.from(atob(content ?? ''), (c) => c.charCodeAt(0))], { type: 'application/octet-stream' }))
+    const { name, content } = await unwrap(
+      client.GET('/api/v1/cases/{number}/files/{sm3}', { params: { path: { number: view.number, sm3 } } }),
+    )
+    download(
+      name,
+      new Blob([Uint8Array.from(atob(content ?? ''), (c) => c.charCodeAt(0))], { type: 'application/octet-stream' }),
+    )
   })
 </script>
 
@@ -51,12 +64,20 @@ const save = (sm3: string) =>
         <div>
           <p>{{ f.name }}</p>
           <p class="note">
-            {{ joinParts(formatBytes(f.bytes), displayName(f.who), formatMinute(f.at), f.text, !f.here && t('cases.file.kept', { site: nameOf(f.site) })) }}
+            {{
+              joinParts(
+                formatBytes(f.bytes),
+                displayName(f.who),
+                formatMinute(f.at),
+                f.text,
+                !f.here && t('cases.file.kept', { site: nameOf(f.site) }),
+              )
+            }}
           </p>
           <p class="note mono clip" :title="f.sm3">SM3 {{ f.sm3 }}</p>
         </div>
         <span v-if="f.here" class="inline">
-          <button class="link" @click="save(f.sm3)">{{ t('cases.file.fetch') }}</button>
+          <button class="link" @click="downloadFile(f.sm3)">{{ t('cases.file.fetch') }}</button>
           <button
             v-if="!view.closed"
             class="tool second"
@@ -69,9 +90,14 @@ const save = (sm3: string) =>
         </span>
       </li>
     </ul>
-    <p v-if="!view.closed" class="drop inline second" @dragover.prevent @drop.prevent="add($event.dataTransfer?.files)">
+    <p
+      v-if="!view.closed"
+      class="drop inline second"
+      @dragover.prevent
+      @drop.prevent="uploadFiles($event.dataTransfer?.files)"
+    >
       <span role="status">{{ t(busy ? 'cases.file.sending' : 'cases.file.drop') }}</span>
-      <PickFile v-if="!busy" @picked="add([$event])">{{ t('cases.file.pick') }}</PickFile>
+      <FilePicker v-if="!busy" @picked="uploadFiles([$event])">{{ t('cases.file.pick') }}</FilePicker>
     </p>
     <ErrorMessage :text="error" />
   </ContentSection>

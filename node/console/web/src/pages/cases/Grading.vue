@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { checklistsFor } from './checklist'
 import Checklist from './Checklist.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
-import { capitalize, joinParts, levelOf, reasons } from '../../cases'
+import { capitalize, joinParts, formatCaseLevel, formatGradingReasons } from '../../cases'
 import { useLoad } from '../../load'
 import LevelFlag from '../../parts/LevelFlag.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -14,10 +14,18 @@ import { readablePlanText } from '../../plan-labels'
 const { words, number } = defineProps<{ words: Schemas['CaseVocabulary']; number: string }>()
 const answers = defineModel<Record<string, string | undefined>>({ required: true })
 const { t } = useI18n()
-const facts = computed(() => Object.fromEntries(words.facts.map((f) => [f.name.en, String(answers.value[f.name.en] ?? '')]).filter(([, answer]) => answer)))
-const { data: advice, error } = useLoad((o) => unwrap(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: facts.value } })), {
-  watch: () => facts.value,
-})
+const facts = computed(() =>
+  Object.fromEntries(
+    words.facts.map((f) => [f.name.en, String(answers.value[f.name.en] ?? '')]).filter(([, answer]) => answer),
+  ),
+)
+const { data: advice, error } = useLoad(
+  (o) => unwrap(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: facts.value } })),
+  {
+    watch: () => facts.value,
+  },
+)
+// The level follows the advice until the user chooses another one.
 watch(advice, (fresh, before) => {
   if (!answers.value.level || answers.value.level === before?.level?.key) answers.value.level = fresh?.level?.key
 })
@@ -34,7 +42,9 @@ const yesOrNo = [
       <input v-if="f.kind === 'number'" v-model="answers[f.name.en]" :name="f.name.en" type="number" min="0" />
       <select v-else v-model="answers[f.name.en]" :name="f.name.en">
         <option :value="undefined">{{ t('cases.not_known') }}</option>
-        <option v-for="v in f.values ?? yesOrNo" :key="v.en" :value="v.en">{{ capitalize(readablePlanText(v)) }}</option>
+        <option v-for="v in f.values ?? yesOrNo" :key="v.en" :value="v.en">
+          {{ capitalize(readablePlanText(v)) }}
+        </option>
       </select>
     </label>
   </div>
@@ -42,9 +52,11 @@ const yesOrNo = [
   <div v-if="advice?.level" class="advice case-item" role="status">
     <LevelFlag :level="advice.level.rank" />
     <div>
-      <b>{{ t('cases.advice', { level: levelOf(advice.level) }) }}</b>
-      <p class="note">{{ joinParts(reasons(advice.because), advice.clause) }}</p>
-      <p v-if="advice.unanswered" class="note warn">{{ t('cases.unanswered', [reasons(advice.unanswered)]) }}</p>
+      <b>{{ t('cases.advice', { level: formatCaseLevel(advice.level) }) }}</b>
+      <p class="note">{{ joinParts(formatGradingReasons(advice.because), advice.clause) }}</p>
+      <p v-if="advice.unanswered" class="note warn">
+        {{ t('cases.unanswered', [formatGradingReasons(advice.unanswered)]) }}
+      </p>
     </div>
   </div>
   <ErrorMessage :text="error" />

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { displayName, useCaseDetails } from './case-details'
-import { rollCall, type Receiver } from './receivers'
+import { receiverStatuses, type Receiver } from './receivers'
 import DataTable from '../../parts/DataTable.vue'
 import SiteStatusBars from '../../parts/SiteStatusBars.vue'
 import ContentSection from '../../parts/ContentSection.vue'
@@ -14,11 +14,16 @@ const { receivers } = defineProps<{ receivers: Receiver[] }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const sorted = computed(() => receivers.toSorted((a, b) => Number(!!a.confirmed) - Number(!!b.confirmed)))
-const share = (all: { confirmed?: string }[]) => `${all.filter((r) => r.confirmed).length} / ${all.length}`
+const formatConfirmedCount = (all: { confirmed?: string }[]) =>
+  `${all.filter((r) => r.confirmed).length} / ${all.length}`
 
-function byPhone(r: Receiver) {
+function confirmByPhone(r: Receiver) {
   const entry = { what: 'confirmed', to: [r.code], said: { via: 'phone' } }
   caseDetails.begin({ name: { zh: '确认收到', en: 'confirmed' }, entry, foreign: true }, r.name, t('warnings.by_phone'))
+}
+function unconfirmedKeyOf(r: Receiver) {
+  if (r.delivered) return 'warnings.unconfirmed'
+  return r.offline ? 'warnings.offline' : 'warnings.under_way'
 }
 const columns = computed(() => [
   t('cases.ask.unit'),
@@ -30,9 +35,15 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <ContentSection class="receivers" :title="t('warnings.who')" :note="share(receivers)">
-    <SiteStatusBars :sites="rollCall(receivers, (r) => r.confirmed)" />
-    <DataTable v-slot="{ row: r }" :columns :rows="sorted" row-key="code" :row-attrs="(r) => ({ class: { waits: !r.confirmed } })">
+  <ContentSection class="receivers" :title="t('warnings.who')" :note="formatConfirmedCount(receivers)">
+    <SiteStatusBars :sites="receiverStatuses(receivers, (r) => r.confirmed)" />
+    <DataTable
+      v-slot="{ row: r }"
+      :columns
+      :rows="sorted"
+      row-key="code"
+      :row-attrs="(r) => ({ class: { waits: !r.confirmed } })"
+    >
       <td class="name">{{ r.name }}</td>
       <template v-if="r.confirmed">
         <td class="second">
@@ -42,14 +53,20 @@ const columns = computed(() => [
         <td class="second">{{ formatMinute(r.confirmed) }}</td>
       </template>
       <template v-else>
-        <td :class="{ bad: r.offline }">{{ t(r.delivered ? 'warnings.unconfirmed' : r.offline ? 'warnings.offline' : 'warnings.under_way') }}</td>
+        <td :class="{ bad: r.offline }">
+          {{ t(unconfirmedKeyOf(r)) }}
+        </td>
         <td>
-          <button v-if="!r.unit || r.site === tree.root?.site" class="link" @click="byPhone(r)">{{ t('warnings.by_phone') }}…</button>
+          <button v-if="!r.unit || r.site === tree.root?.site" class="link" @click="confirmByPhone(r)">
+            {{ t('warnings.by_phone') }}…
+          </button>
         </td>
       </template>
       <td class="second">{{ r.reminded?.length ? formatMinute(r.reminded.at(-1)!) : '' }}</td>
       <td class="number">
-        <RouterLink v-if="r.below.length" class="plain figure" :to="{ query: { scope: r.site } }" :aria-current="false">{{ share(r.below) }}</RouterLink>
+        <RouterLink v-if="r.below.length" class="plain figure" :to="{ query: { scope: r.site } }" :aria-current="false">
+          {{ formatConfirmedCount(r.below) }}
+        </RouterLink>
       </td>
     </DataTable>
   </ContentSection>

@@ -2,9 +2,9 @@
 import { LockKeyhole, Square, SquareCheck } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { displayName, isBlocked, refusalText, useCaseDetails, type View } from './case-details'
+import { displayName, isBlocked, refusalText, useCaseDetails, type CaseView } from './case-details'
 import type { Schemas } from '../../api/client'
-import { heading, isStaff, joinParts } from '../../cases'
+import { formatTermHeading, isStaff, joinParts } from '../../cases'
 import { now } from '../../clock'
 import { useAction } from '../../load'
 import ContentSection from '../../parts/ContentSection.vue'
@@ -14,32 +14,41 @@ import { formatMinute } from '../../words/time'
 type Task = Schemas['CaseTask']
 
 /** Removes the trailing ID, which the node uses to find a task's vulnerability but which means nothing to a reader. */
-const textOf = (task: Task) => heading(task.do).replace(/ \[[a-z]{16}\]$/, '')
+const textOf = (task: Task) => formatTermHeading(task.do).replace(/ \[[a-z]{16}\]$/, '')
 
 /** The tasks of a case. A blocked task shows a lock and the reason. The slot is rendered below each task. */
-const { view } = defineProps<{ view: View; title?: string }>()
+const { view } = defineProps<{ view: CaseView; title?: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, error } = useAction()
 const tasks = computed(() => view.tasks ?? [])
-const note = computed(() => (tasks.value.length ? t('cases.task.count', { n: tasks.value.length, done: tasks.value.filter((task) => task.done).length }) : ''))
+const note = computed(() =>
+  tasks.value.length
+    ? t('cases.task.count', { n: tasks.value.length, done: tasks.value.filter((task) => task.done).length })
+    : '',
+)
 
-const standing = (task: Task) =>
+const describeStatus = (task: Task) =>
   task.done
     ? joinParts(displayName(task.who), formatMinute(task.done))
     : joinParts(task.owner, task.due && t('deadline.due', { at: formatMinute(task.due) }), refusalText(task.offer))
 
 /** A reversible change is made immediately. A step of the plan needs confirmation. */
-function tick({ offer, id, do: what }: Task) {
-  if (offer?.entry.what === 'task done' && !offer.foreign) void run(() => caseDetails.enter(offer.entry, { what: 'task reopened', said: { task: id } }))
-  else if (offer) caseDetails.begin(offer, heading(what))
+function completeTask({ offer, id, do: what }: Task) {
+  if (offer?.entry.what === 'task done' && !offer.foreign)
+    void run(() => caseDetails.enter(offer.entry, { what: 'task reopened', said: { task: id } }))
+  else if (offer) caseDetails.begin(offer, formatTermHeading(what))
 }
 </script>
 
 <template>
   <ContentSection :title="title ?? t('cases.task.title')" :note>
     <template #end>
-      <button v-if="isStaff() && !view.closed" class="link" @click="caseDetails.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])">
+      <button
+        v-if="isStaff() && !view.closed"
+        class="link"
+        @click="caseDetails.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])"
+      >
         {{ t('cases.add') }}
       </button>
     </template>
@@ -51,13 +60,19 @@ function tick({ offer, id, do: what }: Task) {
           :aria-checked="!!task.done"
           :aria-label="textOf(task)"
           :disabled="!!task.done || !task.offer || isBlocked(task.offer)"
-          @click="tick(task)"
+          @click="completeTask(task)"
         >
-          <component :is="task.done ? SquareCheck : isBlocked(task.offer) ? LockKeyhole : Square" :size="18" :stroke-width="1.6" />
+          <component
+            :is="task.done ? SquareCheck : isBlocked(task.offer) ? LockKeyhole : Square"
+            :size="18"
+            :stroke-width="1.6"
+          />
         </button>
         <div>
           <p class="prose" :class="{ second: task.done }" :title="task.clause">{{ textOf(task) }}</p>
-          <p class="note" :class="{ bad: !task.done && task.due && Date.parse(task.due) < now }">{{ standing(task) }}</p>
+          <p class="note" :class="{ bad: !task.done && task.due && Date.parse(task.due) < now }">
+            {{ describeStatus(task) }}
+          </p>
           <RouterLink v-if="task.act" class="note" :to="{ path: '/incidents/linkage', query: { q: view.number } }">
             {{ t(task.done ? 'linkage.of_case' : `linkage.on_tick.${task.act}`) }}
           </RouterLink>

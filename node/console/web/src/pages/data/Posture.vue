@@ -1,13 +1,21 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { category, className, sensitive, stalled, toView, type Class, type Posture } from './data'
+import {
+  dataAlertCategory,
+  className,
+  countSensitiveAssets,
+  isStalled,
+  viewLink,
+  type DataClass,
+  type Posture,
+} from './data'
 import { accountOf } from '../business/trace-query'
 import { localized } from '../dispatch/dispatch'
-import { useScope } from '../../address'
+import { useScope } from '../../url-state'
 import { sum } from '../../alert-stats'
 import DataTable from '../../parts/DataTable.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import PageSummary from '../../parts/PageSummary.vue'
@@ -20,41 +28,71 @@ import { translateValue } from '../../words/node'
 import { formatTime, formatCount } from '../../words/format'
 
 /** The threats, assets and vulnerabilities of the data in scope, and the alerts with their type, level and asset. */
-const { posture, classes, span } = defineProps<{ posture: Posture; classes: Class[]; span: string }>()
+const { posture, classes, span } = defineProps<{ posture: Posture; classes: DataClass[]; span: string }>()
 const { t } = useI18n()
 const { scope } = useScope()
-const unsearched = computed(() => posture.sources.filter(stalled).length)
+const stalledSourceCount = computed(() => posture.sources.filter(isStalled).length)
 const bySite = computed(() => {
   const counts: Record<string, number> = {}
-  for (const s of posture.sources) counts[s.site] = (counts[s.site] ?? 0) + sensitive(s)
+  for (const s of posture.sources) counts[s.site] = (counts[s.site] ?? 0) + countSensitiveAssets(s)
   return counts
 })
-const below = computed(() => posture.sources.some((s) => s.site !== tree.root?.site))
-const catalogued = (a: Posture['alerts'][number]) => a.site === tree.root?.site && posture.sources.some((s) => s.name === a.asset.split('/')[0])
+const includesLowerSites = computed(() => posture.sources.some((s) => s.site !== tree.root?.site))
+const isInOwnCatalog = (a: Posture['alerts'][number]) =>
+  a.site === tree.root?.site && posture.sources.some((s) => s.name === a.asset.split('/')[0])
 
 // Catalogues stay at their sites, so a count that includes other sites' assets links to their sources.
-const toAssets = (query?: Record<string, string>) => (below.value ? toView('sources') : toView('assets', query))
-const largest = (counts: Record<string, number> = {}) =>
+const toAssets = (query?: Record<string, string>) =>
+  includesLowerSites.value ? viewLink('sources') : viewLink('assets', query)
+const topEntries = (counts: Record<string, number> = {}) =>
   Object.entries(counts)
     .sort((a, b) => b[1] - a[1])
     .slice(0, 8)
 const grades = computed(() =>
-  posture.grades.map((n, g) => ({ label: t(`data.grades.${g}`), n, to: toAssets(g ? { grade: String(g) } : { only: 'ungraded' }) })).reverse(),
+  posture.grades
+    .map((n, g) => ({ label: t(`data.grades.${g}`), n, to: toAssets(g ? { grade: String(g) } : { only: 'ungraded' }) }))
+    .reverse(),
 )
-const kinds = computed(() => largest(posture.classes).map(([id, n]) => ({ label: className(classes, id), n, to: toAssets({ class: id }) })))
+const kinds = computed(() =>
+  topEntries(posture.classes).map(([id, n]) => ({ label: className(classes, id), n, to: toAssets({ class: id }) })),
+)
 const vulnerabilities = computed(() =>
-  largest(posture.flaws).map(([type, n]) => ({ label: translateValue('data.flaws', type), n, tone: 'high' as const, to: toAssets({ only: 'weak' }) })),
+  topEntries(posture.flaws).map(([type, n]) => ({
+    label: translateValue('data.flaws', type),
+    n,
+    tone: 'high' as const,
+    to: toAssets({ only: 'weak' }),
+  })),
 )
-const sites = computed(() => largest(bySite.value).map(([code, n]) => ({ label: nameOf(code), n, to: toView('sources', { scope: `${code}!` }) })))
+const sites = computed(() =>
+  topEntries(bySite.value).map(([code, n]) => ({
+    label: nameOf(code),
+    n,
+    to: viewLink('sources', { scope: `${code}!` }),
+  })),
+)
 const tiles = computed(() => ({
   threats: {
     name: t('data.threats'),
     n: posture.threats,
     note: t('data.threats_note', { n: sum(posture.levels.slice(0, 2)) }),
-    to: { path: '/alerts', query: { scope: scope.value || undefined, span, kind: category, state: ['open', 'taken', 'handed'] } },
+    to: {
+      path: '/alerts',
+      query: { scope: scope.value || undefined, span, kind: dataAlertCategory, state: ['open', 'taken', 'handed'] },
+    },
   },
-  assets: { name: t('data.view.assets'), n: posture.assets, note: t('data.assets_note', { n: sensitive(posture), unread: posture.unread }), to: toAssets() },
-  weaknesses: { name: t('data.weaknesses'), n: sum(Object.values(posture.flaws ?? {})), note: t('data.weaknesses_note'), to: toAssets({ only: 'weak' }) },
+  assets: {
+    name: t('data.view.assets'),
+    n: posture.assets,
+    note: t('data.assets_note', { n: countSensitiveAssets(posture), unread: posture.unread }),
+    to: toAssets(),
+  },
+  weaknesses: {
+    name: t('data.weaknesses'),
+    n: sum(Object.values(posture.flaws ?? {})),
+    note: t('data.weaknesses_note'),
+    to: toAssets({ only: 'weak' }),
+  },
 }))
 const columns = computed(() => [
   { label: t('word.time'), width: '100px' },
@@ -68,9 +106,13 @@ const columns = computed(() => [
 <template>
   <SplitView :side="t('data.figures')">
     <PageSummary :text="t(posture.threats ? 'data.waiting' : 'data.calm', { n: formatCount(posture.threats) })">
-      <template v-if="posture.sources.length">{{ t('data.basis', { n: posture.sources.length, sites: Object.keys(bySite).length }) }}</template>
-      <OptionalLink v-else :to="toView('sources')">{{ t('data.no_sources') }}</OptionalLink>
-      <OptionalLink v-if="unsearched" class="figure warn" :to="toView('sources')">{{ t('data.unsearched', { n: unsearched }) }}</OptionalLink>
+      <template v-if="posture.sources.length">
+        {{ t('data.basis', { n: posture.sources.length, sites: Object.keys(bySite).length }) }}
+      </template>
+      <OptionalLink v-else :to="viewLink('sources')">{{ t('data.no_sources') }}</OptionalLink>
+      <OptionalLink v-if="stalledSourceCount" class="figure warn" :to="viewLink('sources')">
+        {{ t('data.unsearched', { n: stalledSourceCount }) }}
+      </OptionalLink>
       <OfflineNotice />
       <span v-if="posture.partial" class="warn">{{ t('data.partial') }}</span>
       <span v-if="posture.missed" class="warn">{{ t('data.missed', { n: formatCount(posture.missed) }) }}</span>
@@ -82,18 +124,25 @@ const columns = computed(() => [
         <span class="note">{{ tile.note }}</span>
       </OptionalLink>
     </div>
-    <Empty v-if="!posture.alerts.length" :title="t('data.alerts')" :help="t('data.no_alerts')" />
-    <ContentSection v-else :title="t('data.alerts')" :note="posture.threats > posture.alerts.length ? t('data.newest', { n: posture.alerts.length }) : ''">
+    <EmptyState v-if="!posture.alerts.length" :title="t('data.alerts')" :help="t('data.no_alerts')" />
+    <ContentSection
+      v-else
+      :title="t('data.alerts')"
+      :note="posture.threats > posture.alerts.length ? t('data.newest', { n: posture.alerts.length }) : ''"
+    >
       <DataTable v-slot="{ row: a }" class="list" :columns :rows="posture.alerts" row-key="group">
         <td class="second">{{ formatTime(a.last) }}</td>
-        <td><SeverityIcon :severity="a.level" word /></td>
+        <td><SeverityIcon :severity="a.level" show-label /></td>
         <td>
-          <RouterLink :to="{ path: `/alerts/${a.group}`, query: { span, kind: category } }">
-            {{ localized({ zh: a.title_zh || a.title, en: a.title }) }}{{ a.count > 1 ? ` ×${formatCount(a.count)}` : '' }}
+          <RouterLink :to="{ path: `/alerts/${a.group}`, query: { span, kind: dataAlertCategory } }">
+            {{ localized({ zh: a.title_zh || a.title, en: a.title })
+            }}{{ a.count > 1 ? ` ×${formatCount(a.count)}` : '' }}
           </RouterLink>
         </td>
         <td>
-          <OptionalLink class="plain" :to="catalogued(a) ? toView('assets', { q: a.asset }) : undefined">{{ a.asset }}</OptionalLink>
+          <OptionalLink class="plain" :to="isInOwnCatalog(a) ? viewLink('assets', { q: a.asset }) : undefined">
+            {{ a.asset }}
+          </OptionalLink>
           <p class="note">{{ nameOf(a.site) }}</p>
         </td>
         <td class="second">{{ accountOf(a.who) || a.who || '—' }}</td>
@@ -102,8 +151,12 @@ const columns = computed(() => [
     <template #side>
       <ContentSection :title="t('data.by_grade')"><RankedBars :lines="grades" /></ContentSection>
       <ContentSection v-if="kinds.length" :title="t('data.by_class')"><RankedBars :lines="kinds" /></ContentSection>
-      <ContentSection v-if="vulnerabilities.length" :title="t('data.weaknesses')"><RankedBars :lines="vulnerabilities" /></ContentSection>
-      <ContentSection v-if="below" :title="t('data.by_site')"><RankedBars :lines="sites" /></ContentSection>
+      <ContentSection v-if="vulnerabilities.length" :title="t('data.weaknesses')">
+        <RankedBars :lines="vulnerabilities" />
+      </ContentSection>
+      <ContentSection v-if="includesLowerSites" :title="t('data.by_site')">
+        <RankedBars :lines="sites" />
+      </ContentSection>
     </template>
   </SplitView>
 </template>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import { gradeOptions } from './data'
-import Edit, { type Field } from '../dispatch/Edit.vue'
+import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 import { optionsOf } from '../dispatch/dispatch'
 import { client, unwrap, type Schemas } from '../../api/client'
 
@@ -38,13 +38,17 @@ function fields({ kind }: Source): Field[] {
 }
 
 const save = (s: Source) =>
-  unwrap(client.POST('/api/v1/data/sources', { body: { ...s, ceiling: Number(s.ceiling ?? 0), exclude: s.exclude?.map((x) => x.trim()).filter(Boolean) } }))
+  unwrap(
+    client.POST('/api/v1/data/sources', {
+      body: { ...s, ceiling: Number(s.ceiling ?? 0), exclude: s.exclude?.map((x) => x.trim()).filter(Boolean) },
+    }),
+  )
 const remove = () => unwrap(client.DELETE('/api/v1/data/sources/{id}', { params: { path: { id: source.id! } } }))
 </script>
 
 <template>
-  <Edit
-    words="data.source"
+  <EditDialog
+    label-group="data.source"
     :title="source.id ?? t('data.add')"
     :help="t('data.source_help')"
     :value="source"

@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { sensitive, stalled, toView } from './data'
+import { countSensitiveAssets, isStalled, viewLink } from './data'
 import SourceForm from './SourceForm.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { sum } from '../../alert-stats'
 import { useAction, useLoad } from '../../load'
 import AddButton from '../../parts/AddButton.vue'
 import DataTable from '../../parts/DataTable.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import SplitView from '../../parts/SplitView.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -22,16 +22,23 @@ import { formatDateTime } from '../../words/time'
 const { summaries } = defineProps<{ summaries: Schemas['DataSummary'][] }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
-const { data: own, error: loadError, reload } = useLoad((o) => unwrap(client.GET('/api/v1/data/sources', o)), { every: 10_000 })
+const {
+  data: own,
+  error: loadError,
+  reload,
+} = useLoad((o) => unwrap(client.GET('/api/v1/data/sources', o)), { every: 10_000 })
 const { run, error } = useAction()
-const rows = computed(() => summaries.map((s) => ({ ...s, own: own.value?.find((o) => o.id === s.name && s.site === tree.root?.site) })))
+const rows = computed(() =>
+  summaries.map((s) => ({ ...s, own: own.value?.find((o) => o.id === s.name && s.site === tree.root?.site) })),
+)
 const editing = ref<Partial<Schemas['DataSource']>>()
 
 async function changed() {
   emit('done')
   await reload()
 }
-const search = (id: string) => run(() => unwrap(client.POST('/api/v1/data/sources/{id}/search', { params: { path: { id } } })).then(changed))
+const search = (id: string) =>
+  run(() => unwrap(client.POST('/api/v1/data/sources/{id}/search', { params: { path: { id } } })).then(changed))
 const columns = computed(() => [
   t('data.source.id'),
   t('data.type'),
@@ -47,13 +54,15 @@ const columns = computed(() => [
   <SplitView :side="t('data.view.sources')">
     <div class="bar">
       <span class="second">{{ t('data.source_help') }}</span>
-      <AddButton v-if="hasRight('triage')" class="push" @click="editing = { kind: 'postgresql', days: 7 }">{{ t('data.add') }}</AddButton>
+      <AddButton v-if="hasRight('triage')" class="push" @click="editing = { kind: 'postgresql', days: 7 }">
+        {{ t('data.add') }}
+      </AddButton>
     </div>
     <ErrorMessage :text="error || loadError" />
-    <Empty v-if="!rows.length" :title="t('data.no_sources')" />
+    <EmptyState v-if="!rows.length" :title="t('data.no_sources')" />
     <DataTable v-else v-slot="{ row: s }" class="list" :columns :rows :row-key="(s) => s.site + s.name">
       <td>
-        <OptionalLink :to="s.own && toView('assets', { q: `${s.name}/` })">{{ s.name }}</OptionalLink>
+        <OptionalLink :to="s.own && viewLink('assets', { q: `${s.name}/` })">{{ s.name }}</OptionalLink>
         <p class="note">{{ nameOf(s.site) }}</p>
       </td>
       <td>
@@ -61,15 +70,17 @@ const columns = computed(() => [
         <p class="note">{{ s.own?.address }}</p>
       </td>
       <td>
-        <p :class="stalled(s) ? 'warn' : 'second'">{{ t(`data.states.${s.state}`, { n: formatCount(s.read) }) }}</p>
-        <RouterLink v-if="s.own && s.state === 'unauthorised'" to="/assets/scans" :title="translateServerText(s.error)">{{ t('data.authorise') }}</RouterLink>
+        <p :class="isStalled(s) ? 'warn' : 'second'">{{ t(`data.states.${s.state}`, { n: formatCount(s.read) }) }}</p>
+        <RouterLink v-if="s.own && s.state === 'unauthorised'" to="/assets/scans" :title="translateServerText(s.error)">
+          {{ t('data.authorise') }}
+        </RouterLink>
         <p v-else class="note">{{ s.ended && formatDateTime(s.ended) }} {{ translateServerText(s.error) }}</p>
       </td>
       <td class="number">
         {{ formatCount(s.assets) }}
         <p v-if="s.unread" class="note warn">{{ t('data.only.unread') }} {{ formatCount(s.unread) }}</p>
       </td>
-      <td class="number">{{ formatCount(sensitive(s)) }}</td>
+      <td class="number">{{ formatCount(countSensitiveAssets(s)) }}</td>
       <td class="number">{{ s.kind === 'api' ? formatCount(sum(Object.values(s.flaws ?? {}))) : '—' }}</td>
       <td class="number">
         <span v-if="s.own && hasRight('triage')" class="inline">

@@ -2,53 +2,75 @@
 import { MessageSquarePlus } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Edit from './Edit.vue'
-import { hourOf, listOf, officerOf } from './dispatch'
+import EditDialog from './EditDialog.vue'
+import { formatTimeOfDay, formatList, officerOf } from './dispatch'
 import { client, unwrap, type Schemas } from '../../api/client'
-import { casePath, openClocks, obligationOf, joinParts } from '../../cases'
+import { casePath, openClocks, formatObligation, joinParts } from '../../cases'
 import { useKeys } from '../../keys'
 import ContentSection from '../../parts/ContentSection.vue'
 import { hasRight } from '../../session'
 import { nameOf, offlineSitesBelow, tree } from '../../tree'
-import { unclaimedGroups } from '../../watch'
+import { unclaimedGroups } from '../../polling'
 import { formatMinute } from '../../words/time'
 
-/** The duty log of a week. For the `present` week it also shows the handover from the last shift and to the next. */
+/** The duty log of a week. For the `isCurrentWeek` week it also shows the handover from the last shift and to the next. */
 type Note = Schemas['DutyNote']
-const { overview } = defineProps<{ overview: Schemas['OfficeBoard']; present: boolean }>()
+const { overview } = defineProps<{ overview: Schemas['OfficeBoard']; isCurrentWeek: boolean }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
-const ours = (at?: string) => !at || !overview.now || Date.parse(at) >= Date.parse(overview.now.start)
-const matters = computed(() => overview.notes.filter((n) => n.kind === 'handover' && ours(n.done)).reverse())
-const takenBy = computed(() => listOf([...new Set(overview.notes.filter((n) => n.kind === 'takeover' && ours(n.at)).map((n) => n.by))]))
-const halves = computed(() => [
+/** Reports whether a time is in the current shift. It is also true without a time, or when no shift is running. */
+const isInCurrentShift = (at?: string) => !at || !overview.now || Date.parse(at) >= Date.parse(overview.now.start)
+const handoverNotes = computed(() =>
+  overview.notes.filter((n) => n.kind === 'handover' && isInCurrentShift(n.done)).reverse(),
+)
+const takenBy = computed(() =>
+  formatList([
+    ...new Set(overview.notes.filter((n) => n.kind === 'takeover' && isInCurrentShift(n.at)).map((n) => n.by)),
+  ]),
+)
+const handoverColumns = computed(() => [
   {
     kind: 'takeover' as const,
     note: takenBy.value ? t('duty.taken', { by: takenBy.value }) : t('duty.not_taken'),
-    list: matters.value.filter((n) => !ours(n.at)),
+    list: handoverNotes.value.filter((n) => !isInCurrentShift(n.at)),
   },
   {
     kind: 'handover' as const,
-    note: overview.next && `${officerOf(overview.next) ?? t('duty.gap')} ${hourOf(overview.next.start)}`,
-    list: matters.value.filter((n) => ours(n.at)),
+    note: overview.next && `${officerOf(overview.next) ?? t('duty.gap')} ${formatTimeOfDay(overview.next.start)}`,
+    list: handoverNotes.value.filter((n) => isInCurrentShift(n.at)),
   },
 ])
 
 /** The earliest clock of each of the three most urgent cases. */
-const pressing = computed(() => openClocks.value.filter((d, i, all) => all.findIndex((other) => other.case.number === d.case.number) === i).slice(0, 3))
+const urgentClocks = computed(() =>
+  openClocks.value
+    .filter((d, i, all) => all.findIndex((other) => other.case.number === d.case.number) === i)
+    .slice(0, 3),
+)
 
 const writing = ref<{ kind: Note['kind'] } | { kind: 'done'; note: Note }>()
 function write({ text }: { text: string }) {
   const w = writing.value!
-  if (w.kind === 'done') return unwrap(client.POST('/api/v1/duty/notes/{id}/done', { params: { path: { id: w.note.id! } }, body: { text } }))
+  if (w.kind === 'done')
+    return unwrap(client.POST('/api/v1/duty/notes/{id}/done', { params: { path: { id: w.note.id! } }, body: { text } }))
   return unwrap(client.POST('/api/v1/duty/notes', { body: { kind: w.kind, text } }))
 }
-useKeys(hasRight('triage') ? [{ keys: ['n'], labelKey: 'duty.write.log', handler: () => (writing.value = { kind: 'log' }) }] : [])
+useKeys(
+  hasRight('triage')
+    ? [{ keys: ['n'], labelKey: 'duty.write.log', handler: () => (writing.value = { kind: 'log' }) }]
+    : [],
+)
 </script>
 
 <template>
-  <div v-if="present" class="halves">
-    <ContentSection v-for="h in halves" :key="h.kind" :class="h.kind" :title="t(`duty.half.${h.kind}`)" :note="h.note">
+  <div v-if="isCurrentWeek" class="halves">
+    <ContentSection
+      v-for="h in handoverColumns"
+      :key="h.kind"
+      :class="h.kind"
+      :title="t(`duty.half.${h.kind}`)"
+      :note="h.note"
+    >
       <template v-if="hasRight('triage')" #end>
         <button class="note link" @click="writing = { kind: h.kind }">{{ t(`duty.write.${h.kind}`) }}</button>
       </template>
@@ -58,13 +80,17 @@ useKeys(hasRight('triage') ? [{ keys: ['n'], labelKey: 'duty.write.log', handler
           <component :is="n.done ? 's' : 'span'">{{ n.text }}</component>
           <p v-if="n.done" class="note">{{ formatMinute(n.done) }} {{ n.done_by }} · {{ n.outcome }}</p>
         </div>
-        <button v-if="!n.done && hasRight('triage')" class="note link" @click="writing = { kind: 'done', note: n }">{{ t('duty.write.done') }}</button>
+        <button v-if="!n.done && hasRight('triage')" class="note link" @click="writing = { kind: 'done', note: n }">
+          {{ t('duty.write.done') }}
+        </button>
       </div>
       <template v-if="h.kind === 'handover'">
-        <RouterLink v-for="d in pressing" :key="d.case.number" :to="casePath(d.case)">
-          {{ joinParts(d.case.title, obligationOf(d.clock), d.clock.due && formatMinute(d.clock.due)) }}
+        <RouterLink v-for="d in urgentClocks" :key="d.case.number" :to="casePath(d.case)">
+          {{ joinParts(d.case.title, formatObligation(d.clock), d.clock.due && formatMinute(d.clock.due)) }}
         </RouterLink>
-        <RouterLink v-if="unclaimedGroups?.count" to="/alerts?state=open">{{ t('duty.waiting', { n: unclaimedGroups.count }) }}</RouterLink>
+        <RouterLink v-if="unclaimedGroups?.count" to="/alerts?state=open">
+          {{ t('duty.waiting', { n: unclaimedGroups.count }) }}
+        </RouterLink>
         <RouterLink v-for="s in offlineSitesBelow(tree.root)" :key="s.site" :to="`/sites/${s.site}`">
           {{ t('duty.silent', { site: nameOf(s.site) }) }}
         </RouterLink>
@@ -91,11 +117,11 @@ useKeys(hasRight('triage') ? [{ keys: ['n'], labelKey: 'duty.write.log', handler
       <span class="note">{{ n.by === '(operator)' ? t('duty.operator') : n.by }}</span>
     </p>
   </ContentSection>
-  <Edit
+  <EditDialog
     v-if="writing"
     :title="t(`duty.write.${writing.kind}`)"
     :help="writing.kind === 'done' ? writing.note.text : undefined"
-    words="duty.field"
+    label-group="duty.field"
     :value="{ text: '' }"
     :fields="[{ name: 'text', type: 'long', required: writing.kind !== 'takeover' }]"
     :save="write"

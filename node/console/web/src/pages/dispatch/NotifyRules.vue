@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Edit, { type Field } from './Edit.vue'
-import { ways } from './dispatch'
+import EditDialog, { type Field } from './EditDialog.vue'
+import { channelKinds } from './dispatch'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import ContentSection from '../../parts/ContentSection.vue'
@@ -19,15 +19,22 @@ const editing = ref(false)
 const kinds = ['alert', 'clock', 'incident', 'warning', 'ticket', 'report', 'duty']
 const numbers = ['wait_minutes', 'patience_minutes', 'climb_minutes', 'cap'] as const
 const hours = ['quiet_from', 'quiet_until'] as const
-const required = (type: Field['type'], names: readonly string[]): Field[] => names.map((name) => ({ name, type, required: true }))
-const fields = [...required('number', numbers), ...required('time', hours), { name: 'console', wide: true }, ...required('long', ['zh', 'en'])]
+const requiredFields = (type: Field['type'], names: readonly string[]): Field[] =>
+  names.map((name) => ({ name, type, required: true }))
+const fields = [
+  ...requiredFields('number', numbers),
+  ...requiredFields('time', hours),
+  { name: 'console', wide: true },
+  ...requiredFields('long', ['zh', 'en']),
+]
 
 const put = (body: Rules) => unwrap(client.PUT('/api/v1/notify/rules', { body }))
 const save = ({ zh, en, ...rest }: Rules & Rules['template']) => put({ ...rest, template: { zh, en } })
 const uses = (kind: string, way: string) => rules.value?.ways[kind]?.includes(way) ?? false
 
 async function toggle(kind: string, way: string) {
-  await put({ ...rules.value!, ways: { ...rules.value!.ways, [kind]: ways.filter((w) => uses(kind, w) !== (w === way)) } }).finally(reload)
+  const enabledWays = channelKinds.filter((w) => (w === way ? !uses(kind, w) : uses(kind, w)))
+  await put({ ...rules.value!, ways: { ...rules.value!.ways, [kind]: enabledWays } }).finally(reload)
   toast(t('office.saved'))
 }
 </script>
@@ -40,7 +47,9 @@ async function toggle(kind: string, way: string) {
         <tr>
           <th>{{ t('notices.column.what') }}</th>
           <th>{{ t('channels.way.page') }}</th>
-          <th v-for="way in ways" :key="way">{{ t(`channels.way.${way}`) }} {{ present.includes(way) ? '' : t('channels.absent') }}</th>
+          <th v-for="way in channelKinds" :key="way">
+            {{ t(`channels.way.${way}`) }} {{ present.includes(way) ? '' : t('channels.absent') }}
+          </th>
         </tr>
       </thead>
       <tbody>
@@ -50,7 +59,7 @@ async function toggle(kind: string, way: string) {
             <span v-if="!present.some((way) => uses(kind, way))" class="note warn">{{ t('channels.lonely') }}</span>
           </td>
           <td class="second">{{ t('channels.always') }}</td>
-          <td v-for="way in ways" :key="way">
+          <td v-for="way in channelKinds" :key="way">
             <input
               type="checkbox"
               :class="{ absent: !present.includes(way) }"
@@ -73,10 +82,10 @@ async function toggle(kind: string, way: string) {
         <p class="note">{{ t(`channels.rule.${name}`) }}</p>
       </li>
     </ul>
-    <Edit
+    <EditDialog
       v-if="editing"
       :title="t('channels.times')"
-      words="channels.rule"
+      label-group="channels.rule"
       :value="{ ...rules, ...rules.template }"
       :fields="fields"
       :save="save"
@@ -84,7 +93,7 @@ async function toggle(kind: string, way: string) {
       @close="editing = false"
     >
       <code class="second">{site} {title} {body} {time} {link}</code>
-    </Edit>
+    </EditDialog>
   </ContentSection>
 </template>
 

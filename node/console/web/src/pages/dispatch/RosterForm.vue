@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import Edit from './Edit.vue'
-import { dayMs, dayOf, posts, type Option } from './dispatch'
-import Several from './Several.vue'
+import EditDialog from './EditDialog.vue'
+import { dayMs, dayOf, dutyPosts, type Option } from './dispatch'
+import MultiSelect from './MultiSelect.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 
@@ -13,46 +13,72 @@ const { roster } = defineProps<{ roster?: Roster; people: Option[] }>()
 const { t } = useI18n()
 const today = dayOf(serverTime())
 const from = roster && roster.from > today ? roster.from : today
-const passed = (Date.parse(from) - Date.parse(roster?.from ?? from)) / dayMs
-const turned = (persons: string[] = []) => persons.map((_, i) => persons[(i + passed) % persons.length]!)
-const shift = (name: string, start: string, turns: Schemas['DutyTurn'][] = []) => ({
+const daysSinceStart = (Date.parse(from) - Date.parse(roster?.from ?? from)) / dayMs
+const rotateToToday = (persons: string[] = []) => persons.map((_, i) => persons[(i + daysSinceStart) % persons.length]!)
+const makeShift = (name: string, start: string, turns: Schemas['DutyTurn'][] = []) => ({
   name,
   start,
-  turns: posts.map((post) => ({ post, persons: turned(turns.find((turn) => turn.post === post)?.persons) })),
+  turns: dutyPosts.map((post) => ({ post, persons: rotateToToday(turns.find((turn) => turn.post === post)?.persons) })),
 })
-const shifts = roster?.shifts.map((s) => shift(s.name, s.start, s.turns)) ?? [shift(t('duty.day'), '08:00'), shift(t('duty.night'), '20:00')]
+const shifts = roster?.shifts.map((s) => makeShift(s.name, s.start, s.turns)) ?? [
+  makeShift(t('duty.day'), '08:00'),
+  makeShift(t('duty.night'), '20:00'),
+]
 
 const save = (r: Roster) =>
-  unwrap(client.PUT('/api/v1/duty/roster', { body: { ...r, shifts: r.shifts.map((s) => ({ ...s, turns: s.turns.filter((turn) => turn.persons.length) })) } }))
+  unwrap(
+    client.PUT('/api/v1/duty/roster', {
+      body: { ...r, shifts: r.shifts.map((s) => ({ ...s, turns: s.turns.filter((turn) => turn.persons.length) })) },
+    }),
+  )
 </script>
 
 <template>
-  <Edit
+  <EditDialog
     v-slot="{ draft }"
     :title="t('duty.plan')"
     :help="t('duty.plan_help')"
-    words="duty.field"
+    label-group="duty.field"
     :value="{ ...roster, from, shifts }"
     :fields="[{ name: 'from', type: 'date', required: true }]"
     :save="save"
   >
     <div v-for="(s, i) in draft.shifts" :key="i" class="shift">
       <p class="spread">
-        <input v-model="s.name" :aria-label="t('duty.field.name')" :placeholder="t('duty.field.name')" maxlength="32" required />
+        <input
+          v-model="s.name"
+          :aria-label="t('duty.field.name')"
+          :placeholder="t('duty.field.name')"
+          maxlength="32"
+          required
+        />
         <input v-model="s.start" :aria-label="t('duty.field.start')" type="time" required />
-        <button type="button" class="tool" :aria-label="t('office.remove')" :disabled="!draft.shifts[1]" @click="draft.shifts.splice(i, 1)">
+        <button
+          type="button"
+          class="tool"
+          :aria-label="t('office.remove')"
+          :disabled="!draft.shifts[1]"
+          @click="draft.shifts.splice(i, 1)"
+        >
           <X class="icon" />
         </button>
       </p>
       <template v-for="turn in s.turns" :key="turn.post">
         <span class="second">{{ t(`duty.post.${turn.post}`) }}</span>
-        <Several v-model="turn.persons" again :label="`${s.name} ${t(`duty.post.${turn.post}`)}`" :options="[...people, { value: '', label: t('duty.gap') }]" />
+        <MultiSelect
+          v-model="turn.persons"
+          allow-repeats
+          :label="`${s.name} ${t(`duty.post.${turn.post}`)}`"
+          :options="[...people, { value: '', label: t('duty.gap') }]"
+        />
       </template>
     </div>
     <p v-if="draft.shifts.length < 6">
-      <button type="button" class="link" @click="draft.shifts.push(shift('', ''))">{{ t('duty.add_shift') }}</button>
+      <button type="button" class="link" @click="draft.shifts.push(makeShift('', ''))">
+        {{ t('duty.add_shift') }}
+      </button>
     </p>
-  </Edit>
+  </EditDialog>
 </template>
 
 <style scoped>

@@ -6,22 +6,26 @@ import { toBeijingTime } from '../../words/format'
 import { translateServerText } from '../../words/node'
 
 export type Notice = Schemas['NotifyNotice']
-export type Watch = Schemas['DutyWatch']
+/** One shift on one day, with the person at each post. */
+export type DutyShift = Schemas['DutyWatch']
 export type Entries = 'units' | 'persons' | 'assets'
 export type Option = { value: string; label: string }
 
-export const posts = ['leader', 'officer', 'analyst', 'backup'] as const
-export const ways = ['sms', 'mail', 'wecom', 'dingtalk', 'webhook', 'file'] as const
+export const dutyPosts = ['leader', 'officer', 'analyst', 'backup'] as const
+/** The kinds of channel through which a notification can be delivered. */
+export const channelKinds = ['sms', 'mail', 'wecom', 'dingtalk', 'webhook', 'file'] as const
 export const dayMs = 86_400_000
 
 export const localized = (text: { zh: string; en: string }) => text[i18n.global.locale.value]
 export const dayOf = (at: string | number) => toBeijingTime(at).slice(0, 10)
-export const hourOf = (at: string | number) => toBeijingTime(at).slice(11, 16)
-export const listOf = (texts: (string | false | undefined)[] = []) => texts.filter(Boolean).join(i18n.global.t('word.comma'))
-export const optionsOf = (group: string, values: readonly string[]): Option[] => values.map((value) => ({ value, label: i18n.global.t(`${group}.${value}`) }))
-export const officerOf = (watch?: Watch) => watch?.seats.find((s) => s.post === 'officer')?.name
+export const formatTimeOfDay = (at: string | number) => toBeijingTime(at).slice(11, 16)
+export const formatList = (texts: (string | false | undefined)[] = []) =>
+  texts.filter(Boolean).join(i18n.global.t('word.comma'))
+export const optionsOf = (group: string, values: readonly string[]): Option[] =>
+  values.map((value) => ({ value, label: i18n.global.t(`${group}.${value}`) }))
+export const officerOf = (watch?: DutyShift) => watch?.seats.find((s) => s.post === 'officer')?.name
 
-const failures = {
+const failurePatterns = {
   inward: /own machine/,
   contact: /directory has no/,
   off: /switched off/,
@@ -31,14 +35,19 @@ const failures = {
 }
 
 /** Explains why a gateway rejected a message. The node's text is English; common failures have a Chinese translation here. */
-export function failureOf(error = ''): string {
-  const [name, pattern] = Object.entries(failures).find(([, pattern]) => pattern.test(error)) ?? []
-  return pattern && i18n.global.locale.value === 'zh' ? i18n.global.t(`channels.failure.${name}`, { n: pattern.exec(error)![1] }) : translateServerText(error)
+export function describeDeliveryFailure(error = ''): string {
+  const [name, pattern] = Object.entries(failurePatterns).find(([, pattern]) => pattern.test(error)) ?? []
+  return pattern && i18n.global.locale.value === 'zh'
+    ? i18n.global.t(`channels.failure.${name}`, { n: pattern.exec(error)![1] })
+    : translateServerText(error)
 }
 
 /** The units and persons of this site, or of one below. */
 export function useContacts(site = () => '') {
-  const load = useLoad((o) => unwrap(client.GET('/api/v1/directory', { ...o, params: { query: { site: site() || undefined } } })), { watch: site })
+  const load = useLoad(
+    (o) => unwrap(client.GET('/api/v1/directory', { ...o, params: { query: { site: site() || undefined } } })),
+    { watch: site },
+  )
   const units = computed(() => new Map(load.data.value?.units.map((u) => [u.id, u])))
   const persons = computed(() => new Map(load.data.value?.persons.map((p) => [p.id, p])))
   const unitName = (id?: string) => units.value.get(id)?.name ?? ''
@@ -47,6 +56,8 @@ export function useContacts(site = () => '') {
     unitName,
     person: (id?: string) => persons.value.get(id),
     unitOptions: computed(() => [...units.value.values()].map((u) => ({ value: u.id!, label: u.name }))),
-    personOptions: computed(() => [...persons.value.values()].map((p) => ({ value: p.id!, label: `${p.name} ${unitName(p.unit)}`.trim() }))),
+    personOptions: computed(() =>
+      [...persons.value.values()].map((p) => ({ value: p.id!, label: `${p.name} ${unitName(p.unit)}`.trim() })),
+    ),
   }
 }

@@ -2,9 +2,9 @@
 import { X } from '@lucide/vue'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { decoders, fromText, toText, type Encoding } from './decoding'
-import Runs from './Runs.vue'
-import { runs } from './text'
+import { decoders, textToBinary, binaryToText, type Encoding } from './decoding'
+import CapturedText from './CapturedText.vue'
+import { escapeRuns } from './text'
 
 /** Decodes a selection, one step after another. */
 const text = defineModel<string>({ required: true })
@@ -13,16 +13,16 @@ const { t } = useI18n()
 const stepsMax = 16
 const steps = ref<{ encoding: Encoding; bytes: string }[]>([])
 const failed = ref<Encoding>()
-const result = computed(() => runs([{ text: toText(steps.value.at(-1)?.bytes ?? '') }]))
+const result = computed(() => escapeRuns([{ text: binaryToText(steps.value.at(-1)?.bytes ?? '') }]))
 
-function back(to: number) {
+function truncateSteps(to: number) {
   steps.value = steps.value.slice(0, to)
   failed.value = undefined
 }
-watch(text, () => back(0))
+watch(text, () => truncateSteps(0))
 
 function decode(encoding: Encoding) {
-  const before = steps.value.at(-1)?.bytes ?? fromText(text.value)
+  const before = steps.value.at(-1)?.bytes ?? textToBinary(text.value)
   const bytes = decoders[encoding](before)
   failed.value = !bytes || bytes === before ? encoding : undefined
   if (bytes && !failed.value) steps.value.push({ encoding, bytes })
@@ -33,20 +33,37 @@ function decode(encoding: Encoding) {
   <div class="decoder" role="group" :aria-label="t('evidence.decode.title')">
     <p class="steps">
       <b>{{ t('evidence.decode.title') }}</b>
-      <button v-for="(_, name) in decoders" :key="name" class="button small" :disabled="!text || steps.length === stepsMax" @click="decode(name)">
+      <button
+        v-for="(_, name) in decoders"
+        :key="name"
+        class="button small"
+        :disabled="!text || steps.length === stepsMax"
+        @click="decode(name)"
+      >
         {{ t(`evidence.decode.${name}`) }}
       </button>
-      <button class="tool" :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('close')"><X class="icon" /></button>
+      <button class="tool" :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('close')">
+        <X class="icon" />
+      </button>
     </p>
-    <textarea v-model="text" class="mono" rows="1" spellcheck="false" :aria-label="t('evidence.decode.input')" :placeholder="t('evidence.decode.input')" />
+    <textarea
+      v-model="text"
+      class="mono"
+      rows="1"
+      spellcheck="false"
+      :aria-label="t('evidence.decode.input')"
+      :placeholder="t('evidence.decode.input')"
+    />
     <template v-if="steps.length">
       <p class="note spread">
         {{ steps.map((s) => t(`evidence.decode.${s.encoding}`)).join(' → ') }}
-        <button class="link" @click="back(-1)">{{ t('evidence.decode.back') }}</button>
+        <button class="link" @click="truncateSteps(-1)">{{ t('evidence.decode.back') }}</button>
       </p>
-      <output class="mono" tabindex="0"><Runs :runs="result" /></output>
+      <output class="mono" tabindex="0"><CapturedText :runs="result" /></output>
     </template>
-    <p v-if="failed" class="warn" role="status">{{ t('evidence.decode.failed', { name: t(`evidence.decode.${failed}`) }) }}</p>
+    <p v-if="failed" class="warn" role="status">
+      {{ t('evidence.decode.failed', { name: t(`evidence.decode.${failed}`) }) }}
+    </p>
   </div>
 </template>
 

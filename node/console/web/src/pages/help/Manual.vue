@@ -3,11 +3,11 @@ import { pages, pictures } from 'virtual:manual'
 import { computed, h, ref, watch, type VNodeChild } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink, useRoute, useRouter } from 'vue-router'
-import { useParam } from '../../address'
+import { useParam } from '../../url-state'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import type { Language } from '../../words'
-import { indexes, isChinese, twin, type Part } from './parts'
+import { indexPages, isChinese, pageInLanguage, type ManualPart } from './parts'
 
 /** The manual. `?page=` names a file of the repository; without it, the index in the console's language is shown. */
 const { t, locale } = useI18n()
@@ -15,46 +15,60 @@ const route = useRoute()
 const router = useRouter()
 const article = ref<HTMLElement>()
 const language = computed(() => locale.value as Language)
-const asked = useParam('page')
-const name = computed(() => asked.value || indexes[language.value])
-const { data: shown, error } = useLoad(async () => ({ name: name.value, parts: (await pages.get(name.value)?.())?.default }), { watch: () => name.value })
+const pageParam = useParam('page')
+const name = computed(() => pageParam.value || indexPages[language.value])
+const { data: shown, error } = useLoad(
+  async () => ({ name: name.value, parts: (await pages.get(name.value)?.())?.default }),
+  { watch: () => name.value },
+)
 
-const address = (page?: string, anchor = '') => ({ path: '/help', query: { ...route.query, page }, hash: anchor && `#${anchor}` })
+const linkTo = (page?: string, anchor = '') => ({
+  path: '/help',
+  query: { ...route.query, page },
+  hash: anchor && `#${anchor}`,
+})
 const idOf = (anchor: string) => `manual-${anchor}` // headings must not take the ids of the console
 
-function render(part: Part): VNodeChild {
+function render(part: ManualPart): VNodeChild {
   if (typeof part === 'string') return part
   if ('picture' in part) return h('img', { src: pictures.get(part.picture), alt: part.alt })
   const inner = () => part.parts.map(render)
-  if ('page' in part) return h(RouterLink, { to: address(part.page, part.anchor), 'aria-current': false }, inner)
+  if ('page' in part) return h(RouterLink, { to: linkTo(part.page, part.anchor), 'aria-current': false }, inner)
   if ('href' in part) return h('a', { href: part.href, target: '_blank', rel: 'noreferrer' }, inner())
   if (part.tag === 'table') return h('div', { class: 'wide', tabindex: 0 }, h('table', inner()))
   if (part.tag === 'pre') return h('pre', { class: 'wide mono', tabindex: 0 }, inner())
   return h(part.tag, { id: part.anchor && idOf(part.anchor), start: part.start }, inner())
 }
-const Content = (props: { parts: Part[] }) => props.parts.map(render)
+const Content = (props: { parts: ManualPart[] }) => props.parts.map(render)
 
 /** Scrolls to the heading named in the URL, or to the top. Images above a heading shift it until they have loaded. */
-async function scroll() {
+async function scrollToHeading() {
   if (shown.value?.name !== name.value) return
   const heading = document.getElementById(idOf(route.hash.slice(1)))
   if (!heading) return article.value?.closest('main')?.scrollTo(0, 0)
   await Promise.allSettled([...(article.value?.querySelectorAll('img') ?? [])].map((picture) => picture.decode()))
   heading.scrollIntoView()
 }
-watch([shown, () => route.hash], scroll, { flush: 'post' })
+watch([shown, () => route.hash], scrollToHeading, { flush: 'post' })
 
 watch(language, (to) => {
-  const other = twin(asked.value, to)
-  if (other !== asked.value && pages.has(other)) void router.replace(address(other))
+  const translatedPage = pageInLanguage(pageParam.value, to)
+  if (translatedPage !== pageParam.value && pages.has(translatedPage)) void router.replace(linkTo(translatedPage))
 })
 </script>
 
 <template>
   <div class="manual">
-    <RouterLink v-if="asked" class="index" :to="address()" :aria-current="false">{{ t('help.manual.index') }}</RouterLink>
+    <RouterLink v-if="pageParam" class="index" :to="linkTo()" :aria-current="false">
+      {{ t('help.manual.index') }}
+    </RouterLink>
     <ErrorMessage :text="error ? t('help.manual.unread') : shown && !shown.parts ? t('help.manual.unknown') : ''" />
-    <article v-if="shown?.parts && !error" ref="article" :key="shown.name" :lang="isChinese(shown.name) ? 'zh-CN' : 'en'">
+    <article
+      v-if="shown?.parts && !error"
+      ref="article"
+      :key="shown.name"
+      :lang="isChinese(shown.name) ? 'zh-CN' : 'en'"
+    >
       <Content :parts="shown.parts" />
     </article>
   </div>

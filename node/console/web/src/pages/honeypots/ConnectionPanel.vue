@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { levelOf, services } from './activity'
+import { levelByAction, serviceLabels } from './activity'
 import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 import CloseButton from '../../parts/CloseButton.vue'
@@ -15,9 +15,17 @@ import { formatTime, formatLatency } from '../../words/format'
 const { id } = defineProps<{ id: string }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { data: connection, error } = useLoad((o) => unwrap(client.GET('/api/v1/decoy-touches/{id}', { ...o, params: { path: { id } } })), { every: 2000 })
+const { data: connection, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/decoy-touches/{id}', { ...o, params: { path: { id } } })),
+  { every: 2000 },
+)
 const turns = computed(() =>
-  connection.value?.lines?.map((l) => ({ label: t(`decoys.deed.${l.deed}`), said: l.text, answer: l.answer, grave: levelOf[l.deed] === 1 })),
+  connection.value?.lines?.map((l) => ({
+    label: t(`decoys.deed.${l.deed}`),
+    said: l.text,
+    answer: l.answer,
+    grave: levelByAction[l.deed] === 1,
+  })),
 )
 </script>
 
@@ -25,9 +33,9 @@ const turns = computed(() =>
   <ContentSection>
     <p class="spread second">
       <span v-if="connection" class="inline">
-        <SeverityIcon :severity="levelOf[connection.deed]" word />
+        <SeverityIcon :severity="levelByAction[connection.deed]" show-label />
         {{ connection.decoy }}
-        <span class="tag">{{ services[connection.service] }}</span>
+        <span class="tag">{{ serviceLabels[connection.service] }}</span>
       </span>
       <CloseButton @click="emit('close')" />
     </p>
@@ -42,8 +50,13 @@ const turns = computed(() =>
         }}
       </p>
       <p class="inline">
-        <RouterLink class="button main" :to="{ path: '/alerts', query: { q: connection.source } }">{{ t('decoys.alerts') }}</RouterLink>
-        <RouterLink class="button" :to="{ path: '/search', query: { in: 'events', q: `source.ip:='${connection.source}'` } }">
+        <RouterLink class="button main" :to="{ path: '/alerts', query: { q: connection.source } }">
+          {{ t('decoys.alerts') }}
+        </RouterLink>
+        <RouterLink
+          class="button"
+          :to="{ path: '/search', query: { in: 'events', q: `source.ip:='${connection.source}'` } }"
+        >
           {{ t('decoys.traffic') }}
         </RouterLink>
       </p>

@@ -10,12 +10,16 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { formatCount } from '../../words/format'
 import { localized } from '../dispatch/dispatch'
-import { fires } from './hosts'
+import { severityLevel } from './hosts'
 
 /** The baseline checks for hosts, with the most frequently failed first. */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/baseline', o)), { every: 10_000 })
-const rows = computed(() => data.value?.checks.map((c) => ({ ...c, failing: data.value?.failing[c.id] ?? 0 })).sort((a, b) => b.failing - a.failing))
+const rows = computed(() =>
+  data.value?.checks
+    .map((c) => ({ ...c, failing: data.value?.failing[c.id] ?? 0 }))
+    .sort((a, b) => b.failing - a.failing),
+)
 const { run, error: actionError } = useAction()
 const draft = ref<Schemas['FleetOwnChecks']>()
 const example =
@@ -35,7 +39,9 @@ const columns = computed(() => [
 <template>
   <div class="bar">
     <slot />
-    <button v-if="data && hasRight('issue')" class="button small push" @click="draft = { ...data.own }">{{ t('hosts.own_checks') }}</button>
+    <button v-if="data && hasRight('issue')" class="button small push" @click="draft = { ...data.own }">
+      {{ t('hosts.own_checks') }}
+    </button>
   </div>
   <ErrorMessage :text="error" />
   <DataTable v-slot="{ row: c }" class="list" :columns :rows row-key="id">
@@ -45,7 +51,7 @@ const columns = computed(() => [
     </td>
     <td class="mono second">{{ c.mend }}</td>
     <td class="second">{{ c.own ? t('hosts.own_checks') : c.clause }}</td>
-    <td><SeverityIcon :severity="fires(c.severity)" word /></td>
+    <td><SeverityIcon :severity="severityLevel(c.severity)" show-label /></td>
     <td class="number">
       <RouterLink v-if="c.failing" :to="{ query: { fails: c.id } }">{{ formatCount(c.failing) }}</RouterLink>
       <span v-else class="note">{{ data?.checked[c.id] ? 0 : t('hosts.not_applicable') }}</span>
@@ -54,11 +60,11 @@ const columns = computed(() => [
   <ConfirmDialog
     v-if="draft"
     :title="t('hosts.own_checks')"
-    :then="[t('hosts.own_then')]"
-    :verb="t('hosts.save')"
+    :consequences="[t('hosts.own_then')]"
+    :confirm-label="t('hosts.save')"
     :error="actionError"
-    @yes="save(draft)"
-    @no="draft = undefined"
+    @confirmed="save(draft)"
+    @cancel="draft = undefined"
   >
     <textarea v-model="draft.text" class="mono" rows="14" spellcheck="false" aria-label="YAML" :placeholder="example" />
   </ConfirmDialog>

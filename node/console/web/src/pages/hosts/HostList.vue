@@ -2,29 +2,40 @@
 import { X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../../address'
+import { useEnumParam, useParam } from '../../url-state'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useSelectedRow, useOffset } from '../../list'
 import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatMinute } from '../../words/time'
 import Pager from '../dispatch/Pager.vue'
 import { scoreTone, stateTone } from './hosts'
-import Trend from './Trend.vue'
+import ScoreTrend from './ScoreTrend.vue'
 
 /** The hosts of this site, the worst first. */
 const { t } = useI18n()
 const states = Object.keys(stateTone) as Schemas['FleetRow']['state'][]
-const state = useOneOf('state', ['', ...states])
-const [text, lacks, fails] = [useParam('q'), useParam('lacks'), useParam('fails')]
-const size = 100
-const offset = useOffset(() => [state.value, text.value, lacks.value, fails.value])
-const query = () => ({ q: text.value, state: state.value, lacks: lacks.value, fails: fails.value, offset: offset.value, limit: size })
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/hosts', { ...o, params: { query: query() } })), { every: 2000, watch: query })
+const state = useEnumParam('state', ['', ...states])
+const [text, missingUpdate, failedCheck] = [useParam('q'), useParam('lacks'), useParam('fails')]
+const pageSize = 100
+const offset = useOffset(() => [state.value, text.value, missingUpdate.value, failedCheck.value])
+const query = () => ({
+  q: text.value,
+  state: state.value,
+  lacks: missingUpdate.value,
+  fails: failedCheck.value,
+  offset: offset.value,
+  limit: pageSize,
+})
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/hosts', { ...o, params: { query: query() } })), {
+  every: 2000,
+  watch: query,
+})
 const host = useSelectedRow('host', () => data.value?.rows?.map((h) => h.name))
-const rest = (h: Schemas['FleetRow']) => (['failed', 'changed'] as const).filter((k) => h[k]).map((k) => t(`hosts.has.${k}`, { n: h[k] }))
+const otherFindings = (h: Schemas['FleetRow']) =>
+  (['failed', 'changed'] as const).filter((k) => h[k]).map((k) => t(`hosts.has.${k}`, { n: h[k] }))
 const columns = computed(() => [
   t('hosts.column.host'),
   { label: t('hosts.column.system'), width: '28%' },
@@ -38,18 +49,33 @@ const columns = computed(() => [
 <template>
   <div class="bar">
     <slot />
-    <button v-if="lacks || fails" class="button small" @click="lacks = fails = ''">
-      {{ fails ? t('hosts.only_failing', { check: fails }) : t('hosts.only_lacking') }}
+    <button v-if="missingUpdate || failedCheck" class="button small" @click="missingUpdate = failedCheck = ''">
+      {{ failedCheck ? t('hosts.only_failing', { check: failedCheck }) : t('hosts.only_lacking') }}
       <X class="icon" aria-hidden="true" />
     </button>
-    <input v-model.lazy="text" class="push" type="search" maxlength="100" :aria-label="t('hosts.find')" :placeholder="t('hosts.find')" />
+    <input
+      v-model.lazy="text"
+      class="push"
+      type="search"
+      maxlength="100"
+      :aria-label="t('hosts.find')"
+      :placeholder="t('hosts.find')"
+    />
     <select v-model="state" :aria-label="t('hosts.column.state')">
       <option value="">{{ t('hosts.any_state') }}</option>
       <option v-for="s in states" :key="s" :value="s">{{ t(`hosts.state.${s}`) }}</option>
     </select>
   </div>
   <ErrorMessage :text="error" />
-  <DataTable v-if="data?.total" v-model="host" v-slot="{ row: h }" class="list" :columns :rows="data.rows" row-key="name">
+  <DataTable
+    v-if="data?.total"
+    v-model="host"
+    v-slot="{ row: h }"
+    class="list"
+    :columns
+    :rows="data.rows"
+    row-key="name"
+  >
     <td>
       <button>{{ h.name }}</button>
       <p class="note">{{ h.address }}</p>
@@ -61,20 +87,20 @@ const columns = computed(() => [
     <td>
       <b v-if="h.scored" :class="scoreTone(h.score)">{{ h.score }}</b>
     </td>
-    <td><Trend v-if="h.scored" :points="h.trend" small /></td>
+    <td><ScoreTrend v-if="h.scored" :points="h.trend" small /></td>
     <td>
       <b v-if="h.in_use" class="bad">{{ t('hosts.has.in_use', { n: h.in_use }) }}</b>
       <span v-else-if="h.lacks">{{ t('hosts.has.lacks', { n: h.lacks }) }}</span>
-      <p class="note">{{ rest(h).join(' · ') }}</p>
+      <p class="note">{{ otherFindings(h).join(' · ') }}</p>
     </td>
     <td>
       <span :class="stateTone[h.state]">{{ t(`hosts.state.${h.state}`) }}</span>
       <p v-if="h.seen" class="note">{{ formatMinute(h.seen) }}</p>
     </td>
   </DataTable>
-  <Empty v-else-if="text || state || lacks || fails" :title="t('hosts.none_found')" />
-  <Empty v-else-if="data" :title="t('hosts.none')" :help="t('hosts.none_help')" />
-  <Pager v-model="offset" :total="data?.total ?? 0" :size="size" />
+  <EmptyState v-else-if="text || state || missingUpdate || failedCheck" :title="t('hosts.none_found')" />
+  <EmptyState v-else-if="data" :title="t('hosts.none')" :help="t('hosts.none_help')" />
+  <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
 </template>
 
 <style scoped src="../dispatch/dispatch.css"></style>

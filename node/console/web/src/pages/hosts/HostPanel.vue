@@ -13,25 +13,42 @@ import { formatCount } from '../../words/format'
 import { formatDateTime, formatMinute } from '../../words/time'
 import { translateServerText } from '../../words/server-text'
 import { localized } from '../dispatch/dispatch'
-import HostActs from './HostActs.vue'
-import { fires, portsOf, stateTone } from './hosts'
-import Trend from './Trend.vue'
+import HostActions from './HostActions.vue'
+import { severityLevel, formatPorts, stateTone } from './hosts'
+import ScoreTrend from './ScoreTrend.vue'
 
 /** One host: its state, its actions, and every input of its score. */
 const props = defineProps<{ name: string; fleet: Schemas['FleetOverview'] }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const params = { path: { host: props.name } }
-const { data: host, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/hosts/{host}', { ...o, params })), { every: 2000 })
-const checked = (state: string) => (host.value?.checks ?? []).filter((c) => c.state === state).sort((a, b) => fires(a.severity) - fires(b.severity))
-const allChanges = ref(false)
-const changes = computed(() => host.value?.changes?.slice(0, allChanges.value ? undefined : 8) ?? [])
+const {
+  data: host,
+  error,
+  reload,
+} = useLoad((o) => unwrap(client.GET('/api/v1/hosts/{host}', { ...o, params })), { every: 2000 })
+const checksInState = (state: string) =>
+  (host.value?.checks ?? [])
+    .filter((c) => c.state === state)
+    .sort((a, b) => severityLevel(a.severity) - severityLevel(b.severity))
+const showAllChanges = ref(false)
+const changes = computed(() => host.value?.changes?.slice(0, showAllChanges.value ? undefined : 8) ?? [])
+/** Of the changes that no package made, the first `host.changed` await acceptance, and the rest are accepted. */
 const accepted = computed(() => host.value?.changes?.filter((c) => !c.package).slice(host.value.changed) ?? [])
-const wanted = ref('')
-const programs = computed(() => host.value?.inventory?.programs?.filter((p) => (wanted.value ? p.path.includes(wanted.value) : p.ports)))
-const packages = computed(() => (wanted.value ? host.value?.inventory?.packages?.filter((p) => p.name.includes(wanted.value)) : host.value?.libraries))
+const softwareFilter = ref('')
+const programs = computed(() =>
+  host.value?.inventory?.programs?.filter((p) =>
+    softwareFilter.value ? p.path.includes(softwareFilter.value) : p.ports,
+  ),
+)
+const packages = computed(() =>
+  softwareFilter.value
+    ? host.value?.inventory?.packages?.filter((p) => p.name.includes(softwareFilter.value))
+    : host.value?.libraries,
+)
 const { run, error: actionError } = useAction()
-const accept = (counted: number) => run(() => unwrap(client.POST('/api/v1/hosts/{host}/accept', { params, body: { counted } })).then(reload))
+const acceptChanges = (counted: number) =>
+  run(() => unwrap(client.POST('/api/v1/hosts/{host}/accept', { params, body: { counted } })).then(reload))
 </script>
 
 <template>
@@ -46,34 +63,47 @@ const accept = (counted: number) => run(() => unwrap(client.POST('/api/v1/hosts/
       <p role="status">
         <b :class="stateTone[host.state]">{{ t(`hosts.state.${host.state}`) }}</b>
         {{ host.revoked || host.trouble }}
-        <span v-if="host.isolation" class="second">{{ t('hosts.until', { at: formatDateTime(host.isolation.until), reason: host.isolation.reason }) }}</span>
+        <span v-if="host.isolation" class="second">
+          {{ t('hosts.until', { at: formatDateTime(host.isolation.until), reason: host.isolation.reason }) }}
+        </span>
       </p>
       <p v-if="host.isolation?.allow" class="note">{{ t('hosts.allow') }} {{ host.isolation.allow.join(', ') }}</p>
-      <HostActs v-if="hasRight('issue')" :host="host" :pace="Math.round(fleet.pace_ns / 1e9)" @changed="reload" @removed="emit('close')" />
+      <HostActions
+        v-if="hasRight('issue')"
+        :host="host"
+        :interval-seconds="Math.round(fleet.pace_ns / 1e9)"
+        @changed="reload"
+        @removed="emit('close')"
+      />
     </template>
   </ContentSection>
   <template v-if="host">
     <ContentSection v-if="host.scored" :title="`${t('hosts.column.score')} ${host.score}`">
       <p class="note">{{ t('hosts.costs', { ...host.costs }) }}</p>
-      <Trend :points="host.trend" />
+      <ScoreTrend :points="host.trend" />
     </ContentSection>
     <ContentSection v-if="host.missing" class="missing" :title="t('hosts.missing')">
       <div v-for="m in host.missing" :key="m.update" class="item">
-        <SeverityIcon :severity="fires(m.severity)" />
+        <SeverityIcon :severity="severityLevel(m.severity)" />
         <div>
-          <RouterLink :to="{ query: { view: 'updates' } }">{{ m.name }} {{ m.restart ? '' : `${m.has ?? ''} →` }} {{ m.to }}</RouterLink>
+          <RouterLink :to="{ query: { view: 'updates' } }">
+            {{ m.name }} {{ m.restart ? '' : `${m.has ?? ''} →` }} {{ m.to }}
+          </RouterLink>
           <p class="note">{{ m.note }} {{ m.fixes?.join(' ') }}</p>
-          <p v-if="m.programs" class="bad">{{ t(m.restart ? 'hosts.restart' : 'hosts.in_use', { programs: m.programs.join(', ') }) }} {{ portsOf(m.ports) }}</p>
+          <p v-if="m.programs" class="bad">
+            {{ t(m.restart ? 'hosts.restart' : 'hosts.in_use', { programs: m.programs.join(', ') }) }}
+            {{ formatPorts(m.ports) }}
+          </p>
         </div>
       </div>
     </ContentSection>
     <ContentSection
       v-if="host.checks"
       :title="t('hosts.view.baseline')"
-      :note="t('hosts.checked', { passed: checked('passed').length, absent: checked('absent').length })"
+      :note="t('hosts.checked', { passed: checksInState('passed').length, absent: checksInState('absent').length })"
     >
-      <div v-for="c in [...checked('failed'), ...checked('unreadable')]" :key="c.id" class="item">
-        <SeverityIcon :severity="fires(c.severity)" />
+      <div v-for="c in [...checksInState('failed'), ...checksInState('unreadable')]" :key="c.id" class="item">
+        <SeverityIcon :severity="severityLevel(c.severity)" />
         <div>
           {{ t(`hosts.check.${c.state}`, { title: localized(c.title) }) }}
           <p class="note mono">{{ translateServerText(c.found) }}</p>
@@ -83,29 +113,43 @@ const accept = (counted: number) => run(() => unwrap(client.POST('/api/v1/hosts/
     </ContentSection>
     <ContentSection :title="t('hosts.files')" :note="t('hosts.watched', { n: formatCount(host.agent.watched) })">
       <template v-if="host.changed && hasRight('triage')" #end>
-        <button class="button small" @click="accept(host.counted)">{{ t('hosts.accept', { n: host.changed }) }}</button>
+        <button class="button small" @click="acceptChanges(host.counted)">
+          {{ t('hosts.accept', { n: host.changed }) }}
+        </button>
       </template>
       <ErrorMessage :text="actionError" />
-      <p v-if="host.agent.unwatched" class="warn">{{ t('hosts.unwatched', { n: formatCount(host.agent.unwatched) }) }}</p>
+      <p v-if="host.agent.unwatched" class="warn">
+        {{ t('hosts.unwatched', { n: formatCount(host.agent.unwatched) }) }}
+      </p>
       <details v-for="c in changes" :key="c.path + c.at">
         <summary>
           {{ c.path }}
           <span class="note">
-            {{ formatMinute(c.at) }} · {{ c.package ? t('hosts.by_package', { name: c.package }) : translateValue('hosts.change', c.what) }}
+            {{ formatMinute(c.at) }} ·
+            {{ c.package ? t('hosts.by_package', { name: c.package }) : translateValue('hosts.change', c.what) }}
           </span>
           <span v-if="accepted.includes(c)" class="note">{{ ' · ' + t('hosts.change_accepted') }}</span>
         </summary>
         <p class="note mono">{{ c.before }} → {{ c.after }}</p>
       </details>
       <p v-if="changes.length < (host.changes?.length ?? 0)">
-        <button class="link" @click="allChanges = true">{{ t('hosts.all_changes') }}</button>
+        <button class="link" @click="showAllChanges = true">{{ t('hosts.all_changes') }}</button>
       </p>
     </ContentSection>
-    <ContentSection v-if="host.inventory" :title="t('hosts.software')" :note="t('hosts.packages', { n: formatCount(host.inventory.packages?.length) })">
-      <input v-model.trim="wanted" type="search" :aria-label="t('hosts.find_software')" :placeholder="t('hosts.find_software')" />
+    <ContentSection
+      v-if="host.inventory"
+      :title="t('hosts.software')"
+      :note="t('hosts.packages', { n: formatCount(host.inventory.packages?.length) })"
+    >
+      <input
+        v-model.trim="softwareFilter"
+        type="search"
+        :aria-label="t('hosts.find_software')"
+        :placeholder="t('hosts.find_software')"
+      />
       <p v-for="p in programs" :key="p.path" class="spread">
         {{ p.path }}
-        <span class="second">{{ portsOf(p.ports) }}</span>
+        <span class="second">{{ formatPorts(p.ports) }}</span>
       </p>
       <p v-for="(p, i) in packages" :key="i" class="spread">
         {{ p.name }}
@@ -114,7 +158,9 @@ const accept = (counted: number) => run(() => unwrap(client.POST('/api/v1/hosts/
     </ContentSection>
     <ContentSection :title="t('hosts.agent')" :note="host.agent.version">
       <template #end>
-        <RouterLink :to="{ path: '/search', query: { in: 'logs', q: `host.name:=${JSON.stringify(host.name)}` } }">{{ t('hosts.events') }}</RouterLink>
+        <RouterLink :to="{ path: '/search', query: { in: 'logs', q: `host.name:=${JSON.stringify(host.name)}` } }">
+          {{ t('hosts.events') }}
+        </RouterLink>
       </template>
       <dl>
         <dt>{{ t('hosts.allows') }}</dt>

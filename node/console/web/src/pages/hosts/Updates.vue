@@ -4,14 +4,14 @@ import { useI18n } from 'vue-i18n'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import Meter from '../../parts/Meter.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
-import { filed } from '../people/people'
-import Announce from './Announce.vue'
-import { fires, items, minuteNs } from './hosts'
+import { handlePendingApproval } from '../people/people'
+import RegisterUpdateDialog from './RegisterUpdateDialog.vue'
+import { severityLevel, splitItems, minuteNs } from './hosts'
 import { translateServerText } from '../../words/node'
 
 /** Patches and libraries, and the progress of each. */
@@ -20,30 +20,39 @@ const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/updates', o)), { every: 2000 })
 const { run, error: actionError } = useAction()
 const announcing = ref(false)
-const asking = ref<{ what: 'push' | 'withdraw'; update: Update }>()
+const pendingAction = ref<{ what: 'push' | 'withdraw'; update: Update }>()
 const form = reactive({ first: '', minutes: 30 })
-const of = (u: Update) => ({ params: { path: { id: u.id! } } })
+const requestOptions = (u: Update) => ({ params: { path: { id: u.id! } } })
 const calls = {
   push: (u: Update) =>
-    unwrap(client.POST('/api/v1/fleet/updates/{id}/push', { ...of(u), body: { first: items(form.first), soak_ns: form.minutes * minuteNs } })),
-  halt: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}/push', of(u))),
-  withdraw: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}', of(u))),
+    unwrap(
+      client.POST('/api/v1/fleet/updates/{id}/push', {
+        ...requestOptions(u),
+        body: { first: splitItems(form.first), soak_ns: form.minutes * minuteNs },
+      }),
+    ),
+  halt: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}/push', requestOptions(u))),
+  withdraw: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}', requestOptions(u))),
 }
-async function act(what: keyof typeof calls, update: Update) {
-  if (await run(() => calls[what](update).catch(filed).then(reload))) asking.value = undefined
+async function performAction(what: keyof typeof calls, update: Update) {
+  if (await run(() => calls[what](update).catch(handlePendingApproval).then(reload))) pendingAction.value = undefined
 }
 </script>
 
 <template>
   <div class="bar">
     <slot />
-    <button v-if="hasRight('issue')" class="button small push" @click="announcing = true">{{ t('hosts.announce') }}</button>
+    <button v-if="hasRight('issue')" class="button small push" @click="announcing = true">
+      {{ t('hosts.announce') }}
+    </button>
   </div>
-  <ErrorMessage :text="error || (asking ? '' : actionError)" />
+  <ErrorMessage :text="error || (pendingAction ? '' : actionError)" />
   <table v-if="data?.length" class="list">
     <thead>
       <tr>
-        <th v-for="c in ['update', 'severity', 'state', 'progress']" :key="c" :class="`of-${c}`">{{ t(`hosts.column.${c}`) }}</th>
+        <th v-for="c in ['update', 'severity', 'state', 'progress']" :key="c" :class="`of-${c}`">
+          {{ t(`hosts.column.${c}`) }}
+        </th>
         <td v-if="hasRight('issue')" class="of-acts" />
       </tr>
     </thead>
@@ -51,41 +60,55 @@ async function act(what: keyof typeof calls, update: Update) {
       <tr v-for="u in data" :key="u.id" class="update">
         <td>
           {{ u.name }} {{ u.to }}
-          <p class="note">{{ [t(`hosts.kind.${u.kind}`), u.system, u.note, ...(u.fixes ?? [])].filter(Boolean).join(' · ') }}</p>
+          <p class="note">
+            {{ [t(`hosts.kind.${u.kind}`), u.system, u.note, ...(u.fixes ?? [])].filter(Boolean).join(' · ') }}
+          </p>
         </td>
-        <td><SeverityIcon :severity="fires(u.severity)" word /></td>
+        <td><SeverityIcon :severity="severityLevel(u.severity)" show-label /></td>
         <td>
           <span :class="{ bad: u.state === 'halted' }">{{ t(`hosts.stage.${u.state}`) }}</span>
-          <p v-if="u.first" class="note">{{ u.why || t('hosts.went_first', { hosts: Object.keys(u.first).join(', ') }) }}</p>
+          <p v-if="u.first" class="note">
+            {{ u.why || t('hosts.went_first', { hosts: Object.keys(u.first).join(', ') }) }}
+          </p>
           <p v-else-if="!u.file" class="note">{{ t('hosts.no_file') }}</p>
         </td>
         <td>
           <RouterLink :to="{ query: { lacks: u.id } }">{{ t('hosts.progress', { ...u }) }}</RouterLink>
-          <Meter :part="u.done / (u.done + u.pending + u.declines + u.failed)" tone="accent" />
+          <Meter :fraction="u.done / (u.done + u.pending + u.declines + u.failed)" tone="accent" />
           <p v-for="f in u.failures" :key="f.host" class="note bad">{{ f.host }}: {{ translateServerText(f.error) }}</p>
         </td>
         <td v-if="hasRight('issue')" class="number">
           <span class="inline">
-            <button v-if="u.state === 'trial' || u.state === 'general'" class="button small" @click="act('halt', u)">{{ t('hosts.halt') }}</button>
-            <button v-else-if="u.file" class="button small" @click="asking = { what: 'push', update: u }">{{ t('hosts.push') }}</button>
-            <button class="button small" @click="asking = { what: 'withdraw', update: u }">{{ t('hosts.withdraw') }}</button>
+            <button
+              v-if="u.state === 'trial' || u.state === 'general'"
+              class="button small"
+              @click="performAction('halt', u)"
+            >
+              {{ t('hosts.halt') }}
+            </button>
+            <button v-else-if="u.file" class="button small" @click="pendingAction = { what: 'push', update: u }">
+              {{ t('hosts.push') }}
+            </button>
+            <button class="button small" @click="pendingAction = { what: 'withdraw', update: u }">
+              {{ t('hosts.withdraw') }}
+            </button>
           </span>
         </td>
       </tr>
     </tbody>
   </table>
-  <Empty v-else-if="data" :title="t('hosts.no_updates')" :help="t('hosts.announce_then')" />
-  <Announce v-if="announcing" @made="reload" @close="announcing = false" />
+  <EmptyState v-else-if="data" :title="t('hosts.no_updates')" :help="t('hosts.announce_then')" />
+  <RegisterUpdateDialog v-if="announcing" @created="reload" @close="announcing = false" />
   <ConfirmDialog
-    v-if="asking"
-    :title="`${t(`hosts.${asking.what}`)} ${asking.update.name} ${asking.update.to}`"
-    :then="[t(`hosts.${asking.what}_then`), t('hosts.stays')]"
-    :verb="t(`hosts.${asking.what}`)"
+    v-if="pendingAction"
+    :title="`${t(`hosts.${pendingAction.what}`)} ${pendingAction.update.name} ${pendingAction.update.to}`"
+    :consequences="[t(`hosts.${pendingAction.what}_then`), t('hosts.stays')]"
+    :confirm-label="t(`hosts.${pendingAction.what}`)"
     :error="actionError"
-    @yes="act(asking.what, asking.update)"
-    @no="asking = undefined"
+    @confirmed="performAction(pendingAction.what, pendingAction.update)"
+    @cancel="pendingAction = undefined"
   >
-    <template v-if="asking.what === 'push'">
+    <template v-if="pendingAction.what === 'push'">
       <label class="labelled">
         {{ t('hosts.first') }}
         <input v-model="form.first" />

@@ -6,18 +6,24 @@ import { useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { hasRight } from '../../session'
 import { translateValue } from '../../words/node'
-import { filed, listOf } from './people'
-import Ticks from './Ticks.vue'
+import { handlePendingApproval, formatList } from './people'
+import CheckboxGroup from './CheckboxGroup.vue'
 
 type Rules = Schemas['RoleList']['rules']
 
+/**
+ * The site's rules for passwords, lockouts and sessions, and the actions that a second person must approve
+ * (`second`).
+ */
 defineProps<{ list: Schemas['RoleList'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
 const form = ref<Rules>()
 const { data: directories } = useLoad((o) => unwrap(client.GET('/api/v1/directories', o)))
-const sources = computed(() => [t('directories.own'), directories.value?.ldap?.url ?? '', directories.value?.oidc?.title ?? ''].filter(Boolean))
+const sources = computed(() =>
+  [t('directories.own'), directories.value?.ldap?.url ?? '', directories.value?.oidc?.title ?? ''].filter(Boolean),
+)
 
 function close() {
   form.value = undefined
@@ -27,7 +33,7 @@ function close() {
 const save = () =>
   run(() =>
     unwrap(client.PUT('/api/v1/roles/rules', { body: form.value! }))
-      .catch(filed)
+      .catch(handlePendingApproval)
       .then(close),
   )
 </script>
@@ -36,7 +42,9 @@ const save = () =>
   <section class="block">
     <header class="head">
       <h2 class="region">{{ t('users.rules') }}</h2>
-      <button v-if="hasRight('roles')" class="link end" @click="form = { ...list.rules }">{{ t('users.change') }}</button>
+      <button v-if="hasRight('roles')" class="link end" @click="form = { ...list.rules }">
+        {{ t('users.change') }}
+      </button>
     </header>
     <dl class="facts">
       <template v-for="rule in ['password', 'failures', 'idle', 'unused']" :key="rule">
@@ -44,13 +52,20 @@ const save = () =>
         <dd>{{ t(`users.ruled.${rule}`, list.rules) }}</dd>
       </template>
       <dt>{{ t('users.bound.second') }}</dt>
-      <dd>{{ listOf(list.rules.second.map((m) => translateValue('users.matter', m))) || t('word.none') }}</dd>
+      <dd>{{ formatList(list.rules.second.map((m) => translateValue('users.matter', m))) || t('word.none') }}</dd>
       <dt>{{ t('directories.title') }}</dt>
       <dd>
-        {{ listOf(sources) }}
+        {{ formatList(sources) }}
       </dd>
     </dl>
-    <ConfirmDialog v-if="form" :title="t('users.rules')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
+    <ConfirmDialog
+      v-if="form"
+      :title="t('users.rules')"
+      :confirm-label="t('users.save')"
+      :error="error"
+      @confirmed="save"
+      @cancel="close"
+    >
       <p class="note">{{ t('users.floors') }}</p>
       <div class="two">
         <label v-for="b in list.bounds" :key="b.name" class="labelled">
@@ -61,7 +76,12 @@ const save = () =>
           <input v-model.number="form[b.name as keyof Rules]" type="number" :min="b.least" :max="b.most" required />
         </label>
       </div>
-      <Ticks v-model="form.second" :title="t('users.bound.second')" :values="list.matters" words="users.matter" />
+      <CheckboxGroup
+        v-model="form.second"
+        :title="t('users.bound.second')"
+        :values="list.matters"
+        label-group="users.matter"
+      />
       <p v-if="form.second.length" class="note">{{ t('users.second_help') }}</p>
     </ConfirmDialog>
   </section>

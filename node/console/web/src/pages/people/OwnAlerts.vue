@@ -10,6 +10,7 @@ import { formatTime, formatCount, formatNames } from '../../words/format'
 const { t, locale } = useI18n()
 const { own, error, busy, search, pageNumber, showNextPage, showPreviousPage } = useOwnAlerts()
 
+/** A single address is shown without its /32 or /128. */
 const networks = computed(() => own.value?.networks.map((n) => n.replace(/^([\d.]+)\/32$|\/128$/, '$1')) ?? [])
 const emptyText = computed(() => {
   if (!networks.value.length) return t('me.no_networks')
@@ -41,7 +42,9 @@ const emptyText = computed(() => {
   </DataTable>
   <p v-else-if="own && !own.partial" class="nothing">{{ emptyText }}</p>
   <p v-if="own && (own.next || pageNumber > 1)" class="pages inline second">
-    <button class="button small" :disabled="busy || pageNumber === 1" @click="showPreviousPage">{{ t('office.previous') }}</button>
+    <button class="button small" :disabled="busy || pageNumber === 1" @click="showPreviousPage">
+      {{ t('office.previous') }}
+    </button>
     <button class="button small" :disabled="busy || !own.next" @click="showNextPage">{{ t('office.next') }}</button>
     {{ t('me.alerts_page', { page: pageNumber, n: formatCount(own.total) }) }}
   </p>

@@ -10,50 +10,58 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight, session } from '../../session'
 import { translateValue } from '../../words/node'
 import { formatAge, formatBytes, formatTime } from '../../words/format'
-import { fetchAnswer, fieldsOf, whole } from './call'
-import { rolesOf } from './people'
-import Secret from './Secret.vue'
+import { repeatApprovedCall, listCallFields, hasCompleteBody } from './approval-call'
+import { formatRoles } from './people'
+import OneTimeSecret from './OneTimeSecret.vue'
 
 /** One approval request: its exact effect, and who has signed it. */
 const { request } = defineProps<{ request: Schemas['Request'] }>()
-const emit = defineEmits<{ moved: [number: number] }>()
+const emit = defineEmits<{ changed: [number: number] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const params = { path: { number: request.number } }
 const { data } = useLoad((o) => unwrap(client.GET('/api/v1/requests/{number}', { ...o, params })))
 const call = computed(() => data.value?.call)
-const mine = computed(() => request.asked.number === session.me?.number)
-const asking = ref<'decline' | 'explain'>()
+const isOwnRequest = computed(() => request.asked.number === session.me?.number)
+const pendingAction = ref<'decline' | 'explain'>()
 const text = ref('')
 const secret = ref('')
 
-async function step(action: () => Promise<unknown>) {
-  emit('moved', request.number) // so that this card stays when the request is no longer open
-  if (await run(action)) asking.value = undefined
-  emit('moved', request.number)
+async function runStep(action: () => Promise<unknown>) {
+  emit('changed', request.number) // so that this card stays when the request is no longer open
+  if (await run(action)) pendingAction.value = undefined
+  emit('changed', request.number)
 }
-const move = (verb: 'agree' | 'decline' | 'explain' | 'withdraw') =>
-  step(() => unwrap(client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text: asking.value && text.value } })))
-const carryOut = () => step(async () => (secret.value = await fetchAnswer(call.value!)))
+const sendDecision = (verb: 'agree' | 'decline' | 'explain' | 'withdraw') =>
+  runStep(() =>
+    unwrap(
+      client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text: pendingAction.value && text.value } }),
+    ),
+  )
+const carryOut = () => runStep(async () => (secret.value = await repeatApprovedCall(call.value!)))
 
 const signatures = computed(() => {
   const { asked, decided, state } = request
-  const signed = (by: Schemas['Signature']) => ({ who: by.number ? by.name : t('audit.operator'), office: rolesOf(by.roles), when: formatTime(by.at) })
-  const awaited = {
-    who: hasRight('roles') && !mine.value ? t('requests.you') : '',
-    office: rolesOf(['security']),
+  const describeSignature = (by: Schemas['Signature']) => ({
+    who: by.number ? by.name : t('audit.operator'),
+    office: formatRoles(by.roles),
+    when: formatTime(by.at),
+  })
+  const awaitedApprover = {
+    who: hasRight('roles') && !isOwnRequest.value ? t('requests.you') : '',
+    office: formatRoles(['security']),
     when: state === 'waiting' ? t('requests.waited', { time: formatAge(asked.at, now.value) }) : '',
   }
   const marks: Record<string, string> = { agreed: 'now', done: 'signed', failed: 'no' }
   return [
-    { step: 'ask', mark: 'signed', ...signed(asked) },
+    { step: 'ask', mark: 'signed', ...describeSignature(asked) },
     decided
-      ? { step: 'agree', mark: state === 'declined' ? 'no' : 'signed', ...signed(decided) }
-      : { step: 'agree', mark: state === 'waiting' ? 'now' : '', ...awaited },
+      ? { step: 'agree', mark: state === 'declined' ? 'no' : 'signed', ...describeSignature(decided) }
+      : { step: 'agree', mark: state === 'waiting' ? 'now' : '', ...awaitedApprover },
     {
       step: 'effect',
       mark: marks[state],
-      who: call.value && (call.value.fetch || !whole(call.value)) ? asked.name : t('requests.itself'),
+      who: call.value && (call.value.fetch || !hasCompleteBody(call.value)) ? asked.name : t('requests.itself'),
       office: '',
       when: state === 'waiting' ? '' : t(`requests.state.${state}`),
     },
@@ -63,7 +71,9 @@ const signatures = computed(() => {
 
 <template>
   <div>
-    <h3 class="lead">{{ t('requests.wants', { who: request.asked.name, what: translateValue('call', request.operation) }) }}</h3>
+    <h3 class="lead">
+      {{ t('requests.wants', { who: request.asked.name, what: translateValue('call', request.operation) }) }}
+    </h3>
     <p class="second">{{ request.why ? t('requests.why', { why: request.why }) : t('requests.no_why') }}</p>
   </div>
   <div v-if="call" class="well" tabindex="0" role="group" :aria-label="t('requests.then')">
@@ -71,36 +81,44 @@ const signatures = computed(() => {
       <b>{{ t('requests.then') }}</b>
       <code class="note target">{{ call.method }} {{ call.target.replace('/api/v1', '') }}</code>
     </p>
-    <p v-if="!whole(call)" class="warn target">{{ t('requests.cut', { size: formatBytes(call.bytes), digest: call.digest }) }}</p>
+    <p v-if="!hasCompleteBody(call)" class="warn target">
+      {{ t('requests.cut', { size: formatBytes(call.bytes), digest: call.digest }) }}
+    </p>
     <dl class="facts">
       <template v-if="data?.whom">
         <dt>{{ t('audit.object') }}</dt>
         <dd>{{ data.whom }}</dd>
       </template>
-      <template v-for="[name, value] in fieldsOf(call)" :key="name">
+      <template v-for="[name, value] in listCallFields(call)" :key="name">
         <dt>{{ name }}</dt>
         <dd>{{ value }}</dd>
       </template>
     </dl>
   </div>
-  <p v-if="mine && (request.state === 'waiting' || request.state === 'agreed')" class="acts">
-    <button v-if="request.state === 'waiting'" class="button" @click="asking = 'explain'">{{ t('requests.explain') }}…</button>
-    <button v-else-if="call && whole(call)" class="button main" :disabled="busy" @click="carryOut">{{ t('requests.carry_out') }}</button>
+  <p v-if="isOwnRequest && (request.state === 'waiting' || request.state === 'agreed')" class="acts">
+    <button v-if="request.state === 'waiting'" class="button" @click="pendingAction = 'explain'">
+      {{ t('requests.explain') }}…
+    </button>
+    <button v-else-if="call && hasCompleteBody(call)" class="button main" :disabled="busy" @click="carryOut">
+      {{ t('requests.carry_out') }}
+    </button>
     <span v-else class="second">{{ t('requests.again') }}</span>
-    <button class="button" :disabled="busy" @click="move('withdraw')">{{ t('requests.withdraw') }}</button>
+    <button class="button" :disabled="busy" @click="sendDecision('withdraw')">{{ t('requests.withdraw') }}</button>
   </p>
   <p v-else-if="call && request.state === 'waiting' && hasRight('roles')" class="acts">
-    <button class="button main" :disabled="busy" @click="move('agree')">
+    <button class="button main" :disabled="busy" @click="sendDecision('agree')">
       <Check class="icon" aria-hidden="true" />
       {{ t('requests.agree') }}
     </button>
-    <button class="button" @click="asking = 'decline'">{{ t('requests.decline') }}…</button>
+    <button class="button" @click="pendingAction = 'decline'">{{ t('requests.decline') }}…</button>
   </p>
-  <Secret v-if="secret" :title="t('requests.secret')" :lines="[secret]" />
-  <ErrorMessage :text="asking ? '' : error || (request.remark ?? '')" />
+  <OneTimeSecret v-if="secret" :title="t('requests.secret')" :lines="[secret]" />
+  <ErrorMessage :text="pendingAction ? '' : error || (request.remark ?? '')" />
   <ol>
     <li v-for="s in signatures" :key="s.step" class="head">
-      <i :class="s.mark"><component :is="s.mark === 'no' ? X : Check" v-if="s.mark === 'signed' || s.mark === 'no'" aria-hidden="true" /></i>
+      <i :class="s.mark">
+        <component :is="s.mark === 'no' ? X : Check" v-if="s.mark === 'signed' || s.mark === 'no'" aria-hidden="true" />
+      </i>
       <span class="second">{{ t(`requests.step.${s.step}`) }}</span>
       <b v-if="s.who">{{ s.who }}</b>
       <span class="note clip">{{ s.office }}</span>
@@ -108,7 +126,14 @@ const signatures = computed(() => {
     </li>
   </ol>
   <p class="note">{{ t('requests.rule') }}</p>
-  <ConfirmDialog v-if="asking" :title="t(`requests.${asking}`)" :verb="t(`requests.${asking}`)" :error="error" @yes="move(asking)" @no="asking = undefined">
+  <ConfirmDialog
+    v-if="pendingAction"
+    :title="t(`requests.${pendingAction}`)"
+    :confirm-label="t(`requests.${pendingAction}`)"
+    :error="error"
+    @confirmed="sendDecision(pendingAction)"
+    @cancel="pendingAction = undefined"
+  >
     <label class="labelled">
       {{ t('users.why') }}
       <input v-model="text" maxlength="500" required />

@@ -8,8 +8,8 @@ import DataTable from '../../parts/DataTable.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { toBeijingTime, formatTime } from '../../words/format'
-import { filed, fromBeijing, rolesOf } from './people'
-import Ticks from './Ticks.vue'
+import { handlePendingApproval, parseBeijingTime, formatRoles } from './people'
+import CheckboxGroup from './CheckboxGroup.vue'
 
 /** The visitors admitted from the sites above, with their roles and expiry. */
 const { parent } = defineProps<{ parent: string; roles: string[] }>()
@@ -17,33 +17,43 @@ const { t } = useI18n()
 const { run, error } = useAction()
 const { data: admissions, reload } = useLoad((o) => unwrap(client.GET('/api/v1/admissions', o)), { every: 10_000 })
 const form = ref<{ site: string; name: string; roles: string[]; until: string }>()
-const shift = 8 * 3_600_000
+const shiftMs = 8 * 3_600_000
 
-const begin = () => (form.value = { site: parent, name: '', roles: [], until: toBeijingTime(Date.now() + shift).slice(0, 16) })
+const openForm = () =>
+  (form.value = { site: parent, name: '', roles: [], until: toBeijingTime(Date.now() + shiftMs).slice(0, 16) })
 async function admit() {
-  const body = { ...form.value!, until: fromBeijing(form.value!.until) }
-  if (await run(() => unwrap(client.POST('/api/v1/admissions', { body })).catch(filed).then(reload))) form.value = undefined
+  const body = { ...form.value!, until: parseBeijingTime(form.value!.until) }
+  if (await run(() => unwrap(client.POST('/api/v1/admissions', { body })).catch(handlePendingApproval).then(reload)))
+    form.value = undefined
 }
-const end = (id = '') => run(() => unwrap(client.DELETE('/api/v1/admissions/{id}', { params: { path: { id } } })).then(reload))
+const endAdmission = (id = '') =>
+  run(() => unwrap(client.DELETE('/api/v1/admissions/{id}', { params: { path: { id } } })).then(reload))
 </script>
 
 <template>
   <header class="head">
     <h2 class="region">{{ t('visitors.title') }}</h2>
     <span class="note clip">{{ t('visitors.help') }}</span>
-    <button v-if="hasRight('users')" class="link end" @click="begin">{{ t('visitors.admit') }}…</button>
+    <button v-if="hasRight('users')" class="link end" @click="openForm">{{ t('visitors.admit') }}…</button>
   </header>
   <DataTable v-if="admissions?.length" v-slot="{ row: a }" :rows="admissions" row-key="id">
     <td>{{ a.name || t('visitors.whoever') }}</td>
-    <td>{{ rolesOf(a.roles) }}</td>
+    <td>{{ formatRoles(a.roles) }}</td>
     <td class="second">{{ a.site }}</td>
     <td class="second">{{ t('users.ends', { at: formatTime(a.until) }) }}</td>
     <td class="number">
-      <button v-if="hasRight('users')" class="button small" @click="end(a.id)">{{ t('visitors.end') }}</button>
+      <button v-if="hasRight('users')" class="button small" @click="endAdmission(a.id)">{{ t('visitors.end') }}</button>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('visitors.none') }}</p>
-  <ConfirmDialog v-if="form" :title="t('visitors.admit')" :verb="t('visitors.admit')" :error="error" @yes="admit" @no="form = undefined">
+  <ConfirmDialog
+    v-if="form"
+    :title="t('visitors.admit')"
+    :confirm-label="t('visitors.admit')"
+    :error="error"
+    @confirmed="admit"
+    @cancel="form = undefined"
+  >
     <label class="labelled">
       {{ t('visitors.site') }}
       <input v-model.trim="form.site" required />
@@ -52,7 +62,7 @@ const end = (id = '') => run(() => unwrap(client.DELETE('/api/v1/admissions/{id}
       {{ t('visitors.name') }}
       <input v-model.trim="form.name" />
     </label>
-    <Ticks v-model="form.roles" :title="t('users.roles')" :values="roles" words="users.role" />
+    <CheckboxGroup v-model="form.roles" :title="t('users.roles')" :values="roles" label-group="users.role" />
     <label class="labelled">
       {{ t('visitors.until') }}
       <input v-model="form.until" type="datetime-local" required />

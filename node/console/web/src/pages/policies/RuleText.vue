@@ -3,7 +3,7 @@ import { CircleAlert } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import { around } from './text'
+import { splitAtColumn } from './rule-text'
 import { translateServerText } from '../../words/node'
 
 /** A plain text field with line numbers, changed lines and the error drawn behind it, so that input methods, undo and screen readers work natively. */
@@ -13,11 +13,13 @@ const { t } = useI18n()
 const lines = computed(() =>
   text.value.split('\n').map((line, i) => ({
     changed: original && !original.split('\n').includes(line),
-    parts: mistake?.line === i + 1 ? around(line, mistake.column) : [line, '', ''],
+    parts: mistake?.line === i + 1 ? splitAtColumn(line, mistake.column) : [line, '', ''],
   })),
 )
 function applyFix() {
-  text.value = lines.value.map(({ parts: [before, word, after] }) => `${before}${word && mistake!.instead}${after}`).join('\n')
+  text.value = lines.value
+    .map(({ parts: [before, word, after] }) => `${before}${word && mistake!.instead}${after}`)
+    .join('\n')
 }
 </script>
 
@@ -31,12 +33,24 @@ function applyFix() {
           <span v-text="l.parts[2]" />
         </li>
       </ol>
-      <textarea v-model="text" spellcheck="false" maxlength="16384" :aria-label="t('rules.text')" :aria-invalid="!!mistake" />
+      <textarea
+        v-model="text"
+        spellcheck="false"
+        maxlength="16384"
+        :aria-label="t('rules.text')"
+        :aria-invalid="!!mistake"
+      />
     </div>
     <p v-if="mistake" class="mistake bad" role="alert">
       <CircleAlert class="icon" aria-hidden="true" />
       <b>{{ t('word.place', mistake) }}</b>
-      <span>{{ mistake.instead ? t('rules.instead', mistake) : [mistake.keyword, translateServerText(mistake.reason)].filter(Boolean).join(': ') }}</span>
+      <span>
+        {{
+          mistake.instead
+            ? t('rules.instead', mistake)
+            : [mistake.keyword, translateServerText(mistake.reason)].filter(Boolean).join(': ')
+        }}
+      </span>
       <button v-if="mistake.instead" class="button small" @click="applyFix">{{ t('rules.mend', mistake) }}</button>
     </p>
   </div>

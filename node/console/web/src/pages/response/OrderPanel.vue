@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { coverageOf } from './coverage'
-import Edit from '../dispatch/Edit.vue'
-import Covers from '../policies/Covers.vue'
+import { fetchAffectedAssets } from './coverage'
+import EditDialog from '../dispatch/EditDialog.vue'
+import AffectedAssets from '../policies/AffectedAssets.vue'
 import { client, unwrap } from '../../api/client'
-import { heading } from '../../cases'
+import { formatTermHeading } from '../../cases'
 import { useAction, useLoad } from '../../load'
 import CloseButton from '../../parts/CloseButton.vue'
 import StepList, { type Signature } from '../../parts/StepList.vue'
@@ -22,22 +22,59 @@ const { id } = defineProps<{ id: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const params = { path: { id } }
-const { data: order, error: loadError, reload } = useLoad((o) => unwrap(client.GET('/api/v1/linkage/orders/{id}', { ...o, params })), { every: 1000 })
-const waiting = () => (order.value?.state === 'waiting' ? order.value.target : undefined)
-const { data: covers } = useLoad(async (o) => (waiting() ? coverageOf(waiting()!, o) : undefined), { watch: waiting })
+const {
+  data: order,
+  error: loadError,
+  reload,
+} = useLoad((o) => unwrap(client.GET('/api/v1/linkage/orders/{id}', { ...o, params })), { every: 1000 })
+const waitingTarget = () => (order.value?.state === 'waiting' ? order.value.target : undefined)
+const { data: covers } = useLoad(
+  async (o) => (waitingTarget() ? fetchAffectedAssets(waitingTarget()!, o) : undefined),
+  {
+    watch: waitingTarget,
+  },
+)
 const { run, error } = useAction()
 const ending = ref<'decline' | 'lift' | 'forget'>()
 
 const steps = computed<Signature[]>(() => {
   const o = order.value!
   const all = [
-    { what: t('linkage.step.asked'), at: o.asked, who: displayName(o.by), office: o.rule && t('linkage.by_rule', { id: o.rule }) },
-    ...(o.approvals ?? []).map((a) => ({ what: t('linkage.step.approved'), at: a.at, who: displayName(a.who), office: heading(a.role) })),
-    ...(o.dry ? [] : [{ what: t('linkage.step.began'), at: o.began, office: o.began && t('linkage.took', { time: formatLatency(o.decided!, o.began) }) }]),
-    { what: t('linkage.step.ended'), at: o.ended, who: displayName(o.lifted?.who), office: o.lifted?.reason ?? (o.began && t('linkage.by_itself')) },
+    {
+      what: t('linkage.step.asked'),
+      at: o.asked,
+      who: displayName(o.by),
+      office: o.rule && t('linkage.by_rule', { id: o.rule }),
+    },
+    ...(o.approvals ?? []).map((a) => ({
+      what: t('linkage.step.approved'),
+      at: a.at,
+      who: displayName(a.who),
+      office: formatTermHeading(a.role),
+    })),
+    ...(o.dry
+      ? []
+      : [
+          {
+            what: t('linkage.step.began'),
+            at: o.began,
+            office: o.began && t('linkage.took', { time: formatLatency(o.decided!, o.began) }),
+          },
+        ]),
+    {
+      what: t('linkage.step.ended'),
+      at: o.ended,
+      who: displayName(o.lifted?.who),
+      office: o.lifted?.reason ?? (o.began && t('linkage.by_itself')),
+    },
   ]
   const next = all.find((s) => !s.at)
-  return all.map((s) => ({ ...s, state: s.at ? 'done' : s !== next ? 'later' : o.ended ? 'missed' : 'now' }))
+  function stateOf(step: (typeof all)[number]) {
+    if (step.at) return 'done'
+    if (step !== next) return 'later'
+    return o.ended ? 'missed' : 'now'
+  }
+  return all.map((step) => ({ ...step, state: stateOf(step) }))
 })
 const turns = computed(() =>
   order.value?.said?.map((e) => ({
@@ -48,14 +85,16 @@ const turns = computed(() =>
   })),
 )
 
-async function changed() {
+async function refresh() {
   emit('done')
   await reload()
 }
-const approve = () => run(() => unwrap(client.POST('/api/v1/linkage/orders/{id}/approve', { params })).then(changed))
-function end({ reason }: { reason: string }) {
+const approve = () => run(() => unwrap(client.POST('/api/v1/linkage/orders/{id}/approve', { params })).then(refresh))
+function endOrder({ reason }: { reason: string }) {
   const verb = ending.value === 'decline' ? 'decline' : 'lift'
-  return unwrap(client.POST(`/api/v1/linkage/orders/{id}/${verb}`, { params, body: { reason, forget: ending.value === 'forget' } }))
+  return unwrap(
+    client.POST(`/api/v1/linkage/orders/{id}/${verb}`, { params, body: { reason, forget: ending.value === 'forget' } }),
+  )
 }
 </script>
 
@@ -71,20 +110,29 @@ function end({ reason }: { reason: string }) {
     <template v-if="order">
       <h2 class="title">{{ t(`linkage.act.${order.act}`) }} {{ order.target }}</h2>
       <p class="second">{{ order.reason }} · {{ formatDuration(order.for_ns / 1e6) }}</p>
-      <Covers v-if="covers" :covers />
+      <AffectedAssets v-if="covers" :covers />
       <p v-if="order.theirs" class="second">{{ t('linkage.theirs') }}</p>
-      <p v-if="order.trouble" class="bad">{{ t(order.ended ? 'linkage.failed' : 'linkage.retrying', { why: order.trouble }) }}</p>
+      <p v-if="order.trouble" class="bad">
+        {{ t(order.ended ? 'linkage.failed' : 'linkage.retrying', { why: order.trouble }) }}
+      </p>
       <p class="inline">
         <template v-if="order.state === 'waiting' && hasRight('cases')">
           <button class="button main" @click="approve">{{ t('linkage.approve') }}</button>
           <button class="button" @click="ending = 'decline'">{{ t('linkage.decline') }}</button>
         </template>
         <template v-if="!order.ended && hasRight('triage')">
-          <button v-if="order.state === 'undoing'" class="button danger" @click="ending = 'forget'">{{ t('linkage.forget') }}</button>
+          <button v-if="order.state === 'undoing'" class="button danger" @click="ending = 'forget'">
+            {{ t('linkage.forget') }}
+          </button>
           <button v-else class="button" @click="ending = 'lift'">{{ t('linkage.lift') }}</button>
         </template>
-        <RouterLink v-if="order.case && hasRight('cases')" class="button" :to="`/incidents/${order.case}`">{{ order.case }}</RouterLink>
-        <RouterLink class="button" :to="order.group ? `/alerts/${order.group}` : { path: '/alerts', query: { q: order.target } }">
+        <RouterLink v-if="order.case && hasRight('cases')" class="button" :to="`/incidents/${order.case}`">
+          {{ order.case }}
+        </RouterLink>
+        <RouterLink
+          class="button"
+          :to="order.group ? `/alerts/${order.group}` : { path: '/alerts', query: { q: order.target } }"
+        >
           {{ t('linkage.alerts') }}
         </RouterLink>
       </p>
@@ -92,19 +140,23 @@ function end({ reason }: { reason: string }) {
     <ErrorMessage :text="error || loadError" />
   </ContentSection>
   <ContentSection v-if="order"><StepList :steps /></ContentSection>
-  <ContentSection v-if="turns" :title="t('linkage.said')" :note="t(order?.dry ? 'linkage.said_dry' : 'linkage.said_note')">
+  <ContentSection
+    v-if="turns"
+    :title="t('linkage.said')"
+    :note="t(order?.dry ? 'linkage.said_dry' : 'linkage.said_note')"
+  >
     <Transcript :turns />
   </ContentSection>
-  <Edit
+  <EditDialog
     v-if="ending"
-    words="linkage.field"
+    label-group="linkage.field"
     :title="t(`linkage.${ending}`)"
-    :verb="t(`linkage.${ending}`)"
+    :confirm-label="t(`linkage.${ending}`)"
     :help="ending === 'forget' ? t('linkage.forget_help') : ''"
     :value="{ reason: '' }"
     :fields="[{ name: 'reason', required: true, wide: true }]"
-    :save="end"
-    @done="changed"
+    :save="endOrder"
+    @done="refresh"
     @close="ending = undefined"
   />
 </template>

@@ -1,17 +1,17 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { elsewhere, keyOf } from './risk'
-import Sentence from './Sentence.vue'
+import { remoteSiteName, assetKey } from './risk'
+import RiskSummary from './RiskSummary.vue'
 import VulnerabilityPanel from './VulnerabilityPanel.vue'
-import Issue from '../policies/Issue.vue'
-import { useParam, useScope } from '../../address'
+import IssuePolicyDialog from '../policies/IssuePolicyDialog.vue'
+import { useParam, useScope } from '../../url-state'
 import { client, unwrap } from '../../api/client'
 import { joinParts } from '../../cases'
 import { useSelectedRow } from '../../list'
 import { useLoad } from '../../load'
 import BarChart from '../../parts/BarChart.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
@@ -23,36 +23,54 @@ import { formatMinute } from '../../words/time'
 /** The assets that a warning concerns: vulnerable, attacked, compromised and fixed, now or at any earlier hour. */
 const { t } = useI18n()
 const { scope } = useScope()
-const [named, q, warning] = [useParam('package'), useParam('q'), useParam('warning')]
+const [packageParam, q, warning] = [useParam('package'), useParam('q'), useParam('warning')]
 const { data: packages } = useLoad((o) => unwrap(client.GET('/api/v1/risk/packages', o)), { every: 10_000 })
-const name = computed({
-  get: () => (q.value || warning.value ? '' : named.value || (packages.value?.[0]?.name ?? '')),
-  set: (to) => ([named.value, q.value, warning.value] = [to, '', '']),
+const packageName = computed({
+  get: () => (q.value || warning.value ? '' : packageParam.value || (packages.value?.[0]?.name ?? '')),
+  set: (to) => ([packageParam.value, q.value, warning.value] = [to, '', '']),
 })
-const query = () => ({ scope: scope.value, package: name.value, q: q.value, warning: warning.value })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/risk/exposure', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+const query = () => ({ scope: scope.value, package: packageName.value, q: q.value, warning: warning.value })
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/risk/exposure', { ...o, params: { query: query() } })),
+  { every: 5000, watch: query },
+)
 const chosen = useSelectedRow('weakness', () => data.value?.assets.flatMap((a) => a.weakness?.id ?? []))
 const issuing = ref(false)
 
 /** 0 is now, -1 the last full hour. */
-const back = ref(0)
-watch([name, q, warning, scope], () => (back.value = 0))
-const hour = computed(() => data.value?.hours.at(back.value - 1) ?? data.value?.now)
-const past = (at?: string) => (at && Date.parse(at) <= Date.parse(hour.value!.at) ? at : '')
-const turns = ['weak', 'attacked', 'fell', 'mended'] as const
-const rows = computed(() => data.value?.assets.filter((a) => turns.some((turn) => past(a[turn]))) ?? [])
+const hourOffset = ref(0)
+watch([packageName, q, warning, scope], () => (hourOffset.value = 0))
+const hour = computed(() => data.value?.hours.at(hourOffset.value - 1) ?? data.value?.now)
+const hasHappened = (at?: string) => !!at && Date.parse(at) <= Date.parse(hour.value!.at)
+/** The fields of an asset that hold when it became vulnerable, was attacked, was compromised and was fixed. */
+const milestones = ['weak', 'attacked', 'fell', 'mended'] as const
+const rows = computed(
+  () => data.value?.assets.filter((a) => milestones.some((milestone) => hasHappened(a[milestone]))) ?? [],
+)
 const timeline = computed(() =>
-  rows.value.flatMap((a) => turns.filter((turn) => past(a[turn])).map((turn) => ({ a, turn, at: Date.parse(a[turn]!) }))).sort((x, y) => x.at - y.at),
+  rows.value
+    .flatMap((a) =>
+      milestones
+        .filter((milestone) => hasHappened(a[milestone]))
+        .map((milestone) => ({ a, milestone, at: Date.parse(a[milestone]!) })),
+    )
+    .sort((x, y) => x.at - y.at),
 )
 const charts = computed(() => [
   {
     title: t('exposure.mending'),
-    series: [{ name: t('exposure.turn.mended'), tone: 'low' } as const, { name: t('exposure.turn.weak'), tone: 'medium' } as const],
+    series: [
+      { name: t('exposure.turn.mended'), tone: 'low' } as const,
+      { name: t('exposure.turn.weak'), tone: 'medium' } as const,
+    ],
     bars: data.value!.hours.map((h) => ({ label: formatMinute(h.at), values: [h.mended, h.weak] })),
   },
   {
     title: t('exposure.attacks'),
-    series: [{ name: t('exposure.held'), tone: 'high' } as const, { name: t('exposure.turn.fell'), tone: 'critical' } as const],
+    series: [
+      { name: t('exposure.held'), tone: 'high' } as const,
+      { name: t('exposure.turn.fell'), tone: 'critical' } as const,
+    ],
     bars: data.value!.hours.map((h) => ({ label: formatMinute(h.at), values: [h.attacked - h.fallen, h.fallen] })),
   },
 ])
@@ -62,25 +80,50 @@ const charts = computed(() => [
   <SplitView :side="t(chosen ? 'weakness.title' : 'exposure.course')" :width="chosen ? 480 : 392">
     <Tabs />
     <div class="bar">
-      <select v-model="name" class="package" :aria-label="t('exposure.package')">
+      <select v-model="packageName" class="package" :aria-label="t('exposure.package')">
         <option value="" disabled>{{ warning || t('exposure.package') }}</option>
         <option v-for="p in packages" :key="p.issuer + p.name" :value="p.name">{{ p.title }}</option>
       </select>
       <input v-model.lazy.trim="q" type="search" :aria-label="t('exposure.find')" :placeholder="t('exposure.find')" />
-      <OptionalLink v-if="name && hasRight('policies')" :to="`/policies/catalog/${encodeURIComponent(name)}`">{{ t('exposure.reach') }}</OptionalLink>
-      <button v-if="hasRight('issue')" class="button small push" @click="issuing = true">{{ t('exposure.issue') }}…</button>
+      <OptionalLink
+        v-if="packageName && hasRight('policies')"
+        :to="`/policies/catalog/${encodeURIComponent(packageName)}`"
+      >
+        {{ t('exposure.reach') }}
+      </OptionalLink>
+      <button v-if="hasRight('issue')" class="button small push" @click="issuing = true">
+        {{ t('exposure.issue') }}…
+      </button>
     </div>
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !data.numbers.length" :title="t('exposure.none')" :help="t('exposure.none_help')" />
-    <Sentence v-else-if="data && hour" :text="t('exposure.sentence', hour)" :unsurveyed="data.unsurveyed" :partial="data.partial">
-      {{ joinParts(...data.numbers.slice(0, 4), data.numbers.length > 4 && t('word.more', { n: data.numbers.length - 4 })) }}
-    </Sentence>
+    <EmptyState v-if="data && !data.numbers.length" :title="t('exposure.none')" :help="t('exposure.none_help')" />
+    <RiskSummary
+      v-else-if="data && hour"
+      :text="t('exposure.sentence', hour)"
+      :unsurveyed="data.unsurveyed"
+      :partial="data.partial"
+    >
+      {{
+        joinParts(
+          ...data.numbers.slice(0, 4),
+          data.numbers.length > 4 && t('word.more', { n: data.numbers.length - 4 }),
+        )
+      }}
+    </RiskSummary>
     <template v-if="data?.total && hour">
       <ContentSection>
-        <div class="charts"><BarChart v-for="c in charts" :key="c.title" v-bind="c" :height="72" :ticks="3" axis /></div>
+        <div class="charts">
+          <BarChart v-for="c in charts" :key="c.title" v-bind="c" :height="72" :ticks="3" axis />
+        </div>
         <label class="replay">
           {{ t('exposure.replay') }}
-          <input v-model.number="back" type="range" :min="1 - data.hours.length" max="0" :aria-valuetext="formatMinute(hour.at)" />
+          <input
+            v-model.number="hourOffset"
+            type="range"
+            :min="1 - data.hours.length"
+            max="0"
+            :aria-valuetext="formatMinute(hour.at)"
+          />
           <b class="number">{{ formatMinute(hour.at) }}</b>
         </label>
       </ContentSection>
@@ -89,35 +132,52 @@ const charts = computed(() => [
           <tr>
             <th>{{ t('risk.asset') }}</th>
             <th>{{ t('risk.whose') }}</th>
-            <th v-for="turn in turns" :key="turn" class="narrow number">{{ t(`exposure.turn.${turn}`) }}</th>
+            <th v-for="milestone in milestones" :key="milestone" class="narrow number">
+              {{ t(`exposure.turn.${milestone}`) }}
+            </th>
           </tr>
         </thead>
         <tbody>
-          <tr v-for="a in rows" :key="keyOf(a)" :class="{ row: a.weakness }" :aria-selected="a.weakness?.id === chosen" @click="chosen = a.weakness?.id ?? ''">
+          <tr
+            v-for="a in rows"
+            :key="assetKey(a)"
+            :class="{ row: a.weakness }"
+            :aria-selected="a.weakness?.id === chosen"
+            @click="chosen = a.weakness?.id ?? ''"
+          >
             <td>
               <component :is="a.weakness ? 'button' : 'span'">{{ a.name ?? t('risk.mark.unregistered') }}</component>
               <p class="note">{{ joinParts(a.host, a.weakness?.component) }}</p>
             </td>
             <td>
               {{ a.unit }}
-              <p class="note">{{ joinParts(elsewhere(a.site), a.weakness && t(`weakness.state.${a.weakness.state}`)) }}</p>
+              <p class="note">
+                {{ joinParts(remoteSiteName(a.site), a.weakness && t(`weakness.state.${a.weakness.state}`)) }}
+              </p>
             </td>
-            <td v-for="turn in turns" :key="turn" class="number" :class="past(a[turn]) ? { 'bad figure': turn === 'fell' } : 'note'">
-              {{ past(a[turn]) ? formatMinute(a[turn]!) : '—' }}
+            <td
+              v-for="milestone in milestones"
+              :key="milestone"
+              class="number"
+              :class="hasHappened(a[milestone]) ? { 'bad figure': milestone === 'fell' } : 'note'"
+            >
+              {{ hasHappened(a[milestone]) ? formatMinute(a[milestone]!) : '—' }}
             </td>
           </tr>
         </tbody>
       </table>
-      <ContentSection v-if="data.total > data.assets.length" class="note">{{ t('risk.first', { n: data.assets.length }) }}</ContentSection>
+      <ContentSection v-if="data.total > data.assets.length" class="note">
+        {{ t('risk.first', { n: data.assets.length }) }}
+      </ContentSection>
     </template>
-    <Issue v-if="issuing" kind="catalog" @done="issuing = false" />
+    <IssuePolicyDialog v-if="issuing" kind="catalog" @done="issuing = false" />
     <template v-if="chosen || data?.total" #side>
       <VulnerabilityPanel v-if="chosen" :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" />
       <ContentSection v-else class="course" :title="t('exposure.course')">
-        <p v-for="{ a, turn, at } in timeline" :key="keyOf(a) + turn" class="turn">
+        <p v-for="{ a, milestone, at } in timeline" :key="assetKey(a) + milestone" class="turn">
           <span class="note">{{ formatMinute(at) }}</span>
           {{ a.name ?? a.host }}
-          <span :class="turn === 'fell' ? 'bad figure' : 'second'">{{ t(`exposure.turn.${turn}`) }}</span>
+          <span :class="milestone === 'fell' ? 'bad figure' : 'second'">{{ t(`exposure.turn.${milestone}`) }}</span>
         </p>
       </ContentSection>
     </template>

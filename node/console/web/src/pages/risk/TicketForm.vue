@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Vulnerability } from './risk'
-import Edit, { type Field } from '../dispatch/Edit.vue'
+import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 import { useContacts } from '../dispatch/dispatch'
 import { client, unwrap } from '../../api/client'
 
@@ -17,16 +17,20 @@ const fields = (): Field[] => [
 async function send({ unit, others }: { unit?: string; others?: boolean }) {
   const query = { scope: `${vulnerability.site}!`, host: vulnerability.host, state: 'open', limit: 19 } as const
   const more = others ? (await unwrap(client.GET('/api/v1/weaknesses', { params: { query } }))).rows : []
-  await unwrap(client.POST('/api/v1/weaknesses/ticket', { body: { ids: [vulnerability, ...more].map((w) => w.id), unit } }))
+  await unwrap(
+    client.POST('/api/v1/weaknesses/ticket', { body: { ids: [vulnerability, ...more].map((w) => w.id), unit } }),
+  )
 }
 </script>
 
 <template>
-  <Edit
-    :title="vulnerability.asset.unit ? t('weakness.ticket_to', { unit: vulnerability.asset.unit }) : t('weakness.ticket')"
-    :verb="t('weakness.ticket')"
+  <EditDialog
+    :title="
+      vulnerability.asset.unit ? t('weakness.ticket_to', { unit: vulnerability.asset.unit }) : t('weakness.ticket')
+    "
+    :confirm-label="t('weakness.ticket')"
     :help="t('weakness.ticket_help')"
-    words="weakness.form"
+    label-group="weakness.form"
     :value="{}"
     :fields="fields"
     :save="send"

@@ -2,10 +2,10 @@
 import { onBeforeUnmount, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import BlindSpots from './BlindSpots.vue'
-import { refusalOf, send } from './upload'
+import { checkCaptureFile, uploadCapture } from './upload'
 import { unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import PickFile from '../../parts/PickFile.vue'
+import FilePicker from '../../parts/FilePicker.vue'
 import Progress from '../../parts/Progress.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -18,24 +18,24 @@ const emit = defineEmits<{ done: [Schemas['Replay']] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const name = ref('')
-const part = ref(0)
+const progress = ref(0)
 const result = shallowRef<Schemas['Replay']>()
-let sending: AbortController | undefined
-const cancel = () => sending?.abort()
+let controller: AbortController | undefined
+const cancel = () => controller?.abort()
 onBeforeUnmount(cancel)
 
 async function upload(file: File) {
-  const { signal } = (sending = new AbortController())
+  const { signal } = (controller = new AbortController())
   name.value = file.name
-  part.value = 0
+  progress.value = 0
   result.value = undefined
-  const refusal = await refusalOf(file)
+  const refusal = await checkCaptureFile(file)
   if (refusal) {
     error.value = t(`upload.${refusal}`, { name: file.name, size: formatBytes(file.size) })
     return
   }
   try {
-    result.value = (await unwrap(send(file, signal, (p) => (part.value = p)))) as Schemas['Replay']
+    result.value = (await unwrap(uploadCapture(file, signal, (p) => (progress.value = p)))) as Schemas['Replay']
   } catch (e) {
     if (!signal.aborted) throw e
     error.value = t('upload.cancelled')
@@ -49,18 +49,40 @@ async function upload(file: File) {
 <template>
   <ContentSection class="capture-upload" :title="t('upload.title')">
     <template #end>
-      <PickFile v-if="hasRight('system') && !busy" @picked="(file) => run(() => upload(file))">{{ t('upload.pick') }}</PickFile>
+      <FilePicker v-if="hasRight('system') && !busy" @picked="(file) => run(() => upload(file))">
+        {{ t('upload.pick') }}
+      </FilePicker>
     </template>
     <p class="second">{{ t(hasRight('system') ? 'upload.help' : 'upload.right') }}</p>
-    <Progress v-if="busy" :title="t('upload.sending', { name })" :part @cancel="cancel" />
+    <Progress v-if="busy" :title="t('upload.sending', { name })" :fraction="progress" @cancel="cancel" />
     <ErrorMessage :text="error" />
     <div v-if="result" class="result" role="status">
       <p class="spread">
-        <b>{{ t('upload.done', { name, packets: formatCount(result.packets), flows: formatCount(result.flows), alerts: formatCount(result.alerts) }) }}</b>
-        <RouterLink v-if="result.alerts && hasRight('alerts')" :to="{ path: '/alerts', query: { from: result.started } }">{{ t('upload.alerts') }}</RouterLink>
+        <b>
+          {{
+            t('upload.done', {
+              name,
+              packets: formatCount(result.packets),
+              flows: formatCount(result.flows),
+              alerts: formatCount(result.alerts),
+            })
+          }}
+        </b>
+        <RouterLink
+          v-if="result.alerts && hasRight('alerts')"
+          :to="{ path: '/alerts', query: { from: result.started } }"
+        >
+          {{ t('upload.alerts') }}
+        </RouterLink>
       </p>
       <p v-if="result.first_packet && result.last_packet" class="second">
-        {{ t('upload.times', { first: formatDateTime(result.first_packet), last: formatDateTime(result.last_packet), at: formatTime(result.started) }) }}
+        {{
+          t('upload.times', {
+            first: formatDateTime(result.first_packet),
+            last: formatDateTime(result.last_packet),
+            at: formatTime(result.started),
+          })
+        }}
       </p>
       <p v-if="result.cut_off" class="warn">{{ t('upload.cut') }}</p>
       <BlindSpots :spots="result.hints" />

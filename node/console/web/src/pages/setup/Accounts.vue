@@ -5,8 +5,8 @@ import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
-import { displayName, rolesOf } from '../people/people'
-import Secret from '../people/Secret.vue'
+import { displayName, formatRoles } from '../people/people'
+import OneTimeSecret from '../people/OneTimeSecret.vue'
 import UserForm from '../people/UserForm.vue'
 
 /** The site's accounts, the drawbacks of one account for everything, and the tasks that no account may do yet. */
@@ -14,14 +14,21 @@ const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/users', o)))
 const users = computed(() => data.value?.filter((u) => !u.stopped) ?? [])
-const held = (...roles: string[]) => users.value.some((u) => roles.every((r) => u.roles.some((own) => own === r)))
-const roles = computed(() => ['system', ...(hasRight('roles') ? ['security', 'auditor'] : []), 'duty', 'analyst', 'leader'])
+const someUserHasRoles = (...roles: string[]) =>
+  users.value.some((u) => roles.every((r) => u.roles.some((own) => own === r)))
+const roles = computed(() => [
+  'system',
+  ...(hasRight('roles') ? ['security', 'auditor'] : []),
+  'duty',
+  'analyst',
+  'leader',
+])
 const adding = ref(false)
-const made = ref<Schemas['FirstPassword']>()
+const newAccount = ref<Schemas['FirstPassword']>()
 
 function done(first?: Schemas['FirstPassword']) {
   adding.value = false
-  made.value = first ?? made.value
+  newAccount.value = first ?? newAccount.value
   reload()
   emit('changed')
 }
@@ -32,19 +39,27 @@ function done(first?: Schemas['FirstPassword']) {
   <ul>
     <li v-for="u in users.slice(0, 8)" :key="u.number" class="inline account">
       <b>{{ displayName(u) }}</b>
-      <span class="second">{{ rolesOf(u.roles) }}</span>
+      <span class="second">{{ formatRoles(u.roles) }}</span>
     </li>
   </ul>
-  <p v-if="held('system', 'security')" class="second">
+  <p v-if="someUserHasRoles('system', 'security')" class="second">
     {{ t('setup.account.sole') }}
-    <RouterLink :to="{ path: '/admin/compliance', query: { clause: 'mlps 8.1.4.2 d' } }">{{ t('setup.account.compliance') }}</RouterLink>
+    <RouterLink :to="{ path: '/admin/compliance', query: { clause: 'mlps 8.1.4.2 d' } }">
+      {{ t('setup.account.compliance') }}
+    </RouterLink>
   </p>
-  <p v-if="data && !held('security')" class="warn">
+  <p v-if="data && !someUserHasRoles('security')" class="warn">
     {{ t('setup.account.no_security') }}
     <code>fengsui user add NAME --role security,analyst --link</code>
   </p>
-  <p v-if="data && !held('duty') && !held('analyst')" class="warn">{{ t('setup.account.no_triage') }}</p>
-  <Secret v-if="made" :title="t('setup.account.password', made.user)" :lines="[made.password]" />
+  <p v-if="data && !someUserHasRoles('duty') && !someUserHasRoles('analyst')" class="warn">
+    {{ t('setup.account.no_triage') }}
+  </p>
+  <OneTimeSecret
+    v-if="newAccount"
+    :title="t('setup.account.password', newAccount.user)"
+    :lines="[newAccount.password]"
+  />
   <p>
     <button class="button" @click="adding = true">{{ t('setup.account.add') }}</button>
   </p>

@@ -7,24 +7,34 @@ import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight, session } from '../../session'
 import ChannelForm from '../dispatch/ChannelForm.vue'
-import Edit from '../dispatch/Edit.vue'
-import { dayOf, listOf, useContacts } from '../dispatch/dispatch'
+import EditDialog from '../dispatch/EditDialog.vue'
+import { dayOf, formatList, useContacts } from '../dispatch/dispatch'
 
 /** An alert reaches a person when there is a channel and a person is on duty. A site's only officer is on duty around the clock. */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { data: channels, error, reload: reloadChannels } = useLoad((o) => unwrap(client.GET('/api/v1/notify/channels', o)))
+const {
+  data: channels,
+  error,
+  reload: reloadChannels,
+} = useLoad((o) => unwrap(client.GET('/api/v1/notify/channels', o)))
 const { data: duty, reload: reloadDuty } = useLoad((o) => unwrap(client.GET('/api/v1/duty', o)))
 const { data: contacts, reload: reloadContacts } = useContacts()
-const open = ref<'channel' | 'duty'>()
-const on = computed(() => channels.value?.filter((s) => !s.channel.off).map((s) => s.channel.id) ?? [])
-const mine = computed(() => contacts.value?.persons.find((p) => p.account === session.me?.name))
+const openDialog = ref<'channel' | 'duty'>()
+const enabledChannels = computed(() => channels.value?.filter((s) => !s.channel.off).map((s) => s.channel.id) ?? [])
+const ownContact = computed(() => contacts.value?.persons.find((p) => p.account === session.me?.name))
+
+const noRosterKey = () => (hasRight('triage') ? 'setup.notification.no_roster' : 'setup.notification.others')
 
 async function takeDuty(person: Schemas['DirectoryPerson']) {
   const { id } = await unwrap(
-    client.POST('/api/v1/directory/persons', { body: { ...person, ...(mine.value && { id: mine.value.id, version: mine.value.version }) } }),
+    client.POST('/api/v1/directory/persons', {
+      body: { ...person, ...(ownContact.value && { id: ownContact.value.id, version: ownContact.value.version }) },
+    }),
   )
-  const shifts = [{ name: t('setup.notification.all_day'), start: '00:00', turns: [{ post: 'officer' as const, persons: [id!] }] }]
+  const shifts = [
+    { name: t('setup.notification.all_day'), start: '00:00', turns: [{ post: 'officer' as const, persons: [id!] }] },
+  ]
   await unwrap(client.PUT('/api/v1/duty/roster', { body: { from: dayOf(serverTime()), shifts } }))
 }
 function done() {
@@ -36,26 +46,43 @@ function done() {
 <template>
   <ErrorMessage :text="error" />
   <p class="spread">
-    <span>{{ on.length ? t('setup.notification.channels', { names: listOf(on) }) : t('setup.notification.no_channel') }}</span>
+    <span>
+      {{
+        enabledChannels.length
+          ? t('setup.notification.channels', { names: formatList(enabledChannels) })
+          : t('setup.notification.no_channel')
+      }}
+    </span>
     <span class="inline">
-      <RouterLink v-if="on.length" to="/admin/notify">{{ t('setup.notification.test') }}</RouterLink>
-      <button class="button" :class="{ main: !on.length }" @click="open = 'channel'">{{ t('setup.notification.add') }}</button>
+      <RouterLink v-if="enabledChannels.length" to="/admin/notify">{{ t('setup.notification.test') }}</RouterLink>
+      <button class="button" :class="{ main: !enabledChannels.length }" @click="openDialog = 'channel'">
+        {{ t('setup.notification.add') }}
+      </button>
     </span>
   </p>
   <p v-if="duty" class="spread">
-    <span>{{ t(duty.roster ? 'setup.notification.roster' : hasRight('triage') ? 'setup.notification.no_roster' : 'setup.notification.others') }}</span>
+    <span>
+      {{ t(duty.roster ? 'setup.notification.roster' : noRosterKey()) }}
+    </span>
     <span class="inline">
       <RouterLink to="/duty">{{ t('setup.notification.plan') }}</RouterLink>
-      <button v-if="!duty.roster && hasRight('triage')" class="button main" @click="open = 'duty'">{{ t('setup.notification.me') }}</button>
+      <button v-if="!duty.roster && hasRight('triage')" class="button main" @click="openDialog = 'duty'">
+        {{ t('setup.notification.me') }}
+      </button>
     </span>
   </p>
-  <ChannelForm v-if="open === 'channel'" :channel="{ kind: 'sms' }" @done="done" @close="open = undefined" />
-  <Edit
-    v-if="open === 'duty'"
+  <ChannelForm
+    v-if="openDialog === 'channel'"
+    :channel="{ kind: 'sms' }"
+    @done="done"
+    @close="openDialog = undefined"
+  />
+  <EditDialog
+    v-if="openDialog === 'duty'"
     :title="t('setup.notification.me')"
     :help="t('setup.notification.me_help')"
-    words="setup.notification.field"
-    :value="mine ?? { name: session.me?.full, account: session.me?.name }"
+    label-group="setup.notification.field"
+    :value="ownContact ?? { name: session.me?.full, account: session.me?.name }"
     :fields="[
       { name: 'name', required: true, wide: true },
       { name: 'phone', type: 'tel' },
@@ -63,6 +90,6 @@ function done() {
     ]"
     :save="takeDuty"
     @done="done"
-    @close="open = undefined"
+    @close="openDialog = undefined"
   />
 </template>

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { countNames, totalCounts } from '../../reconciliation'
-import { toAlerts } from '../../alert-stats'
+import { alertsLink } from '../../alert-stats'
 import ReconciliationTotals from '../../parts/ReconciliationTotals.vue'
 import DataTable from '../../parts/DataTable.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
@@ -17,30 +17,41 @@ const reconciliation = computed(() => reconciliationOf(site))
 const sums = computed(() => totalCounts(reconciliation.value))
 const note = computed(() => {
   if (site.link === 'self' && site.parent) return t('books.to', { site: nameOf(site.parent) })
-  return t(isUnreachable(site) ? 'books.as_of' : offlineSitesBelow(site).length ? 'books.partly' : 'books.here')
+  if (isUnreachable(site)) return t('books.as_of')
+  return t(offlineSitesBelow(site).length ? 'books.partly' : 'books.here')
 })
-const levels: Record<string, string[]> = { alarm: ['1', '2'], alert: ['3', '4'] }
-const behind = (name: string) => levels[name] && toAlerts({ scope: site.site, severity: levels[name], span: '30d' })
-const columns = computed(() => [{ label: t('books.order'), span: 2 }, ...countNames.map((term) => ({ label: t(`books.${term}`), number: true }))])
+const severitiesByClass: Record<string, string[]> = { alarm: ['1', '2'], alert: ['3', '4'] }
+const alertsLinkOf = (name: string) =>
+  severitiesByClass[name] && alertsLink({ scope: site.site, severity: severitiesByClass[name], span: '30d' })
+const columns = computed(() => [
+  { label: t('books.order'), span: 2 },
+  ...countNames.map((term) => ({ label: t(`books.${term}`), number: true })),
+])
 </script>
 
 <template>
   <section class="books">
     <div class="sums">
       <div class="spread">
-        <ReconciliationTotals class="equation" :sums="sums" />
+        <ReconciliationTotals class="equation" :totals="sums" />
         <span class="note">{{ note }}</span>
       </div>
-      <p class="shares whole"><i v-for="term in countNames.slice(1)" :key="term" :class="term" :style="{ flex: sums[term] }" /></p>
+      <p class="shares whole">
+        <i v-for="term in countNames.slice(1)" :key="term" :class="term" :style="{ flex: sums[term] }" />
+      </p>
     </div>
     <DataTable v-if="reconciliation.length" v-slot="{ row: b }" :columns :rows="reconciliation" row-key="class">
       <td>
-        <OptionalLink :to="behind(b.class)">{{ translateValue('class', b.class) }}</OptionalLink>
+        <OptionalLink :to="alertsLinkOf(b.class)">{{ translateValue('class', b.class) }}</OptionalLink>
       </td>
       <td class="wide">
-        <p class="shares"><i v-for="term in countNames.slice(1)" :key="term" :class="term" :style="{ flex: b[term] }" /></p>
+        <p class="shares">
+          <i v-for="term in countNames.slice(1)" :key="term" :class="term" :style="{ flex: b[term] }" />
+        </p>
       </td>
-      <td v-for="(term, i) in countNames" :key="term" class="number" :class="!b[term] ? 'second' : i > 1 && 'warn'">{{ formatCount(b[term]) }}</td>
+      <td v-for="(term, i) in countNames" :key="term" class="number" :class="!b[term] ? 'second' : i > 1 && 'warn'">
+        {{ formatCount(b[term]) }}
+      </td>
     </DataTable>
   </section>
 </template>

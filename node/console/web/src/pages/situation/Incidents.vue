@@ -1,14 +1,17 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { casePath, heading, joinParts, type Row } from '../../cases'
+import { casePath, formatTermHeading, joinParts, type CaseRow } from '../../cases'
 import LevelFlag from '../../parts/LevelFlag.vue'
 import { formatMinute, formatDuration } from '../../words/time'
 
 /** For leaders: the incidents that are open, then the last that were closed. */
-defineProps<{ open: number; rows: Row[] }>()
+defineProps<{ open: number; rows: CaseRow[] }>()
 const { t } = useI18n()
-const standing = (c: Row) =>
-  joinParts(heading(c.stage), c.closed && t('brief.took', { time: formatDuration(Date.parse(c.closed) - Date.parse(c.occurred ?? c.opened)) }))
+const describeProgress = (c: CaseRow) =>
+  joinParts(
+    formatTermHeading(c.stage),
+    c.closed && t('brief.took', { time: formatDuration(Date.parse(c.closed) - Date.parse(c.occurred ?? c.opened)) }),
+  )
 </script>
 
 <template>
@@ -21,7 +24,7 @@ const standing = (c: Row) =>
       <LevelFlag :level="c.level?.rank" />
       <component :is="c.closed ? 'span' : 'b'" class="clip">{{ c.title }}</component>
       <span class="note">{{ formatMinute(c.occurred ?? c.opened) }}</span>
-      <span class="note second">{{ standing(c) }}</span>
+      <span class="note second">{{ describeProgress(c) }}</span>
       <span class="note" :class="{ bad: c.late }">{{ t('cases.late', c.late ?? 0) }}</span>
     </RouterLink>
     <p v-if="!rows.length" class="second">{{ t('brief.no_incidents') }}</p>

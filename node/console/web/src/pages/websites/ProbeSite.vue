@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { millis, tone } from './website'
+import { formatMilliseconds, stateTone } from './website'
 import type { Schemas } from '../../api/client'
 import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf } from '../../tree'
@@ -15,14 +15,19 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
 </script>
 
 <template>
-  <ContentSection :title="t('websites.vantage', { site: nameOf(site) })" :note="sighting?.at && formatTime(sighting.at)">
+  <ContentSection
+    :title="t('websites.vantage', { site: nameOf(site) })"
+    :note="sighting?.at && formatTime(sighting.at)"
+  >
     <template #end>
-      <span :class="tone[reach]">{{ [t(`websites.reach.${reach}`), sighting?.status].filter(Boolean).join(' · ') }}</span>
+      <span :class="stateTone[reach]">
+        {{ [t(`websites.reach.${reach}`), sighting?.status].filter(Boolean).join(' · ') }}
+      </span>
     </template>
     <template v-if="sighting">
       <ul class="spread">
         <li v-for="p in phases" :key="p">
-          <b>{{ millis(sighting.phases[`${p}_ns`]) }} ms</b>
+          <b>{{ formatMilliseconds(sighting.phases[`${p}_ns`]) }} ms</b>
           <p class="note">{{ t(`websites.phase.${p}`) }}</p>
         </li>
       </ul>
@@ -30,7 +35,9 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
         <template v-for="(r, i) in sighting.names" :key="i">
           <dt>{{ r.resolver || t('websites.resolver') }}</dt>
           <dd>
-            <span :class="{ bad: r.wrong || r.error }">{{ translateServerText(r.error) || r.addresses?.join(', ') }}</span>
+            <span :class="{ bad: r.wrong || r.error }">
+              {{ translateServerText(r.error) || r.addresses?.join(', ') }}
+            </span>
           </dd>
         </template>
         <template v-if="sighting.certificate">

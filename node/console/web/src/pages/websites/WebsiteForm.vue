@@ -2,9 +2,10 @@
 import { useI18n } from 'vue-i18n'
 import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { allSites, placeOf, tree } from '../../tree'
-import Edit, { type Field } from '../dispatch/Edit.vue'
+import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 
 type Entry = Schemas['WebsiteEntry']
+/** The form that adds a monitored website, or edits or removes one. */
 const { entry } = defineProps<{ entry: Partial<Entry> }>()
 const emit = defineEmits<{ removed: [] }>()
 const { t } = useI18n()
@@ -22,7 +23,8 @@ const fields: Field[] = [
   { name: 'inside', type: 'checkbox' },
   { name: 'paused', type: 'checkbox' },
 ]
-const normalize = (value: Entry[keyof Entry]) => (Array.isArray(value) ? value.map((v) => v.trim()).filter(Boolean) : value || undefined)
+const normalize = (value: Entry[keyof Entry]) =>
+  Array.isArray(value) ? value.map((v) => v.trim()).filter(Boolean) : value || undefined
 
 async function save(draft: Entry) {
   const { id, url } = draft
@@ -40,5 +42,12 @@ async function remove() {
 </script>
 
 <template>
-  <Edit :title="entry.id ?? t('websites.add')" words="websites.entry" :value="entry" :fields="fields" :save="save" :remove="entry.id ? remove : undefined" />
+  <EditDialog
+    :title="entry.id ?? t('websites.add')"
+    label-group="websites.entry"
+    :value="entry"
+    :fields="fields"
+    :save="save"
+    :remove="entry.id ? remove : undefined"
+  />
 </template>

@@ -1,0 +1,102 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import type { Schemas } from '../../api/client'
+import LevelFlag from '../../parts/LevelFlag.vue'
+import SideSection from '../../parts/SideSection.vue'
+import { readablePlanText } from '../../plan-labels'
+import { toBeijingTime } from '../../words/format'
+import { formatMinute } from '../../words/time'
+import { translateServerText } from '../../words/server-text'
+import { localizedWording } from '../../words/wording'
+
+/** A form for an example incident, with the level and the deadlines that the response plan gives it (`trial`). */
+defineProps<{ outline: Schemas['PlanOutline']; trial?: Schemas['PlanTrial'] }>()
+const example = defineModel<Schemas['PlanExample']>({ required: true })
+const { t } = useI18n()
+const timeFields = ['occurred', 'verified'] as const
+const valueOf = (e: Event) => (e.target as HTMLInputElement).value
+const setFact = (fact: string, e: Event) =>
+  (example.value = { ...example.value, facts: { ...example.value.facts, [fact]: valueOf(e) } })
+const setTime = (moment: string, e: Event) =>
+  valueOf(e) && (example.value = { ...example.value, [moment]: `${valueOf(e)}:00+08:00` })
+</script>
+
+<template>
+  <SideSection :title="t('plan.try')">
+    <div class="example">
+      <label v-if="outline.classes">
+        <span>{{ t('plan.what') }}</span>
+        <select name="class" :value="example.facts['class']" @change="setFact('class', $event)">
+          <optgroup v-for="g in outline.classes" :key="g.name.en" :label="localizedWording(g.name)">
+            <option v-for="v in g.values" :key="v.en" :value="v.en">{{ localizedWording(v) }}</option>
+          </optgroup>
+        </select>
+      </label>
+      <label v-for="f in outline.facts" :key="f.name.en">
+        <span>{{ readablePlanText(f.name) }}</span>
+        <select
+          v-if="f.values"
+          :name="f.name.en"
+          :value="example.facts[f.name.en] ?? ''"
+          @change="setFact(f.name.en, $event)"
+        >
+          <option value="">–</option>
+          <option v-for="v in f.values" :key="v.en" :value="v.en">{{ readablePlanText(v) }}</option>
+        </select>
+        <input v-else type="number" min="0" @change="setFact(f.name.en, $event)" />
+      </label>
+      <label v-for="m in timeFields" :key="m">
+        <span>{{ t(`plan.${m}`) }}</span>
+        <input type="datetime-local" :value="toBeijingTime(example[m]).slice(0, 16)" @change="setTime(m, $event)" />
+      </label>
+      <p v-if="trial?.refused" class="bad" role="status">{{ translateServerText(trial.refused) }}</p>
+      <template v-else-if="trial">
+        <div class="verdict" role="status">
+          <LevelFlag :level="trial.level" />
+          <div>
+            <p class="page-title">
+              {{ trial.level ? readablePlanText(outline.levels![trial.level - 1]!, 'level') : t('flag.none') }}
+            </p>
+            <p v-if="trial.clause" class="note">{{ t('plan.because', { clause: trial.clause }) }}</p>
+          </div>
+        </div>
+        <h3 class="region">{{ t('plan.clocks') }}</h3>
+        <p v-for="(c, i) in trial.clocks" :key="i" class="owed" :title="localizedWording(c.to)">
+          <span>{{ localizedWording(c.what) }}</span>
+          <b>{{ c.due ? formatMinute(c.due) : localizedWording(c.soon) }}</b>
+          <span class="note number">{{ localizedWording(c.from) }}</span>
+        </p>
+      </template>
+    </div>
+  </SideSection>
+</template>
+
+<style scoped>
+.example {
+  display: grid;
+  gap: 5px;
+}
+label,
+.owed {
+  display: grid;
+  grid-template-columns: 88px minmax(0, 1fr);
+  align-items: center;
+  margin: 0;
+}
+.owed {
+  grid-template-columns: 88px 96px 1fr;
+}
+input,
+select {
+  height: 30px;
+}
+.verdict {
+  display: flex;
+  align-items: center;
+  gap: 10px;
+  margin: 6px 0;
+  padding: 10px 14px;
+  border-radius: 8px;
+  background: var(--sunken);
+}
+</style>

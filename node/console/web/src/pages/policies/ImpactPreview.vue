@@ -1,0 +1,76 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { useLoad } from '../../load'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { nameOf } from '../../tree'
+import { translateServerText } from '../../words/node'
+import { formatCount, formatNames } from '../../words/format'
+
+/** The sites' assessment of a draft before it is signed, and its effect on their recent traffic. */
+const { request } = defineProps<{ request: Schemas['PolicyRequest'] }>()
+const { t } = useI18n()
+const dry_run = ['ruleset', 'indicators', 'blocklist'].includes(request.kind)
+const {
+  data: check,
+  error,
+  busy,
+} = useLoad((o) => unwrap(client.POST('/api/v1/policy-check', { ...o, body: { ...request, dry_run } })))
+const verdicts = computed(() =>
+  (['accepts', 'refuses', 'holds', 'unknown'] as const)
+    .map((state) => ({ state, sites: check.value?.sites.filter((s) => s.state === state) ?? [] }))
+    .filter((v) => v.sites.length),
+)
+const dryRuns = computed(() => check.value?.sites.flatMap((s) => (s.dry_run?.packets ? s.dry_run : [])) ?? [])
+const formatTotal = (field: 'packets' | 'before' | 'after') =>
+  formatCount(dryRuns.value.reduce((n, r) => n + r[field], 0))
+const largestHitChanges = computed(() => {
+  const changes = new Map<string, number>()
+  for (const h of dryRuns.value.flatMap((r) => r.hits ?? []))
+    changes.set(h.what, (changes.get(h.what) ?? 0) + h.after - h.before)
+  return [...changes].sort((a, b) => Math.abs(b[1]) - Math.abs(a[1])).slice(0, 3)
+})
+</script>
+
+<template>
+  <div class="foresight" role="status">
+    <p v-if="busy" class="second">{{ t('rollout.trying') }}</p>
+    <ErrorMessage :text="error" />
+    <p v-for="v in verdicts" :key="v.state" :class="{ bad: v.state === 'refuses' }">
+      {{
+        t(`rollout.verdict.${v.state}`, {
+          n: v.sites.length,
+          names: formatNames(v.sites.map((s) => nameOf(s.site))),
+          why: translateServerText(v.sites[0]?.reason),
+        })
+      }}
+    </p>
+    <p v-if="dryRuns.length">
+      {{
+        t('rollout.tried', {
+          n: dryRuns.length,
+          packets: formatTotal('packets'),
+          before: formatTotal('before'),
+          after: formatTotal('after'),
+        })
+      }}
+    </p>
+    <p v-else-if="check && dry_run" class="second">{{ t('rollout.no_traffic') }}</p>
+    <p v-for="[what, difference] in largestHitChanges" :key="what" class="spread second">
+      {{ what }}
+      <b>{{ difference > 0 ? '+' : '' }}{{ formatCount(difference) }}</b>
+    </p>
+  </div>
+</template>
+
+<style scoped>
+.foresight {
+  display: grid;
+  gap: 4px;
+  padding: 10px 12px;
+  border-radius: 6px;
+  background: var(--sunken);
+  overflow-wrap: anywhere;
+}
+</style>
