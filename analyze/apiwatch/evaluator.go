@@ -152,7 +152,7 @@ func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 // known to return, and the highest that this response discloses in clear about a named person.
 func (e *Evaluator) classifyResponse(
 	scheme *dataclass.Scheme, call *parsedCall, v *Verdict, tally personal.Tally,
-) (endpointGrade, disclosed int) {
+) (endpointGrade, disclosedGrade int) {
 	if !v.IsAPI {
 		v.Labels = scheme.LabelsOf(tally)
 		return 0, 0
@@ -182,15 +182,15 @@ func (e *Evaluator) classifyResponse(
 			// Count personal data that has no fixed format and is not masked. Identifiers with a format are counted in
 			// tally.
 			if class.Form == "" && class.Category == dataclass.Personal && label.Basis != dataclass.Protected {
-				disclosed = max(disclosed, class.Grade)
+				disclosedGrade = max(disclosedGrade, class.Grade)
 			}
 		}
 	}
 	e.endpoints.put(key, history)
 	if !hasPersonName {
-		disclosed = 0
+		disclosedGrade = 0
 	}
-	return history.grade, disclosed
+	return history.grade, disclosedGrade
 }
 
 // columnsOf groups the values of members by name. A name that is empty or is itself personal data becomes the wildcard.

@@ -102,7 +102,7 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 	encoded, usesBasicAuth := strings.CutPrefix(pc.request.headers["authorization"], "Basic ")
 	if usesBasicAuth && pc.status < 300 && !pc.failed() {
 		if account, secret, ok := strings.Cut(tryDecodeBase64(encoded), ":"); ok {
-			pc.checkPassword(v, account, field{name: "Authorization", value: secret})
+			pc.ratePassword(v, account, field{name: "Authorization", value: secret})
 		}
 	}
 	var account string
@@ -120,11 +120,11 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 		}
 	}
 	if secret.value != "" && pc.loginSucceeded() {
-		pc.checkPassword(v, account, secret)
+		pc.ratePassword(v, account, secret)
 	}
 }
 
-func (pc *parsedCall) checkPassword(v *Verdict, account string, f field) {
+func (pc *parsedCall) ratePassword(v *Verdict, account string, f field) {
 	f.value = tryDecodeBase64(f.value)
 	// A hashed or encrypted password can be neither read nor rated.
 	if dataclass.LooksHashedOrEncrypted(f.value) {

@@ -67,10 +67,10 @@ func (fi *fields) addJSON(body []byte, limit int) {
 		haveKey bool // name is the key of the value that comes next
 	}
 	const maxDepth = 64
-	in := json.NewDecoder(bytes.NewReader(body))
+	decoder := json.NewDecoder(bytes.NewReader(body))
 	stack := []level{{}} // the open objects and arrays, above a level for the document itself
-	in.UseNumber()
-	for token, err := in.Token(); err == nil && len(*fi) < limit && len(stack) < maxDepth; token, err = in.Token() {
+	decoder.UseNumber()
+	for token, err := decoder.Token(); err == nil && len(*fi) < limit && len(stack) < maxDepth; token, err = decoder.Token() {
 		top := &stack[len(stack)-1]
 		switch delim, _ := token.(json.Delim); {
 		case delim == '}' || delim == ']':
@@ -90,10 +90,10 @@ func (fi *fields) addJSON(body []byte, limit int) {
 }
 
 func (fi *fields) addXML(body []byte, limit int) {
-	in := xml.NewDecoder(bytes.NewReader(body))
+	decoder := xml.NewDecoder(bytes.NewReader(body))
 	name := ""
-	in.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // the body is already decoded
-	for token, err := in.RawToken(); err == nil && len(*fi) < limit; token, err = in.RawToken() {
+	decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // the body is already decoded
+	for token, err := decoder.RawToken(); err == nil && len(*fi) < limit; token, err = decoder.RawToken() {
 		switch t := token.(type) {
 		case xml.StartElement:
 			name = t.Name.Local
@@ -105,9 +105,9 @@ func (fi *fields) addXML(body []byte, limit int) {
 	}
 }
 
-func (fi *fields) addParts(body []byte, boundary string) {
-	in := multipart.NewReader(bytes.NewReader(body), boundary)
-	for part, err := in.NextPart(); err == nil; part, err = in.NextPart() {
+func (fi *fields) addMultipart(body []byte, boundary string) {
+	reader := multipart.NewReader(bytes.NewReader(body), boundary)
+	for part, err := reader.NextPart(); err == nil; part, err = reader.NextPart() {
 		if value, err := io.ReadAll(io.LimitReader(part, valueMax)); err == nil && part.FileName() == "" {
 			fi.add(field{name: part.FormName(), value: string(value)})
 		}
@@ -125,7 +125,7 @@ func (m *message) fields(limit int) (list fields) {
 	case strings.HasSuffix(kind, "xml") && !strings.Contains(kind, "html"):
 		list.addXML(body, limit)
 	case kind == "multipart/form-data":
-		list.addParts(m.body, parameters["boundary"])
+		list.addMultipart(m.body, parameters["boundary"])
 	case kind == "application/x-www-form-urlencoded":
 		list.addQuery(string(body), false)
 	}
@@ -135,11 +135,11 @@ func (m *message) fields(limit int) (list fields) {
 // route returns the path with a wildcard for each segment that names one record, and all parameters, those segments
 // among them.
 func (c *Call) route() (template string, parameters fields) {
-	raw, query, _ := strings.Cut(c.uri, "?")
-	if _, rest, ok := strings.Cut(raw, "://"); ok && raw[0] != '/' {
-		_, raw, _ = strings.Cut(rest, "/")
+	rawPath, query, _ := strings.Cut(c.uri, "?")
+	if _, rest, ok := strings.Cut(rawPath, "://"); ok && rawPath[0] != '/' {
+		_, rawPath, _ = strings.Cut(rest, "/")
 	}
-	segments := strings.Split(unescape(raw), "/")
+	segments := strings.Split(unescape(rawPath), "/")
 	for i := range segments {
 		var matrix string
 		segments[i], matrix, _ = strings.Cut(segments[i], ";") // ;jsessionid=…

@@ -58,7 +58,7 @@ func ParseTarget(source, address string) (t Target, err error) {
 	return t, nil
 }
 
-func (t *Target) covers(server netip.AddrPort, host []byte) bool {
+func (t *Target) matches(server netip.AddrPort, host []byte) bool {
 	if t.port != 0 && t.port != server.Port() {
 		return false
 	}
@@ -82,7 +82,7 @@ type message struct {
 	body    []byte
 }
 
-func copyOf(m *http.Message) message {
+func copyMessage(m *http.Message) message {
 	out := message{
 		headers: make(map[string]string, len(m.Headers)),
 		body:    bytes.Clone(m.Body.Data[:min(len(m.Body.Data), bodyMax)]),
@@ -170,7 +170,7 @@ func (in inspector) Transaction(_ *packet.Packet, f *flow.Flow, dir flow.Directi
 		return
 	}
 	for i := range in.targets {
-		if t := &in.targets[i]; t.covers(f.Server, tx.Request.Host) && !isStaticMedia(tx.Response.Get("content-type")) {
+		if t := &in.targets[i]; t.matches(f.Server, tx.Request.Host) && !isStaticMedia(tx.Response.Get("content-type")) {
 			in.enqueue(&Call{
 				Source:   t.Source,
 				Time:     f.Last,
@@ -181,8 +181,8 @@ func (in inspector) Transaction(_ *packet.Packet, f *flow.Flow, dir flow.Directi
 				method:   string(tx.Request.Method),
 				uri:      string(tx.Request.RawURI),
 				status:   tx.Response.Status,
-				request:  copyOf(&tx.Request.Message),
-				response: copyOf(&tx.Response.Message),
+				request:  copyMessage(&tx.Request.Message),
+				response: copyMessage(&tx.Response.Message),
 			})
 			return
 		}
