@@ -28,7 +28,8 @@ const (
 	maxQuickMembers = 32 // members parsed from a response that is not classified
 )
 
-// Verdict is the result of evaluating one call.
+// Verdict is the result of evaluating one call. Labels holds the data classes of the values in the response, and
+// Anonymous means that the request had no credentials.
 type Verdict struct {
 	Endpoint string // like "GET 10.1.2.3:80/people/{id}"
 	Path     string // the path template in Endpoint
@@ -56,7 +57,7 @@ type Evaluator struct {
 
 type endpointHistory struct {
 	responses int
-	grade     int // highest data grade of its response members
+	grade     int // the highest grade (level of sensitivity) of its response members
 }
 
 // parsedCall is a call with its request parameters and response members. A member is a named value in the response
@@ -104,7 +105,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	// An anonymous call should have needed a login if it disclosed personal or sensitive data, modified data, or got a
 	// substantial response from a path whose name marks it as not public.
 	modifies := slices.Contains([]string{"PUT", "PATCH", "DELETE"}, c.method) && (v.IsAPI || c.status == 204)
-	// Guarded lists the words that mark a path as not public.
+	// The vocabulary's Guarded list holds the words that mark a path as not public. A response with more than three
+	// members counts as substantial.
 	privatePath := len(call.members) > 3 && call.vocabulary.Guarded.OccurIn(dataclass.NameOf(v.Path)) &&
 		!containsAny(strings.ToLower(v.Path), "login", "captcha")
 	disclosesData := len(hits) > 0 || disclosedGrade >= dataclass.Sensitive
@@ -217,6 +219,7 @@ func (e *Evaluator) trackEnumeration(call *parsedCall, v *Verdict, credentials s
 	responseHash := hash(string(call.response.body))
 	tracked := 0
 	if len(hits) > 0 {
+		// A response with personal data is identified by its first and last identifier, whatever else in it varies.
 		responseHash = hash(hits[0].Value, hits[len(hits)-1].Value)
 	}
 	for _, p := range call.parameters {

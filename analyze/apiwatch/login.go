@@ -54,6 +54,7 @@ func (pc *parsedCall) credentials() string {
 // body of a 200 response.
 func (pc *parsedCall) failed() bool {
 	if pc.status >= 300 {
+		// A redirect is a failure only if it leads to a login or an error page.
 		return pc.status >= 400 ||
 			containsAny(strings.ToLower(pc.response.headers["location"]), "login", "signin", "error", "fail")
 	}
@@ -85,7 +86,8 @@ func hasErrorText(text string) bool {
 // loginSucceeded reports whether a login worked. A page that asks for the password again is a failure, even if it sets
 // a cookie.
 func (pc *parsedCall) loginSucceeded() bool {
-	// For an error, a structured response or a redirect, failed decides. Only a page needs the checks below.
+	// For an error, a structured response or a redirect, the result of pc.failed is conclusive. Only an HTML page needs
+	// the checks below.
 	if pc.failed() || len(pc.members) > 0 || pc.status >= 300 {
 		return !pc.failed()
 	}
@@ -105,6 +107,7 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 			pc.ratePassword(v, account, field{name: "Authorization", value: secret})
 		}
 	}
+	// Look for an account name and a password among the request's parameters.
 	var account string
 	var secret field
 	for _, p := range pc.parameters {
@@ -124,6 +127,8 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 	}
 }
 
+// ratePassword adds the vulnerabilities of one accepted password to v: that it travels in the clear, and that it is
+// weak.
 func (pc *parsedCall) ratePassword(v *Verdict, account string, f field) {
 	f.value = tryDecodeBase64(f.value)
 	// A hashed or encrypted password can be neither read nor rated.
@@ -149,8 +154,9 @@ func tryDecodeBase64(value string) string {
 	return string(plain)
 }
 
-// passwordMember returns the name of a response member that holds a password, or "". It requires a digit, to skip form
-// labels such as "password": "Password".
+// passwordMember returns the name of a response member that holds a readable password, or "". The value must be at
+// least six printable ASCII characters without spaces. It must also contain a digit, which rules out form labels such
+// as "password": "Password".
 func (pc *parsedCall) passwordMember() string {
 	for _, m := range pc.members {
 		if pc.vocabulary.Passwords.MatchEnd(m.words) && len(m.value) >= 6 &&

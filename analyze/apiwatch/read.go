@@ -79,6 +79,7 @@ func (fi *fields) addJSON(body []byte, limit int) {
 			top.name, top.haveKey = token.(string)
 		case delim != 0:
 			top.haveKey = false
+			// An object or an array begins. The elements of an array take the name of the array.
 			stack = append(stack, level{name: top.name, object: delim == '{'})
 		default:
 			top.haveKey = false
@@ -137,14 +138,16 @@ func (m *message) fields(limit int) (list fields) {
 func (c *Call) route() (template string, parameters fields) {
 	rawPath, query, _ := strings.Cut(c.uri, "?")
 	if _, rest, ok := strings.Cut(rawPath, "://"); ok && rawPath[0] != '/' {
+		// A request to a proxy has an absolute URL, so remove its scheme and host.
 		_, rawPath, _ = strings.Cut(rest, "/")
 	}
 	segments := strings.Split(unescape(rawPath), "/")
 	for i := range segments {
 		var matrix string
-		segments[i], matrix, _ = strings.Cut(segments[i], ";") // ;jsessionid=…
+		segments[i], matrix, _ = strings.Cut(segments[i], ";") // path parameters, such as ;jsessionid=…
 		parameters.addQuery(matrix, true)
 	}
+	// Normalize the path. Segments beyond segmentsMax stay joined to the last one.
 	segments = strings.SplitN(path.Clean("/"+strings.Join(segments, "/")), "/", segmentsMax+1)
 	for i, s := range segments {
 		if i > 0 && isVariable(s) {
@@ -166,8 +169,7 @@ func isVariable(word string) bool {
 	digits := 0
 	for _, c := range []byte(word) {
 		switch {
-		// Byte arithmetic wraps around, so this matches a digit, and c|0x20-'a' >= 26 matches anything but an ASCII
-		// letter.
+		// Count the digits. A name has no other characters than ASCII letters, digits, '-', '_' and '.'.
 		case '0' <= c && c <= '9':
 			digits++
 		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', c == '-', c == '_', c == '.':

@@ -164,7 +164,8 @@ func (in inspector) Transaction(_ *packet.Packet, f *flow.Flow, dir flow.Directi
 	if h2, ok := transaction.(*http2.Transaction); ok {
 		tx = &h2.Transaction
 	}
-	// A request with a gap is skipped, because its credentials may be in the missing part.
+	// Only a complete, final response to a request that was seen makes a call. A request with a gap is skipped, because
+	// its credentials may be in the missing part.
 	if tx == nil || dir != flow.ToClient || !tx.Complete(dir) || !tx.RequestSeen || tx.Request.Gap ||
 		tx.Response.Status < 200 {
 		return
