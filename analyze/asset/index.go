@@ -14,9 +14,9 @@ const MachinesMax = 200_000
 
 // Index holds the machines of one site.
 type Index struct {
-	byPrimary    map[netip.Addr]*Machine // by their first address
-	byAddress    map[netip.Addr]*Machine
-	byIdentifier map[string]*Machine
+	byPrimary map[netip.Addr]*Machine // by their first address
+	byAddress map[netip.Addr]*Machine
+	byMark    map[string]*Machine
 
 	udpOnly    int // machines known from datagrams alone
 	udpOnlyMax int // 0: UDPOnlyMax
@@ -25,9 +25,9 @@ type Index struct {
 // NewIndex returns an empty Index.
 func NewIndex() *Index {
 	return &Index{
-		byPrimary:    map[netip.Addr]*Machine{},
-		byAddress:    map[netip.Addr]*Machine{},
-		byIdentifier: map[string]*Machine{},
+		byPrimary: map[netip.Addr]*Machine{},
+		byAddress: map[netip.Addr]*Machine{},
+		byMark:    map[string]*Machine{},
 	}
 }
 
@@ -54,7 +54,7 @@ func (i *Index) Set(m *Machine) {
 		i.byAddress[a] = m
 	}
 	for _, mark := range m.Marks {
-		i.byIdentifier[mark] = m
+		i.byMark[mark] = m
 	}
 }
 
@@ -74,8 +74,8 @@ func (i *Index) Remove(primary netip.Addr) {
 		}
 	}
 	for _, mark := range m.Marks {
-		if i.byIdentifier[mark] == m {
-			delete(i.byIdentifier, mark)
+		if i.byMark[mark] == m {
+			delete(i.byMark, mark)
 		}
 	}
 }
@@ -97,35 +97,35 @@ func (i *Index) See(s Sighting) Effect {
 	s.At = s.At.UTC()
 	s.Mark = sanitize(s.Mark)
 	atAddr := i.byAddress[s.Addr]
-	withIdentifier := i.byIdentifier[s.Mark]
+	withMark := i.byMark[s.Mark]
 	switch {
 	// Ignore unusable addresses, and unanswered probes (Silent) of addresses without a machine.
 	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast():
 		return Effect{}
 	case s.Silent && atAddr == nil:
 		return Effect{}
-	case atAddr == nil && withIdentifier == nil: // a new machine
+	case atAddr == nil && withMark == nil: // a new machine
 		udpOnlyFull := s.UDPOnly && i.udpOnly >= cmp.Or(i.udpOnlyMax, UDPOnlyMax)
 		if len(i.byPrimary) >= MachinesMax || udpOnlyFull {
 			return Effect{Full: true}
 		}
 	}
 	// A DHCP lease may be forged, so it is ignored if it would displace an active server.
-	if server := contestedServer(&s, atAddr, withIdentifier); server != nil {
+	if server := contestedServer(&s, atAddr, withMark); server != nil {
 		return Effect{Contested: server}
 	}
 	// The machine to update is the one with the sighting's mark, or else the one at its address, unless the mark shows
 	// that a different machine has taken that address.
-	e := Effect{Before: withIdentifier, Writes: map[netip.Addr]*Machine{}}
-	replaced := atAddr != nil && atAddr != withIdentifier && atAddr.contradicts(s.Mark)
-	if withIdentifier == nil && !replaced {
-		e.Before = atAddr
+	effect := Effect{Before: withMark, Writes: map[netip.Addr]*Machine{}}
+	replaced := atAddr != nil && atAddr != withMark && atAddr.contradicts(s.Mark)
+	if withMark == nil && !replaced {
+		effect.Before = atAddr
 	}
-	u := newUpdate(e.Before, &s)
+	u := newUpdate(effect.Before, &s)
 	// Another record has the address. If it describes the same machine, it is merged in. Otherwise it loses the
 	// address, and is deleted if it has no other.
-	if atAddr != nil && atAddr != e.Before {
-		e.Writes[atAddr.Addr()] = nil
+	if atAddr != nil && atAddr != effect.Before {
+		effect.Writes[atAddr.Addr()] = nil
 		if !replaced {
 			u.mergeFrom(atAddr)
 		} else {
@@ -133,7 +133,7 @@ func (i *Index) See(s Sighting) Effect {
 			if len(atAddr.Addresses) > 1 {
 				rest := *atAddr
 				rest.Addresses = without(atAddr.Addresses, s.Addr)
-				e.Writes[rest.Addr()] = &rest
+				effect.Writes[rest.Addr()] = &rest
 			}
 		}
 	}
@@ -141,24 +141,24 @@ func (i *Index) See(s Sighting) Effect {
 	if !u.changed {
 		return Effect{}
 	}
-	if e.Before != nil {
-		e.Writes[e.Before.Addr()] = nil // overwritten below, unless the machine's first address has changed
+	if effect.Before != nil {
+		effect.Writes[effect.Before.Addr()] = nil // overwritten below, unless the machine's first address has changed
 	}
-	e.After = u.Machine
-	e.Turns = u.changes
-	e.Writes[u.Addr()] = u.Machine
-	for a, m := range e.Writes {
+	effect.After = u.Machine
+	effect.Turns = u.changes
+	effect.Writes[u.Addr()] = u.Machine
+	for a, m := range effect.Writes {
 		i.Remove(a)
 		if m != nil {
 			i.Set(m)
 		}
 	}
-	return e
+	return effect
 }
 
 // contradicts reports whether the machine, which does not have this mark, has another of the same kind.
 func (m *Machine) contradicts(mark string) bool {
-	return mark != "" && slices.ContainsFunc(m.Marks, func(has string) bool { return kindOf(has) == kindOf(mark) })
+	return mark != "" && slices.ContainsFunc(m.Marks, func(existing string) bool { return kindOf(existing) == kindOf(mark) })
 }
 
 // kindOf returns the prefix before the colon of a mark or a fingerprint.

@@ -23,11 +23,11 @@ const (
 // Listener turns events into sightings, which are observations of a machine at an address. An event with no new
 // information takes no lock and allocates nothing.
 type Listener struct {
-	inside  func(netip.Addr) bool
-	seed    maphash.Seed
-	recent  func() *[dedupSlots]atomic.Uint64
-	wake    chan struct{}
-	dropped atomic.Uint64
+	inside     func(netip.Addr) bool
+	seed       maphash.Seed
+	dedupTable func() *[dedupSlots]atomic.Uint64
+	wake       chan struct{}
+	dropped    atomic.Uint64
 
 	mu         sync.Mutex
 	maxWaiting int
@@ -43,7 +43,7 @@ func NewListener(inside func(netip.Addr) bool) *Listener {
 		seed:       maphash.MakeSeed(),
 		wake:       make(chan struct{}, 1),
 		external:   map[netip.Addr]time.Time{},
-		recent:     sync.OnceValue(func() *[dedupSlots]atomic.Uint64 { return new([dedupSlots]atomic.Uint64) }),
+		dedupTable: sync.OnceValue(func() *[dedupSlots]atomic.Uint64 { return new([dedupSlots]atomic.Uint64) }),
 	}
 }
 
@@ -126,12 +126,12 @@ func (l *Listener) summarize(e *event.Event) (summary eventSummary) {
 			summary.serverDigest += maphash.Bytes(l.seed, e.Raw(f))
 		}
 	}
-	summary.clientInside = unicast(summary.client) && (summary.clientInside || l.inside(summary.client))
-	summary.serverInside = unicast(summary.server) && (summary.serverInside || l.inside(summary.server))
+	summary.clientInside = isUnicast(summary.client) && (summary.clientInside || l.inside(summary.client))
+	summary.serverInside = isUnicast(summary.server) && (summary.serverInside || l.inside(summary.server))
 	return summary
 }
 
-func unicast(a netip.Addr) bool { return a.IsGlobalUnicast() || a.IsLoopback() }
+func isUnicast(a netip.Addr) bool { return a.IsGlobalUnicast() || a.IsLoopback() }
 
 // showsService reports whether the event proves that the server offers a service. A request alone is not enough, or
 // every scanner would fill the index with machines.
@@ -170,7 +170,7 @@ type dedupKey struct {
 func (l *Listener) recordOnce(e *event.Event, key dedupKey, record func() bool) {
 	key.period = e.Time / int64(dedupPeriod)
 	hash := maphash.Comparable(l.seed, key)
-	slot := &l.recent()[hash%dedupSlots]
+	slot := &l.dedupTable()[hash%dedupSlots]
 	if slot.Load() == hash {
 		return
 	}
@@ -220,9 +220,9 @@ func (l *Listener) addExternal(e *event.Event, a netip.Addr) {
 func (l *Listener) Event(e *event.Event) {
 	summary := l.summarize(e)
 	switch {
-	case !summary.clientInside && unicast(summary.client) && (summary.serverInside || !summary.server.IsValid()):
+	case !summary.clientInside && isUnicast(summary.client) && (summary.serverInside || !summary.server.IsValid()):
 		l.addExternal(e, summary.client)
-	case summary.clientInside && !summary.serverInside && unicast(summary.server):
+	case summary.clientInside && !summary.serverInside && isUnicast(summary.server):
 		l.addExternal(e, summary.server)
 	}
 	if e.Class != event.ClassTraffic {
@@ -275,7 +275,7 @@ func (s *eventSummary) fromInternet() bool {
 	return !s.clientInside && s.client.IsGlobalUnicast() && !s.client.IsPrivate() && !shared
 }
 
-func labelled(kind, value string) string {
+func withKindPrefix(kind, value string) string {
 	if value == "" {
 		return ""
 	}
@@ -294,7 +294,7 @@ func clientSighting(e *event.Event) Sighting {
 		OS: SystemOf(sanitize(cmp.Or(e.Text(event.SMBRequestNativeOS), e.Text(event.UserAgentOriginal),
 			e.Text(event.SSHClientComments)))),
 		Prints: []string{
-			cmp.Or(labelled("ja3", e.Text(event.TLSClientJA3)), labelled("hassh", e.Text(event.SSHClientHASSHHash))),
+			cmp.Or(withKindPrefix("ja3", e.Text(event.TLSClientJA3)), withKindPrefix("hassh", e.Text(event.SSHClientHASSHHash))),
 		},
 	}
 }
@@ -311,7 +311,7 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 	}
 	service := Recognise(sanitize(string(summary.protocol)), banner)
 	// Print is the service's fingerprint.
-	service.Print = labelled("hassh", e.Text(event.SSHServerHASSHHash))
+	service.Print = withKindPrefix("hassh", e.Text(event.SSHServerHASSHHash))
 	service.Port = summary.port
 	service.Transport = "udp"
 	if summary.tcp {
@@ -330,7 +330,7 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 	switch serverName := hostName(e.Text(event.TLSClientServerName)); {
 	case serverName == "": // without a server name, the certificate is the default one, which a scan also gets
 		service.Print = cmp.Or(service.Print,
-			labelled("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
+			withKindPrefix("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
 	case summary.clientInside && e.Text(event.TLSEstablished) == "true": // external clients may ask for any name
 		s.Names = []string{serverName}
 	}
@@ -341,21 +341,21 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 // addLease records a DHCP lease. A request carries the machine's name. It counts only once it selects a server's offer
 // or renews its own address, because any other request may be refused.
 func (l *Listener) addLease(e *event.Event) {
-	field := event.DHCPClientIP
+	addressField := event.DHCPClientIP
 	switch kind := e.Text(event.DHCPDHCPType); {
 	case kind == "ack":
-		field = event.DHCPAssignedIP
+		addressField = event.DHCPAssignedIP
 	case kind != "request":
 		return
 	case e.Find(event.DHCPServerID) != nil:
-		field = event.DHCPRequestedIP
+		addressField = event.DHCPRequestedIP
 	}
-	a, err := netip.ParseAddr(e.Text(field))
-	mark := labelled("mac", e.Text(event.DHCPClientMAC))
-	if err != nil || mark == "" || !unicast(a) || !l.inside(a) {
+	a, err := netip.ParseAddr(e.Text(addressField))
+	mark := withKindPrefix("mac", e.Text(event.DHCPClientMAC))
+	if err != nil || mark == "" || !isUnicast(a) || !l.inside(a) {
 		return
 	}
-	l.addSighting(e, a, dedupKey{digest: maphash.String(l.seed, mark+e.Text(event.DHCPID)) + uint64(field)},
+	l.addSighting(e, a, dedupKey{digest: maphash.String(l.seed, mark+e.Text(event.DHCPID)) + uint64(addressField)},
 		func() Sighting {
 			return Sighting{
 				// Mark is an identifier that is unique to the machine.
@@ -363,7 +363,7 @@ func (l *Listener) addLease(e *event.Event) {
 				Leased: true,
 				Names:  []string{hostName(e.Text(event.DHCPHostname))},
 				OS:     SystemOf(e.Text(event.DHCPVendorClassIdentifier)),
-				Prints: []string{labelled("dhcp", e.Text(event.DHCPParams))},
+				Prints: []string{withKindPrefix("dhcp", e.Text(event.DHCPParams))},
 			}
 		})
 }

@@ -83,13 +83,13 @@ func sanitize(text string) string {
 	}, strings.Clone(text[:min(len(text), textMax)])))
 }
 
-func (u *update) add(list *[]string, texts ...string) {
+func (u *update) addTexts(list *[]string, texts ...string) {
 	for _, text := range texts {
 		u.changed = addUnique(list, sanitize(text)) || u.changed
 	}
 }
 
-func (u *update) set(field *string, text string) {
+func (u *update) setText(field *string, text string) {
 	text = sanitize(text)
 	if text != "" && text != *field {
 		*field = text
@@ -152,14 +152,14 @@ func (u *update) apply() {
 		u.changed = true
 	}
 	u.applyAddress()
-	u.add(&u.Marks, s.Mark)
-	u.add(&u.Names, s.Names...)
-	u.add(&u.Prints, s.Prints...)
-	u.add(&u.Sources, s.Source)
-	u.set(&u.Zone, s.Zone)
+	u.addTexts(&u.Marks, s.Mark)
+	u.addTexts(&u.Names, s.Names...)
+	u.addTexts(&u.Prints, s.Prints...)
+	u.addTexts(&u.Sources, s.Source)
+	u.setText(&u.Zone, s.Zone)
 	// a guess may only refine the current value
 	if authoritative := s.Source == Agent || s.Source == Cloud; authoritative || strings.HasPrefix(s.OS, u.OS) {
-		u.set(&u.OS, s.OS)
+		u.setText(&u.OS, s.OS)
 	}
 	for _, service := range s.Services {
 		u.applyService(service)
@@ -204,28 +204,28 @@ func (u *update) applyService(observed OpenPort) {
 			First:     u.sighting.At,
 		})
 	}
-	s := &u.Services[i]
-	if s.Product == "" || !u.sighting.At.Before(s.Last) { // a late sighting may fill a gap, but overwrites nothing
-		u.identify(s, observed)
+	port := &u.Services[i]
+	if port.Product == "" || !u.sighting.At.Before(port.Last) { // a late sighting may fill a gap, but overwrites nothing
+		u.identify(port, observed)
 	}
 	// A new port is reported as opened if it appears in traffic after the learning period, or if an earlier scan tried
 	// it and found it closed.
-	wasProbed := s.Transport == "tcp" && u.Probed.Has(s.Port)
+	wasProbed := port.Transport == "tcp" && u.Probed.Has(port.Port)
 	wasClosed := wasProbed && !u.sighting.At.Before(u.Scanned) && u.sighting.Addr == u.Addr()
 	if !known && (pastLearning || wasClosed) {
-		u.recordChange(Turn{What: PortOpened, Port: s.Name(), To: s.Software()})
+		u.recordChange(Turn{What: PortOpened, Port: port.Name(), To: port.Software()})
 	}
 	if !observed.Exposed.IsZero() {
-		if s.Exposed.IsZero() && pastLearning {
-			u.recordChange(Turn{What: BecameExposed, Port: s.Name(), To: s.Software()})
+		if port.Exposed.IsZero() && pastLearning {
+			u.recordChange(Turn{What: BecameExposed, Port: port.Name(), To: port.Software()})
 		}
-		u.updateLastSeen(&s.Exposed)
+		u.updateLastSeen(&port.Exposed)
 	}
 	if u.sighting.Source == Scan && u.sighting.Addr == u.Addr() {
-		s.Reached = true
+		port.Reached = true
 	}
-	u.changed = addUnique(&s.Clients, observed.Clients...) || u.changed
-	u.updateLastSeen(&s.Last)
+	u.changed = addUnique(&port.Clients, observed.Clients...) || u.changed
+	u.updateLastSeen(&port.Last)
 }
 
 // identify records the software at a port. More detail about the same software is not a change, and neither is a
@@ -235,14 +235,14 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	observed.Version = sanitize(observed.Version)
 	observed.Source = cmp.Or(observed.Source, u.sighting.Source)
 	fromTraffic := observed.Source == Traffic
-	otherProtocol := differ(port.Protocol, observed.Protocol) && !fromTraffic && port.Source == observed.Source
-	otherProduct := differ(port.Product, observed.Product) && port.Source == observed.Source
-	otherVersion := port.Product == observed.Product && differ(port.Version, observed.Version)
+	otherProtocol := bothSetAndDifferent(port.Protocol, observed.Protocol) && !fromTraffic && port.Source == observed.Source
+	otherProduct := bothSetAndDifferent(port.Product, observed.Product) && port.Source == observed.Source
+	otherVersion := port.Product == observed.Product && bothSetAndDifferent(port.Version, observed.Version)
 	// Traffic may only fill in a missing product or version. Other sources may also overwrite them. A real change is
 	// accepted whenever it is recorded in the history.
 	fillsProduct := port.Product == "" && (observed.Product != "" || !fromTraffic)
 	setsVersion := port.Product == observed.Product && observed.Version != "" && (port.Version == "" || !fromTraffic)
-	replacesProduct := !fromTraffic && differ(port.Product, observed.Product)
+	replacesProduct := !fromTraffic && bothSetAndDifferent(port.Product, observed.Product)
 	accept := fillsProduct || setsVersion || replacesProduct
 	// A real change, from any source, is accepted if and only if it is recorded in the history.
 	if otherProtocol || otherProduct || otherVersion {
@@ -261,26 +261,26 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 		port.Source = observed.Source
 	}
 	if port.Protocol == "" || accept {
-		u.set(&port.Protocol, observed.Protocol)
+		u.setText(&port.Protocol, observed.Protocol)
 	}
 	// Store the port's fingerprint, unless it is a change that was skipped as a repeat.
-	if differ(port.Print, observed.Print) {
+	if bothSetAndDifferent(port.Print, observed.Print) {
 		change := Turn{What: PrintChanged, Port: port.Name(), From: port.Print, To: sanitize(observed.Print)}
 		if recorded := u.recordUnlessRepeat(change); !recorded {
 			return
 		}
 	}
-	u.set(&port.Print, observed.Print)
+	u.setText(&port.Print, observed.Print)
 }
 
-func differ(a, b string) bool { return a != "" && b != "" && a != b }
+func bothSetAndDifferent(a, b string) bool { return a != "" && b != "" && a != b }
 
 // recordUnlessRepeat records a change, and reports whether it did. It skips a return to an earlier value seen in
 // traffic, because servers behind a load balancer alternate all day.
 func (u *update) recordUnlessRepeat(t Turn) bool {
 	if u.sighting.Source == Traffic &&
-		slices.ContainsFunc(u.History, func(was Turn) bool {
-			return was.What == t.What && was.Port == t.Port && was.From == t.To
+		slices.ContainsFunc(u.History, func(earlier Turn) bool {
+			return earlier.What == t.What && earlier.Port == t.Port && earlier.From == t.To
 		}) {
 		return false
 	}
