@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Any host inside the network can spoof DHCP and UDP. These limits bound the effect of that on the records.
+// Any host inside the network can spoof DHCP and UDP. These limits bound the effect of that on the records of machines.
 const (
 	// UDPOnlyMax is how many of the MachinesMax machines may be known from datagrams alone, by default.
 	UDPOnlyMax = 20_000
@@ -30,8 +30,9 @@ func (m *Machine) recentlyServed(now time.Time) bool {
 }
 
 // contestedServer returns the server that a DHCP lease would replace, merge into another machine, or move, or nil if
-// there is none. atAddr is the machine with the lease's address, and withMAC the one with its hardware address. Either
-// may be nil.
+// there is none. s is the sighting (one observation of an address) that reports the lease, and s.Mark holds the
+// hardware address. atAddr is the machine with the lease's address, and withMAC the one with its hardware address.
+// Either may be nil.
 func contestedServer(s *Sighting, atAddr, withMAC *Machine) *Machine {
 	switch {
 	// Only a lease seen in traffic can be forged, so no other sighting is contested.
@@ -54,7 +55,8 @@ func (m *Machine) leasesOtherThan(a netip.Addr) bool {
 	return m.Leased.IsValid() && m.Leased != a
 }
 
-// canAddService reports whether s fits within the machine's limits on services.
+// canAddService reports whether port fits within the machine's limits on services. A UDP service that is known from
+// datagrams alone must also fit within udpServicesMax.
 func (u *update) canAddService(port OpenPort) bool {
 	udp := 0
 	for i := range u.Services {

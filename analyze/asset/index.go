@@ -90,7 +90,8 @@ type Effect struct {
 	Contested *Machine                // the server in whose favour a lease was ignored
 }
 
-// See applies a sighting, one source's observation of one address, by the rules in the package comment. The sighting's
+// See applies a sighting, one source's observation of one address, to the index. It finds or creates the machine that
+// the sighting describes, updates it, and resolves any conflict with another machine at that address. The sighting's
 // Mark is an identifier that is unique to a machine, such as "mac:…" or "agent:…".
 func (i *Index) See(s Sighting) Effect {
 	s.Addr = s.Addr.Unmap()

@@ -86,7 +86,7 @@ type eventSummary struct {
 	clientDigest, serverDigest uint64 // hashes of the identifying fields
 	port                       uint16
 	protocol                   []byte
-	// accepted means that the server sent a SYN, and replied that it sent any packet.
+	// accepted means that the server sent a SYN. replied means that the server sent any packet.
 	tcp, accepted, replied bool
 }
 
@@ -99,7 +99,8 @@ func (l *Listener) summarize(e *event.Event) (summary eventSummary) {
 		case event.DestinationIP:
 			summary.server = e.Address(f).Unmap()
 		case event.ObserverIngressZone, event.ObserverEgressZone:
-			// a firewall's log uses its own zones, such as "untrust", which do not mean inside the site
+			// In a traffic event, a zone shows that the address is inside the site. A firewall's log has its own zones,
+			// such as "untrust", which show nothing of the kind.
 			if e.Class != event.ClassTraffic {
 				continue
 			}
@@ -138,6 +139,7 @@ func isUnicast(a netip.Addr) bool { return a.IsGlobalUnicast() || a.IsLoopback()
 func (s *eventSummary) showsService(e *event.Event) bool {
 	const ephemeral = 32768
 	switch string(s.protocol) {
+	// FTP data connections use temporary ports, and so do RPC and unidentified protocols in the ephemeral range.
 	case "ftp-data", "ftp_data":
 		return false
 	case "", "dcerpc":
@@ -146,7 +148,7 @@ func (s *eventSummary) showsService(e *event.Event) bool {
 		}
 	}
 	if e.Kind != event.KindFlow {
-		return s.tcp && e.Kind == string(s.protocol) // a transaction is read from a session that was accepted
+		return s.tcp && e.Kind == string(s.protocol) // the event is a transaction, so the session was accepted
 	}
 	// A TCP flow must have been accepted. A UDP flow needs a reply, a known protocol and a port below the ephemeral
 	// range.
@@ -190,7 +192,7 @@ func (l *Listener) recordOnce(e *event.Event, key dedupKey, record func() bool) 
 func (l *Listener) addSighting(e *event.Event, a netip.Addr, key dedupKey, read func() Sighting) {
 	key.addr = a.As16()
 	l.recordOnce(e, key, func() bool {
-		// datagrams can be forged, so they may fill only half
+		// Datagrams can be forged, so sightings that are based on them may fill only half of the queue.
 		if len(l.sightings) >= l.maxWaiting || (!key.tcp && len(l.sightings) >= l.maxWaiting/2) {
 			return false
 		}
@@ -220,6 +222,7 @@ func (l *Listener) addExternal(e *event.Event, a netip.Addr) {
 func (l *Listener) Event(e *event.Event) {
 	summary := l.summarize(e)
 	switch {
+	// If one end is outside the site, and the other is inside or is an unknown server, record the external address.
 	case !summary.clientInside && isUnicast(summary.client) && (summary.serverInside || !summary.server.IsValid()):
 		l.addExternal(e, summary.client)
 	case summary.clientInside && !summary.serverInside && isUnicast(summary.server):
@@ -250,6 +253,7 @@ func (l *Listener) Event(e *event.Event) {
 			digest: summary.serverDigest + maphash.Bytes(l.seed, summary.protocol),
 			tcp:    summary.tcp,
 		}
+		// Each local client gives a sighting of its own, whereas all clients on the Internet share one.
 		if !summary.fromInternet() {
 			key.peer = summary.client.As16()
 		}
@@ -270,7 +274,7 @@ func (s *eventSummary) completedExchange(e *event.Event) bool {
 
 // fromInternet reports whether the client has a public address outside the site.
 func (s *eventSummary) fromInternet() bool {
-	// Cloud health checks come from the shared address space of RFC 6598, 100.64.0.0/10.
+	// Cloud health checks come from the shared address space of RFC 6598, 100.64.0.0/10, which is not the Internet.
 	shared := s.client.Is4() && s.client.As4()[0] == 100 && s.client.As4()[1]>>6 == 1
 	return !s.clientInside && s.client.IsGlobalUnicast() && !s.client.IsPrivate() && !shared
 }
@@ -304,7 +308,7 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 		e.Text(event.SMBResponseNativeLm))
 	switch {
 	case strings.HasPrefix(e.Text(event.URLOriginal), "/"):
-		// skips proxy requests, whose Server header belongs to another host
+		// A URL that begins with "/" is no proxy request, whose Server header would belong to another host.
 		banner = e.Text(event.HTTPResponseServer)
 	case strings.HasPrefix(e.Text(event.FTPCompletionCode), "220"):
 		banner = e.Text(event.FTPReply)
@@ -355,6 +359,7 @@ func (l *Listener) addLease(e *event.Event) {
 	if err != nil || mark == "" || !isUnicast(a) || !l.inside(a) {
 		return
 	}
+	// The key includes the field, so that a request and its acknowledgement are not taken for duplicates.
 	l.addSighting(e, a, dedupKey{digest: maphash.String(l.seed, mark+e.Text(event.DHCPID)) + uint64(addressField)},
 		func() Sighting {
 			return Sighting{

@@ -157,7 +157,8 @@ func (u *update) apply() {
 	u.addTexts(&u.Prints, s.Prints...)
 	u.addTexts(&u.Sources, s.Source)
 	u.setText(&u.Zone, s.Zone)
-	// a guess may only refine the current value
+	// An agent or a cloud platform knows the operating system. Any other source only guesses, and may only refine the
+	// current value, for example from "Linux" to "Linux, Ubuntu".
 	if authoritative := s.Source == Agent || s.Source == Cloud; authoritative || strings.HasPrefix(s.OS, u.OS) {
 		u.setText(&u.OS, s.OS)
 	}
@@ -182,6 +183,7 @@ func (u *update) applyAddress() {
 		u.Leased = a
 		u.changed = true
 		if former.IsValid() {
+			// The new lease replaces the former one, and becomes the machine's first address.
 			rest := without(without(u.Addresses, former), a)
 			u.Addresses = []netip.Addr{a}
 			addUnique(&u.Addresses, rest...)
@@ -215,6 +217,7 @@ func (u *update) applyService(observed OpenPort) {
 	if !known && (pastLearning || wasClosed) {
 		u.recordChange(Turn{What: PortOpened, Port: port.Name(), To: port.Software()})
 	}
+	// Exposed is the time at which the port last served a client on the Internet.
 	if !observed.Exposed.IsZero() {
 		if port.Exposed.IsZero() && pastLearning {
 			u.recordChange(Turn{What: BecameExposed, Port: port.Name(), To: port.Software()})
@@ -238,8 +241,7 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	otherProtocol := bothSetAndDifferent(port.Protocol, observed.Protocol) && !fromTraffic && port.Source == observed.Source
 	otherProduct := bothSetAndDifferent(port.Product, observed.Product) && port.Source == observed.Source
 	otherVersion := port.Product == observed.Product && bothSetAndDifferent(port.Version, observed.Version)
-	// Traffic may only fill in a missing product or version. Other sources may also overwrite them. A real change is
-	// accepted whenever it is recorded in the history.
+	// Traffic may only fill in a missing product or version. Other sources may also overwrite them.
 	fillsProduct := port.Product == "" && (observed.Product != "" || !fromTraffic)
 	setsVersion := port.Product == observed.Product && observed.Version != "" && (port.Version == "" || !fromTraffic)
 	replacesProduct := !fromTraffic && bothSetAndDifferent(port.Product, observed.Product)
