@@ -227,24 +227,24 @@ func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert)
 		// The system also logs its requests, with their accounts, so skip the copy seen in traffic.
 		return nil
 	}
-	s := checkInput{Act: act, actor: w.actor(act), system: w.systemState, site: w.site, fromLog: fromLog}
+	input := checkInput{Act: act, actor: w.actor(act), system: w.systemState, site: w.site, fromLog: fromLog}
 	for _, check := range actChecks {
 		// A finding is dropped during the check's cooldown, or if the description turns the check off.
-		f := check(&s)
-		if f == nil || s.actor.inCooldown(f.check, act.At) || slices.Contains(act.terms.Off, f.check) {
+		f := check(&input)
+		if f == nil || input.actor.inCooldown(f.check, act.At) || slices.Contains(act.terms.Off, f.check) {
 			continue
 		}
 		// Told holds the time of each check's last alert, which starts its cooldown.
-		if s.actor.Told == nil {
-			s.actor.Told = map[Check]time.Time{}
+		if input.actor.Told == nil {
+			input.actor.Told = map[Check]time.Time{}
 		}
-		s.actor.Told[f.check] = act.At
+		input.actor.Told[f.check] = act.At
 		if a := w.rateLimitedAlert(f, act.At); a != nil {
 			alerts = append(alerts, w.addActDetails(a, act))
 		}
 	}
-	if !act.Refused && act.At.After(s.actor.Seen) {
-		s.actor.Seen = act.At
+	if !act.Refused && act.At.After(input.actor.Seen) {
+		input.actor.Seen = act.At
 	}
 	w.day(act.At).count(act, len(alerts))
 	return alerts
