@@ -335,6 +335,7 @@ func guessVerb(method, target, action string) Verb {
 	if method == "PUT" || method == "PATCH" || method == "DELETE" {
 		return Change
 	}
+	// An action that views something only reads, unless it also mentions exporting (导出) or downloading (下载).
 	if viewAction.MatchString(action) && !strings.Contains(action, "导出") && !strings.Contains(action, "下载") {
 		return View
 	}

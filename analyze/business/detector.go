@@ -38,7 +38,8 @@ func (s *Site) isWorkingDay(day time.Time) bool {
 	return day.Weekday() != time.Saturday && day.Weekday() != time.Sunday
 }
 
-// Detector runs the checks on the events of a set of systems.
+// Detector runs the checks on the events of a set of systems. It converts each event to acts: an act is one request,
+// application action or database statement by a person or a program.
 type Detector struct {
 	servers map[netip.Addr][]*watchedSystem
 	logs    []logIndex

@@ -287,7 +287,7 @@ func (s *System) readRecord(e *event.Event) (r slotValues) {
 		if text == "-" {
 			text = ""
 		}
-		for i, f := range s.fields { // a mapping pack may have renamed the field
+		for i, f := range s.fields { // the log's parser may have renamed the field, so try its original name
 			if len(f) > 0 && !r.named[i] && f[0].text == name && text != "" {
 				r.text[i], r.named[i] = text, true
 			}
