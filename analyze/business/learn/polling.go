@@ -111,6 +111,7 @@ func (d *pollDetector) add(a *business.Act, day string) {
 	list := significantParameters(a)
 	key := shapeKey{resource: a.Resource}
 	for _, p := range list {
+		// A value is part of the shape only if it is a word. Other values, such as record numbers, are left out.
 		if name, value, paired := strings.Cut(p, "="); paired && !wordValue.MatchString(value) {
 			p = name + "="
 		} else if !paired && !wordValue.MatchString(p) {
@@ -169,6 +170,7 @@ func periodOf(times []time.Time) time.Duration {
 	slices.SortFunc(times, time.Time.Compare)
 	for i, tolerance := range tolerances {
 		var gaps []int64
+		// Measure the time from each request to the one that comes i+1 requests later.
 		for j := i + 1; j < len(times); j++ {
 			gaps = append(gaps, int64(times[j].Sub(times[j-i-1])))
 		}
@@ -283,6 +285,7 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 			others = append(others, key)
 		}
 	}
+	// Ignore a shape that is really a single request of one of the polls.
 	others = slices.DeleteFunc(others, func(other shapeKey) bool {
 		for key, p := range found {
 			if !p.Counted && l.pollDetector.isAccidentalWordVariant(other, key) {
@@ -297,6 +300,8 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 			continue
 		}
 		p.Resource = name
+		// If the resource also gets other requests, the poll can be left out only if a parameter distinguishes it from
+		// them.
 		if len(others) > 0 || untrackedActs > 0 {
 			p.Parameter = l.pollDetector.distinguishingParameter(key, others)
 			p.Counted = p.Counted || p.Parameter == "" || untrackedActs > 0

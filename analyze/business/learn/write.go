@@ -240,7 +240,7 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 		if verbs := slices.Collect(maps.Keys(r.verbs)); pollingPath.MatchString(name) {
 			extraKeys = ", does: nothing"
 		} else if len(verbs) == 1 && !k.table && verbs[0] != business.View && verbs[0] != business.Change {
-			// View and Change are inferred from the method
+			// View and Change need not be written, because they are inferred from the method.
 			extraKeys = ", does: " + string(verbs[0])
 		}
 		if sensitiveName.MatchString(name) {
