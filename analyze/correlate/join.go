@@ -88,7 +88,7 @@ type progress struct {
 
 type joiner struct {
 	attacks          []*Attack
-	attackers        map[party]*Attack
+	attackByAttacker map[party]*Attack
 	progressByVictim map[party]progress
 }
 
@@ -108,7 +108,7 @@ func Join(findings []Finding) []*Attack {
 		}
 		return strings.Compare(findings[a.index].ID, findings[b.index].ID)
 	})
-	j := joiner{attackers: map[party]*Attack{}, progressByVictim: map[party]progress{}}
+	j := joiner{attackByAttacker: map[party]*Attack{}, progressByVictim: map[party]progress{}}
 	for _, key := range order {
 		j.assign(key.index, &findings[key.index])
 	}
@@ -146,7 +146,7 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	default:
 		// both public or both private, as with public addresses used internally: traffic from a victim to its attacker
 		// is a response
-		outward = j.attackers[target].ifActiveAt(f) != nil && slices.Contains(j.attackers[target].Victims, source.name)
+		outward = j.attackByAttacker[target].ifActiveAt(f) != nil && slices.Contains(j.attackByAttacker[target].Victims, source.name)
 	}
 	if outward {
 		return source, target, true
@@ -158,7 +158,7 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 // only join the attack of a known attacker.
 func (j *joiner) assign(i int, f *Finding) {
 	victim, other, outward := j.roles(f)
-	a := j.attackers[other].ifActiveAt(f)
+	a := j.attackByAttacker[other].ifActiveAt(f)
 	// In a pivot, the other end is itself a victim of an ongoing attack, which now spreads from it.
 	pivot := false
 	otherProgress := j.progressByVictim[other]
@@ -179,7 +179,7 @@ func (j *joiner) assign(i int, f *Finding) {
 	}
 	a.add(i, f)
 	if other.name != "" && !pivot {
-		j.attackers[other] = a
+		j.attackByAttacker[other] = a
 		a.Attackers = appendUnique(a.Attackers, other.name)
 	}
 	if victim.name != "" && f.Stage.rank() >= Access.rank() {

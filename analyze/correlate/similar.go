@@ -65,7 +65,7 @@ type Sketch struct {
 func (s *Sketch) Set(payload string) {
 	*s = Sketch{}
 	var window uint32
-	taken := 0
+	normalizedBytes := 0
 	for i := range min(len(payload), PayloadBytesMax) {
 		c := payload[i]
 		switch {
@@ -81,8 +81,8 @@ func (s *Sketch) Set(payload string) {
 			continue
 		}
 		window = (window<<8 | uint32(c)) & 0xffffff
-		taken++
-		if taken >= 3 {
+		normalizedBytes++
+		if normalizedBytes >= 3 {
 			// Hash the trigram to a bit (Fibonacci hashing), and count the bit if it was not yet set.
 			bit := window * 0x9e3779b1 >> (32 - sketchBits)
 			word, mask := bit/64, uint64(1)<<(bit%64)
