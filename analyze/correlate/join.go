@@ -124,7 +124,8 @@ func (a *Attack) ifActiveAt(f *Finding) *Attack {
 	return a
 }
 
-// roles returns the victim of a finding, the other end, and whether the activity originates from the victim.
+// roles returns the victim of a finding and the other end. outward reports whether the activity originates from the
+// victim.
 func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	source := f.party(f.Source)
 	target := f.party(cmp.Or(f.Target, f.host()))
@@ -144,8 +145,8 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	case source.isPublic() != target.isPublic():
 		outward = unknown && target.isPublic()
 	default:
-		// both public or both private, as with public addresses used internally: traffic from a victim to its attacker
-		// is a response
+		// Both ends are public or both are private, as when public addresses are used internally. The activity is then
+		// outward only if it goes from a known victim to its attacker.
 		outward = j.attackByAttacker[target].ifActiveAt(f) != nil && slices.Contains(j.attackByAttacker[target].Victims, source.name)
 	}
 	if outward {
@@ -167,6 +168,7 @@ func (j *joiner) assign(i int, f *Finding) {
 		a = otherProgress.attack
 		pivot = true
 	}
+	// Activity from a victim toward an unknown party continues the attack on that victim.
 	if a == nil && outward && f.Stage != "" {
 		a = j.progressByVictim[victim].attack.ifActiveAt(f)
 	}

@@ -20,8 +20,9 @@ type Roles struct {
 func Private(a netip.Addr) bool { return a.IsPrivate() || a.IsLoopback() || a.IsLinkLocalUnicast() }
 
 // roleContext holds the facts about an alert's two ends from which roles are decided. The embedded ruleTraits provides
-// the kind of activity and the flags inferred from the rule, such as output (it matches data that a victim sends) and
-// inbound (it matches data that a victim receives).
+// the kind of activity and the flags inferred from the rule. Among these, output means that the rule matches data that
+// a victim sends, inbound that it matches data that a victim receives, and vague that a match is only a hint. success
+// and failure mean that the rule names the outcome, and refusal that it matches a response that refuses the request.
 type roleContext struct {
 	*alert.Alert
 	ruleTraits
@@ -115,11 +116,11 @@ func (c *roleContext) victim() alert.Side {
 	case luring: // phishing and exploit kits
 		return cmp.Or(c.home, c.client)
 	case controlling: // a compromised host talks to its controller
-		// an outside address queries the site's name server
+		// An outside address that queries the site's name server does not show a victim.
 		if c.Detector == alert.Intel && c.inside == dst && c.Dst.Port() == dnsPort {
 			return alert.SideUnknown
 		}
-		// lateral movement of an intruder's tool
+		// A connection to an administration port is lateral movement by an intruder's tool.
 		if c.home == alert.SideUnknown && slices.Contains(adminPorts, c.Dst.Port()) {
 			return dst
 		}
@@ -157,11 +158,11 @@ func (c *roleContext) victimOfOneEnd() alert.Side {
 			return alert.SideUnknown
 		}
 	case c.activity == controlling || c.activity == luring:
-		// a client of the host that wrote the log
+		// The outside address is merely a client of the host that wrote the log.
 		if c.Src.IsValid() && c.inside == alert.SideUnknown && c.Detector == alert.Intel {
 			return alert.SideUnknown
 		}
-		// the address is the caller, or the peer of a calling host whose address is unknown
+		// The victim is the host that opens the connection. The one known address is either that host's or its peer's.
 		if c.Src.IsValid() || c.inside == alert.SideUnknown {
 			return alert.SideSource
 		}
@@ -202,7 +203,7 @@ func (c *roleContext) isOtherEndBystander(victim alert.Side) bool {
 	case c.Detector == alert.YARA && victim == alert.SideSource:
 		return true
 	}
-	// shells use port 53 because firewalls let it out
+	// TCP traffic to port 53 need not be DNS: remote shells use that port because firewalls let it out.
 	notDNS := c.Proto == "TCP" && c.Detector == alert.Signature && c.AppProto != "dns"
 	otherHasResolverPort := other.Port() == dnsPort && !notDNS
 	victimIsDNSClient := c.AppProto == "dns" && c.client == victim

@@ -159,7 +159,7 @@ func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, n
 	familyActivity := activityByFamily[family]
 	switch {
 	case familyActivity == harmless, family == "HUNTING":
-		// these families also have rules for intruders' tools and inbound traffic
+		// These families also have rules for intruders' tools and inbound traffic, which are not harmless.
 		incoming := a.Home == alert.SideDestination && !isResponse
 		requestClassedAsAttack := t.activity == attacking && !isResponse
 		if !incoming && (!hasClassOrStage || requestClassedAsAttack) {
