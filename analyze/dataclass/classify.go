@@ -54,7 +54,7 @@ func (s *Scheme) Classify(column Column) Label {
 		return slices.Index([]string{ByName, Protected, InText, ByValues, ByBoth}, basis)
 	}
 	best := Label{Name: column.Name, Sampled: len(values)}
-	grade := 0
+	bestGrade := 0
 	for i := range s.Classes {
 		c := &s.Classes[i]
 		basis, matched := c.match(name, values, found)
@@ -62,12 +62,12 @@ func (s *Scheme) Classify(column Column) Label {
 			continue
 		}
 		stronger := strength(basis) > strength(best.Basis)
-		winsTie := basis == best.Basis && c.Grade > grade
+		winsTie := basis == best.Basis && c.Grade > bestGrade
 		if stronger || winsTie {
 			best.Class = c.ID
 			best.Basis = basis
 			best.Matched = matched
-			grade = c.Grade
+			bestGrade = c.Grade
 		}
 	}
 	return best
@@ -76,44 +76,44 @@ func (s *Scheme) Classify(column Column) Label {
 // match returns the evidence that a column is of class c, as a value of Label.Basis, and the number of matching values.
 // The basis is "" if there is none. found counts the personal numbers in the column's text.
 func (c *Class) match(name Name, values []string, found personal.Tally) (basis string, matched int) {
-	named := c.Columns.OccurIn(name)
+	nameMatches := c.Columns.OccurIn(name)
 	// Form names the built-in format of the class's values, such as a phone number.
 	inText := found[personal.Kind(c.Form)]
 	// Telling means that the values alone can identify the class. Unless lists the words in a name that rule the class
 	// out.
-	noEvidence := !named && !c.Telling && inText == 0
+	noEvidence := !nameMatches && !c.Telling && inText == 0
 	if noEvidence || c.Unless.OccurIn(name) {
 		return "", 0
 	}
-	hidden := 0
+	protectedValues := 0
 	for _, v := range values {
-		if c.matchesValue(v, named) {
+		if c.matchesValue(v, nameMatches) {
 			matched++
 		} else if strings.Contains(v, "**") || LooksHashedOrEncrypted(v) {
-			hidden++
+			protectedValues++
 		}
 	}
 	// The name alone decides only if the values cannot be checked.
 	hasNoValueFormat := c.Form == "" && c.pattern == nil
 	noValuesToCheck := len(values) == 0 && c.Form != formName
 	switch {
-	case named && matched*2 > len(values):
+	case nameMatches && matched*2 > len(values):
 		return ByBoth, matched
 	// Without a matching name, at least 80% of the values must match.
 	case (c.Telling || inText > 0) && matched >= minValuesWithoutName && matched*5 >= len(values)*4:
 		return ByValues, matched
 	case inText > 0:
 		return InText, inText
-	case named && hidden*2 > len(values):
+	case nameMatches && protectedValues*2 > len(values):
 		return Protected, 0
-	case named && (hasNoValueFormat || noValuesToCheck):
+	case nameMatches && (hasNoValueFormat || noValuesToCheck):
 		// a "name" column is too common to count without values
 		return ByName, 0
 	}
 	return "", 0
 }
 
-func (c *Class) matchesValue(value string, named bool) bool {
+func (c *Class) matchesValue(value string, nameMatches bool) bool {
 	switch c.Form {
 	case "":
 		return c.pattern != nil && c.pattern.MatchString(value)
@@ -122,7 +122,7 @@ func (c *Class) matchesValue(value string, named bool) bool {
 	}
 	// weak means that the format is too common to count without a matching name.
 	kind, weak := personal.Form(value)
-	return string(kind) == c.Form && (named || !weak)
+	return string(kind) == c.Form && (nameMatches || !weak)
 }
 
 // LooksHashedOrEncrypted reports whether a value looks like a hash or a ciphertext: hexadecimal, base64 or crypt(3), of
