@@ -107,7 +107,7 @@ func (c *Class) match(name Name, values []string, found personal.Tally) (basis s
 	case nameMatches && protectedValues*2 > len(values):
 		return Protected, 0
 	case nameMatches && (hasNoValueFormat || noValuesToCheck):
-		// a "name" column is too common to count without values
+		// noValuesToCheck excludes personal names, because a "name" column is too common to count without values.
 		return ByName, 0
 	}
 	return "", 0
@@ -130,8 +130,10 @@ func (c *Class) matchesValue(value string, nameMatches bool) bool {
 func LooksHashedOrEncrypted(value string) bool {
 	const base64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/="
 	switch {
+	// 24 characters are 16 bytes in padded base64.
 	case len(value) < 24:
 		return false
+	// A crypt(3) hash has the form $id$salt$hash.
 	case strings.Count(value, "$") >= 2:
 		return true
 	// 43 characters are 32 bytes in base64. From this length on, the URL alphabet and missing padding are accepted too.

@@ -160,6 +160,7 @@ func (s *Scheme) Class(id string) *Class {
 	return nil
 }
 
+// compile fills in missing names, validates the class, and prepares its pattern and words for matching.
 func (c *Class) compile() (err error) {
 	c.Name, c.NameZH = cmp.Or(c.Name, c.NameZH, c.ID), cmp.Or(c.NameZH, c.Name, c.ID)
 	switch {
@@ -185,6 +186,7 @@ func (c *Class) compile() (err error) {
 		if err != nil {
 			return err
 		}
+		// A pattern that decides by itself must not match values that any column may hold.
 		if c.Telling && slices.ContainsFunc([]string{"", "1", "2048", "ok", "正常"}, c.pattern.MatchString) {
 			return errors.New(
 				"its pattern matches nearly everything: narrow it, or leave out telling and name the columns")
@@ -203,6 +205,7 @@ type Name string
 // NameOf normalizes a name.
 func NameOf(name string) Name { return Name(personal.AppendWords(nil, []byte(name))) }
 
+// compile normalizes the words in place, in the same way as names.
 func (w Words) compile() error {
 	for i, word := range w {
 		w[i] = strings.TrimSpace(string(NameOf(word)))
