@@ -14,8 +14,8 @@ const (
 )
 
 const (
-	stepsPerBit = 8 // resolution at which surprisal is stored
-	quadBytes   = symbolCount*symbolCount*symbolCount*symbolCount/8 + 1
+	stepsPerBit         = 8 // resolution at which surprisal is stored
+	fourGramBitmapBytes = symbolCount*symbolCount*symbolCount*symbolCount/8 + 1
 	// smoothing is the weight of the shorter context, as a number of observations.
 	smoothing = 12
 )
@@ -52,7 +52,7 @@ type Spelling struct {
 
 // Learn builds a Spelling from benign names. The names may include dictionary words, which have no suffix.
 func Learn(names []Name) Spelling {
-	s := Spelling{Quads: make([]byte, quadBytes), Suffixes: map[string]float32{}}
+	s := Spelling{Quads: make([]byte, fourGramBitmapBytes), Suffixes: map[string]float32{}}
 	shorter := []float64{1.0 / symbolCount}
 	for order := range s.Surprise {
 		shorter = gramProbabilities(names, order+1, shorter)
@@ -97,7 +97,7 @@ func gramProbabilities(names []Name, n int, shorter []float64) []float64 {
 
 func (s *Spelling) isComplete() bool {
 	return len(s.Surprise[0]) == symbolCount && len(s.Surprise[1]) == symbolCount*symbolCount &&
-		len(s.Surprise[2]) == symbolCount*symbolCount*symbolCount && len(s.Quads) == quadBytes
+		len(s.Surprise[2]) == symbolCount*symbolCount*symbolCount && len(s.Quads) == fourGramBitmapBytes
 }
 
 // meanSurprisal returns the mean surprisal of the label's symbols under the n-gram model, in bits.
@@ -140,25 +140,25 @@ func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 	label := n.Label
 	length := float32(len(n.Label))
 	// Count the 4-grams that were never seen in training, and find the longest run of known ones.
-	var unknown, run, longestKnownRun float32
+	var unknownGrams, knownRun, longestKnownRun float32
 	for i := 2; i <= len(label); i++ {
 		if g := gramIndex(label, i, 4); s.Quads[g/8]&(1<<(g%8)) == 0 {
-			unknown++
-			run = 0
+			unknownGrams++
+			knownRun = 0
 		} else {
-			run++
-			longestKnownRun = max(longestKnownRun, run)
+			knownRun++
+			longestKnownRun = max(longestKnownRun, knownRun)
 		}
 	}
-	triples := s.meanSurprisal(label, 3)
+	trigramSurprisal := s.meanSurprisal(label, 3)
 	c := countChars(label)
 	return [...]float32{
 		length,
 		s.meanSurprisal(label, 1),
 		s.meanSurprisal(label, 2),
-		triples,
-		(triples - randomLetterBits) * length,
-		unknown / length,
+		trigramSurprisal,
+		(trigramSurprisal - randomLetterBits) * length,
+		unknownGrams / length,
 		longestKnownRun,
 		c.vowels / length,
 		c.consonantRun,
@@ -178,7 +178,7 @@ type charStats struct{ vowels, consonantRun, vowelAlternations, digits, digitAlt
 func countChars(label string) (c charStats) {
 	const vowel, consonant = 0, 1
 	var seen [256]bool
-	previous, run := edge, float32(0)
+	previous, consonantRun := edge, float32(0)
 	for i, b := range []byte(label) {
 		class := symbol(label, i)
 		isHexLetter := b >= 'a' && b <= 'f'
@@ -188,17 +188,17 @@ func countChars(label string) (c charStats) {
 		switch {
 		case class == digit:
 			c.digits++
-			run = 0
+			consonantRun = 0
 		case class == other:
 			c.hyphens++
-			run = 0
+			consonantRun = 0
 		case strings.IndexByte("aeiouy", b) >= 0:
 			class = vowel
 			c.vowels++
-			run = 0
+			consonantRun = 0
 		default:
 			class = consonant
-			run++
+			consonantRun++
 		}
 		// The classes are ordered vowel < consonant < digit < other < edge. The larger of two different classes thus
 		// shows whether the change is between a vowel and a consonant, or between a letter and a digit.
@@ -212,7 +212,7 @@ func countChars(label string) (c charStats) {
 		}
 		seen[b] = true
 		previous = class
-		c.consonantRun = max(c.consonantRun, run)
+		c.consonantRun = max(c.consonantRun, consonantRun)
 	}
 	return c
 }

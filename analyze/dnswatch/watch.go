@@ -129,28 +129,28 @@ func Network(a netip.Addr) netip.Prefix {
 }
 
 const (
-	fluxTTL      = 10 * time.Minute
-	fluxNetworks = 16
-	fluxAnswers  = 3
+	fluxMaxTTL       = 10 * time.Minute
+	fluxMinNetworks  = 16
+	fluxMinResponses = 3
 )
 
 // Flux tracks the addresses of one name to detect fast flux. A CDN also has many addresses, but in few networks,
 // whereas hijacked home computers are each in a different one.
 type Flux struct {
-	since               time.Time
-	addresses, networks recentSet
-	movingResponses     int // responses that added a network
+	since                   time.Time
+	addresses, networks     recentSet
+	responsesWithNewNetwork int // responses that added a network
 }
 
 // Add records a response and reports whether the name shows fast flux.
 func (f *Flux) Add(at time.Time, addresses []netip.Addr, ttl time.Duration) (networks int, found bool) {
-	if ttl > fluxTTL {
+	if ttl > fluxMaxTTL {
 		return 0, false
 	}
 	if at.Sub(f.since).Abs() > Span || len(f.addresses) == recentMax {
 		*f = Flux{since: at}
 	}
-	moved := false
+	hasNewNetwork := false
 	for _, a := range addresses {
 		if !a.IsGlobalUnicast() || a.IsPrivate() {
 			continue
@@ -159,15 +159,15 @@ func (f *Flux) Add(at time.Time, addresses []netip.Addr, ttl time.Duration) (net
 			continue
 		}
 		if isNewNetwork := f.networks.add(Network(a).String()); isNewNetwork {
-			moved = true
+			hasNewNetwork = true
 		}
 	}
-	if moved {
-		f.movingResponses++
+	if hasNewNetwork {
+		f.responsesWithNewNetwork++
 	}
 	networks = len(f.networks)
 	// Besides the minimum counts, there must be at least four networks for every five addresses.
-	return networks, moved && f.movingResponses >= fluxAnswers && networks >= fluxNetworks &&
+	return networks, hasNewNetwork && f.responsesWithNewNetwork >= fluxMinResponses && networks >= fluxMinNetworks &&
 		networks*5 >= len(f.addresses)*4
 }
 
