@@ -20,6 +20,7 @@ const (
 	smoothing = 12
 )
 
+// symbol returns the position in the alphabet of the character at index i. Indexes outside the label yield edge.
 func symbol(label string, i int) int {
 	switch {
 	case i < 0 || i >= len(label):
@@ -53,6 +54,7 @@ type Spelling struct {
 // Learn builds a Spelling from benign names. The names may include dictionary words, which have no suffix.
 func Learn(names []Name) Spelling {
 	s := Spelling{Quads: make([]byte, fourGramBitmapBytes), Suffixes: map[string]float32{}}
+	// Each order of n-grams is smoothed with the order below it, beginning with the uniform distribution.
 	shorter := []float64{1.0 / symbolCount}
 	for order := range s.Surprise {
 		shorter = gramProbabilities(names, order+1, shorter)
@@ -65,6 +67,7 @@ func Learn(names []Name) Spelling {
 	for _, n := range names {
 		suffixes[n.Suffix]++
 		for i := 2; i <= len(n.Label); i++ {
+			// Mark the 4-gram as seen. The first and the last one include the edge symbol.
 			g := gramIndex(n.Label, i, 4)
 			s.Quads[g/8] |= 1 << (g % 8)
 		}

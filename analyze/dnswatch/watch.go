@@ -101,6 +101,7 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 	if carried == 0 {
 		return 0, 0, false
 	}
+	// Drain the count by the time that has passed since the last message.
 	t.bytes -= float64(max(at.Sub(t.last), 0)) / float64(tunnelLeakInterval)
 	if t.bytes <= 0 {
 		t.bytes = 0
