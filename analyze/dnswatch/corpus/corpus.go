@@ -109,6 +109,7 @@ func (l Lists) Batches(score func(dnswatch.Name) float64) (means []float64) {
 		for range 1000 {
 			sum := 0.0
 			for i := range n {
+				// Draw n scores without replacement, by a partial Fisher-Yates shuffle.
 				k := i + rng.IntN(len(scores)-i)
 				scores[i], scores[k] = scores[k], scores[i]
 				sum += scores[i]
