@@ -114,11 +114,13 @@ func distinct(names []string) (list []dnswatch.Name) {
 func syntheticFamilies(others []dnswatch.Name) (families [][]dnswatch.Name) {
 	const vowels, consonants, digits = "aeiouy", "bcdfghjklmnpqrstvwxz", "0123456789"
 	rng := rand.New(rand.NewPCG(1, 1))
+	// Each method takes its characters from its alphabets in turn, so the last one alternates consonants and vowels.
 	for _, alphabets := range [][]string{
 		{vowels + consonants}, {vowels + consonants + digits}, {"abcdef" + digits}, {consonants, vowels},
 	} {
 		family := make([]dnswatch.Name, syntheticNames)
 		for i := range family {
+			// Labels have 7 to 32 characters, and short ones are more frequent.
 			label := make([]byte, 7+rng.IntN(1+rng.IntN(26)))
 			for k := range label {
 				from := alphabets[(i+k)%len(alphabets)]
@@ -181,6 +183,7 @@ func boost(python string, rows [][]float32) (ml.Forest, error) {
 		return ml.Forest{}, err
 	}
 	for i, theirs := range result.Scores {
+		// The features of a row follow its label and weight.
 		if ours := result.Score(rows[i][2:]); math.Abs(ours-theirs) > 1e-3 {
 			return ml.Forest{}, fmt.Errorf("row %d scores %g here and %g in XGBoost", i, ours, theirs)
 		}
