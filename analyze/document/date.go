@@ -25,16 +25,16 @@ const (
 )
 
 var (
-	weekday    = regexp.MustCompile(`(?i)\(?(?:(?:星期|礼拜|周)[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b),?\)?`)
-	numerals   = regexp.MustCompile(`[〇○零一二三四五六七八九十]+`)
-	yearFirst  = regexp.MustCompile(`^(\d{4}) ?[-/.年] ?(\d{1,2}) ?[-/.月] ?(\d{1,2}) ?[日号.]?(\D.*|\d{1,2}[:时点].*)?$`)
-	compact    = regexp.MustCompile(`^(\d{4})(\d\d)(\d\d)([ T].*|\d{6})?$`)
-	yearLast   = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})[-/.](\d{4})(\D.*)?$`)
-	dayMonth   = regexp.MustCompile(`^(\d{1,2})[- ]([A-Za-z]{3,9})\.?[- ,]+(\d{4}|\d\d)( .*)?$`)
-	monthDay   = regexp.MustCompile(`^([A-Za-z]{3,9})\.? (\d{1,2})(?:st|nd|rd|th)?,? (\d{4})([ ,].*)?$`)
-	serial     = regexp.MustCompile(`^\d{5}(\.\d+)?$`)
-	sixDigits  = regexp.MustCompile(`^(\d\d)(\d\d)(\d\d)\b`)
-	clockShape = regexp.MustCompile(`(?i)^(上午|凌晨|中午|下午|晚上)? ?(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?|[时点](?:(\d{1,2})分?(?:(\d{1,2})秒)?)?) ?([ap]m)? ?` +
+	weekdayPattern         = regexp.MustCompile(`(?i)\(?(?:(?:星期|礼拜|周)[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b),?\)?`)
+	chineseNumeralsPattern = regexp.MustCompile(`[〇○零一二三四五六七八九十]+`)
+	yearFirstPattern       = regexp.MustCompile(`^(\d{4}) ?[-/.年] ?(\d{1,2}) ?[-/.月] ?(\d{1,2}) ?[日号.]?(\D.*|\d{1,2}[:时点].*)?$`)
+	compactPattern         = regexp.MustCompile(`^(\d{4})(\d\d)(\d\d)([ T].*|\d{6})?$`)
+	yearLastPattern        = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})[-/.](\d{4})(\D.*)?$`)
+	dayMonthPattern        = regexp.MustCompile(`^(\d{1,2})[- ]([A-Za-z]{3,9})\.?[- ,]+(\d{4}|\d\d)( .*)?$`)
+	monthDayPattern        = regexp.MustCompile(`^([A-Za-z]{3,9})\.? (\d{1,2})(?:st|nd|rd|th)?,? (\d{4})([ ,].*)?$`)
+	serialPattern          = regexp.MustCompile(`^\d{5}(\.\d+)?$`)
+	sixDigits              = regexp.MustCompile(`^(\d\d)(\d\d)(\d\d)\b`)
+	clockPattern           = regexp.MustCompile(`(?i)^(上午|凌晨|中午|下午|晚上)? ?(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?|[时点](?:(\d{1,2})分?(?:(\d{1,2})秒)?)?) ?([ap]m)? ?` +
 		`(z|utc|gmt|cst)?(?:([+-])(\d{1,2}):?(\d\d)?)?$`)
 )
 
@@ -42,17 +42,17 @@ var (
 // or the serial number 46027, with or without a time. zone applies unless the text has an offset. 01/02/2026 is
 // refused, because its month could be either number.
 func ParseDate(s string, zone *time.Location) (Date, error) {
-	bad := fmt.Errorf("%.40q is not a date like 2026-01-05", s)
+	errNotDate := fmt.Errorf("%.40q is not a date like 2026-01-05", s)
 	if len(s) > dateBytesMax {
-		return Date{}, bad
+		return Date{}, errNotDate
 	}
 	// Normalize the text: use ASCII forms, drop the day of the week, and convert Chinese numerals.
-	folded := FoldName(weekday.ReplaceAllString(Fold(s), " "))
-	folded = numerals.ReplaceAllStringFunc(folded, toArabicNumerals)
-	if serial.MatchString(folded) {
+	folded := FoldName(weekdayPattern.ReplaceAllString(Fold(s), " "))
+	folded = chineseNumeralsPattern.ReplaceAllStringFunc(folded, toArabicNumerals)
+	if serialPattern.MatchString(folded) {
 		n, _ := strconv.ParseFloat(folded, 64) // the pattern has checked it
 		if n < serialMin || n >= serialMax {
-			return Date{}, bad
+			return Date{}, errNotDate
 		}
 		days, part := math.Modf(n)
 		// Day 0 of spreadsheet serial numbers is 1899-12-30, and the fraction is the time of day.
@@ -67,7 +67,7 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	}
 	midnight := time.Date(year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
 	if year < 1900 || int(midnight.Month()) != month || midnight.Day() != day {
-		return Date{}, bad
+		return Date{}, errNotDate
 	}
 	rest = strings.TrimLeft(rest, " ,T")
 	if rest == "" {
@@ -75,7 +75,7 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	}
 	sinceMidnight, zone, ok := parseClock(sixDigits.ReplaceAllString(rest, "$1:$2:$3"), zone)
 	if !ok {
-		return Date{}, bad
+		return Date{}, errNotDate
 	}
 	seconds, nanoseconds := int(sinceMidnight/time.Second), int(sinceMidnight%time.Second)
 	return Date{Time: time.Date(year, midnight.Month(), day, 0, 0, seconds, nanoseconds, zone), HasClock: true}, nil
@@ -83,20 +83,20 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 
 // splitDate splits s into a date and the remaining text. It returns zeros if s is not a date.
 func splitDate(s string) (year, month, day int, rest string, ambiguous bool) {
-	for _, form := range []*regexp.Regexp{yearFirst, compact} {
+	for _, form := range []*regexp.Regexp{yearFirstPattern, compactPattern} {
 		if m := form.FindStringSubmatch(s); m != nil {
 			return atoiOrZero(m[1]), atoiOrZero(m[2]), atoiOrZero(m[3]), m[4], false
 		}
 	}
-	if m := yearLast.FindStringSubmatch(s); m != nil {
+	if m := yearLastPattern.FindStringSubmatch(s); m != nil {
 		// The larger number is the day. The date is ambiguous if the numbers differ and either could be the month.
 		a, b := atoiOrZero(m[1]), atoiOrZero(m[2])
 		return atoiOrZero(m[3]), min(a, b), max(a, b), m[4], a != b && max(a, b) <= 12
 	}
-	if m := monthDay.FindStringSubmatch(s); m != nil {
+	if m := monthDayPattern.FindStringSubmatch(s); m != nil {
 		return atoiOrZero(m[3]), parseMonthName(m[1]), atoiOrZero(m[2]), m[4], false
 	}
-	if m := dayMonth.FindStringSubmatch(s); m != nil {
+	if m := dayMonthPattern.FindStringSubmatch(s); m != nil {
 		year = atoiOrZero(m[3])
 		if year < 100 {
 			year += 2000
@@ -109,11 +109,11 @@ func splitDate(s string) (year, month, day int, rest string, ambiguous bool) {
 // parseClock returns the time since midnight, and the zone that the text names or else the given one. 24:00 is the end
 // of the day.
 func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, bool) {
-	m := clockShape.FindStringSubmatch(s)
+	m := clockPattern.FindStringSubmatch(s)
 	if m == nil {
 		return 0, nil, false
 	}
-	// The groups of clockShape are: 1 the Chinese part of the day; 2 the hour; 3-5 minute, second and fraction in the
+	// The groups of clockPattern are: 1 the Chinese part of the day; 2 the hour; 3-5 minute, second and fraction in the
 	// colon form; 6-7 minute and second in the Chinese form; 8 am or pm; 9 the zone name; 10-12 the sign, hours and
 	// minutes of the offset. Only one form matches, so concatenating the groups selects the one that is set.
 	hour := atoiOrZero(m[2])

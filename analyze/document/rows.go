@@ -26,8 +26,8 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 		source = table.OpenText(f.Text, f.Encoding)
 	}
 	root := &Node{shape: shapeList}
-	before := f.values
-	var first Header
+	valuesBefore := f.values
+	var chosenHeader Header
 	f.values = 0
 	summary, err := source.Scan(table.Scanner{
 		Options: table.Options{Fields: f.Fields, Mapping: f.Mapping, RowsMax: f.RowsMax},
@@ -35,27 +35,27 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 			ok := isHeader(headings)
 			// Remember the first accepted header or, in a text file, the widest. The headings of the first row replace
 			// it below.
-			widerInTextFile := f.workbook == nil && len(headings) > len(first)
-			if ok && (first == nil || widerInTextFile) {
-				first = headings
+			widerInTextFile := f.workbook == nil && len(headings) > len(chosenHeader)
+			if ok && (chosenHeader == nil || widerInTextFile) {
+				chosenHeader = headings
 			}
 			return ok
 		},
 	}, func(r table.Row) error {
 		if len(root.children) == 0 {
-			first = r.Headings
+			chosenHeader = r.Headings
 		}
 		return f.addRow(root, r)
 	})
 	f.Summary = &summary
 	if errors.Is(err, table.ErrNoHeader) {
-		f.values = before
+		f.values = valuesBefore
 		return false, nil
 	} else if err != nil {
-		return first != nil, err
+		return chosenHeader != nil, err
 	}
 	// Callers may record state in isHeader, so the last call must be with the chosen header.
-	isHeader(first)
+	isHeader(chosenHeader)
 	f.Root = root
 	for _, skip := range summary.Skipped {
 		switch skip.Code {
