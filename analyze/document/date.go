@@ -66,6 +66,7 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 			"in %.40q the day and the month cannot be told apart: write the year first, like 2026-01-05", s)
 	}
 	midnight := time.Date(year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
+	// time.Date normalizes a date that does not exist, such as February 30, so its month or day then differs.
 	if year < 1900 || int(midnight.Month()) != month || midnight.Day() != day {
 		return Date{}, errNotDate
 	}
@@ -119,6 +120,7 @@ func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, b
 	hour := atoiOrZero(m[2])
 	minute := atoiOrZero(m[3] + m[6])
 	second := atoiOrZero(m[4] + m[7])
+	// Convert to the 24-hour clock. 凌晨 is before dawn, 上午 the morning, 中午 midday, 下午 the afternoon and 晚上 the evening.
 	switch dayPart := m[1] + strings.ToLower(m[8]); {
 	case hour == 12 && (dayPart == "am" || dayPart == "上午" || dayPart == "凌晨"):
 		hour = 0

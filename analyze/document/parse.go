@@ -123,7 +123,7 @@ func (f *File) parseXML() error {
 	if err := errors.Join(f.checkWidth("<", `"`), f.checkWidth("<", "'")); err != nil {
 		return err
 	}
-	// Losses records the data that is dropped from the import.
+	// Replace the control characters that XML forbids with spaces, and record each one in Losses as dropped data.
 	for i, c := range f.Text { // scanners copy banners verbatim
 		if c < ' ' && c != '\t' && c != '\n' && c != '\r' {
 			f.Text[i] = ' '
@@ -136,7 +136,7 @@ func (f *File) parseXML() error {
 	})
 	dec := xml.NewDecoder(bytes.NewReader(f.Text))
 	dec.Entity = xml.HTMLEntity
-	// decode has already converted the text
+	// File.decode has already converted the text to UTF-8, so the declared encoding is ignored.
 	dec.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 	f.Root = &Node{shape: shapeObject}
 	if err := f.xmlContent(dec, f.Root, 0); !errors.Is(err, io.EOF) {

@@ -17,9 +17,9 @@ func (h Header) Has(names string) bool {
 }
 
 // Table reads the file with package table and sets Root to the list of its rows. Each sheet is read from the first line
-// that isHeader accepts, which may be a comment. Table reports whether there is such a line, and its last call of
-// isHeader is with the first of them. A row that may be misread is kept without its error values, and counted in
-// Losses.
+// that isHeader accepts, which may be a comment line. Table reports whether it found such a header. If it did, it calls
+// isHeader once more at the end, with the header that it chose. A row that may have been misread is kept, but without
+// cells that hold spreadsheet errors, and is counted in Losses.
 func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	source := f.workbook
 	if source == nil {
@@ -70,6 +70,8 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	return true, nil
 }
 
+// addRow adds a row to root, with one child for each cell that is not empty. r.Fault is the reason why the row may have
+// been misread, if any.
 func (f *File) addRow(root *Node, r table.Row) error {
 	if r.Fault != "" {
 		f.recordLoss("rows", r.Fault, r.Place())
