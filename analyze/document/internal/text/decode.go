@@ -134,6 +134,8 @@ func isGBKValidAsUTF8(raw []byte) bool {
 		}
 		r, size := utf8.DecodeRune(raw[i:])
 		i++
+		// i is now at the second byte. A common Chinese character has two bytes in GBK, and the second is at least
+		// 0xa1.
 		if size != 2 || raw[i] < 0xa1 {
 			return false
 		}
@@ -158,7 +160,7 @@ func isDamagedUTF8(raw []byte) bool {
 		case r != utf8.RuneError:
 			// A valid character of one or two bytes is no evidence either way.
 		case i+3 < len(raw) && isDigit(raw[i+1]) && raw[i+2] > 0x80 && isDigit(raw[i+3]):
-			// a character of four bytes in GB 18030
+			// This is a four-byte character of GB 18030.
 			score -= 2
 			size = 4
 		case i > 0 && raw[i-1] >= 0x80, i+1 < len(raw) && raw[i+1] >= 0x80:
