@@ -20,14 +20,14 @@ var (
 // layout is a row of headings and the column mapping derived from it.
 type layout struct {
 	// raw holds the headings as written, and renamed holds them as the caller sees them.
-	raw, renamed []string
-	keys         map[string]bool // normalized headings, to recognize a repeated heading row
-	fieldColumns map[string]int
-	ambiguityErr error
-	fields       []string // by column
-	columns      []int    // by column: its index in the Summary, or -1
-	ragged       bool     // an earlier row had fewer cells than headings
-	rows         int
+	raw, renamed   []string
+	headingKeys    map[string]bool // normalized headings, to recognize a repeated heading row
+	fieldColumns   map[string]int
+	ambiguityErr   error
+	fields         []string // by column
+	summaryColumns []int    // by column: its index in the Summary, or -1
+	sawShortRow    bool     // an earlier row had fewer cells than headings
+	rows           int
 }
 
 func (sc *scan) newLayout(headings []string) *layout {
@@ -36,11 +36,11 @@ func (sc *scan) newLayout(headings []string) *layout {
 		named[i] = cmp.Or(heading, "("+columnName(i)+")")
 	}
 	l := &layout{
-		raw:     named,
-		renamed: sc.rename(named),
-		keys:    map[string]bool{},
-		fields:  make([]string, len(named)),
-		columns: make([]int, len(named)),
+		raw:            named,
+		renamed:        sc.rename(named),
+		headingKeys:    map[string]bool{},
+		fields:         make([]string, len(named)),
+		summaryColumns: make([]int, len(named)),
 	}
 	l.fieldColumns, l.ambiguityErr = sc.vocab.assignColumns(named)
 	// IsHeader is set if the caller recognizes the heading row itself.
@@ -51,10 +51,10 @@ func (sc *scan) newLayout(headings []string) *layout {
 		l.fields[column] = field
 	}
 	for i, heading := range headings {
-		l.columns[i] = -1
+		l.summaryColumns[i] = -1
 		if heading != "" {
-			l.keys[text.Heading(heading)] = true
-			l.columns[i] = sc.summary.addColumn(truncateCell(heading), l.fields[i])
+			l.headingKeys[text.Heading(heading)] = true
+			l.summaryColumns[i] = sc.summary.addColumn(truncateCell(heading), l.fields[i])
 		}
 	}
 	return l
@@ -97,7 +97,7 @@ func (sc *scan) readBody(sheet string, s sheetStart) error {
 // previously seen headings.
 func (sc *scan) isHeadingRow(l *layout, r record, first int) bool {
 	filled, hits := r.nonEmptyCells(), 0
-	if filled < min(2, len(l.keys)) {
+	if filled < min(2, len(l.headingKeys)) {
 		return false
 	}
 	for i, cell := range r.cells[first:] {
@@ -105,7 +105,7 @@ func (sc *scan) isHeadingRow(l *layout, r record, first int) bool {
 			continue
 		}
 		key := text.Heading(cell)
-		isHeading := l.keys[key]
+		isHeading := l.headingKeys[key]
 		if !isHeading && sc.IsHeader == nil {
 			isHeading = sc.vocab.known[key].field != ""
 		}
@@ -160,10 +160,10 @@ func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 		case i >= len(l.raw):
 			sc.addExample(sc.summary.addColumn("("+columnName(i)+")", ""), cell)
 		default:
-			if l.columns[i] < 0 {
-				l.columns[i] = sc.summary.addColumn(truncateCell(l.raw[i]), l.fields[i])
+			if l.summaryColumns[i] < 0 {
+				l.summaryColumns[i] = sc.summary.addColumn(truncateCell(l.raw[i]), l.fields[i])
 			}
-			sc.addExample(l.columns[i], cell)
+			sc.addExample(l.summaryColumns[i], cell)
 			// A spreadsheet error value spoils the row only in a column that the caller reads.
 			if IsErrorValue(cell) && sc.callerReadsColumn(l, i) {
 				row.Fault = cmp.Or(row.Fault, errorFault(l.raw[i], cell))
@@ -172,10 +172,10 @@ func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 	}
 	isShort := isCSV && len(r.cells) < len(l.raw)
 	// A short last row without a line end was probably cut off, provided that all earlier rows were complete.
-	if isShort && r.unterminated && !l.ragged && l.rows > 0 {
+	if isShort && r.unterminated && !l.sawShortRow && l.rows > 0 {
 		row.Fault = cmp.Or(row.Fault, "the file ends in the middle of this row")
 	}
-	l.ragged = l.ragged || isShort
+	l.sawShortRow = l.sawShortRow || isShort
 	l.rows = l.rows + 1
 	return sc.row(row)
 }

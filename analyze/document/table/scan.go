@@ -100,12 +100,12 @@ type Scanner struct {
 // headings name (1 if IsHeader accepted them), and 0 if none were found. titles are the rows above the headings, and
 // next yields the rows below.
 type sheetStart struct {
-	score    int
-	titles   []record
-	headings []string
-	last     int // the number of the last row of headings
-	next     func() (record, bool)
-	csv      *csvReader
+	score          int
+	titles         []record
+	headings       []string
+	lastHeadingRow int // the number of the last row of headings
+	next           func() (record, bool)
+	csv            *csvReader
 }
 
 type scan struct {
@@ -159,7 +159,7 @@ func (sc *scan) readCSV(all string) error {
 	}
 	// read again, because the row width helps to detect stray quotes
 	in := &csvReader{rest: all, separator: best.csv.separator, comments: best.csv.comments}
-	for range best.last {
+	for range best.lastHeadingRow {
 		in.next()
 	}
 	in.width = len(best.headings)
@@ -252,10 +252,10 @@ func replayRecords(records []record, next func() (record, bool)) func() (record,
 // findHeadings finds the row that scores best as headings, and reads only as far as needed. If the score is 0, the
 // headings are merely the cells of the widest row.
 func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
-	var head []record
+	var leadingRows []record
 	var best sheetStart
 	bodyStart, widest := 0, 0
-	for len(head) <= titlesMax {
+	for len(leadingRows) <= titlesMax {
 		r, ok := next()
 		if !ok {
 			break
@@ -263,11 +263,11 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 		if r.nonEmptyCells() == 0 {
 			continue
 		}
-		head = append(head, r)
-		score, headings, rows := sc.scoreHeadings(head)
+		leadingRows = append(leadingRows, r)
+		score, headings, headingRows := sc.scoreHeadings(leadingRows)
 		if score > best.score {
-			best = sheetStart{score: score, titles: head[:len(head)-rows], headings: headings, last: r.number}
-			bodyStart = len(head)
+			best = sheetStart{score: score, titles: leadingRows[:len(leadingRows)-headingRows], headings: headings, lastHeadingRow: r.number}
+			bodyStart = len(leadingRows)
 		} else if best.score == 0 && r.nonEmptyCells() > widest && !r.comment {
 			best.headings = r.cells
 			widest = r.nonEmptyCells()
@@ -278,19 +278,19 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 		if sc.IsHeader != nil && best.score > 0 {
 			break
 		}
-		isDataRow := len(head) > bodyStart && score == 0
+		isDataRow := len(leadingRows) > bodyStart && score == 0
 		if isDataRow && best.score > 2 && 2*best.score > (record{cells: best.headings}).nonEmptyCells() {
 			break
 		}
 	}
-	best.next = replayRecords(head[bodyStart:], next)
+	best.next = replayRecords(leadingRows[bodyStart:], next)
 	return best
 }
 
 // scoreHeadings scores the last record as headings, alone or joined with the one before, and returns how many rows the
 // headings span.
-func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows int) {
-	r := head[len(head)-1]
+func (sc *scan) scoreHeadings(leadingRows []record) (score int, headings []string, rows int) {
+	r := leadingRows[len(leadingRows)-1]
 	if sc.IsHeader != nil {
 		// A single cell is not a heading row if it is a comment, or if it contains a separator and so was split with
 		// the wrong one.
@@ -302,12 +302,12 @@ func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows
 		return 1, r.cells, 1
 	}
 	score = sc.vocab.score(r.cells)
-	if score == 0 || len(head) == 1 {
+	if score == 0 || len(leadingRows) == 1 {
 		return score, r.cells, 1
 	}
 	// Try two rows of headings if the row directly above has several cells, and at least half of this row's cells name
 	// fields.
-	upper := head[len(head)-2]
+	upper := leadingRows[len(leadingRows)-2]
 	isDirectlyAbove := upper.number == r.number-1
 	if isDirectlyAbove && upper.nonEmptyCells() > 1 && 2*score >= r.nonEmptyCells() {
 		joined := sc.vocab.join(upper.cells, r.cells)

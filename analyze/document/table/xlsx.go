@@ -184,7 +184,7 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 		return nil, errDamaged
 	}
 	var records []record
-	var merging []mergedCell
+	var openMerges []mergedCell
 	for number := 1; rows.Next(); number++ {
 		cells, err := rows.Columns(excelize.Options{RawCellValue: true})
 		if err != nil {
@@ -197,7 +197,7 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 			cells[i] = normalizeCell(strings.ReplaceAll(cell, "\r\n", "\n"))
 		}
 		hasOwnCells := slices.ContainsFunc(cells, isNonEmpty) // a row with only merged cells repeats the one above
-		cells, merging = fillMerged(cells, number, append(merging, found.merged[number]...))
+		cells, openMerges = fillMerged(cells, number, append(openMerges, found.merged[number]...))
 		if !hasOwnCells {
 			continue
 		}
@@ -224,16 +224,16 @@ type mergedCell struct {
 }
 
 // fillMerged copies merged cells into a row, and returns those that continue below it.
-func fillMerged(cells []string, number int, merging []mergedCell) ([]string, []mergedCell) {
-	for i, m := range merging {
+func fillMerged(cells []string, rowNumber int, openMerges []mergedCell) ([]string, []mergedCell) {
+	for i, m := range openMerges {
 		switch {
-		case m.first == number && m.column < len(cells):
-			merging[i].text = cells[m.column]
+		case m.first == rowNumber && m.column < len(cells):
+			openMerges[i].text = cells[m.column]
 		case m.text != "":
 			cells = append(cells, make([]string, max(0, m.column+1-len(cells)))...)
 			cells[m.column] = m.text
 		}
 	}
-	merging = slices.DeleteFunc(merging, func(m mergedCell) bool { return m.last <= number })
-	return cells, merging[:min(len(merging), ColumnsMax)] // more would overlap
+	openMerges = slices.DeleteFunc(openMerges, func(m mergedCell) bool { return m.last <= rowNumber })
+	return cells, openMerges[:min(len(openMerges), ColumnsMax)] // more would overlap
 }
