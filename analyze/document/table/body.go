@@ -24,8 +24,8 @@ type layout struct {
 	headingKeys    map[string]bool // normalized headings, to recognize a repeated heading row
 	fieldColumns   map[string]int
 	ambiguityErr   error
-	fields         []string // by column
-	summaryColumns []int    // by column: its index in the Summary, or -1
+	fields         []string // the field that each column holds, or ""
+	summaryColumns []int    // each column's index in Summary.Columns, or -1
 	sawShortRow    bool     // an earlier row had fewer cells than headings
 	rows           int
 }

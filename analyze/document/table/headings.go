@@ -101,6 +101,7 @@ func (v *vocabulary) join(upper, lower []string) []string {
 			continue
 		}
 		joined[i] = lower[i]
+		// Keep the spanning heading as a prefix if the two together name a field.
 		if group != lower[i] && v.find(group+lower[i]).field != "" {
 			joined[i] = group + lower[i]
 		}

@@ -53,7 +53,7 @@ func IsWorkbook(data []byte) bool {
 		(bytes.Contains(data, []byte("xl/workbook.xml")) || bytes.Contains(data, []byte(`xl\workbook.xml`)))
 }
 
-// Open decodes a text, or unpacks a workbook of about rowsMax rows at most.
+// Open decodes a text file or unpacks a workbook. It rejects a workbook that has more than about rowsMax rows.
 func Open(data []byte, rowsMax int) (*Source, error) {
 	if IsWorkbook(data) {
 		sheets, err := readWorkbook(data, rowsMax)
@@ -157,7 +157,7 @@ func (sc *scan) readCSV(all string) error {
 	if best.score == 0 {
 		return sc.noHeaderError(best)
 	}
-	// read again, because the row width helps to detect stray quotes
+	// Read the file again with the chosen separator, because the row width, now known, helps to detect stray quotes.
 	in := &csvReader{rest: all, separator: best.csv.separator, comments: best.csv.comments}
 	for range best.lastHeadingRow {
 		in.next()

@@ -79,6 +79,7 @@ func checkParts(data []byte) error {
 	var total uint64
 	for _, f := range files.File {
 		name := strings.ToLower(strings.ReplaceAll(f.Name, `\`, "/"))
+		// Each size is capped so that the sum cannot overflow.
 		total += min(f.UncompressedSize64, UnpackedMax+1)
 		if total > UnpackedMax {
 			return fmt.Errorf(
@@ -111,7 +112,8 @@ func (w *workbook) part(name string) []byte {
 	return data
 }
 
-// sheetParts returns the XML of each sheet that the workbook lists.
+// sheetParts returns the XML of each sheet that the workbook lists. The entry is nil for a sheet that is not a
+// worksheet.
 func (w *workbook) sheetParts() ([][]byte, error) {
 	var relations struct {
 		All []struct {
@@ -155,11 +157,12 @@ func (w *workbook) checkSize(parts [][]byte) (err error) {
 	for _, part := range parts {
 		sheetRows := 0
 		for row := range bytes.SplitSeq(part, []byte("</row>")) {
+			// Count only rows that hold a value (v) or an inline string (is).
 			if bytes.Contains(row, []byte("</v>")) || bytes.Contains(row, []byte("</is>")) {
 				sheetRows++
 			}
 		}
-		rows += max(sheetRows-1, 0) // without the headings; titles count
+		rows += max(sheetRows-1, 0) // one heading row per sheet is not counted, but title rows are
 	}
 	if rows > w.maxRows {
 		return tooManyRows(w.maxRows)
@@ -235,5 +238,5 @@ func fillMerged(cells []string, rowNumber int, openMerges []mergedCell) ([]strin
 		}
 	}
 	openMerges = slices.DeleteFunc(openMerges, func(m mergedCell) bool { return m.last <= rowNumber })
-	return cells, openMerges[:min(len(openMerges), ColumnsMax)] // more would overlap
+	return cells, openMerges[:min(len(openMerges), ColumnsMax)] // more than one per column would overlap
 }

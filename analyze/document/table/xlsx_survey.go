@@ -123,7 +123,8 @@ func (w *workbook) survey(part []byte) (survey, error) {
 	return s, err
 }
 
-// startElement handles a start tag. A row or cell without an explicit position follows the previous one.
+// startElement handles a start tag. A row or cell without an explicit position follows the previous one. The element c
+// is a cell, f its formula, v its value, and "is" its inline string.
 func (s *survey) startElement(e xml.StartElement, c *cell) error {
 	switch e.Name.Local {
 	case "row":
@@ -246,6 +247,7 @@ func (w *workbook) formatNumber(n float64, style int) string {
 		days += 1462
 	}
 	at := time.Date(1899, 12, 30+int(days), 0, 0, int(math.Round(dayFraction*86400)), 0, time.UTC)
+	// A value below 1 is a time of day. Zero seconds are omitted, and so is midnight after a date.
 	if n < 1 {
 		return strings.TrimSuffix(at.Format(time.TimeOnly), ":00")
 	}
