@@ -23,14 +23,14 @@ func unmatchable(indicator *Indicator, written string) string {
 	if indicator.Kind != Domain && indicator.Kind != URL {
 		return ""
 	}
-	meant, ok := threat.ParseObservable(indicator.Kind.String(), written)
+	corrected, valid := threat.ParseObservable(indicator.Kind.String(), written)
 	host, _, _ := strings.Cut(indicator.Value, "/")
-	malformedURL := !ok && strings.Contains(host, ".")
+	malformedURL := !valid && strings.Contains(host, ".")
 	endsInRemark := strings.HasSuffix(written, "）") || strings.HasSuffix(written, "】")
 	switch {
-	case ok && threat.Repair(written) != written:
-		return fmt.Sprintf("%q can never match: write %s", written, meant.Value)
-	case indicator.Kind == Domain && !ok:
+	case valid && threat.Repair(written) != written:
+		return fmt.Sprintf("%q can never match: write %s", written, corrected.Value)
+	case indicator.Kind == Domain && !valid:
 		return fmt.Sprintf(
 			"%q is not a domain name: that has letters, digits, - and _, and its last label begins with a letter",
 			written)

@@ -83,10 +83,10 @@ func endpointOf(e *event.Event, address, port event.Name) netip.AddrPort {
 }
 
 type eventEvaluator struct {
-	seek     Seeker
+	seeker   Seeker
 	places   []Place
 	patterns func() *Patterns
-	event    eventView
+	view     eventView
 	hits     hits
 	emit     func(*alert.Alert)
 }
@@ -95,7 +95,7 @@ type eventEvaluator struct {
 // senders against all events. The node's own traffic has already been matched by a Detector.
 func NewEventEvaluator(in Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
 	ee := &eventEvaluator{places: Places(), patterns: patterns, emit: emit}
-	ee.seek = Seeker{In: in, Found: ee.hits.add}
+	ee.seeker = Seeker{In: in, Found: ee.hits.add}
 	return ee
 }
 
@@ -104,11 +104,11 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 	// Skip the node's own traffic events, which have no Sender. A Detector has already matched them.
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
 		for _, p := range ee.places {
-			ee.seek.At(p, e)
+			ee.seeker.At(p, e)
 		}
 	}
-	ee.seek.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
-	ee.patterns().evaluate(e, &ee.event, func(text string) { ee.seek.try(Pattern, []byte(text)) })
+	ee.seeker.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
+	ee.patterns().evaluate(e, &ee.view, func(text string) { ee.seeker.try(Pattern, []byte(text)) })
 	for _, h := range ee.hits {
 		seen, _, _ := strings.Cut(h.seen, "?") // a query may hold a password, and alerts are sent to the sites above
 		a := h.Alert(e.When(), seen)

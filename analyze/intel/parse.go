@@ -44,11 +44,11 @@ func eachLine(
 		var line string
 		line, text, _ = strings.Cut(text, "\n")
 		line = strings.TrimRight(line, "\r")
-		x, column, err := parseLine(line)
-		if x != nil {
+		indicator, column, err := parseLine(line)
+		if indicator != nil {
 			written, _, _ := strings.Cut(line[column-1:], " ")
 			written, _, _ = strings.Cut(written, "\t")
-			visit(x, written, number, column)
+			visit(indicator, written, number, column)
 		}
 		if err != nil {
 			problems = append(problems, Problem{File: file, Line: number, Column: column, Reason: err.Error()})
@@ -58,7 +58,7 @@ func eachLine(
 }
 
 // splitWords splits a line into words, which may contain quoted parts. # outside quotes starts a comment.
-func splitWords(line string) (list []string, columns []int) {
+func splitWords(line string) (words []string, columns []int) {
 	at := 0
 	for at < len(line) {
 		c := line[at]
@@ -67,7 +67,7 @@ func splitWords(line string) (list []string, columns []int) {
 			continue
 		}
 		if c == '#' {
-			return list, columns
+			return words, columns
 		}
 		start, quoted := at, false
 		for at < len(line) {
@@ -79,50 +79,50 @@ func splitWords(line string) (list []string, columns []int) {
 			}
 			at++
 		}
-		list = append(list, line[start:at])
+		words = append(words, line[start:at])
 		columns = append(columns, start+1)
 	}
-	return list, columns
+	return words, columns
 }
 
 // parseLine reads one line; the indicator is nil when the line is blank. The column is that of the error, or of the
 // value.
-func parseLine(line string) (x *Indicator, column int, err error) {
+func parseLine(line string) (indicator *Indicator, column int, err error) {
 	if len(line) > lineBytesMax {
 		return nil, 1, fmt.Errorf("line is longer than %d bytes", lineBytesMax)
 	}
-	list, columns := splitWords(line)
-	if len(list) == 0 {
+	words, columns := splitWords(line)
+	if len(words) == 0 {
 		return nil, 0, nil
 	}
 	kind := listKindCount // one past the last valid kind, so it means "not found"
 	for k, name := range kindNames[:listKindCount] {
-		if strings.EqualFold(list[0], name) {
+		if strings.EqualFold(words[0], name) {
 			kind = Kind(k)
 		}
 	}
 	if kind == listKindCount {
-		return nil, columns[0], fmt.Errorf("type %q is not one of %s", list[0],
+		return nil, columns[0], fmt.Errorf("type %q is not one of %s", words[0],
 			strings.Join(kindNames[:listKindCount], ", "))
 	}
-	if len(list) < 2 {
-		return nil, columns[0] + len(list[0]), fmt.Errorf("%s without a value", kind)
+	if len(words) < 2 {
+		return nil, columns[0] + len(words[0]), fmt.Errorf("%s without a value", kind)
 	}
 	const defaultSeverity = 2
-	x = &Indicator{Kind: kind, Severity: defaultSeverity}
-	x.Value, err = normalize(kind, list[1])
+	indicator = &Indicator{Kind: kind, Severity: defaultSeverity}
+	indicator.Value, err = normalize(kind, words[1])
 	if err != nil {
 		return nil, columns[1], err
 	}
-	if kind == CIDR && !strings.Contains(x.Value, "/") {
-		x.Kind = IP
+	if kind == CIDR && !strings.Contains(indicator.Value, "/") {
+		indicator.Kind = IP
 	}
-	for i := 2; i < len(list); i++ {
-		if err := x.setField(list[i]); err != nil {
+	for i := 2; i < len(words); i++ {
+		if err := indicator.setField(words[i]); err != nil {
 			return nil, columns[i], err
 		}
 	}
-	return x, columns[1], nil
+	return indicator, columns[1], nil
 }
 
 func (i *Indicator) setField(word string) error {

@@ -121,13 +121,13 @@ type eventView struct {
 	budget workerBudget // the worker's time budget
 
 	event  *event.Event
-	read   [len(properties)]bool
+	cached [len(properties)]bool
 	values [len(properties)][]string
 }
 
 // Values implements pattern.Observed.
 func (v *eventView) Values(property int) []string {
-	if v.read[property] {
+	if v.cached[property] {
 		return v.values[property]
 	}
 	e := v.event
@@ -156,7 +156,7 @@ func (v *eventView) Values(property int) []string {
 		}
 		values = append(values, uri)
 	}
-	v.read[property], v.values[property] = true, values
+	v.cached[property], v.values[property] = true, values
 	return values
 }
 
@@ -216,7 +216,7 @@ func (p *Patterns) evaluate(e *event.Event, view *eventView, fulfilled func(text
 		return
 	}
 	view.event = e
-	clear(view.read[:])
+	clear(view.cached[:])
 	now := time.Since(p.began)
 	for _, active := range p.all {
 		if active.budget.isExhausted(now) {
@@ -224,9 +224,9 @@ func (p *Patterns) evaluate(e *event.Event, view *eventView, fulfilled func(text
 			continue
 		}
 		// Fits sets a bit for each bracketed part of the pattern that the event matches.
-		if fits := active.matcher.Fits(view); fits != 0 {
+		if matchedParts := active.matcher.Fits(view); matchedParts != 0 {
 			host := cmp.Or(e.Text(event.SourceIP), e.Text(event.HostName))
-			if active.observe(host, e.When(), fits) {
+			if active.observe(host, e.When(), matchedParts) {
 				fulfilled(active.text)
 			}
 		}
@@ -238,7 +238,7 @@ func (p *Patterns) evaluate(e *event.Event, view *eventView, fulfilled func(text
 
 // observe adds an observation to the host's partial match. It reports whether that completes the pattern and the hit is
 // within maxHitsPerMinute.
-func (p *activePattern) observe(host string, at time.Time, fits pattern.Fits) bool {
+func (p *activePattern) observe(host string, at time.Time, matchedParts pattern.Fits) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.partialMatches[host] == nil {
@@ -251,7 +251,7 @@ func (p *activePattern) observe(host string, at time.Time, fits pattern.Fits) bo
 		p.partialMatches[host] = &pattern.Trail{}
 	}
 	// Step adds the observation to the host's history (a Trail), and reports whether the whole pattern now matches.
-	if !p.matcher.Step(p.partialMatches[host], at, fits) {
+	if !p.matcher.Step(p.partialMatches[host], at, matchedParts) {
 		return false
 	}
 	delete(p.partialMatches, host)

@@ -57,7 +57,7 @@ func (s *Seeker) Name(name []byte, port uint16) {
 		return
 	}
 	s.key = appendName(s.key[:0], name)
-	bare := len(s.key)
+	lenWithoutPort := len(s.key)
 	if port != 0 && s.In.Count(DomainPort) > 0 {
 		s.key = appendPort(s.key, port)
 		if s.tryDomains(DomainPort, s.key, name) {
@@ -65,7 +65,7 @@ func (s *Seeker) Name(name []byte, port uint16) {
 		}
 	}
 	if s.In.Count(Domain) > 0 {
-		s.tryDomains(Domain, s.key[:bare], name)
+		s.tryDomains(Domain, s.key[:lenWithoutPort], name)
 	}
 }
 
