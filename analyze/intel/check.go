@@ -9,7 +9,7 @@ import (
 
 // Unmatchable finds the names and URLs in a list that Parse accepts, but that can never match as written. Call it
 // before issuing a list. Parse cannot reject them, because lists already issued with such entries must still apply, and
-// nodes of earlier releases do not refang.
+// nodes of earlier releases do not refang values (restore spellings such as evil[.]com).
 func Unmatchable(file, text string) (problems []Problem) {
 	eachLine(file, text, func(indicator *Indicator, written string, line, column int) {
 		if reason := unmatchable(indicator, written); reason != "" {
@@ -19,6 +19,8 @@ func Unmatchable(file, text string) (problems []Problem) {
 	return problems
 }
 
+// unmatchable returns the reason why an indicator can never match, or "" if it can. written is its value as it appears
+// in the list.
 func unmatchable(indicator *Indicator, written string) string {
 	if indicator.Kind != Domain && indicator.Kind != URL {
 		return ""

@@ -41,7 +41,7 @@ func Places() []Place {
 	}
 }
 
-// At looks up the value of one field of an event.
+// At looks up the value of one field of an event among the indicators, and passes any hits to s.Found.
 func (s *Seeker) At(p Place, e *event.Event) {
 	f := e.Find(p.Field)
 	if f == nil {

@@ -22,7 +22,7 @@ const (
 )
 
 type property struct {
-	paths  string // STIX object paths, in lower case and without quotes
+	paths  string // STIX object paths, separated by spaces, in lower case and without quotes
 	fields []event.Name
 }
 
@@ -149,6 +149,7 @@ func (v *eventView) Values(property int) []string {
 		cmp.Or(e.Find(event.DestinationDomain), e.Find(event.URLDomain), e.Find(event.TLSClientServerName)) != nil {
 		values = append(values, "domain-name")
 	}
+	// If the event has no full URL, build one from its parts.
 	if property == fullURL && len(values) == 0 && e.Find(event.URLOriginal) != nil {
 		uri := e.Text(event.URLOriginal)
 		if strings.HasPrefix(uri, "/") {

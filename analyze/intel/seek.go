@@ -98,6 +98,7 @@ func (s *Seeker) Request(host []byte, port uint16, uri []byte) {
 	s.Name(host, port)
 }
 
+// tryURL looks up a URL with its query and then without. It reports whether the search is over.
 func (s *Seeker) tryURL(host []byte, port uint16, uri []byte) bool {
 	s.key = appendName(s.key[:0], host)
 	// An IPv6 address needs brackets in a URL.
