@@ -34,7 +34,7 @@ func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) 
 	}
 	all = []Claim{digest("md5", md5.Sum(sample)), digest("sha256", sum), digest("sm3", gmcrypto.SM3(sample))} //nolint:gosec // see above
 	p.Confidence = Medium - 5
-	taken := map[threat.Observable]bool{}
+	seen := map[threat.Observable]bool{}
 	refanged := bytes.ReplaceAll(sample, []byte("[.]"), []byte("."))
 	isSeparator := func(r rune) bool { return r <= ' ' || r > '~' } // anything but visible ASCII
 	for word := range bytes.FieldsFuncSeq(appendUTF16Strings(refanged), isSeparator) {
@@ -42,20 +42,20 @@ func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) 
 			continue
 		}
 		for _, text := range mention.FindAll(word, mentionsMax) {
-			x, ok := threat.ParseObservable("", string(text))
-			if !ok || taken[x] {
+			observable, ok := threat.ParseObservable("", string(text))
+			if !ok || seen[observable] {
 				continue
 			}
-			isDomain := strings.HasPrefix(x.Kind, threat.Domain) // with or without a port
-			if isDomain && !looksLikeHost(x.Host()) {
+			isDomain := strings.HasPrefix(observable.Kind, threat.Domain) // with or without a port
+			if isDomain && !looksLikeHost(observable.Host()) {
 				continue
 			}
-			if len(taken) == mentionsMax {
+			if len(seen) == mentionsMax {
 				losses.Add("sample", fmt.Sprintf("only the first %d values in it are taken", mentionsMax), name)
 				return all
 			}
-			taken[x] = true
-			all = append(all, newClaim(x, p))
+			seen[observable] = true
+			all = append(all, newClaim(observable, p))
 		}
 	}
 	return all

@@ -77,7 +77,7 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 
 // Read converts the indicators in a collection to claims. Seen is zero if the source gives no time.
 func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
-	r := reader{Collection: c, losses: losses, related: map[string][]threat.Object{}, types: map[[3]string]string{}}
+	r := reader{Collection: c, losses: losses, related: map[string][]threat.Object{}, typeCache: map[[3]string]string{}}
 	r.indexRelations()
 	for _, o := range c.Objects {
 		switch {
@@ -130,9 +130,9 @@ func Withheld(c *threat.Collection) (all []Claim) {
 
 type reader struct {
 	*threat.Collection
-	losses  *document.Losses
-	related map[string][]threat.Object // by id: the objects that describe it, nearest first
-	types   map[[3]string]string       // cache for Classify, since a feed repeats the same texts
+	losses    *document.Losses
+	related   map[string][]threat.Object // by id: the objects that describe it, nearest first
+	typeCache map[[3]string]string       // cache for Classify, since a feed repeats the same texts
 }
 
 // split splits a pattern at its ORs, because plain values need only one lookup, and only the rest has to be evaluated.
@@ -240,19 +240,19 @@ func (r *reader) profile(o threat.Object) Profile {
 			r.losses.Add("indicator."+key, "the library has no field for it", o.ID())
 		}
 	}
-	near := append([]threat.Object{o}, r.related[o.ID()]...)
+	nearby := append([]threat.Object{o}, r.related[o.ID()]...)
 	for _, n := range r.related[o.ID()] {
-		near = append(near, r.related[n.ID()]...)
+		nearby = append(nearby, r.related[n.ID()]...)
 	}
-	hints := p.fillFrom(near)
+	hints := p.fillFrom(nearby)
 	// If the threat type is not a known one, infer it from these texts, and cache the result.
 	if !slices.Contains(Types(), p.Type) {
 		labels := p.Type + " " + p.Family + " " + strings.Join(p.Tags, " ")
 		texts := [3]string{labels, hints, p.Name + " " + p.Description}
-		if r.types[texts] == "" {
-			r.types[texts] = Classify(texts[:]...)
+		if r.typeCache[texts] == "" {
+			r.typeCache[texts] = Classify(texts[:]...)
 		}
-		p.Type = r.types[texts]
+		p.Type = r.typeCache[texts]
 	}
 	return p
 }

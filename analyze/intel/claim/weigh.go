@@ -53,33 +53,33 @@ func (s Standing) InForce() bool { return s.State == Active || s.State == Watche
 // unless they have the same name, since a city and its province may use the same feed.
 func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
 	for i := range claims {
-		v := &claims[i]
-		v.Weight = int(math.Round(float64(v.Confidence*v.Trust) * v.Freshness(now) / 100))
+		current := &claims[i]
+		current.Weight = int(math.Round(float64(current.Confidence*current.Trust) * current.Freshness(now) / 100))
 	}
 	slices.SortStableFunc(claims, func(a, b WeightedClaim) int { return b.Weight - a.Weight })
 	pMaliciousFalse := 1.0 // the probability that all claims that the value is malicious are false
 	pBenignFalse := 1.0    // the same for the claims that it is benign
 	neverExpires := false
 	for i := range claims {
-		v := &claims[i]
-		if !v.Benign && v.Confidence > 0 {
-			end := v.Expires()
+		current := &claims[i]
+		if !current.Benign && current.Confidence > 0 {
+			end := current.Expires()
 			neverExpires = neverExpires || end.IsZero()
 			if end.After(s.Expires) {
 				s.Expires = end
 			}
 		}
 		// Only the heaviest claim of each source counts, but all manual claims do.
-		sameSource := func(earlier WeightedClaim) bool { return earlier.Source == v.Source }
-		if v.Source != ManualSource && slices.ContainsFunc(claims[:i], sameSource) {
+		sameSource := func(earlier WeightedClaim) bool { return earlier.Source == current.Source }
+		if current.Source != ManualSource && slices.ContainsFunc(claims[:i], sameSource) {
 			continue
 		}
-		pFalse := 1 - float64(v.Weight)/100
+		pFalse := 1 - float64(current.Weight)/100
 		switch {
 		// A user's statement that the value is benign overrides all other sources.
-		case v.Benign && v.Source == ManualSource && v.Weight > 0:
+		case current.Benign && current.Source == ManualSource && current.Weight > 0:
 			pBenignFalse = 0
-		case v.Benign:
+		case current.Benign:
 			pBenignFalse *= pFalse
 		default:
 			pMaliciousFalse *= pFalse
@@ -111,17 +111,17 @@ func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
 // tags come from all.
 func Join(claims []WeightedClaim) (p Profile) {
 	for i := range claims {
-		v := &claims[i]
-		p.Kind = v.Kind
-		p.Name = cmp.Or(p.Name, v.Name)
-		p.Stage = cmp.Or(p.Stage, v.Stage)
-		p.Family = cmp.Or(p.Family, v.Family)
-		p.Actor = cmp.Or(p.Actor, v.Actor)
-		p.Platform = cmp.Or(p.Platform, v.Platform)
-		p.Description = cmp.Or(p.Description, v.Description)
-		p.Severity = cmp.Or(p.Severity, v.Severity)
-		p.Tags = append(p.Tags, v.Tags...)
-		p.TLP = threat.Stricter(p.TLP, v.EffectiveTLP())
+		current := &claims[i]
+		p.Kind = current.Kind
+		p.Name = cmp.Or(p.Name, current.Name)
+		p.Stage = cmp.Or(p.Stage, current.Stage)
+		p.Family = cmp.Or(p.Family, current.Family)
+		p.Actor = cmp.Or(p.Actor, current.Actor)
+		p.Platform = cmp.Or(p.Platform, current.Platform)
+		p.Description = cmp.Or(p.Description, current.Description)
+		p.Severity = cmp.Or(p.Severity, current.Severity)
+		p.Tags = append(p.Tags, current.Tags...)
+		p.TLP = threat.Stricter(p.TLP, current.EffectiveTLP())
 	}
 	slices.Sort(p.Tags)
 	p.Type = TypeOf(claims)
