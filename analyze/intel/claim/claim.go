@@ -63,6 +63,7 @@ func Parse(kind, value string) (Claim, error) {
 	if err != nil {
 		return Claim{}, fmt.Errorf("the pattern cannot be evaluated: %w", err)
 	}
+	// A pattern that only tests for a single value becomes a plain claim about that value.
 	if values, exact := threat.Alternatives(e); exact && len(values) == 1 {
 		return newClaim(values[0], Profile{}), nil
 	}
@@ -128,7 +129,8 @@ func (c *Claim) Expires() time.Time {
 	return c.Seen.Add(365 * Day)
 }
 
-// Freshness falls from 1, slowly at first, to a half when the claim expires. Then it is 0.
+// Freshness returns the factor by which age reduces the claim's weight. It falls from 1, slowly at first, to 0.5 just
+// before the claim expires. It is 0 for an expired or revoked claim.
 func (c *Claim) Freshness(now time.Time) float64 {
 	switch end := c.Expires(); {
 	case c.Revoked, !end.IsZero() && !now.Before(end):

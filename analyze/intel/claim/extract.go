@@ -20,7 +20,8 @@ const mentionsMax = 1000
 var mention = regexp.MustCompile(`(?i)h(tt|xx)ps?://[\w.:/?=&%~+-]+|([a-z0-9-]+\.)+[a-z0-9-]+(:\d+)?`)
 
 // Extract derives claims from a malicious file: its digests, and the URLs, addresses and names in it. A file also
-// mentions harmless values, so those are only watched until another source agrees. Each claim names its sample.
+// mentions harmless values, so the mentioned values get a confidence below Medium: they raise no alert until another
+// source agrees. Each claim names its sample.
 func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) {
 	sum := sha256.Sum256(sample)
 	p := Profile{

@@ -89,7 +89,7 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 			losses.Add("indicator", "not valid yet", o.Text("pattern"))
 		case c.TLP(o) == Red:
 			losses.Add("indicator", "held back: TLP:RED must not be passed on", o.ID())
-		case len(all) >= threat.ObjectsMax: // one pattern can list a hundred thousand
+		case len(all) >= threat.ObjectsMax: // one pattern can list a hundred thousand values
 			c.Skip(losses,
 				"indicator", fmt.Sprintf("comes after %d values: take the file in parts", threat.ObjectsMax), o.ID())
 		default:
@@ -135,7 +135,8 @@ type reader struct {
 	typeCache map[[3]string]string       // cache for Classify, since a feed repeats the same texts
 }
 
-// split splits a pattern at its ORs, because plain values need only one lookup, and only the rest has to be evaluated.
+// split splits a pattern at its ORs into plain values and remaining subpatterns. A plain value needs only one lookup,
+// whereas a pattern has to be evaluated on every event. The ORs may be between bracketed observations or inside one.
 func (r *reader) split(e pattern.Expr) (all []threat.Observable) {
 	join, _ := e.(pattern.Join)
 	brackets, isBracketed := e.(pattern.Observation)

@@ -62,6 +62,7 @@ func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
 	neverExpires := false
 	for i := range claims {
 		current := &claims[i]
+		// The value expires with the last claim that calls it malicious.
 		if !current.Benign && current.Confidence > 0 {
 			end := current.Expires()
 			neverExpires = neverExpires || end.IsZero()
