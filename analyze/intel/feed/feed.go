@@ -38,7 +38,7 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 		reading, err := read(f, c, nil)
 		return reading, errors.Join(err, f.Close())
 	}
-	unread := c.Skipped()
+	skippedBefore := c.Skipped()
 	total, err := readFile("manifest.json")
 	if err != nil {
 		return Reading{}, fmt.Errorf("reading the folder as a MISP feed: %w", err)
@@ -57,7 +57,7 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 		losses.Merge(event.Losses)
 	}
 	total.Losses = losses.List()
-	total.Incomplete = c.Skipped() > unread
+	total.Incomplete = c.Skipped() > skippedBefore
 	return total, nil
 }
 
@@ -82,9 +82,9 @@ func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []docum
 		err = errors.New("there is no such format")
 	}
 	if err == nil && format != STIX && format != List {
-		back := threat.NewCollection(c.Now)
-		_, err = read(bytes.NewReader(out), back, nil)
-		c.Compare(back, &losses)
+		readBack := threat.NewCollection(c.Now)
+		_, err = read(bytes.NewReader(out), readBack, nil)
+		c.Compare(readBack, &losses)
 	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("writing %s: %w", format, err)

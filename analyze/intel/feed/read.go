@@ -34,8 +34,8 @@ type Reading struct {
 	Incomplete bool           `json:"incomplete,omitempty"` // a part that may hold indicators was not read
 	Table      *table.Summary `json:"table,omitempty"`
 
-	taken  int      // values accepted from a table or a list
-	events []string // event ids listed in a manifest
+	acceptedValues int      // values accepted from a table or a list
+	events         []string // event ids listed in a manifest
 }
 
 // Read adds a file to c.
@@ -45,7 +45,7 @@ func Read(r io.Reader, c *threat.Collection) (Reading, error) { return readOne(r
 // if nothing in the file could be read. Even with an error, the Reading may have a Table whose columns can be mapped.
 func ReadFile(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
 	reading, err := readOne(r, c, columns)
-	if err == nil && reading.Objects+reading.taken == 0 && (reading.Incomplete || reading.Skipped > 0) {
+	if err == nil && reading.Objects+reading.acceptedValues == 0 && (reading.Incomplete || reading.Skipped > 0) {
 		err = fmt.Errorf("%w: %s", ErrNothingRead, reading.FirstFault())
 	}
 	return reading, err
@@ -130,7 +130,7 @@ func checkSize(text []byte) error {
 		return nil
 	}
 	values, quoted := 0, false
-	depth, members := 0, 0 // the objects of a bundle
+	depth, bundleObjects := 0, 0 // the objects of a bundle
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == '\\':
@@ -144,11 +144,11 @@ func checkSize(text []byte) error {
 			values++
 			depth++
 			if depth == 1 {
-				members = 0
+				bundleObjects = 0
 			} else if depth == 2 {
-				members++
+				bundleObjects++
 			}
-			if members > threat.ObjectsMax {
+			if bundleObjects > threat.ObjectsMax {
 				return threat.ErrTooMany
 			}
 		case c == '}':
@@ -191,7 +191,7 @@ func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
 		return ErrUnknown
 	}
 	r.Account = rows.Account
-	r.taken = rows.Taken
+	r.acceptedValues = rows.Taken
 	return rows.Err()
 }
 
