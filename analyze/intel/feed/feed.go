@@ -27,8 +27,8 @@ const (
 	List     = "list"
 )
 
-// ReadFolder adds the events that the manifest of a MISP feed lists. An event that is missing or broken is a loss and
-// does not stop the others.
+// ReadFolder adds to c the events that the manifest of a MISP feed lists. An event that is missing or broken is
+// reported in Reading.Losses, and does not stop the others.
 func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 	readFile := func(name string) (Reading, error) {
 		f, err := folder.Open(name)
@@ -81,6 +81,7 @@ func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []docum
 	default:
 		err = errors.New("there is no such format")
 	}
+	// Find the losses by reading the output back and comparing it with c.
 	if err == nil && format != STIX && format != List {
 		readBack := threat.NewCollection(c.Now)
 		_, err = read(bytes.NewReader(out), readBack, nil)

@@ -130,7 +130,7 @@ func checkSize(text []byte) error {
 		return nil
 	}
 	values, quoted := 0, false
-	depth, bundleObjects := 0, 0 // the objects of a bundle
+	depth, bundleObjects := 0, 0 // brace depth, and the objects directly inside the current top-level one
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == '\\':
