@@ -71,12 +71,12 @@ var (
 // headingLabel returns the label of a heading, which is short and names a value. A label is a kind of value and a role:
 // neutral if the words name only the kind, hostile for the attacker's, and bystander for a victim's or a contact's.
 func headingLabel(heading string) label {
-	const longest = 40
+	const headingBytesMax = 40
 	if threat.IsKind(heading) {
 		return label{role: neutral, kind: heading}
 	}
 	heading = document.Heading(heading)
-	if len(heading) > longest || titleSuffix.MatchString(heading) {
+	if len(heading) > headingBytesMax || titleSuffix.MatchString(heading) {
 		return label{}
 	}
 	if l := labelOf(heading); l.kind != "" || addressHeading.MatchString(heading) {

@@ -45,11 +45,11 @@ var (
 
 // labelOf reads a heading, a type word, or the words before a value.
 func labelOf(text string) label {
-	const longest = 96 // only the end of a sentence describes the value after it
+	const tailBytesMax = 96 // only the end of a sentence describes the value after it
 	if threat.IsKind(text) {
 		return label{role: neutral, kind: text}
 	}
-	tail := text[max(0, len(text)-longest):]
+	tail := text[max(0, len(text)-tailBytesMax):]
 	text = strings.ToLower(strings.ReplaceAll(document.Fold(tail), " ", ""))
 	if hostileNoun.MatchString(text) && !bystanderWords.MatchString(text) {
 		return label{role: hostile}
@@ -91,12 +91,12 @@ func cutKind(text string) (before, kind string, named bool) {
 		if !utf8.RuneStart(text[at]) || text[at] < '0' || text[at] == '_' {
 			continue
 		}
-		end := text[at:]
-		if m := digestName.FindStringSubmatch(end); m != nil {
+		suffix := text[at:]
+		if m := digestName.FindStringSubmatch(suffix); m != nil {
 			return text[:at], m[1], true
 		}
 		for _, name := range []string{
-			end, strings.TrimSuffix(end, "值"), strings.TrimSuffix(end, "s"), strings.TrimSuffix(end, "地址"),
+			suffix, strings.TrimSuffix(suffix, "值"), strings.TrimSuffix(suffix, "s"), strings.TrimSuffix(suffix, "地址"),
 		} {
 			if name != "" && threat.IsKind(name) {
 				return text[:at], name, true

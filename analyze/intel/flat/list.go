@@ -69,7 +69,7 @@ func (c labelCache) holdsValue(text string) bool {
 
 // ReadList is like the function ReadList, and also fills r's Account.
 func (r *Reader) ReadList(text string) bool {
-	if r.labels.unknownTable(text) {
+	if r.labels.isUnknownTable(text) {
 		return false
 	}
 	r.ReadTitles(text)
@@ -96,9 +96,9 @@ func (r *Reader) ReadList(text string) bool {
 	return r.Taken > 0 || isEmptyList
 }
 
-// unknownTable reports whether the first value is in a row below a row of headings. The user must then choose the
+// isUnknownTable reports whether the first value is in a row below a row of headings. The user must then choose the
 // column that holds the attacker.
-func (c labelCache) unknownTable(text string) bool {
+func (c labelCache) isUnknownTable(text string) bool {
 	above, lines := "", 0
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line[:min(len(line), lineBytesMax)])
@@ -221,7 +221,7 @@ func (l *listReader) readLine(line, rest string) {
 // damaged value.
 func (l *listReader) readHeading(line string, p phrase) {
 	name, detail, _ := strings.Cut(normalizeWidth(line), ":")
-	const longest = 60
+	const headingBytesMax = 60
 	lineLabel := l.labels.of(name)
 	words := strings.Fields(line)
 	l.inFileList = fileHeading.MatchString(line)
@@ -236,7 +236,7 @@ func (l *listReader) readHeading(line string, p phrase) {
 		l.skip("line", notValid, line)
 		return
 		// A short heading begins a section of victims or contacts.
-	case lineLabel.role == bystander && len(name) <= longest:
+	case lineLabel.role == bystander && len(name) <= headingBytesMax:
 		l.section = lineLabel
 		// A heading for the attacker always begins a section. One that names only a kind does not end a section of victims.
 	case p.sectionLabel.role == hostile, p.sectionLabel.role == neutral && l.section.role != bystander:

@@ -30,8 +30,8 @@ type phraseReader struct {
 	// word has followed it.
 	rejected       *[]string
 	accepting      bool // the last value was accepted, and no word has followed
-	kind           string
-	last           threat.Observable
+	listKind       string
+	lastValue      threat.Observable
 	afterSeparator bool // a separator has followed the last value
 	bracketDepth   int
 	seenValue      bool
@@ -76,13 +76,13 @@ var notHostile = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误�
 func (r *phraseReader) readWord(text string) {
 	// A bare number after host:port is a further port of that host.
 	inAcceptedList := r.accepting && r.afterSeparator && r.bracketDepth == 0
-	if inAcceptedList && isNumber(text) && strings.HasSuffix(r.last.Kind, ":port") {
-		text = net.JoinHostPort(r.last.Host(), text)
+	if inAcceptedList && isNumber(text) && strings.HasSuffix(r.lastValue.Kind, ":port") {
+		text = net.JoinHostPort(r.lastValue.Host(), text)
 	}
 	valueLabel := r.labels.of(r.labelWords)
 	kind := valueLabel.kind
 	if r.labelWords == "" {
-		kind = cmp.Or(r.kind, r.section.kind)
+		kind = cmp.Or(r.listKind, r.section.kind)
 	}
 	values := parseValue(kind, text)
 	if values == nil && strings.HasSuffix(text, ".") { // the end of a sentence
@@ -104,7 +104,7 @@ func (r *phraseReader) readWord(text string) {
 	// A remark in brackets, such as "(victim)", withdraws the value before it.
 	case r.accepting && notHostile.MatchString(strings.ToLower(text)) && r.bracketDepth > 0:
 		r.values = r.values[:max(0, len(r.values)-1)]
-		r.bystanders = append(r.bystanders, r.last.Value)
+		r.bystanders = append(r.bystanders, r.lastValue.Value)
 	}
 	if r.seenValue {
 		r.remarks = append(r.remarks, text)
@@ -124,7 +124,7 @@ func (r *phraseReader) readWord(text string) {
 func (r *phraseReader) readValue(text string, values []threat.Observable, valueLabel label) {
 	isFirst := !r.seenValue
 	hasLabel := r.labelWords != ""
-	continuesList := !hasLabel && r.bracketDepth == 0 && (r.afterSeparator || sameFamily(r.last, values[0]))
+	continuesList := !hasLabel && r.bracketDepth == 0 && (r.afterSeparator || sameFamily(r.lastValue, values[0]))
 	underBystanderHeading := r.section.role == bystander || r.sectionLabel.role == bystander
 	inBystanderList := r.rejected == &r.bystanders
 	switch {
@@ -158,11 +158,11 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 		*r.rejected = append(*r.rejected, text)
 	}
 	if r.labelWords != "" {
-		r.kind = valueLabel.kind
+		r.listKind = valueLabel.kind
 		r.remarks = dropLabel(r.remarks, r.labelWords)
 	}
 	r.labelWords = ""
-	r.last = values[0]
+	r.lastValue = values[0]
 	r.afterSeparator = false
 	r.seenValue = true
 }

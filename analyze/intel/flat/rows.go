@@ -53,7 +53,7 @@ func (r *Reader) ReadWithoutHeader(text []byte) bool {
 // valueColumn returns the column of the first row's value, or -1. A first row without a value may be an unknown header,
 // so the rows below it are not used to guess.
 func (r *Reader) valueColumn(text []byte) int {
-	const sample = 20
+	const sampleRows = 20
 	var first []string
 	count := 0
 	hasSingleCell := false
@@ -65,7 +65,7 @@ func (r *Reader) valueColumn(text []byte) int {
 		}
 		uneven = uneven || len(line.cells) != len(first)
 		hasSingleCell = len(line.cells) < 2
-		if hasSingleCell || count == sample {
+		if hasSingleCell || count == sampleRows {
 			break
 		}
 	}
