@@ -10,7 +10,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// The accepted headings of each column, with the name of the field first.
+// These are the accepted headings of each column, separated by "|". The first is the name of the field.
 const (
 	valueColumns       = "value|ioc|iocs|ioc_value|indicator_value|observable|indicator|artifact|data|值|指标|指标值|情报值|情报|情报内容|ioc值|ioc内容|威胁指标|失陷指标"
 	typeColumns        = "type|indicator_type|ioc_type|类型|情报类型|指标类型|ioc类型|类别"
@@ -63,6 +63,8 @@ func hasHeading(h document.Header, names string) bool {
 }
 
 var (
+	// mistyped matches text that looks like part of an address, a digest or a URL. titleSuffix matches the ending of a
+	// list's title, and addressHeading a heading that announces an address without naming its kind.
 	mistyped       = regexp.MustCompile(`\d\.\d{1,3}\.\d|[0-9A-Fa-f]{12}|://|\[\.\]`)
 	titleSuffix    = regexp.MustCompile(`(?:清单|列表|名单|如下)[:：]?$`)
 	addressHeading = regexp.MustCompile(`(?:地址|链接|网站|address|^攻击源|^c2|^attacker)$`)
@@ -224,6 +226,7 @@ func (r *Reader) fieldOf(column table.Column, mapping table.Mapping) string {
 	}
 	for _, p := range r.plans {
 		at := slices.IndexFunc(p.values, func(v valueSource) bool { return document.Heading(v.heading) == heading })
+		// A column with a generic heading may turn out to hold the types instead of the values.
 		if at >= 0 && p.typed && len(column.Examples) > 0 && r.isTypeWord(column.Examples[0]) {
 			return "type"
 		} else if at >= 0 {
@@ -233,6 +236,7 @@ func (r *Reader) fieldOf(column table.Column, mapping table.Mapping) string {
 	if isMarkColumn(heading) {
 		return "tlp"
 	}
+	// The first field is "value", which was handled above.
 	for _, f := range Fields()[1:] {
 		if matchesHeading(heading, strings.Join(append(f.Aliases, f.Name), "|")) {
 			return f.Name

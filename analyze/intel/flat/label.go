@@ -103,6 +103,7 @@ func cutKind(text string) (before, kind string, named bool) {
 			}
 		}
 	}
+	// These words mean address, link and website.
 	for _, name := range []string{"地址", "链接", "网站", "address", "addresses"} {
 		if rest, ok := strings.CutSuffix(text, name); ok {
 			return rest, "", true

@@ -110,6 +110,8 @@ func (c labelCache) isUnknownTable(text string) bool {
 			above = line
 			continue
 		}
+		// This is the first line with a value. The line above is a row of headings if both lines have the same
+		// separator, unless it ends in a colon like a title.
 		return slices.ContainsFunc([]string{",", "\t", ";"}, func(separator string) bool {
 			return strings.Contains(strings.Trim(above, separator), separator) && strings.Contains(line, separator) &&
 				!strings.HasSuffix(above, ":")
@@ -158,6 +160,7 @@ var (
 	anyNumber = regexp.MustCompile(`^\d{1,4}[.．]`)
 )
 
+// readLine adds the indicators of one line. rest is the text after that line.
 func (l *listReader) readLine(line, rest string) {
 	if len(line) > lineBytesMax {
 		l.skip("line", "longer than 8 KiB", line)
@@ -192,6 +195,7 @@ func (l *listReader) readLine(line, rest string) {
 		return
 	}
 	p := l.labels.readPhrase(text, section)
+	// The line does not hold the section's kind of digest, so try again without assuming a kind.
 	if p.values == nil && section.kind != "" && section.kind != threat.Domain {
 		p = l.labels.readPhrase(text, label{role: section.role})
 	}
@@ -285,7 +289,7 @@ func (l *listReader) stripNumber(line, rest string) string {
 		l.prevNumber = n
 		return line
 	}
-	// four numbers are an address, and five a numbered one
+	// Four dotted numbers are an address. Five, which have four dots, are an address with a list number.
 	if address := leadingAddress.FindString(normalizeWidth(line)); address != "" {
 		if strings.Count(address, ".") != 4 || n != prevNumber+1 {
 			return line

@@ -25,7 +25,7 @@ type phraseReader struct {
 	phrase
 	labels     labelCache
 	section    label  // default for text without a label
-	labelWords string // since the last value or separator
+	labelWords string // the words since the last value or separator
 	// rejected is the list, bystanders or unsure, that took the last value. It is nil if that value was accepted or a
 	// word has followed it.
 	rejected       *[]string

@@ -84,6 +84,8 @@ func (r *Reader) readOutsideTable(f *document.File) {
 		}
 		r.ReadTitle(skip.Text)
 		if skip.Code == table.SkipTitle && listTitle.MatchString(skip.Text) {
+			// The sheet's name and its title may each say that it lists victims or harmless values. The more
+			// restrictive subject has the higher value.
 			r.sheetSubjects[skip.Sheet] = max(r.subjectOf(skip.Sheet), subjectIn(skip.Text))
 		}
 		start, _, _ := strings.Cut(skip.Text, " ")
@@ -134,6 +136,7 @@ func (r *Reader) planFor(row *document.Node) *columnPlan {
 	return best
 }
 
+// readTable adds the indicators of all rows. last and values hold the indicator that is still being collected.
 func (r *Reader) readTable(root *document.Node) {
 	var last threat.Object
 	var values []threat.Observable
@@ -154,7 +157,8 @@ func (r *Reader) readTable(root *document.Node) {
 			continue
 		}
 		patternText := threat.AnyOf(found...)
-		// only this column distinguishes SSLBL's certificates from files
+		// The SSL blacklist of abuse.ch lists SHA-1 digests of certificates. Only its Listingdate column distinguishes
+		// them from the digests of files.
 		certificate := row.Has("Listingdate") && len(found) == 1 && found[0].Kind == "sha1"
 		if certificate {
 			certificates++
@@ -246,6 +250,7 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 	return found, marks
 }
 
+// isTypeWord reports whether a cell names a type of value, instead of being a value.
 func (r *Reader) isTypeWord(text string) bool {
 	const kindBytesLimit = 24
 	if threat.IsKind(text) && len(text) < kindBytesLimit {
@@ -262,9 +267,10 @@ func isBlank(text string) bool {
 // emptyRow reports a row without a value. If another column has one, the cells may have shifted.
 func (r *Reader) emptyRow(row *document.Node) {
 	text := rowText(row)
-	// a signature, or a pre-filled row number
+	// A single cell that resembles no value is harmless. It may be a signature, or a row number that was filled in
+	// ahead.
 	alone := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !malformedValue.MatchString(text)
-	// or a horizontal rule, as under a Markdown header
+	// A horizontal rule, as under a Markdown header, is harmless too.
 	if alone || strings.Trim(text, "-:=/—, ") == "" {
 		r.omit("row", "has no value", text)
 		return
@@ -393,6 +399,8 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 			}
 			tlp, _ := threat.ParseMark(text)
 			o.Mark(tlp, text, r.losses)
+		// Look for Chinese marks among the parts of the tags. TLP tags, and tags that already are labels of o, are
+		// skipped.
 		case document.NameMatches(n.Name, tagColumns):
 			for tag := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(" 　|/", r) }) {
 				if !isASCII(tag) && !strings.Contains(strings.ToLower(document.Fold(tag)), "tlp") &&

@@ -62,6 +62,7 @@ func normalizeWidth(text string) string {
 	return spacedMask.ReplaceAllString(text, "$1/$2")
 }
 
+// inValue reports whether a character may be part of a value.
 func inValue(r rune) bool {
 	if r < utf8.RuneSelf && strings.IndexByte("._:/@*|~%+=&^$-", byte(r)) >= 0 {
 		return true
@@ -138,9 +139,10 @@ func valueLength(text string) int {
 		return urlLength(text)
 	}
 	n := runLength(text, inValue)
-	if bar := strings.IndexByte(text[:n], '|'); bar > 0 && !isNumber(text[bar+1:n]) { // MISP writes a port after a bar
+	if bar := strings.IndexByte(text[:n], '|'); bar > 0 && !isNumber(text[bar+1:n]) { // a bar separates values, except that MISP writes a port after one
 		return bar
 	}
+	// Leave the hyphen of a following arrow out of the value.
 	if strings.HasPrefix(text[n-1:], "->") && n > 1 {
 		return n - 1
 	}
@@ -153,13 +155,15 @@ func urlLength(text string) int {
 	url := text[:runLength(text, func(r rune) bool {
 		return !unicode.IsSpace(r) && !strings.ContainsRune("，；、。\"<>【】“”‘’《》「」", r)
 	})]
+	// In these matches, m[2] is where the first group begins: here the separator before the next URL.
 	if m := nextURL.FindStringSubmatchIndex(url); m != nil {
 		url = url[:m[2]]
 	}
+	// Cut off a remark in parentheses, unless the parentheses are part of a file name.
 	if at := urlRemark.FindStringIndex(url); at != nil && !fileEnding.MatchString(url) {
 		url = url[:at[0]]
 	}
-	for _, pair := range [][2]string{{"（", "）"}, {"(", ")"}, {"[", "]"}} { // the URL is enclosed in brackets
+	for _, pair := range [][2]string{{"（", "）"}, {"(", ")"}, {"[", "]"}} { // a closing bracket without an opening one belongs to the text around the URL
 		if at := strings.Index(url, pair[1]); at >= 0 && !strings.Contains(url[:at], pair[0]) {
 			url = url[:at]
 		}

@@ -79,7 +79,7 @@ func isASCII(s string) bool {
 
 // isBare reports whether text is a single value that needs no tokenizing, as nearly every line of a feed is.
 func isBare(text string) bool {
-	// a URL may have commas and brackets of its own
+	// A URL may have commas and brackets of its own, so it counts as bare unless a separator or another URL follows it.
 	if strings.Contains(text, "://") && isASCII(text) && !strings.ContainsAny(text, " \t\n\"") {
 		return !nextURL.MatchString(text) && !strings.HasSuffix(text, ",") && !strings.HasSuffix(text, ";") &&
 			urlStart.MatchString(text)
@@ -92,6 +92,7 @@ func isBare(text string) bool {
 // parseRange gives the networks that cover a range of addresses, written 1.2.3.4-1.2.3.9, 1.2.3.4-9 or 1.2.3.*; nil for
 // anything else.
 func parseRange(word string) []threat.Observable {
+	// Rewrite 1.2.*.* and 1.2.3.* as ranges. m[1] holds the first two numbers, and m[2] the third if there is one.
 	if m := wildcard.FindStringSubmatch(word); m != nil && m[2] == "" {
 		word = m[1] + ".0.0-" + m[1] + ".255.255"
 	} else if m != nil {
