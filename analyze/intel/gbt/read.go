@@ -49,7 +49,7 @@ func walk(n, parent *node, visit func(n *node, c *component, parent *node)) {
 var idPrefix = regexp.MustCompile(`^(?:[\w.-]+:)?([A-Za-z_-]+?)-+[0-9a-fA-F-]+$`)
 
 func recognize(n *node) *component {
-	if len(n.Children()) < 2 { // a reference at most
+	if len(n.Children()) < 2 { // a node with fewer fields is at most a reference
 		return nil
 	}
 	if m := idPrefix.FindStringSubmatch(n.Peek(idPaths)); m != nil && componentNamed(m[1]) != nil {
@@ -184,8 +184,9 @@ func (e *entry) keepUnknownFields() {
 	}
 }
 
-// readObservables collects the values of which any one is a match. An indicator has typed values in its expression or
-// in itself, and an observation has equality tests in a single object. Values combined with AND are ignored.
+// readObservables collects the component's values, any one of which is a match. An indicator has typed values, either
+// in its expression or directly in its own fields. An observation has equality tests in a single "object" group. Values
+// that are combined with AND are ignored.
 func (e *entry) readObservables(kind *component, c *threat.Collection, losses *document.Losses) {
 	if kind.name == "indicator" && !document.NameMatches(e.node.Peek("operator|"+expression+"/operator"), "and") {
 		for _, n := range e.node.All(expression + "|.") {
