@@ -110,13 +110,13 @@ func IsTooBroad(e pattern.Expr) bool {
 }
 
 func broadObservation(observation pattern.Observation) bool {
-	o := &randomEvent{generator: generator{rand.New(rand.NewPCG(1, 2))}}
-	m, err := pattern.Compile(observation, func(path string) int {
+	event := &randomEvent{generator: generator{rand.New(rand.NewPCG(1, 2))}}
+	matcher, err := pattern.Compile(observation, func(path string) int {
 		path = strings.ToLower(strings.ReplaceAll(path, "'", ""))
-		if !slices.Contains(o.paths, path) {
-			o.paths = append(o.paths, path)
+		if !slices.Contains(event.paths, path) {
+			event.paths = append(event.paths, path)
 		}
-		return slices.Index(o.paths, path)
+		return slices.Index(event.paths, path)
 	})
 	if err != nil { // a pattern that does not compile is never evaluated
 		return false
@@ -127,10 +127,10 @@ func broadObservation(observation pattern.Observation) bool {
 	} {
 		matches := 0
 		for range patternProbes {
-			o.has = has
-			o.drawn = map[int][]string{}
+			event.has = has
+			event.drawn = map[int][]string{}
 			// Fits is not zero if the event matches a part of the pattern.
-			if m.Fits(o) != 0 {
+			if matcher.Fits(event) != 0 {
 				matches++
 			}
 		}
