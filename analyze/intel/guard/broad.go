@@ -102,6 +102,7 @@ func IsTooBroad(e pattern.Expr) bool {
 		if e.Op == "OR" {
 			return slices.ContainsFunc(e.Terms, IsTooBroad)
 		}
+		// Any other join is too broad only if all of its terms are.
 		return !slices.ContainsFunc(e.Terms, func(term pattern.Expr) bool { return !IsTooBroad(term) })
 	case pattern.Observation:
 		return broadObservation(e)
@@ -111,6 +112,7 @@ func IsTooBroad(e pattern.Expr) bool {
 
 func broadObservation(observation pattern.Observation) bool {
 	event := &randomEvent{generator: generator{rand.New(rand.NewPCG(1, 2))}}
+	// The callback numbers the properties that the pattern uses, by their index in o.paths.
 	matcher, err := pattern.Compile(observation, func(path string) int {
 		path = strings.ToLower(strings.ReplaceAll(path, "'", ""))
 		if !slices.Contains(event.paths, path) {

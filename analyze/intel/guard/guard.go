@@ -184,6 +184,7 @@ func parseNetwork(text string) (netip.Prefix, bool) {
 
 func byAddress(a, b netip.Prefix) int { return cmp.Or(a.Addr().Compare(b.Addr()), a.Bits()-b.Bits()) }
 
+// sorted sorts n, and returns it without the networks that another one contains.
 func (n networks) sorted() (outer networks) {
 	slices.SortFunc(n, byAddress)
 	for _, p := range n {
