@@ -139,13 +139,13 @@ func (b bitset) has(i int) bool { return b[i/64]&(1<<(i%64)) != 0 }
 // New indexes the tables of each source, which are ordered oldest first. The caller keeps the total within ClaimsMax.
 func New(seed maphash.Seed, sources [][]*Table) *Index {
 	x := &Index{seed: seed, sources: sources, lengths: map[uint32][]uint8{}}
-	next := 1
+	nextRowNumber := 1
 	for s, tables := range sources {
 		x.first = append(x.first, len(x.starts))
 		for p, t := range tables {
-			x.starts = append(x.starts, next)
+			x.starts = append(x.starts, nextRowNumber)
 			x.places = append(x.places, Place{Source: s, Part: p})
-			next += t.Len()
+			nextRowNumber += t.Len()
 			for k, n := range t.counts {
 				x.counts[k] += n
 			}
@@ -155,9 +155,9 @@ func New(seed maphash.Seed, sources [][]*Table) *Index {
 		}
 	}
 	// The slots form a hash table with linear probing, which is at most three quarters full.
-	x.slots = scattered[uint32](next*4/3 + 1)
-	x.superseded = make(bitset, next/64+1)
-	x.shared = make(bitset, next/64+1)
+	x.slots = scattered[uint32](nextRowNumber*4/3 + 1)
+	x.superseded = make(bitset, nextRowNumber/64+1)
+	x.shared = make(bitset, nextRowNumber/64+1)
 	for k, n := range x.counts {
 		x.filters[k] = newFilter(n)
 	}
@@ -184,11 +184,11 @@ func (in *Index) insert(source, number int, hash [2]uint32) {
 		at, same := in.matchSlot(i, hash)
 		// sources are inserted in order, so the slots of all other sources came earlier
 		if same && at.Source == source {
-			in.superseded.set(in.number(at))
+			in.superseded.set(in.rowNumber(at))
 			break
 		}
 		if same {
-			in.shared.set(in.number(at))
+			in.shared.set(in.rowNumber(at))
 			in.shared.set(number)
 		}
 	}
@@ -222,7 +222,7 @@ func (in *Index) matchSlot(slot int, hash [2]uint32) (at Place, same bool) {
 	return at, in.hashAt(at) == hash
 }
 
-func (in *Index) number(at Place) int { return in.starts[in.first[at.Source]+at.Part] + at.Row }
+func (in *Index) rowNumber(at Place) int { return in.starts[in.first[at.Source]+at.Part] + at.Row }
 
 func (in *Index) hashAt(at Place) [2]uint32 { return in.sources[at.Source][at.Part].rows[at.Row].hash }
 
@@ -253,7 +253,7 @@ func (in *Index) find(to []Place, hash [2]uint32) []Place {
 }
 
 // Superseded reports whether the source has a later claim about the same value.
-func (in *Index) Superseded(at Place) bool { return in.superseded.has(in.number(at)) }
+func (in *Index) Superseded(at Place) bool { return in.superseded.has(in.rowNumber(at)) }
 
 // All yields the result of Find once for each value, ordered by source and newest first within a source. The slice is
 // reused.
@@ -265,7 +265,7 @@ func (in *Index) All() iter.Seq[[]Place] {
 				for r := t.Len() - 1; r >= 0; r-- {
 					at := Place{Source: s, Part: p, Row: r}
 					places = append(places[:0], at)
-					if in.shared.has(in.number(at)) {
+					if in.shared.has(in.rowNumber(at)) {
 						places = in.find(places[:0], in.hashAt(at))
 					}
 					// A value that several sources share is yielded only at its first source.
