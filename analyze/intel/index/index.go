@@ -12,6 +12,8 @@ import (
 	"fengsui/analyze/intel/claim"
 )
 
+// row is one claim in a table. It holds the hash of the value, the index of its profile (the attributes that many
+// claims share), and the times from and until which it applies, in Unix seconds.
 type row struct {
 	hash                 [2]uint32 // in two halves, or the row would be padded to 24 bytes
 	profile, seen, until uint32
@@ -182,7 +184,8 @@ func (in *Index) insert(source, number int, hash [2]uint32) {
 	i := in.homeSlot(hash)
 	for ; in.slots[i] != 0; i = in.nextSlot(i) {
 		at, same := in.matchSlot(i, hash)
-		// sources are inserted in order, so the slots of all other sources came earlier
+		// Sources are inserted in order, so the slots of all other sources have been passed by now. The new row takes
+		// over the slot of its source's earlier claim.
 		if same && at.Source == source {
 			in.superseded.set(in.rowNumber(at))
 			break
