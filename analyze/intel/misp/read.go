@@ -87,16 +87,16 @@ func (r *reader) read(n *node) {
 		r.attribute(a, nil)
 	}
 	objects := n.All("Object")
-	sources := make([]string, len(objects))
+	objectIDs := make([]string, len(objects))
 	for i, object := range objects {
-		sources[i] = r.object(object)
+		objectIDs[i] = r.object(object)
 		// a UUID that STIX does not allow has been replaced
-		if id := object.Peek("uuid"); id != "" && r.into.Get(sources[i]) != nil {
-			r.ids[id] = sources[i]
+		if id := object.Peek("uuid"); id != "" && r.into.Get(objectIDs[i]) != nil {
+			r.ids[id] = objectIDs[i]
 		}
 	}
 	for i, object := range objects {
-		r.references(sources[i], object)
+		r.references(objectIDs[i], object)
 	}
 	r.galaxies(n)
 	for _, report := range n.All("EventReport") {
