@@ -71,7 +71,7 @@ type reader struct {
 func (r *reader) read(n *node) {
 	e := r.readCommon("report", n, n.Peek("info")+n.Peek("date"), eventFields)
 	e.Set("name", n.Text("info"))
-	// marks the report as a former event for the writer
+	// Always set the analysis property. The writer uses it to recognize a report that was a MISP event.
 	e.Set(mispPropertyPrefix+"analysis", cmp.Or(e.Text(mispPropertyPrefix+"analysis"), "0"))
 	e.SetTime("published", n.Time("publish_timestamp"))
 	if name := n.Text("Orgc/name"); name != "" {
@@ -90,7 +90,7 @@ func (r *reader) read(n *node) {
 	objectIDs := make([]string, len(objects))
 	for i, object := range objects {
 		objectIDs[i] = r.object(object)
-		// a UUID that STIX does not allow has been replaced
+		// Map the original UUID too, because one that STIX does not allow has been replaced.
 		if id := object.Peek("uuid"); id != "" && r.into.Get(objectIDs[i]) != nil {
 			r.ids[id] = objectIDs[i]
 		}
@@ -206,6 +206,8 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 		o["name"] = value
 	default:
 		o = r.readCommon("x-misp-attribute", n, seed, attributeFields)
+		// An invalid value of a supported kind is a lost indicator, which Skip records. An unsupported kind is only
+		// noted.
 		if forDetection && threat.IsKind(kind) {
 			r.into.Skip(r.losses, "attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
 		} else if forDetection {
@@ -236,7 +238,7 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 
 func (r *reader) sighting(n *node, sightedID string) {
 	kind := "sighting"
-	if cmp.Or(n.Peek("type"), "0") != "0" { // a false positive or an expiry must not count as seen
+	if cmp.Or(n.Peek("type"), "0") != "0" { // any other type is a false positive or an expiry, which must not count as seen
 		kind = "x-misp-sighting"
 	}
 	o := r.readCommon(kind, n, sightedID+n.Peek("date_sighting")+n.Peek("id"), []string{"type", "source"})

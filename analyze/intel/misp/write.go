@@ -194,7 +194,8 @@ func (w *writer) newRecord(o threat.Object, fields []string) record {
 // addTags adds tags to an event or an attribute. Nothing else has tags in MISP.
 func (w *writer) addTags(object record, o threat.Object) {
 	names := append(o.Texts("labels"), w.from.TLP(o))
-	// without valid_until, an expired indicator would become active again
+	// MISP has no fields for these properties, so they become tags. Without valid_until, an expired indicator would
+	// become active again.
 	for _, key := range []string{"valid_until", "confidence", threat.Severity} {
 		if o[key] != nil {
 			names = append(names, fmt.Sprintf("%s%s=%q", tagPrefix, key, o.Text(key)))
