@@ -31,12 +31,12 @@ func (l *lexer) fail(reason string) {
 func (l *lexer) next() {
 	rest := skipBlank(l.text[l.end:])
 	l.start = len(l.text) - len(rest)
-	switch two := rest[:min(2, len(rest))]; {
+	switch firstTwo := rest[:min(2, len(rest))]; {
 	case rest == "":
 		l.emit(noKind, 0)
 	case rest[0] == '\'':
 		l.quoted(String, l.start+1)
-	case two == "t'", two == "h'", two == "b'":
+	case firstTwo == "t'", firstTwo == "h'", firstTwo == "b'":
 		// The prefix letter of a time, hex or binary literal is also the value of its Kind.
 		l.quoted(Kind(rest[0]), l.start+2)
 	case isLetter(rune(rest[0])):
@@ -45,8 +45,8 @@ func (l *lexer) next() {
 		if l.token.Text == "true" || l.token.Text == "false" {
 			l.token.Kind = Bool
 		}
-	case slices.Contains([]string{"==", "!=", "<>", "<=", ">="}, two):
-		l.emit(noKind, len(two))
+	case slices.Contains([]string{"==", "!=", "<>", "<=", ">="}, firstTwo):
+		l.emit(noKind, len(firstTwo))
 	default:
 		l.numberOrSymbol(rest)
 	}
@@ -61,12 +61,12 @@ func (l *lexer) emit(kind Kind, size int) {
 // noKind is the Kind of a token that is not a constant: a word, a symbol or the end of input.
 const noKind Kind = 0
 
-var number = regexp.MustCompile(`^[+-]?(\d*\.\d+|0|[1-9]\d*)`)
+var numberPrefix = regexp.MustCompile(`^[+-]?(\d*\.\d+|0|[1-9]\d*)`)
 
 func (l *lexer) numberOrSymbol(rest string) {
 	// Give the regular expression only the leading bytes that can be part of a number.
 	afterNumber := strings.TrimLeft(rest, "+-.0123456789")
-	n := number.FindString(rest[:len(rest)-len(afterNumber)])
+	n := numberPrefix.FindString(rest[:len(rest)-len(afterNumber)])
 	switch {
 	case n == "":
 		// Anything else is a symbol of one byte.

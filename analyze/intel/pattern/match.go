@@ -43,14 +43,14 @@ type sighting struct {
 	fits Fits
 }
 
-// set is a bit mask of observations: bit i stands for Trail.seen[i]. Loops over a set use s&-s for its lowest bit and s
+// observationSet is a bit mask of observations: bit i stands for Trail.seen[i]. Loops over a set use s&-s for its lowest bit and s
 // &= s-1 to clear that bit.
-type set = uint64
+type observationSet = uint64
 
 // binder is a compiled observation expression, evaluated by backtracking. The second argument holds the observations
 // that are still unused. The binder calls then for each subset of them that satisfies the expression, until then
 // returns true, and reports whether that happened.
-type binder func(t *Trail, unused set, then func(set) bool) bool
+type binder func(t *Trail, unused observationSet, then func(observationSet) bool) bool
 
 type compiler struct {
 	Matcher
@@ -94,8 +94,8 @@ func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
 	t.stepsLeft = stepsMax
 	slices.SortStableFunc(t.seen, func(a, b sighting) int { return a.at.Compare(b.at) })
 	// Search with all observations unused, and accept the first match.
-	all := set(1)<<len(t.seen) - 1
-	return m.root(t, all, func(set) bool { return true })
+	all := observationSet(1)<<len(t.seen) - 1
+	return m.root(t, all, func(observationSet) bool { return true })
 }
 
 // evictOne drops the oldest observation of the most frequent kind, so that frequent observations cannot push out rare
@@ -116,7 +116,7 @@ func (t *Trail) evictOne() {
 
 // filter returns the observations in among for which wanted is true. It returns none once the step budget is used up,
 // which ends every search.
-func (t *Trail) filter(among set, wanted func(sighting) bool) (found set) {
+func (t *Trail) filter(among observationSet, wanted func(sighting) bool) (found observationSet) {
 	t.stepsLeft--
 	if t.stepsLeft <= 0 {
 		return 0
@@ -181,7 +181,7 @@ func (c *compiler) observations(e Expr) binder {
 	observation, _ := e.(Observation)
 	bit := Fits(1) << len(c.brackets)
 	c.brackets = append(c.brackets, c.comparisons(observation.Of))
-	return func(t *Trail, unused set, then func(set) bool) bool {
+	return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
 		candidates := t.filter(unused, func(s sighting) bool { return s.fits&bit != 0 })
 		for ; candidates != 0; candidates &= candidates - 1 {
 			oldest := candidates & -candidates
@@ -195,18 +195,18 @@ func (c *compiler) observations(e Expr) binder {
 
 // join combines two binders with op. No observation is used by both sides.
 func join(op string, left, right binder) binder {
-	return func(t *Trail, unused set, then func(set) bool) bool {
+	return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
 		if op == "OR" {
 			return left(t, unused, then) || right(t, unused, then)
 		}
-		return left(t, unused, func(first set) bool {
+		return left(t, unused, func(first observationSet) bool {
 			rest := unused &^ first
 			if op == "FOLLOWEDBY" {
 				// The right side may use only observations from the time of the left side's newest one on.
 				last := t.seen[bits.Len64(first)-1].at
 				rest = t.filter(rest, func(s sighting) bool { return !s.at.Before(last) })
 			}
-			return right(t, rest, func(second set) bool { return then(first | second) })
+			return right(t, rest, func(second observationSet) bool { return then(first | second) })
 		})
 	}
 }
@@ -223,13 +223,13 @@ func (c *compiler) qualified(q Qualified) binder {
 		if number < 1 || number > trailMax {
 			c.fail("it repeats other than 1 to %d times", trailMax)
 		}
-		return func(t *Trail, unused set, then func(set) bool) bool {
+		return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
 			relevant := t.filter(unused, func(s sighting) bool { return s.fits&operandBits != 0 })
 			return repeat(t, operand, int(number), relevant, then)
 		}
 	case "WITHIN":
 		c.windowSeconds = max(c.windowSeconds, number)
-		return func(t *Trail, unused set, then func(set) bool) bool {
+		return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
 			// Try each observation as the start of the time window.
 			for ; unused != 0; unused &= unused - 1 {
 				from := t.seen[bits.TrailingZeros64(unused)].at
@@ -245,25 +245,25 @@ func (c *compiler) qualified(q Qualified) binder {
 	start, errStart := parseTime(q.Args[0].Text)
 	stop, errStop := parseTime(q.Args[1].Text)
 	c.err = cmp.Or(c.err, errStart, errStop)
-	return func(t *Trail, unused set, then func(set) bool) bool {
+	return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
 		inInterval := t.filter(unused, func(s sighting) bool { return !s.at.Before(start) && s.at.Before(stop) })
 		return operand(t, inInterval, then)
 	}
 }
 
 // repeat binds the repetitions in the order in which they begin, so that each combination is tried once.
-func repeat(t *Trail, operand binder, times int, unused set, then func(set) bool) bool {
+func repeat(t *Trail, operand binder, times int, unused observationSet, then func(observationSet) bool) bool {
 	if times == 0 {
 		return then(0)
 	}
 	if bits.OnesCount64(unused) < times {
 		return false
 	}
-	return operand(t, unused, func(first set) bool {
+	return operand(t, unused, func(first observationSet) bool {
 		// earlier holds all observations before the oldest one in first.
 		earlier := (first & -first) - 1
 		remaining := unused &^ (first | earlier)
-		return repeat(t, operand, times-1, remaining, func(rest set) bool {
+		return repeat(t, operand, times-1, remaining, func(rest observationSet) bool {
 			return then(first | rest)
 		})
 	})
