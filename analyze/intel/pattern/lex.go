@@ -20,6 +20,7 @@ type lexer struct {
 	err        error
 }
 
+// fail records the first error and skips to the end of input.
 func (l *lexer) fail(reason string) {
 	if l.err == nil {
 		l.err = fmt.Errorf("column %d: %s", l.start+1, reason)
@@ -28,6 +29,7 @@ func (l *lexer) fail(reason string) {
 	l.end = len(l.text)
 }
 
+// next reads the next token into l.token.
 func (l *lexer) next() {
 	rest := skipBlank(l.text[l.end:])
 	l.start = len(l.text) - len(rest)
@@ -52,7 +54,7 @@ func (l *lexer) next() {
 	}
 }
 
-// emit makes the next size bytes the current token. kind is 0 for a word, a symbol or the end of input.
+// emit makes the next size bytes the current token.
 func (l *lexer) emit(kind Kind, size int) {
 	l.end = l.start + size
 	l.token = Literal{Kind: kind, Text: l.text[l.start:l.end]}
@@ -124,10 +126,12 @@ func (l *lexer) quoted(kind Kind, from int) {
 	l.fail("the quote has no end")
 }
 
+// valid reports whether the text of a time, hex or binary literal is well formed. Other kinds are always valid.
 func (l Literal) valid() bool {
 	var err error
 	switch l.Kind {
 	case Time:
+		// Accept a leap second, which time.Parse rejects.
 		_, err = time.Parse("2006-01-02T15:04:05Z", strings.Replace(l.Text, "23:59:60", "23:59:59", 1))
 	case Hex:
 		_, err = hex.DecodeString(l.Text)

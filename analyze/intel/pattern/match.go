@@ -10,7 +10,8 @@ import (
 )
 
 const (
-	trailMax      = 64 // a set of observations is a 64-bit mask
+	trailMax = 64 // a set of observations is a 64-bit mask
+	// stepsMax limits the work of one backtracking search.
 	stepsMax      = 10_000
 	defaultWindow = 24 * time.Hour // how long observations are kept, unless the pattern's WITHIN is longer
 )
@@ -43,13 +44,13 @@ type sighting struct {
 	fits Fits
 }
 
-// observationSet is a bit mask of observations: bit i stands for Trail.seen[i]. Loops over a set use s&-s for its lowest bit and s
-// &= s-1 to clear that bit.
+// observationSet is a bit mask of observations: bit i stands for Trail.seen[i]. Loops over a set use s&-s for its
+// lowest bit and s &= s-1 to clear that bit.
 type observationSet = uint64
 
-// binder is a compiled observation expression, evaluated by backtracking. The second argument holds the observations
-// that are still unused. The binder calls then for each subset of them that satisfies the expression, until then
-// returns true, and reports whether that happened.
+// binder is a compiled observation expression, evaluated by backtracking. It looks for subsets of the observations in
+// unused that satisfy the expression, and passes each to the callback then, which tries to match the rest of the
+// pattern. It stops as soon as then returns true, and reports whether that happened.
 type binder func(t *Trail, unused observationSet, then func(observationSet) bool) bool
 
 type compiler struct {
@@ -98,8 +99,8 @@ func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
 	return m.root(t, all, func(observationSet) bool { return true })
 }
 
-// evictOne drops the oldest observation of the most frequent kind, so that frequent observations cannot push out rare
-// ones.
+// evictOne drops the oldest observation among those with the most frequent Fits value, so that frequent observations
+// cannot push out rare ones.
 func (t *Trail) evictOne() {
 	counts := map[Fits]int{}
 	oldest := 0
@@ -202,7 +203,7 @@ func join(op string, left, right binder) binder {
 		return left(t, unused, func(first observationSet) bool {
 			rest := unused &^ first
 			if op == "FOLLOWEDBY" {
-				// The right side may use only observations from the time of the left side's newest one on.
+				// The right side may not use an observation that is older than the newest one on the left side.
 				last := t.seen[bits.Len64(first)-1].at
 				rest = t.filter(rest, func(s sighting) bool { return !s.at.Before(last) })
 			}
@@ -251,7 +252,8 @@ func (c *compiler) qualified(q Qualified) binder {
 	}
 }
 
-// repeat binds the repetitions in the order in which they begin, so that each combination is tried once.
+// repeat matches operand the given number of times, each time with different observations. It binds the repetitions in
+// the order in which they begin, so that each combination is tried once.
 func repeat(t *Trail, operand binder, times int, unused observationSet, then func(observationSet) bool) bool {
 	if times == 0 {
 		return then(0)
