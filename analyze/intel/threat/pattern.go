@@ -89,15 +89,15 @@ func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool
 	if c.Negated || !listsValues {
 		return nil, false
 	}
-	names := endpointPaths[c.Path]
+	kindNames := endpointPaths[c.Path]
 	path := strings.Replace(c.Path, "ipv6", "ipv4", 1)
 	i := slices.IndexFunc(kinds, func(k kind) bool { return k.path != "" && document.NameMatches(path, k.path) })
 	if i >= 0 {
-		names = []string{kinds[i].name}
+		kindNames = []string{kinds[i].name}
 		exact = true
 	}
 	for _, v := range c.Values {
-		for _, name := range names {
+		for _, name := range kindNames {
 			if x, ok := ParseObservable(name, v.Text); ok {
 				all = append(all, x)
 				break
