@@ -111,6 +111,8 @@ func (c *Collection) Add(o Object, losses *document.Losses) bool {
 	return true
 }
 
+// checkPattern returns an error if o is an indicator whose pattern is missing, or is a STIX pattern that does not
+// parse.
 func (o Object) checkPattern() (err error) {
 	if o.Type() == "indicator" && (o.Text("pattern_type") == "stix" || o.Text("pattern") == "") {
 		_, err = pattern.Parse(o.Text("pattern"))

@@ -81,6 +81,7 @@ func IsKind(name string) bool {
 // ParseObservable parses a value of the kind with the given name or alias. If name is empty, the kind is inferred from
 // the value.
 func ParseObservable(name, value string) (Observable, bool) {
+	// Repair may shorten the value, so this first limit is more generous than the final one.
 	if len(value) > 2*valueBytesMax {
 		return Observable{}, false
 	}
@@ -155,6 +156,7 @@ func NormalDomain(s string) (string, bool) {
 	return s, len(s) <= dnsNameBytesMax && domainName.MatchString(s)
 }
 
+// normalHostPort returns a normalize function that accepts "host:port" and "host|port".
 func normalHostPort(normalHost func(string) (string, bool)) func(string) (string, bool) {
 	return func(s string) (string, bool) {
 		host, port, ok := strings.Cut(s, "|")
@@ -175,7 +177,8 @@ var (
 	likeNetwork = regexp.MustCompile(`^[\d.]+/(\d{1,3}|(\d{1,3}\.){3}\d{1,3})$`)
 )
 
-// normalURL also takes the forms without a scheme: IP:URI, IP:Port/URI and domain:Port/URI.
+// normalURL returns the normal form of a URL. It also accepts the forms without a scheme: IP:URI, IP:Port/URI and
+// domain:Port/URI.
 func normalURL(s string) (string, bool) {
 	// Add a missing scheme, unless s looks like a network such as 10.0.0.0/8.
 	if !scheme.MatchString(s) && !likeNetwork.MatchString(s) {

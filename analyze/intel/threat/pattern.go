@@ -75,8 +75,8 @@ func Alternatives(e pattern.Expr) (all []Observable, exact bool) {
 	return all, exact
 }
 
-// endpointPaths are the paths that are more specific than an observable, because they name one side of a connection or
-// a mail.
+// endpointPaths maps the paths that name one side of a connection or of an email to the kinds of observable that they
+// can hold. A comparison on such a path is narrower than the observable, which matches on either side.
 var endpointPaths = map[string][]string{
 	destinationPath: {IP, Domain}, "network-traffic:src_ref.value": {IP}, "email-message:from_ref.value": {"email"},
 	"hostname:value": {Domain}, "x-opencti-hostname:value": {Domain}, // OpenCTI's type for the name of a machine
@@ -163,6 +163,7 @@ func flatten(terms []pattern.Expr) (all []pattern.Expr) {
 	return all
 }
 
+// isAboutFile reports whether every comparison in e tests a property of a file.
 func isAboutFile(e pattern.Expr) bool {
 	if j, ok := e.(pattern.Join); ok {
 		return !slices.ContainsFunc(j.Terms, func(term pattern.Expr) bool { return !isAboutFile(term) })

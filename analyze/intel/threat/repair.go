@@ -13,6 +13,7 @@ import (
 	"fengsui/internal/chinatime"
 )
 
+// defanged matches a separator in brackets, such as [.] or (at). Its group captures the separator.
 var defanged = regexp.MustCompile(`(?i)[\[(【{〔（［] ?(\.|。|．|dot|点|:|：|://|@|at) ?[\])】}〕）］]`)
 
 // Refang undoes the brackets that keep people from clicking, as in bad[.]example and bad【.】example.
@@ -48,12 +49,14 @@ func Repair(value string) string {
 	if strings.ContainsFunc(value, func(r rune) bool { return r >= utf8.RuneSelf }) {
 		value = foldValue(value)
 	}
+	// The remaining repairs are for IPv4 addresses, which begin with a digit.
 	if value == "" || value[0] < '0' || value[0] > '9' {
 		return value
 	}
 	if len(value) == len("000.000.000.000") && padded.MatchString(value) {
 		parts := strings.Split(value, ".")
 		for i, part := range parts {
+			// Strip the leading zeros but keep the last digit, so that 000 becomes 0.
 			parts[i] = strings.TrimLeft(part[:2], "0") + part[2:]
 		}
 		return strings.Join(parts, ".")
@@ -104,6 +107,7 @@ func isPunctuation(r rune) bool {
 // China is the zone of times that are written without one in tables and notices.
 var China = chinatime.Zone()
 
+// hasExplicitZone matches a Unix timestamp, or a time that ends in a zone.
 var hasExplicitZone = regexp.MustCompile(`^\d{9,13}$|:\d\d(\.\d+)? ?(Z|[+-]\d\d:?\d\d|UTC|GMT)$`)
 
 // ParseTime parses a time as people, spreadsheets and feeds write it. zone applies unless the text names one.
@@ -112,6 +116,7 @@ func ParseTime(s string, zone *time.Location) (time.Time, bool) {
 	if ok && hasExplicitZone.MatchString(s) {
 		return t, true
 	}
+	// For a text without a zone, the result of ParseDate takes precedence.
 	if date, err := document.ParseDate(s, zone); err == nil {
 		return date.UTC(), true
 	}

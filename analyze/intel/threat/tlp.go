@@ -8,6 +8,7 @@ import (
 	"fengsui/analyze/document"
 )
 
+// marking is a TLP label and the id of a standard STIX marking definition for it.
 type marking struct{ label, id string }
 
 // tlpMarkings are the markings of the Traffic Light Protocol (TLP), versions 1 and 2, with the ids that OASIS assigned.
