@@ -7,6 +7,7 @@ import (
 )
 
 const (
+	// valuesMax is the number of values that a Habit remembers.
 	valuesMax = 32
 	// reportedDays is the number of days on which a new value is reported before it becomes usual.
 	reportedDays = 2
@@ -14,10 +15,10 @@ const (
 	driftFactor = 2
 )
 
-// hourOf returns the hours since 1970 in Beijing time.
+// hourOf returns the hours since 1970 in Beijing time (UTC+8). Dividing the result by 24 gives the day.
 func hourOf(t time.Time) int64 { return t.Unix()/3600 + 8 }
 
-// Hour is the hour of the day in Beijing.
+// Hour returns the hour of the day in Beijing, from 0 to 23, also for times before 1970.
 func Hour(t time.Time) int { return int(hourOf(t)%24+24) % 24 }
 
 // Habit is the set of values that are usual for a person or host.
@@ -81,8 +82,8 @@ type Volume struct {
 	Hour  int64     `json:"hour"`
 	Sum   float64   `json:"sum"` // the total of Hour, the current hour
 
-	// A second hour stays open, because otherwise one event from a clock that is ahead would make all correct events
-	// late.
+	// OtherHour and OtherSum keep a second hour open. Otherwise, one event from a clock that is ahead would make all
+	// correct events late.
 	OtherHour int64   `json:"other_hour,omitempty"`
 	OtherSum  float64 `json:"other_sum,omitempty"`
 }
