@@ -78,10 +78,10 @@ type applier struct {
 // matchChanges finds the changes that select each signature. Selectors see the rule as it is in its source.
 func (a *applier) matchChanges() {
 	bySID := map[uint32][]int{}
-	patterns := []int{}
+	patternChanges := []int{}
 	for i, c := range a.changes {
 		if c.selects.matches != nil || c.Action == Class {
-			patterns = append(patterns, i)
+			patternChanges = append(patternChanges, i)
 		}
 		for _, id := range c.selects.ids {
 			bySID[id.first] = append(bySID[id.first], i)
@@ -94,7 +94,7 @@ func (a *applier) matchChanges() {
 				selecting = append(selecting, i)
 			}
 		}
-		for _, i := range patterns {
+		for _, i := range patternChanges {
 			if a.changes[i].selectsByPattern(e) {
 				selecting = append(selecting, i)
 			}
@@ -117,7 +117,7 @@ func (a *applier) matchChanges() {
 			a.outcomes[i].Matched++
 		}
 		// Free the cached lower-case text.
-		e.lower = ""
+		e.lowerText = ""
 	}
 }
 
@@ -207,12 +207,12 @@ func (a *applier) modify() {
 func (a *applier) modifyOne(e *entry, changeNumber int) bool {
 	c := &a.changes[changeNumber-1]
 	before := a.current(e).Text
-	found := len(c.pattern.FindAllStringIndex(before, -1))
-	if found == 0 {
+	matchCount := len(c.pattern.FindAllStringIndex(before, -1))
+	if matchCount == 0 {
 		return false
 	}
 	a.outcomes[changeNumber-1].Matched++
-	if found*len(c.template) > ruleBytesMax {
+	if matchCount*len(c.template) > ruleBytesMax {
 		a.fail(changeNumber, e, "the rule would be too long")
 		return false
 	}

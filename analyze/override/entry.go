@@ -15,7 +15,7 @@ type entry struct {
 	start, end    int // in the source's text, without the last line break
 	file          string
 	gid, sid, rev uint32
-	lower         string // the rule's text in lower case, cached by lowered
+	lowerText     string // the rule's text in lower case, cached by lowered
 
 	enabledInSource bool
 	on              bool
@@ -33,10 +33,10 @@ func (e *entry) option(name string) string {
 }
 
 func (e *entry) lowered() string {
-	if e.lower == "" {
-		e.lower = strings.ToLower(e.rule.Text)
+	if e.lowerText == "" {
+		e.lowerText = strings.ToLower(e.rule.Text)
 	}
-	return e.lower
+	return e.lowerText
 }
 
 func (e *entry) id() [2]uint32 { return [2]uint32{e.gid, e.sid} }
