@@ -78,6 +78,7 @@ type applier struct {
 // matchChanges finds the changes that select each signature. Selectors see the rule as it is in its source.
 func (a *applier) matchChanges() {
 	bySID := map[uint32][]int{}
+	// Changes with single ids are looked up by sid. The others must be tried on every rule.
 	patternChanges := []int{}
 	for i, c := range a.changes {
 		if c.selects.matches != nil || c.Action == Class {

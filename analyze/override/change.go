@@ -23,7 +23,8 @@ const (
 	Class     = "classification"
 )
 
-// Limits of one list. Patterns are tried on every rule, ids are looked up.
+// These are the limits of one list of overrides. PatternsMax is lower because a pattern is tried on every rule, whereas
+// an id is looked up.
 const (
 	ChangesMax   = 20_000
 	PatternsMax  = 1000
@@ -255,6 +256,7 @@ func (c Change) Subject() string {
 	return c.Action + "\n" + c.Selector
 }
 
+// quote returns word in a form that splitWords reads back as one word.
 func quote(word string) string {
 	if word != "" && !strings.ContainsAny(word, `"'\#`) && !strings.ContainsFunc(word, unicode.IsSpace) {
 		return word

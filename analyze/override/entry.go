@@ -91,6 +91,7 @@ func parseEntries(source int, file, text string) (list []*entry) {
 			file = name
 		}
 		joined = strings.TrimSpace(joined)
+		// Every rule ends in a parenthesis, even if it is commented out.
 		if !strings.HasSuffix(joined, ")") {
 			continue
 		}
@@ -128,6 +129,7 @@ func bitsOf(r *rule.Rule) (changed, tested []string) {
 		}
 		verb := words[0]
 		names := words[1]
+		// hostbits and xbits share one namespace.
 		namespace := strings.Replace(o.Name, "hostbits", "xbits", 1)
 		// flowint puts the name before the operation.
 		if o.Name == "flowint" {
@@ -155,6 +157,7 @@ func rewrite(r *rule.Rule, action string, without []string, with ...string) stri
 		action, r.Proto.Text, r.Src.Text, r.SrcPorts.Text, arrow, r.Dst.Text, r.DstPorts.Text, "(",
 	}, " "))
 	for _, o := range r.Options {
+		// The severity is one item of the metadata option. Remove only that item, and keep the others.
 		if o.Name == "metadata" && slices.Contains(without, severityKey) {
 			items := strings.Split(rule.Unquote(o.Value), ",")
 			items = slices.DeleteFunc(items, func(item string) bool {

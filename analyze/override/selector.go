@@ -22,6 +22,7 @@ type selector struct {
 	sigma   func(*sigmarule.Rule) bool
 }
 
+// idRange selects the rules of one gid whose sid is between first and last, inclusive. A rev of 0 matches any revision.
 type idRange struct{ gid, first, last, rev uint32 }
 
 func (r idRange) contains(e *entry) bool {
@@ -211,6 +212,8 @@ func metadataMatcher(pair string) func(*entry) bool {
 	}
 }
 
+// sigmaMatcher compiles the part of a selector that follows "sigma:". A text without a known prefix is a pattern for
+// the rule's id, name or title.
 func sigmaMatcher(text string) (func(*sigmarule.Rule) bool, error) {
 	by, value := cutSelector(text)
 	if by == "re" {
