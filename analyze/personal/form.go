@@ -55,9 +55,9 @@ func isMonthAndDay(n []byte) bool {
 
 // hasProvinceCode reports whether a number begins with the code of a province (GB/T 2260) or of a residence permit.
 func hasProvinceCode(n []byte) bool {
-	const last = "0537645130" // highest second digit, indexed by the first
-	const chongqing = 50      // the only code that ends in 0
-	inRange := n[1] >= '1' && n[1] <= last[n[0]-'0']
+	const maxSecondDigit = "0537645130" // highest second digit, indexed by the first
+	const chongqing = 50                // the only code that ends in 0
+	inRange := n[1] >= '1' && n[1] <= maxSecondDigit[n[0]-'0']
 	return inRange || twoDigits(n) == chongqing
 }
 

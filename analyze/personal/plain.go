@@ -34,7 +34,7 @@ func Plain(body []byte) []byte {
 
 // normalizeCheckX fixes identity card numbers whose final X was typed as a similar symbol.
 func normalizeCheckX(text []byte) []byte {
-	const digits = 17
+	const digitsBeforeX = 17
 	for _, sign := range [][]byte{[]byte("×"), []byte("Ⅹ"), []byte("Ｘ")} {
 		if !bytes.Contains(text, sign) {
 			continue
@@ -42,7 +42,7 @@ func normalizeCheckX(text []byte) []byte {
 		out := make([]byte, 0, len(text))
 		for part := range bytes.SplitAfterSeq(text, sign) {
 			before, endsInSign := bytes.CutSuffix(part, sign)
-			if endsInSign && countTrailingDigits(before) == digits {
+			if endsInSign && countTrailingDigits(before) == digitsBeforeX {
 				out = append(append(out, before...), 'X')
 			} else {
 				out = append(out, part...)
@@ -110,7 +110,7 @@ func unescape(text []byte) []byte {
 func flatten(markup []byte) []byte {
 	out := make([]byte, 0, len(markup)/2)
 	inCell := false
-	var cells table
+	var layout table
 	z := html.NewTokenizer(bytes.NewReader(markup))
 	z.AllowCDATA(true)
 	for token := z.Next(); token != html.ErrorToken; token = z.Next() {
@@ -128,14 +128,14 @@ func flatten(markup []byte) []byte {
 		case atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font:
 			// Inline tags add no separator, because word processors put them in the middle of numbers.
 		case atom.Tr, atom.Table:
-			out = cells.endRow(out)
+			out = layout.endRow(out)
 			inCell = false
 			if tag == atom.Table {
-				cells = table{}
+				layout = table{}
 			}
 		case atom.Td, atom.Th:
 			if opens {
-				out = cells.cell(out, z, hasAttr)
+				out = layout.cell(out, z, hasAttr)
 			}
 			inCell = true
 		default:
