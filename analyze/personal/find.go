@@ -83,6 +83,8 @@ type candidate struct {
 	column   *column
 }
 
+// find appends the identifiers in text to hits. It first collects candidates line by line, and then filters them,
+// because the decision on each depends on its whole column.
 func (f *finder) find(hits []Hit, text []byte) []Hit {
 	f.candidates = f.candidates[:0]
 	f.columns = nil

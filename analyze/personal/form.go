@@ -73,6 +73,7 @@ func IsCard(n []byte) bool {
 	return (isUnionPay || isVisa || isMastercard) && luhn(n)
 }
 
+// luhn reports whether the digits pass the Luhn check.
 func luhn(n []byte) bool {
 	sum := 0
 	for i := range n {
@@ -167,6 +168,7 @@ func isNonNameRune(r rune) bool {
 // Mask leaves enough of a number to recognise it in its source, and too little to use it.
 func Mask(value string) string {
 	before, after := 3, 4
+	// A value that is shorter than a phone number, such as a passport number, keeps fewer characters.
 	if len(value) < 11 {
 		before = min(1, len(value))
 		after = len(value) / 4

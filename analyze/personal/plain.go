@@ -66,6 +66,8 @@ func Encoding(text []byte) encoding.Encoding {
 	if utf8.Valid(text) {
 		return encoding.Nop
 	}
+	// Each valid character of three or more bytes, such as a Chinese one, counts for UTF-8. Each invalid byte counts
+	// double against it.
 	utf8Score := 0
 	for utf8.FullRune(text) {
 		r, size := utf8.DecodeRune(text)
