@@ -29,10 +29,12 @@ type Service struct {
 // These are the ways in which an attacker reaches a machine, and the values of Step.How.
 const (
 	FromOutside = "outside"
+	// IsThere means that the machine is already compromised, so a path can start at it.
 	IsThere     = "fallen"
 	AsClient    = "client"    // the previous machine has been seen to use the vulnerable service
 	AsNeighbour = "neighbour" // both are in one /24 or /64, where traffic is seldom filtered
-	// no vulnerability: the previous machine uses its database or administers it, and so has credentials
+	// WithAccess needs no vulnerability: the previous machine uses this one's database or administers it, and so has
+	// credentials.
 	WithAccess = "access"
 )
 

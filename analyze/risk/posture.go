@@ -77,7 +77,7 @@ type measure struct {
 }
 
 // measures are deliberately not configurable, because scores are comparable only if they are computed in the same way.
-// The columns are part, name, among, with, without and points.
+// The measures of one part must be adjacent.
 var measures = []measure{
 	{part: "threat", name: "attacked", with: Attacked, points: 30},
 	{part: "threat", name: "targeted", with: Attacked | Vulnerable, points: 30},
@@ -176,6 +176,7 @@ func (c Census) Posture() Posture {
 		part := &p.Parts[len(p.Parts)-1]
 		part.Inputs = append(part.Inputs, in)
 	}
+	// Score each part that has an applicable input. The overall score is the mean of these.
 	var sum, scored float64
 	for i, part := range p.Parts {
 		var points, lost float64
