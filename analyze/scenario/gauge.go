@@ -71,14 +71,14 @@ type bucket struct {
 	values        []uint32 // hashes of distinct values, oldest first
 }
 
-func (b *bucket) add(st *step, s *eventView) *reason {
-	if s.Time == 0 && s.Ingest == 0 { // lines of a file without timestamps are not simultaneous
+func (b *bucket) add(st *step, view *eventView) *reason {
+	if view.Time == 0 && view.Ingest == 0 { // lines of a file without timestamps are not simultaneous
 		b.level = 0
 	}
-	switch passed := s.at.Sub(b.leaked); {
+	switch passed := view.at.Sub(b.leaked); {
 	// The bucket is empty, or has drained completely.
 	case b.level == 0 || int(passed/st.leak) >= b.level:
-		*b = bucket{since: s.at, leaked: s.at}
+		*b = bucket{since: view.at, leaked: view.at}
 	case passed > 0:
 		drops := int(passed / st.leak)
 		b.level = b.level - drops
@@ -86,15 +86,15 @@ func (b *bucket) add(st *step, s *eventView) *reason {
 		b.values = b.values[min(drops, len(b.values)):]
 	// The clock was set back. Keep the level and restart the timing.
 	case passed < -lateMax:
-		b.since = s.at
-		b.leaked = s.at
+		b.since = view.at
+		b.leaked = view.at
 	}
 	// An event adds as many drops as the repetitions that it stands for. If the step names a field (of), only a new
 	// value of that field adds a drop.
-	drops := sigma.Repeats(s.Event)
+	drops := sigma.Repeats(view.Event)
 	if st.of.read != nil {
 		drops = 1
-		value := st.of.value(s)
+		value := st.of.value(view)
 		sum := crc32.ChecksumIEEE([]byte(value))
 		if value == "" || slices.Contains(b.values, sum) {
 			return nil
@@ -107,7 +107,7 @@ func (b *bucket) add(st *step, s *eventView) *reason {
 		return nil
 	}
 	b.level = 0
-	took := max(s.at.Sub(b.since).Round(time.Second), time.Second)
+	took := max(view.at.Sub(b.since).Round(time.Second), time.Second)
 	if st.of.read != nil {
 		return newReason("%[2]d different %[3]s in %[1]s", "%s 内出现 %d 个不同的 %s", took, b.events, st.of)
 	}
@@ -126,9 +126,9 @@ type rhythm struct {
 	intervals []time.Duration
 }
 
-func (r *rhythm) add(st *step, s *eventView) *reason {
-	at := s.at
-	if f := s.Find(event.EventStart); f != nil && f.Type() == event.TypeTime { // a flow is dated by its end
+func (r *rhythm) add(st *step, view *eventView) *reason {
+	at := view.at
+	if f := view.Find(event.EventStart); f != nil && f.Type() == event.TypeTime { // a flow is dated by its end
 		at = time.UnixMicro(int64(f.Number()))
 	}
 	switch pause := at.Sub(r.last); {
@@ -157,38 +157,38 @@ func (r *rhythm) add(st *step, s *eventView) *reason {
 // habit detects a value that is unusual for the key, compared with a learnt baseline.
 type habit struct{ baseline.Habit }
 
-func (h *habit) add(st *step, s *eventView) *reason {
+func (h *habit) add(st *step, view *eventView) *reason {
 	// For the hour of day, the two hours on either side are passed as neighbouring values.
 	var near []string
 	if st.of.name == "hour" {
 		for _, d := range []time.Duration{-2, -1, 1, 2} {
-			near = append(near, strconv.Itoa(baseline.Hour(s.at.Add(d*time.Hour))))
+			near = append(near, strconv.Itoa(baseline.Hour(view.at.Add(d*time.Hour))))
 		}
 	}
-	value := st.of.value(s)
-	if value == "" || !h.Add(s.at, st.limits.LearnDays, value, near...) {
+	value := st.of.value(view)
+	if value == "" || !h.Add(view.at, st.limits.LearnDays, value, near...) {
 		return nil
 	}
 	if !st.last && derived[st.of.name] == nil { // masking uses the last step's event, which does not have this value
 		return newReason("an unusual %s", "%s 不合习惯", st.of)
 	}
-	return newReason("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.of, clip(st.of.read(s)),
+	return newReason("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.of, clip(st.of.read(view)),
 		h.Days-1)
 }
 
 // volume detects an hourly amount that is far above the learnt baseline, or that drifts upward.
 type volume struct{ baseline.Volume }
 
-func (v *volume) add(st *step, s *eventView) *reason {
+func (v *volume) add(st *step, view *eventView) *reason {
 	amount := 1.0
 	if st.of.read != nil {
-		n, err := strconv.ParseUint(st.of.read(s), 10, 64)
+		n, err := strconv.ParseUint(st.of.read(view), 10, 64)
 		if err != nil {
 			return nil
 		}
 		amount = float64(n)
 	}
-	switch verdict, found := v.Add(s.at, amount, st.limits); verdict {
+	switch verdict, found := v.Add(view.at, amount, st.limits); verdict {
 	case baseline.Surge:
 		return newReason("%.0f in this hour; the busiest hour of a usual day has %.0f", "本小时已达 %.0f，平日最忙的一小时为 %.0f",
 			found, v.Usual)
@@ -203,15 +203,15 @@ func (v *volume) add(st *step, s *eventView) *reason {
 // generated detects domain names that look algorithmically generated.
 type generated struct{ dnswatch.Generated }
 
-func (g *generated) add(_ *step, s *eventView) *reason {
-	worst, found := g.Add(s.model, s.at, s.domainName())
+func (g *generated) add(_ *step, view *eventView) *reason {
+	worst, found := g.Add(view.model, view.at, view.domainName())
 	if !found {
 		return nil
 	}
 	// dnswatch.Batch is the number of domains that it takes to trigger.
 	r := newReason("%d domains look generated, most of all %s", "%d 个域名像是算法生成的，最明显的是 %s", dnswatch.Batch,
 		worst.Domain())
-	for _, f := range s.model.Reasons(worst) {
+	for _, f := range view.model.Reasons(worst) {
 		r.en = r.en + "; " + f.Name
 		r.zh = r.zh + "；" + f.NameZH
 	}
@@ -221,12 +221,12 @@ func (g *generated) add(_ *step, s *eventView) *reason {
 // tunnel detects data carried in DNS messages.
 type tunnel struct{ dnswatch.Tunnel }
 
-func (t *tunnel) add(_ *step, s *eventView) *reason {
+func (t *tunnel) add(_ *step, view *eventView) *reason {
 	text := ""
-	if kind := s.Text(event.DNSQuestionType); kind == "TXT" || kind == "NULL" {
-		text = s.Text(event.DNSAnswersData)
+	if kind := view.Text(event.DNSQuestionType); kind == "TXT" || kind == "NULL" {
+		text = view.Text(event.DNSAnswersData)
 	}
-	if bytes, messages, found := t.Add(s.model, s.newest, s.domainName(), text); found {
+	if bytes, messages, found := t.Add(view.model, view.newest, view.domainName(), text); found {
 		return newReason("%d bytes of data in %d messages", "%[2]d 条报文夹带了 %[1]d 字节数据", bytes, messages)
 	}
 	return nil
@@ -235,12 +235,12 @@ func (t *tunnel) add(_ *step, s *eventView) *reason {
 // flux detects fast-flux domains, whose addresses keep changing.
 type flux struct{ dnswatch.Flux }
 
-func (f *flux) add(_ *step, s *eventView) *reason {
+func (f *flux) add(_ *step, view *eventView) *reason {
 	var ttl time.Duration // without a TTL, only the addresses are evaluated
-	if t := s.Find(event.DNSAnswersTTL); t != nil && t.Type() == event.TypeInt {
+	if t := view.Find(event.DNSAnswersTTL); t != nil && t.Type() == event.TypeInt {
 		ttl = time.Duration(min(t.Number(), math.MaxInt32)) * time.Second
 	}
-	if networks, found := f.Add(s.at, s.resolved(), ttl); found {
+	if networks, found := f.Add(view.at, view.resolved(), ttl); found {
 		return newReason("its addresses keep changing, over %d unrelated networks", "解析地址不断变化，分布在 %d 个互不相关的网段",
 			networks)
 	}
@@ -250,9 +250,9 @@ func (f *flux) add(_ *step, s *eventView) *reason {
 // forgery detects a DNS query that receives two conflicting answers.
 type forgery struct{ dnswatch.Forgery }
 
-func (f *forgery) add(_ *step, s *eventView) *reason {
-	addresses := s.resolved()
-	if earlier, found := f.Add(s.at, addresses); found {
+func (f *forgery) add(_ *step, view *eventView) *reason {
+	addresses := view.resolved()
+	if earlier, found := f.Add(view.at, addresses); found {
 		return newReason("answered twice: first %s, then %s", "同一查询收到两个应答：先是 %s，后是 %s", earlier, addresses[0])
 	}
 	return nil
