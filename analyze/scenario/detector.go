@@ -117,6 +117,7 @@ func (as *activeStep) observe(view *eventView) *completion {
 	if key == "" {
 		return nil
 	}
+	// Any step but the first counts an event only if the key has completed the previous step recently enough.
 	previous := &completion{}
 	if as.previous != nil {
 		previous = as.previous.findCompletion(key, view.at, as.scenario.within)

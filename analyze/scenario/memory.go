@@ -101,8 +101,9 @@ func (as *activeStep) find(key string, at time.Time) *keyState {
 	return state
 }
 
-// evictKeys removes idle keys, and others when the table is full. A key with several events gets a second chance at the
-// cost of half its count, so a flood of keys seen only once evicts its own kind before a filling bucket or a baseline.
+// evictKeys removes idle keys, and also active ones when the table is full. A key with several events gets a second
+// chance, at the cost of half its count. In a flood of keys that are seen only once, those keys are therefore evicted
+// before a filling bucket or a baseline is.
 func (as *activeStep) evictKeys(at time.Time) {
 	// Remove up to two idle keys on each call, and continue for as long as the table is full.
 	removed := 0
