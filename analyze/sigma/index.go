@@ -59,18 +59,18 @@ func (in *index) addGram(literal string, n int32) {
 		in.bits = new([1 << gramBits / 64]uint64)
 		in.atomsPerGram = map[uint32]int{}
 	}
-	best, score := uint32(0), math.MaxInt
+	best, bestScore := uint32(0), math.MaxInt
 	for i := 0; i+4 <= len(literal); i++ {
 		g := binary.LittleEndian.Uint32([]byte(literal[i : i+4]))
 		// The lowest score wins. Each atom that already uses the gram adds 4, and each common character adds 2.
-		s := in.atomsPerGram[g] * 4
+		gramScore := in.atomsPerGram[g] * 4
 		for _, c := range []byte(literal[i : i+4]) {
 			if strings.IndexByte(`etaoinsrhldcu ._\/-:`, c) >= 0 {
-				s += 2
+				gramScore += 2
 			}
 		}
-		if s < score {
-			best, score = g, s
+		if gramScore < bestScore {
+			best, bestScore = g, gramScore
 		}
 	}
 	in.atomsPerGram[best]++
@@ -113,15 +113,15 @@ func (in *index) lookup(ev *Evaluator, i int32, v []byte) {
 func (m *matcher) trigger(c *cond) ([]int32, float64) {
 	switch c.op {
 	case rule.Is:
-		if r := m.atoms[c.atom].frequency(); r < 1 {
-			return []int32{c.atom}, r
+		if frequency := m.atoms[c.atom].frequency(); frequency < 1 {
+			return []int32{c.atom}, frequency
 		}
 	case rule.And:
 		var best []int32
 		rarest := 1.0
 		for i := range c.of {
-			if atoms, r := m.trigger(&c.of[i]); atoms != nil && r < rarest {
-				best, rarest = atoms, r
+			if atoms, frequency := m.trigger(&c.of[i]); atoms != nil && frequency < rarest {
+				best, rarest = atoms, frequency
 			}
 		}
 		return best, rarest
@@ -129,12 +129,12 @@ func (m *matcher) trigger(c *cond) ([]int32, float64) {
 		var all []int32
 		sum := 0.0
 		for i := range c.of {
-			atoms, r := m.trigger(&c.of[i])
+			atoms, frequency := m.trigger(&c.of[i])
 			if atoms == nil {
 				return nil, 1
 			}
 			all = append(all, atoms...)
-			sum = sum + r
+			sum = sum + frequency
 		}
 		return all, min(sum, 0.999) // stay below 1, so that an enclosing AND can still choose these atoms
 	}
