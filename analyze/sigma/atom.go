@@ -119,7 +119,9 @@ var commonTexts = []string{
 	"program files", ".exe", "http", `c:\`, `\appdata\`, "users",
 }
 
-// frequency estimates how often the atom holds, from 0 to 1. An atom with 1 is useless as a trigger.
+// frequency estimates how often the atom holds, from 0 to 1. The numbers are rough guesses that serve only to rank
+// atoms: the rarest are indexed as the triggers that select a rule for evaluation. An atom with 1 is useless as a
+// trigger.
 func (a *atom) frequency() float64 {
 	literal := a.literal()
 	switch {

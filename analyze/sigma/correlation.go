@@ -128,6 +128,7 @@ func (b *builder) bindInputs(r *Rule) []boundInput {
 	}
 	own := func(input correlationInput) bool { return input.correlation == r }
 	all := b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), func(input correlationInput) bool { return !own(input) }))
+	// The rule has exactly one input of its own. All its other inputs are fed when that one fires.
 	all[0].then = b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), own))
 	return all
 }

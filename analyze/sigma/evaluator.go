@@ -38,7 +38,7 @@ type Evaluator struct {
 // link is a node in the list of the event's fields that belong to a slot.
 type link struct{ field, next int32 }
 
-type span struct{ from, to int32 } // to 0: not yet folded
+type span struct{ from, to int32 } // a range of Evaluator.lowercase; to is 0 until the field has been folded
 
 // NewEvaluator returns an Evaluator of the set, for use by one goroutine.
 func (s *Set) NewEvaluator() *Evaluator {

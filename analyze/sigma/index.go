@@ -25,6 +25,8 @@ type index struct {
 	atomsPerGram map[uint32]int
 }
 
+// add indexes atom a, whose number is n. A prefix or suffix needs at least three bytes and a 4-gram four. An atom whose
+// text is too short for these stays unindexed.
 func (in *index) add(a *atom, n int32) {
 	literal := a.literal()
 	switch {

@@ -239,7 +239,8 @@ func sourceKeyOf(e *event.Event) sourceKey {
 	}
 }
 
-// uintValue returns a field as an unsigned integer, parsing it if it is text.
+// uintValue returns a field as an unsigned integer, parsing it if it is text. Text that is not a decimal number, or
+// whose value is far beyond 32 bits, yields 0.
 func uintValue(e *event.Event, f *event.Field) uint64 {
 	if f.Type() != event.TypeText {
 		return f.Number()
