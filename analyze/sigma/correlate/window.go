@@ -52,7 +52,8 @@ type group struct {
 	deleted    bool
 }
 
-// Window counts for one rule.
+// Window counts the hits of one correlation rule, by group. If the rule has a threshold, the window slides and a group
+// fires as soon as it reaches the threshold. Otherwise each group has a fixed window, which is evaluated when it ends.
 type Window struct {
 	rule      *rule.Correlation
 	span      int64
@@ -220,7 +221,8 @@ func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 // findOrderedSpan finds hits of the rules in their order within the span. For each step, it tracks the latest start of
 // a chain that reached it.
 func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
-	// by step: index of the chain's first hit plus 1, or 0 if no chain has reached it
+	// For each step, begins holds the index of the chain's first hit plus 1, or 0 if no chain has reached the step.
+	// events holds the event that matched the step.
 	begins := make([]int, w.threshold)
 	events := make([]uint64, w.threshold)
 	for i := range g.hits {
@@ -249,7 +251,7 @@ func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 func (w *Window) fire(g *group, first, last int, count float64, match func(Match)) {
 	m := Match{Group: g.key, Count: count, First: g.hits[first].Time, Last: g.hits[last].Time}
 	for _, h := range g.hits[max(first, last+1-EventsMax) : last+1] {
-		// a repeated message is named once
+		// An event that was added several times, such as a repeated message, is listed only once.
 		if n := len(m.Events); n == 0 || h.Sequence == 0 || m.Events[n-1] != h.Sequence {
 			m.Events = append(m.Events, h.Sequence)
 		}
