@@ -22,8 +22,8 @@ type conditionParser struct {
 
 // token is a word or symbol of a condition, with its offset.
 type token struct {
-	text string
-	at   int
+	text   string
+	offset int
 }
 
 var tokenPattern = regexp.MustCompile(`[()|,]|[<>!=]=?|[^\s()|,<>!=]+`)
@@ -36,14 +36,14 @@ func (c *conditionParser) parse(n, timeframe *node) (*Expr, *Correlation, error)
 	c.next = 0
 	for _, span := range tokenPattern.FindAllStringIndex(n.text, -1) {
 		start, end := span[0], span[1]
-		c.tokens = append(c.tokens, token{text: n.text[start:end], at: start})
+		c.tokens = append(c.tokens, token{text: n.text[start:end], offset: start})
 	}
-	x, err := c.or()
+	x, err := c.parseOr()
 	if err != nil {
 		return nil, nil, err
 	}
 	if c.accept("|") {
-		correlation, err := c.aggregation(timeframe)
+		correlation, err := c.parseAggregation(timeframe)
 		return x, correlation, err
 	}
 	if c.next < len(c.tokens) {
@@ -58,7 +58,7 @@ func (c *conditionParser) errorf(format string, args ...any) error {
 	if !strings.Contains(c.source.text, "\n") {
 		position.column += len(c.source.text)
 		if c.next < len(c.tokens) {
-			position.column = c.source.column + c.tokens[c.next].at
+			position.column = c.source.column + c.tokens[c.next].offset
 		}
 	}
 	return position.errorf("condition: "+format, args...)
@@ -79,11 +79,11 @@ func (c *conditionParser) accept(word string) bool {
 	return true
 }
 
-func (c *conditionParser) or() (*Expr, error)  { return c.joined("or", Or, c.and) }
-func (c *conditionParser) and() (*Expr, error) { return c.joined("and", And, c.not) }
+func (c *conditionParser) parseOr() (*Expr, error)  { return c.parseJoined("or", Or, c.parseAnd) }
+func (c *conditionParser) parseAnd() (*Expr, error) { return c.parseJoined("and", And, c.parseNot) }
 
-// joined parses one or more operands that are separated by word, and combines them with op.
-func (c *conditionParser) joined(word string, op Op, parseOperand func() (*Expr, error)) (*Expr, error) {
+// parseJoined parses one or more operands that are separated by word, and combines them with op.
+func (c *conditionParser) parseJoined(word string, op Op, parseOperand func() (*Expr, error)) (*Expr, error) {
 	var all []*Expr
 	for {
 		x, err := parseOperand()
@@ -97,7 +97,7 @@ func (c *conditionParser) joined(word string, op Op, parseOperand func() (*Expr,
 	}
 }
 
-func (c *conditionParser) not() (*Expr, error) {
+func (c *conditionParser) parseNot() (*Expr, error) {
 	c.depth++
 	if c.depth > 64 {
 		return nil, c.errorf("brackets and nots are nested too deep")
@@ -105,19 +105,19 @@ func (c *conditionParser) not() (*Expr, error) {
 	defer func() { c.depth-- }()
 	switch {
 	case c.accept("not"):
-		x, err := c.not()
+		x, err := c.parseNot()
 		if err != nil {
 			return nil, err
 		}
 		return not(x), nil
 	case c.accept("("):
-		x, err := c.or()
+		x, err := c.parseOr()
 		if err == nil && !c.accept(")") {
 			err = c.errorf("a bracket is not closed")
 		}
 		return x, err
 	case c.next+1 < len(c.tokens) && strings.EqualFold(c.tokens[c.next+1].text, "of"):
-		return c.quantifier()
+		return c.parseQuantifier()
 	}
 	x := c.selections[c.peek()]
 	switch {
@@ -130,8 +130,8 @@ func (c *conditionParser) not() (*Expr, error) {
 	return nil, c.errorf("there is no selection %q", c.peek())
 }
 
-// quantifier parses "1 of …" and "all of …".
-func (c *conditionParser) quantifier() (*Expr, error) {
+// parseQuantifier parses "1 of …" and "all of …".
+func (c *conditionParser) parseQuantifier() (*Expr, error) {
 	op := Or
 	switch how := strings.ToLower(c.peek()); how {
 	case "1", "any":
@@ -168,8 +168,8 @@ var comparisonOperators = map[string]Order{
 	"!=": Unequal,
 }
 
-// aggregation parses the Sigma 1 aggregation expression that follows a "|".
-func (c *conditionParser) aggregation(timeframe *node) (*Correlation, error) {
+// parseAggregation parses the Sigma 1 aggregation expression that follows a "|".
+func (c *conditionParser) parseAggregation(timeframe *node) (*Correlation, error) {
 	types := map[string]CorrelationType{"count": EventCount, "sum": ValueSum, "avg": ValueAverage}
 	correlation := &Correlation{}
 	var ok bool

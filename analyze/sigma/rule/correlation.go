@@ -166,9 +166,9 @@ func (co *Correlation) parseCondition(n *node) error {
 			return e.at.errorf("correlation condition: %q is not known", e.key)
 		}
 	}
-	atLeast := func(b Bound) bool { return b.Order == Greater || b.Order == GreaterEqual }
+	isLowerBound := func(b Bound) bool { return b.Order == Greater || b.Order == GreaterEqual }
 	switch {
-	case co.Type == TemporalOrdered && slices.ContainsFunc(co.Bounds, func(b Bound) bool { return !atLeast(b) }):
+	case co.Type == TemporalOrdered && slices.ContainsFunc(co.Bounds, func(b Bound) bool { return !isLowerBound(b) }):
 		return condition.errorf("temporal_ordered can only ask for gt or gte")
 	case len(co.Bounds) == 0:
 		return condition.errorf("correlation: the condition names no number: write gte, gt, lte, lt, eq or neq")

@@ -105,7 +105,7 @@ func (r *reader) values(m *modifiers, n *node) (*Expr, error) {
 		list = n.list
 	}
 	if len(list) == 0 {
-		return nil, n.errorf("%s has no values", m.name())
+		return nil, n.errorf("%s has no values", m.fieldLabel())
 	}
 	var all []*Expr
 	for _, one := range list {

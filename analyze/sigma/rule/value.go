@@ -13,7 +13,7 @@ const formsMax = 3125
 func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	switch {
 	case v.kind == kindList || v.kind == kindMap:
-		return nil, v.errorf("%s wants a value, not more fields", m.name())
+		return nil, v.errorf("%s wants a value, not more fields", m.fieldLabel())
 	case v.kind == kindNull:
 		// m.groups has a bit for each kind of modifier on the key. Only "all" and "neq" may go with null.
 		if m.groups&^(groupAll|groupNeq) != 0 {
@@ -24,7 +24,7 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 		}
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Empty})}, nil
 	case m.groups&groupExists != 0:
-		return m.exists(v)
+		return m.existsTest(v)
 	// The value names another field to compare with. before and after allow extra text on that side, as the contains,
 	// endswith and startswith modifiers do.
 	case m.groups&groupFieldRef != 0:
@@ -79,14 +79,14 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	return all, nil
 }
 
-func (m *modifiers) name() string {
+func (m *modifiers) fieldLabel() string {
 	if m.field == "" {
 		return "a keyword"
 	}
 	return m.field
 }
 
-func (m *modifiers) exists(n *node) ([]*Expr, error) {
+func (m *modifiers) existsTest(n *node) ([]*Expr, error) {
 	x := testExpr(Test{Field: m.field, Kind: Exists})
 	switch strings.ToLower(n.text) {
 	case "true", "yes": // YAML 1.1 treats yes and no as booleans
@@ -172,7 +172,7 @@ var placeholder = regexp.MustCompile(`\\%|%\w+%`)
 func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 	texts := []string{""}
 	// add appends each of more to each text so far. It returns false if that would give too many texts.
-	add := func(more ...string) bool {
+	appendToEach := func(more ...string) bool {
 		if len(texts)*len(more) > formsMax {
 			return false
 		}
@@ -185,13 +185,13 @@ func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 		texts = next
 		return true
 	}
-	at := 0
-	for _, found := range placeholder.FindAllStringIndex(n.text, -1) {
-		add(n.text[at:found[0]])
-		name := n.text[found[0]:found[1]]
-		at = found[1]
+	consumed := 0
+	for _, span := range placeholder.FindAllStringIndex(n.text, -1) {
+		appendToEach(n.text[consumed:span[0]])
+		name := n.text[span[0]:span[1]]
+		consumed = span[1]
 		if name == `\%` {
-			add("%")
+			appendToEach("%")
 			continue
 		}
 		values := r.options.Values[strings.Trim(name, "%")]
@@ -208,10 +208,10 @@ func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 			}
 			values = quoted
 		}
-		if !add(values...) {
+		if !appendToEach(values...) {
 			return nil, n.errorf("this value stands for more than %d others", formsMax)
 		}
 	}
-	add(n.text[at:])
+	appendToEach(n.text[consumed:])
 	return texts, nil
 }
