@@ -11,7 +11,7 @@ import (
 //	or  = and { "or" and }        not  = "not" not | "(" or ")" | ("1"|"any"|"all") "of" ("them" | pattern) | name
 //	and = not { "and" not }       all  = or [ "|" "count" "(" [field] ")" [ "by" field { "," field } ] order number ]
 type conditionParser struct {
-	names      []string // in the order of the file
+	names      []string // of the selections, in the order of the file
 	selections map[string]*Expr
 
 	source *node
@@ -52,7 +52,8 @@ func (c *conditionParser) parse(n, timeframe *node) (*Expr, *Correlation, error)
 	return x, nil, nil
 }
 
-// errorf returns an error at the position of the next token.
+// errorf returns an error at the position of the next token, or at the end of the condition if no token is left. For a
+// condition of several lines, it uses the position of the condition itself.
 func (c *conditionParser) errorf(format string, args ...any) error {
 	position := *c.source
 	if !strings.Contains(c.source.text, "\n") {
@@ -130,7 +131,7 @@ func (c *conditionParser) parseNot() (*Expr, error) {
 	return nil, c.errorf("there is no selection %q", c.peek())
 }
 
-// parseQuantifier parses "1 of …" and "all of …".
+// parseQuantifier parses "1 of …", "any of …" and "all of …".
 func (c *conditionParser) parseQuantifier() (*Expr, error) {
 	op := Or
 	switch how := strings.ToLower(c.peek()); how {
@@ -187,6 +188,7 @@ func (c *conditionParser) parseAggregation(timeframe *node) (*Correlation, error
 		if !c.accept(")") {
 			return nil, c.errorf(") is missing")
 		}
+		// count(field) counts the distinct values of that field, not the events.
 		if correlation.Type == EventCount {
 			correlation.Type = ValueCount
 		}

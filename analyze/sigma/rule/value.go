@@ -9,13 +9,14 @@ import (
 // formsMax is the maximum number of comparisons to which windash, base64offset and expand may expand one value.
 const formsMax = 3125
 
-// value converts one value under a key to comparisons, of which any must hold.
+// value converts one value under a key to comparisons, of which any must hold. m holds the key's field and modifiers;
+// m.groups has a bit for each kind of modifier on the key. Without a field, the value is a keyword.
 func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	switch {
 	case v.kind == kindList || v.kind == kindMap:
 		return nil, v.errorf("%s wants a value, not more fields", m.fieldLabel())
 	case v.kind == kindNull:
-		// m.groups has a bit for each kind of modifier on the key. Only "all" and "neq" may go with null.
+		// Only the modifiers "all" and "neq" may go with null.
 		if m.groups&^(groupAll|groupNeq) != 0 {
 			return nil, v.errorf("null takes no modifier")
 		}
@@ -55,7 +56,7 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 		return []*Expr{testExpr(t)}, nil
 	}
 	texts := []string{v.text}
-	if v.decimal != "" { // 0x10 is also 16
+	if v.decimal != "" { // a number such as 0x10 also matches its decimal form, 16
 		texts = append(texts, v.decimal)
 	}
 	if m.groups&groupExpand != 0 {
@@ -101,8 +102,8 @@ func (m *modifiers) existsTest(n *node) ([]*Expr, error) {
 func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 	switch {
 	case m.groups&groupRegex != 0:
-		if m.before != m.after { // contains needs no anchor, because a regular expression matches anywhere
-			// Anchor the expression at its start for startswith, and at its end for endswith.
+		if m.before != m.after { // "contains" needs no anchor: a regular expression matches anywhere
+			// Anchor the expression at the end that allows no extra text.
 			if m.after { // startswith
 				text = `^(?:` + text + `)`
 			} else { // endswith
@@ -140,6 +141,7 @@ func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 		if err != nil {
 			return nil, err
 		}
+		// Base64 is case-sensitive, so the comparison must be too if that is the last encoding.
 		cased = cased || strings.HasPrefix(m.encode[len(m.encode)-1], "base64")
 	}
 	out := make([]*Expr, len(all))
@@ -149,7 +151,9 @@ func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 	return out, nil
 }
 
-// patternTest returns the test for a pattern. The patterns "" and "*" test whether there is a value at all.
+// patternTest returns the test for a pattern. A keyword, which has no field, matches anywhere in a value. The pattern
+// "" tests that there is no value, and "*" that there is one. A Pattern holds the pieces between its stars, so these
+// two are one and two empty pieces.
 func (m *modifiers) patternTest(p Pattern, cased bool) Test {
 	t := Test{
 		Field:   m.field,
@@ -166,12 +170,14 @@ func (m *modifiers) patternTest(p Pattern, cased bool) Test {
 	return t
 }
 
+// placeholder matches an escaped percent sign, or a placeholder such as %name%.
 var placeholder = regexp.MustCompile(`\\%|%\w+%`)
 
 // expand replaces %name% with the values that the site defines for that name.
 func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 	texts := []string{""}
-	// add appends each of more to each text so far. It returns false if that would give too many texts.
+	// appendToEach appends each of more to each text so far. It returns false if that would give too many texts, which
+	// cannot happen with a single argument.
 	appendToEach := func(more ...string) bool {
 		if len(texts)*len(more) > formsMax {
 			return false
@@ -196,7 +202,7 @@ func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 		}
 		values := r.options.Values[strings.Trim(name, "%")]
 		if len(values) == 0 && r.options.Check {
-			values = []string{"0.0.0.0"} // valid for every kind of comparison
+			values = []string{"0.0.0.0"} // a stand-in that is valid for every kind of comparison
 		}
 		if len(values) == 0 {
 			return nil, n.errorf("the site gives no value to %s", name)
