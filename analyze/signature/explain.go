@@ -253,14 +253,14 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 }
 
 // isBetterThan reports whether a got further than b.
-func (a *Attempt) isBetterThan(attempt *Attempt) bool {
-	if a.Alerted != attempt.Alerted {
+func (a *Attempt) isBetterThan(other *Attempt) bool {
+	if a.Alerted != other.Alerted {
 		return a.Alerted
 	}
-	if a.Matched != attempt.Matched {
+	if a.Matched != other.Matched {
 		return a.Matched
 	}
-	return a.stepsHeld > attempt.stepsHeld
+	return a.stepsHeld > other.stepsHeld
 }
 
 // afterMatch appends a step for the result of a match: an alert, or the reason why there was none.

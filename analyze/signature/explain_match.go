@@ -48,12 +48,12 @@ func (t *ruleTrace) heldCount() int {
 }
 
 // addCondition records the result of a condition, and returns ok.
-func (t *ruleTrace) addCondition(what string, ok bool, detail string) bool {
-	if ok {
+func (t *ruleTrace) addCondition(condition string, held bool, detail string) bool {
+	if held {
 		detail = ""
 	}
-	t.steps = append(t.steps, ExplainStep{What: what, Held: ok, Detail: detail})
-	return ok
+	t.steps = append(t.steps, ExplainStep{What: condition, Held: held, Detail: detail})
+	return held
 }
 
 // trace tries the traced rule and its mirror on the packet, with its stream chunks and transactions.
@@ -152,9 +152,9 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 		}
 	}
 	for i := range s.txChecks {
-		x := s.txChecks[i].testFor(app)
+		protocolTest := s.txChecks[i].testFor(app)
 		keywordText := textAt(target.txs, i, s.txChecks[i].name)
-		held := x.test(w.sideOf(s, v, x.dirs))
+		held := protocolTest.test(w.sideOf(s, v, protocolTest.dirs))
 		if !t.addCondition(keywordText, held, "does not hold for this transaction") {
 			return t
 		}
@@ -188,20 +188,20 @@ func (t *ruleTrace) traceHeader() bool {
 	if s.bothSidesOfTx && w.dir == flow.ToClient {
 		src, dst, srcPort, dstPort = dst, src, dstPort, srcPort
 	}
-	r := t.target.src
+	written := t.target.src
 	switch {
 	case s.protos&kindBits[kindOf(p)] == 0:
-		t.headerMismatch = fmt.Sprintf("the packet is %s, the rule asks for %s", protoText(p), r.Proto.Text)
+		t.headerMismatch = fmt.Sprintf("the packet is %s, the rule asks for %s", protoText(p), written.Proto.Text)
 	case s.excludesIPVersion(p.IPVersion):
-		t.headerMismatch = fmt.Sprintf("the packet is IPv%d, the rule asks for %s", p.IPVersion, r.Proto.Text)
+		t.headerMismatch = fmt.Sprintf("the packet is IPv%d, the rule asks for %s", p.IPVersion, written.Proto.Text)
 	case !s.src.Contains(src):
-		t.headerMismatch = fmt.Sprintf("source %s is not in %s", src, r.Src.Text)
+		t.headerMismatch = fmt.Sprintf("source %s is not in %s", src, written.Src.Text)
 	case !s.dst.Contains(dst):
-		t.headerMismatch = fmt.Sprintf("destination %s is not in %s", dst, r.Dst.Text)
+		t.headerMismatch = fmt.Sprintf("destination %s is not in %s", dst, written.Dst.Text)
 	case !s.srcPort.Contains(srcPort):
-		t.headerMismatch = "source port is not in " + r.SrcPorts.Text
+		t.headerMismatch = "source port is not in " + written.SrcPorts.Text
 	case !s.dstPort.Contains(dstPort):
-		t.headerMismatch = "destination port is not in " + r.DstPorts.Text
+		t.headerMismatch = "destination port is not in " + written.DstPorts.Text
 	case !s.bothSidesOfTx && !s.dirs.has(w.dir):
 		t.wrongDirection = true
 		t.headerMismatch = "the packet goes " + [2]string{"to the server", "to the client"}[w.dir] +
@@ -214,7 +214,7 @@ func (t *ruleTrace) traceHeader() bool {
 		What: "header",
 		Held: true,
 		Detail: strings.Join([]string{
-			r.Proto.Text, r.Src.Text, r.SrcPorts.Text, "->", r.Dst.Text, r.DstPorts.Text,
+			written.Proto.Text, written.Src.Text, written.SrcPorts.Text, "->", written.Dst.Text, written.DstPorts.Text,
 		}, " "),
 	})
 	return true
@@ -358,14 +358,14 @@ func (e *Explainer) tracePayload(t *ruleTrace) bool {
 
 // tracePart tries the keywords on one buffer of a transaction. v is the side that holds the buffer, and view is the
 // side being evaluated. They differ only for => rules.
-func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, v *field.View, plan *plan, view *txView) bool {
+func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, bufferSide *field.View, plan *plan, evaluated *txView) bool {
 	label := p.buffer.name
 	if p.transformNames != "" {
 		label += " (" + strings.TrimPrefix(p.transformNames, "+") + ")"
 	}
 	var values [][]byte
 	for i := 0; ; i++ {
-		data, ok := f.Get(v, i, nil)
+		data, ok := f.Get(bufferSide, i, nil)
 		if !ok {
 			break
 		}
@@ -385,7 +385,7 @@ func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, v *field.V
 			return true
 		}
 		detail := "the transaction has no " + p.buffer.name
-		if need := plan.need[view.Dir]; !view.Tx.Complete(view.Dir) && view.Tx.Progress(view.Dir) < need {
+		if need := plan.need[evaluated.Dir]; !evaluated.Tx.Complete(evaluated.Dir) && evaluated.Tx.Progress(evaluated.Dir) < need {
 			detail += " yet: more of this side must come"
 		}
 		t.steps = append(t.steps, ExplainStep{What: "buffer", Buffer: label, Detail: detail})
@@ -403,22 +403,22 @@ func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, v *field.V
 // names each value and replaces label.
 func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]byte, labels []string) bool {
 	// Reached is the number of keywords that held before the first failure.
-	best, at := inspect.Trace{Reached: -1}, 0
+	best, bestIndex := inspect.Trace{Reached: -1}, 0
 	for i, data := range values {
 		got := p.Trace(&t.w.scratch, &inspect.Buffer{Data: data})
 		if got.Matched || got.Reached > best.Reached {
-			best, at = got, i
+			best, bestIndex = got, i
 		}
 		if got.Matched {
 			break
 		}
 	}
 	if labels != nil {
-		label = labels[at]
+		label = labels[bestIndex]
 	}
-	data := values[at]
+	data := values[bestIndex]
 	if len(values) > 1 && labels == nil {
-		label += fmt.Sprintf(" [%d of %d]", at+1, len(values))
+		label += fmt.Sprintf(" [%d of %d]", bestIndex+1, len(values))
 	}
 	steps := p.Steps()
 	for i := range best.Reached {

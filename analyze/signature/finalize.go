@@ -143,7 +143,7 @@ func (w *Worker) emitAlert(m *match, action Action) {
 			a.AppProto = w.flow.App.String()
 		}
 	}
-	if _, frame := m.tx.(*proto.Frame); m.tx != nil && !frame {
+	if _, isFrame := m.tx.(*proto.Frame); m.tx != nil && !isFrame {
 		a.TxID = m.tx.ID()
 		a.HasTx = true
 	}

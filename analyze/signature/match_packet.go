@@ -182,18 +182,18 @@ func (w *Worker) protocolJustDecided() bool {
 	}
 	fs := w.state()
 	// The flow's packet count identifies the current packet. One is added so that 0 can mean "not yet".
-	now := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
+	packetOrdinal := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
 	if fs.decided[w.dir] == 0 {
-		fs.decided[w.dir] = now
+		fs.decided[w.dir] = packetOrdinal
 	}
-	if fs.decided[w.dir] == now || w.pkt.Kind == packet.KindTCP {
-		return fs.decided[w.dir] == now
+	if fs.decided[w.dir] == packetOrdinal || w.pkt.Kind == packet.KindTCP {
+		return fs.decided[w.dir] == packetOrdinal
 	}
 	// Without a stream, both the deciding packet and the next in its direction count, as in Suricata.
 	if fs.decidedNext[w.dir] == 0 {
-		fs.decidedNext[w.dir] = now
+		fs.decidedNext[w.dir] = packetOrdinal
 	}
-	return fs.decidedNext[w.dir] == now
+	return fs.decidedNext[w.dir] == packetOrdinal
 }
 
 // tryPacket evaluates a rule on packet and stream bytes.

@@ -312,31 +312,31 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 	kept := side.candidates[:0]
 	for _, num := range side.candidates {
 		s := w.set.sigs[num]
-		p := s.plan(t.app)
+		rulePlan := s.plan(t.app)
 		other := t.Dir.Other()
 		// A rule is ready when the side is complete. Before that, the side must have progressed far enough, and a rule
 		// on a body waits until the body is due for a scan. It does not wait if it has a late condition, which is one
 		// that may become true at any later point.
 		ready := complete
-		if !complete && p.need[t.Dir] <= progress && !s.needsCompleteSide {
-			waitsForBody := p.grows && !bodyDue && !p.late
+		if !complete && rulePlan.need[t.Dir] <= progress && !s.needsCompleteSide {
+			waitsForBody := rulePlan.grows && !bodyDue && !rulePlan.late
 			ready = !waitsForBody
 		}
 		if s.bothSidesOfTx && ready {
 			// its pattern was found on this side, but the other may be the one that completes it
 			state.sides[other].add(num)
-			ready = p.need[other] <= t.Tx.Progress(other) || t.Tx.Complete(other)
+			ready = rulePlan.need[other] <= t.Tx.Progress(other) || t.Tx.Complete(other)
 		}
 		if !ready {
 			kept = append(kept, num)
 			continue
 		}
-		if w.txMatches(s, p, t) {
+		if w.txMatches(s, rulePlan, t) {
 			side.matched = append(side.matched, num)
 			if s.bothSidesOfTx {
-				x := &state.sides[other]
-				x.matched = append(x.matched, num)
-				x.candidates = slices.DeleteFunc(x.candidates, func(n uint32) bool { return n == num })
+				otherSide := &state.sides[other]
+				otherSide.matched = append(otherSide.matched, num)
+				otherSide.candidates = slices.DeleteFunc(otherSide.candidates, func(n uint32) bool { return n == num })
 			}
 			w.clearPayloadMatch(s)
 			for _, mark := range s.txEffects {
@@ -347,7 +347,7 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 		}
 		// The rule did not match. Keep it if more data could still make it match.
 		switch {
-		case !complete && (p.grows || p.hasOpenLateCondition(progress) || s.payload != nil):
+		case !complete && (rulePlan.grows || rulePlan.hasOpenLateCondition(progress) || s.payload != nil):
 			kept = append(kept, num)
 		case s.bothSidesOfTx && !t.Tx.Complete(other):
 			kept = append(kept, num)
@@ -406,8 +406,8 @@ func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
 		}
 	}
 	for i := range s.txChecks {
-		x := s.txChecks[i].testFor(t.app)
-		if !x.test(w.sideOf(s, t, x.dirs)) {
+		protocolTest := s.txChecks[i].testFor(t.app)
+		if !protocolTest.test(w.sideOf(s, t, protocolTest.dirs)) {
 			return false
 		}
 	}

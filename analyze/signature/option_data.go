@@ -29,125 +29,125 @@ type datasetSpec struct {
 }
 
 // parseDatasetOptions reads "type string", "load file" and the rest.
-func parseDatasetOptions(words []string) (d datasetSpec, err error) {
+func parseDatasetOptions(words []string) (spec datasetSpec, err error) {
 	for _, word := range words {
 		name, value, _ := strings.Cut(word, " ")
 		value = strings.TrimSpace(value)
 		switch name {
 		case "type":
 			if _, ok := dataset.ParseKind(value); !ok {
-				return d, errorAt(0, "type %q is not string, md5, sha256, ipv4 or ip", value)
+				return spec, errorAt(0, "type %q is not string, md5, sha256, ipv4 or ip", value)
 			}
-			d.kind = value
+			spec.kind = value
 		case "load":
-			d.load = value
+			spec.load = value
 		case "save":
-			d.save = value
+			spec.save = value
 		case "state":
-			d.state = value
+			spec.state = value
 		case "format":
 			switch value {
 			case "csv", "json", "jsonline", "ndjson":
-				d.format = value
+				spec.format = value
 			default:
-				return d, errorAt(0, "format %q is not csv, json or jsonline", value)
+				return spec, errorAt(0, "format %q is not csv, json or jsonline", value)
 			}
 		case "match":
 			if value != "subdomain" {
-				return d, errorAt(0, "match %q is not subdomain", value)
+				return spec, errorAt(0, "match %q is not subdomain", value)
 			}
-			d.subdomains = true
+			spec.subdomains = true
 		case "value_key":
-			d.valueKey = value
+			spec.valueKey = value
 		case "array_key":
-			d.arrayKey = value
+			spec.arrayKey = value
 		case "memcap":
 			cond, err := number.Parse(value, 1<<40)
 			if err != nil {
-				return d, errorAt(0, "memcap %q is no number of bytes", value)
+				return spec, errorAt(0, "memcap %q is no number of bytes", value)
 			}
-			d.memory = int(cond.Number())
+			spec.memory = int(cond.Number())
 		case "hashsize", "enrichment_key", "context_key", "remove_key":
 			// Rules do not choose the size of tables, and logging options do not affect detection.
 		default:
-			return d, errorAt(0, "%q is not known", name)
+			return spec, errorAt(0, "%q is not known", name)
 		}
 	}
 	switch {
-	case d.state != "" && (d.load != "" || d.save != ""):
-		return d, errorAt(0, "state excludes load and save")
-	case (d.format == "json" || d.format == "jsonline" || d.format == "ndjson") && d.valueKey == "":
-		return d, errorAt(0, "format %s needs value_key", d.format)
+	case spec.state != "" && (spec.load != "" || spec.save != ""):
+		return spec, errorAt(0, "state excludes load and save")
+	case (spec.format == "json" || spec.format == "jsonline" || spec.format == "ndjson") && spec.valueKey == "":
+		return spec, errorAt(0, "format %s needs value_key", spec.format)
 	}
-	for _, name := range []string{d.save, d.state} {
+	for _, name := range []string{spec.save, spec.state} {
 		if name != "" && !filepath.IsLocal(name) {
-			return d, errorAt(0, "%q is outside the folder of states", name)
+			return spec, errorAt(0, "%q is outside the folder of states", name)
 		}
 	}
-	return d, nil
+	return spec, nil
 }
 
 // openDataset finds or loads the named data set. A writable set survives a reload of the rules, while one that only
 // loads a file is read again.
-func (b *builder) openDataset(d datasetSpec) (*dataset.Set, error) {
-	if d.name == "" {
+func (b *builder) openDataset(spec datasetSpec) (*dataset.Set, error) {
+	if spec.name == "" {
 		return nil, errorAt(0, "data set has no name")
 	}
-	existing := b.c.datasets[d.name]
-	static := d.load != "" && d.save == ""
+	existing := b.c.datasets[spec.name]
+	static := spec.load != "" && spec.save == ""
 	if existing == nil && !static {
-		existing = b.c.names.dataset(d.name)
+		existing = b.c.names.dataset(spec.name)
 	}
 	if existing != nil {
-		if d.kind != "" && d.kind != existing.Kind.String() {
-			return nil, errorAt(0, "data set %s has the type %s elsewhere", d.name, existing.Kind)
+		if spec.kind != "" && spec.kind != existing.Kind.String() {
+			return nil, errorAt(0, "data set %s has the type %s elsewhere", spec.name, existing.Kind)
 		}
-		b.c.datasets[d.name] = existing
+		b.c.datasets[spec.name] = existing
 		return existing, nil
 	}
-	if d.kind == "" {
-		return nil, errorAt(0, "data set %s has no type", d.name)
+	if spec.kind == "" {
+		return nil, errorAt(0, "data set %s has no type", spec.name)
 	}
-	kind, _ := dataset.ParseKind(d.kind)
-	set := dataset.New(d.name, kind, d.memory)
+	kind, _ := dataset.ParseKind(spec.kind)
+	set := dataset.New(spec.name, kind, spec.memory)
 	// At most one of the two is set.
-	set.Save = d.save + d.state
-	if d.load != "" {
+	set.Save = spec.save + spec.state
+	if spec.load != "" {
 		if b.c.opt.ReadFile == nil {
 			return nil, errorAt(0, "files named in rules cannot be read here")
 		}
-		text, err := b.c.opt.ReadFile(b.out.File, d.load)
+		text, err := b.c.opt.ReadFile(b.out.File, spec.load)
 		if err == nil {
-			err = loadDataset(set, string(text), d)
+			err = loadDataset(set, string(text), spec)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("load %s: %w", d.load, err)
+			return nil, fmt.Errorf("load %s: %w", spec.load, err)
 		}
 	}
-	if d.state != "" && b.c.opt.ReadState != nil {
-		text, err := b.c.opt.ReadState(d.state)
+	if spec.state != "" && b.c.opt.ReadState != nil {
+		text, err := b.c.opt.ReadState(spec.state)
 		if err == nil {
-			err = loadDataset(set, string(text), d)
+			err = loadDataset(set, string(text), spec)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("state %s: %w", d.state, err)
+			return nil, fmt.Errorf("state %s: %w", spec.state, err)
 		}
 	}
-	b.c.datasets[d.name] = set
+	b.c.datasets[spec.name] = set
 	if !static {
 		b.c.names.keepDataset(set)
 	}
 	return set, nil
 }
 
-func loadDataset(set *dataset.Set, text string, d datasetSpec) error {
-	switch d.format {
+func loadDataset(set *dataset.Set, text string, spec datasetSpec) error {
+	switch spec.format {
 	case "json":
-		return set.LoadJSON(text, d.valueKey, d.arrayKey, false) // one JSON document
+		return set.LoadJSON(text, spec.valueKey, spec.arrayKey, false) // one JSON document
 	case "jsonline", "ndjson":
-		return set.LoadJSON(text, d.valueKey, "", true) // one JSON object on each line
+		return set.LoadJSON(text, spec.valueKey, "", true) // one JSON object on each line
 	}
-	return set.Load(text, d.scored)
+	return set.Load(text, spec.scored)
 }
 
 func optDataset(b *builder, o rule.Option) error {
@@ -169,29 +169,29 @@ func optDataset(b *builder, o rule.Option) error {
 	default:
 		return errorAt(0, "%q is not isset, isnotset, set or unset", command)
 	}
-	d, err := b.openDataset(spec)
+	set, err := b.openDataset(spec)
 	if err != nil {
 		return err
 	}
 	wantMember := command == "isset"
 	if spec.subdomains {
 		isLookup := command == "isset" || command == "isnotset"
-		if d.Kind != dataset.String || !isLookup {
+		if set.Kind != dataset.String || !isLookup {
 			return errorAt(0, "match subdomain needs isset or isnotset, and type string")
 		}
-		test := func(data []byte) bool { return d.HasDomain(data) == wantMember }
+		test := func(data []byte) bool { return set.HasDomain(data) == wantMember }
 		b.addStep(&inspect.Check{Test: test}, false /* relative */)
 		return nil
 	}
 	b.addStep(&inspect.Check{Test: func(data []byte) bool {
 		switch command {
 		case "set":
-			return d.Add(data)
+			return set.Add(data)
 		case "unset":
-			return d.Remove(data)
+			return set.Remove(data)
 		}
-		_, isMember := d.Has(data)
-		return d.IsValidValue(data) && isMember == wantMember
+		_, isMember := set.Has(data)
+		return set.IsValidValue(data) && isMember == wantMember
 	}}, false /* relative */)
 	return nil
 }
@@ -218,13 +218,13 @@ func optDatarep(b *builder, o rule.Option) error {
 	}
 	spec.name = parts[0]
 	spec.scored = true
-	d, err := b.openDataset(spec)
+	set, err := b.openDataset(spec)
 	if err != nil {
 		return err
 	}
 	b.addStep(&inspect.Check{Test: func(data []byte) bool {
-		rep, ok := d.Has(data)
-		return ok && cond.Match(uint64(rep))
+		score, ok := set.Has(data)
+		return ok && cond.Match(uint64(score))
 	}}, false /* relative */)
 	return nil
 }

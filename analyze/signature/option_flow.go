@@ -214,14 +214,14 @@ func (b *builder) namedApps(name string, exact bool) (appSet, error) {
 // optAppProto reads app-layer-protocol:[!]name[|name…][,mode][,exact].
 func optAppProto(b *builder, o rule.Option) error {
 	words := splitCommas(o.Value)
-	get, exact := appModes["direction"], false
+	flowProtocols, exact := appModes["direction"], false
 	for _, word := range words[1:] {
 		if word == "exact" {
 			exact = true
 			continue
 		}
-		get = appModes[word]
-		if get == nil {
+		flowProtocols = appModes[word]
+		if flowProtocols == nil {
 			return errorAt(len(words[0])+1, "mode %q is not known", word)
 		}
 	}
@@ -243,7 +243,7 @@ func optAppProto(b *builder, o rule.Option) error {
 		if w.flow == nil {
 			return false
 		}
-		one, other := get(w)
+		one, other := flowProtocols(w)
 		if negated && one == flow.AppUnknown && other == flow.AppUnknown {
 			return false // an undetected protocol does not count as a different one
 		}

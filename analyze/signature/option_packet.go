@@ -152,7 +152,7 @@ func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
 
 // packetNumberKeyword returns the parser of a keyword that tests a numeric field of the packet.
 func packetNumberKeyword(
-	limit uint64, has func(*packet.Packet) bool, get func(*packet.Packet) uint64,
+	limit uint64, hasField func(*packet.Packet) bool, get func(*packet.Packet) uint64,
 ) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		text := rule.Unquote(o.Value)
@@ -163,7 +163,7 @@ func packetNumberKeyword(
 		if err != nil {
 			return err
 		}
-		b.addPacketCheck(func(p *packet.Packet) bool { return has(p) && cond.Match(get(p)) })
+		b.addPacketCheck(func(p *packet.Packet) bool { return hasField(p) && cond.Match(get(p)) })
 		return nil
 	}
 }
@@ -383,7 +383,7 @@ func optGeoIP(b *builder, o rule.Option) error {
 		}
 		countries[strings.ToUpper(word)] = true
 	}
-	in := func(addr netip.Addr) bool {
+	countryMatches := func(addr netip.Addr) bool {
 		country := locate(addr)
 		return country != "" && countries[country] != negated
 	}
@@ -393,13 +393,13 @@ func optGeoIP(b *builder, o rule.Option) error {
 		}
 		switch side {
 		case "src":
-			return in(w.pkt.Src)
+			return countryMatches(w.pkt.Src)
 		case "dst", "dest":
-			return in(w.pkt.Dst)
+			return countryMatches(w.pkt.Dst)
 		case "both":
-			return in(w.pkt.Src) && in(w.pkt.Dst)
+			return countryMatches(w.pkt.Src) && countryMatches(w.pkt.Dst)
 		}
-		return in(w.pkt.Src) || in(w.pkt.Dst)
+		return countryMatches(w.pkt.Src) || countryMatches(w.pkt.Dst)
 	})
 	return nil
 }

@@ -43,7 +43,7 @@ func (b *builder) addList(l *stepList) error {
 	switch {
 	case l.buffer == nil:
 		b.out.payload = program
-		b.out.anchored = hasDepth(program)
+		b.out.anchored = hasDepthOrOffset(program)
 		b.out.usesAbsoluteOffsets = program.UsesAbsoluteOffsets()
 		b.out.matchesEmpty = program.Match(&inspect.Scratch{}, &inspect.Buffer{})
 	case l.buffer.header != nil:
@@ -269,7 +269,7 @@ func (b *builder) isProtocolOnly() bool {
 	return true
 }
 
-func hasDepth(p *inspect.Program) bool {
+func hasDepthOrOffset(p *inspect.Program) bool {
 	for _, step := range p.Steps() {
 		if c, ok := step.(*inspect.Content); ok && (c.HasDepth || c.HasOffset) {
 			return true

@@ -278,7 +278,7 @@ func (a *assembler) addPatternlessTx(s *sig) {
 }
 
 func (a *assembler) finish() {
-	slots := uint8(0)
+	nextSlotNumber := uint8(0)
 	for kind := range a.slots {
 		for dir := range a.slots[kind] {
 			g := &a.set.groups[kind][dir]
@@ -287,13 +287,13 @@ func (a *assembler) finish() {
 				unstreamedSlot: &g.unstreamed,
 				streamSlot:     &g.stream,
 			}
-			for i, to := range groupFields {
+			for i, groupField := range groupFields {
 				if s := a.slots[kind][dir][i]; len(s.entries) > 0 {
-					s.number = slots
+					s.number = nextSlotNumber
 					s.tcp = packetKind(kind) == kindTCP
 					s.finish()
-					slots++
-					*to = &s
+					nextSlotNumber++
+					*groupField = &s
 				}
 			}
 		}

@@ -128,11 +128,11 @@ func (s *slot) finish() {
 }
 
 // build makes a table of the n entries that fit, nil when there are none.
-func (s *slot) build(cache *prefilter.Cache, n int, fits func(s *sig) bool) *prefilter.Table {
+func (s *slot) build(cache *prefilter.Cache, count int, include func(s *sig) bool) *prefilter.Table {
 	var b prefilter.Builder
-	b.Grow(n)
+	b.Grow(count)
 	for i := range s.entries {
-		if e := &s.entries[i]; fits(e.sig) {
+		if e := &s.entries[i]; include(e.sig) {
 			b.AddPrepared(e.pattern)
 		}
 	}
@@ -169,30 +169,30 @@ func (t *tables) get(s *slot, k classKey) *prefilter.Table {
 		t.classes = map[classKey]*prefilter.Table{}
 		t.members = map[membersKey]*prefilter.Table{}
 	}
-	return t.make(s, k)
+	return t.buildClassTable(s, k)
 }
 
-// make builds the table of a class. The caller holds mu.
-func (t *tables) make(s *slot, k classKey) *prefilter.Table {
+// buildClassTable builds the table of a class. The caller holds mu.
+func (t *tables) buildClassTable(s *slot, k classKey) *prefilter.Table {
 	// Unpack the key; see slot.key.
 	app := flow.App(k >> 32)
 	dst := s.dst.port(uint16(k >> 16))
 	src := s.src.port(uint16(k))
 	memberBits := make([]byte, (len(s.entries)+7)/8)
-	n := 0
+	memberCount := 0
 	for i := range s.entries {
-		x := s.entries[i].sig
+		entryRule := s.entries[i].sig
 		// Outside established flows, leave out the packet rules that require one. The flow keyword of a transaction
 		// rule is checked later.
-		if k&notEstablished != 0 && x.established && x.phase == phasePacket {
+		if k&notEstablished != 0 && entryRule.established && entryRule.phase == phasePacket {
 			continue
 		}
-		if x.apps != 0 && (app == flow.AppUnknown || x.apps&appBit(app) == 0) {
+		if entryRule.apps != 0 && (app == flow.AppUnknown || entryRule.apps&appBit(app) == 0) {
 			continue
 		}
-		if x.dstPort.Contains(dst) && x.srcPort.Contains(src) {
+		if entryRule.dstPort.Contains(dst) && entryRule.srcPort.Contains(src) {
 			memberBits[i/8] |= 1 << (i % 8)
-			n++
+			memberCount++
 		}
 	}
 	mk := membersKey{slot: s, members: string(memberBits)}
@@ -200,7 +200,7 @@ func (t *tables) make(s *slot, k classKey) *prefilter.Table {
 	if !ok {
 		// build calls the function once for each entry, in order.
 		next := 0
-		found = s.build(&t.cache, n, func(*sig) bool {
+		found = s.build(&t.cache, memberCount, func(*sig) bool {
 			isMember := memberBits[next/8]&(1<<(next%8)) != 0
 			next++
 			return isMember
@@ -237,14 +237,14 @@ func (w *Worker) tableFor(s *slot) *prefilter.Table {
 	if s.tcp && !w.isEstablished() {
 		state = notEstablished
 	}
-	k := s.key(app, w.pkt.DstPort, w.pkt.SrcPort) | state | recentUsed
+	recentKey := s.key(app, w.pkt.DstPort, w.pkt.SrcPort) | state | recentUsed
 	// Fibonacci hashing maps the key to a cache entry.
-	r := &w.recent[k*0x9E3779B97F4A7C15>>(64-recentBits)]
-	if r.key != k {
+	cached := &w.recent[recentKey*0x9E3779B97F4A7C15>>(64-recentBits)]
+	if cached.key != recentKey {
 		class := s.key(app, s.dst.class(w.pkt.DstPort), s.src.class(w.pkt.SrcPort)) | state
-		*r = recentTable{key: k, table: w.classTable(s, class)}
+		*cached = recentTable{key: recentKey, table: w.classTable(s, class)}
 	}
-	return r.table
+	return cached.table
 }
 
 // classTable returns the table of a class, without taking the set's lock if the worker has requested it before.
