@@ -252,7 +252,7 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 	}
 }
 
-// isBetterThan reports whether a got further than b.
+// isBetterThan reports whether a got further than other.
 func (a *Attempt) isBetterThan(other *Attempt) bool {
 	if a.Alerted != other.Alerted {
 		return a.Alerted

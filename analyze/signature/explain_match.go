@@ -47,7 +47,8 @@ func (t *ruleTrace) heldCount() int {
 	return n
 }
 
-// addCondition records the result of a condition, and returns ok.
+// addCondition records whether a condition held, and returns that result so that the caller can stop at the first
+// failure. detail explains a failure, and is dropped if the condition held.
 func (t *ruleTrace) addCondition(condition string, held bool, detail string) bool {
 	if held {
 		detail = ""
@@ -96,7 +97,7 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 			}
 		}
 	}
-	// no transaction was seen, so at least report whether the header matches
+	// No transaction was seen, so at least report a header that does not match.
 	if len(out) == 0 && len(e.targets) > 0 && e.targets[0].sig.phase == phaseTx {
 		t := &ruleTrace{target: e.targets[0], w: w}
 		if !t.traceHeader() && !t.wrongDirection {
@@ -356,8 +357,8 @@ func (e *Explainer) tracePayload(t *ruleTrace) bool {
 	return t.traceProgram(labels[0], s.payload, values, labels)
 }
 
-// tracePart tries the keywords on one buffer of a transaction. v is the side that holds the buffer, and view is the
-// side being evaluated. They differ only for => rules.
+// tracePart tries the keywords on one buffer of a transaction. bufferSide is the side that holds the buffer, and
+// evaluated is the side being evaluated. They differ only for rules with the direction "=>", which inspect both sides.
 func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, bufferSide *field.View, plan *plan, evaluated *txView) bool {
 	label := p.buffer.name
 	if p.transformNames != "" {
@@ -448,7 +449,8 @@ func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]by
 	return false
 }
 
-// excerpt adds the bytes around span to a step, or the start of the buffer if there is no span.
+// excerpt adds the bytes around span to a step. A span whose From is negative means that there is no position: a failed
+// step then shows the start of the buffer, and a step that held shows nothing.
 func excerpt(s ExplainStep, data []byte, span inspect.Span) ExplainStep {
 	if s.Held && span.From < 0 {
 		return s

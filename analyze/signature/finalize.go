@@ -24,8 +24,8 @@ func (w *Worker) recordMatch(s *sig, tx proto.Transaction, wholeFlow bool) {
 	}
 }
 
-// emitAlerts turns matches into alerts: in rule order, pass rules first, with thresholds applied, and at most
-// alertsPerPacketMax.
+// emitAlerts turns the packet's matches into alerts, in rule order and with thresholds applied. Pass rules come first
+// in that order, and one that matched discards the remaining matches. At most alertsPerPacketMax alerts are raised.
 func (w *Worker) emitAlerts() {
 	slices.SortStableFunc(w.matched, func(a, b match) int { return cmp.Compare(a.sig.num, b.sig.num) })
 	alertsBefore := w.stats.Alerts
@@ -196,6 +196,7 @@ func (w *Worker) fillRoles(a *alert.Alert, m *match) {
 			a.Client = alert.SideDestination
 		}
 	}
+	// Only a final HTTP status is recorded. Those below 200 are interim responses.
 	if tx, ok := m.tx.(*http.Transaction); ok && tx.Response.Status >= 200 {
 		a.Status = tx.Response.Status
 	}

@@ -254,8 +254,8 @@ func (w *Worker) payloadMatches(s *sig) bool {
 	if w.pkt.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for _, c := range w.chunks {
 			data := w.bytes[c.from:c.to]
-			// offsets count from the start of the new bytes, as in Suricata; that is a message boundary if a parser
-			// knows one
+			// Offsets count from the start of the new bytes, as in Suricata. That position is a message boundary if a
+			// parser knows one.
 			if s.usesAbsoluteOffsets {
 				data = data[c.seen:]
 			}
@@ -269,7 +269,8 @@ func (w *Worker) payloadMatches(s *sig) bool {
 		}
 	}
 	data := w.payload()
-	// a bare acknowledgement that delivered stream bytes counts as a packet, so it matches a rule with only negations
+	// A bare acknowledgement that delivered stream bytes counts as a packet with an empty payload, so it matches a rule
+	// that has only negated keywords.
 	if len(data) == 0 {
 		return s.matchesEmpty && len(w.chunks) > 0 && !w.pkt.Pseudo
 	}

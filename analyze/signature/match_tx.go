@@ -323,7 +323,7 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 			ready = !waitsForBody
 		}
 		if s.bothSidesOfTx && ready {
-			// its pattern was found on this side, but the other may be the one that completes it
+			// The rule's pattern was found on this side, but the other side may be the one that completes the match.
 			state.sides[other].add(num)
 			ready = rulePlan.need[other] <= t.Tx.Progress(other) || t.Tx.Complete(other)
 		}
@@ -372,7 +372,8 @@ func (w *Worker) clearPayloadMatch(s *sig) {
 	}
 }
 
-// txMatches reports whether the whole rule holds for one side of a transaction (for => rules, for both).
+// txMatches reports whether the whole rule holds for one side of a transaction. A rule with the direction "=>" inspects
+// both sides, and must hold for both.
 func (w *Worker) txMatches(s *sig, p *plan, t *txView) bool {
 	if w.costs == nil {
 		return w.evaluateTxRule(s, p, t)

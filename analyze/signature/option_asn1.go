@@ -116,8 +116,9 @@ func (c *asn1Check) matches(data []byte) bool {
 	return false
 }
 
-// element parses the element at the start of data. It descends into sequences and sets, but not into other constructed
-// elements.
+// element parses the element at the start of data, and returns the bytes after it. hit reports whether the element has
+// an anomaly, and ok whether it is valid. It looks for anomalies inside sequences and sets, but not inside other
+// constructed elements.
 func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) {
 	idLen, tag, constructed, universal := berIdentifier(data)
 	if idLen == 0 || depth == 0 {
@@ -244,6 +245,7 @@ func berLength(data []byte) (length uint64, size int, ok bool) {
 	if data[0] < 0x80 {
 		return uint64(data[0]), 1, true
 	}
+	// In the long form, the low seven bits give the number of length bytes that follow.
 	n := int(data[0] & 0x7f)
 	if n > 8 || len(data) < 1+n {
 		return 0, 0, false

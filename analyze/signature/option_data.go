@@ -110,7 +110,7 @@ func (b *builder) openDataset(spec datasetSpec) (*dataset.Set, error) {
 	}
 	kind, _ := dataset.ParseKind(spec.kind)
 	set := dataset.New(spec.name, kind, spec.memory)
-	// At most one of the two is set.
+	// At most one of save and state is set, so the concatenation is the name of the file to save to, if any.
 	set.Save = spec.save + spec.state
 	if spec.load != "" {
 		if b.c.opt.ReadFile == nil {

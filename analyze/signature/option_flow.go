@@ -256,7 +256,8 @@ func optAppProto(b *builder, o rule.Option) error {
 // has reports whether the set contains a protocol.
 func (s appSet) has(app flow.App) bool { return s&appBit(app) != 0 }
 
-// appModes maps each mode of app-layer-protocol to the flow's protocols that it checks: one, or either of two. It is
+// appModes maps each mode of app-layer-protocol to a function that returns the two protocols of the flow to check. It
+// is enough that either is listed in the rule, and a mode that checks a single protocol returns it twice. The map is
 // read-only.
 var appModes = map[string]func(w *Worker) (one, other flow.App){
 	"final":    func(w *Worker) (flow.App, flow.App) { return w.flow.App, cmp.Or(w.flow.App, w.flow.AppDir[w.dir]) },

@@ -262,8 +262,7 @@ func toUpperRune(c rune) rune {
 	return c
 }
 
-// optFragBits reads fragbits:[!|*|+]MDR. The letters stand for more fragments, don't fragment and reserved, and are
-// held as the bits 1, 2 and 4.
+// optFragBits reads fragbits:[!|*|+]MDR. The letters stand for more fragments, don't fragment and reserved.
 func optFragBits(b *builder, o rule.Option) error {
 	mode := byte('=')
 	var want uint8
@@ -545,9 +544,10 @@ func optRPC(b *builder, o rule.Option) error {
 	b.addPacketCheck(func(p *packet.Packet) bool {
 		data := p.Payload
 		if p.Kind == packet.KindTCP && len(data) > 4 {
-			data = data[4:] // the length of the fragment
+			data = data[4:] // skip the record marker, which holds the length of the fragment
 		}
-		// The message type must be 0 (call) and the RPC version 2. Program, version and procedure follow.
+		// The header consists of 4-byte fields: the call's ID, the message type, which must be 0 (call), and the RPC
+		// version, which must be 2. Program, version and procedure follow from offset 12.
 		if len(data) < rpcCallMin || binary.BigEndian.Uint32(data[4:]) != 0 || binary.BigEndian.Uint32(data[8:]) != 2 {
 			return false
 		}

@@ -200,7 +200,8 @@ func (b *builder) classify() (keyword string, err error) {
 		return "", nil
 	}
 	s.phase = phasePacket
-	// not for transaction rules, which are also evaluated on the pseudo packet that completes a transaction
+	// A rule with stream_size skips the pseudo packet at the end of a flow. Transaction rules are exempt, because they
+	// are also evaluated on the pseudo packet that completes a transaction.
 	s.realPacket = s.realPacket || b.hasStreamSize
 	inspectsBytes := s.payload != nil || len(s.headers) > 0
 	s.protocolDetectionOnly = b.hasAppProto && !inspectsBytes && b.isProtocolOnly()
@@ -212,7 +213,8 @@ func (b *builder) classify() (keyword string, err error) {
 			return "", nil
 		}
 	}
-	// A TCP rule that asks for neither inspects the stream, and also packets if it uses stream_size, depth or offset.
+	// A TCP rule that asks for neither packets nor the stream inspects the stream. It also inspects packets if it uses
+	// stream_size, depth or offset.
 	if s.protos&protoTCP != 0 && !s.wantsPacket && !s.wantsStream {
 		s.wantsStream = true
 		if b.hasStreamSize || s.anchored {

@@ -277,6 +277,8 @@ func (a *assembler) addPatternlessTx(s *sig) {
 	}
 }
 
+// finish stores the slots that have patterns in their groups, builds the prefilters of the transaction buffers, and
+// sorts each transaction group by the progress that its entries need.
 func (a *assembler) finish() {
 	nextSlotNumber := uint8(0)
 	for kind := range a.slots {

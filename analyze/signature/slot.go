@@ -9,9 +9,12 @@ import (
 	"fengsui/capture/flow"
 )
 
-// slot holds the payload patterns for one kind of packet, direction and source (packet or stream chunk). Rules specify
-// protocols and ports, so only a few patterns apply to each class of packets (protocol, class of either port). Each
-// class has a table of just those, built by the worker that sees its first packet.
+// slot holds the payload patterns for one kind of packet, one direction and one source of data (packets or stream
+// chunks).
+//
+// Rules specify protocols and ports, so only a few of the patterns apply to any one packet. Packets are therefore
+// divided into classes, by their application protocol and the classes of their two ports. Each class has a table of
+// just its own patterns, built by the worker that sees its first packet.
 type slot struct {
 	entries   []slotEntry
 	fullTable *prefilter.Table // all patterns, for when there are too many classes
@@ -27,7 +30,8 @@ type slotEntry struct {
 	sig     *sig
 }
 
-// classKey identifies a table by its slot's number, the protocol, and the classes of both ports.
+// classKey identifies a table. From the high bits down, it holds the slot's number (8 bits), the application protocol
+// (8 bits), and the classes of the destination and source ports (16 bits each).
 type classKey uint64
 
 // notEstablished marks the key of packets outside established flows.
@@ -127,7 +131,8 @@ func (s *slot) finish() {
 	s.fullTable = s.build(nil, len(s.entries), func(*sig) bool { return true })
 }
 
-// build makes a table of the n entries that fit, nil when there are none.
+// build makes a table of the entries whose rules satisfy include. count is the number of such entries. It returns nil
+// if there are none.
 func (s *slot) build(cache *prefilter.Cache, count int, include func(s *sig) bool) *prefilter.Table {
 	var b prefilter.Builder
 	b.Grow(count)
