@@ -44,20 +44,20 @@ func httpHeader(name, header string, dirs Dirs) Buffer {
 			_, isHTTP2 := v.Tx.(*http2proto.Transaction)
 			headers := httpOf(v).Side(v.Dir).Headers
 			for k := range headers {
-				have := headers[k].Name
-				if len(have) != len(wantName) {
+				headerName := headers[k].Name
+				if len(headerName) != len(wantName) {
 					continue
 				}
-				if isHTTP2 && !bytes.Equal(have, wantName) {
+				if isHTTP2 && !bytes.Equal(headerName, wantName) {
 					continue
 				}
-				if !isHTTP2 && !bytes.EqualFold(have, wantName) {
+				if !isHTTP2 && !bytes.EqualFold(headerName, wantName) {
 					continue
 				}
 				if value := headers[k].Value; value != nil {
 					return value, true
 				}
-				return have[:0], true // empty, but not nil
+				return headerName[:0], true // empty, but not nil
 			}
 			return nil, false
 		},

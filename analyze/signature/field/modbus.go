@@ -63,16 +63,16 @@ func parseModbus(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
-func (r *modbusRule) parsePart(word, text string) error {
-	parseInto := func(to **number.Condition, limit uint64) error {
+func (r *modbusRule) parsePart(keyword, text string) error {
+	parseInto := func(target **number.Condition, limit uint64) error {
 		c, err := number.Parse(text, limit)
 		if err != nil {
-			return fmt.Errorf("%s: %w", word, err)
+			return fmt.Errorf("%s: %w", keyword, err)
 		}
-		*to = &c
+		*target = &c
 		return nil
 	}
-	switch word {
+	switch keyword {
 	case "unit":
 		return parseInto(&r.unit, 255)
 	case "subfunction":
@@ -97,7 +97,7 @@ func (r *modbusRule) parsePart(word, text string) error {
 	case "access":
 		return r.parseAccess(text)
 	}
-	return fmt.Errorf("%q is not unit, function, subfunction, access, address or value", word)
+	return fmt.Errorf("%q is not unit, function, subfunction, access, address or value", keyword)
 }
 
 func (r *modbusRule) parseAccess(text string) error {
