@@ -10,7 +10,8 @@ import (
 
 func ftpOf(v *View) *ftpproto.Transaction { return v.Tx.(*ftpproto.Transaction) }
 
-// ftpCommand makes a buffer out of the command line.
+// ftpCommand defines a single-valued buffer for a part of the command line. Need holds the required parser progress for
+// the client's side and the server's, in that order.
 func ftpCommand(name string, get func(t *ftpproto.Transaction) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},

@@ -17,7 +17,7 @@ func httpOf(v *View) *httpproto.Transaction {
 }
 
 // httpSide defines a single-valued buffer over the message of the view's side. need is the parser progress at which the
-// value is final.
+// value is final. Here and below, Get receives the index i of a value, so a single-valued buffer has nothing for i > 0.
 func httpSide(name string, dirs Dirs, need int, get func(m *httpproto.Message) []byte) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(need),
