@@ -41,34 +41,34 @@ func (p *Program) UsesAbsoluteOffsets() bool {
 // the range has no known end. It follows offset and depth, and traces distance and within back to a content with known
 // bounds.
 func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
-	low, high := int64(0), int64(0) // range in which the last match may have ended
+	prevEndMin, prevEndMax := int64(0), int64(0) // range in which the last match may have ended
 	for _, step := range p.steps {
 		switch t := step.(type) {
 		case *Content:
 			if t.Negated {
 				continue
 			}
-			lo, hi := t.area(low, high)
+			rangeFrom, rangeTo := t.possibleRange(prevEndMin, prevEndMax)
 			if t == c {
-				return int(min(lo, unbounded)), int(min(hi, unbounded)), hi < unbounded
+				return int(min(rangeFrom, unbounded)), int(min(rangeTo, unbounded)), rangeTo < unbounded
 			}
-			low = lo + int64(len(t.Pattern))
-			high = hi
+			prevEndMin = rangeFrom + int64(len(t.Pattern))
+			prevEndMax = rangeTo
 		// These keywords do not move the match position.
 		case *DataAt, *ByteTest, *Check:
 		case *Regex:
 			if !t.Negated {
-				low, high = 0, unbounded
+				prevEndMin, prevEndMax = 0, unbounded
 			}
 		default:
-			low, high = 0, unbounded
+			prevEndMin, prevEndMax = 0, unbounded
 		}
 	}
 	return 0, unbounded, false
 }
 
-// area returns the range that may contain the content, if the previous match ended between low and high.
-func (c *Content) area(low, high int64) (from, to int64) {
+// possibleRange returns the range that may contain the content, if the previous match ended between low and high.
+func (c *Content) possibleRange(prevEndMin, prevEndMax int64) (from, to int64) {
 	to = unbounded
 	for _, n := range []Number{c.Offset, c.Depth, c.Distance, c.Within} {
 		if n.Var != NoVar && (c.HasOffset || c.HasDepth || c.HasDistance || c.HasWithin) {
@@ -88,10 +88,10 @@ func (c *Content) area(low, high int64) (from, to int64) {
 	if c.HasDistance {
 		distance = c.Distance.Plain
 	}
-	from = max(low+distance, 0)
+	from = max(prevEndMin+distance, 0)
 	// If the end could be negative, there is no upper bound: Content.window treats such an end as no limit.
-	if c.HasWithin && high < unbounded && low+c.Within.Plain+distance >= 0 {
-		to = high + c.Within.Plain + distance
+	if c.HasWithin && prevEndMax < unbounded && prevEndMin+c.Within.Plain+distance >= 0 {
+		to = prevEndMax + c.Within.Plain + distance
 	}
 	return from, to
 }

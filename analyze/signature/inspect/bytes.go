@@ -62,9 +62,9 @@ func parseText(data []byte, base int) (value uint64, used int) {
 		negative = data[i] == '-'
 		i++
 	}
-	prefixed := i+1 < len(data) && data[i] == '0' && (data[i+1] == 'x' || data[i+1] == 'X')
+	hasHexPrefix := i+1 < len(data) && data[i] == '0' && (data[i+1] == 'x' || data[i+1] == 'X')
 	switch {
-	case (base == 0 || base == 16) && prefixed && i+2 < len(data) && digitValue(data[i+2]) < 16:
+	case (base == 0 || base == 16) && hasHexPrefix && i+2 < len(data) && digitValue(data[i+2]) < 16:
 		base = 16
 		i += 2
 	case base == 0 && i < len(data) && data[i] == '0':

@@ -23,13 +23,13 @@ func (c *Content) Relative() bool { return c.HasDistance || c.HasWithin }
 
 // window returns the range of the buffer that must contain the pattern. base is where the previous match ended. ok is
 // false if the range is empty.
-func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bool) {
+func (c *Content) window(s *Scratch, b *Buffer, prevEnd int) (from, to int64, ok bool) {
 	size := int64(len(b.Data))
 	to = size
 	const maxStreamStart = 1 << 40 // keeps the conversion to int64 from overflowing
 	streamStart := int64(min(b.Start, maxStreamStart))
 	if c.Relative() {
-		from = int64(base)
+		from = int64(prevEnd)
 		var distance int64
 		if c.HasDistance {
 			distance = c.Distance.value(s)
@@ -37,12 +37,12 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 		}
 		if c.HasWithin {
 			// As in Suricata, an end before the buffer's start means no limit.
-			if end := int64(base) + c.Within.value(s) + distance; end >= 0 {
+			if end := int64(prevEnd) + c.Within.value(s) + distance; end >= 0 {
 				to = min(to, end)
 			}
 		}
 		if c.HasDepth {
-			to = min(to, int64(base)+c.Depth.value(s))
+			to = min(to, int64(prevEnd)+c.Depth.value(s))
 		}
 		if c.HasOffset {
 			from = max(from, c.Offset.value(s))
@@ -76,22 +76,22 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 // match tries each occurrence of the pattern in its window until the rest of the program matches. Setting s.stop ends
 // the whole search, because backtracking cannot help an absolute keyword that has failed.
 func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
-	base := s.offset
-	from, to, ok := c.window(s, b, base)
+	prevEnd := s.offset
+	from, to, ok := c.window(s, b, prevEnd)
 	if c.EndsWith && to < int64(len(b.Data)) {
 		ok = false
 	}
 	if !ok {
 		return c.onNotFound(p, index, s, b)
 	}
-	first := true
+	firstAttempt := true
 	for {
-		found := c.find(b.Data[from:to])
-		if !s.spend(c.bytesScanned(found, int(to-from)) / bytesPerStep) {
+		foundAt := c.find(b.Data[from:to])
+		if !s.spend(c.bytesScanned(foundAt, int(to-from)) / bytesPerStep) {
 			return false
 		}
-		if found < 0 {
-			if first {
+		if foundAt < 0 {
+			if firstAttempt {
 				return c.onNotFound(p, index, s, b)
 			}
 			return false
@@ -100,8 +100,8 @@ func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 			s.stop = s.stop || !c.Relative()
 			return false
 		}
-		first = false
-		start := from + int64(found)
+		firstAttempt = false
+		start := from + int64(foundAt)
 		s.offset = int(start) + len(c.Pattern)
 		if p.next(index+1, s, b) {
 			return true
@@ -118,14 +118,14 @@ func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 }
 
 // bytesScanned returns how many bytes a search of size bytes examined, given its result found.
-func (c *Content) bytesScanned(found, size int) int {
+func (c *Content) bytesScanned(foundAt, size int) int {
 	switch {
 	case c.EndsWith:
 		return 0
-	case found < 0:
+	case foundAt < 0:
 		return size
 	}
-	return found
+	return foundAt
 }
 
 // onNotFound continues or fails the program when the pattern is absent.
@@ -165,9 +165,9 @@ func IndexFold(data, lower []byte) int {
 	}
 	last := len(data) - len(lower)
 	first := lower[0]
-	letter := first >= 'a' && first <= 'z'
+	firstIsLetter := first >= 'a' && first <= 'z'
 	for i := 0; i <= last; i++ {
-		if !letter {
+		if !firstIsLetter {
 			skip := bytes.IndexByte(data[i:last+1], first)
 			if skip < 0 {
 				return -1

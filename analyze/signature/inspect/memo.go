@@ -68,47 +68,47 @@ func (p *Program) failsFromLaterStarts(index int) bool {
 
 // failureMemo records the failed attempts of the programs that a Scratch runs. One program may run inside another.
 type failureMemo struct {
-	failsFrom []int32  // by keyword: it fails from this start on
-	run       int      // the current run
-	base      int      // offset of the current run's keywords in failsFrom
-	runs      int      // runs started so far
-	table     []uint64 // hash table of failed starts, by run and keyword; collisions overwrite
+	failsFrom     []int32  // by keyword: it fails from this start on
+	currentRun    int      // the current run
+	keywordOffset int      // offset of the current run's keywords in failsFrom
+	runCount      int      // runs started so far
+	table         []uint64 // hash table of failed starts, by run and keyword; collisions overwrite
 }
 
 // begin prepares for a program, and returns the values that end needs to resume the enclosing one.
-func (m *failureMemo) begin(steps int) (run, base int) {
-	run = m.run
-	base = m.base
-	m.runs++
-	if m.runs == runsMax {
-		m.runs = 1
+func (m *failureMemo) begin(steps int) (outerRun, outerOffset int) {
+	outerRun = m.currentRun
+	outerOffset = m.keywordOffset
+	m.runCount++
+	if m.runCount == runsMax {
+		m.runCount = 1
 		clear(m.table)
 	}
-	m.run = m.runs
-	m.base = len(m.failsFrom)
+	m.currentRun = m.runCount
+	m.keywordOffset = len(m.failsFrom)
 	for range steps {
 		m.failsFrom = append(m.failsFrom, math.MaxInt32)
 	}
-	return run, base
+	return outerRun, outerOffset
 }
 
-func (m *failureMemo) end(run, base int) {
-	m.failsFrom = m.failsFrom[:m.base]
-	m.run = run
-	m.base = base
+func (m *failureMemo) end(outerRun, outerOffset int) {
+	m.failsFrom = m.failsFrom[:m.keywordOffset]
+	m.currentRun = outerRun
+	m.keywordOffset = outerOffset
 }
 
 // keyAndSlot returns the key of a failed attempt and its slot in table. The key packs the run (22 bits), the keyword's
 // index (10 bits) and the start offset (32 bits). The slot is the top 12 bits of a multiplicative hash.
 func (m *failureMemo) keyAndSlot(index, offset int) (key uint64, slot int) {
-	key = uint64(m.run)<<42 | uint64(index)<<32 | uint64(uint32(offset))
+	key = uint64(m.currentRun)<<42 | uint64(index)<<32 | uint64(uint32(offset))
 	return key, int(key * 0x9E3779B97F4A7C15 >> 52)
 }
 
 // isKnownFailure reports whether a keyword is known to fail from s.offset.
 func (s *Scratch) isKnownFailure(m memoKind, index int) bool {
 	if m != memoSameStart {
-		return s.offset >= int(s.memo.failsFrom[s.memo.base+index])
+		return s.offset >= int(s.memo.failsFrom[s.memo.keywordOffset+index])
 	}
 	if s.steps < memoAfterSteps || s.memo.table == nil {
 		return false
@@ -123,7 +123,7 @@ func (s *Scratch) recordFailure(m memoKind, index, offset int) {
 	case m == memoAnyStart:
 		s.stop = true
 	case m == memoLaterStarts:
-		from := &s.memo.failsFrom[s.memo.base+index]
+		from := &s.memo.failsFrom[s.memo.keywordOffset+index]
 		*from = min(*from, int32(offset))
 	case s.steps >= memoAfterSteps:
 		if s.memo.table == nil {
