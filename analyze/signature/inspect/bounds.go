@@ -41,7 +41,7 @@ func (p *Program) UsesAbsoluteOffsets() bool {
 // the range has no known end. It follows offset and depth, and traces distance and within back to a content with known
 // bounds.
 func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
-	prevEndMin, prevEndMax := int64(0), int64(0) // range in which the last match may have ended
+	prevEndMin, prevEndMax := int64(0), int64(0) // the range in which the previous match may have ended
 	for _, step := range p.steps {
 		switch t := step.(type) {
 		case *Content:
@@ -67,9 +67,11 @@ func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
 	return 0, unbounded, false
 }
 
-// possibleRange returns the range that may contain the content, if the previous match ended between low and high.
+// possibleRange returns the range that may contain the content, if the previous match ended between prevEndMin and
+// prevEndMax. The modifiers are of type Number: either a variable (Var), or a constant (Plain).
 func (c *Content) possibleRange(prevEndMin, prevEndMax int64) (from, to int64) {
 	to = unbounded
+	// The value of a variable is not known in advance, so such a content may be anywhere.
 	for _, n := range []Number{c.Offset, c.Depth, c.Distance, c.Within} {
 		if n.Var != NoVar && (c.HasOffset || c.HasDepth || c.HasDistance || c.HasWithin) {
 			return 0, unbounded

@@ -21,8 +21,8 @@ type Content struct {
 // Relative reports whether the content starts where the last match ended.
 func (c *Content) Relative() bool { return c.HasDistance || c.HasWithin }
 
-// window returns the range of the buffer that must contain the pattern. base is where the previous match ended. ok is
-// false if the range is empty.
+// window returns the range of the buffer that must contain the pattern. prevEnd is where the previous match ended. ok
+// is false if the range is empty.
 func (c *Content) window(s *Scratch, b *Buffer, prevEnd int) (from, to int64, ok bool) {
 	size := int64(len(b.Data))
 	to = size
@@ -117,7 +117,7 @@ func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	}
 }
 
-// bytesScanned returns how many bytes a search of size bytes examined, given its result found.
+// bytesScanned returns how many bytes a search of size bytes examined, given its result foundAt.
 func (c *Content) bytesScanned(foundAt, size int) int {
 	switch {
 	case c.EndsWith:
@@ -167,6 +167,8 @@ func IndexFold(data, lower []byte) int {
 	first := lower[0]
 	firstIsLetter := first >= 'a' && first <= 'z'
 	for i := 0; i <= last; i++ {
+		// Advance to the next candidate for the first byte. Setting the bit 0x20 converts an ASCII letter to lower
+		// case.
 		if !firstIsLetter {
 			skip := bytes.IndexByte(data[i:last+1], first)
 			if skip < 0 {

@@ -2,9 +2,10 @@ package inspect
 
 import "math"
 
-// memoKind is the conclusion that can be drawn when a keyword fails. Whether a keyword and all later ones hold depends
-// only on the start offset and on variables. So until a variable has been written, the same start need not be tried
-// again. And a keyword that may match anywhere after its start also fails from every later start.
+// memoKind is the conclusion that can be drawn when a keyword fails. The result of a keyword and all later ones depends
+// only on the offset at which the keyword starts, and on variables. As long as no variable has been written, a start
+// offset that has failed need not be tried again. A keyword that may match anywhere after its start offset also fails
+// from every later one.
 type memoKind uint8
 
 const (
@@ -66,7 +67,8 @@ func (p *Program) failsFromLaterStarts(index int) bool {
 	return index < len(p.memoKinds) && p.memoKinds[index] == memoLaterStarts
 }
 
-// failureMemo records the failed attempts of the programs that a Scratch runs. One program may run inside another.
+// failureMemo records the failed attempts of the programs that a Scratch runs. A run is one execution of one program.
+// One program may run inside another.
 type failureMemo struct {
 	failsFrom     []int32  // by keyword: it fails from this start on
 	currentRun    int      // the current run

@@ -12,8 +12,8 @@ type Trace struct {
 	Matched bool
 	// Reached is how many keywords held in the attempt that got furthest.
 	Reached int
-	// Found are the positions of those keywords: where each ended and, for contents, began. It is -1 for keywords
-	// without a position.
+	// Found holds the range that each of those keywords matched. For a pcre it is the empty range at the end of the
+	// match, and for keywords without a position both ends are -1.
 	Found []Span
 	// Failed is why the next keyword did not hold, "" when all did.
 	Failed string
@@ -79,6 +79,7 @@ func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 	if t.Matched || t.Reached >= len(p.steps) {
 		return t
 	}
+	// Restore the variables and the offset with which the failing keyword was reached.
 	if n := t.Reached; n < len(run.variables) {
 		s.Values = run.variables[n]
 	}
