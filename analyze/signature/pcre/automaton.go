@@ -42,7 +42,7 @@ type automaton struct {
 	before       []uint8
 	byKey        map[string]int32
 	startStates  [4]int32 // start state plus one, by kind of previous byte; 0 if not built yet
-	read         int      // bytes read since the last reset
+	bytesRead    int      // bytes read since the last reset
 	resets       int
 	wastedResets int
 	// closure, mark and round are scratch space for epsilonClosure. An instruction has been seen if its mark equals
@@ -69,30 +69,30 @@ const (
 // run scans subject from an offset, and returns the verdict and the number of bytes read. Assertions can see the bytes
 // before the offset.
 func (a *automaton) run(s *Scratch, subject []byte, from int) (v verdict, read int) {
-	at, ok := a.begin(s, subject, from)
+	state, ok := a.begin(s, subject, from)
 	if !ok {
 		return unknown, 0
 	}
 	rest := subject[from:]
-	a.read += len(rest)
+	a.bytesRead += len(rest)
 	classes, table := &a.prog.classes, a.table
 	for i, c := range rest {
 		class := int(classes[c])
-		next := table[int(at)+class]
+		next := table[int(state)+class]
 		if next < 0 {
 			if next == cellUnknown {
-				next = a.step(s, at, class, c)
+				next = a.step(s, state, class, c)
 				table = a.table
 			}
 			if next < 0 {
 				return verdictOf(next), i
 			}
 		}
-		at = next
+		state = next
 	}
-	end := table[int(at)+a.prog.classCount]
+	end := table[int(state)+a.prog.classCount]
 	if end == cellUnknown {
-		end = a.step(s, at, a.prog.classCount, 0)
+		end = a.step(s, state, a.prog.classCount, 0)
 	}
 	return verdictOf(end), len(rest)
 }
@@ -113,10 +113,10 @@ func (a *automaton) begin(s *Scratch, subject []byte, from int) (int32, bool) {
 	if from > 0 {
 		before = a.kindOf(subject[from-1])
 	}
-	if at := a.startStates[before]; at > 0 {
-		return at - 1, true
+	if state := a.startStates[before]; state > 0 {
+		return state - 1, true
 	}
-	at := a.state(s, []uint16{a.prog.start}, before)
+	at := a.findOrAddState(s, []uint16{a.prog.start}, before)
 	if at < 0 {
 		return 0, false
 	}
@@ -169,7 +169,7 @@ func (a *automaton) step(s *Scratch, current int32, class int, c byte) int32 {
 		return cellDead
 	}
 	resetsBefore := a.resets
-	to := a.state(s, next, a.kindOf(c))
+	to := a.findOrAddState(s, next, a.kindOf(c))
 	if to >= 0 && a.resets == resetsBefore { // the tables were not reset in between
 		a.table[int(current)+class] = to
 	}
@@ -235,15 +235,15 @@ func assertionHolds(assert kind, before uint8, end bool, c byte) bool {
 	return wordBefore == wordAfter
 }
 
-// state finds or creates the state for a set. It returns -1 if the automaton has been abandoned.
-func (a *automaton) state(s *Scratch, set []uint16, before uint8) int32 {
+// findOrAddState finds or creates the state for a set. It returns -1 if the automaton has been abandoned.
+func (a *automaton) findOrAddState(s *Scratch, set []uint16, before uint8) int32 {
 	slices.Sort(set)
 	a.key = append(a.key[:0], before)
 	for _, pc := range set {
 		a.key = binary.LittleEndian.AppendUint16(a.key, pc)
 	}
-	if at, ok := a.byKey[string(a.key)]; ok {
-		return at
+	if state, ok := a.byKey[string(a.key)]; ok {
+		return state
 	}
 	if len(a.sets) >= statesMax || s.cells+a.stride > cellsMax {
 		if !a.resetStates(s) {
@@ -263,7 +263,7 @@ func (a *automaton) state(s *Scratch, set []uint16, before uint8) int32 {
 
 // resetStates drops all states. It returns false if the automaton builds too many to be worth its memory.
 func (a *automaton) resetStates(s *Scratch) bool {
-	if a.read < bytesPerState*len(a.sets) {
+	if a.bytesRead < bytesPerState*len(a.sets) {
 		a.wastedResets++
 	}
 	a.resets++
@@ -272,7 +272,7 @@ func (a *automaton) resetStates(s *Scratch) bool {
 	a.sets = a.sets[:0]
 	a.before = a.before[:0]
 	a.startStates = [4]int32{}
-	a.read = 0
+	a.bytesRead = 0
 	clear(a.byKey)
 	return a.wastedResets <= wastedResetsMax && s.cells+a.stride <= cellsMax
 }

@@ -39,15 +39,15 @@ func compile(root *node, group int) (*code, error) {
 
 // group returns the first register of a group, allocating its registers if necessary.
 func (c *compiler) group(index int) int32 {
-	at, ok := c.groups[index]
+	firstRegister, ok := c.groups[index]
 	if !ok {
-		at = int32(c.registers)
-		c.groups[index] = at
+		firstRegister = int32(c.registers)
+		c.groups[index] = firstRegister
 		// A group has three registers: the start and the end of its last capture, and the start of the capture in
 		// progress.
 		c.registers += 3
 	}
-	return at
+	return firstRegister
 }
 
 // allocReferencedGroups allocates registers for the groups that the expression itself refers to.
@@ -55,9 +55,9 @@ func (c *compiler) allocReferencedGroups(n *node) {
 	conditionOnGroup := n.kind == kindConditional && n.index > 0
 	if n.kind == kindBackref || conditionOnGroup {
 		if _, ok := c.groups[n.index]; !ok {
-			at := c.group(n.index)
+			firstRegister := c.group(n.index)
 			// context lists the registers on which the outcome of a command may depend.
-			c.context = append(c.context, at+groupBegin, at+groupEnd, at+groupOpen)
+			c.context = append(c.context, firstRegister+groupBegin, firstRegister+groupEnd, firstRegister+groupOpen)
 		}
 	}
 	for _, sub := range n.subs {
@@ -111,12 +111,12 @@ func (c *compiler) build(n *node, next int32) int32 {
 	case kindRepeat:
 		return c.repeat(n, next)
 	case kindGroup:
-		at, ok := c.groups[n.index]
+		firstRegister, ok := c.groups[n.index]
 		if !ok {
 			return c.build(n.subs[0], next)
 		}
-		end := c.addLinear(command{do: doClose, n: at}, next)
-		return c.addLinear(command{do: doSave, n: at + groupOpen}, c.build(n.subs[0], end))
+		end := c.addLinear(command{do: doClose, n: firstRegister}, next)
+		return c.addLinear(command{do: doSave, n: firstRegister + groupOpen}, c.build(n.subs[0], end))
 	case kindAtomic:
 		return c.addLinear(command{do: doAtomic, n: c.buildSubSearch(n.subs[0], doAccept)}, next)
 	case kindLook:
@@ -231,28 +231,28 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 		low = min(low, 2)
 		high = min(high, 2)
 	}
-	at := next
+	entry := next
 	if high == spanMax {
 		mayBeEmpty, atLeastOnce := minWidth == 0, low > 0
-		at = c.loop(n, next, mayBeEmpty, atLeastOnce)
+		entry = c.loop(n, next, mayBeEmpty, atLeastOnce)
 		if atLeastOnce {
 			low-- // the loop provides one of the required copies
 		}
 	} else {
 		for range high - low {
-			at = c.choice(n.form, c.build(sub, at), next)
+			entry = c.choice(n.form, c.build(sub, entry), next)
 			if c.err != nil {
 				return 0
 			}
 		}
 	}
 	for range low {
-		at = c.build(sub, at)
+		entry = c.build(sub, entry)
 		if c.err != nil {
 			return 0
 		}
 	}
-	return at
+	return entry
 }
 
 // choice adds a fork that prefers another iteration, or the exit if the repeat is lazy.
@@ -267,14 +267,14 @@ func (c *compiler) choice(form repeatForm, iteration, out int32) int32 {
 // loop begins with an iteration instead of the choice.
 func (c *compiler) loop(n *node, next int32, mayBeEmpty, atLeastOnce bool) int32 {
 	choice := c.choice(n.form, noPos, next)
-	back := choice
+	afterIteration := choice
 	register := int32(c.registers)
 	if mayBeEmpty { // PCRE leaves the loop after an empty iteration
 		c.registers++
 		c.loopRegisters = append(c.loopRegisters, register)
-		back = c.add(command{do: doLoopCheck, n: register, x: choice, y: next})
+		afterIteration = c.add(command{do: doLoopCheck, n: register, x: choice, y: next})
 	}
-	iteration := c.build(n.subs[0], back)
+	iteration := c.build(n.subs[0], afterIteration)
 	if mayBeEmpty {
 		iteration = c.addLinear(command{do: doSave, n: register}, iteration)
 	}

@@ -11,20 +11,20 @@ type spanState struct {
 }
 
 // runEnd returns the end of the run of the span's set that starts at at, up to limit.
-func (s *search) runEnd(state *spanState, sp *span, at, limit int32) int32 {
+func (s *search) runEnd(state *spanState, sp *span, pos, limit int32) int32 {
 	switch {
 	// The position is inside the cached run, which only needs extending.
-	case state.from != noPos && at >= state.from && at <= state.to:
-	case state.from != noPos && at < state.from: // the run may extend into the cached range
-		if to := s.scan(sp, at, min(state.from, limit)); to < state.from {
-			state.from = at
+	case state.from != noPos && pos >= state.from && pos <= state.to:
+	case state.from != noPos && pos < state.from: // the run may extend into the cached range
+		if to := s.scan(sp, pos, min(state.from, limit)); to < state.from {
+			state.from = pos
 			state.to = to
 			return to
 		}
-		state.from = at
+		state.from = pos
 	default:
-		state.from = at
-		state.to = at
+		state.from = pos
+		state.to = pos
 	}
 	if state.to < limit {
 		state.to = s.scan(sp, state.to, limit)
@@ -33,47 +33,47 @@ func (s *search) runEnd(state *spanState, sp *span, at, limit int32) int32 {
 }
 
 // scan finds the first byte from at on that is not in the set, up to limit.
-func (s *search) scan(sp *span, at, limit int32) int32 {
-	begun := at
+func (s *search) scan(sp *span, pos, limit int32) int32 {
+	begun := pos
 	// stop is the only byte that is not in the set. It is stopNever if the set has all bytes, and stopMany if it lacks
 	// several.
 	switch sp.stop {
 	case stopNever:
 		return limit
 	case stopMany:
-		for at < limit && sp.set.has(s.data[at]) {
-			at++
+		for pos < limit && sp.set.has(s.data[pos]) {
+			pos++
 		}
 	default:
-		if n := bytes.IndexByte(s.data[at:limit], byte(sp.stop)); n >= 0 {
-			at += int32(n)
+		if n := bytes.IndexByte(s.data[pos:limit], byte(sp.stop)); n >= 0 {
+			pos += int32(n)
 		} else {
-			at = limit
+			pos = limit
 		}
 	}
-	s.steps -= int(at-begun) / bytesPerStep
-	return at
+	s.steps -= int(pos-begun) / bytesPerStep
+	return pos
 }
 
 // span consumes a run of bytes, and pushes a frame to try other lengths.
-func (s *search) span(cmd *command, pc, at int32) (to int32, ok bool) {
+func (s *search) span(cmd *command, pc, pos int32) (to int32, ok bool) {
 	sp := &s.spans[cmd.n]
 	state := &s.runs[cmd.n]
 	size := int32(len(s.data))
-	if sp.min > size-at {
+	if sp.min > size-pos {
 		return 0, false
 	}
-	low, high := at+sp.min, size
-	if sp.max < size-at {
-		high = at + sp.max
+	low, high := pos+sp.min, size
+	if sp.max < size-pos {
+		high = pos + sp.max
 	}
 	if sp.form == lazy {
-		if s.runEnd(state, sp, at, low) < low {
+		if s.runEnd(state, sp, pos, low) < low {
 			return 0, false
 		}
 		return s.findLazyEnd(cmd, pc, low, high)
 	}
-	high = s.runEnd(state, sp, at, high)
+	high = s.runEnd(state, sp, pos, high)
 	if high < low {
 		return 0, false
 	}
@@ -103,9 +103,9 @@ func (s *search) retrySpan(f frame) (to int32, ok bool) {
 
 // canMemoize reports whether a failure at a position holds regardless of how the search got there. It does not if a
 // loop's current iteration is still empty, because only a non-empty iteration may be followed by another.
-func (s *search) canMemoize(at int32) bool {
+func (s *search) canMemoize(pos int32) bool {
 	for _, register := range s.loopRegisters {
-		if s.registers[register] == at {
+		if s.registers[register] == pos {
 			return false
 		}
 	}
@@ -132,11 +132,11 @@ func (s *spanState) recordFailure(from, to int32, data []byte, set *byteSet) {
 }
 
 // canFollow reports whether the byte at a position can follow the span.
-func (s *search) canFollow(sp *span, at int32) bool {
+func (s *search) canFollow(sp *span, pos int32) bool {
 	if sp.follow == nil {
 		return true
 	}
-	return int(at) < len(s.data) && sp.follow.has(s.data[at])
+	return int(pos) < len(s.data) && sp.follow.has(s.data[pos])
 }
 
 // findGreedyEnd finds the last position from high down to low at which the span may end successfully.
@@ -144,26 +144,26 @@ func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok 
 	sp := &s.spans[cmd.n]
 	state := &s.runs[cmd.n]
 	hasFailedRange := !cmd.contextual && state.failFrom <= state.failTo
-	scanned, at := 0, high
-	for ; at >= low; at-- {
-		if hasFailedRange && at >= state.failFrom && at <= state.failTo {
-			at = state.failFrom
+	scanned, pos := 0, high
+	for ; pos >= low; pos-- {
+		if hasFailedRange && pos >= state.failFrom && pos <= state.failTo {
+			pos = state.failFrom
 			continue
 		}
-		if s.canFollow(sp, at) {
+		if s.canFollow(sp, pos) {
 			break
 		}
 		scanned++
 	}
 	s.steps -= scanned / bytesPerStep
-	if !cmd.contextual && at < high {
-		state.recordFailure(max(at+1, low), high, s.data, sp.set)
+	if !cmd.contextual && pos < high {
+		state.recordFailure(max(pos+1, low), high, s.data, sp.set)
 	}
-	if at < low {
+	if pos < low {
 		return 0, false
 	}
-	s.push(frame{kind: shortenSpan, pc: pc, at: at, to: low})
-	return at, true
+	s.push(frame{kind: shortenSpan, pc: pc, at: pos, to: low})
+	return pos, true
 }
 
 // findLazyEnd finds the first position from low up to high at which the span may end successfully.
@@ -171,34 +171,34 @@ func (s *search) findLazyEnd(cmd *command, pc, low, high int32) (to int32, ok bo
 	sp := &s.spans[cmd.n]
 	state := &s.runs[cmd.n]
 	hasFailedRange := !cmd.contextual && state.failFrom <= state.failTo
-	scanned, at := 0, low
-	for ; ; at++ {
-		if hasFailedRange && at >= state.failFrom && at <= state.failTo {
-			at = min(state.failTo, high)
-		} else if s.canFollow(sp, at) {
+	scanned, pos := 0, low
+	for ; ; pos++ {
+		if hasFailedRange && pos >= state.failFrom && pos <= state.failTo {
+			pos = min(state.failTo, high)
+		} else if s.canFollow(sp, pos) {
 			ok = true
 			break
 		}
 		scanned++
-		if at == high || !sp.set.has(s.data[at]) {
+		if pos == high || !sp.set.has(s.data[pos]) {
 			break
 		}
 	}
 	s.steps -= scanned / bytesPerStep
 	// Every end position that was passed over has failed.
 	if !cmd.contextual {
-		last := at
+		lastFailed := pos
 		if ok {
-			last--
+			lastFailed--
 		}
-		if last >= low {
-			state.recordFailure(low, last, s.data, sp.set)
+		if lastFailed >= low {
+			state.recordFailure(low, lastFailed, s.data, sp.set)
 		}
 	}
 	if ok {
-		s.push(frame{kind: lengthenSpan, pc: pc, at: at, to: high})
+		s.push(frame{kind: lengthenSpan, pc: pc, at: pos, to: high})
 	}
-	return at, ok
+	return pos, ok
 }
 
 const (
@@ -235,8 +235,8 @@ func (f *failureTable) add(key uint64) {
 }
 
 // stateKey hashes a command and a position, and the captured groups if the command depends on them.
-func (s *search) stateKey(cmd *command, pc, at int32) uint64 {
-	packed := uint64(uint32(pc))<<32 | uint64(uint32(at))
+func (s *search) stateKey(cmd *command, pc, pos int32) uint64 {
+	packed := uint64(uint32(pc))<<32 | uint64(uint32(pos))
 	key := (packed + 1) * hashMultiplier
 	if !cmd.contextual {
 		return key
@@ -248,12 +248,12 @@ func (s *search) stateKey(cmd *command, pc, at int32) uint64 {
 }
 
 // shouldTry reports whether a state is not known to fail. If so, it arranges for a failure to be memoized.
-func (s *search) shouldTry(cmd *command, pc, at int32) bool {
-	if s.failures.has(s.stateKey(cmd, pc, at)) {
+func (s *search) shouldTry(cmd *command, pc, pos int32) bool {
+	if s.failures.has(s.stateKey(cmd, pc, pos)) {
 		return false
 	}
-	if s.canMemoize(at) {
-		s.push(frame{kind: memoizeFailure, pc: pc, at: at})
+	if s.canMemoize(pos) {
+		s.push(frame{kind: memoizeFailure, pc: pc, at: pos})
 	}
 	return true
 }

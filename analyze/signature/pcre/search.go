@@ -64,20 +64,20 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 	s.registers = fill(s.registers, c.registers, noPos)
 	s.runs = fill(s.runs, len(c.spans), spanState{from: noPos, failFrom: 1})
 	s.failures.begin()
-	for at := from; at <= len(data)-c.minLen; at++ {
+	for pos := from; pos <= len(data)-c.minLen; pos++ {
 		// Skip the bytes with which no match can begin.
 		if c.first != nil {
-			skipped := at
-			for at < len(data) && !c.first.has(data[at]) {
-				at++
+			skipped := pos
+			for pos < len(data) && !c.first.has(data[pos]) {
+				pos++
 			}
-			s.steps -= (at - skipped) / bytesPerStep
-			if at == len(data) || (anchored && at > from) {
+			s.steps -= (pos - skipped) / bytesPerStep
+			if pos == len(data) || (anchored && pos > from) {
 				break
 			}
 		}
-		if end, ok := s.run(c.start, int32(at)); ok {
-			start = at
+		if end, ok := s.run(c.start, int32(pos)); ok {
+			start = pos
 			// \K moves the reported start of the match.
 			if kept := s.registers[keepAt]; kept != noPos {
 				start = int(kept)
@@ -105,7 +105,7 @@ func fill[T any](list []T, n int, value T) []T {
 
 // run executes the code from pc until it accepts. The frames that it leaves on the stack then belong to the caller,
 // which may use them to restore registers and try other alternatives.
-func (s *search) run(pc, at int32) (end int32, ok bool) {
+func (s *search) run(pc, pos int32) (end int32, ok bool) {
 	base, data := len(s.frames), s.data
 	for {
 		s.steps--
@@ -114,8 +114,8 @@ func (s *search) run(pc, at int32) (end int32, ok bool) {
 		}
 		cmd := &s.list[pc]
 		next := int32(noPos)
-		if cmd.join && s.steps < s.memoBelow && !s.shouldTry(cmd, pc, at) {
-			pc, at, ok = s.backtrack(base)
+		if cmd.join && s.steps < s.memoBelow && !s.shouldTry(cmd, pc, pos) {
+			pc, pos, ok = s.backtrack(base)
 			if !ok {
 				return 0, false
 			}
@@ -123,51 +123,51 @@ func (s *search) run(pc, at int32) (end int32, ok bool) {
 		}
 		switch cmd.do {
 		case doAccept:
-			return at, true
+			return pos, true
 		case doByte:
-			if int(at) < len(data) && data[at] == cmd.low {
+			if int(pos) < len(data) && data[pos] == cmd.low {
 				next = cmd.x
-				at++
+				pos++
 			}
 		case doSet:
-			if int(at) < len(data) && cmd.set.has(data[at]) {
+			if int(pos) < len(data) && cmd.set.has(data[pos]) {
 				next = cmd.x
-				at++
+				pos++
 			}
 		case doSpan:
-			if to, ok := s.span(cmd, pc, at); ok {
+			if to, ok := s.span(cmd, pc, pos); ok {
 				next = cmd.x
-				at = to
+				pos = to
 			}
 		case doFork:
 			// set and other, if not nil, hold the bytes with which the branches x and y can begin. If both are
 			// possible, x is tried first.
-			if cmd.set == nil || (int(at) < len(data) && cmd.set.has(data[at])) {
+			if cmd.set == nil || (int(pos) < len(data) && cmd.set.has(data[pos])) {
 				next = cmd.x
 			}
-			if cmd.other == nil || (int(at) < len(data) && cmd.other.has(data[at])) {
+			if cmd.other == nil || (int(pos) < len(data) && cmd.other.has(data[pos])) {
 				if next != noPos {
-					s.push(frame{kind: tryOther, pc: cmd.y, at: at})
+					s.push(frame{kind: tryOther, pc: cmd.y, at: pos})
 				} else {
 					next = cmd.y
 				}
 			}
 		case doBehindEnd:
-			if at == s.origin {
-				return at, true
+			if pos == s.origin {
+				return pos, true
 			}
 		default:
 			var to int32
-			to, next = s.runRareCommand(cmd, at)
+			to, next = s.runRareCommand(cmd, pos)
 			if next != noPos {
-				at = to
+				pos = to
 			}
 		}
 		if next != noPos {
 			pc = next
 			continue
 		}
-		pc, at, ok = s.backtrack(base)
+		pc, pos, ok = s.backtrack(base)
 		if !ok {
 			return 0, false
 		}
@@ -189,7 +189,7 @@ func (s *search) setRegister(register, value int32) {
 }
 
 // backtrack resumes the most recent alternative pushed since base.
-func (s *search) backtrack(base int) (pc, at int32, ok bool) {
+func (s *search) backtrack(base int) (pc, pos int32, ok bool) {
 	for len(s.frames) > base {
 		top := len(s.frames) - 1
 		f := s.frames[top]
@@ -204,8 +204,8 @@ func (s *search) backtrack(base int) (pc, at int32, ok bool) {
 				s.failures.add(s.stateKey(&s.list[f.pc], f.pc, f.at))
 			}
 		default:
-			if at, ok := s.retrySpan(f); ok {
-				return s.list[f.pc].x, at, true
+			if pos, ok := s.retrySpan(f); ok {
+				return s.list[f.pc].x, pos, true
 			}
 		}
 	}
@@ -214,58 +214,58 @@ func (s *search) backtrack(base int) (pc, at int32, ok bool) {
 
 // runRareCommand runs the commands that few expressions have. It returns the new position and the next command, which
 // is noPos on failure.
-func (s *search) runRareCommand(cmd *command, at int32) (to int32, next int32) {
+func (s *search) runRareCommand(cmd *command, pos int32) (to int32, next int32) {
 	next = cmd.x
 	switch cmd.do {
 	case doAssert:
-		if !s.holds(kind(cmd.low), at) {
-			return at, noPos
+		if !s.holds(kind(cmd.low), pos) {
+			return pos, noPos
 		}
 	case doSave:
-		s.setRegister(cmd.n, at)
+		s.setRegister(cmd.n, pos)
 	case doClose:
 		s.setRegister(cmd.n+groupBegin, s.registers[cmd.n+groupOpen])
-		s.setRegister(cmd.n+groupEnd, at)
+		s.setRegister(cmd.n+groupEnd, pos)
 	case doLoopCheck:
-		if s.registers[cmd.n] == at {
+		if s.registers[cmd.n] == pos {
 			next = cmd.y
 		}
 	case doBackref:
-		return s.backref(cmd, at)
+		return s.backref(cmd, pos)
 	case doIfGroup:
 		if s.registers[cmd.n+groupEnd] == noPos {
 			next = cmd.y
 		}
 	case doAtomic:
 		base := len(s.frames)
-		end, ok := s.run(cmd.n, at)
+		end, ok := s.run(cmd.n, pos)
 		if !ok {
-			return at, noPos
+			return pos, noPos
 		}
 		s.commit(base)
 		return end, next
 	case doLookAhead:
 		base := len(s.frames)
-		if _, ok := s.run(cmd.n, at); !ok {
-			return at, cmd.y
+		if _, ok := s.run(cmd.n, pos); !ok {
+			return pos, cmd.y
 		}
 		s.commit(base)
 	case doLookBehind:
-		if !s.matchBehind(cmd, at) {
+		if !s.matchBehind(cmd, pos) {
 			next = cmd.y
 		}
 	}
-	return at, next
+	return pos, next
 }
 
 // matchBehind reports whether a look-behind matches text that ends at at.
-func (s *search) matchBehind(cmd *command, at int32) bool {
+func (s *search) matchBehind(cmd *command, pos int32) bool {
 	outer := s.origin
 	base := len(s.frames)
 	found := false
-	s.origin = at
-	for width := int32(cmd.low); width <= min(int32(cmd.high), at) && !found; width++ {
-		_, found = s.run(cmd.n, at-width)
+	s.origin = pos
+	for width := int32(cmd.low); width <= min(int32(cmd.high), pos) && !found; width++ {
+		_, found = s.run(cmd.n, pos-width)
 	}
 	s.origin = outer
 	if found {
@@ -285,49 +285,49 @@ func (s *search) commit(base int) {
 	s.frames = kept
 }
 
-func (s *search) backref(cmd *command, at int32) (to int32, next int32) {
+func (s *search) backref(cmd *command, pos int32) (to int32, next int32) {
 	from := s.registers[cmd.n+groupBegin]
 	end := s.registers[cmd.n+groupEnd]
-	if end == noPos || int(at+end-from) > len(s.data) {
-		return at, noPos
+	if end == noPos || int(pos+end-from) > len(s.data) {
+		return pos, noPos
 	}
 	s.steps -= int(end-from) / bytesPerStep
 	for i, c := range s.data[from:end] {
-		d := s.data[int(at)+i]
+		d := s.data[int(pos)+i]
 		if c == d {
 			continue
 		}
 		// Setting the bit 0x20 converts an ASCII letter to lower case.
 		ignoreCase := cmd.low != 0
 		if !ignoreCase || !isLetter(c) || c|0x20 != d|0x20 {
-			return at, noPos
+			return pos, noPos
 		}
 	}
-	return at + end - from, cmd.x
+	return pos + end - from, cmd.x
 }
 
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
 // holds reports whether an assertion holds at a position.
-func (s *search) holds(assert kind, at int32) bool {
+func (s *search) holds(assert kind, pos int32) bool {
 	data, size := s.data, int32(len(s.data))
 	switch assert {
 	case kindBegin:
-		return at == 0
+		return pos == 0
 	case kindBeginLine: // not after a line feed that ends the subject
-		return at == 0 || (at < size && data[at-1] == '\n')
+		return pos == 0 || (pos < size && data[pos-1] == '\n')
 	case kindEnd:
-		return at == size
+		return pos == size
 	case kindEndLF:
-		return at == size || (at == size-1 && data[at] == '\n')
+		return pos == size || (pos == size-1 && data[pos] == '\n')
 	case kindEndLine:
-		return at == size || data[at] == '\n'
+		return pos == size || data[pos] == '\n'
 	case kindStart:
-		return at == s.from
+		return pos == s.from
 	}
 	// Only \b and \B remain.
-	wordBefore := at > 0 && isWord(data[at-1])
-	wordAfter := at < size && isWord(data[at])
+	wordBefore := pos > 0 && isWord(data[pos-1])
+	wordAfter := pos < size && isWord(data[pos])
 	if assert == kindWord {
 		return wordBefore != wordAfter
 	}
