@@ -127,7 +127,7 @@ func (a *automaton) begin(s *Scratch, subject []byte, from int) (int32, bool) {
 // kindOf classifies a byte for the assertions that the program has.
 func (a *automaton) kindOf(c byte) uint8 {
 	switch {
-	// lines is set if the program has multi-line ^ or $, and words if it has \b or \B.
+	// Line assertions are ^ and $ in multi-line mode, and word assertions are \b and \B.
 	case a.prog.hasLineAssertions && c == '\n':
 		return beforeLF
 	case a.prog.hasWordAssertions && isWord(c):
@@ -154,6 +154,7 @@ func (a *automaton) step(s *Scratch, current int32, class int, c byte) int32 {
 		a.table[int(current)+class] = cellDead
 		return cellDead
 	}
+	// The next state holds the successor (x) of each instruction that consumes c.
 	var next []uint16
 	for _, pc := range a.closure {
 		if i := &a.prog.code[pc]; i.op == opSet && i.set.has(c) && !slices.Contains(next, i.x) {
@@ -235,7 +236,8 @@ func assertionHolds(assert kind, before uint8, end bool, c byte) bool {
 	return wordBefore == wordAfter
 }
 
-// findOrAddState finds or creates the state for a set. It returns -1 if the automaton has been abandoned.
+// findOrAddState returns the state for a set of instructions, and creates it if necessary. It returns cellUnknown if
+// the automaton has been abandoned.
 func (a *automaton) findOrAddState(s *Scratch, set []uint16, before uint8) int32 {
 	slices.Sort(set)
 	a.key = append(a.key[:0], before)

@@ -126,12 +126,14 @@ func (p *parser) charEscape(c byte) (byte, error) {
 		if c >= 'a' && c <= 'z' {
 			c -= 0x20
 		}
+		// \cX is the control character that results from flipping bit 6 of the upper-case X.
 		return c ^ 0x40, nil
 	case 'x':
 		return p.hexEscape()
 	case 'o':
 		return 0, p.fail(`\o is not supported`)
 	}
+	// An octal escape has up to three digits.
 	if c >= '0' && c <= '7' {
 		end := p.at
 		for end < len(p.text) && end < p.at+2 && p.text[end] >= '0' && p.text[end] <= '7' {

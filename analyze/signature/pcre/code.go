@@ -21,7 +21,8 @@ const (
 	doBehindEnd                // holds at the position where the look-behind was invoked
 )
 
-// command is one instruction of a code. x and y are its successors, or noPos.
+// command is one instruction of a compiled expression. do is its operation, and x and y are its successors, or noPos.
+// n, low, high, set and other are operands, whose meaning is given with each action above.
 type command struct {
 	do         action
 	reached    bool // has a predecessor
@@ -33,9 +34,10 @@ type command struct {
 	other      *byteSet
 }
 
+// noPos stands for the absence of a successor, or of a position in the subject.
 const noPos = -1
 
-// span is a repeat of one set of bytes.
+// span is a repeat of one set of bytes, such as [a-z]{2,5}.
 type span struct {
 	set      *byteSet
 	min, max int32
@@ -50,8 +52,8 @@ const (
 	spanMax   = 1<<31 - 1
 )
 
-// Register layout: keepAt holds the position of \K, followed by three registers for each referenced group, then one for
-// each loop whose iterations may be empty.
+// A search keeps positions in registers. Register keepAt holds the position of \K. It is followed by three registers
+// for each referenced group, and then by one for each loop whose iterations may be empty.
 const (
 	keepAt     = 0
 	groupBegin = 0 // relative to the group's first register

@@ -31,7 +31,7 @@ func compile(root *node, group int) (*code, error) {
 		return nil, c.err
 	}
 	c.link()
-	// drops the spare capacity
+	// Copy the slices to drop their spare capacity.
 	c.list = slices.Clone(c.list)
 	c.spans = slices.Clone(c.spans)
 	return &c.code, nil
@@ -131,6 +131,7 @@ func (c *compiler) build(n *node, next int32) int32 {
 	case kindConditional:
 		yes := c.build(n.subs[0], next)
 		no := c.build(n.subs[1], next)
+		// Without a group number, the condition is the look-around in subs[2].
 		if n.index == 0 {
 			return c.look(n.subs[2], yes, no)
 		}
@@ -266,6 +267,7 @@ func (c *compiler) choice(form repeatForm, iteration, out int32) int32 {
 // loop compiles an unbounded repeat. mayBeEmpty means that an iteration can consume nothing. If atLeastOnce is set, the
 // loop begins with an iteration instead of the choice.
 func (c *compiler) loop(n *node, next int32, mayBeEmpty, atLeastOnce bool) int32 {
+	// The iteration is not built yet, so the fork's branch to it is filled in below.
 	choice := c.choice(n.form, noPos, next)
 	afterIteration := choice
 	register := int32(c.registers)

@@ -269,7 +269,8 @@ func lineBreak() *node {
 	}
 }
 
-// backrefDigits reads \1 … \99; numbers beyond the groups seen so far are octal, as PCRE says.
+// backrefDigits parses a back reference by number, such as \1. It returns false for a number of 10 or more that exceeds
+// the groups seen so far, which PCRE reads as an octal escape.
 func (p *parser) backrefDigits() (*node, bool) {
 	end := p.at
 	for end < len(p.text) && end < p.at+3 && p.text[end] >= '0' && p.text[end] <= '9' {

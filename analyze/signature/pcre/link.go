@@ -10,6 +10,9 @@ type firstSet struct {
 // link analyses the code. It computes the first set of each command, and marks the joins (commands with several
 // predecessors) and the contextual commands (those whose outcome depends on captured groups or on a look-behind's
 // position).
+//
+// In a command, do is the operation, and x and y are the successors. n is the entry point of a sub-search, or the index
+// of a span (a repeat of one byte set).
 func (c *compiler) link() {
 	for i := range c.list {
 		cmd := &c.list[i]
@@ -39,6 +42,7 @@ func (c *compiler) link() {
 			}
 		}
 	}
+	// Store with each fork and span the bytes that may come next, so that the search can skip paths that must fail.
 	shared := map[byteSet]*byteSet{}
 	c.first = firstSets[c.start].requiredBytes(shared)
 	for i := range c.list {

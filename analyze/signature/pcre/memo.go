@@ -6,11 +6,12 @@ import "bytes"
 // the set, and the end positions that have failed.
 type spanState struct {
 	from, to int32 // the bytes in [from, to) are in the set; from is noPos at first
-	// inclusive range of failed end positions, with only bytes of the set between them; empty if failTo < failFrom
+	// failFrom and failTo are the inclusive range of end positions that have failed. All bytes between them are in the
+	// set. The range is empty if failTo < failFrom.
 	failFrom, failTo int32
 }
 
-// runEnd returns the end of the run of the span's set that starts at at, up to limit.
+// runEnd returns the end of the run of the span's set that starts at pos, up to limit.
 func (s *search) runEnd(state *spanState, sp *span, pos, limit int32) int32 {
 	switch {
 	// The position is inside the cached run, which only needs extending.
@@ -32,7 +33,7 @@ func (s *search) runEnd(state *spanState, sp *span, pos, limit int32) int32 {
 	return min(state.to, limit)
 }
 
-// scan finds the first byte from at on that is not in the set, up to limit.
+// scan finds the first byte from pos on that is not in the set, up to limit.
 func (s *search) scan(sp *span, pos, limit int32) int32 {
 	begun := pos
 	// stop is the only byte that is not in the set. It is stopNever if the set has all bytes, and stopMany if it lacks
@@ -83,7 +84,8 @@ func (s *search) span(cmd *command, pc, pos int32) (to int32, ok bool) {
 	return s.findGreedyEnd(cmd, pc, high, low)
 }
 
-// retrySpan tries the next length of a span whose last length failed.
+// retrySpan tries the next length of a span whose last length failed. f.at is the end position that failed, and f.to is
+// the last one to try.
 func (s *search) retrySpan(f frame) (to int32, ok bool) {
 	cmd := &s.list[f.pc]
 	sp := &s.spans[cmd.n]
@@ -241,6 +243,7 @@ func (s *search) stateKey(cmd *command, pc, pos int32) uint64 {
 	if !cmd.contextual {
 		return key
 	}
+	// Mix in the registers of the referenced groups, and the position of the innermost look-behind.
 	for _, register := range s.context {
 		key = (key ^ key>>29 ^ uint64(uint32(s.registers[register]))) * hashMultiplier
 	}

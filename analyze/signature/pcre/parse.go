@@ -271,7 +271,7 @@ func (p *parser) quantifier() (minimum, maximum int, ok bool) {
 		return 0, 0, false
 	}
 	low, high, ranged := strings.Cut(p.text[p.at+1:p.at+end], ",")
-	if low == "" && high != "" { // since PCRE2 10.43
+	if low == "" && high != "" { // {,n} means {0,n}, as in PCRE2 10.43 and later
 		low = "0"
 	}
 	minimum, err := number(low)

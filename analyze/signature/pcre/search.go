@@ -10,7 +10,7 @@ import "slices"
 //
 // In a command, do is the operation, x and y are the successors, and n, low and high are operands.
 
-// frame is an entry of the backtracking stack.
+// frame is an entry of the backtracking stack. The meaning of its other fields depends on kind.
 type frame struct {
 	kind frameKind
 	pc   int32
@@ -21,11 +21,11 @@ type frame struct {
 type frameKind uint8
 
 const (
-	tryOther        frameKind = iota // continue at pc
-	restoreRegister                  // set register pc back to at
-	shortenSpan                      // the span at pc failed with its end at at; try earlier ends, down to to
-	lengthenSpan                     // try later ends, up to to
-	memoizeFailure                   // record that pc fails at at
+	tryOther        frameKind = iota // continue with command f.pc at position f.at
+	restoreRegister                  // set register f.pc back to the value f.at
+	shortenSpan                      // the span f.pc failed with the end f.at; try earlier ends, down to f.to
+	lengthenSpan                     // the same, but try later ends, up to f.to
+	memoizeFailure                   // record that command f.pc fails at position f.at
 )
 
 const (
@@ -62,6 +62,7 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 	s.memoBelow = s.steps - s.memoAfter
 	s.frames = s.frames[:0]
 	s.registers = fill(s.registers, c.registers, noPos)
+	// Each span begins with no cached run and, as failFrom exceeds failTo, with no failed positions.
 	s.runs = fill(s.runs, len(c.spans), spanState{from: noPos, failFrom: 1})
 	s.failures.begin()
 	for pos := from; pos <= len(data)-c.minLen; pos++ {
@@ -258,7 +259,7 @@ func (s *search) runRareCommand(cmd *command, pos int32) (to int32, next int32) 
 	return pos, next
 }
 
-// matchBehind reports whether a look-behind matches text that ends at at.
+// matchBehind reports whether a look-behind matches text that ends at pos.
 func (s *search) matchBehind(cmd *command, pos int32) bool {
 	outer := s.origin
 	base := len(s.frames)
