@@ -133,10 +133,10 @@ func (l *literals) merge(patterns []pattern) (needles []needle) {
 	for _, n := range needleOfPattern {
 		l.needles[n].count++
 	}
-	at := uint32(0)
+	nextID := uint32(0)
 	for i := range l.needles {
-		l.needles[i].ids = at
-		at += l.needles[i].count
+		l.needles[i].ids = nextID
+		nextID += l.needles[i].count
 		l.needles[i].count = 0
 	}
 	l.ids = make([]uint32, len(patterns))
