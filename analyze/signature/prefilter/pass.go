@@ -49,6 +49,7 @@ type window struct {
 	witnessAt int32
 }
 
+// lastWindow is the flag in window.needle that marks the last window of a slot.
 const lastWindow = 1 << 31
 
 // newWindow uses as witness the end of the needle that is farther from the window.
@@ -76,7 +77,8 @@ func buildPass(s step) pass {
 	needles := p.merge(s.patterns)
 	used := newWindowCounter(s.stride * len(needles))
 	windows := make([]window, 0, s.stride*len(needles))
-	// the folded window in the upper 32 bits, its index in windows in the lower
+	// Each entry of order has the folded window in its upper 32 bits and the index into windows in its lower 32, so
+	// that sorting groups equal windows.
 	order := make([]uint64, 0, s.stride*len(needles))
 	// Long patterns have the most freedom: place the short ones first, so that the others can avoid their windows.
 	for _, n := range byLength(needles) {
@@ -131,6 +133,7 @@ func (l *literals) merge(patterns []pattern) (needles []needle) {
 	}
 	l.text = string(text)
 	for _, n := range needleOfPattern {
+		// Count the patterns of each needle. The loops that follow reserve a range of ids for each needle, and fill it.
 		l.needles[n].count++
 	}
 	nextID := uint32(0)
@@ -175,6 +178,7 @@ func (p *pass) makeTables(used *windowCounter) {
 			bitKeys += foldedByteValues - 1
 		}
 	}
+	// The number of slots is a power of two that leaves more than half of them empty.
 	slots := 1 << bits.Len(uint(2*windows))
 	p.slotMask = uint32(slots - 1)
 	p.slots = make([]slot, slots)
@@ -299,6 +303,7 @@ func newWindowCounter(n int) *windowCounter {
 
 // find returns the entry of a key, or the empty entry that it would use.
 func (c *windowCounter) find(key uint32) *use {
+	// Probe linearly. The lowest bits of the hash are dropped, because they depend only on the key's first byte.
 	for i := key * hashFactor >> 7; ; i++ {
 		if u := &c.uses[i&c.mask]; u.key == key || u.count == 0 {
 			return u

@@ -18,7 +18,8 @@ func plan(patterns []pattern) []step {
 	}
 	allLong := count[longMin] == len(patterns)
 	// Count the keys that a single pass with window 4 and stride 2 would need. Each pattern has two windows, and a
-	// window with a wildcard byte counts as foldedByteValues keys.
+	// window with a wildcard byte counts as foldedByteValues keys. A pattern of three bytes has two such windows, and
+	// one of four bytes has one.
 	mediumKeys := 2 * (count[5] + count[6])
 	keys := (foldedByteValues+1)*count[4] + 2*foldedByteValues*count[3] + mediumKeys + 2*count[longMin]
 	switch {
@@ -69,6 +70,8 @@ func tableOrder(keys int) uint {
 }
 
 const (
+	// hashFactor and markFactor are the multipliers of the hashes for the bit table and for the second filter,
+	// pass.marks.
 	hashFactor   = 0x9E3779B1
 	markFactor   = 0x85EBCA6B
 	marksPerSlot = 8

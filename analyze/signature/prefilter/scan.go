@@ -115,7 +115,8 @@ func bitPositions(key uint32, shift uint) (word, a, b uint32) {
 	return h >> 10, h >> 5 & 31, h & 31
 }
 
-// verify looks the window at data[at] up and compares its patterns.
+// verify compares the patterns of the window at data[at], whose folded bytes are key. It also tries the key with a
+// wildcard (zero) as its first or last byte, if the pass has such windows.
 func (p *pass) verify(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 	p.compare(data, at, anchor, seen, key, h)
 	if p.wildcardFirst {
@@ -162,7 +163,8 @@ func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 	}
 }
 
-// witnessMissing reports whether the witness of a window at data[at] is absent, which rules out its needle.
+// witnessMissing reports whether the witness of a window at data[at] is absent, which rules out its needle. The witness
+// is four other bytes of the needle, and is 0 if the needle is too short to have one.
 func (w *window) witnessMissing(data []byte, at int) bool {
 	at += int(w.witnessAt)
 	return w.witness != 0 && (at < 0 || at+4 > len(data) || binary.LittleEndian.Uint32(data[at:])|foldBits != w.witness)
@@ -189,7 +191,8 @@ func (l *literals) matchNeedle(w *window, data []byte, at, anchor, seen int, h *
 // occursAt reports whether a needle occurs at from, within its bounds.
 func (l *literals) occursAt(n *packedNeedle, data []byte, from, anchor, seen int) bool {
 	to := from + int(n.size)
-	// Only a needle without any bounds may begin before anchor.
+	// The match must lie within the needle's bounds, which count from anchor. Only a needle without any bounds may
+	// begin before anchor.
 	if from-anchor < int(n.from) && (n.from > 0 || n.to != noBound) {
 		return false
 	}
