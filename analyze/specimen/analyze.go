@@ -114,7 +114,7 @@ func (k *Knowledge) Analyze(name string, data []byte) Report {
 // Describe returns a Part with only its name, size and hash.
 func Describe(name string, data []byte) Part {
 	sum := sha256.Sum256(data)
-	// control and bidi characters in a name could reorder the line that shows it
+	// Replace control and bidirectional characters, because they could reorder the line that shows the name.
 	shown := strings.Map(func(r rune) rune {
 		isControl := r < ' ' || (r >= 0x7f && r < 0xa0)
 		isBidi := (r >= '\u202a' && r <= '\u202e') || (r >= '\u2066' && r <= '\u2069')
