@@ -179,8 +179,8 @@ func (p *Part) identify() (read func(*Part) error) {
 
 // Worth reports, from its name and first bytes, whether a file can carry code and is worth analyzing. Images, pages and
 // styles, which are most traffic, are skipped.
-func Worth(name string, head []byte) bool {
-	p := Part{Data: head}
+func Worth(name string, firstBytes []byte) bool {
+	p := Part{Data: firstBytes}
 	p.identify()
 	if p.Kind != "text" && p.Kind != "data" {
 		return true
@@ -189,8 +189,8 @@ func Worth(name string, head []byte) bool {
 		return true
 	}
 	// Otherwise only a script with an interpreter line, or a server-side page, qualifies.
-	return bytes.HasPrefix(head, []byte("#!")) || bytes.Contains(head, []byte("<?php")) ||
-		bytes.HasPrefix(head, []byte("<%"))
+	return bytes.HasPrefix(firstBytes, []byte("#!")) || bytes.Contains(firstBytes, []byte("<?php")) ||
+		bytes.HasPrefix(firstBytes, []byte("<%"))
 }
 
 func (p *Part) addFactIf(fact string, condition bool) {

@@ -20,11 +20,11 @@ func readPDF(p *Part) error {
 	for n := 1; len(rest) > 0 && p.canAddPart(); n++ {
 		var before, data []byte
 		before, data, rest = nextStream(rest)
-		p.pdfNames(before)
+		p.scanPDFNames(before)
 		text = append(text, before...)
 		// The stream's own dictionary follows the last obj keyword.
 		dictionaryStart := max(0, bytes.LastIndex(before, []byte(" obj")))
-		names := p.pdfNames(before[dictionaryStart:])
+		names := p.scanPDFNames(before[dictionaryStart:])
 		isImage := slices.Contains(names, "Image") && slices.Contains(names, "Width")
 		isFont := slices.Contains(names, "Length1")
 		if (isImage || isFont) && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
@@ -33,10 +33,10 @@ func readPDF(p *Part) error {
 		if !slices.Contains(names, "Filter") {
 			data = bytes.TrimSuffix(bytes.TrimSuffix(data, []byte("\n")), []byte("\r"))
 		}
-		data = p.pdfFilters(names, data)
+		data = p.applyPDFFilters(names, data)
 		switch {
 		case slices.Contains(names, "ObjStm"):
-			p.pdfNames(data)
+			p.scanPDFNames(data)
 		case slices.Contains(names, "EmbeddedFile") || Worth("", data[:min(len(data), 1024)]):
 			p.addChild(Part{Name: fmt.Sprint("stream ", n), Data: data})
 			continue
@@ -66,8 +66,8 @@ func nextStream(b []byte) (before, data, rest []byte) {
 	}
 }
 
-// pdfNames records the facts that the PDF names in b indicate, and returns up to the first 1000 names.
-func (p *Part) pdfNames(b []byte) (names []string) {
+// scanPDFNames records the facts that the PDF names in b indicate, and returns up to the first 1000 names.
+func (p *Part) scanPDFNames(b []byte) (names []string) {
 	_, b, _ = bytes.Cut(b, []byte("/"))
 	for written := range bytes.SplitSeq(b, []byte("/")) {
 		if end := bytes.IndexAny(written, " \t\r\n\f\x00()<>[]{}%"); end >= 0 {
@@ -103,7 +103,7 @@ func (p *Part) pdfNames(b []byte) (names []string) {
 	return names
 }
 
-func (p *Part) pdfFilters(names []string, data []byte) []byte {
+func (p *Part) applyPDFFilters(names []string, data []byte) []byte {
 	for _, name := range names {
 		switch name {
 		case "FlateDecode", "Fl":
