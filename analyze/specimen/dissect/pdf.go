@@ -108,7 +108,7 @@ func (p *Part) applyPDFFilters(names []string, data []byte) []byte {
 		switch name {
 		case "FlateDecode", "Fl":
 			if len(data) > 2 {
-				// skip zlib's header and checksum, which no viewer checks
+				// Skip zlib's two-byte header and ignore its checksum, which no viewer checks.
 				data = p.unpack(flate.NewReader(bytes.NewReader(clampedSlice(data, 2, math.MaxInt))))
 			}
 		case "ASCIIHexDecode", "AHx":

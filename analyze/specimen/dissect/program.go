@@ -110,6 +110,7 @@ func (p *Part) carve(b []byte) {
 		case '7':
 			found = bytes.HasPrefix(rest, []byte("7z\xbc\xaf\x27\x1c\x00\x04"))
 		case 'P':
+			// A ZIP archive counts only if its end-of-directory record is near the end of b.
 			found = bytes.HasPrefix(rest, []byte("PK\x03\x04")) &&
 				bytes.Contains(rest[max(0, len(rest)-256):], []byte("PK\x05\x06"))
 		}

@@ -32,7 +32,7 @@ func readText(p *Part) error {
 		if len(run) < encodedMin {
 			continue
 		}
-		// an extra final digit does not spoil the data before it
+		// The error is ignored, because an extra final digit does not spoil the data before it.
 		data, _ := base64.RawStdEncoding.AppendDecode(nil, run)
 		// A run of only hexadecimal digits is decoded as hexadecimal instead.
 		if len(bytes.TrimLeft(run, "0123456789abcdefABCDEF\r\n")) == 0 {
@@ -69,7 +69,8 @@ func isContainerOrProgram(b []byte) bool {
 	return isWindowsProgram || string(clampedSlice(b, isoMagicAt, 5)) == "CD001"
 }
 
-// base64Run returns the run of base64 digits at the start of b, continuing across the ends of full lines.
+// base64Run returns the run of base64 digits at the start of b. It continues across the end of a full line, which has
+// at least 60 digits, in whole groups of four.
 func base64Run(b []byte) []byte {
 	lineLen := 0
 	for i, c := range b {
@@ -128,7 +129,7 @@ func readMail(p *Part) error {
 }
 
 func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) error {
-	// an entity without a type is identified by its bytes, like any other
+	// The error is ignored: an entity without a type is identified by its bytes, like any other.
 	media, params, _ := mime.ParseMediaType(h.Get("Content-Type"))
 	if strings.HasPrefix(media, "multipart/") && depth < depthMax {
 		parts := multipart.NewReader(body, params["boundary"])
