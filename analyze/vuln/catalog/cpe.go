@@ -26,22 +26,22 @@ func parseCPE(text string) (cpe, bool) {
 	}
 	// Percent-encode escaped colons, so that they do not split a field. The loop decodes them again.
 	encoded := strings.ReplaceAll(strings.ToLower(rest), `\:`, "%3a")
-	var f [10]string
-	copy(f[:], strings.SplitN(encoded, ":", len(f)))
-	for i, field := range f {
+	var fields [10]string
+	copy(fields[:], strings.SplitN(encoded, ":", len(fields)))
+	for i, field := range fields {
 		if plain, err := url.PathUnescape(field); err == nil {
 			field = plain
 		}
-		f[i] = strings.ReplaceAll(field, `\`, "")
+		fields[i] = strings.ReplaceAll(field, `\`, "")
 		if field == "*" {
-			f[i] = ""
+			fields[i] = ""
 		}
 	}
-	targetSoftware := f[8] // target_sw: the software that hosts a plugin
+	targetSoftware := fields[8] // target_sw: the software that hosts a plugin
 	c := cpe{
-		product: product{part: f[0], vendor: f[1], name: f[2]},
-		version: f[3],
-		update:  f[4],
+		product: product{part: fields[0], vendor: fields[1], name: fields[2]},
+		version: fields[3],
+		update:  fields[4],
 		plugin:  targetSoftware != "" && targetSoftware != "-",
 	}
 	return c, ok && c.name != ""
@@ -62,15 +62,15 @@ var opensshPortable = regexp.MustCompile(`^([\d.]+)(p\d+)$`)
 
 // match reports whether the rule affects the version of seen, and explains why. In a CPE, the version "-" means not
 // applicable.
-func (r rule) match(seen cpe) (reason string, ok bool) {
-	if seen.version == "-" && r.version != "-" {
+func (r rule) match(observed cpe) (reason string, ok bool) {
+	if observed.version == "-" && r.version != "-" {
 		return "", false
 	}
-	version := opensshPortable.ReplaceAllString(seen.version, "$1")
+	version := opensshPortable.ReplaceAllString(observed.version, "$1")
 	var reasons []string
 	if r.version != "" {
 		matchesAnyUpdate := r.update == "" && compareVersions(version, r.version) == 0
-		if !matchesAnyUpdate && compareVersions(seen.release(), r.release()) != 0 {
+		if !matchesAnyUpdate && compareVersions(observed.release(), r.release()) != 0 {
 			return "", false
 		}
 		reasons = append(reasons, "listed as "+r.release())
@@ -91,14 +91,14 @@ func (r rule) match(seen cpe) (reason string, ok bool) {
 		}
 		order := compareVersions(version, b.limit)
 		if opensshPortable.MatchString(b.limit) {
-			order = compareVersions(seen.release(), b.limit)
+			order = compareVersions(observed.release(), b.limit)
 		}
 		if order < b.minOrder || order > b.maxOrder {
 			return "", false
 		}
 		reasons = append(reasons, b.sign+" "+b.limit)
 	}
-	reason = fmt.Sprintf("%s %s %s is %s", seen.vendor, seen.name, seen.release(),
+	reason = fmt.Sprintf("%s %s %s is %s", observed.vendor, observed.name, observed.release(),
 		cmp.Or(strings.Join(reasons, " and "), "affected like all its versions"))
 	if r.Conditional {
 		reason += ", on certain platforms only"
@@ -131,9 +131,9 @@ func versionPart(parts []string, i int) (part string, rank int) {
 	if i < len(parts) {
 		part = strings.TrimLeft(parts[i], "0")
 	}
-	switch early := slices.Index(prereleases, part); {
-	case early >= 0:
-		return part, early - len(prereleases)
+	switch prerelease := slices.Index(prereleases, part); {
+	case prerelease >= 0:
+		return part, prerelease - len(prereleases)
 	case part == "":
 		return part, 0
 	case part[0] > '9': // letters

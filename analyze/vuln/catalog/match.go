@@ -167,20 +167,20 @@ const matchesMax = 1_000_000
 
 // Match is Affecting for all products that findings name.
 func (c *Catalog) Match(findings []vuln.Finding) ([]vuln.Finding, error) {
-	type place struct {
+	type matchKey struct {
 		host, protocol, id string
 		port               uint16
 	}
 	var matches []vuln.Finding
-	done := map[place]bool{}
+	done := map[matchKey]bool{}
 	for _, f := range findings {
 		for _, p := range f.Products() {
 			for _, m := range c.Affecting(p) {
-				at := place{host: f.Host.String(), protocol: f.Protocol, id: m.IDs[0], port: f.Port}
-				if !done[at] {
+				key := matchKey{host: f.Host.String(), protocol: f.Protocol, id: m.IDs[0], port: f.Port}
+				if !done[key] {
 					m.Evidence = f.Tool + " saw " + p.CPE
 					m.Seen = f.Seen
-					done[at] = true
+					done[key] = true
 					matches = append(matches, m)
 				}
 			}

@@ -64,7 +64,7 @@ type nvdNode struct {
 // metric chooses the primary score, else NVD's own, else any. Ties go to CVSS 3.1, 3.0, 4.0 and 2, in that order. The
 // order in the file is irrelevant.
 func (r *nvdRecord) metric() (best nvdMetric) {
-	rank := 0
+	bestPriority := 0
 	for _, m := range slices.Concat(r.Metrics.CVSSMetricV31, r.Metrics.CVSSMetricV30, r.Metrics.CVSSMetricV40,
 		r.Metrics.CVSSMetricV2) {
 		priority := 1
@@ -76,8 +76,8 @@ func (r *nvdRecord) metric() (best nvdMetric) {
 		case m.Source == "nvd@nist.gov":
 			priority = 2
 		}
-		if priority > rank {
-			best, rank = m, priority
+		if priority > bestPriority {
+			best, bestPriority = m, priority
 		}
 	}
 	return best
@@ -140,9 +140,9 @@ type nvdStream struct {
 	source  io.Reader
 	decoder *json.Decoder
 
-	bytesRead, sinceRecord int64
-	records, keptBytes     int
-	found                  bool
+	bytesRead, bytesSinceRecord int64
+	records, keptBytes          int
+	foundEntry                  bool
 }
 
 // Read enforces the size limits on the decoder, which buffers a whole value.
@@ -150,10 +150,10 @@ func (s *nvdStream) Read(p []byte) (int, error) {
 	switch {
 	case s.bytesRead > nvdBytesMax:
 		return 0, fmt.Errorf("%w: more than %d GiB; import one year at a time", document.ErrTooLarge, nvdBytesMax>>30)
-	case s.sinceRecord >= nvdRecordMax:
+	case s.bytesSinceRecord >= nvdRecordMax:
 		return 0, fmt.Errorf("%w: a record of more than %d MiB", document.ErrTooLarge, nvdRecordMax>>20)
 	}
-	p = p[:min(int64(len(p)), nvdRecordMax-s.sinceRecord)]
+	p = p[:min(int64(len(p)), nvdRecordMax-s.bytesSinceRecord)]
 	var n int
 	var err error
 	for n < len(p) && err == nil { // fill p, since the decoder rescans pending white space after each short read
@@ -162,7 +162,7 @@ func (s *nvdStream) Read(p []byte) (int, error) {
 		n += more
 	}
 	s.bytesRead = s.bytesRead + int64(n)
-	s.sinceRecord = s.sinceRecord + int64(n)
+	s.bytesSinceRecord = s.bytesSinceRecord + int64(n)
 	return n, err
 }
 
@@ -172,7 +172,7 @@ func (c *Catalog) readNVD(from io.Reader) ([]document.Loss, error) {
 	for {
 		token, err := s.decoder.Token()
 		switch {
-		case errors.Is(err, io.EOF) && !s.found:
+		case errors.Is(err, io.EOF) && !s.foundEntry:
 			return s.losses.List(), errNoEntries
 		case errors.Is(err, io.EOF):
 			return s.losses.List(), nil
@@ -219,19 +219,19 @@ func (s *nvdStream) readRecords() error {
 			CVE *nvdRecord
 		}
 		err := s.decoder.Decode(&item)
-		bad, malformed := errors.AsType[*json.UnmarshalTypeError](err)
+		typeErr, malformed := errors.AsType[*json.UnmarshalTypeError](err)
 		if err != nil && !malformed {
 			return err
 		}
 		s.records = s.records + 1
-		s.sinceRecord = 0
+		s.bytesSinceRecord = 0
 		// NVD wraps each record in a "cve" member, whereas mirrors list bare records.
 		record := cmp.Or(item.CVE, &item.nvdRecord)
 		e := record.entry(&s.losses)
 		switch {
 		case malformed:
 			s.losses.Add("record", "is not in the form of JSON 2.0",
-				fmt.Sprintf("record %d %s: %s", s.records, e.ID, bad.Field))
+				fmt.Sprintf("record %d %s: %s", s.records, e.ID, typeErr.Field))
 		case !isCVE(e.ID):
 			s.losses.Add("record", "has no CVE number", fmt.Sprint("record ", s.records))
 		default:
@@ -242,7 +242,7 @@ func (s *nvdStream) readRecords() error {
 					nvdKeptMax>>20)
 			}
 			s.catalog.put(e)
-			s.found = true
+			s.foundEntry = true
 		}
 	}
 	_, err := s.decoder.Token()
