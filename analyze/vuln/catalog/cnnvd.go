@@ -16,8 +16,9 @@ var nationalSeverities = map[string]vuln.Severity{
 	"低危": vuln.Low,
 }
 
-// readCNNVD scans for tags, both of the format with <entry> and of the later one with <cnnvd_items>. The files quote
-// attacks without escaping them, so no XML parser accepts them.
+// readCNNVD reads an XML export of CNNVD, China's national vulnerability database, in the format with <entry> or the
+// later one with <cnnvd_items>. It searches the text for tags, because the files quote attacks without escaping them,
+// so no XML parser accepts them.
 func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
 	err := errNoEntries // cleared by the first entry that is read
 	opening := "<entry>"
@@ -47,6 +48,7 @@ func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
 			}
 			continue
 		}
+		// If the entry has a CVE number, that becomes its ID, and the CNNVD number becomes its alias.
 		if cve := element(entry, "cve-id", "cve_id"); isCVE(cve) {
 			e.ID, e.Alias = cve, e.ID
 		}

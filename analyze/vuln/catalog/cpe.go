@@ -60,7 +60,7 @@ type rule struct {
 // opensshPortable matches OpenSSH's suffix, such as p1, which scanners put in the version and NVD in the update.
 var opensshPortable = regexp.MustCompile(`^([\d.]+)(p\d+)$`)
 
-// match reports whether the rule affects the version of seen, and explains why. In a CPE, the version "-" means not
+// match reports whether the rule affects the observed version, and explains why. In a CPE, the version "-" means not
 // applicable.
 func (r rule) match(observed cpe) (reason string, ok bool) {
 	if observed.version == "-" && r.version != "-" {

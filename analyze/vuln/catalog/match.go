@@ -165,7 +165,7 @@ func vendorOf(rules []rule) string {
 
 const matchesMax = 1_000_000
 
-// Match is Affecting for all products that findings name.
+// Match calls Affecting for every product that the findings name. It returns each vulnerability once per host and port.
 func (c *Catalog) Match(findings []vuln.Finding) ([]vuln.Finding, error) {
 	type matchKey struct {
 		host, protocol, id string

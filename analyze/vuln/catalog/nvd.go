@@ -88,7 +88,7 @@ func (r *nvdRecord) entry(losses *document.Losses) Entry {
 	m := r.metric().CVSSData
 	e := Entry{ID: strings.ToUpper(r.ID), Exploited: r.CISAExploitAdd != "", Score: m.BaseScore, Vector: m.VectorString}
 	e.Modified, _ = document.ParseTime(r.LastModified)
-	// Prefer the first English description.
+	// Prefer the first English description. The loop runs backward, so that earlier descriptions overwrite later ones.
 	for _, d := range slices.Backward(r.Descriptions) {
 		if e.Description == "" || cmp.Or(d.Lang, "en") == "en" {
 			e.Description = strings.TrimSpace(d.Value)
