@@ -23,8 +23,8 @@ type target struct {
 }
 
 var (
-	schemePorts = map[string]uint16{"http": 80, "https": 443}
-	noValue     = []string{"", "-", "--", "—", "——", "/", "n/a", "null", "none", "unknown", "无", "暂无", "未知"}
+	schemePorts  = map[string]uint16{"http": 80, "https": 443}
+	placeholders = []string{"", "-", "--", "—", "——", "/", "n/a", "null", "none", "unknown", "无", "暂无", "未知"}
 
 	// brokenAddress matches a malformed IPv4 address or a range, which must not be taken for a host name.
 	brokenAddress   = regexp.MustCompile(`^(\d+\.){3}[^.]*$|^[\d.]+[-~][\d.]+$`)
@@ -38,7 +38,9 @@ var (
 	networkPattern  = regexp.MustCompile(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
 )
 
-func isPlaceholder(s string) bool { return len(s) < 8 && slices.Contains(noValue, strings.ToLower(s)) }
+func isPlaceholder(s string) bool {
+	return len(s) < 8 && slices.Contains(placeholders, strings.ToLower(s))
+}
 
 // isHostName reports whether s can be the name of an asset or a website. Chinese is accepted only in a domain name; on
 // its own it is a description.
@@ -133,11 +135,11 @@ func locate(f *vuln.Finding, text string) bool {
 	if isPlaceholder(text) {
 		return false
 	}
-	several := secondURL.MatchString(text)
+	listsSeveral := secondURL.MatchString(text)
 	if !strings.Contains(text, "://") {
-		several = strings.ContainsAny(text, " \n,;、，；") || slashedList.MatchString(text)
+		listsSeveral = strings.ContainsAny(text, " \n,;、，；") || slashedList.MatchString(text)
 	}
-	if _, ok := parseTarget(text); ok && !several {
+	if _, ok := parseTarget(text); ok && !listsSeveral {
 		if isDescription(f.Host.Name) {
 			f.Host.Name = "" // a real name replaces a description such as 门户网站
 		}
@@ -185,28 +187,28 @@ func parseTargets(text string) (all []target) {
 // parseItem parses one member of a list. Its brackets hold either a remark, or the host that the rest names or
 // describes.
 func parseItem(item string) []target {
-	var inner []target
+	var bracketed []target
 	for _, s := range bracketedRemark.FindAllString(item, -1) {
 		s = strings.Trim(s, "()[]【】 ")
 		if t, ok := parseTarget(s); ok && t.isQualified() {
-			inner = append(inner, t)
+			bracketed = append(bracketed, t)
 		} else if addressInText.MatchString(s) {
 			return nil
 		}
 	}
-	outer, ok := parseWords(strings.Fields(bracketedRemark.ReplaceAllString(item, " ")))
+	unbracketed, ok := parseWords(strings.Fields(bracketedRemark.ReplaceAllString(item, " ")))
 	switch {
-	case !ok || len(inner) > 1:
+	case !ok || len(bracketed) > 1:
 		return nil
-	case inner == nil:
-		return outer
-	case outer == nil:
-		return inner
+	case bracketed == nil:
+		return unbracketed
+	case unbracketed == nil:
+		return bracketed
 	// The bracketed and outer parts combine only if one is an address and the other a name.
-	case len(outer) > 1 || (outer[0].Address == "") == (inner[0].Address == ""):
+	case len(unbracketed) > 1 || (unbracketed[0].Address == "") == (bracketed[0].Address == ""):
 		return nil
 	}
-	a, b := outer[0], inner[0]
+	a, b := unbracketed[0], bracketed[0]
 	host := vuln.Host{Address: cmp.Or(a.Address, b.Address), Name: cmp.Or(a.Name, b.Name)}
 	return []target{{Host: host, port: cmp.Or(a.port, b.port)}}
 }

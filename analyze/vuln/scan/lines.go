@@ -18,14 +18,14 @@ var lineFormats = []struct {
 	read func(r *reader, parts []string)
 }{
 	{"masscan", regexp.MustCompile(`^(open|closed|banner) (\w+) (\d+) (\S+) (\d+) ?(\S*) ?(.*)`), masscanLine},
-	{"masscan", regexp.MustCompile(`^Timestamp: (\d+)\s+` + grepable), grepableLine},
+	{"masscan", regexp.MustCompile(`^Timestamp: (\d+)\s+` + grepableHostPattern), grepableLine},
 	{"masscan", regexp.MustCompile(`^Discovered open port (\d+)/(\w+) on (\S+)`), discoveredLine},
-	{"nmap", regexp.MustCompile(`^()` + grepable), grepableLine},
+	{"nmap", regexp.MustCompile(`^()` + grepableHostPattern), grepableLine},
 	{"nuclei", regexp.MustCompile(`^(?:\[([\d :-]+)\] )?\[(\S.*?)\] \[([\w-]+)\] \[(\w+)\] (\S+) ?(.*)`), nucleiLine},
 	{"nikto", regexp.MustCompile(`^"([^"]*)","([^"]*)","(\d+)","([^"]*)","([A-Z]*)","(.*?)","(.*)"$`), niktoLine},
 }
 
-const grepable = `Host: (\S+) \((\S*)\)\s+(?:Status: (\w+)|Ports: ([^\t]*))(.*)`
+const grepableHostPattern = `Host: (\S+) \((\S*)\)\s+(?:Status: (\w+)|Ports: ([^\t]*))(.*)`
 
 var (
 	colourCode = regexp.MustCompile(`\x1b\[[\d;?]*[A-Za-z]`)

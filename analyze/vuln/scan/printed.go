@@ -28,7 +28,7 @@ var (
 // at.Check holds the script's name while its output is being collected.
 func nmapText(r *reader, text string) {
 	r.Tool = "nmap"
-	var at vuln.Finding
+	var current vuln.Finding
 	var output strings.Builder
 	number, sawScanWideScripts := 0, false
 	for line := range strings.SplitSeq(text+"\n", "\n") {
@@ -38,35 +38,35 @@ func nmapText(r *reader, text string) {
 		}
 		line = strings.TrimSpace(line)
 		r.place = fmt.Sprint("line ", number)
-		if at.Check != "" && !strings.HasPrefix(line, "|") {
-			r.addUnreadable("script", "its output breaks off", at.Check)
-			at.Check = ""
+		if current.Check != "" && !strings.HasPrefix(line, "|") {
+			r.addUnreadable("script", "its output breaks off", current.Check)
+			current.Check = ""
 		}
 		if m := nmapHostLine.FindStringSubmatch(line); m != nil {
 			host, address, isDown := m[1], m[2], m[3] != ""
-			at = newFinding("", "", host, address)
+			current = newFinding("", "", host, address)
 			if !isDown {
-				r.addHost(at.Host)
+				r.addHost(current.Host)
 			} else {
 				r.losses.Add("host", "did not answer", host)
 			}
 		} else if m := nmapPortLine.FindStringSubmatch(line); m != nil {
-			at.Port, _ = parsePort(m[1])
-			at.Protocol = m[2]
-			at.Service = m[4]
-			at.Component = m[5]
+			current.Port, _ = parsePort(m[1])
+			current.Protocol = m[2]
+			current.Service = m[4]
+			current.Component = m[5]
 			state := m[3]
-			r.addPort(at, state)
-		} else if at.Check != "" {
+			r.addPort(current, state)
+		} else if current.Check != "" {
 			output.WriteString("\n" + strings.TrimLeft(line, "|_"))
 		} else if m := nmapScriptLine.FindStringSubmatch(line); m != nil {
-			at.Check = m[1]
+			current.Check = m[1]
 			output.Reset()
 			output.WriteString(m[2])
 		} else if line == "Host script results:" {
-			at = vuln.Finding{Host: at.Host}
+			current = vuln.Finding{Host: current.Host}
 		} else if line == "Pre-scan script results:" || line == "Post-scan script results:" {
-			at = vuln.Finding{}
+			current = vuln.Finding{}
 			sawScanWideScripts = true
 		} else if strings.HasPrefix(line, "Skipping host ") {
 			r.markFailed(line)
@@ -75,13 +75,13 @@ func nmapText(r *reader, text string) {
 		} else if line != "" && line[0] != '#' {
 			r.addUnreadable("line", "not understood", "")
 		}
-		if at.Check != "" && strings.HasPrefix(line, "|_") {
-			if sawScanWideScripts && at.Host.String() == "" {
+		if current.Check != "" && strings.HasPrefix(line, "|_") {
+			if sawScanWideScripts && current.Host.String() == "" {
 				r.losses.Add("script of the whole scan", document.NotRead, "")
 			} else {
-				nmapOutput(r, at, strings.TrimSpace(output.String()))
+				nmapOutput(r, current, strings.TrimSpace(output.String()))
 			}
-			at.Check = ""
+			current.Check = ""
 		}
 	}
 	// The file may hold several runs, each of which must end with "Nmap done".
@@ -94,7 +94,7 @@ func nmapText(r *reader, text string) {
 // niktoText reads the output of nikto -Format txt.
 func niktoText(r *reader, text string) {
 	r.Tool = "nikto"
-	var at vuln.Finding
+	var current vuln.Finding
 	number := 0
 	for line := range strings.Lines(text) {
 		number++
@@ -104,12 +104,12 @@ func niktoText(r *reader, text string) {
 		line = strings.TrimSpace(line)
 		r.place = fmt.Sprint("line ", number)
 		if host, ok := strings.CutPrefix(line, "+ Target Host: "); ok {
-			at = newFinding("", "", host)
-			r.addHost(at.Host)
+			current = newFinding("", "", host)
+			r.addHost(current.Host)
 		} else if port, ok := strings.CutPrefix(line, "+ Target Port: "); ok {
-			at.Port, _ = parsePort(port)
+			current.Port, _ = parsePort(port)
 		} else if m := niktoItemLine.FindStringSubmatch(line); m != nil {
-			f := at
+			f := current
 			reference, method, message := m[1], m[2], m[4]
 			title, see, _ := strings.Cut(message, " See: ")
 			f.References = parseReferences(reference + "\n" + strings.TrimSuffix(see, ":"))

@@ -75,7 +75,7 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 		}
 		in = bufio.NewReader(from)
 	}
-	source := from
+	unbuffered := from
 	from = in
 	if magic, _ := in.Peek(len(zipMagic)); string(magic) == zipMagic {
 		workbook, err = io.ReadAll(io.LimitReader(in, table.BytesMax+1))
@@ -86,9 +86,9 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 				table.BytesMax>>20)
 		}
 		from = bytes.NewReader(workbook)
-	} else if s, ok := source.(io.Seeker); ok { // read a file directly, since a buffer hides its size
+	} else if s, ok := unbuffered.(io.Seeker); ok { // read a file directly, since a buffer hides its size
 		if _, err := s.Seek(-int64(in.Buffered()), io.SeekCurrent); err == nil {
-			from = source
+			from = unbuffered
 		}
 	}
 	limits := document.UntrustedLimits()
@@ -185,7 +185,7 @@ var (
 // tryLineFormats tries the formats that have a finding on each line. tableErr is the reason why the file is not a
 // table.
 func (r *reader) tryLineFormats(file *document.File, tableErr error) {
-	asTable := r.Report
+	tableReport := r.Report
 	r.Table = nil
 	r.lines(string(file.Text))
 	if !errors.Is(r.err, ErrUnknown) {
@@ -193,8 +193,8 @@ func (r *reader) tryLineFormats(file *document.File, tableErr error) {
 	}
 	switch {
 	// The file looks like a table with unknown columns. Keep its summary, so that the user can map them.
-	case asTable.Table != nil && len(asTable.Table.Columns) > 1:
-		r.Report = asTable
+	case tableReport.Table != nil && len(tableReport.Table.Columns) > 1:
+		r.Report = tableReport
 		r.err = nil
 		r.truncationHints = nil
 		r.refusal = tableErr
