@@ -129,8 +129,8 @@ func locateURL(f *vuln.Finding, text string) bool {
 	return sameAddress || sameName
 }
 
-// locate is locateURL for a field that may be handwritten. Text that is not one plain target is kept in Host.Name for
-// reader.targets to parse.
+// locate is like locateURL, but for a field that may be handwritten. Text that is not one plain target is kept in
+// Host.Name for reader.targets to parse later. It reports whether f's host now holds the text.
 func locate(f *vuln.Finding, text string) bool {
 	if isPlaceholder(text) {
 		return false
@@ -160,6 +160,7 @@ func parseTargets(text string) (all []target) {
 	if slashedList.MatchString(text) && !strings.Contains(text, "255.255.") && !strings.HasSuffix(text, "255.0.0.0") {
 		text = strings.ReplaceAll(text, "/", ",")
 	}
+	// Separators inside brackets must not split the list.
 	text = bracketedRemark.ReplaceAllStringFunc(text, func(s string) string {
 		return listSeparator.ReplaceAllString(s, " ")
 	})
@@ -216,6 +217,7 @@ func parseItem(item string) []target {
 // parseWords parses hosts separated by spaces. Chinese words between them are remarks, unless they imply further hosts
 // (等).
 func parseWords(words []string) (all []target, ok bool) {
+	// A range may be written with spaces or other dashes. Rejoin it into one word.
 	if joined := rangeSeparator.ReplaceAllString(strings.Join(words, " "), "$1-$2"); addressRange.MatchString(joined) {
 		words = []string{joined}
 	}
@@ -276,6 +278,7 @@ func (r *reader) targets(h vuln.Host) []target {
 			h.Name = all[0].Name
 		}
 		return []target{{Host: h}}
+	// The name field lists other addresses, so add the host's own.
 	case !slices.ContainsFunc(all, func(t target) bool { return t.Address == h.Address }):
 		all = append(all, target{Host: vuln.Host{Address: h.Address}})
 	}

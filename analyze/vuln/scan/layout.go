@@ -163,6 +163,7 @@ func publicIDs(s string) []string {
 	return idPattern.FindAllString(strings.ToUpper(s), -1)
 }
 
+// cwes returns the CWE IDs in a text, which either has them with their prefix or is a list of bare numbers.
 func cwes(text string) []string {
 	var all []string
 	for _, m := range cwePattern.FindAllStringSubmatch(text, -1) {

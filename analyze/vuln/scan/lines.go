@@ -11,7 +11,8 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// lineFormats are the reports with neither a tree nor a header.
+// lineFormats are the report formats that are neither XML, JSON nor a table with headings. Each has one result per
+// line, and read receives the submatches of line.
 var lineFormats = []struct {
 	tool string
 	line *regexp.Regexp
@@ -86,6 +87,8 @@ func (r *reader) lines(text string) {
 	}
 }
 
+// readLine records the result on a line, and reports whether the line has a known format. Once the tool is known, only
+// its formats are tried.
 func (r *reader) readLine(line string) bool {
 	for _, f := range lineFormats {
 		if r.Tool != "" && r.Tool != f.tool {
@@ -127,6 +130,7 @@ func discoveredLine(r *reader, parts []string) {
 	r.addPort(f, "open")
 }
 
+// grepablePort captures the port, state, protocol, service and product of one entry in a list of ports.
 var grepablePort = regexp.MustCompile(`(\d+)/([^/]*)/([^/]*)/[^/]*/([^/]*)/[^/]*/([^/]*)`)
 
 // grepableLine reads time, address, name, status, ports and the rest.

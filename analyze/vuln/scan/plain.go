@@ -21,10 +21,11 @@ const ToolTable = "table"
 
 const portsPerCellMax = 100
 
-// vagueTitles are headings that may also mean the name of an asset or of much else.
+// vagueTitles are generic headings such as "name". They may hold the title of a finding, but also the name of an asset
+// or something else.
 const vagueTitles = "名称|标题|问题|name|title|issue"
 
-// isFixedHeadings are headings of a status column whose values are 是 or 否.
+// isFixedHeadings are headings that ask "is it fixed?". The values of such a status column are 是 (yes) or 否 (no).
 const isFixedHeadings = "是否修复|是否已修复|是否整改|是否已整改|是否完成整改|是否整改完成"
 
 // noteSheets are the sheets of a form that hold no findings.
@@ -164,7 +165,7 @@ func cell(row table.Row, field string) string {
 
 func rowIDs(row table.Row) (ids []string) {
 	for _, field := range []string{"cve", "cnvd", "cnnvd", "id"} {
-		// 2026-0001 may also be a serial number
+		// A bare number such as 2026-0001 may be a serial number, so it counts as a CVE only in the CVE column.
 		if text := document.Fold(cell(row, field)); field == "cve" || !bareCVE.MatchString(text) {
 			ids = append(ids, publicIDs(text)...)
 		}
@@ -177,6 +178,7 @@ func isRated(row table.Row) bool {
 	return ok
 }
 
+// plainSeverity parses a severity, ignoring brackets, a remark in parentheses and the suffix 漏洞 (vulnerability).
 func plainSeverity(s string) (vuln.Severity, bool) {
 	s, _, _ = strings.Cut(strings.Trim(document.FoldName(document.Fold(s)), "[]【】"), "(")
 	s = strings.TrimSuffix(s, "漏洞")

@@ -25,12 +25,14 @@ var (
 )
 
 // nmapText reads the output of nmap -oN. The lines of a script's output begin with "|", and its last line with "|_".
-// at.Check holds the script's name while its output is being collected.
+// current holds the host and port that the lines refer to, and its Check holds the name of a script while that script's
+// output is being collected.
 func nmapText(r *reader, text string) {
 	r.Tool = "nmap"
 	var current vuln.Finding
 	var output strings.Builder
 	number, sawScanWideScripts := 0, false
+	// The added line end produces a final empty line, at which an unfinished script is detected.
 	for line := range strings.SplitSeq(text+"\n", "\n") {
 		number++
 		if r.err != nil {

@@ -265,6 +265,7 @@ func (r *reader) readScannerTable(file *document.File) bool {
 	return true
 }
 
+// startsAnotherReport reports whether the cells of row are the headings of a known format.
 func startsAnotherReport(row *node) bool {
 	var cells document.Header
 	for _, c := range row.Children() {

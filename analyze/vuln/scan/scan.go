@@ -187,7 +187,7 @@ func (r *reader) keepHost(h vuln.Host) {
 	}
 }
 
-// add completes a finding and keeps it.
+// add fills in the defaults of a finding, and appends one copy to the report for each host that it names.
 func (r *reader) add(f vuln.Finding) {
 	if r.err != nil || !r.chargeBudget(findingSize(f)) {
 		return
@@ -202,7 +202,7 @@ func (r *reader) add(f vuln.Finding) {
 		r.addUnreadable("entry", "names neither a test nor a finding", f.Host.String())
 		return
 	}
-	if targets == nil { // kept for callers that only list findings
+	if targets == nil { // keep the finding without a host, for callers that only list findings
 		r.addBadHost(f.Host, f.Title)
 		targets = []target{{}}
 	}

@@ -34,6 +34,7 @@ func countJSON(text []byte) (n int) {
 	justOpened := false
 	for i := 0; i < len(text); i++ {
 		c := text[i]
+		// The first member of an object or list has no comma before it, so count it here.
 		if justOpened && c > ' ' {
 			justOpened = false
 			if c != '}' && c != ']' {

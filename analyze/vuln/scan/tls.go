@@ -55,7 +55,7 @@ func testsslResult(r *reader, location vuln.Finding, n *node) {
 
 // sslyzeChecks assigns titles and severities, because SSLyze only reports measurements. A check fires if the value at
 // path is one of bad. Both list alternatives separated by "|". The paths are those of SSLyze 2 to 6, below the result
-// of any command.
+// of any command. id is the CVE number, or empty if there is none.
 var sslyzeChecks = []struct {
 	path, bad string
 	title, id string
