@@ -20,6 +20,8 @@ type check struct {
 	solution         string // in Chinese, as tickets are
 }
 
+// checks lists all checks. Each entry gives, in order: the name, the event kinds, the predicate, the severity, the tag,
+// the English and Chinese titles, and the solution.
 var checks = []check{
 	{
 		"plain-password", "ftp telnet pop3 imap redis ldap mqtt", plainLogin, vuln.Medium, vuln.TagPassword,
@@ -157,6 +159,7 @@ func plainLogin(e *event.Event) bool {
 // telnetLogin reports whether a telnet login succeeded. Telnet has no success status, so the server must have answered
 // with neither a refusal nor another prompt.
 func telnetLogin(e *event.Event) bool {
+	// Consider only the reply to a password prompt that has no recorded outcome and is not a command.
 	if e.Find(event.EventOutcome) != nil || e.Find(event.ProcessCommandLine) != nil ||
 		!strings.Contains(strings.ToLower(e.Text(event.TelnetPrompt)), "pass") {
 		return false
