@@ -57,25 +57,25 @@ func excerpt(value string, start int) string {
 
 // sanitize returns a copy of at most n printable characters of s. It masks digit runs as long as phone and identity
 // card numbers.
-func sanitize(s string, n int) string {
+func sanitize(s string, maxRunes int) string {
 	var out []rune
-	digits := 0
+	digitRun := 0
 	for _, r := range s {
-		if len(out) == n {
+		if len(out) == maxRunes {
 			out = append(out, '…')
 			break
 		}
-		digits++
+		digitRun++
 		if r < '0' || r > '9' {
-			digits = 0
+			digitRun = 0
 		}
 		if r == unicode.ReplacementChar || !unicode.IsPrint(r) {
 			r = '·'
 		}
 		out = append(out, r)
-		if digits >= 11 {
+		if digitRun >= 11 {
 			// Keep the first three digits.
-			for i := len(out) - digits + 3; i < len(out); i++ {
+			for i := len(out) - digitRun + 3; i < len(out); i++ {
 				out[i] = '*'
 			}
 		}
@@ -120,8 +120,8 @@ func (f *finding) explanation(request string) text {
 	if len(f.layers) > 0 {
 		var zh, en []string
 		for _, l := range f.layers {
-			name, has := layersInChinese[l]
-			if !has {
+			name, translated := layersInChinese[l]
+			if !translated {
 				name = string(l)
 			}
 			zh = append(zh, name)

@@ -40,17 +40,17 @@ const binarySniffBytes = 256
 
 // looksLikeForm reports whether body begins with "name=" and has no white space inside.
 func looksLikeForm(body string) bool {
-	name, _, has := strings.Cut(body[:min(len(body), 64)], "=")
-	return has && name != "" && isPlainName(name) && !strings.ContainsAny(strings.TrimSpace(body), " \n")
+	name, _, hasEquals := strings.Cut(body[:min(len(body), 64)], "=")
+	return hasEquals && name != "" && isPlainName(name) && !strings.ContainsAny(strings.TrimSpace(body), " \n")
 }
 
-func trimStart(text string) string {
+func trimBOMAndSpace(text string) string {
 	return strings.TrimLeft(strings.TrimPrefix(text, "\xef\xbb\xbf"), " \t\r\n")
 }
 
 // scanDocument scans the values of a JSON or XML document, and reports whether text is such a document.
 func (s *scanner) scanDocument(text string) bool {
-	text = trimStart(text)
+	text = trimBOMAndSpace(text)
 	if len(text) < 4 || len(s.layers) >= layersMax {
 		return false
 	}
@@ -66,7 +66,7 @@ func (s *scanner) scanDocument(text string) bool {
 
 // scanXMLBody is like scanDocument for a whole body, which counts as XML even without an XML declaration.
 func (s *scanner) scanXMLBody(body string) bool {
-	body = trimStart(body)
+	body = trimBOMAndSpace(body)
 	// Server-side script tags, such as "<%" and "<?php", do not begin XML.
 	if len(body) <= 4 || body[0] != '<' {
 		return false
@@ -97,27 +97,27 @@ func (s *scanner) scanContainer(l layer, text string, walk func(*scanner, string
 // and truncated input, and reports whether text contained only such syntax.
 func (s *scanner) scanJSON(text string) bool {
 	// Decoded strings are pushed onto the arena, a stack of bytes, and popped when they have been scanned.
-	base := len(s.arena)
-	defer func() { s.arena = s.arena[:base] }()
+	initialArenaLen := len(s.arena)
+	defer func() { s.arena = s.arena[:initialArenaLen] }()
 	var lastPunct byte // the last punctuation character
 	for i := 0; i < len(text) && s.budget >= 0; i++ {
 		switch c := text[i]; {
 		case c == '"' || c == '\'':
 			end := stringEnd(text, i)
 			raw := text[i+1 : end]
-			next := trimStart(text[min(end+1, len(text)):])
+			next := trimBOMAndSpace(text[min(end+1, len(text)):])
 			if comment, isComment := strings.CutPrefix(next, "/*"); isComment {
 				_, after, _ := strings.Cut(comment[:min(len(comment), 256)], "*/")
-				next = trimStart(after)
+				next = trimBOMAndSpace(after)
 			}
 			// If anything but JSON punctuation follows the string, this is not JSON.
 			if next != "" && strings.IndexByte(":,]}/{[", next[0]) < 0 {
 				return false
 			}
-			mark := len(s.arena)
+			arenaLen := len(s.arena)
 			if strings.IndexByte(raw, '\\') >= 0 {
 				s.arena = decodeString(s.arena, raw)
-				raw = unsafeString(s.arena[mark:])
+				raw = unsafeString(s.arena[arenaLen:])
 			}
 			i = end
 			if strings.HasPrefix(next, ":") {
@@ -138,7 +138,7 @@ func (s *scanner) scanJSON(text string) bool {
 				}
 			}
 			s.scanValue(raw)
-			s.arena = s.arena[:mark]
+			s.arena = s.arena[:arenaLen]
 		case c == '{' && lastPunct == '{' && !strings.HasPrefix(text[i+1:], `"`):
 			// a template, unless it is an object used as a key, which Fastjson accepts
 			return false
@@ -183,7 +183,7 @@ func isTypeKey(key string) bool {
 // isJacksonWrapper reports whether ["class", …] continues like Jackson's wrapper array: with the object, or with a URL
 // for its constructor.
 func isJacksonWrapper(rest, class string) bool {
-	rest = trimStart(rest)
+	rest = trimBOMAndSpace(rest)
 	if strings.HasPrefix(rest, "{") {
 		return true
 	}
@@ -230,13 +230,13 @@ func (s *scanner) scanXML(text string) bool {
 }
 
 func (s *scanner) scanXMLText(text string) {
-	mark := len(s.arena)
+	arenaLen := len(s.arena)
 	if strings.IndexByte(text, '&') >= 0 {
 		s.arena = decodeEntities(s.arena, text)
-		text = unsafeString(s.arena[mark:])
+		text = unsafeString(s.arena[arenaLen:])
 	}
 	s.scanValue(text)
-	s.arena = s.arena[:mark]
+	s.arena = s.arena[:arenaLen]
 }
 
 // scanMultipart scans the fields and files of a form. It takes the boundary from the body, because servers differ in
@@ -250,9 +250,9 @@ func (s *scanner) scanMultipart(body string) bool {
 	if len(boundary) < 3 || len(boundary) > 300 || !strings.HasPrefix(boundary, "--") {
 		return false
 	}
-	mark := len(s.arena)
+	arenaLen := len(s.arena)
 	s.arena = append(append(s.arena, '\n'), boundary...)
-	separator := unsafeString(s.arena[mark:])
+	separator := unsafeString(s.arena[arenaLen:])
 	for rest != "" {
 		if !s.spendBudget("") { // each part has a fixed cost, even if it is empty
 			break
@@ -283,7 +283,7 @@ func (s *scanner) scanMultipart(body string) bool {
 			s.scanValue(content)
 		}
 	}
-	s.arena = s.arena[:mark]
+	s.arena = s.arena[:arenaLen]
 	return true
 }
 
@@ -291,8 +291,8 @@ func (s *scanner) scanMultipart(body string) bool {
 // once, the last one wins, as in PHP.
 func parseDisposition(line, name, file string) (string, string) {
 	for {
-		key, rest, has := strings.Cut(line, "=")
-		if !has {
+		key, rest, hasEquals := strings.Cut(line, "=")
+		if !hasEquals {
 			return name, file
 		}
 		terminator := ";"
@@ -336,7 +336,7 @@ func (s *scanner) scanFile(name, content string) {
 	if strings.Contains(name, "%") {
 		s.decodeLayer(layerURL, decodePath, name, func(s *scanner, name string) { s.scanUpload(name, content) })
 	}
-	switch start := trimStart(content); {
+	switch start := trimBOMAndSpace(content); {
 	case syntax.IsSerializedObject(content):
 		s.scanBinary(content)
 	case strings.HasPrefix(start, "<?xml"),

@@ -65,11 +65,11 @@ func decodePath(dst []byte, s string) []byte { return decodePercent(dst, s, '+')
 func decodeForm(dst []byte, s string) []byte { return decodePercent(dst, s, ' ') }
 
 // decodePercent decodes %XX and %uXXXX escapes, and replaces each '+' with plus.
-func decodePercent(dst []byte, s string, plus byte) []byte {
+func decodePercent(dst []byte, s string, plusReplacement byte) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
 		if c == '+' {
-			c = plus
+			c = plusReplacement
 		} else if c == '%' {
 			if r := parseHex(s, i+1, 2); r >= 0 {
 				c = byte(r)

@@ -103,9 +103,9 @@ func setEventContext(a *alert.Alert, e *event.Event) {
 	a.Dst = endpoint(e, event.DestinationIP, event.DestinationPort)
 	const maxDomainLength = 253
 	// In the log of an observing device, such as a firewall, the host name is not that of the web server.
-	host := cmp.Or(e.Text(event.HostName), e.Text(event.HostHostname))
-	if host != "" && e.Find(event.ObserverVendor) == nil {
-		a.Entity = "host:" + sanitize(host, maxDomainLength)
+	hostName := cmp.Or(e.Text(event.HostName), e.Text(event.HostHostname))
+	if hostName != "" && e.Find(event.ObserverVendor) == nil {
+		a.Entity = "host:" + sanitize(hostName, maxDomainLength)
 	} else if domain := e.Text(event.URLDomain); domain != "" {
 		a.Entity = "domain:" + sanitize(domain, maxDomainLength)
 	}

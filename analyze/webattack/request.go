@@ -27,7 +27,7 @@ func (s *scanner) scanRequest(t *http.Transaction) []finding {
 	r := &t.Request
 	s.begin()
 	s.scanTarget(unsafeString(r.RawURI))
-	var contentType, coding []byte
+	var contentType, transferEncoding []byte
 	for i := range r.Headers {
 		name := unsafeString(r.Headers[i].Name)
 		value := r.Headers[i].Value
@@ -35,12 +35,12 @@ func (s *scanner) scanRequest(t *http.Transaction) []finding {
 		case strings.EqualFold(name, "content-type"):
 			contentType = value
 		case strings.EqualFold(name, "transfer-encoding"):
-			coding = value
+			transferEncoding = value
 		}
 		s.scanHeader(name, unsafeString(value))
 	}
-	if coding != nil || len(t.Anomalies) > 0 {
-		s.checkFraming(t, unsafeString(coding))
+	if transferEncoding != nil || len(t.Anomalies) > 0 {
+		s.checkFraming(t, unsafeString(transferEncoding))
 	}
 	if body := unsafeString(r.Body.Data); body != "" {
 		s.scanBody(body, unsafeString(contentType))
@@ -65,8 +65,8 @@ func hasPrefixFold(s, prefix string) bool {
 func (s *scanner) scanTarget(uri string) {
 	path, query, _ := strings.Cut(uri, "?")
 	// Strip the scheme and host from an absolute URL.
-	if scheme := strings.Index(path, "://"); scheme > 0 && scheme < 6 && path[0] != '/' {
-		path = path[scheme+3:]
+	if schemeLen := strings.Index(path, "://"); schemeLen > 0 && schemeLen < 6 && path[0] != '/' {
+		path = path[schemeLen+3:]
 		path = path[max(0, strings.IndexByte(path, '/')):]
 	}
 	s.part = partPath
@@ -110,9 +110,9 @@ func (s *scanner) scanPairs(list string) {
 	for list != "" && s.budget >= 0 {
 		var pair string
 		pair, list, _ = strings.Cut(list, "&")
-		name, value, has := strings.Cut(pair, "=")
+		name, value, hasValue := strings.Cut(pair, "=")
 		s.name = ""
-		if !has || !isPlainName(name) {
+		if !hasValue || !isPlainName(name) {
 			s.secret = isSecretName(name)
 			s.scanURLEncoded(pair)
 			// PHP uses the bracketed part as an array key, which frameworks put into queries
@@ -123,7 +123,7 @@ func (s *scanner) scanPairs(list string) {
 			}
 			s.secret = false
 		}
-		if has {
+		if hasValue {
 			s.name = name
 			s.scanURLEncoded(value)
 		}
@@ -189,9 +189,9 @@ func (s *scanner) scanCookies(list string) {
 	for list != "" && s.budget >= 0 {
 		var cookie string
 		cookie, list, _ = strings.Cut(list, "; ")
-		name, value, has := strings.Cut(cookie, "=")
+		name, value, hasValue := strings.Cut(cookie, "=")
 		s.name = name
-		if !has || !isPlainName(name) {
+		if !hasValue || !isPlainName(name) {
 			s.name = ""
 			value = cookie
 		}

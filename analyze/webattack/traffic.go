@@ -30,8 +30,8 @@ const (
 // exchangeID identifies a request. tx is the transaction ID plus 1, so that the zero value matches no request.
 type exchangeID struct{ flow, tx uint64 }
 
-// network distinguishes flows whose alerts may be assigned different zones.
-type network struct {
+// networkID distinguishes flows whose alerts may be assigned different zones.
+type networkID struct {
 	vlan [3]uint16
 	vni  uint32
 }
@@ -43,7 +43,7 @@ type attack struct {
 	verdicts       []verdict
 	request, app   string
 	client, server netip.AddrPort
-	network        network
+	network        networkID
 	at             time.Time
 	packet         uint64
 	status         int
@@ -57,13 +57,13 @@ type attack struct {
 // inspector scans the requests of one worker.
 type inspector struct {
 	*scanner
-	emit         func(*alert.Alert)
-	scanned      [512]exchangeID      // recently scanned requests; an HTTP/2 stream is delivered again for every frame
-	waiting      map[uint64][]*attack // by flow ID
-	waitingCount int                  // number of attacks in waiting
-	maxWaiting   int                  // limit of waitingCount
-	waitingGauge atomic.Int64         // copy of waitingCount for other goroutines
-	queue        []*attack            // oldest first; reported attacks are removed lazily
+	emit            func(*alert.Alert)
+	recentlyScanned [512]exchangeID      // recently scanned requests; an HTTP/2 stream is delivered again for every frame
+	waiting         map[uint64][]*attack // by flow ID
+	waitingCount    int                  // number of attacks in waiting
+	maxWaiting      int                  // limit of waitingCount
+	waitingGauge    atomic.Int64         // copy of waitingCount for other goroutines
+	queue           []*attack            // oldest first; reported attacks are removed lazily
 }
 
 // NewInspector implements engine.TrafficDetector.
@@ -117,11 +117,11 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 	}
 	id := exchangeID{flow: f.ID, tx: t.TxID + 1}
 	a := in.find(id)
-	slot := &in.scanned[(id.flow*31+id.tx)%uint64(len(in.scanned))]
+	recentSlot := &in.recentlyScanned[(id.flow*31+id.tx)%uint64(len(in.recentlyScanned))]
 	// Scan each request once. While the waiting list is full, leave a request seen ahead until it is delivered.
-	isNewRequest := a == nil && dir == flow.ToServer && *slot != id
+	isNewRequest := a == nil && dir == flow.ToServer && *recentSlot != id
 	if isNewRequest && (!ahead || in.waitingCount < in.maxWaiting) {
-		*slot = id
+		*recentSlot = id
 		if found := in.scanRequest(t); len(found) > 0 {
 			a = &attack{
 				exchangeID: id,
@@ -130,7 +130,7 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 				app:        tx.Protocol(),
 				client:     f.Client,
 				server:     f.Server,
-				network:    network{vlan: f.VLAN, vni: f.VNI},
+				network:    networkID{vlan: f.VLAN, vni: f.VNI},
 				at:         p.Time,
 				packet:     p.Number,
 			}
@@ -146,7 +146,7 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 	}
 	if dir == flow.ToServer && !ahead {
 		a.delivered = true
-		*slot = id
+		*recentSlot = id
 	}
 	if !a.reported {
 		if waitIsOver := a.observeResponse(t, p.Time); !waitIsOver {
@@ -236,7 +236,7 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 			if waited <= responseTimeout {
 				return
 			}
-			sameNetwork := f != nil && a.network == network{vlan: f.VLAN, vni: f.VNI}
+			sameNetwork := f != nil && a.network == networkID{vlan: f.VLAN, vni: f.VNI}
 			if !sameNetwork && waited <= 2*responseTimeout {
 				return
 			}

@@ -141,29 +141,29 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 
 // check records the hits in text for the attack classes in only. marks is the set of kinds of special character in
 // text.
-func (s *scanner) check(text string, place syntax.Place, marks syntax.Marks, only syntax.Set) {
-	for _, h := range s.checker.Check(syntax.Value{Text: text, Name: s.name, Place: place, Marks: marks}, only) {
+func (s *scanner) check(text string, place syntax.Place, marks syntax.Marks, classes syntax.Set) {
+	for _, h := range s.checker.Check(syntax.Value{Text: text, Name: s.name, Place: place, Marks: marks}, classes) {
 		s.recordHit(h, text)
 	}
 }
 
 // decodeLayer decodes text and, if that changes it, calls then with the result. It reports whether it called then.
 func (s *scanner) decodeLayer(
-	l layer, decode func([]byte, string) []byte, text string, then func(*scanner, string),
+	l layer, decode func([]byte, string) []byte, text string, scanDecoded func(*scanner, string),
 ) bool {
 	if len(s.layers) >= layersMax {
 		return false
 	}
-	mark := len(s.arena)
+	arenaLen := len(s.arena)
 	s.arena = decode(s.arena, text)
-	decoded := unsafeString(s.arena[mark:])
+	decoded := unsafeString(s.arena[arenaLen:])
 	changed := decoded != "" && decoded != text
 	if changed {
 		s.layers = append(s.layers, l)
-		then(s, decoded)
+		scanDecoded(s, decoded)
 		s.layers = s.layers[:len(s.layers)-1]
 	}
-	s.arena = s.arena[:mark]
+	s.arena = s.arena[:arenaLen]
 	return changed
 }
 
