@@ -28,7 +28,7 @@ func isSecretName(name string) bool {
 	var low [64]byte
 	n := copy(low[:], name)
 	for i, c := range low[:n] {
-		// Convert ASCII upper case to lower case. The byte subtraction wraps around for smaller characters.
+		// Convert ASCII upper case to lower case.
 		if 'A' <= c && c <= 'Z' {
 			low[i] = c + ('a' - 'A')
 		}
@@ -55,8 +55,8 @@ func excerpt(value string, start int) string {
 	return sanitize(value, excerptMax)
 }
 
-// sanitize returns a copy of at most n printable characters of s. It masks digit runs as long as phone and identity
-// card numbers.
+// sanitize returns a copy of at most maxRunes printable characters of s. It masks runs of 11 or more digits, which may
+// be phone numbers or identity numbers.
 func sanitize(s string, maxRunes int) string {
 	var out []rune
 	digitRun := 0
@@ -134,7 +134,8 @@ func (f *finding) explanation(request string) text {
 }
 
 // newAlert builds the alert for a finding. It returns nil for a doubtful finding, one that harmless requests also
-// produce, unless the response confirms it. The caller adds where the attack was seen.
+// produce, unless the response confirms it. status is 0 if no response was seen. The caller adds where the attack was
+// seen.
 func (f *finding) newAlert(at time.Time, request string, status int, v verdict) *alert.Alert {
 	if f.Doubtful && v.outcome != alert.OutcomeSucceeded {
 		return nil
@@ -182,6 +183,7 @@ func (f *finding) newAlert(at time.Time, request string, status int, v verdict) 
 		Class:    "Web Application Attack",
 		Action:   "allowed",
 		Grade:    level,
+		// Severity is Suricata's priority, in which 1 stands for both the critical and the high level.
 		Severity: max(1, int(level)-1),
 		Target:   alert.SideDestination,
 		Outcome:  v.outcome,

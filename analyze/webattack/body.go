@@ -23,6 +23,7 @@ func (s *scanner) scanBody(body, contentType string) {
 		if isForm {
 			s.scanPairs(body)
 		}
+	// These calls scan the body if it is XML or JSON, and report whether it was.
 	case s.scanXMLBody(body) || s.scanDocument(body):
 		// A one-line document that is declared as a form may be parsed as a form too.
 		if isForm && strings.Contains(body, "&") && !strings.Contains(body, "\n") {
@@ -67,7 +68,7 @@ func (s *scanner) scanDocument(text string) bool {
 // scanXMLBody is like scanDocument for a whole body, which counts as XML even without an XML declaration.
 func (s *scanner) scanXMLBody(body string) bool {
 	body = trimBOMAndSpace(body)
-	// Server-side script tags, such as "<%" and "<?php", do not begin XML.
+	// XML begins with a tag, but not with a server-side script tag such as "<%" or "<?php".
 	if len(body) <= 4 || body[0] != '<' {
 		return false
 	}
@@ -106,6 +107,7 @@ func (s *scanner) scanJSON(text string) bool {
 			end := stringEnd(text, i)
 			raw := text[i+1 : end]
 			next := trimBOMAndSpace(text[min(end+1, len(text)):])
+			// Skip a short comment after the string.
 			if comment, isComment := strings.CutPrefix(next, "/*"); isComment {
 				_, after, _ := strings.Cut(comment[:min(len(comment), 256)], "*/")
 				next = trimBOMAndSpace(after)
@@ -120,6 +122,8 @@ func (s *scanner) scanJSON(text string) bool {
 				raw = unsafeString(s.arena[arenaLen:])
 			}
 			i = end
+			// A string before a colon is a key. It names the values that follow, and is itself scanned only if it is
+			// unusual.
 			if strings.HasPrefix(next, ":") {
 				s.name = ""
 				if !isPlainName(raw) {
@@ -140,7 +144,7 @@ func (s *scanner) scanJSON(text string) bool {
 			s.scanValue(raw)
 			s.arena = s.arena[:arenaLen]
 		case c == '{' && lastPunct == '{' && !strings.HasPrefix(text[i+1:], `"`):
-			// a template, unless it is an object used as a key, which Fastjson accepts
+			// "{{" begins a template, not JSON. The exception is an object used as a key, which Fastjson accepts.
 			return false
 		case strings.IndexByte("{}[]:,", c) >= 0:
 			lastPunct = c
@@ -239,8 +243,8 @@ func (s *scanner) scanXMLText(text string) {
 	s.arena = s.arena[:arenaLen]
 }
 
-// scanMultipart scans the fields and files of a form. It takes the boundary from the body, because servers differ in
-// how they read it from the header.
+// scanMultipart scans the fields and files of a form, and reports whether body is multipart. It takes the boundary from
+// the body, because servers differ in how they read it from the header.
 func (s *scanner) scanMultipart(body string) bool {
 	if !strings.HasPrefix(body, "--") {
 		body = body[strings.Index(body, "\n--")+1:]
@@ -260,6 +264,7 @@ func (s *scanner) scanMultipart(body string) bool {
 		var content, name, file string
 		content, rest, _ = strings.Cut(rest, separator)
 		_, rest, _ = strings.Cut(rest, "\n")
+		// Read the part's headers, up to the empty line.
 		for content != "" {
 			var line string
 			line, content, _ = strings.Cut(content, "\n")
@@ -304,7 +309,7 @@ func parseDisposition(line, name, file string) (string, string) {
 		var value string
 		rest = strings.TrimSuffix(rest, "\r")
 		value, line, _ = strings.Cut(rest, terminator)
-		if terminator != ";" && line != "" && line[0] != ';' && line[0] != ' ' { // a quote inside the name
+		if terminator != ";" && line != "" && line[0] != ';' && line[0] != ' ' { // the quote was inside the name, so take the rest of the line
 			value = strings.TrimSuffix(rest, terminator)
 			line = ""
 		}
@@ -320,7 +325,7 @@ func parseDisposition(line, name, file string) (string, string) {
 
 // scanFile scans an uploaded file and its name.
 func (s *scanner) scanFile(name, content string) {
-	if !s.spendBudget(content[:len(content)/8]) { // cheaper, as most of a file is only searched for a few bytes
+	if !s.spendBudget(content[:len(content)/8]) { // an eighth is charged, as most of a file is only searched
 		return
 	}
 	s.part = partFile

@@ -21,8 +21,8 @@ import (
 // unsafeString returns b as a string without copying. The string is valid only while b is unchanged.
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
-// hexValue returns the value of a hexadecimal digit, or -1. Here and below, c|0x20 lowers the case of a letter, and an
-// unsigned comparison such as c-'0' < 10 tests both ends of a range.
+// hexValue returns the value of a hexadecimal digit, or -1. Here and below, c|0x20 converts an ASCII letter to lower
+// case.
 func hexValue(c byte) int {
 	switch lower := c | 0x20; {
 	case '0' <= c && c <= '9':
@@ -64,7 +64,7 @@ func parseHex(s string, i, n int) rune {
 func decodePath(dst []byte, s string) []byte { return decodePercent(dst, s, '+') }
 func decodeForm(dst []byte, s string) []byte { return decodePercent(dst, s, ' ') }
 
-// decodePercent decodes %XX and %uXXXX escapes, and replaces each '+' with plus.
+// decodePercent decodes %XX and %uXXXX escapes, and replaces each '+' with plusReplacement.
 func decodePercent(dst []byte, s string, plusReplacement byte) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
@@ -164,6 +164,7 @@ func decodeEntities(dst []byte, s string) []byte {
 			}
 			continue
 		}
+		// A numeric reference is "&#" with decimal digits or "&#x" with hexadecimal ones. Its semicolon is optional.
 		from, base := i+2, 10
 		if s[from]|0x20 == 'x' {
 			from, base = from+1, 16
@@ -194,7 +195,8 @@ func decodeOverlong(dst []byte, s string) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
 		switch {
-		// ASCII in two bytes begins with C0 or C1, and in three bytes with E0 80 or E0 81.
+		// ASCII in two bytes begins with C0 or C1, and in three bytes with E0 80 or E0 81. The lowest bit of that
+		// prefix is bit 6 of the character, and the last byte holds the other six bits.
 		case c&0xfe == 0xc0 && i+1 < len(s):
 			c = c<<6&0x40 | s[i+1]&0x3f
 			i = i + 1
@@ -232,6 +234,7 @@ func decodeFullWidth(dst []byte, s string) []byte {
 // gbkDecoder decodes GBK, in which the second byte of a character can look like \, | or `.
 type gbkDecoder struct{ decoder transform.Transformer }
 
+// decode converts s to UTF-8, which takes at most three bytes for each input byte. It copies invalid GBK unchanged.
 func (g *gbkDecoder) decode(dst []byte, s string) []byte {
 	if g.decoder == nil {
 		g.decoder = simplifiedchinese.GBK.NewDecoder()
@@ -245,6 +248,7 @@ func (g *gbkDecoder) decode(dst []byte, s string) []byte {
 	return dst[:len(dst)+n]
 }
 
+// isUTF16 reports whether s begins with a UTF-16 byte order mark, or with "<?" in UTF-16.
 func isUTF16(s string) bool {
 	return strings.HasPrefix(s, "\xff\xfe") || strings.HasPrefix(s, "\xfe\xff") || strings.HasPrefix(s, "<\x00?\x00") ||
 		strings.HasPrefix(s, "\x00<\x00?")
@@ -282,7 +286,7 @@ func isObjectOrGzip(b []byte) bool {
 	return syntax.IsSerializedObject(unsafeString(b)) || strings.HasPrefix(unsafeString(b), gzipMagic)
 }
 
-// isBinary reports whether the first n bytes of s include a control byte.
+// isBinary reports whether the first n bytes of s include a control byte other than white space and ESC.
 func isBinary(s string, n int) bool {
 	for i := range min(n, len(s)) {
 		const esc = 0x1b

@@ -15,12 +15,15 @@ type verdict struct {
 }
 
 const (
+	// These are bit sets of the attack classes that can make a server run a command, and of those that can make it
+	// reveal a file.
 	executionClasses = 1<<syntax.Command | 1<<syntax.Expression | 1<<syntax.Code | 1<<syntax.Deserialization |
 		1<<syntax.JNDI | 1<<syntax.Upload | 1<<syntax.Traversal
 	fileReadClasses = executionClasses | 1<<syntax.XXE | 1<<syntax.SQL
 )
 
-// successProofs lists the strings in a response that show that an attack has succeeded.
+// successProofs lists the strings in a response that show that an attack has succeeded. Each entry has the attack
+// classes to which it applies, the reason that the alert gives, and the strings.
 var successProofs = [...]struct {
 	classes syntax.Set
 	reason  text
@@ -112,14 +115,13 @@ func (f *finding) evaluateResponse(r *response) verdict {
 	refused := isRefusalStatus(r.status, f.Class)
 	switch {
 	case f.Class == syntax.XSS:
-		// f.Expect is the text that a successful attack puts in the response. For XSS, an HTML page must repeat it with
-		// its opening bracket or quote unescaped.
+		// f.Expect is the text that a successful attack puts in the response. For XSS, it is the script itself.
 		if r.html && !f.Doubtful && repeatsUnescaped(r.body, f.Expect) {
 			return verdict{
 				alert.OutcomeSucceeded, text{ZH: "响应的网页中原样带有该脚本", EN: "the page repeats the script unescaped"},
 			}
 		}
-	// A short result could occur by chance, so it counts only as a whole number in a small, complete response.
+	// For the other classes, it is the result of the injected expression or query.
 	case r.containsResult(f.Expect, refused):
 		return verdict{
 			alert.OutcomeSucceeded,

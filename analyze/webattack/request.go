@@ -46,6 +46,7 @@ func (s *scanner) scanRequest(t *http.Transaction) []finding {
 		s.scanBody(body, unsafeString(contentType))
 		if string(r.Method) == "PUT" {
 			path, _, _ := bytes.Cut(r.URI, []byte{'?'})
+			// A PUT request uploads its body as a file, whose name is the path.
 			s.scanUpload(strings.TrimRight(unsafeString(path), "/"), body)
 		}
 		if r.Body.Truncated && hasPrefixFold(unsafeString(contentType), "multipart/") {
@@ -89,7 +90,8 @@ func mayLeaveWebRoot(path string) bool {
 
 func (s *scanner) scanPath(path string) {
 	s.scanValue(path)
-	// Routes can take parameters from the path, as in "/item/1 and 1=1".
+	// Routes can take parameters from the path, as in "/item/1 and 1=1". Scan the rest of the path as a value of its
+	// own, from the first segment that has a special character.
 	if special := strings.IndexAny(path, "%( +"); special > 0 {
 		if rest := path[strings.LastIndexByte(path[:special], '/')+1:]; len(rest) < len(path) {
 			s.scanURLEncoded(strings.TrimSuffix(rest, "/"))
@@ -115,7 +117,8 @@ func (s *scanner) scanPairs(list string) {
 		if !hasValue || !isPlainName(name) {
 			s.secret = isSecretName(name)
 			s.scanURLEncoded(pair)
-			// PHP uses the bracketed part as an array key, which frameworks put into queries
+			// In "name[key]", PHP uses the bracketed part as an array key, which frameworks put into queries. Scan it
+			// by itself, whether or not the brackets are percent-encoded.
 			if open := strings.LastIndexByte(name, '['); open >= 0 {
 				s.scanURLEncoded(strings.TrimSuffix(name[open+1:], "]"))
 			} else if open = max(strings.LastIndex(name, "%5B"), strings.LastIndex(name, "%5b")); open >= 0 {
@@ -182,7 +185,7 @@ func (s *scanner) scanHeader(name, value string) {
 func (s *scanner) scanCookies(list string) {
 	s.part = partCookie
 	s.name = ""
-	if strings.Contains(list, "{") { // such payloads contain semicolons of their own
+	if strings.Contains(list, "{") { // check the whole list, as payloads with braces contain semicolons
 		s.check(list, syntax.Cookie, syntax.MarksOf(list),
 			s.detector.enabled&(syntax.JNDI.Set()|syntax.Command.Set()|syntax.Deserialization.Set()))
 	}
@@ -202,8 +205,9 @@ func (s *scanner) scanCookies(list string) {
 	}
 }
 
-// scanReferrer scans the URL of the referring page. Data that a browser encoded in it was meant for that page and is
-// scanned with that page's request, but Log4j interprets the URL wherever it is logged.
+// scanReferrer scans the URL of the referring page. Its query was meant for that page and was scanned with that page's
+// request, so a well-formed URL is checked mainly for attacks on code that logs or stores it: JNDI lookups and SQL
+// injection. Anything that is not a URL is scanned like any other value.
 func (s *scanner) scanReferrer(url string) {
 	if !strings.HasPrefix(url, "http") || strings.ContainsAny(url, " <\"") {
 		s.scanValue(url)

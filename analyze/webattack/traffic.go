@@ -58,9 +58,9 @@ type attack struct {
 type inspector struct {
 	*scanner
 	emit            func(*alert.Alert)
-	recentlyScanned [512]exchangeID      // recently scanned requests; an HTTP/2 stream is delivered again for every frame
+	recentlyScanned [512]exchangeID      // hash table of recent requests; HTTP/2 delivers a stream again for every frame
 	waiting         map[uint64][]*attack // by flow ID
-	waitingCount    int                  // number of attacks in waiting
+	waitingCount    int                  // total number of attacks in the map waiting
 	maxWaiting      int                  // limit of waitingCount
 	waitingGauge    atomic.Int64         // copy of waitingCount for other goroutines
 	queue           []*attack            // oldest first; reported attacks are removed lazily
@@ -94,7 +94,7 @@ func (in *inspector) lookAhead(p *packet.Packet, f *flow.Flow, dir flow.Directio
 		return // no attack is waiting for this response
 	}
 	for _, tx := range list[max(0, len(list)-lookAheadMax):] {
-		// The last argument marks the change as seen ahead of its delivery.
+		// Inspect the transactions in which the other side has sent new data.
 		if tx.Base().Changed(dir.Other()) {
 			const ahead = true
 			in.inspect(p, f, dir.Other(), tx, ahead)
@@ -134,6 +134,7 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 				at:         p.Time,
 				packet:     p.Number,
 			}
+			// If the attack cannot wait, raise its alerts at once, with as much of the response as has arrived.
 			if !in.enqueue(a) {
 				a.observeResponse(t, p.Time)
 				in.raise(a)
@@ -186,7 +187,7 @@ func (in *inspector) enqueue(a *attack) bool {
 
 // observeResponse evaluates the response received so far, and reports whether the wait is over.
 func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
-	if now.Sub(a.at) > responseTimeout { // keeps the result independent of whether another flow's packet came first
+	if now.Sub(a.at) > responseTimeout { // a late response is ignored, whether or not Packet has noticed yet
 		return true
 	}
 	r := &t.Response
@@ -232,7 +233,8 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 		a := in.queue[0]
 		if !a.reported {
 			waited := p.Time.Sub(a.at)
-			// The sensor takes an alert's VLAN from the current flow, so wait for a flow of the same network.
+			// The sensor takes an alert's VLAN from the current flow. After the timeout, wait up to as long again for a
+			// packet of the same network.
 			if waited <= responseTimeout {
 				return
 			}

@@ -46,6 +46,7 @@ const (
 	partFile
 )
 
+// place returns the equivalent of p in package syntax. The array is in the order of the constants above.
 func (p part) place() syntax.Place {
 	return [...]syntax.Place{syntax.Path, syntax.Query, syntax.Body, syntax.Header, syntax.Cookie, syntax.Body}[p]
 }
@@ -139,15 +140,14 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 	}
 }
 
-// check records the hits in text for the attack classes in only. marks is the set of kinds of special character in
-// text.
+// check records the hits in text for the given attack classes. marks is the set of kinds of special character in text.
 func (s *scanner) check(text string, place syntax.Place, marks syntax.Marks, classes syntax.Set) {
 	for _, h := range s.checker.Check(syntax.Value{Text: text, Name: s.name, Place: place, Marks: marks}, classes) {
 		s.recordHit(h, text)
 	}
 }
 
-// decodeLayer decodes text and, if that changes it, calls then with the result. It reports whether it called then.
+// decodeLayer decodes text and, if that changes it, calls scanDecoded with the result. It reports whether it did.
 func (s *scanner) decodeLayer(
 	l layer, decode func([]byte, string) []byte, text string, scanDecoded func(*scanner, string),
 ) bool {
@@ -187,7 +187,7 @@ func (s *scanner) scanValue(text string) {
 		return
 	}
 	s.check(text, s.part.place(), marks, s.detector.enabled)
-	// A value without other special characters may be hexadecimal or Base64.
+	// A value with no special characters beyond those of Base64 may be hexadecimal or Base64.
 	const base64Marks = syntax.Plus | syntax.Slash | syntax.Equals | syntax.Space | syntax.Separator
 	const minEncodedBytes = 8
 	if len(text) >= minEncodedBytes && marks&^base64Marks == 0 && s.part != partPath {
@@ -219,7 +219,7 @@ func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
 		return
 	}
 	hasEscapes := marks&syntax.Backslash != 0
-	// next to tags, entities are text that an editor has escaped
+	// In a body with HTML tags, entities are text that an editor has escaped, so they are not decoded.
 	hasEntities := marks&syntax.Ampersand != 0 && (s.part != partBody || !strings.Contains(text, "</"))
 	if (hasEscapes || hasEntities) && !syntax.IsProse(text) {
 		if hasEscapes && s.decodeLayer(layerEscapes, decodeEscapes, text, (*scanner).scanValue) {
@@ -260,9 +260,10 @@ func (s *scanner) scanBinary(b string) {
 	if h, found := s.checker.CheckBinary(b); found {
 		s.recordHit(h, b)
 	} else if syntax.IsSerializedObject(b) && len(s.layers) < layersMax/2 {
-		// Java reads class names in overlong UTF-8 too
+		// Java also accepts class names in overlong UTF-8, so decode that and check again.
 		s.decodeLayer(layerOverlong, decodeOverlong, b, (*scanner).scanBinary)
 	}
+	// Check the beginning of an embedded JNDI lookup as if it were a header value.
 	if i := strings.Index(b, "${jndi:"); i >= 0 {
 		s.check(b[i:min(i+256, len(b))], syntax.Header, syntax.Brace, syntax.JNDI.Set())
 	}
