@@ -111,13 +111,13 @@ func dangerousCallAt(s string, open int) (begin int, sure bool) {
 	if begin >= 0 {
 		return begin, true
 	}
-	near := max(0, open-calleeLookbackBytes)
+	searchStart := max(0, open-calleeLookbackBytes)
 	// Find the name before the parenthesis, skipping white space and a comment.
-	lead := strings.TrimRight(s[near:open], " \t\r\n")
+	lead := strings.TrimRight(s[searchStart:open], " \t\r\n")
 	if i := strings.LastIndex(lead, "/*"); i >= 0 && strings.HasSuffix(lead, "*/") {
 		lead = strings.TrimRight(lead[:i], " ")
 	}
-	end := near + len(lead)
+	end := searchStart + len(lead)
 	begin = end
 	for begin > 0 && end-begin < funcNameBytesMax && isWordByte(s[begin-1]) {
 		begin--
@@ -167,9 +167,9 @@ func dangerousCallAt(s string, open int) (begin int, sure bool) {
 		firstWord != "" && byteAt(argument, len(firstWord)) == '(' && parenFollowsName,
 		hasAnyPrefix(argument, "request.", "system.text.", "system.convert."):
 		// These names are also ordinary words, and functions of query languages.
-		common := name == "include" || name == "execute" || name == "assert" ||
+		isCommonWord := name == "include" || name == "execute" || name == "assert" ||
 			(name == "system" && !parenFollowsName)
-		return begin, !common || containsAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
+		return begin, !isCommonWord || containsAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
 	// The argument is an unquoted command, as in system(id).
 	case name == "system" || name == "exec" || name == "passthru" || name == "shell_exec":
 		if programs[firstWord]&needsNoArgument != 0 && byteAt(argument, len(firstWord)) == ')' && parenFollowsName {
@@ -182,24 +182,24 @@ func dangerousCallAt(s string, open int) (begin int, sure bool) {
 // findIndirectCall returns the start of a call to a computed name, such as ('sys'.'tem')('id') or $_GET['f']($x), or
 // -1.
 func findIndirectCall(s string, open int) int {
-	near := max(0, open-calleeLookbackBytes)
+	searchStart := max(0, open-calleeLookbackBytes)
 	// A variable is called with request data, as in $f($_POST['x']).
 	if hasAnyPrefix(s[open+1:], "$_post[", "$_get[", "$_request[", "$_cookie[") {
-		if i := strings.LastIndexByte(s[near:open], '$'); i >= 0 && allOf(s[near+i+1:open], isWordByte) {
-			return near + i
+		if i := strings.LastIndexByte(s[searchStart:open], '$'); i >= 0 && allOf(s[searchStart+i+1:open], isWordByte) {
+			return searchStart + i
 		}
 	}
 	if !oneOf(s[open-1], `)]"'`) {
 		return -1
 	}
-	if i := strings.LastIndex(s[near:open], "$_"); i >= 0 && s[open-1] == ']' &&
-		hasAnyPrefix(s[near+i+2:], "get[", "post[", "request[", "cookie[") {
-		return near + i
+	if i := strings.LastIndex(s[searchStart:open], "$_"); i >= 0 && s[open-1] == ']' &&
+		hasAnyPrefix(s[searchStart+i+2:], "get[", "post[", "request[", "cookie[") {
+		return searchStart + i
 	}
 	// Collect the name backwards, skipping the quotes, dots and brackets that split it.
 	var name [12]byte
 	n, i := len(name), open-1
-	for ; i >= near && n > 0 && (isWordByte(s[i]) || oneOf(s[i], `()[]'". `)); i-- {
+	for ; i >= searchStart && n > 0 && (isWordByte(s[i]) || oneOf(s[i], `()[]'". `)); i-- {
 		if isLetter(s[i]) || s[i] == '_' {
 			n--
 			name[n] = s[i]

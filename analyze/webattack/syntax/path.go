@@ -164,10 +164,10 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 			depth = 0
 		}
 		bare, _, hasParameter := strings.Cut(name, ";")
-		switch dots := strings.Trim(bare, ".\x00") == ""; {
+		switch onlyDots := strings.Trim(bare, ".\x00") == ""; {
 		case name == "" || name == ".":
 		// This is a ".." segment, or an evasive form of it such as "....", "..;" or one with a NUL.
-		case dots && len(bare) >= 2 && len(bare) <= 5 && (end < len(s) || name == ".."):
+		case onlyDots && len(bare) >= 2 && len(bare) <= 5 && (end < len(s) || name == ".."):
 			if firstUp < 0 {
 				firstUp = i
 			}

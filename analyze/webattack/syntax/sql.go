@@ -96,12 +96,12 @@ func (c *Checker) checkUnquotedSQL() Hit {
 	if !p.parseTail() {
 		return c.checkPartialSQL(&p, 0)
 	}
-	return c.classifyBare(&p, first, word, lone)
+	return c.classifyUnquoted(&p, first, word, lone)
 }
 
-// classifyBare names the injection in an unquoted value that has parsed as SQL. first and word are the kind and the
+// classifyUnquoted names the injection in an unquoted value that has parsed as SQL. first and word are the kind and the
 // text of its first token, and lone means that it is a single operand.
-func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool) Hit {
+func (c *Checker) classifyUnquoted(p *sqlParser, first byte, word string, lone bool) Hit {
 	features := p.features
 	// Weaker evidence counts only if the value starts like a number or closes one of the application's parentheses.
 	numericContext := first == tokenNumber || word == "-" || p.features&featureClosesParen != 0
@@ -225,7 +225,7 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 		}
 		return Hit{}
 	}
-	if is, _ := libinjection.IsSQLi(c.Text); !is && p.features&(featureUnion|featureProbe) == 0 {
+	if isSQLi, _ := libinjection.IsSQLi(c.Text); !isSQLi && p.features&(featureUnion|featureProbe) == 0 {
 		return Hit{}
 	}
 	return Hit{
@@ -245,11 +245,11 @@ func (c *Checker) checkSQLFingerprint() Hit {
 	if i <= 0 || i > selectOffsetMax || isLetter(byteAt(c.lower, i+len("select"))) {
 		return Hit{}
 	}
-	is, tokens := libinjection.IsSQLi(c.Text)
+	isSQLi, tokens := libinjection.IsSQLi(c.Text)
 	switch {
 	// A fingerprint has one letter per token: s is a string, 1 a number, U is UNION and E is a keyword such as SELECT.
 	// It must begin with a string or a number.
-	case !is || !oneOf(tokens[0], "s1"):
+	case !isSQLi || !oneOf(tokens[0], "s1"):
 	case containsAny(tokens, "UE", "U(E"):
 		return Hit{Form: formUnion, At: max(0, strings.IndexAny(c.lower[:i], `'"`))}
 	case strings.Contains(tokens, "(E"):

@@ -130,38 +130,38 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 		if !isLetter(byteAt(s, i+1)) {
 			continue
 		}
-		end := skipWhile(s, i+1, func(c byte) bool { return !isBlank(c) && c != '/' && c != '>' && c != '<' })
-		name := s[i+1 : end]
+		nameEnd := skipWhile(s, i+1, func(c byte) bool { return !isBlank(c) && c != '/' && c != '>' && c != '<' })
+		name := s[i+1 : nameEnd]
 		name = name[strings.LastIndexByte(name, ':')+1:]
-		form, next, attributes := c.checkAttributes(s, end, threshold)
+		form, tagEnd, attributeCount := c.checkAttributes(s, nameEnd, threshold)
 		mayBeLegitimate := c.Place == Body || name == "svg" || name == "math"
 		switch {
 		// An attribute is already dangerous.
 		case form.EN != "":
 		case name == "script":
-			body, _, _ := strings.Cut(window(s, next, 1000), "</script")
-			if !isInertScript(s[:i], s[end:next], body) && threshold.isMetBy(body) {
+			body, _, _ := strings.Cut(window(s, tagEnd, 1000), "</script")
+			if !isInertScript(s[:i], s[nameEnd:tagEnd], body) && threshold.isMetBy(body) {
 				form = formScript
 			}
 		// A request body may legitimately embed content, and svg and math are common, so these count only if the value
 		// first closes the enclosing tag.
-		case threshold == anyScript && loaderElements[name] && attributes > 0 &&
+		case threshold == anyScript && loaderElements[name] && attributeCount > 0 &&
 			(!mayBeLegitimate || closesEnclosingTag(s[:i])):
-			if libinjection.IsXSS(s[i:next]) || name == "form" {
+			if libinjection.IsXSS(s[i:tagEnd]) || name == "form" {
 				form = formElement
 			}
-		case threshold == anyScript && i == 0 && redirectsOrImports(name, s[end:next], s[next:], attributes):
+		case threshold == anyScript && i == 0 && redirectsOrImports(name, s[nameEnd:tagEnd], s[tagEnd:], attributeCount):
 			form = formElement
 		}
 		if form.EN != "" {
 			// A vulnerable server echoes the tag, so expect between 24 and 80 bytes from its start.
-			echoBytes := min(max(next-i, 24), 80)
+			echoBytes := min(max(tagEnd-i, 24), 80)
 			return Hit{Form: form, At: i, Expect: strings.Clone(window(c.Text, i, echoBytes))}
 		}
 		// Search inside a tag that contains "<", because an unclosed quote would hide the tags that follow.
-		i = end - 1
-		if strings.IndexByte(s[end:next], '<') < 0 || next-end > 512 {
-			i = next - 1
+		i = nameEnd - 1
+		if strings.IndexByte(s[nameEnd:tagEnd], '<') < 0 || tagEnd-nameEnd > 512 {
+			i = tagEnd - 1
 		}
 	}
 	return Hit{}
@@ -258,7 +258,7 @@ func (c *Checker) checkAttribute(name, value string, threshold scriptThreshold) 
 		if _, url, refresh := strings.Cut(value, "url="); refresh && name == "content" {
 			value = url
 		}
-		if script, is := parseScriptURL(value); is && threshold.isMetBy(script) {
+		if script, runsScript := parseScriptURL(value); runsScript && threshold.isMetBy(script) {
 			return formScriptURL
 		}
 	}
@@ -266,7 +266,7 @@ func (c *Checker) checkAttribute(name, value string, threshold scriptThreshold) 
 }
 
 // parseScriptURL returns the script that a URL runs. Like browsers, it skips control characters in the scheme.
-func parseScriptURL(url string) (script string, is bool) {
+func parseScriptURL(url string) (script string, runsScript bool) {
 	var scheme [10]byte
 	n := 0
 	for i := skipWhile(url, 0, isBlank); i < len(url); i++ {
