@@ -218,6 +218,7 @@ func (c *Checker) Check(v Value, want Set) []Hit {
 func (c *Checker) reset(v Value) {
 	c.lowerBuf = append(c.lowerBuf[:0], v.Text...)
 	for i, b := range c.lowerBuf {
+		// The byte subtraction wraps around, so this tests for A to Z. Setting bit 0x20 gives the lower-case letter.
 		if b-'A' < 26 {
 			c.lowerBuf[i] = b | 0x20
 		}

@@ -192,6 +192,7 @@ func findIndirectCall(s string, open int) int {
 	if !oneOf(s[open-1], `)]"'`) {
 		return -1
 	}
+	// The function's name comes from the request, as in $_GET['f']($x).
 	if i := strings.LastIndex(s[searchStart:open], "$_"); i >= 0 && s[open-1] == ']' &&
 		hasAnyPrefix(s[searchStart+i+2:], "get[", "post[", "request[", "cookie[") {
 		return searchStart + i
@@ -222,7 +223,8 @@ func indexServerTag(s string) int {
 		}
 		i += n
 		rest := window(s, i+1, 12)
-		// The accepted tags are <?…, <%…, <jsp:… and a <script> element that runs on the server.
+		// The accepted tags are <?…, <%…, <jsp:… and a <script> element that runs on the server. Setting bit 0x20
+		// converts a letter to lower case.
 		switch byteAt(rest, 0) | 0x20 {
 		case '?':
 			if !oneOf(byteAt(rest, 1), "pP= \t\r\n@$e") {
@@ -242,6 +244,8 @@ func indexServerTag(s string) int {
 		default:
 			continue
 		}
+		// At least six bytes of printable ASCII must follow. The test of rest[0] excludes the control characters that
+		// setting bit 0x20 has turned into "?" or "%".
 		if len(rest) >= 6 && rest[0] >= '%' && MarksOf(rest)&(High|Control) == 0 {
 			return i
 		}
@@ -265,8 +269,7 @@ var (
 )
 
 // isWebShell reports whether a script executes input from the request. low is the script in lower case. It must have
-// both a sink (a call that runs code or writes files) and an input, or be short with a sink and several variables. The
-// last two sinks are inputs as well, so the first test omits them.
+// both a sink (a call that runs code or writes files) and an input, or be short with a sink and several variables.
 func isWebShell(low string) bool {
 	pureSinks := webShellSinks[:len(webShellSinks)-2] // the last two sinks are inputs as well
 	if indexAny(low, pureSinks) >= 0 && indexAny(low, webShellInputs) >= 0 {

@@ -68,6 +68,8 @@ func (c *Checker) checkExpression() Hit {
 			return Hit{Form: formClassLoader, At: i}
 		}
 	}
+	// This is a cheap test for fragments of javaCalls, made before the costly search. Marks holds the character classes
+	// in the value.
 	if c.Marks&(Paren|Sigil) != 0 &&
 		containsAny(s, "java", "#", "getruntime", "forname", "processbuilder", "@o", "getengine", "context(", "mvel") {
 		// ".java:" marks a pasted stack trace, which names the same classes.
@@ -149,6 +151,7 @@ func (c *Checker) indexIgnoringSpace(needles []string) int {
 	}
 	c.scratch = packed
 	n := indexAny(unsafeString(packed), needles)
+	// Map the index back to the original value by counting its non-blank bytes.
 	for i := 0; n >= 0; i++ {
 		if !isBlank(c.lower[i]) {
 			n--

@@ -49,7 +49,7 @@ func (c *Checker) checkJNDI() Hit {
 				}
 			}
 			out = append(out[:open[depth].out], resolveLookup(lookup)...)
-		case strings.HasPrefix(s[i:], "ı"): // the upper case of dotless i is I
+		case strings.HasPrefix(s[i:], "ı"): // a dotless i takes two bytes, and its upper case is I
 			out = append(out, 'i')
 			i++
 		default:

@@ -101,8 +101,7 @@ func (c *Checker) checkTraversal() Hit {
 		}
 		return Hit{}
 	}
-	// Relative links to images, scripts and pages are common, so they must climb further to count. Each empty case
-	// below is a hit.
+	// Relative links to images, scripts and pages are common, so they must climb further to count.
 	isStaticFile := staticFileTypes[clean[strings.LastIndexByte(clean, '.')+1:]] && c.Marks&Control == 0
 	h := Hit{Form: formTraversal, At: trimmedStart + firstUp}
 	switch {
@@ -137,10 +136,12 @@ func (c *Checker) checkDirectPath(s string) Hit {
 		if i := strings.Index(s, "../"); i > 1 && isLetter(s[i-1]) && allOf(s[1:i], isWordByte) {
 			return Hit{Form: formTraversal, At: i}
 		}
-		// File managers legitimately send such paths, in parameters named like path or dir.
+		// File managers legitimately send such paths, in parameters named like path or dir. "ath" matches both "path"
+		// and "Path".
 	case c.Place == Query && hasAnyPrefix(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 &&
 		!containsAny(c.Name, "ath", "dir", "Dir"):
 		return Hit{Form: formSystemFile, Doubtful: isNameIn(c.Name, freeTextParams)}
+	// The remaining cases apply only to parameters that select a page to include.
 	case !isNameIn(c.Name, pageParamNames):
 	case hasAnyPrefix(s, "/etc/", "/proc/", "/var/log/", "/root/", `c:\windows\`, "c:/windows/"):
 		return Hit{Form: formSystemFile}

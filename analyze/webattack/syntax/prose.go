@@ -34,6 +34,7 @@ func proseScore(s string) int {
 			thirds++
 		case isLetter(c):
 			end := skipWhile(s, i, isLetter)
+			// A function word counts only if it stands by itself and a space follows it.
 			if (i == 0 || oneOf(s[i-1], " \n>")) && byteAt(s, end) == ' ' && isNameIn(s[i:end], functionWords) {
 				thirds += 3
 			}
@@ -68,7 +69,8 @@ func nextCodeSample(low string, from int, unclosed *[len(codeSampleMarkup)]bool)
 			continue
 		}
 		for k, s := range codeSampleMarkup {
-			// A single backquote right after a word or a shell operator is a command substitution, not a code sample.
+			// Skip markup that does not open here. Also skip a single backquote right after a word or a shell operator,
+			// which is a command substitution rather than a code sample.
 			if unclosed[k] || !strings.HasPrefix(low[i:], s.open) {
 				continue
 			}

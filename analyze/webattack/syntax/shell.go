@@ -60,6 +60,7 @@ var (
 )
 
 func isCommandParam(name string) bool {
+	// The length and the first letter, in lower case, rule out most names before the map lookup.
 	return len(name) >= 3 && oneOf(name[0]|0x20, "ces") && isNameIn(name, commandParamNames)
 }
 
@@ -127,7 +128,7 @@ func (c *Checker) findChainedCommand() Hit {
 		}
 		call := parseShellCall(window(s, i+1, 256))
 		if call.traits == 0 {
-			// these arguments are hostile with any program
+			// The program is unknown, but these arguments are hostile with any program.
 			if call.name != "" && shellSpaceLen(call.rest) > 0 &&
 				containsAny(window(call.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh",
 					" /bin/bash") {
@@ -411,7 +412,7 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 		word, _, _ = strings.Cut(word, "/")
 	}
 	dot := strings.LastIndexByte(word, '.')
-	// dotted means that the word ends like a file name or a domain.
+	// dotted means that the word ends like a file name or a domain, with a dot and two to seven letters.
 	dotted := dot >= 0 && len(word)-dot > 2 && len(word)-dot < 9 && allOf(word[dot+1:], isLetter)
 	switch {
 	// Options, paths and URLs are typical of any command. The later cases depend on the kind of argument that the

@@ -46,7 +46,8 @@ var (
 )
 
 // sqlParser parses the longest SQL prefix of a text and records its features. Its parse methods return false on a
-// syntax error.
+// syntax error. The embedded lexer holds the current token in kind and text. Its accept method consumes that token if
+// it is one of the given texts.
 type sqlParser struct {
 	sqlLexer
 	features    sqlFeatures
@@ -225,12 +226,14 @@ func (p *sqlParser) parseName() bool {
 	}
 	p.features |= featureLiteral
 	switch {
-	case last == "sleep" && (argument == ")" || qualified): // a method in another language
+	case last == "sleep" && (argument == ")" || qualified): // without an argument or with a qualifier, this is a method in another language
 	case sqlProbeFuncs[last] || hasAnyPrefix(first, "dbms_", "utl_", "ctxsys", "xp_") || inSysSchema:
 		p.features |= featureProbe
 		if strings.HasSuffix(last, "sleep") {
 			p.delay = parseSeconds(argument)
 		}
+	// Short names such as user are common in other languages, so they count only without arguments. md5 is the
+	// exception.
 	case sqlInfoFuncs[last] && !qualified && (argument == ")" || len(last) > 8 || last == "md5"):
 		p.features |= featureServerInfo
 	case sqlFuncs[last]:

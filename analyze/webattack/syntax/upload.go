@@ -32,6 +32,7 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 	if ambiguous && tag < 0 {
 		tag = strings.Index(content, "<!--#exec")
 	}
+	// From here on, c.lower holds the file's content in lower case, instead of its name.
 	if tag >= 0 || config {
 		c.reset(Value{Text: content, Place: Body})
 	}
@@ -56,8 +57,9 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 	return h, h.found()
 }
 
-// hiddenScriptExtension reports whether a script extension is followed by a suffix that servers strip (hidden: a.php.,
-// a.asp;.jpg, a.php::$DATA), or by any suffix, such as another extension (double).
+// hiddenScriptExtension looks for a script extension that is not at the end of a file name. hidden reports whether it
+// is followed by a suffix that servers strip, as in "a.php.", "a.asp;.jpg" or "a.php::$DATA". double reports whether it
+// is followed by anything at all, such as another extension.
 func hiddenScriptExtension(base string) (hidden, double bool) {
 	for i := range len(base) {
 		if base[i] != '.' {

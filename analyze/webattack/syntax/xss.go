@@ -158,7 +158,8 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 			echoBytes := min(max(tagEnd-i, 24), 80)
 			return Hit{Form: form, At: i, Expect: strings.Clone(window(c.Text, i, echoBytes))}
 		}
-		// Search inside a tag that contains "<", because an unclosed quote would hide the tags that follow.
+		// Normally, continue after the tag. If a tag of up to 512 bytes contains "<", continue after its name instead,
+		// because an unclosed quote would hide the tags that follow.
 		i = nameEnd - 1
 		if strings.IndexByte(s[nameEnd:tagEnd], '<') < 0 || tagEnd-nameEnd > 512 {
 			i = tagEnd - 1
