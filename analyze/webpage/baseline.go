@@ -68,18 +68,18 @@ type Baseline struct {
 // current is nil, only the signs are evaluated and outlines are not compared.
 func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 	// A sign's Weight is Common, Odd or Sure, in order of rising suspicion.
-	for _, s := range MostSuspicious(signs, marksMax/4) {
-		if slices.Contains(b.Marks, s.Key()) {
+	for _, sign := range MostSuspicious(signs, marksMax/4) {
+		if slices.Contains(b.Marks, sign.Key()) {
 			continue
 		}
-		suspiciousHiddenLink := s.Kind == HiddenLink && s.Weight != Common
+		suspiciousHiddenLink := sign.Kind == HiddenLink && sign.Weight != Common
 		switch {
-		case !b.Seen && s.Weight < Sure && !suspiciousHiddenLink:
+		case !b.Seen && sign.Weight < Sure && !suspiciousHiddenLink:
 			// The first check accepts inconclusive signs as normal for this page. Suspicious hidden links are the
 			// exception, because they may have been planted years ago.
-			b.rememberSign(s)
+			b.rememberSign(sign)
 		default:
-			alarms = append(alarms, s)
+			alarms = append(alarms, sign)
 		}
 	}
 	b.Seen = true
@@ -87,11 +87,11 @@ func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 		return alarms
 	}
 	if b.Outline != nil {
-		if s, ok := detectReplacement(b.Outline, current); ok {
-			alarms = append(alarms, s)
+		if sign, ok := detectReplacement(b.Outline, current); ok {
+			alarms = append(alarms, sign)
 		}
 	}
-	if !slices.ContainsFunc(alarms, func(s Sign) bool { return s.Kind == Defaced }) {
+	if !slices.ContainsFunc(alarms, func(sign Sign) bool { return sign.Kind == Defaced }) {
 		b.Outline = current
 	}
 	return alarms
@@ -135,7 +135,7 @@ func detectReplacement(previous, current *Outline) (Sign, bool) {
 	sign := func(reason, reasonZH string) (Sign, bool) {
 		return NewSign(Defaced, Odd, reason, reasonZH, current.Title), true
 	}
-	c := Compare(previous, current)
+	change := Compare(previous, current)
 	removed := Missing(previous.Lines, current.Lines)
 	added := Missing(current.Lines, previous.Lines)
 	removedLetters, removedHan := countLetters(removed)
@@ -143,22 +143,22 @@ func detectReplacement(previous, current *Outline) (Sign, bool) {
 	titleChange := percentMissing(shingles([]string{previous.Title}), shingles([]string{current.Title}))
 	// All changes are percentages.
 	newTitle := titleChange > 80
-	newTextAndLayoutOrTitle := c.Text >= 50 && (c.Structure >= 60 || newTitle)
-	almostAllTextGone := c.Text >= 97
-	newTitleAndLayout := newTitle && c.Structure >= 50
+	newTextAndLayoutOrTitle := change.Text >= 50 && (change.Structure >= 60 || newTitle)
+	almostAllTextGone := change.Text >= 97
+	newTitleAndLayout := newTitle && change.Structure >= 50
 	littleTextAdded := addedLetters*5 < removedLetters
 	// Over half of the removed letters are Chinese characters, but under a tenth of the added ones.
 	chineseReplaced := removedHan*2 > removedLetters && addedHan*10 < addedLetters
 	switch {
 	case newTextAndLayoutOrTitle, almostAllTextGone, newTitleAndLayout:
 		return sign("the page has been replaced", "页面被整体替换")
-	case c.Text >= 60 && littleTextAdded:
+	case change.Text >= 60 && littleTextAdded:
 		return sign("most of the text has been wiped out", "页面内容被大量清除")
-	case c.Text >= 30 && chineseReplaced:
+	case change.Text >= 30 && chineseReplaced:
 		return sign("the text has given way to another language", "正文被替换为其他语言")
 	case titleChange == 100 && !strings.Contains(current.Title, previous.Title):
 		return sign("the title has been replaced", "标题被替换")
-	case c.Picture >= 60:
+	case change.Picture >= 60:
 		return sign("the page looks wholly different", "页面外观整体改变")
 	}
 	return Sign{}, false

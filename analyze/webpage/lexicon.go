@@ -111,24 +111,24 @@ func mapStrings(list []string, f func(string) string) (out []string) {
 func normalizeText(s string) string {
 	const digits, letters = "013457", "oieast"
 	var out strings.Builder
-	inWord, spaced := false, false
+	inWord, endsWithSpace := false, false
 	for _, r := range norm.NFKC.String(s) + " " {
 		if unicode.Is(unicode.Cf, r) {
 			continue
 		}
-		standalone := unicode.Is(unicode.Han, r) || r == ',' || r == '。' || r == '、'
-		letter := !standalone && (unicode.IsLetter(r) || unicode.IsDigit(r))
-		if letter != inWord && !spaced {
+		isStandalone := unicode.Is(unicode.Han, r) || r == ',' || r == '。' || r == '、'
+		isWordChar := !isStandalone && (unicode.IsLetter(r) || unicode.IsDigit(r))
+		if isWordChar != inWord && !endsWithSpace {
 			out.WriteByte(' ')
-			spaced = true
+			endsWithSpace = true
 		}
 		if i := strings.IndexRune(digits, r); i >= 0 {
 			r = rune(letters[i])
 		}
-		inWord = letter
-		if letter || standalone {
+		inWord = isWordChar
+		if isWordChar || isStandalone {
 			out.WriteRune(unicode.ToLower(r))
-			spaced = false
+			endsWithSpace = false
 		}
 	}
 	return out.String()
@@ -151,17 +151,17 @@ func normalizeCode(code string) string {
 // countMatches returns how many of words occur in the normalized text. It returns 0 if the text is a news report on the
 // subject, or if the only match is an ambiguous word in a much longer text.
 func (l Lexicon) countMatches(normalized string, words []string) (n int) {
-	var last string
+	var lastMatch string
 	for _, w := range words {
 		if strings.Contains(normalized, w) {
 			n++
-			last = w
+			lastMatch = w
 		}
 	}
 	if n == 0 {
 		return 0
 	}
-	onlyAmbiguousMatch := n == 1 && len(normalized) > 3*len(last) && slices.Contains(l.Doubtful, last)
+	onlyAmbiguousMatch := n == 1 && len(normalized) > 3*len(lastMatch) && slices.Contains(l.Doubtful, lastMatch)
 	if onlyAmbiguousMatch || containsAny(normalized, l.Reporting...) {
 		return 0
 	}

@@ -125,8 +125,8 @@ func parse(pageURL *url.URL, source string, rendered bool, b budget) (*Page, err
 func isWithinTreeLimits(source string) bool {
 	const formatting, elementsMax = " b big code em font i nobr s small strike strong tt u ", 10 * tagsMax
 	tokens := html.NewTokenizer(strings.NewReader(source))
-	open := map[string]int{}
-	distinct := map[string]bool{}
+	openByName := map[string]int{}
+	distinctStartTags := map[string]bool{}
 	tags, unclosed, elements := 0, 0, 0
 	for tags <= tagsMax && elements <= elementsMax {
 		kind := tokens.Next()
@@ -138,17 +138,17 @@ func isWithinTreeLimits(source string) bool {
 		default:
 			tags++
 			// Each tag may reopen all unclosed formatting elements, but at most three identical ones.
-			elements += min(unclosed, 3*len(distinct))
+			elements += min(unclosed, 3*len(distinctStartTags))
 			name, _ := tokens.TagName()
 			if !strings.Contains(formatting, " "+string(name)+" ") {
 				continue
 			}
 			if kind != html.EndTagToken {
-				open[string(name)]++
+				openByName[string(name)]++
 				unclosed++
-				distinct[string(raw)] = true
-			} else if open[string(name)] > 0 {
-				open[string(name)]--
+				distinctStartTags[string(raw)] = true
+			} else if openByName[string(name)] > 0 {
+				openByName[string(name)]--
 				unclosed--
 			}
 		}

@@ -16,7 +16,7 @@ type Grid []byte
 // GridOf returns the Grid of an image file. It returns nil if the file is not an image, is as small as an icon, or is
 // too large to decode.
 func GridOf(file []byte) Grid {
-	const side, samples, minWidth, pixelsMax = 24, 6, 200, 4 << 20
+	const cellsPerSide, samplesPerCellSide, minWidth, pixelsMax = 24, 6, 200, 4 << 20
 	// each scan, only a dozen bytes, makes the decoder pass over the whole image
 	const jpegScanMarker, scansMax = "\xff\xda", 100
 	size, format, err := image.DecodeConfig(bytes.NewReader(file))
@@ -30,18 +30,18 @@ func GridOf(file []byte) Grid {
 	if err != nil {
 		return nil
 	}
-	grid := make(Grid, side*side)
+	grid := make(Grid, cellsPerSide*cellsPerSide)
 	for cell := range grid {
 		sum := 0
-		for i := range samples * samples {
-			x := cell%side*samples + i%samples
-			y := cell/side*samples + i/samples
-			const points = side * samples // sample points along one side of the image
+		for i := range samplesPerCellSide * samplesPerCellSide {
+			x := cell%cellsPerSide*samplesPerCellSide + i%samplesPerCellSide
+			y := cell/cellsPerSide*samplesPerCellSide + i/samplesPerCellSide
+			const points = cellsPerSide * samplesPerCellSide // sample points along one side of the image
 			pixel := img.At(x*size.Width/points, y*size.Height/points)
 			grey, _, _, _ := color.GrayModel.Convert(pixel).RGBA()
 			sum += int(grey >> 8) // from 16 bits to 8
 		}
-		grid[cell] = byte(sum / (samples * samples))
+		grid[cell] = byte(sum / (samplesPerCellSide * samplesPerCellSide))
 	}
 	return grid
 }

@@ -104,10 +104,10 @@ func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool 
 			known[from+i] = true
 		}
 	}
-	const pair = 6 // bytes in two Chinese characters
+	const twoHanBytes = 6 // bytes in two Chinese characters
 	for at, r := range clause {
-		if at+pair <= len(clause) && isHan(r) && strings.Contains(siteName, clause[at:at+pair]) {
-			mark(at, pair)
+		if at+twoHanBytes <= len(clause) && isHan(r) && strings.Contains(siteName, clause[at:at+twoHanBytes]) {
+			mark(at, twoHanBytes)
 		}
 		for _, list := range [][]string{l.Closed, l.Notice, l.Bodies} {
 			for _, w := range list {
