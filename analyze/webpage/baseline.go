@@ -67,7 +67,8 @@ type Baseline struct {
 // that the page is compromised. Known signs are skipped, and after the first check every new sign raises an alarm. If
 // current is nil, only the signs are evaluated and outlines are not compared.
 func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
-	// A sign's Weight is Common, Odd or Sure, in order of rising suspicion.
+	// A sign's Weight is Common, Odd or Sure, in order of rising suspicion. MostSuspicious limits the number of signs
+	// of each kind, so that one kind cannot fill Marks.
 	for _, sign := range MostSuspicious(signs, marksMax/4) {
 		if slices.Contains(b.Marks, sign.Key()) {
 			continue
@@ -97,6 +98,7 @@ func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 	return alarms
 }
 
+// rememberSign adds s to the known signs, and drops the oldest ones beyond marksMax.
 func (b *Baseline) rememberSign(s Sign) {
 	b.Marks = append(b.Marks[max(0, len(b.Marks)+1-marksMax):], s.Key())
 }

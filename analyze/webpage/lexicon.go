@@ -116,8 +116,10 @@ func normalizeText(s string) string {
 		if unicode.Is(unicode.Cf, r) {
 			continue
 		}
+		// Chinese characters and these punctuation marks are kept, but are not part of an alphabetic word.
 		isStandalone := unicode.Is(unicode.Han, r) || r == ',' || r == '。' || r == '、'
 		isWordChar := !isStandalone && (unicode.IsLetter(r) || unicode.IsDigit(r))
+		// Write one space where a word begins or ends.
 		if isWordChar != inWord && !endsWithSpace {
 			out.WriteByte(' ')
 			endsWithSpace = true

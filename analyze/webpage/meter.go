@@ -45,6 +45,7 @@ func (m *meteredReader) Read(p []byte) (int, error) {
 	return m.source.Read(p[:min(len(p), maxReadBytes)])
 }
 
+// exhausted reports whether the budget is spent. It reads the counters at most once per millisecond.
 func (m *meteredReader) exhausted() bool {
 	if !m.exceeded && time.Since(m.lastCheck) >= time.Millisecond {
 		now := threadCPUTime()

@@ -284,6 +284,7 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 			// The address itself holds code.
 			e.Code = append(e.Code, "src="+address)
 		case to.Host != "":
+			// The resolved URL may hold a copy of the base URL.
 			e.attributeBytes += len(e.base.Path) + len(e.base.RawQuery)
 			e.Refs = append(e.Refs, Ref{Use: use, URL: to, Text: text, Hidden: hidden})
 		}
@@ -334,6 +335,7 @@ func isMenu(n *html.Node) bool {
 	if n.DataAtom == atom.Body || n.DataAtom == atom.Html {
 		return false
 	}
+	// "table" is removed so that it does not match "tab".
 	names := strings.ReplaceAll(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")), "table", "")
 	return n.DataAtom == atom.Nav || n.DataAtom == atom.Details ||
 		containsAny(names, "menu", "nav", "drop", "tab", "slide", "swiper", "carousel", "collaps", "select")

@@ -17,7 +17,8 @@ type Grid []byte
 // too large to decode.
 func GridOf(file []byte) Grid {
 	const cellsPerSide, samplesPerCellSide, minWidth, pixelsMax = 24, 6, 200, 4 << 20
-	// each scan, only a dozen bytes, makes the decoder pass over the whole image
+	// A progressive JPEG consists of scans. A scan may take only a dozen bytes, yet it makes the decoder pass over the
+	// whole image, so their number is limited.
 	const jpegScanMarker, scansMax = "\xff\xda", 100
 	size, format, err := image.DecodeConfig(bytes.NewReader(file))
 	if err != nil || size.Width < minWidth || size.Height > pixelsMax/size.Width {
@@ -30,6 +31,7 @@ func GridOf(file []byte) Grid {
 	if err != nil {
 		return nil
 	}
+	// Each cell is the mean brightness of evenly spaced sample points within it.
 	grid := make(Grid, cellsPerSide*cellsPerSide)
 	for cell := range grid {
 		sum := 0

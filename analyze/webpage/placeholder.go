@@ -98,6 +98,7 @@ func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool 
 	if strings.Contains(previousText, clause) {
 		return true
 	}
+	// Mark the bytes that belong to a known word, or to two Chinese characters that also occur in the website's name.
 	known := make([]bool, len(clause))
 	mark := func(from, size int) {
 		for i := range size {

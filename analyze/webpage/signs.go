@@ -199,6 +199,7 @@ func (l Lexicon) signsInCode(home *url.URL, code string) (signs []Sign) {
 		// methods of location.
 		loads := containsAny(before, "src=", "'src',", "location=", "location.href=", "n.replace(", "n.assign(",
 			"fetch(", "beacon(", "socket(", "import(", "getscript(", "'post',")
+		// The "//" must follow a scheme's colon, a quote or an equals sign, and so begin a URL.
 		if loads && strings.ContainsAny(before[len(before)-1:], ":'=") && l.IsThirdParty(home, to) {
 			signs = append(signs, NewSign(Injected, Common, "a script turns to another domain", "脚本访问外站", to.Host))
 		}

@@ -53,6 +53,7 @@ func stripCSSComments(css string) string {
 // pixels returns a property's value in pixels. It returns NaN if the property is not set, so that every comparison is
 // false.
 func (s style) pixels(name string) float64 {
+	// Strip the letters of the units px, pt, em, rem, vw, vh and %.
 	v, err := strconv.ParseFloat(strings.TrimRight(s[name], "pxtremvwh%"), 64)
 	switch {
 	case err != nil:
