@@ -188,6 +188,7 @@ func Tag(e *event.Event, d Directory, s *Seen) {
 				e.Str(endpoint.owner, info.Owner)
 			}
 		}
+		// First-seen times are tracked only for the site's own addresses: known assets and private addresses.
 		if s != nil && (known || a.IsPrivate()) {
 			e.At(endpoint.seen, s.First(a, e.When()))
 		}
