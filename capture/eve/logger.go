@@ -188,10 +188,10 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	}
 	if len(l.ready) > 0 {
 		for i := range l.ready {
-			d := &l.ready[i]
-			l.writeTx(p, f, d.dir, d.tx)
+			completed := &l.ready[i]
+			l.writeTx(p, f, completed.dir, completed.tx)
 			if p.Pseudo {
-				l.ended = append(l.ended, d.tx)
+				l.ended = append(l.ended, completed.tx)
 			}
 		}
 		clear(l.ready)

@@ -159,12 +159,12 @@ func (n *nester) appendMember(b []byte, list []entry, e *entry, offset int) []by
 func (n *nester) appendRows(b []byte, list []entry, prefix string) []byte {
 	b = append(b, '[')
 	for row := 0; ; row++ {
-		at := len(b)
+		rowStart := len(b)
 		if row > 0 {
 			b = append(b, ',')
 		}
 		b = append(b, '{')
-		more := false
+		hasValues := false
 		for i := range list {
 			x := &list[i]
 			if !strings.HasPrefix(x.path, prefix) {
@@ -173,12 +173,12 @@ func (n *nester) appendRows(b []byte, list []entry, prefix string) []byte {
 			x.done = true
 			if row < len(x.list) {
 				b = n.appendValue(appendKey(b, x.path[len(prefix):]), &x.list[row])
-				more = true
+				hasValues = true
 			}
 		}
-		if !more {
+		if !hasValues {
 			// All lists have ended, so take back the empty row.
-			return append(b[:at], ']')
+			return append(b[:rowStart], ']')
 		}
 		b = append(b, '}')
 	}
