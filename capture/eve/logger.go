@@ -52,7 +52,7 @@ type Logger struct {
 	// ended holds the transactions that FlowEnd must skip, because they have been written
 	ended        []proto.Transaction
 	alerted      map[uint64]struct{}            // IDs of flows that raised an alert
-	writtenEarly map[proto.Transaction]struct{} // written, but not yet passed to the inspectors in full
+	writtenEarly map[proto.Transaction]struct{} // transactions that queueCompleted has written before their inspection finished
 	nester       nester
 
 	// These flags cache the selected event types.
