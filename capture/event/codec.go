@@ -27,7 +27,7 @@ const (
 // AppendBinary appends the batch in its on-disk format.
 func (b *Batch) AppendBinary(dst []byte) []byte {
 	// The first pass fills the string tables, which precede the events.
-	var fields, kinds stringTable
+	var fieldNames, kinds stringTable
 	var e Event
 	for i := range b.heads {
 		b.Event(i, &e)
@@ -35,14 +35,14 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 		for j := range e.fields {
 			// The customName bit marks a name that is not in the dictionary.
 			if e.fields[j].name&customName == 0 {
-				fields.indexOfName(e.fields[j].name)
+				fieldNames.indexOfName(e.fields[j].name)
 			} else {
-				fields.indexOf(e.NameOf(&e.fields[j]))
+				fieldNames.indexOf(e.NameOf(&e.fields[j]))
 			}
 		}
 	}
 	dst = binary.AppendUvarint(dst, uint64(len(b.heads)))
-	dst = fields.append(dst)
+	dst = fieldNames.append(dst)
 	dst = kinds.append(dst)
 	var prev Head
 	for i := range b.heads {
@@ -57,9 +57,9 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 		for j := range e.fields {
 			f := &e.fields[j]
 			if f.name&customName == 0 {
-				dst = binary.AppendUvarint(dst, uint64(fields.indexOfName(f.name)))
+				dst = binary.AppendUvarint(dst, uint64(fieldNames.indexOfName(f.name)))
 			} else {
-				dst = binary.AppendUvarint(dst, uint64(fields.indexOf(e.NameOf(f))))
+				dst = binary.AppendUvarint(dst, uint64(fieldNames.indexOf(e.NameOf(f))))
 			}
 			dst = append(dst, byte(f.typ)|byte(f.position)<<4)
 			switch {
@@ -126,10 +126,10 @@ func (b *Batch) Decode(src []byte) error {
 		fieldBytesMin = 3
 	)
 	count := d.readCount(eventBytesMin)
-	fields := d.readStrings()
+	fieldNames := d.readStrings()
 	kinds := d.readStrings()
-	known := make([]Name, len(fields))
-	for i, s := range fields {
+	known := make([]Name, len(fieldNames))
+	for i, s := range fieldNames {
 		known[i] = nameByText[s]
 	}
 	var e Event
@@ -146,7 +146,7 @@ func (b *Batch) Decode(src []byte) error {
 		e.Severity = Severity(flags >> 4)
 		prev = e.Head
 		for range d.readCount(fieldBytesMin) {
-			d.readField(&e, fields, known)
+			d.readField(&e, fieldNames, known)
 		}
 		if !d.failed {
 			b.Add(&e)
@@ -240,12 +240,12 @@ func (d *decoder) readTableRef(list []string) string {
 
 // readField reads one field into e. fields is the batch's table of names, and known holds the dictionary Name of each,
 // or 0 if it has none.
-func (d *decoder) readField(e *Event, fields []string, known []Name) {
+func (d *decoder) readField(e *Event, fieldNames []string, known []Name) {
 	nameIndex := d.uvarint()
 	flags := d.byte()
 	t := Type(flags & 0x0f)
 	position := listPosition(flags >> 4)
-	outOfRange := nameIndex >= uint64(len(fields)) || t > TypeMAC || position > listNext
+	outOfRange := nameIndex >= uint64(len(fieldNames)) || t > TypeMAC || position > listNext
 	continuesMissingList := position == listNext && len(e.fields) == 0
 	if outOfRange || continuesMissingList {
 		d.failed = true
@@ -254,7 +254,7 @@ func (d *decoder) readField(e *Event, fields []string, known []Name) {
 	}
 	name := known[nameIndex]
 	if name == 0 {
-		name = e.Name(fields[nameIndex])
+		name = e.Name(fieldNames[nameIndex])
 	}
 	v := d.uvarint() // the length of a text or an address; otherwise the value itself
 	switch t {

@@ -47,14 +47,14 @@ func (r *Reader) Object(e *Event, b []byte) error {
 }
 
 func (r *Reader) readObject(e *Event, o *fastjson.Object, depth int) {
-	at := len(r.path)
+	parentLen := len(r.path)
 	o.Visit(func(key []byte, v *fastjson.Value) {
-		if at > 0 {
+		if parentLen > 0 {
 			r.path = append(r.path, '.')
 		}
 		r.path = append(r.path, key...)
 		r.readMember(e, v, depth)
-		r.path = r.path[:at]
+		r.path = r.path[:parentLen]
 	})
 }
 
@@ -133,7 +133,7 @@ func (r *Reader) readColumns(e *Event, list []*fastjson.Value, depth int) {
 			}
 		})
 	}
-	at := len(r.path)
+	parentLen := len(r.path)
 	for _, c := range columns {
 		r.path = append(append(r.path, '.'), c.key...)
 		if depth < depthMax {
@@ -143,7 +143,7 @@ func (r *Reader) readColumns(e *Event, list []*fastjson.Value, depth int) {
 				r.addToRest(v)
 			}
 		}
-		r.path = r.path[:at]
+		r.path = r.path[:parentLen]
 	}
 }
 
