@@ -166,6 +166,7 @@ type decoder struct {
 }
 
 func (d *decoder) uvarint() uint64 {
+	// This is the fast path for a number that takes one byte.
 	if d.pos < len(d.src) && d.src[d.pos] < 0x80 {
 		d.pos++
 		return uint64(d.src[d.pos-1])
@@ -238,8 +239,8 @@ func (d *decoder) readTableRef(list []string) string {
 	return list[n]
 }
 
-// readField reads one field into e. fields is the batch's table of names, and known holds the dictionary Name of each,
-// or 0 if it has none.
+// readField reads one field into e. fieldNames is the batch's table of names, and known holds the dictionary Name of
+// each, or 0 if it has none.
 func (d *decoder) readField(e *Event, fieldNames []string, known []Name) {
 	nameIndex := d.uvarint()
 	flags := d.byte()
