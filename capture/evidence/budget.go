@@ -28,10 +28,10 @@ type protectedBudget struct {
 	files          int
 	// surplus is the number of bytes by which the first files of Low and Medium groups extend into the reserve. It is
 	// positive only in unusual cases, such as after the limits were lowered.
-	surplus   int64
-	held      map[holder]int64
-	firsts    map[groupLevel][16]byte // first file of each open group and level
-	incidents map[uint64]bool
+	surplus      int64
+	usedByHolder map[holder]int64
+	firstFiles   map[groupLevel][16]byte // first file of each open group and level
+	incidents    map[uint64]bool
 }
 
 func (b *protectedBudget) cost(blocks uint32) int64 { return max(int64(blocks)*blockBytes, b.minCost) }
@@ -42,7 +42,7 @@ func (b *protectedBudget) isProtected(f *fileInfo) bool {
 	if f.incident || b.incidents[f.group] {
 		return true
 	}
-	first, hasFirst := b.firsts[f.groupLevel()]
+	first, hasFirst := b.firstFiles[f.groupLevel()]
 	isFirst := !hasFirst || first == f.id
 	return f.group != 0 && isFirst
 }
@@ -50,10 +50,10 @@ func (b *protectedBudget) isProtected(f *fileInfo) bool {
 // add charges the size of a protected file, or its growth.
 func (b *protectedBudget) add(f *fileInfo, cost int64) {
 	b.used += cost
-	b.firsts[f.groupLevel()] = f.id
+	b.firstFiles[f.groupLevel()] = f.id
 	for _, h := range [...]holder{f.ruleHolder(), f.sourceHolder()} {
 		if h.hash != 0 {
-			b.held[h] += cost
+			b.usedByHolder[h] += cost
 		}
 	}
 }
@@ -71,7 +71,7 @@ func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 	sixteenths := [...]int64{Critical: 16, High: 15, Medium: 12, Low: 8}[f.level.effective()]
 	levelLimit := b.total - b.total/16*(16-sixteenths)
 	free := levelLimit - b.used - cost
-	return free >= max(2*b.held[f.ruleHolder()], 4*b.held[f.sourceHolder()])
+	return free >= max(2*b.usedByHolder[f.ruleHolder()], 4*b.usedByHolder[f.sourceHolder()])
 }
 
 // recomputeBudget recounts the protected files, which change as groups are closed, reopened or expire. s.dirMu must be
@@ -79,11 +79,11 @@ func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 func (s *Store) recomputeBudget() *ranking {
 	r := newRanking(s.files, s.cfg.BytesMax, s.cfg.FilesMax, s.decisions, s.cfg.Hooks.ExpiryNow())
 	s.budget = protectedBudget{
-		total:     r.total,
-		minCost:   r.minCost,
-		held:      map[holder]int64{},
-		firsts:    map[groupLevel][16]byte{},
-		incidents: hashSet(s.decisions.Incidents),
+		total:        r.total,
+		minCost:      r.minCost,
+		usedByHolder: map[holder]int64{},
+		firstFiles:   map[groupLevel][16]byte{},
+		incidents:    hashSet(s.decisions.Incidents),
 	}
 	// If the number of files is the binding limit, the total is the cost of that many files. It can be less than
 	// BytesMax, because minCost is rounded down.

@@ -78,8 +78,8 @@ func (s *Store) scan() error {
 		}
 		id, valid := s.parseName(e.Name())
 		// A leading dot marks the temporary file of an interrupted write.
-		if hidden, ok := strings.CutPrefix(e.Name(), "."); ok {
-			name, _, ok := strings.Cut(hidden, extension+".")
+		if tempName, ok := strings.CutPrefix(e.Name(), "."); ok {
+			name, _, ok := strings.Cut(tempName, extension+".")
 			id, _ = parseName(name + extension)
 			valid = ok && s.recoverPartial(name+extension, e.Name())
 		}
@@ -96,7 +96,7 @@ func (s *Store) scan() error {
 			s.removedUpTo[f.level.effective()-1] = f.at
 		}
 	}); err != nil { // the packets are readable without the index
-		s.index.torn = true
+		s.index.damaged = true
 		s.recordError(err)
 	}
 	for i := range s.files {

@@ -60,7 +60,7 @@ type index struct {
 	dir     string
 	vault   Vault
 	records int  // number of records in the file
-	torn    bool // the file is damaged and must be rewritten before an append
+	damaged bool // the file is damaged and must be rewritten before an append
 }
 
 func (i *index) path() string { return filepath.Join(i.dir, IndexFile) }
@@ -83,12 +83,12 @@ func (i *index) read(each func(fileInfo)) error {
 	for {
 		var length uint32
 		if err := binary.Read(in, binary.LittleEndian, &length); err != nil || length > frameBytesMax {
-			i.torn = !errors.Is(err, io.EOF)
+			i.damaged = !errors.Is(err, io.EOF)
 			return nil
 		}
 		frame := make([]byte, length)
 		if n, _ := io.ReadFull(in, frame); n < len(frame) {
-			i.torn = true
+			i.damaged = true
 			return nil
 		}
 		var plain []byte
@@ -96,7 +96,7 @@ func (i *index) read(each func(fileInfo)) error {
 		if err == nil {
 			plain, err = io.ReadAll(r)
 		}
-		i.torn = i.torn || err != nil
+		i.damaged = i.damaged || err != nil
 		for ; len(plain) >= recordBytes; plain = plain[recordBytes:] {
 			i.records++
 			each(parseRecord(plain))
@@ -135,7 +135,7 @@ func (i *index) add(list []fileInfo, flush bool, fileCount int, all func() []fil
 	if i.vault == nil || len(list) == 0 {
 		return nil
 	}
-	if i.torn || i.records > 2*fileCount+frameRecords/4 {
+	if i.damaged || i.records > 2*fileCount+frameRecords/4 {
 		return i.rewrite(append(all(), list...))
 	}
 	f, err := os.OpenFile(i.path(), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
@@ -147,7 +147,7 @@ func (i *index) add(list []fileInfo, flush bool, fileCount int, all func() []fil
 	}
 	err = errors.Join(err, f.Close())
 	i.records = i.records + len(list)
-	i.torn = err != nil
+	i.damaged = err != nil
 	return err
 }
 
@@ -163,7 +163,7 @@ func (i *index) rewrite(list []fileInfo) error {
 		return errors.Join(err, os.Remove(f.Name()))
 	}
 	i.records = len(list)
-	i.torn = false
+	i.damaged = false
 	return nil
 }
 

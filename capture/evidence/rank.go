@@ -237,26 +237,26 @@ func (r *ranking) sort() {
 // markFloods moves the files by which a holder exceeds its share to the lowest rank of their level. The share is
 // 1/parts of the store, twice that at High, and four times that at Critical.
 func (r *ranking) markFloods(holderOf func(origin) holder, parts int64) {
-	type use struct{ cost, files int64 }
-	uses := map[holder]use{}
+	type usage struct{ cost, files int64 }
+	usageByHolder := map[holder]usage{}
 	eligible := func(i int32) bool {
 		return !r.roles[i].protected() && r.ranks[i] != r.levelIndex(i)*ranksPerLevel+rankFlood
 	}
 	for _, i := range r.order {
 		if h := holderOf(r.files[i].origin); h.hash != 0 && eligible(i) {
-			uses[h] = use{cost: uses[h].cost + r.cost(i), files: uses[h].files + 1}
+			usageByHolder[h] = usage{cost: usageByHolder[h].cost + r.cost(i), files: usageByHolder[h].files + 1}
 		}
 	}
 	for _, i := range r.order {
 		h := holderOf(r.files[i].origin)
-		u := uses[h]
+		u := usageByHolder[h]
 		if u.files <= floodFiles {
 			continue
 		}
 		doublings := Medium - min(h.level, Medium) // 1 at High and 2 at Critical
 		share := (r.total / parts) << doublings
 		if u.cost > share && eligible(i) {
-			uses[h] = use{cost: u.cost - r.cost(i), files: u.files - 1}
+			usageByHolder[h] = usage{cost: u.cost - r.cost(i), files: u.files - 1}
 			r.ranks[i] = r.levelIndex(i)*ranksPerLevel + rankFlood
 		}
 	}

@@ -57,10 +57,10 @@ func (s *Store) refreshDecisions() error {
 
 // excess returns the amount by which the store exceeds its limits. If reserve is set, it uses the lower limits for
 // unprotected files.
-func (s *Store) excess(reserve bool) (files int, bytes int64) {
+func (s *Store) excess(withReserve bool) (files int, bytes int64) {
 	files = len(s.files) - s.cfg.FilesMax
 	bytes = s.bytes - s.cfg.BytesMax
-	if reserve && s.cfg.Hooks.Decisions != nil {
+	if withReserve && s.cfg.Hooks.Decisions != nil {
 		return files + s.cfg.FilesMax/reserveParts, bytes + s.cfg.BytesMax/reserveParts
 	}
 	return files, bytes
