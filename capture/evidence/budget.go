@@ -74,8 +74,8 @@ func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 	return free >= max(2*b.usedByHolder[f.ruleHolder()], 4*b.usedByHolder[f.sourceHolder()])
 }
 
-// recomputeBudget recounts the protected files, which change as groups are closed, reopened or expire. s.dirMu must be
-// held.
+// recomputeBudget recounts the protected files, which change as groups are closed, reopened or expire. It returns the
+// ranking that it used. s.dirMu must be held.
 func (s *Store) recomputeBudget() *ranking {
 	r := newRanking(s.files, s.cfg.BytesMax, s.cfg.FilesMax, s.decisions, s.cfg.Hooks.ExpiryNow())
 	s.budget = protectedBudget{
@@ -120,6 +120,7 @@ func (s *Store) admit(j *job) bool {
 		}
 	}
 	admitted := s.budget.admits(&j.fileInfo, cost)
+	// Before other files are evicted for this one, check again with the latest triage decisions.
 	if admitted && s.needsEviction(1, size) {
 		_ = s.refreshDecisions() // the last known decisions apply, and Review reports the error
 		s.recomputeBudget()

@@ -100,6 +100,7 @@ func (s *Store) scan() error {
 		s.recordError(err)
 	}
 	for i := range s.files {
+		// A file without a size was not in the index.
 		if f := &s.files[i]; f.blocks == 0 {
 			if info, err := os.Stat(s.filePath(Name(f.id))); err == nil { // otherwise it has been deleted meanwhile
 				f.at = info.ModTime().UnixNano()

@@ -14,6 +14,7 @@ func (q *quota) admits(o origin, cost int64) bool {
 	if q.used+cost <= q.limit {
 		return true
 	}
+	// The reserve is only for a known level, and for a rule and a source that each use less than 1/32 of the limit.
 	smallUsage := max(q.limit/32, 1)
 	if o.level == 0 || q.held[o.ruleHolder()] >= smallUsage || q.held[o.sourceHolder()] >= smallUsage {
 		return false

@@ -16,6 +16,7 @@ const (
 	Low
 )
 
+// effective returns the level by which a file is ranked: Medium if l is unknown, and never less severe than Low.
 func (l Level) effective() Level {
 	if l == 0 {
 		return Medium
@@ -94,7 +95,8 @@ const (
 	floodFiles = 8
 )
 
-// role classifies a file by the state of its alert group and its position in that group.
+// role classifies a file by the state of its alert group (closed, open, or part of an incident) and its position in
+// that group. The roles from firstOfOpen on are protected from eviction.
 type role uint8
 
 const (
@@ -108,8 +110,12 @@ const (
 
 func (r role) protected() bool { return r >= firstOfOpen }
 
-// Eviction ranks. The lowest rank is evicted first. Each level, from Low upward, has its own copy of the first three
-// ranks, and its own rankNewest and rankFirst.
+// Eviction ranks. The lowest rank is evicted first. They form four blocks:
+//
+// First come the flood, closed and middle ranks of Low files, then those of Medium, High and Critical files. Next are
+// the newest files of open groups, with one rank for each of the four levels, starting at rankNewest. The first files
+// of open groups follow in the same way from rankFirst. Last are the files of incidents: those in the middle have
+// rankIncident, and the first and last files have rankIncident + 1.
 const (
 	rankFlood     = iota // beyond the share of its rule or source
 	rankClosed           // its group is closed
@@ -171,6 +177,7 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 	}
 	closed := map[uint64]bool{}
 	incidents := hashSet(d.Incidents)
+	// A group counts as closed only if none of its files is later than the time at which it was closed.
 	for name, upTo := range d.Closed {
 		if s, ok := r.groups[hash(name)]; ok && !time.Unix(0, r.files[s.last].at).After(upTo) {
 			closed[hash(name)] = true

@@ -257,6 +257,7 @@ func (r *Recorder) admit(req *Request) (long, ok bool) {
 	o := req.origin()
 	long = r.longQuota.admits(o, 1)
 	if !long {
+		// Start a new interval of the short quota if the last one has ended, or if there has been none.
 		if !req.Time.Before(r.shortUntil) || r.shortQuota.held == nil {
 			r.shortQuota = newQuota(int64(r.limits.Short))
 			r.shortUntil = req.Time.Add(r.limits.After)
@@ -344,7 +345,8 @@ func (r *Recorder) finishFlow(flowID uint64) {
 	r.sweep(flowID)
 }
 
-// sweep finishes the full cuts of a flow.
+// sweep finishes the cuts of a flow that are marked as full, and removes them from r.open. Setting full and calling
+// sweep is how any cut is ended.
 func (r *Recorder) sweep(flowID uint64) {
 	list := r.open[flowID]
 	remaining := list[:0]

@@ -183,6 +183,7 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
 	s.recomputeBudget()
+	// With a Decisions hook, eviction waits for the decisions; see Review.
 	if cfg.Hooks.Decisions == nil {
 		s.trim()
 	}

@@ -120,6 +120,7 @@ func (s *Store) trim() {
 	s.files = slices.DeleteFunc(s.files, func(f fileInfo) bool { return deleted[f.id] })
 	s.recount()
 	s.mu.Unlock()
+	// Fewer files remain than were protected, so the budget is out of date.
 	if len(s.files) < s.budget.files {
 		s.recomputeBudget()
 	}
