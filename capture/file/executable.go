@@ -45,10 +45,10 @@ func identifyMZ(b []byte) (Type, bool) {
 }
 
 // describePE describes a PE file whose header is at the given offset (Microsoft PE Format).
-func describePE(w window, at int) Type {
+func describePE(w window, header int) Type {
 	var s strings.Builder
-	optionalHeader := at + 24
-	characteristics := w.le16(at + 22)
+	optionalHeader := header + 24
+	characteristics := w.le16(header + 22)
 	is64Bit := false
 	switch w.le16(optionalHeader) {
 	case 0x20b:
@@ -83,7 +83,7 @@ func describePE(w window, at int) Type {
 	case 14:
 		s.WriteString(" (XBOX)")
 	}
-	s.WriteString(" " + peMachine(w.le16(at+4)))
+	s.WriteString(" " + peMachine(w.le16(header+4)))
 	// This is IMAGE_FILE_DEBUG_STRIPPED.
 	if characteristics&0x0200 != 0 {
 		s.WriteString(" (stripped to external PDB)")
@@ -97,8 +97,8 @@ func describePE(w window, at int) Type {
 		s.WriteString(" Mono/.Net assembly")
 	}
 	s.WriteString(", for MS Windows")
-	sections := w.le16(at + 6)
-	sectionTable := optionalHeader + w.le16(at+20)
+	sections := w.le16(header + 6)
+	sectionTable := optionalHeader + w.le16(header+20)
 	// Each 40-byte section header begins with its name, which reveals common packers.
 	for i := range min(sections, 96) {
 		switch {
