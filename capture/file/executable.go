@@ -148,6 +148,7 @@ func identifyELF(b []byte) (Type, bool) {
 		return Type{}, false
 	}
 	w := window(b)
+	// Bytes 4, 5 and 7 hold the class, the byte order and the OS ABI.
 	bigEndian := w.u8(5) == 2
 	u16 := func(at int) int {
 		if bigEndian {
@@ -302,7 +303,7 @@ func identifyMachO(b []byte) (Type, bool) {
 	case 0xcefaedfe, 0xcffaedfe:
 		u32 = w.le32
 	case 0xcafebabe:
-		if n := w.be32(4); n > 0 && n < 20 { // a Java class has its version here
+		if n := w.be32(4); n > 0 && n < 20 { // the number of architectures; a Java class has the same magic number, but its version here
 			return Type{mime, fmt.Sprintf("Mach-O universal binary with %d architectures", n)}, true
 		}
 		return Type{}, false
@@ -346,6 +347,7 @@ func identifyMachO(b []byte) (Type, bool) {
 func identifyJavaClass(b []byte) (Type, bool) {
 	w := window(b)
 	major := w.be16(6)
+	// Major version 45 belongs to Java 1.1, and each later release adds one.
 	if w.be32(0) != 0xcafebabe || len(b) < 8 || major < 45 {
 		return Type{}, false
 	}

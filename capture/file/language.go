@@ -120,12 +120,14 @@ func isJSON(b []byte) bool {
 		if rest[0] == '}' {
 			return len(bytes.TrimSpace(rest[1:])) == 0
 		}
+		// An object that is not empty begins with a quoted key and a colon.
 		if rest[0] != '"' {
 			return false
 		}
 		i := bytes.IndexByte(rest[1:], '"')
 		return i >= 0 && hasPrefix(bytes.TrimLeft(rest[i+2:], " \t\r\n"), ":")
 	}
+	// This is an array, so check its first element.
 	switch c := rest[0]; {
 	case c == '{':
 		return isJSON(rest)

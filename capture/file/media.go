@@ -99,6 +99,7 @@ func describeJPEG(w window) string {
 			break
 		}
 		marker, length := w.u8(at+1), w.be16(at+2)
+		// Exif data is in an APP1 segment. The capitalization depends on whether that is the first segment.
 		if marker == 0xe1 && w.hasAt(at+4, "Exif\x00") {
 			if w.hasAt(6, "Exif\x00") {
 				s.WriteString(", Exif standard")

@@ -105,8 +105,8 @@ func identifyKeys(b []byte) (Type, bool) {
 			}
 		}
 	}
-	// A certificate is a sequence of a sequence that begins with [0] version. PKCS#7 and PKCS#12 have their own
-	// identifying first fields.
+	// In DER, the bytes 0x30 0x82 begin a sequence with a two-byte length. A certificate is a sequence of a sequence
+	// that begins with [0] version. PKCS#7, PKCS#12 and RSA keys have their own identifying first fields.
 	w := window(b)
 	if w.be16(0) == 0x3082 && len(b) > 32 {
 		switch {
