@@ -221,11 +221,11 @@ func (v *value) parsePorts(isRange bool) string {
 func (v *value) parseProtocol(outerProto string) string {
 	table := ipProtocols
 	limit := uint64(255)
-	what := "an IP protocol"
+	description := "an IP protocol"
 	if outerProto == "ether" || outerProto == "link" {
 		table = etherTypes
 		limit = 0xffff
-		what = "an Ethernet type"
+		description = "an Ethernet type"
 	}
 	if n, ok := parseNumber(v.text, limit); ok {
 		v.lo = n
@@ -233,7 +233,7 @@ func (v *value) parseProtocol(outerProto string) string {
 	}
 	n, ok := table[v.text]
 	if !ok {
-		return fmt.Sprintf("%q is not %s", v.text, what)
+		return fmt.Sprintf("%q is not %s", v.text, description)
 	}
 	v.lo = n
 	return ""

@@ -112,18 +112,18 @@ func (p *Program) Match(b []byte, wireLen int) bool {
 
 // branch returns how many instructions a conditional jump skips.
 func branch(in *bpf.RawInstruction, a, k uint32) int {
-	var yes bool
+	var taken bool
 	switch in.Op & 0xf0 { // the upper four bits select the comparison
 	case 0x10: // BPF_JEQ
-		yes = a == k
+		taken = a == k
 	case 0x20: // BPF_JGT
-		yes = a > k
+		taken = a > k
 	case 0x30: // BPF_JGE
-		yes = a >= k
+		taken = a >= k
 	case 0x40: // BPF_JSET
-		yes = a&k != 0
+		taken = a&k != 0
 	}
-	if yes {
+	if taken {
 		return int(in.Jt)
 	}
 	return int(in.Jf)
