@@ -49,7 +49,8 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 }
 
 // foldConstants evaluates constant subexpressions, and appends to guards the conditions under which the loads are
-// valid. In an arith, the op "" is the constant k, and the op "[" is a load, proto[l:size].
+// valid. In an arith, the op "" is the constant k, the op "[" is a load, proto[l:size], and the operands of an operator
+// are l and r.
 func (b *builder) foldConstants(a *arith, guards *[]*cond) (*arith, error) {
 	switch a.op {
 	case "", "len":

@@ -85,7 +85,7 @@ func (e *Expr) Compile(t Target) (*Program, error) {
 			return nil, err
 		}
 	}
-	// Labels 0 (accept) and 1 (reject) are predefined.
+	// The labels that accept and reject are predefined, and belong to no step.
 	em := &emitter{labelSteps: []int{-1, -1}}
 	const acceptLabel, rejectLabel = 0, 1
 	em.emit(root, acceptLabel, rejectLabel)
@@ -139,7 +139,8 @@ func (b *builder) build(n *node) (*cond, error) {
 }
 
 // matchEtherType tests which network protocol a packet carries, by Ethernet type. For framings without an Ethernet
-// type, it translates IPv4 (0x0800) and IPv6 (0x86dd) to the IP version, the address family or the PPP protocol.
+// type, it translates IPv4 and IPv6 to the IP version, the address family or the PPP protocol. The arguments of
+// matchBytes are an offset, a size, a mask and the value that the masked bytes must have.
 func (b *builder) matchEtherType(etherType uint32) *cond {
 	layout := &b.layout
 	// nibble is the IP version in the upper half of a byte, or 0 if the protocol is not IP.
@@ -194,12 +195,13 @@ const (
 	typePPPoES = 0x8864 // PPPoE session
 )
 
-// matchIPv4Proto tests the protocol in the IPv4 header.
+// matchIPv4Proto tests the protocol, which is at offset 9 of the IPv4 header.
 func (b *builder) matchIPv4Proto(proto uint32) *cond {
 	return allOf(b.matchEtherType(typeIP), matchBytes(b.layout.netOffset+9, 1, 0xff, proto))
 }
 
-// matchIPv6Proto tests the next header, either directly or after a fragment header (44).
+// matchIPv6Proto tests the next header, which is at offset 6 of the IPv6 header. If that is a fragment header (44), it
+// also tests the next header there, at offset 40.
 func (b *builder) matchIPv6Proto(proto uint32) *cond {
 	n := b.layout.netOffset
 	return allOf(b.matchEtherType(typeIP6), anyOf(matchBytes(n+6, 1, 0xff, proto),
@@ -320,7 +322,7 @@ func (b *builder) matchMPLS(n *node) (*cond, error) {
 	case framingEther, framingPPP:
 		c = b.matchEtherType(typeMPLS)
 	case framingMPLS:
-		// the previous label's bottom-of-stack bit is clear, so another label follows
+		// The previous label's bottom-of-stack bit is clear, so another label follows.
 		c = matchBytes(layout.netOffset-2, 1, 1, 0)
 	default:
 		return nil, b.fail(n, "mpls has no meaning on this link type")

@@ -295,6 +295,7 @@ func (p *parser) parseNetwork(v *value) string {
 		b := m.As4()
 		mask := uint32(b[0])<<24 | uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3])
 		bits := 0
+		// The prefix length is the number of leading ones. No other bit may be set.
 		for mask&0x80000000 != 0 {
 			mask <<= 1
 			bits++

@@ -53,7 +53,7 @@ func (p *Program) Match(b []byte, wireLen int) bool {
 			if in.Op >= opLdIndW {
 				off += uint64(x)
 			}
-			// the size bits are 0 for a word, 8 for a half word and 16 for a byte
+			// The size bits (0x18) are 0 for a word, 8 for a half word and 16 for a byte, which gives 4, 2 and 1 bytes.
 			size := uint64(4) >> ((in.Op & 0x18) >> 3)
 			if off+size > uint64(len(b)) || in.K >= extensionOffset {
 				return false
@@ -129,7 +129,8 @@ func branch(in *bpf.RawInstruction, a, k uint32) int {
 	return int(in.Jf)
 }
 
-// alu applies an arithmetic operation to a. It returns false for a division by zero, which rejects the packet.
+// alu applies an arithmetic operation to a. The upper four bits of op select the operation, from BPF_ADD (0x00) to
+// BPF_XOR (0xa0). It returns false for a division by zero or an unknown operation, which rejects the packet.
 func alu(op uint16, a *uint32, k uint32) bool {
 	switch op & 0xf0 {
 	case 0x00:
