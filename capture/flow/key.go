@@ -185,8 +185,8 @@ func reversedQuotedTuple(p *packet.Packet) (q quotedTuple, ok bool) {
 	if len(b) < minHeaderLen+quotedPayloadLen || b[0]>>4 != 4 {
 		return q, false
 	}
-	n := int(b[0]&15) * 4
-	if n < minHeaderLen || n+quotedPayloadLen > len(b) {
+	headerLen := int(b[0]&15) * 4
+	if headerLen < minHeaderLen || headerLen+quotedPayloadLen > len(b) {
 		return q, false
 	}
 	q.proto = packet.Proto(b[9])
@@ -196,8 +196,8 @@ func reversedQuotedTuple(p *packet.Packet) (q quotedTuple, ok bool) {
 	// The ICMP message travels in the opposite direction to the packet it quotes.
 	q.src = ipv4Words(b[16:20])
 	q.dst = ipv4Words(b[12:16])
-	q.sport = binary.BigEndian.Uint16(b[n+2:])
-	q.dport = binary.BigEndian.Uint16(b[n:])
+	q.sport = binary.BigEndian.Uint16(b[headerLen+2:])
+	q.dport = binary.BigEndian.Uint16(b[headerLen:])
 	return q, true
 }
 
