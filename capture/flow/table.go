@@ -317,6 +317,7 @@ func (t *Table) SetState(f *Flow, s State) {
 		return
 	}
 	t.unlink(f)
+	// A list's index is group*numStates + state, so this selects the new state's list in the same group.
 	f.link.list = f.link.list - uint8(f.State) + uint8(s)
 	f.State = s
 	t.pushBack(f)

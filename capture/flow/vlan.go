@@ -6,7 +6,7 @@ type VLANMode uint8
 // Modes of VLAN tracking.
 const (
 	VLANStrict VLANMode = iota // different tags mean different flows
-	// like VLANStrict, but a flow's first reply may have different tags, as on many mirror ports
+	// VLANAuto is like VLANStrict, but a flow's first reply may have different tags, as on many mirror ports.
 	VLANAuto
 	VLANIgnore // tags are ignored
 )
@@ -46,6 +46,7 @@ func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spille
 			unanswered = f
 		}
 	}
+	// Flows beyond siblingsMax were hashed with their tags, so look for an exact match in that bucket too.
 	if t.spilled > 0 {
 		for f = t.buckets[key.Hash(t.seed)&t.mask]; f != nil; f = f.link.chain {
 			if f.Key == *key {
