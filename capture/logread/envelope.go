@@ -126,16 +126,16 @@ func removeField(e *event.Event, name string) {
 
 // overlay copies the fields of src to dst, starting at index from and skipping those named except. They replace dst's
 // fields of the same name. If src has a name twice, the first wins.
-func overlay(dst, src *event.Event, from int, except event.Name) {
+func overlay(dst, src *event.Event, start int, except event.Name) {
 	fields := src.Fields()
 next:
-	for i := from; i < len(fields); i = src.End(i) {
+	for i := start; i < len(fields); i = src.End(i) {
 		name := fields[i].Name()
 		switch {
 		case name == except:
 			continue
 		case name.Known():
-			for j := from; j < i; j++ {
+			for j := start; j < i; j++ {
 				if fields[j].Name() == name {
 					continue next
 				}

@@ -30,9 +30,9 @@ func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 			anyLikely = anyLikely || b[i+1] < 0xa1 // no GB 2312 character has such a second byte
 		}
 		attached := (from > 0 && isASCIILetter(b[from-1])) || (i < len(b) && isASCIILetter(b[i]))
-		v := classifyWord(b[from:i], attached)
-		anyUnlikely = anyUnlikely || v == unlikely
-		anyLikely = anyLikely || v == likely
+		rating := classifyWord(b[from:i], attached)
+		anyUnlikely = anyUnlikely || rating == unlikely
+		anyLikely = anyLikely || rating == likely
 	}
 	switch {
 	case anyLikely:
@@ -47,8 +47,8 @@ func isASCIILetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
 // classifyWord rates a run of two-byte characters. attached is true if the run is adjacent to an ASCII letter.
 func classifyWord(word []byte, attached bool) utf8Likelihood {
-	const long = 4 // this many letters of one alphabet rarely occur by chance
-	kind, n := neutral, 0
+	const convincingLength = 4 // this many letters of one alphabet rarely occur by chance
+	wordScript, letters := neutral, 0
 	for _, c := range string(word) {
 		s := scriptOf(c)
 		if s == accent && attached {
@@ -59,16 +59,16 @@ func classifyWord(word []byte, attached bool) utf8Likelihood {
 			continue
 		case s == rare || s == accent:
 			return unlikely
-		case kind != neutral && s != kind: // the word mixes scripts
+		case wordScript != neutral && s != wordScript: // the word mixes scripts
 			return unlikely
 		}
-		kind, n = s, n+1
+		wordScript, letters = s, letters+1
 	}
 	switch {
 	// The scripts after latin are the other alphabets.
-	case kind == latin && attached, kind > latin && n >= long:
+	case wordScript == latin && attached, wordScript > latin && letters >= convincingLength:
 		return likely
-	case kind == latin && n > 1, kind == symbol && n > 1 && !attached, kind == armenian && n < 3:
+	case wordScript == latin && letters > 1, wordScript == symbol && letters > 1 && !attached, wordScript == armenian && letters < 3:
 		return unlikely
 	}
 	return ambiguous

@@ -82,13 +82,13 @@ func (m *Memory) isGBK(s stream) bool {
 	return m.gbk[s]
 }
 
-func (m *Memory) setGBK(s stream, is bool) {
-	if m.isGBK(s) == is {
+func (m *Memory) setGBK(s stream, usesGBK bool) {
+	if m.isGBK(s) == usesGBK {
 		return
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if is {
+	if usesGBK {
 		putBounded(&m.gbk, gbkMax, s, true)
 	} else {
 		delete(m.gbk, s)
@@ -266,11 +266,11 @@ func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 		if p == nil {
 			size += sizeOf(&r.envelope)
 		}
-		if q := r.reservePending(key, size); q != nil {
+		if reserved := r.reservePending(key, size); reserved != nil {
 			if p == nil {
-				q.fields = *r.envelope.Clone()
+				reserved.fields = *r.envelope.Clone()
 			}
-			q.text = append(q.text, part...)
+			reserved.text = append(reserved.text, part...)
 			return nil, false
 		}
 	}

@@ -102,9 +102,9 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 	r.wrapped = true
 	r.envelope.Time = e.Time
 	line, envelopeStart := e.Raw(f), 0
-	if doc, at := postedDocument(e); doc != nil {
+	if doc, envelopeIndex := postedDocument(e); doc != nil {
 		line = doc
-		envelopeStart = at
+		envelopeStart = envelopeIndex
 		r.isSubmittedDocument = true
 	}
 	overlay(&r.envelope, e, envelopeStart, event.EventOriginal)
@@ -155,7 +155,7 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 	r.resetEvent(e, line)
 	h := &r.header
 	h.Read(line, r.now, r.zone())
-	at, zoned := h.Time, h.Zoned
+	noticeTime, noticeZoned := h.Time, h.Zoned
 	line, lastRepeatCount := r.expandLastRepeated(line)
 	if r.wrapped {
 		line = r.prependEnvelopeHeader(line)
@@ -171,9 +171,9 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 		count = lastRepeatCount
 		e.Time = 0
 		r.assumedZone = nil
-		if !at.IsZero() {
-			e.Time = at.UnixNano()
-			if !zoned {
+		if !noticeTime.IsZero() {
+			e.Time = noticeTime.UnixNano()
+			if !noticeZoned {
 				r.assumedZone = r.zone()
 			}
 		}
@@ -231,17 +231,17 @@ func (r *Reader) expandRepeated(line []byte) ([]byte, uint64) {
 		return line, 0
 	}
 	text = bytes.TrimSuffix(bytes.TrimSpace(text), []byte("]"))
-	at := len(line) - len(message)
-	r.withoutRepeat = append(append(r.withoutRepeat[:0], line[:at]...), text...)
+	headerLen := len(line) - len(message)
+	r.withoutRepeat = append(append(r.withoutRepeat[:0], line[:headerLen]...), text...)
 	h := &r.header
 	// Point the header's slices at the new line. The difference in capacity gives each one's offset in the old line.
 	for _, part := range []*[]byte{&h.Host, &h.Program, &h.PID, &h.MsgID, &h.Data} {
-		if from := cap(line) - cap(*part); *part != nil && from >= 0 && from+len(*part) <= at {
-			*part = r.withoutRepeat[from : from+len(*part)]
+		if offset := cap(line) - cap(*part); *part != nil && offset >= 0 && offset+len(*part) <= headerLen {
+			*part = r.withoutRepeat[offset : offset+len(*part)]
 		}
 	}
-	h.Line = r.withoutRepeat[min(at, len(line)-len(h.Line)):]
-	h.Body = r.withoutRepeat[min(at, len(line)-len(h.Body)):]
-	h.Message = r.withoutRepeat[at:]
+	h.Line = r.withoutRepeat[min(headerLen, len(line)-len(h.Line)):]
+	h.Body = r.withoutRepeat[min(headerLen, len(line)-len(h.Body)):]
+	h.Message = r.withoutRepeat[headerLen:]
 	return r.withoutRepeat, count
 }

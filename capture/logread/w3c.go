@@ -187,12 +187,12 @@ func (r *Reader) matchLayout(l *layout, line []byte) bool {
 		return false
 	}
 	for i, name := range l.names {
-		v := r.values[i]
+		value := r.values[i]
 		if name == "date" || name == "time" || name == "date-time" {
-			if !startsWithDigit(v) {
+			if !startsWithDigit(value) {
 				return false
 			}
-		} else if (name == "c-ip" || name == "s-ip") && string(v) != "-" && !parseAddress(v).IsValid() {
+		} else if (name == "c-ip" || name == "s-ip") && string(value) != "-" && !parseAddress(value).IsValid() {
 			return false
 		}
 	}
@@ -201,11 +201,11 @@ func (r *Reader) matchLayout(l *layout, line []byte) bool {
 
 // splitColumns appends the columns of line to values. If quotes is set, a column that begins with a quote may contain
 // the separator.
-func splitColumns(values [][]byte, line []byte, separator byte, quotes bool) [][]byte {
+func splitColumns(values [][]byte, line []byte, separator byte, honorQuotes bool) [][]byte {
 	for len(values) <= columnsMax {
 		end := 0
 		for quoted := false; end < len(line) && (quoted || line[end] != separator); end++ {
-			if quotes && line[end] == '"' && line[0] == '"' {
+			if honorQuotes && line[end] == '"' && line[0] == '"' {
 				quoted = !quoted
 			}
 		}

@@ -42,13 +42,13 @@ type wrappers struct {
 // event.original, and the whole document as a second event.original, so that it can be parsed as if it came from a
 // file. envelopeStart is the index of the first field that the transport added after it.
 func postedDocument(e *event.Event) (doc []byte, envelopeStart int) {
-	fields, seen := e.Fields(), false
+	fields, seenOriginal := e.Fields(), false
 	for i := range fields {
 		if f := &fields[i]; f.Name() == event.EventOriginal && !f.InList() {
-			if text := e.Raw(f); seen && isJSON(text) {
+			if text := e.Raw(f); seenOriginal && isJSON(text) {
 				doc, envelopeStart = text, i+1
 			}
-			seen = true
+			seenOriginal = true
 		}
 	}
 	return doc, envelopeStart
@@ -98,21 +98,21 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 	if len(line) < minLineLen || line[10] != 'T' || line[4] != '-' {
 		return nil, false, false
 	}
-	n := bytes.IndexByte(line[:min(len(line), maxTimeLen)], ' ')
-	if n < 0 || len(line) < n+prefixAfterTime {
+	timeLen := bytes.IndexByte(line[:min(len(line), maxTimeLen)], ' ')
+	if timeLen < 0 || len(line) < timeLen+prefixAfterTime {
 		return nil, false, false
 	}
 	// After the time come a six-letter stream name and a one-letter tag.
-	name := line[n+1 : n+7]
-	tag := line[n+8]
-	text = line[n+prefixAfterTime:]
-	validStream := string(name) == "stdout" || string(name) == "stderr"
+	streamName := line[timeLen+1 : timeLen+7]
+	tag := line[timeLen+8]
+	text = line[timeLen+prefixAfterTime:]
+	validStream := string(streamName) == "stdout" || string(streamName) == "stderr"
 	validTag := tag == 'F' || tag == 'P'
-	spacesAroundTag := line[n+7] == ' ' && (len(text) == 0 || text[0] == ' ')
+	spacesAroundTag := line[timeLen+7] == ' ' && (len(text) == 0 || text[0] == ' ')
 	if !validStream || !validTag || !spacesAroundTag {
 		return nil, false, false
 	}
-	at, _, size := logs.ReadTime(line[:n], r.now, time.UTC)
+	at, _, size := logs.ReadTime(line[:timeLen], r.now, time.UTC)
 	if size == 0 {
 		return nil, false, false
 	}
@@ -120,7 +120,7 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 	r.envelopeZone = nil
 	r.hasWrapperTime = true
 	removeField(&r.envelope, "stream")
-	r.envelope.Bytes(r.envelope.Name("stream"), name)
+	r.envelope.Bytes(r.envelope.Name("stream"), streamName)
 	return text[min(1, len(text)):], tag == 'P', true
 }
 
