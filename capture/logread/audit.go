@@ -110,7 +110,7 @@ func (p *pending) fillProcessStart(e *event.Event) {
 	overlay(e, &p.fields, 0, 0)
 	e.Remove(event.EventCategory)
 	e.Str(event.EventCategory, "process")
-	e.Remove(event.ProcessCommandLine) // the title is cut after 128 bytes
+	e.Remove(event.ProcessCommandLine) // replace the PROCTITLE text, which is cut after 128 bytes
 	e.Str(event.ProcessCommandLine, strings.Join(p.args, " "))
 	e.Strs(event.ProcessArgs, p.args)
 	e.Str(event.LogsourceCategory, "process_creation")

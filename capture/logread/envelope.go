@@ -21,7 +21,8 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 	if program == nil {
 		program = rawField(&r.envelope, event.ProcessName)
 	}
-	// Keep the line if the envelope names no program, or if the line has its own header.
+	// Keep the line if the envelope names no program, or if the line has its own header: a syslog priority, or a
+	// program tag that comes with a host or names the same program.
 	if program == nil || h.Priority >= 0 {
 		return line
 	}
@@ -63,8 +64,8 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 	return b
 }
 
-// addEnvelope merges the envelope into e. Envelope fields override those parsed by a pack, except for the host in the
-// line's header and a time with a zone.
+// addEnvelope merges the envelope into e. Envelope fields override those that a mapping pack has parsed from the line,
+// except for the host in the line's header and a time with a zone.
 func (r *Reader) addEnvelope(e *event.Event) {
 	envelope, h := &r.envelope, &r.header
 	if len(envelope.Fields()) == 0 && envelope.Time == 0 {
@@ -124,8 +125,8 @@ func removeField(e *event.Event, name string) {
 	}
 }
 
-// overlay copies the fields of src to dst, starting at index from and skipping those named except. They replace dst's
-// fields of the same name. If src has a name twice, the first wins.
+// overlay copies the fields of src to dst, beginning at index start and skipping those named except; 0 for both copies
+// everything. They replace dst's fields of the same name. If src has a name twice, the first wins.
 func overlay(dst, src *event.Event, start int, except event.Name) {
 	fields := src.Fields()
 next:
@@ -142,6 +143,7 @@ next:
 			}
 			dst.Remove(name)
 		default:
+			// A name that is not in the dictionary has a different number in each event, so go by its text.
 			removeField(dst, src.NameOf(&fields[i]))
 			name = dst.Name(src.NameOf(&fields[i]))
 		}

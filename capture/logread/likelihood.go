@@ -24,6 +24,7 @@ func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 		}
 		from := i
 		for ; i < len(b) && b[i] >= utf8.RuneSelf; i += 2 {
+			// A first byte of 0xe0 or more begins a character of three or four bytes.
 			if b[i] >= 0xe0 {
 				return wide
 			}
@@ -65,15 +66,19 @@ func classifyWord(word []byte, attached bool) utf8Likelihood {
 		wordScript, letters = s, letters+1
 	}
 	switch {
-	// The scripts after latin are the other alphabets.
+	// Real text has accented Latin letters next to ASCII ones, or long words in one of the other alphabets, which are
+	// the scripts after latin.
 	case wordScript == latin && attached, wordScript > latin && letters >= convincingLength:
 		return likely
+	// These runs are rare in real text: several accented letters or symbols by themselves, or a very short Armenian
+	// word.
 	case wordScript == latin && letters > 1, wordScript == symbol && letters > 1 && !attached, wordScript == armenian && letters < 3:
 		return unlikely
 	}
 	return ambiguous
 }
 
+// script is the alphabet or other class to which a two-byte character belongs.
 type script uint8
 
 const (
@@ -89,6 +94,8 @@ const (
 	arabic
 )
 
+// scriptOf classifies a two-byte character. The ranges hold the commonly used letters of each alphabet, and everything
+// else is rare.
 func scriptOf(c rune) script {
 	switch c {
 	case '\u00a0', '«', '»', '°', '±', 'µ', '×':

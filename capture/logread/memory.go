@@ -44,7 +44,7 @@ func truncateKeyPart(s string) string { return s[max(0, len(s)-maxKeyPartBytes):
 
 // Memory is the per-sender state learned from earlier lines. The zero value is empty and ready to use.
 type Memory struct {
-	anyGBK, anyLayout atomic.Bool // let ordinary lines skip the lock
+	anyGBK, anyLayout atomic.Bool // set if gbk or layouts is in use, so that ordinary lines skip the lock
 	pendingCount      atomic.Int32
 	unjoined          atomic.Uint64
 
@@ -209,8 +209,8 @@ func (r *Reader) Flush(cutoff, now time.Time, e *event.Event, emit func(from *lo
 	}
 }
 
-// Save emits events for a sender's incomplete lines, whose parts returned the result JoinStats. It must be called before
-// those lines are acknowledged.
+// Save emits events for a sender's incomplete lines, that is, those whose parts returned the result Held. It must be
+// called before those lines are acknowledged.
 func (r *Reader) Save(from *logs.Sender, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
 	r.emitPending(r.memory.copyUnsaved(from), now, e, emit)
 }
@@ -244,10 +244,10 @@ func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit
 	}
 }
 
-// join reassembles the parts of a container's log line. It returns the complete line, or false if more parts are
-// expected.
+// join reassembles the parts of a container's log line. more means that another part follows this one. join returns the
+// complete line, or false if it holds the part back to wait for the rest.
 func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
-	const partBytes = 17 << 10 // runtimes cut at 16 KiB
+	const partBytes = 17 << 10 // the largest part, with a margin: runtimes cut lines at 16 KiB
 	m := r.memory
 	if !more && !m.HasPending() {
 		return part, true

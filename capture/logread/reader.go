@@ -155,6 +155,8 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 	r.resetEvent(e, line)
 	h := &r.header
 	h.Read(line, r.now, r.zone())
+	// If this line is a "last message repeated" notice, the next call replaces the header with that of the repeated
+	// line. Save the notice's own time first.
 	noticeTime, noticeZoned := h.Time, h.Zoned
 	line, lastRepeatCount := r.expandLastRepeated(line)
 	if r.wrapped {

@@ -109,7 +109,7 @@ func normalizeEnvelope(e *event.Event) {
 
 // normalizeOrigin copies a wrapper's program, process ID and host to the standard event fields.
 func normalizeOrigin(e *event.Event) {
-	// a tag is "sshd[811]:"
+	// The program may be given as a whole syslog tag, such as "sshd[811]:", which includes the process ID.
 	program, pid, _ := bytes.Cut(bytes.TrimRight(firstNonEmpty(e, programNames), "]: "), []byte("["))
 	if e.Find(event.LogSyslogAppname) == nil {
 		e.Bytes(event.LogSyslogAppname, program)
@@ -124,10 +124,11 @@ func normalizeOrigin(e *event.Event) {
 	if n, err := strconv.ParseUint(string(pid), 10, 32); err == nil && e.Find(event.ProcessPid) == nil {
 		e.Uint(event.ProcessPid, n)
 	}
-	host := firstNonEmpty(e, hostNames[:1]) // the original sender; host.name is then the Filebeat that listened
+	host := firstNonEmpty(e, hostNames[:1]) // log.syslog.hostname, the original sender; host.name is then the relay
 	if host == nil {
 		host = firstNonEmpty(e, nodeNames) // in Kubernetes the shipper's own host is its pod
 	}
+	// These two override host.name, which names the shipper. The other host members are used only if it is missing.
 	if host != nil {
 		e.Remove(event.HostName)
 	} else if e.Find(event.HostName) == nil {

@@ -73,10 +73,11 @@ var columnFields = map[string]event.Name{
 // if the mapping packs must still parse the line.
 func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 	h := &r.header
-	// try the whole line first: "#Date: 2020-11-12 02:00:00" also parses as a host and a date
+	// Try the whole line first, because "#Date: 2020-11-12 02:00:00" also parses as a header with a host and a date.
 	for _, text := range [...][]byte{h.Line, h.Message} {
 		if len(text) > 0 && text[0] == '#' && r.applyDirective(text) {
-			// inside a syslog message, a directive is also parsed as an ordinary log
+			// A directive that is a line of its own is dropped. One inside a syslog message is also parsed as an
+			// ordinary log.
 			isWholeLine := len(text) == len(h.Line) && h.Priority < 0
 			return Dropped, isWholeLine
 		}
@@ -143,7 +144,7 @@ func (r *Reader) applyDirective(line []byte) bool {
 
 func (l *layout) setColumns(fields string) {
 	l.names = nil
-	if len(fields) > directiveMax || strings.HasPrefix(l.software, "SGOS") { // Blue Coat has a pack
+	if len(fields) > directiveMax || strings.HasPrefix(l.software, "SGOS") { // Blue Coat's SGOS has a mapping pack of its own
 		return
 	}
 	fields = strings.ToLower(fields)
@@ -161,7 +162,7 @@ func (l *layout) setColumns(fields string) {
 		// was seen.
 		l.kind = kindFirewall
 		l.local = l.local || l.software == ""
-	case has("x-session"): // the FTP server of IIS
+	case has("x-session"): // the FTP server of IIS, which keeps the generic kind
 	case has("cs-uri-stem") || has("cs-uri") || has("cs-method"):
 		if l.software == "" || strings.HasPrefix(l.software, "Microsoft") {
 			l.kind = kindIIS
@@ -180,7 +181,7 @@ func (r *Reader) matchLayout(l *layout, line []byte) bool {
 	line = bytes.TrimRight(line, " \r\n")
 	const ignoreQuotes, honorQuotes = false, true
 	r.values = splitColumns(r.values[:0], line, separator, ignoreQuotes)
-	if len(r.values) != len(l.names) { // IIS quotes nothing: a client's quotes must not move columns
+	if len(r.values) != len(l.names) { // second choice, because IIS quotes nothing and a client's quotes must not move columns
 		r.values = splitColumns(r.values[:0], line, separator, honorQuotes)
 	}
 	if len(r.values) != len(l.names) {
@@ -199,8 +200,8 @@ func (r *Reader) matchLayout(l *layout, line []byte) bool {
 	return true
 }
 
-// splitColumns appends the columns of line to values. If quotes is set, a column that begins with a quote may contain
-// the separator.
+// splitColumns appends the columns of line to values. If honorQuotes is set, a column that begins with a quote may
+// contain the separator.
 func splitColumns(values [][]byte, line []byte, separator byte, honorQuotes bool) [][]byte {
 	for len(values) <= columnsMax {
 		end := 0
@@ -247,7 +248,7 @@ func (r *Reader) mapRow(l *layout, e *event.Event) {
 		case name == "date-time":
 			day, clock, _ = strings.Cut(string(v), "T")
 		case ftp && strings.HasPrefix(name, "cs-uri"), ftp && (name == "cs-method" || name == "sc-status"):
-			// see parseFTPCommand
+			// parseFTPCommand maps these columns below.
 		default:
 			l.mapColumn(e, name, v)
 		}

@@ -24,10 +24,10 @@ const dockerPartBytes = 16<<10 - 4
 type wrappers struct {
 	envelope     event.Event    // metadata from all wrappers removed so far
 	envelopeZone *time.Location // zone assumed for the envelope's time; nil if it had its own
-	// the line came with metadata: in a wrapper, or as an event with fields (see Reader.Fields)
+	// wrapped means that the line came with metadata: in a wrapper, or as an event with fields (see Reader.Fields).
 	wrapped        bool
 	hasWrapperTime bool // a wrapper supplied a time
-	// the input received the outermost JSON document as an event, not as a line of text
+	// isSubmittedDocument means that the input received the outermost JSON document as an event, not as a line of text.
 	isSubmittedDocument bool
 	isWindowsEvent      bool // the line is a Windows event in JSON
 
@@ -131,6 +131,8 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 	layer.Reset("", time.Time{})
 	r.isWindowsEvent = windows.IsObject(v)
 	if r.isWindowsEvent {
+		// A Windows event is a record, not a wrapper. Keep the members that Winlogbeat has added, or else only the
+		// time.
 		if v.Exists("winlog") {
 			r.loadMembers(doc)
 		} else if at, err := time.Parse(time.RFC3339Nano, string(v.GetStringBytes("@timestamp"))); err == nil {
@@ -229,6 +231,7 @@ func (r *Reader) documentTime(v *fastjson.Value) (int64, *time.Location) {
 // isWrapper reports whether v is a shipper's wrapper rather than a record of an application or device, which may also
 // have a "message" member.
 func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.Event) bool {
+	// It is a wrapper if it has a shipper's typical members, or if the inner line is itself JSON or a W3C directive.
 	if hasAny(v, shipperMarkers) || v.Exists("agent", "type") || v.Exists("log", "file") || isJSON(line) ||
 		line[0] == '#' {
 		return true
@@ -259,6 +262,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 	if r.packs.MatchedSpecificPack() {
 		return true
 	}
+	// If nothing else decides, a document that was submitted as an event is a wrapper, unless it looks like a record.
 	return r.isSubmittedDocument && !r.hasRecordFields(v, e)
 }
 
@@ -291,7 +295,7 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 		preferredPack = "windows"
 	}
 	result := r.applyPacksToDocument(doc, preferredPack, e)
-	// these are not stored as fields
+	// An event holds these values outside its fields, so remove any fields of these names.
 	for _, name := range []string{"@timestamp", "event.dataset", "event.sequence", "event.severity", "event.ingested"} {
 		removeField(e, name)
 	}
