@@ -12,7 +12,7 @@ func (s *timeScanner) otherNumericTime(d *date) bool {
 	}
 	switch digits {
 	case 1, 2: // the day, followed by the month's name and the year
-		d.day = s.number(2)
+		d.day = s.readNumber(2)
 		if !s.skipAny("/- ") {
 			return false
 		}
@@ -24,19 +24,19 @@ func (s *timeScanner) otherNumericTime(d *date) bool {
 		if !s.skipAny("/- ") {
 			return false
 		}
-		d.year = s.number(4)
-		return d.year >= 1970 && s.skipAny(": ") && s.clock(d)
+		d.year = s.readNumber(4)
+		return d.year >= 1970 && s.skipAny(": ") && s.readClock(d)
 	case 8, 14, 17: // YYYYMMDD, optionally followed by hhmmss and milliseconds
-		d.year, d.month, d.day = s.number(4), s.number(2), s.number(2)
+		d.year, d.month, d.day = s.readNumber(4), s.readNumber(2), s.readNumber(2)
 		if !isSupportedYear(d.year) {
 			return false
 		}
 		if digits == 8 {
-			return s.skipAny(" T-:") && (s.compactClock(d) || s.clock(d))
+			return s.skipAny(" T-:") && (s.compactClock(d) || s.readClock(d))
 		}
-		d.hour, d.minute, d.second = s.number(2), s.number(2), s.number(2)
+		d.hour, d.minute, d.second = s.readNumber(2), s.readNumber(2), s.readNumber(2)
 		if digits == 17 {
-			d.nano = s.fraction()
+			d.nano = s.readFraction()
 		}
 		return true
 	}
@@ -48,16 +48,16 @@ func (s *timeScanner) otherNumericTime(d *date) bool {
 // future.
 func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 	s.at = 0
-	a := s.number(2)
+	first := s.readNumber(2)
 	sep := s.peek()
 	yearFirst := s.at == 2 // only a number of two digits can be the year
 	hasSep := s.skipAny("-/")
-	b := s.number(2)
+	second := s.readNumber(2)
 	if hasSep && !s.skip(sep) {
 		return false
 	}
 	from := s.at
-	c := s.number(2)
+	third := s.readNumber(2)
 	yearLast := sep == '/' && s.at-from == 2
 	if !hasSep && s.at != len("YYMMDD") {
 		return false
@@ -65,12 +65,12 @@ func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 	if !s.skip(' ') {
 		return false
 	}
-	s.spaces()
-	if !s.clock(d) {
+	s.skipSpaces()
+	if !s.readClock(d) {
 		return false
 	}
 	var best time.Time
-	try := func(year, month, day int) {
+	considerDate := func(year, month, day int) {
 		t := time.Date(2000+year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
 		if int(t.Month()) == month && t.Day() == day && t.After(best) && t.Before(now.Add(24*time.Hour)) {
 			best = t
@@ -80,10 +80,10 @@ func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 		}
 	}
 	if yearFirst {
-		try(a, b, c)
+		considerDate(first, second, third)
 	}
 	if yearLast {
-		try(c, a, b)
+		considerDate(third, first, second)
 	}
 	return !best.IsZero()
 }
@@ -91,7 +91,7 @@ func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 // compactClock reads "165913", and a fraction behind it.
 func (s *timeScanner) compactClock(d *date) bool {
 	from := s.at
-	n := s.number(7)
+	n := s.readNumber(7)
 	// after a space or hyphen it is more often a serial number
 	if s.at-from != 6 || s.b[from-1] == ' ' || s.b[from-1] == '-' {
 		s.at = from
@@ -101,7 +101,7 @@ func (s *timeScanner) compactClock(d *date) bool {
 	d.minute = n / 100 % 100
 	d.second = n % 100
 	if s.skip('.') {
-		d.nano = s.fraction()
+		d.nano = s.readFraction()
 	}
 	return true
 }

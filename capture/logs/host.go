@@ -9,14 +9,14 @@ import (
 // separator. The time remains part of the message.
 func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	s := timeScanner{b: b}
-	opened := s.skipWord("[", "(", `"`, "【") >= 0
+	bracketed := s.skipWord("[", "(", `"`, "【") >= 0
 	from := s.at
 	t, zoned, n := ReadTime(b[from:], now, zone)
-	if n == 0 || (allDigits(b[s.at:s.at+n]) && !opened) { // a bare number before a comma is more often an id
+	if n == 0 || (allDigits(b[s.at:s.at+n]) && !bracketed) { // a bare number before a comma is more often an id
 		return
 	}
 	s.at += n
-	if opened {
+	if bracketed {
 		if s.skipWord(" Asia/Shanghai", " Asia/Chongqing", " PRC") >= 0 {
 			t, _, _ = ReadTime(b[from:], now, China())
 			zoned = true

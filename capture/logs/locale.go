@@ -21,19 +21,19 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 	}
 	s := timeScanner{b: b}
 	var d date
-	s.chineseWeekday()
+	s.skipChineseWeekday()
 	if !s.chineseDate(&d) {
 		return time.Time{}, false, 0
 	}
 	s.skipAny(",:")
-	s.spaces()
-	if d.year == 0 && s.year(&d) {
-		s.spaces()
+	s.skipSpaces()
+	if d.year == 0 && s.readYear(&d) {
+		s.skipSpaces()
 	}
-	s.chineseWeekday()
+	s.skipChineseWeekday()
 	dayPart := s.skipWord("上午", "凌晨", "早上", "下午", "晚上", "中午")
-	s.spaces()
-	if before := s.at; !s.clock(&d) {
+	s.skipSpaces()
+	if before := s.at; !s.readClock(&d) {
 		s.at = before
 		if !s.chineseClock(&d) {
 			return time.Time{}, false, 0
@@ -63,13 +63,13 @@ func (s *timeScanner) finish(d *date, now time.Time, zone *time.Location) (at ti
 			s.at = before
 		}
 	}
-	if offset, ok := s.zone(); ok {
+	if offset, ok := s.readZone(); ok {
 		zone = fixedZone(offset)
 		zoned = true
 	}
 	if d.year == 0 { // the year may come last
 		before := s.at
-		if !s.skip(' ') || !s.year(d) {
+		if !s.skip(' ') || !s.readYear(d) {
 			s.at = before
 		}
 	}
@@ -98,8 +98,8 @@ func (s *timeScanner) skipWord(words ...string) int {
 	return -1
 }
 
-// chineseWeekday skips "星期四 ", "周四 " and "四 ".
-func (s *timeScanner) chineseWeekday() {
+// skipChineseWeekday skips "星期四 ", "周四 " and "四 ".
+func (s *timeScanner) skipChineseWeekday() {
 	before := s.at
 	named := s.skipWord("星期", "周") >= 0
 	hasDay := s.skipWord("一", "二", "三", "四", "五", "六", "日", "天") >= 0
@@ -109,12 +109,12 @@ func (s *timeScanner) chineseWeekday() {
 		return
 	}
 	s.skip(',')
-	s.spaces()
+	s.skipSpaces()
 }
 
 // chineseMonth reads "11月" and "十一月".
 func (s *timeScanner) chineseMonth(d *date) bool {
-	d.month = s.number(2)
+	d.month = s.readNumber(2)
 	if d.month >= 0 {
 		s.skip(' ')
 		return s.skipWord("月") == 0
@@ -126,21 +126,21 @@ func (s *timeScanner) chineseMonth(d *date) bool {
 // chineseDate reads a date that begins with its year, its month or its day.
 func (s *timeScanner) chineseDate(d *date) bool {
 	from := s.at
-	if y := s.number(4); isSupportedYear(y) {
+	if y := s.readNumber(4); isSupportedYear(y) {
 		d.year = y
 		if s.numericMonthDay(d) {
 			return true
 		}
 		s.at = from + 4
-		s.spaces()
+		s.skipSpaces()
 		s.skipWord("年")
-		s.spaces()
+		s.skipSpaces()
 		from = s.at
 	}
 	s.at = from
 	if s.chineseMonth(d) {
-		s.spaces()
-		d.day = s.number(2)
+		s.skipSpaces()
+		d.day = s.readNumber(2)
 		if bytes.HasPrefix(s.b[s.at:], []byte(" 日")) {
 			s.at++
 		}
@@ -148,28 +148,28 @@ func (s *timeScanner) chineseDate(d *date) bool {
 		return d.day > 0
 	}
 	s.at = from
-	d.day = s.number(2)
+	d.day = s.readNumber(2)
 	if d.year != 0 || !s.skipAny("/- ") || !s.chineseMonth(d) || !s.skipAny("/- ") {
 		return false
 	}
-	d.year = s.number(4)
+	d.year = s.readNumber(4)
 	return isSupportedYear(d.year)
 }
 
 // chineseClock reads "10时01分02秒" and "10：01：02".
 func (s *timeScanner) chineseClock(d *date) bool {
-	d.hour = s.number(2)
+	d.hour = s.readNumber(2)
 	if d.hour < 0 || s.skipWord("时", "点", "：") < 0 {
 		return false
 	}
-	d.minute = s.number(2)
+	d.minute = s.readNumber(2)
 	if d.minute < 0 || s.skipWord("分", "：") < 0 {
 		return false
 	}
-	d.second = s.number(2)
+	d.second = s.readNumber(2)
 	if s.peek() == ',' && s.at+4 < len(s.b) && bytes.HasPrefix(s.b[s.at+4:], []byte("秒")) { // WebLogic 12
 		s.at++
-		d.nano = s.fraction()
+		d.nano = s.readFraction()
 	}
 	s.skipWord("秒")
 	return d.second >= 0

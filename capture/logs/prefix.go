@@ -60,14 +60,14 @@ func (h *Header) parseGlog(b []byte, now time.Time, zone *time.Location) bool {
 	if !s.skipAny("IWEF") {
 		return false
 	}
-	n := s.number(8)
+	n := s.readNumber(8)
 	d := date{year: n / 10000, month: n / 100 % 100, day: n % 100}
 	withoutYear := s.at == len("E1220")
 	withYear := s.at == len("E20261220") && isSupportedYear(d.year)
 	if !withoutYear && !withYear {
 		return false
 	}
-	if !s.skip(' ') || !s.clock(&d) || !d.isValid() {
+	if !s.skip(' ') || !s.readClock(&d) || !d.isValid() {
 		return false
 	}
 	h.Time = d.toTime(zone, now)

@@ -31,7 +31,7 @@ func isSupportedYear(year int) bool { return year >= 1970 && year <= 2262 }
 // readAfterYear parses the month, the day and the time of day that follow a leading year.
 func (s *timeScanner) readAfterYear(d *date) bool {
 	hasDate := s.numericMonthDay(d) || (s.skip(' ') && s.namedMonthDay(d))
-	return hasDate && s.separator() && s.clock(d)
+	return hasDate && s.skipSeparator() && s.readClock(d)
 }
 
 // readEnglish is like ReadTime, for the forms that have only digits and English names.
@@ -45,7 +45,7 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		if t, n := parseUnixTime(b); n > 0 {
 			return t, true, n
 		}
-		d.year = s.number(4)
+		d.year = s.readNumber(4)
 		// The first number does not have exactly four digits, so it is not a full year. Try the other numeric forms.
 		if s.at < 4 || isASCIIDigit(s.peek()) {
 			s.at = 0
@@ -58,7 +58,7 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 			return time.Time{}, false, 0
 		}
 	} else {
-		s.weekday()
+		s.skipWeekday()
 		hasWeekday := s.at > 0
 		if hasWeekday && isASCIIDigit(s.peek()) && s.otherNumericTime(&d) { // "Thu, 12 Nov 2026 10:01:02"
 			return s.finish(&d, now, zone)
@@ -68,19 +68,19 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		}
 		s.skip(',')
 		before := s.at
-		s.spaces()
-		if s.year(&d) {
-			s.spaces()
+		s.skipSpaces()
+		if s.readYear(&d) {
+			s.skipSpaces()
 		} else {
 			s.at = before
-			s.spaces()
+			s.skipSpaces()
 		}
-		if !s.clock(&d) {
+		if !s.readClock(&d) {
 			return time.Time{}, false, 0
 		}
 		if d.year == 0 { // the year may follow: H3C, asctime
 			before = s.at
-			if !s.skip(' ') || !s.year(&d) {
+			if !s.skip(' ') || !s.readYear(&d) {
 				s.at = before
 			}
 		}
@@ -104,21 +104,21 @@ const maxLeapYearGap = 8
 // toTime converts d to a time. Without a year, it chooses the latest such date that is not in the future, allowing a
 // day for clock errors.
 func (d *date) toTime(zone *time.Location, now time.Time) time.Time {
-	day := func(year int) time.Time {
+	inYear := func(year int) time.Time {
 		return time.Date(year, time.Month(d.month), d.day, d.hour, d.minute, d.second, d.nano, zone)
 	}
 	if d.year != 0 {
-		return day(d.year)
+		return inYear(d.year)
 	}
 	limit := now.Add(24 * time.Hour)
 	year := limit.In(zone).Year()
 	for y := year; y > year-maxLeapYearGap; y-- {
 		// February 29 exists only in a leap year.
-		if t := day(y); !t.After(limit) && (d.day < 29 || t.Day() == d.day || d.month != 2) {
+		if t := inYear(y); !t.After(limit) && (d.day < 29 || t.Day() == d.day || d.month != 2) {
 			return t
 		}
 	}
-	return day(year)
+	return inYear(year)
 }
 
 // parseUnixTime reads 10 digits of seconds, perhaps with a fraction, 13 of milliseconds or 16 of microseconds.
@@ -139,7 +139,7 @@ func parseUnixTime(b []byte) (time.Time, int) {
 	nano := 0
 	if n < len(b) && b[n] == '.' {
 		s := timeScanner{b: b, at: n + 1}
-		nano = s.fraction()
+		nano = s.readFraction()
 		n = s.at
 	}
 	return time.Unix(v, int64(nano)), n
@@ -166,13 +166,13 @@ func (s *timeScanner) skip(c byte) bool {
 	return true
 }
 
-func (s *timeScanner) spaces() {
+func (s *timeScanner) skipSpaces() {
 	for s.skip(' ') {
 	}
 }
 
-// number parses up to maxDigits digits. It returns -1 if there are none.
-func (s *timeScanner) number(maxDigits int) int {
+// readNumber parses up to maxDigits digits. It returns -1 if there are none.
+func (s *timeScanner) readNumber(maxDigits int) int {
 	n, from := 0, s.at
 	for s.at-from < maxDigits && s.peek() >= '0' && s.peek() <= '9' {
 		n = n*10 + int(s.b[s.at]-'0')
@@ -194,29 +194,29 @@ func (s *timeScanner) numericMonthDay(d *date) bool {
 		return false
 	}
 	s.at++
-	d.month = s.number(2)
+	d.month = s.readNumber(2)
 	if !s.skip(c) {
 		return false
 	}
-	d.day = s.number(2)
+	d.day = s.readNumber(2)
 	return d.day > 0
 }
 
-// separator skips the separator between date and time.
-func (s *timeScanner) separator() bool {
+// skipSeparator skips the separator between date and time.
+func (s *timeScanner) skipSeparator() bool {
 	switch s.peek() {
 	case 'T', 't', ' ', ':', '-':
 		s.at++
-		s.spaces()
+		s.skipSpaces()
 		s.skipWord("- ")
 		return true
 	}
 	return false
 }
 
-// clock parses a time of day such as "10:13:06", with an optional fraction.
-func (s *timeScanner) clock(d *date) bool {
-	d.hour = s.number(2)
+// readClock parses a time of day such as "10:13:06", with an optional fraction.
+func (s *timeScanner) readClock(d *date) bool {
+	d.hour = s.readNumber(2)
 	if d.hour < 0 {
 		return false
 	}
@@ -225,11 +225,11 @@ func (s *timeScanner) clock(d *date) bool {
 		return false
 	}
 	s.at++
-	d.minute = s.number(2)
+	d.minute = s.readNumber(2)
 	if d.minute < 0 || !s.skip(c) {
 		return false
 	}
-	d.second = s.number(2)
+	d.second = s.readNumber(2)
 	if d.second < 0 {
 		return false
 	}
@@ -237,13 +237,13 @@ func (s *timeScanner) clock(d *date) bool {
 	isDecimalMark := next == '.' || next == ',' || next == ':'
 	if isDecimalMark && s.at+1 < len(s.b) && isASCIIDigit(s.b[s.at+1]) {
 		s.at++
-		d.nano = s.fraction()
+		d.nano = s.readFraction()
 	}
 	return true
 }
 
-// fraction reads digits as nanoseconds.
-func (s *timeScanner) fraction() int {
+// readFraction reads digits as nanoseconds.
+func (s *timeScanner) readFraction() int {
 	n, unit := 0, int(time.Second)
 	for s.peek() >= '0' && s.peek() <= '9' {
 		unit /= 10
@@ -253,10 +253,10 @@ func (s *timeScanner) fraction() int {
 	return n
 }
 
-// year parses a year of exactly four digits.
-func (s *timeScanner) year(d *date) bool {
+// readYear parses a year of exactly four digits.
+func (s *timeScanner) readYear(d *date) bool {
 	before := s.at
-	y := s.number(4)
+	y := s.readNumber(4)
 	next := s.peek()
 	if s.at-before == 4 && isSupportedYear(y) && !isASCIIDigit(next) && next != ':' && next != '-' {
 		d.year = y
@@ -266,8 +266,8 @@ func (s *timeScanner) year(d *date) bool {
 	return false
 }
 
-// weekday skips "Mon ", "Mon, " and "Monday, ".
-func (s *timeScanner) weekday() {
+// skipWeekday skips "Mon ", "Mon, " and "Monday, ".
+func (s *timeScanner) skipWeekday() {
 	if len(s.b) < 8 || monthOf(s.b) != 0 {
 		return
 	}
@@ -299,8 +299,8 @@ func (s *timeScanner) namedMonthDay(d *date) bool {
 	if !s.skip(' ') {
 		return false
 	}
-	s.spaces()
-	d.day = s.number(2)
+	s.skipSpaces()
+	d.day = s.readNumber(2)
 	return d.day > 0
 }
 
@@ -321,9 +321,9 @@ func monthOf(b []byte) int {
 	return 0
 }
 
-// zone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " GMT+8", " CST" and returns seconds east of Greenwich.
+// readZone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " GMT+8", " CST" and returns seconds east of Greenwich.
 // CST is China's.
-func (s *timeScanner) zone() (offset int, ok bool) {
+func (s *timeScanner) readZone() (offset int, ok bool) {
 	before := s.at
 	spaced := s.skip(' ')
 	hourDigits := 2
@@ -341,10 +341,10 @@ func (s *timeScanner) zone() (offset int, ok bool) {
 	case c == '+' || c == '-':
 		s.at++
 		from := s.at
-		h := s.number(2)
+		h := s.readNumber(2)
 		if s.at-from >= hourDigits && h <= 14 {
 			s.skip(':')
-			m := max(s.number(2), 0)
+			m := max(s.readNumber(2), 0)
 			s.skip('Z') // "+08:00Z" is seen
 			offset = (h*60 + m) * 60
 			if c == '-' {
