@@ -70,6 +70,7 @@ func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 		return false
 	}
 	var best time.Time
+	// considerDate takes a date if it exists, is later than the best so far, and is at most a day in the future.
 	considerDate := func(year, month, day int) {
 		t := time.Date(2000+year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
 		if int(t.Month()) == month && t.Day() == day && t.After(best) && t.Before(now.Add(24*time.Hour)) {
@@ -88,11 +89,11 @@ func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 	return !best.IsZero()
 }
 
-// compactClock reads "165913", and a fraction behind it.
+// compactClock reads "165913" and an optional fraction. If there is no such time, it consumes nothing.
 func (s *timeScanner) compactClock(d *date) bool {
 	from := s.at
 	n := s.readNumber(7)
-	// after a space or hyphen it is more often a serial number
+	// Require exactly six digits. After a space or a hyphen, they are more often a serial number.
 	if s.at-from != 6 || s.b[from-1] == ' ' || s.b[from-1] == '-' {
 		s.at = from
 		return false

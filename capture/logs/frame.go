@@ -103,7 +103,7 @@ func (f *Frames) readCounted() (line []byte, cut bool, err error) {
 		if c == ' ' && n > 0 {
 			break
 		}
-		if n == 0 && (c == '\n' || c == '\r' || c == 0) { // some end a counted frame with a line feed as well
+		if n == 0 && (c == '\n' || c == '\r' || c == 0) { // skip a line end that follows the previous frame
 			n--
 			continue
 		}
@@ -199,11 +199,13 @@ func (f *Frames) readSlice() ([]byte, error) {
 // search starts at from. Python's SysLogHandler and others end each message with a NUL (RFC 6587, 3.4.2), and may have
 // line feeds inside it. A NUL in the middle of text does not end a message.
 func messageEnd(b []byte, from int) int {
+	// end is the result if no NUL ends the message, and limit bounds the search for a NUL.
 	end, limit := 0, len(b)
 	if feed := bytes.IndexByte(b[from:], '\n'); feed >= 0 {
 		end = from + feed + 1
 		limit = end
-		// the next line may continue this message, as in a stack trace
+		// If the next line has no priority, it may continue this message, as in a stack trace. Extend the search for a
+		// NUL up to the next line that has one.
 		if b[0] == '<' && end < len(b) && b[end] != '<' {
 			limit = len(b)
 			if next := bytes.Index(b[end:], []byte("\n<")); next >= 0 {

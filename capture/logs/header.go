@@ -41,7 +41,8 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	}
 	rest = bytes.TrimLeft(rest, " ")
 	dateEnd := h.parseDate(rest, now, zone)
-	if dateEnd < 0 { // a counter, and perhaps the host, before the date: Cisco, Ruijie
+	if dateEnd < 0 { // Cisco and Ruijie put a counter, and perhaps the host, before the date
+		// Skip up to two words that end in ": ", and look for the date after each.
 		for at, tries := 0, 0; tries < 2 && dateEnd < 0; tries++ {
 			n := bytes.Index(rest[at:min(len(rest), at+hostMax)], []byte(": "))
 			if n <= 0 || bytes.IndexByte(rest[at:at+n], ' ') >= 0 {
@@ -59,6 +60,7 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 		}
 	}
 	if dateEnd < 0 {
+		// The line has no syslog date. It may still be an application's line with a time near its beginning.
 		h.parseInlineTime(rest, now, zone)
 		if !h.Inline && h.Priority < 0 {
 			h.parsePrefixedTime(rest, now, zone)
@@ -260,7 +262,7 @@ func (h *Header) parseProgram(b []byte) []byte {
 			end++
 		}
 		pid := b[i+1 : end]
-		if end < len(b) && b[end] == ':' { // Unbound's thread
+		if end < len(b) && b[end] == ':' { // Unbound writes name[pid:thread]; skip the thread
 			end++
 			for end < len(b) && isASCIIDigit(b[end]) {
 				end++
@@ -282,6 +284,7 @@ func (h *Header) parseProgram(b []byte) []byte {
 		return b
 	}
 	switch string(name) {
+	// These name the format of the message, not a program.
 	case "CEF", "LEEF":
 		return b
 	}

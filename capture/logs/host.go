@@ -12,7 +12,7 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	bracketed := s.skipWord("[", "(", `"`, "【") >= 0
 	from := s.at
 	t, zoned, n := ReadTime(b[from:], now, zone)
-	if n == 0 || (allDigits(b[s.at:s.at+n]) && !bracketed) { // a bare number before a comma is more often an id
+	if n == 0 || (allDigits(b[s.at:s.at+n]) && !bracketed) { // a bare number before a comma is more often an ID
 		return
 	}
 	s.at += n
@@ -56,7 +56,7 @@ func (h *Header) TakeHost() {
 // parseHostIfSyslog parses the host from the text after a date, unless the line comes from an application, where a
 // level, a thread or a sentence follows the date.
 func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
-	// older syslogds forward without a host
+	// Older syslog daemons forward this notice without a host.
 	if bytes.HasPrefix(bytes.TrimPrefix(b, []byte("--- ")), []byte("last message repeated ")) {
 		return b
 	}
@@ -73,10 +73,13 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	afterWord := b[len(word):]
 	switch {
 	// The cases that return accept word as the host. All others give it back to the message below.
+	//
+	// A syslog date and a tag with a process ID are conclusive, unless the word begins with a capital or a digit.
 	case (isClassic || hasOffset) && hasProgramTag && next.PID != nil && word[0] >= 'a':
 		return rest
 	case isLevel(word) || isProgramInternalName(word):
-	// A classic syslog date, or a priority with a date that has no comma before its fraction, marks a syslog line.
+	// A classic syslog date marks a syslog line. So does a priority, unless the date has a comma before its fraction,
+	// or three spaces pad the word to a column.
 	case isClassic:
 		return rest
 	case h.Priority >= 0 && !hasCommaBeforeFraction(date) && !bytes.HasPrefix(afterWord, []byte("   ")):
@@ -205,7 +208,7 @@ func levelIn(b []byte) []byte {
 			end = len(rest)
 		}
 		word := rest[:end]
-		if dot := bytes.IndexByte(word, '.'); dot > 0 && dot+1 < end && word[end-1] < 'a' { // Monolog's channel.LEVEL
+		if dot := bytes.IndexByte(word, '.'); dot > 0 && dot+1 < end && word[end-1] < 'a' { // Monolog writes channel.LEVEL
 			word = word[dot+1:]
 		}
 		// A last byte outside a to z means that the word is in capitals or in Chinese.
@@ -213,6 +216,7 @@ func levelIn(b []byte) []byte {
 			return word
 		}
 		b = rest[end:]
+		// A dash between fields does not count as a word.
 		if word[0] != '-' {
 			n++
 		}

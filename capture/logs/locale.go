@@ -40,7 +40,7 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		}
 	}
 	if dayPart >= 0 {
-		// The first three words mean a.m. and the others p.m., except that 中午 (noon) with hour 11 is a.m.
+		// The first three words above mean a.m. and the others p.m., except that 中午 (noon) with hour 11 is a.m.
 		const firstAfternoonWord, noonWord = 3, 5
 		justBeforeNoon := dayPart == noonWord && d.hour == 11
 		d.convertFrom12Hour(dayPart >= firstAfternoonWord && !justBeforeNoon)
@@ -53,7 +53,7 @@ func (s *timeScanner) finish(d *date, now time.Time, zone *time.Location) (at ti
 	if !d.isValid() {
 		return time.Time{}, false, 0
 	}
-	if before := s.at; d.year != 0 { // syslog has no year, and its host may be called PM
+	if before := s.at; d.year != 0 { // AM and PM count only with a year: syslog has none, and its host may be called PM
 		s.skip(' ')
 		wordIndex := s.skipWord("AM", "PM", "上午", "下午")
 		if wordIndex >= 0 && !isNameByte(s.peek()) && d.hour <= 12 {
@@ -149,6 +149,7 @@ func (s *timeScanner) chineseDate(d *date) bool {
 	}
 	s.at = from
 	d.day = s.readNumber(2)
+	// The remaining form is day, month and year, as in "12-十一月-2026".
 	if d.year != 0 || !s.skipAny("/- ") || !s.chineseMonth(d) || !s.skipAny("/- ") {
 		return false
 	}
@@ -167,7 +168,7 @@ func (s *timeScanner) chineseClock(d *date) bool {
 		return false
 	}
 	d.second = s.readNumber(2)
-	if s.peek() == ',' && s.at+4 < len(s.b) && bytes.HasPrefix(s.b[s.at+4:], []byte("秒")) { // WebLogic 12
+	if s.peek() == ',' && s.at+4 < len(s.b) && bytes.HasPrefix(s.b[s.at+4:], []byte("秒")) { // WebLogic 12 writes milliseconds, as in "02,345秒"
 		s.at++
 		d.nano = s.readFraction()
 	}

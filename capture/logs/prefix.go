@@ -17,11 +17,11 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 	var level []byte
 	s := timeScanner{b: b}
 	for words := 0; ; words++ {
-		// "【"[0] is 0xe3, the first byte of CJK punctuation. Chinese characters begin with a higher byte.
+		// Skip the punctuation before the next word.
 		s.skipPunctuation()
 		if s.at > 0 {
 			t, zoned, n := ReadTime(b[s.at:], now, zone)
-			// a bare number is more often an id or a size
+			// A bare number is more often an ID or a size than a time.
 			if n > 0 && len(bytes.Trim(b[s.at:s.at+n], "0123456789.")) > 0 {
 				if level == nil {
 					level = levelIn(b[s.at+n:])
@@ -37,7 +37,7 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 		// No time begins here, so read one word of name bytes and Chinese characters.
 		for s.at-from <= programMax && (isNameByte(s.peek()) || s.atChineseCharacter()) {
 			s.at++
-			if b[s.at-1] > cjkPunctuationLeadByte { // a Chinese character
+			if b[s.at-1] > cjkPunctuationLeadByte { // a Chinese character has two more bytes
 				s.at += 2
 			}
 		}
@@ -46,8 +46,8 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 			return
 		case isLevel(word):
 			level = word
-		case from > 0 && b[from-1] == '[' && s.peek() == ']': // a thread or a component
-		case !allDigits(word) && (len(word) != 1 || !isUpperASCII(word[0])): // one capital is a role or a level
+		case from > 0 && b[from-1] == '[' && s.peek() == ']': // a bracketed thread or component: keep looking
+		case !allDigits(word) && (len(word) != 1 || !isUpperASCII(word[0])): // only a number or a single capital (a role or a level) may precede the time
 			return
 		}
 	}

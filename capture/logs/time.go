@@ -53,7 +53,7 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 			if !s.otherNumericTime(&d) && !s.shortYear(&d, now) {
 				return time.Time{}, false, 0
 			}
-			// Otherwise the time begins with a four-digit year. 2262 is the last year of int64 nanoseconds.
+			// Otherwise the time begins with a four-digit year.
 		} else if !isSupportedYear(d.year) || !s.readAfterYear(&d) {
 			return time.Time{}, false, 0
 		}
@@ -145,7 +145,8 @@ func parseUnixTime(b []byte) (time.Time, int) {
 	return time.Unix(v, int64(nano)), n
 }
 
-// timeScanner is a cursor over b; at is the current offset.
+// timeScanner is a cursor over b; at is the current offset. Its parsing methods advance the cursor, store their results
+// in a date, and report whether they succeeded. In this file, c|0x20 converts an ASCII letter to lower case.
 type timeScanner struct {
 	b  []byte
 	at int
@@ -202,7 +203,7 @@ func (s *timeScanner) numericMonthDay(d *date) bool {
 	return d.day > 0
 }
 
-// skipSeparator skips the separator between date and time.
+// skipSeparator skips the separator between date and time, and reports whether there was one.
 func (s *timeScanner) skipSeparator() bool {
 	switch s.peek() {
 	case 'T', 't', ' ', ':', '-':
@@ -242,7 +243,7 @@ func (s *timeScanner) readClock(d *date) bool {
 	return true
 }
 
-// readFraction reads digits as nanoseconds.
+// readFraction reads the digits of a fraction of a second, and returns them as nanoseconds.
 func (s *timeScanner) readFraction() int {
 	n, unit := 0, int(time.Second)
 	for s.peek() >= '0' && s.peek() <= '9' {
@@ -253,7 +254,7 @@ func (s *timeScanner) readFraction() int {
 	return n
 }
 
-// readYear parses a year of exactly four digits.
+// readYear parses a year of exactly four digits that is not followed by ':' or '-'. On failure, it consumes nothing.
 func (s *timeScanner) readYear(d *date) bool {
 	before := s.at
 	y := s.readNumber(4)
@@ -266,7 +267,7 @@ func (s *timeScanner) readYear(d *date) bool {
 	return false
 }
 
-// skipWeekday skips "Mon ", "Mon, " and "Monday, ".
+// skipWeekday skips "Mon ", "Mon, " and "Monday, ". Any three letters that are not a month count as a weekday.
 func (s *timeScanner) skipWeekday() {
 	if len(s.b) < 8 || monthOf(s.b) != 0 {
 		return
@@ -277,6 +278,7 @@ func (s *timeScanner) skipWeekday() {
 		}
 	}
 	end := 3
+	// A full name ends in "day", and two more bytes must follow it.
 	if i := bytes.Index(s.b[:min(len(s.b), len("Wednesday"))], []byte("day")); i >= 3 && i+5 <= len(s.b) {
 		end = i + 3
 	}
@@ -321,12 +323,13 @@ func monthOf(b []byte) int {
 	return 0
 }
 
-// readZone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " GMT+8", " CST" and returns seconds east of Greenwich.
-// CST is China's.
+// readZone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " GMT+8" or " CST", and returns seconds east of
+// Greenwich. CST is taken as China Standard Time.
 func (s *timeScanner) readZone() (offset int, ok bool) {
 	before := s.at
 	spaced := s.skip(' ')
 	hourDigits := 2
+	// Skip "GMT" or "UTC" before a sign. The hour may then have a single digit.
 	if spaced && s.at+4 < len(s.b) {
 		switch string(s.b[s.at : s.at+4]) {
 		case "GMT+", "GMT-", "UTC+", "UTC-":
@@ -345,13 +348,14 @@ func (s *timeScanner) readZone() (offset int, ok bool) {
 		if s.at-from >= hourDigits && h <= 14 {
 			s.skip(':')
 			m := max(s.readNumber(2), 0)
-			s.skip('Z') // "+08:00Z" is seen
+			s.skip('Z') // some senders write "+08:00Z"
 			offset = (h*60 + m) * 60
 			if c == '-' {
 				offset = -offset
 			}
 			return offset, m < 60
 		}
+	// A word of exactly three letters may be the name of a zone.
 	case spaced && s.at+3 <= len(s.b) && (s.at+3 == len(s.b) || !isNameByte(s.b[s.at+3])):
 		word := string(s.b[s.at : s.at+3])
 		s.at += 3
