@@ -21,23 +21,23 @@ func readEntries(ctx context.Context, in logs.Intake, r io.Reader) error {
 	var p fastjson.Parser
 	var cursor []byte
 	from := in.Sender("journal", netip.Addr{})
-	waiting := 0
+	uncommitted := 0
 	for {
-		if waiting > 0 && (lines.Buffered() == 0 || waiting >= maxEntriesPerCommit) {
+		if uncommitted > 0 && (lines.Buffered() == 0 || uncommitted >= maxEntriesPerCommit) {
 			if err := out.Commit(ctx); err != nil {
 				return err
 			}
 			if err := in.Keep(positionKey, cursor); err != nil {
 				return err
 			}
-			waiting = 0
+			uncommitted = 0
 		}
-		line, cut, err := lines.Next()
+		line, truncated, err := lines.Next()
 		if err != nil {
 			return err
 		}
 		v, err := p.ParseBytes(line)
-		if err != nil || cut {
+		if err != nil || truncated {
 			from.Malformed("journal", line, time.Now())
 			continue
 		}
@@ -45,6 +45,6 @@ func readEntries(ctx context.Context, in logs.Intake, r io.Reader) error {
 			return err
 		}
 		cursor = append(cursor[:0], v.GetStringBytes("__CURSOR")...)
-		waiting++
+		uncommitted++
 	}
 }
