@@ -23,6 +23,8 @@ func readEntries(ctx context.Context, in logs.Intake, r io.Reader) error {
 	from := in.Sender("journal", netip.Addr{})
 	uncommitted := 0
 	for {
+		// Commit before a read that may block, or when the batch is full. Then save the cursor, from which reading
+		// resumes after a restart.
 		if uncommitted > 0 && (lines.Buffered() == 0 || uncommitted >= maxEntriesPerCommit) {
 			if err := out.Commit(ctx); err != nil {
 				return err
