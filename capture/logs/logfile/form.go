@@ -100,12 +100,12 @@ func encodingOf(head []byte) Form {
 // in wtmp. Separators and terminal colour codes count as text.
 func isBinary(text []byte) bool {
 	controls := 0
-	fields := 0
+	nulEndedFields := 0
 	nonNUL := 0
 	for i, c := range text {
 		if c == 0 {
 			if i > 0 && text[i-1] != 0 && text[i-1] != '\n' {
-				fields++
+				nulEndedFields++
 			}
 			continue
 		}
@@ -119,7 +119,7 @@ func isBinary(text []byte) bool {
 	if controls >= minEvidence && controls*bytesPerControl > nonNUL {
 		return true
 	}
-	hasShortFields := fields >= minEvidence && nonNUL < fields*shortFieldBytes
+	hasShortFields := nulEndedFields >= minEvidence && nonNUL < nulEndedFields*shortFieldBytes
 	return hasShortFields && bytes.Contains(text, []byte{0, 0})
 }
 
