@@ -40,6 +40,7 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 	if len(data) < unitSize && atEOF {
 		return len(data), nil, false
 	}
+	// Leave an incomplete code unit for the next call.
 	data = data[:len(data)/unitSize*unitSize]
 	if len(data) == 0 {
 		return 0, nil, false
@@ -122,7 +123,8 @@ func (s *Splitter) separatorLen(data []byte) (n int) {
 	return n
 }
 
-// lineEnd returns the length of the first line including its terminator, and whether the line is terminated.
+// lineEnd returns the length of the first line including its terminator, and whether the line is terminated. A line
+// ends at a line feed or a NUL and, if Form.bareCR is set, at a carriage return that no line feed follows.
 func (s *Splitter) lineEnd(data []byte) (int, bool) {
 	f := s.Form
 	if !f.isUTF16 && !f.bareCR {
