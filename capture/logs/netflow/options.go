@@ -110,9 +110,9 @@ func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.Op
 	if hasID { // also set the domain's rate, as flows often do not name their sampler
 		keys = append(keys, samplerKey{domain: domain, element: elementSamplerID, id: id})
 	}
-	if port, ok := findElement(r.ScopesValues, ingress); ok && port != 0 {
+	if interfaceIndex, ok := findElement(r.ScopesValues, ingress); ok && interfaceIndex != 0 {
 		// The rate applies to one interface, and not to the whole domain.
-		keys[0] = samplerKey{domain: domain, element: elementIngress, id: port}
+		keys[0] = samplerKey{domain: domain, element: elementIngress, id: interfaceIndex}
 	}
 	for _, key := range keys {
 		if _, known := s.rates[key]; known || s.reserveMemory(optionCost) == nil {
@@ -134,8 +134,8 @@ func (o *exporterOptions) samplingRate(domain uint32, flow []netflow.DataField) 
 			return rate
 		}
 	}
-	if port, ok := findElement(flow, elementIngress); ok {
-		if rate := o.rates[samplerKey{domain: domain, element: elementIngress, id: port}]; rate > 0 {
+	if interfaceIndex, ok := findElement(flow, elementIngress); ok {
+		if rate := o.rates[samplerKey{domain: domain, element: elementIngress, id: interfaceIndex}]; rate > 0 {
 			return rate
 		}
 	}
