@@ -107,7 +107,7 @@ func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.Op
 	if !hasID && version != 9 {
 		id, hasID = findElement(r.ScopesValues, elementSamplerID, elementSelectorID)
 	}
-	if hasID { // also set the domain's rate, as flows often do not name their sampler
+	if hasID { // keys[0] still sets the domain's rate too, because flows often do not name their sampler.
 		keys = append(keys, samplerKey{domain: domain, element: elementSamplerID, id: id})
 	}
 	if interfaceIndex, ok := findElement(r.ScopesValues, ingress); ok && interfaceIndex != 0 {

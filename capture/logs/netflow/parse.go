@@ -35,7 +35,8 @@ const (
 	elementFirstSwitched = 22
 	elementIngress       = 10
 	elementEgress        = 14
-	// first of the start and end pairs in seconds, milliseconds, microseconds and nanoseconds
+	// The elements from elementStartSec to elementEndNano are four pairs of a start and an end time: in seconds,
+	// milliseconds, microseconds and nanoseconds.
 	elementStartSec       = 150
 	elementEndNano        = 157
 	elementEndReason      = 136
@@ -205,6 +206,7 @@ func setField(e *event.Event, name event.Name, b []byte, rate uint64) {
 			rate = 1
 		}
 		if e.Find(name) == nil { // some devices send a count twice, the second time for egress
+			// The count is capped so that the product fits in an int64.
 			e.Uint(name, min(decodeUint(b), math.MaxInt64/rate)*rate)
 		}
 	default:
