@@ -132,9 +132,9 @@ func TestBodiesMustKeepComing(t *testing.T) {
 			go func() {
 				defer near.Close()
 				_, err = io.ReadAll(&pacedBody{
-					ReadCloser:  near,
-					setDeadline: near.SetReadDeadline,
-					end:         time.Now().Add(readTimeout),
+					ReadCloser:    near,
+					setDeadline:   near.SetReadDeadline,
+					finalDeadline: time.Now().Add(readTimeout),
 				})
 			}()
 			for range 60 {

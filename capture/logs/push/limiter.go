@@ -81,11 +81,11 @@ const (
 // pacedBody enforces a minimum transfer rate on a request body. Only the time spent waiting for the sender counts.
 type pacedBody struct {
 	io.ReadCloser
-	setDeadline func(time.Time) error
-	end         time.Time
-	lag         time.Duration
-	readErr     error // the error that truncated the body
-	done        bool  // a deadline set after the last byte would cancel the request while it waits for the disk
+	setDeadline   func(time.Time) error
+	finalDeadline time.Time
+	lag           time.Duration
+	readErr       error // the error that truncated the body
+	done          bool  // a deadline set after the last byte would cancel the request while it waits for the disk
 }
 
 func (p *pacedBody) Read(b []byte) (int, error) {
@@ -94,7 +94,7 @@ func (p *pacedBody) Read(b []byte) (int, error) {
 	}
 	began := time.Now()
 	// if this fails, the server's own deadline applies
-	_ = p.setDeadline(began.Add(min(lagMax-p.lag, p.end.Sub(began))))
+	_ = p.setDeadline(began.Add(min(lagMax-p.lag, p.finalDeadline.Sub(began))))
 	n, err := p.ReadCloser.Read(b)
 	// Waiting adds to the lag, and each byte received takes timePerByte off it.
 	waited, earned := time.Since(began), time.Duration(n)*timePerByte

@@ -41,19 +41,19 @@ func (re *request) salvageJSON(text []byte, data *otlp.LogsData) error {
 	lenient := protojson.UnmarshalOptions{DiscardUnknown: true}
 	for _, resource := range v.GetArray("resourceLogs") {
 		for _, scope := range resource.GetArray("scopeLogs") {
-			good := []byte{'['}
+			validRecords := []byte{'['}
 			for _, record := range scope.GetArray("logRecords") {
-				one := record.MarshalTo(nil)
-				if lenient.Unmarshal(one, &otlp.LogRecord{}) != nil {
-					re.countMalformed("OTLP", one)
+				recordJSON := record.MarshalTo(nil)
+				if lenient.Unmarshal(recordJSON, &otlp.LogRecord{}) != nil {
+					re.countMalformed("OTLP", recordJSON)
 					continue
 				}
-				if len(good) > 1 {
-					good = append(good, ',')
+				if len(validRecords) > 1 {
+					validRecords = append(validRecords, ',')
 				}
-				good = append(good, one...)
+				validRecords = append(validRecords, recordJSON...)
 			}
-			list, err := fastjson.ParseBytes(append(good, ']'))
+			list, err := fastjson.ParseBytes(append(validRecords, ']'))
 			if err != nil {
 				return err
 			}
