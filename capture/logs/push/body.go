@@ -37,7 +37,7 @@ type body struct {
 	reservation *reservation
 	size        int64
 	sum         maphash.Hash // hash of the decompressed bytes
-	stickyErr   error        // sticky, because net/http reports a truncated body once and then a clean EOF
+	stickyErr   error        // returned by every later read, because net/http reports a truncated body once and then a clean EOF
 	closeSrc    func()
 	docBuf      []byte
 	pending     [][]byte // slices of docBuf: documents found inside an unclosed one

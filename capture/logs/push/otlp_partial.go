@@ -33,6 +33,7 @@ func (re *request) salvageOTLP(text []byte, data *otlp.LogsData) error {
 	return nil
 }
 
+// salvageJSON removes the log records that cannot be decoded from the JSON text, and decodes the rest into data.
 func (re *request) salvageJSON(text []byte, data *otlp.LogsData) error {
 	v, err := fastjson.ParseBytes(text)
 	if err != nil {
@@ -86,8 +87,8 @@ func (re *request) salvageProtobuf(text []byte, data *otlp.LogsData) error {
 	})
 }
 
-// decodeRecord decodes a log record. It also accepts a body=5 {string_value=1} that is not UTF-8, as a collector sends
-// for a file in GBK.
+// decodeRecord decodes a log record. It reads the record's body (field 5) and the body's string_value (field 1) by
+// hand, in order to accept text that is not UTF-8, as a collector sends for a file in GBK.
 func decodeRecord(text []byte) (*otlp.LogRecord, error) {
 	r := &otlp.LogRecord{}
 	return r, unmarshalExcept(text, r, 5, func(text []byte) error {
@@ -122,8 +123,9 @@ func unmarshalExcept(b []byte, m proto.Message, field protowire.Number, each fun
 	return nil
 }
 
-// respondOTLP reports skipped records as partial_success=1 {rejected_log_records=1, error_message=2}, so that the
-// client does not retry.
+// respondOTLP writes the response to an OTLP request. It reports skipped records as a partial success, so that the
+// client does not retry. In protobuf, that is the message partial_success (field 1), with rejected_log_records (field
+// 1) and error_message (field 2).
 func respondOTLP(w http.ResponseWriter, req *request) {
 	const reason = "records could not be decoded"
 	contentType := req.Header.Get("Content-Type")
