@@ -162,7 +162,7 @@ func (p *Poll) pollOnce(
 	}
 	defer client.Conn.Close()
 	rows := map[string][]gosnmp.SnmpPDU{}
-	order := []string(nil)
+	rowOrder := []string(nil)
 	count := 0
 	for _, object := range p.Objects {
 		err := client.BulkWalk("."+strings.Trim(object, "."), func(v gosnmp.SnmpPDU) error {
@@ -172,7 +172,7 @@ func (p *Poll) pollOnce(
 			}
 			_, row := splitOID(v.Name)
 			if _, seen := rows[row]; !seen {
-				order = append(order, row)
+				rowOrder = append(rowOrder, row)
 			}
 			rows[row] = append(rows[row], v)
 			return nil
@@ -181,7 +181,7 @@ func (p *Poll) pollOnce(
 			return fmt.Errorf("ask %s for %s: %w", host, object, err)
 		}
 	}
-	for _, row := range order {
+	for _, row := range rowOrder {
 		if err := out.Event(from, func(e *event.Event) error {
 			addValues(e, from.Name+" row="+row, rows[row])
 			return nil
