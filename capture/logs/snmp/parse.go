@@ -105,6 +105,7 @@ func addValues(e *event.Event, prefix string, list []gosnmp.SnmpPDU) {
 		name, row := splitOID(v.Name)
 		value := formatValue(v.Value)
 		line = fmt.Appendf(line, " %s=%s", name, value)
+		// The event gets the first row index among the values. The index 0 marks a scalar object, which is in no table.
 		if row != "" && row != "0" && e.TextOf("snmp.row") == "" {
 			e.Str(e.Name("snmp.row"), row)
 		}

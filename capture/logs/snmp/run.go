@@ -31,7 +31,7 @@ func newReceiver(s *secrets) *receiver {
 	if len(s.users) > 0 {
 		table := gosnmp.NewSnmpV3SecurityParametersTable(gosnmp.Logger{})
 		for _, u := range s.users {
-			// if no key can be derived, the user's traps fail to decode and are counted
+			// If no key can be derived, the user's traps fail to decode and are counted as malformed.
 			_ = table.Add(u.UserName, u.Copy())
 		}
 		r.snmp.SetTrapSecurityParametersTable(table)
