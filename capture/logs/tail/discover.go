@@ -136,11 +136,11 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 		if err != nil {
 			return nil, err
 		}
-		hole := logfile.LeadingNULs(head)
-		if hole == 0 {
+		nulCount := logfile.LeadingNULs(head)
+		if nulCount == 0 {
 			break
 		}
-		lead += int64(hole)
+		lead += int64(nulCount)
 		readSize = readBytes // a run of NUL bytes can be long, so skip it in larger steps
 	}
 	head = head[:min(len(head), headBytes)]
@@ -353,9 +353,9 @@ func (f *follower) isCommonHeader(s *source, part *filePart, offset int64) bool 
 
 // isSharedPrefix reports whether another file has the same checksums as m up to offset.
 func (f *follower) isSharedPrefix(m Mark, offset int64) bool {
-	n := 0
-	for m.checkpoint(n) <= offset {
-		n++
+	checkpointCount := 0
+	for m.checkpoint(checkpointCount) <= offset {
+		checkpointCount++
 	}
 	marks := slices.Clone(f.retired)
 	for _, o := range f.known {
@@ -364,7 +364,7 @@ func (f *follower) isSharedPrefix(m Mark, offset int64) bool {
 		}
 	}
 	return slices.ContainsFunc(marks, func(mark Mark) bool {
-		return mark.Tail != m.Tail && strings.HasPrefix(mark.Checks, m.Checks[:n*checkDigits])
+		return mark.Tail != m.Tail && strings.HasPrefix(mark.Checks, m.Checks[:checkpointCount*checkDigits])
 	})
 }
 

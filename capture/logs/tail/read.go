@@ -72,7 +72,7 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 	idleTime := time.Duration(s.idlePolls) * f.rules.Every
 	rotatedAndIdle := s.Path != s.unrotatedPath && s.wasRotated && idleTime >= rotatedIdleTimeout
 	final := goneForGood || inCompleteArchive || rotatedAndIdle
-	split := logfile.Splitter{Form: part.form, First: f.firstLine, Skip: part.Skip}
+	splitter := logfile.Splitter{Form: part.form, First: f.firstLine, Skip: part.Skip}
 	startOffset := part.Offset
 	at := max(part.Offset, part.Lead)
 	for lastRead || part.Offset-startOffset < turnBytes {
@@ -94,8 +94,8 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 			return false, nil
 		}
 		// Once the file has been idle for long enough, a pending multi-line record counts as complete.
-		split.Quiet = atEOF && s.idlePolls >= maxIdlePolls
-		at, err = f.emitRecords(part, &split, window{b: f.buf[:n], start: start}, at, atEOF && final)
+		splitter.Quiet = atEOF && s.idlePolls >= maxIdlePolls
+		at, err = f.emitRecords(part, &splitter, window{b: f.buf[:n], start: start}, at, atEOF && final)
 		if err != nil || atEOF {
 			return false, err
 		}
@@ -145,12 +145,12 @@ func (f *follower) refreshHead(s *source, part *filePart) error {
 
 // emitRecords emits the records of w from offset at, and returns where it stopped. The mark advances only to the end of
 // the last record, because the bytes after it may be overwritten.
-func (f *follower) emitRecords(part *filePart, split *logfile.Splitter, w window, at int64, ended bool) (int64, error) {
+func (f *follower) emitRecords(part *filePart, splitter *logfile.Splitter, w window, at int64, ended bool) (int64, error) {
 	recordEnd := part.Offset
 	for {
 		// Skip is set while the rest of a truncated record is being dropped.
-		skipping := split.Skip
-		n, record, truncated := split.Split(w.b[at-w.start:], ended)
+		skipping := splitter.Skip
+		n, record, truncated := splitter.Split(w.b[at-w.start:], ended)
 		if n == 0 {
 			break
 		}
@@ -167,7 +167,7 @@ func (f *follower) emitRecords(part *filePart, split *logfile.Splitter, w window
 	if recordEnd == part.Offset {
 		return at, nil
 	}
-	part.Skip = split.Skip
+	part.Skip = splitter.Skip
 	f.dirty = true
 	return at, part.advance(w, recordEnd)
 }

@@ -33,8 +33,8 @@ type Entry struct {
 	Err     error // why the path, which may be a pattern, cannot be examined; if set, the entry is not read
 }
 
-func (e Entry) sameSizeAndTime(entry Entry) bool {
-	return e.Size == entry.Size && e.Modified.Equal(entry.Modified)
+func (e Entry) sameSizeAndTime(other Entry) bool {
+	return e.Size == other.Size && e.Modified.Equal(other.Modified)
 }
 
 // File is an open file.
