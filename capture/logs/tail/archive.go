@@ -65,6 +65,8 @@ func listMembers(s *source) (parts []*filePart, err error) {
 			return parts, fmt.Errorf("only the first %d files of an archive are read", membersMax)
 		}
 		part := &filePart{Mark: Mark{Packed: s.Size}, member: name, index: len(parts)}
+		// The member is decompressed once just to learn its size. An error means that the archive is truncated or
+		// damaged there.
 		part.size, err = io.Copy(io.Discard, r)
 		part.partial = err != nil
 		parts = append(parts, part)

@@ -59,6 +59,8 @@ func (f *follower) startFollowing(e Entry) (err error) {
 			f.reportContent(e.Path, e.Path, err)
 		}
 	}
+	// locateParts takes marks out of f.retired, so they are put back if it fails. After errReplaced the list is left
+	// alone, because the marks of a truncated original may have been added to it.
 	retired := slices.Clone(f.retired)
 	if err := f.locateParts(s); err != nil {
 		if !errors.Is(err, errReplaced) {
@@ -195,7 +197,8 @@ func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
 		if ok, _ := fullMark.matches(other.file); ok { // an error of the other file is reported when that file is read
 			return errDeferred
 		}
-		// the original was just truncated, so the copy may have grown since it was examined
+		// If the other file no longer matches its own mark, the original was just truncated. The copy may have grown
+		// since it was examined, so both must be discovered again.
 		if ok, err := theirs.matches(other.file); err == nil && !ok {
 			f.forget(other)
 			return errReplaced

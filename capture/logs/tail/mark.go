@@ -26,7 +26,8 @@ type Mark struct {
 	Tail   uint64 `json:"tail,omitempty"`   // digest of the bytes before Offset
 	Skip   bool   `json:"skip,omitempty"`   // Offset is inside a truncated record
 	Fields string `json:"fields,omitempty"` // the last W3C #Fields line
-	// checksums at the checkpoints before Offset, to recognise a shorter copy
+	// Checks holds the checksums at the checkpoints before Offset, as checkDigits hexadecimal digits each. They are
+	// used to recognize a shorter copy of the file.
 	Checks   string `json:"checks,omitempty"`
 	Modified int64  `json:"modified,omitempty"` // the file's modification time at the last read, in nanoseconds
 	Packed   int64  `json:"packed,omitempty"`   // size of the containing archive
@@ -191,6 +192,7 @@ func (f *follower) savePosition(mayEmitMore bool) error {
 			all = append(all, positionEntry{Mark: part.Mark})
 		}
 	}
+	// Once the map is much larger than the number of marks can be, drop the logs that no longer have a mark.
 	if len(f.firstSeenModTime) > 2*(filesMax+maxRetiredMarks) {
 		used := map[string]bool{}
 		for _, s := range all {

@@ -324,7 +324,8 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 	return nil
 }
 
-// drain reads the rest of a file that is reachable only through its open handle.
+// drain reads the rest of a file that is reachable only through its open handle. Unless the input must stop, it returns
+// errReplaced, so that the caller stops following the file.
 func (f *follower) drain(s *source, listed map[string]Entry) error {
 	part := s.parts[0]
 	if part.Length == 0 && s.Path != s.unrotatedPath { // an empty copy was replaced by the complete one
@@ -487,5 +488,6 @@ func (f *follower) forget(s *source) {
 	}
 	f.retired = f.retired[max(0, len(f.retired)-maxRetiredMarks):]
 	f.dirty = true
+	// A parked file may be a copy of the one that is gone, so all parked files are examined again.
 	maps.DeleteFunc(f.waiting, func(_ string, w waitingFile) bool { return w.parked })
 }
