@@ -47,6 +47,7 @@ func parse(body []byte) (e envelope, err error) {
 		}
 		return r
 	}, body)))
+	// The text is UTF-8 by now, whichever encoding its XML declaration names.
 	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 	if err = d.Decode(&e); err == nil && e.Action == "" {
 		err = errors.New("the message names no action")

@@ -56,6 +56,8 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return fmt.Errorf("serve Windows hosts: %w", err)
 }
 
+// collector serves Windows Event Forwarding over HTTPS. It identifies each host by its client certificate, and handles
+// one message of a host at a time.
 type collector struct {
 	in          logs.Intake
 	channels    []string
