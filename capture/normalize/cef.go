@@ -182,7 +182,7 @@ func (ps *parseState) unescapeCEF(s span, escapes string, delimiter []byte) span
 	if bytes.IndexByte(text, '\\') < 0 {
 		return s
 	}
-	escaped := func(i int) bool {
+	isEscapable := func(i int) bool {
 		if i >= len(text) {
 			return false
 		}
@@ -194,7 +194,7 @@ func (ps *parseState) unescapeCEF(s span, escapes string, delimiter []byte) span
 	for i := 0; i < len(text); i++ {
 		if text[i] == '\\' {
 			i++
-			if !escaped(i) {
+			if !isEscapable(i) {
 				escapes = "=|"
 				// A doubled backslash shows that the sender does escape backslashes, and merely escapes other
 				// characters needlessly.
@@ -208,7 +208,7 @@ func (ps *parseState) unescapeCEF(s span, escapes string, delimiter []byte) span
 	start := len(ps.scratch)
 	for i := 0; i < len(text); i++ {
 		c := text[i]
-		if c == '\\' && escaped(i+1) {
+		if c == '\\' && isEscapable(i+1) {
 			i++
 			c = text[i]
 			switch c {

@@ -243,11 +243,11 @@ func isPlaceholder(v []byte) bool {
 	case 0xe6:
 		return string(v) == "未知"
 	case 'n', 'N', 'u', 'U', '(', '<':
-		var small [longestPlaceholder]byte
+		var folded [longestPlaceholder]byte
 		for i, c := range v {
-			small[i] = caseFoldMap[c]
+			folded[i] = caseFoldMap[c]
 		}
-		switch string(small[:len(v)]) {
+		switch string(folded[:len(v)]) {
 		case "null", "none", "nil", "n/a", "(null)", "(none)", "<null>", "unknown", "undefined":
 			return true
 		}
@@ -381,31 +381,31 @@ func parseIPv4Prefix(v []byte) (n uint32, used int, ok bool) {
 
 // parseMAC parses twelve hexadecimal digits, optionally separated by ":", "-" or ".".
 func parseMAC(v []byte) (mac [6]byte, ok bool) {
-	n := 0
+	digits := 0
 	group := 0 // digits since the last separator; 0:0:5e omits leading zeros
 	for i := 0; i <= len(v); i++ {
 		if i == len(v) || v[i] == ':' || v[i] == '-' || v[i] == '.' {
 			// A group of one digit is the low half of its byte.
-			if group == 1 && n < 12 {
-				mac[n/2] >>= 4
-				n++
+			if group == 1 && digits < 12 {
+				mac[digits/2] >>= 4
+				digits++
 			}
 			group = 0
 			continue
 		}
 		d := unhex(v[i])
-		if d > 15 || n == 12 {
+		if d > 15 || digits == 12 {
 			return mac, false
 		}
-		if n%2 == 0 {
-			mac[n/2] = d << 4
+		if digits%2 == 0 {
+			mac[digits/2] = d << 4
 		} else {
-			mac[n/2] |= d
+			mac[digits/2] |= d
 		}
-		n++
+		digits++
 		group++
 	}
-	return mac, n == 12 && mac != [6]byte{}
+	return mac, digits == 12 && mac != [6]byte{}
 }
 
 // appendCVE finds an id such as CVE-2021-44228 in v, or accepts a bare 2021-44228, and appends it to ps.scratch. It
