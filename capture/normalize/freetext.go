@@ -64,6 +64,7 @@ func (s *freeTextStep) run(ps *parseState, from span) bool {
 		bySide[sideFrom], bySide[sideUnknown] = bySide[sideUnknown], span{}
 	}
 	if at := bySide[sideFrom]; !at.empty() {
+		// The source's port may follow as "port 22", or be written with a thousands separator.
 		if port, ok := bytes.CutPrefix(bytes.TrimLeft(text[at.to-from.from:], ",] "), []byte("port ")); ok {
 			n := 0
 			for n < len(port) && isASCIIDigit(port[n]) {
@@ -144,7 +145,7 @@ func verdictAt(text []byte, at int) string {
 			}
 		}
 	}
-	// a successful CAPTCHA or logout is not a login
+	// A successful CAPTCHA (验证码) or logout (退出, 注销) is not a login.
 	if strings.HasSuffix(before, "验证码") || strings.HasSuffix(before, "退出") || strings.HasSuffix(before, "注销") {
 		return ""
 	}
@@ -282,6 +283,7 @@ var sideWords = func() *keyIndex {
 		"ip address addr host ipaddress hostname the an ipv node network interface tcp udp http https with port machine computer station on master",
 	} {
 		for w := range strings.FieldsSeq(words) {
+			// The groups are sideFrom (1), sideTo (2) and neutral (3).
 			x.set(w, i+1)
 		}
 	}

@@ -72,6 +72,7 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 	}
 	p := &pattern{source: source}
 	rest := source
+	// literal consumes rest up to the next slot, and returns the text before it. more is true if a slot follows.
 	literal := func() (lit string, more bool) {
 		var b strings.Builder
 		for {

@@ -180,7 +180,8 @@ func (ps *parseState) unwrapRelayHeader() {
 	ps.header = inner
 }
 
-// spanOf returns the position in the line of piece, which is a subslice of it.
+// spanOf returns the position in the line of piece, which is a subslice of it. Both slices end in the same backing
+// array, so the difference between their capacities is the offset.
 func (ps *parseState) spanOf(piece []byte) span {
 	from := int32(cap(ps.line) - cap(piece))
 	if to := from + int32(len(piece)); piece != nil && from >= 0 && to <= int32(len(ps.line)) {
