@@ -77,30 +77,30 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 	if b[0]>>4 != 4 {
 		return p.fail(EventIPv4WrongVersion)
 	}
-	header := int(b[0]&0x0f) * 4
-	if header < ipv4HeaderBytes {
+	headerLen := int(b[0]&0x0f) * 4
+	if headerLen < ipv4HeaderBytes {
 		return p.fail(EventIPv4HeaderTooSmall)
 	}
-	total := int(binary.BigEndian.Uint16(b[2:]))
-	if total == 0 && (len(b) > ipLengthMax || p.useFrameLen) { // offloaded segment whose length is not in the header
-		total = len(b)
+	totalLen := int(binary.BigEndian.Uint16(b[2:]))
+	if totalLen == 0 && (len(b) > ipLengthMax || p.useFrameLen) { // offloaded segment whose length is not in the header
+		totalLen = len(b)
 	}
-	if total < header {
+	if totalLen < headerLen {
 		// Segmentation offload can leave the length at zero. Remember where the header is, so that the packet can be
 		// decoded again with useFrameLen set.
-		if total == 0 && Proto(b[9]) == ProtoTCP {
+		if totalLen == 0 && Proto(b[9]) == ProtoTCP {
 			p.recordZeroLength(b)
 		}
 		return p.fail(EventIPv4LenBelowHeader)
 	}
-	if total > len(b) {
+	if totalLen > len(b) {
 		return p.fail(EventIPv4Truncated)
 	}
 	p.IPVersion = 4
 	p.LinkLen = len(p.Data) - len(b)
 	p.Kind = KindIP
-	p.IPHeader = b[:header]
-	p.IPPayload = b[header:total]
+	p.IPHeader = b[:headerLen]
+	p.IPPayload = b[headerLen:totalLen]
 	p.TOS = b[1]
 	p.IPID = uint32(binary.BigEndian.Uint16(b[4:]))
 	frag := binary.BigEndian.Uint16(b[6:])
@@ -113,8 +113,8 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 	p.Proto = Proto(b[9])
 	p.Src = netip.AddrFrom4([4]byte(b[12:16]))
 	p.Dst = netip.AddrFrom4([4]byte(b[16:20]))
-	if header > ipv4HeaderBytes {
-		p.IPOptions = b[ipv4HeaderBytes:header]
+	if headerLen > ipv4HeaderBytes {
+		p.IPOptions = b[ipv4HeaderBytes:headerLen]
 		p.decodeIPv4Options()
 		if p.Invalid != EventNone {
 			return p.Invalid
@@ -167,11 +167,11 @@ func (p *Packet) decodeTCP(b []byte) Event {
 	if len(b) < tcpHeaderBytes {
 		return p.fail(EventTCPTooSmall)
 	}
-	header := int(b[12]>>4) * 4
-	if header < tcpHeaderBytes {
+	headerLen := int(b[12]>>4) * 4
+	if headerLen < tcpHeaderBytes {
 		return p.fail(EventTCPHeaderTooSmall)
 	}
-	if header > len(b) {
+	if headerLen > len(b) {
 		return p.fail(EventTCPInvalidOptLen)
 	}
 	p.Kind = KindTCP
@@ -183,10 +183,10 @@ func (p *Packet) decodeTCP(b []byte) Event {
 	t.Flags = b[13]
 	t.Window = binary.BigEndian.Uint16(b[14:])
 	t.Urgent = binary.BigEndian.Uint16(b[18:])
-	p.Transport = b[:header]
-	p.Payload = b[header:]
-	if header > tcpHeaderBytes {
-		p.decodeTCPOptions(b[tcpHeaderBytes:header])
+	p.Transport = b[:headerLen]
+	p.Payload = b[headerLen:]
+	if headerLen > tcpHeaderBytes {
+		p.decodeTCPOptions(b[tcpHeaderBytes:headerLen])
 	}
 	return EventNone
 }

@@ -74,19 +74,19 @@ func (p *Packet) IPv6Headers() []byte {
 	h, rest := p.IPHeader, p.IPPayload
 	// Both are normally slices of one frame, so the difference of their capacities is the distance between their
 	// starts.
-	n := cap(h) - cap(rest)
-	if p.ExtHdrs == 0 || rest == nil || n <= len(h) {
+	headersLen := cap(h) - cap(rest)
+	if p.ExtHdrs == 0 || rest == nil || headersLen <= len(h) {
 		return h
 	}
 	if cap(rest) > 0 {
 		// Compare addresses to confirm that. They differ if the payload was reassembled in another buffer.
-		byteAfterHeaders := &h[:n+1][n]
+		byteAfterHeaders := &h[:headersLen+1][headersLen]
 		firstPayloadByte := &rest[:1][0]
 		if byteAfterHeaders != firstPayloadByte {
 			return h
 		}
 	}
-	return h[:n]
+	return h[:headersLen]
 }
 
 // decodeExtensions walks the extension headers in b, the first of which has the type next, and then decodes the
@@ -251,15 +251,15 @@ func (p *Packet) decodeFragmentHeader(b []byte) bool {
 	p.markExtension(ExtFragment, EventIPv6ExtDuplicateFH)
 	// The field holds 13 bits of offset in units of 8 bytes, two reserved bits and the more-fragments flag. Clearing
 	// the low three bits therefore gives the offset in bytes.
-	off := binary.BigEndian.Uint16(b[2:])
+	offsetAndFlags := binary.BigEndian.Uint16(b[2:])
 	const (
 		reservedBits = 0b110
 		moreFragsBit = 0b001
 	)
-	p.FragOff = off &^ (reservedBits | moreFragsBit)
-	p.MoreFrags = off&moreFragsBit != 0
+	p.FragOff = offsetAndFlags &^ (reservedBits | moreFragsBit)
+	p.MoreFrags = offsetAndFlags&moreFragsBit != 0
 	p.IPID = binary.BigEndian.Uint32(b[4:])
-	if b[1] != 0 || off&reservedBits != 0 {
+	if b[1] != 0 || offsetAndFlags&reservedBits != 0 {
 		p.Events.Add(EventIPv6FHReserved)
 	}
 	if p.FragOff == 0 && !p.MoreFrags { // an atomic fragment (RFC 6946) is a complete packet

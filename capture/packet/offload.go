@@ -45,6 +45,6 @@ func (p *Packet) Offloaded() bool {
 	if p.useFrameLen || len(p.IPHeader)+len(p.IPPayload) > mtu {
 		return true
 	}
-	field := binary.BigEndian.Uint16(p.Transport[16:])
-	return field == 0 || field == fold(p.pseudoHeader(len(p.IPPayload))) || field == fold(p.pseudoHeader(0))
+	checksum := binary.BigEndian.Uint16(p.Transport[16:])
+	return checksum == 0 || checksum == fold(p.pseudoHeader(len(p.IPPayload))) || checksum == fold(p.pseudoHeader(0))
 }
