@@ -48,6 +48,7 @@ func (p *Packet) verifyTransport() Checksum {
 	}
 	switch p.Kind {
 	case KindUDP:
+		// A checksum field of zero means that the sender computed no checksum.
 		if b[6] == 0 && b[7] == 0 {
 			if p.IPVersion == 4 {
 				return ChecksumAbsent
@@ -65,6 +66,8 @@ func (p *Packet) verifyTransport() Checksum {
 	return checksumResult(fold(sum(p.pseudoHeader(len(b)), b)) == 0xffff)
 }
 
+// pseudoHeader returns the sum of the pseudo header for n bytes of transport header and payload. It covers that length,
+// the protocol, and the source and destination addresses in the IP header.
 func (p *Packet) pseudoHeader(n int) uint64 {
 	acc := toSumOrder(uint16(n)) + toSumOrder(uint16(p.Proto))
 	if p.IPVersion == 4 {

@@ -253,6 +253,7 @@ func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 	d.out = append(d.out, t.data[:t.total]...)
 	h := d.out
 	if p.IPVersion == 6 {
+		// Set the payload length and the next header.
 		binary.BigEndian.PutUint16(h[4:], uint16(t.total))
 		h[6] = byte(t.proto) // headers before the fragment header are omitted
 		return
@@ -263,7 +264,8 @@ func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 		d.out = h
 	}
 	binary.BigEndian.PutUint16(h[2:], uint16(len(h)))
-	// Clear MF and the fragment offset, then recompute the header checksum.
+	// Clear the more-fragments flag and the fragment offset (bytes 6 and 7), then recompute the header checksum (bytes
+	// 10 and 11).
 	h[6] = h[6] & 0xc0
 	h[7] = 0
 	h[10] = 0

@@ -163,8 +163,8 @@ func (p *Packet) markExtension(bit uint16, duplicate Event) {
 	p.ExtHdrs |= bit
 }
 
-// checkExtension validates the extension header h, whose type is next: 0 is hop-by-hop, 60 destination options, 43
-// routing and 135 mobility. It sets p.Dubious if hosts would drop the packet.
+// checkExtension validates the extension header h, whose type is next. It sets p.Dubious if hosts would drop the
+// packet.
 func (p *Packet) checkExtension(next byte, h []byte) {
 	switch next {
 	case nextHopByHop:

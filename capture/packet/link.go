@@ -372,7 +372,8 @@ func (p *Packet) decodePPPProto(b []byte, inPPPoE bool) Event {
 	return p.fail(EventPPPWrongType)
 }
 
-// decodePPPoE reads the session stage of RFC 2516.
+// decodePPPoE reads the session stage of RFC 2516. The header has 6 bytes, with the code in byte 1 and the payload
+// length in the last two. At least one byte of PPP must follow.
 func (p *Packet) decodePPPoE(b []byte) Event {
 	if len(b) < 7 {
 		return p.fail(EventPPPoETooSmall)

@@ -127,7 +127,7 @@ func isMalformedIPOpt(optType byte, option []byte) bool {
 	return false
 }
 
-// decodeTCPOptions walks the TCP options. Kind 0 ends the list, and kind 1 is padding.
+// decodeTCPOptions walks the TCP options and stores them in p.TCP.Options.
 func (p *Packet) decodeTCPOptions(b []byte) {
 	o := &p.TCP.Options
 	for len(b) > 0 {
@@ -154,8 +154,7 @@ func (p *Packet) decodeTCPOptions(b []byte) {
 	}
 }
 
-// parseOption parses one option: MSS (2), window scale (3), SACK permitted (4), timestamps (8), MD5 signature (19) or
-// Fast Open (34, 254). It returns false if the length is invalid for the option's kind.
+// parseOption parses one option. It returns false if the length is invalid for the option's kind.
 func (o *TCPOptions) parseOption(kind byte, value []byte, p *Packet) bool {
 	switch kind {
 	case tcpOptionMSS:
@@ -199,7 +198,7 @@ func (o *TCPOptions) parseOption(kind byte, value []byte, p *Packet) bool {
 		o.FastOpen = true
 		o.FastOpenData = value
 	case tcpOptionExperimental:
-		if len(value) >= 2 && value[0] == 0xf9 && value[1] == 0x89 { // the experimental TFO option
+		if len(value) >= 2 && value[0] == 0xf9 && value[1] == 0x89 { // the identifier of experimental Fast Open
 			o.FastOpen = true
 			o.FastOpenData = value[2:]
 		}

@@ -187,8 +187,8 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 	return false
 }
 
-// greV0HeaderLen validates a GRE version 0 header and returns its length. The key (flag 0x2000) and the sequence number
-// (0x1000) add four bytes each, and routing (0x4000) adds a list of entries.
+// greV0HeaderLen validates a GRE version 0 header and returns its length. The key and the sequence number add four
+// bytes each, and routing adds a list of entries.
 func greV0HeaderLen(b []byte, flags uint16) (int, Event) {
 	n := 4
 	switch {
@@ -218,8 +218,8 @@ func greV0HeaderLen(b []byte, flags uint16) (int, Event) {
 	return n, EventNone
 }
 
-// greV1HeaderLen validates a GRE version 1 header and returns its length. The payload must be PPP (0x880b). The
-// sequence number (flag 0x1000) and the acknowledgement number (0x0080) add four bytes each.
+// greV1HeaderLen validates a GRE version 1 header and returns its length. The payload must be PPP. The sequence number
+// and the acknowledgement number add four bytes each.
 func greV1HeaderLen(b []byte, flags, proto uint16) (int, Event) {
 	switch {
 	case flags&greFlagChecksum != 0:
@@ -250,7 +250,8 @@ func greV1HeaderLen(b []byte, flags, proto uint16) (int, Event) {
 	return n, EventNone
 }
 
-// decodeERSPAN reads the header of type II: version and VLAN, then the mirrored frame.
+// decodeERSPAN decodes ERSPAN type II. Its header of 8 bytes begins with 4 bits of version and 12 bits of VLAN, and is
+// followed by the mirrored frame.
 func (p *Packet) decodeERSPAN(inner *Packet, b []byte) bool {
 	if len(b) < 8 {
 		p.Events.Add(EventERSPANTooSmall)
