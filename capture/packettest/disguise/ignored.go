@@ -6,14 +6,14 @@ import "fengsui/capture/packet"
 // an urgent byte or a FIN.
 func ignoredSegmentScripts() []script {
 	const future = 1 << 30
-	half := attackPart(0, 9)
+	firstPart := attackPart(0, 9)
 	rest := attackPart(9, len(Attack))
 	// afterFirstHalf sends the first half of the request, lets the server acknowledge it, and then sends list.
 	afterFirstHalf := func(name string, timestamps bool, list ...seg) script {
 		return script{"ignored-" + name, func(sb *sessionBuilder) {
 			sb.useTimestamps = timestamps
 			sb.handshake()
-			sb.sendRequest(half.data)
+			sb.sendRequest(firstPart.data)
 			sb.send(toClient, seg{})
 			sb.send(toServer, list...)
 			sb.next[0] = len(Attack)
@@ -22,18 +22,18 @@ func ignoredSegmentScripts() []script {
 		}}
 	}
 	urgent := seg{offset: 9, data: "x", flags: packet.URG | packet.ACK, urgent: 1}
-	with := func(s seg, change func(s *seg)) seg { change(&s); return s }
+	altered := func(s seg, change func(s *seg)) seg { change(&s); return s }
 	return []script{
 		afterFirstHalf("stamp-ack-ahead", true, seg{offset: 9, ts: future, ack: 1000}, rest),
 		afterFirstHalf("stamp-ack-ahead-data", true, seg{offset: 9, data: "x", ts: future, ack: 1000}, rest),
 		afterFirstHalf("stamp-ack-behind", true, seg{offset: 9, ts: future, ack: -200_000}, rest),
 		afterFirstHalf("stamp-ack-behind-decoy", true, seg{offset: 9, ts: future, ack: -200_000},
-			seg{offset: 9, data: Harmless[9:]}, with(rest, func(s *seg) { s.ts = future })),
+			seg{offset: 9, data: Harmless[9:]}, altered(rest, func(s *seg) { s.ts = future })),
 		afterFirstHalf("stamp-ack-behind-hole", true, attackPart(40, 50),
 			seg{offset: 9, data: "x", ts: future, ack: -200_000}, rest),
-		afterFirstHalf("urgent-ack-ahead", false, with(urgent, func(s *seg) { s.ack = 1000 }), rest),
-		afterFirstHalf("urgent-ttl", false, with(urgent, func(s *seg) { s.ttl = 2 }), rest),
-		afterFirstHalf("urgent-checksum-ip", false, with(urgent, func(s *seg) { s.badIP = true }), rest),
+		afterFirstHalf("urgent-ack-ahead", false, altered(urgent, func(s *seg) { s.ack = 1000 }), rest),
+		afterFirstHalf("urgent-ttl", false, altered(urgent, func(s *seg) { s.ttl = 2 }), rest),
+		afterFirstHalf("urgent-checksum-ip", false, altered(urgent, func(s *seg) { s.badIP = true }), rest),
 		afterFirstHalf("fin-ack-ahead", false, seg{offset: 9, flags: packet.FIN | packet.ACK, ack: 1000}, rest),
 		afterFirstHalf("fin-ack-behind", false, seg{offset: 9, flags: packet.FIN | packet.ACK, ack: -200_000}, rest),
 	}

@@ -16,27 +16,27 @@ func (sb *sessionBuilder) outerUDP(port uint16, b []byte) []byte {
 	return sb.outerIP(17, packettest.UDP(sb.outer[0], netip.AddrPortFrom(sb.outer[1].Addr(), port), b))
 }
 
-func join(head []byte, b []byte) []byte { return append(append([]byte(nil), head...), b...) }
+func concatBytes(head []byte, b []byte) []byte { return append(append([]byte(nil), head...), b...) }
 
 // gre wraps b in a GRE header and an outer IP packet. proto is the EtherType of the payload, and rest holds the header
 // bytes after it.
 func (sb *sessionBuilder) gre(flags, proto uint16, rest []byte, b []byte) []byte {
 	h := binary.BigEndian.AppendUint16(nil, flags)
 	h = binary.BigEndian.AppendUint16(h, proto)
-	return sb.outerIP(47, join(append(h, rest...), b))
+	return sb.outerIP(47, concatBytes(append(h, rest...), b))
 }
 
 // gtpU wraps b in a GTP-U header and an outer UDP packet. rest holds the optional header fields.
 func (sb *sessionBuilder) gtpU(flags byte, rest []byte, b []byte) []byte {
 	h := []byte{flags, 0xff, 0, 0, 0, 0, 0, 9}
 	binary.BigEndian.PutUint16(h[2:], uint16(len(rest)+len(b)))
-	return sb.outerUDP(2152, join(append(h, rest...), b))
+	return sb.outerUDP(2152, concatBytes(append(h, rest...), b))
 }
 
 // encapsulation wraps an IP packet in a frame.
 type encapsulation struct {
-	name  string
-	frame func(ipPacket []byte) []byte
+	name string
+	wrap func(ipPacket []byte) []byte
 }
 
 // tunnelScripts returns one case of the whole exchange for each encapsulation.
@@ -45,14 +45,14 @@ func tunnelScripts() []script {
 	for i, encap := range ipv4Encapsulations(newSessionBuilder(0, false)) {
 		list = append(list, script{
 			"tunnel-" + encap.name,
-			func(sb *sessionBuilder) { sb.frame = ipv4Encapsulations(sb)[i].frame; sb.exchange(Attack) },
+			func(sb *sessionBuilder) { sb.frame = ipv4Encapsulations(sb)[i].wrap; sb.exchange(Attack) },
 		})
 	}
 	for i, encap := range ipv6Encapsulations(newSessionBuilder(0, true)) {
 		list = append(list, script{"tunnel-" + encap.name, func(sb *sessionBuilder) {
 			sb6 := newSessionBuilder(sb.number, true)
 			sb6.capture = sb.capture
-			sb6.frame = ipv6Encapsulations(sb6)[i].frame
+			sb6.frame = ipv6Encapsulations(sb6)[i].wrap
 			sb6.exchange(Attack)
 		}})
 	}
@@ -73,7 +73,7 @@ func withVLANTags(types ...uint16) func([]byte) []byte {
 
 // withLinkHeader returns a function that frames a packet with the EtherType t and inserts head before it.
 func withLinkHeader(t uint16, head ...byte) func([]byte) []byte {
-	return func(b []byte) []byte { return packettest.Ethernet(t, join(head, b)) }
+	return func(b []byte) []byte { return packettest.Ethernet(t, concatBytes(head, b)) }
 }
 
 // linkEncapsulations returns the encapsulations with headers between Ethernet and IP. The literals are the EtherType
@@ -123,7 +123,9 @@ func linkEncapsulations() []encapsulation {
 func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 	vxlan := []byte{8, 0, 0, 0, 0, 0, 7, 0}
 	vxlanFrame := func(port uint16, head []byte) func([]byte) []byte {
-		return func(ipPacket []byte) []byte { return ethernet(sb.outerUDP(port, join(head, ethernet(ipPacket)))) }
+		return func(ipPacket []byte) []byte {
+			return ethernet(sb.outerUDP(port, concatBytes(head, ethernet(ipPacket))))
+		}
 	}
 	withEthernet := func(f func(ipPacket []byte) []byte) func([]byte) []byte {
 		return func(b []byte) []byte { return ethernet(f(b)) }
@@ -150,10 +152,10 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 		{"nested-16", nested(16)},
 		{"nested-20", nested(20)},
 		{"gre-in-vxlan", func(b []byte) []byte {
-			return ethernet(sb.outerUDP(4789, join(vxlan, ethernet(sb.gre(0, 0x0800, nil, b)))))
+			return ethernet(sb.outerUDP(4789, concatBytes(vxlan, ethernet(sb.gre(0, 0x0800, nil, b)))))
 		}},
 		{"ipip-in-geneve-in-gre", withEthernet(func(b []byte) []byte {
-			return sb.gre(0, 0x0800, nil, sb.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, sb.outerIP(4, b))))
+			return sb.gre(0, 0x0800, nil, sb.outerUDP(6081, concatBytes([]byte{0, 0, 8, 0, 0, 0, 7, 0}, sb.outerIP(4, b))))
 		})},
 		{"gtp-u-in-gre", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.gtpU(0x30, nil, b)) })},
 		{"erspan-2-vlan", withEthernet(func(b []byte) []byte {
@@ -167,32 +169,34 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 		{"vxlan-port-5000", vxlanFrame(5000, vxlan)},
 		{
 			"vxlan-vlan",
-			func(b []byte) []byte { return ethernet(sb.outerUDP(4789, join(vxlan, withVLANTags(0x8100)(b)))) },
+			func(b []byte) []byte { return ethernet(sb.outerUDP(4789, concatBytes(vxlan, withVLANTags(0x8100)(b)))) },
 		},
 		{
 			"vxlan-in-vxlan",
-			func(b []byte) []byte { return ethernet(sb.outerUDP(4789, join(vxlan, vxlanFrame(4789, vxlan)(b)))) },
+			func(b []byte) []byte {
+				return ethernet(sb.outerUDP(4789, concatBytes(vxlan, vxlanFrame(4789, vxlan)(b))))
+			},
 		},
 		{
 			"vxlan-gpe",
 			withEthernet(func(b []byte) []byte {
-				return sb.outerUDP(4790, join([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b))
+				return sb.outerUDP(4790, concatBytes([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b))
 			}),
 		},
 		{"vxlan-over-6", func(b []byte) []byte {
 			s := netip.MustParseAddrPort("[fd00:9::1]:50000")
 			d := netip.MustParseAddrPort("[fd00:9::2]:4789")
-			return ethernet(packettest.IP6(s.Addr(), d.Addr(), 17, packettest.UDP(s, d, join(vxlan, ethernet(b)))))
+			return ethernet(packettest.IP6(s.Addr(), d.Addr(), 17, packettest.UDP(s, d, concatBytes(vxlan, ethernet(b)))))
 		}},
 		{"geneve", withEthernet(func(b []byte) []byte {
-			return sb.outerUDP(6081, join([]byte{0, 0, 0x65, 0x58, 0, 0, 7, 0}, ethernet(b)))
+			return sb.outerUDP(6081, concatBytes([]byte{0, 0, 0x65, 0x58, 0, 0, 7, 0}, ethernet(b)))
 		})},
 		{
 			"geneve-ip",
-			withEthernet(func(b []byte) []byte { return sb.outerUDP(6081, join([]byte{0, 0, 8, 0, 0, 0, 7, 0}, b)) }),
+			withEthernet(func(b []byte) []byte { return sb.outerUDP(6081, concatBytes([]byte{0, 0, 8, 0, 0, 0, 7, 0}, b)) }),
 		},
 		{"geneve-options", withEthernet(func(b []byte) []byte {
-			return sb.outerUDP(6081, join([]byte{2, 0, 0x65, 0x58, 0, 0, 7, 0, 1, 2, 3, 1, 9, 9, 9, 9}, ethernet(b)))
+			return sb.outerUDP(6081, concatBytes([]byte{2, 0, 0x65, 0x58, 0, 0, 7, 0, 1, 2, 3, 1, 9, 9, 9, 9}, ethernet(b)))
 		})},
 		{"gre", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, b) })},
 		{"gre-key", withEthernet(func(b []byte) []byte { return sb.gre(0x2000, 0x0800, make([]byte, 4), b) })},
@@ -209,11 +213,11 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 			withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.gre(0, 0x0800, nil, b)) }),
 		},
 		{"gre-ppp", withEthernet(func(b []byte) []byte {
-			return sb.gre(0x3001, 0x880b, []byte{0, 0, 0, 9, 0, 0, 0, 1}, join([]byte{0xff, 3, 0, 0x21}, b))
+			return sb.gre(0x3001, 0x880b, []byte{0, 0, 0, 9, 0, 0, 0, 1}, concatBytes([]byte{0xff, 3, 0, 0x21}, b))
 		})},
 		{"gre-wccp", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x883e, []byte{0, 0, 0, 0}, b) })},
 		{"gre-reserved", withEthernet(func(b []byte) []byte { return sb.gre(0x0008, 0x0800, nil, b) })},
-		{"gre-over-6", func(b []byte) []byte { return overIPv6(47)(join([]byte{0, 0, 8, 0}, b)) }},
+		{"gre-over-6", func(b []byte) []byte { return overIPv6(47)(concatBytes([]byte{0, 0, 8, 0}, b)) }},
 		{"erspan-1", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x88be, nil, ethernet(b)) })},
 		{"erspan-2", withEthernet(func(b []byte) []byte {
 			return sb.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 5, 0, 9, 0, 0, 0, 0}, ethernet(b))
@@ -238,26 +242,26 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 		{"4in6", overIPv6(4)},
 		{"4in4in4", withEthernet(func(b []byte) []byte { return sb.outerIP(4, sb.outerIP(4, b)) })},
 		{"ah", withEthernet(func(b []byte) []byte {
-			return sb.outerIP(51, join(append([]byte{4, 4, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...), b))
+			return sb.outerIP(51, concatBytes(append([]byte{4, 4, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...), b))
 		})},
 		{"esp-null", withEthernet(func(b []byte) []byte {
 			return sb.outerIP(50,
-				append(join([]byte{0, 0, 0, 1, 0, 0, 0, 1}, b), append([]byte{0, 4}, make([]byte, 12)...)...))
+				append(concatBytes([]byte{0, 0, 0, 1, 0, 0, 0, 1}, b), append([]byte{0, 4}, make([]byte, 12)...)...))
 		})},
 		{
 			"l2tp",
 			withEthernet(func(b []byte) []byte {
-				return sb.outerUDP(1701, join([]byte{0, 2, 0, 1, 0, 1, 0xff, 3, 0, 0x21}, b))
+				return sb.outerUDP(1701, concatBytes([]byte{0, 2, 0, 1, 0, 1, 0xff, 3, 0, 0x21}, b))
 			}),
 		},
 		{"fou", withEthernet(func(b []byte) []byte { return sb.outerUDP(5555, b) })},
-		{"etherip", withEthernet(func(b []byte) []byte { return sb.outerIP(97, join([]byte{0x30, 0}, ethernet(b))) })},
-		{"ipcomp", withEthernet(func(b []byte) []byte { return sb.outerIP(108, join([]byte{4, 0, 0, 2}, b)) })},
-		{"mpls-udp", withEthernet(func(b []byte) []byte { return sb.outerUDP(6635, join([]byte{0, 1, 1, 64}, b)) })},
+		{"etherip", withEthernet(func(b []byte) []byte { return sb.outerIP(97, concatBytes([]byte{0x30, 0}, ethernet(b))) })},
+		{"ipcomp", withEthernet(func(b []byte) []byte { return sb.outerIP(108, concatBytes([]byte{4, 0, 0, 2}, b)) })},
+		{"mpls-udp", withEthernet(func(b []byte) []byte { return sb.outerUDP(6635, concatBytes([]byte{0, 1, 1, 64}, b)) })},
 		{
 			"vxlan-in-gre",
 			withEthernet(func(b []byte) []byte {
-				return sb.gre(0, 0x0800, nil, sb.outerUDP(4789, join(vxlan, ethernet(b))))
+				return sb.gre(0, 0x0800, nil, sb.outerUDP(4789, concatBytes(vxlan, ethernet(b))))
 			}),
 		},
 		{"gtp-u-in-vlan", func(b []byte) []byte { return withVLANTags(0x8100)(sb.gtpU(0x30, nil, b)) }},
@@ -270,7 +274,7 @@ func ipv6Encapsulations(sb *sessionBuilder) []encapsulation {
 		return func(b []byte) []byte { return ethernet(f(b)) }
 	}
 	teredo := func(head ...byte) func([]byte) []byte {
-		return inEthernet(func(b []byte) []byte { return sb.outerUDP(3544, join(head, b)) })
+		return inEthernet(func(b []byte) []byte { return sb.outerUDP(3544, concatBytes(head, b)) })
 	}
 	return []encapsulation{
 		{"6in4", inEthernet(func(b []byte) []byte { return sb.outerIP(41, b) })},
@@ -282,10 +286,10 @@ func ipv6Encapsulations(sb *sessionBuilder) []encapsulation {
 		{"teredo", teredo()},
 		{"teredo-origin", teredo(0, 0, 1, 2, 3, 4, 5, 6)},
 		{"teredo-authentication", teredo(0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)},
-		{"mpls-6", func(b []byte) []byte { return packettest.Ethernet(0x8847, join([]byte{0, 0, 0x21, 64}, b)) }},
+		{"mpls-6", func(b []byte) []byte { return packettest.Ethernet(0x8847, concatBytes([]byte{0, 0, 0x21, 64}, b)) }},
 		{"pppoe-6", func(b []byte) []byte {
 			return packettest.Ethernet(0x8864,
-				join([]byte{0x11, 0, 0, 1, byte((len(b) + 2) >> 8), byte(len(b) + 2), 0, 0x57}, b))
+				concatBytes([]byte{0x11, 0, 0, 1, byte((len(b) + 2) >> 8), byte(len(b) + 2), 0, 0x57}, b))
 		}},
 	}
 }
