@@ -3,12 +3,14 @@ package disguise
 import "fengsui/capture/packet"
 
 // ignoredSegmentScripts returns cases with segments that hosts drop, or that never arrive, and that carry a timestamp,
-// an urgent byte or a FIN.
+// an urgent byte or a FIN. Each seg is one TCP segment. Its ts and ack are offsets from the correct timestamp and
+// acknowledgement number, and a ttl of 2 makes it expire before it reaches the server.
 func ignoredSegmentScripts() []script {
 	const future = 1 << 30
 	firstPart := attackPart(0, 9)
 	rest := attackPart(9, len(Attack))
-	// afterFirstHalf sends the first half of the request, lets the server acknowledge it, and then sends list.
+	// afterFirstHalf sends the first part of the request, lets the server acknowledge it, and then sends list. The
+	// second argument selects whether the session uses TCP timestamps.
 	afterFirstHalf := func(name string, timestamps bool, list ...seg) script {
 		return script{"ignored-" + name, func(sb *sessionBuilder) {
 			sb.useTimestamps = timestamps
@@ -16,6 +18,7 @@ func ignoredSegmentScripts() []script {
 			sb.sendRequest(firstPart.data)
 			sb.send(toClient, seg{})
 			sb.send(toServer, list...)
+			// The server has now received the whole request. Index 0 is the client's stream offset.
 			sb.next[0] = len(Attack)
 			sb.sendResponse()
 			sb.close()

@@ -193,7 +193,8 @@ func ipv4FragmentScripts() []script {
 		fragmentScript("frag4-options-first", frag{from: 0, to: 24, options: true}, frag{from: 24, to: packetEnd}))
 }
 
-// ipv4HeaderScripts returns cases with unusual IPv4 options and header fields.
+// ipv4HeaderScripts returns cases with unusual IPv4 options and header fields. Each option is given as its raw bytes:
+// type, length and data.
 func ipv4HeaderScripts() []script {
 	var list []script
 	for _, o := range []struct {
@@ -247,6 +248,8 @@ func ipv4HeaderScripts() []script {
 		run(name, Attack, false)
 		run(name+"-decoy", Harmless, true)
 	}
+	// In the IPv4 header, byte 0 holds the version, 1 the type of service, 3 the low byte of the total length, 6 the
+	// flags and 8 the TTL.
 	change("evil-bit", func(b []byte) []byte { b[6] |= 0x80; return b })
 	change("trailer", func(b []byte) []byte { return append(b, "trailing"...) })
 	change("cut-short", func(b []byte) []byte { return b[:len(b)-5] })
@@ -268,6 +271,8 @@ func ipv6ExtensionScripts() []script {
 		sb.sendFragments(sb.ipPacket(toServer, seg{offset: 9000, data: Harmless}), 99, frag{from: 0, to: packetEnd})
 		sb.sendFragments(pkt, 99, frag{from: 24, to: packetEnd})
 	}))
+	// padN is a six-byte padding option. extHeader prepends the next-header byte and the length, in units of eight
+	// bytes beyond the first eight.
 	padN := []byte{1, 4, 0, 0, 0, 0}
 	extHeader := func(next byte, body []byte) []byte { return append([]byte{next, byte((len(body) - 6) / 8)}, body...) }
 	// ext is an extension header. kind is its protocol number, such as 0 for hop-by-hop options, 43 for routing and 60

@@ -39,7 +39,9 @@ type encapsulation struct {
 	wrap func(ipPacket []byte) []byte
 }
 
-// tunnelScripts returns one case of the whole exchange for each encapsulation.
+// tunnelScripts returns one case of the whole exchange for each encapsulation. An encapsulation is bound to the
+// addresses of a session builder, so a throwaway builder supplies the names, and each case builds the list again with
+// its own.
 func tunnelScripts() []script {
 	var list []script
 	for i, encap := range ipv4Encapsulations(newSessionBuilder(0, false)) {
@@ -63,6 +65,7 @@ func tunnelScripts() []script {
 func withVLANTags(types ...uint16) func([]byte) []byte {
 	return func(b []byte) []byte {
 		f := ethernet(b)
+		// The tags go after the 12 bytes of MAC addresses. Their VLAN IDs count from 5.
 		out := append([]byte(nil), f[:12]...)
 		for i, t := range types {
 			out = binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint16(out, t), uint16(i+5))
