@@ -144,6 +144,7 @@ func (g *generator) tlsSession(c *packettest.Capture, conn *packettest.Conversat
 			extension(51, x25519, lengthPrefixed(g.randomBytes(32)))),
 		changeCipher, g.appDataRecords(4000)))
 	send(conn, packet.ToServer, append(changeCipher, g.appDataRecords(53)...))
+	// The handshake is complete. Send one to six requests with their responses.
 	for range 1 + g.random.IntN(6) {
 		send(conn, packet.ToServer, g.appDataRecords(200+g.random.IntN(800)))
 		send(conn, packet.ToClient, g.appDataRecords(100+int(min(6000*math.Exp(2*g.random.NormFloat64()), 20e6))))
