@@ -170,9 +170,9 @@ func (pi *Pipeline) inferDirection(p *packet.Packet, f *flow.Flow, dir flow.Dire
 
 // countSession updates MirrorStats for a TCP flow that ends.
 func (pi *Pipeline) countSession(f *flow.Flow) {
-	flags := f.TCPFlags[0] | f.TCPFlags[1]
-	both := f.TCPFlags[0] & f.TCPFlags[1]
-	if f.Count[0].Payload+f.Count[1].Payload == 0 || flags&packet.ACK == 0 {
+	flagsInEither := f.TCPFlags[0] | f.TCPFlags[1]
+	flagsInBoth := f.TCPFlags[0] & f.TCPFlags[1]
+	if f.Count[0].Payload+f.Count[1].Payload == 0 || flagsInEither&packet.ACK == 0 {
 		return
 	}
 	m := &pi.stats.Mirror
@@ -180,9 +180,9 @@ func (pi *Pipeline) countSession(f *flow.Flow) {
 	switch {
 	case !f.SeenBoth():
 		m.OneSided++
-	case flags&packet.SYN == 0:
+	case flagsInEither&packet.SYN == 0:
 		m.Midstream++
-	case both&packet.SYN == 0 && both&packet.ACK != 0: // half of the handshake was lost
+	case flagsInBoth&packet.SYN == 0 && flagsInBoth&packet.ACK != 0: // half of the handshake was lost
 		m.Midstream++
 		if f.TCPFlags[flow.ToServer]&packet.SYN != 0 {
 			m.NoSynAck++

@@ -15,24 +15,24 @@ type Load interface {
 // LevelMax is the highest level of shedding.
 const LevelMax = 6
 
-// The order of load shedding. Levels up to levelCut reduce how much payload is matched per direction; headers,
-// protocols and transactions are unaffected. From levelLow on, low-priority flows are shed: they are still counted and
-// recorded, but neither parsed nor inspected. levelAll sheds every flow once its beginning has been seen. Shedding is
+// The order of load shedding. Levels up to levelMaxCut reduce how much payload is matched per direction; headers,
+// protocols and transactions are unaffected. From levelShedLowPriority on, low-priority flows are shed: they are still counted and
+// recorded, but neither parsed nor inspected. levelShedAll sheds every flow once its beginning has been seen. Shedding is
 // permanent for a flow, because resuming in the middle would give wrong results.
 const (
-	levelCut = 4
-	levelLow = 5
-	levelAll = 6
+	levelMaxCut          = 4
+	levelShedLowPriority = 5
+	levelShedAll         = 6
 )
 
 // cutAfter is the number of payload bytes that are matched per direction, by level. It is read-only.
 var cutAfter = [LevelMax + 1]uint64{
-	1:        512 << 10,
-	2:        128 << 10,
-	3:        32 << 10,
-	levelCut: 8 << 10,
-	levelLow: 8 << 10,
-	levelAll: 8 << 10,
+	1:                    512 << 10,
+	2:                    128 << 10,
+	3:                    32 << 10,
+	levelMaxCut:          8 << 10,
+	levelShedLowPriority: 8 << 10,
+	levelShedAll:         8 << 10,
 }
 
 // bulkBytes is the payload size above which a flow counts as bulk.
@@ -94,11 +94,11 @@ func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, fs *flowState, dir 
 	if f.Cut[dir] {
 		shed.CutBytes += n
 	}
-	if shed.Level < levelLow || n == 0 {
+	if shed.Level < levelShedLowPriority || n == 0 {
 		return false
 	}
 	beginningSeen := f.Count[0].Payload+f.Count[1].Payload > 2*limit
-	if pi.cfg.LowPriority(f) || (shed.Level == levelAll && beginningSeen) {
+	if pi.cfg.LowPriority(f) || (shed.Level == levelShedAll && beginningSeen) {
 		pi.shedFlow(f, fs)
 	}
 	return false // this packet is still processed

@@ -60,7 +60,7 @@ func TestShedOrder(t *testing.T) {
 		if shed.Level != int64(min(level, LevelMax)) {
 			t.Errorf("level %d: counted as %d", level, shed.Level)
 		}
-		if seen.streamed > before || level <= levelCut && seen.streamed >= before {
+		if seen.streamed > before || level <= levelMaxCut && seen.streamed >= before {
 			t.Errorf("level %d: %d bytes shown, at the level below %d", level, seen.streamed, before)
 		}
 		before = seen.streamed
@@ -68,7 +68,7 @@ func TestShedOrder(t *testing.T) {
 		if seen.streamed > limit+32000 || shed.Cuts != 1 || int(shed.CutBytes+shed.FlowBytes) < size-limit-32000 {
 			t.Errorf("level %d: %d bytes shown of at most about %d, shed %+v", level, seen.streamed, limit, shed)
 		}
-		let := level >= levelAll // the flow is recognised and below a megabyte: not of low priority
+		let := level >= levelShedAll // the flow is recognised and below a megabyte: not of low priority
 		if (shed.Flows == 1) != let || let != (shed.FlowPackets > 0) {
 			t.Errorf("level %d: shed %+v", level, shed)
 		}
@@ -91,7 +91,7 @@ func containsLine(lines []string, want string) bool {
 func TestShedLowPriority(t *testing.T) {
 	for _, low := range []bool{false, true} {
 		var seen shown
-		st := run(t, Config{Load: fixed(levelLow), LowPriority: func(*flow.Flow) bool { return low }},
+		st := run(t, Config{Load: fixed(levelShedLowPriority), LowPriority: func(*flow.Flow) bool { return low }},
 			transfer(50_000), &seen, nil)
 		if (st.Shed.Flows == 1) != low {
 			t.Errorf("low priority %v: shed %+v", low, st.Shed)
