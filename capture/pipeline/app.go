@@ -81,6 +81,7 @@ func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, di
 		pi.skipGaps(p, f, fs, dir)
 		return
 	}
+	// The direction has finished, and all its bytes have been examined.
 	if s.Finished(dir) && !fs.ended[dir] && len(s.Ready(dir)) <= fs.examinedBytes[dir] {
 		fs.ended[dir] = true
 		if fs.parser != nil {
@@ -115,7 +116,7 @@ func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []b
 			pi.stopApp(f, fs)
 		}
 		if !f.NoPayload {
-			// buffered bytes are still inspected once
+			// Stop inspecting the payload, but flush the buffered bytes so that they are still inspected once.
 			f.NoPayload = true
 			f.NoPayloadAt = pi.packetNumber
 			fs.flush = [2]bool{true, true}
@@ -220,6 +221,8 @@ func (pi *Pipeline) handleGap(p *packet.Packet, f *flow.Flow, fs *flowState, dir
 }
 
 // detect tries to detect the protocol from one direction. It reports whether it swapped the flow's client and server.
+// The flow's App is its application protocol, AppDir the protocol seen in each direction, and AppDone marks the
+// directions in which detection has finished.
 func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, b []byte) bool {
 	fs.examinedBytes[dir] = len(b)
 	if !f.AppDone[dir] {
@@ -246,6 +249,7 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir fl
 			f.AppDone[dir] = true
 		}
 	}
+	// Too much is buffered to wait any longer for the other direction, so end detection in both.
 	if len(b) > undetectedMax {
 		if f.AppDone[dir] && f.TCP.Size(dir.Other()) == 0 {
 			f.AppEvents |= flow.AppEventSkipped

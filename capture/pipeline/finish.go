@@ -49,6 +49,7 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 			pi.inspect(&pi.pseudo[dir], f, fs, dir)
 		}
 	}
+	// Finish the transactions that were dropped because the flow had too many, and then the live ones.
 	for _, tx := range fs.live.Overflow() {
 		pi.stats.TxLost++
 		pi.finishTx(f, tx)
@@ -59,6 +60,7 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	for _, in := range pi.inspectors {
 		in.FlowEnd(f)
 	}
+	// The mask keeps the index within the 64 counters.
 	pi.stats.FlowsByApp[f.App&63]++
 	if pi.sink != nil {
 		pi.ev.Reset(event.KindFlow, f.Last)
@@ -72,7 +74,8 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	pi.ctx = saved
 }
 
-// makePseudo makes the packet on which the rest of a flow is inspected.
+// makePseudo sets pi.pseudo[dir] to a pseudo packet: one that has the flow's addresses but was not seen on the wire.
+// Inspectors need a packet when there is none, as at the end of a flow.
 func (pi *Pipeline) makePseudo(f *flow.Flow, dir flow.Direction) {
 	src, dst := f.Client, f.Server
 	if dir == flow.ToClient {

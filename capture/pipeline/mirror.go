@@ -127,7 +127,7 @@ func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
 	case pi.cfg.Repairs.Offload && *sender != checksumValid:
 		*sender = checksumOffloaded
 	case pi.cfg.Repairs.Offload && len(p.Payload) > 0 && p.Offloaded(), p.ZeroLength():
-		p.Dubious = true // large-segment offload or evasion; the bytes count unless others replace them
+		p.Dubious = true // This is large-segment offload or an evasion attempt. The bytes count unless others replace them.
 	default:
 		pi.stats.BadChecksum++
 		return false

@@ -16,9 +16,9 @@ type Load interface {
 const LevelMax = 6
 
 // The order of load shedding. Levels up to levelMaxCut reduce how much payload is matched per direction; headers,
-// protocols and transactions are unaffected. From levelShedLowPriority on, low-priority flows are shed: they are still counted and
-// recorded, but neither parsed nor inspected. levelShedAll sheds every flow once its beginning has been seen. Shedding is
-// permanent for a flow, because resuming in the middle would give wrong results.
+// protocols and transactions are unaffected. From levelShedLowPriority on, low-priority flows are shed: they are still
+// counted and recorded, but neither parsed nor inspected. levelShedAll sheds every flow once its beginning has been
+// seen. Shedding is permanent for a flow, because resuming in the middle would give wrong results.
 const (
 	levelMaxCut          = 4
 	levelShedLowPriority = 5
@@ -80,6 +80,7 @@ func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, fs *flowState, dir 
 		}
 		return true
 	}
+	// Cut marks a direction whose payload is no longer matched.
 	limit := cutAfter[shed.Level]
 	if shed.Level > 0 && !f.Cut[dir] && f.Count[dir].Payload > limit {
 		f.Cut[dir] = true
