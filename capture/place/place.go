@@ -119,7 +119,7 @@ func (t *Table) flatten(spans []span) {
 	slices.SortStableFunc(spans, func(a, b span) int {
 		return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(b.last, a.last))
 	})
-	begin := func(at, place uint32) {
+	beginInterval := func(at, place uint32) {
 		if n := len(t.starts); n > 0 && t.starts[n-1] == at {
 			t.placeIndex[n-1] = place
 		} else {
@@ -142,13 +142,13 @@ func (t *Table) flatten(spans []span) {
 				place = open[len(open)-1].place
 			}
 			if end != math.MaxUint32 {
-				begin(end+1, place)
+				beginInterval(end+1, place)
 			}
 		}
 	}
 	for _, s := range spans {
 		closeBefore(uint64(s.first))
-		begin(s.first, s.place)
+		beginInterval(s.first, s.place)
 		open = append(open, s)
 	}
 	closeBefore(1 << 32)
