@@ -89,6 +89,7 @@ func (fr *Framer) Stream(p Parser, c *Context, dir flow.Direction, offset uint64
 			f.done = true
 		}
 	}
+	// If the whole stream is wanted, begin its frame on the first call.
 	if w := fr.find(StreamFrame); w != nil && w.end[dir] == 0 {
 		fr.begin(w, fr.streamOffset, unbounded)
 	}
@@ -105,6 +106,7 @@ func (fr *Framer) Datagram(p Parser, c *Context, dir flow.Direction, b []byte) (
 	return n, v
 }
 
+// read calls the parser, which marks frames, and then copies the input into the unfinished frames.
 func (fr *Framer) read(p Parser, c *Context) (int, Verdict) {
 	c.Frames = fr
 	n, v := p.Data(c, fr.dir, fr.input)
@@ -212,6 +214,7 @@ func (fr *Framer) locate(name string, b []byte, at int) (*wantedFrame, int64) {
 	return fr.find(name), fr.streamOffset + int64(offset+at)
 }
 
+// begin starts a frame between two stream offsets. If too many frames are pending, it is only counted as lost.
 func (fr *Framer) begin(w *wantedFrame, start, end int64) *Frame {
 	w.start[fr.dir], w.end[fr.dir] = start, end
 	f := &Frame{State: State{OneSide: true, Only: fr.dir}, App: fr.app, Name: w.name, next: start, end: end}
