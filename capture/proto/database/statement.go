@@ -175,36 +175,36 @@ func (r *reader) readTableList(keyword string) {
 // readTableName reads one qualified name. It returns false if the next tokens are not a name, but a subquery or, with
 // allowFunction, a function call.
 func (r *reader) readTableName(allowFunction bool) bool {
-	var full []byte
+	var qualifiedName []byte
 	// A qualified name has at most five parts.
 	for range 5 {
 		t := r.peek(1)
 		if t.kind != word && t.kind != quoted {
 			break
 		}
-		startsWithKeyword := len(full) == 0 && t.kind == word && aliasStop[t.upper]
+		startsWithKeyword := len(qualifiedName) == 0 && t.kind == word && aliasStop[t.upper]
 		if startsWithKeyword {
 			break
 		}
-		full = append(full, t.body...)
+		qualifiedName = append(qualifiedName, t.body...)
 		r.at++
 		if dot := r.peek(1); dot.kind != punctuation || dot.body[0] != '.' {
 			break
 		}
 		for r.peek(1).kind == punctuation && r.peek(1).body[0] == '.' {
-			full = append(full, '.')
+			qualifiedName = append(qualifiedName, '.')
 			r.at++
 		}
 	}
-	if len(full) == 0 {
+	if len(qualifiedName) == 0 {
 		return false
 	}
 	if n := r.peek(1); allowFunction && n.kind == punctuation && n.body[0] == '(' {
 		return false // a function that returns rows
 	}
 	// Skip variables, common table expressions and duplicates.
-	name := string(full[:min(len(full), TextMax)])
-	isTable := full[0] != '@' && !r.cteNames[name]
+	name := string(qualifiedName[:min(len(qualifiedName), TextMax)])
+	isTable := qualifiedName[0] != '@' && !r.cteNames[name]
 	if isTable && !slices.Contains(r.objects, name) && len(r.objects) < ObjectsMax {
 		r.objects = append(r.objects, name)
 	}
