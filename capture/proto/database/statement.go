@@ -100,6 +100,7 @@ func (r *reader) read(operation *string) {
 		case t.kind != word:
 			continue
 		}
+		// The operation of a WITH statement is its first verb outside parentheses.
 		if hasWith && depth == 0 && *operation == "WITH" {
 			switch t.upper {
 			case "SELECT", "INSERT", "UPDATE", "DELETE", "MERGE":
@@ -232,7 +233,7 @@ func Mask(sql []byte) []byte {
 			copied = t.end
 			secretWithin = 0
 		case t.kind == word && (t.upper == "PASSWORD" || t.upper == "IDENTIFIED"):
-			secretWithin = 8 // IDENTIFIED WITH plugin BY, PASSWORD FOR 'me'@'host' =
+			secretWithin = 8 // enough to reach the password in IDENTIFIED WITH plugin BY '…'
 			if t.upper == "PASSWORD" && nextIsFor(lex) {
 				secretWithin = 0
 			}
