@@ -11,10 +11,10 @@ type Visitor func(call *Call, dir flow.Direction, isNew bool)
 
 // Association reads the PDUs of one connection or one open pipe.
 type Association struct {
-	interfaces []Interface
-	calls      []*Call // unanswered, oldest first
-	partial    [2][]byte
-	stubBytes  int // bytes of stub data stored for open calls
+	interfaces         []Interface
+	calls              []*Call // unanswered, oldest first
+	incompleteFragment [2][]byte
+	stubBytes          int // bytes of stub data stored for open calls
 	// Malformed counts PDUs that could not be read.
 	Malformed uint64
 }
@@ -32,7 +32,7 @@ func Plausible(b []byte) bool {
 // buffers an incomplete fragment, at most 64 KiB. If the bytes are not PDUs, it drops the buffer and returns false.
 func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 	for {
-		if buffered := a.partial[dir]; len(buffered) > 0 {
+		if buffered := a.incompleteFragment[dir]; len(buffered) > 0 {
 			need := headerBytes
 			if len(buffered) >= headerBytes {
 				h, _ := readHeader(buffered)
@@ -40,7 +40,7 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 			}
 			n := min(need-len(buffered), len(b))
 			buffered = append(buffered, b[:n]...)
-			a.partial[dir] = buffered
+			a.incompleteFragment[dir] = buffered
 			b = b[n:]
 			if len(buffered) < need {
 				return true
@@ -57,7 +57,7 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 				}
 			}
 			a.PDU(dir, buffered, visit)
-			a.partial[dir] = buffered[:0]
+			a.incompleteFragment[dir] = buffered[:0]
 			continue
 		}
 		if len(b) == 0 {
@@ -69,7 +69,7 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 			return false
 		}
 		if n == 0 {
-			a.partial[dir] = append(a.partial[dir][:0], b...)
+			a.incompleteFragment[dir] = append(a.incompleteFragment[dir][:0], b...)
 			return true
 		}
 		b = b[n:]
@@ -78,11 +78,11 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 
 func (a *Association) drop(dir flow.Direction) {
 	a.Malformed++
-	a.partial[dir] = nil
+	a.incompleteFragment[dir] = nil
 }
 
 // Lost reports a gap in one direction, and drops its incomplete fragment.
-func (a *Association) Lost(dir flow.Direction) { a.partial[dir] = nil }
+func (a *Association) Lost(dir flow.Direction) { a.incompleteFragment[dir] = nil }
 
 // next parses the PDU at the start of b and returns its length, or 0 if it is incomplete.
 func (a *Association) next(dir flow.Direction, b []byte, visit Visitor) (int, bool) {
