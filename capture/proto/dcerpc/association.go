@@ -32,6 +32,7 @@ func Plausible(b []byte) bool {
 // buffers an incomplete fragment, at most 64 KiB. If the bytes are not PDUs, it drops the buffer and returns false.
 func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 	for {
+		// First complete a buffered fragment: its header, and then the length that the header gives.
 		if buffered := a.incompleteFragment[dir]; len(buffered) > 0 {
 			need := headerBytes
 			if len(buffered) >= headerBytes {
@@ -246,7 +247,8 @@ func (a *Association) parseBind(dir flow.Direction, h *header, b []byte, visit V
 	}
 	call := a.beginCall(h)
 	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.splitTrailer(b, headerBytes)
-	// Byte 24 holds the number of contexts, and their list begins at byte 28.
+	// Byte 24 holds the number of contexts, and their list begins at byte 28. Each context has four bytes with its ID
+	// and its number of transfer syntaxes, then the interface's UUID and version, and then the transfer syntaxes.
 	at, complete := 28, true
 	for range int(b[24]) {
 		if len(b)-at < 4+syntaxBytes {
