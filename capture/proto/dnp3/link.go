@@ -44,9 +44,9 @@ func frameSize(b []byte) int {
 	if len(b) < linkHead {
 		return 0
 	}
-	user := int(b[2]) - linkFixed
-	blocks := (user + linkBlock - 1) / linkBlock // each is followed by a two-byte checksum
-	return linkHead + user + 2*blocks
+	userBytes := int(b[2]) - linkFixed
+	blocks := (userBytes + linkBlock - 1) / linkBlock // each is followed by a two-byte checksum
+	return linkHead + userBytes + 2*blocks
 }
 
 // hasValidHeaderCRC reports whether the checksum of a frame's header is correct.

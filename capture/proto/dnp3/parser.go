@@ -20,12 +20,12 @@ const (
 
 // directionState is the reassembly state of one direction.
 type directionState struct {
-	lost      bool   // bytes are skipped until a frame begins
-	open      bool   // a fragment has begun
-	next      uint8  // sequence number of the next segment
-	fragment  []byte // the bytes reassembled so far
-	truncated bool
-	badCRC    bool // a checksum in the fragment is wrong
+	lost         bool   // bytes are skipped until a frame begins
+	inFragment   bool   // a fragment has begun
+	nextSequence uint8  // sequence number of the next segment
+	fragment     []byte // the bytes reassembled so far
+	truncated    bool
+	badCRC       bool // a checksum in the fragment is wrong
 }
 
 // Parser reads one flow. It implements proto.Parser.
@@ -129,18 +129,18 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
 	}
 	transportHeader := data[0]
 	if transportHeader&transportFirst != 0 {
-		*state = directionState{open: true, fragment: state.fragment[:0], badCRC: !valid}
-	} else if !state.open || transportHeader&transportSeq != state.next {
-		state.open = false
+		*state = directionState{inFragment: true, fragment: state.fragment[:0], badCRC: !valid}
+	} else if !state.inFragment || transportHeader&transportSeq != state.nextSequence {
+		state.inFragment = false
 		return // the start of the fragment is missing
 	}
-	state.next = (transportHeader + 1) & transportSeq
+	state.nextSequence = (transportHeader + 1) & transportSeq
 	segment := data[1:]
 	free := fragmentMax - len(state.fragment)
 	state.truncated = state.truncated || len(segment) > free
 	state.fragment = append(state.fragment, segment[:min(free, len(segment))]...)
 	if transportHeader&transportFinal != 0 {
-		state.open = false
+		state.inFragment = false
 		// The link header has the source address at byte 6, and the destination at byte 4.
 		p.parseFragment(c, dir, binary.LittleEndian.Uint16(b[6:]), binary.LittleEndian.Uint16(b[4:]))
 		c.Flush[dir] = true
