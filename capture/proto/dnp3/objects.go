@@ -50,7 +50,7 @@ var pointSizes = map[Object]pointSize{
 	{121, 1}: {bytes: 7}, {122, 1}: {bytes: 13}, {122, 2}: {bytes: 11},
 }
 
-// sizeOf returns the point size of an object type. For strings, the variation is the size.
+// sizeOf returns the point size of an object type. For strings, which are groups 110 to 113, the variation is the size.
 func sizeOf(o Object) (pointSize, bool) {
 	if o.Group >= 110 && o.Group <= 113 {
 		return pointSize{bytes: int(o.Variation)}, true
@@ -147,6 +147,7 @@ func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variable, ha
 		if !ok {
 			return objectsUnknown
 		}
+		// Points of one or two bits are packed together, unless each has an index.
 		if s.bits > 0 && indexBytes == 0 {
 			return skip(r, (n*int64(s.bits)+7)/8)
 		}

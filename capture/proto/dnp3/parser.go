@@ -69,6 +69,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if state.lost {
 			n := findFrameStart(rest)
 			done += n
+			// Wait for more data unless a whole link header was found.
 			state.lost = n == len(rest) || len(b)-done < linkHead
 			if state.lost {
 				return done, proto.Continue
@@ -173,6 +174,7 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, source, des
 	body := f.Data[2:]
 	short := false
 	if dir == flow.ToClient {
+		// A response has two bytes of internal indications before its objects.
 		short = len(body) < 2
 		if !short {
 			f.Indications = binary.LittleEndian.Uint16(body)
