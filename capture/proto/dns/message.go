@@ -71,14 +71,14 @@ func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 	m.Opcode = uint8(m.Flags >> 11 & 15)
 	m.RCode = m.Flags & 15
 	p := parser{msg: b, arena: make([]byte, 0, min(len(b)+64, 2048))}
-	off, err := p.questions(m, int(binary.BigEndian.Uint16(b[4:])))
+	off, err := p.readQuestions(m, int(binary.BigEndian.Uint16(b[4:])))
 	if err != nil {
 		return nil, err
 	}
 	sections := [3]*[]Record{&m.Answers, &m.Authorities, &m.Additionals}
 	for i, s := range sections {
 		n := int(binary.BigEndian.Uint16(b[6+2*i:]))
-		off, err = p.records(s, off, n)
+		off, err = p.readRecords(s, off, n)
 		if err != nil {
 			p.sectionAnomaly = [3]string{"malformed_data", "invalid_authorities", "invalid_additionals"}[i]
 			break
@@ -117,13 +117,13 @@ func (p *parser) anomalies(m *Message) []string {
 	return list
 }
 
-func (p *parser) questions(m *Message, n int) (int, error) {
+func (p *parser) readQuestions(m *Message, n int) (int, error) {
 	off := headerBytes
 	if n > 0 {
 		m.Questions = make([]Question, 0, min(n, questionsMax, len(p.msg)/minQuestionBytes+1))
 	}
 	for i := range n {
-		name, next, ok := p.name(off)
+		name, next, ok := p.readName(off)
 		if !ok || next+4 > len(p.msg) {
 			return off, fmt.Errorf("%w: question %d at byte %d", ErrQuestions, i, off)
 		}
@@ -137,12 +137,12 @@ func (p *parser) questions(m *Message, n int) (int, error) {
 	return off, nil
 }
 
-func (p *parser) records(to *[]Record, off, n int) (int, error) {
+func (p *parser) readRecords(to *[]Record, off, n int) (int, error) {
 	if n > 0 && *to == nil {
 		*to = make([]Record, 0, min(n, recordsMax, (len(p.msg)-off)/minRecordBytes+1))
 	}
 	for range n {
-		name, next, ok := p.name(off)
+		name, next, ok := p.readName(off)
 		if !ok || next+recordFixedBytes > len(p.msg) {
 			return off, ErrShort
 		}
@@ -166,12 +166,12 @@ func (p *parser) records(to *[]Record, off, n int) (int, error) {
 	return off, nil
 }
 
-// name reads the name at off, following compression pointers. It returns the name, the offset after it in the message,
+// readName reads the name at off, following compression pointers. It returns the name, the offset after it in the message,
 // and whether it could be read. A length byte with both high bits set begins a pointer, and one with only one of them
 // set is invalid.
-func (p *parser) name(off int) ([]byte, int, bool) {
+func (p *parser) readName(off int) ([]byte, int, bool) {
 	start := len(p.arena)
-	end := -1 // set at the first pointer or at the final zero byte
+	endInMessage := -1 // set at the first pointer or at the final zero byte
 	jumps := 0
 	for {
 		if off >= len(p.msg) {
@@ -180,25 +180,25 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 		c := int(p.msg[off])
 		switch {
 		case c == 0:
-			if end < 0 {
-				end = off + 1
+			if endInMessage < 0 {
+				endInMessage = off + 1
 			}
 			if len(p.arena)-start > nameTextMax {
 				p.malformations |= malformedName
 			}
-			return p.arena[start:len(p.arena):len(p.arena)], end, true
+			return p.arena[start:len(p.arena):len(p.arena)], endInMessage, true
 		case c&0xc0 == 0xc0:
 			if off+1 >= len(p.msg) {
 				return nil, 0, false
 			}
-			if end < 0 {
-				end = off + 2
+			if endInMessage < 0 {
+				endInMessage = off + 2
 			}
 			jumps++
 			if jumps > jumpsMax {
 				p.pointerLoop = true
 				p.tooManyLabels = p.tooManyLabels || len(p.arena) > start
-				return p.arena[start:len(p.arena):len(p.arena)], end, true
+				return p.arena[start:len(p.arena):len(p.arena)], endInMessage, true
 			}
 			off = c&0x3f<<8 | int(p.msg[off+1])
 			if off < headerBytes {
@@ -212,10 +212,10 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 			}
 			if len(p.arena)-start+c+1 > nameBytesMax {
 				p.nameTooLong = true
-				if end < 0 {
-					end = p.skipName(off)
+				if endInMessage < 0 {
+					endInMessage = p.skipName(off)
 				}
-				return p.arena[start:len(p.arena):len(p.arena)], end, end > 0
+				return p.arena[start:len(p.arena):len(p.arena)], endInMessage, endInMessage > 0
 			}
 			if len(p.arena) > start {
 				p.arena = append(p.arena, '.')
@@ -256,11 +256,11 @@ func (p *parser) recordText(r *Record, off int) []byte {
 		p.arena = netip.AddrFrom16([16]byte(r.Raw)).AppendTo(p.arena)
 		return result()
 	case r.Type == TypeNS || r.Type == TypeCNAME || r.Type == TypePTR || r.Type == TypeDNAME:
-		if n, _, ok := p.name(off); ok {
+		if n, _, ok := p.readName(off); ok {
 			return n
 		}
 	case r.Type == TypeMX && len(r.Raw) > 2:
-		if n, _, ok := p.name(off + 2); ok {
+		if n, _, ok := p.readName(off + 2); ok {
 			return n
 		}
 	case r.Type == TypeSRV && len(r.Raw) > 6:
@@ -270,7 +270,7 @@ func (p *parser) recordText(r *Record, off int) []byte {
 		p.arena = append(p.arena, ' ')
 		appendNumber(uint64(binary.BigEndian.Uint16(r.Raw[4:])))
 		p.arena = append(p.arena, ' ')
-		if _, _, ok := p.name(off + 6); ok {
+		if _, _, ok := p.readName(off + 6); ok {
 			return result()
 		}
 	case r.Type == TypeSOA:
@@ -292,12 +292,12 @@ func (p *parser) recordText(r *Record, off int) []byte {
 // soa writes "mname rname serial refresh retry expire minimum".
 func (p *parser) soa(off int) ([]byte, bool) {
 	at := len(p.arena)
-	_, next, ok := p.name(off)
+	_, next, ok := p.readName(off)
 	if !ok {
 		return nil, false
 	}
 	p.arena = append(p.arena, ' ')
-	_, next, ok = p.name(next)
+	_, next, ok = p.readName(next)
 	if !ok || next+20 > len(p.msg) {
 		return nil, false
 	}
@@ -328,7 +328,7 @@ func isPlausible(b []byte, strict bool) bool {
 	}
 	p := parser{msg: b}
 	var m Message
-	off, err := p.questions(&m, min(questions, questionsMax))
+	off, err := p.readQuestions(&m, min(questions, questionsMax))
 	if err != nil || p.pointerLoop || p.nameTooLong {
 		return false
 	}
@@ -353,7 +353,7 @@ func isPlausible(b []byte, strict bool) bool {
 		return false
 	}
 	var list []Record
-	off, err = p.records(&list, off, answers+authorities+additionals)
+	off, err = p.readRecords(&list, off, answers+authorities+additionals)
 	return err == nil && off == len(b)
 }
 
