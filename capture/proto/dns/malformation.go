@@ -87,6 +87,7 @@ func (p *parser) checkRecord(r *Record, off int) {
 		fits = at == size
 	case TypeOPT:
 		at := 0
+		// Each option has a two-byte code and a two-byte length.
 		for at+4 <= size {
 			at += 4 + int(binary.BigEndian.Uint16(r.Raw[at+2:]))
 		}

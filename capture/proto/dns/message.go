@@ -77,6 +77,7 @@ func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 	}
 	sections := [3]*[]Record{&m.Answers, &m.Authorities, &m.Additionals}
 	for i, s := range sections {
+		// The header holds the record counts of the three sections from offset 6.
 		n := int(binary.BigEndian.Uint16(b[6+2*i:]))
 		off, err = p.readRecords(s, off, n)
 		if err != nil {
@@ -86,7 +87,7 @@ func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 	}
 	for i := range m.Additionals {
 		if r := &m.Additionals[i]; r.Type == TypeOPT {
-			m.RCode |= uint16(r.TTL>>24) << 4 // RFC 6891 6.1.3
+			m.RCode |= uint16(r.TTL>>24) << 4 // the top byte of the TTL extends the response code: RFC 6891 6.1.3
 		}
 	}
 	m.malformations = p.malformationsOf(m)

@@ -86,6 +86,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		return len(b), proto.Continue
 	}
 	done := 0
+	// Over TCP, each message is preceded by its length in two bytes.
 	for len(b)-done >= 2 {
 		n := int(binary.BigEndian.Uint16(b[done:]))
 		if p.lost[dir] { // after a gap, skip until the data looks like a message
