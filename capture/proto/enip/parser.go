@@ -164,15 +164,15 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	le := binary.LittleEndian
-	n := int(le.Uint16(b[2:]))
-	if p.Datagram && len(b) != headerBytes+n {
+	dataLen := int(le.Uint16(b[2:]))
+	if p.Datagram && len(b) != headerBytes+dataLen {
 		return proto.No
 	}
 	if p.Port(port) {
 		return proto.Yes
 	}
 	// On other ports, accept only a register session request with session 0, status 0 and protocol version 1.
-	if le.Uint16(b) != CommandRegisterSession || n != 4 || len(b) != headerBytes+n {
+	if le.Uint16(b) != CommandRegisterSession || dataLen != 4 || len(b) != headerBytes+dataLen {
 		return proto.No
 	}
 	session, status, version := le.Uint32(b[4:]), le.Uint32(b[8:]), le.Uint32(b[headerBytes:])
