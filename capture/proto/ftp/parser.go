@@ -102,7 +102,7 @@ func (p *Parser) dropOldestWaiting() {
 	p.waiting = p.waiting[:n]
 }
 
-// commandName normalizes a command for comparison.
+// commandName folds the case of a command for comparison, and limits it to 8 bytes.
 func commandName(command []byte) string { return string(line.Fold(command, 8)) }
 
 // hasSecretArgument reports whether a command's argument must be masked.
@@ -277,7 +277,7 @@ func parseReplyCode(b []byte) (code []byte, last bool) {
 }
 
 // handleLastReplyLine processes the last line of a reply, and completes the transaction unless the reply is
-// preliminary.
+// preliminary. code is 0 for a line without a reply code.
 func (p *Parser) handleLastReplyLine(c *proto.Context, t *Transaction, code int, text []byte) proto.Verdict {
 	if code > 0 && code < replyFinalMin {
 		return proto.Continue // preliminary: another one follows
