@@ -45,24 +45,24 @@ func bestFit(r rune) (c byte, ok bool) {
 // utf8.RuneError and the number of bytes to skip.
 func decodeRuneLenient(b []byte) (r rune, size int) {
 	// The first byte gives the number of continuation bytes, and the high bits of the character.
-	more := 0
+	continuationBytes := 0
 	c := b[0]
 	switch {
 	case c < utf8.RuneSelf:
 		return rune(c), 1
 	case c >= 0xc0 && c < 0xe0:
 		r = rune(c & 0x1f)
-		more = 1
+		continuationBytes = 1
 	case c >= 0xe0 && c < 0xf0:
 		r = rune(c & 0x0f)
-		more = 2
+		continuationBytes = 2
 	case c >= 0xf0 && c < 0xf5:
 		r = rune(c & 0x07)
-		more = 3
+		continuationBytes = 3
 	default:
 		return utf8.RuneError, 1
 	}
-	for size = 1; size <= more; size++ {
+	for size = 1; size <= continuationBytes; size++ {
 		if size == len(b) || b[size]&0xc0 != 0x80 { // a continuation byte has the form 10xxxxxx
 			return utf8.RuneError, size
 		}

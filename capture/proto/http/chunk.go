@@ -11,7 +11,7 @@ import (
 // chunkSize parses a chunk-size line (RFC 9112 7.1) as leniently as servers and clients do: white space and empty lines
 // may precede the digits, and anything may follow them.
 func (p *Parser) chunkSize(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.sides[dir]
+	side := &p.sides[dir]
 	blank := 0
 	for blank < len(b) {
 		ch := b[blank]
@@ -25,31 +25,31 @@ func (p *Parser) chunkSize(c *proto.Context, dir flow.Direction, b []byte) (int,
 		return blank, proto.Continue
 	}
 	size, digits := chunkNumber(b[blank:])
-	i := bytes.IndexByte(b[blank:], '\n')
-	if digits > 0 && i < 0 && len(b)-blank < chunkLineMax {
+	lineEnd := bytes.IndexByte(b[blank:], '\n')
+	if digits > 0 && lineEnd < 0 && len(b)-blank < chunkLineMax {
 		return blank, proto.Continue
 	}
-	if digits == 0 || i < 0 {
-		h.tx.Anomaly("invalid_" + sideName(dir) + "_chunk_len")
+	if digits == 0 || lineEnd < 0 {
+		side.tx.Anomaly("invalid_" + sideName(dir) + "_chunk_len")
 		// Either the header or the chunks are wrong. Like other readers, treat the rest as a body that ends with the
 		// connection.
-		h.stage = atClose
+		side.stage = atClose
 		return 0, proto.Continue
 	}
-	line := b[blank : blank+i]
+	line := b[blank : blank+lineEnd]
 	if bytes.IndexByte(line, ';') >= 0 {
-		h.tx.Anomaly(sideName(dir) + "_chunk_extension")
+		side.tx.Anomaly(sideName(dir) + "_chunk_extension")
 	}
 	switch {
 	case size > math.MaxInt32: // implausibly large: skip the line
 	case size == 0:
-		h.stage = atTrailer
-		h.tx.advance(dir, InTrailer)
+		side.stage = atTrailer
+		side.tx.advance(dir, InTrailer)
 	default:
-		h.stage = atData
-		h.left = size
+		side.stage = atData
+		side.left = size
 	}
-	return blank + i + 1, proto.Continue
+	return blank + lineEnd + 1, proto.Continue
 }
 
 // chunkNumber parses the hexadecimal digits at the start of b. The value saturates at math.MaxInt32+1.

@@ -64,11 +64,11 @@ func (t *Transaction) splitTarget(rest []byte) {
 		return
 	}
 	r.RawURI = rest[:i]
-	if proto := bytes.TrimSpace(rest[i:]); len(proto) > 0 {
-		r.Protocol = proto
+	if afterTarget := bytes.TrimSpace(rest[i:]); len(afterTarget) > 0 {
+		r.Protocol = afterTarget
 		// "GET /a b HTTP/1.1": the last word is the protocol, the spaces belong to the target.
-		if j := bytes.LastIndexByte(proto, ' '); j >= 0 && hasPrefix(proto[j+1:], "HTTP/") {
-			r.Protocol = proto[j+1:]
+		if j := bytes.LastIndexByte(afterTarget, ' '); j >= 0 && hasPrefix(afterTarget[j+1:], "HTTP/") {
+			r.Protocol = afterTarget[j+1:]
 			// j counts from the second word of rest, so find where that word begins.
 			secondWordAt := len(rest) - len(bytes.TrimLeft(rest[i:], " \t"))
 			r.RawURI = bytes.TrimRight(rest[:secondWordAt+j], " ")

@@ -9,7 +9,7 @@ import (
 
 // parseStatusLine parses a status line. line is retained.
 func (p *Parser) parseStatusLine(c *proto.Context, line []byte) proto.Verdict {
-	h := &p.sides[flow.ToClient]
+	side := &p.sides[flow.ToClient]
 	t := p.begin(c, flow.ToClient)
 	r := &t.Response
 	*r = Response{Message: Message{Line: line, ContentLength: -1}} // replaces any earlier 100 Continue
@@ -38,14 +38,14 @@ func (p *Parser) parseStatusLine(c *proto.Context, line []byte) proto.Verdict {
 		t.Anomaly("response_invalid_status")
 	}
 	t.advance(flow.ToClient, InHeaders)
-	h.stage = atHeaders
+	side.stage = atHeaders
 	return proto.Continue
 }
 
 // responseHeaders chooses the stage that follows a response's header block (RFC 9112 6.3).
 func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
-	h := &p.sides[flow.ToClient]
-	t := h.tx
+	side := &p.sides[flow.ToClient]
+	t := side.tx
 	r := &t.Response
 	t.parseFraming(flow.ToClient, &r.Message)
 	const (
@@ -67,8 +67,8 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 			t.Anomaly("100_continue_already_seen")
 		}
 		t.continued = true
-		h.stage = atStart
-		h.tx = nil
+		side.stage = atStart
+		side.tx = nil
 		return proto.Continue
 	case r.Status == statusSwitchingProtocols:
 		p.tunnel = t.RequestSeen && len(p.waiting) > 0
@@ -80,7 +80,7 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 		return p.complete(c, flow.ToClient)
 	case isInformational, r.Status == statusNoContent, r.Status == statusNotModified, string(method) == "HEAD":
 		t.advance(flow.ToClient, InBody)
-		h.stage = atTrailing // ignore the declared length, but parse a body if one arrives anyway
+		side.stage = atTrailing // ignore the declared length, but parse a body if one arrives anyway
 		return proto.Continue
 	}
 	p.recordExpectRejection(t)
@@ -93,17 +93,17 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 		t.Anomaly("response_multipart_byteranges")
 	}
 	t.advance(flow.ToClient, InBody)
-	p.startBody(t, h, flow.ToClient)
+	p.startBody(t, side, flow.ToClient)
 	switch {
 	case r.Chunked:
-		h.stage = atChunk
+		side.stage = atChunk
 	case r.ContentLength > 0:
-		h.stage = atLength
-		h.left = r.ContentLength
+		side.stage = atLength
+		side.left = r.ContentLength
 	case r.ContentLength == 0:
-		h.stage = atTrailing
+		side.stage = atTrailing
 	default:
-		h.stage = atClose
+		side.stage = atClose
 	}
 	return proto.Continue
 }

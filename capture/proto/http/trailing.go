@@ -10,8 +10,8 @@ import (
 // readTrailing handles bytes that directly follow a message. Unless they start a new message, they are treated as more
 // body than was declared, as clients and lenient servers do.
 func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.sides[dir]
-	if h.stage == atTrailing {
+	side := &p.sides[dir]
+	if side.stage == atTrailing {
 		if n := emptyLines(b); n > 0 {
 			return n, proto.Continue
 		}
@@ -20,32 +20,32 @@ func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (i
 		}
 	}
 	n := bytes.IndexByte(b, '\n') + 1
-	complete := n > 0
-	if !complete {
+	lineComplete := n > 0
+	if !lineComplete {
 		n = len(b)
 	}
 	var startsMessage bool
 	if dir == flow.ToServer {
-		startsMessage = startsRequest(b[:n], complete)
+		startsMessage = startsRequest(b[:n], lineComplete)
 	} else if startsResponse(b) {
 		// The lenient check is enough directly after a message. Inside a body without a header, the strict one must
 		// pass too.
-		startsMessage = h.stage == atTrailing || responseLike(b) == proto.Yes
+		startsMessage = side.stage == atTrailing || responseLike(b) == proto.Yes
 	}
 	if startsMessage {
 		return 0, p.complete(c, dir)
 	}
 	if dir == flow.ToServer {
-		h.tx.Anomaly("request_body_unexpected")
+		side.tx.Anomaly("request_body_unexpected")
 	} else {
-		h.tx.Anomaly("response_body_unexpected")
+		side.tx.Anomaly("response_body_unexpected")
 	}
-	if h.body.stored == nil {
-		p.startBody(h.tx, h, dir)
+	if side.body.stored == nil {
+		p.startBody(side.tx, side, dir)
 	}
-	h.body.write(c, b[:n])
-	h.tx.Touch(dir)
-	h.midLine = dir == flow.ToServer && !complete
+	side.body.write(c, b[:n])
+	side.tx.Touch(dir)
+	side.midLine = dir == flow.ToServer && !lineComplete
 	return n, proto.Continue
 }
 
@@ -91,11 +91,11 @@ func (p *Parser) isBodySkipped(b []byte) bool {
 // recordExpectRejection records whether a request with Expect: 100-continue was rejected before its body arrived (RFC
 // 9110 10.1.1).
 func (p *Parser) recordExpectRejection(t *Transaction) {
-	h := &p.sides[flow.ToServer]
+	side := &p.sides[flow.ToServer]
 	if isClientError := t.Response.Status/100 == 4; !isClientError {
-		h.expectRejected = false
+		side.expectRejected = false
 		return
 	}
-	bodyNotBegun := h.tx == t && h.stage == atLength && h.left == t.Request.ContentLength
-	h.expectRejected = bodyNotBegun && equalFold(t.Request.Get("expect"), "100-continue")
+	bodyNotBegun := side.tx == t && side.stage == atLength && side.left == t.Request.ContentLength
+	side.expectRejected = bodyNotBegun && equalFold(t.Request.Get("expect"), "100-continue")
 }
