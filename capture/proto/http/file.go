@@ -125,6 +125,7 @@ func unquote(v []byte) []byte {
 	}
 	out := make([]byte, 0, len(v))
 	for i := 0; i < len(v) && v[i] != '"'; i++ {
+		// A quote that is the last byte closes the value even after a backslash, as in "C:\dir\".
 		if v[i] == '\\' && i+1 < len(v) && v[i+1] == '"' && i+2 < len(v) {
 			i++
 		}
@@ -161,6 +162,7 @@ func ContentRange(v []byte) (first, total uint64, ok bool) {
 
 func parseRangeNumber(b []byte) (uint64, bool) {
 	b = bytes.TrimSpace(b)
+	// A number of up to 18 digits cannot overflow.
 	if len(b) == 0 || len(b) > 18 {
 		return 0, false
 	}

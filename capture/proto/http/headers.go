@@ -179,6 +179,7 @@ func nextLine(b []byte) (line, rest []byte) {
 
 // buildViews builds the buffers that rules inspect.
 func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
+	// The buffers share one allocation. Its size is an estimate: the headers appear twice, plus separators.
 	size := 2*len(m.RawHeaders) + len(m.Line) + 8*len(m.Headers) + 8
 	arena := make([]byte, 0, size)
 	at := 0
