@@ -6,10 +6,10 @@ import "bytes"
 type wrapping uint8
 
 const (
-	formUnknown wrapping = iota
-	formGzip
-	formZlib
-	formRaw
+	wrappingUnknown wrapping = iota
+	wrappingGzip
+	wrappingZlib
+	wrappingRaw
 )
 
 // Fields of a gzip member's header (RFC 1952 2.3).
@@ -39,7 +39,7 @@ func isZlibHeader(methodAndWindow, flags byte) bool {
 // decodeDeflate decodes gzip, zlib or raw DEFLATE, detected from the bytes, because servers mix up the names and
 // clients detect the format too.
 func (d *Decoder) decodeDeflate(b []byte) error {
-	if d.wrapping == formUnknown {
+	if d.wrapping == wrappingUnknown {
 		d.head = append(d.head, b...)
 		if len(d.head) < 3 {
 			return nil
@@ -48,19 +48,19 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 		d.head = nil
 		switch {
 		case b[0] == gzipID1 && b[1] == gzipID2:
-			d.wrapping = formGzip
+			d.wrapping = wrappingGzip
 		case isZlibHeader(b[0], b[1]):
-			d.wrapping = formZlib
+			d.wrapping = wrappingZlib
 			d.inBody = true
 			b = b[2:]
 		default:
-			d.wrapping = formRaw
+			d.wrapping = wrappingRaw
 			d.inBody = true
 			// Raw DEFLATE has no signature, so withhold its output until enough input has decoded without error.
 			d.tentative = []byte{}
 		}
 	}
-	if d.wrapping == formGzip {
+	if d.wrapping == wrappingGzip {
 		return d.decodeGzip(b)
 	}
 	sink := d.limitedSink

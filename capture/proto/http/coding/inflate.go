@@ -403,7 +403,7 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 		if in.numBits < extra {
 			return in.rewindOrFail(b, symbolIncomplete, savedBits, savedNumBits)
 		}
-		n := int(lengthBase[symbol]) + int(in.takeBits(extra))
+		matchLength := int(lengthBase[symbol]) + int(in.takeBits(extra))
 		symbol, distanceStatus := in.distance.next(in)
 		if distanceStatus != symbolDecoded {
 			return in.rewindOrFail(b, distanceStatus, savedBits, savedNumBits)
@@ -419,7 +419,7 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 		if distance > in.used {
 			return nil, false, ErrFormat
 		}
-		in.copyMatch(distance, n)
+		in.copyMatch(distance, matchLength)
 	}
 }
 
