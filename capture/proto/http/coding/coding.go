@@ -289,6 +289,7 @@ func (d *Decoder) decode(b []byte) error {
 	case Brotli:
 		return d.decodeBrotli(b)
 	case Zstd:
+		// zstd is not decoded incrementally. Its input is buffered until the limit is reached or the body ends.
 		d.head = append(d.head, b[:min(len(b), maxZstdInputBytes-len(d.head))]...)
 		if len(d.head) >= maxZstdInputBytes {
 			return d.decodeZstd()

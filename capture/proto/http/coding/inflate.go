@@ -61,8 +61,7 @@ type Inflater struct {
 	stored  int  // bytes left of a stored block
 
 	// These fields hold the dynamic block header parsed so far: the numbers of literal, distance and code-length codes,
-	// and how many of their lengths have been read. lengths[:19] is for the code-length code, and the literal and
-	// distance lengths begin at lengths[32].
+	// and how many of their lengths have been read.
 	literals, distances, codes, read int
 	lengths                          [symbolLengthsAt + codesMax + 32]uint8 // the last 32 are for the distance codes
 
@@ -310,7 +309,7 @@ func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err erro
 		return b, false, nil
 	}
 	list := in.lengths[symbolLengthsAt : symbolLengthsAt+total]
-	if list[256] == 0 { // no end of block
+	if list[256] == 0 { // symbol 256 ends the block, so it must have a code
 		return nil, false, ErrFormat
 	}
 	if !in.literal.build(list[:in.literals], literalBits) || !in.distance.build(list[in.literals:], distanceBits) {
@@ -423,8 +422,8 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 	}
 }
 
-// rewindOrFail restores the bit buffer and asks for more input if a symbol is incomplete (status is 0). It returns
-// ErrFormat if the symbol is invalid (status is negative).
+// rewindOrFail handles a symbol that could not be decoded. If it is incomplete, rewindOrFail restores the bit buffer
+// and asks for more input. If it is invalid, it returns ErrFormat.
 func (in *Inflater) rewindOrFail(b []byte, status int, bits uint64, numBits uint) ([]byte, bool, error) {
 	if status == symbolInvalid {
 		return nil, false, ErrFormat
@@ -462,7 +461,7 @@ func (in *Inflater) flush(sink Sink) bool {
 	return ok
 }
 
-// next decodes a symbol. status is 1 on success, 0 if more bits are needed, and -1 if there is no such code.
+// next decodes a symbol. status is symbolDecoded, symbolIncomplete or symbolInvalid.
 func (t *huffmanTable) next(inflater *Inflater) (symbol uint, status int) {
 	if e := t.fast[inflater.bits&(1<<t.bits-1)]; e != 0 && uint(e&15) <= inflater.numBits {
 		inflater.takeBits(uint(e & 15))
