@@ -156,24 +156,24 @@ func (p *Parser) readPreface(c *proto.Context, dir flow.Direction, b []byte) (in
 
 // isPlausibleFrameHeader reports whether b begins with a plausible frame header.
 func isPlausibleFrameHeader(b []byte) bool {
-	n := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
+	length := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
 	kind := b[3]
 	id := binary.BigEndian.Uint32(b[5:])
 	switch kind {
 	case FrameData, FrameHeaders, FramePush, FrameContinuation:
-		return id > 0 && id < 1<<24 && n <= 1<<16
+		return id > 0 && id < 1<<24 && length <= 1<<16
 	case FramePriority:
-		return n == 5 && id > 0
+		return length == 5 && id > 0
 	case FrameReset:
-		return n == 4 && id > 0
+		return length == 4 && id > 0
 	case FrameSettings:
-		return n%6 == 0 && n < 256 && id == 0
+		return length%6 == 0 && length < 256 && id == 0
 	case FramePing:
-		return n == 8 && id == 0
+		return length == 8 && id == 0
 	case FrameGoAway:
-		return n >= 8 && n < 1<<14 && id == 0
+		return length >= 8 && length < 1<<14 && id == 0
 	case FrameWindow:
-		return n == 4
+		return length == 4
 	}
 	return false
 }
@@ -214,25 +214,25 @@ func (p *Parser) readFrame(c *proto.Context, dir flow.Direction, b []byte) (int,
 		}
 		h.lost = false
 	}
-	n := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
+	length := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
 	kind := b[3]
 	flags := b[4]
 	id := binary.BigEndian.Uint32(b[5:]) &^ (1 << 31)
 	// Mark the whole frame, its header and its payload for rules that inspect frames.
-	c.Frames.Record("pdu", "hdr", "data", b, frameHeaderBytes, frameHeaderBytes+n)
+	c.Frames.Record("pdu", "hdr", "data", b, frameHeaderBytes, frameHeaderBytes+length)
 	if kind == FrameData && id > 0 {
-		return p.beginData(c, dir, b, n, flags, id)
+		return p.beginData(c, dir, b, length, flags, id)
 	}
-	if n > frameBytesMax {
+	if length > frameBytesMax {
 		p.connectionAnomaly(c, dir, "long_frame_data")
-		h.skip = n
+		h.skip = length
 		return frameHeaderBytes, proto.Continue
 	}
-	if len(b) < frameHeaderBytes+n {
+	if len(b) < frameHeaderBytes+length {
 		return 0, proto.Continue
 	}
-	p.handleFrame(c, dir, kind, flags, id, b[frameHeaderBytes:frameHeaderBytes+n])
-	return frameHeaderBytes + n, proto.Continue
+	p.handleFrame(c, dir, kind, flags, id, b[frameHeaderBytes:frameHeaderBytes+length])
+	return frameHeaderBytes + length, proto.Continue
 }
 
 // beginData parses the header of a DATA frame. The content is consumed as it arrives.
