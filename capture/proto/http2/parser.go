@@ -154,7 +154,9 @@ func (p *Parser) readPreface(c *proto.Context, dir flow.Direction, b []byte) (in
 	return n, proto.Continue
 }
 
-// isPlausibleFrameHeader reports whether b begins with a plausible frame header.
+// isPlausibleFrameHeader reports whether b begins with a plausible frame header: a 3-byte length, a type, flags and a
+// 4-byte stream ID (RFC 9113 4.1). Length and stream ID must suit the type. Where the RFC sets no tight bound, the
+// limits are heuristic.
 func isPlausibleFrameHeader(b []byte) bool {
 	length := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
 	kind := b[3]
@@ -217,6 +219,7 @@ func (p *Parser) readFrame(c *proto.Context, dir flow.Direction, b []byte) (int,
 	length := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
 	kind := b[3]
 	flags := b[4]
+	// The top bit of a stream ID is reserved.
 	id := binary.BigEndian.Uint32(b[5:]) &^ (1 << 31)
 	// Mark the whole frame, its header and its payload for rules that inspect frames.
 	c.Frames.Record("pdu", "hdr", "data", b, frameHeaderBytes, frameHeaderBytes+length)

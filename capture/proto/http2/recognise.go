@@ -17,7 +17,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	if n := min(len(b), len(preface)); string(b[:n]) == preface[:n] {
 		switch {
-		case n < 18: // "PRI * HTTP/2.0\r\n\r\n" decides
+		case n < 18: // the first 18 bytes, "PRI * HTTP/2.0\r\n\r\n", are needed to decide
 			return proto.Maybe
 		case p.Dir == flow.ToClient:
 			return proto.Reversed

@@ -114,7 +114,8 @@ func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
 	p.endSide(c, flow.ToServer, s, true)
 }
 
-// handleFrame handles any frame other than a stream's DATA.
+// handleFrame handles any frame other than a stream's DATA. b is the payload, whose length and layout for each frame
+// type are those of RFC 9113 6.
 func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags byte, id uint32, b []byte) {
 	h := &p.half[dir]
 	// Only a CONTINUATION of the same stream may follow an unfinished header block. A pushed block belongs to the
@@ -163,6 +164,7 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 			t.Anomaly("invalid_frame_length")
 		}
 		t.Touch(dir)
+		// A reset cuts both sides short, so neither ends as complete.
 		p.endSide(c, dir, s, false)
 		p.endSide(c, dir.Other(), s, false)
 		return
