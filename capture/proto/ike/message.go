@@ -215,7 +215,8 @@ func (m *Message) parsePayload(kind uint8, b []byte) bool {
 	return true
 }
 
-// parseProposals reads the proposal substructures of a security association payload.
+// parseProposals reads the proposal substructures of a security association payload. Each proposal, and each transform
+// in it, begins with a 4-byte generic header: two bytes that are skipped, and a length that includes the header.
 func (m *Message) parseProposals(b []byte) bool {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && len(m.Proposals) < proposalsMax {
