@@ -145,7 +145,7 @@ func literalSize(b []byte) (before []byte, n int64) {
 func (p *Parser) parseRequest(b []byte) {
 	state := &p.dirs[flow.ToServer]
 	p.clientSeen = true
-	before, n := literalSize(b)
+	before, literalLen := literalSize(b)
 	switch t := p.currentCommand; {
 	case state.afterLiteral && t != nil: // continues the command after a literal
 		state.text = append(state.text, b[:min(len(b), lineKeptMax)]...)
@@ -166,13 +166,13 @@ func (p *Parser) parseRequest(b []byte) {
 		p.beginCommand(b)
 	}
 	t := p.currentCommand
-	state.afterLiteral = n >= 0
-	if n > 0 {
-		state.literalLeft = n
+	state.afterLiteral = literalLen >= 0
+	if literalLen > 0 {
+		state.literalLeft = literalLen
 		markerLen := len(b) - len(before)
 		if string(t.Command) == "APPEND" {
 			state.mail = p.newMail(t, flow.ToServer)
-		} else if markerLen > 0 && len(state.text) >= markerLen && n <= shortLiteralMax {
+		} else if markerLen > 0 && len(state.text) >= markerLen && literalLen <= shortLiteralMax {
 			// Replace the {n} marker with an opening quote. consumeLiteral adds the content and the closing quote, so
 			// the literal reads as a quoted string.
 			state.text = append(state.text[:len(state.text)-markerLen], '"')
