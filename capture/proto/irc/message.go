@@ -94,7 +94,7 @@ func (m *Message) Channel() []byte {
 	return nil
 }
 
-// ctcp returns the CTCP request in a PRIVMSG or NOTICE, or nil.
+// ctcp returns the CTCP request in a PRIVMSG or NOTICE, or nil. Such a request is enclosed in 0x01 bytes.
 func (m *Message) ctcp() []byte {
 	if m.Command != "PRIVMSG" && m.Command != "NOTICE" {
 		return nil

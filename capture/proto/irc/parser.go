@@ -30,7 +30,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	word, args := line.Word(bytes.TrimRight(first, "\r"))
 	command := string(line.Fold(word, 8))
 	if !complete {
-		// The line is incomplete. It may be IRC if its first word is a registration command, or the beginning of one.
+		// The line is incomplete. It may be IRC if it is below the protocol's limit of 512 bytes, and its first word is
+		// a registration command or the beginning of one.
 		if len(b) < 512 && (len(args) > 0 || len(word) < 6) {
 			for _, w := range [...]string{"NICK", "USER", "PASS", "CAP"} {
 				if len(word) <= len(w) && command == w[:len(word)] {
@@ -151,7 +152,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line)
 	t.DCC = t.parseDCC()
 	c.Begin(t)
 	t.Touch(dir)
-	if dir == flow.ToClient && t.Command == "670" { // STARTTLS
+	if dir == flow.ToClient && t.Command == "670" { // 670 accepts STARTTLS
 		c.Flush = [2]bool{true, true}
 		c.Next = flow.AppTLS
 		return proto.Restart
