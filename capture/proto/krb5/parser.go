@@ -73,7 +73,7 @@ func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 		return 0, false, false
 	}
 	at := 1
-	for _, want := range [...]byte{0x30, 0} { // the message's length, then the sequence's tag and length
+	for _, nextTag := range [...]byte{0x30, 0} { // the message's length, then the sequence's tag and length
 		if at >= len(b) {
 			return 0, false, true
 		}
@@ -86,11 +86,11 @@ func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 			}
 			at += int(n & 0x7f)
 		}
-		if want != 0 {
+		if nextTag != 0 {
 			if at >= len(b) {
 				return 0, false, true
 			}
-			if b[at] != want {
+			if b[at] != nextTag {
 				return 0, false, false
 			}
 			at++
