@@ -251,17 +251,17 @@ func (re *Request) parseBind(r *ber.Reader, quota *budget) bool {
 func (re *Request) parseSearch(r *ber.Reader, quota *budget) bool {
 	scope, ok1 := readUint(r, ber.Enumerated)
 	deref, ok2 := readUint(r, ber.Enumerated)
-	size, ok3 := readUint(r, ber.Integer)
-	limit, ok4 := readUint(r, ber.Integer)
-	types, err := r.Expect(ber.Boolean)
+	sizeLimit, ok3 := readUint(r, ber.Integer)
+	timeLimit, ok4 := readUint(r, ber.Integer)
+	typesOnly, err := r.Expect(ber.Boolean)
 	if !ok1 || !ok2 || !ok3 || !ok4 || err != nil {
 		return false
 	}
 	re.Scope = uint8(scope)
 	re.Deref = uint8(deref)
-	re.SizeLimit = size
-	re.TimeLimit = limit
-	re.TypesOnly = types.Bool()
+	re.SizeLimit = sizeLimit
+	re.TimeLimit = timeLimit
+	re.TypesOnly = typesOnly.Bool()
 	filter, err := r.Next()
 	if err != nil {
 		return false
