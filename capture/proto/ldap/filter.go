@@ -4,7 +4,8 @@ import "fengsui/capture/proto/ber"
 
 const filterDepth = 16
 
-// appendFilter appends a search filter as text (RFC 4515). Unreadable parts are written as "?".
+// appendFilter appends a search filter as text (RFC 4515). The tags are the choices of Filter in RFC 4511 4.5.1.
+// Unreadable parts are written as "?".
 func appendFilter(dst []byte, e *ber.Element, depth int) []byte {
 	if len(dst) >= filterMax || depth > filterDepth {
 		return append(dst, '?')

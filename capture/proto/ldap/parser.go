@@ -105,6 +105,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			}
 			p.lost[dir] = false
 		}
+		// Data that does not begin an LDAP message can only be a buffer of a SASL security layer.
 		if rest[0] != ber.Sequence {
 			n, v, ok := p.parseSASLBuffer(c, dir, rest)
 			if !ok || p.datagram {

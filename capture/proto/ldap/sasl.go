@@ -42,6 +42,7 @@ func unwrapSigned(token []byte) ([]byte, bool) {
 		_, ok, _ := parseHeader(b)
 		return b, ok
 	}
+	// Of the other tokens, only a Kerberos wrap token without the sealed flag can be read.
 	if token[0] != 5 || token[2]&wrapSealed != 0 {
 		return nil, false
 	}
