@@ -4,9 +4,9 @@ import "bytes"
 
 // base64Decoder decodes a base64 stream incrementally.
 type base64Decoder struct {
-	acc uint32
-	n   int  // characters in acc
-	pad bool // one more "=" may follow
+	groupBits    uint32
+	groupLen     int  // characters in acc
+	padMayFollow bool // one more "=" may follow
 }
 
 // base64Value maps a byte to its base64 value, to 64 for padding, and to 0xff otherwise. Read-only.
@@ -28,18 +28,18 @@ func (d *base64Decoder) write(dst, b []byte) (out []byte, ok bool) {
 		v := base64Value[c]
 		switch {
 		case v < 64:
-			d.pad = false
-			d.acc = d.acc<<6 | uint32(v)
-			d.n++
-			if d.n == 4 {
-				dst = append(dst, byte(d.acc>>16), byte(d.acc>>8), byte(d.acc))
-				d.acc = 0
-				d.n = 0
+			d.padMayFollow = false
+			d.groupBits = d.groupBits<<6 | uint32(v)
+			d.groupLen++
+			if d.groupLen == 4 {
+				dst = append(dst, byte(d.groupBits>>16), byte(d.groupBits>>8), byte(d.groupBits))
+				d.groupBits = 0
+				d.groupLen = 0
 			}
 		case v == 64:
 			// Padding is valid after two or three characters of a group. After two, a second "=" may follow.
-			ok = ok && (d.n >= 2 || d.pad)
-			d.pad = d.n == 2
+			ok = ok && (d.groupLen >= 2 || d.padMayFollow)
+			d.padMayFollow = d.groupLen == 2
 			dst = d.flush(dst)
 		case c != ' ' && c != '\t' && c != '\r' && c != '\n':
 			ok = false
@@ -50,14 +50,14 @@ func (d *base64Decoder) write(dst, b []byte) (out []byte, ok bool) {
 
 // flush appends the bytes of an incomplete group.
 func (d *base64Decoder) flush(dst []byte) []byte {
-	switch d.n {
+	switch d.groupLen {
 	case 2:
-		dst = append(dst, byte(d.acc>>4))
+		dst = append(dst, byte(d.groupBits>>4))
 	case 3:
-		dst = append(dst, byte(d.acc>>10), byte(d.acc>>2))
+		dst = append(dst, byte(d.groupBits>>10), byte(d.groupBits>>2))
 	}
-	d.acc = 0
-	d.n = 0
+	d.groupBits = 0
+	d.groupLen = 0
 	return dst
 }
 

@@ -51,21 +51,21 @@ type Reader struct {
 	parts      int
 
 	// State of the current part.
-	coding       coding
-	isText       bool
-	file         *file.File
-	inner        *Reader // set if the part is a nested mail
-	innerStarted bool    // the nested mail has had a line
-	b64          base64Decoder
-	quoted       quotedPrintableDecoder
-	links        linkScanner
-	uu           *file.File // uuencoded file within a text part
-	uuName       []byte     // name of the uuencoded file according to the part's header
-	eol          []byte     // line ending that is held back because it may belong to a delimiter
+	coding         coding
+	isText         bool
+	file           *file.File
+	inner          *Reader // set if the part is a nested mail
+	innerStarted   bool    // the nested mail has had a line
+	b64            base64Decoder
+	quoted         quotedPrintableDecoder
+	links          linkScanner
+	uuFile         *file.File // uuencoded file within a text part
+	uuName         []byte     // name of the uuencoded file according to the part's header
+	heldLineEnding []byte     // line ending that is held back because it may belong to a delimiter
 
 	atLineStart bool // the next piece begins a line
 	lineLen     int  // bytes of the line so far
-	piece       []byte
+	partialLine []byte
 	buf         []byte
 	bodyHash    hash.Hash
 }
@@ -89,24 +89,24 @@ func (r *Reader) Write(b []byte) {
 	for len(b) > 0 {
 		i := bytes.IndexByte(b, '\n')
 		if i < 0 {
-			r.piece = append(r.piece, b...)
-			if len(r.piece) > pieceBytesMax {
-				r.Line(r.piece, nil)
-				r.piece = r.piece[:0]
+			r.partialLine = append(r.partialLine, b...)
+			if len(r.partialLine) > pieceBytesMax {
+				r.Line(r.partialLine, nil)
+				r.partialLine = r.partialLine[:0]
 			}
 			return
 		}
 		line := b[:i+1]
-		if len(r.piece) > 0 {
-			r.piece = append(r.piece, line...)
-			line = r.piece
+		if len(r.partialLine) > 0 {
+			r.partialLine = append(r.partialLine, line...)
+			line = r.partialLine
 		}
 		n := len(line) - 1
 		if n > 0 && line[n-1] == '\r' {
 			n--
 		}
 		r.Line(line[:n], line[n:])
-		r.piece = r.piece[:0]
+		r.partialLine = r.partialLine[:0]
 		b = b[i+1:]
 	}
 }
@@ -318,23 +318,23 @@ func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
 		if r.lineLen > encodedLineMax {
 			r.opts.Anomaly("mime_long_enc_line")
 		}
-		out = append(out, r.eol...)
+		out = append(out, r.heldLineEnding...)
 		out, ok = r.quoted.write(out, b, lineEnding)
 		if !ok {
 			r.opts.Anomaly("mime_invalid_qp")
 		}
-		r.eol = r.eol[:0]
+		r.heldLineEnding = r.heldLineEnding[:0]
 		if len(lineEnding) > 0 && bytes.HasSuffix(out, lineEnding) { // unless it was a soft line break
-			r.eol = append(r.eol, lineEnding...)
+			r.heldLineEnding = append(r.heldLineEnding, lineEnding...)
 			out = out[:len(out)-len(lineEnding)]
 		}
 	default:
 		// The file gets the previous line's ending and this line without its own, which is held back in case a
 		// delimiter follows. A nested mail or the link scanner gets this line with its ending.
-		out = append(out, r.eol...)
+		out = append(out, r.heldLineEnding...)
 		out = append(out, b...)
 		out = append(out, lineEnding...)
-		r.eol = append(r.eol[:0], lineEnding...)
+		r.heldLineEnding = append(r.heldLineEnding[:0], lineEnding...)
 		if startsLine {
 			r.readUULine(b)
 		}
@@ -359,29 +359,29 @@ func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
 
 // readUULine processes a line that may belong to a uuencoded file.
 func (r *Reader) readUULine(b []byte) {
-	if r.uu == nil {
+	if r.uuFile == nil {
 		if name := parseUUBegin(b); name != nil && (r.isText || r.coding == uuencoded) {
 			if len(r.uuName) > 0 { // mail clients save the file under the header's name
 				name = r.uuName
 				r.uuName = nil
 			}
-			r.uu = r.openFile(name[:min(len(name), nameBytesMax)])
+			r.uuFile = r.openFile(name[:min(len(name), nameBytesMax)])
 		}
 		return
 	}
 	if string(b) == "end" {
-		r.uu.Close()
-		r.uu = nil
+		r.uuFile.Close()
+		r.uuFile = nil
 		return
 	}
 	var buf [64]byte
 	out, ok := decodeUULine(buf[:0], b)
 	if !ok {
-		r.uu.Abort()
-		r.uu = nil
+		r.uuFile.Abort()
+		r.uuFile = nil
 		return
 	}
-	r.uu.Write(out)
+	r.uuFile.Write(out)
 }
 
 // closePart ends the current part.
@@ -405,13 +405,13 @@ func (r *Reader) closePart() {
 	if r.file != nil {
 		r.file.Close()
 	}
-	if r.uu != nil {
-		r.uu.Abort()
+	if r.uuFile != nil {
+		r.uuFile.Abort()
 	}
 	r.file = nil
-	r.uu = nil
+	r.uuFile = nil
 	r.inner = nil
-	r.eol = r.eol[:0]
+	r.heldLineEnding = r.heldLineEnding[:0]
 	r.quoted = quotedPrintableDecoder{}
 	r.coding = plain
 	r.isText = false
@@ -419,9 +419,9 @@ func (r *Reader) closePart() {
 
 // finish parses the buffered bytes and closes the current part.
 func (r *Reader) finish() {
-	if len(r.piece) > 0 {
-		r.Line(r.piece, nil)
-		r.piece = nil
+	if len(r.partialLine) > 0 {
+		r.Line(r.partialLine, nil)
+		r.partialLine = nil
 	}
 	if r.state == inHeader && len(r.head.fields) > 0 {
 		r.finishHeader()
@@ -461,16 +461,16 @@ func (r *Reader) Abort() {
 // Gap records that n bytes are missing. The next bytes are treated as the start of a line.
 func (r *Reader) Gap(n int64) {
 	r.mail.Lost = true
-	if len(r.piece) > 0 {
-		r.Line(r.piece, nil)
-		r.piece = r.piece[:0]
+	if len(r.partialLine) > 0 {
+		r.Line(r.partialLine, nil)
+		r.partialLine = r.partialLine[:0]
 	}
 	r.atLineStart = true
 	if r.file != nil {
 		r.file.Gap(n)
 	}
-	if r.uu != nil {
-		r.uu.Gap(n)
+	if r.uuFile != nil {
+		r.uuFile.Gap(n)
 	}
 	if r.inner != nil {
 		r.inner.Gap(n)
