@@ -5,7 +5,7 @@ import "bytes"
 // base64Decoder decodes a base64 stream incrementally.
 type base64Decoder struct {
 	groupBits    uint32
-	groupLen     int  // characters in acc
+	groupLen     int  // characters in groupBits, which holds six bits for each
 	padMayFollow bool // one more "=" may follow
 }
 
@@ -82,6 +82,7 @@ func (d *quotedPrintableDecoder) write(dst, b, end []byte) (out []byte, ok bool)
 			dst = append(dst, b[i])
 			continue
 		}
+		// The escape may continue in the next piece.
 		if i+2 >= len(b) && end == nil {
 			d.partial = bytes.Clone(b[i:])
 			return dst, ok
@@ -148,6 +149,7 @@ func decodeUULine(dst, b []byte) (out []byte, ok bool) {
 	}
 	at := len(dst)
 	for len(dst)-at < n {
+		// Each group of four characters yields three bytes.
 		var g [4]byte
 		copy(g[:], b)
 		b = b[min(4, len(b)):]
