@@ -98,7 +98,7 @@ var functions = [256]function{
 // AccessOf returns the access bits of a function code.
 func AccessOf(code uint8) Access { return functions[code].access }
 
-// Range is a contiguous range of addresses.
+// Range is a contiguous range of addresses. Seen is false if the request has no such range.
 type Range struct {
 	Seen     bool
 	Address  uint16
