@@ -50,6 +50,7 @@ type documentReader struct{ r wire.Reader }
 // newDocumentReader returns a reader for b, which begins with the document's length. A truncated document is read as
 // far as it goes.
 func newDocumentReader(b []byte) documentReader {
+	// The smallest document has five bytes: its length and a final NUL.
 	if len(b) < 5 {
 		return documentReader{}
 	}
@@ -132,6 +133,7 @@ func (e *element) number() (int64, bool) {
 		return int64(binary.LittleEndian.Uint64(e.body)), true
 	case e.kind == bsonDouble && len(e.body) == 8:
 		f := math.Float64frombits(binary.LittleEndian.Uint64(e.body))
+		// Within this range, the conversion to an integer cannot overflow.
 		if f >= -1e15 && f <= 1e15 {
 			return int64(f), true
 		}
@@ -225,6 +227,7 @@ func (e *element) render(dst []byte, limit, depth int) []byte {
 		return append(dst, "null"...)
 	}
 	dst = append(dst, '"')
+	// The other types are shown as up to 32 bytes in hexadecimal.
 	dst = hex.AppendEncode(dst, e.body[:min(len(e.body), 32)])
 	return append(dst, '"')
 }

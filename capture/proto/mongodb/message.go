@@ -165,7 +165,8 @@ func saslUser(mechanism string, payload []byte) string {
 	return ""
 }
 
-// parseRequest parses the body of a client's message.
+// parseRequest parses the body of a client's message. It renders the command as JSON of about limit bytes; the last two
+// arguments of render select the top level and an object rather than an array.
 func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 	r := wire.NewReader(b)
 	switch op {
@@ -173,6 +174,7 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 		flags := r.LE32()
 		req.noReply = flags&flagMore != 0
 		for r.Len() > 0 {
+			// Only the checksum is left.
 			if flags&flagChecksum != 0 && r.Len() == 4 {
 				break
 			}
@@ -225,8 +227,9 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 	return req, false
 }
 
-// parseSection parses one section of OP_MSG. Kind 0 is the command document. Kind 1 is a sequence of documents,
-// preceded by its size and name.
+// parseSection parses one section of OP_MSG, and reports whether parsing can continue. Kind 0 is the command document.
+// Kind 1 is a sequence of documents, preceded by its size and name. A document begins with its length, and has at least
+// five bytes.
 func (re *request) parseSection(r *wire.Reader, limit int) bool {
 	switch r.U8() {
 	case 0:
