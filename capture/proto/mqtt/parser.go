@@ -62,6 +62,7 @@ func isCompleteConnack(b []byte) bool {
 	return length >= 2 && length < 0x80 && flags <= 1 && length+2 <= len(b)
 }
 
+// exchangeKey identifies an exchange: a packet together with its acknowledgements.
 type exchangeKey struct {
 	dir  flow.Direction // direction of the first packet
 	kind uint8          // type of the first packet
@@ -238,7 +239,8 @@ func (p *Parser) awaitAck(t *Transaction, k exchangeKey) {
 	p.waiting[k] = t
 }
 
-// handleAck adds an acknowledgement to its exchange, or raises missingAnomaly if there is none.
+// handleAck adds an acknowledgement to its exchange, or raises missingAnomaly if there is none. If final is true, the
+// acknowledgement ends the exchange.
 func (p *Parser) handleAck(c *proto.Context, k exchangeKey, m Message, final bool, missingAnomaly string) {
 	t := p.waiting[k]
 	if t == nil {
