@@ -200,7 +200,8 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 	return procedure, nil, true
 }
 
-// isTLS reports whether b begins with a TLS record, as a pre-login message does during the handshake.
+// isTLS reports whether b begins with a TLS record, as a pre-login message does during the handshake. A record begins
+// with a type from 0x14 to 0x17 and the major version 3.
 func isTLS(b []byte) bool { return len(b) > 2 && b[0] >= 0x14 && b[0] <= 0x17 && b[1] == 3 }
 
 func trimNULs(b []byte) []byte { return bytes.TrimRight(b, "\x00") }

@@ -20,10 +20,11 @@ type messageBuffer struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	frames    wire.Frames
-	buffers   [2]messageBuffer
-	user      string
-	database  string
+	frames   wire.Frames
+	buffers  [2]messageBuffer
+	user     string
+	database string
+	// tds72 is set if the session uses TDS 7.2 or later.
 	tds72     bool
 	current   *Transaction
 	prelogin  bool // the client's last message was a pre-login
@@ -59,7 +60,7 @@ func packetSize(dir flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
 	}
-	if b[0] == 'S' { // [MC-SMP]
+	if b[0] == 'S' { // a packet of the Session Multiplex Protocol ([MC-SMP]), whose header has 16 bytes
 		n := int64(binary.LittleEndian.Uint32(b[4:]))
 		if n < 16 || n > packetMax+16 {
 			return -1

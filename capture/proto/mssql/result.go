@@ -45,7 +45,9 @@ type result struct {
 	reachedEnd    bool // parseTokens reached the end of the response
 }
 
-// parseTokens parses the tokens of a response, up to the first one that it does not understand.
+// parseTokens parses the tokens of a response, up to the first one that it does not understand. Texts are UTF-16 and
+// their lengths count characters, so the lengths are doubled. Values are read only to skip them; the boolean argument
+// of readValue is true for a parameter and false for a column of a row.
 func (re *result) parseTokens(b []byte) {
 	r := wire.NewReader(b)
 	var columns []column
@@ -84,6 +86,7 @@ func (re *result) parseTokens(b []byte) {
 			}
 			c.readValue(&r, true)
 		case tokFeatureAck:
+			// Each feature is an ID and data with a four-byte length. The ID 0xff ends the list.
 			for r.Len() > 0 && r.U8() != 0xff {
 				r.Skip(int(int32(r.LE32())))
 			}
