@@ -89,6 +89,7 @@ func matchGreeting(p *proto.Probe) proto.Match {
 	}
 	body := b[headerBytes : headerBytes+n]
 	if body[0] == markError {
+		// The error codes of a server lie in this range.
 		if code := binary.LittleEndian.Uint16(body[1:]); p.Port(3306) && code >= 1000 && code < 5000 {
 			return proto.Yes
 		}
@@ -177,7 +178,7 @@ func (p *Parser) handleClientPacket(c *proto.Context, f wire.Frame) proto.Verdic
 		return proto.Continue // credentials, which are not parsed
 	}
 	if len(body) == 0 || f.Bytes[3] != 0 {
-		return proto.Continue // the contents of a local file
+		return proto.Continue // a packet with a non-zero sequence number is not a command, but the contents of a local file
 	}
 	p.handleCommand(c, body[0], body[1:])
 	return proto.Continue
