@@ -63,7 +63,7 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 	opCount := r.u32()
 	var currentHandle []byte
 	var ops []uint32
-	t := &Transaction{} // collects fields until it is clear that the call has no read or write
+	collected := &Transaction{} // collects fields until it is clear that the call has no read or write
 	hasFileData := false
 	for i := uint32(0); i < opCount && !r.failed; i++ {
 		op := r.u32()
@@ -102,14 +102,14 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 			r.skip(4 + stateIDBytes) // sequence number, state ID
 			p.closeTransfer(currentHandle, flow.ToServer)
 			p.closeTransfer(currentHandle, flow.ToClient)
-			t.Name = p.nameOf(currentHandle)
+			collected.Name = p.nameOf(currentHandle)
 		default:
-			if !r.readOpArgs(op, t, rpc) {
+			if !r.readOpArgs(op, collected, rpc) {
 				opCount = 0 // end the loop: the next operation cannot be found
 			}
 		}
-		if t.Handle == nil && currentHandle != nil {
-			t.Handle = bytes.Clone(currentHandle)
+		if collected.Handle == nil && currentHandle != nil {
+			collected.Handle = bytes.Clone(currentHandle)
 		}
 	}
 	if hasFileData {
@@ -117,11 +117,11 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 	}
 	rpc.tx = p.begin(c, rpc)
 	rpc.tx.Operations = ops
-	rpc.tx.Name = t.Name
-	rpc.tx.NewName = t.NewName
-	rpc.tx.Handle = t.Handle
+	rpc.tx.Name = collected.Name
+	rpc.tx.NewName = collected.NewName
+	rpc.tx.Handle = collected.Handle
 	if rpc.tx.Name == nil {
-		rpc.tx.Name = p.nameOf(t.Handle)
+		rpc.tx.Name = p.nameOf(collected.Handle)
 	}
 }
 
@@ -246,10 +246,10 @@ func (r *reader) readOpenArgs() []byte {
 // parseCompoundReply parses the results of a COMPOUND call. It stops at a result whose layout it does not know.
 func (p *Parser) parseCompoundReply(c *proto.Context, rpc *call, r *reader) {
 	r.opaque(nameMax)
-	n := r.u32()
+	resultCount := r.u32()
 	names, reads := rpc.names, rpc.reads
 	var name []byte
-	for i := uint32(0); i < n && !r.failed; i++ {
+	for i := uint32(0); i < resultCount && !r.failed; i++ {
 		op, status := r.u32(), r.u32()
 		switch op {
 		case opLookup, opOpen, opCreate:

@@ -95,8 +95,8 @@ func (p *Parser) detachTransfer(xfer *transfer) {
 	for d := range p.dirs {
 		if state := &p.dirs[d]; state.transfer == xfer {
 			state.transfer = nil
-			state.skip = state.remaining
-			state.data = 0
+			state.skipLeft = state.remaining
+			state.fileDataLeft = 0
 		}
 	}
 }
@@ -120,7 +120,7 @@ func (p *Parser) writeFileData(dir flow.Direction, xfer *transfer, r *reader, of
 	have := min(n, len(r.b)-at)
 	xfer.write(r.b[at : at+have])
 	if have < n {
-		p.dirs[dir].data, p.dirs[dir].transfer = n-have, xfer
+		p.dirs[dir].fileDataLeft, p.dirs[dir].transfer = n-have, xfer
 		return false
 	}
 	xfer.finish()

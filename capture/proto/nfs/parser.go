@@ -33,8 +33,8 @@ type directionState struct {
 	// Over TCP, a message is sent as a record of one or more fragments. Each fragment begins with a mark of markBytes
 	// bytes, which holds its length and lastFragmentBit.
 	remaining     int // bytes of the current fragment still to come
-	skip          int // how many of the remaining bytes to skip
-	data          int // how many of the remaining bytes are file data for transfer
+	skipLeft      int // how many of the remaining bytes to skip
+	fileDataLeft  int // how many of the remaining bytes are file data for transfer
 	transfer      *transfer
 	fragments     []byte // earlier fragments of the record
 	moreFragments bool   // the fragment is not the record's last
@@ -151,18 +151,18 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
 	state := &p.dirs[dir]
 	switch {
-	case state.data > 0:
-		n := min(state.data, len(b))
+	case state.fileDataLeft > 0:
+		n := min(state.fileDataLeft, len(b))
 		state.transfer.write(b[:n])
-		state.data = state.data - n
+		state.fileDataLeft = state.fileDataLeft - n
 		state.remaining = state.remaining - n
-		if state.data == 0 {
+		if state.fileDataLeft == 0 {
 			p.finishPiece(state)
 		}
 		return n
-	case state.skip > 0:
-		n := min(state.skip, len(b))
-		state.skip = state.skip - n
+	case state.skipLeft > 0:
+		n := min(state.skipLeft, len(b))
+		state.skipLeft = state.skipLeft - n
 		state.remaining = state.remaining - n
 		return n
 	case state.outOfSync:
@@ -174,11 +174,11 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
 		}
 		p.handleFragment(c, dir, b[:buffered])
 		state.remaining -= buffered
-		if state.data > state.remaining { // more data than the record has
+		if state.fileDataLeft > state.remaining { // more data than the record has
 			c.Malformed++
-			state.data = state.remaining
+			state.fileDataLeft = state.remaining
 		}
-		if state.data == 0 {
+		if state.fileDataLeft == 0 {
 			p.finishPiece(state)
 		}
 		return buffered
@@ -225,15 +225,15 @@ func (p *Parser) finishPiece(state *directionState) {
 		state.transfer.finish()
 	}
 	state.transfer = nil
-	state.skip = state.remaining
+	state.skipLeft = state.remaining
 }
 
 // truncateData marks the outstanding file data of a message as lost, because no more of it will arrive.
 func (p *Parser) truncateData(state *directionState) {
-	if state.data > 0 {
-		state.transfer.lost(state.data)
+	if state.fileDataLeft > 0 {
+		state.transfer.lost(state.fileDataLeft)
 		state.transfer.finish()
-		state.data = 0
+		state.fileDataLeft = 0
 		state.transfer = nil
 	}
 }
@@ -313,13 +313,13 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 		*state = directionState{outOfSync: true}
 		return proto.Continue
 	}
-	if state.data > 0 {
-		lostData := min(state.data, int(missing))
+	if state.fileDataLeft > 0 {
+		lostData := min(state.fileDataLeft, int(missing))
 		state.transfer.lost(lostData)
-		state.data -= lostData
+		state.fileDataLeft -= lostData
 	}
 	state.remaining -= int(missing)
-	if state.data == 0 {
+	if state.fileDataLeft == 0 {
 		p.finishPiece(state)
 	}
 	return proto.Continue

@@ -95,11 +95,11 @@ func (p *Parser) parseCredentials(r *reader) {
 		p.creds.known = false
 		return
 	}
-	in := &reader{b: b}
-	in.skip(4) // stamp
-	machine := in.opaque(machineMax)
-	uid, gid := in.u32(), in.u32()
-	if in.failed {
+	body := &reader{b: b}
+	body.skip(4) // stamp
+	machine := body.opaque(machineMax)
+	uid, gid := body.u32(), body.u32()
+	if body.failed {
 		return
 	}
 	if !bytes.Equal(machine, p.creds.machine) {
@@ -212,8 +212,8 @@ func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 	if rpc == nil {
 		return // a reply of another RPC program, or to a call that was not seen
 	}
-	for i, o := range p.pending {
-		if o == rpc {
+	for i, pending := range p.pending {
+		if pending == rpc {
 			p.pending = append(p.pending[:i], p.pending[i+1:]...)
 			break
 		}
@@ -270,9 +270,9 @@ func (p *Parser) parseReplyV3(c *proto.Context, rpc *call, r *reader, status uin
 			p.setName(r.opaque(handleMax), rpc.names[0])
 		}
 	case v3Read:
-		const attributes = 84
+		const attributeBytes = 84
 		if hasAttributes := r.u32() == 1; hasAttributes {
-			r.skip(attributes)
+			r.skip(attributeBytes)
 		}
 		if status != 0 || len(rpc.reads) == 0 {
 			return
@@ -319,8 +319,8 @@ func (p *Parser) parseReplyV2(c *proto.Context, rpc *call, r *reader, status uin
 			p.setName(h, rpc.names[0])
 		}
 	case v2Read:
-		const attributes = 68
-		r.skip(attributes)
+		const attributeBytes = 68
+		r.skip(attributeBytes)
 		if len(rpc.reads) > 0 {
 			const eof = false // version 2 does not signal the end of a file
 			p.handleReadData(c, rpc, r, rpc.reads[0], v2Read, eof)
