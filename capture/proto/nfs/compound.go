@@ -96,7 +96,7 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 			hasFileData = true
 			xfer := p.transferFor(c, rpc, flow.ToServer, currentHandle, opWrite)
 			if complete := p.writeFileData(flow.ToServer, xfer, r, offset, at, size); !complete {
-				opCount = 0 // skip the operations after the data
+				opCount = 0 // end the loop: the later operations are not buffered
 			}
 		case opClose:
 			r.skip(4 + stateIDBytes) // sequence number, state ID
@@ -112,6 +112,7 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 			collected.Handle = bytes.Clone(currentHandle)
 		}
 	}
+	// Reads and writes belong to the transaction of their file, so such a call gets none of its own.
 	if hasFileData {
 		return
 	}
@@ -169,9 +170,9 @@ func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 		t.Name, t.NewName = r.readName(), r.readName()
 	case opCreate:
 		switch r.u32() {
-		case 3, 4: // devices
+		case 3, 4: // block and character devices, with their numbers
 			r.skip(8)
-		case 5: // symbolic link
+		case 5: // a symbolic link, with its target
 			r.opaque(bufferedMax)
 		}
 		t.Name = r.readName()
@@ -213,8 +214,7 @@ func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 }
 
 // readOpenArgs reads the arguments of OPEN (RFC 7530 16.16.1) and returns the file name, or nil if the file is given by
-// a handle. The arguments are the sequence number, share modes and owner; the open type, followed by a create mode if
-// the type is 1; and the claim, of which types 0, 2 and 3 carry a name.
+// a handle.
 func (r *reader) readOpenArgs() []byte {
 	r.skip(12 + 8)    // sequence number, share modes, client ID
 	r.opaque(nameMax) // owner
@@ -252,6 +252,7 @@ func (p *Parser) parseCompoundReply(c *proto.Context, rpc *call, r *reader) {
 	for i := uint32(0); i < resultCount && !r.failed; i++ {
 		op, status := r.u32(), r.u32()
 		switch op {
+		// Each of these operations recorded a name in the call. A later GETFH returns the handle for that name.
 		case opLookup, opOpen, opCreate:
 			if len(names) > 0 {
 				name = names[0]
