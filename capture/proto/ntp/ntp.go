@@ -155,8 +155,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Port(123) {
 		return proto.Yes
 	}
-	// On other ports, require a client or server message of version 3 or later, with a realistic stratum (byte 1), poll
-	// (byte 2) and precision (byte 3), and a transmit timestamp.
+	// On other ports, require a client or server message of version 3 or later, with a realistic stratum, poll interval
+	// and precision, and a transmit timestamp.
 	version, mode := b[0]>>3&7, b[0]&7
 	if len(b) != headerBytes || version < 3 || (mode != ModeClient && mode != ModeServer) {
 		return proto.No
