@@ -211,7 +211,7 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 	switch b[0] {
 	case 'Q':
 		t := p.begin(c, Query, "")
-		// Keep copies at most messageMax bytes.
+		// wire.Keep returns a copy of at most messageMax bytes.
 		t.Text, _ = wire.Keep(cutNUL(r.Rest()), messageMax)
 		t.SetStatement(t.Text)
 		p.addPending(pendingRequest{t, 'Q'})
