@@ -34,7 +34,8 @@ func Recognise(p *proto.Probe) proto.Match {
 			return proto.No
 		}
 		v := h.version
-		// Google's versions are ASCII, such as "Q046" or "T050". IETF drafts start with 0xff0000.
+		// Known versions are those with an Initial salt, all IETF drafts, and Google's, which are ASCII, such as "Q046"
+		// or "T050".
 		isDraft := v>>8 == 0xff0000
 		isGoogle := (v>>24 == 'Q' || v>>24 == 'T') && b[2] == '0'
 		known := initialSalt(v) != "" || isDraft || isGoogle
@@ -123,7 +124,7 @@ func readHeader(b []byte) (h header, ok bool) {
 	}
 	destIDLen := int(b[5])
 	if destIDLen > connIDMax || len(b) < minLongHeaderBytes+destIDLen {
-		if h.version>>24 == 'Q' && len(b) > 14 { // one byte holds both lengths
+		if h.version>>24 == 'Q' && len(b) > 14 { // Google QUIC: one byte holds both lengths; assume an 8-byte ID
 			return header{version: h.version, destID: b[6:14], pnOffset: 14}, true
 		}
 		return h, false
@@ -215,7 +216,7 @@ func (p *Parser) parsePacket(c *proto.Context, dir flow.Direction, b []byte) int
 		isVersionNegotiation := h.version == 0
 		isRetry := h.end == 0 && h.kind == typeRetry
 		if dir == flow.ToClient && (isVersionNegotiation || isRetry) {
-			// the client restarts with another version or connection ID
+			// The client will restart with another version or connection ID.
 			p.keys = nil
 			p.dirs = [2]directionState{}
 		}
