@@ -251,14 +251,14 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return consumed, proto.Continue
 }
 
-func (p *Parser) handleCommand(c *proto.Context, r *message) {
-	if len(r.words) == 0 {
+func (p *Parser) handleCommand(c *proto.Context, msg *message) {
+	if len(msg.words) == 0 {
 		return
 	}
-	t := &Transaction{Words: r.words, repliesExpected: 1}
+	t := &Transaction{Words: msg.words, repliesExpected: 1}
 	t.User = p.user
 	t.Database = p.database
-	t.describeCommand(r.truncated)
+	t.describeCommand(msg.truncated)
 	switch t.Operation {
 	case "AUTH":
 		t.User = "default"
@@ -289,31 +289,31 @@ func (p *Parser) handleCommand(c *proto.Context, r *message) {
 
 // handleReply assigns a reply to the oldest pending command. The reply types used here are errors ('-' and '!'), pushes
 // ('>'), aggregates ('*', '~' and '%'), bulk strings ('$') and integers (':').
-func (p *Parser) handleReply(r *message) {
+func (p *Parser) handleReply(msg *message) {
 	if len(p.pending) == 0 {
 		return // a pub/sub message, or a reply whose command was lost
 	}
 	t := p.pending[0]
-	if r.kind == '>' && !strings.HasSuffix(t.Operation, "SUBSCRIBE") {
+	if msg.kind == '>' && !strings.HasSuffix(t.Operation, "SUBSCRIBE") {
 		return
 	}
-	text := r.line
-	if r.kind == '!' && len(r.words) > 0 {
-		text = r.words[0]
+	text := msg.line
+	if msg.kind == '!' && len(msg.words) > 0 {
+		text = msg.words[0]
 	}
-	if r.kind == '-' || r.kind == '!' {
+	if msg.kind == '-' || msg.kind == '!' {
 		code, _, _ := bytes.Cut(text, []byte{' '})
 		t.Fail(string(code), text)
 	} else {
 		t.Succeed()
 	}
-	switch r.kind {
+	switch msg.kind {
 	case '*', '~', '%':
-		t.AddRows(uint64(r.count))
+		t.AddRows(uint64(msg.count))
 	case '$':
-		t.AddRows(uint64(boolInt(!r.null)))
+		t.AddRows(uint64(boolInt(!msg.null)))
 	case ':':
-		if n, err := strconv.ParseUint(string(r.line), 10, 63); err == nil && multiKeyCommands[t.Operation] {
+		if n, err := strconv.ParseUint(string(msg.line), 10, 63); err == nil && multiKeyCommands[t.Operation] {
 			t.AddRows(n)
 		}
 	}
