@@ -134,6 +134,7 @@ func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 	case '*', '~', '>', '%', '|':
 		return d.beginAggregate(kind, rest)
 	}
+	// Any other line is an inline command, whose words are separated by white space.
 	if d.inline && len(d.remaining) == 0 && len(line) <= inlineMax {
 		d.current.kind = 0
 		for _, w := range bytes.Fields(line) {

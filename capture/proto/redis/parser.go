@@ -127,7 +127,7 @@ func maskSecrets(name string, words [][]byte) [][]byte {
 	wordIs := func(i int, word string) bool { return i < len(words) && strings.EqualFold(string(words[i]), word) }
 	switch name {
 	case "AUTH":
-		// The password is the last word. A bare AUTH has none, so the index is moved out of range.
+		// The password is the last word. A bare AUTH has none.
 		if len(words) > 1 {
 			hide(len(words) - 1)
 		}
@@ -148,6 +148,7 @@ func maskSecrets(name string, words [][]byte) [][]byte {
 		}
 	case "ACL":
 		for i := 3; i < len(words); i++ {
+			// These rules add or remove a password or its hash. Keep only the rule's first character.
 			if wordIs(1, "SETUSER") && len(words[i]) > 0 && strings.IndexByte("><#!", words[i][0]) >= 0 {
 				out[i] = append(words[i][:1:1], "***"...)
 			}
@@ -163,7 +164,8 @@ func boolInt(b bool) int {
 	return 0
 }
 
-// Recognise is the proto.Recogniser: a client's command as an array of strings.
+// Recognise is the proto.Recogniser of Redis. It matches a client's command sent as an array of strings, which begins
+// with "*", the element count, CRLF and "$".
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if len(b) == 0 || b[0] != '*' {
