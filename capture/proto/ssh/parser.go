@@ -67,20 +67,20 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.tx = &Transaction{}
 		c.Begin(p.tx)
 	}
-	h := &p.dirs[dir]
+	side := &p.dirs[dir]
 	consumed := 0
 	for consumed < len(b) {
 		switch {
-		case h.done:
+		case side.done:
 			return len(b), proto.Continue
-		case h.skip > 0:
-			n := min(h.skip, len(b)-consumed)
-			h.skip -= n
+		case side.skip > 0:
+			n := min(side.skip, len(b)-consumed)
+			side.skip -= n
 			consumed += n
 			continue
 		}
 		n := 0
-		if !h.identified {
+		if !side.identified {
 			n = p.readIdentification(c, dir, b[consumed:])
 		} else {
 			n = p.readPacket(c, dir, b[consumed:])
@@ -100,17 +100,17 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 // readIdentification reads the identification line, or a line before it.
 func (p *Parser) readIdentification(c *proto.Context, dir flow.Direction, b []byte) int {
-	h, t := &p.dirs[dir], p.tx
-	l, n := h.lines.Next(b, bannerBytesMax)
+	side, t := &p.dirs[dir], p.tx
+	l, n := side.lines.Next(b, bannerBytesMax)
 	// A line that exceeds the limit arrives truncated, with Cut set. Its remainder arrives with Rest set, and is
 	// ignored.
 	if n == 0 || l.Rest {
 		return n
 	}
 	if len(l.Text) < 4 || string(l.Text[:4]) != "SSH-" {
-		h.preambleLines++
-		h.preambleBytes += n
-		if dir == flow.ToServer || h.preambleLines > maxPreambleLines || h.preambleBytes > maxPreambleBytes {
+		side.preambleLines++
+		side.preambleBytes += n
+		if dir == flow.ToServer || side.preambleLines > maxPreambleLines || side.preambleBytes > maxPreambleBytes {
 			t.Anomaly("invalid_banner")
 			c.Malformed++
 			p.endSide(dir)
@@ -123,7 +123,7 @@ func (p *Parser) readIdentification(c *proto.Context, dir flow.Direction, b []by
 	if !t.Ident[dir].parse(l.Text) {
 		t.Anomaly("invalid_banner")
 	}
-	h.identified = true
+	side.identified = true
 	c.Flush[dir] = true
 	t.advance(dir, BannerDone)
 	if t.Ident[dir].isSSH1() { // SSH 1 has another packet format, which the other side will use too
@@ -137,10 +137,10 @@ func (p *Parser) readIdentification(c *proto.Context, dir flow.Direction, b []by
 
 // readPacket reads one binary packet (RFC 4253 6); zero means that more bytes are needed.
 func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int {
-	h, t := &p.dirs[dir], p.tx
-	if h.lines.Pending() { // the end of an identification that was too long
-		_, n := h.lines.Next(b, bannerBytesMax)
-		return n
+	side, t := &p.dirs[dir], p.tx
+	if side.lines.Pending() { // the end of an identification that was too long
+		_, length := side.lines.Next(b, bannerBytesMax)
+		return length
 	}
 	if len(b) < packetHeaderBytes {
 		return 0
@@ -169,7 +169,7 @@ func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int 
 			t.Anomaly("long_kex_record")
 			t.advance(dir, KexDone)
 		}
-		h.skip = size
+		side.skip = size
 		return p.consumeSkipped(dir, b)
 	case len(b) < size:
 		return 0
@@ -189,9 +189,9 @@ func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int 
 
 // consumeSkipped consumes the available bytes of a skipped packet.
 func (p *Parser) consumeSkipped(dir flow.Direction, b []byte) int {
-	h := &p.dirs[dir]
-	n := min(h.skip, len(b))
-	h.skip -= n
+	side := &p.dirs[dir]
+	n := min(side.skip, len(b))
+	side.skip -= n
 	return n
 }
 
@@ -205,20 +205,20 @@ func (p *Parser) endSide(dir flow.Direction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	h := &p.dirs[dir]
+	side := &p.dirs[dir]
 	// If the gap begins inside a packet whose header has arrived and whose content is not needed, parsing can resume
 	// after that packet.
-	if h.identified && h.skip == 0 && len(rest) >= packetHeaderBytes {
+	if side.identified && side.skip == 0 && len(rest) >= packetHeaderBytes {
 		if kind := rest[5]; kind != msgKexInit && kind != msgNewKeys {
 			size := 4 + int(min(binary.BigEndian.Uint32(rest), packetBytesMax)) // with the length field itself
-			h.skip = max(0, size-len(rest))
+			side.skip = max(0, size-len(rest))
 		}
 	}
-	if int64(h.skip) >= n {
-		h.skip -= int(n)
+	if int64(side.skip) >= n {
+		side.skip -= int(n)
 		return proto.Continue
 	}
-	h.skip = 0
+	side.skip = 0
 	p.endSide(dir)
 	if p.dirs[0].done && p.dirs[1].done {
 		return proto.Sealed
@@ -228,8 +228,8 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, rest []byte) {
-	h := &p.dirs[dir]
-	if p.tx != nil && !h.identified && !h.done && len(rest) > 4 && string(rest[:4]) == "SSH-" {
+	side := &p.dirs[dir]
+	if p.tx != nil && !side.identified && !side.done && len(rest) > 4 && string(rest[:4]) == "SSH-" {
 		if !p.tx.Ident[dir].parse(rest) { // without its line end
 			p.tx.Anomaly("invalid_banner")
 		}
