@@ -206,7 +206,7 @@ func (p *Parser) handleOutput(b []byte) {
 
 // handleKey processes one byte that the user typed.
 func (p *Parser) handleKey(k byte) {
-	cr := p.afterCR
+	followsCR := p.afterCR
 	p.afterCR = k == '\r'
 	switch {
 	case p.escape == 1: // the byte after ESC
@@ -220,7 +220,7 @@ func (p *Parser) handleKey(k byte) {
 		}
 	case k == 0x1b:
 		p.escape = 1
-	case cr && (k == '\n' || k == 0): // belongs to the CR
+	case followsCR && (k == '\n' || k == 0): // belongs to the CR
 	case k == '\r' || k == '\n':
 		p.finishLine()
 	case k == 0x7f || k == '\b':
