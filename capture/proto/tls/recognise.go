@@ -70,17 +70,17 @@ func matchSSL2Hello(b []byte, p *proto.Probe) proto.Match {
 	}
 	n := int(b[0]&0x7f)<<8 | int(b[1])
 	version := binary.BigEndian.Uint16(b[3:])
-	ciphers := int(binary.BigEndian.Uint16(b[5:]))
-	session := int(binary.BigEndian.Uint16(b[7:]))
-	challenge := int(binary.BigEndian.Uint16(b[9:]))
+	ciphersLen := int(binary.BigEndian.Uint16(b[5:]))
+	sessionLen := int(binary.BigEndian.Uint16(b[7:]))
+	challengeLen := int(binary.BigEndian.Uint16(b[9:]))
 	knownVersion := version == 0x0002 || version>>8 == 3
-	validCiphers := ciphers > 0 && ciphers%3 == 0 // each takes three bytes
+	validCiphers := ciphersLen > 0 && ciphersLen%3 == 0 // each takes three bytes
 	if b[2] != msgClientHello || !knownVersion || !validCiphers {
 		return proto.No
 	}
-	validSession := session == 0 || session == 16
-	validChallenge := challenge >= 16 && challenge <= 32
-	lengthsAddUp := fixedBytes+ciphers+session+challenge == 2+n // n does not count its own two bytes
+	validSession := sessionLen == 0 || sessionLen == 16
+	validChallenge := challengeLen >= 16 && challengeLen <= 32
+	lengthsAddUp := fixedBytes+ciphersLen+sessionLen+challengeLen == 2+n // n does not count its own two bytes
 	if !validSession || !validChallenge || !lengthsAddUp {
 		return proto.No
 	}
