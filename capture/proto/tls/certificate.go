@@ -79,8 +79,8 @@ const (
 )
 
 // parse fills in the fields that it can read from c.DER, and records any problems in c.anomalies. It descends into the
-// TBSCertificate (RFC 5280 4.1) and reads its fields in order: the optional version (tag 0xa0), serial number (0x02,
-// INTEGER), signature algorithm, issuer, validity, subject, public key and extensions (0xa3).
+// TBSCertificate (RFC 5280 4.1) and reads its fields in order: the optional version, serial number, signature
+// algorithm, issuer, validity, subject, public key and extensions.
 func (c *Certificate) parse() {
 	sum := sha1.Sum(c.DER)
 	c.Fingerprint = colonHex(sum[:], false /* upper */)
@@ -160,6 +160,7 @@ func (c *Certificate) parse() {
 	if !readSequence() {
 		return
 	}
+	// The curve is named in the algorithm identifier, at the start of the public key.
 	c.SM2 = bytes.Contains(e.body[:min(len(e.body), 32)], []byte(oidSM2Curve))
 	for len(b) > 0 && readNext() {
 		if e.tag == tagExtensions {
@@ -223,6 +224,7 @@ func (c *Certificate) parseKeyUsage(b []byte) {
 	if !ok || e.tag != tagBitString || len(e.body) < 2 {
 		return
 	}
+	// The first byte counts the unused bits. At most two bytes of flags follow it.
 	for i, octet := range e.body[1:min(len(e.body), 3)] {
 		c.KeyUsage |= uint16(bits.Reverse8(octet)) << (8 * i)
 	}

@@ -269,6 +269,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, kind byte, b
 	case msgCertificate:
 		if len(t.Chain[dir]) == 0 {
 			t.Chain[dir] = parseChain(b)
+			// An empty chain is valid only if the message holds nothing but its three-byte length.
 			if len(t.Chain[dir]) == 0 && len(b) > 3 {
 				t.Anomaly("invalid_certificate")
 			}
@@ -345,6 +346,7 @@ func (p *Parser) flushAndRelease(c *proto.Context) {
 	p.dirs[0].message, p.dirs[1].message = nil, nil
 }
 
+// endSide marks a side as complete, because nothing more of it will be parsed.
 func (p *Parser) endSide(dir flow.Direction) {
 	if p.tx != nil && p.tx.progress[dir] != EncryptedPhase {
 		p.tx.advance(dir, EncryptedPhase)

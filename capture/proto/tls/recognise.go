@@ -27,7 +27,9 @@ func Recognise(p *proto.Probe) proto.Match {
 	return m
 }
 
-// matchFirstRecord checks whether b starts with a plausible first record: a hello, an alert or application data.
+// matchFirstRecord checks whether b starts with a plausible first record: a hello, an alert or application data. A
+// record has its type in byte 0, its version (3.0 to 3.4) in bytes 1 and 2, and its length in bytes 3 and 4. In a
+// handshake record, byte 5 is the message type.
 func matchFirstRecord(b []byte) proto.Match {
 	if len(b) == 0 {
 		return proto.Maybe
