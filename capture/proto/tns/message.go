@@ -223,12 +223,12 @@ func loginUser(b []byte) string {
 		return ""
 	}
 	const maxUserBytes = 128
-	for k := 1; k <= maxUserBytes && end-k-1 >= 0; k++ {
-		if c := b[end-k]; !isPrintable(c) {
+	for nameLen := 1; nameLen <= maxUserBytes && end-nameLen-1 >= 0; nameLen++ {
+		if c := b[end-nameLen]; !isPrintable(c) {
 			break
 		}
-		if int(b[end-k-1]) == k {
-			return string(b[end-k : end])
+		if int(b[end-nameLen-1]) == nameLen {
+			return string(b[end-nameLen : end])
 		}
 	}
 	return ""

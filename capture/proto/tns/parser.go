@@ -17,14 +17,14 @@ type Transaction struct {
 	proto.State
 	database.Access
 	database.Exchange
-	Text     []byte // the statement's text, or the connect descriptor
-	Service  string // service name or SID of a connection attempt
-	Program  string
-	Host     string // the client's host name
-	OSUser   string // the client's account on its host
-	Server   string // the server's release number
-	Redirect string // the address to which the server redirects a connection attempt
-	connect  bool
+	Text      []byte // the statement's text, or the connect descriptor
+	Service   string // service name or SID of a connection attempt
+	Program   string
+	Host      string // the client's host name
+	OSUser    string // the client's account on its host
+	Server    string // the server's release number
+	Redirect  string // the address to which the server redirects a connection attempt
+	isConnect bool
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -155,7 +155,7 @@ func (p *Parser) finish() {
 	if t := p.current; t != nil {
 		// Answering means that the response has begun. Succeed keeps an earlier failure, and Over marks both sides as
 		// complete.
-		if t.Answering && !t.connect {
+		if t.Answering && !t.isConnect {
 			t.Succeed()
 		}
 		t.Over = true
@@ -169,11 +169,11 @@ func (p *Parser) parseClientPacket(c *proto.Context, b []byte) {
 	switch b[4] {
 	case typeConnect:
 		p.wideLengths = false
-		if t := p.current; t != nil && t.connect && !t.Answering { // the connect packet was resent
+		if t := p.current; t != nil && t.isConnect && !t.Answering { // the connect packet was resent
 			return
 		}
 		t := p.begin(c, "CONNECT")
-		t.connect = true
+		t.isConnect = true
 		descriptor, _, ok := connectData(b)
 		if !ok {
 			c.Malformed++
@@ -209,7 +209,7 @@ func (p *Parser) applyDescriptor(t *Transaction, descriptor string) {
 
 // parseCall parses a client's call in a data packet.
 func (p *Parser) parseCall(c *proto.Context, b []byte) {
-	if t := p.current; t != nil && t.connect && b[0] == '(' { // a descriptor too long for its connect packet
+	if t := p.current; t != nil && t.isConnect && b[0] == '(' { // a descriptor too long for its connect packet
 		p.applyDescriptor(t, string(b))
 		t.Touch(flow.ToServer)
 		return
@@ -274,11 +274,11 @@ func (p *Parser) parseServerPacket(b []byte) {
 	switch {
 	case b[4] == typeResend:
 		return
-	case b[4] == typeAccept && t.connect:
+	case b[4] == typeAccept && t.isConnect:
 		t.Answering = true
 		t.Succeed()
 		p.finish()
-	case b[4] == typeRefuse && t.connect:
+	case b[4] == typeRefuse && t.isConnect:
 		t.Answering = true
 		text := string(b[min(len(b), headerBytes+4):]) // after two reason codes and a length
 		code := descriptorValue(text, "CODE")
@@ -292,13 +292,13 @@ func (p *Parser) parseServerPacket(b []byte) {
 		t.Server = formatVersion(descriptorValue(text, "VSNNUM"))
 		t.Fail(code, []byte(text))
 		p.finish()
-	case b[4] == typeRedirect && t.connect:
+	case b[4] == typeRedirect && t.isConnect:
 		t.Answering = true
 		address := b[min(len(b), headerBytes+2):] // after its length
 		t.Redirect = string(address[:min(len(address), textMax)])
 		t.Succeed()
 		p.finish()
-	case b[4] == typeData && !t.connect && len(b) > headerBytes+2:
+	case b[4] == typeData && !t.isConnect && len(b) > headerBytes+2:
 		t.Answering = true
 		// ORA-01403 ("no data found") marks the normal end of a result, and is not a failure.
 		if code, text := oraError(b[headerBytes+2:]); code != "" && code != "ORA-01403" &&
