@@ -83,6 +83,7 @@ func (p *Parser) packetSize(_ flow.Direction, b []byte) int64 {
 // Recognise is the proto.Recogniser. It accepts a connect packet.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
+	// Bytes 2 and 3 are a checksum, which must be zero, and byte 4 is the packet type.
 	if len(b) > 4 && (b[2] != 0 || b[3] != 0 || b[4] != typeConnect) {
 		return proto.No
 	}
