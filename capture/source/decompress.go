@@ -24,7 +24,7 @@ func decompress(in io.Reader, name string) (io.Reader, func(), error) {
 		return nil, nil, fmt.Errorf("reading %s: %w", name, err)
 	}
 	full := io.MultiReader(bytes.NewReader(head[:n]), in)
-	none := func() {}
+	noRelease := func() {}
 	isZstdFrame := head == [4]byte{0x28, 0xb5, 0x2f, 0xfd}
 	isSkippableFrame := head[0]&0xf0 == 0x50 && head[1] == 0x2a && head[2] == 0x4d && head[3] == 0x18
 	switch {
@@ -33,7 +33,7 @@ func decompress(in io.Reader, name string) (io.Reader, func(), error) {
 		if err != nil {
 			return nil, nil, fmt.Errorf("reading %s: %w: gzip header: %w", name, ErrFormat, err)
 		}
-		return decompressReader{z, name, "gzip"}, none, nil
+		return decompressReader{z, name, "gzip"}, noRelease, nil
 		// RFC 8878, frame or skippable frame
 	case n == 4 && (isZstdFrame || isSkippableFrame):
 		z, err := zstd.NewReader(full, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(zstdWindowMax),
@@ -44,7 +44,7 @@ func decompress(in io.Reader, name string) (io.Reader, func(), error) {
 		return decompressReader{z, name, "zstd"}, z.Close, nil
 	case n == 4 && (head == [4]byte{0x04, 0x22, 0x4d, 0x18} || head == [4]byte{0x02, 0x21, 0x4c, 0x18}):
 		// LZ4 frame, current and legacy
-		return decompressReader{lz4.NewReader(full), name, "lz4"}, none, nil
+		return decompressReader{lz4.NewReader(full), name, "lz4"}, noRelease, nil
 	case n >= 3 && string(head[:3]) == "BZh":
 		return nil, nil, fmt.Errorf("reading %s: %w: it is compressed with bzip2; readable are gzip, zstd and lz4",
 			name, ErrFormat)
@@ -52,7 +52,7 @@ func decompress(in io.Reader, name string) (io.Reader, func(), error) {
 		return nil, nil, fmt.Errorf("reading %s: %w: it is compressed with xz; readable are gzip, zstd and lz4", name,
 			ErrFormat)
 	}
-	return full, none, nil
+	return full, noRelease, nil
 }
 
 // decompressReader adds the compression format to errors. It passes on io.ErrUnexpectedEOF unchanged, which the caller
