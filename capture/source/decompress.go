@@ -34,7 +34,7 @@ func decompress(in io.Reader, name string) (io.Reader, func(), error) {
 			return nil, nil, fmt.Errorf("reading %s: %w: gzip header: %w", name, ErrFormat, err)
 		}
 		return decompressReader{z, name, "gzip"}, noRelease, nil
-		// RFC 8878, frame or skippable frame
+		// Zstandard data (RFC 8878) begins with either kind of frame.
 	case n == 4 && (isZstdFrame || isSkippableFrame):
 		z, err := zstd.NewReader(full, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(zstdWindowMax),
 			zstd.WithDecoderLowmem(true))

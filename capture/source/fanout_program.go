@@ -155,8 +155,9 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	asm.jumpIf(bpf.JumpBitsSet, 8, "", "outer")
 	advanceX(16) // the UDP and VXLAN headers
 	asm.jump("ethernet")
-	asm.mark("gre") // flags and type; checksum, key and sequence number are four bytes each
+	asm.mark("gre") // store the flags in scratch slot 0 and the protocol type in slot 1
 	asm.add(load(2, 2), bpf.StoreScratch{Src: bpf.RegA, N: 1}, load(0, 2), bpf.StoreScratch{Src: bpf.RegA, N: 0})
+	// These flags announce a checksum, a key and a sequence number. Skip four bytes for each that is set.
 	for _, bit := range [...]uint32{15, 13, 12} {
 		asm.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0}, bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: bit},
 			bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 1},

@@ -186,7 +186,10 @@ func (i *ngInterface) timeOf(units uint64) time.Time {
 	return time.Unix(int64(min(sec, maxSeconds))+offset, int64(ns)).UTC()
 }
 
-// parsePacketBlock parses a packet block into f. It returns false if the block is malformed and must be skipped.
+// parsePacketBlock parses a packet block into f. It returns false if the block is malformed and must be skipped. An
+// enhanced or obsolete packet block begins with 20 bytes: the interface, the two halves of the time stamp, and the
+// captured and original lengths. A simple packet block has only the original length, and belongs to the first
+// interface.
 func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, error) {
 	var index, capturedLen, origLen uint32
 	var stamp uint64
