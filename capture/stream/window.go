@@ -89,7 +89,7 @@ const (
 
 // insert stores a segment. Contiguous bytes have been delivered and do not change, unless they are suspect. doubtRank
 // is rankUnsure, rankDoubtful or zero. differs is true if the segment overlaps stored bytes with different ones.
-func (w *window) insert(off int64, p []byte, doubtRank int64, c *Config, b *pool) (result insertResult, differs bool) {
+func (w *window) insert(off int64, p []byte, doubtRank int64, c *Config, buffers *pool) (result insertResult, differs bool) {
 	rank := max(off, doubtRank)
 	if off < w.base {
 		cut := w.base - off
@@ -101,7 +101,7 @@ func (w *window) insert(off int64, p []byte, doubtRank int64, c *Config, b *pool
 	}
 	end := w.end()
 	if off > end {
-		return w.insertEarly(off, rank, p, c, b)
+		return w.insertEarly(off, rank, p, c, buffers)
 	}
 	if off < end {
 		n := min(int64(len(p)), end-off)
@@ -115,11 +115,11 @@ func (w *window) insert(off int64, p []byte, doubtRank int64, c *Config, b *pool
 		p = p[n:]
 		off = end
 	}
-	if !w.reserve(len(p), c, b) {
+	if !w.reserve(len(p), c, buffers) {
 		return noMemory, differs
 	}
 	w.push(off, rank, p)
-	earlyDiffers := w.drain(rank, c, b)
+	earlyDiffers := w.drain(rank, c, buffers)
 	return stored, differs || earlyDiffers
 }
 
@@ -246,7 +246,7 @@ func (w *window) drain(rank int64, c *Config, p *pool) (differs bool) {
 }
 
 // insertEarly stores a segment that follows a hole.
-func (w *window) insertEarly(off, rank int64, p []byte, c *Config, b *pool) (insertResult, bool) {
+func (w *window) insertEarly(off, rank int64, p []byte, c *Config, buffers *pool) (insertResult, bool) {
 	if len(w.early) >= c.SegmentsMax {
 		return tooManySegments, false
 	}
@@ -260,13 +260,13 @@ func (w *window) insertEarly(off, rank int64, p []byte, c *Config, b *pool) (ins
 		first++
 	}
 	last := first
-	kept := b.scratch[:0] // replacement for early[first:last], in order
+	kept := buffers.scratch[:0] // replacement for early[first:last], in order
 	pos, grew := off, false
 	ok := true
 	add := func(from, to int64) {
 		if from < to && ok {
 			grew = true
-			kept, ok = w.appendCopy(kept, segment{off: from, rank: rank, data: p[from-off : to-off]}, b)
+			kept, ok = w.appendCopy(kept, segment{off: from, rank: rank, data: p[from-off : to-off]}, buffers)
 		}
 	}
 	for ; last < len(w.early) && w.early[last].off < end; last++ {
@@ -283,20 +283,20 @@ func (w *window) insertEarly(off, rank int64, p []byte, c *Config, b *pool) (ins
 		}
 		// The new segment wins. Keep only the parts of s before and after it.
 		if s.off < from && ok {
-			kept, ok = w.appendCopy(kept, segment{off: s.off, rank: s.rank, data: s.data[:from-s.off]}, b)
+			kept, ok = w.appendCopy(kept, segment{off: s.off, rank: s.rank, data: s.data[:from-s.off]}, buffers)
 		}
 		if to < s.end() && ok {
 			add(pos, end)
 			pos = end
-			kept, ok = w.appendCopy(kept, segment{off: to, rank: s.rank, data: s.data[to-s.off:]}, b)
+			kept, ok = w.appendCopy(kept, segment{off: to, rank: s.rank, data: s.data[to-s.off:]}, buffers)
 		}
 		w.earlyBytes -= cap(s.buf)
-		b.put(s.buf)
+		buffers.put(s.buf)
 	}
 	add(pos, end)
 	w.splice(first, last, kept)
 	clear(kept)
-	b.scratch = kept[:0]
+	buffers.scratch = kept[:0]
 	switch {
 	case !ok:
 		return noMemory, differs
