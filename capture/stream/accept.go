@@ -10,6 +10,8 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 	if t.Flags&packet.ACK == 0 {
 		return false
 	}
+	// A side that has not been seen yet takes its initial sequence number from this packet. Here and below, s.Async
+	// means that only one direction is captured.
 	if !sender.known {
 		sender.adopt(t.Seq - 1)
 	}
@@ -180,7 +182,7 @@ func outOfWindowEvent(st State, fin bool) Event {
 // applyAck records the acknowledgement and window that the sender's packet announces for the receiver's bytes.
 func (s *Session) applyAck(sender, receiver *side, t *packet.TCPHeader, ack int64) {
 	receiver.acked = max(receiver.acked, ack)
-	// later bytes are acknowledged, so that FIN never arrived
+	// If bytes after a recorded FIN are acknowledged, that FIN never arrived, so forget it.
 	if receiver.fin >= 0 && ack > receiver.fin+1 && ack <= receiver.next {
 		receiver.fin = -1
 	}
@@ -199,7 +201,7 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 	end := off + int64(len(payload))
 	if end <= sender.next && off < sender.next {
 		a.stats.Retransmitted++
-		// normal before the close, and the rules that count this event do not expect it then
+		// Retransmissions are normal before the close, and the rules that count this event do not expect it then.
 		if s.State > StateEstablished {
 			Note(p, EventRetransmission)
 		}

@@ -127,7 +127,7 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 	s.TFO = s.synData > 0
 	clientScale := receiver.wscale
 	sender.start(openingOf(p))
-	// 14 is the largest valid window scale (RFC 7323).
+	// Windows are scaled only if the server offers scaling and the client's scale is valid.
 	s.scaled = t.Options.HasWScale && clientScale <= maxWindowScale
 	if !t.Options.HasWScale {
 		sender.wscale = 0
@@ -210,7 +210,7 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 	if !a.cfg.AsyncOneway {
 		s.guessed = true
 		s.seenDir = dir
-		// the server's scale is unknown; assume the largest in case it appears
+		// The server's scale is unknown, so assume the largest in case the server appears.
 		s.scaled = true
 		receiver.wscale = maxWindowScale
 	}

@@ -9,6 +9,7 @@ const hopsMax = 40
 // isLikelyDropped reports whether a packet from sender has probably not reached receiver, or was dropped there, as in
 // an insertion attack on a monitor. Its bytes are kept in case no other copy arrives; everything else in it is ignored.
 func (s *Session) isLikelyDropped(sender, receiver *side, p *packet.Packet) bool {
+	// This is the sender's first packet.
 	if sender.ttl == 0 {
 		sender.alwaysLooksLost = p.DroppedByHosts() // for example, when the sending host offloads checksums
 	}

@@ -42,7 +42,7 @@ func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok
 	// Nothing changes. The remaining cases handle the first packet from the side that was not seen.
 	case !s.Async || dir == s.seenDir:
 	case kind == packet.SYN|packet.ACK && !s.Midstream && t.Seq == sender.isn && t.Ack == receiver.isn+1:
-		// the SYN/ACK was only captured late
+		// The SYN/ACK was only captured late.
 		sender.wscale = t.Options.WScale
 		sender.hasTS = t.Options.HasTimestamp
 		sender.ts = t.Options.TSVal

@@ -50,6 +50,7 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 		return a.handleReset(s, p, dir)
 	case flags&packet.SYN != 0:
 		s.noteLateSyn(p, dir)
+		// Remember a new SYN from the client. It starts another session if the server answers it; see Renewal.
 		if flags&packet.ACK == 0 && dir == packet.ToServer && p.TCP.Seq != s.side[dir].isn &&
 			!s.isLikelyDropped(&s.side[dir], &s.side[dir.Other()], p) {
 			s.pendingSyn = openingOf(p)
@@ -134,7 +135,7 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 		sender.start(openingOf(p))
 		receiver.adopt(t.Ack - 1)
 		receiver.setWindow(t.Ack, t.Window, 0)
-		// The client's scale is unknown: the largest one, so that none of its windows looks too small.
+		// The client's scale is unknown. Assume the largest, so that none of its windows looks too small.
 		s.scaled = true
 		receiver.wscale = maxWindowScale
 		return true
@@ -191,7 +192,7 @@ func (a *Assembler) storeSynPayload(s *Session, client *side, p *packet.Packet) 
 	if result, _ := client.win.insert(0, p.Payload, 0, &a.cfg, &a.pool); result == stored {
 		s.synData = int64(len(p.Payload))
 		client.next = s.synData
-		// without Fast Open, SYN data is inspected as a packet, since servers seldom accept it
+		// Without Fast Open, SYN data is inspected as a packet, since servers seldom accept it.
 		p.InStream = p.TCP.Options.FastOpen
 	}
 }

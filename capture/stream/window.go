@@ -173,6 +173,7 @@ func (w *window) push(off, rank int64, p []byte) {
 // overwriteSuspect replaces undelivered bytes of a higher rank with those of p.
 func (w *window) overwriteSuspect(off, rank int64, p []byte) {
 	stop := off + int64(len(p))
+	// suspect[first:next] are the spans that overlap p.
 	first, _ := slices.BinarySearchFunc(w.suspect, off, func(s span, off int64) int { return cmp.Compare(s.to, off+1) })
 	next := first
 	for next < len(w.suspect) && w.suspect[next].from < stop {
@@ -245,7 +246,8 @@ func (w *window) drain(rank int64, c *Config, p *pool) (differs bool) {
 	return differs
 }
 
-// insertEarly stores a segment that follows a hole.
+// insertEarly stores a segment that follows a hole. Where it overlaps stored segments, the lower rank wins. It refuses
+// a segment that begins more than four times DirBytesMax beyond the window's base.
 func (w *window) insertEarly(off, rank int64, p []byte, c *Config, buffers *pool) (insertResult, bool) {
 	if len(w.early) >= c.SegmentsMax {
 		return tooManySegments, false
@@ -263,6 +265,8 @@ func (w *window) insertEarly(off, rank int64, p []byte, c *Config, buffers *pool
 	kept := buffers.scratch[:0] // replacement for early[first:last], in order
 	pos, grew := off, false
 	ok := true
+	// add keeps the new segment's bytes [from, to). After a failure to get memory, ok is false and nothing more is
+	// copied.
 	add := func(from, to int64) {
 		if from < to && ok {
 			grew = true
