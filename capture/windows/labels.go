@@ -99,10 +99,10 @@ var labels, sysmonLabels = func() (all, sysmon map[string]string) {
 	for line := range strings.SplitSeq(strings.TrimSpace(labelList), "\n") {
 		name, list, _ := strings.Cut(line, ": ")
 		for label := range strings.SplitSeq(list, "|") {
-			for _, spelt := range []string{label, strings.ReplaceAll(label, "帐", "账")} {
-				all[spelt] = name
-				if strings.ContainsFunc(spelt, func(r rune) bool { return r > '~' }) {
-					all[strings.ReplaceAll(spelt, " ", "")] = name
+			for _, spelling := range []string{label, strings.ReplaceAll(label, "帐", "账")} {
+				all[spelling] = name
+				if strings.ContainsFunc(spelling, func(r rune) bool { return r > '~' }) {
+					all[strings.ReplaceAll(spelling, " ", "")] = name
 				}
 			}
 		}

@@ -73,8 +73,8 @@ func readPowerShell(e *event.Event, v *fastjson.Value) {
 	names := valueNames[eventKey{channel: strings.ToLower(channel), id: id}]
 	if len(names) > 0 && len(values) > 0 {
 		for i, value := range values[:min(len(values), len(names))] {
-			name, form, _ := strings.Cut(names[i], ":")
-			if bits, err := strconv.Atoi(form); err == nil {
+			name, bitsText, _ := strings.Cut(names[i], ":")
+			if bits, err := strconv.Atoi(bitsText); err == nil {
 				value = toHex(value, bits)
 			}
 			Data(e, name, value)

@@ -29,7 +29,7 @@ var serviceAccounts = map[string]string{
 // Complete is called once all of an event has been read. For Security event 4688 (process creation), it adds the fields
 // that Sysmon has for a new process, which rules expect.
 func Complete(e *event.Event) {
-	text := func(name event.Name) string {
+	fieldText := func(name event.Name) string {
 		if f := e.Find(name); f != nil {
 			return string(e.AppendValue(nil, f))
 		}
@@ -38,7 +38,7 @@ func Complete(e *event.Event) {
 	if f := e.Find(event.WinlogEventID); f == nil || f.Type() == event.TypeText || f.Number() != idProcessCreation {
 		return
 	}
-	data := func(key string) string {
+	eventData := func(key string) string {
 		fields := e.Fields()
 		name := "winlog.event_data." + key
 		for i := range fields {
@@ -48,31 +48,31 @@ func Complete(e *event.Event) {
 		}
 		return ""
 	}
-	if data("NewProcessName") != "" && e.Find(event.ProcessExecutable) == nil {
-		e.Str(event.ProcessExecutable, data("NewProcessName"))
+	if eventData("NewProcessName") != "" && e.Find(event.ProcessExecutable) == nil {
+		e.Str(event.ProcessExecutable, eventData("NewProcessName"))
 	}
 	if e.Find(event.ProcessParentExecutable) == nil {
-		e.Str(event.ProcessParentExecutable, data("ParentProcessName"))
+		e.Str(event.ProcessParentExecutable, eventData("ParentProcessName"))
 	}
 	if e.Find(event.ProcessParentPid) == nil { // this event's ProcessId is the parent's
-		if parent := text(event.ProcessPid); strings.HasPrefix(parent, "0x") || data("NewProcessId") != "" {
+		if parent := fieldText(event.ProcessPid); strings.HasPrefix(parent, "0x") || eventData("NewProcessId") != "" {
 			e.Remove(event.ProcessPid)
 			e.Str(e.Name("winlog.event_data.ProcessId"), parent)
 			addPID(e, event.ProcessParentPid, parent)
-			addPID(e, event.ProcessPid, data("NewProcessId"))
+			addPID(e, event.ProcessPid, eventData("NewProcessId"))
 		}
 	}
 	account := func(role string) string {
-		if name := serviceAccounts[data(role+"UserSid")]; name != "" {
+		if name := serviceAccounts[eventData(role+"UserSid")]; name != "" {
 			return name
 		}
-		return strings.TrimPrefix(data(role+"DomainName")+`\`+data(role+"UserName"), `\`)
+		return strings.TrimPrefix(eventData(role+"DomainName")+`\`+eventData(role+"UserName"), `\`)
 	}
 	role := "Subject"
-	if data("TargetUserName") != "" {
+	if eventData("TargetUserName") != "" {
 		role = "Target"
 	}
-	label := data("MandatoryLabel")
+	label := eventData("MandatoryLabel")
 	level := integrityLevels[label]
 	if name, ok := strings.CutSuffix(label, " Mandatory Level"); ok { // as the event's text has it
 		level = name[strings.LastIndexByte(name, '\\')+1:]
@@ -80,10 +80,10 @@ func Complete(e *event.Event) {
 	for _, f := range []struct{ key, value string }{
 		{"User", account(role)},
 		{"ParentUser", account("Subject")},
-		{"LogonId", data(role + "LogonId")},
+		{"LogonId", eventData(role + "LogonId")},
 		{"IntegrityLevel", level},
 	} {
-		if data(f.key) == "" {
+		if eventData(f.key) == "" {
 			Data(e, f.key, f.value)
 		}
 	}
