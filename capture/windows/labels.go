@@ -2,9 +2,10 @@ package windows
 
 import "strings"
 
-// labelList maps the name of each value to its labels in the English and Chinese message text of events. A name
-// starting with "=" is a heading that identifies the role of the following account, one with "+" is a part of that
-// account, and "-" is a label that only ends the previous value.
+// labelList maps the name of each value to its labels in the English and Chinese message text of events. Each line has
+// the form "name: label|label". A name that starts with "=" is a heading that identifies the role of the following
+// account. A name that starts with "+" is a part of that account. The name "-" marks labels that only end the previous
+// value.
 const labelList = `
 =Subject: Subject|Creator Subject|使用者|主题|主体|创建者主题|创建者使用者
 =Target: Target Subject|New Logon|Account For Which Logon Failed|Account Whose Credentials Were Used|Account Information|New Account|Target Account
@@ -99,8 +100,10 @@ var labels, sysmonLabels = func() (all, sysmon map[string]string) {
 	for line := range strings.SplitSeq(strings.TrimSpace(labelList), "\n") {
 		name, list, _ := strings.Cut(line, ": ")
 		for label := range strings.SplitSeq(list, "|") {
+			// Accept both ways of writing the first character of 帐户 (account).
 			for _, spelling := range []string{label, strings.ReplaceAll(label, "帐", "账")} {
 				all[spelling] = name
+				// Also accept a Chinese label without its spaces.
 				if strings.ContainsFunc(spelling, func(r rune) bool { return r > '~' }) {
 					all[strings.ReplaceAll(spelling, " ", "")] = name
 				}

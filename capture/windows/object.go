@@ -79,6 +79,7 @@ func readSystem(e *event.Event, o *fastjson.Object) {
 	})
 }
 
+// firstText returns the text of the first value that is not nil, or "" if there is none.
 func firstText(all ...*fastjson.Value) string {
 	for _, v := range all {
 		if v != nil {
@@ -151,6 +152,7 @@ var systemKeys = map[string]bool{
 	"Execution_ProcessID": true, "Execution_ThreadID": true, "Security_UserID": true,
 }
 
+// readFlat reads the form in which the parts of the System element and the event data are members of one object.
 func readFlat(e *event.Event, v *fastjson.Value) {
 	v.GetObject().Visit(func(key []byte, m *fastjson.Value) {
 		switch name := string(key); {

@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// positionList names the values of common events in order, as far as all versions of an event agree. A number after a
-// name means that the XML has the value in hexadecimal, with that many bits. SUBJECT and TARGET expand to the parts of
-// an account. An indented line continues the one before it.
+// positionList names the values of common events in order, as far as all versions of an event agree. Each line has the
+// form "log|event IDs|names". A number after a name means that the XML has the value in hexadecimal, with that many
+// bits. SUBJECT and TARGET expand to the parts of an account. An indented line continues the one before it.
 const positionList = `
 security|1102|SUBJECT
 security|4624|SUBJECT TargetUserSid TargetUserName TargetDomainName TargetLogonId:64 LogonType LogonProcessName

@@ -73,6 +73,7 @@ func readPowerShell(e *event.Event, v *fastjson.Value) {
 	names := valueNames[eventKey{channel: strings.ToLower(channel), id: id}]
 	if len(names) > 0 && len(values) > 0 {
 		for i, value := range values[:min(len(values), len(names))] {
+			// A name such as "SubjectLogonId:64" means that the XML has the value in hexadecimal, with that many bits.
 			name, bitsText, _ := strings.Cut(names[i], ":")
 			if bits, err := strconv.Atoi(bitsText); err == nil {
 				value = toHex(value, bits)
@@ -92,12 +93,14 @@ func readPowerShell(e *event.Event, v *fastjson.Value) {
 	}
 }
 
-// channelOf names the log of well-known sources: Get-EventLog does not say it, and rules are chosen by it.
+// channelOf returns the name of the log that a well-known source writes to. Get-EventLog omits that name, but rules are
+// selected by it.
 func channelOf(provider string, id uint64) string {
 	switch provider {
 	case "Microsoft-Windows-Security-Auditing":
 		return "Security"
 	case "Microsoft-Windows-Eventlog":
+		// These events are about the Security log itself, such as 1102 for a cleared log.
 		if id >= 1100 && id <= 1108 {
 			return "Security"
 		}
@@ -112,8 +115,8 @@ func channelOf(provider string, id uint64) string {
 	return ""
 }
 
-// setRecordTime reads "/Date(milliseconds)/" of Windows PowerShell and the ISO time of later versions. Any other is
-// local time, and left to the pack.
+// setRecordTime sets the event's time from the "/Date(milliseconds)/" of Windows PowerShell, or from the ISO time of
+// later versions. Any other text is a local time, which is stored as EventTime for a normalization pack to interpret.
 func setRecordTime(e *event.Event, text string) {
 	if rest, ok := strings.CutPrefix(text, "/Date("); ok {
 		const latest = 1 << 43 // nanoseconds of later times do not fit
@@ -153,7 +156,8 @@ func unwrapValue(v *fastjson.Value) string {
 	return firstText(v)
 }
 
-// toHex writes a decimal number, which may be negative, as the XML has it.
+// toHex converts a decimal number to hexadecimal, as the event's XML has it. A negative number becomes its two's
+// complement with the given number of bits. Any other text is returned unchanged.
 func toHex(text string, bits int) string {
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {

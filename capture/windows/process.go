@@ -38,6 +38,7 @@ func Complete(e *event.Event) {
 	if f := e.Find(event.WinlogEventID); f == nil || f.Type() == event.TypeText || f.Number() != idProcessCreation {
 		return
 	}
+	// eventData returns a value of the event's own data. Windows writes "-" for an absent value.
 	eventData := func(key string) string {
 		fields := e.Fields()
 		name := "winlog.event_data." + key
@@ -74,7 +75,7 @@ func Complete(e *event.Event) {
 	}
 	label := eventData("MandatoryLabel")
 	level := integrityLevels[label]
-	if name, ok := strings.CutSuffix(label, " Mandatory Level"); ok { // as the event's text has it
+	if name, ok := strings.CutSuffix(label, " Mandatory Level"); ok { // the message text has a name in place of the SID
 		level = name[strings.LastIndexByte(name, '\\')+1:]
 	}
 	for _, f := range []struct{ key, value string }{

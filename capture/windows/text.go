@@ -171,7 +171,7 @@ func trimValue(name, text string) string {
 	case "LogonType", "Status", "SubStatus", "IpAddress", "IpPort", "SourcePort", "KeyLength", "+LogonId":
 		text, _, _ = strings.Cut(text, " ")
 	}
-	// the value is empty, and a label follows that is not known
+	// A text that ends in a colon is an unknown label, so the value itself is empty.
 	if strings.HasSuffix(text, ":") || strings.HasSuffix(text, "：") {
 		return ""
 	}
