@@ -82,11 +82,11 @@ func (w *walker) readRecords(do func()) {
 // filetime turns 100 ns since 1601 into a time.
 func filetime(t uint64) time.Time {
 	const (
-		from1601 = 116444736000000000 // ticks from 1601 to 1970
-		ticksMax = (1 << 62) / 100    // keeps the nanoseconds well within an int64
+		unixEpochTicks = 116444736000000000 // ticks from 1601 to 1970
+		ticksMax       = (1 << 62) / 100    // keeps the nanoseconds well within an int64
 	)
-	if t < from1601 || t > from1601+ticksMax {
+	if t < unixEpochTicks || t > unixEpochTicks+ticksMax {
 		return time.Time{}
 	}
-	return time.Unix(0, int64(t-from1601)*100).UTC()
+	return time.Unix(0, int64(t-unixEpochTicks)*100).UTC()
 }

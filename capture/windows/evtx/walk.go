@@ -149,12 +149,12 @@ func (w *walker) walk(at, end int, values []value) error {
 var entities = map[string]string{"amp": "&", "lt": "<", "gt": ">", "quot": `"`, "apos": "'"}
 
 // beginElement opens an element: dependency, length, name, and the length of its attributes if it has any.
-func (w *walker) beginElement(at, end int, attributes bool) (int, error) {
+func (w *walker) beginElement(at, end int, hasAttributes bool) (int, error) {
 	if err := checkBounds(at, 6, end); err != nil || len(w.open) >= elementMax {
 		return at, errBroken
 	}
 	name, at, err := w.name(at+6, end)
-	if attributes {
+	if hasAttributes {
 		at += 4
 	}
 	w.open = append(w.open, element{name: name})
@@ -167,21 +167,21 @@ func (w *walker) name(at, end int) (string, int, error) {
 	if err := checkBounds(at, 4, end); err != nil {
 		return "", at, err
 	}
-	offset := w.u32(at)
+	definition := w.u32(at)
 	at += 4
 	// The definition has a header that ends with the number of UTF-16 units, and then the text.
 	const nameHeaderSize = 8
-	if err := checkBounds(offset, nameHeaderSize, chunkSize); err != nil {
+	if err := checkBounds(definition, nameHeaderSize, chunkSize); err != nil {
 		return "", at, err
 	}
-	size := 2 * w.u16(offset+6)
-	if err := checkBounds(offset+nameHeaderSize, size, chunkSize); err != nil {
+	size := 2 * w.u16(definition+6)
+	if err := checkBounds(definition+nameHeaderSize, size, chunkSize); err != nil {
 		return "", at, err
 	}
-	if offset == at {
+	if definition == at {
 		at += nameHeaderSize + size + 2 // a NUL ends it
 	}
-	return w.utf16(offset+nameHeaderSize, size), at, nil
+	return w.utf16(definition+nameHeaderSize, size), at, nil
 }
 
 func (w *walker) utf16(at, size int) string {
@@ -216,18 +216,18 @@ func (w *walker) template(at, end int) (int, error) {
 	if err := checkBounds(at, instanceSize, end); err != nil || w.nested >= nestedMax {
 		return at, errBroken
 	}
-	offset := w.u32(at + 5)
+	definition := w.u32(at + 5)
 	at += instanceSize
-	const head = 24 // offset of the next template, ID, length
-	if err := checkBounds(offset, head, chunkSize); err != nil {
+	const headerSize = 24 // offset of the next template, ID, length
+	if err := checkBounds(definition, headerSize, chunkSize); err != nil {
 		return at, err
 	}
-	size := w.u32(offset + 20)
-	if err := checkBounds(offset+head, size, chunkSize); err != nil {
+	size := w.u32(definition + 20)
+	if err := checkBounds(definition+headerSize, size, chunkSize); err != nil {
 		return at, err
 	}
-	if offset == at {
-		at += head + size
+	if definition == at {
+		at += headerSize + size
 	}
 	if err := checkBounds(at, 4, end); err != nil {
 		return at, err
@@ -238,26 +238,26 @@ func (w *walker) template(at, end int) (int, error) {
 		return at, errBroken
 	}
 	values := make([]value, count)
-	data := at + 4*count
+	dataOffset := at + 4*count
 	for i := range values {
-		values[i] = value{kind: w.chunk[at+4*i+2], at: data, size: w.u16(at + 4*i)}
-		data += values[i].size
+		values[i] = value{kind: w.chunk[at+4*i+2], at: dataOffset, size: w.u16(at + 4*i)}
+		dataOffset += values[i].size
 	}
-	if data > end {
+	if dataOffset > end {
 		return at, errBroken
 	}
 	w.nested++
-	err := w.walk(offset+head, offset+head+size, values)
+	err := w.walk(definition+headerSize, definition+headerSize+size, values)
 	w.nested--
-	return data, err
+	return dataOffset, err
 }
 
 // substitute emits value n for a substitution in a template.
-func (w *walker) substitute(n int, values []value) error {
-	if n >= len(values) {
+func (w *walker) substitute(index int, values []value) error {
+	if index >= len(values) {
 		return nil
 	}
-	v := values[n]
+	v := values[index]
 	const binaryXML = 0x21
 	if v.kind != binaryXML {
 		w.appendText(w.formatValue(v)...)
