@@ -79,7 +79,8 @@ func (w *walker) readRecords(do func()) {
 	}
 }
 
-// filetime turns 100 ns since 1601 into a time.
+// filetime converts a Windows FILETIME, which counts ticks of 100 ns since 1601. It returns the zero time for a value
+// before 1970 or too far in the future.
 func filetime(t uint64) time.Time {
 	const (
 		unixEpochTicks = 116444736000000000 // ticks from 1601 to 1970

@@ -88,6 +88,7 @@ func (w *walker) formatScalar(v value) string {
 	case kindANSI:
 		return strings.ToValidUTF8(string(b), "�")
 	case kindInt8, kindInt16, kindInt32, kindInt64:
+		// Shift left and back again to extend the sign.
 		shift := 64 - 8*kindSizes[v.kind]
 		return strconv.FormatInt(int64(littleEndianUint(b)<<shift)>>shift, 10)
 	case kindUint8, kindUint16, kindUint32, kindUint64:
@@ -125,6 +126,8 @@ func littleEndianUint(b []byte) (n uint64) {
 	return n
 }
 
+// formatSID formats a security identifier. It consists of a revision byte, the number of subauthorities, a big-endian
+// authority of 6 bytes, and 4 bytes for each subauthority.
 func formatSID(b []byte) string {
 	if len(b) < 8 || len(b) < 8+4*int(b[1]) {
 		return ""

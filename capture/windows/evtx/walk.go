@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/windows"
 )
 
-// Budget of a record.
+// These limits bound the work for one record.
 const (
 	tokensMax  = 1 << 16
 	nestedMax  = 8  // templates within templates
@@ -20,7 +20,7 @@ const (
 
 var errBroken = errors.New("broken binary XML")
 
-// Tokens; 0x40 says that more follows.
+// These are the tokens of binary XML. The flag tokenMore in a token says that more data follows.
 const (
 	tokenEnd                  = 0x00
 	tokenOpen                 = 0x01
@@ -148,7 +148,8 @@ func (w *walker) walk(at, end int, values []value) error {
 
 var entities = map[string]string{"amp": "&", "lt": "<", "gt": ">", "quot": `"`, "apos": "'"}
 
-// beginElement opens an element: dependency, length, name, and the length of its attributes if it has any.
+// beginElement opens an element. Its start tag has a dependency ID (2 bytes), a length (4 bytes), the name, and the
+// length of the attributes (4 bytes) if it has any.
 func (w *walker) beginElement(at, end int, hasAttributes bool) (int, error) {
 	if err := checkBounds(at, 6, end); err != nil || len(w.open) >= elementMax {
 		return at, errBroken
@@ -196,7 +197,7 @@ func (w *walker) utf16(at, size int) string {
 	return string(utf16.Decode(units))
 }
 
-// readText reads counted text.
+// readText reads a UTF-16 text that is preceded by its length in units.
 func (w *walker) readText(at, end int) (int, error) {
 	if err := checkBounds(at, 2, end); err != nil {
 		return at, err
@@ -232,6 +233,7 @@ func (w *walker) template(at, end int) (int, error) {
 	if err := checkBounds(at, 4, end); err != nil {
 		return at, err
 	}
+	// The number of values is followed by a 4-byte descriptor for each, with its size and type, and then by their data.
 	count := w.u32(at)
 	at += 4
 	if err := checkBounds(at, 4*count, end); err != nil || count > chunkSize/4 {
@@ -252,7 +254,7 @@ func (w *walker) template(at, end int) (int, error) {
 	return dataOffset, err
 }
 
-// substitute emits value n for a substitution in a template.
+// substitute emits values[index] for a substitution in a template.
 func (w *walker) substitute(index int, values []value) error {
 	if index >= len(values) {
 		return nil
@@ -290,6 +292,7 @@ func (w *walker) appendText(texts ...string) {
 	}
 }
 
+// inSystem reports whether the open element is inside <Event><System>.
 func (w *walker) inSystem() bool { return len(w.open) > 2 && w.open[1].name == "System" }
 
 // endElement closes an element and adds its text to the event.
