@@ -276,15 +276,15 @@ func (t *Table) Path(src, dst netip.Addr, vlan uint16, vni uint32) Path {
 }
 
 func classify(a, b *Zone) Kind {
-	is := func(k Kind) bool { return (a != nil && a.Kind == k) || (b != nil && b.Kind == k) }
+	eitherIs := func(k Kind) bool { return (a != nil && a.Kind == k) || (b != nil && b.Kind == k) }
 	switch {
 	case a == nil && b == nil:
 		return None
-	case is(Management):
+	case eitherIs(Management):
 		return Management
-	case a == nil || b == nil || is(Boundary):
+	case a == nil || b == nil || eitherIs(Boundary):
 		return Boundary
-	case is(InterVPC) || a != b:
+	case eitherIs(InterVPC) || a != b:
 		return InterVPC
 	}
 	return InVPC
