@@ -2,15 +2,16 @@ package zone
 
 import "net/netip"
 
-// trie finds the longest prefix, one for each address family. Nodes are numbered; node 0 is the root and no child.
+// trie finds the longest matching prefix of an address. It has one binary tree for each address family. Nodes refer to
+// each other by index. Node 0 is the root, so a child index of 0 means that there is no child.
 type trie struct{ v4, v6 []trieNode }
 
 type trieNode struct {
 	child [2]int32
-	zone  int32 // index + 1, 0 none
+	zone  int32 // the zone's index plus 1, or 0 if no network ends here
 }
 
-// add puts a network in; false means that it is there with another zone.
+// add inserts a network. It returns false if the network already belongs to another zone.
 func (t *trie) add(p netip.Prefix, zone int) bool {
 	nodes := &t.v6
 	if p.Addr().Is4() {
