@@ -11,3 +11,8 @@ var ErrNoRoom = ErrQuotaExceeded
 func (l *Log) Shed() (n uint64) {
 	return l.Dropped()
 }
+
+// KindTaken is the earlier name of [KindAcknowledged].
+//
+// Deprecated: Use [KindAcknowledged].
+const KindTaken = KindAcknowledged

@@ -71,7 +71,7 @@ func (s *session) acknowledge() error {
 		return err
 	}
 	s.ackedHead = held.GetHead()
-	return s.conn.Write(helloFrame(s.maskPosition(held)))
+	return s.conn.Write(helloFrame(s.togglePositionMask(held)))
 }
 
 // recordAck stores the position up to which the peer has committed this site's log.
@@ -84,7 +84,7 @@ func (s *session) recordAck(ctx context.Context, held *wire.LogPlace) error {
 	if err != nil || after == known.GetSeq() {
 		return err
 	}
-	return s.propose(ctx, KindTaken, &wire.CommandActs{
+	return s.propose(ctx, KindAcknowledged, &wire.CommandActs{
 		Via:     s.peer.String(),
 		Reached: &wire.LogPlace{Seq: after, Head: held.GetHead()},
 	})

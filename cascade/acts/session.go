@@ -47,8 +47,8 @@ type session struct {
 	upward    bool               // the peer is the parent
 	ackedHead []byte             // digest of the last acknowledged position in the peer's log
 	topology  *topology.Document // the session ends when the topology changes
-	// describes the routes of the lower site and the sites exempt from signing; see maskPosition
-	scope []byte
+	// describes the routes of the lower site and the sites exempt from signing; see togglePositionMask
+	routingScope []byte
 }
 
 func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {
@@ -57,7 +57,7 @@ func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {
 	if s.upward {
 		lower = l.Site
 	}
-	s.scope = append(s.topology.Scope(lower), l.Signatures.Exceptions()...)
+	s.routingScope = append(s.topology.Scope(lower), l.Signatures.Exceptions()...)
 	return s
 }
 
@@ -95,7 +95,7 @@ func (s *session) handshake() (*wire.LogPlace, error) {
 	if err != nil {
 		return nil, err
 	}
-	ours := helloFrame(s.maskPosition(held))
+	ours := helloFrame(s.togglePositionMask(held))
 	theirs := &wire.ActsFrame{}
 	// The child sends its hello first. The parent answers once it has accepted the child's version.
 	if s.upward {
@@ -112,17 +112,17 @@ func (s *session) handshake() (*wire.LogPlace, error) {
 	if _, err = wire.CheckVersion(theirs.GetHello().GetVersion()); err == nil && !s.upward {
 		err = s.conn.Write(ours)
 	}
-	return s.maskPosition(theirs.GetHello().GetHeld()), err
+	return s.togglePositionMask(theirs.GetHello().GetHeld()), err
 }
 
-// maskPosition binds a position to the scope in which it was reached; a second call undoes the first. Acts that were
+// togglePositionMask binds a position to the scope in which it was reached; a second call undoes the first. Acts that were
 // skipped or not trusted in one scope may be valid in another. In a different scope the position matches no log, so the
 // log is read from its start.
-func (s *session) maskPosition(p *wire.LogPlace) *wire.LogPlace {
-	if p == nil || len(s.scope) == 0 {
+func (s *session) togglePositionMask(p *wire.LogPlace) *wire.LogPlace {
+	if p == nil || len(s.routingScope) == 0 {
 		return p
 	}
-	head := gmcrypto.SM3([]byte(s.Site), s.scope)
+	head := gmcrypto.SM3([]byte(s.Site), s.routingScope)
 	subtle.XORBytes(head[:], head[:], p.GetHead())
 	return &wire.LogPlace{Seq: p.GetSeq(), Head: head[:]}
 }
@@ -190,7 +190,7 @@ func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
 }
 
 func (s *session) writePage(ctx context.Context, list []*wire.StoredAct, reached *wire.LogPlace) (err error) {
-	page := &wire.ActsPage{Reached: s.maskPosition(reached)}
+	page := &wire.ActsPage{Reached: s.togglePositionMask(reached)}
 	for _, a := range list {
 		if err := s.unseal(a); err != nil {
 			return err
@@ -247,7 +247,7 @@ func (s *session) receive(ctx context.Context) error {
 			return err
 		}
 		if s.Lasting && f.GetHello() != nil {
-			if err := s.recordAck(ctx, s.maskPosition(f.GetHello().GetHeld())); err != nil {
+			if err := s.recordAck(ctx, s.togglePositionMask(f.GetHello().GetHeld())); err != nil {
 				return err
 			}
 			continue
@@ -255,7 +255,7 @@ func (s *session) receive(ctx context.Context) error {
 		if f.GetPage() == nil {
 			return unexpectedFrameError(&f)
 		}
-		command := &wire.CommandActs{Via: s.peer.String(), Reached: s.maskPosition(f.GetPage().GetReached())}
+		command := &wire.CommandActs{Via: s.peer.String(), Reached: s.togglePositionMask(f.GetPage().GetReached())}
 		var trusted []*wire.Act
 		for _, a := range f.GetPage().GetActs() {
 			if s.isTrusted(a) {

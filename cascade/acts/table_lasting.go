@@ -17,13 +17,13 @@ import (
 const (
 	KindAppendLasting uint16 = 600
 	KindAcceptLasting uint16 = 601
-	KindTaken         uint16 = 602 // a neighbour has committed this log up to a position
+	KindAcknowledged  uint16 = 602 // a neighbour has committed this log up to a position
 	KindRelease       uint16 = 603
 )
 
 // LastingKinds lists the lasting table's command kinds.
 func LastingKinds() []uint16 {
-	return []uint16{KindAppendLasting, KindAcceptLasting, KindTaken, KindRelease}
+	return []uint16{KindAppendLasting, KindAcceptLasting, KindAcknowledged, KindRelease}
 }
 
 // Limits of a lasting log. Quotas are given in shares, units of lastingBytesMax bytes.
@@ -54,16 +54,16 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("acts: %w", err)
 	}
 	b := tx.Bucket()
-	own := c.Kind == KindAppendLasting
+	isLocalAppend := c.Kind == KindAppendLasting
 	var err error
 	switch {
-	case c.Kind == KindTaken:
+	case c.Kind == KindAcknowledged:
 		return nil, putPosition(b, prefixAcked+body.GetVia(), body.GetReached())
 	case c.Kind == KindRelease:
 		return nil, release(b, body.GetActs())
-	case len(body.GetActs()) > 0 && t.isFull(b, &body, own):
+	case len(body.GetActs()) > 0 && t.isFull(b, &body, isLocalAppend):
 		return nil, &ledger.Refusal{Code: codeQuotaExceeded, Text: ErrQuotaExceeded.Error()}
-	case own:
+	case isLocalAppend:
 		err = checkUnchanged(b, &body, lastingActsMax)
 	default:
 		err = putPosition(b, prefixPeerPosition+body.GetVia(), body.GetReached())
@@ -88,7 +88,7 @@ func quotaOwner(c *wire.CommandActs, s *wire.StoredAct) string {
 
 // isFull reports whether a quota that applies to the command is exceeded. Acts that a neighbour only relays count
 // against the larger limit, so a flooding county is blocked at its city, and the city's link stays usable.
-func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, own bool) bool {
+func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, isLocalAppend bool) bool {
 	// exceeds reports whether the byte counters whose keys begin with sharePrefix add up to more than that many shares.
 	exceeds := func(sharePrefix string, shares uint64) bool {
 		var sum uint64
@@ -98,7 +98,7 @@ func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, own bool) bo
 		return sum > shares*t.shareBytes
 	}
 	via := c.GetVia() + "\x00"
-	if !own {
+	if !isLocalAppend {
 		// A counter's key is the sending site followed by the first six digits of the origin (see shareOf). The first
 		// test therefore covers the neighbour's own acts, and the second all acts that it sent.
 		peerOwnActs := fmt.Sprintf("%s%.6s", via, via)

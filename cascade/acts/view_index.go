@@ -113,8 +113,8 @@ func (in *index) next(l *Log, keys []string, after uint64) (list []uint64, _ err
 func (s *session) indexKeys() []string {
 	keys := []string{keyDown, keyVia(s.peer.String()), keyHome(s.peer.Prefix())}
 	// CarriedOutsideCode are sites whose data passes through the child although their codes are not below the child's.
-	for _, ward := range s.topology.CarriedOutsideCode(s.peer) {
-		keys = append(keys, keyHome(ward.Prefix()))
+	for _, site := range s.topology.CarriedOutsideCode(s.peer) {
+		keys = append(keys, keyHome(site.Prefix()))
 	}
 	return keys
 }
