@@ -48,7 +48,7 @@ type Draft struct {
 	Body    []byte
 	Expires time.Time // ignored in a lasting log
 
-	Unjudged bool // skips the optimistic locking check: append even if the case has changed since Seen was read
+	Unjudged bool // Unjudged skips the optimistic locking check: the act is appended even if the case has changed since Seen was read.
 }
 
 // Append commits drafts atomically on behalf of this site and the actor of ctx, and returns their IDs. auditLabel names

@@ -47,10 +47,12 @@ type session struct {
 	upward    bool               // the peer is the parent
 	ackedHead []byte             // digest of the last acknowledged position in the peer's log
 	topology  *topology.Document // the session ends when the topology changes
-	// describes the routes of the lower site and the sites exempt from signing; see togglePositionMask
+	// routingScope describes the routes of the lower of the two sites, and the sites that are exempt from signing. Log
+	// positions are bound to it; see togglePositionMask.
 	routingScope []byte
 }
 
+// session returns the state for one exchange with peer, under the current topology.
 func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {
 	s := &session{Log: l, conn: conn, peer: peer, upward: topology.Outranks(peer, l.Site), topology: l.Tree.Document()}
 	lower := peer
@@ -76,6 +78,7 @@ func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) e
 	sender := task.Group{Stop: func() { cancel(nil) }}
 	defer sender.Wait()
 	defer cancel(nil)
+	// Sending runs in its own goroutine. The direction that ends first cancels the other.
 	peerPosition, err := s.handshake()
 	if err == nil {
 		sender.Go(func() { cancel(s.send(ctx, peerPosition)) })
@@ -115,9 +118,10 @@ func (s *session) handshake() (*wire.LogPlace, error) {
 	return s.togglePositionMask(theirs.GetHello().GetHeld()), err
 }
 
-// togglePositionMask binds a position to the scope in which it was reached; a second call undoes the first. Acts that were
-// skipped or not trusted in one scope may be valid in another. In a different scope the position matches no log, so the
-// log is read from its start.
+// togglePositionMask XORs the digest (head) of a log position with a hash of routingScope, so a second call undoes the
+// first. This binds the position to the scope in which it was reached, because acts that were skipped or not trusted in
+// one scope may be valid in another. In a different scope the position matches no log, so the log is read from its
+// start.
 func (s *session) togglePositionMask(p *wire.LogPlace) *wire.LogPlace {
 	if p == nil || len(s.routingScope) == 0 {
 		return p
@@ -219,8 +223,8 @@ func (s *session) concerns(a *wire.Act) bool {
 }
 
 // isTrusted reports whether the peer is an acceptable source for the act. The origin is the site that made the act, and
-// the home is the site that its case belongs to. Carries(a, b) reports whether b's data may pass through a; Carried
-// also counts the past.
+// the home is the site that its case belongs to. Carries(a, b) reports whether b's data may pass through a; EverCarried
+// also counts past topologies.
 func (s *session) isTrusted(a *wire.Act) bool {
 	origin := identity.Site(a.GetOrigin())
 	home := identity.Site(a.GetHome())

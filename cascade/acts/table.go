@@ -52,8 +52,8 @@ const (
 	keyEnd             = "e" // → seq and head, in this log
 	keyDroppedCount    = "d" // → number of acts dropped or evicted before they expired
 
-	prefixAcked = "t" // peer → seq and head in this log, up to which it has committed; lasting logs only
-	keyReleased = "r" // → number of acts released
+	prefixAcked = "t" // peer → seq and head in this log, up to which the peer has committed; only in lasting logs (see LastingTable)
+	keyReleased = "r" // → number of acts released (removed) from a lasting log
 )
 
 // seenUnchecked replaces the number of acts seen for a draft that skips the optimistic locking check.

@@ -36,8 +36,9 @@ const (
 	relayedShares = 16 // shares for all acts received through one neighbour
 )
 
-// LastingTable stores acts until they are released. Unlike [Table], it refuses new acts when it is full instead of
-// evicting old ones. A refused act stays with its sender, which offers it again.
+// LastingTable is the ledger table of a lasting log: its acts (the actions that people take on cases) never expire, and
+// stay until they are released, that is, removed explicitly. Unlike [Table], it refuses new acts when it is full
+// instead of evicting old ones. A refused act stays with its sender, which offers it again.
 type LastingTable struct{ shareBytes uint64 }
 
 // NewLastingTable returns the table.
@@ -54,6 +55,7 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("acts: %w", err)
 	}
 	b := tx.Bucket()
+	// isLocalAppend means that this site made the acts, whatever their topic. Otherwise a neighbour sent them.
 	isLocalAppend := c.Kind == KindAppendLasting
 	var err error
 	switch {
@@ -69,6 +71,7 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		err = putPosition(b, prefixPeerPosition+body.GetVia(), body.GetReached())
 	}
 	for _, s := range body.GetActs() {
+		// Store the acts that are new, unless an earlier step has failed.
 		if err == nil && b.Get(actKey(s)) == nil {
 			s.Via = quotaOwner(&body, s)
 			err = putAct(b, s)
@@ -77,8 +80,9 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, err
 }
 
-// quotaOwner returns the quota that an act is charged to. Local acts have a quota of their own, so that files cannot
-// use up the space for reports.
+// quotaOwner returns the name of the quota that an act is charged to, which is normally the site that it came from.
+// Acts of Local topics, which never leave this site, have a quota of their own, so that files cannot use up the space
+// for reports.
 func quotaOwner(c *wire.CommandActs, s *wire.StoredAct) string {
 	if strings.HasPrefix(s.GetAct().GetTopic(), Local) {
 		return Local
@@ -112,6 +116,7 @@ func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, isLocalAppen
 	})
 }
 
+// release deletes those of the listed acts that are still stored, and counts them.
 func release(b *bbolt.Bucket, list []*wire.StoredAct) error {
 	for _, s := range list {
 		if seq := b.Get(actKey(s)); seq != nil {

@@ -112,14 +112,16 @@ func (in *index) next(l *Log, keys []string, after uint64) (list []uint64, _ err
 // indexKeys returns the index keys that cover all acts that concern the child or came from it.
 func (s *session) indexKeys() []string {
 	keys := []string{keyDown, keyVia(s.peer.String()), keyHome(s.peer.Prefix())}
-	// CarriedOutsideCode are sites whose data passes through the child although their codes are not below the child's.
+	// CarriedOutsideCode returns the sites whose data passes through the child although their codes are not below the
+	// child's.
 	for _, site := range s.topology.CarriedOutsideCode(s.peer) {
 		keys = append(keys, keyHome(site.Prefix()))
 	}
 	return keys
 }
 
-// walkForPeer is like walk, but if the peer is a child it skips acts that cannot concern that child.
+// walkForPeer calls f with each act after the given log position until f returns false, as Log.walk does. If the peer
+// is a child, it uses the index to skip acts that cannot concern that child.
 func (s *session) walkForPeer(keys []string, after uint64, f func(seq uint64, a *wire.StoredAct) bool) error {
 	if s.upward {
 		return s.walk(after, f)
