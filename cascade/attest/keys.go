@@ -60,19 +60,19 @@ func (s *Service) verifyChain(encoded []byte) *key {
 // loadKey returns a key from the store, or nil. If the key's chain passes through a key of this site's own chain, the
 // current certificates replace the stored ones from there up, because this site may have joined a parent since.
 func (s *Service) loadKey(name string) (*key, error) {
-	r, found, err := s.cfg.Store.Get(name)
+	record, found, err := s.cfg.Store.Get(name)
 	if !found {
 		return nil, err
 	}
-	current := s.cfg.Signer.Chain()
-	own := parseChain(encodeChain(current))
+	ownDER := s.cfg.Signer.Chain()
+	ownCerts := parseChain(encodeChain(ownDER))
 	var lowerCerts [][]byte
-	for _, c := range parseChain(r.Data) {
-		i := slices.IndexFunc(own, func(certificate *identity.Certificate) bool {
+	for _, c := range parseChain(record.Data) {
+		i := slices.IndexFunc(ownCerts, func(certificate *identity.Certificate) bool {
 			return certificate.Site() == c.Site() && certificate.PublicKey().Equal(c.PublicKey())
 		})
 		if i >= 0 {
-			updatedChain := append(lowerCerts, current[i:]...)
+			updatedChain := append(lowerCerts, ownDER[i:]...)
 			if k := s.verifyChain(encodeChain(updatedChain)); k != nil {
 				return k, nil
 			}
@@ -80,7 +80,7 @@ func (s *Service) loadKey(name string) (*key, error) {
 		}
 		lowerCerts = append(lowerCerts, c.Raw())
 	}
-	return s.verifyChain(r.Data), nil
+	return s.verifyChain(record.Data), nil
 }
 
 // storeKey stores a key, unless the store already has a chain for it that still verifies.

@@ -58,7 +58,7 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 			verifier.keys[k.name()] = k
 		}
 	}
-	used := map[*key]bool{}
+	usedKeys := map[*key]bool{}
 	mustSign := map[identity.Site]bool{}
 	upgraded := s.cfg.Upgraded()
 	for i := range items {
@@ -73,7 +73,7 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 		it.Proof = nil
 		if k != nil {
 			it.Proof = itemProof.encodeForwarded(upgraded)
-			used[k] = true
+			usedKeys[k] = true
 			// The flag shows that every node on the path forwards proofs, so later items of this origin must be signed
 			// too. A neighbour's own items need no proof.
 			if itemProof.flags&flagUpgraded != 0 && it.Origin != via {
@@ -82,7 +82,7 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 		}
 	}
 	var err error
-	for k := range used {
+	for k := range usedKeys {
 		err = errors.Join(err, s.storeKey(ctx, k))
 	}
 	for origin := range mustSign {
@@ -132,14 +132,14 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 // unused backup parent after standbyWait.
 func (v *pageVerifier) checkUnsigned(ctx context.Context, it *Item) error {
 	reason, decided := v.unsigned[it.Origin]
-	excepted := slices.Contains(v.cfg.AcceptUnsigned, it.Origin.String()) ||
+	unsignedAllowed := slices.Contains(v.cfg.AcceptUnsigned, it.Origin.String()) ||
 		slices.Contains(v.cfg.AcceptUnsigned, v.via.String())
 	if !decided && it.Origin != v.via {
 		required, err := v.isSignatureRequired(v.kind, v.via, it.Origin)
 		if err != nil {
 			return err
 		}
-		if required && !excepted {
+		if required && !unsignedAllowed {
 			reason = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart",
 				it.Origin, v.via)
 		}
