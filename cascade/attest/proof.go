@@ -57,6 +57,7 @@ func (p proof) bytes() []byte {
 	return bytes.Join([][]byte{{p.flags}, p.key[:], {byte(len(p.signature))}, p.signature, p.path}, nil)
 }
 
+// hashLeaf and hashPair begin with different bytes, so that a leaf cannot be mistaken for an inner node.
 func hashLeaf(digest [32]byte) [32]byte    { return gmcrypto.SM3([]byte{0}, digest[:]) }
 func hashPair(left, right []byte) [32]byte { return gmcrypto.SM3([]byte{1}, left, right) }
 

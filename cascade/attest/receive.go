@@ -11,8 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// standbyWait is how long unsigned items from a backup parent wait for a report that their origin has left its own
-// parent.
+// standbyWait is how long unsigned items from a backup parent are held back while their origin is still reported online
+// at its usual parent. After that they are refused.
 const standbyWait = 15 * time.Second
 
 var (
@@ -25,8 +25,8 @@ type pageVerifier struct {
 	*Service
 	kind     Kind
 	via      identity.Site
-	keys     map[string]*key         // by name; nil: unknown
-	checked  map[string]error        // by key, message and signature
+	keys     map[string]*key         // signing keys by name; nil for a key that is unknown
+	checked  map[string]error        // results of signature checks, by key, message and signature
 	unsigned map[identity.Site]error // why unsigned items of an origin are refused
 	// waited is the total time that this page has waited, up to standbyWait.
 	waited time.Duration
@@ -74,8 +74,8 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 		if k != nil {
 			it.Proof = itemProof.encodeForwarded(upgraded)
 			usedKeys[k] = true
-			// The flag shows that every node on the path forwards proofs, so later items of this origin must be signed
-			// too. A neighbour's own items need no proof.
+			// flagUpgraded shows that every node between the origin and this site forwards proofs, so later items of
+			// this origin must be signed too. A neighbour's own items need no proof.
 			if itemProof.flags&flagUpgraded != 0 && it.Origin != via {
 				mustSign[it.Origin] = true
 			}
@@ -91,7 +91,9 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	return err
 }
 
-// check returns an item's proof and the key that signed it. The key is nil if the item is unsigned or was refused.
+// check verifies an item's proof, and returns it with the key that signed it. The key is nil if the item has no proof
+// or names an unknown key, in which case it counts as unsigned. The key is also nil if the proof is invalid, in which
+// case check refuses the item.
 func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 	if len(it.Proof) == 0 {
 		return p, nil, nil
@@ -143,6 +145,7 @@ func (v *pageVerifier) checkUnsigned(ctx context.Context, it *Item) error {
 			reason = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart",
 				it.Origin, v.via)
 		}
+		// The origin may just have failed over, so poll until it is no longer reported online at its usual parent.
 		for reason == nil && v.cfg.Standby(v.via, it.Origin) {
 			v.waited += time.Second
 			if v.waited > standbyWait {

@@ -58,7 +58,8 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 	return append(chains, chain), err
 }
 
-// encodeForwarded encodes the proof for storing and forwarding. It clears flagUpgraded unless this site is upgraded.
+// encodeForwarded encodes the proof for storing and forwarding. It clears flagUpgraded unless this site is upgraded,
+// which means that all its nodes sign items and forward proofs (see Config.Upgraded).
 func (p proof) encodeForwarded(upgraded bool) []byte {
 	if !upgraded {
 		p.flags &^= flagUpgraded
@@ -66,6 +67,8 @@ func (p proof) encodeForwarded(upgraded bool) []byte {
 	return p.bytes()
 }
 
+// sign sets the proofs of the site's own items, with one signature over the Merkle root of each batch. It returns the
+// site's encoded certificate chain.
 func (s *Service) sign(kind Kind, items []*Item, upgraded bool) ([]byte, error) {
 	encoded := encodeChain(s.cfg.Signer.Chain())
 	k := s.verifyChain(encoded)
