@@ -114,7 +114,7 @@ func (s *Store) fetchFrom(ctx context.Context, source Source, ref Ref) error {
 		err = s.receive(wire.NewConn(conn), w, ref, source.Relay)
 	}
 	switch {
-	case err != nil && w.size == 0: // otherwise requests for nonexistent blobs would evict real ones
+	case err != nil && w.size == 0: // Remove the empty file, or requests for nonexistent blobs would evict real ones.
 		return errors.Join(err, os.Remove(f.Name()))
 	case err != nil:
 		return err
