@@ -111,12 +111,12 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 		wg := task.Group{Stop: cancel}
 		var sendErr error
 		wg.Go(func() {
-			sendErr = ss.send(ctx)
+			sendErr = ss.writeLoop(ctx)
 			if sendErr != nil {
 				cancel() // ends the reader
 			}
 		})
-		err = ss.read(ctx)
+		err = ss.readLoop(ctx)
 		cancel()
 		wg.Wait()
 		if wire.Ended(err) {
@@ -169,9 +169,9 @@ func (ss *serverSession) handshake() error {
 	}
 }
 
-// send sends the child all versions newer than those it has, and then each new one as it is committed. It also
+// writeLoop sends the child all versions newer than those it has, and then each new one as it is committed. It also
 // acknowledges the child's reports.
-func (ss *serverSession) send(ctx context.Context) error {
+func (ss *serverSession) writeLoop(ctx context.Context) error {
 	for {
 		// a changed topology may make other documents concern the child
 		if latest := ss.cfg.Tree.Document(); latest != ss.topologyDoc {
@@ -280,8 +280,8 @@ func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
 	return nil
 }
 
-// read handles results and reports until the stream ends.
-func (ss *serverSession) read(ctx context.Context) error {
+// readLoop handles results and reports until the stream ends.
+func (ss *serverSession) readLoop(ctx context.Context) error {
 	for {
 		var up wire.IssueUp
 		if err := ss.conn.Read(&up); err != nil {

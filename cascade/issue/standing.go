@@ -94,18 +94,18 @@ func (d *DocumentInfo) evaluateVersion(document *wire.Document, terms *wire.Term
 	held := d.Hold != nil && place.Runs != nil
 	// The version that a hold pins does not wait for its roll-out wave.
 	pinned := held && document.GetVersion() == d.Hold.Version
-	stamp := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339) }
+	formatTime := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339) }
 	switch {
 	case held && document.GetVersion() > d.Hold.Version:
 		return wire.StateHeld, d.Hold.Why
 	case !pinned && !d.rolloutReached(document, terms.Rollout, place.Site):
 		return wire.StateWaiting, fmt.Sprintf("for wave %d", WaveOf(terms.Rollout, place.Site)+1)
 	case place.Now.UnixNano() < terms.NotBefore:
-		return wire.StateWaiting, "until " + stamp(terms.NotBefore)
+		return wire.StateWaiting, "until " + formatTime(terms.NotBefore)
 	case terms.Withdrawn:
 		return wire.StateEnded, "withdrawn"
 	case terms.NotAfter != 0 && place.Now.UnixNano() >= terms.NotAfter:
-		return wire.StateEnded, "expired at " + stamp(terms.NotAfter)
+		return wire.StateEnded, "expired at " + formatTime(terms.NotAfter)
 	case !AppliesTo(place.Tree, document, place.Site):
 		return wire.StateEnded, "meant for other sites"
 	}
@@ -147,9 +147,9 @@ func applyOverrides(all []Standing, tree *topology.Lineage) {
 		if len(s.Versions) == 0 || !TermsOf(s.Versions[0].GetHeader()).Default {
 			continue
 		}
-		nearer := slices.IndexFunc(all, func(standing Standing) bool {
-			return standing.Kind == s.Kind && standing.Name == s.Name && len(standing.Versions) > 0 &&
-				tree.Above(s.Issuer, standing.Issuer)
+		nearer := slices.IndexFunc(all, func(other Standing) bool {
+			return other.Kind == s.Kind && other.Name == s.Name && len(other.Versions) > 0 &&
+				tree.Above(s.Issuer, other.Issuer)
 		})
 		if nearer >= 0 {
 			all[i].Versions = nil

@@ -263,10 +263,10 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 			return fmt.Errorf("ending a hold: %w", err)
 		}
 	}
-	held, _, _ := holdOf(b, key)
+	heldVersion, _, _ := holdOf(b, key)
 	for _, old := range versions[:max(len(versions)-historyMax, 0)] {
 		number := old.GetHeader().GetVersion()
-		if number == held || number == terms.Base {
+		if number == heldVersion || number == terms.Base {
 			continue
 		}
 		if err := dropBody(b, old.GetBodyId()); err != nil {
