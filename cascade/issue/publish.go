@@ -167,7 +167,8 @@ type committer struct {
 	sealer Sealer
 }
 
-// commit returns errNotNewer when the ledger holds this version or a newer one.
+// commit encrypts body and stores it in the ledger with its header, doc. It returns errNotNewer when the ledger holds
+// this version or a newer one.
 func (c committer) commit(ctx context.Context, doc *wire.Document, body []byte) error {
 	bodyID := make([]byte, wire.IDBytes)
 	if _, err := rand.Read(bodyID); err != nil {

@@ -84,7 +84,7 @@ type serverSession struct {
 	*Server
 	conn          *wire.Conn
 	peer          identity.Peer
-	acks          chan uint64    // reports committed, for the writer to acknowledge
+	acks          chan uint64    // log positions of committed reports, for the writer to acknowledge
 	childVersions map[Key]uint64 // versions the child has or was sent; owned by handshake, then by the writer
 	fetchesBlobs  bool           // the child fetches large bodies itself
 
@@ -97,6 +97,7 @@ type serverSession struct {
 func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	// Close conn when ctx ends or Serve returns.
 	defer wire.Bind(ctx, conn)()
 	s.stats.sessions.Add(1)
 	ss := &serverSession{
@@ -119,6 +120,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 		err = ss.readLoop(ctx)
 		cancel()
 		wg.Wait()
+		// If the writer failed, the reader saw only an ordinary end, so report the writer's error.
 		if wire.Ended(err) {
 			err = sendErr
 		}
@@ -173,7 +175,7 @@ func (ss *serverSession) handshake() error {
 // acknowledges the child's reports.
 func (ss *serverSession) writeLoop(ctx context.Context) error {
 	for {
-		// a changed topology may make other documents concern the child
+		// A changed topology may make other documents concern the child, so all documents are considered again.
 		if latest := ss.cfg.Tree.Document(); latest != ss.topologyDoc {
 			ss.seenRevision = 0
 			ss.topologyDoc = latest

@@ -139,6 +139,7 @@ func (s *session) handshake() (parentPosition uint64, err error) {
 	if _, err := wire.CheckVersion(welcome.GetVersion()); err != nil {
 		return 0, err
 	}
+	// The mark is the position up to which the parent has committed this site's state log.
 	if welcome.GetMark() > lastChange {
 		// The parent is ahead of the local log, so the log was truncated (by restoring a backup) and its numbers refer
 		// to different changes. Resend the whole log.
@@ -265,8 +266,8 @@ func (s *session) readChunks(d *wire.Document) ([]byte, error) {
 	return body, nil
 }
 
-// reportStates sends the parent every state change after position in this site's change log, including future ones, one
-// report at a time.
+// reportStates sends the parent every change after position in this site's state log, including future ones, one report
+// at a time.
 func (s *session) reportStates(ctx context.Context, position uint64) error {
 	for {
 		changed := s.cfg.Ledger.Watch()
@@ -274,6 +275,7 @@ func (s *session) reportStates(ctx context.Context, position uint64) error {
 		if err != nil {
 			return err
 		}
+		// Wait if the log has no new changes. The position also advances over changes that are not reported.
 		if len(report.GetStates()) == 0 && through == position {
 			select {
 			case <-changed:

@@ -15,8 +15,8 @@ type Place struct {
 	Site identity.Site
 	Tree *topology.Lineage
 	Now  time.Time
-	// Runs returns the version of a document that is in force at Site. It is nil if Site is not the local site, because
-	// the versions in force and the holds of other sites are unknown.
+	// Runs returns the version of a document that is in force at Site. The field is nil if Site is not the local site,
+	// because the versions in force and the holds of other sites are unknown.
 	Runs func(Key) uint64
 }
 
@@ -122,8 +122,8 @@ func (d *DocumentInfo) evaluateVersion(document *wire.Document, terms *wire.Term
 	return 0, ""
 }
 
-// rolloutReached reports whether a version's roll-out has reached site. An abandoned roll-out reaches no site, so that
-// no node falls back to its version.
+// rolloutReached reports whether a version's roll-out has reached site. A roll-out puts a version in force in waves,
+// one group of sites after another. An abandoned roll-out reaches no site, so that no node falls back to its version.
 func (d *DocumentInfo) rolloutReached(document *wire.Document, r *wire.Rollout, site identity.Site) bool {
 	if !Unfinished(document, d.Progress) {
 		return true
@@ -141,7 +141,8 @@ func (d *DocumentInfo) rolloutReached(document *wire.Document, r *wire.Rollout, 
 	return d.Progress.GetId() == r.GetId() && wave <= len(d.Progress.GetPassed())
 }
 
-// applyOverrides ends each default document for which a nearer site has issued one of the same kind and name.
+// applyOverrides ends each document whose terms mark it as a default, if a site below its issuer has issued a document
+// of the same kind and name that may be enforced.
 func applyOverrides(all []Standing, tree *topology.Lineage) {
 	for i, s := range all {
 		if len(s.Versions) == 0 || !TermsOf(s.Versions[0].GetHeader()).Default {

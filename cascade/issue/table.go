@@ -30,7 +30,8 @@ const (
 	commandVersion = 1
 	historyMax     = 8             // versions stored per document, including the newest
 	stagedBodyTTL  = 2 * time.Hour // lifetime of the pieces of an uncommitted body
-	// how far a reported version may exceed the stored one, so a child cannot exhaust version numbers
+	// maxVersionsAhead is how far a reported version may exceed the stored one. The limit keeps a child from exhausting
+	// the version numbers.
 	maxVersionsAhead = 1 << 20
 )
 

@@ -54,8 +54,10 @@ func (s Store) propose(ctx context.Context, kind uint16, command any) error {
 	return commitError(err)
 }
 
+// holdKey returns the bucket key of a document's hold: the document's key prefix with prefixHold as its first byte.
 func holdKey(k Key) []byte { return append([]byte{prefixHold}, documentPrefix(k)[1:]...) }
 
+// holdOf reads a document's hold, which is stored as an 8-byte version followed by the encrypted reason.
 func holdOf(b *bbolt.Bucket, key Key) (version uint64, encryptedReason []byte, held bool) {
 	v := b.Get(holdKey(key))
 	if len(v) < 8 {

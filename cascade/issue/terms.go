@@ -18,7 +18,8 @@ func TermsOf(d *wire.Document) *wire.Terms {
 	return t
 }
 
-// Tier returns the administrative level of a site code: 1 for a province, 2 for a city, 3 for a county or below.
+// Tier returns the administrative level of a site code: 1 for a province, 2 for a city, 3 for a county or below. Each
+// level adds two digits to the code's prefix.
 func Tier(site identity.Site) uint32 { return uint32(min(len(site.Prefix())/2, 3)) }
 
 // AppliesTo reports whether site is to apply the document, immediately or in a later wave. The site must be in the
@@ -37,6 +38,8 @@ func AppliesTo(tree *topology.Lineage, d *wire.Document, site identity.Site) boo
 // Concerns is like AppliesTo, but derives the hierarchy from site codes alone, as if no site had moved.
 func Concerns(d *wire.Document, site identity.Site) bool { return AppliesTo(nil, d, site) }
 
+// isTargeted reports whether site is in the subtree of the document's issuer and, if the document has targets, in the
+// subtree of one of them.
 func isTargeted(tree *topology.Lineage, d *wire.Document, site identity.Site) bool {
 	containsSite := func(s string) bool { return tree.Contains(siteOf(s), site) }
 	return containsSite(d.GetIssuer()) &&
@@ -61,7 +64,8 @@ func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site
 // ProgressPrefix is prepended to a document's kind to form the kind of the document that records its roll-out progress.
 const ProgressPrefix = "rollout:"
 
-// WaveOf returns the zero-based index of the site's wave. An unlisted site is in the last wave.
+// WaveOf returns the zero-based index of the site's wave, the group of sites with which the roll-out reaches it. An
+// unlisted site is in the last wave.
 func WaveOf(r *wire.Rollout, site identity.Site) int {
 	for i, w := range r.GetWaves() {
 		if slices.Contains(w.GetSites(), site.String()) {
@@ -78,7 +82,8 @@ func Unfinished(d *wire.Document, p *wire.Progress) bool {
 	return r != nil && !slices.Contains(p.GetFinished(), r.GetId())
 }
 
-// Current returns a copy of the newest version's roll-out progress.
+// Current returns a copy of the newest version's roll-out progress. If the stored progress belongs to another roll-out,
+// only its list of finished roll-outs is kept.
 func (d *DocumentInfo) Current() *wire.Progress {
 	if id := TermsOf(d.Newest()).Rollout.GetId(); id != d.Progress.Id {
 		return &wire.Progress{Id: id, Finished: slices.Clone(d.Progress.Finished)}

@@ -54,7 +54,7 @@ func countDocuments(b *bbolt.Bucket, prefix byte) int {
 			end += bytes.IndexByte(k[end:], 0) + 1
 		}
 		next := bytes.Clone(k[:end])
-		next[end-1] = 1 // past all keys of this document
+		next[end-1] = 1 // raising the last terminator gives a key past all keys of this document
 		k, _ = cur.Seek(next)
 	}
 	return n
@@ -192,6 +192,7 @@ func logOf(b *bbolt.Bucket) (log [16]byte, last uint64, err error) {
 	if v == nil {
 		return log, 0, nil
 	}
+	// The record holds the 16-byte ID and the 8-byte change number.
 	if len(v) != 24 {
 		return log, 0, fmt.Errorf("log of changes: %d bytes, want 24", len(v))
 	}
