@@ -93,7 +93,7 @@ type StreamEnds struct {
 
 // applyAccept applies a KindAccept command. Its result, which DecodeAccepted reads, has one outcome byte per offer,
 // followed by the branches of each stream.
-func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
+func (s store) applyAccept(now int64, body []byte) ([]byte, error) {
 	r := reader{b: body}
 	child, class := identity.Site(r.str8("child")), wire.Class(r.u8("class"))
 	n := int(r.u16("offers"))
@@ -140,7 +140,7 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 			streams[o.Lane] = stream
 			streamsInOrder = append(streamsInOrder, stream)
 		}
-		outcome, err := s.acceptOffer(stream, o, at)
+		outcome, err := s.acceptOffer(stream, o, now)
 		if err != nil {
 			return nil, err
 		}

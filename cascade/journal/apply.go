@@ -194,18 +194,18 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	if v := s.get(bucketMarks, key); v != nil {
 		mark = Mark(binary.BigEndian.Uint64(v))
 	}
-	next, verdict := mark.Take(batch.Number)
+	newMark, verdict := mark.Take(batch.Number)
 	switch {
 	// The batch arrived before an earlier one of its process.
 	case verdict == Early:
 		return Answer{Verdict: verdict, First: uint64(mark) + 1}.encode(), nil
 	case verdict == Taken && batch.Lost > 0:
 		// The batch stands in for records that its node lost.
-		err := errors.Join(s.appendLost(own, batch, c), s.putMark(key, next, c))
+		err := errors.Join(s.appendLost(own, batch, c), s.putMark(key, newMark, c))
 		return Answer{Verdict: verdict}.encode(), err
 	case verdict == Taken && batch.Records == 0:
 		// An empty batch only consumes its number.
-		return Answer{Verdict: verdict}.encode(), s.putMark(key, next, c)
+		return Answer{Verdict: verdict}.encode(), s.putMark(key, newMark, c)
 	case verdict != Taken:
 		// The batch is a duplicate of one that was accepted before.
 		return Answer{Verdict: verdict}.encode(), nil
@@ -220,7 +220,7 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	if err := s.appendOwn(own, batch.Class, e, c.At.UnixNano()); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(s.putMark(key, next, c), s.closeLargestRun()); err != nil {
+	if err := errors.Join(s.putMark(key, newMark, c), s.closeLargestRun()); err != nil {
 		return nil, err
 	}
 	return Answer{Verdict: Taken, Epoch: own.epoch, First: e.First}.encode(), nil
@@ -238,9 +238,9 @@ func (s store) appendLost(own ownSite, batch *Formed, c *ledger.Command) (err er
 		}
 	}
 	at := c.At.UnixNano()
-	for left := uint64(batch.Lost); left > 0; {
-		n := min(left, GapRecordsMax)
-		left -= n
+	for remaining := uint64(batch.Lost); remaining > 0; {
+		n := min(remaining, GapRecordsMax)
+		remaining -= n
 		gap := &Gap{By: batch.Origin, Reason: lostReason, At: at}
 		if err := s.appendOwn(own, batch.Class, &Entry{Outline: Outline{Records: int(n)}, Gap: gap}, at); err != nil {
 			return err
@@ -364,8 +364,8 @@ func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
 func AboveBody(class wire.Class, before uint64, streams map[Stream]Ends) []byte {
 	b := binary.BigEndian.AppendUint64([]byte{byte(class)}, before)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(streams)))
-	for l, delivered := range streams {
-		b = appendEnds(appendStream(b, l), delivered[:min(len(delivered), PiecesMax)])
+	for streamID, delivered := range streams {
+		b = appendEnds(appendStream(b, streamID), delivered[:min(len(delivered), PiecesMax)])
 	}
 	return b
 }
@@ -383,23 +383,23 @@ func (s store) applyParentProgress(body []byte) error {
 		return err
 	}
 	class.Above = min(r.u64("position"), class.Next)
-	var list []*StreamState
+	var updated []*StreamState
 	for n := int(r.u16("lanes")); n > 0 && r.err == nil; n-- {
-		l := readStream(&r, class.Class)
+		streamID := readStream(&r, class.Class)
 		delivered := readEnds(&r)
-		stream, err := s.streamState(l)
+		stream, err := s.streamState(streamID)
 		if err != nil {
 			return err
 		}
 		if len(stream.Ends) > 0 {
 			stream.Above = delivered
-			list = append(list, stream)
+			updated = append(updated, stream)
 		}
 	}
 	if err := r.end(); err != nil || !class.Class.Valid() {
 		return fmt.Errorf("above: %w", errors.Join(err))
 	}
-	for _, stream := range list {
+	for _, stream := range updated {
 		if err := s.putStream(stream); err != nil {
 			return err
 		}

@@ -98,7 +98,7 @@ func (s store) checkEpochBudget(grant *Signed, at int64, enrolled bool) error {
 
 // checkChildBudget refuses another child of a site that has granted epochs to too many sites. Without this limit, a
 // county could invent any number of counties.
-func (s store) checkChildBudget(by identity.Site) error {
+func (s store) checkChildBudget(parent identity.Site) error {
 	lastCounted, children := "", 0
 	err := s.each(bucketEpochs, nil, func(k, value []byte) (bool, error) {
 		r := reader{b: k}
@@ -107,14 +107,14 @@ func (s store) checkChildBudget(by identity.Site) error {
 		grantReader := reader{b: value, off: min(8, len(value))}
 		origin := r.str8("origin")
 		hasGrant := len(value) > 8
-		if origin != lastCounted && hasGrant && readStatement(&grantReader).By == by {
+		if origin != lastCounted && hasGrant && readStatement(&grantReader).By == parent {
 			lastCounted = origin
 			children++
 		}
 		return children < OriginsMax, nil
 	})
 	if err == nil && children >= OriginsMax {
-		err = fmt.Errorf("%w: %s has granted lives to %d sites", ErrBudget, by, children)
+		err = fmt.Errorf("%w: %s has granted lives to %d sites", ErrBudget, parent, children)
 	}
 	return err
 }

@@ -105,7 +105,7 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 		run.Next = File{Segment: segment, Size: r.u64("size")}
 		return r.end()
 	default:
-		voters, list := int(r.u8("voters")), readStretches(r, run.Class)
+		voters, trimmed := int(r.u8("voters")), readStretches(r, run.Class)
 		if err := r.end(); err != nil {
 			return err
 		}
@@ -119,18 +119,18 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 		run.Size = run.Next.Size
 		run.Holders = run.Next.Holders
 		run.Next = File{}
-		for _, stretch := range list {
+		for _, stretch := range trimmed {
 			// Given counts the records that trimming has replaced with gaps.
 			run.Given += stretch.Records()
 		}
-		return s.countShed(list)
+		return s.countShed(trimmed)
 	}
 }
 
 // countShed adds to each stream's Shed (its count of discarded records) the records in the trimmed ranges that the
 // parent does not hold. Lane identifies a stream, and Above lists the ranges that the parent holds.
-func (s store) countShed(list []Stretch) error {
-	for _, stretch := range list {
+func (s store) countShed(trimmed []Stretch) error {
+	for _, stretch := range trimmed {
 		stream, err := s.streamState(stretch.Lane)
 		if err != nil {
 			return err

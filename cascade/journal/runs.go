@@ -123,25 +123,25 @@ func (s store) putRun(r *Run) error {
 
 func readRun(key, v []byte) (*Run, error) {
 	k := reader{b: key}
-	out := &Run{Class: wire.Class(k.u8("class")), Number: k.u64("run")}
+	run := &Run{Class: wire.Class(k.u8("class")), Number: k.u64("run")}
 	r := reader{b: v}
 	flags := r.u8("flags")
-	out.Closed = flags&flagClosed != 0
-	out.Dropped = flags&flagDropped != 0
-	out.Expired = flags&flagExpired != 0
-	out.Held = flags&flagHeld != 0
-	out.Sealed = flags&flagSealed != 0
-	out.First, out.Records, out.Weight, out.Bytes = r.u64("first"), r.u64("records"), r.u64("weight"), r.u64("bytes")
-	out.Opened, out.Newest = int64(r.u64("opened")), int64(r.u64("newest"))
+	run.Closed = flags&flagClosed != 0
+	run.Dropped = flags&flagDropped != 0
+	run.Expired = flags&flagExpired != 0
+	run.Held = flags&flagHeld != 0
+	run.Sealed = flags&flagSealed != 0
+	run.First, run.Records, run.Weight, run.Bytes = r.u64("first"), r.u64("records"), r.u64("weight"), r.u64("bytes")
+	run.Opened, run.Newest = int64(r.u64("opened")), int64(r.u64("newest"))
 	f := readFile(&r)
-	out.Segment, out.Size, out.Holders = f.Segment, f.Size, f.Holders
-	out.Next = readFile(&r)
-	out.Past = r.hash("segment before")
-	out.Given = r.u64("given up")
+	run.Segment, run.Size, run.Holders = f.Segment, f.Size, f.Holders
+	run.Next = readFile(&r)
+	run.Past = r.hash("segment before")
+	run.Given = r.u64("given up")
 	if err := errors.Join(k.end(), r.end()); err != nil {
-		return nil, fmt.Errorf("run %d of %s: %w", out.Number, out.Class.Word(), err)
+		return nil, fmt.Errorf("run %d of %s: %w", run.Number, run.Class.Word(), err)
 	}
-	return out, nil
+	return run, nil
 }
 
 // run returns the run with the given class and number, or nil if there is none.

@@ -280,9 +280,9 @@ func Place(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (position uint64, h
 	} else {
 		k, _ = runs.Prev()
 	}
-	oldestRun := uint64(0)
+	oldestInState := uint64(0)
 	for ; len(k) > 0 && k[0] == byte(l.Class); k, _ = runs.Prev() {
-		oldestRun = binary.BigEndian.Uint64(k[1:])
+		oldestInState = binary.BigEndian.Uint64(k[1:])
 		c := b.Bucket(bucketData).Bucket(k).Cursor()
 		// An index key ends with the entry's position, and its value is the head after the entry.
 		for indexKey, after := c.Seek(key); bytes.HasPrefix(indexKey, key); indexKey, after = c.Next() {
@@ -297,11 +297,11 @@ func Place(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (position uint64, h
 	}
 	// Run numbers start at 1. Some runs are archived if the oldest one in the state is a later one, or if none is in
 	// the state although some have closed.
-	noneInState := oldestRun == 0
+	noneInState := oldestInState == 0
 	if noneInState {
 		return 0, state.Run > 1, nil
 	}
-	return 0, oldestRun > 1, nil
+	return 0, oldestInState > 1, nil
 }
 
 // Following returns the entry that follows the given sequence number and head of a stream, if it is still in the state.
