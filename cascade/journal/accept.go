@@ -17,8 +17,10 @@ type Offer struct {
 	Seen Hash
 }
 
-// NewOffer returns the offer for a batch that the parent has received from a child. sealed is the batch, encrypted for
-// the parent's ledger. The Lane field of an entry identifies its stream.
+// NewOffer returns the offer for a batch that the parent has received from a child. first is the sequence number of the
+// batch's first record, before is the hash of the stream's chain before that record, and ingest is the time when the
+// origin's ledger accepted the batch. sealed is the batch, encrypted for the parent's ledger. The Lane field of an
+// entry identifies its stream.
 func NewOffer(stream Stream, first uint64, before Hash, ingest int64, b *Batch, sealed []byte, seen Hash) *Offer {
 	return &Offer{
 		Entry: Entry{Lane: stream, First: first, Before: before, Ingest: ingest, Outline: b.Outline, sealed: sealed},
@@ -41,7 +43,8 @@ func NewGapOffer(stream Stream, first uint64, before Hash, ingest int64, records
 	}
 }
 
-// Bytes returns the approximate size of the offer in a command.
+// Bytes returns the approximate size of the offer in a command: the encrypted batch, plus 256 bytes for the other
+// fields.
 func (o *Offer) Bytes() int { return 256 + len(o.sealed) }
 
 // AcceptOffersMax is the maximum number of offers in one command.

@@ -27,8 +27,7 @@ const (
 	// KindGrant is like KindAttest, but grants an epoch to an enrolled child even if this site has already granted
 	// epochs to OriginsMax sites.
 	KindGrant uint16 = 218
-	// These kinds close a run, record its segment and which nodes hold it, drop its entries from the state, expire it,
-	// discard it, place a hold on it, and replace its segment with a trimmed one.
+	// The following kinds manage a run and its segment file.
 	KindClose   uint16 = 220 // closes a run
 	KindSealed  uint16 = 221 // records the segment that a run was written to
 	KindHeld    uint16 = 222 // records which nodes hold a segment
@@ -128,7 +127,8 @@ func DecodeFormed(b []byte) (*Formed, error) {
 	f := &Formed{Origin: identity.Site(r.str8("origin")), Class: wire.Class(r.u8("class"))}
 	copy(f.Process[:], r.take(ProcessBytes, "process"))
 	f.Number = r.u64("number")
-	// a batch without records (see EncodeEmptyBatch); its Size field holds the number of lost records
+	// If only an outline is left, the batch has no records (see EncodeEmptyBatch). The outline's Size field then holds
+	// the number of lost records.
 	if len(b)-r.off == outlineBytes && r.err == nil {
 		r.take(len(f.Root)+2, "nothing") // skip the outline's root hash and 16-bit record count
 		f.Lost = r.u32("lost")
@@ -147,8 +147,9 @@ func DecodeFormed(b []byte) (*Formed, error) {
 	return f, nil
 }
 
-// Answer is the result of a KindAppend command. If the verdict is Taken, Epoch and First give the epoch and sequence
-// number of the batch's first record. If it is Early, First is the batch number that the site expects next.
+// Answer is the result of a KindAppend command. If the verdict is Taken, the batch was accepted, and Epoch and First
+// give the epoch and sequence number of its first record. If the verdict is Early, earlier batches of the process are
+// missing, and First is the batch number that the site expects next.
 type Answer struct {
 	Verdict Verdict
 	Epoch   uint32

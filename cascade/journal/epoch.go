@@ -73,7 +73,8 @@ func (s store) putEpoch(grant *Signed, at int64) error {
 }
 
 // checkEpochBudget refuses a new epoch if its origin has too many, or has registered too many recently; the caller may
-// retry later. A child that is enrolled here was invited by an operator, so the number of such children is not limited.
+// retry later. For the first epoch of an origin, it also limits the number of children of the granting site. That limit
+// does not apply if enrolled is set, because a child that is enrolled at this site was invited by an operator.
 func (s store) checkEpochBudget(grant *Signed, at int64, enrolled bool) error {
 	count, recent := 0, 0
 	err := s.eachEpoch(grant.Origin, func(_ uint32, _ Hash, registeredAt int64, _ []byte) bool {
@@ -97,7 +98,7 @@ func (s store) checkEpochBudget(grant *Signed, at int64, enrolled bool) error {
 }
 
 // checkChildBudget refuses another child of a site that has granted epochs to too many sites. Without this limit, a
-// county could invent any number of counties.
+// site below this one could invent any number of children.
 func (s store) checkChildBudget(parent identity.Site) error {
 	lastCounted, children := "", 0
 	err := s.each(bucketEpochs, nil, func(k, value []byte) (bool, error) {

@@ -34,8 +34,9 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error)
 		if err := stream.read(v); err != nil || !stream.Ends.HasOverlap() {
 			return true, err
 		}
-		// Above, the ranges that the parent holds, tracks sequence numbers, so it counts a range only once where two
-		// branches overlap. Both branches are known to be delivered only when the whole class is.
+		// Above lists the ranges that the parent holds by sequence number, so it counts a range only once where two
+		// branches overlap. Both branches are known to be delivered only when the whole class is: the position before
+		// which the parent holds everything (c.Above) has then reached the end of the journal (c.Next).
 		c, err := ClassOf(b, stream.Class)
 		if err == nil && c.Above == c.Next {
 			stream.Above = stream.Ends
@@ -266,8 +267,9 @@ func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, maxBytes int) (*
 	return page, nil
 }
 
-// Place returns the position of the batch that ends at the given sequence number and head of a stream, if it is still
-// in the state. If it is not found, hasArchived reports whether some runs exist only as segments.
+// Place returns the position of the batch that ends at the given sequence number and head (chain hash) of a stream, if
+// it is still in the replicated state. It searches the runs from the newest to the oldest. If the batch is not found,
+// position is 0, and hasArchived reports whether some runs exist only as segments.
 func Place(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (position uint64, hasArchived bool, err error) {
 	if b == nil || b.Bucket(bucketData) == nil {
 		return 0, false, nil
@@ -348,6 +350,7 @@ func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64
 		if r.Dropped && !r.Expired {
 			size = r.Size
 		}
+		// If position is inside this run, count only the share of the run that follows it.
 		if remaining := r.End() - max(position, r.First); remaining < r.Records {
 			size = uint64(float64(size) * float64(remaining) / float64(r.Records))
 		}
