@@ -22,7 +22,7 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 	defer wg.Wait()
 	defer cancel()
 	var mu sync.Mutex
-	open := map[[wire.IDBytes]byte]context.CancelFunc{}
+	cancelByID := map[[wire.IDBytes]byte]context.CancelFunc{}
 	for {
 		var down wire.QueryDown
 		if err := conn.Read(&down); err != nil {
@@ -30,7 +30,7 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 		}
 		if c := down.GetCancel(); c != nil {
 			mu.Lock()
-			if stop := open[[wire.IDBytes]byte(c.GetId())]; stop != nil {
+			if stop := cancelByID[[wire.IDBytes]byte(c.GetId())]; stop != nil {
 				stop()
 			}
 			mu.Unlock()
@@ -39,18 +39,18 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 		q := down.GetQuery()
 		id := [wire.IDBytes]byte(q.GetId())
 		mu.Lock()
-		if len(open) >= wire.QueriesOpenMax || open[id] != nil {
+		if len(cancelByID) >= wire.QueriesOpenMax || cancelByID[id] != nil {
 			mu.Unlock()
 			return wire.Refuse(wire.CodeMalformed, "query: more than %d under way, or one id twice",
 				wire.QueriesOpenMax)
 		}
 		queryCtx, stop := context.WithTimeout(ctx, time.Duration(q.GetRemainingMs())*time.Millisecond)
-		open[id] = stop
+		cancelByID[id] = stop
 		mu.Unlock()
 		wg.Go(func() {
 			p, err := handle(queryCtx, q)
 			mu.Lock()
-			delete(open, id)
+			delete(cancelByID, id)
 			mu.Unlock()
 			stop()
 			if writePages(conn, q, p, err) != nil {

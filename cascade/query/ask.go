@@ -28,16 +28,16 @@ func (h *Hub) Ask(ctx context.Context, q *wire.Query) (*Answer, error) {
 
 // ask runs one round of q: it queries this site and its children in parallel and merges their results. If copies is not
 // nil, it also searches the local copies of the alerts of sites below.
-func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer, error) {
+func (h *Hub) ask(callerCtx context.Context, q *wire.Query, copies Copies) (*Answer, error) {
 	start := time.Now()
 	h.stats.asked.Add(1)
 	if err := q.Check(); err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(caller, time.Duration(q.GetRemainingMs())*time.Millisecond)
+	ctx, cancel := context.WithTimeout(callerCtx, time.Duration(q.GetRemainingMs())*time.Millisecond)
 	defer cancel()
 	m := newMerger(q, h.cfg.Tree)
-	includeSelf, subtrees, err := h.resolveScope(q, m.only)
+	includeSelf, subtrees, err := h.resolveScope(q, m.filter)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +58,7 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	}
 	for _, subtree := range subtrees {
 		wg.Go(func() {
-			childQuery := queryForSubtree(template, m.only, subtree, len(subtrees))
+			childQuery := queryForSubtree(template, m.filter, subtree, len(subtrees))
 			result := h.askChild(ctx, childQuery, subtree.child)
 			m.add(result, subtree.sites, subtree.child)
 		})
@@ -69,7 +69,7 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 		return nil, refused
 	}
 	if copies != nil && !isNodeLocal(q.GetStore()) {
-		h.addCopies(caller, q, m, copies, start)
+		h.addCopies(callerCtx, q, m, copies, start)
 	}
 	answer := m.answer()
 	answer.Took = time.Since(start)
@@ -145,7 +145,7 @@ func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (includeSelf bool, su
 	scope := identity.Site(q.GetScope())
 	wanted := func(s identity.Site) bool {
 		inScope := s == scope || (q.GetSubtree() && h.cfg.Tree.Contains(scope, s))
-		return inScope && only.has(s.String())
+		return inScope && only.allows(s.String())
 	}
 	// the query started here, not at a site above
 	if identity.Site(q.GetAsker()) == h.cfg.Site && !h.cfg.Tree.Contains(h.cfg.Site, scope) {
@@ -190,7 +190,7 @@ func newSiteFilter(q *wire.Query) siteFilter {
 	return only
 }
 
-func (s siteFilter) has(site string) bool { return len(s) == 0 || s[site] }
+func (s siteFilter) allows(site string) bool { return len(s) == 0 || s[site] }
 
 // search returns this site's own partial result.
 func (h *Hub) search(ctx context.Context, q *wire.Query) (*partialResult, error) {

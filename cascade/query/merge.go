@@ -18,9 +18,9 @@ const overBudgetText = "its rows are larger than its share of the answer: ask it
 
 // merger combines partial results into one answer as they arrive.
 type merger struct {
-	q    *wire.Query
-	only siteFilter
-	tree *topology.Lineage
+	q      *wire.Query
+	filter siteFilter
+	tree   *topology.Lineage
 
 	mu         sync.Mutex
 	sources    []*sourceRows
@@ -42,7 +42,7 @@ type sourceRows struct {
 }
 
 func newMerger(q *wire.Query, tree *topology.Lineage) *merger {
-	return &merger{q: q, only: newSiteFilter(q), tree: tree, sites: map[identity.Site]*wire.SiteAnswer{}}
+	return &merger{q: q, filter: newSiteFilter(q), tree: tree, sites: map[identity.Site]*wire.SiteAnswer{}}
 }
 
 // add merges the partial result of one source, which may answer only for itself and the sites below it. expected lists
@@ -59,7 +59,7 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	// A source that counted matches at sites outside the filter runs an older version that ignores the filter. Its
 	// aggregates cannot be separated by site, so the whole result is rejected.
 	matchedOutsideFilter := func(s *wire.SiteAnswer) bool {
-		return s.GetMatched() > 0 && !m.only.has(s.GetSite())
+		return s.GetMatched() > 0 && !m.filter.allows(s.GetSite())
 	}
 	if p.aggregates != nil && slices.ContainsFunc(p.sites, matchedOutsideFilter) {
 		p = newPartialResult(m.q).end(wire.Refused, wire.CodeVersion,
@@ -70,12 +70,12 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	mayAnswerFor := func(name string) bool {
 		site := identity.Site(name)
 		if m.tree.Contains(source, site) {
-			return m.only.has(name)
+			return m.filter.allows(name)
 		}
 		relayedBySource := m.tree.Carries(source, site) && slices.Contains(expected, site)
-		return relayedBySource && m.only.has(name)
+		return relayedBySource && m.filter.allows(name)
 	}
-	from := &sourceRows{source: source}
+	accepted := &sourceRows{source: source}
 	rowsPerOrigin := map[string]int{}
 	for _, r := range p.rows {
 		// A query about nodes yields one row per node. If a site sent more rows than it can have nodes, they would
@@ -87,11 +87,11 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 			}
 		}
 		if mayAnswerFor(r.GetOrigin()) {
-			from.rows = append(from.rows, r)
+			accepted.rows = append(accepted.rows, r)
 		}
 	}
-	slices.SortStableFunc(from.rows, NewestFirst)
-	m.sources = append(m.sources, from)
+	slices.SortStableFunc(accepted.rows, NewestFirst)
+	m.sources = append(m.sources, accepted)
 	if isPaged(m.q.GetStore()) { // drop older rows early instead of holding them until the slowest child answers
 		m.sources = []*sourceRows{{rows: m.newestRows()}}
 	}
@@ -164,7 +164,7 @@ func (m *merger) selectRows() []*wire.Row {
 	if isPaged(m.q.GetStore()) || isSingleSiteWithCopy {
 		return m.newestRows()
 	}
-	p := newPartialResult(m.q)
+	selected := newPartialResult(m.q)
 	seen := map[string]bool{}
 	// the order of arrival must not affect the result
 	slices.SortStableFunc(m.sources, func(a, b *sourceRows) int { return cmp.Compare(a.source, b.source) })
@@ -184,8 +184,8 @@ func (m *merger) selectRows() []*wire.Row {
 		if seen[id] {
 			continue
 		}
-		if !p.addRowLocked(r) { // p is not shared
-			if len(p.rows) >= p.limit {
+		if !selected.addRowLocked(r) { // p is not shared
+			if len(selected.rows) >= selected.limit {
 				break
 			}
 			// skip this source, whose row exceeds the remaining budget; others may have smaller rows
@@ -195,8 +195,8 @@ func (m *merger) selectRows() []*wire.Row {
 		seen[id] = true
 		next.bytes += uint64(len(r.GetPayload()))
 	}
-	slices.SortFunc(p.rows, NewestFirst)
-	return p.rows
+	slices.SortFunc(selected.rows, NewestFirst)
+	return selected.rows
 }
 
 // isPaged reports whether a store is read page by page, newest first. StoreNodes is not: its rows have no such order,
@@ -212,18 +212,18 @@ func (m *merger) newestRows() []*wire.Row {
 	}
 	slices.SortFunc(all, NewestFirst)
 	all = slices.CompactFunc(all, func(a, b *wire.Row) bool { return NewestFirst(a, b) == 0 })
-	p := newPartialResult(m.q)
+	selected := newPartialResult(m.q)
 	for _, r := range all {
 		if m.firstDropped != nil && NewestFirst(m.firstDropped, r) <= 0 {
 			break
 		}
-		if !p.addRowLocked(r) { // p is not shared
+		if !selected.addRowLocked(r) { // p is not shared
 			m.firstDropped = r
-			m.overBudget = p.overBudget
+			m.overBudget = selected.overBudget
 			break
 		}
 	}
-	return p.rows
+	return selected.rows
 }
 
 // usedFraction returns the fraction of the answer that the source already occupies, in rows or in bytes, whichever is
