@@ -147,7 +147,7 @@ func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (includeSelf bool, su
 		inScope := s == scope || (q.GetSubtree() && h.cfg.Tree.Contains(scope, s))
 		return inScope && only.allows(s.String())
 	}
-	// the query started here, not at a site above
+	// A query that started at this site may cover only this site and the sites below it.
 	if identity.Site(q.GetAsker()) == h.cfg.Site && !h.cfg.Tree.Contains(h.cfg.Site, scope) {
 		where := "beside"
 		if h.cfg.Tree.Above(scope, h.cfg.Site) {
@@ -215,11 +215,13 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 	var refusal *wire.Error
 	switch {
 	case err == nil && p.overBudget && isNodeLocal(q.GetStore()):
-		// these stores are paged, and a page must have no gaps
+		// Node-local stores are read in pages, and a page must have no gaps. Dropping a row for its size therefore
+		// makes the answer partial.
 		status.Completeness = wire.Partial
 		status.Code = wire.CodeTooLarge
 		status.Text = overBudgetText
 	case err == nil:
+	// The site is a child that is a third-party platform, and its search timed out.
 	case site != h.cfg.Site && errors.Is(err, context.DeadlineExceeded):
 		status.Completeness = wire.Late
 		status.Code = wire.CodeDeadline
@@ -259,6 +261,7 @@ func (h *Hub) askChild(ctx context.Context, q *wire.Query, child identity.Site) 
 	if h.cfg.Locate == nil || h.cfg.Forward == nil {
 		return p
 	}
+	// Try each node of this site that may hold the child's session, until one of them reaches the child.
 	for _, node := range h.cfg.Locate(child) {
 		p = h.forward(ctx, h.withRemainingTime(ctx, q), child, node)
 		if !p.isUnreachable(child) || ctx.Err() != nil {

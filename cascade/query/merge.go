@@ -132,6 +132,8 @@ func (m *merger) addPeerNode(p *partialResult, site identity.Site) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	before := m.sites[site]
+	// Remove the site's status so far, so that addLocked records the other node's status in its place. The two are
+	// combined below.
 	delete(m.sites, site)
 	m.addLocked(p, []identity.Site{site}, site)
 	merged := proto.CloneOf(m.sites[site])
@@ -169,6 +171,7 @@ func (m *merger) selectRows() []*wire.Row {
 	// the order of arrival must not affect the result
 	slices.SortStableFunc(m.sources, func(a, b *sourceRows) int { return cmp.Compare(a.source, b.source) })
 	for {
+		// Take the next row from the source that occupies the smallest fraction of the answer so far.
 		var next *sourceRows
 		for _, s := range m.sources {
 			if s.taken < len(s.rows) && (next == nil || s.usedFraction(m.q) < next.usedFraction(m.q)) {
@@ -184,7 +187,7 @@ func (m *merger) selectRows() []*wire.Row {
 		if seen[id] {
 			continue
 		}
-		if !selected.addRowLocked(r) { // p is not shared
+		if !selected.addRowLocked(r) { // no other goroutine has selected, so no lock is needed
 			if len(selected.rows) >= selected.limit {
 				break
 			}
@@ -217,7 +220,7 @@ func (m *merger) newestRows() []*wire.Row {
 		if m.firstDropped != nil && NewestFirst(m.firstDropped, r) <= 0 {
 			break
 		}
-		if !selected.addRowLocked(r) { // p is not shared
+		if !selected.addRowLocked(r) { // no other goroutine has selected, so no lock is needed
 			m.firstDropped = r
 			m.overBudget = selected.overBudget
 			break
