@@ -112,13 +112,13 @@ func (s *Service) propose(ctx context.Context, c command) error {
 
 // Run completes the answers of open queries while this node is the leader. It returns nil when ctx ends.
 func (s *Service) Run(ctx context.Context) error {
-	tried := map[string]time.Time{} // last attempt, by query ID and site
+	lastAttempt := map[string]time.Time{} // last attempt, by query ID and site
 	for {
 		changed := s.Ledger.Watch()
 		elected := s.LeadChanged()
 		var timer <-chan time.Time
 		if s.Leads() {
-			wait, err := s.poll(ctx, tried)
+			wait, err := s.poll(ctx, lastAttempt)
 			timer = time.After(wait)
 			if err != nil && ctx.Err() == nil {
 				s.Logger.Warn("a deferred query will be retried", "error", err)
@@ -136,28 +136,28 @@ func (s *Service) Run(ctx context.Context) error {
 
 // poll queries the missing sites that are back online, deletes queries past their retention, and returns the time until
 // the next poll.
-func (s *Service) poll(ctx context.Context, tried map[string]time.Time) (wait time.Duration, err error) {
-	now, open := time.Now(), false
+func (s *Service) poll(ctx context.Context, lastAttempt map[string]time.Time) (wait time.Duration, err error) {
+	now, anyOpen := time.Now(), false
 	age := s.Age
 	if age == nil {
 		age = time.Since
 	}
 	// List the queries past their retention. The same pass finds out whether any query is still open.
-	old, err := s.List(func(h Head) bool {
-		open = open || h.Open(now)
+	pastRetention, err := s.List(func(h Head) bool {
+		anyOpen = anyOpen || h.Open(now)
 		return age(h.Until) > retention
 	})
-	for _, q := range old {
+	for _, q := range pastRetention {
 		err = errors.Join(err, s.Forget(ctx, q.ID))
 	}
-	if !open {
+	if !anyOpen {
 		return time.Hour, err
 	}
-	maps.DeleteFunc(tried, func(_ string, at time.Time) bool { return now.Sub(at) >= retryInterval })
+	maps.DeleteFunc(lastAttempt, func(_ string, at time.Time) bool { return now.Sub(at) >= retryInterval })
 	online := s.Online(ctx)
 	sitesToRetry := func(h Head) []string {
 		return slices.DeleteFunc(slices.Clone(h.Missing), func(site string) bool {
-			triedRecently := !tried[string(h.ID)+site].IsZero()
+			triedRecently := !lastAttempt[string(h.ID)+site].IsZero()
 			return !online[site] || triedRecently
 		})
 	}
@@ -166,7 +166,7 @@ func (s *Service) poll(ctx context.Context, tried map[string]time.Time) (wait ti
 		sites := sitesToRetry(q.Head)
 		err = errors.Join(err, s.querySites(ctx, &q, sites))
 		for _, site := range sites {
-			tried[string(q.ID)+site] = time.Now()
+			lastAttempt[string(q.ID)+site] = time.Now()
 		}
 	}
 	return pollInterval, errors.Join(err, listErr)
