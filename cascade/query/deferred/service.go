@@ -28,7 +28,8 @@ const (
 	retryInterval      = 30 * time.Second // for a site that seems online but has not answered
 )
 
-// Service manages the deferred queries of a site. All fields but Age are required.
+// Service manages the deferred queries of a site. A deferred query stays open for the sites that could not answer at
+// once, and their results are added when they come back online. All fields but Age are required.
 type Service struct {
 	Ledger *ledger.Handle
 	Sealer *gmcrypto.Sealer
@@ -85,6 +86,7 @@ func missingSites(a *query.Answer) (sites []string) {
 	return sites
 }
 
+// save encrypts q and stores it in the ledger as its next version.
 func (s *Service) save(ctx context.Context, q *Query) error {
 	// Round is the version of the stored query. The ledger accepts only the next one.
 	q.Round, q.Missing = q.Round+1, missingSites(q.Answer)
@@ -135,7 +137,8 @@ func (s *Service) Run(ctx context.Context) error {
 }
 
 // poll queries the missing sites that are back online, deletes queries past their retention, and returns the time until
-// the next poll.
+// the next poll. lastAttempt records when each site was last tried for each query, keyed by the query ID followed by
+// the site.
 func (s *Service) poll(ctx context.Context, lastAttempt map[string]time.Time) (wait time.Duration, err error) {
 	now, anyOpen := time.Now(), false
 	age := s.Age
@@ -155,6 +158,7 @@ func (s *Service) poll(ctx context.Context, lastAttempt map[string]time.Time) (w
 	}
 	maps.DeleteFunc(lastAttempt, func(_ string, at time.Time) bool { return now.Sub(at) >= retryInterval })
 	online := s.Online(ctx)
+	// sitesToRetry returns the missing sites of a query that are online and have not been tried within retryInterval.
 	sitesToRetry := func(h Head) []string {
 		return slices.DeleteFunc(slices.Clone(h.Missing), func(site string) bool {
 			triedRecently := !lastAttempt[string(h.ID)+site].IsZero()
