@@ -164,7 +164,7 @@ func (s *Server) commitOfflineHealth(ctx context.Context, site identity.Site, he
 		return nil
 	}
 	const urgent = false
-	if !s.summaryDue(site, s.cfg.Now(), urgent) {
+	if !s.reserveSummaryCommit(site, s.cfg.Now(), urgent) {
 		return nil
 	}
 	summary.Sites[0].Health = health

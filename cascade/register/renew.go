@@ -116,7 +116,7 @@ func (s *Server) certify(
 // every parent does. A backup parent cannot attest it.
 func (s *Server) certifyMovedSite(
 	ctx context.Context, peer identity.Peer, req *wire.WardRequest,
-) (list [][]byte, err error) {
+) (derChain [][]byte, err error) {
 	certRequest, err := identity.ParseRequest(req.GetRequest())
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "ward.request: %w", err)
@@ -134,9 +134,9 @@ func (s *Server) certifyMovedSite(
 	}
 	chain, err := s.certify(ctx, certRequest, req)
 	for _, c := range chain {
-		list = append(list, c.Raw())
+		derChain = append(derChain, c.Raw())
 	}
-	return list, err
+	return derChain, err
 }
 
 // Renew asks the parent over conn to certify next as site's CA key. next may be the current key or a replacement for

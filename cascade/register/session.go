@@ -151,7 +151,7 @@ func (se *session) commitSummary(ctx context.Context) error {
 	if !urgent && !sameProblems(se.pending, se.committed) {
 		urgent = se.allowUrgentCommit(se.peer.Site, now)
 	}
-	if !se.summaryDue(se.peer.Site, now, urgent) {
+	if !se.reserveSummaryCommit(se.peer.Site, now, urgent) {
 		return nil
 	}
 	if _, err := se.propose(ctx, KindSummary, se.pending); err != nil {
@@ -176,9 +176,9 @@ func sameShape(a, b *wire.Summary) bool {
 	return proto.Equal(shape(a), shape(b))
 }
 
-// summaryDue reports whether a child's summary may be committed now, and if so records the time. The time is kept
+// reserveSummaryCommit reports whether a child's summary may be committed now, and if so records the time. The time is kept
 // across sessions, for the lifetime of the server.
-func (s *Server) summaryDue(site identity.Site, now time.Time, urgent bool) bool {
+func (s *Server) reserveSummaryCommit(site identity.Site, now time.Time, urgent bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	elapsed := now.Sub(s.lastSummaryAt[site])

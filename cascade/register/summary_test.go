@@ -71,7 +71,7 @@ func TestSummariesHaveAPace(t *testing.T) {
 		due := 0
 		for range 600 { // two sessions, a change each second, ten minutes
 			for range 2 {
-				if top.server.summaryDue("440106", time.Now(), true) {
+				if top.server.reserveSummaryCommit("440106", time.Now(), true) {
 					due++
 				}
 			}
@@ -80,7 +80,7 @@ func TestSummariesHaveAPace(t *testing.T) {
 		if due != 300 {
 			t.Errorf("%d commits in ten minutes", due)
 		}
-		if top.server.summaryDue("440106", time.Now(), false) || !top.server.summaryDue("440106", time.Now(), true) {
+		if top.server.reserveSummaryCommit("440106", time.Now(), false) || !top.server.reserveSummaryCommit("440106", time.Now(), true) {
 			t.Error("counts are to wait, a change of shape is not")
 		}
 	})

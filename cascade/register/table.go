@@ -198,8 +198,8 @@ func applyInvite(b *bbolt.Bucket, at time.Time, invite *wire.Invite) (*wire.Outc
 	if invite.Expires <= now {
 		return refusal(wire.CodeInviteExpired, "the invite would have expired already"), nil
 	}
-	if full, err := evictInviteIfFull(b, now); err != nil || full != nil {
-		return full, err
+	if denied, err := evictInviteIfFull(b, now); err != nil || denied != nil {
+		return denied, err
 	}
 	invite.Created = now
 	invite.UsedBy = nil
@@ -361,7 +361,7 @@ func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wi
 	if err := s.Check(); err != nil {
 		return nil, fmt.Errorf("summary: %w", err)
 	}
-	topo, err := t.storedTopology(b)
+	topo, err := t.cachedTopology(b)
 	if err != nil {
 		return nil, err
 	}

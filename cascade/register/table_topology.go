@@ -148,8 +148,8 @@ type parsedTopology struct {
 	topo   *topology.Document
 }
 
-// storedTopology returns the stored topology document, and parses it again only if its bytes have changed.
-func (t *Table) storedTopology(b *bbolt.Bucket) (*topology.Document, error) {
+// cachedTopology returns the stored topology document, and parses it again only if its bytes have changed.
+func (t *Table) cachedTopology(b *bbolt.Bucket) (*topology.Document, error) {
 	stored := b.Get(keyTopology)
 	if last := t.topologyCache.Load(); last != nil && bytes.Equal(last.stored, stored) {
 		return last.topo, nil
