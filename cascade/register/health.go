@@ -33,7 +33,7 @@ func DecodeHealth(b []byte) *wire.SiteHealth {
 	return h
 }
 
-// briefHealth leaves out the details of problems.
+// briefHealth returns the encoded health b without the node names and details of its problems.
 func briefHealth(b []byte) []byte {
 	h := DecodeHealth(b)
 	for _, p := range h.GetProblems() {

@@ -97,9 +97,9 @@ func CheckRenewer(l *ledger.Handle, peer identity.Peer) error {
 	return nil
 }
 
-// CheckAncestor returns nil if peer is a node of a site above, unless it presents a site key that has been replaced. A
-// node that was removed from that site still knows the old key, but no site certifies that key again, so the newest
-// certificate seen decides.
+// CheckAncestor returns nil if peer is a node of a site above this one, unless it presents a site key that has been
+// replaced. A node that was removed from that site still knows the old key, but no site certifies that key again.
+// Therefore a key other than the latest known one is accepted only if its certificate is newer.
 func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site, peer identity.Peer) error {
 	parent, err := readParent(l)
 	if err != nil {

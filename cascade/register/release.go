@@ -30,9 +30,10 @@ func TooOld(s *wire.SiteState) bool { return s.GetVersion() == tooOldVersion }
 
 // rejectFirstRelease ends the enrolment of an applicant that runs the first release, after sending it the reason.
 //
-// The first and second releases send identical requests. Both print the text of a pending reply, but only the first
-// disconnects if the text contains a control character. The second reads that character as a question mark, and does
-// not print the same text twice.
+// The first and second releases send identical requests, so a probe is needed to tell them apart. The probe is two
+// pending replies: a notice that ends in a question mark, and the same notice with a control character in place of that
+// mark. The first release prints the notice and disconnects on the control character, which cancels ctx. The second
+// release reads the character as a question mark, does not print the same text twice, and keeps waiting.
 func (s *Server) rejectFirstRelease(
 	ctx context.Context, c *wire.Conn, req *wire.EnrolRequest, applicant identity.Request,
 ) error {
@@ -66,8 +67,8 @@ func (s *Server) rejectFirstRelease(
 	}
 }
 
-// markTooOld marks the sites in the summary of a child that runs the first release as too old. No later release can run
-// below such a child either.
+// markTooOld takes the summary of a child that runs the first release. It marks the child as too old, and also every
+// site below it that reports a version, because no later release can run below such a child.
 func markTooOld(s *wire.Summary) {
 	for _, site := range s.GetSites() {
 		if site.GetSite() == s.GetSite() || site.GetVersion() != "" {

@@ -69,13 +69,15 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 		return nil, fmt.Errorf("the certificate on record of %s: %w", peer.Site, err)
 	}
 	nextKey := fingerprint(certRequest.Key)
-	// In a retry, the requested key is already stored but the peer still presents another one.
+	// A request is a retry if the requested key is already stored but the peer still presents another one. Chain[1] is
+	// the certificate of the peer's site.
 	isRetry := bytes.Equal(nextKey, m.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key)
 	if isRetry && !stored.NotBefore().After(s.cfg.Now()) {
 		return m.Chain, nil // the reply was lost, so send the stored chain again
 	}
-	// The child rejects a certificate that was signed while this clock was ahead. Its retry needs no proof, because the
-	// new key is already stored and the request carries that key's signature.
+	// A retry gets here only if the stored certificate is dated in the future: it was signed while this clock was
+	// ahead, and the child has rejected it. Such a retry needs no proof, because the new key is already stored and the
+	// request carries that key's signature. Any other request must be signed with the stored key.
 	if err := stored.PublicKey().Verify(renewLabel, req.GetRequest(), req.GetProof()); err != nil && !isRetry {
 		return nil, wire.Refuse(wire.CodeProof, "the request is not signed with the key on record")
 	}

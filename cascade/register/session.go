@@ -176,8 +176,8 @@ func sameShape(a, b *wire.Summary) bool {
 	return proto.Equal(shape(a), shape(b))
 }
 
-// reserveSummaryCommit reports whether a child's summary may be committed now, and if so records the time. The time is kept
-// across sessions, for the lifetime of the server.
+// reserveSummaryCommit reports whether a child's summary may be committed now, and if so records the time. An urgent
+// summary has a shorter minimum interval. The time is kept across sessions, for the lifetime of the server.
 func (s *Server) reserveSummaryCommit(site identity.Site, now time.Time, urgent bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -21,7 +21,7 @@ const (
 type branch struct {
 	sites           []*wire.SiteState
 	bytes           int
-	descendantLevel int // strip level of the sites below the child: 1 drops counts, 2 also nodes
+	descendantLevel int // strip level of the sites below the child
 	childLevel      int // strip level of the child itself
 }
 
@@ -32,8 +32,7 @@ func (b *branch) updateSize() {
 	}
 }
 
-// strip removes a site's counts and health details. From level 2 on, it also removes the site's nodes and all of its
-// health.
+// strip removes the data that the given strip level leaves out of a site.
 func strip(s *wire.SiteState, level int) {
 	s.Counts = nil
 	s.Health = briefHealth(s.Health)
@@ -43,9 +42,9 @@ func strip(s *wire.SiteState, level int) {
 	}
 }
 
-// trim removes the least important data that remains. The order is: details of the sites below the child, the sites
-// listed last, details of the child, and the child itself. Levels 1 and 2 are passed to strip; a higher level drops
-// sites.
+// trim removes the least important data that remains in the branch. Successive calls first strip the sites below the
+// child, level by level, and then drop those sites from the end of the list. Once only the child is left, they strip it
+// in the same way and finally drop it too.
 func (b *branch) trim() {
 	defer b.updateSize()
 	if len(b.sites) == 1 {
@@ -102,8 +101,8 @@ func shrink(branches []*branch, limit int, size func(*branch) int, reduce func(*
 	}
 }
 
-// fitSummary returns sum, or a copy trimmed to the size that a parent accepts. A site must come after its parent in
-// sum.
+// fitSummary returns summary, or a copy trimmed to the size that a parent accepts. Each site must be listed after its
+// parent.
 func fitSummary(summary *wire.Summary) *wire.Summary {
 	if len(summary.GetSites()) < 2 {
 		return summary // there are no sites below this one to trim

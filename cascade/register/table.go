@@ -44,14 +44,15 @@ const commandVersion = 1
 // and keys watch it. Links and summaries change constantly and do not trigger it.
 const TopicTrust = "trust"
 
-// Table keeps invites, members, their links and summaries, and the site's parent. Keys:
+// Table keeps invites, members, their links and summaries, and the site's parent. A member is a child site or a node of
+// this site. The table's keys and their values are:
 //
-//	'i' invite id        wire.Invite
+//	'i' invite id              wire.Invite
 //	'm' purpose site 0 node    wire.Member
-//	's' site             wire.Summary
-//	'p'                  wire.Parent
-//	'k'                  wire.SiteKeys
-//	'c'                  wire.CommandChart
+//	's' site                   wire.Summary
+//	'p'                        wire.Parent
+//	'k'                        wire.SiteKeys
+//	'c'                        wire.CommandChart, the topology document
 type Table struct {
 	// cached because every summary is checked against the document, which grows with the number of sites
 	topologyCache atomic.Pointer[parsedTopology]
@@ -266,9 +267,10 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 	case !bytes.Equal(m.Key, cmd.Key):
 		return refusal(wire.CodeConflict, "%s %s has meanwhile asked with another key: look again", cmd.Site,
 			cmd.Node), nil
-	// Changed is the time of a key change that no operator has reviewed yet.
+	// An approved member is approved again while it has a key change that no operator has reviewed. Changed is the time
+	// of that change.
 	case m.State == cmd.State && cmd.State == wire.EnrolApproved && m.Changed != 0:
-		// an operator reviewed the key change, so the next one need not wait
+		// This approval is the review, so the member's next key change need not wait.
 		m.Changed, m.Reason = 0, wire.Clip(cmd.Reason)
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
 	case m.State == cmd.State:
@@ -334,8 +336,8 @@ func approvedSite(b *bbolt.Bucket, site string) (*wire.Member, *wire.Outcome, er
 	return m, nil, nil
 }
 
-// applyLink records that a child's session began or ended. Since changes only when the link goes online or offline. The
-// end of a session that another has replaced is ignored.
+// applyLink records that a child's session began or ended. The link's Since time changes only when it goes online or
+// offline. The end of a session that another has replaced is ignored.
 func applyLink(b *bbolt.Bucket, at time.Time, cmd *wire.CommandLink) (*wire.Outcome, error) {
 	m, denied, err := approvedSite(b, cmd.GetSite())
 	if err != nil || denied != nil {

@@ -12,10 +12,12 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// evaluateClaim decides the outcome of an enrolment request without changing anything. A replica calls it before
-// proposing, so that a request without an invite costs no commit, and Apply calls it again. If the request must be
-// stored, its invite is returned too. A repeated request with the same key always gets the same answer, regardless of
-// the invite's later state. The exception is a withdrawn invite, which approves nothing, not even a pending request.
+// evaluateClaim decides the outcome of a claim (an enrolment request) without changing anything. A replica calls it
+// before proposing, so that a request without an invite costs no commit, and Apply calls it again. The returned invite
+// is nil unless the request is new and must be stored.
+//
+// A repeated request with the same key always gets the same answer, regardless of the invite's later state. The
+// exception is a withdrawn invite, which approves nothing, not even a pending request.
 func evaluateClaim(
 	b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim,
 ) (out *wire.Outcome, invite *wire.Invite, err error) {

@@ -31,7 +31,7 @@ const (
 
 // TokenError describes an invalid token and gives the position of the error, in characters counted from 1.
 type TokenError struct {
-	From, To int // 0: no particular place
+	From, To int // both are 0 if the error has no particular position
 	Reason   string
 }
 

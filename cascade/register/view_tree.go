@@ -44,7 +44,7 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 	})
 	reserved := map[string]bool{} // codes of direct children, which no other child may report
 	for _, m := range members {
-		// Parent is empty unless the topology document has repositioned the site.
+		// A child that the topology document has repositioned has a Parent in its Place, and its code is not reserved.
 		reserved[m.Site] = topo.Place(identity.Site(m.Site)).Parent == ""
 	}
 	var all [][]Report
@@ -90,7 +90,8 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 	return all, nil
 }
 
-// rank scores a report. A live path to the site counts most, and the site's assigned parent counts next.
+// rank scores a report on a repositioned site. A live path to the site matters most. Among reports that are equal in
+// that, one that names the parent assigned in p ranks higher.
 func rank(r Report, p topology.Place) (n int) {
 	if r.Live {
 		n += 2
@@ -101,7 +102,7 @@ func rank(r Report, p topology.Place) (n int) {
 	return n
 }
 
-// readSummary replaces sum by the stored summary of its site, if there is one.
+// readSummary replaces summary with the stored summary of its site, if there is one.
 func readSummary(l *ledger.Handle, summary *wire.Summary) error {
 	return l.View(func(b *bbolt.Bucket) error {
 		_, err := get(b, summaryKey(summary.Site), summary)
