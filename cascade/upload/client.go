@@ -284,7 +284,7 @@ func (a *ackBatcher) run(ctx context.Context) {
 			case <-wait.C:
 				waiting = false
 			case <-a.wake:
-				waiting = !a.isFull()
+				waiting = !a.reachedAckRecords()
 			case <-ctx.Done():
 				waiting = false
 			}
@@ -296,7 +296,7 @@ func (a *ackBatcher) run(ctx context.Context) {
 	}
 }
 
-func (a *ackBatcher) isFull() bool {
+func (a *ackBatcher) reachedAckRecords() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.records >= a.cfg.AckRecords

@@ -140,22 +140,22 @@ const (
 
 // pacer adapts the send window to the capacity of the link.
 type pacer struct {
-	window      int           // bytes that may be in flight
-	helloSentAt time.Time     // when the session's first hello was sent
-	baseRTT     time.Duration // round-trip time of that hello: the latency of the idle link
-	shrunkAt    uint64        // number of the last batch planned when the window last shrank
+	window            int           // bytes that may be in flight
+	helloSentAt       time.Time     // when the session's first hello was sent
+	baseRTT           time.Duration // round-trip time of that hello: the latency of the idle link
+	lastBatchAtShrink uint64        // number of the last batch planned when the window last shrank
 }
 
 // onAck adjusts the window after a batch is acknowledged. last is the number of the last batch sent. A long queueing
 // delay halves the window, at most once for the batches then in flight. A short delay grows it.
 func (p *pacer) onAck(batch *sentBatch, last uint64) {
 	queueDelay := time.Since(batch.at) - p.baseRTT
-	sentAfterShrink := batch.number > p.shrunkAt
+	sentAfterShrink := batch.number > p.lastBatchAtShrink
 	switch {
 	case queueDelay > maxQueueDelay && sentAfterShrink:
 		const minWindowBytes = yieldBytes
 		p.window = max(p.window/2, minWindowBytes)
-		p.shrunkAt = last
+		p.lastBatchAtShrink = last
 	case queueDelay < maxQueueDelay/2:
 		p.window = min(p.window+batch.bytes, wire.WindowBytes)
 	}

@@ -20,16 +20,16 @@ const (
 
 // headProgress tracks which signed heads of a stream have been sent to the parent.
 type headProgress struct {
-	seq            uint64 // sequence number of the last head sent
-	seen           uint64 // last delivered sequence number at the previous check
-	lastDueAt      time.Time
-	awaitingOrigin bool // the origin has signed nothing newer; check again when the ledger changes
+	sentSeq          uint64 // sequence number of the last head sent
+	lastDeliveredSeq uint64 // last delivered sequence number at the previous check
+	lastDueAt        time.Time
+	awaitingOrigin   bool // the origin has signed nothing newer; check again when the ledger changes
 }
 
 // hasUnsentHeads reports whether the parent holds records for which it has not been sent a signed head.
 func (s *session) hasUnsentHeads() bool {
 	for _, stream := range s.streams {
-		if stream.phase != phaseRefused && !stream.heads.awaitingOrigin && stream.delivered.Last() > stream.heads.seq {
+		if stream.phase != phaseRefused && !stream.heads.awaitingOrigin && stream.delivered.Last() > stream.heads.sentSeq {
 			return true
 		}
 	}
@@ -75,17 +75,17 @@ func (s *session) sendHeads() error {
 		// Skip the stream if this round is full, the parent refuses the stream, its origin has signed nothing newer, or
 		// the head of its last delivered record has already been sent.
 		if len(due) == maxHeadsPerRound || stream.phase == phaseRefused || stream.heads.awaitingOrigin ||
-			last <= stream.heads.seq {
+			last <= stream.heads.sentSeq {
 			continue
 		}
-		idle := stream.heads.seen == last
-		stream.heads.seen = last
+		idle := stream.heads.lastDeliveredSeq == last
+		stream.heads.lastDeliveredSeq = last
 		if !idle && now.Sub(stream.heads.lastDueAt) < headActiveInterval {
 			continue
 		}
 		stream.heads.lastDueAt = now
 		if stream.Origin == s.cfg.Origin {
-			stream.heads.seq = last
+			stream.heads.sentSeq = last
 		}
 		for _, branch := range stream.delivered {
 			// The head to send is the chain's hash (After) at the end of the newest delivered range. Lane is the
@@ -137,10 +137,10 @@ func (s *session) claimRelayedHead(id journal.Stream, signed *journal.Signed) bo
 	defer s.mu.Unlock()
 	stream := s.streams[id]
 	stream.heads.awaitingOrigin = signed == nil || signed.Seq < stream.delivered.Last()
-	if signed == nil || signed.Seq <= stream.heads.seq || signed.Seq > stream.delivered.Last() {
+	if signed == nil || signed.Seq <= stream.heads.sentSeq || signed.Seq > stream.delivered.Last() {
 		return false
 	}
-	stream.heads.seq = signed.Seq
+	stream.heads.sentSeq = signed.Seq
 	return true
 }
 

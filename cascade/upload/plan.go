@@ -13,7 +13,7 @@ type sendPlan struct {
 	batches    []*wire.Batch
 	newStreams []*streamState // streams to announce to the parent
 	asks       []*streamState // streams with chain points to ask about
-	held       []*streamState // streams of which the parent holds more than was known
+	newlyHeld  []*streamState // streams of which the parent holds more than was known
 	progressed bool
 	err        error
 }
@@ -33,13 +33,13 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []
 	}
 	defer func() {
 		// Record the deliveries that planning discovered. Lane is the stream's ID.
-		for _, stream := range p.held {
+		for _, stream := range p.newlyHeld {
 			const newlyDeliveredRecords = 0
 			s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), newlyDeliveredRecords)
 		}
 	}()
 	source := sourceOldest
-	if cur == &s.high {
+	if cur == &s.newestCursor {
 		source = sourceNewest
 	}
 	localEnds := map[journal.Stream]journal.Ends{}
@@ -47,9 +47,9 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []
 		e := cur.pending[0]
 		// The low cursor, which sends the backlog, has reached the position where the high cursor started on the newest
 		// records. Merge the two.
-		if cur == &s.low && s.low.end > 0 && e.Position >= s.low.end {
-			s.low = cursor{next: s.high.next, pending: s.high.pending}
-			s.high = cursor{}
+		if cur == &s.backlogCursor && s.backlogCursor.end > 0 && e.Position >= s.backlogCursor.end {
+			s.backlogCursor = cursor{next: s.newestCursor.next, pending: s.newestCursor.pending}
+			s.newestCursor = cursor{}
 			p.progressed = true
 			return p
 		}
@@ -92,7 +92,7 @@ func (s *session) planEntry(
 		stream.skip(e.Position)
 		return false, nil
 	}
-	fate := journal.Missing
+	delivery := journal.Missing
 	// The parent can hold the entry only if one of its branches overlaps the entry's sequence numbers.
 	if stream.parentEnds.Overlaps(link) {
 		ends, known := localEnds[e.Lane]
@@ -104,9 +104,9 @@ func (s *session) planEntry(
 			ends = info.Ends
 			localEnds[e.Lane] = ends
 		}
-		fate = stream.classify(link, ends)
+		delivery = stream.classify(link, ends)
 	}
-	switch fate {
+	switch delivery {
 	case journal.Held:
 		if stream.inFlight > 0 &&
 			slices.ContainsFunc(s.inFlight, func(batch sentBatch) bool {
@@ -115,8 +115,8 @@ func (s *session) planEntry(
 			return false, nil // sent out of order and not acknowledged yet
 		}
 		stream.delivered = stream.delivered.With(link)
-		if !slices.Contains(p.held, stream) {
-			p.held = append(p.held, stream)
+		if !slices.Contains(p.newlyHeld, stream) {
+			p.newlyHeld = append(p.newlyHeld, stream)
 		}
 		return false, nil
 	case journal.Uncertain:
@@ -141,7 +141,7 @@ func (s *session) windowHasSpace(source batchSource) bool {
 			limit = min(limit, yieldBytes)
 		}
 	}
-	hasTwoCursors := s.low.end > 0
+	hasTwoCursors := s.backlogCursor.end > 0
 	if hasTwoCursors || source == sourceFairShare {
 		limit /= 2
 	}
@@ -175,15 +175,15 @@ func (s *session) planBatch(
 	}
 	// markSent fails if the batch does not fit the parent's branches. Remembering its position keeps it from counting
 	// as delivered.
-	seen, ok := stream.markSent(link, source == sourceNewest)
+	expectedEndsHash, ok := stream.markSent(link, source == sourceNewest)
 	if !ok {
 		if stream.stuckAt == 0 || e.Position < stream.stuckAt {
 			stream.stuckAt = e.Position
 		}
 		return nil
 	}
-	if seen != nil {
-		b.Seen = seen[:]
+	if expectedEndsHash != nil {
+		b.Seen = expectedEndsHash[:]
 	}
 	s.startReplyTimer()
 	s.lastBatchNumber++
@@ -263,7 +263,7 @@ func (s *session) writePlan(p sendPlan) error {
 
 // ackedPosition returns the position before which the parent holds everything.
 func (s *session) ackedPosition() uint64 {
-	position := s.low.next
+	position := s.backlogCursor.next
 	// An unreadable part of the archive was skipped and has yet to be sent.
 	if s.skipped.run != nil {
 		position = min(position, s.skipped.position)

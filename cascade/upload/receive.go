@@ -137,11 +137,11 @@ func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) err
 
 // rewind makes the cursors examine all entries from position on again.
 func (s *session) rewind(position uint64) {
-	if s.low.end == 0 || position < s.low.end {
-		s.low.rewind(position)
+	if s.backlogCursor.end == 0 || position < s.backlogCursor.end {
+		s.backlogCursor.rewind(position)
 	}
-	if s.low.end > 0 {
-		s.high.rewind(max(position, s.low.end))
+	if s.backlogCursor.end > 0 {
+		s.newestCursor.rewind(max(position, s.backlogCursor.end))
 	}
 }
 

@@ -130,7 +130,7 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 		return refuse(wire.CodeBusy, "%s", reason)
 	}
 	before := hashFromWire(b.GetBefore())
-	seen := hashFromWire(b.GetSeen())
+	expectedEndsHash := hashFromWire(b.GetSeen())
 	if g := b.GetGap(); g != nil {
 		gap := journal.Gap{
 			After:  hashFromWire(g.GetAfter()),
@@ -141,7 +141,7 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 		if !ss.mayUpload(gap.By) || g.GetRecords() > journal.GapRecordsMax {
 			return refuse(wire.CodeMalformed, "a gap of %d records by %s", g.GetRecords(), gap.By)
 		}
-		in.offer = journal.NewGapOffer(stream, b.GetFirstSeq(), before, b.GetIngest(), int(g.GetRecords()), gap, seen)
+		in.offer = journal.NewGapOffer(stream, b.GetFirstSeq(), before, b.GetIngest(), int(g.GetRecords()), gap, expectedEndsHash)
 		return in
 	}
 	received, err := ss.cfg.Codec.Receive(b.GetPacked())
@@ -149,7 +149,7 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 		return refuse(wire.CodeMalformed, "%v", err)
 	}
 	in.offer = journal.NewOffer(stream, b.GetFirstSeq(), before, b.GetIngest(), received,
-		received.Seal(ss.cfg.Sealer, ss.class), seen)
+		received.Seal(ss.cfg.Sealer, ss.class), expectedEndsHash)
 	return in
 }
 

@@ -53,8 +53,8 @@ type session struct {
 	refusedSince    time.Time // when the first stream or run was suspended; used only by send
 	headsDue        time.Time // when to look for heads to sign; zero if there are none
 	waitingSince    time.Time // time of the last reply, or of a request sent while none was pending
-	low             cursor    // ascends from the last position known to be delivered
-	high            cursor    // ascends from the newest records while low has a backlog
+	backlogCursor   cursor    // ascends from the last position known to be delivered
+	newestCursor    cursor    // ascends from the newest records while low has a backlog
 	// unsaved holds the parent's grants and receipts that have yet to be stored in the ledger.
 	unsaved        []*journal.Signed
 	suspectedForks []*streamState // own streams in which the parent holds a head that is not ours
@@ -124,7 +124,7 @@ func (s *session) begin() error {
 		return err
 	}
 	// The parent holds everything before the position Above.
-	s.low.next = state.Above
+	s.backlogCursor.next = state.Above
 	if err := s.startNewestCursor(); err != nil {
 		return err
 	}
@@ -138,8 +138,8 @@ func (s *session) begin() error {
 // startNewestCursor starts a second cursor near the end of the journal if the backlog is large.
 func (s *session) startNewestCursor() error {
 	s.mu.Lock()
-	from := s.low.next
-	hasTwoCursors := s.low.end > 0
+	from := s.backlogCursor.next
+	hasTwoCursors := s.backlogCursor.end > 0
 	threshold := uint64(newestFirstWindows * s.pacer.window)
 	s.mu.Unlock()
 	if hasTwoCursors {
@@ -151,9 +151,9 @@ func (s *session) startNewestCursor() error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.low.next < start {
-		s.high = cursor{next: start}
-		s.low.end = start
+	if s.backlogCursor.next < start {
+		s.newestCursor = cursor{next: start}
+		s.backlogCursor.end = start
 	}
 	return nil
 }
@@ -284,10 +284,10 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 	if err != nil {
 		return progressed, err
 	}
-	for _, cur := range []*cursor{&s.high, &s.low} {
+	for _, cur := range []*cursor{&s.newestCursor, &s.backlogCursor} {
 		s.mu.Lock()
 		// The high cursor is in use only while low.end marks the position where it started.
-		idle := cur == &s.high && s.low.end == 0
+		idle := cur == &s.newestCursor && s.backlogCursor.end == 0
 		needsRead := len(cur.pending) == 0
 		requested := cur.next
 		s.mu.Unlock()

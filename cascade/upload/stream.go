@@ -59,11 +59,11 @@ func (s *streamState) skip(position uint64) {
 // classify determines whether the parent holds the entry with the given link (its range of the hash chain), lacks it,
 // or must be asked. localEnds lists the branches that this site holds.
 func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journal.DeliveryState {
-	fate := journal.DeliveryStateOf(localEnds, s.parentEnds, link, func(_ uint64, head journal.Hash) bool {
+	delivery := journal.DeliveryStateOf(localEnds, s.parentEnds, link, func(_ uint64, head journal.Hash) bool {
 		return s.ownHeads[head]
 	})
-	if fate != journal.Uncertain {
-		return fate
+	if delivery != journal.Uncertain {
+		return delivery
 	}
 	held, known := s.heldByParent[link.After]
 	switch {
@@ -78,7 +78,7 @@ func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journa
 // markSent records link as sent. If link opens a new branch, seen is the hash of the ends that the parent must have to
 // accept it. ok is false if no further branch can be opened. One branch is reserved for older records, so the cursor
 // over the newest records may not use the last one.
-func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (seen *journal.Hash, ok bool) {
+func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (expectedEndsHash *journal.Hash, ok bool) {
 	extends := slices.ContainsFunc(s.parentEnds, func(branch journal.Link) bool {
 		return branch.Last+1 == link.First && branch.After == link.Before
 	})
@@ -88,7 +88,7 @@ func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (seen *
 			return nil, false
 		}
 		endsHash = s.parentEnds.Hash()
-		seen = &endsHash
+		expectedEndsHash = &endsHash
 	}
 	// Take predicts the parent's ends after it accepts the link.
 	next, taken := s.parentEnds.Take(link, endsHash)
@@ -101,7 +101,7 @@ func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (seen *
 		s.heldByParent[link.After] = true // if the parent's reply disagrees, the whole map is discarded
 	}
 	s.inFlight++
-	return seen, true
+	return expectedEndsHash, true
 }
 
 // reset adopts the parent's ends once no batch is in flight. ours[i] reports whether the end of theirs[i] is in our own
