@@ -58,7 +58,7 @@ type ClientStats struct {
 	Failures  uint64 // sessions that ended with an error
 	Refused   uint64 // times the parent refused a stream; it is retried after a minute
 	Unread    uint64 // times an archived run of records was unreadable and was skipped for a while
-	// times another copy of this site was found writing under its name, so that a new epoch was started
+	// Lives counts the new epochs that were started because another copy of this site was found writing under its name.
 	Lives uint64
 }
 
@@ -125,6 +125,7 @@ func NewClient(cfg ClientConfig) (*Client, error) {
 	if cfg.Fresh == nil {
 		cfg.Fresh = func(context.Context) error { return nil }
 	}
+	// busy has one extra slot, for the rank that all unknown classes share.
 	return &Client{cfg: cfg, acks: newAckBatcher(cfg), busy: make([]atomic.Bool, len(wire.ClassesByPriority())+1)}, nil
 }
 
@@ -278,6 +279,7 @@ func (a *ackBatcher) run(ctx context.Context) {
 			cancel()
 			return
 		}
+		// Collect further acknowledgements until AckEvery has passed, AckRecords is reached or ctx ends.
 		wait := time.NewTimer(a.cfg.AckEvery)
 		for waiting := true; waiting; {
 			select {

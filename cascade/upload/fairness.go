@@ -27,8 +27,9 @@ func (s *session) chargeChild(child identity.Site, bytes int) {
 }
 
 // sendFairShare prevents head-of-line blocking between children. The session's cursors send the journal in order of
-// position, so one child's bulk would delay every later record. While the backlog exceeds the window, the children that
-// have sent the least continue their own streams out of order. The cursors later find these batches already delivered.
+// position, so a large upload of one child would delay every later record. While the backlog exceeds the send window,
+// the children that have sent the least therefore continue their own streams out of order. The cursors later find these
+// batches already delivered.
 func (s *session) sendFairShare() (progressed bool, err error) {
 	s.mu.Lock()
 	windowFull := s.windowFull
@@ -54,7 +55,8 @@ func (s *session) sendFairShare() (progressed bool, err error) {
 }
 
 // starvedStreams lists the streams that have something to send, except those of the child with the highest usage,
-// ordered by lowest usage first. Streams that the parent has not heard of are added to p for a hello.
+// ordered by lowest usage first. Streams that the parent has not heard of are added to p, to be announced in a hello
+// message.
 func (s *session) starvedStreams(p *sendPlan, states []*journal.StreamState) (list []*streamState) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -64,8 +64,8 @@ func (s *session) sendHeadsIfDue() error {
 	return nil
 }
 
-// sendHeads sends the signed heads of streams that have become idle or have been active for long. This site signs the
-// heads of its own streams and relays the others unchanged.
+// sendHeads sends the signed heads of streams that have become idle, or whose last head was due at least
+// headActiveInterval ago. This site signs the heads of its own streams and relays the others unchanged.
 func (s *session) sendHeads() error {
 	now := time.Now()
 	var due []journal.Statement
@@ -84,6 +84,7 @@ func (s *session) sendHeads() error {
 			continue
 		}
 		stream.heads.lastDueAt = now
+		// This site can always sign its own head, so that head counts as sent. claimRelayedHead decides for the others.
 		if stream.Origin == s.cfg.Origin {
 			stream.heads.sentSeq = last
 		}
@@ -111,7 +112,7 @@ func (s *session) sendHeads() error {
 			signed, err = head.Sign(s.cfg.Signer)
 		} else if signed, err = readHead(s.cfg.Ledger, head.Lane); err == nil {
 			// The stream is relayed, so send the newest head that its origin has signed instead.
-			if s.isFromFormerRoot(signed) { // its origin signs it again after joining the current tree
+			if s.isFromFormerRoot(signed) { // The parent would refuse this head. Its origin signs it again after joining the current tree.
 				signed = nil
 			}
 			if !s.claimRelayedHead(head.Lane, signed) {

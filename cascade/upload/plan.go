@@ -18,9 +18,10 @@ type sendPlan struct {
 	err        error
 }
 
-// planFromCursor examines the pending entries of cur until they run out or the window is full. If cur has none, it uses
-// entries, which the caller read when cur was at position requested. from is that position, advanced past any records
-// that could not be read.
+// planFromCursor plans the messages for the pending entries of cur, until they run out or the send window is full.
+//
+// If cur has no pending entries, it takes over entries. The caller read them without holding s.mu, when cur was at the
+// position requested. from is that position, advanced past any records that could not be read.
 func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []*journal.Entry) (p sendPlan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -45,8 +46,7 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []
 	localEnds := map[journal.Stream]journal.Ends{}
 	for len(cur.pending) > 0 {
 		e := cur.pending[0]
-		// The low cursor, which sends the backlog, has reached the position where the high cursor started on the newest
-		// records. Merge the two.
+		// backlogCursor has reached the position where newestCursor started. Merge the two.
 		if cur == &s.backlogCursor && s.backlogCursor.end > 0 && e.Position >= s.backlogCursor.end {
 			s.backlogCursor = cursor{next: s.newestCursor.next, pending: s.newestCursor.pending}
 			s.newestCursor = cursor{}
@@ -85,7 +85,7 @@ func (s *session) planEntry(
 	link := e.Link()
 	switch {
 	case stream.phase == phaseAsking && len(stream.asked) < wire.AskPlacesMax && slices.Contains(p.asks, stream):
-		// add to the pending request
+		// p already has a request about this stream, with space for another chain point.
 		stream.asked = append(stream.asked, chainPoint{seq: link.Last, head: link.After})
 		return false, nil
 	case stream.phase != phaseReady:
@@ -133,7 +133,8 @@ func (s *session) planEntry(
 }
 
 // windowHasSpace reports whether the source may send another batch. The whole window is available unless a more urgent
-// class has something to send. Each cursor gets half while there are two, and one batch is always allowed.
+// class has something to send. The limit is halved while there are two cursors, and always for batches that are sent
+// out of order for fairness. A source that has nothing in flight may always send one batch.
 func (s *session) windowHasSpace(source batchSource) bool {
 	limit := s.pacer.window
 	for i := range s.class.Rank() {
@@ -156,6 +157,7 @@ func (s *session) planBatch(
 	p *sendPlan, stream *streamState, e *journal.Entry, link journal.Link, source batchSource,
 ) error {
 	b := &wire.Batch{Origin: string(e.Origin), Epoch: e.Epoch, FirstSeq: e.First, Before: e.Before[:], Ingest: e.Ingest}
+	// A gap stands in for records that a site has dropped.
 	if e.Gap != nil {
 		b.Gap = &wire.Gap{
 			Records: uint32(e.Records),
@@ -173,8 +175,9 @@ func (s *session) planBatch(
 		}
 		b.Packed = packed
 	}
-	// markSent fails if the batch does not fit the parent's branches. Remembering its position keeps it from counting
-	// as delivered.
+	// markSent fails if the batch would open a new branch and the parent cannot take another. Remembering its position
+	// keeps it from counting as delivered. If the batch does open a branch, it carries in Seen the hash of the branches
+	// that the parent is expected to hold.
 	expectedEndsHash, ok := stream.markSent(link, source == sourceNewest)
 	if !ok {
 		if stream.stuckAt == 0 || e.Position < stream.stuckAt {

@@ -105,7 +105,8 @@ func (s *session) reconcileStream(stream *streamState, parentEnds journal.Ends) 
 		s.cfg.Logger.Warn("upload: the parent has fewer records than before: it was restored or replaced; the missing records will be uploaded again",
 			"lane", stream.Lane.String())
 	}
-	// if branches overlap, sequence numbers do not show which one was delivered
+	// Forget the recorded deliveries if the parent has lost records. Do the same if the local branches overlap, because
+	// sequence numbers then do not show which branch was delivered.
 	if regressed || info.Ends.HasOverlap() {
 		stream.delivered = nil
 		// Examine the whole journal again, from its first position.
@@ -135,7 +136,8 @@ func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) err
 	return nil
 }
 
-// rewind makes the cursors examine all entries from position on again.
+// rewind makes the cursors examine all entries from position on again. If backlogCursor.end is nonzero, there are two
+// cursors: backlogCursor covers the positions before that end, and newestCursor covers the rest.
 func (s *session) rewind(position uint64) {
 	if s.backlogCursor.end == 0 || position < s.backlogCursor.end {
 		s.backlogCursor.rewind(position)
@@ -212,6 +214,7 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 
 // handleHeld handles the parent's reply about which chain points (sequence numbers with their chain hashes) it holds.
 func (s *session) handleHeld(h *wire.UploadHeld) error {
+	// The reply must match the oldest pending request: the same stream, and one result for each chain point.
 	if len(s.pendingAsks) == 0 || streamFromWire(h.GetEnds(), s.class) != s.pendingAsks[0].Lane ||
 		len(h.GetHeld()) != len(s.pendingAsks[0].asked) {
 		return wire.Refuse(wire.CodeMalformed, "held: %d places, not as asked", len(h.GetHeld()))

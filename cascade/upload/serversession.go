@@ -130,6 +130,7 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 		return refuse(wire.CodeBusy, "%s", reason)
 	}
 	before := hashFromWire(b.GetBefore())
+	// A batch that opens a new branch carries the hash of the ends that the child expects this site to have.
 	expectedEndsHash := hashFromWire(b.GetSeen())
 	if g := b.GetGap(); g != nil {
 		gap := journal.Gap{
@@ -542,8 +543,8 @@ func (ss *serverSession) ensureEpoch(
 	}
 	_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: kind, Body: journal.AttestBody(grant)})
 	var refusal *ledger.Refusal
-	// Other children may have used up the slots for this kind of command in the meantime. Retry once if another kind
-	// applies now.
+	// checkGrant prefers KindAttest, which is subject to a limit on the number of children. Other children may have
+	// reached that limit in the meantime. Retry once if checkGrant now selects another kind of command.
 	if errors.As(err, &refusal) && info.Origin == ss.peer.Site {
 		next, refused := checkGrant(ss.cfg.Ledger, grant, true /* isDirectChild */)
 		if refused == nil && next != kind {

@@ -27,8 +27,9 @@ const (
 // that they share.
 //
 // A hello announces streams (which the wire and journal types call Lanes). The parent replies with its ends: the ranges
-// of each stream's hash chain that it holds. A head is the chain's hash after a record. A position counts records in
-// the journal of the whole class.
+// of each stream's hash chain that it holds. A head is the chain's hash after a record, and a chain point is a sequence
+// number with its head. A position counts records in the journal of the whole class. The window limits the bytes that
+// are sent but not yet acknowledged.
 type session struct {
 	*Client
 	conn   *wire.Conn
@@ -53,8 +54,8 @@ type session struct {
 	refusedSince    time.Time // when the first stream or run was suspended; used only by send
 	headsDue        time.Time // when to look for heads to sign; zero if there are none
 	waitingSince    time.Time // time of the last reply, or of a request sent while none was pending
-	backlogCursor   cursor    // ascends from the last position known to be delivered
-	newestCursor    cursor    // ascends from the newest records while low has a backlog
+	backlogCursor   cursor    // backlogCursor ascends from the last position known to be delivered.
+	newestCursor    cursor    // newestCursor starts near the journal's end. It is in use only while backlogCursor.end is nonzero.
 	// unsaved holds the parent's grants and receipts that have yet to be stored in the ledger.
 	unsaved        []*journal.Signed
 	suspectedForks []*streamState // own streams in which the parent holds a head that is not ours
@@ -274,6 +275,7 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 		return false, err
 	}
 	s.mu.Lock()
+	// Once set, started stays true, so that later hellos do not hold up the other streams.
 	s.started = s.started || len(s.pendingHellos) == 0
 	started := s.started
 	s.mu.Unlock()
@@ -286,7 +288,7 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 	}
 	for _, cur := range []*cursor{&s.newestCursor, &s.backlogCursor} {
 		s.mu.Lock()
-		// The high cursor is in use only while low.end marks the position where it started.
+		// newestCursor is in use only while backlogCursor.end marks the position where it started.
 		idle := cur == &s.newestCursor && s.backlogCursor.end == 0
 		needsRead := len(cur.pending) == 0
 		requested := cur.next

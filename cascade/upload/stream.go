@@ -23,6 +23,7 @@ type chainPoint struct {
 	head journal.Hash
 }
 
+// hasEndAt reports whether one of the branches in e ends at p.
 func hasEndAt(e journal.Ends, p chainPoint) bool {
 	for _, s := range e {
 		if s.Last == p.seq && s.After == p.head {
@@ -75,9 +76,9 @@ func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journa
 	return journal.Missing
 }
 
-// markSent records link as sent. If link opens a new branch, seen is the hash of the ends that the parent must have to
-// accept it. ok is false if no further branch can be opened. One branch is reserved for older records, so the cursor
-// over the newest records may not use the last one.
+// markSent records link as sent. If link opens a new branch, expectedEndsHash is the hash of the ends that the parent
+// must have to accept it. ok is false if no further branch can be opened. One branch is reserved for older records, so
+// the cursor over the newest records may not use the last one.
 func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (expectedEndsHash *journal.Hash, ok bool) {
 	extends := slices.ContainsFunc(s.parentEnds, func(branch journal.Link) bool {
 		return branch.Last+1 == link.First && branch.After == link.Before
