@@ -189,12 +189,15 @@ func (s *SiteState) Check() error {
 		checkSiteOrEmpty("parent", s.GetParent()),
 		checkMax("nodes", len(s.GetNodes()), SiteNodesMax),
 		checkEach("nodes", s.GetNodes()),
+		// There is one count per record class, and class numbers range from 1 to 255.
 		checkMax("counts", len(s.GetCounts()), 255),
 		checkEach("counts", s.GetCounts()),
 		sanitizeField("version", &s.Version, NameBytesMax),
 		checkMax("key: bytes", len(s.GetKey()), DigestBytes),
 		// Owes lists the sites that have moved away from this one and whose records it has yet to hand over.
 		checkMax("owes: bytes", len(strings.Join(s.GetOwes(), " ")), 4*TextBytesMax),
+		// Refuses says why the site accepts no sites that are moved to it. Trouble says why its uplink is not where the
+		// topology places it.
 		sanitizeField("refuses", &s.Refuses, TextBytesMax),
 		sanitizeField("trouble", &s.Trouble, TextBytesMax),
 	)
