@@ -132,7 +132,7 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 	if err != nil {
 		return nil, err
 	}
-	own, engines := n.cpu()
+	ownBefore, enginesBefore := n.cpu()
 	var job struct {
 		State  string
 		Raised uint64
@@ -168,8 +168,8 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 				s.Events.Taken, stored, found, s.shed())
 		}
 		return cost{
-			cpu:     ownNow - own + enginesNow - engines,
-			engines: enginesNow - engines,
+			cpu:     ownNow - ownBefore + enginesNow - enginesBefore,
+			engines: enginesNow - enginesBefore,
 			alerts:  job.Raised,
 			events:  found,
 		}, err
@@ -217,30 +217,30 @@ func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 		return cost{}, err
 	}
 	defer eve.Close()
-	empty, feed, err := os.Pipe()
+	pipeReader, pipeWriter, err := os.Pipe()
 	if err != nil {
 		return cost{}, err
 	}
-	defer empty.Close()
-	defer feed.Close()
-	if err := copyHeader(feed, b.pcap); err != nil {
+	defer pipeReader.Close()
+	defer pipeWriter.Close()
+	if err := copyHeader(pipeWriter, b.pcap); err != nil {
 		return cost{}, err
 	}
-	cmd.Stdin = empty
+	cmd.Stdin = pipeReader
 	p, err := start(cmd, dir)
 	if err != nil {
 		return cost{}, err
 	}
 	err = p.waitUntil(ctx, "its rules were loaded", 20*time.Millisecond, func() bool {
 		// TIOCINQ returns the number of bytes that are still in the pipe.
-		unread, err := unix.IoctlGetInt(int(empty.Fd()), unix.TIOCINQ)
+		unread, err := unix.IoctlGetInt(int(pipeReader.Fd()), unix.TIOCINQ)
 		return err == nil && unread == 0
 	})
 	if err == nil {
 		err = p.waitUntilIdle(ctx)
 	}
 	loadingCPU, _ := p.cpu()
-	err = errors.Join(err, feed.Close())
+	err = errors.Join(err, pipeWriter.Close())
 	totalCPU, waitErr := p.wait()
 	return cost{cpu: totalCPU - loadingCPU, alerts: lastNumber(p.readLog(), ", alerts")}, errors.Join(err, waitErr)
 }
