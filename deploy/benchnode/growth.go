@@ -43,10 +43,12 @@ func (n *node) sample() sample {
 	return s
 }
 
-// evaluateGrowth returns a table of the samples, and an error unless every size is flat in the second half and within
-// its bound, if it has one. It compares medians, because memory and journals fluctuate. A bound may be exceeded by a
-// quarter, because quotas are enforced between writes and files grow in steps. A run with slack above 1 is too short to
-// reach the bounds, so bounded sizes may still grow.
+// evaluateGrowth returns a table of the samples. It also returns an error unless every size is flat in the second half
+// and within its bound, if it has one. It compares medians, because memory and journals fluctuate. A bound may be
+// exceeded by a quarter, because quotas are enforced between writes and files grow in steps.
+//
+// slack multiplies the growth that counts as flat. A run with slack above 1 is too short to reach the bounds, so
+// bounded sizes may still grow.
 func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (string, error) {
 	if len(samples) < 8 {
 		return "", fmt.Errorf("%d samples are too few to judge", len(samples))

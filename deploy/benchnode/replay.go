@@ -132,6 +132,7 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 	if err != nil {
 		return nil, err
 	}
+	// The node's child processes are the engines of its event store.
 	ownBefore, enginesBefore := n.cpu()
 	var job struct {
 		State  string

@@ -66,8 +66,8 @@ func (b *bench) runSoak(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// Otherwise the kernel answers router advertisements in the capture, and its packets distort the counts.
-	// the file is absent without IPv6
+	// Disable IPv6. Otherwise the kernel answers router advertisements in the capture, and its packets distort the
+	// counts. The error is ignored, because the file is absent on a system without IPv6.
 	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600)
 	if err := addVeth(ctx, soakOut, soakIn, s.mtu); err != nil {
 		return err
