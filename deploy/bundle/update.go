@@ -73,25 +73,25 @@ func MakeUpdate(content []UpdateFile, created time.Time, key *gmcrypto.PrivateKe
 // signing keys.
 func OpenUpdate(data []byte, trusted []string) (*Update, error) {
 	var m updateManifest
-	signer, size, err := readFrame(bytes.NewReader(data), updateLabel, &m, &m.Key)
+	signer, frameSize, err := readFrame(bytes.NewReader(data), updateLabel, &m, &m.Key)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("%w: %w", ErrUpdateDamaged, err)
-	case gmcrypto.SM3(data[size:]) != m.Digest:
+	case gmcrypto.SM3(data[frameSize:]) != m.Digest:
 		return nil, fmt.Errorf("%w: it is cut off, or its content has another digest", ErrUpdateDamaged)
 	case !slices.Contains(trusted, signer.String()):
 		return nil, fmt.Errorf("%w: it is signed by %s", ErrUpdateSigner, signer)
 	case m.Format != format:
 		return nil, fmt.Errorf("the package has format %d, this version reads %d", m.Format, format)
 	}
-	plain, err := zstd.NewReader(bytes.NewReader(data[size:]), zstd.WithDecoderConcurrency(1))
+	plain, err := zstd.NewReader(bytes.NewReader(data[frameSize:]), zstd.WithDecoderConcurrency(1))
 	if err != nil {
 		return nil, fmt.Errorf("unpack the package: %w", err)
 	}
 	defer plain.Close()
 	u := &Update{Created: m.Created, Signer: signer}
 	files := tar.NewReader(plain)
-	left := int64(updateBytesMax)
+	bytesLeft := int64(updateBytesMax)
 	for {
 		h, err := files.Next()
 		if errors.Is(err, io.EOF) {
@@ -100,8 +100,8 @@ func OpenUpdate(data []byte, trusted []string) (*Update, error) {
 		if err != nil {
 			return nil, fmt.Errorf("unpack the package: %w", err)
 		}
-		left -= h.Size
-		if left < 0 || len(u.Files) == updateFilesMax {
+		bytesLeft -= h.Size
+		if bytesLeft < 0 || len(u.Files) == updateFilesMax {
 			return nil, fmt.Errorf("the package holds more than %d files or %d MiB", updateFilesMax, updateBytesMax>>20)
 		}
 		content, err := io.ReadAll(files)
