@@ -20,7 +20,9 @@ const (
 	// BytesMax limits the size of a bundle, and of the program in it.
 	BytesMax = 512 << 20
 
-	format       = 1
+	format = 1
+	// magic begins a skippable zstd frame, which holds the manifest and its signature. The frame's prefix consists of
+	// the magic and a length.
 	magic        = 0x184D2A5F
 	prefixBytes  = 8
 	headBytesMax = 4 << 10
