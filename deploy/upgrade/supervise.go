@@ -181,6 +181,8 @@ func (d Dir) isOnTrial(started State) bool {
 	return started.Trial != nil && s.Trial != nil && s.Trial.Order == started.Trial.Order
 }
 
+// run starts the release that s selects, forwards signals to it, and waits until it exits. During a trial, it also
+// stops a program that loses sources or rules, and kills one that does not finish the trial in time.
 func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	r := s.Running()
 	var watcher sync.WaitGroup
@@ -203,7 +205,8 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	go func() { ended <- cmd.Wait() }()
 	var deadline <-chan time.Time
 	if s.Trial != nil {
-		// by then a working program has evaluated itself and can report its own reason
+		// Allow twice the trial's deadline. By then a working program has evaluated itself, and can report its own
+		// reason for failing.
 		deadline = time.After(2 * s.Trial.Within)
 	}
 	if s.Trial != nil && s.Trial.Coverage != nil {
