@@ -212,14 +212,14 @@ func (r *run) outage(ctx context.Context) error {
 	if err := r.pace(ctx, cutRate, false /* timed */); err != nil {
 		return err
 	}
-	all := r.sent.Load()
+	sentBeforeRestore := r.sent.Load()
 	// One record arrived before the cut, in connect.
 	if arrivedDuringCut := r.arrived.Load() - 1; arrivedDuringCut > 0 {
 		return fmt.Errorf("%d records arrived while the link was cut", arrivedDuringCut)
 	}
 	r.chain.Restore()
 	restored := time.Now()
-	backlog := all - 1
+	backlog := sentBeforeRestore - 1
 	// Wait for the first record of the backlog.
 	if err := r.drain(ctx, backlog-1); err != nil {
 		return err
@@ -232,7 +232,7 @@ func (r *run) outage(ctx context.Context) error {
 		if !task.Sleep(ctx, urgentEvery) {
 			return ctx.Err()
 		}
-		if r.arrived.Load() >= all {
+		if r.arrived.Load() >= sentBeforeRestore {
 			break
 		}
 	}
