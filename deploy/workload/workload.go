@@ -157,8 +157,8 @@ func (r *run) drain(ctx context.Context, maxPending uint64) error {
 	return nil
 }
 
-// pace sends rate records per second. Latency is measured from each record's scheduled time, so a blocked sender does
-// not hide delays.
+// pace sends rate records per second for the length of a phase. If timed is set, their latency is measured. It counts
+// from each record's scheduled time, so that a blocked sender does not hide delays.
 func (r *run) pace(ctx context.Context, rate int, timed bool) error {
 	began := time.Now()
 	for at := time.Duration(0); at < r.Time; at += time.Second / time.Duration(rate) {
