@@ -76,18 +76,18 @@ func (b *Build) startBlock(position uint64) {
 
 // Add appends the next batch of the run, and does not retain the batch's bytes. After writing a full block it pauses
 // for Config.Rest, to leave the disk and the CPU free for commits.
-func (b *Build) Add(ctx context.Context, batch Batch, o Outline) error {
-	return b.add(ctx, &batch, &o, len(batch.Body))
+func (b *Build) Add(ctx context.Context, batch Batch, outline Outline) error {
+	return b.add(ctx, &batch, &outline, len(batch.Body))
 }
 
 // AddFrame is like Add, for a batch whose body is batch.Body followed by the content of a zstd frame, which
 // decompresses to size bytes. The frame is not recompressed.
-func (b *Build) AddFrame(ctx context.Context, batch Batch, o Outline, frame []byte, size int) error {
+func (b *Build) AddFrame(ctx context.Context, batch Batch, outline Outline, frame []byte, size int) error {
 	if !b.AcceptsFrame(frame, size) {
 		return fmt.Errorf("adding to the segment of class %d, run %d: a batch of %d records, %d bytes", b.run.Class,
 			b.run.Number, batch.Records, size)
 	}
-	if err := b.add(ctx, &batch, &o, len(batch.Body)+size); err != nil {
+	if err := b.add(ctx, &batch, &outline, len(batch.Body)+size); err != nil {
 		return err
 	}
 	// Compress the pending bytes, which end with this batch's header and batch.Body, so that the frame can follow them.
@@ -97,7 +97,7 @@ func (b *Build) AddFrame(ctx context.Context, batch Batch, o Outline, frame []by
 }
 
 // add appends a batch whose complete body is length bytes long.
-func (b *Build) add(ctx context.Context, batch *Batch, o *Outline, length int) error {
+func (b *Build) add(ctx context.Context, batch *Batch, outline *Outline, length int) error {
 	const maxOriginBytes = 255 // the footer stores an origin's length in one byte
 	next := b.block.First + uint64(b.block.Records)
 	switch {
@@ -117,38 +117,38 @@ func (b *Build) add(ctx context.Context, batch *Batch, o *Outline, length int) e
 		}
 	}
 	before := len(b.pending)
-	stretch := b.extendStretch(batch, o, length)
+	stretch := b.extendStretch(batch, outline, length)
 	b.pending = appendBatch(b.pending, stretch, batch, b.prevIngest, length)
 	// The size grows by the batch's header and its complete body, which for AddFrame is longer than batch.Body.
 	headerSize := len(b.pending) - before - len(batch.Body)
 	b.uncompressedBytes += headerSize + length
 	b.prevIngest = batch.Ingest
-	b.block.add(batch, o)
+	b.block.add(batch, outline)
 	return nil
 }
 
 // add extends the block's ranges to cover a batch.
-func (b *Block) add(batch *Batch, o *Outline) {
+func (b *Block) add(batch *Batch, outline *Outline) {
 	b.Records += batch.Records
 	b.Ingest = b.Ingest.union(Span{First: batch.Ingest, Last: batch.Ingest})
-	b.Event = b.Event.union(o.Event)
-	b.Level = max(b.Level, o.Level)
-	if o.Gap {
+	b.Event = b.Event.union(outline.Event)
+	b.Level = max(b.Level, outline.Level)
+	if outline.Gap {
 		return // a gap stands for dropped records, and has no ids
 	}
 	// The block keeps one id range per process. A nil list means that the block may hold any id, and stays nil.
-	if b.ids == nil || o.IDs == (IDs{}) {
+	if b.ids == nil || outline.IDs == (IDs{}) {
 		b.ids = nil
 		return
 	}
 	for i := range b.ids {
-		if r := &b.ids[i]; r.process() == o.IDs.process() {
+		if r := &b.ids[i]; r.process() == outline.IDs.process() {
 			// The rest of an id, after the process, is its counter, which is compared as a big-endian number.
-			if string(o.IDs.First[idProcessBytes:]) < string(r.First[idProcessBytes:]) {
-				r.First = o.IDs.First
+			if string(outline.IDs.First[idProcessBytes:]) < string(r.First[idProcessBytes:]) {
+				r.First = outline.IDs.First
 			}
-			if string(o.IDs.Last[idProcessBytes:]) > string(r.Last[idProcessBytes:]) {
-				r.Last = o.IDs.Last
+			if string(outline.IDs.Last[idProcessBytes:]) > string(r.Last[idProcessBytes:]) {
+				r.Last = outline.IDs.Last
 			}
 			return
 		}
@@ -157,13 +157,13 @@ func (b *Block) add(batch *Batch, o *Outline) {
 		b.ids = nil
 		return
 	}
-	b.ids = append(b.ids, o.IDs)
+	b.ids = append(b.ids, outline.IDs)
 }
 
 // extendStretch adds the batch to the stretch that it continues, or to a new stretch, and updates the stretch's mark
 // for the current block. It returns the stretch's index.
-func (b *Build) extendStretch(batch *Batch, o *Outline, length int) int {
-	from := stretchEnd{Lane: batch.Lane, sequence: batch.Sequence, head: o.Before}
+func (b *Build) extendStretch(batch *Batch, outline *Outline, length int) int {
+	from := stretchEnd{Lane: batch.Lane, sequence: batch.Sequence, head: outline.Before}
 	i, known := b.openStretches[from]
 	if known {
 		delete(b.openStretches, from)
@@ -172,19 +172,19 @@ func (b *Build) extendStretch(batch *Batch, o *Outline, length int) int {
 		b.footer.Stretches = append(b.footer.Stretches, Stretch{
 			Lane:   batch.Lane,
 			First:  batch.Sequence,
-			Before: o.Before,
+			Before: outline.Before,
 		})
 	}
 	s := &b.footer.Stretches[i]
-	s.Last, s.After = batch.Sequence+uint64(batch.Records)-1, o.After
+	s.Last, s.After = batch.Sequence+uint64(batch.Records)-1, outline.After
 	b.openStretches[stretchEnd{Lane: batch.Lane, sequence: s.Last + 1, head: s.After}] = i
 	block := uint32(len(b.footer.Blocks))
 	if n := len(s.marks); n == 0 || s.marks[n-1].block != block {
-		s.marks = append(s.marks, blockMark{block: block, before: o.Before})
+		s.marks = append(s.marks, blockMark{block: block, before: outline.Before})
 	}
 	m := &s.marks[len(s.marks)-1]
 	m.records += batch.Records
-	if !o.Gap {
+	if !outline.Gap {
 		m.bytes += uint32(length)
 	}
 	return i

@@ -62,17 +62,17 @@ func (a *Archive) restore(ctx context.Context, d Digest) error {
 // fillBlocks writes all blocks to the partial file. On return the file ends with the last block, and its offset is at
 // the end.
 func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.File) error {
-	old, err := os.Open(a.path(d))
+	damagedFile, err := os.Open(a.path(d))
 	if err == nil {
-		defer func() { _ = old.Close() }() // read-only file
+		defer func() { _ = damagedFile.Close() }() // read-only file
 	}
 	for i := 0; i < len(f.Blocks); {
 		if _, err := readSealedBlock(part, &f.Blocks[i]); err == nil {
 			i++
 			continue
 		}
-		if old != nil {
-			if sealed, err := readSealedBlock(old, &f.Blocks[i]); err == nil {
+		if damagedFile != nil {
+			if sealed, err := readSealedBlock(damagedFile, &f.Blocks[i]); err == nil {
 				if _, err := part.WriteAt(sealed, f.Blocks[i].offset); err != nil {
 					return err
 				}
@@ -83,7 +83,7 @@ func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.
 		n := 1
 		// Without a damaged local file, fetch all remaining blocks at once: an interrupted fetch leaves a prefix, so
 		// all later blocks are missing too.
-		if old == nil {
+		if damagedFile == nil {
 			n = len(f.Blocks) - i
 		}
 		if err := a.fetchBlocks(ctx, d, f, i, n, part); err != nil {

@@ -181,13 +181,13 @@ func (f *Footer) Find(stream Stream, sequence uint64) []Place {
 		if s.Lane != stream || sequence < s.First || sequence > s.Last {
 			continue
 		}
-		at := s.First
+		firstInBlock := s.First
 		for _, m := range s.marks {
-			if sequence-at < uint64(m.records) {
-				all = append(all, Place{Block: int(m.block), Sequence: at, Before: m.before})
+			if sequence-firstInBlock < uint64(m.records) {
+				all = append(all, Place{Block: int(m.block), Sequence: firstInBlock, Before: m.before})
 				break
 			}
-			at += uint64(m.records)
+			firstInBlock += uint64(m.records)
 		}
 	}
 	return all
@@ -261,11 +261,11 @@ func decodeFooter(b []byte) (*Footer, error) {
 		return nil, fmt.Errorf("%w: footer without blocks", ErrDamaged)
 	}
 	f.Blocks = make([]Block, blocks)
-	next, offset := f.Run.First, int64(0)
+	position, offset := f.Run.First, int64(0)
 	for i := range f.Blocks {
 		block := &f.Blocks[i]
 		block.offset = offset
-		block.First = next
+		block.First = position
 		block.length = c.u32()
 		block.Digest = Digest(c.hash())
 		block.Records = c.u32()
@@ -273,11 +273,11 @@ func decodeFooter(b []byte) (*Footer, error) {
 		block.Event = Span{First: c.i64(), Last: c.i64()}
 		block.Level = c.u8()
 		block.ids = c.idRanges()
-		positionOverflows := next+uint64(block.Records) < next
+		positionOverflows := position+uint64(block.Records) < position
 		if block.Records == 0 || block.length > sealedBytesMax || positionOverflows {
 			return nil, fmt.Errorf("%w: footer's block %d of %d is invalid", ErrDamaged, i, blocks)
 		}
-		next += uint64(block.Records)
+		position += uint64(block.Records)
 		offset += int64(block.length)
 	}
 	f.Stretches = make([]Stretch, c.count(stretchBytes, footerBytesMax/stretchBytes))
