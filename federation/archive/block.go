@@ -19,8 +19,8 @@ const (
 	batchHeaderMax = 6 * binary.MaxVarintLen64
 	// plainBytesMax is the maximum size of a decompressed block, which is reached by one batch of the maximum size.
 	plainBytesMax = BodyBytesMax + batchHeaderMax
-	// sealedBytesMax is the maximum size of an encrypted block. It allows for the overhead of compressing
-	// incompressible data.
+	// sealedBytesMax is the maximum size of an encrypted block. It allows one byte for the encoding, and 4096 bytes for
+	// the overhead of compressing incompressible data.
 	sealedBytesMax = 1 + plainBytesMax + 4096 + gmcrypto.SealOverhead
 )
 
@@ -30,7 +30,8 @@ const (
 	encodingZstd  = 1
 )
 
-// Batch is one batch of journal records. The archive stores and returns it unchanged.
+// Batch is one batch of journal records. The archive stores and returns it unchanged. Ingest is the time at which the
+// batch was ingested.
 type Batch struct {
 	Lane            // the stream
 	Position uint64 // journal position of the first record
@@ -41,7 +42,8 @@ type Batch struct {
 	Stretch  int // index into Footer.Stretches, the contiguous parts of streams; set only when reading
 }
 
-// Outline is the metadata by which a batch is indexed. It is stored in the footer.
+// Outline is the metadata by which a batch is indexed. It is stored in the footer. Event is the range of the records'
+// event times, and Level is their highest severity.
 type Outline struct {
 	Before, After Head // heads of the stream's hash chain around the batch
 	Event         Span
@@ -179,7 +181,8 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 	return batches, nil
 }
 
-// firstSequenceIn returns the stretch's first sequence number in block i.
+// firstSequenceIn returns the stretch's first sequence number in block i. Each of the stretch's marks counts its
+// records in one block.
 func (s *Stretch) firstSequenceIn(i int) uint64 {
 	sequence := s.First
 	for _, m := range s.marks {

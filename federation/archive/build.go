@@ -136,7 +136,8 @@ func (b *Block) add(batch *Batch, outline *Outline) {
 	if outline.Gap {
 		return // a gap stands for dropped records, and has no ids
 	}
-	// The block keeps one id range per process. A nil list means that the block may hold any id, and stays nil.
+	// The block keeps one id range for each process that created its records. A nil list means that the block may hold
+	// any id, and stays nil. The list also becomes nil if the batch's ids are not given as a range.
 	if b.ids == nil || outline.IDs == (IDs{}) {
 		b.ids = nil
 		return
@@ -160,8 +161,9 @@ func (b *Block) add(batch *Batch, outline *Outline) {
 	b.ids = append(b.ids, outline.IDs)
 }
 
-// extendStretch adds the batch to the stretch that it continues, or to a new stretch, and updates the stretch's mark
-// for the current block. It returns the stretch's index.
+// extendStretch adds the batch to the stretch that it continues, or to a new stretch, and returns the stretch's index.
+// It also updates the stretch's mark for the current block, which counts the stretch's records and bytes in that block.
+// The outline's Before and After are the heads of the hash chain around the batch.
 func (b *Build) extendStretch(batch *Batch, outline *Outline, length int) int {
 	from := stretchEnd{Lane: batch.Lane, sequence: batch.Sequence, head: outline.Before}
 	i, known := b.openStretches[from]

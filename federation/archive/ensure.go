@@ -33,6 +33,7 @@ func (a *Archive) Ensure(ctx context.Context, d Digest) error {
 	return nil
 }
 
+// restore assembles the segment in a partial file, and then puts that file in place of the missing or damaged one.
 func (a *Archive) restore(ctx context.Context, d Digest) error {
 	sealed, err := a.loadSealedFooter(ctx, d)
 	if err != nil {
@@ -59,8 +60,9 @@ func (a *Archive) restore(ctx context.Context, d Digest) error {
 	return a.commitFile(part, d, sealed)
 }
 
-// fillBlocks writes all blocks to the partial file. On return the file ends with the last block, and its offset is at
-// the end.
+// fillBlocks writes all blocks to the partial file. It keeps each block that is already intact there, and otherwise
+// copies it from the damaged local file or, failing that, fetches it. On return the file ends with the last block, and
+// its offset is at the end.
 func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.File) error {
 	damagedFile, err := os.Open(a.path(d))
 	if err == nil {

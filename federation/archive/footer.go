@@ -66,7 +66,8 @@ type Lane struct {
 // Stream is the usual name of Lane. The type keeps its older name, because exported structs embed it.
 type Stream = Lane
 
-// Block is the footer's index entry for one block.
+// Block is the footer's index entry for one block. Ingest and Event are the ranges of its records' ingest times and
+// event times.
 type Block struct {
 	Digest  Digest
 	First   uint64 // journal position of the first record
@@ -89,7 +90,8 @@ func (b *Block) MayHold(id ID) bool {
 	return b.ids == nil
 }
 
-// Stretch is a contiguous part of a stream's hash chain within the segment.
+// Stretch is a contiguous part of a stream's hash chain within the segment. Before and After are the chain heads at its
+// two ends. It has one mark for each block that holds some of its records.
 type Stretch struct {
 	Lane                 // the stream
 	First, Last   uint64 // sequence numbers

@@ -101,7 +101,8 @@ func (a *Archive) evictFooter(d Digest) {
 	}
 }
 
-// memorySize estimates the footer's memory use in bytes.
+// memorySize estimates the footer's memory use in bytes. The numbers are the approximate sizes of a Footer, of a Block
+// and each of its id ranges, and of a Stretch and each of its marks.
 func (f *Footer) memorySize() int {
 	n := 256
 	for i := range f.Blocks {
