@@ -24,15 +24,15 @@ var ErrDamaged = errors.New("the database file is damaged")
 
 // These constants describe version 2 of bbolt's file format.
 const (
-	magic        = 0xED0CDAED
-	headerBytes  = 16 // header size of a page, an element or a bucket
-	metaBytes    = 64
-	branchPage   = 0x01
-	leafPage     = 0x02
-	metaPage     = 0x04
-	freelistPage = 0x10
-	bucketLeaf   = 0x01
-	noFreelist   = 1<<64 - 1
+	magic            = 0xED0CDAED
+	headerBytes      = 16 // header size of a page, an element or a bucket
+	metaBytes        = 64
+	branchPage       = 0x01
+	leafPage         = 0x02
+	metaPage         = 0x04
+	freelistPage     = 0x10
+	nestedBucketFlag = 0x01
+	noFreelist       = 1<<64 - 1
 
 	formatVersion = 2
 	minPageBytes  = 1 << 10
@@ -104,11 +104,11 @@ func Check(path string, opt Options) (Summary, error) {
 }
 
 func check(f io.ReaderAt, size int64, opt Options) (Summary, error) {
-	m, count, err := newestMeta(f)
+	m, validMetas, err := newestMeta(f)
 	switch {
 	case err != nil:
 		return Summary{}, err
-	case count == 0:
+	case validMetas == 0:
 		return Summary{}, damagedErrorf("it has no meta page")
 	case m.pageCount > uint64(size)/m.pageBytes:
 		return Summary{}, damagedErrorf("it has %d of its %d pages", uint64(size)/m.pageBytes, m.pageCount)
@@ -117,36 +117,36 @@ func check(f io.ReaderAt, size int64, opt Options) (Summary, error) {
 	if err = w.checkFreelist(); err == nil {
 		err = w.checkTree(m.root, 0)
 	}
-	return Summary{Tx: m.tx, Sum: w.sum, OneMeta: count == 1, pageBytes: int64(m.pageBytes)}, err
+	return Summary{Tx: m.tx, Sum: w.sum, OneMeta: validMetas == 1, pageBytes: int64(m.pageBytes)}, err
 }
 
 // newestMeta returns the meta page that bbolt would use, and how many of the two are valid.
-func newestMeta(f io.ReaderAt) (m meta, count int, err error) {
-	m, ok, err := readMeta(f, 0)
+func newestMeta(f io.ReaderAt) (m meta, validCount int, err error) {
+	m, firstValid, err := readMeta(f, 0)
 	if err != nil {
 		return m, 0, err
 	}
-	if ok {
-		count++
+	if firstValid {
+		validCount++
 	}
 	// The second meta page is one page into the file. If the first meta page is valid, it gives the page size.
 	// Otherwise every power of two is tried.
 	for at := uint64(minPageBytes); at <= maxPageBytes; at *= 2 {
-		if ok && at != m.pageBytes {
+		if firstValid && at != m.pageBytes {
 			continue
 		}
-		second, valid, err := readMeta(f, int64(at))
+		second, secondValid, err := readMeta(f, int64(at))
 		if err != nil {
 			return m, 0, err
 		}
-		if valid {
-			if !ok || second.tx > m.tx {
+		if secondValid {
+			if !firstValid || second.tx > m.tx {
 				m = second
 			}
-			return m, count + 1, nil
+			return m, validCount + 1, nil
 		}
 	}
-	return m, count, nil
+	return m, validCount, nil
 }
 
 // readMeta reads the meta page at a file offset. ok is false unless its magic number, version, checksum and page size
@@ -313,7 +313,7 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 		switch value := element[keyOffset+keyBytes:][:valueBytes]; {
 		case kind == branchPage:
 			err = w.checkTree(u64(element[8:]), depth+1)
-		case u32(element)&bucketLeaf == 0:
+		case u32(element)&nestedBucketFlag == 0:
 			// This is an ordinary value. In the remaining cases the value is a nested bucket, which begins with the id
 			// of its root page.
 			var zeros [minZeroRunBytes]byte
