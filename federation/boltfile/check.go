@@ -191,8 +191,7 @@ func u16(b []byte) uint64 { return uint64(binary.NativeEndian.Uint16(b)) }
 func u32(b []byte) uint64 { return uint64(binary.NativeEndian.Uint32(b)) }
 func u64(b []byte) uint64 { return binary.NativeEndian.Uint64(b) }
 
-// walker checks the pages that are reachable from a meta page. A page header holds the page id at offset 0, the kind at
-// 8, the element count at 10 and the number of overflow pages at 12.
+// walker checks the pages that are reachable from a meta page.
 type walker struct {
 	file      io.ReaderAt
 	meta      meta
