@@ -29,12 +29,12 @@ type stateDigest struct {
 func (c *Cluster) compareLoop() {
 	ctx, cancel := c.withStopCancel(context.Background())
 	defer cancel()
-	mark := time.NewTicker(c.cfg.CompareEvery)
-	defer mark.Stop()
+	markTicker := time.NewTicker(c.cfg.CompareEvery)
+	defer markTicker.Stop()
 	var compareTimer <-chan time.Time // fires when the other nodes should have their digests too
 	for {
 		select {
-		case <-mark.C:
+		case <-markTicker.C:
 			if c.IsLeader() && len(c.otherVoters()) > 0 {
 				if _, err := c.Propose(ctx, ledger.Command{Kind: fsm.KindMark}); err != nil {
 					c.cfg.Logger.Debug("the states are not compared this time", "error", err)
@@ -76,7 +76,7 @@ func (c *Cluster) compareDigests(ctx context.Context) error {
 	own := c.lastDigest.Load()
 	voters := c.otherVoters()
 	countByDigest := map[[32]byte]int{}
-	differ := 0
+	differing := 0
 	for _, s := range voters {
 		alwaysWanted := func() bool { return true } // a change of leader does not cancel the request
 		reply, err := c.roundTrip(ctx, s.Node, opSum, nil, alwaysWanted)
@@ -92,17 +92,17 @@ func (c *Cluster) compareDigests(ctx context.Context) error {
 		if sum == own.sum {
 			continue
 		}
-		differ++
+		differing++
 		countByDigest[sum]++
 		votersIncludingSelf := len(voters) + 1
 		if countByDigest[sum] > votersIncludingSelf/2 {
 			return fmt.Errorf("%w: after entry %d", ErrDiffers, own.index)
 		}
 	}
-	c.counters.differing.Store(uint64(differ))
-	if differ > 0 {
+	c.counters.differing.Store(uint64(differing))
+	if differing > 0 {
 		c.cfg.Logger.Error("nodes of this site hold different states, and neither side is the majority",
-			"entry", own.index, "others", differ)
+			"entry", own.index, "others", differing)
 	}
 	return nil
 }

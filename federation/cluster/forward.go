@@ -14,11 +14,11 @@ import (
 // forwardBatch sends a batch of calls to the leader in one request. Calls that came from another node fail with
 // ErrNoLeader, so that two nodes that each consider the other the leader do not forward them in a loop.
 func (c *Cluster) forwardBatch(batch []*proposal) {
-	leader, ok := c.Leader()
+	leader, leaderKnown := c.Leader()
 	var local []*proposal
 	var cmds []ledger.Command
 	for _, p := range batch {
-		if p.forwarded || !ok || leader == c.cfg.Node {
+		if p.forwarded || !leaderKnown || leader == c.cfg.Node {
 			p.done <- proposalResult{err: fmt.Errorf("%w: this node is not the leader", ErrNoLeader)}
 			continue
 		}

@@ -136,7 +136,7 @@ func repairStorage(cfg Config, change func(*storage, *Config) error) (err error)
 // markVotedInTerm raises the current term to term and records a vote in it, so that this node cannot vote in that term
 // again.
 func (s *storage) markVotedInTerm(term uint64) error {
-	if have, err := s.logs.GetUint64([]byte(keyTerm)); err != nil || have >= term {
+	if currentTerm, err := s.logs.GetUint64([]byte(keyTerm)); err != nil || currentTerm >= term {
 		return err
 	}
 	return errors.Join(s.logs.SetUint64([]byte("LastVoteTerm"), term),

@@ -210,13 +210,13 @@ func (c *Cluster) removeAsLeader(ctx context.Context, node string) error {
 	if _, known := c.member(node); !known {
 		return nil
 	}
-	voters := 0
+	remainingVoters := 0
 	for _, s := range c.Servers() {
 		if s.Voter && s.Node != node {
-			voters++
+			remainingVoters++
 		}
 	}
-	if voters == 0 {
+	if remainingVoters == 0 {
 		return fmt.Errorf("%w: it is the last node with a vote", ledger.ErrInvalid)
 	}
 	return c.changeConfiguration(ctx, func() raft.IndexFuture {

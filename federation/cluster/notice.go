@@ -78,13 +78,13 @@ func (p *followerProgress) recordSent(r *raft.AppendEntriesRequest) {
 }
 
 // recordAck records a successful request and reports whether it advanced the follower's stored index.
-func (p *followerProgress) recordAck(r *raft.AppendEntriesRequest) (more bool) {
+func (p *followerProgress) recordAck(r *raft.AppendEntriesRequest) (advanced bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.template = raft.AppendEntriesRequest{RPCHeader: r.RPCHeader, Term: r.Term}
-	more = lastIndex(r) > p.stored
+	advanced = lastIndex(r) > p.stored
 	p.stored = lastIndex(r)
-	return more
+	return advanced
 }
 
 // nextNotice returns the commit notice to send for e, or nil if the follower lacks the entry or has already been
