@@ -224,7 +224,7 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 	s.logs.running.Store(true)
 	done := make(chan struct{})
 	go func() {
-		// stays set only if guardedStore calls runtime.Goexit inside NewRaft
+		// This error stays set only if the log store (guardedStore) calls runtime.Goexit inside NewRaft.
 		err = errors.New("its goroutine was ended")
 		defer close(done)
 		defer func() {

@@ -65,6 +65,7 @@ func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History
 		if err != nil {
 			return fmt.Errorf("listing the snapshots: %w", err)
 		}
+		// The history ends at the newest snapshot or at the last log entry, whichever is later.
 		if len(snapshots) > 0 {
 			h.Index = snapshots[0].Index
 			h.Term = snapshots[0].Term
@@ -94,7 +95,7 @@ func Resume(cfg Config, h History) error {
 		if h.Index == 0 {
 			return nil
 		}
-		// Votes are not carried over, so the node may not vote in its old term again.
+		// Votes are not carried over, so the term is raised to keep the node from voting in its old term again.
 		if err := s.logs.SetUint64([]byte(keyTerm), max(h.CurrentTerm, h.Term)+1); err != nil {
 			return err
 		}

@@ -34,6 +34,8 @@ func (c *Cluster) forwardBatch(batch []*proposal) {
 			p.done <- proposalResult{err: err}
 			continue
 		}
+		// Each proposal gets its own part of the results, with the capacity limited so that it cannot append into the
+		// next part.
 		p.done <- proposalResult{results: results[:len(p.cmds):len(p.cmds)]}
 		results = results[len(p.cmds):]
 	}

@@ -139,6 +139,7 @@ func (s *storage) markVotedInTerm(term uint64) error {
 	if currentTerm, err := s.logs.GetUint64([]byte(keyTerm)); err != nil || currentTerm >= term {
 		return err
 	}
+	// These are raft's own keys for the term and the candidate of the last vote.
 	return errors.Join(s.logs.SetUint64([]byte("LastVoteTerm"), term),
 		s.logs.Set([]byte("LastVoteCand"), []byte("unknown")), s.logs.SetUint64([]byte(keyTerm), term))
 }

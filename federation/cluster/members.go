@@ -20,7 +20,8 @@ func serverAddress(node, address string) raft.ServerAddress {
 
 // hostPort returns the network address within a Raft server address.
 func hostPort(a raft.ServerAddress) string {
-	// addresses in a log that is being converted have no node name
+	// Addresses in a log that is being converted have no node name. IndexByte then returns -1, so the whole address is
+	// returned.
 	return string(a[strings.IndexByte(string(a), '@')+1:])
 }
 

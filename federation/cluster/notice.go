@@ -71,6 +71,8 @@ type followerProgress struct {
 
 func lastIndex(r *raft.AppendEntriesRequest) uint64 { return r.PrevLogEntry + uint64(len(r.Entries)) }
 
+// recordSent records the commit index that a request conveys. A follower commits no further than the request's last
+// entry.
 func (p *followerProgress) recordSent(r *raft.AppendEntriesRequest) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -69,7 +69,7 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 	if last == 0 {
 		return nil
 	}
-	// raft-wal accepts no gap: the next entry follows the snapshot
+	// Clear the log, because the next entry follows the snapshot and raft-wal accepts no gap.
 	if err := s.logs.DeleteRange(first, last); err != nil {
 		return fmt.Errorf("clearing the log: %w", err)
 	}
