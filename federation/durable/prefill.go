@@ -36,6 +36,7 @@ func (p *Prefill) Advance(f SizedFile, used int64) {
 		p.avgWrite += (written - p.avgWrite) / smoothing
 	}
 	p.used = used
+	// Write no zeros while some remain ahead of the data, or if the write size is unknown or too large to benefit.
 	if used < p.filled || p.avgWrite == 0 || p.avgWrite > prefillStepMax {
 		return
 	}
