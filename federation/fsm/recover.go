@@ -114,7 +114,7 @@ func lockState(file *os.File) error {
 // an earlier release.
 func (c *redoContent) belongsTo(metas *metaPages) bool {
 	var valid, recorded int
-	var newest uint64
+	var newestTxID uint64
 	for id := range 2 {
 		page := metas[id*storePageBytes : (id+1)*storePageBytes]
 		txID, reconstructed, ok := boltfile.ParseMetaPage(page, id)
@@ -122,7 +122,7 @@ func (c *redoContent) belongsTo(metas *metaPages) bool {
 			continue
 		}
 		valid++
-		newest = max(newest, txID)
+		newestTxID = max(newestTxID, txID)
 		// bbolt's own checksum covers neither the page header nor the padding, so the page is also compared in the form
 		// in which bbolt wrote it.
 		if c.hasSum(id, castagnoli(page)) || c.hasSum(id, castagnoli(reconstructed)) {
@@ -137,10 +137,10 @@ func (c *redoContent) belongsTo(metas *metaPages) bool {
 	case 1:
 		// Each record corresponds to one commit, and only the last commit's meta page appears in no record.
 		lastCommit := c.tx + uint64(len(c.sums)-1)
-		return recorded == 1 || newest == lastCommit
+		return recorded == 1 || newestTxID == lastCommit
 	default:
 		// Both pages are intact. At least one must be recorded, and the file must not be older than the checkpoint.
-		return recorded > 0 && newest >= c.tx
+		return recorded > 0 && newestTxID >= c.tx
 	}
 }
 
