@@ -102,9 +102,9 @@ func (u *undoError) Error() string {
 	return fmt.Sprintf("command %d of entry %d must be undone", u.at.command, u.at.index)
 }
 
-// applyLogs is the core of the state machine. It depends only on its arguments, and is used by Raft, by crash recovery
-// and by tests. On an *undoError the caller must roll back, add the error's outcome to outcomes, and retry. On any
-// other error it must roll back and stop the replica.
+// applyLogs applies log entries to the state in tx, which is at the given position. It depends only on its arguments,
+// and is used by Raft, by crash recovery and by tests. On an *undoError the caller must roll back, add the error's
+// outcome to outcomes, and retry. On any other error it must roll back and stop the replica.
 func applyLogs(
 	tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
 ) (*batch, error) {
@@ -203,6 +203,7 @@ func applyEntry(
 			if !errors.As(err, &undoErr) {
 				return nil, fatalError(l, "writing down", err)
 			}
+			// The audit record has failed. Have the transaction retried without it.
 			outcome.skipAudit = true
 			return nil, &undoError{at: at, attemptOutcome: outcome}
 		}

@@ -24,8 +24,8 @@ type execution struct {
 }
 
 // execute runs the command and its follow-ups, depth first. If the command itself is refused, it has written nothing,
-// and the refusal is its result. A refused follow-up or any panic yields an *undoError. The previous argument records a
-// panic in an earlier attempt.
+// and the refusal is its result. A refused follow-up or any panic yields an *undoError, which makes the caller roll
+// back the transaction and retry it. The previous argument records a panic in an earlier attempt.
 func (e *execution) execute(previous attemptOutcome) ([]byte, attemptOutcome, error) {
 	value, refusal, err := e.run(e.root, 0)
 	if p, panicked := err.(*tablePanic); panicked { //nolint:errorlint // made in this file and never wrapped

@@ -17,9 +17,10 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// openRecovered is like openReadable, but first recovers from an unclean shutdown: it rolls back to the redo file's
-// checkpoint and reapplies the later entries. After a crash during recovery, recovery simply runs again. If the state
-// file was unreadable and has been replaced by an empty one, asideReason says why.
+// openRecovered opens the state, after recovering from an unclean shutdown if there is a redo file. That file holds a
+// checkpoint of the state and the entries applied since, so recovery rolls back to the checkpoint and reapplies the
+// entries. After a crash during recovery, recovery simply runs again. If the state file was unreadable and has been
+// replaced by an empty one, asideReason says why.
 func openRecovered(path string, reg *registry) (s *store, asideReason, err error) {
 	redoData, err := os.ReadFile(path + redoSuffix)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -43,7 +44,7 @@ func openRecovered(path string, reg *registry) (s *store, asideReason, err error
 		err = reapply(s, reg, logs)
 	}
 	if err == nil {
-		err = s.db.Sync() // the redo file may have been unusable
+		err = s.db.Sync() // Flush before removing the redo file. If that file was unusable, nothing above has flushed the state.
 	}
 	if err == nil {
 		err = errors.Join(durable.Remove(path+redoSuffix), durable.SyncDir(filepath.Dir(path)))
@@ -109,9 +110,9 @@ func lockState(file *os.File) error {
 	return errInUse
 }
 
-// belongsTo reports whether the checkpoint was taken from the state file that has these meta pages. A damaged page
-// could be one that we wrote, so only a page with a valid checksum can prove that the file was replaced, or written by
-// an earlier release.
+// belongsTo reports whether the checkpoint was taken from the state file that has these meta pages (bbolt's two root
+// pages, which commits write alternately). A damaged page could be one that we wrote, so only a page with a valid
+// checksum can prove that the file was replaced, or written by an earlier release.
 func (c *redoContent) belongsTo(metas *metaPages) bool {
 	var valid, recorded int
 	var newestTxID uint64
@@ -135,7 +136,8 @@ func (c *redoContent) belongsTo(metas *metaPages) bool {
 	case 0:
 		return true
 	case 1:
-		// Each record corresponds to one commit, and only the last commit's meta page appears in no record.
+		// The one intact page must be recorded, or be that of the last commit. Each record holds the checksums from
+		// before one commit, so only the last commit's meta page appears in no record.
 		lastCommit := c.tx + uint64(len(c.sums)-1)
 		return recorded == 1 || newestTxID == lastCommit
 	default:
@@ -149,7 +151,8 @@ func (c *redoContent) hasSum(id int, sum uint32) bool {
 	return slices.ContainsFunc(c.sums, func(known [2]uint32) bool { return known[id] == sum })
 }
 
-// reapply applies all entries in one flushed transaction.
+// reapply applies all entries in one flushed transaction. If a command has to be undone, it repeats the transaction
+// without that command's writes.
 func reapply(s *store, reg *registry, logs []*raft.Log) error {
 	outcomes := map[commandPos]attemptOutcome{}
 	applyAll := func(tx *bbolt.Tx) error {

@@ -23,7 +23,8 @@ type redoLog struct {
 	state *os.File // the file that db has open
 
 	file *os.File // nil until the first small transaction
-	// read transaction that keeps its pages from being reused; nil while bbolt flushes every commit
+	// checkpoint is an open read transaction, which keeps bbolt from reusing the pages of the state as it was then. It
+	// is nil while bbolt flushes every commit.
 	checkpoint       *bbolt.Tx
 	lastRecordOffset int64  // offset of the newest record
 	end              int64  // offset for the next record
@@ -46,7 +47,8 @@ func (f *FSM) AvoidRedo(avoid bool) { f.avoidRedo.Store(avoid) }
 // durable so that bbolt can skip its flushes, or leaves flushing to bbolt.
 func (r *redoLog) prepare(path string, tx *bbolt.Tx, logs []*raft.Log, avoid bool) error {
 	size := redoRecordLen(logs)
-	// The size limit prevents growth of the memory map, which would wait forever for the checkpoint's transaction.
+	// The limit on the state's size keeps bbolt from growing its memory map. Growing waits for all read transactions,
+	// so it would wait forever for the checkpoint.
 	useRedo := !avoid && size <= redoRecordBytesMax && tx.Size() < storeMapBytesMin/2
 	// The current checkpoint ends if this transaction bypasses the redo file, if the redo file is full, or if the state
 	// has grown too much since the checkpoint.
@@ -100,7 +102,8 @@ func (r *redoLog) ensureFile(path string) bool {
 	return true
 }
 
-// append writes a record, after a header if it is the first.
+// append writes one record with the entries and flushes it. If there is no checkpoint, it first takes one, writes the
+// header before the record, and turns off bbolt's own flushes.
 func (r *redoLog) append(logs []*raft.Log) (err error) {
 	if err := r.metas.read(r.state); err != nil {
 		return err

@@ -40,8 +40,9 @@ func (m *metaPages) sums() [2]uint32 {
 
 func roundUpToPage(n int64) int64 { return (n + storePageBytes - 1) / storePageBytes * storePageBytes }
 
-// appendRedoHeader appends the header to an empty b. Each checkpoint has a different tx and thus a different seed, so
-// records left from earlier checkpoints fail their checksum.
+// appendRedoHeader appends the header to an empty b, and returns its checksum as the seed for the checksums of the
+// records. Each checkpoint has a different tx and thus a different seed, so records left from earlier checkpoints fail
+// their checksum.
 func appendRedoHeader(b []byte, tx uint64, metas *metaPages) (_ []byte, seed uint32) {
 	b = append(b, redoMagic...)
 	b = binary.BigEndian.AppendUint16(b, redoFormat)
