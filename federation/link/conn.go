@@ -23,7 +23,7 @@ import (
 // conn is one authenticated connection.
 type conn struct {
 	t              *Transport
-	q              *quic.Conn
+	quicConn       *quic.Conn
 	sess           *channel.Session
 	datagramCipher *channel.Datagrams
 
@@ -120,22 +120,22 @@ func (c *conn) run() {
 		})
 	}
 	for {
-		s, err := c.q.AcceptStream(c.q.Context())
+		s, err := c.quicConn.AcceptStream(c.quicConn.Context())
 		if err != nil {
 			break
 		}
 		c.acceptStream(&loops, s)
 	}
-	<-c.q.Context().Done()
+	<-c.quicConn.Context().Done()
 	c.t.registry.remove(c)
 	c.t.stats.closed.Add(1)
-	appErr, ok := errors.AsType[*quic.ApplicationError](context.Cause(c.q.Context()))
+	appErr, ok := errors.AsType[*quic.ApplicationError](context.Cause(c.quicConn.Context()))
 	if ok && appErr.Remote && appErr.ErrorCode == codeRevoked {
 		c.t.noteRevoked(c.peer.Site)
 	}
 	loops.Wait()
 	c.t.log.Log(c.t.ctx, c.logLevel(), "link down", "peer", c.name(), "dialed", c.dialed,
-		"reason", carrierError(context.Cause(c.q.Context())))
+		"reason", carrierError(context.Cause(c.quicConn.Context())))
 }
 
 // acceptStream serves a stream that the peer opened, or refuses it if the peer has too many. The stream's QUIC credit
@@ -188,7 +188,7 @@ func (c *conn) serve(qs *quic.Stream) {
 	}
 	c.t.stats.streamsAccepted.Add(1)
 	defer c.recoverPanic("stream", s.kind, func() { s.reset(streamInternal) })
-	h(c.q.Context(), s)
+	h(c.quicConn.Context(), s)
 }
 
 // recoverPanic is deferred around handlers. It counts and logs a panic, and calls cleanup to end only the affected
@@ -213,7 +213,7 @@ func (c *conn) open(ctx context.Context, k Kind) (*Stream, error) {
 	}
 	c.opening++
 	c.mu.Unlock()
-	qs, err := c.q.OpenStreamSync(ctx)
+	qs, err := c.quicConn.OpenStreamSync(ctx)
 	c.mu.Lock()
 	c.opening--
 	if err == nil {
@@ -251,7 +251,7 @@ func (c *conn) streamEnded() {
 }
 
 // close ends the connection; streams on it fail at once on both sides.
-func (c *conn) close(code quic.ApplicationErrorCode) { _ = c.q.CloseWithError(code, "") }
+func (c *conn) close(code quic.ApplicationErrorCode) { _ = c.quicConn.CloseWithError(code, "") }
 
 // supersede closes a connection whose peer has lost it or restarted.
 func (c *conn) supersede() {
@@ -269,7 +269,7 @@ func (c *conn) isRetired() bool {
 func (c *conn) usable() bool { return !c.ended() && !c.isRetired() }
 
 // ended reports whether the connection is gone.
-func (c *conn) ended() bool { return c.failed.Load() || c.q.Context().Err() != nil }
+func (c *conn) ended() bool { return c.failed.Load() || c.quicConn.Context().Err() != nil }
 
 // noteFailure converts err with carrierError, and marks the connection as failed if err means that it has ended.
 func (c *conn) noteFailure(err error) error {
@@ -399,7 +399,7 @@ func (c *conn) handleControlMessage(kind byte, body []byte) error {
 // checkLiveness is called periodically by the monitor loop. It records whether packets have arrived, and sends a padded
 // ping if the connection is silent. paused means that this process was stalled, so the silence is ignored.
 func (c *conn) checkLiveness(now time.Time, paused bool) {
-	if n := c.q.ConnectionStats().PacketsReceived; n != c.packets || paused {
+	if n := c.quicConn.ConnectionStats().PacketsReceived; n != c.packets || paused {
 		c.packets = n
 		c.lastHeard.Store(now.UnixNano())
 		return
@@ -422,7 +422,7 @@ func (c *conn) isSuspect() bool {
 }
 
 func (c *conn) peerStats() PeerStats {
-	quicStats := c.q.ConnectionStats()
+	quicStats := c.quicConn.ConnectionStats()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return PeerStats{

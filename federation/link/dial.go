@@ -317,7 +317,7 @@ func (t *Transport) failOutgoing(q *quic.Conn, err error) (failReason, error) {
 
 // authenticateOutgoing runs the channel handshake on the first stream, and exchanges hellos on the second.
 func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call *dialCall) (*conn, hello, error) {
-	first, err := q.OpenStreamSync(ctx)
+	handshakeStream, err := q.OpenStreamSync(ctx)
 	if err != nil {
 		return nil, hello{}, fmt.Errorf("open first stream: %w", err)
 	}
@@ -327,20 +327,20 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	if err != nil {
 		return nil, hello{}, err
 	}
-	wire := &carrierStream{Stream: first, q: q}
-	sess, err := channel.Client(ctx, wire, conf)
+	handshakeConn := &carrierStream{Stream: handshakeStream, q: q}
+	sess, err := channel.Client(ctx, handshakeConn, conf)
 	if err != nil {
 		return nil, hello{}, classifyHandshakeError(err, verifyErr)
 	}
 	if err := t.admit(sess.Peer(), KindLink); err != nil {
 		return nil, hello{}, admissionError(err)
 	}
-	_ = wire.Close()
-	second, err := q.OpenStreamSync(ctx)
+	_ = handshakeConn.Close()
+	controlStream, err := q.OpenStreamSync(ctx)
 	if err != nil {
 		return nil, hello{}, fmt.Errorf("open control stream: %w", err)
 	}
-	c := t.newConn(q, sess, second, true /* dialed */)
+	c := t.newConn(q, sess, controlStream, true /* dialed */)
 	c.renewals = renewals
 	if !call.target.isSingleNode() {
 		t.registry.setDialPeer(call, c.key)
@@ -382,7 +382,7 @@ func (t *Transport) awaitPeerConn(c *conn) {
 			return
 		case <-timer.C:
 			return
-		case <-c.q.Context().Done():
+		case <-c.quicConn.Context().Done():
 			return
 		}
 	}

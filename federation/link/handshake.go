@@ -83,7 +83,7 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 	defer cancel()
 	t.limiter.setAbort(handshakeSlot, abort)
 	stopClosing := closeOnContextDone(ctx, q)
-	c, wait, err := t.authenticateIncoming(ctx, q)
+	c, isSpare, err := t.authenticateIncoming(ctx, q)
 	if timedOut := stopClosing(); err == nil && timedOut {
 		err = &handshakeError{reason: reasonTimeout, code: codeTimeout, err: context.Cause(ctx)}
 		t.registry.remove(c)
@@ -121,7 +121,7 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		t.limiter.known.add(addrPortOf(q.RemoteAddr()).Addr())
 	}
 	t.stats.accepted.Add(1)
-	t.log.Log(t.ctx, c.logLevel(), "link up", "peer", c.name(), "dialed", false, "spare", wait)
+	t.log.Log(t.ctx, c.logLevel(), "link up", "peer", c.name(), "dialed", false, "spare", isSpare)
 	c.run()
 }
 
@@ -154,7 +154,7 @@ func closeOnContextDone(ctx context.Context, q *quic.Conn) func() (closed bool) 
 // authenticateIncoming runs the channel handshake on the first stream, reads the peer's hello on the second, and
 // replies. A third stream before the reply is a protocol violation. wait reports whether the connection is only a
 // spare, because our own dial to the peer takes priority.
-func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *conn, wait bool, err error) {
+func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *conn, isSpare bool, err error) {
 	select {
 	case <-q.HandshakeComplete():
 	case <-q.Context().Done():
@@ -168,7 +168,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	// early accepts the streams that the peer opens before it is authenticated.
 	early := t.acceptEarly(ctx, q)
 	defer early.stop()
-	first, err := early.next(ctx)
+	handshakeStream, err := early.next(ctx)
 	if err != nil {
 		return nil, false, err
 	}
@@ -178,21 +178,21 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	if err != nil {
 		return nil, false, err
 	}
-	wire := &carrierStream{Stream: first, q: q}
-	sess, err := channel.Server(ctx, wire, conf)
+	handshakeConn := &carrierStream{Stream: handshakeStream, q: q}
+	sess, err := channel.Server(ctx, handshakeConn, conf)
 	if err != nil {
 		return nil, false, classifyHandshakeError(err, verifyErr)
 	}
 	if err := t.admit(sess.Peer(), KindLink); err != nil {
 		return nil, false, admissionError(err)
 	}
-	_ = wire.Close()
-	first.ReleaseStreamCredit()
-	second, err := early.next(ctx)
+	_ = handshakeConn.Close()
+	handshakeStream.ReleaseStreamCredit()
+	controlStream, err := early.next(ctx)
 	if err != nil {
 		return nil, false, err
 	}
-	c = t.newConn(q, sess, second, false /* dialed */)
+	c = t.newConn(q, sess, controlStream, false /* dialed */)
 	c.renewals = renewals
 	theirs, err := c.readHello(ctx)
 	if err != nil {
@@ -204,20 +204,20 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	if tooManyStreams := early.stop(); tooManyStreams {
 		return nil, false, protocolError(errors.New("stream opened before authentication"))
 	}
-	wait, ok := t.registry.registerAccepted(c, theirs.flags)
+	isSpare, ok := t.registry.registerAccepted(c, theirs.flags)
 	if !ok {
 		return nil, false, &handshakeError{reason: reasonBusy, code: codeBusy, err: ErrBusy}
 	}
 	slotOf(q).authenticated.Store(true)
 	mine := hello{instance: t.instance, advertise: t.advertise}
-	if wait {
+	if isSpare {
 		mine.flags |= helloWait
 	}
 	if err := c.sendHello(ctx, mine); err != nil {
 		t.registry.remove(c)
 		return nil, false, err
 	}
-	return c, wait, nil
+	return c, isSpare, nil
 }
 
 // earlyStreams accepts the streams of a peer that is not authenticated yet.
@@ -278,7 +278,7 @@ func (t *Transport) newConn(q *quic.Conn, sess *channel.Session, control *quic.S
 	now := time.Now()
 	from := addrPortOf(q.RemoteAddr())
 	c := &conn{
-		t: t, q: q, sess: sess, datagramCipher: sess.Datagrams(),
+		t: t, quicConn: q, sess: sess, datagramCipher: sess.Datagrams(),
 		peer: peer, key: keyOf(peer), fingerprint: peer.Key.Fingerprint(),
 		isOtherSite: peer.Role == identity.RoleNode && !t.sameSite(peer), served: make(map[*Stream]struct{}),
 		dialed: dialed, remote: from.String(), ip: from.Addr(), createdAt: now,

@@ -57,14 +57,14 @@ func (t *Transport) Connect(ctx context.Context, target Target) (*Connection, er
 func (c *Connection) Peer() identity.Peer { return c.c.peer }
 
 // Done is closed when the connection has ended.
-func (c *Connection) Done() <-chan struct{} { return c.c.q.Context().Done() }
+func (c *Connection) Done() <-chan struct{} { return c.c.quicConn.Context().Done() }
 
 // Err returns the reason why the connection ended, or nil while it is open. The error unwraps to net.ErrClosed.
 func (c *Connection) Err() error {
-	if c.c.q.Context().Err() == nil {
+	if c.c.quicConn.Context().Err() == nil {
 		return nil
 	}
-	return carrierError(context.Cause(c.c.q.Context()))
+	return carrierError(context.Cause(c.c.quicConn.Context()))
 }
 
 // Silent returns the time since the last packet from the peer, with a resolution of 250 ms. Because of keep-alives, a
@@ -132,7 +132,7 @@ func (c *conn) sendLoop() {
 	for {
 		select {
 		case b := <-c.sendq:
-			if err := c.q.SendDatagram(b); err != nil {
+			if err := c.quicConn.SendDatagram(b); err != nil {
 				if c.ended() {
 					return
 				}
@@ -141,7 +141,7 @@ func (c *conn) sendLoop() {
 			}
 			c.t.stats.datagramsSent.Add(1)
 			c.t.stats.bytesSent.Add(uint64(len(b)))
-		case <-c.q.Context().Done():
+		case <-c.quicConn.Context().Done():
 			return
 		}
 	}
@@ -151,7 +151,7 @@ func (c *conn) sendLoop() {
 func (c *conn) datagramLoop() {
 	var plain []byte
 	for {
-		b, err := c.q.ReceiveDatagram(c.q.Context())
+		b, err := c.quicConn.ReceiveDatagram(c.quicConn.Context())
 		if err != nil {
 			return
 		}

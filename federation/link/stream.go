@@ -67,7 +67,7 @@ type Stream struct {
 var _ net.Conn = (*Stream)(nil)
 
 func (c *conn) newStream(qs *quic.Stream) *Stream {
-	raw := &carrierStream{Stream: qs, q: c.q}
+	raw := &carrierStream{Stream: qs, q: c.quicConn}
 	return &Stream{
 		conn: c, raw: raw, done: make(chan struct{}),
 		sealed: c.sess.Stream(raw, uint64(qs.StreamID()), c.dialed),
