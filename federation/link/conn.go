@@ -20,7 +20,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// conn is one authenticated connection.
+// conn is one authenticated connection. A connection that is no longer wanted is retired: neither side opens more
+// streams on it. Once its open streams have ended it is drained, and closes.
 type conn struct {
 	t              *Transport
 	quicConn       *quic.Conn
@@ -271,7 +272,8 @@ func (c *conn) usable() bool { return !c.ended() && !c.isRetired() }
 // ended reports whether the connection is gone.
 func (c *conn) ended() bool { return c.failed.Load() || c.quicConn.Context().Err() != nil }
 
-// noteFailure converts err with carrierError, and marks the connection as failed if err means that it has ended.
+// noteFailure converts a quic-go error to this package's form, and marks the connection as failed if the error means
+// that it has ended.
 func (c *conn) noteFailure(err error) error {
 	isStreamErr := errors.Is(err, ErrStreamReset)
 	if _, ok := errors.AsType[*quic.StreamError](err); ok {
@@ -432,7 +434,7 @@ func (c *conn) peerStats() PeerStats {
 	}
 }
 
-// parseRetire decodes the body of a retire message.
+// parseRetire decodes the body of a retire message, and returns the total number of streams that the peer opened.
 func parseRetire(body []byte) (uint64, error) {
 	if len(body) < 8 {
 		return 0, fmt.Errorf("retire message: %d of 8 bytes", len(body))

@@ -164,9 +164,9 @@ func (t *Transport) runDial(call *dialCall) {
 	}
 }
 
-// dial establishes one connection: the QUIC handshake, the channel handshake, the hellos, and the registration. The
-// connection is served in its own goroutine, which Close waits for. On success, dial finishes the call, possibly with
-// another connection.
+// dial establishes one connection. It runs the QUIC handshake and then the channel handshake, which authenticates the
+// peer. It then exchanges hello messages and registers the connection. The connection is served in its own goroutine,
+// which Close waits for. On success, dial finishes the call, possibly with another connection.
 func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	target := call.target
 	fail := func(reason failReason, sentinel, err error) error {

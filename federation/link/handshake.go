@@ -152,8 +152,8 @@ func closeOnContextDone(ctx context.Context, q *quic.Conn) func() (closed bool) 
 }
 
 // authenticateIncoming runs the channel handshake on the first stream, reads the peer's hello on the second, and
-// replies. A third stream before the reply is a protocol violation. wait reports whether the connection is only a
-// spare, because our own dial to the peer takes priority.
+// replies. A third stream before the reply is a protocol violation. isSpare reports whether the connection is only held
+// in reserve, because our own dial to the peer takes priority.
 func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *conn, isSpare bool, err error) {
 	select {
 	case <-q.HandshakeComplete():
@@ -228,8 +228,8 @@ type earlyStreams struct {
 	tooMany bool // valid after done
 }
 
-// acceptEarly starts a goroutine that accepts the streams a peer may open before it is authenticated and closes the
-// connection when one more comes; stop ends it.
+// acceptEarly starts a goroutine that accepts the streams that a peer may open before it is authenticated. If the peer
+// opens more than preAuthStreamsMax, it closes the connection. The stop method ends the goroutine.
 func (t *Transport) acceptEarly(ctx context.Context, q *quic.Conn) *earlyStreams {
 	ctx, cancel := context.WithCancel(ctx)
 	e := &earlyStreams{streams: make(chan *quic.Stream, preAuthStreamsMax), cancel: cancel, done: make(chan struct{})}

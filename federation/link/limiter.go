@@ -20,7 +20,7 @@ var errTooManyHandshakes = errors.New("too many unauthenticated connections")
 // recently have a separate pool of the same size.
 type handshakeLimiter struct {
 	mu            sync.Mutex
-	pools         [2]map[*slot]struct{} // [0] for unknown addresses, [1] for known ones
+	pools         [2]map[*slot]struct{} // indexed by poolUnknown and poolKnown
 	openByNetwork map[netip.Prefix]int  // unreleased slots, including evicted ones, by /16 (IPv4) or /48 (IPv6)
 	total         int                   // sum of openByNetwork
 	known         knownAddrs
@@ -150,9 +150,11 @@ func prefixLengths(ip netip.Addr) [4]int {
 }
 
 // pickVictim selects the connection to evict for a new one, or returns nil. It finds the network with the most
-// connections, then the busiest subnet within it, and so on, and picks the oldest connection there. If that is the new
-// connection's own network, or one with no more connections than it, the victim must be older than handshakeGrace.
-// Otherwise many legitimate nodes could evict each other forever.
+// connections. While that is the new connection's own network, it goes on to the busiest subnet within it. It then
+// picks the oldest connection of the network that it has reached.
+//
+// Unless that network is busier than the new connection's own, the victim must be older than handshakeGrace. Otherwise
+// many legitimate nodes could evict each other forever.
 func pickVictim(pool map[*slot]struct{}, incoming *slot) *slot {
 	candidates := []*slot{incoming}
 	for s := range pool {

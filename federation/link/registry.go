@@ -110,8 +110,9 @@ func (a deferredActions) run() {
 	}
 }
 
-// addLocked registers an authenticated connection, and drops the connections to earlier instances of the peer. It
-// returns false if a connection limit is reached.
+// addLocked registers an authenticated connection, and drops the connections to earlier instances of the peer's
+// process. It returns the peer's entry and the actions to run after unlocking, or false if a connection limit is
+// reached.
 func (r *registry) addLocked(c *conn) (*peerConns, deferredActions, bool) {
 	if r.total >= connectionsMax || !r.acquireSiteSlotLocked(c) {
 		return nil, nil, false
