@@ -251,16 +251,16 @@ type UplinkTarget struct {
 // the site has no Place.
 func (d *Document) UplinkTargets(site identity.Site) (list []UplinkTarget) {
 	p := d.Place(site)
-	all := []UplinkTarget{
+	candidates := []UplinkTarget{
 		{Site: p.Next, Role: Next},
 		{Site: p.Parent, Role: Parent},
 		{Site: p.Backup, Role: Backup},
 	}
 	if p.Direct {
-		all = append(all, UplinkTarget{Site: d.Top, Role: Direct})
+		candidates = append(candidates, UplinkTarget{Site: d.Top, Role: Direct})
 	}
 	// A site that has several roles is listed once, with the most preferred one.
-	for _, candidate := range all {
+	for _, candidate := range candidates {
 		listed := slices.ContainsFunc(list, func(t UplinkTarget) bool { return t.Site == candidate.Site })
 		if candidate.Site != "" && !listed {
 			list = append(list, candidate)
@@ -272,13 +272,13 @@ func (d *Document) UplinkTargets(site identity.Site) (list []UplinkTarget) {
 // RoleOf returns the role of upper for a site that connects its uplink to it, or "" if that is not allowed. For a site
 // without a Place, any site above its code may be the parent.
 func (d *Document) RoleOf(upper, site identity.Site) Role {
-	ways := d.UplinkTargets(site)
-	if len(ways) == 0 && upper.Above(site) && d.Contains(upper, site) {
+	targets := d.UplinkTargets(site)
+	if len(targets) == 0 && upper.Above(site) && d.Contains(upper, site) {
 		return Parent
 	}
-	for _, w := range ways {
-		if w.Site == upper {
-			return w.Role
+	for _, target := range targets {
+		if target.Site == upper {
+			return target.Role
 		}
 	}
 	return ""
