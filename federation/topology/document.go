@@ -30,7 +30,8 @@ type Document struct {
 	Stations map[identity.Site]Station `json:"stations,omitempty"`
 }
 
-// Place is the position in the tree that the top site has ordered for one site. The sites below it move with it.
+// Place is the position in the tree that the top site has ordered for one site. The sites below it move with it. An
+// order is an operator's request to change the tree, such as to move a site below another parent.
 type Place struct {
 	Name string `json:"name,omitempty"`
 	Key  []byte `json:"key,omitempty"` // fingerprint of the site's key; empty while its parent attests none
@@ -49,7 +50,8 @@ type Place struct {
 	Since   time.Time `json:"since,omitzero"`    // time of the last order
 }
 
-// Station holds the addresses and key by which a site is reached and authenticated by sites that did not enrol there.
+// Station holds the addresses and the key of a site. Sites that did not enrol at that site use them to reach and
+// authenticate it.
 type Station struct {
 	Addrs     []string `json:"addrs"`
 	Key       []byte   `json:"key"`       // fingerprint
@@ -144,9 +146,11 @@ func (p Place) parent() []identity.Site { return nonEmpty(p.Parent) }
 // Carriers lists the sites through which the site's records may currently be forwarded upward.
 func (p Place) Carriers() []identity.Site { return nonEmpty(p.Parent, p.Next, p.Former, p.Backup) }
 
+// allCarriers lists the site's current and past carriers.
 func (p Place) allCarriers() []identity.Site { return append(p.Carriers(), p.Past...) }
 
-// Contains reports whether b equals a or is under a's authority.
+// Contains reports whether b equals a or is under a's authority. It follows the parents that the document orders,
+// whereas identity.Site.Contains compares only the site codes.
 func (d *Document) Contains(a, b identity.Site) bool { return d.isAtOrAbove(a, b, Place.parent) }
 
 // Carries reports whether b's data may pass through a.
