@@ -29,3 +29,10 @@ func Guest(key *gmcrypto.PrivateKey, site Site, node string, from time.Time) (*C
 //
 // Deprecated: Use [RoleEnrolling].
 const RoleGuest = RoleEnrolling
+
+// CheckLine is the earlier name of [CheckSuccession].
+//
+// Deprecated: Use [CheckSuccession].
+func CheckLine(roots []*Certificate) error {
+	return CheckSuccession(roots)
+}

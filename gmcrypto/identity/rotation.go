@@ -41,9 +41,9 @@ func Succeed(
 	return sign(template, root.x.ToX509(), next, old)
 }
 
-// CheckLine checks that roots form a line: the successive roots of one tree, newest first, each signed by the next in
+// CheckSuccession checks that roots form a line: the successive roots of one tree, newest first, each signed by the next in
 // the slice.
-func CheckLine(roots []*Certificate) error {
+func CheckSuccession(roots []*Certificate) error {
 	if len(roots) == 0 || len(roots) > LineMax {
 		return fmt.Errorf("%d roots in the rotation chain, want 1 to %d: %w", len(roots), LineMax, ErrMalformed)
 	}
@@ -65,10 +65,10 @@ func CheckLine(roots []*Certificate) error {
 	return nil
 }
 
-// Follow replaces t's anchors with a succession of roots that CheckLine accepts. The newest is trusted indefinitely,
+// Follow replaces t's anchors with a succession of roots that CheckSuccession accepts. The newest is trusted indefinitely,
 // and each other root until Overlap after its successor became valid.
 func (t *Trust) Follow(line []*Certificate) error {
-	if err := CheckLine(line); err != nil {
+	if err := CheckSuccession(line); err != nil {
 		return err
 	}
 	anchors := map[gmcrypto.Fingerprint]anchor{}

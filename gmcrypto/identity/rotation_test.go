@@ -111,7 +111,7 @@ func TestCheckLine(t *testing.T) {
 	d.roll(testDay)
 	f := func(name string, want error, line ...*Certificate) {
 		t.Helper()
-		if err := CheckLine(line); !errors.Is(err, want) {
+		if err := CheckSuccession(line); !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", name, err, want)
 		}
 	}

@@ -50,7 +50,7 @@ func (f *FormerRoots) Parse() (identity.Former, error) {
 	roots, err := identity.ParsePEM([]byte(f.Roots))
 	if err == nil {
 		// The roots must be successive: newest first, each signed by the next.
-		err = identity.CheckLine(roots)
+		err = identity.CheckSuccession(roots)
 	}
 	if err != nil {
 		return identity.Former{}, fmt.Errorf("the former roots of %s: %w", site, err)

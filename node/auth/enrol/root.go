@@ -51,7 +51,7 @@ func (c *Credentials) UpdateRoots(roots []*identity.Certificate, now time.Time) 
 			known[0].Fingerprint(),
 			identity.ErrUntrusted)
 	}
-	if err := identity.CheckLine(roots); err != nil {
+	if err := identity.CheckSuccession(roots); err != nil {
 		return false, fmt.Errorf("the roots received do not form a chain: %w", err)
 	}
 	if err := c.store.write(trustFile, identity.MarshalPEM(roots)); err != nil {
