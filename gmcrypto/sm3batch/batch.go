@@ -87,7 +87,7 @@ var initialState = [8]uint32{
 	0x7380166f, 0x4914b2b9, 0x172442d7, 0xda8a0600, 0xa96f30bc, 0x163138aa, 0xe38dee4d, 0xb0fb0e4e,
 }
 
-// roundConstants are T(j) <<< j.
+// roundConstants holds SM3's constant T(j) for each round j, rotated left by j bits.
 var roundConstants = func() (k [64]uint32) {
 	for j := range k {
 		t := uint32(0x79cc4519)
