@@ -54,6 +54,7 @@ type protection interface {
 // protections splits the key block (§6.5.2) into the record protection of the client and that of the server.
 func (s Suite) protections(master, clientRandom, serverRandom []byte) (client, server protection, err error) {
 	block := prf(master, "key expansion", slices.Concat(serverRandom, clientRandom), 2*(sm3.Size+keySize))
+	// takePair takes the next two values of n bytes from the key block: the client's, then the server's.
 	takePair := func(n int) [2][]byte {
 		both := [2][]byte{block[:n], block[n : 2*n]}
 		block = block[2*n:]
@@ -172,7 +173,7 @@ func (c *cbc) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 		isClaimedLength := subtle.ConstantTimeEq(int32(n), int32(claimed))
 		macMatches := subtle.ConstantTimeCompare(c.mac.Sum(sum), data[n:n+sm3.Size])
 		good |= isClaimedLength & macMatches
-		// every byte after the matching MAC must be padding
+		// Every byte after the matching MAC must be padding.
 		good &= subtle.ConstantTimeByteEq(data[n+sm3.Size], padding)
 		c.mac.Write(data[n : n+1])
 	}
