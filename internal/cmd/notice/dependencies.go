@@ -44,11 +44,11 @@ func goModules() ([]dependency, error) {
 			return nil, fmt.Errorf("go list: %w", err)
 		}
 		for line := range strings.Lines(string(out)) {
-			f := strings.SplitN(strings.TrimSpace(line), " ", 3)
-			if len(f) < 3 || deps[f[0]].name != "" {
+			fields := strings.SplitN(strings.TrimSpace(line), " ", 3)
+			if len(fields) < 3 || deps[fields[0]].name != "" {
 				continue
 			}
-			modulePath, version, dir := f[0], f[1], f[2]
+			modulePath, version, dir := fields[0], fields[1], fields[2]
 			files, err := licenceTexts(dir)
 			if err != nil {
 				return nil, err
@@ -129,26 +129,26 @@ func npmPackages(lockFile []byte) ([]dependency, error) {
 		dependent := queue[0]
 		queue = queue[1:]
 		for name := range lock.Packages[dependent].Dependencies {
-			at := path.Join(dependent, "node_modules", name)
+			installPath := path.Join(dependent, "node_modules", name)
 			// If the package is not installed there, search the parent directories, as Node does.
 			dir := dependent
-			for lock.Packages[at].Version == "" && dir != "." {
+			for lock.Packages[installPath].Version == "" && dir != "." {
 				dir = path.Dir(dir)
-				at = path.Join(dir, "node_modules", name)
+				installPath = path.Join(dir, "node_modules", name)
 			}
-			p := lock.Packages[at]
+			p := lock.Packages[installPath]
 			if p.License == "" {
 				return nil, fmt.Errorf("package-lock.json has no licence of %s", name)
 			}
-			if deps[at].name == "" {
-				deps[at] = dependency{
+			if deps[installPath].name == "" {
+				deps[installPath] = dependency{
 					kind:    "npm",
 					name:    name,
 					version: p.Version,
 					licence: p.License,
-					dir:     path.Join(consoleDir, at),
+					dir:     path.Join(consoleDir, installPath),
 				}
-				queue = append(queue, at)
+				queue = append(queue, installPath)
 			}
 		}
 	}
