@@ -83,7 +83,8 @@ func licenceTexts(dir string) (texts []string, _ error) {
 	return texts, nil
 }
 
-// licences identifies each accepted licence by a distinctive phrase. An unknown licence fails the build until it is
+// licences identifies each accepted licence by a distinctive phrase, written in lower case without punctuation.
+// without, if not empty, is a phrase that the text must not contain. An unknown licence fails the build until it is
 // reviewed and added here.
 var licences = []struct{ id, phrase, without string }{
 	{"Apache-2.0", "apache license version 2 0", ""},
