@@ -212,7 +212,9 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 	}
 }
 
-// recordJSON records the JSON fields that encoding/json writes for v. API types are expanded only at the top level.
+// recordJSON records the JSON fields that encoding/json writes for expr, which is at path in the output. ancestors
+// holds the enclosing types, so that a recursive type is expanded only once. API types are expanded only at the top
+// level.
 func (w *callWalker) recordJSON(path string, expr exprInfo, sc scope, ancestors []types.Type) {
 	record := func(kind string) {
 		if path != "" {
