@@ -17,18 +17,18 @@ type allowedSkips []allowedSkip
 func parseAllowedSkips(text string) (allowedSkips, error) {
 	var all allowedSkips
 	for i, line := range strings.Split(text, "\n") {
-		f := strings.Fields(line)
-		if len(f) == 0 || strings.HasPrefix(f[0], "#") {
+		fields := strings.Fields(line)
+		if len(fields) == 0 || strings.HasPrefix(fields[0], "#") {
 			continue
 		}
-		if len(f) < 4 {
+		if len(fields) < 4 {
 			return nil, fmt.Errorf("%s:%d: want a package, a test, how it is run, and why", allowedSkipsFile, i+1)
 		}
 		entry := allowedSkip{
-			pkg:     path.Join("fengsui", f[0]),
-			pattern: f[1],
-			runBy:   f[2],
-			reason:  strings.Join(f[3:], " "),
+			pkg:     path.Join("fengsui", fields[0]),
+			pattern: fields[1],
+			runBy:   fields[2],
+			reason:  strings.Join(fields[3:], " "),
 		}
 		kind, arg, _ := strings.Cut(entry.runBy, ":")
 		knownKind := kind == "make" || kind == "child" || kind == "env"
