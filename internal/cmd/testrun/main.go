@@ -166,6 +166,7 @@ func selectTests(tests []testID) (packages []string, pattern string) {
 	var names []string
 	for _, t := range tests {
 		packages = append(packages, t.pkg)
+		// go test matches each part of a subtest's name separately, so each part is anchored.
 		names = append(names, "^"+strings.ReplaceAll(regexp.QuoteMeta(t.name), "/", "$/^")+"$")
 	}
 	return slices.Compact(slices.Sorted(slices.Values(packages))), strings.Join(names, "|")

@@ -183,6 +183,8 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 	return len(failures) == 0
 }
 
+// printSlowest lists up to eight of the slowest entries that keep accepts, leaving out those that took less than a
+// second.
 func (r *results) printSlowest(title string, keep func(testID) bool) {
 	list := slices.DeleteFunc(slices.Collect(maps.Keys(r.outcomes)), func(t testID) bool {
 		return !keep(t) || r.outcomes[t].seconds < 1
