@@ -288,9 +288,9 @@ func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 }
 
 const (
-	benchBatch   = 256 // records per batch
-	benchGroup   = 4   // batches per proposal
-	benchWorkers = 3
+	benchRecordsPerBatch    = 256 // records per batch
+	benchBatchesPerProposal = 4   // batches per proposal
+	benchWorkers            = 3
 )
 
 // commitRecords commits the given number of records, as fast as the site accepts them.
@@ -306,11 +306,11 @@ func (be *bench) commitRecords(records int, seed uint64) error {
 			}
 			for left > 0 {
 				var group [][]byte
-				for range benchGroup {
+				for range benchBatchesPerProposal {
 					if left <= 0 {
 						break
 					}
-					size := min(left, benchBatch)
+					size := min(left, benchRecordsPerBatch)
 					b, err := p.batch(wire.ClassAlert, size)
 					if err != nil {
 						errs <- err
@@ -375,7 +375,7 @@ func (be *bench) waitForSegments() error {
 func (be *bench) measureCommits() error {
 	// The large seeds here and below differ from those that fillLedger has used.
 	p := be.newProducer(1 << 40)
-	probe := func(more func(i int) bool) (p99 float64, err error) {
+	measureP99 := func(more func(i int) bool) (p99 float64, err error) {
 		var latenciesMs []float64
 		for i := 0; more(i); i++ {
 			b, err := p.batch(wire.ClassAlarm, 1)
@@ -401,14 +401,14 @@ func (be *bench) measureCommits() error {
 	// reported.
 	const rounds, idleCommits = 3, 400
 	for round := range rounds {
-		idleP99, err := probe(func(i int) bool { return i < idleCommits })
+		idleP99, err := measureP99(func(i int) bool { return i < idleCommits })
 		if err != nil {
 			return err
 		}
 		if err := be.commitRecords(journal.RunRecordsMax, uint64(1<<41+round)); err != nil { // closes one run
 			return err
 		}
-		archivingP99, err := probe(func(i int) bool { return i == 0 || be.n.ClosedRuns() > 0 })
+		archivingP99, err := measureP99(func(i int) bool { return i == 0 || be.n.ClosedRuns() > 0 })
 		if err != nil {
 			return err
 		}

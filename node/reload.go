@@ -63,24 +63,24 @@ func (n *Node) reload() (config.Reloaded, error) {
 	}
 	previous := n.Live.Load()
 	var updated *config.Config
-	var r config.Reloaded
+	var result config.Reloaded
 	if err == nil {
-		updated, r = previous.Reload(next, n.Started)
-		r.Failed, err = n.settings.Manager.Reload(context.Background(), updated)
+		updated, result = previous.Reload(next, n.Started)
+		result.Failed, err = n.settings.Manager.Reload(context.Background(), updated)
 	}
 	if err != nil {
 		n.Log.Error("the configuration was rejected: the node keeps its previous configuration", "error", err)
 		return config.Reloaded{}, api.Problemf(api.CodeRefused, "the node keeps its previous configuration", "%v", err)
 	}
 	n.Live.Store(updated)
-	n.Log.Info("the configuration was read again", "applied", strings.Join(r.Applied, ","),
-		"needs_restart", strings.Join(r.Restart, ","))
+	n.Log.Info("the configuration was read again", "applied", strings.Join(result.Applied, ","),
+		"needs_restart", strings.Join(result.Restart, ","))
 	// Reset the upload bandwidth limit only if its configuration has changed, so that a limit set with the command
 	// `uplink limit` survives other reloads.
 	if g := updated.Governor; g != previous.Governor {
 		n.sensor.Governor.Bucket().Set(governor.Limits{Link: g.Link, UploadPercent: g.Upward}.Rate())
 	}
-	return r, n.opt.Process.Level.UnmarshalText([]byte(updated.Log.Level))
+	return result, n.opt.Process.Level.UnmarshalText([]byte(updated.Log.Level))
 }
 
 func (n *Node) reloadOnHangup(ctx context.Context) error {
@@ -122,10 +122,10 @@ func (n *Node) registerMachineMetrics() {
 // initLimits computes the limits for this machine and registers the metrics of their use.
 func (n *Node) initLimits() error {
 	sampleResources := governor.Self()
-	self, _ := sampleResources() // unreadable values are 0, which gives the largest defaults
+	resources, _ := sampleResources() // unreadable values are 0, which gives the largest defaults
 	volume, _ := durable.VolumeSize(n.Config.Data)
 	n.Limits = limits.NewSet(n.Config.Limits.Settable, limits.Machine{
-		Memory: int64(self.Memory),
+		Memory: int64(resources.Memory),
 		Volume: int64(volume),
 	})
 	publish := func(f telemetry.Family, value func(limits.Use) float64) {

@@ -151,11 +151,11 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 	}
 	err = f.View(func(tx *bbolt.Tx) error {
 		b := tx.Bucket([]byte(schema.TableRegister))
-		nodes, err1 := register.Members(b, wire.PurposeNode)
-		children, err2 := register.Members(b, wire.PurposeSite)
-		keys, err3 := register.KeysOf(b)
-		parent, err4 := register.ParentOf(b)
-		topologyDoc, err5 := register.TopologyOf(b)
+		nodes, errNodes := register.Members(b, wire.PurposeNode)
+		children, errChildren := register.Members(b, wire.PurposeSite)
+		keys, errKeys := register.KeysOf(b)
+		parent, errParent := register.ParentOf(b)
+		topologyDoc, errTopology := register.TopologyOf(b)
 		site.HasTopology = topologyDoc != nil
 		site.NeedsNewKey = keys != nil && len(keys.Chain) == 0
 		for _, m := range nodes {
@@ -174,15 +174,15 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 		}
 		// A parent named by the topology document takes precedence over the registered one. Place returns a site's
 		// position in the document, and Station its addresses.
-		if moved := topologyDoc.Place(identity.Site(cfg.Site)).Parent; moved != "" {
-			site.Parent = &enrol.ParentSite{Site: moved, Addrs: topologyDoc.Station(moved).Addrs}
+		if assignedParent := topologyDoc.Place(identity.Site(cfg.Site)).Parent; assignedParent != "" {
+			site.Parent = &enrol.ParentSite{Site: assignedParent, Addrs: topologyDoc.Station(assignedParent).Addrs}
 		} else if parent != nil {
 			site.Parent = &enrol.ParentSite{Site: identity.Site(parent.Site)}
 			for _, n := range parent.Nodes {
 				site.Parent.Addrs = append(site.Parent.Addrs, n.Address)
 			}
 		}
-		return errors.Join(err1, err2, err3, err4, err5)
+		return errors.Join(errNodes, errChildren, errKeys, errParent, errTopology)
 	})
 	return site, errors.Join(err, f.Close())
 }
