@@ -104,6 +104,7 @@ func (be *bench) withPeakMemory(step func() error) func() error {
 
 // initNode sets up and starts a node in its own directory.
 func (be *bench) initNode(dir, name, token string) (*Node, error) {
+	// Find a free UDP port by binding one. It is released below, so that the node can listen on it.
 	port, err := net.ListenPacket("udp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
@@ -271,6 +272,7 @@ func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 		list = append(list, r)
 	}
 	n := p.bench.n
+	// Form packs the records into a batch. The batch is then encrypted and numbered, as a node's intake does.
 	b, err := n.Codec.Form(list)
 	if err != nil {
 		return nil, err
@@ -300,6 +302,7 @@ func (be *bench) commitRecords(records int, seed uint64) error {
 	for w := range benchWorkers {
 		workers.Go(func() {
 			p := be.newProducer(seed + uint64(w))
+			// Divide the records evenly. The first workers each take one record of the remainder.
 			left := records / benchWorkers
 			if w < records%benchWorkers {
 				left++
@@ -375,6 +378,8 @@ func (be *bench) waitForSegments() error {
 func (be *bench) measureCommits() error {
 	// The large seeds here and below differ from those that fillLedger has used.
 	p := be.newProducer(1 << 40)
+	// measureP99 commits one alert after another for as long as more returns true, and returns the 99th percentile of
+	// their latencies in milliseconds.
 	measureP99 := func(more func(i int) bool) (p99 float64, err error) {
 		var latenciesMs []float64
 		for i := 0; more(i); i++ {
@@ -408,6 +413,7 @@ func (be *bench) measureCommits() error {
 		if err := be.commitRecords(journal.RunRecordsMax, uint64(1<<41+round)); err != nil { // closes one run
 			return err
 		}
+		// Commit at least one alert, and continue until the run has been archived.
 		archivingP99, err := measureP99(func(i int) bool { return i == 0 || be.n.ClosedRuns() > 0 })
 		if err != nil {
 			return err

@@ -29,7 +29,9 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// healthOrder is the order of the checks in a health report. Checks that it does not name come last.
+// healthOrder is the order of the checks in a health report. Checks that it does not name come last. Some names are not
+// obvious: "shelves" checks the stored observations, "parts" reports services that have panicked, and "lanes" reports
+// halted streams.
 var healthOrder = []string{
 	"shelves", "topology", "backup", "ledger", "state machine", "parts", "lanes",
 	"history", "intake", "events", "share", "parent", "capture", "enforcement",
@@ -55,7 +57,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		Health:     telemetry.NewHealth(healthOrder...),
 		Lifecycle:  lifecycle.New(opt.Logger),
 	}
-	n.Live.Store(new(*cfg)) // a copy: the settings change cfg, and a reload compares with the file
+	n.Live.Store(new(*cfg)) // Store a copy, because the settings module modifies cfg, whereas a reload must compare with the file's values.
 	type step struct {
 		name string
 		do   func() error
@@ -72,6 +74,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		{"fit the limits to the machine", n.initLimits},
 		{"watch the node", n.openMonitor},
 	}
+	// Every module is opened before any module's Ready function runs.
 	var ready []step
 	for _, s := range n.specs() {
 		if s.Open != nil {
@@ -110,6 +113,7 @@ func (n *Node) lockDataDirectory() error {
 }
 
 func (n *Node) openClockGuard() error {
+	// The guard detects jumps of the system clock.
 	n.Clock = clockguard.Open(clockguard.Config{
 		Dir:       n.Config.Data,
 		DataFiles: []string{format.StateDir + "/*", format.RaftDir + "/log/*", "shelves.db"},
@@ -120,7 +124,10 @@ func (n *Node) openClockGuard() error {
 }
 
 // openMonitor registers the node's own metrics, health checks and housekeeping services, and opens the metrics page if
-// one is configured. Services start in ascending Order and stop in reverse; Why gives the reason for a service's Order.
+// one is configured.
+//
+// Services start in ascending Order and stop in reverse. Why gives the reason for a service's Order, mostly in terms of
+// shutdown, and Budget limits the time that the service may take to stop.
 func (n *Node) openMonitor() error {
 	n.registerMachineMetrics()
 	n.countPanics()

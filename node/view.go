@@ -27,7 +27,7 @@ import (
 )
 
 // recoveryCommands returns commands that revoke the other nodes and begin a new epoch, so that the parent never
-// mistakes a new record for an old one.
+// mistakes a new record for an old one. It also lists the revoked nodes in r.Revoked.
 func (r *RecoveryResult) recoveryCommands(
 	cfg *config.Config, f *fsm.FSM, reason string,
 ) (list []ledger.Command, err error) {
@@ -54,6 +54,7 @@ func (r *RecoveryResult) recoveryCommands(
 			add(register.KindDecide, body)
 			r.Revoked = append(r.Revoked, m.Node)
 		}
+		// Own returns the state of the site's own journal, of which only the current epoch is needed.
 		_, epoch, _, err := journal.Own(tx.Bucket([]byte(schema.TableJournal)))
 		add(journal.KindNewEpoch, journal.NewEpochBody(r.Site, epoch))
 		return err
@@ -157,6 +158,7 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 		parent, errParent := register.ParentOf(b)
 		topologyDoc, errTopology := register.TopologyOf(b)
 		site.HasTopology = topologyDoc != nil
+		// The site needs a new key if its stored keys have no certificate chain.
 		site.NeedsNewKey = keys != nil && len(keys.Chain) == 0
 		for _, m := range nodes {
 			if m.State == wire.EnrolApproved && m.Node != cfg.Node {
