@@ -24,7 +24,7 @@ type AuditFilter struct {
 
 // Matches reports whether an audit entry passes the filter.
 func (f *AuditFilter) Matches(entry *AuditLine) bool {
-	contains := func(part string, texts ...string) bool {
+	containsFold := func(part string, texts ...string) bool {
 		return part == "" ||
 			slices.ContainsFunc(texts, func(t string) bool {
 				return strings.Contains(strings.ToLower(t), strings.ToLower(part))
@@ -33,8 +33,8 @@ func (f *AuditFilter) Matches(entry *AuditLine) bool {
 	return !entry.At.Before(f.Since) && (f.Until.IsZero() || entry.At.Before(f.Until)) &&
 		(f.Kind == 0 || f.Kind == entry.Kind) &&
 		(f.Site == "" || f.Site == entry.Site) &&
-		(f.Topic == "" || slices.Contains(entry.Topics, f.Topic)) && contains(f.Actor, entry.Actor, entry.Name) &&
-		contains(f.Text, entry.Actor, entry.Name, entry.From, entry.Object, entry.ObjectName, entry.What, entry.Refused)
+		(f.Topic == "" || slices.Contains(entry.Topics, f.Topic)) && containsFold(f.Actor, entry.Actor, entry.Name) &&
+		containsFold(f.Text, entry.Actor, entry.Name, entry.From, entry.Object, entry.ObjectName, entry.Action, entry.Refused)
 }
 
 // AuditLine is one audit entry: the actor, the requested action and its outcome.
@@ -52,7 +52,7 @@ type AuditLine struct {
 	Topics     []string    `json:"topics"`
 	Object     string      `json:"object,omitempty"`
 	ObjectName string      `json:"whom,omitempty"` // set if the object is a user of this site
-	What       string      `json:"what,omitempty"`
+	Action     string      `json:"what,omitempty"`
 	Refused    string      `json:"refused,omitempty"` // reason for the refusal; empty on success
 	Digest     string      `json:"digest,omitempty"`  // SM3 of the command's body
 	Before     string      `json:"before"`            // head of the hash chain before the entry's batch
@@ -94,7 +94,7 @@ type AuditProof struct {
 	Valid    bool   `json:"holds"`
 	Mismatch string `json:"fault,omitempty"` // the first inconsistency found
 	Lines    uint64 `json:"lines"`
-	// GivenUp counts the entries that lie in gaps of the trail.
-	GivenUp uint64 `json:"given_up"`
-	Root    string `json:"root,omitempty"` // fingerprint of the root of trust
+	// InGaps counts the entries that lie in gaps of the trail.
+	InGaps uint64 `json:"given_up"`
+	Root   string `json:"root,omitempty"` // fingerprint of the root of trust
 }

@@ -31,26 +31,26 @@ type PolicySite struct {
 // issued. From is 0 if there is no earlier version, and To is 0 for a draft. A doc tag of the form "of X" marks a field
 // that is set only for X.
 type PolicyChanges struct {
-	From         uint64         `json:"from" doc:"0: from nothing"`
-	To           uint64         `json:"to" doc:"0: to a draft"`
-	Title        string         `json:"title,omitempty" doc:"the comment in the first line"`
-	Before       int            `json:"entries_before"`
-	After        int            `json:"entries_after"`
-	Shrinks      bool           `json:"shrinks" doc:"by half or more"`
-	DroppedSites []string       `json:"leaves,omitempty" doc:"of a draft: the sites where the document would go out of force"`
-	Added        int            `json:"added"`
-	Changed      int            `json:"changed"`
-	Removed      int            `json:"removed"`
-	Changes      []PolicyChange `json:"changes" doc:"the first 500"`
-	Mistakes     []RuleMistake  `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
+	From          uint64         `json:"from" doc:"0: from nothing"`
+	To            uint64         `json:"to" doc:"0: to a draft"`
+	Title         string         `json:"title,omitempty" doc:"the comment in the first line"`
+	EntriesBefore int            `json:"entries_before"`
+	After         int            `json:"entries_after"`
+	Shrinks       bool           `json:"shrinks" doc:"by half or more"`
+	DroppedSites  []string       `json:"leaves,omitempty" doc:"of a draft: the sites where the document would go out of force"`
+	Added         int            `json:"added"`
+	Changed       int            `json:"changed"`
+	Removed       int            `json:"removed"`
+	Changes       []PolicyChange `json:"changes" doc:"the first 500"`
+	Mistakes      []RuleMistake  `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
 	// Covers is set if a block list would cut off home networks or registered assets. Clients should ask the user to
 	// confirm before issuing it.
 	Covers *Coverage `json:"covers,omitempty" doc:"of a block list that would cut off home networks or registered assets: ask before it is issued"`
 
-	Skipped *SkippedRules  `json:"skipped,omitempty" doc:"of a draft"`
-	Refusal string         `json:"refusal,omitempty" doc:"of a preview: why it would not be signed"`
-	Account *PolicyAccount `json:"account,omitempty" doc:"of a draft whose files were converted"`
-	Table   *table.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
+	Skipped      *SkippedRules  `json:"skipped,omitempty" doc:"of a draft"`
+	Refusal      string         `json:"refusal,omitempty" doc:"of a preview: why it would not be signed"`
+	ImportReport *PolicyAccount `json:"account,omitempty" doc:"of a draft whose files were converted"`
+	Table        *table.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
 }
 
 // PolicyChange is one line that was added (New), removed (Old) or changed (both).
@@ -174,8 +174,8 @@ type RuleMistake struct {
 // TrialRequest tests a rule against a capture. The capture is not stored.
 type TrialRequest struct {
 	RuleDraft
-	Before  string `json:"before,omitempty" maxLength:"16384" doc:"the rule as it was, to be tried beside it"`
-	Capture []byte `json:"capture" doc:"pcap or pcapng, also with gzip; at most 8 MiB unpacked"`
+	Previous string `json:"before,omitempty" maxLength:"16384" doc:"the rule as it was, to be tried beside it"`
+	Capture  []byte `json:"capture" doc:"pcap or pcapng, also with gzip; at most 8 MiB unpacked"`
 }
 
 // Trial is the result of testing a rule against a capture.
@@ -193,14 +193,14 @@ type Trial struct {
 }
 
 // TrialHit is a place in the capture where a rule matched. Lead and Trail are the bytes before and after the match.
-// Before is set if the previous rule matched there, and Draft if the draft did.
+// Before is set if the previous rule matched there, and DraftMatched if the draft did.
 type TrialHit struct {
-	Packet  uint64 `json:"packet"`
-	Src     string `json:"src"`
-	Dest    string `json:"dest"`
-	Lead    string `json:"lead" doc:"bytes before the match; a dot for each that is not printable"`
-	Matched string `json:"matched"`
-	Trail   string `json:"trail"`
-	Before  bool   `json:"before"`
-	Draft   bool   `json:"draft"`
+	Packet          uint64 `json:"packet"`
+	Src             string `json:"src"`
+	Dest            string `json:"dest"`
+	Lead            string `json:"lead" doc:"bytes before the match; a dot for each that is not printable"`
+	Matched         string `json:"matched"`
+	Trail           string `json:"trail"`
+	PreviousMatched bool   `json:"before"`
+	DraftMatched    bool   `json:"draft"`
 }

@@ -96,7 +96,7 @@ func readBody(w http.ResponseWriter, r *http.Request, o *huma.Operation) *Proble
 	controller := http.NewResponseController(w)
 	_ = controller.SetReadDeadline(time.Now().Add(timeout)) // a test recorder supports no deadline
 	content, err := io.ReadAll(http.MaxBytesReader(w, r.Body, o.MaxBodyBytes))
-	if _, over := errors.AsType[*http.MaxBytesError](err); over {
+	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
 		return Problemf(CodeTooLarge, "", "this call takes at most %d bytes", o.MaxBodyBytes)
 	} else if err != nil {
 		return Problemf(CodeBadRequest, "", "the request did not arrive whole within %v", timeout)
@@ -136,18 +136,18 @@ var errJSONTooComplex = errors.New("too deep, or too many values")
 
 type jsonWalk struct {
 	*json.Decoder
-	values int
+	valueCount int
 }
 
 // walkValue consumes one JSON value with everything nested in it. It enforces the limits and rejects duplicate members.
 func (w *jsonWalk) walkValue(depth int) error {
-	first, err := w.Token()
-	opening, nested := first.(json.Delim)
-	w.values++
-	if w.values > JSONValuesMax || nested && depth == jsonDepthMax {
+	token, err := w.Token()
+	opening, isContainer := token.(json.Delim)
+	w.valueCount++
+	if w.valueCount > JSONValuesMax || isContainer && depth == jsonDepthMax {
 		return errJSONTooComplex
 	}
-	if !nested {
+	if !isContainer {
 		return err
 	}
 	seen := map[json.Token]bool{}

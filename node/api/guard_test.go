@@ -13,7 +13,7 @@ import (
 )
 
 func TestKeptAnswersAreBounded(t *testing.T) {
-	kept, now := attempts{byKey: map[string]*attempt{}}, time.Now()
+	kept, now := attemptCache{byKey: map[string]*attempt{}}, time.Now()
 	large := newRecording()
 	large.Grow(cachedResponseBytesMax / 4)
 	for i := range 10 {
@@ -23,8 +23,8 @@ func TestKeptAnswersAreBounded(t *testing.T) {
 	if len(kept.byKey) > 4 {
 		t.Errorf("%d are kept", len(kept.byKey))
 	}
-	if _, first := kept.begin("9", [32]byte{}, now.Add(2*cachedResponseTTL)); !first || kept.bytes != 0 {
-		t.Errorf("%d bytes outlive their time", kept.bytes)
+	if _, first := kept.begin("9", [32]byte{}, now.Add(2*cachedResponseTTL)); !first || kept.retainedBytes != 0 {
+		t.Errorf("%d bytes outlive their time", kept.retainedBytes)
 	}
 }
 

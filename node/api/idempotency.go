@@ -97,12 +97,12 @@ func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Contex
 	response = record(idempotency.WithRequestKey(detached, a.key+string(a.requestHash[:])), ctx, next)
 }
 
-// attempts holds the writes of the last few minutes, by idempotency key.
-type attempts struct {
-	mu        sync.Mutex
-	byKey     map[string]*attempt
-	completed []*attempt // finished attempts whose response is retained, oldest first
-	bytes     int
+// attemptCache holds the writes of the last few minutes, by idempotency key.
+type attemptCache struct {
+	mu            sync.Mutex
+	byKey         map[string]*attempt
+	completed     []*attempt // finished attempts whose response is retained, oldest first
+	retainedBytes int
 }
 
 type attempt struct {
@@ -118,16 +118,16 @@ func (a *attempt) size() int { return a.response.Cap() + 1<<10 }
 
 // begin returns the attempt for a key, and whether it is new and must be run by the caller. It first evicts the
 // responses that are too old or exceed the memory limit.
-func (at *attempts) begin(key string, requestHash [32]byte, now time.Time) (a *attempt, first bool) {
+func (at *attemptCache) begin(key string, requestHash [32]byte, now time.Time) (a *attempt, first bool) {
 	at.mu.Lock()
 	defer at.mu.Unlock()
-	expired := 0
-	for ; expired < len(at.completed) &&
-		(at.bytes > cachedResponseBytesMax || now.Sub(at.completed[expired].began) > cachedResponseTTL); expired++ {
-		at.bytes -= at.completed[expired].size()
-		delete(at.byKey, at.completed[expired].key)
+	evicted := 0
+	for ; evicted < len(at.completed) &&
+		(at.retainedBytes > cachedResponseBytesMax || now.Sub(at.completed[evicted].began) > cachedResponseTTL); evicted++ {
+		at.retainedBytes -= at.completed[evicted].size()
+		delete(at.byKey, at.completed[evicted].key)
 	}
-	at.completed = slices.Delete(at.completed, 0, expired)
+	at.completed = slices.Delete(at.completed, 0, evicted)
 	if a := at.byKey[key]; a != nil {
 		return a, false
 	}
@@ -138,7 +138,7 @@ func (at *attempts) begin(key string, requestHash [32]byte, now time.Time) (a *a
 
 // end stores an attempt's response. After a temporary failure (5xx or 429) the key is forgotten, so that a retry runs
 // again.
-func (at *attempts) end(a *attempt, response *recording) {
+func (at *attemptCache) end(a *attempt, response *recording) {
 	at.mu.Lock()
 	defer at.mu.Unlock()
 	a.response = response
@@ -148,7 +148,7 @@ func (at *attempts) end(a *attempt, response *recording) {
 		return
 	}
 	// Retain the response, and count it toward the memory limit.
-	at.completed, at.bytes = append(at.completed, a), at.bytes+a.size()
+	at.completed, at.retainedBytes = append(at.completed, a), at.retainedBytes+a.size()
 }
 
 // recording is a buffered response that has not been sent.

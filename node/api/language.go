@@ -132,7 +132,7 @@ func translateAudit(ctx huma.Context, _ string, v any) (any, error) {
 			Name:    audit.ChineseName(l.Actor, l.Name),
 			Refused: audit.ChineseRefusal(l.Refused),
 		}
-		l.ZH.Action, l.ZH.Detail = audit.ChineseAction(l.Kind, l.What)
+		l.ZH.Action, l.ZH.Detail = audit.ChineseAction(l.Kind, l.Action)
 	}
 	return lines, nil
 }

@@ -46,7 +46,7 @@ func localizedHandler() http.Handler {
 						Actor:   "operator 0",
 						Name:    "root at n1",
 						Object:  "user 3",
-						What:    "call: add-user",
+						Action:  "call: add-user",
 						Refused: "not_allowed",
 					},
 				}, nil
@@ -133,7 +133,7 @@ func TestAuditIsTranslatedForWhoAsks(t *testing.T) {
 	} {
 		var lines []AuditLine
 		w := askIn(t, localizedHandler(), &Caller{}, language, "GET", RouteAudit, "")
-		if err := json.Unmarshal(w.Body.Bytes(), &lines); err != nil || lines[0].What != "call: add-user" ||
+		if err := json.Unmarshal(w.Body.Bytes(), &lines); err != nil || lines[0].Action != "call: add-user" ||
 			!reflect.DeepEqual(lines[0].ZH, want) {
 			t.Errorf("%q: %s", language, w.Body)
 		}

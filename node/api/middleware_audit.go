@@ -26,20 +26,20 @@ func (ro *Router) auditCalls(ctx huma.Context, next func(huma.Context)) {
 		next(ctx)
 		return
 	}
-	switch p := caller.Refusal(o); {
-	case p == nil && o.Audited:
+	switch problem := caller.Refusal(o); {
+	case problem == nil && o.Audited:
 		var object, refused string
 		if n, err := strconv.ParseUint(ctx.Param("number"), 10, 32); err == nil && o.Need == user.RightUsers {
 			object = "user " + strconv.FormatUint(n, 10)
 		}
-		p = callAndCaptureProblem(ctx, next)
-		if p != nil {
-			refused = string(p.Code)
+		problem = callAndCaptureProblem(ctx, next)
+		if problem != nil {
+			refused = string(problem.Code)
 		}
 		ro.Core.Recorder.RecordCall(ctx.Context(), o.ID, object, refused)
 		return
-	case p != nil && p.Code == CodeNotAllowed && caller.Session != nil:
-		ro.Core.Recorder.RecordCall(ctx.Context(), o.ID, "", string(p.Code))
+	case problem != nil && problem.Code == CodeNotAllowed && caller.Session != nil:
+		ro.Core.Recorder.RecordCall(ctx.Context(), o.ID, "", string(problem.Code))
 	}
 	next(ctx)
 }

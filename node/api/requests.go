@@ -98,11 +98,11 @@ func callAndCaptureProblem(ctx huma.Context, next func(huma.Context)) *Problem {
 // problemRecorder passes a response through, and keeps the beginning of it if it is an error.
 type problemRecorder struct {
 	http.ResponseWriter
-	status  int
-	refusal []byte
+	status    int
+	errorBody []byte
 }
 
-const refusalBytesMax = 2 << 10
+const errorBodyBytesMax = 2 << 10
 
 // WriteHeader implements http.ResponseWriter.
 func (r *problemRecorder) WriteHeader(status int) {
@@ -113,7 +113,7 @@ func (r *problemRecorder) WriteHeader(status int) {
 // Write implements http.ResponseWriter.
 func (r *problemRecorder) Write(b []byte) (int, error) {
 	if r.status >= http.StatusBadRequest {
-		r.refusal = append(r.refusal, b[:min(len(b), refusalBytesMax-len(r.refusal))]...)
+		r.errorBody = append(r.errorBody, b[:min(len(b), errorBodyBytesMax-len(r.errorBody))]...)
 	}
 	return r.ResponseWriter.Write(b)
 }
@@ -126,7 +126,7 @@ func (r *problemRecorder) problem() *Problem {
 		return nil
 	}
 	p := &Problem{}
-	if json.Unmarshal(r.refusal, p) != nil {
+	if json.Unmarshal(r.errorBody, p) != nil {
 		p = Problemf(CodeRefused, "", "%s", strings.ToLower(http.StatusText(r.status)))
 	}
 	return p
@@ -226,8 +226,8 @@ func requestRoutes(router *Router) {
 		transition.o.Path = RouteRequest + "/" + transition.verb
 		transition.o.ID = transition.verb + "-request"
 		Handle(router, tag, transition.o, func(ctx context.Context, in *transitionInput) (Request, error) {
-			if caller := CallerOf(ctx).Session; transition.to == approval.Agreed && caller != nil &&
-				caller.TokenName != "" {
+			if session := CallerOf(ctx).Session; transition.to == approval.Agreed && session != nil &&
+				session.TokenName != "" {
 				return Request{}, Problemf(CodeRefused, "log in to the console", "a program cannot approve a request")
 			}
 			r, err := router.loadRequest(ctx, in.Number)

@@ -36,7 +36,7 @@ type Router struct {
 	// AdmitPlatform guards the operations that are marked Platform.
 	AdmitPlatform func(ctx huma.Context, next func(huma.Context))
 
-	attempts attempts
+	attempts attemptCache
 }
 
 // Document returns the OpenAPI 3.1 document, as JSON.
@@ -52,7 +52,7 @@ func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*R
 		Mux:      mux,
 		Core:     core,
 		Log:      log,
-		attempts: attempts{byKey: map[string]*attempt{}},
+		attempts: attemptCache{byKey: map[string]*attempt{}},
 	}
 	router.Huma.UseMiddleware(router.auditCalls, router.authorize, router.requireRecentAuth, requireWellFormed,
 		router.checkFields,

@@ -78,7 +78,7 @@ func roleRoutes(router *Router) {
 // temporarily admitted from a site above, because the role would outlast the admission.
 func checkCanDefineRole(caller *Caller, role user.Role) error {
 	switch {
-	case caller.isVisitor():
+	case caller.isAdmittedFromAbove():
 		return Problemf(CodeRefused, "ask somebody of this site", "a visitor cannot define roles")
 	case caller.Session != nil && slices.Contains(caller.Session.Account.SiteRoles(), role):
 		return ownRightsProblem()

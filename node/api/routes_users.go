@@ -80,7 +80,7 @@ func userRoutes(r *Router) {
 			return User{}, err
 		}
 		// Users may not change their own roles, groups or expiry time.
-		if who := CallerOf(ctx).Session; who != nil && who.Account.Number == in.Number &&
+		if caller := CallerOf(ctx).Session; caller != nil && caller.Account.Number == in.Number &&
 			(in.Body.Roles != nil || in.Body.Groups != nil || in.Body.Until != nil) {
 			return User{}, ownRightsProblem()
 		}
@@ -175,8 +175,8 @@ func userSessionRoutes(r *Router) {
 	})
 }
 
-// isVisitor reports whether the caller is a user of a site above who has been admitted to this site for a limited time.
-func (c *Caller) isVisitor() bool {
+// isAdmittedFromAbove reports whether the caller is a user of a site above who has been admitted to this site for a limited time.
+func (c *Caller) isAdmittedFromAbove() bool {
 	return c.Session != nil && c.Session.Account.Source == user.SourceAbove
 }
 
@@ -218,7 +218,7 @@ func accessRoutes(r *Router) {
 		Summary:  "Make a group or replace it",
 	}, func(ctx context.Context, in *Body[user.Group]) (struct{}, error) {
 		// Changing a group to which the caller belongs would change the caller's own rights.
-		if who := CallerOf(ctx).Session; who != nil && slices.Contains(who.Account.Groups, in.Body.Name) {
+		if caller := CallerOf(ctx).Session; caller != nil && slices.Contains(caller.Account.Groups, in.Body.Name) {
 			return struct{}{}, ownRightsProblem()
 		}
 		return struct{}{}, accountProblem(users.SetGroup(ctx, in.Body))
@@ -253,11 +253,11 @@ func accessRoutes(r *Router) {
 		Approval: user.ApproveUsers,
 		Summary:  "Let somebody of a site above in, or delegate roles to it, for a time",
 	}, func(ctx context.Context, in *Body[user.Admission]) (user.Admission, error) {
-		who := CallerOf(ctx)
-		if who.isVisitor() {
+		caller := CallerOf(ctx)
+		if caller.isAdmittedFromAbove() {
 			return user.Admission{}, Problemf(CodeRefused, "ask somebody of this site", "a visitor cannot admit others")
 		}
-		if err := checkCanAssignRoles(who, in.Body.Roles); err != nil {
+		if err := checkCanAssignRoles(caller, in.Body.Roles); err != nil {
 			return user.Admission{}, err
 		}
 		a, err := users.Admit(ctx, in.Body)
@@ -352,16 +352,16 @@ func userOf(a *user.Account) User {
 
 // checkCanAssignRoles stops a caller from creating or taking over an account whose role supervises the caller's own.
 // The node's operator appoints the three administrators (三员), and a system administrator assigns the other roles.
-func checkCanAssignRoles(who *Caller, roles []user.Role) error {
-	if who.Session == nil {
+func checkCanAssignRoles(caller *Caller, roles []user.Role) error {
+	if caller.Session == nil {
 		return nil
 	}
 	for _, r := range roles {
-		if r.IsAdministrative() && who.isVisitor() {
+		if r.IsAdministrative() && caller.isAdmittedFromAbove() {
 			return Problemf(CodeNotAllowed, "ask somebody of this site",
 				"a visitor cannot manage an account of the role %s: it would outlast the admission", r)
 		}
-		if (r == user.RoleSecurity || r == user.RoleAuditor) && !who.Session.Account.HasRight(user.RightRoles) {
+		if (r == user.RoleSecurity || r == user.RoleAuditor) && !caller.Session.Account.HasRight(user.RightRoles) {
 			return Problemf(CodeNotAllowed, "ask the node's operator: fengsui user",
 				"you cannot manage an account of the role %s: that role supervises yours", r)
 		}

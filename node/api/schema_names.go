@@ -31,13 +31,13 @@ func readSchemaTable(text string) schemaTable {
 	table := schemaTable{map[string]string{}, map[string]string{}}
 	prefixCounts := map[[2]string]int{}
 	for line := range strings.Lines(text) {
-		name, goType, ok := strings.Cut(strings.TrimSpace(line), " ")
-		if !ok || name == "#" {
+		schemaName, goType, ok := strings.Cut(strings.TrimSpace(line), " ")
+		if !ok || schemaName == "#" {
 			continue
 		}
-		table.names[goType] = name
+		table.names[goType] = schemaName
 		dot := strings.LastIndex(goType, ".")
-		if prefix, ok := strings.CutSuffix(name, goType[dot+1:]); ok && dot > 0 {
+		if prefix, ok := strings.CutSuffix(schemaName, goType[dot+1:]); ok && dot > 0 {
 			pkg := goType[:dot]
 			prefixCounts[[2]string{pkg, prefix}]++
 			if prefixCounts[[2]string{pkg, prefix}] > prefixCounts[[2]string{pkg, table.prefixes[pkg]}] {

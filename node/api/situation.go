@@ -15,13 +15,13 @@ type Situation struct {
 	Kinds []ValueCount          `json:"kinds" doc:"the most frequent in the last hour"`
 	// Like Kinds, the following lists hold the most frequent values of the last hour. "Without the right alerts" means
 	// that the caller lacks the permission named "alerts".
-	Attackers []ValueCount `json:"attackers" doc:"likewise; empty without the right alerts"`
-	Victims   []ValueCount `json:"victims" doc:"likewise"`
-	Sources   []ValueCount `json:"sources" doc:"likewise; empty without the right alerts"`
-	Targets   []ValueCount `json:"targets" doc:"likewise; empty without the right alerts"`
-	Zones     []ValueCount `json:"zones"`
-	Counting  bool         `json:"counting" doc:"not all alerts are counted yet: ask again"`
-	Rough     bool         `json:"rough" doc:"there were too many different values to count each: the lists give lower bounds"`
+	Attackers   []ValueCount `json:"attackers" doc:"likewise; empty without the right alerts"`
+	Victims     []ValueCount `json:"victims" doc:"likewise"`
+	Sources     []ValueCount `json:"sources" doc:"likewise; empty without the right alerts"`
+	Targets     []ValueCount `json:"targets" doc:"likewise; empty without the right alerts"`
+	Zones       []ValueCount `json:"zones"`
+	Counting    bool         `json:"counting" doc:"not all alerts are counted yet: ask again"`
+	LowerBounds bool         `json:"rough" doc:"there were too many different values to count each: the lists give lower bounds"`
 }
 
 // SiteAlerts holds one origin's alert counts by level.

@@ -41,12 +41,12 @@ func TestEveryCommandOfAPersonHasItsLine(t *testing.T) {
 	before := time.Now()
 	lines, err := recordsmod.Audit.Call(ctx, n.Client, api.AuditFilter{Actor: "operator", Limit: 10})
 	if err != nil || len(lines) != 2 || lines[0].Object != "440100/blocklist/b" || lines[1].Object != "440106" ||
-		lines[1].What != "invited" ||
+		lines[1].Action != "invited" ||
 		!strings.HasSuffix(lines[0].Name, " at n1") || lines[0].Refused != "" || lines[0].At.After(before) {
 		t.Errorf("lines %+v, %v", lines, err)
 	}
 	if late, err := recordsmod.Audit.Call(ctx, n.Client,
-		api.AuditFilter{Since: before, Limit: 100}); err != nil || len(late) != 1 || late[0].What != "call: audit" {
+		api.AuditFilter{Since: before, Limit: 100}); err != nil || len(late) != 1 || late[0].Action != "call: audit" {
 		t.Errorf("since then only the audit was read: %+v, %v", late, err)
 	}
 	if p, err := recordsmod.VerifyAudit.Call(ctx, n.Client, api.NoInput{}); err != nil || !p.Valid || p.Lines < 2 {

@@ -69,10 +69,10 @@ func TestPacketsAreForWhoSaysWhy(t *testing.T) {
 	if err != nil || len(lines) != 2 {
 		t.Fatalf("lines %+v, %v", lines, err)
 	}
-	if l := lines[1]; l.Object != name || l.What != "packets: incident 7" || !strings.HasPrefix(l.Actor, "operator") {
+	if l := lines[1]; l.Object != name || l.Action != "packets: incident 7" || !strings.HasPrefix(l.Actor, "operator") {
 		t.Errorf("the look at packets: %+v", l)
 	}
-	if l := lines[0]; l.Object != "all sites" || !strings.HasSuffix(l.What, ": the inspection") {
+	if l := lines[0]; l.Object != "all sites" || !strings.HasSuffix(l.Action, ": the inspection") {
 		t.Errorf("the export: %+v", l)
 	}
 }

@@ -156,7 +156,7 @@ func auditOf(t *testing.T, n *testNode, site string) string {
 	var b strings.Builder
 	for _, l := range lines {
 		if l.Site == site {
-			b.WriteString(l.Object + " | " + l.What + "\n")
+			b.WriteString(l.Object + " | " + l.Action + "\n")
 		}
 	}
 	return b.String()

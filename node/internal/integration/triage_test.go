@@ -206,7 +206,7 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 	} {
 		lines := sure(recordsmod.Audit.Call(ctx, n.Client, api.AuditFilter{Kind: audit.KindDisclosure, Limit: 10}))
 		if !slices.ContainsFunc(lines, func(l api.AuditLine) bool {
-			return l.Site == n.cfg.Site && l.What == want && l.Name != ""
+			return l.Site == n.cfg.Site && l.Action == want && l.Name != ""
 		}) {
 			t.Errorf("the audit of %s: %+v", n.cfg.Site, lines)
 		}

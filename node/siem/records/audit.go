@@ -90,13 +90,13 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 	decoded, err := audit.Decode(rec.Parts[0].Data)
 	if err != nil { // one bad entry, from any site, must not hide the rest
 		// What is the entry's description of the action.
-		out.What = "unreadable"
+		out.Action = "unreadable"
 		out.Topics = []string{audit.TopicNotable}
 		return out
 	}
 	out.Kind = decoded.Kind
 	out.Object = decoded.Object
-	out.What = decoded.What
+	out.Action = decoded.What
 	out.Refused = decoded.Text
 	out.Digest = decoded.Digest
 	out.Topics = decoded.Topics()
@@ -142,7 +142,7 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	p := api.AuditProof{Valid: true, Lines: report.Records, Root: report.Root.String()}
 	// Lanes has one report for each stream, and GivenUp counts its discarded records.
 	for _, l := range report.Lanes {
-		p.GivenUp += l.GivenUp
+		p.InGaps += l.GivenUp
 	}
 	return p, nil
 }

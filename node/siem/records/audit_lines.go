@@ -42,7 +42,7 @@ func (lines AuditLines) Count() (api.AuditSummary, error) {
 		for _, t := range l.Topics {
 			summary.Topics[t]++
 		}
-		if l.Kind == user.KindLock && strings.HasPrefix(l.What, "locked") {
+		if l.Kind == user.KindLock && strings.HasPrefix(l.Action, "locked") {
 			locked[l.Site+l.Object] = true
 		}
 		return nil
@@ -82,7 +82,7 @@ func (lines AuditLines) WriteCSV(w io.Writer) error {
 			l.Name,
 			strings.Trim(fmt.Sprint(l.Roles), "[]"),
 			l.From,
-			fmt.Sprint(l.Kind), l.Object, l.ObjectName, l.What, l.Refused, l.After,
+			fmt.Sprint(l.Kind), l.Object, l.ObjectName, l.Action, l.Refused, l.After,
 		})
 	})
 	return errors.Join(err, out.Flush())

@@ -73,7 +73,7 @@ func (s *Service) Situation(
 		return api.Situation{}, err
 	}
 	// Rough means that a limit was exceeded, so the counts are lower bounds.
-	out := api.Situation{Since: w.hour, Counting: !complete, Rough: s.overflowed}
+	out := api.Situation{Since: w.hour, Counting: !complete, LowerBounds: s.overflowed}
 	s.sumHours(&out, w, include)
 	s.sumMinutes(&out, include)
 	return out, nil

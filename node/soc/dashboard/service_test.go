@@ -87,8 +87,8 @@ func TestFloodOfSourcesIsBoundedAndTold(t *testing.T) {
 	}
 	b := boardOf(flood)
 	s := ask(t, b, 0, "")
-	if held := len(b.minutes[afternoon().Unix()/60].values[bySource]); !s.Rough || held != valuesMax ||
+	if held := len(b.minutes[afternoon().Unix()/60].values[bySource]); !s.LowerBounds || held != valuesMax ||
 		s.Kinds[0].Count != 2*valuesMax {
-		t.Errorf("rough %v, %d sources held, kinds %v", s.Rough, held, s.Kinds)
+		t.Errorf("rough %v, %d sources held, kinds %v", s.LowerBounds, held, s.Kinds)
 	}
 }

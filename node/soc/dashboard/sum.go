@@ -66,7 +66,7 @@ func (s *Service) sumHours(out *api.Situation, w window, include func(string) bo
 func (s *Service) sumMinutes(out *api.Situation, include func(string) bool) {
 	sums := [numAspects]map[string]uint64{{}, {}, {}, {}, {}, {}}
 	for _, m := range s.minutes {
-		out.Rough = out.Rough || m.overflowed
+		out.LowerBounds = out.LowerBounds || m.overflowed
 		for aspect, values := range m.values {
 			for v, n := range values {
 				if include(v.origin) {

@@ -62,9 +62,9 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 					l.Name = audit.ChineseName(l.Actor, l.Name)
 					l.Object = audit.ChineseObject(l.Object)
 					l.Refused = audit.ChineseRefusal(l.Refused)
-					if action, detail := audit.ChineseAction(l.Kind, l.What); action != "" {
+					if action, detail := audit.ChineseAction(l.Kind, l.Action); action != "" {
 						kind = action
-						l.What = detail
+						l.Action = detail
 					}
 					who, number, _ := strings.Cut(l.Actor, " ")
 					l.Actor = strings.TrimSpace(e.T(who) + " " + number)
@@ -77,7 +77,7 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 					l.From,
 					kind,
 					strings.TrimSpace(l.Object + " " + l.ObjectName),
-					l.What,
+					l.Action,
 					l.Refused,
 				}
 			})
@@ -132,7 +132,7 @@ export it: fengsui audit export --format fsx --reason TEXT.
 			if *f.JSON {
 				err = command.PrintJSON(e.Stdout, p)
 			} else if p.Valid {
-				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", p.Lines, p.GivenUp, p.Root)
+				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", p.Lines, p.InGaps, p.Root)
 			}
 			if !p.Valid {
 				err = errors.Join(err, fmt.Errorf("audit verification failed: %s", p.Mismatch))

@@ -47,7 +47,7 @@ func (m *Module) auditLines(ctx context.Context, f api.AuditFilter) records.Audi
 	nameOf := m.Users.AuditNameResolver()
 	return m.Reader.AuditLines(ctx, f, func(l *api.AuditLine) {
 		if l.Site == m.Site.String() {
-			l.What, l.ObjectName = m.masking.Seals.Open(l.What), nameOf(l.Object)
+			l.Action, l.ObjectName = m.masking.Seals.Open(l.Action), nameOf(l.Object)
 		}
 	})
 }

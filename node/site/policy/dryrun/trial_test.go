@@ -26,7 +26,7 @@ func TestAMistakeIsPlacedInTheDraft(t *testing.T) {
 func TestADraftIsTriedBesideTheRuleItWas(t *testing.T) {
 	got, err := new(Runner).Try(t.Context(), api.TrialRequest{
 		RuleDraft: api.RuleDraft{Text: header("${")},
-		Before:    header("${jndi:"),
+		Previous:  header("${jndi:"),
 		Capture:   sampledata.Capture(),
 	})
 	if err != nil {
@@ -34,7 +34,7 @@ func TestADraftIsTriedBesideTheRuleItWas(t *testing.T) {
 	}
 	before := map[bool]int{}
 	for _, h := range got.Hits {
-		if before[h.Before]++; !h.Draft || h.Matched != "${" {
+		if before[h.PreviousMatched]++; !h.DraftMatched || h.Matched != "${" {
 			t.Errorf("%+v", h)
 		}
 	}

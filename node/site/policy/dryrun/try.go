@@ -48,7 +48,7 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	profiler := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
 	profiler.Profile(true)
 	inspectors := []pipeline.Inspector{draft, profiler}
-	_, before, err := ru.compileWithExplainer(r.Before)
+	_, before, err := ru.compileWithExplainer(r.Previous)
 	if err == nil { // otherwise there was no previous version, or it was refused, so it matched nothing
 		inspectors = append(inspectors, before)
 	}
@@ -73,12 +73,12 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 		out.Matches = out.Matches + c.Matches
 		out.Time = out.Time + c.Time
 	})
-	addHits(&out, draft, func(h *api.TrialHit) { h.Draft = true })
+	addHits(&out, draft, func(h *api.TrialHit) { h.DraftMatched = true })
 	if len(out.Hits) == 0 {
 		out.Miss = missReason(draft.Explain())
 	}
 	if before != nil {
-		addHits(&out, before, func(h *api.TrialHit) { h.Before = true })
+		addHits(&out, before, func(h *api.TrialHit) { h.PreviousMatched = true })
 	}
 	slices.SortStableFunc(out.Hits, func(a, b api.TrialHit) int { return cmp.Compare(a.Packet, b.Packet) })
 	if len(out.Hits) > hitsMax {

@@ -112,12 +112,12 @@ func linesOnlyIn(kind, a, b string) iter.Seq2[line, uint32] {
 // changed rule is recognized by its sid.
 func compare(kind, before, after string) api.PolicyChanges {
 	out := api.PolicyChanges{
-		Title:   title(kind, after),
-		Before:  countEntries(kind, before),
-		After:   countEntries(kind, after),
-		Changes: []api.PolicyChange{},
+		Title:         title(kind, after),
+		EntriesBefore: countEntries(kind, before),
+		After:         countEntries(kind, after),
+		Changes:       []api.PolicyChange{},
 	}
-	out.Shrinks = shrinks(out.Before, out.After)
+	out.Shrinks = shrinks(out.EntriesBefore, out.After)
 	addChange := func(c api.PolicyChange, count *int) {
 		*count++
 		if len(out.Changes) < changesMax {

@@ -140,7 +140,7 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 				return errors.Join(command.PrintJSON(e.Stdout, out), rollouttext.CheckError(out))
 			}
 			err = rollouttext.Check(e.Stdout, out, *dryRun)
-			printConversionSummary(e, out.Changes.Account, out.Table)
+			printConversionSummary(e, out.Changes.ImportReport, out.Table)
 			return errors.Join(err, rollouttext.CheckError(out))
 		},
 	}

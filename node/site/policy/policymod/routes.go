@@ -81,7 +81,7 @@ func preview(
 		out, err = editor.Preview(ctx, *r)
 	}
 	out.Skipped = unpacked.Skipped
-	out.Account = unpacked.Account
+	out.ImportReport = unpacked.Account
 	out.Table = unpacked.Table
 	return out, err
 }

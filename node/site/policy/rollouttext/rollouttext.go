@@ -159,7 +159,7 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	changes, printer := c.Changes, translator(w)
 	if changes.Refusal == "" {
 		fmt.Fprint(w, printer.Sprintf("%d entries, %d before: %d added, %d changed, %d removed\n", changes.After,
-			changes.Before,
+			changes.EntriesBefore,
 			changes.Added, changes.Changed, changes.Removed))
 	}
 	if changes.Shrinks {
