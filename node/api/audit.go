@@ -12,18 +12,22 @@ import (
 type AuditFilter struct {
 	Since time.Time `query:"since"`
 	Until time.Time `query:"until"`
-	Site  string    `query:"site" maxLength:"16" doc:"whose audit; empty: this site's and those below"`
-	Actor string    `query:"actor" maxLength:"256" doc:"part of the actor as it is shown, or of its name"`
-	Text  string    `query:"q" maxLength:"256" doc:"part of a name, an address, the object or what was done"`
-	Topic string    `query:"topic" enum:"notable,login,rights,policy,data,export,refused"`
-	Kind  uint16    `query:"kind" doc:"number of the command"`
+	// Site selects the entries that one site recorded. If it is empty, the entries of this site and of all sites below
+	// it are selected.
+	Site  string `query:"site" maxLength:"16" doc:"whose audit; empty: this site's and those below"`
+	Actor string `query:"actor" maxLength:"256" doc:"part of the actor as it is shown, or of its name"`
+	Text  string `query:"q" maxLength:"256" doc:"part of a name, an address, the object or what was done"`
+	Topic string `query:"topic" enum:"notable,login,rights,policy,data,export,refused"`
+	Kind  uint16 `query:"kind" doc:"number of the command"`
 	// Before is the paging cursor: the Position of the last entry of the previous page.
 	Before uint64 `query:"before" doc:"position of the last line of the page before"`
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// Matches reports whether an audit entry passes the filter.
+// Matches reports whether an audit entry passes every condition of the filter. A condition with a zero value is
+// ignored. The time range includes Since and excludes Until.
 func (f *AuditFilter) Matches(entry *AuditLine) bool {
+	// containsFold reports whether part is empty or occurs in any of the texts, ignoring case.
 	containsFold := func(part string, texts ...string) bool {
 		return part == "" ||
 			slices.ContainsFunc(texts, func(t string) bool {
@@ -43,7 +47,8 @@ type AuditLine struct {
 	Seq      uint64    `json:"seq"`
 	Position uint64    `json:"position"` // position among all entries at the answering site
 	At       time.Time `json:"at"`
-	// "part" (a service), "stranger" (unauthenticated), or kind and number: "operator 1000"
+	// Actor is "part" for an internal service, "stranger" for an unauthenticated caller, and otherwise the kind of
+	// actor and its number, such as "operator 1000".
 	Actor      string      `json:"actor"`
 	Roles      []user.Role `json:"roles,omitempty"` // the actor's roles at the time
 	Name       string      `json:"name,omitempty"`  // the actor's name; known only at the actor's own site
@@ -52,11 +57,12 @@ type AuditLine struct {
 	Topics     []string    `json:"topics"`
 	Object     string      `json:"object,omitempty"`
 	ObjectName string      `json:"whom,omitempty"` // set if the object is a user of this site
-	Action     string      `json:"what,omitempty"`
-	Refused    string      `json:"refused,omitempty"` // reason for the refusal; empty on success
-	Digest     string      `json:"digest,omitempty"`  // SM3 of the command's body
-	Before     string      `json:"before"`            // head of the hash chain before the entry's batch
-	After      string      `json:"after"`             // head of the hash chain after that batch
+	// Action describes the requested action.
+	Action  string `json:"what,omitempty"`
+	Refused string `json:"refused,omitempty"` // reason for the refusal; empty on success
+	Digest  string `json:"digest,omitempty"`  // SM3 of the command's body
+	Before  string `json:"before"`            // head of the hash chain before the entry's batch
+	After   string `json:"after"`             // head of the hash chain after that batch
 
 	ZH *AuditText `json:"zh,omitempty" doc:"with Accept-Language: zh"`
 }
@@ -83,13 +89,13 @@ type AuditChain struct {
 	Site     string   `json:"site"`
 	Name     string   `json:"name"`
 	Written  uint64   `json:"written"`
-	Signed   uint64   `json:"signed"` // by that site
+	Signed   uint64   `json:"signed"` // the entries up to this one are signed by that site
 	Disputed bool     `json:"disputed"`
 	Top      bool     `json:"top"`               // the site has no parent to sign a receipt
 	Receipt  *Receipt `json:"receipt,omitempty"` // the furthest-reaching receipt from a site above
 }
 
-// AuditProof is the outcome of checking the site's audit.
+// AuditProof is the outcome of verifying the site's audit trail.
 type AuditProof struct {
 	Valid    bool   `json:"holds"`
 	Mismatch string `json:"fault,omitempty"` // the first inconsistency found

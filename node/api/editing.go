@@ -28,29 +28,36 @@ type PolicySite struct {
 }
 
 // PolicyChanges is the difference between two versions of a policy, or between a version and a draft that has not been
-// issued. From is 0 if there is no earlier version, and To is 0 for a draft. A doc tag of the form "of X" marks a field
-// that is set only for X.
+// issued. From is 0 if there is no earlier version, and To is 0 for a draft.
 type PolicyChanges struct {
-	From          uint64         `json:"from" doc:"0: from nothing"`
-	To            uint64         `json:"to" doc:"0: to a draft"`
-	Title         string         `json:"title,omitempty" doc:"the comment in the first line"`
-	EntriesBefore int            `json:"entries_before"`
-	After         int            `json:"entries_after"`
-	Shrinks       bool           `json:"shrinks" doc:"by half or more"`
-	DroppedSites  []string       `json:"leaves,omitempty" doc:"of a draft: the sites where the document would go out of force"`
-	Added         int            `json:"added"`
-	Changed       int            `json:"changed"`
-	Removed       int            `json:"removed"`
-	Changes       []PolicyChange `json:"changes" doc:"the first 500"`
-	Mistakes      []RuleMistake  `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
+	From  uint64 `json:"from" doc:"0: from nothing"`
+	To    uint64 `json:"to" doc:"0: to a draft"`
+	Title string `json:"title,omitempty" doc:"the comment in the first line"`
+	// EntriesBefore and After are the numbers of entries before and after the change.
+	EntriesBefore int `json:"entries_before"`
+	After         int `json:"entries_after"`
+	// Shrinks is set if the policy loses half or more of its entries.
+	Shrinks bool `json:"shrinks" doc:"by half or more"`
+	// DroppedSites lists the sites at which the policy would no longer be in force. It is set only for a draft.
+	DroppedSites []string       `json:"leaves,omitempty" doc:"of a draft: the sites where the document would go out of force"`
+	Added        int            `json:"added"`
+	Changed      int            `json:"changed"`
+	Removed      int            `json:"removed"`
+	Changes      []PolicyChange `json:"changes" doc:"the first 500"`
+	// Mistakes lists the errors in the rules that appear in Changes. It is set only for a draft.
+	Mistakes []RuleMistake `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
 	// Covers is set if a block list would cut off home networks or registered assets. Clients should ask the user to
 	// confirm before issuing it.
 	Covers *Coverage `json:"covers,omitempty" doc:"of a block list that would cut off home networks or registered assets: ask before it is issued"`
 
-	Skipped      *SkippedRules  `json:"skipped,omitempty" doc:"of a draft"`
-	Refusal      string         `json:"refusal,omitempty" doc:"of a preview: why it would not be signed"`
+	// Skipped describes the rules that were left out of a draft because the engine rejects them.
+	Skipped *SkippedRules `json:"skipped,omitempty" doc:"of a draft"`
+	// Refusal is set only in a preview, and gives the reason why the policy would not be signed.
+	Refusal string `json:"refusal,omitempty" doc:"of a preview: why it would not be signed"`
+	// ImportReport reports how a draft's files were imported, if they had to be converted.
 	ImportReport *PolicyAccount `json:"account,omitempty" doc:"of a draft whose files were converted"`
-	Table        *table.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
+	// Table summarizes the imported table, if the draft was given as one.
+	Table *table.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
 }
 
 // PolicyChange is one line that was added (New), removed (Old) or changed (both).
@@ -126,16 +133,18 @@ type RuleList struct {
 
 // TrafficRule is one rule of a rule set.
 type TrafficRule struct {
-	Issuer   string              `json:"issuer"`
-	Name     string              `json:"name"`
-	Version  uint64              `json:"version"`
-	SID      uint32              `json:"sid"`
-	Rev      uint32              `json:"rev"`
-	Msg      string              `json:"msg"`
+	Issuer  string `json:"issuer"`
+	Name    string `json:"name"`
+	Version uint64 `json:"version"`
+	SID     uint32 `json:"sid"`
+	Rev     uint32 `json:"rev"`
+	Msg     string `json:"msg"`
+	// Level is the level of the rule's alerts, of which 1 is the most severe. It is 0 if the engine rejects the rule.
 	Level    int                 `json:"level" doc:"of its alerts, 1 the worst; 0: the rule is refused"`
 	Metadata map[string][]string `json:"metadata,omitempty"`
 	Off      bool                `json:"off" doc:"commented out, or disabled by an override"`
-	Text     string              `json:"text" doc:"as its set has it"`
+	// Text is the rule as it is written in its rule set. Commented is set if it is commented out there.
+	Text string `json:"text" doc:"as its set has it"`
 
 	Commented bool   `json:"commented,omitempty" doc:"in its set"`
 	Builtin   bool   `json:"builtin,omitempty"`
@@ -174,6 +183,7 @@ type RuleMistake struct {
 // TrialRequest tests a rule against a capture. The capture is not stored.
 type TrialRequest struct {
 	RuleDraft
+	// Previous is the rule's text before the edit. If it is given, both versions are tested.
 	Previous string `json:"before,omitempty" maxLength:"16384" doc:"the rule as it was, to be tried beside it"`
 	Capture  []byte `json:"capture" doc:"pcap or pcapng, also with gzip; at most 8 MiB unpacked"`
 }
@@ -193,7 +203,6 @@ type Trial struct {
 }
 
 // TrialHit is a place in the capture where a rule matched. Lead and Trail are the bytes before and after the match.
-// Before is set if the previous rule matched there, and DraftMatched if the draft did.
 type TrialHit struct {
 	Packet          uint64 `json:"packet"`
 	Src             string `json:"src"`

@@ -45,7 +45,7 @@ func requireWellFormed(ctx huma.Context, next func(huma.Context)) {
 func checkParamsAndHeaders(r *http.Request, o *huma.Operation) *Problem {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		// ignoring a filter would return the wrong results
+		// Refuse the request, because ignoring an unreadable filter would return the wrong results.
 		return Problemf(CodeBadRequest, "", "the query is malformed: %v", err)
 	}
 	for _, param := range o.Parameters {
@@ -90,7 +90,7 @@ func readBody(w http.ResponseWriter, r *http.Request, o *huma.Operation) *Proble
 		return nil
 	}
 	timeout := BodyTimeout
-	if o.Security == nil { // an unauthenticated client occupies a call slot while it sends
+	if o.Security == nil { // A public route gets less time, because an unauthenticated client occupies one of the limited call slots while it sends.
 		timeout = publicBodyTimeout
 	}
 	controller := http.NewResponseController(w)
@@ -144,6 +144,7 @@ func (w *jsonWalk) walkValue(depth int) error {
 	token, err := w.Token()
 	opening, isContainer := token.(json.Delim)
 	w.valueCount++
+	// Stop if the body has too many values, or if this object or array would exceed the depth limit.
 	if w.valueCount > JSONValuesMax || isContainer && depth == jsonDepthMax {
 		return errJSONTooComplex
 	}
@@ -178,6 +179,7 @@ func (ro *Router) CheckPath(ctx context.Context, path string) error {
 		return Problemf(CodeBadRequest, "the node has another working directory than you",
 			"the path %q is not absolute", path)
 	}
+	// Allow the local operator, and any path inside one of the configured directories.
 	if CallerOf(ctx).Local() ||
 		slices.ContainsFunc(ro.Core.Directories, func(dir string) bool { return isWithinDir(dir, path) }) {
 		return nil
@@ -192,7 +194,7 @@ func (ro *Router) CheckPath(ctx context.Context, path string) error {
 // isWithinDir reports whether path, which need not exist, is dir or below it, with no symbolic link that leads outside.
 func isWithinDir(dir, path string) bool {
 	rel, err := filepath.Rel(dir, path)
-	if err != nil || slices.Contains(strings.Split(path, "/"), "..") { // Rel drops "link/..", the kernel does not
+	if err != nil || slices.Contains(strings.Split(path, "/"), "..") { // filepath.Rel simplifies "link/.." away, whereas the kernel follows the link, so any ".." is refused.
 		return false
 	}
 	root, err := os.OpenRoot(dir)
@@ -216,6 +218,7 @@ func etag(ctx huma.Context, next func(huma.Context)) {
 	if response.status == http.StatusOK {
 		currentTag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(response.Bytes()))
 		response.header.Set("ETag", currentTag)
+		// The caller already has this response if any of its If-None-Match headers lists the tag, or if it sends "*".
 		if ifNoneMatch := strings.Join(r.Header.Values("If-None-Match"),
 			","); ifNoneMatch == "*" || strings.Contains(ifNoneMatch, currentTag) {
 			response.status = http.StatusNotModified
@@ -275,7 +278,7 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 		return nil
 	case c == nil || c.Anonymous:
 		return Problemf(CodeLogin, "log in", "not logged in, or the session has expired")
-	case c.Session == nil: // the operator, who could read the node's files anyway
+	case c.Session == nil: // A caller without a session is the node's operator, who could read the node's files anyway.
 		if o.OwnAccount {
 			return Problemf(CodeNotAllowed, "log in to the console", "this call applies to a user's own account")
 		}
@@ -285,6 +288,7 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 	// An API token has only the rights listed for it, and cannot manage its owner's account.
 	case c.Session.TokenName != "" && (o.OwnAccount || !slices.Contains(c.Session.TokenRights, o.Need)):
 		return Problemf(CodeNotAllowed, "", "the token %q does not have this permission", c.Session.TokenName)
+	// The operation is open to every logged-in user, even before the account is fully set up.
 	case o.Need == "" && !o.NeedsSetupDone:
 		return nil
 	// The account still has mandatory setup steps.

@@ -57,6 +57,7 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 			"this %s was already used for another request", HeaderIdempotencyKey))
 		return
 	default:
+		// This is a repeat of a known request, so it gets the response of the first attempt.
 		w.Header().Set(headerReplayed, "true")
 	}
 	select {
@@ -80,7 +81,7 @@ func acceptsIdempotencyKey(o *huma.Operation) bool {
 // retries.
 func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Context)) {
 	response := newRecording()
-	// remains the response if the handler panics
+	// Start with an internal error, which remains the response if the handler panics.
 	Refuse(response, Problemf(CodeInternal, "this is a bug: please report it", "internal error in the node"))
 	defer func() { ro.attempts.end(a, response) }()
 
@@ -94,6 +95,7 @@ func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Contex
 		}
 	})
 	defer stop()
+	// The ledger identifies the write by the key together with the request's hash.
 	response = record(idempotency.WithRequestKey(detached, a.key+string(a.requestHash[:])), ctx, next)
 }
 
@@ -105,6 +107,7 @@ type attemptCache struct {
 	retainedBytes int
 }
 
+// attempt is one execution of a write. Repeats of the request wait for it and receive its response.
 type attempt struct {
 	key         string
 	requestHash [32]byte
@@ -113,7 +116,8 @@ type attempt struct {
 	response    *recording // set when done is closed
 }
 
-// size returns the approximate memory use of a finished attempt, in bytes.
+// size returns the approximate memory use of a finished attempt, in bytes. It allows 1 KiB for everything but the
+// response body.
 func (a *attempt) size() int { return a.response.Cap() + 1<<10 }
 
 // begin returns the attempt for a key, and whether it is new and must be run by the caller. It first evicts the
@@ -121,6 +125,8 @@ func (a *attempt) size() int { return a.response.Cap() + 1<<10 }
 func (at *attemptCache) begin(key string, requestHash [32]byte, now time.Time) (a *attempt, first bool) {
 	at.mu.Lock()
 	defer at.mu.Unlock()
+	// Evict from the oldest attempt onward, for as long as the cache is over its memory limit or the attempt is older
+	// than cachedResponseTTL.
 	evicted := 0
 	for ; evicted < len(at.completed) &&
 		(at.retainedBytes > cachedResponseBytesMax || now.Sub(at.completed[evicted].began) > cachedResponseTTL); evicted++ {

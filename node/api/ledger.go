@@ -15,7 +15,8 @@ type Balance struct {
 	Pending   uint64 `json:"pending"`
 	// the origin has signed everything up to this record; 0: no signature received yet
 	Signed uint64 `json:"signed"`
-	// unbroken stretches held here: 1, unless records are missing or an old copy of the origin was started
+	// Branches counts the unbroken parts of the stream that this site holds. It is 1, unless records are missing or an
+	// old copy of the origin was started.
 	Branches int `json:"strands"`
 	// record at which the origin signed a chain head that differs from the one here; 0: none
 	Disputed uint64 `json:"disputed,omitempty"`
@@ -66,7 +67,8 @@ type HistoryStatus struct {
 	Bytes    uint64 `json:"bytes"`
 	Quota    uint64 `json:"quota_bytes"`
 	// days that fit in the quota at the rate of the last 30 days; -1: too early to estimate
-	Days    int    `json:"days"`
+	Days int `json:"days"`
+	// Waiting counts the closed journal ranges whose records are still in the ledger and have yet to be archived.
 	Waiting uint64 `json:"waiting"`
 	Missing uint64 `json:"missing"` // segments that this node still has to fetch
 	Damaged int    `json:"damaged"` // segments under repair

@@ -27,8 +27,10 @@ func (ro *Router) auditCalls(ctx huma.Context, next func(huma.Context)) {
 		return
 	}
 	switch problem := caller.Refusal(o); {
+	// The call is allowed and must be audited, so run it and record its outcome.
 	case problem == nil && o.Audited:
 		var object, refused string
+		// On a route that manages users, the path parameter "number" names the account that the call concerns.
 		if n, err := strconv.ParseUint(ctx.Param("number"), 10, 32); err == nil && o.Need == user.RightUsers {
 			object = "user " + strconv.FormatUint(n, 10)
 		}
@@ -38,6 +40,8 @@ func (ro *Router) auditCalls(ctx huma.Context, next func(huma.Context)) {
 		}
 		ro.Core.Recorder.RecordCall(ctx.Context(), o.ID, object, refused)
 		return
+	// A logged-in user lacks the right. Only record that here; the authorize middleware, which runs next, sends the
+	// refusal.
 	case problem != nil && problem.Code == CodeNotAllowed && caller.Session != nil:
 		ro.Core.Recorder.RecordCall(ctx.Context(), o.ID, "", string(problem.Code))
 	}

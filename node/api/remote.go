@@ -33,9 +33,11 @@ const (
 // Nothing is dialled before the first call.
 func NewRemoteClient(r Remote) (*Client, error) {
 	u, err := url.Parse(r.URL)
+	// The address must name a host, and may contain neither credentials nor a path.
 	if err != nil || u.Hostname() == "" || u.User != nil || strings.Trim(u.Path, "/") != "" {
 		return nil, Problemf(CodeBadRequest, "write https://host:port", "this is not the address of a node")
 	}
+	// Plain HTTP is allowed only to a loopback address.
 	if u.Scheme != "https" && (u.Scheme != "http" || !net.ParseIP(u.Hostname()).IsLoopback()) {
 		return nil, Problemf(CodeBadRequest, "write https://", "requests to %s would be sent in cleartext", r.URL)
 	}
@@ -49,6 +51,8 @@ func NewRemoteClient(r Remote) (*Client, error) {
 	}}, nil
 }
 
+// dialer returns the function that opens a secure connection to host. It uses TLCP, the Chinese counterpart of TLS, if
+// r.Roots holds SM2 certificates, and TLS 1.3 otherwise.
 func (r Remote) dialer(host string) (func(ctx context.Context, network, addr string) (net.Conn, error), error) {
 	tcp := &net.Dialer{Timeout: dialTimeout}
 	if roots, err := tlcp.ParsePEM(r.Roots); err == nil {
@@ -78,9 +82,11 @@ func (r Remote) dialer(host string) (func(ctx context.Context, network, addr str
 
 const rootHint = "give as root what `fengsui site root` prints at the node, and call the node by an address of its machine or one of console.names"
 
+// unreachableRemote converts a transport error into a problem, and distinguishes an untrusted certificate from a failed
+// connection.
 func (c *Client) unreachableRemote(err error) *Problem {
 	if inner, ok := errors.AsType[*url.Error](err); ok {
-		err = inner.Err // without the route
+		err = inner.Err // drop the URL from the message
 	}
 	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted ||
 		errors.Is(err, tlcp.ErrUntrusted) {
@@ -94,6 +100,8 @@ func (c *Client) unreachableRemote(err error) *Problem {
 // waits for the back-off delay.
 func (c *Client) waitForRetry(ctx context.Context, retries int, backoff *task.Backoff, err error) bool {
 	code := CodeOf(err)
+	// Calls on the local socket are never retried. A remote call is retried up to retriesMax times, and only if the
+	// connection broke, the site has no quorum or the node is busy.
 	if c.socket != "" || retries == retriesMax || code != CodeInterrupted && code != CodeNoQuorum && code != CodeBusy {
 		return false
 	}

@@ -18,7 +18,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Request is a call that needs an approver.
+// Request is an approval request: an API call that is held back until an approver has agreed to it. The route summaries
+// call the approver the "second person".
 type Request struct {
 	Number      uint32         `json:"number"`
 	Operation   string         `json:"operation"` // its operation id in the OpenAPI document
@@ -50,9 +51,12 @@ type Remark struct {
 func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	o := OperationOf(ctx)
 	caller := CallerOf(ctx.Context())
-	// Pass the call on if its route needs no approval, the operator makes it, or the node has no approval service. Also
-	// pass it on if the site's rules do not require approval, unless it is an approved call, which must still use up
-	// its approval.
+	// Pass the call on at once in any of these cases:
+	//
+	//  - Its route needs no approval.
+	//  - The caller has no session, and so is the node's operator.
+	//  - The node has no approval service.
+	//  - The site's rules do not require approval for this class of call, and the call is not an approved one that the node is carrying out. Such a call must still use up its approval.
 	if o.Approval == "" || caller.Session == nil || ro.Core.Requests == nil ||
 		!ro.Core.Users.Rules().NeedsApproval(o.Approval) && !isApprovedCall(ctx.Context()) {
 		next(ctx)
@@ -78,6 +82,7 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 		Refuse(w, ro.Problem(ctx.Context(), o.ID, accountProblem(err)))
 		return
 	}
+	// Using up the approval marked the request as done. If the call fails, record that instead.
 	if p := callAndCaptureProblem(ctx, next); p != nil {
 		if err := ro.Core.Requests.Transition(ctx.Context(), number, approval.Failed, p.Message); err != nil {
 			ro.Log.WarnContext(ctx.Context(), "a request is still marked as done although its call failed",
@@ -226,6 +231,7 @@ func requestRoutes(router *Router) {
 		transition.o.Path = RouteRequest + "/" + transition.verb
 		transition.o.ID = transition.verb + "-request"
 		Handle(router, tag, transition.o, func(ctx context.Context, in *transitionInput) (Request, error) {
+			// Only a person may approve a request, so a session that uses an API token is refused.
 			if session := CallerOf(ctx).Session; transition.to == approval.Agreed && session != nil &&
 				session.TokenName != "" {
 				return Request{}, Problemf(CodeRefused, "log in to the console", "a program cannot approve a request")
@@ -254,6 +260,7 @@ func canSeeRequest(caller *Caller, r approval.Request) bool {
 
 func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, error) {
 	r, err := ro.Core.Requests.Request(number)
+	// A request that the caller may not see is reported as unknown.
 	if err != nil || !canSeeRequest(CallerOf(ctx), r) {
 		return Request{}, accountProblem(cmp.Or(err, approval.ErrUnknown))
 	}

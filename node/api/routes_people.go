@@ -50,8 +50,8 @@ func handleSessionChange[I, O any](
 		if err != nil {
 			return nil, r.Problem(ctx, o.ID, accountProblem(err))
 		}
-		// A login overwrites the cookie of any existing session. End that session now, because it could not be logged
-		// out later.
+		// A login (a public operation) overwrites the cookie of any existing browser session. End that session now,
+		// because it could not be logged out later. A session that uses an API token has no cookie and is left alone.
 		if caller := CallerOf(ctx); o.Public && caller.Session != nil && caller.Session.TokenName == "" {
 			if err := r.Core.Users.Logout(ctx, caller.Secret); err != nil {
 				r.Log.WarnContext(ctx, "the session replaced by a login was not ended and stays active until it locks",
@@ -81,6 +81,7 @@ func accountProblem(err error) error {
 		return Problemf(CodeBusy, "", "%v", err)
 	case errors.Is(err, user.ErrNoProvider):
 		return Problemf(CodeConflict, "log in with an account of this site", "%v", err)
+	// Logins are blocked until the time that the error gives.
 	case errors.As(err, &denied) && !denied.Until.IsZero():
 		return Problemf(CodeBusy, "wait, or ask an administrator to open the account", "%v", denied)
 	case errors.As(err, &denied):

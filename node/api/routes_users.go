@@ -108,6 +108,7 @@ func userRoutes(r *Router) {
 			return FirstPassword{}, accountProblem(err)
 		}
 		a, err := users.Account(in.Number)
+		// A caller without a session is the node's operator.
 		if CallerOf(ctx).Session == nil {
 			r.Core.OnOperatorReset(&a)
 		}
@@ -175,7 +176,8 @@ func userSessionRoutes(r *Router) {
 	})
 }
 
-// isAdmittedFromAbove reports whether the caller is a user of a site above who has been admitted to this site for a limited time.
+// isAdmittedFromAbove reports whether the caller is a user of a site above who has been admitted to this site for a
+// limited time. Messages call such a user a visitor.
 func (c *Caller) isAdmittedFromAbove() bool {
 	return c.Session != nil && c.Session.Account.Source == user.SourceAbove
 }
@@ -291,6 +293,7 @@ func accessRoutes(r *Router) {
 		Need:    user.RightRoles,
 		Summary: "Replace them, at the local socket only; a secret that is left out stays",
 	}, func(ctx context.Context, in *Body[idp.Directories]) (struct{}, error) {
+		// Only the node's operator, who has no session, may configure directories.
 		if CallerOf(ctx).Session != nil {
 			return struct{}{}, Problemf(CodeRefused, "ask the node's operator: fengsui user directories",
 				"whoever configures a directory can log in as any user in it")
@@ -316,6 +319,7 @@ func buildUserChange(users *user.Service, number uint32, u *UserChange) (user.Ch
 		return c, err
 	}
 	p := a.Profile
+	// Overwrite each profile field that the request sets.
 	for _, x := range []struct{ to, from *string }{{&p.FullName, u.FullName}, {&p.Unit, u.Unit}, {&p.Phone, u.Phone}} {
 		if x.from != nil {
 			*x.to = *x.from
@@ -325,6 +329,7 @@ func buildUserChange(users *user.Service, number uint32, u *UserChange) (user.Ch
 	return c, nil
 }
 
+// userOf converts an account to its API form, which has more descriptive names for the same fields.
 func userOf(a *user.Account) User {
 	return User{
 		Number:              a.Number,
@@ -357,10 +362,13 @@ func checkCanAssignRoles(caller *Caller, roles []user.Role) error {
 		return nil
 	}
 	for _, r := range roles {
+		// A user who is temporarily admitted from a site above must not control an administrator's account.
 		if r.IsAdministrative() && caller.isAdmittedFromAbove() {
 			return Problemf(CodeNotAllowed, "ask somebody of this site",
 				"a visitor cannot manage an account of the role %s: it would outlast the admission", r)
 		}
+		// Only a caller with the right to manage roles may control the account of a security administrator or an
+		// auditor.
 		if (r == user.RoleSecurity || r == user.RoleAuditor) && !caller.Session.Account.HasRight(user.RightRoles) {
 			return Problemf(CodeNotAllowed, "ask the node's operator: fengsui user",
 				"you cannot manage an account of the role %s: that role supervises yours", r)

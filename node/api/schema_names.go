@@ -17,9 +17,9 @@ import (
 //go:embed schema_names.txt
 var schemaNamesText string
 
-// schemaTable is schema_names.txt.
+// schemaTable is the parsed content of schema_names.txt.
 type schemaTable struct {
-	names    map[string]string // by Go type
+	names    map[string]string // the pinned schema name of each Go type
 	prefixes map[string]string // by Go package: the most common prefix of its schema names
 }
 
@@ -29,6 +29,7 @@ var pinnedNames = sync.OnceValue(func() schemaTable { return readSchemaTable(sch
 // the part before it counts as a prefix of that package.
 func readSchemaTable(text string) schemaTable {
 	table := schemaTable{map[string]string{}, map[string]string{}}
+	// prefixCounts counts how often each pair of a package and a prefix occurs.
 	prefixCounts := map[[2]string]int{}
 	for line := range strings.Lines(text) {
 		schemaName, goType, ok := strings.Cut(strings.TrimSpace(line), " ")
@@ -40,6 +41,7 @@ func readSchemaTable(text string) schemaTable {
 		if prefix, ok := strings.CutSuffix(schemaName, goType[dot+1:]); ok && dot > 0 {
 			pkg := goType[:dot]
 			prefixCounts[[2]string{pkg, prefix}]++
+			// Keep the prefix that has occurred most often in this package so far.
 			if prefixCounts[[2]string{pkg, prefix}] > prefixCounts[[2]string{pkg, table.prefixes[pkg]}] {
 				table.prefixes[pkg] = prefix
 			}

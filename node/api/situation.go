@@ -5,23 +5,27 @@ import "time"
 // Levels holds alert counts by level: critical, high, medium, low.
 type Levels [4]uint64
 
-// Situation counts the alerts that this site's ledger holds, by the time at which they happened.
+// Situation counts the alerts that this site's ledger holds, by the time at which they happened. Hours covers the last
+// 24 hours and Days the last 30 days, oldest first.
 type Situation struct {
 	// Since is the start of the last hour, rounded to a whole minute.
 	Since time.Time             `json:"since" doc:"where the last hour begins: on a whole minute"`
 	Sites map[string]SiteAlerts `json:"sites" doc:"by origin"`
 	Hours []Period              `json:"hours" doc:"24, the present one last"`
 	Days  []Period              `json:"days" doc:"30 days of Beijing time, today last"`
-	Kinds []ValueCount          `json:"kinds" doc:"the most frequent in the last hour"`
+	// Kinds lists the most frequent kinds of alert in the last hour.
+	Kinds []ValueCount `json:"kinds" doc:"the most frequent in the last hour"`
 	// Like Kinds, the following lists hold the most frequent values of the last hour. "Without the right alerts" means
 	// that the caller lacks the permission named "alerts".
-	Attackers   []ValueCount `json:"attackers" doc:"likewise; empty without the right alerts"`
-	Victims     []ValueCount `json:"victims" doc:"likewise"`
-	Sources     []ValueCount `json:"sources" doc:"likewise; empty without the right alerts"`
-	Targets     []ValueCount `json:"targets" doc:"likewise; empty without the right alerts"`
-	Zones       []ValueCount `json:"zones"`
-	Counting    bool         `json:"counting" doc:"not all alerts are counted yet: ask again"`
-	LowerBounds bool         `json:"rough" doc:"there were too many different values to count each: the lists give lower bounds"`
+	Attackers []ValueCount `json:"attackers" doc:"likewise; empty without the right alerts"`
+	Victims   []ValueCount `json:"victims" doc:"likewise"`
+	Sources   []ValueCount `json:"sources" doc:"likewise; empty without the right alerts"`
+	Targets   []ValueCount `json:"targets" doc:"likewise; empty without the right alerts"`
+	Zones     []ValueCount `json:"zones"`
+	// Counting is set while the node is still counting alerts. The caller should ask again later.
+	Counting bool `json:"counting" doc:"not all alerts are counted yet: ask again"`
+	// LowerBounds is set if there were too many distinct values to count each, so that the lists give lower bounds.
+	LowerBounds bool `json:"rough" doc:"there were too many different values to count each: the lists give lower bounds"`
 }
 
 // SiteAlerts holds one origin's alert counts by level.

@@ -21,7 +21,9 @@ type TopologySite struct {
 	ThirdParty bool              `json:"foreign,omitempty"` // a third-party platform
 	Version    string            `json:"version,omitempty"` // version of its program
 	TooOld     bool              `json:"too_old,omitempty" doc:"its release cannot deliver records: upgrade it"`
-	Alerts     uint64            `json:"alerts" doc:"all its alerts: counts.alert and counts.alarm, which has those of the two worst levels"`
+	// Alerts counts all of the site's alerts. It is the sum of Counts["alert"] and Counts["alarm"], the class of the
+	// two most severe levels.
+	Alerts uint64 `json:"alerts" doc:"all its alerts: counts.alert and counts.alarm, which has those of the two worst levels"`
 
 	Health SiteHealth `json:"health"`
 
@@ -34,7 +36,8 @@ type TopologySite struct {
 	// Backlog counts the records that the site has yet to deliver to its parent, as last reported.
 	Backlog uint64 `json:"backlog,omitempty" doc:"records that its parent lacks, as it last told"`
 
-	// TopologyVersion is the version of the topology document that the site follows.
+	// TopologyVersion is the version of the topology document that the site follows. That signed document assigns each
+	// site its parent.
 	TopologyVersion uint64 `json:"chart,omitempty" doc:"version of the chart that it goes by"`
 	// Place is the site's entry in the topology document.
 	Place *topology.Place `json:"place,omitempty" doc:"what was ordered about it"`
@@ -93,9 +96,11 @@ type TopologyNode struct {
 // IsReachable reports whether the site is online or is the answering site, so that its data is current.
 func (s TopologySite) IsReachable() bool { return s.Link == "online" || s.Link == "self" }
 
-// All iterates over the site and the sites below it, parents first.
+// All iterates over the site and the sites below it in breadth-first order, so parents come first.
 func (s TopologySite) All() iter.Seq[TopologySite] {
 	return func(yield func(TopologySite) bool) {
+		// The loop condition yields the site at the front of the queue. The body then removes it and queues its
+		// children.
 		for queue := []TopologySite{s}; len(queue) > 0 && yield(queue[0]); {
 			queue = append(queue[1:], queue[0].Children...)
 		}
