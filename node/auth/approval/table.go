@@ -176,13 +176,13 @@ func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*sto
 		Done:      {Agreed},
 		Failed:    {Done},
 	}
-	decides := s.To == Agreed || s.To == Declined
+	isDecision := s.To == Agreed || s.To == Declined
 	switch {
 	case !slices.Contains(allowedFrom[s.To], r.stateAt(at)):
 		return nil, fmt.Errorf("request %d is %s", r.Number, r.stateAt(at))
-	case decides && person == r.Requester:
+	case isDecision && person == r.Requester:
 		return nil, errors.New("nobody is their own second person")
-	case decides:
+	case isDecision:
 		r.Decider = person
 		r.Decided = at
 		r.Expires = at.Add(requestTTL)
