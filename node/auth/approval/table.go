@@ -53,7 +53,7 @@ const (
 type storedRequest struct {
 	Number        uint32    `json:"number"`
 	Operation     string    `json:"operation"`
-	Digest        []byte    `json:"digest"` // blind index of the call
+	Digest        []byte    `json:"digest"` // keyed hash that identifies the call
 	State         State     `json:"state"`
 	Requester     uint32    `json:"asker"`
 	Decider       uint32    `json:"decider,omitempty"` // 0: the node's operator, or not decided yet
@@ -232,7 +232,7 @@ func (svc *Service) sealedCall(number uint32) (sealed []byte, err error) {
 	return sealed, err
 }
 
-// DescribeCommand returns the object and the action of a command, for the audit.
+// DescribeCommand returns the object and the action of a command, for the audit trail. value is the result of Apply.
 func DescribeCommand(body, value []byte) (object, action string) {
 	var s step
 	if json.Unmarshal(body, &s) != nil {
