@@ -27,7 +27,7 @@ type Config struct {
 	// NewID returns the id for a new entry.
 	NewID func() journal.ID
 	// Seal encrypts an actor's label, which holds the name and the address.
-	Seal func(who string) []byte
+	Seal func(label string) []byte
 }
 
 // Recorder audits actions that change nothing and therefore have no command of their own: searches, failed logins and
@@ -75,9 +75,9 @@ type actor struct {
 }
 
 // WithActor returns a context that names the actor for the commands and audit entries made in it.
-func (r *Recorder) WithActor(ctx context.Context, a ledger.Actor, who string) context.Context {
-	sealed := r.cfg.Seal(who)
-	return context.WithValue(ledger.WithActor(ctx, a, sealed), actorKey{}, actor{Actor: a, label: who, sealed: sealed})
+func (r *Recorder) WithActor(ctx context.Context, a ledger.Actor, label string) context.Context {
+	sealed := r.cfg.Seal(label)
+	return context.WithValue(ledger.WithActor(ctx, a, sealed), actorKey{}, actor{Actor: a, label: label, sealed: sealed})
 }
 
 func actorOf(ctx context.Context) actor {
@@ -88,11 +88,11 @@ func actorOf(ctx context.Context) actor {
 const fromSeparator = " from "
 
 // SplitActor splits an actor's label, as built by WithUserActor or WithAnonymousActor, into the name and the address.
-func SplitActor(who string) (name, from string) {
-	if i := strings.LastIndex(who, fromSeparator); i >= 0 {
-		return who[:i], who[i+len(fromSeparator):]
+func SplitActor(label string) (name, from string) {
+	if i := strings.LastIndex(label, fromSeparator); i >= 0 {
+		return label[:i], label[i+len(fromSeparator):]
 	}
-	return who, ""
+	return label, ""
 }
 
 // WithUserActor is like WithActor, for a logged-in user.
@@ -103,14 +103,14 @@ func (r *Recorder) WithUserActor(ctx context.Context, s *user.Session) context.C
 			a.Roles |= 1 << i
 		}
 	}
-	who := strings.TrimSpace(s.Account.Name + " " + s.Account.FullName)
+	label := strings.TrimSpace(s.Account.Name + " " + s.Account.FullName)
 	for _, role := range s.Account.SiteRoles() { // the entry has bits only for built-in roles
-		who += " [" + string(role) + "]"
+		label += " [" + string(role) + "]"
 	}
 	if s.TokenName != "" {
-		who += " by token " + s.TokenName
+		label += " by token " + s.TokenName
 	}
-	return r.WithActor(ctx, a, who+fromSeparator+s.From)
+	return r.WithActor(ctx, a, label+fromSeparator+s.From)
 }
 
 // WithAnonymousActor is like WithActor, for an unauthenticated client. It is recorded as a user with an address but no
