@@ -23,7 +23,8 @@ import (
 // Type is the record type of audit entries.
 const Type = "audit"
 
-// Line is the audit entry for one command. It is a file format: fields are only ever added.
+// Line is the audit entry for one command. It is a file format: fields are only ever added. Roles has one bit for each
+// built-in role that the actor held.
 type Line struct {
 	Kind   uint16           `json:"kind"`             // the command's number
 	Actor  ledger.ActorType `json:"actor"`            // the kind of actor
@@ -48,7 +49,7 @@ func Decode(b []byte) (l Line, err error) {
 func (l Line) Refused() bool { return l.Code != 0 || l.Text != "" }
 
 // isAlwaysAudited reports whether commands of this kind get an entry regardless of their actor. Commands by people
-// always get one. The remaining commands are covered by reconciliation.
+// always get one. The remaining commands get none, because the reconciliation of record counts accounts for them.
 func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 	switch kind {
 	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew,
@@ -107,8 +108,8 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 		l.Text = out.GetText()
 	case c.Kind == journal.KindHalt || c.Kind == journal.KindResume:
 		l.Object, l.What = journal.About(c.Kind, c.Body)
-	// Package acts logs the actions taken on cases. Like the calls in the other arms, About returns the object and the
-	// action.
+	// Package acts logs the actions taken on cases. Like the calls in the other arms, About and AboutLasting return the
+	// object and the action.
 	case c.Kind == acts.KindAppend:
 		l.Object, l.What = acts.About(c.Body)
 	case c.Kind == acts.KindAppendLasting:

@@ -53,6 +53,7 @@ func ChineseAction(kind uint16, text string) (action, detail string) {
 		text = before + reason
 		repeatText = translatePhrase("action", repeats)
 	}
+	// Entries for API calls read "call: OPERATION", and entries for approval steps read "VERB: OPERATION".
 	head, call, _ := strings.Cut(text, ": ")
 	switch {
 	case kind == KindEvent && head == "call":
@@ -61,10 +62,12 @@ func ChineseAction(kind uint16, text string) (action, detail string) {
 		action = translatePhrase(catalogContextOf(kind), head)
 		detail = translatePhrase("call", call)
 	case kind == register.KindTopology:
+		// A change of the topology is shown under the name of the API operation that makes it.
 		action = translatePhrase("call", "steer")
 		detail = i18n.Printer{Language: i18n.Chinese}.Message(text)
 	default:
 		action = translatePhrase(catalogContextOf(kind), text)
+		// If the catalogue has a translation, a full-width colon in it separates the verb from the detail.
 		if action != text {
 			action, detail, _ = strings.Cut(action, "：")
 		}

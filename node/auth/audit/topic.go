@@ -14,7 +14,7 @@ import (
 // versions.
 const (
 	TopicLogin   = "login"
-	TopicRights  = "rights" // accounts, roles, groups, rules, visitors, approvals
+	TopicRights  = "rights" // accounts, roles, groups, rules, users admitted from above, approvals
 	TopicPolicy  = "policy"
 	TopicData    = "data" // raw data read, masked values shown
 	TopicExport  = "export"
@@ -39,11 +39,15 @@ func (l Line) Topics() []string {
 	return topics
 }
 
+// mainTopic returns the topic that follows from the entry's command kind and, where that is ambiguous, from the text of
+// its action (What). It returns "" if no topic applies.
 func (l Line) mainTopic() string {
 	switch l.Kind {
 	case user.KindSession, user.KindLock:
 		return TopicLogin
 	case user.KindProof:
+		// Using a one-time code or a recovery code is part of a login. The other commands of this kind change
+		// credentials.
 		if strings.HasSuffix(l.What, " used") {
 			return TopicLogin
 		}
@@ -69,6 +73,7 @@ func (l Line) mainTopic() string {
 		if strings.HasPrefix(l.What, "call: export-") {
 			return TopicExport
 		}
+		// Every event other than an API call concerns a login.
 		if !strings.HasPrefix(l.What, "call: ") {
 			return TopicLogin
 		}
