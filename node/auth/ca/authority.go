@@ -146,7 +146,8 @@ func (a *Authority) generateRoot(now time.Time) (der, keyDER []byte, err error) 
 	if err != nil {
 		return nil, nil, err
 	}
-	// OpenSSL treats a leaf with its issuer's name as self-signed
+	// The suffix "CA" makes the root's name differ from that of its leaves, because OpenSSL treats a leaf that has its
+	// issuer's name as self-signed.
 	t := certTemplate("烽燧 "+a.cfg.Site+" CA", now, rootValidity)
 	t.IsCA = true
 	t.BasicConstraintsValid = true
