@@ -47,17 +47,17 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 		return err
 	}
 	c := enrol.Config{
-		Dir:        cfg.Data,
-		Site:       identity.Site(cfg.Site),
-		Name:       cfg.Name,
-		Node:       cfg.Node,
-		Passphrase: pass,
-		Logger:     opt.Logger,
-		Progress:   opt.Progress,
-		Socket:     opt.Socket,
-		Recovery:   opt.Recovery,
-		Release:    opt.Version,
-		Existing:   func() (enrol.Existing, error) { return existingSite(&cfg) },
+		Dir:             cfg.Data,
+		Site:            identity.Site(cfg.Site),
+		Name:            cfg.Name,
+		Node:            cfg.Node,
+		Passphrase:      pass,
+		Logger:          opt.Logger,
+		Progress:        opt.Progress,
+		Socket:          opt.Socket,
+		ShowRecoveryKey: opt.Recovery,
+		Release:         opt.Version,
+		ReadExisting:    func() (enrol.ExistingSite, error) { return existingSite(&cfg) },
 	}
 	if cfg.Advertise != "" {
 		c.Advertise = []string{cfg.Advertise}
@@ -66,7 +66,7 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 		return errors.New("a probe requires a parent site: give that site's token with --invite")
 	}
 	if !opt.NoBuiltin {
-		c.Begin = func() error { return builtin.MarkNewSite(cfg.Data) }
+		c.BeforeCreate = func() error { return builtin.MarkNewSite(cfg.Data) }
 	}
 	if opt.Token == "" {
 		err = enrol.Create(c)

@@ -141,7 +141,7 @@ func (n *Node) ClosedRuns() (count int) {
 
 // existingSite reads the state that a site must take into account when it joins a parent. The data directory must be
 // locked.
-func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
+func existingSite(cfg *config.Config) (site enrol.ExistingSite, err error) {
 	dir := filepath.Join(cfg.Data, format.StateDir)
 	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) { // it has never run
 		return site, nil

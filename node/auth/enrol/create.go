@@ -27,12 +27,12 @@ type Config struct {
 	Logger     *slog.Logger
 	Progress   func(step string) // receives one line of text per step; may be nil
 	// shows a new site's recovery key to the operator, once; nil = no key is created
-	Recovery func(key string)
+	ShowRecoveryKey func(key string)
 	// called before keys are created in a directory that holds no node yet; may be nil
-	Begin    func() error
-	Existing func() (Existing, error) // reads the ledger of a site that joins a parent later; may be nil
-	Now      func() time.Time         // nil = time.Now
-	Socket   net.PacketConn           // used to contact the parent; nil = a new UDP socket
+	BeforeCreate func() error
+	ReadExisting func() (ExistingSite, error) // reads the ledger of a site that joins a parent later; may be nil
+	Now          func() time.Time             // nil = time.Now
+	Socket       net.PacketConn               // used to contact the parent; nil = a new UDP socket
 }
 
 func (c *Config) setDefaults() {
@@ -121,8 +121,8 @@ func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 	// The directory holds no node yet, which is not an error.
 	case errors.Is(err, fs.ErrNotExist):
 		err = nil
-		if cfg.Begin != nil {
-			err = cfg.Begin()
+		if cfg.BeforeCreate != nil {
+			err = cfg.BeforeCreate()
 		}
 	case err != nil: // returned below
 	case m.Site != cfg.Site || m.Node != cfg.Node:

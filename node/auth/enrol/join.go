@@ -98,7 +98,7 @@ func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) e
 		addrs = t.GetAddresses()
 	}
 	if err := s.writeMember(Member{
-		Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true, Invite: inviteOf(t),
+		Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true, Invite: inviteID(t),
 		Parent: &ParentSite{Site: enrolled.Site, Addrs: addrs, RootFingerprint: root.Fingerprint().String()},
 	}); err != nil {
 		return err
@@ -152,7 +152,7 @@ func joinAsNode(ctx context.Context, cfg *Config, s store, t *wire.Token) error 
 		Node:     cfg.Node,
 		Peers:    addrs,
 		NodeKeys: sec.NodeKeys,
-		Invite:   inviteOf(t),
+		Invite:   inviteID(t),
 	}); err != nil {
 		return err
 	}

@@ -27,8 +27,8 @@ const joinKeySealAAD = "fengsui join key v1"
 
 // Joined holds a node's data from before its site joined the current parent.
 type Joined struct {
-	Former  []FormerRoots          `json:"former,omitempty"`
-	Dropped []gmcrypto.Fingerprint `json:"dropped,omitempty"` // abandoned site keys
+	Former        []FormerRoots          `json:"former,omitempty"`
+	AbandonedKeys []gmcrypto.Fingerprint `json:"dropped,omitempty"` // abandoned site keys
 	// PEM: this node's chain under the last former root, for agents that pin it
 	Chain string `json:"chain,omitempty"`
 }
@@ -70,7 +70,7 @@ func (c *Credentials) Superseded(chain []*identity.Certificate) bool {
 }
 
 func (c *Credentials) isDroppedKey(key *gmcrypto.PublicKey) bool {
-	return c.Member.Joined != nil && slices.Contains(c.Member.Joined.Dropped, key.Fingerprint())
+	return c.Member.Joined != nil && slices.Contains(c.Member.Joined.AbandonedKeys, key.Fingerprint())
 }
 
 // joinKey loads the new site key of an interrupted join, or creates and saves one.
@@ -116,7 +116,7 @@ func (c *Credentials) switchTo(
 	}
 	oldKey, oldChain := c.authority()
 	if !oldKey.Public().Equal(key.Public()) {
-		joined.Dropped = append(joined.Dropped, oldKey.Public().Fingerprint())
+		joined.AbandonedKeys = append(joined.AbandonedKeys, oldKey.Public().Fingerprint())
 	}
 	root := enrolled.Chain[len(enrolled.Chain)-1]
 	roots := c.Roots()
@@ -143,7 +143,7 @@ func (c *Credentials) switchTo(
 		return err
 	}
 	m := c.Member
-	m.Joined, m.Invite = &joined, inviteOf(t)
+	m.Joined, m.Invite = &joined, inviteID(t)
 	m.Parent = &ParentSite{Site: enrolled.Site, Addrs: enrolled.Addresses, RootFingerprint: root.Fingerprint().String()}
 	if len(enrolled.Addresses) == 0 {
 		m.Parent.Addrs = t.GetAddresses()

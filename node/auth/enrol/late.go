@@ -17,8 +17,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Existing describes a site, as read from the ledger of a stopped node.
-type Existing struct {
+// ExistingSite describes a site, as read from the ledger of a stopped node.
+type ExistingSite struct {
 	Parent      *ParentSite // nil if the site has no parent
 	OtherNodes  []string    // the other nodes
 	Children    []string
@@ -37,10 +37,10 @@ func UsedToken(dir, token string) bool {
 		return false
 	}
 	m, err := s.member()
-	return err == nil && m.Invite == inviteOf(t)
+	return err == nil && m.Invite == inviteID(t)
 }
 
-func inviteOf(t *wire.Token) string { return hex.EncodeToString(t.GetInviteId()) }
+func inviteID(t *wire.Token) string { return hex.EncodeToString(t.GetInviteId()) }
 
 // joinLate enrols an existing site below the token's parent. Only the site's certificates change, and its key if that
 // key must not be used again.
@@ -49,16 +49,16 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 	switch {
 	case err != nil:
 		return err
-	case c.Member.Invite == inviteOf(t):
+	case c.Member.Invite == inviteID(t):
 		cfg.Progress("it was enrolled with this token: nothing is left to do")
 		return nil
 	case t.GetPurpose() == wire.PurposeNode:
 		return fmt.Errorf("this token adds a new node to %s, and %s holds a node already: use it with an empty data directory; "+
 			"to join a parent, ask that site for `fengsui site invite %s`", cfg.Site, cfg.Dir, cfg.Site)
 	}
-	var site Existing
-	if cfg.Existing != nil {
-		site, err = cfg.Existing()
+	var site ExistingSite
+	if cfg.ReadExisting != nil {
+		site, err = cfg.ReadExisting()
 		if err != nil {
 			return err
 		}
@@ -117,7 +117,7 @@ func errNewKeyNeedsSingleNode(cfg *Config, others []string) error {
 }
 
 // reportNewRoot prints the new root, and lists the nodes and sites that still depend on the old one.
-func reportNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
+func reportNewRoot(cfg *Config, root *identity.Certificate, site *ExistingSite) {
 	cfg.Progress("new root of trust: " + root.Fingerprint().String())
 	if len(site.OtherNodes) > 0 {
 		cfg.Progress("every node of the site needs this: stop it, run the same command with the same token, start it. The others are " + strings.Join(site.OtherNodes, ", "))
@@ -167,7 +167,7 @@ func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, par
 // certifyLate requests a certificate for the site's key. It requests one for a new key instead if a removed node knows
 // the current key or the parent has revoked it.
 func (c *Credentials) certifyLate(
-	ctx context.Context, cfg *Config, t *wire.Token, site *Existing,
+	ctx context.Context, cfg *Config, t *wire.Token, site *ExistingSite,
 ) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
 	try := func(key *gmcrypto.PrivateKey) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
 		request, err := identity.NewRequest(key, cfg.Site, "")
@@ -195,12 +195,12 @@ func (c *Credentials) certifyLate(
 	if err != nil {
 		return nil, nil, err
 	}
-	key, got, err := try(newKey)
+	key, newEnrolment, err := try(newKey)
 	switch wire.CodeOf(err) {
 	case wire.CodeNameTaken: // the parent may still have the current key on record
 		return try(c.SiteKey())
 	case wire.CodeRevoked: // the next run generates another key
 		err = errors.Join(err, c.store.remove(joinKeyFile))
 	}
-	return key, got, err
+	return key, newEnrolment, err
 }

@@ -70,14 +70,14 @@ func ParseRecovery(text string) (*gmcrypto.PrivateKey, error) {
 // ensureRecoveryKey creates the site's recovery key if there is none, and shows it to the operator, who then holds the
 // only copy.
 func (s store) ensureRecoveryKey(cfg *Config) error {
-	if cfg.Recovery == nil || s.has(recoveryFile) {
+	if cfg.ShowRecoveryKey == nil || s.has(recoveryFile) {
 		return nil
 	}
 	text, pub, err := newRecoveryKey()
 	if err != nil {
 		return err
 	}
-	cfg.Recovery(text) // shown before it is saved: after a crash here, the next run shows a new key
+	cfg.ShowRecoveryKey(text) // shown before it is saved: after a crash here, the next run shows a new key
 	return s.writeOwned(recoveryFile, pub.Bytes())
 }
 

@@ -48,7 +48,7 @@ func TestRecoveryKeyAsPeopleCopyIt(t *testing.T) {
 func TestASiteComesBackFromItsRecoveryKey(t *testing.T) {
 	cfg := rootConfig(filepath.Join(t.TempDir(), "p1"))
 	var shown []string
-	cfg.Recovery = func(key string) { shown = append(shown, key) }
+	cfg.ShowRecoveryKey = func(key string) { shown = append(shown, key) }
 	for range 2 {
 		if err := Create(cfg); err != nil {
 			t.Fatal(err)

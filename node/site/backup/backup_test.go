@@ -18,10 +18,10 @@ func running(t testing.TB) (Site, *archive.Archive, *gmcrypto.PrivateKey) {
 	t.Helper()
 	dir, shown := t.TempDir(), ""
 	if err := enrol.Create(enrol.Config{
-		Dir:      dir,
-		Site:     "440000",
-		Node:     "n1",
-		Recovery: func(key string) { shown = key },
+		Dir:             dir,
+		Site:            "440000",
+		Node:            "n1",
+		ShowRecoveryKey: func(key string) { shown = key },
 	}); err != nil {
 		t.Fatal(err)
 	}
