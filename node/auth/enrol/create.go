@@ -26,9 +26,9 @@ type Config struct {
 	Advertise  []string // the node's advertised addresses, sent when it enrols
 	Logger     *slog.Logger
 	Progress   func(step string) // receives one line of text per step; may be nil
-	// shows a new site's recovery key to the operator, once; nil = no key is created
+	// ShowRecoveryKey shows a new site's recovery key to the operator, once. If it is nil, no such key is created.
 	ShowRecoveryKey func(key string)
-	// called before keys are created in a directory that holds no node yet; may be nil
+	// BeforeCreate is called before keys are created in a directory that holds no node yet. It may be nil.
 	BeforeCreate func() error
 	ReadExisting func() (ExistingSite, error) // reads the ledger of a site that joins a parent later; may be nil
 	Now          func() time.Time             // nil = time.Now

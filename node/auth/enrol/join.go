@@ -132,6 +132,7 @@ func joinAsNode(ctx context.Context, cfg *Config, s store, t *wire.Token) error 
 	if err != nil {
 		return err
 	}
+	// The chain is the node's certificate followed by the site's, which must match the site key received.
 	if len(enrolled.Chain) < 2 || !enrolled.Chain[1].PublicKey().Equal(sec.SiteKey.Public()) {
 		return fmt.Errorf("the secrets received do not belong to the certificate of site %s", cfg.Site)
 	}
@@ -211,6 +212,7 @@ func requestEnrolment(
 	nextAddr := 0
 	return register.Enrol(ctx, register.EnrolConfig{
 		Token: t, Request: request, ChannelKey: nodeKey.Public(), Name: name, Addresses: cfg.Advertise, Now: cfg.Now,
+		// Open tries each address of the token once, continuing after the one that it tried last.
 		Open: func(ctx context.Context) (net.Conn, error) {
 			var errs []error
 			for range t.GetAddresses() {

@@ -29,7 +29,7 @@ const joinKeySealAAD = "fengsui join key v1"
 type Joined struct {
 	Former        []FormerRoots          `json:"former,omitempty"`
 	AbandonedKeys []gmcrypto.Fingerprint `json:"dropped,omitempty"` // abandoned site keys
-	// PEM: this node's chain under the last former root, for agents that pin it
+	// Chain is this node's chain under the last former root, in PEM, for agents that pin that root.
 	Chain string `json:"chain,omitempty"`
 }
 
@@ -64,7 +64,7 @@ func (c *Credentials) Superseded(chain []*identity.Certificate) bool {
 	if c.Member.Joined == nil || len(chain) == 0 {
 		return false
 	}
-	// Present returns the trust without the former roots.
+	// Verify against the current roots only, without the former ones.
 	_, err := c.Trust.Present().Verify(chain, time.Now())
 	return errors.Is(err, identity.ErrUntrusted) || c.isDroppedKey(chain[0].PublicKey())
 }

@@ -17,7 +17,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ExistingSite describes a site, as read from the ledger of a stopped node.
+// ExistingSite describes a site that joins a parent after it was set up, as read from the ledger of a stopped node.
 type ExistingSite struct {
 	Parent      *ParentSite // nil if the site has no parent
 	OtherNodes  []string    // the other nodes
@@ -69,6 +69,7 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 	if site.Parent == nil || (parentOutdated && !site.HasTopology) {
 		site.Parent = c.Member.Parent // the ledger does not record it yet
 	}
+	// A topology document cannot be carried into another tree, and a top site that joins a parent changes trees.
 	if site.HasTopology && c.IsTop() {
 		return errHasTopology(cfg.Site)
 	}

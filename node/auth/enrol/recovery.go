@@ -57,6 +57,7 @@ func ParseRecovery(text string) (*gmcrypto.PrivateKey, error) {
 	if err != nil || len(b) != recoveryKeyBytes+recoveryCheckBytes {
 		return nil, errors.New("invalid recovery key format: want 11 groups of 5 letters and digits")
 	}
+	// Formatting the key again recomputes its checksum.
 	if strings.ReplaceAll(formatRecoveryKey(b[:recoveryKeyBytes]), "-", "") != clean {
 		return nil, errors.New("the recovery key has a typo: compare it with the original, group by group")
 	}

@@ -11,16 +11,18 @@ import (
 	"fengsui/federation/link"
 )
 
-// AnyNode in NodeKeys, like a name with a zero fingerprint, represents a node whose key was not recorded. See
-// peerauth.Authorizer.
+// AnyNode is a wildcard name in NodeKeys. Like a name with a zero fingerprint, it stands for a node whose key was not
+// recorded. See peerauth.Authorizer.
 const AnyNode = "*"
 
 // releaseProbeTimeout limits the probe of the inviting site's release. An enrolling peer has three seconds to present
 // its invite.
 const releaseProbeTimeout = 2 * time.Second
 
-// checkRelease refuses to enrol at a site that runs the first release. That release does not know heartbeat streams,
-// whereas later ones refuse them to an enrolling peer. Any other failure is left for the enrolment itself to report.
+// checkRelease refuses to enrol at a site that runs the first release of the program. It tells the releases apart by
+// opening a heartbeat stream: the first release answers link.ErrKindUnknown, whereas later ones know the kind and
+// refuse it to an enrolling peer with link.ErrKindRefused. Any other error in opening the stream is returned. An error
+// in reading it is left for the enrolment itself to report.
 func checkRelease(ctx context.Context, cfg *Config, transport *link.Transport, target link.Target) error {
 	stream, err := transport.OpenStream(ctx, target, link.KindHeartbeat)
 	if err == nil {

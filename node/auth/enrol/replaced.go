@@ -18,6 +18,7 @@ type Signatures struct{ *Credentials }
 
 // Verify is like Trust.Verify, but also rejects keys that are known to have been replaced.
 func (s Signatures) Verify(chain []*identity.Certificate, now time.Time) (identity.Peer, error) {
+	// Present leaves out the roots that this site trusted before it joined its parent.
 	peer, err := s.Trust.Present().Verify(chain, now)
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -51,12 +51,14 @@ func (c *Credentials) UpdateRoots(roots []*identity.Certificate, now time.Time) 
 			known[0].Fingerprint(),
 			identity.ErrUntrusted)
 	}
+	// Each root must be signed by the next one in the list.
 	if err := identity.CheckSuccession(roots); err != nil {
 		return false, fmt.Errorf("the roots received do not form a chain: %w", err)
 	}
 	if err := c.store.write(trustFile, identity.MarshalPEM(roots)); err != nil {
 		return false, err
 	}
+	// Trust the newest root, and each older one for a limited time after it was replaced.
 	if err := c.Trust.Follow(roots); err != nil {
 		return false, err
 	}

@@ -163,7 +163,8 @@ func (c *Credentials) Adopt(
 		return s.SiteKey, false, fmt.Errorf("the new certificate of %s is invalid: %w", c.Member.Site,
 			errors.Join(err, identity.ErrUntrusted))
 	}
-	// keep the old key too: the certificate is written afterwards
+	// Save the old key too. The certificate for the new key is written afterwards, so a crash in between leaves the old
+	// one in use.
 	if err := c.store.writeSiteKeys(c.Member.Site, c.Sealer, s.SiteKey, c.SiteKey()); err != nil {
 		return s.SiteKey, false, err
 	}
