@@ -134,21 +134,21 @@ func countCharClasses(s string) int {
 // longestRun returns the length of the longest run of equal or consecutive characters, such as 12345 or edcba.
 func longestRun(s string) int {
 	longest := 0
-	n := 1
+	runLength := 1
 	step := rune(0)
-	last := rune(-1)
+	previous := rune(-1)
 	for _, c := range s {
-		diff := c - last
-		adjacent := last >= 0 && -1 <= diff && diff <= 1
-		sameDirection := n == 1 || diff == step // the second character of a run sets its direction
+		diff := c - previous
+		adjacent := previous >= 0 && -1 <= diff && diff <= 1
+		sameDirection := runLength == 1 || diff == step // the second character of a run sets its direction
 		if adjacent && sameDirection {
-			n++
+			runLength++
 			step = diff
 		} else {
-			n = 1
+			runLength = 1
 		}
-		last = c
-		longest = max(longest, n)
+		previous = c
+		longest = max(longest, runLength)
 	}
 	return longest
 }
@@ -177,19 +177,19 @@ func (svc *Service) newVerifier(password string) []byte {
 }
 
 // verifyPassword reports whether password matches the verifier v.
-func (svc *Service) verifyPassword(password string, v []byte) bool {
+func (svc *Service) verifyPassword(password string, verifier []byte) bool {
 	const headerBytes = 6
-	if len(password) > passwordBytesMax || len(v) < headerBytes+saltBytes || v[0] != verifierVersion {
+	if len(password) > passwordBytesMax || len(verifier) < headerBytes+saltBytes || verifier[0] != verifierVersion {
 		return false
 	}
-	passes := uint32(v[1])
-	kib := binary.BigEndian.Uint32(v[2:])
+	passes := uint32(verifier[1])
+	kib := binary.BigEndian.Uint32(verifier[2:])
 	// Refuse implausible costs: no passes, or more than 1 GiB of memory.
 	if passes == 0 || kib > 1<<20 {
 		return false
 	}
-	salt := v[headerBytes : headerBytes+saltBytes]
-	storedHash := v[headerBytes+saltBytes:]
+	salt := verifier[headerBytes : headerBytes+saltBytes]
+	storedHash := verifier[headerBytes+saltBytes:]
 	return subtle.ConstantTimeCompare(storedHash, svc.hashPassword(password, salt, passes, kib)) == 1
 }
 

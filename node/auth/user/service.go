@@ -271,13 +271,13 @@ func (svc *Service) addAccount(
 	if len(roles)+len(groups) == 0 {
 		return Account{}, "", invalidf("an account needs a role or a group")
 	}
-	first := firstPassword()
+	password := firstPassword()
 	c := accountCommand{
 		Index:         svc.nameIndex(p.Name),
 		Profile:       svc.encryptProfile(p),
 		Roles:         roles,
 		Groups:        groups,
-		FirstPassword: svc.newVerifier(first),
+		FirstPassword: svc.newVerifier(password),
 		Constraints:   constraints,
 	}
 	if !until.IsZero() {
@@ -289,7 +289,7 @@ func (svc *Service) addAccount(
 		return Account{}, "", err
 	}
 	a, err := svc.Account(n)
-	return a, first, err
+	return a, password, err
 }
 
 func (svc *Service) encryptProfile(p Profile) []byte {
@@ -360,22 +360,22 @@ func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Accoun
 
 // Reset removes a user's second factors, recovery codes and locks. For a local account, it also sets and returns a new
 // first password.
-func (svc *Service) Reset(ctx context.Context, number uint32) (first string, err error) {
+func (svc *Service) Reset(ctx context.Context, number uint32) (password string, err error) {
 	a, err := svc.loadAccount(number)
 	if err != nil {
 		return "", err
 	}
 	c := proofCommand{Number: number, Reset: true}
 	if a.Source == "" {
-		first = firstPassword()
-		c.Password = svc.newVerifier(first)
+		password = firstPassword()
+		c.Password = svc.newVerifier(password)
 		c.MustChangePassword = true
 	}
 	if _, err = svc.propose(ctx, KindProof, c); err != nil {
 		return "", err
 	}
 	svc.throttle.reset(number)
-	return first, nil
+	return password, nil
 }
 
 // firstPasswordTTL is how long a first password, which another person has seen, is valid.

@@ -191,38 +191,38 @@ func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 	now := time.Now()
 	svc.sessions.mu.Lock()
 	uncommitted, isUncommitted := svc.sessions.uncommitted[digest]
-	last, known := svc.sessions.activity[digest]
+	activity, tracked := svc.sessions.activity[digest]
 	svc.sessions.mu.Unlock()
 	var localRecord *sessionRecord
 	if isUncommitted {
 		localRecord = &uncommitted
 	}
-	s, a, err := loadCredential(svc, prefixSession, digest, localRecord, func(s *sessionRecord) uint32 {
-		return s.User
+	record, a, err := loadCredential(svc, prefixSession, digest, localRecord, func(record *sessionRecord) uint32 {
+		return record.User
 	})
 	if err != nil {
 		return nil, err
 	}
 	// The account's Epoch increases to end all of its sessions. A pending command under the session's ID is a logout
 	// that is not yet committed.
-	if s.Epoch != a.Epoch || s.Until <= now.UnixNano() || checkActive(a, now) != nil ||
+	if record.Epoch != a.Epoch || record.Until <= now.UnixNano() || checkActive(a, now) != nil ||
 		svc.pending.has(sessionID(digest)) {
 		return nil, ErrNoSession
 	}
-	if timeFromNanos(s.Began).Sub(now) > clockguard.Tolerance {
+	if timeFromNanos(record.Began).Sub(now) > clockguard.Tolerance {
 		// The session began while the clock was ahead, and would outlive its maximum lifetime by that much.
 		return nil, ErrNoSession
 	}
-	out, err := svc.newSession(digest, &s, a, now)
+	session, err := svc.newSession(digest, &record, a, now)
 	if err != nil {
 		return nil, err
 	}
-	out.AuthStale = now.Sub(last.authenticated) > recentAuthWindow
-	out.Locked = !known || now.Sub(last.lastUsed) > time.Duration(svc.Rules().IdleMinutes)*time.Minute
-	if isActivity && !out.Locked {
+	session.AuthStale = now.Sub(activity.authenticated) > recentAuthWindow
+	session.Locked = !tracked || now.Sub(activity.lastUsed) > time.Duration(svc.Rules().IdleMinutes)*time.Minute
+	if isActivity && !session.Locked {
 		svc.sessions.markActive(digest, now)
 	}
-	return out, nil
+	return session, nil
 }
 
 func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccount, now time.Time) (*Session, error) {

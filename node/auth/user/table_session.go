@@ -72,7 +72,7 @@ func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, 
 func pruneRecords[T any](
 	b *bbolt.Bucket,
 	prefix byte,
-	at time.Time,
+	expiry time.Time,
 	keep int,
 	fields func(*T) (owner, epoch uint32, began, until int64),
 	a *storedAccount,
@@ -91,7 +91,7 @@ func pruneRecords[T any](
 		}
 		owner, epoch, began, until := fields(&r)
 		switch {
-		case until <= at.UnixNano(), owner == a.Number && epoch != a.Epoch:
+		case until <= expiry.UnixNano(), owner == a.Number && epoch != a.Epoch:
 			toDelete = append(toDelete, bytes.Clone(k))
 		case owner == a.Number:
 			own = append(own, ownRecord{bytes.Clone(k), began})

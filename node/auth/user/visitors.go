@@ -33,11 +33,11 @@ const (
 // Admit creates an admission for users of a site above.
 func (svc *Service) Admit(ctx context.Context, a Admission) (Admission, error) {
 	site, err := identity.ParseSite(a.Site)
-	left := time.Until(a.Until)
+	remaining := time.Until(a.Until)
 	switch {
 	case err != nil || !svc.cfg.Tree.Above(site, svc.cfg.Site):
 		return a, invalidf("%q is no site above %s", a.Site, svc.cfg.Site)
-	case left <= 0 || left > admissionDaysMax*day:
+	case remaining <= 0 || remaining > admissionDaysMax*day:
 		return a, invalidf("an admission ends within the next %d days", admissionDaysMax)
 	case len(a.Roles) == 0:
 		return a, invalidf("an admission needs a role")
