@@ -120,7 +120,7 @@ func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck 
 			case f.ID != id: // not the key that signed the answer
 			case count == 0 && f.LastStep == 0: // the device has no signature counter
 				return FactorPasskey, nil
-			case int64(count) > f.LastStep: // a counter that does not increase indicates a cloned device
+			case int64(count) > f.LastStep: // only a higher counter is accepted: any other indicates a cloned device
 				return svc.consumeProof(ctx, FactorPasskey, proofCommand{
 					Number:       a.Number,
 					UsedFactorID: id,

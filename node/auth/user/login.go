@@ -160,6 +160,7 @@ func (svc *Service) checkPassword(
 	return nil, failPassword
 }
 
+// passwordCheck returns a check that accepts the account's password.
 func (svc *Service) passwordCheck(name, password string) factorCheck {
 	return func(ctx context.Context, a *storedAccount, _ time.Time) (string, error) {
 		_, reason := svc.checkPassword(ctx, a, name, password)

@@ -176,7 +176,7 @@ func (svc *Service) newVerifier(password string) []byte {
 	return append(v, svc.hashPassword(password, salt, argonPasses, svc.cfg.HashMemoryKiB)...)
 }
 
-// verifyPassword reports whether password matches the verifier v.
+// verifyPassword reports whether password matches the verifier, whose format newVerifier describes.
 func (svc *Service) verifyPassword(password string, verifier []byte) bool {
 	const headerBytes = 6
 	if len(password) > passwordBytesMax || len(verifier) < headerBytes+saltBytes || verifier[0] != verifierVersion {

@@ -243,7 +243,7 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 	}
 	// Only local passwords expire. account.Password is the time when the password was set.
 	expired := a.Source == "" && now.Sub(account.Password) > time.Duration(svc.Rules().PasswordDays)*day
-	// an expired password need not be changed while the ledger is read-only
+	// An expired password need not be changed while the ledger is read-only.
 	if a.MustChangePassword || (expired && svc.cfg.ReadOnly() == nil) {
 		out.Todo = append(out.Todo, TodoPassword)
 	}

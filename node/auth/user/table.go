@@ -430,7 +430,8 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	return a.Number, errors.Join(err, writeAccount(b, a))
 }
 
-// advanceReplayCounter raises the last used step of a factor, and reports whether step was new.
+// advanceReplayCounter raises the last used step of a factor, and reports whether step was new. For a pass (a signed
+// login from a site above), the step is the time when it was issued.
 func (a *storedAccount) advanceReplayCounter(factor string, step int64) bool {
 	counter := &a.LastPassIssuedAt
 	if factor != passFactor {

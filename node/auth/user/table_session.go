@@ -67,8 +67,9 @@ func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, 
 	return a.Number, putByDigest(b, prefixToken, c.Digest, c.Create)
 }
 
-// pruneRecords deletes the expired sessions or tokens under prefix. Of account a, it also deletes those of an earlier
-// epoch, and all but the newest keep.
+// pruneRecords deletes the sessions or tokens under prefix that have expired by the given time. Of account a, it also
+// deletes those of an earlier epoch, and the oldest ones until at most keep remain. fields extracts the needed fields
+// from a record.
 func pruneRecords[T any](
 	b *bbolt.Bucket,
 	prefix byte,
