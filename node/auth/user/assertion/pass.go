@@ -24,7 +24,8 @@ const (
 	bytesMax                = 16 << 10
 )
 
-// Pass holds the signed claims about a user.
+// Pass holds the signed claims with which a user of one site, From, logs in at a site below it, To. Name is the account
+// name, Full the person's full name, and Unit their department.
 type Pass struct {
 	From   identity.Site `json:"from"`
 	To     identity.Site `json:"to"`
