@@ -72,7 +72,7 @@ func (d Directories) KeepSecrets(old Directories) {
 	}
 }
 
-// newTLSConfig returns a TLS configuration that trusts the PEM certificates in root, or the system's roots if root is
+// newTLSConfig returns a TLS configuration that trusts the certificates in rootPEM, or the system's roots if rootPEM is
 // empty.
 func newTLSConfig(rootPEM string) (*tls.Config, error) {
 	c := &tls.Config{MinVersion: tls.VersionTLS12}

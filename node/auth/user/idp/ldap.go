@@ -125,7 +125,8 @@ func (l *LDAP) find(conn *ldap.Conn, name string) (*ldap.Entry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("search %s at %s: %w", l.Base, l.URL, err)
 	}
-	// Servers accept many spellings of one name, and each spelling would get its own count of failures.
+	// Require the exact name. Servers accept many spellings of one name, and each spelling would otherwise get its own
+	// count of failed logins.
 	if len(found.Entries) != 1 || !sameName(found.Entries[0].GetEqualFoldAttributeValue(l.attribute()), name) {
 		return nil, ErrDenied
 	}
