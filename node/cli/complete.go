@@ -66,11 +66,11 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 	}
 	word := args[len(args)-1]
 	// args[0] is cobra's request command. The words after it are those already typed.
-	leading, before := leadingFlags(args[1 : len(args)-1])
+	leading, typedWords := leadingFlags(args[1 : len(args)-1])
 	e.Terminal = true // the shell displays the output, so use the locale's language
 	e = e.Begin(ctx, "")
 	// The common flags are parsed only so that --lang takes effect.
-	_, _ = command.CommonFlags(e, slices.Concat(leading, before), false /* streaming */)
+	_, _ = command.CommonFlags(e, slices.Concat(leading, typedWords), false /* streaming */)
 	t.setSummaries(e.Lang())
 	for node, c := range t.commandOf {
 		node.ValidArgsFunction = func(
@@ -93,7 +93,7 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 		emptyCommand := command.ForNode("", "", 0, 0, "", "", func(*command.Flags) command.Action { return nil })
 		return completeCommand(ctx, e, emptyCommand, args, word)
 	}
-	t.root.SetArgs(slices.Concat(args[:1], before, []string{word}))
+	t.root.SetArgs(slices.Concat(args[:1], typedWords, []string{word}))
 	t.root.SetOut(terminal.Unwrap(e.Stdout))
 	t.root.SetErr(io.Discard)
 	if t.root.ExecuteContext(ctx) != nil {
@@ -160,13 +160,13 @@ func completeCommand(
 		return filterCompletions(candidates, word), cobra.ShellCompDirectiveNoFileComp
 	}
 	var completions []string
-	known := false
+	hasCompleter := false
 	for _, placeholder := range expectedValues(c, f, pendingFlag, len(positional)) {
 		values, ok := valuesOf(ctx, c, f, placeholder, positional)
 		completions = append(completions, values...)
-		known = known || ok
+		hasCompleter = hasCompleter || ok
 	}
-	if !known {
+	if !hasCompleter {
 		return nil, cobra.ShellCompDirectiveDefault // let the shell complete file names
 	}
 	return filterCompletions(completions, word), cobra.ShellCompDirectiveNoFileComp
@@ -243,7 +243,7 @@ const completionTimeout = time.Second
 // in time. known is false if the placeholder has no completer, or the command contacts no node.
 func valuesOf(
 	ctx context.Context, c command.Command, f *command.Flags, placeholder string, args []string,
-) (values []string, known bool) {
+) (values []string, hasCompleter bool) {
 	noun, _, _ := strings.Cut(c.Name, " ")
 	completer := f.Completer(placeholder)
 	switch {

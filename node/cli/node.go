@@ -189,14 +189,14 @@ func initConfig(e command.Env, dir string, values, defaults map[string]string) (
 		return nil, err
 	}
 	// Compare the settings with and without the flags, ignoring the comments that tell where each value came from.
-	var fileDump, b bytes.Buffer
-	if err := errors.Join(fromFile.Dump(&fileDump), withFlags.Dump(&b)); err != nil {
+	var fileDump, flagsDump bytes.Buffer
+	if err := errors.Join(fromFile.Dump(&fileDump), withFlags.Dump(&flagsDump)); err != nil {
 		return nil, err
 	}
-	withoutComments := func(b *bytes.Buffer) string {
-		return strings.NewReplacer(" # given", "", " # default", "").Replace(b.String())
+	withoutComments := func(flagsDump *bytes.Buffer) string {
+		return strings.NewReplacer(" # given", "", " # default", "").Replace(flagsDump.String())
 	}
-	if withoutComments(&fileDump) != withoutComments(&b) {
+	if withoutComments(&fileDump) != withoutComments(&flagsDump) {
 		return nil, command.Usagef("%s already exists with different settings; edit it, or leave the settings out",
 			path)
 	}

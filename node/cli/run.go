@@ -163,16 +163,16 @@ func runNodeInProcess(
 	if !console.Built() {
 		logger.Warn(console.NotBuilt)
 	}
-	running := cmp.Or(e.Getenv(upgrade.EnvRelease), thisBuild().Version)
+	runningVersion := cmp.Or(e.Getenv(upgrade.EnvRelease), thisBuild().Version)
 	return cfg.Data, node.Run(ctx, *cfg,
 		node.Options{
 			Logger:  logger,
-			Version: running,
+			Version: runningVersion,
 			Engine:  []string{self, eventsmod.EngineSubcommand},
 			Process: process,
 			Ready: func() {
 				if err := systemd.Ready(e.Getenv("NOTIFY_SOCKET"),
-					fmt.Sprintf("%s/%s, version %s", cfg.Site, cfg.Node, running)); err != nil {
+					fmt.Sprintf("%s/%s, version %s", cfg.Site, cfg.Node, runningVersion)); err != nil {
 					logger.Warn("notifying systemd that the node is ready failed", "error", err)
 				}
 				if *f.JSON {

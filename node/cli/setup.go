@@ -66,8 +66,8 @@ it uses the defaults. A second run changes nothing that exists: it starts a stop
 
 // setup holds the state of one run of the setup command.
 type setup struct {
-	e       command.Env
-	f       *command.Flags
+	env     command.Env
+	flags   *command.Flags
 	values  map[string]string // configuration values, by key path
 	english bool
 	input   *bufio.Reader // the terminal; nil if setup is not interactive
@@ -104,7 +104,7 @@ type setupAccount struct {
 }
 
 func runSetup(ctx context.Context, e command.Env, args []string) error {
-	s := &setup{e: e, f: command.NewFlags(e), values: map[string]string{}}
+	s := &setup{env: e, flags: command.NewFlags(e), values: map[string]string{}}
 	if err := s.parse(args); err != nil {
 		return err
 	}
@@ -116,7 +116,7 @@ func runSetup(ctx context.Context, e command.Env, args []string) error {
 	if err == nil {
 		err = s.finish(ctx, client)
 	}
-	if err != nil && *s.f.JSON && s.result.RecoveryKey != "" { // it is never shown again
+	if err != nil && *s.flags.JSON && s.result.RecoveryKey != "" { // it is never shown again
 		fmt.Fprintf(e.Stderr, "recovery key: %s\n", s.result.RecoveryKey)
 	}
 	if node == nil {
@@ -129,10 +129,10 @@ func runSetup(ctx context.Context, e command.Env, args []string) error {
 }
 
 func (s *setup) parse(args []string) error {
-	f := s.f
+	f := s.flags
 	(&command.ConfigFlags{Values: s.values}).Declare(f)
 	f.Func("console", "sets console.listen", func(v string) error { s.values["console.listen"] = v; return nil })
-	f.StringVar(&s.data, "data", s.e.Getenv("FENGSUI_DATA"), "data directory")
+	f.StringVar(&s.data, "data", s.env.Getenv("FENGSUI_DATA"), "data directory")
 	f.StringVar(&s.invite, "invite", "", "file with the token")
 	// The wait is unlimited unless --wait or --timeout gives a duration.
 	s.timeout = f.WaitFor(0, 0)
@@ -155,24 +155,24 @@ func (s *setup) parse(args []string) error {
 	if s.separateDuties && (s.user == "security" || s.user == "auditor") {
 		return command.Usagef("--user %s: with --separate-duties that is the name of another account", s.user)
 	}
-	s.english = strings.HasPrefix(cmp.Or(*lang, s.e.Getenv(config.EnvLanguage), s.e.Getenv("LC_ALL"),
-		s.e.Getenv("LC_MESSAGES"), s.e.Getenv("LANG")), "en")
+	s.english = strings.HasPrefix(cmp.Or(*lang, s.env.Getenv(config.EnvLanguage), s.env.Getenv("LC_ALL"),
+		s.env.Getenv("LC_MESSAGES"), s.env.Getenv("LANG")), "en")
 	mayPrompt := !s.yes && !*f.JSON
-	if in, ok := s.e.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && mayPrompt {
+	if in, ok := s.env.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && mayPrompt {
 		s.input = bufio.NewReader(in)
 	}
 	if s.data == "" && os.Geteuid() == 0 {
 		s.data = command.DefaultDataDir
 	}
-	if home := s.e.Getenv("HOME"); s.data == "" && home != "" {
-		s.data = filepath.Join(cmp.Or(s.e.Getenv("XDG_DATA_HOME"), filepath.Join(home, ".local", "share")), "fengsui")
+	if home := s.env.Getenv("HOME"); s.data == "" && home != "" {
+		s.data = filepath.Join(cmp.Or(s.env.Getenv("XDG_DATA_HOME"), filepath.Join(home, ".local", "share")), "fengsui")
 	}
 	var err error
 	s.data, err = filepath.Abs(cmp.Or(s.data, "fengsui-data"))
 	if err != nil {
 		return fmt.Errorf("find the data directory: %w", err)
 	}
-	s.token, s.tokenDefaults, err = readToken(s.e, s.invite)
+	s.token, s.tokenDefaults, err = readToken(s.env, s.invite)
 	return err
 }
 
@@ -190,8 +190,8 @@ func (s *setup) translate(text string) string {
 
 // printLine prints a line in setup's language. With --json it prints nothing.
 func (s *setup) printLine(zh, en string, args ...any) {
-	if !*s.f.JSON {
-		fmt.Fprintln(s.e.Stdout, fmt.Sprintf(s.localized(zh, en), args...))
+	if !*s.flags.JSON {
+		fmt.Fprintln(s.env.Stdout, fmt.Sprintf(s.localized(zh, en), args...))
 	}
 }
 
@@ -244,7 +244,7 @@ func (s *setup) checkRunning(st api.Status) error {
 	if len(s.values) == 0 {
 		return nil
 	}
-	_, err := initConfig(s.e, s.data, s.values, nil)
+	_, err := initConfig(s.env, s.data, s.values, nil)
 	return err
 }
 
@@ -259,7 +259,7 @@ func (s *setup) promptForSettings(ctx context.Context) error {
 			if path == "-" {
 				return errors.New(s.localized("请输入文件路径", "give the path of a file"))
 			}
-			s.token, s.tokenDefaults, err = readToken(s.e, path)
+			s.token, s.tokenDefaults, err = readToken(s.env, path)
 			return err
 		})
 	if err == nil && s.token == "" {
@@ -311,7 +311,7 @@ func (s *setup) configValidator(key, errorText string) func(string) error {
 // prompt asks for a value until check accepts the answer.
 func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check func(string) error) (string, error) {
 	for {
-		fmt.Fprintf(s.e.Stdout, "%s: ", strings.TrimSuffix(s.localized(zh, en)+" ["+defaultAnswer+"]", " []"))
+		fmt.Fprintf(s.env.Stdout, "%s: ", strings.TrimSuffix(s.localized(zh, en)+" ["+defaultAnswer+"]", " []"))
 		var line string
 		read := make(chan error, 1)
 		go func() { // a terminal read cannot be interrupted; the program exits when ctx ends
@@ -336,7 +336,7 @@ func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check 
 		if err == nil {
 			return answer, nil
 		}
-		fmt.Fprintf(s.e.Stdout, "  %s\n", terminal.Clean(s.translate(err.Error())))
+		fmt.Fprintf(s.env.Stdout, "  %s\n", terminal.Clean(s.translate(err.Error())))
 	}
 }
 
@@ -351,7 +351,7 @@ func (s *setup) defaultName() string {
 func (s *setup) initNode(ctx context.Context) error {
 	var out bytes.Buffer
 	joiningMarker := filepath.Join(s.data, joiningName)
-	e := command.Env{Stdin: strings.NewReader(s.token), Stdout: &out, Stderr: io.Discard, Environ: s.e.Environ}
+	e := command.Env{Stdin: strings.NewReader(s.token), Stdout: &out, Stderr: io.Discard, Environ: s.env.Environ}
 	args := []string{
 		"--json",
 		"--data",
@@ -368,10 +368,10 @@ func (s *setup) initNode(ctx context.Context) error {
 			"Joining. If the invitation needs approval, the parent runs: fengsui site approve %s",
 			s.tokenDefaults["site"])
 		args = append(args, "--invite", "-")
-		e.Stderr = s.e.Stderr
-		if !*s.f.JSON { // print progress in setup's language, although `node init` runs with --json
+		e.Stderr = s.env.Stderr
+		if !*s.flags.JSON { // print progress in setup's language, although `node init` runs with --json
 			e.Stderr = command.Env{
-				Stderr:  s.e.Stderr,
+				Stderr:  s.env.Stderr,
 				Environ: []string{config.EnvLanguage + "=" + s.localized("zh", "en")},
 			}.Begin(ctx, "node init").Stderr
 		}
@@ -418,8 +418,8 @@ func (s *setup) finish(ctx context.Context, client *api.Client) error {
 		}
 	}
 	s.printConsoleAccess(st)
-	if *s.f.JSON {
-		return errors.Join(command.PrintJSON(s.e.Stdout, r), captureErr)
+	if *s.flags.JSON {
+		return errors.Join(command.PrintJSON(s.env.Stdout, r), captureErr)
 	}
 	return captureErr
 }

@@ -116,7 +116,7 @@ func (s *setup) consoleURL(st api.Status) string {
 // addConsole adds a console to the configuration of a node that `node init` created without one.
 func (s *setup) addConsole() error {
 	path := filepath.Join(s.data, config.FileName)
-	cfg, err := config.Load(path, config.Overrides{Environ: command.ConfigEnviron(s.e)})
+	cfg, err := config.Load(path, config.Overrides{Environ: command.ConfigEnviron(s.env)})
 	if err != nil || cfg.Probe || cfg.IsSet("console.listen") {
 		return err
 	}
@@ -227,7 +227,7 @@ func (n *startedNode) wait() error {
 func (s *setup) start(ctx context.Context, client *api.Client) (*startedNode, error) {
 	if s.foreground {
 		s.result.Started = "foreground"
-		node := runInGoroutine(func() error { return runNodeRun(ctx, s.e, []string{"--data", s.data}) })
+		node := runInGoroutine(func() error { return runNodeRun(ctx, s.env, []string{"--data", s.data}) })
 		if err := waitUntilReady(ctx, client, node.ended); !errors.Is(err, errNodeExited) {
 			return node, err
 		}
@@ -269,7 +269,7 @@ func (s *setup) detach() (*startedNode, error) {
 	defer func() { _ = log.Close() }() // the node has its own copy
 	cmd := exec.Command(self, "node", "run", "--data", s.data)
 	cmd.Dir = s.data
-	cmd.Env = s.e.Environ
+	cmd.Env = s.env.Environ
 	cmd.Stdout = log
 	cmd.Stderr = log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}

@@ -18,7 +18,7 @@ import (
 func TestSetupAsksUntilItUnderstands(t *testing.T) {
 	var out bytes.Buffer
 	e := command.Env{Stdout: &out}
-	s := &setup{e: e, f: command.NewFlags(e), data: t.TempDir(), values: map[string]string{}}
+	s := &setup{env: e, flags: command.NewFlags(e), data: t.TempDir(), values: map[string]string{}}
 	s.input = bufio.NewReader(strings.NewReader("/no/such/token\n\n4401\n４４０１０６\r\n天河区\n也许\n否\n"))
 	if err := s.promptForSettings(t.Context()); err != nil || s.values["site"] != "440106" ||
 		s.values["name"] != "天河区" || !s.separateDuties {
