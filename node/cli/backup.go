@@ -62,7 +62,7 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	}
 	cfg, err := initConfig(e, *data, configFlags.Values, defaults)
 	if err != nil {
-		// the site code was expected from the backup, which could not be read
+		// The site code should have come from the backup, so the failure to read the backup is the real cause.
 		if configFlags.Values["site"] == "" && readErr != nil {
 			return readErr
 		}

@@ -231,7 +231,7 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 	case placeholder == "" && slices.Contains([]string{"site", "scope", "origin", "issuer"}, flagName):
 		return []string{"SITE"}
 	case len(choices) == 1 && choices[0] != strings.ToUpper(choices[0]) && f.Completer(choices[0]) == nil:
-		// an example, such as 2m
+		// A single word with lower-case letters and no completer is only an example, such as 2m.
 		return nil
 	}
 	return choices
@@ -240,7 +240,7 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 const completionTimeout = time.Second
 
 // valuesOf returns the completions for a placeholder. It returns none, without an error, if the node does not respond
-// in time. known is false if the placeholder has no completer, or the command contacts no node.
+// in time. hasCompleter is false if the placeholder has no completer, or the command contacts no node.
 func valuesOf(
 	ctx context.Context, c command.Command, f *command.Flags, placeholder string, args []string,
 ) (values []string, hasCompleter bool) {

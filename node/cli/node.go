@@ -231,6 +231,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 	if _, ok := unwritten["capture.external_net"]; !ok {
 		b.WriteString(config.NewSiteDefaults)
 	}
+	// Write the values as YAML, in the order of config.Keys. A key such as a.b goes under the heading of its section a.
 	section := ""
 	for _, k := range config.Keys() {
 		v, ok := unwritten[k.Path]

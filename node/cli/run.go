@@ -82,6 +82,7 @@ func supervise(
 	} else {
 		err = upgrade.In(cfg.Data).Supervise(ctx, supervisor)
 	}
+	// This exit code asks this process's own supervisor to start the release that is to run next.
 	if supervised && errors.Is(err, upgrade.ErrSwitch) {
 		return command.Exit(upgrade.ExitSwitch)
 	}
@@ -135,7 +136,7 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 		return command.Exit(upgrade.ExitSwitch)
 	}
 	signal.Ignore(syscall.SIGHUP) // until the next program listens for it
-	// Re-execute this process as the supervisor, which releases the node's memory.
+	// Re-execute this process as the supervisor, which releases the node's memory. execProgram returns only on failure.
 	return fmt.Errorf("start %s again: %w", self, execProgram(self, argv, e.Environ))
 }
 

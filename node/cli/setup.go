@@ -212,7 +212,7 @@ func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedN
 		return nil, err
 	}
 	if isNewNode {
-		_ = os.Remove(filepath.Join(s.data, joiningName)) // left by a run that ended before it wrote the configuration
+		_ = os.Remove(filepath.Join(s.data, joiningName)) // a marker left by a run that ended before it wrote the configuration
 		if err := s.promptForSettings(ctx); err != nil {
 			return nil, err
 		}
@@ -328,7 +328,7 @@ func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check 
 			}
 		}
 		answer := cmp.Or(strings.TrimSpace(line), defaultAnswer)
-		// full-width characters from a Chinese input method
+		// A Chinese input method may produce full-width characters. Convert them if the answer is a number, y or n.
 		if narrow := width.Fold.String(answer); strings.Trim(narrow, "0123456789yYnN") == "" {
 			answer = narrow
 		}
@@ -461,7 +461,8 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 	if err != nil {
 		return err
 	}
-	// an additional node may not have received its site's accounts yet
+	// Create accounts only in a site of one node, because an additional node may not have received its site's accounts
+	// yet.
 	if len(users) == 0 && st.Cluster.IsLeader && len(st.Cluster.Nodes) == 1 {
 		for _, u := range wanted {
 			created, err := client.AddUser(ctx, u)
