@@ -19,9 +19,9 @@ import (
 // sampleLoader fills the pages of the province's console that the simulated traffic and cases leave empty. It uses only
 // the API, and every target that is scanned, checked or sent commands is one of the demo's own servers on loopback.
 type sampleLoader struct {
-	lab            *Lab
-	top, county    *Node
-	closedIncident string // case number of the county's closed incident
+	lab                      *Lab
+	provinceNode, countyNode *Node
+	closedIncident           string // case number of the county's closed incident
 
 	demoCtx context.Context // lifetime of the servers and agents, which outlast the loading
 	running *sync.WaitGroup
@@ -37,10 +37,10 @@ func (s *scenario) startSamples(demoCtx context.Context) <-chan error {
 	if s.opts.Bare {
 		return done
 	}
-	x := &sampleLoader{
+	loader := &sampleLoader{
 		lab:            s.lab,
-		top:            s.lab.Site(province)[0],
-		county:         s.lab.Site(county)[0],
+		provinceNode:   s.lab.Site(province)[0],
+		countyNode:     s.lab.Site(county)[0],
 		closedIncident: s.closedIncident,
 		demoCtx:        demoCtx,
 		running:        &s.wg,
@@ -48,7 +48,7 @@ func (s *scenario) startSamples(demoCtx context.Context) <-chan error {
 	s.wg.Go(func() {
 		ctx, cancel := context.WithTimeout(demoCtx, stepTimeout)
 		defer cancel()
-		done <- x.fill(ctx)
+		done <- loader.fill(ctx)
 	})
 	return done
 }

@@ -26,7 +26,7 @@ func hostFiles(permitRootLogin string) map[string]string {
 
 // hosts enrols two real agents, each on a directory that simulates its server's file system. They accept no commands.
 func (s *sampleLoader) hosts(ctx context.Context) error {
-	c := s.top.Client()
+	c := s.provinceNode.Client()
 	invitation, err := hostsmod.InviteHosts.Call(ctx, c,
 		api.BodyOf(hostsmod.HostInvite{Group: "政务服务中心", Hosts: 2, Valid: time.Hour}))
 	if err != nil {

@@ -53,7 +53,7 @@ func (s *sampleLoader) websites(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return websitemod.SaveWebsites.Do(ctx, s.top.Client(), api.BodyOf(websitemod.WebsiteList{Websites: []website.Entry{
+	return websitemod.SaveWebsites.Do(ctx, s.provinceNode.Client(), api.BodyOf(websitemod.WebsiteList{Websites: []website.Entry{
 		{ID: "4400000001", Name: "省政务服务网", Unit: "政务服务中心", URL: "http://" + addr + "/"},
 		{ID: "4400000012", Name: "省教育信息网", Unit: "教育局", URL: "http://" + addr + "/education"},
 		{ID: "4400000035", Name: "省档案信息网", Unit: "档案馆", URL: "http://" + addr + "/archives"},
@@ -67,7 +67,7 @@ func (s *sampleLoader) scan(ctx context.Context) error {
 		return err
 	}
 	host, port, _ := net.SplitHostPort(addr) // the listener's own address is always valid
-	c := s.top.Client()
+	c := s.provinceNode.Client()
 	if _, err := assetsmod.Authorise.Call(ctx, c, api.BodyOf(scanpermit.Permit{
 		Reference: "资产探测授权书（演示）",
 		GrantedBy: "唐雅琴",
@@ -90,11 +90,11 @@ func (s *sampleLoader) honeypots(ctx context.Context) error {
 	} {
 		pot := honeypot.Honeypot{Service: h.service, Listen: "127.0.0.1:0"}
 		pot.ID = h.name
-		if err := honeypotmod.SetHoneypot.Do(ctx, s.top.Client(), api.BodyOf(pot)); err != nil {
+		if err := honeypotmod.SetHoneypot.Do(ctx, s.provinceNode.Client(), api.BodyOf(pot)); err != nil {
 			return err
 		}
 		if err := poll(ctx, func() (bool, error) {
-			all, err := honeypotmod.Honeypots.Call(ctx, s.top.Client(), api.NoInput{})
+			all, err := honeypotmod.Honeypots.Call(ctx, s.provinceNode.Client(), api.NoInput{})
 			if i := slices.IndexFunc(all, func(pot honeypot.Honeypot) bool { return pot.ID == h.name }); i >= 0 {
 				pot = all[i]
 			}
@@ -160,7 +160,7 @@ func (s *sampleLoader) response(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c := s.top.Client()
+	c := s.provinceNode.Client()
 	device := response.Device{Text: firewallProfile}
 	device.ID = "边界防火墙"
 	device.Address = "http://" + addr
@@ -195,7 +195,7 @@ func (s *sampleLoader) files(ctx context.Context) error {
 	if err := errors.Join(err, z.Close()); err != nil {
 		return err
 	}
-	c := s.top.Client()
+	c := s.provinceNode.Client()
 	return errors.Join(
 		errorOnly(filescanmod.AnalyzeSample.Call(ctx, c, api.BodyOf(filescanmod.SampleUpload{
 			Name:    "网站备份.sh",
@@ -212,17 +212,17 @@ func (s *sampleLoader) files(ctx context.Context) error {
 // adds.
 func (s *sampleLoader) business(ctx context.Context) error {
 	const name = "benefits"
-	if _, err := s.top.Client().IssuePolicy(ctx, api.PolicyRequest{
+	if _, err := s.provinceNode.Client().IssuePolicy(ctx, api.PolicyRequest{
 		Kind: "business",
 		Name: name,
 		Body: []byte(day.Benefits),
 	}); err != nil {
 		return err
 	}
-	if err := s.top.awaitPolicy(ctx, name); err != nil {
+	if err := s.provinceNode.awaitPolicy(ctx, name); err != nil {
 		return err
 	}
-	return s.top.sendSyslog(ctx, provinceDay().BusinessLog(time.Now()))
+	return s.provinceNode.sendSyslog(ctx, provinceDay().BusinessLog(time.Now()))
 }
 
 // data registers an API as a data source, and replays traffic to it every 15 seconds until a data asset is discovered.
@@ -230,7 +230,7 @@ func (s *sampleLoader) data(ctx context.Context) error {
 	site := provinceDay()
 	source := datasec.Source{Kind: "api", Address: site.API().String()}
 	source.ID = "社保查询接口"
-	c := s.top.Client()
+	c := s.provinceNode.Client()
 	if err := datasecmod.SaveDataSource.Do(ctx, c, api.BodyOf(source)); err != nil {
 		return err
 	}
@@ -245,6 +245,6 @@ func (s *sampleLoader) data(ctx context.Context) error {
 			return false, nil
 		}
 		replayed = time.Now()
-		return false, s.replay(ctx, s.top, "api", site.APITraffic(replayed).Pcap())
+		return false, s.replay(ctx, s.provinceNode, "api", site.APITraffic(replayed).Pcap())
 	})
 }

@@ -39,7 +39,7 @@ func provinceDay() *day.Site { return day.New(province, "省", 6) }
 // province gives the province its own network: assets in a cloud, a day of traffic and logs, a scanner's report, and
 // tickets from that report.
 func (s *sampleLoader) province(ctx context.Context) error {
-	c, site := s.top.Client(), provinceDay()
+	c, site := s.provinceNode.Client(), provinceDay()
 	tenant := cloud.Tenant{Name: "政务服务中心", Platform: "省政务云", Unit: "政务服务中心", VPCs: []cloud.VPC{
 		{ID: "portal", Name: "门户网站", Networks: []string{"10.0.8.0/24"}},
 		{ID: "business", Name: "业务系统", Networks: []string{"10.0.9.0/24"}},
@@ -54,7 +54,7 @@ func (s *sampleLoader) province(ctx context.Context) error {
 		cloudmod.SaveTenant.Do(ctx, c, api.BodyOf(tenant)),
 		collectormod.InputEndpoints.Add.Do(ctx, c, api.BodyOf(input)),
 		errorOnly(vulnmgmtmod.ImportVulnerabilities.Call(ctx, c, api.BodyOf(vulnmgmt.Upload{Content: site.Scan()}))),
-		s.top.awaitPolicy(ctx, dayRules),
+		s.provinceNode.awaitPolicy(ctx, dayRules),
 	); err != nil {
 		return err
 	}
@@ -70,8 +70,8 @@ func (s *sampleLoader) province(ctx context.Context) error {
 		return err
 	}
 	past := site.PastDay(time.Now())
-	return errors.Join(s.replay(ctx, s.top, "province", past.Pcap()), s.top.sendSyslog(ctx, past.Syslog),
-		s.business(ctx), remediate(ctx, c), remediate(ctx, s.county.Client()))
+	return errors.Join(s.replay(ctx, s.provinceNode, "province", past.Pcap()), s.provinceNode.sendSyslog(ctx, past.Syslog),
+		s.business(ctx), remediate(ctx, c), remediate(ctx, s.countyNode.Client()))
 }
 
 // remediate sends the vulnerabilities of a site's portal to its unit, and fixes the two least urgent of the others.
@@ -118,14 +118,14 @@ http://subsidy.example/login,stealer,补贴申领钓鱼页面,仿冒政务服务
 // intelligence imports indicators at the province. The county then shares an indicator of its own, and the lessons from
 // its closed incident.
 func (s *sampleLoader) intelligence(ctx context.Context) error {
-	countyClient := s.county.Client()
+	countyClient := s.countyNode.Client()
 	finding := threatintel.Decision{
 		Act:   threatintel.Add,
 		Share: true,
 		Claim: claim.Claim{Value: "198.19.77.21", Profile: claim.Profile{Name: "网页后门控制端"}},
 	}
 	return errors.Join(
-		errorOnly(threatintelmod.ImportIntel.Call(ctx, s.top.Client(), api.BodyOf(threatintel.Import{
+		errorOnly(threatintelmod.ImportIntel.Call(ctx, s.provinceNode.Client(), api.BodyOf(threatintel.Import{
 			Source:  "省网络安全通报",
 			File:    "indicators.csv",
 			Content: []byte(indicators),
@@ -143,7 +143,7 @@ const log4shell = `{"title": "Log4j 远程执行代码漏洞", "indicators": ["1
 
 // rules issues a warning package, and switches one rule off.
 func (s *sampleLoader) rules(ctx context.Context) error {
-	c := s.top.Client()
+	c := s.provinceNode.Client()
 	return errors.Join(
 		errorOnly(c.IssuePolicy(ctx, api.PolicyRequest{
 			Kind: policy.KindCatalog,
@@ -157,7 +157,7 @@ func (s *sampleLoader) rules(ctx context.Context) error {
 
 // risks adds two entries to the province's risk register.
 func (s *sampleLoader) risks(ctx context.Context) error {
-	c := s.top.Client()
+	c := s.provinceNode.Client()
 	return errors.Join(
 		errorOnly(vulnmgmtmod.SaveRisk.Call(ctx, c, api.BodyOf(posture.Entry{
 			Asset:         "省社保查询系统",
@@ -201,7 +201,7 @@ func (s *sampleLoader) risks(ctx context.Context) error {
 // registers adds entries to the records of intelligence, meetings and training. It also plans a key period (a time of
 // heightened protection) that has not begun.
 func (s *sampleLoader) registers(ctx context.Context) error {
-	c := s.top.Client()
+	c := s.provinceNode.Client()
 	today := time.Now().In(stats.Beijing())
 	date := today.Format(time.DateOnly)
 	var errs []error
@@ -226,7 +226,7 @@ func (s *sampleLoader) registers(ctx context.Context) error {
 // triage closes the county's alert groups for scans, and takes the other non-urgent groups for handling. The urgent
 // groups are left for the user.
 func (s *sampleLoader) triage(ctx context.Context) error {
-	c := s.county.Client()
+	c := s.countyNode.Client()
 	list, err := triagemod.AlertGroups.Call(ctx, c, triage.Query{Filter: triage.Filter{
 		Levels: []string{"3", "4"},
 		States: []string{"open"},
@@ -250,7 +250,7 @@ func (s *sampleLoader) triage(ctx context.Context) error {
 // report drafts the monthly report. Submitting and signing it are left for the user, since a signature needs a user's
 // key.
 func (s *sampleLoader) report(ctx context.Context) error {
-	c := s.top.Client()
+	c := s.provinceNode.Client()
 	draft, err := reportmod.BeginReport.Call(ctx, c, api.BodyOf(reportmod.NewReport{stats.Month}))
 	if err == nil {
 		_, err = reportmod.WriteReport.Call(ctx, c, reportmod.WriteReportInput{

@@ -26,9 +26,9 @@ func (s *scenario) alerts(ctx context.Context) error {
 	if s.opts.Pcap != "" {
 		speed = 0
 	}
-	shown := make(chan struct{})
-	showing, stop := context.WithCancel(ctx)
-	go func() { defer close(shown); s.printAlerts(showing) }() // stopped and waited for below
+	printerDone := make(chan struct{})
+	printCtx, stop := context.WithCancel(ctx)
+	go func() { defer close(printerDone); s.printAlerts(printCtx) }() // stopped and waited for below
 	n, err := s.replay(ctx, 1, speed)
 	if err == nil && n == 0 {
 		err = errors.New("no alert: the rules match nothing in the capture")
@@ -37,7 +37,7 @@ func (s *scenario) alerts(ctx context.Context) error {
 		_, err = s.awaitEqualLedgers(ctx)
 	}
 	stop()
-	<-shown
+	<-printerDone
 	if err != nil {
 		return err
 	}
@@ -175,27 +175,27 @@ func (s *scenario) queryWhileCut(ctx context.Context) ([]api.SiteAnswer, error) 
 func (s *scenario) restoreLink(ctx context.Context) error {
 	s.out.beginStep("heal", "续", "The line is back; everything arrives, once", "复链：补传不重不漏")
 	began := time.Now()
-	have, _ := s.watcher.count(tierProvince)
+	countBefore, _ := s.watcher.count(tierProvince)
 	s.lab.Relays[county].Heal()
-	if err := s.watcher.wait(ctx, tierProvince, have+1); err != nil {
+	if err := s.watcher.wait(ctx, tierProvince, countBefore+1); err != nil {
 		return fmt.Errorf("wait for the first record after the cut: %w", err)
 	}
-	first := time.Since(began)
-	if err := s.watcher.wait(ctx, tierProvince, have+s.summary.OfflineDetected); err != nil {
+	firstDelay := time.Since(began)
+	if err := s.watcher.wait(ctx, tierProvince, countBefore+s.summary.OfflineDetected); err != nil {
 		return fmt.Errorf("wait for the records created while the link was cut: %w", err)
 	}
-	all := time.Since(began)
+	catchUpTime := time.Since(began)
 	diff, err := s.awaitEqualLedgers(ctx)
 	if err != nil {
 		return err
 	}
-	s.summary.CatchUpMS = ms(all)
-	s.out.row("first record", "at the province after", formatDuration(first))
-	s.out.row(fmt.Sprintf("all %d", s.summary.OfflineDetected), "at the province after", formatDuration(all))
+	s.summary.CatchUpMS = ms(catchUpTime)
+	s.out.row("first record", "at the province after", formatDuration(firstDelay))
+	s.out.row(fmt.Sprintf("all %d", s.summary.OfflineDetected), "at the province after", formatDuration(catchUpTime))
 	s.printLedgersEqual(diff)
 	s.out.endStep(map[string]any{
-		"first_ms":    ms(first),
-		"catch_up_ms": ms(all),
+		"first_ms":    ms(firstDelay),
+		"catch_up_ms": ms(catchUpTime),
 		"county":      diff.county,
 		"city":        diff.city,
 		"province":    diff.province,

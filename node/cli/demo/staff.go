@@ -80,10 +80,10 @@ func (s *scenario) setUpStaff(ctx context.Context) error {
 				api.BodyOf(vulnmgmt.Upload{Content: day.New(code, siteName(code), 0).Scan()}))
 		}
 		if err == nil {
-			drop := filepath.Join(s.lab.Dir, "notices", code)
-			channel := notify.Channel{Gateway: gateway.Gateway{Kind: gateway.File, Address: drop}}
+			noticeDir := filepath.Join(s.lab.Dir, "notices", code)
+			channel := notify.Channel{Gateway: gateway.Gateway{Kind: gateway.File, Address: noticeDir}}
 			channel.ID = "交换目录"
-			err = errors.Join(os.MkdirAll(drop, 0o700), dispatchmod.SaveChannel.Do(ctx, c, api.BodyOf(channel)))
+			err = errors.Join(os.MkdirAll(noticeDir, 0o700), dispatchmod.SaveChannel.Do(ctx, c, api.BodyOf(channel)))
 		}
 		if err != nil {
 			return fmt.Errorf("set up the staff of %s: %w", siteLabel(code), err)
@@ -99,16 +99,16 @@ func addGroups(ctx context.Context, c *api.Client) error {
 
 // importDirectory imports a site's units and persons, and a county's assets. If everyRole is set, the province's
 // persons are linked to the accounts of roleAccounts.
-func importDirectory(ctx context.Context, c *api.Client, code string, everyRole bool) error {
+func importDirectory(ctx context.Context, c *api.Client, code string, linkRoleAccounts bool) error {
 	directory, err := dispatchmod.Directory.Call(ctx, c, dispatchmod.DirectoryInput{Site: ""})
 	if err = errors.Join(err, addGroups(ctx, c)); err != nil {
 		return err
 	}
-	var roles []string
+	var planRoles []string
 	for _, r := range directory.Roles {
 		// MustFill marks the roles that belong to this site's tier.
 		if r.MustFill {
-			roles = append(roles, r.Role)
+			planRoles = append(planRoles, r.Role)
 		}
 	}
 	officer, responder := "", ""
@@ -127,12 +127,12 @@ func importDirectory(ctx context.Context, c *api.Client, code string, everyRole 
 		}
 	}
 	personsCSV := fmt.Sprintf(persons, officer, responder)
-	if code == province && everyRole {
+	if code == province && linkRoleAccounts {
 		personsCSV = withAccounts(personsCSV)
 	}
 	type table struct{ name, csv string }
 	tables := []table{
-		{name: "units", csv: fmt.Sprintf(units, strings.Join(roles, ";"))},
+		{name: "units", csv: fmt.Sprintf(units, strings.Join(planRoles, ";"))},
 		{name: "persons", csv: personsCSV},
 	}
 	if code == county || code == siblingCounty {
