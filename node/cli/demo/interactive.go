@@ -80,6 +80,7 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 			s.printCommandResult(line, s.runCommand(ctx, line))
 		case now := <-tick.C:
 			tick.Reset(trafficInterval/2 + rand.N(trafficInterval))
+			// Each site in turn gets one simulated scan or attack (an episode).
 			site := sites[turn%len(sites)]
 			if err = s.feedTraces(ctx, site.node, site.RandomEpisode(now)); isTransient(err) {
 				err = nil
@@ -141,7 +142,7 @@ func (n *Node) awaitPolicy(ctx context.Context, name string) error {
 	return nil
 }
 
-// feedTraces replays traffic at a node. For the county, it also delivers the logs.
+// feedTraces replays the packets of t at a node. For the first county, it also delivers the log lines of t.
 func (s *scenario) feedTraces(ctx context.Context, n *Node, t *day.Traces) error {
 	pcap := filepath.Join(s.lab.Dir, "day.pcap")
 	if err := os.WriteFile(pcap, t.Pcap(), 0o600); err != nil {

@@ -46,6 +46,7 @@ func (s *scenario) provinceSteps() []step {
 		{"dark", p.killCounties},
 		{"account", p.reconcile},
 	}
+	// Wrap each step to give it a timeout and to sample the memory in use.
 	for i, st := range steps {
 		steps[i].run = func(ctx context.Context) error {
 			const extraTimePerCounty = 3 * time.Second

@@ -57,6 +57,8 @@ func (re *reconciler) reconcile(ctx context.Context) (sum Balance, err error) {
 		sum.Detected += raised
 		sum.City += diff.city
 		sum.Province += diff.province
+		// diff.county is the number of alerts in the county's own ledger. It must equal the number raised, so a
+		// shortfall counts as lost and a surplus as duplicated.
 		sum.Lost += diff.lost + max(0, raised-diff.county)
 		sum.Duplicated += diff.duplicated + diff.unexpected + max(0, diff.county-raised)
 	}

@@ -52,13 +52,14 @@ func (e *StepError) Unwrap() error { return e.Err }
 // Summary is the last object of --json.
 type Summary struct {
 	Balance
-	// from detection in the county to arrival at the province, without load
+	// UpstreamP50 and UpstreamP99 are percentiles of the milliseconds from detection in the county to arrival at the
+	// province, without load.
 	UpstreamP50 float64 `json:"up_ms_p50"`
 	UpstreamP99 float64 `json:"up_ms_p99"`
-	// from issuing the rule set to its application at the last node
+	// PolicyMS is the time from issuing the rule set to its application at the last node.
 	PolicyMS        float64 `json:"policy_ms"`
 	OfflineDetected int     `json:"offline_detected"` // alerts the county raised while it was cut off
-	// from restoring the link until all those alerts are at the province
+	// CatchUpMS is the time from restoring the link until all those alerts are at the province.
 	CatchUpMS float64      `json:"catch_up_ms"`
 	Query     QuerySummary `json:"query"`
 }

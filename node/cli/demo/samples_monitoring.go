@@ -47,7 +47,7 @@ func servePortals(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// websites starts servePortals and registers its three websites for monitoring. s.top is a node of the province.
+// websites starts servePortals and registers its three websites for monitoring.
 func (s *sampleLoader) websites(ctx context.Context) error {
 	addr, err := s.listen(http.HandlerFunc(servePortals))
 	if err != nil {

@@ -113,6 +113,7 @@ func (s *scenario) cutLink(ctx context.Context) error {
 	if s.summary.OfflineDetected != n {
 		return fmt.Errorf("%d alerts were raised while cut off, %d are in the ledger", n, s.summary.OfflineDetected)
 	}
+	// If the county enforces a block list, its kernel must still hold the same entries.
 	if len(s.blocked) > 0 {
 		kernel, err := s.blockedEntries(ctx, county+"/n1")
 		if err != nil {

@@ -56,11 +56,13 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 	listed := time.Since(began)
 	s.out.row(siteLabel(county), "shares "+indicatorIP+"; the province lists it, signed by its origin, after",
 		formatDuration(listed))
+	// Wait until the adopted indicator has reached the other county, where it raises alerts but does not block.
 	if err := otherCountyNode.awaitFinding(ctx, func(f threatintel.Finding) bool {
 		return len(f.Entries) == 1 && f.Entries[0].AlertOnly
 	}); err != nil {
 		return err
 	}
+	// Replay one connection from the indicator's address at the other county.
 	c := packettest.NewCapture()
 	pcap := filepath.Join(s.lab.Dir, "intel.pcap")
 	c.TCP(netip.MustParseAddrPort(indicatorIP+":40000"), netip.MustParseAddrPort("10.0.0.10:80")).Handshake().Close()

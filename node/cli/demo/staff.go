@@ -20,14 +20,14 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Account groups at each site. The duty room holds all roles of its tier, so that one user can act in every role of the
-// emergency plan.
+// These are the account groups at each site. They grant no account roles (user.Role), and only link accounts to units.
+// The duty room's unit holds all of the emergency plan's roles for its tier, so that one user can act in each of them.
 const (
 	staffGroup = "duty-room"
 	unitGroup  = "service-centre"
 )
 
-// units is a CSV table of organizational units. The placeholder takes the duty room's roles.
+// units is a CSV table of organizational units. The placeholder takes the duty room's roles in the emergency plan.
 const units = `id,name,roles,group
 duty-room,网络安全应急办,%s,` + staffGroup + `
 service-centre,政务服务中心,成员单位;资产管理单位,` + unitGroup + `
@@ -38,8 +38,9 @@ archives,档案馆,资产管理单位,
 finance,财政局,成员单位;资产管理单位,
 `
 
-// persons is a CSV table of staff. The two placeholders take the account names of the duty officer and of the unit's
-// responder. The phone numbers begin with 100, which no carrier assigns.
+// persons is a CSV table of staff. The column "filed" gives the capacity, leader or responder, in which a person is
+// registered as a contact of the unit. The two placeholders take the account names of the duty officer and of the
+// unit's responder. The phone numbers begin with 100, which no carrier assigns.
 const persons = `name,unit,title,phone,filed,deputy,account
 罗文斌,duty-room,副主任,10000000101,leader,许静,
 许静,duty-room,科长,10000000102,,罗文斌,
@@ -97,7 +98,7 @@ func addGroups(ctx context.Context, c *api.Client) error {
 		c.SetGroup(ctx, user.Group{Name: unitGroup, Roles: []user.Role{}}))
 }
 
-// importDirectory imports a site's units and persons, and a county's assets. If everyRole is set, the province's
+// importDirectory imports a site's units and persons, and a county's assets. If linkRoleAccounts is set, the province's
 // persons are linked to the accounts of roleAccounts.
 func importDirectory(ctx context.Context, c *api.Client, code string, linkRoleAccounts bool) error {
 	directory, err := dispatchmod.Directory.Call(ctx, c, dispatchmod.DirectoryInput{Site: ""})
@@ -106,7 +107,7 @@ func importDirectory(ctx context.Context, c *api.Client, code string, linkRoleAc
 	}
 	var planRoles []string
 	for _, r := range directory.Roles {
-		// MustFill marks the roles that belong to this site's tier.
+		// MustFill marks the emergency plan's roles that this site has to fill, which are those of its own tier.
 		if r.MustFill {
 			planRoles = append(planRoles, r.Role)
 		}
