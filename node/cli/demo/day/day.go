@@ -112,8 +112,8 @@ func (s *Site) PastDay(now time.Time) *Traces {
 		s.addEpisode(t, s.pickEpisode(now.Sub(at) < recent))
 		episodesPerHour := s.perHour * busy[at.In(logs.China()).Hour()]
 		jitter := 0.2 + 1.6*s.rng.Float64() // between 0.2 and 1.8, so 1 on average
-		gap := jitter / episodesPerHour
-		at = t.packets.Now.Add(time.Duration(gap * float64(time.Hour)))
+		gapHours := jitter / episodesPerHour
+		at = t.packets.Now.Add(time.Duration(gapHours * float64(time.Hour)))
 	}
 	return t
 }
