@@ -82,12 +82,14 @@ func (s *Site) APITraffic(now time.Time) *Traces {
 
 // fakeCitizen returns a fictitious person as JSON, with a well-formed identity number (GB 11643).
 func fakeCitizen(n int) string {
+	// The digits are the county's code, the date of birth and a serial number.
 	digits := fmt.Sprintf("440106%d%02d%02d%03d", 1950+n%50, 1+n%12, 1+n%28, 100+n)
 	// Compute the check character by ISO 7064 MOD 11-2.
 	sum := 0
 	for _, d := range digits {
 		sum = (sum + int(d-'0')) * 2 % 11
 	}
+	// The name is a family name followed by two characters of a given name.
 	name := string([]rune{[]rune("王李张刘陈")[n%5], []rune("建晓志秀海文丽")[n%7], []rune("华明英")[n%3]})
 	return fmt.Sprintf(`{"name":%q,"idCard":"%s%c"}`, name, digits, "10X98765432"[sum])
 }

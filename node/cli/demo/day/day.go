@@ -43,6 +43,8 @@ type host struct {
 	inventoryColumns string // the remaining columns of Inventory
 }
 
+// hosts returns the machines that every site has. Each row holds the subnet, the number, the name, the unit and the
+// remaining inventory columns.
 func hosts() []host {
 	return []host{
 		{8, 11, "政务服务网", "政务服务中心", "服务器,政务服务,政务云机房,何俊杰,重要,否,重要敏感信息"},
