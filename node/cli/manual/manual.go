@@ -41,7 +41,7 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 			return nil, fmt.Errorf("make the man page of %s: %w", c.CommandPath(), err)
 		}
 		text := buildDate.ReplaceAllString(page.String(), `$1""`)
-		text = textLine.ReplaceAllStringFunc(text, minusSigns.Replace)
+		text = textLine.ReplaceAllStringFunc(text, groffEscapes.Replace)
 		if chinese {
 			text = chineseHeadings.Replace(text)
 		}
@@ -54,15 +54,15 @@ var (
 	// matches the date in the title line, which is removed to keep builds reproducible
 	buildDate = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`)
 	textLine  = regexp.MustCompile(`(?m)^[^.\n].*$`)
-	// minusSigns escapes hyphens and quotes, which groff would otherwise typeset as other characters. This keeps
+	// groffEscapes escapes hyphens and quotes, which groff would otherwise typeset as other characters. This keeps
 	// commands copied from a page runnable.
-	minusSigns = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`)
-	markup     = regexp.MustCompile("[\\\\`*_\\[\\]<>#|~&+!:-]")
-	numbered   = regexp.MustCompile(`(?m)^(\d+)\.`)
+	groffEscapes    = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`)
+	markdownSpecial = regexp.MustCompile("[\\\\`*_\\[\\]<>#|~&+!:-]")
+	listNumber      = regexp.MustCompile(`(?m)^(\d+)\.`)
 )
 
 func escapeMarkdown(text string) string {
-	return numbered.ReplaceAllString(markup.ReplaceAllString(text, `\$0`), `$1\.`)
+	return listNumber.ReplaceAllString(markdownSpecial.ReplaceAllString(text, `\$0`), `$1\.`)
 }
 
 // helpToMarkdown converts help text to Markdown. Paragraphs with indented lines, which are examples and tables, keep
