@@ -32,7 +32,7 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 		c.Long = helpToMarkdown(c.Long)
 		c.DisableAutoGenTag = true
 		c.DisableFlagsInUseLine = true
-		c.Flags().Bool("help", false, "") // otherwise cobra adds and lists its own
+		c.Flags().Bool("help", false, "") // Add a help flag in order to hide it. Otherwise cobra adds and lists its own.
 		var page bytes.Buffer
 		if err := c.Flags().MarkHidden("help"); err != nil {
 			return nil, err
@@ -53,14 +53,16 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 var (
 	// matches the date in the title line, which is removed to keep builds reproducible
 	buildDate = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`)
-	textLine  = regexp.MustCompile(`(?m)^[^.\n].*$`)
+	// textLine matches a line of text, as opposed to a groff request, which starts with a dot.
+	textLine = regexp.MustCompile(`(?m)^[^.\n].*$`)
 	// groffEscapes escapes hyphens and quotes, which groff would otherwise typeset as other characters. This keeps
-	// commands copied from a page runnable.
+	// commands copied from a page runnable. The first two pairs leave existing escapes unchanged.
 	groffEscapes    = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`)
 	markdownSpecial = regexp.MustCompile("[\\\\`*_\\[\\]<>#|~&+!:-]")
 	listNumber      = regexp.MustCompile(`(?m)^(\d+)\.`)
 )
 
+// escapeMarkdown escapes the characters that Markdown interprets, and the dot of a leading number such as "1.".
 func escapeMarkdown(text string) string {
 	return listNumber.ReplaceAllString(markdownSpecial.ReplaceAllString(text, `\$0`), `$1\.`)
 }
