@@ -160,13 +160,13 @@ func (r *reader) readInputs(n ast.Node) {
 	}
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.add(n, inputsPath, "is "+kindOf(n)+", want a list", "start each input with a dash, such as `- type: syslog`")
+		r.addProblem(n, inputsPath, "is "+kindOf(n)+", want a list", "start each input with a dash, such as `- type: syslog`")
 		return
 	}
 	for i, item := range list.Values {
 		if in, ok := r.readInput(item, fmt.Sprintf("%s[%d]", inputsPath, i)); ok {
 			if slices.ContainsFunc(r.config.Inputs, func(input Input) bool { return input.Name == in.Name }) {
-				r.add(item, fmt.Sprintf("%s[%d]", inputsPath, i), "another input is called "+quote(in.Name)+" too",
+				r.addProblem(item, fmt.Sprintf("%s[%d]", inputsPath, i), "another input is called "+quote(in.Name)+" too",
 					"give each a name")
 			}
 			r.config.Inputs = append(r.config.Inputs, in)
@@ -210,11 +210,11 @@ func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 		return in, false
 	}
 	if in.Run == nil {
-		r.add(item, path, "type is not given", "add one of "+strings.Join(transportNames(), ", "))
+		r.addProblem(item, path, "type is not given", "add one of "+strings.Join(transportNames(), ", "))
 		return in, false
 	}
 	if reason := in.Run.Check(); reason != "" {
-		r.add(item, path, reason, "")
+		r.addProblem(item, path, reason, "")
 	}
 	if in.Name == "" {
 		in.Name = in.Type

@@ -27,7 +27,7 @@ func (r *reader) readSources(n ast.Node) {
 	}
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.add(n, sourcesPath, "is "+kindOf(n)+", want a list",
+		r.addProblem(n, sourcesPath, "is "+kindOf(n)+", want a list",
 			"start each source with a dash, such as `- interface: eth1`")
 		return
 	}
@@ -54,7 +54,7 @@ func (r *reader) readSources(n ast.Node) {
 		_, hasPcap := r.seen[path+".pcap"]
 		_, hasInterface := r.seen[path+".interface"]
 		if hasPcap == hasInterface {
-			r.add(item, path, "wants exactly one of pcap and interface", "")
+			r.addProblem(item, path, "wants exactly one of pcap and interface", "")
 		}
 		invalidKeys := []string{"workers", "snaplen", "ring", "promiscuous"}
 		otherKind := "interface"
@@ -66,7 +66,7 @@ func (r *reader) readSources(n ast.Node) {
 		}
 		for _, name := range invalidKeys {
 			if _, given := r.seen[path+"."+name]; given && hasPcap != hasInterface {
-				r.add(item, path+"."+name, "belongs to "+otherKind+", not to "+thisKind, "remove it")
+				r.addProblem(item, path+"."+name, "belongs to "+otherKind+", not to "+thisKind, "remove it")
 			}
 		}
 		if s.Name == "" {
@@ -83,7 +83,7 @@ func (r *reader) readZones(n ast.Node) {
 	}
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.add(n, zonesPath, "is "+kindOf(n)+", want a list", "start each zone with a dash, such as `- name: office`")
+		r.addProblem(n, zonesPath, "is "+kindOf(n)+", want a list", "start each zone with a dash, such as `- name: office`")
 		return
 	}
 	fields := zoneKeys()
@@ -110,7 +110,7 @@ func (r *reader) readZones(n ast.Node) {
 		}
 		for _, k := range fields {
 			if _, given := r.seen[path+"."+k.path]; !given {
-				r.add(item, path, k.path+" is not given", "")
+				r.addProblem(item, path, k.path+" is not given", "")
 			}
 		}
 		z := zone.Zone{Name: e.name}
@@ -123,7 +123,7 @@ func (r *reader) readZones(n ast.Node) {
 		// introduces it.
 		if len(r.problems) == problemsBefore {
 			if _, err := zone.New(zones); err != nil {
-				r.add(item, path, err.Error(), "")
+				r.addProblem(item, path, err.Error(), "")
 			}
 		}
 	}

@@ -100,7 +100,7 @@ func fillDerived(c *Config) {
 
 // reader walks a parsed file and gathers problems.
 type reader struct {
-	name     string
+	fileName string
 	dir      string
 	config   *Config
 	problems []Problem
@@ -108,15 +108,15 @@ type reader struct {
 }
 
 func parse(name, dir string, text []byte) (*Config, []Problem) {
-	r := &reader{name: name, dir: dir, config: Default(), seen: map[string]int{}}
+	r := &reader{fileName: name, dir: dir, config: Default(), seen: map[string]int{}}
 	if len(text) > fileBytesMax {
-		r.add(nil, "", fmt.Sprintf("is larger than %d KiB", fileBytesMax>>10),
+		r.addProblem(nil, "", fmt.Sprintf("is larger than %d KiB", fileBytesMax>>10),
 			"a configuration is a short text; is this the right file?")
 		return r.config, r.problems
 	}
 	text = document.PlainText(text)
 	if slices.Contains(text, 0) {
-		r.add(nil, "", "is not text", "is this the right file?")
+		r.addProblem(nil, "", "is not text", "is this the right file?")
 		return r.config, r.problems
 	}
 	file, err := yamltext.Parse(text, parser.AllowDuplicateMapKey())
@@ -131,7 +131,7 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 		}
 		docs++
 		if docs > 1 {
-			r.add(d.Body, "", "a second document starts here", "keep one document in the file")
+			r.addProblem(d.Body, "", "a second document starts here", "keep one document in the file")
 			break
 		}
 		r.readSection(d.Body, "")
@@ -145,9 +145,9 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 	return r.config, addEncodingHints(name, text, r.problems)
 }
 
-// add records a problem with the given key, at the position of n if n is not nil.
-func (r *reader) add(n ast.Node, key, text, hint string) {
-	p := Problem{File: r.name, Key: key, Text: text, Hint: hint}
+// addProblem records a problem with the given key, at the position of n if n is not nil.
+func (r *reader) addProblem(n ast.Node, key, text, hint string) {
+	p := Problem{File: r.fileName, Key: key, Text: text, Hint: hint}
 	if n != nil {
 		p.Line, p.Column = position(firstToken(n))
 	}
@@ -178,7 +178,7 @@ func position(t *token.Token) (line, column int) {
 // addSyntaxError reports invalid YAML. The parser finds only the first such error.
 func (r *reader) addSyntaxError(err *yamltext.Error) {
 	p := Problem{
-		File:   r.name,
+		File:   r.fileName,
 		Line:   max(err.Line, 1),
 		Column: max(err.Column, 1),
 		Text:   "not YAML: " + oneLine(err.Reason),
@@ -253,7 +253,7 @@ func (r *reader) mapping(n ast.Node, path string) ([]*ast.MappingValueNode, bool
 		return []*ast.MappingValueNode{m}, true
 	}
 	hint := "see `fengsui help config` for the whole file"
-	r.add(n, path, "is "+kindOf(n)+", want keys with values", hint)
+	r.addProblem(n, path, "is "+kindOf(n)+", want keys with values", hint)
 	return nil, false
 }
 
@@ -262,7 +262,7 @@ func (r *reader) mapping(n ast.Node, path string) ([]*ast.MappingValueNode, bool
 func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) {
 	s, ok := v.Key.(*ast.StringNode)
 	if !ok {
-		r.add(v.Key, strings.TrimSuffix(prefix, "."), "a key here is "+kindOf(v.Key), "keys are plain words")
+		r.addProblem(v.Key, strings.TrimSuffix(prefix, "."), "a key here is "+kindOf(v.Key), "keys are plain words")
 		return "", false
 	}
 	path := prefix + s.Value
@@ -271,7 +271,7 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 		path += " (in one line)"
 	}
 	if line, again := r.seen[path]; again {
-		r.add(v.Key, path, fmt.Sprintf("given twice, first on line %d", line), "keep one of them")
+		r.addProblem(v.Key, path, fmt.Sprintf("given twice, first on line %d", line), "keep one of them")
 		return "", false
 	}
 	r.seen[path], _ = position(v.Key.GetToken())
@@ -281,19 +281,19 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 func (r *reader) addUnknownKey(n ast.Node, path string, known []string) {
 	last := path[strings.LastIndexByte(path, '.')+1:]
 	if slices.Contains(known, last+"_file") {
-		r.add(n, path, "secrets are not written into this file",
+		r.addProblem(n, path, "secrets are not written into this file",
 			"put it into a file of mode 0600 and use "+last+"_file")
 		return
 	}
 	if instead, ok := secretKeys[last]; ok {
-		r.add(n, path, "secrets are not written into this file", "put it into a file of mode 0600 and use "+instead)
+		r.addProblem(n, path, "secrets are not written into this file", "put it into a file of mode 0600 and use "+instead)
 		return
 	}
 	hint := "remove it; keys here are " + strings.Join(known, ", ")
 	if near := Nearest(last, known); near != "" {
 		hint = "did you mean " + near + "?"
 	}
-	r.add(n, path, "unknown key", hint)
+	r.addProblem(n, path, "unknown key", hint)
 }
 
 // keysUnder lists the names that are valid directly under prefix.

@@ -17,9 +17,9 @@ var reloadableKeys = []string{
 
 func isReloadable(path string) bool { return slices.Contains(reloadableKeys, path) }
 
-// changesCopies reports whether next has another number of copies on storage nodes, or moves a storage node from one
+// changesCopyLayout reports whether next has another number of copies on storage nodes, or moves a storage node from one
 // copy to the other.
-func (s Store) changesCopies(next Store) bool {
+func (s Store) changesCopyLayout(next Store) bool {
 	firstCopyToggled := (len(s.Nodes) == 0) != (len(next.Nodes) == 0)
 	secondCopyToggled := (len(s.MirrorNodes) == 0) != (len(next.MirrorNodes) == 0)
 	if firstCopyToggled || secondCopyToggled {
@@ -48,7 +48,7 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 		same := dumpValue(k.ptr(c)) == dumpValue(k.ptr(next))
 		listsStorageNodes := k.path == "store.nodes" || k.path == "store.mirror_nodes"
 		switch {
-		case !same && listsStorageNodes && c.Store.changesCopies(next.Store):
+		case !same && listsStorageNodes && c.Store.changesCopyLayout(next.Store):
 			r.Restart = append(r.Restart, k.path)
 		case !same && isReloadable(k.path):
 			reflect.ValueOf(k.ptr(&merged)).Elem().Set(reflect.ValueOf(k.ptr(next)).Elem())

@@ -110,7 +110,7 @@ func (r *reader) readShares(n ast.Node) {
 	}
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.add(n, sharePath, "is "+kindOf(n)+", want a list", "start each target with a dash, such as `- type: syslog`")
+		r.addProblem(n, sharePath, "is "+kindOf(n)+", want a list", "start each target with a dash, such as `- type: syslog`")
 		return
 	}
 	fields := shareKeys()
@@ -141,10 +141,10 @@ func (r *reader) readShares(n ast.Node) {
 			continue
 		}
 		if problem := s.validate(); problem != "" {
-			r.add(item, path, problem, "")
+			r.addProblem(item, path, problem, "")
 		}
 		if slices.ContainsFunc(r.config.Share, func(share Share) bool { return share.Name == s.Name }) {
-			r.add(item, path, "another target is called "+quote(s.Name)+" too", "give each a name")
+			r.addProblem(item, path, "another target is called "+quote(s.Name)+" too", "give each a name")
 		}
 		r.config.Share = append(r.config.Share, s)
 	}

@@ -53,9 +53,9 @@ func scalar(n ast.Node) (string, bool) {
 
 // setField stores a YAML node's value in the key's field, or adds a problem.
 func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
-	addTypeError := func(want string) { r.add(n, path, "is "+kindOf(n)+", want "+want, "") }
+	addTypeError := func(want string) { r.addProblem(n, path, "is "+kindOf(n)+", want "+want, "") }
 	if n == nil || n.Type() == ast.NullType {
-		r.add(n, path, "has no value", "give one or remove the key")
+		r.addProblem(n, path, "has no value", "give one or remove the key")
 		return
 	}
 	switch p := k.ptr(into).(type) {
@@ -87,7 +87,7 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 			return
 		}
 		if problem := setText(k, into, r.dir, text); problem != "" {
-			r.add(n, path, quote(text)+" "+problem, "")
+			r.addProblem(n, path, quote(text)+" "+problem, "")
 		}
 	}
 	r.config.explicitKeys = append(r.config.explicitKeys, path)
@@ -192,7 +192,7 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 func (r *reader) readList(n ast.Node, path string, check func(string) string, p *[]string) {
 	seq, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.add(n, path, "is "+kindOf(n)+", want a list", "write [a, b] or one dash a line")
+		r.addProblem(n, path, "is "+kindOf(n)+", want a list", "write [a, b] or one dash a line")
 		return
 	}
 	out := make([]string, 0, len(seq.Values))
@@ -200,11 +200,11 @@ func (r *reader) readList(n ast.Node, path string, check func(string) string, p 
 		at := fmt.Sprintf("%s[%d]", path, i)
 		text, ok := scalar(item)
 		if !ok {
-			r.add(item, at, "is "+kindOf(item)+", want text", "")
+			r.addProblem(item, at, "is "+kindOf(item)+", want text", "")
 			continue
 		}
 		if problem := check(text); problem != "" {
-			r.add(item, at, quote(text)+" "+problem, "")
+			r.addProblem(item, at, quote(text)+" "+problem, "")
 			continue
 		}
 		out = append(out, text)
@@ -225,7 +225,7 @@ func (r *reader) readVariables(n ast.Node, path string, check func(string) strin
 			continue
 		}
 		if !isVariableName(name) {
-			r.add(v.Key, path+"."+quote(name), "is not a variable name",
+			r.addProblem(v.Key, path+"."+quote(name), "is not a variable name",
 				"use capitals, digits and underscores, such as HTTP_SERVERS")
 			continue
 		}
@@ -234,11 +234,11 @@ func (r *reader) readVariables(n ast.Node, path string, check func(string) strin
 			text, ok = ruleList(list)
 		}
 		if !ok {
-			r.add(v.Value, path+"."+name, "is "+kindOf(v.Value)+", want text or a list", "")
+			r.addProblem(v.Value, path+"."+name, "is "+kindOf(v.Value)+", want text or a list", "")
 			continue
 		}
 		if problem := check(text); problem != "" {
-			r.add(v.Value, path+"."+name, quote(text)+" "+problem, "")
+			r.addProblem(v.Value, path+"."+name, quote(text)+" "+problem, "")
 			continue
 		}
 		out[name] = text
