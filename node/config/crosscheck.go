@@ -17,6 +17,7 @@ func checkRequired(c *Config, fileName string, already []Problem) []Problem {
 		{"node", c.Node, "add the name of this node, such as `node: n1`"},
 		{"data", c.Data, "add the data directory, such as `data: /var/lib/fengsui`"},
 	} {
+		// A problem without a key concerns the whole file, so it also explains a missing setting.
 		reported := slices.ContainsFunc(already, func(p Problem) bool {
 			return p.Key == k.path || p.Key == "" || p.Key == envName(k.path)
 		})
@@ -87,6 +88,7 @@ func crossCheck(c *Config, fileName string) []Problem {
 	if c.Files.Store == "" && (c.Files.StoreBytes > 0 || c.Files.StoreFiles > 0) {
 		add("files.store", "is not given although its size is", "add the directory, or remove the sizes")
 	}
+	// Files that are to be analyzed wait in that directory.
 	if c.Files.Store == "" && c.Files.Judge {
 		add("files.store", "is not given although files are to be judged: they wait there",
 			"add the directory, or remove files.judge")

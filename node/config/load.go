@@ -209,8 +209,8 @@ func (r *reader) readSection(n ast.Node, prefix string) {
 			continue
 		}
 		path := prefix + name
-		// New files have the top-level dotted key capture.external_net. The same setting inside the capture section
-		// takes precedence, so skip the dotted key if that has been read.
+		// A generated configuration file sets capture.external_net as one dotted key at the top level. The same setting
+		// inside the capture section takes precedence, so skip the dotted key if the nested one has been read.
 		if _, nested := r.seen[path]; nested && name == externalNetPath {
 			continue
 		}
@@ -267,7 +267,8 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 	}
 	path := prefix + s.Value
 	if s.Value == externalNetPath {
-		// a separate entry in seen, so that the dotted key and the nested key are not duplicates
+		// Record the dotted key under a different name in seen, so that it and the nested key do not count as
+		// duplicates.
 		path += " (in one line)"
 	}
 	if line, again := r.seen[path]; again {
@@ -278,6 +279,8 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 	return s.Value, true
 }
 
+// addUnknownKey reports a key that is not among the known ones. Its hint names the setting to use for a secret, or else
+// the nearest known key.
 func (r *reader) addUnknownKey(n ast.Node, path string, known []string) {
 	last := path[strings.LastIndexByte(path, '.')+1:]
 	if slices.Contains(known, last+"_file") {

@@ -45,6 +45,7 @@ func (c *Config) Portable() Portable {
 		}
 	}
 	for _, s := range c.Capture {
+		// Keep only the settings that apply to this kind of source, which is a file or an interface.
 		used := s.Values()
 		entry := slices.DeleteFunc(settingsOf(sourceKeys(), &s), func(one Setting) bool { return used[one.Key] == nil })
 		p.Lists[sourcesPath] = append(p.Lists[sourcesPath], entry)
@@ -58,6 +59,7 @@ func (c *Config) Portable() Portable {
 	if len(c.Zones) > 0 {
 		var b strings.Builder
 		c.dumpZones(&b)
+		// Remove the remark that dumpZones adds for human readers.
 		p.Zones = strings.Replace(b.String(), " # given", "", 1)
 	}
 	return p

@@ -17,8 +17,8 @@ var reloadableKeys = []string{
 
 func isReloadable(path string) bool { return slices.Contains(reloadableKeys, path) }
 
-// changesCopyLayout reports whether next has another number of copies on storage nodes, or moves a storage node from one
-// copy to the other.
+// changesCopyLayout reports whether next keeps a different number of copies of the events on storage nodes, or moves a
+// storage node from one copy to the other. Nodes hold the first copy, and MirrorNodes the second.
 func (s Store) changesCopyLayout(next Store) bool {
 	firstCopyToggled := (len(s.Nodes) == 0) != (len(next.Nodes) == 0)
 	secondCopyToggled := (len(s.MirrorNodes) == 0) != (len(next.MirrorNodes) == 0)
@@ -51,6 +51,7 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 		case !same && listsStorageNodes && c.Store.changesCopyLayout(next.Store):
 			r.Restart = append(r.Restart, k.path)
 		case !same && isReloadable(k.path):
+			// Copy the setting's field from next to merged.
 			reflect.ValueOf(k.ptr(&merged)).Elem().Set(reflect.ValueOf(k.ptr(next)).Elem())
 			r.Applied = append(r.Applied, k.path)
 		case !same, k.file && writtenSince(k.ptr(c), started):
