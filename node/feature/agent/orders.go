@@ -117,12 +117,12 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 	}
 	defer f.Close()
 	hash := gmcrypto.NewSM3()
-	have, err := io.Copy(hash, f) // hashes the part that was already downloaded, and moves to its end
+	downloadedBytes, err := io.Copy(hash, f) // hashes the part that was already downloaded, and moves to its end
 	if err != nil {
 		return "", err
 	}
-	err = e.call(ctx, protocol.Hello{Fetch: o.ID, Offset: have}, func(conn net.Conn, _ protocol.Welcome) (err error) {
-		for left := o.File.Size - have; left > 0 && err == nil; left -= chunkBytes {
+	err = e.call(ctx, protocol.Hello{Fetch: o.ID, Offset: downloadedBytes}, func(conn net.Conn, _ protocol.Welcome) (err error) {
+		for left := o.File.Size - downloadedBytes; left > 0 && err == nil; left -= chunkBytes {
 			if err = pace(ctx, e.limiter, chunkBytes); err == nil {
 				_, err = io.CopyN(io.MultiWriter(f, hash), conn, min(left, chunkBytes))
 			}
