@@ -83,8 +83,9 @@ const (
 	maxCheckInInterval = 5 * time.Minute
 )
 
-// enrolledAgent is a running enrolled agent. One goroutine scans the host, checks in and executes orders, in turn. The
-// others only fill the spool (the on-disk queue of events) and maintain the host's network isolation.
+// enrolledAgent is a running enrolled agent. One goroutine scans the host, checks in and executes orders (signed
+// commands from the site), in turn. The others only fill the spool (the on-disk queue of events) and maintain the
+// host's network isolation.
 type enrolledAgent struct {
 	Options
 	state      state
@@ -199,17 +200,18 @@ func (e *enrolledAgent) checkInLoop(ctx context.Context) {
 			}
 			e.nodeIndex++
 		}
-		// jitter, so that hosts that started together do not check in together
+		// Sleep for between 75% and 125% of the pause, so that hosts that started together do not check in together.
 		task.Sleep(ctx, pause*3/4+random.N(pause/2+1))
 	}
 }
 
+// call connects to the currently selected node of the site, sends hello and runs exchange.
 func (e *enrolledAgent) call(
 	ctx context.Context, hello protocol.Hello, exchange func(net.Conn, protocol.Welcome) error,
 ) error {
 	nodes := slices.Concat(e.state.Nodes, e.state.AnnouncedNodes)
 	addr := nodes[e.nodeIndex%len(nodes)]
-	if reachable := e.isolation.current().Nodes; len(reachable) > 0 { // DNS is unreachable while the host is isolated
+	if reachable := e.isolation.current().Nodes; len(reachable) > 0 { // An isolated host cannot reach DNS, so use the node addresses that were resolved when the isolation began.
 		addr = reachable[e.nodeIndex%len(reachable)].String()
 	}
 	hello.Host = e.state.Name
@@ -254,7 +256,7 @@ func (e *enrolledAgent) condition() protocol.Condition {
 		Allows:         e.Allow,
 		ActivitySource: activity.Off,
 		Watched:        len(e.files.Index.Files),
-		// Left counts the files that the scan left out.
+		// Left counts the files that exceeded the limit of the index.
 		Unwatched: e.files.Index.Left,
 		Dropped:   e.spool.Dropped(),
 		Faults:    slices.Sorted(maps.Values(e.taskErrors)),
@@ -276,7 +278,7 @@ func (e *enrolledAgent) buildReport(nonce string, welcome protocol.Welcome) *pro
 		Nonce: nonce, Condition: e.condition(), Digest: e.findingsDigest, Baseline: protocol.Digest(e.state.Baseline),
 		Changes: e.files.Changes, OmittedChanges: e.files.Untold, Sample: e.nextSample(), Outcome: e.outcome,
 	}
-	// Send the findings only if the site's digest of them differs.
+	// welcome.Findings is the digest of the findings that the site has. Send the findings only if it differs.
 	if e.findingsDigest != "" && e.findingsDigest != welcome.Findings {
 		r.Findings = &e.findings
 	}

@@ -20,7 +20,8 @@ import (
 
 const maxCompletedOrders = 64
 
-// completedOrder is an order that was executed or refused, with the signature of its issuer.
+// completedOrder is an order (a signed command from the site) that was executed or refused, with the signature of its
+// issuer.
 type completedOrder struct {
 	protocol.Outcome
 	Proof *protocol.Signed `json:"proof"`
@@ -104,7 +105,8 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 	const chunkBytes = 64 << 10
 	dir := e.path(downloadsDir)
 	path := filepath.Join(dir, o.File.String())
-	// There is no partial download of this file. Discard any other, and start afresh.
+	// If there is no partial download of this file, discard any other and start afresh. Require free space for twice
+	// the file's size.
 	if _, err := os.Stat(path); err != nil {
 		if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700),
 			durable.CheckFreeSpace(dir, 2*uint64(o.File.Size))); err != nil {
@@ -144,6 +146,7 @@ func (e *enrolledAgent) installLibrary(file string, o *protocol.Order) error {
 	if o.Name == "" || strings.HasPrefix(o.Name, ".") || strings.Contains(o.Name, "/") {
 		return fmt.Errorf("%.80q is not a plain file name", o.Name)
 	}
+	// Library versions are ordered like Debian package versions.
 	if installed := e.state.Libraries[o.Name]; software.Deb.Compare(o.Version, installed) < 0 {
 		return fmt.Errorf("%s is installed at version %s, and libraries cannot be downgraded", o.Name, installed)
 	}

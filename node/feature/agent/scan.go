@@ -127,6 +127,8 @@ func isProgram(path string, f integrity.File) bool {
 	return worldReadable && (executable || hasCodeExtension)
 }
 
+// nextSample reads the first file that is queued as a sample. It returns nil if there is none, if the owner does not
+// allow samples, or if the file is too large or not world-readable.
 func (e *enrolledAgent) nextSample() *protocol.Sample {
 	if len(e.files.Samples) == 0 || !slices.Contains(e.Allow, protocol.Samples) {
 		return nil
