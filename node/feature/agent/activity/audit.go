@@ -157,7 +157,8 @@ func unquote(value string) string {
 	return strings.Trim(value, `"`)
 }
 
-// socketAddress reads a sockaddr_in or sockaddr_in6.
+// socketAddress reads a sockaddr_in or sockaddr_in6. Both have the address family at offset 0 and the port at offset 2.
+// An IPv4 address is at offset 4, and an IPv6 address at offset 8.
 func socketAddress(b []byte) netip.AddrPort {
 	switch {
 	case len(b) >= 8 && binary.NativeEndian.Uint16(b) == unix.AF_INET:

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// These are the field offsets and sizes in a ring buffer record. Exec and connect records start with the same fields,
-// and are distinguished by their size.
+// These are the byte offsets (named at...) and sizes of the fields in a ring buffer record. Exec and connect records
+// start with the same fields, and are distinguished by their size.
 const (
 	atPID     = 0
 	atUID     = 4
@@ -33,7 +33,8 @@ const (
 	argumentBytes = 1024
 )
 
-// These registers are preserved across helper calls.
+// These registers are preserved across helper calls. A helper takes its arguments in R1 to R5 and returns its result in
+// R0. RFP is the frame pointer, and the 8 bytes below it serve as a temporary buffer.
 const (
 	regArgs    = asm.R6 // the tracepoint's arguments
 	regRecord  = asm.R7
