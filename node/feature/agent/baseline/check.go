@@ -27,15 +27,15 @@ const (
 	patternMax = 512
 )
 
-// Words is a text in Chinese and English.
-type Words bilingual.Text
+// Text is a text in Chinese and English.
+type Text bilingual.Text
 
 // Check is one requirement on a host's configuration.
 type Check struct {
 	ID       string `json:"id" yaml:"id"`
 	Clause   string `json:"clause,omitempty" yaml:"clause"`
 	Severity string `json:"severity" yaml:"severity" enum:"low,medium,high,critical"`
-	Title    Words  `json:"title" yaml:"title"`
+	Title    Text   `json:"title" yaml:"title"`
 	Fix      string `json:"mend,omitempty" yaml:"mend" doc:"the line or command that puts it right"`
 	// Own marks a check that the site has defined, as opposed to a shipped one.
 	Own bool `json:"own,omitempty" yaml:"-"`
@@ -150,7 +150,7 @@ func (c *Check) compile() (err error) {
 	}
 	needsFiles := len(c.Running) == 0 && len(c.Closed) == 0
 	switch {
-	case c.ID == "" || len(c.ID) > 64 || c.Title == Words{}:
+	case c.ID == "" || len(c.ID) > 64 || c.Title == Text{}:
 		return errors.New("want an id of at most 64 bytes, and a title")
 	case !slices.Contains([]string{"low", "medium", "high", "critical"}, c.Severity):
 		return errors.New("severity is one of low, medium, high, critical")
@@ -163,7 +163,7 @@ func (c *Check) compile() (err error) {
 	case len(c.Has)+len(c.Lacks)+len(c.Except) > patternMax:
 		return fmt.Errorf("its patterns have more than %d bytes", patternMax)
 	}
-	c.Title = Words{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: cmp.Or(c.Title.EN, c.Title.ZH)}
+	c.Title = Text{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: cmp.Or(c.Title.EN, c.Title.ZH)}
 	for _, f := range c.Files {
 		_, patternErr := path.Match(f, "") // only checks the syntax of the pattern
 		inAllowedDir := strings.HasPrefix(f, "/etc/") || strings.HasPrefix(f, "/proc/sys/")
