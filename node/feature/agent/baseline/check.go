@@ -30,7 +30,8 @@ const (
 // Text is a text in Chinese and English.
 type Text bilingual.Text
 
-// Check is one requirement on a host's configuration.
+// Check is one requirement on a host's configuration. It has exactly one test: Setting, Has, Lacks, Mode, Running or
+// Closed. Clause is the clause of a standard that it implements.
 type Check struct {
 	ID       string `json:"id" yaml:"id"`
 	Clause   string `json:"clause,omitempty" yaml:"clause"`

@@ -121,7 +121,7 @@ func (s *Setting) allows(value string) bool {
 	return slices.ContainsFunc(s.Is, func(want string) bool { return strings.EqualFold(want, value) })
 }
 
-// assignment is a value, and the file and line that give it.
+// assignment is a value, and the file and line that give it. where is empty if no line has set the value.
 type assignment struct{ value, where string }
 
 // block is the part of a file from one line with Setting.Blocks to the next.
@@ -145,6 +145,7 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 			words = slices.Insert(words, 0, "")
 		}
 		begins := func(key string) bool { return len(words) > 0 && key != "" && strings.EqualFold(words[0], key) }
+		// The key Until ends the part of a file that is examined, and the key Blocks starts a block of overrides.
 		if begins(s.Until) {
 			return false
 		}
