@@ -168,9 +168,10 @@ func linksToDirectory(path string) bool {
 	return linkErr == nil && err == nil && info.IsDir()
 }
 
-// count is how many files a pattern covers.
+// count returns the number of indexed files that a pattern covers.
 func (i Index) count(pattern string) (n int) {
-	// The part before the first wildcard is a cheap filter.
+	// The part before the first wildcard is a cheap filter. The appended "*" makes that the whole pattern if it has no
+	// wildcard.
 	literal := pattern[:strings.IndexAny(pattern+"*", `*?[\`)]
 	for name := range i.Files {
 		if strings.HasPrefix(name, literal) && covers([]string{pattern}, name) {
