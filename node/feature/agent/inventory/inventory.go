@@ -103,7 +103,7 @@ func (c *Collector) cacheOwners(ctx context.Context, manager software.Manager, r
 	}
 	var unknown []string
 	for _, p := range running {
-		for file := range p.code {
+		for file := range p.mappedFiles {
 			if _, known := c.owners[file]; !known {
 				unknown = append(unknown, file)
 			}

@@ -23,13 +23,13 @@ const (
 
 // processes holds the mapped files and the ports of all processes of one executable.
 type processes struct {
-	code  map[string]bool // files mapped as executable; true if since replaced or removed
-	ports map[Port]bool
+	mappedFiles map[string]bool // files mapped as executable; true if since replaced or removed
+	ports       map[Port]bool
 }
 
 func (p *processes) program(path string, owners map[string]string) Program {
 	stale := map[string]bool{}
-	for file, replaced := range p.code {
+	for file, replaced := range p.mappedFiles {
 		if name := owners[file]; name != "" {
 			stale[name] = stale[name] || replaced
 		}
@@ -56,7 +56,7 @@ func (c *Collector) scanProcesses() map[string]*processes {
 			continue
 		}
 		if all[path] == nil {
-			all[path] = &processes{code: map[string]bool{}, ports: map[Port]bool{}}
+			all[path] = &processes{mappedFiles: map[string]bool{}, ports: map[Port]bool{}}
 		}
 		p := all[path]
 		p.addPorts(filepath.Join(dir, "fd"), sockets)
@@ -69,7 +69,7 @@ func (c *Collector) scanProcesses() map[string]*processes {
 			// The permissions "xp" mark a private executable mapping. The file's path begins at the first slash.
 			if at := bytes.IndexByte(line, '/'); at > 0 && bytes.Contains(line[:at], []byte("xp ")) {
 				if file, replaced, underRoot := c.pathUnderRoot(string(line[at:])); underRoot {
-					p.code[file] = p.code[file] || replaced
+					p.mappedFiles[file] = p.mappedFiles[file] || replaced
 				}
 			}
 		})
