@@ -27,6 +27,8 @@ type processes struct {
 	ports       map[Port]bool
 }
 
+// program summarizes the processes as one Program. owners maps each file to its package. A package is stale if one of
+// its mapped files has been replaced.
 func (p *processes) program(path string, owners map[string]string) Program {
 	stale := map[string]bool{}
 	for file, replaced := range p.mappedFiles {
@@ -96,7 +98,7 @@ func (p *processes) addPorts(dir string, sockets map[string]Port) {
 // replaced, and whether it is under Root at all.
 func (c *Collector) pathUnderRoot(name string) (path string, replaced, ok bool) {
 	name, replaced = strings.CutSuffix(name, deletedSuffix)
-	if replaced { // older kernels show the name under which the new file was unpacked
+	if replaced { // older kernels show the temporary name under which the file was unpacked: NAME.dpkg-new (dpkg) or NAME;ID (rpm)
 		name, _, _ = strings.Cut(strings.TrimSuffix(name, ".dpkg-new"), ";")
 	}
 	path, ok = strings.CutPrefix(name, strings.TrimSuffix(c.Root, "/")+"/")
