@@ -59,7 +59,7 @@ func parsePins(name, text string) (pins []string, err error) {
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
 			continue
 		}
-		// sha256sum marks a line whose file name is escaped
+		// sha256sum puts a backslash before the digest if the file name is escaped.
 		sum, err := hex.DecodeString(strings.TrimPrefix(words[0], `\`))
 		if err != nil || len(sum) != sha256.Size {
 			return nil, fmt.Errorf(

@@ -156,6 +156,7 @@ func (m Manager) eachDebFile(record func(name, file []byte)) error {
 		if err != nil {
 			continue // removed meanwhile
 		}
+		// A list is named PACKAGE.list or PACKAGE:ARCH.list.
 		name, _, _ := bytes.Cut([]byte(strings.TrimSuffix(filepath.Base(list), ".list")), []byte(":"))
 		for lines := bufio.NewScanner(f); lines.Scan(); {
 			record(name, lines.Bytes())
