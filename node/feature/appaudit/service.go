@@ -175,10 +175,10 @@ func (svc *Service) Run(ctx context.Context) error {
 	case <-ctx.Done():
 	case <-svc.started:
 	}
-	for last := false; !last; {
+	for stopping := false; !stopping; {
 		select {
 		case <-ctx.Done():
-			last = true
+			stopping = true
 		case <-time.After(saveInterval):
 		}
 		text, err := svc.Memory.Save()

@@ -48,10 +48,10 @@ func (s *System) add(d *business.Day) {
 // Graph shows which accounts or roles read which resources in one system.
 type Graph struct {
 	System
-	// Named reports whether Uses names accounts. For a site below, it names only roles.
-	Named bool           `json:"named" doc:"uses name accounts; those of a site below name roles only"`
-	Hours []int64        `json:"hours" doc:"acts by the hour of the day, in Beijing"`
-	Uses  []business.Use `json:"uses" doc:"most rows first"`
+	// NamesAccounts reports whether Uses names accounts. For a site below, it names only roles.
+	NamesAccounts bool           `json:"named" doc:"uses name accounts; those of a site below name roles only"`
+	Hours         []int64        `json:"hours" doc:"acts by the hour of the day, in Beijing"`
+	Uses          []business.Use `json:"uses" doc:"most rows first"`
 }
 
 // List returns the systems of this site and the sites below, over the given number of days including today. Those with
@@ -82,9 +82,9 @@ func (svc *Service) List(now time.Time, days int) ([]*System, error) {
 
 // Graph returns the usage of one system over the given number of days.
 func (svc *Service) Graph(site identity.Site, name string, now time.Time, days int) (Graph, error) {
-	g := Graph{System: System{Site: site, Name: name}, Named: site == svc.cfg.Observations.Site()}
+	g := Graph{System: System{Site: site, Name: name}, NamesAccounts: site == svc.cfg.Observations.Site()}
 	from := svc.byRole
-	if g.Named {
+	if g.NamesAccounts {
 		from = svc.byAccount
 		if described := business.Named(svc.Systems(), name); described != nil {
 			g.Title = described.Title
