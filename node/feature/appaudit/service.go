@@ -118,6 +118,8 @@ func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, e
 	}, refused
 }
 
+// applySystems installs a detector for the given systems, or removes the detector if there are none. The first time
+// that there are systems, it also loads the saved baselines.
 func (svc *Service) applySystems(list []*business.System) {
 	if len(list) == 0 {
 		if svc.systems.Swap(nil) != nil {
@@ -216,6 +218,7 @@ func (svc *Service) flushUsage(now time.Time) error {
 	return errors.Join(svc.byAccount.PutAll(accounts), svc.byRole.PutAll(roles))
 }
 
+// dateOf returns the date, in Beijing time, of the day that is daysAgo days before now.
 func dateOf(now time.Time, daysAgo int) string {
 	return business.Beijing(now).AddDate(0, 0, -daysAgo).Format(time.DateOnly)
 }

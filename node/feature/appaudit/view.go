@@ -97,6 +97,7 @@ func (svc *Service) Graph(site identity.Site, name string, now time.Time, days i
 		return g, err
 	}
 	g.add(&all)
+	// The title comes from the description or from the statistics, so without one the system is unknown.
 	if g.Title == "" {
 		return g, fmt.Errorf("%w: %q at %s", ErrUnknown, name, site)
 	}
@@ -106,7 +107,8 @@ func (svc *Service) Graph(site identity.Site, name string, now time.Time, days i
 	return g, nil
 }
 
-// eachDay calls do for the statistics of the given number of days. It first flushes this node's current counts.
+// eachDay calls do for the statistics of the given number of days. site selects one site, and prefix selects the keys
+// that continue with it after the date; an empty value selects all. It first flushes this node's current counts.
 func (svc *Service) eachDay(
 	from *lwwstore.Collection[business.Day],
 	site identity.Site,
