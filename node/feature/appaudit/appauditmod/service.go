@@ -116,7 +116,7 @@ func (m *Module) trace(ctx context.Context, q trace.Query) (t *trace.Trace, a *a
 		q.Account = m.masking.Seals.WithoutRaw().Open(q.Account)
 		t, err = tracer.FromQuery(ctx, q, time.Now())
 	} else if a, err = m.alert(ctx, q.Alert); err == nil {
-		t, err = tracer.FromAlert(ctx, leadOf(&a.Alert))
+		t, err = tracer.FromAlert(ctx, alertOrigin(&a.Alert))
 	}
 	if errors.Is(err, trace.ErrNothingToTrace) {
 		err = api.Problemf(api.CodeBadRequest, "", "%v", err)
@@ -142,16 +142,16 @@ func (m *Module) alert(ctx context.Context, text string) (*api.PlacedAlert, erro
 	return a, nil
 }
 
-// leadOf extracts the starting point of a trace from an alert: its system, time, addresses and last event.
-func leadOf(a *api.Alert) trace.AlertOrigin {
-	l := trace.AlertOrigin{System: strings.Join(a.Metadata[business.LabelSystem], ""), At: a.Time}
-	for i, end := range []string{a.SrcIP, a.DestIP} {
-		l.Addresses[i], _ = netip.ParseAddr(end) // an alert may lack either
+// alertOrigin extracts the starting point of a trace from an alert: its system, time, addresses and last event.
+func alertOrigin(a *api.Alert) trace.AlertOrigin {
+	origin := trace.AlertOrigin{System: strings.Join(a.Metadata[business.LabelSystem], ""), At: a.Time}
+	for i, address := range []string{a.SrcIP, a.DestIP} {
+		origin.Addresses[i], _ = netip.ParseAddr(address) // an alert may lack either
 	}
 	if len(a.Events) > 0 {
-		l.Event = fmt.Sprintf("%s/%s/%d", a.Origin, a.Sensor, a.Events[len(a.Events)-1])
+		origin.Event = fmt.Sprintf("%s/%s/%d", a.Origin, a.Sensor, a.Events[len(a.Events)-1])
 	}
-	return l
+	return origin
 }
 
 // tracer returns a Tracer that reads this site's events and directory with the caller's rights.
