@@ -97,6 +97,7 @@ func businessCheckCommand() command.Command {
 			if err != nil || len(systems) == 0 {
 				return cmp.Or(err, fmt.Errorf("%s describes no system", f.Args[0]))
 			}
+			// The built-in emergency plan supplies the calendar of working days.
 			builtinPlan, err := activeplan.Open("")
 			if err != nil {
 				return err
@@ -112,6 +113,7 @@ func businessCheckCommand() command.Command {
 			}
 			// The output is a list, even if it is empty and nothing is printed.
 			f.Rows("")
+			// The totals are printed last, after any table of findings.
 			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(systems), result.Events, result.Acts,
 				len(result.Findings))
 			if len(result.Findings) == 0 {
@@ -218,10 +220,11 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 				return err
 			}
 			r.Alert, r.Since = strings.Join(f.Args, ""), time.Now().Add(-*last)
+			// Exactly one of an alert and --system must be given.
 			if (r.Alert == "") == (r.System == "") {
 				return command.Usagef("name an alert, or a --system")
 			}
-			// --out and --reason go together, and --clear needs them.
+			// --out and --reason must be given together, and --clear is valid only with them.
 			if (*out == "") != (r.Why == "") || r.Unmasked && *out == "" {
 				return command.Usagef("an evidence package takes both --out and --reason")
 			}
