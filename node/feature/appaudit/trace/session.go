@@ -99,7 +99,7 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 		t.addStep(s, act, false)
 		if act.Address.IsValid() &&
 			!slices.ContainsFunc(s.Machines, func(m *Machine) bool { return m.Address == act.Address.String() }) {
-			// The gap Cut marks the trace as truncated.
+			// Record in the trace that it is incomplete (Cut) if this machine exceeds the limit.
 			t.addGapIf(len(s.Machines) == machinesMax, Cut)
 			if len(s.Machines) < machinesMax {
 				s.Machines = append(s.Machines, t.identifyMachine(ctx, act))

@@ -25,7 +25,8 @@ const (
 	pageRows    = 5000
 	rowsMax     = 50_000 // rows read for one trace
 	sessionsMax = 20
-	// seeds without a user for which one is inferred; a seed is an action that a trace starts from
+	// maxAnonymousSeeds limits the number of seeds for which a missing user is inferred. A seed is an action that a
+	// trace starts from.
 	maxAnonymousSeeds = 5
 
 	week                = 7 * 24 * time.Hour
@@ -209,7 +210,7 @@ func (t *traceBuilder) findMatching(
 	if account != "" {
 		var alternatives []string
 		for _, field := range t.system.AccountFields() {
-			// an encrypted value is found only by exact match
+			// Match the account ignoring case, or exactly: an encrypted value is found only by an exact match.
 			alternatives = append(alternatives, fmt.Sprintf("%q:i(%q) or %[1]q:=%[2]q", field, account))
 		}
 		expr = "(" + strings.Join(alternatives, " or ") + ")"
@@ -307,6 +308,7 @@ func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, erro
 	for _, seed := range anonymous[:min(len(anonymous), maxAnonymousSeeds)] {
 		seeds = append(seeds, t.inferRequests(ctx, seed)...)
 	}
+	// Group the seeds by actor, and split each actor's surrounding actions into sessions.
 	var actors []string
 	byActor := map[string][]action{}
 	for _, act := range seeds {
@@ -320,6 +322,7 @@ func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, erro
 	for _, actor := range actors[:min(len(actors), sessionsMax)] {
 		sessions = append(sessions, splitSessions(t.addSurrounding(ctx, byActor[actor]))...)
 	}
+	// Keep only the sessions that contain a seed, with the highest rank first.
 	sessions = slices.DeleteFunc(sessions, func(s []action) bool {
 		return !slices.ContainsFunc(s, func(act action) bool { return act.isSeed })
 	})
