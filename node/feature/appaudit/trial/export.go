@@ -31,7 +31,7 @@ func hasTableExtension(path string) bool {
 
 // playExport replays a file if it is an exported audit log: a table, or a JSON response that holds a list of records.
 // Other files are left to the log reader. headings are the table's headings, even if they were not recognized.
-func (p *player) playExport(path string, emit func(*event.Event)) (played bool, headings []string, err error) {
+func (p *player) playExport(path string, emit func(*event.Event)) (handled bool, headings []string, err error) {
 	data, err := p.readExport(path)
 	if data == nil && err == nil {
 		return false, nil, nil
@@ -41,12 +41,12 @@ func (p *player) playExport(path string, emit func(*event.Event)) (played bool, 
 			p.playList(path, records, emit)
 			return true, nil, nil
 		}
-		played, headings, err = p.playTable(path, data, emit)
+		handled, headings, err = p.playTable(path, data, emit)
 	}
 	if err != nil {
 		return false, nil, fmt.Errorf("read logs: %s: %w", path, err)
 	}
-	return played, headings, nil
+	return handled, headings, nil
 }
 
 // readExport returns the content of a file, or nil if the beginning of the file shows that it cannot be an export.
@@ -127,20 +127,20 @@ func (p *player) isTable(head []byte) bool {
 	return found
 }
 
-// skipped counts the rows of a file that are left out, and keeps the reason for the first.
-type skipped struct {
+// skippedRecords counts the rows of a file that are left out, and keeps the reason for the first.
+type skippedRecords struct {
 	count int
 	first error
 }
 
-func (s *skipped) add(place string, reason error) {
+func (s *skippedRecords) add(place string, reason error) {
 	s.count++
 	if s.first == nil {
 		s.first = fmt.Errorf("%s: %w", place, reason)
 	}
 }
 
-func (p *player) noteSkipped(path string, s skipped) {
+func (p *player) noteSkipped(path string, s skippedRecords) {
 	if s.count > 0 {
 		p.notes = append(p.notes, fmt.Errorf("%s: %d records are left out, the first at %w", path, s.count, s.first))
 	}
@@ -165,7 +165,7 @@ func (p *player) emitRecord(e *event.Event, emit func(*event.Event)) error {
 
 func (p *player) playTable(
 	path string, data []byte, emit func(*event.Event),
-) (played bool, headings []string, err error) {
+) (handled bool, headings []string, err error) {
 	if bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		return false, nil, nil
 	}
@@ -176,7 +176,7 @@ func (p *player) playTable(
 		return false, nil, err
 	}
 	var e event.Event
-	var skippedRows skipped
+	var skippedRows skippedRecords
 	summary, err := source.Scan(table.Scanner{
 		Options:  table.Options{RowsMax: rowsMax},
 		IsHeader: p.areHeadings,
@@ -249,14 +249,14 @@ func (p *player) findRecordList(data []byte) (records []*fastjson.Value) {
 
 func (p *player) playList(path string, records []*fastjson.Value, emit func(*event.Event)) {
 	var e event.Event
-	var skippedRows skipped
+	var skippedRows skippedRecords
 	for i, v := range records {
 		e.Reset(business.KindRecord, time.Time{})
 		e.Class = event.ClassLog
 		e.Bytes(event.EventOriginal, v.MarshalTo(nil))
 		if i < lookaheadMax {
 			for name := range business.Members(&e) {
-				p.seen = addName(p.seen, name)
+				p.fieldNames = addName(p.fieldNames, name)
 			}
 		}
 		if err := p.emitRecord(&e, emit); err != nil {

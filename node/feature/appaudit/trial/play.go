@@ -36,7 +36,7 @@ type player struct {
 
 	piped         bool     // an input is a pipe, and cannot be read twice
 	anyUnderstood bool     // at least one record was understood
-	seen          []string // field names as they appear in the files
+	fieldNames    []string // field names as they appear in the files
 	notes         []error
 }
 
@@ -67,8 +67,8 @@ func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) erro
 	for _, heading := range slices.Sorted(maps.Keys(p.columns)) {
 		// A heading given with --column must be a standard field or occur in the files.
 		_, standard := event.Lookup(heading)
-		if len(paths) > 0 && !standard && !slices.Contains(p.seen, heading) {
-			return fmt.Errorf("--column names %.60q, but the fields of the files are: %s", heading, formatNames(p.seen))
+		if len(paths) > 0 && !standard && !slices.Contains(p.fieldNames, heading) {
+			return fmt.Errorf("--column names %.60q, but the fields of the files are: %s", heading, formatNames(p.fieldNames))
 		}
 	}
 	return ctx.Err()
@@ -95,7 +95,7 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 	var records, understood, undated int
 	var names []string
 	began := time.Now().UnixNano()
-	sorted := sorter{sink: sink}
+	ordered := sorter{sink: sink}
 	emit := func(e *event.Event) {
 		if e.Class != event.ClassLog {
 			sink(e)
@@ -121,9 +121,9 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 				return
 			}
 		}
-		sorted.add(e)
+		ordered.add(e)
 	}
-	exported, headings, err := p.playExport(path, func(e *event.Event) { sorted.mustSort = true; emit(e) })
+	exported, headings, err := p.playExport(path, func(e *event.Event) { ordered.mustSort = true; emit(e) })
 	if !exported && err == nil {
 		// Read the file as a log or a capture, in the same way as a node would.
 		err = behavior.PlayAsNode(ctx, path, engine.Tap(emit))
@@ -135,8 +135,8 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 	if err != nil {
 		return err
 	}
-	sorted.flush()
-	if sorted.overflowed {
+	ordered.flush()
+	if ordered.overflowed {
 		return fmt.Errorf("%s has more than %d records that must be sorted by time: split it", path, sortedMax)
 	}
 	// Use the table's headings as the field names if the file was read as an export, or if no record was understood.
@@ -144,7 +144,7 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 		names = headings
 	}
 	for _, name := range names {
-		p.seen = addName(p.seen, name)
+		p.fieldNames = addName(p.fieldNames, name)
 	}
 	p.anyUnderstood = p.anyUnderstood || understood > undated
 	switch {
@@ -240,12 +240,12 @@ func isAmbiguousDate(text string) bool {
 // explainNothingUnderstood returns err or, if no record was understood, an error that lists the files' fields and
 // explains how to map them.
 func (p *player) explainNothingUnderstood(err error) error {
-	if p.anyUnderstood || len(p.seen) == 0 {
+	if p.anyUnderstood || len(p.fieldNames) == 0 {
 		return err
 	}
 	return fmt.Errorf("no record was understood: each needs a time, and a path or else an account and an action. The fields of the files are: %s. "+
 		"Name them with --column HEADING=FIELD, or under fields in the description; FIELD is one of %s",
-		formatNames(p.seen), strings.Join(business.FieldKeys(), ", "))
+		formatNames(p.fieldNames), strings.Join(business.FieldKeys(), ", "))
 }
 
 // sorter passes events through in their order, unless they arrive newest first, as in most exports; then it buffers and
