@@ -30,7 +30,8 @@ func hasTableExtension(path string) bool {
 }
 
 // playExport replays a file if it is an exported audit log: a table, or a JSON response that holds a list of records.
-// Other files are left to the log reader. headings are the table's headings, even if they were not recognized.
+// For other files handled is false, and they are left to the log reader. headings are the table's headings, even if
+// they were not recognized.
 func (p *player) playExport(path string, emit func(*event.Event)) (handled bool, headings []string, err error) {
 	data, err := p.readExport(path)
 	if data == nil && err == nil {
@@ -114,6 +115,7 @@ func (p *player) areHeadings(names []string) bool {
 	return slices.ContainsFunc(p.systems, func(s *business.System) bool { return s.AreHeadings(names) })
 }
 
+// isTable reports whether the beginning of a file is a table with headings that one of the systems recognizes.
 func (p *player) isTable(head []byte) bool {
 	source, err := table.Open(head, 0)
 	if err != nil || bytes.HasPrefix(head, []byte("#separator")) { // Zeek logs have their own reader
@@ -163,6 +165,8 @@ func (p *player) emitRecord(e *event.Event, emit func(*event.Event)) error {
 	return nil
 }
 
+// playTable replays the rows of a table as events. handled is false if the file is left to the log reader. headings are
+// the table's headings, even if they were not recognized.
 func (p *player) playTable(
 	path string, data []byte, emit func(*event.Event),
 ) (handled bool, headings []string, err error) {
@@ -254,6 +258,7 @@ func (p *player) playList(path string, records []*fastjson.Value, emit func(*eve
 		e.Reset(business.KindRecord, time.Time{})
 		e.Class = event.ClassLog
 		e.Bytes(event.EventOriginal, v.MarshalTo(nil))
+		// Remember the field names of the first records, to check --column and to list the fields in error messages.
 		if i < lookaheadMax {
 			for name := range business.Members(&e) {
 				p.fieldNames = addName(p.fieldNames, name)

@@ -62,7 +62,8 @@ func Try(
 	return result, err
 }
 
-// addNodeFields adds to an event the fields that only a node would have set.
+// addNodeFields adds to an event the fields that only a node would have set. It takes their values from the conditions
+// that select the system's logs, so that the event meets those conditions.
 func addNodeFields(e *event.Event, s *business.System) {
 	for _, selector := range s.Logs {
 		for _, c := range selector {
