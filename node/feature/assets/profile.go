@@ -39,14 +39,14 @@ func (svc *Service) recordExternalAddresses(addrs map[netip.Addr]time.Time) erro
 	}
 	updates := map[string]SeenPeriod{}
 	for key, at := range seen {
-		was, known := stored[key]
+		period, known := stored[key]
 		switch {
 		case !known:
 			updates[key] = SeenPeriod{First: at, Last: at}
-		case at.Before(was.First):
-			updates[key] = SeenPeriod{First: at, Last: was.Last}
-		case at.Sub(was.Last) > day:
-			updates[key] = SeenPeriod{First: was.First, Last: at}
+		case at.Before(period.First):
+			updates[key] = SeenPeriod{First: at, Last: period.Last}
+		case at.Sub(period.Last) > day:
+			updates[key] = SeenPeriod{First: period.First, Last: at}
 		}
 	}
 	return svc.externalAddresses.PutAll(updates)
@@ -76,8 +76,8 @@ type Searches struct {
 	Traffic string `json:"traffic" doc:"all events that name the address"`
 	// Logins selects the logins to an internal address, or from an external one. Run it on both the events and the
 	// logs.
-	Logins string `json:"logins" doc:"to it, or from it if it is outside; in events and in logs"`
-	Peers  string `json:"peers" doc:"the connections it has made"`
+	Logins        string `json:"logins" doc:"to it, or from it if it is outside; in events and in logs"`
+	OutgoingFlows string `json:"peers" doc:"the connections it has made"`
 }
 
 func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
@@ -93,14 +93,14 @@ func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
 		Traffic: is("source.ip") + " OR " + is("destination.ip"),
 		Logins: loginFilter +
 			" (event.category:authentication OR event.dataset:in(ssh,rdp,rfb) OR fengsui.db.operation:=LOGIN OR fengsui.ftp.command:=PASS OR fengsui.smb.ntlmssp.host:*)",
-		Peers: is("source.ip") + " event.dataset:=flow",
+		OutgoingFlows: is("source.ip") + " event.dataset:=flow",
 	}
 }
 
 // Profile returns the details of an address within a scope. If several sites have an asset at that address, it
 // describes that of the first.
 func (svc *Service) Profile(
-	ctx context.Context, scope triage.Scope, a netip.Addr, includeThreats bool,
+	ctx context.Context, scope triage.Scope, a netip.Addr, includeAlertData bool,
 ) (Profile, error) {
 	a = a.Unmap().WithZone("")
 	p := Profile{IP: a, Alerts: []triage.Group{}}
@@ -119,7 +119,7 @@ func (svc *Service) Profile(
 	}
 	p.Inside = p.Row != nil || svc.cfg.Inside(a)
 	p.Searches = searchesFor(a, p.Inside, cmp.Or(scope, triage.Scope(svc.cfg.Site)))
-	if !includeThreats {
+	if !includeAlertData {
 		return p, nil
 	}
 	p.Seen, _, err = svc.externalAddresses.Get(svc.cfg.Site, a.String())

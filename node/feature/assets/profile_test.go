@@ -44,14 +44,14 @@ func TestTheProfileOfAnAddressHasAllItsBlocks(t *testing.T) {
 		services = append(services, fmt.Sprint(port.Port, " ", port.Product))
 	}
 	got := fmt.Sprintln(p.Inside, p.Row.Asset.Name, p.Row.Asset.Owner, strings.Join(services, ", "),
-		p.Alerts[0].Source, p.Row.Vulnerabilities, foundBy(p.Searches.Logins), foundBy(p.Searches.Peers))
+		p.Alerts[0].Source, p.Row.Vulnerabilities, foundBy(p.Searches.Logins), foundBy(p.Searches.OutgoingFlows))
 	if want := "true oa 何俊杰 22 OpenSSH, 80 nginx 203.0.113.9 {1 3} [login-in] [outbound]\n"; got != want {
 		t.Errorf("inside: got %swant %s", got, want)
 	}
 
 	p = must(s.Profile(t.Context(), "", addr("203.0.113.9"), true))
 	if got := fmt.Sprint(p.Inside, p.AlertGroups, foundBy(p.Searches.Logins),
-		foundBy(p.Searches.Peers)); got != "false 1 [login-in] [inbound]" {
+		foundBy(p.Searches.OutgoingFlows)); got != "false 1 [login-in] [inbound]" {
 		t.Errorf("outside: %s", got)
 	}
 }

@@ -126,18 +126,18 @@ func rowOf(site identity.Site, m *asset.Machine, entries []*directory.Asset, v *
 func (svc *Service) eachRow(site identity.Site, v *directory.View, yield func(*Row)) {
 	var row Row
 	var entries []*directory.Asset
-	joined := make(map[*directory.Asset]bool, len(v.Assets))
+	discovered := make(map[*directory.Asset]bool, len(v.Assets))
 	now := time.Now()
 	for _, m := range svc.Machines(site) {
 		entries = svc.entriesOf(site, m, v, entries[:0])
 		for _, e := range entries {
-			joined[e] = true
+			discovered[e] = true
 		}
 		row = rowOf(site, m, entries, v, now)
 		yield(&row)
 	}
 	for i, e := range v.Assets {
-		if !joined[e] {
+		if !discovered[e] {
 			row = rowOf(site, nil, v.Assets[i:i+1], v, now)
 			yield(&row)
 		}
@@ -158,9 +158,9 @@ func (svc *Service) views(scope triage.Scope) (map[identity.Site]*directory.View
 		}
 	}
 	svc.mu.RUnlock()
-	top, siteOnly := scope.Site()
+	root, siteOnly := scope.Site()
 	maps.DeleteFunc(views, func(site identity.Site, _ *directory.View) bool {
-		inScope := top == "" || site == top || (!siteOnly && svc.cfg.Tree.Contains(top, site))
+		inScope := root == "" || site == root || (!siteOnly && svc.cfg.Tree.Contains(root, site))
 		return !inScope
 	})
 	return views, nil

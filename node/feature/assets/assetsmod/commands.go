@@ -82,7 +82,7 @@ func assetShowCommand() command.Command {
 					return found
 				}
 				page.Logins = slices.Concat(query("logs", s.Logins, "").Events, query("events", s.Logins, "").Events)
-				page.Peers = query("events", s.Peers, "destination.ip").Top
+				page.Peers = query("events", s.OutgoingFlows, "destination.ip").Top
 				return command.Present(f, page, nil, assettext.For(f).Address)
 			}
 		})
