@@ -24,13 +24,15 @@ func (svc *Service) evictAtLimits() {
 // machinePriority ranks a machine for eviction. Invalid records are evicted first, and registered machines last.
 func (svc *Service) machinePriority(it lwwstore.Item[*asset.Machine]) lwwstore.Priority {
 	m := it.Value
+	// Sound reports whether the record is valid and within the limits on its size.
 	if !m.Sound() {
 		return lwwstore.Transient
 	}
 	if view, err := svc.cfg.Directory.View(); err != nil || svc.entryOf(m, view) != nil {
 		return lwwstore.Referenced
 	}
-	// A machine that a source other than traffic has confirmed need not have been seen for a day.
+	// If a source other than traffic has confirmed the machine, it need not have been observed over a span of more than
+	// a day. Passing a zero first time waives that condition.
 	if slices.ContainsFunc(m.Sources, func(s string) bool { return s != asset.Traffic }) {
 		return priorityByTime(time.Time{}, m.Last, machineRetention)
 	}

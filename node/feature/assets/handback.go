@@ -36,6 +36,7 @@ func (svc *Service) TakeBack() error {
 	}); err != nil {
 		return err
 	}
+	// The machines that remain in known are missing from the replicated copy, so they are deleted here too.
 	var forgotten []string
 	for key := range known {
 		forgotten = append(forgotten, key)

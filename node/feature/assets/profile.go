@@ -24,7 +24,7 @@ const (
 // SeenPeriod records when this site first and last saw an external address.
 type SeenPeriod struct {
 	First time.Time `json:"first"`
-	// Last is updated at most once a day.
+	// Last is updated at most once a day, so it is accurate only to the day.
 	Last time.Time `json:"last" doc:"to the day"`
 }
 
@@ -52,14 +52,16 @@ func (svc *Service) recordExternalAddresses(addrs map[netip.Addr]time.Time) erro
 	return svc.externalAddresses.PutAll(updates)
 }
 
-// Profile holds the details of an address (LD/T 04-2022 §5.3 c). Vulnerabilities and threat intelligence have their own
-// API calls.
+// Profile holds the details of an address (LD/T 04-2022 §5.3 c). It only summarizes the vulnerabilities of an asset.
+// Their details, and threat intelligence about the address, have their own API calls.
 type Profile struct {
-	IP        netip.Addr      `json:"ip"`
-	Inside    bool            `json:"inside"`
+	IP netip.Addr `json:"ip"`
+	// Inside means that the address is internal: it belongs to an asset, or to this site's networks.
+	Inside bool `json:"inside"`
+	// Row describes the asset at this address. It is nil if none is registered or has been discovered.
 	Row       *Row            `json:"row,omitempty"`
 	Elsewhere []identity.Site `json:"elsewhere,omitempty" doc:"other sites that have an asset with this address"`
-	// Seen records when this site first and last saw an external address.
+	// Seen records when this site first and last saw an external address. Its JSON name is "met", as in "first met".
 	Seen SeenPeriod `json:"met,omitzero" doc:"of an address outside, at this site"`
 	// Alerts holds the most severe alert groups of the last day that involve the address. AlertGroups is the total
 	// number of such groups.
@@ -98,7 +100,8 @@ func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
 }
 
 // Profile returns the details of an address within a scope. If several sites have an asset at that address, it
-// describes that of the first.
+// describes that of the first. includeAlertData is for callers with the right to read alerts. Without it, the profile
+// omits the alerts, the summary of vulnerabilities, and when an external address was seen.
 func (svc *Service) Profile(
 	ctx context.Context, scope triage.Scope, a netip.Addr, includeAlertData bool,
 ) (Profile, error) {

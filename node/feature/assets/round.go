@@ -157,7 +157,8 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 		return err
 	}
 	for i, seen := range sightings {
-		// A sighting is Silent if nothing answered.
+		// Record which ports were probed, and count the addresses that answered. A sighting is Silent if nothing
+		// answered.
 		sightings[i].Probed = scan.Ports
 		if !seen.Silent {
 			next.Answered++

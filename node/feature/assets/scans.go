@@ -166,7 +166,8 @@ func (s *Scans) List() ([]Progress, error) {
 		}
 		switch {
 		case r.ScanVersion == 0 && scan.IntervalHours == 0 && s.service.cfg.Docs.Clock.Age(scan.Changed) > day:
-			// backups hold orders but not rounds; old one-off scans must not run again after a restore
+			// This is a one-off scan that is over a day old and has no recorded round. Backups hold scans but not their
+			// rounds, and such a scan must not run again after a restore.
 			r = Round{
 				ScanVersion: scan.Version,
 				State:       Failed,
@@ -183,7 +184,7 @@ func (s *Scans) List() ([]Progress, error) {
 			}
 			p.Next = r.Began.Add(every)
 			if time.Until(r.Began) > every {
-				// The last round ran while the clock was ahead.
+				// The last round ran while the clock was ahead, so make the next one due now.
 				p.Next = time.Now().Add(-time.Second)
 			}
 		}

@@ -330,6 +330,7 @@ func (c *rowCollector) add(r *Row) {
 		// values is in the order of groupings, whose last item is "tag".
 		c.groups[len(values)][tag]++
 	}
+	// Keep the row if it may belong on the page. Sort and trim only when about twice as many rows as needed are kept.
 	if c.cutoff == nil || byUrgency(r, c.cutoff) < 0 {
 		c.best = append(c.best, *r)
 		if len(c.best)/2 > paging.End(c.Offset, c.Limit) {

@@ -179,7 +179,8 @@ func (svc *Service) read(site identity.Site, f func(*asset.Index)) {
 	}
 }
 
-// AddSightings records sightings in a single write. A sighting without a time gets the current time.
+// AddSightings records sightings in a single write. A sighting is one source's observation of an address. One without a
+// time, or with a time in the future, gets the current time.
 func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	if err := svc.load(); err != nil {
 		return err
