@@ -112,7 +112,7 @@ func (v View) All(site identity.Site) iter.Seq[Asset] {
 	}
 }
 
-// Important reports whether the asset is graded as important, or is critical infrastructure.
+// Important reports whether the asset is graded as important, or is critical information infrastructure (CII).
 func (a *Asset) Important() bool {
 	return a.Entry != nil &&
 		(a.Entry.CII || a.Entry.Importance == directory.Important ||
