@@ -78,10 +78,10 @@ func listen(conn *net.IPConn, handle func([]byte)) (stop func()) {
 // ping reports whether an address answers an echo request.
 func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 	protocol := syscall.IPPROTO_ICMP
-	reply := byte(layers.ICMPv4TypeEchoReply)
+	echoReplyType := byte(layers.ICMPv4TypeEchoReply)
 	if to.Is6() {
 		protocol = syscall.IPPROTO_ICMPV6
-		reply = layers.ICMPv6TypeEchoReply
+		echoReplyType = layers.ICMPv6TypeEchoReply
 	}
 	conn := p.openRawSocket(to, protocol)
 	if conn == nil {
@@ -90,7 +90,7 @@ func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 	replyCtx, gotReply := context.WithCancel(ctx)
 	defer gotReply()
 	stopListening := listen(conn, func(b []byte) {
-		if len(b) > 0 && b[0] == reply {
+		if len(b) > 0 && b[0] == echoReplyType {
 			gotReply()
 		}
 	})
