@@ -48,7 +48,7 @@ func (p *Prober) send(
 		packet...); err != nil {
 		return fmt.Errorf("build a probe: %w", err)
 	}
-	// other errors are the network's responses to earlier probes
+	// Only EPERM is a local failure. Other errors are the network's responses to earlier probes, and are ignored.
 	if _, err := conn.Write(out.Bytes()); errors.Is(err, syscall.EPERM) {
 		return fmt.Errorf("this machine's firewall blocks probes: %w", err)
 	}
