@@ -58,10 +58,10 @@ type pairVolume struct {
 
 // meter sums flows in memory until they are stored.
 type meter struct {
-	mu        sync.Mutex
-	volumes   map[zonePair]*Volume
-	truncated bool
-	wake      chan struct{}
+	mu         sync.Mutex
+	volumes    map[zonePair]*Volume
+	overflowed bool
+	wake       chan struct{}
 }
 
 // countFlow adds a flow event to the volume of its zone pair, if either zone is a VPC.
@@ -92,7 +92,7 @@ func (m *meter) countFlow(e *event.Event) {
 	case sum != nil:
 		sum.add(flow)
 	case len(m.volumes) == zonePairsMax:
-		m.truncated = true
+		m.overflowed = true
 	default:
 		m.volumes[zonePair{string(from), string(to), string(trafficKind)}] = new(flow)
 		notify(m.wake)
@@ -121,9 +121,9 @@ func (svc *Service) runTrafficWriter(ctx context.Context) {
 func (svc *Service) writeTraffic(now time.Time) error {
 	svc.meter.mu.Lock()
 	volumes := svc.meter.volumes
-	truncated := svc.meter.truncated
+	truncated := svc.meter.overflowed
 	svc.meter.volumes = map[zonePair]*Volume{}
-	svc.meter.truncated = false
+	svc.meter.overflowed = false
 	svc.meter.mu.Unlock()
 	if len(volumes) == 0 {
 		return nil

@@ -40,14 +40,14 @@ type feed[T any] struct {
 
 // poll passes the feed's new items to handle, even if only some pages could be read. It advances past a window only
 // when the whole window has been handled.
-func (f feed[T]) poll(ctx context.Context, r *tenantSyncer) error {
-	key := r.tenant.ID + "/" + f.name
-	cursor, _, err := r.cursors.Get(r.cfg.Site, key)
+func (f feed[T]) poll(ctx context.Context, syncer *tenantSyncer) error {
+	key := syncer.tenant.ID + "/" + f.name
+	cursor, _, err := syncer.cursors.Get(syncer.cfg.Site, key)
 	if err != nil {
 		return err
 	}
-	from := cmp.Or(cursor.Until, r.now)
-	end := cmp.Or(cursor.End, from.Add(min(r.now.Sub(from), maxCatchUpWindow)))
+	from := cmp.Or(cursor.Until, syncer.now)
+	end := cmp.Or(cursor.End, from.Add(min(syncer.now.Sub(from), maxCatchUpWindow)))
 	to := cmp.Or(cursor.UnreadEnd, end)
 	limited, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
@@ -104,7 +104,7 @@ func (f feed[T]) poll(ctx context.Context, r *tenantSyncer) error {
 			}
 		}
 	}
-	return errors.Join(listErr, r.cursors.Put(key, next))
+	return errors.Join(listErr, syncer.cursors.Put(key, next))
 }
 
 func (f feed[T]) hash(item T) uint64 {
@@ -122,9 +122,9 @@ func (f feed[T]) unreadEnd(items []T, from, to time.Time) time.Time {
 	}
 	newest := f.at(items[0])
 	oldest := f.at(items[len(items)-1])
-	rest := oldest.Add(time.Second) // the next page may have more items from the same second
-	if !newest.After(oldest) || !rest.After(from) || !rest.Before(to) {
+	unreadEnd := oldest.Add(time.Second) // the next page may have more items from the same second
+	if !newest.After(oldest) || !unreadEnd.After(from) || !unreadEnd.Before(to) {
 		return time.Time{}
 	}
-	return rest
+	return unreadEnd
 }

@@ -172,24 +172,24 @@ func (svc *Service) posture(ctx context.Context, f Filter, include func(identity
 	for i := range time.Duration(postureHours) {
 		builder.Hours = append(builder.Hours, triage.Bar{At: builder.since.Add(i * time.Hour)})
 	}
-	own, err := svc.tenants.All()
-	top, siteOnly := f.Scope.Site()
-	top = cmp.Or(top, svc.cfg.Site)
+	ownTenants, err := svc.tenants.All()
+	scopeSite, siteOnly := f.Scope.Site()
+	scopeSite = cmp.Or(scopeSite, svc.cfg.Site)
 	err = errors.Join(err, svc.summaries.Each("", "", func(it lwwstore.Item[tenantSummary]) bool {
 		builder.tenantSites[it.Key] = append(builder.tenantSites[it.Key], it.Origin)
-		removed := it.Origin == svc.cfg.Site && own[it.Key] == nil
+		removed := it.Origin == svc.cfg.Site && ownTenants[it.Key] == nil
 		if removed {
 			return true
 		}
-		inScope := it.Origin == top || (!siteOnly && svc.cfg.Tree.Contains(top, it.Origin))
-		if inScope && include(it.Origin, own[it.Key]) {
+		inScope := it.Origin == scopeSite || (!siteOnly && svc.cfg.Tree.Contains(scopeSite, it.Origin))
+		if inScope && include(it.Origin, ownTenants[it.Key]) {
 			builder.addTenant(it.Origin.String()+"/"+it.Key, it.Value)
 		}
 		return true
 	}))
 	err = errors.Join(
 		err,
-		builder.addInstances(slices.Sorted(maps.Keys(own))),
+		builder.addInstances(slices.Sorted(maps.Keys(ownTenants))),
 		svc.traffic.Each("", "", builder.addTraffic),
 		builder.addAlerts(ctx),
 	)
@@ -197,7 +197,7 @@ func (svc *Service) posture(ctx context.Context, f Filter, include func(identity
 		return Posture{}, err
 	}
 	for vpc := range builder.interVPC {
-		builder.view(zone.InterVPC.String()).addInstanceCounts(vpc.Instances, vpc.Public)
+		builder.viewStats(zone.InterVPC.String()).addInstanceCounts(vpc.Instances, vpc.Public)
 	}
 	for _, list := range [][]*Stats{builder.Platforms, builder.Tenants, builder.VPCs} {
 		slices.SortFunc(list, func(a, b *Stats) int {
@@ -219,7 +219,7 @@ func findByKey(list []*Stats, key string) *Stats {
 	return nil
 }
 
-func (b *postureBuilder) view(name string) *Stats { return findByKey(b.Views, name) }
+func (b *postureBuilder) viewStats(name string) *Stats { return findByKey(b.Views, name) }
 
 // addTenant creates the rows of a tenant, its platform and its VPCs, as far as the filter selects them. key is
 // site/tenant.
@@ -255,10 +255,10 @@ func (b *postureBuilder) addTenant(key string, summary tenantSummary) {
 		if v.Management {
 			kind = zone.Management
 		}
-		for _, row := range []*Stats{platform, tenant, vpc, b.view(kind.String())} {
+		for _, row := range []*Stats{platform, tenant, vpc, b.viewStats(kind.String())} {
 			row.addInstanceCounts(v.Instances, v.Public)
 		}
-		b.view(zone.Boundary.String()).addInstanceCounts(v.Public, v.Public)
+		b.viewStats(zone.Boundary.String()).addInstanceCounts(v.Public, v.Public)
 	}
 }
 
@@ -307,7 +307,7 @@ func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Stats {
 
 // countPair calls count once for each row that the zone pair touches, and reports whether the filter selects the pair.
 func (b *postureBuilder) countPair(origin identity.Site, pair zonePair, count func(*Stats)) bool {
-	view := b.view(pair.TrafficKind)
+	view := b.viewStats(pair.TrafficKind)
 	from := b.rowsOf(origin, pair.From)
 	to := b.rowsOf(origin, pair.To)
 	if view == nil || len(from)+len(to) == 0 {

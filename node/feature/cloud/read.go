@@ -88,27 +88,27 @@ type tenantSyncer struct {
 
 // syncTenant syncs a tenant's cloud if that is due. A failure in one part does not stop the other parts.
 func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (err error) {
-	r := tenantSyncer{Service: svc, tenant: t, now: now}
-	r.status, _, err = svc.syncStatuses.Get(svc.cfg.Site, t.ID)
+	syncer := tenantSyncer{Service: svc, tenant: t, now: now}
+	syncer.status, _, err = svc.syncStatuses.Get(svc.cfg.Site, t.ID)
 	// Only the leader syncs, and only if the tenant has changed or syncInterval has passed.
-	upToDate := r.status.TenantVersion == t.Version && now.Sub(r.status.At) < syncInterval
+	upToDate := syncer.status.TenantVersion == t.Version && now.Sub(syncer.status.At) < syncInterval
 	if err != nil || !svc.cfg.IsLeader() || upToDate {
 		return err
 	}
-	r.tenantResources, _, err = svc.resources.Get(svc.cfg.Site, t.ID)
+	syncer.tenantResources, _, err = svc.resources.Get(svc.cfg.Site, t.ID)
 	if err != nil {
 		return err
 	}
 	failed := map[string]string{}
 	if t.Provider != "" {
-		r.cloud, err = provider.Open(t.Access)
+		syncer.cloud, err = provider.Open(t.Access)
 		if err != nil {
 			return err
 		}
 		for part, err := range map[string]error{
-			"assets":   r.syncAssets(ctx),
-			"logs":     r.syncAuditLogs(ctx),
-			"findings": r.syncFindings(ctx),
+			"assets":   syncer.syncAssets(ctx),
+			"logs":     syncer.syncAuditLogs(ctx),
+			"findings": syncer.syncFindings(ctx),
 		} {
 			if err != nil {
 				failed[part] = strings.ReplaceAll(err.Error(), "\n", "; ")
@@ -119,22 +119,22 @@ func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (e
 	if current, _ := svc.tenants.Get(t.ID); current == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	r.status.TenantVersion = t.Version
-	r.status.At = now
-	r.status.Errors = failed
-	r.status.Failures++
+	syncer.status.TenantVersion = t.Version
+	syncer.status.At = now
+	syncer.status.Errors = failed
+	syncer.status.Failures++
 	if len(failed) == 0 {
-		r.status.Failures = 0
-	} else if r.status.Failures == failuresBeforeAlert {
+		syncer.status.Failures = 0
+	} else if syncer.status.Failures == failuresBeforeAlert {
 		reason := cmp.Or(failed["assets"], failed["logs"], failed["findings"])
-		r.raise(&alert.Alert{
+		syncer.raise(&alert.Alert{
 			Rule:  "unread",
 			Msg:   "A cloud cannot be read: " + reason,
 			Class: "Log source silent",
 			Grade: alert.Medium,
 		}, "云平台读不到了："+t.Name, "", zone.None)
 	}
-	return errors.Join(svc.summaries.Put(t.ID, r.summarizeTenant()), svc.syncStatuses.Put(t.ID, r.status))
+	return errors.Join(svc.summaries.Put(t.ID, syncer.summarizeTenant()), svc.syncStatuses.Put(t.ID, syncer.status))
 }
 
 func (s *tenantSyncer) syncAssets(ctx context.Context) (err error) {
@@ -188,27 +188,27 @@ func (s *tenantSyncer) plausibleTime(at time.Time) time.Time {
 }
 
 // recordEvents stores items as logs. fill sets an item's fields in the event and returns the item's time.
-func recordEvents[T any](ctx context.Context, r *tenantSyncer, items []T, fill func(*event.Event, T) time.Time) error {
+func recordEvents[T any](ctx context.Context, syncer *tenantSyncer, items []T, fill func(*event.Event, T) time.Time) error {
 	var e event.Event
 	const eventsPerBatch = 500
 	for chunk := range slices.Chunk(items, eventsPerBatch) {
 		var batch event.Batch
 		for _, item := range chunk {
-			e.Reset(Detector, r.now)
+			e.Reset(Detector, syncer.now)
 			e.Class = event.ClassLog
-			e.Ingest = r.now.UnixNano()
-			e.Str(event.CloudProvider, r.tenant.Provider)
-			e.Str(event.CloudRegion, r.tenant.Region)
-			e.Str(event.OrganizationName, r.tenant.Name)
-			e.Str(event.Sender, r.tenant.ID)
+			e.Ingest = syncer.now.UnixNano()
+			e.Str(event.CloudProvider, syncer.tenant.Provider)
+			e.Str(event.CloudRegion, syncer.tenant.Region)
+			e.Str(event.OrganizationName, syncer.tenant.Name)
+			e.Str(event.Sender, syncer.tenant.ID)
 			at := fill(&e, item)
-			e.Time = r.plausibleTime(at).UnixNano()
-			if !r.plausibleTime(at).Equal(at) {
+			e.Time = syncer.plausibleTime(at).UnixNano()
+			if !syncer.plausibleTime(at).Equal(at) {
 				e.Str(event.TimeClaimed, at.Format(time.RFC3339))
 			}
 			batch.Add(&e)
 		}
-		if err := r.cfg.Record(ctx, &batch); err != nil {
+		if err := syncer.cfg.Record(ctx, &batch); err != nil {
 			return err
 		}
 	}
