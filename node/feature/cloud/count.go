@@ -83,6 +83,7 @@ func (m *meter) countFlow(e *event.Event) {
 			flow.Bytes += f.Number()
 		}
 	}
+	// Only the zone of a VPC has a slash in its name.
 	if bytes.IndexByte(from, '/') < 0 && bytes.IndexByte(to, '/') < 0 {
 		return
 	}
@@ -170,6 +171,7 @@ type alertBucketKey struct {
 
 // alertBucket holds the alerts of one zone pair in one hour.
 type alertBucket struct {
+	// levels counts the alerts by level, from critical to low.
 	levels           [4]int
 	sources, targets map[string]int
 	latest           []Threat

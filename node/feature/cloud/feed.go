@@ -46,6 +46,8 @@ func (f feed[T]) poll(ctx context.Context, syncer *tenantSyncer) error {
 	if err != nil {
 		return err
 	}
+	// The window runs from "from" to "end". This read stops at "to", which is earlier if the newer part of the window
+	// has been read already.
 	from := cmp.Or(cursor.Until, syncer.now)
 	end := cmp.Or(cursor.End, from.Add(min(syncer.now.Sub(from), maxCatchUpWindow)))
 	to := cmp.Or(cursor.UnreadEnd, end)
@@ -84,7 +86,8 @@ func (f feed[T]) poll(ctx context.Context, syncer *tenantSyncer) error {
 		// The newer part of the window was read. Continue with the older part next time.
 		next = feedCursor{Until: from, Seen: seen, UnreadEnd: unreadEnd, End: end}
 		for _, item := range items {
-			// Forget the items that cannot appear in a later window.
+			// Forget the items that cannot be listed again: they are newer than the unread part, and older than the
+			// overlap with the next window.
 			if at := f.at(item); at.After(unreadEnd.Add(time.Second)) && at.Before(end.Add(-f.lag-time.Second)) {
 				delete(seen, f.hash(item))
 			}
@@ -123,6 +126,7 @@ func (f feed[T]) unreadEnd(items []T, from, to time.Time) time.Time {
 	newest := f.at(items[0])
 	oldest := f.at(items[len(items)-1])
 	unreadEnd := oldest.Add(time.Second) // the next page may have more items from the same second
+	// The items must span some time to prove the order, and the result must lie inside the window.
 	if !newest.After(oldest) || !unreadEnd.After(from) || !unreadEnd.Before(to) {
 		return time.Time{}
 	}

@@ -237,8 +237,10 @@ func (b *postureBuilder) addTenant(key string, summary tenantSummary) {
 	b.Tenants = append(b.Tenants, tenant)
 	platform.SyncFailed = platform.SyncFailed || summary.SyncFailed
 	if wholeTenant {
+		// A zone name without a VPC stands for the tenant as a whole.
 		b.rows[key+"/"] = []*Stats{platform, tenant}
 	}
+	// A tenant has at most vpcsMax VPCs that users entered, and as many that its cloud reported.
 	for _, v := range summary.VPCs[:min(len(summary.VPCs), 2*vpcsMax)] {
 		vpc := &Stats{
 			Key:        key + "/" + v.ID,
@@ -332,6 +334,8 @@ func (b *postureBuilder) countPair(origin identity.Site, pair zonePair, count fu
 	return true
 }
 
+// addTraffic adds one node's traffic of one hour to the rows and to the list of probes. It always returns true, to
+// continue the iteration.
 func (b *postureBuilder) addTraffic(it lwwstore.Item[hourlyTraffic]) bool {
 	if it.Value.Last.Before(b.since) {
 		return true

@@ -36,7 +36,7 @@ const (
 	findingsLag = day
 )
 
-// Reading is the result of the last sync with a tenant's cloud.
+// Reading is the status of the last sync with a tenant's cloud.
 type Reading struct {
 	TenantVersion uint32    `json:"of" doc:"the version of the tenant"`
 	At            time.Time `json:"at,omitzero"`
@@ -105,6 +105,7 @@ func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (e
 		if err != nil {
 			return err
 		}
+		// All three parts run while this map is built.
 		for part, err := range map[string]error{
 			"assets":   syncer.syncAssets(ctx),
 			"logs":     syncer.syncAuditLogs(ctx),
@@ -137,6 +138,7 @@ func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (e
 	return errors.Join(svc.summaries.Put(t.ID, syncer.summarizeTenant()), svc.syncStatuses.Put(t.ID, syncer.status))
 }
 
+// syncAssets stores the tenant's VPCs and instances, and passes the running instances to the asset inventory.
 func (s *tenantSyncer) syncAssets(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
@@ -215,6 +217,7 @@ func recordEvents[T any](ctx context.Context, syncer *tenantSyncer, items []T, f
 	return nil
 }
 
+// syncAuditLogs stores the cloud's new audit events as logs, and raises an alert for each that stops the audit trail.
 func (s *tenantSyncer) syncAuditLogs(ctx context.Context) error {
 	regional := feed[provider.AuditEvent]{
 		name: "acts",
