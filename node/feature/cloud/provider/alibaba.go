@@ -52,8 +52,8 @@ func (a alibaba) pages(ctx context.Context, service, version, action, path, page
 				query.Set("NextToken", token)
 			}
 		}
-		member, _, _ := strings.Cut(path, ".")
-		answer, err := a.do(ctx, action, member, func() (*http.Request, error) {
+		requiredField, _, _ := strings.Cut(path, ".")
+		answer, err := a.do(ctx, action, requiredField, func() (*http.Request, error) {
 			encodedQuery := strings.ReplaceAll(query.Encode(), "+", "%20")
 			address := a.baseURL(service, a.publicURL(service)) + "/?" + encodedQuery
 			r, err := http.NewRequestWithContext(ctx, http.MethodPost, address, nil)
