@@ -140,7 +140,7 @@ func (v value) list(paths ...string) (items []value) {
 	return items
 }
 
-// raw returns the string, number or boolean at path as unmodified text.
+// raw returns the string, number or boolean at path as unmodified text. The empty path selects v itself.
 func (v value) raw(path string) string {
 	switch at := v.at(path).v.(type) {
 	case string, json.Number, bool:

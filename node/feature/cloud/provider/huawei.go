@@ -83,6 +83,7 @@ func (h huawei) Instances(ctx context.Context) ([]Instance, error) {
 			OS:      v.text("metadata.image_name", "metadata.os_type"),
 			Running: v.text("status") == "ACTIVE",
 		}
+		// The addresses are an object with one list for each VPC.
 		byVPC := v.at("addresses")
 		for _, a := range byVPC.list(slices.Sorted(maps.Keys(byVPC.members()))...) {
 			if a.text("OS-EXT-IPS:type") == "floating" {
@@ -148,7 +149,7 @@ func (h huawei) traces(ctx context.Context, service string, from, to time.Time) 
 		})
 		return answer.list("traces"), answer.raw("meta_data.marker"), err
 	}, func(v value) AuditEvent {
-		status, _ := strconv.Atoi(v.raw("code")) // the rating "incident" does not show whether the call succeeded
+		status, _ := strconv.Atoi(v.raw("code")) // The HTTP status is needed too, because a trace_rating of "incident" does not show whether the call succeeded.
 		trackerDisabled := v.equalsAny("trace_name", "updateTracker") &&
 			v.embeddedJSON("request").equalsAny("status", "disabled")
 		return AuditEvent{
