@@ -76,7 +76,7 @@ var alertTypes = map[string]struct {
 
 // raise fills in and raises an alert whose Rule is already set to its type. grade is the sensitivity of the asset,
 // whereas a.Grade is the severity of the alert.
-func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual) {
+func (c *Catalog) raise(a alert.Alert, asset string, assetGrade int, reason bilingual) {
 	t := alertTypes[a.Rule]
 	a.Detector = Detector
 	a.Msg = t.title.en
@@ -86,7 +86,7 @@ func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual
 		scenario.LabelWhy:   {reason.en, t.advice.en},
 		scenario.LabelWhyZH: {reason.zh, t.advice.zh},
 	}
-	if err := dataalert.Stamp(&a, asset, grade); err != nil {
+	if err := dataalert.Stamp(&a, asset, assetGrade); err != nil {
 		c.cfg.Logger.Error("an alert was not raised", "error", err)
 		return
 	}

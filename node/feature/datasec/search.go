@@ -54,9 +54,9 @@ func (c *Catalog) lastScan(s *Source) (Round, error) {
 		return Round{State: Listening}, nil
 	}
 	r, _, err := c.scans.Get(c.cfg.Observations.Site(), s.ID)
-	basis := hashID(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest)
-	if r.SettingsHash != basis {
-		r = Round{State: Waiting, Ended: r.Ended, SettingsHash: basis}
+	settingsHash := hashID(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest)
+	if r.SettingsHash != settingsHash {
+		r = Round{State: Waiting, Ended: r.Ended, SettingsHash: settingsHash}
 	}
 	return r, err
 }
@@ -107,9 +107,9 @@ func (s *scanner) scanDue(ctx context.Context) error {
 	}
 	maps.DeleteFunc(s.fileCaches, func(name string, _ fileCache) bool { return sources[name] == nil })
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
-		last, scanErr := s.lastScan(sources[name])
-		if scanErr == nil && last.isDue(sources[name]) && s.cfg.IsLeader() {
-			scanErr = (&sourceScan{scanner: s, source: sources[name], scheme: s.Scheme(), progress: last}).run(ctx)
+		lastScan, scanErr := s.lastScan(sources[name])
+		if scanErr == nil && lastScan.isDue(sources[name]) && s.cfg.IsLeader() {
+			scanErr = (&sourceScan{scanner: s, source: sources[name], scheme: s.Scheme(), progress: lastScan}).run(ctx)
 		}
 		err = errors.Join(err, scanErr)
 	}
