@@ -28,7 +28,8 @@ const criticalLeakPeople = 100 // people in one response to an unauthenticated c
 
 type bilingual struct{ en, zh string }
 
-// alertTypes gives the severity, title and advice for each alert type. It is read-only.
+// alertTypes gives, for each alert type, its severity, CWE ID (if any), title and advice, in this order. It is
+// read-only.
 var alertTypes = map[string]struct {
 	level         alert.Level
 	cwe           string
@@ -74,7 +75,7 @@ var alertTypes = map[string]struct {
 	},
 }
 
-// raise fills in and raises an alert whose Rule is already set to its type. grade is the sensitivity of the asset,
+// raise fills in and raises an alert whose Rule is already set to its type. assetGrade is the sensitivity of the asset,
 // whereas a.Grade is the severity of the alert.
 func (c *Catalog) raise(a alert.Alert, asset string, assetGrade int, reason bilingual) {
 	t := alertTypes[a.Rule]

@@ -63,7 +63,7 @@ type Vulnerability struct {
 // Title returns the asset's name as used in alerts.
 func (a *Asset) Title() string { return a.Source + "/" + a.Name }
 
-// path returns the URL path of an endpoint.
+// path returns the URL path of an endpoint, whose name consists of the HTTP method followed by the path.
 func (a *Asset) path() string { return a.Name[max(0, strings.IndexByte(a.Name, '/')):] }
 
 // hashID derives an ID from names by hashing, because store keys are not encrypted.

@@ -90,6 +90,7 @@ func New(cfg Config) (*Catalog, error) {
 			ReplicateUp:      true,
 		}),
 	}
+	// Keep assetsByID up to date with this site's assets in the observation store.
 	return c, c.assets.Watch(func(it lwwstore.Item[Asset]) {
 		if it.Origin != cfg.Observations.Site() {
 			return

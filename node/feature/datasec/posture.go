@@ -204,7 +204,7 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 	}
 	// In a data security alert, Rule holds the alert type, and Indicator names the asset.
 	for _, g := range threats.Groups {
-		if g.Rule != "" && g.Indicator != "" { // any rule may use this category
+		if g.Rule != "" && g.Indicator != "" { // other rules may use this category without setting these
 			p.Alerts = append(p.Alerts, Alert{
 				Group:   g.ID,
 				Site:    g.Origin,
@@ -242,6 +242,7 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 	for _, name := range slices.Sorted(maps.Keys(own)) {
 		addSource(*own[name])
 	}
+	// Add the replicated summaries of all other sites. Their site and name are taken from the store's item.
 	err = errors.Join(err, c.summaries.Each("", "", func(it lwwstore.Item[Summary]) bool {
 		it.Value.Site = it.Origin
 		it.Value.Name = it.Key

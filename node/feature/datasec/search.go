@@ -193,6 +193,7 @@ func (s *sourceScan) checkAddresses(ctx context.Context) error {
 
 // beforeItem is called before each table or file. It checks that the scan may continue, and applies the rate limit.
 func (s *sourceScan) beforeItem(ctx context.Context) error {
+	// Stop if the source was removed or changed, or if this node is no longer the leader.
 	if current, err := s.sources.Get(s.source.ID); err != nil || current.Head != s.source.Head || !s.cfg.IsLeader() {
 		return errOutdated
 	}
@@ -333,6 +334,7 @@ func (s *sourceScan) scanFiles(ctx context.Context) error {
 	err = share.Walk(s.source.excludes, func(name string, info fs.FileInfo, err error) error {
 		if err != nil {
 			s.unlistedDirs = append(s.unlistedDirs, displayName(name)+"/")
+			// The folder is recorded as an unreadable asset, without labels.
 			return s.recordFile(share, name, nil, err)
 		}
 		key := hashID(name, fmt.Sprint(info.Size(), info.ModTime().UnixNano()), s.scheme.Digest)
@@ -371,6 +373,7 @@ func (s *sourceScan) recordFile(share fs.FS, name string, labels []dataclass.Lab
 		a.UnreadableReason = "damaged"
 	}
 	for _, l := range labels {
+		// The size of a file, in rows, is the highest number of matches of any one class.
 		a.Rows = max(a.Rows, int64(l.Matched))
 	}
 	if len(labels) > 0 || a.UnreadableReason != "" {

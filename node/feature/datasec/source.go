@@ -83,8 +83,9 @@ func (s *Source) normalize(mounts []string) error {
 	case s.host() == "":
 		s.Address = net.JoinHostPort(s.Address, port)
 	}
-	// Drivers would interpret some addresses as a list of hosts or a socket path, and then connect to a target that was
-	// not authorised.
+	// CheckReach returns a problem text if the address is not a valid host and port. The other checks are needed
+	// because drivers would interpret some addresses as a list of hosts or a socket path, and then connect to a target
+	// that was not authorised.
 	if logs.CheckReach(s.Address) != "" || s.host() == "" || strings.ContainsAny(s.Address, `,/\@()% `) {
 		return fmt.Errorf("%.80q is not an address: write host or host:port", s.Address)
 	}
@@ -143,7 +144,7 @@ func (c *Catalog) Save(ctx context.Context, s Source) error {
 		return err
 	case s.Version == 0 || old.Kind != s.Kind:
 		return docstore.Invalidf("there is a source %s already, of kind %s: choose another name", s.ID, old.Kind)
-	// There is no stored password to carry over.
+	// Either a new password was given, or there is no stored one to carry over.
 	case s.Password != "" || old.Password == "":
 	case old.Address != s.Address, old.User != s.User, old.TLS && !s.TLS:
 		return docstore.Invalidf(
