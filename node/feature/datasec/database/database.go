@@ -175,6 +175,7 @@ func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, 
 	size := 0
 	addRow := func(rows *sql.Rows) error {
 		count++
+		// Each of the two queries below contributes up to rowsSampled rows.
 		if count > 2*rowsSampled || size > sampleBytesMax {
 			return errEnough
 		}
@@ -224,6 +225,7 @@ func (db *DB) classifyError(ctx context.Context, err error) error {
 	// These codes mean a lock timeout or a cancelled statement. Those without a prefix are PostgreSQL's.
 	case "55P03", "57014", "mysql 1205", "sqlserver 1222":
 		return ErrLocked
+	// These codes mean that permission on a table or a column was denied.
 	case "42501", "mysql 1142", "mysql 1143", "sqlserver 229", "sqlserver 230":
 		return ErrDenied
 	}
