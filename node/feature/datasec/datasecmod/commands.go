@@ -398,11 +398,11 @@ func dataFindCommand() command.Command {
 			}
 			return cmp.Or(command.PrintAll(f, found, []string{"holds", "unread", "file…"},
 				func(file examinedFile) []any {
-					var holds []string
+					var classes []string
 					for _, l := range file.Labels {
-						holds = append(holds, strings.TrimSuffix(fmt.Sprint(l.Class, " ", l.Matched), " 0"))
+						classes = append(classes, strings.TrimSuffix(fmt.Sprint(l.Class, " ", l.Matched), " 0"))
 					}
-					return []any{strings.Join(holds, ", "), e.Message(file.ReadError), file.File}
+					return []any{strings.Join(classes, ", "), e.Message(file.ReadError), file.File}
 				}), fmt.Errorf("files to look at: %d", len(found)))
 		},
 	}
