@@ -90,7 +90,8 @@ func dataSearchCommand() command.Command {
 				defer progress.Done()
 				for err == nil {
 					var p datasec.Posture
-					// Poll the source's state. The "!" limits the scope to this site.
+					// Poll the source's state. The "!" limits the scope to this site. The posture's alerts are not
+					// needed, so request only one day of them.
 					p, err = DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(status.Site + "!"), Days: 1})
 					switch matching := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool {
 						return s.Name != f.Args[0]
@@ -291,6 +292,7 @@ func dataCorrectCommand() command.Command {
 				if err != nil {
 					return err
 				}
+				// Without a FIELD argument, a field with no name stands for the whole asset.
 				field := datasec.Element{Correction: a.Correction}
 				if len(f.Args) > 1 {
 					i := slices.IndexFunc(a.Fields, func(field datasec.Element) bool { return field.Name == f.Args[1] })
@@ -396,10 +398,12 @@ func dataFindCommand() command.Command {
 			if len(found) == 0 {
 				return nil
 			}
+			// After printing the files, the command fails because there are some.
 			return cmp.Or(command.PrintAll(f, found, []string{"holds", "unread", "file…"},
 				func(file examinedFile) []any {
 					var classes []string
 					for _, l := range file.Labels {
+						// Show each class with its number of matches, unless that number is 0.
 						classes = append(classes, strings.TrimSuffix(fmt.Sprint(l.Class, " ", l.Matched), " 0"))
 					}
 					return []any{strings.Join(classes, ", "), e.Message(file.ReadError), file.File}
