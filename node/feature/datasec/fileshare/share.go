@@ -100,7 +100,7 @@ func (s *Share) Walk(skip func(name string) bool, visit func(name string, info f
 	entries := 0
 	for folders := []string{"."}; len(folders) > 0; folders = folders[1:] {
 		dir := folders[0]
-		list, err := s.list(dir, entriesMax-entries)
+		list, err := s.listDir(dir, entriesMax-entries)
 		if err != nil && dir != "." {
 			err = visit(dir, nil, err)
 		}
@@ -127,8 +127,8 @@ func (s *Share) Walk(skip func(name string) bool, visit func(name string, info f
 	return nil
 }
 
-// list reads a folder's entries, and stops once it has more than limit.
-func (s *Share) list(dir string, limit int) (list []fs.DirEntry, err error) {
+// listDir reads a folder's entries, and stops once it has more than limit.
+func (s *Share) listDir(dir string, limit int) (list []fs.DirEntry, err error) {
 	if strings.Count(dir, "/") >= depthMax {
 		return nil, ErrTooDeep
 	}
