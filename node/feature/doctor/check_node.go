@@ -106,7 +106,7 @@ func checkPrivileges(f *facts) finding {
 		return c.notMet("进程缺少配置所需的 %s", "the configuration needs %s, which the process lacks", names).
 			withAdvice("在 systemd 单元中添加 AmbientCapabilities=%s", "add to the systemd unit: AmbientCapabilities=%s",
 				names)
-	case f.root:
+	case f.runsAsRoot:
 		return c.notMet("以 root 运行", "it runs as root").
 			withAdvice("改用专用账号；抓包需 CAP_NET_RAW，封禁需 CAP_NET_ADMIN",
 				"give it a user of its own, with CAP_NET_RAW to capture and CAP_NET_ADMIN to block")

@@ -23,7 +23,7 @@ type machine struct {
 	clockError       time.Duration // upper bound, by the kernel's estimate
 
 	rmem, wmem   uint64
-	root         bool
+	runsAsRoot   bool
 	capabilities uint64
 }
 
@@ -35,7 +35,7 @@ const (
 
 func readMachine(dir string) machine {
 	system := os.DirFS("/")
-	m := machine{dir: dir, root: os.Geteuid() == 0, exposedPath: findExposedPath(dir)}
+	m := machine{dir: dir, runsAsRoot: os.Geteuid() == 0, exposedPath: findExposedPath(dir)}
 	m.rmem = parseUint(readTrimmed(system, "proc/sys/net/core/rmem_max"), 10)
 	m.wmem = parseUint(readTrimmed(system, "proc/sys/net/core/wmem_max"), 10)
 	m.capabilities = parseUint(wordAfter(readTrimmed(system, "proc/self/status"), "CapEff:"), 16)
