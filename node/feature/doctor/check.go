@@ -12,7 +12,7 @@ const day = 24 * time.Hour
 // check evaluates one requirement against the facts.
 type check func(*facts) finding
 
-// finding builds an api.Finding: call newFinding, then metIf, missing or unknown, and then withAdvice.
+// finding builds an api.Finding: call newFinding, then metIf, notMet or unknown, and then withAdvice.
 type finding api.Finding
 
 func (f *facts) runChecks(checks ...check) (list []api.Finding) {

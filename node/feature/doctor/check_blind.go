@@ -12,7 +12,7 @@ import (
 func (f *facts) blindSpotFindings() (list []api.Finding) {
 	d := f.Status.Detection
 	// subjects maps the ID of a blind spot to the ID of its finding. All other blind spots are faults of the mirror
-	// port.
+	// port, the switch port that copies traffic to this node.
 	subjects := map[string]string{
 		blindspot.NoSource:       "sources",
 		blindspot.NoRules:        "rules",
@@ -23,6 +23,7 @@ func (f *facts) blindSpotFindings() (list []api.Finding) {
 		blindspot.PacketDrops:    "traffic",
 		blindspot.TrafficMemory:  "traffic",
 	}
+	// Each entry is the finding for a subject without blind spots. Its texts are in Chinese and then in English.
 	for _, healthy := range []finding{
 		newFinding("sources", "流量和日志来源", "Sources").metIf(true, "%d 个流量来源，%d 个日志输入",
 			"capture sources: %d; log inputs: %d", len(f.Status.Capture), len(f.Status.Inputs)),

@@ -22,6 +22,8 @@ const (
 	backupAgeMax           = 7 * day
 )
 
+// checkDisk checks the free space on the data volume. Like every check, it gives each text in Chinese and then in
+// English, followed by the format arguments of both.
 func checkDisk(f *facts) finding {
 	c := newFinding("disk", "磁盘空间", "Disk space")
 	usedPercent := percent(f.used, f.used+f.free)
@@ -157,7 +159,8 @@ func checkCertificates(f *facts) finding {
 
 func checkLinks(f *facts) finding {
 	c := newFinding("links", "级联链路", "Links")
-	// Advice is set if the cause of a missing link is known.
+	// The parent's status has Advice if the cause of a missing link is known. Error texts are wrapped with errors.New,
+	// here and below, because only arguments of type error are translated into Chinese.
 	if p := f.Status.Parent; p != nil && p.Advice != nil {
 		return c.notMet("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, errors.New(p.Error)).withAdvice(
 			"%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)

@@ -19,6 +19,8 @@ func (f *facts) activeAccounts() []user.Account {
 	})
 }
 
+// checkAccounts checks that the site has accounts. Like every check, it gives each text in Chinese and then in English,
+// followed by the format arguments of both.
 func checkAccounts(f *facts) finding {
 	n := len(f.activeAccounts())
 	return newFinding("accounts", "一人一号，按角色授权", "Accounts with roles").

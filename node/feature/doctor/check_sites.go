@@ -5,14 +5,16 @@ import (
 	"fengsui/node/site/sitehealth"
 )
 
-// childSiteFindings evaluates the health reports of the sites below. It returns nil if there are no such sites.
+// childSiteFindings evaluates the health reports of the sites below. It returns nil if there are no such sites. Each
+// text is given in Chinese and then in English.
 func (f *facts) childSiteFindings() []api.Finding {
 	below := sitehealth.SummarizeSubtree(f.Tree)
 	if below.Count == 0 {
 		return nil
 	}
 	// checkSites returns a check that yields result unchanged if no site is affected. Otherwise the finding gets the
-	// given state, and its evidence lists the sites and their problems after the label zh or en.
+	// given state, and its evidence consists of the label zh or en, the affected sites, and those of their problems
+	// that includeProblem selects.
 	checkSites := func(
 		result finding, affected []api.TopologySite, includeProblem func(api.SiteProblem) bool, state, zh, en string,
 	) check {

@@ -74,8 +74,9 @@ func findExposedPath(dir string) string {
 	return ""
 }
 
-// processorTicks reads the first line of /proc/stat.
+// processorTicks returns the busy and the total CPU time since boot, from the first line of /proc/stat.
 func processorTicks(system fs.FS) (busy, all uint64) {
+	// These are column numbers. The columns after steal are not counted.
 	const idle, iowait, steal = 4, 5, 8
 	first, _, _ := strings.Cut(readTrimmed(system, "proc/stat"), "\n")
 	columns := strings.Fields(first)
@@ -88,6 +89,7 @@ func processorTicks(system fs.FS) (busy, all uint64) {
 	return busy, all
 }
 
+// memoryInUse returns the percentage of the machine's memory that is not available.
 func memoryInUse(system fs.FS) float64 {
 	info := readTrimmed(system, "proc/meminfo")
 	total := parseUint(wordAfter(info, "MemTotal:"), 10)
