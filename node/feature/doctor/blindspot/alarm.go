@@ -11,7 +11,7 @@ import (
 const (
 	alarmAfter   = 30 * time.Second // a switch that renegotiates its link is not an outage
 	clearAfter   = 5 * time.Minute  // so that a flapping link counts as one outage
-	dropStepsMin = 3                // one burst may span two sampling steps
+	dropStepsMin = 3                // ten-second steps with drops; a single burst may span two
 )
 
 // Alarm raises an alert when a source has no traffic or keeps dropping packets, another if the severity rises from
@@ -44,6 +44,7 @@ func (a *Alarm) Check(f Facts) (due []*alert.Alert) {
 			due = append(due, a.impairedAlert(o))
 		}
 	}
+	// Forget the outages that have been absent for clearAfter.
 	a.outages = slices.DeleteFunc(a.outages, func(o *outage) bool {
 		o.present = slices.Contains(present, o)
 		over := f.Now.Sub(o.last) >= clearAfter

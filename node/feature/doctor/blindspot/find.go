@@ -39,7 +39,8 @@ type Facts struct {
 	Detection        api.Detection
 	HasChildren      bool // sites below report to this one
 	SiblingHasSource bool // another node of the site has a source
-	// who would be notified of an alert; nil = this node sends no notifications, as at a probe
+	// Notifications describes who would be notified of an alert. It is nil if this node sends no notifications, as at a
+	// probe.
 	Notifications *notify.Reach
 }
 

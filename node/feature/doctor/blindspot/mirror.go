@@ -7,8 +7,8 @@ import (
 	"fengsui/node/api"
 )
 
-// A fault of a live source is reported if it affects half of all segments or sessions, or one in twenty and at least
-// faultsMin.
+// faultsMin is the number of segments or sessions that a fault must affect to be reported, unless it affects half of
+// all.
 const faultsMin = 20
 
 // isSignificant reports whether a fault of a live source is worth reporting. It must affect half of all segments or
