@@ -59,6 +59,7 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	} else {
 		printSelfTest(e, r, *lang)
 	}
+	// Exit with code 1 if a stage failed or, with --strict, if a blind spot has the highest severity.
 	if err == nil &&
 		(!r.Passed ||
 			*strict &&

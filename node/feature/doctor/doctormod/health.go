@@ -25,6 +25,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		Blocked:     uint32(d.Blocked),
 		Enforcement: sitehealth.EnforcementOn,
 	}
+	// Queued records count only while the intake is held up.
 	if intake.Waiting { // otherwise the queued records are merely in transit
 		h.Waiting += uint64(intake.Queued)
 	}
@@ -56,9 +57,11 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		add(sitehealth.Ledger, api.SiteStuck, refusal.Why)
 	}
 	for _, f := range m.Health.Report(ctx).Findings {
-		// the site's summary already covers links, clocks and the sites below
+		// The site's summary already covers links, clocks and the sites below.
 		inSummary := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name)
 		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded // added in the next loop
+		// Skip healthy checks and those that are reported elsewhere. If the ledger refuses writes, the switch above has
+		// already reported the cause of failed ledger and intake checks.
 		if f.State == telemetry.OK || inSummary || reportedAsBlindSpot ||
 			refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake") {
 			continue
@@ -68,6 +71,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 			h.Enforcement = sitehealth.EnforcementFailing
 		}
 	}
+	// impaired lists the blind spots in which a capture source misses packets. They count as degraded.
 	impaired := m.sensor.Hooks.Impaired()
 	for _, s := range m.BlindSpots(ctx) {
 		switch {

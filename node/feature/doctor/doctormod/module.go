@@ -139,6 +139,8 @@ func (m *Module) open(h *module.Host) error {
 	m.tester, m.areas = m.selfTester(), coverage.OpenAssignments(m.Documents())
 	m.publishBlindSpots()
 	m.Lifecycle.Add(lifecycle.Service{
+		// Services start in ascending Order and stop in reverse. Why gives the reason for the order, and Budget is the
+		// time allowed for stopping.
 		Name:    "feeds",
 		Order:   500,
 		Budget:  time.Second,
