@@ -222,7 +222,7 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	// waited for.
 	targetByEpoch := map[uint32]uint64{}
 	var err error
-	arrived := pollUntil(ctx, func() bool {
+	finished := pollUntil(ctx, func() bool {
 		// A balance gives the number of records that a stream has produced, and how many of them the parent has yet to
 		// acknowledge.
 		var balances api.Balances
@@ -252,7 +252,7 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	if err != nil && !errors.Is(err, errLinkDown) {
 		return internalFailure(err)
 	}
-	if arrived && err == nil {
+	if finished && err == nil {
 		return outcome{
 			state:  api.StagePassed,
 			detail: wordingf("上级 %s 已确认收到测试记录", "the parent %s has acknowledged the test record", parent.Site),
