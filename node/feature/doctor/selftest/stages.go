@@ -34,6 +34,8 @@ const (
 	maxLinkDownTime      = 30 * time.Second
 )
 
+// internalFailure returns the outcome of a stage that failed unexpectedly. An outcome consists of a state, a detail
+// text and advice. wordingf takes each text in Chinese and in English, and translates arguments of type error.
 func internalFailure(err error) outcome {
 	return outcome{
 		api.StageFailed,
@@ -218,8 +220,8 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	if parent == nil {
 		return outcome{state: api.StageNotSetUp, detail: wordingf("本站点无上级", "this site has no parent")}
 	}
-	// The target for each stream is the number of records that it had when it was first seen. Later records are not
-	// waited for.
+	// This site has one such stream for each epoch. The target for each stream is the number of records that it had
+	// when it was first seen. Later records are not waited for.
 	targetByEpoch := map[uint32]uint64{}
 	var err error
 	finished := pollUntil(ctx, func() bool {
