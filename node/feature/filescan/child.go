@@ -94,6 +94,7 @@ func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []st
 	}
 	// The child started but produced no report, so the file crashed it or exhausted its limits.
 	part := specimen.Describe(name, data)
+	// Unread is the reason why the part could not be read completely. The reason's weight becomes the report's score.
 	part.Unread = "limits"
 	part.Reasons = []specimen.Reason{
 		{Trait: "limits", Weight: 35, EN: "Reading it took more time or memory than a file may", ZH: "分析耗尽了允许的时间或内存"},

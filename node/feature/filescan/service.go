@@ -189,6 +189,7 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	if err != nil {
 		return f, err
 	}
+	// The traits are identified by the first 16 hex digits of the SHA-256 of their texts.
 	traitsDigest := specimen.Describe("", fmt.Append(nil, traits)).SHA256[:16]
 	report := f.Report
 	// Analyse the file if a user submitted it, if it is new or the traits have changed, if its report is more than a
