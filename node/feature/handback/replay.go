@@ -163,9 +163,9 @@ func (r *replayer) trackAccountChange(l audit.Line, signed bool) {
 		r.accounts[number] = a
 	}
 	// Stopped is nil if unchanged, "" to enable the account, and otherwise the reason for disabling it.
-	stop := change.DisabledReason != nil && *change.DisabledReason != ""
-	enables := change.DisabledReason != nil && !stop
-	if stop || (enables && signed) {
+	disables := change.DisabledReason != nil && *change.DisabledReason != ""
+	enables := change.DisabledReason != nil && !disables
+	if disables || (enables && signed) {
 		a.DisabledReason = change.DisabledReason
 		a.unsigned = !signed
 	}
@@ -175,7 +175,7 @@ func (r *replayer) trackAccountChange(l audit.Line, signed bool) {
 	if signed && change.Groups != nil {
 		a.Groups = change.Groups
 	}
-	if !stop {
+	if !disables {
 		r.reportChange(l)
 	}
 }
