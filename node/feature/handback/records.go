@@ -174,7 +174,8 @@ type collector struct {
 	codec        *journal.Codec
 	keys         []*gmcrypto.PublicKey
 	localStreams []*journal.StreamState
-	// chain heads of the local batches from since on; keyed by hash, because the restore reused sequence numbers
+	// localBatches holds the chain heads of this site's batches that are not older than since. It is keyed by hash,
+	// because the restored site has reused sequence numbers.
 	localBatches map[journal.Hash]bool
 	since        time.Time
 	until        time.Time // later records belong to the restored site

@@ -100,8 +100,8 @@ func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) e
 	case l.Kind == user.KindAccount && user.NumberOf(l.Object) != 0:
 		r.trackAccountChange(l, signed)
 		return nil
-	// The register is the table of enrolled members. An object without "/" is a site rather than a node. What is the
-	// entry's action.
+	// The register is the table of enrolled members. An object without "/" is a site rather than a node. The field
+	// l.What holds the entry's action.
 	case l.Kind == register.KindDecide && strings.HasPrefix(l.What, "revoked") && !strings.Contains(l.Object, "/"):
 		revoke = r.RevokeSite
 		objectKind = "site"
@@ -119,6 +119,7 @@ func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) e
 	if !signed {
 		r.needsReview = append(r.needsReview,
 			fmt.Sprintf("%.60s was revoked, says a line that this site had not signed yet", objectKind+" "+name))
+		// Bound the list, because the parent could send any number of unsigned entries.
 		r.needsReview = r.needsReview[:min(len(r.needsReview), 10*maxListedChanges)]
 		return nil
 	}
@@ -162,7 +163,7 @@ func (r *replayer) trackAccountChange(l audit.Line, signed bool) {
 		a = &accountState{}
 		r.accounts[number] = a
 	}
-	// Stopped is nil if unchanged, "" to enable the account, and otherwise the reason for disabling it.
+	// DisabledReason is nil if unchanged, "" to enable the account, and otherwise the reason for disabling it.
 	disables := change.DisabledReason != nil && *change.DisabledReason != ""
 	enables := change.DisabledReason != nil && !disables
 	if disables || (enables && signed) {
@@ -198,7 +199,8 @@ func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState)
 	}
 	var change user.Change
 	message := "account " + old.Name + " has lost roles or groups"
-	// Only a local account has roles and groups to remove here. Own lists the roles that it was given directly.
+	// Only a local account, whose Source is empty, has roles and groups to remove here. Own lists the roles that it was
+	// given directly.
 	if old.Source == "" {
 		change.Roles = intersect(old.Own, a.Roles)
 		change.Groups = intersect(old.Groups, a.Groups)
