@@ -32,7 +32,7 @@ func (r *Report) advice() string {
 // ReportDocument lays out a report for printing. The Current report is marked as a draft.
 func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
 	from := r.From.In(duty.Zone)
-	last := printdoc.Date(from.AddDate(0, 0, reportDays-1))
+	lastDay := printdoc.Date(from.AddDate(0, 0, reportDays-1))
 	dailyConnections := &printdoc.Chart{Caption: "每日触碰次数"}
 	for i, n := range r.Days {
 		dailyConnections.Bars = append(dailyConnections.Bars, printdoc.Bar{
@@ -64,7 +64,7 @@ func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
 	blocks := []printdoc.Block{
 		{Heading: "一、布设情况"},
 		{
-			Text: fmt.Sprintf("%s至 %s，布设蜜罐 %d 个。\n%s", printdoc.Date(from), last, len(r.Honeypots),
+			Text: fmt.Sprintf("%s至 %s，布设蜜罐 %d 个。\n%s", printdoc.Date(from), lastDay, len(r.Honeypots),
 				strings.Join(r.Honeypots, "、")),
 		},
 		{Heading: "二、诱捕结果"},
@@ -81,7 +81,7 @@ func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
 		Marking: "内部资料",
 		Title:   "蜜罐诱捕七日报告",
 		Issuer:  svc.cfg.Name,
-		Date:    last,
+		Date:    lastDay,
 		Blocks:  blocks,
 		Draft:   r.ID == Current,
 	}

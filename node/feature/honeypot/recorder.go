@@ -28,18 +28,18 @@ type recorder struct {
 	pending map[*session]bool
 }
 
-func (r *recorder) begin(se *session) { r.change(se, func() {}) }
+func (r *recorder) begin(se *session) { r.update(se, func() {}) }
 
-func (r *recorder) add(se *session, l emulator.Line) { r.change(se, func() { se.add(l) }) }
+func (r *recorder) add(se *session, l emulator.Line) { r.update(se, func() { se.add(l) }) }
 
 func (r *recorder) end(se *session) {
 	r.ConnectionCount.Add(1)
-	r.change(se, func() { se.Ended = time.Now() })
+	r.update(se, func() { se.Ended = time.Now() })
 }
 
-// change updates a session under the lock, and marks it for the next flush. If too many sessions are pending, one that
+// update updates a session under the lock, and marks it for the next flush. If too many sessions are pending, one that
 // is neither pending nor tallied yet is not stored; it only raises its alert when it ends.
-func (r *recorder) change(se *session, change func()) {
+func (r *recorder) update(se *session, change func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	change()
