@@ -8,6 +8,7 @@ import (
 	"fengsui/node/soc/duty"
 )
 
+// summary returns a Chinese sentence with the numbers of connections, source addresses and internal addresses.
 func (r *Report) summary() string {
 	if r.Connections == 0 {
 		return "蜜罐没有被触碰。"
@@ -15,6 +16,8 @@ func (r *Report) summary() string {
 	return fmt.Sprintf("蜜罐被触碰 %s 次，来自 %d 个地址，其中内部地址 %d 个。", printdoc.Count(int64(r.Connections)), r.Addresses, r.Inside)
 }
 
+// advice returns the recommendations in Chinese: check internal sources for compromise, investigate and block external
+// sources, and, if nobody connected, verify that the honeypots are reachable.
 func (r *Report) advice() string {
 	var lines []string
 	if r.Inside > 0 {
@@ -40,10 +43,13 @@ func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
 			Value: int64(n),
 		})
 	}
+	// The columns are the address, its location, the number of connections, the first connection and the most severe
+	// action.
 	sources := &printdoc.Table{
 		Caption: fmt.Sprintf("来源（共 %d 个，列出 %d 个）", r.Addresses, len(r.Sources)),
 		Columns: []string{"地址", "位置", "次数", "首次", "最深行为"},
 	}
+	// The columns are the address, a typical operation and the accounts that it tried.
 	methods := &printdoc.Table{Caption: "手法", Columns: []string{"地址", "典型操作", "尝试的账号"}}
 	for _, s := range r.Sources {
 		where := "外部"
@@ -57,10 +63,12 @@ func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
 			s.First.In(duty.Zone).Format("01-02 15:04"),
 			infoForAction(s.Action).zh,
 		})
+		// List the methods only of sources that did more than connect.
 		if s.Action.Rank() > 0 {
 			methods.Rows = append(methods.Rows, []string{s.Address, s.Summary, strings.Join(s.Logins, "；")})
 		}
 	}
+	// The sections are the deployment, the results and, after the tables, the advice.
 	blocks := []printdoc.Block{
 		{Heading: "一、布设情况"},
 		{

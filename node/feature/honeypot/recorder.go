@@ -37,8 +37,9 @@ func (r *recorder) end(se *session) {
 	r.update(se, func() { se.Ended = time.Now() })
 }
 
-// update updates a session under the lock, and marks it for the next flush. If too many sessions are pending, one that
-// is neither pending nor tallied yet is not stored; it only raises its alert when it ends.
+// update applies change to a session under the lock, and marks the session for the next flush. If too many sessions are
+// pending, one that is neither pending nor already counted in a tally is not stored; it only raises its alert when it
+// ends.
 func (r *recorder) update(se *session, change func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -84,7 +85,7 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 	connections = map[string]Connection{}
 	tallies = map[string]Source{}
 	for se := range r.pending {
-		// includes the node, so that each key has one writer
+		// A tally counts one source on one day. Its key includes the node, so that each key has one writer.
 		key := dateOf(se.Began) + "/" + r.cfg.Node + "/" + se.Source
 		tally, known := tallies[key]
 		if !known {
