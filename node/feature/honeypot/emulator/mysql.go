@@ -13,7 +13,7 @@ const (
 	mysqlEOF        = "\xfe\x00\x00\x02\x00"
 	mysqlUserOffset = 32 // offset in the client's handshake response
 
-	mysqlQuit, mysqlUse, mysqlQuery, mysqlPing = 1, 2, 3, 14
+	comQuit, comInitDB, comQuery, comPing = 1, 2, 3, 14
 )
 
 var (
@@ -40,13 +40,13 @@ func serveMySQL(s *session) {
 	user, _, _ := bytes.Cut(login[mysqlUserOffset:], []byte{0})
 	s.record(Login, string(user), "accepted")
 	m.send(mysqlOK)
-	for p := m.receive(); len(p) > 0 && p[0] != mysqlQuit; p = m.receive() {
+	for p := m.receive(); len(p) > 0 && p[0] != comQuit; p = m.receive() {
 		switch text := string(p[1:]); p[0] {
-		case mysqlQuery:
+		case comQuery:
 			m.query(text)
-		case mysqlUse:
+		case comInitDB:
 			m.query("use " + text)
-		case mysqlPing:
+		case comPing:
 			m.send(mysqlOK)
 		default:
 			s.record(Command, text, "Unknown command")

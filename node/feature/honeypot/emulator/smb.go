@@ -14,11 +14,11 @@ import (
 
 // Constants from [MS-SMB2] and [MS-NLMP].
 const (
-	smbHeader = 64
+	smbHeaderBytes = 64
 
 	smbNegotiate, smbSessionSetup, smbTreeConnect = 0, 1, 3
 
-	statusMore, statusDenied, statusLogonFailure = 0xc0000016, 0xc0000022, 0xc000006d
+	statusMoreProcessingRequired, statusDenied, statusLogonFailure = 0xc0000016, 0xc0000022, 0xc000006d
 
 	smbError      = "\x09\x00\x00\x00\x00\x00\x00\x00\x00"
 	ntlmSignature = "NTLMSSP\x00"
@@ -42,14 +42,14 @@ func serveSMB(s *session) {
 				return
 			}
 			// answer the SMB1 request as SMB2 message 0
-			request = append([]byte("\xfeSMB\x40"), make([]byte, smbHeader-5)...)
+			request = append([]byte("\xfeSMB\x40"), make([]byte, smbHeaderBytes-5)...)
 		}
-		if len(request) < smbHeader || !bytes.HasPrefix(request, []byte("\xfeSMB")) {
+		if len(request) < smbHeaderBytes || !bytes.HasPrefix(request, []byte("\xfeSMB")) {
 			return
 		}
 		status, body := s.smbAnswer(request)
 		// Reuse the request's header for the response. It has the status at offset 8 and the command at offset 12.
-		header := request[:smbHeader]
+		header := request[:smbHeaderBytes]
 		le.PutUint32(header[8:], status)
 		le.PutUint16(header[14:], 1) // grant one credit
 		le.PutUint64(header[16:], 1) // flags: response; no further command in the chain
@@ -57,7 +57,7 @@ func serveSMB(s *session) {
 		if le.Uint16(header[12:]) != smbNegotiate {
 			le.PutUint64(header[40:], 0x4000000005) // session ID
 		}
-		s.respond(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(smbHeader+len(body))), header, body))
+		s.respond(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(smbHeaderBytes+len(body))), header, body))
 	}
 }
 
@@ -80,14 +80,14 @@ func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
 			[]uint16{structureSize, maySign, dialect, 0},
 			guid[:16],
 			[]uint32{0, messageBytesMax, messageBytesMax, messageBytesMax}, // capabilities and size limits
-			[]int64{fileTime, 0},                              // system time and start time
-			[]uint16{2 * smbHeader, uint16(len(offer)), 0, 0}, // offset and length of the token
+			[]int64{fileTime, 0}, // system time and start time
+			[]uint16{2 * smbHeaderBytes, uint16(len(offer)), 0, 0}, // offset and length of the token
 			offer,
 		)
 	case smbSessionSetup:
 		return s.smbLogin(request)
 	case smbTreeConnect:
-		s.record(Command, "open "+decodeUTF16(request[min(smbHeader+8, len(request)):]), "denied")
+		s.record(Command, "open "+decodeUTF16(request[min(smbHeaderBytes+8, len(request)):]), "denied")
 	}
 	return statusDenied, []byte(smbError)
 }
@@ -96,10 +96,10 @@ func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
 // AUTHENTICATE message (type 3) as a guest login.
 func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 	const (
-		unwrappedOffset = smbHeader + 24 // offset of an NTLM message that is not wrapped in SPNEGO
-		guest           = 1              // SMB2_SESSION_FLAG_IS_GUEST
-		accepted        = 0              // SPNEGO state accept-completed
-		incomplete      = 1              // SPNEGO state accept-incomplete
+		unwrappedOffset = smbHeaderBytes + 24 // offset of an NTLM message that is not wrapped in SPNEGO
+		guest           = 1                   // SMB2_SESSION_FLAG_IS_GUEST
+		accepted        = 0                   // SPNEGO state accept-completed
+		incomplete      = 1                   // SPNEGO state accept-incomplete
 	)
 	ntlmOffset := bytes.Index(request, []byte(ntlmSignature))
 	if ntlmOffset < 0 {
@@ -115,7 +115,7 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 		flags = guest
 		wrapped = der(0xa0, der(0x0a, []byte{accepted}))
 	} else {
-		status = statusMore
+		status = statusMoreProcessingRequired
 		token = ntlmChallenge(s.Host)
 		wrapped = slices.Concat(der(0xa0, der(0x0a, []byte{incomplete})), der(0xa1, []byte(oidNTLM)),
 			der(0xa2, der(0x04, token)))
@@ -124,7 +124,7 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 	if ntlmOffset != unwrappedOffset {
 		token = der(0xa1, der(0x30, wrapped))
 	}
-	return status, pack([]uint16{9, flags, smbHeader + 8, uint16(len(token))}, token)
+	return status, pack([]uint16{9, flags, smbHeaderBytes + 8, uint16(len(token))}, token)
 }
 
 // ntlmChallenge returns an NTLM CHALLENGE_MESSAGE ([MS-NLMP] 2.2.1.2) that gives host as every name.

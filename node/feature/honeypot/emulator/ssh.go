@@ -89,14 +89,14 @@ func endpoint(payload []byte) string {
 }
 
 func (s *shell) serve(tasks *task.Group, channel ssh.Channel, requests <-chan *ssh.Request) {
-	terminal := false
+	hasTerminal := false
 	for r := range requests {
 		var argument struct{ Text string }
 		_ = ssh.Unmarshal(r.Payload, &argument) // only exec and subsystem have an argument
 		_ = r.Reply(r.Type != "subsystem", nil)
 		switch r.Type {
 		case "pty-req":
-			terminal = true
+			hasTerminal = true
 		case "subsystem":
 			s.record(Command, "subsystem "+argument.Text, "refused")
 		case "exec", "shell":
@@ -104,7 +104,7 @@ func (s *shell) serve(tasks *task.Group, channel ssh.Channel, requests <-chan *s
 			if r.Type == "exec" {
 				_, _ = io.WriteString(channel, s.run(argument.Text))
 			} else {
-				s.runInteractive(channel, terminal)
+				s.runInteractive(channel, hasTerminal)
 			}
 			_, _ = channel.SendRequest("exit-status", false, make([]byte, 4))
 			_ = channel.Close()
@@ -113,8 +113,8 @@ func (s *shell) serve(tasks *task.Group, channel ssh.Channel, requests <-chan *s
 	}
 }
 
-func (s *shell) runInteractive(channel io.ReadWriter, terminal bool) {
-	if !terminal {
+func (s *shell) runInteractive(channel io.ReadWriter, hasTerminal bool) {
+	if !hasTerminal {
 		for lines := bufio.NewScanner(channel); !s.exited && lines.Scan(); {
 			_, _ = io.WriteString(channel, s.run(lines.Text()))
 		}
