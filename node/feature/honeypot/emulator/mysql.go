@@ -27,6 +27,7 @@ type mysql struct {
 }
 
 func serveMySQL(s *session) {
+	// Parts of salt also serve as the random connection ID.
 	m, salt := &mysql{session: s}, rand.Text()
 	// The greeting has protocol version 10, a connection ID, the capabilities of 4.1 without TLS and compression, utf8,
 	// and a salt in two parts.
@@ -40,6 +41,7 @@ func serveMySQL(s *session) {
 	user, _, _ := bytes.Cut(login[mysqlUserOffset:], []byte{0})
 	s.record(Login, string(user), "accepted")
 	m.send(mysqlOK)
+	// The first byte of a packet is the command, and the rest is its text.
 	for p := m.receive(); len(p) > 0 && p[0] != comQuit; p = m.receive() {
 		switch text := string(p[1:]); p[0] {
 		case comQuery:
@@ -50,6 +52,7 @@ func serveMySQL(s *session) {
 			m.send(mysqlOK)
 		default:
 			s.record(Command, text, "Unknown command")
+			// This is an error packet with the code 1047 and the SQL state 08S01.
 			m.send("\xff\x17\x04#08S01Unknown command")
 		}
 	}
@@ -68,6 +71,7 @@ func (m *mysql) receive() []byte {
 func (m *mysql) send(packets ...string) {
 	var b []byte
 	for _, p := range packets {
+		// Precede each packet with its 3-byte length and its sequence number.
 		b = append(le.AppendUint32(b, uint32(len(p))|uint32(m.sequence)<<24), p...)
 		m.sequence++
 	}

@@ -46,6 +46,7 @@ func (s *session) readRedisCommand() []string {
 		return nil
 	}
 	if line[0] != '*' {
+		// An empty line must yield an empty slice rather than nil.
 		return append([]string{}, strings.Fields(line)...)
 	}
 	count, _ := strconv.Atoi(strings.TrimSpace(line[1:]))
@@ -106,4 +107,5 @@ func (r redis) answer(name string, arguments []string) (Action, string) {
 	return Connect, fmt.Sprintf("-ERR unknown command %#.40q", name)
 }
 
+// bulk encodes text as a RESP bulk string, without the final CRLF.
 func bulk(text string) string { return fmt.Sprintf("$%d\r\n%s", len(text), text) }

@@ -87,6 +87,7 @@ func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
 	case smbSessionSetup:
 		return s.smbLogin(request)
 	case smbTreeConnect:
+		// The share's path follows the request's fixed part of 8 bytes.
 		s.record(Command, "open "+decodeUTF16(request[min(smbHeaderBytes+8, len(request)):]), "denied")
 	}
 	return statusDenied, []byte(smbError)
@@ -124,6 +125,7 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 	if ntlmOffset != unwrappedOffset {
 		token = der(0xa1, der(0x30, wrapped))
 	}
+	// The response holds its structure size, the session flags, and the offset and length of the token.
 	return status, pack([]uint16{9, flags, smbHeaderBytes + 8, uint16(len(token))}, token)
 }
 
@@ -152,7 +154,8 @@ func ntlmChallenge(host string) []byte {
 	)
 }
 
-// ntlmField returns the string whose length and offset are stored at position at of the message.
+// ntlmField returns the string whose descriptor is at position at of the message. A descriptor holds a 2-byte length, a
+// 2-byte capacity and a 4-byte offset.
 func ntlmField(message []byte, at int) string {
 	if len(message) < at+8 {
 		return ""

@@ -93,6 +93,7 @@ func (s *shell) serve(tasks *task.Group, channel ssh.Channel, requests <-chan *s
 	for r := range requests {
 		var argument struct{ Text string }
 		_ = ssh.Unmarshal(r.Payload, &argument) // only exec and subsystem have an argument
+		// Accept every request except for a subsystem.
 		_ = r.Reply(r.Type != "subsystem", nil)
 		switch r.Type {
 		case "pty-req":
@@ -106,6 +107,7 @@ func (s *shell) serve(tasks *task.Group, channel ssh.Channel, requests <-chan *s
 			} else {
 				s.runInteractive(channel, hasTerminal)
 			}
+			// Report the exit status 0, as a 4-byte number, without asking for a reply.
 			_, _ = channel.SendRequest("exit-status", false, make([]byte, 4))
 			_ = channel.Close()
 			return
