@@ -33,36 +33,36 @@ func (svc *Service) SetBaseline(ctx context.Context, own OwnChecks) error {
 
 // policy is a snapshot of the desired state that users have set.
 type policy struct {
-	clock    *clockguard.Guard
-	members  map[string]*Member
-	updates  map[string]*Update
-	own      *OwnChecks
-	checks   []baseline.Check
-	revision string // changes whenever the updates or checks that hosts are evaluated against change
+	clock     *clockguard.Guard
+	members   map[string]*Member
+	updates   map[string]*Update
+	ownChecks *OwnChecks
+	checks    []baseline.Check
+	revision  string // changes whenever the updates or checks that hosts are evaluated against change
 }
 
-func (svc *Service) decisions() (*policy, error) {
+func (svc *Service) currentPolicy() (*policy, error) {
 	members, errMembers := svc.members.All()
-	updates, change, errUpdates := svc.updates.Read()
+	updates, updatesRevision, errUpdates := svc.updates.Read()
 	own, errOwn := svc.baselines.All()
 	if err := errors.Join(errMembers, errUpdates, errOwn); err != nil {
 		return nil, err
 	}
-	d := &policy{members: members, updates: updates, own: cmp.Or(own[ownChecksID], &OwnChecks{})}
-	d.revision = fmt.Sprint(change, d.own.Version)
+	po := &policy{members: members, updates: updates, ownChecks: cmp.Or(own[ownChecksID], &OwnChecks{})}
+	po.revision = fmt.Sprint(updatesRevision, po.ownChecks.Version)
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	if svc.compiled == nil || svc.compiledText != d.own.Text {
-		checks, err := baseline.Compile(d.own.Text)
+	if svc.compiled == nil || svc.compiledText != po.ownChecks.Text {
+		checks, err := baseline.Compile(po.ownChecks.Text)
 		if err != nil {
 			return nil, fmt.Errorf("read the site's baseline of hosts: %w", err)
 		}
 		svc.compiled = checks
-		svc.compiledText = d.own.Text
+		svc.compiledText = po.ownChecks.Text
 	}
-	d.checks = svc.compiled
-	d.clock = svc.cfg.Docs.Clock
-	return d, nil
+	po.checks = svc.compiled
+	po.clock = svc.cfg.Docs.Clock
+	return po, nil
 }
 
 // orderFor returns the next order for a host, or nil if there is none.

@@ -208,14 +208,14 @@ func (po *policy) buildSurvey(name string, s *Status, found *protocol.Findings) 
 			out.Findings = append(out.Findings, finding)
 		}
 	}
-	used := map[string]bool{}
+	usedByListener := map[string]bool{}
 	for _, p := range found.Inventory.Programs {
 		for _, name := range p.Packages {
-			used[name] = used[name] || len(p.Ports) > 0
+			usedByListener[name] = usedByListener[name] || len(p.Ports) > 0
 		}
 	}
 	for _, p := range found.Inventory.Packages {
-		if used[p.Name] && len(out.Products) < productsMax {
+		if usedByListener[p.Name] && len(out.Products) < productsMax {
 			out.Products = append(out.Products, vuln.Product{Host: host, Name: p.Name, Version: p.Version})
 		}
 	}

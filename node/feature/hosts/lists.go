@@ -176,10 +176,10 @@ func (svc *Service) Host(host string) (*Host, error) {
 	if err != nil {
 		return nil, err
 	}
-	d, errDecisions := svc.decisions()
+	po, errPolicy := svc.currentPolicy()
 	found, _, errFindings := svc.findings.Get(svc.cfg.Site, m.ID)
 	changes, _, errChanges := svc.changes.Get(svc.cfg.Site, m.ID)
-	if err := errors.Join(errDecisions, errFindings, errChanges); err != nil {
+	if err := errors.Join(errPolicy, errFindings, errChanges); err != nil {
 		return nil, err
 	}
 	slices.Reverse(changes)
@@ -202,14 +202,14 @@ func (svc *Service) Host(host string) (*Host, error) {
 		}
 	}
 	for _, gap := range s.Gaps {
-		if u := d.updates[gap.Update]; u != nil {
+		if u := po.updates[gap.Update]; u != nil {
 			h.Missing = append(h.Missing, Missing{gap, u.Notice})
 		}
 	}
 	if found != nil {
 		h.Inventory = &found.Inventory
 		h.Libraries = found.Libraries
-		for _, c := range d.checks {
+		for _, c := range po.checks {
 			r := resultOf(found, c.ID)
 			h.Checks = append(h.Checks, Checked{Check: c, State: r.State, Found: r.Found})
 		}
@@ -236,26 +236,26 @@ type Failure struct {
 
 // Updates lists the updates with their progress, newest first.
 func (svc *Service) Updates() ([]*Progress, error) {
-	d, err := svc.decisions()
+	po, err := svc.currentPolicy()
 	if err != nil {
 		return nil, err
 	}
 	list := []*Progress{}
-	counted := svc.progressByUpdate(d.members, d.updates)
-	for _, u := range slices.Backward(d.updatesInOrder()) {
-		list = append(list, counted[u.ID])
+	progress := svc.progressByUpdate(po.members, po.updates)
+	for _, u := range slices.Backward(po.updatesInOrder()) {
+		list = append(list, progress[u.ID])
 	}
 	return list, nil
 }
 
 func (svc *Service) progressByUpdate(members map[string]*Member, updates map[string]*Update) map[string]*Progress {
-	counted := map[string]*Progress{}
+	progress := map[string]*Progress{}
 	for id, u := range updates {
-		counted[id] = &Progress{Update: *u}
+		progress[id] = &Progress{Update: *u}
 	}
 	for _, m := range members {
 		s := svc.statusOf(m)
-		for _, p := range counted {
+		for _, p := range progress {
 			switch state := p.stateOn(s); {
 			// Revoked hosts are not counted.
 			case m.RevokeReason != "":
@@ -271,12 +271,12 @@ func (svc *Service) progressByUpdate(members map[string]*Member, updates map[str
 			}
 		}
 	}
-	for _, p := range counted {
+	for _, p := range progress {
 		slices.SortFunc(p.Failures, func(a, b Failure) int { return cmp.Compare(a.Host, b.Host) })
 		const maxFailuresListed = 20
 		p.Failures = p.Failures[:min(len(p.Failures), maxFailuresListed)]
 	}
-	return counted
+	return progress
 }
 
 // Baseline holds the current checks and their results over all hosts.
@@ -289,12 +289,12 @@ type Baseline struct {
 
 // Baseline returns the checks, and how many hosts fail each.
 func (svc *Service) Baseline() (*Baseline, error) {
-	d, err := svc.decisions()
+	po, err := svc.currentPolicy()
 	if err != nil {
 		return nil, err
 	}
-	b := &Baseline{Own: *d.own, Checks: d.checks, Failing: map[string]int{}, Checked: map[string]int{}}
-	for _, m := range d.members {
+	b := &Baseline{Own: *po.ownChecks, Checks: po.checks, Failing: map[string]int{}, Checked: map[string]int{}}
+	for _, m := range po.members {
 		if m.RevokeReason != "" {
 			continue
 		}
@@ -302,7 +302,7 @@ func (svc *Service) Baseline() (*Baseline, error) {
 		for _, id := range s.Failed {
 			b.Failing[id]++
 		}
-		for _, c := range d.checks {
+		for _, c := range po.checks {
 			// A host has a score trend only once it has reported findings.
 			if len(s.Trend) > 0 && !slices.Contains(s.NotRun, c.ID) {
 				b.Checked[c.ID]++

@@ -151,18 +151,18 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 		return err
 	}
 	report.Sanitize()
-	d, err := svc.decisions()
+	po, err := svc.currentPolicy()
 	if err != nil {
 		return err
 	}
-	m = d.members[m.ID]
+	m = po.members[m.ID]
 	if m == nil || m.RevokeReason != "" {
 		return errors.New("the host was revoked during its session")
 	}
 	answer := protocol.Answer{
 		// The report is accepted only if the host's key has not expired.
 		Accepted: svc.cfg.Docs.Clock.Age(m.KeySince) <= keyExpiryAge,
-		Next:     CheckInInterval(len(d.members)),
+		Next:     CheckInInterval(len(po.members)),
 		Root:     svc.cfg.Authority.Root().Fingerprint(),
 		Nodes:    svc.cfg.Nodes(),
 	}
@@ -172,14 +172,14 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 	if !answer.Accepted {
 		return protocol.Write(conn, answer)
 	}
-	s, err := svc.processReport(ctx, d, m, &report, from)
+	s, err := svc.processReport(ctx, po, m, &report, from)
 	if err != nil {
 		return err
 	}
-	if report.Baseline != protocol.Digest(d.own.Text) {
-		answer.Baseline = &d.own.Text
+	if report.Baseline != protocol.Digest(po.ownChecks.Text) {
+		answer.Baseline = &po.ownChecks.Text
 	}
-	if o := d.orderFor(m, s); o != nil {
+	if o := po.orderFor(m, s); o != nil {
 		o.Host = m.ID
 		o.Nonce = report.Nonce
 		answer.Order, err = o.Sign(svc.cfg.Authority.SiteKey(), svc.cfg.Authority.SiteChain())
@@ -232,11 +232,11 @@ func (svc *Service) receiveEvents(ctx context.Context, conn net.Conn, host strin
 
 // sendFile sends a host the file of its current order. No other blob can be fetched.
 func (svc *Service) sendFile(ctx context.Context, conn net.Conn, m *Member, hello protocol.Hello) error {
-	d, err := svc.decisions()
+	po, err := svc.currentPolicy()
 	if err != nil {
 		return err
 	}
-	o := d.orderFor(m, svc.statusOf(m))
+	o := po.orderFor(m, svc.statusOf(m))
 	if o == nil || o.ID != hello.Fetch || o.File.Size == 0 || hello.Offset < 0 {
 		return refusal("this host has no such order")
 	}

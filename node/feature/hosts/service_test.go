@@ -68,7 +68,7 @@ func TestUpdatesGoToTwoHostsFirst(t *testing.T) {
 		has("1.1 viruses", "1.0 viruses", "1.1", "1.0")
 		pass(30 * time.Second)
 		has("1.1 viruses", "1.1 viruses", "1.1 viruses", "1.0")
-		if p := must(s.Updates())[1]; p.State != General || p.Done != 3 || p.Declined != 1 {
+		if p := must(s.Updates())[1]; p.State != ReleasedToAll || p.Done != 3 || p.Declined != 1 {
 			t.Errorf("progress: %+v", p)
 		}
 		if h := s.is("b", Online); h.MissingUpdates != 0 || h.Libraries[0].Version != "27500" ||

@@ -68,7 +68,7 @@ func (s *Status) gap(update string) *Gap {
 
 // processReport applies a host's report, and returns the host's new status.
 func (svc *Service) processReport(
-	ctx context.Context, d *policy, m *Member, r *protocol.Report, from netip.Addr,
+	ctx context.Context, po *policy, m *Member, r *protocol.Report, from netip.Addr,
 ) (*Status, error) {
 	old, now := svc.statusOf(m), time.Now()
 	s := new(*old)
@@ -77,13 +77,13 @@ func (svc *Service) processReport(
 	if o := r.Outcome; o != nil && s.outcome(o.Order) == nil {
 		s.Outcomes = slices.Concat(s.Outcomes, []protocol.Outcome{{Order: o.Order, Error: o.Error, At: now}})
 		s.Outcomes = slices.DeleteFunc(s.Outcomes, func(o protocol.Outcome) bool {
-			return !d.isCurrentOrder(m, o.Order)
+			return !po.isCurrentOrder(m, o.Order)
 		})
 	}
 	// Evaluate again if the findings, the site's policy, the host's address or its permitted orders have changed.
-	if r.Findings != nil || s.EvaluatedRevision != d.revision || s.From != old.From ||
+	if r.Findings != nil || s.EvaluatedRevision != po.revision || s.From != old.From ||
 		!slices.Equal(s.Condition.Allows, old.Condition.Allows) {
-		if err := svc.processFindings(ctx, d, m, s, r, from); err != nil {
+		if err := svc.processFindings(ctx, po, m, s, r, from); err != nil {
 			return nil, err
 		}
 	}
@@ -101,9 +101,9 @@ func (svc *Service) processReport(
 		s.UnansweredSince = cmp.Or(old.UnansweredSince, now)
 	}
 	// Every check-in of a trial host is stored, because the leader, which may be another node, is waiting for it.
-	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval || d.isTrialHost(m.ID)
+	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval || po.isTrialHost(m.ID)
 	s.Seen = now
-	svc.raiseAlerts(d, m, old, s)
+	svc.raiseAlerts(po, m, old, s)
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
 	svc.statusCache[m.ID] = s
@@ -116,7 +116,7 @@ func (svc *Service) processReport(
 }
 
 // raiseAlerts raises alerts for conditions that have worsened since the previous check-in.
-func (svc *Service) raiseAlerts(d *policy, m *Member, old, s *Status) {
+func (svc *Service) raiseAlerts(po *policy, m *Member, old, s *Status) {
 	if stateOf(m, s) == IsolationLost && stateOf(m, old) != IsolationLost {
 		svc.raise(m.ID, s, "isolation-lost", "", severityIsolationLost,
 			"should be isolated and is not: "+
@@ -128,7 +128,7 @@ func (svc *Service) raiseAlerts(d *policy, m *Member, old, s *Status) {
 			"should be isolated, and keeps reporting without an answer to that order", "应被隔离，但持续上报却不回应隔离指令")
 	}
 	for _, gap := range s.Gaps {
-		u, before := d.updates[gap.Update], old.gap(gap.Update)
+		u, before := po.updates[gap.Update], old.gap(gap.Update)
 		wasListening := before != nil && len(before.Ports) > 0
 		startedListening := len(gap.Ports) > 0 && !wasListening
 		if u != nil && startedListening && parseSeverity(u.Severity) >= vuln.High {
@@ -141,7 +141,7 @@ func (svc *Service) raiseAlerts(d *policy, m *Member, old, s *Status) {
 
 // processFindings evaluates the findings in the report or, if it has none, re-evaluates the stored ones.
 func (svc *Service) processFindings(
-	ctx context.Context, d *policy, m *Member, s *Status, r *protocol.Report, from netip.Addr,
+	ctx context.Context, po *policy, m *Member, s *Status, r *protocol.Report, from netip.Addr,
 ) (err error) {
 	found := r.Findings
 	if found != nil {
@@ -158,10 +158,10 @@ func (svc *Service) processFindings(
 	if slices.Contains(found.Inventory.Addresses, s.From) {
 		s.Address = s.From
 	}
-	s.verdict = d.evaluate(found, s.Condition.Allows)
-	s.EvaluatedRevision = d.revision
+	s.verdict = po.evaluate(found, s.Condition.Allows)
+	s.EvaluatedRevision = po.revision
 
-	survey := d.buildSurvey(m.ID, s, found)
+	survey := po.buildSurvey(m.ID, s, found)
 	digest := protocol.Digest([]any{survey, s.Ports})
 	if digest == s.SurveyDigest {
 		return nil

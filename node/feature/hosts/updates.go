@@ -22,10 +22,10 @@ import (
 
 // States of an update.
 const (
-	Announced = "announced" // hosts are evaluated against it, but it is not sent
-	Trial     = "trial"     // sent to Update.TrialHosts only
-	General   = "general"   // sent to all hosts
-	Halted    = "halted"
+	Announced     = "announced" // hosts are evaluated against it, but it is not sent
+	Trial         = "trial"     // sent to Update.TrialHosts only
+	ReleasedToAll = "general"   // sent to all hosts
+	Halted        = "halted"
 )
 
 const (
@@ -67,7 +67,7 @@ func (u *Update) auditObject() string { return u.Kind + " " + u.Name + " " + u.T
 
 func (u *Update) isReleasedTo(host string) bool {
 	_, isTrialHost := u.TrialHosts[host]
-	return u.State == General || (u.State == Trial && isTrialHost)
+	return u.State == ReleasedToAll || (u.State == Trial && isTrialHost)
 }
 
 func (po *policy) isTrialHost(host string) bool {
@@ -263,7 +263,7 @@ func (svc *Service) advanceRollouts(ctx context.Context) error {
 		switch p := counted[u.ID]; {
 		case u.State == Trial:
 			passed, failure = svc.checkTrial(u, members)
-		case u.State == General && p.Failed >= max(minFailuresToHalt, (p.Done+p.Failed)/10):
+		case u.State == ReleasedToAll && p.Failed >= max(minFailuresToHalt, (p.Done+p.Failed)/10):
 			failure = &p.Failures[0]
 		}
 		if failure != nil {
@@ -272,7 +272,7 @@ func (svc *Service) advanceRollouts(ctx context.Context) error {
 				u.auditObject()+" is halted: "+failure.Error, u.Name+" "+u.TargetVersion+" 的下发因该主机异常而停止")
 			err = errors.Join(err, svc.setUpdateState(ctx, *u, Halted, failure.Host+": "+failure.Error))
 		} else if passed {
-			err = errors.Join(err, svc.setUpdateState(ctx, *u, General, ""))
+			err = errors.Join(err, svc.setUpdateState(ctx, *u, ReleasedToAll, ""))
 		}
 	}
 	return err
