@@ -31,7 +31,8 @@ func (svc *Service) SetBaseline(ctx context.Context, own OwnChecks) error {
 	return svc.cfg.Docs.Commit(ctx, "baseline of hosts", "change", svc.baselines.Put(&own))
 }
 
-// policy is a snapshot of the desired state that users have set.
+// policy is a snapshot of the desired state that users have set: the enrolled hosts, the announced updates and the
+// baseline checks.
 type policy struct {
 	clock     *clockguard.Guard
 	members   map[string]*Member
@@ -41,6 +42,7 @@ type policy struct {
 	revision  string // changes whenever the updates or checks that hosts are evaluated against change
 }
 
+// currentPolicy reads the policy from the ledger. It compiles the baseline again only when its text has changed.
 func (svc *Service) currentPolicy() (*policy, error) {
 	members, errMembers := svc.members.All()
 	updates, updatesRevision, errUpdates := svc.updates.Read()

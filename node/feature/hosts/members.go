@@ -71,6 +71,7 @@ func (svc *Service) Invite(ctx context.Context, group string, hosts int, valid t
 		if err != nil {
 			return err
 		}
+		// Remove used-up and expired invitations in the same commit.
 		var changes []docstore.Change
 		for _, old := range all {
 			if old.UsesLeft <= 0 || svc.cfg.Docs.Clock.Age(old.Until) > 0 {

@@ -42,6 +42,7 @@ func (s *Status) costs(m *Member) Costs {
 
 func (s *Status) unreviewed(m *Member) int { return max(0, s.Changes-m.Reviewed) }
 
+// severityWeight returns the points that a failed check or a missing update of the named severity costs.
 func severityWeight(word string) int {
 	return [...]int{vuln.Low: 1, vuln.Medium: 2, vuln.High: 7, vuln.Critical: 15}[parseSeverity(word)]
 }
@@ -56,8 +57,8 @@ type Point struct {
 	Score int       `json:"score"`
 }
 
-// extendTrend appends score to the trend if it has changed. It keeps the last point of each past day within the window,
-// and the last point before the window.
+// extendTrend appends score to the trend if it has changed. It keeps the last point of each past day within the window
+// of trendDays, and the last point before the window.
 func extendTrend(trend []Point, now time.Time, score int) []Point {
 	if n := len(trend); n > 0 && trend[n-1].Score == score {
 		return trend

@@ -43,7 +43,7 @@ type hostLimiter struct {
 	active    chan struct{}
 	paidUntil time.Time // leaky bucket: each check-in advances it by one second
 
-	slowUntil atomic.Int64 // Unix nanoseconds; see slowPenalty
+	slowUntil atomic.Int64 // slowUntil is the time, in Unix nanoseconds, until which the host is marked slow; see slowPenalty.
 }
 
 // Serve handles one check-in of a host.
@@ -176,6 +176,7 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 	if err != nil {
 		return err
 	}
+	// Send the site's own checks if the host has a different version of them.
 	if report.Baseline != protocol.Digest(po.ownChecks.Text) {
 		answer.Baseline = &po.ownChecks.Text
 	}

@@ -74,7 +74,7 @@ func (s *slotConn) preemptIfSlow() bool {
 	}
 	s.preempted = true
 	s.limiter.slowUntil.Store(time.Now().Add(slowPenalty).UnixNano())
-	_ = s.SetDeadline(time.Unix(1, 0)) // fails only if the connection is already closed
+	_ = s.SetDeadline(time.Unix(1, 0)) // A deadline in the past aborts the read or write. Setting it fails only if the connection is already closed.
 	return true
 }
 
@@ -118,6 +118,7 @@ func (p *slotPool) acquire(slow bool) bool {
 	}
 }
 
+// preemptOneSlow aborts the newest slow check-in that is not among the protected ones.
 func (p *slotPool) preemptOneSlow() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

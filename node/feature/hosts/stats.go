@@ -55,6 +55,7 @@ func (svc *Service) Overview() (o Overview, err error) {
 		if v := it.Value; it.Origin != svc.cfg.Site && v.Hosts > 0 {
 			v.Site = it.Origin.String()
 			v.At = it.At
+			// Bound the length of another site's trend to that which this site would keep.
 			v.Trend = v.Trend[max(0, len(v.Trend)-trendDays-maxPointsToday):]
 			o.Below = append(o.Below, v)
 		}

@@ -100,7 +100,8 @@ func (svc *Service) processReport(
 	if m.Isolation.isActive() && s.outcome(m.Isolation.orderID()) == nil {
 		s.UnansweredSince = cmp.Or(old.UnansweredSince, now)
 	}
-	// Every check-in of a trial host is stored, because the leader, which may be another node, is waiting for it.
+	// A trial host gets an update before the others. Its every check-in is stored, because the leader, which may be
+	// another node, waits for it.
 	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval || po.isTrialHost(m.ID)
 	s.Seen = now
 	svc.raiseAlerts(po, m, old, s)
@@ -162,6 +163,7 @@ func (svc *Service) processFindings(
 	s.EvaluatedRevision = po.revision
 
 	survey := po.buildSurvey(m.ID, s, found)
+	// Pass the findings on to the vulnerability list and the asset inventory, unless they are unchanged.
 	digest := protocol.Digest([]any{survey, s.Ports})
 	if digest == s.SurveyDigest {
 		return nil
@@ -205,7 +207,8 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 			unexplained = append(unexplained, c)
 		}
 	}
-	// drop explained changes first, so that a large upgrade cannot displace unexplained ones
+	// Drop the oldest explained change first, so that a large upgrade cannot displace unexplained ones. If there is
+	// none, drop the oldest change.
 	for len(stored) > maxStoredChanges {
 		i := max(0, slices.IndexFunc(stored, func(c integrity.Change) bool { return c.Package != "" }))
 		stored = slices.Delete(stored, i, i+1)
