@@ -48,11 +48,11 @@ func (s *Service) requireSecondApprover(o *Order) error {
 	if err != nil {
 		return err
 	}
-	device, err := s.driverOf(v)
+	deviceDriver, err := s.driverOf(v)
 	if err != nil {
 		return err
 	}
-	if device.UsesAgents() {
+	if deviceDriver.UsesAgents() {
 		o.requireApproval(secondApprover)
 	}
 	return nil
@@ -103,11 +103,11 @@ func (o *Order) isUnconfirmed() bool {
 
 // hasOrder reports whether one of the given orders already covers a cause. An unconfirmed order does not cover an alert
 // from packets, because a forged log line would then protect its address for a day.
-func (f *planFollower) hasOrder(ctx context.Context, a plan.Act, c cause, given []*Order) bool {
-	if slices.ContainsFunc(given, func(o *Order) bool { return c.isCoveredBy(o) && !o.isUnconfirmed() }) {
+func (f *planFollower) hasOrder(ctx context.Context, a plan.Act, c cause, existing []*Order) bool {
+	if slices.ContainsFunc(existing, func(o *Order) bool { return c.isCoveredBy(o) && !o.isUnconfirmed() }) {
 		return true
 	}
-	return slices.ContainsFunc(given, c.isCoveredBy) && f.needsConfirmation(ctx, a, c)
+	return slices.ContainsFunc(existing, c.isCoveredBy) && f.needsConfirmation(ctx, a, c)
 }
 
 // countHeld counts the new orders that wait for an approval that no plan names.

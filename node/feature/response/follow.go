@@ -44,7 +44,7 @@ type cause struct {
 func (f *planFollower) followAlerts(ctx context.Context) error {
 	// Linkage holds the plan's response rules. In a rule, Do is the action (block or isolate), Whom selects the
 	// attacker or the target, For is the duration, and Most is the maximum number of addresses per hour.
-	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(a plan.Act) bool { return a.Alert == nil })
+	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(rule plan.Act) bool { return rule.Alert == nil })
 	last, err := f.cfg.LastAlert()
 	// There is nothing to do without rules, without a new alert, or too soon after the last listing.
 	if err != nil || len(rules) == 0 || last == f.lastAlert || time.Now().Before(f.nextListAt) {
@@ -56,14 +56,14 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 		From:  time.Now().Add(-maxAlertAge),
 		Limit: groupsMax,
 	})
-	for _, a := range rules {
+	for _, rule := range rules {
 		var causes []cause
 		for _, g := range slices.Backward(list.Groups) {
-			target := targetOf(a, &g)
+			target := targetOf(rule, &g)
 			if target == "" || g.State == triage.StateFalsePositive || g.State == triage.StateDone {
 				continue
 			}
-			if a.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(a, target) {
+			if rule.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(rule, target) {
 				causes = append(causes, cause{
 					Order: Order{Target: target, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)},
 					at:    cmp.Or(g.Received, g.Last),
@@ -71,7 +71,7 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 				})
 			}
 		}
-		err = errors.Join(err, f.fire(ctx, a, causes))
+		err = errors.Join(err, f.fire(ctx, rule, causes))
 	}
 	if err == nil {
 		f.lastAlert = last
@@ -142,28 +142,28 @@ func (f *planFollower) followIncidents(ctx context.Context) error {
 // followIncident acts on the completed steps of an incident. The case has already checked who may complete which step,
 // and when.
 func (f *planFollower) followIncident(ctx context.Context, number string) error {
-	v, err := f.cfg.Incidents.View(ctx, systemCaller(), number)
-	for _, step := range v.Tasks {
-		a := step.ResponseAction
+	incident, err := f.cfg.Incidents.View(ctx, systemCaller(), number)
+	for _, step := range incident.Tasks {
+		action := step.ResponseAction
 		switch {
 		// The step has no response action, or is not completed yet.
-		case a == nil || step.Done.IsZero():
+		case action == nil || step.Done.IsZero():
 			// The step that ends the action is completed, so lift the action's orders. Until is the 1-based number of that
 		// step, and steps come first among the tasks.
-		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero():
-			endingStep := v.Tasks[a.Until-1]
-			fromThisAction := func(o *Order) bool { return o.Case == number && o.Rule == a.ID }
+		case action.Until > 0 && !incident.Tasks[action.Until-1].Done.IsZero():
+			endingStep := incident.Tasks[action.Until-1]
+			fromThisAction := func(o *Order) bool { return o.Case == number && o.Rule == action.ID }
 			err = errors.Join(err, f.liftAll(ctx, endingStep.Description.ZH, fromThisAction))
 		// The action's duration, counted from the completion of the step, has not passed yet.
-		case time.Since(step.Done) < a.For:
+		case time.Since(step.Done) < action.For:
 			var causes []cause
-			for _, target := range f.targets(*a, &v) {
+			for _, target := range f.targets(*action, &incident) {
 				causes = append(causes, cause{
 					Order: Order{Target: target, Case: number, Reason: step.Description.ZH, By: step.Who},
 					at:    step.Done,
 				})
 			}
-			err = errors.Join(err, f.fire(ctx, *a, causes))
+			err = errors.Join(err, f.fire(ctx, *action, causes))
 		}
 	}
 	return err
@@ -226,7 +226,7 @@ func (f *planFollower) fire(ctx context.Context, rule plan.Act, causes []cause) 
 			}
 		}
 		if errors.Is(err, docstore.ErrFull) {
-			f.alarmLimitReached(rule, err)
+			f.alertLimitReached(rule, err)
 			return nil
 		} else if err != nil {
 			return err
@@ -252,7 +252,7 @@ func (c *cause) isCoveredBy(o *Order) bool {
 	return beforeOrderEnded || withinFullDuration
 }
 
-func (f *planFollower) alarmLimitReached(a plan.Act, reason error) {
+func (f *planFollower) alertLimitReached(a plan.Act, reason error) {
 	if time.Since(f.lastLimitAlert[a.ID]) >= time.Hour {
 		f.lastLimitAlert[a.ID] = time.Now()
 		f.raiseAlert("held-back", "rule:"+a.ID, notify.Text{

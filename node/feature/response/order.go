@@ -173,11 +173,11 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 }
 
 // applyRule puts a new order under a rule of the plan. A dry run needs no approval.
-func (o *Order) applyRule(a plan.Act) {
-	o.Rule = a.ID
-	o.DryRun = o.DryRun || a.Dry
+func (o *Order) applyRule(rule plan.Act) {
+	o.Rule = rule.ID
+	o.DryRun = o.DryRun || rule.Dry
 	if !o.DryRun {
-		for _, role := range a.Approve {
+		for _, role := range rule.Approve {
 			o.Approvals = append(o.Approvals, Approval{Role: cases.Word(role)})
 		}
 	}
@@ -186,7 +186,7 @@ func (o *Order) applyRule(a plan.Act) {
 
 // draftOrders returns an order for each device that can carry it out and already existed at causedAt.
 func (s *Service) draftOrders(
-	ctx context.Context, a plan.Act, template Order, causedAt time.Time,
+	ctx context.Context, rule plan.Act, template Order, causedAt time.Time,
 ) (orders []*Order, err error) {
 	target, err := netip.ParseAddr(template.Target)
 	target = target.Unmap()
@@ -205,7 +205,7 @@ func (s *Service) draftOrders(
 	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
 		device := devices[name]
-		if !a.AppliesTo(name) || !slices.Contains(device.Acts, a.Do) {
+		if !rule.AppliesTo(name) || !slices.Contains(device.Acts, rule.Do) {
 			continue
 		}
 		addedAfterCause := causedAt.Before(device.Since)
@@ -213,22 +213,22 @@ func (s *Service) draftOrders(
 			continue
 		}
 		// A device blocks any address, but isolates only hosts in its networks, if it lists any.
-		if a.Do == plan.Block || len(device.Networks) == 0 || containsAddr(device.Networks, target) {
+		if rule.Do == plan.Block || len(device.Networks) == 0 || containsAddr(device.Networks, target) {
 			o := template
 			o.ID = docstore.NewID()
-			o.Act = a.Do
+			o.Act = rule.Do
 			o.Target = target.String()
 			o.Device = name
-			o.Duration = a.For
+			o.Duration = rule.For
 			o.DryRun = o.DryRun || device.Dry
 			o.Requested = time.Now()
-			o.applyRule(a)
+			o.applyRule(rule)
 			orders = append(orders, &o)
 		}
 	}
 	if len(orders) == 0 {
 		return nil, docstore.Invalidf("no device can %s %s: check their actions, networks and allowlists",
-			a.Do, target)
+			rule.Do, target)
 	}
 	return orders, nil
 }
