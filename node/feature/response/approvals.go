@@ -18,7 +18,9 @@ var (
 // operator is the account name of calls over the local socket. Two-person approval exempts them everywhere.
 const operator = "(operator)"
 
-// manualRule returns the plan's rule for manual orders of this kind on this device, or nil.
+// manualRule returns the emergency plan's rule for manual orders of this kind on this device, or nil. An order is a
+// request to block or isolate an address on one device. The plan's Linkage lists its response rules, and a rule's Do is
+// its action.
 func (s *Service) manualRule(o *Order) *plan.Act {
 	rules := s.cfg.Plan().Linkage
 	for i := range rules {
@@ -40,7 +42,7 @@ func (o *Order) requireApproval(role cases.Word) {
 // requireSecondApprover prevents one person from bypassing the two-person approval of `host isolate` through an agent
 // device.
 func (s *Service) requireSecondApprover(o *Order) error {
-	// an order cannot be approved by its requester, so any approval is a second person's
+	// An order cannot be approved by its requester, so any approval that it already needs is that of a second person.
 	if len(o.Approvals) > 0 || o.By.Name == operator || !s.cfg.NeedsTwoPersons() {
 		return nil
 	}
@@ -58,15 +60,15 @@ func (s *Service) requireSecondApprover(o *Order) error {
 	return nil
 }
 
-// restrict adds the approvals and limits that their cause requires to the orders of a rule or a step. A person
-// completes a step, so a step is restricted like a manual order.
+// restrict adds approvals and limits to new orders, according to their cause: an alert that matched a rule, or a
+// completed step of an incident's procedure. A person completes a step, so its orders are restricted like manual ones.
 func (f *planFollower) restrict(ctx context.Context, act plan.Act, c cause, orders []*Order) error {
 	unconfirmed := f.needsConfirmation(ctx, act, c)
 	for _, o := range orders {
 		if unconfirmed {
 			o.requireApproval(logConfirmer)
 		}
-		// A cause without a case is an alert, not a step.
+		// The cause is an alert if it names no case. The remaining restrictions apply only to steps.
 		if c.Case == "" {
 			continue
 		}
@@ -101,12 +103,13 @@ func (o *Order) isUnconfirmed() bool {
 	return next != nil && next.Role == logConfirmer && o.Lifted == nil
 }
 
-// hasOrder reports whether one of the given orders already covers a cause. An unconfirmed order does not cover an alert
-// from packets, because a forged log line would then protect its address for a day.
+// hasOrder reports whether one of the existing orders already covers a cause. An unconfirmed order does not cover an
+// alert from packets, because a forged log line would then protect its address for a day.
 func (f *planFollower) hasOrder(ctx context.Context, a plan.Act, c cause, existing []*Order) bool {
 	if slices.ContainsFunc(existing, func(o *Order) bool { return c.isCoveredBy(o) && !o.isUnconfirmed() }) {
 		return true
 	}
+	// Any covering order is an unconfirmed one. It suffices only if a new order would need confirmation too.
 	return slices.ContainsFunc(existing, c.isCoveredBy) && f.needsConfirmation(ctx, a, c)
 }
 

@@ -106,7 +106,8 @@ func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner b
 	if deviceDriver.Privileged() && !isMachineOwner {
 		return Device{}, fmt.Errorf("%w: scripts and plain HTTP are set up at the node's command line", ErrNotAllowed)
 	}
-	// a dry run needs no approval, and would send any command that the profile calls a check
+	// Only the machine's owner may give agents a custom profile. A dry run needs no approval, yet it sends the
+	// profile's check step, which could then be any command.
 	if deviceDriver.UsesAgents() && device.Profile == "" && !isMachineOwner {
 		return Device{}, fmt.Errorf(
 			"%w: use the profile agent; other agent profiles are set up at the node's command line",
@@ -116,6 +117,7 @@ func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner b
 		return Device{}, err
 	}
 	device.Acts = slices.Sorted(maps.Keys(deviceDriver.Profile.Acts))
+	// The device counts as leased only if every one of its actions has a lease.
 	device.Leased = !slices.ContainsFunc(device.Acts, func(act string) bool {
 		return deviceDriver.Profile.Acts[act].Lease == 0
 	})

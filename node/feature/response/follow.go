@@ -32,7 +32,7 @@ type planFollower struct {
 
 func systemCaller() cases.Caller { return cases.Caller{Staff: true} }
 
-// cause is the alert or step that triggers a rule.
+// cause is the alert or step that triggers a rule. Its Order is the template for the resulting orders.
 type cause struct {
 	Order
 	at    time.Time
@@ -79,9 +79,10 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 	return err
 }
 
-// targetOf returns the address that a rule applies to: the attacker for a block, and the victim for an isolation. A
-// rule that names the opposite side, such as "isolate the source", means that end of the packets. The site's own victim
-// is never blocked.
+// targetOf returns the address that a rule applies to, or "" if there is none. Normally a rule blocks the attacker or
+// isolates the victim. A rule that names the opposite side, such as "isolate the source" or "block the target", means
+// the source or the destination of the packets, whatever its role in the attack. A victim inside the site's own
+// networks is never blocked.
 func targetOf(rule plan.Act, g *triage.Group) string {
 	attacker, victim := g.Parties()
 	switch {
@@ -131,7 +132,7 @@ func (f *planFollower) followIncidents(ctx context.Context) error {
 		}
 		if orderErr := f.followIncident(ctx, number); orderErr != nil {
 			err = errors.Join(err, orderErr)
-			// Leave it out of f.changed, so that it is tried again.
+			// Leave the incident out of f.incidentChanged, so that it is tried again.
 			delete(open, number)
 		}
 	}
@@ -183,6 +184,7 @@ func (f *planFollower) targets(a plan.Act, v *cases.View) (list []string) {
 	return list
 }
 
+// liftAll ends the matching open orders early, except those that are already ending.
 func (f *planFollower) liftAll(ctx context.Context, reason string, matches func(*Order) bool) error {
 	open, err := f.openOrders(func(o *Order) bool { return !f.isDue(o) && matches(o) })
 	for _, o := range open {
@@ -252,6 +254,7 @@ func (c *cause) isCoveredBy(o *Order) bool {
 	return beforeOrderEnded || withinFullDuration
 }
 
+// alertLimitReached raises an alert that a rule has reached a limit, at most once an hour for each rule.
 func (f *planFollower) alertLimitReached(a plan.Act, reason error) {
 	if time.Since(f.lastLimitAlert[a.ID]) >= time.Hour {
 		f.lastLimitAlert[a.ID] = time.Now()

@@ -184,7 +184,8 @@ func (o *Order) applyRule(rule plan.Act) {
 	o.advance()
 }
 
-// draftOrders returns an order for each device that can carry it out and already existed at causedAt.
+// draftOrders returns an order for each device that can carry it out and already existed at causedAt. The rule gives
+// the action (Do), its duration (For) and the devices (On).
 func (s *Service) draftOrders(
 	ctx context.Context, rule plan.Act, template Order, causedAt time.Time,
 ) (orders []*Order, err error) {

@@ -13,8 +13,9 @@ import (
 
 const verifyTimeout = 5 * time.Second
 
-// verifyNew refuses to set up a cloud whose quarantine group lets traffic pass. A cloud that does not answer is
-// accepted, because every order checks again. Other changes are not checked, so that a key can always be replaced.
+// verifyNew refuses to set up a cloud whose quarantine group (the security group into which isolated machines are
+// moved) lets traffic pass. A cloud that does not answer is accepted, because every order checks again. Changes other
+// than to the profile or the settings are not checked, so that a key can always be replaced.
 func (s *Service) verifyNew(ctx context.Context, d *Device, device *driver.Device) error {
 	old, _ := s.devices.Get(d.ID) // nil if the device is new
 	unchanged := old != nil && old.Text == d.Text && maps.Equal(old.Settings, d.Settings)

@@ -27,7 +27,7 @@ const (
 	exchangesMax  = 24              // exchanges stored per order, the first and the last; the audit trail has the rest
 )
 
-// worker reconciles one device with its orders, one order at a time.
+// worker reconciles one device with its orders (requests to block or isolate an address), one order at a time.
 type worker struct {
 	*Service
 	name string
@@ -62,7 +62,8 @@ func (w *worker) work(ctx context.Context) {
 	defer w.busy.Store(false)
 	defer w.disconnect(ctx)
 	for ctx.Err() == nil {
-		// its settings may have been fixed; if it was removed, connect reports that
+		// Start afresh if the device's document has changed, because its settings may have been fixed. If the device
+		// was removed, connect reports that.
 		if device, _ := w.devices.Get(w.name); device != w.device {
 			w.disconnect(ctx)
 			w.device = device
@@ -141,14 +142,15 @@ func (w *worker) serve(ctx context.Context, o *Order) error {
 func (w *worker) begin(ctx context.Context, o *Order) error {
 	job, equivalentOrder := w.job(o)
 	preexisting, warning := false, ""
-	// checked again, because the plan also gives orders and an authorisation may end while one waits
+	// The customer's authorisation is checked again here, because the plan also gives orders, and an authorisation may
+	// end while an order waits.
 	err := w.checkAuthorised(ctx, o, driver.ErrRefused)
 	if err == nil {
 		err = w.connectFor(ctx, job.Target)
 	}
 	switch {
 	case err != nil:
-	case equivalentOrder != nil && !o.DryRun: // the device would show our own earlier change
+	case equivalentOrder != nil && !o.DryRun: // Reuse the other order's findings, because the device would now show our own change as preexisting.
 		job.SavedValues = equivalentOrder.SavedValues
 		preexisting = equivalentOrder.Preexisting
 	default:
@@ -206,7 +208,8 @@ func (w *worker) resume(ctx context.Context, o *Order) error {
 }
 
 // confirm checks the action over a second connection. If the action has locked us out, the first connection is still
-// open to undo it.
+// open to undo it. err is the result of performing the action. If the action or the check has failed, confirm undoes
+// the action.
 func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err error) error {
 	if err == nil {
 		var second *driver.Session
@@ -316,6 +319,7 @@ func (w *worker) job(o *Order) (job driver.Job, equivalentOrder *Order) {
 		return order.ID != o.ID && sameEffect && reachedDevice
 	})
 	for _, p := range equivalent {
+		// Prefer an order that changed the device itself to one that found a preexisting rule.
 		if equivalentOrder == nil || equivalentOrder.Preexisting {
 			equivalentOrder = p
 		}
@@ -434,9 +438,10 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		w.raiseAlert("not-verified", "device:"+o.Device,
 			notify.Text{ZH: "联动效果未能核实：" + o.stringZH(), EN: "Not verified: " + o.String()}, o.Warning)
 	}
+	// Note the main changes of state in the incident that caused the order.
 	stateText := map[State]string{Active: "已生效", Ended: "已解除", Failed: "失败", Tried: "已试运行"}[o.State]
 	if o.Case != "" && stateText != "" && o.State != before.State {
-		// fails if the case is closed
+		// The error is ignored, because the entry fails if the case is closed.
 		_, _ = w.cfg.Incidents.Enter(ctx, systemCaller(), o.Case, cases.Entry{
 			What: cases.Noted,
 			Text: "联动" + stateText + "：" + o.stringZH(),
