@@ -53,9 +53,9 @@ func (s *Session) subnets(ctx context.Context, values Values) (all []subnet, err
 // VPC that contains the address.
 func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, error) {
 	steps := slices.Clone(s.profile.Acts[j.Act].Find)
-	search := slices.IndexFunc(steps, func(step Step) bool { return strings.Contains(step.Send, "/ports?fixed_ips=") })
+	portSearch := slices.IndexFunc(steps, func(step Step) bool { return strings.Contains(step.Send, "/ports?fixed_ips=") })
 	isHuaweiQuarantine := s.profile.cloud() == "huawei" && s.profile.Quarantines(j.Act)
-	if !isHuaweiQuarantine || search < 0 || !values.namesVPC() {
+	if !isHuaweiQuarantine || portSearch < 0 || !values.namesVPC() {
 		return steps, nil
 	}
 	subnets, err := s.subnets(ctx, values)
@@ -73,7 +73,7 @@ func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, 
 		return nil, fmt.Errorf("%w: no subnet of %s has the address %s", ErrRefused, values.scalar("vpc"), j.Target)
 	}
 	values["network_id"] = []string{cmp.Or(subnets[i].Network, subnets[i].ID)}
-	steps[search].Send += "&network_id=${network_id|query}"
+	steps[portSearch].Send += "&network_id=${network_id|query}"
 	return steps, nil
 }
 

@@ -183,12 +183,12 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 
 // Await polls until the device shows the wanted state, for at most the action's Settle time.
 func (s *Session) Await(ctx context.Context, j Job, wantInForce bool) error {
-	end := time.Now().Add(s.profile.Acts[j.Act].Settle)
+	deadline := time.Now().Add(s.profile.Acts[j.Act].Settle)
 	for {
 		if inForce, err := s.IsInForce(ctx, j); err != nil || inForce == wantInForce {
 			return err
 		}
-		if !time.Now().Before(end) {
+		if !time.Now().Before(deadline) {
 			return fmt.Errorf("%w: asked again, the device shows no change", ErrRefused)
 		}
 		select {
