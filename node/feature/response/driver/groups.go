@@ -52,7 +52,8 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 		if err := s.queryJSON(ctx, step, values, &page); err != nil || page.Permissions == nil {
 			return g, cmp.Or(err, errNoRules)
 		}
-		// this policy takes precedence over all rules
+		// In a basic group, the policy for traffic between members takes precedence over all rules, so it must be
+		// "drop".
 		if g.openOutbound && !strings.EqualFold(page.InnerAccessPolicy, "drop") {
 			return g, fmt.Errorf("%w: %s is a basic group whose members reach each other: use an enterprise group, or set its inner access policy to Drop "+
 				"and drop all outbound traffic", ErrLeaks, values.scalar("quarantine"))

@@ -99,6 +99,7 @@ func (s *Session) huaweiPort(ctx context.Context, values Values) (warning string
 		return "", nil
 	}
 	subnets, err := s.subnets(ctx, values)
+	// Warn unless all subnets of the project are known to belong to one VPC.
 	if err != nil || slices.ContainsFunc(subnets, func(s subnet) bool { return s.VPC != subnets[0].VPC }) {
 		warning = "the device names no VPC, so the address was looked for in all of the project's: check the machine, and set vpc"
 	}

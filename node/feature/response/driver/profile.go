@@ -46,7 +46,8 @@ type Profile struct {
 
 // Act describes one action that a device can take on an address.
 type Act struct {
-	// read-only steps; the values that they keep are available to all other steps, even after a restart
+	// Find holds read-only steps. The values that they extract from responses (see Step.Keep) are available to all
+	// other steps, even after a restart.
 	Find   []Step        `yaml:"find"`
 	Do     []Step        `yaml:"do"`
 	Check  Check         `yaml:"check"`
@@ -195,6 +196,7 @@ func validateSteps(known Values, steps []Step, numKeeping int) error {
 			return err
 		}
 		for name, where := range step.Keep {
+			// Extracting from an empty JSON object checks only the syntax of the selector.
 			if _, err := known.extract(where, "{}"); err != nil {
 				return fmt.Errorf("keep %s: %w", name, err)
 			}

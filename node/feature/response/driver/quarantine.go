@@ -29,8 +29,8 @@ func (p *Profile) cloud() string {
 }
 
 // Quarantines reports whether an action moves a machine into a cloud's security group. Such a profile is recognised by
-// its content instead of a key, because devices keep the copy that they were set up with, and nodes of earlier releases
-// refuse unknown keys.
+// its content instead of a dedicated YAML key, because devices keep the copy of the profile that they were set up with,
+// and nodes of earlier releases refuse unknown keys.
 func (p *Profile) Quarantines(act string) bool {
 	_, has := p.Settings["quarantine"]
 	return has && p.cloud() != "" && p.Acts[act].Check.At == securityGroupPaths[p.cloud()]

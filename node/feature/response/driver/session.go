@@ -71,6 +71,7 @@ func (d *Device) Open(ctx context.Context, record func(Exchange)) (*Session, err
 		conn.close()
 		return nil, fmt.Errorf("log in to %s: %w", d.Address, err)
 	}
+	// The values that the login has extracted, such as session tokens, are secrets too.
 	for _, list := range tokens {
 		s.secrets = append(s.secrets, list...)
 	}
@@ -170,6 +171,7 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 	if deviceAnswered && c.Absent != "" && absent.MatchString(answer) {
 		return false, nil
 	}
+	// At selects the part of the response that Present is matched against.
 	if err == nil && c.At != "" {
 		var found []string
 		found, err = v.extract(c.At, answer)
@@ -199,7 +201,8 @@ func (s *Session) Await(ctx context.Context, j Job, wantInForce bool) error {
 	}
 }
 
-// runSteps sends steps and returns the values that they keep, which it also adds to v.
+// runSteps sends steps and returns the values that they extract from the responses, as listed in Step.Keep. It also
+// adds those values to v.
 func (s *Session) runSteps(ctx context.Context, phase string, steps []Step, v Values) (Values, error) {
 	kept := Values{}
 	for _, step := range steps {
