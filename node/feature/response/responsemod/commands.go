@@ -78,6 +78,7 @@ fingerprint to compare.
 					return err
 				}
 				var d response.Device
+				// Start from the stored device, if there is one, so that omitted settings are kept.
 				if i := slices.IndexFunc(overview.Devices, func(d response.Device) bool {
 					return d.ID == f.Args[0]
 				}); i >= 0 {
@@ -106,6 +107,7 @@ fingerprint to compare.
 				if *profileFile != "" {
 					d.Profile = ""
 				}
+				// Read the profile's text and the secret from their files, if those were given.
 				for field, file := range map[*string]string{&d.Text: *profileFile, &d.Secret: *secretFile} {
 					if file == "" {
 						continue
@@ -166,6 +168,7 @@ func removeCommand() command.Command {
 		})
 }
 
+// responseActCommand returns the command that gives orders for one action, "block" or "isolate".
 func responseActCommand(act, summary string) command.Command {
 	return command.ForNode("response "+act,
 		"ADDRESS [--reason TEXT] [--duration 1h] [--on DEVICE]… [--dry] [--yes] [--json]", 1, 1, summary,
