@@ -110,11 +110,11 @@ func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 // the entry active, the entry is marked AlertOnly. Otherwise the report does not affect the entry's confidence or
 // severity. A WeightedClaim is one source's claim about the entry's value.
 func (e *Entry) weighUnconfirmed(now time.Time) {
-	unconfirmed := func(v claim.WeightedClaim) bool { return v.Source == SourceUnconfirmed }
-	if !slices.ContainsFunc(e.Voices, unconfirmed) {
+	isUnconfirmed := func(v claim.WeightedClaim) bool { return v.Source == SourceUnconfirmed }
+	if !slices.ContainsFunc(e.WeightedClaims, isUnconfirmed) {
 		return
 	}
-	others := slices.DeleteFunc(slices.Clone(e.Voices), unconfirmed)
+	others := slices.DeleteFunc(slices.Clone(e.WeightedClaims), isUnconfirmed)
 	// Weigh combines the claims into one confidence and a standing, which holds the value's resulting state.
 	confidence, standing := claim.Weigh(others, now)
 	if standing.State != claim.Active {
@@ -125,8 +125,8 @@ func (e *Entry) weighUnconfirmed(now time.Time) {
 	e.Standing = standing
 	e.Confidence = confidence
 	// Keep the unconfirmed claims, but move them to the end, because alerts name the source of the first claim.
-	unconfirmedClaims := slices.DeleteFunc(e.Voices, func(v claim.WeightedClaim) bool { return !unconfirmed(v) })
-	e.Voices = append(others, unconfirmedClaims...)
+	unconfirmedClaims := slices.DeleteFunc(e.WeightedClaims, func(v claim.WeightedClaim) bool { return !isUnconfirmed(v) })
+	e.WeightedClaims = append(others, unconfirmedClaims...)
 }
 
 // GuardFunc returns a function that gives the reason why a value must not be shared or adopted, or "" if it may be.

@@ -55,7 +55,7 @@ func (e *Entry) indicator() *match.Indicator {
 		Value:      e.Value,
 		Severity:   e.Severity,
 		Name:       cmp.Or(e.Name, e.Family),
-		Source:     e.Voices[0].Source,
+		Source:     e.WeightedClaims[0].Source,
 		Confidence: strconv.Itoa(e.Confidence),
 		Weak:       e.State != claim.Active,
 	}

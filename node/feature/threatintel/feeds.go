@@ -144,7 +144,7 @@ func (d *delivery) pull(ctx context.Context, doc *sourceDoc) (err error) {
 	client := doc.Open(document.UntrustedLimits().Bytes)
 	defer client.Close()
 	if doc.Kind == KindWarnings {
-		d.list, _, err = client.Get(ctx, doc.URL, "")
+		d.warningList, _, err = client.Get(ctx, doc.URL, "")
 		return err
 	}
 	doc.More = false

@@ -28,14 +28,14 @@ type huntProgress map[string]time.Time
 // newHuntTask returns a task that searches stored events for new claims: for manual entries if manual is set, and
 // otherwise for those in parts. The two are separate tasks, so that a manual entry never waits for a full scan.
 func (svc *Service) newHuntTask(manual bool) backgroundTask {
-	name := svc.cfg.Node + "/parts"
+	progressKey := svc.cfg.Node + "/parts"
 	if manual {
-		name = svc.cfg.Node + "/hand"
+		progressKey = svc.cfg.Node + "/hand"
 	}
 	var lastFullScan time.Time
 	var recheck huntTargets
 	return func(ctx context.Context, v *view) (time.Duration, error) {
-		done, _, err := svc.hunts.Get(svc.cfg.Site, name)
+		done, _, err := svc.hunts.Get(svc.cfg.Site, progressKey)
 		if err != nil || svc.cfg.Events == nil {
 			return 0, err
 		}
@@ -67,7 +67,7 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 		if err != nil {
 			return 0, err
 		}
-		return recheckDelay, svc.hunts.Put(name, targets.progress)
+		return recheckDelay, svc.hunts.Put(progressKey, targets.progress)
 	}
 }
 

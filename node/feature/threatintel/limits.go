@@ -54,12 +54,12 @@ func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 	}
 	// The first pass drops only wide networks: those with at most wideBits4 or wideBits6 prefix bits.
 	for _, wideOnly := range []bool{true, false} {
-		over := map[bool]bool{true: cover[true] > 1, false: cover[false] > 1}
+		overLimit := map[bool]bool{true: cover[true] > 1, false: cover[false] > 1}
 		for _, c := range delivered {
 			p, isAdded := added[c]
 			v4 := p.Addr().Is4()
 			// Keep a network that is not new, or whose address family is within the limit.
-			if !isAdded || !over[v4] {
+			if !isAdded || !overLimit[v4] {
 				continue
 			}
 			if wideOnly && !isWide(p) {
@@ -142,7 +142,7 @@ func (w *writer) dropBroadPatterns(latest map[string]*claim.Claim) {
 // checkWarningList refuses a new or changed warning list that is too broad, or that covers more than half of a source's
 // indicators.
 func (w *writer) checkWarningList(g *guard.Guard) error {
-	if len(w.old.Parts) == 1 && w.old.Parts[0].Ref == refOf(w.list) {
+	if len(w.old.Parts) == 1 && w.old.Parts[0].Ref == refOf(w.warningList) {
 		return nil
 	}
 	if err := g.CheckLists(); err != nil {

@@ -75,15 +75,15 @@ func (v *view) computeCounts() *Census {
 	for _, name := range types {
 		c.Types = append(c.Types, TypeCount{Type: name})
 	}
-	var voices []claim.WeightedClaim
+	var weighted []claim.WeightedClaim
 	for places := range v.index.All() {
 		for _, at := range places {
 			if stored := v.sources[at.Source].claim(at); stored.Freshness(c.at) > 0 {
 				unexpired[at.Source]++
 			}
 		}
-		voices = v.voices(voices[:0], places)
-		_, standing := claim.Weigh(voices, c.at)
+		weighted = v.appendWeighted(weighted[:0], places)
+		_, standing := claim.Weigh(weighted, c.at)
 		if standing.Disputed {
 			c.Disputed++
 		}
@@ -93,16 +93,16 @@ func (v *view) computeCounts() *Census {
 		if !standing.InForce() {
 			continue
 		}
-		typeIndex := slices.Index(types, claim.TypeOf(voices))
+		typeIndex := slices.Index(types, claim.TypeOf(weighted))
 		if typeIndex < 0 { // an unknown type counts as the last type
 			typeIndex = len(types) - 1
 		}
 		t := &c.Types[typeIndex]
 		c.InForce++
 		t.Count++
-		for i := range voices {
-			if !slices.Contains(t.Sources, voices[i].Source) {
-				t.Sources = append(t.Sources, voices[i].Source)
+		for i := range weighted {
+			if !slices.Contains(t.Sources, weighted[i].Source) {
+				t.Sources = append(t.Sources, weighted[i].Source)
 			}
 		}
 	}
@@ -212,7 +212,7 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 		case "blocked":
 			inView = r.Blocked
 		}
-		if inView && f.matchesMetadata(r.Voices, now) && (lookupKeys[r.Key] || f.matchesText(r.Value, r.Voices)) {
+		if inView && f.matchesMetadata(r.WeightedClaims, now) && (lookupKeys[r.Key] || f.matchesText(r.Value, r.WeightedClaims)) {
 			p.add(&f, r)
 		}
 	}
@@ -224,18 +224,18 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
 	r := svc.reader(v)
-	var voices []claim.WeightedClaim
+	var weighted []claim.WeightedClaim
 	for places := range v.index.All() {
 		p.Cut = ctx.Err() != nil
 		if p.Cut || p.More || r.err != nil {
 			break
 		}
-		voices = v.voices(voices[:0], places)
-		if !f.matchesMetadata(voices, now) {
+		weighted = v.appendWeighted(weighted[:0], places)
+		if !f.matchesMetadata(weighted, now) {
 			continue
 		}
-		c := claim.Claim{Value: r.value(places[0]), Profile: voices[0].Profile}
-		if f.matchesText(c.Value, voices) && !listed[c.Key()] {
+		c := claim.Claim{Value: r.value(places[0]), Profile: weighted[0].Profile}
+		if f.matchesText(c.Value, weighted) && !listed[c.Key()] {
 			e := v.entry(c.Key(), places, now)
 			p.add(&f, Row{Entry: *e, Blocked: blocked.matching(e) != nil})
 		}
@@ -253,25 +253,25 @@ func (p *Page) add(f *Filter, r Row) {
 }
 
 // matchesMetadata applies the parts of the filter that do not need the entry's value.
-func (f *Filter) matchesMetadata(voices []claim.WeightedClaim, now time.Time) bool {
+func (f *Filter) matchesMetadata(weighted []claim.WeightedClaim, now time.Time) bool {
 	// Weigh combines the sources' claims into the value's standing: its state, its expiry and whether it is disputed.
-	_, s := claim.Weigh(voices, now)
+	_, s := claim.Weigh(weighted, now)
 	switch {
 	case f.View == "expiring" && !isExpiring(s, now):
 		return false
 	case f.View == "disputed" && !s.Disputed:
 		return false
-	case f.Type != "" && claim.TypeOf(voices) != f.Type:
+	case f.Type != "" && claim.TypeOf(weighted) != f.Type:
 		return false
 	}
 	matchesSource := func(v claim.WeightedClaim) bool { return f.Source == "" || v.Source == f.Source }
 	matchesTag := func(v claim.WeightedClaim) bool { return f.Tag == "" || slices.Contains(v.Tags, f.Tag) }
-	return slices.ContainsFunc(voices, matchesSource) && slices.ContainsFunc(voices, matchesTag)
+	return slices.ContainsFunc(weighted, matchesSource) && slices.ContainsFunc(weighted, matchesTag)
 }
 
-func (f *Filter) matchesText(value string, voices []claim.WeightedClaim) bool {
+func (f *Filter) matchesText(value string, weighted []claim.WeightedClaim) bool {
 	has := func(text string) bool { return strings.Contains(strings.ToLower(text), f.Text) }
-	return has(value) || slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool {
+	return has(value) || slices.ContainsFunc(weighted, func(v claim.WeightedClaim) bool {
 		return has(v.Name) || has(v.Family) || has(v.Actor) || has(v.Description) || slices.ContainsFunc(v.Tags, has)
 	})
 }

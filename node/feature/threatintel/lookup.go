@@ -70,14 +70,14 @@ func lookFor(seeker *match.Seeker, c *claim.Claim) {
 	if kind == match.URL && err == nil {
 		port = cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
 	}
-	number, _ := strconv.ParseUint(port, 10, 16)
+	portNumber, _ := strconv.ParseUint(port, 10, 16)
 	if kind == match.URL && err == nil {
-		seeker.Request([]byte(host), uint16(number), []byte(u.RequestURI()))
+		seeker.Request([]byte(host), uint16(portNumber), []byte(u.RequestURI()))
 	} else {
-		seeker.Name([]byte(host), uint16(number))
+		seeker.Name([]byte(host), uint16(portNumber))
 	}
 	if a, err := netip.ParseAddr(host); err == nil {
-		seeker.Addr(a, uint16(number))
+		seeker.Addr(a, uint16(portNumber))
 	}
 }
 

@@ -129,7 +129,7 @@ func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Cl
 	// All manual entries, including the new one, must fit into one part (one file of claims).
 	_, fits := packClaims(append(slices.Clip(manual.InlineClaims), datedClaim{Claim: d.Claim}, datedClaim{}))
 	d.TLP = cmp.Or(d.TLP, before.TLP)
-	switch reason := v.manualGuard.Check(d.Observable()); {
+	switch guardReason := v.manualGuard.Check(d.Observable()); {
 	case d.Act == Withdraw && exists:
 		return claim.Claim{
 			Value:   d.Value,
@@ -161,8 +161,8 @@ func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Cl
 	case d.Act == Dismiss:
 		d.Confidence = 100
 	// Only Add reaches this point. The guard protects the value, so it cannot become an indicator.
-	case reason != "":
-		return none, docstore.Invalidf("%.200s is %s", d.Value, reason)
+	case guardReason != "":
+		return none, docstore.Invalidf("%.200s is %s", d.Value, guardReason)
 	default:
 		d.Confidence = cmp.Or(d.Confidence, defaultManualConfidence)
 		d.Type = cmp.Or(d.Type, claim.Classify(d.Family, strings.Join(d.Tags, " "), d.Name))

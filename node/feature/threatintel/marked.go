@@ -153,13 +153,13 @@ func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 		add(Marked{Claim: n.OwnClaim.Claim, Source: claim.ManualSource, Since: n.Shared})
 	}
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
-		c := sources[name]
-		if !c.Shared || c.Private {
+		doc := sources[name]
+		if !doc.Shared || doc.Private {
 			continue
 		}
 		i, s := v.source(svc.cfg.Site, name)
 		// A source is unreadable if this node has not loaded its current parts, or if reading them fails.
-		if !sameParts(s.Parts, c.Parts) {
+		if !sameParts(s.Parts, doc.Parts) {
 			unreadable = append(unreadable, name)
 			continue
 		}
@@ -190,9 +190,9 @@ func (svc *Service) isPrivateEntry(v *view, e *Entry) bool {
 	if e == nil {
 		return false
 	}
-	fromPrivateSource := func(voice claim.WeightedClaim) bool {
-		_, s := v.source(svc.cfg.Site, voice.Source)
-		return s.private && voice.Site == svc.cfg.Site.String()
+	fromPrivateSource := func(weighted claim.WeightedClaim) bool {
+		_, s := v.source(svc.cfg.Site, weighted.Source)
+		return s.private && weighted.Site == svc.cfg.Site.String()
 	}
-	return e.isPrivate() || slices.ContainsFunc(e.Voices, fromPrivateSource)
+	return e.isPrivate() || slices.ContainsFunc(e.WeightedClaims, fromPrivateSource)
 }

@@ -104,7 +104,7 @@ func (d *delivery) pollMISP(
 	unread := doc.Events.unread(events)
 	cursor := doc.Cursor
 	// The "~" makes this key sort after that of every event up to the current second.
-	now := fmt.Sprintf("%012d~", time.Now().Unix())
+	nowKey := fmt.Sprintf("%012d~", time.Now().Unix())
 	// Events after the cursor come first, so that broken ones cannot use up every pull.
 	firstAfterCursor, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int {
 		return cmp.Compare(e.sortKey, cursor+"\x00")
@@ -130,7 +130,7 @@ func (d *delivery) pollMISP(
 			d.outOfOrder = true
 		}
 		// Never move the cursor into the future, where it would hide all earlier events from an older release.
-		if e.sortKey < now {
+		if e.sortKey < nowKey {
 			doc.Cursor = max(doc.Cursor, e.sortKey)
 		}
 		if enough {

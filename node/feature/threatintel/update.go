@@ -71,7 +71,7 @@ type Update struct {
 type delivery struct {
 	format      string
 	claims      []claim.Claim
-	list        []byte // the content of a warning list, instead of claims
+	warningList []byte // the content of a warning list, instead of claims
 	replacesAll bool   // the source's full content, which replaces its earlier claims
 	outOfOrder  bool   // contains events older than some that were read before
 	dryRun      bool
@@ -95,7 +95,7 @@ func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
 	kind := KindFile
 	switch in.As {
 	case KindWarnings:
-		d.list = in.Content
+		d.warningList = in.Content
 		kind = KindWarnings
 	case "":
 		err = d.read(func(all *threat.Collection) (feed.Reading, error) {
@@ -229,18 +229,18 @@ type writer struct {
 }
 
 func (w *writer) writeList(name string) error {
-	if len(w.list) == 0 || len(w.list) > index.PartBytes {
+	if len(w.warningList) == 0 || len(w.warningList) > index.PartBytes {
 		return docstore.Invalidf("a warning list has 1 byte to %d MiB, and may be packed with gzip",
 			index.PartBytes>>20)
 	}
 	var g guard.Guard
-	if err := g.Read(name, bytes.NewReader(w.list)); err != nil {
+	if err := g.Read(name, bytes.NewReader(w.warningList)); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
 	if err := w.checkWarningList(&g); err != nil {
 		return err
 	}
-	return w.put(w.list)
+	return w.put(w.warningList)
 }
 
 // writeClaims writes the difference between the delivery and the source's stored claims as new parts. With replacesAll,

@@ -23,8 +23,8 @@ type Entry struct {
 	claim.Profile
 	claim.Standing
 	// HoldReason says why a guard holds the entry back as a likely false positive.
-	HoldReason string                `json:"why,omitempty" doc:"it is held"`
-	Voices     []claim.WeightedClaim `json:"voices"`
+	HoldReason     string                `json:"why,omitempty" doc:"it is held"`
+	WeightedClaims []claim.WeightedClaim `json:"voices"`
 
 	AlertOnly bool `json:"alert_only,omitempty" doc:"it rests on the report of one other site: its alerts trigger no automatic response"`
 }
@@ -98,8 +98,8 @@ func (v *view) source(site identity.Site, name string) (int, *source) {
 	return i, v.sources[i]
 }
 
-// voices appends to dst the claims at places that are not revoked, each with its source and that source's trust.
-func (v *view) voices(dst []claim.WeightedClaim, places []index.Place) []claim.WeightedClaim {
+// appendWeighted appends to dst the claims at places that are not revoked, each with its source and that source's trust.
+func (v *view) appendWeighted(dst []claim.WeightedClaim, places []index.Place) []claim.WeightedClaim {
 	for _, at := range places {
 		s := v.sources[at.Source]
 		if c := s.claim(at); !c.Revoked {
@@ -127,17 +127,17 @@ func (v *view) byKey(key string, now time.Time) *Entry {
 // entry combines the claims at places into one entry, and applies the guard against false positives. It returns nil if
 // no unrevoked claim remains.
 func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
-	voices := v.voices(nil, places)
-	if voices == nil {
+	weighted := v.appendWeighted(nil, places)
+	if weighted == nil {
 		return nil
 	}
 	parsed := claim.FromKey(key)
-	confidence, standing := claim.Weigh(voices, now)
-	e := &Entry{Key: key, Value: parsed.LookupValue(), Profile: claim.Join(voices), Standing: standing, Voices: voices}
+	confidence, standing := claim.Weigh(weighted, now)
+	e := &Entry{Key: key, Value: parsed.LookupValue(), Profile: claim.Join(weighted), Standing: standing, WeightedClaims: weighted}
 	e.Confidence = confidence
 	e.weighUnconfirmed(now)
 	g := &v.guard
-	if slices.ContainsFunc(voices, func(c claim.WeightedClaim) bool {
+	if slices.ContainsFunc(weighted, func(c claim.WeightedClaim) bool {
 		return c.Source == claim.ManualSource && c.Weight > 0
 	}) {
 		g = &v.manualGuard

@@ -151,7 +151,7 @@ func (te Text) Details(d threatintel.Details) (out string) {
 			te.Sprintf("%s by %s/%s at %s", b.Network, b.Issuer, b.List, cmp.Or(b.Site, te.T("its targets"))))
 	}
 	out += "\n" +
-		table(te, d.Voices, []string{"source", "says", "trust", "weight", "since"}, func(v claim.WeightedClaim) []any {
+		table(te, d.WeightedClaims, []string{"source", "says", "trust", "weight", "since"}, func(v claim.WeightedClaim) []any {
 			verdict := fmt.Sprint(v.Confidence)
 			if v.Benign {
 				verdict += te.T(" harmless")
