@@ -34,7 +34,8 @@ type catalogueSource struct {
 	// Parts lists the files that hold the source's claims.
 	Parts []part   `json:"parts,omitempty"`
 	Own   []string `json:"own,omitempty"`
-	// claims stored in the catalogue itself, such as manual entries; oldest first
+	// InlineClaims are the claims that are stored in the catalogue itself, such as manual entries, oldest first. A
+	// claim is one source's statement about one value.
 	InlineClaims []datedClaim `json:"notes,omitempty"`
 
 	// AlertOnly carries the InlineClaims of SourceUnconfirmed. Older releases, which would let those claims trigger a
@@ -149,7 +150,7 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 		draft.Replaces = signed.Newest().GetVersion()
 		previousText, _ = svc.policyText(signed.Versions[0]) // an unreadable catalogue is replaced
 	}
-	// read after the catalogue, or stale sources could replace a newer catalogue
+	// Read the sources after the signed catalogue. Otherwise stale sources could replace a newer catalogue.
 	sources, sourcesErr := svc.sources.All()
 	manualEntries, entriesErr := svc.manualEntries.All()
 	adopted, _, adoptedErr := svc.adopted()

@@ -49,7 +49,8 @@ func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, e
 	for name, doc := range sources {
 		interval := time.Duration(doc.Hours) * time.Hour
 		_, loaded := svc.view.Load().source(svc.cfg.Site, name)
-		// by now, the parts would have arrived if another node had them
+		// A source's claims are stored in files called parts. Missing parts count as lost after pullRetryDelay, because
+		// by then they would have arrived if another node had them.
 		partsLost := loaded.waiting && time.Since(doc.LastUpdate) >= pullRetryDelay
 		if doc.Error != "" || doc.More || partsLost {
 			interval = pullRetryDelay
@@ -83,6 +84,7 @@ func (svc *Service) raiseSilentAlert(ctx context.Context, doc sourceDoc, partsLo
 		Detector: alert.Collection,
 		Rule:     "intel-source-silent",
 		Class:    "Intelligence source silent",
+		// A lower number is more severe.
 		Severity: 3,
 		Entity:   "source:" + doc.Name,
 	}
@@ -114,7 +116,7 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 		return u, docstore.Invalidf("%s is not a feed", name)
 	}
 	doc := *old
-	// parts are missing, as after a restore, so pull everything again
+	// If parts are missing, as after a restore, pull everything again.
 	if _, s := svc.view.Load().source(svc.cfg.Site, name); s.waiting {
 		doc.Cursor = ""
 	}

@@ -127,6 +127,7 @@ func (svc *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, err
 			}
 			p.Matched++
 			if paging.Contains(p.Matched-1, f.Skip, limit) {
+				// A line begins with a kind and a value. The padding makes a missing value read as empty.
 				words := append(strings.Fields(line), "")
 				row := IssuedIndicator{
 					Issuer: list.issuer,
@@ -136,6 +137,7 @@ func (svc *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, err
 					Value:  words[1],
 				}
 				if m := indicatorName.FindStringSubmatch(line); m != nil {
+					// The name is either quoted or bare, so one of the two groups is empty.
 					row.Name = m[1] + m[2]
 				}
 				p.Rows = append(p.Rows, row)

@@ -29,7 +29,8 @@ const (
 
 // dropExcessNetworks prevents a source from listing large parts of the internet piece by piece, in one update or over
 // many. If the source's networks exceed the coverage limit, it drops the new wide networks, and then all new ones if
-// that is not enough.
+// that is not enough. latest maps each indicator's key to the delivered claim that will be stored for it; dropping a
+// claim deletes it from that map.
 func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 	var delivered []*claim.Claim
 	for i := range w.claims {

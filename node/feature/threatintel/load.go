@@ -221,7 +221,8 @@ func (v *view) add(s *source) {
 		v.bytes = v.bytes + t.Bytes
 	}
 	for _, value := range s.Own {
-		// they were validated when they were entered
+		// Own lists names and networks that are never indicators. The errors are ignored, because the values were
+		// validated when they were entered.
 		_ = v.guard.Protect(value)
 		_ = v.manualGuard.Protect(value)
 	}

@@ -104,7 +104,7 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			changes = append(changes, svc.manualEntries.Remove(oldestExpired))
 		}
 		object := fmt.Sprintf("indicator %.200s", d.Key())
-		// the audit log is unencrypted, and is replicated upward
+		// Name a sensitive value only by its hash, because the audit log is unencrypted and is replicated upward.
 		if entry.OwnClaim.EffectiveTLP() == claim.Red || d.Kind == "email" {
 			object = "indicator #" + entry.ID[:8]
 		}

@@ -185,7 +185,7 @@ func (svc *Service) IsPrivate(key string) bool {
 	return svc.isPrivateEntry(v, v.byKey(key, svc.cfg.Docs.Clock.Now()))
 }
 
-// isPrivateEntry reports whether e is private itself, or has a claim (a WeightedClaim) from a private source of this site.
+// isPrivateEntry reports whether e is private itself, or has a claim from a private source of this site.
 func (svc *Service) isPrivateEntry(v *view, e *Entry) bool {
 	if e == nil {
 		return false

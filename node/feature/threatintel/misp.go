@@ -25,7 +25,7 @@ const (
 // event does not change its timestamp.
 type mispEvents struct {
 	Digests []byte `json:"digests,omitempty"` // concatenated digests of each event's UUID and timestamp
-	// in a feed of more than mispEventsMax events, all up to this sortKey count as read
+	// Floor is used in a feed of more than mispEventsMax events. All events up to this sortKey count as read.
 	Floor string `json:"floor,omitempty"`
 }
 
@@ -105,11 +105,13 @@ func (d *delivery) pollMISP(
 	cursor := doc.Cursor
 	// The "~" makes this key sort after that of every event up to the current second.
 	nowKey := fmt.Sprintf("%012d~", time.Now().Unix())
-	// Events after the cursor come first, so that broken ones cannot use up every pull.
+	// Events after the cursor come first, so that broken ones cannot use up every pull. The appended zero byte makes
+	// the search skip the event at the cursor itself.
 	firstAfterCursor, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int {
 		return cmp.Compare(e.sortKey, cursor+"\x00")
 	})
-	// an older release stored only the cursor; reread everything in order, to get the events that it missed
+	// An older release stored only the cursor. In that case read everything again in order, to get the events that it
+	// missed.
 	if doc.Events.Digests == nil {
 		firstAfterCursor = 0
 	}

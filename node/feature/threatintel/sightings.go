@@ -55,8 +55,10 @@ type nodeSighting struct {
 	private bool
 }
 
+// today returns the number of days since 1970, in Beijing time.
 func today() int64 { return time.Now().Add(chinatime.Offset).Unix() / int64(claim.Day.Seconds()) }
 
+// current returns the sighting, with Today cleared if it refers to another day.
 func (s nodeSighting) current() Sighting {
 	if s.Day != today() {
 		s.Today = 0

@@ -67,7 +67,8 @@ type Update struct {
 	Refusal string `json:"refusal,omitempty" doc:"of a trial with a table: why the import would be refused"`
 }
 
-// delivery is the content of one import or pull.
+// delivery is the content of one import or pull. It consists of claims, each of which is the source's statement about
+// one value, and is stored in files called parts.
 type delivery struct {
 	format      string
 	claims      []claim.Claim

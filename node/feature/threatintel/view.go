@@ -16,7 +16,8 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Entry combines all claims about one value. Voices holds the claim of each source.
+// Entry combines all claims about one value. A claim is one source's statement about the value, and WeightedClaims
+// holds that of each source.
 type Entry struct {
 	Key   string `json:"key" doc:"as alerts name it"`
 	Value string `json:"value"`
@@ -98,7 +99,8 @@ func (v *view) source(site identity.Site, name string) (int, *source) {
 	return i, v.sources[i]
 }
 
-// appendWeighted appends to dst the claims at places that are not revoked, each with its source and that source's trust.
+// appendWeighted appends to dst the claims at places that are not revoked, each with its source and that source's
+// trust.
 func (v *view) appendWeighted(dst []claim.WeightedClaim, places []index.Place) []claim.WeightedClaim {
 	for _, at := range places {
 		s := v.sources[at.Source]
