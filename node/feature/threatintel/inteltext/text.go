@@ -94,7 +94,7 @@ func (te Text) Page(p threatintel.Page) string {
 	})
 }
 
-// Findings formats the results of a look-up, with nine fields for each entry that was found.
+// Findings formats the results of a look-up, with one row for each entry that was found and for each invalid value.
 func (te Text) Findings(all []threatintel.Finding, took time.Duration) (out string) {
 	var rows [][]any
 	var candidates []threatintel.Candidate
@@ -151,6 +151,7 @@ func (te Text) Details(d threatintel.Details) (out string) {
 			te.Sprintf("%s by %s/%s at %s", b.Network, b.Issuer, b.List, cmp.Or(b.Site, te.T("its targets"))))
 	}
 	out += "\n" +
+		// Voices lists the claim of each source about the indicator.
 		table(te, d.WeightedClaims, []string{"source", "says", "trust", "weight", "since"}, func(v claim.WeightedClaim) []any {
 			verdict := fmt.Sprint(v.Confidence)
 			if v.Benign {
@@ -164,6 +165,7 @@ func (te Text) Details(d threatintel.Details) (out string) {
 	}
 	return out +
 		"\n" +
+		// Hunted lists the sites that have searched their stored events for the indicator.
 		te.Line("%s; stored events were searched at: %s", first, cmp.Or(strings.Join(d.Hunted, " "), te.T("no site"))) +
 		table(te, d.Sightings, []string{"site", "first", "last", "stored", "hits", "today"},
 			func(s threatintel.Sighting) []any {
