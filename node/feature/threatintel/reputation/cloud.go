@@ -47,10 +47,10 @@ func DefaultURL(service string) string { return adapters[service].baseURL }
 // Ask queries one service about an observable. service selects the adapter, and source is the name under which the
 // answer is reported.
 func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, observable threat.Observable) Answer {
-	a := adapters[service]
-	calls := a.calls[observable.Kind]
+	adapter := adapters[service]
+	calls := adapter.calls[observable.Kind]
 	if slices.Contains([]string{"md5", "sha1", "sha256"}, observable.Kind) {
-		calls = a.calls["file"]
+		calls = adapter.calls["file"]
 	}
 	if calls == nil {
 		return Answer{
@@ -60,10 +60,10 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 		}
 	}
 	// The API key goes either into a header or into a query parameter.
-	endpoint.Header = a.header
+	endpoint.Header = adapter.header
 	keyParam := ""
-	if a.parameter != "" {
-		keyParam = "&" + a.parameter + "=" + url.QueryEscape(endpoint.Secret)
+	if adapter.parameter != "" {
+		keyParam = "&" + adapter.parameter + "=" + url.QueryEscape(endpoint.Secret)
 		endpoint.Secret = ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
@@ -76,7 +76,7 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 		path := strings.Replace(c.path, "{}", url.QueryEscape(observable.Value), 1)
 		body, _, err := conn.Get(ctx, strings.TrimSuffix(endpoint.URL, "/")+path+keyParam, "application/json")
 		if err == nil {
-			err = a.read(c, body, facts)
+			err = adapter.read(c, body, facts)
 		}
 		switch {
 		case err == nil:
