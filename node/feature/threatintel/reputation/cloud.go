@@ -80,7 +80,7 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 		}
 		switch {
 		case err == nil:
-		case i > 0 || errors.Is(err, errIncomplete): // many licences cover only the first call
+		case i > 0 || errors.Is(err, errIncomplete): // many licences cover only the first call, so later ones may fail
 			answer.State = "partial"
 			answer.Why = cmp.Or(answer.Why, err.Error())
 		case errors.Is(err, client.ErrOffline):
@@ -124,7 +124,7 @@ func (a adapter) read(c call, body []byte, facts map[string][]string) error {
 				if seconds, err := strconv.ParseInt(text, 10, 64); err == nil && strings.HasSuffix(path, "_date") {
 					text = beijing.Format(time.Unix(seconds, 0), time.DateOnly)
 				}
-				// -1 means that the domain has no rank
+				// Skip empty and duplicate values, and -1, which means that the domain has no rank.
 				if text != "" && text != "-1" && len(facts[topic]) < valuesMax && !slices.Contains(facts[topic], text) {
 					facts[topic] = append(facts[topic], text)
 				}
