@@ -27,7 +27,7 @@ const rejectedMax = 10_000 // beyond this, the oldest rejections are forgotten
 
 // adoptionLimits returns how many items of a kind a site may adopt in total, by rules, and from the trusted sites of
 // one child.
-func (k kind) adoptionLimits() (all, byRules, byOneChild int) {
+func (k kind) adoptionLimits() (total, byRules, byOneChild int) {
 	if k == lessons {
 		return 500, 400, 100 // total, by rules, by one child
 	}
@@ -281,10 +281,10 @@ func (q *quota) count(d *decision, n int) {
 // replace timestamps d and counts it instead of old, which may be nil. It returns false if that would exceed a limit.
 func (q *quota) replace(k kind, old, d *decision) bool {
 	q.count(old, -1)
-	all, byRules, byOneChild := k.adoptionLimits()
+	total, byRules, byOneChild := k.adoptionLimits()
 	// An adoption must fit the total limit and, where they apply, the limits for rules and for one child. A rejection
 	// uses no quota.
-	totalFull := q.used[k.idPrefix] >= all
+	totalFull := q.used[k.idPrefix] >= total
 	rulesFull := d.Rule != "" && q.used[k.idPrefix+" rules"] >= byRules
 	childFull := d.Via != "" && q.used[k.idPrefix+" via "+d.Via.String()] >= byOneChild
 	if !d.Rejected && (totalFull || rulesFull || childFull) {

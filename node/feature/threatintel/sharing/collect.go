@@ -66,9 +66,9 @@ func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site
 
 // collect stores the reports in all new records from the sites below.
 func (l *leader) collect(ctx context.Context, k kind) error {
-	name := "read " + k.class.Word() // Word returns the name of the record class
+	bookmarkID := "read " + k.class.Word() // Word returns the name of the record class
 	for {
-		mark, err := l.bookmark(name)
+		mark, err := l.bookmark(bookmarkID)
 		if err != nil {
 			return err
 		}
@@ -78,7 +78,7 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 		}
 		var records []record
 		// The bookmark holds the committed position. l.positions may be ahead of it, if there was nothing to commit.
-		from := max(mark.Position, l.positions[name], 1)
+		from := max(mark.Position, l.positions[bookmarkID], 1)
 		next, err := l.cfg.Ledger.Read(ctx, k.class, from, collectBatchSize, func(origin identity.Site, body []byte) {
 			if origin != l.cfg.Site {
 				records = append(records, record{origin, slices.Clone(body)})
@@ -104,7 +104,7 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 				return err
 			}
 		}
-		l.positions[name] = next
+		l.positions[bookmarkID] = next
 	}
 }
 
@@ -117,7 +117,7 @@ type intake struct {
 	// stored holds the committed reports and pending the changes to them, both by ID.
 	stored, pending map[string]*report // in pending, nil means removed
 	used            map[quotaKey]int
-	dead            map[quotaKey][]*report // withdrawn or expired, the oldest first
+	evictable       map[quotaKey][]*report // withdrawn or expired, the oldest first
 	refused         []RefusedReports
 	forged          map[identity.Site]string // reason of the last forgery, by child
 }
@@ -237,7 +237,7 @@ func (in *intake) ensureSlot(key quotaKey, limit int) bool {
 
 func (in *intake) countUsage() {
 	in.used = map[quotaKey]int{}
-	in.dead = map[quotaKey][]*report{}
+	in.evictable = map[quotaKey][]*report{}
 	for _, r := range in.stored {
 		if !in.k.ownsID(r.Item.ID) {
 			continue
@@ -246,10 +246,10 @@ func (in *intake) countUsage() {
 		in.used[county]++
 		in.used[child]++
 		if !r.Item.isLive(in.s.cfg.Docs.Clock.Now()) {
-			in.dead[county], in.dead[child] = append(in.dead[county], r), append(in.dead[child], r)
+			in.evictable[county], in.evictable[child] = append(in.evictable[county], r), append(in.evictable[child], r)
 		}
 	}
-	for _, list := range in.dead {
+	for _, list := range in.evictable {
 		slices.SortFunc(list, func(a, b *report) int { return a.Changed.Compare(b.Changed) })
 	}
 }
@@ -257,9 +257,9 @@ func (in *intake) countUsage() {
 // evict removes the oldest withdrawn or expired report under a quota, skipping those that this batch has changed. It
 // reports whether it removed one.
 func (in *intake) evict(key quotaKey) bool {
-	for len(in.dead[key]) > 0 {
-		r := in.dead[key][0]
-		in.dead[key] = in.dead[key][1:]
+	for len(in.evictable[key]) > 0 {
+		r := in.evictable[key][0]
+		in.evictable[key] = in.evictable[key][1:]
 		if _, changed := in.pending[r.ID]; !changed {
 			county, child := in.quotaKeys(r.Origin)
 			in.pending[r.ID] = nil

@@ -90,21 +90,21 @@ func (s *Service) outgoingFromFinding(
 func (e *outboxEdit) addFinding(o outgoing) {
 	old := e.get(indicators.id(o.Item.key()))
 	basis := o.Item.Evidence.Basis
-	oldEvidence, live := old.Item.Evidence, old.Item.isLive(e.now)
-	decidedByUser := old.ByUser && (live || old.Item.Withdrawn)
+	oldEvidence, oldIsLive := old.Item.Evidence, old.Item.isLive(e.now)
+	decidedByUser := old.ByUser && (oldIsLive || old.Item.Withdrawn)
 	restsOnUserAction := oldEvidence.Basis == BasisManual || oldEvidence.Basis == BasisImport ||
 		oldEvidence.Basis == BasisAlert
-	reportedRecently := live && o.Since.Sub(oldEvidence.Last) < refreshInterval
+	reportedRecently := oldIsLive && o.Since.Sub(oldEvidence.Last) < refreshInterval
 	predatesWithdrawal := old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version // Version is a timestamp
 	switch {
 	// Keep an item that a user has shared or withdrawn, and a live one that rests on a user's action.
-	case decidedByUser, live && restsOnUserAction:
+	case decidedByUser, oldIsLive && restsOnUserAction:
 		return
 	// A blocked attacker replaces an automatic finding, and is not subject to findingsMax.
 	case basis == BasisAlert:
 	case reportedRecently, predatesWithdrawal:
 		return
-	case live:
+	case oldIsLive:
 		o.Since = old.Since
 		o.Item.Evidence.First = oldEvidence.First
 	case e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] >= findingsMax:

@@ -132,9 +132,9 @@ func (s *Service) bookmark(id string) (bookmark, error) {
 
 // commit applies changes in order and in small batches, so that alerts do not wait behind them. Each change must be
 // safe to repeat.
-func (s *Service) commit(ctx context.Context, object, what string, changes []docstore.Change) error {
+func (s *Service) commit(ctx context.Context, object, action string, changes []docstore.Change) error {
 	for batch := range slices.Chunk(changes, 40) {
-		if err := s.cfg.Docs.Commit(ctx, object, what, batch...); err != nil {
+		if err := s.cfg.Docs.Commit(ctx, object, action, batch...); err != nil {
 			return err
 		}
 	}
