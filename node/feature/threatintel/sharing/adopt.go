@@ -152,8 +152,9 @@ func oldestFirst(a, b *decision) int {
 	return cmp.Or(a.Added.Compare(b.Added), cmp.Compare(a.ID, b.ID))
 }
 
-// mergeReports merges reports into one claim. Each value is the rank-th best among the branches (a branch is a direct
-// child with all sites below it), so with rank 2 no single branch can raise it.
+// mergeReports merges reports into one claim. A branch is a direct child with all sites below it. For each value, such
+// as the confidence, it takes the highest of each branch, and then the rank-th highest of those. With rank 1 that is
+// the maximum; with rank 2, no single branch can raise the result.
 func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	ranked := func(metric func(*claim.Claim) int64) int64 {
 		best := map[identity.Site]int64{}

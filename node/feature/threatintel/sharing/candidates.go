@@ -22,7 +22,8 @@ const (
 	StateNew      = "new"
 	StateAdopted  = "adopted"
 	StateRejected = "rejected"
-	// held back by a guard, which keeps protected values, such as the site's own, from being marked as malicious
+	// StateHeld means that a guard holds the candidate back. Guards keep protected values, such as the site's own
+	// addresses, from being marked as malicious.
 	StateHeld     = "held"
 	StateOwn      = "own"      // a lesson of this site
 	StateReceived = "received" // a lesson from above

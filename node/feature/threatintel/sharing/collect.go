@@ -37,9 +37,10 @@ type RefusedReports struct {
 	Full    int           `json:"full" doc:"items over the limit"`
 }
 
-// branches returns the direct children, and a function that maps a site to the child that is responsible for it, or to
-// "" if the site is not below this one. The responsible child is the one whose code allows it to certify the site, even
-// if the site has since moved to another child.
+// branches returns the direct children, and a function that maps a site to the child that is responsible for it. That
+// function maps this site to itself, and any other site that is not below this one to "". The responsible child is the
+// one whose code is a prefix of the site's code, which allows it to certify the site, even if the site has since moved
+// to another child. If no code matches, it is the child that has the site below it in the tree.
 func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site, error) {
 	children, err := s.cfg.Children()
 	slices.SortFunc(children, func(a, b identity.Site) int {

@@ -203,8 +203,8 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 		if err != nil {
 			return next, err
 		}
-		// A verdict is users' decision on an alert group. Its Blocked field is the address that is blocked for the
-		// group, or "".
+		// A verdict is the decision of users on an alert group. Its Blocked field is the address that is blocked for
+		// the group, or "".
 		sharedByGroup := map[triage.ID]*outgoing{}
 		guard := l.cfg.Intel.GuardFunc()
 		for _, o := range e.stored {
@@ -254,7 +254,8 @@ func (e *outboxEdit) applyVerdict(ctx context.Context, v triage.Verdict, guard f
 			e.withdraw(old.ID, byUser)
 		}
 	case g.Detector != alert.Intel && o.Item.Indicator.Value == v.Blocked:
-		// a hit on an indicator is not independent evidence for it
+		// Share the blocked attacker. Alerts of the intelligence detector are excluded, because a hit on an indicator
+		// is not independent evidence for it.
 		o.Since = v.At
 		e.addFinding(o)
 	}

@@ -38,7 +38,8 @@ type Lesson struct {
 
 // item is the wire format of one version of an indicator or a lesson. Fields may only be added.
 type item struct {
-	// its kind's prefix and a digest of its key, so that a withdrawal does not repeat the value
+	// ID is the prefix of the item's kind followed by a digest of its key, so that a withdrawal does not repeat the
+	// value.
 	ID        string               `json:"id"`
 	Version   int64                `json:"version"` // the origin's clock in ns; always higher than the previous version
 	Withdrawn bool                 `json:"withdrawn,omitempty"`

@@ -258,7 +258,8 @@ func (s *Service) acknowledge(ctx context.Context, reported map[issue.Key]issue.
 }
 
 // publish issues the lessons when they have changed. After a restore, sites below may hold later versions of the
-// lessons and of the catalogue, with adoptions that have since ended. In that case both are issued again.
+// lessons and of the catalogue (the policy that lists this site's indicators), with adoptions that have since ended. In
+// that case both are issued again.
 func (l *leader) publish(ctx context.Context) error {
 	ledgerChanged := l.cfg.Documents.Ledger.Watch()
 	reports, _, reportsErr := l.reports.Read()

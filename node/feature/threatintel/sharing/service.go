@@ -131,7 +131,7 @@ func (s *Service) bookmark(id string) (bookmark, error) {
 }
 
 // commit applies changes in order and in small batches, so that alerts do not wait behind them. Each change must be
-// safe to repeat.
+// safe to repeat. object and action describe the changes in the audit trail.
 func (s *Service) commit(ctx context.Context, object, action string, changes []docstore.Change) error {
 	for batch := range slices.Chunk(changes, 40) {
 		if err := s.cfg.Docs.Commit(ctx, object, action, batch...); err != nil {
