@@ -31,7 +31,7 @@ func Poll(
 	next := "" // the server's token for the next page
 	for {
 		query.Del("next")
-		if next != "" { // next is valid only with the filters that it was issued for
+		if next != "" { // keep added_after unchanged, because next is valid only with the same filters
 			query.Set("next", next)
 		} else if cursor != "" {
 			query.Set("added_after", cursor)
