@@ -52,18 +52,18 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 			}
 		}
 		progress.Show("importing %s (%d of %d) …", name, i+1, len(f.Args))
-		var folder feed.Reading
+		var folderReading feed.Reading
 		// Everything except a sample may be compressed for sending.
-		request.Content, folder, err = intelContent(f.Env, name, in.As != "sample")
+		request.Content, folderReading, err = intelContent(f.Env, name, in.As != "sample")
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-		if in.Replace && folder.Incomplete {
-			return fmt.Errorf("%s was not read completely, so it replaces nothing: %s", name, folder.FirstFault())
+		if in.Replace && folderReading.Incomplete {
+			return fmt.Errorf("%s was not read completely, so it replaces nothing: %s", name, folderReading.FirstFault())
 		}
 		update, err := ImportIntel.Call(ctx, c, api.BodyOf(request))
 		progress.Done()
-		update.Losses = append(folder.Losses, update.Losses...)
+		update.Losses = append(folderReading.Losses, update.Losses...)
 		if err := command.Present(f.Flags, update, err, func(update threatintel.Update) string {
 			if update.Refusal != "" {
 				return rowSummaryLines(f.Env, update.Account, update.Table)
@@ -83,7 +83,7 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 
 // intelContent reads a file, or converts a folder into one file. If pack is set, it compresses content that is too
 // large to send.
-func intelContent(e command.Env, name string, pack bool) (content []byte, reading feed.Reading, err error) {
+func intelContent(e command.Env, name string, compress bool) (content []byte, reading feed.Reading, err error) {
 	if command.IsDir(name) {
 		all := threat.NewCollection(time.Now())
 		reading, err = feed.ReadFolder(os.DirFS(name), all)
@@ -93,7 +93,7 @@ func intelContent(e command.Env, name string, pack bool) (content []byte, readin
 	} else {
 		content, err = command.ReadInput(e, name, document.UntrustedLimits().Bytes)
 	}
-	if err == nil && pack && len(content) > IntelFileBytesMax {
+	if err == nil && compress && len(content) > IntelFileBytesMax {
 		var packed bytes.Buffer
 		z := gzip.NewWriter(&packed)
 		_, err = z.Write(content)
@@ -107,13 +107,13 @@ func intelContent(e command.Env, name string, pack bool) (content []byte, readin
 }
 
 // decideIntel returns the action that applies the same decision to each of the values.
-func decideIntel(f *command.Flags, d *threatintel.Decision, done string, values func() []string) command.Action {
+func decideIntel(f *command.Flags, d *threatintel.Decision, doneWord string, values func() []string) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
 		f.Rows("")
 		for _, d.Value = range values() {
 			key, err := DecideIntel.Call(ctx, c, api.BodyOf(*d))
 			if err := command.Present(f, key, err, func(k IntelKey) string {
-				return inteltext.For(f).Line("%s %s", command.Word(done), k.Key)
+				return inteltext.For(f).Line("%s %s", command.Word(doneWord), k.Key)
 			}); err != nil {
 				return err
 			}

@@ -67,9 +67,9 @@ type sharingLedger struct{ m *Module }
 func (l sharingLedger) Watch() <-chan struct{} { return l.m.records.Reader.Watch() }
 
 func (l sharingLedger) Read(
-	ctx context.Context, class wire.Class, from uint64, limit int, visit func(identity.Site, []byte),
+	ctx context.Context, class wire.Class, from uint64, limit int, emit func(identity.Site, []byte),
 ) (uint64, error) {
-	return l.m.records.Reader.OfType(class, sharing.RecordType)(ctx, from, limit, visit)
+	return l.m.records.Reader.OfType(class, sharing.RecordType)(ctx, from, limit, emit)
 }
 
 func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]byte) error {
@@ -93,7 +93,7 @@ func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]
 }
 
 // Findings reads only high and critical alerts, so a mere connection to a honeypot is not a finding.
-func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, visit func(sharing.Finding)) (uint64, error) {
+func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit func(sharing.Finding)) (uint64, error) {
 	reader := l.m.records.Reader
 	end := reader.AlarmSequence()
 	from = max(from, 1)
@@ -105,9 +105,9 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, visit f
 	}
 	next, err := reader.Own(ctx, wire.ClassAlarm, alertcodec.TypeAlert, from,
 		func(position uint64, payload []byte) bool {
-			w, err := alertcodec.DecodeAlert(alertcodec.TypeAlert, payload)
-			if basis := sharing.BasisOf(w.GetDetector()); err == nil && basis != "" {
-				a := alertcodec.ToAPI(w, l.m.Site.String(), nil)
+			decoded, err := alertcodec.DecodeAlert(alertcodec.TypeAlert, payload)
+			if basis := sharing.BasisOf(decoded.GetDetector()); err == nil && basis != "" {
+				a := alertcodec.ToAPI(decoded, l.m.Site.String(), nil)
 				if basis != sharing.BasisFile || a.Severity == 1 { // malicious, not just suspicious
 					f := sharing.Finding{
 						Group: *feed.PartialGroup(&a),
@@ -115,7 +115,7 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, visit f
 						Family: append(a.Metadata["malware_family"], "")[0],
 					}
 					f.ID = f.ComputeID()
-					visit(f)
+					emit(f)
 				}
 			}
 			return position < end // a flood must not keep the other work waiting
