@@ -28,6 +28,7 @@ import (
 // named after it.
 func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) error {
 	switch {
+	// The flags --own, --warninglist and --private apply only to files that are read without a node.
 	case len(f.own)+len(f.warningLists) > 0 || f.guard.Private:
 		return command.Usagef("a node uses its own allowlists: `intel source set NAME own VALUE…` and `intel import --as warninglist FILE`")
 	case in.Source != "" && len(f.Args) > 1 && (in.Replace || in.As == threatintel.KindWarnings):
@@ -43,6 +44,7 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 	for i, name := range f.Args {
 		request := in
 		request.File = filepath.Base(name)
+		// The default source name is the file name up to its first dot, with dashes for spaces, cut to 48 characters.
 		stem, _, _ := strings.Cut(strings.ReplaceAll(request.File, " ", "-"), ".")
 		request.Source = cmp.Or(in.Source, fmt.Sprintf("%.48s", stem))
 		if in.Replace && !in.DryRun {
@@ -81,8 +83,8 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 	return nil
 }
 
-// intelContent reads a file, or converts a folder into one file. If pack is set, it compresses content that is too
-// large to send.
+// intelContent reads a file, or converts a folder into one file. For a folder, reading describes how much of it could
+// be read. If compress is set, it compresses content that is too large to send.
 func intelContent(e command.Env, name string, compress bool) (content []byte, reading feed.Reading, err error) {
 	if command.IsDir(name) {
 		all := threat.NewCollection(time.Now())
@@ -106,10 +108,12 @@ func intelContent(e command.Env, name string, compress bool) (content []byte, re
 	return content, reading, err
 }
 
-// decideIntel returns the action that applies the same decision to each of the values.
+// decideIntel returns the action that applies the decision d to each value, and prints doneWord for each. It calls
+// values after the flags have been parsed, so that function may also complete d.
 func decideIntel(f *command.Flags, d *threatintel.Decision, doneWord string, values func() []string) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
 		f.Rows("")
+		// Each iteration stores the next value in d.
 		for _, d.Value = range values() {
 			key, err := DecideIntel.Call(ctx, c, api.BodyOf(*d))
 			if err := command.Present(f, key, err, func(k IntelKey) string {
@@ -364,7 +368,7 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 				switch {
 				case f.Args[0] == "set":
 					return setIntelSource(ctx, c, f, s)
-				// Only "set" takes further arguments, so fall through to the usage error.
+				// Only "set" takes further arguments. This empty case leads to the usage error below.
 				case len(f.Args) > 2:
 				case f.Args[0] == "pull":
 					progress := f.Env.Progress()
@@ -405,7 +409,7 @@ func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s thre
 	if err != nil {
 		return err
 	}
-	privateGiven := false // changing another setting, such as trust, must not send a private source to the sites below
+	privateGiven := false // privateGiven records whether --private was passed at all. Changing another setting, such as trust, must not send a private source to the sites below.
 	f.Visit(func(given *flag.Flag) { privateGiven = privateGiven || given.Name == "private" })
 	// Unless --private was given, an existing private source of this site stays private.
 	s.Private = s.Private ||

@@ -42,7 +42,7 @@ type Module struct {
 
 	Service         *threatintel.Service
 	Sharing         *sharing.Service
-	OwnValueSources []func(below bool) []string // see registeredValues; later modules add their own
+	OwnValueSources []func(below bool) []string // OwnValueSources list further addresses and names that belong to this organization. Modules that open later append to it. See registeredValues for the argument.
 }
 
 // New returns the module, not yet open.
@@ -62,7 +62,7 @@ func New(
 		triage:    triage,
 		cases:     cases,
 	}
-	// Let other nodes fetch the parts of the intelligence store that this node holds.
+	// Let other nodes fetch the pieces of the intelligence store that this node holds. They are transferred as blobs.
 	m.tree.Hooks.KeptBlob = func(ref blob.Ref) []byte { return m.Service.Part(ref) }
 	return m
 }
@@ -94,7 +94,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		Report:        m.policy.Reporter.Report,
 		Fetch:         m.fetchBlob,
 		Issue:         m.policy.IssueDraft,
-		// Use installs the detector that matches events against the indicators.
+		// The detector matches events against the indicators. It is installed under the name "library".
 		SetDetector: func(d engine.Detector) { rules.Use("library", d) },
 		Raise:       m.Alerts.Raise,
 		OwnHosts:    m.ownValues,
@@ -117,6 +117,8 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Counter("fengsui_intel_sightings_lost_total", "Sightings of indicators that found no room.", m.Service.Unrecorded)
 	m.Counter("fengsui_intel_patterns_skipped_total", "Times that a costly pattern has sat an event out.",
 		m.Service.Skipped)
+	// Order places the service among the node's others, Budget is the time allowed for stopping it, and Why explains
+	// its place.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "library",
 		Order:   300,
@@ -168,6 +170,7 @@ func (m *Module) registeredValues(below bool) (values []string) {
 	}
 	views, _ := m.dispatch.Service.Directory.Views() // if the ledger is unreadable, the import itself fails
 	for site, v := range views {
+		// Take the other sites' assets if below is set, and this site's own otherwise.
 		if below == (site != m.Site) {
 			for _, a := range v.Assets {
 				values = append(values, a.IP)

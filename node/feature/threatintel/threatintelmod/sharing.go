@@ -92,7 +92,10 @@ func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]
 	return err
 }
 
-// Findings reads only high and critical alerts, so a mere connection to a honeypot is not a finding.
+// Findings implements sharing.Ledger. It calls emit for each of this site's alerts, from the given position on, that
+// may be shared as intelligence, and returns the position at which to continue. If limit is positive, it skips all but
+// the newest limit positions. It reads only high and critical alerts, so a mere connection to a honeypot is not a
+// finding.
 func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit func(sharing.Finding)) (uint64, error) {
 	reader := l.m.records.Reader
 	end := reader.AlarmSequence()
@@ -106,9 +109,10 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit fu
 	next, err := reader.Own(ctx, wire.ClassAlarm, alertcodec.TypeAlert, from,
 		func(position uint64, payload []byte) bool {
 			decoded, err := alertcodec.DecodeAlert(alertcodec.TypeAlert, payload)
+			// The basis is the kind of evidence that the detector provides. It is empty if its alerts are not shared.
 			if basis := sharing.BasisOf(decoded.GetDetector()); err == nil && basis != "" {
 				a := alertcodec.ToAPI(decoded, l.m.Site.String(), nil)
-				if basis != sharing.BasisFile || a.Severity == 1 { // malicious, not just suspicious
+				if basis != sharing.BasisFile || a.Severity == 1 { // For a file, severity 1 means malicious, not just suspicious.
 					f := sharing.Finding{
 						Group: *feed.PartialGroup(&a),
 						// Take the first value, or "" if there is none.
@@ -118,7 +122,7 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit fu
 					emit(f)
 				}
 			}
-			return position < end // a flood must not keep the other work waiting
+			return position < end // Stop at the end that was read above, so that a flood of alerts does not keep the other work waiting.
 		})
 	if errors.Is(err, records.ErrIncomplete) { // the reader has reported the damaged file
 		err = nil
