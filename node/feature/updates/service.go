@@ -188,7 +188,7 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 		errors.As(updateErr, &f)
 		r.State, r.Failure, r.Error = stateFailed, f.kind, fmt.Sprintf("%.900s", f.err)
 	}
-	var raise bool
+	var shouldAlert bool
 	err := docstore.Retry(func() error {
 		src, err := s.loadSource(u.ID)
 		removedMeanwhile := src.Version == 0 && u.Version != 0
@@ -198,9 +198,9 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 		// Raise an alert for a new kind of failure, and repeat it every alertRepeatInterval.
 		newKindOfFailure := src.LastResult == nil || src.LastResult.Failure != r.Failure
 		repeatDue := time.Since(src.LastAlerted) >= alertRepeatInterval
-		raise = updateErr != nil && (newKindOfFailure || repeatDue)
+		shouldAlert = updateErr != nil && (newKindOfFailure || repeatDue)
 		src.Kind, src.LastResult = u.Kind, &r
-		if raise {
+		if shouldAlert {
 			src.LastAlerted = r.At
 		}
 		if !u.offline && src.Endpoint == u.Endpoint {
@@ -217,7 +217,7 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 		}
 		return s.cfg.Docs.Commit(ctx, "update source "+u.ID, auditText, s.sources.Put(&src))
 	})
-	if raise && err == nil {
+	if shouldAlert && err == nil {
 		s.cfg.Raise(alertOf(r))
 	}
 	return r, err
