@@ -90,6 +90,8 @@ func countEntries(kind string, body []byte) (n int, err error) {
 	return edit.CountEntries(kind, body), nil
 }
 
+// apply validates the update's content, and then imports it as indicators or issues it as a policy. It records the
+// outcome in u.result.
 func (s *Service) apply(ctx context.Context, u *update) error {
 	body, entries, err := parseContent(u.Kind, u.ID, u.content)
 	if err != nil {
@@ -182,9 +184,10 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	switch {
 	case rolloutState == "paused":
 		return failf(failPaused, "the roll-out of version %d is paused: resume it or roll it back", newest.Version)
-	// The content equals the newest version, or the version that this source issued last.
+	// The content equals the newest version. For a scheduled update, it also counts as unchanged if it equals the
+	// version that this source issued last.
 	case digest == newest.Digest, digest == u.Digest && u.scheduled:
-		// a scheduled update does not reissue content that was rolled back
+		// The second test keeps a scheduled update from reissuing content that was rolled back.
 		u.result.State = stateUnchanged
 		u.Digest = digest
 		return nil

@@ -203,6 +203,7 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 		if shouldAlert {
 			src.LastAlerted = r.At
 		}
+		// If the address was changed during the fetch, the new one has not been tried yet.
 		if !u.offline && src.Endpoint == u.Endpoint {
 			src.LastFetched = r.At
 		}
