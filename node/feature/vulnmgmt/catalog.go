@@ -12,9 +12,9 @@ import (
 // activeCatalog merges the policies of kind "catalog" that are in force.
 type activeCatalog struct {
 	*catalog.Catalog
-	edition    uint64 // identifies the catalogue's content; 0 until the node has applied its policies
-	entryCount int
-	packages   []Package
+	edition        uint64 // identifies the catalogue's content; 0 until the node has applied its policies
+	entryCount     int
+	issuedPackages []Package
 }
 
 // Package is a set of catalogue entries distributed with a security warning, with the issuer and name of the policy
@@ -26,7 +26,7 @@ type Package struct {
 }
 
 // Packages lists the packages in force.
-func (svc *Service) Packages() []Package { return svc.catalog.Load().packages }
+func (svc *Service) Packages() []Package { return svc.catalog.Load().issuedPackages }
 
 // Build implements policy.Builder. It returns a function that activates the merged catalogue and returns its entry
 // count, and the reason for each policy that could not be read. Where policies disagree, that of the higher site wins.
@@ -41,8 +41,8 @@ func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, e
 			refused[d.Key] = err.Error()
 		}
 		// Read has appended this policy's packages to the catalogue. Record where they came from.
-		for _, p := range next.Catalog.Packages[len(next.packages):] {
-			next.packages = append(next.packages, Package{Issuer: d.Issuer, Name: d.Name, Package: p})
+		for _, p := range next.Catalog.Packages[len(next.issuedPackages):] {
+			next.issuedPackages = append(next.issuedPackages, Package{Issuer: d.Issuer, Name: d.Name, Package: p})
 		}
 	}
 	return func(context.Context) (int, error) {

@@ -97,11 +97,11 @@ const sourceAssets = "assets"
 
 // mergedReports is all source reports about a host, matched against the catalogue.
 type mergedReports struct {
-	hostRecord // built without regard to the previous record
-	findings   []vuln.Finding
-	members    [][]int // indexes of each entry's findings
-	products   []vuln.Product
-	sources    map[string]bool
+	hostRecord     // built without regard to the previous record
+	findings       []vuln.Finding
+	findingIndexes [][]int // indexes of each entry's findings
+	products       []vuln.Product
+	sources        map[string]bool
 }
 
 func productDigest(p vuln.Product) string {
@@ -158,7 +158,7 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 			e.Component = svc.cfg.Mask(e.Component)
 		}
 		merged.Entries = append(merged.Entries, e)
-		merged.members = append(merged.members, vulnerability.Findings)
+		merged.findingIndexes = append(merged.findingIndexes, vulnerability.Findings)
 	}
 	return merged, nil
 }

@@ -93,10 +93,10 @@ func (e *entry) isValid() bool {
 type index struct {
 	site identity.Site
 
-	mu         sync.RWMutex
-	hosts      []*Host // sorted by site and host
-	own, below int     // vulnerability counts of this site and of the sites below
-	bySite     map[identity.Site]int
+	mu                   sync.RWMutex
+	hosts                []*Host // sorted by site and host
+	ownCount, belowCount int     // vulnerability counts of this site and of the sites below
+	countBySite          map[identity.Site]int
 }
 
 func (i *index) search(site identity.Site, host string) (int, bool) {
@@ -109,14 +109,14 @@ func (i *index) search(site identity.Site, host string) (int, bool) {
 func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	count := &i.below
+	count := &i.belowCount
 	if it.Origin == i.site {
-		count = &i.own
+		count = &i.ownCount
 	}
 	at, had := i.search(it.Origin, it.Key)
 	if had {
 		*count -= len(i.hosts[at].items)
-		i.bySite[it.Origin] -= len(i.hosts[at].items)
+		i.countBySite[it.Origin] -= len(i.hosts[at].items)
 	}
 	record := it.Value
 	if it.Deleted || !isValidName(it.Key) || !areValidTimes(record.LastScanned) {
@@ -127,7 +127,7 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 	}
 	limit := min(len(record.Entries), perHostMax, vulnerabilitiesMax-*count)
 	if it.Origin != i.site { // a site below may use no more capacity than it leaves free
-		limit = max(0, min(limit, (vulnerabilitiesMax-i.below-i.bySite[it.Origin])/2))
+		limit = max(0, min(limit, (vulnerabilitiesMax-i.belowCount-i.countBySite[it.Origin])/2))
 	}
 	h := &Host{
 		Site:        it.Origin,
@@ -143,7 +143,7 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 			h.items = append(h.items, item{definition: unique.Make(e.Definition), tracking: e.tracking})
 		}
 	}
-	i.bySite[it.Origin] += len(h.items)
+	i.countBySite[it.Origin] += len(h.items)
 	*count += len(h.items)
 	if had {
 		i.hosts[at] = h
@@ -156,7 +156,7 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 func (i *index) full() bool {
 	i.mu.RLock()
 	defer i.mu.RUnlock()
-	return i.own >= vulnerabilitiesMax
+	return i.ownCount >= vulnerabilitiesMax
 }
 
 // get returns a host, or nil if it has no host record.

@@ -9,7 +9,7 @@ import (
 )
 
 func TestOneCountyLeavesRoomForTheNext(t *testing.T) {
-	x := index{site: "440000", below: vulnerabilitiesMax - 100, bySite: map[identity.Site]int{}}
+	x := index{site: "440000", belowCount: vulnerabilitiesMax - 100, countBySite: map[identity.Site]int{}}
 	f := func(site identity.Site, host string, lines, want int) {
 		t.Helper()
 		s := hostRecord{

@@ -160,7 +160,7 @@ func (svc *Service) List(f Filter) (Listing, error) {
 	s := newSearch(f)
 	top := topRanked{want: paging.End(f.Offset, f.Limit)}
 	byFacetMask := make([]int, 1<<len(facets))
-	groups := grouper{by: f.By, named: map[string]int{}}
+	groups := grouper{by: f.By, indexByName: map[string]int{}}
 	var asset lookup.Asset
 	for _, h := range ranking.Hosts {
 		if len(h.items) == 0 || !s.matchesHost(h) {
@@ -266,10 +266,10 @@ func (r *topRanked) page(offset, limit int) (page []Ranked) {
 // grouper sums the counts of hosts by asset, zone or system. Groups beyond the groupsMax most severe are merged into
 // rest.
 type grouper struct {
-	by     string
-	groups []Group
-	rest   Group
-	named  map[string]int
+	by          string
+	groups      []Group
+	rest        Group
+	indexByName map[string]int
 }
 
 func (g *grouper) add(host Group, zone, system string) {
@@ -290,11 +290,11 @@ func (g *grouper) add(host Group, zone, system string) {
 	case g.by == "system":
 		name = system
 	}
-	if _, ok := g.named[name]; !ok {
-		g.named[name] = len(g.groups)
+	if _, ok := g.indexByName[name]; !ok {
+		g.indexByName[name] = len(g.groups)
 		g.groups = append(g.groups, Group{Value: name})
 	}
-	g.groups[g.named[name]].add(&host)
+	g.groups[g.indexByName[name]].add(&host)
 }
 
 func (g *Group) add(more *Group) {

@@ -66,7 +66,7 @@ type Service struct {
 // New returns a Service. It loads no data until Run or the first query.
 func New(cfg Config) *Service {
 	svc := &Service{
-		cfg: cfg, wake: make(chan struct{}, 1), index: index{site: cfg.Site, bySite: map[identity.Site]int{}},
+		cfg: cfg, wake: make(chan struct{}, 1), index: index{site: cfg.Site, countBySite: map[identity.Site]int{}},
 		sourceReports: lwwstore.NewCollection[sourceReport](cfg.Observations, lwwstore.Options{
 			Name:             "surveys",
 			MaxKeysPerOrigin: sourceReportsMax,

@@ -77,7 +77,7 @@ func (svc *Service) Show(id string, withEvidence bool) (Detail, error) {
 		if merged.ID[:idPrefixLetters] != id[:idPrefixLetters] || merged.Port != row.Port {
 			continue
 		}
-		for _, member := range all.members[i][:min(len(all.members[i]), 20)] {
+		for _, member := range all.findingIndexes[i][:min(len(all.findingIndexes[i]), 20)] {
 			f := all.findings[member]
 			f.Evidence = svc.cfg.Mask(f.Evidence)
 			if !withEvidence && f.Tool != catalog.Tool && f.Tool != traffic.Source {

@@ -25,11 +25,11 @@ type TicketRequest struct {
 
 // These terms must match those of the emergency plan, which defines the forms and steps of tickets.
 const (
-	ticketSource = "weakness"
-	ticketClass  = "网络漏洞事件"
-	impactField  = "影响程度"
-	retestAsked  = "retest asked for"
-	retested     = "retested"
+	ticketSource         = "weakness"
+	ticketClass          = "网络漏洞事件"
+	impactField          = "影响程度"
+	retestRequestedEvent = "retest asked for"
+	retestedEvent        = "retested"
 )
 
 // A ticket names each of its vulnerabilities at the end of a task. The link is thus stored in the ledger with the
@@ -187,9 +187,9 @@ func newTicketState(v cases.View) *ticketState {
 	}
 	for _, event := range v.Timeline {
 		switch event.What.EN {
-		case retestAsked:
+		case retestRequestedEvent:
 			t.retestRequested = event.Entered
-		case retested:
+		case retestedEvent:
 			t.retestRequested = time.Time{}
 			t.retestPassed = event.Attrs["result"].EN == "passed"
 		}
@@ -274,7 +274,7 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 	}
 	result := func(outcome, text string, names []string) cases.Entry {
 		return cases.Entry{
-			What:  retested,
+			What:  retestedEvent,
 			Attrs: map[string]string{"result": outcome},
 			Text:  text + strings.Join(names, "、"),
 		}
