@@ -80,7 +80,7 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 		return row, err
 	}
 	if err := svc.rebuild(func(t *tracking) {
-		// a source still reports it, so any verdict but Fixed reopens it
+		// If a source still reports a vulnerability that was marked as fixed, any verdict but Fixed reopens it.
 		markedFixedButReported := t.Fixed != 0 && t.LastSeen != 0
 		if t.ID == id && v.State != Fixed && markedFixedButReported {
 			t.Fixed = 0

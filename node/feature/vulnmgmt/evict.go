@@ -21,8 +21,12 @@ func isPassive(source string) bool { return source == sourceAssets || source == 
 
 // enableEviction lets the store evict the reports of passive sources about machines that asset discovery has dropped.
 // Data from a scanner, an agent or a user is never evicted.
+//
+// The store evicts items of priority Transient first, then those that are Established, and never those that are
+// Referenced.
 func (svc *Service) enableEviction() {
 	svc.sourceReports.Evict(sourceReportsMax/2, func(it lwwstore.Item[sourceReport]) lwwstore.Priority {
+		// The key of a source report begins with its host.
 		host, _, _ := strings.Cut(it.Key, "\n")
 		record, _, err := svc.hostRecords.Get(svc.cfg.Site, host)
 		if err != nil || !isPassive(it.Value.Source) {

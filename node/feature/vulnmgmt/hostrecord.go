@@ -27,7 +27,8 @@ type hostRecord struct {
 type entry struct {
 	Definition
 	tracking
-	// if it was inferred only from a product version: a digest of that product and version
+	// ProductDigest is set if the vulnerability was inferred only from a product version. It is a digest of that
+	// product and version.
 	ProductDigest string `json:"basis,omitempty"`
 }
 
@@ -347,5 +348,6 @@ func (r *hostRecord) trimToFit() (dropped int) {
 	}
 	dropped = max(0, len(r.Entries)-perHostMax)
 	r.Entries = r.Entries[:len(r.Entries)-dropped]
+	// Leave an eighth of the store's size limit for the rest of the record.
 	return dropped + shrink(&r.Entries, lwwstore.ValueMax*7/8)
 }

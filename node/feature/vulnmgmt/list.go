@@ -150,7 +150,8 @@ func (s *search) missingWords(texts ...string) (bits wordMask) {
 	return bits
 }
 
-// List returns a page of vulnerabilities. It makes a single pass over them and does not sort them.
+// List returns a page of vulnerabilities, the most urgent first. It makes a single pass over them, and keeps the most
+// urgent ones in buckets by priority instead of sorting them all.
 func (svc *Service) List(f Filter) (Listing, error) {
 	ranking, err := svc.Ranking(f.Scope)
 	if err != nil {
@@ -178,6 +179,7 @@ func (svc *Service) List(f Filter) (Listing, error) {
 		hostMissing := s.missingWords(h.Host, h.name, label.Name, label.System, label.Unit)
 		hostGroup := Group{Value: h.Host, Site: h.Site, Name: label.Name}
 		for ranked := range ranking.VulnerabilitiesOf(h, &asset) {
+			// The result is stored in the shared definition, so each definition is searched only once.
 			if ranked.missingWords == unsearched {
 				ranked.missingWords = s.missingWords(ranked.Number, ranked.Alias, ranked.Title, ranked.TitleZH,
 					ranked.Component, ranked.Tools)

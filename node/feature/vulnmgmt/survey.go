@@ -89,6 +89,8 @@ func (svc *Service) splitSurvey(
 	reports := map[string]map[string]*sourceReport{}
 	at := clampTime(s.At, time.Now())
 	resolve := svc.index.resolver()
+	// reportFor returns the report for a host, and creates it if necessary. For an invalid host it returns a report
+	// that is not stored.
 	reportFor := func(h vuln.Host) *sourceReport {
 		name := normalizeHost(h.String())
 		if !isValidName(name) {
@@ -119,7 +121,8 @@ func (svc *Service) splitSurvey(
 		f.Status = cmp.Or(f.Status, vuln.Open)
 		f.Seen = clampTime(f.Seen, at)
 		products = append(products, f.Products()...)
-		// NeedsFix reports whether the finding's status means that it is still present.
+		// A finding that is only informational, such as an open port, contributes nothing but its products. NeedsFix
+		// reports whether the finding's status means that it is still present.
 		if f.Severity == vuln.Info && len(f.IDs) == 0 && f.Status.NeedsFix() {
 			out.Information++
 			continue
@@ -242,6 +245,8 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 			st.Findings = append(st.Findings, f)
 		}
 	}
+	// Only an update that is not older replaces products: all of them in a full scan, and otherwise those that it
+	// repeats.
 	if !update.At.Before(st.At) {
 		for _, p := range update.Products {
 			repeated[productKey(p)] = true
@@ -282,6 +287,7 @@ func (st *sourceReport) trimToFit() (dropped int) {
 		f.Solution = truncate(f.Solution, 200)
 	}
 	slices.SortStableFunc(st.Findings, func(a, b vuln.Finding) int { return cmp.Compare(b.Severity, a.Severity) })
+	// Findings may take five eighths of the limit and products a quarter, which leaves an eighth for the other fields.
 	return shrink(&st.Findings, lwwstore.ValueMax*5/8) + shrink(&st.Products, lwwstore.ValueMax/4)
 }
 
@@ -318,7 +324,7 @@ func (svc *Service) Forget(host string) error {
 	if !isValidName(host) {
 		return fmt.Errorf("%w: %.80q is not a host", docstore.ErrUnknown, host)
 	}
-	if len(reports) == 0 { // mistyped, or lost in a restore
+	if len(reports) == 0 { // The name is mistyped, or the host's reports were lost in a restore. Delete its record anyway, so that the sites above drop it.
 		if err := svc.hostRecords.ForceDelete(host); err != nil {
 			return err
 		}

@@ -118,6 +118,8 @@ func (svc *Service) draftTicket(list []Detail) cases.Opening {
 	return opening
 }
 
+// impact describes a vulnerability's impact in Chinese: its severity, and whether it is exploited in the wild,
+// reachable from the Internet, or on an important asset.
 func impact(row Row) string {
 	text := severitiesZH[row.Severity]
 	if row.Exploited {
@@ -229,6 +231,8 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 		}
 		errs = append(errs, svc.updateTicket(ctx, tickets[number]))
 	}
+	// Find the tickets that are no longer open but still have unfixed vulnerabilities. The map gives each ticket's
+	// host.
 	closedTickets := map[string]string{}
 	for _, h := range svc.index.localHosts() {
 		for i := range h.items {
@@ -246,7 +250,8 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 }
 
 // updateTicket records a passed retest and closes the ticket once all its vulnerabilities are fixed. It records a
-// failed retest if one was seen after the unit requested the retest.
+// failed retest if one of them was seen again after the unit requested the retest. Otherwise it rescans their ports
+// once, where that is possible.
 func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 	h := svc.index.get(svc.cfg.Site, t.row.Address)
 	if h == nil || len(t.ids) == 0 {
