@@ -69,8 +69,8 @@ var publicNumber = regexp.MustCompile(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
 // exposureTarget holds vulnerability numbers, and the rules and indicators that detect attacks on them.
 type exposureTarget struct{ numbers, signatures []string }
 
-// subjectOf collects the vulnerability numbers and signatures that q refers to, each sorted.
-func (svc *Service) subjectOf(ctx context.Context, q Query) (s exposureTarget, err error) {
+// targetOf collects the vulnerability numbers and signatures that q refers to, each sorted.
+func (svc *Service) targetOf(ctx context.Context, q Query) (s exposureTarget, err error) {
 	texts := []string{q.Text}
 	found := q.Package == ""
 	if q.Warning != "" {
@@ -120,7 +120,7 @@ func (t exposureTarget) matchesAlert(g *triage.Group) bool {
 
 // Exposure matches vulnerabilities against the assets of a scope.
 func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
-	target, err := svc.subjectOf(ctx, q)
+	target, err := svc.targetOf(ctx, q)
 	out := Exposure{Numbers: target.numbers, Assets: []Exposed{}, Hours: []Hour{}}
 	if err != nil || len(target.numbers) == 0 {
 		return out, err

@@ -82,9 +82,9 @@ func (svc *Service) record(ctx context.Context) error {
 		return err
 	}
 	now := time.Now()
-	_, done, err := svc.days.Get(svc.cfg.Site, dayOf(now))
+	_, recordedToday, err := svc.days.Get(svc.cfg.Site, dayOf(now))
 	inKeyPeriod := cycle.Period != ""
-	if err != nil || (done && !inKeyPeriod) {
+	if err != nil || (recordedToday && !inKeyPeriod) {
 		return err
 	}
 	snap, err := svc.getSnapshot(ctx, "")

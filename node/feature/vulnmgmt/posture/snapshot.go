@@ -22,9 +22,9 @@ import (
 // These time windows define the risk marks, which are flags on an asset such as attacked or surveyed. They do not
 // change in a key period (a time of heightened protection), so that scores stay comparable.
 const (
-	alertWindow    = 7 * day
-	surveyValidity = 30 * day
-	untendedAfter  = 7 * day
+	alertWindow     = 7 * day
+	surveyValidity  = 30 * day
+	unticketedAfter = 7 * day
 )
 
 const groupsMax = 50_000
@@ -88,12 +88,12 @@ func (svc *Service) getSnapshot(ctx context.Context, scope string) (*snapshot, e
 	if snap := svc.last; snap != nil && snap.scope == scope && time.Now().Before(snap.cachedUntil) {
 		return snap, nil
 	}
-	p, err := svc.buildSnapshot(ctx, scope)
-	if err == nil && len(p.assets) >= cacheMinAssets {
-		p.cachedUntil = time.Now().Add(cacheTTL)
-		svc.last = p
+	built, err := svc.buildSnapshot(ctx, scope)
+	if err == nil && len(built.assets) >= cacheMinAssets {
+		built.cachedUntil = time.Now().Add(cacheTTL)
+		svc.last = built
 	}
-	return p, err
+	return built, err
 }
 
 func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot, error) {
@@ -193,7 +193,7 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 		s.marks.Set(risk.Vulnerable, vulnerability.IsSevere())
 		s.marks.Set(risk.Exploitable, vulnerability.Exploited)
 		s.marks.Set(risk.VulnUnticketed,
-			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > untendedAfter)
+			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > unticketedAfter)
 		insertAt := len(s.openings)
 		if s.worst.EnrichedDefinition == nil || vulnerability.Priority > s.worst.Priority {
 			s.worst = vulnerability

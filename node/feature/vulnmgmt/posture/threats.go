@@ -27,7 +27,7 @@ type Threat struct {
 	Assets    int    `json:"assets"`
 	Important int    `json:"important"`
 
-	last *assetState
+	lastCounted *assetState
 }
 
 const threatsMax = 20
@@ -39,8 +39,8 @@ func (th threats) add(s *assetState, t Threat) {
 	if th[t.Value] == nil {
 		th[t.Value] = new(t)
 	}
-	if known := th[t.Value]; known.last != s {
-		known.last = s
+	if known := th[t.Value]; known.lastCounted != s {
+		known.lastCounted = s
 		known.Assets++
 		if s.marks.Has(risk.Important) {
 			known.Important++
