@@ -18,7 +18,7 @@ import (
 
 const (
 	entriesMax = 2000
-	// ratingValidity is how long a rating stays current (M-6.2.2).
+	// ratingValidity is how long a rating stays current (requirement M-6.2.2).
 	ratingValidity = 7 * day
 	// reportAssetsMax is how many assets a report lists.
 	reportAssetsMax = 50
@@ -159,6 +159,7 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	// Describe the scope as the site followed by the filters. A "!" after the site's code means "this level only" (本级).
 	site := cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), svc.cfg.Name)
 	scope := strings.Join(strings.Fields(site+" "+f.Text+" "+f.Only), "，")
+	// The sections are the scope, the method, the risk analysis and the treatment plan.
 	return &printdoc.Document{
 		Marking: "内部资料",
 		Issuer:  svc.cfg.Name,

@@ -50,6 +50,7 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 	if err := errors.Join(errCycle, err); err != nil {
 		return Overview{}, err
 	}
+	// A census counts a site's assets by their risk marks. sum adds up the censuses of the sites in scope.
 	sum := func(all censuses) risk.Census {
 		total := risk.Census{}
 		for site, c := range all {
@@ -83,6 +84,7 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 		history = svc.hours
 	}
 	err = errors.Join(err, history.Each(svc.cfg.Site, "", func(it lwwstore.Item[censuses]) bool {
+		// Skip today's stored census, because the current one is added below.
 		if it.Key != dayOf(snap.at) {
 			o.addPoint(it.At.UTC(), sum(it.Value))
 		}

@@ -157,7 +157,8 @@ func (sn *snapshot) addAsset(key assetKey, a lookup.Asset) *assetState {
 	s := &assetState{Asset: a, assetKey: key}
 	s.marks.Set(risk.Important, a.Important())
 	s.marks.Set(risk.Exposed, a.Exposed(0 /* any port */))
-	// the directory lists only addresses, not names
+	// Entry is the asset's entry in the directory. The directory lists only addresses, so an asset that is known by
+	// name never counts as unregistered.
 	s.marks.Set(risk.Unregistered, a.Entry == nil && key.addr.IsValid())
 	s.marks.Set(risk.Unowned, a.Entry != nil && a.Entry.Unit == "")
 	s.marks.Set(risk.HoldsData, a.Entry != nil && len(a.Entry.Data) > 0)
@@ -194,6 +195,7 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 		s.marks.Set(risk.Exploitable, vulnerability.Exploited)
 		s.marks.Set(risk.VulnUnticketed,
 			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > unticketedAfter)
+		// If this is the most urgent vulnerability so far, its opening goes to the front.
 		insertAt := len(s.openings)
 		if s.worst.EnrichedDefinition == nil || vulnerability.Priority > s.worst.Priority {
 			s.worst = vulnerability
@@ -239,7 +241,7 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 		}
 		s.alerts = append(s.alerts, g)
 		s.marks |= risk.Attacked
-		// Levels 1 and 2 are critical and high. risk.Compromised marks a compromised asset.
+		// Levels 1 and 2 are critical and high.
 		s.marks.Set(risk.AlertUnclaimed, g.State == triage.StateOpen && g.Level <= 2)
 		s.marks.Set(risk.Compromised, indicatesBreach(g, s == source) && g.State != triage.StateDone)
 	}

@@ -65,6 +65,8 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 	if err != nil {
 		return Threats{}, err
 	}
+	// signatures maps a vulnerability's number to the sorted rules and indicators that detect attacks on it. A package
+	// lists its vulnerabilities in Flaws.
 	signatures := map[string][]string{}
 	for _, pack := range svc.cfg.Vulnerabilities.Packages() {
 		for _, f := range pack.Flaws {
