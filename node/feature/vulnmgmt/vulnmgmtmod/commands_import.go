@@ -60,8 +60,8 @@ type scanFile struct {
 
 func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
-	dry := f.Bool("dry-run", false, "")
-	all := f.Bool("all", false, "")
+	dryRun := f.Bool("dry-run", false, "")
+	showAll := f.Bool("all", false, "")
 	retest := f.Bool("retest", false, "")
 	tool := f.String("tool", "", "")
 	var hosts, catalogs, exposed, important command.List
@@ -74,12 +74,12 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, -1, "FILE…"); err != nil {
 		return err
 	}
-	if !*dry && len(catalogs)+len(exposed)+len(important) > 0 {
+	if !*dryRun && len(catalogs)+len(exposed)+len(important) > 0 {
 		return command.Usagef("--catalog, --exposed and --important go with --dry-run: a node knows these by itself")
 	}
-	if !*dry {
+	if !*dryRun {
 		return uploadReports(ctx, f, vulnmgmt.Upload{Retest: *retest, Tool: *tool, Hosts: hosts, Columns: columns},
-			*all)
+			*showAll)
 	}
 	catalog, err := policymod.ReadCatalogs(ctx, e, catalogs)
 	if err != nil {
@@ -141,14 +141,14 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 			"stored":     false,
 		})
 	} else if len(readErrs) < len(files) || len(findings) > 0 {
-		err = printVulnerabilities(e, files, findings, vulns, *all)
+		err = printVulnerabilities(e, files, findings, vulns, *showAll)
 	}
 	return errors.Join(append(readErrs, err)...)
 }
 
-// scanLosses describes the parts of a report that were not imported. Unless all is set, the unread fields are merged
+// lossSummary describes the parts of a report that were not imported. Unless all is set, the unread fields are merged
 // into one line.
-func scanLosses(e command.Env, list []document.Loss, all bool) string {
+func lossSummary(e command.Env, list []document.Loss, all bool) string {
 	var losses document.Losses
 	for _, l := range list {
 		if l.Why == document.NotRead && !all {
@@ -168,8 +168,8 @@ func fieldNames() string {
 	return strings.Join(names, ", ")
 }
 
-// tableLines describes how the file was read as a table. It returns "" for other files.
-func tableLines(e command.Env, s *table.Summary) string {
+// tableSummary describes how the file was read as a table. It returns "" for other files.
+func tableSummary(e command.Env, s *table.Summary) string {
 	if s == nil {
 		return ""
 	}
@@ -185,11 +185,11 @@ func tableLines(e command.Env, s *table.Summary) string {
 	return lines
 }
 
-// lines returns the summary of one report for the terminal.
-func (f scanFile) lines(e command.Env, all bool) string {
+// summary returns the summary of one report for the terminal.
+func (f scanFile) summary(e command.Env, all bool) string {
 	return e.Sprintf("%s: %s %s, %s, hosts: %d, findings: %d\n%s",
 		terminal.Clean(f.File), cmp.Or(f.Tool, e.T("empty")), f.Syntax, f.Encoding, len(f.Hosts), f.Count,
-		tableLines(e, f.Table)+scanLosses(e, f.Losses, all))
+		tableSummary(e, f.Table)+lossSummary(e, f.Losses, all))
 }
 
 func printVulnerabilities(
@@ -197,7 +197,7 @@ func printVulnerabilities(
 ) error {
 	for _, f := range files {
 		if f.Report != nil {
-			e.Printf("%s", f.lines(e, all))
+			e.Printf("%s", f.summary(e, all))
 		}
 	}
 	statuses := map[string]int{}
@@ -227,23 +227,23 @@ func printVulnerabilities(
 // errors.
 func compressReport(r io.Reader) ([]byte, error) {
 	in := bufio.NewReader(r)
-	limit := document.UntrustedLimits().Bytes
+	maxInputBytes := document.UntrustedLimits().Bytes
 	var out bytes.Buffer
-	var to io.Writer = &out
+	var dst io.Writer = &out
 	gz := gzip.NewWriter(&out)
 	if magic, _ := in.Peek(2); string(magic) != "\x1f\x8b" { // a read error recurs below
-		to = gz
+		dst = gz
 	}
 	// Copy 1 MiB at a time until the input ends, or until the input or the output exceeds its limit. Input that is
 	// already gzipped is copied unchanged.
-	for read := int64(0); read <= limit && out.Len() <= ScanBytesMax; {
-		n, err := io.CopyN(to, in, 1<<20)
-		read += n
+	for inputBytes := int64(0); inputBytes <= maxInputBytes && out.Len() <= ScanBytesMax; {
+		n, err := io.CopyN(dst, in, 1<<20)
+		inputBytes += n
 		if err == nil {
 			continue
 		}
 		if errors.Is(err, io.EOF) {
-			if err = nil; to == gz {
+			if err = nil; dst == gz {
 				err = gz.Close()
 			}
 		}
@@ -251,7 +251,7 @@ func compressReport(r io.Reader) ([]byte, error) {
 			return out.Bytes(), err
 		}
 	}
-	return nil, fmt.Errorf("more than %d MiB, or %d MiB when compressed: export it in parts", limit>>20,
+	return nil, fmt.Errorf("more than %d MiB, or %d MiB when compressed: export it in parts", maxInputBytes>>20,
 		ScanBytesMax>>20)
 }
 
@@ -282,7 +282,7 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",
 					terminal.Clean(name), imported.Tool, imported.Hosts, imported.Findings, imported.Information,
 					imported.Stale, imported.Dropped,
-					tableLines(f.Env, imported.Table)+scanLosses(f.Env, imported.Losses, all), imported.New,
+					tableSummary(f.Env, imported.Table)+lossSummary(f.Env, imported.Losses, all), imported.New,
 					imported.Fixed)
 			})
 		}))
