@@ -58,6 +58,8 @@ type scanFile struct {
 	*scan.Report
 }
 
+// runVulnImport uploads scanner reports to the node. With --dry-run, it instead reads, merges and ranks them locally,
+// and prints the result.
 func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	dryRun := f.Bool("dry-run", false, "")
@@ -116,6 +118,7 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 			file.Error, readErrs = err.Error(), append(readErrs, err)
 		}
 	}
+	// Add the findings that follow from the catalog, merge duplicates into vulnerabilities, and rank those.
 	matches, err := catalog.Match(findings)
 	if err != nil {
 		return err
@@ -146,8 +149,8 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	return errors.Join(append(readErrs, err)...)
 }
 
-// lossSummary describes the parts of a report that were not imported. Unless all is set, the unread fields are merged
-// into one line.
+// lossSummary describes the losses, the parts of a report that were not imported. Unless all is set, the unread fields
+// are merged into one line.
 func lossSummary(e command.Env, list []document.Loss, all bool) string {
 	var losses document.Losses
 	for _, l := range list {
@@ -174,7 +177,7 @@ func tableSummary(e command.Env, s *table.Summary) string {
 		return ""
 	}
 	lines := e.Sprintf("%7d  rows read\n", s.Rows)
-	// a scanner's own columns are already listed as losses
+	// List the ignored columns, unless the table has a scanner's own format: then they are already listed as losses.
 	if ignored := s.Ignored(); len(s.Fields) > 0 && ignored != nil {
 		lines += e.Sprintf("         columns left out (see --column): %s\n",
 			terminal.Clean(strings.Join(ignored, ", ")))
@@ -192,6 +195,8 @@ func (f scanFile) summary(e command.Env, all bool) string {
 		tableSummary(e, f.Table)+lossSummary(e, f.Losses, all))
 }
 
+// printVulnerabilities prints the result of a dry run: a summary of each report, the totals, and the 20 most urgent
+// vulnerabilities, or every one if all is set.
 func printVulnerabilities(
 	e command.Env, files []scanFile, findings []vuln.Finding, vulns []vuln.Vulnerability, all bool,
 ) error {
@@ -231,7 +236,7 @@ func compressReport(r io.Reader) ([]byte, error) {
 	var out bytes.Buffer
 	var dst io.Writer = &out
 	gz := gzip.NewWriter(&out)
-	if magic, _ := in.Peek(2); string(magic) != "\x1f\x8b" { // a read error recurs below
+	if magic, _ := in.Peek(2); string(magic) != "\x1f\x8b" { // the gzip magic number; a read error recurs below
 		dst = gz
 	}
 	// Copy 1 MiB at a time until the input ends, or until the input or the output exceeds its limit. Input that is
@@ -242,11 +247,13 @@ func compressReport(r io.Reader) ([]byte, error) {
 		if err == nil {
 			continue
 		}
+		// The end of the input is not an error. Close the compressor, if it was used, to complete the output.
 		if errors.Is(err, io.EOF) {
 			if err = nil; dst == gz {
 				err = gz.Close()
 			}
 		}
+		// Closing may have pushed the output over its limit. In that case the loop ends, and the size is reported.
 		if err != nil || out.Len() <= ScanBytesMax {
 			return out.Bytes(), err
 		}
@@ -262,7 +269,8 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 		return err
 	}
 	var errs []error
-	// The output is a list whose rows are the printed objects themselves.
+	// With --json, each file's result is printed as an object of its own, and these objects form the rows of the
+	// output.
 	f.Rows("")
 	progress := f.Env.Progress()
 	for i, name := range f.Args {
@@ -276,7 +284,7 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 			imported, err := ImportVulnerabilities.Call(ctx, c, api.BodyOf(u))
 			progress.Done()
 			if api.CodeOf(err) == api.CodeBadRequest {
-				return errors.New(err.Error()) // a Problem would be printed without the file's name
+				return errors.New(err.Error()) // a plain error gets the file's name as a prefix; an API problem would not
 			}
 			return command.Present(f, imported, err, func(imported vulnmgmt.Imported) string {
 				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",
