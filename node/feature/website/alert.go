@@ -112,10 +112,10 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 		mo.watcher.Raise(alertOf(mo.key, &mo.Sighting, spec.kind, signs, evidence()))
 	}
 	// Keep the newest maxEpisodes episodes, and any that are still open.
-	n := 0
+	position := 0
 	mo.Episodes = slices.DeleteFunc(mo.Episodes, func(e Episode) bool {
-		n++
-		return n > maxEpisodes && !e.Until.IsZero()
+		position++
+		return position > maxEpisodes && !e.Until.IsZero()
 	})
 	return alerted
 }
@@ -173,14 +173,14 @@ func (s *schedule) alertIfDownEverywhere(policies *policySet, now time.Time) {
 		probes := s.probeSites(key, e, now)
 		down[key] = reachOf(probes) == Down
 		if down[key] && !s.downEverywhere[key] {
-			var from []string
-			for _, v := range probes {
-				if v.Reach == Down {
-					from = append(from, string(v.Site))
+			var failingSites []string
+			for _, probe := range probes {
+				if probe.Reach == Down {
+					failingSites = append(failingSites, string(probe.Site))
 				}
 			}
 			sign := webpage.NewSign(checks.Down, webpage.Sure, "no vantage reaches it", "所有监测点均无法访问",
-				strings.Join(from, ", "))
+				strings.Join(failingSites, ", "))
 			s.Raise(alertOf(key, &Sighting{Entry: *e}, checks.Down, []webpage.Sign{sign}, ""))
 		}
 	}

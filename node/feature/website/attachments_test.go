@@ -202,7 +202,7 @@ func TestAHiddenLinkAtTheFirstLookOfTheBrowser(t *testing.T) {
 	testenv.Programs(t, "chromium")
 	oldLinkIsReportedOnce(t,
 		`<p id=k><a href="http://www.hbjx.example/">水箱</a></p><script>k.style.cssText='position:absolute;left:-9999px'</script>`,
-		(*monitor).render)
+		(*monitor).runBrowserCheck)
 }
 
 func TestAMaintenancePageIsAnOutage(t *testing.T) {

@@ -198,7 +198,7 @@ func (c *cms) edit(t *testing.T, s *station, edits, every int) (page []string, a
 		c.save(t, append(page, serial)...)
 		var more []job
 		if n%every == 0 || n == edits {
-			more = []job{(*monitor).checkSurroundings, (*monitor).render}
+			more = []job{(*monitor).checkSurroundings, (*monitor).runBrowserCheck}
 		}
 		if kinds := s.look(more...); kinds != "" {
 			alarms += len(strings.Fields(kinds))
@@ -230,7 +230,7 @@ func (c *cms) suffer(t *testing.T, s *station, attack string, page []string) boo
 		s.post.Sighting = was
 		check(t, s.baselineStore.Put(key, m))
 	}()
-	return slices.ContainsFunc([][]job{nil, {(*monitor).checkSurroundings}, {(*monitor).render}},
+	return slices.ContainsFunc([][]job{nil, {(*monitor).checkSurroundings}, {(*monitor).runBrowserCheck}},
 		func(more []job) bool {
 			return s.look(more...) != "" && slices.ContainsFunc(s.post.Findings, Finding.isAboutContent)
 		})

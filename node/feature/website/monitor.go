@@ -28,12 +28,12 @@ const republishInterval = 30 * time.Minute
 // Browser belong to the basic check, the surroundings check (cloaking, files and links) and the browser check.
 // Addresses holds the addresses that the name is known to resolve to.
 type baselines struct {
-	URL          string                `json:"url"`
-	Page         webpage.Baseline      `json:"page"`
-	Around       webpage.Baseline      `json:"around"`
-	Browser      webpage.Baseline      `json:"browser"`
-	Surroundings checks.Surroundings   `json:"surroundings"`
-	Addresses    checks.KnownAddresses `json:"whereabouts"`
+	URL              string                `json:"url"`
+	Page             webpage.Baseline      `json:"page"`
+	SurroundingsPage webpage.Baseline      `json:"around"`
+	Browser          webpage.Baseline      `json:"browser"`
+	Surroundings     checks.Surroundings   `json:"surroundings"`
+	Addresses        checks.KnownAddresses `json:"whereabouts"`
 }
 
 // monitor is this node's monitoring state for one website.
@@ -79,7 +79,7 @@ func (mo *monitor) applyPolicies(policies *policySet) {
 		mo.Sighting = Sighting{}
 		mo.digest = 0
 	} else {
-		mo.markUrgent()
+		mo.markExpensiveChecksUrgent()
 		if e.RecheckCount != mo.Entry.RecheckCount {
 			mo.NextScan = time.Time{}
 			mo.scanConsideredAt = time.Time{}
@@ -90,7 +90,7 @@ func (mo *monitor) applyPolicies(policies *policySet) {
 	mo.publishedAt = time.Time{}
 }
 
-func (mo *monitor) markUrgent() {
+func (mo *monitor) markExpensiveChecksUrgent() {
 	mo.urgent[checkSurroundingsType] = true
 	mo.urgent[checkBrowser] = true
 }
@@ -136,7 +136,7 @@ func (mo *monitor) applyAccepted() {
 	mo.Findings = slices.DeleteFunc(slices.Clone(mo.Findings), func(f Finding) bool {
 		accepted := f.isAboutContent() && slices.Contains(mo.Entry.Accepted, f.ID)
 		if accepted {
-			for _, b := range []*webpage.Baseline{&base.Page, &base.Around, &base.Browser} {
+			for _, b := range []*webpage.Baseline{&base.Page, &base.SurroundingsPage, &base.Browser} {
 				b.Accept(f.Sign)
 			}
 		}
@@ -154,8 +154,8 @@ func (mo *monitor) roundDue(now time.Time) time.Time {
 // dueImmediately returns a due time that sorts before all others.
 func dueImmediately() time.Time { return time.Time{}.Add(1) }
 
-// round runs the basic check, which uses plain HTTP and DNS.
-func (mo *monitor) round(ctx context.Context) error {
+// runRound runs the basic check, which uses plain HTTP and DNS.
+func (mo *monitor) runRound(ctx context.Context) error {
 	if !mo.publishedAt.IsZero() && time.Since(mo.At) > 2*mo.Entry.interval() {
 		mo.watcher.Late.Add(1)
 	}
@@ -165,29 +165,29 @@ func (mo *monitor) round(ctx context.Context) error {
 	if mo.Entry.Paused {
 		return nil
 	}
-	check := mo.checker()
-	response := check.Get(ctx)
+	checker := mo.checker()
+	response := checker.Get(ctx)
 	if !response.OK() && !mo.has(checks.Down) && !mo.has(checks.ProbeRefused) { // a single failure is not an outage
 		select {
 		case <-ctx.Done():
 		case <-time.After(mo.watcher.retryDelay):
-			response = check.Get(ctx)
+			response = checker.Get(ctx)
 		}
 	}
-	v := check.Read(ctx, response)
+	view := checker.Read(ctx, response)
 	addresses := &mo.baselines.Addresses
-	original := v // kept as evidence, because detectPlaceholder may modify the view
-	notice, placeholder := mo.detectPlaceholder(check, &mo.baselines.Page, &v)
-	addresses.Page = cmp.Or(mo.baselines.Page.Outline, v.Outline)
+	original := view // kept as evidence, because detectPlaceholder may modify the view
+	notice, placeholder := mo.detectPlaceholder(checker, &mo.baselines.Page, &view)
+	addresses.Page = cmp.Or(mo.baselines.Page.Outline, view.Outline)
 	addresses.Declared, _ = mo.Entry.networks() // the entry has been validated
-	names, signs := check.CheckDNS(ctx, mo.Entry.Resolvers, addresses)
+	resolutions, signs := checker.CheckDNS(ctx, mo.Entry.Resolvers, addresses)
 	if ctx.Err() != nil {
 		return nil
 	}
 	mo.Status = response.Status
 	mo.Phases = response.Phases
 	mo.Certificate = response.Certificate
-	mo.Names = names
+	mo.Names = resolutions
 	if response.Address.IsValid() {
 		mo.Address = response.Address.String()
 	}
@@ -200,8 +200,8 @@ func (mo *monitor) round(ctx context.Context) error {
 		saveEvidence = func(signs []webpage.Sign) string {
 			return mo.saveEvidence(signs, mo.baselines.Page.Outline, original)
 		}
-	} else if response.OK() && !strings.Contains(v.Source, mo.Entry.Expect) &&
-		!strings.Contains(strings.Join(v.Page.Lines, " "), mo.Entry.Expect) {
+	} else if response.OK() && !strings.Contains(view.Source, mo.Entry.Expect) &&
+		!strings.Contains(strings.Join(view.Page.Lines, " "), mo.Entry.Expect) {
 		signs = append(signs,
 			webpage.NewSign(checks.Down, webpage.Sure, "the page lacks the words", "页面缺少应有内容", mo.Entry.Expect))
 	}
@@ -213,11 +213,11 @@ func (mo *monitor) round(ctx context.Context) error {
 	}
 	if response.OK() || mo.has(checks.ProbeRefused) { // a browser may still be admitted
 		// The low bit is set because 0 means that no page was received.
-		mo.digest = v.Page.Digest() | 1
+		mo.digest = view.Page.Digest() | 1
 	}
 	complete := response.OK() && !placeholder
-	if changed := mo.evaluate(checkPage, &mo.baselines.Page, v, complete); changed {
-		mo.markUrgent()
+	if changed := mo.evaluate(checkPage, &mo.baselines.Page, view, complete); changed {
+		mo.markExpensiveChecksUrgent()
 	}
 	return nil
 }
@@ -289,24 +289,24 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
-	check := mo.checker()
+	checker := mo.checker()
 	known := &mo.baselines.Surroundings
-	usual := check.Read(ctx, check.Get(ctx))
-	mo.detectPlaceholder(check, &mo.baselines.Page, &usual)
+	usual := checker.Read(ctx, checker.Get(ctx))
+	mo.detectPlaceholder(checker, &mo.baselines.Page, &usual)
 	if usual.Outline == nil {
 		return nil
 	}
-	v := check.CheckCloaking(ctx, usual)
+	v := checker.CheckCloaking(ctx, usual)
 	filesDigest := known.Digest
-	v.Signs = slices.Concat(v.Signs, check.Files(ctx, usual.Page, known), check.Links(ctx, usual.Page, known))
+	v.Signs = slices.Concat(v.Signs, checker.Files(ctx, usual.Page, known), checker.Links(ctx, usual.Page, known))
 	complete := ctx.Err() == nil
-	v.Signs = append(v.Signs, check.Attachments(attachmentCtx, known)...)
+	v.Signs = append(v.Signs, checker.Attachments(attachmentCtx, known)...)
 	mo.recordUnreadAttachments(known)
 	// The page's files have changed, so schedule the browser check as if the page had.
-	if mo.baselines.Around.Seen && filesDigest != known.Digest {
+	if mo.baselines.SurroundingsPage.Seen && filesDigest != known.Digest {
 		mo.Browser.Digest = 0
 	}
-	if mo.evaluate(checkSurroundingsType, &mo.baselines.Around, v, complete) {
+	if mo.evaluate(checkSurroundingsType, &mo.baselines.SurroundingsPage, v, complete) {
 		mo.urgent[checkBrowser] = true
 	}
 	return nil
@@ -327,38 +327,38 @@ func (mo *monitor) recordUnreadAttachments(known *checks.Surroundings) {
 	}
 }
 
-func (mo *monitor) renderDue(time.Time) time.Time {
+func (mo *monitor) browserCheckDue(time.Time) time.Time {
 	if mo.Browser.Error != "" {
 		return mo.passDue(checkBrowser, mo.Browser, time.Hour)
 	}
 	return mo.passDue(checkBrowser, mo.Browser, day)
 }
 
-func (mo *monitor) render(ctx context.Context) error {
+func (mo *monitor) runBrowserCheck(ctx context.Context) error {
 	if mo.Browser.At.IsZero() || mo.urgent[checkBrowser] {
 		mo.publishedAt = time.Time{}
 	}
 	mo.Browser = Pass{At: time.Now(), Digest: mo.digest}
 	mo.urgent[checkBrowser] = false
-	check := mo.checker()
-	check.Browser = mo.watcher.Browser()
-	v, err := check.Render(ctx)
+	checker := mo.checker()
+	checker.Browser = mo.watcher.Browser()
+	v, err := checker.Render(ctx)
 	if err != nil {
 		mo.Browser.Error = webpage.Clip(err.Error())
 	}
-	if check.Browser == "" || ctx.Err() != nil {
+	if checker.Browser == "" || ctx.Err() != nil {
 		return nil
 	}
 	// Content that the basic rounds consider bad must not become the browser's baseline.
-	b := mo.baselines.Browser
-	mo.detectPlaceholder(check, &webpage.Baseline{
-		Outline: cmp.Or(b.Outline, mo.baselines.Page.Outline),
-		Marks:   slices.Concat(b.Marks, mo.baselines.Page.Marks),
+	baseline := mo.baselines.Browser
+	mo.detectPlaceholder(checker, &webpage.Baseline{
+		Outline: cmp.Or(baseline.Outline, mo.baselines.Page.Outline),
+		Marks:   slices.Concat(baseline.Marks, mo.baselines.Page.Marks),
 	}, &v)
 	complete := v.Outline != nil
-	mo.evaluate(checkBrowser, &b, v, complete)
+	mo.evaluate(checkBrowser, &baseline, v, complete)
 	if !mo.has(webpage.Defaced) {
-		mo.baselines.Browser = b
+		mo.baselines.Browser = baseline
 	}
 	return errors.Join(err, mo.saveScreenshot(v))
 }
@@ -411,10 +411,10 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	mo.ScanBlockedReason = ""
 	mo.publishedAt = time.Time{}
 	var severe []webpage.Sign
-	for _, w := range result.Vulnerabilities {
-		if w.Grade() >= vuln.High {
+	for _, vulnerability := range result.Vulnerabilities {
+		if vulnerability.Grade() >= vuln.High {
 			severe = append(severe,
-				webpage.NewSign(kindVulnerability, webpage.Sure, w.Title, w.TitleZH, fmt.Sprint(w.ID, " ", w.Path)))
+				webpage.NewSign(kindVulnerability, webpage.Sure, vulnerability.Title, vulnerability.TitleZH, fmt.Sprint(vulnerability.ID, " ", vulnerability.Path)))
 		}
 	}
 	if result.Error != "" {

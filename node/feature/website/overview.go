@@ -58,8 +58,8 @@ type Row struct {
 
 // AcceptableFindings returns the IDs of the findings about the website's content, which a user can accept.
 func (r Row) AcceptableFindings() (ids []string) {
-	for _, v := range r.ProbeSites {
-		for _, f := range cmp.Or(v.Sighting, &Sighting{}).Findings {
+	for _, probe := range r.ProbeSites {
+		for _, f := range cmp.Or(probe.Sighting, &Sighting{}).Findings {
 			if f.isAboutContent() && !slices.Contains(ids, f.ID) {
 				ids = append(ids, f.ID)
 			}
@@ -132,9 +132,9 @@ func (w *Watcher) entries() map[Key]*Entry {
 	all := maps.Clone(w.policies.Load().entries)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for key, from := range w.sightingCache {
+	for key, bySite := range w.sightingCache {
 		var newest time.Time
-		for site, s := range from {
+		for site, s := range bySite {
 			// Use the newest sighting that comes from the owner's own subtree.
 			if w.Tree.Above(w.Site, key.Owner) && w.Tree.Contains(key.Owner, site) && s.At.After(newest) {
 				all[key] = &s.Entry
@@ -151,22 +151,22 @@ func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, site := range e.ProbeFrom {
-		v := ProbeSite{Site: site, Reach: Unknown, Sighting: w.sightingCache[key][site]}
+		probe := ProbeSite{Site: site, Reach: Unknown, Sighting: w.sightingCache[key][site]}
 		// An unchanged sighting is stored only every republishInterval. Three rounds and five minutes are slack.
 		maxAge := republishInterval + 3*e.interval() + 5*time.Minute
-		switch s := v.Sighting; {
+		switch s := probe.Sighting; {
 		case !w.Tree.Contains(w.Site, site) && key.Owner != w.Site:
 			continue
 		case s == nil || s.Entry.URL != e.URL:
-			v.Sighting = nil
+			probe.Sighting = nil
 		// The result is paused or too old, so Reach stays Unknown.
 		case s.Entry.Paused || now.Sub(s.At) > maxAge:
 		case s.has(checks.Down):
-			v.Reach = Down
+			probe.Reach = Down
 		default:
-			v.Reach = Up
+			probe.Reach = Up
 		}
-		list = append(list, v)
+		list = append(list, probe)
 	}
 	return list
 }
@@ -174,16 +174,16 @@ func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite
 // reachOf combines the results of the probe sites that have checked recently. A website is not Down while a probe site
 // has yet to report.
 func reachOf(probes []ProbeSite) Reachability {
-	some := func(r Reachability) bool {
+	anyIs := func(r Reachability) bool {
 		return slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Reach == r })
 	}
 	awaitingReport := slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Sighting == nil })
 	switch {
-	case some(Down) && (some(Up) || awaitingReport):
+	case anyIs(Down) && (anyIs(Up) || awaitingReport):
 		return Partly
-	case some(Down):
+	case anyIs(Down):
 		return Down
-	case some(Up):
+	case anyIs(Up):
 		return Up
 	}
 	return Unknown
@@ -197,15 +197,15 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 		Hours:      Series{}.shiftedTo(now, time.Hour, hoursKept),
 	}
 	found := map[webpage.Kind]bool{}
-	for _, v := range r.ProbeSites {
-		s := cmp.Or(v.Sighting, &Sighting{})
+	for _, probe := range r.ProbeSites {
+		s := cmp.Or(probe.Sighting, &Sighting{})
 		r.Hours.add(s.Hours.shiftedTo(now, time.Hour, hoursKept))
 		days := s.Days.shiftedTo(now, day, daysKept)
 		for i := range daysKept {
 			r.Rounds = r.Rounds + days.Rounds[i]
 			r.Failed = r.Failed + days.Failed[i]
 		}
-		if v.Reach == Up {
+		if probe.Reach == Up {
 			r.ResponseTime = max(r.ResponseTime, s.Phases.Total())
 		}
 		r.UnreadAttachments = max(r.UnreadAttachments, s.UnreadCount)

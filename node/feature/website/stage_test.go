@@ -211,7 +211,7 @@ type job = func(*monitor, context.Context) error
 func (s *station) look(more ...job) string {
 	s.t.Helper()
 	s.post.applyPolicies(s.policies.Load())
-	for _, j := range append([]job{(*monitor).round}, more...) {
+	for _, j := range append([]job{(*monitor).runRound}, more...) {
 		check(s.t, s.post.runJob(s.t.Context(), j))
 	}
 	var kinds []string

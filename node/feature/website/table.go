@@ -65,11 +65,11 @@ func Format() listfile.Format {
 type importer struct {
 	*listfile.Reading
 	document
-	places map[string]string // position in the input, by ID
+	positionByID map[string]string // position in the input, by ID
 }
 
 func convert(r *listfile.Reading) []byte {
-	im := &importer{Reading: r, places: map[string]string{}}
+	im := &importer{Reading: r, positionByID: map[string]string{}}
 	for s := range r.Files {
 		if yamlKey.Match(s.Text) {
 			im.importYAML(s.Text)
@@ -162,14 +162,14 @@ func entryOf(row table.Row) (e Entry, err error) {
 		}
 		return ""
 	}
-	name := func(field string) string {
+	nameCell := func(field string) string {
 		s, _ := row.Cell(field)
 		if cell(field) == "" {
 			return ""
 		}
 		return office.FoldName(strings.Join(strings.Fields(s), " "))
 	}
-	e = Entry{ID: cell("id"), URL: cmp.Or(cell("url"), cell("domain")), Name: name("name"), Unit: name("unit")}
+	e = Entry{ID: cell("id"), URL: cmp.Or(cell("url"), cell("domain")), Name: nameCell("name"), Unit: nameCell("unit")}
 	e.Expect, _ = row.Cell("expect") // matched against the page as it is
 	e.Expect = strings.TrimSpace(e.Expect)
 	if cell("expect") == "" {
@@ -258,7 +258,7 @@ func (im *importer) addWithDefaults(place string, e Entry) {
 
 func (im *importer) add(place string, e Entry) {
 	err := e.check()
-	if other, duplicate := im.places[e.ID]; duplicate && err == nil {
+	if other, duplicate := im.positionByID[e.ID]; duplicate && err == nil {
 		if slices.ContainsFunc(im.Websites, func(known Entry) bool { return known.ID == e.ID && known.URL == e.URL }) {
 			im.Skip(place, "%s stands in %s already", e.ID, other)
 			return
@@ -273,5 +273,5 @@ func (im *importer) add(place string, e Entry) {
 		return
 	}
 	im.Websites = append(im.Websites, e)
-	im.places[e.ID] = place
+	im.positionByID[e.ID] = place
 }

@@ -100,16 +100,16 @@ func New(c Config) (*Watcher, error) {
 type jobKind struct {
 	freeWorkers int
 	due         func(*monitor, time.Time) time.Time // zero: not due
-	do          func(*monitor, context.Context) error
+	run         func(*monitor, context.Context) error
 }
 
 // jobKinds returns the kinds of job, each with its number of workers, its due time and its action.
 func jobKinds() []*jobKind {
 	return []*jobKind{
-		{freeWorkers: 64, due: (*monitor).roundDue, do: (*monitor).round},
-		{freeWorkers: 1, due: (*monitor).renderDue, do: (*monitor).render},
-		{freeWorkers: 8, due: (*monitor).surroundingsDue, do: (*monitor).checkSurroundings},
-		{freeWorkers: 2, due: (*monitor).scanDue, do: (*monitor).scanVulnerabilities},
+		{freeWorkers: 64, due: (*monitor).roundDue, run: (*monitor).runRound},
+		{freeWorkers: 1, due: (*monitor).browserCheckDue, run: (*monitor).runBrowserCheck},
+		{freeWorkers: 8, due: (*monitor).surroundingsDue, run: (*monitor).checkSurroundings},
+		{freeWorkers: 2, due: (*monitor).scanDue, run: (*monitor).scanVulnerabilities},
 	}
 }
 
@@ -211,7 +211,7 @@ func (s *schedule) dispatch(ctx context.Context) {
 			kind.freeWorkers--
 			s.jobs.Go(func() {
 				// A page that causes a panic must not stop the monitoring of the others.
-				if err := task.Catch(func() error { return mo.runJob(ctx, kind.do) }); ctx.Err() == nil {
+				if err := task.Catch(func() error { return mo.runJob(ctx, kind.run) }); ctx.Err() == nil {
 					s.reportError(mo.key, err)
 				}
 				select {

@@ -276,12 +276,12 @@ func TestTheBrowserComesAfterAChangeAndOnceADay(t *testing.T) {
 	p := newPortal(t)
 	p.show("/", home("<p>访问量 1041"))
 	s := watching(t, Entry{URL: p.url})
-	s.expect("at first", "", (*monitor).render)
+	s.expect("at first", "", (*monitor).runBrowserCheck)
 	s.post.Browser.Error = ""
 	for more, want := range map[string]time.Duration{"<p>访问量 1042": day, "<p>停水通知": 15 * time.Minute} {
 		p.show("/", home(more))
-		if s.expect(more, ""); s.post.renderDue(time.Now()).Sub(s.post.Browser.At) != want {
-			t.Errorf("after %s it is due at %v, want in %v", more, s.post.renderDue(time.Now()), want)
+		if s.expect(more, ""); s.post.browserCheckDue(time.Now()).Sub(s.post.Browser.At) != want {
+			t.Errorf("after %s it is due at %v, want in %v", more, s.post.browserCheckDue(time.Now()), want)
 		}
 	}
 }
