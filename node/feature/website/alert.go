@@ -16,12 +16,14 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Kinds that no single check returns.
+// Kinds of alert that this package derives itself, in addition to those that the checks return.
 const (
 	kindVulnerability webpage.Kind = "weakness"
 	kindDownHere      webpage.Kind = "down-here" // down from one of several probe sites
 )
 
+// alertKind describes the alert for one kind of finding: its level, its English and Chinese titles, and its attack
+// stage and MITRE ATT&CK technique, if it has any.
 type alertKind struct {
 	kind      webpage.Kind
 	level     alert.Level
@@ -78,7 +80,7 @@ func (mo *monitor) updateFindings(
 	alerted := mo.updateEpisodes(newSigns, evidence)
 	changed = alerted || len(before) != len(mo.Findings)
 	if changed || len(newSigns) > 0 {
-		// A zero time makes runJob store the sighting.
+		// Clearing publishedAt makes runJob store the sighting, this site's view of the website, when the job ends.
 		mo.publishedAt = time.Time{}
 	}
 	return changed

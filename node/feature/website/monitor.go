@@ -24,9 +24,12 @@ import (
 // replicated upward.
 const republishInterval = 30 * time.Minute
 
-// baselines describes a website in its healthy state. It is not replicated beyond the probe site. Page, Around and
-// Browser belong to the basic check, the surroundings check (cloaking, files and links) and the browser check.
-// Addresses holds the addresses that the name is known to resolve to.
+// baselines describes a website in its healthy state. It is not replicated beyond the probe site, the site that runs
+// the checks.
+//
+// Page, SurroundingsPage and Browser hold the page as seen by the basic check, the surroundings check (cloaking, files
+// and links) and the browser check. Surroundings holds the state of the page's files and links, and Addresses holds the
+// addresses that the name is known to resolve to.
 type baselines struct {
 	URL              string                `json:"url"`
 	Page             webpage.Baseline      `json:"page"`
@@ -36,7 +39,9 @@ type baselines struct {
 	Addresses        checks.KnownAddresses `json:"whereabouts"`
 }
 
-// monitor is this node's monitoring state for one website.
+// monitor is this node's monitoring state for one website. A round is one run of the basic check; the expensive checks
+// (surroundings and browser) and the vulnerability scan run less often. The methods whose names end in Due return when
+// the corresponding job should run next, or the zero time if it should not run.
 type monitor struct {
 	Sighting
 	watcher   *Watcher
@@ -145,13 +150,14 @@ func (mo *monitor) applyAccepted() {
 }
 
 func (mo *monitor) roundDue(now time.Time) time.Time {
-	if mo.urgent[checkPage] || mo.At.After(now) { // the clock was set back
+	if mo.urgent[checkPage] || mo.At.After(now) { // a last round in the future means that the clock was set back
 		return dueImmediately()
 	}
 	return mo.At.Add(mo.Entry.interval())
 }
 
-// dueImmediately returns a due time that sorts before all others.
+// dueImmediately returns a due time that sorts before all others. It is one nanosecond after the zero time, which means
+// "not due".
 func dueImmediately() time.Time { return time.Time{}.Add(1) }
 
 // runRound runs the basic check, which uses plain HTTP and DNS.
@@ -245,13 +251,15 @@ func (mo *monitor) detectPlaceholder(
 // findings and does not update the baseline.
 func (mo *monitor) evaluate(checkType CheckType, b *webpage.Baseline, v checks.View, complete bool) bool {
 	if !complete {
+		// Work on a copy, so that the baseline stays unchanged.
 		b = &webpage.Baseline{Seen: b.Seen, Outline: b.Outline, Marks: slices.Clone(b.Marks)}
-		// error pages often come from third parties
+		// Ignore unknown scripts, because error pages often come from third parties.
 		v.Signs = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Injected })
 	}
 	previous := b.Outline
 	alarms := b.Evaluate(v.Outline, checks.Mask(v.Signs))
 	for _, f := range mo.Findings {
+		// Repeat the signs of the open findings, so that an incomplete view does not close them.
 		if !complete && f.Check == checkType {
 			alarms = append(alarms, f.Sign)
 		}
@@ -334,7 +342,9 @@ func (mo *monitor) browserCheckDue(time.Time) time.Time {
 	return mo.passDue(checkBrowser, mo.Browser, day)
 }
 
+// runBrowserCheck loads the page in a browser, compares it with the browser's baseline, and saves the screenshot.
 func (mo *monitor) runBrowserCheck(ctx context.Context) error {
+	// The result of the first check, or of an urgent one, is stored at once.
 	if mo.Browser.At.IsZero() || mo.urgent[checkBrowser] {
 		mo.publishedAt = time.Time{}
 	}
@@ -378,8 +388,8 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 		period = day
 	}
 	mo.scanConsideredAt = now
-	// The time of the next scan is set only after a scan, so the list of scans is not empty. The second test applies a
-	// period that has become shorter since.
+	// Wait until NextScan, unless the period has become shorter since the last scan and has already passed. NextScan is
+	// set only after a scan, so Scans[0] exists.
 	if now.Before(mo.NextScan) && now.Sub(mo.Scans[0].At).Abs() < period {
 		return nil
 	}
@@ -401,11 +411,12 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, min(4*time.Minute, permit.Until.Sub(now)))
 	defer cancel()
-	// The last argument is the pause between requests, which keeps to the authorised rate.
+	// The pause between requests keeps the scan within the authorised rate.
 	minPause := mo.watcher.retryDelay / 4
 	pause := max(minPause, time.Second/time.Duration(max(permit.Rate, 1)))
 	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures, pause)
 	result.Permit = permit.Reference
+	// Keep this scan and the previous one.
 	mo.Scans = append([]vulnscan.Result{result}, mo.Scans[:min(len(mo.Scans), 1)]...)
 	mo.NextScan = now.Add(period)
 	mo.ScanBlockedReason = ""
@@ -417,6 +428,7 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 				webpage.NewSign(kindVulnerability, webpage.Sure, vulnerability.Title, vulnerability.TitleZH, fmt.Sprint(vulnerability.ID, " ", vulnerability.Path)))
 		}
 	}
+	// A failed scan is retried after a day. Its results are used only if it found something severe.
 	if result.Error != "" {
 		mo.NextScan = now.Add(day)
 		if len(severe) == 0 {

@@ -111,6 +111,7 @@ func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 	w.setSighting(key, it.Origin, s)
 }
 
+// setSighting caches the sighting of one probe site, or removes it if s is nil.
 func (w *Watcher) setSighting(key Key, from identity.Site, s *Sighting) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -135,7 +136,7 @@ func (w *Watcher) entries() map[Key]*Entry {
 	for key, bySite := range w.sightingCache {
 		var newest time.Time
 		for site, s := range bySite {
-			// Use the newest sighting that comes from the owner's own subtree.
+			// If the owner is a site below this one, use the newest sighting that comes from the owner's own subtree.
 			if w.Tree.Above(w.Site, key.Owner) && w.Tree.Contains(key.Owner, site) && s.At.After(newest) {
 				all[key] = &s.Entry
 				newest = s.At
@@ -189,6 +190,7 @@ func reachOf(probes []ProbeSite) Reachability {
 	return Unknown
 }
 
+// row combines the sightings of a website's probe sites into one Row.
 func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 	r := Row{
 		Entry:      *e,
@@ -220,7 +222,7 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 	if e.Paused {
 		r.Reach = Paused
 	} else if r.Reach == Down && len(r.ProbeSites) < len(e.ProbeFrom) {
-		r.Reach = Partly // as far as this site knows
+		r.Reach = Partly // the results of some probe sites are not replicated here
 	}
 	found[checks.Down] = r.Reach == Down
 	found[kindDownHere] = r.Reach == Partly
@@ -228,6 +230,7 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 		if !found[spec.kind] {
 			continue
 		}
+		// The most severe kind comes first, so the first one found sets the level.
 		r.Level = cmp.Or(r.Level, int(spec.level))
 		if spec.kind != checks.Down && spec.kind != kindDownHere {
 			r.Problems = append(r.Problems, spec.kind)
@@ -242,7 +245,7 @@ func (w *Watcher) Website(key Key) (Row, error) {
 	all := w.entries()
 	if key.Owner == "" {
 		for k := range all {
-			// Once this site's own entry is found, it stays. Otherwise the lowest site code wins.
+			// This site's own entry wins. Otherwise the lowest site code does.
 			preferred := key.Owner == "" || k.Owner < key.Owner || k.Owner == w.Site
 			foundOwn := key.Owner == w.Site
 			if k.ID == key.ID && preferred && !foundOwn {

@@ -65,9 +65,10 @@ func Format() listfile.Format {
 type importer struct {
 	*listfile.Reading
 	document
-	positionByID map[string]string // position in the input, by ID
+	positionByID map[string]string // where each website was found in the input, for messages
 }
 
+// convert reads the input files, each a YAML policy, a table or a list of URLs, and returns the body of one policy.
 func convert(r *listfile.Reading) []byte {
 	im := &importer{Reading: r, positionByID: map[string]string{}}
 	for s := range r.Files {
@@ -79,7 +80,7 @@ func convert(r *listfile.Reading) []byte {
 			im.importLines(lines)
 		}
 	}
-	if bytes.Equal(im.marshal(), document{}.marshal()) { // only headings: an empty policy must be requested explicitly
+	if bytes.Equal(im.marshal(), document{}.marshal()) { // nothing was imported; an empty policy must be requested explicitly
 		return nil
 	}
 	return im.marshal()
@@ -117,6 +118,7 @@ func (im *importer) importTable(t *table.Table) {
 // importLines reads one URL per line, and takes any other words on the line as the name.
 func (im *importer) importLines(body []byte) {
 	for number, line := range listfile.Lines(body) {
+		// Normalize the text, which may come from an office document.
 		line = office.Fold(line)
 		if strings.HasPrefix(line, "#") {
 			continue
@@ -162,6 +164,7 @@ func entryOf(row table.Row) (e Entry, err error) {
 		}
 		return ""
 	}
+	// A name is read from the raw cell, because names have a normalization of their own.
 	nameCell := func(field string) string {
 		s, _ := row.Cell(field)
 		if cell(field) == "" {
@@ -170,7 +173,7 @@ func entryOf(row table.Row) (e Entry, err error) {
 		return office.FoldName(strings.Join(strings.Fields(s), " "))
 	}
 	e = Entry{ID: cell("id"), URL: cmp.Or(cell("url"), cell("domain")), Name: nameCell("name"), Unit: nameCell("unit")}
-	e.Expect, _ = row.Cell("expect") // matched against the page as it is
+	e.Expect, _ = row.Cell("expect") // not normalized, because it must match the page exactly
 	e.Expect = strings.TrimSpace(e.Expect)
 	if cell("expect") == "" {
 		e.Expect = ""
@@ -248,7 +251,7 @@ func (im *importer) addWithDefaults(place string, e Entry) {
 		im.Note(place, "%.60q is taken as %.70s", e.URL, full)
 	}
 	e.URL = full
-	if e.ID == "" { // not the row number: the ID must stay the same when rows are added
+	if e.ID == "" { // derived from the URL, so that it stays the same when rows are added
 		u, _ := fetch.ParseURL(full) // checked above
 		slug := notInID.ReplaceAllString(strings.ToLower(u.Host)+u.Path, "-")
 		e.ID = fmt.Sprintf("%.64s", strings.Trim(slug, "-")) // an ID has at most 64 characters
@@ -256,6 +259,7 @@ func (im *importer) addWithDefaults(place string, e Entry) {
 	im.add(place, e)
 }
 
+// add validates an entry and adds it to the policy. An entry with the ID and URL of an earlier one is skipped.
 func (im *importer) add(place string, e Entry) {
 	err := e.check()
 	if other, duplicate := im.positionByID[e.ID]; duplicate && err == nil {

@@ -45,7 +45,8 @@ type Config struct {
 // Watcher runs a site's website checks, and collects the results of the sites below.
 type Watcher struct {
 	Config
-	// These count the basic rounds, those that found a website down, those that started late, and internal errors.
+	// These count the rounds (runs of the basic HTTP and DNS check), the rounds that found a website down, the rounds
+	// that started late, and internal errors.
 	Rounds, Failed, Late, Faults atomic.Uint64
 	Parsers                      *checks.Parsers
 
@@ -63,7 +64,7 @@ type Watcher struct {
 	sightingCache map[Key]map[identity.Site]*Sighting
 }
 
-// New returns a Watcher, loaded with the stored sightings.
+// New returns a Watcher, loaded with the stored sightings. A sighting is one site's view of one website.
 func New(c Config) (*Watcher, error) {
 	w := &Watcher{
 		Config:        c,
