@@ -46,7 +46,7 @@ const (
 )
 
 //go:embed appearance.js
-var appearance string
+var appearanceScript string
 
 // Step is a request that a page made.
 type Step struct {
@@ -90,13 +90,13 @@ func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, e
 	t := &tab{
 		client:  client,
 		events:  make(chan any, requestsMax),
-		crashed: func() { cancel(errors.New("it took too much memory or processor time")) },
+		onCrash: func() { cancel(errors.New("it took too much memory or processor time")) },
 	}
 	if err := chromedp.Listen(window, t.onEvent); err != nil {
 		p.stop()
 		return PageLoad{}, fmt.Errorf("the browser did not start: %w: %s", err, p.stderr)
 	}
-	t.frame = cdp.FrameID(chromedp.FromContext(window).Target.TargetID)
+	t.mainFrame = cdp.FrameID(chromedp.FromContext(window).Target.TargetID)
 	var servers task.Group
 	for range concurrentRequests {
 		servers.Go(func() { t.serve(window) })
@@ -113,13 +113,13 @@ func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, e
 }
 
 type tab struct {
-	client  fetch.Client
-	frame   cdp.FrameID
-	events  chan any
-	crashed func()
+	client    fetch.Client
+	mainFrame cdp.FrameID
+	events    chan any
+	onCrash   func()
 
-	received, served, bytes atomic.Int64
-	loading                 atomic.Bool
+	eventsReceived, eventsHandled, bytesFetched atomic.Int64
+	loading                                     atomic.Bool
 
 	mu     sync.Mutex
 	result PageLoad
@@ -131,11 +131,11 @@ func (t *tab) onEvent(event any) {
 	case *page.EventLoadEventFired:
 		t.loading.Store(false)
 	case *inspector.EventTargetCrashed:
-		t.crashed()
+		t.onCrash()
 	case *intercept.EventRequestPaused, *page.EventJavascriptDialogOpening, *page.EventWindowOpen,
 		*network.EventWebSocketCreated:
-		if t.received.Load() < requestsMax {
-			t.received.Add(1)
+		if t.eventsReceived.Load() < requestsMax {
+			t.eventsReceived.Add(1)
 			t.events <- event
 		}
 	}
@@ -169,7 +169,7 @@ func (t *tab) serve(ctx context.Context) {
 			case *network.EventWebSocketCreated:
 				t.recordStep(Step{Type: Socket, URL: e.URL}, nil)
 			}
-			t.served.Add(1)
+			t.eventsHandled.Add(1)
 		}
 	}
 }
@@ -190,7 +190,7 @@ func (t *tab) recordStep(s Step, body []byte) {
 
 // fetch performs an intercepted request. It returns nil if the browser must not get the response.
 func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *intercept.FulfillRequestParams {
-	if e.Request == nil || e.ResourceType == network.ResourceTypeMedia || t.bytes.Load() > bytesMax {
+	if e.Request == nil || e.ResourceType == network.ResourceTypeMedia || t.bytesFetched.Load() > bytesMax {
 		return nil
 	}
 	to, err := webpage.Resolve(t.client.Site, e.Request.URL)
@@ -207,7 +207,7 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 		}
 	}
 	response := t.client.Do(ctx, r)
-	t.bytes.Add(int64(len(response.Body)))
+	t.bytesFetched.Add(int64(len(response.Body)))
 	step := Step{
 		Type:             strings.ToLower(string(e.ResourceType)),
 		URL:              to.String(),
@@ -216,7 +216,7 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 		RefusedNonPublic: errors.Is(response.Err, fetch.ErrNotPublic),
 		Executable:       IsProgram(response),
 	}
-	step.FromFrame = e.FrameID != t.frame
+	step.FromFrame = e.FrameID != t.mainFrame
 	if e.ResourceType == network.ResourceTypeDocument && !step.FromFrame {
 		step.Type = Navigation
 	}
@@ -273,7 +273,7 @@ func (t *tab) load(ctx context.Context) error {
 	}
 	end := time.After(loadingMax)
 	for {
-		served := t.served.Load()
+		served := t.eventsHandled.Load()
 		loading := t.loading.Load()
 		select {
 		case <-ctx.Done():
@@ -282,7 +282,7 @@ func (t *tab) load(ctx context.Context) error {
 			return nil
 		case <-time.After(idleThreshold):
 			// The page is idle if it had loaded, no event was pending, and none has arrived during the wait.
-			if !loading && t.received.Load() == served {
+			if !loading && t.eventsReceived.Load() == served {
 				return nil
 			}
 		}
@@ -300,11 +300,11 @@ func (t *tab) capture(ctx context.Context) error {
 	if len(shot.Data) <= screenshotBytesMax {
 		t.result.Screenshot = shot.Data
 	}
-	world, err := chromedp.Call(ctx, page.CreateIsolatedWorld, page.CreateIsolatedWorldParams{FrameID: t.frame})
+	world, err := chromedp.Call(ctx, page.CreateIsolatedWorld, page.CreateIsolatedWorldParams{FrameID: t.mainFrame})
 	if err != nil {
 		return err
 	}
-	call := fmt.Sprintf("(%s)(%q, %d)", appearance, webpage.Attribute, fetch.BodyMax)
+	call := fmt.Sprintf("(%s)(%q, %d)", appearanceScript, webpage.Attribute, fetch.BodyMax)
 	t.result.HTML, err = chromedp.Run(ctx, chromedp.Evaluate[string](call, func(p *runtime.EvaluateParams) {
 		p.ContextID = world.ExecutionContextID
 	}))
