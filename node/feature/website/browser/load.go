@@ -32,7 +32,7 @@ import (
 const (
 	pageLoadTimeout    = 2 * time.Minute
 	loadingMax         = 25 * time.Second // after this, the page is captured as it is
-	idleThreshold      = time.Second      // without a request, after which loading counts as finished
+	idleThreshold      = time.Second      // a page that makes no request for this long has finished loading
 	requestsMax        = 300
 	bytesMax           = 48 << 20
 	screenshotBytesMax = 512 << 10
@@ -112,6 +112,7 @@ func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, e
 	return t.result, err
 }
 
+// tab is the browser tab that loads the page. The browser's requests are intercepted and performed by client.
 type tab struct {
 	client    fetch.Client
 	mainFrame cdp.FrameID
@@ -289,6 +290,8 @@ func (t *tab) load(ctx context.Context) error {
 	}
 }
 
+// capture takes a screenshot, and then obtains the rendered HTML by running appearanceScript. The script runs in an
+// isolated world, out of reach of the page's own scripts.
 func (t *tab) capture(ctx context.Context) error {
 	shot, err := chromedp.Call(ctx, page.CaptureScreenshot, page.CaptureScreenshotParams{
 		Format:  page.CaptureScreenshotFormatJpeg,
