@@ -23,15 +23,15 @@ import (
 
 // Limits for attachments.
 const (
-	attachmentsMax = 500      // tracked per website
-	fileMax        = 16 << 20 // bytes of one file, as transferred
-	filesPerPass   = 24       // in one pass
-	recheckBytes   = 8 << 20  // per pass, for files that were read before
+	attachmentsMax  = 500      // tracked per website
+	maxFileBytes    = 16 << 20 // bytes of one file, as transferred
+	filesPerPass    = 24       // in one pass
+	maxRecheckBytes = 8 << 20  // per pass, for files that were read before
 )
 
 // Reasons why an attachment is not read, besides those of textextract.
 var (
-	errWaiting     = errors.New("it is queued for reading")
+	errQueued      = errors.New("it is queued for reading")
 	errOtherDomain = errors.New("it is on another domain")
 	errFileSize    = errors.New("it is larger than 16 MiB")
 	errTooMany     = errors.New("the number of attachments exceeds the limit")
@@ -72,7 +72,7 @@ func (s *Surroundings) UnreadAttachments() (list []UnreadFile) {
 
 // HasQueuedAttachments reports whether an attachment is still queued to be read.
 func (s *Surroundings) HasQueuedAttachments() bool {
-	return slices.ContainsFunc(s.Attachments, func(a Attachment) bool { return a.UnreadReason == errWaiting.Error() })
+	return slices.ContainsFunc(s.Attachments, func(a Attachment) bool { return a.UnreadReason == errQueued.Error() })
 }
 
 var (
@@ -223,7 +223,7 @@ func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
 		}
 		s.Attachments = slices.Delete(s.Attachments, i, i+1)
 	}
-	s.Attachments = append(s.Attachments, Attachment{URL: address, Page: page, UnreadReason: errWaiting.Error()})
+	s.Attachments = append(s.Attachments, Attachment{URL: address, Page: page, UnreadReason: errQueued.Error()})
 	return &s.Attachments[len(s.Attachments)-1]
 }
 
@@ -253,7 +253,7 @@ func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []
 	for _, a := range order[:min(len(order), filesPerPass)] {
 		u, err := url.Parse(a.URL)
 		// A file that leaks is fetched even when the budget is used up.
-		overBudget := recheckedBytes > recheckBytes && a.LeakCounts == ""
+		overBudget := recheckedBytes > maxRecheckBytes && a.LeakCounts == ""
 		if err != nil || ctx.Err() != nil || overBudget {
 			continue
 		}
@@ -272,7 +272,7 @@ func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []
 }
 
 func (c Checker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
-	c.Client.BodyMax = fileMax
+	c.Client.BodyMax = maxFileBytes
 	// download handlers refuse other referrers
 	return c.Client.Get(ctx, u, http.Header{"Referer": {c.Client.Site.String()}})
 }

@@ -55,14 +55,14 @@ func (c Checker) Read(ctx context.Context, a *fetch.Answer) View {
 		v.parse(webpage.Decode(a.Body, a.Header.Get("Content-Type")), webpage.Parse)
 	}
 	v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: a.URL})
-	v.Signs = append(v.Signs, c.signs(v.Page)...)
+	v.Signs = append(v.Signs, c.findSigns(v.Page)...)
 	if a.OK() {
 		v.Outline = v.Page.Outline()
 	}
 	return v
 }
 
-func (c Checker) signs(p *webpage.Page) []webpage.Sign {
+func (c Checker) findSigns(p *webpage.Page) []webpage.Sign {
 	signs := c.Lexicon.Signs(c.Client.Site, p)
 	for _, r := range p.Refs {
 		if (r.Use == webpage.Redirect || r.URL.Host != p.URL.Host) && c.Listed(r.URL.String()) {
@@ -114,26 +114,26 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 	status := 0 // of the last navigation that received a response
 	// Turn the requests that the page made into signs, or into references that are checked below.
 	for _, step := range load.Trace {
-		to, resolveErr := webpage.Resolve(c.Client.Site, step.URL)
+		target, resolveErr := webpage.Resolve(c.Client.Site, step.URL)
 		if resolveErr != nil {
 			continue
 		}
 		switch {
 		case step.Executable:
-			v.Signs = append(v.Signs, webpage.DownloadSign(to))
+			v.Signs = append(v.Signs, webpage.DownloadSign(target))
 		case step.Type == browser.Navigation:
-			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: to})
+			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: target})
 			status = cmp.Or(step.Status, status)
-		case step.RefusedNonPublic && (step.Type != "image" || to.RawQuery != ""):
+		case step.RefusedNonPublic && (step.Type != "image" || target.RawQuery != ""):
 			// A plain image from an internal address is not reported, because editors paste images from their internal
 			// network.
 			v.Signs = append(v.Signs, webpage.NewSign(webpage.Trojan, webpage.Odd,
-				"the page reaches for the visitor's inner network", "页面试图访问内网", to.Host))
+				"the page reaches for the visitor's inner network", "页面试图访问内网", target.Host))
 		case !step.FromFrame && slices.Contains([]string{"script", "xhr", "fetch", "ping", browser.Socket}, step.Type):
-			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Script, URL: to})
+			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Script, URL: target})
 		}
 	}
-	v.Signs = append(v.Signs, c.signs(v.Page)...)
+	v.Signs = append(v.Signs, c.findSigns(v.Page)...)
 	if err == nil && status/100 == 2 {
 		v.Outline = v.Page.Outline()
 		v.Outline.Picture = webpage.GridOf(v.Screenshot)

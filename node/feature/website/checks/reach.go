@@ -70,7 +70,7 @@ type Resolution struct {
 type KnownAddresses struct {
 	Declared []netip.Prefix   `json:"-"` // declared by its owner; if set, no other address is legitimate
 	Page     *webpage.Outline `json:"-"` // used to recognise it at a new address
-	Known    []netip.Addr     `json:"known,omitempty"`
+	Learned  []netip.Addr     `json:"known,omitempty"`
 	// HadValidCert means that the website has presented a valid certificate before.
 	HadValidCert bool `json:"proves,omitempty"`
 }
@@ -91,18 +91,18 @@ func (c Checker) CheckDNS(
 			found, err = c.Client.Resolve(ctx, resolver, name)
 		}
 		r := Resolution{Resolver: resolver}
-		who := cmp.Or(resolver, "local")
+		resolverName := cmp.Or(resolver, "local")
 		for _, a := range found {
 			r.Addresses = append(r.Addresses, a.String())
 		}
 		if err != nil {
 			r.Error = err.Error()
 			signs = append(signs,
-				webpage.NewSign(DNSFailure, webpage.Sure, "the name is not resolved", "域名无法解析", who+": "+r.Error))
+				webpage.NewSign(DNSFailure, webpage.Sure, "the name is not resolved", "域名无法解析", resolverName+": "+r.Error))
 		} else if !c.pointsToWebsite(ctx, found, known) {
 			r.Hijacked = true
 			signs = append(signs, webpage.NewSign(DNSHijack, webpage.Sure, "the name leads elsewhere", "域名被解析到别处",
-				who+" → "+strings.Join(r.Addresses, " ")))
+				resolverName+" → "+strings.Join(r.Addresses, " ")))
 		}
 		all = append(all, r)
 	}
@@ -123,7 +123,7 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 	}
 	// Make this copy of the client connect only to the addresses that are new.
 	c.Client.Addresses = slices.DeleteFunc(slices.Clone(found), func(a netip.Addr) bool {
-		return slices.Contains(known.Known, a)
+		return slices.Contains(known.Learned, a)
 	})
 	if len(c.Client.Addresses) == 0 {
 		return true
@@ -134,7 +134,7 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 	page := c.Read(ctx, a).Outline
 	switch {
 	// Accept the first addresses ever seen, and any server with a valid certificate.
-	case len(known.Known) == 0, validCert:
+	case len(known.Learned) == 0, validCert:
 	case a.Status == 0:
 		// No answer is tolerated if a known address was found too, because the new one may be in an address family or
 		// network that this node cannot reach.
@@ -150,7 +150,7 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 		}
 	}
 	// Remember the new addresses, and forget the oldest ones beyond the limit.
-	known.Known = append(known.Known[max(0, len(known.Known)-knownMax):], c.Client.Addresses...)
+	known.Learned = append(known.Learned[max(0, len(known.Learned)-knownMax):], c.Client.Addresses...)
 	known.HadValidCert = known.HadValidCert || validCert
 	return true
 }

@@ -51,9 +51,9 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
 			other.Source = ""
 		}
 		// Compare links only for the crawler (which sends no Referer), because phones may get a page of their own.
-		if more := c.moreLinks(usual.Page, other.Page); len(more) > 1 && persona.header.Get("Referer") == "" {
+		if extraHosts := c.extraLinkHosts(usual.Page, other.Page); len(extraHosts) > 1 && persona.header.Get("Referer") == "" {
 			other.Signs = append(other.Signs, webpage.NewSign(webpage.HiddenLink, webpage.Odd,
-				"there are links to other domains", "多出外链", strings.Join(more, " ")))
+				"there are links to other domains", "多出外链", strings.Join(extraHosts, " ")))
 		}
 		for _, s := range other.Signs {
 			if !shown[s.Key()] {
@@ -69,9 +69,9 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
 	return v
 }
 
-// moreLinks returns the foreign hosts that only the other page links to. It returns none if the links rotate between
+// extraLinkHosts returns the foreign hosts that only the other page links to. It returns none if the links rotate between
 // requests, or if scripts build the usual page.
-func (c Checker) moreLinks(usual, other *webpage.Page) []string {
+func (c Checker) extraLinkHosts(usual, other *webpage.Page) []string {
 	hosts := func(p *webpage.Page) (list []string) {
 		for _, r := range p.Refs {
 			if r.Use == webpage.Link && c.Lexicon.IsThirdParty(c.Client.Site, r.URL) {
@@ -124,7 +124,7 @@ func sameHostURLs(p *webpage.Page, use webpage.Use, limit int) (list []*url.URL)
 // Files checks a page's own scripts, styles and first images, which can change while the page does not.
 func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
 	known.Digest = 0
-	get := func(u *url.URL) []byte {
+	getAndDigest := func(u *url.URL) []byte {
 		a := c.Client.Get(ctx, u, nil)
 		if !a.OK() {
 			return nil
@@ -134,15 +134,15 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings
 	}
 	const maxStyles, maxScripts, maxImages = 4, 12, 4
 	for _, u := range sameHostURLs(p, webpage.Style, maxStyles) {
-		get(u) // styles only contribute to the digest
+		getAndDigest(u) // styles only contribute to the digest
 	}
 	for _, u := range sameHostURLs(p, webpage.Script, maxScripts) {
-		script := &webpage.Page{Code: []string{string(get(u))}}
+		script := &webpage.Page{Code: []string{string(getAndDigest(u))}}
 		signs = append(signs, annotateLocation(u, c.Lexicon.Signs(c.Client.Site, script))...)
 	}
 	banners := map[string]Banner{}
 	for _, u := range sameHostURLs(p, webpage.Image, maxImages) {
-		file := get(u)
+		file := getAndDigest(u)
 		stored := known.Banners[u.RequestURI()]
 		if sum := crc32.ChecksumIEEE(file); file != nil && sum != stored.Sum {
 			// Editors upload a new image under a new name, whereas intruders overwrite it. Accept a change only if less
@@ -182,11 +182,11 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	for _, u := range links {
 		pages[u.String()] = true
 	}
-	for _, bad := range known.LinksWithFindings {
-		pages[bad] = true
+	for _, link := range known.LinksWithFindings {
+		pages[link] = true
 	}
 	// Forget the attachments of pages that are no longer linked, unless they are still queued.
-	known.removeAttachments(func(a Attachment) bool { return !pages[a.Page] && a.UnreadReason != errWaiting.Error() })
+	known.removeAttachments(func(a Attachment) bool { return !pages[a.Page] && a.UnreadReason != errQueued.Error() })
 	if len(known.Attachments) < attachmentsMax {
 		known.OverflowPage = ""
 	}
@@ -200,8 +200,8 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 		return slices.Index(known.Read, key(a)) - slices.Index(known.Read, key(b))
 	})
 	links = links[:min(len(links), linksPerPass)]
-	for _, bad := range known.LinksWithFindings {
-		if u, err := url.Parse(bad); err == nil {
+	for _, link := range known.LinksWithFindings {
+		if u, err := url.Parse(link); err == nil {
 			links = append(links, u)
 		}
 	}
