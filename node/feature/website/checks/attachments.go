@@ -25,8 +25,8 @@ import (
 const (
 	attachmentsMax  = 500      // tracked per website
 	maxFileBytes    = 16 << 20 // bytes of one file, as transferred
-	filesPerPass    = 24       // in one pass
-	maxRecheckBytes = 8 << 20  // per pass, for files that were read before
+	filesPerPass    = 24       // files fetched in one pass, that is, one call of Checker.Attachments
+	maxRecheckBytes = 8 << 20  // bytes fetched in one pass for files that were read before
 )
 
 // Reasons why an attachment is not read, besides those of textextract.
@@ -45,7 +45,7 @@ type Attachment struct {
 	Unconfirmed bool      `json:"guess,omitempty"` // not yet known to be a file
 	LastAttempt time.Time `json:"tried,omitzero"`
 	Sum         []byte    `json:"sum,omitempty"` // hash of content that need not be read again
-	// counts of the personal data (such as ID numbers) found in it; "" if it leaks nothing
+	// LeakCounts gives the counts of the personal data, such as ID numbers, in the file. It is "" if nothing leaks.
 	LeakCounts string `json:"holds,omitempty"`
 	// UnreadReason says why the file was not read completely, and is "" otherwise.
 	UnreadReason string `json:"unread,omitempty"`
@@ -128,6 +128,7 @@ func collectRefs(p *webpage.Page) []webpage.Ref {
 	for i, r := range refs {
 		if file := r.URL.Query().Get("file"); strings.Contains(r.URL.Path, "viewer") && file != "" {
 			if to, err := webpage.Resolve(r.URL, file); err == nil {
+				// Link to the file instead of its viewer. The text makes documentExtension accept the link as a PDF.
 				refs[i] = webpage.Ref{Use: webpage.Link, URL: to, Text: ".pdf"}
 			}
 		}
@@ -142,9 +143,11 @@ func collectRefs(p *webpage.Page) []webpage.Ref {
 	return refs
 }
 
-// discoverAttachments records the attachments of a page, and removes those that it no longer links to. One that leaks
-// data is kept until the server stops serving it. For a linked page, a few links of unknown type that the front page
-// lacks are recorded too, as guesses.
+// discoverAttachments records the attachments of the page p at address, and removes those that it no longer links to.
+// One that leaks data is kept until the server stops serving it.
+//
+// If p is not the front page but a page linked from it, a few links of unknown type are recorded too, as guesses.
+// frontLinks holds the URLs that the front page links to.
 func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks map[string]bool, known *Surroundings) {
 	const guessesMax = 8
 	const maxURLBytes = 1000
@@ -187,7 +190,7 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks
 				a.UnreadReason = errOtherDomain.Error()
 			}
 		}
-		if len(linked) > 2*attachmentsMax { // the overflow has been recorded
+		if len(linked) > 2*attachmentsMax { // far more than can be tracked; further links are not examined
 			break
 		}
 	}
@@ -227,8 +230,8 @@ func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
 	return &s.Attachments[len(s.Attachments)-1]
 }
 
-// Attachments reads the attachments that Links has found, new ones first, and returns the signs of all that are known
-// to leak.
+// Attachments reads the attachments that Links has found, new ones first. It returns a sign, an indication of a
+// problem, for each attachment that is known to leak personal data.
 func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []webpage.Sign) {
 	var order []*Attachment
 	for i := range known.Attachments {
@@ -239,8 +242,9 @@ func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []
 			order = append(order, a)
 		}
 	}
-	priority := func(a *Attachment) int64 { // leaks come first, so that a fixed one closes soon
+	priority := func(a *Attachment) int64 { // lowest first: the time of the last attempt
 		if a.LeakCounts != "" {
+			// A file that leaks gets a day's head start, so that its finding closes soon after it is fixed.
 			return a.LastAttempt.Add(-24 * time.Hour).UnixMilli()
 		}
 		if a.Unconfirmed {
@@ -273,7 +277,7 @@ func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []
 
 func (c Checker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
 	c.Client.BodyMax = maxFileBytes
-	// download handlers refuse other referrers
+	// Download handlers refuse requests whose referrer is not the website itself.
 	return c.Client.Get(ctx, u, http.Header{"Referer": {c.Client.Site.String()}})
 }
 
@@ -342,7 +346,7 @@ func (c Checker) readFile(ctx context.Context, extension string, answer *fetch.A
 	}
 	defer c.Parsers.releaseReader()
 	var numbers personal.Counter
-	// Any other download counts as a document, so that content without a parser is reported.
+	// The fixed name makes Extract treat every download as a document, so that it reports content that it cannot parse.
 	err = textextract.Extract(ctx, &numbers, "attachment.doc", bytes.NewReader(answer.Body), textextract.Limits{
 		Unpacked: 128 << 20,
 		Time:     2 * time.Minute,

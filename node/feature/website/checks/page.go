@@ -54,6 +54,7 @@ func (c Checker) Read(ctx context.Context, a *fetch.Answer) View {
 	} else if !errors.Is(a.Err, fetch.ErrTooLarge) {
 		v.parse(webpage.Decode(a.Body, a.Header.Get("Content-Type")), webpage.Parse)
 	}
+	// Record the final URL as a redirect, so that the place where the request ended is checked too.
 	v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: a.URL})
 	v.Signs = append(v.Signs, c.findSigns(v.Page)...)
 	if a.OK() {
@@ -62,6 +63,8 @@ func (c Checker) Read(ctx context.Context, a *fetch.Answer) View {
 	return v
 }
 
+// findSigns returns the signs that the lexicon finds in a page, and one for each redirect or foreign address that
+// threat intelligence lists.
 func (c Checker) findSigns(p *webpage.Page) []webpage.Sign {
 	signs := c.Lexicon.Signs(c.Client.Site, p)
 	for _, r := range p.Refs {

@@ -16,7 +16,7 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// Kinds of signs in addition to those about page content.
+// Kinds of signs (indications of a problem) in addition to those about page content.
 const (
 	Down         webpage.Kind = "down"
 	ProbeRefused webpage.Kind = "turned-away"
@@ -69,7 +69,7 @@ type Resolution struct {
 // KnownAddresses describes the addresses at which a website is legitimate.
 type KnownAddresses struct {
 	Declared []netip.Prefix   `json:"-"` // declared by its owner; if set, no other address is legitimate
-	Page     *webpage.Outline `json:"-"` // used to recognise it at a new address
+	Page     *webpage.Outline `json:"-"` // the website's page, used to recognise the website at a new address
 	Learned  []netip.Addr     `json:"known,omitempty"`
 	// HadValidCert means that the website has presented a valid certificate before.
 	HadValidCert bool `json:"proves,omitempty"`

@@ -48,6 +48,7 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
 		}
 		other := c.Read(ctx, a)
 		if other.Leaks() {
+			// The source of a page that leaks personal data must not be kept.
 			other.Source = ""
 		}
 		// Compare links only for the crawler (which sends no Referer), because phones may get a page of their own.
@@ -69,8 +70,8 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
 	return v
 }
 
-// extraLinkHosts returns the foreign hosts that only the other page links to. It returns none if the links rotate between
-// requests, or if scripts build the usual page.
+// extraLinkHosts returns the foreign hosts that only the other page links to. It returns none if the links rotate
+// between requests, or if scripts build the usual page.
 func (c Checker) extraLinkHosts(usual, other *webpage.Page) []string {
 	hosts := func(p *webpage.Page) (list []string) {
 		for _, r := range p.Refs {
@@ -81,6 +82,7 @@ func (c Checker) extraLinkHosts(usual, other *webpage.Page) []string {
 		slices.Sort(list)
 		return slices.Compact(list)
 	}
+	// A page with almost no text is built by scripts. Hosts that only the usual page links to show that links rotate.
 	if len(usual.Lines) < 2 || len(webpage.Missing(hosts(usual), hosts(other))) > 0 {
 		return nil
 	}
@@ -99,7 +101,7 @@ type Surroundings struct {
 	Digest  uint32            `json:"digest"` // digest of its scripts, styles and images
 	Banners map[string]Banner `json:"banners,omitempty"`
 	Read    []uint32          `json:"read,omitempty"` // checksums of followed links, least recent first
-	// links with findings, followed in every pass until they are fixed
+	// LinksWithFindings holds the links whose pages have findings. Links follows them every time, until they are fixed.
 	LinksWithFindings []string `json:"bad,omitempty"`
 
 	Attachments  []Attachment `json:"attachments,omitempty"`
@@ -161,6 +163,7 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings
 	return signs
 }
 
+// annotateLocation adds u to the reason of each sign, in place. It skips leaks, which already name their URL.
 func annotateLocation(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 	for i, s := range signs {
 		if at := webpage.Clip(u.RequestURI()); s.Kind != webpage.Leak {
@@ -171,8 +174,8 @@ func annotateLocation(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 	return signs
 }
 
-// Links follows a few of a page's links, new ones first, and returns the sure signs of those pages. It records the
-// attachments of all these pages, for Attachments.
+// Links follows a few of a page's links, new ones first, and returns the conclusive signs (those of weight
+// webpage.Sure) of the linked pages. It records the attachments of all these pages, for Attachments to read.
 func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
 	const linksPerPass, maxRemembered = 8, 500
 	key := func(u *url.URL) uint32 { return crc32.ChecksumIEEE([]byte(u.RequestURI())) }
@@ -233,6 +236,7 @@ func (c Checker) checkLinkedPage(
 	ctx context.Context, u *url.URL, frontLinks map[string]bool, known *Surroundings,
 ) []webpage.Sign {
 	a := c.Client.Get(ctx, u, nil)
+	// A successful response that is not a page, or that could not be received in full, is treated as a file.
 	if a.Status/100 == 2 && (!isPage(a) || a.Err != nil) {
 		known.findOrAddAttachment(u.String(), u.String())
 		return nil
