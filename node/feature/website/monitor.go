@@ -103,7 +103,7 @@ func (mo *monitor) markExpensiveChecksUrgent() {
 func (mo *monitor) checker() checks.Checker {
 	site, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been validated
 	return checks.Checker{
-		Client:  fetch.Client{Network: &mo.watcher.Network, Site: site, Inside: mo.Entry.Inside},
+		Client:  fetch.Client{Network: &mo.watcher.Network, Website: site, Inside: mo.Entry.Inside},
 		Lexicon: mo.policies.lexicon().With(webpage.Lexicon{Trusted: mo.Entry.Trusted}),
 		Listed:  mo.watcher.Listed,
 		Parsers: mo.watcher.Parsers,
@@ -236,7 +236,7 @@ func (mo *monitor) detectPlaceholder(
 	if v.Outline == nil {
 		return "", false
 	}
-	notice, ok = b.DetectPlaceholder(check.Lexicon, check.Client.Site, v.Page)
+	notice, ok = b.DetectPlaceholder(check.Lexicon, check.Client.Website, v.Page)
 	if ok {
 		// Signs of weight Common also occur on legitimate pages, and are dropped.
 		v.Signs = slices.DeleteFunc(slices.Clone(v.Signs), func(s webpage.Sign) bool {
@@ -394,7 +394,7 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 		return nil
 	}
 	client := mo.checker().Client
-	permit, err := mo.watcher.Allows(scanpermit.Vulnerabilities, client.Site.Hostname(), now)
+	permit, err := mo.watcher.Allows(scanpermit.Vulnerabilities, client.Website.Hostname(), now)
 	// The host name must be authorised, and the server's address must not be excluded.
 	if at, parseErr := netip.ParseAddrPort(mo.Address); err == nil && parseErr == nil {
 		_, addrErr := mo.watcher.Allows(scanpermit.Vulnerabilities, at.Addr().String(), now)

@@ -325,7 +325,7 @@ func (w *Watcher) CheckURL(ctx context.Context, address string) (checks.Evaluati
 	case <-ctx.Done():
 		return checks.Evaluation{}, fmt.Errorf("wait for the URLs of other sites: %w", ctx.Err())
 	}
-	client := fetch.Client{Network: &w.Network, Site: site}
+	client := fetch.Client{Network: &w.Network, Website: site}
 	return checks.Checker{
 		Client:  client,
 		Listed:  w.Listed,

@@ -194,7 +194,7 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 	if e.Request == nil || e.ResourceType == network.ResourceTypeMedia || t.bytesFetched.Load() > bytesMax {
 		return nil
 	}
-	to, err := webpage.Resolve(t.client.Site, e.Request.URL)
+	to, err := webpage.Resolve(t.client.Website, e.Request.URL)
 	if err != nil {
 		return nil
 	}
@@ -265,7 +265,7 @@ func (t *tab) load(ctx context.Context) error {
 		return err
 	}
 	t.loading.Store(true)
-	navigated, err := chromedp.Call(ctx, page.Navigate, page.NavigateParams{URL: t.client.Site.String()})
+	navigated, err := chromedp.Call(ctx, page.Navigate, page.NavigateParams{URL: t.client.Website.String()})
 	if err != nil {
 		return err
 	}

@@ -152,12 +152,12 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks
 	const guessesMax = 8
 	const maxURLBytes = 1000
 	linked := map[string]bool{}
-	isLinkedPage := address != c.Client.Site.String()
+	isLinkedPage := address != c.Client.Website.String()
 	guesses := 0
 	isRosterPage := isLinkedPage && rosterPattern.MatchString(p.Title)
 	for _, r := range collectRefs(p) {
 		target := r.URL.String()
-		sameOwner := webpage.SameOwner(c.Client.Site, r.URL)
+		sameOwner := webpage.SameOwner(c.Client.Website, r.URL)
 		if target == address || linked[target] {
 			continue
 		}
@@ -278,7 +278,7 @@ func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []
 func (c Checker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
 	c.Client.BodyMax = maxFileBytes
 	// Download handlers refuse requests whose referrer is not the website itself.
-	return c.Client.Get(ctx, u, http.Header{"Referer": {c.Client.Site.String()}})
+	return c.Client.Get(ctx, u, http.Header{"Referer": {c.Client.Website.String()}})
 }
 
 // readAttachment updates a from the response, unless ctx ends meanwhile. Earlier findings are kept while the file

@@ -39,7 +39,9 @@ func (v View) Leaks() bool {
 }
 
 // Get requests the page as an ordinary visitor.
-func (c Checker) Get(ctx context.Context) *fetch.Answer { return c.Client.Get(ctx, c.Client.Site, nil) }
+func (c Checker) Get(ctx context.Context) *fetch.Answer {
+	return c.Client.Get(ctx, c.Client.Website, nil)
+}
 
 // Read evaluates a response, even a failed one: an error page can be defaced, and a redirect can lead nowhere. The view
 // is empty if ctx ends while it waits for a parser.
@@ -66,7 +68,7 @@ func (c Checker) Read(ctx context.Context, a *fetch.Answer) View {
 // findSigns returns the signs that the lexicon finds in a page, and one for each redirect or foreign address that
 // threat intelligence lists.
 func (c Checker) findSigns(p *webpage.Page) []webpage.Sign {
-	signs := c.Lexicon.Signs(c.Client.Site, p)
+	signs := c.Lexicon.Signs(c.Client.Website, p)
 	for _, r := range p.Refs {
 		if (r.Use == webpage.Redirect || r.URL.Host != p.URL.Host) && c.Listed(r.URL.String()) {
 			signs = append(signs, webpage.NewSign(webpage.Trojan, webpage.Sure,
@@ -104,7 +106,7 @@ func leakSign(u *url.URL, counts string) webpage.Sign {
 
 // Render opens the page in the browser. On error, the view covers the page's behaviour up to the error.
 func (c Checker) Render(ctx context.Context) (View, error) {
-	v := View{Page: &webpage.Page{URL: c.Client.Site}}
+	v := View{Page: &webpage.Page{URL: c.Client.Website}}
 	if c.Browser == "" {
 		return v, errors.New("this node has no browser: install chromium")
 	}
@@ -117,7 +119,7 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 	status := 0 // of the last navigation that received a response
 	// Turn the requests that the page made into signs, or into references that are checked below.
 	for _, step := range load.Trace {
-		target, resolveErr := webpage.Resolve(c.Client.Site, step.URL)
+		target, resolveErr := webpage.Resolve(c.Client.Website, step.URL)
 		if resolveErr != nil {
 			continue
 		}

@@ -80,7 +80,7 @@ type KnownAddresses struct {
 func (c Checker) CheckDNS(
 	ctx context.Context, resolvers []string, known *KnownAddresses,
 ) (all []Resolution, signs []webpage.Sign) {
-	name := c.Client.Site.Hostname()
+	name := c.Client.Website.Hostname()
 	if _, err := netip.ParseAddr(name); err == nil {
 		return nil, nil
 	}
@@ -130,7 +130,7 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 	}
 	a := c.Get(ctx)
 	validCert := a.Certificate != nil && a.Certificate.InvalidReason == "" &&
-		!c.Lexicon.IsThirdParty(c.Client.Site, a.URL)
+		!c.Lexicon.IsThirdParty(c.Client.Website, a.URL)
 	page := c.Read(ctx, a).Outline
 	switch {
 	// Accept the first addresses ever seen, and any server with a valid certificate.

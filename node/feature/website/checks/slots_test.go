@@ -17,7 +17,7 @@ func TestFewPagesAreParsedAtOnce(t *testing.T) {
 		const pages = 64
 		var parsing, read atomic.Int32
 		site, goOn := &url.URL{Scheme: "http", Host: "portal.example", Path: "/"}, make(chan struct{})
-		l := Checker{Client: fetch.Client{Site: site}, Parsers: NewParsers(), Listed: func(string) bool {
+		l := Checker{Client: fetch.Client{Website: site}, Parsers: NewParsers(), Listed: func(string) bool {
 			parsing.Add(1)
 			<-goOn
 			return false

@@ -41,7 +41,7 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
 			"Referer": {"https://www.baidu.com/s?wd=google.com"},
 		}},
 	} {
-		a := c.Client.Get(ctx, c.Client.Site, persona.header)
+		a := c.Client.Get(ctx, c.Client.Website, persona.header)
 		// Skip an error from the same host, because firewalls recognize and block a fake crawler.
 		if a.Status >= http.StatusBadRequest && a.URL.Host == usual.Page.URL.Host {
 			continue
@@ -75,7 +75,7 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
 func (c Checker) extraLinkHosts(usual, other *webpage.Page) []string {
 	hosts := func(p *webpage.Page) (list []string) {
 		for _, r := range p.Refs {
-			if r.Use == webpage.Link && c.Lexicon.IsThirdParty(c.Client.Site, r.URL) {
+			if r.Use == webpage.Link && c.Lexicon.IsThirdParty(c.Client.Website, r.URL) {
 				list = append(list, r.URL.Host)
 			}
 		}
@@ -140,7 +140,7 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings
 	}
 	for _, u := range sameHostURLs(p, webpage.Script, maxScripts) {
 		script := &webpage.Page{Code: []string{string(getAndDigest(u))}}
-		signs = append(signs, annotateLocation(u, c.Lexicon.Signs(c.Client.Site, script))...)
+		signs = append(signs, annotateLocation(u, c.Lexicon.Signs(c.Client.Website, script))...)
 	}
 	banners := map[string]Banner{}
 	for _, u := range sameHostURLs(p, webpage.Image, maxImages) {
@@ -181,7 +181,7 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	key := func(u *url.URL) uint32 { return crc32.ChecksumIEEE([]byte(u.RequestURI())) }
 	p, signs = c.withFrames(ctx, p)
 	links := sameHostURLs(p, webpage.Link, maxRemembered)
-	pages := map[string]bool{c.Client.Site.String(): true}
+	pages := map[string]bool{c.Client.Website.String(): true}
 	for _, u := range links {
 		pages[u.String()] = true
 	}
@@ -193,7 +193,7 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	if len(known.Attachments) < attachmentsMax {
 		known.OverflowPage = ""
 	}
-	c.discoverAttachments(c.Client.Site.String(), p, pages, known)
+	c.discoverAttachments(c.Client.Website.String(), p, pages, known)
 	links = slices.DeleteFunc(links, func(u *url.URL) bool {
 		return slices.Contains(known.LinksWithFindings, u.String()) || !isSafeToFetch(u) ||
 			textextract.IsDocumentName(u.Path)

@@ -44,7 +44,7 @@ var (
 // Client makes requests for the monitoring of one website.
 type Client struct {
 	*Network
-	Site *url.URL
+	Website *url.URL
 	// Inside means that the website is registered as internal, so that it may have a private address.
 	Inside    bool
 	Addresses []netip.Addr // addresses of the website's name; empty: use DNS
@@ -173,10 +173,10 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 	host := r.URL.Hostname()
 	port := cmp.Or(r.URL.Port(), defaultPort)
 	// The request goes to the monitored website itself if both host and port match.
-	websitePort := cmp.Or(c.Site.Port(), defaultPort)
-	isOwnSite := strings.EqualFold(host, c.Site.Hostname()) && port == websitePort
+	websitePort := cmp.Or(c.Website.Port(), defaultPort)
+	isMonitoredWebsite := strings.EqualFold(host, c.Website.Hostname()) && port == websitePort
 	addresses := c.Addresses
-	if !isOwnSite || len(addresses) == 0 {
+	if !isMonitoredWebsite || len(addresses) == 0 {
 		done := startTimer(&a.Phases.DNS)
 		addresses, err = c.Resolve(ctx, "", host)
 		done()
@@ -184,7 +184,7 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 			return nil, err
 		}
 	}
-	conn, err = c.dial(ctx, addresses, port, isOwnSite, a)
+	conn, err = c.dial(ctx, addresses, port, isMonitoredWebsite, a)
 	if err != nil || r.URL.Scheme == "http" {
 		return conn, err
 	}
@@ -213,11 +213,11 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 
 // dial tries the addresses in turn, and returns the first one's error when none answers.
 func (c Client) dial(
-	ctx context.Context, addresses []netip.Addr, port string, isOwnSite bool, a *Answer,
+	ctx context.Context, addresses []netip.Addr, port string, isMonitoredWebsite bool, a *Answer,
 ) (_ net.Conn, firstErr error) {
 	defer startTimer(&a.Phases.Connect)()
 	dialer := egress.Dialer{
-		Guard:   func(to netip.Addr) error { return c.checkAddress(to, isOwnSite, c.Inside) },
+		Guard:   func(to netip.Addr) error { return c.checkAddress(to, isMonitoredWebsite, c.Inside) },
 		Timeout: 6 * time.Second,
 	}
 	for _, address := range addresses {

@@ -41,7 +41,7 @@ func TestHostileSites(t *testing.T) {
 	} {
 		server := httptest.NewServer(c.site)
 		site, _ := ParseURL(server.URL)
-		client := Client{Network: &Network{Loopback: true, Timeout: time.Minute}, Site: site}
+		client := Client{Network: &Network{Loopback: true, Timeout: time.Minute}, Website: site}
 		if errors.Is(c.want, ErrTimeout) {
 			client.Timeout = 50 * time.Millisecond
 		}

@@ -75,18 +75,18 @@ func ResolverAddress(s string) (netip.AddrPort, error) {
 
 // checkAddress is the address guard. isOwnSite means that the target is the monitored website's host and port. inside
 // means that the website is registered as being in an internal network.
-func (n *Network) checkAddress(a netip.Addr, isOwnSite, inside bool) error {
+func (n *Network) checkAddress(a netip.Addr, isMonitoredWebsite, inside bool) error {
 	a = a.Unmap().WithZone("")
 	switch class := egress.Classify(a); {
 	case class == egress.Machine:
-		if !isOwnSite || !n.Loopback {
+		if !isMonitoredWebsite || !n.Loopback {
 			return fmt.Errorf("%w: %s is the node's own machine (see websites.loopback)", ErrNotPublic, a)
 		}
 	case class != egress.Public && class != egress.Private:
 		return fmt.Errorf("%w: %s", ErrNotPublic, a)
 	default:
 		internalAddress := class == egress.Private || (n.IsInternal != nil && n.IsInternal(a))
-		internalAllowed := isOwnSite && inside
+		internalAllowed := isMonitoredWebsite && inside
 		if internalAddress && !internalAllowed {
 			return fmt.Errorf("%w: %s is allowed only for a website that is registered as internal", ErrNotPublic, a)
 		}

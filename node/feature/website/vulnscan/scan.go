@@ -87,9 +87,9 @@ type scan struct {
 func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.Duration) (Result, vuln.Survey) {
 	sc := scan{Result: Result{At: time.Now(), Requests: 1}, client: client, pause: pause}
 	var exposures []Exposure
-	home := client.Get(ctx, client.Site, nil)
+	home := client.Get(ctx, client.Website, nil)
 	sc.err = cmp.Or(home.Err, yaml.Unmarshal([]byte(builtin), &exposures))
-	if sc.err == nil && home.URL.Hostname() != client.Site.Hostname() {
+	if sc.err == nil && home.URL.Hostname() != client.Website.Hostname() {
 		sc.err = fmt.Errorf("the website leads to %.100s, for which the authorisation was not asked", home.URL.Host)
 	}
 	if sc.err != nil {
@@ -230,7 +230,7 @@ func (sc *scan) survey(home *fetch.Answer) vuln.Survey {
 	if home.URL.Hostname() != host.Address {
 		host.Name = home.URL.Hostname()
 	}
-	s := vuln.Survey{Source: "websites", Scope: sc.client.Site.String(), At: sc.At}
+	s := vuln.Survey{Source: "websites", Scope: sc.client.Website.String(), At: sc.At}
 	if sc.err == nil {
 		s.Covered = []vuln.Host{host}
 	}
