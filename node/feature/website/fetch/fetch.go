@@ -58,6 +58,7 @@ type Request struct {
 	URL    *url.URL
 	Header http.Header
 	Body   []byte
+	// MaxTLS is the highest TLS version to offer, or 0 for the default.
 	MaxTLS uint16
 }
 
@@ -196,7 +197,7 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 		MinVersion:         tls.VersionTLS10,
 		MaxVersion:         r.MaxTLS,
 	}
-	// a server with old ciphers must not be reported as down
+	// Offer the insecure ciphers too, because a server with old ciphers must not be reported as down.
 	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) {
 		config.CipherSuites = append(config.CipherSuites, suite.ID)
 	}
@@ -222,7 +223,7 @@ func (c Client) dial(
 	}
 	for _, address := range addresses {
 		to, err := netip.ParseAddrPort(net.JoinHostPort(address.String(), port))
-		// a refusal is reported as such, not as a failed dial
+		// Check the guard before dialling, so that a refused address is reported as refused and not as a failed dial.
 		if err = cmp.Or(err, dialer.Guard.Check(address)); err != nil {
 			firstErr = cmp.Or(firstErr, err)
 			continue
@@ -269,7 +270,7 @@ func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar,
 		"Accept-Language": {"zh-CN,zh;q=0.9"},
 	}
 	maps.Copy(request.Header, r.Header)
-	// lets the transport decompress, so that the limit applies to the decompressed size
+	// Without this header the transport decompresses the body itself, so the limit applies to the decompressed size.
 	request.Header.Del("Accept-Encoding")
 	done := startTimer(&a.Phases.Wait)
 	const maxHeaderBytes = 64 << 10

@@ -73,8 +73,8 @@ func ResolverAddress(s string) (netip.AddrPort, error) {
 	return netip.ParseAddrPort(s)
 }
 
-// checkAddress is the address guard. isOwnSite means that the target is the monitored website's host and port. inside
-// means that the website is registered as being in an internal network.
+// checkAddress is the address guard. isMonitoredWebsite means that the target is the monitored website's host and port.
+// inside means that the website is registered as being in an internal network.
 func (n *Network) checkAddress(a netip.Addr, isMonitoredWebsite, inside bool) error {
 	a = a.Unmap().WithZone("")
 	switch class := egress.Classify(a); {
