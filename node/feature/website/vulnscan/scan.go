@@ -219,8 +219,8 @@ func (sc *scan) checkParameters(ctx context.Context, home *fetch.Answer) {
 }
 
 var (
-	generator = regexp.MustCompile(`name="generator" content="[^"]{1,80}`)
-	product   = regexp.MustCompile(`([A-Za-z][\w-]{1,30})[/ ](\d{1,4}(?:\.\d{1,4}){1,3}[a-z]?)`)
+	generatorPattern      = regexp.MustCompile(`name="generator" content="[^"]{1,80}`)
+	productVersionPattern = regexp.MustCompile(`([A-Za-z][\w-]{1,30})[/ ](\d{1,4}(?:\.\d{1,4}){1,3}[a-z]?)`)
 )
 
 // survey converts the result for vulnerability management, with the software versions that the home page discloses.
@@ -252,9 +252,9 @@ func (sc *scan) survey(home *fetch.Answer) vuln.Survey {
 		})
 	}
 	banners := fmt.Sprintf("%s;%s;%s", home.Header.Get("Server"), home.Header.Get("X-Powered-By"),
-		generator.Find(home.Body))
+		generatorPattern.Find(home.Body))
 	const maxProducts = 8
-	for _, m := range product.FindAllStringSubmatch(banners, maxProducts) {
+	for _, m := range productVersionPattern.FindAllStringSubmatch(banners, maxProducts) {
 		s.Products = append(s.Products, vuln.Product{
 			Host:     host,
 			Port:     port,
