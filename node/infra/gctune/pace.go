@@ -55,6 +55,7 @@ func (p Pace) percent(live uint64) int {
 
 // percent returns the GOGC value after a cycle with the given duration and allocated bytes.
 func (a Adaptive) percent(live, allocated uint64, took time.Duration) int {
+	// Scale the cycle's allocations to the bytes that the process would allocate in targetInterval.
 	wanted := Pace{Bytes: uint64(float64(allocated) * float64(targetInterval) / float64(max(took, time.Millisecond)))}
 	return min(max(wanted.percent(live), a.Quiet.percent(live)), a.Busy.percent(live))
 }
