@@ -104,7 +104,7 @@ var verbPattern = regexp.MustCompile(`%[-+# 0-9.]*(?:\[(\d{1,2})\])?[a-zA-Z%]`)
 // splitFormat returns a format's verbs and the fixed text around them. fixed has one more element than verbs.
 func splitFormat(format string) (fixed []string, verbs []verb) {
 	fixed = []string{""}
-	end, next := 0, 0
+	end, nextArg := 0, 0
 	for _, m := range verbPattern.FindAllStringSubmatchIndex(format, -1) {
 		fixed[len(fixed)-1] += format[end:m[0]]
 		end = m[1]
@@ -117,11 +117,11 @@ func splitFormat(format string) (fixed []string, verbs []verb) {
 		if m[2] >= 0 {
 			directive = format[m[0]:m[2]-1] + format[m[3]+1:end]
 			n, _ := strconv.Atoi(format[m[2]:m[3]]) // at most two digits, so it cannot fail
-			next = max(0, n-1)
+			nextArg = max(0, n-1)
 		}
 		fixed = append(fixed, "")
-		verbs = append(verbs, verb{arg: next, letter: format[end-1], directive: directive})
-		next++
+		verbs = append(verbs, verb{arg: nextArg, letter: format[end-1], directive: directive})
+		nextArg++
 	}
 	fixed[len(fixed)-1] += format[end:]
 	return fixed, verbs

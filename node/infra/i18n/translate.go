@@ -40,14 +40,14 @@ func (in *index) translate(text string, depth int) string {
 
 // findSplit returns the offset at which text splits into two messages. t is the template that matches the whole text,
 // or nil.
-func (in *index) findSplit(text string, t *template, params []string) (at int, ok bool) {
+func (in *index) findSplit(text string, whole *template, params []string) (at int, ok bool) {
 	points := splitPoints(text)
-	if t != nil && !t.spansMessages(params) {
+	if whole != nil && !whole.spansMessages(params) {
 		// A parameter may have swallowed the next message of a list. Then the part before the semicolon fits the same
 		// template.
 		for _, at := range points {
 			if text[at] == ';' && !in.isInLastParam(params, text[at:]) {
-				if first, _ := in.match("", text[:at]); first == t {
+				if first, _ := in.match("", text[:at]); first == whole {
 					return at, true
 				}
 			}
@@ -117,8 +117,8 @@ func (in *index) translateJoined(text string, at, depth int) string {
 // brackets. It ignores separators inside quotes and brackets.
 func splitPoints(text string) (at []int) {
 	quoted := false
-	brackets := 0
-	opened := 0
+	bracketDepth := 0
+	openedAt := 0
 	for i := 0; i < len(text) && len(at) < maxSplitPoints; i++ {
 		switch c := text[i]; {
 		case c == '\\' && quoted:
@@ -127,17 +127,17 @@ func splitPoints(text string) (at []int) {
 			quoted = !quoted
 		case quoted:
 		case c == '(':
-			brackets++
-			if brackets == 1 {
-				opened = i
+			bracketDepth++
+			if bracketDepth == 1 {
+				openedAt = i
 			}
-		case c == ')' && brackets > 0:
-			brackets--
-			closesFinalPart := brackets == 0 && i == len(text)-1
-			if closesFinalPart && opened > 1 && text[opened-1] == ' ' {
-				at = append(at, opened-1)
+		case c == ')' && bracketDepth > 0:
+			bracketDepth--
+			closesFinalPart := bracketDepth == 0 && i == len(text)-1
+			if closesFinalPart && openedAt > 1 && text[openedAt-1] == ' ' {
+				at = append(at, openedAt-1)
 			}
-		case brackets == 0 && (c == ':' || c == ';') && strings.HasPrefix(text[i+1:], " "):
+		case bracketDepth == 0 && (c == ':' || c == ';') && strings.HasPrefix(text[i+1:], " "):
 			at = append(at, i)
 		}
 	}
