@@ -175,6 +175,7 @@ func (in *index) match(context, text string) (*template, []string) {
 	var fallback *template
 	var fallbackParams []string
 	for _, t := range in.templates[context] {
+		// Rule most templates out by their fixed text, before compiling and running the regular expression.
 		if !strings.HasPrefix(text, t.fixed[0]) || !strings.HasSuffix(text, t.fixed[len(t.fixed)-1]) ||
 			slices.ContainsFunc(t.fixed, absent) {
 			continue
@@ -187,6 +188,7 @@ func (in *index) match(context, text string) (*template, []string) {
 		for i, arg := range t.argIndexes {
 			params[arg] = found[i+1]
 		}
+		// Prefer a template that covers a single message. One that spans several is only the fallback.
 		if !t.spansMessages(params) {
 			return t, params
 		}

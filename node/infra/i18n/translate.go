@@ -17,7 +17,8 @@ func (in *index) translate(text string, depth int) string {
 		return text
 	}
 	t, params := in.match("", text)
-	// errors.Join separates messages with newlines
+	// errors.Join separates messages with newlines, so translate line by line, unless the matching template has a
+	// newline itself.
 	if strings.Contains(text, "\n") && (t == nil || !strings.Contains(t.id, "\n")) {
 		lines := strings.Split(text, "\n")
 		for i, line := range lines {
@@ -38,8 +39,8 @@ func (in *index) translate(text string, depth int) string {
 	return t.fill(params, func(_ byte, param string) string { return in.translate(param, depth+1) })
 }
 
-// findSplit returns the offset at which text splits into two messages. t is the template that matches the whole text,
-// or nil.
+// findSplit returns the offset at which text splits into two messages. whole is the template that matches the whole
+// text, or nil, and params are its parameters.
 func (in *index) findSplit(text string, whole *template, params []string) (at int, ok bool) {
 	points := splitPoints(text)
 	if whole != nil && !whole.spansMessages(params) {
@@ -163,6 +164,7 @@ func (in *index) phrase(context, text string, depth int) string {
 		if whole := in.phrase(context, param, depth+1); whole != param {
 			return whole
 		}
+		// The parameter is not a known phrase, so try it as a list of phrases.
 		items := listSeparator.Split(param, -1)
 		known := false
 		for i, item := range items {
