@@ -136,17 +136,17 @@ func (r *docxRenderer) grid(g *grid) {
 	fmt.Fprintf(&r.body, "</w:tbl>"+thinParagraph, "") // without a paragraph between them, adjacent tables would merge
 }
 
-func (r *docxRenderer) row(g *grid, cells []string, head bool) {
+func (r *docxRenderer) row(g *grid, cells []string, isHeader bool) {
 	r.body.WriteString("<w:tr>")
 	bottomBorder := ""
-	if head {
+	if isHeader {
 		r.body.WriteString("<w:trPr><w:tblHeader/></w:trPr>")
 		bottomBorder = "<w:tcBorders>" + borders(0, 0.5, "bottom") + "</w:tcBorders>"
 	}
 	for i, text := range cells {
 		fmt.Fprintf(&r.body, `<w:tc><w:tcPr><w:tcW w:w="%d" w:type="dxa"/>%s<w:vAlign w:val="center"/></w:tcPr>`,
 			twips(g.widths[i]), bottomBorder)
-		r.paragraph(text, g.style(i, head))
+		r.paragraph(text, g.style(i, isHeader))
 		r.body.WriteString("</w:tc>")
 	}
 	r.body.WriteString("</w:tr>")

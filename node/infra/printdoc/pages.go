@@ -182,12 +182,12 @@ func (p *pdfRenderer) chart(c *Chart) {
 	labelStyle := style{size: 9, leading: 16, hei: true}
 	p.ensureSpace(chartHeight + 2*labelStyle.leading + textLine)
 	peak, top := c.peak()
-	step := areaWidth / float64(len(c.Bars))
+	slotWidth := areaWidth / float64(len(c.Bars))
 	baseline := p.y + labelStyle.leading + chartHeight
 	label := func(text string, bar int, y float64) {
 		width := labelStyle.width(text)
 		// Centre the label on its bar, but keep it within the type area.
-		barCentre := (float64(bar) + 0.5) * step
+		barCentre := (float64(bar) + 0.5) * slotWidth
 		x := max(0, min(barCentre-width/2, areaWidth-width))
 		p.line(text, x, y, width, labelStyle)
 	}
@@ -202,7 +202,7 @@ func (p *pdfRenderer) chart(c *Chart) {
 			label(b.String(), i, p.y)
 		}
 		// A bar fills the middle three quarters of its slot.
-		p.box((float64(i)+0.125)*step, baseline-height, 0.75*step, height, colour)
+		p.box((float64(i)+0.125)*slotWidth, baseline-height, 0.75*slotWidth, height, colour)
 	}
 	p.box(0, baseline, areaWidth, 0.5, 0)
 	for _, i := range c.ticks() {
