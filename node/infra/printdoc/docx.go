@@ -25,6 +25,7 @@ type docxRenderer struct {
 // twips converts points to twentieths of a point, the length unit of WordprocessingML.
 func twips(points float64) int { return int(math.Round(points * 20)) }
 
+// wordPart returns one XML file of the document's archive, with content inside the given root element.
 func wordPart(name, kind, element, content string) ooxml.File {
 	const namespaces = `xmlns:w="` + ooxml.Schemas + `wordprocessingml/2006/main" xmlns:r="` + ooxml.Relations + `"`
 	return ooxml.File{
@@ -94,7 +95,8 @@ func (r *docxRenderer) paragraph(text string, s style) {
 	r.body.WriteString(s.paragraphXML(s.runXML(text)))
 }
 
-// borders returns the border elements for the given sides. weight is in points; the format counts eighths of a point.
+// borders returns the border elements for the given sides. Colour 0 is black. weight is in points; the format counts
+// eighths of a point.
 func borders(colour uint32, weight float64, sides ...string) (out string) {
 	for _, side := range sides {
 		out += fmt.Sprintf(`<w:%s w:val="single" w:sz="%.0f" w:color="%06X"/>`, side, 8*weight, colour)
@@ -136,6 +138,7 @@ func (r *docxRenderer) grid(g *grid) {
 	fmt.Fprintf(&r.body, "</w:tbl>"+thinParagraph, "") // without a paragraph between them, adjacent tables would merge
 }
 
+// row writes one row of a grid. A header row is repeated on every page and has a line below it.
 func (r *docxRenderer) row(g *grid, cells []string, isHeader bool) {
 	r.body.WriteString("<w:tr>")
 	bottomBorder := ""
@@ -171,6 +174,7 @@ func (r *docxRenderer) chart(c *Chart) {
 		ooxml.Schemas+"drawingml/2006/picture")
 	r.body.WriteString(style{spaceBefore: 8, keepWithNext: true}.paragraphXML(drawingXML))
 	peak, _ := c.peak()
+	// Below the image, print the first label, the highest bar (最高) and the last label.
 	r.grid(spreadGrid([]string{c.Bars[0].Label, "最高 " + c.Bars[peak].String(), c.Bars[len(c.Bars)-1].Label}, 9))
 }
 

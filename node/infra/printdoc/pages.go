@@ -55,15 +55,18 @@ func (p *pdfRenderer) ensureSpace(height float64) {
 	}
 }
 
+// rgb converts 0xRRGGBB to PDF's three colour components, each from 0 to 1.
 func rgb(colour uint32) string {
 	return fmt.Sprintf("%.2f %.2f %.2f", float64(colour>>16)/255, float64(colour>>8&0xFF)/255, float64(colour&0xFF)/255)
 }
 
+// box fills a rectangle whose top left corner is at x and y.
 func (p *pdfRenderer) box(x, y, width, height float64, colour uint32) {
 	p.draw("%s rg %.2f %.2f %.2f %.2f re f", rgb(colour), x, -y-height, width, height)
 }
 
-// line draws text on one line, without wrapping.
+// line draws text on one line, without wrapping. x and y are the top left corner of a box of the given width, in which
+// the text is aligned.
 func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
 	spare, tracking := width-s.width(text), 0.0
 	switch s.align {
@@ -81,6 +84,7 @@ func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
 	if s.bold {
 		weight = fmt.Sprintf("2 Tr 1 j %.2f w %s RG", s.size/32, rgb(s.colour))
 	}
+	// Place the baseline so that the characters are centred vertically in the line.
 	baseline := y + s.leading/2 + s.size*0.375
 	p.draw("BT %s rg %s %.3f Tc %.2f %.2f Td %s ET", rgb(s.colour), weight, tracking, x, -baseline,
 		p.fonts.show(text, s))
@@ -89,6 +93,7 @@ func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
 func (p *pdfRenderer) paragraph(text string, s style) {
 	p.y += s.spaceBefore
 	if s.keepWithNext {
+		// Leave space for a few lines of the next paragraph.
 		p.ensureSpace(4 * s.leading)
 	}
 	lines := s.wrap(text, areaWidth)
@@ -138,6 +143,8 @@ func (g *grid) wrap(row []string, head bool) (cells [][]string, count int) {
 	return cells, count
 }
 
+// tableHeader draws a table's header row between a thick and a thin black rule. It does nothing for a grid without a
+// header.
 func (p *pdfRenderer) tableHeader(g *grid) {
 	if g.head != nil {
 		cells, count := g.wrap(g.head, true)
@@ -204,6 +211,7 @@ func (p *pdfRenderer) chart(c *Chart) {
 		// A bar fills the middle three quarters of its slot.
 		p.box((float64(i)+0.125)*slotWidth, baseline-height, 0.75*slotWidth, height, colour)
 	}
+	// Draw the axis as a thin black line.
 	p.box(0, baseline, areaWidth, 0.5, 0)
 	for _, i := range c.ticks() {
 		label(sanitize(c.Bars[i].Label), i, baseline)
