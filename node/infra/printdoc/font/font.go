@@ -135,7 +135,7 @@ func (f *Face) Subset(chars []rune) []byte {
 	be.PutUint16(tables["maxp"][maxpGlyphs:], uint16(len(chars)+1))
 
 	// version 1.0, seven tables, and the binary search parameters for seven
-	index := []byte{0, 1, 0, 0, 0, 7, 0, 64, 0, 2, 0, 48}
+	directory := []byte{0, 1, 0, 0, 0, 7, 0, 64, 0, 2, 0, 48}
 	body := []byte{}
 	for _, tag := range slices.Sorted(maps.Keys(tables)) {
 		table := padded(tables[tag])
@@ -143,12 +143,12 @@ func (f *Face) Subset(chars []rune) []byte {
 		for word := range slices.Chunk(table, 4) {
 			sum += be.Uint32(word)
 		}
-		index = be.AppendUint32(append(index, tag...), sum)
-		index = be.AppendUint32(index, uint32(headerBytes+entryBytes*len(tables)+len(body)))
-		index = be.AppendUint32(index, uint32(len(tables[tag])))
+		directory = be.AppendUint32(append(directory, tag...), sum)
+		directory = be.AppendUint32(directory, uint32(headerBytes+entryBytes*len(tables)+len(body)))
+		directory = be.AppendUint32(directory, uint32(len(tables[tag])))
 		body = append(body, table...)
 	}
-	return append(index, body...)
+	return append(directory, body...)
 }
 
 // padded pads b with zeros to a multiple of four bytes.
