@@ -49,7 +49,8 @@ type glyph struct {
 	outline          []byte
 }
 
-// Offsets of fields in TrueType tables.
+// Offsets of fields in TrueType tables. Each name begins with the tag of its table. The fields are the checksum
+// adjustment, the units per em, the number of horizontal metrics and the number of glyphs.
 const (
 	headAdjustment = 8
 	headEm         = 18
@@ -116,7 +117,8 @@ func (f *Face) Advance(r rune) float64 { return float64(f.glyphs[r].advance) / f
 // Subset returns a font for a PDF in which chars[i] is glyph i+1.
 func (f *Face) Subset(chars []rune) []byte {
 	be := binary.BigEndian
-	// glyph 0 is blank
+	// Glyph 0 is blank: it has an empty outline (glyf), a start and an end offset of zero (loca), and zero metrics
+	// (hmtx).
 	glyf := []byte{}
 	loca := make([]byte, 8)
 	hmtx := make([]byte, 4)
@@ -134,7 +136,8 @@ func (f *Face) Subset(chars []rune) []byte {
 	be.PutUint16(tables["hhea"][hheaMetrics:], uint16(len(chars)+1))
 	be.PutUint16(tables["maxp"][maxpGlyphs:], uint16(len(chars)+1))
 
-	// version 1.0, seven tables, and the binary search parameters for seven
+	// The file's header holds version 1.0, the number of tables (seven), and the binary search parameters for seven
+	// tables. The table directory is appended to it.
 	directory := []byte{0, 1, 0, 0, 0, 7, 0, 64, 0, 2, 0, 48}
 	body := []byte{}
 	for _, tag := range slices.Sorted(maps.Keys(tables)) {
