@@ -245,8 +245,8 @@ func appendSecretValue(list []match, text []byte, from int, key string) ([]match
 		from++
 	}
 	if strings.HasSuffix(key, "authorization") { // match only HTTP schemes; "authorization: denied" is not a secret
-		scheme, _, more := bytes.Cut(text[from:min(len(text), from+keyMax)], []byte(" "))
-		if !more ||
+		scheme, _, hasScheme := bytes.Cut(text[from:min(len(text), from+keyMax)], []byte(" "))
+		if !hasScheme ||
 			!slices.Contains([]string{"basic", "bearer", "negotiate", "ntlm"}, strings.ToLower(string(scheme))) {
 			return list, 0
 		}

@@ -175,7 +175,7 @@ func TestMembersOfStructuredLogs(t *testing.T) {
 	e.Uint(e.Name("mobile"), 13912345678)
 	ways := rules(t, "").Transforms(Exports, nil)
 	stored, exported := sealed(seals(t).Sealing(),
-		e), ways.Map(map[string]string{"form.Password": "hunter2", "token": "tok99"})
+		e), ways.MaskMap(map[string]string{"form.Password": "hunter2", "token": "tok99"})
 	NewMasker(ways).Event(e)
 	all := fmt.Sprint(stored, exported, string(e.AppendJSON(nil)))
 	for _, secret := range []string{"hunter2", "tok99", "13912345678"} {

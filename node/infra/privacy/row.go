@@ -9,8 +9,8 @@ type Row interface {
 	Text(i int) string
 }
 
-// Row returns a function that gives the masked text of the row's column i. ok is false for an omitted column.
-func (m *Masker) Row(row Row) func(i int) (text string, ok bool) {
+// MaskRow returns a function that gives the masked text of the row's column i. ok is false for an omitted column.
+func (m *Masker) MaskRow(row Row) func(i int) (text string, ok bool) {
 	// First give the Masker the values of the row's sensitive columns, so that it also hides them where they recur in
 	// other columns, such as a user name within a log line.
 	m.reset()
@@ -45,13 +45,13 @@ func (m *Masker) Row(row Row) func(i int) (text string, ok bool) {
 	}
 }
 
-// Map returns a masked copy of an event that is given as a map from field names to values.
-func (t *Transforms) Map(e map[string]string) map[string]string {
+// MaskMap returns a masked copy of an event that is given as a map from field names to values.
+func (t *Transforms) MaskMap(e map[string]string) map[string]string {
 	row := make(pairs, 0, len(e))
 	for name, text := range e {
 		row = append(row, [2]string{name, text})
 	}
-	maskedText := NewMasker(t).Row(row)
+	maskedText := NewMasker(t).MaskRow(row)
 	out := make(map[string]string, len(e))
 	for i := range row {
 		if text, ok := maskedText(i); ok {

@@ -108,18 +108,18 @@ func Parse(file, text string) (Rules, error) {
 		if len(words) == 1 {
 			return nil, errorAt(words[0], "say what becomes of %s: %s", words[0], strings.Join(actionNames[:], ", "))
 		}
-		how := slices.Index(actionNames[:], words[1])
-		if how < 0 {
+		action := slices.Index(actionNames[:], words[1])
+		if action < 0 {
 			return nil, errorAt(words[1], "%q: want %s", words[1], strings.Join(actionNames[:], ", "))
 		}
-		r.How = Action(how)
+		r.How = Action(action)
 		for _, word := range words[2:] {
-			w, ok := ParseDestination(word)
+			dest, ok := ParseDestination(word)
 			if !ok {
 				return nil, errorAt(word, "%q: want %s, or nothing for all of them", word,
 					strings.Join(destinationNames[:], ", "))
 			}
-			r.Where[w] = true
+			r.Where[dest] = true
 		}
 		if len(words) == 2 {
 			r.Where = [numDestinations]bool{true, true, true}
@@ -137,19 +137,19 @@ func Parse(file, text string) (Rules, error) {
 func (r Rules) OverriddenBy(nearer Rules) Rules {
 	var nearerAction [numKinds][numDestinations]Action
 	for _, n := range nearer {
-		for w, applies := range n.Where {
+		for dest, applies := range n.Where {
 			if applies && n.Kind != None {
-				nearerAction[n.Kind][w] = n.How
+				nearerAction[n.Kind][dest] = n.How
 			}
 		}
 	}
 	all := slices.Concat(r, nearer)
 	for i, far := range r {
-		for w := range numDestinations {
+		for dest := range numDestinations {
 			// A field rule would take precedence over the nearer site's rule for its kind, so it is disabled unless it
 			// hides the field.
-			if far.Kind == None && far.How != Hide && nearerAction[kindOf(far.Field)][w] != Keep {
-				all[i].Where[w] = false
+			if far.Kind == None && far.How != Hide && nearerAction[kindOf(far.Field)][dest] != Keep {
+				all[i].Where[dest] = false
 			}
 		}
 	}
@@ -158,7 +158,7 @@ func (r Rules) OverriddenBy(nearer Rules) Rules {
 
 // Transforms compiles the rules for one destination. seals encrypts with the site's own keys; if it is nil, values that
 // would be encrypted are hidden instead.
-func (r Rules) Transforms(where Destination, seals *Seals) *Transforms {
+func (r Rules) Transforms(dest Destination, seals *Seals) *Transforms {
 	out := &Transforms{fields: map[event.Name]Transform{}, drop: map[event.Name]bool{}}
 	transformFor := func(h Action, k Kind) Transform {
 		switch h {
@@ -176,7 +176,7 @@ func (r Rules) Transforms(where Destination, seals *Seals) *Transforms {
 	}
 	for _, rule := range r {
 		switch {
-		case !rule.Where[where]:
+		case !rule.Where[dest]:
 		case rule.Kind != None:
 			out.kinds[rule.Kind] = transformFor(rule.How, rule.Kind)
 			out.dropKinds[rule.Kind] = rule.How == Hide

@@ -23,7 +23,7 @@ import (
 
 // MaskField returns a field's text as masked by transforms.
 func MaskField(transforms *privacy.Transforms, field event.Name, text string) string {
-	return transforms.Map(map[string]string{field.String(): text})[field.String()]
+	return transforms.MaskMap(map[string]string{field.String(): text})[field.String()]
 }
 
 // Service holds this site's rules for personal data: encryption in the store, and masking on each output.

@@ -123,7 +123,7 @@ func (s *eventSearch) maskRow(r victorialogs.Row) victorialogs.Row {
 			r[i].Text = seals.OpenValue(r[i].Text)
 		}
 	}
-	masked := privacy.NewMasker(s.masking).Row(privacyRow(r))
+	masked := privacy.NewMasker(s.masking).MaskRow(privacyRow(r))
 	out := r[:0:0]
 	for i := range r {
 		if text, ok := masked(i); ok && !slices.Contains(s.q.GetHidden(), r[i].Name) {

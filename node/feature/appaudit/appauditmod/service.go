@@ -216,7 +216,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	maskingState := "in clear"
 	if rules := m.masking.Exports(); !r.Unmasked {
 		maskingState = "masked"
-		mask = rules.Map
+		mask = rules.MaskMap
 		t.MaskFields(func(field event.Name, text string) string { return masking.MaskField(rules, field, text) })
 	}
 	files, err := t.Files(mask)

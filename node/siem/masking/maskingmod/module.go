@@ -21,7 +21,7 @@ type Module struct {
 // New returns the module, not yet open.
 func New(platforms *thirdpartymod.Module, policy *policymod.Module) *Module {
 	m := &Module{platforms: platforms, policy: policy}
-	m.platforms.Hooks.Mask = func(e map[string]string) map[string]string { return m.Answers().Map(e) }
+	m.platforms.Hooks.Mask = func(e map[string]string) map[string]string { return m.Answers().MaskMap(e) }
 	return m
 }
 

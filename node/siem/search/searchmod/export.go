@@ -156,9 +156,9 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 				rows[i] = m.Unseal(e, seals)
 			case parsed.Piped:
 				// masking relies on field names and context, which a piped query controls, so values stay encrypted
-				rows[i] = m.masking.Exports().Map(e)
+				rows[i] = m.masking.Exports().MaskMap(e)
 			default:
-				rows[i] = m.masking.Exports().Map(m.Unseal(e, seals))
+				rows[i] = m.masking.Exports().MaskMap(m.Unseal(e, seals))
 			}
 		}
 		if err := cmp.Or(out.Write(rows), checkComplete(&page)); err != nil {

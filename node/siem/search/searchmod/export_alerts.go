@@ -22,7 +22,7 @@ func (m *Module) writeAlerts(
 		for i := range page.Rows {
 			rows[i] = alertFields(&page.Rows[i])
 			if !r.Clear {
-				rows[i] = m.masking.Exports().Map(rows[i])
+				rows[i] = m.masking.Exports().MaskMap(rows[i])
 			}
 		}
 		return cmp.Or(out.Write(rows), checkComplete(&page))
