@@ -55,7 +55,7 @@ func findMatches(list []match, text []byte) []match {
 			list, end = matchAssignment(list, text, i)
 			i = max(i+1, end)
 		case '<':
-			// input that imitates a sealed value is itself sealed, so that it decrypts to the original
+			// Input that imitates a sealed (encrypted) value is itself sealed, so that it decrypts to the original.
 			if bytes.HasPrefix(text[i:], []byte(sealedPrefix)) {
 				list = append(list, match{kind: None, from: i, to: i + len(sealedPrefix)}) // see Transforms.forged
 			}
@@ -153,7 +153,7 @@ func matchAtSign(list []match, text []byte, at int) []match {
 			break
 		}
 	}
-	if dot == to-1 && dot > 0 { // a full stop that ends a sentence
+	if dot == to-1 && dot > 0 { // a final dot ends the sentence, and is not part of the domain
 		to--
 		dot = at + bytes.LastIndexByte(text[at:to], '.')
 	}

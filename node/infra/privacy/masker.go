@@ -12,7 +12,8 @@ import (
 // Transform appends to dst the replacement for a sensitive value.
 type Transform func(dst, value []byte) []byte
 
-// Transforms holds the Transform for each kind and field. A nil Transform leaves a value unchanged.
+// Transforms holds the Transform for each kind and field. A nil Transform leaves a value unchanged. active is false if
+// there is no Transform at all.
 type Transforms struct {
 	kinds     [numKinds]Transform
 	fields    map[event.Name]Transform // take precedence over kinds
@@ -182,7 +183,9 @@ func (m *Masker) addKnownValue(value []byte, transform Transform) {
 	m.known = slices.Insert(m.known, at, k)
 }
 
-// Text appends to dst a field's value with its sensitive parts replaced.
+// Text appends to dst a field's value with its sensitive parts replaced. A sensitive field is transformed as a whole.
+// In any other field, Text replaces the values of the event's sensitive fields, and the sensitive data that it finds by
+// pattern.
 func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
 	if transform := m.transforms.forField(n); transform != nil && len(value) > 0 {
 		return transform(dst, value)

@@ -61,6 +61,7 @@ func (t *Transforms) MaskMap(e map[string]string) map[string]string {
 	return out
 }
 
+// pairs is a Row made of name and value pairs.
 type pairs [][2]string
 
 func (p pairs) Len() int          { return len(p) }

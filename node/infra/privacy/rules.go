@@ -185,7 +185,8 @@ func (r Rules) Transforms(dest Destination, seals *Seals) *Transforms {
 			out.drop[rule.Field] = rule.How == Hide
 		}
 	}
-	// an alert's attacker and victim fields repeat these addresses
+	// An alert's attacker and victim fields repeat the source and destination addresses, so a rule for either address
+	// applies to them too.
 	for _, address := range [...]event.Name{event.SourceIP, event.DestinationIP} {
 		for _, role := range [...]event.Name{event.AlertAttacker, event.AlertVictim} {
 			if transform := out.fields[address]; transform != nil && !out.drop[role] {

@@ -55,8 +55,8 @@ func accessClass(k Kind) byte {
 	return classPersonal
 }
 
-// transformForKey returns, for each kind, the transform that encrypts with one of the site's keys. Key number 0 means
-// the newest.
+// transformForKey returns, for each kind, the transform that encrypts with one of the site's keys. keyNumber may be
+// newestKey.
 func (s *Seals) transformForKey(keyNumber int) func(Kind) Transform {
 	return func(k Kind) Transform {
 		return func(dst, value []byte) []byte {
