@@ -9,7 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// offsets in seccomp_data; all supported architectures are little-endian
+// These are offsets in the kernel's seccomp_data, in which each argument takes 8 bytes. All supported architectures are
+// little-endian, so loading 32 bits at an argument's offset gives its lower half.
 const offsetSyscall, offsetArch, offsetArg0 = 0, 4, 16
 
 func load(offset uint32) unix.SockFilter {
@@ -55,7 +56,7 @@ func denyListFilter() []unix.SockFilter {
 	const x32 = 1 << 30 // the x32 ABI has the same calls under other numbers
 	code, allow, deny := filterPrologue()
 	for _, n := range []uint32{
-		// a filter cannot read clone3's flags; libraries fall back on clone
+		// clone3 is denied because a filter cannot read its flags. Libraries then fall back on clone.
 		unix.SYS_UNSHARE, unix.SYS_SETNS, unix.SYS_CLONE3,
 		unix.SYS_KEYCTL, unix.SYS_ADD_KEY, unix.SYS_REQUEST_KEY, unix.SYS_SYSLOG,
 		unix.SYS_BPF, unix.SYS_PERF_EVENT_OPEN, unix.SYS_USERFAULTFD, unix.SYS_IO_URING_SETUP,
