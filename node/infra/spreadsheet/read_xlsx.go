@@ -37,6 +37,8 @@ func EachRow(files *zip.Reader, row func(cells []string) error) error {
 	book := workbook{files: files}
 	sharedStringsPart := ""
 	sheets := map[string]bool{}
+	// The workbook's relationships name the files of its sheets and of its shared strings. There cannot be more sheets
+	// than files.
 	err := book.walk("_rels/workbook.xml.rels", func(e, _ *element) error {
 		switch kind, target := path.Base(e.attr("Type")), strings.TrimPrefix(e.attr("Target"), "/xl/"); {
 		case kind == "worksheet" && len(sheets) < len(files.File):
