@@ -146,17 +146,17 @@ func wordBelow(lines [][]*word, w *word, line int) (*word, int) {
 func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 	used := map[*word]bool{}
 	for i, line := range lines {
-		for _, w := range line {
-			number := trailingDigits(w.text)
-			if len(number) < 3 || used[w] || personal.IsIdentity([]byte(number)) {
+		for _, top := range line {
+			number := trailingDigits(top.text)
+			if len(number) < 3 || used[top] || personal.IsIdentity([]byte(number)) {
 				continue
 			}
 			var best wrappedNumber
 			// all lines but the last fill the cell; not required of an identity card number, which may be broken by
 			// hand
 			linesFillCell := true
-			next, lastLine := w, i
-			parts := []*word{w}
+			next, lastLine := top, i
+			parts := []*word{top}
 			for len(parts) < wrapLinesMax {
 				next, lastLine = wordBelow(lines, next, lastLine)
 				if next == nil || used[next] || leadingDigits(next.text) == "" {
@@ -165,7 +165,7 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 				nextDigits := leadingDigits(next.text)
 				number = number + nextDigits
 				parts = append(parts, next)
-				linesFillCell = linesFillCell && len(nextDigits) <= len(w.text)+1
+				linesFillCell = linesFillCell && len(nextDigits) <= len(top.text)+1
 				// Remember the longest stack so far that is a valid identity card number, or that fills its cell and is
 				// another personal number or resembles an identity card number.
 				maybeMisreadIdentity := len(number)%2 == 0 && resemblesIdentity(number)
@@ -173,7 +173,7 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 				if plausibleWrap || isIdentityNumber(number) {
 					best = wrappedNumber{parts: slices.Clone(parts), first: i, last: lastLine, number: number}
 				}
-				linesFillCell = linesFillCell && len(nextDigits) >= len(trailingDigits(w.text))-1
+				linesFillCell = linesFillCell && len(nextDigits) >= len(trailingDigits(top.text))-1
 				// The number cannot continue below a word that has more than digits.
 				if nextDigits != next.text {
 					break

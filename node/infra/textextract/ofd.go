@@ -115,8 +115,8 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 	deltaY := parseNumberList(attribute(code, "DeltaY"), len(text))
 	x := numberAttr(code, "X")
 	y := numberAttr(code, "Y")
-	jumped := true
-	var run strings.Builder
+	startsWord := true
+	var wordText strings.Builder
 	// DeltaX and DeltaY give the distance from each character to the next. A new word begins after a space, a vertical
 	// move, a step backward or a wide gap.
 	for i, r := range []rune(text) {
@@ -126,9 +126,9 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 		}
 		left := box[0] + ctm[0]*x + ctm[4]
 		baseline := box[1] + ctm[3]*y + ctm[5]
-		if jumped {
+		if startsWord {
 			// A word extends 85 % of the font size above the baseline, and 15 % below it.
-			run = strings.Builder{}
+			wordText = strings.Builder{}
 			words = append(words, word{
 				left:   left,
 				top:    baseline - 0.85*ctm[3]*size,
@@ -136,7 +136,7 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 			})
 		}
 		if !unicode.IsSpace(r) {
-			run.WriteRune(r)
+			wordText.WriteRune(r)
 		}
 		dx, dy := charWidth, 0.0
 		if i < len(deltaX) {
@@ -145,14 +145,14 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 		if i < len(deltaY) {
 			dy = deltaY[i]
 		}
-		words[len(words)-1].text = run.String()
+		words[len(words)-1].text = wordText.String()
 		words[len(words)-1].right = left + ctm[0]*charWidth
 		x = x + dx
 		y = y + dy
-		jumped = unicode.IsSpace(r) || math.Abs(dy) > size/3 || dx < 0 || dx > charWidth+size/3
+		startsWord = unicode.IsSpace(r) || math.Abs(dy) > size/3 || dx < 0 || dx > charWidth+size/3
 		if unicode.IsSpace(r) {
 			words[len(words)-1].right = left
-		} else if !jumped {
+		} else if !startsWord {
 			words[len(words)-1].right = left + ctm[0]*max(dx, charWidth)
 		}
 	}

@@ -190,8 +190,8 @@ func lineAt(lines []scanpage.Line, w word) int {
 // mapToPage maps words from the column of lines that tesseract was given back to their positions on the page. A line
 // that tesseract skipped becomes "?", so that the other cells of the row stay under their headings.
 func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
-	read := make([]bool, len(lines))
-	at := func(text string, r image.Rectangle) word {
+	hasWord := make([]bool, len(lines))
+	wordAt := func(text string, r image.Rectangle) word {
 		return word{
 			text:   text,
 			left:   float64(r.Min.X),
@@ -202,19 +202,19 @@ func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 	}
 	for _, w := range words {
 		i := lineAt(lines, w)
-		shown := at("", lines[i].Shown)
-		p := at(w.text, lines[i].Place)
-		if scale := p.height() / shown.height(); lines[i].Cell {
-			p.text = cellText(p.text)
-		} else if w.height()*2 < shown.height() { // several lines that touch
-			p.top, p.bottom = p.top+scale*(w.top-shown.top), p.top+scale*(w.bottom-shown.top)
+		inColumn := wordAt("", lines[i].Shown)
+		onPage := wordAt(w.text, lines[i].Place)
+		if scale := onPage.height() / inColumn.height(); lines[i].Cell {
+			onPage.text = cellText(onPage.text)
+		} else if w.height()*2 < inColumn.height() { // several lines that touch
+			onPage.top, onPage.bottom = onPage.top+scale*(w.top-inColumn.top), onPage.top+scale*(w.bottom-inColumn.top)
 		}
-		placed = append(placed, p)
-		read[i] = true
+		placed = append(placed, onPage)
+		hasWord[i] = true
 	}
 	for i, line := range lines {
-		if !read[i] {
-			placed = append(placed, at("?", line.Place))
+		if !hasWord[i] {
+			placed = append(placed, wordAt("?", line.Place))
 		}
 	}
 	return placed

@@ -45,20 +45,20 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	var text textBuilder
 	for i := range max(count, 0) {
 		descriptor := 4*(count+1) + 8*i
-		at := u32(pieceTable, descriptor+2)
+		offset := u32(pieceTable, descriptor+2)
 		charBytes := 2
 		// The piece has one byte per character, and its offset is stored doubled.
-		if at&oneByteFlag != 0 {
-			at = (at &^ oneByteFlag) / 2
+		if offset&oneByteFlag != 0 {
+			offset = (offset &^ oneByteFlag) / 2
 			charBytes = 1
 		}
 		characters := u32(pieceTable, 4*(i+1)) - u32(pieceTable, 4*i)
-		data, ok := sliceAt(document, at, charBytes*characters)
+		data, ok := sliceAt(document, offset, charBytes*characters)
 		if err := e.charge(ctx, len(data)); err != nil { // every piece may refer to the same text
 			return cmp.Or(e.write(text.String()), err)
 		}
 		complete = complete && ok
-		addDOCPiece(&text, data, charBytes, func(end int) paragraphMark { return marks[at+end] })
+		addDOCPiece(&text, data, charBytes, func(end int) paragraphMark { return marks[offset+end] })
 	}
 	err := e.write(text.String())
 	if !complete {
@@ -69,17 +69,17 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 }
 
 // addDOCPiece adds one piece of text, whose characters have size bytes each.
-func addDOCPiece(text *textBuilder, data []byte, size int, markAt func(end int) paragraphMark) {
+func addDOCPiece(text *textBuilder, data []byte, charBytes int, markAt func(end int) paragraphMark) {
 	const cellEnd, optionalHyphen = 7, 0x1f
 	start := 0
-	for at := 0; at+size <= len(data); at += size {
+	for at := 0; at+charBytes <= len(data); at += charBytes {
 		c := data[at]
-		isControl := c < ' ' && (size != 2 || data[at+1] == 0)
+		isControl := c < ' ' && (charBytes != 2 || data[at+1] == 0)
 		if !isControl {
 			continue
 		}
-		text.add(decodeOfficeText(data[start:at], size == 2))
-		start = at + size
+		text.add(decodeOfficeText(data[start:at], charBytes == 2))
+		start = at + charBytes
 		switch {
 		case c == cellEnd && markAt(start) == endsRow && strings.TrimSpace(text.pending.String()) == "":
 			text.endRow()
@@ -92,7 +92,7 @@ func addDOCPiece(text *textBuilder, data []byte, size int, markAt func(end int) 
 			text.add(" ")
 		}
 	}
-	text.add(decodeOfficeText(data[start:], size == 2))
+	text.add(decodeOfficeText(data[start:], charBytes == 2))
 }
 
 type paragraphMark byte
