@@ -28,7 +28,8 @@ func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (
 			storages[dir] = storage{}
 		}
 		storages[dir][strings.ToLower(path.Base(stream.Name))] = stream.Data
-		// charge deducts bytes from the budget for unpacked data, and fails when that is exhausted.
+		// charge deducts bytes from the budget for unpacked data, and fails when that is exhausted. A stream has a
+		// sixteenth of the fixed cost of an archive member.
 		return e.charge(ctx, len(stream.Data)+len(stream.Name)+memberCost/16)
 	})
 	firstErr = cmp.Or(firstErr, err)
@@ -79,8 +80,9 @@ func (e *extraction) readStorage(ctx context.Context, s storage, depth int) (kno
 	return true, err
 }
 
-// unwrapNativeFile extracts a file that was embedded in a document. The stream holds its name, its path, a temporary
-// path and the content. The last two are length-prefixed.
+// unwrapNativeFile extracts a file that was embedded in a document. The stream begins with a 4-byte size and a 2-byte
+// marker with the value 2. The file's name and path follow, each ending with a zero byte. After 4 more bytes come a
+// temporary path and the content, each prefixed with its 4-byte length.
 func unwrapNativeFile(stream []byte) (name string, file []byte) {
 	fields := bytes.SplitN(sliceFrom(stream, 6), []byte{0}, 3)
 	if len(fields) == 3 && u16(stream, 4) == 2 {
@@ -91,7 +93,7 @@ func unwrapNativeFile(stream []byte) (name string, file []byte) {
 			return string(fields[0]), file
 		}
 	}
-	return "object.doc", sliceFrom(stream, 4) // so that unknown content is reported
+	return "object.doc", sliceFrom(stream, 4) // with a document's name, unknown content is reported as an error
 }
 
 // readPPT reads the text atoms of a presentation ([MS-PPT] 2.3.1). Containers hold their records inline, so it steps

@@ -163,7 +163,7 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 		}
 	case xlsTextBox:
 		if size := u16(data, 10); size > 0 && b.unicode {
-			// The text is in the continuation records.
+			// The text is in the continuation records, each of which declares the width of its characters.
 			r.parts[0] = nil
 			b.notes.WriteString(r.readCharacters(size, false) + "\n")
 		}

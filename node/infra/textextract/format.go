@@ -78,11 +78,13 @@ func formatOf(head []byte) format {
 	// An Excel stream that is not inside a compound file.
 	case hasPrefix(head, "\x09\x08\x08\x00", "\x09\x08\x10\x00"):
 		return bareWorkbook
+	// A PDF header may also follow other data within the first 1024 bytes.
 	case hasPrefix(text, "%PDF-"),
 		containsAny(head, "%PDF-") && pdfHeader.Match(head[:min(len(head), 1024)]) && containsAny(head, " 0 obj"):
 		return pdfFile
 	case hasPrefix(text, `{\rtf`):
 		return rtfFile
+	// PNG, JPEG, TIFF, GIF, BMP and WebP.
 	case hasPrefix(head, "\x89PNG", "\xff\xd8\xff", "II*\x00", "MM\x00*", "GIF87a", "GIF89a"),
 		hasPrefix(head, "BM") && isBinary(head),
 		hasPrefix(head, "RIFF") && hasPrefix(sliceFrom(head, 8), "WEBP"):
@@ -96,6 +98,7 @@ func formatOf(head []byte) format {
 		hasPrefix(sliceFrom(head, 40), " EMF") && head[0] == 1,
 		hasPrefix(sliceFrom(head, 4), "ftyphei", "ftypmif1", "ftypavif"):
 		return unsupported
+	// These are byte order marks.
 	case hasPrefix(head, "\xff\xfe", "\xfe\xff"):
 		return utf16Text
 	case !isBinary(head):

@@ -152,8 +152,8 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 				continue
 			}
 			var best wrappedNumber
-			// all lines but the last fill the cell; not required of an identity card number, which may be broken by
-			// hand
+			// linesFillCell records whether all lines but the last are about as long as the first, as in a cell that
+			// wraps. An identity card number need not meet this condition, because it may have been broken by hand.
 			linesFillCell := true
 			next, lastLine := top, i
 			parts := []*word{top}

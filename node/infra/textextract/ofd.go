@@ -58,6 +58,7 @@ func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error 
 			inCode = false
 		}
 	})
+	// A page with hardly any words but many curves has its characters drawn as outlines, which cannot be read.
 	if len(words) < pageTextMin/8 && curves >= outlinesMin {
 		err = cmp.Or(err, fmt.Errorf("%w: its text is drawn as outlines", ErrFormat))
 	}

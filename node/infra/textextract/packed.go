@@ -51,7 +51,7 @@ func (e *extraction) readMember(ctx context.Context, name string, r io.Reader, d
 }
 
 func (e *extraction) readTar(ctx context.Context, r io.Reader, depth int) (firstErr error) {
-	// A charge of zero bytes only checks that budget and time remain.
+	// The loop charges zero bytes, which only checks that budget and time remain.
 	in := tar.NewReader(r)
 	for e.charge(ctx, 0) == nil {
 		h, err := in.Next()
@@ -73,7 +73,7 @@ func (e *extraction) readArchive(ctx context.Context, data []byte, depth int) (f
 		}
 		before := e.bytesLeft
 		firstErr = cmp.Or(firstErr, e.readMember(ctx, member.Name, bytes.NewReader(member.Data), depth))
-		// charge for it even if it was not read, because the child has unpacked it
+		// Charge for the whole member even if it was not read, because the child has unpacked it.
 		e.bytesLeft = min(e.bytesLeft, before-int64(len(member.Data)))
 		return e.charge(ctx, 0)
 	})
@@ -102,7 +102,7 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 	case has("META-INF/manifest.xml") && odfEncrypted(archive):
 		return ErrEncrypted
 	case has("xl/workbook.bin"), has("FixedDocumentSequence.fdseq", "FixedDocSeq.fdseq"), has("Index/Document.iwa"):
-		// XLSB, XPS, iWork
+		// These are XLSB, XPS and iWork files, which are not supported.
 		return ErrFormat
 	case has("xl/workbook.xml"):
 		firstErr = e.readXLSX(ctx, archive)

@@ -24,8 +24,8 @@ type ocrResult struct {
 }
 
 // isLegible reports whether OCR succeeded: it has at least one confident character for each expected line, and at least
-// half of all characters are confident. The second condition is waived for a photograph, which yields almost no
-// characters.
+// half of all characters are confident. The second condition is waived if OCR found fewer than minTextCharacters
+// characters, as it does in a photograph.
 func (r ocrResult) isLegible() bool {
 	return r.confident >= r.lines && (r.characters < minTextCharacters || r.confident*2 >= r.characters)
 }
@@ -33,7 +33,8 @@ func (r ocrResult) isLegible() bool {
 // minTextCharacters is the number of characters from which the result of OCR counts as text instead of noise.
 const minTextCharacters = 30
 
-// readImage runs OCR on an image. An illegible page is retried sideways and upside down.
+// readImage runs OCR on an image. An illegible page is retried sideways and upside down. The last parameter is the
+// nesting depth that every formatReader receives; an image has no nested files, so it is unused.
 func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstErr error) {
 	sum := sha256.Sum256(data)
 	if e.scanned[sum] {
@@ -73,7 +74,7 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 			}
 			return err
 		})
-		if errors.Is(err, ErrFormat) && len(best) == 0 { // tesseract decodes more variants
+		if errors.Is(err, ErrFormat) && len(best) == 0 { // the child cannot decode it, but tesseract may
 			e.scansLeft--
 			if e.scansLeft < 0 {
 				return errTooManyScans
@@ -101,6 +102,7 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 	return firstErr
 }
 
+// recognise runs tesseract on one page, and assembles the words that it finds into text.
 func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 	const minConfidence = 70
 	mode := "3" // automatic layout analysis
@@ -181,7 +183,8 @@ func appendOnSameLine(words []word, w word, lines []scanpage.Line) []word {
 	return words
 }
 
-// lineAt returns the index of the line in which tesseract saw w.
+// lineAt returns the index of the line in which tesseract saw w. A line's Shown field is its position in the image that
+// tesseract was given, and its Place field is its position on the original page.
 func lineAt(lines []scanpage.Line, w word) int {
 	return min(len(lines)-1,
 		sort.Search(len(lines), func(i int) bool { return float64(lines[i].Shown.Max.Y) >= w.middle() }))
@@ -206,7 +209,7 @@ func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 		onPage := wordAt(w.text, lines[i].Place)
 		if scale := onPage.height() / inColumn.height(); lines[i].Cell {
 			onPage.text = cellText(onPage.text)
-		} else if w.height()*2 < inColumn.height() { // several lines that touch
+		} else if w.height()*2 < inColumn.height() { // the line is really several that touch
 			onPage.top, onPage.bottom = onPage.top+scale*(w.top-inColumn.top), onPage.top+scale*(w.bottom-inColumn.top)
 		}
 		placed = append(placed, onPage)
@@ -220,11 +223,13 @@ func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 	return placed
 }
 
+// lookalikes replaces the characters that OCR confuses with digits or with an X, and removes stray punctuation.
 var lookalikes = strings.NewReplacer("O", "0", "o", "0", "l", "1", "I", "1", "S", "5", "B", "8", "×", "X", "义",
 	"X", "%", "X", " ", "", "|", "", ".", "", ",", "", "'", "", "_", "")
 
-// fixDigits corrects OCR errors in a word that is nearly all digits, if the result is a personal number. Otherwise it
-// only trims the remains of table lines.
+// fixDigits corrects OCR errors in a word that is nearly all digits. It uses the result if that has the form of a
+// personal number (isPersonalNumber), or is close to an identity card number without being a valid one
+// (resemblesIdentity). Otherwise it only trims the remains of table lines.
 func fixDigits(text string) string {
 	digits := 0
 	for _, r := range text {

@@ -71,6 +71,7 @@ func isPersonalNumber(digits string) bool {
 	return kind != ""
 }
 
+// brokenCell matches the start of a table cell that holds groups of digits separated by spaces.
 var brokenCell = regexp.MustCompile(`(?m)(?:^|\t) *\d{4,17}(?: +[\dXx]{1,14}){1,4} *`)
 
 // joinInCells joins split numbers in the tables of flattened HTML, as cellText does.

@@ -68,7 +68,8 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 		e.readDrawings(ctx, table, depth))
 }
 
-// addDOCPiece adds one piece of text, whose characters have size bytes each.
+// addDOCPiece adds one piece of text, whose characters have charBytes bytes each. markAt returns the kind of the
+// paragraph that ends at an offset in data.
 func addDOCPiece(text *textBuilder, data []byte, charBytes int, markAt func(end int) paragraphMark) {
 	const cellEnd, optionalHyphen = 7, 0x1f
 	start := 0
@@ -136,7 +137,7 @@ func paragraphMarks(document, table []byte) map[int]paragraphMark {
 			switch {
 			// 0x2417 is sprmPFTtp (end of a row), 0x6646 is sprmPHugePapx, and 0x2416 below is sprmPFInTable.
 			case bytes.Contains(properties, []byte("\x17\x24\x01")), hasPrefix(properties, "\x46\x66"):
-				// the properties of a wide row are stored elsewhere
+				// sprmPHugePapx counts as the end of a row, because the properties of a wide row are stored elsewhere.
 				marks[u32(page, 4*j+4)] = endsRow
 			case bytes.Contains(properties, []byte("\x16\x24\x01")):
 				marks[u32(page, 4*j+4)] = inTable
