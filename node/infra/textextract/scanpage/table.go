@@ -34,13 +34,13 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 		return true
 	})
 	g.markRules(vertical, 1, g.w)
-	rules := 0
+	rulePixels := 0
 	for _, a := range g.area {
 		if a == ruleArea {
-			rules++
+			rulePixels++
 		}
 	}
-	if rules*5 > len(g.area) { // a photograph
+	if rulePixels*5 > len(g.area) { // a photograph
 		return nil, nil
 	}
 	var lines []textLine
@@ -209,8 +209,8 @@ func (g grid) floodFill(start int) (lines []textLine) {
 func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 	const bestHeight, margin, sizeMax = 26.0, 16, 32_000
 	heights := make([]int, len(textLines))
-	for i, c := range textLines {
-		heights[i] = c.bands[0].Dy()
+	for i, line := range textLines {
+		heights[i] = line.bands[0].Dy()
 	}
 	slices.Sort(heights)
 	medianHeight := heights[len(heights)/2]
@@ -218,17 +218,17 @@ func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 	size := image.Pt(0, margin)
 	var lines []Line
 	var texts []*image.Gray
-	for _, c := range textLines {
-		c.bands = slices.DeleteFunc(c.bands, func(b image.Rectangle) bool { return b.Dy()*2 < medianHeight })
-		if len(c.bands) == 0 { // specks
+	for _, line := range textLines {
+		line.bands = slices.DeleteFunc(line.bands, func(b image.Rectangle) bool { return b.Dy()*2 < medianHeight })
+		if len(line.bands) == 0 { // specks
 			continue
 		}
-		text, place := g.joinBands(c, medianHeight*2/3)
-		shown := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())),
+		text, place := g.joinBands(line, medianHeight*2/3)
+		inColumn := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())),
 			size.Y+int(scale*float64(text.Rect.Dy())))
-		lines = append(lines, Line{Shown: shown, Place: place, Cell: c.middle > 0})
+		lines = append(lines, Line{Shown: inColumn, Place: place, Cell: line.middle > 0})
 		texts = append(texts, text)
-		size = image.Pt(max(size.X, shown.Max.X+margin), shown.Max.Y+margin)
+		size = image.Pt(max(size.X, inColumn.Max.X+margin), inColumn.Max.Y+margin)
 		if max(size.X, size.Y) > sizeMax || size.X*size.Y > pixelsMax {
 			return nil, nil
 		}
