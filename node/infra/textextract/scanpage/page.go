@@ -102,6 +102,7 @@ func prepare(picture image.Image, turns int) Page {
 	}
 	g := newWhiteImage(size.X, size.Y)
 	draw.Draw(g, g.Rect, picture, picture.Bounds().Min, draw.Over)
+	// Halve the image until it is small enough, and then rotate it.
 	for max(g.Rect.Dx(), g.Rect.Dy()) > sideMax {
 		g = resample(g, (g.Rect.Dx()+1)/2, (g.Rect.Dy()+1)/2, func(x, y float64) (float64, float64) {
 			return 2*x + 0.5, 2*y + 0.5
@@ -287,6 +288,7 @@ func estimateSkew(g *image.Gray) (best float64, ink int) {
 	for step := -4.0; step <= 4; step++ {
 		try(around + step*0.0004)
 	}
+	// Ignore a skew of less than one pixel across the page.
 	if math.Abs(best)*float64(w) < 1 {
 		best = 0
 	}

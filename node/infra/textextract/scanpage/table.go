@@ -40,7 +40,7 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 			rulePixels++
 		}
 	}
-	if rulePixels*5 > len(g.area) { // a photograph
+	if rulePixels*5 > len(g.area) { // with over a fifth of the pixels in lines, it is a photograph
 		return nil, nil
 	}
 	var lines []textLine
@@ -189,6 +189,7 @@ func (g grid) floodFill(start int) (lines []textLine) {
 			bands = append(bands, band)
 		}
 	}
+	// Drop the bands that are too small to be text.
 	bands = slices.DeleteFunc(bands, func(b image.Rectangle) bool { return b.Dx() < 2 || b.Dy() < 5 })
 	// The area is a cell if it has few bands, none wider than half the page, and touches neither the top nor the bottom
 	// of the page.
@@ -220,7 +221,7 @@ func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 	var texts []*image.Gray
 	for _, line := range textLines {
 		line.bands = slices.DeleteFunc(line.bands, func(b image.Rectangle) bool { return b.Dy()*2 < medianHeight })
-		if len(line.bands) == 0 { // specks
+		if len(line.bands) == 0 { // it held only specks
 			continue
 		}
 		text, place := g.joinBands(line, medianHeight*2/3)
