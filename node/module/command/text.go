@@ -116,18 +116,18 @@ var closedByLookalike = regexp.MustCompile(`[“”＂]\s*([,:\]}，：]|$)`)
 
 // syntaxError explains why the decoder stopped at offset. It uses cause if it finds no more specific explanation.
 func syntaxError(text []byte, offset int, cause string) error {
-	start, end := lastString(text[:offset])
-	inString := start > end
+	openQuote, stringEnd := lastString(text[:offset])
+	inString := openQuote > stringEnd
 	if inString {
-		end = offset
+		stringEnd = offset
 	}
 	// A string closed by a full-width quote runs on to the next ASCII quote, so the decoder stops well after the
 	// mistake.
-	justAfterString := end == offset-1
-	if start >= 0 && (inString || justAfterString) {
-		if at := closedByLookalike.FindIndex(text[start:end]); at != nil {
-			r, _ := utf8.DecodeRune(text[start+at[0]:])
-			return errorAt(text, start+at[0], lookalikes[r])
+	justAfterString := stringEnd == offset-1
+	if openQuote >= 0 && (inString || justAfterString) {
+		if match := closedByLookalike.FindIndex(text[openQuote:stringEnd]); match != nil {
+			r, _ := utf8.DecodeRune(text[openQuote+match[0]:])
+			return errorAt(text, openQuote+match[0], lookalikes[r])
 		}
 	}
 	r, _ := utf8.DecodeRune(text[offset:])
@@ -168,20 +168,20 @@ func syntaxError(text []byte, offset int, cause string) error {
 }
 
 // lastString returns the offsets of the last opening and the last closing quote; -1 for none.
-func lastString(text []byte) (start, end int) {
-	start, end = -1, -1
+func lastString(text []byte) (openQuote, closeQuote int) {
+	openQuote, closeQuote = -1, -1
 	for i := 0; i < len(text); i++ {
-		inString := start > end
+		inString := openQuote > closeQuote
 		switch {
 		case text[i] == '\\' && inString:
 			i++ // skip the escaped character
 		case text[i] == '"' && inString:
-			end = i
+			closeQuote = i
 		case text[i] == '"':
-			start = i
+			openQuote = i
 		}
 	}
-	return start, end
+	return openQuote, closeQuote
 }
 
 // checkDuplicateFields returns an error if an object in the valid JSON text has the same field twice. The decoder would
