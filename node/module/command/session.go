@@ -188,7 +188,8 @@ func (f *Flags) Notef(format string, args ...any) { f.Env.Notef(format, args...)
 // Word is a fixed text of the program, as opposed to data. Tables, PrintPairs and Sprintf translate it.
 type Word = terminal.Word
 
-// stream implements terminal.Stream.
+// stream wraps a command's standard output or standard error. It records in the session which kind of output was
+// written, and converts or escapes that output. It implements terminal.Stream.
 type stream struct {
 	w        io.Writer
 	escaped  *escapingWriter // writes to w; nil if bytes pass unchanged

@@ -156,6 +156,7 @@ func (f *Flags) flagError(err error) error {
 	if !unknown {
 		return Usagef("%s", err)
 	}
+	// Suggest a similar flag. Hidden and one-letter flags are not suggested, and very short input gets no suggestion.
 	var names []string
 	f.VisitAll(func(known *flag.Flag) {
 		if !f.Hidden(known.Name) && len(known.Name) > 1 {

@@ -72,6 +72,7 @@ func DecodeJSON(raw []byte, v any) error {
 		what := strings.TrimSpace(mistyped.Field + " must be " + jsonKind(mistyped.Type))
 		return errorAt(text, max(int(mistyped.Offset)-1, 0), what+"; found: "+mistyped.Value)
 	}
+	// The decoder gives no offset for an unknown field, so search the text for its name.
 	if name, ok := strings.CutPrefix(err.Error(), "json: unknown field "); ok {
 		if at := regexp.MustCompile(regexp.QuoteMeta(name) + `\s*:`).FindIndex(text); at != nil {
 			return errorAt(text, at[0], "unknown field "+name)
@@ -82,6 +83,7 @@ func DecodeJSON(raw []byte, v any) error {
 
 const jsonSpace = " \t\r\n"
 
+// errorAt returns an error that gives cause with the line and column of a byte offset in text.
 func errorAt(text []byte, offset int, cause string) error {
 	before := text[:min(offset, len(text))]
 	line := bytes.Count(before, []byte("\n")) + 1
