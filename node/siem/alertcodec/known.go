@@ -37,10 +37,10 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 	k.labelRoles(labelled.Metadata, a, roles)
 	first := cmp.Or(roles.Victim, alert.SideDestination)
 	for _, side := range [...]alert.Side{first, first.Other()} {
-		end := a.End(side).Addr().Unmap()
-		found, zoneName := k.lookup(end)
+		address := a.End(side).Addr().Unmap()
+		found, zoneName := k.lookup(address)
 		if found.Name == "" && found.Unit == "" && zoneName == "" {
-			if side == roles.Victim && k.isInside(end) { // an unregistered victim must not get its attacker's name
+			if side == roles.Victim && k.isInside(address) { // an unregistered victim must not get its attacker's name
 				break
 			}
 			continue
