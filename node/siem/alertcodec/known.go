@@ -57,7 +57,8 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 	}
 	src := a.Src.Addr().Unmap()
 	dst := a.Dst.Addr().Unmap()
-	// No sensor has seen the alert's packets and labelled their path between zones, so derive it from the addresses.
+	// If no sensor has seen the alert's packets and labelled their path between zones, derive it from the addresses. A
+	// missing address is replaced by the other one.
 	if a.Metadata[zone.LabelWay] == nil && (k.zoneOf(src) != "" || k.zoneOf(dst) != "") {
 		k.Zones.Path(cmp.Or(src, dst), cmp.Or(dst, src), 0, 0).Label(labelled.Metadata)
 	}
