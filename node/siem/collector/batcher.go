@@ -223,17 +223,17 @@ func (w *worker) flushBatch() error {
 // evaluateBatch passes the batch to detection. An event that causes a panic is skipped, and counted against its sender.
 func (w *worker) evaluateBatch() {
 	var e event.Event
-	for at := 0; at < w.batch.Len(); {
+	for next := 0; next < w.batch.Len(); {
 		err := task.Catch(func() error {
-			for at < w.batch.Len() {
-				w.batch.Event(at, &e)
-				at++
+			for next < w.batch.Len() {
+				w.batch.Event(next, &e)
+				next++
 				w.evaluator.Event(&e)
 			}
 			return nil
 		})
 		if err != nil {
-			w.c.recordPanic("detection", w.senders[at-1], &e, err)
+			w.c.recordPanic("detection", w.senders[next-1], &e, err)
 			w.evaluator = w.c.cfg.NewEvaluator() // the old evaluator's state may be corrupt
 		}
 	}

@@ -103,9 +103,9 @@ const workersPerCore = 2
 
 // New prepares a collector.
 func New(cfg Config) *Collector {
-	ended, end := context.WithCancel(context.Background())
-	end()
-	c := &Collector{cfg: cfg, ctx: context.Background(), canceledCtx: ended}
+	canceledCtx, cancel := context.WithCancel(context.Background())
+	cancel()
+	c := &Collector{cfg: cfg, ctx: context.Background(), canceledCtx: canceledCtx}
 	c.memory.SetMaxPending(cfg.MultilineMax)
 	c.loadLayouts()
 	c.loadOwners()
