@@ -30,7 +30,7 @@ type worker struct {
 	held      bool // the last line is a fragment that waits for its remainder
 	evaluator Evaluator
 
-	tally       []tally // scratch space of keepLast
+	tally       []tally // scratch space of keepLast, which remembers each input's newest logs for display
 	batch       event.Batch
 	senders     []*logs.Sender // the sender of each event in the batch
 	batchStart  int64          // when the batch's first event arrived
@@ -100,7 +100,7 @@ func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, pa
 	if result == logread.Unparsed {
 		from.CountUnparsed()
 	}
-	// a flow's time is its start, so it says nothing about the sender's clock
+	// Track the sender's clock, except for flows: a flow's time is its start, so it says nothing about that clock.
 	if e.Time != 0 && e.Class != event.ClassTraffic {
 		from.RecordTimestamp(time.Unix(0, e.Time), now, w.reader.AssumedZone())
 	}
@@ -155,6 +155,7 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 	}
 	e.Remove(event.Collector)
 	e.Str(event.Collector, from.Input)
+	// A line from a file gets a tag by which its input recognizes it after a crash.
 	addTag(e, from)
 	if e.Find(event.Sender) == nil { // already set only by an agent, to name the source file
 		e.Str(event.Sender, from.Name)
@@ -163,6 +164,7 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 		e.Str(event.OrganizationName, from.Unit)
 	}
 	if w.c.cfg.Address != nil {
+		// Enrich the event with information about its addresses.
 		w.c.cfg.Address(e)
 	}
 	if w.batch.Len() == 0 {
@@ -202,7 +204,7 @@ func (w *worker) flushBatch() error {
 	w.keepLast()
 	err := w.appendToJournal()
 	if w.blocking {
-		// until the journal recovers, each line is flushed alone, so that its caller gets the error
+		// Until the journal recovers, each line is flushed alone, so that its caller gets the error.
 		w.c.journalFailing.Store(err != nil)
 	}
 	if err != nil {

@@ -52,7 +52,7 @@ type Config struct {
 	SendersMax, MultilineMax int // senders per input, and records that wait for further lines; 0 = the default
 
 	PositionRetention time.Duration // how long the positions of a removed input are kept; 0 = for ever
-	// reports whether an input is configured, even if it cannot be added; may be nil
+	// Configured reports whether an input is configured, even if it cannot be added. It may be nil.
 	Configured func(input string) bool
 	RemoveFile func(path string) error // deletes a position file; nil = durable.Remove
 }
@@ -176,7 +176,7 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 			}
 		case now := <-silence.C:
 			c.checkSilentSenders(now)
-			c.saveLayouts() // covers senders that get no acknowledgements
+			c.saveLayouts() // Save the column layouts of W3C logs, which otherwise happens only before an acknowledgement.
 			c.saveOwners()
 		case <-decay.C:
 			// Halve each sender's longest recorded pause, so that one long gap does not count forever.
@@ -185,7 +185,8 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 	}
 }
 
-// flushBatches writes every batch that is older than age to the journal.
+// flushBatches writes every batch that is older than age to the journal. With an age of 0 it also waits for busy
+// workers, so that no batch is left.
 func (c *Collector) flushBatches(age time.Duration) error {
 	var errs []error
 	now := time.Now().UnixNano()

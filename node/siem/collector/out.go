@@ -62,7 +62,7 @@ func (w *lineWriter) Event(from *logs.Sender, fill func(*event.Event) error) err
 
 // trackHeld remembers a sender whose line is held back, and returns err.
 func (w *lineWriter) trackHeld(wk *worker, from *logs.Sender, err error) error {
-	if wk.held && w.onFull != logs.Shed && !slices.Contains(w.held, from) { // datagrams are never acknowledged
+	if wk.held && w.onFull != logs.Shed && !slices.Contains(w.held, from) { // a writer that sheds never commits, as for datagrams
 		w.held = append(w.held, from)
 	}
 	wk.held = false
@@ -82,7 +82,7 @@ func (w *lineWriter) saveHeld() error {
 		}
 	}
 	w.held = nil
-	for _, wk := range w.workers { // another goroutine may have joined or flushed a fragment, on any worker
+	for _, wk := range w.workers { // another goroutine may have put a fragment into any worker's batch
 		wk.mu.Lock()
 		if err := wk.flushAndUnlock(math.MaxInt64); err != nil {
 			return err
@@ -152,6 +152,7 @@ func (w *lineWriter) Commit(ctx context.Context) error {
 func (w *worker) flushPending(pending pendingBatch) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	// Flush only if the batch that received the last line is still the worker's current one.
 	if pending.batch == w.batchCount+1 && w.batch.Len() > 0 {
 		if err := w.flushBatch(); err != nil {
 			return err

@@ -26,7 +26,7 @@ var positionName = regexp.MustCompile(`^[0-9a-f]{32}$`)
 type owner struct {
 	Files      map[string]bool `json:"files"`
 	RemovedFor time.Duration   `json:"removed,omitempty"`
-	// when RemovedFor was last updated; zero while the input is configured
+	// Checked is when RemovedFor was last updated. It is zero while the input is configured.
 	Checked time.Time `json:"checked,omitzero"`
 }
 
