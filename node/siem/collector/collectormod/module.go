@@ -89,6 +89,8 @@ func (m *Module) open(h *module.Host) (err error) {
 		return err
 	}
 	m.openFailover()
+	// Services start in ascending Order and stop in reverse. Why gives the reason for the order by describing what
+	// happens when this service stops, and Budget is the time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "logs",
 		Order:   370,
@@ -108,6 +110,7 @@ func (m *Module) ready() error {
 
 func (m *Module) routes(r *api.Router) { settingsRoutes(r, settingsPort{m.settings.Manager, m}) }
 
+// commands returns the module's commands. The numbers set their order in the help.
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(270, maskingTestCommand()),

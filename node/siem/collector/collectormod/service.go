@@ -90,7 +90,7 @@ func (m *Module) addInput(ctx context.Context, in config.Input) error {
 	if in.Failover {
 		in.Run = m.failover.Share(in.Name, in.Run)
 	}
-	// compiles the built-in packs now, so that the first lines do not wait for it
+	// The result is not needed. The call compiles the built-in packs now, so that the first lines do not wait for that.
 	m.Packs.Packs.Has(in.Pack)
 	zone, _ := inputZone(in.Zone)                  // validated by checkInput
 	encoding, _ := logs.ParseEncoding(in.Encoding) // validated with the configuration
