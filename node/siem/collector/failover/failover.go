@@ -171,10 +171,10 @@ func (in *sharedInput) assignment() (assignment, error) {
 }
 
 // acquire returns when this node owns the input and has its position, or when ctx ends.
-func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
+func (in *sharedInput) acquire(ctx context.Context, setStandby func(bool)) error {
 	s, me := in.s, in.s.cfg.Node
 	for s.cfg.WaitCurrent(ctx) != nil {
-		standby(true)
+		setStandby(true)
 		if !task.Sleep(ctx, pollInterval) {
 			return nil
 		}
@@ -224,7 +224,7 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 				continue
 			}
 		}
-		standby(true)
+		setStandby(true)
 		if !task.Sleep(ctx, pollInterval) {
 			return nil
 		}
