@@ -49,7 +49,7 @@ type Rules struct {
 	sigmaEvicted     uint64 // groups that earlier detectors evicted
 	webReportedEarly uint64 // attacks that earlier detectors reported without waiting for the response
 
-	others map[string]engine.Detector // detectors that other components manage, by name
+	otherDetectors map[string]engine.Detector // detectors that other components manage, by name
 
 	SignatureSet layeredSet[signature.Source, *signature.Set]
 	SigmaSet     layeredSet[sigma.File, *sigma.Set]
@@ -58,7 +58,7 @@ type Rules struct {
 // NewRules returns an engine without rules.
 func NewRules(cfg *config.Config) *Rules {
 	r := &Rules{
-		Engine: engine.New(nil), Shared: &signature.Shared{}, others: map[string]engine.Detector{},
+		Engine: engine.New(nil), Shared: &signature.Shared{}, otherDetectors: map[string]engine.Detector{},
 		Opt: signature.Options{
 			HomeNet:     cfg.HomeNet,
 			ExternalNet: cfg.ExternalNet,
@@ -80,7 +80,7 @@ func (r *Rules) InForce() (signatures, sigmaRules int, web bool) {
 	if r.Rules != nil {
 		signatures = r.Rules.Len()
 	}
-	return signatures, r.sigmaRuleCount, r.others[webDetector] != nil
+	return signatures, r.sigmaRuleCount, r.otherDetectors[webDetector] != nil
 }
 
 // webDetector is the key of the web attack detector in Rules.others.
@@ -90,7 +90,7 @@ const webDetector = "web"
 func (r *Rules) WebStats() webattack.Stats {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
-	if d, ok := r.others[webDetector].(*webattack.Detector); ok {
+	if d, ok := r.otherDetectors[webDetector].(*webattack.Detector); ok {
 		return d.Stats()
 	}
 	return webattack.Stats{}
@@ -115,7 +115,7 @@ func (r *Rules) SetBuiltin(set catalog.Set) {
 func (r *Rules) WebAttacks() (waiting int64, reportedEarly uint64) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
-	if d, ok := r.others[webDetector].(*webattack.Detector); ok {
+	if d, ok := r.otherDetectors[webDetector].(*webattack.Detector); ok {
 		// Hurried counts the attacks that were reported without waiting for the response.
 		waiting, reportedEarly = int64(d.Waiting()), d.Stats().Hurried
 	}
@@ -160,8 +160,8 @@ func (r *Rules) swapLocked() {
 	if r.sigma != nil {
 		rs.Detectors = append(rs.Detectors, r.sigma)
 	}
-	for _, name := range slices.Sorted(maps.Keys(r.others)) {
-		rs.Detectors = append(rs.Detectors, r.others[name])
+	for _, name := range slices.Sorted(maps.Keys(r.otherDetectors)) {
+		rs.Detectors = append(rs.Detectors, r.otherDetectors[name])
 	}
 	r.Engine.Swap(rs)
 }
@@ -170,15 +170,15 @@ func (r *Rules) swapLocked() {
 func (r *Rules) Use(name string, d engine.Detector) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
-	if d == nil && r.others[name] == nil {
+	if d == nil && r.otherDetectors[name] == nil {
 		return
 	}
-	if old, ok := r.others[name].(*webattack.Detector); ok && r.others[name] != d {
+	if old, ok := r.otherDetectors[name].(*webattack.Detector); ok && r.otherDetectors[name] != d {
 		r.webReportedEarly += old.Stats().Hurried
 	}
-	r.others[name] = d
+	r.otherDetectors[name] = d
 	if d == nil {
-		delete(r.others, name)
+		delete(r.otherDetectors, name)
 	}
 	r.swapLocked()
 }
