@@ -83,7 +83,7 @@ func (r *Rules) InForce() (signatures, sigmaRules int, web bool) {
 	return signatures, r.sigmaRuleCount, r.otherDetectors[webDetector] != nil
 }
 
-// webDetector is the key of the web attack detector in Rules.others.
+// webDetector is the key of the web attack detector in Rules.otherDetectors.
 const webDetector = "web"
 
 // WebStats returns the statistics of the current web attack detector.
