@@ -234,9 +234,9 @@ func dnsNamesCommand() command.Command {
 				return err
 			}
 			out := bufio.NewWriter(e.Stdout)
-			counts := map[bool]int{}
+			countByGenerated := map[bool]int{}
 			leftOver, err := behavior.ScoreNames(model, names, *batches, func(v behavior.Verdict) error {
-				counts[v.Generated]++
+				countByGenerated[v.Generated]++
 				if *f.JSON {
 					return command.PrintJSON(out, v)
 				}
@@ -248,7 +248,7 @@ func dnsNamesCommand() command.Command {
 			if err := errors.Join(err, out.Flush()); err != nil {
 				return err
 			}
-			e.Notef("%d of %d look generated\n", counts[true], counts[true]+counts[false])
+			e.Notef("%d of %d look generated\n", countByGenerated[true], countByGenerated[true]+countByGenerated[false])
 			if leftOver > 0 {
 				e.Notef("the last %d names are too few for a batch\n", leftOver)
 			}

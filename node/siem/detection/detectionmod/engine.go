@@ -27,7 +27,7 @@ func (m *Module) openEngine() error {
 	m.dryRunner = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
 	m.dryRunner.Options.Names = nil
 	// A socket that is not UDP leaves the address zero, and then nothing is exempt from the blocks.
-	mesh, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String())
+	meshAddr, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String())
 	var err error
 	if file := m.Config.SigmaValuesFile; file != "" {
 		m.Rules.Values, err = sigma.ReadValues(file)
@@ -55,7 +55,7 @@ func (m *Module) openEngine() error {
 		Namespace: m.Config.Enforce.Namespace,
 		Site:      m.Config.Site,
 		Node:      m.Config.Node,
-		Mesh:      mesh,
+		Mesh:      meshAddr,
 		Logger:    m.Log.With("part", "enforce"),
 		Now:       m.policy.ExpiryClock,
 		OnGap:     m.raiseGap,
