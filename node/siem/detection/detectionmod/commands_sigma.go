@@ -30,7 +30,8 @@ func repeatListFlags(args []string) []string {
 			listFlag = a
 		case strings.HasPrefix(a, "-"):
 			listFlag = ""
-		// The first path after a flag already has it. After --rules, only rule files and directories get the flag.
+		// Insert the flag before a further path of the list. The first path directly follows the flag, so it needs
+		// none. After --rules, only rule files and directories belong to the list.
 		case listFlag == "--logs" && args[i-1] != listFlag,
 			listFlag == "--rules" && args[i-1] != listFlag && (sigma.IsRule(a) || command.IsDir(a)):
 			out = append(out, listFlag)
@@ -166,6 +167,7 @@ func scenarioTryCommand() command.Command {
 			if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 				return err
 			}
+			// Without files to run over, the scenarios are only checked.
 			options := rule.Options{Check: len(f.Args) == 0}
 			if *values != "" {
 				options.Values, err = sigma.ReadValues(*values)
@@ -235,6 +237,7 @@ func dnsNamesCommand() command.Command {
 			}
 			out := bufio.NewWriter(e.Stdout)
 			countByGenerated := map[bool]int{}
+			// With --batches, leftOver is the number of names at the end that are too few to form a batch.
 			leftOver, err := behavior.ScoreNames(model, names, *batches, func(v behavior.Verdict) error {
 				countByGenerated[v.Generated]++
 				if *f.JSON {

@@ -26,7 +26,8 @@ func (m *Module) openEngine() error {
 	m.Suppressions = &policy.Suppressions{Site: m.Config.Site}
 	m.dryRunner = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
 	m.dryRunner.Options.Names = nil
-	// A socket that is not UDP leaves the address zero, and then nothing is exempt from the blocks.
+	// The node's own socket is exempt from the blocks. If it is not a UDP socket, the address stays zero and nothing is
+	// exempt.
 	meshAddr, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String())
 	var err error
 	if file := m.Config.SigmaValuesFile; file != "" {

@@ -17,10 +17,11 @@ func (m *Module) checkEnforcement(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// checkBlockLists reports a degraded state while a block list is refused, unless the firewall refused it and nothing
-// needs to be blocked.
+// checkBlockLists reports a degraded state while a block list is refused. It makes an exception if the refusal is the
+// firewall's own, such as enforcement being off, and no address needs to be blocked.
 func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
 	for _, verdict := range m.policy.Applier.Summary().Verdicts {
+		// Wanted counts the entries to be blocked. The refusal is the firewall's own if the two reasons are equal.
 		if verdict.Kind == policy.KindBlocklist && !verdict.Applied &&
 			(m.blocklists.Wanted() > 0 || verdict.Reason != m.enforcer.Status().Reason) {
 			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", verdict.Name, verdict.Issuer,
