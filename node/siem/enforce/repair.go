@@ -189,7 +189,7 @@ func (e *Enforcer) writeLocked(blocks []policy.Block) error {
 	rebuild := err != nil || e.compareRules(before) != nil
 	err = e.replaceLocked(blocks, rebuild)
 	if err != nil && !rebuild {
-		err = e.replaceLocked(blocks, true) // the sets may have been replaced by sets of another type
+		err = e.replaceLocked(blocks, true) // Retry with a rebuild of the table, because the sets may have been replaced by sets of another type.
 	}
 	if errors.Is(err, ErrUnsupported) && e.layout.timeouts {
 		err = e.replaceWithoutTimeoutsLocked(blocks)
@@ -215,6 +215,7 @@ func (e *Enforcer) replaceWithoutTimeoutsLocked(blocks []policy.Block) error {
 	return nil
 }
 
+// replaceLocked writes blocks to the kernel and records the write. If rebuild is set, the whole table is recreated.
 func (e *Enforcer) replaceLocked(blocks []policy.Block, rebuild bool) error {
 	w := newTableWrite(blocks, e.cfg.Now(), e.layout.timeouts)
 	if err := e.kernel.replace(w.ranges, e.layout, rebuild); err != nil {
