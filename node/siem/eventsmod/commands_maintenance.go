@@ -282,23 +282,23 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		clusterConfig.KeyFile = cfg.Store.KeyFile
 		clusterConfig.Nodes = func() []string { return cfg.Store.Nodes }
 	}
-	from, err := victorialogs.New(localConfig)
+	localStore, err := victorialogs.New(localConfig)
 	if err != nil {
 		return err
 	}
-	to, err := victorialogs.New(clusterConfig)
+	clusterStore, err := victorialogs.New(clusterConfig)
 	if err != nil {
 		return err
 	}
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	ended := make(chan error, 2)
-	go func() { ended <- from.Run(running) }()
-	go func() { ended <- to.Run(running) }()
+	go func() { ended <- localStore.Run(running) }()
+	go func() { ended <- clusterStore.Run(running) }()
 	defer func() {
 		stop()
 		err = errors.Join(err, <-ended, <-ended)
 	}()
-	if err := errors.Join(to.CheckCluster(ctx), from.Ready(ctx), to.Ready(ctx)); err != nil {
+	if err := errors.Join(clusterStore.CheckCluster(ctx), localStore.Ready(ctx), clusterStore.Ready(ctx)); err != nil {
 		return err
 	}
 	if len(cfg.Store.MirrorNodes) > 0 { // the events go to the first copy, and the node fills the second from there
@@ -310,8 +310,8 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	m := maintenance.Move{
 		Dir:  localConfig.Dir,
 		Node: localConfig.Node,
-		From: from,
-		To:   to,
+		From: localStore,
+		To:   clusterStore,
 		OnDayDone: func(class string, day time.Time, rows uint64) {
 			e.Notef("%s  %s  %d\n", day.Format(time.DateOnly), command.Word(class), rows)
 		},
@@ -320,7 +320,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		return maintenance.Days(filepath.Join(localConfig.Dir, class))
 	})
 	if err == nil {
-		err = to.Drain(ctx)
+		err = clusterStore.Drain(ctx)
 	}
 	if err != nil {
 		return err

@@ -224,10 +224,10 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 // verifyCounts compares each storage with its count record. With accept, the missing events are not reported again. It
 // also returns lines for display.
 func verifyCounts(
-	ctx context.Context, e command.Env, data string, accept bool,
+	ctx context.Context, e command.Env, dataDir string, accept bool,
 ) (missing map[string][]counts.Gap, lines []any, err error) {
 	missing = map[string][]counts.Gap{}
-	err = eachStorage(data, func(s classStorage) error {
+	err = eachStorage(dataDir, func(s classStorage) error {
 		r, err := counts.Load(s.dir)
 		if err != nil {
 			lines = append(lines, "not counted", e.Sprintf("%v; the node writes it anew", err))
@@ -237,7 +237,7 @@ func verifyCounts(
 			return nil
 		}
 		countSource := "as last counted by the node, which is stopped"
-		if engine, runs := s.engine.(counts.Counter); runs {
+		if engine, running := s.engine.(counts.Counter); running {
 			if err := r.Recount(ctx, engine, time.Now()); err != nil {
 				// a damaged part can fail the query, and must still be listed
 				lines = append(lines, "not counted", e.Message(err.Error()))
