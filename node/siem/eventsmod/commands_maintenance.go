@@ -39,7 +39,8 @@ func eachStorage(data string, f func(s classStorage) error) error {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		s := classStorage{class: storeClasses()[class]}
 		s.dir = filepath.Join(data, format.StoreDir, s.class)
-		// OpenDays returns nil if the storage's engine is not running.
+		// OpenDays returns nil if the storage's engine is not running. A nil pointer must not be stored in the
+		// interface s.engine.
 		engine, err := victorialogs.OpenDays(s.dir)
 		if err != nil {
 			return err
@@ -276,7 +277,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		clusterConfig.Dir = ""
 		clusterConfig.Command = nil
 		clusterConfig.URL = cfg.Store.URL
-	} else { // run alongside the node, with separate engines and outboxes
+	} else { // With storage nodes, the move runs alongside the node, so it needs its own engines and outboxes (the queues of events for each storage node).
 		clusterConfig.Dir = filepath.Join(localConfig.Dir, "move")
 		clusterConfig.Purpose = " move"
 		clusterConfig.KeyFile = cfg.Store.KeyFile
@@ -290,6 +291,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err != nil {
 		return err
 	}
+	// Run both stores in the background until this function returns.
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	ended := make(chan error, 2)
 	go func() { ended <- localStore.Run(running) }()
@@ -301,7 +303,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err := errors.Join(clusterStore.CheckCluster(ctx), localStore.Ready(ctx), clusterStore.Ready(ctx)); err != nil {
 		return err
 	}
-	if len(cfg.Store.MirrorNodes) > 0 { // the events go to the first copy, and the node fills the second from there
+	if len(cfg.Store.MirrorNodes) > 0 { // The events go to the first copy only. Mark the second as possibly incomplete, before and after the move, so that the node fills it from the first.
 		if err := victorialogs.MarkMirrorSuspect(localConfig.Dir); err != nil {
 			return err
 		}
@@ -325,7 +327,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err != nil {
 		return err
 	}
-	if cfg.Store.URL == "" { // the directory also holds the outboxes for the storage nodes, which must stay
+	if cfg.Store.URL == "" { // Name only the subdirectories to remove, because the directory also holds the outboxes for the storage nodes, which must stay.
 		localConfig.Dir = filepath.Join(localConfig.Dir, "{events,logs,alerts,move}")
 	}
 	if *f.JSON {

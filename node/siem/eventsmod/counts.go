@@ -111,7 +111,8 @@ func (m *Module) watchCounts(
 				c.droppedAt = time.Now()
 				c.mu.Unlock()
 			}
-			// Alerts come from the ledger, which keeps them, and not through the journal.
+			// The storage of alerts is not counted, because alerts come from the ledger, which keeps them, and not
+			// through the journal.
 			if c.class == event.ClassAlert || !c.isDue(m.Clock.Now()) || !states[c.class].Up {
 				continue
 			}
@@ -149,17 +150,21 @@ func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64
 		return 0, err
 	}
 	gaps, _ := r.Gaps(c.dir, to.At) // the health check reports the error
+	// Count all days again if events seem to be missing, if the daily recount is due, or if the engine has dropped
+	// events since the last one.
 	if len(gaps) > 0 || hasElapsed(r.Recounted, to.At, recountInterval) || c.droppedAt.After(r.Recounted) {
 		err = r.Recount(ctx, c.engine, to.At)
 		gaps, _ = r.Gaps(c.dir, to.At)
 	}
-	// a stopping node raises no alert, and a loss saved in the record would never be raised later
+	// Do not save the record if the node is stopping. It raises no alert then, and a loss that is already in the record
+	// would never be raised later.
 	if err := ctx.Err(); err != nil {
 		return 0, err
 	}
 	for _, g := range gaps {
 		oldDay := before.Days[g.Day]
 		newDay := r.Days[g.Day]
+		// Count only the increase in the day's missing events.
 		if oldMissing, newMissing := oldDay.Acknowledged-oldDay.Found,
 			newDay.Acknowledged-newDay.Found; newMissing > oldMissing {
 			missing += newMissing - oldMissing
@@ -237,6 +242,7 @@ func verifyCounts(
 			return nil
 		}
 		countSource := "as last counted by the node, which is stopped"
+		// s.engine is nil unless the node is running.
 		if engine, running := s.engine.(counts.Counter); running {
 			if err := r.Recount(ctx, engine, time.Now()); err != nil {
 				// a damaged part can fail the query, and must still be listed

@@ -51,6 +51,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
+	// Register the journal even if opening the store fails, so that it is closed.
 	err := m.openEvents()
 	if m.Journal != nil {
 		m.Lifecycle.Add(lifecycle.Service{

@@ -26,7 +26,8 @@ func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) 
 		m.Log.Error("the event store is damaged", "path", r.Path, "why", r.Why)
 		loss := datadir.Loss{Kind: "store", Problem: datadir.Unreadable, Aside: r.QuarantinePath}
 		loss.File, _ = filepath.Rel(m.Config.Data, r.Path) // cannot fail: the path is inside the data directory
-		// Aside is the path to which the damaged part was moved. If nothing was moved, the damage counts as recovered.
+		// QuarantinePath is the path to which the damaged part was moved. If nothing was moved, the damage counts as
+		// recovered.
 		if r.QuarantinePath == "" {
 			loss.Restored = time.Now()
 		}
