@@ -34,6 +34,8 @@ type Requester struct{ Site, User, Why string }
 // Fetch gets an alert's evidence from the site that raised it. If that site cannot provide it, the error is an
 // *api.Problem.
 func Fetch(ctx context.Context, hub *query.Hub, requester Requester, a *api.Alert) (out api.AlertEvidence, err error) {
+	// Packets is the name of the file that holds the alert's packets. The metadata has at most one such name, so Join
+	// yields that name or "".
 	expr, err := json.Marshal(request{
 		Alert:   a.ID,
 		Node:    a.Sensor,

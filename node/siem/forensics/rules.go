@@ -60,6 +60,7 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 	if err != nil {
 		return "", err
 	}
+	// The cache is valid only as long as no policy has changed.
 	var versions []byte
 	for _, h := range heads {
 		versions = fmt.Append(versions, h.Key, h.Versions)
@@ -93,6 +94,7 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 	return text, err
 }
 
+// eachBody calls each with the text of every policy of a kind, and then with the built-in rules of that kind.
 func (r *Rules) eachBody(ctx context.Context, kind string, each func(string)) error {
 	heads, err := r.Heads()
 	for _, h := range heads {
@@ -204,6 +206,7 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvi
 	if len(hits) == 0 {
 		return nil
 	}
+	// The rule may match several times. Use the match that is nearest to the alert's time.
 	nearest := slices.MinFunc(hits, func(a, b signature.Attempt) int {
 		return cmp.Compare(a.At.Sub(req.Time).Abs(), b.At.Sub(req.Time).Abs())
 	})

@@ -25,7 +25,7 @@ const (
 	captureBytesMax = 8 << 20 // fits into one answer as base64, together with the events
 	// rowBytes is the size of the chunks into which an answer is split.
 	rowBytes = 128 << 10
-	// how far before its alert an event is searched for; longer than any rule's window
+	// eventSearchWindow is how far before its alert an event is searched for. It is longer than any rule's window.
 	eventSearchWindow = 31 * 24 * time.Hour
 )
 
@@ -61,7 +61,8 @@ func (s *Searcher) Search(
 	if err != nil {
 		return 0, nil, fmt.Errorf("write evidence: %w", err)
 	}
-	// audit the capture that was actually read, whichever alert the request named
+	// r.Packets names the capture file. If that name does not begin with the alert's ID, add it to the audit entry, so
+	// that the entry shows what was actually read.
 	if e.Capture != nil && !strings.HasPrefix(r.Packets, r.Alert) {
 		r.Alert += " " + r.Packets
 	}
@@ -74,8 +75,9 @@ func (s *Searcher) Search(
 	for piece := range slices.Chunk(payload, rowBytes) {
 		n++
 		if !found(&wire.Row{
-			Origin:  s.Site,
-			Type:    evidenceStore,
+			Origin: s.Site,
+			Type:   evidenceStore,
+			// The row's ID is its number, padded to 16 bytes.
 			Id:      binary.BigEndian.AppendUint64(make([]byte, 8), n),
 			Payload: piece,
 		}) {
