@@ -253,7 +253,7 @@ func (f *field) render(contentType string, remaining *budget) Content {
 		return f.decodeAs(c, remaining)
 	}
 	data, offset, marks := f.window(binaryMax, remaining)
-	*remaining -= budget(3 * len(data)) // a hex dump takes four characters per byte
+	*remaining -= budget(3 * len(data)) // a hex dump takes four characters per byte, and window has charged only one
 	at := 0
 	spans := splitSpans(len(data), marks, func(to int, _ bool) string {
 		from := at

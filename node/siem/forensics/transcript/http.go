@@ -58,7 +58,7 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 		ex.seen++
 		e := &exchange{Exchange: Exchange{Number: ex.seen}, tx: t}
 		t.Ext = e
-		// the alert's transaction may still follow, so drop the oldest
+		// If the list is full and the alert's transaction may still follow, drop the oldest one.
 		if len(ex.list) == exchangesMax && !t.Begun.After(ex.alertTime) {
 			*ex.list[0] = exchange{}
 			ex.list = slices.Delete(ex.list, 0, 1)

@@ -30,6 +30,7 @@ type chunks struct {
 }
 
 func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
+	// Keep the raw payload of datagrams, and of TCP segments as long as nothing has been reassembled.
 	if len(p.Payload) > 0 && (p.Kind != packet.KindTCP || len(c.list) == 0) {
 		c.segments = append(c.segments, &chunk{field: field{data: bytes.Clone(p.Payload)}, dir: dir, at: p.Time})
 	}
@@ -94,6 +95,7 @@ func (c *chunks) finish(t *Transcript, now time.Time) {
 		}
 		c.drain(first, now)
 		c.drain(first.Other(), now)
+		// Add an empty chunk for bytes that are missing at the very end.
 		for dir, n := range c.missing {
 			if n > 0 {
 				c.add(flow.Direction(dir), nil, now)
@@ -114,7 +116,8 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 	if len(c.list) == 0 {
 		return false
 	}
-	// Order the chunks by distance from the alert, because locate prefers the first of equal matches.
+	// Collect the chunks of the alert's side: first those up to the alert, going backwards, and then those after it.
+	// The order matters, because locate prefers the first of equal matches.
 	var before, after []*field
 	index := map[*field]int{}
 	for i, ch := range c.list {
