@@ -94,7 +94,7 @@ func (w *Watch) currentFeeds() (list []api.Feed, omitted int) {
 		input.Total.At = now
 		listed := len(list)
 		for _, s := range in.Senders {
-			// The entry with this name is not an actual sender.
+			// Skip the pseudo-sender that holds the totals of the senders that the input has forgotten.
 			if s.Name != collector.Gone {
 				list = append(list, w.senderFeed(input, s))
 			}
