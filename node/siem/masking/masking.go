@@ -75,8 +75,9 @@ func ReadMasking(file string) (privacy.Rules, error) {
 	return privacy.Parse(file, string(document.PlainText(text)))
 }
 
-// Build implements policy.Builder. The policies of the sites above are applied first, so that the nearer site's rules
-// take precedence for its own users' data.
+// Build implements policy.Builder. It combines the built-in rules with the masking policies. The policies of the sites
+// above are applied first, so that the nearer site's rules take precedence for its own users' data. The returned
+// function installs the result, and reports how many rules the policies have added.
 func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	refused := map[policy.Key]string{}
 	above, own := s.Builtin, s.localRules
@@ -119,8 +120,8 @@ func (s *Service) TransformsFor(output privacy.Destination, extra ...privacy.Rul
 	}
 }
 
-// MaskAlert masks the event data that an alert quotes, in the same way as query answers. Alerts are replicated upward,
-// and a site above chooses the rules that raise them.
+// MaskAlert masks the event data that an alert quotes, in the same way as query answers. This is needed because alerts
+// are replicated upward, and a site above chooses the rules that raise them.
 func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 	masker := privacy.NewMasker(s.Answers())
 	masker.Start(e)
