@@ -16,7 +16,8 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// loadDetectors loads the detectors besides the signature rules: indicators, the web attack detector and YARA rules.
+// loadDetectors loads the detectors besides the signature rules: indicators, the web attack detector and YARA rules. It
+// also selects the file digests that the rules, the indicators and the outputs need.
 func (j *job) loadDetectors() error {
 	wanted := maps.Clone(j.opts.digests) // digests needed by filemd5 and similar keywords
 	if wanted == nil {

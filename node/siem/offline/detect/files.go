@@ -83,6 +83,7 @@ func (f *files) addFile(name string) error {
 	return nil
 }
 
+// add records a classification.config as such, and any other file as rules.
 func (f *files) add(name string, content []byte) error {
 	if override.ConfKind(name) != override.Class || strings.HasSuffix(name, ".rules") {
 		f.sources = append(f.sources, signature.Source{Name: name, Text: string(rulefile.RuleText(content))})
