@@ -22,31 +22,31 @@ func (p *printer) sprintf(format string, args ...any) string {
 
 func (p *printer) message(text string) string { return localize.Message(p.w, text) }
 
-func (p *printer) explanation(ex *signature.Explanation, maxAttempts int) {
-	p.line("%s", p.verdict(ex))
-	m := &ex.Meta
+func (p *printer) explanation(explanation *signature.Explanation, maxAttempts int) {
+	p.line("%s", p.verdict(explanation))
+	m := &explanation.Meta
 	p.line("")
 	p.line("rule %d:%d:%d  %s", m.GID, m.SID, m.Rev, m.Msg)
 	p.line("     %s:%d", m.File, m.Line)
 	const ruleIndent, ruleWidth = 5, 150
-	p.wrap(ex.Rule, ruleIndent, ruleWidth)
-	for i := range ex.Attempts[:min(len(ex.Attempts), maxAttempts)] {
+	p.wrap(explanation.Rule, ruleIndent, ruleWidth)
+	for i := range explanation.Attempts[:min(len(explanation.Attempts), maxAttempts)] {
 		p.line("")
-		p.attempt(i+1, &ex.Attempts[i])
+		p.attempt(i+1, &explanation.Attempts[i])
 	}
 	// Overlooked counts further attempts that the explanation does not list.
-	if more := uint64(max(len(ex.Attempts)-maxAttempts, 0)) + ex.Overlooked; more > 0 {
+	if more := uint64(max(len(explanation.Attempts)-maxAttempts, 0)) + explanation.Overlooked; more > 0 {
 		p.line("")
 		p.line("%d further attempts got no further than these; --attempts N shows more", more)
 	}
 	// Misfits are the reasons why packets did not match the rule's header.
-	if len(ex.Misfits) > 0 {
+	if len(explanation.Misfits) > 0 {
 		p.line("")
 		p.line("not tried, because the header does not fit:")
-		for i, mismatch := range ex.Misfits {
+		for i, mismatch := range explanation.Misfits {
 			const maxReasons = 10
 			if i == maxReasons {
-				p.line("          … and %d other reasons", len(ex.Misfits)-i)
+				p.line("          … and %d other reasons", len(explanation.Misfits)-i)
 				break
 			}
 			p.line("%8d  %s", mismatch.Packets, p.message(mismatch.Reason))
@@ -55,41 +55,41 @@ func (p *printer) explanation(ex *signature.Explanation, maxAttempts int) {
 }
 
 // verdict summarizes the explanation in one line.
-func (p *printer) verdict(ex *signature.Explanation) string {
-	m := &ex.Meta
+func (p *printer) verdict(explanation *signature.Explanation) string {
+	m := &explanation.Meta
 	id := p.sprintf("rule %d:%d", m.GID, m.SID)
 	switch {
-	case ex.Alerts > 0 && ex.Alerts == ex.Matches:
-		return p.sprintf("MATCHED: %s alerted %s in %d packets", id, p.times(ex.Alerts), ex.Packets)
-	case ex.Alerts > 0:
-		return p.sprintf("MATCHED: %s matched %s in %d packets and alerted %s", id, p.times(ex.Matches), ex.Packets,
-			p.times(ex.Alerts))
-	case ex.Matches > 0:
-		return p.sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, p.times(ex.Matches), ex.Packets,
-			p.noAlertReason(ex))
-	case ex.Packets == 0:
+	case explanation.Alerts > 0 && explanation.Alerts == explanation.Matches:
+		return p.sprintf("MATCHED: %s alerted %s in %d packets", id, p.times(explanation.Alerts), explanation.Packets)
+	case explanation.Alerts > 0:
+		return p.sprintf("MATCHED: %s matched %s in %d packets and alerted %s", id, p.times(explanation.Matches), explanation.Packets,
+			p.times(explanation.Alerts))
+	case explanation.Matches > 0:
+		return p.sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, p.times(explanation.Matches), explanation.Packets,
+			p.noAlertReason(explanation))
+	case explanation.Packets == 0:
 		return localize.T(p.w, "NO PACKETS: the capture is empty")
 	// The rule inspects transactions, but was never given one, and its header rejected no packet.
-	case len(ex.Attempts) == 0 && ex.TxRule && ex.Looked == 0 && len(ex.Misfits) == 0:
+	case len(explanation.Attempts) == 0 && explanation.TxRule && explanation.Looked == 0 && len(explanation.Misfits) == 0:
 		return p.sprintf("MISSED: %s looks at transactions, and none of its protocol was seen in %d packets", id,
-			ex.Packets)
-	case len(ex.Attempts) == 0:
-		if len(ex.Misfits) == 1 {
-			return p.sprintf("MISSED: %s was tried on none of %d packets: %s", id, ex.Packets,
-				p.message(ex.Misfits[0].Reason))
+			explanation.Packets)
+	case len(explanation.Attempts) == 0:
+		if len(explanation.Misfits) == 1 {
+			return p.sprintf("MISSED: %s was tried on none of %d packets: %s", id, explanation.Packets,
+				p.message(explanation.Misfits[0].Reason))
 		}
 		return p.sprintf("MISSED: %s was tried on none of %d packets: its header or its buffers fit none of them", id,
-			ex.Packets)
+			explanation.Packets)
 	}
 	// The first attempt is the one that got furthest, and its last step is the one that failed.
-	a := &ex.Attempts[0]
+	a := &explanation.Attempts[0]
 	s := a.Steps[len(a.Steps)-1]
 	where := s.What
 	if s.Buffer != "" {
 		where = p.sprintf("%s in %s", where, s.Buffer)
 	}
 	return p.sprintf("MISSED: %s did not match in %d packets; it got furthest on %s, where it failed at %s: %s", id,
-		ex.Packets, p.packetName(a), where, p.message(s.Detail))
+		explanation.Packets, p.packetName(a), where, p.message(s.Detail))
 }
 
 func (p *printer) times(n uint64) string {
@@ -100,9 +100,9 @@ func (p *printer) times(n uint64) string {
 }
 
 // noAlertReason explains why a match raised no alert.
-func (p *printer) noAlertReason(ex *signature.Explanation) string {
-	for i := range ex.Attempts {
-		if a := &ex.Attempts[i]; a.Matched && len(a.Steps) > 0 {
+func (p *printer) noAlertReason(explanation *signature.Explanation) string {
+	for i := range explanation.Attempts {
+		if a := &explanation.Attempts[i]; a.Matched && len(a.Steps) > 0 {
 			s := a.Steps[len(a.Steps)-1]
 			return s.What + ": " + p.message(s.Detail)
 		}
