@@ -235,7 +235,7 @@ func (r *reader) parseLine(line []byte, do func(*event.Event)) {
 func (r *reader) readJSON(in *bufio.Reader, do func(*event.Event)) error {
 	r.isZeekTSV = false
 	scanner := objectScanner{in: in, onText: func(line []byte) { r.parseLine(line, do) }}
-	defer func() { r.unreadable += scanner.bad }()
+	defer func() { r.unreadable += scanner.damaged }()
 	for {
 		text, err := scanner.next()
 		if errors.Is(err, io.EOF) {
@@ -245,7 +245,7 @@ func (r *reader) readJSON(in *bufio.Reader, do func(*event.Event)) error {
 			return err
 		}
 		if r.parseObject(text, do) != nil {
-			scanner.bad++
+			scanner.damaged++
 		}
 	}
 }

@@ -13,10 +13,10 @@ const maxObjectBytes = 16 << 20
 // objectScanner finds the JSON objects in a text, whether they are one per line, spread over several lines, or in an
 // array.
 type objectScanner struct {
-	in     *bufio.Reader
-	value  []byte
-	bad    uint64            // number of fragments that are not objects
-	onText func(line []byte) // receives the text lines between objects; nil: they count as bad
+	in      *bufio.Reader
+	value   []byte
+	damaged uint64            // number of fragments that are not objects
+	onText  func(line []byte) // receives the text lines between objects; nil: they count as bad
 }
 
 // next returns the next object, which is valid until the following call. It returns io.EOF at the end of the text.
@@ -25,13 +25,13 @@ func (s *objectScanner) next() ([]byte, error) {
 	depth := 0
 	quoted := false
 	escaped := false
-	junk := false // the current line has text that belongs to no object
+	inJunk := false // the current line has text that belongs to no object
 	last := byte(0)
 	for {
 		c, err := s.in.ReadByte()
 		if err != nil {
-			if depth > 0 || junk {
-				s.bad++
+			if depth > 0 || inJunk {
+				s.damaged++
 			}
 			return nil, err
 		}
@@ -40,18 +40,18 @@ func (s *objectScanner) next() ([]byte, error) {
 		if depth == 0 {
 			switch c {
 			case '{':
-				if junk {
-					s.bad++
+				if inJunk {
+					s.damaged++
 				}
 				depth = 1
 				s.value = append(s.value[:0], c)
-				junk = false
+				inJunk = false
 			case ' ', '\t', '\r', ',', '[', ']':
 			case '\n':
-				if junk {
-					s.bad++
+				if inJunk {
+					s.damaged++
 				}
-				junk = false
+				inJunk = false
 			default:
 				// Pass on a line of plain text, unless it looks like the rest of a damaged object.
 				if s.onText != nil && atLineStart && c != '"' && c != '}' {
@@ -61,13 +61,13 @@ func (s *objectScanner) next() ([]byte, error) {
 					last = '\n'
 					continue
 				}
-				junk = true
+				inJunk = true
 			}
 			continue
 		}
 		// Give up an object that is too large or was cut off.
 		if len(s.value) >= maxObjectBytes || (c == '\n' && s.isTruncated(quoted)) {
-			s.bad++
+			s.damaged++
 			depth = 0
 			quoted = false
 			escaped = false

@@ -23,8 +23,8 @@ func TestValues(t *testing.T) {
 			}
 			got = append(got, string(one))
 		}
-		if s := strings.Join(got, " "); s != want || v.bad != bad {
-			t.Errorf("%q\n got %s, %d bad\nwant %s, %d bad", text, s, v.bad, want, bad)
+		if s := strings.Join(got, " "); s != want || v.damaged != bad {
+			t.Errorf("%q\n got %s, %d bad\nwant %s, %d bad", text, s, v.damaged, want, bad)
 		}
 	}
 	f("{\"a\":1}\n{\"b\":2}\n", `{"a":1} {"b":2}`, 0)
@@ -52,7 +52,7 @@ func FuzzValues(f *testing.F) {
 				t.Fatalf("%q of %q", one, text)
 			}
 		}
-		if fastjson.ValidateBytes(text) == nil && v.bad > 0 && bytes.HasPrefix(text, []byte("{")) &&
+		if fastjson.ValidateBytes(text) == nil && v.damaged > 0 && bytes.HasPrefix(text, []byte("{")) &&
 			!bytes.Contains(text, []byte("\n")) {
 			t.Errorf("%q is one object", text)
 		}
