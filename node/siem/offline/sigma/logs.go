@@ -130,7 +130,7 @@ type reader struct {
 	zeek       func(path string, line []byte, e *event.Event) error
 	eve        func(line []byte, e *event.Event) error
 	path       string // path of the file being read
-	asNode     bool   // see ReadLogsAsNode
+	asNode     bool   // asNode selects node mode, in which logs are read as a node would read them; see ReadLogsAsNode.
 	isZeekTSV  bool   // the file has a Zeek #separator header
 	parser     fastjson.Parser
 	object     event.Reader
@@ -229,6 +229,7 @@ func (r *reader) parseLine(line []byte, do func(*event.Event)) {
 		}
 		do(e)
 	}
+	// No event is older than the zero time, so this emits only those that must be evicted.
 	r.flush(time.Time{}, do)
 }
 
