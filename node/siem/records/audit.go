@@ -37,7 +37,7 @@ func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(
 		at := f.Before
 		end := at == 1 // positions start at 1, so nothing precedes it
 		for !end {
-			list, next, last, err := r.page(ctx, wire.ClassAudit, at, true /* back */)
+			list, next, reachedEnd, err := r.page(ctx, wire.ClassAudit, at, true /* back */)
 			if err = errors.Join(err, ctx.Err()); err != nil {
 				return err
 			}
@@ -49,7 +49,7 @@ func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(
 					return err
 				}
 			}
-			at, end = next, last
+			at, end = next, reachedEnd
 		}
 		return nil
 	}

@@ -125,11 +125,11 @@ func (r *Reader) export(
 	}
 	// Ends lists the branches (unbroken ranges) of a stream. Only batches within the branches signed above are
 	// exported.
-	held := map[journal.Stream]journal.Ends{}
+	signedBranches := map[journal.Stream]journal.Ends{}
 	for _, stream := range all {
-		held[stream.Lane] = stream.Ends
+		signedBranches[stream.Lane] = stream.Ends
 	}
-	wantBatch := func(e *journal.Entry) bool { return want(e.Lane) && held[e.Lane].Spans(e.Link()) }
+	wantBatch := func(e *journal.Entry) bool { return want(e.Lane) && signedBranches[e.Lane].Spans(e.Link()) }
 	for _, class := range classes {
 		if err := r.exportClass(ctx, w, class, wantBatch, request, out); err != nil {
 			return err
