@@ -55,6 +55,7 @@ func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(
 	}
 }
 
+// auditBatch yields the matching audit entries of one batch of the journal, newest first.
 func (r *Reader) auditBatch(
 	e *journal.Entry, f *api.AuditFilter, reveal func(*api.AuditLine), yield func(*api.AuditLine) error,
 ) error {
@@ -73,6 +74,8 @@ func (r *Reader) auditBatch(
 	return err
 }
 
+// auditLine converts the record at index i of a batch. The record's first part describes the command. Its second part,
+// if there is one, holds the actor's encrypted details.
 func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.AuditLine {
 	after := e.After()
 	out := api.AuditLine{

@@ -8,8 +8,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Holdings returns, for each earlier epoch of this site, the last of its own alerts that it still has, or nil if that
-// cannot be determined. A site above uses this to search only the alerts that this site has lost.
+// Holdings describes which of its own earlier alerts this site still has, or returns nil if that cannot be determined.
+// For each stream (a Lane in the wire types) of an earlier epoch, it gives the last sequence number held. A site above
+// uses this to search only the alerts that this site has lost.
 func (r *Reader) Holdings() *wire.Holdings {
 	epoch, streams, err := r.alertStreams()
 	h := &wire.Holdings{Epoch: epoch}

@@ -8,11 +8,12 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Expand is logsql.Expand for alerts. An expression in the older field=value language stays in that language, and keeps
-// its error messages.
+// Expand rewrites a user's search expression as logsql.Expand does, but for alerts. An expression in the older
+// field=value language stays in that language, and keeps its error messages.
 func Expand(expr string) logsql.Expansion {
 	now := time.Now()
 	// Leave the expression alone if it compares a field of the older language, or is explicitly marked as being in it.
+	// Choose returns a parsed expression only for the older language.
 	parsedAsTyped, _ := fieldquery.Choose(expr, now, true /* isLogsQL */)
 	isMarked := strings.HasPrefix(expr, fieldquery.Mark(""))
 	if parsedAsTyped != nil || isMarked {

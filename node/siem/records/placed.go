@@ -9,8 +9,8 @@ import (
 	"fengsui/node/api"
 )
 
-// Each calls yield for every alert from a position on in the wanted batches, with its number (see Numbered). It returns
-// the position to continue from, even after an error.
+// Each calls yield for every alert from a position on, with its number (see alertNumber). It reads only the batches for
+// which wanted returns true. It returns the position to continue from, even after an error.
 func (r *Reader) Each(
 	ctx context.Context,
 	from Position,

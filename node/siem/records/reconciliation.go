@@ -63,8 +63,11 @@ func (r *Reader) Export(ctx context.Context, request api.ExportRequest) (api.Exp
 	return out, nil
 }
 
-// export writes the wanted streams (journal.Lane identifies one) with their epoch records and signatures, and then
-// their batches. It leaves out batches that arrived after the ends were signed.
+// export writes the wanted streams with their epoch records and signatures, and then their batches. It leaves out
+// batches that arrived after it signed the streams.
+//
+// A stream holds one origin's records of one class and epoch. In the journal's types, a field named Lane identifies a
+// stream, and Ends lists the ends of its branches, which are the unbroken ranges of records held here.
 func (r *Reader) export(
 	ctx context.Context,
 	dst io.Writer,
@@ -123,8 +126,7 @@ func (r *Reader) export(
 	if err != nil {
 		return err
 	}
-	// Ends lists the branches (unbroken ranges) of a stream. Only batches within the branches signed above are
-	// exported.
+	// Only batches within the branches that were signed above are exported.
 	signedBranches := map[journal.Stream]journal.Ends{}
 	for _, stream := range all {
 		signedBranches[stream.Lane] = stream.Ends
@@ -139,6 +141,8 @@ func (r *Reader) export(
 	return w.Close()
 }
 
+// exportClass writes the wanted batches and gaps of one class, oldest first, and adds their records to the count in
+// out.
 func (r *Reader) exportClass(
 	ctx context.Context,
 	w *proof.Writer,
@@ -191,6 +195,7 @@ func (r *Reader) exportClass(
 	return nil
 }
 
+// changedText describes a batch with this many records whose hash does not match. The text refers to its first record.
 func changedText(records int) string {
 	if records == 1 {
 		return "it was changed"

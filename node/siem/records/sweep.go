@@ -8,12 +8,12 @@ import (
 	"fengsui/node/api"
 )
 
-// Sweep yields every alert once, in portions. It works outward from the end of the ledger at its first call: newer
-// alerts come first, and then older ones from newest to oldest, so that the last hour is available long before the last
-// month. It is not safe for concurrent use.
+// Sweep yields every alert once, in portions. It starts at the position where the ledger ended at its first call. Each
+// call first yields the alerts that arrived after that position, and then continues with the older ones, from newest to
+// oldest. The last hour is thus available long before the last month. A Sweep is not safe for concurrent use.
 type Sweep struct {
 	r       *Reader
-	forward cursor // zero before the first call
+	forward cursor // where the forward walk continues; zero before the first call
 	past    *walk  // the backward walk; nil when it is done
 
 	ownOnly    bool   // alerts of other sites are skipped

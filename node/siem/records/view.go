@@ -58,7 +58,8 @@ func (r *Reader) page(
 	}
 }
 
-// readArchived reads the entries around a position from an archive segment.
+// readArchived reads the entries around a position from an archive segment, and returns those that keep accepts. Its
+// results are like those of page.
 func (r *Reader) readArchived(
 	ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, back bool,
 ) (list []*journal.Entry, next uint64, end bool, err error) {
