@@ -45,6 +45,7 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 	untilText := f.String("until", "", "older than this")
 	limit := f.Int("limit", 100, "how many at most")
 	oldest := f.Bool("oldest", false, "start with the oldest")
+	// Accept any number of arguments. Together they form the expression.
 	if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 		return err
 	}
@@ -75,11 +76,13 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 	}
 	var shown int
 	var unreadable uint64
+	// Print one page. With --all, continue for as long as there is a next page.
 	for more := true; more; more = *all && filter.After != "" {
 		page, err := c.Alerts(ctx, filter)
 		if err != nil {
 			return err
 		}
+		// Without --all, a full page may have been cut off by the limit.
 		truncated := !*all && len(page.Alerts) == filter.Limit && hasMore(ctx, c, filter, page.Alerts[filter.Limit-1])
 		if filter.Newest {
 			slices.Reverse(page.Alerts) // print the newest next to the prompt
@@ -129,11 +132,14 @@ func AlertRow(e command.Env, a api.Alert) []any {
 	a.Outcome = alert.Outcome(outcomeWord(e, a.Outcome))
 	row := command.AlertRow(a)
 	if e.Lang() == "zh" {
+		// A trailing ">" is part of the column's name in the header.
 		row[slices.Index(command.AlertHeader, "severity>")] = levelWord(e, a)
 	}
 	return row
 }
 
+// alertTitle returns the alert's Chinese title if it has one and the output is in Chinese. Otherwise it returns the
+// rule's message.
 func alertTitle(e command.Env, a api.Alert) string {
 	return cmp.Or(api.Wording{ZH: strings.Join(a.Metadata["title_zh"], " ")}.In(e.Lang()), a.Msg)
 }

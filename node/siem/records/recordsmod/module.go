@@ -46,10 +46,12 @@ func (m *Module) open(h *module.Host) error {
 
 func (m *Module) routes(r *api.Router) {
 	AlertRoutes(r, m.Reader)
+	// The module serves both as the ledger service and as the source of the audit trail.
 	LedgerRoutes(r, m.Balance, m, m)
 }
 
 func commands() []command.Command {
+	// WithOrder gives each group of commands its position in the list of all commands.
 	return slices.Concat(
 		command.WithOrder(210, alertListCommand(), alertShowCommand(), alertTailCommand()),
 		command.WithOrder(400, ledgerBalanceCommand(), ledgerReceiptsCommand(), ledgerExportCommand(),
