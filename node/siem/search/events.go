@@ -27,7 +27,7 @@ const (
 // searchEvents queries the event store, restricted by the extra filters in only. It returns the number of matches and
 // the aggregation (wire.Figure: a histogram or a top list), if q asks for one.
 func (s *Site) searchEvents(
-	ctx context.Context, c event.Class, q *wire.Query, found func(*wire.Row) bool, only ...string,
+	ctx context.Context, c event.Class, q *wire.Query, found func(*wire.Row) bool, extraFilters ...string,
 ) (n uint64, stats *wire.Aggregates, err error) {
 	if s.Store == nil {
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, "it keeps no events")
@@ -50,11 +50,11 @@ func (s *Site) searchEvents(
 		Query:        parsed.Text,
 		Start:        timeFromNanos(q.GetSince()),
 		End:          timeFromNanos(q.GetUntil()),
-		ExtraFilters: only,
+		ExtraFilters: extraFilters,
 	}
 	// Prefer a form of the query that uses the store's word index, if there is one.
-	if fast, ok := logsql.Indexed(expansion.Text, now, sealed); ok {
-		storeQuery.Query = fast
+	if indexedQuery, ok := logsql.Indexed(expansion.Text, now, sealed); ok {
+		storeQuery.Query = indexedQuery
 		storeQuery.Indexed = true
 	}
 	if masking == nil { // for other sites, the hidden fields are needed to mask their values in other fields
@@ -146,12 +146,12 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 	storeQuery := s.storeQuery
 	storeQuery.Query += withoutStream
 	if after := s.q.GetAfter(); after != nil {
-		same, err := s.rowsAt(after.GetAt(), after, remaining)
+		sameTime, err := s.rowsAt(after.GetAt(), after, remaining)
 		if err != nil {
 			return nil, err
 		}
-		rows = same
-		remaining = remaining - len(same)
+		rows = sameTime
+		remaining = remaining - len(sameTime)
 		if end := timeFromNanos(after.GetAt()); storeQuery.End.IsZero() || end.Before(storeQuery.End) {
 			storeQuery.End = end
 		}
@@ -171,7 +171,7 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.sort()
+	p.sortAndTrim()
 	if len(p.rows) < remaining {
 		return append(rows, p.rows...), nil
 	}
@@ -205,7 +205,7 @@ func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row,
 		}
 		return err
 	})
-	p.sort()
+	p.sortAndTrim()
 	return p.rows, err
 }
 

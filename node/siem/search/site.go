@@ -137,11 +137,11 @@ func (p *page) wants(r *wire.Row) bool {
 func (p *page) add(r *wire.Row) {
 	p.rows = append(p.rows, r)
 	if len(p.rows) >= 2*p.limit {
-		p.sort()
+		p.sortAndTrim()
 	}
 }
 
-func (p *page) sort() {
+func (p *page) sortAndTrim() {
 	slices.SortFunc(p.rows, compareRows)
 	if len(p.rows) >= p.limit && p.limit > 0 {
 		p.rows = p.rows[:p.limit]
@@ -193,7 +193,7 @@ func searchAlerts(
 	if errors.Is(err, records.ErrIncomplete) {
 		err = errors.Join(query.ErrTruncated, err)
 	}
-	p.sort()
+	p.sortAndTrim()
 	for _, r := range p.rows {
 		if !found(r) {
 			break
