@@ -24,8 +24,8 @@ const (
 	TypeGroup = "group" // the same form, for a row that a query computed
 )
 
-// searchEvents queries the event store, restricted by the extra filters in only. It returns the number of matches and
-// the aggregation (wire.Figure: a histogram or a top list), if q asks for one.
+// searchEvents queries the event store, restricted by extraFilters. It returns the number of matches and, if q asks for
+// one, an aggregation: a histogram or a top list. The query calls the aggregation its Figure.
 func (s *Site) searchEvents(
 	ctx context.Context, c event.Class, q *wire.Query, found func(*wire.Row) bool, extraFilters ...string,
 ) (n uint64, stats *wire.Aggregates, err error) {
@@ -57,7 +57,7 @@ func (s *Site) searchEvents(
 		storeQuery.Query = indexedQuery
 		storeQuery.Indexed = true
 	}
-	if masking == nil { // for other sites, the hidden fields are needed to mask their values in other fields
+	if masking == nil { // For a query from another site, the hidden fields are read, so that their values can be masked in other fields.
 		storeQuery.HiddenFields = columns(q.GetHidden())
 	}
 	search := eventSearch{site: s, ctx: ctx, class: c, q: q, storeQuery: storeQuery, found: found, masking: masking}
@@ -145,6 +145,8 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 	var rows []*wire.Row
 	storeQuery := s.storeQuery
 	storeQuery.Query += withoutStream
+	// A later page begins with the remaining rows that have the same timestamp as the last row of the previous page. It
+	// then continues with older rows.
 	if after := s.q.GetAfter(); after != nil {
 		sameTime, err := s.rowsAt(after.GetAt(), after, remaining)
 		if err != nil {
@@ -175,6 +177,7 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 	if len(p.rows) < remaining {
 		return append(rows, p.rows...), nil
 	}
+	// The page is full, so the engine may have cut the rows with its oldest timestamp. Drop those and query them again.
 	oldest := p.rows[len(p.rows)-1].At
 	for len(p.rows) > 0 && p.rows[len(p.rows)-1].At == oldest {
 		p.rows = p.rows[:len(p.rows)-1]
@@ -183,7 +186,8 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 	return append(append(rows, p.rows...), same...), err
 }
 
-// rowsAt returns the first rows with the timestamp at that follow the row after.
+// rowsAt returns the first rows that have the timestamp at. If after is not nil, it returns only rows that follow that
+// row.
 func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row, error) {
 	storeQuery := s.storeQuery
 	storeQuery.Start = time.Unix(0, at)
@@ -194,7 +198,7 @@ func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row,
 		sequence := ^binary.BigEndian.Uint64(after.GetId()[:8])
 		storeQuery.ExtraFilters = append(slices.Clip(storeQuery.ExtraFilters),
 			"event.sequence:<="+strconv.FormatUint(sequence, 10))
-		limit++ // the row after may itself be among them
+		limit++ // the cursor row, after, may itself be among the results
 	}
 	storeQuery.Query += fmt.Sprintf("\n| sort by (event.sequence desc) | limit %d", limit) + withoutStream
 	p := page{after: after, limit: limit}
@@ -230,6 +234,7 @@ func (s *eventSearch) row(r victorialogs.Row) (*wire.Row, error) {
 func encodeRow(r victorialogs.Row) []byte {
 	b := []byte{'{'}
 	for limit := wire.RecordPayloadBytesMax; ; limit /= 2 {
+		// Start again after the opening brace, with half the limit each time, until the result fits.
 		b = appendMembers(b[:1], r, limit)
 		if len(b) < wire.RecordPayloadBytesMax {
 			return append(b, '}')

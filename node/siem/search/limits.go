@@ -18,8 +18,7 @@ type Limits struct {
 	Range      time.Duration // time range of a full scan: a top list or a computation without a filter
 }
 
-// InteractiveLimits returns the limits for a user who waits for the answer. ProgramLimits returns those for a program
-// that queries repeatedly.
+// InteractiveLimits returns the limits for a user who waits for the answer.
 func InteractiveLimits() Limits {
 	return Limits{Deadline: 30 * time.Second, Concurrent: 2, Rows: 10_000, Range: 7 * 24 * time.Hour}
 }

@@ -64,6 +64,7 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 		}
 		readsWholeLines = readsWholeLines || isWildcard || isWholeLine(name)
 	}
+	// If the rules drop a field that is stored unencrypted, a search of whole lines would still find its values.
 	if readsWholeLines && masking.DropsPlain(s.Seals) {
 		return wire.Refuse(wire.CodeForbidden,
 			"lines of this site hold fields that do not leave it: name the field to look in, or ask there")
@@ -117,12 +118,14 @@ func (s *eventSearch) maskRow(r victorialogs.Row) victorialogs.Row {
 	}
 	if seals := s.site.Seals; seals != nil {
 		if len(s.q.GetHidden()) > 0 {
+			// A caller with hidden fields may not see raw data either, such as passwords and excerpts.
 			seals = seals.WithoutRaw()
 		}
 		for i := range r {
 			r[i].Text = seals.OpenValue(r[i].Text)
 		}
 	}
+	// masked returns the masked text of column i, and false if the column must be left out.
 	masked := privacy.NewMasker(s.masking).MaskRow(privacyRow(r))
 	out := r[:0:0]
 	for i := range r {

@@ -134,6 +134,7 @@ func (p *page) wants(r *wire.Row) bool {
 		(p.last == nil || compareRows(r, p.last) < 0)
 }
 
+// add adds a row. Surplus rows are trimmed only once there are twice as many as needed, so that sorting is rare.
 func (p *page) add(r *wire.Row) {
 	p.rows = append(p.rows, r)
 	if len(p.rows) >= 2*p.limit {
