@@ -49,16 +49,16 @@ With --defer 24h the query stays open that long for offline sites, and their ans
 // queryFlags holds the command-line flags of a query.
 type queryFlags struct {
 	*command.Flags
-	in, scope, since, until, top, zone, format *string
-	reason, saved                              *string
-	deadline, each, deferFor                   *time.Duration
-	limit                                      *int
-	count, all, clear, strict, excel           *bool
+	store, scope, since, until, top, zone, format *string
+	reason, saved                                 *string
+	deadline, step, deferFor                      *time.Duration
+	limit                                         *int
+	count, all, decrypt, strict, excel            *bool
 }
 
 func newQueryFlags(e command.Env) *queryFlags {
 	f := &queryFlags{Flags: command.NewFlags(e).ForNode()}
-	f.in = f.String("in", "alerts", "alerts, events or logs")
+	f.store = f.String("in", "alerts", "alerts, events or logs")
 	f.scope = f.String("scope", "site", "site, subtree, or the code of a site below")
 	f.since = f.String("since", "", "not older than this: a time, or an age such as 15m")
 	f.until = f.String("until", "", "older than this")
@@ -68,12 +68,12 @@ func newQueryFlags(e command.Env) *queryFlags {
 	f.count = f.Bool("count", false, "only how many match")
 	f.strict = f.Bool("strict", false, "fail unless every site answers in full")
 	f.top = f.String("top", "", "the most frequent values of this field")
-	f.each = f.Duration("each", 0, "how many match in each step of time")
+	f.step = f.Duration("each", 0, "how many match in each step of time")
 	f.zone = f.String("zone", "", "time zone to show, such as Asia/Shanghai; default: Beijing time")
 	f.format = f.String("format", "", "write rows as csv, jsonl or parquet")
 	f.all = f.Bool("all", false, "with --format: all rows, not the newest only")
 	f.excel = f.Bool("excel", false, "with --format csv: a byte order mark and Beijing time, for a spreadsheet")
-	f.clear = f.Bool("clear", false, "decrypt encrypted values; needs --reason")
+	f.decrypt = f.Bool("clear", false, "decrypt encrypted values; needs --reason")
 	f.reason = f.String("why", "", "why you ask: stands in the audit")
 	f.Alias("reason", "why")
 	f.saved = f.String("saved", "", "run the saved search of this name")
@@ -85,13 +85,13 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 	r = api.QueryRequest{
 		Reason:   *f.reason,
 		Expr:     strings.Join(f.Args, " "),
-		Store:    *f.in,
+		Store:    *f.store,
 		Scope:    *f.scope,
 		Deadline: *f.deadline,
 		Limit:    *f.limit,
 		Count:    *f.count,
 		Top:      *f.top,
-		Step:     *f.each,
+		Step:     *f.step,
 	}
 	zone = beijing.Zone()
 	if *f.zone != "" {
@@ -126,13 +126,13 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 		return r, nil, command.Usagef("--deadline %s: want more than 0 and at most 1m", r.Deadline)
 	case r.Step < 0 || r.Step > 0 && r.Step < time.Millisecond:
 		return r, nil, command.Usagef("--each %s: want at least 1ms", r.Step)
-	case *f.deferFor != 0 && (*f.format != "" || *f.clear):
+	case *f.deferFor != 0 && (*f.format != "" || *f.decrypt):
 		return r, nil, command.Usagef("--defer goes with neither --format nor --clear")
 	case *f.deferFor != 0 && *f.strict:
 		return r, nil, command.Usagef("--strict does not go with --defer")
 	case *f.all && *f.format == "":
 		return r, nil, command.Usagef("--all goes with --format")
-	case *f.clear && (*f.reason == "" || r.Store == "alerts"):
+	case *f.decrypt && (*f.reason == "" || r.Store == "alerts"):
 		return r, nil, command.Usagef("--clear goes with --reason and with events or logs")
 	}
 	return r, zone, nil
@@ -178,7 +178,7 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	progress.Show("asking %s, answer by %s …", request.Scope, request.Deadline)
 	r, err := c.Query(ctx, request)
 	progress.Done()
-	if err == nil && *f.clear {
+	if err == nil && *f.decrypt {
 		err = unmask(ctx, c, &request, &r)
 	}
 	if err != nil {
@@ -302,7 +302,7 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 		QueryRequest: request,
 		Format:       *f.format,
 		All:          *f.all,
-		Clear:        *f.clear,
+		Clear:        *f.decrypt,
 		Excel:        *f.excel,
 		Warn:         warn,
 	}, f.Env.Stdout)

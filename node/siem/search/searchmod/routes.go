@@ -191,7 +191,7 @@ type SavedSearch struct {
 type SavedService interface {
 	Saved(ctx context.Context) ([]SavedSearch, error)
 	// Save saves a new search or, if s has an ID, updates one. It returns the saved search.
-	Save(ctx context.Context, router SavedSearch) (SavedSearch, error)
+	Save(ctx context.Context, s SavedSearch) (SavedSearch, error)
 	Forget(ctx context.Context, id string) error
 }
 
