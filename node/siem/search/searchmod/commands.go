@@ -116,7 +116,7 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 		return r, nil, command.Usagef("--until: %v", err)
 	}
 	_, utcOffset := time.Now().In(zone).Zone()
-	r.Offset = -time.Duration(utcOffset) * time.Second // so that days begin at midnight
+	r.Offset = -time.Duration(utcOffset) * time.Second // shifts the steps so that days begin at midnight
 	switch {
 	case !slices.Contains([]string{"alerts", "events", "logs"}, r.Store):
 		return r, nil, command.Usagef("--in %s: want alerts, events or logs", r.Store)
@@ -124,6 +124,7 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 		return r, nil, command.Usagef("--excel goes with --format csv")
 	case r.Deadline <= 0 || r.Deadline > time.Minute:
 		return r, nil, command.Usagef("--deadline %s: want more than 0 and at most 1m", r.Deadline)
+	// A step of 0 means that --each was not given.
 	case r.Step < 0 || r.Step > 0 && r.Step < time.Millisecond:
 		return r, nil, command.Usagef("--each %s: want at least 1ms", r.Step)
 	case *f.deferFor != 0 && (*f.format != "" || *f.decrypt):
@@ -322,6 +323,7 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *ap
 			slices.ContainsFunc(slices.Collect(maps.Values(e)), func(s string) bool {
 				return strings.Contains(s, "<sealed_")
 			}) {
+			// Collect the event's ID, and remember its position in the result.
 			ids, indexByID[id(e)] = append(ids, id(e)), i
 		}
 	}

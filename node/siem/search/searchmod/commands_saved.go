@@ -47,6 +47,7 @@ of the site who may search sees it, also in the console.
 				Step:   r.Step,
 				Shared: *shared,
 			}
+			// Look only among the caller's own searches, and ask before replacing one.
 			if old, err := findSavedSearch(ctx, c, name, true); err != nil {
 				return err
 			} else if old != nil {
@@ -140,6 +141,8 @@ func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOrNil b
 	}
 	var found *SavedSearch
 	for i := range list {
+		// The caller's own search always wins. Another user's is taken only as the first match, and only without
+		// ownOrNil.
 		if list[i].Name == name && (list[i].Mine || found == nil && !ownOrNil) {
 			found = &list[i]
 		}
@@ -167,6 +170,7 @@ func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api
 	}
 	r.Store = s.Store
 	r.Scope = s.Scope
+	// Use the saved aggregation unless the command line chooses its own kind of output.
 	if r.Top == "" && r.Step == 0 && !r.Count && *f.format == "" {
 		r.Top = s.Top
 		r.Step = s.Step

@@ -27,6 +27,8 @@ func (m *Module) writeAlerts(
 		}
 		return cmp.Or(out.Write(rows), checkComplete(&page))
 	}
+	// The first page is all that gets written if only the newest rows are wanted, if it holds every match, or if a site
+	// did not answer in full, in which case write returns an error.
 	if !r.All || !first.Truncated || checkComplete(&first) != nil {
 		if err := write(first); err != nil {
 			return err
@@ -37,6 +39,7 @@ func (m *Module) writeAlerts(
 		// The "!" limits the scope to that site, without the sites below it.
 		r.Scope = s.Site + "!"
 		r.After = ""
+		// If the site has matching alerts, fetch its pages until there is no next one.
 		for more := s.Rows > 0; more; more = r.After != "" {
 			page, err := m.NextPage(ctx, r.QueryRequest)
 			if err == nil {

@@ -25,12 +25,14 @@ func expandedExpr(r *api.QueryRequest) string {
 // warnings returns the reasons why a result may differ from the one intended.
 func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.QueryResult) []api.QueryWarning {
 	until := time.Now().Add(fieldProbeTimeout)
+	// A field is lacking if no returned event has it, and a further query finds it nowhere in the scope.
 	lacks := func(name string) bool {
 		return !slices.ContainsFunc(result.Events, func(e api.Event) bool { return e[name] != "" }) &&
 			m.lacksField(ctx, r, name, time.Until(until))
 	}
 	var list []api.QueryWarning
 	expanded := search.Expand(r.Store, r.Expr)
+	// An empty top list may mean that its field does not exist, so check that field like those in the query.
 	if r.Top != "" && len(result.Top) == 0 && !slices.Contains(expanded.UnknownFields, r.Top) {
 		expanded.UnknownFields = append(expanded.UnknownFields,
 			search.Expand(r.Store, logsql.HasField(r.Top)).UnknownFields...)
