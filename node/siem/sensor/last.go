@@ -77,13 +77,13 @@ func (s samplingSource) Run(ctx context.Context, emit func(*source.Frame) error)
 // Last returns the headers of some of a source's newest packets, newest first. It returns false if there is no such
 // source.
 func (s *Sensor) Last(name string) ([]api.LastPacket, bool) {
-	w := s.findSource(name)
-	if w == nil {
+	src := s.findSource(name)
+	if src == nil {
 		return nil, false
 	}
-	w.last.mu.Lock()
-	heads := slices.Concat(w.last.ring[w.last.next:], w.last.ring[:w.last.next])
-	w.last.mu.Unlock()
+	src.last.mu.Lock()
+	heads := slices.Concat(src.last.ring[src.last.next:], src.last.ring[:src.last.next])
+	src.last.mu.Unlock()
 	out := []api.LastPacket{}
 	for _, h := range slices.Backward(heads) {
 		if h.size > 0 {

@@ -111,7 +111,7 @@ func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src sourc
 		s.droppedJobPackets += old.status().Packets
 	}
 	s.jobs = s.jobs[:min(len(s.jobs), maxRetainedReplays)]
-	s.wg.Go(func() { s.runReplay(ctx, j) })
+	s.replaysRunning.Go(func() { s.runReplay(ctx, j) })
 	return j, nil
 }
 

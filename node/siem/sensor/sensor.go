@@ -114,7 +114,7 @@ type Sensor struct {
 
 	mu                sync.Mutex
 	runCtx            context.Context // of Run; nil before it and after it has ended
-	wg                sync.WaitGroup  // replays
+	replaysRunning    sync.WaitGroup  // replays
 	jobs              []*replay       // newest first
 	lastReplayNumber  uint64
 	droppedJobPackets uint64 // packets of replays that are no longer in jobs
@@ -180,7 +180,7 @@ func (s *Sensor) Run(ctx context.Context) error {
 	s.mu.Lock()
 	s.runCtx = nil // no more replays can start
 	s.mu.Unlock()
-	s.wg.Wait()
+	s.replaysRunning.Wait()
 	stopBackground()
 	background.Wait()
 	if s.cfg.Evidence != nil { // every worker has ended, so closing writes all their evidence
@@ -231,8 +231,8 @@ type supervisedSource struct {
 	out           *alertSink
 }
 
-// set changes the source's state and its current runs, and keeps the counters of the previous runs.
-func (s *supervisedSource) set(state string, err error, out *alertSink, runs []source.Source) {
+// setState changes the source's state and its current runs, and keeps the counters of the previous runs.
+func (s *supervisedSource) setState(state string, err error, out *alertSink, runs []source.Source) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, r := range s.runs {
@@ -264,14 +264,14 @@ func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
 		src.reportOpened(err)
 		switch {
 		case ctx.Err() != nil:
-			src.set("stopped", nil, nil, nil)
+			src.setState("stopped", nil, nil, nil)
 			return
 		case err == nil && src.Path != "":
-			src.set("done", nil, nil, nil)
+			src.setState("done", nil, nil, nil)
 			s.cfg.Logger.Info("capture file has been read", "source", src.Name)
 			return
 		case src.Path != "":
-			src.set("failed", err, nil, nil)
+			src.setState("failed", err, nil, nil)
 			s.cfg.Logger.Error("capture file cannot be read", "source", src.Name, "error", err)
 			return
 		}
@@ -279,7 +279,7 @@ func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
 			retry.Reset()
 		}
 		wait := retry.Next()
-		src.set("retrying", err, nil, nil)
+		src.setState("retrying", err, nil, nil)
 		s.cfg.Logger.Error("capture has ended: trying again", "source", src.Name, "error", err, "in", wait)
 		if !task.Sleep(ctx, wait) {
 			return
@@ -310,7 +310,7 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 		out.replayName = supervised.Name
 		out.batching = true
 	}
-	supervised.set("running", nil, out, runs)
+	supervised.setState("running", nil, out, runs)
 	defer out.flush()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
