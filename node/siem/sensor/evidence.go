@@ -18,7 +18,8 @@ type pendingEvidence struct {
 	rec    *evidence.Recorder
 	sink   *alertSink
 	flowID uint64
-	// set for an alert that waits for a response, because the ring buffer may lose its packets meanwhile
+	// draft is a copy of the packets. It is set for an alert that waits for a response, because the recorder's ring
+	// buffer may lose the packets meanwhile.
 	draft *evidence.Draft
 }
 

@@ -153,7 +153,8 @@ func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeli
 	}
 }
 
-// updateLoss updates the loss statistics from the source's counters since it was added.
+// updateLoss updates the loss statistics from the source's counters since it was added. If sample is true, total is
+// also kept as a sample, and the oldest one is dropped if the history is full.
 func (h *sourceHealth) updateLoss(total Loss, sample bool) {
 	total.DropSteps = h.loss.DropSteps
 	// The source's counters restart when its settings change. The history then starts again from one zero sample.

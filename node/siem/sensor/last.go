@@ -53,7 +53,7 @@ type samplingSource struct {
 	owner *supervisedSource
 }
 
-// Run implements source.Source.
+// Run implements source.Source. It samples the first packetsKept frames of each second.
 func (s samplingSource) Run(ctx context.Context, emit func(*source.Frame) error) error {
 	second := int64(0)
 	left := packetsKept

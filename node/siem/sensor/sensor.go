@@ -68,25 +68,25 @@ type Config struct {
 	// OpenFile and OpenInterface open sources; an interface may give several, each of which gets a pipeline of its own.
 	// Repeat counts passes; rebase moves packet times so that the first packet happens now.
 	OpenFile func(s Source, rebase bool) (source.Source, error)
-	// notice is called when the interface goes away, and with nil when it returns
+	// The notice function is called with the cause when the interface goes away, and with nil when it returns.
 	OpenInterface func(s Source, notice func(cause error)) ([]source.Source, error)
 	Zones         *zone.Table // nil: alerts get no zone labels
-	// nil: alerts do not name the affected asset
+	// Assets is the asset directory. If it is nil, alerts do not name the affected asset.
 	Assets asset.Directory
-	// the home network; nil: the private addresses
+	// Home reports whether an address is in the home network. If it is nil, the private addresses are.
 	Home func(netip.Addr) bool
-	// adds known data about an event's addresses; may be nil
+	// Enrich adds known data about an event's addresses. It may be nil.
 	Enrich func(e *event.Event)
-	// nil: no packets are kept; closed when Run ends
+	// Evidence stores the packets behind alerts, and is closed when Run ends. If it is nil, no packets are kept.
 	Evidence *evidence.Store
-	// no packets are kept until KeepEvidence turns it on
+	// EvidenceOff means that no packets are kept until KeepEvidence turns that on.
 	EvidenceOff bool
-	// names an alert's group, which protects its evidence; nil: not known
+	// GroupOf names an alert's group, which protects its evidence. If it is nil, the group is not known.
 	GroupOf func(*api.Alert) string
-	// nil: flows, transactions, files and anomalies are not kept
+	// Events stores flows, transactions, files and anomalies. If it is nil, they are not kept.
 	Events   Events
-	Governor *governor.Governor // nil: nothing is shed; run by Run
-	// run by Run for as long as a worker may need them
+	Governor *governor.Governor // sheds load, and is run by Run; nil: nothing is shed
+	// Background lists tasks that Run runs for as long as a worker may need them.
 	Background []Task
 	Logger     *slog.Logger
 }
@@ -231,7 +231,8 @@ type supervisedSource struct {
 	out           *alertSink
 }
 
-// setState changes the source's state and its current runs, and keeps the counters of the previous runs.
+// setState changes the source's state, error, alert sink and current runs, and keeps the counters of the previous runs.
+// A source that is not running has neither a sink nor runs.
 func (s *supervisedSource) setState(state string, err error, out *alertSink, runs []source.Source) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -34,7 +34,7 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	var inspectors []pipeline.Inspector
 	if s.recording.Load() {
 		w.rec = s.cfg.Evidence.NewRecorder()
-		// first, so that a frame is assigned to its flow before an alert requests it
+		// The recorder comes first, so that a frame is assigned to its flow before an alert requests it.
 		inspectors = append(inspectors, w.rec)
 	}
 	an := &annotator{zones: s.cfg.Zones, rec: w.rec, newID: s.cfg.Intake.NewID, out: out, raise: out.addAlert}
