@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// LevelMax is the highest load level. It equals the pipeline's.
+// LevelMax is the highest load level. It equals the pipeline's. The higher the level, the more traffic the pipeline
+// sheds.
 const LevelMax = 6
 
 // Limits holds the resource limits of the process. A zero field is no limit.
@@ -72,7 +73,8 @@ const (
 	riseAfterSamples = 2  // samples above the limit
 	fallAfterSamples = 10 // samples below fallShare of the limit
 	fallShare        = 0.8
-	// share of the memory limit set as the runtime's soft limit, so that GC runs before the limit
+	// softShare is the share of the memory limit that is set as the runtime's soft limit, so that GC runs before the
+	// limit is reached.
 	softShare        = 0.9
 	freeEverySamples = 10 // samples between two requests to release memory
 )
