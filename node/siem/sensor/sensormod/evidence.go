@@ -130,11 +130,11 @@ func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api
 	case hasEvidenceName:
 		// A file is created shortly before its first alert is recorded, and one aggregation window before the alert
 		// that counts the repeats.
-		upTo := m.Evidence.Stats().Levels[min(max(a.Level, 1), 4)-1].RemovedUpTo
-		if !a.Detected.After(upTo.Add(m.Config.FoldWindow + time.Minute)) {
+		removedUpTo := m.Evidence.Stats().Levels[min(max(a.Level, 1), 4)-1].RemovedUpTo
+		if !a.Detected.After(removedUpTo.Add(m.Config.FoldWindow + time.Minute)) {
 			return api.Problemf(api.CodeNotFound, hintFull,
 				"the packets of %s are gone: evidence was full, and files of its level were deleted up to %s", id,
-				beijing.Stamp(upTo))
+				beijing.Stamp(removedUpTo))
 		}
 		return api.Problemf(api.CodeNotFound, "see this node's log at the time of the alert",
 			"the packets of %s are not on the disk, and were not evicted: evidence storage had no space, their write failed or was interrupted, or the file was removed",

@@ -258,8 +258,8 @@ const priorityCheckInterval = 2 * time.Second
 func (m *Module) prioritizeCapture(ctx context.Context) error {
 	tick := time.NewTicker(priorityCheckInterval)
 	defer tick.Stop()
-	full := false
-	for logged := false; ; {
+	backlogged := false
+	for errorLogged := false; ; {
 		select {
 		case <-ctx.Done():
 			return nil
@@ -267,9 +267,9 @@ func (m *Module) prioritizeCapture(ctx context.Context) error {
 		}
 		st := m.events.Journal.Stats()
 		// PinnedBytes is the part of the journal that the store still needs.
-		full = st.PinnedBytes > st.BytesMax/2 || full && st.PinnedBytes > st.BytesMax/4
-		if err := m.events.Store.SetLowPriority(m.Service.IsReading() && !full); err != nil && !logged {
-			logged = true
+		backlogged = st.PinnedBytes > st.BytesMax/2 || backlogged && st.PinnedBytes > st.BytesMax/4
+		if err := m.events.Store.SetLowPriority(m.Service.IsReading() && !backlogged); err != nil && !errorLogged {
+			errorLogged = true
 			m.Log.Info("packet processing and the event store run at the same CPU priority", "reason", err)
 		}
 	}
