@@ -53,7 +53,8 @@ func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, s
 	if !errors.Is(err, fs.ErrNotExist) {
 		return found, name, err
 	}
-	// There is no file of that name. Treat the name as an alert's ID, and try the file that the alert refers to.
+	// There is no file of that name. If the store does not know why, treat the name as an alert's ID, and try the file
+	// that the alert refers to.
 	id, _, _ := strings.Cut(name, ".")
 	var a *api.PlacedAlert
 	missing := &evidence.MissingError{}
@@ -72,6 +73,8 @@ func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, s
 		}
 		errors.As(err, &missing)
 	}
+	// missing now describes the last file that was tried. Prefer the store's own explanation to one inferred from the
+	// alert.
 	if p := explainLoss(id, missing); p != nil {
 		return nil, "", p
 	}
@@ -124,12 +127,14 @@ func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api
 	case a != nil && a.Proto == "" && !hasEvidenceName:
 		return api.Problemf(api.CodeNotFound, "`fengsui triage evidence ID` shows the events behind an alert",
 			"alert %s was not raised on a packet, so it has none", id)
+	// The alert has packets, but another site or node raised it.
 	case hasEvidenceName && (a.Origin != m.Site.String() || a.Sensor != m.Config.Node):
 		return api.Problemf(api.CodeNotFound, "fetch them with `fengsui triage evidence ID`",
 			"alert %s was raised on %s/%s, and its packets stay there", id, a.Origin, a.Sensor)
 	case hasEvidenceName:
-		// A file is created shortly before its first alert is recorded, and one aggregation window before the alert
-		// that counts the repeats.
+		// removedUpTo is the time up to which files of the alert's level (1 to 4) have been evicted. A file is created
+		// shortly before its first alert is recorded, and one aggregation window (FoldWindow) before the alert that
+		// counts the repeats, so the comparison allows for both.
 		removedUpTo := m.Evidence.Stats().Levels[min(max(a.Level, 1), 4)-1].RemovedUpTo
 		if !a.Detected.After(removedUpTo.Add(m.Config.FoldWindow + time.Minute)) {
 			return api.Problemf(api.CodeNotFound, hintFull,
@@ -139,6 +144,7 @@ func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api
 		return api.Problemf(api.CodeNotFound, "see this node's log at the time of the alert",
 			"the packets of %s are not on the disk, and were not evicted: evidence storage had no space, their write failed or was interrupted, or the file was removed",
 			id)
+	// This node stores no packets, and the alert is either unknown or was raised by this node.
 	case !m.settings.Manager.Evidence() && (a == nil || a.Origin == m.Site.String() && a.Sensor == m.Config.Node):
 		return api.Problemf(api.CodeNotFound, "to keep them from now on: fengsui capture evidence on",
 			"this node keeps no packets")

@@ -54,9 +54,9 @@ func (m *Module) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) 
 	return u, nil
 }
 
-// tuneGC sets the garbage collector's pace, once per process. A busy node with a small heap would otherwise collect ten
-// times a second. A share above 60% saves 4% of the CPU in the packet benchmark, but lets the heap grow by hundreds of
-// MB.
+// tuneGC sets the garbage collector's pace, once per process. It lets garbage accumulate up to 60% of the live heap
+// and, on a busy node, to at least 48 MiB. A busy node with a small heap would otherwise collect ten times a second. A
+// share above 60% saves 4% of the CPU in the packet benchmark, but lets the heap grow by hundreds of MB.
 var tuneGC = sync.OnceFunc(gctune.Adaptive{
 	Quiet: gctune.Pace{Percent: 60},
 	Busy:  gctune.Pace{Percent: 60, Bytes: 48 << 20},
@@ -70,6 +70,7 @@ func (m *Module) openSensor() error {
 		return err
 	}
 	g := m.Config.Governor
+	// Leave the garbage collector alone if the operator has set a memory limit or GOGC.
 	if g.Memory == 0 && os.Getenv("GOGC") == "" {
 		tuneGC()
 	}
@@ -123,7 +124,7 @@ func (m *Module) openSensor() error {
 
 // trafficMemory returns the memory budget that all sources and replays share.
 func (m *Module) trafficMemory() *budget.Budget {
-	machine, _ := governor.Self()() // 0 if unknown, which gives the smallest default
+	machine, _ := governor.Self()() // Self returns a function that samples the machine. An unknown size is 0, which gives the smallest default.
 	if percent := m.Config.Governor.Memory; percent > 0 {
 		machine.Memory = uint64(float64(machine.Memory) * percent / 100)
 	}
@@ -180,7 +181,7 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 		BytesMax: c.StoreBytes,
 		FilesMax: c.StoreFiles,
 	}
-	// Judge enables the scanning of extracted files.
+	// c.Judge is the setting that enables the scanning of extracted files.
 	if c.Judge && m.Hooks.ScanFiles != nil {
 		m.Hooks.ScanFiles(out, &storeConfig)
 	}
@@ -228,6 +229,7 @@ func openFile(s sensor.Source, rebase bool) (source.Source, error) {
 	if err := source.CheckPcapFile(s.Path); err != nil {
 		return nil, err
 	}
+	// s.Repeat counts all passes over the file, whereas FileOptions.Repeat counts only those after the first.
 	opts := source.FileOptions{Speed: s.Speed, Repeat: max(s.Repeat, 1) - 1, Filter: s.Filter}
 	if rebase {
 		opts.Rebase = time.Now
@@ -266,7 +268,8 @@ func (m *Module) prioritizeCapture(ctx context.Context) error {
 		case <-tick.C:
 		}
 		st := m.events.Journal.Stats()
-		// PinnedBytes is the part of the journal that the store still needs.
+		// PinnedBytes is the part of the journal that the store still needs. backlogged is set when that exceeds half
+		// of the journal, and stays set until it has fallen to a quarter.
 		backlogged = st.PinnedBytes > st.BytesMax/2 || backlogged && st.PinnedBytes > st.BytesMax/4
 		if err := m.events.Store.SetLowPriority(m.Service.IsReading() && !backlogged); err != nil && !errorLogged {
 			errorLogged = true
