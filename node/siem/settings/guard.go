@@ -40,33 +40,33 @@ func remoteTypes() []string {
 
 // checkRemoteInput refuses an input that would let a console user read files that only the node's operator may read.
 func checkRemoteInput(current *state, c api.CollectorChange, in config.Input) error {
-	const operator = "the node's operator can do that: fengsui input add"
+	const operatorHint = "the node's operator can do that: fengsui input add"
 	if !slices.Contains(remoteTypes(), in.Type) {
-		return api.Problemf(api.CodeNotAllowed, operator,
+		return api.Problemf(api.CodeNotAllowed, operatorHint,
 			"an input of type %s connects to other machines, and cannot be set from the console", in.Type)
 	}
-	var before map[string]string
+	var previousFiles map[string]string
 	for _, it := range current.inputs {
 		if it.origin == api.OriginAPI && it.name == c.Name && it.input.Type == in.Type {
-			before = it.input.Files()
+			previousFiles = it.input.Files()
 		}
 	}
 	for key, path := range in.Files() {
 		// A setting may refer to a file only if the request carries the file's text, or the input already used that
 		// path.
-		if _, sent := c.Files[key]; path != "" && !sent && path != before[key] {
+		if _, sent := c.Files[key]; path != "" && !sent && path != previousFiles[key] {
 			return api.Problemf(api.CodeNotAllowed,
 				"send its text under files; to name a file, ask the node's operator",
 				"%s cannot name a file of the machine from the console", key)
 		}
 	}
-	s := remoteScope(current.file)
+	scope := remoteScope(current.file)
 	for _, pattern := range localPatterns(in) {
-		if slices.Contains(strings.Split(pattern, "/"), "..") || !s.Allows(existingPrefix(pattern)) {
+		if slices.Contains(strings.Split(pattern, "/"), "..") || !scope.Allows(existingPrefix(pattern)) {
 			return api.Problemf(api.CodeNotAllowed,
 				"the node's operator names such directories in console.log_directories",
 				"%s is outside the directories whose logs may be read from the console: %s", pattern,
-				strings.Join(s.Within, ", "))
+				strings.Join(scope.Within, ", "))
 		}
 	}
 	return nil
@@ -105,7 +105,7 @@ func checkReadable(file *config.Config, in config.Input, confined bool) error {
 	if _, local := in.Run.(confinable); !local {
 		return nil
 	}
-	s := remoteScope(file)
+	scope := remoteScope(file)
 	for _, pattern := range localPatterns(in) {
 		dir := filepath.Dir(pattern)
 		for strings.ContainsAny(dir, wildcards) {
@@ -125,7 +125,7 @@ func checkReadable(file *config.Config, in config.Input, confined bool) error {
 			if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
 				continue
 			}
-			if confined && !s.Allows(name) {
+			if confined && !scope.Allows(name) {
 				continue
 			}
 			refused = checkCanOpen(name)
