@@ -66,6 +66,7 @@ func parsePrefixes(word string) (list []netip.Prefix, problem string) {
 // rangeToPrefixes returns the fewest networks that hold exactly the addresses from first to last.
 func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix) {
 	for first.IsValid() && !last.Less(first) {
+		// Find the widest network that begins at first and does not extend beyond last.
 		p := netip.PrefixFrom(first, 0)
 		for p.Masked().Addr() != first || last.Less(lastAddr(p)) {
 			p = netip.PrefixFrom(first, p.Bits()+1)
@@ -76,6 +77,7 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix) {
 	return list
 }
 
+// lastAddr returns the highest address of a network, by setting all of its host bits.
 func lastAddr(p netip.Prefix) netip.Addr {
 	b := p.Addr().AsSlice()
 	for i := p.Bits(); i < len(b)*8; i++ {
