@@ -103,7 +103,8 @@ func (s *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// sample extends the current span, or returns it if it has ended.
+// sample records whether this node is in service now. It extends the current span if the service has been continuous.
+// Otherwise it returns that span as ended and, if the node is in service, begins a new one.
 func (s *Service) sample(serving bool) (ended span) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

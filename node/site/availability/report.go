@@ -105,6 +105,7 @@ func (p AvailabilityPeriod) withPercentages() AvailabilityPeriod {
 		if total == 0 {
 			return 100
 		}
+		// Round the percentage down to three decimals.
 		return math.Floor(float64(total-down)*1e5/float64(total)) / 1e3
 	}
 	p.Percent = percent(p.Planned+p.Unplanned, p.Observed)
@@ -128,6 +129,7 @@ func gaps(up []span, now int64) (down []span) {
 	return down
 }
 
+// overlap returns how many seconds of s lie within the spans of list.
 func overlap(s span, list []span) (seconds int64) {
 	for _, other := range list {
 		seconds += max(0, min(s.end(), other.end())-max(s.start(), other.start()))
