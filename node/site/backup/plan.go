@@ -145,10 +145,10 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 // other sites would refuse a site restored with the old key. key and keyAtStart are fingerprints of the site's key, now
 // and when this node started.
 func isDue(every time.Duration, history []api.Backup, keyAtStart, key string, uptime time.Duration) bool {
-	i := slices.IndexFunc(history, func(b api.Backup) bool { return b.Scheduled })
+	lastScheduled := slices.IndexFunc(history, func(b api.Backup) bool { return b.Scheduled })
 	lastKey := keyAtStart
-	if i >= 0 {
-		lastKey = history[i].Key
+	if lastScheduled >= 0 {
+		lastKey = history[lastScheduled].Key
 	}
 	switch {
 	case lastKey != key:
@@ -156,7 +156,7 @@ func isDue(every time.Duration, history []api.Backup, keyAtStart, key string, up
 	case uptime < min(startupDelay, every):
 		return false
 	}
-	return i < 0 || time.Since(history[i].At).Abs() >= every
+	return lastScheduled < 0 || time.Since(history[lastScheduled].At).Abs() >= every
 }
 
 // Run follows the plan until ctx ends.

@@ -153,13 +153,13 @@ func (st *Store) serve(s session, dir string) error {
 				return err
 			}
 		}
-		last := strings.HasSuffix(o.Name, manifestSuffix)
-		if last {
+		isManifest := strings.HasSuffix(o.Name, manifestSuffix)
+		if isManifest {
 			if _, err := pruneBackups(dir); err != nil {
 				return err
 			}
 		}
-		if err := s.writeMessage(answer{Location: st.Name + ":" + path}); err != nil || last {
+		if err := s.writeMessage(answer{Location: st.Name + ":" + path}); err != nil || isManifest {
 			return err
 		}
 	}
@@ -182,14 +182,14 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 	}
 	defer func() { _ = f.Close() }() // Sync below reports write errors
 	sum := gmcrypto.NewSM3()
-	have, err := io.Copy(sum, io.LimitReader(f, size))
+	resumeAt, err := io.Copy(sum, io.LimitReader(f, size))
 	if err != nil {
 		return err
 	}
-	if err := s.writeMessage(answer{Have: have}); err != nil {
+	if err := s.writeMessage(answer{Have: resumeAt}); err != nil {
 		return err
 	}
-	if _, err := io.CopyN(io.MultiWriter(f, sum), s.in, size-have); err != nil {
+	if _, err := io.CopyN(io.MultiWriter(f, sum), s.in, size-resumeAt); err != nil {
 		return err
 	}
 	want := make([]byte, sum.Size())
