@@ -264,6 +264,7 @@ func (c *Copy) CopySegments(
 		return 0, nil, err
 	}
 	err = from.Files(func(f archive.File) error {
+		// A parent of an older release stores chunks, which hold data outside the ledger, among the segments.
 		if isChunk(segmentPath(filepath.Join(c.dir, segmentsDir), f.Digest.String())) {
 			return nil
 		}
