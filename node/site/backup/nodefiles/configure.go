@@ -19,14 +19,14 @@ import (
 
 const header = "# Written by `fengsui node restore`. `fengsui help config` shows every key with its meaning and default.\n"
 
-func textOf(list []config.Setting, key string) string {
-	if i := indexOf(list, key); i >= 0 {
+func settingText(list []config.Setting, key string) string {
+	if i := settingIndex(list, key); i >= 0 {
 		return list[i].Text()
 	}
 	return ""
 }
 
-func indexOf(list []config.Setting, key string) int {
+func settingIndex(list []config.Setting, key string) int {
 	return slices.IndexFunc(list, func(s config.Setting) bool { return s.Key == key })
 }
 
@@ -38,13 +38,13 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	path := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName))
 	// Portable returns the settings as a list of keys and values that can be merged and written as YAML.
 	existing := cfg.Portable()
-	before, err := os.ReadFile(path)
+	previousText, err := os.ReadFile(path)
 	if err == nil {
 		existing = config.Peek(path, config.Overrides{}).Portable() // without the environment
 	}
 	// This value was written as a default for new sites and is not a user's choice, so it must not override the backup.
-	if bytes.Contains(before, []byte(config.NewSiteDefaults)) &&
-		textOf(existing.Keys, "capture.external_net") == "any" {
+	if bytes.Contains(previousText, []byte(config.NewSiteDefaults)) &&
+		settingText(existing.Keys, "capture.external_net") == "any" {
 		existing.Keys = slices.DeleteFunc(existing.Keys, func(s config.Setting) bool {
 			return s.Key == "capture.external_net"
 		})
@@ -88,8 +88,8 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	}
 	r.Settings += len(fromBackup)
 	// Keep a copy of a hand-written file, because it may have comments.
-	if len(before) > 0 && !bytes.HasPrefix(before, []byte("# Written by `fengsui node ")) {
-		if err := durable.WriteFile(filepath.Join(r.dir, previousFile), before, 0o600); err != nil {
+	if len(previousText) > 0 && !bytes.HasPrefix(previousText, []byte("# Written by `fengsui node ")) {
+		if err := durable.WriteFile(filepath.Join(r.dir, previousFile), previousText, 0o600); err != nil {
 			return nil, err
 		}
 	}
@@ -105,7 +105,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 func (r *restorer) dropSetting(
 	fromBackup *[]config.Setting, lists map[string][][]config.Setting, p config.Problem,
 ) bool {
-	if i := indexOf(*fromBackup, p.Key); i >= 0 {
+	if i := settingIndex(*fromBackup, p.Key); i >= 0 {
 		r.AddMissing(p.Key, "was %s, and %s", (*fromBackup)[i].Value, p.Text)
 		*fromBackup = slices.Delete(*fromBackup, i, i+1)
 		return true
@@ -114,7 +114,7 @@ func (r *restorer) dropSetting(
 	name, rest, _ := strings.Cut(p.Key, "[")
 	index, _, _ := strings.Cut(rest, "]")
 	if i, err := strconv.Atoi(index); err == nil && i < len(lists[name]) {
-		r.AddMissing(name, "%s: %s: %s", textOf(lists[name][i], "name"), p.Key, p.Text)
+		r.AddMissing(name, "%s: %s: %s", settingText(lists[name][i], "name"), p.Key, p.Text)
 		lists[name] = slices.Delete(lists[name], i, i+1)
 		r.Settings-- // adaptLists has counted the entry as restored
 		return true
@@ -137,12 +137,12 @@ func (r *restorer) quotePath(file, path string) string {
 // others in the result.
 func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting, err error) {
 	var certificates []config.Setting
-	complete := true
+	allCertificatesExist := true
 	for _, s := range r.Config.Keys {
 		switch {
 		// The node's identity and location, and settings that the file already has, are never taken from the backup.
-		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key), indexOf(existing.Keys, s.Key) >= 0:
-		case s.Key == "advertise" && r.listen != textOf(r.Config.Keys, "listen"):
+		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key), settingIndex(existing.Keys, s.Key) >= 0:
+		case s.Key == "advertise" && r.listen != settingText(r.Config.Keys, "listen"):
 			r.Changed = append(r.Changed, Note{
 				What: s.Key,
 				Text: fmt.Sprintf("was %s; left out, since listen is another", s.Text()),
@@ -150,7 +150,7 @@ func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting
 		case s.File && strings.HasPrefix(s.Key, "console."): // these are restored together or not at all
 			s.Value = strconv.Quote(r.rebase(s.Text()))
 			certificates = append(certificates, s)
-			complete = complete && exists(s.Text())
+			allCertificatesExist = allCertificatesExist && exists(s.Text())
 		default:
 			reason, err := r.adaptSetting(s.Key, &s)
 			if err != nil {
@@ -167,7 +167,7 @@ func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting
 			}
 		}
 	}
-	if complete {
+	if allCertificatesExist {
 		return append(adapted, certificates...), nil
 	}
 	for _, s := range certificates {
@@ -182,11 +182,11 @@ func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting
 func (r *restorer) adaptLists(existing config.Portable) (map[string][][]config.Setting, error) {
 	lists := existing.Lists
 	for _, name := range []string{"capture.sources", "inputs", "share"} {
-		own := lists[name]
+		existingEntries := lists[name]
 		for _, entry := range r.Config.Lists[name] {
-			entryName := textOf(entry, "name")
+			entryName := settingText(entry, "name")
 			reason := ""
-			if slices.ContainsFunc(own, func(e []config.Setting) bool { return textOf(e, "name") == entryName }) {
+			if slices.ContainsFunc(existingEntries, func(e []config.Setting) bool { return settingText(e, "name") == entryName }) {
 				continue
 			}
 			for i := 0; i < len(entry) && reason == ""; i++ {
@@ -200,7 +200,7 @@ func (r *restorer) adaptLists(existing config.Portable) (map[string][][]config.S
 				r.AddMissing(name, "%s: %s", entryName, reason)
 				continue
 			}
-			if device := textOf(entry, "interface"); !hasInterface(device) {
+			if device := settingText(entry, "interface"); !hasInterface(device) {
 				r.AddMissing(name,
 					"%s: this machine has no interface %s; the source stays in %s, and is tried again and again",
 					entryName, device, config.FileName)
@@ -229,10 +229,10 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 		}
 		s.Value = strconv.Quote(path)
 	// This machine cannot listen on the address. If it was the old node's own host, the new node's host replaces it.
-	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !isLocal(oldValue):
-		host, port, _ := net.SplitHostPort(oldValue) // isLocal has already parsed it
-		oldHost, _, _ := net.SplitHostPort(reachableAddr(textOf(r.Config.Keys, "listen"),
-			textOf(r.Config.Keys, "advertise")))
+	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !mayListenOn(oldValue):
+		host, port, _ := net.SplitHostPort(oldValue) // mayListenOn has already parsed it
+		oldHost, _, _ := net.SplitHostPort(reachableAddr(settingText(r.Config.Keys, "listen"),
+			settingText(r.Config.Keys, "advertise")))
 		newHost, _, _ := net.SplitHostPort(r.listen)
 		newIP, _ := netip.ParseAddr(newHost)
 		hasSpecificIP := newIP.IsValid() && !newIP.IsUnspecified()
@@ -261,17 +261,17 @@ func (r *restorer) restoreReferencedFile(oldPath, path string) (string, error) {
 	if within, err := filepath.Rel(r.dir, path); err != nil || !filepath.IsLocal(within) {
 		path = filepath.Join(r.dir, referencedDir, filepath.Clean(string(filepath.Separator)+oldPath))
 	}
-	found := ""
+	restoredPath := ""
 	for item := range r.contents.Items {
-		name, named := strings.CutPrefix(item, prefixReferenced)
-		if within, err := filepath.Rel(oldPath, name); named && err == nil && filepath.IsLocal(within) {
+		name, isReferenced := strings.CutPrefix(item, prefixReferenced)
+		if within, err := filepath.Rel(oldPath, name); isReferenced && err == nil && filepath.IsLocal(within) {
 			if complete, err := r.restoreItem(item, filepath.Join(path, within)); !complete {
 				return "", err
 			}
-			found = path
+			restoredPath = path
 		}
 	}
-	return found, nil
+	return restoredPath, nil
 }
 
 func exists(path string) bool {
@@ -287,8 +287,8 @@ func hasInterface(name string) bool {
 	return err == nil
 }
 
-// isLocal reports false only for an address and port on which this machine cannot listen.
-func isLocal(addr string) bool {
+// mayListenOn reports false only for an address and port on which this machine cannot listen.
+func mayListenOn(addr string) bool {
 	at, err := netip.ParseAddrPort(addr)
 	if err != nil || at.Addr().IsUnspecified() || at.Addr().IsLoopback() {
 		return true

@@ -64,7 +64,7 @@ func Addresses(c *backup.Copy, sealer *gmcrypto.Sealer) map[string]string {
 	known := map[string]string{}
 	if r, err := openBackup(c, sealer); r != nil && err == nil {
 		for _, key := range []string{"listen", "advertise"} {
-			if text := textOf(r.Config.Keys, key); text != "" {
+			if text := settingText(r.Config.Keys, key); text != "" {
 				known[key] = text
 			}
 		}
@@ -133,19 +133,19 @@ func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Seal
 	if err != nil {
 		return err
 	}
-	from := &errTrackingReader{Reader: r.contents.Open(itemObservations)}
-	countByCollection, err := store.Import(from)
+	reader := &errTrackingReader{Reader: r.contents.Open(itemObservations)}
+	countByCollection, err := store.Import(reader)
 	for _, n := range countByCollection {
 		r.Observations += n
 	}
-	if from.err != nil {
+	if reader.err != nil {
 		r.AddMissing("observations",
 			"all observations after the first %d: %v; an older backup may lie beside this one", r.Observations,
-			from.err)
+			reader.err)
 		err = nil
 	}
 	// Host agents know the site by its old address, so warn if that has changed.
-	old := reachableAddr(textOf(r.Config.Keys, "listen"), textOf(r.Config.Keys, "advertise"))
+	old := reachableAddr(settingText(r.Config.Keys, "listen"), settingText(r.Config.Keys, "advertise"))
 	addressChanged := old != reachableAddr(cfg.Listen, cfg.Advertise)
 	if countByCollection["hosts"] > 0 && addressChanged {
 		r.AddMissing("hosts",
@@ -164,11 +164,11 @@ func (r *restorer) restoreItem(item, path string) (complete bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	from := &errTrackingReader{Reader: r.contents.Open(item)}
-	_, err = io.Copy(f, from)
+	reader := &errTrackingReader{Reader: r.contents.Open(item)}
+	_, err = io.Copy(f, reader)
 	err = errors.Join(err, f.Sync(), f.Close())
-	if from.err != nil { // the backup is damaged, which is noted but does not fail the restore
-		r.AddMissing("files", "%s: %v", path, from.err)
+	if reader.err != nil { // the backup is damaged, which is noted but does not fail the restore
+		r.AddMissing("files", "%s: %v", path, reader.err)
 		return false, durable.Remove(f.Name())
 	}
 	if err != nil {
@@ -219,7 +219,7 @@ func (r *restorer) checkSettingsFile() {
 		}
 	}
 	for _, in := range stored.Inputs {
-		if addr := in.Settings.Text("listen"); !isLocal(addr) {
+		if addr := in.Settings.Text("listen"); !mayListenOn(addr) {
 			r.AddMissing("inputs", "the input %s: %s is no address of this machine (fengsui input change)", in.Name,
 				addr)
 		}
