@@ -40,15 +40,17 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	existing := cfg.Portable()
 	previousText, err := os.ReadFile(path)
 	if err == nil {
-		existing = config.Peek(path, config.Overrides{}).Portable() // without the environment
+		existing = config.Peek(path, config.Overrides{}).Portable() // read again, so that environment variables do not end up in the file
 	}
-	// This value was written as a default for new sites and is not a user's choice, so it must not override the backup.
+	// Ignore capture.external_net if the file has it only as the default for new sites. It is then not a user's choice,
+	// so it must not override the backup.
 	if bytes.Contains(previousText, []byte(config.NewSiteDefaults)) &&
 		settingText(existing.Keys, "capture.external_net") == "any" {
 		existing.Keys = slices.DeleteFunc(existing.Keys, func(s config.Setting) bool {
 			return s.Key == "capture.external_net"
 		})
 	}
+	// Save the backup's own configuration file beside the new one, for reference.
 	if _, inBackup := r.contents.Items[itemConfig]; inBackup {
 		if _, err := r.restoreItem(itemConfig, filepath.Join(r.dir, originalFile)); err != nil {
 			return nil, err
@@ -96,6 +98,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	if err := durable.WriteFile(path, []byte(text), 0o600); err != nil {
 		return nil, err
 	}
+	// Of the new file's settings, only the passphrase file is added to the configuration that is returned.
 	merged := *cfg
 	merged.PassphraseFile = cmp.Or(cfg.PassphraseFile, config.Peek(path, config.Overrides{}).PassphraseFile)
 	return &merged, nil
@@ -122,8 +125,8 @@ func (r *restorer) dropSetting(
 	return false
 }
 
-// quotePath returns a path in quotes. A path inside the configuration file's directory is made relative, so that the
-// directory can be moved.
+// quotePath returns path in quotes. If the configuration file is in the data directory, a path inside that directory is
+// made relative, so that the directory can be moved.
 func (r *restorer) quotePath(file, path string) string {
 	configDir := filepath.Dir(file)
 	within, err := filepath.Rel(configDir, path)
@@ -147,7 +150,7 @@ func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting
 				What: s.Key,
 				Text: fmt.Sprintf("was %s; left out, since listen is another", s.Text()),
 			})
-		case s.File && strings.HasPrefix(s.Key, "console."): // these are restored together or not at all
+		case s.File && strings.HasPrefix(s.Key, "console."): // certificate and key files: all of them or none
 			s.Value = strconv.Quote(r.rebase(s.Text()))
 			certificates = append(certificates, s)
 			allCertificatesExist = allCertificatesExist && exists(s.Text())
@@ -218,6 +221,7 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 	switch {
 	case s.File:
 		path := r.rebase(oldValue)
+		// A file that the node reads, and that this machine lacks, is taken from the backup.
 		if !isOutput(s.Key) && !exists(path) {
 			path, err = r.restoreReferencedFile(oldValue, path)
 			if path == "" {
@@ -230,7 +234,7 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 		s.Value = strconv.Quote(path)
 	// This machine cannot listen on the address. If it was the old node's own host, the new node's host replaces it.
 	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !mayListenOn(oldValue):
-		host, port, _ := net.SplitHostPort(oldValue) // mayListenOn has already parsed it
+		host, port, _ := net.SplitHostPort(oldValue) // cannot fail: the case condition has parsed it
 		oldHost, _, _ := net.SplitHostPort(reachableAddr(settingText(r.Config.Keys, "listen"),
 			settingText(r.Config.Keys, "advertise")))
 		newHost, _, _ := net.SplitHostPort(r.listen)
@@ -239,7 +243,7 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 		if host != oldHost || !hasSpecificIP {
 			return oldValue + " is no address of this machine", nil
 		}
-		if newHost != host { // otherwise the machine has yet to be given the node's address
+		if newHost != host { // if they are equal, keep the setting: the machine has yet to be given that address
 			s.Value = strconv.Quote(net.JoinHostPort(newHost, port))
 			r.Changed = append(r.Changed, Note{What: label, Text: fmt.Sprintf("%s is now %s", oldValue, s.Text())})
 		}
@@ -287,7 +291,8 @@ func hasInterface(name string) bool {
 	return err == nil
 }
 
-// mayListenOn reports false only for an address and port on which this machine cannot listen.
+// mayListenOn reports whether this machine may be able to listen on addr. It returns false only if addr has an IP
+// address that is certain to belong to none of the machine's interfaces.
 func mayListenOn(addr string) bool {
 	at, err := netip.ParseAddrPort(addr)
 	if err != nil || at.Addr().IsUnspecified() || at.Addr().IsLoopback() {

@@ -124,6 +124,8 @@ func (r *errTrackingReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
+// restoreObservations rebuilds the observation store from the backup. If the backup is damaged, it keeps the
+// observations before the damage and adds a note.
 func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Sealer, cfg *config.Config) error {
 	path := filepath.Join(r.dir, observationsFile)
 	if err := durable.Remove(path); err != nil { // left by an interrupted restore
