@@ -34,7 +34,7 @@ type Module struct {
 
 	// Owned by run.
 	unreadable         uint64               // ledger states that were moved aside and reported
-	copied             uint64               // how far observations had been copied at the last scan
+	lastPeerChange     uint64               // how far observations had been copied at the last scan
 	segmentRequestedAt map[string]time.Time // when each archive segment was last requested
 }
 

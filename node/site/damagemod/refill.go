@@ -38,10 +38,10 @@ func (m *Module) refill(ctx context.Context) {
 		case kindLedger:
 			restored = caughtUp()
 		case kindObservations: // another node has sent everything up to the loss, or has stopped sending
-			was := m.copied
-			m.copied = m.Observations.LastPeerChange()
-			restored = m.copied >= uint64(l.Found.UnixNano()) ||
-				m.copied > 0 && m.copied == was && len(m.mesh.LivePeers()) > 0
+			previousChange := m.lastPeerChange
+			m.lastPeerChange = m.Observations.LastPeerChange()
+			restored = m.lastPeerChange >= uint64(l.Found.UnixNano()) ||
+				m.lastPeerChange > 0 && m.lastPeerChange == previousChange && len(m.mesh.LivePeers()) > 0
 		case kindArchive:
 			restored = m.refillSegment(ctx, l.File)
 		case kindBackups:
@@ -58,28 +58,28 @@ func (m *Module) refill(ctx context.Context) {
 
 // refillSegment repairs an archive segment from the other nodes, or else from the site's backup.
 func (m *Module) refillSegment(ctx context.Context, name string) bool {
-	d, err := archive.ParseDigest(path.Base(name))
+	digest, err := archive.ParseDigest(path.Base(name))
 	if _, triedRecently := m.segmentRequestedAt[name]; err != nil || triedRecently {
 		return false
 	}
 	m.segmentRequestedAt[name] = time.Now()
 	repair := func() bool {
-		_ = m.storage.Archive.Check(ctx, d, 0) // makes the archive notice that the file is damaged
-		return m.storage.Archive.Ensure(ctx, d) == nil && m.storage.Archive.Check(ctx, d, 0) == nil
+		_ = m.storage.Archive.Check(ctx, digest, 0) // makes the archive notice that the file is damaged
+		return m.storage.Archive.Ensure(ctx, digest) == nil && m.storage.Archive.Check(ctx, digest, 0) == nil
 	}
 	if repair() {
 		return true
 	}
-	dir := m.Live.Load().Backup.Dir
-	if dir == "" || ctx.Err() != nil {
+	backupDir := m.Live.Load().Backup.Dir
+	if backupDir == "" || ctx.Err() != nil {
 		return false
 	}
-	to := filepath.Join(m.Config.Data, name)
-	b, err := os.ReadFile(filepath.Join(dir, "segments", d.String()[:2], d.String()))
+	segmentPath := filepath.Join(m.Config.Data, name)
+	b, err := os.ReadFile(filepath.Join(backupDir, "segments", digest.String()[:2], digest.String()))
 	if err == nil {
-		err = durable.EnsureDir(filepath.Dir(to), 0o700)
+		err = durable.EnsureDir(filepath.Dir(segmentPath), 0o700)
 	}
-	return err == nil && durable.WriteFile(to, b, 0o600) == nil && repair()
+	return err == nil && durable.WriteFile(segmentPath, b, 0o600) == nil && repair()
 }
 
 // backedUpSince reports whether the child has sent a complete backup since a file of an earlier one, backups/SITE/…,
