@@ -51,8 +51,13 @@ func configKind() datadir.Kind {
 	return datadir.Kind{Name: kindSettings, Patterns: []string{config.FileName}, Form: datadir.Copied, UserEdited: true}
 }
 
-// kinds lists every file that a node writes into its data directory. A new file needs a line here, or the test that
+// kinds lists every file that a node writes into its data directory. A new file needs an entry here, or the test that
 // damages each file fails.
+//
+// In each entry, Form says how the files change in normal use; for example, a Copied file is replaced as a whole and
+// has a spare copy. Permanent files are not expected to disappear, and Essential ones are needed to start. Bulk files
+// are checked only once a minute. A damaged file is moved aside, but only at the next start if it is InUse, and not at
+// all if it is KeepInPlace. datadir.Kind documents the other fields.
 func kinds(cfg *config.Config) []datadir.Kind {
 	raft := filepath.Join(cfg.Data, format.RaftDir)
 	dropLog := func(string) (string, error) { return cluster.DropLog(raft) }
@@ -222,7 +227,7 @@ func cacheKinds() []datadir.Kind {
 	return []datadir.Kind{
 		{Name: kindCache, Patterns: globs("cases.db"), Form: datadir.Database, Harmless: true, InUse: true},
 		{Name: kindCache, Patterns: globs("blobs/*"), Form: datadir.Immutable, Bulk: true, Harmless: true},
-		// the nodes compare these files themselves
+		// The nodes compare these files with each other, so they need no check here.
 		{Name: kindCache, Patterns: globs("copies/*/*"), Bulk: true, Harmless: true, KeepInPlace: true},
 		{Name: kindCache, Patterns: globs("known-addresses"), Harmless: true, Valid: isText},
 		{Name: kindCache, Patterns: globs("backups.json", clockguard.FileName), Harmless: true, Valid: json.Valid},
@@ -236,6 +241,7 @@ func isText(b []byte) bool { return bytes.IndexByte(b, 0) < 0 }
 func isTextLine(b []byte) bool { return isText(b) && bytes.HasSuffix(b, []byte("\n")) }
 
 func isNumber(b []byte) bool {
+	// A byte order mark and white space around the number are tolerated.
 	_, err := strconv.ParseUint(strings.TrimSpace(strings.TrimPrefix(string(b), "\ufeff")), 10, 64)
 	return err == nil
 }
@@ -245,7 +251,7 @@ func isValidPosition(b []byte) bool {
 	if bytes.HasPrefix(b, []byte(`{"`)) {
 		return json.Valid(b)
 	}
-	// A longer file that holds only zeros is damaged.
+	// Any other content is accepted, except for a file of more than eight bytes that are all zero.
 	return len(b) <= 8 || bytes.Count(b, []byte{0}) < len(b)
 }
 

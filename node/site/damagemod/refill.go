@@ -18,7 +18,8 @@ import (
 
 const segmentRetryDelay = 30 * time.Second // after no source had the segment
 
-// refill marks the losses whose content has been restored. Most files are fetched by their owners.
+// refill marks the losses whose content has been restored. It fetches only archive segments itself; the other files are
+// fetched by the components that own them.
 func (m *Module) refill(ctx context.Context) {
 	maps.DeleteFunc(m.segmentRequestedAt, func(_ string, at time.Time) bool {
 		return time.Since(at) > segmentRetryDelay
@@ -37,7 +38,9 @@ func (m *Module) refill(ctx context.Context) {
 		switch l.Kind {
 		case kindLedger:
 			restored = caughtUp()
-		case kindObservations: // another node has sent everything up to the loss, or has stopped sending
+		case kindObservations: // the site's other nodes send the observations again
+			// Change numbers are times in nanoseconds. The content is back once another node has sent everything up to
+			// the time of the loss, or once a live node has sent something but nothing new since the last scan.
 			previousChange := m.lastPeerChange
 			m.lastPeerChange = m.Observations.LastPeerChange()
 			restored = m.lastPeerChange >= uint64(l.Found.UnixNano()) ||
@@ -64,7 +67,7 @@ func (m *Module) refillSegment(ctx context.Context, name string) bool {
 	}
 	m.segmentRequestedAt[name] = time.Now()
 	repair := func() bool {
-		_ = m.storage.Archive.Check(ctx, digest, 0) // makes the archive notice that the file is damaged
+		_ = m.storage.Archive.Check(ctx, digest, 0) // marks the file as damaged; 0 means no pause
 		return m.storage.Archive.Ensure(ctx, digest) == nil && m.storage.Archive.Check(ctx, digest, 0) == nil
 	}
 	if repair() {
@@ -74,6 +77,7 @@ func (m *Module) refillSegment(ctx context.Context, name string) bool {
 	if backupDir == "" || ctx.Err() != nil {
 		return false
 	}
+	// Copy the segment from the backup, where it is stored under the first two characters of its digest, and verify it.
 	segmentPath := filepath.Join(m.Config.Data, name)
 	b, err := os.ReadFile(filepath.Join(backupDir, "segments", digest.String()[:2], digest.String()))
 	if err == nil {
@@ -85,7 +89,7 @@ func (m *Module) refillSegment(ctx context.Context, name string) bool {
 // backedUpSince reports whether the child has sent a complete backup since a file of an earlier one, backups/SITE/…,
 // was lost.
 func (m *Module) backedUpSince(l datadir.Loss) bool {
-	// on error there is no backup
+	// List the directory backups/SITE. If it cannot be read, there is no backup.
 	entries, _ := os.ReadDir(filepath.Join(m.Config.Data, filepath.Join(strings.Split(l.File, "/")[:2]...)))
 	return slices.ContainsFunc(entries, func(e os.DirEntry) bool {
 		info, err := e.Info()
