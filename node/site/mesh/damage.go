@@ -25,8 +25,8 @@ const (
 
 func (m *Mesh) raftDir() string { return filepath.Join(m.Config.Data, format.RaftDir) }
 
-// raftFiles returns the configuration for working on the files of a closed cluster.
-func (m *Mesh) raftFiles() cluster.Config {
+// offlineClusterConfig returns the configuration for working on the files of a closed cluster.
+func (m *Mesh) offlineClusterConfig() cluster.Config {
 	cfg := cluster.Config{
 		Node:         m.Cred.Member.Node,
 		Dir:          m.raftDir(),
@@ -75,7 +75,7 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 	if others, known := m.otherNodes(); !known || len(others) > 0 {
 		return nil, err
 	}
-	if repairErr := cluster.Reseed(m.raftFiles(), nil); repairErr != nil {
+	if repairErr := cluster.Reseed(m.offlineClusterConfig(), nil); repairErr != nil {
 		return nil, fmt.Errorf("%w; %w", err, repairErr)
 	}
 	return m.openCluster()
@@ -97,14 +97,14 @@ func (m *Mesh) otherNodes() (others []string, known bool) {
 	return others, hasState && (includesThisNode || m.Cred.Member.First)
 }
 
-// refill fetches the state from another node. After a lost log, it must be the leader's state.
-func (m *Mesh) refill(ctx context.Context) error {
+// refetchState fetches the state from another node. After a lost log, it must be the leader's state.
+func (m *Mesh) refetchState(ctx context.Context) error {
 	if !cluster.LogLost(m.raftDir()) {
 		return m.fetchState(ctx, m.raftDir())
 	}
 	others, known := m.otherNodes()
 	if known && len(others) == 0 { // the first try has failed, perhaps on a full disk
-		return cluster.Reseed(m.raftFiles(), nil)
+		return cluster.Reseed(m.offlineClusterConfig(), nil)
 	}
 	for _, member := range m.Gossip.Members() {
 		if !member.Alive || member.Name == m.Cred.Member.Node {
@@ -112,11 +112,11 @@ func (m *Mesh) refill(ctx context.Context) error {
 		}
 		conn, err := m.forward(ctx, member.Name)
 		if err == nil {
-			err = cluster.Rejoin(ctx, m.raftFiles(), conn)
+			err = cluster.Rejoin(ctx, m.offlineClusterConfig(), conn)
 		}
 		// one node of two cannot become leader alone
 		if errors.Is(err, cluster.ErrNoLeader) && known && slices.Equal(others, []string{member.Name}) {
-			err = cluster.Reseed(m.raftFiles(), &cluster.Server{Node: member.Name, Address: member.Addr})
+			err = cluster.Reseed(m.offlineClusterConfig(), &cluster.Server{Node: member.Name, Address: member.Addr})
 		}
 		if err == nil {
 			return nil

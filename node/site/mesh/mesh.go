@@ -43,7 +43,7 @@ func (m *Mesh) connect() error {
 		return err
 	}
 	m.Cluster = replica.New(replica.Config{
-		State: m.State, Open: m.openRepaired, Fetch: m.refill,
+		State: m.State, Open: m.openRepaired, Fetch: m.refetchState,
 		// Final is the error after which the cluster is not reopened.
 		Logger: m.Log.With("part", "raft"), Final: ErrOldCopy, RetryFirst: m.opt.Retry,
 	})
