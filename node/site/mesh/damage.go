@@ -41,8 +41,8 @@ func (m *Mesh) offlineClusterConfig() cluster.Config {
 	return cfg
 }
 
-// openRepaired opens the cluster. A damaged log is moved aside. The only node of a site then continues from its state
-// at once. Any other node returns the error, and must fetch the state through Mesh.refill.
+// openRepaired opens the cluster. A damaged log is moved aside. If this is the site's only node, it then continues from
+// its own state at once. Any other node returns the error, and must fetch the state through Mesh.refetchState.
 func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 	c, err := m.openCluster()
 	switch {
@@ -103,7 +103,7 @@ func (m *Mesh) refetchState(ctx context.Context) error {
 		return m.fetchState(ctx, m.raftDir())
 	}
 	others, known := m.otherNodes()
-	if known && len(others) == 0 { // the first try has failed, perhaps on a full disk
+	if known && len(others) == 0 { // openRepaired could not reseed, perhaps on a full disk, so retry
 		return cluster.Reseed(m.offlineClusterConfig(), nil)
 	}
 	for _, member := range m.Gossip.Members() {
@@ -114,7 +114,8 @@ func (m *Mesh) refetchState(ctx context.Context) error {
 		if err == nil {
 			err = cluster.Rejoin(ctx, m.offlineClusterConfig(), conn)
 		}
-		// one node of two cannot become leader alone
+		// In a site of two nodes, the other one cannot become leader alone. Rebuild the cluster from this node's own
+		// state instead, with the other node as a member.
 		if errors.Is(err, cluster.ErrNoLeader) && known && slices.Equal(others, []string{member.Name}) {
 			err = cluster.Reseed(m.offlineClusterConfig(), &cluster.Server{Node: member.Name, Address: member.Addr})
 		}
@@ -127,8 +128,8 @@ func (m *Mesh) refetchState(ctx context.Context) error {
 		cluster.ErrLogLost)
 }
 
-// repairStartCount raises a start count that was lost, or restored from an older copy, to the value in this disk's
-// state. With too low a count, the node would stop as an old copy of itself.
+// repairStartCount raises the count of this node's starts, if its file was lost or restored from an older copy, to the
+// value in this disk's state. With too low a count, the node would conclude that its disk is an old copy, and stop.
 func (m *Mesh) repairStartCount() error {
 	// Repair the count only if this process has found its file damaged.
 	if !slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool {
