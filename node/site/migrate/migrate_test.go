@@ -245,7 +245,7 @@ func TestSpoolIsDeliveredOnce(t *testing.T) {
 	// Half of the spool is in the ledger that the site has agreed on.
 	var spooled []journal.ID
 	_, err = spool.forEachRecord(filepath.Join(cfg.Dir, oldSpoolDir), func(sealed []byte) error {
-		r, _, err := (&delivery{Spool: spool}).open(sealed)
+		r, _, err := (&delivery{Spool: spool}).decodeRecord(sealed)
 		spooled = append(spooled, r.ID)
 		return err
 	})

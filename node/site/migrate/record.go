@@ -32,21 +32,21 @@ func (r *reader) bytes(n int) []byte {
 	return r.b[r.off-n : r.off : r.off]
 }
 
-func (r *reader) readUint(bytes int) (n uint64) {
-	for _, b := range r.bytes(bytes) {
+func (r *reader) readBigEndian(size int) (n uint64) {
+	for _, b := range r.bytes(size) {
 		n = n<<8 | uint64(b)
 	}
 	return n
 }
 
 // text reads a string with a one-byte length prefix.
-func (r *reader) text() string { return string(r.bytes(int(r.readUint(1)))) }
+func (r *reader) text() string { return string(r.bytes(int(r.readBigEndian(1)))) }
 
 func (r *reader) stream() journal.Stream {
 	return journal.Stream{
 		Origin: identity.Site(r.text()),
-		Epoch:  uint32(r.readUint(4)),
-		Class:  wire.Class(r.readUint(1)),
+		Epoch:  uint32(r.readBigEndian(4)),
+		Class:  wire.Class(r.readBigEndian(1)),
 	}
 }
 
@@ -76,13 +76,13 @@ type oldRecord struct {
 
 func parseStored(b []byte) (o oldRecord, err error) {
 	r := reader{b: b}
-	if v := r.readUint(1); r.err == nil && v != 1 {
+	if v := r.readBigEndian(1); r.err == nil && v != 1 {
 		return o, fmt.Errorf("a stored record of version %d", v)
 	}
 	copy(o.id[:], r.bytes(len(o.id)))
-	o.at = int64(r.readUint(8))
-	o.ingest = int64(r.readUint(8))
-	o.received = int64(r.readUint(8))
+	o.at = int64(r.readBigEndian(8))
+	o.ingest = int64(r.readBigEndian(8))
+	o.received = int64(r.readBigEndian(8))
 	// Skip the size.
 	r.bytes(4)
 	o.kind = r.text()

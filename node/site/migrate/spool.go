@@ -155,7 +155,7 @@ func (s *Spool) deliver(ctx context.Context) error {
 	if err := s.waitForNewTerm(ctx, term); err != nil {
 		return err
 	}
-	d := &delivery{Spool: s, seen: map[journal.ID]bool{}, numbers: map[wire.Class]uint64{}}
+	d := &delivery{Spool: s, seen: map[journal.ID]bool{}, lastBatchNumber: map[wire.Class]uint64{}}
 	if _, err := s.forEachRecord(dir, func(sealed []byte) error { return d.add(ctx, sealed) }); err != nil {
 		return err
 	}
@@ -213,12 +213,12 @@ func (s *Spool) forEachRecord(dir string, f func(sealed []byte) error) (damaged 
 // ledger accepts each only once.
 type delivery struct {
 	*Spool
-	process journal.Process
-	seen    map[journal.ID]bool
-	numbers map[wire.Class]uint64
-	class   wire.Class
-	batch   []journal.Record
-	size    int
+	process         journal.Process
+	seen            map[journal.ID]bool
+	lastBatchNumber map[wire.Class]uint64
+	class           wire.Class
+	batch           []journal.Record
+	batchBytes      int
 }
 
 func (d *delivery) add(ctx context.Context, sealed []byte) error {
@@ -226,7 +226,7 @@ func (d *delivery) add(ctx context.Context, sealed []byte) error {
 		sum := gmcrypto.SM3(sealed) // an encrypted record begins with random bytes, so this id is unique to the spool
 		copy(d.process[:], sum[:])
 	}
-	r, class, err := d.open(sealed)
+	r, class, err := d.decodeRecord(sealed)
 	if err != nil {
 		d.Logger.Error("a record spooled by the earlier release cannot be read", "error", err,
 			"kept", filepath.Join(d.Dir, oldFilesDir, spoolDir))
@@ -237,18 +237,18 @@ func (d *delivery) add(ctx context.Context, sealed []byte) error {
 		return err
 	}
 	d.seen[r.ID] = true
-	if class != d.class || len(d.batch) == spoolBatchRecords || d.size+r.Size() > journal.BatchBytesMax/2 {
+	if class != d.class || len(d.batch) == spoolBatchRecords || d.batchBytes+r.Size() > journal.BatchBytesMax/2 {
 		if err := d.flush(ctx); err != nil {
 			return err
 		}
 	}
 	d.class = class
 	d.batch = append(d.batch, r)
-	d.size += r.Size()
+	d.batchBytes += r.Size()
 	return nil
 }
 
-func (d *delivery) open(sealed []byte) (r journal.Record, class wire.Class, err error) {
+func (d *delivery) decodeRecord(sealed []byte) (r journal.Record, class wire.Class, err error) {
 	plain, err := d.Sealer.Open(nil, sealed, []byte(spoolAAD))
 	if err != nil {
 		return r, 0, err
@@ -270,12 +270,12 @@ func (d *delivery) flush(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.numbers[d.class]++
+	d.lastBatchNumber[d.class]++
 	formed := journal.Formed{
 		Origin:  d.Site,
 		Class:   d.class,
 		Process: d.process,
-		Number:  d.numbers[d.class],
+		Number:  d.lastBatchNumber[d.class],
 		Outline: b.Outline,
 		Sealed:  b.Seal(d.Sealer, d.class),
 	}
@@ -288,6 +288,6 @@ func (d *delivery) flush(ctx context.Context) error {
 		return fmt.Errorf("the ledger did not accept batch %d", formed.Number)
 	}
 	d.batch = nil
-	d.size = 0
+	d.batchBytes = 0
 	return nil
 }

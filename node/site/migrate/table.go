@@ -52,8 +52,8 @@ func recordKey(stream journal.Stream, seq uint64) []byte {
 
 func getStream(b *bbolt.Bucket, stream journal.Stream) oldStream {
 	r := reader{b: b.Get(streamKey(stream))}
-	high := r.readUint(8)
-	delivered := r.readUint(8)
+	high := r.readBigEndian(8)
+	delivered := r.readBigEndian(8)
 	return oldStream{Lane: stream, high: high, delivered: delivered}
 }
 
@@ -68,9 +68,9 @@ func oldStreams(b *bbolt.Bucket) (list []oldStream, err error) {
 	for k, _ := c.Seek([]byte{'l'}); len(k) > 0 && k[0] == 'l'; k, _ = c.Next() {
 		r := reader{b: k, off: 1}
 		stream := journal.Stream{
-			Class:  wire.Class(r.readUint(1)),
+			Class:  wire.Class(r.readBigEndian(1)),
 			Origin: identity.Site(r.text()),
-			Epoch:  uint32(r.readUint(4)),
+			Epoch:  uint32(r.readBigEndian(4)),
 		}
 		if err := r.end(); err != nil {
 			return nil, fmt.Errorf("the key of a lane: %w", err)
@@ -92,13 +92,13 @@ func translateEntry(b []byte) ([]byte, error) {
 	}
 	r := reader{b: b[:end], off: 2}
 	var list []ledger.Command
-	for n := r.readUint(2); n > 0 && r.err == nil; n-- {
-		c := ledger.Command{Kind: uint16(r.readUint(2)), Version: uint8(r.readUint(1)), Flags: uint8(r.readUint(1))}
-		if at := int64(r.readUint(8)); at != math.MinInt64 { // MinInt64 encodes the zero time
+	for n := r.readBigEndian(2); n > 0 && r.err == nil; n-- {
+		c := ledger.Command{Kind: uint16(r.readBigEndian(2)), Version: uint8(r.readBigEndian(1)), Flags: uint8(r.readBigEndian(1))}
+		if at := int64(r.readBigEndian(8)); at != math.MinInt64 { // MinInt64 encodes the zero time
 			c.At = time.Unix(0, at)
 		}
 		copy(c.ID[:], r.bytes(len(c.ID)))
-		c.Body = r.bytes(int(r.readUint(4)))
+		c.Body = r.bytes(int(r.readBigEndian(4)))
 		list = append(list, c)
 	}
 	if err := r.end(); err != nil {
@@ -114,20 +114,20 @@ type oldTable struct{}
 func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	b := tx.Bucket()
 	r := &reader{b: c.Body}
-	at := uint64(c.At.UnixNano())
+	commandTime := uint64(c.At.UnixNano())
 	// Read this site's current epoch, which is 1 if none is stored.
 	own := reader{b: b.Get([]byte{'o'})}
-	epoch := max(uint32(own.readUint(4)), 1)
+	epoch := max(uint32(own.readBigEndian(4)), 1)
 	var err error
 	switch c.Kind {
 	case kindAppend:
-		err = applyAppend(b, r, epoch, at)
+		err = applyAppend(b, r, epoch, commandTime)
 	case kindAccept:
-		err = applyAccept(b, r, at)
+		err = applyAccept(b, r, commandTime)
 	case kindAcked:
-		for n := r.readUint(2); n > 0 && r.err == nil && err == nil; n-- {
+		for n := r.readBigEndian(2); n > 0 && r.err == nil && err == nil; n-- {
 			stream := getStream(b, r.stream())
-			seq := r.readUint(8)
+			seq := r.readBigEndian(8)
 			stream.delivered = max(stream.delivered, min(seq, stream.high))
 			if stream.high > 0 {
 				err = putStream(b, stream)
@@ -135,7 +135,7 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		}
 	case kindEpoch:
 		origin := r.text()
-		next := uint32(r.readUint(4))
+		next := uint32(r.readBigEndian(4))
 		err = b.Put([]byte{'o'}, appendText(binary.BigEndian.AppendUint32(nil, max(epoch, next)), origin))
 	}
 	if err != nil {
@@ -146,7 +146,7 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 
 // readStored reads a stored record from a command, and sets the time at which this site received it.
 func readStored(r *reader, at uint64) ([]byte, error) {
-	stored := bytes.Clone(r.bytes(int(r.readUint(4))))
+	stored := bytes.Clone(r.bytes(int(r.readBigEndian(4))))
 	if _, err := parseStored(stored); err != nil {
 		return nil, err
 	}
@@ -157,8 +157,8 @@ func readStored(r *reader, at uint64) ([]byte, error) {
 // applyAppend stores this site's own records, skipping those whose id is known. at is the command's time.
 func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 	origin := identity.Site(r.text())
-	for n := r.readUint(2); n > 0; n-- {
-		stream := getStream(b, journal.Stream{Origin: origin, Epoch: epoch, Class: wire.Class(r.readUint(1))})
+	for n := r.readBigEndian(2); n > 0; n-- {
+		stream := getStream(b, journal.Stream{Origin: origin, Epoch: epoch, Class: wire.Class(r.readBigEndian(1))})
 		stored, err := readStored(r, at)
 		if err != nil {
 			return err
@@ -182,10 +182,10 @@ func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 // applyAccept stores the records that a child has sent, if they continue their streams. at is the command's time.
 func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
 	r.text() // skip the child that sent them
-	for batches := r.readUint(2); batches > 0 && r.err == nil; batches-- {
+	for batches := r.readBigEndian(2); batches > 0 && r.err == nil; batches-- {
 		stream := getStream(b, r.stream())
-		seq := r.readUint(8)
-		for n := r.readUint(2); n > 0; n, seq = n-1, seq+1 {
+		seq := r.readBigEndian(8)
+		for n := r.readBigEndian(2); n > 0; n, seq = n-1, seq+1 {
 			stored, err := readStored(r, at)
 			if err == nil && seq == stream.high+1 { // other records are duplicates, or follow a gap
 				err = addRecord(b, &stream, stored)

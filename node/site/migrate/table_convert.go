@@ -40,7 +40,7 @@ func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, e
 		}
 	}
 	m.afterStep("copies")
-	old, err := fsm.Open(filepath.Join(copies, stateDir), []fsm.Spec{
+	oldState, err := fsm.Open(filepath.Join(copies, stateDir), []fsm.Spec{
 		{Name: schema.TableRegister, Kinds: register.Kinds(), Table: register.NewTable()},
 		{Name: schema.TableIssue, Kinds: issue.Kinds(), Table: issue.NewTable()},
 		{Name: oldTableName, Kinds: []uint16{kindAppend, kindAccept, kindAcked, kindEpoch}, Table: oldTable{}},
@@ -48,8 +48,8 @@ func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, e
 	if err != nil {
 		return h, err
 	}
-	defer func() { _ = old.Close() }() // a second Close; the error of the first is checked
-	h, err = cluster.Replay(m.raft(cred, copies, old), translateEntry)
+	defer func() { _ = oldState.Close() }() // a second Close; the error of the first is checked
+	h, err = cluster.Replay(m.raftConfig(cred, copies, oldState), translateEntry)
 	if err != nil {
 		return h, err
 	}
@@ -58,29 +58,29 @@ func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, e
 	if err != nil {
 		return h, err
 	}
-	err = old.View(func(tx *bbolt.Tx) error {
-		c := &converter{from: tx, cred: cred, codec: codec, servers: h.Servers}
+	err = oldState.View(func(tx *bbolt.Tx) error {
+		c := &converter{oldState: tx, cred: cred, codec: codec, servers: h.Servers}
 		if err := c.write(filepath.Join(m.work, stateDir)); err != nil {
 			return err
 		}
 		m.afterStep("state")
-		next, err := fsm.Open(filepath.Join(m.work, stateDir), m.Tables(cred.Member.Site))
+		newState, err := fsm.Open(filepath.Join(m.work, stateDir), m.Tables(cred.Member.Site))
 		if err != nil {
 			return err
 		}
-		if err = next.View(c.check); err == nil {
-			err = cluster.Resume(m.raft(cred, m.work, next), h)
+		if err = newState.View(c.check); err == nil {
+			err = cluster.Resume(m.raftConfig(cred, m.work, newState), h)
 		}
-		return errors.Join(err, next.Close())
+		return errors.Join(err, newState.Close())
 	})
-	if err := errors.Join(err, old.Close()); err != nil {
+	if err := errors.Join(err, oldState.Close()); err != nil {
 		return h, err
 	}
 	m.afterStep("snapshot")
 	return h, os.RemoveAll(copies)
 }
 
-func (m *migration) raft(cred *enrol.Credentials, dir string, f *fsm.FSM) cluster.Config {
+func (m *migration) raftConfig(cred *enrol.Credentials, dir string, f *fsm.FSM) cluster.Config {
 	// The address is required but unused. The disk reserve is created when the node runs.
 	return cluster.Config{
 		Node:         cred.Member.Node,
@@ -94,9 +94,9 @@ func (m *migration) raft(cred *enrol.Credentials, dir string, f *fsm.FSM) cluste
 
 // converter builds the new state from the old one.
 type converter struct {
-	from  *bbolt.Tx
-	cred  *enrol.Credentials
-	codec *journal.Codec
+	oldState *bbolt.Tx
+	cred     *enrol.Credentials
+	codec    *journal.Codec
 
 	servers []cluster.Server
 }
@@ -115,7 +115,7 @@ func (c *converter) convertRow(table string, key, value []byte) []byte {
 	return value
 }
 
-func (c *converter) records() *bbolt.Bucket { return c.from.Bucket([]byte(oldTableName)) }
+func (c *converter) oldRecords() *bbolt.Bucket { return c.oldState.Bucket([]byte(oldTableName)) }
 
 func (c *converter) write(dir string) (err error) {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
@@ -125,13 +125,13 @@ func (c *converter) write(dir string) (err error) {
 		NoSync:         true,
 		NoFreelistSync: true,
 		FreelistType:   bbolt.FreelistMapType,
-		PageSize:       c.from.DB().Info().PageSize,
+		PageSize:       c.oldState.DB().Info().PageSize,
 	})
 	if err != nil {
 		return fmt.Errorf("create the new state: %w", err)
 	}
 	defer func() { err = errors.Join(err, db.Sync(), db.Close()) }()
-	streams, err := oldStreams(c.records())
+	streams, err := oldStreams(c.oldRecords())
 	if err != nil {
 		return err
 	}
@@ -139,7 +139,7 @@ func (c *converter) write(dir string) (err error) {
 		return err
 	}
 	// Merge the records of all streams, each from sequence number 1.
-	merged := streamMerger{from: c.records()}
+	merged := streamMerger{from: c.oldRecords()}
 	for _, stream := range streams {
 		if err := merged.push(stream, 1); err != nil {
 			return err
@@ -156,7 +156,7 @@ func (c *converter) write(dir string) (err error) {
 // writeMetadata writes everything except the records.
 func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 	for _, name := range copiedTables {
-		from := c.from.Bucket([]byte(name))
+		from := c.oldState.Bucket([]byte(name))
 		to, err := tx.CreateBucket([]byte(name))
 		if err != nil {
 			return err
@@ -174,7 +174,7 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 	if err != nil {
 		return err
 	}
-	cursor := c.records().Cursor()
+	cursor := c.oldRecords().Cursor()
 	for k, _ := cursor.Seek([]byte{'i'}); len(k) > 0 && k[0] == 'i'; k, _ = cursor.Next() {
 		if err := ids.Put(k[1:], []byte{1}); err != nil {
 			return err
@@ -217,25 +217,25 @@ func (c *converter) addEpoch(to journal.Importer, stream journal.Stream) (err er
 func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 	to := journal.NewImporter(tx.Bucket([]byte(schema.TableJournal)))
 	for n := 0; n < recordsPerTx && len(merged.heads) > 0; n++ {
-		h, err := merged.pop()
+		next, err := merged.pop()
 		if err != nil {
 			return err
 		}
-		if err := h.decrypt(c.cred.Sealer, h.stream.Lane); err != nil {
-			return fmt.Errorf("record %d of stream %s: %w", h.seq, h.stream.Lane, err)
+		if err := next.decrypt(c.cred.Sealer, next.stream.Lane); err != nil {
+			return fmt.Errorf("record %d of stream %s: %w", next.seq, next.stream.Lane, err)
 		}
-		batch, err := c.codec.Form([]journal.Record{h.convert()})
+		batch, err := c.codec.Form([]journal.Record{next.convert()})
 		if err != nil {
-			return fmt.Errorf("record %d of stream %s: %w", h.seq, h.stream.Lane, err)
+			return fmt.Errorf("record %d of stream %s: %w", next.seq, next.stream.Lane, err)
 		}
 		err = to.Add(journal.Imported{
-			Lane:      h.stream.Lane,
-			Life:      epochID(h.stream.Lane),
-			First:     h.seq,
-			Ingest:    h.ingest,
-			Received:  h.received,
+			Lane:      next.stream.Lane,
+			Life:      epochID(next.stream.Lane),
+			First:     next.seq,
+			Ingest:    next.ingest,
+			Received:  next.received,
 			Batch:     batch,
-			Delivered: h.seq <= h.stream.delivered,
+			Delivered: next.seq <= next.stream.delivered,
 		}, c.cred.Sealer)
 		if err != nil {
 			return err
@@ -248,7 +248,7 @@ func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 func (c *converter) check(tx *bbolt.Tx) error {
 	for _, name := range copiedTables {
 		to := tx.Bucket([]byte(name))
-		err := c.from.Bucket([]byte(name)).ForEach(func(k, v []byte) error {
+		err := c.oldState.Bucket([]byte(name)).ForEach(func(k, v []byte) error {
 			if !bytes.Equal(to.Get(k), c.convertRow(name, k, v)) {
 				return fmt.Errorf("row %q of the table %s differs after the conversion", k, name)
 			}
@@ -263,7 +263,7 @@ func (c *converter) check(tx *bbolt.Tx) error {
 	if err != nil {
 		return err
 	}
-	streams, err := oldStreams(c.records())
+	streams, err := oldStreams(c.oldRecords())
 	if err != nil {
 		return err
 	}
@@ -310,7 +310,7 @@ func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Stream]uint64, er
 }
 
 func (c *converter) checkRecord(e *journal.Entry) error {
-	old, err := parseStored(c.records().Get(recordKey(e.Lane, e.First)))
+	old, err := parseStored(c.oldRecords().Get(recordKey(e.Lane, e.First)))
 	if err == nil {
 		err = old.decrypt(c.cred.Sealer, e.Lane)
 	}
