@@ -59,14 +59,17 @@ func (r *reader) end() error {
 
 func appendText(b []byte, s string) []byte { return append(append(b, byte(len(s))), s...) }
 
-// A stored record of format 1 is: version(1)=1 id(16) at(8) ingest(8) received(8) size(4) n(1) type(n) sealed payload.
+// A stored record of format 1 has these fields, with their sizes in bytes:
+//
+// version(1)=1 id(16) at(8) ingest(8) received(8) size(4) n(1) type(n), and then the encrypted payload.
 const (
 	offsetID       = 1
 	offsetIngest   = offsetID + 16 + 8
 	offsetReceived = offsetIngest + 8
 )
 
-// oldRecord is a record of format 1.
+// oldRecord is a record of format 1. Its times are those of the event (at), of its entry into the ledger of its origin
+// (ingest), and of its arrival at this site (received).
 type oldRecord struct {
 	id                   journal.ID
 	at, ingest, received int64
@@ -99,7 +102,8 @@ func (o *oldRecord) decrypt(s *gmcrypto.Sealer, stream journal.Stream) (err erro
 	return err
 }
 
-// parseSpooled reads a record as the spool of format 1 encodes it.
+// parseSpooled reads a record as the spool of format 1 encodes it: as a protobuf message, whose field numbers appear
+// below.
 func parseSpooled(b []byte) (o oldRecord, class wire.Class, err error) {
 	err = eachField(b, func(f field) {
 		switch f.number {
@@ -138,7 +142,7 @@ func (o *oldRecord) convert() journal.Record {
 	var level uint8
 	err := eachField(o.payload, func(f field) {
 		switch f.number {
-		case 4, 7, 8, 9, 10, 35: // flow, addresses, ports, indicator
+		case 4, 7, 8, 9, 10, 35: // the protobuf fields for the flow, addresses, ports and indicator
 			parties = append(parties, f.raw...)
 			return
 		case 36: // the level: 1 is the most severe in an alert, but the least severe in a record
@@ -148,7 +152,7 @@ func (o *oldRecord) convert() journal.Record {
 		}
 		detection = append(detection, f.raw...)
 	})
-	if err != nil { // format 1 relayed payloads without validating them
+	if err != nil { // format 1 did not validate payloads; a malformed one stays in one part
 		return r
 	}
 	salt := gmcrypto.SM3([]byte("fengsui format 1 salt"), o.payload)

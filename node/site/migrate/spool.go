@@ -222,6 +222,8 @@ type delivery struct {
 }
 
 func (d *delivery) add(ctx context.Context, sealed []byte) error {
+	// The ledger identifies the sender of a batch by a process ID. Derive it from the first record, so that it is the
+	// same at every attempt.
 	if d.process == (journal.Process{}) {
 		sum := gmcrypto.SM3(sealed) // an encrypted record begins with random bytes, so this id is unique to the spool
 		copy(d.process[:], sum[:])

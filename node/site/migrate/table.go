@@ -35,7 +35,7 @@ const (
 
 // oldStream is the progress of a stream in format 1.
 type oldStream struct {
-	journal.Lane // the stream
+	journal.Lane // the stream's identity; Lane is another name for journal.Stream
 	// high is the last sequence number stored, and delivered the last one that the parent acknowledged.
 	high, delivered uint64
 }
@@ -80,8 +80,8 @@ func oldStreams(b *bbolt.Bucket) (list []oldStream, err error) {
 	return list, nil
 }
 
-// translateEntry re-encodes a log entry of format 1. Its layout is 1, 0, commands(2), then for each command kind(2)
-// version(1) flags(1) at(8) id(16) n(4) body(n), and a CRC-32C.
+// translateEntry re-encodes a log entry of format 1. The entry begins with the bytes 1 and 0 and the number of
+// commands(2). Each command is kind(2) version(1) flags(1) at(8) id(16) n(4) body(n). A CRC-32C ends the entry.
 func translateEntry(b []byte) ([]byte, error) {
 	const headerBytes = 4
 	end := len(b) - crc32.Size
@@ -125,6 +125,8 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case kindAccept:
 		err = applyAccept(b, r, commandTime)
 	case kindAcked:
+		// The body is a count(2), and then for each acknowledgement a stream and a sequence number(8). Streams without
+		// records are ignored.
 		for n := r.readBigEndian(2); n > 0 && r.err == nil && err == nil; n-- {
 			stream := getStream(b, r.stream())
 			seq := r.readBigEndian(8)
@@ -134,6 +136,7 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 			}
 		}
 	case kindEpoch:
+		// The body is this site's code and the new epoch(4). The epoch never decreases.
 		origin := r.text()
 		next := uint32(r.readBigEndian(4))
 		err = b.Put([]byte{'o'}, appendText(binary.BigEndian.AppendUint32(nil, max(epoch, next)), origin))
@@ -154,7 +157,8 @@ func readStored(r *reader, at uint64) ([]byte, error) {
 	return stored, nil
 }
 
-// applyAppend stores this site's own records, skipping those whose id is known. at is the command's time.
+// applyAppend stores this site's own records, skipping those whose id is known. at is the command's time. The body is
+// the origin and a count(2), and then for each record its class(1), its length(4) and the stored record.
 func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 	origin := identity.Site(r.text())
 	for n := r.readBigEndian(2); n > 0; n-- {
@@ -179,7 +183,9 @@ func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 	return nil
 }
 
-// applyAccept stores the records that a child has sent, if they continue their streams. at is the command's time.
+// applyAccept stores the records that a child has sent, if they continue their streams. at is the command's time. The
+// body is the child and a count(2) of batches. Each batch is a stream, its first sequence number(8), a count(2), and
+// that many stored records, each with its length(4).
 func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
 	r.text() // skip the child that sent them
 	for batches := r.readBigEndian(2); batches > 0 && r.err == nil; batches-- {

@@ -21,7 +21,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// recordsPerTx bounds the memory of a conversion.
+// recordsPerTx is the number of records written in one transaction, which bounds the memory of a conversion.
 const recordsPerTx = 4096
 
 // ownIDsBucket is a bucket inside the journal's that holds the ids of this site's format 1 records. A node's spool is
@@ -31,7 +31,8 @@ var ownIDsBucket = []byte("format1")
 // copiedTables lists the tables whose rows are the same in both formats, except for convertRow.
 var copiedTables = []string{schema.TableRegister, schema.TableIssue}
 
-// convertLedger converts the state and the Raft log.
+// convertLedger converts the state and the Raft log. It works on copies of the old files: it applies the rest of the
+// old log to the old state, converts that state, checks the result, and starts a new log from it.
 func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, err error) {
 	copies := filepath.Join(m.work, copiesDir)
 	for _, name := range []string{stateDir, raftDir} {
@@ -48,7 +49,7 @@ func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, e
 	if err != nil {
 		return h, err
 	}
-	defer func() { _ = oldState.Close() }() // a second Close; the error of the first is checked
+	defer func() { _ = oldState.Close() }() // for the error paths; on success, Close is called and checked below
 	h, err = cluster.Replay(m.raftConfig(cred, copies, oldState), translateEntry)
 	if err != nil {
 		return h, err
@@ -92,7 +93,8 @@ func (m *migration) raftConfig(cred *enrol.Credentials, dir string, f *fsm.FSM) 
 	}
 }
 
-// converter builds the new state from the old one.
+// converter builds the new state from the old one. In the types that it uses, a field named Lane holds a stream, that
+// is, the records of one origin, epoch and class.
 type converter struct {
 	oldState *bbolt.Tx
 	cred     *enrol.Credentials
@@ -117,6 +119,7 @@ func (c *converter) convertRow(table string, key, value []byte) []byte {
 
 func (c *converter) oldRecords() *bbolt.Bucket { return c.oldState.Bucket([]byte(oldTableName)) }
 
+// write creates the new state in dir.
 func (c *converter) write(dir string) (err error) {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return err
@@ -174,6 +177,7 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 	if err != nil {
 		return err
 	}
+	// Copy the ids of this site's own records, which format 1 stores under keys that begin with 'i'.
 	cursor := c.oldRecords().Cursor()
 	for k, _ := cursor.Seek([]byte{'i'}); len(k) > 0 && k[0] == 'i'; k, _ = cursor.Next() {
 		if err := ids.Put(k[1:], []byte{1}); err != nil {
@@ -191,7 +195,7 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 // addEpoch records the epoch of a stream. An epoch of another site gets a grant, a statement signed by this site,
 // because the parent accepts no relayed records without one.
 func (c *converter) addEpoch(to journal.Importer, stream journal.Stream) (err error) {
-	// Life is the epoch's ID. Here and below, a field named Lane holds a stream.
+	// Life is the epoch's ID, and the grant's Head repeats it.
 	epoch := journal.EpochInfo{Origin: stream.Origin, Epoch: stream.Epoch, Life: epochID(stream)}
 	// A grant is verified as of its own time, so use a time at which all of the site's certificates were valid.
 	at := int64(0)
@@ -214,6 +218,7 @@ func (c *converter) addEpoch(to journal.Importer, stream journal.Stream) (err er
 	return to.AddEpoch(epoch, at)
 }
 
+// addRecords converts the next recordsPerTx records, each into a batch of its own.
 func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 	to := journal.NewImporter(tx.Bucket([]byte(schema.TableJournal)))
 	for n := 0; n < recordsPerTx && len(merged.heads) > 0; n++ {
