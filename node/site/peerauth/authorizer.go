@@ -29,9 +29,9 @@ type Authorizer struct {
 	register *ledger.Handle
 	tree     *topology.Lineage
 
-	mu      sync.Mutex
-	learned NodeKeys
-	ready   bool
+	mu          sync.Mutex
+	learnedKeys NodeKeys
+	ready       bool
 	// when an approved child last connected with a key other than its current one
 	lastKeyRefusal map[identity.Site]time.Time
 }
@@ -43,7 +43,7 @@ func New(site identity.Site, l *ledger.Handle, tree *topology.Lineage, nodeKeys 
 		site:           site,
 		register:       l,
 		tree:           tree,
-		learned:        NodeKeys{},
+		learnedKeys:    NodeKeys{},
 		lastKeyRefusal: map[identity.Site]time.Time{},
 	}
 	a.Learn(nodeKeys)
@@ -54,7 +54,7 @@ func New(site identity.Site, l *ledger.Handle, tree *topology.Lineage, nodeKeys 
 func (a *Authorizer) Learn(nodeKeys NodeKeys) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	maps.Copy(a.learned, nodeKeys)
+	maps.Copy(a.learnedKeys, nodeKeys)
 }
 
 // SetReady sets whether the local register holds all decisions that the site had made when this node last found its
@@ -174,10 +174,10 @@ func (a *Authorizer) admitNode(p identity.Peer) error {
 	defer a.mu.Unlock()
 	// A zero fingerprint marks a node whose key was not recorded when the site was created. Its certificate suffices
 	// until it has registered.
-	if key, ok := a.learned[p.Node]; ok && (key == p.Key.Fingerprint() || key == gmcrypto.Fingerprint{}) {
+	if key, ok := a.learnedKeys[p.Node]; ok && (key == p.Key.Fingerprint() || key == gmcrypto.Fingerprint{}) {
 		return nil
 	}
-	if _, ok := a.learned[enrol.AnyNode]; ok { // this node has never heard from its site
+	if _, ok := a.learnedKeys[enrol.AnyNode]; ok { // this node has never heard from its site
 		if listed, readErr := register.NodeKeys(a.register); readErr == nil && len(listed) == 0 {
 			return nil
 		}
@@ -193,7 +193,7 @@ func (a *Authorizer) NodeKeys() (NodeKeys, error) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	nodeKeys := maps.Clone(a.learned)
+	nodeKeys := maps.Clone(a.learnedKeys)
 	for name, key := range nodeKeys {
 		known, err := register.NodeKnown(a.register, a.site, name)
 		if err != nil || known || key == (gmcrypto.Fingerprint{}) {
