@@ -92,6 +92,7 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 	case link.KindLink:
 		switch {
 		case below:
+			// CheckRenewer admits a child that may at least ask for the renewal of its certificate.
 			return a.recordKeyRefusal(p, register.CheckRenewer(a.register, p))
 		case sameSite:
 			return a.admitNode(p)
@@ -177,7 +178,7 @@ func (a *Authorizer) admitNode(p identity.Peer) error {
 	if key, ok := a.learnedKeys[p.Node]; ok && (key == p.Key.Fingerprint() || key == gmcrypto.Fingerprint{}) {
 		return nil
 	}
-	if _, ok := a.learnedKeys[enrol.AnyNode]; ok { // this node has never heard from its site
+	if _, ok := a.learnedKeys[enrol.AnyNode]; ok { // The wildcard means that this node has never heard from its site. It then admits any node of the site, as long as the register lists none.
 		if listed, readErr := register.NodeKeys(a.register); readErr == nil && len(listed) == 0 {
 			return nil
 		}
