@@ -270,13 +270,13 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 			res.window = validWindow
 			// Fill in the active version of each document. If install failed, the earlier versions remain in force,
 			// unless the builder reported that none does.
-			before := a.Summary().Verdicts
+			previousVerdicts := a.Summary().Verdicts
 			for i, v := range res.verdicts {
 				if res.noneInForce {
 					break
 				}
 				if res.mustReapply {
-					res.verdicts[i].InForce = VerdictOn(before, v.Key).InForce
+					res.verdicts[i].InForce = VerdictOn(previousVerdicts, v.Key).InForce
 				} else if tried := versionIndex[v.Key]; tried < len(heads[i].Versions) {
 					res.verdicts[i].InForce = heads[i].Versions[tried]
 				}
