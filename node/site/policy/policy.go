@@ -217,6 +217,7 @@ func (a *Applier) Invalidate(kinds ...string) {
 // Builder returns the builder of a kind, or nil if there is none.
 func (a *Applier) Builder(kind string) Builder { return a.builders[kind] }
 
+// fingerprint returns a string that changes whenever the set of documents or the newest version of one changes.
 func fingerprint(heads []Head) string {
 	var b strings.Builder
 	for _, h := range heads {
@@ -295,6 +296,8 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 	}
 }
 
+// install activates a set that was built, and returns the verdicts. If activation fails, every document gets that
+// reason, unless it already has one.
 func (a *Applier) install(
 	ctx context.Context,
 	heads []Head,
