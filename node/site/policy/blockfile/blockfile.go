@@ -39,11 +39,11 @@ func Format(now func() time.Time) listfile.Format {
 func isCanonical(text []byte) bool {
 	entries := 0
 	for line := range bytes.Lines(text) {
-		entry, ok := policy.ClassifyBlocklistLine(string(line))
-		if entry {
+		hasEntry, canonical := policy.ClassifyBlocklistLine(string(line))
+		if hasEntry {
 			entries++
 		}
-		if !ok || entries > policy.PrefixesMax {
+		if !canonical || entries > policy.PrefixesMax {
 			return false
 		}
 	}
@@ -98,9 +98,9 @@ func (l *listBuilder) withinLimits(text []byte) bool {
 	}
 	entries, others := 0, 0
 	for _, line := range listfile.Lines(text) {
-		if entry, ok := policy.ClassifyBlocklistLine(line); !ok {
+		if hasEntry, canonical := policy.ClassifyBlocklistLine(line); !canonical {
 			others++
-		} else if entry {
+		} else if hasEntry {
 			entries++
 		}
 		if others > rowsMax {
@@ -124,12 +124,12 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 			return
 		}
 		if isComment(line) && pairs.pairLines == 0 { // feeds put their headings in comments
-			pairs.looksTabular = pairs.looksTabular || victimWords.MatchString(line) || targetWords.MatchString(line)
+			pairs.looksTabular = pairs.looksTabular || victimWords.MatchString(line) || destinationWords.MatchString(line)
 		}
-		if entry, ok := policy.ClassifyBlocklistLine(line); ok {
-			if entry {
+		if hasEntry, canonical := policy.ClassifyBlocklistLine(line); canonical {
+			if hasEntry {
 				l.CountRow()
-				l.countEntry()
+				l.admitEntry()
 				pairs.otherLines++
 			}
 			l.body.WriteString(line + "\n")
@@ -192,10 +192,10 @@ func gluedNumbers(text []byte) map[int]bool {
 // handleTitle skips a line without an address, but refuses one that says that the following addresses are not to be
 // blocked, or that looks like a malformed address.
 func (l *listBuilder) handleTitle(place, s string) {
-	resemblesAddress := valueLike.MatchString(s) && strings.Count(s, ".") > 2
+	resemblesAddress := addressLike.MatchString(s) && strings.Count(s, ".") > 2
 	isASCII := len(s) == len([]rune(s))
 	followsEntries := len(l.seen) > 0
-	switch word := cmp.Or(doNotBlockWords.FindString(s), victimWords.FindString(s), targetWords.FindString(s)); {
+	switch word := cmp.Or(doNotBlockWords.FindString(s), victimWords.FindString(s), destinationWords.FindString(s)); {
 	case word != "":
 		l.AddError(place,
 			"%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address",
@@ -208,11 +208,11 @@ func (l *listBuilder) handleTitle(place, s string) {
 }
 
 func (l *listBuilder) add(place string, line parsedLine, remark string) {
-	if line.port {
+	if line.hasPort {
 		l.Note(place, "the port is left out: the address is blocked on all ports")
 	}
 	lineRemark := line.remark()
-	if strings.Count(lineRemark, ".") > 2 && valueLike.MatchString(lineRemark) {
+	if strings.Count(lineRemark, ".") > 2 && addressLike.MatchString(lineRemark) {
 		l.Note(place, "an address in the remark %.40q is not blocked", lineRemark)
 	}
 	remark = listfile.Remark(lineRemark + " " + remark)
@@ -226,15 +226,15 @@ func (l *listBuilder) add(place string, line parsedLine, remark string) {
 			l.AddError(place, "%v", err)
 		case l.seen[p]:
 			l.Skip(place, "%s is listed already", text)
-		case l.countEntry():
+		case l.admitEntry():
 			l.seen[p] = true
 			l.body.WriteString(text + remark + "\n")
 		}
 	}
 }
 
-// countEntry counts an entry, and reports whether it is within the limit.
-func (l *listBuilder) countEntry() bool {
+// admitEntry counts an entry, and reports whether it is within the limit.
+func (l *listBuilder) admitEntry() bool {
 	if !l.full && l.CountEntry() > policy.PrefixesMax {
 		l.full = true
 		l.AddError("", "more than %d entries", policy.PrefixesMax)

@@ -28,14 +28,14 @@ var (
 	// labelPattern matches the labels that may precede an address. Any other words there could change its meaning.
 	labelPattern = regexp.MustCompile(`^(?i)(?:[\d.)]*(?:请|需|建议|立即|新增|永久|临时)*(?:封禁|封堵|阻断|拦截|屏蔽|黑名单|恶意|可疑|攻击者?|来?源|扫描|以下|如下|的|` +
 		`ip(?:v[46])?|地址|网?段|c2|cidr|deny|drop|block|from|attacker|source|src|address|[-_:=为])*)$`)
-	// valueLike matches text that was probably meant as an address, and nameLike text that was probably meant as a
+	// addressLike matches text that was probably meant as an address, and hostNameLike text that was probably meant as a
 	// name.
-	valueLike = regexp.MustCompile(`(?i)\d+\.\d+\.[\dx*]|[0-9a-f]:[0-9a-f]*:[0-9a-f]*:|[0-9a-f]::`)
-	nameLike  = regexp.MustCompile(`(?i)[a-z0-9]\.[a-z]{2,}|\d\.\d+E\+|^\d{7,}$`)
+	addressLike  = regexp.MustCompile(`(?i)\d+\.\d+\.[\dx*]|[0-9a-f]:[0-9a-f]*:[0-9a-f]*:|[0-9a-f]::`)
+	hostNameLike = regexp.MustCompile(`(?i)[a-z0-9]\.[a-z]{2,}|\d\.\d+E\+|^\d{7,}$`)
 	// doNotBlockWords matches words which say that an address is not to be blocked.
-	doNotBlockWords = regexp.MustCompile(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|permit|whitelist|except|false positive)`)
-	victimWords     = regexp.MustCompile(`(?i)受害|受攻击|被攻击|遭攻击|受影响|我方|本单位|victim`)
-	targetWords     = regexp.MustCompile(`(?i)目的|目标|资产|\b(?:dest|dst|target)`)
+	doNotBlockWords  = regexp.MustCompile(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|permit|whitelist|except|false positive)`)
+	victimWords      = regexp.MustCompile(`(?i)受害|受攻击|被攻击|遭攻击|受影响|我方|本单位|victim`)
+	destinationWords = regexp.MustCompile(`(?i)目的|目标|资产|\b(?:dest|dst|target)`)
 	// widerRangeWords matches words that ask for a wider range than the address beside them.
 	widerRangeWords = regexp.MustCompile(`(?i)[abc] ?段|所在网?段|整个|整段|掩码|mask`)
 )
@@ -46,7 +46,7 @@ type parsedLine struct {
 	count           int      // number of addresses, networks and ranges as written
 	words           []string // words outside remarks
 	remarks         []string
-	port            bool
+	hasPort         bool
 	looksLikeRecord bool // the addresses are accompanied by a date or other words
 }
 
@@ -147,7 +147,7 @@ func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error
 	}
 	l.prefixes = append(l.prefixes, list...)
 	l.count = l.count + 1
-	l.port = l.port || port
+	l.hasPort = l.hasPort || port
 	return strings.TrimPrefix(rest, "."), nil
 }
 
@@ -163,7 +163,7 @@ func notAddressError(text string) error {
 // separators before the semicolon.
 func (l *parsedLine) readAfterSemicolon(gap, s string) (rest string, err error) {
 	next := strings.TrimLeft(s, separators)
-	resemblesAddress := valueLike.MatchString(next[:countLeading(next, "0123456789.*")])
+	resemblesAddress := addressLike.MatchString(next[:countLeading(next, "0123456789.*")])
 	isDate := dateOrTime.MatchString(next[:countLeading(next, "0123456789.")])
 	switch a, n := addressAt(next); {
 	case n > 0 && strings.HasSuffix(gap, " "):
@@ -204,8 +204,8 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 	case dateOrTime.MatchString(word):
 		l.looksLikeRecord = true
 	// Refuse a word that looks like a malformed address or, before the first address, like a host name.
-	case valueLike.MatchString(word) && (!afterAddress || startsWithDigit),
-		!afterAddress && nameLike.MatchString(word):
+	case addressLike.MatchString(word) && (!afterAddress || startsWithDigit),
+		!afterAddress && hostNameLike.MatchString(word):
 		return "", notAddressError(word)
 	// Skip a known label before the first address and, in the next case, a conjunction between addresses.
 	case !afterAddress && isFirstWord && labelPattern.MatchString(word):
@@ -246,7 +246,7 @@ func (l *parsedLine) check() error {
 			"table headings, and name one with --column HEADING=address")
 	}
 	word := doNotBlockWords.FindString(remark)
-	if !valueLike.MatchString(remark) { // otherwise the word refers to the address in the remark
+	if !addressLike.MatchString(remark) { // otherwise the word refers to the address in the remark
 		word = cmp.Or(word, victimWords.FindString(remark))
 	}
 	if word != "" {

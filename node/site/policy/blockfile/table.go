@@ -125,7 +125,7 @@ func (l *listBuilder) convertTable(t *table.Table) {
 		field := blockedField(row)
 		// A non-empty row with no address anywhere is treated as a title.
 		title := strings.Join(row.Cells, "")
-		if listfile.Cell(row, field) == "" && !valueLike.MatchString(title) && title != "" {
+		if listfile.Cell(row, field) == "" && !addressLike.MatchString(title) && title != "" {
 			l.handleTitle(place, normalizeLine(title)) // it may be the title of a second table
 			continue
 		}
@@ -175,7 +175,7 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 		case mappedByUser || !slices.ContainsFunc(c.Examples, hasAddress):
 		// An unrecognized column of addresses competes with the chosen one if the chosen heading is vague, or if its
 		// own heading reads like a label for blocking. A column of victims or targets does not compete.
-		case c.Field == "" && !namesVictims && !targetWords.MatchString(c.Heading):
+		case c.Field == "" && !namesVictims && !destinationWords.MatchString(c.Heading):
 			if vagueHeading || labelPattern.MatchString(normalizeLine(c.Heading)) {
 				others = append(others, c.Heading)
 			}
@@ -216,7 +216,7 @@ func checkRole(row table.Row, field string) error {
 	}
 	for _, cell := range row.Cells {
 		if len(cell) <= roleBytesMax &&
-			(victimWords.MatchString(cell) || targetWords.MatchString(cell) || doNotBlockWords.MatchString(cell)) {
+			(victimWords.MatchString(cell) || destinationWords.MatchString(cell) || doNotBlockWords.MatchString(cell)) {
 			return fmt.Errorf("%.40q is marked %q: remove the row, or %s", listfile.Cell(row, field), cell,
 				chooseColumn)
 		}
@@ -298,7 +298,7 @@ func entriesOf(row table.Row, field string) (all parsedLine, err error) {
 		}
 		all.prefixes = append(all.prefixes, e.prefixes...)
 		all.count = all.count + e.count
-		all.port = all.port || e.port
+		all.hasPort = all.hasPort || e.hasPort
 		if remark := e.remark(); remark != "" {
 			all.remarks = append(all.remarks, remark)
 		}
