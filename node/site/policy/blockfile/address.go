@@ -31,6 +31,7 @@ func addressAt(s string) (a netip.Addr, n int) {
 	if a, err := netip.ParseAddr(strings.TrimRight(s[:n], ".")); err == nil {
 		return a, len(strings.TrimRight(s[:n], "."))
 	}
+	// It is not IPv4, so try IPv6. Trailing dots are punctuation in both cases.
 	n = len(strings.TrimRight(s[:countLeading(s, "0123456789abcdefABCDEF:.")], "."))
 	if a, err := netip.ParseAddr(s[:n]); err == nil && !a.IsUnspecified() {
 		return a.Unmap(), n
@@ -105,7 +106,7 @@ func applyMask(a netip.Addr, mask string) (netip.Prefix, error) {
 			value = ^value
 		}
 		length = bits.OnesCount32(value)
-		// The mask is valid only if its ones are contiguous.
+		// The mask is valid only if its ones are contiguous. In that case, clear the error from parsing it as a number.
 		if bits.LeadingZeros32(^value) == length {
 			err = nil
 		}

@@ -28,12 +28,14 @@ var (
 	// labelPattern matches the labels that may precede an address. Any other words there could change its meaning.
 	labelPattern = regexp.MustCompile(`^(?i)(?:[\d.)]*(?:请|需|建议|立即|新增|永久|临时)*(?:封禁|封堵|阻断|拦截|屏蔽|黑名单|恶意|可疑|攻击者?|来?源|扫描|以下|如下|的|` +
 		`ip(?:v[46])?|地址|网?段|c2|cidr|deny|drop|block|from|attacker|source|src|address|[-_:=为])*)$`)
-	// addressLike matches text that was probably meant as an address, and hostNameLike text that was probably meant as a
-	// name.
+	// addressLike matches text that was probably meant as an address, and hostNameLike text that was probably meant as
+	// a host name.
 	addressLike  = regexp.MustCompile(`(?i)\d+\.\d+\.[\dx*]|[0-9a-f]:[0-9a-f]*:[0-9a-f]*:|[0-9a-f]::`)
 	hostNameLike = regexp.MustCompile(`(?i)[a-z0-9]\.[a-z]{2,}|\d\.\d+E\+|^\d{7,}$`)
 	// doNotBlockWords matches words which say that an address is not to be blocked.
-	doNotBlockWords  = regexp.MustCompile(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|permit|whitelist|except|false positive)`)
+	doNotBlockWords = regexp.MustCompile(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|permit|whitelist|except|false positive)`)
+	// victimWords matches words which name the victim of an attack. The next pattern matches words for the destination
+	// of traffic, which may be the victim.
 	victimWords      = regexp.MustCompile(`(?i)受害|受攻击|被攻击|遭攻击|受影响|我方|本单位|victim`)
 	destinationWords = regexp.MustCompile(`(?i)目的|目标|资产|\b(?:dest|dst|target)`)
 	// widerRangeWords matches words that ask for a wider range than the address beside them.
@@ -114,6 +116,7 @@ func parseLine(s string) (e parsedLine, err error) {
 		case isComment(s):
 			e.remarks = append(e.remarks, strings.TrimLeft(s, "#/ "))
 			s = ""
+		// All other characters that end a word are opening brackets, which enclose a remark.
 		case endsWord(first):
 			var remark string
 			remark, s, _ = strings.Cut(s[size:], closingBracket(first))

@@ -189,6 +189,7 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 	case len(others) > 0 && !explicit:
 		return fmt.Errorf("the columns %.200q all hold addresses: %s", append(chosen, others...), chooseColumn)
 	}
+	// Check the rows that are not part of the table, such as titles above the headings.
 	for _, skip := range t.Summary.Skipped {
 		text := normalizeLine(skip.Text)
 		if e, err := parseLine(text); err == nil && e.count > 0 && len(e.words) == 0 {
