@@ -33,6 +33,7 @@ func readHome(rule string, vars map[string]string) (h homeNet) {
 	return h
 }
 
+// read collects the members that a definition lists, following its variables. seen prevents duplicates and cycles.
 func (h *homeNet) read(rule string, vars map[string]string, seen map[string]bool) {
 	for text := range strings.FieldsFuncSeq(rule, func(r rune) bool { return strings.ContainsRune("[],! \t\r\n", r) }) {
 		if seen[text] {
@@ -55,6 +56,8 @@ func (h *homeNet) read(rule string, vars map[string]string, seen map[string]bool
 // overlappingMember returns a member of the home network that shares an address with p, or "" if there is none.
 func (h *homeNet) overlappingMember(p netip.Prefix) string {
 	for _, m := range h.members {
+		// If two ranges overlap, one of these addresses lies in both. The test of h.set honours the exclusions in
+		// HOME_NET.
 		for _, a := range [...]netip.Addr{p.Addr(), lastAddress(p), m.first} {
 			if p.Contains(a) && m.set.Contains(a) && h.set.Contains(a) {
 				return m.text
