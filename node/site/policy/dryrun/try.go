@@ -48,9 +48,9 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	profiler := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
 	profiler.Profile(true)
 	inspectors := []pipeline.Inspector{draft, profiler}
-	_, before, err := ru.compileWithExplainer(r.Previous)
+	_, previousVersion, err := ru.compileWithExplainer(r.Previous)
 	if err == nil { // otherwise there was no previous version, or it was refused, so it matched nothing
-		inspectors = append(inspectors, before)
+		inspectors = append(inspectors, previousVersion)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, timeMax)
@@ -77,8 +77,8 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	if len(out.Hits) == 0 {
 		out.Miss = missReason(draft.Explain())
 	}
-	if before != nil {
-		addHits(&out, before, func(h *api.TrialHit) { h.PreviousMatched = true })
+	if previousVersion != nil {
+		addHits(&out, previousVersion, func(h *api.TrialHit) { h.PreviousMatched = true })
 	}
 	slices.SortStableFunc(out.Hits, func(a, b api.TrialHit) int { return cmp.Compare(a.Packet, b.Packet) })
 	if len(out.Hits) > hitsMax {
