@@ -39,16 +39,16 @@ type Editor struct {
 	layer *layer // the most recently computed effect of the overrides
 }
 
-// text returns the text of a version. It is empty for a body that no node can read, so that such a document has no
+// versionText returns the text of a version. It is empty for a body that no node can read, so that such a document has no
 // entries and does not block its replacement.
-func (e *Editor) text(d *wire.StoredDocument) (string, error) {
+func (e *Editor) versionText(d *wire.StoredDocument) (string, error) {
 	body, err := e.Rollouts.Store.Body(d)
 	text, _ := policy.Text(body)
 	return text, err
 }
 
-// history lists the retained versions, newest first.
-func (e *Editor) history(key issue.Key) ([]*wire.StoredDocument, error) {
+// versions lists the retained versions, newest first.
+func (e *Editor) versions(key issue.Key) ([]*wire.StoredDocument, error) {
 	d, err := e.Rollouts.Store.DocumentInfo(key)
 	if err != nil {
 		return nil, err
@@ -58,11 +58,11 @@ func (e *Editor) history(key issue.Key) ([]*wire.StoredDocument, error) {
 
 // newestOwn returns the newest version of one of this site's documents with its text, or nil if there is none.
 func (e *Editor) newestOwn(kind, name string) (*wire.Document, string, error) {
-	list, err := e.history(issue.Key{Issuer: e.Rollouts.Site, Kind: kind, Name: name})
+	list, err := e.versions(issue.Key{Issuer: e.Rollouts.Site, Kind: kind, Name: name})
 	if err != nil || len(list) == 0 {
 		return nil, "", err
 	}
-	text, err := e.text(list[0])
+	text, err := e.versionText(list[0])
 	return list[0].GetHeader(), text, err
 }
 
@@ -132,7 +132,7 @@ func (e *Editor) ruleErrors(changes []api.PolicyChange) (list []api.RuleMistake)
 // is the latest before it that differs, or nil if none does. Identical versions are skipped because a change of keys
 // reissues every document.
 func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wire.StoredDocument, err error) {
-	list, err := e.history(key)
+	list, err := e.versions(key)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -181,11 +181,11 @@ func (e *Editor) Changes(
 	if err != nil {
 		return out, err
 	}
-	before, err := e.text(older)
+	before, err := e.versionText(older)
 	if err != nil {
 		return out, err
 	}
-	after, err := e.text(newer)
+	after, err := e.versionText(newer)
 	if err != nil {
 		return out, err
 	}

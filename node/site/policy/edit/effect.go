@@ -146,7 +146,7 @@ func (e *Editor) markCoveredElsewhere(
 			return err
 		}
 		for _, s := range all {
-			if s.Key == own || len(s.Versions) == 0 || e.overrides(own, s) {
+			if s.Key == own || len(s.Versions) == 0 || e.replacesDefault(own, s) {
 				continue
 			}
 			v := version{s.Key, s.Versions[0].GetHeader().GetVersion()}
@@ -168,15 +168,15 @@ func (e *Editor) markCoveredElsewhere(
 	return nil
 }
 
-// overrides reports whether this site's document replaces a default from a site above.
-func (e *Editor) overrides(own issue.Key, s issue.Standing) bool {
+// replacesDefault reports whether this site's document replaces a default from a site above.
+func (e *Editor) replacesDefault(own issue.Key, s issue.Standing) bool {
 	return s.Name == own.Name && e.Rollouts.Tree.Above(s.Issuer, own.Issuer) &&
 		issue.TermsOf(s.Versions[0].GetHeader()).Default
 }
 
 // unexpired returns the text of a version without its expired lines.
 func (e *Editor) unexpired(d *wire.StoredDocument, now time.Time) (string, error) {
-	text, err := e.text(d)
+	text, err := e.versionText(d)
 	key := policy.Key{Kind: d.GetHeader().GetKind(), Name: d.GetHeader().GetName()}
 	return string(policy.Unexpired(key, []byte(text), now)), err
 }

@@ -60,7 +60,7 @@ func (e *Editor) ruleSets() (sets []ruleSet, err error) {
 	}
 	for _, d := range all {
 		if h := d.GetHeader(); h.GetKind() == policy.KindRuleset {
-			text, err := e.text(d)
+			text, err := e.versionText(d)
 			if err != nil {
 				return nil, err
 			}

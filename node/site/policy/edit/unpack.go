@@ -109,11 +109,11 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 			others = append(others, signature.Source{Name: d.Key.String(), Text: string(d.Body)})
 		}
 	}
-	taken := map[uint32]string{}
+	sourceBySID := map[uint32]string{}
 	for _, s := range others {
 		for l := range lines(policy.KindRuleset, s.Text) {
 			if l.isEntry() {
-				taken[sidOf(l.text)] = s.Name
+				sourceBySID[sidOf(l.text)] = s.Name
 			}
 		}
 	}
@@ -134,7 +134,7 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 			continue
 		}
 		sid := sidOf(l.text)
-		if other, isTaken := taken[sid]; isTaken && sid != 0 {
+		if other, isTaken := sourceBySID[sid]; isTaken && sid != 0 {
 			reason = "it is in " + other + " already"
 		} else if !utf8.ValidString(raw) {
 			reason = "it is not UTF-8: write other bytes as |d6 d0|"
