@@ -39,15 +39,15 @@ type Editor struct {
 	layer *layer // the most recently computed effect of the overrides
 }
 
-// versionText returns the text of a version. It is empty for a body that no node can read, so that such a document has no
-// entries and does not block its replacement.
+// versionText returns the text of a version. It is empty for a body that no node can read, so that such a document has
+// no entries and does not block its replacement.
 func (e *Editor) versionText(d *wire.StoredDocument) (string, error) {
 	body, err := e.Rollouts.Store.Body(d)
 	text, _ := policy.Text(body)
 	return text, err
 }
 
-// versions lists the retained versions, newest first.
+// versions lists the retained versions of a document, newest first.
 func (e *Editor) versions(key issue.Key) ([]*wire.StoredDocument, error) {
 	d, err := e.Rollouts.Store.DocumentInfo(key)
 	if err != nil {
@@ -77,7 +77,7 @@ func (e *Editor) CheckShrink(r api.PolicyRequest) error {
 	if err != nil {
 		return err
 	}
-	text, _ := policy.Text(r.Body) // see Editor.text
+	text, _ := policy.Text(r.Body) // An unreadable body counts as empty; see Editor.versionText.
 	if before, after := countEntries(r.Kind, old), countEntries(r.Kind, text); shrinks(before, after) {
 		return api.Problemf(api.CodeShrinks, `if that is meant, add --shrink (in the API "shrink": true)`,
 			"%s %s would shrink from %d entries to %d", r.Kind, r.Name, before, after)

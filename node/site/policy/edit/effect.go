@@ -69,11 +69,12 @@ type changeIndex map[listEntry][]int
 func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
 	index := changeIndex{}
 	for i, c := range changes {
-		entry, ok := parseListEntry(kind, c.Old+c.New) // only changed rules have both Old and New
+		entry, ok := parseListEntry(kind, c.Old+c.New) // Only a changed rule has both Old and New, so in a list the sum is whichever one is set.
 		entry.site = ""
 		if ok {
 			index[entry] = append(index[entry], i)
 		}
+		// Index a network under every wider prefix too, because a line with that prefix covers it.
 		for bits := entry.prefix.Bits() - 1; bits > 0; bits-- {
 			wider := listEntry{prefix: netip.PrefixFrom(entry.prefix.Addr(), bits).Masked()}
 			index[wider] = append(index[wider], i)
@@ -107,7 +108,7 @@ func (e *Editor) markCoveredElsewhere(
 	if !isList(r.Kind) || len(changes) == 0 {
 		return nil
 	}
-	sites, _ := e.Rollouts.Sites(ctx, r) // see Preview
+	sites, _ := e.Rollouts.Sites(ctx, r) // An error in the request's terms is ignored here, because checking and issuing report it.
 	own := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}
 	now := time.Now()
 	index := newChangeIndex(r.Kind, changes)

@@ -93,7 +93,7 @@ func (e *Editor) inForce(ctx context.Context, kind string) (docs []policy.Docume
 		if err != nil {
 			return nil, err
 		}
-		text, _ := policy.Text(body) // see Editor.text
+		text, _ := policy.Text(body) // An unreadable body counts as empty; see Editor.versionText.
 		docs = append(docs, policy.Document{Key: h.Key, Version: h.Versions[0], Body: []byte(text)})
 	}
 	return docs, nil

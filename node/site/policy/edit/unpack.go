@@ -54,7 +54,7 @@ func (e *Editor) CheckBody(r api.PolicyRequest) string {
 
 // CountEntries counts the rules or other entries of a body.
 func CountEntries(kind string, body []byte) int {
-	text, _ := policy.Text(body) // see Editor.text
+	text, _ := policy.Text(body) // An unreadable body counts as empty; see Editor.versionText.
 	return countEntries(kind, text)
 }
 
