@@ -53,7 +53,7 @@ type Result struct {
 	Table  *table.Summary     // of the first file that is a table
 }
 
-// Reading is a conversion in progress.
+// Reading holds the state of a conversion in progress, and collects its notes and errors.
 type Reading struct {
 	Format  Format
 	Columns table.Mapping
