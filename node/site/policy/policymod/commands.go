@@ -24,9 +24,9 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// policyBytesMax is the size above which a policy's content is compressed before it is sent. The node enforces the
+// compressAboveBytes is the size above which a policy's content is compressed before it is sent. The node enforces the
 // actual limit.
-const policyBytesMax = 32 << 20
+const compressAboveBytes = 32 << 20
 
 func policyIssueCommand() command.Command {
 	return command.Command{
@@ -85,7 +85,7 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 	}
 	files, err := rulefile.Files(r.Kind, inputs) // the node converts them, as it does for the console
 	for _, file := range files {
-		if len(file.Content) > policyBytesMax/len(files) && !rulefile.IsOOXMLOrODF(file.Content) {
+		if len(file.Content) > compressAboveBytes/len(files) && !rulefile.IsOOXMLOrODF(file.Content) {
 			file.Content = Gzip(file.Content)
 		}
 		r.Files = append(r.Files, api.PolicyFile{Name: fmt.Sprintf("%.255s", file.Name), Content: file.Content})
@@ -114,7 +114,7 @@ func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Inpu
 				strings.Join(unknown, ", "))
 		}
 	}
-	if len(body) > policyBytesMax && kind != policy.KindSigma { // nodes accept gzip
+	if len(body) > compressAboveBytes && kind != policy.KindSigma { // nodes accept gzip
 		body = Gzip(body)
 	}
 	return body, err
