@@ -85,6 +85,8 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 	}
 	files, err := rulefile.Files(r.Kind, inputs) // the node converts them, as it does for the console
 	for _, file := range files {
+		// Compress a file that exceeds its share of the limit, unless it is an office document, which is already
+		// compressed.
 		if len(file.Content) > compressAboveBytes/len(files) && !rulefile.IsOOXMLOrODF(file.Content) {
 			file.Content = Gzip(file.Content)
 		}
@@ -114,7 +116,7 @@ func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Inpu
 				strings.Join(unknown, ", "))
 		}
 	}
-	if len(body) > compressAboveBytes && kind != policy.KindSigma { // nodes accept gzip
+	if len(body) > compressAboveBytes && kind != policy.KindSigma { // nodes accept a body that is compressed with gzip
 		body = Gzip(body)
 	}
 	return body, err
@@ -166,7 +168,8 @@ func issueWithShrinkPrompt(
 	return nil
 }
 
-// printConversionSummary prints how a table or a free-form list was converted to policy entries.
+// printConversionSummary prints how a table or a free-form list was converted to policy entries. report is the
+// conversion report, which the API calls an account. It is nil if nothing was converted.
 func printConversionSummary(e command.Env, report *api.PolicyAccount, tableSummary *table.Summary) {
 	if report == nil {
 		return
