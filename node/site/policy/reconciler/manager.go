@@ -55,10 +55,10 @@ type Manager struct {
 	jobs    chan func() // checks of drafts, run one at a time
 
 	mu sync.Mutex
-	// satisfied holds, for each policy, the version that satisfies other policies' dependencies on it. It does not
+	// satisfiedVersions holds, for each policy, the version that satisfies other policies' dependencies on it. It does not
 	// decrease when a later policy makes the node refuse that version. Otherwise the two policies would put each other
 	// in and out of force forever.
-	satisfied map[issue.Key]uint64
+	satisfiedVersions map[issue.Key]uint64
 	// marks records, for each policy, the last change of the version in force.
 	marks           map[issue.Key]versionMark
 	countersAtStart Counters
@@ -67,12 +67,12 @@ type Manager struct {
 // New returns a Manager that has applied the policies in the ledger, so that they are in force from the first packet.
 func New(ctx context.Context, cfg Config) *Manager {
 	mgr := &Manager{
-		cfg:       cfg,
-		wakes:     wakeChannels{},
-		repairs:   wakeChannels{},
-		jobs:      make(chan func()),
-		satisfied: map[issue.Key]uint64{},
-		marks:     map[issue.Key]versionMark{},
+		cfg:               cfg,
+		wakes:             wakeChannels{},
+		repairs:           wakeChannels{},
+		jobs:              make(chan func()),
+		satisfiedVersions: map[issue.Key]uint64{},
+		marks:             map[issue.Key]versionMark{},
 	}
 	for _, kind := range policy.Kinds() {
 		mgr.wakes[kind] = make(chan struct{}, 1)
@@ -197,10 +197,10 @@ func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 		s.State = cmp.Or(s.State, wire.StateApplied)
 		list = append(list, outcome{Standing: s, inForce: v.InForce})
 		// Raise the version to the one in force, but never above the version that the verdict is about.
-		satisfied := max(mgr.satisfied[s.Key], v.InForce)
+		satisfied := max(mgr.satisfiedVersions[s.Key], v.InForce)
 		satisfied = min(satisfied, v.Version)
-		if satisfied != mgr.satisfied[s.Key] { // policies that depend on this one must be evaluated again
-			mgr.satisfied[s.Key] = satisfied
+		if satisfied != mgr.satisfiedVersions[s.Key] { // policies that depend on this one must be evaluated again
+			mgr.satisfiedVersions[s.Key] = satisfied
 			mgr.wakes.signalAll()
 		}
 	}
@@ -220,7 +220,7 @@ func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standin
 		Runs: func(key issue.Key) uint64 {
 			mgr.mu.Lock()
 			defer mgr.mu.Unlock()
-			return mgr.satisfied[key]
+			return mgr.satisfiedVersions[key]
 		},
 	}, wanted)
 }
