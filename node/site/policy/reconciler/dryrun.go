@@ -83,6 +83,7 @@ func (mgr *Manager) AcceptsAlone(key issue.Key, text []byte) bool {
 // policiesBeforeAndAfter lists the policies of a kind that are in force, and those that would be if the draft were
 // issued.
 func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before, after []policy.Document, err error) {
+	// Each verdict describes one policy on this node. InForce is the version in force, or 0 if there is none.
 	for _, v := range mgr.cfg.Applier.Summary().Verdicts {
 		if v.Kind != key.Kind || v.InForce == 0 {
 			continue
@@ -146,6 +147,7 @@ func (mgr *Manager) dryRun(
 			return nil, err
 		}
 	}
+	// counts holds the hits of each rule or list entry: [0] currently, [1] with the draft.
 	counts := map[string][2]uint64{}
 	for _, raised := range frames {
 		if key.Kind != policy.KindRuleset {

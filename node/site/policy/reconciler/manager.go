@@ -50,14 +50,14 @@ type Config struct {
 type Manager struct {
 	cfg   Config
 	wakes wakeChannels
-	// repairs also makes a loop read its stored reports again.
+	// repairs wakes a loop like wakes does, and also makes it read its stored reports again.
 	repairs wakeChannels
 	jobs    chan func() // checks of drafts, run one at a time
 
 	mu sync.Mutex
-	// satisfiedVersions holds, for each policy, the version that satisfies other policies' dependencies on it. It does not
-	// decrease when a later policy makes the node refuse that version. Otherwise the two policies would put each other
-	// in and out of force forever.
+	// satisfiedVersions holds, for each policy, the version that satisfies other policies' dependencies on it. It does
+	// not decrease when a later policy makes the node refuse that version. Otherwise the two policies would put each
+	// other in and out of force forever.
 	satisfiedVersions map[issue.Key]uint64
 	// marks records, for each policy, the last change of the version in force.
 	marks           map[issue.Key]versionMark
@@ -138,6 +138,7 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 		changed := mgr.cfg.Store.Ledger.WatchTopic(issue.TopicDocuments)
 		treeChanged := mgr.cfg.Tree.Changed()
 		outcomes := mgr.apply(ctx, kind)
+		// Wake up when a policy's state is next due to change (o.Next), or when an entry of a policy expires.
 		var recheck <-chan time.Time
 		wait := clockCheckInterval
 		for _, o := range outcomes {
@@ -172,6 +173,7 @@ type outcome struct {
 	inForce uint64
 }
 
+// apply puts the policies of one kind into force, and returns the outcome for each.
 func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 	all, err := mgr.policyStates(func(other string) bool { return other == kind })
 	var verdicts []policy.Verdict
@@ -211,6 +213,8 @@ func keyOf(k issue.Key) policy.Key {
 	return policy.Key{Issuer: k.Issuer.String(), Kind: k.Kind, Name: k.Name}
 }
 
+// policyStates evaluates the terms (targets, validity period and dependencies) of the policies of the wanted kinds for
+// this site.
 func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standing, error) {
 	return mgr.cfg.Store.EvaluateTerms(issue.Place{
 		Site: mgr.cfg.Site,

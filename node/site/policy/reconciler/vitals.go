@@ -59,6 +59,7 @@ func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Repor
 	}
 	if m.version != o.inForce {
 		now := mgr.cfg.Counters()
+		// Replace the baseline only with rates that were measured for long enough under the roll-out's base version.
 		// The rates under an abandoned version, or in the few minutes after it, are not a valid baseline for its
 		// successor.
 		ranBaseLongEnough := m.version == terms.Base && now.At.Sub(m.At) >= minBaselineSpan
