@@ -75,28 +75,28 @@ func findDrift(
 ) (finding, detail string) {
 	name := issue.KeyOf(history.Newest()).String()
 	newest := st.Policy.Version
-	runs := firstMatch(node.Runs, func(r reconciler.Running) bool { return r.Document == name })
+	running := firstMatch(node.Runs, func(r reconciler.Running) bool { return r.Document == name })
 	reported := firstMatch(st.Nodes, func(policy api.PolicyState) bool {
 		return policy.Site == site && policy.Node == node.Node && policy.Version == newest
 	})
 	targeted := slices.ContainsFunc(st.Sites, func(s api.PolicySite) bool { return s.Site == site })
 	runsText := "runs no version"
-	if runs.Version > 0 {
-		runsText = fmt.Sprintf("runs version %d", runs.Version)
+	if running.Version > 0 {
+		runsText = fmt.Sprintf("runs version %d", running.Version)
 	}
-	issued := history.Version(runs.Version)
-	contentDiffers := issued != nil && !bytes.Equal(issued.Header.BodyDigest, runs.Digest)
+	issued := history.Version(running.Version)
+	contentDiffers := issued != nil && !bytes.Equal(issued.Header.BodyDigest, running.Digest)
 	switch {
-	case runs.Fault != "":
-		return "untrue", fmt.Sprintf("version %d has no effect: %s", runs.Version, wire.Clip(runs.Fault))
-	case runs.Version > newest || contentDiffers:
+	case running.Fault != "":
+		return "untrue", fmt.Sprintf("version %d has no effect: %s", running.Version, wire.Clip(running.Fault))
+	case running.Version > newest || contentDiffers:
 		return "stray", runsText + ", which is not one that this site knows"
-	case !targeted && runs.Version > 0 && runs.Version != issue.TermsOf(history.Newest()).Base:
+	case !targeted && running.Version > 0 && running.Version != issue.TermsOf(history.Newest()).Base:
 		return "stray", runsText + ", and is no longer meant"
 	case !targeted:
-	case reported.State == "applied" && runs.Version != newest, reported.State == "ended" && runs.Version > 0:
+	case reported.State == "applied" && running.Version != newest, reported.State == "ended" && running.Version > 0:
 		return "untrue", fmt.Sprintf("reported version %d as %s, and %s", newest, reported.State, runsText)
-	case runs.Version != newest && reported.State != "ended" && reported.State != "waiting":
+	case running.Version != newest && reported.State != "ended" && reported.State != "waiting":
 		return "behind", strings.TrimSuffix(fmt.Sprintf("%s; version %d is %s: %s", runsText, newest,
 			cmp.Or(reported.State, "on its way"), reported.Reason), ": ")
 	}
