@@ -95,7 +95,8 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	log := c.Logger.With("document", key.String(), "version", history.Newest().Version, "wave", len(progress.Passed)+1)
 	if progress.Paused { // a failure is first stored as a pause, so that its reason survives a change of leader
 		delete(c.unhealthySince, key)
-		// Roll back if any measure other than measureStalled has failed.
+		// If the plan asks for it, roll back when any measure other than measureStalled has failed. Base is the version
+		// from before the roll-out.
 		if terms.Rollout.RollBack && len(failuresExcept(progress.Readings, measureStalled)) > 0 {
 			log.Warn("a roll-out is rolled back", "to", terms.Base)
 			_, err = c.Restore(ctx, history, history.Version(terms.Base))

@@ -282,9 +282,9 @@ func (svc *Service) planWaves(
 	return plan, nil
 }
 
-// waveOrder returns the order in which sites are assigned to waves. It is spread across the tree, and is the same for
-// each check. Sites that cannot be monitored are left for the last wave. So is the issuer, which must remain able to
-// roll the version back.
+// waveOrder returns the order in which sites are assigned to waves. Sorting by a hash of the code spreads each wave
+// across the tree, and gives the same order every time. Sites that cannot be monitored are left for the last wave. So
+// is the issuer, which must remain able to roll the version back.
 func (svc *Service) waveOrder(sites []api.TopologySite, canaries []string) (queue []string) {
 	for _, s := range sites {
 		if isReachable(s) && !s.ThirdParty && s.Site != svc.Site.String() && !slices.Contains(canaries, s.Site) {

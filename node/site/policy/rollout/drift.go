@@ -91,6 +91,8 @@ func findDrift(
 		return "untrue", fmt.Sprintf("version %d has no effect: %s", running.Version, wire.Clip(running.Fault))
 	case running.Version > newest || contentDiffers:
 		return "stray", runsText + ", which is not one that this site knows"
+	// A site that is no longer a target may still run the base version, which stays in force while the newest one is
+	// waiting.
 	case !targeted && running.Version > 0 && running.Version != issue.TermsOf(history.Newest()).Base:
 		return "stray", runsText + ", and is no longer meant"
 	case !targeted:

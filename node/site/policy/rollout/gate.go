@@ -17,13 +17,15 @@ const (
 	measureDrops   = "drops"   // increase at the worst node, in per cent of its packets
 	measureCPU     = "cpu"     // increase at the worst node, in per cent of its processors
 	measureRefused = "refused" // number of sites that refused the version
-	// sites with a node that has started failing, or stopped responding after applying the version
+	// measureUnhealthy counts the sites with a node that has started failing, or has stopped responding after applying
+	// the version.
 	measureUnhealthy = "ailing"
 	measureStalled   = "stalled" // sites for which a wave has waited too long
 )
 
 const (
-	// minimum baseline per watch period, so that three alerts after one is not a flood
+	// minBaselineAlerts is the smallest baseline for one watch period (the time for which a wave is observed), so that
+	// a rise from one alert to three does not count as a flood.
 	minBaselineAlerts = 10
 	maxSiteWeight     = 10               // cap on one site's baseline, as a multiple of the median site's
 	stallTimeout      = 15 * time.Minute // time after the watch period until a wave counts as stalled
@@ -200,7 +202,8 @@ func (g *gate) isUnhealthy(s api.PolicySite) bool {
 // offline or on hold, unless no site would then have tried the version.
 func (g *gate) pendingSites() *wire.Reading {
 	watchedTooBriefly := func(v reconciler.Vitals) bool { return v.For < time.Duration(g.plan.Watch) }
-	// The version counts as tried in the last wave, or once a site of the latest wave runs it or is excused.
+	// The version counts as tried in the roll-out's final wave, or once a site of the latest wave runs it or is
+	// excused.
 	isFinalWave := len(g.progress.Passed)+1 == len(g.plan.Waves)
 	tried := isFinalWave || slices.ContainsFunc(g.sites, func(s api.PolicySite) bool {
 		return g.isInLatestWave(s) && (len(g.vitals(s.Site)) > 0 || g.isExcused("", s.Site))

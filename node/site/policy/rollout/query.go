@@ -21,7 +21,8 @@ import (
 
 const (
 	queryTimeout = 5 * time.Second
-	// a draft must be transferred and compiled; a retry does not transfer the same data again
+	// checkTimeout is long because a draft must be transferred and compiled. A retry does not transfer the same data
+	// again.
 	checkTimeout = time.Minute
 )
 
@@ -99,6 +100,7 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 	if err != nil {
 		return out, err
 	}
+	// A dry run replays packets, so it is possible only for the kinds of policy that inspect packets.
 	if r.DryRun && !slices.Contains([]string{policy.KindRuleset, policy.KindIndicators, policy.KindBlocklist}, r.Kind) {
 		return out, badRequestf("a dry run is on packets, so for a ruleset, indicators or a blocklist")
 	}
@@ -121,8 +123,8 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 			siteCheck.Reason = reason
 		}
 		for _, reply := range replies[s.Site] {
-			// A refusal by any node decides. A hold counts only if the site would otherwise accept, and the policy is
-			// not mandatory.
+			// A refusal by any node decides. The state "holds" means that the site is pinned to an earlier version. It
+			// counts only if the site would otherwise accept, and the policy is not mandatory.
 			c := reply.Check
 			holdCounts := c.State == "holds" && siteCheck.State == "accepts" && !draft.Terms.Mandatory
 			if c.State == "refuses" || holdCounts {

@@ -111,7 +111,8 @@ func (svc *Service) mayApplyElsewhere(ctx context.Context, r api.PolicyRequest) 
 	}
 	switch r.Kind {
 	case policy.KindBlocklist, policy.KindRuleset, policy.KindSigma:
-		// protected addresses, variables and placeholders differ between sites
+		// Protected addresses, variables and placeholders differ between sites, so another site may accept these kinds.
+		// A mistyped punctuation mark, however, fails everywhere.
 		return widePunctuationHint(r) == ""
 	}
 	return svc.Reconciler.AcceptsAlone(svc.key(r.Kind, r.Name), []byte(text))
@@ -238,7 +239,7 @@ func (svc *Service) Restore(
 		draft.Terms.Rollout = nil
 		draft.Terms.Base = baseFor(draft.Terms, history, time.Now())
 	}
-	// rolling back an unfinished roll-out is always allowed
+	// Check the dependencies between policies, except that an unfinished roll-out may always be rolled back.
 	err = svc.checkNeeds(issue.KeyOf(newest), draft.Terms)
 	if err != nil && !issue.Unfinished(newest, history.Progress) {
 		return none, err

@@ -160,7 +160,7 @@ type statusReader struct {
 
 	// These indexes avoid scanning all sites for each policy, because there may be one policy per site.
 	nonReporting map[string]bool         // sites that cannot currently report policy states
-	below        map[identity.Site][]int // for each code, the indexes in all of the sites that may be below it
+	below        map[identity.Site][]int // for each site, the indexes (into the field all) of the sites that may be below it
 }
 
 func (svc *Service) statusReader(ctx context.Context) (s statusReader, err error) {
@@ -243,7 +243,8 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 		reports[st.Site] = append(reports[st.Site], st)
 	}
 	for _, st := range states {
-		// a site-level state says only that the site has received the policy
+		// A state without a node says only that the site has received the policy, so it is left out once the site's
+		// nodes have reported.
 		superseded := st.Node == "" && len(reports[st.Site]) > 1
 		if superseded || s.isDeparted(st.Site, st.Node) {
 			continue
