@@ -133,7 +133,7 @@ func (b *unpackBudget) unpack(f File) (files []File, isArchive bool, err error) 
 		return nil, isArchive, fmt.Errorf("%s %w", f.Name, err)
 	}
 	if isArchive {
-		// macOS adds such a metadata file for every file
+		// Drop the "._" metadata files that macOS adds for every file.
 		files = slices.DeleteFunc(files, func(f File) bool { return strings.HasPrefix(path.Base(f.Name), "._") })
 		slices.SortStableFunc(files, func(x, y File) int { return strings.Compare(x.Name, y.Name) })
 	}

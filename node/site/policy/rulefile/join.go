@@ -236,6 +236,7 @@ func joinRules(all []part) (body []byte, err error) {
 // Rules is like RuleText, but returns an error for a file that is not text.
 func Rules(f File) ([]byte, error) {
 	text := RuleText(f.Content)
+	// A NUL byte that remains near the start suggests a binary file. Decoding it yields the error to report.
 	if bytes.IndexByte(text[:min(len(text), 512)], 0) >= 0 {
 		if _, err := decode(f.Content); err != nil {
 			return nil, fmt.Errorf("%s: %w", f.Name, err)
@@ -254,6 +255,7 @@ func RuleText(content []byte) []byte {
 			return []byte(text)
 		}
 	}
+	// A file without line feeds may end its lines with carriage returns.
 	if !bytes.Contains(content, []byte("\n")) {
 		content = bytes.ReplaceAll(content, []byte("\r"), []byte("\n"))
 	}
