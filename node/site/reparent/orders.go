@@ -189,10 +189,10 @@ func (d *draft) drain(p *topology.Place, o topology.Order) error {
 	p.Drained = true
 	d.notef("%s is drained", o.Site)
 	d.removeReferences(o)
-	staying := slices.DeleteFunc(d.children(o.Site), func(s identity.Site) bool {
+	toMove := slices.DeleteFunc(d.children(o.Site), func(s identity.Site) bool {
 		return d.Places[s].Next != "" && !o.Force
 	})
-	return d.applyToEach(staying, topology.Order{Verb: topology.Move, To: o.To, Force: o.Force})
+	return d.applyToEach(toMove, topology.Order{Verb: topology.Move, To: o.To, Force: o.Force})
 }
 
 // removeReferences stops directing other sites to the order's site.

@@ -52,12 +52,12 @@ func (p *ParentSelector) Current() (parent topology.UplinkTarget) {
 	targets := p.targets()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, w := range targets {
-		if w.Site == p.chosen {
-			return w
+	for _, target := range targets {
+		if target.Site == p.chosen {
+			return target
 		}
-		if w.Role == topology.Parent {
-			parent = w
+		if target.Role == topology.Parent {
+			parent = target
 		}
 	}
 	p.chosen = ""
@@ -106,12 +106,12 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarge
 func candidates(
 	targets []topology.UplinkTarget, current identity.Site, unreachable, stayedLongEnough bool,
 ) (list []topology.UplinkTarget) {
-	at := slices.IndexFunc(targets, func(w topology.UplinkTarget) bool { return w.Site == current })
-	for i, w := range targets {
-		isFallback := unreachable && i != at
-		isBetter := i < at && (stayedLongEnough || w.Role == topology.Next)
+	currentIndex := slices.IndexFunc(targets, func(target topology.UplinkTarget) bool { return target.Site == current })
+	for i, target := range targets {
+		isFallback := unreachable && i != currentIndex
+		isBetter := i < currentIndex && (stayedLongEnough || target.Role == topology.Next)
 		if isFallback || isBetter {
-			list = append(list, w)
+			list = append(list, target)
 		}
 	}
 	return list
@@ -120,16 +120,16 @@ func candidates(
 // selectFirstAvailable chooses the first of the targets that would accept the uplink.
 func (p *ParentSelector) selectFirstAvailable(ctx context.Context, targets []topology.UplinkTarget) {
 	site, moveError := p.Current().Site, ""
-	for _, w := range targets {
+	for _, target := range targets {
 		probeCtx, cancel := context.WithTimeout(ctx, probeTimeout)
-		err := p.Probe(probeCtx, w.Site)
+		err := p.Probe(probeCtx, target.Site)
 		cancel()
 		if err == nil {
-			site = w.Site
+			site = target.Site
 			break
 		}
-		if w.Role == topology.Next {
-			moveError = wire.Clip(fmt.Sprintf("%s does not take the line: %v", w.Site, err))
+		if target.Role == topology.Next {
+			moveError = wire.Clip(fmt.Sprintf("%s does not take the line: %v", target.Site, err))
 		}
 	}
 	p.mu.Lock()
