@@ -20,8 +20,8 @@ import (
 const addrsMax = 7
 
 // draft is the next topology document under construction, together with the reports of the sites. In the document, a
-// Place is a site's ordered position in the tree: its parent, and during a move its next or former parent. A Station
-// holds the addresses and key by which a site is reached.
+// Place is the position in the tree that an operator has assigned to a site: its parent, and during a move its next or
+// former parent. A Station holds the addresses and key by which a site is reached.
 type draft struct {
 	topology.Document
 	baseVersion uint64 // version of the current document
@@ -154,7 +154,7 @@ func (d *draft) setParent(p *topology.Place, parent identity.Site) {
 func (d *draft) finish() *topology.Document {
 	stations := map[identity.Site]topology.Station{}
 	for site := range d.Places {
-		// Visit every site to which this one may connect its uplink.
+		// Add every site to which this one may connect its uplink.
 		for _, route := range d.UplinkTargets(site) {
 			stations[route.Site] = d.station(route.Site)
 		}

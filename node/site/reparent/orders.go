@@ -59,7 +59,8 @@ func (d *draft) applyToEach(sites []identity.Site, o topology.Order) error {
 	return nil
 }
 
-// placeFor returns the Place of the site that an order concerns, or a new one if the document has none.
+// placeFor returns the Place (the assigned position in the tree) of the site that an order concerns, or a new one if
+// the document has none.
 func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 	p, r := d.Places[o.Site], d.bestReport(o.Site)
 	switch {
@@ -169,6 +170,7 @@ func (d *draft) setBackupParent(p *topology.Place, o topology.Order) error {
 			return err
 		}
 	}
+	// Mention the backup parent unless the order only adds direct reporting.
 	if p.Backup != o.To || !o.Direct {
 		d.notef("the backup parent of %s is %s", o.Site, cmp.Or(o.To, "none"))
 	}

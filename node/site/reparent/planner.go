@@ -154,6 +154,7 @@ func (p *Planner) step(ctx context.Context) error {
 	}
 	progressed := d.advance()
 	next := d.finish()
+	// The document advances no move, so it counts against the rate limit.
 	if next != nil && !progressed {
 		debt := max(time.Until(p.budgetUsedUntil), 0)
 		if debt > refreshBurst*refreshInterval {
