@@ -20,7 +20,8 @@ const (
 	pollInterval    = 500 * time.Millisecond
 	maxPollInterval = time.Minute // a site may wait for a dead node for days
 	fetchRetryDelay = 2 * time.Second
-	// an order dated further ahead comes from a wrong clock, or is meant to block all others
+	// maxClockSkew is how far ahead an order may be dated. One dated further ahead comes from a wrong clock, or is
+	// meant to block all others.
 	maxClockSkew = 48 * time.Hour
 )
 
@@ -172,8 +173,8 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 		return Done, overtakenDetail(f.Version)
 	case o.ID == state.Order:
 		return Failed, fmt.Sprintf("back on %s: %s", f.Version, state.Failure)
-	// A later order has been carried out. It does not count if this order overrides it, or if it is dated implausibly
-	// far ahead.
+	// A later order has been carried out. It does not count if this order overrides it (outranked is the highest ID
+	// that it overrides), or if it is dated implausibly far ahead. An order's ID is its time of issue.
 	case o.ID < state.Order && state.Order > o.outranked && time.Until(time.Unix(0, state.Order)) < maxClockSkew:
 		return Failed, "a later order has been carried out here"
 	case !o.AllowOlder && direction == release.Older:
@@ -181,7 +182,7 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 	case !o.AllowOlder && direction == release.Unknown:
 		return Failed, unknownOrderError(o.Version, f.Version, f.Node).Error()
 	case !o.own && release.Compare(o.Version, installed) == release.Older:
-		// otherwise a compromised city could reinstall any vulnerable release that was ever signed
+		// Without this check, a compromised site above could reinstall any vulnerable release that was ever signed.
 		return Failed, fmt.Sprintf("%s is older than the installed %s: only this site itself can order that",
 			release.Describe(o.Version), release.Describe(installed))
 	case !hasBundle:

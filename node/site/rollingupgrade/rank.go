@@ -8,7 +8,8 @@ import (
 )
 
 // selectOrder returns the order that applies, given at most one per issuer, or nil if there is none. That is the order
-// of the highest site, unless a lower site issued its own while knowing of it.
+// of the highest site, unless a lower site issued its own while knowing of it. The result's outranked field is set to
+// the highest ID among the lower sites' orders that it overrides.
 func selectOrder(orders []*StoredOrder) (found *StoredOrder) {
 	// A higher site has a shorter prefix, so it sorts first.
 	slices.SortFunc(orders, func(a, b *StoredOrder) int {
