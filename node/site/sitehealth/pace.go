@@ -48,11 +48,11 @@ func (p *Pacer) Next(now time.Time, current *wire.SiteHealth) *wire.SiteHealth {
 		next.Problems = append(next.Problems, s.problem)
 	}
 	next.Problems = worstProblems(next.Problems)
-	same := slices.EqualFunc(next.Problems, p.sent.GetProblems(), func(a, b *wire.SiteProblem) bool {
+	sameProblems := slices.EqualFunc(next.Problems, p.sent.GetProblems(), func(a, b *wire.SiteProblem) bool {
 		return keyOf(a) == keyOf(b)
 	})
 	due := p.sent == nil || now.Sub(p.sentAt) >= statsInterval
-	if !due && !same {
+	if !due && !sameProblems {
 		// A changed set of problems is sent early, if the rate limit allows it.
 		due = p.changes.AllowN(now, 1)
 	}

@@ -147,36 +147,36 @@ type SubtreeHealth struct {
 
 // SummarizeSubtree classifies the sites below the top of a tree. Third-party platforms report no health, and are left
 // out.
-func SummarizeSubtree(tree api.TopologySite) (b SubtreeHealth) {
+func SummarizeSubtree(tree api.TopologySite) (summary SubtreeHealth) {
 	for s := range tree.All() {
 		if s.Site == tree.Site || s.ThirdParty {
 			continue
 		}
 		h := s.Health
-		b.Count++
+		summary.Count++
 		if h.State == api.SiteStuck {
-			b.Stuck = append(b.Stuck, s)
+			summary.Stuck = append(summary.Stuck, s)
 		}
 		if !h.Stale && slices.ContainsFunc(h.Problems, AtLevel(api.SiteBlind)) {
-			b.Blind = append(b.Blind, s)
+			summary.Blind = append(summary.Blind, s)
 		}
 		if HasProblem(h, BlockLists, Firewall) {
-			b.CannotBlock = append(b.CannotBlock, s)
+			summary.CannotBlock = append(summary.CannotBlock, s)
 		}
 		if HasProblem(h, Keys) {
-			b.KeysNotReplaced = append(b.KeysNotReplaced, s)
+			summary.KeysNotReplaced = append(summary.KeysNotReplaced, s)
 		}
 		if h.State == api.SiteUnknown {
-			b.Unknown = append(b.Unknown, s)
+			summary.Unknown = append(summary.Unknown, s)
 		}
 		if !h.Stale && h.Captures+h.Inputs > 0 {
-			b.WithDataSource++
+			summary.WithDataSource++
 		}
 		if !h.Stale && h.Enforcement == EnforcementOn {
-			b.Blocking++
+			summary.Blocking++
 		}
 	}
-	return b
+	return summary
 }
 
 // ListSites lists the first few sites, each with the problems that wanted accepts. If wanted is nil, no problems are
