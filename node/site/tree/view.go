@@ -150,15 +150,15 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 	if err != nil {
 		return nil, err
 	}
-	var revoked []identity.Site
+	var departed []identity.Site
 	for _, p := range platforms { // active platforms are already in nodes
-		revoked = append(revoked, p.Site)
+		departed = append(departed, p.Site)
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		members, err := register.Members(b, wire.PurposeSite)
 		for _, m := range members {
 			if m.GetState() == wire.EnrolRevoked || m.GetState() == wire.EnrolMoved || m.GetStandby() {
-				revoked = append(revoked, identity.Site(m.GetSite()))
+				departed = append(departed, identity.Site(m.GetSite()))
 			}
 		}
 		return err
@@ -167,7 +167,7 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 		if nodeSet, known := nodes[site]; known {
 			return node != "" && len(nodeSet) > 0 && !nodeSet[node]
 		}
-		return slices.ContainsFunc(revoked, func(s identity.Site) bool { return s.Contains(identity.Site(site)) })
+		return slices.ContainsFunc(departed, func(s identity.Site) bool { return s.Contains(identity.Site(site)) })
 	}, err
 }
 
