@@ -63,8 +63,8 @@ func (t *Tree) allNodesSign() bool {
 	return len(servers) > 0 && t.isSigning()
 }
 
-// isStandbyRelay reports whether relay carries origin only as a backup parent, while the regular parent reports the
-// site as online.
+// isStandbyRelay reports whether the data of origin may pass through relay only because of a backup parent, while the
+// regular parent reports the site as online.
 func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
 	topo := t.Lineage.Document()
 	for _, site := range topo.Sites() {

@@ -34,7 +34,7 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 	if st.Err != nil {
 		out.Error = st.Err.Error()
 	}
-	if errors.Is(st.Err, link.ErrRefused) { // the parent gives no reason, and a wrong clock invalidates certificates
+	if errors.Is(st.Err, link.ErrRefused) { // the parent gives no reason; an incorrect clock is a common one
 		out.Error += " (this clock says " + time.Now().Format(time.DateTime+" MST") +
 			": a clock that is wrong, here or there, is a common reason)"
 	}

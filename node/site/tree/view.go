@@ -151,7 +151,7 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 		return nil, err
 	}
 	var departed []identity.Site
-	for _, p := range platforms { // active platforms are already in nodes
+	for _, p := range platforms { // include all platforms: the active ones are in nodes, which takes precedence
 		departed = append(departed, p.Site)
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
