@@ -278,7 +278,7 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 	}
 	progress := terminal.NewProgress(o.Env.Stderr)
 	defer progress.Done()
-	for end := time.Now().Add(*o.wait); *o.wait > 0; task.Sleep(ctx, treePollInterval) {
+	for deadline := time.Now().Add(*o.wait); *o.wait > 0; task.Sleep(ctx, treePollInterval) {
 		tree, err := c.Topology(ctx)
 		if err != nil {
 			return fmt.Errorf("the order remains in effect; checking its progress: %w", err)
@@ -287,7 +287,7 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 		if reason == "" {
 			break
 		}
-		if time.Now().After(end) {
+		if time.Now().After(deadline) {
 			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", *o.wait, reason)
 		}
 		progress.Show("%s", o.Env.Message(reason))

@@ -18,21 +18,21 @@ func Watch(ctx context.Context, f *command.Flags, interval time.Duration, show f
 	if terminal.IsTerminal(e.Stdout) && !*f.JSON {
 		clearScreen = "\x1b[H\x1b[2J"
 	}
-	for last := ""; ctx.Err() == nil; task.Sleep(ctx, interval) {
+	for lastPage := ""; ctx.Err() == nil; task.Sleep(ctx, interval) {
 		var page bytes.Buffer
-		to := e.Stdout
-		if err := show(e.TranslatingWriter(&page)); err != nil && last == "" {
+		dst := e.Stdout
+		if err := show(e.TranslatingWriter(&page)); err != nil && lastPage == "" {
 			return err
 		} else if err != nil { // the node may be restarting
-			to = e.Stderr
+			dst = e.Stderr
 			fmt.Fprintln(&page, e.Message(err.Error()))
 		}
-		if page.String() != last && ctx.Err() == nil {
-			last = page.String()
-			if _, err := io.WriteString(terminal.Unwrap(to), clearScreen); err != nil {
+		if page.String() != lastPage && ctx.Err() == nil {
+			lastPage = page.String()
+			if _, err := io.WriteString(terminal.Unwrap(dst), clearScreen); err != nil {
 				return err
 			}
-			if _, err := io.WriteString(to, last); err != nil {
+			if _, err := io.WriteString(dst, lastPage); err != nil {
 				return err
 			}
 		}
