@@ -17,7 +17,9 @@ import (
 	"fengsui/node/site/tree/treeview"
 )
 
-// treePollInterval is how often the tree is fetched while it is watched, or while an order is awaited.
+// treePollInterval is how often the tree is fetched while it is watched, or while an order is awaited. An order is an
+// instruction to change the tree, such as moving a site. The top site records it in a new version of the topology
+// document.
 const treePollInterval = 500 * time.Millisecond
 
 func topologyShowCommand() command.Command {
@@ -115,8 +117,8 @@ func moveBlocker(tree api.TopologySite, site, to identity.Site) string {
 	switch s := tree.Find(site.String()); {
 	case s.MoveError != "":
 		return s.MoveError
-	// Place is the site's entry in the topology document. Its Next field names the new parent until the site has
-	// arrived there.
+	// The site has not arrived: it is not reachable below the new parent, or the move is still pending. Place is the
+	// site's entry in the topology document, and its Next field names the new parent until the site has arrived there.
 	case s.Parent != to.String() || !s.IsReachable() || s.Place != nil && s.Place.Next != "":
 		return fmt.Sprintf("%s has not been heard at %s yet", site, to)
 	// Former is the old parent, which stays set until it has handed over the site's data.
@@ -145,12 +147,14 @@ and the most severe alerts straight to the top site when no other answers. It sw
 			if err := o.parseArgs(args); err != nil {
 				return err
 			}
-			// Either --none or at least one of --to and --direct must be given, but not both.
+			// Either --none or at least one of --to and --direct must be given. The two sides are equal if both or
+			// neither were given.
 			if *none == (o.To != "" || o.Direct) {
 				return command.Usagef("want --to PARENT, --direct or both; or --none")
 			}
 			return o.submit(ctx, "", func(tree api.TopologySite) string {
 				site := tree.Find(o.Site.String())
+				// The order is complete once the site, its children and the backup parent all have the new document.
 				for _, s := range append(site.Children, site, tree.Find(o.To.String())) {
 					if s.Site != "" && !s.ThirdParty && s.TopologyVersion < o.result.Version {
 						return s.Site + " has not heard of it yet"
@@ -184,16 +188,20 @@ func topologyDrainCommand() command.Command {
 				return err
 			}
 			if *undo || o.Force {
+				// There is nothing to wait for.
 				return o.submit(ctx, "", func(api.TopologySite) string { return "" })
 			}
 			return o.submit(ctx, o.Sprintf("%s is drained: no children, no backlog", o.Site),
 				func(tree api.TopologySite) string {
 					for s := range tree.All() {
-						// A child is still moving away from the drained site.
+						// A child is still moving away from the drained site. Its destination is Next or, once it has
+						// arrived, Parent.
 						if p := s.Place; p != nil && !p.NotMoving() && (p.Parent == o.Site || p.Former == o.Site) {
 							return moveBlocker(tree, identity.Site(s.Site), cmp.Or(p.Next, p.Parent))
 						}
 					}
+					// The drained site must have the current document, which includes this order, and must report no
+					// backlog.
 					if s := tree.Find(o.Site.String()); s.TopologyVersion != tree.TopologyVersion ||
 						s.TopologyVersion < o.result.Version || s.Backlog > 0 {
 						return fmt.Sprintf("%s has yet to say that all is delivered (backlog %d)", o.Site, s.Backlog)
@@ -245,6 +253,7 @@ type treeOrder struct {
 
 func newTreeOrder(e command.Env, verb topology.Verb) *treeOrder {
 	o := &treeOrder{Flags: command.NewFlags(e).ForNode(), Order: topology.Order{Verb: verb}}
+	// Wait for two minutes, both by default and if --wait is given without a duration.
 	o.wait = o.WaitFor(2*time.Minute, 2*time.Minute)
 	// --force carries out the order without waiting for the sites involved to confirm it.
 	o.BoolVar(&o.Force, "force", false, "wait for no site's word")
@@ -278,6 +287,7 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 	}
 	progress := terminal.NewProgress(o.Env.Stderr)
 	defer progress.Done()
+	// Poll until the order is complete or the time is over. With a wait of zero, the loop does not run at all.
 	for deadline := time.Now().Add(*o.wait); *o.wait > 0; task.Sleep(ctx, treePollInterval) {
 		tree, err := c.Topology(ctx)
 		if err != nil {
@@ -343,6 +353,7 @@ func topologyImportCommand() command.Command {
 			if err := f.ParseArgs(args, 1, 1, "one FILE"); err != nil {
 				return err
 			}
+			// The limit is twice the size of a document, to allow for the signature and the PEM encoding.
 			pem, err := command.ReadInput(e, f.Args[0], 2*topology.MaxDocumentBytes)
 			if err != nil {
 				return err
