@@ -85,8 +85,8 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 	}
 }
 
-// isUnremarkable reports whether a site has no children and is healthy, or is unknown only because a site above it is
-// offline.
+// isUnremarkable reports whether a site's row may be omitted. The site must have no children and must not be moving or
+// away from its parent. It must also be healthy, or unknown only because a site above it is offline.
 func (p *printer) isUnremarkable(s api.TopologySite) bool {
 	isDownOrOtherVersion := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
 	if len(s.Children) > 0 {
