@@ -14,15 +14,15 @@ import (
 // hopsOfGroups returns one attack step (Hop) for each alert group, the earliest first, and the site of the first group
 // named. It fails if a group is outside the subtree of within.
 func (e *Engine) hopsOfGroups(
-	ctx context.Context, within identity.Site, groups []string,
-) (hops []Hop, first identity.Site, err error) {
+	ctx context.Context, root identity.Site, groups []string,
+) (hops []Hop, firstSite identity.Site, err error) {
 	for _, id := range groups {
 		hop, site, err := e.Alerts(ctx, id)
 		if err != nil {
 			return nil, "", err
 		}
-		if !e.Lineage.Contains(within, site) {
-			return nil, "", invalidf("the alerts %s are not of %s or below it", id, within)
+		if !e.Lineage.Contains(root, site) {
+			return nil, "", invalidf("the alerts %s are not of %s or below it", id, root)
 		}
 		// An alert names the asset at its own site's end of the attack. If that end is not the target, the name does
 		// not apply.
@@ -32,10 +32,10 @@ func (e *Engine) hopsOfGroups(
 		hop.Asset = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset)
 		hop.How = e.Mask(hop.How)
 		hops = append(hops, hop)
-		first = cmp.Or(first, site)
+		firstSite = cmp.Or(firstSite, site)
 	}
 	slices.SortStableFunc(hops, func(a, b Hop) int { return a.At.Compare(b.At) })
-	return hops, first, nil
+	return hops, firstSite, nil
 }
 
 // affectedAddress returns the site's own address in an attack. If the alerts do not identify it, it is the target,

@@ -68,7 +68,7 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 	if err != nil {
 		return err
 	}
-	ready := map[string][]*event{}
+	eventsByNumber := map[string][]*event{}
 	if err := e.withIndex(ctx, func(i *index) {
 		for _, c := range list {
 			entry := i.entries[c.number]
@@ -82,14 +82,14 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 			series, n := splitNumber(c.number)
 			isNewest := n != 0 && i.highest[series] == n
 			if !isNewest {
-				ready[c.number] = entry.events
+				eventsByNumber[c.number] = entry.events
 			}
 		}
 	}); err != nil {
 		return err
 	}
 	var releasable []acts.Act
-	for number, events := range ready {
+	for number, events := range eventsByNumber {
 		stored, storeErr := e.archiveCase(ctx, number, events, tree.Neighbours)
 		releasable = append(releasable, stored...)
 		err = errors.Join(err, storeErr)
@@ -134,8 +134,8 @@ func (e *Engine) archiveCase(
 		return nil, err
 	}
 	// The act that reserved the case's number is released too.
-	claim, err := e.Log.Read(numberClaim(c.here, number))
-	return append(releasable, claim[0]...), err
+	claimActs, err := e.Log.Read(numberClaim(c.here, number))
+	return append(releasable, claimActs[0]...), err
 }
 
 // archiveItem encodes the case for the vault. If this site shows the case, the item also has its list row and search

@@ -259,12 +259,12 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 			Attrs: map[string]string{"via": cmp.Or(deadline.derived.Via, byPhone)},
 		})
 	default:
-		in := entryOf(rule.Done[0])
-		in.To = deadline.derived.To
-		if in.What != retested { // the party that made a fix does not retest it
-			in.By = cmp.Or(in.By, deadline.derived.From)
+		entry := entryOf(rule.Done[0])
+		entry.To = deadline.derived.To
+		if entry.What != retested { // the party that made a fix does not retest it
+			entry.By = cmp.Or(entry.By, deadline.derived.From)
 		}
-		deadline.Offer = c.offer(who, in)
+		deadline.Offer = c.offer(who, entry)
 	}
 	if who.Staff && deadline.isReport() {
 		deadline.Receipts = c.acknowledgements(who, &deadline.derived)
@@ -287,8 +287,8 @@ func (c *caseState) reportingStats(clocks []clock) (list []ReportingStats) {
 		if (role == "" || c.isUnitRole(role)) && c.Unit.Name != "" {
 			key.Who = Word{c.Unit.Name, c.Unit.Name}
 		}
-		i := slices.IndexFunc(list, func(conduct ReportingStats) bool {
-			return conduct.Site == key.Site && conduct.Who == key.Who
+		i := slices.IndexFunc(list, func(stats ReportingStats) bool {
+			return stats.Site == key.Site && stats.Who == key.Who
 		})
 		if i < 0 {
 			i = len(list)

@@ -41,9 +41,9 @@ const (
 	sealedIDLen = 12   // length of each ID prefix
 )
 
-// seal is the digest that a closing event carries of the events before it. Its JSON names are part of the storage
+// storedSeal is the digest that a closing event carries of the events before it. Its JSON names are part of the storage
 // format.
-type seal struct {
+type storedSeal struct {
 	Events []string `json:"events"` // ID prefixes
 	SM3    string   `json:"sm3"`
 }
@@ -73,7 +73,7 @@ func sealDigest(events []*event) string {
 
 // computeSeal returns the seal for a closing event. It covers the committed, readable events that the case's site
 // shares with the sites above.
-func (c *caseState) computeSeal() *seal {
+func (c *caseState) computeSeal() *storedSeal {
 	shared := slices.DeleteFunc(slices.Clone(c.allEvents), func(e *event) bool {
 		isCommitted := e.act.Place != 0 // Place is the position in the log
 		isReadable := e.What != ""
@@ -81,7 +81,7 @@ func (c *caseState) computeSeal() *seal {
 		return !isCommitted || !isReadable || !isShared
 	})
 	shared = shared[max(0, len(shared)-sealedMax):]
-	s := &seal{SM3: sealDigest(shared)}
+	s := &storedSeal{SM3: sealDigest(shared)}
 	for _, e := range shared {
 		s.Events = append(s.Events, shortID(e))
 	}

@@ -141,19 +141,19 @@ func (c *caseState) supportsEvent(what string) bool {
 // normalizeAttrs validates an entry's attributes against the plan, and converts them to their stored names.
 func normalizeAttrs(p *plan.Plan, attrs map[string]string) (map[string]string, error) {
 	out := map[string]string{}
-	for _, given := range slices.Sorted(maps.Keys(attrs)) {
-		key := p.StoredName("fact", given)
-		v := strings.TrimSpace(attrs[given])
+	for _, givenKey := range slices.Sorted(maps.Keys(attrs)) {
+		key := p.StoredName("fact", givenKey)
+		v := strings.TrimSpace(attrs[givenKey])
 		if v == "" {
 			continue
 		}
-		v, err := p.Answer(given, v)
+		v, err := p.Answer(givenKey, v)
 		if err != nil {
 			return nil, invalidf("%v", err)
 		}
 		stored, ok := normalizeAttr(p, key, v)
 		if !ok || utf8.RuneCountInString(key+v) > attrMax {
-			return nil, invalidf("%.60q is no %.60s that the plan knows, or longer than %d characters", v, given,
+			return nil, invalidf("%.60q is no %.60s that the plan knows, or longer than %d characters", v, givenKey,
 				attrMax)
 		}
 		out[key] = stored

@@ -86,7 +86,7 @@ type event struct {
 	Delivery       *deliveryReport `json:"reach,omitempty"`   // set on a ticket's receipt
 	JobKey         string          `json:"chore,omitempty"`   // the job that this event marks as done
 	ForwardToUnits bool            `json:"deliver,omitempty"` // its site forwards it to the units that it names
-	Seal           *seal           `json:"seal,omitempty"`    // set on a closing event
+	Seal           *storedSeal     `json:"seal,omitempty"`    // set on a closing event
 
 	act       acts.Act     // without its body
 	usage     storageUsage // set if a unit of this site entered it
@@ -117,8 +117,8 @@ func (e *event) setAttr(key, value string) {
 }
 
 func compareEvents(a, b *event) int {
-	if by := a.At.Compare(b.At); by != 0 {
-		return by
+	if order := a.At.Compare(b.At); order != 0 {
+		return order
 	}
 	return cmp.Or(cmp.Compare(a.Order, b.Order), cmp.Compare(a.id(), b.id()))
 }

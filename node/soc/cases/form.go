@@ -258,15 +258,15 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	if !oneOf(e.Attrs["digest"], "", digestOf(e.Fields)) {
 		return refusal("内容刚被改过，请再看一遍", "the text has changed: read it again")
 	}
-	steps, given := c.approvals(f, c.here, e.Fields)
+	steps, taken := c.approvals(f, c.here, e.Fields)
 	switch {
-	case len(given) == len(steps) && e.What == DocumentApproved:
+	case len(taken) == len(steps) && e.What == DocumentApproved:
 		return alreadyDone()
 	// The text has all its approvals, or it is a unit's report, which needs none.
-	case len(given) == len(steps), e.What == reported && c.isUnitRole(e.By):
+	case len(taken) == len(steps), e.What == reported && c.isUnitRole(e.By):
 		return nil
 	}
-	next := steps[len(given)]
+	next := steps[len(taken)]
 	if e.What == DocumentApproved && oneOf(e.By, "", next.Who) {
 		e.By = next.Who
 		// An approver who changes the text while approving it would be approving their own words.
@@ -308,10 +308,10 @@ func (c *caseState) approvals(
 }
 
 func (c *caseState) approvalSteps(who Caller, f *plan.Form, site identity.Site, text map[string]string) (list []Step) {
-	steps, given := c.approvals(f, site, text)
-	given = append(given, make([]*event, len(steps)-len(given))...)
+	steps, taken := c.approvals(f, site, text)
+	taken = append(taken, make([]*event, len(steps)-len(taken))...)
 	for i, s := range steps {
-		list = append(list, c.showStep(who, s, given[i]))
+		list = append(list, c.showStep(who, s, taken[i]))
 	}
 	return list
 }
@@ -333,7 +333,7 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 			Attrs: map[string]string{"form": f.EN, "digest": out.Digest},
 		})
 	}
-	send := func(in Entry) {
+	offerToSend := func(in Entry) {
 		alreadyOffered := slices.ContainsFunc(out.Send, func(o Offer) bool {
 			return o.Entry.By == in.By && slices.Equal(o.Entry.To, in.To)
 		})
@@ -347,19 +347,19 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 		if c.Kind == KindWarning {
 			what = c.nextAnnouncement()
 		}
-		send(Entry{What: what})
+		offerToSend(Entry{What: what})
 		return out
 	}
 	written := map[string]string{"via": inWriting, "form": f.EN}
 	for _, k := range clocks {
 		if k.Offer != nil && k.Offer.Form == f.EN && c.isRoleAt(k.From.EN, c.here) {
-			send(k.Offer.Entry)
+			offerToSend(k.Offer.Entry)
 		}
 	}
 	// Offer to send the new version to the receivers of earlier versions.
 	for _, e := range c.all(reported) {
 		if e.origin() == c.here && e.Attrs["form"] == f.EN && !c.wasSent(e.By, text) {
-			send(Entry{What: reported, By: e.By, To: e.To, Attrs: written})
+			offerToSend(Entry{What: reported, By: e.By, To: e.To, Attrs: written})
 		}
 	}
 	return out

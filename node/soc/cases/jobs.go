@@ -277,11 +277,11 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	}
 	// addNotice schedules a notice. Once it is due, it is addressed to this site's receivers that have not confirmed
 	// and that concerned accepts.
-	addNotice := func(key string, at time.Time, title Word, concerned func(Receiver) bool) *Notice {
+	addNotice := func(key string, at time.Time, title Word, include func(Receiver) bool) *Notice {
 		n := &Notice{Title: title, Urgent: c.Kind == KindWarning && c.closingEvent() == nil}
 		if !done[key] && !at.After(c.now) {
 			for _, r := range c.receivers(nil) {
-				if r.Site != c.here || !r.Confirmed.IsZero() || !concerned(r) {
+				if r.Site != c.here || !r.Confirmed.IsZero() || !include(r) {
 					continue
 				}
 				if r.Unit.ID == "" { // the receiver is the site itself

@@ -331,11 +331,11 @@ func (s *ReportingStats) violations() int { return s.Late + s.Missing + s.False 
 // first.
 func (e *Engine) ReportingStats(ctx context.Context, who Caller, f Filter) ([]ReportingStats, error) {
 	list := []ReportingStats{}
-	indexOf := map[addressee]int{}
+	indexOf := map[receiverKey]int{}
 	f.Kind = KindIncident
 	err := e.Each(ctx, who, f, func(r *Row) bool {
 		for _, c := range r.ReportingStats {
-			key := addressee{site: c.Site, unit: c.Who.EN}
+			key := receiverKey{site: c.Site, unit: c.Who.EN}
 			if _, ok := indexOf[key]; !ok {
 				indexOf[key] = len(list)
 				list = append(list, ReportingStats{Site: c.Site, Who: c.Who})

@@ -9,14 +9,14 @@ import (
 // stored one and does not change.
 func (c *caseState) officeName(role string) Word {
 	w := c.localize("role", role)
-	tier, rest := tierOf(w.ZH)
-	if tier == "" || !c.isOffice(role) {
+	planTier, rest := tierOf(w.ZH)
+	if planTier == "" || !c.isOffice(role) {
 		return w
 	}
 	// Replace the plan's tier with the actual one. The tier may occur again in the rest of the name: after an opening
 	// parenthesis, and in the title of a deputy head such as 副县长.
-	switch own := c.tierName(c.depthOf(role)); own {
-	case "", tier:
+	switch actualTier := c.tierName(c.depthOf(role)); actualTier {
+	case "", planTier:
 	// The plan's name is already correct.
 	case "上级":
 		// Above the province the offices have names of their own, which the plan does not give. A generic name is used:
@@ -24,9 +24,9 @@ func (c *caseState) officeName(role string) Word {
 		if strings.HasPrefix(rest, "委") {
 			rest = "党" + rest
 		}
-		w.ZH = own + strings.NewReplacer("("+tier, "(", "副"+tier+"长", "领导").Replace(rest)
+		w.ZH = actualTier + strings.NewReplacer("("+planTier, "(", "副"+planTier+"长", "领导").Replace(rest)
 	default:
-		w.ZH = own + strings.NewReplacer("("+tier, "("+own, "副"+tier+"长", "副"+own+"长").Replace(rest)
+		w.ZH = actualTier + strings.NewReplacer("("+planTier, "("+actualTier, "副"+planTier+"长", "副"+actualTier+"长").Replace(rest)
 	}
 	return w
 }
@@ -52,23 +52,23 @@ func tierOf(name string) (tier, rest string) {
 
 // tierName returns the prefix of office names at a depth, derived from the name of the site there. "" means that the
 // plan's names are kept.
-func (c *caseState) tierName(at int) string {
-	if at < 1 {
+func (c *caseState) tierName(officeDepth int) string {
+	if officeDepth < 1 {
 		return "上级"
 	}
-	if at > countyDepth {
+	if officeDepth > countyDepth {
 		return ""
 	}
 	var name string
-	if c.siteName != nil && at <= depth(c.actingSite()) {
-		name = c.siteName(ancestor(c.actingSite(), at))
+	if c.siteName != nil && officeDepth <= depth(c.actingSite()) {
+		name = c.siteName(ancestor(c.actingSite(), officeDepth))
 	}
-	if at == countyDepth && strings.HasSuffix(name, "市") { // 市 alone would be mistaken for the city above it
+	if officeDepth == countyDepth && strings.HasSuffix(name, "市") { // 市 alone would be mistaken for the city above it
 		return name
 	}
 	// The possible endings of a place name for a province, a city and a county. The first of each is the default.
 	endingsByTier := [][]string{{"省", "自治区", "市"}, {"市", "州", "盟"}, {"县", "区", "旗"}}
-	endings := endingsByTier[at-1]
+	endings := endingsByTier[officeDepth-1]
 	for _, ending := range endings {
 		if strings.HasSuffix(name, ending) {
 			return ending

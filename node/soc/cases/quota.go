@@ -51,22 +51,22 @@ func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit
 // is only one per person and announcement.
 func (c *caseState) refuseExcess(e *event) *Refusal {
 	// The event has no origin yet, and its quota depends on one, so check a copy that originates at this site.
-	placed := *e
-	placed.act.Origin = c.here
-	if key, limit := c.quotaOf(c.here, &placed); c.quotaUsed[key] >= limit {
+	withOrigin := *e
+	withOrigin.act.Origin = c.here
+	if key, limit := c.quotaOf(c.here, &withOrigin); c.quotaUsed[key] >= limit {
 		return refusal("本级在这件事里的记录已到上限", "this site has entered as many events as a case takes")
 	}
 	if e.Unit == "" || e.What == confirmed {
 		return nil
 	}
-	ofUnits := func(e *event) bool { return e.Unit != "" && e.origin() == c.here }
-	own := func(o *event) bool { return ofUnits(o) && o.Unit == e.Unit }
-	countEvaluated := func(whose func(*event) bool) int {
-		return c.count(func(e *event) bool { return whose(e) && c.isEvaluated(e) })
+	byAnyUnit := func(e *event) bool { return e.Unit != "" && e.origin() == c.here }
+	byThisUnit := func(o *event) bool { return byAnyUnit(o) && o.Unit == e.Unit }
+	countEvaluated := func(match func(*event) bool) int {
+		return c.count(func(e *event) bool { return match(e) && c.isEvaluated(e) })
 	}
-	exceeded := c.count(own) >= unitEventsMax
-	if !exceeded && c.isEvaluated(&placed) {
-		exceeded = countEvaluated(own) >= unitCostlyEventsMax || countEvaluated(ofUnits) >= costlyEventsMax/2
+	exceeded := c.count(byThisUnit) >= unitEventsMax
+	if !exceeded && c.isEvaluated(&withOrigin) {
+		exceeded = countEvaluated(byThisUnit) >= unitCostlyEventsMax || countEvaluated(byAnyUnit) >= costlyEventsMax/2
 	}
 	if exceeded {
 		return refusal("单位在这件事里的记录已到上限，请电话联系运营中心",

@@ -23,13 +23,13 @@ const (
 func (e *Engine) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	background := goroutines.Group{Stop: cancel}
-	closed := make(chan []*caseState, 1)
+	toArchive := make(chan []*caseState, 1)
 	defer background.Wait()
 	defer cancel()
-	background.Go(func() { e.runBackground(ctx, closed) })
+	background.Go(func() { e.runBackground(ctx, toArchive) })
 	for {
 		changed := e.Log.Ledger.Watch()
-		wait, err := e.runRound(ctx, closed)
+		wait, err := e.runRound(ctx, toArchive)
 		if err != nil && ctx.Err() == nil {
 			e.Log.Logger.Warn("receipts or reminders are held up, and will be tried again", "error", err)
 			wait = leaderPoll
@@ -46,7 +46,7 @@ func (e *Engine) Run(ctx context.Context) error {
 
 // runBackground does the work that reads the journal, so that no reminder waits for an archive segment. It updates the
 // vault's index, archives the cases that it receives on closed, and follows alerts.
-func (e *Engine) runBackground(ctx context.Context, closed <-chan []*caseState) {
+func (e *Engine) runBackground(ctx context.Context, toArchive <-chan []*caseState) {
 	var list []*caseState // the cases to archive in this pass
 	for {
 		err := e.Vault.Update(ctx)
@@ -62,7 +62,7 @@ func (e *Engine) runBackground(ctx context.Context, closed <-chan []*caseState) 
 		select {
 		case <-ctx.Done():
 			return
-		case list = <-closed:
+		case list = <-toArchive:
 		case <-time.After(idlePoll):
 			list = nil
 		}
@@ -70,7 +70,7 @@ func (e *Engine) runBackground(ctx context.Context, closed <-chan []*caseState) 
 }
 
 // runRound runs a batch of due jobs, and returns how long to wait before the next round.
-func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait time.Duration, err error) {
+func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (wait time.Duration, err error) {
 	wait = idlePoll
 	isLeader := e.IsLeader()
 	pending := map[string][]*event{} // the events of this round's cases, by case number
@@ -113,7 +113,7 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 	}
 	if len(batch.closed) > 0 {
 		select {
-		case closed <- batch.closed:
+		case toArchive <- batch.closed:
 		default: // the archiver is busy; they are retried later
 		}
 	}

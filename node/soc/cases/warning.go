@@ -95,7 +95,7 @@ func (c *caseState) confirmation(unit string) *event {
 		}
 		// Either the unit or site confirmed by itself, or the confirmation was recorded on its behalf.
 		own := e.Unit == unit && e.origin() == c.here && len(e.To) == 0
-		applies := own || oneOf(addressee{site: c.here, unit: unit}, c.addresseesOf(e)...)
+		applies := own || oneOf(receiverKey{site: c.here, unit: unit}, c.addresseesOf(e)...)
 		return applies && e.Attrs["event"] == a.id()
 	})
 }
@@ -239,19 +239,19 @@ func (c *caseState) concerns(site identity.Site) bool {
 	return c.tree.Carried(site, c.Site) || c.isAddressedTo(site)
 }
 
-// addressee is a site, or a unit of it.
-type addressee struct {
+// receiverKey is a site, or a unit of it.
+type receiverKey struct {
 	site identity.Site
 	unit string
 }
 
 // addresseesOf returns the targets of a confirmation or reminder: sites below its origin, and units of its origin.
-func (c *caseState) addresseesOf(e *event) (list []addressee) {
+func (c *caseState) addresseesOf(e *event) (list []receiverKey) {
 	for _, to := range e.To {
 		// An element of To may be the ID of a unit or the code of a site.
-		list = append(list, addressee{site: e.origin(), unit: to})
+		list = append(list, receiverKey{site: e.origin(), unit: to})
 		if c.wasAbove(e.origin(), identity.Site(to)) {
-			list = append(list, addressee{site: identity.Site(to)})
+			list = append(list, receiverKey{site: identity.Site(to)})
 		}
 	}
 	return list
@@ -263,11 +263,11 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	if a == nil {
 		return nil
 	}
-	all := map[addressee]*Receiver{}
+	all := map[receiverKey]*Receiver{}
 	add := func(site identity.Site, u Unit, at time.Time) {
 		isIssuer := site == c.Site && u.ID == ""
 		if c.isAddressedTo(site) && !isIssuer {
-			all[addressee{site: site, unit: u.ID}] = &Receiver{Site: site, Unit: u, Delivered: at}
+			all[receiverKey{site: site, unit: u.ID}] = &Receiver{Site: site, Unit: u, Delivered: at}
 		}
 	}
 	for _, site := range sites {
@@ -283,7 +283,7 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	}
 	for _, e := range c.all(confirmed, Reminded, TaskDone, TaskReopened) {
 		affected := c.addresseesOf(e)
-		own := addressee{site: e.origin(), unit: e.Unit}
+		sender := receiverKey{site: e.origin(), unit: e.Unit}
 		switch {
 		case oneOf(e.What, confirmed, Reminded) && e.Attrs["event"] != a.id():
 			continue
@@ -293,9 +293,9 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 		case e.What == Reminded:
 			affected = slices.Collect(maps.Keys(all))
 		default:
-			affected = append(affected, own)
-			if all[own] == nil { // a unit that the directory does not have
-				add(own.site, Unit{ID: own.unit, Name: own.unit}, e.At)
+			affected = append(affected, sender)
+			if all[sender] == nil { // a unit that the directory does not have
+				add(sender.site, Unit{ID: sender.unit, Name: sender.unit}, e.At)
 			}
 		}
 		for _, key := range affected {
@@ -358,7 +358,7 @@ type Confirmation struct {
 	Confirmed time.Time `json:"confirmed,omitzero"`
 	Via       string    `json:"via,omitempty" doc:"absent: on the platform"`
 
-	addressee Addressee
+	person Addressee
 }
 
 // ownConfirmations returns the confirmations of the last announcement that were entered at this site.
@@ -393,10 +393,10 @@ func (c *caseState) confirmations() (list []Confirmation) {
 		if _, seen := byCode[addressee.code()]; !seen {
 			byCode[addressee.code()] = len(list)
 			list = append(list, Confirmation{
-				Code:      addressee.code(),
-				Name:      addressee.Name,
-				Unit:      addressee.Unit,
-				addressee: addressee,
+				Code:   addressee.code(),
+				Name:   addressee.Name,
+				Unit:   addressee.Unit,
+				person: addressee,
 			})
 		}
 		if addressee.Account != "" {
@@ -436,7 +436,7 @@ func (c *caseState) confirmations() (list []Confirmation) {
 func (c *caseState) unconfirmedPeople() (list []Addressee) {
 	for _, p := range c.confirmations() {
 		if p.Confirmed.IsZero() {
-			list = append(list, p.addressee)
+			list = append(list, p.person)
 		}
 	}
 	return list
