@@ -11,8 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// hopsOfGroups returns one attack step (Hop) for each alert group, the earliest first, and the site of the first group
-// named. It fails if a group is outside the subtree of within.
+// hopsOfGroups returns one attack step (Hop) for each alert group, the earliest first. It also returns the site that
+// groups[0] came from. It fails if a group is outside the subtree of the site root.
 func (e *Engine) hopsOfGroups(
 	ctx context.Context, root identity.Site, groups []string,
 ) (hops []Hop, firstSite identity.Site, err error) {
@@ -24,12 +24,13 @@ func (e *Engine) hopsOfGroups(
 		if !e.Lineage.Contains(root, site) {
 			return nil, "", invalidf("the alerts %s are not of %s or below it", id, root)
 		}
-		// An alert names the asset at its own site's end of the attack. If that end is not the target, the name does
-		// not apply.
+		// An alert names the asset at its own site's end of the attack, whereas hop.Asset must name the target. If that
+		// end is not the target, the name does not apply.
 		if e.affectedAddress(site, hop) != hop.Target {
 			hop.Asset = ""
 		}
 		hop.Asset = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset)
+		// How describes the attack. It may leave the site, so personal data in it is masked.
 		hop.How = e.Mask(hop.How)
 		hops = append(hops, hop)
 		firstSite = cmp.Or(firstSite, site)

@@ -9,7 +9,11 @@ import (
 )
 
 // refuse returns the reason why an event is not allowed now, or nil. It does not check that the caller holds the
-// event's role. c.here is this site, and c.Site is the site that the case belongs to.
+// event's role.
+//
+// In this file, e.What is the kind of an event and e.By the role that acts. c.here is this site, and c.Site is the site
+// that the case belongs to. The plan is the emergency plan under which the case is handled, and grading means deciding
+// an incident's level.
 func (c *caseState) refuse(who Caller, e *event) *Refusal {
 	answersBroadcast := c.Kind.isBroadcast() && oneOf(e.What, confirmed, TaskDone, filed)
 	allowedAfterClose := oneOf(e.What, Signed, Receipted, Faulted) || answersBroadcast
@@ -137,6 +141,7 @@ func (c *caseState) gradedBy() string {
 	return graded
 }
 
+// retestPassed returns the last retest if it passed, and nil otherwise.
 func (c *caseState) retestPassed() *event {
 	if e := c.last(retested); e != nil && e.Attrs["result"] == "passed" {
 		return e

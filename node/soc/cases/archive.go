@@ -53,6 +53,7 @@ func (e *Engine) archivedEvents(ctx context.Context, number string) (events []*e
 // archiveKeyPrefix distinguishes cases from their attached files in the vault.
 const archiveKeyPrefix = "case "
 
+// mergeEvents returns the archived events that are not among the live ones, followed by the live ones.
 func mergeEvents(live, archived []*event) []*event {
 	have := map[string]bool{}
 	for _, e := range live {
@@ -75,6 +76,7 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 			if entry == nil {
 				continue
 			}
+			// Schedule another attempt in advance, in case the case is still in the ledger after this one.
 			entry.retryAt = time.Now().Add(archiveRetryDelay)
 			i.stale[entry] = true
 			// The newest case of a series stays, because the next number is derived from it. A register has no
@@ -100,14 +102,16 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 	return errors.Join(err, e.Log.Release(ctx, releasable))
 }
 
-// archiveCase stores a case and its files in the vault, and returns the acts that the ledger no longer needs to keep.
+// archiveCase stores a case and its files in the vault. It returns the case's acts, which are its entries in the
+// replicated log, so that the caller can release them from the ledger. It returns none if it is too early for that.
 func (e *Engine) archiveCase(
 	ctx context.Context, number string, events []*event, neighbours []identity.Site,
 ) (releasable []acts.Act, err error) {
 	for _, ev := range events {
 		releasable = append(releasable, ev.act)
 	}
-	// Wait until the neighbouring sites have received all of the case's acts (its entries in the replicated log).
+	// Log.Passed reports whether the neighbouring sites have committed all of the case's acts. Until then the case must
+	// stay.
 	if replicated, err := e.Log.Passed(releasable, neighbours); err != nil || !replicated {
 		return nil, err
 	}
@@ -133,7 +137,7 @@ func (e *Engine) archiveCase(
 	if err != nil {
 		return nil, err
 	}
-	// The act that reserved the case's number is released too.
+	// The act that reserved the case's number is released too. Log.Read returns one list of acts for each key.
 	claimActs, err := e.Log.Read(numberClaim(c.here, number))
 	return append(releasable, claimActs[0]...), err
 }

@@ -73,8 +73,8 @@ func (c *caseState) needsApprover(site identity.Site, text map[string]string) bo
 	return site == c.here && c.directory.HasHolder(plan.NoticeApprover)
 }
 
-// addVerdict records who verified a ticket or warning when it was opened. If the plan requires a verdict and there is
-// none yet, the plan's gate holds the case back.
+// addVerdict records who verified a ticket or warning when it was opened. The verdict is the analyst's text in the
+// opening. If the plan requires a verdict and there is none yet, a precondition in the plan holds the case back.
 func (ch *change) addVerdict(who Caller, in Opening) {
 	hasVerdict := in.Text != "" && !in.Unverified
 	needsVerdict := slices.ContainsFunc(ch.plan.Events, func(w plan.Word) bool { return w.EN == verdictAsked })

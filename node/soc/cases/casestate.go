@@ -16,6 +16,10 @@ import (
 )
 
 // caseState is the state of a case, derived from its events, as one site sees it at one time.
+//
+// A case is handled under an emergency plan, which defines roles, deadlines, approval chains and registers (lists of
+// records that a site must keep). Each event is stored as an act in the replicated log. Its What is its kind, and its
+// By is the role that acted.
 type caseState struct {
 	*head
 	number string
@@ -150,7 +154,7 @@ func (c *caseState) replay() {
 	c.applyCorrections()
 
 	// The evaluator accepts the first event and all its prerequisites without checks, so the first event must not be
-	// one that a user chose.
+	// one that a user chose. A synthetic opening takes that place.
 	c.evalCase = eval.Case{
 		Facts:  map[string]string{},
 		Events: []eval.Event{{Kind: opened, At: c.Opened.In(c.plan.Zone)}},
@@ -173,9 +177,10 @@ func (c *caseState) replay() {
 	if c.Kind == KindPeriod {
 		c.evalCase.Modes = map[string]eval.Span{c.Mode: {From: c.From.In(c.plan.Zone), Until: c.Until.In(c.plan.Zone)}}
 	}
-	// Since is no later than this site's installation. That date is also used for a site below, whose own is not known
-	// here.
+	// Since is the time of the first event or of this site's installation, whichever is earlier. For a case of a site
+	// below, this site's installation is used too, because that site's own is not known here.
 	c.evalCase.Since = earliest(c.evalCase.Events[0].At, c.installed)
+	// Collect the units that must keep the registers. r.From lists the roles that are responsible for a register.
 	for _, r := range c.plan.Registers {
 		for _, u := range c.directory.Units(c.actingSite(), r.From...) {
 			c.evalCase.Units = append(c.evalCase.Units, u.ID)

@@ -12,7 +12,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// clock is a Clock (a deadline) together with the data that it was derived from.
+// clock is a Clock (a deadline) together with the data that it was derived from. In derived, From is the role that must
+// act, and To lists the roles that it must report to.
 type clock struct {
 	Clock
 	derived  eval.Clock
@@ -25,8 +26,8 @@ func (c *Clock) isOpen() bool { return !c.Past && oneOf(c.State, Running, Paused
 // isReport reports whether the clock is met by a report. The rule of such a clock lists no completing events.
 func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.Rule.Done) == 0 }
 
-// bySoonest orders open clocks first, and among those the ones with a due time, an alarm or a next report time, the
-// earliest first.
+// bySoonest orders clocks by urgency. Open clocks come first, and among those the required, running ones with a due
+// time, an alarm or a next report time. Clocks of equal rank are ordered by that time.
 func bySoonest(a, b *Clock) int {
 	deadline := func(clock *Clock) time.Time { return cmp.Or(earliest(clock.Due, clock.Alarm), clock.NextReportDue) }
 	rank := func(clock *Clock) int {
@@ -146,6 +147,7 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 	return k
 }
 
+// after returns the last instant of a span that starts at t, according to the working calendar.
 func (c *caseState) after(t time.Time, s plan.Span) time.Time {
 	return c.calendar.After(t.In(c.plan.Zone), s).LastInstant()
 }
@@ -199,7 +201,7 @@ func (c *caseState) signatureClock(approval *event) clock {
 		MetAt:      c.signatureEvent(approval).time(),
 	}
 	if derived.MetAt.IsZero() {
-		// One unnamed outstanding receiver keeps the clock open.
+		// Open lists the receivers that are still outstanding. One unnamed receiver keeps the clock open.
 		derived.Open = []string{""}
 	}
 	k := c.newClock(derived)

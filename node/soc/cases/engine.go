@@ -55,6 +55,9 @@ type Notice struct {
 
 // Config configures an Engine. All fields except Clock, Lineage, Restored, Messenger, NoticeRecipients, Groups,
 // SiteName, Installed, Sign, Verify and SignReceipt are required.
+//
+// Plans provides the emergency plans under which cases are handled. Vault is the archive of closed cases. Groups lists
+// alert groups.
 type Config struct {
 	Log         *acts.Log // must keep its acts permanently
 	Clock       *clockguard.Guard
@@ -243,7 +246,9 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		}
 	}
 	if who.Staff && c.Kind == KindIncident && v.Closed.IsZero() && v.Class.EN != "" {
-		// Each is not used here, because an incident must be shown even while the archive is being indexed.
+		// List similar closed incidents, leaving out dismissed ones, which have an Outcome. This calls walk rather than
+		// Engine.Each, which would first update the archive's index: an incident must be shown even while the archive
+		// is being indexed.
 		_, _, err = e.walk(ctx, who, Filter{Kind: KindIncident, State: "closed", Class: v.Class.EN},
 			maxArchiveRowsPerPage, func(r *Row) bool {
 				if r.Outcome == "" {
@@ -336,8 +341,9 @@ type clockWatch struct {
 	refreshed time.Time
 }
 
-// needsRefresh reports whether all rows must be recomputed. That is so after a clock jump, after its correction or
-// confirmation, and every minute in between, because the deadlines that the guard holds back are not scheduled.
+// needsRefresh reports whether all rows must be recomputed. That is so when the guard starts or stops trusting the
+// system clock. It is also so every minute while the clock is untrusted, because the deadlines that the guard holds
+// back have no scheduled wake-up.
 func (w *clockWatch) needsRefresh(guard *clockguard.Guard) bool {
 	untrusted := !guard.Trusted()
 	changed := untrusted != w.untrusted

@@ -35,7 +35,8 @@ var requiredAttrs = map[string][]string{
 }
 
 // parseEntry converts an entry to an event, with defaults filled in and with names in their stored (English) form. It
-// validates the entry itself, but not against the plan's rules.
+// validates the entry itself, but not against the rules of the emergency plan. In both types, What is the kind of
+// event, By is the role that acted, and To lists the receivers.
 func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	e := &event{
 		What: c.plan.StoredName("event", in.What),
@@ -59,6 +60,7 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	}
 	for _, to := range in.To {
 		role := c.storedRoleName(to)
+		// The receivers of a reminder or a confirmation are sites, units or people. All other receivers are roles.
 		if _, ok := c.plan.Role(role); !ok && !oneOf(e.What, Reminded, confirmed) {
 			return nil, invalidf("the plan has no role %.100q", to)
 		}
@@ -94,10 +96,12 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	return e, c.checkTargets(e)
 }
 
-// eventTime returns a time that orders an event after those that its writer has seen, even if another site's clock is
-// ahead or the writer gave only the minute.
+// eventTime returns the time to record for a new event, given the time that its writer stated, if any. The result
+// orders the event after those that the writer has seen, even if another site's clock is ahead or the writer gave only
+// the minute.
 func (c *caseState) eventTime(given time.Time) time.Time {
-	// The result is moved forward to the last known event within slack after it.
+	// slack is how much later the true time may be. If a known event lies within that margin, the result is moved
+	// forward to that event's time.
 	at, slack := given, time.Duration(0)
 	if given.IsZero() || given.After(c.now) {
 		at = c.now
@@ -191,7 +195,8 @@ func normalizeAttr(p *plan.Plan, key, v string) (string, bool) {
 	return v, true
 }
 
-// checkFactNames refuses a misspelt fact when the level is left to the plan's tables, which would silently ignore it.
+// checkFactNames refuses a misspelt fact in a grading that states no level. The level then comes from the plan's
+// tables, which would silently ignore that fact.
 func (c *caseState) checkFactNames(e *event) error {
 	if !oneOf(e.What, verified, graded, regraded) || e.Attrs["level"] != "" {
 		return nil
@@ -267,8 +272,8 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 	}
 }
 
-// fillReportParties fills in a report's missing sender and receivers from an open clock. It prefers a clock that
-// requires the report's channel to one that accepts any channel.
+// fillReportParties fills in a report's missing sender (By) and receivers (To) from an open clock, that is, a deadline
+// that the report would meet. It prefers a clock that requires the report's channel to one that accepts any channel.
 func (c *caseState) fillReportParties(who Caller, e *event) {
 	for _, via := range []string{e.Attrs["via"], ""} {
 		for _, k := range c.evaluated.Clocks {

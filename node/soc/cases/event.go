@@ -123,6 +123,7 @@ func compareEvents(a, b *event) int {
 	return cmp.Or(cmp.Compare(a.Order, b.Order), cmp.Compare(a.id(), b.id()))
 }
 
+// unmaskedContext returns the additional data that binds an event's encrypted original texts to its case.
 func unmaskedContext(number string) []byte { return []byte("fengsui case v1 " + number) }
 
 // encode serializes an event, masking personal data if the event leaves the site. The original texts are included in
@@ -177,7 +178,8 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 		return nil, errors.New("the event time is implausible")
 	}
 	if a.Origin != e.Log.Site {
-		// some times can be parsed but not marshalled, and one would break every list
+		// Check that another site's event can be encoded again. Some times can be parsed but not marshalled, and one
+		// such time would break every list of cases.
 		if _, err := json.Marshal(ev); err != nil {
 			return nil, err
 		}
@@ -188,7 +190,7 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 		}
 	}
 	if a.Origin == e.Log.Site && ev.Unmasked != nil {
-		// on error the site has lost that key, and the masked texts stay
+		// If decryption fails, the site has lost that key, and the masked texts stay.
 		if original, err := e.Log.Sealer.Open(nil, ev.Unmasked, unmaskedContext(a.Case.Key)); err == nil {
 			if err := json.Unmarshal(original, &ev.texts); err != nil {
 				return nil, err

@@ -13,7 +13,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Export holds all inputs of a case's verdicts, as one site held them. Its JSON names are part of the file format.
+// Export holds everything that is needed to recompute a case's deadlines and whether they were met, as one site held
+// it. Its JSON names are part of the file format.
 type Export struct {
 	Number   string          `json:"number"`
 	Site     identity.Site   `json:"site"`

@@ -109,6 +109,7 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 	})
 }
 
+// ownFiles returns the events that attached files at this site.
 func (c *caseState) ownFiles() []*event {
 	return slices.DeleteFunc(c.all(fileAdded), func(e *event) bool { return e.origin() != c.here || e.File == nil })
 }
@@ -125,6 +126,8 @@ func (c *caseState) files(who Caller) (list []File) {
 		if !c.canRead(who, e) {
 			continue
 		}
+		// Both kinds of event remove an earlier listing of the same file. Only an addition has a File, and lists it
+		// again.
 		list = slices.DeleteFunc(list, func(f File) bool { return f.Site == e.origin() && f.SM3 == e.Attrs["sm3"] })
 		if f := e.File; f != nil {
 			list = append(list, File{
@@ -142,7 +145,8 @@ func (c *caseState) files(who Caller) (list []File) {
 	return list
 }
 
-// readFileContent joins the pieces of a file in the ledger. Each piece begins with its number.
+// readFileContent joins the pieces of a file in the ledger. Each piece is one entry (act) of the log, and begins with
+// its number. It also returns those entries, without their bodies.
 func (e *Engine) readFileContent(key acts.Case) (content []byte, pieces []acts.Act, err error) {
 	read, err := e.Log.Read(key)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// kindOf returns the kind of case that a form is for.
+// kindOf returns the kind of case that a form is for. A form's For lists the events with which it is sent.
 func kindOf(f *plan.Form) Kind {
 	switch {
 	case matchesEvent(f.For, warningIssued):
@@ -55,7 +55,7 @@ func (c *caseState) formOf(e *event) *plan.Form {
 		}
 	}
 	what := e.What
-	if what == warningLowered { // otherwise the text in force would name the old colour
+	if what == warningLowered { // a lowered warning needs a new form too, or the text in force would name the old colour
 		what = warningRaised
 	}
 	for _, f := range c.forms() {
@@ -309,6 +309,7 @@ func (c *caseState) approvals(
 
 func (c *caseState) approvalSteps(who Caller, f *plan.Form, site identity.Site, text map[string]string) (list []Step) {
 	steps, taken := c.approvals(f, site, text)
+	// Pad with nil for the steps that have not been taken yet.
 	taken = append(taken, make([]*event, len(steps)-len(taken))...)
 	for i, s := range steps {
 		list = append(list, c.showStep(who, s, taken[i]))

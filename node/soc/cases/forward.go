@@ -9,7 +9,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// userWarningsMax is how often a unit may warn all its people in one incident.
+// userWarningsMax is how often a unit, an organisation that the site looks after, may warn all its people in one
+// incident.
 const userWarningsMax = 10
 
 // shouldForward reports whether an event is to be forwarded to the units that it names. A report is forwarded only if
@@ -34,8 +35,9 @@ func (c *caseState) shouldForward(who Caller, e *event) bool {
 	return e.What == reported && slices.ContainsFunc(c.evaluated.Clocks, requiresReport)
 }
 
-// forwardJobs returns the notices that forward releases and reports to units, and a unit's warnings to its own people.
-// Drills are not forwarded, because they concern only their participants.
+// forwardJobs returns the notices that forward information releases and reports to units, and a unit's warnings to its
+// own people. done holds the keys of the jobs that are complete. Drills are not forwarded, because they concern only
+// their participants.
 func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 	for _, e := range c.events {
 		needsForwarding := e.ForwardToUnits || e.What == UsersWarned
@@ -85,8 +87,8 @@ type Acknowledgement struct {
 	Offer *Offer    `json:"offer,omitempty" doc:"to write down that they have it"`
 }
 
-// acknowledgements lists the acknowledgements of a report if one of its receivers is not a site, and so sends no
-// automatic receipt.
+// acknowledgements lists who has acknowledged the report that met a deadline. It returns nil if all receivers are
+// offices of sites, because those send automatic receipts.
 func (c *caseState) acknowledgements(who Caller, clock *eval.Clock) (list []Acknowledgement) {
 	report := c.byID[clock.MetBy]
 	if report == nil || !slices.ContainsFunc(report.To, func(role string) bool { return !c.isOffice(role) }) {

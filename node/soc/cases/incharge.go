@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// InCharge is the body that currently leads an incident.
+// InCharge is the body that currently leads an incident. That is the emergency body while a response runs, and the
+// standing body at other times.
 type InCharge struct {
 	Emergency bool      `json:"emergency,omitempty" doc:"a response runs; else it is the standing body"`
 	Roles     []Word    `json:"roles"`
@@ -51,6 +52,8 @@ func (c *caseState) handoverJobs() (list []job) {
 		n.Urgent = e.What == responseStarted && len(n.Roles) > 0
 		list = append(list, job{key: "body/" + e.id(), notice: n})
 	}
+	// Notify the role that is responsible for each duty that began with the latest grading. The duty's Chinese text
+	// begins with that role.
 	grading := c.grading()
 	for _, d := range c.evaluated.Duties {
 		if role := c.leadingRole(d.ZH); role != "" && grading != nil && d.Since.Equal(grading.At) {

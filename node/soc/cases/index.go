@@ -57,6 +57,7 @@ func (e *Engine) withIndex(ctx context.Context, use func(*index)) (err error) {
 		return err
 	}
 	defer idx.mu.unlock()
+	// Forget the acts that have been removed from the log, and then read the new ones.
 	idx.releasedCount, err = e.Log.Released(idx.releasedCount, idx.dropArchived)
 	if err != nil {
 		return err
@@ -112,7 +113,7 @@ func (e *Engine) eventsOf(ctx context.Context, number string) (events []*event, 
 func (e *Engine) indexAct(a acts.Act) {
 	idx, number := &e.index, a.Case.Key
 	ev, err := e.decode(a)
-	if err != nil { // the event is ignored, but the next writer must still have seen it
+	if err != nil { // keep an empty event: it is ignored, but the next writer must still list it as seen
 		a.Body = nil
 		ev = &event{act: a}
 	}

@@ -97,8 +97,9 @@ func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 	return n
 }
 
-// reminderJobs returns the reminders for a clock (a deadline). The responsible party is reminded at half time. At the
-// deadline its leader is notified too, and so is the tier above, by its own clock.
+// reminderJobs returns the reminders for a clock (a deadline). The responsible role, k.derived.From, is reminded when
+// half of the time has passed. At the deadline, the leader on duty is notified too. The site one tier above notifies
+// its own people when its copy of the deadline runs out.
 func (c *caseState) reminderJobs(k clock) (list []job) {
 	responsibleDepth := c.depthOf(k.derived.From)
 	if c.Kind == KindPeriod {
@@ -128,7 +129,7 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 			n.Leader = true
 		}
 	}
-	// deliveryJobs sends the reminders for confirmClock
+	// The reminders for confirmClock come from deliveryJobs instead.
 	if !k.isOpen() || k.Optional || k.State == Paused || k.ID == confirmClock {
 		return list
 	}
@@ -275,8 +276,8 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 		}
 		return list // the recipients of the notices follow from these receipts
 	}
-	// addNotice schedules a notice. Once it is due, it is addressed to this site's receivers that have not confirmed
-	// and that concerned accepts.
+	// addNotice schedules a notice. Once the notice is due, it is addressed to those receivers at this site that have
+	// not confirmed and for which include returns true.
 	addNotice := func(key string, at time.Time, title Word, include func(Receiver) bool) *Notice {
 		n := &Notice{Title: title, Urgent: c.Kind == KindWarning && c.closingEvent() == nil}
 		if !done[key] && !at.After(c.now) {
@@ -311,6 +312,7 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	if c.closingEvent() != nil {
 		return list
 	}
+	// Pass on the reminders that people at this site or above have entered, each to the receivers that it applies to.
 	for _, e := range c.all(Reminded) {
 		if c.tree.Carried(e.origin(), c.here) {
 			addNotice("news/"+e.id(), time.Time{}, reminder, func(r Receiver) bool {

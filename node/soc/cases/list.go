@@ -42,6 +42,7 @@ func (r *Row) tags() []string {
 	return tags
 }
 
+// tags returns the tags that an archived row must have in order to match the filter.
 func (f *Filter) tags(who Caller) []string {
 	tags := []string{
 		"group " + f.Group,
@@ -51,8 +52,9 @@ func (f *Filter) tags(who Caller) []string {
 		"drill " + strconv.FormatBool(f.Drill),
 	}
 	if f.Kind != "" && !f.Kind.isBroadcast() { // warnings and periods concern all sites and units below their issuer
-		// A trailing "!" selects one site without its subtree. The site tag is used only for that or for a county,
-		// because the counties of a city may change.
+		// A row's site tag names only its county, the lowest tier, which is the first six digits of a site code. The
+		// tag can therefore narrow the search only if the scope is a county or smaller, or is a single site (a trailing
+		// "!"). A city's counties cannot be listed instead, because they may change.
 		if strings.HasSuffix(f.Scope, "!") || depth(identity.Site(f.Scope)) >= countyDepth {
 			tags = append(tags, fmt.Sprintf("site %.6s", f.Scope))
 		}
@@ -161,7 +163,8 @@ func (e *Engine) walk(
 	if err := f.check(who); err != nil {
 		return 0, "", err
 	}
-	// "~" sorts after every sort key.
+	// The walk covers the sort keys in [from, before). f.After is the cursor of the previous page, and "~" sorts after
+	// every sort key.
 	from, before := "", cmp.Or(f.After, "~")
 	if !f.From.IsZero() {
 		from = sortKeyAt(f.From)
@@ -303,7 +306,7 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	}); err != nil {
 		return nil, err
 	}
-	none := &Clock{} // a unit may still have to confirm although the site has no open clock
+	none := &Clock{} // stands in for an active warning or period without an open clock, which a unit may still have to confirm
 	slices.SortFunc(rows, func(a, b *Row) int {
 		return cmp.Or(bySoonest(cmp.Or(a.NextDeadline, none), cmp.Or(b.NextDeadline, none)),
 			cmp.Compare(a.Number, b.Number))

@@ -66,6 +66,7 @@ func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 		o.OnBehalf = true
 	}
 	o.Refusal, _ = errors.AsType[*Refusal](err)
+	// A refused entry is still offered, with its refusal, unless the case is closed or the entry is a signature.
 	if o.Refusal != nil && (c.closingEvent() != nil || in.What == Signed) {
 		return nil
 	}
@@ -82,7 +83,7 @@ func appendOffer(list []Offer, o *Offer) []Offer {
 	return append(list, *o)
 }
 
-// entryOf returns an entry that matches a pattern of the plan.
+// entryOf returns an entry that matches a pattern of the plan. For each condition it takes the first allowed value.
 func entryOf(p plan.Pattern) Entry {
 	in := Entry{What: p.Event, Attrs: map[string]string{}}
 	for _, cond := range p.Where {
@@ -99,7 +100,8 @@ func entryOf(p plan.Pattern) Entry {
 	return in
 }
 
-// offers lists the possible entries other than those of clocks, tasks and chains.
+// offers lists the entries that the caller can make, apart from those that are offered with a deadline, a task or an
+// approval chain.
 func (c *caseState) offers(who Caller) (list []Offer) {
 	add := func(kinds ...string) {
 		for _, what := range kinds {

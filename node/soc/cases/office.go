@@ -4,9 +4,9 @@ import (
 	"strings"
 )
 
-// officeName returns a role with the Chinese name that it has in this case. A plan is written for one tier, and its
-// "here" is the site of the case: 县委网信办 becomes 区委网信办 in a district and 省委网信办 at the province. The English name is the
-// stored one and does not change.
+// officeName returns a role of the emergency plan, with the Chinese name that it has in this case. A plan is written
+// for one tier of government, and that tier stands for the site of the case. For example, the county office 县委网信办
+// becomes 区委网信办 in a district and 省委网信办 at the province. The English name is the stored one and does not change.
 func (c *caseState) officeName(role string) Word {
 	w := c.localize("role", role)
 	planTier, rest := tierOf(w.ZH)
@@ -50,8 +50,8 @@ func tierOf(name string) (tier, rest string) {
 	return "", name
 }
 
-// tierName returns the prefix of office names at a depth, derived from the name of the site there. "" means that the
-// plan's names are kept.
+// tierName returns the prefix of office names at a depth in the tree, where a province is at depth 1. The prefix is
+// derived from the name of the site at that depth. "" means that the plan's names are kept.
 func (c *caseState) tierName(officeDepth int) string {
 	if officeDepth < 1 {
 		return "上级"
@@ -63,7 +63,7 @@ func (c *caseState) tierName(officeDepth int) string {
 	if c.siteName != nil && officeDepth <= depth(c.actingSite()) {
 		name = c.siteName(ancestor(c.actingSite(), officeDepth))
 	}
-	if officeDepth == countyDepth && strings.HasSuffix(name, "市") { // 市 alone would be mistaken for the city above it
+	if officeDepth == countyDepth && strings.HasSuffix(name, "市") { // a county-level city keeps its full name, because 市 alone would be mistaken for the city above it
 		return name
 	}
 	// The possible endings of a place name for a province, a city and a county. The first of each is the default.
@@ -79,7 +79,7 @@ func (c *caseState) tierName(officeDepth int) string {
 
 // renameLeadingOffice renames the office with which a Chinese sentence of the plan begins.
 func (c *caseState) renameLeadingOffice(w Word) Word {
-	// text that a user typed is the same in both languages
+	// Text that a user typed is the same in both languages, and is left unchanged.
 	if role, ok := c.plan.Role(c.leadingRole(w.ZH)); ok && w.ZH != w.EN {
 		w.ZH = c.officeName(role.EN).ZH + strings.TrimPrefix(w.ZH, role.ZH)
 	}

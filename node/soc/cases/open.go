@@ -57,6 +57,7 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 	}
 	var number string
 	if err := e.write(ctx, opened, func() (*change, error) {
+		// Refuse a unit that already has too many incidents awaiting verification.
 		if err := e.checkUnverified(ctx, who); err != nil {
 			return nil, err
 		}
@@ -222,6 +223,7 @@ func (e *Engine) checkSites(h *head) error {
 // assetFacts returns the facts of the plan that follow from an asset's directory entry.
 func assetFacts(p *plan.Plan, a Asset) map[string]string {
 	facts := map[string]string{}
+	// applies holds the values of facts that are true of the asset. a.Data is itself such a value.
 	applies := map[string]bool{
 		"cii":                  a.CII,
 		"especially_important": a.Vital,

@@ -65,6 +65,8 @@ func (e *Engine) markExercises(ctx context.Context) error {
 	return err
 }
 
+// markExercise adds to one exercise the alert groups from the attacking team's networks that it does not have yet. It
+// stops doing so maxGroupAge after both the end of the exercise and the last naming of the attackers.
 func (e *Engine) markExercise(ctx context.Context, number string) error {
 	c, err := e.load(ctx, systemCaller, number)
 	if err != nil {

@@ -7,8 +7,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Quotas of one county in one case. The county's own site refuses further events, and other sites ignore them. Costly
-// events are those whose processing time is quadratic.
+// These are the quotas of one county (a site at the lowest tier of government) in one case. The county's own site
+// refuses further events, and other sites ignore them. Costly events are those whose processing time is quadratic in
+// their number.
 const (
 	costlyEventsMax = 500    // per category of costly events
 	eventsMax       = 30_000 // all other events: as many as the log accepts under three topics

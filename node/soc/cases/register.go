@@ -188,6 +188,7 @@ func (c *caseState) records(site identity.Site) []*event {
 func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (RecordList, error) {
 	attrs := map[string]string{}
 	maps.Copy(attrs, in.Attrs)
+	// By may name a unit instead of a role. The record then belongs to that unit.
 	if unit, ok := findUnit(e.Directory.Units(e.Log.Site), in.By); ok {
 		attrs["unit"] = unit.ID
 		in.By = ""
@@ -270,8 +271,8 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 	return c.applyRules(r, e)
 }
 
-// maxExpiryNotice limits how early people are reminded that a record expires. Half of a certificate's validity would be
-// years too early.
+// maxExpiryNotice limits how early people are reminded that a record expires. A reminder normally comes when half of
+// the time is left, which for a certificate would be years too early.
 const maxExpiryNotice = 30 * 24 * time.Hour
 
 // recordName returns a record's first field.
@@ -287,8 +288,8 @@ func (c *caseState) expiry(r *plan.RecordList, e *event) plan.Due {
 	return c.calendar.After(e.At.In(c.plan.Zone), r.Lasts)
 }
 
-// deadline returns a record's deadline. It counts from the time in the field named d.After, or else from the record's
-// first version, so a correction gains no time.
+// deadline returns the start and due time of one of a record's deadlines. It counts from the time in the field that
+// d.After names. If there is none, it counts from the record's first version, so that a correction gains no time.
 func (c *caseState) deadline(d plan.Deadline, e *event) (start time.Time, due plan.Due) {
 	if from, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok {
 		start = from.At
@@ -305,8 +306,8 @@ func (c *caseState) firstVersion(e *event) *event {
 	return e
 }
 
-// missedDeadline reports whether a record gives a completion time, in the field that a deadline's Fill names, after
-// that deadline.
+// missedDeadline reports whether a record was completed after one of its deadlines. Each deadline's Fill names the
+// field that holds the time of completion.
 func (c *caseState) missedDeadline(r *plan.RecordList, e *event) bool {
 	for _, d := range r.Deadlines {
 		if done, ok := parseDueTime(e.Fields[d.Fill], c.plan.Zone); ok {
@@ -339,7 +340,7 @@ func (c *caseState) recordClocks() (list []clock) {
 				Start:      start,
 				Due:        due,
 				Remind:     plan.Due{At: due.At.Add(-noticePeriod)},
-				// One unnamed outstanding receiver keeps the clock open.
+				// Open lists the receivers that are still outstanding. One unnamed receiver keeps the clock open.
 				Open: []string{""},
 			})
 			k.record = e

@@ -18,7 +18,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// attrApproves is the attribute by which a record approves the record that it replaces.
+// attrApproves is the attribute by which a record approves the record that it replaces. A record is an event in a
+// register, which is a list that the emergency plan requires a site to keep.
 const attrApproves = "approves"
 
 // ParseNetwork reads the value of an address column.
@@ -148,6 +149,7 @@ func sameKey(r *plan.RecordList, a, b *event) bool {
 	return true
 }
 
+// storeColumn validates the value of one column of a record, and converts it to its stored form.
 func (c *caseState) storeColumn(column plan.Column, e *event) error {
 	name := column.Field
 	v := strings.TrimSpace(e.Fields[column.Field])
@@ -191,7 +193,8 @@ func (c *caseState) storeColumn(column plan.Column, e *event) error {
 	return nil
 }
 
-// approveRecord makes e a copy of the record that it approves. An earlier release shows it as a correction.
+// approveRecord makes e a copy of old, the record that it approves. An earlier release of this program shows such a
+// copy as a correction.
 func approveRecord(r *plan.RecordList, old, e *event) error {
 	switch {
 	case !r.Approval || old == nil:
@@ -309,8 +312,8 @@ func (e *Engine) checkReferences(ctx context.Context, r *plan.RecordList, record
 	return nil
 }
 
-// kindFiling marks the head of a record that files a plan. It opens no case, but causes the plan to be replicated as an
-// opening does.
+// kindFiling marks the head of a record that files (officially submits) an emergency plan. Such a head opens no case.
+// It only causes the plan to be replicated, as the head of an opening does.
 const kindFiling Kind = "filing"
 
 func (c *caseState) filingHead() *head {

@@ -187,7 +187,7 @@ func summarizeRecords(r *plan.RecordList, s plan.Sum, records []Record, units []
 	}
 	for _, record := range records {
 		value := record.Fields[s.By]
-		// the unit may have been renamed
+		// Group by the unit's current name, because the unit may have been renamed.
 		if unit, ok := findUnit(units, record.Unit); ok && column.Kind == plan.ColumnUnit {
 			value = unit.Name
 		}

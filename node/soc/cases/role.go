@@ -10,9 +10,10 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// countyDepth is the depth of a county's code; a province's is 1.
+// countyDepth is the depth of a county in the tree of sites. A province is at depth 1, and a city at depth 2.
 const countyDepth = 3
 
+// depth returns a site's depth in the tree. The prefix of a site code has two digits for each tier.
 func depth(s identity.Site) int { return len(s.Prefix()) / 2 }
 
 // tiersUp returns how many tiers an office is above the plan's own tier. An office is a government body, whose Tier is
@@ -95,8 +96,9 @@ func (c *caseState) signers(what string) (roles []string) {
 
 func (c *caseState) inChain(what string) bool { return len(c.signers(what)) > 0 }
 
-// hasValidSigner reports whether an event's role may take it. A deciding event needs one of its signers. Intermediate
-// steps need only some role, because they count by role anyway.
+// hasValidSigner reports whether the event's role, e.By, may enter this kind of event. An event that decides something
+// needs one of its signers. An intermediate step of a chain may have any role, because it counts only for the step of
+// that role anyway.
 func (c *caseState) hasValidSigner(e *event) bool {
 	signers := c.signers(e.What)
 	decides := isAnnouncement(e.What) || oneOf(e.What, warningProposed, responseStarted, responseEnded)
@@ -129,7 +131,7 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 		if len(allowed) == 0 {
 			return ""
 		}
-	case len(allowed) == 0: // the evaluator will give the reason
+	case len(allowed) == 0: // with this role, the evaluator will refuse the event and give the reason
 		return c.plan.Roles[0].EN
 	}
 	for _, role := range allowed {

@@ -44,8 +44,9 @@ func (e *Engine) Run(ctx context.Context) error {
 	}
 }
 
-// runBackground does the work that reads the journal, so that no reminder waits for an archive segment. It updates the
-// vault's index, archives the cases that it receives on closed, and follows alerts.
+// runBackground does the slow work that reads the journal, so that no reminder has to wait while an archive segment is
+// read. It updates the index of the vault (the archive of closed cases), archives the cases that it receives on
+// toArchive, and follows alerts.
 func (e *Engine) runBackground(ctx context.Context, toArchive <-chan []*caseState) {
 	var list []*caseState // the cases to archive in this pass
 	for {

@@ -133,6 +133,7 @@ func (c *caseState) stages() (list []Phase) {
 		add("进行", "in force", c.zeroIfFuture(c.Until.AddDate(0, 0, 1)))
 		add("总结", "review", c.closingEvent().time())
 	}
+	// Find the stage after the last one that has a time, and mark it as current.
 	current := len(list)
 	for current > 0 && list[current-1].At.IsZero() {
 		current--
@@ -212,7 +213,7 @@ func (c *caseState) canRead(who Caller, e *event) bool {
 // objections evaluates each event again against all earlier events, some of which its site may not have known, and
 // returns the refusals by event ID.
 func (c *caseState) objections() map[string]*Refusal {
-	// sites below a warning's issuer do not know its proposals
+	// The sites below a warning's issuer do not know its proposals, so they cannot evaluate its events.
 	if c.Kind == KindRegister || !c.tree.Contains(c.here, c.Site) {
 		return nil
 	}
@@ -344,7 +345,7 @@ func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) 
 		cleared := c.lastMatching(func(e *event) bool {
 			return e.What == PublicCleared && e.Attrs["event"] == draft.id()
 		})
-		// A plan.ApprovalStep is one approval step; here it is the approval of the text for the public.
+		// The text for the public needs one approval, which is shown like the step of an approval chain.
 		step := c.showStep(who, plan.ApprovalStep{Event: plan.Word(c.localize("event", PublicCleared))}, cleared)
 		if cleared == nil {
 			step.Offer = c.offer(who, Entry{What: PublicCleared, Attrs: map[string]string{"event": draft.id()}})

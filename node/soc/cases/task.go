@@ -24,7 +24,7 @@ func (c *caseState) tasks(unit string) (list []task) {
 		list = append(list, task{Task: t, entry: entry, needs: needs})
 	}
 	if c.Kind == KindIncident && len(c.evaluated.Procedures) > 0 {
-		p := c.evaluated.Procedures[0] // steps are identified by their number alone
+		p := c.evaluated.Procedures[0] // only the first procedure is shown, because steps are identified by their number alone
 		for i, s := range p.Steps {
 			n := strconv.Itoa(i + 1)
 			t := Task{
@@ -33,6 +33,7 @@ func (c *caseState) tasks(unit string) (list []task) {
 				Owner:       c.officeName(cmp.Or(s.By...)).ZH,
 				Clause:      p.Clause,
 			}
+			// A step may trigger a response action on the site's devices, such as blocking, but never in a drill.
 			if s.Act != nil && !c.Drill {
 				t.Act = s.Act.Do
 				t.ResponseAction = s.Act
@@ -60,6 +61,7 @@ func (c *caseState) tasks(unit string) (list []task) {
 			Due:         due.LastInstant(),
 		}, e.Attrs["needs"])
 	}
+	// completions holds the last event that completed or reopened each task.
 	completions := map[string]*event{}
 	for _, e := range c.all(TaskDone, TaskReopened, plan.StepDone) {
 		if e.What == plan.StepDone {

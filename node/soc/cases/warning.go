@@ -34,6 +34,7 @@ func (c *caseState) proposal() *event {
 // colour returns the colour in force or, before the warning is issued, the intended one.
 func (c *caseState) colour() plan.Colour { return c.colourOf(cmp.Or(c.announcement(), c.proposal())) }
 
+// nextColour returns the proposed colour or, without a proposal, the current one.
 func (c *caseState) nextColour() plan.Colour {
 	return c.colourOf(cmp.Or(c.proposal(), c.announcement()))
 }
@@ -102,7 +103,8 @@ func (c *caseState) confirmation(unit string) *event {
 
 const confirmClock = "confirm"
 
-// confirmationClocks returns the clock of a unit, or of this site, that has yet to confirm.
+// confirmationClocks returns the deadline by which a unit, or this site if unit is "", must confirm the announcement.
+// The result is empty if no confirmation is outstanding.
 func (c *caseState) confirmationClocks(unit string) []clock {
 	a := c.announcement()
 	if a == nil || c.closingEvent() != nil || !c.isAddressedTo(c.here) {
@@ -119,7 +121,7 @@ func (c *caseState) confirmationClocks(unit string) []clock {
 		After:      a.What,
 		Start:      a.At,
 		Due:        plan.Due{At: c.after(a.At, within)},
-		// One unnamed outstanding receiver keeps the clock open.
+		// Open lists the receivers that are still outstanding. One unnamed receiver keeps the clock open.
 		Open: []string{""},
 	})
 	k.Within = localizeSpan(c.plan, within)
@@ -155,6 +157,8 @@ func (c *caseState) warningChains() []chain {
 			attrs:   map[string]string{"colour": colour.EN},
 		}
 		for _, s := range rule.Steps {
+			// The plan words the chain for issuing a warning. The same step serves for raising, lowering or clearing
+			// it.
 			if s.Event.EN == warningIssued {
 				s.Event = plan.Word(ch.subject)
 			}
@@ -186,7 +190,7 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 		if len(c.warningChains()) == 0 {
 			list = append(list, Entry{What: warningIssued})
 		}
-		if c.first(verdictAsked) == nil { // otherwise offers lists it, with its result
+		if c.first(verdictAsked) == nil { // otherwise the offers method already offers the assessment, with a prompt for its result
 			list = append(list, Entry{What: assessed})
 		}
 		return append(list, Entry{What: Dismissed})
@@ -239,7 +243,7 @@ func (c *caseState) concerns(site identity.Site) bool {
 	return c.tree.Carried(site, c.Site) || c.isAddressedTo(site)
 }
 
-// receiverKey is a site, or a unit of it.
+// receiverKey identifies a site, or a unit of it.
 type receiverKey struct {
 	site identity.Site
 	unit string
@@ -385,7 +389,8 @@ func (c *caseState) confirmations() (list []Confirmation) {
 	if a == nil || c.noticeRecipients == nil {
 		return nil
 	}
-	// on error, the people who have confirmed are still shown
+	// The "news" notice is the one that carried the announcement. If its recipients cannot be read, the people who have
+	// confirmed are still shown.
 	people, _ := c.noticeRecipients(c.number + "/news/" + a.id())
 	byCode := map[string]int{}
 	byAccount := map[string]int{}

@@ -39,7 +39,7 @@ func (ch *change) add(e *event) {
 		At:     ch.now,
 		Case:   acts.Case{Topic: ch.topicOf(e), Home: ch.actingSite(), Key: ch.number},
 	}
-	if oneOf(e.What, opened, warningIssued) { // the sites below have not seen the draft
+	if oneOf(e.What, opened, warningIssued) { // the issuing of a warning repeats the head, because the sites below have not seen the opening
 		e.Head = ch.head
 	}
 	if oneOf(e.What, closed, Dismissed) && !ch.Kind.isBroadcast() {
@@ -113,7 +113,8 @@ func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 // write commits the change that decide returns, and calls decide again if the case changed concurrently. action is for
 // the audit trail.
 func (e *Engine) write(ctx context.Context, action string, decide func() (*change, error)) error {
-	// avoids conflicts, which the ledger would resolve by refusing all writers but one each time
+	// Serialize this node's writers to avoid conflicts. The ledger would resolve those by refusing all writers but one,
+	// at each attempt.
 	if !isCommutative(action) {
 		if err := e.writeMu.lock(ctx); err != nil {
 			return err
