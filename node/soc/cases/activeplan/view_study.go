@@ -34,10 +34,10 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 	if err != nil {
 		return study, err
 	}
-	requested := slices.IndexFunc(versions, func(v outline.Version) bool {
+	requestedIndex := slices.IndexFunc(versions, func(v outline.Version) bool {
 		return v.Version == cmp.Or(q.Version, current.policyVersion)
 	})
-	shown, before := current, current
+	shown, baseline := current, current
 	switch {
 	case q.Draft != "":
 		above := current.above
@@ -51,20 +51,20 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 		if err == nil && len(shown.Notify.Problems) > 0 {
 			err = shown.Notify.Problems
 		}
-	case requested >= 0:
-		shown, err = readIssued(policy.Document{Key: current.key, Body: bodies[requested]}, current.above)
-		before = r.predecessor(current, bodies[requested+1:])
+	case requestedIndex >= 0:
+		shown, err = readIssued(policy.Document{Key: current.key, Body: bodies[requestedIndex]}, current.above)
+		baseline = r.predecessor(current, bodies[requestedIndex+1:])
 	}
 	if err != nil {
 		study.Mistakes = outline.Mistakes(err)
 		shown = current
-		before = current
+		baseline = current
 	}
 	study.Versions = versions
 	study.Outline = outline.Of(shown.Plan)
 	study.InForce = shown.Digest == current.Digest
-	if before != shown {
-		study.Before, study.Changes = before.Version, outline.Changes(before.Plan, shown.Plan)
+	if baseline != shown {
+		study.Before, study.Changes = baseline.Version, outline.Changes(baseline.Plan, shown.Plan)
 	}
 	if q.Example.Facts != nil {
 		study.Trial = outline.Try(shown.Plan, r.Calendar(), q.Example)
