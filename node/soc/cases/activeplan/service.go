@@ -105,6 +105,8 @@ type nearestIssuerBuilder[T any] struct {
 	read    func(d policy.Document, above []*T) (*T, error)
 }
 
+// Build implements policy.Builder. It returns a function that activates the last policy that parsed and reports how
+// many parsed, and the reason for each refused policy.
 func (n nearestIssuerBuilder[T]) Build(
 	docs []policy.Document,
 ) (func(context.Context) (int, error), map[policy.Key]string) {

@@ -25,10 +25,11 @@ type Reader struct {
 }
 
 // Study returns an outline of an emergency plan and its changes. It compares a draft with the plan in force, or an
-// issued version of that plan with the previous version. A plan that does not parse is reported in Mistakes, and the
-// plan in force is shown instead.
+// issued version of that plan with the previous version. If the plan does not parse, its errors are reported in
+// Mistakes, and the plan in force is shown instead.
 func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 	current := r.InForce()
+	// Calendar is the last date whose holidays are known.
 	study := outline.Study{Issuer: current.Issuer, Name: current.key.Name, Calendar: r.Calendar().Last()}
 	versions, bodies, err := r.versionHistory(current.key)
 	if err != nil {
@@ -40,6 +41,7 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 	shown, baseline := current, current
 	switch {
 	case q.Draft != "":
+		// A draft must respect the plans of higher sites. They include the plan in force, unless this site issued it.
 		above := current.above
 		if current.Issuer != "" && current.Issuer != r.Site.String() {
 			above = append(slices.Clip(above), current)
@@ -66,6 +68,7 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 	if baseline != shown {
 		study.Before, study.Changes = baseline.Version, outline.Changes(baseline.Plan, shown.Plan)
 	}
+	// If the query includes an example case, show how the plan would handle it.
 	if q.Example.Facts != nil {
 		study.Trial = outline.Try(shown.Plan, r.Calendar(), q.Example)
 	}
