@@ -149,6 +149,7 @@ func (v *Vault) Update(ctx context.Context) error {
 	}
 	canRetry := true
 	for {
+		// Discard a damaged catalogue, and index the journal again from its first position.
 		if v.broken.Load() {
 			v.next = 1
 			if err := v.discard(); err != nil {

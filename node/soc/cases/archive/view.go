@@ -160,7 +160,8 @@ func (c *catalogue) scan(from, before, tags []byte, each func(order, summary []b
 		cursor := b.Cursor()
 		first := append([]byte(prefixTags), from...)
 		stepBack := cursor.Prev
-		// Start at the last key below before. If no key follows before, that is the last key of the bucket.
+		// Start at the last key that sorts below the upper bound. If no key reaches the bound, that is the last key of
+		// the bucket.
 		if k, _ := cursor.Seek(append([]byte(prefixTags), before...)); k == nil {
 			stepBack = cursor.Last
 		}
