@@ -55,7 +55,7 @@ func (k caseKind) list() command.Command {
 			f.StringVar(&filter.Target, "target", "", "address or network")
 			f.StringVar(&filter.Asset, "asset", "", "in the name of an asset")
 			limit := f.Int("limit", 100, "how many at most")
-			c, err := caseClient(f, args, 0, 1, "at most one word")
+			c, err := parseAndConnect(f, args, 0, 1, "at most one word")
 			if err != nil {
 				return err
 			}
@@ -92,7 +92,7 @@ func (k caseKind) lateness() command.Command {
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			filter := k.filterFlags(f)
-			c, err := caseClient(f, args, 0, 0, "")
+			c, err := parseAndConnect(f, args, 0, 0, "")
 			if err != nil {
 				return err
 			}
@@ -162,7 +162,7 @@ func (k caseKind) open() command.Command {
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			opening := k.openingFlags(f)
-			c, err := caseClient(f, args, 0, 1, "one title, in quotes")
+			c, err := parseAndConnect(f, args, 0, 1, "one title, in quotes")
 			if err != nil {
 				return err
 			}
@@ -365,7 +365,7 @@ func readUpload(path string) (cases.Upload, error) {
 	return u, err
 }
 
-func caseClient(f *command.Flags, args []string, minArgs, maxArgs int, want string) (*api.Client, error) {
+func parseAndConnect(f *command.Flags, args []string, minArgs, maxArgs int, want string) (*api.Client, error) {
 	if err := f.ParseArgs(args, minArgs, maxArgs, want); err != nil {
 		return nil, err
 	}
@@ -377,7 +377,7 @@ func caseClient(f *command.Flags, args []string, minArgs, maxArgs int, want stri
 func (k caseKind) load(
 	ctx context.Context, f *command.Flags, args []string, minArgs, maxArgs int, want string,
 ) (*api.Client, cases.View, error) {
-	c, err := caseClient(f, args, minArgs, maxArgs, want)
+	c, err := parseAndConnect(f, args, minArgs, maxArgs, want)
 	if err != nil {
 		return nil, cases.View{}, err
 	}
