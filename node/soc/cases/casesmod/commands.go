@@ -62,6 +62,7 @@ func (k caseKind) list() command.Command {
 			filter.Text = strings.Join(f.Args, "")
 			const pageMax = 500
 			var rows []cases.Row
+			// Fetch pages until the limit is reached or no page follows. After holds the cursor of the next page.
 			for more := true; more && len(rows) < *limit; more = filter.After != "" {
 				filter.Limit = min(pageMax, *limit-len(rows))
 				page, err := Cases.Call(ctx, c, *filter)
@@ -134,6 +135,7 @@ func (k caseKind) show() command.Command {
 }
 
 func (k caseKind) open() command.Command {
+	// Each kind has its own arguments, summary, help and example, in this order.
 	text := map[caseKind]struct{ args, summary, help, example string }{
 		incidents: {
 			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source SOURCE] [--informant TEXT] [--occurred TIME]",
@@ -283,6 +285,7 @@ func (k caseKind) form() command.Command {
 func draftOf(v *cases.View, name string) (*cases.Form, error) {
 	var names []string
 	for _, form := range v.Forms {
+		// An empty name matches the first form.
 		if slices.Contains([]string{"", form.Name.ZH, form.Name.EN}, name) {
 			return &form, nil
 		}
@@ -338,6 +341,7 @@ func (k caseKind) attach() command.Command {
 			if u.Bytes > cases.FileBytesMax {
 				e.Notef("too large to be kept: only digest and size are entered, so keep the original\n")
 			}
+			// Print only the file that was just added.
 			added := slices.DeleteFunc(v.Files, func(file cases.File) bool { return file.SM3 != u.SM3 })
 			// A trailing ">" aligns a column to the right.
 			return command.PrintAll(f, added, []string{"file", "bytes>", "SM3"}, func(file cases.File) []any {
@@ -365,6 +369,8 @@ func readUpload(path string) (cases.Upload, error) {
 	return u, err
 }
 
+// parseAndConnect parses the command line and returns a client for the selected node. It accepts minArgs to maxArgs
+// positional arguments, or any larger number if maxArgs is -1. want describes them in the usage error.
 func parseAndConnect(f *command.Flags, args []string, minArgs, maxArgs int, want string) (*api.Client, error) {
 	if err := f.ParseArgs(args, minArgs, maxArgs, want); err != nil {
 		return nil, err
@@ -397,6 +403,7 @@ func printCase(f *command.Flags, v *cases.View, write func(io.Writer, *cases.Vie
 
 func printRows[T any](f *command.Flags, rows []T, write func(io.Writer, []T) error) error {
 	if *f.JSON {
+		// JSON output needs neither column titles nor a function that formats rows.
 		return command.PrintAll(f, rows, nil, nil)
 	}
 	return write(f.Env.Stdout, rows)

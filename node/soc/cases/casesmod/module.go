@@ -70,7 +70,9 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Convert(policy.KindCalendar, calendarfile.Format())
 	m.tree.Replicate(link.KindCases, m.Engine.Log.Serve, m.Engine.Log.Uplink)
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "cases",
+		Name: "cases",
+		// Services start in ascending Order and stop in reverse, and Why gives the reason for this position. Budget
+		// limits the time allowed for stopping.
 		Order:   180,
 		Budget:  3 * time.Second,
 		Run:     m.Engine.Run,
@@ -87,6 +89,7 @@ func (m *Module) routes(r *api.Router) {
 	documentRoutes(r, m.Port(), m)
 }
 
+// commands returns the module's commands. The help lists commands in ascending order of the numbers below.
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(120, planExportCommand(), planEvaluateCommand()),

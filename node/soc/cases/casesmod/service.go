@@ -49,13 +49,14 @@ func (m *Module) openCases() error {
 			Logger:  m.Log.With("part", "cases"),
 			Lasting: true,
 		},
-		Vault:            vault,
-		Clock:            m.Clock,
-		Plans:            plans,
-		Lineage:          &m.Lineage,
-		Tree:             m.caseTree,
-		IsLeader:         m.Cluster.IsLeader,
-		WaitApplied:      m.WaitApplied,
+		Vault:       vault,
+		Clock:       m.Clock,
+		Plans:       plans,
+		Lineage:     &m.Lineage,
+		Tree:        m.caseTree,
+		IsLeader:    m.Cluster.IsLeader,
+		WaitApplied: m.WaitApplied,
+		// Alerts looks up one alert group, and Groups searches for them.
 		Alerts:           m.hopOf,
 		Directory:        m.dispatch.Service,
 		Notify:           m.dispatch.Service.Notify,
@@ -70,7 +71,8 @@ func (m *Module) openCases() error {
 		Verify:      m.verifyDocument,
 		SignReceipt: func(receipt []byte) ([]byte, error) { return casefile.SignReceipt(receipt, m.Signer()) },
 		Mask: func(text string) string {
-			// Mask personal data in the text by the rules for query answers.
+			// Mask personal data by the rules for query answers. The field name 0 means that the text belongs to no
+			// event field.
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
 		},
 		ClockOffset: func() time.Duration {
@@ -159,7 +161,8 @@ func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.H
 	}
 	found, err := m.triage.Service.List(ctx, triage.Person{}, f)
 	for _, g := range found.Groups {
-		// The node must also have been running for that long, because nobody could triage the groups while it was down.
+		// If q.Waiting is set, the group must be at least that old. The node must also have been running for that long,
+		// because nobody could triage the groups while it was down.
 		if q.Waiting == 0 || time.Since(g.First) >= q.Waiting && time.Since(m.opened) >= q.Waiting {
 			hops = append(hops, asHop(g))
 		}
