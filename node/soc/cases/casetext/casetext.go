@@ -129,16 +129,16 @@ func (p printer) notificationSummary(v *cases.View) string {
 		cases.DeliveryNobody:  "nobody was notified: the unit has no person with an account or a channel",
 	}
 	// r is the delivery status of the notification.
-	r := v.Delivery
+	delivery := v.Delivery
 	if v.Sent.IsZero() {
-		r = v.DeliveryPreview
+		delivery = v.DeliveryPreview
 		messages = map[string]string{
 			cases.DeliveryPending: "would notify",
 			cases.DeliveryNobody:  "would notify nobody: the unit has no person with an account or a channel",
 		}
 	}
 	var people []string
-	for _, person := range r.People {
+	for _, person := range delivery.People {
 		var channels []string
 		for _, channel := range person.Via {
 			channels = append(channels, p.T(channel))
@@ -151,7 +151,7 @@ func (p printer) notificationSummary(v *cases.View) string {
 		}
 		people = append(people, person.Name+" ("+cmp.Or(joinNonEmpty(", ", channels...), p.T("no channel"))+")")
 	}
-	return joinNonEmpty(": ", p.T(messages[r.State]), joinNonEmpty(", ", people...))
+	return joinNonEmpty(": ", p.T(messages[delivery.State]), joinNonEmpty(", ", people...))
 }
 
 // deadlines lists the deadlines of a case (its clocks): the action that is due, its state, and who owes it to whom.
