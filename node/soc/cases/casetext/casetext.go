@@ -128,7 +128,7 @@ func (p printer) notificationSummary(v *cases.View) string {
 		cases.DeliveryFailed:  "nobody was notified: every channel has failed",
 		cases.DeliveryNobody:  "nobody was notified: the unit has no person with an account or a channel",
 	}
-	// r is the delivery status of the notification.
+	// A ticket that has not been sent has only a preview of its delivery.
 	delivery := v.Delivery
 	if v.Sent.IsZero() {
 		delivery = v.DeliveryPreview
@@ -245,6 +245,7 @@ func (p printer) nextActions(v *cases.View) *terminal.Table {
 		}
 	}
 	for _, c := range v.Clocks {
+		// Offer is the action that meets the deadline, and Extend is the action that extends it.
 		add(c.Offer)
 		add(c.Extend)
 	}
