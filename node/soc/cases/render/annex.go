@@ -15,6 +15,7 @@ const minuteLayout = "2006-01-02 15:04"
 // the case, and are not signed.
 func annex(doc *cases.Document) (blocks []printdoc.Block) {
 	if len(doc.Path) > 0 {
+		// The columns are the step's number, time, source, target and technique.
 		steps := &printdoc.Table{Columns: []string{"序号", "时间", "来源", "目标", "手法"}}
 		for i, hop := range doc.Path {
 			steps.Rows = append(steps.Rows, []string{
@@ -29,6 +30,7 @@ func annex(doc *cases.Document) (blocks []printdoc.Block) {
 			printdoc.Block{Table: steps})
 	}
 	if len(doc.Vulnerabilities) > 0 {
+		// The columns are the vulnerability, the time of the retest, its result and a note.
 		retests := &printdoc.Table{Columns: []string{"漏洞", "复测时间", "结果", "说明"}}
 		for _, v := range doc.Vulnerabilities {
 			retestedAt := ""
