@@ -68,34 +68,34 @@ func (s *Service) Situation(
 	defer s.mu.Unlock()
 	w := windowAt(now)
 	s.dropExpired(w)
-	complete, err := s.source(ctx, w.month, alertsPerCall, func(a *api.Alert) { s.count(a, w) })
+	complete, err := s.source(ctx, w.monthStart, alertsPerCall, func(a *api.Alert) { s.count(a, w) })
 	if err != nil {
 		return api.Situation{}, err
 	}
 	// Rough means that a limit was exceeded, so the counts are lower bounds.
-	out := api.Situation{Since: w.hour, Counting: !complete, LowerBounds: s.overflowed}
+	out := api.Situation{Since: w.hourStart, Counting: !complete, LowerBounds: s.overflowed}
 	s.sumHours(&out, w, include)
 	s.sumMinutes(&out, include)
 	return out, nil
 }
 
 // window holds the current time and the starts of the last hour, the last 24 hours and the last historyDays days.
-type window struct{ now, hour, day, month time.Time }
+type window struct{ now, hourStart, dayStart, monthStart time.Time }
 
 func windowAt(now time.Time) window {
 	midnight := now.Add(chinatime.Offset).Truncate(24 * time.Hour).Add(-chinatime.Offset)
 	return window{
-		now:   now,
-		hour:  now.Truncate(time.Minute).Add(-time.Hour),
-		day:   now.Truncate(time.Hour).Add(-23 * time.Hour),
-		month: midnight.Add(-(historyDays - 1) * 24 * time.Hour),
+		now:        now,
+		hourStart:  now.Truncate(time.Minute).Add(-time.Hour),
+		dayStart:   now.Truncate(time.Hour).Add(-23 * time.Hour),
+		monthStart: midnight.Add(-(historyDays - 1) * 24 * time.Hour),
 	}
 }
 
 func (s *Service) dropExpired(w window) {
-	maps.DeleteFunc(s.minutes, func(minute int64, _ *minuteCounts) bool { return minute*secondsPerMinute < w.hour.Unix() })
+	maps.DeleteFunc(s.minutes, func(minute int64, _ *minuteCounts) bool { return minute*secondsPerMinute < w.hourStart.Unix() })
 	for origin, hours := range s.hours {
-		maps.DeleteFunc(hours, func(hour int64, _ api.Levels) bool { return hour*secondsPerHour < w.month.Unix() })
+		maps.DeleteFunc(hours, func(hour int64, _ api.Levels) bool { return hour*secondsPerHour < w.monthStart.Unix() })
 		if len(hours) == 0 {
 			delete(s.hours, origin)
 		}
@@ -107,7 +107,7 @@ func (s *Service) count(a *api.Alert, w window) {
 	if at.After(a.Received) { // a sensor whose clock is ahead must not hide its alerts in the future
 		at = a.Received
 	}
-	if at.Before(w.month) || at.After(w.now.Add(maxClockAhead)) {
+	if at.Before(w.monthStart) || at.After(w.now.Add(maxClockAhead)) {
 		return
 	}
 	if s.hours[a.Origin] == nil {
@@ -124,7 +124,7 @@ func (s *Service) count(a *api.Alert, w window) {
 	hours := s.hours[a.Origin]
 	hour := at.Unix() / secondsPerHour
 	hours[hour] = addLevels(hours[hour], singleAlert)
-	if at.Before(w.hour) {
+	if at.Before(w.hourStart) {
 		return
 	}
 	minute := at.Unix() / secondsPerMinute

@@ -39,8 +39,8 @@ func (p periods) add(at time.Time, levels api.Levels) bool {
 }
 
 func (s *Service) sumHours(out *api.Situation, w window, include func(string) bool) {
-	hourly := periodsFrom(w.day, time.Hour, 24)
-	daily := periodsFrom(w.month, 24*time.Hour, historyDays)
+	hourly := periodsFrom(w.dayStart, time.Hour, 24)
+	daily := periodsFrom(w.monthStart, 24*time.Hour, historyDays)
 	out.Hours = hourly.list
 	out.Days = daily.list
 	out.Sites = map[string]api.SiteAlerts{}
