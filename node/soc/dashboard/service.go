@@ -26,7 +26,8 @@ const (
 // about limit alerts. complete reports that no more remain.
 type Source func(ctx context.Context, since time.Time, limit int, onAlert func(*api.Alert)) (complete bool, err error)
 
-// Service holds the counts.
+// Service keeps running counts of alerts for the dashboard. An alert's origin is the site that raised it, and
+// api.Levels holds one count for each severity level.
 type Service struct {
 	source Source
 

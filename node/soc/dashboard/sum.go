@@ -27,7 +27,8 @@ func periodsFrom(first time.Time, step time.Duration, n int) periods {
 	return p
 }
 
-// add adds n to the step that contains at, and reports whether there is such a step.
+// add adds the counts in levels to the step that contains at, or to the last step if at is later. It reports false if
+// at is before the first step.
 func (p periods) add(at time.Time, levels api.Levels) bool {
 	after := at.Sub(p.list[0].At)
 	if after < 0 {
@@ -38,6 +39,7 @@ func (p periods) add(at time.Time, levels api.Levels) bool {
 	return true
 }
 
+// sumHours fills in the alert counts by hour, by day and by site, for the origin sites that include accepts.
 func (s *Service) sumHours(out *api.Situation, w window, include func(string) bool) {
 	hourly := periodsFrom(w.dayStart, time.Hour, 24)
 	daily := periodsFrom(w.monthStart, 24*time.Hour, historyDays)
@@ -63,6 +65,8 @@ func (s *Service) sumHours(out *api.Situation, w window, include func(string) bo
 	}
 }
 
+// sumMinutes fills in the most frequent values of the last hour, for the origin sites that include accepts. It sets
+// Rough if a limit was exceeded, so that the counts are only lower bounds.
 func (s *Service) sumMinutes(out *api.Situation, include func(string) bool) {
 	sums := [numAspects]map[string]uint64{{}, {}, {}, {}, {}, {}}
 	for _, m := range s.minutes {
