@@ -66,19 +66,19 @@ func glimpse(
 	}
 	top, treeErr := topologyOf(ctx)
 	for queue := []api.TopologySite{top}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
-		t := queue[0]
+		site := queue[0]
 		out.Sites = append(out.Sites, api.GlimpseSite{
-			Site:   t.Site,
-			Name:   t.Name,
-			Parent: t.Parent,
-			Online: t.Link == "online" || t.Link == "self",
+			Site:   site.Site,
+			Name:   site.Name,
+			Parent: site.Parent,
+			Online: site.Link == "online" || site.Link == "self",
 		})
 	}
 	balances, balanceErr := balance(ctx)
-	for _, l := range balances.Streams {
-		if l.Class == "alert" || l.Class == "alarm" {
-			out.Alerts = out.Alerts + l.Produced - l.Shed
-			out.Shed = out.Shed + l.Shed
+	for _, stream := range balances.Streams {
+		if stream.Class == "alert" || stream.Class == "alarm" {
+			out.Alerts = out.Alerts + stream.Produced - stream.Shed
+			out.Shed = out.Shed + stream.Shed
 		}
 	}
 	newest, alertsErr := alerts.Alerts(ctx, api.AlertFilter{Newest: true, Limit: api.DefaultPageSize})
