@@ -50,7 +50,7 @@ func (m *Module) ownAlertRoutes(r *api.Router) {
 }
 
 // glimpse returns a brief overview of the tree: its sites, alert totals, the median delivery latency and the newest
-// policy. It is empty unless the session was started from a link and the account has the right to view.
+// policy. It is empty unless the session began with a login link and the account has the right to view the site.
 func glimpse(
 	ctx context.Context,
 	r *api.Router,
@@ -65,6 +65,7 @@ func glimpse(
 		return out, nil
 	}
 	top, treeErr := topologyOf(ctx)
+	// Walk the tree breadth first. Each step removes the first site from the queue and appends its children.
 	for queue := []api.TopologySite{top}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
 		site := queue[0]
 		out.Sites = append(out.Sites, api.GlimpseSite{
@@ -74,6 +75,7 @@ func glimpse(
 			Online: site.Link == "online" || site.Link == "self",
 		})
 	}
+	// Sum up the record counts of the two classes of alerts. Shed records were discarded instead of being delivered.
 	balances, balanceErr := balance(ctx)
 	for _, stream := range balances.Streams {
 		if stream.Class == "alert" || stream.Class == "alarm" {
@@ -92,6 +94,7 @@ func glimpse(
 		out.Detected = newest.Alerts[0].Detected
 		out.LatencyMillis = latencies[len(latencies)/2].Seconds() * 1000
 	}
+	// Report when the newest policy was issued, and how many times it has been applied.
 	issued, policiesErr := policies.Policies(ctx)
 	for _, p := range issued {
 		if p.Created.After(out.Issued) {
