@@ -210,7 +210,7 @@ func (s *Service) Collect(ctx context.Context, read Journal) error {
 		if err != nil {
 			return err
 		}
-		c := &copyBatch{next: map[string]*entryCopy{}}
+		c := &copyBatch{pending: map[string]*entryCopy{}}
 		c.stored, err = s.copies.All()
 		if err != nil {
 			return err
@@ -248,8 +248,8 @@ func (s *Service) Refused() uint64 { return s.refused.Load() }
 // copyBatch accumulates filings before they are committed to the collection of copies.
 type copyBatch struct {
 	// stored holds the committed copies and next the changes; a nil value in next is a removal
-	stored, next map[string]*entryCopy
-	counts       map[identity.Site]int
+	stored, pending map[string]*entryCopy
+	counts          map[identity.Site]int
 }
 
 func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
@@ -260,7 +260,7 @@ func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
 		return err
 	case f.End:
 		// The round is complete, so remove the origin's entries that it did not include.
-		all := maps.Clone(c.next)
+		all := maps.Clone(c.pending)
 		for id, e := range c.stored {
 			if _, newer := all[id]; !newer && e.Site == origin {
 				all[id] = e
@@ -268,15 +268,15 @@ func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
 		}
 		for id, e := range all {
 			if e != nil && e.Site == origin && e.Filing.Round != f.Round {
-				c.next[id] = nil
+				c.pending[id] = nil
 			}
 		}
 	case f.Removed != "":
-		c.next[id] = nil
+		c.pending[id] = nil
 	case c.stored[id] != nil:
-		c.next[id] = &entryCopy{Head: c.stored[id].Head, Site: origin, Filing: f}
+		c.pending[id] = &entryCopy{Head: c.stored[id].Head, Site: origin, Filing: f}
 	case c.reserveSlot(origin):
-		c.next[id] = &entryCopy{Head: docstore.Head{ID: id}, Site: origin, Filing: f}
+		c.pending[id] = &entryCopy{Head: docstore.Head{ID: id}, Site: origin, Filing: f}
 	default:
 		return docstore.ErrFull
 	}
@@ -295,12 +295,12 @@ func (c *copyBatch) reserveSlot(origin identity.Site) bool {
 		}
 	}
 	c.counts[county(origin)]++
-	return c.counts[county(origin)] <= siteCopiesMax && len(c.stored)+len(c.next) < copiesMax
+	return c.counts[county(origin)] <= siteCopiesMax && len(c.stored)+len(c.pending) < copiesMax
 }
 
 func (c *copyBatch) changes(d *docstore.Collection[*entryCopy]) (list []docstore.Change) {
-	for _, id := range slices.Sorted(maps.Keys(c.next)) {
-		if e := c.next[id]; e != nil {
+	for _, id := range slices.Sorted(maps.Keys(c.pending)) {
+		if e := c.pending[id]; e != nil {
 			list = append(list, d.Put(e))
 		} else if old := c.stored[id]; old != nil {
 			list = append(list, d.Remove(old))
@@ -319,10 +319,10 @@ func (s *Service) Views() (map[identity.Site]*View, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	copies, at, err := s.copies.Read()
-	if s.below == nil || at != s.belowAt {
+	copies, changeNumber, err := s.copies.Read()
+	if s.below == nil || changeNumber != s.belowAt {
 		s.below = viewsOf(copies)
-		s.belowAt = at
+		s.belowAt = changeNumber
 	}
 	all := maps.Clone(s.below)
 	// the site has moved away, or its records are only relayed here

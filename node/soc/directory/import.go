@@ -274,42 +274,42 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 func (im *importer[E, P]) buildEntries() {
 	im.match()
 	taken := newKeyIndex(mapValues(im.present))
-	rowOf := map[string]*row[P]{}
+	acceptedRows := map[string]*row[P]{}
 	for _, row := range im.rows {
 		if row.fault != nil {
 			continue
 		}
 		e := row.entry
-		f := im.fill(e, row)
+		fault := im.fill(e, row)
 		old := im.present[row.id]
-		isFirstUpdate := old != nil && rowOf[row.id] == nil
-		if f == nil && isFirstUpdate && !im.Overwrite {
-			f = im.conflict(row, old)
+		isFirstUpdate := old != nil && acceptedRows[row.id] == nil
+		if fault == nil && isFirstUpdate && !im.Overwrite {
+			fault = im.conflict(row, old)
 		}
-		if f == nil {
-			f = im.refs.check(e, taken)
+		if fault == nil {
+			fault = im.refs.check(e, taken)
 		}
 		// Report a row that repeats an earlier row of this table, by its first key or by its ID.
-		if key := e.keys()[0]; f == nil || f.Code == "twice" {
-			rowWithSameKey, rowWithSameID := rowOf[taken[key]], rowOf[row.id]
+		if key := e.keys()[0]; fault == nil || fault.Code == "twice" {
+			rowWithSameKey, rowWithSameID := acceptedRows[taken[key]], acceptedRows[row.id]
 			switch {
 			case rowWithSameKey != nil:
-				f = im.duplicateFault(key.column, im.displayValue(e, key.column), rowWithSameKey)
+				fault = im.duplicateFault(key.column, im.displayValue(e, key.column), rowWithSameKey)
 			case rowWithSameID != nil && row.byID:
-				f = im.duplicateFault("id", row.id, rowWithSameID)
+				fault = im.duplicateFault("id", row.id, rowWithSameID)
 			case rowWithSameID != nil:
-				f = im.duplicateFault(key.column, im.displayValue(e, key.column), rowWithSameID)
+				fault = im.duplicateFault(key.column, im.displayValue(e, key.column), rowWithSameID)
 			}
 		}
-		row.fault = f
-		if f != nil {
-			if _, has := row.cells[f.Column]; f.Code == "missing" && !has && !im.Manual {
-				f.Text = "a new entry needs it, and the table has no such column; name one with --column HEADING=" +
-					f.Column
+		row.fault = fault
+		if fault != nil {
+			if _, has := row.cells[fault.Column]; fault.Code == "missing" && !has && !im.Manual {
+				fault.Text = "a new entry needs it, and the table has no such column; name one with --column HEADING=" +
+					fault.Column
 			}
 			continue
 		}
-		rowOf[row.id] = row
+		acceptedRows[row.id] = row
 		taken.add(e)
 		im.refs.addEntry(e)
 	}
@@ -320,7 +320,7 @@ func (im *importer[E, P]) buildEntries() {
 		if row.fault != nil || other == nil || *other == "" {
 			continue
 		}
-		if willExist := rowOf[*other] != nil || im.present[*other] != nil; !willExist {
+		if willExist := acceptedRows[*other] != nil || im.present[*other] != nil; !willExist {
 			im.notes[noteReference]++
 			*other = ""
 			if im.present[row.id] != nil {

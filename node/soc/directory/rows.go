@@ -13,13 +13,13 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-const typedBytesMax = 32 << 10
+const manualEntryBytesMax = 32 << 10
 
 // readRows returns the rows of a file and a summary of how it was read. The summary is also returned with
 // table.ErrNoHeader.
 func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary *table.Summary, err error) {
 	if u.Manual {
-		return readTyped[P](u.Content, fields)
+		return readManualEntry[P](u.Content, fields)
 	}
 	t, err := readTable(u, fields)
 	if t == nil {
@@ -145,10 +145,10 @@ func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	return t, err
 }
 
-// readTyped reads the headings and one row literally, because a typed name may look like a heading or a total.
-func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table.Summary, error) {
-	if len(content) > typedBytesMax {
-		return nil, nil, fmt.Errorf("a manual entry may have at most %d KiB", typedBytesMax>>10)
+// readManualEntry reads the headings and one row literally, because a typed name may look like a heading or a total.
+func readManualEntry[P Entry](content []byte, fields []table.Field) ([]*row[P], *table.Summary, error) {
+	if len(content) > manualEntryBytesMax {
+		return nil, nil, fmt.Errorf("a manual entry may have at most %d KiB", manualEntryBytesMax>>10)
 	}
 	lines, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(content, []byte("\ufeff")))).ReadAll()
 	if err != nil || len(lines) != 2 {

@@ -46,41 +46,41 @@ func (im *importer[E, P]) applySections() {
 	var rows []*row[P]
 	sheet := ""
 	sheetUnit := ""
-	unit := ""
+	currentUnit := ""
 	inSections := false
 	for i, row := range im.rows {
 		if i == 0 || row.Sheet != sheet {
 			sheet = row.Sheet
 			sheetUnit = im.unitOfSheet(row.Sheet)
 			inSections = false
-			unit = sheetUnit
+			currentUnit = sheetUnit
 		}
 		text := matchName(row.loneText)
-		bare := sectionMark.ReplaceAllString(text, "")
+		withoutMarks := sectionMark.ReplaceAllString(text, "")
 		namedUnit := ""
 		if hasUnits {
-			namedUnit = cmp.Or(im.refs.unitNames[text], im.refs.unitNames[strings.Trim(bare, "0123456789.、: ")])
+			namedUnit = cmp.Or(im.refs.unitNames[text], im.refs.unitNames[strings.Trim(withoutMarks, "0123456789.、: ")])
 		}
 		_, isPerson := Entry(P(new(E))).(*Person)
 		switch {
 		// This is an ordinary row, or one that is already invalid.
 		case text == "" || row.fault != nil:
 		// The row names a unit, or has a section number or count, so it is a section heading.
-		case namedUnit != "" || bare != text:
-			unit = cmp.Or(namedUnit, sheetUnit)
+		case namedUnit != "" || withoutMarks != text:
+			currentUnit = cmp.Or(namedUnit, sheetUnit)
 			inSections = true
 			im.skipHeading(row)
 			continue
 		// The row looks like a heading but names no known unit.
 		case hasUnits && inSections, isPerson && unitLike.MatchString(text):
-			unit = sheetUnit
+			currentUnit = sheetUnit
 			row.fault = faultf("", row.loneText,
 				"unknown",
 				"%.64q stands alone like the heading of a section, but is not a unit of the directory: add the unit, or fill a second cell",
 				row.loneText)
 		}
 		if hasUnits && row.cells["unit"] == "" {
-			row.sheetUnit = unit
+			row.sheetUnit = currentUnit
 		}
 		rows = append(rows, row)
 	}

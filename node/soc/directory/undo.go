@@ -115,19 +115,19 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 	}
 	var evictions []docstore.Change
 	order := uint64(1)
-	bytes := 0
-	total := 0
-	done := 0
+	historyBytes := 0
+	totalRows := 0
+	committedRows := 0
 	for _, b := range batches {
-		bytes = bytes + b.bytes
-		total = total + len(b.entries)
+		historyBytes = historyBytes + b.bytes
+		totalRows = totalRows + len(b.entries)
 	}
 	for i, parts := range earlier {
 		order = max(order, parts[0].Order+1)
 		for _, p := range parts {
-			bytes += p.bytes()
+			historyBytes += p.bytes()
 		}
-		if i+1 >= undoImportsMax || bytes > undoBytesMax {
+		if i+1 >= undoImportsMax || historyBytes > undoBytesMax {
 			evictions = append(evictions, l.removeUndoParts(parts)...)
 		}
 	}
@@ -138,13 +138,13 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 		object, action, changes := l.putChanges(b.entries)
 		if err := l.service.cfg.Docs.Commit(ctx, object, action+"; import "+id,
 			slices.Concat(changes, evictions, []docstore.Change{l.undo.Put(&b.part)})...); err != nil {
-			if done == 0 {
+			if committedRows == 0 {
 				return err
 			}
-			return fmt.Errorf("after %d of %d rows were entered (import the table again, or undo %s): %w", done, total,
+			return fmt.Errorf("after %d of %d rows were entered (import the table again, or undo %s): %w", committedRows, totalRows,
 				id, err)
 		}
-		done = done + len(b.entries)
+		committedRows = committedRows + len(b.entries)
 		evictions = nil
 	}
 	return nil
@@ -307,11 +307,11 @@ func (u *undoState[E, P]) keepConflicting(refs *references) {
 // keepReferenced keeps the added entries to which a remaining entry refers.
 func (u *undoState[E, P]) keepReferenced(v *View) {
 	// keep cancels the removal of an entry that the entry named by refers to, and follows its parent or deputy in turn.
-	keep := func(id, by string) {
+	keep := func(id, referrer string) {
 		for u.remove[id] {
 			e := u.present[id]
-			u.refuse(e, "named", fmt.Sprintf("%q names it", by))
-			id, by = *peerRef(e), nameOf(e)
+			u.refuse(e, "named", fmt.Sprintf("%q names it", referrer))
+			id, referrer = *peerRef(e), nameOf(e)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(u.present)) {
@@ -319,7 +319,7 @@ func (u *undoState[E, P]) keepReferenced(v *View) {
 			keep(*peerRef(e), nameOf(e))
 		}
 	}
-	if _, units := Entry(P(new(E))).(*Unit); units {
+	if _, undoesUnits := Entry(P(new(E))).(*Unit); undoesUnits {
 		for _, p := range v.Persons {
 			keep(p.Unit, p.Name)
 		}
