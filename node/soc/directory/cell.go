@@ -69,6 +69,8 @@ var (
 	trailingRemark  = regexp.MustCompile(` *\([^0-9():]*\)$`) // such as (内网)
 )
 
+// normalizeNumbers cleans up an address or a network. It removes a trailing remark in parentheses, and the spaces
+// around separators.
 func normalizeNumbers(text string) string {
 	text = normalizeCode(text)
 	if strings.ContainsAny(text, " (") {
@@ -202,6 +204,7 @@ var synonyms = func() map[string]string {
 // normalizeChoice maps a common word to its stored enum value. The column's parser rejects values that belong to other
 // columns.
 func normalizeChoice(text string) string {
+	// U+FE0F may follow a check mark, to display it as an emoji.
 	word := strings.ReplaceAll(strings.TrimSuffix(matchName(text), "\ufe0f"), " ", "")
 	if value, ok := synonyms[word]; ok {
 		return value

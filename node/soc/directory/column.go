@@ -61,7 +61,7 @@ func (f *Fault) Error() string {
 // Unwrap returns docstore.ErrInvalid.
 func (f *Fault) Unwrap() error { return docstore.ErrInvalid }
 
-// column is one field of one entry.
+// column is one field of one entry. name is its heading in English, and zh in Chinese.
 type column struct {
 	name, zh string
 	field    any // *string, *[]string or *bool
@@ -150,6 +150,7 @@ func (c column) setFromCell(refs *references, cell string) *Fault {
 	if normalize == nil {
 		normalize = normalizeText
 	}
+	// c is a copy, so wrapping its parser with the normalization affects only this call.
 	c.parse = func(refs *references, text string) string {
 		if parse == nil && slices.Contains(stored, text) { // re-importing an export changes nothing
 			return text
@@ -332,6 +333,7 @@ var (
 			return ""
 		},
 		display: func(refs *references, id string, _ bool) string {
+			// Show the name only if it identifies the person unambiguously.
 			if p := refs.Person(id); p != nil && refs.Person(p.Name) == p {
 				return p.Name
 			}

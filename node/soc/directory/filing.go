@@ -48,7 +48,9 @@ type entryCopy struct {
 	Filing filing        `json:"filing"`
 }
 
-// bookmark records how far the site has filed its own changes, or has read the filings from below.
+// bookmark records how far the site has filed its own changes, or has read the filings from below. For filing, it holds
+// the parent that was filed to, and the ID and start of the current round. For reading, it holds the Position in the
+// journal.
 type bookmark struct {
 	docstore.Head
 	// Changes holds the last filed change number of the units, persons and assets.
@@ -99,7 +101,8 @@ func (s *Service) File(
 	if full {
 		list = append(list, filing{End: true})
 	} else if units.Full || persons.Full || assets.Full {
-		// the removal history is incomplete, so the next call starts a new round
+		// A Difference is Full if the store no longer knows all removals since the last call. Send nothing now, and
+		// clear the parent, so that the next call starts a new round.
 		list = nil
 		mark.Parent = ""
 	}
@@ -247,7 +250,7 @@ func (s *Service) Refused() uint64 { return s.refused.Load() }
 
 // copyBatch accumulates filings before they are committed to the collection of copies.
 type copyBatch struct {
-	// stored holds the committed copies and next the changes; a nil value in next is a removal
+	// stored holds the committed copies and pending the changes. A nil value in pending is a removal.
 	stored, pending map[string]*entryCopy
 	counts          map[identity.Site]int
 }
@@ -325,7 +328,8 @@ func (s *Service) Views() (map[identity.Site]*View, error) {
 		s.belowAt = changeNumber
 	}
 	all := maps.Clone(s.below)
-	// the site has moved away, or its records are only relayed here
+	// Leave out the sites that are not below this one: they have moved elsewhere in the tree, or their records are only
+	// relayed here.
 	maps.DeleteFunc(all, func(site identity.Site, _ *View) bool { return !s.cfg.Tree.Above(s.cfg.Site, site) })
 	all[s.cfg.Site] = own
 	return all, err

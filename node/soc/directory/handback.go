@@ -25,6 +25,7 @@ type RecoveryResult struct {
 func (s *Service) RecoverFilings(
 	ctx context.Context, records [][]byte, restoredAt time.Time, mask func(string) string,
 ) (out RecoveryResult, err error) {
+	// Collect the last filing of each entry. A nil value stands for a removal.
 	units := map[string]*Unit{}
 	persons := map[string]*Person{}
 	assets := map[string]*Asset{}
@@ -58,6 +59,7 @@ func (s *Service) RecoverFilings(
 			e.Logins = old.Logins
 		}),
 		s.Assets.recoverEntries(ctx, assets, restoredAt, &out, func(e, old *Asset) {
+			// A filing has only the masked name of the owner. Keep the stored name if it fits.
 			if old.Owner != "" && (e.Owner == mask(old.Owner) || e.Owner == "***") {
 				e.Owner = old.Owner
 			} else if strings.Contains(e.Owner, "*") {

@@ -96,7 +96,7 @@ func notesOf(counts map[string]int) (notes []Note) {
 func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Imported, error) {
 	out := Imported{Faults: []*Fault{}}
 	rows, summary, err := readRows[P](u, l.fields())
-	// the preview shows the columns, so that they can be mapped
+	// If the headings were not recognized, a dry run still returns the columns, so that the user can map them.
 	if dryRun && errors.Is(err, table.ErrNoHeader) && len(summary.Columns) > 0 {
 		return emptyImportResult(summary, err.Error()), nil
 	} else if err != nil {

@@ -53,6 +53,7 @@ func (im *importer[E, P]) match() {
 		if im.present[row.id] != nil {
 			*e = *im.present[row.id]
 		}
+		// Register a copy, so that other rows can refer to this entry while it is still being filled in.
 		im.refs.addEntry(P(new(*e)))
 	}
 }
@@ -133,7 +134,7 @@ func unitConflict(old, e *Unit, byID bool) (column string) {
 	switch {
 	case isReplaced(old.Name, e.Name):
 		return "name"
-	case !byID && isReplaced(old.Parent, e.Parent): // every bureau has a 办公室 (general office)
+	case !byID && isReplaced(old.Parent, e.Parent): // different units may share a name, such as the general office (办公室) of each bureau
 		return "parent"
 	}
 	return ""
@@ -175,7 +176,7 @@ func assetConflict(old, e *Asset, byID bool) (column string) {
 		return "name"
 	case ipChanged && detailChanged:
 		return "ip"
-	case systemChanged && placeChanged && ownerChanged: // every office has a 服务器 (server) at 192.168.1.10
+	case systemChanged && placeChanged && ownerChanged: // different offices may each have a 服务器 (server) at 192.168.1.10
 		return "system"
 	}
 	return ""

@@ -88,6 +88,7 @@ func spareColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) 
 			}
 		}
 	}
+	// A column that the user has mapped explicitly is never a spare.
 	for heading := range chosen {
 		delete(spare, document.Heading(heading))
 	}
@@ -116,7 +117,8 @@ func mergeSpareColumns(cells map[string]string, in table.Row, spare map[string]s
 	}
 }
 
-// readTable reads the table, and reads it again if the heading of an ignored column is one of ambiguousAliases.
+// readTable reads the table. It first withholds ambiguousAliases, the headings that also occur as cell values, from the
+// reader. If an ignored column turns out to have such a heading, it reads the table again with that alias.
 func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	o := table.Options{Fields: slices.Clone(fields), Mapping: u.Columns, RowsMax: RowsMax}
 	for i, f := range fields {
@@ -145,7 +147,8 @@ func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	return t, err
 }
 
-// readManualEntry reads the headings and one row literally, because a typed name may look like a heading or a total.
+// readManualEntry reads a single entry that a user has typed in. It takes the headings and the one row literally,
+// because a typed name may look like a heading or a total.
 func readManualEntry[P Entry](content []byte, fields []table.Field) ([]*row[P], *table.Summary, error) {
 	if len(content) > manualEntryBytesMax {
 		return nil, nil, fmt.Errorf("a manual entry may have at most %d KiB", manualEntryBytesMax>>10)

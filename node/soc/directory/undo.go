@@ -306,7 +306,8 @@ func (u *undoState[E, P]) keepConflicting(refs *references) {
 
 // keepReferenced keeps the added entries to which a remaining entry refers.
 func (u *undoState[E, P]) keepReferenced(v *View) {
-	// keep cancels the removal of an entry that the entry named by refers to, and follows its parent or deputy in turn.
+	// keep cancels the removal of the entry id, to which the entry called referrer refers. It then does the same for
+	// that entry's own parent or deputy.
 	keep := func(id, referrer string) {
 		for u.remove[id] {
 			e := u.present[id]
