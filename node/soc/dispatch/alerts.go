@@ -67,17 +67,17 @@ func groupOf(n *notify.Notice) triage.ID {
 // below, which may be unable to send one.
 type alertWatcher struct {
 	*Service
-	alarms   uint64
-	lastPoll time.Time
+	lastAlarmCount uint64
+	lastPoll       time.Time
 }
 
 func (w *alertWatcher) poll(ctx context.Context) error {
 	alarms := w.cfg.AlarmCount()
 	now := time.Now()
-	if alarms == w.alarms && now.Sub(w.lastPoll) < pollInterval {
+	if alarms == w.lastAlarmCount && now.Sub(w.lastPoll) < pollInterval {
 		return nil
 	}
-	w.alarms = alarms
+	w.lastAlarmCount = alarms
 	w.lastPoll = now
 	if !w.Notifier.IsDutyRoomReachable() {
 		return nil
@@ -179,12 +179,12 @@ func (c alertClass) messages(
 			dueEarlier = append(dueEarlier, g)
 		}
 	}
-	pause := rateWindow
+	summaryInterval := rateWindow
 	if c.level == critical && !c.below && len(newlyDue) > 0 {
-		pause = criticalSummaryInterval
+		summaryInterval = criticalSummaryInterval
 	}
-	if more := append(newlyDue, dueEarlier...); len(more) > 0 && now.Sub(lastSummary) >= pause {
-		messages = append(messages, c.summaryMessage(more, now))
+	if overCap := append(newlyDue, dueEarlier...); len(overCap) > 0 && now.Sub(lastSummary) >= summaryInterval {
+		messages = append(messages, c.summaryMessage(overCap, now))
 	}
 	return messages
 }
