@@ -119,7 +119,8 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	m := notify.Message{
 		Key: caseKeyPrefix + n.Key, Kind: string(n.Case.Kind), Urgent: n.Urgent, Drill: n.Case.Drill,
 		Title: notify.Text{ZH: n.Title.ZH, EN: n.Title.EN}, Body: notify.Text{ZH: n.Case.Number + " " + n.Case.Title},
-		// For all other notices, the case itself follows up with its deadlines and receipts.
+		// Only an urgent notice of an incident that is neither a deadline nor addressed to roles must be confirmed. For
+		// all other notices, the case itself follows up with its deadlines and receipts.
 		Confirm: n.Case.Kind == cases.KindIncident && n.Urgent && !n.IsDeadline && len(n.Roles) == 0,
 	}
 	// A key period (a time of heightened protection) is notified as a warning.
@@ -140,7 +141,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		m.To = append(m.To, notify.Address{Post: duty.Leader})
 	}
 	for _, role := range n.Roles {
-		if !n.ToDutyOfficer || svc.HasHolder(role) { // otherwise the duty officer covers the role
+		if !n.ToDutyOfficer || svc.HasHolder(role) { // a vacant role is left out if the duty officer, who covers it, is notified anyway
 			m.To = append(m.To, notify.Address{Role: role})
 		}
 	}
@@ -156,7 +157,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	for _, p := range n.People {
 		m.To = append(m.To, notify.Address{Person: p.ID, Account: p.Account})
 	}
-	if n.Text != "" { // for units that cannot open the case
+	if n.Text != "" { // The notice carries its own text, for units that cannot open the case.
 		m.Body = notify.Text{ZH: n.Text}
 		m.Link = ""
 		return m
@@ -185,6 +186,7 @@ func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
 		list = append(list, notify.Address{Person: p.ID})
 	}
 	for _, name := range accounts[:min(len(accounts), maxUnitRecipients)] {
+		// An account whose person has a unit is reached through that unit's staff instead.
 		if p := v.ByAccount(name); p == nil || p.Unit == "" {
 			list = append(list, notify.Address{Account: name})
 		}

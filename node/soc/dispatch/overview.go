@@ -30,7 +30,7 @@ type Contacts struct {
 	Unfiled []string            `json:"unfiled" doc:"units, not offices, that lack a filed leader or a filed responder"`
 }
 
-// Contacts returns the contacts of this site, or those that a site below has filed.
+// Contacts returns the contacts of this site, or those that a site below has filed (reported upward).
 func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 	site = cmp.Or(site, svc.cfg.Site)
 	all, errAll := svc.Directory.Views()
@@ -214,7 +214,7 @@ func (svc *Service) SendTest(ctx context.Context, by string, t TestRequest) ([]*
 	}
 	if len(m.To) == 0 {
 		m.To = []notify.Address{{Post: duty.Officer}}
-		if w, _ := svc.Duty.At(time.Now()); w != nil && m.Confirm { // Send returns the same error
+		if w, _ := svc.Duty.At(time.Now()); w != nil && m.Confirm { // an error is ignored here, because Send returns it too
 			for _, s := range w.Holders {
 				m.To = append(m.To, notify.Address{Post: s.Post})
 			}
@@ -255,6 +255,7 @@ func (svc *Service) ListReceipts(f Filter, maySeeAll bool) (Receipts, error) {
 		case f.Only == "troubled":
 			return n.NeedsAttention()
 		}
+		// The only remaining value of Only is "test".
 		return f.Only == "" || strings.HasPrefix(n.Key, testKeyPrefix)
 	})
 	page, total := paging.Slice(list, f.Offset, f.Limit)

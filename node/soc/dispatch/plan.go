@@ -60,4 +60,5 @@ func (c alertClass) shouldNotify(p plan.Notify) bool {
 	return slices.Contains(named, c.severity())
 }
 
+// isUrgent reports whether the class is critical (1) or high (2).
 func (c alertClass) isUrgent() bool { return c.severity() <= 2 }
