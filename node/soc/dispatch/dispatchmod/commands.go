@@ -164,6 +164,7 @@ Entries that have changed since, or that others name, stay and are listed, and t
 
     fengsui directory undo assets`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
+				// The optional second argument is the ID of the import. Joining yields it, or "" if it is absent.
 				which := cmp.Or(strings.Join(f.Args[1:], ""), f.T("the latest"))
 				if err := f.Confirm(
 					"An import of %s (%s) will be undone: what it added is removed, and what it changed is restored.",
@@ -189,6 +190,7 @@ func directoryTemplateCommand() command.Command {
     fengsui directory template assets 资产.xlsx`, func(f *command.Flags) command.Action {
 			language := f.String("language", "zh", "of the headings")
 			return func(ctx context.Context, c *api.Client) error {
+				// The optional second argument is the file. Joining yields it, or "" if it is absent.
 				name := strings.Join(f.Args[1:], "")
 				format := spreadsheet.CSV
 				if name != "" {

@@ -37,6 +37,7 @@ type RosterImport struct {
 
 // rosterJSON decodes a roster file in JSON. It returns nil for any other file, such as a table.
 func rosterJSON(content []byte) (*duty.Roster, error) {
+	// The file is JSON if its text begins with a brace or a bracket.
 	if start := document.Fold(fmt.Sprintf("%.64s",
 		document.PlainText(content))); !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
 		return nil, nil
