@@ -167,11 +167,11 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		return nil, nil, err
 	}
 	o := table.Options{Fields: withTwoRowHeadings(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
-	chosen := map[string]string{}
+	userFields := map[string]string{}
 	for heading, field := range mapping {
 		if !strings.HasPrefix(field, headingFieldPrefix) { // a preview sends these back
 			o.Mapping[heading] = field
-			chosen[document.Heading(heading)] = field
+			userFields[document.Heading(heading)] = field
 		}
 	}
 	// Scan the headings first, give each column of names a field of its own, and then read the table with those fields.
@@ -187,7 +187,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	displayedField := map[string]string{}
 	for _, column := range found {
 		key := document.Heading(column.Heading)
-		field, isChosen := chosen[key]
+		field, isChosen := userFields[key]
 		c, ok := classifyColumn(column.Heading, cmp.Or(column.Field, field), isChosen)
 		if !ok {
 			continue

@@ -106,7 +106,7 @@ func (s Shift) exceedsLimits() bool {
 
 // planRosters converts a table to rosters. It returns at least one roster, or at least one fault.
 func planRosters(
-	t *table.Table, columns map[string]personColumn, v *directory.View, all map[string]*Roster,
+	t *table.Table, columns map[string]personColumn, v *directory.View, existing map[string]*Roster,
 ) (*schedule, []*Roster, []Fault) {
 	r := rowReader{people: newPersonFinder(v), columns: columns, skipped: t.Summary.Skipped, near: time.Now()}
 	for _, row := range t.Rows {
@@ -135,7 +135,7 @@ func planRosters(
 	}
 	today := formatDate(time.Now())
 	s := &schedule{fail: r.fail}
-	current := cmp.Or(inForce(all, today), &Roster{})
+	current := cmp.Or(inForce(existing, today), &Roster{})
 	s.fillHours(r.entries, current)
 	s.fill(r.entries, current)
 	if len(r.faults) > 0 {
@@ -149,7 +149,7 @@ func planRosters(
 					": who was on duty before today is not changed",
 			},
 		}
-	} else if pastDays > 0 && len(all) > 0 {
+	} else if pastDays > 0 && len(existing) > 0 {
 		s.days = s.days[pastDays:]
 		s.note("days before today are left as they were: %d", pastDays)
 	}
@@ -158,8 +158,8 @@ func planRosters(
 }
 
 // merge returns the site's rosters combined with those from a table.
-func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*Roster {
-	next := maps.Clone(all)
+func (s *schedule) merge(existing map[string]*Roster, rosters []*Roster) map[string]*Roster {
+	next := maps.Clone(existing)
 	inTable := map[string]bool{}
 	if next == nil {
 		next = map[string]*Roster{}
@@ -167,22 +167,22 @@ func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*
 	for _, d := range s.days {
 		inTable[formatDate(d)] = true
 	}
-	oldest := cmp.Or(inForce(all, formatDate(time.Now().Add(-retention))), &Roster{}).From
+	oldestRetained := cmp.Or(inForce(existing, formatDate(time.Now().Add(-retention))), &Roster{}).From
 	maps.DeleteFunc(next, func(from string, _ *Roster) bool {
 		// Drop the rosters that the table replaces and those past retention. A weekly table also replaces all later
 		// ones.
 		replacedByWeekly := s.weekly && from > rosters[0].From
-		return inTable[from] || from < oldest || replacedByWeekly
+		return inTable[from] || from < oldestRetained || replacedByWeekly
 	})
 	for _, r := range rosters {
 		next[r.From] = r
 		// Unless another roster begins the day after this one ends, resume the earlier roster then, or leave the posts
 		// vacant.
 		dayAfter := formatDate(timeAt(r.From, "00:00").AddDate(0, 0, r.length()))
-		if s.weekly || inTable[dayAfter] || all[dayAfter] != nil {
+		if s.weekly || inTable[dayAfter] || existing[dayAfter] != nil {
 			continue
 		}
-		if old := inForce(all, dayAfter); old != nil {
+		if old := inForce(existing, dayAfter); old != nil {
 			next[dayAfter] = old.resumedFrom(dayAfter)
 		} else {
 			next[dayAfter] = r.vacatedFrom(dayAfter)
@@ -193,9 +193,9 @@ func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*
 	}
 	first := s.days[0]
 	last := s.days[len(s.days)-1]
-	if between := int(last.Sub(first)/day) + 1 - len(s.days); between > 0 {
+	if unnamedDays := int(last.Sub(first)/day) + 1 - len(s.days); unnamedDays > 0 {
 		s.note("days between %s and %s that the table does not name stay as they were planned: %d", formatDate(first),
-			formatDate(last), between)
+			formatDate(last), unnamedDays)
 	}
 	if dayAfter := formatDate(last.Add(day)); next[dayAfter].isStaffed() {
 		s.note("from %s on, the earlier roster holds again", dayAfter)

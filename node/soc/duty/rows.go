@@ -57,7 +57,7 @@ type rowReader struct {
 	above          map[string]string // its cells, by field
 	cells          map[string]string // the cells of this row
 	headings       map[string]string // by field
-	names          []rowNamesColumn  // its columns of names
+	nameColumns    []rowNamesColumn  // its columns of names
 	row            table.Row
 }
 
@@ -92,8 +92,8 @@ func (r *rowReader) load(row table.Row) {
 	r.sheet = row.Sheet
 	r.cells = map[string]string{}
 	r.headings = map[string]string{}
-	r.names = r.names[:0]
-	take := func(field, heading, cell string) {
+	r.nameColumns = r.nameColumns[:0]
+	setCell := func(field, heading, cell string) {
 		r.headings[field] = heading
 		r.cells[field] = cell
 		if document.FoldName(cell) == "同上" && r.above[field] != "" {
@@ -102,7 +102,7 @@ func (r *rowReader) load(row table.Row) {
 	}
 	for _, field := range []string{"date", "until", "weekday", "post", "shift", "hours", "start", "end"} {
 		cell, _ := row.Cell(field)
-		take(field, row.Heading(field), cell)
+		setCell(field, row.Heading(field), cell)
 	}
 	for i, heading := range row.Headings {
 		if c, ok := r.columns[document.Heading(heading)]; ok {
@@ -110,8 +110,8 @@ func (r *rowReader) load(row table.Row) {
 			if i < len(row.Cells) {
 				cell = row.Cells[i]
 			}
-			take(field, heading, cell)
-			r.names = append(r.names, rowNamesColumn{c, field})
+			setCell(field, heading, cell)
+			r.nameColumns = append(r.nameColumns, rowNamesColumn{c, field})
 		}
 	}
 	// The heading 时间 ("time") is used for dates as often as for hours.
@@ -143,11 +143,11 @@ func (r *rowReader) read(row table.Row) {
 	}
 	// This row is a second row of headings, such as 姓名 (name), 职务 (title) and 电话 (telephone) below a post. Only the
 	// name columns are read.
-	if slices.ContainsFunc(r.names, func(c rowNamesColumn) bool {
+	if slices.ContainsFunc(r.nameColumns, func(c rowNamesColumn) bool {
 		return document.Heading(r.cells[c.field]) == nameHeading
 	}) {
 		r.nonNameColumns = map[string]bool{}
-		for _, c := range r.names {
+		for _, c := range r.nameColumns {
 			below := document.Heading(r.cells[c.field])
 			// A column holds no names if its second heading is something other than 姓名, empty, or a repetition of the
 			// first.
@@ -166,7 +166,7 @@ func (r *rowReader) read(row table.Row) {
 		r.fail(r.faultAt(field), err)
 		return
 	}
-	for _, c := range r.names {
+	for _, c := range r.nameColumns {
 		if r.nonNameColumns[c.field] {
 			continue
 		}
@@ -183,19 +183,19 @@ func (r *rowReader) read(row table.Row) {
 // readDays reads the days of a row. On error it also returns the field concerned.
 func (r *rowReader) readDays(e *entry) (field string, err error) {
 	dates := r.cells["date"]
-	named := r.cells["weekday"]
-	e.weekdays = parseWeekdays(named)
-	if e.weekdays == 0 && named != "" {
+	weekdayCell := r.cells["weekday"]
+	e.weekdays = parseWeekdays(weekdayCell)
+	if e.weekdays == 0 && weekdayCell != "" {
 		// A spreadsheet may repeat the date in the weekday column, and format it as a weekday. That is accepted in a
 		// row with a single date.
-		d, err := document.ParseDate(named, Zone)
+		d, err := document.ParseDate(weekdayCell, Zone)
 		singleDate := dates != "" && r.cells["until"] == "" && !strings.ContainsAny(normalizeRange(dates), "~、,")
 		if err != nil || !singleDate {
 			return "weekday", errors.New("write weekdays like 周一, 周一至周五 or 周六、周日")
 		}
 		e.weekdays = weekdayOf(d.In(Zone))
 	}
-	if set := parseNamedWeekdays(dates); set != 0 && named == "" {
+	if set := parseNamedWeekdays(dates); set != 0 && weekdayCell == "" {
 		e.weekdays = set
 		dates = ""
 	}
