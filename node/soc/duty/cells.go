@@ -89,7 +89,7 @@ var (
 	chineseDateWithoutYear = regexp.MustCompile(`^(?:(\d{1,2})月)?(\d{1,2})[日号]?$`)
 	monthDayPair           = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})$`)
 	emptyParens            = regexp.MustCompile(`\(\s*\)`)
-	// This matches a range whose ends are joined by a plain hyphen, and captures both ends.
+	// hyphenatedRange matches a range whose ends are joined by a plain hyphen, and captures both ends.
 	hyphenatedRange = regexp.MustCompile(`^(\d{4}-\d\d?-\d\d?|\d{8}|[^-]*[月日号/.][^-]*)-(.+)$`)
 )
 
@@ -223,6 +223,7 @@ func parseClock(m []string) (int, error) {
 // o'clock).
 func parseHours(cell string) (h shiftHours, err error) {
 	h = noHours
+	// "24 hours" is not a time of day, so turn it into the name 全天 (all day).
 	text := wholeDay.ReplaceAllString(normalizeRange(cell), "全天")
 	// Remove the hours from text. The rest is the shift's name.
 	if m := clockRange.FindStringSubmatch(text); m != nil {

@@ -111,7 +111,8 @@ func postWordsLongestFirst() []string {
 // headingFieldPrefix begins the name of a field that is derived from a heading.
 const headingFieldPrefix = "persons:"
 
-// parseColumnHeading parses headings such as 值班员2, 夜班带班领导, 白班（8:30-17:30）, 周一 and 1月4日.
+// parseColumnHeading parses the heading of a column of names. The heading may give a post (值班员2), a shift and a post
+// (夜班带班领导), a shift with its hours (白班（8:30-17:30）), a weekday (周一) or a date (1月4日).
 func parseColumnHeading(heading string) (c personColumn, ok bool) {
 	post, rest := cutPost(heading)
 	c = personColumn{post: post, hours: noHours}
@@ -169,7 +170,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	o := table.Options{Fields: withTwoRowHeadings(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
 	userFields := map[string]string{}
 	for heading, field := range mapping {
-		if !strings.HasPrefix(field, headingFieldPrefix) { // a preview sends these back
+		if !strings.HasPrefix(field, headingFieldPrefix) { // skip derived fields, which a client sends back from a preview
 			o.Mapping[heading] = field
 			userFields[document.Heading(heading)] = field
 		}
@@ -177,7 +178,8 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	// Scan the headings first, give each column of names a field of its own, and then read the table with those fields.
 	found := scanColumns(source, o)
 	if slices.ContainsFunc(found, func(c table.Column) bool { return c.Field == "shift" }) {
-		// 白班 is a cell here, and must not make its row look like headings.
+		// The table has a shift column, so 白班 (day shift) and 夜班 (night shift) are cell values here. Drop them as
+		// fields, so that they do not make their row look like headings.
 		o.Fields = slices.DeleteFunc(o.Fields, func(f table.Field) bool {
 			return f.Name == dayShift || f.Name == nightShift
 		})

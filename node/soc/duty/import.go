@@ -75,7 +75,7 @@ func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Ma
 
 // ImportRoster is like SetRoster, but returns an import result that shows the first week.
 func (svc *Service) ImportRoster(ctx context.Context, r Roster, dryRun bool) (Imported, error) {
-	// the API's schema has not validated a roster inside a file
+	// Check the limits here, because the API's schema has not validated a roster inside a file.
 	if len(r.Shifts) > shiftsMax || slices.ContainsFunc(r.Shifts, Shift.exceedsLimits) {
 		return Imported{}, docstore.Invalidf("a roster has at most %d shifts, each with a name of 1 to 32 characters and at most %d persons for a post",
 			shiftsMax, rotationMax)
@@ -209,6 +209,7 @@ func (s *schedule) merge(existing map[string]*Roster, rosters []*Roster) map[str
 func (r *Roster) resumedFrom(from string) *Roster {
 	daysPassed := int(timeAt(from, "00:00").Sub(timeAt(r.From, "00:00")) / day)
 	return r.withPersons(from, func(persons []string) []string {
+		// Rotate the list so that it begins with the person whose turn it is on that day.
 		i := daysPassed % max(len(persons), 1)
 		return append(append([]string{}, persons[i:]...), persons[:i]...)
 	})

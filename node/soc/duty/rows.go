@@ -195,6 +195,7 @@ func (r *rowReader) readDays(e *entry) (field string, err error) {
 		}
 		e.weekdays = weekdayOf(d.In(Zone))
 	}
+	// The date column may hold weekdays instead of dates.
 	if set := parseNamedWeekdays(dates); set != 0 && weekdayCell == "" {
 		e.weekdays = set
 		dates = ""
@@ -267,7 +268,8 @@ func (r *rowReader) readCell(e *entry, c rowNamesColumn) (err error) {
 	if c.hours != noHours {
 		e.hours = c.hours
 	}
-	// generic headings such as 姓名 (name) and 值班人员 (persons on duty) map to Officer, and take the row's post instead
+	// The column's post overrides the row's, unless it is Officer: generic headings such as 姓名 (name) and 值班人员 (persons
+	// on duty) map to Officer too, and take the row's post.
 	if c.post != "" && c.post != Officer {
 		e.post = c.post
 	}

@@ -32,7 +32,8 @@ func (s *slot) add(post string, persons []string) {
 type schedule struct {
 	weekly bool
 	days   []time.Time // in order; for a weekly table, seven from today
-	// by the day's Unix time and the start minute, which is unstated for entries without a shift
+	// slots is indexed by the day's Unix time, and then by the start minute, which is unstated for entries without a
+	// shift.
 	slots  map[int64]map[int]*slot
 	names  map[int]string // of the shifts, by start
 	starts []int          // in order
@@ -155,6 +156,7 @@ func (s *schedule) put(d time.Time, e entry) {
 			formatClock(sl.start)))
 	}
 	sl.add(e.post, e.persons)
+	// Point any fault about too many persons at the cell that added them.
 	if len(sl.posts[e.post]) > 1 && e.persons != nil {
 		sl.location = e.location
 	}
