@@ -54,11 +54,11 @@ func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 	// Check again within a minute at most, because the wall clock may be changed.
 	work := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)}
 	// due reports whether at has passed. If not, it sets work.next to at when that is sooner.
-	due := func(at time.Time) bool {
-		if at.After(now) && at.Before(work.next) {
-			work.next = at
+	due := func(dueAt time.Time) bool {
+		if dueAt.After(now) && dueAt.Before(work.next) {
+			work.next = dueAt
 		}
-		return !at.After(now)
+		return !dueAt.After(now)
 	}
 	for _, n := range notices {
 		// A Calling notice waits for a confirmation, and NextRoundAt is when it escalates to its next round of people.
@@ -84,7 +84,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 	defer cancel()
 	busy := map[string]bool{}
 	finished := make(chan string)
-	robots := pacers{}
+	robotPacers := pacers{}
 	for {
 		changed := n.notices.Watch()
 		notices, err := n.notices.All()
@@ -99,18 +99,18 @@ func (n *Notifier) Run(ctx context.Context) error {
 				continue
 			}
 		}
-		s, err := n.loadSnapshot()
+		snap, err := n.loadSnapshot()
 		if err != nil {
 			return err
 		}
-		work := findPendingWork(notices, s.now)
+		work := findPendingWork(notices, snap.now)
 		for channel, deliveries := range work.deliveries {
-			c := s.channel(channel)
+			c := snap.channel(channel)
 			queue := queueKey(channel, c)
 			if busy[queue] {
 				continue
 			}
-			b := nextBatch(c, deliveries, func() *pacer { return robots.forChannel(c, s, notices) })
+			b := nextBatch(c, deliveries, func() *pacer { return robotPacers.forChannel(c, snap, notices) })
 			if b.deliveries == nil {
 				if b.retryAt.Before(work.next) {
 					work.next = b.retryAt
@@ -119,7 +119,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 			}
 			busy[queue] = true
 			senders.Go(func() {
-				n.sendBatch(ctx, s, c, b)
+				n.sendBatch(ctx, snap, c, b)
 				n.recordOutcomes(ctx, channel, b.deliveries)
 				select {
 				case finished <- queue:
@@ -128,7 +128,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 			})
 		}
 		if len(work.escalations) > 0 {
-			if err := n.escalate(ctx, s, work.escalations); err != nil {
+			if err := n.escalate(ctx, snap, work.escalations); err != nil {
 				work.next = time.Now().Add(ledgerRetryDelay)
 			}
 		}
@@ -196,14 +196,14 @@ func (c *Channel) isClosedTo(dd dueDelivery) bool {
 }
 
 // nextBatch selects the next batch from the due deliveries of a channel.
-func nextBatch(c *Channel, deliveries []dueDelivery, robot func() *pacer) batch {
+func nextBatch(c *Channel, deliveries []dueDelivery, robotPacer func() *pacer) batch {
 	slices.SortFunc(deliveries, compareByPriority)
 	switch {
 	// Deliveries to a closed channel go first, in batches of their own. They fail without being sent.
 	case slices.ContainsFunc(deliveries, c.isClosedTo):
 		deliveries = slices.DeleteFunc(deliveries, func(dd dueDelivery) bool { return !c.isClosedTo(dd) })
 	case c.IsRobot():
-		return robot().next(deliveries)
+		return robotPacer().next(deliveries)
 	}
 	return batch{deliveries: deliveries[:min(len(deliveries), maxConcurrentDeliveries)]}
 }

@@ -123,13 +123,13 @@ func (p *pacer) post(c *Channel, deliveries []dueDelivery, send func() error) {
 	}
 	ended := time.Now()
 	for i := range deliveries {
-		e := &deliveries[i]
-		e.ended = ended
-		e.err = err
-		e.throttled = throttled
-		e.summarized = err == nil && len(deliveries) > 1
+		dd := &deliveries[i]
+		dd.ended = ended
+		dd.err = err
+		dd.throttled = throttled
+		dd.summarized = err == nil && len(deliveries) > 1
 		if errors.Is(err, gateway.ErrRateLimited) {
-			e.resume = p.resume
+			dd.resume = p.resume
 		}
 	}
 }
@@ -147,15 +147,15 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 	summary.Link = "/duty/notices"
 	summary.Title.ZH = fmt.Sprintf("%d 条通知汇总", len(deliveries))
 	// addRound removes duplicates and limits the number of recipients.
-	var people party
+	var mentioned party
 	var everybody []Recipient
-	for _, e := range deliveries {
-		everybody = append(everybody, e.notice.Rounds[e.round].People...)
-		summary.Confirm = summary.Confirm || e.notice.Confirm
+	for _, dd := range deliveries {
+		everybody = append(everybody, dd.notice.Rounds[dd.round].People...)
+		summary.Confirm = summary.Confirm || dd.notice.Confirm
 	}
-	people.addRound("", everybody...)
-	if people.rounds != nil {
-		summary.Rounds[0].People = people.rounds[0].People
+	mentioned.addRound("", everybody...)
+	if mentioned.rounds != nil {
+		summary.Rounds[0].People = mentioned.rounds[0].People
 	}
 	const remainderFormat = "另有 %d 条，请在平台查看"
 	// The 4 leaves room for the digits of the count and for line ends.
@@ -163,10 +163,10 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 	fixedText := s.gatewayMessage(site, dueDelivery{notice: summary}).Text + remainderFormat
 	runesLeft := gateway.MaxRobotRunes - utf8.RuneCountInString(fixedText) - reservedRunes
 	var lines []string
-	for _, e := range deliveries {
-		line := fmt.Sprintf("· %.60s", strings.Join(strings.Fields(e.notice.Title.In("zh")), " "))
+	for _, dd := range deliveries {
+		line := fmt.Sprintf("· %.60s", strings.Join(strings.Fields(dd.notice.Title.In("zh")), " "))
 		size := utf8.RuneCountInString(line) + len("\n")
-		if size <= runesLeft && e.deliveryIn(e.notice).Tries < maxAttemptsWithTitle {
+		if size <= runesLeft && dd.deliveryIn(dd.notice).Tries < maxAttemptsWithTitle {
 			lines = append(lines, line)
 			runesLeft -= size
 		}

@@ -22,10 +22,10 @@ type party struct {
 // addRound appends a round with those people who are not in a round yet.
 func (p *party) addRound(capacity string, people ...Recipient) {
 	r := Round{As: capacity}
-	for _, who := range people {
-		has := func(r Round) bool { return slices.Contains(r.People, who) }
+	for _, person := range people {
+		has := func(r Round) bool { return slices.Contains(r.People, person) }
 		if !has(r) && !slices.ContainsFunc(p.rounds, has) && len(r.People) < peopleMax {
-			r.People = append(r.People, who)
+			r.People = append(r.People, person)
 		}
 	}
 	if r.People != nil {
@@ -47,7 +47,7 @@ type snapshot struct {
 // parties resolves an address to at least one party. A party may have no recipients.
 func (s *snapshot) parties(a Address) (list []party) {
 	p := party{address: a}
-	switch who := cmp.Or(s.people.Person(a.Person), s.people.ByAccount(a.Account)); {
+	switch person := cmp.Or(s.people.Person(a.Person), s.people.ByAccount(a.Account)); {
 	case a.Role != "":
 		for _, holder := range s.people.PersonsOf(a.Role) {
 			list = append(list, s.parties(Address{Person: holder.ID})...)
@@ -66,13 +66,13 @@ func (s *snapshot) parties(a Address) (list []party) {
 		s.addUnitRounds(&p, s.people.Unit(a.Unit))
 	case a.Unit != "" && len(s.people.Units) == 0: // without units, account groups act as units
 		s.addUnitRounds(&p, &directory.Unit{Name: a.Unit, Group: a.Unit})
-	case who != nil:
+	case person != nil:
 		// Acting returns the person, or their deputy while they are away. If neither is available, the person is
 		// notified anyway.
-		p.addRound("", recipient(cmp.Or(s.people.Acting(who.ID, s.now), who)))
-		p.addRound("deputy", s.actingRecipients(s.people.Person(who.Deputy))...)
+		p.addRound("", personRecipient(cmp.Or(s.people.Acting(person.ID, s.now), person)))
+		p.addRound("deputy", s.actingRecipients(s.people.Person(person.Deputy))...)
 	case a.Account != "":
-		p.addRound("", s.account(a.Account))
+		p.addRound("", s.accountRecipient(a.Account))
 	}
 	if list == nil {
 		return []party{p}
@@ -84,20 +84,20 @@ func (s *snapshot) parties(a Address) (list []party) {
 // responders.
 func (s *snapshot) addUnitRounds(p *party, u *directory.Unit) {
 	p.address.Unit = u.Name
-	first := s.people.FiledAs(u.ID, directory.FiledResponder)
-	if len(first) == 0 {
-		first = s.people.Staff(u.ID)
+	firstContacts := s.people.FiledAs(u.ID, directory.FiledResponder)
+	if len(firstContacts) == 0 {
+		firstContacts = s.people.Staff(u.ID)
 	}
-	people := s.actingRecipients(first...)
+	people := s.actingRecipients(firstContacts...)
 	var deputies []*directory.Person
-	for _, who := range first {
-		deputies = append(deputies, s.people.Person(who.Deputy))
+	for _, person := range firstContacts {
+		deputies = append(deputies, s.people.Person(person.Deputy))
 	}
 	// Add the members of the unit's account group whom the directory does not assign to a unit.
 	if u.Group != "" {
 		for _, name := range s.members()[u.Group] {
-			if who := s.people.ByAccount(name); who == nil || who.Unit == "" {
-				people = append(people, s.account(name))
+			if person := s.people.ByAccount(name); person == nil || person.Unit == "" {
+				people = append(people, s.accountRecipient(name))
 			}
 		}
 	}
@@ -106,13 +106,13 @@ func (s *snapshot) addUnitRounds(p *party, u *directory.Unit) {
 	p.addRound("head", s.actingRecipients(s.people.FiledAs(u.ID, directory.FiledLeader)...)...)
 }
 
-func recipient(p *directory.Person) Recipient {
+func personRecipient(p *directory.Person) Recipient {
 	return Recipient{Person: p.ID, Account: p.Account, Name: p.Name}
 }
 
-func (s *snapshot) account(name string) Recipient {
-	if who := s.people.ByAccount(name); who != nil {
-		return recipient(who)
+func (s *snapshot) accountRecipient(name string) Recipient {
+	if person := s.people.ByAccount(name); person != nil {
+		return personRecipient(person)
 	}
 	return Recipient{Account: name, Name: name}
 }
@@ -126,7 +126,7 @@ func (s *snapshot) actingRecipients(people ...*directory.Person) (list []Recipie
 		}
 		p = s.people.Acting(p.ID, s.now)
 		if p != nil {
-			list = append(list, recipient(p))
+			list = append(list, personRecipient(p))
 		}
 	}
 	return list
@@ -149,9 +149,9 @@ func (s *snapshot) startNextRound(n *Notice) {
 		// Skip channels that the rules or the emergency plan do not select for this message.
 		case !s.rules.uses(&n.Message, c), !s.planAllows(&n.Message, c):
 		case c.IsPerRecipient():
-			for _, who := range r.People {
-				d.Person = who.Person
-				if canReach(c, s.people.Person(who.Person)) || n.TestChannel != "" {
+			for _, person := range r.People {
+				d.Person = person.Person
+				if canReach(c, s.people.Person(person.Person)) || n.TestChannel != "" {
 					r.Deliveries = append(r.Deliveries, d)
 				}
 			}

@@ -15,18 +15,18 @@ const waitMax = 120
 // plan names, all kinds are used: a message must not stay in the inbox because the plan was written for another site.
 func rulesFromPlan(p plan.Notify, channels []*Channel) *Rules {
 	r := defaultRules()
-	for _, kind := range Kinds() {
-		named := slices.Clone(p.Channels)
+	for _, messageKind := range Kinds() {
+		methods := slices.Clone(p.Channels)
 		for _, rule := range p.Rules {
-			if rule.For == kind {
-				named = append(named, rule.Via...)
+			if rule.For == messageKind {
+				methods = append(methods, rule.Via...)
 			}
 		}
-		ways := channelKinds(named)
+		kinds := channelKinds(methods)
 		// A site without any channels yet takes the plan's choice as it is.
-		acceptUnchecked := len(channels) == 0 && len(ways) > 0
-		if acceptUnchecked || hasEnabledChannel(ways, channels) {
-			r.ChannelKinds[kind] = ways
+		acceptUnchecked := len(channels) == 0 && len(kinds) > 0
+		if acceptUnchecked || hasEnabledChannel(kinds, channels) {
+			r.ChannelKinds[messageKind] = kinds
 		}
 	}
 	if p.QuietFrom != "" && p.QuietUntil != "" {
@@ -40,12 +40,12 @@ func rulesFromPlan(p plan.Notify, channels []*Channel) *Rules {
 }
 
 // channelKinds maps a plan's delivery methods to kinds of channels.
-func channelKinds(ways []string) []string {
+func channelKinds(methods []string) []string {
 	return slices.DeleteFunc(gateway.Kinds(), func(kind string) bool {
 		if kind == gateway.WeCom || kind == gateway.DingTalk {
 			kind = plan.ViaChat
 		}
-		return !slices.Contains(ways, kind)
+		return !slices.Contains(methods, kind)
 	})
 }
 

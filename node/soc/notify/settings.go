@@ -67,12 +67,12 @@ func (n *Notifier) Rules() (*Rules, error) {
 
 // SetRules validates and replaces the site's rules.
 func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
-	ways := map[string][]string{}
+	channelKinds := map[string][]string{}
 	for _, kind := range Kinds() {
-		ways[kind] = slices.DeleteFunc(gateway.Kinds(), func(way string) bool {
-			return !slices.Contains(r.ChannelKinds[kind], way)
+		channelKinds[kind] = slices.DeleteFunc(gateway.Kinds(), func(channelKind string) bool {
+			return !slices.Contains(r.ChannelKinds[kind], channelKind)
 		})
-		if len(ways[kind]) == 0 || len(ways[kind]) != len(r.ChannelKinds[kind]) {
+		if len(channelKinds[kind]) == 0 || len(channelKinds[kind]) != len(r.ChannelKinds[kind]) {
 			return docstore.Invalidf(
 				"messages of the kind %s need two delivery methods: the inbox, and at least one of %s", kind,
 				strings.Join(gateway.Kinds(), ", "))
@@ -81,7 +81,7 @@ func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
 	u, err := url.Parse(r.Console)
 	isWebURL := err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http")
 	switch {
-	case len(r.ChannelKinds) != len(ways):
+	case len(r.ChannelKinds) != len(channelKinds):
 		return docstore.Invalidf("the kinds of messages are %s", strings.Join(Kinds(), ", "))
 	case sinceMidnight(r.QuietFrom) < 0 || sinceMidnight(r.QuietUntil) < 0:
 		return docstore.Invalidf("quiet hours begin and end at a time like 22:00")
@@ -91,7 +91,7 @@ func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
 		return docstore.Invalidf("the template must contain {title} in both languages")
 	}
 	r.ID = rulesID
-	r.ChannelKinds = ways
+	r.ChannelKinds = channelKinds
 	r.Console = strings.TrimRight(r.Console, "/")
 	return n.cfg.Docs.Commit(ctx, "rules of notification", "saved", n.rules.Put(&r))
 }
@@ -124,14 +124,14 @@ func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 // uses reports whether the rules send m through c. A test message uses only the channel that it names, even a disabled
 // one.
 func (r *Rules) uses(m *Message, c *Channel) bool {
-	ways, ok := r.ChannelKinds[m.Kind]
+	channelKinds, ok := r.ChannelKinds[m.Kind]
 	if !ok {
-		ways = r.ChannelKinds[KindDuty]
+		channelKinds = r.ChannelKinds[KindDuty]
 	}
 	if m.TestChannel == c.ID {
 		return true
 	}
-	return m.TestChannel == "" && !c.Off && slices.Contains(ways, c.Kind)
+	return m.TestChannel == "" && !c.Off && slices.Contains(channelKinds, c.Kind)
 }
 
 // Channel is a named gateway. The name is its ID.
@@ -162,7 +162,7 @@ var channelNamePattern = sync.OnceValue(func() *regexp.Regexp {
 // SetChannel creates or updates a channel. Redacted values are kept only if nothing else in the gateway changes;
 // otherwise anyone who may edit a channel could have its secret sent to themselves. For a similar reason, only the
 // operator may point a channel at the node's own machine.
-func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) error {
+func (n *Notifier) SetChannel(ctx context.Context, c Channel, isOperator bool) error {
 	all, err := n.channels.All()
 	old := all[c.ID]
 	switch {
@@ -174,7 +174,7 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) err
 		c.Gateway = old.Gateway
 	case strings.Contains(c.Secret+c.Address, "•"):
 		return docstore.Invalidf("to change a channel, enter its secret and its whole address again")
-	case c.Local && !operator:
+	case c.Local && !isOperator:
 		return docstore.Invalidf("a channel on the node's own machine is set up at the node's command line")
 	}
 	if c.Kind == gateway.SMS && c.Protocol == gateway.MAS {
