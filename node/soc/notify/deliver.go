@@ -22,7 +22,8 @@ const (
 	ledgerRetryDelay        = time.Second // after a failed commit
 )
 
-// dueDelivery is a delivery that is ready to be attempted.
+// dueDelivery is a delivery that is ready to be attempted. A notice is a message to one party; it escalates in rounds,
+// each to a further set of people, and has one delivery for each channel or recipient of a round.
 type dueDelivery struct {
 	notice *Notice
 	deliveryIndex
@@ -53,7 +54,8 @@ type pendingWork struct {
 func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 	// Check again within a minute at most, because the wall clock may be changed.
 	work := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)}
-	// due reports whether at has passed. If not, it sets work.next to at when that is sooner.
+	// due reports whether the given time has passed. If it has not, due also moves work.next forward to it, if it is
+	// sooner.
 	due := func(dueAt time.Time) bool {
 		if dueAt.After(now) && dueAt.Before(work.next) {
 			work.next = dueAt
@@ -253,6 +255,7 @@ func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliverie
 		}
 	}
 	for _, dd := range deliveries {
+		// Count the deliveries that have ended. The counters ignore whether a delivery was dropped in the meantime.
 		switch dd.outcome(Waiting).State {
 		case Accepted:
 			n.Accepted.Add(1)
@@ -290,6 +293,7 @@ func (dd dueDelivery) outcome(state string) Delivery {
 		d.Error = ""
 	// The delivery stays Failed if it was dropped, has used all its attempts, or got a permanent error.
 	case state != Waiting || d.Tries >= maxAttempts || errors.Is(dd.err, gateway.ErrRefused):
+	// The robot's rate limit was hit, so retry when its cooldown ends.
 	case !dd.resume.IsZero():
 		d.State = Waiting
 		d.At = dd.resume.UTC()
@@ -319,6 +323,7 @@ func (s *snapshot) gatewayMessage(site string, dd dueDelivery) gateway.Message {
 		Drill:  n.Drill,
 	}
 	for _, r := range n.Rounds[dd.round].People {
+		// A delivery without a person serves all the recipients of its round, and uses the default language.
 		if p := s.people.Person(r.Person); p != nil && (person == "" || person == p.ID) {
 			msg.To = append(msg.To, gateway.Contact{Name: p.Name, Phone: p.Phone, Mail: p.Mail})
 			if person != "" {
@@ -332,6 +337,7 @@ func (s *snapshot) gatewayMessage(site string, dd dueDelivery) gateway.Message {
 			msg.Link = s.rules.Console + "/inbox"
 		}
 	}
+	// A drill's title begins with the drill mark. In the text, move that mark in front of the whole template.
 	drillPrefix := ""
 	msg.Title = n.Title.In(language)
 	if n.Drill {

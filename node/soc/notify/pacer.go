@@ -17,7 +17,7 @@ const (
 	paceMargin        = 2 * time.Second // allows for clock skew between this node and the robot
 	minSummaryBacklog = 6               // this many non-urgent messages due together become a summary
 	reservedPosts     = 2               // an urgent burst is summarized early enough to leave this many posts
-	// after this many attempts a summary omits the title, which the robot may be rejecting
+	// After this many attempts, a summary omits a notice's title, because the robot may be rejecting that text.
 	maxAttemptsWithTitle = 3
 )
 
@@ -50,6 +50,7 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 	if p := pa[c.Address]; p != nil {
 		return p
 	}
+	// Drop the pacers of robots that no channel uses any more.
 	maps.DeleteFunc(pa, func(address string, _ *pacer) bool {
 		return !slices.ContainsFunc(s.channels, func(c *Channel) bool { return c.Address == address })
 	})
@@ -141,6 +142,7 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 		return s.gatewayMessage(site, deliveries[0])
 	}
 	first := deliveries[0].notice
+	// Build a stand-in notice with one round and one delivery, so that gatewayMessage can format the summary.
 	summary := &Notice{Head: first.Head, At: s.now, Rounds: []Round{{Deliveries: []Delivery{{}}}}}
 	summary.Kind = first.Kind
 	summary.Urgent = first.Urgent
@@ -158,7 +160,7 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 		summary.Rounds[0].People = mentioned.rounds[0].People
 	}
 	const remainderFormat = "另有 %d 条，请在平台查看"
-	// The 4 leaves room for the digits of the count and for line ends.
+	// Work out how much space the titles may take, beside the summary's own text and the line about the remainder.
 	const reservedRunes = 4 // for the digits of the count and for line ends
 	fixedText := s.gatewayMessage(site, dueDelivery{notice: summary}).Text + remainderFormat
 	runesLeft := gateway.MaxRobotRunes - utf8.RuneCountInString(fixedText) - reservedRunes

@@ -19,7 +19,8 @@ type party struct {
 	rounds  []Round
 }
 
-// addRound appends a round with those people who are not in a round yet.
+// addRound appends a round, one step of the escalation, with those people who are not in a round yet. capacity is the
+// role in which they are notified, such as "deputy".
 func (p *party) addRound(capacity string, people ...Recipient) {
 	r := Round{As: capacity}
 	for _, person := range people {
@@ -80,8 +81,8 @@ func (s *snapshot) parties(a Address) (list []party) {
 	return list
 }
 
-// addUnitRounds adds the rounds for a unit. The first has the unit's responders, or all its staff if it has no
-// responders.
+// addUnitRounds adds the rounds for a unit: first the people whom the directory lists as its responders, or all its
+// staff if it has none; then their deputies; and then the unit's leaders.
 func (s *snapshot) addUnitRounds(p *party, u *directory.Unit) {
 	p.address.Unit = u.Name
 	firstContacts := s.people.FiledAs(u.ID, directory.FiledResponder)
@@ -155,7 +156,7 @@ func (s *snapshot) startNextRound(n *Notice) {
 					r.Deliveries = append(r.Deliveries, d)
 				}
 			}
-		case !n.Copy && !n.Drill: // a drill goes only to its participants
+		case !n.Copy && !n.Drill: // a shared channel gets only a message's first notice, and no drills
 			r.Deliveries = append(r.Deliveries, d)
 		}
 	}

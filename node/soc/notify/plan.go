@@ -33,6 +33,7 @@ func rulesFromPlan(p plan.Notify, channels []*Channel) *Rules {
 		r.QuietFrom = p.QuietFrom
 		r.QuietUntil = p.QuietUntil
 	}
+	// Ring is how long the plan waits for a confirmation. Round it up to whole minutes.
 	if p.Ring > 0 {
 		r.Wait = min(waitMax, int((p.Ring+time.Minute-1)/time.Minute))
 	}

@@ -67,6 +67,7 @@ func (n *Notifier) Rules() (*Rules, error) {
 
 // SetRules validates and replaces the site's rules.
 func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
+	// Put each list of channel kinds into the standard order. A list that gets shorter had an unknown or repeated kind.
 	channelKinds := map[string][]string{}
 	for _, kind := range Kinds() {
 		channelKinds[kind] = slices.DeleteFunc(gateway.Kinds(), func(channelKind string) bool {
@@ -141,7 +142,7 @@ type Channel struct {
 	Off bool `json:"off,omitempty"`
 }
 
-// redactionMark replaces a secret, and the query of a URL, which holds a robot's key.
+// redactionMark is shown in place of a secret, and in place of the query of a URL, which holds a chat robot's key.
 const redactionMark = "••••••"
 
 func (c Channel) redacted() Channel {
@@ -161,7 +162,7 @@ var channelNamePattern = sync.OnceValue(func() *regexp.Regexp {
 
 // SetChannel creates or updates a channel. Redacted values are kept only if nothing else in the gateway changes;
 // otherwise anyone who may edit a channel could have its secret sent to themselves. For a similar reason, only the
-// operator may point a channel at the node's own machine.
+// node's operator, at its command line, may point a channel at the node's own machine.
 func (n *Notifier) SetChannel(ctx context.Context, c Channel, isOperator bool) error {
 	all, err := n.channels.All()
 	old := all[c.ID]
