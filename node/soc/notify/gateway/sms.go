@@ -137,15 +137,15 @@ func responseContains(answer []byte, expect string) bool {
 // containsWhole reports whether text contains part, without matching inside a number: the result code 1 matches neither
 // 103 nor -1.
 func containsWhole(text, part string) bool {
-	digit := func(s string, i int) bool { return i >= 0 && i < len(s) && '0' <= s[i] && s[i] <= '9' }
+	isDigitAt := func(s string, i int) bool { return i >= 0 && i < len(s) && '0' <= s[i] && s[i] <= '9' }
 	for at := 0; at < len(text); at++ {
 		skip := strings.Index(text[at:], part)
 		if skip < 0 {
 			break
 		}
 		at += skip
-		continuesBefore := digit(part, 0) && (digit(text, at-1) || strings.HasSuffix(text[:at], "-"))
-		continuesAfter := digit(part, len(part)-1) && digit(text, at+len(part))
+		continuesBefore := isDigitAt(part, 0) && (isDigitAt(text, at-1) || strings.HasSuffix(text[:at], "-"))
+		continuesAfter := isDigitAt(part, len(part)-1) && isDigitAt(text, at+len(part))
 		if !continuesBefore && !continuesAfter {
 			return true
 		}
