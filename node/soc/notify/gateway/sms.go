@@ -84,7 +84,7 @@ func (g *Gateway) sendSMS(ctx context.Context, msg Message) error {
 	if g.Protocol == MAS {
 		return g.sendMAS(ctx, domesticNumber(number), text)
 	}
-	// one pass, so that {secret} in the message text is not expanded
+	// fill replaces the placeholders in a single pass, so that {secret} in the message text is not expanded.
 	fill := func(template string, escape func(string) string) string {
 		return strings.NewReplacer("{phone}", escape(number), "{text}", escape(text), "{id}", escape(msg.ID),
 			"{secret}", escape(g.Secret)).Replace(template)
