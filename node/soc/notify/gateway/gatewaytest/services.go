@@ -94,6 +94,7 @@ func Robot(t testing.TB, kind string) *Server {
 			code = limit.Admit()
 		}
 		if kind == gateway.DingTalk {
+			// DingTalk mentions only those numbers that also appear in the text.
 			m.Text.Mobiles = slices.DeleteFunc(m.At.AtMobiles, func(number string) bool {
 				return !strings.Contains(m.Text.Content, "@"+number)
 			})
