@@ -79,10 +79,10 @@ func (r *reader) checkTables() {
 	gap := ""
 	given := map[string]string{}
 	for n := range combinations {
-		for _, a := range domains {
+		for _, domain := range domains {
 			// n is a mixed-radix number with one digit for each fact.
-			given[a.key] = a.values[n%len(a.values)]
-			n /= len(a.values)
+			given[domain.key] = domain.values[n%len(domain.values)]
+			n /= len(domain.values)
 		}
 		found := false
 		for _, t := range r.plan.Levels.Tables {
@@ -92,9 +92,9 @@ func (r *reader) checkTables() {
 			}
 		}
 		if !found && gap == "" {
-			for _, a := range domains {
-				f, _ := r.plan.Fact(a.key)
-				gap += fmt.Sprintf(" %s=%s", f.ZH, r.answerLabel(f, given[a.key]))
+			for _, domain := range domains {
+				f, _ := r.plan.Fact(domain.key)
+				gap += fmt.Sprintf(" %s=%s", f.ZH, r.answerLabel(f, given[domain.key]))
 			}
 		}
 	}
@@ -162,21 +162,21 @@ func (r *reader) checkCycles() {
 	// waits maps each event to the events that must precede it. Only unconditional gates count.
 	waits := map[string][]string{}
 	for _, g := range r.plan.Gates {
-		for _, f := range g.For {
-			for _, n := range g.Needs {
-				if n.Event != nil && len(f.Where) == 0 && len(g.After) == 0 {
-					waits[f.Event] = append(waits[f.Event], n.Event.Event)
+		for _, target := range g.For {
+			for _, need := range g.Needs {
+				if need.Event != nil && len(target.Where) == 0 && len(g.After) == 0 {
+					waits[target.Event] = append(waits[target.Event], need.Event.Event)
 				}
 			}
 		}
 	}
 	for _, g := range r.plan.Gates {
-		for _, f := range g.For {
+		for _, target := range g.For {
 			seen := map[string]bool{}
-			for todo := slices.Clone(waits[f.Event]); len(todo) > 0; todo = todo[1:] {
-				if todo[0] == f.Event && len(f.Where) == 0 {
+			for todo := slices.Clone(waits[target.Event]); len(todo) > 0; todo = todo[1:] {
+				if todo[0] == target.Event && len(target.Where) == 0 {
 					r.addProblem(g.at, "%s waits for itself: no step of the circle can ever be taken",
-						r.plan.ChineseName(chapterEvent, f.Event))
+						r.plan.ChineseName(chapterEvent, target.Event))
 					return
 				}
 				if !seen[todo[0]] {

@@ -30,20 +30,20 @@ func Diff(old, changed *Plan) []Change {
 	oldValues := a.values()
 	newValues := b.values()
 	var all []Change
-	for _, l := range a {
-		if newValue := newValues[l.where]; newValue != l.value {
-			all = append(all, Change{Where: l.where, Old: l.value, New: newValue})
+	for _, leaf := range a {
+		if newValue := newValues[leaf.path]; newValue != leaf.value {
+			all = append(all, Change{Where: leaf.path, Old: leaf.value, New: newValue})
 		}
 	}
-	for _, l := range b {
-		if oldValues[l.where] == "" {
-			all = append(all, Change{Where: l.where, New: l.value})
+	for _, leaf := range b {
+		if oldValues[leaf.path] == "" {
+			all = append(all, Change{Where: leaf.path, New: leaf.value})
 		}
 	}
 	return all
 }
 
-type pathValue struct{ where, value string }
+type pathValue struct{ path, value string }
 
 type pathValues []pathValue
 
@@ -51,7 +51,7 @@ type pathValues []pathValue
 func (v pathValues) values() map[string]string {
 	at := make(map[string]string, len(v))
 	for _, o := range slices.Backward(v) {
-		at[o.where] = o.value
+		at[o.path] = o.value
 	}
 	return at
 }
@@ -116,16 +116,16 @@ func omitsDataKindCondition(mine map[string]string, where string) bool {
 // limits that it lists under tighten must not be longer.
 func (p *Plan) CheckAgainst(parent *Plan) error {
 	var problems Problems
-	mine := p.flattened().values()
-	theirs := parent.flattened()
+	ownValues := p.flattened().values()
+	parentValues := parent.flattened()
 	for _, chapter := range parent.fixed {
 		where := strings.ReplaceAll(chapter, ".", "/")
-		for _, l := range theirs {
-			inChapter := l.where == where || strings.HasPrefix(l.where, where+"/")
-			differs := mine[l.where] != l.value
-			if inChapter && differs && !omitsDataKindCondition(mine, l.where) {
+		for _, leaf := range parentValues {
+			inChapter := leaf.path == where || strings.HasPrefix(leaf.path, where+"/")
+			differs := ownValues[leaf.path] != leaf.value
+			if inChapter && differs && !omitsDataKindCondition(ownValues, leaf.path) {
 				problems = append(problems, p.root.get("id").problem("%s is fixed by %s: it must be %q, not %q",
-					l.where, parent.ID, l.value, mine[l.where]))
+					leaf.path, parent.ID, leaf.value, ownValues[leaf.path]))
 			}
 		}
 	}

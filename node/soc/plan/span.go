@@ -70,7 +70,7 @@ func readSpan(text string) (Span, bool) {
 
 // longerThan reports whether s is longer than o. AtOnce is the shortest span, and any other term is longer than every
 // number. Five working days count as seven days.
-func (s Span) longerThan(span Span) bool {
+func (s Span) longerThan(other Span) bool {
 	length := func(s Span) time.Duration {
 		day := 24 * time.Hour
 		switch s.Unit {
@@ -92,7 +92,7 @@ func (s Span) longerThan(span Span) bool {
 		}
 		return 1 << 62
 	}
-	return length(s) > length(span)
+	return length(s) > length(other)
 }
 
 // AtOnce is the stored name of 立即, a time limit without a number.
