@@ -146,7 +146,8 @@ func (t Table) Row(holds func(Cond) bool) *Row {
 	return nil
 }
 
-// Holds reports whether any of the given values satisfies the condition.
+// Holds reports whether any of the given values satisfies the condition: it is in c.In or, if that is empty, it is a
+// number of at least c.Least.
 func (c Cond) Holds(given ...string) bool {
 	return slices.ContainsFunc(given, func(v string) bool {
 		if len(c.In) == 0 {
@@ -157,7 +158,8 @@ func (c Cond) Holds(given ...string) bool {
 	})
 }
 
-// checkCycles finds events that depend on themselves through gates.
+// checkCycles finds events that depend on themselves through gates. A gate makes the events in its For field wait for
+// those in its Needs field.
 func (r *reader) checkCycles() {
 	// waits maps each event to the events that must precede it. Only unconditional gates count.
 	waits := map[string][]string{}
@@ -172,6 +174,7 @@ func (r *reader) checkCycles() {
 	}
 	for _, g := range r.plan.Gates {
 		for _, target := range g.For {
+			// Follow the prerequisites of the event, breadth first, and see whether they lead back to it.
 			seen := map[string]bool{}
 			for todo := slices.Clone(waits[target.Event]); len(todo) > 0; todo = todo[1:] {
 				if todo[0] == target.Event && len(target.Where) == 0 {

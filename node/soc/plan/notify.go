@@ -15,7 +15,8 @@ type Notify struct {
 	QuietFrom, QuietUntil string        // such as 22:00
 	// ClocksBreakQuiet lets notifications about deadlines through during the quiet hours.
 	ClocksBreakQuiet bool
-	// roles in charge of an incident: Emergency during a response, Standing at other times
+	// Standing and Emergency list the roles in charge of an incident: Emergency during a response, and Standing at
+	// other times.
 	Standing, Emergency []string
 
 	// Problems are the errors in this chapter of the plan's own text. Plans written for releases that ignored the
@@ -28,7 +29,7 @@ type Notify struct {
 type NotifyRule struct {
 	For        string
 	Severities []int  // 1 critical to 4 low
-	Left       string // HalfLeft, NoneLeft, or empty for both
+	Left       string // time left until the deadline: HalfLeft, NoneLeft, or empty for both
 	Posts      []string
 	Roles      []string
 	Via        []string

@@ -170,7 +170,7 @@ var durationPattern = regexp.MustCompile(`^([1-9]\d{0,3}) ?(秒|分钟|小时|�
 // duration reads a fixed duration, which does not depend on the calendar.
 func (r *reader) duration(n *node) (d time.Duration) {
 	if m := durationPattern.FindStringSubmatch(n.text); m != nil {
-		count, _ := strconv.Atoi(m[1]) // four digits
+		count, _ := strconv.Atoi(m[1]) // cannot fail: the pattern allows only up to four digits
 		units := map[string]time.Duration{
 			"秒":  time.Second,
 			"分钟": time.Minute,

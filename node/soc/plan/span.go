@@ -68,8 +68,8 @@ func readSpan(text string) (Span, bool) {
 	return Span{N: n, Unit: units[m[2]]}, err == nil && (units[m[2]] != Years || n <= maxYears)
 }
 
-// longerThan reports whether s is longer than o. AtOnce is the shortest span, and any other term is longer than every
-// number. Five working days count as seven days.
+// longerThan reports whether s is longer than other. AtOnce is the shortest span, and any other term is longer than
+// every number. Five working days count as seven days.
 func (s Span) longerThan(other Span) bool {
 	length := func(s Span) time.Duration {
 		day := 24 * time.Hour

@@ -95,7 +95,7 @@ func (r *reader) chains(n *node) {
 			{"then", func(n *node) { c.Then = r.chainSteps(n) }},
 		}...))
 		r.requireKeys(rule, "a chain", "subject", "steps")
-		// a subject such as 启动响应 is also the event that the chain allows
+		// A subject such as 启动响应 (start the response) is also the name of the event that the chain allows.
 		c.Event = r.plan.words[chapterEvent][c.Subject.ZH]
 		r.plan.Chains = append(r.plan.Chains, c)
 	}
