@@ -96,7 +96,7 @@ func convert(r *listfile.Reading) []byte {
 			break
 		}
 		c.year = 0
-		// a first row that begins with a date is no header, even if it contains 节假日
+		// Text whose first row begins with a date has no header, even if that row contains a heading word such as 节假日.
 		start := document.Fold(string(s.Text[:min(len(s.Text), 64)]))
 		if beginsWithDate.MatchString(start) {
 			c.readLines(s.Text)
@@ -216,7 +216,7 @@ func kindOfRow(row table.Row) (string, error) {
 	if kind := cmp.Or(kindOf(listfile.Cell(row, "remark")), kindOf(listfile.Cell(row, "occasion"))); kind != "" {
 		return kind, nil
 	}
-	if _, has := row.Cell("days_worked"); has && row.Heading("days_off") == "" { // working days have their own column
+	if _, has := row.Cell("days_worked"); has && row.Heading("days_off") == "" { // working days have their own column, so this date is a day off
 		return kindOff, nil
 	}
 	return "", errors.New("no column says whether the day is off or worked: name it with --column HEADING=day, or the dates with --column HEADING=days_off")

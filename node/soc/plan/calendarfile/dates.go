@@ -112,7 +112,7 @@ func parseDate(text string, previous time.Time, year int) (time.Time, error) {
 			year = previous.Year() + 1
 		case !previous.IsZero():
 			year = previous.Year()
-		case year == 0 || month == 12: // New Year's holiday may begin in the year before the title's
+		case year == 0 || month == 12: // a December date may belong to the year before the title's
 			return previous, fmt.Errorf("%q has no year; write 2027-05-08, or save the workbook as XLSX", text)
 		}
 		text = fmt.Sprintf("%d-%d-%s", year, month, m[2])
