@@ -112,12 +112,12 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 	if len(positions) == 0 {
 		return nil, nil
 	}
-	at := slices.IndexFunc(positions, func(p chainPosition) bool {
+	matched := slices.IndexFunc(positions, func(p chainPosition) bool {
 		return e.By == "" || e.Kind == notified || ev.hasRole(e.By, p.role)
 	})
-	if at < 0 {
-		needs := positions[0]
-		if needs.stepIndex == len(c.Steps) { // name the signature that is still missing
+	if matched < 0 {
+		expected := positions[0]
+		if expected.stepIndex == len(c.Steps) { // name the signature that is still missing
 			for n, s := range c.Steps {
 				if isSignature(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
 					return newRefusal(WrongRole, c.Clause, ev.describeStep(s)), nil
@@ -125,12 +125,12 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 			}
 		}
 		return newRefusal(WrongRole, c.Clause,
-			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: e.Kind}, Who: needs.role})), nil
+			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: e.Kind}, Who: expected.role})), nil
 	}
-	for n, s := range c.Steps[:positions[at].stepIndex] {
+	for n, s := range c.Steps[:positions[matched].stepIndex] {
 		if isSignature(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
 			reason := WrongOrder
-			if positions[at].stepIndex == len(c.Steps) {
+			if positions[matched].stepIndex == len(c.Steps) {
 				reason = NotApproved
 			}
 			return nil, newRefusal(reason, c.Clause, ev.describeStep(s))

@@ -168,7 +168,7 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 // pause.
 func (ev *evaluator) applyAdjustments(r *clockRun) {
 	zone := r.Start.Location()
-	var paused time.Time
+	var pausedAt time.Time
 	for i := r.start; i <= r.end; i++ {
 		e := &ev.events[i]
 		until, err := parseTime(e.Attrs["until"], zone)
@@ -180,14 +180,14 @@ func (ev *evaluator) applyAdjustments(r *clockRun) {
 			r.Due = due
 		case err == nil && e.Kind == extended && r.rule.Extend != nil && ev.refersTo(e, r.rule):
 			r.Due = due
-		case paused.IsZero() && ev.matchesAny(r.rule.PauseFrom, i):
-			paused = e.At
-		case !paused.IsZero() && ev.matchesAny(r.rule.PauseTo, i):
-			r.Due = ev.extendByPause(r.Due, r.rule.Within, paused, e.At)
-			paused = time.Time{}
+		case pausedAt.IsZero() && ev.matchesAny(r.rule.PauseFrom, i):
+			pausedAt = e.At
+		case !pausedAt.IsZero() && ev.matchesAny(r.rule.PauseTo, i):
+			r.Due = ev.extendByPause(r.Due, r.rule.Within, pausedAt, e.At)
+			pausedAt = time.Time{}
 		}
 	}
-	r.Paused = !paused.IsZero()
+	r.Paused = !pausedAt.IsZero()
 }
 
 // refersTo reports whether an event names this deadline rule, by id or by name. An event that names none refers to all.
@@ -208,17 +208,17 @@ func (ev *evaluator) extendByPause(d plan.Due, s plan.Span, from, until time.Tim
 		d.At = d.At.Add(until.Sub(from))
 		return d
 	}
-	lost := 0
+	lostDays := 0
 	for day := plan.Midnight(from).AddDate(0, 0, 1); !day.After(plan.Midnight(until)); day = day.AddDate(0, 0, 1) {
 		if s.Unit != plan.Workdays || ev.calendar.IsWorkday(day) {
-			lost++
+			lostDays++
 		}
 	}
 	unit := plan.Days
 	if s.Unit == plan.Workdays {
 		unit = plan.Workdays
 	}
-	return ev.calendar.After(d.At, plan.Span{N: lost, Unit: unit})
+	return ev.calendar.After(d.At, plan.Span{N: lostDays, Unit: unit})
 }
 
 // fulfillingEvent returns the index of the first event that fulfils a run for the recipient to, or -1.

@@ -161,13 +161,13 @@ func (ev *evaluator) refuseDueTime(i int) (r *Refusal) {
 			if p.Event != e.Kind {
 				continue
 			}
-			by := slices.IndexFunc(p.Where, func(c plan.Cond) bool {
+			unmetRole := slices.IndexFunc(p.Where, func(c plan.Cond) bool {
 				return c.Key == "by" && len(c.In) > 0 && !ev.hasAnyRole(e.By, c.In)
 			})
-			if by < 0 {
+			if unmetRole < 0 {
 				return nil
 			}
-			r = newRefusal(WrongRole, ev.Clocks[n].Clause, p.Where[by].In[0])
+			r = newRefusal(WrongRole, ev.Clocks[n].Clause, p.Where[unmetRole].In[0])
 		}
 	}
 	return r

@@ -113,7 +113,7 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 	for i := range ev.events {
 		if ev.isRecordOf(r, from, i) {
 			name := periodOf(r.Each, &ev.events[i])
-			if _, twice := recordByPeriod[name]; !twice {
+			if _, seen := recordByPeriod[name]; !seen {
 				recordByPeriod[name] = i
 			}
 			day, err := time.ParseInLocation(periodLayout(r.Each), name, now.Location())
@@ -193,13 +193,13 @@ func periodDue(r *plan.RecordList, day time.Time) plan.Due {
 	d := plan.Due{At: day, WholeDay: true}
 	switch r.Each {
 	case plan.EachMonth:
-		n, err := strconv.Atoi(r.Before)
+		dueDay, err := strconv.Atoi(r.Before)
 		if err != nil {
-			n = 31
+			dueDay = 31
 		}
 		nextMonth := day.AddDate(0, 1, 0)
 		daysInNextMonth := nextMonth.AddDate(0, 1, -1).Day()
-		d.At = nextMonth.AddDate(0, 0, min(n, daysInNextMonth)-1)
+		d.At = nextMonth.AddDate(0, 0, min(dueDay, daysInNextMonth)-1)
 	case plan.EachYear:
 		d.At = day.AddDate(1, 0, -1)
 		if before, err := time.ParseInLocation("2006-01-02", day.Format("2006-")+r.Before, day.Location()); err == nil {
