@@ -120,6 +120,8 @@ func applyCorrections(events []Event) []Event {
 			attrs[k] = v
 		}
 		for k, v := range correction.Attrs {
+			// "at" and "by" correct the event's time and actor. "event" and "reason" describe the correction itself.
+			// Any other key corrects the attribute of that name.
 			switch at, err := parseTime(v, correction.At.Location()); {
 			case k == "at" && err == nil:
 				all[i].At = at
@@ -150,6 +152,7 @@ func (ev *evaluator) holds(conds []plan.Cond, i int) bool {
 	facts := ev.factsAt(i)
 	for _, c := range conds {
 		given := facts[c.Key]
+		// The class is compared by its stored name. It also supplies the letter code if the facts give none.
 		class, ok := ev.Class(facts["class"])
 		switch {
 		case c.Key == "class" && ok:

@@ -22,7 +22,7 @@ func (ev *evaluator) subjectOf(i int) string {
 }
 
 // requestedLevel returns the level that applies to a subject at event i. During approval the case may have no level
-// yet, and the first signature supplies it.
+// yet. The level is then the one that the subject's most recent event states, unless the case was regraded since.
 func (ev *evaluator) requestedLevel(subject string, i int) plan.Level {
 	for j := i; j >= 0 && ev.events[j].Kind != regraded; j-- {
 		if l, ok := ev.Level(ev.events[j].Attrs["level"]); ok && ev.subjectOf(j) == subject {
@@ -70,8 +70,9 @@ func positionsOf(c *plan.Chain, event string) []chainPosition {
 	return all
 }
 
-// isSigned reports whether a step was taken before event i, for the same level, and since the action that the chain
-// allows last happened. Steps that precede the first event of a case count as taken.
+// isSigned reports whether a step of the chain was taken before event i. Only a step for the same level counts, and
+// only if the action that the chain allows has not happened since. Steps that precede the first event of a case count
+// as taken.
 func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 	s := c.Steps[step]
 	level := ev.requestedLevel(subject, min(i, ev.last()))
@@ -112,6 +113,8 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 	if len(positions) == 0 {
 		return nil, nil
 	}
+	// Find the position that the actor may take. The role is not checked if the event names no actor, or is a
+	// notification.
 	matched := slices.IndexFunc(positions, func(p chainPosition) bool {
 		return e.By == "" || e.Kind == notified || ev.hasRole(e.By, p.role)
 	})

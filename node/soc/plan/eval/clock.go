@@ -88,8 +88,8 @@ func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 	return all
 }
 
-// isFollowUp reports whether event i only repeats the report that started a numeric deadline, as a written report
-// follows a call. Such an event does not restart the recipient's deadline, unless the level has changed.
+// isFollowUp reports whether event i only repeats the report at index start, as a written report follows a call. Such
+// an event does not restart a deadline with a numeric time limit, unless the level has changed in between.
 func (ev *evaluator) isFollowUp(rule *plan.Clock, start, i int) bool {
 	if rule.Within.N == 0 || ev.events[start].Kind != reported || ev.events[i].Kind != reported {
 		return false
@@ -111,6 +111,7 @@ func owners(roles []string) []string {
 	return roles
 }
 
+// newRun evaluates a deadline rule for the responsible role from, over the events with the indexes start to end.
 func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clockRun {
 	began := ev.events[start].At
 	r := clockRun{rule: rule, start: start, end: end, Clock: Clock{

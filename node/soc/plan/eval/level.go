@@ -6,7 +6,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// decidedLevel returns the level set by the newest deciding event up to i, or 0 if there is none.
+// decidedLevel returns the level set by the newest deciding event up to i, or 0 if there is none. Levels are numbered
+// from 1, the most severe.
 func (ev *evaluator) decidedLevel(i int) plan.Level {
 	for ; i >= 0; i-- {
 		if l, ok := ev.Level(ev.events[i].Attrs["level"]); ok && ev.matchesAny(ev.Levels.DecidedBy, i) {
@@ -45,7 +46,8 @@ func Advise(p *plan.Plan, tables []plan.Table, facts map[string]string) *plan.Ro
 // beforeFirstEvent is the event index at which only the initial facts of a case are known.
 const beforeFirstEvent = -1
 
-// Unanswered returns the unanswered facts that are the only unmet condition of a row more severe than level.
+// Unanswered returns the unanswered facts that could raise the level. Each is the only unmet one of several conditions
+// in a row that is more severe than level.
 func Unanswered(p *plan.Plan, tables []plan.Table, facts map[string]string, level plan.Level) (keys []string) {
 	ev := newEvaluator(p, nil, Case{Facts: facts})
 	for _, row := range slices.Concat(tables...) {

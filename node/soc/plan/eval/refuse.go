@@ -80,7 +80,8 @@ func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
 	return nil
 }
 
-// refuseDisallowedReport refuses an optional report at a level at which the plan does not allow it.
+// refuseDisallowedReport refuses an optional report at a level at which the plan does not allow it. In a deadline rule
+// (plan.Clock), May marks the action as optional, and an empty Done means that the action is a report.
 func (ev *evaluator) refuseDisallowedReport(i int) *Refusal {
 	e := &ev.events[i]
 	if e.Kind != reported {
@@ -161,6 +162,8 @@ func (ev *evaluator) refuseDueTime(i int) (r *Refusal) {
 			if p.Event != e.Kind {
 				continue
 			}
+			// SetBy lists the events that may set the due time. Look for a condition on the actor that e does not meet.
+			// One pattern without such a condition is enough to allow e.
 			unmetRole := slices.IndexFunc(p.Where, func(c plan.Cond) bool {
 				return c.Key == "by" && len(c.In) > 0 && !ev.hasAnyRole(e.By, c.In)
 			})
@@ -195,7 +198,7 @@ func (ev *evaluator) refuseGates(i int) *Refusal {
 		}
 		since := ev.latestMatch(gate.Since, i-1)
 		missing := ev.unmetNeeds(gate.Needs, since, i)
-		// Report the alternative with the fewest unmet needs.
+		// NeedsAny lists alternative sets of needs. Report the alternative with the fewest unmet needs.
 		for k, needs := range gate.NeedsAny {
 			if m := ev.unmetNeeds(needs, since, i); k == 0 || len(m) < len(missing) {
 				missing = m
@@ -204,6 +207,7 @@ func (ev *evaluator) refuseGates(i int) *Refusal {
 		if len(missing) == 0 {
 			continue
 		}
+		// Say is the gate's own wording of the refusal. Without it, a standard reason is used.
 		r := newRefusal(Reason(gate.Say.EN), gate.Clause, missing[0].ZH+" | "+missing[0].EN)
 		r.Message = gate.Say.ZH
 		if r.Reason == "" {

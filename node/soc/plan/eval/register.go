@@ -74,6 +74,7 @@ func (ev *evaluator) intervalRuns(r *plan.RecordList, from string) []clockRun {
 		if !ev.isRecordOf(r, from, i) {
 			continue
 		}
+		// This record fulfils the previous run.
 		if n := len(all); n > 0 {
 			all[n-1].metIndexes = []int{i}
 			all[n-1].MetAt = ev.events[i].At
@@ -109,6 +110,7 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 			last = mode.Until
 		}
 	}
+	// Find the first record for each period. A record for a period before first extends the range back to that period.
 	recordByPeriod := map[string]int{}
 	for i := range ev.events {
 		if ev.isRecordOf(r, from, i) {
@@ -134,7 +136,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 			run.metIndexes = []int{i}
 			run.MetAt = ev.events[i].At
 		} else if r.During == "" && run.Due.LastInstant().Before(ev.since) {
-			// This period is waived. Include the next one, so that a new site sees when its first record is due.
+			// This period was due before the case's Since time, so it is waived. Include the next one, so that a new
+			// site sees when its first record is due.
 			if next := nextPeriod(r.Each, day); next.After(last) {
 				last = next
 			}
@@ -150,8 +153,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 	return all
 }
 
-// periodOf returns the period that a record covers: the one that it names, or else the day or year of its creation, or
-// the month before it.
+// periodOf returns the period that a record covers. A record may name its period. Otherwise a daily or yearly record
+// covers the day or year in which it was made, and a monthly record covers the month before.
 func periodOf(each plan.Period, e *Event) string {
 	if named := e.Attrs[string(each)]; named != "" {
 		return named

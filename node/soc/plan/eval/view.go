@@ -11,7 +11,7 @@ import (
 type View struct {
 	Level       plan.Level
 	LevelClause string // clause of the decision table row that matches the facts
-	Code, Sub   string // letter codes from LD/T 04-2022
+	Code, Sub   string // the incident's class and subclass, as letter codes of the standard LD/T 04-2022
 	State       plan.Word
 	Next        plan.Word
 	Clocks      []Clock // the deadlines that are running, and those that were met
@@ -76,6 +76,7 @@ func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View 
 		v.Code = class.Code
 		v.Sub = class.Sub
 	}
+	// The case is in the last state of the plan's flow whose starting event has happened.
 	for _, s := range p.Flow {
 		if ev.latestMatch(s.After, ev.last()) >= 0 {
 			v.State, v.Next = s.State, s.Next
@@ -123,7 +124,7 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 	}
 }
 
-// updateNextChange moves NextChange forward to c's due or reminder time, if that comes sooner.
+// updateNextChange sets NextChange to c's due or reminder time, if that is in the future and comes sooner.
 func (v *View) updateNextChange(now time.Time, c Clock) {
 	if c.Done() || c.Paused {
 		return
@@ -162,6 +163,8 @@ func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 	}
 }
 
+// addDuties adds the duties of the plan's tasks that have begun. A task applies either during a mode, or after an
+// event.
 func (ev *evaluator) addDuties(v *View, now time.Time) {
 	for i := range ev.Tasks {
 		t := &ev.Tasks[i]
