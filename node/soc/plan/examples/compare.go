@@ -360,13 +360,13 @@ func matchesWord(want string, have plan.Word) bool {
 	if want == have.ZH || want == have.EN {
 		return true
 	}
-	w, h := stems(want), stems(have.EN)
-	for _, word := range h {
-		if len(w) > 0 && w[0] == word {
-			w = w[1:]
+	wanted, available := stems(want), stems(have.EN)
+	for _, word := range available {
+		if len(wanted) > 0 && wanted[0] == word {
+			wanted = wanted[1:]
 		}
 	}
-	return len(w) == 0
+	return len(wanted) == 0
 }
 
 func emptyOrEqual(want string, have plan.Word) bool {
