@@ -360,6 +360,7 @@ func matchesWord(want string, have plan.Word) bool {
 	if want == have.ZH || want == have.EN {
 		return true
 	}
+	// The wanted stems must occur in order among the term's stems.
 	wanted, available := stems(want), stems(have.EN)
 	for _, word := range available {
 		if len(wanted) > 0 && wanted[0] == word {
