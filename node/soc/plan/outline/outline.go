@@ -86,6 +86,7 @@ func Of(p *plan.Plan) *Outline {
 			o.addCell(&o.Times, row, c.Levels, Outcome{Text: spanText(p, c.Within), Clause: c.Clause})
 		}
 	}
+	// Each approval chain becomes a cell that names the role of its deciding step.
 	for _, c := range p.Chains {
 		steps := slices.Concat(c.Steps, c.Then)
 		if i := slices.IndexFunc(steps, func(s plan.ApprovalStep) bool { return s.Event.EN == c.Event }); i >= 0 {
@@ -132,7 +133,8 @@ func (o *Outline) addCell(rows *[]Row, row Row, levels []plan.Level, cell Outcom
 	}
 }
 
-// addCriterion adds a row of a decision table under its last condition. The other conditions become the note.
+// addCriterion adds a row of a decision table to Criteria, named after its last condition. The other conditions become
+// the note. A row without conditions is the table's fallback.
 func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 	row := Row{Name: Word{"以上都不是", "none of these"}}
 	answer := Word{"其余情形", "all else"}

@@ -63,7 +63,7 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	})
 	t.Rule = rowIndex + 1 // rules are numbered from 1, so 0 means that there is no such row
 	for _, x := range v.Clocks {
-		// such a year cannot be shown or encoded as JSON
+		// Skip a deadline whose year cannot be shown or encoded as JSON.
 		if year := x.Due.LastInstant().Year(); year < 1 || year > 9999 {
 			continue
 		}
