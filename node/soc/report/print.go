@@ -38,7 +38,7 @@ func (r *report) document(now time.Time) *printdoc.Document {
 	if w.Version != 1 {
 		d.Number += fmt.Sprintf("（更正，第 %d 版）", w.Version)
 	}
-	tables := 0
+	tableNumber := 0
 	for i, s := range r.sections() {
 		chineseNumeral := string([]rune("一二三四五六七八九十")[i])
 		d.Blocks = append(d.Blocks, printdoc.Block{Heading: chineseNumeral + "、" + s.Title.ZH},
@@ -49,8 +49,8 @@ func (r *report) document(now time.Time) *printdoc.Document {
 		}
 		for _, t := range sections()[i].tablesOf(summary) {
 			if len(t.Rows) > 0 {
-				tables++
-				t.Caption = fmt.Sprintf("表 %d　%s", tables, t.Caption)
+				tableNumber++
+				t.Caption = fmt.Sprintf("表 %d　%s", tableNumber, t.Caption)
 				d.Blocks = append(d.Blocks, printdoc.Block{Table: &t})
 			}
 		}
@@ -118,11 +118,11 @@ func riskTables(summary *stats.Summary) []printdoc.Table {
 	if summary.Risk == nil {
 		return tables
 	}
-	table := func(caption, rowHeading string, rows []stats.RiskRow, scored bool) {
+	addTable := func(caption, rowHeading string, rows []stats.RiskRow, withScore bool) {
 		t := printdoc.Table{Caption: caption, Columns: []string{rowHeading, "待修复漏洞", "危急", "高危", "中危", "低危"}}
 		total := summary.Risk.Total
 		total.Name = "合计"
-		if scored {
+		if withScore {
 			t.Columns = append(t.Columns, "态势得分")
 		}
 		for _, r := range append(slices.Clip(rows), total) {
@@ -130,16 +130,16 @@ func riskTables(summary *stats.Summary) []printdoc.Table {
 			for _, n := range r.Levels {
 				cells = append(cells, printdoc.Count(n))
 			}
-			if scored {
+			if withScore {
 				cells = append(cells, scoreText(r.Score))
 			}
 			t.Rows = append(t.Rows, cells)
 		}
 		tables = append(tables, t)
 	}
-	table("各地区漏洞和态势（统计时）", "地区", summary.Risk.Regions, true)
+	addTable("各地区漏洞和态势（统计时）", "地区", summary.Risk.Regions, true)
 	if len(summary.Risk.Units) > 0 {
-		table("各单位漏洞（统计时）", "单位", summary.Risk.Units, false)
+		addTable("各单位漏洞（统计时）", "单位", summary.Risk.Units, false)
 	}
 	return tables
 }

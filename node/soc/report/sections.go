@@ -128,10 +128,10 @@ func numbers(summary *stats.Summary) (list []Number) {
 			}, Number{Name: "态势得分", Value: scoreText(r.Total.Score)})
 	}
 	change := "持平"
-	if more := summary.Total[stats.Alerts] - summary.PreviousAlerts; more > 0 {
-		change = "增加 " + percent(more, summary.PreviousAlerts)
-	} else if more < 0 {
-		change = "减少 " + percent(-more, summary.PreviousAlerts)
+	if increase := summary.Total[stats.Alerts] - summary.PreviousAlerts; increase > 0 {
+		change = "增加 " + percent(increase, summary.PreviousAlerts)
+	} else if increase < 0 {
+		change = "减少 " + percent(-increase, summary.PreviousAlerts)
 	}
 	closedShare := percent(summary.Total[stats.Closed], summary.Total[stats.Tickets])
 	return append(list,
@@ -257,14 +257,14 @@ func suggestIncidents(summary *stats.Summary) string {
 }
 
 func suggestRisks(summary *stats.Summary) string {
-	now := ""
+	currentState := ""
 	if summary.Risk != nil {
-		now = "目前共有待修复漏洞 {待修复漏洞} 个，其中高危以上 {高危以上漏洞} 个。"
+		currentState = "目前共有待修复漏洞 {待修复漏洞} 个，其中高危以上 {高危以上漏洞} 个。"
 		if summary.Risk.Total.Score != nil {
-			now += "安全态势得分 {态势得分} 分。"
+			currentState += "安全态势得分 {态势得分} 分。"
 		}
 	}
-	return now + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + topRowsSentence("未修复漏洞较多的是", summary.Units, stats.Unfixed) +
+	return currentState + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + topRowsSentence("未修复漏洞较多的是", summary.Units, stats.Unfixed) +
 		topRowsSentence("安全事件较多的是", summary.Units, stats.Incidents)
 }
 

@@ -232,8 +232,8 @@ func (svc *Service) update(ctx context.Context, who Caller, id, action string, f
 }
 
 const (
-	actionWrite  = "write"  // the action of editing a section's text
-	textBytesMax = 48 << 10 // two of the longest edits
+	actionWrite         = "write"  // the action of editing a section's text
+	sectionTextBytesMax = 48 << 10 // two of the longest edits
 )
 
 // Write replaces the text of a section. If another user has changed it in the meantime, their paragraphs are kept and
@@ -253,7 +253,7 @@ func (svc *Service) Write(ctx context.Context, who Caller, id, sectionID string,
 			text.Body = strings.Join(append(theirs, mine...), "\n")
 			text.Merged = true
 		}
-		if len(text.Body) > textBytesMax {
+		if len(text.Body) > sectionTextBytesMax {
 			return refusal("和别人写的合起来太长，先删减", "together with what others have written it is too long: shorten it")
 		}
 		r.Workflow.Texts[sectionID] = text
