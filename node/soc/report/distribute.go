@@ -32,6 +32,8 @@ const (
 	editionTTL = 3 * 365 * 24 * time.Hour
 )
 
+// editionOf returns the topic, home and key under which a report's edition is filed. A report's ID begins with the code
+// of the issuing site.
 func editionOf(id string) acts.Case {
 	site, _, _ := strings.Cut(id, "-")
 	return acts.Case{Topic: topicEdition, Home: identity.Site(site), Key: id}
@@ -144,6 +146,8 @@ type inbox struct {
 	reports     map[string]workflow
 }
 
+// listReceived returns the reports of other sites. It first updates the inbox with the editions that have changed in
+// the log since the last call.
 func (svc *Service) listReceived() (list []workflow, err error) {
 	in := &svc.inbox
 	changed := map[string]bool{}
@@ -243,6 +247,7 @@ func (svc *Service) speaksFor(who Caller, r Receiver) bool {
 	return slices.Contains(who.Units, r.Unit)
 }
 
+// owedReceipts returns the receivers that have no receipt yet and for which the caller may give one.
 func (svc *Service) owedReceipts(who Caller, receivers []Receiver) (list []Receiver) {
 	for _, r := range receivers {
 		if r.Read.IsZero() && svc.speaksFor(who, r) {

@@ -146,7 +146,7 @@ func (svc *Service) Assess(ctx context.Context, who cases.Caller, period string)
 		return cases.RecordList{}, err
 	}
 	entry := cases.Entry{Text: "统计期 " + sheet.Period.Name, Fields: map[string]string{}}
-	// Each group becomes one field, with a line for each indicator. textIf adds its text only if the count is not zero.
+	// Each group becomes one field, with a line for each indicator.
 	for _, g := range sheet.Groups {
 		for i, indicator := range g.Indicators {
 			line := indicator.Name.ZH + " " + indicator.Value

@@ -12,8 +12,8 @@ import (
 
 const (
 	pollInterval = time.Minute
-	// notifications are sent this long after a report's last step; a report that arrives later only appears in the list
-	// as unread
+	// notifyWindow is how long after a report's last step notifications are still sent. A report that arrives later
+	// only appears in the list as unread.
 	notifyWindow = 7 * 24 * time.Hour
 )
 

@@ -30,8 +30,7 @@ func (r *report) document(now time.Time) *printdoc.Document {
 		Date:     printdoc.Date(now),
 		Title:    w.Title.ZH,
 	}
-	// textIf yields its text only if the count is not zero. The number shows the issue of the period, if any, and the
-	// version of a correction.
+	// The number shows the issue of the period, if any, and the version of a correction.
 	if w.Period.Number != 0 {
 		d.Number = fmt.Sprintf("第 %d 期", w.Period.Number)
 	}
@@ -118,6 +117,8 @@ func riskTables(summary *stats.Summary) []printdoc.Table {
 	if summary.Risk == nil {
 		return tables
 	}
+	// addTable adds a table of open vulnerabilities by level, with a row for the total. If withScore is set, the last
+	// column holds the posture score.
 	addTable := func(caption, rowHeading string, rows []stats.RiskRow, withScore bool) {
 		t := printdoc.Table{Caption: caption, Columns: []string{rowHeading, "待修复漏洞", "危急", "高危", "中危", "低危"}}
 		total := summary.Risk.Total

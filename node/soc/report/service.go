@@ -233,7 +233,7 @@ func (svc *Service) update(ctx context.Context, who Caller, id, action string, f
 
 const (
 	actionWrite         = "write"  // the action of editing a section's text
-	sectionTextBytesMax = 48 << 10 // two of the longest edits
+	sectionTextBytesMax = 48 << 10 // room for two edits of the maximum length to be merged
 )
 
 // Write replaces the text of a section. If another user has changed it in the meantime, their paragraphs are kept and
