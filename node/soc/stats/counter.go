@@ -59,10 +59,10 @@ var ErrScope = errors.New("no such site here or below")
 type tally struct {
 	*Counter
 	Summary
-	top     identity.Site // top site of the scope
-	topOnly bool
-	names   map[string]string // of sites, by code
-	units   map[string]*Row
+	top       identity.Site // top site of the scope
+	topOnly   bool
+	siteNames map[string]string // of sites, by code
+	units     map[string]*Row
 }
 
 // Count returns the statistics of a period up to until, for this site and all below it. A report stores this result.
@@ -87,29 +87,29 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 	}
 	code, alone := strings.CutSuffix(cmp.Or(scope, c.Site.String()), "!")
 	t := &tally{
-		Counter: c,
-		top:     identity.Site(code),
-		topOnly: alone,
-		names:   map[string]string{},
-		units:   map[string]*Row{},
+		Counter:   c,
+		top:       identity.Site(code),
+		topOnly:   alone,
+		siteNames: map[string]string{},
+		units:     map[string]*Row{},
 	}
 	// browsers query with at most this precision
 	t.Summary = Summary{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}}
 	for _, s := range sites {
 		code := s.Code.String()
-		t.names[code] = cmp.Or(s.Name, code)
+		t.siteNames[code] = cmp.Or(s.Name, code)
 		if s.Code == t.top {
-			name := t.names[code]
+			name := t.siteNames[code]
 			if s.Code == c.Site || slices.ContainsFunc(sites, func(child Site) bool { return child.Parent == s.Code }) {
 				// The suffix means "this tier only": the row excludes the sites below.
 				name += "本级"
 			}
 			t.Regions = append(t.Regions, Row{Name: name, Scope: code + "!", Counts: Counts{}})
 		} else if s.Parent == t.top && !alone {
-			t.Regions = append(t.Regions, Row{Name: t.names[code], Scope: code, Counts: Counts{}})
+			t.Regions = append(t.Regions, Row{Name: t.siteNames[code], Scope: code, Counts: Counts{}})
 		}
 	}
-	if scope != "" && t.names[code] == "" {
+	if scope != "" && t.siteNames[code] == "" {
 		return nil, fmt.Errorf("%.20q: %w", code, ErrScope)
 	}
 	return t, nil
@@ -251,7 +251,7 @@ func (t *tally) runQuery(
 		return nil, err
 	}
 	for _, s := range a.Sites {
-		name := cmp.Or(t.names[s.GetSite()], s.GetSite())
+		name := cmp.Or(t.siteNames[s.GetSite()], s.GetSite())
 		if s.GetCompleteness() != wire.Answered && !slices.Contains(t.Missing, name) {
 			t.Missing = append(t.Missing, name)
 		}
@@ -334,7 +334,7 @@ func (t *tally) countDays(ctx context.Context) error {
 
 // sortRows sorts the rows, and appends a row for the counts that belong to no listed unit.
 func (t *tally) sortRows() {
-	by := func(measures ...string) func(a, b Row) int {
+	descendingBy := func(measures ...string) func(a, b Row) int {
 		return func(a, b Row) int {
 			for _, m := range measures {
 				if a.Counts[m] != b.Counts[m] {
@@ -349,8 +349,8 @@ func (t *tally) sortRows() {
 		t.Units = append(t.Units, *u)
 	}
 	slices.Sort(t.Missing)
-	slices.SortFunc(t.Regions, by(Alerts))
-	slices.SortFunc(t.Units, by(Unfixed, Incidents, Late, Tickets, Alerts))
+	slices.SortFunc(t.Regions, descendingBy(Alerts))
+	slices.SortFunc(t.Units, descendingBy(Unfixed, Incidents, Late, Tickets, Alerts))
 	t.Units = t.Units[:min(len(t.Units), unitsMax)]
 	if !t.addsUp(t.Units) {
 		t.Units = append(t.Units, Row{Counts: t.remainder(t.Units)})

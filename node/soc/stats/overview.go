@@ -64,11 +64,11 @@ type Overview struct {
 
 // Overview counts a period and the one before it within a scope.
 func (c *Counter) Overview(ctx context.Context, scope string, p Period, until time.Time) (*Overview, error) {
-	now, err := c.count(ctx, scope, p, until)
+	current, err := c.count(ctx, scope, p, until)
 	if err != nil {
 		return nil, err
 	}
-	from, to := p.previousRange(now.Until)
+	from, to := p.previousRange(current.Until)
 	earlier := periodAt(p.Kind, from)
 	if p.Kind == DayRange {
 		earlier = periodNamed(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
@@ -82,18 +82,18 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 	}
 	slices.Sort(before.Missing)
 	o := &Overview{Scores: map[string]int{}}
-	for _, t := range []*tally{now, before} {
+	for _, t := range []*tally{current, before} {
 		partial, err := t.countWorkload(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("count the alert groups of %s: %w", t.Period.Name, err)
 		}
 		o.Partial = o.Partial || partial
 	}
-	if err := o.addScores(ctx, now); err != nil {
+	if err := o.addScores(ctx, current); err != nil {
 		return nil, fmt.Errorf("score the posture: %w", err)
 	}
-	err = now.countFindings()
-	o.Now, o.Before = now.Summary, before.Summary
+	err = current.countFindings()
+	o.Now, o.Before = current.Summary, before.Summary
 	return o, err
 }
 

@@ -44,19 +44,19 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 	}); err != nil {
 		return nil, fmt.Errorf("count the vulnerabilities: %w", err)
 	}
-	for p := range found {
-		t.region(p.site) // adds a row for a site that has left the tree
+	for key := range found {
+		t.region(key.site) // adds a row for a site that has left the tree
 	}
 	out := &Risk{Regions: make([]RiskRow, len(t.Regions))}
 	units := map[string]*RiskRow{}
-	for p, n := range found {
-		if units[p.unit] == nil {
-			units[p.unit] = &RiskRow{Name: p.unit}
+	for key, n := range found {
+		if units[key.unit] == nil {
+			units[key.unit] = &RiskRow{Name: key.unit}
 		}
-		out.Total.add(p.level, n)
-		region := slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, p.site) })
-		out.Regions[region].add(p.level, n)
-		units[p.unit].add(p.level, n)
+		out.Total.add(key.level, n)
+		region := slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, key.site) })
+		out.Regions[region].add(key.level, n)
+		units[key.unit].add(key.level, n)
 	}
 	rest := cmp.Or(units[""], &RiskRow{})
 	delete(units, "")
