@@ -93,7 +93,7 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 		siteNames: map[string]string{},
 		units:     map[string]*Row{},
 	}
-	// browsers query with at most this precision
+	// Until is truncated to milliseconds, because browsers query with at most this precision.
 	t.Summary = Summary{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}}
 	for _, s := range sites {
 		code := s.Code.String()
@@ -259,6 +259,7 @@ func (t *tally) runQuery(
 	return a, nil
 }
 
+// countAlerts counts all alerts and the high ones, in total, by region and by unit, and then the high ones by day.
 func (t *tally) countAlerts(ctx context.Context) error {
 	for measure, filter := range map[string]string{Alerts: "*", High: highFilter} {
 		a, err := t.runQuery(ctx, filter, t.Period.From, t.Until, &wire.Figure{Field: unitField, Top: unitsMax})
@@ -271,7 +272,7 @@ func (t *tally) countAlerts(ctx context.Context) error {
 		}
 		for _, v := range a.Figures.GetValues() {
 			names := []string{v.GetValue()}
-			// labels are JSON lists; any other value is the name itself
+			// A label is a JSON list of unit names. Any other value fails to parse, and is used as the name itself.
 			_ = json.Unmarshal([]byte(v.GetValue()), &names)
 			unit := t.unit(strings.Join(names, "、"))
 			unit.Filter = fmt.Sprintf("%s:=%q", unitField, v.GetValue())
@@ -314,6 +315,7 @@ func (t *tally) countKindsAndPrevious(ctx context.Context) error {
 
 // countDays counts the high and critical alerts of each day.
 func (t *tally) countDays(ctx context.Context) error {
+	// Shift the one-day buckets so that they start at midnight in the period's time zone.
 	_, utcOffset := t.Period.From.Zone()
 	a, err := t.runQuery(ctx, highFilter, t.Period.From, t.Until, &wire.Figure{
 		Step:   int64(day),

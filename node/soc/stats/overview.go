@@ -71,6 +71,7 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 	from, to := p.previousRange(current.Until)
 	earlier := periodAt(p.Kind, from)
 	if p.Kind == DayRange {
+		// A range of days is named FIRST_LAST. The previous range ends on the day before p begins.
 		earlier = periodNamed(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
 	}
 	before, err := c.newTally(scope, earlier, to)
@@ -97,6 +98,8 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 	return o, err
 }
 
+// countWorkload adds the measures of alert groups to the total and the regions. partial is true if some groups could
+// not be counted.
 func (t *tally) countWorkload(ctx context.Context) (partial bool, err error) {
 	if !t.Until.After(t.Period.From) {
 		return false, nil

@@ -78,7 +78,8 @@ func periodNamed(name string, now time.Time) Period {
 		}
 		return Period{Name: name, Kind: DayRange, Purpose: purpose, Year: from.Year(), From: from, To: to.Add(day)}
 	}
-	// An error can be ignored: no period in the search below will match the name.
+	// All other names begin with a year, so search that year's periods for the name. A parse error can be ignored,
+	// because no period will then match.
 	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing())
 	for _, kind := range []string{Week, Month, Half, Year} {
 		if name == kind {
@@ -97,6 +98,7 @@ func periodNamed(name string, now time.Time) Period {
 func periodAt(kind string, at time.Time) Period {
 	at = at.In(Beijing())
 	p := Period{Kind: kind, Year: at.Year()}
+	// date returns a midnight in the year of at. Values out of range roll over, so month 13 is the next January.
 	date := func(month, day int) time.Time {
 		return time.Date(at.Year(), time.Month(month), day, 0, 0, 0, 0, at.Location())
 	}

@@ -25,6 +25,8 @@ type RiskRow struct {
 	Score  *int     `json:"score,omitempty" doc:"of the posture; absent for units, and without assets"`
 }
 
+// add counts n open vulnerabilities of a level, from 1 (critical) to 4. A level outside that range counts as the
+// nearest one.
 func (r *RiskRow) add(level int, n int64) {
 	r.Open += n
 	level = min(max(level, 1), len(r.Levels))
@@ -58,6 +60,8 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 		out.Regions[region].add(key.level, n)
 		units[key.unit].add(key.level, n)
 	}
+	// A final row without a name collects the vulnerabilities that have no unit, and those of the units beyond
+	// unitsMax.
 	rest := cmp.Or(units[""], &RiskRow{})
 	delete(units, "")
 	worstFirst := slices.SortedFunc(maps.Values(units), func(a, b *RiskRow) int {
@@ -75,6 +79,7 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 	if rest.Open > 0 {
 		out.Units = append(out.Units, *rest)
 	}
+	// This Overview only serves to collect the posture scores.
 	scores := Overview{Scores: map[string]int{}}
 	if err := scores.addScores(ctx, t); err != nil {
 		return nil, fmt.Errorf("score the posture: %w", err)
