@@ -150,8 +150,8 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 			}
 		}
 	}
-	expiry := func(hours int) time.Time {
-		return time.Now().Add(time.Duration(cmp.Or(decision.Hours, hours)) * time.Hour).UTC().Truncate(time.Second)
+	expiry := func(defaultHours int) time.Time {
+		return time.Now().Add(time.Duration(cmp.Or(decision.Hours, defaultHours)) * time.Hour).UTC().Truncate(time.Second)
 	}
 	switch {
 	// The group is already in the requested state.

@@ -196,30 +196,30 @@ func (c *storeCache) load(
 ) (groups map[ID]*Group, complete bool, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	s := cachedResult{scope: scope, from: dayOf(from), to: dayOf(to).Add(day), groups: map[ID]*Group{}}
+	fresh := cachedResult{scope: scope, from: dayOf(from), to: dayOf(to).Add(day), groups: map[ID]*Group{}}
 	c.results = slices.DeleteFunc(c.results, func(result cachedResult) bool {
 		return time.Since(result.at) > storeCacheTTL
 	})
 	held := 0
-	for _, a := range c.results {
-		if a.scope == scope && a.from.Equal(s.from) && a.to.Equal(s.to) {
-			return a.groups, a.parts < storedMax, nil
+	for _, cached := range c.results {
+		if cached.scope == scope && cached.from.Equal(fresh.from) && cached.to.Equal(fresh.to) {
+			return cached.groups, cached.parts < storedMax, nil
 		}
-		held += a.parts
+		held += cached.parts
 	}
 	for held > storedMax || len(c.results) >= maxCachedResults {
 		held -= c.results[0].parts
 		c.results = slices.Delete(c.results, 0, 1)
 	}
-	if err := c.alerts.Stored(ctx, scope, s.from, s.to, storedMax, func(part *Group) {
-		s.parts++
-		addPart(s.groups, part)
+	if err := c.alerts.Stored(ctx, scope, fresh.from, fresh.to, storedMax, func(part *Group) {
+		fresh.parts++
+		addPart(fresh.groups, part)
 	}); err != nil {
 		return nil, false, err
 	}
-	s.at = time.Now()
-	c.results = append(c.results, s)
-	return s.groups, s.parts < storedMax, nil
+	fresh.at = time.Now()
+	c.results = append(c.results, fresh)
+	return fresh.groups, fresh.parts < storedMax, nil
 }
 
 // mergeWithStored merges the in-memory and stored versions of a group; either may be nil. Memory has the newest alerts,

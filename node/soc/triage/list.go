@@ -267,16 +267,16 @@ func (svc *Service) groupsInPeriod(
 
 // addToHistogram counts a group once in each bar in which it had alerts.
 func (l *Listing) addToHistogram(g *Group, step time.Duration) {
-	last := -1
+	lastBar := -1
 	from := l.From.UnixNano()
 	to := l.To.UnixNano()
 	for at := range g.alertTimes {
 		if at < from || at > to {
 			continue
 		}
-		if i := min(int((at-from)/int64(step)), len(l.Bars)-1); i > last {
-			l.Bars[i].Levels[g.Level-1]++
-			last = i
+		if bar := min(int((at-from)/int64(step)), len(l.Bars)-1); bar > lastBar {
+			l.Bars[bar].Levels[g.Level-1]++
+			lastBar = bar
 		}
 	}
 }

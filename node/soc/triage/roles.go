@@ -89,9 +89,9 @@ const proofsMax = 64
 
 // upgradeOutcomes replaces, in groups, each attempt that is followed by a success in among with a copy marked as
 // succeeded. Groups marked as false positives do not count as proof.
-func (svc *Service) upgradeOutcomes(groups, among []*Group) error {
+func (svc *Service) upgradeOutcomes(groups, searched []*Group) error {
 	var candidates []*Group
-	for _, g := range among {
+	for _, g := range searched {
 		if g.provesCompromise() {
 			candidates = append(candidates, g)
 		}
