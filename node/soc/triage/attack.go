@@ -114,6 +114,7 @@ func urgency(a *correlate.Attack) alert.Level {
 	if a.Breached {
 		return a.Level
 	}
+	// Low is the largest level, so adding it places the attack after all breaches.
 	return a.Level + alert.Low
 }
 

@@ -38,6 +38,7 @@ func (d *Decision) normalizeAddresses() error {
 	if !d.Verb.blocksAddress() && (d.Address != "" || len(d.Confirm) > 0) {
 		return fmt.Errorf("%w: only %q and %q name addresses", ErrInvalid, Block, Isolate)
 	}
+	// The first element is Address, which alone may be empty.
 	list := append([]string{d.Address}, d.Confirm...)
 	for i, text := range list {
 		if i == 0 && text == "" {

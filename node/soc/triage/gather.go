@@ -200,6 +200,7 @@ func (c *storeCache) load(
 	c.results = slices.DeleteFunc(c.results, func(result cachedResult) bool {
 		return time.Since(result.at) > storeCacheTTL
 	})
+	// Look for a cached result, and count the partial groups in the cache so that the oldest results can be dropped.
 	held := 0
 	for _, cached := range c.results {
 		if cached.scope == scope && cached.from.Equal(fresh.from) && cached.to.Equal(fresh.to) {

@@ -60,7 +60,7 @@ type Group struct {
 	Count uint64    `json:"count" doc:"matches, folded repeats included"`
 	First time.Time `json:"first"`
 	Last  time.Time `json:"last"`
-	// when this site committed the newest alert; zero for groups from the event store
+	// Received is when this site committed the newest alert. It is zero for groups from the event store.
 	Received         time.Time     `json:"-"`
 	ReplicationDelay time.Duration `json:"climb_ns,omitempty" doc:"from the detection of the newest to its commit here; absent for groups from the event store"`
 	Status

@@ -258,6 +258,7 @@ func (svc *Service) groupsInPeriod(
 	}
 	groups, out.Partial, err = svc.gather(ctx, f.Scope, out.From, out.To)
 	if err == nil {
+		// Mark the attempts that another of these groups shows to have succeeded.
 		err = svc.upgradeOutcomes(groups, groups)
 	}
 	return slices.DeleteFunc(groups, func(g *Group) bool {

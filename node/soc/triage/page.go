@@ -103,7 +103,8 @@ func (o *order) cursor(p *position) string {
 	return o.name + "." + base64.RawURLEncoding.EncodeToString(append(b, p.text+p.id...))
 }
 
-// cursorHead is the fixed-size start of a cursor. The text and the id follow it.
+// cursorHead is the fixed-size start of a cursor. Text is the length of the sort key's text, which follows the head.
+// The ID comes last.
 type cursorHead struct {
 	Missing   bool
 	High, Low uint64

@@ -87,8 +87,8 @@ func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
 // proofsMax limits the proofs that are examined for one pair.
 const proofsMax = 64
 
-// upgradeOutcomes replaces, in groups, each attempt that is followed by a success in among with a copy marked as
-// succeeded. Groups marked as false positives do not count as proof.
+// upgradeOutcomes looks in searched for groups that prove a compromise. Each attempt in groups that is followed by such
+// a proof is replaced with a copy marked as succeeded. Groups marked as false positives do not count as proof.
 func (svc *Service) upgradeOutcomes(groups, searched []*Group) error {
 	var candidates []*Group
 	for _, g := range searched {

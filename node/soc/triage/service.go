@@ -30,17 +30,18 @@ type Alerts interface {
 type Config struct {
 	Log    *acts.Log
 	Alerts Alerts
-	// waits until this node has applied all commits
+	// WaitApplied waits until this node has applied all commits.
 	WaitApplied func(ctx context.Context)
-	// returns an error if the address must not be blocked
+	// Blockable returns an error if the address must not be blocked.
 	Blockable func(at identity.Site, address string) error
-	// looks up the asset at an address and whether the site owns it; nil: unknown
+	// Owner returns the asset at an address, and whether the site owns the address. If it is nil, neither is known.
 	Owner func(at identity.Site, address string) (asset string, own bool)
-	// users at this site to whom a group may be handed
+	// People lists the users at this site to whom a group may be handed.
 	People func() ([]Person, error)
 	Clocks func() ClockOffsets // nil: all clocks are correct
 
-	// the business systems of a site's addresses; nil: none is known
+	// Systems returns a function that maps a site's addresses to their business systems. If it is nil, no system is
+	// known.
 	Systems func(at identity.Site) func(netip.Addr) string
 
 	GroupsMax int // limit on recent groups in memory; 0: 120 000
