@@ -144,6 +144,7 @@ func fairShare(waiting map[sender]int, capacity int) int {
 // skipExcess advances the read position until the remaining batches can be counted quickly. It returns the time up to
 // which it skipped alerts, if any.
 func (f *Feed) skipExcess(ctx context.Context, end records.Position) (missed time.Time, err error) {
+	// A Position holds one position for each of the two journals of alerts. Positions start at 1.
 	for journalIndex := range end {
 		f.next[journalIndex] = max(f.next[journalIndex], 1)
 		if end[journalIndex] <= f.next[journalIndex]+countedMax {
