@@ -34,7 +34,7 @@ func (m *Module) HistoryStatus() api.HistoryStatus {
 		Waiting:  s.Waiting,
 		Missing:  s.Missing,
 		Damaged:  len(m.Archive.Stats().Damaged),
-		Shed:     s.Usage.Shed,
+		Shed:     s.Usage.EvictedRecords,
 		Alarm:    s.Usage.Alarm,
 		Error:    s.LastError,
 		Parts:    parts,
@@ -148,7 +148,7 @@ func (m *Module) registerMetrics() {
 		return m.History.Stats().Missing
 	})
 	m.Gauge("fengsui_history_shed", "Records given up for room that would still be kept.", func() uint64 {
-		return m.History.Stats().Usage.Shed
+		return m.History.Stats().Usage.EvictedRecords
 	})
 	m.Counter("fengsui_history_damaged_blocks_total", "Damaged blocks found on this node's disk.", func() uint64 {
 		return m.Archive.Stats().BlocksDamaged

@@ -148,7 +148,7 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 	}
 	start := time.Now()
 	dropTried := map[journal.RunRef]bool{}
-	do := func(j job) {
+	runJob := func(j job) {
 		// Planning again can yield the same drop job, so try it only once per step.
 		if dropTried[runRef(j.run)] && j.action == actionDrop {
 			return
@@ -162,14 +162,14 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 		if ctx.Err() != nil || time.Since(start) > idleInterval {
 			return true, err
 		}
-		do(j)
+		runJob(j)
 		if j.action == actionDrop || m.Stats().Waiting <= backlogRuns {
 			continue
 		}
 		ready, _ := m.planJobs() // an error is reported by the next step
 		for _, next := range ready {
 			if next.action == actionDrop { // during a backlog, drop runs before starting the next job
-				do(next)
+				runJob(next)
 			}
 		}
 	}

@@ -74,18 +74,18 @@ func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 // fairShare returns the max-min fair share of one child when the archive is full: an equal part of the space, plus a
 // part of the space that smaller children leave unused.
 func (s *survey) fairShare() (share uint64) {
-	rest := s.usage.Quota / 100 * shedPercent
+	remainingBytes := s.usage.Quota / 100 * shedPercent
 	sizes := make([]uint64, 0, len(s.bytesByChild))
 	for _, n := range s.bytesByChild {
 		sizes = append(sizes, n)
 	}
 	slices.Sort(sizes)
 	for i, n := range sizes {
-		share = rest / uint64(len(sizes)-i)
+		share = remainingBytes / uint64(len(sizes)-i)
 		if n > share {
 			return share
 		}
-		rest -= n
+		remainingBytes -= n
 	}
 	return share
 }
@@ -116,7 +116,7 @@ func (s *survey) nextEviction(now time.Time) *eviction {
 		})
 		for _, protected := range []bool{false, true} {
 			for _, site := range sites {
-				if run := s.leastUrgentRun(now, site, protected); run != nil {
+				if run := s.firstEvictableRun(now, site, protected); run != nil {
 					return &eviction{run: run, owner: site, protected: protected}
 				}
 			}
@@ -125,9 +125,9 @@ func (s *survey) nextEviction(now time.Time) *eviction {
 	return nil
 }
 
-// leastUrgentRun returns the run from which to evict a child's records next. Runs are ordered by class, then delivered
+// firstEvictableRun returns the run from which to evict a child's records next. Runs are ordered by class, then delivered
 // before undelivered, then oldest first.
-func (s *survey) leastUrgentRun(now time.Time, site identity.Site, protected bool) *journal.Run {
+func (s *survey) firstEvictableRun(now time.Time, site identity.Site, protected bool) *journal.Run {
 	for _, class := range sheddableClasses() {
 		for _, delivered := range []bool{true, false} {
 			i := slices.IndexFunc(s.runs[class], func(r *journal.Run) bool {
@@ -172,7 +172,7 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 			}
 			if err == nil && soleOwner {
 				next.run.Expired = true
-				s.usage.Shed += next.run.Records
+				s.usage.EvictedRecords += next.run.Records
 			}
 		}
 		s.bytesByRun[next.run] = withoutSite(s.bytesByRun[next.run], next.owner)

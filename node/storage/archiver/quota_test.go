@@ -121,7 +121,7 @@ func TestAFloodCostsItsSender(t *testing.T) {
 	old := archive.Digest(s.run(runs[0]).Segment)
 
 	s.survey()
-	if n := s.nodes[0].Stats().Usage.Shed; n != 0 {
+	if n := s.nodes[0].Stats().Usage.EvictedRecords; n != 0 {
 		t.Fatalf("%d records are given up before anybody was told to wait", n)
 	}
 	for i, k := range s.nodes {
@@ -137,7 +137,7 @@ func TestAFloodCostsItsSender(t *testing.T) {
 		s.survey()
 	}
 	room := s.nodes[1].Stats().Usage
-	if room.Bytes*100 > room.Quota*shedProtectedPercent || room.Shed == 0 || room.Shed > 300 ||
+	if room.Bytes*100 > room.Quota*shedProtectedPercent || room.EvictedRecords == 0 || room.EvictedRecords > 300 ||
 		!strings.Contains(room.Alarm, "given up") {
 		t.Errorf("the room afterwards: %+v", room)
 	}
@@ -164,8 +164,8 @@ func TestAFloodCostsItsSender(t *testing.T) {
 			t.Errorf("a record of the sister is gone: %+v", e.Gap)
 		}
 	}
-	if given != room.Shed {
-		t.Errorf("%d records are gaps, the books say %d", given, room.Shed)
+	if given != room.EvictedRecords {
+		t.Errorf("%d records are gaps, the books say %d", given, room.EvictedRecords)
 	}
 	if s.run(journal.RunRef{Class: wire.ClassAlertLog, Number: 1}).Expired {
 		t.Error("the sister's bulk went before the alarms of the county that fills the archive")

@@ -51,13 +51,13 @@ func sheddableClasses() []wire.Class {
 
 // Usage describes how full the archive is.
 type Usage struct {
-	Segments uint64
-	Bytes    uint64 // of all segments
-	Quota    uint64
-	Days     int         // days that fit at the rate of the last 30 days; -1 if not known yet
-	Shed     uint64      // evicted records that would still be within their retention
-	Shares   []FairShare // usage per child, the largest first
-	Alarm    string      // set while an operator should act
+	Segments       uint64
+	Bytes          uint64 // of all segments
+	Quota          uint64
+	Days           int         // days that fit at the rate of the last 30 days; -1 if not known yet
+	EvictedRecords uint64      // evicted records that would still be within their retention
+	Shares         []FairShare // usage per child, the largest first
+	Alarm          string      // set while an operator should act
 }
 
 // survey is a snapshot of all runs (ranges of journal records, each archived as one segment) and of the space that they
@@ -91,9 +91,9 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 			if m.cfg.Clock.Age(newest) < m.cfg.Retention.forClass(class) {
 				// Given counts the records that were trimmed from the run. If the run expired early, the rest are lost
 				// too.
-				s.usage.Shed += r.Given
+				s.usage.EvictedRecords += r.Given
 				if r.Expired {
-					s.usage.Shed += r.Records - r.Given
+					s.usage.EvictedRecords += r.Records - r.Given
 				}
 			}
 			// Past is the segment that a trim has replaced.
@@ -181,8 +181,8 @@ func (u *Usage) alarmText() string {
 		text += fmt.Sprintf(" and holds %d days at this pace", u.Days)
 	}
 	switch {
-	case u.Shed > 0:
-		return fmt.Sprintf("%d records were given up for room; %s: make room or raise history.quota", u.Shed, text)
+	case u.EvictedRecords > 0:
+		return fmt.Sprintf("%d records were given up for room; %s: make room or raise history.quota", u.EvictedRecords, text)
 	case percent < warnPercent:
 		return ""
 	case u.Days >= 0 && time.Duration(u.Days)*day < journal.LegalFloor:

@@ -90,14 +90,14 @@ func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
 		return fmt.Errorf("%w: it is run %d of class %d, positions %d to %d", errSegmentMismatch, segment.Run.Number,
 			segment.Run.Class, segment.Run.First, segment.Run.First+segment.Records()-1)
 	}
-	var list []*journal.Entry // entries that have been read from the segment but not compared yet
-	block := 0                // index of the next block to read
+	var uncompared []*journal.Entry // entries that have been read from the segment but not compared yet
+	block := 0                      // index of the next block to read
 	return m.forEachEntry(run, func(e *journal.Entry) error {
-		for len(list) == 0 {
+		for len(uncompared) == 0 {
 			if block == len(segment.Blocks) {
 				return fmt.Errorf("%w: position %d is missing", errSegmentMismatch, e.Position)
 			}
-			list, err = m.readBlock(ctx, segment, block)
+			uncompared, err = m.readBlock(ctx, segment, block)
 			if err != nil {
 				return err
 			}
@@ -106,8 +106,8 @@ func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
 				return context.Cause(ctx)
 			}
 		}
-		got := list[0]
-		list = list[1:]
+		got := uncompared[0]
+		uncompared = uncompared[1:]
 		if got.Link() != e.Link() || got.Lane != e.Lane || got.Position != e.Position || got.Ingest != e.Ingest ||
 			got.Received != e.Received || !reflect.DeepEqual(got.Gap, e.Gap) {
 			return fmt.Errorf("%w: position %d", errSegmentMismatch, e.Position)
