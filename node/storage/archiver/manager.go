@@ -29,7 +29,7 @@ type Config struct {
 	IsLeader func() bool     // reports whether this node leads its site
 	Voters   func() []string // returns the site's voting nodes
 	IsTop    func() bool     // reports whether the site has no parent
-	// returns the owner of an origin's records: the child that it is below, or this site
+	// Child returns the owner of an origin site's records: the direct child that the origin is below, or this site.
 	Child       func(identity.Site) identity.Site
 	ReadBarrier func(context.Context) error // blocks until the local state has all earlier commits
 	Retention   Retention
@@ -44,7 +44,7 @@ const (
 	retryDelay     = 5 * time.Second  // after an error
 	proposeTimeout = 10 * time.Second // for one command
 
-	// replaces pollInterval while records arrive faster than they are archived
+	// backlogPollInterval replaces pollInterval while records arrive faster than they are archived.
 	backlogPollInterval = 100 * time.Millisecond
 )
 
@@ -58,7 +58,7 @@ const (
 type Manager struct {
 	cfg Config
 
-	// runs with lower numbers need no more work; used only by Run
+	// firstUnsettled holds, for each class, the number of the first run that may still need work. Only Run uses it.
 	firstUnsettled map[wire.Class]uint64
 	maintenance    maintenanceState                            // used only by Run
 	usageCache     map[archive.Digest]map[identity.Site]uint64 // bytes per child in each segment; used only by Run

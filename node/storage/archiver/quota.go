@@ -125,12 +125,14 @@ func (s *survey) nextEviction(now time.Time) *eviction {
 	return nil
 }
 
-// firstEvictableRun returns the run from which to evict a child's records next. Runs are ordered by class, then delivered
-// before undelivered, then oldest first.
+// firstEvictableRun returns the run from which to evict a child's records next. It considers only runs within the legal
+// retention period if protected is set, and only the others if not. Runs are ordered by class, then delivered to the
+// parent before undelivered, then oldest first.
 func (s *survey) firstEvictableRun(now time.Time, site identity.Site, protected bool) *journal.Run {
 	for _, class := range sheddableClasses() {
 		for _, delivered := range []bool{true, false} {
 			i := slices.IndexFunc(s.runs[class], func(r *journal.Run) bool {
+				// The law requires history (log) classes to be retained for at least LegalFloor.
 				isProtected := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
 				// The run must exist only as a segment, be under no operator's hold, have no trim pending, and contain
 				// records of the site.

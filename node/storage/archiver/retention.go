@@ -133,7 +133,8 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 	return s, nil
 }
 
-// expire deletes the runs whose retention has ended. Apply additionally refuses to expire legally protected runs.
+// expire deletes the runs whose retention has ended. When the journal applies the command, it additionally refuses to
+// expire legally protected runs.
 func (m *Manager) expire(ctx context.Context, s *survey) error {
 	for class, runs := range s.runs {
 		for _, r := range runs {

@@ -11,7 +11,8 @@ import (
 	"fengsui/federation/task"
 )
 
-// forEachEntry calls each for the entries of a run that is still in the state, reading one page at a time.
+// forEachEntry calls each for the entries of a run (a range of journal entries) that is still in the Raft state,
+// reading one page at a time.
 func (m *Manager) forEachEntry(run *journal.Run, each func(*journal.Entry) error) error {
 	for from := run.First; from < run.End(); {
 		page, err := m.readPage(run.Class, from)
@@ -35,7 +36,8 @@ func (m *Manager) forEachEntry(run *journal.Run, each func(*journal.Entry) error
 	return nil
 }
 
-// seal writes the segment of a run, and proposes it once it is durable.
+// seal writes a run to its segment file. Once the file is durable, seal records the segment in the ledger, and this
+// node as one of its holders.
 func (m *Manager) seal(ctx context.Context, run *journal.Run) error {
 	build, err := m.createSegment(run)
 	if err != nil {
@@ -60,6 +62,7 @@ func (m *Manager) seal(ctx context.Context, run *journal.Run) error {
 
 // outline returns the metadata of an entry for the segment's footer.
 func outline(e *journal.Entry) archive.Outline {
+	// Before and After are the hashes of the stream's chain around the entry. Event spans the times of its events.
 	o := archive.Outline{
 		Before: e.Before,
 		After:  e.After(),
@@ -70,6 +73,7 @@ func outline(e *journal.Entry) archive.Outline {
 		o.Event = archive.Span{First: e.Ingest, Last: e.Ingest}
 		o.Gap = true
 	}
+	// The range of record IDs, from counter Low to High, is known only if one process generated all of them.
 	if e.Process != (journal.Process{}) {
 		o.IDs = archive.IDs{First: archive.ID(e.Process.ID(e.Low)), Last: archive.ID(e.Process.ID(e.High))}
 	}
@@ -78,8 +82,8 @@ func outline(e *journal.Entry) archive.Outline {
 
 var errSegmentMismatch = errors.New("the segment does not match the state store")
 
-// verifySegment reads the whole segment and compares each entry, with its head computed from the records, to the entry
-// in the state.
+// verifySegment reads the whole segment and compares each entry, with its chain hash computed from the records, to the
+// entry in the state.
 func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
 	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
@@ -102,6 +106,7 @@ func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
 				return err
 			}
 			block++
+			// Limit the rate of reading, unless runs are piling up.
 			if m.Stats().Waiting <= backlogRuns && !task.Sleep(ctx, backgroundBlockDelay) {
 				return context.Cause(ctx)
 			}
