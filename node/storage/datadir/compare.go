@@ -22,16 +22,16 @@ type finding struct {
 	kind          *Kind
 	period        period
 	keepInPlace   bool // the rest of the file is still useful
-	intact        bool // the damage affected no data
+	dataIntact    bool // the damage affected no data
 }
 
 // comparison holds the recorded and the current entry of one file.
 type comparison struct {
 	finding
-	inventory *Inventory
-	was, now  entry
-	known     bool
-	budget    *int64 // bytes that may still be read
+	inventory         *Inventory
+	recorded, current entry
+	known             bool
+	budget            *int64 // bytes that may still be read
 }
 
 // checkFile compares a file with its inventory entry, and updates the entry. p says what has happened since the entry
@@ -43,7 +43,7 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 		inventory: in,
 		budget:    budget,
 	}
-	c.was, c.known = in.rec.Files[name]
+	c.recorded, c.known = in.rec.Files[name]
 	info, err := os.Stat(in.path(name))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -51,18 +51,18 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	case err != nil || info.IsDir() != (k.Form == Folder): // the file's owner reports why it cannot be opened
 		return c.finding
 	case k.Form != Folder:
-		c.now = entryOf(info)
+		c.current = entryOf(info)
 	}
-	if c.known && c.now.sameSizeAndTime(c.was) {
-		c.now = c.was
+	if c.known && c.current.sameSizeAndTime(c.recorded) {
+		c.current = c.recorded
 	}
 	switch {
 	// Damage that was found while the file was in use is reported again at the next start, when it can be repaired.
 	// Until then the file is not checked.
-	case c.now.Problem != "" && p != running:
-		c.problem = c.now.Problem
-		c.now.Problem = ""
-	case c.now.Problem != "":
+	case c.current.Problem != "" && p != running:
+		c.problem = c.current.Problem
+		c.current.Problem = ""
+	case c.current.Problem != "":
 	case k.Form == Rewritten:
 		c.checkRewritten(ctx)
 	case k.Form == Immutable:
@@ -72,16 +72,16 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	case k.Form == Database:
 		c.checkDatabase(ctx)
 	}
-	if c.was.Problem == Deleted && p == running { // its owner has created a new one
+	if c.recorded.Problem == Deleted && p == running { // its owner has created a new one
 		in.clearRestart(name)
 	}
-	c.now.Bulk = k.Bulk
-	c.was.Bulk = k.Bulk
-	in.rec.Files[name] = c.now
+	c.current.Bulk = k.Bulk
+	c.recorded.Bulk = k.Bulk
+	in.rec.Files[name] = c.current
 	// Changes to a known file need saving only if it is Immutable or Appended. For the other forms the recorded state
 	// proves nothing after a crash.
 	savesChanges := k.Form == Immutable || k.Form == Appended
-	if !c.known || (savesChanges && c.now != c.was) {
+	if !c.known || (savesChanges && c.current != c.recorded) {
 		in.markDirty(k)
 	}
 	return c.finding
@@ -100,7 +100,7 @@ func (c *comparison) checkMissing() finding {
 	k := c.kind
 	p := c.period
 	in := c.inventory
-	alreadyReported := c.was.Problem == Deleted && p == running
+	alreadyReported := c.recorded.Problem == Deleted && p == running
 	if !c.known || alreadyReported {
 		return c.finding
 	}
@@ -110,7 +110,7 @@ func (c *comparison) checkMissing() finding {
 	case k.Form == Folder:
 		lost = p != foreign && !k.Expired(c.name)
 	case k.Form == Appended:
-		lost = p != foreign && c.was.Size > 0
+		lost = p != foreign && c.recorded.Size > 0
 	case k.Queue && !lost: // a queue is removed in name order, so the file is lost if an earlier one still exists
 		for name := range in.rec.Files {
 			sameQueue := path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name)
@@ -140,17 +140,17 @@ func (in *Inventory) exists(name string) bool {
 // markDamaged records the file as truncated or changed.
 func (c *comparison) markDamaged() {
 	c.problem = Changed
-	if c.now.Size < c.was.Size {
+	if c.current.Size < c.recorded.Size {
 		c.problem = Truncated
 	}
 }
 
 // spendBudget deducts the file's size from the read budget, and reports whether the budget sufficed.
 func (c *comparison) spendBudget() bool {
-	if c.now.Size > *c.budget {
+	if c.current.Size > *c.budget {
 		return false
 	}
-	*c.budget -= c.now.Size
+	*c.budget -= c.current.Size
 	return true
 }
 
@@ -158,15 +158,15 @@ func (c *comparison) spendBudget() bool {
 // reading if there is no recorded checksum, if a Bulk or Appended file has the same size and time, or if the read
 // budget does not suffice.
 func (c *comparison) checksumDiffers(ctx context.Context) bool {
-	assumedUnchanged := c.now.sameSizeAndTime(c.was) && (c.kind.Bulk || c.kind.Form == Appended)
-	if !c.was.HasChecksum || assumedUnchanged {
+	assumedUnchanged := c.current.sameSizeAndTime(c.recorded) && (c.kind.Bulk || c.kind.Form == Appended)
+	if !c.recorded.HasChecksum || assumedUnchanged {
 		return false
 	}
 	if !c.spendBudget() {
 		return false
 	}
-	got, err := checksumFile(ctx, c.inventory.path(c.name), c.was, false /* countZeros */)
-	return err == nil && got.Checksum != c.was.Checksum
+	got, err := checksumFile(ctx, c.inventory.path(c.name), c.recorded, false /* countZeros */)
+	return err == nil && got.Checksum != c.recorded.Checksum
 }
 
 // checkRewritten checks a file that may change in any way while the node runs. After a clean shutdown it must be
@@ -174,9 +174,9 @@ func (c *comparison) checksumDiffers(ctx context.Context) bool {
 func (c *comparison) checkRewritten(ctx context.Context) {
 	k := c.kind
 	mustBeUnchanged := c.known && c.period == stopped && !k.WrittenUnlocked
-	mayHaveChanged := !c.now.sameSizeAndTime(c.was) || c.period == crashed || c.period == foreign
+	mayHaveChanged := !c.current.sameSizeAndTime(c.recorded) || c.period == crashed || c.period == foreign
 	switch {
-	case mustBeUnchanged && (c.now.Size != c.was.Size || c.checksumDiffers(ctx)):
+	case mustBeUnchanged && (c.current.Size != c.recorded.Size || c.checksumDiffers(ctx)):
 		c.markDamaged()
 	case k.Valid != nil && mayHaveChanged:
 		if b, err := os.ReadFile(c.inventory.path(c.name)); err == nil && !k.Valid(b) {
@@ -187,11 +187,11 @@ func (c *comparison) checkRewritten(ctx context.Context) {
 
 // checkAppended checks a file that only grows: it must not shrink, and its checksummed prefix must not change.
 func (c *comparison) checkAppended(ctx context.Context) {
-	if c.known && c.period != foreign && (c.now.Size < c.was.Size || c.checksumDiffers(ctx)) {
+	if c.known && c.period != foreign && (c.current.Size < c.recorded.Size || c.checksumDiffers(ctx)) {
 		c.markDamaged()
-	} else if !c.now.HasChecksum && c.spendBudget() {
+	} else if !c.current.HasChecksum && c.spendBudget() {
 		// On error the entry has no checksum.
-		c.now, _ = checksumFile(ctx, c.inventory.path(c.name), c.now, false /* countZeros */)
+		c.current, _ = checksumFile(ctx, c.inventory.path(c.name), c.current, false /* countZeros */)
 	}
 }
 
@@ -199,15 +199,15 @@ func (c *comparison) checkAppended(ctx context.Context) {
 // and has a recorded checksum, or if a periodic recheck is due. It releases mu while it reads.
 func (c *comparison) checkImmutable(ctx context.Context) {
 	// A smaller file is always damaged, but a larger one only after a clean shutdown.
-	shrank := c.now.Size < c.was.Size
-	grewWhileStopped := c.now.Size > c.was.Size && c.period == stopped
+	shrank := c.current.Size < c.recorded.Size
+	grewWhileStopped := c.current.Size > c.recorded.Size && c.period == stopped
 	if c.known && (shrank || grewWhileStopped) {
 		c.markDamaged()
 		return
 	}
-	modified := !c.now.sameSizeAndTime(c.was)
-	hasSum := c.was.HasChecksum && c.now.Size == c.was.Size
-	due := c.period == running && time.Since(time.Unix(c.now.Checked, 0)) > recheckInterval
+	modified := !c.current.sameSizeAndTime(c.recorded)
+	hasSum := c.recorded.HasChecksum && c.current.Size == c.recorded.Size
+	due := c.period == running && time.Since(time.Unix(c.current.Checked, 0)) > recheckInterval
 	needsRead := due || (modified && hasSum)
 	if !needsRead {
 		return
@@ -218,35 +218,35 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 	if !c.spendBudget() {
 		if !mayExceedBudget {
 			if hasSum && c.period == stopped { // keep the old checksum for a later scan to compare
-				c.now.HasChecksum = true
-				c.now.Checksum = c.was.Checksum
-				c.now.ZeroRuns = c.was.ZeroRuns
+				c.current.HasChecksum = true
+				c.current.Checksum = c.recorded.Checksum
+				c.current.ZeroRuns = c.recorded.ZeroRuns
 			}
 			return
 		}
 		*c.budget = 0
 	}
 	c.inventory.mu.Unlock() // the spool must not wait for this read
-	got, err := checksumFile(ctx, c.inventory.path(c.name), c.now, true /* countZeros */)
+	got, err := checksumFile(ctx, c.inventory.path(c.name), c.current, true /* countZeros */)
 	c.inventory.mu.Lock()
 	// Discard the result if the file changed during the read.
 	info, statErr := os.Stat(c.inventory.path(c.name))
-	if err != nil || statErr != nil || !entryOf(info).sameSizeAndTime(c.now) {
+	if err != nil || statErr != nil || !entryOf(info).sameSizeAndTime(c.current) {
 		return
 	}
 	// A file that was fetched again is re-encrypted, so it has a different checksum but no additional runs of zeros.
-	mayBeRefetched := modified && c.period != stopped && got.ZeroRuns <= c.was.ZeroRuns
-	c.now = got
-	if hasSum && got.Checksum != c.was.Checksum && !mayBeRefetched {
+	mayBeRefetched := modified && c.period != stopped && got.ZeroRuns <= c.recorded.ZeroRuns
+	c.current = got
+	if hasSum && got.Checksum != c.recorded.Checksum && !mayBeRefetched {
 		c.markDamaged()
 	}
-	c.now.Checked = time.Now().Unix()
+	c.current.Checked = time.Now().Unix()
 }
 
 // checkDatabase checks a bbolt file. After an unclean shutdown it only detects an emptied file, because the owner
 // checks the file when opening it.
 func (c *comparison) checkDatabase(ctx context.Context) {
-	if c.now.Size == 0 && c.was.Size > 0 {
+	if c.current.Size == 0 && c.recorded.Size > 0 {
 		c.markDamaged()
 		c.keepInPlace = c.kind.DetectsDamage
 		return
@@ -255,8 +255,8 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 		return
 	}
 	// The file was modified, but it has no recorded checksum or is too large for the read budget.
-	unverified := !c.now.sameSizeAndTime(c.was) && (!c.was.HasChecksum || c.now.Size > *c.budget)
-	differs := c.now.Size != c.was.Size || c.checksumDiffers(ctx)
+	unverified := !c.current.sameSizeAndTime(c.recorded) && (!c.recorded.HasChecksum || c.current.Size > *c.budget)
+	differs := c.current.Size != c.recorded.Size || c.checksumDiffers(ctx)
 	if !differs && !unverified {
 		return
 	}
@@ -265,18 +265,18 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 	case errors.Is(err, boltfile.ErrDamaged):
 		c.markDamaged()
 		c.keepInPlace = c.kind.DetectsDamage
-	case err != nil || !c.was.HasChecksum || found.Tx > c.was.Tx:
+	case err != nil || !c.recorded.HasChecksum || found.Tx > c.recorded.Tx:
 		// Not damage: for example, another program committed a transaction through bbolt.
-	case found.Tx < c.was.Tx: // only the last write is lost
+	case found.Tx < c.recorded.Tx: // only the last write is lost
 		c.markDamaged()
 		c.keepInPlace = c.kind.MoveAside == nil
-	case found.Sum != c.was.PagesChecksum:
+	case found.Sum != c.recorded.PagesChecksum:
 		c.markDamaged()
 	// The file differs, but only outside the pages in use.
 	case differs:
 		c.markDamaged()
 		c.keepInPlace = true
-		c.intact = true
+		c.dataIntact = true
 	}
 }
 

@@ -56,10 +56,10 @@ type Config struct {
 // Inventory tracks the files of one locked data directory. The methods that report or remove files also work on a nil
 // Inventory.
 type Inventory struct {
-	cfg         Config
-	unlock      func() error
-	lockContent string // content of the lock file before it was locked
-	since       period
+	cfg           Config
+	unlock        func() error
+	lockContent   string // content of the lock file before it was locked
+	periodAtStart period
 	// trusted is set by Trust.
 	trusted bool
 	losses  atomic.Pointer[[]Loss]
@@ -102,8 +102,8 @@ func (in *Inventory) Inspect() error {
 	budget := int64(startReadBytes)
 	for _, name := range in.fileNames(true /* includeBulk */) {
 		if k := in.kindOf(name); k.Form == Copied {
-			errs = append(errs, in.syncSpare(name, k, in.since))
-		} else if f := in.checkFile(context.Background(), name, k, in.since, &budget); f.problem != "" {
+			errs = append(errs, in.syncSpare(name, k, in.periodAtStart))
+		} else if f := in.checkFile(context.Background(), name, k, in.periodAtStart, &budget); f.problem != "" {
 			found = append(found, f)
 		}
 	}
@@ -132,12 +132,12 @@ func (in *Inventory) load() error {
 		switch {
 		// A clean shutdown leaves the record's token in the lock file, and a crash leaves the process ID.
 		case rec.Token != "" && rec.Token == in.lockContent:
-			in.since = stopped
+			in.periodAtStart = stopped
 		case rec.Token == "" && in.lockContent == strconv.Itoa(rec.PID) && in.cfg.Starts() <= rec.Starts+1:
-			in.since = crashed
+			in.periodAtStart = crashed
 		}
 	}
-	if in.since == foreign && in.cfg.IsReplaced() {
+	if in.periodAtStart == foreign && in.cfg.IsReplaced() {
 		in.rec = &record{Files: map[string]entry{}}
 		return errors.Join(durable.Remove(in.path(RecordFile)), os.RemoveAll(in.path(SpareDir)))
 	}
@@ -286,7 +286,7 @@ func (in *Inventory) Close() error {
 		if in.save() {
 			token = in.rec.Token
 		}
-	} else if in.since == stopped && !in.saveFailed {
+	} else if in.periodAtStart == stopped && !in.saveFailed {
 		token = in.rec.Token
 	}
 	if err := in.unlock(); err != nil || token == "" {

@@ -31,7 +31,7 @@ const (
 
 const (
 	lossesMax         = 100 // per kind; further losses are only counted
-	asideMax          = 64
+	maxDamagedFiles   = 64
 	restoredRetention = 7 * 24 * time.Hour
 )
 
@@ -96,7 +96,7 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 	k := f.kind
 	l := Loss{File: f.name, Kind: k.Name, Problem: f.problem}
 	switch {
-	case f.intact:
+	case f.dataIntact:
 		l.Kind = KindIntact
 	// An open file cannot be moved. Mark its entry, so that the next start handles it.
 	case f.period == running && k.InUse:
@@ -122,7 +122,7 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 			delete(in.rec.Files, f.name)
 		}
 	}
-	if err == nil && !l.Restart && (k.Harmless || f.intact) {
+	if err == nil && !l.Restart && (k.Harmless || f.dataIntact) {
 		l.Restored = time.Now()
 	}
 	in.recordLoss(l)
@@ -140,7 +140,7 @@ func putAside(dir, name string, link bool) (string, error) {
 	aside := asideDir + "/" + time.Now().UTC().Format("20060102T150405.000-") + strings.ReplaceAll(name, "/", "_")
 	err := errors.Join(durable.EnsureDir(folder, 0o700), durable.Remove(filepath.Join(dir, aside)))
 	// make room by removing the oldest file; a file that cannot be removed stays
-	if all, _ := os.ReadDir(folder); len(all) >= asideMax {
+	if all, _ := os.ReadDir(folder); len(all) >= maxDamagedFiles {
 		if i := slices.IndexFunc(all, func(e os.DirEntry) bool { return !IsScratch(e.Name()) }); i >= 0 {
 			_ = os.Remove(filepath.Join(folder, all[i].Name()))
 		}
