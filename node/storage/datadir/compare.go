@@ -226,7 +226,7 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 		}
 		*c.budget = 0
 	}
-	c.inventory.mu.Unlock() // the spool must not wait for this read
+	c.inventory.mu.Unlock() // other users of the inventory, such as the spool, must not wait for this read
 	got, err := checksumFile(ctx, c.inventory.path(c.name), c.current, true /* countZeros */)
 	c.inventory.mu.Lock()
 	// Discard the result if the file changed during the read.

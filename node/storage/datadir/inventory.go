@@ -27,7 +27,8 @@ const (
 	scanReadBytes   = 64 << 20 // per minute
 	recheckInterval = 7 * 24 * time.Hour
 
-	// for changes to Bulk files, a record with more files than this is saved only every bulkSaveInterval
+	// A record with at least smallRecordFiles files is saved only every bulkSaveInterval, as long as only Bulk files
+	// have changed.
 	smallRecordFiles = 2000
 	bulkSaveInterval = 10 * time.Minute // see smallRecordFiles
 )
@@ -130,13 +131,15 @@ func (in *Inventory) load() error {
 	if rec != nil {
 		in.rec = rec
 		switch {
-		// A clean shutdown leaves the record's token in the lock file, and a crash leaves the process ID.
+		// A clean shutdown leaves the record's token in the lock file, and a crash leaves the process ID. The count of
+		// starts shows whether another release may have run since the crash.
 		case rec.Token != "" && rec.Token == in.lockContent:
 			in.periodAtStart = stopped
 		case rec.Token == "" && in.lockContent == strconv.Itoa(rec.PID) && in.cfg.Starts() <= rec.Starts+1:
 			in.periodAtStart = crashed
 		}
 	}
+	// The record and the spare copies no longer describe this directory, so discard them.
 	if in.periodAtStart == foreign && in.cfg.IsReplaced() {
 		in.rec = &record{Files: map[string]entry{}}
 		return errors.Join(durable.Remove(in.path(RecordFile)), os.RemoveAll(in.path(SpareDir)))

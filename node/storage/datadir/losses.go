@@ -111,6 +111,7 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 		if l.Aside != "" {
 			l.Aside, _ = filepath.Rel(in.cfg.Dir, l.Aside) // cannot fail: the path is inside Dir
 		}
+		// MoveAside may have moved other files of the folder too. Forget those, so that they are not reported as lost.
 		dir := filepath.Dir(f.name) + "/"
 		maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool {
 			return strings.HasPrefix(name, dir) && !in.exists(name)
@@ -139,7 +140,8 @@ func putAside(dir, name string, link bool) (string, error) {
 	}
 	aside := asideDir + "/" + time.Now().UTC().Format("20060102T150405.000-") + strings.ReplaceAll(name, "/", "_")
 	err := errors.Join(durable.EnsureDir(folder, 0o700), durable.Remove(filepath.Join(dir, aside)))
-	// make room by removing the oldest file; a file that cannot be removed stays
+	// If damaged/ is full, remove its oldest file. The names begin with the time, and ReadDir sorts them. A file that
+	// cannot be removed stays.
 	if all, _ := os.ReadDir(folder); len(all) >= maxDamagedFiles {
 		if i := slices.IndexFunc(all, func(e os.DirEntry) bool { return !IsScratch(e.Name()) }); i >= 0 {
 			_ = os.Remove(filepath.Join(folder, all[i].Name()))
