@@ -20,10 +20,10 @@ func Kinds() []uint16 { return []uint16{KindChange} }
 
 // A key consists of the collection's name, one of these infixes, and the suffix shown before the arrow.
 const (
-	keyCounters = "/t" // → counters
-	keyDoc      = "/c" // ID → docMeta, encrypted document
-	keyPut      = "/p" // number of a document's latest change → ID
-	keyRemoved  = "/r" // number of a removal → ID
+	keyCounters    = "/t" // → counters
+	keyDoc         = "/c" // ID → docMeta, encrypted document
+	keyChangeIndex = "/p" // number of a document's latest change → ID
+	keyRemoved     = "/r" // number of a removal → ID
 )
 
 const (
@@ -151,13 +151,13 @@ func (w write) apply(b *bbolt.Bucket, at int64) (err error) {
 	counts.Changes++
 	if old, _ := decode[docMeta](b.Get(key)); old.Version != 0 {
 		counts.Docs--
-		err = b.Delete(numberedKey(w.Collection+keyPut, old.Change))
+		err = b.Delete(numberedKey(w.Collection+keyChangeIndex, old.Change))
 	}
 	if w.Sealed != nil {
 		counts.Docs++
 		meta := docMeta{Change: counts.Changes, At: at, Version: w.FromVersion + 1}
 		err = errors.Join(err, b.Put(key, append(encode(meta), w.Sealed...)),
-			b.Put(numberedKey(w.Collection+keyPut, counts.Changes), []byte(w.ID)))
+			b.Put(numberedKey(w.Collection+keyChangeIndex, counts.Changes), []byte(w.ID)))
 	} else {
 		counts.Removed++
 		err = errors.Join(err, b.Delete(key), b.Put(numberedKey(w.Collection+keyRemoved, counts.Changes), []byte(w.ID)))

@@ -34,7 +34,7 @@ func (co *Collection[T]) Since(change uint64) (diff Difference[T], err error) {
 		for id := range idsAfter(b, co.name+keyRemoved, change) {
 			diff.Removed = append(diff.Removed, string(id))
 		}
-		for id := range idsAfter(b, co.name+keyPut, change) {
+		for id := range idsAfter(b, co.name+keyChangeIndex, change) {
 			found = append(found, stored{bytes.Clone(id), bytes.Clone(b.Get(append([]byte(co.name+keyDoc), id...)))})
 		}
 		return nil
