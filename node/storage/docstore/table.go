@@ -44,7 +44,7 @@ type command struct {
 	Writes []write `json:"writes"`
 }
 
-// write stores a document, or removes it if Sealed is nil.
+// write stores a document, or removes it if Sealed, the encrypted document, is nil.
 type write struct {
 	Collection string `json:"d"`
 	// the collection's limit; set by the proposer so that replicas of different releases agree
