@@ -35,8 +35,8 @@ func (p *Pump) Progress(copyIndex int, c event.Class) Progress {
 	return progress
 }
 
-// Offer inserts a batch into an engine as the pump does, omitting events that the engine permanently refuses.
-func (p *Pump) Offer(ctx context.Context, engine Engine, c event.Class, b *event.Batch) error {
+// InsertInto inserts a batch into an engine as the pump does, omitting events that the engine permanently refuses.
+func (p *Pump) InsertInto(ctx context.Context, engine Engine, c event.Class, b *event.Batch) error {
 	f := &feeder{Config: p.cfg, class: c, name: p.primary[c].name}
 	f.Engine = engine
 	_, err := f.insertOrBisect(ctx, b)

@@ -119,5 +119,5 @@ func (r *resender) send(ctx context.Context) error {
 		return nil
 	}
 	r.sent += uint64(r.missing.Len())
-	return r.Pump.Offer(ctx, r.target.store, r.class, &r.missing)
+	return r.Pump.InsertInto(ctx, r.target.store, r.class, &r.missing)
 }
