@@ -12,7 +12,10 @@ import (
 var errSkip = errors.New("the copy is too far behind the other")
 
 // Progress is the delivery progress of one copy for one class of events. A copy is one of the up to two storage engines
-// that each receive every event.
+// that each receive every event. A feeder delivers one class to one copy, and its peer serves the other copy.
+//
+// An event is settled once it is on the copy's disks. In a wal.Position, Before[class] counts the events of that class
+// before the position.
 type Progress struct {
 	Settled   wal.Position // everything before it is on the copy's disks
 	Delivered uint64       // events of the class that it has accepted; some may be only in its memory
@@ -68,6 +71,7 @@ func (f *feeder) currentError() error {
 // noteDelivery records that the engine has accepted everything before a position.
 func (f *feeder) noteDelivery(at wal.Position) {
 	f.delivered.Store(max(f.delivered.Load(), at.Before[f.class]))
+	// The first delivery after a start or a fault sets the goal for catching up: the peer's current count.
 	if f.peer != nil && f.catchUpTo.Load() == noGoalYet {
 		f.catchUpTo.Store(f.peer.delivered.Load())
 	}
@@ -100,6 +104,7 @@ func (f *feeder) mustSkip() bool {
 
 // skip jumps to the position that the other copy has settled, and adopts its counts.
 func (f *feeder) skip() error {
+	// Skipping is the callback from Config, which must learn of the skip before it happens.
 	if err := f.Skipping(f.copyIndex, f.class); err != nil {
 		return err
 	}
