@@ -53,11 +53,11 @@ func (g *generator) fill(b *event.Batch, n int) {
 		server := address(100, g.server.Uint64())
 		switch g.generated % 4 {
 		case 0, 2:
-			g.flow(at, client, server)
+			g.makeFlow(at, client, server)
 		case 1:
-			g.dns(at, client)
+			g.makeDNS(at, client)
 		default:
-			g.http(at, client, server)
+			g.makeHTTP(at, client, server)
 		}
 		b.Add(&g.e)
 		g.generated++
@@ -76,7 +76,7 @@ func (g *generator) setEndpoints(client, server netip.Addr, port uint64) {
 	g.e.Uint(event.DestinationPort, port)
 }
 
-func (g *generator) flow(at time.Time, client, server netip.Addr) {
+func (g *generator) makeFlow(at time.Time, client, server netip.Addr) {
 	port := []uint64{443, 443, 443, 80, 53, 22, 3389, 445, 8080, 25}[g.r.IntN(10)]
 	g.e.Reset(event.KindFlow, at)
 	g.setEndpoints(client, server, port)
@@ -100,7 +100,7 @@ func (g *generator) hostName() string {
 	return fmt.Sprintf("host%d.example%d.cn", g.host.Uint64(), g.r.IntN(50))
 }
 
-func (g *generator) dns(at time.Time, client netip.Addr) {
+func (g *generator) makeDNS(at time.Time, client netip.Addr) {
 	g.e.Reset(event.KindDNS, at)
 	g.setEndpoints(client, address(10, 53), 53)
 	g.e.Str(event.DNSType, "answer")
@@ -110,7 +110,7 @@ func (g *generator) dns(at time.Time, client netip.Addr) {
 	g.e.Strs(event.DNSAnswersData, []string{address(100, g.server.Uint64()).String()})
 }
 
-func (g *generator) http(at time.Time, client, server netip.Addr) {
+func (g *generator) makeHTTP(at time.Time, client, server netip.Addr) {
 	g.e.Reset(event.KindHTTP, at)
 	g.setEndpoints(client, server, 80)
 	g.e.Str(event.HTTPRequestMethod, []string{"GET", "GET", "GET", "POST"}[g.r.IntN(4)])

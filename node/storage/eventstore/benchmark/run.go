@@ -53,7 +53,7 @@ type Query struct {
 const (
 	batchRows    = 4096
 	minRounds    = 5
-	roundsMax    = 50 // for fast queries
+	maxRounds    = 50 // for fast queries
 	repeatBudget = time.Second
 	spareClass   = event.ClassLog // the class whose otherwise unused storage serves as the bare engine for inserts
 
@@ -103,14 +103,14 @@ type measurement struct {
 func (m *measurement) measureInserts(ctx context.Context) error {
 	r := &m.result
 	began := time.Now()
-	cpu := cpuTime()
+	cpuAtStart := cpuTime()
 	if err := m.forEachBatch(func(b *event.Batch) error {
 		return m.store.Insert(ctx, event.ClassTraffic, b)
 	}); err != nil {
 		return err
 	}
 	r.PerSecond = float64(m.Rows) / time.Since(began).Seconds()
-	r.SenderMicros = (cpuTime() - cpu).Seconds() * 1e6 / float64(m.Rows)
+	r.SenderMicros = (cpuTime() - cpuAtStart).Seconds() * 1e6 / float64(m.Rows)
 	m.Progress("merging")
 	if err := m.waitForMerges(ctx, event.ClassTraffic); err != nil {
 		return err
@@ -226,13 +226,13 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 		var ours, bare []time.Duration
 		var found uint64
 		var cpu float64
-		// After one warm-up round, run at least minRounds, and up to roundsMax while repeatBudget lasts.
+		// After one warm-up round, run at least minRounds, and up to maxRounds while repeatBudget lasts.
 		first := time.Now()
 		needsRound := func() bool {
 			if len(ours) <= minRounds {
 				return true
 			}
-			return len(ours) <= roundsMax && time.Since(first) < repeatBudget
+			return len(ours) <= maxRounds && time.Since(first) < repeatBudget
 		}
 		for needsRound() {
 			before, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
