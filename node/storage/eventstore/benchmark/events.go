@@ -17,7 +17,8 @@ const (
 	span    = 20 * time.Hour
 )
 
-// generator produces a deterministic sequence of events.
+// generator produces a deterministic sequence of events. The numbers in its methods shape the synthetic traffic; a
+// value that is repeated in a list is chosen more often.
 type generator struct {
 	r           *rand.Rand
 	client      *rand.Zipf
@@ -33,7 +34,8 @@ type generator struct {
 func newGenerator(rows int, end time.Time, communityID bool) *generator {
 	r := rand.New(rand.NewPCG(1, 2))
 	return &generator{
-		r:           r,
+		r: r,
+		// Zipf distributions make a few clients, servers and host names far more frequent than the rest.
 		client:      rand.NewZipf(r, 1.1, 20, clients-1),
 		server:      rand.NewZipf(r, 1.05, 2000, servers-1),
 		host:        rand.NewZipf(r, 1.1, 10, hosts-1),
@@ -43,7 +45,7 @@ func newGenerator(rows int, end time.Time, communityID bool) *generator {
 	}
 }
 
-// fill resets b and adds n events to it.
+// fill resets b and adds n events to it: half of them flows, a quarter DNS and a quarter HTTP.
 func (g *generator) fill(b *event.Batch, n int) {
 	b.Reset()
 	first := uint64(g.generated) + 1
@@ -65,6 +67,7 @@ func (g *generator) fill(b *event.Batch, n int) {
 	b.Number(first)
 }
 
+// address returns the nth IPv4 address of the /8 network whose first byte is net.
 func address(net byte, n uint64) netip.Addr {
 	return netip.AddrFrom4([4]byte{net, byte(n >> 16), byte(n >> 8), byte(n)})
 }
