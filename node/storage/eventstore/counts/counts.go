@@ -134,6 +134,8 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	return nil
 }
 
+// addCounts counts the events with sequence numbers in [first, next), adds them to days as both acknowledged and found,
+// and returns their total.
 func (r *Record) addCounts(
 	ctx context.Context, c Counter, days map[string]Day, first, next uint64,
 ) (sum uint64, err error) {
