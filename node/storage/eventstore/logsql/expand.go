@@ -49,7 +49,7 @@ func Expand(text string) Expansion {
 	// The corrected query is valid, so expand it again, this time widening its search terms.
 	const widen = true
 	e := expand(x.Normalized, valid, widen)
-	x.UnknownFields = e.unknown
+	x.UnknownFields = e.unknownFields
 	x.NarrowNegations = e.narrowNegations
 	x.valid = valid
 	if plain := e.out.String(); plain != text {
@@ -96,13 +96,13 @@ type expander struct {
 	rewriter
 	validSource     bool // the source is already valid LogsQL, so its meaning must be kept
 	widen           bool // if false, only invalid syntax is corrected
-	unknown         []string
+	unknownFields   []string
 	narrowNegations []string
 
 	ipv6Texts int // number of IPv6 networks so far that are also matched inside text
 
-	useIndex bool // put a bloom filter lookup (see bloomPrefilter) before each case-insensitive word
-	indexed  bool // at least one such lookup was added
+	useIndex       bool // put a bloom filter lookup (see bloomPrefilter) before each case-insensitive word
+	addedPrefilter bool // at least one such lookup was added
 	// a filter on several fields is not plain text, so it might match the internal column WordsField
 	mayMatchWordsField bool
 }
@@ -127,8 +127,8 @@ func (e *expander) expandFilters() {
 }
 
 // expandTerms expands filters until it reaches one of the tokens in until. name is their field, or "" for any field.
-func (e *expander) expandTerms(name string, negated bool, until ...string) {
-	for e.pos < len(e.tok) && !e.current().is(until...) {
+func (e *expander) expandTerms(name string, negated bool, stopTokens ...string) {
+	for e.pos < len(e.tok) && !e.current().is(stopTokens...) {
 		before := e.pos
 		if !e.current().is("and", "or", ")") {
 			e.expandTerm(name, negated)
@@ -300,18 +300,18 @@ func (e *expander) expandComparison(name string, start int) {
 		text = e.tok[begin].value()
 	}
 	var filter string
-	inner := strings.Trim(text, "*")
+	withoutStars := strings.Trim(text, "*")
 	switch {
 	case operator != "=" && operator != "!=":
 		filter = operator + e.src[e.tok[begin].start:end]
 	case quoted || !strings.HasSuffix(text, "*"):
 		filter = joinOr("="+strconv.Quote(text), e.networkFilter(name, text, true /* wholeValue */))
-	case inner == "":
+	case withoutStars == "":
 		filter = "*"
 	case strings.HasPrefix(text, "*"):
-		filter = "*" + strconv.Quote(inner) + "*"
+		filter = "*" + strconv.Quote(withoutStars) + "*"
 	default:
-		filter = "=" + strconv.Quote(inner) + "*"
+		filter = "=" + strconv.Quote(withoutStars) + "*"
 	}
 	filter = field + ":" + filter
 	if operator == "!=" {
@@ -342,10 +342,10 @@ func (e *expander) expandValue(name string, negated bool) {
 		e.pos++
 	}
 	text := e.readCompound(false /* isFieldName */)
-	prefix := e.pos == end-1 && e.current().is("*")
+	isPrefix := e.pos == end-1 && e.current().is("*")
 	// The value is plain text if the word or phrase, with an optional trailing "*", is the whole condition. A filter on
 	// all fields might match WordsField if it is blank or not plain text, unless it is a bare "*".
-	isPlainText := e.pos == end || prefix
+	isPlainText := e.pos == end || isPrefix
 	if name == "" {
 		isBlank := strings.TrimSpace(text) == ""
 		isBareStar := end == begin+1 && e.tok[begin].is("*")
@@ -357,11 +357,11 @@ func (e *expander) expandValue(name string, negated bool) {
 	if !isPlainText || text == "" || !e.widen {
 		return
 	}
-	widened := e.widenedFilter(name, text, prefix)
+	widened := e.widenedFilter(name, text, isPrefix)
 	// An exact match (=) is widened only if it names a network or an address.
 	if exact {
 		widened = ""
-		if !prefix {
+		if !isPrefix {
 			widened = e.networkFilter(name, text, true /* wholeValue */)
 		}
 	}
@@ -371,9 +371,9 @@ func (e *expander) expandValue(name string, negated bool) {
 		e.recordNarrowNegation(text)
 	default:
 		if _, isNetwork := networkOf(text); e.useIndex && name == "" && !isNetwork {
-			if prefilter := bloomPrefilter(text, prefix); prefilter != "" {
+			if prefilter := bloomPrefilter(text, isPrefix); prefilter != "" {
 				widened = prefilter + " " + widened
-				e.indexed = true
+				e.addedPrefilter = true
 			}
 		}
 		e.replace(start, e.peek(-1).end, joinOr(e.src[start:e.peek(-1).end], widened))
@@ -399,8 +399,8 @@ func (e *expander) recordUnknownField(name string) {
 	// Most logs have no message field, only their original line.
 	mayBeAbsent := !isStandardField(name) || name == "message"
 	isWildcard := strings.HasSuffix(name, "*")
-	if mayBeAbsent && !isWildcard && !slices.Contains(e.unknown, name) {
-		e.unknown = append(e.unknown, name)
+	if mayBeAbsent && !isWildcard && !slices.Contains(e.unknownFields, name) {
+		e.unknownFields = append(e.unknownFields, name)
 	}
 }
 

@@ -27,7 +27,7 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 		useIndex:    true,
 	}
 	e.expandFilters()
-	if !e.indexed {
+	if !e.addedPrefilter {
 		return "", false
 	}
 	mayExposeWordsField := e.mayMatchWordsField ||
@@ -38,8 +38,8 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 	}
 	plain := e.out.String()
 	// the offset in plain at which the filters end and the pipes begin
-	at := len(plain) - len(x.Normalized) + e.current().start
-	q, err := Parse(plain[:at]+"\n| delete "+WordsField+" "+plain[at:], now, sealed)
+	pipesStart := len(plain) - len(x.Normalized) + e.current().start
+	q, err := Parse(plain[:pipesStart]+"\n| delete "+WordsField+" "+plain[pipesStart:], now, sealed)
 	if err != nil { // it has grown too long or too deep
 		return "", false
 	}

@@ -43,26 +43,26 @@ type Query struct {
 // Parse validates a query and rewrites it for the engine. Relative times count from now. sealed is nil if the store
 // encrypts no values. The error is an *Error.
 func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
-	w, err := prepare(text, sealed)
+	rw, err := prepare(text, sealed)
 	if err != nil {
 		return nil, err
 	}
 	q := &Query{
-		Text:             addChinaZone(w.out.String()),
-		Piped:            w.current().is("|"),
-		Selective:        w.selective,
-		FieldNames:       w.fieldNames,
-		MatchesSubstring: w.matchesSubstring,
+		Text:             addChinaZone(rw.out.String()),
+		Piped:            rw.current().is("|"),
+		Selective:        rw.selective,
+		FieldNames:       rw.fieldNames,
+		MatchesSubstring: rw.matchesSubstring,
 	}
-	q.ReadsOtherFields = w.hasBareWord ||
-		slices.ContainsFunc(w.tok, func(t token) bool {
+	q.ReadsOtherFields = rw.hasBareWord ||
+		slices.ContainsFunc(rw.tok, func(t token) bool {
 			return t.is("|", "options", "eq_field", "le_field", "lt_field")
 		})
 	parsed, err := logstorage.ParseQueryAtTimestamp(q.Text, now.UnixNano())
 	if err != nil {
-		return nil, w.locateError(q.Text, err)
+		return nil, rw.locateError(q.Text, err)
 	}
-	if err := checkTimeRanges(w.src, now); err != nil {
+	if err := checkTimeRanges(rw.src, now); err != nil {
 		return nil, err
 	}
 	q.From, q.To = parsed.GetFilterTimeRange()
@@ -79,11 +79,11 @@ func prepare(text string, sealed Sealed) (*rewriter, error) {
 	case strings.TrimSpace(text) == "":
 		text = "*"
 	}
-	w := rewrite(text, false /* splitTimes */, sealed)
-	if w.syntaxErr != nil {
-		return nil, w.syntaxErr
+	rw := rewrite(text, false /* splitTimes */, sealed)
+	if rw.syntaxErr != nil {
+		return nil, rw.syntaxErr
 	}
-	return w, nil
+	return rw, nil
 }
 
 // locateError converts an error of the engine's parser into an *Error with a column. It finds the column from the
@@ -114,7 +114,7 @@ func (r *rewriter) locateError(text string, err error) error {
 			break
 		}
 	}
-	if before, _, long := strings.Cut(message, "; see https://"); long {
+	if before, _, hasLink := strings.Cut(message, "; see https://"); hasLink {
 		message = before
 	}
 	sourceOffset := r.sourceOffset(min(at, len(text)))
@@ -135,24 +135,24 @@ var errPiped = errors.New("a filter is wanted here, without \"|\"")
 
 // ParseFilter parses a query without pipes. Relative times count from now. The error is an *Error.
 func ParseFilter(text string, now time.Time) (*Filter, error) {
-	w, err := prepare(text, nil)
+	rw, err := prepare(text, nil)
 	if err != nil {
 		return nil, err
 	}
-	if pipe := w.current(); pipe.is("|") {
-		return nil, &Error{Column: column(w.src, pipe.start), Reason: errPiped.Error()}
+	if pipe := rw.current(); pipe.is("|") {
+		return nil, &Error{Column: column(rw.src, pipe.start), Reason: errPiped.Error()}
 	}
-	f, err := logstorage.ParseFilterAtTimestamp(addChinaZone(w.out.String()), now.UnixNano())
+	f, err := logstorage.ParseFilterAtTimestamp(addChinaZone(rw.out.String()), now.UnixNano())
 	if err != nil {
-		return nil, w.locateError(w.out.String(), err)
+		return nil, rw.locateError(rw.out.String(), err)
 	}
-	if err := checkTimeRanges(w.src, now); err != nil {
+	if err := checkTimeRanges(rw.src, now); err != nil {
 		return nil, err
 	}
-	out := &Filter{source: text, filter: f, hasTime: w.hasTimeFilter, id: w.requiredEventID()}
+	out := &Filter{source: text, filter: f, hasTime: rw.hasTimeFilter, id: rw.requiredEventID()}
 	// Rewrite again, this time with the top-level time filters split off.
-	split := rewrite(w.src, true /* splitTimes */, nil)
-	if !w.hasTopLevelOr && split.timeFilters != "" {
+	split := rewrite(rw.src, true /* splitTimes */, nil)
+	if !rw.hasTopLevelOr && split.timeFilters != "" {
 		// In the engine the time is not a column, so words never match it. In memory it is one, so the time condition
 		// is evaluated separately.
 		out.filter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.out.String()), now.UnixNano())

@@ -47,11 +47,11 @@ func rewrite(src string, splitTimes bool, sealed Sealed) *rewriter {
 	}
 	for r.pos < len(r.tok) && !r.current().is("|", ";") {
 		before := r.pos
-		operator := r.atOperator()
-		if operator && r.current().is("or") {
+		isOperator := r.atOperator()
+		if isOperator && r.current().is("or") {
 			r.hasTopLevelOr = true
 		}
-		if !operator && !r.current().is(")") {
+		if !isOperator && !r.current().is(")") {
 			r.rewriteFilter(false /* named */)
 		}
 		if r.pos == before {

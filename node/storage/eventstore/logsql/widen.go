@@ -87,7 +87,7 @@ func caseInsensitivePrefilter(text string) string {
 	// Choose the most selective piece of text with at most maxPrefilterLetters letters, and then list all its
 	// spellings.
 	var best []rune
-	score := 0
+	bestScore := 0
 	for i := range runes {
 		letters, size := 0, 0
 		const maxPieceRunes = 16
@@ -102,9 +102,9 @@ func caseInsensitivePrefilter(text string) string {
 			// Five bytes are selective enough. Beyond that, prefer fewer letters, because each spelling costs one pass.
 			const selectiveBytes = 5
 			const byteWeight = maxPrefilterLetters + 1 // one more byte outweighs any number of letters
-			if s := min(size, selectiveBytes)*byteWeight - letters; s > score {
+			if s := min(size, selectiveBytes)*byteWeight - letters; s > bestScore {
 				best = runes[i : j+1]
-				score = s
+				bestScore = s
 			}
 		}
 	}
@@ -160,9 +160,9 @@ func (e *expander) networkFilter(name, text string, wholeValue bool) string {
 	}
 	n, _ := event.Lookup(name)
 	// A list is stored as one string, so its addresses are always inside text.
-	_, list := n.Type()
+	_, isList := n.Type()
 	matchInsideText := !wholeValue && holdsText(name)
-	if !list && !matchInsideText {
+	if !isList && !matchInsideText {
 		return filter
 	}
 	if p.Addr().Is6() {
