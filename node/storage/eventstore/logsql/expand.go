@@ -19,14 +19,16 @@ type Expansion struct {
 	Text            string   // for Parse and ParseFilter; the original input if it needs no change or is invalid
 	Normalized      string   // the input with full-width punctuation replaced by ASCII
 	UnknownFields   []string // non-standard fields that the query names
-	NarrowNegations []string // Chinese words and networks after a negation, which exclude whole words only
+	NarrowNegations []string // negated Chinese words and networks; they are not widened, so they exclude whole words only
 	Err             error    // an *Error, whose column refers to the original input
 
 	valid bool // the input is valid LogsQL without changes
 }
 
-// Expand rewrites a query so that it matches as users expect. The result matches at least the events that the original
-// text does: every term stays as one alternative, and negated terms are not widened.
+// Expand rewrites a query so that it matches as users expect. It corrects punctuation and comparisons, and widens
+// search terms: each gets alternatives that also find it inside longer text or in other spellings. The result matches
+// at least the events that the original text does: every term stays as one alternative, and negated terms are not
+// widened.
 func Expand(text string) Expansion {
 	x := Expansion{Text: text, Normalized: text}
 	if strings.HasPrefix(text, typedPrefix) {
@@ -64,7 +66,8 @@ func Expand(text string) Expansion {
 	return x
 }
 
-// remainingError returns the error that a query still has after its punctuation and comparisons are corrected.
+// remainingError returns the error that a query still has after its punctuation and comparisons are corrected. The
+// error's column is mapped back through both corrections to the original input.
 func remainingError(text string, valid bool, normalized *rewriter) error {
 	const widen = false
 	e := expand(text, valid, widen)
@@ -103,7 +106,8 @@ type expander struct {
 
 	useIndex       bool // put a bloom filter lookup (see bloomPrefilter) before each case-insensitive word
 	addedPrefilter bool // at least one such lookup was added
-	// a filter on several fields is not plain text, so it might match the internal column WordsField
+	// mayMatchWordsField is set if a filter on several fields is not plain text, so that it might match the internal
+	// column WordsField.
 	mayMatchWordsField bool
 }
 
@@ -126,7 +130,7 @@ func (e *expander) expandFilters() {
 	e.replace(len(e.src), len(e.src), "")
 }
 
-// expandTerms expands filters until it reaches one of the tokens in until. name is their field, or "" for any field.
+// expandTerms expands filters until it reaches one of stopTokens. name is their field, or "" for any field.
 func (e *expander) expandTerms(name string, negated bool, stopTokens ...string) {
 	for e.pos < len(e.tok) && !e.current().is(stopTokens...) {
 		before := e.pos

@@ -37,7 +37,8 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 		return "", false
 	}
 	plain := e.out.String()
-	// the offset in plain at which the filters end and the pipes begin
+	// Delete WordsField between the filters and the pipes, so that it is not in the results. The pipes are copied
+	// unchanged, so they are as far from the end of the output as from the end of the source.
 	pipesStart := len(plain) - len(x.Normalized) + e.current().start
 	q, err := Parse(plain[:pipesStart]+"\n| delete "+WordsField+" "+plain[pipesStart:], now, sealed)
 	if err != nil { // it has grown too long or too deep
@@ -82,6 +83,7 @@ func hasOnlyPlainPipes(list []token) bool {
 // bloomPrefilter returns a prefilter that the bloom filters can answer, and that passes every row in which the widened
 // filter finds the text. It returns "" if the text has no whole Latin word.
 func bloomPrefilter(text string, prefix bool) string {
+	// The Kelvin sign and the long s match k and s when case is ignored, which a word lookup would miss.
 	if strings.ContainsAny(text, kelvin+longS) {
 		return ""
 	}
@@ -110,7 +112,8 @@ func bloomPrefilter(text string, prefix bool) string {
 	if len(lookups) == 0 {
 		return ""
 	}
-	// A row passes if its stream has no word lists, if it is marked for scanning, or if it has all the words.
+	// A row passes if its stream has no word lists (its PartField is not PartBytes long), if it is marked for scanning,
+	// or if it has all the words.
 	return fmt.Sprintf(`(!%s:len_range(%d,%[2]d) or %s:"%s" or %s)`, PartField, PartBytes, WordsField, scanMarker,
 		strings.Join(lookups, " "))
 }

@@ -55,6 +55,7 @@ func ipv6InText(p netip.Prefix) string {
 			forms = append(forms, joinGroups(groups[:head])+"::(?:"+strings.Join(tails, "|")+")")
 		}
 	}
+	// A cheap substring filter runs before the pattern. It includes the first group if that is fixed and not zero.
 	prefilter := substring(":")
 	if p.Bits() >= 16 && !canBeZero[0] {
 		first, _, _ := strings.Cut(p.Addr().String(), ":")

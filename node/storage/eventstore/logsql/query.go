@@ -94,6 +94,8 @@ func (r *rewriter) locateError(text string, err error) error {
 			return (&rewriter{src: r.src}).locateError(r.src, srcErr)
 		}
 	}
+	// The message ends in "; context: [TEXT]", which may be followed by "; tail: [...]". If it has several contexts,
+	// the last one is used.
 	reason := err.Error()
 	message, rest, found := strings.Cut(reason, "; context: [")
 	lastRead := strings.TrimSuffix(rest, "]")
@@ -104,6 +106,7 @@ func (r *rewriter) locateError(text string, err error) error {
 		}
 		lastRead = strings.TrimSuffix(lastRead, "]")
 	}
+	// The parser stopped at the end of lastRead.
 	at := len(lastRead)
 	if i := strings.Index(text, lastRead); i > 0 {
 		at += i

@@ -27,7 +27,7 @@ type rewriter struct {
 	timeFilters      string // the time filters removed by splitTimes
 	hasTimeFilter    bool   // the query has a time filter
 	selective        bool   // the query has a filter other than time and "*"
-	sealed           Sealed // nil if the store encrypts no values
+	sealed           Sealed // finds the encrypted forms of search terms; nil if the store encrypts no values
 	fieldName        string // field of the current filter; "" for any field
 	fieldNames       []string
 	matchesSubstring bool // a filter matches part of a value, or compares order
@@ -73,7 +73,8 @@ func (r *rewriter) peek(n int) token {
 
 func (r *rewriter) current() token { return r.peek(0) }
 
-// atOperator reports whether the next token joins two filters. "and" and "or" can also begin a name, as in or.code:5.
+// atOperator reports whether the current token joins two filters. "and" and "or" can also begin a name, as in
+// or.code:5.
 func (r *rewriter) atOperator() bool {
 	if !r.current().is("and", "or") {
 		return false

@@ -33,6 +33,7 @@ func (t token) isWord() bool {
 
 // value returns the text without quotes.
 func (t token) value() string {
+	// strconv.Unquote accepts only one character in single quotes, so such strings are decoded here.
 	if len(t.text) > 1 && t.text[0] == '\'' {
 		var b strings.Builder
 		for rest := t.text[1 : len(t.text)-1]; rest != ""; {

@@ -80,6 +80,7 @@ func (w *Words) Add(value []byte) {
 	for i := 0; i < len(value) && !w.mustScan; {
 		first := byteKinds[value[i]]
 		if first&inWord == 0 {
+			// A search for k or s also matches these two characters, which no word list can express.
 			w.mustScan = first == notASCII && (startsWith(value[i:], kelvin) || startsWith(value[i:], longS))
 			i++
 			continue
