@@ -95,26 +95,26 @@ func backupDay(
 		return err
 	}
 	wantedFiles := []string{dayIndexFile}
-	for p := range current.Parts {
-		file := strings.ReplaceAll(p, "/", "-") + encryptedSuffix
+	for partName := range current.Parts {
+		file := strings.ReplaceAll(partName, "/", "-") + encryptedSuffix
 		wantedFiles = append(wantedFiles, file)
 		// Skip a part whose file exists and has the size that the old index gives, if any. Parts are immutable, and a
 		// file gets its final name only when it is complete.
 		info, statErr := os.Stat(filepath.Join(target, file))
-		recordedSize := old.Parts[p]
+		recordedSize := old.Parts[partName]
 		if statErr == nil && (recordedSize == 0 || recordedSize == info.Size()) {
-			current.Parts[p] = info.Size()
+			current.Parts[partName] = info.Size()
 			out.AlreadyPresent++
 			continue
 		}
-		current.Parts[p], err = writeEncrypted(filepath.Join(target, file), vault,
-			encryptionPurpose(storageName, day, p),
-			func(w io.Writer) error { return packPart(w, filepath.Join(from, p)) })
+		current.Parts[partName], err = writeEncrypted(filepath.Join(target, file), vault,
+			encryptionPurpose(storageName, day, partName),
+			func(w io.Writer) error { return packPart(w, filepath.Join(from, partName)) })
 		if err != nil {
 			return err
 		}
 		out.Parts++
-		out.Bytes += current.Parts[p]
+		out.Bytes += current.Parts[partName]
 	}
 	text, err := json.Marshal(current)
 	if err == nil {

@@ -111,19 +111,19 @@ func (m *Move) moveDay(
 		if !isLast && count < chunkRows {
 			continue
 		}
-		next := minute.At.Add(time.Minute)
+		chunkEnd := minute.At.Add(time.Minute)
 		if isLast {
-			next = end
+			chunkEnd = end
 		}
-		n, err := m.moveChunk(ctx, class, begin, next, *dedupe)
+		n, err := m.moveChunk(ctx, class, begin, chunkEnd, *dedupe)
 		rows += n
 		if err != nil {
 			return rows, err
 		}
 		*dedupe = false
-		begin = next
+		begin = chunkEnd
 		count = 0
-		if err := m.saveCheckpoint(checkpoint, className, next); err != nil {
+		if err := m.saveCheckpoint(checkpoint, className, chunkEnd); err != nil {
 			return rows, err
 		}
 	}

@@ -35,8 +35,8 @@ type Repaired struct {
 // times, and reads only files that were modified after their part was finished. crashOutput is the engine's output from
 // its last crash; a part named there also counts as damaged. Repair does nothing while an engine is running.
 func Repair(ctx context.Context, dir, crashOutput string, verify VerifyFunc) (done []Repaired, err error) {
-	release, free := lockEngine(filepath.Join(dir, "data", "flock.lock"))
-	if !free {
+	release, locked := lockEngine(filepath.Join(dir, "data", "flock.lock"))
+	if !locked {
 		return nil, nil
 	}
 	defer release()

@@ -87,13 +87,13 @@ func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error 
 		}
 		return durable.Move(stagingDir, dayDir)
 	}
-	have, err := listParts(dayDir)
+	existingParts, err := listParts(dayDir)
 	if err != nil {
 		return err
 	}
-	candidates = slices.DeleteFunc(candidates, func(p string) bool { return slices.Contains(have, p) })
+	candidates = slices.DeleteFunc(candidates, func(p string) bool { return slices.Contains(existingParts, p) })
 	added := slices.DeleteFunc(slices.Clone(candidates), func(p string) bool {
-		return !disjoint && holdsEvents(p) && overlaps(filepath.Join(stagingDir, p), dayDir, have)
+		return !disjoint && holdsEvents(p) && overlaps(filepath.Join(stagingDir, p), dayDir, existingParts)
 	})
 	if len(added) < len(candidates) {
 		out.Skipped = append(out.Skipped, filepath.Base(dayDir))
@@ -105,7 +105,7 @@ func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error 
 				return err
 			}
 		}
-		if err := writeParts(dayDir, append(have, added...)); err != nil {
+		if err := writeParts(dayDir, append(existingParts, added...)); err != nil {
 			return err
 		}
 		out.Days = out.Days + 1
@@ -115,12 +115,12 @@ func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error 
 }
 
 // overlaps reports whether any of the day's parts in have may hold the same events as part.
-func overlaps(part, dayDir string, have []string) bool {
+func overlaps(part, dayDir string, existingParts []string) bool {
 	a, err := readMetadata(part)
 	if err != nil {
 		return true
 	}
-	return slices.ContainsFunc(have, func(p string) bool {
+	return slices.ContainsFunc(existingParts, func(p string) bool {
 		b, err := readMetadata(filepath.Join(dayDir, p))
 		if !holdsEvents(p) {
 			return false
