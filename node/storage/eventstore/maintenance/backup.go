@@ -180,6 +180,7 @@ func writeEncrypted(
 	return size, durable.Replace(path+".new", path)
 }
 
+// packPart writes the files of a part to w as a tar archive.
 func packPart(w io.Writer, part string) error {
 	names, err := listFiles(part)
 	if err != nil {

@@ -68,7 +68,7 @@ func (m *Move) Run(
 		if err != nil {
 			return rows, err
 		}
-		_, dedupe := checkpoint.Done[className] // an earlier run was interrupted, or has finished
+		_, dedupe := checkpoint.Done[className] // after an earlier run, the cluster may have part of the next chunk
 		for _, day := range list {
 			at, err := time.Parse(dayLayout, day)
 			if err != nil {

@@ -60,7 +60,7 @@ func Repair(ctx context.Context, dir, crashOutput string, verify VerifyFunc) (do
 type repair struct {
 	dir        string
 	verify     VerifyFunc
-	crashPart  string // day/part
+	crashPart  string // the part named in the crash output, as day/part
 	readBudget int64
 	done       []Repaired
 }

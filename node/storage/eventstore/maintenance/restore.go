@@ -98,6 +98,7 @@ func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error 
 	if len(added) < len(candidates) {
 		out.Skipped = append(out.Skipped, filepath.Base(dayDir))
 	}
+	// Parts of the stream index are added only together with parts that hold events.
 	if slices.ContainsFunc(added, holdsEvents) {
 		for _, p := range added {
 			if err := errors.Join(os.RemoveAll(filepath.Join(dayDir, p)),
@@ -114,7 +115,8 @@ func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error 
 	return os.RemoveAll(stagingDir)
 }
 
-// overlaps reports whether any of the day's parts in have may hold the same events as part.
+// overlaps reports whether any of the day's existing parts may hold the same events as part. That is so if their time
+// ranges overlap, or if either range cannot be read.
 func overlaps(part, dayDir string, existingParts []string) bool {
 	a, err := readMetadata(part)
 	if err != nil {
