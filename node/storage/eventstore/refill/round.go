@@ -42,8 +42,8 @@ type round struct {
 	all     []*replica
 	sources []*replica // copies whose storage nodes are all up
 	targets []*replica // sources that are not behind the journal
-	// excluded is the reason why a copy is not a target.
-	excluded error
+	// exclusionErr is the reason why a copy is not a target.
+	exclusionErr error
 }
 
 func (c *checker) newRound() *round {
@@ -53,12 +53,12 @@ func (c *checker) newRound() *round {
 		rep.suspicion = rep.pool.Suspicion()
 		r.all = append(r.all, rep)
 		if err := rep.pool.Unreachable(); err != nil {
-			r.excluded = err
+			r.exclusionErr = err
 			continue
 		}
 		r.sources = append(r.sources, rep)
 		if c.Pump.Progress(i, c.class).Behind {
-			r.excluded = errUnsettled
+			r.exclusionErr = errUnsettled
 			continue
 		}
 		r.targets = append(r.targets, rep)
@@ -82,7 +82,7 @@ func (r *round) hasSuspect() bool {
 // run counts, refills suspect copies, and records the result.
 func (r *round) run(ctx context.Context) error {
 	if len(r.targets) == 0 {
-		return r.excluded
+		return r.exclusionErr
 	}
 	r.full = r.full || r.hasSuspect()
 	ctx = cluster.Refilling(ctx)
@@ -117,35 +117,35 @@ func (r *round) run(ctx context.Context) error {
 	if err := r.clearSuspects(ctx); err != nil {
 		return err
 	}
-	return r.excluded
+	return r.exclusionErr
 }
 
 // awaitSettled returns a mark, a position in the journal, before which the pump (which delivers the journal to the
 // store) sends nothing more to any target, because those events are settled (on the target's disks). The mark covers
 // all events that a suspect copy has accepted, and may have lost.
 func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
-	var delivered uint64
+	var acceptedBySuspects uint64
 	for _, target := range r.targets {
 		if target.suspicion != "" {
-			delivered = max(delivered, r.Pump.Progress(target.index, r.class).Delivered)
+			acceptedBySuspects = max(acceptedBySuspects, r.Pump.Progress(target.index, r.class).Delivered)
 		}
 	}
-	last := r.state.Record.Mark
+	lastMark := r.state.Record.Mark
 	_, stored := r.Pump.Settled(r.class)
 	// A count below the recorded one means that the journal was replaced, so the last mark does not apply to it.
-	newJournal := stored < last.Stored
+	newJournal := stored < lastMark.Stored
 	ctx, cancel := context.WithTimeoutCause(ctx, settleTimeout, errUnsettled)
 	defer cancel()
 	for {
-		at := r.oldestSettled()
+		settled := r.oldestSettled()
 		if newJournal {
-			return counts.Mark{Next: at.Next, Stored: at.Delivered, At: r.Clock.Now()}, nil
+			return counts.Mark{Next: settled.Next, Stored: settled.Delivered, At: r.Clock.Now()}, nil
 		}
 		// Wait until the settled position covers both the events that suspect copies have accepted and the last mark.
-		coversAccepted := at.Before[r.class] >= delivered // Before counts the earlier events of each class
-		coversLastMark := at.Delivered >= last.Stored
+		coversAccepted := settled.Before[r.class] >= acceptedBySuspects // Before counts the earlier events of each class
+		coversLastMark := settled.Delivered >= lastMark.Stored
 		if coversAccepted && coversLastMark {
-			return counts.Mark{Next: max(at.Next, last.Next), Stored: at.Delivered, At: r.Clock.Now()}, nil
+			return counts.Mark{Next: max(settled.Next, lastMark.Next), Stored: settled.Delivered, At: r.Clock.Now()}, nil
 		}
 		if !task.Sleep(ctx, pollInterval) {
 			return counts.Mark{}, context.Cause(ctx)
@@ -175,7 +175,7 @@ func (c counter) Count(_ context.Context, _ string, first, next uint64) (map[str
 // all earlier ones. It returns the updated record.
 func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Record, error) {
 	record := r.state.Record
-	last := record.Mark
+	lastMark := record.Mark
 	for _, rep := range r.all {
 		record.ExpiredBefore = max(record.ExpiredBefore, rep.pool.ExpiredBefore())
 	}
@@ -185,8 +185,8 @@ func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Re
 	err := record.Advance(ctx, counter(func(first, next uint64) (map[string]uint64, error) {
 		var want expectation
 		// The expected total is known only for the exact span between the two marks.
-		if first == last.Next && next == mark.Next && mark.Stored > last.Stored {
-			want.total = mark.Stored - last.Stored
+		if first == lastMark.Next && next == mark.Next && mark.Stored > lastMark.Stored {
+			want.total = mark.Stored - lastMark.Stored
 		}
 		return r.reconcile(ctx, span(first, next), want)
 	}), mark)
@@ -219,7 +219,7 @@ func (r *round) commit(record counts.Record) error {
 	}
 	if len(lost) > 0 {
 		if len(r.sources) < len(r.all) {
-			return r.excluded
+			return r.exclusionErr
 		}
 		r.OnLoss(r.class, lost)
 	}
@@ -232,7 +232,7 @@ func (r *round) commit(record counts.Record) error {
 // clearSuspects marks the refilled copies as trusted, so that their search results count as complete again.
 func (r *round) clearSuspects(ctx context.Context) error {
 	if len(r.sources) < len(r.all) { // the other copy may have events that this node has never counted
-		return r.excluded
+		return r.exclusionErr
 	}
 	for _, target := range r.targets {
 		if target.suspicion == "" {
