@@ -87,9 +87,9 @@ func highestCounts(found map[*replica]hourCounts) hourCounts {
 	return highest
 }
 
-// reconcile refills a span in the suspect targets, and returns the highest resulting count of each hour. Sources are
-// the reachable replicas, and targets are the sources that are not behind the journal. A target with an empty suspicion
-// is trusted and is not refilled.
+// reconcile refills a span of sequence numbers in the suspect targets, and returns the highest resulting count of each
+// hour. Sources are the reachable replicas, and targets are the sources that are not behind the journal. A target is
+// suspect, that is, it may lack events, if its suspicion field is set. Other targets are trusted and are not refilled.
 func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expectation) (hourCounts, error) {
 	found, err := r.countSources(ctx, span)
 	if err != nil {

@@ -42,7 +42,7 @@ type round struct {
 	all     []*replica
 	sources []*replica // copies whose storage nodes are all up
 	targets []*replica // sources that are not behind the journal
-	// exclusionErr is the reason why a copy is not a target.
+	// exclusionErr is the reason why a copy is not a target. It is nil if all copies are targets.
 	exclusionErr error
 }
 
@@ -66,7 +66,8 @@ func (c *checker) newRound() *round {
 	return r
 }
 
-// stateKey summarizes the copies and members. When it changes, a failed round is worth retrying.
+// stateKey summarizes the state of the copies and the site's members. When it changes, a failed round is worth
+// retrying.
 func (r *round) stateKey() string {
 	text := fmt.Sprint(len(r.sources), len(r.targets), r.Members())
 	for _, rep := range r.targets {
@@ -99,6 +100,7 @@ func (r *round) run(ctx context.Context) error {
 			return err
 		}
 	}
+	// The flush above has made the newest events visible to the counts.
 	record, err := r.countOwnEvents(ctx, mark)
 	if err != nil {
 		return err
@@ -120,9 +122,9 @@ func (r *round) run(ctx context.Context) error {
 	return r.exclusionErr
 }
 
-// awaitSettled returns a mark, a position in the journal, before which the pump (which delivers the journal to the
-// store) sends nothing more to any target, because those events are settled (on the target's disks). The mark covers
-// all events that a suspect copy has accepted, and may have lost.
+// awaitSettled returns a mark: the position in the journal up to which events can be counted. The pump, which delivers
+// the journal to the store, sends no event before the mark to any target again, because those events are settled. The
+// mark covers all events that a suspect copy has accepted and may have lost.
 func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	var acceptedBySuspects uint64
 	for _, target := range r.targets {

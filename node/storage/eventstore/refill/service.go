@@ -23,8 +23,8 @@ const (
 	recountInterval = 24 * time.Hour // for all events
 	// minCountInterval limits how often events are counted when the journal turns over quickly.
 	minCountInterval = 10 * time.Second
-	// reportedRecountInterval is how often the events of former nodes are compared while another node reports a copy as
-	// incomplete.
+	// reportedRecountInterval is how often the events of former nodes, those that have left the site, are compared
+	// while another node reports a copy as incomplete.
 	reportedRecountInterval = 5 * time.Minute
 	maxRetryDelay           = 5 * time.Minute
 )
@@ -79,6 +79,8 @@ func New(cfg Config) (*Service, error) {
 		if err != nil {
 			cfg.Logger.Error("the counts of stored events are damaged and begin anew", "error", err)
 		}
+		// If there is no record for this node, start one at the current position, with its mark after the settled
+		// events.
 		if record.Node != cfg.Node {
 			next, stored := cfg.Pump.Settled(c.class)
 			record = counts.Record{
