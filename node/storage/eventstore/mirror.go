@@ -32,7 +32,7 @@ func (p *Pump) Progress(copyIndex int, c event.Class) Progress {
 	if f.peer != nil {
 		// A healthy copy may briefly trail the other without counting as behind. After a fault it must catch up first.
 		goal := min(f.catchUpTo.Load(), f.peer.delivered.Load())
-		settledByPeer := f.peer.reader.SettledAt().Before[c]
+		settledByPeer := f.peer.reader.SettledAt().TotalsBefore[c]
 		progress.Behind = progress.Delivered < max(goal, settledByPeer)
 	}
 	return progress
@@ -48,7 +48,7 @@ func (p *Pump) InsertInto(ctx context.Context, engine Engine, c event.Class, b *
 
 // mostAdvanced returns the feeder of the copy that has more of the class on disk.
 func (f *feeder) mostAdvanced() *feeder {
-	if f.peer != nil && f.peer.reader.SettledAt().Before[f.class] > f.reader.SettledAt().Before[f.class] {
+	if f.peer != nil && f.peer.reader.SettledAt().TotalsBefore[f.class] > f.reader.SettledAt().TotalsBefore[f.class] {
 		return f.peer
 	}
 	return f
@@ -70,7 +70,7 @@ func (f *feeder) currentError() error {
 
 // noteDelivery records that the engine has accepted everything before a position.
 func (f *feeder) noteDelivery(at wal.Position) {
-	f.delivered.Store(max(f.delivered.Load(), at.Before[f.class]))
+	f.delivered.Store(max(f.delivered.Load(), at.TotalsBefore[f.class]))
 	// The first delivery after a start or a fault sets the goal for catching up: the peer's current count.
 	if f.peer != nil && f.catchUpTo.Load() == noGoalYet {
 		f.catchUpTo.Store(f.peer.delivered.Load())
@@ -87,10 +87,10 @@ func (f *feeder) mustSkip() bool {
 	peerSettled := f.peer.reader.SettledAt()
 	delivered := f.delivered.Load()
 	missedMoreThanPeer := f.reader.SettledAt().Missed > peerSettled.Missed
-	if peerSettled.Before[f.class] >= delivered && missedMoreThanPeer {
+	if peerSettled.TotalsBefore[f.class] >= delivered && missedMoreThanPeer {
 		return true // the other copy has events that the journal could not deliver to this one
 	}
-	if peerSettled.Before[f.class] <= delivered {
+	if peerSettled.TotalsBefore[f.class] <= delivered {
 		return false
 	}
 	// Nothing was ever sent to this copy, or the journal has dropped its backlog.
@@ -111,7 +111,7 @@ func (f *feeder) skip() error {
 	at := f.peer.reader.SettledAt()
 	f.unsettled = nil
 	f.markUncertain(f.reader.InFlightLimit())
-	f.delivered.Store(at.Before[f.class])
+	f.delivered.Store(at.TotalsBefore[f.class])
 	f.Logger.Info("a copy skips its backlog in the journal, and will be filled from the other copy", "class", f.name,
 		"copy", f.copyIndex+1)
 	return f.reader.SkipTo(at)

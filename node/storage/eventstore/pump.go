@@ -116,7 +116,7 @@ func (p *Pump) addFeeder(engine Engine, c event.Class, readerName string) (*feed
 	if p.cfg.Shared {
 		f.uncertainBefore = max(f.uncertainBefore, p.cfg.Journal.Next())
 	}
-	f.delivered.Store(r.SettledAt().Before[c])
+	f.delivered.Store(r.SettledAt().TotalsBefore[c])
 	f.catchUpTo.Store(noGoalYet)
 	p.all = append(p.all, f)
 	return f, nil

@@ -154,7 +154,7 @@ func (w *writer) writeRecord(ctx context.Context) error {
 		return err
 	}
 	// at.Before counts the events that the journal accepted before this position.
-	if err := w.append(record, countLogs(at.Before)); err != nil {
+	if err := w.append(record, countLogs(at.TotalsBefore)); err != nil {
 		return err
 	}
 	w.at = at

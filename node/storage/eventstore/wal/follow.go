@@ -138,7 +138,7 @@ func (f *follower) emitNext() error {
 		finished := next != nil // nothing is added to a segment once a newer one exists
 		for err == nil {
 			var h header
-			h, f.offset, err = f.find(r, finished)
+			h, f.offset, err = f.findHeader(r, finished)
 			if err != nil {
 				break
 			}
@@ -167,9 +167,9 @@ func (f *follower) emitNext() error {
 	return f.open(next)
 }
 
-// find returns the next record header. In an unfinished segment it checks only the current offset, because the record
+// findHeader returns the next record header. In an unfinished segment it checks only the current offset, because the record
 // may not be written yet.
-func (f *follower) find(file segmentFile, finished bool) (h header, at int64, err error) {
+func (f *follower) findHeader(file segmentFile, finished bool) (h header, at int64, err error) {
 	if finished {
 		return file.find(f.offset)
 	}

@@ -170,7 +170,7 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	if j.flushErr != nil {
 		return nil, j.flushErr
 	}
-	h.first, h.before = j.next, j.total
+	h.first, h.totalsBefore = j.next, j.total
 	wasAccepting := j.fullErr == nil
 	j.fullErr = j.write(&h, codec.packed)
 	if j.fullErr != nil {
@@ -296,7 +296,7 @@ func (j *Journal) Stats() Stats {
 	for i, s := range j.segments { // a reader that needs one segment also needs all later ones
 		end := j.total
 		if i+1 < len(j.segments) {
-			end = j.segments[i+1].start
+			end = j.segments[i+1].totalsBefore
 		}
 		if j.isPinned(end) {
 			st.PinnedBytes += s.allocated

@@ -18,11 +18,11 @@ const positionSuffix = ".position"
 
 // Position is a point between two batches, with a reader's counts up to that point.
 type Position struct {
-	Next      uint64 `json:"next"`              // sequence number of the first event after it
-	Before    Totals `json:"before"`            // events accepted before it
-	Delivered uint64 `json:"kept"`              // selected events that were delivered to the reader's destination
-	Refused   uint64 `json:"refused,omitempty"` // selected events that the destination rejected
-	Missed    uint64 `json:"missed,omitempty"`  // selected events that could no longer be read
+	Next         uint64 `json:"next"`              // sequence number of the first event after it
+	TotalsBefore Totals `json:"before"`            // events accepted before it
+	Delivered    uint64 `json:"kept"`              // selected events that were delivered to the reader's destination
+	Refused      uint64 `json:"refused,omitempty"` // selected events that the destination rejected
+	Missed       uint64 `json:"missed,omitempty"`  // selected events that could no longer be read
 	// InFlightLimit is the sequence number below which unsettled (unacknowledged) events may have been delivered. Check
 	// for them before resending.
 	InFlightLimit uint64 `json:"reached,omitempty"`
@@ -53,9 +53,9 @@ type Reader struct {
 	offset  int64
 
 	// The fields below are guarded by the journal's mutex.
-	settled  Position
-	current  Position // the next read; Delivered and Refused are only current in settled
-	returned uint64   // current.Next when Next last returned
+	settled      Position
+	current      Position // the next read; Delivered and Refused are only current in settled
+	returnedUpTo uint64   // current.Next when Next last returned
 }
 
 // Reader returns a reader that resumes at the settled position saved under cfg.Name.
@@ -86,16 +86,16 @@ func (r *Reader) register(found bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if !found {
-		r.settled = Position{Next: j.next, Before: j.total}
+		r.settled = Position{Next: j.next, TotalsBefore: j.total}
 		if !r.cfg.StartAtEnd {
 			if len(j.segments) > 0 {
-				r.settled = Position{Next: j.segments[0].first, Before: j.segments[0].start}
+				r.settled = Position{Next: j.segments[0].first, TotalsBefore: j.segments[0].totalsBefore}
 			}
-			r.settled.Missed = r.countSelected(r.settled.Before) // accepted earlier and not available to this reader
+			r.settled.Missed = r.countSelected(r.settled.TotalsBefore) // accepted earlier and not available to this reader
 		}
 	}
 	r.current = r.settled
-	r.returned = r.settled.Next
+	r.returnedUpTo = r.settled.Next
 	j.readers[r] = true
 }
 
@@ -121,9 +121,9 @@ func readPositions(dir string) ([]Position, error) {
 }
 
 // isPinned reports whether a pinning reader has unsettled events that were accepted before start. The caller holds mu.
-func (j *Journal) isPinned(start Totals) bool {
+func (j *Journal) isPinned(totalsBefore Totals) bool {
 	for r := range j.readers {
-		if r.cfg.Pins && r.countSelected(r.settled.Before) < r.countSelected(start) {
+		if r.cfg.Pins && r.countSelected(r.settled.TotalsBefore) < r.countSelected(totalsBefore) {
 			return true
 		}
 	}
@@ -141,8 +141,8 @@ func (r *Reader) countSelected(t Totals) uint64 {
 	return t.Sum()
 }
 
-// selects reports whether the reader delivers events of class c.
-func (r *Reader) selects(c event.Class) bool {
+// selectsClass reports whether the reader delivers events of class c.
+func (r *Reader) selectsClass(c event.Class) bool {
 	var one Totals
 	one[c] = 1
 	return r.countSelected(one) > 0
@@ -211,7 +211,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 		var e event.Event
 		for i := range into.Len() {
 			into.Event(i, &e)
-			if int(e.Class) < classCount && r.selects(e.Class) {
+			if int(e.Class) < classCount && r.selectsClass(e.Class) {
 				b.Add(&e)
 			}
 		}
@@ -221,24 +221,24 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 
 // advancePast moves the reader past a record and counts the events missing before it. returned is true if the record's
 // events go to the consumer, and false if the record is skipped because it has no selected events.
-func (r *Reader) advancePast(h *header, returned bool) Position {
+func (r *Reader) advancePast(h *header, toConsumer bool) Position {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	accepted := r.countSelected(h.before)
-	passed := r.countSelected(r.current.Before)
+	accepted := r.countSelected(h.totalsBefore)
+	passed := r.countSelected(r.current.TotalsBefore)
 	if accepted > passed {
 		r.current.Missed += accepted - passed
 	}
-	r.current.Next, r.current.Before = h.next(), h.before.plus(h.events)
+	r.current.Next, r.current.TotalsBefore = h.next(), h.totalsBefore.plus(h.events)
 	switch {
-	case returned:
-		r.returned = r.current.Next
-	case r.settled.Next == r.returned: // nothing is in flight, so settle past other classes' events and do not pin them
+	case toConsumer:
+		r.returnedUpTo = r.current.Next
+	case r.settled.Next == r.returnedUpTo: // nothing is in flight, so settle past other classes' events and do not pin them
 		r.current.Delivered = r.settled.Delivered
 		r.current.Refused = r.settled.Refused
 		r.current.InFlightLimit = r.settled.InFlightLimit
 		r.settled = r.current
-		r.returned = r.current.Next
+		r.returnedUpTo = r.current.Next
 	}
 	return r.current
 }
@@ -351,7 +351,7 @@ func (r *Reader) Rewind() {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
 	r.current = r.settled
-	r.returned = r.settled.Next
+	r.returnedUpTo = r.settled.Next
 }
 
 // Reconciliation counts the outcomes of the events that a reader selects.
@@ -371,7 +371,7 @@ func (r *Reader) Reconcile() (accepted uint64, outcomes Reconciliation) {
 		Delivered: s.Delivered,
 		Refused:   s.Refused,
 		Missed:    s.Missed,
-		Waiting:   accepted - r.countSelected(s.Before),
+		Waiting:   accepted - r.countSelected(s.TotalsBefore),
 	}
 }
 

@@ -63,12 +63,12 @@ func (t Totals) plus(totals Totals) Totals {
 
 // header precedes each batch on disk.
 type header struct {
-	sealed   bool
-	size     uint32
-	checksum uint32
-	first    uint64
-	events   Totals // in this batch
-	before   Totals // accepted by the journal before this batch
+	sealed       bool
+	size         uint32
+	checksum     uint32
+	first        uint64
+	events       Totals // in this batch
+	totalsBefore Totals // accepted by the journal before this batch
 }
 
 // next is the sequence number after the batch.
@@ -78,10 +78,10 @@ func castagnoli(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc3
 
 // headerChecksum returns the checksum of header bytes b at the given segment and offset.
 func headerChecksum(b []byte, segment uint64, offset int64) uint32 {
-	var place [16]byte
-	binary.LittleEndian.PutUint64(place[:], segment)
-	binary.LittleEndian.PutUint64(place[8:], uint64(offset))
-	return crc32.Update(castagnoli(place[:]), crc32.MakeTable(crc32.Castagnoli), b)
+	var location [16]byte
+	binary.LittleEndian.PutUint64(location[:], segment)
+	binary.LittleEndian.PutUint64(location[8:], uint64(offset))
+	return crc32.Update(castagnoli(location[:]), crc32.MakeTable(crc32.Castagnoli), b)
 }
 
 // write encodes the header into the first bytes of dst.
@@ -97,7 +97,7 @@ func (h *header) write(dst []byte, segment uint64, offset int64) {
 	for _, n := range h.events {
 		b = binary.LittleEndian.AppendUint32(b, uint32(n))
 	}
-	for _, n := range h.before {
+	for _, n := range h.totalsBefore {
 		b = binary.LittleEndian.AppendUint64(b, n)
 	}
 	// b shares its memory with dst, so the result is not needed.
@@ -123,7 +123,7 @@ func parseHeader(b []byte, segment uint64, offset int64) (h header, ok bool) {
 	h.first = binary.LittleEndian.Uint64(b[12:])
 	for i := range h.events {
 		h.events[i] = uint64(binary.LittleEndian.Uint32(b[eventsAt+4*i:]))
-		h.before[i] = binary.LittleEndian.Uint64(b[totalsAt+8*i:])
+		h.totalsBefore[i] = binary.LittleEndian.Uint64(b[totalsAt+8*i:])
 	}
 	h.sealed = h.size&encryptedFlag != 0
 	h.size = h.size &^ encryptedFlag

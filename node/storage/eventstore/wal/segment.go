@@ -17,14 +17,14 @@ const segmentSuffix = ".events"
 
 // segment is one file of the journal, named after its first event's sequence number.
 type segment struct {
-	path        string
-	first       uint64
-	start       Totals // events accepted before it
-	size        int64  // bytes used by records
-	allocated   int64
-	file        *os.File // nil when it is finished
-	dirSynced   bool     // its directory entry is durable
-	hasManifest bool     // its manifest was written or attempted
+	path         string
+	first        uint64
+	totalsBefore Totals // events accepted before it
+	size         int64  // bytes used by records
+	allocated    int64
+	file         *os.File // nil when it is finished
+	dirSynced    bool     // its directory entry is durable
+	hasManifest  bool     // its manifest was written or attempted
 }
 
 func segmentPath(dir string, first uint64) string {
@@ -80,8 +80,8 @@ func (j *Journal) load() error {
 	positions, err := readPositions(j.cfg.Dir)
 	for _, pos := range positions { // a reader may have consumed events that a power cut then erased
 		j.next = max(j.next, pos.Next)
-		for c := range pos.Before {
-			j.total[c] = max(j.total[c], pos.Before[c])
+		for c := range pos.TotalsBefore {
+			j.total[c] = max(j.total[c], pos.TotalsBefore[c])
 		}
 	}
 	return err
@@ -98,9 +98,9 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 	r := segmentFile{ReaderAt: f, segment: s.first, size: s.size}
 	h, _, err := r.find(0)
 	if err == nil {
-		s.start = h.before
+		s.totalsBefore = h.totalsBefore
 		if last {
-			s.size, err = j.recover(r)
+			s.size, err = j.recoverTail(r)
 		}
 	}
 	switch {
@@ -124,8 +124,8 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 	return nil
 }
 
-// recover scans the newest segment and returns the end of its last complete record.
-func (j *Journal) recover(file segmentFile) (end int64, err error) {
+// recoverTail scans the newest segment and returns the end of its last complete record.
+func (j *Journal) recoverTail(file segmentFile) (end int64, err error) {
 	var codec batchCodec
 	var at int64
 	for {
@@ -144,7 +144,7 @@ func (j *Journal) recover(file segmentFile) (end int64, err error) {
 		at += headerBytes + int64(h.size)
 		end = at
 		j.next = h.next()
-		j.total = h.before.plus(h.events)
+		j.total = h.totalsBefore.plus(h.events)
 	}
 	if errors.Is(err, io.EOF) && end > 0 {
 		err = nil
@@ -162,7 +162,7 @@ func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 	writable := s != nil && s.file != nil
 	overflows := writable && s.size > 0 && s.size+n > j.cfg.SegmentBytes
 	if !writable || overflows {
-		if err := j.freeSpace(min(allocStepBytes, j.cfg.SegmentBytes)); err != nil {
+		if err := j.evictUntilFits(min(allocStepBytes, j.cfg.SegmentBytes)); err != nil {
 			return nil, err
 		}
 		path := segmentPath(j.cfg.Dir, h.first)
@@ -170,12 +170,12 @@ func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 		if err != nil {
 			return nil, err
 		}
-		s = &segment{path: path, first: h.first, start: h.before, file: f}
+		s = &segment{path: path, first: h.first, totalsBefore: h.totalsBefore, file: f}
 		j.segments = append(j.segments, s)
 	}
 	if more := s.size + n - s.allocated; more > 0 {
 		more = max(more, min(allocStepBytes, j.cfg.SegmentBytes-s.allocated))
-		if err := j.freeSpace(more); err != nil {
+		if err := j.evictUntilFits(more); err != nil {
 			return nil, err
 		}
 		if err := durable.Allocate(s.file, s.allocated, more); err != nil && !errors.Is(err, errors.ErrUnsupported) {
@@ -187,8 +187,8 @@ func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 	return s, nil
 }
 
-// freeSpace removes the oldest unpinned segments until n more bytes fit.
-func (j *Journal) freeSpace(n int64) error {
+// evictUntilFits removes the oldest unpinned segments until n more bytes fit.
+func (j *Journal) evictUntilFits(n int64) error {
 	for {
 		free, err := durable.FreeSpace(j.cfg.Dir)
 		diskLow := err == nil && free < j.cfg.FreeMin+uint64(n)
@@ -197,7 +197,7 @@ func (j *Journal) freeSpace(n int64) error {
 		}
 		// The oldest segment must stay if it is the only one, is still open for writing, or is pinned by a reader that
 		// needs its events.
-		if len(j.segments) < 2 || j.segments[0].file != nil || j.isPinned(j.segments[1].start) {
+		if len(j.segments) < 2 || j.segments[0].file != nil || j.isPinned(j.segments[1].totalsBefore) {
 			if diskLow {
 				return fmt.Errorf("%w: only %d MiB are free on the disk of %s, and %d are reserved: free up space, nothing accepted is lost",
 					ErrFull, free>>20, j.cfg.Dir, j.cfg.FreeMin>>20)

@@ -36,9 +36,9 @@ func Verify(
 	if err != nil {
 		return out, fmt.Errorf("verify the event journal: %w", err)
 	}
-	var taken uint64 // events that the journal had accepted up to the read position
+	var acceptedSoFar uint64 // events that the journal had accepted up to the read position
 	for i, s := range list {
-		err := out.verifyFile(ctx, s, &taken, i == 0)
+		err := out.verifyFile(ctx, s, &acceptedSoFar, i == 0)
 		if errors.Is(err, os.ErrNotExist) {
 			continue // removed meanwhile to free space
 		}
@@ -60,7 +60,7 @@ func Verify(
 
 // verifyFile verifies one segment. A gap is detected only from the count of earlier events in the next intact batch, so
 // the end of the newest segment, where a node may be writing, is never reported as damage.
-func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, oldest bool) error {
+func (fi *Findings) verifyFile(ctx context.Context, s *segment, acceptedSoFar *uint64, oldest bool) error {
 	f, err := os.Open(s.path)
 	if err != nil {
 		return err
@@ -91,16 +91,16 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, o
 		// Events are missing if the header counts more earlier events than were read. The first batch of the oldest
 		// segment is exempt, because older segments are removed to free space.
 		startOfJournal := oldest && validEnd == 0 && at == 0
-		if before := h.before.Sum(); before > *taken && !startOfJournal {
+		if before := h.totalsBefore.Sum(); before > *acceptedSoFar && !startOfJournal {
 			fi.Damaged = append(fi.Damaged, Damage{
 				File:   filepath.Base(s.path),
 				Offset: validEnd,
-				Events: before - *taken,
+				Events: before - *acceptedSoFar,
 			})
 		}
 		at += headerBytes + int64(h.size)
 		validEnd = at
-		*taken = h.before.plus(h.events).Sum()
+		*acceptedSoFar = h.totalsBefore.plus(h.events).Sum()
 		fi.Batches++
 		fi.Events += h.events.Sum()
 	}
