@@ -167,8 +167,8 @@ func (f *follower) emitNext() error {
 	return f.open(next)
 }
 
-// findHeader returns the next record header. In an unfinished segment it checks only the current offset, because the record
-// may not be written yet.
+// findHeader returns the next record header. In an unfinished segment it checks only the current offset, because the
+// record may not be written yet.
 func (f *follower) findHeader(file segmentFile, finished bool) (h header, at int64, err error) {
 	if finished {
 		return file.find(f.offset)

@@ -19,7 +19,7 @@ const positionSuffix = ".position"
 // Position is a point between two batches, with a reader's counts up to that point.
 type Position struct {
 	Next         uint64 `json:"next"`              // sequence number of the first event after it
-	TotalsBefore Totals `json:"before"`            // events accepted before it
+	TotalsBefore Totals `json:"before"`            // counts, by class, of the events that the journal accepted before it
 	Delivered    uint64 `json:"kept"`              // selected events that were delivered to the reader's destination
 	Refused      uint64 `json:"refused,omitempty"` // selected events that the destination rejected
 	Missed       uint64 `json:"missed,omitempty"`  // selected events that could no longer be read
@@ -54,8 +54,8 @@ type Reader struct {
 
 	// The fields below are guarded by the journal's mutex.
 	settled      Position
-	current      Position // the next read; Delivered and Refused are only current in settled
-	returnedUpTo uint64   // current.Next when Next last returned
+	current      Position // position of the next read; its Delivered and Refused may be stale, so use those of settled
+	returnedUpTo uint64   // sequence number after the last batch that Next returned
 }
 
 // Reader returns a reader that resumes at the settled position saved under cfg.Name.
@@ -120,7 +120,8 @@ func readPositions(dir string) ([]Position, error) {
 	return list, err
 }
 
-// isPinned reports whether a pinning reader has unsettled events that were accepted before start. The caller holds mu.
+// isPinned reports whether a pinning reader has unsettled events before a point in the journal. The point is given as
+// the counts of the events accepted before it. The caller holds mu.
 func (j *Journal) isPinned(totalsBefore Totals) bool {
 	for r := range j.readers {
 		if r.cfg.Pins && r.countSelected(r.settled.TotalsBefore) < r.countSelected(totalsBefore) {
@@ -192,6 +193,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 		r.advancePast(&record, false)
 		return nil, nil, nil
 	}
+	// A record that mixes selected and other classes is decoded into scratch space, and filtered into b below.
 	into := b
 	if r.countSelected(record.events) < record.events.Sum() {
 		into = &r.mixed
@@ -219,8 +221,8 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 	return &record, nil, nil
 }
 
-// advancePast moves the reader past a record and counts the events missing before it. returned is true if the record's
-// events go to the consumer, and false if the record is skipped because it has no selected events.
+// advancePast moves the reader past a record and counts the events missing before it. toConsumer is true if the
+// record's events go to the consumer, and false if the record is skipped because it has no selected events.
 func (r *Reader) advancePast(h *header, toConsumer bool) Position {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
@@ -233,7 +235,7 @@ func (r *Reader) advancePast(h *header, toConsumer bool) Position {
 	switch {
 	case toConsumer:
 		r.returnedUpTo = r.current.Next
-	case r.settled.Next == r.returnedUpTo: // nothing is in flight, so settle past other classes' events and do not pin them
+	case r.settled.Next == r.returnedUpTo: // The consumer has settled all that it was given. Settle the skipped record too, so that it does not pin the journal.
 		r.current.Delivered = r.settled.Delivered
 		r.current.Refused = r.settled.Refused
 		r.current.InFlightLimit = r.settled.InFlightLimit

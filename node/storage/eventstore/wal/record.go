@@ -180,8 +180,8 @@ type batchCodec struct {
 	plain, packed, compressed []byte
 }
 
-// pack encodes a batch as a record. The header fields that depend on the record's position are filled in when it is
-// written.
+// pack encodes a batch as a record in c.packed, leaving space for the header at its start. The header fields that
+// depend on the record's position are filled in when it is written.
 func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 	var e event.Event
 	for i := range b.Len() {

@@ -19,7 +19,7 @@ const segmentSuffix = ".events"
 type segment struct {
 	path         string
 	first        uint64
-	totalsBefore Totals // events accepted before it
+	totalsBefore Totals // counts, by class, of the events accepted before it
 	size         int64  // bytes used by records
 	allocated    int64
 	file         *os.File // nil when it is finished
@@ -124,7 +124,8 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 	return nil
 }
 
-// recoverTail scans the newest segment and returns the end of its last complete record.
+// recoverTail scans the newest segment and returns the end of its last complete record. It also sets j.next and j.total
+// from that record.
 func (j *Journal) recoverTail(file segmentFile) (end int64, err error) {
 	var codec batchCodec
 	var at int64
