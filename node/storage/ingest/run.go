@@ -26,14 +26,14 @@ type batch struct {
 
 // stream holds the pending records and batches of one class. Only Run accesses it.
 type stream struct {
-	class    wire.Class
-	number   uint64 // number of the last batch formed
-	waiting  []item // not yet in a batch; a slice of buffer
-	buffer   []item
-	lost     uint32 // shed since the last batch was formed
-	batches  []*batch
-	inFlight int       // number of leading batches in the current proposal
-	since    time.Time // when the current proposal was first sent
+	class      wire.Class
+	number     uint64 // number of the last batch formed
+	waiting    []item // not yet in a batch; a slice of buffer
+	buffer     []item
+	lost       uint32 // shed since the last batch was formed
+	batches    []*batch
+	inFlight   int       // number of leading batches in the current proposal
+	proposedAt time.Time // when the current proposal was first sent
 }
 
 // push adds a waiting record. It allocates only when the backlog reaches a new maximum.
@@ -305,7 +305,7 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 	if len(bodies) == 0 {
 		return
 	}
-	s.since = time.Now()
+	s.proposedAt = time.Now()
 	r.proposalsInFlight++
 	go func() { // waited for by Run
 		result := proposalResult{stream: s}
@@ -337,7 +337,7 @@ func (r *runner) handleResult(result proposalResult) {
 	r.proposalsInFlight--
 	inFlight := s.inFlight
 	s.inFlight = 0
-	s.since = time.Time{}
+	s.proposedAt = time.Time{}
 	if result.err != nil {
 		if r.cfg.IsPermanent(result.err) {
 			r.cfg.Logger.Error("the ledger refused a batch for good", "class", s.class.Word(),
@@ -349,17 +349,17 @@ func (r *runner) handleResult(result proposalResult) {
 	r.stalled.Store(false)
 	r.stall.Store(nil)
 	r.unspooled.Store(0) // records still only in memory are counted again when they are overdue
-	done := 0
-	for ; done < min(inFlight, len(result.answers)); done++ {
+	answered := 0
+	for ; answered < min(inFlight, len(result.answers)); answered++ {
 		// Early means that the ledger still lacks batches with lower numbers.
-		if result.answers[done].Verdict == journal.Early {
+		if result.answers[answered].Verdict == journal.Early {
 			break
 		}
-		r.completeBatch(s.batches[done], true)
+		r.completeBatch(s.batches[answered], true)
 	}
-	s.batches = s.batches[done:]
+	s.batches = s.batches[answered:]
 	// Even the first batch came too early. First is the number that the ledger expects.
-	if done == 0 {
+	if answered == 0 {
 		r.fillMissingNumbers(s, result.answers[0].First)
 	}
 	if r.hasUnspooledList && r.proposalsInFlight == 0 {
@@ -447,8 +447,8 @@ func (r *runner) deadline() (at time.Time, ok bool) {
 	// otherwise stalledAfter later, unless the stall is already reported.
 	needsSpool := false
 	for _, s := range r.streams {
-		if s.inFlight > 0 && (!ok || s.since.Before(at)) {
-			at = s.since
+		if s.inFlight > 0 && (!ok || s.proposedAt.Before(at)) {
+			at = s.proposedAt
 			ok = true
 		}
 		needsSpool = needsSpool || s.hasUnspooled()
@@ -471,7 +471,7 @@ func (r *runner) deadline() (at time.Time, ok bool) {
 func (r *runner) handleOverdue(now time.Time) {
 	r.spoolAll()
 	for _, s := range r.streams {
-		if s.inFlight == 0 || now.Sub(s.since) < stalledAfter {
+		if s.inFlight == 0 || now.Sub(s.proposedAt) < stalledAfter {
 			continue
 		}
 		if alreadyReported := r.stalled.Swap(true); !alreadyReported {
