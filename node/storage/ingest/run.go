@@ -18,7 +18,7 @@ type batch struct {
 	process journal.Process
 	number  uint64
 	records int
-	lost    uint32 // number of lost records that it replaces; reconciliation counts them once it is committed
+	lost    uint32 // number of lost records that a placeholder (an empty batch) reports; reconciliation counts them once it is committed
 	// jobs counts the batch's records by the job that waits for them.
 	jobs        map[*Job]uint64
 	jobsSettled bool // its jobs no longer wait for it
@@ -38,7 +38,8 @@ type stream struct {
 
 // push adds a waiting record. It allocates only when the backlog reaches a new maximum.
 func (s *stream) push(it item) {
-	// waiting has reached the end of buffer. Move it to the front, of a larger buffer if it fills at least half.
+	// If waiting has reached the end of buffer, move it to the front. The buffer is doubled first if waiting fills at
+	// least half of it.
 	if len(s.waiting) == cap(s.waiting) {
 		if len(s.waiting) >= len(s.buffer)/2 {
 			const minBufferItems = 16
@@ -118,7 +119,7 @@ func (r *runner) resume() {
 	}
 	for _, ref := range r.cfg.Spool.takeRecovered() {
 		body, err := r.cfg.Spool.read(ref)
-		// A Formed is an encrypted batch with its number and the ID of the process that created it.
+		// A journal.Formed is an encrypted batch with its number and the ID of the process that created it.
 		var f *journal.Formed
 		if err == nil {
 			f, err = journal.DecodeFormed(body)
@@ -137,8 +138,8 @@ func (r *runner) resume() {
 			jobsSettled: true,
 		})
 	}
-	// The batches that the process had only in memory are lost. If the ledger did commit one, it recognizes the
-	// placeholder's number as a duplicate.
+	// The batches that the earlier process had only in memory are lost, so each gets a placeholder. If the ledger did
+	// commit one, it recognizes the placeholder's number as a duplicate.
 	for _, e := range r.cfg.Spool.takeUnspooled() {
 		s := r.stream(e.class)
 		s.batches = append(s.batches, r.placeholder(e.class, e.process, e.number, e.records))
@@ -207,7 +208,8 @@ func (r *runner) collect() {
 	r.spare = list[:0]
 }
 
-// formBatch makes a batch from the oldest waiting records.
+// formBatch makes a batch from the oldest waiting records. If records were shed, it makes a placeholder for them
+// instead.
 func (r *runner) formBatch(s *stream) {
 	if s.lost > 0 { // the placeholder for shed records precedes later records
 		// If the last batch is a placeholder of this process that is neither in flight nor spooled, add the loss to it.
@@ -358,7 +360,8 @@ func (r *runner) handleResult(result proposalResult) {
 		r.completeBatch(s.batches[answered], true)
 	}
 	s.batches = s.batches[answered:]
-	// Even the first batch came too early. First is the number that the ledger expects.
+	// Nothing was committed, because even the first batch came too early. The answer's First is the batch number that
+	// the ledger expects.
 	if answered == 0 {
 		r.fillMissingNumbers(s, result.answers[0].First)
 	}
@@ -456,6 +459,7 @@ func (r *runner) deadline() (at time.Time, ok bool) {
 	switch {
 	case needsSpool && r.cfg.Spool != nil:
 		at = at.Add(spoolAfter)
+		// After a failed write to the spool, wait a second before trying again.
 		if at.Before(r.spoolFailedAt.Add(time.Second)) {
 			at = r.spoolFailedAt.Add(time.Second)
 		}

@@ -54,9 +54,11 @@ func openUnspooledFile(path string) (*unspooledFile, error) {
 	}
 	// Reserve the space of a new or short file.
 	if n < len(b) && durable.Allocate(f, 0, 2*unspooledHalfBytes) != nil {
-		// the file system cannot preallocate; if it is already full, the first write reports that
+		// The file system cannot preallocate, so write the file at full size. If the disk is already full, the first
+		// write of a list reports that.
 		_, _ = f.WriteAt(b, 0)
 	}
+	// The valid half with the higher write counter holds the current list.
 	for _, half := range [][]byte{b[:unspooledHalfBytes], b[unspooledHalfBytes:]} {
 		if list, writes, ok := parseUnspooled(half); ok && writes > u.writes {
 			u.found = list
