@@ -19,7 +19,7 @@ func (s *Service) repair(ctx context.Context) {
 		}
 		s.trim(ctx, files)
 		notify(s.wakeShip) // the node that held the newest file may have lost it
-		for _, name := range s.uncopied(files) {
+		for _, name := range s.listUncopied(files) {
 			err := s.send(ctx, name, files[name])
 			if errors.Is(err, errNoPeer) || ctx.Err() != nil {
 				break
@@ -35,9 +35,9 @@ func (s *Service) repair(ctx context.Context) {
 	}
 }
 
-// uncopied lists the files of which no peer has a complete copy, newest first, and sets the backlog to their size. The
+// listUncopied lists the files of which no peer has a complete copy, newest first, and sets the backlog to their size. The
 // copies on a peer that is only briefly down still count.
-func (s *Service) uncopied(files fileSizes) (names []string) {
+func (s *Service) listUncopied(files fileSizes) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.backlog = 0
@@ -107,7 +107,7 @@ func (s *Service) isRedundant(p *peer, name string, peerSize, ownSize int64) boo
 func (s *Service) expireOrphans() {
 	peers := s.cfg.Peers()
 	owners := map[string]bool{}
-	var bytes int64
+	var totalBytes int64
 	for owner, f := range s.foldersOnDisk() {
 		files, err := f.list()
 		for name, size := range files {
@@ -115,7 +115,7 @@ func (s *Service) expireOrphans() {
 				err = errors.Join(err, f.remove(name))
 				continue
 			}
-			bytes += size
+			totalBytes += size
 			if owner != s.cfg.Node {
 				owners[owner] = true
 			}
@@ -127,5 +127,5 @@ func (s *Service) expireOrphans() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.owners = owners
-	s.bytes = bytes
+	s.bytes = totalBytes
 }

@@ -26,7 +26,7 @@ func (s *Service) restore(ctx context.Context) {
 	var wait time.Duration
 	for sleepOrWake(ctx, s.wakeRestore, wait) {
 		err := errors.Join(s.markAll(), s.fetchMissing(ctx), s.adopt(ctx))
-		err = errors.Join(err, s.storeMarked(ctx))
+		err = errors.Join(err, s.insertMarked(ctx))
 		if ctx.Err() != nil {
 			return
 		}
@@ -206,9 +206,9 @@ func (s *Service) adoptFrom(ctx context.Context, p *peer, owner string) error {
 	return nil
 }
 
-// storeMarked inserts the marked files into the store. A marker is removed once the store's engine has run long enough,
+// insertMarked inserts the marked files into the store. A marker is removed once the store's engine has run long enough,
 // without a restart, to have written the logs.
-func (s *Service) storeMarked(ctx context.Context) (err error) {
+func (s *Service) insertMarked(ctx context.Context) (err error) {
 	s.marking.Lock()
 	marked, err := s.own.listMarked()
 	if err == nil {
@@ -238,7 +238,7 @@ func (s *Service) storeMarked(ctx context.Context) (err error) {
 		before := generations()
 		var done []string
 		for _, name := range group {
-			if storeErr := s.storeFile(ctx, name, files[name]); storeErr != nil {
+			if storeErr := s.insertFile(ctx, name, files[name]); storeErr != nil {
 				err = fmt.Errorf("restore %s: %w", name, storeErr)
 				continue
 			}
@@ -287,8 +287,8 @@ func (s *Service) setRestoring(restoring bool, names ...string) {
 	}
 }
 
-// storeFile inserts those logs in the first size bytes of a file that the store lacks.
-func (s *Service) storeFile(ctx context.Context, name string, size int64) error {
+// insertFile inserts those logs in the first size bytes of a file that the store lacks.
+func (s *Service) insertFile(ctx context.Context, name string, size int64) error {
 	file, err := os.ReadFile(s.own.path(name))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a marker is written before its file
 		return err
@@ -299,27 +299,27 @@ func (s *Service) storeFile(ctx context.Context, name string, size int64) error 
 	}
 	_, origin, _ := parseName(name)
 	store := s.cfg.Store(origin)
-	if err := s.storeClass(ctx, store, event.ClassLog, bodies); err != nil {
+	if err := s.insertClass(ctx, store, event.ClassLog, bodies); err != nil {
 		return err
 	}
-	return s.storeClass(ctx, store, event.ClassAlert, bodies)
+	return s.insertClass(ctx, store, event.ClassAlert, bodies)
 }
 
-// storeClass inserts the missing logs of one class. It relies on sequence numbers increasing within a file.
-func (s *Service) storeClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
+// insertClass inserts the missing logs of one class. It relies on sequence numbers increasing within a file.
+func (s *Service) insertClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
 	// the store would put older logs under today's date
 	oldest := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Retention).UnixNano()
-	var all, missing event.Batch
+	var decoded, missing event.Batch
 	var e event.Event
 	var stored []uint64
 	var checkedUpTo uint64 // stored is valid below this sequence number
 	for _, body := range bodies {
-		if err := s.codec.decode(body, &all); err != nil {
+		if err := s.codec.decode(body, &decoded); err != nil {
 			return err
 		}
-		for i := range all.Len() {
+		for i := range decoded.Len() {
 			// Event loads the i-th event into e.
-			all.Event(i, &e)
+			decoded.Event(i, &e)
 			if e.Class != class {
 				continue
 			}

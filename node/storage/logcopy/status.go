@@ -22,7 +22,7 @@ type Status struct {
 
 // Status returns the current status.
 func (s *Service) Status() Status {
-	taken := s.acceptedLogs()
+	accepted := s.acceptedLogs()
 	missing := s.Missing()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -35,7 +35,7 @@ func (s *Service) Status() Status {
 	}
 	if s.reader != nil && len(s.peers) > 0 {
 		_, counts := s.reader.Reconcile()
-		st.Waiting = taken - min(taken, s.copied)
+		st.Waiting = accepted - min(accepted, s.copied)
 		st.Uncopied = counts.Missed
 	}
 	switch {

@@ -122,15 +122,15 @@ func (w *writer) writeRecord(ctx context.Context) error {
 			return err
 		}
 	}
-	var all, more event.Batch
-	at, err := w.source.Next(ctx, &all)
+	var merged, more event.Batch
+	at, err := w.source.Next(ctx, &merged)
 	if err != nil {
 		return err
 	}
 	canceled, cancel := context.WithCancel(ctx)
 	cancel() // makes Next non-blocking
 	var e event.Event
-	for all.Size() < recordBytes {
+	for merged.Size() < recordBytes {
 		next, err := w.source.Next(canceled, &more)
 		if errors.Is(err, context.Canceled) {
 			break
@@ -141,10 +141,10 @@ func (w *writer) writeRecord(ctx context.Context) error {
 		at = next
 		for i := range more.Len() {
 			more.Event(i, &e)
-			all.Add(&e)
+			merged.Add(&e)
 		}
 	}
-	record, err := w.codec.encode(&all)
+	record, err := w.codec.encode(&merged)
 	if err != nil {
 		return err
 	}
