@@ -18,7 +18,7 @@ func (s *Service) repair(ctx context.Context) {
 			continue
 		}
 		s.trim(ctx, files)
-		notify(s.wakeShip) // the node that held the newest file may have lost it
+		notify(s.wakeShip) // Wake the loop that sends new data, because the node that held the newest file may have lost it.
 		for _, name := range s.listUncopied(files) {
 			err := s.send(ctx, name, files[name])
 			if errors.Is(err, errNoPeer) || ctx.Err() != nil {
@@ -35,8 +35,8 @@ func (s *Service) repair(ctx context.Context) {
 	}
 }
 
-// listUncopied lists the files of which no peer has a complete copy, newest first, and sets the backlog to their size. The
-// copies on a peer that is only briefly down still count.
+// listUncopied lists the files of which no peer has a complete copy, newest first, and sets the backlog to their size.
+// The copies on a peer that is only briefly down still count.
 func (s *Service) listUncopied(files fileSizes) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -59,6 +59,7 @@ func (s *Service) listUncopied(files fileSizes) (names []string) {
 	return names
 }
 
+// isPendingLocked reports whether a file of this run is still being written, or awaits its first complete copy.
 func (s *Service) isPendingLocked(name string) bool {
 	return slices.ContainsFunc(s.pending, func(file *pendingFile) bool { return file.name == name })
 }

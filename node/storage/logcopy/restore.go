@@ -136,7 +136,8 @@ func (s *Service) fetch(ctx context.Context, p *peer, owner, name string, size i
 	return err
 }
 
-// beginRestore marks a file for restore and returns its local size.
+// beginRestore marks a file for restore and returns its local size. The mark is a marker file on disk, which records
+// that the file's logs must be inserted into the store.
 func (s *Service) beginRestore(name string) (size int64, err error) {
 	s.mu.Lock()
 	s.restoring[name] = true
@@ -206,8 +207,8 @@ func (s *Service) adoptFrom(ctx context.Context, p *peer, owner string) error {
 	return nil
 }
 
-// insertMarked inserts the marked files into the store. A marker is removed once the store's engine has run long enough,
-// without a restart, to have written the logs.
+// insertMarked inserts the marked files into the store. A marker is removed once the store's engine has run long
+// enough, without a restart, to have written the logs.
 func (s *Service) insertMarked(ctx context.Context) (err error) {
 	s.marking.Lock()
 	marked, err := s.own.listMarked()
@@ -287,7 +288,7 @@ func (s *Service) setRestoring(restoring bool, names ...string) {
 	}
 }
 
-// insertFile inserts those logs in the first size bytes of a file that the store lacks.
+// insertFile reads the first size bytes of a file, and inserts the logs that the store lacks.
 func (s *Service) insertFile(ctx context.Context, name string, size int64) error {
 	file, err := os.ReadFile(s.own.path(name))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a marker is written before its file
@@ -307,12 +308,12 @@ func (s *Service) insertFile(ctx context.Context, name string, size int64) error
 
 // insertClass inserts the missing logs of one class. It relies on sequence numbers increasing within a file.
 func (s *Service) insertClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
-	// the store would put older logs under today's date
+	// Logs older than this are skipped, because the store would put them under today's date.
 	oldest := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Retention).UnixNano()
 	var decoded, missing event.Batch
 	var e event.Event
 	var stored []uint64
-	var checkedUpTo uint64 // stored is valid below this sequence number
+	var checkedUpTo uint64 // stored lists the store's sequence numbers in the range that ends here
 	for _, body := range bodies {
 		if err := s.codec.decode(body, &decoded); err != nil {
 			return err

@@ -57,6 +57,7 @@ func (s *Service) Status() Status {
 	return st
 }
 
+// peerErrorsLocked returns the last error of each peer, as a suffix for a problem text.
 func (s *Service) peerErrorsLocked() (text string) {
 	for _, p := range s.peers {
 		if p.err != nil {

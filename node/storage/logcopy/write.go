@@ -30,6 +30,7 @@ type writer struct {
 	ackedAt time.Time
 }
 
+// write moves logs from the journal into this node's files, while the site has other nodes, until ctx ends.
 func (s *Service) write(ctx context.Context) {
 	if s.cfg.Disabled {
 		return
@@ -81,12 +82,12 @@ func (w *writer) open() (err error) {
 	if err != nil {
 		return err
 	}
-	// Reconcile returns the number of logs that the journal has ever accepted. Waiting of them are not acknowledged
-	// yet.
+	// Reconcile returns the number of logs that the journal has ever accepted. Of those, counts.Waiting have not been
+	// acknowledged yet.
 	accepted, counts := w.source.Reconcile()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.reader == nil { // repair handles the files of an earlier run
+	if w.reader == nil { // On the first open, count the acknowledged logs as copied, because repair handles the files of an earlier run.
 		w.setCopiedLocked(accepted - counts.Waiting)
 	}
 	w.reader = w.source
@@ -178,6 +179,7 @@ func (w *writer) append(record []byte, logs uint64) error {
 	}
 	if err != nil {
 		w.file = nil
+		// Do not leave an empty new file behind.
 		if file.size == 0 && size == 0 {
 			err = errors.Join(err, w.own.remove(file.name))
 		}
