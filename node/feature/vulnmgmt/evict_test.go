@@ -99,7 +99,7 @@ func TestVulnerabilitiesOfPassingAddressesDoNotFillTheStore(t *testing.T) {
 			hosts = append(hosts, fmt.Sprintf("10.9.%d.%d", round, i))
 		}
 		vulnmgmttest.Must(r.Ingest(t.Context(), noticed(hosts...)))
-		if used, refused := cfg.Observations.Own(); used > 600_000/2 || refused > 0 {
+		if used, refused := cfg.Observations.OwnUsage(); used > 600_000/2 || refused > 0 {
 			t.Fatalf("after round %d the store holds %d bytes and has refused %d items", round, used, refused)
 		}
 	}

@@ -93,8 +93,8 @@ func (m *Module) openObservations() (err error) {
 			}
 		},
 	})
-	m.Limits.Watch(limits.Observations, m.Observations.Own)
-	m.Limits.Watch(limits.ObservationsBelow, m.Observations.Below)
+	m.Limits.Watch(limits.Observations, m.Observations.OwnUsage)
+	m.Limits.Watch(limits.ObservationsBelow, m.Observations.LowerSitesUsage)
 	m.Health.Add("shelves", m.checkObservations)
 	return nil
 }

@@ -34,8 +34,8 @@ func (s *Store) Export(w io.Writer) (err error) {
 // Import loads an export into a store that has no watchers yet, and returns the number of this site's own items in each
 // collection. After an error, the items read so far remain stored. Peers see a different file ID, so they resend all
 // their items.
-func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
-	own = map[string]int{}
+func (s *Store) Import(r io.Reader) (ownCounts map[string]int, err error) {
+	ownCounts = map[string]int{}
 	in := bufio.NewReader(r)
 	for err == nil {
 		var page []keyAndRow
@@ -52,20 +52,20 @@ func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 			break
 		}
 		if updateErr := s.update(func(t tables) ([]entry, error) {
-			return nil, s.importPage(t, page, own)
+			return nil, s.importPage(t, page, ownCounts)
 		}); updateErr != nil {
-			return own, updateErr
+			return ownCounts, updateErr
 		}
 	}
 	if errors.Is(err, io.EOF) {
 		err = nil
 	}
-	return own, err
+	return ownCounts, err
 }
 
 // importPage stores pairs of on-disk key and row, and counts this site's items in own. Rows keep their change numbers,
 // and the change log's sequence is raised to the highest of them.
-func (s *Store) importPage(t tables, page []keyAndRow, own map[string]int) error {
+func (s *Store) importPage(t tables, page []keyAndRow, ownCounts map[string]int) error {
 	for _, item := range page {
 		key := s.decryptKey(item[0])
 		r := row(item[1])
@@ -76,7 +76,7 @@ func (s *Store) importPage(t tables, page []keyAndRow, own map[string]int) error
 			return err
 		}
 		if r.live() && key.origin == s.cfg.Site {
-			own[key.collection]++
+			ownCounts[key.collection]++
 		}
 	}
 	return nil

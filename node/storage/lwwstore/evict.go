@@ -76,13 +76,13 @@ func (s *Store) evictor(collection string) *evictor {
 
 // cutoff returns the time up to which the items of key's collection and origin are evicted; 0 if none are.
 func (s *Store) cutoff(t tables, key itemKey) int64 {
-	where := itemKey{collection: cutoffCollection, origin: key.origin, key: key.collection}
-	at, known := t.cutoffs[where]
+	cutoffKey := itemKey{collection: cutoffCollection, origin: key.origin, key: key.collection}
+	at, known := t.cutoffs[cutoffKey]
 	if !known {
-		if r := row(t.items.Get(s.encryptKey(where))); r.live() {
+		if r := row(t.items.Get(s.encryptKey(cutoffKey))); r.live() {
 			at = r.at()
 		}
-		t.cutoffs[where] = at
+		t.cutoffs[cutoffKey] = at
 	}
 	return at
 }
@@ -201,8 +201,8 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		for n < len(list) && list[n].at == cutoff {
 			n++
 		}
-		kept := slices.DeleteFunc(list[:n], func(c candidate) bool { return s.priorityOf(ev, &c) < minSpared })
-		if err := s.retimestamp(kept, cutoff+1, now); err != nil {
+		spared := slices.DeleteFunc(list[:n], func(c candidate) bool { return s.priorityOf(ev, &c) < minSpared })
+		if err := s.retimestamp(spared, cutoff+1, now); err != nil {
 			return err
 		}
 		ev.stuckAt = Usage{}

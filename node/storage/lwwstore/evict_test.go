@@ -200,7 +200,7 @@ func TestOneLargeWriteDoesNotFillTheStore(t *testing.T) {
 	store, _ := limited(t, "440106", 1<<20, 0)
 	c := seen(store, 100_000)
 	must(t, fill(t, c, "a", 3000, "transient"))
-	if _, refused := store.Own(); refused > 0 || c.Len()+int64(c.Evicted()) != 3000 {
+	if _, refused := store.OwnUsage(); refused > 0 || c.Len()+int64(c.Evicted()) != 3000 {
 		t.Errorf("%d refused, %d held, %d evicted", refused, c.Len(), c.Evicted())
 	}
 }
@@ -213,7 +213,7 @@ func TestTheStoreHasALimitInBytes(t *testing.T) {
 	for i := 0; err == nil && i < 100; i++ {
 		err = fill(t, c, fmt.Sprint("10.", i, "."), 500, "1")
 	}
-	used, refused := store.Own()
+	used, refused := store.OwnUsage()
 	if !errors.Is(err, lwwstore.ErrFull) || used > limit || used < limit*99/100 || refused == 0 {
 		t.Fatalf("%v with %d bytes and %d refused", err, used, refused)
 	}
@@ -221,20 +221,20 @@ func TestTheStoreHasALimitInBytes(t *testing.T) {
 	for i := range 30 {
 		must(t, bring(t, store, "440106", 1, `"1"`, fmt.Sprint("scores/440106/", i)))
 	}
-	below, refusedBelow := store.Below()
+	below, refusedBelow := store.LowerSitesUsage()
 	if below > 10_000 || below == 0 || refusedBelow == 0 || len(keysOf(t, c, "a")) != 1 {
 		t.Errorf("below: %d bytes, %d refused", below, refusedBelow)
 	}
-	used, _ = store.Own()
+	used, _ = store.OwnUsage()
 	must(t, c.Delete("10.0.001", "10.0.002", "10.0.003", "10.0.004"), c.Put("new", "1"))
-	if after, _ := store.Own(); after >= used {
+	if after, _ := store.OwnUsage(); after >= used {
 		t.Errorf("deleting took the store from %d to %d bytes", used, after)
 	}
-	used, _ = store.Own()
+	used, _ = store.OwnUsage()
 	must(t, store.Close())
 	store = lwwstoretest.OpenPath(t, "440100", path)
-	again, _ := store.Own()
-	if againBelow, _ := store.Below(); again != used || againBelow != below {
+	again, _ := store.OwnUsage()
+	if againBelow, _ := store.LowerSitesUsage(); again != used || againBelow != below {
 		t.Errorf("opened again it has %d and %d bytes, before %d and %d", again, againBelow, used, below)
 	}
 }

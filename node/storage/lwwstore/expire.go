@@ -43,10 +43,10 @@ func (s *Store) sweep() error {
 // timestamp is the time up to which that collection's items are evicted. If the node stops first, the next sweep
 // removes them.
 func (s *Store) applyCutoffs(list []entry) (err error) {
-	done := map[itemKey]bool{}
+	applied := map[itemKey]bool{}
 	for _, e := range list {
-		if e.collection == cutoffCollection && !done[e.itemKey] {
-			done[e.itemKey] = true
+		if e.collection == cutoffCollection && !applied[e.itemKey] {
+			applied[e.itemKey] = true
 			prefix := itemKey{collection: e.key, origin: e.origin}.bytes()
 			isEvicted := func(t tables, key itemKey, r row) bool { return s.isEvicted(t, key, r.at()) }
 			err = errors.Join(err, s.removeRows(prefix, isEvicted))
@@ -59,7 +59,7 @@ func (s *Store) applyCutoffs(list []entry) (err error) {
 // shouldRemove receives is still encrypted.
 func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row) bool) (err error) {
 	var page [][]byte
-	remove := func(t tables) (done []entry, err error) {
+	remove := func(t tables) (removed []entry, err error) {
 		for _, diskKey := range page {
 			// recheck, because the row may have been rewritten
 			if r := row(t.items.Get(diskKey)); r != nil && shouldRemove(t, parseItemKey(diskKey), r) {
@@ -68,12 +68,12 @@ func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row
 					continue
 				}
 				if r.live() {
-					done = append(done, entry{itemKey: key, at: r.at()})
+					removed = append(removed, entry{itemKey: key, at: r.at()})
 				}
 				err = errors.Join(err, s.replace(t, key, diskKey, r, nil))
 			}
 		}
-		return done, err
+		return removed, err
 	}
 	flush := func() {
 		if len(page) > 0 && err == nil {

@@ -213,19 +213,19 @@ func (s *Store) update(change func(tables) ([]entry, error)) error {
 			return err
 		}
 	}
-	var done []entry
+	var changed []entry
 	var t tables
 	if err := s.file.Load().db.Update(func(tx *bbolt.Tx) (err error) {
 		t = tablesOf(tx)
-		done, err = change(t)
+		changed, err = change(t)
 		return err
 	}); err != nil {
 		return fmt.Errorf("write to %s: %w", s.cfg.Path, err)
 	}
-	for side, n := range t.bytesAdded {
-		s.file.Load().totals[side].Add(n)
+	for totalsIndex, n := range t.bytesAdded {
+		s.file.Load().totals[totalsIndex].Add(n)
 	}
-	s.notifyWatchers(done)
+	s.notifyWatchers(changed)
 	return nil
 }
 
@@ -233,7 +233,7 @@ func (s *Store) update(change func(tables) ([]entry, error)) error {
 // writes, and apply assigns their timestamps. Otherwise they come from a peer, whose cursor is saved in the same
 // transaction.
 func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused int, err error) {
-	err = s.update(func(t tables) (done []entry, _ error) {
+	err = s.update(func(t tables) (stored []entry, _ error) {
 		for _, e := range list {
 			diskKey := s.encryptKey(e.itemKey)
 			old := row(t.items.Get(diskKey))
@@ -280,12 +280,12 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 				return nil, err
 			}
 			delete(t.cutoffs, e.itemKey) // if e is a cutoff, its cached time is now stale
-			done = append(done, e)
+			stored = append(stored, e)
 		}
 		if from == nil {
-			return done, nil
+			return stored, nil
 		}
-		return done, t.peers.Put([]byte(from.peer), append(from.file[:], encodeUint64(from.number)...))
+		return stored, t.peers.Put([]byte(from.peer), append(from.file[:], encodeUint64(from.number)...))
 	})
 	return refused, err
 }

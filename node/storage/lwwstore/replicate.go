@@ -136,7 +136,7 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	if _, err := conn.Write(s.file.Load().id[:]); err != nil {
 		return err
 	}
-	sent := <-acks
+	sentUpTo := <-acks
 	// Offer signatures. A peer without support echoes the probe, and any other replies with its position in the signed
 	// changes.
 	if _, err := conn.Write(encodePage(nil, signatureProbe)); err != nil {
@@ -145,11 +145,11 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	ack := <-acks
 	signed := ack != signatureProbe
 	if signed {
-		sent = ack
+		sentUpTo = ack
 	}
 	for ctx.Err() == nil {
 		changed := *s.changed.Load()
-		list, last, err := s.changesSince(sent, upward)
+		list, last, err := s.changesSince(sentUpTo, upward)
 		switch {
 		case err != nil:
 			return err
@@ -171,13 +171,13 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 			<-acks
 		// There are no new changes, so wait for one. If all changes on a page were filtered out, no case applies and
 		// only the position advances.
-		case last == sent:
+		case last == sentUpTo:
 			select {
 			case <-ctx.Done():
 			case <-changed:
 			}
 		}
-		sent = last
+		sentUpTo = last
 	}
 	return context.Cause(ctx)
 }
@@ -186,41 +186,41 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
 	in := bufio.NewReader(conn)
-	from := peerCursor{peer: peer.Site.String() + "/" + peer.Node, child: peer.Site != s.cfg.Site}
-	if from.child {
+	cursor := peerCursor{peer: peer.Site.String() + "/" + peer.Node, child: peer.Site != s.cfg.Site}
+	if cursor.child {
 		// The exceptions to signature checking are part of the cursor's name, so the child sends its items again when
 		// they change.
-		from.peer += s.Signatures.Exceptions()
+		cursor.peer += s.Signatures.Exceptions()
 	}
-	_, err := io.ReadFull(in, from.file[:])
+	_, err := io.ReadFull(in, cursor.file[:])
 	if err == nil {
-		err = s.loadCursor(&from)
+		err = s.loadCursor(&cursor)
 	}
 	signed := false // whether each page is followed by its proofs
 	for err == nil {
 		// Send the position: first the one to resume from, and afterwards as the acknowledgement of each page.
-		if _, err = conn.Write(encodeUint64(from.number)); err != nil {
+		if _, err = conn.Write(encodeUint64(cursor.number)); err != nil {
 			break
 		}
 		var list []entry
 		var chains [][]byte
-		list, from.number, err = readPage(in)
+		list, cursor.number, err = readPage(in)
 		if err == nil && signed {
 			chains, err = readProofs(in, list)
-		} else if err == nil && len(list) == 0 && from.number == signatureProbe {
+		} else if err == nil && len(list) == 0 && cursor.number == signatureProbe {
 			// use a separate cursor, so that items received unsigned are sent again
 			signed = true
-			from.peer = from.peer + " signed"
-			from.number = 0
-			err = s.loadCursor(&from)
+			cursor.peer = cursor.peer + " signed"
+			cursor.number = 0
+			err = s.loadCursor(&cursor)
 			continue
 		}
 		list = slices.DeleteFunc(list, func(e entry) bool { return !s.acceptsFrom(peer.Site, e) })
-		if err == nil && from.child {
+		if err == nil && cursor.child {
 			list, err = s.verify(ctx, peer.Site, chains, list)
 		}
 		if err == nil {
-			err = s.write(list, &from)
+			err = s.write(list, &cursor)
 		}
 	}
 	// Either side closing the stream is a normal end.

@@ -67,11 +67,11 @@ func (s *Store) loadTotals(t tables, into *totals) {
 	}
 }
 
-// Own estimates how much of the file this site's items take, and counts those that Config.Bytes has refused.
-func (s *Store) Own() (bytes int64, refused uint64) { return s.total(ownSite) }
+// OwnUsage estimates how much of the file this site's items take, and counts those that Config.Bytes has refused.
+func (s *Store) OwnUsage() (bytes int64, refused uint64) { return s.total(ownSite) }
 
-// Below is like Own, for the items of the sites below and Config.BytesBelow.
-func (s *Store) Below() (bytes int64, refused uint64) { return s.total(sitesBelow) }
+// LowerSitesUsage is like OwnUsage, for the items of the sites below and Config.BytesBelow.
+func (s *Store) LowerSitesUsage() (bytes int64, refused uint64) { return s.total(sitesBelow) }
 
 func (s *Store) total(totalIndex int) (bytes int64, refused uint64) {
 	if f := s.file.Load(); f != nil {
