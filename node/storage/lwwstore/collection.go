@@ -55,7 +55,8 @@ func NewCollection[T any](s *Store, opts Options) *Collection[T] {
 // Put writes one value of this site.
 func (c *Collection[T]) Put(key string, v T) error { return c.PutAll(map[string]T{key: v}) }
 
-// PutAll writes values of this site with one disk sync or, in an evicting collection, one sync per 512 values.
+// PutAll writes values of this site with one disk sync or, in a collection that evicts old items (see Evict), one sync
+// per 512 values.
 func (c *Collection[T]) PutAll(values map[string]T) error {
 	list := make([]entry, 0, len(values))
 	for _, key := range slices.Sorted(maps.Keys(values)) {

@@ -81,6 +81,7 @@ func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row
 		}
 		page = nil
 	}
+	// Collect the keys in read transactions, and remove them a page at a time between those transactions.
 	walkErr := s.walkTables(prefix, func(t tables, diskKey []byte, r row) {
 		if shouldRemove(t, parseItemKey(diskKey), r) {
 			page = append(page, bytes.Clone(diskKey))

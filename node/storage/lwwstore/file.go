@@ -32,6 +32,7 @@ const (
 	pageBytes = 256 << 10
 )
 
+// file is the store's open database file.
 type file struct {
 	db *guardedDB
 	id [16]byte // random; a peer's cursor is valid only for the same file ID
@@ -70,8 +71,8 @@ func parseItemKey(k []byte) itemKey {
 	return itemKey{collection, identity.Site(origin), key}
 }
 
-// Keys that are equal up to their first separator are stored together, so that such a prefix can be found without a
-// full scan.
+// Keys that are equal up to their first separator form a group. They are stored together behind a tag of groupBytes
+// bytes, so that such a prefix can be found without a full scan.
 const (
 	separators = "/\n"
 	groupBytes = 8
@@ -295,7 +296,8 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 func (s *Store) assignTimestamp(t tables, key itemKey, old row, now time.Time) int64 {
 	at := max(now.UnixNano(), s.cutoff(t, key)+1)
 	if s.evictor(key.collection) != nil {
-		// a larger gap means that the clock was set back
+		// If the clock has not passed the last timestamp, continue from that one. A gap of a second or more means that
+		// the clock was set back, and the clock is then followed.
 		if at <= s.lastTimestamp && s.lastTimestamp-at < int64(time.Second) {
 			at = s.lastTimestamp + 1
 		}

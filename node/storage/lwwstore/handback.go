@@ -107,7 +107,7 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 // FetchOwn fetches this site's own items from the parent's ServeOwn, and returns the number received. As usual, the
 // later of two writes of a key wins.
 func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identity.Site) (received int, err error) {
-	// The first four bytes are reserved for the number of digests.
+	// The first four bytes are reserved for the number of digests. Each digest takes eight bytes.
 	request := make([]byte, 4)
 	if err := s.walkUpwardItems(s.cfg.Site, func(_ []byte, digest uint64) {
 		if len(request) < 8*digestsMax {

@@ -64,7 +64,8 @@ func (s *Store) charges(key itemKey, old, r row) []charge {
 			limit:      int64(s.optionsOf(key.collection).MaxKeysPerOrigin),
 		},
 	}
-	// origin's code extends this site's: each direct child (two more digits) forms its own group
+	// If the origin's code extends this site's code, this site is a county or lies below one. Each of its direct
+	// children, whose codes have two more digits, then forms a group of its own.
 	if strings.HasPrefix(origin, localSite) {
 		groupDigits = len(localSite) + 2
 	}
@@ -104,7 +105,8 @@ func estimateMemory(compressed []byte) int {
 			objects++
 		}
 	}
-	// also for a damaged value, because the receiving store relies on this length
+	// Use the length that the compressed value declares. It is available even for a damaged value, and the receiving
+	// store relies on this length.
 	length, _ := s2.DecodedLen(compressed)
 	return max(length, objects*objectBytes)
 }

@@ -126,6 +126,7 @@ func (s *Store) decodeRowWithProof(t tables, diskKey []byte, r row) entry {
 	// The relayInfo is valid only if it begins with the row's change number.
 	if info := t.loadRelayInfo(diskKey); bytes.HasPrefix(info, r.changeNumber()) {
 		if _, sealed := info.parts(); len(sealed) > 0 {
+			// The plaintext is the signed timestamp in 8 bytes, followed by the proof.
 			if plain, err := s.cfg.Sealer.Open(nil, sealed, diskKey); err == nil && len(plain) > 8 {
 				e.signedAt = int64(binary.BigEndian.Uint64(plain))
 				e.proof = plain[8:]

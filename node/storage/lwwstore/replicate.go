@@ -208,7 +208,8 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 		if err == nil && signed {
 			chains, err = readProofs(in, list)
 		} else if err == nil && len(list) == 0 && cursor.number == signatureProbe {
-			// use a separate cursor, so that items received unsigned are sent again
+			// The sender offers signatures. Use a separate cursor for signed changes, so that items received unsigned
+			// are sent again.
 			signed = true
 			cursor.peer = cursor.peer + " signed"
 			cursor.number = 0
@@ -248,7 +249,7 @@ func (s *Store) acceptsFrom(from identity.Site, e entry) bool {
 }
 
 func encodePage(list []entry, last uint64) []byte {
-	// cannot fail for fixed-size types
+	// binary.Append cannot fail for fixed-size types.
 	b, _ := binary.Append(nil, binary.BigEndian, pageHeader{Last: last, Entries: uint16(len(list))})
 	for _, e := range list {
 		k := e.bytes()

@@ -33,8 +33,8 @@ type Config struct {
 	Tree   *topology.Lineage // nil: use the site codes alone
 	Logger *slog.Logger      // nil: discard
 
-	// Bytes and BytesBelow limit the size of this site's items and of all others, as reported by OwnUsage and LowerSitesUsage. With 0,
-	// only the fixed per-site quotas apply.
+	// Bytes and BytesBelow limit the size of this site's items and of all others, as reported by OwnUsage and
+	// LowerSitesUsage. With 0, only the fixed per-site quotas apply.
 	Bytes, BytesBelow int64
 
 	Damaged func() error // moves the damaged file away; nil: it is renamed

@@ -15,7 +15,8 @@ const rowOverhead = 500
 // Usage is the space that items take. Bytes is an estimate of their part of the file.
 type Usage struct{ Items, Bytes int64 }
 
-// fileBytes estimates the file space that items take, from their number and the bytes charged to quotas for them.
+// fileBytes estimates the file space that items take, from their number and the bytes charged to quotas for them. The
+// estimate is twice the charged bytes, plus a fixed overhead for each item.
 func fileBytes(charged, items int64) int64 { return charged*2 + items*rowOverhead }
 
 func usageOf(key itemKey, r row) Usage {
