@@ -199,13 +199,13 @@ func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copi
 // to be stored under that time again.
 func (s *Store) StoredTime(c event.Class, e *event.Event, now time.Time) (time.Time, bool) {
 	// The encoder is used only for its choice of a row's time: first as of the event's arrival, and then as of now.
-	var clock rowEncoder
-	at := e.Time
+	var encoder rowEncoder
+	storedAt := e.Time
 	if e.Ingest != 0 {
-		clock.setClock(time.Unix(0, e.Ingest), s.Retention(c))
-		at, _ = clock.timeOf(e)
+		encoder.setClock(time.Unix(0, e.Ingest), s.Retention(c))
+		storedAt, _ = encoder.timeOf(e)
 	}
-	clock.setClock(now, s.Retention(c))
-	atNow, _ := clock.timeOf(e)
-	return time.Unix(0, at), at == atNow
+	encoder.setClock(now, s.Retention(c))
+	storedAtIfWrittenNow, _ := encoder.timeOf(e)
+	return time.Unix(0, storedAt), storedAt == storedAtIfWrittenNow
 }

@@ -15,7 +15,7 @@ import (
 // Copy inserts rows from another store unchanged. Encrypted values stay encrypted.
 func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
 	cl := s.clients[c]
-	var b []byte
+	var body []byte
 	var words logsql.Words
 	for _, r := range rows {
 		at, err := time.Parse(time.RFC3339Nano, r.Get("_time"))
@@ -24,23 +24,23 @@ func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
 		}
 		// Encode the row in the engine's binary format (see protocolVersion). It begins with the tenant: an account ID
 		// and project ID 0.
-		b = binary.BigEndian.AppendUint32(b, cl.account)
-		b = binary.BigEndian.AppendUint32(b, 0)
+		body = binary.BigEndian.AppendUint32(body, cl.account)
+		body = binary.BigEndian.AppendUint32(body, 0)
 		// Encode the fields. The first is the part tag, with a placeholder value. The time and the stream columns are
 		// left out, because they are not stored as fields.
 		fields := appendText(appendText(nil, columnPart), partKnown)
-		count := uint64(1)
+		fieldCount := uint64(1)
 		for _, v := range r {
 			if v.Name == "_time" || strings.HasPrefix(v.Name, "_stream") {
 				continue
 			}
 			fields = appendText(appendText(fields, v.Name), v.Text)
-			count++
+			fieldCount++
 		}
 		// Add the helper field that lists the row's mixed-case words, if it has any.
 		if collectMixedCaseWords(&words, fields) {
 			fields = appendText(appendText(fields, logsql.WordsField), string(words.Append(nil)))
-			count++
+			fieldCount++
 		}
 		// The part tag assigns the row to a stream with few distinct field names. It overwrites the placeholder
 		// partKnown, which has the same length.
@@ -48,14 +48,14 @@ func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
 		copy(fields[partOffset:], part)
 		stream := streamTags(nil, part, r.Get(columnDataset), r.Get(event.Node.String()))
 		// After the tenant come the stream's tags, the time and the fields.
-		b = append(binary.AppendUvarint(b, uint64(len(stream))), stream...)
-		b = binary.BigEndian.AppendUint64(b, uint64(at.UnixNano()))
-		b = append(binary.AppendUvarint(b, count), fields...)
+		body = append(binary.AppendUvarint(body, uint64(len(stream))), stream...)
+		body = binary.BigEndian.AppendUint64(body, uint64(at.UnixNano()))
+		body = append(binary.AppendUvarint(body, fieldCount), fields...)
 	}
-	if len(b) == 0 {
+	if len(body) == 0 {
 		return nil
 	}
-	if err := cl.do(ctx, "/internal/insert", url.Values{"version": {protocolVersion}}, b); err != nil {
+	if err := cl.do(ctx, "/internal/insert", url.Values{"version": {protocolVersion}}, body); err != nil {
 		return fmt.Errorf("copy %d events: %w", len(rows), err)
 	}
 	return nil

@@ -143,35 +143,35 @@ type Ordered struct {
 func (o *Ordered) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
 	err := o.Store.Insert(ctx, c, b)
 	mayBeStored := err == nil || ctx.Err() != nil // a canceled insert may have been stored too
-	if next := o.firstUnused[c].Load(); next != 0 && b.Len() > 0 && mayBeStored {
+	if firstUnused := o.firstUnused[c].Load(); firstUnused != 0 && b.Len() > 0 && mayBeStored {
 		var e event.Event
 		b.Event(b.Len()-1, &e)
-		o.firstUnused[c].Store(max(next, e.Sequence+1))
+		o.firstUnused[c].Store(max(firstUnused, e.Sequence+1))
 	}
 	return err
 }
 
 // Has is like Store.Has, but skips the query for sequence numbers that are known not to be stored.
 func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error) {
-	next := o.firstUnused[c].Load()
-	if next != 0 && first >= next {
+	firstUnused := o.firstUnused[c].Load()
+	if firstUnused != 0 && first >= firstUnused {
 		return nil, nil
 	}
 	stored, err := o.Store.Has(ctx, c, first, last)
 	hasStorageNodes := len(o.pools) > 0
-	if err != nil || next != 0 || !hasStorageNodes {
+	if err != nil || firstUnused != 0 || !hasStorageNodes {
 		return stored, err
 	}
 	// If no event follows last, remember the first unused number. The query excludes the alerts from the ledger (the
 	// site's replicated state), which have their own sequence numbers.
-	later := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset,
+	laterEventsQuery := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset,
 		"alert", columnSequence, last, int64(math.MaxInt64))
-	if n, err := o.Count(ctx, c, Query{Query: later}); err == nil && n == 0 {
-		next = max(first, 1) // 0 would mean that the number is not known
+	if n, err := o.Count(ctx, c, Query{Query: laterEventsQuery}); err == nil && n == 0 {
+		firstUnused = max(first, 1) // 0 would mean that the number is not known
 		if len(stored) > 0 {
-			next = stored[len(stored)-1] + 1
+			firstUnused = stored[len(stored)-1] + 1
 		}
-		o.firstUnused[c].Store(next)
+		o.firstUnused[c].Store(firstUnused)
 	}
 	return stored, nil
 }

@@ -21,7 +21,7 @@ type rankedName struct {
 type rankedNames struct {
 	byName                                             []rankedName // by event.Name
 	part, words, dataset, sequence, severity, ingested rankedName
-	ranks                                              int // exceeds every rank
+	rankLimit                                          int // exceeds every rank
 }
 
 // knownColumns is read-only after initialization.
@@ -44,13 +44,13 @@ var knownColumns = func() *rankedNames {
 		return rankedName{encoded: string(appendText(nil, name)), rank: uint32(rank)}
 	}
 	c := &rankedNames{
-		part:     of(columnPart),
-		words:    of(logsql.WordsField),
-		dataset:  of(columnDataset),
-		sequence: of(columnSequence),
-		severity: of(columnSeverity),
-		ingested: of(columnIngested),
-		ranks:    len(sorted) + 1,
+		part:      of(columnPart),
+		words:     of(logsql.WordsField),
+		dataset:   of(columnDataset),
+		sequence:  of(columnSequence),
+		severity:  of(columnSeverity),
+		ingested:  of(columnIngested),
+		rankLimit: len(sorted) + 1,
 	}
 	for _, name := range names {
 		c.byName = append(c.byName, of(name))

@@ -75,8 +75,8 @@ func TestKnownNamesHaveRanksOfTheirOwn(t *testing.T) {
 	taken := map[uint32]string{}
 	for _, n := range append([]rankedName{c.part, c.words, c.dataset, c.sequence, c.severity, c.ingested},
 		c.byName...) {
-		if other, twice := taken[n.rank]; twice || int(n.rank) >= c.ranks {
-			t.Errorf("%q has rank %d of %d, like %q", n.encoded, n.rank, c.ranks, other)
+		if other, twice := taken[n.rank]; twice || int(n.rank) >= c.rankLimit {
+			t.Errorf("%q has rank %d of %d, like %q", n.encoded, n.rank, c.rankLimit, other)
 		}
 		taken[n.rank] = n.encoded
 	}

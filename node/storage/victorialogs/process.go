@@ -110,9 +110,9 @@ func (p *process) waitReady(ctx context.Context) error {
 	}
 }
 
-// setUp records whether the engine is up, and wakes the callers of waitReady if that has changed. An empty exitReason
+// recordState records whether the engine is up, and wakes the callers of waitReady if that has changed. An empty exitReason
 // keeps the previous one.
-func (p *process) setUp(up bool, exitReason string) {
+func (p *process) recordState(up bool, exitReason string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if up {
@@ -152,11 +152,11 @@ func (p *process) run(ctx context.Context) {
 		began := time.Now()
 		err := p.runOnce(ctx)
 		if ctx.Err() != nil {
-			p.setUp(false, "")
+			p.recordState(false, "")
 			return
 		}
 		exitReason = err.Error()
-		p.setUp(false, exitReason)
+		p.recordState(false, exitReason)
 		p.log.Error("the event store's engine exited and is being restarted; unwritten events are replayed from the journal",
 			"error", err)
 		if time.Since(began) > time.Minute {
@@ -219,7 +219,7 @@ func (p *process) runOnce(ctx context.Context) error {
 			p.pid = cmd.Process.Pid
 			p.lowPriority = false
 			p.mu.Unlock()
-			p.setUp(true, "")
+			p.recordState(true, "")
 			p.log.Info("the event store's engine answers", "pid", cmd.Process.Pid)
 			startTimer.Stop()
 			ready = nil

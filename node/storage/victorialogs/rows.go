@@ -71,8 +71,8 @@ func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 	r.setClock(now, retention)
 	if r.lastRowWithField == nil {
 		r.lastRowWithField = make([]uint32, event.Names())
-		r.present = make([]uint64, knownColumns.ranks/64+1)
-		r.spanOf = make([]uint16, knownColumns.ranks)
+		r.present = make([]uint64, knownColumns.rankLimit/64+1)
+		r.spanOf = make([]uint16, knownColumns.rankLimit)
 	}
 }
 
