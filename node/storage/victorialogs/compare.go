@@ -114,8 +114,8 @@ func (s *Store) shrinkSpan(ctx context.Context, span Span) (Span, uint64, error)
 	return span, count, err
 }
 
-// FindMissing calls found for each piece of a span in which target lacks events that s has, with the sequence numbers
-// of those events.
+// FindMissing finds the events of a span that s has and target lacks. It may split the span into pieces. For each piece
+// with missing events, it calls found with their sequence numbers.
 func (s *Store) FindMissing(
 	ctx context.Context,
 	target *Store,
@@ -136,6 +136,7 @@ func (s *Store) FindMissing(
 		}
 		return s.FindMissing(ctx, target, upper, found)
 	}
+	// Start with all of this store's sequence numbers, and remove those that target has.
 	missing, err := s.Sequences(ctx, span)
 	if err != nil {
 		return err
@@ -198,7 +199,8 @@ func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copi
 // StoredTime returns the time under which an event of the journal was stored. It reports false if the event is too old
 // to be stored under that time again.
 func (s *Store) StoredTime(c event.Class, e *event.Event, now time.Time) (time.Time, bool) {
-	// The encoder is used only for its choice of a row's time: first as of the event's arrival, and then as of now.
+	// The encoder is used only to choose the time of the event's row: first as of the event's arrival, and then as of
+	// now.
 	var encoder rowEncoder
 	storedAt := e.Time
 	if e.Ingest != 0 {

@@ -42,8 +42,9 @@ func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
 			fields = appendText(appendText(fields, logsql.WordsField), string(words.Append(nil)))
 			fieldCount++
 		}
-		// The part tag assigns the row to a stream with few distinct field names. It overwrites the placeholder
-		// partKnown, which has the same length.
+		// The engine groups rows with equal tags into a stream, and limits the field names in a stream's blocks. The
+		// part tag assigns this row to a stream with few distinct names. It overwrites the placeholder partKnown, which
+		// has the same length.
 		part := cl.streams.part(r.Get(columnDataset), r.Get(event.Sender.String()), fields)
 		copy(fields[partOffset:], part)
 		stream := streamTags(nil, part, r.Get(columnDataset), r.Get(event.Node.String()))

@@ -130,12 +130,14 @@ func (s *Store) checkNodes(ctx context.Context) (err error) {
 	return err
 }
 
-// Ordered wraps a Store for the node's event journal, whose sequence numbers only increase. Has normally needs all
-// storage nodes to be up. Once they have confirmed that they hold nothing beyond some number, Ordered answers for later
-// numbers itself, so that the loss of one node does not block new events.
+// Ordered wraps a Store for the node's event journal, whose sequence numbers only increase. The journal calls Has to
+// find out which numbers are stored, and that normally needs all storage nodes to be up. Once they have confirmed that
+// they hold nothing beyond some number, Ordered answers for later numbers itself, so that the loss of one node does not
+// block new events.
 type Ordered struct {
 	*Store
-	// by class: no storage node has this sequence number or a later one; 0 = not known
+	// firstUnused holds, for each class, a sequence number such that no storage node has that number or a later one. It
+	// is 0 while no such number is known.
 	firstUnused [numClasses]atomic.Uint64
 }
 

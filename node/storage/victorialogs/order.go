@@ -83,7 +83,8 @@ func (r *rowEncoder) sortFields() {
 	begin := r.spans[0].start
 	r.scratch = append(r.scratch[:0], r.bytes[begin:]...)
 	at := begin
-	// The bit set holds the ranks in the row. Walk its bits in ascending order, and copy each field back from scratch.
+	// Walk the set bits in ascending order of rank, and copy each field back from scratch. The step set &= set - 1
+	// clears the lowest set bit.
 	for word, set := range r.present {
 		for ; set != 0; set &= set - 1 {
 			rank := word*64 + bits.TrailingZeros64(set)

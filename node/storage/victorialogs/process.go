@@ -110,8 +110,8 @@ func (p *process) waitReady(ctx context.Context) error {
 	}
 }
 
-// recordState records whether the engine is up, and wakes the callers of waitReady if that has changed. An empty exitReason
-// keeps the previous one.
+// recordState records whether the engine is up, and wakes the callers of waitReady if that has changed. An empty
+// exitReason keeps the previous one.
 func (p *process) recordState(up bool, exitReason string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -204,6 +204,7 @@ func (p *process) runOnce(ctx context.Context) error {
 	exited := make(chan error, 1)
 	ready := make(chan struct{})
 	go func() {
+		// The engine prints "ready" once it has opened its storage and is listening.
 		line, _ := bufio.NewReader(io.LimitReader(stdout, 64)).ReadString('\n')
 		if line == "ready\n" {
 			close(ready)

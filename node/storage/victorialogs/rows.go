@@ -125,7 +125,8 @@ func (r *rowEncoder) add(e *event.Event) {
 	b = binary.BigEndian.AppendUint32(b, 0)
 	b = append(b, 0, 0) // placeholder for the length of the stream tags: a two-byte varint, so below 2^14
 	streamStart := len(b)
-	// The part tag divides the rows of one event kind among streams. partKnown is for rows without custom field names.
+	// The engine groups rows with equal tags into a stream. The part tag divides the rows of one event kind among
+	// several streams. Its value partKnown is for rows without custom field names.
 	b = streamTags(b, partKnown, e.Kind, r.node)
 	size := len(b) - streamStart
 	putTwoByteVarint(b[streamStart-2:], size)
@@ -160,8 +161,8 @@ func (r *rowEncoder) add(e *event.Event) {
 		r.sortFields()
 		return
 	}
-	// A row with custom names goes to a stream that has room for them. Its part tag overwrites the placeholder
-	// partKnown in both the stream tags and the first field.
+	// A row with custom names goes to a stream that can still take that many names. Its part tag overwrites the
+	// placeholder partKnown in both the stream tags and the first field.
 	fields := r.bytes[countOffset+2:]
 	part := r.streams.part(e.Kind, e.Text(event.Sender), fields)
 	tags := r.bytes[streamStart+1:] // skips the byte that holds the number of tags
@@ -342,7 +343,8 @@ func (r *rowEncoder) addScalar(e *event.Event, f *event.Field) {
 	}
 }
 
-// addValue writes the bytes that add appends, with a length prefix.
+// addValue writes the bytes that add appends, with a varint length prefix. It reserves one byte for the prefix, and
+// moves the value if the prefix turns out to be longer.
 func (r *rowEncoder) addValue(add func([]byte) []byte) {
 	at := len(r.bytes)
 	r.bytes = add(append(r.bytes, 0))

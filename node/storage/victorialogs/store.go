@@ -89,7 +89,8 @@ func (c *Config) Check() error {
 	return nil
 }
 
-// Store holds events, in one storage for each class.
+// Store holds events, in one storage for each class. A storage is served by an engine, which is a VictoriaLogs process.
+// The engines are either embedded (child processes of this one), on storage nodes, or in a cluster at a URL.
 type Store struct {
 	cfg     Config
 	clients [numClasses]*client
