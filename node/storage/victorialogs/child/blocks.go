@@ -28,16 +28,16 @@ const (
 type blockBuffer struct {
 	store      func(*logstorage.LogRows) // makes a searchable part of the rows
 	defaultMsg string
-	age        time.Duration
+	maxWait    time.Duration
 	chunks     sync.Pool // *[chunkBytes]byte
 
-	mu       sync.Mutex
-	streams  map[string]*streamRows // by stream tags
-	buffered int
-	timer    *time.Timer // runs while there are streams
-	closed   bool
-	row      logstorage.InsertRow
-	rows     *logstorage.LogRows // reused while the timer runs, because it grows to several MB
+	mu            sync.Mutex
+	streams       map[string]*streamRows // by stream tags
+	bufferedBytes int
+	timer         *time.Timer // runs while there are streams
+	closed        bool
+	row           logstorage.InsertRow
+	rows          *logstorage.LogRows // reused while the timer runs, because it grows to several MB
 }
 
 // streamRows are the waiting rows of a stream, encoded as they were sent.
@@ -49,7 +49,7 @@ type streamRows struct {
 }
 
 func newBlockBuffer(store func(*logstorage.LogRows), defaultMsg string, age time.Duration) *blockBuffer {
-	b := &blockBuffer{store: store, defaultMsg: defaultMsg, age: age, streams: map[string]*streamRows{}}
+	b := &blockBuffer{store: store, defaultMsg: defaultMsg, maxWait: age, streams: map[string]*streamRows{}}
 	b.chunks.New = func() any { return new([chunkBytes]byte) }
 	return b
 }
@@ -83,11 +83,11 @@ func (b *blockBuffer) add(body []byte, ordered bool) error {
 			s.busy = true
 		}
 		completedBlock := s.size == 0 // write has just emptied the stream
-		if b.buffered > maxBufferedBytes || (ordered && completedBlock) {
+		if b.bufferedBytes > maxBufferedBytes || (ordered && completedBlock) {
 			b.flushLocked(func(*streamRows) bool { return true })
 		}
 		if b.timer == nil {
-			b.timer = time.AfterFunc(b.age, b.expire)
+			b.timer = time.AfterFunc(b.maxWait, b.expire)
 		}
 		body = rest
 	}
@@ -121,7 +121,7 @@ func (b *blockBuffer) bufferRow(s *streamRows, row []byte) {
 	}
 	chunk = append(chunk, row...)
 	s.chunks = append(s.chunks, chunk)
-	b.buffered = b.buffered + cap(chunk)
+	b.bufferedBytes = b.bufferedBytes + cap(chunk)
 }
 
 // write makes one part of the rows of some streams, and empties them.
@@ -137,7 +137,7 @@ func (b *blockBuffer) write(streams ...*streamRows) {
 				rest = b.decodeRow(&b.row, rest)
 				rows.MustAddInsertRow(&b.row)
 			}
-			b.buffered -= cap(chunk)
+			b.bufferedBytes -= cap(chunk)
 			if cap(chunk) == chunkBytes {
 				b.chunks.Put((*[chunkBytes]byte)(chunk[:chunkBytes]))
 			}
@@ -199,7 +199,7 @@ func (b *blockBuffer) expire() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := time.Now()
-	b.flushOldLocked(now, b.age)
+	b.flushOldLocked(now, b.maxWait)
 	if len(b.streams) == 0 {
 		if b.rows != nil {
 			logstorage.PutLogRows(b.rows)
@@ -214,7 +214,7 @@ func (b *blockBuffer) expire() {
 			oldest = s.since
 		}
 	}
-	b.timer.Reset(time.Until(oldest.Add(b.age)))
+	b.timer.Reset(time.Until(oldest.Add(b.maxWait)))
 }
 
 // flush makes every row searchable.

@@ -92,8 +92,8 @@ func TestBusyStreamsAreStoredInFullBlocks(t *testing.T) {
 		if slices.Sort(log.rows); !slices.Equal(log.rows, want) {
 			t.Errorf("%d rows were stored, of %d, or others", len(log.rows), len(want))
 		}
-		if err := b.add(appendRow(nil, "flow", 1, 1), false); !errors.Is(err, errClosed) || b.buffered != 0 {
-			t.Errorf("after close: %v, %d bytes held", err, b.buffered)
+		if err := b.add(appendRow(nil, "flow", 1, 1), false); !errors.Is(err, errClosed) || b.bufferedBytes != 0 {
+			t.Errorf("after close: %v, %d bytes held", err, b.bufferedBytes)
 		}
 	})
 }
@@ -176,8 +176,8 @@ func TestManyStreamsStayWithinTheMemoryLimit(t *testing.T) {
 	b := newBlockBuffer(log.store, "-", time.Hour)
 	const streams = 2 * maxBufferedBytes / chunkBytes
 	for i := range streams {
-		if err := b.add(appendRow(nil, strconv.Itoa(i), i, 1), false); err != nil || b.buffered > maxBufferedBytes {
-			t.Fatalf("stream %d: %v, %d bytes held", i, err, b.buffered)
+		if err := b.add(appendRow(nil, strconv.Itoa(i), i, 1), false); err != nil || b.bufferedBytes > maxBufferedBytes {
+			t.Fatalf("stream %d: %v, %d bytes held", i, err, b.bufferedBytes)
 		}
 	}
 	b.close()
