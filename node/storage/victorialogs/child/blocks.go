@@ -15,7 +15,8 @@ const (
 	// BufferAge is how long a row waits for its block to fill if no search runs. It counts toward
 	// victorialogs.DurabilityDelay.
 	BufferAge = 5 * time.Second
-	// maxSearchLag is the age from which a search must find a row. The engine's own buffer holds rows for as long.
+	// maxSearchLag is the age at which a row must be visible to searches. The engine's own buffer delays rows by the
+	// same time.
 	maxSearchLag = time.Second
 	// maxBufferedBytes limits the memory for the rows of all streams together.
 	maxBufferedBytes = 24 << 20
@@ -94,8 +95,8 @@ func (b *blockBuffer) add(body []byte, ordered bool) error {
 	return nil
 }
 
-// decodeRow decodes the first row of src, which measureRow has accepted. It inserts the default message as the first
-// field, which is its sorted position; the engine would append it.
+// decodeRow decodes the first row of src, which measureRow has accepted. If the row has no message, it inserts the
+// default message as the first field. That keeps the fields sorted, whereas the engine would append the message.
 func (b *blockBuffer) decodeRow(row *logstorage.InsertRow, src []byte) (rest []byte) {
 	rest, err := row.UnmarshalInplace(src)
 	if err != nil {
@@ -152,7 +153,8 @@ func (b *blockBuffer) write(streams ...*streamRows) {
 	}
 }
 
-// flushLocked writes and removes the chosen streams. Short blocks share parts of about the size of a full block.
+// flushLocked writes and removes the chosen streams. It combines their short blocks into parts, each about the size of
+// a full block.
 func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 	var part []*streamRows
 	size := 0
@@ -174,8 +176,8 @@ func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 	}
 }
 
-// flushOldLocked writes the streams that have a row of at least the given age, together with all streams that are not
-// busy, so that those produce few parts.
+// flushOldLocked writes the streams that have a row of at least the given age. If there are any, it also writes all
+// streams that are not busy, so that the few rows of those streams share parts instead of each making its own.
 func (b *blockBuffer) flushOldLocked(now time.Time, age time.Duration) {
 	due := func(s *streamRows) bool { return now.Sub(s.since) >= age }
 	for _, s := range b.streams {
