@@ -160,8 +160,8 @@ func withBody(ctx context.Context, r *http.Request, body []byte) *http.Request {
 // searchPartially searches the copy that probably has the most events, if the caller allows a partial result.
 func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, error) {
 	gap := c.combinedGapReason()
-	reportedGap, allowed := r.Context().Value(gapKey{}).(*atomic.Value)
-	if !allowed || r.URL.Path == pathFlush {
+	reportedGap, partialAllowed := r.Context().Value(gapKey{}).(*atomic.Value)
+	if !partialAllowed || r.URL.Path == pathFlush {
 		return nil, gap
 	}
 	best := c.pools[0]

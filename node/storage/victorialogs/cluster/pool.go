@@ -200,7 +200,7 @@ func (p *Pool) outboxAndSession(m *member) (*outbox, session) {
 func (p *Pool) markDown(m *member, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	alreadyKnownDown := m.token == "" && !errors.Is(m.downReason, errNotAsked)
+	alreadyKnownDown := m.token == "" && !errors.Is(m.downReason, errNotContacted)
 	deliberate := errors.Is(err, context.Canceled) || errors.Is(err, errResending)
 	if !alreadyKnownDown && !deliberate {
 		p.cfg.Logger.Warn("a storage node is down: the others take its events, and its copy is not complete",
@@ -211,8 +211,8 @@ func (p *Pool) markDown(m *member, err error) {
 }
 
 var (
-	errNotAsked  = errors.New("it has not been contacted yet")
-	errResending = errors.New("it gets the last events of a removed storage node")
+	errNotContacted = errors.New("it has not been contacted yet")
+	errResending    = errors.New("it gets the last events of a removed storage node")
 )
 
 // retire stops sending to a storage node and closes its outbox.
@@ -254,7 +254,7 @@ func (p *Pool) syncMembers(addresses []string) error {
 	}
 	members := make([]*member, len(addresses))
 	for i, address := range addresses {
-		members[i] = &member{address: address, downReason: errNotAsked}
+		members[i] = &member{address: address, downReason: errNotContacted}
 	}
 	for _, m := range old {
 		if i := slices.Index(addresses, m.address); i >= 0 {
@@ -422,26 +422,26 @@ func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 func (p *Pool) adoptOrphans(ctx context.Context) error {
 	p.mu.Lock()
 	orphans := slices.Clone(p.orphans)
-	to := p.pickLocked()
+	adopter := p.pickLocked()
 	anyUnidentified := slices.ContainsFunc(p.members, func(m *member) bool { return m.outbox == nil })
 	p.mu.Unlock()
-	if len(orphans) == 0 || to == nil || anyUnidentified {
+	if len(orphans) == 0 || adopter == nil || anyUnidentified {
 		return nil
 	}
-	to.writeMu.Lock()
-	p.markDown(to, errResending)
-	box, _ := p.outboxAndSession(to)
+	adopter.writeMu.Lock()
+	p.markDown(adopter, errResending)
+	box, _ := p.outboxAndSession(adopter)
 	var err error
 	for _, dir := range orphans {
 		err = errors.Join(err, moveSegments(dir, box.dir))
 	}
-	to.writeMu.Unlock()
+	adopter.writeMu.Unlock()
 	if err == nil {
 		p.mu.Lock()
 		p.orphans = nil
 		p.mu.Unlock()
 	}
-	p.checkMember(ctx, to)
+	p.checkMember(ctx, adopter)
 	return err
 }
 

@@ -33,13 +33,13 @@ var errDamagedBatch = errors.New("a batch for a storage node is damaged")
 
 // rowReader decodes varints and length-prefixed strings from a byte slice.
 type rowReader struct {
-	rest []byte
-	bad  bool
+	rest   []byte
+	failed bool
 }
 
 func (r *rowReader) take(n uint64) (b []byte) {
-	r.bad = r.bad || n > uint64(len(r.rest))
-	if !r.bad {
+	r.failed = r.failed || n > uint64(len(r.rest))
+	if !r.failed {
 		b = r.rest[:n]
 		r.rest = r.rest[n:]
 	}
@@ -48,7 +48,7 @@ func (r *rowReader) take(n uint64) (b []byte) {
 
 func (r *rowReader) uvarint() uint64 {
 	v, n := binary.Uvarint(r.rest)
-	r.bad = r.bad || n <= 0
+	r.failed = r.failed || n <= 0
 	r.take(uint64(max(n, 0)))
 	return v
 }
@@ -65,7 +65,7 @@ func splitRows(b []byte) (rows []row, err error) {
 		r.take(tenantBytes)
 		r.text() // the stream name
 		at := r.take(timeBytes)
-		for fields := r.uvarint(); fields > 0 && !r.bad; fields-- {
+		for fields := r.uvarint(); fields > 0 && !r.failed; fields-- {
 			name := r.text()
 			value := r.text()
 			switch string(name) {
@@ -75,7 +75,7 @@ func splitRows(b []byte) (rows []row, err error) {
 				current.node = string(value)
 			}
 		}
-		if r.bad {
+		if r.failed {
 			return nil, errDamagedBatch
 		}
 		current.at = int64(binary.BigEndian.Uint64(at))
