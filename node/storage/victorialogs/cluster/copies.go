@@ -120,7 +120,8 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.URL.Path == pathInsert {
 		return c.insert(r, body)
 	}
-	// Try each complete copy in turn. Hiding gapKey cancels AllowPartial, so a pool fails instead of answering in part.
+	// Try each complete copy in turn. AllowPartial stores its permission for a partial result under gapKey. Hiding that
+	// key makes a pool fail instead of answering in part.
 	strictCtx := context.WithValue(r.Context(), gapKey{}, nil)
 	var failure error
 	for i, p := range c.pools {
@@ -145,6 +146,7 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 		}
 		_ = answer.Body.Close() // nothing was written, so the error does not matter
 	}
+	// If the only copy is complete, a partial search would just repeat the request that has failed.
 	if failure != nil && len(c.pools) == 1 && c.gapReason(0) == nil {
 		return nil, failure
 	}
@@ -201,6 +203,7 @@ func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 		if c.gapReason(i) != nil {
 			continue
 		}
+		// There are exactly two copies here. Mark the other one both before and after the insert.
 		other := c.pools[1-i]
 		if err := other.Suspect(); err != nil {
 			return nil, err

@@ -56,6 +56,7 @@ func (c *Copies) sendToCopy(ctx context.Context, copyIndex int, r *http.Request,
 	if c.shouldFailOver() {
 		return nil, errSilent
 	}
+	// While the request runs, a watcher cancels it as soon as the second copy should take over.
 	ctx, abandon := context.WithCancelCause(ctx)
 	waiting, stopWaiting := context.WithCancel(ctx)
 	watcher := task.Group{Stop: stopWaiting}
@@ -69,6 +70,7 @@ func (c *Copies) sendToCopy(ctx context.Context, copyIndex int, r *http.Request,
 	answer, err := pool.RoundTrip(withBody(ctx, r, body))
 	stopWaiting()
 	watcher.Wait()
+	// The request was cancelled just as its response arrived, so the body can no longer be read.
 	if err == nil && ctx.Err() != nil {
 		err = errors.Join(context.Cause(ctx), answer.Body.Close())
 	}

@@ -14,7 +14,8 @@ import (
 	"fengsui/federation/durable"
 )
 
-// These files are in Config.Dir or in an outbox directory.
+// These files are in Config.Dir or in an outbox directory. An outbox holds the batches that one storage node may not
+// have written to disk yet, and its directory is named after that storage node's ID.
 const (
 	suspectFile = "suspect"      // exists while the pool may lack events; holds a random token
 	historyFile = "history.json" // see history
@@ -199,7 +200,8 @@ func (p *Pool) detectRollback(ctx context.Context, m *member, sess session, node
 		return nil
 	}
 	var newest newestRow
-	// An unreadable record of the last row also counts as a loss.
+	// If the storage node still has the row, nothing was lost. A missing row counts as a loss, and so does an
+	// unreadable record of it.
 	if err == nil && json.Unmarshal(text, &newest) == nil {
 		ctx, cancel := context.WithTimeout(ctx, resendTimeout)
 		defer cancel()
@@ -233,9 +235,13 @@ func (p *Pool) replaceOutboxLocked(m *member, dir string) error {
 	return moveSegments(m.outbox.dir, dir)
 }
 
-// admitLocked refuses a newly listed storage node whose events are also on the pool's other storage nodes. That is the
-// case if it is superseded, or has served in the other copy, while a current member has not. An admitted storage node
-// is taken off the Removed list.
+// admitLocked checks a newly listed storage node, and refuses it if searches would then find its events twice. That
+// happens in two cases:
+//
+//   - The storage node is superseded, and some current member is not.
+//   - The storage node has served in the other copy, and some current member has not.
+//
+// An admitted storage node is taken off the Removed list.
 func (p *Pool) admitLocked(id string) error {
 	inOtherCopy := func(id string) bool {
 		_, err := os.Stat(filepath.Join(p.cfg.OtherDir, id))

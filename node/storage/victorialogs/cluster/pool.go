@@ -36,7 +36,7 @@ type Config struct {
 	Class           string          // events, logs or alerts
 	Sender          string          // identifies this process to the storage nodes
 	Nodes           func() []string // host:port of each storage node; called every second
-	Dir             string          // holds one outbox per storage node, named by Status.ID
+	Dir             string          // holds one directory per storage node, named by Status.ID
 	TLS             *tls.Config
 	RetentionDays   int               // a storage node must keep events this long
 	DurabilityDelay time.Duration     // time after which an engine has written acknowledged rows to disk
@@ -75,7 +75,7 @@ type member struct {
 	writeMu sync.Mutex // held while rows are sent to it
 
 	// The fields below are guarded by Pool.mu.
-	outbox            *outbox // nil until the storage node has responded once
+	outbox            *outbox // batches that it may not have on disk yet; nil until it has responded once
 	token             string  // session token; "" while the storage node is down
 	downReason        error   // nil while it is up
 	status            Status
@@ -175,8 +175,8 @@ func (p *Pool) Generation() uint64 {
 	return p.generation.Load()
 }
 
-// noteOutboxError increments the generation if err is not nil, and returns err. The event journal then asks which
-// events the storage nodes have.
+// noteOutboxError increments the generation if err is not nil, and returns err. When the generation changes, the reader
+// of the event journal queries the storage nodes to find out which events they have.
 func (p *Pool) noteOutboxError(err error) error {
 	if err != nil {
 		p.generation.Add(1)
@@ -429,6 +429,7 @@ func (p *Pool) adoptOrphans(ctx context.Context) error {
 		return nil
 	}
 	adopter.writeMu.Lock()
+	// End the session, so that checkMember below opens a new one and resends the moved batches.
 	p.markDown(adopter, errResending)
 	box, _ := p.outboxAndSession(adopter)
 	var err error

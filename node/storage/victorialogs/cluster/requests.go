@@ -77,7 +77,8 @@ func (p *Pool) insertAt(ctx context.Context, to session, body []byte) error {
 	return p.call(ctx, to, pathInsert+"?version="+p.cfg.Version, body)
 }
 
-// senderParams returns the query parameters that this node sends with each status request.
+// senderParams returns the query parameters that this node sends with each status request: a mask of the copies that
+// may lack its events, and its time if its clock is trusted.
 func (p *Pool) senderParams() url.Values {
 	query := url.Values{"lacking": {strconv.Itoa(int(p.lackingMask()))}}
 	if p.cfg.Clock != nil && p.cfg.Clock.Trusted() {
@@ -158,7 +159,8 @@ func (p *Pool) assign(ctx context.Context, size int) (*member, error) {
 	return to, nil
 }
 
-// insert returns nil once a batch is in an outbox. After an error it is in none.
+// insert stores a batch. It returns nil once the batch is in a storage node's outbox, the local directory from which it
+// is resent if necessary. After an error, the batch is in no outbox.
 func (p *Pool) insert(ctx context.Context, body []byte) error {
 	for ctx.Err() == nil {
 		to, err := p.assign(ctx, len(body))
@@ -238,6 +240,7 @@ func (p *Pool) sessions() (up []session, gap error) {
 	return up, gap
 }
 
+// flush makes the accepted rows of every storage node searchable. It fails at once if a search would be incomplete.
 func (p *Pool) flush(ctx context.Context) error {
 	up, err := p.sessions()
 	for _, to := range up {

@@ -31,7 +31,8 @@ type rowKey struct {
 
 var errDamagedBatch = errors.New("a batch for a storage node is damaged")
 
-// rowReader decodes varints and length-prefixed strings from a byte slice.
+// rowReader decodes varints and length-prefixed strings from a byte slice. It sets failed if the input is too short or
+// invalid.
 type rowReader struct {
 	rest   []byte
 	failed bool
