@@ -57,7 +57,8 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		Health:     telemetry.NewHealth(healthOrder...),
 		Lifecycle:  lifecycle.New(opt.Logger),
 	}
-	n.Live.Store(new(*cfg)) // Store a copy, because the settings module modifies cfg, whereas a reload must compare with the file's values.
+	// Store a copy, because the settings module modifies cfg, whereas a reload must compare with the file's values.
+	n.Live.Store(new(*cfg))
 	type step struct {
 		name string
 		do   func() error

@@ -70,7 +70,8 @@ func (fi *fields) addJSON(body []byte, limit int) {
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	stack := []level{{}} // the open objects and arrays, above a level for the document itself
 	decoder.UseNumber()
-	for token, err := decoder.Token(); err == nil && len(*fi) < limit && len(stack) < maxDepth; token, err = decoder.Token() {
+	for token, err := decoder.Token(); err == nil && len(*fi) < limit &&
+		len(stack) < maxDepth; token, err = decoder.Token() {
 		top := &stack[len(stack)-1]
 		switch delim, _ := token.(json.Delim); {
 		case delim == '}' || delim == ']':
@@ -93,7 +94,8 @@ func (fi *fields) addJSON(body []byte, limit int) {
 func (fi *fields) addXML(body []byte, limit int) {
 	decoder := xml.NewDecoder(bytes.NewReader(body))
 	name := ""
-	decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // the body is already decoded
+	// the body is already decoded
+	decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 	for token, err := decoder.RawToken(); err == nil && len(*fi) < limit; token, err = decoder.RawToken() {
 		switch t := token.(type) {
 		case xml.StartElement:

@@ -171,7 +171,8 @@ func (in inspector) Transaction(_ *packet.Packet, f *flow.Flow, dir flow.Directi
 		return
 	}
 	for i := range in.targets {
-		if t := &in.targets[i]; t.matches(f.Server, tx.Request.Host) && !isStaticMedia(tx.Response.Get("content-type")) {
+		if t := &in.targets[i]; t.matches(f.Server, tx.Request.Host) &&
+			!isStaticMedia(tx.Response.Get("content-type")) {
 			in.enqueue(&Call{
 				Source:   t.Source,
 				Time:     f.Last,

@@ -159,7 +159,8 @@ func (i *Index) See(s Sighting) Effect {
 
 // contradicts reports whether the machine, which does not have this mark, has another of the same kind.
 func (m *Machine) contradicts(mark string) bool {
-	return mark != "" && slices.ContainsFunc(m.Marks, func(existing string) bool { return kindOf(existing) == kindOf(mark) })
+	return mark != "" &&
+		slices.ContainsFunc(m.Marks, func(existing string) bool { return kindOf(existing) == kindOf(mark) })
 }
 
 // kindOf returns the prefix before the colon of a mark or a fingerprint.

@@ -298,7 +298,8 @@ func clientSighting(e *event.Event) Sighting {
 		OS: SystemOf(sanitize(cmp.Or(e.Text(event.SMBRequestNativeOS), e.Text(event.UserAgentOriginal),
 			e.Text(event.SSHClientComments)))),
 		Prints: []string{
-			cmp.Or(withKindPrefix("ja3", e.Text(event.TLSClientJA3)), withKindPrefix("hassh", e.Text(event.SSHClientHASSHHash))),
+			cmp.Or(withKindPrefix("ja3", e.Text(event.TLSClientJA3)),
+				withKindPrefix("hassh", e.Text(event.SSHClientHASSHHash))),
 		},
 	}
 }

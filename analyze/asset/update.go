@@ -207,7 +207,8 @@ func (u *update) applyService(observed OpenPort) {
 		})
 	}
 	port := &u.Services[i]
-	if port.Product == "" || !u.sighting.At.Before(port.Last) { // a late sighting may fill a gap, but overwrites nothing
+	// a late sighting may fill a gap, but overwrites nothing
+	if port.Product == "" || !u.sighting.At.Before(port.Last) {
 		u.identify(port, observed)
 	}
 	// A new port is reported as opened if it appears in traffic after the learning period, or if an earlier scan tried
@@ -238,7 +239,8 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	observed.Version = sanitize(observed.Version)
 	observed.Source = cmp.Or(observed.Source, u.sighting.Source)
 	fromTraffic := observed.Source == Traffic
-	otherProtocol := bothSetAndDifferent(port.Protocol, observed.Protocol) && !fromTraffic && port.Source == observed.Source
+	otherProtocol := bothSetAndDifferent(port.Protocol, observed.Protocol) && !fromTraffic &&
+		port.Source == observed.Source
 	otherProduct := bothSetAndDifferent(port.Product, observed.Product) && port.Source == observed.Source
 	otherVersion := port.Product == observed.Product && bothSetAndDifferent(port.Version, observed.Version)
 	// Traffic may only fill in a missing product or version. Other sources may also overwrite them.

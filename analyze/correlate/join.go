@@ -147,7 +147,8 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	default:
 		// Both ends are public or both are private, as when public addresses are used internally. The activity is then
 		// outward only if it goes from a known victim to its attacker.
-		outward = j.attackByAttacker[target].ifActiveAt(f) != nil && slices.Contains(j.attackByAttacker[target].Victims, source.name)
+		outward = j.attackByAttacker[target].ifActiveAt(f) != nil &&
+			slices.Contains(j.attackByAttacker[target].Victims, source.name)
 	}
 	if outward {
 		return source, target, true

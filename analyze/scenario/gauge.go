@@ -169,10 +169,13 @@ func (h *habit) add(st *step, view *eventView) *reason {
 	if value == "" || !h.Add(view.at, st.limits.LearnDays, value, near...) {
 		return nil
 	}
-	if !st.last && derived[st.of.name] == nil { // The reason leaves out the value here. Masking finds values in the event of the last step, which does not have this one.
+	// The reason leaves out the value here. Masking finds values in the event of the last step, which does not have
+	// this one.
+	if !st.last && derived[st.of.name] == nil {
 		return newReason("an unusual %s", "%s 不合习惯", st.of)
 	}
-	return newReason("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.of, clip(st.of.read(view)),
+	return newReason("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.of,
+		clip(st.of.read(view)),
 		h.Days-1)
 }
 

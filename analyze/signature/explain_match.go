@@ -263,7 +263,8 @@ func (t *ruleTrace) traceConditions() bool {
 		return false
 	}
 	needsDetection := s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil
-	if needsDetection && !t.addCondition("protocol recognition", w.protocolJustDecided(), "not decided on this packet") {
+	if needsDetection &&
+		!t.addCondition("protocol recognition", w.protocolJustDecided(), "not decided on this packet") {
 		return false
 	}
 	for i, c := range s.checks {
@@ -359,7 +360,9 @@ func (e *Explainer) tracePayload(t *ruleTrace) bool {
 
 // tracePart tries the keywords on one buffer of a transaction. bufferSide is the side that holds the buffer, and
 // evaluated is the side being evaluated. They differ only for rules with the direction "=>", which inspect both sides.
-func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, bufferSide *field.View, plan *plan, evaluated *txView) bool {
+func (e *Explainer) tracePart(
+	t *ruleTrace, p *part, f *field.Buffer, bufferSide *field.View, plan *plan, evaluated *txView,
+) bool {
 	label := p.buffer.name
 	if p.transformNames != "" {
 		label += " (" + strings.TrimPrefix(p.transformNames, "+") + ")"
@@ -386,7 +389,8 @@ func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, bufferSide
 			return true
 		}
 		detail := "the transaction has no " + p.buffer.name
-		if need := plan.need[evaluated.Dir]; !evaluated.Tx.Complete(evaluated.Dir) && evaluated.Tx.Progress(evaluated.Dir) < need {
+		if need := plan.need[evaluated.Dir]; !evaluated.Tx.Complete(evaluated.Dir) &&
+			evaluated.Tx.Progress(evaluated.Dir) < need {
 			detail += " yet: more of this side must come"
 		}
 		t.steps = append(t.steps, ExplainStep{What: "buffer", Buffer: label, Detail: detail})

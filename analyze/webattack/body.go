@@ -309,7 +309,8 @@ func parseDisposition(line, name, file string) (string, string) {
 		var value string
 		rest = strings.TrimSuffix(rest, "\r")
 		value, line, _ = strings.Cut(rest, terminator)
-		if terminator != ";" && line != "" && line[0] != ';' && line[0] != ' ' { // the quote was inside the name, so take the rest of the line
+		// the quote was inside the name, so take the rest of the line
+		if terminator != ";" && line != "" && line[0] != ';' && line[0] != ' ' {
 			value = strings.TrimSuffix(rest, terminator)
 			line = ""
 		}

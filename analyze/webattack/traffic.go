@@ -57,8 +57,9 @@ type attack struct {
 // inspector scans the requests of one worker.
 type inspector struct {
 	*scanner
-	emit            func(*alert.Alert)
-	recentlyScanned [512]exchangeID      // hash table of recent requests; HTTP/2 delivers a stream again for every frame
+	emit func(*alert.Alert)
+	// hash table of recent requests; HTTP/2 delivers a stream again for every frame
+	recentlyScanned [512]exchangeID
 	waiting         map[uint64][]*attack // by flow ID
 	waitingCount    int                  // total number of attacks in the map waiting
 	maxWaiting      int                  // limit of waitingCount

@@ -50,9 +50,10 @@ type Logger struct {
 	alerts     []Alert
 	ready      []completedTx // transactions to write with the current packet
 	// ended holds the transactions that FlowEnd must skip, because they have been written
-	ended        []proto.Transaction
-	alerted      map[uint64]struct{}            // IDs of flows that raised an alert
-	writtenEarly map[proto.Transaction]struct{} // transactions that queueCompleted has written before their inspection finished
+	ended   []proto.Transaction
+	alerted map[uint64]struct{} // IDs of flows that raised an alert
+	// transactions that queueCompleted has written before their inspection finished
+	writtenEarly map[proto.Transaction]struct{}
 	nester       nester
 
 	// These flags cache the selected event types.

@@ -62,7 +62,8 @@ func (b *protectedBudget) add(f *fileInfo, cost int64) {
 // a flood cannot use all of it.
 func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 	if !b.isProtected(f) {
-		// An unprotected file must fit beside the protected ones, outside the reserve and the slack that eviction frees.
+		// An unprotected file must fit beside the protected ones, outside the reserve and the slack that eviction
+		// frees.
 		available := b.total - b.total/reserveParts - b.total/slackParts
 		return b.used == 0 || b.used+cost <= available
 	}

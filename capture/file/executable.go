@@ -303,7 +303,8 @@ func identifyMachO(b []byte) (Type, bool) {
 	case 0xcefaedfe, 0xcffaedfe:
 		u32 = w.le32
 	case 0xcafebabe:
-		if n := w.be32(4); n > 0 && n < 20 { // the number of architectures; a Java class has the same magic number, but its version here
+		// the number of architectures; a Java class has the same magic number, but its version here
+		if n := w.be32(4); n > 0 && n < 20 {
 			return Type{mime, fmt.Sprintf("Mach-O universal binary with %d architectures", n)}, true
 		}
 		return Type{}, false

@@ -72,7 +72,8 @@ func classifyWord(word []byte, attached bool) utf8Likelihood {
 		return likely
 	// These runs are rare in real text: several accented letters or symbols by themselves, or a very short Armenian
 	// word.
-	case wordScript == latin && letters > 1, wordScript == symbol && letters > 1 && !attached, wordScript == armenian && letters < 3:
+	case wordScript == latin && letters > 1, wordScript == symbol && letters > 1 && !attached,
+		wordScript == armenian && letters < 3:
 		return unlikely
 	}
 	return ambiguous

@@ -144,7 +144,8 @@ func (r *Reader) applyDirective(line []byte) bool {
 
 func (l *layout) setColumns(fields string) {
 	l.names = nil
-	if len(fields) > directiveMax || strings.HasPrefix(l.software, "SGOS") { // Blue Coat's SGOS has a mapping pack of its own
+	// Blue Coat's SGOS has a mapping pack of its own
+	if len(fields) > directiveMax || strings.HasPrefix(l.software, "SGOS") {
 		return
 	}
 	fields = strings.ToLower(fields)
@@ -181,7 +182,8 @@ func (r *Reader) matchLayout(l *layout, line []byte) bool {
 	line = bytes.TrimRight(line, " \r\n")
 	const ignoreQuotes, honorQuotes = false, true
 	r.values = splitColumns(r.values[:0], line, separator, ignoreQuotes)
-	if len(r.values) != len(l.names) { // second choice, because IIS quotes nothing and a client's quotes must not move columns
+	// second choice, because IIS quotes nothing and a client's quotes must not move columns
+	if len(r.values) != len(l.names) {
 		r.values = splitColumns(r.values[:0], line, separator, honorQuotes)
 	}
 	if len(r.values) != len(l.names) {

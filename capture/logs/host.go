@@ -208,7 +208,8 @@ func levelIn(b []byte) []byte {
 			end = len(rest)
 		}
 		word := rest[:end]
-		if dot := bytes.IndexByte(word, '.'); dot > 0 && dot+1 < end && word[end-1] < 'a' { // Monolog writes channel.LEVEL
+		// Monolog writes channel.LEVEL
+		if dot := bytes.IndexByte(word, '.'); dot > 0 && dot+1 < end && word[end-1] < 'a' {
 			word = word[dot+1:]
 		}
 		// A last byte outside a to z means that the word is in capitals or in Chinese.

@@ -168,7 +168,8 @@ func (s *timeScanner) chineseClock(d *date) bool {
 		return false
 	}
 	d.second = s.readNumber(2)
-	if s.peek() == ',' && s.at+4 < len(s.b) && bytes.HasPrefix(s.b[s.at+4:], []byte("秒")) { // WebLogic 12 writes milliseconds, as in "02,345秒"
+	// WebLogic 12 writes milliseconds, as in "02,345秒"
+	if s.peek() == ',' && s.at+4 < len(s.b) && bytes.HasPrefix(s.b[s.at+4:], []byte("秒")) {
 		s.at++
 		d.nano = s.readFraction()
 	}

@@ -47,7 +47,8 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 		case isLevel(word):
 			level = word
 		case from > 0 && b[from-1] == '[' && s.peek() == ']': // a bracketed thread or component: keep looking
-		case !allDigits(word) && (len(word) != 1 || !isUpperASCII(word[0])): // only a number or a single capital (a role or a level) may precede the time
+		case !allDigits(word) && (len(word) != 1 || !isUpperASCII(word[0])):
+			// only a number or a single capital (a role or a level) may precede the time
 			return
 		}
 	}

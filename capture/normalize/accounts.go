@@ -1,9 +1,8 @@
 package normalize
 
 import (
-	"unicode/utf8"
-
 	"strings"
+	"unicode/utf8"
 )
 
 // accountMax is the maximum length in bytes of an account name in free text.

@@ -124,7 +124,9 @@ func (p *pairsStep) chooseSeparator(text []byte) string {
 			}
 		}
 	}
-	if best == " " && len(p.separators) > 1 { // A space that comes first may only be part of a leading sentence, as in "login failed, user=li, ip=…". If so, use the separator that ends the first value, provided that it is a configured one.
+	// A space that comes first may only be part of a leading sentence, as in "login failed, user=li, ip=…". If so, use
+	// the separator that ends the first value, provided that it is a configured one.
+	if best == " " && len(p.separators) > 1 {
 		_, value, _ := bytes.Cut(text[at:], unsafeBytes(p.assignOps[0]))
 		if n := bytes.IndexByte(value, ' '); n > 0 && bytes.IndexByte(text[:at], p.assignOps[0][0]) < 0 &&
 			!bytes.ContainsAny(value[:n], `"'`) {

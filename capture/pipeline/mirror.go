@@ -127,7 +127,8 @@ func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
 	case pi.cfg.Repairs.Offload && *sender != checksumValid:
 		*sender = checksumOffloaded
 	case pi.cfg.Repairs.Offload && len(p.Payload) > 0 && p.Offloaded(), p.ZeroLength():
-		p.Dubious = true // This is large-segment offload or an evasion attempt. The bytes count unless others replace them.
+		// This is large-segment offload or an evasion attempt. The bytes count unless others replace them.
+		p.Dubious = true
 	default:
 		pi.stats.BadChecksum++
 		return false

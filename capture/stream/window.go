@@ -89,7 +89,9 @@ const (
 
 // insert stores a segment. Contiguous bytes have been delivered and do not change, unless they are suspect. doubtRank
 // is rankUnsure, rankDoubtful or zero. differs is true if the segment overlaps stored bytes with different ones.
-func (w *window) insert(off int64, p []byte, doubtRank int64, c *Config, buffers *pool) (result insertResult, differs bool) {
+func (w *window) insert(
+	off int64, p []byte, doubtRank int64, c *Config, buffers *pool,
+) (result insertResult, differs bool) {
 	rank := max(off, doubtRank)
 	if off < w.base {
 		cut := w.base - off

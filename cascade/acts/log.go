@@ -48,7 +48,9 @@ type Draft struct {
 	Body    []byte
 	Expires time.Time // ignored in a lasting log
 
-	Unjudged bool // Unjudged skips the optimistic locking check: the act is appended even if the case has changed since Seen was read.
+	// Unjudged skips the optimistic locking check: the act is appended even if the case has changed since Seen was
+	// read.
+	Unjudged bool
 }
 
 // Append commits drafts atomically on behalf of this site and the actor of ctx, and returns their IDs. auditLabel names

@@ -52,7 +52,8 @@ const (
 	keyEnd             = "e" // → seq and head, in this log
 	keyDroppedCount    = "d" // → number of acts dropped or evicted before they expired
 
-	prefixAcked = "t" // peer → seq and head in this log, up to which the peer has committed; only in lasting logs (see LastingTable)
+	// peer → seq and head in this log, up to which the peer has committed; only in lasting logs (see LastingTable)
+	prefixAcked = "t"
 	keyReleased = "r" // → number of acts released (removed) from a lasting log
 )
 

@@ -49,7 +49,8 @@ func isTargeted(tree *topology.Lineage, d *wire.Document, site identity.Site) bo
 // shouldForward reports whether a child needs the document, either for itself or for a site reached through it.
 func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site) bool {
 	reachedThroughChild := func(s string) bool { return tree.Carries(child, siteOf(s)) }
-	if selectedSites := TermsOf(d).Sites; len(selectedSites) > 0 && !slices.ContainsFunc(selectedSites, reachedThroughChild) {
+	if selectedSites := TermsOf(d).Sites; len(selectedSites) > 0 &&
+		!slices.ContainsFunc(selectedSites, reachedThroughChild) {
 		return false
 	}
 	if isTargeted(tree, d, child) || slices.ContainsFunc(d.GetTargets(), reachedThroughChild) {

@@ -80,7 +80,8 @@ func TestSummariesHaveAPace(t *testing.T) {
 		if due != 300 {
 			t.Errorf("%d commits in ten minutes", due)
 		}
-		if top.server.reserveSummaryCommit("440106", time.Now(), false) || !top.server.reserveSummaryCommit("440106", time.Now(), true) {
+		if top.server.reserveSummaryCommit("440106", time.Now(), false) ||
+			!top.server.reserveSummaryCommit("440106", time.Now(), true) {
 			t.Error("counts are to wait, a change of shape is not")
 		}
 	})

@@ -29,7 +29,8 @@ type headProgress struct {
 // hasUnsentHeads reports whether the parent holds records for which it has not been sent a signed head.
 func (s *session) hasUnsentHeads() bool {
 	for _, stream := range s.streams {
-		if stream.phase != phaseRefused && !stream.heads.awaitingOrigin && stream.delivered.Last() > stream.heads.sentSeq {
+		if stream.phase != phaseRefused && !stream.heads.awaitingOrigin &&
+			stream.delivered.Last() > stream.heads.sentSeq {
 			return true
 		}
 	}
@@ -112,7 +113,8 @@ func (s *session) sendHeads() error {
 			signed, err = head.Sign(s.cfg.Signer)
 		} else if signed, err = readHead(s.cfg.Ledger, head.Lane); err == nil {
 			// The stream is relayed, so send the newest head that its origin has signed instead.
-			if s.isFromFormerRoot(signed) { // The parent would refuse this head. Its origin signs it again after joining the current tree.
+			// The parent would refuse this head. Its origin signs it again after joining the current tree.
+			if s.isFromFormerRoot(signed) {
 				signed = nil
 			}
 			if !s.claimRelayedHead(head.Lane, signed) {

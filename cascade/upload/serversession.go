@@ -142,7 +142,8 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 		if !ss.mayUpload(gap.By) || g.GetRecords() > journal.GapRecordsMax {
 			return refuse(wire.CodeMalformed, "a gap of %d records by %s", g.GetRecords(), gap.By)
 		}
-		in.offer = journal.NewGapOffer(stream, b.GetFirstSeq(), before, b.GetIngest(), int(g.GetRecords()), gap, expectedEndsHash)
+		in.offer = journal.NewGapOffer(stream, b.GetFirstSeq(), before, b.GetIngest(), int(g.GetRecords()), gap,
+			expectedEndsHash)
 		return in
 	}
 	received, err := ss.cfg.Codec.Receive(b.GetPacked())

@@ -55,7 +55,8 @@ type session struct {
 	headsDue        time.Time // when to look for heads to sign; zero if there are none
 	waitingSince    time.Time // time of the last reply, or of a request sent while none was pending
 	backlogCursor   cursor    // backlogCursor ascends from the last position known to be delivered.
-	newestCursor    cursor    // newestCursor starts near the journal's end. It is in use only while backlogCursor.end is nonzero.
+	// newestCursor starts near the journal's end. It is in use only while backlogCursor.end is nonzero.
+	newestCursor cursor
 	// unsaved holds the parent's grants and receipts that have yet to be stored in the ledger.
 	unsaved        []*journal.Signed
 	suspectedForks []*streamState // own streams in which the parent holds a head that is not ours

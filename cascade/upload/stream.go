@@ -1,9 +1,10 @@
 package upload
 
 import (
+	"slices"
+
 	"fengsui/cascade/journal"
 	"fengsui/gmcrypto/identity"
-	"slices"
 )
 
 // phase is the upload state of one stream.

@@ -166,7 +166,8 @@ func processMemory(pid string) (own, children int64) {
 // statCPU reads utime and stime, and cutime and cstime, of /proc/PID/stat.
 func statCPU(stat []byte) (own, ended float64) {
 	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:]) // the command name may contain any character
-	const utimeIndex = 11                                           // among the fields after the command name; the other three times follow it
+	// among the fields after the command name; the other three times follow it
+	const utimeIndex = 11
 	if len(fields) < utimeIndex+4 {
 		return 0, 0
 	}

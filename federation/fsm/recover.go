@@ -44,7 +44,8 @@ func openRecovered(path string, reg *registry) (s *store, asideReason, err error
 		err = reapply(s, reg, logs)
 	}
 	if err == nil {
-		err = s.db.Sync() // Flush before removing the redo file. If that file was unusable, nothing above has flushed the state.
+		// Flush before removing the redo file. If that file was unusable, nothing above has flushed the state.
+		err = s.db.Sync()
 	}
 	if err == nil {
 		err = errors.Join(durable.Remove(path+redoSuffix), durable.SyncDir(filepath.Dir(path)))

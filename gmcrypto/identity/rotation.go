@@ -41,8 +41,8 @@ func Succeed(
 	return sign(template, root.x.ToX509(), next, old)
 }
 
-// CheckSuccession checks that roots form a line: the successive roots of one tree, newest first, each signed by the next in
-// the slice.
+// CheckSuccession checks that roots form a line: the successive roots of one tree, newest first, each signed by the
+// next in the slice.
 func CheckSuccession(roots []*Certificate) error {
 	if len(roots) == 0 || len(roots) > LineMax {
 		return fmt.Errorf("%d roots in the rotation chain, want 1 to %d: %w", len(roots), LineMax, ErrMalformed)
@@ -65,8 +65,8 @@ func CheckSuccession(roots []*Certificate) error {
 	return nil
 }
 
-// Follow replaces t's anchors with a succession of roots that CheckSuccession accepts. The newest is trusted indefinitely,
-// and each other root until Overlap after its successor became valid.
+// Follow replaces t's anchors with a succession of roots that CheckSuccession accepts. The newest is trusted
+// indefinitely, and each other root until Overlap after its successor became valid.
 func (t *Trust) Follow(line []*Certificate) error {
 	if err := CheckSuccession(line); err != nil {
 		return err

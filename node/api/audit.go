@@ -38,7 +38,8 @@ func (f *AuditFilter) Matches(entry *AuditLine) bool {
 		(f.Kind == 0 || f.Kind == entry.Kind) &&
 		(f.Site == "" || f.Site == entry.Site) &&
 		(f.Topic == "" || slices.Contains(entry.Topics, f.Topic)) && containsFold(f.Actor, entry.Actor, entry.Name) &&
-		containsFold(f.Text, entry.Actor, entry.Name, entry.From, entry.Object, entry.ObjectName, entry.Action, entry.Refused)
+		containsFold(f.Text, entry.Actor, entry.Name, entry.From, entry.Object, entry.ObjectName, entry.Action,
+			entry.Refused)
 }
 
 // AuditLine is one audit entry: the actor, the requested action and its outcome.

@@ -90,7 +90,9 @@ func readBody(w http.ResponseWriter, r *http.Request, o *huma.Operation) *Proble
 		return nil
 	}
 	timeout := BodyTimeout
-	if o.Security == nil { // A public route gets less time, because an unauthenticated client occupies one of the limited call slots while it sends.
+	// A public route gets less time, because an unauthenticated client occupies one of the limited call slots while it
+	// sends.
+	if o.Security == nil {
 		timeout = publicBodyTimeout
 	}
 	controller := http.NewResponseController(w)
@@ -194,7 +196,8 @@ func (ro *Router) CheckPath(ctx context.Context, path string) error {
 // isWithinDir reports whether path, which need not exist, is dir or below it, with no symbolic link that leads outside.
 func isWithinDir(dir, path string) bool {
 	rel, err := filepath.Rel(dir, path)
-	if err != nil || slices.Contains(strings.Split(path, "/"), "..") { // filepath.Rel simplifies "link/.." away, whereas the kernel follows the link, so any ".." is refused.
+	// filepath.Rel simplifies "link/.." away, whereas the kernel follows the link, so any ".." is refused.
+	if err != nil || slices.Contains(strings.Split(path, "/"), "..") {
 		return false
 	}
 	root, err := os.OpenRoot(dir)

@@ -129,7 +129,8 @@ func (at *attemptCache) begin(key string, requestHash [32]byte, now time.Time) (
 	// than cachedResponseTTL.
 	evicted := 0
 	for ; evicted < len(at.completed) &&
-		(at.retainedBytes > cachedResponseBytesMax || now.Sub(at.completed[evicted].began) > cachedResponseTTL); evicted++ {
+		(at.retainedBytes > cachedResponseBytesMax ||
+			now.Sub(at.completed[evicted].began) > cachedResponseTTL); evicted++ {
 		at.retainedBytes -= at.completed[evicted].size()
 		delete(at.byKey, at.completed[evicted].key)
 	}

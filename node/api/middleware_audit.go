@@ -9,9 +9,9 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// RecorderPort connects the API to the audit trail. RecordCall records a call that no ledger command would record; refused
-// is the problem code, or "" on success. WithUserActor returns a context whose actions are attributed to the session's
-// user.
+// RecorderPort connects the API to the audit trail. RecordCall records a call that no ledger command would record;
+// refused is the problem code, or "" on success. WithUserActor returns a context whose actions are attributed to the
+// session's user.
 type RecorderPort interface {
 	RecordCall(ctx context.Context, call, object, refused string)
 	WithUserActor(ctx context.Context, s *user.Session) context.Context

@@ -212,7 +212,8 @@ func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedN
 		return nil, err
 	}
 	if isNewNode {
-		_ = os.Remove(filepath.Join(s.data, joiningName)) // a marker left by a run that ended before it wrote the configuration
+		// a marker left by a run that ended before it wrote the configuration
+		_ = os.Remove(filepath.Join(s.data, joiningName))
 		if err := s.promptForSettings(ctx); err != nil {
 			return nil, err
 		}

@@ -160,13 +160,15 @@ func (r *reader) readInputs(n ast.Node) {
 	}
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.addProblem(n, inputsPath, "is "+kindOf(n)+", want a list", "start each input with a dash, such as `- type: syslog`")
+		r.addProblem(n, inputsPath, "is "+kindOf(n)+", want a list",
+			"start each input with a dash, such as `- type: syslog`")
 		return
 	}
 	for i, item := range list.Values {
 		if in, ok := r.readInput(item, fmt.Sprintf("%s[%d]", inputsPath, i)); ok {
 			if slices.ContainsFunc(r.config.Inputs, func(input Input) bool { return input.Name == in.Name }) {
-				r.addProblem(item, fmt.Sprintf("%s[%d]", inputsPath, i), "another input is called "+quote(in.Name)+" too",
+				r.addProblem(item, fmt.Sprintf("%s[%d]", inputsPath, i),
+					"another input is called "+quote(in.Name)+" too",
 					"give each a name")
 			}
 			r.config.Inputs = append(r.config.Inputs, in)

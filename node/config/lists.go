@@ -83,7 +83,8 @@ func (r *reader) readZones(n ast.Node) {
 	}
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.addProblem(n, zonesPath, "is "+kindOf(n)+", want a list", "start each zone with a dash, such as `- name: office`")
+		r.addProblem(n, zonesPath, "is "+kindOf(n)+", want a list",
+			"start each zone with a dash, such as `- name: office`")
 		return
 	}
 	fields := zoneKeys()

@@ -289,7 +289,8 @@ func (r *reader) addUnknownKey(n ast.Node, path string, known []string) {
 		return
 	}
 	if instead, ok := secretKeys[last]; ok {
-		r.addProblem(n, path, "secrets are not written into this file", "put it into a file of mode 0600 and use "+instead)
+		r.addProblem(n, path, "secrets are not written into this file",
+			"put it into a file of mode 0600 and use "+instead)
 		return
 	}
 	hint := "remove it; keys here are " + strings.Join(known, ", ")

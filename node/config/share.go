@@ -110,7 +110,8 @@ func (r *reader) readShares(n ast.Node) {
 	}
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.addProblem(n, sharePath, "is "+kindOf(n)+", want a list", "start each target with a dash, such as `- type: syslog`")
+		r.addProblem(n, sharePath, "is "+kindOf(n)+", want a list",
+			"start each target with a dash, such as `- type: syslog`")
 		return
 	}
 	fields := shareKeys()

@@ -266,7 +266,12 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 		leadingRows = append(leadingRows, r)
 		score, headings, headingRows := sc.scoreHeadings(leadingRows)
 		if score > best.score {
-			best = sheetStart{score: score, titles: leadingRows[:len(leadingRows)-headingRows], headings: headings, lastHeadingRow: r.number}
+			best = sheetStart{
+				score:          score,
+				titles:         leadingRows[:len(leadingRows)-headingRows],
+				headings:       headings,
+				lastHeadingRow: r.number,
+			}
 			bodyStart = len(leadingRows)
 		} else if best.score == 0 && r.nonEmptyCells() > widest && !r.comment {
 			best.headings = r.cells

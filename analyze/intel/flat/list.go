@@ -242,7 +242,8 @@ func (l *listReader) readHeading(line string, p phrase) {
 		// A short heading begins a section of victims or contacts.
 	case lineLabel.role == bystander && len(name) <= headingBytesMax:
 		l.section = lineLabel
-		// A heading for the attacker always begins a section. One that names only a kind does not end a section of victims.
+		// A heading for the attacker always begins a section. One that names only a kind does not end a section of
+		// victims.
 	case p.sectionLabel.role == hostile, p.sectionLabel.role == neutral && l.section.role != bystander:
 		l.section = p.sectionLabel
 	// Other labels, column headings and sharing marks leave the section unchanged.

@@ -139,7 +139,8 @@ func valueLength(text string) int {
 		return urlLength(text)
 	}
 	n := runLength(text, inValue)
-	if bar := strings.IndexByte(text[:n], '|'); bar > 0 && !isNumber(text[bar+1:n]) { // a bar separates values, except that MISP writes a port after one
+	// a bar separates values, except that MISP writes a port after one
+	if bar := strings.IndexByte(text[:n], '|'); bar > 0 && !isNumber(text[bar+1:n]) {
 		return bar
 	}
 	// Leave the hyphen of a following arrow out of the value.
@@ -163,7 +164,8 @@ func urlLength(text string) int {
 	if at := urlRemark.FindStringIndex(url); at != nil && !fileEnding.MatchString(url) {
 		url = url[:at[0]]
 	}
-	for _, pair := range [][2]string{{"（", "）"}, {"(", ")"}, {"[", "]"}} { // a closing bracket without an opening one belongs to the text around the URL
+	// a closing bracket without an opening one belongs to the text around the URL
+	for _, pair := range [][2]string{{"（", "）"}, {"(", ")"}, {"[", "]"}} {
 		if at := strings.Index(url, pair[1]); at >= 0 && !strings.Contains(url[:at], pair[0]) {
 			url = url[:at]
 		}

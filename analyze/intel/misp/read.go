@@ -238,7 +238,8 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 
 func (r *reader) sighting(n *node, sightedID string) {
 	kind := "sighting"
-	if cmp.Or(n.Peek("type"), "0") != "0" { // any other type is a false positive or an expiry, which must not count as seen
+	// any other type is a false positive or an expiry, which must not count as seen
+	if cmp.Or(n.Peek("type"), "0") != "0" {
 		kind = "x-misp-sighting"
 	}
 	o := r.readCommon(kind, n, sightedID+n.Peek("date_sighting")+n.Peek("id"), []string{"type", "source"})

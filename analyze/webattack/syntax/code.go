@@ -169,7 +169,8 @@ func dangerousCallAt(s string, open int) (begin int, sure bool) {
 		// These names are also ordinary words, and functions of query languages.
 		isCommonWord := name == "include" || name == "execute" || name == "assert" ||
 			(name == "system" && !parenFollowsName)
-		return begin, !isCommonWord || containsAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
+		return begin, !isCommonWord ||
+			containsAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
 	// The argument is an unquoted command, as in system(id).
 	case name == "system" || name == "exec" || name == "passthru" || name == "shell_exec":
 		if programs[firstWord]&needsNoArgument != 0 && byteAt(argument, len(firstWord)) == ')' && parenFollowsName {

@@ -122,7 +122,8 @@ func (c *Checker) findTemplateExpression() Hit {
 				break
 			}
 			// A single brace must begin a known template tag.
-			if isSingleBrace && !hasAnyPrefix(body, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
+			if isSingleBrace &&
+				!hasAnyPrefix(body, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
 				break
 			}
 			whole := window(s, i, expressionBytesMax)

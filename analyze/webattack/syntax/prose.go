@@ -1,9 +1,8 @@
 package syntax
 
 import (
-	"unicode/utf8"
-
 	"strings"
+	"unicode/utf8"
 )
 
 // An article that quotes an attack contains the same bytes as the attack. Only the context differs: sentences, or the

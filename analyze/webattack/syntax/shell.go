@@ -1,9 +1,8 @@
 package syntax
 
 import (
-	"unicode/utf8"
-
 	"strings"
+	"unicode/utf8"
 )
 
 var (

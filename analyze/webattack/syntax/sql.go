@@ -136,7 +136,8 @@ func (c *Checker) classifyUnquoted(p *sqlParser, first byte, word string, lone b
 func (c *Checker) checkQuotedSQL(quote int) Hit {
 	p := sqlParser{sqlLexer: sqlLexer{s: c.lower, pos: quote + 1}, constant: true, features: featureLiteral}
 	p.next()
-	if p.accept(".") || p.kind == '(' || sqlProbeFuncs[p.text] { // an operand follows the quote directly if a plus sign between them was decoded to a space
+	// an operand follows the quote directly if a plus sign between them was decoded to a space
+	if p.accept(".") || p.kind == '(' || sqlProbeFuncs[p.text] {
 		p.parseOperand()
 		if p.features&(featureProbe|featureSubquery) == 0 {
 			return Hit{}

@@ -226,7 +226,8 @@ func (p *sqlParser) parseName() bool {
 	}
 	p.features |= featureLiteral
 	switch {
-	case last == "sleep" && (argument == ")" || qualified): // without an argument or with a qualifier, this is a method in another language
+	case last == "sleep" && (argument == ")" || qualified):
+		// without an argument or with a qualifier, this is a method in another language
 	case sqlProbeFuncs[last] || hasAnyPrefix(first, "dbms_", "utl_", "ctxsys", "xp_") || inSysSchema:
 		p.features |= featureProbe
 		if strings.HasSuffix(last, "sleep") {

@@ -150,7 +150,8 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 			if libinjection.IsXSS(s[i:tagEnd]) || name == "form" {
 				form = formElement
 			}
-		case threshold == anyScript && i == 0 && redirectsOrImports(name, s[nameEnd:tagEnd], s[tagEnd:], attributeCount):
+		case threshold == anyScript && i == 0 &&
+			redirectsOrImports(name, s[nameEnd:tagEnd], s[tagEnd:], attributeCount):
 			form = formElement
 		}
 		if form.EN != "" {

@@ -37,10 +37,11 @@ type body struct {
 	reservation *reservation
 	size        int64
 	sum         maphash.Hash // hash of the decompressed bytes
-	stickyErr   error        // returned by every later read, because net/http reports a truncated body once and then a clean EOF
-	closeSrc    func()
-	docBuf      []byte
-	pending     [][]byte // slices of docBuf: documents found inside an unclosed one
+	// returned by every later read, because net/http reports a truncated body once and then a clean EOF
+	stickyErr error
+	closeSrc  func()
+	docBuf    []byte
+	pending   [][]byte // slices of docBuf: documents found inside an unclosed one
 }
 
 // openBody sets the request's body field to a reader that decodes its Content-Encoding.

@@ -158,7 +158,11 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	defer req.reservation.release()
 	conn := http.NewResponseController(w)
-	paced := &pacedBody{ReadCloser: r.Body, setDeadline: conn.SetReadDeadline, finalDeadline: time.Now().Add(readTimeout)}
+	paced := &pacedBody{
+		ReadCloser:    r.Body,
+		setDeadline:   conn.SetReadDeadline,
+		finalDeadline: time.Now().Add(readTimeout),
+	}
 	req.Body, req.reader = paced, s.readers.Get().(*event.Reader)
 	defer s.readers.Put(req.reader)
 	err := req.read(handler)

@@ -145,7 +145,9 @@ func (f *follower) refreshHead(s *source, part *filePart) error {
 
 // emitRecords emits the records of w from offset at, and returns where it stopped. The mark advances only to the end of
 // the last record, because the bytes after it may be overwritten.
-func (f *follower) emitRecords(part *filePart, splitter *logfile.Splitter, w window, at int64, ended bool) (int64, error) {
+func (f *follower) emitRecords(
+	part *filePart, splitter *logfile.Splitter, w window, at int64, ended bool,
+) (int64, error) {
 	recordEnd := part.Offset
 	for {
 		// Skip is set while the rest of a truncated record is being dropped.

@@ -158,7 +158,8 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 			return ethernet(sb.outerUDP(4789, concatBytes(vxlan, ethernet(sb.gre(0, 0x0800, nil, b)))))
 		}},
 		{"ipip-in-geneve-in-gre", withEthernet(func(b []byte) []byte {
-			return sb.gre(0, 0x0800, nil, sb.outerUDP(6081, concatBytes([]byte{0, 0, 8, 0, 0, 0, 7, 0}, sb.outerIP(4, b))))
+			return sb.gre(0, 0x0800, nil,
+				sb.outerUDP(6081, concatBytes([]byte{0, 0, 8, 0, 0, 0, 7, 0}, sb.outerIP(4, b))))
 		})},
 		{"gtp-u-in-gre", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, sb.gtpU(0x30, nil, b)) })},
 		{"erspan-2-vlan", withEthernet(func(b []byte) []byte {
@@ -189,17 +190,21 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 		{"vxlan-over-6", func(b []byte) []byte {
 			s := netip.MustParseAddrPort("[fd00:9::1]:50000")
 			d := netip.MustParseAddrPort("[fd00:9::2]:4789")
-			return ethernet(packettest.IP6(s.Addr(), d.Addr(), 17, packettest.UDP(s, d, concatBytes(vxlan, ethernet(b)))))
+			return ethernet(packettest.IP6(s.Addr(), d.Addr(), 17,
+				packettest.UDP(s, d, concatBytes(vxlan, ethernet(b)))))
 		}},
 		{"geneve", withEthernet(func(b []byte) []byte {
 			return sb.outerUDP(6081, concatBytes([]byte{0, 0, 0x65, 0x58, 0, 0, 7, 0}, ethernet(b)))
 		})},
 		{
 			"geneve-ip",
-			withEthernet(func(b []byte) []byte { return sb.outerUDP(6081, concatBytes([]byte{0, 0, 8, 0, 0, 0, 7, 0}, b)) }),
+			withEthernet(func(b []byte) []byte {
+				return sb.outerUDP(6081, concatBytes([]byte{0, 0, 8, 0, 0, 0, 7, 0}, b))
+			}),
 		},
 		{"geneve-options", withEthernet(func(b []byte) []byte {
-			return sb.outerUDP(6081, concatBytes([]byte{2, 0, 0x65, 0x58, 0, 0, 7, 0, 1, 2, 3, 1, 9, 9, 9, 9}, ethernet(b)))
+			return sb.outerUDP(6081,
+				concatBytes([]byte{2, 0, 0x65, 0x58, 0, 0, 7, 0, 1, 2, 3, 1, 9, 9, 9, 9}, ethernet(b)))
 		})},
 		{"gre", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x0800, nil, b) })},
 		{"gre-key", withEthernet(func(b []byte) []byte { return sb.gre(0x2000, 0x0800, make([]byte, 4), b) })},
@@ -245,7 +250,8 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 		{"4in6", overIPv6(4)},
 		{"4in4in4", withEthernet(func(b []byte) []byte { return sb.outerIP(4, sb.outerIP(4, b)) })},
 		{"ah", withEthernet(func(b []byte) []byte {
-			return sb.outerIP(51, concatBytes(append([]byte{4, 4, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...), b))
+			return sb.outerIP(51,
+				concatBytes(append([]byte{4, 4, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...), b))
 		})},
 		{"esp-null", withEthernet(func(b []byte) []byte {
 			return sb.outerIP(50,
@@ -258,9 +264,15 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 			}),
 		},
 		{"fou", withEthernet(func(b []byte) []byte { return sb.outerUDP(5555, b) })},
-		{"etherip", withEthernet(func(b []byte) []byte { return sb.outerIP(97, concatBytes([]byte{0x30, 0}, ethernet(b))) })},
+		{
+			"etherip",
+			withEthernet(func(b []byte) []byte { return sb.outerIP(97, concatBytes([]byte{0x30, 0}, ethernet(b))) }),
+		},
 		{"ipcomp", withEthernet(func(b []byte) []byte { return sb.outerIP(108, concatBytes([]byte{4, 0, 0, 2}, b)) })},
-		{"mpls-udp", withEthernet(func(b []byte) []byte { return sb.outerUDP(6635, concatBytes([]byte{0, 1, 1, 64}, b)) })},
+		{
+			"mpls-udp",
+			withEthernet(func(b []byte) []byte { return sb.outerUDP(6635, concatBytes([]byte{0, 1, 1, 64}, b)) }),
+		},
 		{
 			"vxlan-in-gre",
 			withEthernet(func(b []byte) []byte {
@@ -289,7 +301,10 @@ func ipv6Encapsulations(sb *sessionBuilder) []encapsulation {
 		{"teredo", teredo()},
 		{"teredo-origin", teredo(0, 0, 1, 2, 3, 4, 5, 6)},
 		{"teredo-authentication", teredo(0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)},
-		{"mpls-6", func(b []byte) []byte { return packettest.Ethernet(0x8847, concatBytes([]byte{0, 0, 0x21, 64}, b)) }},
+		{
+			"mpls-6",
+			func(b []byte) []byte { return packettest.Ethernet(0x8847, concatBytes([]byte{0, 0, 0x21, 64}, b)) },
+		},
 		{"pppoe-6", func(b []byte) []byte {
 			return packettest.Ethernet(0x8864,
 				concatBytes([]byte{0x11, 0, 0, 1, byte((len(b) + 2) >> 8), byte(len(b) + 2), 0, 0x57}, b))

@@ -296,7 +296,8 @@ func FuzzParser(f *testing.F) {
 		for _, piece := range bytes.SplitAfter(b, []byte{0x10}) {
 			a.Feed(flow.ToServer, piece, func(*Call, flow.Direction, bool) {})
 			if len(a.incompleteFragment[0]) > 65535 || len(a.interfaces) > contextsMax || len(a.calls) > callsMax {
-				t.Fatalf("%d bytes, %d interfaces, %d calls held", len(a.incompleteFragment[0]), len(a.interfaces), len(a.calls))
+				t.Fatalf("%d bytes, %d interfaces, %d calls held", len(a.incompleteFragment[0]), len(a.interfaces),
+					len(a.calls))
 			}
 		}
 	})

@@ -167,9 +167,9 @@ func (p *parser) readRecords(to *[]Record, off, n int) (int, error) {
 	return off, nil
 }
 
-// readName reads the name at off, following compression pointers. It returns the name, the offset after it in the message,
-// and whether it could be read. A length byte with both high bits set begins a pointer, and one with only one of them
-// set is invalid.
+// readName reads the name at off, following compression pointers. It returns the name, the offset after it in the
+// message, and whether it could be read. A length byte with both high bits set begins a pointer, and one with only one
+// of them set is invalid.
 func (p *parser) readName(off int) ([]byte, int, bool) {
 	start := len(p.arena)
 	endInMessage := -1 // set at the first pointer or at the final zero byte

@@ -73,7 +73,8 @@ func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 		return 0, false, false
 	}
 	at := 1
-	for _, nextTag := range [...]byte{0x30, 0} { // skip the message's length and expect a sequence tag; then skip the sequence's length
+	// skip the message's length and expect a sequence tag; then skip the sequence's length
+	for _, nextTag := range [...]byte{0x30, 0} {
 		if at >= len(b) {
 			return 0, false, true
 		}

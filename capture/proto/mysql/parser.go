@@ -178,7 +178,8 @@ func (p *Parser) handleClientPacket(c *proto.Context, f wire.Frame) proto.Verdic
 		return proto.Continue // credentials, which are not parsed
 	}
 	if len(body) == 0 || f.Bytes[3] != 0 {
-		return proto.Continue // a packet with a non-zero sequence number is not a command, but the contents of a local file
+		// a packet with a non-zero sequence number is not a command, but the contents of a local file
+		return proto.Continue
 	}
 	p.handleCommand(c, body[0], body[1:])
 	return proto.Continue

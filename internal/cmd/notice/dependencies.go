@@ -58,7 +58,13 @@ func goModules() ([]dependency, error) {
 				return nil, fmt.Errorf("the licence of %s is not recognised: read it in %s and, if we may ship it, add it to internal/cmd/notice",
 					modulePath, dir)
 			}
-			deps[modulePath] = dependency{kind: "golang", name: modulePath, version: version, licence: licence, dir: dir}
+			deps[modulePath] = dependency{
+				kind:    "golang",
+				name:    modulePath,
+				version: version,
+				licence: licence,
+				dir:     dir,
+			}
 		}
 	}
 	return sortedUnique(deps), nil

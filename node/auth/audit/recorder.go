@@ -77,7 +77,8 @@ type actor struct {
 // WithActor returns a context that names the actor for the commands and audit entries made in it.
 func (r *Recorder) WithActor(ctx context.Context, a ledger.Actor, label string) context.Context {
 	sealed := r.cfg.Seal(label)
-	return context.WithValue(ledger.WithActor(ctx, a, sealed), actorKey{}, actor{Actor: a, label: label, sealed: sealed})
+	return context.WithValue(ledger.WithActor(ctx, a, sealed), actorKey{},
+		actor{Actor: a, label: label, sealed: sealed})
 }
 
 func actorOf(ctx context.Context) actor {

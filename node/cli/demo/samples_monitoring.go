@@ -53,11 +53,12 @@ func (s *sampleLoader) websites(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return websitemod.SaveWebsites.Do(ctx, s.provinceNode.Client(), api.BodyOf(websitemod.WebsiteList{Websites: []website.Entry{
-		{ID: "4400000001", Name: "省政务服务网", Unit: "政务服务中心", URL: "http://" + addr + "/"},
-		{ID: "4400000012", Name: "省教育信息网", Unit: "教育局", URL: "http://" + addr + "/education"},
-		{ID: "4400000035", Name: "省档案信息网", Unit: "档案馆", URL: "http://" + addr + "/archives"},
-	}}))
+	return websitemod.SaveWebsites.Do(ctx, s.provinceNode.Client(),
+		api.BodyOf(websitemod.WebsiteList{Websites: []website.Entry{
+			{ID: "4400000001", Name: "省政务服务网", Unit: "政务服务中心", URL: "http://" + addr + "/"},
+			{ID: "4400000012", Name: "省教育信息网", Unit: "教育局", URL: "http://" + addr + "/education"},
+			{ID: "4400000035", Name: "省档案信息网", Unit: "档案馆", URL: "http://" + addr + "/archives"},
+		}}))
 }
 
 // scan authorises scanning of loopback, and starts a scan of the one port on which it has started a server.

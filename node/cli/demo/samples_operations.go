@@ -70,7 +70,8 @@ func (s *sampleLoader) province(ctx context.Context) error {
 		return err
 	}
 	past := site.PastDay(time.Now())
-	return errors.Join(s.replay(ctx, s.provinceNode, "province", past.Pcap()), s.provinceNode.sendSyslog(ctx, past.Syslog),
+	return errors.Join(s.replay(ctx, s.provinceNode, "province", past.Pcap()),
+		s.provinceNode.sendSyslog(ctx, past.Syslog),
 		s.business(ctx), remediate(ctx, c), remediate(ctx, s.countyNode.Client()))
 }
 

@@ -32,7 +32,8 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 		c.Long = helpToMarkdown(c.Long)
 		c.DisableAutoGenTag = true
 		c.DisableFlagsInUseLine = true
-		c.Flags().Bool("help", false, "") // Add a help flag in order to hide it. Otherwise cobra adds and lists its own.
+		// Add a help flag in order to hide it. Otherwise cobra adds and lists its own.
+		c.Flags().Bool("help", false, "")
 		var page bytes.Buffer
 		if err := c.Flags().MarkHidden("help"); err != nil {
 			return nil, err

@@ -211,7 +211,8 @@ func (e *enrolledAgent) call(
 ) error {
 	nodes := slices.Concat(e.state.Nodes, e.state.AnnouncedNodes)
 	addr := nodes[e.nodeIndex%len(nodes)]
-	if reachable := e.isolation.current().Nodes; len(reachable) > 0 { // An isolated host cannot reach DNS, so use the node addresses that were resolved when the isolation began.
+	// An isolated host cannot reach DNS, so use the node addresses that were resolved when the isolation began.
+	if reachable := e.isolation.current().Nodes; len(reachable) > 0 {
 		addr = reachable[e.nodeIndex%len(reachable)].String()
 	}
 	hello.Host = e.state.Name

@@ -123,14 +123,15 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 	if err != nil {
 		return "", err
 	}
-	err = e.call(ctx, protocol.Hello{Fetch: o.ID, Offset: downloadedBytes}, func(conn net.Conn, _ protocol.Welcome) (err error) {
-		for left := o.File.Size - downloadedBytes; left > 0 && err == nil; left -= chunkBytes {
-			if err = pace(ctx, e.limiter, chunkBytes); err == nil {
-				_, err = io.CopyN(io.MultiWriter(f, hash), conn, min(left, chunkBytes))
+	err = e.call(ctx, protocol.Hello{Fetch: o.ID, Offset: downloadedBytes},
+		func(conn net.Conn, _ protocol.Welcome) (err error) {
+			for left := o.File.Size - downloadedBytes; left > 0 && err == nil; left -= chunkBytes {
+				if err = pace(ctx, e.limiter, chunkBytes); err == nil {
+					_, err = io.CopyN(io.MultiWriter(f, hash), conn, min(left, chunkBytes))
+				}
 			}
-		}
-		return err
-	})
+			return err
+		})
 	if err != nil {
 		return "", fmt.Errorf("fetch %s: %w; %w", o.Name, err, errRetryLater)
 	}

@@ -186,7 +186,9 @@ type threatCounter struct {
 }
 
 func (tc *threatCounter) dropBefore(before time.Time) {
-	maps.DeleteFunc(tc.buckets, func(k alertBucketKey, _ *alertBucket) bool { return k.hour < before.Unix()/secondsPerHour })
+	maps.DeleteFunc(tc.buckets, func(k alertBucketKey, _ *alertBucket) bool {
+		return k.hour < before.Unix()/secondsPerHour
+	})
 }
 
 // count adds an alert to the bucket of its zone pair and hour. It ignores an alert that involves no VPC or has overlong

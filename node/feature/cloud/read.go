@@ -190,7 +190,9 @@ func (s *tenantSyncer) plausibleTime(at time.Time) time.Time {
 }
 
 // recordEvents stores items as logs. fill sets an item's fields in the event and returns the item's time.
-func recordEvents[T any](ctx context.Context, syncer *tenantSyncer, items []T, fill func(*event.Event, T) time.Time) error {
+func recordEvents[T any](
+	ctx context.Context, syncer *tenantSyncer, items []T, fill func(*event.Event, T) time.Time,
+) error {
 	var e event.Event
 	const eventsPerBatch = 500
 	for chunk := range slices.Chunk(items, eventsPerBatch) {

@@ -43,7 +43,8 @@ type hostLimiter struct {
 	active    chan struct{}
 	paidUntil time.Time // leaky bucket: each check-in advances it by one second
 
-	slowUntil atomic.Int64 // slowUntil is the time, in Unix nanoseconds, until which the host is marked slow; see slowPenalty.
+	// slowUntil is the time, in Unix nanoseconds, until which the host is marked slow; see slowPenalty.
+	slowUntil atomic.Int64
 }
 
 // Serve handles one check-in of a host.

@@ -74,7 +74,8 @@ func (s *slotConn) preemptIfSlow() bool {
 	}
 	s.preempted = true
 	s.limiter.slowUntil.Store(time.Now().Add(slowPenalty).UnixNano())
-	_ = s.SetDeadline(time.Unix(1, 0)) // A deadline in the past aborts the read or write. Setting it fails only if the connection is already closed.
+	// A deadline in the past aborts the read or write. Setting it fails only if the connection is already closed.
+	_ = s.SetDeadline(time.Unix(1, 0))
 	return true
 }
 

@@ -134,7 +134,8 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 	}
 	if file != nil {
 		content := bufio.NewReader(file)
-		head, _ := content.Peek(32) // The first bytes identify the package format. The error is ignored, because a file may be shorter.
+		// The first bytes identify the package format. The error is ignored, because a file may be shorter.
+		head, _ := content.Peek(32)
 		u.Format = software.FormatOf(head)
 		unknownPatchFormat := n.Kind == protocol.DoPatch && u.Format == ""
 		if len(head) == 0 || unknownPatchFormat {

@@ -44,7 +44,9 @@ type cause struct {
 func (f *planFollower) followAlerts(ctx context.Context) error {
 	// Linkage holds the plan's response rules. In a rule, Do is the action (block or isolate), Whom selects the
 	// attacker or the target, For is the duration, and Most is the maximum number of addresses per hour.
-	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(rule plan.Act) bool { return rule.Alert == nil })
+	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(rule plan.Act) bool {
+		return rule.Alert == nil
+	})
 	last, err := f.cfg.LastAlert()
 	// There is nothing to do without rules, without a new alert, or too soon after the last listing.
 	if err != nil || len(rules) == 0 || last == f.lastAlert || time.Now().Before(f.nextListAt) {
@@ -149,8 +151,8 @@ func (f *planFollower) followIncident(ctx context.Context, number string) error 
 		switch {
 		// The step has no response action, or is not completed yet.
 		case action == nil || step.Done.IsZero():
-			// The step that ends the action is completed, so lift the action's orders. Until is the 1-based number of that
-		// step, and steps come first among the tasks.
+			// The step that ends the action is completed, so lift the action's orders. Until is the 1-based number of
+			// that step, and steps come first among the tasks.
 		case action.Until > 0 && !incident.Tasks[action.Until-1].Done.IsZero():
 			endingStep := incident.Tasks[action.Until-1]
 			fromThisAction := func(o *Order) bool { return o.Case == number && o.Rule == action.ID }

@@ -150,7 +150,8 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 	}
 	switch {
 	case err != nil:
-	case equivalentOrder != nil && !o.DryRun: // Reuse the other order's findings, because the device would now show our own change as preexisting.
+	case equivalentOrder != nil && !o.DryRun:
+		// Reuse the other order's findings, because the device would now show our own change as preexisting.
 		job.SavedValues = equivalentOrder.SavedValues
 		preexisting = equivalentOrder.Preexisting
 	default:

@@ -125,7 +125,9 @@ func (e *Entry) weighUnconfirmed(now time.Time) {
 	e.Standing = standing
 	e.Confidence = confidence
 	// Keep the unconfirmed claims, but move them to the end, because alerts name the source of the first claim.
-	unconfirmedClaims := slices.DeleteFunc(e.WeightedClaims, func(v claim.WeightedClaim) bool { return !isUnconfirmed(v) })
+	unconfirmedClaims := slices.DeleteFunc(e.WeightedClaims, func(v claim.WeightedClaim) bool {
+		return !isUnconfirmed(v)
+	})
 	e.WeightedClaims = append(others, unconfirmedClaims...)
 }
 

@@ -212,7 +212,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 		case "blocked":
 			inView = r.Blocked
 		}
-		if inView && f.matchesMetadata(r.WeightedClaims, now) && (lookupKeys[r.Key] || f.matchesText(r.Value, r.WeightedClaims)) {
+		if inView && f.matchesMetadata(r.WeightedClaims, now) &&
+			(lookupKeys[r.Key] || f.matchesText(r.Value, r.WeightedClaims)) {
 			p.add(&f, r)
 		}
 	}
@@ -220,7 +221,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	if slices.Contains([]string{"today", "met", "blocked"}, f.View) || len(lookupKeys) > 0 {
 		return p, nil
 	}
-	// Then scan the rest of the store, which reads values from disk. A WeightedClaim is one source's claim about a value.
+	// Then scan the rest of the store, which reads values from disk. A WeightedClaim is one source's claim about a
+	// value.
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
 	r := svc.reader(v)

@@ -135,7 +135,13 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 	}
 	parsed := claim.FromKey(key)
 	confidence, standing := claim.Weigh(weighted, now)
-	e := &Entry{Key: key, Value: parsed.LookupValue(), Profile: claim.Join(weighted), Standing: standing, WeightedClaims: weighted}
+	e := &Entry{
+		Key:            key,
+		Value:          parsed.LookupValue(),
+		Profile:        claim.Join(weighted),
+		Standing:       standing,
+		WeightedClaims: weighted,
+	}
 	e.Confidence = confidence
 	e.weighUnconfirmed(now)
 	g := &v.guard

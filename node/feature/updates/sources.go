@@ -162,7 +162,8 @@ func (s *source) hours() int { return cmp.Or(s.IntervalHours, lookupKnown(s.ID).
 func (s *source) nextFetch() time.Time {
 	interval := time.Duration(s.hours()) * time.Hour
 	switch {
-	case s.LastFetched.IsZero() || s.LastFetched.After(time.Now()): // The source has not been fetched yet, or the clock was set back.
+	case s.LastFetched.IsZero() || s.LastFetched.After(time.Now()):
+		// The source has not been fetched yet, or the clock was set back.
 		return time.Now()
 	case s.LastResult != nil && (s.LastResult.State == stateFailed || s.LastResult.State == stateWaiting):
 		interval = min(interval, retryAfter)

@@ -324,7 +324,9 @@ func (svc *Service) Forget(host string) error {
 	if !isValidName(host) {
 		return fmt.Errorf("%w: %.80q is not a host", docstore.ErrUnknown, host)
 	}
-	if len(reports) == 0 { // The name is mistyped, or the host's reports were lost in a restore. Delete its record anyway, so that the sites above drop it.
+	// The name is mistyped, or the host's reports were lost in a restore. Delete its record anyway, so that the sites
+	// above drop it.
+	if len(reports) == 0 {
 		if err := svc.hostRecords.ForceDelete(host); err != nil {
 			return err
 		}

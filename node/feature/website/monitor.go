@@ -425,7 +425,8 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	for _, vulnerability := range result.Vulnerabilities {
 		if vulnerability.Grade() >= vuln.High {
 			severe = append(severe,
-				webpage.NewSign(kindVulnerability, webpage.Sure, vulnerability.Title, vulnerability.TitleZH, fmt.Sprint(vulnerability.ID, " ", vulnerability.Path)))
+				webpage.NewSign(kindVulnerability, webpage.Sure, vulnerability.Title, vulnerability.TitleZH,
+					fmt.Sprint(vulnerability.ID, " ", vulnerability.Path)))
 		}
 	}
 	// A failed scan is retried after a day. Its results are used only if it found something severe.

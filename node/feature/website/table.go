@@ -80,7 +80,8 @@ func convert(r *listfile.Reading) []byte {
 			im.importLines(lines)
 		}
 	}
-	if bytes.Equal(im.marshal(), document{}.marshal()) { // nothing was imported; an empty policy must be requested explicitly
+	// nothing was imported; an empty policy must be requested explicitly
+	if bytes.Equal(im.marshal(), document{}.marshal()) {
 		return nil
 	}
 	return im.marshal()

@@ -137,7 +137,10 @@ func fixedFiles() []Limit {
 		Description: Text{"copies of logs", "日志副本"},
 		WhenReached: Text{"New logs have one copy, and health warns.", "新日志只有一份，健康检查告警。"},
 	}, {
-		Value: 64, Source: "node/storage/datadir.maxDamagedFiles", Metric: "fengsui_damaged_files", Files: []string{"damaged"},
+		Value:       64,
+		Source:      "node/storage/datadir.maxDamagedFiles",
+		Metric:      "fengsui_damaged_files",
+		Files:       []string{"damaged"},
 		Description: Text{"damaged files that were put aside", "已隔离的损坏文件"},
 		WhenReached: Text{"The oldest are deleted.", "删除最旧的文件。"},
 	}, {

@@ -41,7 +41,8 @@ func filterPrologue() (code []unix.SockFilter, allow, deny unix.SockFilter) {
 
 func installFilter(code []unix.SockFilter) error {
 	program := unix.SockFprog{Len: uint16(len(code)), Filter: &code[0]}
-	// TSYNC applies the filter to all threads. On failure the call returns -1, or the ID of a thread that did not get it.
+	// TSYNC applies the filter to all threads. On failure the call returns -1, or the ID of a thread that did not get
+	// it.
 	result, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_TSYNC,
 		uintptr(unsafe.Pointer(&program)))
 	if result != 0 {
@@ -72,7 +73,8 @@ func denyListFilter() []unix.SockFilter {
 		deny,
 		allow,
 		// Allow sockets of four families only. AF_VSOCK, for example, reaches the hypervisor from any namespace.
-		jumpIf(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6), // another call jumps to the final allow, as does each of the families
+		// another call jumps to the final allow, as does each of the families
+		jumpIf(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6),
 		load(offsetArg0),
 		jumpIf(unix.BPF_JEQ, unix.AF_UNIX, 4, 0),
 		jumpIf(unix.BPF_JEQ, unix.AF_INET, 3, 0),

@@ -81,7 +81,8 @@ func linesOf(words []word) (lines [][]*word) {
 	}
 	slices.SortStableFunc(sorted, func(a, b *word) int { return cmp.Compare(a.middle(), b.middle()) })
 	for len(sorted) > 0 {
-		// A word joins the line if its vertical distance from the line's first word is less than 35 % of a word's height.
+		// A word joins the line if its vertical distance from the line's first word is less than 35 % of a word's
+		// height.
 		n := 1
 		for n < len(sorted) &&
 			sorted[n].middle()-sorted[0].middle() < 0.35*min(sorted[0].height(), sorted[n].height()) {

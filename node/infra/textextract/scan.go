@@ -45,7 +45,8 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 	for _, turns := range []int{0, 1, 3, 2} {
 		isRetry := turns > 0
 		page := -1
-		// The child decodes the image, rotates it by this many quarter turns, and sends back each page prepared for OCR.
+		// The child decodes the image, rotates it by this many quarter turns, and sends back each page prepared for
+		// OCR.
 		err := runInChild(ctx, strconv.Itoa(turns), data, func(result childResult) error {
 			if result.Fault != "" {
 				return result.knownError()

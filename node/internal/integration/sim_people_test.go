@@ -132,7 +132,8 @@ func (n *simNode) auditOf(site string, since time.Time) (said []string) {
 		n.s.t.Fatal(err)
 	}
 	for _, l := range lines {
-		said = append(said, fmt.Sprintf("%d %d %s|%s|%s|%s", l.Seq, l.At.Unix(), l.Actor, l.Object, l.Action, l.Refused))
+		said = append(said,
+			fmt.Sprintf("%d %d %s|%s|%s|%s", l.Seq, l.At.Unix(), l.Actor, l.Object, l.Action, l.Refused))
 	}
 	return said
 }

@@ -103,7 +103,9 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 
 func (s *Service) install(docs []document) (running int, err error) {
 	s.mu.Lock()
-	if hasOwnPolicy := slices.ContainsFunc(docs, func(d document) bool { return d.Key == s.key(NameSite) }); hasOwnPolicy {
+	if hasOwnPolicy := slices.ContainsFunc(docs, func(d document) bool {
+		return d.Key == s.key(NameSite)
+	}); hasOwnPolicy {
 		s.isNew = false
 	}
 	// A new site acts as if it had already issued "on all", because the first packet must not wait for the ledger.

@@ -176,7 +176,8 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 			}
 		case now := <-silence.C:
 			c.checkSilentSenders(now)
-			c.saveLayouts() // Save the column layouts of W3C logs, which otherwise happens only before an acknowledgement.
+			// Save the column layouts of W3C logs, which otherwise happens only before an acknowledgement.
+			c.saveLayouts()
 			c.saveOwners()
 		case <-decay.C:
 			// Halve each sender's longest recorded pause, so that one long gap does not count forever.

@@ -62,7 +62,8 @@ func (w *lineWriter) Event(from *logs.Sender, fill func(*event.Event) error) err
 
 // trackHeld remembers a sender whose line is held back, and returns err.
 func (w *lineWriter) trackHeld(wk *worker, from *logs.Sender, err error) error {
-	if wk.held && w.onFull != logs.Shed && !slices.Contains(w.held, from) { // a writer that sheds never commits, as for datagrams
+	// a writer that sheds never commits, as for datagrams
+	if wk.held && w.onFull != logs.Shed && !slices.Contains(w.held, from) {
 		w.held = append(w.held, from)
 	}
 	wk.held = false

@@ -189,7 +189,8 @@ func (e *Enforcer) writeLocked(blocks []policy.Block) error {
 	rebuild := err != nil || e.compareRules(before) != nil
 	err = e.replaceLocked(blocks, rebuild)
 	if err != nil && !rebuild {
-		err = e.replaceLocked(blocks, true) // Retry with a rebuild of the table, because the sets may have been replaced by sets of another type.
+		// Retry with a rebuild of the table, because the sets may have been replaced by sets of another type.
+		err = e.replaceLocked(blocks, true)
 	}
 	if errors.Is(err, ErrUnsupported) && e.layout.timeouts {
 		err = e.replaceWithoutTimeoutsLocked(blocks)

@@ -201,7 +201,8 @@ func copyStore(
 		for _, what := range copied.Damaged {
 			damage = errors.Join(damage, fmt.Errorf("%s: the backup has lost %s", s.class, what))
 		}
-		// Archived lists earlier backups of days that were kept, because they may hold events that the store no longer has.
+		// Archived lists earlier backups of days that were kept, because they may hold events that the store no longer
+		// has.
 		for _, day := range copied.Archived {
 			e.Notef("%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n",
 				command.Word(s.class), day)
@@ -277,7 +278,9 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		clusterConfig.Dir = ""
 		clusterConfig.Command = nil
 		clusterConfig.URL = cfg.Store.URL
-	} else { // With storage nodes, the move runs alongside the node, so it needs its own engines and outboxes (the queues of events for each storage node).
+	} else {
+		// With storage nodes, the move runs alongside the node, so it needs its own engines and outboxes (the queues of
+		// events for each storage node).
 		clusterConfig.Dir = filepath.Join(localConfig.Dir, "move")
 		clusterConfig.Purpose = " move"
 		clusterConfig.KeyFile = cfg.Store.KeyFile
@@ -303,7 +306,9 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err := errors.Join(clusterStore.CheckCluster(ctx), localStore.Ready(ctx), clusterStore.Ready(ctx)); err != nil {
 		return err
 	}
-	if len(cfg.Store.MirrorNodes) > 0 { // The events go to the first copy only. Mark the second as possibly incomplete, before and after the move, so that the node fills it from the first.
+	// The events go to the first copy only. Mark the second as possibly incomplete, before and after the move, so that
+	// the node fills it from the first.
+	if len(cfg.Store.MirrorNodes) > 0 {
 		if err := victorialogs.MarkMirrorSuspect(localConfig.Dir); err != nil {
 			return err
 		}
@@ -327,7 +332,9 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err != nil {
 		return err
 	}
-	if cfg.Store.URL == "" { // Name only the subdirectories to remove, because the directory also holds the outboxes for the storage nodes, which must stay.
+	// Name only the subdirectories to remove, because the directory also holds the outboxes for the storage nodes,
+	// which must stay.
+	if cfg.Store.URL == "" {
 		localConfig.Dir = filepath.Join(localConfig.Dir, "{events,logs,alerts,move}")
 	}
 	if *f.JSON {

@@ -20,8 +20,8 @@ func Expand(expr string) logsql.Expansion {
 		return logsql.Expansion{Text: expr}
 	}
 	expansion := logsql.Expand(expr)
-	// Normalized is the input with full-width punctuation replaced by ASCII. That form may be in the older language too, or
-	// fail in both languages, and is then returned without further expansion.
+	// Normalized is the input with full-width punctuation replaced by ASCII. That form may be in the older language
+	// too, or fail in both languages, and is then returned without further expansion.
 	_, err := logsql.Parse(expansion.Normalized, now, nil)
 	fields, fieldErr := fieldquery.Choose(expansion.Normalized, now, err == nil)
 	expansionFailed := expansion.Err != nil || len(expansion.UnknownFields) > 0

@@ -57,7 +57,8 @@ func (s *Site) searchEvents(
 		storeQuery.Query = indexedQuery
 		storeQuery.Indexed = true
 	}
-	if masking == nil { // For a query from another site, the hidden fields are read, so that their values can be masked in other fields.
+	// For a query from another site, the hidden fields are read, so that their values can be masked in other fields.
+	if masking == nil {
 		storeQuery.HiddenFields = columns(q.GetHidden())
 	}
 	search := eventSearch{site: s, ctx: ctx, class: c, q: q, storeQuery: storeQuery, found: found, masking: masking}

@@ -53,7 +53,8 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 				key,
 				fileBytesMax>>10)
 		}
-		// The request carries this file's text. Use a placeholder for its path, because it is stored only after validation.
+		// The request carries this file's text. Use a placeholder for its path, because it is stored only after
+		// validation.
 		values[key] = filesDir
 	}
 	in, err := config.ParseInput(values, m.dir)
@@ -80,8 +81,8 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 		if err := checkReadable(current.file, in, confined); err != nil {
 			return "", api.Problemf(api.CodeRefused, "", "input %s: %v", in.Name, err)
 		}
-		// ParseInput has made all paths absolute. Keep those of uploaded files relative, so that the data directory can be
-		// moved.
+		// ParseInput has made all paths absolute. Keep those of uploaded files relative, so that the data directory can
+		// be moved.
 		for key, path := range in.Files() {
 			if filepath.Dir(path) == filepath.Join(m.dir, filesDir) {
 				values[key] = filepath.Join(filesDir, filepath.Base(path))

@@ -45,7 +45,8 @@ func (m *Mesh) SaveNodeKeys(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	if _, due := changed(); !due || m.Cluster.Catchup(ctx) != nil { // catch up and compare again: a state that is being rebuilt lacks nodes
+	// catch up and compare again: a state that is being rebuilt lacks nodes
+	if _, due := changed(); !due || m.Cluster.Catchup(ctx) != nil {
 		return
 	}
 	if nodeKeys, due := changed(); due {

@@ -93,7 +93,11 @@ func translateEntry(b []byte) ([]byte, error) {
 	r := reader{b: b[:end], off: 2}
 	var list []ledger.Command
 	for n := r.readBigEndian(2); n > 0 && r.err == nil; n-- {
-		c := ledger.Command{Kind: uint16(r.readBigEndian(2)), Version: uint8(r.readBigEndian(1)), Flags: uint8(r.readBigEndian(1))}
+		c := ledger.Command{
+			Kind:    uint16(r.readBigEndian(2)),
+			Version: uint8(r.readBigEndian(1)),
+			Flags:   uint8(r.readBigEndian(1)),
+		}
 		if at := int64(r.readBigEndian(8)); at != math.MinInt64 { // MinInt64 encodes the zero time
 			c.At = time.Unix(0, at)
 		}

@@ -178,7 +178,9 @@ func (a *Authorizer) admitNode(p identity.Peer) error {
 	if key, ok := a.learnedKeys[p.Node]; ok && (key == p.Key.Fingerprint() || key == gmcrypto.Fingerprint{}) {
 		return nil
 	}
-	if _, ok := a.learnedKeys[enrol.AnyNode]; ok { // The wildcard means that this node has never heard from its site. It then admits any node of the site, as long as the register lists none.
+	// The wildcard means that this node has never heard from its site. It then admits any node of the site, as long as
+	// the register lists none.
+	if _, ok := a.learnedKeys[enrol.AnyNode]; ok {
 		if listed, readErr := register.NodeKeys(a.register); readErr == nil && len(listed) == 0 {
 			return nil
 		}

@@ -55,7 +55,8 @@ func (c *caseState) formOf(e *event) *plan.Form {
 		}
 	}
 	what := e.What
-	if what == warningLowered { // a lowered warning needs a new form too, or the text in force would name the old colour
+	// a lowered warning needs a new form too, or the text in force would name the old colour
+	if what == warningLowered {
 		what = warningRaised
 	}
 	for _, f := range c.forms() {

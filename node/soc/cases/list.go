@@ -306,7 +306,8 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	}); err != nil {
 		return nil, err
 	}
-	none := &Clock{} // stands in for an active warning or period without an open clock, which a unit may still have to confirm
+	// stands in for an active warning or period without an open clock, which a unit may still have to confirm
+	none := &Clock{}
 	slices.SortFunc(rows, func(a, b *Row) int {
 		return cmp.Or(bySoonest(cmp.Or(a.NextDeadline, none), cmp.Or(b.NextDeadline, none)),
 			cmp.Compare(a.Number, b.Number))

@@ -61,7 +61,8 @@ func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 	}
 	o.Form = e.Attrs["form"]
 	o.OnBehalf = !c.holdsRole(who, e.By)
-	e.DecidedBy = ""                                             // drop the placeholder, so that refuseAuthor checks the caller
+	// drop the placeholder, so that refuseAuthor checks the caller
+	e.DecidedBy = ""
 	if in.What == DocumentApproved && c.refuseAuthor(e) != nil { // the author can only record another person's approval
 		o.OnBehalf = true
 	}

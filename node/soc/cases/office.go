@@ -26,7 +26,8 @@ func (c *caseState) officeName(role string) Word {
 		}
 		w.ZH = actualTier + strings.NewReplacer("("+planTier, "(", "副"+planTier+"长", "领导").Replace(rest)
 	default:
-		w.ZH = actualTier + strings.NewReplacer("("+planTier, "("+actualTier, "副"+planTier+"长", "副"+actualTier+"长").Replace(rest)
+		w.ZH = actualTier +
+			strings.NewReplacer("("+planTier, "("+actualTier, "副"+planTier+"长", "副"+actualTier+"长").Replace(rest)
 	}
 	return w
 }
@@ -63,7 +64,8 @@ func (c *caseState) tierName(officeDepth int) string {
 	if c.siteName != nil && officeDepth <= depth(c.actingSite()) {
 		name = c.siteName(ancestor(c.actingSite(), officeDepth))
 	}
-	if officeDepth == countyDepth && strings.HasSuffix(name, "市") { // a county-level city keeps its full name, because 市 alone would be mistaken for the city above it
+	// a county-level city keeps its full name, because 市 alone would be mistaken for the city above it
+	if officeDepth == countyDepth && strings.HasSuffix(name, "市") {
 		return name
 	}
 	// The possible endings of a place name for a province, a city and a county. The first of each is the default.

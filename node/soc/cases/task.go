@@ -24,7 +24,8 @@ func (c *caseState) tasks(unit string) (list []task) {
 		list = append(list, task{Task: t, entry: entry, needs: needs})
 	}
 	if c.Kind == KindIncident && len(c.evaluated.Procedures) > 0 {
-		p := c.evaluated.Procedures[0] // only the first procedure is shown, because steps are identified by their number alone
+		// only the first procedure is shown, because steps are identified by their number alone
+		p := c.evaluated.Procedures[0]
 		for i, s := range p.Steps {
 			n := strconv.Itoa(i + 1)
 			t := Task{

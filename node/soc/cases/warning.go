@@ -190,7 +190,8 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 		if len(c.warningChains()) == 0 {
 			list = append(list, Entry{What: warningIssued})
 		}
-		if c.first(verdictAsked) == nil { // otherwise the offers method already offers the assessment, with a prompt for its result
+		// otherwise the offers method already offers the assessment, with a prompt for its result
+		if c.first(verdictAsked) == nil {
 			list = append(list, Entry{What: assessed})
 		}
 		return append(list, Entry{What: Dismissed})

@@ -39,7 +39,8 @@ func (ch *change) add(e *event) {
 		At:     ch.now,
 		Case:   acts.Case{Topic: ch.topicOf(e), Home: ch.actingSite(), Key: ch.number},
 	}
-	if oneOf(e.What, opened, warningIssued) { // the issuing of a warning repeats the head, because the sites below have not seen the opening
+	// the issuing of a warning repeats the head, because the sites below have not seen the opening
+	if oneOf(e.What, opened, warningIssued) {
 		e.Head = ch.head
 	}
 	if oneOf(e.What, closed, Dismissed) && !ch.Kind.isBroadcast() {

@@ -94,7 +94,9 @@ func windowAt(now time.Time) window {
 }
 
 func (s *Service) dropExpired(w window) {
-	maps.DeleteFunc(s.minutes, func(minute int64, _ *minuteCounts) bool { return minute*secondsPerMinute < w.hourStart.Unix() })
+	maps.DeleteFunc(s.minutes, func(minute int64, _ *minuteCounts) bool {
+		return minute*secondsPerMinute < w.hourStart.Unix()
+	})
 	for origin, hours := range s.hours {
 		maps.DeleteFunc(hours, func(hour int64, _ api.Levels) bool { return hour*secondsPerHour < w.monthStart.Unix() })
 		if len(hours) == 0 {

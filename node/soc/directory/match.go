@@ -134,7 +134,8 @@ func unitConflict(old, e *Unit, byID bool) (column string) {
 	switch {
 	case isReplaced(old.Name, e.Name):
 		return "name"
-	case !byID && isReplaced(old.Parent, e.Parent): // different units may share a name, such as the general office (办公室) of each bureau
+	case !byID && isReplaced(old.Parent, e.Parent):
+		// different units may share a name, such as the general office (办公室) of each bureau
 		return "parent"
 	}
 	return ""
@@ -176,7 +177,8 @@ func assetConflict(old, e *Asset, byID bool) (column string) {
 		return "name"
 	case ipChanged && detailChanged:
 		return "ip"
-	case systemChanged && placeChanged && ownerChanged: // different offices may each have a 服务器 (server) at 192.168.1.10
+	case systemChanged && placeChanged && ownerChanged:
+		// different offices may each have a 服务器 (server) at 192.168.1.10
 		return "system"
 	}
 	return ""

@@ -243,8 +243,8 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 		if id == "" {
 			continue
 		}
-		// The IDs are also real if the table has no other key by which to match its rows, or if it is an export, which has
-		// every column and known IDs.
+		// The IDs are also real if the table has no other key by which to match its rows, or if it is an export, which
+		// has every column and known IDs.
 		_, hasKeyColumn := row.cells[key]
 		isExport := len(row.cells) == fieldCount && im.present[id] != nil
 		if !hasKeyColumn || isExport {

@@ -141,7 +141,8 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 			if committedRows == 0 {
 				return err
 			}
-			return fmt.Errorf("after %d of %d rows were entered (import the table again, or undo %s): %w", committedRows, totalRows,
+			return fmt.Errorf("after %d of %d rows were entered (import the table again, or undo %s): %w",
+				committedRows, totalRows,
 				id, err)
 		}
 		committedRows = committedRows + len(b.entries)

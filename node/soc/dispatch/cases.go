@@ -141,7 +141,8 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		m.To = append(m.To, notify.Address{Post: duty.Leader})
 	}
 	for _, role := range n.Roles {
-		if !n.ToDutyOfficer || svc.HasHolder(role) { // a vacant role is left out if the duty officer, who covers it, is notified anyway
+		// a vacant role is left out if the duty officer, who covers it, is notified anyway
+		if !n.ToDutyOfficer || svc.HasHolder(role) {
 			m.To = append(m.To, notify.Address{Role: role})
 		}
 	}

@@ -214,7 +214,8 @@ func (svc *Service) SendTest(ctx context.Context, by string, t TestRequest) ([]*
 	}
 	if len(m.To) == 0 {
 		m.To = []notify.Address{{Post: duty.Officer}}
-		if w, _ := svc.Duty.At(time.Now()); w != nil && m.Confirm { // an error is ignored here, because Send returns it too
+		// an error is ignored here, because Send returns it too
+		if w, _ := svc.Duty.At(time.Now()); w != nil && m.Confirm {
 			for _, s := range w.Holders {
 				m.To = append(m.To, notify.Address{Post: s.Post})
 			}

@@ -170,7 +170,8 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	o := table.Options{Fields: withTwoRowHeadings(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
 	userFields := map[string]string{}
 	for heading, field := range mapping {
-		if !strings.HasPrefix(field, headingFieldPrefix) { // skip derived fields, which a client sends back from a preview
+		// skip derived fields, which a client sends back from a preview
+		if !strings.HasPrefix(field, headingFieldPrefix) {
 			o.Mapping[heading] = field
 			userFields[document.Heading(heading)] = field
 		}

@@ -264,7 +264,8 @@ func suggestRisks(summary *stats.Summary) string {
 			currentState += "安全态势得分 {态势得分} 分。"
 		}
 	}
-	return currentState + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + topRowsSentence("未修复漏洞较多的是", summary.Units, stats.Unfixed) +
+	return currentState + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" +
+		topRowsSentence("未修复漏洞较多的是", summary.Units, stats.Unfixed) +
 		topRowsSentence("安全事件较多的是", summary.Units, stats.Incidents)
 }
 

@@ -25,8 +25,8 @@ type Decision struct {
 	Text   string `json:"text,omitempty" maxLength:"1000" doc:"the note, or the reason; false needs one"`
 	// To is the recipient for HandOver: a user of this site, or a site that can see the group.
 	To *Person `json:"to,omitempty" doc:"hand: somebody of this site, or a site that has the group"`
-	// Suppress applies to MarkFalsePositive. It also silences the rule at the group's site, for this source and target ("pair") or
-	// for only one of them.
+	// Suppress applies to MarkFalsePositive. It also silences the rule at the group's site, for this source and target
+	// ("pair") or for only one of them.
 	Suppress string `json:"suppress,omitempty" enum:"pair,source,target" doc:"false: also silence the rule at the group's site, for both its ends or for one"`
 	Hours    int    `json:"hours,omitempty" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
 	Override bool   `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
@@ -151,7 +151,8 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 		}
 	}
 	expiry := func(defaultHours int) time.Time {
-		return time.Now().Add(time.Duration(cmp.Or(decision.Hours, defaultHours)) * time.Hour).UTC().Truncate(time.Second)
+		return time.Now().Add(time.Duration(cmp.Or(decision.Hours,
+			defaultHours)) * time.Hour).UTC().Truncate(time.Second)
 	}
 	switch {
 	// The group is already in the requested state.

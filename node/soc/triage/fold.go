@@ -73,7 +73,8 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 // connectionRow is the key for sorting a row by connection and time. It is kept small, because there may be a hundred
 // thousand to sort.
 type connectionRow struct {
-	connection uint64 // the connection's hash plus the index of the group's state, so that groups in different states are never folded
+	// the connection's hash plus the index of the group's state, so that groups in different states are never folded
+	connection uint64
 	at         int64
 	index      int
 }

@@ -125,7 +125,8 @@ func (o *Orders) publish(ctx context.Context) error {
 // refreshActive updates the set of orders in force.
 func (o *Orders) refreshActive() (err error) {
 	now := time.Now()
-	if now.Unix() < o.lastExpiryCheck { // The clock was set back, so orders that seemed expired may still be in force. Read the log again from its start.
+	// The clock was set back, so orders that seemed expired may still be in force. Read the log again from its start.
+	if now.Unix() < o.lastExpiryCheck {
 		o.logPosition = 0
 	}
 	if tree := o.Log.Tree.Document(); tree != o.tree {

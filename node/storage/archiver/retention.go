@@ -183,7 +183,8 @@ func (u *Usage) alarmText() string {
 	}
 	switch {
 	case u.EvictedRecords > 0:
-		return fmt.Sprintf("%d records were given up for room; %s: make room or raise history.quota", u.EvictedRecords, text)
+		return fmt.Sprintf("%d records were given up for room; %s: make room or raise history.quota", u.EvictedRecords,
+			text)
 	case percent < warnPercent:
 		return ""
 	case u.Days >= 0 && time.Duration(u.Days)*day < journal.LegalFloor:

@@ -18,7 +18,9 @@ type batch struct {
 	process journal.Process
 	number  uint64
 	records int
-	lost    uint32 // number of lost records that a placeholder (an empty batch) reports; reconciliation counts them once it is committed
+	// number of lost records that a placeholder (an empty batch) reports; reconciliation counts them once it is
+	// committed
+	lost uint32
 	// jobs counts the batch's records by the job that waits for them.
 	jobs        map[*Job]uint64
 	jobsSettled bool // its jobs no longer wait for it

@@ -18,7 +18,8 @@ func (s *Service) repair(ctx context.Context) {
 			continue
 		}
 		s.trim(ctx, files)
-		notify(s.wakeShip) // Wake the loop that sends new data, because the node that held the newest file may have lost it.
+		// Wake the loop that sends new data, because the node that held the newest file may have lost it.
+		notify(s.wakeShip)
 		for _, name := range s.listUncopied(files) {
 			err := s.send(ctx, name, files[name])
 			if errors.Is(err, errNoPeer) || ctx.Err() != nil {

@@ -87,7 +87,8 @@ func (w *writer) open() (err error) {
 	accepted, counts := w.source.Reconcile()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.reader == nil { // On the first open, count the acknowledged logs as copied, because repair handles the files of an earlier run.
+	// On the first open, count the acknowledged logs as copied, because repair handles the files of an earlier run.
+	if w.reader == nil {
 		w.setCopiedLocked(accepted - counts.Waiting)
 	}
 	w.reader = w.source

@@ -143,7 +143,8 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 		}
 		received += len(page)
 	}
-	// Record that the hand-back is complete, but do not create a file for that: a site that observes nothing needs none.
+	// Record that the hand-back is complete, but do not create a file for that: a site that observes nothing needs
+	// none.
 	if s.file.Load() != nil {
 		_, err = s.apply(nil, &peerCursor{peer: handBackCursor, number: 1}, time.Now())
 	}

@@ -76,7 +76,8 @@ func (s *Site) APITraffic(now time.Time) *Traces {
 		call(netip.AddrFrom4([4]byte{198, 51, 100, 23}), fmt.Sprint("/api/insured/", 7100+n), "", one)
 	}
 	const officeTerminal = 6 // index into hosts()
-	call(s.addr(hosts()[officeTerminal]), "/api/insured/export", "Authorization: Bearer clerk\r\n", "["+strings.Join(all, ",")+"]")
+	call(s.addr(hosts()[officeTerminal]), "/api/insured/export", "Authorization: Bearer clerk\r\n",
+		"["+strings.Join(all, ",")+"]")
 	return t
 }
 

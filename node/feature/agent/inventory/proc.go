@@ -98,7 +98,8 @@ func (p *processes) addPorts(dir string, sockets map[string]Port) {
 // replaced, and whether it is under Root at all.
 func (c *Collector) pathUnderRoot(name string) (path string, replaced, ok bool) {
 	name, replaced = strings.CutSuffix(name, deletedSuffix)
-	if replaced { // older kernels show the temporary name under which the file was unpacked: NAME.dpkg-new (dpkg) or NAME;ID (rpm)
+	// older kernels show the temporary name under which the file was unpacked: NAME.dpkg-new (dpkg) or NAME;ID (rpm)
+	if replaced {
 		name, _, _ = strings.Cut(strings.TrimSuffix(name, ".dpkg-new"), ";")
 	}
 	path, ok = strings.CutPrefix(name, strings.TrimSuffix(c.Root, "/")+"/")

@@ -68,7 +68,8 @@ func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) erro
 		// A heading given with --column must be a standard field or occur in the files.
 		_, standard := event.Lookup(heading)
 		if len(paths) > 0 && !standard && !slices.Contains(p.fieldNames, heading) {
-			return fmt.Errorf("--column names %.60q, but the fields of the files are: %s", heading, formatNames(p.fieldNames))
+			return fmt.Errorf("--column names %.60q, but the fields of the files are: %s", heading,
+				formatNames(p.fieldNames))
 		}
 	}
 	return ctx.Err()

@@ -149,7 +149,8 @@ func (h huawei) traces(ctx context.Context, service string, from, to time.Time) 
 		})
 		return answer.list("traces"), answer.raw("meta_data.marker"), err
 	}, func(v value) AuditEvent {
-		status, _ := strconv.Atoi(v.raw("code")) // The HTTP status is needed too, because a trace_rating of "incident" does not show whether the call succeeded.
+		// The HTTP status is needed too, because a trace_rating of "incident" does not show whether the call succeeded.
+		status, _ := strconv.Atoi(v.raw("code"))
 		trackerDisabled := v.equalsAny("trace_name", "updateTracker") &&
 			v.embeddedJSON("request").equalsAny("status", "disabled")
 		return AuditEvent{

@@ -53,7 +53,9 @@ func (s *Session) subnets(ctx context.Context, values Values) (all []subnet, err
 // VPC that contains the address.
 func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, error) {
 	steps := slices.Clone(s.profile.Acts[j.Act].Find)
-	portSearch := slices.IndexFunc(steps, func(step Step) bool { return strings.Contains(step.Send, "/ports?fixed_ips=") })
+	portSearch := slices.IndexFunc(steps, func(step Step) bool {
+		return strings.Contains(step.Send, "/ports?fixed_ips=")
+	})
 	isHuaweiQuarantine := s.profile.cloud() == "huawei" && s.profile.Quarantines(j.Act)
 	if !isHuaweiQuarantine || portSearch < 0 || !values.namesVPC() {
 		return steps, nil

@@ -152,13 +152,14 @@ func (te Text) Details(d threatintel.Details) (out string) {
 	}
 	out += "\n" +
 		// Voices lists the claim of each source about the indicator.
-		table(te, d.WeightedClaims, []string{"source", "says", "trust", "weight", "since"}, func(v claim.WeightedClaim) []any {
-			verdict := fmt.Sprint(v.Confidence)
-			if v.Benign {
-				verdict += te.T(" harmless")
-			}
-			return []any{v.Site + "/" + v.Source, verdict, v.Trust, v.Weight, te.formatTime(v.Seen, time.DateTime)}
-		})
+		table(te, d.WeightedClaims, []string{"source", "says", "trust", "weight", "since"},
+			func(v claim.WeightedClaim) []any {
+				verdict := fmt.Sprint(v.Confidence)
+				if v.Benign {
+					verdict += te.T(" harmless")
+				}
+				return []any{v.Site + "/" + v.Source, verdict, v.Trust, v.Weight, te.formatTime(v.Seen, time.DateTime)}
+			})
 	first := te.T("not seen")
 	if len(d.Sightings) > 0 {
 		first = te.Sprintf("first seen %d days ago", time.Since(d.Sightings[0].First)/claim.Day)

@@ -61,7 +61,8 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 			return fmt.Errorf("%s: %w", name, err)
 		}
 		if in.Replace && folderReading.Incomplete {
-			return fmt.Errorf("%s was not read completely, so it replaces nothing: %s", name, folderReading.FirstFault())
+			return fmt.Errorf("%s was not read completely, so it replaces nothing: %s", name,
+				folderReading.FirstFault())
 		}
 		update, err := ImportIntel.Call(ctx, c, api.BodyOf(request))
 		progress.Done()
@@ -409,7 +410,9 @@ func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s thre
 	if err != nil {
 		return err
 	}
-	privateGiven := false // privateGiven records whether --private was passed at all. Changing another setting, such as trust, must not send a private source to the sites below.
+	// privateGiven records whether --private was passed at all. Changing another setting, such as trust, must not send
+	// a private source to the sites below.
+	privateGiven := false
 	f.Visit(func(given *flag.Flag) { privateGiven = privateGiven || given.Name == "private" })
 	// Unless --private was given, an existing private source of this site stays private.
 	s.Private = s.Private ||

@@ -40,9 +40,11 @@ type Module struct {
 	triage    *triagemod.Module
 	cases     *casesmod.Module
 
-	Service         *threatintel.Service
-	Sharing         *sharing.Service
-	OwnValueSources []func(below bool) []string // OwnValueSources list further addresses and names that belong to this organization. Modules that open later append to it. See registeredValues for the argument.
+	Service *threatintel.Service
+	Sharing *sharing.Service
+	// OwnValueSources list further addresses and names that belong to this organization. Modules that open later append
+	// to it. See registeredValues for the argument.
+	OwnValueSources []func(below bool) []string
 }
 
 // New returns the module, not yet open.

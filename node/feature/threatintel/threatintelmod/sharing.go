@@ -112,7 +112,8 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit fu
 			// The basis is the kind of evidence that the detector provides. It is empty if its alerts are not shared.
 			if basis := sharing.BasisOf(decoded.GetDetector()); err == nil && basis != "" {
 				a := alertcodec.ToAPI(decoded, l.m.Site.String(), nil)
-				if basis != sharing.BasisFile || a.Severity == 1 { // For a file, severity 1 means malicious, not just suspicious.
+				// For a file, severity 1 means malicious, not just suspicious.
+				if basis != sharing.BasisFile || a.Severity == 1 {
 					f := sharing.Finding{
 						Group: *feed.PartialGroup(&a),
 						// Take the first value, or "" if there is none.
@@ -122,7 +123,8 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit fu
 					emit(f)
 				}
 			}
-			return position < end // Stop at the end that was read above, so that a flood of alerts does not keep the other work waiting.
+			// Stop at the end that was read above, so that a flood of alerts does not keep the other work waiting.
+			return position < end
 		})
 	if errors.Is(err, records.ErrIncomplete) { // the reader has reported the damaged file
 		err = nil

@@ -284,7 +284,8 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 			imported, err := ImportVulnerabilities.Call(ctx, c, api.BodyOf(u))
 			progress.Done()
 			if api.CodeOf(err) == api.CodeBadRequest {
-				return errors.New(err.Error()) // a plain error gets the file's name as a prefix; an API problem would not
+				// a plain error gets the file's name as a prefix; an API problem would not
+				return errors.New(err.Error())
 			}
 			return command.Present(f, imported, err, func(imported vulnmgmt.Imported) string {
 				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",

@@ -98,7 +98,8 @@ func (c Checker) CheckDNS(
 		if err != nil {
 			r.Error = err.Error()
 			signs = append(signs,
-				webpage.NewSign(DNSFailure, webpage.Sure, "the name is not resolved", "域名无法解析", resolverName+": "+r.Error))
+				webpage.NewSign(DNSFailure, webpage.Sure, "the name is not resolved",
+					"域名无法解析", resolverName+": "+r.Error))
 		} else if !c.pointsToWebsite(ctx, found, known) {
 			r.Hijacked = true
 			signs = append(signs, webpage.NewSign(DNSHijack, webpage.Sure, "the name leads elsewhere", "域名被解析到别处",

@@ -52,7 +52,8 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
 			other.Source = ""
 		}
 		// Compare links only for the crawler (which sends no Referer), because phones may get a page of their own.
-		if extraHosts := c.extraLinkHosts(usual.Page, other.Page); len(extraHosts) > 1 && persona.header.Get("Referer") == "" {
+		if extraHosts := c.extraLinkHosts(usual.Page,
+			other.Page); len(extraHosts) > 1 && persona.header.Get("Referer") == "" {
 			other.Signs = append(other.Signs, webpage.NewSign(webpage.HiddenLink, webpage.Odd,
 				"there are links to other domains", "多出外链", strings.Join(extraHosts, " ")))
 		}

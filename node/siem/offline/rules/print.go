@@ -62,15 +62,18 @@ func (p *printer) verdict(explanation *signature.Explanation) string {
 	case explanation.Alerts > 0 && explanation.Alerts == explanation.Matches:
 		return p.sprintf("MATCHED: %s alerted %s in %d packets", id, p.times(explanation.Alerts), explanation.Packets)
 	case explanation.Alerts > 0:
-		return p.sprintf("MATCHED: %s matched %s in %d packets and alerted %s", id, p.times(explanation.Matches), explanation.Packets,
+		return p.sprintf("MATCHED: %s matched %s in %d packets and alerted %s", id, p.times(explanation.Matches),
+			explanation.Packets,
 			p.times(explanation.Alerts))
 	case explanation.Matches > 0:
-		return p.sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, p.times(explanation.Matches), explanation.Packets,
+		return p.sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, p.times(explanation.Matches),
+			explanation.Packets,
 			p.noAlertReason(explanation))
 	case explanation.Packets == 0:
 		return localize.T(p.w, "NO PACKETS: the capture is empty")
 	// The rule inspects transactions, but was never given one, and its header rejected no packet.
-	case len(explanation.Attempts) == 0 && explanation.TxRule && explanation.Looked == 0 && len(explanation.Misfits) == 0:
+	case len(explanation.Attempts) == 0 && explanation.TxRule && explanation.Looked == 0 &&
+		len(explanation.Misfits) == 0:
 		return p.sprintf("MISSED: %s looks at transactions, and none of its protocol was seen in %d packets", id,
 			explanation.Packets)
 	case len(explanation.Attempts) == 0:

@@ -124,7 +124,8 @@ func (m *Module) openSensor() error {
 
 // trafficMemory returns the memory budget that all sources and replays share.
 func (m *Module) trafficMemory() *budget.Budget {
-	machine, _ := governor.Self()() // Self returns a function that samples the machine. An unknown size is 0, which gives the smallest default.
+	// Self returns a function that samples the machine. An unknown size is 0, which gives the smallest default.
+	machine, _ := governor.Self()()
 	if percent := m.Config.Governor.Memory; percent > 0 {
 		machine.Memory = uint64(float64(machine.Memory) * percent / 100)
 	}

@@ -40,7 +40,8 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	existing := cfg.Portable()
 	previousText, err := os.ReadFile(path)
 	if err == nil {
-		existing = config.Peek(path, config.Overrides{}).Portable() // read again, so that environment variables do not end up in the file
+		// read again, so that environment variables do not end up in the file
+		existing = config.Peek(path, config.Overrides{}).Portable()
 	}
 	// Ignore capture.external_net if the file has it only as the default for new sites. It is then not a user's choice,
 	// so it must not override the backup.
@@ -144,7 +145,8 @@ func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting
 	for _, s := range r.Config.Keys {
 		switch {
 		// The node's identity and location, and settings that the file already has, are never taken from the backup.
-		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key), settingIndex(existing.Keys, s.Key) >= 0:
+		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key),
+			settingIndex(existing.Keys, s.Key) >= 0:
 		case s.Key == "advertise" && r.listen != settingText(r.Config.Keys, "listen"):
 			r.Changed = append(r.Changed, Note{
 				What: s.Key,
@@ -189,7 +191,9 @@ func (r *restorer) adaptLists(existing config.Portable) (map[string][][]config.S
 		for _, entry := range r.Config.Lists[name] {
 			entryName := settingText(entry, "name")
 			reason := ""
-			if slices.ContainsFunc(existingEntries, func(e []config.Setting) bool { return settingText(e, "name") == entryName }) {
+			if slices.ContainsFunc(existingEntries, func(e []config.Setting) bool {
+				return settingText(e, "name") == entryName
+			}) {
 				continue
 			}
 			for i := 0; i < len(entry) && reason == ""; i++ {

@@ -81,7 +81,8 @@ func unpack(dir string, release string, names []string) error {
 			return err
 		}
 		zeros := make([]byte, 4096)
-		for bytes.HasSuffix(b, zeros) { // Trailing zeros are preallocated space. They are not written, and Truncate below restores the file's size.
+		// Trailing zeros are preallocated space. They are not written, and Truncate below restores the file's size.
+		for bytes.HasSuffix(b, zeros) {
 			b = b[:len(b)-len(zeros)]
 		}
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, b, 0o600),

@@ -124,7 +124,8 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 			return
 		}
 		if isComment(line) && pairs.pairLines == 0 { // feeds put their headings in comments
-			pairs.looksTabular = pairs.looksTabular || victimWords.MatchString(line) || destinationWords.MatchString(line)
+			pairs.looksTabular = pairs.looksTabular || victimWords.MatchString(line) ||
+				destinationWords.MatchString(line)
 		}
 		if hasEntry, canonical := policy.ClassifyBlocklistLine(line); canonical {
 			if hasEntry {

@@ -69,7 +69,8 @@ type changeIndex map[listEntry][]int
 func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
 	index := changeIndex{}
 	for i, c := range changes {
-		entry, ok := parseListEntry(kind, c.Old+c.New) // Only a changed rule has both Old and New, so in a list the sum is whichever one is set.
+		// Only a changed rule has both Old and New, so in a list the sum is whichever one is set.
+		entry, ok := parseListEntry(kind, c.Old+c.New)
 		entry.site = ""
 		if ok {
 			index[entry] = append(index[entry], i)
@@ -108,7 +109,8 @@ func (e *Editor) markCoveredElsewhere(
 	if !isList(r.Kind) || len(changes) == 0 {
 		return nil
 	}
-	sites, _ := e.Rollouts.Sites(ctx, r) // An error in the request's terms is ignored here, because checking and issuing report it.
+	// An error in the request's terms is ignored here, because checking and issuing report it.
+	sites, _ := e.Rollouts.Sites(ctx, r)
 	own := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}
 	now := time.Now()
 	index := newChangeIndex(r.Kind, changes)

@@ -159,8 +159,9 @@ type statusReader struct {
 	isDeparted func(site, node string) bool
 
 	// These indexes avoid scanning all sites for each policy, because there may be one policy per site.
-	nonReporting map[string]bool         // sites that cannot currently report policy states
-	below        map[identity.Site][]int // for each site, the indexes (into the field all) of the sites that may be below it
+	nonReporting map[string]bool // sites that cannot currently report policy states
+	// for each site, the indexes (into the field all) of the sites that may be below it
+	below map[identity.Site][]int
 }
 
 func (svc *Service) statusReader(ctx context.Context) (s statusReader, err error) {

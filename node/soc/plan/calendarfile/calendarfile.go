@@ -216,7 +216,8 @@ func kindOfRow(row table.Row) (string, error) {
 	if kind := cmp.Or(kindOf(listfile.Cell(row, "remark")), kindOf(listfile.Cell(row, "occasion"))); kind != "" {
 		return kind, nil
 	}
-	if _, has := row.Cell("days_worked"); has && row.Heading("days_off") == "" { // working days have their own column, so this date is a day off
+	// working days have their own column, so this date is a day off
+	if _, has := row.Cell("days_worked"); has && row.Heading("days_off") == "" {
 		return kindOff, nil
 	}
 	return "", errors.New("no column says whether the day is off or worked: name it with --column HEADING=day, or the dates with --column HEADING=days_off")

@@ -132,7 +132,9 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 		switch {
 		case c.Extend == nil:
 			// A deadline counts as fixed only if another rule for the same obligation allows extensions.
-			extendsSameObligation := func(other plan.Clock) bool { return other.Extend != nil && other.What.EN == c.What.EN }
+			extendsSameObligation := func(other plan.Clock) bool {
+				return other.Extend != nil && other.What.EN == c.What.EN
+			}
 			if fixed == nil && slices.ContainsFunc(ev.Clocks, extendsSameObligation) {
 				fixed = c
 			}

@@ -16,11 +16,12 @@ const typedPrefix = "#typed: "
 
 // Expansion is a user's query translated into plain LogsQL, which Parse understands in every release.
 type Expansion struct {
-	Text            string   // for Parse and ParseFilter; the original input if it needs no change or is invalid
-	Normalized      string   // the input with full-width punctuation replaced by ASCII
-	UnknownFields   []string // non-standard fields that the query names
-	NarrowNegations []string // negated Chinese words and networks; they are not widened, so they exclude whole words only
-	Err             error    // an *Error, whose column refers to the original input
+	Text          string   // for Parse and ParseFilter; the original input if it needs no change or is invalid
+	Normalized    string   // the input with full-width punctuation replaced by ASCII
+	UnknownFields []string // non-standard fields that the query names
+	// negated Chinese words and networks; they are not widened, so they exclude whole words only
+	NarrowNegations []string
+	Err             error // an *Error, whose column refers to the original input
 
 	valid bool // the input is valid LogsQL without changes
 }

@@ -144,10 +144,15 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 			return counts.Mark{Next: settled.Next, Stored: settled.Delivered, At: r.Clock.Now()}, nil
 		}
 		// Wait until the settled position covers both the events that suspect copies have accepted and the last mark.
-		coversAccepted := settled.TotalsBefore[r.class] >= acceptedBySuspects // Before counts the earlier events of each class
+		// Before counts the earlier events of each class
+		coversAccepted := settled.TotalsBefore[r.class] >= acceptedBySuspects
 		coversLastMark := settled.Delivered >= lastMark.Stored
 		if coversAccepted && coversLastMark {
-			return counts.Mark{Next: max(settled.Next, lastMark.Next), Stored: settled.Delivered, At: r.Clock.Now()}, nil
+			return counts.Mark{
+				Next:   max(settled.Next, lastMark.Next),
+				Stored: settled.Delivered,
+				At:     r.Clock.Now(),
+			}, nil
 		}
 		if !task.Sleep(ctx, pollInterval) {
 			return counts.Mark{}, context.Cause(ctx)

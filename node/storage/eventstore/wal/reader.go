@@ -18,8 +18,9 @@ const positionSuffix = ".position"
 
 // Position is a point between two batches, with a reader's counts up to that point.
 type Position struct {
-	Next         uint64 `json:"next"`              // sequence number of the first event after it
-	TotalsBefore Totals `json:"before"`            // counts, by class, of the events that the journal accepted before it
+	Next uint64 `json:"next"` // sequence number of the first event after it
+	// counts, by class, of the events that the journal accepted before it
+	TotalsBefore Totals `json:"before"`
 	Delivered    uint64 `json:"kept"`              // selected events that were delivered to the reader's destination
 	Refused      uint64 `json:"refused,omitempty"` // selected events that the destination rejected
 	Missed       uint64 `json:"missed,omitempty"`  // selected events that could no longer be read
@@ -91,7 +92,8 @@ func (r *Reader) register(found bool) {
 			if len(j.segments) > 0 {
 				r.settled = Position{Next: j.segments[0].first, TotalsBefore: j.segments[0].totalsBefore}
 			}
-			r.settled.Missed = r.countSelected(r.settled.TotalsBefore) // accepted earlier and not available to this reader
+			// accepted earlier and not available to this reader
+			r.settled.Missed = r.countSelected(r.settled.TotalsBefore)
 		}
 	}
 	r.current = r.settled
@@ -235,7 +237,9 @@ func (r *Reader) advancePast(h *header, toConsumer bool) Position {
 	switch {
 	case toConsumer:
 		r.returnedUpTo = r.current.Next
-	case r.settled.Next == r.returnedUpTo: // The consumer has settled all that it was given. Settle the skipped record too, so that it does not pin the journal.
+	case r.settled.Next == r.returnedUpTo:
+		// The consumer has settled all that it was given. Settle the skipped record too, so that it does not pin the
+		// journal.
 		r.current.Delivered = r.settled.Delivered
 		r.current.Refused = r.settled.Refused
 		r.current.InFlightLimit = r.settled.InFlightLimit

@@ -16,7 +16,8 @@ func (r *Reader) SkipTo(at Position) error {
 func (r *Reader) Overrun() bool {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	return len(r.j.segments) > 0 && r.countSelected(r.settled.TotalsBefore) < r.countSelected(r.j.segments[0].totalsBefore)
+	return len(r.j.segments) > 0 &&
+		r.countSelected(r.settled.TotalsBefore) < r.countSelected(r.j.segments[0].totalsBefore)
 }
 
 // IsNearEviction reports whether the segments after the given sequence number fill more than half of the journal, so

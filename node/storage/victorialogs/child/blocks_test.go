@@ -176,7 +176,8 @@ func TestManyStreamsStayWithinTheMemoryLimit(t *testing.T) {
 	b := newBlockBuffer(log.store, "-", time.Hour)
 	const streams = 2 * maxBufferedBytes / chunkBytes
 	for i := range streams {
-		if err := b.add(appendRow(nil, strconv.Itoa(i), i, 1), false); err != nil || b.bufferedBytes > maxBufferedBytes {
+		if err := b.add(appendRow(nil, strconv.Itoa(i), i, 1),
+			false); err != nil || b.bufferedBytes > maxBufferedBytes {
 			t.Fatalf("stream %d: %v, %d bytes held", i, err, b.bufferedBytes)
 		}
 	}

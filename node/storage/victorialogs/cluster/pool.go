@@ -316,7 +316,8 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 			p.mu.Lock()
 			m.status = status
 			p.mu.Unlock()
-			// The storage node was still running at requestedAt, so it has written all batches acknowledged before this.
+			// The storage node was still running at requestedAt, so it has written all batches acknowledged before
+			// this.
 			durableBefore := requestedAt.Add(-p.cfg.DurabilityDelay)
 			err = p.noteOutboxError(box.release(durableBefore, p.rememberNewest))
 		}
