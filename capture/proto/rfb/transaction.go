@@ -95,11 +95,7 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 	if t.ResultSeen {
 		e.Str(event.RFBAuthenticationSecurityResult, resultName(t.Result))
-		outcome := "failure"
-		if t.Result == ResultOK {
-			outcome = "success"
-		}
-		e.Str(event.EventOutcome, outcome)
+		e.Str(event.EventOutcome, map[bool]string{true: "success", false: "failure"}[t.Result == ResultOK])
 	}
 	e.Bytes(event.EventReason, t.Reason)
 	if t.SharedSeen {
