@@ -95,7 +95,11 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 	if t.ResultSeen {
 		e.Str(event.RFBAuthenticationSecurityResult, resultName(t.Result))
-		e.Str(event.EventOutcome, map[bool]string{true: "success", false: "failure"}[t.Result == ResultOK])
+		outcome := "failure"
+		if t.Result == ResultOK {
+			outcome = "success"
+		}
+		e.Str(event.EventOutcome, outcome)
 	}
 	e.Bytes(event.EventReason, t.Reason)
 	if t.SharedSeen {

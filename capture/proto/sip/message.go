@@ -63,8 +63,10 @@ func (m *Message) parseStartLine(b []byte) bool {
 // isMethodToken reports whether b is a valid method name.
 func isMethodToken(b []byte) bool {
 	for _, c := range b {
-		if (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.' &&
-			c != '!' {
+		switch {
+		case 'A' <= c && c <= 'Z', 'a' <= c && c <= 'z', '0' <= c && c <= '9':
+		case c == '-', c == '_', c == '.', c == '!':
+		default:
 			return false
 		}
 	}
@@ -98,7 +100,7 @@ func (m *Message) parseHeaders(b []byte) {
 			continue
 		}
 		value, _ = line.Clip(bytes.TrimSpace(value), fieldBytesMax)
-		m.Fields = append(m.Fields, Field{canonical, value})
+		m.Fields = append(m.Fields, Field{Name: canonical, Value: value})
 	}
 }
 
@@ -115,11 +117,13 @@ func (m *Message) canExceedFieldLimit(name string) bool {
 // canonicalName returns a field name in lower case, with compact forms expanded (RFC 3261 7.3.3 and later
 // registrations).
 func canonicalName(b []byte) string {
-	if len(b) > 64 {
+	const nameBytesMax = 64 // longer than any known name
+	if len(b) > nameBytesMax {
 		return ""
 	}
 	if len(b) == 1 {
-		switch b[0] | 0x20 {
+		const lowerCaseBit = 0x20
+		switch b[0] | lowerCaseBit {
 		case 'a':
 			return "accept-contact"
 		case 'b':
@@ -225,7 +229,8 @@ func (m *Message) extractSDP() {
 			return
 		}
 		// Use the first part whose content type is SDP.
-		for rest := m.Body; ; {
+		rest := m.Body
+		for {
 			_, after, found := bytes.Cut(rest, append([]byte("--"), boundary...))
 			if !found {
 				return

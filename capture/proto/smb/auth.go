@@ -46,7 +46,14 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 	if len(b) < ntlmFixedBytes {
 		return nil, kind, false
 	}
-	flags := le.Uint32(b[60:])
+	// These are the offsets of the fields in an authenticate message.
+	const (
+		domainOffset = 28
+		userOffset   = 36
+		hostOffset   = 44
+		flagsOffset  = 60
+	)
+	flags := le.Uint32(b[flagsOffset:])
 	// readField reads the string that a descriptor points to: a 2-byte length, a 2-byte maximum, and a 4-byte offset.
 	readField := func(at int) []byte {
 		size := int(le.Uint16(b[at:]))
@@ -61,11 +68,14 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 		return decodeString(b[offset:int(offset)+size], flags&ntlmUnicode != 0)
 	}
 	ok = true
-	n = &NTLM{Domain: readField(28), User: readField(36), Host: readField(44)}
+	n = &NTLM{Domain: readField(domainOffset), User: readField(userOffset), Host: readField(hostOffset)}
 	if flags&ntlmVersion != 0 && len(b) >= ntlmFixedBytes+8 {
-		v := b[ntlmFixedBytes:]
-		n.Version = strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) +
-			" build " + strconv.Itoa(int(le.Uint16(v[2:]))) + " rev " + strconv.Itoa(int(v[7]))
+		v := b[ntlmFixedBytes:] // the 8-byte version structure
+		major, minor := int(v[0]), int(v[1])
+		build := int(le.Uint16(v[2:]))
+		revision := int(v[7])
+		n.Version = strconv.Itoa(major) + "." + strconv.Itoa(minor) +
+			" build " + strconv.Itoa(build) + " rev " + strconv.Itoa(revision)
 	}
 	return n, kind, ok
 }

@@ -58,7 +58,8 @@ func (t *Transaction) addStatusFields(e *event.Event) {
 		e.Str(event.SMBStatus, StatusName(t.Status))
 		e.Str(event.SMBStatusCode, "0x"+strconv.FormatUint(uint64(t.Status), 16))
 	}
-	if isSuccess(t.Status) && !t.DOSStatus || t.Status == statusMoreProcessing {
+	isNTSuccess := isSuccess(t.Status) && !t.DOSStatus
+	if isNTSuccess || t.Status == statusMoreProcessing {
 		e.Str(event.EventOutcome, "success")
 	} else {
 		e.Str(event.EventOutcome, "failure")
@@ -126,7 +127,9 @@ func (t *Transaction) addFileFields(e *event.Event) {
 		e.Bytes(event.SMBFilename, name)
 	}
 	if len(t.Name) > 0 && !t.Pipe {
-		path := append(append(append([]byte(nil), t.treeShare...), '\\'), bytes.TrimPrefix(t.Name, []byte{'\\'})...)
+		path := append([]byte(nil), t.treeShare...)
+		path = append(path, '\\')
+		path = append(path, bytes.TrimPrefix(t.Name, []byte{'\\'})...)
 		e.Bytes(event.FilePath, path)
 	}
 	if t.isCreate() {

@@ -17,13 +17,21 @@ const (
 	classDispositionEx = 64
 )
 
+// low24Bits masks a 32-bit length or offset from the wire, so that it is a small, non-negative int on every platform.
+const low24Bits = 0xffffff
+
 // parseRequest2 parses an SMB 2 request whose message is complete, or truncated at maxBufferedBytes. Field offsets in
 // this file are those of the request structures in [MS-SMB2] 2.2.
 func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
 	r := p.newRequest2(hdr)
 	body := b[header2Bytes:]
 	// The size of each request's fixed part, indexed by command.
-	minBodyBytes := [...]int{36, 24, 4, 8, 4, 56, 24, 24, 48, 48, 48, 56, 4, 4, 32, 32, 40, 32, 24}
+	minBodyBytes := [...]int{
+		36, 24, 4, 8, 4, // negotiate, session setup, logoff, tree connect, tree disconnect
+		56, 24, 24, 48, 48, // create, close, flush, read, write
+		48, 56, 4, 4, 32, // lock, ioctl, cancel, echo, query directory
+		32, 40, 32, 24, // change notify, query info, set info, oplock break
+	}
 	if int(hdr.command) >= len(minBodyBytes) || len(body) < minBodyBytes[hdr.command] {
 		c.Malformed++
 		t := p.begin(c, r)
@@ -44,7 +52,8 @@ func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
 		r.handle = p.requestHandle(r, hdr, body[16:32])
 		r.offset = le.Uint64(body[8:])
 		r.length = le.Uint32(body[4:])
-		if p.maxRead > 0 && r.length > p.maxRead || r.length > maxIOBytes {
+		overNegotiatedMax := p.maxRead > 0 && r.length > p.maxRead
+		if overNegotiatedMax || r.length > maxIOBytes {
 			r.tx = p.begin(c, r)
 			r.tx.Anomaly("read_request_too_large")
 			r.tx.advance(flow.ToServer, Done)
@@ -57,7 +66,10 @@ func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
 		if hdr.command == cmd2SetInfo && !p.parseSetInfo2(c, r, hdr, b) {
 			break
 		}
-		if r.tx == nil && (hdr.command != cmd2Ioctl || !p.parseTransceive2(c, r, hdr, b)) {
+		if r.tx == nil && hdr.command == cmd2Ioctl {
+			p.parseTransceive2(c, r, hdr, b) // sets r.tx if the ioctl carries a DCE/RPC call
+		}
+		if r.tx == nil {
 			r.tx = p.begin(c, r)
 		}
 		p.parseRequestFields2(c, r, hdr, b)
@@ -77,17 +89,22 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 		p.recordNegotiation(t, 2)
 		t.ClientGUID = canonicalGUID(body[12:28])
 		t.HasClient = true
-		n := int(le.Uint16(body[2:]))
-		if 36+2*n > len(body) || n == 0 {
+		const dialectsOffset = 36     // start of the list of 2-byte dialect numbers
+		n := int(le.Uint16(body[2:])) // number of dialects
+		if dialectsOffset+2*n > len(body) || n == 0 {
 			t.Anomaly("negotiate_malformed_dialects")
 		}
-		for i := 0; i < min(n, dialectsMax) && 38+2*i <= len(body); i++ {
-			t.Dialects = append(t.Dialects, dialectName2(le.Uint16(body[36+2*i:])))
+		for i := 0; i < min(n, dialectsMax) && dialectsOffset+2*(i+1) <= len(body); i++ {
+			t.Dialects = append(t.Dialects, dialectName2(le.Uint16(body[dialectsOffset+2*i:])))
 		}
 	case cmd2SessionSetup:
-		p.parseSecurityToken(t, clampedSlice(b, int(le.Uint16(body[12:])), int(le.Uint16(body[14:]))), flow.ToServer)
+		tokenOffset := int(le.Uint16(body[12:]))
+		tokenLength := int(le.Uint16(body[14:]))
+		p.parseSecurityToken(t, clampedSlice(b, tokenOffset, tokenLength), flow.ToServer)
 	case cmd2TreeConnect:
-		t.Share = decodeString(clampedSlice(b, int(le.Uint16(body[4:])), int(le.Uint16(body[6:]))), true)
+		pathOffset := int(le.Uint16(body[4:]))
+		pathLength := int(le.Uint16(body[6:]))
+		t.Share = decodeUTF16(clampedSlice(b, pathOffset, pathLength))
 		t.Pipe = isIPC(t.Share)
 		r.share = t.Share
 	case cmd2TreeDisconnect:
@@ -95,7 +112,9 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 			t.treeShare = tr.name
 		}
 	case cmd2Create:
-		t.Name = decodeString(clampedSlice(b, int(le.Uint16(body[44:])), int(le.Uint16(body[46:]))), true)
+		nameOffset := int(le.Uint16(body[44:]))
+		nameLength := int(le.Uint16(body[46:]))
+		t.Name = decodeUTF16(clampedSlice(b, nameOffset, nameLength))
 		// Access holds the create options.
 		t.Access = le.Uint32(body[40:])
 		t.Disposition = le.Uint32(body[36:])
@@ -151,7 +170,7 @@ func (p *Parser) parseCloseRequest2(r *request) {
 	if r.handle.hasID {
 		// Earlier reads may still be answered, so the download ends only with the close response.
 		if transfer := r.handle.transfers[flow.ToServer]; transfer != nil {
-			transfer.close(true)
+			transfer.close(true /* complete */)
 			r.handle.transfers[flow.ToServer] = nil
 		}
 	}
@@ -179,7 +198,7 @@ func (p *Parser) parseSecurityToken(t *Transaction, b []byte, dir flow.Direction
 func (p *Parser) parseWrite2(c *proto.Context, r *request, hdr *header2, b []byte) {
 	body := b[header2Bytes:]
 	dataOffset := int(le.Uint16(body[2:]))
-	n := int(min(le.Uint32(body[4:]), 1<<30))
+	n := int(min(le.Uint32(body[4:]), 1<<30)) // the data length, capped so that it fits a 32-bit int
 	offset := le.Uint64(body[8:])
 	r.handle = p.requestHandle(r, hdr, body[16:32])
 	if r.handle == nil {
@@ -187,7 +206,8 @@ func (p *Parser) parseWrite2(c *proto.Context, r *request, hdr *header2, b []byt
 	}
 	data := clampedSlice(b, dataOffset, n)
 	// A handle whose open was not seen may be a pipe too.
-	if r.handle.pipe || r.handle.name == nil && r.handle.share == nil {
+	openNotSeen := r.handle.name == nil && r.handle.share == nil
+	if r.handle.pipe || openNotSeen {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
 			r.handle.pipe = true
 			r.tx = t
@@ -214,8 +234,9 @@ func (p *Parser) parseTransceive2(c *proto.Context, r *request, hdr *header2, b 
 		return false
 	}
 	r.handle = h
-	t, ok := p.feedRPC(c, h, flow.ToServer, r,
-		clampedSlice(b, int(le.Uint32(body[24:])&0xffffff), int(le.Uint32(body[28:])&0xffffff)))
+	inputOffset := int(le.Uint32(body[24:]) & low24Bits)
+	inputLength := int(le.Uint32(body[28:]) & low24Bits)
+	t, ok := p.feedRPC(c, h, flow.ToServer, r, clampedSlice(b, inputOffset, inputLength))
 	if !ok || t == nil {
 		return false
 	}
@@ -231,17 +252,23 @@ func (p *Parser) parseSetInfo2(c *proto.Context, r *request, hdr *header2, b []b
 	if body[2] != 1 || r.handle == nil { // info type 1 is SMB2_0_INFO_FILE
 		return false
 	}
-	data := clampedSlice(b, int(le.Uint16(body[8:])), int(le.Uint32(body[4:])&0xffffff))
-	switch body[3] {
+	dataOffset := int(le.Uint16(body[8:]))
+	dataLength := int(le.Uint32(body[4:]) & low24Bits)
+	data := clampedSlice(b, dataOffset, dataLength)
+	infoClass := body[3]
+	switch infoClass {
 	case classRename:
-		if len(data) < 20 {
+		const nameOffset = 20
+		if len(data) < nameOffset {
 			return false
 		}
 		r.tx = p.begin(c, r)
-		r.tx.NewName = decodeString(clampedSlice(data, 20, int(le.Uint32(data[16:])&0xffffff)), true)
+		nameLength := int(le.Uint32(data[16:]) & low24Bits)
+		r.tx.NewName = decodeUTF16(clampedSlice(data, nameOffset, nameLength))
 		r.tx.Name = r.handle.name
 	case classDisposition, classDispositionEx:
-		if len(data) < 1 || data[0]&1 == 0 {
+		const deleteFlag = 1
+		if len(data) < 1 || data[0]&deleteFlag == 0 {
 			return false
 		}
 		r.tx = p.begin(c, r)
@@ -250,7 +277,7 @@ func (p *Parser) parseSetInfo2(c *proto.Context, r *request, hdr *header2, b []b
 	default:
 		return false
 	}
-	r.tx.Function = uint32(body[3])
+	r.tx.Function = uint32(infoClass)
 	r.tx.HasFunction = true
 	p.copyHandleInfo(r.tx, r.handle)
 	return true

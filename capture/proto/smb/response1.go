@@ -12,7 +12,7 @@ func (p *Parser) parseResponses1(c *proto.Context, hdr *header1, msg []byte) {
 	matchedRequest := false
 	complete := walkChain(msg, hdr.command, func(blk block) bool {
 		// Find the SMB 1 request, and remove it from the pending list.
-		r := p.findPending(1, hdr.id(), uint16(blk.command), false)
+		r := p.findPending(1, hdr.id(), uint16(blk.command), false /* keep */)
 		if r == nil {
 			return false
 		}
@@ -24,7 +24,7 @@ func (p *Parser) parseResponses1(c *proto.Context, hdr *header1, msg []byte) {
 			if hdr.user != 0 {
 				r.tx.Session = uint64(hdr.user)
 			}
-			if hdr.tree != 0 && hdr.tree != 0xffff {
+			if hdr.tree != 0 && hdr.tree != noTree {
 				r.tx.Tree = uint32(hdr.tree)
 			}
 		}
@@ -34,7 +34,7 @@ func (p *Parser) parseResponses1(c *proto.Context, hdr *header1, msg []byte) {
 	})
 	if !complete && !matchedRequest {
 		// An error response may be shorter than the corresponding success response.
-		if r := p.findPending(1, hdr.id(), uint16(hdr.command), false); r != nil && r.tx != nil {
+		if r := p.findPending(1, hdr.id(), uint16(hdr.command), false /* keep */); r != nil && r.tx != nil {
 			r.tx.Status = hdr.status
 			r.tx.DOSStatus = hdr.isDOSStatus && hdr.status != 0
 			r.tx.Answered = true
@@ -45,10 +45,14 @@ func (p *Parser) parseResponses1(c *proto.Context, hdr *header1, msg []byte) {
 
 // coarseStatus1 maps an SMB 1 status to the NT status for success or for generic failure.
 func coarseStatus1(hdr *header1) uint32 {
+	const (
+		statusSuccess      = 0
+		statusUnsuccessful = 0xc0000001
+	)
 	if hdr.ok() {
-		return 0
+		return statusSuccess
 	}
-	return 0xc0000001
+	return statusUnsuccessful
 }
 
 // parseResponse1 parses one response of a chain. Offsets into the parameter words are those of [MS-CIFS] 2.2.4.
@@ -73,7 +77,7 @@ func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk 
 			return
 		}
 		if blk.command == cmd1TreeAndX {
-			t.Service[flow.ToClient], _ = readCString(msg, blk.bytesOffset, false)
+			t.Service[flow.ToClient], _ = readCString(msg, blk.bytesOffset, false /* wide */)
 			t.ShareType = serviceType(t.Service[flow.ToClient])
 		}
 		id := uint32(hdr.tree)
@@ -85,7 +89,7 @@ func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk 
 	case cmd1NTCreate, cmd1OpenAndX, cmd1Open, cmd1Create, cmd1CreateNew:
 		if !hdr.ok() {
 			if r.handle != nil {
-				r.handle.close(false)
+				r.handle.close(false /* complete */)
 			}
 			return
 		}
@@ -94,7 +98,7 @@ func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk 
 		if r.handle != nil && r.handle.hasID {
 			p.closeHandle(r.handle.id)
 		} else if r.handle != nil {
-			r.handle.close(true)
+			r.handle.close(true /* complete */)
 		}
 	case cmd1ReadAndX, cmd1Read:
 		if hdr.ok() {
@@ -171,13 +175,16 @@ func (p *Parser) parseOpenResponse1(r *request, blk block) {
 // parseReadResponse1 passes the data of a read response to its file or pipe.
 func (p *Parser) parseReadResponse1(c *proto.Context, r *request, hdr *header1, blk block, msg []byte) {
 	var dataOffset, n int
-	switch transfer := blk.words; {
-	case blk.command == cmd1ReadAndX && len(transfer) >= 24:
-		n = int(le.Uint16(transfer[10:])) | int(le.Uint16(transfer[14:]))<<16
-		dataOffset = int(le.Uint16(transfer[12:]))
-	case blk.command == cmd1Read && len(transfer) >= 2:
-		n = int(le.Uint16(transfer))
-		dataOffset = blk.bytesOffset + 3
+	words := blk.words
+	switch {
+	case blk.command == cmd1ReadAndX && len(words) >= 24:
+		lengthLow := int(le.Uint16(words[10:]))
+		lengthHigh := int(le.Uint16(words[14:]))
+		n = lengthHigh<<16 | lengthLow
+		dataOffset = int(le.Uint16(words[12:]))
+	case blk.command == cmd1Read && len(words) >= 2:
+		n = int(le.Uint16(words))
+		dataOffset = blk.bytesOffset + 3 // after a format byte and a 2-byte length
 	}
 	if r.handle == nil || n == 0 {
 		return

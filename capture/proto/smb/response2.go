@@ -20,13 +20,13 @@ func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
 	// An interim response leaves its request in the pending list, which is what the last argument of findPending
 	// selects.
 	if hdr.status == statusPending && hdr.flags&flag2Async != 0 {
-		if r := p.findPending(2, hdr.id, hdr.command, true); r != nil && r.tx != nil && !r.tx.Answered {
+		if r := p.findPending(2, hdr.id, hdr.command, true /* keep */); r != nil && r.tx != nil && !r.tx.Answered {
 			r.tx.Status = hdr.status
 			r.tx.Answered = true
 		}
 		return // the final response follows
 	}
-	r := p.findPending(2, hdr.id, hdr.command, false)
+	r := p.findPending(2, hdr.id, hdr.command, false /* keep */)
 	if r == nil && hdr.command == cmd2Negotiate {
 		r = p.takeNegotiate1() // the negotiation began with SMB 1
 	}
@@ -44,12 +44,15 @@ func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
 		p.parseNegotiateResponse2(t, body, b)
 	case cmd2SessionSetup:
 		if len(body) >= 8 {
-			p.parseSecurityToken(t, clampedSlice(b, int(le.Uint16(body[4:])), int(le.Uint16(body[6:]))), flow.ToClient)
+			tokenOffset := int(le.Uint16(body[4:]))
+			tokenLength := int(le.Uint16(body[6:]))
+			p.parseSecurityToken(t, clampedSlice(b, tokenOffset, tokenLength), flow.ToClient)
 		}
 	case cmd2TreeConnect:
 		if isSuccess(hdr.status) && len(body) >= 4 {
 			t.ShareType = shareType(body[2])
-			p.addTree(hdr.session, hdr.tree, r.share, body[2] == 2 || t.Pipe)
+			const shareTypePipe = 2
+			p.addTree(hdr.session, hdr.tree, r.share, body[2] == shareTypePipe || t.Pipe)
 		}
 	case cmd2Create:
 		p.parseCreateResponse2(r, hdr, body)
@@ -59,8 +62,9 @@ func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
 		p.parseReadResponse2(c, r, hdr, b)
 	case cmd2Ioctl:
 		if r.handle != nil && r.handle.rpc != nil && isSuccess(hdr.status) && len(body) >= 40 {
-			p.feedRPC(c, r.handle, flow.ToClient, r,
-				clampedSlice(b, int(le.Uint32(body[32:])&0xffffff), int(le.Uint32(body[36:])&0xffffff)))
+			outputOffset := int(le.Uint32(body[32:]) & low24Bits)
+			outputLength := int(le.Uint32(body[36:]) & low24Bits)
+			p.feedRPC(c, r.handle, flow.ToClient, r, clampedSlice(b, outputOffset, outputLength))
 		}
 	case cmd2SetInfo:
 		if t != nil && t.NewName != nil && r.handle != nil && isSuccess(hdr.status) {
@@ -163,7 +167,7 @@ func (p *Parser) parseCreateResponse2(r *request, hdr *header2, body []byte) {
 		return
 	}
 	if !isSuccess(hdr.status) || len(body) < 80 {
-		r.handle.close(false)
+		r.handle.close(false /* complete */)
 		return
 	}
 	t := r.tx
@@ -183,7 +187,7 @@ func (p *Parser) parseCloseResponse2(r *request) {
 	if r.handle != nil && r.handle.hasID {
 		p.closeHandle(r.handle.id)
 	} else if r.handle != nil {
-		r.handle.close(true)
+		r.handle.close(true /* complete */)
 	}
 }
 
@@ -194,7 +198,7 @@ func (p *Parser) parseReadResponse2(c *proto.Context, r *request, hdr *header2, 
 		return
 	}
 	dataOffset := int(body[2])
-	n := int(min(le.Uint32(body[4:]), 1<<30))
+	n := int(min(le.Uint32(body[4:]), 1<<30)) // the data length, capped so that it fits a 32-bit int
 	data := clampedSlice(b, dataOffset, n)
 	if r.handle.rpc != nil {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToClient, r, data); ok && t != nil && !t.Answered {
@@ -217,7 +221,7 @@ func (p *Parser) parseReadResponse2(c *proto.Context, r *request, hdr *header2, 
 
 // unixTime turns a Windows time (100 ns since 1601) into seconds since 1970, 0 for none.
 func unixTime(n uint64) int64 {
-	const epoch = 11644473600
+	const epoch = 11644473600 // seconds from 1601 to 1970
 	if n == 0 || n >= 1<<63 {
 		return 0
 	}

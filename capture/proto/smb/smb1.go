@@ -135,10 +135,11 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 		hdr := readHeader1(msg)
 		response := hdr.flags&flag1Response != 0
 		switch {
-		case !response && dir == flow.ToClient || response && dir == flow.ToServer:
+		case !response && dir == flow.ToClient, response && dir == flow.ToServer:
 			// a LOCKING_ANDX request from the server is legitimate: it breaks an opportunistic lock
-			if !(dir == flow.ToClient && hdr.command == cmd1LockingAndX) {
-				p.reportWrongDirection(c, dir, 1, uint16(hdr.command), hdr.id())
+			isOplockBreak := dir == flow.ToClient && hdr.command == cmd1LockingAndX
+			if !isOplockBreak {
+				p.reportWrongDirection(c, dir, 1 /* version */, uint16(hdr.command), hdr.id())
 			}
 		case response:
 			p.parseResponses1(c, &hdr, msg)
@@ -169,7 +170,12 @@ func walkChain(msg []byte, first uint8, visit func(blk block) bool) bool {
 		if !ok {
 			return false
 		}
-		if !visit(blk) || !isAndX(command) || len(blk.words) < 4 || blk.words[0] == noAndX {
+		if !visit(blk) {
+			return true
+		}
+		// The words of an AndX command begin with the next command, a reserved byte and that command's offset.
+		hasNext := isAndX(command) && len(blk.words) >= 4 && blk.words[0] != noAndX
+		if !hasNext {
 			return true
 		}
 		next := int(le.Uint16(blk.words[2:]))
@@ -244,9 +250,10 @@ func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []
 		p.recordNegotiation(t, 1)
 		p.dialects = nil
 		for b := blk.bytes; len(b) > 0 && len(p.dialects) < dialectsMax; {
-			s, next := readCString(b, 1, false)
+			s, next := readCString(b, 1, false /* wide */)
 			// Each dialect is the format byte 2 and a NUL-terminated string.
-			if b[0] != 2 || next == len(b) && b[len(b)-1] != 0 {
+			unterminated := next == len(b) && b[len(b)-1] != 0
+			if b[0] != 2 || unterminated {
 				t.Anomaly("negotiate_malformed_dialects")
 				break
 			}
@@ -266,13 +273,15 @@ func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []
 			return
 		}
 		t.Share, at = readCString(msg, at, hdr.isUnicode())
-		t.Service[flow.ToServer], _ = readCString(msg, at, false)
+		t.Service[flow.ToServer], _ = readCString(msg, at, false /* wide */)
 		t.Pipe = isIPC(t.Share)
 		r.share = t.Share
 	case cmd1TreeConnect:
-		s, next := readCString(msg, blk.bytesOffset+1, hdr.isUnicode())
-		_, next = readCString(msg, next+1, hdr.isUnicode())
-		t.Share, r.share, t.Pipe = s, s, isIPC(s)
+		share, next := readCString(msg, blk.bytesOffset+1, hdr.isUnicode())
+		_, next = readCString(msg, next+1, hdr.isUnicode()) // skip the password
+		t.Share = share
+		t.Pipe = isIPC(share)
+		r.share = share
 		t.Service[flow.ToServer], _ = readCString(msg, next+1, hdr.isUnicode())
 	case cmd1NTCreate:
 		if len(blk.words) < 48 {
@@ -281,7 +290,7 @@ func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []
 		at := blk.bytesOffset
 		n := int(le.Uint16(blk.words[5:]))
 		if hdr.isUnicode() {
-			at += at & 1
+			at += at & 1 // UTF-16 strings begin at even offsets
 		}
 		t.Name = decodeString(clampedSlice(msg, at, n), hdr.isUnicode())
 		t.Disposition = le.Uint32(blk.words[35:])
@@ -364,20 +373,22 @@ func (p *Parser) parseWrite1(c *proto.Context, r *request, blk block, msg []byte
 	switch {
 	case blk.command == cmd1WriteAndX && len(words) >= 24:
 		offset = uint64(le.Uint32(words[6:]))
-		n = int(le.Uint16(words[20:])) | int(le.Uint16(words[18:]))<<16
+		lengthLow := int(le.Uint16(words[20:]))
+		lengthHigh := int(le.Uint16(words[18:]))
+		n = lengthHigh<<16 | lengthLow
 		dataOffset = int(le.Uint16(words[22:]))
 		if len(words) >= 28 {
 			offset |= uint64(le.Uint32(words[24:])) << 32
 		}
-		words = words[4:]
+		words = words[4:] // skip the AndX words, so that the file ID comes first
 	case blk.command == cmd1Write && len(words) >= 10:
 		n = int(le.Uint16(words[2:]))
 		offset = uint64(le.Uint32(words[4:]))
-		dataOffset = blk.bytesOffset + 3
+		dataOffset = blk.bytesOffset + 3 // after a format byte and a 2-byte length
 	case blk.command == cmd1WriteClose && len(words) >= 12:
 		n = int(le.Uint16(words[2:]))
 		offset = uint64(le.Uint32(words[4:]))
-		dataOffset = blk.bytesOffset + 1
+		dataOffset = blk.bytesOffset + 1 // after a padding byte
 	default:
 		return
 	}
@@ -386,7 +397,8 @@ func (p *Parser) parseWrite1(c *proto.Context, r *request, blk block, msg []byte
 	}
 	data := clampedSlice(msg, dataOffset, n)
 	// A handle whose open was not seen may be a pipe too.
-	if r.handle.pipe || r.handle.name == nil && r.handle.share == nil {
+	openNotSeen := r.handle.name == nil && r.handle.share == nil
+	if r.handle.pipe || openNotSeen {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
 			r.handle.pipe = true
 			r.tx = t
@@ -418,7 +430,7 @@ func (p *Parser) parseReadRequest1(r *request, blk block) {
 		if len(words) >= 24 {
 			r.offset |= uint64(le.Uint32(words[20:])) << 32
 		}
-		words = words[4:]
+		words = words[4:] // skip the AndX words, so that the file ID comes first
 	case blk.command == cmd1Read && len(words) >= 10:
 		r.offset = uint64(le.Uint32(words[4:]))
 	default:

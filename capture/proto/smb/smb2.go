@@ -152,16 +152,20 @@ func (p *Parser) reportWrongDirection(c *proto.Context, dir flow.Direction, vers
 
 // streamWrite starts streaming the data of a write. It returns 0 if the message must be buffered instead.
 func (p *Parser) streamWrite(c *proto.Context, side *sideState, hdr *header2, b []byte, size int) int {
-	dataOffset := int(le.Uint16(b[66:]))
-	n := int64(le.Uint32(b[68:]))
-	offset := le.Uint64(b[72:])
+	dataOffset := int(le.Uint16(b[header2Bytes+2:])) // position of the data in the message
+	n := int64(le.Uint32(b[header2Bytes+4:]))        // length of the data
+	offset := le.Uint64(b[header2Bytes+8:])          // position of the data in the file
 	if dataOffset < write2Bytes || int64(dataOffset)+n > int64(size) {
 		return 0
 	}
 	r := p.newRequest2(hdr)
-	file := p.requestHandle(r, hdr, b[80:96])
+	fileID := b[header2Bytes+16 : header2Bytes+32]
+	file := p.requestHandle(r, hdr, fileID)
+	if file == nil {
+		return 0
+	}
 	// Buffer a write to a pipe if the pipe carries DCE/RPC, or if the write is small enough to begin it.
-	if file == nil || file.pipe && (file.rpc != nil || int(n) <= maxTokenBytes) {
+	if file.pipe && (file.rpc != nil || int(n) <= maxTokenBytes) {
 		return 0
 	}
 	transfer := p.beginWrite(c, r, file, offset, int(n))
@@ -173,17 +177,21 @@ func (p *Parser) streamWrite(c *proto.Context, side *sideState, hdr *header2, b 
 
 // streamRead starts streaming the data of a read response. It returns 0 if the message must be buffered instead.
 func (p *Parser) streamRead(c *proto.Context, side *sideState, hdr *header2, b []byte, size int) int {
-	dataOffset := int(b[66])
-	n := int64(le.Uint32(b[68:]))
+	dataOffset := int(b[header2Bytes+2])      // position of the data in the message
+	n := int64(le.Uint32(b[header2Bytes+4:])) // length of the data
 	if dataOffset < read2Bytes || int64(dataOffset)+n > int64(size) {
 		return 0
 	}
 	// Leave the request pending until it is certain that the response is streamed.
-	r := p.findPending(2, hdr.id, cmd2Read, true)
-	if r == nil || r.handle == nil || r.handle.pipe && (r.handle.rpc != nil || int(n) <= maxTokenBytes) {
+	r := p.findPending(2, hdr.id, cmd2Read, true /* keep */)
+	if r == nil || r.handle == nil {
 		return 0
 	}
-	p.findPending(2, hdr.id, cmd2Read, false)
+	// Buffer a read from a pipe under the same conditions as a write.
+	if r.handle.pipe && (r.handle.rpc != nil || int(n) <= maxTokenBytes) {
+		return 0
+	}
+	p.findPending(2, hdr.id, cmd2Read, false /* keep */) // removes the request from the pending list
 	transfer := p.beginRead(c, r, int(n), hdr.status)
 	side.beginBulk(transfer, dataOffset-read2Bytes, int(n), size-dataOffset-int(n))
 	side.consume(read2Bytes)
@@ -205,7 +213,8 @@ func (p *Parser) beginWrite(c *proto.Context, r *request, file *handle, offset u
 	transfer := p.transferFor(c, file, flow.ToServer, r, offset)
 	r.tx = transfer.tx
 	r.handle = file
-	if p.maxWrite > 0 && n > int(p.maxWrite) || n > maxIOBytes {
+	overNegotiatedMax := p.maxWrite > 0 && n > int(p.maxWrite)
+	if overNegotiatedMax || n > maxIOBytes {
 		transfer.tx.Anomaly("write_request_too_large")
 	}
 	transfer.beginPiece(offset, n)
@@ -217,7 +226,8 @@ func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *
 	transfer := p.transferFor(c, r.handle, flow.ToClient, r, r.offset)
 	transfer.tx.Status = status
 	transfer.tx.Answered = true
-	if p.maxRead > 0 && n > int(p.maxRead) || n > maxIOBytes {
+	overNegotiatedMax := p.maxRead > 0 && n > int(p.maxRead)
+	if overNegotiatedMax || n > maxIOBytes {
 		transfer.tx.Anomaly("read_response_too_large")
 	}
 	if transfer.file.IsEmpty() {

@@ -20,6 +20,14 @@ const (
 // transformBytes is the header of an encrypted message (MS-SMB2 2.2.41).
 const transformBytes = 52
 
+// The byte before "SMB" at the start of a message identifies its protocol.
+const (
+	protocolCompressed = 0xfc
+	protocolEncrypted  = 0xfd
+	protocolSMB2       = 0xfe
+	protocolSMB1       = 0xff
+)
+
 // sideState is the framing state of one direction. A record is one NetBIOS session packet, which holds one or more SMB
 // messages.
 type sideState struct {
@@ -111,9 +119,13 @@ func (s *sideState) resync(b []byte) int {
 		}
 		at += i
 		start := at - 1 - nbssBytes
-		// Accept a valid protocol byte that follows a session message header with a length of at least 32.
-		if start >= 0 && (b[at-1] == 0xff || b[at-1] == 0xfe || b[at-1] == 0xfd || b[at-1] == 0xfc) && b[start] == 0 &&
-			(b[start+1] != 0 || b[start+2] != 0 || b[start+3] >= 32) {
+		// The protocol byte must be valid, and must follow the header of a session message.
+		if start < 0 || b[at-1] < protocolCompressed || b[start] != nbssMessage {
+			continue
+		}
+		// The record must be long enough for the shortest SMB header.
+		length := int(b[start+1])<<16 | int(b[start+2])<<8 | int(b[start+3])
+		if length >= header1Bytes {
 			s.needsResync = false
 			return start
 		}
@@ -135,18 +147,16 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		return side.consumeBulk(b)
 	}
 	switch b[0] {
-	// The first byte selects the protocol: 0xfe is SMB 2, and 0xff is SMB 1.
-	case 0xfe:
+	case protocolSMB2:
 		return p.parseMessage2(c, dir, b)
-	case 0xff:
+	case protocolSMB1:
 		c.Frames.Record("smb1.pdu", "smb1.hdr", "smb1.data", b, header1Bytes, side.left)
 		return p.parseMessage1(c, dir, b)
-	// An encrypted message. 0xfc is a compressed one.
-	case 0xfd:
+	case protocolEncrypted:
 		c.Frames.Record("smb3.pdu", "smb3.hdr", "smb3.data", b, transformBytes, side.left)
-		p.reportOpaque(c, dir, true)
-	case 0xfc:
-		p.reportOpaque(c, dir, false)
+		p.reportOpaque(c, dir, true /* encrypted */)
+	case protocolCompressed:
+		p.reportOpaque(c, dir, false /* encrypted */)
 	default:
 		c.Malformed++
 		p.reportMalformed(c, dir)
@@ -295,7 +305,7 @@ func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	}
 	for _, r := range p.pending {
 		if r.handle != nil && !r.handle.hasID {
-			r.handle.close(false)
+			r.handle.close(false /* complete */)
 		}
 		if r.tx != nil && r.tx.files[0] == nil && r.tx.files[1] == nil {
 			r.tx.end(dir)
@@ -303,7 +313,7 @@ func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	}
 	for _, o := range p.handles {
 		if transfer := o.transfers[dir]; transfer != nil {
-			transfer.close(false)
+			transfer.close(false /* complete */)
 			o.transfers[dir] = nil
 		}
 	}

@@ -31,7 +31,9 @@ func (p *Parser) parsePipeRequest1(c *proto.Context, r *request, blk block, msg 
 		return
 	}
 	r.handle = p.findOrAddHandle(r, handleID1(words[30:]))
-	data := clampedSlice(msg, int(le.Uint16(words[24:])), int(le.Uint16(words[22:])))
+	dataLength := int(le.Uint16(words[22:]))
+	dataOffset := int(le.Uint16(words[24:]))
+	data := clampedSlice(msg, dataOffset, dataLength)
 	if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
 		r.handle.pipe = true
 		r.tx = t
@@ -44,7 +46,9 @@ func (p *Parser) parsePipeResponse1(c *proto.Context, r *request, blk block, msg
 	if r.handle == nil || r.handle.rpc == nil || len(words) < transRespFixed {
 		return
 	}
-	p.feedRPC(c, r.handle, flow.ToClient, r, clampedSlice(msg, int(le.Uint16(words[14:])), int(le.Uint16(words[12:]))))
+	dataLength := int(le.Uint16(words[12:]))
+	dataOffset := int(le.Uint16(words[14:]))
+	p.feedRPC(c, r.handle, flow.ToClient, r, clampedSlice(msg, dataOffset, dataLength))
 }
 
 // parseTrans2 reads renames and deletions through set-path-info and set-file-info.
@@ -62,21 +66,29 @@ func (p *Parser) parseTrans2(c *proto.Context, r *request, hdr *header1, blk blo
 	var name []byte
 	switch {
 	case subcommand == trans2SetPath && len(params) >= 6:
+		// The parameters are the information level, four reserved bytes and the file name.
 		level = le.Uint16(params)
 		name, _ = readCString(params, 6, hdr.isUnicode())
 	case subcommand == trans2SetFile && len(params) >= 4:
+		// The parameters are the file ID and the information level.
 		level = le.Uint16(params[2:])
 		r.handle = p.findHandle(handleID1(params))
 	default:
 		return
 	}
+	const (
+		deleteFlag    = 1  // in the first data byte of a disposition
+		newNameOffset = 12 // in the data of a rename
+	)
+	isDisposition := level == levelDispose || level == levelDisposePassthrough
 	switch {
-	case (level == levelDispose || level == levelDisposePassthrough) && len(data) >= 1 && data[0]&1 != 0:
+	case isDisposition && len(data) >= 1 && data[0]&deleteFlag != 0:
 		r.tx = p.begin(c, r)
 		r.tx.Delete = true
-	case level == levelRename && len(data) >= 12:
+	case level == levelRename && len(data) >= newNameOffset:
 		r.tx = p.begin(c, r)
-		r.tx.NewName = decodeString(clampedSlice(data, 12, int(le.Uint32(data[8:])&0xffffff)), hdr.isUnicode())
+		newNameLength := int(le.Uint32(data[8:]) & low24Bits)
+		r.tx.NewName = decodeString(clampedSlice(data, newNameOffset, newNameLength), hdr.isUnicode())
 	default:
 		return
 	}

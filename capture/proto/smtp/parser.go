@@ -162,8 +162,9 @@ func (p *Parser) readCommandLine(b []byte) int {
 		p.tx.Anomaly("invalid_pipelined_sequence")
 	}
 	// A SASL response is not queued: its reply belongs to the AUTH command that is already waiting.
-	if len(p.waiting) < waitingMax && !(p.mode == modeSASL && verb == verbOther) {
-		p.waiting = append(p.waiting, pendingCommand{verb, p.tx})
+	isSASLResponse := p.mode == modeSASL && verb == verbOther
+	if len(p.waiting) < waitingMax && !isSASLResponse {
+		p.waiting = append(p.waiting, pendingCommand{verb: verb, tx: p.tx})
 	}
 	return n
 }
@@ -323,7 +324,7 @@ func (p *Parser) endData() {
 	p.mode = modeCommands
 	p.lines[flow.ToServer].Reset()
 	if len(p.waiting) < waitingMax {
-		p.waiting = append(p.waiting, pendingCommand{verbDataEnd, p.tx})
+		p.waiting = append(p.waiting, pendingCommand{verb: verbDataEnd, tx: p.tx})
 	}
 	p.endMail()
 }

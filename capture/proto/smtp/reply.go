@@ -36,16 +36,24 @@ func (p *Parser) readReplyLine(b []byte) (int, proto.Verdict) {
 	}
 	if !p.greetingSeen {
 		p.greetingSeen = true
-		if code != 220 {
+		if code != codeReady {
 			t.Anomaly("no_server_welcome_message")
 		}
 		// A greeting answers no command. Any other first reply may be for a command that is waiting.
-		if len(p.waiting) == 0 || code == 220 {
+		if len(p.waiting) == 0 || code == codeReady {
 			return n, proto.Continue
 		}
 	}
 	return n, p.handleReply(code)
 }
+
+// Reply codes that the parser acts on (RFC 5321 4.2.3, RFC 4954).
+const (
+	codeReady         = 220 // the greeting, and the acceptance of STARTTLS
+	codeAuthChallenge = 334
+	codeStartMail     = 354
+	codeClosing       = 421
+)
 
 // replyTx returns the transaction a line of the server belongs to.
 func (p *Parser) replyTx() *Transaction {
@@ -75,35 +83,35 @@ func parseReplyCode(b []byte) (code int, last, ok bool) {
 // handleReply applies a complete reply to the oldest pending command.
 func (p *Parser) handleReply(code int) proto.Verdict {
 	if len(p.waiting) == 0 {
-		if !p.repliesLost && code != 421 && code != 334 { // the server may close the session unprompted
+		if !p.repliesLost && code != codeClosing && code != codeAuthChallenge { // the server may close the session unprompted
 			p.currentTx().Anomaly("unable_to_match_reply_with_request")
 		}
 		return proto.Continue
 	}
 	cmd := p.waiting[0]
-	if code == 334 { // a challenge: the final answer to AUTH is still to come
-		if cmd.verb == verbAuth || cmd.verb == verbOther {
-			p.mode = modeSASL
-			return proto.Continue
-		}
+	mayBeAuth := cmd.verb == verbAuth || cmd.verb == verbOther
+	if code == codeAuthChallenge && mayBeAuth {
+		// The command stays pending, because the final answer to AUTH is still to come.
+		p.mode = modeSASL
+		return proto.Continue
 	}
-	p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
-	if p.mode == modeSASL && (cmd.verb == verbAuth || cmd.verb == verbOther) {
+	p.waiting = append(p.waiting[:0], p.waiting[1:]...) // remove cmd
+	if p.mode == modeSASL && mayBeAuth {
 		p.mode = modeCommands
 	}
 	switch cmd.verb {
 	case verbStartTLS:
-		if code == 220 {
+		if code == codeReady {
 			p.acceptStartTLS(cmd.tx)
 			return proto.Continue
 		}
 		cmd.tx.Anomaly("tls_rejected")
 	case verbDataStart:
 		switch {
-		case code == 354 && p.mode == modeDataPending:
+		case code == codeStartMail && p.mode == modeDataPending:
 			p.mode = modeData
 			p.startMail()
-		case code != 354:
+		case code != codeStartMail:
 			cmd.tx.Anomaly("data_command_rejected")
 			if p.mode == modeDataPending {
 				p.mode = modeCommands
