@@ -53,11 +53,11 @@ func (m *Message) parseStartLine(b []byte) bool {
 	}
 	m.Request = true
 	method, rest, ok := bytes.Cut(b, []byte{' '})
-	uri, version, ok2 := bytes.Cut(rest, []byte{' '})
+	uri, version, hasVersion := bytes.Cut(rest, []byte{' '})
 	m.Method = method
 	m.URI = uri
 	m.Version = bytes.TrimSpace(version)
-	return ok && ok2 && isMethodToken(method) && len(uri) > 0 && line.HasFold(m.Version, "SIP/")
+	return ok && hasVersion && isMethodToken(method) && len(uri) > 0 && line.HasFold(m.Version, "SIP/")
 }
 
 // isMethodToken reports whether b is a valid method name.
