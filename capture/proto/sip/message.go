@@ -87,6 +87,7 @@ func (m *Message) parseHeaders(b []byte) {
 			f := &m.Fields[len(m.Fields)-1]
 			l = bytes.TrimSpace(l)
 			if len(l) > 0 && len(f.Value)+len(l) < fieldBytesMax {
+				// Capping the capacity makes append copy the value instead of writing in place.
 				f.Value = append(append(f.Value[:len(f.Value):len(f.Value)], ' '), l...)
 			}
 			continue
@@ -253,6 +254,7 @@ func (m *Message) extractSDP() {
 // findBodyStart returns the offset after the first empty line, or -1 if there is none. from is the number of bytes
 // already searched.
 func findBodyStart(b []byte, from int) int {
+	// Start three bytes early, because "\n\r\n" may straddle the end of the bytes already searched.
 	for i := max(from-3, 0); i < len(b); i++ {
 		k := bytes.IndexByte(b[i:], '\n')
 		if k < 0 {
