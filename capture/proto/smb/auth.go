@@ -94,11 +94,11 @@ func parseKerberos(token []byte) *Kerberos {
 	if k := parseAPRequest(in.Rest()); k != nil { // Kerberos without SPNEGO around it
 		return k
 	}
-	init, ok := in.Optional(ber.Explicit(0))
+	negTokenInit, ok := in.Optional(ber.Explicit(0))
 	if !ok {
 		return nil
 	}
-	in = init.Inside()
+	in = negTokenInit.Inside()
 	seq, err := in.Expect(ber.Sequence)
 	if err != nil {
 		return nil

@@ -197,10 +197,10 @@ func (p *Parser) parseReadResponse1(c *proto.Context, r *request, hdr *header1, 
 		}
 		return
 	}
-	w := p.beginRead(c, r, n, hdr.status)
-	w.write(data)
+	transfer := p.beginRead(c, r, n, hdr.status)
+	transfer.write(data)
 	if len(data) < n {
-		w.markLost(n - len(data))
+		transfer.markLost(n - len(data))
 	}
-	w.finishPiece()
+	transfer.finishPiece()
 }

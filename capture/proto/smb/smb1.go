@@ -163,14 +163,14 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 
 // walkChain calls visit for each command of a message until visit returns false. It returns false if a command is
 // truncated.
-func walkChain(msg []byte, first uint8, visit func(blk block) bool) bool {
+func walkChain(msg []byte, first uint8, handleBlock func(blk block) bool) bool {
 	at, command := header1Bytes, first
 	for range chainMax {
 		blk, ok := blockAt(msg, at, command)
 		if !ok {
 			return false
 		}
-		if !visit(blk) {
+		if !handleBlock(blk) {
 			return true
 		}
 		// The words of an AndX command begin with the next command, a reserved byte and that command's offset.

@@ -264,23 +264,23 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 	if !side.inBulk {
 		side.skip(side.left)
 	}
-	k := min(side.pad, toSkip)
-	side.pad = side.pad - k
-	toSkip = toSkip - k
-	side.left = side.left - k
-	k = min(side.data, toSkip)
-	if k > 0 {
+	skipped := min(side.pad, toSkip)
+	side.pad = side.pad - skipped
+	toSkip = toSkip - skipped
+	side.left = side.left - skipped
+	skipped = min(side.data, toSkip)
+	if skipped > 0 {
 		if side.transfer != nil {
-			side.transfer.markLost(k)
+			side.transfer.markLost(skipped)
 		}
-		side.data = side.data - k
-		toSkip = toSkip - k
-		side.left = side.left - k
+		side.data = side.data - skipped
+		toSkip = toSkip - skipped
+		side.left = side.left - skipped
 		side.finishPieceIfDone()
 	}
-	k = min(side.tail, toSkip)
-	side.tail = side.tail - k
-	side.left = side.left - k
+	skipped = min(side.tail, toSkip)
+	side.tail = side.tail - skipped
+	side.left = side.left - skipped
 	side.inBulk = side.pad+side.data+side.tail > 0
 	p.dropRPCFragments(dir)
 	return proto.Continue
@@ -311,10 +311,10 @@ func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 			r.tx.end(dir)
 		}
 	}
-	for _, o := range p.handles {
-		if transfer := o.transfers[dir]; transfer != nil {
+	for _, h := range p.handles {
+		if transfer := h.transfers[dir]; transfer != nil {
 			transfer.close(false /* complete */)
-			o.transfers[dir] = nil
+			h.transfers[dir] = nil
 		}
 	}
 	for _, t := range p.calls {
