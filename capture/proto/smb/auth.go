@@ -36,6 +36,7 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 		return nil, 0, true
 	}
 	b := token[at:]
+	// A message begins with the 8-byte signature and a 4-byte message type.
 	if len(b) < 12 {
 		return nil, 0, false
 	}
@@ -83,6 +84,7 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 // parseKerberos finds the ticket in a SPNEGO token (RFC 4178 4.2, RFC 4121 4.1); nil when there is none.
 func parseKerberos(token []byte) *Kerberos {
 	r := ber.NewReader(token[:min(len(token), maxTokenBytes)])
+	// A GSS-API token has the tag APPLICATION 0. It holds the OID of a mechanism, followed by that mechanism's token.
 	e, err := r.Expect(ber.Application(0))
 	if err != nil {
 		return nil
@@ -117,6 +119,7 @@ func parseKerberos(token []byte) *Kerberos {
 		if !ok {
 			return nil
 		}
+		// The mechToken is itself a GSS-API token.
 		gss := ber.NewReader(s.Octets())
 		g, err := gss.Expect(ber.Application(0))
 		if err != nil {

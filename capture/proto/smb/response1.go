@@ -62,6 +62,8 @@ func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk 
 	case cmd1Negotiate:
 		p.parseNegotiateResponse1(t, hdr, blk)
 	case cmd1SessionSetup:
+		// With extended security there are four words, and a security token precedes the names of the operating system
+		// and the LAN manager. Without it there are three words.
 		at := blk.bytesOffset
 		if len(words) >= 8 {
 			n := int(le.Uint16(words[6:]))
@@ -85,6 +87,7 @@ func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk 
 			id = uint32(le.Uint16(words[2:]))
 		}
 		t.Tree = id
+		// SMB 1 trees are stored under session 0.
 		p.addTree(0, id, r.share, t.Pipe || t.ShareType == "PIPE")
 	case cmd1NTCreate, cmd1OpenAndX, cmd1Open, cmd1Create, cmd1CreateNew:
 		if !hdr.ok() {
@@ -124,6 +127,7 @@ func (p *Parser) parseNegotiateResponse1(t *Transaction, hdr *header1, blk block
 	} else if n != 0xffff && len(p.dialects) > 0 {
 		t.Anomaly("negotiate_malformed_dialects")
 	}
+	// In the 17-word response with extended security, the bytes begin with the server's GUID.
 	if len(blk.words) == 34 && len(blk.bytes) >= 16 && hdr.flags2&flag1Extended != 0 {
 		t.ServerGUID = bigEndianGUID(blk.bytes)
 		t.HasServer = true
@@ -143,6 +147,8 @@ func serviceType(s []byte) string {
 	return ""
 }
 
+// parseOpenResponse1 reads the file ID, size and times from the response to an open or create, and registers the
+// handle. Each command has its own layout of parameter words ([MS-CIFS] 2.2.4).
 func (p *Parser) parseOpenResponse1(r *request, blk block) {
 	t, words := r.tx, blk.words
 	if r.handle == nil {

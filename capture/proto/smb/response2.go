@@ -11,14 +11,14 @@ const (
 	statusBufferOverflow = 0x80000005
 )
 
-// isSuccess reports whether a status is a success, or a warning that carries data.
+// isSuccess reports whether a status is a success, or a warning that carries data. The top two bits of a status are its
+// severity, which is 0 for success.
 func isSuccess(status uint32) bool { return status>>30 == 0 || status == statusBufferOverflow }
 
 // parseResponse2 parses an SMB 2 response. Field offsets in this file are those of the response structures in [MS-SMB2]
 // 2.2.
 func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
-	// An interim response leaves its request in the pending list, which is what the last argument of findPending
-	// selects.
+	// An interim response leaves its request in the pending list. The first argument of findPending is the SMB version.
 	if hdr.status == statusPending && hdr.flags&flag2Async != 0 {
 		if r := p.findPending(2, hdr.id, hdr.command, true /* keep */); r != nil && r.tx != nil && !r.tx.Answered {
 			r.tx.Status = hdr.status
@@ -81,6 +81,7 @@ func recordResponse2(t *Transaction, hdr *header2) {
 	if hdr.session != 0 {
 		t.Session = hdr.session
 	}
+	// An asynchronous header has no tree ID, and an ID of all ones is only a placeholder.
 	if hdr.tree != 0 && hdr.flags&flag2Async == 0 && hdr.tree != 0xffffffff {
 		t.Tree = hdr.tree
 	}

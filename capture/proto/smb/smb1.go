@@ -93,7 +93,8 @@ type block struct {
 	bytesOffset int // offset of bytes in the message
 }
 
-// blockAt parses the parameter words and bytes at an offset of a message.
+// blockAt parses the parameter words and bytes at an offset of a message. The layout is a 1-byte word count, the 2-byte
+// words, a 2-byte byte count, and the bytes.
 func blockAt(msg []byte, at int, command uint8) (blk block, ok bool) {
 	if at >= len(msg) {
 		return blk, false
@@ -161,8 +162,8 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 	return side.consume(size)
 }
 
-// walkChain calls visit for each command of a message until visit returns false. It returns false if a command is
-// truncated.
+// walkChain calls handleBlock for each command of a message until handleBlock returns false. It returns false if a
+// command is truncated.
 func walkChain(msg []byte, first uint8, handleBlock func(blk block) bool) bool {
 	at, command := header1Bytes, first
 	for range chainMax {
@@ -190,7 +191,7 @@ func walkChain(msg []byte, first uint8, handleBlock func(blk block) bool) bool {
 
 // parseRequests1 reads the requests of a message.
 func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
-	var opened *handle // by an earlier command of the chain
+	var opened *handle // opened is the handle that an earlier command of the chain opened.
 	complete := walkChain(msg, hdr.command, func(blk block) bool {
 		r := &request{
 			version:   1,
@@ -220,7 +221,7 @@ func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 			r.tx = p.begin(c, r)
 			p.parseRequestFields1(r, hdr, blk, msg)
 			r.tx.advance(flow.ToServer, Done)
-			// has no response of its own
+			// A secondary request has no response of its own.
 			if blk.command == cmd1Trans2Secondary || blk.command == cmd1NTTransactSecondary {
 				r.tx.end(flow.ToClient)
 				return false
@@ -365,7 +366,8 @@ func (p *Parser) parseSessionSetup1(t *Transaction, hdr *header1, blk block, msg
 	t.Manager[flow.ToServer], _ = readCString(msg, at, hdr.isUnicode())
 }
 
-// parseWrite1 reads the three kinds of writes.
+// parseWrite1 parses the three kinds of write request. Each has its own layout of parameter words ([MS-CIFS] 2.2.4).
+// offset is the position in the file, and dataOffset is the position of the data in the message.
 func (p *Parser) parseWrite1(c *proto.Context, r *request, blk block, msg []byte) {
 	var offset uint64
 	var dataOffset, n int

@@ -87,6 +87,7 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	c.Frames.Record("smb2.pdu", "smb2.hdr", "smb2.data", b, header2Bytes, size)
 	response := hdr.flags&flag2Response != 0
 	switch {
+	// The data of a large write or read is streamed to its file instead of being buffered.
 	case dir == flow.ToServer && !response && hdr.command == cmd2Write && size >= write2Bytes+minStreamedBytes:
 		if len(b) < write2Bytes {
 			return 0

@@ -76,7 +76,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// parseSessionHeader reads the session header.
+// parseSessionHeader parses a NetBIOS session header: a packet type and a 3-byte big-endian length. It returns the
+// number of bytes consumed.
 func (p *Parser) parseSessionHeader(c *proto.Context, side *sideState, b []byte) int {
 	if len(b) < nbssBytes {
 		return 0
@@ -245,6 +246,7 @@ func (s *sideState) finishPieceIfDone() {
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	side := &p.sides[dir]
+	// If the unconsumed bytes begin a record, its header shows whether the gap ends inside that record.
 	if !side.inBulk && side.left == 0 && !side.needsResync && len(rest) >= nbssBytes {
 		p.parseSessionHeader(c, side, rest)
 		rest = rest[nbssBytes:]

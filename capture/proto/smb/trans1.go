@@ -55,6 +55,7 @@ func (p *Parser) parsePipeResponse1(c *proto.Context, r *request, blk block, msg
 func (p *Parser) parseTrans2(c *proto.Context, r *request, hdr *header1, blk block, msg []byte) {
 	defer p.addPending(r)
 	words := blk.words
+	// Byte 26 is the number of setup words. The first setup word is the subcommand.
 	if len(words) < transFixed+2 || words[26] < 1 {
 		return
 	}
