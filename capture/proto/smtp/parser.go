@@ -158,6 +158,7 @@ func (p *Parser) readCommandLine(b []byte) int {
 	p.c.Frames.Mark("command_line", b, 0, n)
 	p.c.Frames.Mark("command_line", b, 0, len(l.Text))
 	p.tx.Touch(flow.ToServer)
+	// A client must wait for the reply to STARTTLS before it sends another command.
 	if len(p.waiting) > 0 && p.waiting[len(p.waiting)-1].verb == verbStartTLS && verb != verbStartTLS {
 		p.tx.Anomaly("invalid_pipelined_sequence")
 	}
@@ -288,7 +289,8 @@ func (p *Parser) readMailLine(b []byte) int {
 	return i + 1
 }
 
-// writeMailLine passes a line to the mail reader, with dot-stuffing removed (RFC 5321 4.5.2).
+// writeMailLine passes a line to the mail reader, with dot-stuffing removed (RFC 5321 4.5.2). end is the line ending,
+// or nil if the line is unfinished.
 func (p *Parser) writeMailLine(b, end []byte) {
 	if p.atLineStart && len(b) > 0 && b[0] == '.' {
 		b = b[1:]
