@@ -83,7 +83,8 @@ func parseReplyCode(b []byte) (code int, last, ok bool) {
 // handleReply applies a complete reply to the oldest pending command.
 func (p *Parser) handleReply(code int) proto.Verdict {
 	if len(p.waiting) == 0 {
-		if !p.repliesLost && code != codeClosing && code != codeAuthChallenge { // the server may close the session unprompted
+		// the server may close the session unprompted
+		if !p.repliesLost && code != codeClosing && code != codeAuthChallenge {
 			p.currentTx().Anomaly("unable_to_match_reply_with_request")
 		}
 		return proto.Continue
