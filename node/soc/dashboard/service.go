@@ -73,7 +73,7 @@ func (s *Service) Situation(
 	if err != nil {
 		return api.Situation{}, err
 	}
-	// Rough means that a limit was exceeded, so the counts are lower bounds.
+	// LowerBounds means that a limit was exceeded, so the counts are lower bounds.
 	out := api.Situation{Since: w.hourStart, Counting: !complete, LowerBounds: s.overflowed}
 	s.sumHours(&out, w, include)
 	s.sumMinutes(&out, include)

@@ -66,7 +66,7 @@ func (s *Service) sumHours(out *api.Situation, w window, include func(string) bo
 }
 
 // sumMinutes fills in the most frequent values of the last hour, for the origin sites that include accepts. It sets
-// Rough if a limit was exceeded, so that the counts are only lower bounds.
+// LowerBounds if a limit was exceeded.
 func (s *Service) sumMinutes(out *api.Situation, include func(string) bool) {
 	sums := [numAspects]map[string]uint64{{}, {}, {}, {}, {}, {}}
 	for _, m := range s.minutes {
