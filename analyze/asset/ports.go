@@ -54,7 +54,15 @@ func (p Ports) List() (list []uint16, err error) {
 
 // Has reports whether a port is in the list. It returns false for a malformed list.
 func (p Ports) Has(port uint16) (has bool) {
-	return p != "" && p.ranges(func(from, to int) { has = has || from <= int(port) && int(port) <= to }) == nil && has
+	if p == "" {
+		return false
+	}
+	err := p.ranges(func(from, to int) {
+		if from <= int(port) && int(port) <= to {
+			has = true
+		}
+	})
+	return err == nil && has
 }
 
 // with returns the union of two lists, or only more if the union would be too long.

@@ -113,8 +113,12 @@ func (sw Switches) With(next Switch, all []Detection) Switches {
 			return true
 		}
 		selected := slices.DeleteFunc(slices.Clone(all), func(d Detection) bool { return !s.Selector.Selects(&d) })
-		return s.Selector != All && len(selected) > 0 &&
-			!slices.ContainsFunc(selected, func(d Detection) bool { return !next.Selector.Selects(&d) })
+		if s.Selector == All || len(selected) == 0 {
+			return false
+		}
+		// s is overridden if next selects every detection that s selects.
+		missedByNext := func(d Detection) bool { return !next.Selector.Selects(&d) }
+		return !slices.ContainsFunc(selected, missedByNext)
 	}
 	return append(slices.DeleteFunc(slices.Clone(sw), overridden), next)
 }

@@ -295,7 +295,8 @@ func pathTemplate(target string) string {
 	segments := strings.Split(target, "/")
 	for i, s := range segments {
 		version := len(s) == 2 && s[0] == 'v' && unicode.IsDigit(rune(s[1]))
-		if !version && (len(s) > 32 || strings.Trim(s, "abcdefghijklmnopqrstuvwxyz._-") != "") {
+		isPlainWord := len(s) <= 32 && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz._-") == ""
+		if !version && !isPlainWord {
 			segments[i] = "*"
 		}
 	}

@@ -263,7 +263,9 @@ func (i *checkInput) checkAddressCount() *finding {
 
 func (i *checkInput) checkDormant() *finding {
 	// Seen is the time of the actor's latest act that was not refused.
-	if away := i.At.Sub(i.actor.Seen); i.Role != "" && !i.Refused && !i.actor.Seen.IsZero() && away > dormantAfter {
+	away := i.At.Sub(i.actor.Seen)
+	wasDormant := !i.actor.Seen.IsZero() && away > dormantAfter
+	if i.Role != "" && !i.Refused && wasDormant {
 		return newFinding(DormantAccount, "not used for %d days", "已有 %d 天未使用", int(away.Hours()/24))
 	}
 	return nil

@@ -120,7 +120,9 @@ func (d *Day) count(a *Act, alerts int) {
 		Sensitive: a.Sensitive,
 		Alerts:    int64(alerts),
 	}
-	if len(a.terms.Networks) > 0 { // on an internal network, an address identifies a workstation
+	// If use is restricted to certain networks, clients are internal and an address identifies a workstation. The
+	// actor then stands in for a missing account.
+	if len(a.terms.Networks) > 0 {
 		u.Account = cmp.Or(u.Account, a.Actor())
 	}
 	switch {

@@ -222,9 +222,10 @@ func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if request := !act.Database && act.Method != ""; request && fromLog {
+	isRequest := !act.Database && act.Method != ""
+	if isRequest && fromLog {
 		w.lastLoggedRequest = act.At
-	} else if request && act.At.Sub(w.lastLoggedRequest).Abs() < time.Hour {
+	} else if isRequest && act.At.Sub(w.lastLoggedRequest).Abs() < time.Hour {
 		// The system also logs its requests, with their accounts, so skip the copy seen in traffic.
 		return nil
 	}

@@ -134,11 +134,13 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 		r = RolesOf(f.toAlert(), nil)
 	}
 	unknown := r.Attacker == alert.SideUnknown && r.Victim == alert.SideUnknown
+	onlyVictimKnown := r.Victim == alert.SideSource && r.Attacker == alert.SideUnknown
+	isInternalDNSQuery := unknown && f.Port == dnsPort && !source.isPublic()
 	switch {
 	case source.name == "":
+		// The finding concerns a single host, so there is no other end.
 		return target, party{}, true
-	case r.Victim == alert.SideSource && r.Attacker == alert.SideUnknown,
-		unknown && f.Port == dnsPort && !source.isPublic():
+	case onlyVictimKnown, isInternalDNSQuery:
 		return source, party{}, true // neither a resolver nor the host that logged a DNS query is an attacker
 	case r.Victim == alert.SideSource:
 		outward = true

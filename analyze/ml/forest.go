@@ -40,8 +40,11 @@ func (f *Forest) Check() error {
 			return fmt.Errorf("tree %d has %d nodes; 1 to %d are allowed", t, len(tree), nodesMax)
 		}
 		for i, n := range tree {
-			if next := int(n.Next); next != 0 &&
-				(next <= i || next+1 >= len(tree) || int(n.Feature) >= len(f.Features)) {
+			next := int(n.Next)
+			isSplit := next != 0
+			childrenValid := next > i && next+1 < len(tree)
+			featureValid := int(n.Feature) < len(f.Features)
+			if isSplit && (!childrenValid || !featureValid) {
 				return fmt.Errorf("tree %d, node %d: a split must name a feature and two later nodes", t, i)
 			}
 		}

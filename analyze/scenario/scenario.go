@@ -62,11 +62,11 @@ type step struct {
 	by        []field
 	last      bool // of its scenario
 
-	gauge  string // its key in gauges
-	of     field  // the field that the gauge reads, if any
-	count  int
-	leak   time.Duration
-	limits baseline.Limits
+	gauge  string          // its key in gauges
+	of     field           // the field that the gauge reads, if any
+	count  int             // events at which a bucket or a periodicity gauge triggers
+	leak   time.Duration   // time in which one event drains from a bucket
+	limits baseline.Limits // thresholds of the gauges that learn a baseline
 }
 
 // id identifies the saved state of step i. It leaves out the match and the limits, so that tuning them keeps the learnt

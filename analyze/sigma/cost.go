@@ -23,7 +23,9 @@ func (ev *Evaluator) evalMeasured(r int32, hit func(int32)) {
 	ok := ev.eval(&ev.m.conds[r])
 	c.Time += time.Since(start)
 	c.Judged++
-	c.Always = c.Always || ev.triggeredIn[r] != ev.generation
+	// The generation identifies the current event. A rule that is evaluated without being triggered has no trigger.
+	triggeredByEvent := ev.triggeredIn[r] == ev.generation
+	c.Always = c.Always || !triggeredByEvent
 	if ok {
 		c.Matched++
 		hit(r)

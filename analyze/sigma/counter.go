@@ -104,10 +104,12 @@ func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found fun
 			ok = present
 			h.Value = maphash.String(c.seed, v)
 		case rule.ValueSum, rule.ValueAverage, rule.ValuePercentile, rule.ValueMedian:
+			// The event must have the value field, and it must be a number. See groupKey for heads and links.
 			ok = len(input.values) > 0 && ev.heads[input.values[0]] != 0
 			if ok {
+				firstLink := ev.links[ev.heads[input.values[0]]]
 				var n rule.Exact
-				n, ok = ev.number(ev.links[ev.heads[input.values[0]]].field)
+				n, ok = ev.number(firstLink.field)
 				// Near is the number as a float64.
 				h.Number = n.Near
 			}

@@ -14,8 +14,8 @@ type slot uint32
 // cond is a compiled condition.
 type cond struct {
 	op   rule.Op
-	atom int32 // of rule.Is
-	of   []cond
+	atom int32  // of rule.Is
+	of   []cond // the operands of any other operator
 }
 
 // matcher holds the compiled rules for the events of one origin (log source). It is immutable once built. An atom is
@@ -25,14 +25,14 @@ type matcher struct {
 	rules       []*Rule
 	conds       []cond
 	atoms       []atom
-	triggers    [][]int32      // by atom: the rules that it triggers
-	inputs      [][]boundInput // by rule: the correlations it counts for
-	always      []int32        // rules without a trigger
-	slots       []*index       // by slot; nil where nothing is looked up
-	byName      [][]slot       // by event.Name
-	byText      map[string][]slot
-	hasKeywords bool // some rule has keywords
-	isFallback  bool // for all log sources that have no matcher of their own
+	triggers    [][]int32         // by atom: the rules that it triggers
+	inputs      [][]boundInput    // by rule: the correlations it counts for
+	always      []int32           // rules without a trigger
+	slots       []*index          // by slot; nil where nothing is looked up
+	byName      [][]slot          // by event.Name
+	byText      map[string][]slot // like byName, for fields that have no event.Name
+	hasKeywords bool              // some rule has keywords
+	isFallback  bool              // for all log sources that have no matcher of their own
 }
 
 // build compiles the rules for events of one origin.

@@ -209,14 +209,14 @@ var eventTimeFields = map[string]bool{
 func fieldNames(field string, o Origin) []string {
 	var all []string
 	add := func(names ...string) {
-		for _, mapping := range names {
-			if !slices.Contains(all, mapping) {
-				all = append(all, mapping)
+		for _, name := range names {
+			if !slices.Contains(all, name) {
+				all = append(all, name)
 			}
 		}
 	}
-	if mapping, ok := event.LookupAlias(field); ok {
-		add(mapping.String())
+	if target, ok := event.LookupAlias(field); ok {
+		add(target.String())
 	}
 	for _, mapping := range fieldMappings {
 		if (mapping.product == "" || o.hasProduct(mapping.product)) &&

@@ -14,7 +14,14 @@ var allowedEventTypes = []string{"allowed", "start", "end"}
 // rule authors each use their own words (accept, forward, pass, 放行). Events have the vendor's word in event.action and
 // its normalized meaning in event.type.
 func firewallActionTests(t *rule.Test, o Origin) []*rule.Test {
-	if !o.hasCategory("firewall") || o.Sensor || t.Kind != rule.Like || t.Cased || len(t.Pattern) != 1 {
+	// Sensor marks traffic that a sensor has seen, as opposed to a firewall's own log.
+	if !o.hasCategory("firewall") || o.Sensor {
+		return nil
+	}
+
+	// A Pattern holds the pieces between its "*" wildcards, so a single piece means that it has none.
+	matchesOneWordIgnoringCase := t.Kind == rule.Like && !t.Cased && len(t.Pattern) == 1
+	if !matchesOneWordIgnoringCase {
 		return nil
 	}
 	meaning := ""

@@ -34,8 +34,8 @@ type stepList struct {
 	transformNames string
 	transforms     []transform.Func
 	steps          []inspect.Step
-	absent         bool
-	orElse         bool
+	absent         bool // the absent keyword: match if the buffer does not exist
+	orElse         bool // absent:or_else: also match if the buffer exists and the steps match
 }
 
 // builder compiles one rule.

@@ -73,8 +73,11 @@ func optFrame(b *builder, o rule.Option) error {
 // planFrame plans a rule that inspects a frame.
 func (b *builder) planFrame() error {
 	s := b.out
+	// A part holds the rule's keywords for one buffer. All parts must inspect the same frame, and none may test
+	// for its absence.
 	isOutsideFrame := func(p part) bool { return p.buffer != s.parts[0].buffer || p.absent }
-	if len(s.txChecks) > 0 || s.payload != nil || s.bothSidesOfTx || slices.ContainsFunc(s.parts, isOutsideFrame) {
+	needsTxOrPayload := len(s.txChecks) > 0 || s.payload != nil || s.bothSidesOfTx
+	if needsTxOrPayload || slices.ContainsFunc(s.parts, isOutsideFrame) {
 		return errors.New("a frame rule is evaluated on that frame alone: link it to other buffers with flowbits")
 	}
 	s.plans = []plan{{app: appFrames, dirs: s.dirs, grows: true}}

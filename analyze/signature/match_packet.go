@@ -122,6 +122,7 @@ func (w *Worker) conditionsMatch(s *sig) bool {
 	}
 	// A pseudo packet exists only to flush streams and transactions, so rules about the packet itself skip it.
 	if p.Pseudo {
+		// addressLike marks a rule that would be an address rule if it had no negated address.
 		inspectsHeadersOnly := s.phase == phasePacket && s.payload == nil && !s.addressLike
 		if s.realPacket || inspectsHeadersOnly {
 			return false

@@ -107,7 +107,7 @@ func optContent(b *builder, o rule.Option) error {
 	}
 	none := inspect.Plain(0)
 	c := &inspect.Content{Pattern: pattern, Negated: negated, Offset: none, Depth: none, Distance: none, Within: none}
-	b.addStep(c, false)
+	b.addStep(c, false /* relative */)
 	b.lastContent = c
 	if !b.inBase64Data {
 		b.lastList = b.cur
@@ -326,7 +326,8 @@ func optBsize(b *builder, o rule.Option) error {
 	if b.cur.buffer == nil && !b.inBase64Data {
 		return errorAt(0, "bsize needs a sticky buffer before it")
 	}
-	b.addStep(&inspect.Check{Test: func(data []byte) bool { return cond.Match(uint64(len(data))) }}, false)
+	sizeMatches := func(data []byte) bool { return cond.Match(uint64(len(data))) }
+	b.addStep(&inspect.Check{Test: sizeMatches}, false /* relative */)
 	return nil
 }
 
@@ -384,7 +385,7 @@ func optPcre(b *builder, o rule.Option) error {
 		return nil
 	}
 	// Inside a sticky buffer the buffer flag is ignored, as in Suricata.
-	b.addStep(step, false)
+	b.addStep(step, false /* relative */)
 	if !b.inBase64Data {
 		b.lastList = b.cur
 	}

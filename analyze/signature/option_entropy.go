@@ -29,7 +29,8 @@ func parseFloatTest(text string) (floatTest, error) {
 	}
 	if ranged {
 		hi, err := strconv.ParseFloat(strings.TrimSpace(high), 64)
-		if err != nil || hi <= lo || op != "" && op[0] != '!' {
+		opAllowed := op == "" || op[0] == '!'
+		if err != nil || hi <= lo || !opAllowed {
 			return nil, errorAt(0, "range %q is not in order", text)
 		}
 		negated := op != ""

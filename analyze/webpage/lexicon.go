@@ -139,7 +139,7 @@ func normalizeText(s string) string {
 // normalizeCode lower-cases a script, removes white space and unifies quotes. It also joins string literals that were
 // split to evade a search.
 func normalizeCode(code string) string {
-	return strings.ReplaceAll(strings.ReplaceAll(strings.Map(func(r rune) rune {
+	compact := strings.Map(func(r rune) rune {
 		switch {
 		case unicode.IsSpace(r):
 			return -1
@@ -147,7 +147,9 @@ func normalizeCode(code string) string {
 			return '\''
 		}
 		return unicode.ToLower(r)
-	}, code), "'+'", ""), `\/`, "/")
+	}, code)
+	joined := strings.ReplaceAll(compact, "'+'", "")
+	return strings.ReplaceAll(joined, `\/`, "/")
 }
 
 // countMatches returns how many of words occur in the normalized text. It returns 0 if the text is a news report on the

@@ -169,9 +169,9 @@ type extractor struct {
 
 // parentContext is the state that an element inherits from its ancestors.
 type parentContext struct {
-	parent         string
-	hidden         string
-	menuLevelsLeft int // remaining levels in which hiding is normal for a menu, tab or slider
+	parent         string // the parent's tag and class
+	hidden         string // the method by which an ancestor is hidden; "" if none is
+	menuLevelsLeft int    // remaining levels in which hiding is normal for a menu, tab or slider
 	inCell         bool
 }
 

@@ -36,8 +36,9 @@ func GridOf(file []byte) Grid {
 	for cell := range grid {
 		sum := 0
 		for i := range samplesPerCellSide * samplesPerCellSide {
-			x := cell%cellsPerSide*samplesPerCellSide + i%samplesPerCellSide
-			y := cell/cellsPerSide*samplesPerCellSide + i/samplesPerCellSide
+			column, row := cell%cellsPerSide, cell/cellsPerSide
+			x := column*samplesPerCellSide + i%samplesPerCellSide
+			y := row*samplesPerCellSide + i/samplesPerCellSide
 			const points = cellsPerSide * samplesPerCellSide // sample points along one side of the image
 			pixel := img.At(x*size.Width/points, y*size.Height/points)
 			grey, _, _, _ := color.GrayModel.Convert(pixel).RGBA()

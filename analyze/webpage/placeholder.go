@@ -52,8 +52,9 @@ func (b *Baseline) DetectPlaceholder(l Lexicon, home *url.URL, p *Page) (notice 
 		Missing(current.Lines, previous.Lines))
 	text := strings.ToLower(strings.Join(lines, "\n"))
 	words := benignWords()
-	if size, _ := countLetters(lines); size > lettersMax || !containsAny(text, words.Closed...) ||
-		containsAny(text, words.Taunts...) {
+	letters, _ := countLetters(lines)
+	isShortNotice := letters <= lettersMax && containsAny(text, words.Closed...)
+	if !isShortNotice || containsAny(text, words.Taunts...) {
 		return "", false
 	}
 	previousText := strings.ToLower(previous.Title + "\n" + strings.Join(previous.Lines, "\n"))
@@ -75,8 +76,11 @@ func (b *Baseline) DetectPlaceholder(l Lexicon, home *url.URL, p *Page) (notice 
 		existedBefore := r.Use == Link && r.Text != "" && strings.Contains(previousText, strings.ToLower(r.Text))
 		// A third-party reference rules out a placeholder, unless it is an old link, a well-known domain, a style
 		// sheet, or a host that the baseline already knows.
-		if l.IsThirdParty(home, r.URL) && !existedBefore && !isWellKnownDomain(r.URL) && r.Use != Style &&
-			!slices.Contains(b.Marks, Sign{Kind: Injected, Subject: r.URL.Host}.Key()) {
+		if !l.IsThirdParty(home, r.URL) || existedBefore || isWellKnownDomain(r.URL) || r.Use == Style {
+			continue
+		}
+		isKnownHost := slices.Contains(b.Marks, Sign{Kind: Injected, Subject: r.URL.Host}.Key())
+		if !isKnownHost {
 			return "", false
 		}
 	}

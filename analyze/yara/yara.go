@@ -89,8 +89,12 @@ func (in *inspector) FlowEnd(*flow.Flow) {}
 // Transaction scans the files of a side when that side is complete, which happens once.
 func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	c, ok := tx.(proto.FileCarrier)
-	// A pseudo packet, which was not seen on the wire, triggers the scan even if the side is incomplete.
-	if !ok || !tx.Complete(dir) && !p.Pseudo {
+	if !ok {
+		return
+	}
+	// A pseudo packet, which was not seen on the wire, triggers the scan even if the direction is incomplete.
+	readyToScan := tx.Complete(dir) || p.Pseudo
+	if !readyToScan {
 		return
 	}
 	for _, carried := range c.Files(dir) {

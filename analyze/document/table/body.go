@@ -45,7 +45,7 @@ func (sc *scan) newLayout(headings []string) *layout {
 	l.fieldColumns, l.ambiguityErr = sc.vocab.assignColumns(named)
 	// IsHeader is set if the caller recognizes the heading row itself.
 	if sc.IsHeader != nil {
-		l.ambiguityErr = nil // the caller chooses its columns
+		l.ambiguityErr = nil
 	}
 	for field, column := range l.fieldColumns {
 		l.fields[column] = field

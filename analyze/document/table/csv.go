@@ -9,8 +9,10 @@ import (
 var separators = []string{",", "\t", ";", "，", "|"}
 
 const (
-	cellsMax   = 100_000 // per line
-	retriesMax = 1000    // after this many stray quotes, no retry spans lines; each may read to the end of the file
+	cellsMax = 100_000 // per line
+	// retriesMax limits how many rows with stray quotes are retried as records that span several lines. Each such
+	// retry may read to the end of the file.
+	retriesMax = 1000
 )
 
 // QuoteFault is the Row.Fault, the reason to distrust a row, for a quote that is not closed or that closes too early.

@@ -34,13 +34,13 @@ type Reader struct {
 	collection     *threat.Collection
 	losses         *document.Losses
 	labels         labelCache
-	plans          []*columnPlan
+	plans          []*columnPlan          // for each distinct header: the columns that hold indicators
 	sheets         map[string]*columnPlan // by sheet: the plan of its last row
-	markColumns    map[string]bool
-	verdictColumns map[string]bool
-	sheetSubjects  map[string]subject // by sheet: whether it lists threats, victims or harmless values
-	place          func() string
-	rowSkipped     bool // the current row is already counted in Skipped
+	markColumns    map[string]bool        // by heading: whether the column holds sharing marks, such as TLP levels
+	verdictColumns map[string]bool        // by heading: whether the column holds a verdict on the row's values
+	sheetSubjects  map[string]subject     // by sheet: whether it lists threats, victims or harmless values
+	place          func() string          // describes the position of the current row, such as "line 7"
+	rowSkipped     bool                   // the current row is already counted in Skipped
 	tlp            string
 	tlpText        string // the text that states tlp
 }

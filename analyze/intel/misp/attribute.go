@@ -50,8 +50,8 @@ func patternOf(kind, value string) string {
 		kind = "filename|md5"
 	}
 	// A composite type such as filename|md5 has two values joined by "|". A host with a port is one value.
-	if at := strings.LastIndexByte(value,
-		'|'); at >= 0 && strings.Contains(kind, "|") && !strings.HasSuffix(kind, "|port") {
+	isComposite := strings.Contains(kind, "|") && !strings.HasSuffix(kind, "|port")
+	if at := strings.LastIndexByte(value, '|'); at >= 0 && isComposite {
 		kinds = strings.SplitN(kind, "|", 2)
 		values = []string{value[:at], value[at+1:]}
 	}

@@ -70,7 +70,9 @@ func ParseMark(text string) (tlp string, understood bool) {
 	case strings.Trim(document.Fold(text), " -/—") == "", slices.Contains(unrestrictedWords, word):
 		return "", true
 	}
-	return Red, slices.Contains(restrictedWords, word) || noSharingPattern.MatchString(word)
+	// Any other text gives Red, but it counts as understood only if it is a known way of forbidding sharing.
+	forbidsSharing := slices.Contains(restrictedWords, word) || noSharingPattern.MatchString(word)
+	return Red, forbidsSharing
 }
 
 // MarkOfTag returns the TLP label for a tag, or "" if the tag is not a sharing mark.

@@ -8,8 +8,11 @@ import (
 
 // conditionParser parses conditions over the selections of one rule, with this grammar:
 //
-//	or  = and { "or" and }        not  = "not" not | "(" or ")" | ("1"|"any"|"all") "of" ("them" | pattern) | name
-//	and = not { "and" not }       all  = or [ "|" "count" "(" [field] ")" [ "by" field { "," field } ] order number ]
+//	condition   = or [ "|" aggregation ]
+//	or          = and { "or" and }
+//	and         = not { "and" not }
+//	not         = "not" not | "(" or ")" | ("1"|"any"|"all") "of" ("them" | pattern) | name
+//	aggregation = ("count"|"sum"|"avg") "(" [field] ")" [ "by" field { "," field } ] comparison number
 type conditionParser struct {
 	names      []string // of the selections, in the order of the file
 	selections map[string]*Expr

@@ -41,7 +41,8 @@ func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, multiple bool, mails car
 	if multiple {
 		ended = alwaysEnded
 	}
-	field := func(name, field string) Buffer {
+	// headerBuffer returns the buffer for a header of which each mail has one value.
+	headerBuffer := func(name, header string) Buffer {
 		return Buffer{
 			Names: []string{name},
 			Dirs:  dirs,
@@ -54,19 +55,19 @@ func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, multiple bool, mails car
 					if k > 0 {
 						return nil, false
 					}
-					return m.Value(field)
+					return m.Value(header)
 				})
 			},
 		}
 	}
 	return []Buffer{
-		field("email.from", "from"),
-		field("email.to", "to"),
-		field("email.cc", "cc"),
-		field("email.subject", "subject"),
-		field("email.date", "date"),
-		field("email.message_id", "message-id"),
-		field("email.x_mailer", "x-mailer"),
+		headerBuffer("email.from", "from"),
+		headerBuffer("email.to", "to"),
+		headerBuffer("email.cc", "cc"),
+		headerBuffer("email.subject", "subject"),
+		headerBuffer("email.date", "date"),
+		headerBuffer("email.message_id", "message-id"),
+		headerBuffer("email.x_mailer", "x-mailer"),
 		{
 			Names: []string{"email.received"},
 			Dirs:  dirs,

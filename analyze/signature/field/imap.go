@@ -94,7 +94,7 @@ func imap() Protocol {
 			imapHeader("imap.email.header.value", func(f *mime.Field, _ []byte) []byte {
 				return bytes.Clone(f.Unfolded())
 			}),
-		}, emailBuffers(Both, begun, begun, true, imapMails)...),
+		}, emailBuffers(Both, begun, begun, true /* multiple mails per transaction */, imapMails)...),
 		Numbers: []Number{{
 			Names: []string{"imap.email.direction"},
 			Dirs:  Both,

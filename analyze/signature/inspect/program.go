@@ -48,16 +48,16 @@ type Scratch struct {
 	Spent    uint64            // steps of programs, without those of Regex
 	Little   bool              // byte order of the current DCE/RPC call
 	Captured map[uint32][]byte // by Group.Name; cleared by StartRule
-	decoded  []byte
-	inner    Buffer // wraps decoded
+	decoded  []byte            // output of base64_decode
+	inner    Buffer            // wraps decoded, for the keywords that follow base64_data
 
 	offset     int // where relative keywords start
 	steps      int
-	limit      int  // maximum value of steps for the current buffer
-	stop       bool // ends the search, because backtracking cannot help
-	overBudget bool // the step limit was exceeded
-	memo       failureMemo
-	length     int // of the outer buffer
+	limit      int         // maximum value of steps for the current buffer
+	stop       bool        // ends the search, because backtracking cannot help
+	overBudget bool        // the step limit was exceeded
+	memo       failureMemo // attempts that have already failed, so that backtracking can skip them
+	length     int         // of the outer buffer
 }
 
 // StartRule clears the variables and captures of the previous rule.

@@ -20,8 +20,10 @@ func plan(patterns []pattern) []step {
 	// Count the keys that a single pass with window 4 and stride 2 would need. Each pattern has two windows, and a
 	// window with a wildcard byte counts as foldedByteValues keys. A pattern of three bytes has two such windows, and
 	// one of four bytes has one.
-	mediumKeys := 2 * (count[5] + count[6])
-	keys := (foldedByteValues+1)*count[4] + 2*foldedByteValues*count[3] + mediumKeys + 2*count[longMin]
+	threeByteKeys := 2 * foldedByteValues * count[3]
+	fourByteKeys := (foldedByteValues + 1) * count[4]
+	longerKeys := 2 * (count[5] + count[6] + count[longMin])
+	keys := threeByteKeys + fourByteKeys + longerKeys
 	switch {
 	case len(patterns) == 0:
 		return nil

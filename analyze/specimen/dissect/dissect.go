@@ -229,7 +229,8 @@ func (p *Part) unpack(r io.Reader) []byte {
 	if len(data) > limit {
 		p.markUnread(TooLarge)
 		// A file that has unpacked to over 200 times its size, and to over 1 MiB in this part, is a decompression bomb.
-		if (unpackedMax-p.job.bytesLeft)/200 > p.job.fileSize && len(data) > 1<<20 {
+		totalUnpacked := unpackedMax - p.job.bytesLeft
+		if totalUnpacked/200 > p.job.fileSize && len(data) > 1<<20 {
 			p.addFactIf("bomb", true)
 			return data[:1<<20] // the rest is padding
 		}

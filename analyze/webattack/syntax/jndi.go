@@ -28,8 +28,8 @@ func (c *Checker) checkJNDI() Hit {
 	for i := first; i < len(s); i++ {
 		switch {
 		// A lookup opens at "${". The dollar sign may itself be the result of the previous lookup.
-		case s[i] == '$' && byteAt(s, i+1) == '{',
-			s[i] == '{' && s[i-1] == '}' && byteAt(unsafeString(out), len(out)-1) == '$':
+		case s[i] == '$' && byteAt(s, i+1) == '{', // a literal "${"
+			s[i] == '{' && s[i-1] == '}' && byteAt(unsafeString(out), len(out)-1) == '$': // as in ${lower:$}{
 			if depth == len(open) { // drop the outermost lookup
 				depth = copy(open[:], open[1:])
 			}

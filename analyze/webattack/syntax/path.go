@@ -146,6 +146,7 @@ func (c *Checker) checkDirectPath(s string) Hit {
 	case hasAnyPrefix(s, "/etc/", "/proc/", "/var/log/", "/root/", `c:\windows\`, "c:/windows/"):
 		return Hit{Form: formSystemFile}
 	case strings.HasPrefix(s, `\\`) && scriptTypes[s[strings.LastIndexByte(s, '.')+1:]]:
+		// The value is the UNC path of a script on another host.
 		return Hit{Form: formRemoteInclude}
 	}
 	return Hit{}

@@ -21,7 +21,7 @@ const (
 	distinctiveName                             // the name is not a word in any language
 	takesFile                                   // counts with a file name as its argument
 	takesHost                                   // counts with a host name as its argument
-	takesNumber                                 //
+	takesNumber                                 // counts with a number as its argument
 	takesAnyWord                                // counts with any argument
 	needsOptionOrPath                           // counts only with an option, a path or a URL
 )
@@ -135,9 +135,11 @@ func (c *Checker) findChainedCommand() Hit {
 			}
 			continue
 		}
-		if h := c.checkChainedCommand(call, from, s[from:i+1]); h.found() && !h.Doubtful {
+		h := c.checkChainedCommand(call, from, s[from:i+1])
+		if h.found() && !h.Doubtful {
 			return h
-		} else if h.found() {
+		}
+		if h.found() {
 			doubtful = h
 		}
 	}
@@ -347,9 +349,10 @@ scan:
 	// Strip the directory. It must end in "bin", contain "system32", or use wildcards as in /???/c?t /etc/passwd.
 	if path := unsafeString(base); n > 0 && name[0] == '/' {
 		cut := strings.LastIndexByte(path, '/')
-		if cut > 1 && strings.ContainsAny(path[:cut], "?*") &&
-			allOf(path, func(c byte) bool { return isLetter(c) || oneOf(c, "/?*") }) &&
-			byteAt(call.rest, shellSpaceLen(call.rest)) == '/' {
+		isWildcardPath := cut > 1 && strings.ContainsAny(path[:cut], "?*") &&
+			allOf(path, func(c byte) bool { return isLetter(c) || oneOf(c, "/?*") })
+		// A wildcard path counts as a program if its first argument is an absolute path.
+		if isWildcardPath && byteAt(call.rest, shellSpaceLen(call.rest)) == '/' {
 			call.traits = needsOptionOrPath
 		} else if !strings.HasSuffix(path[:cut], "bin") {
 			return shellCall{}

@@ -142,7 +142,8 @@ func Exchange(d engine.Detector, request, response string) ([]*alert.Alert, erro
 	Send(v, flow.ToServer, request)
 	Send(v, flow.ToClient, response)
 	v.Close()
-	return Run(d, source.PcapBytes("exchange", c.Pcap(binary.LittleEndian, false)))
+	const nanosecondTimestamps = false
+	return Run(d, source.PcapBytes("exchange", c.Pcap(binary.LittleEndian, nanosecondTimestamps)))
 }
 
 // Run runs d on a packet source and returns the alerts.

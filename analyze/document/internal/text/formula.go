@@ -21,5 +21,10 @@ func UnescapeFormula(cell string) string {
 // isFormula ignores leading apostrophes, so that UnescapeFormula removes exactly the one that EscapeFormula added.
 func isFormula(cell string) bool {
 	cell = strings.TrimLeft(cell, "'")
-	return strings.IndexAny(cell, "\t\r") == 0 || strings.IndexAny(strings.TrimLeft(cell, "' \t\r\n"), "=+-@＝＋－＠") == 0
+	if strings.IndexAny(cell, "\t\r") == 0 {
+		return true
+	}
+	// Otherwise the first significant character must be a formula operator, in ASCII or full-width form.
+	content := strings.TrimLeft(cell, "' \t\r\n")
+	return strings.IndexAny(content, "=+-@＝＋－＠") == 0
 }
