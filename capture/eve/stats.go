@@ -82,7 +82,7 @@ func WriteStats(out *Output, iface string, t *Totals) {
 	b = appendUint(b, "rules_loaded", uint64(max(t.RulesLoaded, 0)))
 	b = append(appendUint(b, "rules_failed", uint64(max(t.RulesRefused, 0))), '}')
 	b = append(b, '}', '}', '\n')
-	out.write(b, 1)
+	out.write(b, 1 /* lines */)
 }
 
 func appendCountsByApp(b []byte, key string, counts []uint64) []byte {

@@ -18,32 +18,41 @@
 //
 // # Eviction
 //
-// A file has a level, an alert group, a rule and a source. The files of incidents are protected. So is the first file
-// of each level in an open group, for 30 days. The other files may fill seven eighths of the store, and are then
-// evicted in this order:
+// A file takes four properties from its alert: the level (the severity, from Low to Critical), the rule, the source
+// (the sender of the traffic), and the group (the related alerts that are triaged together). A group is open until it
+// is closed in triage, or until it expires after 30 days.
 //
-//  1. Level by level from Low: files beyond the share of their source or rule, then files of closed or expired groups,
-//     then the intermediate files of open groups.
-//  2. The newest files of open groups, from Low. Files without a group, such as those of earlier releases, count as
-//     files of Medium groups.
+// The files of incidents are protected. So is the first file of each level in an open group. The other files may fill
+// seven eighths of the store, and are then evicted in this order:
 //
-// Protected files are never evicted for a new file; the new file is rejected instead (Stats.NoRoom). Low files are
-// admitted until half of the store is protected, Medium files until 3/4, and High files until 15/16. A rule may hold
-// half as much as is still free of that amount, and a source a quarter. Protected files are deleted only if the limits
-// are lowered (Stats.Displaced).
+//  1. For each level in turn, starting with Low: first the files by which a source or a rule exceeds its share of the
+//     store, then the files of closed or expired groups, and then the files between the first and the newest of an
+//     open group. A source's share is 1/16 of the store and a rule's is 1/8. Both double at High and again at Critical.
+//  2. The newest file of each open group, starting with Low. Files without a group, such as those of earlier releases,
+//     count as files of Medium groups.
+//
+// Protected files are never evicted for a new file; the new file is rejected instead (Stats.NoRoom). They are deleted
+// only if the limits are lowered (Stats.Displaced).
+//
+// Each level has a ceiling for admitting protected files. A Low file is admitted until protected files fill half of the
+// store, a Medium file until they fill 3/4, and a High file until they fill 15/16. A protected file is also rejected
+// if its rule already holds more than half as much as the space left below the ceiling. The same applies if its source
+// holds more than a quarter as much. One rule or source therefore cannot use up the space.
 //
 // # Limits
 //
 //   - Ring buffer: 32 MiB per worker.
 //   - Cut: 64 packets and 256 KiB before the alert, 1000 packets and 1 MiB in total, 60 s before and 30 s after.
-//   - Open cuts: 256 per worker. Beyond that, 16384 short cuts per 30 s, which end with the alert's packet. Further
-//     alerts get no file, and Stats.Refused counts them.
+//   - Open cuts: 256 per worker. Beyond that, an alert gets a shortened cut, which ends with the alert's packet.
+//   - Shortened cuts: 16384 per 30 s. Further alerts get no file, and Stats.Refused counts them.
 //   - Comments: 16 of 1 KiB each.
 //   - Write queue: 4096 cuts and 64 MiB. Stats.Lost counts the overflow.
 //   - Store: 1 GiB.
 //
-// The limits are configurable, except those on comments. Open cuts, short cuts and the queue each have a reserve of
-// another 50%. A flood cannot use it, and more severe levels get more of it.
+// The limits are configurable, except those on comments. Open cuts, shortened cuts and the queue each have a reserve of
+// 50% above their limit. An alert may use the reserve only if its rule and its source each use less than 1/32 of the
+// limit, so a flood of similar alerts cannot exhaust it. Low alerts may use a quarter of the reserve, and each more
+// severe level may use another quarter.
 //
 // The package does no detection and does not sign files. A node's files are encrypted with its site's data key
 // (gmcrypto/sealfile, suffix ".sealed") and are read through Open. A power failure during a write loses the file's last

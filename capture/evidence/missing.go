@@ -73,7 +73,9 @@ func (s *Store) missingError(id [16]byte) *MissingError {
 	if !known {
 		l, known = s.dropped.byID[id]
 	}
-	switch _, listed := s.find(id); {
+	// A file that the store still lists, although it cannot be opened, was deleted from outside.
+	_, listed := s.find(id)
+	switch {
 	case s.pending[id]:
 		e.Cause = Recording
 	case known:

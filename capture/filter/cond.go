@@ -48,8 +48,6 @@ func matchBytes(off, size int, mask, val uint32) *cond {
 const (
 	// programMax is the kernel's limit on the number of instructions.
 	programMax = 4096
-	accept     = -1
-	reject     = -2
 )
 
 // step is one instruction with symbolic targets.

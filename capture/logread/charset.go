@@ -112,7 +112,8 @@ func (r *Reader) guessEncoding(raw []byte, asciiLen int, valid bool) string {
 // that limit the line length. Half of such lines are also valid GBK.
 func isTruncatedUTF8(b []byte) bool {
 	for n := 1; n < utf8.UTFMax && n < len(b); n++ {
-		if before := b[:len(b)-n]; !utf8.FullRune(b[len(before):]) && utf8.Valid(before) {
+		before, lastBytes := b[:len(b)-n], b[len(b)-n:]
+		if !utf8.FullRune(lastBytes) && utf8.Valid(before) {
 			last, _ := utf8.DecodeLastRune(before)
 			// Require at least four continuation bytes, as in two Chinese characters, and a last whole character that
 			// is plausible in Chinese text.

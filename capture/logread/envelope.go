@@ -84,7 +84,7 @@ func (r *Reader) addEnvelope(e *event.Event) {
 			envelope.Remove(event.HostName)
 		}
 	}
-	overlay(e, envelope, 0, 0)
+	overlay(e, envelope, 0 /* start */, 0 /* except */)
 	// An agent's time is only the time of reading, unless it came from syslog or from a wrapper.
 	isReadTime := isAgent && envelope.Find(event.LogSyslogPriority) == nil && !r.hasWrapperTime
 	switch {

@@ -32,8 +32,10 @@ func JournalEntry(e *event.Event, v *fastjson.Value) {
 		e.Time = at * 1000
 	}
 	facility, _ := strconv.Atoi(string(v.GetStringBytes("SYSLOG_FACILITY"))) // the kernel's is 0
-	if severity, err := strconv.Atoi(string(v.GetStringBytes("PRIORITY"))); err == nil && severity >= 0 &&
-		severity < 8 && facility >= 0 && facility < 128 {
+	severity, err := strconv.Atoi(string(v.GetStringBytes("PRIORITY")))
+	validSeverity := err == nil && severity >= 0 && severity < 8
+	validFacility := facility >= 0 && facility < 128
+	if validSeverity && validFacility {
 		e.Uint(event.LogSyslogPriority, uint64(facility*8+severity))
 	}
 	v.GetObject().Visit(func(key []byte, v *fastjson.Value) {

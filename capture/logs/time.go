@@ -46,14 +46,14 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 			return t, true, n
 		}
 		d.year = s.readNumber(4)
-		// The first number does not have exactly four digits, so it is not a full year. Try the other numeric forms.
-		if s.at < 4 || isASCIIDigit(s.peek()) {
+		// A first number of exactly four digits is the year. For any other, start again with the other numeric forms.
+		startsWithYear := s.at >= 4 && !isASCIIDigit(s.peek())
+		if !startsWithYear {
 			s.at = 0
 			d = (date{})
 			if !s.otherNumericTime(&d) && !s.shortYear(&d, now) {
 				return time.Time{}, false, 0
 			}
-			// Otherwise the time begins with a four-digit year.
 		} else if !isSupportedYear(d.year) || !s.readAfterYear(&d) {
 			return time.Time{}, false, 0
 		}

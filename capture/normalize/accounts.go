@@ -67,8 +67,11 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 		}
 	}
 	n := strings.IndexFunc(rest, func(c rune) bool {
-		if c >= 0x80 { // a Chinese name must follow a delimiter, and ends at the first character that is not Han
-			return !hasDelimiter || rest[0] < 0x80 || c < '一' || c > '鿿'
+		if c >= utf8.RuneSelf {
+			// A Chinese name must follow a delimiter, and ends at the first character that is not Han.
+			startsWithASCII := rest[0] < utf8.RuneSelf
+			isHan := c >= '一' && c <= '鿿'
+			return !hasDelimiter || startsWithASCII || !isHan
 		}
 		return !isWordByte(byte(c)) && !strings.ContainsRune(`.-_@\$`, c)
 	})

@@ -157,7 +157,8 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 			i++
 			continue
 		}
-		if s.leef && next < len(text) && text[next] == ' ' && delim[0] != ' ' {
+		spaceAfterDelimiter := next < len(text) && text[next] == ' ' && delim[0] != ' '
+		if s.leef && spaceAfterDelimiter {
 			next++
 		}
 		n := keyLength(text[next:])

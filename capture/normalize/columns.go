@@ -4,11 +4,11 @@ import "bytes"
 
 // csvStep parses values by position: CSV with quotes, or fields with any other separator.
 type csvStep struct {
-	from       int
+	from       int // the slot to parse
 	separator  string
-	quote      byte // 0: none
-	slots      []int
-	minColumns int
+	quote      byte  // 0: none
+	slots      []int // the destination of each column; 0 discards the column
+	minColumns int   // the step fails if the text has fewer columns
 }
 
 func (c *compiler) compileCSV(n yamlNode) step {

@@ -23,16 +23,21 @@ var copiedFields = sync.OnceValue(func() map[[2]string][]string {
 			continue
 		}
 		p.forEachMapping(func(m *fieldMapping) {
-			if m.to != toField || m.table != nil || m.joined {
+			// A mapping that translates its value through a table, or joins several values, does not copy.
+			writesField := m.to == toField
+			changesValue := m.table != nil || m.joined
+			if !writesField || changesValue {
 				return
 			}
 			field := m.customName
 			if field == "" {
 				field = m.name.String()
 			}
+			// A slot is a named piece of the log line. Slots below firstPackSlot are predefined, and are not vendor keys.
 			for _, s := range m.slots {
-				if at := [2]string{product, p.slots[s]}; s >= firstPackSlot && !slices.Contains(all[at], field) {
-					all[at] = append(all[at], field)
+				productAndKey := [2]string{product, p.slots[s]}
+				if s >= firstPackSlot && !slices.Contains(all[productAndKey], field) {
+					all[productAndKey] = append(all[productAndKey], field)
 				}
 			}
 		})

@@ -128,8 +128,9 @@ func (p *pairsStep) chooseSeparator(text []byte) string {
 	// the separator that ends the first value, provided that it is a configured one.
 	if best == " " && len(p.separators) > 1 {
 		_, value, _ := bytes.Cut(text[at:], unsafeBytes(p.assignOps[0]))
-		if n := bytes.IndexByte(value, ' '); n > 0 && bytes.IndexByte(text[:at], p.assignOps[0][0]) < 0 &&
-			!bytes.ContainsAny(value[:n], `"'`) {
+		n := bytes.IndexByte(value, ' ')
+		sentenceComesFirst := n > 0 && bytes.IndexByte(text[:at], p.assignOps[0][0]) < 0
+		if sentenceComesFirst && !bytes.ContainsAny(value[:n], `"'`) {
 			for _, s := range p.separators {
 				if s == unsafeString(value[n-1:n+1]) {
 					return s

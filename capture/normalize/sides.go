@@ -24,11 +24,13 @@ func (c *compiler) compileSides(n yamlNode) step {
 
 func (s *sidesStep) source() int { return s.client }
 
+// run swaps the two slots if their ports suggest that the roles are reversed. from is the content of the client slot.
 func (s *sidesStep) run(ps *parseState, from span) bool {
 	to := ps.slots[s.server]
 	clientPort, ok := parsePort(ps.text(from))
 	serverPort, okServer := parsePort(ps.text(to))
-	if ok && okServer && clientPort < serverPort && (clientPort <= servicePortMax || serverPort >= ephemeralPortMin) {
+	looksReversed := clientPort < serverPort && (clientPort <= servicePortMax || serverPort >= ephemeralPortMin)
+	if ok && okServer && looksReversed {
 		ps.slots[s.client], ps.slots[s.server] = to, from
 	}
 	return true

@@ -146,9 +146,12 @@ func (m *valueMatcher) match(value []byte) int {
 	}
 	for i := range m.wildcards {
 		w := &m.wildcards[i]
-		if len(value) >= len(w.prefix)+len(w.infix)+len(w.suffix) && equalFold(value[:len(w.prefix)], w.prefix) &&
-			equalFold(value[len(value)-len(w.suffix):], w.suffix) &&
-			(w.infix == "" || containsFold(value[len(w.prefix):len(value)-len(w.suffix)], w.infix)) {
+		if len(value) < len(w.prefix)+len(w.infix)+len(w.suffix) {
+			continue
+		}
+		prefixEnd, suffixStart := len(w.prefix), len(value)-len(w.suffix)
+		endsMatch := equalFold(value[:prefixEnd], w.prefix) && equalFold(value[suffixStart:], w.suffix)
+		if endsMatch && (w.infix == "" || containsFold(value[prefixEnd:suffixStart], w.infix)) {
 			return w.value
 		}
 	}

@@ -41,7 +41,7 @@ type Defragmenter struct {
 	head, tail *fragTracker // least and most recently used
 	free       *fragTracker // one spare, so that steady traffic does not allocate trackers
 	clock      Clock
-	age        time.Duration
+	age        time.Duration // monotonic packet time, as last read from clock
 	bytes      int
 	out        []byte
 	stats      DefragStats

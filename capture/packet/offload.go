@@ -46,5 +46,6 @@ func (p *Packet) Offloaded() bool {
 		return true
 	}
 	checksum := binary.BigEndian.Uint16(p.Transport[16:])
+	// The sum of the pseudo header may have been computed with the segment's length, or with a length of 0.
 	return checksum == 0 || checksum == fold(p.pseudoHeader(len(p.IPPayload))) || checksum == fold(p.pseudoHeader(0))
 }

@@ -186,7 +186,7 @@ type Packet struct {
 	// StreamEvents is the set of stream.Event bits that TCP tracking raised for this packet.
 	StreamEvents [2]uint64
 
-	csum checksums
+	csum checksums // state of the checksum checks
 }
 
 // DroppedByHosts reports whether hosts drop the packet because of its IP header: a bad checksum, malformed options, a

@@ -66,7 +66,8 @@ func (pi *Pipeline) assignProtocol(f *flow.Flow, fs *flowState, app flow.App, da
 		case protocol.NewExpected != nil:
 			fs.parser = protocol.NewExpected(data)
 		case protocol.New != nil:
-			fs.parser = protocol.New(f.TCP == nil)
+			isDatagram := f.TCP == nil
+			fs.parser = protocol.New(isDatagram)
 		default:
 			pi.stopApp(f, fs)
 		}

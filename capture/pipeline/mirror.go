@@ -123,11 +123,14 @@ func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
 		}
 		return true
 	}
+	// The checksum is invalid.
+	repairOffload := pi.cfg.Repairs.Offload
 	switch {
-	case pi.cfg.Repairs.Offload && *sender != checksumValid:
+	case repairOffload && *sender != checksumValid:
 		*sender = checksumOffloaded
-	case pi.cfg.Repairs.Offload && len(p.Payload) > 0 && p.Offloaded(), p.ZeroLength():
-		// This is large-segment offload or an evasion attempt. The bytes count unless others replace them.
+	case repairOffload && len(p.Payload) > 0 && p.Offloaded(), p.ZeroLength():
+		// This is either large-segment offload or an evasion attempt. The segment's bytes are used, unless another
+		// segment later replaces them.
 		p.Dubious = true
 	default:
 		pi.stats.BadChecksum++
@@ -149,10 +152,12 @@ func (pi *Pipeline) handleZeroLength(p *packet.Packet) {
 // inferDirection returns the direction of a segment of a session that is not established yet. For a session picked up
 // midstream, it swaps client and server if the ports suggest that the first packet came from the server.
 func (pi *Pipeline) inferDirection(p *packet.Packet, f *flow.Flow, dir flow.Direction) flow.Direction {
-	// Count a client's first packet if it is a SYN that arrives after the server's SYN/ACK, unless the session replaced
-	// an earlier one (Opening).
-	if p.TCP.Flags&(packet.SYN|packet.ACK) == packet.SYN && dir == flow.ToServer && f.Count[dir].Packets == 1 &&
-		f.TCPFlags[flow.ToClient]&packet.SYN != 0 && f.Opening == (stream.Opening{}) {
+	// Count a SYN that was captured after its SYN/ACK. f.Opening is set only if the session replaced an earlier one,
+	// and such a session is not counted.
+	isSYN := p.TCP.Flags&(packet.SYN|packet.ACK) == packet.SYN
+	isFirstFromClient := dir == flow.ToServer && f.Count[dir].Packets == 1
+	sawSynAck := f.TCPFlags[flow.ToClient]&packet.SYN != 0
+	if isSYN && isFirstFromClient && sawSynAck && f.Opening == (stream.Opening{}) {
 		pi.stats.Mirror.SynAckFirst++
 	}
 	if !pi.streams.StartsMidstream(f.TCP, p) {

@@ -59,7 +59,9 @@ const (
 
 // publish hands a copy of the counters to readers in other goroutines.
 func (pi *Pipeline) publish() {
-	pi.table.Limit(pi.share.Part(pi.cfg.Flow.FlowsMax)) // the number of workers may have changed
+	// The workers divide the flow limit among themselves. Recompute this worker's part, because their number may have
+	// changed.
+	pi.table.Limit(pi.share.Part(pi.cfg.Flow.FlowsMax))
 	s := new(Stats)
 	*s = pi.stats
 	s.Defrag = pi.defrag.Stats()

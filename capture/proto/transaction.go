@@ -45,11 +45,11 @@ type State struct {
 	// examines the side again and clears the flag.
 	Revised [2]bool
 
-	live    *Live
+	live    *Live     // the flow's list of unfinished transactions, with its memory account; may be nil
 	seen    [2]uint32 // change counter last shown to inspectors
-	changes [2]uint32
+	changes [2]uint32 // by direction: number of calls of Touch
 	logged  bool
-	held    int
+	held    int // bytes charged by Hold
 }
 
 // ID implements Transaction.

@@ -220,8 +220,10 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 // storeEarlyData stores data that was captured before the SYN/ACK. The server's acknowledgement will show whether it
 // was received.
 func (a *Assembler) storeEarlyData(s *Session, sender *side, p *packet.Packet) {
-	if off := sender.offset(p.TCP.Seq); len(p.Payload) > 0 && off >= 0 &&
-		off+int64(len(p.Payload)) <= int64(p.TCP.Window) {
+	off := sender.offset(p.TCP.Seq)
+	fitsWindow := off >= 0 && off+int64(len(p.Payload)) <= int64(p.TCP.Window)
+	if len(p.Payload) > 0 && fitsWindow {
+		// With rankDoubtful, these bytes lose to any overlapping segment of a better rank.
 		a.store(s, sender, off, p, rankDoubtful)
 		p.InStream = false // not yet part of any session
 	}
@@ -232,7 +234,11 @@ func (a *Assembler) finishHandshake(s *Session, p *packet.Packet, dir Direction)
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	if dir == packet.ToClient {
-		ackLost := sender.offset(t.Seq) == 0 && (len(p.Payload) > 0 || receiver.offset(t.Ack) > max(receiver.acked, 0))
+		// If the server sends its first data or acknowledges new data, it has received the client's ACK, which
+		// the capture must have lost.
+		atFirstByte := sender.offset(t.Seq) == 0
+		acksNewData := receiver.offset(t.Ack) > max(receiver.acked, 0)
+		ackLost := atFirstByte && (len(p.Payload) > 0 || acksNewData)
 		if s.Midstream || a.cfg.AsyncOneway || ackLost {
 			s.Async = s.Midstream || !receiver.hasLimit
 			s.State = StateEstablished

@@ -55,7 +55,10 @@ func Complete(e *event.Event) {
 	if e.Find(event.ProcessParentExecutable) == nil {
 		e.Str(event.ProcessParentExecutable, eventData("ParentProcessName"))
 	}
-	if e.Find(event.ProcessParentPid) == nil { // this event's ProcessId is the parent's
+	// In event 4688, ProcessId identifies the parent and NewProcessId the new process. ProcessId has been read into
+	// ProcessPid, so move it to ProcessParentPid. Do so only if the event has the format of 4688: a hexadecimal
+	// ProcessId, or a NewProcessId.
+	if e.Find(event.ProcessParentPid) == nil {
 		if parent := fieldText(event.ProcessPid); strings.HasPrefix(parent, "0x") || eventData("NewProcessId") != "" {
 			e.Remove(event.ProcessPid)
 			e.Str(e.Name("winlog.event_data.ProcessId"), parent)

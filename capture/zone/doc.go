@@ -19,9 +19,14 @@
 //
 // # Class of a flow
 //
-// The class is management if either end is, else boundary if either end is a boundary or outside, else inter-vpc if
-// either end is a transit network or the ends are in different zones, else in-vpc. The first two are north-south, the
-// others east-west (D-6.4.1). A flow with both ends outside has no class.
+// A flow with both ends outside has no class. Any other flow has the first of these classes that applies:
+//
+//  1. management, if either end is in a management zone.
+//  2. boundary, if either end is in a boundary zone or is outside.
+//  3. inter-vpc, if either end is in a transit network, or the ends are in different zones.
+//  4. in-vpc.
+//
+// The first two classes are north-south, and the others are east-west (T/DSAG 003-2025, clause 6.4.1).
 //
 // The package does not define which traffic is allowed between zones, and keeps no per-flow state.
 //

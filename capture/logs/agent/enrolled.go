@@ -28,7 +28,9 @@ func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 	}
 	from := c.running.Sender(host, netip.Addr{})
 	out := c.running.Open(logs.Wait)
-	from.MarkFinite() // an idle host still checks in, and missed check-ins reveal its absence
+	// MarkFinite turns off the warning about a sender that has gone silent. An idle host may have no events to send,
+	// and a host that is down is detected by its missed check-ins.
+	from.MarkFinite()
 	var r event.Reader
 	rest := bytes.NewReader(batches)
 	unpacked := 0

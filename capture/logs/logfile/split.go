@@ -12,6 +12,7 @@ import (
 // Splitter splits the bytes of a file into records. It counts the file's raw bytes, whatever the encoding, so reading
 // can resume after any record.
 type Splitter struct {
+	// Form describes the file's character encoding and line ends, and whether the file holds XML events.
 	Form Form
 	// First matches the first line of a multi-line record. If it is nil, each line is a record.
 	First *regexp.Regexp

@@ -85,7 +85,9 @@ type pacedBody struct {
 	finalDeadline time.Time
 	lag           time.Duration
 	readErr       error // the error that truncated the body
-	done          bool  // a deadline set after the last byte would cancel the request while it waits for the disk
+	// done is set at the end of the body. Read then sets no more deadlines, because one would cancel the request while
+	// its data is being written to disk.
+	done bool
 }
 
 func (p *pacedBody) Read(b []byte) (int, error) {

@@ -14,8 +14,8 @@ import (
 // labelSet is a list of at most attributesMax name and value pairs.
 type labelSet struct {
 	pairs     [][2]string
-	bytes     int
-	truncated bool
+	bytes     int  // estimated memory used by pairs
+	truncated bool // some pairs were dropped
 }
 
 func (l *labelSet) add(name, value string) {

@@ -53,15 +53,15 @@ func (c *Config) Settings() []logs.Setting {
 
 // Check implements logs.Input.
 func (c *Config) Check() string {
-	for _, s := range [][2]string{
+	for _, required := range []struct{ name, value string }{
 		{"address", c.Address},
 		{"share", c.Share},
 		{"user", c.User},
 		{"password_file", c.Password},
 		{"paths", strings.Join(c.Paths, "")},
 	} {
-		if s[1] == "" {
-			return s[0] + " is not given"
+		if required.value == "" {
+			return required.name + " is not given"
 		}
 	}
 	return c.Rules.Check()

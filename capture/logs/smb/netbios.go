@@ -81,7 +81,9 @@ func (t *transport) Read(p []byte) (n int, err error) {
 		if err != nil {
 			return 0, err
 		}
-		t.header, t.remaining = head[:], int(binary.BigEndian.Uint32(head[:])&(1<<24-1))
+		const lengthMask = 1<<24 - 1 // the three bytes after the type
+		t.header = head[:]
+		t.remaining = int(binary.BigEndian.Uint32(head[:]) & lengthMask)
 	}
 	if len(t.header) > 0 {
 		n = copy(p, t.header)

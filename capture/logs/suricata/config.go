@@ -16,10 +16,13 @@ func New() *Config { return &Config{*tail.New()} }
 
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
-	return c.Config.Run(ctx, logs.Translated(in, func() func(*logs.Sender, []byte, *event.Event) error {
+	type parseFunc = func(from *logs.Sender, line []byte, e *event.Event) error
+	// Each goroutine that submits lines gets its own parser.
+	newParser := func() parseFunc {
 		read := NewReader()
 		return func(_ *logs.Sender, line []byte, e *event.Event) error { return read(line, e) }
-	}))
+	}
+	return c.Config.Run(ctx, logs.Translated(in, newParser))
 }
 
 // NewReader returns a function that parses one EVE line into e. The function is not safe for concurrent use.

@@ -10,6 +10,8 @@ import (
 // the same length.
 func timestampScripts() []script {
 	var list []script
+	// add adds a case that sends its request as the given segments. requestScript supplies the handshake, the response
+	// and the close, and needs no name here.
 	add := func(name string, order ...seg) {
 		list = append(list, script{"ts-" + name, func(sb *sessionBuilder) {
 			sb.useTimestamps = true

@@ -14,9 +14,9 @@ type frag struct {
 	from, to   int
 	junk       byte // repeated instead of the true bytes
 	ttl        uint8
-	more       int8 // overrides the more-fragments flag: -1 clears it, 1 sets it
-	otherProto bool // labelled as UDP instead of TCP
-	options    bool
+	more       int8          // overrides the more-fragments flag: -1 clears it, 1 sets it
+	otherProto bool          // labelled as UDP instead of TCP
+	options    bool          // adds IPv4 options to the header
 	wait       time.Duration // delay before the fragment
 }
 
@@ -89,6 +89,7 @@ func commonFragmentScripts(prefix string) []script {
 		list = append(list, fragmentScript(fmt.Sprintf("%s-order-%d%d%d", prefix, o[0], o[1], o[2]), thirds[o[0]],
 			thirds[o[1]], thirds[o[2]]))
 	}
+	// An extra fragment overlaps the middle one in each of these ways, with junk or with the real data.
 	for _, o := range []struct {
 		name     string
 		from, to int

@@ -209,8 +209,8 @@ type Case struct {
 	Name      string
 	Number    int // determines its addresses: 10.1.x.y, 172.16.x.y, fd00::xy
 	Capture   *packettest.Capture
-	Midstream bool // the sensor options with which to read the capture
-	Async     bool
+	Midstream bool // the sensor must follow sessions whose handshake it did not see
+	Async     bool // the sensor must follow sessions of which it sees only one direction
 }
 
 // script is a named function that writes the packets of one case.

@@ -11,10 +11,10 @@ var Anomalies = []string{"malformed_data"}
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	datagram    bool
-	association Association
+	association Association       // parses the PDUs of the connection and groups them into calls
 	open        []*Transaction    // transactions that still lack a side
 	done        []datagramCallKey // recently answered connectionless calls
-	lost        [2]bool
+	lost        [2]bool           // by direction: a gap or a malformed PDU has hidden the start of the next PDU
 }
 
 var _ proto.Parser = (*Parser)(nil)

@@ -43,7 +43,8 @@ func cutValue(b []byte, depth int) (value, rest []byte, ok bool) {
 	switch c := b[0]; {
 	// Bencoding has integers (i…e), strings (length:…), lists (l…e) and dictionaries (d…e).
 	case c == 'i':
-		end := bytes.IndexByte(b[:min(len(b), 24)], 'e')
+		const integerBytesMax = 24 // enough for any int64 with its delimiters
+		end := bytes.IndexByte(b[:min(len(b), integerBytesMax)], 'e')
 		if end < 2 {
 			return nil, b, false
 		}
@@ -75,7 +76,8 @@ func cutValue(b []byte, depth int) (value, rest []byte, ok bool) {
 
 // cutString splits the first bencoded byte string from b.
 func cutString(b []byte) (s, rest []byte, ok bool) {
-	colon := bytes.IndexByte(b[:min(len(b), 8)], ':')
+	const lengthPrefixBytesMax = 8
+	colon := bytes.IndexByte(b[:min(len(b), lengthPrefixBytesMax)], ':')
 	if colon < 1 {
 		return nil, b, false
 	}
@@ -184,7 +186,7 @@ func (m *Message) parseField(key, value []byte) {
 			return
 		}
 		for rest := value[1 : len(value)-1]; len(rest) > 0 && len(m.Peers) < listMax; {
-			item, after, ok := cutValue(rest, 2)
+			item, after, ok := cutValue(rest, 2 /* depth */)
 			if !ok {
 				return
 			}
@@ -223,7 +225,7 @@ func (m *Message) parseError(b []byte) bool {
 	if len(b) < 2 || b[0] != 'l' {
 		return false
 	}
-	code, rest, ok := cutValue(b[1:len(b)-1], 2)
+	code, rest, ok := cutValue(b[1:len(b)-1], 2 /* depth */)
 	if !ok {
 		return false
 	}

@@ -39,7 +39,7 @@ const (
 const (
 	headerBytes   = 24
 	dataMax       = 65511
-	cipMax        = 64
+	cipMax        = 64 // CIP messages parsed in one PDU
 	wrapMax       = 4
 	attributesMax = 64
 	itemsMax      = 32
@@ -119,7 +119,7 @@ func (p *PDU) parse(b []byte) bool {
 	case CommandRegisterSession:
 		p.Version = in.LE16()
 		p.HasVersion = true
-		in.Skip(2)
+		in.Skip(2) // option flags
 	case CommandListIdentity, CommandListServices, CommandListInterfaces:
 		return p.parseItems(&in)
 	case CommandSendRRData, CommandSendUnitData:
@@ -152,7 +152,7 @@ func (p *PDU) parseItems(r *wire.Reader) bool {
 			p.ServiceName, _ = wire.Keep(name, textMax)
 			ok = !in.Short()
 		case itemConnected:
-			in.Skip(2)
+			in.Skip(2) // sequence count
 			ok = !in.Short() && p.parseCIP(in.Rest(), 0)
 		case itemUnconnected:
 			ok = p.parseCIP(in.Rest(), 0)
@@ -195,7 +195,7 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 	if m.Service&responseBit != 0 {
 		m.Service = m.Service &^ responseBit
 		m.Answer = true
-		r.Skip(1)
+		r.Skip(1) // reserved
 		m.Status = r.U8()
 		for range min(int(r.U8()), attributesMax) {
 			m.Extended = append(m.Extended, r.LE16())
@@ -225,7 +225,7 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 		return p.parseMultipleService(r.Rest(), depth)
 	// An Unconnected Send request to the connection manager wraps another message.
 	case m.Service == serviceUnconnected && !m.Answer && len(m.Classes) > 0 && m.Classes[0] == classConnections:
-		r.Skip(2)
+		r.Skip(2) // priority and timeout
 		inner := r.Bytes(int(r.LE16()))
 		return !r.Short() && p.parseCIP(inner, depth+1)
 	}

@@ -41,8 +41,8 @@ type Transaction struct {
 	Mailbox             []byte // of SELECT, EXAMINE, APPEND
 
 	progress [2]int
-	sasl     bool
-	files    int
+	sasl     bool // the command is AUTHENTICATE, so further client lines belong to its SASL exchange
+	files    int  // number of attachments so far
 }
 
 var (

@@ -12,8 +12,8 @@ import (
 type responseStage uint8
 
 const (
-	atHead    responseStage = iota
-	atColumns               // reading column definitions
+	atHead    responseStage = iota // expecting the first packet of a result
+	atColumns                      // reading column definitions
 	atRows
 )
 

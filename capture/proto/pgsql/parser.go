@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	messageMax       = 64 << 10
-	serverMessageMax = 1 << 30 // the server's own limit
+	messageMax       = 64 << 10 // bytes that are kept of one message; the rest is skipped
+	serverMessageMax = 1 << 30  // the server's own limit
 	startupBytesMax  = 10000
 	preparedMax      = 256
 	waitingMax       = 128

@@ -43,7 +43,8 @@ func New(bool) proto.Parser { return &Parser{} }
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	switch {
-	case len(b) > 0 && b[0] != tpktVersion || len(b) > 1 && b[1] != 0 || p.Port(102):
+	// A TPKT begins with its version and a reserved zero byte.
+	case len(b) > 0 && b[0] != tpktVersion, len(b) > 1 && b[1] != 0, p.Port(102):
 		return proto.No
 	case len(b) < tpktBytes+x224FixedBytes:
 		if p.Port(3389) {

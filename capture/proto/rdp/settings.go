@@ -106,7 +106,7 @@ func (t *Transaction) parseClientNet(b []byte) {
 	n := r.LE32()
 	for range min(n, channelsMax) {
 		name, _, _ := bytes.Cut(r.Bytes(8), []byte{0})
-		r.Skip(4)
+		r.Skip(4) // the channel's options
 		if r.Short() {
 			return
 		}

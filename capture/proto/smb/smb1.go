@@ -1,8 +1,6 @@
 package smb
 
 import (
-	"encoding/binary"
-
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
 )
@@ -243,12 +241,13 @@ func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 // those of [MS-CIFS] 2.2.4. In the older commands, a format byte precedes each string.
 func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []byte) {
 	t := r.tx
+	// A tree is a connected share. SMB 1 trees are all stored under session 0.
 	if tr := p.findTree(0, r.tree); tr != nil {
 		t.treeShare = tr.name
 	}
 	switch blk.command {
 	case cmd1Negotiate:
-		p.recordNegotiation(t, 1)
+		p.recordNegotiation(t, 1 /* version */)
 		p.dialects = nil
 		for b := blk.bytes; len(b) > 0 && len(p.dialects) < dialectsMax; {
 			s, next := readCString(b, 1, false /* wide */)
@@ -446,7 +445,6 @@ func (p *Parser) parseReadRequest1(r *request, blk block) {
 
 // bigEndianGUID returns the server GUID from a negotiate response.
 func bigEndianGUID(b []byte) (g [16]byte) {
-	binary.BigEndian.PutUint64(g[:], binary.BigEndian.Uint64(b))
-	copy(g[8:], b[8:16])
+	copy(g[:], b[:16])
 	return canonicalGUID(g[:])
 }

@@ -117,7 +117,7 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	case response && dir == flow.ToClient:
 		p.parseResponse2(c, &hdr, msg)
 	default:
-		p.reportWrongDirection(c, dir, 2, hdr.command, hdr.id)
+		p.reportWrongDirection(c, dir, 2 /* version */, hdr.command, hdr.id)
 	}
 	// Skip the part of the message that was too long to buffer.
 	if buffered < size {
@@ -184,7 +184,7 @@ func (p *Parser) streamRead(c *proto.Context, side *sideState, hdr *header2, b [
 		return 0
 	}
 	// Leave the request pending until it is certain that the response is streamed.
-	r := p.findPending(2, hdr.id, cmd2Read, true /* keep */)
+	r := p.findPending(2 /* version */, hdr.id, cmd2Read, true /* keep */)
 	if r == nil || r.handle == nil {
 		return 0
 	}

@@ -9,9 +9,13 @@
 // # Limits
 //
 // A DEFLATE decoder takes 100 KiB, a brotli decoder up to the window that the stream requests (16 MiB at most), and a
-// zstd decoder 8 MiB. Output stops at the limit given to New, and at a decompression bomb: more than BombBytes and
-// RatioMax times the input, or more than 16 times the input once the worker has produced 64 MiB of such output (see
-// Pool).
+// zstd decoder 8 MiB.
+//
+// Output stops at the limit given to New. It also stops at a decompression bomb, which is detected in two ways:
+//
+//   - The output exceeds both BombBytes and RatioMax times the input.
+//   - The output exceeds 16 times the input, and the worker has used up its credit. The credit allows all decoders of
+//     one worker 64 MiB of such excess output, and further input earns it back (see Pool).
 //
 // Concurrency: a decoder belongs to the worker of its flow.
 package coding

@@ -77,7 +77,9 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 		}
 		d.ended = true
 	}
-	if d.tentative != nil && (d.ended || d.in >= maxRawPrefixBytes || len(d.tentative) > headBytesMax) {
+	// Accept the input as raw DEFLATE once the stream has ended, or enough input or output has passed without error.
+	isConfirmed := d.ended || d.in >= maxRawPrefixBytes || len(d.tentative) > headBytesMax
+	if d.tentative != nil && isConfirmed {
 		d.flushTentative()
 	}
 	return nil
