@@ -12,6 +12,10 @@
 //	Store{Ledger, Sealer}                              // Standings: the version to enforce, given terms, roll-out waves and holds
 //	view.go: Documents, Newest, Highest, History, Body, States
 //
+// The kinds are the numbers of the ledger commands that the table applies. A document's targets name the sites that it
+// is meant for. Its terms are the issuer's conditions on where and when a version is in force. A roll-out delivers a
+// version to one group of sites (a wave) after another. A hold pins a site to an earlier version.
+//
 // The node supplies a [ledger.Handle], a [Sealer], a [Signer] (the site's authority key) and a [Verifier] (its trust
 // anchors, such as *identity.Trust).
 //

@@ -13,7 +13,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions below read within one transaction. They return copies, which stay valid after it ends.
+// The functions in this file read documents (versioned policies) and their states within one transaction. A state
+// says whether a site or node has applied a document. The results are copies, which stay valid after the
+// transaction ends.
 
 func siteOf(s string) identity.Site { return identity.Site(s) }
 

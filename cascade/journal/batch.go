@@ -167,7 +167,10 @@ func (s *scratch) outline(records []Record) Outline {
 
 // Holds reports whether the batch may contain a record with this ID.
 func (o *Outline) Holds(id ID) bool {
-	return o.Process == (Process{}) || o.Process == id.Process() && o.Low <= id.Counter() && id.Counter() <= o.High
+	if o.Process == (Process{}) {
+		return true // the IDs come from several processes, so their range is unknown
+	}
+	return o.Process == id.Process() && o.Low <= id.Counter() && id.Counter() <= o.High
 }
 
 // Unpack decompresses and decodes the records of a batch. It treats packed as untrusted, including its lengths and its

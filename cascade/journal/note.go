@@ -45,7 +45,8 @@ func (s store) applyNote(c *ledger.Command) error {
 	if err := rec.Check(); err != nil {
 		return fmt.Errorf("note: %w", err)
 	}
-	if !n.Class.Valid() || n.Origin == "" || own.origin != "" && own.origin != n.Origin {
+	fromOtherSite := own.origin != "" && own.origin != n.Origin
+	if !n.Class.Valid() || n.Origin == "" || fromOtherSite {
 		return fmt.Errorf("note: class %d of %q, this site is %q", n.Class, n.Origin, own.origin)
 	}
 	if own.epoch == 0 {

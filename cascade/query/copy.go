@@ -95,6 +95,8 @@ func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Co
 		if s.Text != "" {
 			note = s.Text + "; " + note
 		}
-		s.Matched, s.Text, m.matchesFromCopies[site] = s.Matched+n, wire.Clip(note), n
+		s.Matched += n
+		s.Text = wire.Clip(note)
+		m.matchesFromCopies[site] = n
 	}
 }

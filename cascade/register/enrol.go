@@ -61,7 +61,9 @@ func Enrol(ctx context.Context, cfg EnrolConfig) (*Enrolled, error) {
 	if err != nil {
 		return nil, fmt.Errorf("enrolling: %w", err)
 	}
-	if r.Site != identity.Site(cfg.Token.Site) || (cfg.Token.Purpose == wire.PurposeNode) != (r.Node != "") {
+	tokenIsForNode := cfg.Token.Purpose == wire.PurposeNode
+	requestIsForNode := r.Node != ""
+	if r.Site != identity.Site(cfg.Token.Site) || tokenIsForNode != requestIsForNode {
 		return nil, wire.Refuse(wire.CodeForbidden, "the token is for %s (%s), the request for %s/%s", cfg.Token.Site,
 			cfg.Token.Purpose, r.Site, r.Node)
 	}

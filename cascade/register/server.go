@@ -393,10 +393,10 @@ func (s *Server) approve(ctx context.Context, m *wire.Member, by, reason string,
 type Start struct {
 	Node     string
 	Key      *gmcrypto.PublicKey
-	Count    uint64 // stored on the node's disk and incremented at each start
-	Instance [wire.IDBytes]byte
-	First    bool   // the site's first node, which never enrols: its first start registers it
-	Request  []byte // for the first node: its certificate request (identity.NewRequest)
+	Count    uint64             // stored on the node's disk and incremented at each start
+	Instance [wire.IDBytes]byte // identifies the process, so that it can safely repeat its proposal
+	First    bool               // the site's first node, which never enrols: its first start registers it
+	Request  []byte             // for the first node: its certificate request (identity.NewRequest)
 }
 
 // Started records that a node has started. CodeConflict means that another process has started with this count, so this

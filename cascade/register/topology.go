@@ -207,7 +207,7 @@ func (s *Server) sendTopologyUpdates(
 // CheckUplink exchanges topology documents with a site above over conn, which it closes. It returns nil if this site
 // may use that site as its uplink.
 func (s *Server) CheckUplink(ctx context.Context, conn net.Conn) error {
-	return s.exchangeTopology(ctx, conn, true)
+	return s.exchangeTopology(ctx, conn, true /* once */)
 }
 
 // WatchTopology receives topology updates from the uplink site until ctx ends, and then returns nil.
@@ -217,7 +217,7 @@ func (s *Server) WatchTopology(ctx context.Context, open func(context.Context) (
 		if err != nil {
 			return false, err
 		}
-		return false, s.exchangeTopology(ctx, conn, false)
+		return false, s.exchangeTopology(ctx, conn, false /* once */)
 	}, func(err error) {
 		s.cfg.Logger.Debug("register: the topology session ended, will open another", "err", err)
 	})

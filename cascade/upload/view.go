@@ -61,7 +61,8 @@ func readNewest(handle *ledger.Handle, class wire.Class, from, maxBytes uint64) 
 		if err != nil || backlogBytes <= maxBytes {
 			return err
 		}
-		page, err := journal.ReadBack(b, class, 0, newestBytes)
+		const journalEnd = 0
+		page, err := journal.ReadBack(b, class, journalEnd, newestBytes)
 		if err == nil && len(page.Entries) > 0 {
 			start = page.Next
 		}

@@ -5,7 +5,8 @@ const (
 	HealthBytesMax        = 4 << 10
 	HealthProblemsMax     = 10
 	ProblemDetailBytesMax = 200
-	HeldStreamsMax        = 32
+	// HeldStreamsMax limits the alert streams for which a site's answer to a query says how many records it holds.
+	HeldStreamsMax = 32
 )
 
 // Check implements Checker.
