@@ -211,11 +211,11 @@ func (a *Archive) check(ctx context.Context, d Digest, pause time.Duration) erro
 		return err
 	}
 	for i := range f.Blocks {
-		sealed, err := readSealedBlock(file, &f.Blocks[i])
+		sealedBlock, err := readSealedBlock(file, &f.Blocks[i])
 		if err != nil {
 			return fmt.Errorf("block %d: %w", i, err)
 		}
-		if _, err := a.packer.open(f, i, sealed); err != nil {
+		if _, err := a.packer.open(f, i, sealedBlock); err != nil {
 			return err
 		}
 		if !task.Sleep(ctx, pause) {

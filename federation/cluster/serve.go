@@ -104,7 +104,7 @@ func (c *Cluster) handleRequest(ctx context.Context, op operation, payload []byt
 		if err := cur.finish(); err != nil {
 			return nil, err
 		}
-		index, err := c.requestReadIndex(ctx, true)
+		index, err := c.requestReadIndex(ctx, true /* forwarded */)
 		return binary.BigEndian.AppendUint64(nil, index), err
 	case opAddVoter:
 		node, address := cur.text(), cur.text()

@@ -26,12 +26,16 @@ const (
 	followUpDepthMax       = 4       // nesting depth
 	followUpBytesMax       = 1 << 20 // total size of the bodies
 
-	// undosPerBatchMax is the number of undone commands at which a batch's entries are applied one by one instead,
-	// because each undo repeats the whole transaction.
-	undosPerBatchMax = 8
-	// topicsMax bounds the topics watched at once. Watchers of further topics wake on every change of their table.
-	topicsMax = 4096
 )
+
+// undosPerBatchMax limits the undone commands in a batch of log entries. A batch is normally applied in one
+// transaction. A command is undone if it panics or one of its follow-ups is refused, and each undo rolls back and
+// repeats the whole transaction. At this limit, the batch is split and its entries are applied one by one.
+const undosPerBatchMax = 8
+
+// topicsMax limits the topics that are watched at once. A topic lets a watcher wait for only some of a table's changes.
+// Beyond the limit, watchers of further topics wake on every change of their table.
+const topicsMax = 4096
 
 // Limits of the redo file.
 const (

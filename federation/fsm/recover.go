@@ -164,7 +164,9 @@ func reapply(s *store, reg *registry, logs []*raft.Log) error {
 		rest := logs
 		for len(rest) > 0 && err == nil {
 			var out *batch
-			out, err = applyLogs(tx, reg, at, rest, outcomes) // stops after an entry with a KindMark command
+			// applyLogs returns early after a KindMark command, which marks a point at which replicas compare their
+			// states. The loop then continues with the remaining entries.
+			out, err = applyLogs(tx, reg, at, rest, outcomes)
 			at = out.at
 			rest = rest[len(out.responses):]
 		}

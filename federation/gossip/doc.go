@@ -17,5 +17,8 @@
 //
 //	version(1)=1, then for each of Addr, Version, Role, Cut: length(1) bytes; then 1 if Signs is set
 //
+// The numbers in parentheses are sizes in bytes, and the names are the fields of [Meta]. Cut is the time at which the
+// node lost its connection to the parent site. Signs means that other sites may rely on the node to sign its data.
+//
 // The total is at most 512 bytes. A reader ignores trailing bytes.
 package gossip

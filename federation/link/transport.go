@@ -24,7 +24,7 @@ type Transport struct {
 	log       *slog.Logger
 	advertise string
 	self      gmcrypto.Fingerprint
-	instance  [instanceBytes]byte
+	instance  [instanceBytes]byte // random ID, by which peers recognize that this node has restarted
 
 	socket    net.PacketConn // owned unless cfg.PacketConn was given
 	quic      *quic.Transport
@@ -34,9 +34,9 @@ type Transport struct {
 	limiter   *handshakeLimiter
 	registry  registry
 	stats     stats
-	dials     atomic.Uint64 // serial numbers of connections we dialled
-	revokedBy atomic.Pointer[Revocation]
-	renewals  atomic.Uint64 // calls of Renewed
+	dials     atomic.Uint64              // serial numbers of connections we dialled
+	revokedBy atomic.Pointer[Revocation] // set while a peer refuses to admit this node
+	renewals  atomic.Uint64              // calls of Renewed
 
 	// ctx is cancelled by Close. All goroutines of the transport derive their context from it.
 	ctx    context.Context
