@@ -63,7 +63,7 @@ func ParseFingerprint(s string) (Fingerprint, error) {
 // slog. Its methods are safe for concurrent use.
 type PrivateKey struct {
 	pub    *PublicKey
-	holder Holder
+	holder Holder // performs the private-key operations, in software or in a cryptographic module
 
 	// The private key material, set only when the key is held in software.
 	key    *sm2.PrivateKey

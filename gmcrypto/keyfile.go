@@ -35,7 +35,8 @@ func MarshalKey(k *PrivateKey, passphrase []byte) ([]byte, error) {
 		}
 		return pem.EncodeToMemory(&pem.Block{Type: pemPlainKey, Bytes: der}), nil
 	}
-	opts := pkcs.NewPBESEncrypter(pkcs.SM4CBC, pkcs.NewPBKDF2Opts(pkcs.SM3, 16, passphraseIterations))
+	const saltBytes = 16
+	opts := pkcs.NewPBESEncrypter(pkcs.SM4CBC, pkcs.NewPBKDF2Opts(pkcs.SM3, saltBytes, passphraseIterations))
 	der, err := pkcs8.MarshalPrivateKey(k.key, passphrase, opts)
 	if err != nil {
 		return nil, fmt.Errorf("encode private key: %w", err)
