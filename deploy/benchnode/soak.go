@@ -32,7 +32,7 @@ const (
 type soakOptions struct {
 	length time.Duration
 	rate   float64 // packets a second
-	slack  int64
+	slack  int64   // multiplies the growth that still counts as flat
 }
 
 // soakLimits are small, so that the node reaches them early.
@@ -72,7 +72,7 @@ func (b *bench) runSoak(ctx context.Context) error {
 	if err := addVeth(ctx, soakOut, soakIn, s.mtu); err != nil {
 		return err
 	}
-	n, err := b.startNode(ctx, true /* builtin */, soakLimits...)
+	n, err := b.startNode(ctx, true /* built-in detections */, soakLimits...)
 	if err != nil {
 		return err
 	}

@@ -10,11 +10,14 @@
 //	Confirm   the new program has passed its own health checks, and becomes current
 //	Fail      it is unhealthy, exited, hung, was interrupted too often, or lacks sources or rules; the previous one runs again
 //
-// The installed program performs the rollback, so it works even if the new program cannot start at all. For the same
-// reason the supervisor, and not the program on trial, compares the [Coverage] before and after.
+// The installed program acts as the supervisor of the program on trial. The supervisor performs the rollback, so a
+// rollback works even if the new program cannot start at all. The supervisor also compares the node's [Coverage] (the
+// sources that it monitors and the rules that it applies) before and after the upgrade.
 //
-// Package node/site/rollingupgrade decides which node upgrades next and what counts as healthy. The file PREVIOUS names
-// the commit that the manual's example of mixed versions runs. It is not a release.
+// Package node/site/rollingupgrade decides which node upgrades next and what counts as healthy.
+//
+// The manual has an example in which an old and a new version run together. The file PREVIOUS in this directory holds
+// the Git commit that serves as the old version there. That commit is not a release.
 //
 // Concurrency: the supervisor writes only while no node runs, and a node writes from one goroutine. State may be read
 // at any time.
