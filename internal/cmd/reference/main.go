@@ -19,8 +19,11 @@ const outputDir = "docs/reference"
 
 // language holds the fixed text of the pages in one language. The rest comes from the program's help.
 type language struct {
-	code, suffix, example        string
-	commands, shared             string
+	// code selects the language of the help, suffix ends the file names, and example is the example configuration.
+	code, suffix, example string
+	// commandsIntro begins the commands page. sharedHeading is the title of its section on all commands.
+	commands, shared string
+	// configurationIntro begins the configuration page. variablesHead is the header of its tables of variables.
 	configuration, variablesHead string
 }
 
