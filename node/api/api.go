@@ -229,9 +229,9 @@ type Site struct {
 	Reason      string    `json:"reason,omitempty"`
 	Requested   time.Time `json:"requested"`
 	Decided     time.Time `json:"decided"`
-	Fingerprint string    `json:"fingerprint"` // of the key to be certified; compare it out of band before approving
-	Link        string    `json:"link"`        // online, offline, never
-	Holder      string    `json:"holder,omitempty"`
+	Fingerprint string    `json:"fingerprint"`      // of the key to be certified; compare it out of band before approving
+	Link        string    `json:"link"`             // online, offline, never
+	Holder      string    `json:"holder,omitempty"` // the node that holds the link
 	Since       time.Time `json:"since"`
 
 	KeyRefused bool `json:"key_refused,omitempty" doc:"it tries to connect with a key that has been replaced"`

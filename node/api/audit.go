@@ -34,10 +34,12 @@ func (f *AuditFilter) Matches(entry *AuditLine) bool {
 				return strings.Contains(strings.ToLower(t), strings.ToLower(part))
 			})
 	}
-	return !entry.At.Before(f.Since) && (f.Until.IsZero() || entry.At.Before(f.Until)) &&
+	inTimeRange := !entry.At.Before(f.Since) && (f.Until.IsZero() || entry.At.Before(f.Until))
+	return inTimeRange &&
 		(f.Kind == 0 || f.Kind == entry.Kind) &&
 		(f.Site == "" || f.Site == entry.Site) &&
-		(f.Topic == "" || slices.Contains(entry.Topics, f.Topic)) && containsFold(f.Actor, entry.Actor, entry.Name) &&
+		(f.Topic == "" || slices.Contains(entry.Topics, f.Topic)) &&
+		containsFold(f.Actor, entry.Actor, entry.Name) &&
 		containsFold(f.Text, entry.Actor, entry.Name, entry.From, entry.Object, entry.ObjectName, entry.Action,
 			entry.Refused)
 }

@@ -222,8 +222,8 @@ func etag(ctx huma.Context, next func(huma.Context)) {
 		currentTag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(response.Bytes()))
 		response.header.Set("ETag", currentTag)
 		// The caller already has this response if any of its If-None-Match headers lists the tag, or if it sends "*".
-		if ifNoneMatch := strings.Join(r.Header.Values("If-None-Match"),
-			","); ifNoneMatch == "*" || strings.Contains(ifNoneMatch, currentTag) {
+		ifNoneMatch := strings.Join(r.Header.Values("If-None-Match"), ",")
+		if ifNoneMatch == "*" || strings.Contains(ifNoneMatch, currentTag) {
 			response.status = http.StatusNotModified
 			response.Reset()
 		}

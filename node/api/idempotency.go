@@ -128,9 +128,12 @@ func (at *attemptCache) begin(key string, requestHash [32]byte, now time.Time) (
 	// Evict from the oldest attempt onward, for as long as the cache is over its memory limit or the attempt is older
 	// than cachedResponseTTL.
 	evicted := 0
-	for ; evicted < len(at.completed) &&
-		(at.retainedBytes > cachedResponseBytesMax ||
-			now.Sub(at.completed[evicted].began) > cachedResponseTTL); evicted++ {
+	for ; evicted < len(at.completed); evicted++ {
+		overLimit := at.retainedBytes > cachedResponseBytesMax
+		expired := now.Sub(at.completed[evicted].began) > cachedResponseTTL
+		if !overLimit && !expired {
+			break
+		}
 		at.retainedBytes -= at.completed[evicted].size()
 		delete(at.byKey, at.completed[evicted].key)
 	}

@@ -115,7 +115,9 @@ func (l legacyRoute) serve(next http.Handler, w http.ResponseWriter, old *http.R
 func convertLegacyParams(u *url.URL, q url.Values) error {
 	for name := range q {
 		// The first release ignored empty parameters, and took any value but "true" as false for the two booleans.
-		if v := q.Get(name); v == "" || (name == "newest" || name == "wait") && v != "true" {
+		v := q.Get(name)
+		isBoolean := name == "newest" || name == "wait"
+		if v == "" || (isBoolean && v != "true") {
 			q.Del(name)
 		}
 	}

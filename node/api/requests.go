@@ -51,14 +51,15 @@ type Remark struct {
 func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	o := OperationOf(ctx)
 	caller := CallerOf(ctx.Context())
-	// Pass the call on at once in any of these cases:
-	//
-	//  - Its route needs no approval.
-	//  - The caller has no session, and so is the node's operator.
-	//  - The node has no approval service.
-	//  - The site's rules do not require approval for this class of call, and the call is not an approved one that the node is carrying out. Such a call must still use up its approval.
-	if o.Approval == "" || caller.Session == nil || ro.Core.Requests == nil ||
-		!ro.Core.Users.Rules().NeedsApproval(o.Approval) && !isApprovedCall(ctx.Context()) {
+	routeNeedsNone := o.Approval == ""
+	isOperator := caller.Session == nil
+	noApprovalService := ro.Core.Requests == nil
+	if routeNeedsNone || isOperator || noApprovalService {
+		next(ctx)
+		return
+	}
+	// A call from executeApproved must use up its approval even if the site's rules no longer require one.
+	if !ro.Core.Users.Rules().NeedsApproval(o.Approval) && !isApprovedCall(ctx.Context()) {
 		next(ctx)
 		return
 	}

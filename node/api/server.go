@@ -176,7 +176,8 @@ func (w timedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 func (s *Server) guard(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		who, ok := r.Context().Value(peerKey{}).(peer)
-		if !ok || who.err != nil || who.uid != 0 && who.uid != s.cfg.Owner {
+		isRootOrOwner := who.uid == 0 || who.uid == s.cfg.Owner
+		if !ok || who.err != nil || !isRootOrOwner {
 			s.cfg.Logger.Warn("refused a local API caller", "uid", who.uid, "error", who.err)
 			Refuse(w, Problemf(CodeNotAllowed, "run the command as the user that runs the node, or as root",
 				"the local API serves its owner only"))

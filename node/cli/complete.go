@@ -226,6 +226,7 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 			placeholder = m[2]
 		}
 	}
+	// The synopsis separates alternatives with "|".
 	choices := strings.Split(strings.Trim(placeholder, "…|,"), "|")
 	switch {
 	case placeholder == "" && slices.Contains([]string{"site", "scope", "origin", "issuer"}, flagName):

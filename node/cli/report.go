@@ -20,7 +20,7 @@ func report(e command.Env, name string, err error) int {
 	case errors.As(err, &exit):
 		return int(exit)
 	}
-	printError(e, name, err, true)
+	printError(e, name, err, true /* pointToHelp */)
 	if errors.As(err, new(config.Problems)) || errors.As(err, new(*command.UsageError)) ||
 		api.CodeOf(err) == api.CodeBadRequest {
 		return command.ExitUsage

@@ -312,7 +312,9 @@ func (s *setup) configValidator(key, errorText string) func(string) error {
 // prompt asks for a value until check accepts the answer.
 func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check func(string) error) (string, error) {
 	for {
-		fmt.Fprintf(s.env.Stdout, "%s: ", strings.TrimSuffix(s.localized(zh, en)+" ["+defaultAnswer+"]", " []"))
+		// Show the default in brackets, unless it is empty.
+		label := strings.TrimSuffix(s.localized(zh, en)+" ["+defaultAnswer+"]", " []")
+		fmt.Fprintf(s.env.Stdout, "%s: ", label)
 		var line string
 		read := make(chan error, 1)
 		go func() { // a terminal read cannot be interrupted; the program exits when ctx ends
@@ -429,7 +431,7 @@ func (s *setup) configureCapture(ctx context.Context, client *api.Client) error 
 	var errs []error
 	if s.homeNetworks != "" {
 		_, err := collectormod.SetHomeNetworks.Call(ctx, client,
-			api.BodyOf(collectormod.HomeNetworksRequest{append([]string{}, []string{s.homeNetworks}...)}))
+			api.BodyOf(collectormod.HomeNetworksRequest{Networks: []string{s.homeNetworks}}))
 		errs = append(errs, err)
 	}
 	for _, name := range s.interfaces {

@@ -179,7 +179,7 @@ func (s *Share) validate() string {
 }
 
 func checkHostPort(s string) string {
-	if host, port, err := net.SplitHostPort(s); err != nil || host == "" || !isValidPort(port, false) {
+	if host, port, err := net.SplitHostPort(s); err != nil || host == "" || !isValidPort(port, false /* allowZero */) {
 		return quote(s) + " is no address; write such as 10.20.0.9:6514"
 	}
 	return ""

@@ -29,7 +29,8 @@ func (svc *Service) BindCertificate(
 			beijing.Format(cert.NotAfter(), time.DateOnly))
 	}
 	digest := certificateDigest(cert)
-	return svc.bindFactor(ctx, s, FactorCertificate, name, digest[:], 0)
+	const lastStep = 0 // unlike other factors, a certificate has no time step or signature counter
+	return svc.bindFactor(ctx, s, FactorCertificate, name, digest[:], lastStep)
 }
 
 // AnswerCertificate performs the second step of a login with the connection's client certificate.

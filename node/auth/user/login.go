@@ -44,7 +44,9 @@ const (
 	StepCaptcha  = "picture"
 	StepPassword = "password"
 	StepCode     = "code"
-	StepExternal = "others" // an assertion by an identity provider or a site above
+	// StepExternal is the check of a login through an identity provider, or with a pass (a signed login assertion from
+	// a site above). It is also used for any refusal that states its Reason.
+	StepExternal = "others"
 )
 
 // failure is the audit text for the reason that a login failed. It is "" on success.

@@ -92,8 +92,9 @@ func defaultConstraints() (c roleConstraints) {
 			c.Managers = append(c.Managers, a)
 		}
 		for _, b := range Roles()[i+1:] {
-			// separation of duties: an auditor holds no other role
-			if a.IsAdministrative() && b.IsAdministrative() || a == RoleAuditor {
+			// Separation of duties: no account may hold two administrative roles, and an auditor holds no other role.
+			bothAdministrative := a.IsAdministrative() && b.IsAdministrative()
+			if bothAdministrative || a == RoleAuditor {
 				c.Exclusive = append(c.Exclusive, [2]Role{a, b})
 			}
 		}

@@ -108,6 +108,8 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 			Attrs: formFields{"duty": duty, "name": name, "office": office, "phone": phone},
 		}
 	}
+	// The affected organization reports the incident, it is verified, and two offices report it by telephone. Then two
+	// people join the response team, the first step of the procedure is completed, and a task is added.
 	_, err := openCaseWithEntries(ctx, c,
 		cases.Opening{Kind: cases.KindIncident, Title: "政务服务网服务器被控制，向外反弹 Shell", Groups: []string{string(shell.ID)}},
 		phoneReport("事发单位", "何俊杰", "陈志远", time.Time{}),

@@ -266,7 +266,7 @@ func (l *Lab) command(args ...string) *exec.Cmd {
 	}
 	cmd.Env = append(cmd.Env, l.environ...)
 	cmd.Dir = l.Dir
-	cmd.SysProcAttr = processAttributes(false)
+	cmd.SysProcAttr = processAttributes(false /* new user namespace */)
 	return cmd
 }
 

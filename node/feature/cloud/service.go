@@ -136,7 +136,7 @@ func (t *Tenant) check() error {
 		return fmt.Errorf("%.32q is not a valid tenant ID: want up to 24 lower-case letters, digits and hyphens", t.ID)
 	case strings.TrimSpace(t.Name) == "" || strings.TrimSpace(t.Platform) == "":
 		return errors.New("name the customer and the cloud platform")
-	case len(t.VPCs) > vpcsMax || t.Provider == "" && len(t.VPCs) == 0:
+	case len(t.VPCs) > vpcsMax, t.Provider == "" && len(t.VPCs) == 0:
 		return fmt.Errorf("give a provider to read from, or describe 1 to %d VPCs", vpcsMax)
 	}
 	for i, v := range t.VPCs {

@@ -116,8 +116,8 @@ func (svc *Service) owns(vpc string, a netip.Addr) bool {
 	defer svc.mu.Unlock()
 	// Look the address up without a VLAN or VNI. Only the zones of VPCs have a slash in their name.
 	enclosing := svc.cfg.Zones.Find(a, 0, 0)
-	return svc.owners[hostPrefix(a)] == vpc &&
-		(enclosing == nil || enclosing.Name == vpc || !strings.Contains(enclosing.Name, "/"))
+	inOtherVPC := enclosing != nil && enclosing.Name != vpc && strings.Contains(enclosing.Name, "/")
+	return svc.owners[hostPrefix(a)] == vpc && !inOtherVPC
 }
 
 // updateZones adds the VPCs to the zone table, and turns traffic counting on if there are any.

@@ -115,8 +115,11 @@ func (g grader) grade(a Asset) Asset {
 	a.Correction = g.corrections[fieldKey{a.ID, ""}]
 	if a.Correction != nil {
 		a.Grade = a.Correction.Grade
-	} else if a.Rows >= g.scheme.Bulk && personalGrade == a.Grade && personalGrade > dataclass.Public &&
-		personalGrade < dataclass.HighlySensitive {
+		return a
+	}
+	coversManyPeople := a.Rows >= g.scheme.Bulk
+	canBeRaised := personalGrade > dataclass.Public && personalGrade < dataclass.HighlySensitive
+	if coversManyPeople && personalGrade == a.Grade && canBeRaised {
 		a.Grade = a.Grade + 1
 		a.Bulk = true
 	}

@@ -12,5 +12,5 @@ func checkSeparationOfDuties(f *facts) finding {
 			withAdvice("另设安全管理员和审计员（fengsui user add），再去掉兼任的角色：fengsui user change 账号 --role system",
 				"name a security administrator and an auditor (fengsui user add), then: fengsui user change NAME --role system")
 	}
-	return c.metIf(true, "无账号兼任两员", "no account holds two of the three offices")
+	return c.metIf(true /* met */, "无账号兼任两员", "no account holds two of the three offices")
 }

@@ -133,10 +133,14 @@ func (svc *Service) List(f Filter) Page {
 	text := strings.ToLower(f.Text)
 	list := svc.filterSummaries(func(s *Summary) bool {
 		page.Verdicts[s.Verdict]++
-		// An empty f.Verdict matches every verdict.
-		return cmp.Or(f.Verdict, s.Verdict) == s.Verdict &&
-			(text == "" ||
-				strings.Contains(strings.ToLower(s.Last.Name+" "+s.Last.Where+" "+s.Family+" "+s.SHA256), text))
+		if f.Verdict != "" && f.Verdict != s.Verdict {
+			return false
+		}
+		if text == "" {
+			return true
+		}
+		searchable := s.Last.Name + " " + s.Last.Where + " " + s.Family + " " + s.SHA256
+		return strings.Contains(strings.ToLower(searchable), text)
 	})
 	page.Files, page.Total = paging.Slice(list, f.Offset, cmp.Or(f.Limit, paging.DefaultLimit))
 	return page

@@ -137,9 +137,13 @@ func (r *replayer) reportChange(l audit.Line) {
 	switch {
 	case l.Actor != ledger.ActorUser && l.Actor != ledger.ActorOperator,
 		!slices.Contains(l.Topics(), audit.TopicNotable):
-	case slices.Contains(l.Topics(), audit.TopicLogin), slices.Contains(audit.Kinds(), l.Kind),
-		l.Kind == acts.KindAppend, l.Kind == acts.KindAppendLasting:
+	// Skip changes that no person made, or that are not notable.
+	case slices.Contains(l.Topics(), audit.TopicLogin), slices.Contains(audit.Kinds(), l.Kind):
+	// Skip logins, and the commands that only write an audit entry.
+	case l.Kind == acts.KindAppend, l.Kind == acts.KindAppendLasting:
+	// Skip actions on cases and triage decisions, which are recovered separately.
 	case l.Kind == docstore.KindChange && slices.Contains([]string{"unit", "units", "asset", "assets"}, objectKind):
+		// Skip units and assets, which are recovered from the directory filings.
 	default:
 		object := l.Object
 		if a, err := r.Users.Account(user.NumberOf(object)); err == nil {

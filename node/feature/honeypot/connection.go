@@ -148,10 +148,8 @@ func (svc *Service) Connections(filter Filter) ([]Connection, error) {
 	err := svc.connections.Each(svc.cfg.Site, "", func(it lwwstore.Item[Connection]) bool {
 		conn := it.Value
 		conn.Lines = nil
-		if strings.Contains(strings.Join([]string{
-			conn.Source, conn.Honeypot, conn.Service, string(conn.Action), conn.Summary,
-		}, " "),
-			filter.Text) {
+		searchedFields := []string{conn.Source, conn.Honeypot, conn.Service, string(conn.Action), conn.Summary}
+		if strings.Contains(strings.Join(searchedFields, " "), filter.Text) {
 			list = append(list, conn)
 		}
 		return len(list) < cmp.Or(filter.Limit, 100)

@@ -11,9 +11,9 @@ import (
 const (
 	trendDays      = 90
 	maxPointsToday = 24 // trend points kept for the current day
-	minFairScore   = 60
+	minFairScore   = 60 // a lower score is poor
 	minGoodScore   = 85
-	silenceCost    = 20
+	silenceCost    = 20 // deducted while the host's agent does not report
 
 	maxUpdatesCost    = 60
 	maxBaselineCost   = 45

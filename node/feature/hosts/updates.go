@@ -85,7 +85,7 @@ type updateState int
 const (
 	notAffected updateState = iota
 	pending
-	declined
+	declined // the host does not allow this kind of update
 	done
 	failed
 )
@@ -95,7 +95,8 @@ const (
 func (u *Update) stateOn(s *Status) updateState {
 	gap := s.gap(u.ID)
 	outcome := s.outcome(u.orderID())
-	switch lacks := gap != nil && !gap.NeedsRestart; {
+	lacks := gap != nil && !gap.NeedsRestart
+	switch {
 	case outcome != nil && (lacks || outcome.Error != ""):
 		return failed
 	case outcome != nil:

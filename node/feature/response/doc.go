@@ -1,9 +1,11 @@
 // Package response blocks attackers and isolates hosts through third-party devices: firewalls, switches and clouds.
 //
-// An [Order] is one action on one device for one address, for a limited time. A person gives it, or the emergency plan
-// does for an alert or a step of an incident. The plan also defines who must approve it. Orders are stored in the
-// ledger, and the site's leader reconciles the devices with them, so a restart or a change of leader loses nothing that
-// must be undone.
+// An [Order] is one action on one device for one address, for a limited time. A person can create an order. The site's
+// emergency plan (its rules for handling incidents) can also create one, for an alert or for a step of an incident. The
+// plan also defines who must approve an order.
+//
+// Orders are stored in the ledger, the site's replicated state, and the site's leader reconciles the devices with them.
+// A restart or a change of leader therefore loses nothing that must be undone.
 //
 // # Invariants
 //

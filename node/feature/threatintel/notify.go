@@ -65,8 +65,8 @@ func (v *view) affectedProducts() map[string]time.Time {
 			return strings.ContainsRune(",，、;", r)
 		}) {
 			product = strings.TrimSpace(product)
-			if len(product) >= 3 && !slices.Contains(genericPlatforms, product) && time.Since(at) < recentClaimWindow &&
-				at.After(products[product]) {
+			isSpecific := len(product) >= 3 && !slices.Contains(genericPlatforms, product)
+			if isSpecific && time.Since(at) < recentClaimWindow && at.After(products[product]) {
 				products[product] = at
 			}
 		}

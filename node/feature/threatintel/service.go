@@ -110,8 +110,8 @@ func (svc *Service) Run(ctx context.Context) error {
 			"report":                svc.newReportTask(),
 			"pull feeds":            svc.pullDueFeeds,
 			"tell who is concerned": svc.notifyAffectedUnits,
-			"hunt for entries":      svc.newHuntTask(true),
-			"hunt for parts":        svc.newHuntTask(false),
+			"hunt for entries":      svc.newHuntTask(true /* manual */),
+			"hunt for parts":        svc.newHuntTask(false /* manual */),
 			"count":                 svc.recount,
 		} {
 			workers.Go(func() { svc.runTask(ctx, name, work) })

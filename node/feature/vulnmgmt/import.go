@@ -58,8 +58,9 @@ func (svc *Service) Import(ctx context.Context, u Upload) (Imported, error) {
 		if err := svc.load(); err != nil {
 			return Imported{}, err
 		}
-		hosts := len(svc.splitSurvey(s, hosts, &result.Outcome))
-		result.Hosts = hosts
+		// Group the findings by host, as a real import would, only to count the hosts.
+		reportsByHost := svc.splitSurvey(s, hosts, &result.Outcome)
+		result.Hosts = len(reportsByHost)
 		result.Findings = len(s.Findings)
 		return result, nil
 	case err != nil:

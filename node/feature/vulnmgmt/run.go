@@ -120,7 +120,7 @@ func (svc *Service) rebuildIfDue(ctx context.Context) error {
 		for i, h := range hosts {
 			names[i] = h.Host
 		}
-		if err := errors.Join(svc.rebuild(nil, names...), ctx.Err()); err != nil {
+		if err := errors.Join(svc.rebuild(nil /* edit */, names...), ctx.Err()); err != nil {
 			return err
 		}
 	}

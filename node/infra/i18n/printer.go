@@ -101,7 +101,7 @@ func (p Printer) Message(text string) string {
 	if translated, ok := chinese().exact[key{p.Context, text}]; ok {
 		return translated
 	}
-	return chinese().translate(text, 0)
+	return chinese().translate(text, 0 /* depth */)
 }
 
 // Phrase translates an already formatted text using only the entries of the printer's context. Unlike Message it does
@@ -110,5 +110,5 @@ func (p Printer) Phrase(text string) string {
 	if p.Language != Chinese {
 		return text
 	}
-	return chinese().phrase(p.Context, text, 0)
+	return chinese().phrase(p.Context, text, 0 /* depth */)
 }

@@ -117,7 +117,9 @@ func (r *Runner) Supervise(ctx context.Context, name string, run func(context.Co
 	retry := task.Backoff{First: time.Second, Max: time.Minute}
 	for {
 		err := r.Catch(name, func() error { return run(ctx) })
-		if p := (*task.Panic)(nil); !errors.As(err, &p) || ctx.Err() != nil {
+		var p *task.Panic
+		panicked := errors.As(err, &p)
+		if !panicked || ctx.Err() != nil {
 			return err
 		}
 		if !retry.Wait(ctx) {

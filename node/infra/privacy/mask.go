@@ -38,8 +38,11 @@ func keepFirstChar(dst, value []byte) []byte {
 // keepEnds masks all but some bytes at each end. If too few would be masked, it falls back to keepFirstChar.
 func keepEnds(before, after int) Transform {
 	return func(dst, value []byte) []byte {
-		// The masked part may be at most three bytes shorter than the visible part, as in an 11-digit phone number.
-		if len(value) < 2*(before+after)-3 {
+		// The masked part may be at most three bytes shorter than the visible part. An 11-digit phone number, with 7
+		// visible and 4 masked digits, just meets this limit.
+		visibleLen := before + after
+		maskedLen := len(value) - visibleLen
+		if maskedLen < visibleLen-3 {
 			return keepFirstChar(dst, value)
 		}
 		dst = append(dst, value[:before]...)

@@ -170,7 +170,8 @@ func (r Rules) Transforms(dest Destination, seals *Seals) *Transforms {
 			if seals == nil {
 				return hide
 			}
-			return seals.transformForKey(newestKey)(k)
+			sealForKind := seals.transformForKey(newestKey)
+			return sealForKind(k)
 		}
 		return nil
 	}

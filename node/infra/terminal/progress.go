@@ -23,8 +23,12 @@ func (p *Progress) Show(format string, args ...any) {
 		return
 	}
 	p.shown = true
-	// a failed write to the terminal cannot be reported
-	_, _ = fmt.Fprint(Unwrap(p.w), "\r\x1b[K"+Cut(Clean(PrinterOf(p.w).Sprintf(format, args...)), Columns(p.w, 80)-1))
+	const fallbackColumns = 80
+	text := Clean(PrinterOf(p.w).Sprintf(format, args...))
+	line := Cut(text, Columns(p.w, fallbackColumns)-1) // leave the last column free, so that the line does not wrap
+	// The control sequence returns to the start of the line and erases it. It is written to the unwrapped writer,
+	// because p.w may escape control sequences. A failed write to the terminal cannot be reported.
+	_, _ = fmt.Fprint(Unwrap(p.w), "\r\x1b[K"+line)
 }
 
 const redrawInterval = 100 * time.Millisecond
@@ -32,10 +36,16 @@ const redrawInterval = 100 * time.Millisecond
 // Count shows done out of total, where a total of 0 means unknown. It limits its redraw rate, so it may be called for
 // every item.
 func (p *Progress) Count(label string, done, total int64) {
-	if !p.enabled || p.shown && done != total && time.Since(p.lastCount) < redrawInterval {
+	if !p.enabled {
 		return
 	}
-	p.lastCount, label = time.Now(), PrinterOf(p.w).T(label)
+	// The first and the final count are always drawn.
+	isIntermediate := p.shown && done != total
+	if isIntermediate && time.Since(p.lastCount) < redrawInterval {
+		return
+	}
+	p.lastCount = time.Now()
+	label = PrinterOf(p.w).T(label) // translate
 	if total > 0 {
 		p.Show("%s %d/%d (%d%%)", label, done, total, done*100/total)
 	} else {

@@ -52,7 +52,9 @@ func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 		switch t := token.(type) {
 		case xml.StartElement:
 			openElements++
-			if isBinaryElement(t.Name.Local) && !hasPrefix(sliceFrom(data, int(in.InputOffset())), "<") {
+			// The larger limit is only for text, so it does not apply if another tag comes next.
+			remaining := sliceFrom(data, int(in.InputOffset()))
+			if isBinaryElement(t.Name.Local) && !hasPrefix(remaining, "<") {
 				limit = binaryMax
 			}
 		case xml.EndElement:

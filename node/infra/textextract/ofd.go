@@ -59,7 +59,8 @@ func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error 
 		}
 	})
 	// A page with hardly any words but many curves has its characters drawn as outlines, which cannot be read.
-	if len(words) < pageTextMin/8 && curves >= outlinesMin {
+	const pageWordsMin = pageTextMin / 8 // pageTextMin is in bytes; assume eight bytes for each word
+	if len(words) < pageWordsMin && curves >= outlinesMin {
 		err = cmp.Or(err, fmt.Errorf("%w: its text is drawn as outlines", ErrFormat))
 	}
 	page, _ := pageText(words)

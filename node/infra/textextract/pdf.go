@@ -178,9 +178,12 @@ func (e *extraction) readPDFAttachments(ctx context.Context, data []byte, depth 
 	list, firstErr := runTool(ctx, data, "pdfdetach", "-list", "-enc", "UTF-8", inputPath)
 	for line := range strings.Lines(string(list)) {
 		number, name, _ := strings.Cut(strings.TrimSpace(line), ": ")
-		if n, err := strconv.Atoi(number); err != nil {
+		n, parseErr := strconv.Atoi(number)
+		if parseErr != nil {
 			continue
-		} else if n > attachmentsMax || e.charge(ctx, 0) != nil {
+		}
+		// Charging 0 bytes only checks that the size budget is not exhausted and that ctx has not ended.
+		if n > attachmentsMax || e.charge(ctx, 0) != nil {
 			return cmp.Or(firstErr, ErrTooLarge)
 		}
 		file, err := runTool(ctx, data, "pdfdetach", "-save", number, "-o", outputPath, inputPath)

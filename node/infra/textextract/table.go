@@ -32,7 +32,9 @@ func cellText(text string) string {
 			}
 		}
 		out.WriteString(words[i])
-		last := i // last word of the longest number that begins here
+		// Extend the word's trailing digits with the leading digits of the next words. last is the final word of the
+		// longest personal number found in this way, or i if there is none.
+		last := i
 		number := trailingDigits(words[i])
 		for n := 1; number != "" && n < wrapLinesMax && i+n < len(words); n++ {
 			nextDigits := leadingDigits(words[i+n])

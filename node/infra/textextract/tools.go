@@ -42,7 +42,9 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 	}
 	out := cappedBuffer{limit: inMemoryMax}
 	stderr := cappedBuffer{limit: 4096}
-	cmd.Stdin, cmd.Stderr, cmd.Env = file, &stderr, append(cmd.Env, "OMP_THREAD_LIMIT=1", "LC_ALL=C.UTF-8")
+	cmd.Stdin = file
+	cmd.Stderr = &stderr
+	cmd.Env = append(cmd.Env, "OMP_THREAD_LIMIT=1", "LC_ALL=C.UTF-8")
 	stdout, err := cmd.StdoutPipe()
 	if pipe, ok := cmd.Stdout.(*os.File); ok {
 		err = pipe.Chmod(0o622) // the child runs as another user, and reopens the pipe as outputPath
@@ -63,9 +65,9 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 		err = fmt.Errorf("%w: %s lacks its files for Chinese", ErrNoTool, program)
 	case len(out.data) == out.limit:
 		err = ErrTooLarge
-	case strings.HasPrefix(message, "confine "):
+	case strings.HasPrefix(message, "confine "): // the sandbox could not start the tool
 		err = fmt.Errorf("%w: %.200s", ErrNoTool, strings.TrimSpace(message))
-	case cmd.ProcessState != nil && !cmd.ProcessState.Exited():
+	case cmd.ProcessState != nil && !cmd.ProcessState.Exited(): // killed by a signal, as when it exceeds a limit
 		err = errExhausted
 	case err != nil, lostContent.MatchString(message):
 		err = errDamaged

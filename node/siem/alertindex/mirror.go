@@ -259,8 +259,9 @@ func (m *Mirror) IsUpToDate(ctx context.Context) bool {
 		generation := m.generation
 		moved := m.advanced
 		m.mu.Unlock()
-		if generation != 0 && generation == m.store.Generation(event.ClassAlert) && at[0] >= want[0] &&
-			at[1] >= want[1] {
+		sameEngine := generation != 0 && generation == m.store.Generation(event.ClassAlert)
+		caughtUp := at[0] >= want[0] && at[1] >= want[1]
+		if sameEngine && caughtUp {
 			return m.store.Flush(ctx, event.ClassAlert) == nil
 		}
 		select {

@@ -22,7 +22,7 @@ const tagField = "fengsui.receipt"
 
 func addTag(e *event.Event, from *logs.Sender) {
 	if tag := from.Tag(); tag != 0 {
-		var b [13]byte
+		var b [13]byte // a uint64 has at most 13 digits in base 36
 		e.Bytes(e.Name(tagField), strconv.AppendUint(b[:0], tag, 36))
 	}
 }

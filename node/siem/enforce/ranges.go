@@ -135,7 +135,9 @@ func rangesAt(blocks []policy.Block, now time.Time, timeouts bool) []addrRange {
 // flatten removes the overlaps of sorted prefixes. Two prefixes are either disjoint, or the first contains the second.
 func flatten(sorted []addrRange) []addrRange {
 	var out []addrRange
-	var open []addrRange // a stack: each contains the next, and starts at its first address that is not in out yet
+	// open is a stack of nested ranges, with the innermost on top. When an inner range is finished, the start of the
+	// enclosing range is moved past it.
+	var open []addrRange
 	closeInnermost := func() {
 		inner := open[len(open)-1]
 		open = open[:len(open)-1]

@@ -208,7 +208,8 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	}
 	cfg := victorialogs.Config{Node: "storage"}
 	for i, n := range days {
-		cfg.Retention[i] = time.Duration(min(max(*n, 1), 36500)) * 24 * time.Hour
+		const maxRetentionDays = 36500 // 100 years
+		cfg.Retention[i] = time.Duration(min(max(*n, 1), maxRetentionDays)) * 24 * time.Hour
 	}
 	self, selfErr := os.Executable()
 	key, keyErr := cluster.LoadKey(*keyFile)
@@ -241,7 +242,9 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	}
 	defer func() { _ = listener.Close() }() // the server may have closed it
 	address := listener.Addr().String()
-	err = command.Present(f, map[string]string{"listen": address}, systemd.Ready(e.Getenv("NOTIFY_SOCKET"), address),
+	// Notify systemd that the node is ready, and then print the address.
+	notifyErr := systemd.Ready(e.Getenv("NOTIFY_SOCKET"), address)
+	err = command.Present(f, map[string]string{"listen": address}, notifyErr,
 		func(map[string]string) string {
 			return f.Sprintf("the storage node listens at %s", address) + "\n"
 		})

@@ -137,7 +137,8 @@ func (m *Module) copyStatus() *api.LogCopyStatus {
 		return nil
 	}
 	s := m.copies.Status()
-	if !s.Active || m.Config.Store.CopyOff && s.Bytes == 0 {
+	disabledAndEmpty := m.Config.Store.CopyOff && s.Bytes == 0
+	if !s.Active || disabledAndEmpty {
 		return nil
 	}
 	return &api.LogCopyStatus{

@@ -165,8 +165,9 @@ func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64
 		oldDay := before.Days[g.Day]
 		newDay := r.Days[g.Day]
 		// Count only the increase in the day's missing events.
-		if oldMissing, newMissing := oldDay.Acknowledged-oldDay.Found,
-			newDay.Acknowledged-newDay.Found; newMissing > oldMissing {
+		oldMissing := oldDay.Acknowledged - oldDay.Found
+		newMissing := newDay.Acknowledged - newDay.Found
+		if newMissing > oldMissing {
 			missing += newMissing - oldMissing
 		}
 	}

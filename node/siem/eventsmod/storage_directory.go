@@ -21,7 +21,9 @@ func watchStorageDirectory(ctx context.Context, dir string) error {
 			path := filepath.Join(dir, class, "data", "partitions")
 			current, err := os.Stat(path)
 			before := known[class]
-			if before != nil && (errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(before, current)) {
+			deleted := before != nil && errors.Is(err, fs.ErrNotExist)
+			replaced := before != nil && err == nil && !os.SameFile(before, current)
+			if deleted || replaced {
 				return fmt.Errorf("%s was deleted or replaced: start the storage node again, and the site refills it",
 					path)
 			}

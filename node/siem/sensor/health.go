@@ -43,7 +43,9 @@ func (l Loss) since(then Loss) Loss {
 
 // healthTracker tracks the health of the sources, by name.
 type healthTracker struct {
-	sampleMu sync.Mutex // taken first: older counters after newer ones would look like a new source
+	// sampleMu serializes sampling, and is locked before the other mutexes. Without it, older counters could be
+	// recorded after newer ones, and the decrease would look like a restart of the source.
+	sampleMu sync.Mutex
 	mu       sync.Mutex
 	sampled  time.Time
 	sources  map[string]*sourceHealth

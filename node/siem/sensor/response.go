@@ -23,8 +23,9 @@ const (
 // from one that may have worked.
 func (an *annotator) forwardOrHold(a raisedAlert) {
 	if an.flow != nil && len(an.waiting) < waitingMax && correlate.AwaitsResponse(a.Alert) {
-		if x := a.packets; x != nil {
-			x.draft = x.rec.Draft(x.request(a.Alert))
+		// Start collecting the packets now. As a draft, they can still be discarded when the alert is forwarded.
+		if pending := a.packets; pending != nil {
+			pending.draft = pending.rec.Draft(pending.request(a.Alert))
 		}
 		an.waiting = append(an.waiting, a)
 		return

@@ -36,8 +36,8 @@ const (
 type Source struct {
 	Name      string
 	Path      string
-	Speed     float64
-	Repeat    int
+	Speed     float64 // playback speed of a file; 0: as fast as possible
+	Repeat    int     // number of passes over a file
 	Interface string
 	Filter    string // tcpdump expression, "" passes everything
 

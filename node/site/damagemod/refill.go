@@ -39,12 +39,13 @@ func (m *Module) refill(ctx context.Context) {
 		case kindLedger:
 			restored = caughtUp()
 		case kindObservations: // the site's other nodes send the observations again
-			// Change numbers are times in nanoseconds. The content is back once another node has sent everything up to
-			// the time of the loss, or once a live node has sent something but nothing new since the last scan.
+			// LastPeerChange is the time, in nanoseconds, of the newest change received from another node.
 			previousChange := m.lastPeerChange
 			m.lastPeerChange = m.Observations.LastPeerChange()
-			restored = m.lastPeerChange >= uint64(l.Found.UnixNano()) ||
-				m.lastPeerChange > 0 && m.lastPeerChange == previousChange && len(m.mesh.LivePeers()) > 0
+			receivedUpToLoss := m.lastPeerChange >= uint64(l.Found.UnixNano())
+			// If changes have stopped arriving although a peer is alive, that peer has nothing more to send.
+			changesStopped := m.lastPeerChange > 0 && m.lastPeerChange == previousChange
+			restored = receivedUpToLoss || (changesStopped && len(m.mesh.LivePeers()) > 0)
 		case kindArchive:
 			restored = m.refillSegment(ctx, l.File)
 		case kindBackups:

@@ -39,7 +39,9 @@ func CheckRelease(data string) error {
 	if errors.As(err, new(*json.SyntaxError)) {
 		return datadir.Discard(data, kindRelease, releasesFile, datadir.Unreadable)
 	}
-	if err != nil || state.Current == nil || state.Trial != nil { // the supervisor deals with these
+	// Without state.Current there is no upgrade to check. Other read errors, and an upgrade that is still on trial, are
+	// left to the supervisor, the process that starts the node and rolls back failed upgrades.
+	if err != nil || state.Current == nil || state.Trial != nil {
 		return nil
 	}
 	name := "releases/" + filepath.Base(state.Current.File)
@@ -55,8 +57,8 @@ func CheckRelease(data string) error {
 func CheckFormat(data string) error {
 	err := format.Check(data)
 	if err != nil && !errors.As(err, new(*format.NewerError)) {
-		if declared, spareErr := format.Of(filepath.Join(data,
-			datadir.SpareDir)); spareErr == nil && declared == format.Current {
+		spareFormat, spareErr := format.Of(filepath.Join(data, datadir.SpareDir))
+		if spareErr == nil && spareFormat == format.Current {
 			return nil
 		}
 	}

@@ -2,8 +2,9 @@
 // which encrypts records, and the site authority's key, which signs certificates and documents. It also renews the
 // site's certificate.
 //
-// Rotation is automatic. The desired state follows from the register, and the current leader reconciles it step by
-// step, also after a previous leader was interrupted:
+// Rotation is automatic. It is driven by the register (cascade/register), the replicated table of the site's nodes and
+// their shared keys. The current leader checks for the conditions on the left, and takes the action on the right. It
+// thereby also completes the work of a previous leader that was interrupted:
 //
 //	a node was revoked after the last rotation          → generate both keys, wrap them for each remaining node, commit
 //	the site key has no certificate yet                 → ask the parent, with both keys; commit the certificate
@@ -13,8 +14,9 @@
 //	the top site has a new root                         → announce it to the tree
 //	an own document is signed with a replaced key       → issue it again
 //
-// Every node adopts the keys that it finds in the register: new data keys at once, and the site key once it has a
-// certificate, with which the node then renews its own. Old data keys stay in the key ring to decrypt older records.
+// Every node adopts the keys that it finds in the register. It adopts a new data key at once. It adopts a new site key
+// (the site authority's key) once that key has a certificate, and then uses it to renew the node's own certificate.
+// Old data keys stay in the key ring to decrypt older records.
 // Without a link to the parent, everything except the certificate proceeds, and the certificate follows later.
 //
 // The top site has no parent to certify a new key. Its current root signs the next one, and this sequence of roots

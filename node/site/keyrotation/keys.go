@@ -173,12 +173,17 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	case shared.Number > 0 && len(shared.Missing) > 0:
 		return true, m.commit(ctx, shared, m.currentSecrets())
 	// The site's certificate is due for renewal, or its issuer has a newer certificate or is no longer above this site.
-	case !isTop &&
-		(!now.Before(renewAt(cred.SiteCertificate())) || m.hasNewerIssuer(cred.SiteChain()) ||
-			m.issuerNoLongerAbove(cred.SiteChain())):
+	case !isTop && m.needsNewCertificate(now):
 		return true, m.certify(ctx, shared)
 	}
 	return m.cfg.ReSign(ctx)
+}
+
+// needsNewCertificate reports whether a site below the top must ask its parent for a new certificate.
+func (m *Manager) needsNewCertificate(now time.Time) bool {
+	cred := m.cfg.Credentials
+	isDue := !now.Before(renewAt(cred.SiteCertificate()))
+	return isDue || m.hasNewerIssuer(cred.SiteChain()) || m.issuerNoLongerAbove(cred.SiteChain())
 }
 
 // hasNewerIssuer reports whether the parent has a newer certificate than the one that issued the site's own, with

@@ -20,7 +20,7 @@ import (
 // Names that the inventory of the data directory shares with the mesh.
 const (
 	KindLedger = "ledger" // the kind of loss for the Raft log, snapshots and state
-	StartsFile = "starts"
+	StartsFile = "starts" // the file that counts this node's starts
 )
 
 func (m *Mesh) raftDir() string { return filepath.Join(m.Config.Data, format.RaftDir) }

@@ -135,7 +135,8 @@ func (f *formerRoots) store(ctx context.Context, reporter identity.Site, list []
 func (f *formerRoots) serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	ctx, cancel := context.WithTimeout(ctx, wire.ReceiptTimeout)
 	defer cancel()
-	defer wire.Bind(ctx, conn)()
+	closeConn := wire.Bind(ctx, conn) // Bind also closes conn when ctx ends
+	defer closeConn()
 	var theirs []enrol.FormerRoots
 	if err := json.NewDecoder(io.LimitReader(conn, formerBytesMax)).Decode(&theirs); err != nil {
 		return fmt.Errorf("read former roots: %w", err)
@@ -189,7 +190,8 @@ func (f *formerRoots) exchange(
 	}
 	ctx, cancel := context.WithTimeout(ctx, wire.ReceiptTimeout)
 	defer cancel()
-	defer wire.Bind(ctx, conn)()
+	closeConn := wire.Bind(ctx, conn)
+	defer closeConn()
 	if err := json.NewEncoder(conn).Encode(ours); err != nil {
 		return err
 	}

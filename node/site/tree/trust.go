@@ -111,9 +111,9 @@ func (t *Tree) parentChain() []*identity.Certificate {
 	return s.Peer().Chain[1:]
 }
 
-// The cluster's membership follows the register: a node that is revoked there loses its vote.
-
-// removeRevokedNodes removes revoked nodes from the cluster while this node is the leader, until ctx ends.
+// removeRevokedNodes keeps the Raft cluster in line with the register, the ledger's table of enrolled nodes and sites.
+// While this node is the leader, it removes each node that is revoked in the register, so that the node loses its vote.
+// It runs until ctx ends.
 func (t *Tree) removeRevokedNodes(ctx context.Context) {
 	c := t.Cluster
 	for ctx.Err() == nil {

@@ -256,6 +256,7 @@ func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 		if d.GetHeader().GetIssuer() != t.Site.String() {
 			return true
 		}
+		// Keep only the policies whose signature is no longer trusted.
 		_, err := issue.SignedBy(d.GetHeader(), enrol.Signatures{Credentials: t.Cred}, time.Now())
 		return !errors.Is(err, identity.ErrUntrusted)
 	})

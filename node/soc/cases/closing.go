@@ -19,7 +19,8 @@ type Vulnerability struct {
 func (c *caseState) vulnerabilities() (list []Vulnerability) {
 	for _, e := range c.all(VulnerabilityAdded, retested) {
 		name := c.mask(e.Attrs["vulnerability"]) // masked as at other sites, which may retest it too
-		switch i := slices.IndexFunc(list, func(v Vulnerability) bool { return v.Name == name }); {
+		i := slices.IndexFunc(list, func(v Vulnerability) bool { return v.Name == name })
+		switch {
 		case name == "":
 		case e.What == VulnerabilityAdded && i < 0:
 			list = append(list, Vulnerability{Name: name})

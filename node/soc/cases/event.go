@@ -37,17 +37,17 @@ type head struct {
 	Unit       Unit              `json:"unit,omitzero"`
 	Address    string            `json:"address,omitempty"`
 	Asset      Asset             `json:"asset,omitzero"`
-	Source     string            `json:"source,omitempty"`
-	Facts      map[string]string `json:"facts,omitempty"`
-	Severity   int               `json:"severity,omitempty"`
-	Colour     string            `json:"colour,omitempty"`
-	Targets    []identity.Site   `json:"targets,omitempty"`
-	Indicators string            `json:"indicators,omitempty"`
-	Mode       string            `json:"mode,omitempty"`
-	From       time.Time         `json:"from,omitzero"`
-	Until      time.Time         `json:"until,omitzero"`
-	Tasks      []string          `json:"tasks,omitempty"`
-	Register   string            `json:"register,omitempty"`
+	Source     string            `json:"source,omitempty"`     // how the matter was found, such as "alert"
+	Facts      map[string]string `json:"facts,omitempty"`      // inputs that the plan asks for
+	Severity   int               `json:"severity,omitempty"`   // of a ticket: 1 (critical) to 4 (low)
+	Colour     string            `json:"colour,omitempty"`     // a warning's intended level
+	Targets    []identity.Site   `json:"targets,omitempty"`    // subtrees that a warning or period is for
+	Indicators string            `json:"indicators,omitempty"` // name of a warning's indicator list
+	Mode       string            `json:"mode,omitempty"`       // the kind of period, such as "exercise"
+	From       time.Time         `json:"from,omitzero"`        // first day of a period
+	Until      time.Time         `json:"until,omitzero"`       // last day of a period
+	Tasks      []string          `json:"tasks,omitempty"`      // work in addition to the plan's
+	Register   string            `json:"register,omitempty"`   // ID of the plan's record book that the case holds
 	Drill      bool              `json:"drill,omitempty"`
 }
 

@@ -87,7 +87,10 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 		if r := ch.refuse(who, ev); r != nil {
 			return r
 		}
-		fileCount := len(slices.DeleteFunc(ch.ownFiles(), func(e *event) bool { return e.Unit != ev.Unit }))
+		// Files are counted separately for each unit (an organization that the site serves) and for the site's staff,
+		// whose events have no unit. A register, which is a list of records that the site must keep, takes no files.
+		isFromOtherUnit := func(e *event) bool { return e.Unit != ev.Unit }
+		fileCount := len(slices.DeleteFunc(ch.ownFiles(), isFromOtherUnit))
 		unitLimitReached := ev.Unit != "" && fileCount >= unitFilesMax
 		if ch.Kind == KindRegister || fileCount >= filesMax || unitLimitReached {
 			return invalidf("a site's staff add at most %d files to a case, a unit %d, and nobody any to a register",

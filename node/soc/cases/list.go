@@ -51,7 +51,9 @@ func (f *Filter) tags(who Caller) []string {
 		"kind " + string(f.Kind),
 		"drill " + strconv.FormatBool(f.Drill),
 	}
-	if f.Kind != "" && !f.Kind.isBroadcast() { // warnings and periods concern all sites and units below their issuer
+	// Broadcast cases are warnings and key periods (times of heightened protection, or exercises). They concern all
+	// sites and units below their issuer, so their site and unit tags cannot narrow the search.
+	if f.Kind != "" && !f.Kind.isBroadcast() {
 		// A row's site tag names only its county, the lowest tier, which is the first six digits of a site code. The
 		// tag can therefore narrow the search only if the scope is a county or smaller, or is a single site (a trailing
 		// "!"). A city's counties cannot be listed instead, because they may change.
@@ -68,25 +70,40 @@ func (f *Filter) tags(who Caller) []string {
 
 // matches reports whether a row passes every filter that is set. oneOf(x, "", y) means that x is unset or equals y.
 func (f *Filter) matches(r *Row, tree *topology.Lineage) bool {
+	kindMatches := f.Kind == "" || f.Kind == r.Kind
+	unitMatches := f.Unit == "" || f.Unit == r.Unit.ID
+	classMatches := f.Class == "" || f.Class == r.Class.EN
+	if r.Drill != f.Drill || !kindMatches || !unitMatches || !classMatches {
+		return false
+	}
 	isOpen := r.Closed.IsZero()
 	wantsOpen := f.State == "open"
-	switch {
-	case r.Drill != f.Drill,
-		!oneOf(f.Kind, "", r.Kind),
-		!oneOf(f.Unit, "", r.Unit.ID),
-		!oneOf(f.Class, "", r.Class.EN),
-		f.State != "" && isOpen != wantsOpen,
-		!f.matchesScope(r, tree),
-		r.Opened.Before(f.From),
-		!f.To.IsZero() && !r.Opened.Before(f.To),
-		f.Group != "" && !oneOf(f.Group, r.Groups...),
-		!oneOf(f.Level, 0, r.Level.Rank),
-		!containsAny(f.Source, r.SourceIPs),
-		!containsAny(f.Target, r.TargetIPs) && !containsAny(f.Target, []string{r.Address}),
-		!oneOf(f.Asset, "", r.Address) && !containsIgnoringCase(strings.Join(r.AssetNames, "\n"), f.Asset):
+	stateMatches := f.State == "" || isOpen == wantsOpen
+	if !stateMatches || !f.matchesScope(r, tree) {
+		return false
+	}
+	inTimeRange := !r.Opened.Before(f.From) && (f.To.IsZero() || r.Opened.Before(f.To))
+	if !inTimeRange {
+		return false
+	}
+	groupMatches := f.Group == "" || slices.Contains(r.Groups, f.Group)
+	levelMatches := f.Level == 0 || f.Level == r.Level.Rank
+	if !groupMatches || !levelMatches || !f.matchesAttackPath(r) {
 		return false
 	}
 	return f.Text == "" || containsIgnoringCase(r.Number+" "+r.Title+" "+r.Unit.Name+" "+r.Address, f.Text)
+}
+
+// matchesAttackPath reports whether a row passes the filters on the attack's source, target and asset.
+func (f *Filter) matchesAttackPath(r *Row) bool {
+	if !containsAny(f.Source, r.SourceIPs) {
+		return false
+	}
+	targetMatches := containsAny(f.Target, r.TargetIPs) || containsAny(f.Target, []string{r.Address})
+	if !targetMatches {
+		return false
+	}
+	return f.Asset == "" || f.Asset == r.Address || containsIgnoringCase(strings.Join(r.AssetNames, "\n"), f.Asset)
 }
 
 // matchesScope reports whether the filter's scope is unset, or names the case's site, a site above it, or a site that

@@ -18,8 +18,8 @@ import (
 
 // Limits of an opening.
 const (
-	titleMax  = 200 // characters
-	periodMax = 366 * 24 * time.Hour
+	titleMax  = 200                  // characters
+	periodMax = 366 * 24 * time.Hour // length of a period case, such as an exercise or a time of heightened protection
 )
 
 // Open opens a case under the plan in force. A unit's user may only report an incident of that unit.

@@ -63,7 +63,9 @@ func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Sit
 			return nil, err
 		}
 	}
-	c, err := e.load(ctx, Caller{Staff: true}, number) // Register and Record restrict a unit to its own records
+	// Load the case with staff rights, whoever the caller is. The methods Register and Record restrict a unit's user
+	// to the unit's own records.
+	c, err := e.load(ctx, Caller{Staff: true}, number)
 	if errors.Is(err, ErrUnknown) {
 		return e.newCaseState(number, &head{
 			Kind:     KindRegister,
@@ -255,8 +257,10 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 	if _, ok := parseDueTime(fields[r.Expires], c.plan.Zone); !ok && fields[r.Expires] != "" {
 		return refusal(r.Expires+"要写成 2027-03-31 的样子，没有就空着", r.Expires+" takes a day such as 2027-03-31, or nothing")
 	}
-	if e.By == "" && c.Kind == KindRegister { // a record without a role would count for every role that must make one
-		e.By = cmp.Or(r.From...) // the first role that is responsible for the register
+	// r.From lists the roles that must keep the register. A record without a role would count for all of them, so
+	// attribute it to the first.
+	if e.By == "" && c.Kind == KindRegister {
+		e.By = cmp.Or(r.From...)
 	}
 	if err := checkFields(fields, r.Fields); err != nil {
 		return err

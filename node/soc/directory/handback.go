@@ -47,7 +47,9 @@ func (s *Service) RecoverFilings(
 		return out, err
 	}
 	for id, p := range persons {
-		if old := known[id]; p == nil && old != nil { // a removal may only mean that the person is no longer filed
+		// A removal may only mean that the person is no longer reported to the parent. So keep the person, and clear
+		// FiledRole, the role in which they are reported.
+		if old := known[id]; p == nil && old != nil {
 			persons[id] = new(*old)
 			persons[id].FiledRole = ""
 		}

@@ -342,7 +342,7 @@ func (im *importer[E, P]) duplicateFault(column, value string, earlierRow *row[P
 func (im *importer[E, P]) displayValue(e P, name string) string {
 	for _, c := range e.columns() {
 		if c.name == name {
-			return c.formatCell(im.refs, false)
+			return c.formatCell(im.refs, false /* inChinese */)
 		}
 	}
 	return ""

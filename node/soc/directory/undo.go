@@ -321,7 +321,9 @@ func (u *undoState[E, P]) keepReferenced(v *View) {
 			keep(*peerRef(e), nameOf(e))
 		}
 	}
-	if _, undoesUnits := Entry(P(new(E))).(*Unit); undoesUnits {
+	// If the entries are units (organisations), persons and assets may refer to them too.
+	var zeroEntry Entry = P(new(E))
+	if _, undoesUnits := zeroEntry.(*Unit); undoesUnits {
 		for _, p := range v.Persons {
 			keep(p.Unit, p.Name)
 		}

@@ -153,7 +153,9 @@ func (c alertClass) messages(
 			}
 		}
 	}
-	var newlyDue, dueEarlier []*triage.Group // groups over the cap: due since the last summary, and due before it
+	// The groups that exceed the cap go into a summary. newlyDue holds those that became due after the last summary,
+	// and dueEarlier those that were due before it but have had alerts since.
+	var newlyDue, dueEarlier []*triage.Group
 	for i := range slices.Backward(open) {
 		g := &open[i]
 		received := cmp.Or(g.Received, g.Last) // the event store does not provide Received

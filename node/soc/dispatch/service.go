@@ -37,8 +37,10 @@ type Config struct {
 	AlarmCount   func() uint64 // grows with every high or critical alert
 	SetAddresses func(map[netip.Prefix]asset.Asset)
 
-	Parent      func() string // returns "" if there is none
-	Mask        func(name string) string
+	Parent func() string // returns "" if there is none
+	Mask   func(name string) string
+	// SendFilings sends filings to the parent site, and ReadFilings reads those of the sites below. A filing is a
+	// record of a directory entry, which a site reports to the sites above it.
 	SendFilings func(context.Context, [][]byte) error
 	ReadFilings directory.Journal
 }

@@ -139,9 +139,11 @@ func parseDay(text string, near time.Time, followsDate bool) (time.Time, error) 
 	if m == nil && followsDate {
 		m = monthDayPair.FindStringSubmatch(compact)
 	}
+	// The first date of a cell is ambiguous if it has the form 1-4, or has no month. m[1] is the month, m[2] the day.
+	isBarePair := m == nil && monthDayPair.MatchString(compact)
+	lacksMonth := m != nil && m[1] == "" && !followsDate
 	switch {
-	// A first date is ambiguous if it has the form 1-4, or has no month.
-	case m == nil && monthDayPair.MatchString(compact), m != nil && m[1] == "" && !followsDate:
+	case isBarePair || lacksMonth:
 		return time.Time{}, errors.New("write the date like 2027-01-04 or 1月4日")
 	case m == nil:
 		d, err := document.ParseDate(strings.TrimSpace(text), Zone)

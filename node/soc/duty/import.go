@@ -86,7 +86,9 @@ func (svc *Service) ImportRoster(ctx context.Context, r Roster, dryRun bool) (Im
 	if err = errors.Join(err, errPeople, errSwaps); err != nil {
 		return Imported{}, err
 	}
-	if err = r.check(v, len(all) == 0); err == nil && !dryRun {
+	// Only a site's first roster may begin in the past.
+	isFirstRoster := len(all) == 0
+	if err = r.check(v, isFirstRoster); err == nil && !dryRun {
 		err = svc.SetRoster(ctx, r)
 	}
 	if err != nil {

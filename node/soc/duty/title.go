@@ -40,6 +40,7 @@ func monthOf(sheet string, skipped []table.Skip) (found titleMonth) {
 		month := atoiOrZero(m[2])
 		switch {
 		case m[3] != "":
+			// A day follows, so this is a full date.
 		case month < 1 || month > 12, found.month != 0 && month != found.month:
 			return titleMonth{}
 		default:

@@ -73,8 +73,11 @@ func mergeNodes(base, own *node, chapter string) *node {
 		mine := expandRows(own)
 		remaining := slices.DeleteFunc(expandRows(base), func(rule *node) bool {
 			id := rule.get("id")
-			return id != nil &&
-				slices.ContainsFunc(mine, func(n *node) bool { i := n.get("id"); return i != nil && i.text == id.text })
+			hasSameID := func(ownRule *node) bool {
+				ownID := ownRule.get("id")
+				return ownID != nil && ownID.text == id.text
+			}
+			return id != nil && slices.ContainsFunc(mine, hasSameID)
 		})
 		merged.list = slices.Concat(mine, remaining)
 		if chapter == "flow" { // in flow, the last match wins

@@ -43,7 +43,7 @@ type Act struct {
 	Most    int      // maximum number of addresses per hour
 	Inside  bool     // also block the site's own addresses
 	Logs    string   // whether an alert from logs needs confirmation if Approve is empty
-	Dry     bool
+	Dry     bool     // the action is only a dry run
 	Source
 }
 
@@ -53,7 +53,7 @@ func (a *Act) AppliesTo(device string) bool { return emptyOrContains(a.On, devic
 // Alerts selects the alerts that trigger an action.
 type Alerts struct {
 	Level                        int // this level or a more severe one
-	Count                        int
+	Count                        int // minimum number of alerts in the group
 	Detectors, Rules, Categories []string
 }
 

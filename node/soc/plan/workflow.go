@@ -10,6 +10,8 @@ import (
 func (r *reader) gates(n *node) {
 	for _, rule := range expandRows(n) {
 		var g Gate
+		// expandRows has turned each row of a table into a rule. r.source adds the handlers for the keys that cite the
+		// rule's basis. An "id" is accepted but not stored.
 		r.readMap(rule, "a gate", append(r.source(rule, &g.Source), []handler{
 			{"id", func(*node) {}},
 			{"for", func(n *node) { g.For = r.patterns(n) }},

@@ -40,8 +40,8 @@ type Orders struct {
 	IsLeader  func() bool // only the leader issues documents
 
 	logPosition     uint64
-	stale           map[ID]bool
-	active          map[ID][]Act
+	stale           map[ID]bool  // alert groups whose acts must be read again
+	active          map[ID][]Act // by alert group: the acts whose orders are in force
 	issued          map[Document]string
 	issuedReadAt    time.Time          // when issued was last read; zero means that it is stale
 	lastExpiryCheck int64              // Unix time at which orders were last checked for expiry

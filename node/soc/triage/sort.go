@@ -79,8 +79,9 @@ type position struct {
 
 // order holds the sort order of a query and the position at which its page begins.
 type order struct {
-	name         string
-	by, sort     string
+	name         string // identifies the order in a paging cursor
+	by           string // the attribute by which groups are put into buckets; "" for a list of rows
+	sort         string // the sorted column
 	descending   bool
 	clockOffsets ClockOffsets
 	after        *position // nil: the first page
@@ -148,7 +149,7 @@ func (o *order) compare(a, b *position) int {
 // than for each list.
 type derivedKeys struct {
 	title, titleZH string // without the vendor's prefix, as the list shows them, and in lower case
-	specificity    int
+	specificity    int    // how informative the title is
 	connection     uint64 // a hash
 }
 

@@ -38,7 +38,8 @@ func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err err
 		v := Verdict{Group: idOf(c), FalsePositive: hist.status != nil && hist.status.State == StateFalsePositive}
 		for _, a := range hist.acts {
 			v.At = later(v.At, a.At)
-			if a.Verb == Block && !a.Isolate && !a.Undone && a.Order != nil && a.By.Site == svc.cfg.Log.Site {
+			blocksAddress := a.Verb == Block && !a.Isolate && !a.Undone && a.Order != nil
+			if blocksAddress && a.By.Site == svc.cfg.Log.Site {
 				v.Blocked = a.Order.Source
 			}
 		}

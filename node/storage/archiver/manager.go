@@ -163,6 +163,7 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 			return true, err
 		}
 		runJob(j)
+		// During a backlog, free the state early: before the next job, drop every run that has become ready for it.
 		if j.action == actionDrop || m.Stats().Waiting <= backlogRuns {
 			continue
 		}

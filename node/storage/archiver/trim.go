@@ -23,7 +23,9 @@ type trimResult struct {
 func (m *Manager) createSegment(run *journal.Run) (*archive.Build, error) {
 	return m.cfg.Archive.Create(archive.Run{
 		Class: uint8(run.Class), Number: run.Number, First: run.First,
-		Plain: run.Class == wire.ClassAuthentication, // an attacker who tries to log in controls part of these records
+		// Plain disables compression. An attacker who tries to log in controls part of these records, so the compressed
+		// length could leak the other parts.
+		Plain: run.Class == wire.ClassAuthentication,
 	})
 }
 

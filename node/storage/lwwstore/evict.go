@@ -109,7 +109,7 @@ func (s *Store) oldestFirst(collection string) (list []candidate, err error) {
 			usage:    usageOf(s.decryptKey(k), r),
 			priority: -1, // not computed yet; see priorityOf
 		})
-	}, func() bool { return true })
+	}, func() bool { return true } /* continue after each page */)
 	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(a.at, b.at) })
 	return list, err
 }

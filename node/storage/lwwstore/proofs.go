@@ -108,7 +108,8 @@ func readProofs(r io.Reader, list []entry) (chains [][]byte, err error) {
 	}
 	for range binary.BigEndian.Uint16(readBytes(2)) {
 		size := int(binary.BigEndian.Uint16(readBytes(2)))
-		if len(chains) == len(list) || size > wire.ProofChainBytesMax {
+		moreChainsThanEntries := len(chains) == len(list)
+		if moreChainsThanEntries || size > wire.ProofChainBytesMax {
 			return nil, fmt.Errorf("chain %d of a page: %w", len(chains)+1, errOversize)
 		}
 		chains = append(chains, readBytes(size))

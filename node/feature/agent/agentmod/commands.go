@@ -68,7 +68,9 @@ func runAgent(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if cfg.Addr == "" || cfg.Data == "" || *site == "" || *root == "" || *tokenFile == "" || *files == "" && !*journal {
+	missingRequiredFlag := cfg.Addr == "" || cfg.Data == "" || *site == "" || *root == "" || *tokenFile == ""
+	noInput := *files == "" && !*journal
+	if missingRequiredFlag || noInput {
 		return command.Usagef("want --node, --site, --root, --token-file, --data, and --files or --journal")
 	}
 	cfg.Root, err = gmcrypto.ParseFingerprint(*root)
@@ -79,8 +81,9 @@ func runAgent(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return fmt.Errorf("read the agent's token: %w", err)
 	}
-	cfg.Site, cfg.Token, cfg.Rate = identity.Site(*site), strings.TrimSpace(string(document.PlainText(text))),
-		uploadRate(*linkMbps, os.DirFS("/sys/class/net"))
+	cfg.Site = identity.Site(*site)
+	cfg.Token = strings.TrimSpace(string(document.PlainText(text)))
+	cfg.Rate = uploadRate(*linkMbps, os.DirFS("/sys/class/net"))
 	cfg.Inputs, err = agentInputs(*files, *journal)
 	if err != nil {
 		return err

@@ -225,7 +225,7 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 				return command.Usagef("name an alert, or a --system")
 			}
 			// --out and --reason must be given together, and --clear is valid only with them.
-			if (*out == "") != (r.Why == "") || r.Unmasked && *out == "" {
+			if hasOut, hasReason := *out != "", r.Why != ""; hasOut != hasReason || (r.Unmasked && !hasOut) {
 				return command.Usagef("an evidence package takes both --out and --reason")
 			}
 			c, err := f.Client()

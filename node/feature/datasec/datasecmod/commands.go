@@ -52,6 +52,7 @@ The password is read from a file, or with - from standard input. A source of the
 				if err != nil {
 					return err
 				}
+				// To replace an existing source, the request must carry its current version, which is in Head.
 				if i := slices.IndexFunc(known, func(old datasec.Source) bool { return old.ID == s.ID }); i >= 0 {
 					s.Head = known[i].Head
 				}
@@ -93,10 +94,10 @@ func dataSearchCommand() command.Command {
 					// Poll the source's state. The "!" limits the scope to this site. The posture's alerts are not
 					// needed, so request only one day of them.
 					p, err = DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(status.Site + "!"), Days: 1})
-					switch matching := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool {
-						return s.Name != f.Args[0]
-					}); {
+					matching := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool { return s.Name != f.Args[0] })
+					switch {
 					case err != nil:
+						// The error ends the loop, and is returned below.
 					case len(matching) == 0:
 						return fmt.Errorf("%s was removed meanwhile", f.Args[0])
 					case matching[0].Error != "":

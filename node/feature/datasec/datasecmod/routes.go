@@ -44,9 +44,7 @@ func handleDataAction[I any, D api.Declaration[I, struct{}]](
 	handleDataRoute(r, declared, func(ctx context.Context, in *I) (struct{}, error) { return struct{}{}, f(ctx, in) })
 }
 
-func dataRoutes(r *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapter) {
-	catalog, triageService := catalog, groups
-	type ()
+func dataRoutes(r *api.Router, catalog *datasec.Catalog, triageService *triagemod.Adapter) {
 	handleDataRoute(r, DataPosture,
 		func(ctx context.Context, in *DataPostureInput) (datasec.Posture, error) {
 			threats, err := triagemod.MapError(triageService.List(ctx, triageService.Caller(ctx),

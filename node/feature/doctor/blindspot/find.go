@@ -311,6 +311,7 @@ func NotNotified(r notify.Reach) api.BlindSpot {
 		Advice: wordingf("添加短信、邮件或群机器人通道（控制台“管理 → 通知”，或 fengsui channel set）",
 			"add a channel for SMS, mail or a chat robot (Admin → Notification in the console, or fengsui channel set)"),
 	}
+	// There are channels, but none of them would deliver a message.
 	if r.Channels > 0 {
 		s.Detail = wordingf("仅有短信或邮件通道，且当前值班人员均未登记手机号或邮箱",
 			"the only channels are SMS or mail, and nobody on duty has a number or address for them")

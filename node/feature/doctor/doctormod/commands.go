@@ -142,8 +142,9 @@ func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
 
 // printLine prints three aligned columns: the verdict for a state, a name, and a text.
 func (r doctorRun) printLine(state, name string, w api.Wording) {
-	verdict := terminal.Pad(doctor.Verdict(state).In(r.lang),
-		max(8, terminal.Width(doctor.Verdict(api.Unknown).In(r.lang))))
+	verdictText := doctor.Verdict(state).In(r.lang)
+	columnWidth := max(8, terminal.Width(doctor.Verdict(api.Unknown).In(r.lang)))
+	verdict := terminal.Pad(verdictText, columnWidth)
 	out := r.Stdout
 	if state == api.Missing {
 		verdict = terminal.NewStyle(out, r.Getenv).Bad(verdict)

@@ -59,16 +59,15 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	} else {
 		printSelfTest(e, r, *lang)
 	}
-	// Exit with code 1 if a stage failed or, with --strict, if a blind spot has the highest severity.
-	if err == nil &&
-		(!r.Passed ||
-			*strict &&
-				slices.ContainsFunc(r.BlindSpots, func(s api.BlindSpot) bool {
-					return s.Severity == api.SeverityBlind
-				})) {
+	if err != nil {
+		return err
+	}
+	// A blind spot is a gap in the node's monitoring. SeverityBlind is the highest severity.
+	isBlind := func(s api.BlindSpot) bool { return s.Severity == api.SeverityBlind }
+	if !r.Passed || (*strict && slices.ContainsFunc(r.BlindSpots, isBlind)) {
 		return command.Exit(1)
 	}
-	return err
+	return nil
 }
 
 func printSelfTest(e command.Env, test api.SelfTest, lang string) {

@@ -62,8 +62,8 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded // added in the next loop
 		// Skip healthy checks and those that are reported elsewhere. If the ledger refuses writes, the switch above has
 		// already reported the cause of failed ledger and intake checks.
-		if f.State == telemetry.OK || inSummary || reportedAsBlindSpot ||
-			refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake") {
+		reportedAsRefusal := refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake")
+		if f.State == telemetry.OK || inSummary || reportedAsBlindSpot || reportedAsRefusal {
 			continue
 		}
 		add(f.Name, api.SiteDegraded, f.Detail)

@@ -58,7 +58,7 @@ type Module struct {
 	// feeds tracks the statistics of capture sources and log inputs.
 	feeds  *inputstats.Watch
 	tester *selftest.Tester
-	areas  *coverage.Assignments
+	areas  *coverage.Assignments // the network areas (WAN, MAN, cloud) that each probe is assigned to watch
 }
 
 // New returns the module, not yet open.

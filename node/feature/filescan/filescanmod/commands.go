@@ -29,7 +29,8 @@ func fileAnalyzeCommand() command.Command {
 			// Traits are the rules for analysing files.
 			traits := f.String("traits", "", "a file of traits and families")
 			submit := f.Bool("submit", false, "analyse on the node")
-			if err := f.ParseArgs(args, 1, -1, "files"); err != nil {
+			const minArgs, noMaxArgs = 1, -1
+			if err := f.ParseArgs(args, minArgs, noMaxArgs, "files"); err != nil {
 				return err
 			}
 			analyze, err := newFileAnalyzer(ctx, e, f, *traits, *submit)
@@ -114,10 +115,9 @@ func printReport(e command.Env, r *specimen.Report) error {
 			b.WriteString(e.Sprintf("%s  not read to its end: %s\n", indent, e.Message(p.Unread)))
 		}
 		for _, reason := range p.Reasons {
-			fmt.Fprintf(&b, "%s  +%d %s\n", indent, reason.Weight,
-				strings.Join(append([]string{
-					api.Wording{ZH: cmp.Or(reason.ZH, reason.EN), EN: reason.EN}.In(e.Lang()),
-				}, reason.Words...), " · "))
+			description := api.Wording{ZH: cmp.Or(reason.ZH, reason.EN), EN: reason.EN}.In(e.Lang())
+			details := strings.Join(append([]string{description}, reason.Words...), " · ")
+			fmt.Fprintf(&b, "%s  +%d %s\n", indent, reason.Weight, details)
 		}
 		if p.TLSH != "" && (p.Depth == 0 || len(p.Reasons) > 0) {
 			fmt.Fprintf(&b, "%s  %s\n", indent, p.TLSH)

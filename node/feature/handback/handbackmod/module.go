@@ -95,10 +95,8 @@ func (m *Module) open(h *module.Host) error {
 // takeOver moves the lost node's work to the restored node, and retries until that succeeds. It then waits for ctx to
 // end.
 func (m *Module) takeOver(ctx context.Context) error {
-	for retry := (task.Backoff{
-		First: 200 * time.Millisecond,
-		Max:   10 * time.Second,
-	}); m.svc.TakeOver(ctx, m.move) != nil && ctx.Err() == nil; {
+	retry := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
+	for m.svc.TakeOver(ctx, m.move) != nil && ctx.Err() == nil {
 		retry.Wait(ctx)
 	}
 	<-ctx.Done()

@@ -27,7 +27,10 @@ func serveWeb(s *session) {
 		body, err := io.ReadAll(r.Body)
 		action, status, page := route(r, html.EscapeString(s.Host))
 		text := requestText(r, string(body))
-		if plain, _ := url.QueryUnescape(text); action != Bridge && webExploit.MatchString(text+plain) {
+		// Search for exploits in both the raw and the URL-decoded request. An attempt to use the honeypot as a proxy
+		// keeps its classification, Bridge.
+		unescaped, _ := url.QueryUnescape(text)
+		if action != Bridge && webExploit.MatchString(text+unescaped) {
 			action = Exploit
 		}
 		answer := fmt.Sprint(status, " ", http.StatusText(status))

@@ -47,9 +47,10 @@ func honeypotSetCommand() command.Command {
 					return command.Usagef("a new honeypot requires --service and --listen")
 				}
 				err = SetHoneypot.Do(ctx, c, api.BodyOf(hp))
-				// Wait up to 30 seconds for the honeypot's node to report its state.
-				for end := time.Now().Add(30 * time.Second); err == nil && !hp.Off && hp.State.ConfigChanged.IsZero() &&
-					time.Now().Before(end); {
+				// Wait up to 30 seconds for the honeypot's node to report its state. ConfigChanged is zero until then.
+				deadline := time.Now().Add(30 * time.Second)
+				awaitingState := func() bool { return !hp.Off && hp.State.ConfigChanged.IsZero() }
+				for err == nil && awaitingState() && time.Now().Before(deadline) {
 					<-time.After(100 * time.Millisecond)
 					hp, err = findHoneypot(ctx, c, f.Args[0])
 				}

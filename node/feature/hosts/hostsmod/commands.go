@@ -295,7 +295,9 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 	}
 	// includes changes that the site no longer stores
 	unshownOpen := h.UnreviewedChanges - min(len(open), maxChangesShown)
-	if more := max(0, len(all)-maxChangesShown) + h.UnreviewedChanges - len(open); more > 0 {
+	storedButNotShown := max(0, len(all)-maxChangesShown)
+	noLongerStored := h.UnreviewedChanges - len(open)
+	if more := storedButNotShown + noLongerStored; more > 0 {
 		lines = append(lines,
 			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, unshownOpen,
 				len(all)))

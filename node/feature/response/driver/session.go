@@ -272,7 +272,8 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 func (s *Session) redact(text string) string {
 	for _, secret := range s.secrets {
 		// A secret may appear literally, escaped for a URL, or quoted as JSON.
-		if inJSON, _ := format([]string{secret}, "json", ""); secret != "" {
+		inJSON, _ := format([]string{secret}, "json", "")
+		if secret != "" {
 			text = strings.NewReplacer(secret, "***", url.QueryEscape(secret), "***", inJSON, `"***"`).Replace(text)
 		}
 	}

@@ -225,8 +225,12 @@ func actsText(e command.Env, acts []string) string {
 func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err error, orders ...*response.Order) error {
 	// An order is under way while the device has yet to carry it out, or to undo it after a lift.
 	underWay := func(o *response.Order) bool {
-		return o.Ended.IsZero() && o.LastError == "" && o.State != response.Waiting &&
-			(o.State != response.Active || o.Lifted != nil)
+		if !o.Ended.IsZero() || o.LastError != "" || o.State == response.Waiting {
+			return false
+		}
+		notInForce := o.State != response.Active
+		undoRequested := o.Lifted != nil
+		return notInForce || undoRequested
 	}
 	if err != nil {
 		return err

@@ -59,8 +59,10 @@ func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response
 		func(context.Context, *api.NoInput) ([]response.Profile, error) { return response.Profiles() })
 	handleAsMember(router, engine, tag, SetDevice,
 		func(ctx context.Context, _ cases.Caller, in *api.Body[response.Device]) (response.Device, error) {
-			// A caller without a session uses the local socket, and so owns the machine.
-			return svc.SetDevice(ctx, in.Body, api.CallerOf(ctx).Session == nil)
+			// A caller without a session uses the local socket, and so owns the node's machine. Only that owner may
+			// set up privileged devices, such as those that run scripts.
+			isMachineOwner := api.CallerOf(ctx).Session == nil
+			return svc.SetDevice(ctx, in.Body, isMachineOwner)
 		})
 	handleAsMember(router, engine, tag, RemoveDevice,
 		func(ctx context.Context, _ cases.Caller, in *api.PathName) (struct{}, error) {

@@ -98,8 +98,10 @@ func (te Text) Rules(r sharing.SharingRules) string {
 	if r.Sites > 0 {
 		sites = te.Sprintf("adopt what %d independent sites report", r.Sites)
 	}
-	return te.pair(9, "sites", sites) + te.pair(9, "trusted", cmp.Or(strings.Join(r.Trusted, ", "), te.T("none"))) +
-		te.pair(9, "withheld", cmp.Or(strings.Join(r.Withhold, ", "), te.T("none")))
+	const nameWidth = 9
+	return te.pair(nameWidth, "sites", sites) +
+		te.pair(nameWidth, "trusted", cmp.Or(strings.Join(r.Trusted, ", "), te.T("none"))) +
+		te.pair(nameWidth, "withheld", cmp.Or(strings.Join(r.Withhold, ", "), te.T("none")))
 }
 
 func (te Text) lessonState(l sharing.LessonEntry) string {
@@ -138,7 +140,8 @@ func (te Text) Lesson(l sharing.LessonEntry) (out string) {
 		{"advice", l.Advice},
 	} {
 		for line := range strings.SplitSeq(cmp.Or(field[1], "-"), "\n") {
-			out = out + te.pair(9, field[0], line)
+			const nameWidth = 9
+			out += te.pair(nameWidth, field[0], line)
 			// Only the first line of a field shows its name.
 			field[0] = ""
 		}

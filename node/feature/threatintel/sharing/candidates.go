@@ -87,8 +87,9 @@ type snapshot struct {
 
 func (s *Service) takeSnapshot() (snap *snapshot, err error) {
 	snap = &snapshot{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.GuardFunc()}
+	// Read the decisions before the reports. Otherwise a candidate that was just adopted could seem to have no reports.
 	snap.decisions, snap.decisionsChange, err = s.decisions.Read()
-	if err != nil { // read before the reports, or a fresh adoption would seem to have none
+	if err != nil {
 		return nil, err
 	}
 	snap.index, err = s.currentIndex()

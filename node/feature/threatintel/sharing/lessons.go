@@ -228,8 +228,9 @@ func (s *Service) readLessons(d *wire.StoredDocument) (list []publishedLesson, e
 	if err != nil {
 		return nil, fmt.Errorf("read the lessons: %w", err)
 	}
-	if adopted, _, _ := lessons.adoptionLimits(); len(list) > lessons.maxOwn+adopted {
-		return nil, fmt.Errorf("it has %d lessons, at most %d", len(list), lessons.maxOwn+adopted)
+	maxAdopted, _, _ := lessons.adoptionLimits()
+	if maxLessons := lessons.maxOwn + maxAdopted; len(list) > maxLessons {
+		return nil, fmt.Errorf("it has %d lessons, at most %d", len(list), maxLessons)
 	}
 	for i, l := range list {
 		it := item{ID: lessons.id(l.Case), Version: 1, Lesson: &l.Lesson}

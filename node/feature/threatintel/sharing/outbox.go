@@ -245,7 +245,9 @@ func (s *Service) Unshare(ctx context.Context, value string) (string, error) {
 	if err != nil && !errors.Is(err, docstore.ErrUnknown) {
 		return "", err
 	}
-	return c.Key(), s.withdraw(ctx, indicators, c.Key(), "indicator", err == nil)
+	// If the intelligence store has the entry, record the withdrawal even if it has not reached the outbox yet.
+	isInStore := err == nil
+	return c.Key(), s.withdraw(ctx, indicators, c.Key(), "indicator", isInStore)
 }
 
 // withdraw withdraws an item on behalf of a user. With force, it does so even if the outbox does not have the item.

@@ -38,6 +38,7 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 	if err != nil {
 		return err
 	}
+	// Declare that the output is a list, in which each printed object is one row.
 	f.Rows("")
 	progress := f.Env.Progress()
 	defer progress.Done()
@@ -240,6 +241,7 @@ func intelListCommand() command.Command {
 			f.IntVar(&filter.Limit, "limit", 30, "")
 			return func(ctx context.Context, c *api.Client) error {
 				filter.Text = strings.Join(f.Args, "")
+				// Declare that the output is a list, whose rows are in the JSON member "rows".
 				f.Rows("rows")
 				page, err := Intel.Call(ctx, c, filter)
 				return command.Present(f, page, err, inteltext.For(f).Page)
@@ -414,11 +416,11 @@ func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s thre
 	// a private source to the sites below.
 	privateGiven := false
 	f.Visit(func(given *flag.Flag) { privateGiven = privateGiven || given.Name == "private" })
-	// Unless --private was given, an existing private source of this site stays private.
-	s.Private = s.Private ||
-		!privateGiven &&
-			slices.ContainsFunc(known, func(source threatintel.SourceState) bool {
-				return source.Mine && source.Name == s.Name && source.Private
-			})
+	if !s.Private && !privateGiven {
+		// An existing private source of this site stays private.
+		s.Private = slices.ContainsFunc(known, func(source threatintel.SourceState) bool {
+			return source.Mine && source.Name == s.Name && source.Private
+		})
+	}
 	return SetIntelSource.Do(ctx, c, api.BodyOf(s))
 }

@@ -40,7 +40,10 @@ func (m *Module) openSharing(intelCfg threatintel.Config, decisions *sharing.Dec
 		Parent:        func() string { return m.Parent().GetSite() },
 		Children:      m.children,
 		Mask: func(text string) string {
-			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
+			// Shared text is masked in the same way as query results.
+			masker := privacy.NewMasker(m.masking.Answers())
+			const noField = 0 // the text is not the value of an event field
+			return string(masker.Text(nil, noField, []byte(text)))
 		},
 	})
 	m.Counter("fengsui_intel_reports_forged_total", "Records of shared intelligence that their origin has not signed.",

@@ -270,10 +270,11 @@ KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
 				return err
 			}
 			signer := key.Public().Fingerprint()
-			return command.Present(f, map[string]any{"sources": packed, "signer": signer, "bytes": len(data)},
-				durable.WriteFile(*out, data, 0o644), func(map[string]any) string {
-					return f.Sprintf("%s: %d bytes, signed by %s\n", *out, len(data), signer)
-				})
+			summary := map[string]any{"sources": packed, "signer": signer, "bytes": len(data)}
+			err = durable.WriteFile(*out, data, 0o644)
+			return command.Present(f, summary, err, func(map[string]any) string {
+				return f.Sprintf("%s: %d bytes, signed by %s\n", *out, len(data), signer)
+			})
 		},
 	}
 }

@@ -22,7 +22,8 @@ func updateRoutes(router *api.Router, svc *updates.Service) {
 	api.Handle(router, tag,
 		SetUpdateSource,
 		func(ctx context.Context, in *SetSourceInput) (struct{}, error) {
-			return struct{}{}, api.StoreProblem(svc.Set(ctx, in.Name, in.Body, api.CallerOf(ctx).Local()))
+			isOperator := api.CallerOf(ctx).Local()
+			return struct{}{}, api.StoreProblem(svc.Set(ctx, in.Name, in.Body, isOperator))
 		})
 	api.Handle(router, tag,
 		RemoveUpdateSource,
@@ -36,12 +37,15 @@ func updateRoutes(router *api.Router, svc *updates.Service) {
 		})
 	api.Handle(router, tag, TrustUpdateKey,
 		func(ctx context.Context, in *api.Body[updates.UpdateKey]) (struct{}, error) {
-			return struct{}{}, api.StoreProblem(svc.Trust(ctx, in.Body, true))
+			const trusted = true
+			return struct{}{}, api.StoreProblem(svc.Trust(ctx, in.Body, trusted))
 		})
 	api.Handle(router, tag,
 		DistrustUpdateKey,
 		func(ctx context.Context, in *KeyInput) (struct{}, error) {
-			return struct{}{}, api.StoreProblem(svc.Trust(ctx, updates.UpdateKey{Fingerprint: in.Fingerprint}, false))
+			const trusted = false
+			key := updates.UpdateKey{Fingerprint: in.Fingerprint}
+			return struct{}{}, api.StoreProblem(svc.Trust(ctx, key, trusted))
 		})
 	api.Handle(router, tag, ImportUpdatePackage,
 		func(ctx context.Context, in *api.Body[updates.UpdatePackage]) ([]updates.UpdateResult, error) {

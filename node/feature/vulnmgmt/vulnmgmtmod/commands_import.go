@@ -103,7 +103,8 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 			file.Count, findings = len(file.Findings), append(findings, file.Findings...)
 			// A report of which nothing could be read is dropped. A retest also needs a complete report, because the
 			// absence of a finding must be trustworthy.
-			if err = file.Usable(); err != nil && file.Count == 0 {
+			err = file.Usable()
+			if err != nil && file.Count == 0 {
 				file.Report = nil
 			} else if err == nil && *retest {
 				err = file.Complete()
@@ -249,7 +250,8 @@ func compressReport(r io.Reader) ([]byte, error) {
 		}
 		// The end of the input is not an error. Close the compressor, if it was used, to complete the output.
 		if errors.Is(err, io.EOF) {
-			if err = nil; dst == gz {
+			err = nil
+			if dst == gz {
 				err = gz.Close()
 			}
 		}

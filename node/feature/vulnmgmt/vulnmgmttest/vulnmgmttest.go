@@ -66,11 +66,11 @@ func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 	isLeader := func() bool { return true }
 	dir := directorytest.Empty(docs, site)
 	mask := strings.NewReplacer("13812345678", "138****5678").Replace
-	Must(dir.Units.Import(t.Context(), directorytest.Rows("id,name", "school,教育局"), false))
+	Must(dir.Units.Import(t.Context(), directorytest.Rows("id,name", "school,教育局"), false /* dryRun */))
 	Must(dir.Assets.Import(t.Context(), directorytest.Rows("ip,name,type,system,place,owner,unit,importance,data,tags",
 		Portal+",门户,server,学籍,cloud,lin,教育局,,,internet", Database+",学籍库,server,学籍,cloud,lin,教育局,important,sensitive",
 		Printer+",打印机,device,办公,office,lin,教育局"),
-		false))
+		false /* dryRun */))
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	engine := cases.New(cases.Config{
 		Log:         &acts.Log{Site: site, Ledger: table.Handle, Sealer: docs.Sealer, Logger: log, Lasting: true},

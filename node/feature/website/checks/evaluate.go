@@ -28,8 +28,9 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	view := c.Read(ctx, answer)
 	result := Evaluation{URL: webpage.Clip(answer.URL.String()), Title: view.Page.Title, Verdict: "clean"}
 	// A URL that serves a document is checked as an attachment. Otherwise, if a server answered, run the page checks.
-	if answer.Status/100 == 2 && !isPage(answer) && !textextract.IsText(answer.Body) &&
-		!textextract.IsMedia(answer.Body) {
+	isDocument := answer.Status/100 == 2 && !isPage(answer) && !textextract.IsText(answer.Body) &&
+		!textextract.IsMedia(answer.Body)
+	if isDocument {
 		var file Attachment
 		c.readAttachment(ctx, &file, c.getFile(ctx, answer.URL))
 		view.Signs = slices.DeleteFunc(view.Signs, func(s webpage.Sign) bool {

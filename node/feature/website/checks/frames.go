@@ -38,8 +38,8 @@ func (c Checker) withFrames(ctx context.Context, p *webpage.Page) (combined *web
 			v := c.Read(ctx, a)
 			signs = append(signs, annotateLocation(r.URL, onlySure(v.Signs))...)
 			if v.Outline != nil {
-				combined.Refs, combined.Code = append(combined.Refs, v.Page.Refs...),
-					append(combined.Code, v.Page.Code...)
+				combined.Refs = append(combined.Refs, v.Page.Refs...)
+				combined.Code = append(combined.Code, v.Page.Code...)
 			}
 		}
 	}

@@ -17,10 +17,10 @@ import (
 // Checker runs checks on the website of its Client.
 type Checker struct {
 	Client  fetch.Client
-	Lexicon webpage.Lexicon
+	Lexicon webpage.Lexicon       // the phrases and script patterns that indicate a compromise
 	Listed  func(url string) bool // whether threat intelligence lists the URL
 	Browser string                // path of the browser; "" if there is none
-	Parsers *Parsers
+	Parsers *Parsers              // limits how many pages are parsed at once
 }
 
 // View is the result of one check. Its Signs are the indications of a problem that were found.

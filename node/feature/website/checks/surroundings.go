@@ -51,9 +51,11 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
 			// The source of a page that leaks personal data must not be kept.
 			other.Source = ""
 		}
-		// Compare links only for the crawler (which sends no Referer), because phones may get a page of their own.
-		if extraHosts := c.extraLinkHosts(usual.Page,
-			other.Page); len(extraHosts) > 1 && persona.header.Get("Referer") == "" {
+		// Compare links only for the crawler, because phones may get a page of their own.
+		extraHosts := c.extraLinkHosts(usual.Page, other.Page)
+		isCrawler := persona.header.Get("Referer") == ""
+		if len(extraHosts) > 1 && isCrawler {
+			// The weight Odd means suspicious, and the next higher weight, Sure, means conclusive.
 			other.Signs = append(other.Signs, webpage.NewSign(webpage.HiddenLink, webpage.Odd,
 				"there are links to other domains", "多出外链", strings.Join(extraHosts, " ")))
 		}

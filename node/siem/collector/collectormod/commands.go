@@ -205,6 +205,8 @@ func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Cli
 	return k.put(ctx, f, c, found.Name, found.Settings)
 }
 
+// put applies the KEY=VALUE arguments to values, and saves them as the item with the given name. If name is empty, it
+// adds a new item.
 func (k collectionKind) put(
 	ctx context.Context, f *command.Flags, c *api.Client, name string, values config.Values,
 ) error {
@@ -276,7 +278,8 @@ func homeNetworks(ctx context.Context, f *command.Flags, c *api.Client) error {
 	// Without arguments, the command only shows the networks.
 	case err != nil || len(f.Args) == 0:
 	case slices.Equal(f.Args, []string{"default"}):
-		s.HomeNetworks, err = SetHomeNetworks.Call(ctx, c, api.BodyOf(HomeNetworksRequest{append([]string{}, nil...)}))
+		// An empty list restores the default.
+		s.HomeNetworks, err = SetHomeNetworks.Call(ctx, c, api.BodyOf(HomeNetworksRequest{[]string{}}))
 	default:
 		s.HomeNetworks, err = SetHomeNetworks.Call(ctx, c,
 			api.BodyOf(HomeNetworksRequest{append([]string{}, f.Args...)}))

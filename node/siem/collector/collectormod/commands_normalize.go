@@ -109,7 +109,7 @@ func packSet(dir string) (*normalize.Set, error) {
 func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	dir := f.String("packs", "", "")
-	f.Rows("")
+	f.Rows("") // each printed JSON object is one row
 	from := &logs.Sender{}
 	f.Func("encoding", "", func(name string) (err error) { from.Encoding, err = logs.ParseEncoding(name); return err })
 	if err := f.ParseArgs(args, 1, 1, "the name of a pack, or auto"); err != nil {
@@ -151,6 +151,7 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 			// At the end of the input, flush all incomplete entries. Before that, the zero cutoff flushes none.
 			cutoff = time.Now()
 		} else if r.Line(from, line, time.Now(), &ev).IsEvent() || r.Trace().Packs.Fate == normalize.Dropped {
+			// The line has completed an event, or a pack has deliberately dropped it.
 			show(from)
 		}
 		r.Flush(cutoff, time.Now(), &ev, show)
@@ -294,7 +295,7 @@ type sampleCount struct {
 }
 
 func (c *sampleCount) add(r *sample.Result) {
-	c.merge(sampleCount{1, 0, 0, r.Fields, r.Fields - len(r.Wrong)})
+	c.merge(sampleCount{Lines: 1, ExpectedFields: r.Fields, CorrectFields: r.Fields - len(r.Wrong)})
 	if r.FieldsCorrect() {
 		c.AllFieldsCorrect++
 	}

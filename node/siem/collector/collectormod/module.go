@@ -38,9 +38,9 @@ type Module struct {
 	Hooks Hooks
 
 	svc      *collector.Collector
-	Packs    *MappingPacks
-	agents   agentRouter
-	failover *failover.Service
+	Packs    *MappingPacks     // the mapping packs, which are the rules that parse log lines into fields
+	agents   agentRouter       // passes the streams of host agents to the agent input
+	failover *failover.Service // runs an input that several nodes have on only one of them at a time
 }
 
 // Hooks holds the dependencies that later modules provide.

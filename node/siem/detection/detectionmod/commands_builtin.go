@@ -147,6 +147,7 @@ A detection runs when some policy switches it on and none switches it off.
 			if len(r.Select) == 0 {
 				r.Select = []string{builtin.All}
 			}
+			// Ask for confirmation before switching off a whole part, or anything at the sites below.
 			if !on && (*subtree || slices.ContainsFunc(r.Select, isWholePart)) {
 				where := "at this site"
 				if *subtree {

@@ -68,6 +68,7 @@ Each rule that matched is one line: level, events, files, id, title.
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			cfg := sigma.Config{Stdout: e.Stdout, Stderr: e.Stderr}
+			// Rows declares that the output is a list. With "", each printed JSON object is one row.
 			f.Rows("")
 			var rules, files, stores command.List
 			f.Var(&stores, "in", "")
@@ -112,8 +113,8 @@ Each rule that matched is one line: level, events, files, id, title.
 				if err != nil {
 					return command.Usagef("--until: %v", err)
 				}
-				if slices.ContainsFunc(stores, func(s string) bool { return s != "logs" && s != "events" }) ||
-					len(cfg.Logs) > 0 {
+				hasUnknownStore := slices.ContainsFunc(stores, func(s string) bool { return s != "logs" && s != "events" })
+				if hasUnknownStore || len(cfg.Logs) > 0 {
 					return command.Usagef("--in wants logs, events or both, and no --logs")
 				}
 				stored.Querier, err = f.Client()

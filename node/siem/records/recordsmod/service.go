@@ -30,7 +30,8 @@ func (m *Module) openReaders() (err error) {
 
 // Balance returns the reconciliation counts of all streams.
 func (m *Module) Balance(context.Context) (api.Balances, error) {
-	return m.Reader.Balance(m.Parent() == nil)
+	isTopSite := m.Parent() == nil
+	return m.Reader.Balance(isTopSite)
 }
 
 // Receipts returns the signed receipts from the sites above.
@@ -55,7 +56,8 @@ func (m *Module) auditLines(ctx context.Context, f api.AuditFilter) records.Audi
 // AuditSummary counts the audit entries, and returns the state of each site's audit chain.
 func (m *Module) AuditSummary(ctx context.Context, f api.AuditFilter) (api.AuditSummary, error) {
 	summary, countErr := m.auditLines(ctx, f).Count()
-	chains, chainsErr := m.Reader.AuditChains(m.Parent() == nil)
+	isTopSite := m.Parent() == nil
+	chains, chainsErr := m.Reader.AuditChains(isTopSite)
 	tree, treeErr := m.tree.Subtree()
 	for _, s := range tree.GetSites() {
 		if i := slices.IndexFunc(chains, func(c api.AuditChain) bool { return c.Site == s.GetSite() }); i >= 0 {
@@ -103,7 +105,8 @@ func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, 
 		return out, api.LedgerProblem(err)
 	}
 	m.WaitApplied(ctx)
-	all, err := m.Reader.Balance(m.Parent() == nil)
+	isTopSite := m.Parent() == nil
+	all, err := m.Reader.Balance(isTopSite)
 	for _, l := range all.Streams {
 		if l.Origin == stream.Origin.String() && l.Epoch == stream.Epoch && l.Class == stream.Class.Word() {
 			out = l

@@ -259,8 +259,9 @@ func resultOf(answer *query.Answer, q *wire.Query) api.QueryResult {
 	// The row limit for a subtree's alerts is divided among the sites, so that result has no next page. A single site's
 	// list has one.
 	pageable := !q.GetSubtree() || q.GetStore() == search.Events || q.GetStore() == search.Logs
-	if n := len(answer.Rows); pageable && n > 0 && n >= int(q.GetLimit()) &&
-		answer.Rows[n-1].GetType() != search.TypeGroup {
+	n := len(answer.Rows)
+	isFullPage := n > 0 && n >= int(q.GetLimit())
+	if pageable && isFullPage && answer.Rows[n-1].GetType() != search.TypeGroup {
 		out.Next = rowCursor(answer.Rows[n-1])
 	}
 	for _, v := range answer.Figures.GetValues() {

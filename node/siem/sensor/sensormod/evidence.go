@@ -123,7 +123,9 @@ func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 // explainMissingPackets infers from the alert why its packets are missing. a is nil if the ledger has no alert with
 // that ID.
 func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api.Problem {
-	switch hasEvidenceName := a != nil && len(a.Metadata[api.LabelEvidence]) > 0; {
+	// The label LabelEvidence names the file of the alert's packets.
+	hasEvidenceName := a != nil && len(a.Metadata[api.LabelEvidence]) > 0
+	switch {
 	case a != nil && a.Proto == "" && !hasEvidenceName:
 		return api.Problemf(api.CodeNotFound, "`fengsui triage evidence ID` shows the events behind an alert",
 			"alert %s was not raised on a packet, so it has none", id)

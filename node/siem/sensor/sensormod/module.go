@@ -100,6 +100,8 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openSensor(); err != nil {
 		return err
 	}
+	// Services start in ascending Order and stop in reverse. Why gives the reason for the Order, and Budget is the
+	// timeout for stopping. The "repeats" service emits the counts of repeated alerts that are still being aggregated.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:   "repeats",

@@ -105,7 +105,8 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 	read, err := format.Read(files, r.Columns)
 	out.Account = read.Report
 	out.Table = read.Table
-	switch isOfficeDocument := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }; {
+	isOfficeDocument := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }
+	switch {
 	case err != nil && r.Force && !slices.ContainsFunc(files, isOfficeDocument):
 		// The request is forced, so sign the text unconverted, and let the sites accept or refuse it.
 		inputs := make([]rulefile.Input, len(files))

@@ -101,12 +101,10 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 
 // joinBody joins files into the body of one policy.
 func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Input) ([]byte, error) {
-	// A catalog is compacted if all its inputs are plain files, not folders, archives or standard input.
-	if kind == policy.KindCatalog &&
-		!slices.ContainsFunc(inputs, func(in rulefile.Input) bool {
-			return in.Content == nil || rulefile.IsArchive(in.Content)
-		}) &&
-		!slices.Contains(names, "-") {
+	// A vulnerability catalog is reduced to the data that nodes use. That requires all its inputs to be plain files,
+	// not folders, archives or standard input.
+	isFolderOrArchive := func(in rulefile.Input) bool { return in.Content == nil || rulefile.IsArchive(in.Content) }
+	if kind == policy.KindCatalog && !slices.ContainsFunc(inputs, isFolderOrArchive) && !slices.Contains(names, "-") {
 		return compactCatalogBody(e, names) // compactCatalogBody reports the entries that could not be read
 	}
 	body, err := rulefile.Join(kind, inputs)

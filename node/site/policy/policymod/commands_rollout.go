@@ -41,7 +41,8 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 	isDefault := f.Bool("default", false, "a nearer site's own replaces it")
 	plan := WaveFlags(f)
 	const want = "a kind, a name and at least one file"
-	switch err := f.ParseArgs(args, 2, -1, want); {
+	const minArgs, noMaxArgs = 2, -1
+	switch err := f.ParseArgs(args, minArgs, noMaxArgs, want); {
 	case err != nil:
 		return r, err
 	case len(f.Args) == 2 && !r.Empty:
@@ -172,6 +173,7 @@ roll-out was stopped, a site has refused, or no site is targeted.
 			}); err != nil {
 				return err
 			}
+			// Rows names the member of the JSON output that holds the list of rows.
 			f.Rows("sites")
 			if *nodes {
 				f.Rows("nodes")
@@ -334,7 +336,8 @@ func policyLabelCommand() command.Command {
 				return err
 			}
 			// --remove takes exactly one argument, and a label without sites needs --remove.
-			if *remove != (len(f.Args) == 1) {
+			hasLabelOnly := len(f.Args) == 1
+			if *remove != hasLabelOnly {
 				return command.Usagef("want a label with its sites, or with --remove")
 			}
 			if len(f.Args) > 0 {

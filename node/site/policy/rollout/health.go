@@ -27,6 +27,7 @@ func addHealth(out *api.PolicySite, site api.TopologySite, d *wire.Document) {
 	out.Health = h.State
 	switch {
 	case out.State == "applied" && isExpired(d) && !canReportPolicies(site):
+		// The site ends an expired policy by itself, but it cannot report that now, so "applied" may be outdated.
 		out.State = "unknown"
 		out.Reason = "it has expired, and the site ends it by its own clock"
 		if !isReachable(site) {

@@ -310,8 +310,9 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 	var worst *wire.DocumentState
 	reported := map[string]bool{}
 	for _, s := range reports {
-		if isReachable(site) &&
-			slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }) {
+		// Ignore the report of a dead node. The list of nodes is used for this only while the site is reachable.
+		isDeadReporter := func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }
+		if isReachable(site) && slices.ContainsFunc(site.Nodes, isDeadReporter) {
 			continue
 		}
 		// The version in force at the site starts as the highest that a node reports.

@@ -43,7 +43,8 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	var r rollingupgrade.Request
 	scope := f.String("scope", "site", "site or subtree")
-	show := upgradePrinter(f, true)
+	const isNewOrder = true
+	show := upgradePrinter(f, isNewOrder)
 	f.Var((*command.List)(&r.Targets), "target", "only this site and those below it")
 	f.Alias("site", "target")
 	f.DurationVar(&r.HealthyFor, "settle", 30*time.Second, "how long a node must be healthy")
@@ -124,7 +125,8 @@ func runUpgradeCall(
 ) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
-		show := upgradePrinter(f, false)
+		const isNewOrder = false
+		show := upgradePrinter(f, isNewOrder)
 		c, err := f.ParseAndDial(args, 0, 0, "")
 		if err != nil {
 			return err

@@ -39,8 +39,12 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	if err := m.openReleases(); err != nil || !m.Standalone {
+	if err := m.openReleases(); err != nil {
 		return err
+	}
+	// Only a node that is alone in its process (Standalone) carries out upgrades.
+	if !m.Standalone {
+		return nil
 	}
 	releases, err := m.svc.Dir.State()
 	// The redo file is disabled during a trial, because a rollback may start an earlier release that cannot read it.

@@ -149,7 +149,8 @@ and the most severe alerts straight to the top site when no other answers. It sw
 			}
 			// Either --none or at least one of --to and --direct must be given. The two sides are equal if both or
 			// neither were given.
-			if *none == (o.To != "" || o.Direct) {
+			setsBackup := o.To != "" || o.Direct
+			if *none == setsBackup {
 				return command.Usagef("want --to PARENT, --direct or both; or --none")
 			}
 			return o.submit(ctx, "", func(tree api.TopologySite) string {

@@ -135,7 +135,9 @@ func registerAddCommand() command.Command {
 				}
 				if *period != "" {
 					// The number of dashes selects the key: 2026 is a year, 2026-03 a month and 2026-03-12 a day.
-					entry.Attrs[[]string{"year", "month", "day"}[min(strings.Count(*period, "-"), 2)]] = *period
+					keyByDashes := []string{"year", "month", "day"}
+					dashes := min(strings.Count(*period, "-"), 2)
+					entry.Attrs[keyByDashes[dashes]] = *period
 				}
 				for _, pair := range f.Args[1:] {
 					name, value, ok := strings.Cut(pair, "=")

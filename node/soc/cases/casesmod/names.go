@@ -26,7 +26,9 @@ type siteNames struct {
 func (n *siteNames) lookup(site identity.Site) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if age := time.Since(n.loadedAt); age > siteNamesTTL || n.names[site] == "" && age > missingNameRetryDelay {
+	age := time.Since(n.loadedAt)
+	retryMissingName := n.names[site] == "" && age > missingNameRetryDelay
+	if age > siteNamesTTL || retryMissingName {
 		n.names = n.load()
 		n.loadedAt = time.Now()
 	}

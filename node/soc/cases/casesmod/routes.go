@@ -161,7 +161,6 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 
 // registerRoutes adds the routes of registers, the record books that the emergency plan requires.
 func registerRoutes(router *api.Router, engine CasesPort) {
-	type ()
 	HandleCase(router, engine, Registers,
 		func(ctx context.Context, caller cases.Caller, in *RegistersInput) ([]cases.RecordList, error) {
 			return engine.Registers(ctx, caller, in.Site)

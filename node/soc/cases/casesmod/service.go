@@ -163,7 +163,7 @@ func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.H
 	for _, g := range found.Groups {
 		// If q.Waiting is set, the group must be at least that old. The node must also have been running for that long,
 		// because nobody could triage the groups while it was down.
-		if q.Waiting == 0 || time.Since(g.First) >= q.Waiting && time.Since(m.opened) >= q.Waiting {
+		if q.Waiting == 0 || (time.Since(g.First) >= q.Waiting && time.Since(m.opened) >= q.Waiting) {
 			hops = append(hops, asHop(g))
 		}
 	}

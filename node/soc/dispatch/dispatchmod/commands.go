@@ -430,9 +430,9 @@ func notifyTestCommand() command.Command {
 					test.To = []notify.Address{to}
 				}
 				var r dispatch.Receipts
-				// Send the test once, and then poll until every delivery has been attempted.
-				for r.Notices, err = SendTestNotice.Call(ctx, c, api.BodyOf(test)); err == nil &&
-					slices.ContainsFunc(r.Notices, (*notify.Notice).HasUnattemptedDelivery); {
+				r.Notices, err = SendTestNotice.Call(ctx, c, api.BodyOf(test))
+				// Poll until every delivery has been attempted.
+				for err == nil && slices.ContainsFunc(r.Notices, (*notify.Notice).HasUnattemptedDelivery) {
 					time.Sleep(100 * time.Millisecond)
 					r, err = Notices.Call(ctx, c, dispatch.Filter{Key: r.Notices[0].Key, Limit: 1000})
 				}

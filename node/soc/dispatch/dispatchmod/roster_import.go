@@ -37,9 +37,9 @@ type RosterImport struct {
 
 // rosterJSON decodes a roster file in JSON. It returns nil for any other file, such as a table.
 func rosterJSON(content []byte) (*duty.Roster, error) {
-	// The file is JSON if its text begins with a brace or a bracket.
-	if start := document.Fold(fmt.Sprintf("%.64s",
-		document.PlainText(content))); !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
+	// The file is JSON if its text begins with a brace or a bracket. Fold converts full-width characters to ASCII.
+	start := document.Fold(fmt.Sprintf("%.64s", document.PlainText(content)))
+	if !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
 		return nil, nil
 	}
 	r := &duty.Roster{From: beijing.Format(time.Now(), time.DateOnly)}
@@ -138,8 +138,8 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 					return SetRoster.Do(ctx, c, api.BodyOf(*r))
 				}
 				result, err := ImportRoster.Call(ctx, c, api.BodyOf(request))
-				if err = command.Present(f, result, err,
-					dispatchtext.For(f.Env.Stdout).RosterImported); err == nil && len(result.Faults) > 0 {
+				err = command.Present(f, result, err, dispatchtext.For(f.Env.Stdout).RosterImported)
+				if err == nil && len(result.Faults) > 0 {
 					return command.Exit(command.ExitFailed)
 				}
 				return err

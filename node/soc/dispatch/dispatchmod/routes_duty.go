@@ -101,7 +101,9 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 					return err
 				}
 			}
-			return svc.Notifier.SetChannel(ctx, in.Body, api.CallerOf(ctx).Local())
+			// Only the operator on the local socket may point a channel at the node's own machine.
+			isOperator := api.CallerOf(ctx).Local()
+			return svc.Notifier.SetChannel(ctx, in.Body, isOperator)
 		})
 	HandleNoContent(r, disp, tag, RemoveChannel,
 		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {

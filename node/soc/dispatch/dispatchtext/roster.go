@@ -14,7 +14,7 @@ import (
 func (p Printer) RosterImported(result duty.Imported) string {
 	var out strings.Builder
 	if !result.Applied && len(result.Watches) > 0 {
-		out.WriteString(p.watchTable(result.Watches, nil) + "\n")
+		out.WriteString(p.watchTable(result.Watches, nil /* no current shift to mark */) + "\n")
 	}
 	notes, rowsRead := result.Notes, ""
 	if result.Table != nil {
@@ -35,7 +35,9 @@ func (p Printer) RosterImported(result duty.Imported) string {
 		if f.Column != "" {
 			place = append(place, fmt.Sprintf("%s %q", f.Column, f.Value))
 		}
-		notes = append(notes, strings.TrimPrefix(strings.Join(place, ", ")+": ", ": ")+p.Message(f.Text))
+		// The prefix is "place: ", or empty if the error has no place.
+		prefix := strings.TrimPrefix(strings.Join(place, ", ")+": ", ": ")
+		notes = append(notes, prefix+p.Message(f.Text))
 	}
 	for _, note := range notes {
 		out.WriteString(terminal.Clean(note) + "\n")

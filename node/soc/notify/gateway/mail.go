@@ -154,7 +154,9 @@ func (a *smtpAuth) Next(_ []byte, more bool) (answer []byte, err error) {
 // 2047 §2 allows, and would not encode an ASCII title that looks like an encoded word, which the mail client would then
 // decode.
 func encodeSubject(title string) string {
-	const plainBytes, wordBytes = 69, 39 // the lengths that fit after "Subject: "
+	// These lengths fit on the line after "Subject: ". plainBytes is the longest title that is sent unencoded, and
+	// wordBytes is the number of title bytes in one base64 encoded word.
+	const plainBytes, wordBytes = 69, 39
 	title = fmt.Sprintf("%.200s", strings.Join(strings.Fields(strings.ToValidUTF8(title, "\uFFFD")), " "))
 	if len(title) <= plainBytes && !strings.Contains(title, "=?") &&
 		!strings.ContainsFunc(title, func(r rune) bool { return r < ' ' || r > '~' }) {
@@ -191,8 +193,8 @@ func (g *Gateway) compose(msg Message) []byte {
 	}
 	b.WriteString("\r\n")
 	// Convert all line endings to CRLF, and write the text as lines of base64.
-	for line := range slices.Chunk([]byte(strings.NewReplacer("\r\n", "\r\n", "\r", "\r\n", "\n",
-		"\r\n").Replace(msg.Text)), lineBytes) {
+	toCRLF := strings.NewReplacer("\r\n", "\r\n", "\r", "\r\n", "\n", "\r\n")
+	for line := range slices.Chunk([]byte(toCRLF.Replace(msg.Text)), lineBytes) {
 		b.WriteString(base64.StdEncoding.EncodeToString(line) + "\r\n")
 	}
 	return b.Bytes()

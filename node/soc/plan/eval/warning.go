@@ -70,8 +70,10 @@ func (ev *evaluator) Colours() []plan.Colour { return ev.Plan.Warning.Colours }
 // severe of the two colours.
 func (ev *evaluator) warningChain(i int) *plan.Chain {
 	level := ev.colourOf(i).Level
-	if before := ev.latestWarning(i - 1); before >= 0 && ev.events[before].Kind != warningCleared &&
-		ev.events[i].Kind != warningProposed {
+	before := ev.latestWarning(i - 1)
+	wasActive := before >= 0 && ev.events[before].Kind != warningCleared
+	if wasActive && ev.events[i].Kind != warningProposed {
+		// Level 1 is the most severe, and 0 means none.
 		if l := ev.colourOf(before).Level; l != 0 && l < level {
 			level = l
 		}

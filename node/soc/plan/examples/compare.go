@@ -250,8 +250,12 @@ func (c *comparison) checkChain(want []Sign) {
 	for _, chain := range c.view.Chains {
 		matched := 0
 		for _, s := range slices.Concat(chain.Steps, chain.Then) {
-			if matched < len(want) && roleName(c.plan, want[matched].Who) == s.Who &&
-				slices.Equal(stems(want[matched].Does), stems(eval.Verb(s.Event.EN))) {
+			if matched == len(want) {
+				break
+			}
+			next := want[matched]
+			sameRole := roleName(c.plan, next.Who) == s.Who
+			if sameRole && slices.Equal(stems(next.Does), stems(eval.Verb(s.Event.EN))) {
 				matched++
 			}
 		}

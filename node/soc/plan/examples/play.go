@@ -101,8 +101,8 @@ func Check(p *plan.Plan, calendar *plan.Calendar, s *Scenario) ([]string, error)
 func unknownEvents(p *plan.Plan, result *Result) (list []string) {
 	for _, e := range result.Case.Events {
 		known := slices.ContainsFunc(p.Events, func(w plan.Word) bool { return w.EN == e.Kind })
-		if line := fmt.Sprintf("the plan has no event %q, so no rule applies to it",
-			e.Kind); !known && !slices.Contains(list, line) {
+		line := fmt.Sprintf("the plan has no event %q, so no rule applies to it", e.Kind)
+		if !known && !slices.Contains(list, line) {
 			list = append(list, line)
 		}
 	}

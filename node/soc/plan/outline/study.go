@@ -77,7 +77,10 @@ func Changes(old, p *plan.Plan) (list []Change) {
 		change := Change{Where: d.Where, Old: d.Old, New: d.New}
 		for _, c := range p.Clocks {
 			if strings.Contains(d.Where, "clocks/"+c.ID+"/") {
-				change.About = join("", ": ", localize(p, "role", c.From...), dutyText(p, c.What, c.Via))
+				const separatorZH, separatorEN = "", ": "
+				responsibleRoles := localize(p, "role", c.From...)
+				duty := dutyText(p, c.What, c.Via)
+				change.About = join(separatorZH, separatorEN, responsibleRoles, duty)
 			}
 		}
 		if d.Where != "version" {

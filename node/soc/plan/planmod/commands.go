@@ -155,6 +155,7 @@ func planDiffCommand() command.Command {
     fengsui plan diff default 440106.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
+			// Declare that the output is a list, in which each printed JSON object is one row.
 			f.Rows("")
 			if err := f.ParseArgs(args, 2, 2, "two plans"); err != nil {
 				return err
@@ -360,6 +361,7 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
 			name := f.String("plan", "", "")
+			// Declare that the output is a list, in which each printed JSON object is one row.
 			f.Rows("")
 			if err := f.ParseArgs(args, 1, 1000, "examples"); err != nil {
 				return err

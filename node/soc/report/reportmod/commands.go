@@ -103,9 +103,11 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 			lines = append(lines, "no answer", strings.Join(v.Stats.Missing, ", "))
 		}
 		for _, s := range v.Sections {
-			lines = append(lines, sectionName(f, &s),
-				cmp.Or(api.Wording{ZH: s.Incomplete.ZH, EN: s.Incomplete.EN}.In(f.Env.Lang()),
-					strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " "), "-"))
+			name := sectionName(f, &s)
+			// Show why the section is incomplete, or else its text with the report's numbers filled in.
+			incompleteNote := api.Wording{ZH: s.Incomplete.ZH, EN: s.Incomplete.EN}.In(f.Env.Lang())
+			body := strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " ")
+			lines = append(lines, name, cmp.Or(incompleteNote, body, "-"))
 		}
 		for _, s := range v.Steps {
 			lines = append(lines, s.Action, command.FormatTime(s.At)+"  "+s.Who.Name)

@@ -144,8 +144,8 @@ func (m *Module) recordInRegister(ctx context.Context, who report.Caller, h repo
 	if h.Period.Kind == stats.Month {
 		entry.Attrs = map[string]string{stats.Month: h.Period.Name}
 	}
-	if _, err := m.cases.Engine.Record(ctx, who.Caller, h.Period.Kind,
-		entry); err != nil && !errors.Is(err, cases.ErrUnknown) {
+	_, err := m.cases.Engine.Record(ctx, who.Caller, h.Period.Kind, entry)
+	if err != nil && !errors.Is(err, cases.ErrUnknown) {
 		m.Log.Warn("a report is issued but not in the plan's register: enter it there", "report", h.ID, "error", err)
 	}
 }

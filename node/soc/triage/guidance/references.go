@@ -77,8 +77,9 @@ func webAddress(s string) string {
 type references []Reference
 
 func (re *references) add(kind, value string) {
-	if r := newReference(kind, value); r.Name != "" && len(kind)+len(value) <= maxReferenceBytes &&
-		len(*re) < referencesMax && !slices.Contains(*re, r) {
+	r := newReference(kind, value)
+	withinLimits := len(kind)+len(value) <= maxReferenceBytes && len(*re) < referencesMax
+	if r.Name != "" && withinLimits && !slices.Contains(*re, r) {
 		*re = append(*re, r)
 	}
 }

@@ -66,11 +66,10 @@ type UndoRequest struct {
 func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter) {
 	const tag = "triage"
 	svc := groups
-	type (
-		scopeParam struct {
-			Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
-		}
-	)
+	// A scope is a site code. It includes the sites below, unless it ends in "!".
+	type scopeParam struct {
+		Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
+	}
 	list := func(ctx context.Context, q *triage.Query) (triage.Listing, error) {
 		return MapError(svc.Search(ctx, svc.Caller(ctx), *q))
 	}

@@ -62,7 +62,9 @@ func (r *rewriter) rewriteValueList() {
 	for i := first; i < last; i++ {
 		begin := i
 		for i < last && !r.tok[i].is(",") {
-			if r.tok[i].is("|", "(") || i > begin && r.tok[i].spaceBefore {
+			// A pipe, a bracket or a space within an item shows that this is a subquery.
+			hasInnerSpace := i > begin && r.tok[i].spaceBefore
+			if r.tok[i].is("|", "(") || hasInnerSpace {
 				return
 			}
 			i++

@@ -77,7 +77,7 @@ func (r *rewriter) readTimeFilter(start int) (timeFilter, bool) {
 // readTimeValue returns the span of the next value, without its quotes.
 func (r *rewriter) readTimeValue() span {
 	first := r.current()
-	text := r.readCompound(false)
+	text := r.readCompound(false /* isFieldName */)
 	if first.isQuoted() && len(first.text) > 1 {
 		return span{first.start + 1, first.end - 1}
 	}

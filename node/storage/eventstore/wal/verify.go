@@ -82,6 +82,7 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, acceptedSoFar *u
 			err = codec.load(r, at, &h)
 		}
 		if errors.Is(err, errDamaged) {
+			// Search for the next header from the following byte on.
 			at++
 			continue
 		}

@@ -37,8 +37,10 @@ func (s *Server) trailPage(c call) object {
 	from := s.parseTime(c.get("StartTime", "from"))
 	to := s.parseTime(c.get("EndTime", "to"))
 	events := slices.DeleteFunc(slices.Clone(s.auditEvents), func(a provider.AuditEvent) bool {
-		elsewhere := s.Provider == "huawei" && (a.Service == "IAM") != (c.Header.Get("Region") == CentralRegion)
-		return elsewhere || a.At.Before(from) || a.At.After(to)
+		// For Huawei, the central region serves only the IAM events, and other regions serve only the rest.
+		isIAMEvent := a.Service == "IAM"
+		inOtherRegion := s.Provider == "huawei" && isIAMEvent != (c.Header.Get("Region") == CentralRegion)
+		return inOtherRegion || a.At.Before(from) || a.At.After(to)
 	})
 	first, _ := strconv.Atoi(c.get("NextToken", "next")) // no token means the first page
 	end := min(first+cmp.Or(c.pageSize(), 10), len(events))

@@ -52,6 +52,12 @@ func (l *Limit) Admit() int {
 
 var mobile = regexp.MustCompile(`^1\d{10}$`)
 
+// masMAC returns the authentication code that a MAS request with the fields m must carry.
+func masMAC(m map[string]string, secret string) string {
+	text := m["ecName"] + m["apId"] + secret + m["mobiles"] + m["content"] + m["sign"] + m["addSerial"]
+	return fmt.Sprintf("%x", md5.Sum([]byte(text))) //nolint:gosec // MAS prescribes it
+}
+
 func (s *Server) serve(t testing.TB, path string, answer func(*http.Request, []byte) string) *Server {
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // a short read shows up in the test
@@ -126,7 +132,7 @@ func MAS(t testing.TB) *Server {
 			code = "InvalidMessage"
 		case m["ecName"] != account.Company || m["apId"] != account.User:
 			code = "InvalidUsrOrPwd"
-		case m["mac"] != fmt.Sprintf("%x", md5.Sum([]byte(m["ecName"]+m["apId"]+account.Secret+m["mobiles"]+m["content"]+m["sign"]+m["addSerial"]))): //nolint:gosec // as above
+		case m["mac"] != masMAC(m, account.Secret):
 			code = "IllegalMac"
 		case m["sign"] != account.Sign:
 			code = "IllegalSignId"
