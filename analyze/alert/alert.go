@@ -24,7 +24,7 @@ const EventsMax = 16
 type Alert struct {
 	ID       [16]byte
 	Time     time.Time // of the packet that completed the match
-	Detector string    // Signature, Intel or YARA
+	Detector string    // name of the detector that raised it, such as Signature
 	GID      uint32
 	SID      uint32
 	Rev      uint32

@@ -1,6 +1,7 @@
 package alert
 
-// Level is the product's severity, worst first, as GB/T 20986 grades incidents.
+// Level is the product's severity scale, from 1 (the most severe) to 4. It follows the grading of incidents in GB/T
+// 20986.
 type Level uint8
 
 // Levels. Numbers are written to records: do not change them.
@@ -24,8 +25,11 @@ func (l Level) String() string {
 	return "low"
 }
 
-// Level maps the alert to the product's severity. ET rules carry the metadata signature_severity (Critical, Major,
-// Minor, Informational), which takes precedence over the rule's priority.
+// Level maps the alert to the product's severity. It uses the first of these that is present:
+//
+//   - Grade, a level that the detector has assigned.
+//   - The metadata signature_severity, which Emerging Threats (ET) rules carry.
+//   - Severity, the rule's priority.
 func (a *Alert) Level() Level {
 	if a.Grade != 0 {
 		return a.Grade
