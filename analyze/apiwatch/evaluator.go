@@ -99,7 +99,7 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 		return v
 	}
 	endpointGrade, disclosedGrade := e.classifyResponse(scheme, &call, &v, tally)
-	if name := call.passwordMember(); name != "" {
+	if name := call.exposedPasswordName(); name != "" {
 		v.addVulnerability(PlainPassword, name)
 	}
 	// An anonymous call should have needed a login if it disclosed personal or sensitive data, modified data, or got a

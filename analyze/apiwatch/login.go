@@ -154,10 +154,10 @@ func tryDecodeBase64(value string) string {
 	return string(plain)
 }
 
-// passwordMember returns the name of a response member that holds a readable password, or "". The value must be at
+// exposedPasswordName returns the name of a response member that holds a readable password, or "". The value must be at
 // least six printable ASCII characters without spaces. It must also contain a digit, which rules out form labels such
 // as "password": "Password".
-func (pc *parsedCall) passwordMember() string {
+func (pc *parsedCall) exposedPasswordName() string {
 	for _, m := range pc.members {
 		if pc.vocabulary.Passwords.MatchEnd(m.words) && len(m.value) >= 6 &&
 			strings.ContainsAny(m.value, "0123456789") &&
