@@ -20,12 +20,12 @@ const (
 )
 
 const (
-	minListPeople   = 5   // people in a response for it to count as a list
-	minBulkPeople   = 100 // people in one response that count as a leak, regardless of the caller
-	classifyFirst   = 8   // an endpoint's first responses are all classified
+	minListPeople   = 5   // a response with data about this many people counts as a list
+	minBulkPeople   = 100 // a response about this many people is a leak, regardless of the caller
+	classifyFirst   = 8   // this many first responses of an endpoint are classified by data class
 	classifyEvery   = 64  // of later responses, one in this many
 	columnsMax      = 200
-	maxQuickMembers = 32 // members parsed from a response that is not classified
+	maxQuickMembers = 32 // most values parsed from a response that is not classified
 )
 
 // Verdict is the result of evaluating one call. Labels holds the data classes of the values in the response, and
@@ -150,8 +150,11 @@ func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 	return nil
 }
 
-// classifyResponse labels the members of a sample of responses. It returns the highest data grade that the endpoint is
-// known to return, and the highest that this response discloses in clear about a named person.
+// classifyResponse adds the data classes of the response's members to v.Labels. For API responses, it examines only a
+// sample. tally counts the personal identifiers in the response.
+//
+// endpointGrade is the highest grade that the endpoint is known to return. disclosedGrade is the highest grade of
+// unmasked personal data in this response. It is 0 unless the response also shows a person's name.
 func (e *Evaluator) classifyResponse(
 	scheme *dataclass.Scheme, call *parsedCall, v *Verdict, tally personal.Tally,
 ) (endpointGrade, disclosedGrade int) {
@@ -213,8 +216,9 @@ func columnsOf(members fields) (columns []dataclass.Column) {
 	return columns
 }
 
-// trackEnumeration records the numeric parameter values with which a caller has fetched records. Behind a proxy,
-// callers differ only by their credentials.
+// trackEnumeration records the numeric parameter values with which a caller has fetched records, and reports Enumerable
+// in v if they form a sequence. A caller is identified by both address and credentials, because all callers behind a
+// proxy share one address.
 func (e *Evaluator) trackEnumeration(call *parsedCall, v *Verdict, credentials string, hits []personal.Hit) {
 	responseHash := hash(string(call.response.body))
 	tracked := 0
@@ -224,7 +228,8 @@ func (e *Evaluator) trackEnumeration(call *parsedCall, v *Verdict, credentials s
 	}
 	for _, p := range call.parameters {
 		stem, number, ok := splitCounter(p.value)
-		// Skip values without a counter, unnamed parameters, paging parameters, and those beyond the limit.
+		// Skip values that do not end in a number, unnamed parameters, paging parameters, and parameters beyond the
+		// limit.
 		if !ok || p.words == "" || call.vocabulary.Paging.OccurIn(p.words) || tracked == maxTrackedParameters {
 			continue
 		}

@@ -64,7 +64,7 @@ func (pc *parsedCall) failed() bool {
 		isSuccessCode := strings.Trim(value, "0") == "" ||
 			slices.Contains([]string{"1", "200", "10000", "20000", "ok", "success", "true"}, value)
 		switch name := strings.ReplaceAll(string(m.words), " ", ""); {
-		// Only top-level members describe the result of the call.
+		// A member is a named value in the response body. Only top-level members describe the result of the call.
 		case m.depth > 1:
 		case name == "success" || name == "ok":
 			return value == "false"
@@ -98,8 +98,8 @@ func (pc *parsedCall) loginSucceeded() bool {
 		(len(page) > 1024 || !hasErrorText(string(page)))
 }
 
-// checkPasswords evaluates the passwords in a request. Only an accepted password reveals a vulnerability of the API,
-// because any client can send any password.
+// checkPasswords looks for passwords in a request, and adds their vulnerabilities to v. Only a password that the server
+// accepted reveals a vulnerability of the API, because any client can send any password.
 func (pc *parsedCall) checkPasswords(v *Verdict) {
 	encoded, usesBasicAuth := strings.CutPrefix(pc.request.headers["authorization"], "Basic ")
 	if usesBasicAuth && pc.status < 300 && !pc.failed() {
@@ -135,8 +135,8 @@ func (pc *parsedCall) ratePassword(v *Verdict, account string, f field) {
 	if dataclass.LooksHashedOrEncrypted(f.value) {
 		return
 	}
-	// Behind a gateway that terminates TLS, the sensor sees plaintext that is not visible outside. A URL is still
-	// written to logs.
+	// Report the password as sent in the clear, unless a gateway has terminated TLS: the sensor then sees plaintext
+	// that is not visible outside. A password in the URL is reported even then, because URLs are written to logs.
 	if f.inURL || pc.request.headers["x-forwarded-proto"] != "https" {
 		v.addVulnerability(PlainPassword, f.name)
 	}
