@@ -6,3 +6,8 @@ package asset
 func (l *Listener) Held() (waiting int64, shed uint64) {
 	return l.QueueStats()
 }
+
+// Turn is the earlier name of [Change].
+//
+// Deprecated: Use [Change].
+type Turn = Change

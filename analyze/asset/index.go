@@ -84,7 +84,7 @@ func (i *Index) Remove(primary netip.Addr) {
 type Effect struct {
 	Before, After *Machine // Before is nil for a new machine; both are nil if nothing changed
 	// Turns are the entries that were added to the machine's history.
-	Turns     []Turn
+	Turns     []Change
 	Writes    map[netip.Addr]*Machine // records to store, by address; nil means delete
 	Full      bool                    // the index had reached its limit
 	Contested *Machine                // the server in whose favour a lease was ignored
@@ -130,7 +130,7 @@ func (i *Index) See(s Sighting) Effect {
 		if !replaced {
 			u.mergeFrom(atAddr)
 		} else {
-			u.recordChange(Turn{What: Replaced})
+			u.recordChange(Change{What: Replaced})
 			if len(atAddr.Addresses) > 1 {
 				rest := *atAddr
 				rest.Addresses = without(atAddr.Addresses, s.Addr)

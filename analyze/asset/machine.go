@@ -34,7 +34,7 @@ type Machine struct {
 	Probed   Ports      `json:"probed,omitempty" doc:"TCP ports that scans have tried"`
 	Offline  bool       `json:"offline,omitempty" doc:"it did not answer the last scan, and was not seen since"`
 	UDPOnly  bool       `json:"udp_only,omitempty" doc:"known only from DHCP and other UDP, whose senders can be forged"`
-	History  []Turn     `json:"history,omitempty" doc:"the latest changes, oldest first"`
+	History  []Change   `json:"history,omitempty" doc:"the latest changes, oldest first"`
 }
 
 // Addr returns the machine's first address, under which it is listed.
@@ -96,7 +96,7 @@ func (p *OpenPort) Software() string {
 	return strings.TrimSpace(p.Product + " " + p.Version)
 }
 
-// Kinds of change, the values of Turn.What.
+// Kinds of change, the values of Change.What.
 const (
 	Found          = "found"
 	Moved          = "moved"    // to another address
@@ -110,8 +110,8 @@ const (
 	BecameExposed  = "exposed"
 )
 
-// Turn is one change in the history of a machine.
-type Turn struct {
+// Change is one change in the history of a machine.
+type Change struct {
 	At   time.Time `json:"at"`
 	What string    `json:"what" enum:"found,moved,replaced,offline,online,port_opened,port_closed,service_changed,print_changed,exposed"`
 	Port string    `json:"port,omitempty"`

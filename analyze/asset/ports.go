@@ -36,16 +36,16 @@ func (p Ports) ranges(f func(from, to int)) error {
 
 // List returns each port once, in order.
 func (p Ports) List() (list []uint16, err error) {
-	var named [1 << 16]bool
+	var listed [1 << 16]bool
 	if err := p.ranges(func(from, to int) {
 		for port := from; port <= to; port++ {
-			named[port] = true
+			listed[port] = true
 		}
 	}); err != nil {
 		return nil, err
 	}
-	for port, is := range &named {
-		if is {
+	for port, isListed := range &listed {
+		if isListed {
 			list = append(list, uint16(port))
 		}
 	}
@@ -66,12 +66,12 @@ func (p Ports) Has(port uint16) (has bool) {
 }
 
 // with returns the union of two lists, or only more if the union would be too long.
-func (p Ports) with(more Ports) Ports {
+func (p Ports) with(added Ports) Ports {
 	switch {
-	case strings.Contains(","+string(p)+",", ","+string(more)+","):
+	case strings.Contains(","+string(p)+",", ","+string(added)+","):
 		return p
-	case p == "" || len(p)+len(more) > 2*textMax:
-		return more
+	case p == "" || len(p)+len(added) > 2*textMax:
+		return added
 	}
-	return p + "," + more
+	return p + "," + added
 }

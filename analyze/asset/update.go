@@ -29,11 +29,11 @@ const (
 )
 
 // update makes the next version of a machine from a sighting, which is one source's observation of it. Each change is
-// recorded in the machine's history as a Turn.
+// recorded in the machine's history as a Change.
 type update struct {
 	*Machine
 	sighting *Sighting
-	changes  []Turn
+	changes  []Change
 	changed  bool
 }
 
@@ -43,7 +43,7 @@ func newUpdate(before *Machine, s *Sighting) *update {
 			Machine:  &Machine{Addresses: []netip.Addr{s.Addr}, First: s.At, Last: s.At, UDPOnly: s.UDPOnly},
 			sighting: s,
 		}
-		u.recordChange(Turn{What: Found, To: s.Source})
+		u.recordChange(Change{What: Found, To: s.Source})
 		return u
 	}
 	u := &update{Machine: new(*before), sighting: s}
@@ -51,7 +51,7 @@ func newUpdate(before *Machine, s *Sighting) *update {
 	return u
 }
 
-func (u *update) recordChange(t Turn) {
+func (u *update) recordChange(t Change) {
 	t.At = u.sighting.At
 	u.changes = append(u.changes, t)
 	u.changed = true
@@ -139,13 +139,13 @@ func (u *update) apply() {
 		seenInTraffic := u.Last.After(u.Scanned) && s.At.Sub(u.Last) < 2*lastSeenPrecision
 		if !u.Offline && !seenInTraffic && s.Addr == u.Addr() {
 			u.Offline = true
-			u.recordChange(Turn{What: WentOffline})
+			u.recordChange(Change{What: WentOffline})
 		}
 		return
 	}
 	if u.Offline && s.At.After(u.Last) {
 		u.Offline = false
-		u.recordChange(Turn{What: CameOnline})
+		u.recordChange(Change{What: CameOnline})
 	}
 	if u.UDPOnly && !s.UDPOnly {
 		u.UDPOnly = false
@@ -187,7 +187,7 @@ func (u *update) applyAddress() {
 			rest := without(without(u.Addresses, former), a)
 			u.Addresses = []netip.Addr{a}
 			addUnique(&u.Addresses, rest...)
-			u.recordChange(Turn{What: Moved, From: former.String(), To: a.String()})
+			u.recordChange(Change{What: Moved, From: former.String(), To: a.String()})
 		}
 	}
 	u.changed = addUnique(&u.Addresses, a) || u.changed
@@ -216,12 +216,12 @@ func (u *update) applyService(observed OpenPort) {
 	wasProbed := port.Transport == "tcp" && u.Probed.Has(port.Port)
 	wasClosed := wasProbed && !u.sighting.At.Before(u.Scanned) && u.sighting.Addr == u.Addr()
 	if !known && (pastLearning || wasClosed) {
-		u.recordChange(Turn{What: PortOpened, Port: port.Name(), To: port.Software()})
+		u.recordChange(Change{What: PortOpened, Port: port.Name(), To: port.Software()})
 	}
 	// Exposed is the time at which the port last served a client on the Internet.
 	if !observed.Exposed.IsZero() {
 		if port.Exposed.IsZero() && pastLearning {
-			u.recordChange(Turn{What: BecameExposed, Port: port.Name(), To: port.Software()})
+			u.recordChange(Change{What: BecameExposed, Port: port.Name(), To: port.Software()})
 		}
 		u.updateLastSeen(&port.Exposed)
 	}
@@ -250,7 +250,7 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	accept := fillsProduct || setsVersion || replacesProduct
 	// A real change, from any source, is accepted if and only if it is recorded in the history.
 	if otherProtocol || otherProduct || otherVersion {
-		accept = u.recordUnlessRepeat(Turn{
+		accept = u.recordUnlessRepeat(Change{
 			What: ServiceChanged,
 			Port: port.Name(),
 			From: port.Software(),
@@ -269,7 +269,7 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	}
 	// Store the port's fingerprint, unless it is a change that was skipped as a repeat.
 	if bothSetAndDifferent(port.Print, observed.Print) {
-		change := Turn{What: PrintChanged, Port: port.Name(), From: port.Print, To: sanitize(observed.Print)}
+		change := Change{What: PrintChanged, Port: port.Name(), From: port.Print, To: sanitize(observed.Print)}
 		if recorded := u.recordUnlessRepeat(change); !recorded {
 			return
 		}
@@ -281,9 +281,9 @@ func bothSetAndDifferent(a, b string) bool { return a != "" && b != "" && a != b
 
 // recordUnlessRepeat records a change, and reports whether it did. It skips a return to an earlier value seen in
 // traffic, because servers behind a load balancer alternate all day.
-func (u *update) recordUnlessRepeat(t Turn) bool {
+func (u *update) recordUnlessRepeat(t Change) bool {
 	if u.sighting.Source == Traffic &&
-		slices.ContainsFunc(u.History, func(earlier Turn) bool {
+		slices.ContainsFunc(u.History, func(earlier Change) bool {
 			return earlier.What == t.What && earlier.Port == t.Port && earlier.From == t.To
 		}) {
 		return false
@@ -303,7 +303,7 @@ func (u *update) prune() {
 		closedByScan := missed && (port.Reached || idle > 24*time.Hour)
 		expired := !port.Reached && idle > staleAfter
 		if closedByScan || expired {
-			u.recordChange(Turn{What: PortClosed, Port: port.Name(), From: port.Software()})
+			u.recordChange(Change{What: PortClosed, Port: port.Name(), From: port.Software()})
 			return true
 		}
 		return false

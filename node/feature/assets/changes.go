@@ -22,13 +22,13 @@ const Detector = "asset"
 const maxAlertsPerHour = 100
 
 // change is the effect of one sighting, which is one source's observation of an address. It holds the machine before
-// and after, and the individual changes (asset.Turn), whose What field gives their kind.
+// and after, and the individual changes (asset.Change), whose What field gives their kind.
 type change struct {
 	asset.Effect
 	source string
 }
 
-// Kinds of change that are reported in addition to those of asset.Turn.
+// Kinds of change that are reported in addition to those of asset.Change.
 const (
 	unregistered = "unregistered"
 	tooMany      = "too_many"
@@ -109,7 +109,7 @@ func (svc *Service) entryOf(m *asset.Machine, v *directory.View) *directory.Asse
 }
 
 // reportedTurns returns the individual changes (turns) to report, adjusted for whether the machine is registered.
-func (c *change) reportedTurns(registered bool) (turns []asset.Turn) {
+func (c *change) reportedTurns(registered bool) (turns []asset.Change) {
 	for _, t := range c.Turns {
 		if t.What == asset.Found {
 			t.To = ""
@@ -123,13 +123,13 @@ func (c *change) reportedTurns(registered bool) (turns []asset.Turn) {
 	hadServices := c.Before != nil && len(c.Before.Services) > 0
 	if !registered && len(c.After.Services) > 0 && !hadServices {
 		first := c.After.Services[0]
-		turns = append(turns, asset.Turn{At: c.After.Last, What: Shadow, Port: first.Name(), To: first.Software()})
+		turns = append(turns, asset.Change{At: c.After.Last, What: Shadow, Port: first.Name(), To: first.Software()})
 	}
 	return turns
 }
 
 // describeTurn returns the title followed by the details of a change.
-func describeTurn(title, colon string, t asset.Turn) string {
+func describeTurn(title, colon string, t asset.Change) string {
 	detail := cmp.Or(t.To, t.From)
 	if t.From != "" && t.To != "" {
 		detail = t.From + " → " + t.To
@@ -138,13 +138,13 @@ func describeTurn(title, colon string, t asset.Turn) string {
 	return strings.TrimSuffix(title+colon+detail, colon) // no colon if there are no details
 }
 
-func portOf(t asset.Turn) (port uint16, transport string) {
+func portOf(t asset.Change) (port uint16, transport string) {
 	number, transport, _ := strings.Cut(t.Port, "/")
 	n, _ := strconv.ParseUint(number, 10, 16) // 0 for a change to the whole machine
 	return uint16(n), transport
 }
 
-func eventOf(c change, t asset.Turn, entry *directory.Asset) *event.Event {
+func eventOf(c change, t asset.Change, entry *directory.Asset) *event.Event {
 	var e event.Event
 	e.Reset(Detector, time.Now())
 	e.Class = event.ClassLog
@@ -164,7 +164,7 @@ func eventOf(c change, t asset.Turn, entry *directory.Asset) *event.Event {
 	return &e
 }
 
-func alertOf(addr netip.Addr, t asset.Turn, entry *directory.Asset) *alert.Alert {
+func alertOf(addr netip.Addr, t asset.Change, entry *directory.Asset) *alert.Alert {
 	kind := changeKinds[t.What]
 	zh := i18n.Printer{Language: i18n.Chinese}.T(kind.title)
 	port, transport := portOf(t)
@@ -208,6 +208,6 @@ func (l *alertLimiter) raise(a *alert.Alert, raise func(*alert.Alert)) {
 	case *count <= maxAlertsPerHour:
 		raise(a)
 	case *count == maxAlertsPerHour+1:
-		raise(alertOf(netip.Addr{}, asset.Turn{What: tooMany}, nil))
+		raise(alertOf(netip.Addr{}, asset.Change{What: tooMany}, nil))
 	}
 }

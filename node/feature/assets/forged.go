@@ -29,7 +29,7 @@ func (svc *Service) alertLeaseConflicts(conflicts []leaseConflict) error {
 	for _, c := range conflicts {
 		if entry := svc.entryOf(c.server, view); entry != nil {
 			svc.leaseAlerts.raise(alertOf(c.server.Addr(),
-				asset.Turn{What: leaseIgnored, To: c.lease.Mark + " " + c.lease.Addr.String()}, entry), svc.cfg.Raise)
+				asset.Change{What: leaseIgnored, To: c.lease.Mark + " " + c.lease.Addr.String()}, entry), svc.cfg.Raise)
 		}
 	}
 	return nil

@@ -176,9 +176,9 @@ func (te Text) internalAsset(r *assets.Row) string {
 					serves,
 				}
 			})
-	// An asset.Turn is one change in the machine's history, and What is its kind.
+	// An asset.Change is one change in the machine's history, and What is its kind.
 	return out + te.T("\nHistory\n") +
-		Table(te, m.History, []string{"time", "what", "port", "from", "to"}, func(t asset.Turn) []any {
+		Table(te, m.History, []string{"time", "what", "port", "from", "to"}, func(t asset.Change) []any {
 			return []any{FormatTime(t.At), command.Word(t.What), t.Port, t.From, t.To}
 		})
 }
