@@ -8,9 +8,11 @@ import (
 
 // Any host inside the network can spoof DHCP and UDP. These limits bound the effect of that on the records of machines.
 const (
-	// UDPOnlyMax is how many of the MachinesMax machines may be known from datagrams alone, by default.
+	// UDPOnlyMax is the default limit on machines that have been seen only in UDP datagrams. They also count towards
+	// MachinesMax, the limit on all machines.
 	UDPOnlyMax = 20_000
-	// udpServicesMax leaves the rest of a machine's services to TCP.
+	// udpServicesMax limits the UDP services that datagrams alone can add to a machine, so that forged ones leave space
+	// for its TCP services.
 	udpServicesMax = ServicesMax / 4
 	// servingGracePeriod is how long after it last served over TCP a machine keeps its addresses despite conflicting
 	// DHCP leases.
@@ -29,15 +31,18 @@ func (m *Machine) recentlyServed(now time.Time) bool {
 	})
 }
 
-// contestedServer returns the server that a DHCP lease would replace, merge into another machine, or move, or nil if
-// there is none. s is the sighting (one observation of an address) that reports the lease, and s.Mark holds the
-// hardware address. atAddr is the machine with the lease's address, and withMAC the one with its hardware address.
+// contestedServer returns the server whose record a DHCP lease would replace, merge into another machine, or move to
+// another address. It returns nil if there is none. A server is a machine that has recently served over TCP.
+//
+// s is the sighting (one observation of an address) that reports the lease. s.Mark is the lease's hardware address.
+// atAddr is the machine that has the lease's IP address, and withMAC is the machine that has its hardware address.
 // Either may be nil.
 func contestedServer(s *Sighting, atAddr, withMAC *Machine) *Machine {
 	switch {
 	// Only a lease seen in traffic can be forged, so no other sighting is contested.
 	case !s.UDPOnly || !s.Leased:
-	// The server at the address would be replaced, or merged into another machine.
+	// The server at the address would be merged into withMAC, or be replaced because it has a different hardware
+	// address.
 	case atAddr != withMAC && atAddr.recentlyServed(s.At) && (withMAC != nil || atAddr.contradicts(s.Mark)):
 		return atAddr
 	// The server with this hardware address would get a different address.

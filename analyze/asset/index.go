@@ -9,17 +9,19 @@ import (
 	"strings"
 )
 
-// MachinesMax is the maximum number of machines that an Index creates from sightings.
+// MachinesMax is the maximum number of machines that an Index creates from sightings, which are observations of
+// addresses in use.
 const MachinesMax = 200_000
 
-// Index holds the machines of one site.
+// Index holds the machines of one site. It finds a machine by any of its addresses, or by a mark. A mark is an
+// identifier that is unique to a machine, such as "mac:…" or "agent:…".
 type Index struct {
 	byPrimary map[netip.Addr]*Machine // by their first address
 	byAddress map[netip.Addr]*Machine
 	byMark    map[string]*Machine
 
-	udpOnly    int // machines known from datagrams alone
-	udpOnlyMax int // 0: UDPOnlyMax
+	udpOnly    int // number of machines known only from UDP datagrams, which are easy to forge
+	udpOnlyMax int // limit for udpOnly; 0 means UDPOnlyMax
 }
 
 // NewIndex returns an empty Index.
@@ -83,16 +85,15 @@ func (i *Index) Remove(primary netip.Addr) {
 // Effect describes the changes that a sighting caused.
 type Effect struct {
 	Before, After *Machine // Before is nil for a new machine; both are nil if nothing changed
-	// Turns are the entries that were added to the machine's history.
+	// Turns are the changes, such as a move or a newly opened port, that were added to the machine's history.
 	Turns     []Change
 	Writes    map[netip.Addr]*Machine // records to store, by address; nil means delete
 	Full      bool                    // the index had reached its limit
-	Contested *Machine                // the server in whose favour a lease was ignored
+	Contested *Machine                // set if the sighting was a DHCP lease that was ignored to protect this server
 }
 
 // See applies a sighting, one source's observation of one address, to the index. It finds or creates the machine that
-// the sighting describes, updates it, and resolves any conflict with another machine at that address. The sighting's
-// Mark is an identifier that is unique to a machine, such as "mac:…" or "agent:…".
+// the sighting describes, updates it, and resolves any conflict with another machine at that address.
 func (i *Index) See(s Sighting) Effect {
 	s.Addr = s.Addr.Unmap()
 	s.At = s.At.UTC()
@@ -157,7 +158,9 @@ func (i *Index) See(s Sighting) Effect {
 	return effect
 }
 
-// contradicts reports whether the machine, which does not have this mark, has another of the same kind.
+// contradicts reports whether the machine has a mark of the same kind as the given one, such as another MAC address.
+// That shows that the mark belongs to a different machine. The caller must have checked that m does not have this very
+// mark.
 func (m *Machine) contradicts(mark string) bool {
 	return mark != "" &&
 		slices.ContainsFunc(m.Marks, func(existing string) bool { return kindOf(existing) == kindOf(mark) })

@@ -16,7 +16,7 @@ import (
 
 const (
 	defaultMaxWaiting = 20_000           // sightings between two calls of Drain, and as many external addresses
-	dedupSlots        = 1 << 17          // size of the table of recently seen keys
+	dedupSlots        = 1 << 17          // size of the table of recently seen dedupKeys
 	dedupPeriod       = 20 * time.Minute // identical observations give one sighting in this period
 )
 
@@ -279,6 +279,7 @@ func (s *eventSummary) fromInternet() bool {
 	return !s.clientInside && s.client.IsGlobalUnicast() && !s.client.IsPrivate() && !shared
 }
 
+// withKindPrefix returns "kind:value", or "" if value is empty.
 func withKindPrefix(kind, value string) string {
 	if value == "" {
 		return ""
@@ -294,7 +295,7 @@ func clientSighting(e *event.Event) Sighting {
 	return Sighting{
 		Zone:  e.Text(event.ObserverIngressZone),
 		Names: []string{hostName(cmp.Or(e.Text(event.SMBNtlmsspHost), e.Text(event.RDPClientClientName)))},
-		// OS is a guess from the client's own description, and Prints holds its fingerprints.
+		// OS is guessed from the client's description of itself. Prints holds the client's fingerprints.
 		OS: SystemOf(sanitize(cmp.Or(e.Text(event.SMBRequestNativeOS), e.Text(event.UserAgentOriginal),
 			e.Text(event.SSHClientComments)))),
 		Prints: []string{
@@ -309,7 +310,8 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 		e.Text(event.SMBResponseNativeLm))
 	switch {
 	case strings.HasPrefix(e.Text(event.URLOriginal), "/"):
-		// A URL that begins with "/" is no proxy request, whose Server header would belong to another host.
+		// Use the Server header only if the URL begins with "/". Otherwise this may be a proxy request, and the header
+		// would describe another host.
 		banner = e.Text(event.HTTPResponseServer)
 	case strings.HasPrefix(e.Text(event.FTPCompletionCode), "220"):
 		banner = e.Text(event.FTPReply)
@@ -333,7 +335,7 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 			SystemOf(sanitize(banner+e.Text(event.SSHServerComments)))),
 	}
 	switch serverName := hostName(e.Text(event.TLSClientServerName)); {
-	case serverName == "": // without a server name, the certificate is the default one, which a scan also gets
+	case serverName == "": // without a server name, the server presents its default certificate, the same one that a scan sees
 		service.Print = cmp.Or(service.Print,
 			withKindPrefix("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
 	case summary.clientInside && e.Text(event.TLSEstablished) == "true": // external clients may ask for any name
@@ -343,8 +345,9 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 	return s
 }
 
-// addLease records a DHCP lease. A request carries the machine's name. It counts only once it selects a server's offer
-// or renews its own address, because any other request may be refused.
+// addLease records a DHCP lease from an acknowledgement or a request. Requests are used because they carry the
+// machine's name. A request counts only if it selects a server's offer or renews the client's address, because any
+// other request may be refused.
 func (l *Listener) addLease(e *event.Event) {
 	addressField := event.DHCPClientIP
 	switch kind := e.Text(event.DHCPDHCPType); {

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Sources of sightings.
+// Sources of sightings. A sighting is one observation of an address.
 const (
 	Traffic = "traffic"
 	Scan    = "scan"
@@ -50,7 +50,8 @@ func (m *Machine) Exposed() bool {
 	return false
 }
 
-// Sound reports whether a record received from elsewhere is within the limits that apply to local ones.
+// Sound reports whether the record is valid: it has at least one address, no zero address, and no list that exceeds its
+// limit. It is used to check records that are received from elsewhere.
 func (m *Machine) Sound() bool {
 	return len(m.Addresses) > 0 && !slices.Contains(m.Addresses, netip.Addr{}) && len(m.Services) <= ServicesMax &&
 		len(m.History) <= historyMax &&

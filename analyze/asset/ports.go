@@ -13,7 +13,8 @@ type Ports string
 // CommonPorts is the default port list of a scan.
 const CommonPorts Ports = "common"
 
-// common leaves out raw printing and industrial control: a mere connection can disturb those.
+// common is the list that CommonPorts stands for. It leaves out the ports of raw printing and industrial control,
+// because a mere connection can disturb such devices.
 const common = "21-23,25,53,80,81,88,110,111,135,139,143,389,443,445,465,554,587,636,873,993,995,1080,1099,1433,1521,1883,2049,2181,2375,2379,3000,3128,3306,3389," +
 	"5000,5236,5432,5601,5672,5900,5985,6379,6443,7001,7002,8000,8008,8009,8080,8081,8088,8090,8443,8848,8888,9000,9060,9090,9092,9200,9443,10250,11211,15672,27017,54321"
 
@@ -65,7 +66,8 @@ func (p Ports) Has(port uint16) (has bool) {
 	return err == nil && has
 }
 
-// with returns the union of two lists, or only more if the union would be too long.
+// with returns the union of p and added. If the text of the union would be too long, it drops p and returns added
+// alone.
 func (p Ports) with(added Ports) Ports {
 	switch {
 	case strings.Contains(","+string(p)+",", ","+string(added)+","):

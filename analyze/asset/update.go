@@ -11,25 +11,26 @@ import (
 
 // Limits for one machine.
 const (
-	listMax     = 16 // addresses, marks, names, fingerprints, clients of a service
+	listMax     = 16 // entries in each list: addresses, unique identifiers, names, fingerprints, clients of a service
 	ServicesMax = 256
 	historyMax  = 50
 	textMax     = 128
 )
 
 const (
-	// Learning is how long traffic takes to reveal a machine's usual services. A port first seen within that time is
-	// not reported as newly opened.
+	// Learning is how long traffic takes to reveal a machine's usual services. It counts from the machine's first
+	// sighting. A port first seen within that time is not reported as newly opened.
 	Learning = 7 * 24 * time.Hour
-	// lastSeenPrecision is the resolution of "last seen" times. Every finer step would cause a write that is replicated
-	// up to the province.
+	// lastSeenPrecision is the resolution of "last seen" times. A smaller advance does not count as a change, because
+	// each change causes a write that is replicated up to the top (province) site.
 	lastSeenPrecision = time.Hour
 	// staleAfter is how long after its last sighting a service, or its exposure, expires.
 	staleAfter = 45 * 24 * time.Hour
 )
 
-// update makes the next version of a machine from a sighting, which is one source's observation of it. Each change is
-// recorded in the machine's history as a Change.
+// update makes the next version of a machine from a sighting, which is one source's observation of that machine. The
+// sources are traffic, scans, cloud platforms and agents. Each notable change is recorded as a Change, which is an
+// entry in the machine's history.
 type update struct {
 	*Machine
 	sighting *Sighting
@@ -135,7 +136,8 @@ func (u *update) apply() {
 	s := u.sighting
 	// Silent means that the address was probed and nothing answered.
 	if s.Silent {
-		// A machine that was recently seen in traffic is not offline, only unreachable for the scanner.
+		// A machine that was recently seen in traffic is not offline, only unreachable for the scanner. Only silence at
+		// the machine's first address, u.Addr(), counts.
 		seenInTraffic := u.Last.After(u.Scanned) && s.At.Sub(u.Last) < 2*lastSeenPrecision
 		if !u.Offline && !seenInTraffic && s.Addr == u.Addr() {
 			u.Offline = true
@@ -178,6 +180,8 @@ func (u *update) apply() {
 // applyAddress gives the machine the address of the sighting.
 func (u *update) applyAddress() {
 	a := u.sighting.Addr
+	// Machine.Leased is the address that the machine has from DHCP. Sighting.Leased reports whether the sighted address
+	// is such a lease.
 	former := u.Leased
 	if u.sighting.Leased && former != a {
 		u.Leased = a
@@ -207,7 +211,8 @@ func (u *update) applyService(observed OpenPort) {
 		})
 	}
 	port := &u.Services[i]
-	// a late sighting may fill a gap, but overwrites nothing
+	// A sighting that is older than the port's last one may supply a missing product, but must not overwrite a known
+	// one.
 	if port.Product == "" || !u.sighting.At.Before(port.Last) {
 		u.identify(port, observed)
 	}
@@ -226,14 +231,16 @@ func (u *update) applyService(observed OpenPort) {
 		u.updateLastSeen(&port.Exposed)
 	}
 	if u.sighting.Source == Scan && u.sighting.Addr == u.Addr() {
+		// Remember that a scan can reach the port, so that prune may close it when a later scan does not.
 		port.Reached = true
 	}
 	u.changed = addUnique(&port.Clients, observed.Clients...) || u.changed
 	u.updateLastSeen(&port.Last)
 }
 
-// identify records the software at a port. More detail about the same software is not a change, and neither is a
-// different name from another source.
+// identify records the software at a port. The history gets an entry only if the software has really changed. More
+// detail about the same software is not such a change. Neither is a different product name that comes from another
+// source.
 func (u *update) identify(port *OpenPort, observed OpenPort) {
 	observed.Product = sanitize(observed.Product)
 	observed.Version = sanitize(observed.Version)
@@ -248,7 +255,8 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	setsVersion := port.Product == observed.Product && observed.Version != "" && (port.Version == "" || !fromTraffic)
 	replacesProduct := !fromTraffic && bothSetAndDifferent(port.Product, observed.Product)
 	accept := fillsProduct || setsVersion || replacesProduct
-	// A real change, from any source, is accepted if and only if it is recorded in the history.
+	// A real change overrides the rules above. It is accepted from any source, unless recordUnlessRepeat skips it as a
+	// repeat.
 	if otherProtocol || otherProduct || otherVersion {
 		accept = u.recordUnlessRepeat(Change{
 			What: ServiceChanged,
@@ -292,8 +300,9 @@ func (u *update) recordUnlessRepeat(t Change) bool {
 	return true
 }
 
-// prune drops services that have ended. A firewall may block a scan, so a scan closes only a port that a scan has
-// reached before, or that has been unused for a day.
+// prune drops services that have ended, and clears exposure times that have expired. A port that a scan fails to find
+// may only be blocked by a firewall. Such a port is therefore closed only if an earlier scan has reached it, or if it
+// has been unused for a day.
 func (u *update) prune() {
 	sighting := u.sighting
 	u.Services = slices.DeleteFunc(u.Services, func(port OpenPort) bool {
