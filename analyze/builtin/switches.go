@@ -14,7 +14,8 @@ const All = "all"
 // SwitchesMax is how many lines a list of switches may have.
 const SwitchesMax = 2000
 
-// Selector names detections: All, a part, "part/category", or an ID.
+// Selector names detections: All, a part, "part/category", or the ID of one detection. A part is the group of
+// detections that one engine runs, such as "web" or "sigma".
 type Selector string
 
 // Selects reports whether the selector matches d.
@@ -51,6 +52,8 @@ func ParseSwitches(text string) (Switches, error) {
 	number := 0
 	for line := range strings.Lines(strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")) {
 		number++
+		// Accept text that was typed with a Chinese input method or pasted. Full-width characters become ASCII, and
+		// commas and invisible spaces also separate words.
 		line, _, _ = strings.Cut(width.Fold.String(line), "#")
 		words := strings.FieldsFunc(strings.ToLower(line), func(r rune) bool {
 			return strings.ContainsRune(" \t\n,、\u00a0\u200b\ufeff", r)
