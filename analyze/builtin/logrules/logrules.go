@@ -66,6 +66,7 @@ func read(name string) (list []entry, err error) {
 		if err := yaml.Unmarshal(document, &r); err != nil {
 			return nil, err
 		}
+		// A rule without advice inherits the advice of the previous rule in the file.
 		advice = builtin.Text{ZH: cmp.Or(r.AdviceZH, advice.ZH), EN: cmp.Or(r.Advice, advice.EN)}
 		list = append(list, entry{text: document, Detection: builtin.Detection{
 			Part:       builtin.Sigma,
@@ -81,7 +82,8 @@ func read(name string) (list []entry, err error) {
 	return list, nil
 }
 
-// Files returns the rules that are not off, each as a separate file.
+// Files returns each enabled rule as a separate file. off reports whether the rule with an ID is disabled, and may be
+// nil.
 func Files(off func(id string) bool) (list []sigma.File) {
 	for _, e := range entries() {
 		if off == nil || !off(e.ID) {
