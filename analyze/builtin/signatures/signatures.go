@@ -15,9 +15,9 @@ import (
 //go:embed rules/*.txt
 var files embed.FS
 
-// pack returns all entries of the embedded files. The files are compiled in and covered by tests, so a parse error is a
+// allEntries returns all entries of the embedded files. The files are compiled in and covered by tests, so a parse error is a
 // bug and panics.
-var pack = sync.OnceValue(func() []entry {
+var allEntries = sync.OnceValue(func() []entry {
 	all, err := readAll(files)
 	if err != nil {
 		panic(err)
@@ -28,7 +28,7 @@ var pack = sync.OnceValue(func() []entry {
 // Detections lists the pack's detections in the order of their sids.
 func Detections() []builtin.Detection {
 	var all []builtin.Detection
-	for _, e := range pack() {
+	for _, e := range allEntries() {
 		if !e.helper {
 			d := e.Detection
 			d.Techniques = slices.Clone(d.Techniques)
@@ -39,15 +39,15 @@ func Detections() []builtin.Detection {
 }
 
 // Rules returns the rule text, one rule per line, without the detections for whose ID off returns true. off may be nil.
-func Rules(off func(id string) bool) string {
+func Rules(isDisabled func(id string) bool) string {
 	var detections, helpers strings.Builder
-	for _, e := range pack() {
-		if !e.helper && (off == nil || !off(e.ID)) {
+	for _, e := range allEntries() {
+		if !e.helper && (isDisabled == nil || !isDisabled(e.ID)) {
 			e.write(&detections)
 		}
 	}
 	text := detections.String()
-	for _, e := range pack() {
+	for _, e := range allEntries() {
 		// This suffix matches both isset and isnotset.
 		if e.helper && strings.Contains(text, "set,"+e.flowbit+";") {
 			e.write(&helpers)

@@ -135,7 +135,7 @@ func TestTitlesAreDistinct(t *testing.T) {
 
 // A rule without a pattern would be judged on all traffic of its kind.
 func TestExpressionsStandBehindAPattern(t *testing.T) {
-	for _, e := range pack() {
+	for _, e := range allEntries() {
 		if strings.Contains(e.options, "pcre:") && !strings.Contains(e.options, `content:"`) {
 			t.Errorf("%s has an expression and no content", e.ID)
 		}
@@ -149,8 +149,8 @@ func TestFlowbitsAreSetAndRead(t *testing.T) {
 			t.Errorf("nothing sets %s", read[1])
 		}
 	}
-	if got := strings.Count(all, "\n"); got != len(pack()) {
-		t.Errorf("%d rules of %d entries: a helper is not needed", got, len(pack()))
+	if got := strings.Count(all, "\n"); got != len(allEntries()) {
+		t.Errorf("%d rules of %d entries: a helper is not needed", got, len(allEntries()))
 	}
 }
 
@@ -158,13 +158,13 @@ func TestRulesLeavesOutWhatIsOff(t *testing.T) {
 	if text := Rules(func(string) bool { return true }); text != "" {
 		t.Errorf("with everything off there is %s", text)
 	}
-	for _, e := range pack() {
+	for _, e := range allEntries() {
 		if e.helper {
 			continue
 		}
 		only := Rules(func(id string) bool { return id != e.ID })
 		want := 1
-		for _, h := range pack() {
+		for _, h := range allEntries() {
 			if h.helper && strings.Contains(e.options, ","+h.flowbit+";") {
 				want++
 			}

@@ -68,7 +68,7 @@ func readAll(from fs.FS) ([]entry, error) {
 func parseCategory(category, text string) ([]entry, error) {
 	defaults := entry{Detection: builtin.Detection{Part: builtin.Signatures, Category: category}, rev: "1"}
 	var all []entry
-	var starts []int
+	var startLines []int
 	current := &defaults
 	for i, line := range strings.Split(text, "\n") {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -79,7 +79,7 @@ func parseCategory(category, text string) ([]entry, error) {
 			if sid < firstSID || sid > lastSID {
 				return nil, fmt.Errorf("%d: sid %d is not between %d and %d", i+1, sid, firstSID, lastSID)
 			}
-			all, starts = append(all, defaults), append(starts, i+1)
+			all, startLines = append(all, defaults), append(startLines, i+1)
 			current = &all[len(all)-1]
 			current.ID = strconv.Itoa(sid)
 			// The words after a sid have the same syntax as those of a defaults line.
@@ -91,7 +91,7 @@ func parseCategory(category, text string) ([]entry, error) {
 	}
 	for i := range all {
 		if err := all[i].check(); err != nil {
-			return nil, fmt.Errorf("%d: sid %s: %w", starts[i], all[i].ID, err)
+			return nil, fmt.Errorf("%d: sid %s: %w", startLines[i], all[i].ID, err)
 		}
 	}
 	return all, nil
