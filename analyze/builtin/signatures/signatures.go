@@ -15,8 +15,9 @@ import (
 //go:embed rules/*.txt
 var files embed.FS
 
-// allEntries returns all entries of the embedded files. The files are compiled in and covered by tests, so a parse error is a
-// bug and panics.
+// allEntries returns all entries of the embedded files. An entry is either a detection or a helper rule, which raises
+// no alert and only sets a flowbit for detections. The files are compiled in and covered by tests, so a parse error is
+// a bug and panics.
 var allEntries = sync.OnceValue(func() []entry {
 	all, err := readAll(files)
 	if err != nil {
@@ -25,7 +26,7 @@ var allEntries = sync.OnceValue(func() []entry {
 	return all
 })
 
-// Detections lists the pack's detections in the order of their sids.
+// Detections lists the built-in detections in the order of their sids (signature IDs).
 func Detections() []builtin.Detection {
 	var all []builtin.Detection
 	for _, e := range allEntries() {
@@ -38,7 +39,8 @@ func Detections() []builtin.Detection {
 	return all
 }
 
-// Rules returns the rule text, one rule per line, without the detections for whose ID off returns true. off may be nil.
+// Rules returns the rule text, one rule per line, with the helper rules first. It omits each detection for whose ID
+// isDisabled returns true. isDisabled may be nil.
 func Rules(isDisabled func(id string) bool) string {
 	var detections, helpers strings.Builder
 	for _, e := range allEntries() {
@@ -48,7 +50,8 @@ func Rules(isDisabled func(id string) bool) string {
 	}
 	text := detections.String()
 	for _, e := range allEntries() {
-		// This suffix matches both isset and isnotset.
+		// Include a helper only if an enabled detection tests its flowbit. The search text matches both "isset,NAME;"
+		// and "isnotset,NAME;".
 		if e.helper && strings.Contains(text, "set,"+e.flowbit+";") {
 			e.write(&helpers)
 		}
@@ -69,7 +72,8 @@ func (e *entry) write(b *strings.Builder) {
 			e.ID, e.rev)
 		return
 	}
-	// The priority is Suricata's 1 to 3, for EVE consumers that ignore signature_severity.
+	// Map the levels to Suricata's priorities 1 to 3, for EVE consumers that ignore signature_severity. The two most
+	// severe levels share priority 1.
 	priority := max(1, int(e.Level)-1)
 	fmt.Fprintf(b, "alert %s (msg:\"%s\"; %s target:%s; classtype:%s; priority:%d; ", e.header, e.Title.EN, e.options,
 		e.target, e.class, priority)

@@ -15,6 +15,7 @@ import (
 	"fengsui/analyze/correlate"
 )
 
+// firstSID and lastSID bound the signature IDs (sids) of the built-in rules.
 const firstSID, lastSID = 9100000, 9199999
 
 // entry is one block of a source file: a detection, or a helper that sets a flowbit for detections.
@@ -62,9 +63,9 @@ func readAll(from fs.FS) ([]entry, error) {
 	return all, nil
 }
 
-// parseCategory parses the file of one category. A line that begins with a sid starts an entry, which inherits the
-// values set before the first sid. Every other line is a key and a value for the current entry. Errors begin with the
-// line number.
+// parseCategory parses the file of one category. A line that begins with a sid starts a new entry. Every other line is
+// a key and a value for the current entry. The lines before the first sid set defaults, which every entry inherits.
+// Errors begin with the line number.
 func parseCategory(category, text string) ([]entry, error) {
 	defaults := entry{Detection: builtin.Detection{Part: builtin.Signatures, Category: category}, rev: "1"}
 	var all []entry
@@ -118,6 +119,7 @@ func (e *entry) set(key, value string) error {
 	return fmt.Errorf("unknown key %q", key)
 }
 
+// setWord applies one word of a sid line or a defaults line. The form of the word decides which attribute it sets.
 func (e *entry) setWord(word string) error {
 	name, value, _ := strings.Cut(word, ":")
 	switch {
@@ -132,6 +134,7 @@ func (e *entry) setWord(word string) error {
 	case word == "likely_succeeded", word == "failed":
 		e.outcome = word
 	case strings.HasPrefix(word, "CVE-"):
+		// Clip forces a copy, because entries share the slice that they inherit from the defaults.
 		e.cves = append(slices.Clip(e.cves), word)
 	case word == "target:src_ip", word == "target:dest_ip":
 		e.target = value
@@ -159,6 +162,7 @@ func (e *entry) setRule(value string) error {
 	if !ok || !strings.HasSuffix(options, ";") {
 		return errors.New(`a rule is "HEADER: OPTIONS;"`)
 	}
+	// A header of one word is only a protocol, and applies to all addresses and ports.
 	if !strings.Contains(header, " ") {
 		header += " any any -> any any"
 	}
@@ -169,8 +173,8 @@ func (e *entry) setRule(value string) error {
 	return nil
 }
 
-// expandWide turns each wide:"text" into a content in UTF-16LE. The zero after the last character is left out, so that
-// the text may also end a buffer.
+// expandWide replaces each option wide:"text" with a content option that matches the text in UTF-16LE. The zero byte
+// after the last character is left out, so that the text also matches at the very end of a buffer.
 func expandWide(options string) string {
 	var b strings.Builder
 	for {
