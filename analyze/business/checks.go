@@ -78,8 +78,8 @@ func (i *checkInput) checkBulkExport() *finding {
 		return nil
 	}
 	limits := &i.terms.Limits
-	rows := i.actor.exported.add(i.At, time.Hour, i.RowsOrOne())
-	megabytes := i.actor.bytes.add(i.At, time.Hour, i.Bytes) >> 20
+	rows := i.actor.exportedRows.add(i.At, time.Hour, i.RowsOrOne())
+	megabytes := i.actor.exportedBytes.add(i.At, time.Hour, i.Bytes) >> 20
 	switch {
 	case rows >= limits.Exported:
 		return newFinding(BulkExport, "%d rows exported within an hour; the limit is %d", "1 小时内导出 %d 条，上限 %d 条", rows,
@@ -114,7 +114,7 @@ func (i *checkInput) checkMassUpdate() *finding {
 	}
 	rows := i.RowsOrOne()
 	if i.isPerson() && !i.isAnonymousPublicUser() {
-		rows = i.actor.changed.add(i.At, time.Hour, rows)
+		rows = i.actor.changedRows.add(i.At, time.Hour, rows)
 	}
 	limit := i.terms.Limits.Changed
 	affectsWholeTable := i.Whole && (i.Method == "UPDATE" || i.Method == "DELETE")
@@ -142,7 +142,7 @@ func (i *checkInput) checkRoleAccess() *finding {
 		return newFinding(SensitivePage, "%s is for %v, and was used by the role %s", "%s 仅限 %v，被角色 %s 使用", i.Resource,
 			i.allowedRoles, cmp.Or(i.Role, "-"))
 	}
-	if tries := i.actor.refused.add(i.At, time.Hour, 1); tries >= 5 { // fewer may be accidental clicks
+	if tries := i.actor.refusals.add(i.At, time.Hour, 1); tries >= 5 { // fewer may be accidental clicks
 		return newFinding(SensitivePage, "%s is for %v; %d tries were refused", "%s 仅限 %v，%d 次尝试被拒绝", i.Resource,
 			i.allowedRoles, tries)
 	}
@@ -165,7 +165,7 @@ func (i *checkInput) checkAgainstPeers() *finding {
 	}
 	return newFinding(BulkViewing, "%d views within an hour, %d times the %d that are usual among %d peers",
 		"1 小时内查询 %d 次，是同岗位 %[4]d 人通常 %[3]d 次的 %[2]d 倍",
-		views, views/peers.views, peers.views, peers.people-1)
+		views, views/peers.views, peers.views, peers.peerCount-1)
 }
 
 func (i *checkInput) checkVolume() *finding {

@@ -41,8 +41,8 @@ func (s *Site) isWorkingDay(day time.Time) bool {
 // Detector runs the checks on the events of a set of systems. It converts each event to acts: an act is one request,
 // application action or database statement by a person or a program.
 type Detector struct {
-	servers map[netip.Addr][]*watchedSystem
-	logs    []logIndex
+	servers    map[netip.Addr][]*watchedSystem
+	logIndexes []logIndex
 }
 
 // logIndex indexes selectors by their first field, so that an unrelated line costs one lookup per indexed field,
@@ -53,8 +53,8 @@ type logIndex struct {
 }
 
 type logMatcher struct {
-	system *watchedSystem
-	rest   Selector
+	system          *watchedSystem
+	otherConditions Selector
 }
 
 // watchedSystem is a system together with its runtime state.
@@ -91,7 +91,7 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 			}
 		}
 		for _, selector := range s.Logs {
-			d.addLogMatcher(selector[0], logMatcher{system: system, rest: selector[1:]})
+			d.addLogMatcher(selector[0], logMatcher{system: system, otherConditions: selector[1:]})
 		}
 	}
 	m.systems = states
@@ -99,13 +99,13 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 }
 
 func (d *Detector) addLogMatcher(first Condition, matcher logMatcher) {
-	i := slices.IndexFunc(d.logs, func(index logIndex) bool { return index.field[0].text == first.Field })
+	i := slices.IndexFunc(d.logIndexes, func(index logIndex) bool { return index.field[0].text == first.Field })
 	if i < 0 {
-		i = len(d.logs)
-		d.logs = append(d.logs, logIndex{field: fieldOf(first.Field), matchers: map[string][]logMatcher{}})
+		i = len(d.logIndexes)
+		d.logIndexes = append(d.logIndexes, logIndex{field: fieldOf(first.Field), matchers: map[string][]logMatcher{}})
 	}
 	for _, value := range first.Values {
-		d.logs[i].matchers[value] = append(d.logs[i].matchers[value], matcher)
+		d.logIndexes[i].matchers[value] = append(d.logIndexes[i].matchers[value], matcher)
 	}
 }
 
@@ -168,9 +168,9 @@ func (ev *evaluator) matchByServer(e *event.Event) {
 
 func (ev *evaluator) matchByLog(e *event.Event) {
 	fails := func(c Condition) bool { return !slices.Contains(c.Values, e.TextOf(c.Field)) }
-	for _, index := range ev.logs {
+	for _, index := range ev.logIndexes {
 		for _, c := range index.matchers[index.field.read(e)] {
-			if !slices.Contains(ev.matched, c.system) && !slices.ContainsFunc(c.rest, fails) {
+			if !slices.Contains(ev.matched, c.system) && !slices.ContainsFunc(c.otherConditions, fails) {
 				ev.matched = append(ev.matched, c.system)
 			}
 		}

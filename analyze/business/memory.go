@@ -84,7 +84,7 @@ type actor struct {
 	Networks baseline.Habit      `json:"networks,omitzero"`
 	Told     map[Check]time.Time `json:"told,omitempty"`
 
-	views, calls, exported, bytes, changed, refused window
+	views, calls, exportedRows, exportedBytes, changedRows, refusals window
 
 	resources lruCache[string, window]
 	addresses lruCache[netip.Addr, time.Time]
@@ -111,11 +111,11 @@ func (a *actor) inCooldown(c Check, at time.Time) bool {
 
 // peerBaseline is how many views a typical member of a peer group makes in an hour.
 type peerBaseline struct {
-	views   int64 // 0 if there are too few peers
-	people  int
-	usual   int64 // median of past hours, ignoring the current one
-	at      time.Time
-	lookups int
+	views     int64 // 0 if there are too few peers
+	peerCount int
+	usual     int64 // median of past hours, ignoring the current one
+	at        time.Time
+	lookups   int
 }
 
 // peerBaseline returns the baseline of an actor's group: the median of the members' usual hour or of the current hour,
@@ -145,7 +145,7 @@ func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
 	for _, views := range [][]int64{usual, now} {
 		if len(views) >= minPeers {
 			cached.views = max(cached.views, Median(views))
-			cached.people = max(cached.people, len(views))
+			cached.peerCount = max(cached.peerCount, len(views))
 		}
 	}
 	return cached

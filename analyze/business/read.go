@@ -99,7 +99,7 @@ func (r *reader) system(doc form.Node) {
 		"more than %d patterns, roles, logs and servers: join some with *", patternsMax)
 }
 
-func (r *reader) check(n form.Node) Check { return form.OneOf(r.Reader, n, Checks()...) }
+func (r *reader) parseCheckName(n form.Node) Check { return form.OneOf(r.Reader, n, Checks()...) }
 
 // broadFields describe the kind of a log line, and do not identify its system.
 var broadFields = []string{
@@ -149,7 +149,7 @@ func (r *reader) withTerms(t *Terms, keys form.Keys) form.Keys {
 		"hours":    func(n form.Node) { t.Hours = r.hours(n) },
 		"days":     func(n form.Node) { t.WorkingDays = form.OneOf(r.Reader, n, "working", "all") == "working" },
 		"networks": func(n form.Node) { t.Networks = form.List(r.Reader, n, r.network) },
-		"off":      func(n form.Node) { t.Off = slices.Concat(t.Off, form.List(r.Reader, n, r.check)) },
+		"off":      func(n form.Node) { t.Off = slices.Concat(t.Off, form.List(r.Reader, n, r.parseCheckName)) },
 		"limits": func(n form.Node) {
 			r.Members(n, form.Keys{
 				"peers":     limit(&l.Peers, 1000),
