@@ -16,7 +16,7 @@ import (
 	"fengsui/capture/proto/database"
 )
 
-// Verb is the kind of operation that an act performs.
+// Verb is the kind of operation that an [Act] performs.
 type Verb string
 
 // Verbs.
@@ -44,37 +44,44 @@ const (
 const KindRecord = "record"
 
 var (
-	requestLine   = regexp.MustCompile(`^([A-Z]{3,7}) (/\S*)(?: HTTP/\S+)?$`)
+	requestLine = regexp.MustCompile(`^([A-Z]{3,7}) (/\S*)(?: HTTP/\S+)?$`)
+	// refusedStatus matches a status that means failure: an HTTP code 4xx or 5xx, or a word such as "denied" or 失败.
 	refusedStatus = regexp.MustCompile(
 		`^(?i:[45]..|fail(ed|ure)?|false|error|denied|forbidden|rejected|否)$|^[^,，]{0,4}(失败|拒绝|无权|异常|不成功)`)
-	// actionDetails matches the position at which an action starts to name a specific record, as in 查看详情：张三 or "view
-	// case 1234". The colon in s3:getobject does not match.
+	// actionDetails matches the position in the text of an action at which the details of a specific record begin, as
+	// in 查看详情：张三 or "view case 1234". It matches an opening bracket or quote, certain punctuation, and numbers. The
+	// colon in s3:getobject does not match.
 	actionDetails = regexp.MustCompile(`[：，（【“《(\[{"=#]|[:,] |[^\x00-\x7f]([:,\d]|\s\d)|[ :]\d|\d{3}`)
 )
 
-// Act is one operation that a person or program performed in a system.
+// Act is one operation that a person or program performed in a business system.
+//
+// A system's description, which a [System] holds, is the configuration that lists its roles and its resources. A
+// resource is a named set of pages, actions or tables.
 type Act struct {
 	At      time.Time
 	Account string // in lower case; "" if not logged in
 	Role    string
+	// Program is true if the actor's role is that of a program, not of a person.
 	Program bool
 	Session string
 	Address netip.Addr
 
 	Verb     Verb
 	Method   string // GET, SELECT
-	Resource string // name in the description; otherwise the table, the action, or the path without its variable parts
+	Resource string // the resource's name; if none matches, the table, action or path template
 	Target   string // the path or the action, including its variable parts
 	Query    string
 	// Described is true if a resource of the system's description matched.
 	Described bool
 	Sensitive bool
-	Database  bool
-	Whole     bool // the statement affects all rows
-	Refused   bool
-	Counted   bool // Rows is known
-	Rows      int64
-	Bytes     int64
+	// Database is true if the act comes from an SQL statement.
+	Database bool
+	Whole    bool // the statement affects all rows
+	Refused  bool
+	Counted  bool // Rows is known
+	Rows     int64
+	Bytes    int64
 
 	// terms are the permitted hours, networks and limits that apply to the actor.
 	terms        *Terms
@@ -118,6 +125,7 @@ func (s *System) Understands(e *event.Event) bool {
 }
 
 func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood bool) {
+	// readRecord maps the fields of the event, whose names vary between logs, to fixed slots such as slotAccount.
 	record := s.readRecord(e)
 	sql := e.Text(event.DBStatement)
 	method := record.text[slotMethod]
@@ -131,8 +139,8 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 	if sql == "" && target == "" && e.Text(event.EventCategory) == "authentication" {
 		action = cmp.Or(action, string(Login))
 	}
-	// An audit record without an action uses its module as the action. In a program's log, a module is only a location
-	// in the code.
+	// A row of an exported audit log that has no action uses its module as the action. This is not done for other logs,
+	// in which a module is only a location in the program's code.
 	if action == "" && e.Kind == KindRecord {
 		module, action = "", module
 	}
@@ -189,8 +197,8 @@ func (s *System) classifyRequest(a *Act, target, module, action string) {
 	})
 }
 
-// actionName replaces the details of an action with *. They differ each time, and are often a citizen's name or ID
-// number.
+// actionName replaces the details in the text of an action with *. The details differ each time, and are often a
+// citizen's name or ID number.
 func actionName(action string) string {
 	_, first := utf8.DecodeRuneInString(action)
 	at := actionDetails.FindStringIndex(action[first:]) // an action may begin with a bracket or a number
@@ -237,8 +245,8 @@ func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated
 		if shape.Out {
 			base.Verb = Export
 		}
-		// These statements count even when they name no table. ALTER is left out, because drivers send ALTER SESSION
-		// routinely.
+		// These statements count even when they name no table, so they get the placeholder object "database". ALTER is
+		// left out, because drivers send ALTER SESSION routinely.
 		if len(shape.Objects) == 0 && slices.Contains([]string{"DROP", "GRANT", "REVOKE", "FETCH"}, shape.Operation) {
 			shape.Objects = []string{"database"}
 			base.Whole = false

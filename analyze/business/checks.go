@@ -13,14 +13,17 @@ const (
 	learnDays       = 5
 	dormantAfter    = 60 * 24 * time.Hour
 	addressesWindow = 10 * time.Minute
-	// surgeFactor and surgeFloor define when the rows read in an hour are far above the actor's own busiest hours.
+	// An hour is a surge if the actor reads more than surgeFactor times as many rows as in its usual busiest hour, and
+	// more than surgeFloor rows.
 	surgeFactor = 10
 	surgeFloor  = 300
 )
 
-// checkInput is an act (one operation by a person or program) with the context that checks need. In an act, Whole means
-// that a statement affects all rows, and Counted that the number of rows is known. The terms are the permitted hours,
-// networks and limits.
+// checkInput is an act (one operation by a person or program in a business system) with the context that checks need.
+//
+// Operators write a description of each system, which lists its resources, roles and networks. In an act, Described
+// means that the resource is listed there, Whole that a statement affects all rows, and Counted that the number of rows
+// is known. The act's terms are the permitted hours, networks and limits.
 type checkInput struct {
 	*Act
 	actor   *actor
@@ -44,8 +47,8 @@ func (i *checkInput) isAnonymousPublicUser() bool {
 	return i.Account == "" && i.Role == "" && len(i.terms.Networks) == 0
 }
 
-// isPerson reports whether the actor is a human. A database account counts as one only if the description gives it a
-// role.
+// isPerson reports whether the actor is a human. A database account counts as a human only if the system's description
+// gives it a role.
 func (i *checkInput) isPerson() bool { return !i.Program && (!i.Database || i.Role != "") }
 
 // resourceLabel returns the resource name that may be sent to higher sites. An undescribed path may contain a person's
@@ -78,6 +81,7 @@ func (i *checkInput) checkBulkExport() *finding {
 		return nil
 	}
 	limits := &i.terms.Limits
+	// add records an amount, and returns the total within the given window.
 	rows := i.actor.exportedRows.add(i.At, time.Hour, i.RowsOrOne())
 	megabytes := i.actor.exportedBytes.add(i.At, time.Hour, i.Bytes) >> 20
 	switch {
@@ -159,7 +163,8 @@ func (i *checkInput) checkAgainstPeers() *finding {
 		return nil
 	}
 	peers := i.system.peerBaseline(i.actor, i.At)
-	// Limits.Peers is the multiple of the peers' usual views at which an actor raises an alert.
+	// Limits.Peers is the multiple of the peers' usual views at which an actor raises an alert. The allowance, a factor
+	// from 1 to 2, raises that threshold for an actor who is usually busier than the peers.
 	if peers.views == 0 || float64(views) < float64(limits.Peers*peers.views)*peers.allowance(i.actor) {
 		return nil
 	}

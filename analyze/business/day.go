@@ -13,7 +13,8 @@ const (
 	daysMax = 40
 )
 
-// Day holds the usage statistics of one system on one day.
+// Day holds the usage statistics of one business system on one day. It counts acts: single operations, such as requests
+// and SQL statements, that a person or program performed in the system.
 type Day struct {
 	System string    `json:"system"`
 	Title  string    `json:"title"`
@@ -26,7 +27,9 @@ type Day struct {
 	indexByLink map[Link]int // index into Uses
 }
 
-// Link is a pair of an account and a resource. An empty name groups all that are unnamed or exceeded the size limit.
+// Link is a pair of an account, with its role, and a resource that the account used. Table is true if the resource is
+// in a database. An empty Account or Resource stands for all that have no name. The zero Link also collects the uses
+// beyond usesMax.
 type Link struct {
 	Account  string `json:"account"`
 	Role     string `json:"role"`
@@ -37,6 +40,7 @@ type Link struct {
 // Use holds the usage counters of one Link.
 type Use struct {
 	Link
+	// Described is true if the system's description lists the resource.
 	Described bool  `json:"described,omitempty"`
 	Sensitive bool  `json:"sensitive,omitempty"`
 	Reads     int64 `json:"reads"`
@@ -46,7 +50,8 @@ type Use struct {
 	Alerts  int64 `json:"alerts"`
 }
 
-// Add adds the counters of u to the day. Uses with alerts may exceed the size limit by 10%.
+// Add adds the counters of u to the day. Once the day has usesMax entries, a new Link is counted under the zero Link.
+// That limit is 10% higher for a use with alerts.
 func (d *Day) Add(u Use) {
 	if d.indexByLink == nil {
 		d.indexByLink = map[Link]int{}
@@ -94,7 +99,8 @@ func (d *Day) Merge(other *Day) {
 	}
 }
 
-// ByRole returns the day without accounts and undescribed paths, so that it may leave the site.
+// ByRole returns a copy of the day that may leave the site. The copy is aggregated by role: it has no account names,
+// and names only the resources that are database tables or are listed in the system's description.
 func (d *Day) ByRole() Day {
 	out := *d
 	out.Uses = nil

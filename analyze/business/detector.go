@@ -45,8 +45,9 @@ type Detector struct {
 	logIndexes []logIndex
 }
 
-// logIndex indexes selectors by their first field, so that an unrelated line costs one lookup per indexed field,
-// regardless of the number of systems.
+// logIndex indexes selectors by the field of their first condition. A selector is a list of conditions that identifies
+// a system's log lines. With the index, an unrelated line costs one lookup per indexed field, regardless of the number
+// of systems.
 type logIndex struct {
 	field    field
 	matchers map[string][]logMatcher
@@ -57,7 +58,7 @@ type logMatcher struct {
 	otherConditions Selector
 }
 
-// watchedSystem is a system together with its runtime state.
+// watchedSystem is the description of a business system (System) together with its runtime state.
 type watchedSystem struct {
 	*System
 	*systemState
@@ -72,7 +73,8 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	d := &Detector{servers: map[netip.Addr][]*watchedSystem{}}
-	// Each system gets an equal share of the overall limit on actors, but at most 1/systemShare of it.
+	// An actor is an account or address whose activity is tracked. Each system gets an equal share of the overall limit
+	// on actors, but at most 1/systemShare of that limit.
 	shares := max(len(systems), systemShare)
 	actorsPerSystem := max(cmp.Or(m.ActorsMax, actorsMax)/shares, 1)
 	states := map[string]*systemState{}
@@ -144,8 +146,8 @@ func (ev *evaluator) Event(e *event.Event) {
 	}
 }
 
-// matchByServer finds the systems whose server is the event's destination. If no system on that machine has the port,
-// it runs the OddPort check.
+// matchByServer finds the systems whose server is the event's destination. If the destination machine belongs to some
+// systems but none of them lists the port, it runs their OddPort check, which reports unexpected open ports.
 func (ev *evaluator) matchByServer(e *event.Event) {
 	candidates := ev.servers[addressOf(e, event.DestinationIP)]
 	if len(candidates) == 0 {
@@ -231,7 +233,8 @@ func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert)
 	}
 	input := checkInput{Act: act, actor: w.actor(act), system: w.systemState, site: w.site, fromLog: fromLog}
 	for _, check := range actChecks {
-		// A finding is dropped during the check's cooldown, or if the description turns the check off.
+		// A finding is dropped during the check's cooldown, or if the check is turned off in the terms (the settings
+		// that apply to this actor).
 		f := check(&input)
 		if f == nil || input.actor.inCooldown(f.check, act.At) || slices.Contains(act.terms.Off, f.check) {
 			continue

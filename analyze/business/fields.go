@@ -22,7 +22,8 @@ const (
 	nameMax    = 100
 )
 
-// slot identifies one attribute of an act that is read from a log record.
+// slot identifies one attribute of an act (an operation that a person or program performed in a business system). The
+// attributes are read from a log record.
 type slot int
 
 const (
@@ -42,8 +43,11 @@ const (
 	slotCount
 )
 
-// vocabulary lists for each slot its key in a description, the event fields that hold it, and the column headings that
-// applications use for it, in order of preference.
+// vocabulary describes how each slot is found in a log record.
+//
+// key is the slot's name in a description, the YAML that an operator writes about a business system. fields lists the
+// standard event fields that hold the value. headings lists the column headings that applications commonly use for it.
+// Both lists are separated by spaces, in order of preference.
 var vocabulary = [slotCount]struct{ key, fields, headings string }{
 	slotAccount: {"account", "user.name fengsui.db.user user.id user_id remote_user operator", `操作人账号 操作账号 操作员账号 登录账号 用户账号 登录名 账号 帐号 账户 帐户 用户名
 		操作人 操作员 操作人员 操作用户 操作者 经办人 经办人员 访问人 查询人 登录用户 用户 工号 操作人姓名 用户名称 用户姓名 用户id 操作人id 用户编号
@@ -123,7 +127,8 @@ func lookupMember(name string) (headingInfo, bool) {
 	switch {
 	case ok || !nested:
 		return m, ok
-	// In operation.code, the outer name gives the meaning. A type counts only for an action.
+	// In a name such as operation.code, the outer name selects the slot. An inner name of "type" is accepted only for
+	// the action slot: operation.type is an action, but user.type is not an account.
 	case inner == "name" || inner == "code" || inner == "type":
 		m, ok = lookupHeading(outer)
 		ok = ok && (inner != "type" || m.slot == slotAction)
@@ -292,8 +297,8 @@ func (s *System) readRecord(e *event.Event) (r slotValues) {
 				r.text[i], r.named[i] = text, true
 			}
 		}
-		// The preferred column wins even if it is empty, because the next best may describe the citizen rather than the
-		// clerk.
+		// The preferred column wins even if it is empty. The next best column may describe a different person, such as
+		// the citizen whose data was read instead of the clerk who read it.
 		heading, ok := lookupMember(name)
 		if !ok {
 			continue
@@ -320,6 +325,8 @@ func (s *System) isNamedField(name string) bool {
 	return slices.ContainsFunc(s.fields[:], func(f field) bool { return len(f) > 0 && f[0].text == name })
 }
 
+// number parses the slot's value as a count, capped at AmountMax. It ignores thousands separators and the Chinese units
+// 条 (records) and 行 (rows).
 func (v *slotValues) number(s slot) (int64, bool) {
 	if v.text[s] == "" {
 		return 0, false
@@ -347,6 +354,8 @@ func Members(e *event.Event) iter.Seq2[string, string] {
 			}
 		}
 		fields := e.Fields()
+		// A list occupies several fields. e.End returns the index after the whole value, so only a list's first item is
+		// yielded.
 		for i := 0; i < min(len(fields), membersMax); i = e.End(i) {
 			name := e.NameOf(&fields[i])
 			if _, standard := event.Lookup(name); !standard && !yield(name, string(e.AppendValue(nil, &fields[i]))) {

@@ -42,8 +42,8 @@ const (
 
 const workShift = 12 * time.Hour
 
-// checks holds the alert properties of each check. concernsData marks those whose alerts name a data asset, and are one
-// level more severe for a sensitive one.
+// checks holds the alert properties of each check. If concernsData is set, the check's alerts name the data asset that
+// was accessed. Such an alert is one level more severe if that asset is sensitive.
 var checks = map[Check]struct {
 	title, titleZH string
 	level          alert.Level
@@ -118,7 +118,8 @@ var checks = map[Check]struct {
 	},
 }
 
-// Checks returns the checks that a description can disable.
+// Checks returns the checks that can be disabled in a system's description, the YAML file that describes one business
+// system.
 func Checks() []Check {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(checks)), func(c Check) bool { return c == TooManyAlerts })
 }

@@ -23,7 +23,8 @@ const (
 	minPeers        = 3       // including the actor
 )
 
-// Memory holds a node's state about the actors of all systems. The zero value is ready to use.
+// Memory holds a node's state about the actors of all monitored business systems. An actor is an account or an address
+// that uses such a system. The zero value is ready to use.
 type Memory struct {
 	ActorsMax int // across all systems, for detectors created afterwards; 0 means 100 000
 
@@ -51,7 +52,7 @@ type systemState struct {
 	mu                sync.Mutex
 	actors            map[string]*actor
 	peerBaselines     lruCache[peerGroup, peerBaseline]
-	ports             lruCache[netip.AddrPort, time.Time] // undescribed ports, with the time of their last alert
+	ports             lruCache[netip.AddrPort, time.Time] // ports missing from the system's description, with the time of their last alert
 	quotas            map[Check]*quota
 	lastLoggedRequest time.Time // time of the last request seen in a log
 	days              map[string]*Day
@@ -73,8 +74,9 @@ type peerGroup struct {
 	Named bool   `json:"named,omitempty"` // accounts, not addresses
 }
 
-// actor is the state of one account or address. Its exported fields survive a restart. Told holds the time of each
-// check's last alert.
+// actor is the state of one account or address. Its exported fields survive a restart. Volume learns how many rows the
+// actor usually reads, and Networks learns where it usually connects from. Told holds the time of each check's last
+// alert.
 type actor struct {
 	peerGroup
 	Seen     time.Time           `json:"seen"`
@@ -84,8 +86,10 @@ type actor struct {
 	Networks baseline.Habit      `json:"networks,omitzero"`
 	Told     map[Check]time.Time `json:"told,omitempty"`
 
+	// These sum up recent activity: calls over the last minute, and the others over the last hour.
 	views, calls, exportedRows, exportedBytes, changedRows, refusals window
 
+	// resources counts the last minute's requests for each resource. addresses holds the last use of each address.
 	resources lruCache[string, window]
 	addresses lruCache[netip.Addr, time.Time]
 }
@@ -118,8 +122,9 @@ type peerBaseline struct {
 	lookups   int
 }
 
-// peerBaseline returns the baseline of an actor's group: the median of the members' usual hour or of the current hour,
-// whichever is higher. A rush that affects everyone then raises no alert, and one person cannot move the baseline.
+// peerBaseline returns the baseline of an actor's group. It is the higher of two medians across the members: that of
+// their usual hourly views, and that of their views in the last hour. A rush that affects everyone then raises no
+// alert, and one person cannot move the baseline.
 func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
 	cached := s.peerBaselines.getOrAdd(of.peerGroup)
 	cached.lookups++

@@ -24,14 +24,15 @@ const (
 	FileMax = 1 << 20
 	// ListMax is the maximum length of each list in a description.
 	ListMax = 5000
-	// patternsMax bounds the patterns, roles, logs and servers of a system, because each act is compared with them one
-	// by one.
+	// patternsMax limits the total number of patterns, roles, logs and servers of a system, because each observed user
+	// operation is compared with them one by one.
 	patternsMax = 500
 )
 
 var systemName = regexp.MustCompile(`^[a-z0-9][a-z0-9_-]{0,47}$`)
 
-// Read parses system descriptions, one per YAML document. An error names file, line and column.
+// Read parses descriptions of business systems, one per YAML document. A description says which logs and servers belong
+// to an application, and who may use its resources. An error names file, line and column.
 func Read(file string, text []byte) (list []*System, err error) {
 	if len(text) > FileMax || !utf8.Valid(text) {
 		return nil, fmt.Errorf("%s:1:1: descriptions are UTF-8, at most 1 MiB a file", file)
@@ -61,9 +62,9 @@ func Named(list []*System, name string) *System {
 	return nil
 }
 
-// reader builds one System from a YAML document. The embedded form.Reader keeps the first error in Err: Need records
-// one at a node unless a condition holds, Members dispatches the known keys of a mapping, and Pairs iterates over
-// arbitrary keys.
+// reader builds one System from a YAML document. The embedded form.Reader keeps the first error in Err. Its method Need
+// records an error at a node unless a condition holds. Members calls the function for each known key of a mapping, and
+// its trailing arguments are the required keys. Pairs iterates over a mapping with arbitrary keys.
 type reader struct {
 	*form.Reader
 	s        *System
@@ -72,7 +73,7 @@ type reader struct {
 
 func (r *reader) system(doc form.Node) {
 	s := r.s
-	var roles, resources form.Node // read last: roles inherit terms, and resources refer to roles
+	var roles, resources form.Node // These are read last, because roles inherit the system's terms of use, and resources refer to roles.
 	r.Members(doc, r.withTerms(&s.Terms, form.Keys{
 		"system": func(n form.Node) {
 			s.Name = r.Text(n)
@@ -107,6 +108,7 @@ var broadFields = []string{
 	"http.request.method", "http.version", "log.level", "fengsui.site", "fengsui.node",
 }
 
+// selector reads the field values that identify the system's log lines. At least one field must not be in broadFields.
 func (r *reader) selector(n form.Node) (s Selector) {
 	narrow := false
 	r.Pairs(n, func(field string, values form.Node) {
@@ -130,6 +132,7 @@ func (r *reader) server(n form.Node) netip.AddrPort {
 	return netip.AddrPortFrom(a.Addr().Unmap(), a.Port())
 }
 
+// fields reads the mapping that names the log field for each attribute of a user operation.
 func (r *reader) fields(n form.Node) {
 	keys := form.Keys{}
 	for i, key := range FieldKeys() {
@@ -138,7 +141,8 @@ func (r *reader) fields(n form.Node) {
 	r.Members(n, keys)
 }
 
-// withTerms adds the keys that a system and a role have in common.
+// withTerms adds to keys the YAML keys that fill t, the terms of use of a system or a role. The terms are the permitted
+// hours, days and networks, the volume limits, and the checks that are turned off.
 func (r *reader) withTerms(t *Terms, keys form.Keys) form.Keys {
 	l := &t.Limits
 	limit := func(to *int64, upperBound int) func(form.Node) {
@@ -216,6 +220,7 @@ func (r *reader) resource(name string, from form.Node) {
 	res := &Resource{Name: name}
 	role := func(n form.Node) string {
 		text := strings.ToLower(r.Text(n))
+		// The account is empty, so roleOf looks the role up by its name.
 		r.Need(r.s.roleOf("", text) != nil, n, "%q is not among the roles", text)
 		return text
 	}
@@ -243,6 +248,8 @@ func (r *reader) pattern(n form.Node) string {
 	return text
 }
 
+// page reads a URL pattern of the form [METHOD ]/path[?parameter]. A path that ends in /** also covers all paths below
+// it.
 func (r *reader) page(n form.Node) (p pagePattern) {
 	p.path = r.pattern(n)
 	if method, rest, ok := strings.Cut(p.path, " /"); ok {

@@ -11,16 +11,17 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// System describes one business system.
+// System describes one business system, an application whose use is audited. An actor is a person or a program that
+// uses it.
 type System struct {
 	Name, Title string
-	Logs        []Selector // a line that matches any of them belongs to the system
+	Logs        []Selector // a log line that matches any of these selectors belongs to the system
 	Servers     []netip.AddrPort
 	Terms       // defaults, for actors without a role and for roles that do not override them
 	Roles       []*Role
 	Resources   []*Resource // the first match wins
 
-	fields        [slotCount]field // field names given by the description
+	fields        [slotCount]field // the log field that holds each piece of information, as the description names it
 	roleByAccount map[string]*Role
 }
 
@@ -44,15 +45,18 @@ type Terms struct {
 }
 
 // Limits are the amounts at which one account raises an alert.
+//
+// Peers and Views belong to the peer comparison, which compares an actor's views in an hour with the usual number among
+// its peers. The threshold is raised by a factor of up to 2 for an actor who is usually busier than its peers.
 type Limits struct {
-	Peers     int64 // multiple of the peers' hourly views; up to doubled for an actor who is usually busier
-	Views     int64 // minimum views in an hour for the peer comparison
+	Peers     int64 // alert at this multiple of the peers' usual hourly views
+	Views     int64 // fewer views than this in an hour never raise the peer alert
 	Repeats   int64 // uses of one resource in a minute
-	Calls     int64 // in a minute
-	Addresses int64 // in ten minutes
-	Exported  int64 // rows in an hour
-	Megabytes int64 // exported in an hour
-	Changed   int64 // rows in a statement, or by a person in an hour
+	Calls     int64 // calls in a minute
+	Addresses int64 // distinct client addresses in ten minutes
+	Exported  int64 // rows exported in an hour
+	Megabytes int64 // megabytes exported in an hour
+	Changed   int64 // rows changed by one statement, or by a person in an hour
 	Read      int64 // rows in one response
 }
 
@@ -68,7 +72,7 @@ type Role struct {
 // Resource is a named set of pages, actions or tables.
 type Resource struct {
 	Name      string
-	Does      Verb // "": inferred from the request
+	Does      Verb // the kind of operation; "": inferred from the request
 	Sensitive bool
 	Roles     []string // roles that may use it; empty: all
 
