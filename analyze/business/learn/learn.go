@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	keysMax  = business.ListMax // entries per map
-	daysMax  = 62
-	rolesMax = 40
-	usedMax  = 200 // resources per account
+	keysMax                = business.ListMax // entries per map
+	daysMax                = 62
+	rolesMax               = 40
+	maxResourcesPerAccount = 200 // resources per account
 )
 
 // sourceFields are the fields that may identify the system of a log line, in order of preference.
@@ -31,16 +31,16 @@ type Learner struct {
 	Events, Acts int
 	Crowded      int // times that a value was dropped because of a size limit
 
-	system       *business.System
-	acts         []business.Act
-	days         map[string]bool
-	sourceCounts map[[2]string]int // lines by field and value; the zero key for lines without a source field
-	servers      map[netip.AddrPort]*daySet
-	servingHosts map[netip.Addr]bool
-	networks     map[netip.Prefix]*daySet
-	accounts     map[string]*account
-	resources    map[resourceKey]*resource
-	guessed      map[[2]string]int // lines by field key and recognised heading
+	system        *business.System
+	acts          []business.Act
+	days          map[string]bool
+	sourceCounts  map[[2]string]int // lines by field and value; the zero key for lines without a source field
+	servers       map[netip.AddrPort]*daySet
+	servingHosts  map[netip.Addr]bool
+	networks      map[netip.Prefix]*daySet
+	accounts      map[string]*account
+	resources     map[resourceKey]*resource
+	guessedFields map[[2]string]int // lines by field key and recognised heading
 
 	pollDetector pollDetector
 	secondPass   bool   // the events are being fed for the second time
@@ -61,7 +61,7 @@ type account struct {
 	name, role       string
 	acts, statements int
 	hours            [24]daySet
-	used             map[string]int
+	resourceUses     map[string]int
 	days             map[string]*peaks
 }
 
@@ -69,11 +69,11 @@ type account struct {
 type peaks struct{ calls, exported, bytes, changed, read peak }
 
 // peak tracks the highest sum reached in any one period. Periods are numbered by the caller.
-type peak struct{ period, sum, highest int64 }
+type peak struct{ bucket, sum, highest int64 }
 
-func (p *peak) add(period, amount int64) {
-	if period != p.period {
-		p.period = period
+func (p *peak) add(bucket, amount int64) {
+	if bucket != p.bucket {
+		p.bucket = bucket
 		p.sum = 0
 	}
 	p.sum += amount
@@ -93,16 +93,16 @@ type resource struct {
 // New returns an empty Learner.
 func New() *Learner {
 	return &Learner{
-		system:       business.NewSystem(),
-		days:         map[string]bool{},
-		sourceCounts: map[[2]string]int{},
-		servers:      map[netip.AddrPort]*daySet{},
-		servingHosts: map[netip.Addr]bool{},
-		networks:     map[netip.Prefix]*daySet{},
-		accounts:     map[string]*account{},
-		resources:    map[resourceKey]*resource{},
-		guessed:      map[[2]string]int{},
-		pollDetector: pollDetector{shapes: map[shapeKey]*shape{}},
+		system:        business.NewSystem(),
+		days:          map[string]bool{},
+		sourceCounts:  map[[2]string]int{},
+		servers:       map[netip.AddrPort]*daySet{},
+		servingHosts:  map[netip.Addr]bool{},
+		networks:      map[netip.Prefix]*daySet{},
+		accounts:      map[string]*account{},
+		resources:     map[resourceKey]*resource{},
+		guessedFields: map[[2]string]int{},
+		pollDetector:  pollDetector{shapes: map[shapeKey]*shape{}},
 	}
 }
 
@@ -155,8 +155,8 @@ func (l *Learner) Event(e *event.Event) {
 		}
 		l.sourceCounts[source]++
 		for key, heading := range l.system.GuessedFields(e) {
-			if len(l.guessed) < keysMax {
-				l.guessed[[2]string{key, heading}]++
+			if len(l.guessedFields) < keysMax {
+				l.guessedFields[[2]string{key, heading}]++
 			}
 		}
 	}
@@ -186,20 +186,20 @@ func (l *Learner) addAct(a *business.Act, day string) {
 	}
 	who := getOrAdd(l, l.accounts, a.Account)
 	who.acts++
-	if who.used == nil {
+	if who.resourceUses == nil {
 		who.name = a.Account
-		who.used = map[string]int{}
+		who.resourceUses = map[string]int{}
 		who.days = map[string]*peaks{}
 	}
 	who.role = cmp.Or(a.Role, who.role)
 	who.hours[business.Beijing(a.At).Hour()].add(day)
-	if a.Verb != business.Login && a.Verb != business.Logout && (len(who.used) < usedMax || who.used[a.Resource] > 0) {
-		who.used[a.Resource]++
+	if a.Verb != business.Login && a.Verb != business.Logout && (len(who.resourceUses) < maxResourcesPerAccount || who.resourceUses[a.Resource] > 0) {
+		who.resourceUses[a.Resource]++
 	}
 	p := getOrAdd(l, who.days, day)
 	hour := a.At.Unix() / 3600
 	// Each act gets a period of its own, so these peaks hold the largest single act.
-	uniquePeriod := int64(l.Acts)
+	uniqueBucket := int64(l.Acts)
 	if a.Database {
 		who.statements++
 	} else {
@@ -210,9 +210,9 @@ func (l *Learner) addAct(a *business.Act, day string) {
 		p.exported.add(hour, a.RowsOrOne())
 		p.bytes.add(hour, a.Bytes)
 	case business.Change:
-		p.changed.add(uniquePeriod, a.RowsOrOne())
+		p.changed.add(uniqueBucket, a.RowsOrOne())
 	case business.View:
-		p.read.add(uniquePeriod, a.RowsOrOne())
+		p.read.add(uniqueBucket, a.RowsOrOne())
 	}
 }
 
@@ -273,14 +273,14 @@ func (l *Learner) isProgram(who *account) bool {
 // overlap returns the share of resource use that two accounts have in common, from 0 to 1.
 func overlap(a, b *account) (share float64) {
 	total := func(who *account) (sum float64) {
-		for _, n := range who.used {
+		for _, n := range who.resourceUses {
 			sum += float64(n)
 		}
 		return max(sum, 1)
 	}
 	ofA, ofB := total(a), total(b)
-	for name, n := range a.used {
-		share += min(float64(n)/ofA, float64(b.used[name])/ofB)
+	for name, n := range a.resourceUses {
+		share += min(float64(n)/ofA, float64(b.resourceUses[name])/ofB)
 	}
 	return share
 }
@@ -322,11 +322,11 @@ func (l *Learner) proposeHours(r *role, defaultHours business.Hours) business.Ho
 
 // proposeLimit returns three times the median of a role's daily peaks, rounded up to a multiple of ten. It returns 0 if
 // there are fewer than three peaks.
-func (r *role) proposeLimit(of func(*peaks) int64) int64 {
+func (r *role) proposeLimit(peakOf func(*peaks) int64) int64 {
 	var all []int64
 	for _, who := range r.members {
 		for _, p := range who.days {
-			if n := of(p); n > 0 {
+			if n := peakOf(p); n > 0 {
 				all = append(all, n)
 			}
 		}

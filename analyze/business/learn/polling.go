@@ -69,12 +69,12 @@ type shape struct {
 
 // client is one account at one address.
 type client struct {
-	times               []time.Time // request times in the current window
-	windows, regular    int
-	period              time.Duration
-	targets             [2]string // the last two distinct targets, the latest first
-	acts                int
-	changes, reversions int // changes of the target, and those back to the previous target
+	times                   []time.Time // request times in the current window
+	windows, regularWindows int
+	period                  time.Duration
+	targets                 [2]string // the last two distinct targets, the latest first
+	acts                    int
+	changes, reversions     int // changes of the target, and those back to the previous target
 }
 
 // pollDetector finds polling among acts. An act is one request, application action or database statement.
@@ -159,7 +159,7 @@ func (c *client) add(at time.Time, target string) {
 	}
 	c.windows++
 	if period := periodOf(c.times); period > 0 {
-		c.regular = c.regular + 1
+		c.regularWindows = c.regularWindows + 1
 		c.period = period
 	}
 	c.times = c.times[:0]
@@ -198,9 +198,9 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 		if c.windows > 0 {
 			evaluatedClients++
 		}
-		if c.regular > 0 && 2*c.regular >= c.windows {
+		if c.regularWindows > 0 && 2*c.regularWindows >= c.windows {
 			periods = append(periods, int64(c.period))
-			windows = windows + c.regular
+			windows = windows + c.regularWindows
 			acts = acts + c.acts
 			changes = changes + c.changes
 			reversions = reversions + c.reversions
@@ -217,13 +217,13 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 	if !enoughEvidence || !enoughClients || (varied && regularClients < 3) {
 		return p, false
 	}
-	mixed := reversions >= 3 && 4*reversions < acts // the request is occasionally used for something else
+	hasOtherUses := reversions >= 3 && 4*reversions < acts // the request is occasionally used for something else
 	period := time.Duration(business.Median(periods))
 	return Poll{
 		Period:  max(period.Round(time.Second), time.Second),
 		Clients: len(periods),
 		Acts:    s.acts,
-		Counted: s.exports || mixed || (varied && !s.variesOnlyInCacheBusters()),
+		Counted: s.exports || hasOtherUses || (varied && !s.variesOnlyInCacheBusters()),
 	}, true
 }
 
@@ -266,7 +266,7 @@ func (l *Learner) Polls() []Poll {
 		}
 	}
 	slices.SortFunc(all, func(a, b Poll) int { return cmp.Or(b.Acts-a.Acts, cmp.Compare(a.Pattern(), b.Pattern())) })
-	return all[:min(len(all), shownMax)]
+	return all[:min(len(all), maxListEntries)]
 }
 
 // pollsOf returns the polls of one resource, with patterns that match no other request to it.

@@ -15,8 +15,8 @@ import (
 	"fengsui/analyze/business"
 )
 
-// shownMax keeps each list of a proposal short enough to be read.
-const shownMax = 60
+// maxListEntries keeps each list of a proposal short enough to be read.
+const maxListEntries = 60
 
 var (
 	plainScalar   = regexp.MustCompile(`^[\pL/][\pL\pN/*._-]*$`)
@@ -75,7 +75,7 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 		b.WriteString("logs:\n" + strings.Join(slices.Compact(logs), ""))
 	}
 	for _, server := range slices.SortedFunc(maps.Keys(l.servers), netip.AddrPort.Compare) {
-		if l.servingHosts[server.Addr()] && l.isUsual(*l.servers[server]) && len(servers) < shownMax {
+		if l.servingHosts[server.Addr()] && l.isUsual(*l.servers[server]) && len(servers) < maxListEntries {
 			servers = append(servers, server.String())
 		}
 	}
@@ -94,7 +94,7 @@ func (l *Learner) writeFields(b *bytes.Buffer) {
 	for _, key := range business.FieldKeys() {
 		// A heading that was given wins. Otherwise use the most frequent guess, and the alphabetically first on a tie.
 		heading, bestCount := named[key], 0
-		for guess, n := range l.guessed {
+		for guess, n := range l.guessedFields {
 			guessedKey, guessedHeading := guess[0], guess[1]
 			if named[key] != "" || guessedKey != key || key == "date" || key == "time" {
 				continue
@@ -122,7 +122,7 @@ func (l *Learner) writeNetworks(b *bytes.Buffer) {
 			rare = append(rare, network.String())
 		}
 	}
-	if len(usual) == 0 || len(l.networks) > shownMax {
+	if len(usual) == 0 || len(l.networks) > maxListEntries {
 		fmt.Fprintf(b, "# networks: []  # %d were seen: the system is taken to be open to all\n", len(l.networks))
 		return
 	}
@@ -218,7 +218,7 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 		describesResource := func(p Poll) bool { return !p.Counted && p.Pattern() == k.name }
 		return !k.table && slices.ContainsFunc(polls, describesResource)
 	})
-	keys = keys[:min(len(keys), shownMax)]
+	keys = keys[:min(len(keys), maxListEntries)]
 	// The first matching pattern wins, so patterns with fewer wildcards go first.
 	slices.SortStableFunc(keys, func(x, y resourceKey) int {
 		return strings.Count(x.name, "*") - strings.Count(y.name, "*")
