@@ -25,8 +25,8 @@ var sourceFields = []string{
 	"fengsui.db.name", "url.domain", "fengsui.collector", "process.name", "host.name",
 }
 
-// Learner collects the statistics from which the description of a business system is proposed. It counts events and the
-// acts in them: an act is one request, application action or database statement.
+// Learner collects statistics about a business system, from which a description of its normal use is proposed. It
+// counts events and the acts in them: an act is one request, application action or database statement.
 type Learner struct {
 	Events, Acts int
 	Crowded      int // times that a value was dropped because of a size limit
@@ -40,11 +40,11 @@ type Learner struct {
 	networks      map[netip.Prefix]*daySet
 	accounts      map[string]*account
 	resources     map[resourceKey]*resource
-	guessedFields map[[2]string]int // lines by field key and recognised heading
+	guessedFields map[[2]string]int // log lines by field key and by the record's column heading that was guessed to hold that field
 
 	pollDetector pollDetector
 	secondPass   bool   // the events are being fed for the second time
-	polls        []Poll // found in the first pass
+	polls        []Poll // requests that clients repeat on a timer; found in the first pass, and ignored in the second
 }
 
 // daySet is the set of days on which something was seen.
@@ -68,7 +68,7 @@ type account struct {
 // peaks holds the maximum rates of one account on one day.
 type peaks struct{ calls, exported, bytes, changed, read peak }
 
-// peak tracks the highest sum reached in any one period. Periods are numbered by the caller.
+// peak tracks the highest sum reached in any one bucket. The caller numbers the buckets, for example by minute or hour.
 type peak struct{ bucket, sum, highest int64 }
 
 func (p *peak) add(bucket, amount int64) {
@@ -198,7 +198,7 @@ func (l *Learner) addAct(a *business.Act, day string) {
 	}
 	p := getOrAdd(l, who.days, day)
 	hour := a.At.Unix() / 3600
-	// Each act gets a period of its own, so these peaks hold the largest single act.
+	// Each act gets a bucket of its own for changed and read, so those peaks hold the largest single act.
 	uniqueBucket := int64(l.Acts)
 	if a.Database {
 		who.statements++
@@ -216,7 +216,8 @@ func (l *Learner) addAct(a *business.Act, day string) {
 	}
 }
 
-// isUsual reports whether set has more than one day. One day is enough if the sample has fewer than three.
+// isUsual reports whether something that was seen on the days in set counts as normal. It must have been seen on more
+// than one day, but one day is enough if the sample covers fewer than three days.
 func (l *Learner) isUsual(set daySet) bool { return len(set) > 1 || (len(set) == 1 && len(l.days) < 3) }
 
 // role is a group of accounts that seem to do the same work.
@@ -285,8 +286,9 @@ func overlap(a, b *account) (share float64) {
 	return share
 }
 
-// proposeHours returns working hours that exclude the role's longest idle period, less a margin of one hour at each
-// end. The hours in defaultHours are always allowed, because one week does not show all overtime.
+// proposeHours returns the working hours to propose for a role: the whole day except the role's longest idle period.
+// The hour before and the hour after each active hour also count as active. So do the hours in defaultHours, because a
+// sample of one week does not show all overtime.
 func (l *Learner) proposeHours(r *role, defaultHours business.Hours) business.Hours {
 	var allowed [24]bool
 	for hour := range allowed {

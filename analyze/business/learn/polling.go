@@ -14,15 +14,15 @@ import (
 )
 
 const (
-	windowGaps    = 24 // gaps between requests that are evaluated together
-	windowsMin    = 3  // regular windows needed, summed over all clients of a request
+	windowGaps    = 24 // a window is a run of one client's requests that is evaluated together; it spans this many gaps between requests
+	windowsMin    = 3  // windows with a regular period that are needed, summed over all clients of a request
 	clientsMax    = 50_000
 	parametersMax = 12
 )
 
-// tolerances are the allowed relative deviations from the median for the time to the next request, the second next, and
-// so on. With two tabs open, only every second request is regular. Sums of gaps vary less by chance alone, so their
-// tolerances are tighter.
+// tolerances[i] is the allowed relative deviation from the median, for the time from a request to the request i+1
+// places later. Distances above one are needed because, with two tabs open, only every second request is regular. Sums
+// of several gaps vary less even by chance, so their tolerances are tighter.
 var tolerances = []float64{0.3, 0.15, 0.1, 0.08}
 
 var (
@@ -30,7 +30,8 @@ var (
 		`^(_+[a-z]*|t|ts|r|rn|rnd|rand|random|nonce|stamp|timestamp|nocache|cachebust(er)?)$`)
 	fraction  = regexp.MustCompile(`^0\.\d{6,}$`)
 	wordValue = regexp.MustCompile(`^[a-z/][a-z_./-]{0,47}$`)
-	// a name=value pair that a description can express
+	// describableParameter matches a name=value pair that can be written in a description. A description is the
+	// document, proposed by this package, that says how a business system is normally used.
 	describableParameter = regexp.MustCompile(`^[a-z0-9_.-]{1,32}=[a-z0-9_./-]{1,48}$`)
 )
 
@@ -41,21 +42,23 @@ type Poll struct {
 	Period    time.Duration
 	Clients   int
 	Acts      int
-	// Counted means that the requests stay in the statistics. They may return data or look like other requests, so a
-	// person must decide.
+	// Counted means that the requests stay in the statistics, although they are polling. They may return data or look
+	// like other requests, so a person must decide whether to leave them out.
 	Counted bool
 }
 
 // Pattern returns the request in the syntax of a description.
 func (p Poll) Pattern() string { return strings.TrimSuffix(p.Resource+"?"+p.Parameter, "?") }
 
-// covers reports whether a is one of the poll's requests and can be left out of the statistics.
+// covers reports whether the act a (one request, application action or database statement) is one of the poll's
+// requests, and can be left out of the statistics.
 func (p Poll) covers(a *business.Act) bool {
 	return !p.Counted && !a.Database && a.Resource == p.Resource &&
 		(p.Parameter == "" || strings.Contains("&"+a.Query+"&", "&"+p.Parameter+"&"))
 }
 
-// shapeKey identifies a kind of request: a resource, its parameter names, and those parameter values that are words.
+// shapeKey identifies a shape, which is a kind of request. It consists of the resource, the parameter names, and those
+// parameter values that are words.
 type shapeKey struct{ resource, parameters string }
 
 // shape holds the statistics of the requests with one shapeKey.
@@ -72,9 +75,9 @@ type client struct {
 	times                   []time.Time // request times in the current window
 	windows, regularWindows int
 	period                  time.Duration
-	targets                 [2]string // the last two distinct targets, the latest first
+	targets                 [2]string // the last two distinct targets (path and query), the latest first
 	acts                    int
-	changes, reversions     int // changes of the target, and those back to the previous target
+	changes, reversions     int // how often the target changed, and how often it changed back to the previous target
 }
 
 // pollDetector finds polling among acts. An act is one request, application action or database statement.
@@ -121,7 +124,7 @@ func (d *pollDetector) add(a *business.Act, day string) {
 	}
 	s := d.shapes[key]
 	if s == nil {
-		if len(d.shapes) >= keysMax { // pollsOf detects the missing acts
+		if len(d.shapes) >= keysMax { // the act is not tracked; pollsOf notices this from the resource's total
 			return
 		}
 		s = &shape{constant: slices.Clone(list), clients: map[string]*client{}}
@@ -198,6 +201,7 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 		if c.windows > 0 {
 			evaluatedClients++
 		}
+		// A client is regular if at least half of its windows are.
 		if c.regularWindows > 0 && 2*c.regularWindows >= c.windows {
 			periods = append(periods, int64(c.period))
 			windows = windows + c.regularWindows
@@ -208,16 +212,16 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 	}
 	// The targets are varied if most requests change the target and few return to the previous one.
 	varied := 2*changes > acts && 2*reversions < changes
-	// Polling needs enough regular windows, on more than one day unless the sample is short. The regular clients must
-	// be a majority of those with a full window, and at least a quarter of all clients. Varied targets also need three
-	// regular clients.
+	// Polling needs enough regular windows. It must also occur on more than one day, unless the sample has fewer than
+	// three days (isUsual). The regular clients must be a majority of the clients that have a full window, and at least
+	// a quarter of all clients. If the targets are varied, there must also be at least three regular clients.
 	regularClients := len(periods)
 	enoughEvidence := windows >= windowsMin && l.isUsual(s.days)
 	enoughClients := 2*regularClients > evaluatedClients && 4*regularClients >= len(s.clients)
 	if !enoughEvidence || !enoughClients || (varied && regularClients < 3) {
 		return p, false
 	}
-	hasOtherUses := reversions >= 3 && 4*reversions < acts // the request is occasionally used for something else
+	hasOtherUses := reversions >= 3 && 4*reversions < acts // a few requests leave the usual target and return to it, so the request is occasionally used for something else
 	period := time.Duration(business.Median(periods))
 	return Poll{
 		Period:  max(period.Round(time.Second), time.Second),
@@ -269,7 +273,8 @@ func (l *Learner) Polls() []Poll {
 	return all[:min(len(all), maxListEntries)]
 }
 
-// pollsOf returns the polls of one resource, with patterns that match no other request to it.
+// pollsOf returns the polls among the shapes keys of the resource name. A poll can be left out of the statistics only
+// if its pattern matches no other request. Otherwise it is marked Counted, and stays in them.
 func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 	found := map[shapeKey]Poll{}
 	// others are the shapes that stay in the statistics, so a poll's pattern must not match them.
@@ -306,6 +311,8 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 			p.Parameter = l.pollDetector.distinguishingParameter(key, others)
 			p.Counted = p.Counted || p.Parameter == "" || untrackedActs > 0
 		}
+		// Also keep the poll in the statistics if its name suggests sensitive data, or if its pattern matches another
+		// resource.
 		p.Counted = p.Counted || sensitiveName.MatchString(path.Base(name)+" "+p.Parameter) ||
 			l.matchesOtherResource(name)
 			// Merge polls that would be described in the same way.
@@ -322,8 +329,8 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 	return list
 }
 
-// isAccidentalWordVariant reports whether other is really a request of key whose random parameter happened to contain
-// no digit.
+// isAccidentalWordVariant reports whether the shape other is really a single request of the shape key. That happens
+// when the value of a random parameter has no digit by chance, and so is taken for a word.
 func (d *pollDetector) isAccidentalWordVariant(other, key shapeKey) bool {
 	if d.shapes[other].acts != 1 {
 		return false
@@ -332,7 +339,8 @@ func (d *pollDetector) isAccidentalWordVariant(other, key shapeKey) bool {
 		if got == want {
 			return true
 		}
-		// In a shape, "name=" stands for a value that is not a word. It also accepts a word if the value varies.
+		// In a shape, "name=" stands for any value that is not a word. Let it match a word too, unless the parameter
+		// has the same value in all requests.
 		sameName := strings.HasSuffix(want, "=") && strings.HasPrefix(got, want)
 		constant := slices.ContainsFunc(d.shapes[key].constant, func(p string) bool {
 			return strings.HasPrefix(p, want)
@@ -372,8 +380,8 @@ func (l *Learner) matchesOtherResource(pattern string) bool {
 }
 
 // StartSecondPass reports whether a second pass is needed because polling was found. If so, it resets everything but
-// the polls, and the caller must feed the same events again. Polling makes roles look alike, and a browser that is left
-// open makes a clerk look like a program.
+// the polls, and the caller must feed the same events again. The second pass leaves the polling out, because it
+// distorts the result: it makes roles look alike, and a browser that is left open makes a clerk look like a program.
 func (l *Learner) StartSecondPass() bool {
 	polls := l.Polls()
 	polled := 0

@@ -26,7 +26,8 @@ var (
 )
 
 // Propose returns the proposed description of the business system as YAML, with comments on the points that a person
-// should review.
+// should review. The proposal is based on the acts that the Learner has seen. An act is one request, logged action or
+// database statement.
 func (l *Learner) Propose(name string) ([]byte, error) {
 	if l.Acts == 0 {
 		return nil, fmt.Errorf("none of %d events is a request, an action or a statement: see how the lines are read with `fengsui normalize test auto`",
@@ -61,8 +62,9 @@ func (l *Learner) Propose(name string) ([]byte, error) {
 func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 	var logs, servers []string
 	for source, lines := range l.sourceCounts {
-		// source holds a field name and its value. If they cannot be used as a selector, write a placeholder. Among ten
-		// or more sources, those with fewer lines than 1% of the acts are left out.
+		// source holds a field name and its value. If they cannot be used as a selector, write a placeholder. Otherwise
+		// write the selector, unless there are ten or more sources and this one is minor: its line count is below 1% of
+		// the number of acts.
 		if source[0] == "" || strings.Contains(source[1], "*") || len(source[1]) > 200 {
 			logs = append(logs, fmt.Sprintf(
 				"  - {fengsui.collector: %s}  # write the name of the input that takes these lines\n", quote(name)))
@@ -75,6 +77,7 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 		b.WriteString("logs:\n" + strings.Join(slices.Compact(logs), ""))
 	}
 	for _, server := range slices.SortedFunc(maps.Keys(l.servers), netip.AddrPort.Compare) {
+		// isUsual reports whether something was seen on more than one day, or at all in a very short sample.
 		if l.servingHosts[server.Addr()] && l.isUsual(*l.servers[server]) && len(servers) < maxListEntries {
 			servers = append(servers, server.String())
 		}
@@ -86,8 +89,9 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 	fmt.Fprintf(b, "servers: %s\n", yamlList(servers))
 }
 
-// writeFields writes the fields that were given or recognised, so that a person can correct them and a trace can search
-// by them.
+// writeFields writes which log column (heading) supplies each field of an act, such as the account. A heading was
+// either given by the user or guessed. It is written so that a person can correct it, and so that a trace of a user's
+// activity can search by it.
 func (l *Learner) writeFields(b *bytes.Buffer) {
 	named := l.system.NamedFields()
 	parts := []string{}
@@ -139,6 +143,7 @@ func (l *Learner) writeRoles(b *bytes.Buffer) {
 		}
 		var parts, names []string
 		for _, who := range r.members {
+			// List the accounts only for a role that was inferred. If the log names the role, no list is needed.
 			if !r.fromLog && !strings.Contains(who.name, "*") {
 				names = append(names, who.name)
 			}
@@ -168,6 +173,8 @@ func (l *Learner) raisedLimits(r *role) (raised []string) {
 	}
 	standard := l.system.Limits
 	if !r.program {
+		// The repeats limit counts the uses of one resource in a minute. The peak of all calls is an upper bound for
+		// that.
 		raise("repeats", standard.Repeats, func(p *peaks) int64 { return p.calls.highest })
 	}
 	raise("calls", standard.Calls, func(p *peaks) int64 { return p.calls.highest })
@@ -190,10 +197,12 @@ func kindOf(name string) string {
 	return "action"
 }
 
-// writePolls writes the polls. They must precede the other resources, because the first match wins.
+// writePolls writes the polls, which are requests that clients repeat on a timer. They must precede the other
+// resources, because the first match wins.
 func writePolls(b *bytes.Buffer, polls []Poll) {
 	for _, p := range polls {
-		// A poll that is Counted stays in the statistics, so it is only mentioned in a comment.
+		// "does: nothing" excludes a resource from the statistics. A poll that is Counted may return data, so it is not
+		// excluded. It is only mentioned in a YAML comment, for a person to decide.
 		if p.Counted {
 			fmt.Fprintf(b,
 				"  # %s is polled every %s and still counts: if it gives out no data, describe it with `does: nothing`\n",
@@ -233,6 +242,7 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 		extraKeys := ""
 		if k.table {
 			kind = "table"
+			// If a resource that is not a table has the same name, add a suffix to keep the YAML keys distinct.
 			if l.resources[resourceKey{name: name}] != nil {
 				name += " (table)"
 			}
