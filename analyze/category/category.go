@@ -66,7 +66,8 @@ var (
 		"network", "cisco|huawei|juniper|h3c",
 		"database", "database|mysql|postgresql|:1433|:1521|:3306|:5236|:5432|:6379|:27017|:54321",
 		"application", "by website|by business|data-security|webserver",
-		// before the port rows: here the port is the attacker's
+		// This row precedes the port rows, because in these alerts the port is the attacker's and says nothing about
+		// the device.
 		"host", hosts+"|in control|in exfiltration|by file|by yara|by intel",
 		"logs", ":514|:6514",
 		"management", ":161|:162|:830|:10050|:10051",
