@@ -133,9 +133,9 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	if r == (Roles{}) && f.Stage != "" {
 		r = RolesOf(f.toAlert(), nil)
 	}
-	unknown := r.Attacker == alert.SideUnknown && r.Victim == alert.SideUnknown
+	rolesUnknown := r.Attacker == alert.SideUnknown && r.Victim == alert.SideUnknown
 	onlyVictimKnown := r.Victim == alert.SideSource && r.Attacker == alert.SideUnknown
-	isInternalDNSQuery := unknown && f.Port == dnsPort && !source.isPublic()
+	isInternalDNSQuery := rolesUnknown && f.Port == dnsPort && !source.isPublic()
 	switch {
 	case source.name == "":
 		// The finding concerns a single host, so there is no other end.
@@ -145,7 +145,7 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	case r.Victim == alert.SideSource:
 		outward = true
 	case source.isPublic() != target.isPublic():
-		outward = unknown && target.isPublic()
+		outward = rolesUnknown && target.isPublic()
 	default:
 		// Both ends are public or both are private, as when public addresses are used internally. The activity is then
 		// outward only if it goes from a known victim to its attacker.

@@ -53,7 +53,7 @@ func RolesOf(a *alert.Alert, inside func(netip.Addr) bool) Roles {
 
 	r := Roles{Victim: cmp.Or(a.Target, c.victim())}
 	// The rule matches a server's reaction to an exploit, so the sender is the victim.
-	if c.reaction {
+	if c.matchesReaction {
 		r.Victim = alert.SideSource
 	}
 	if !c.isOtherEndBystander(r.Victim) {
@@ -97,8 +97,8 @@ func clientOf(a *alert.Alert) alert.Side {
 // activity that the rule detects (see activity). Each cmp.Or lists its evidence from strongest to weakest.
 func (c *roleContext) victim() alert.Side {
 	const src, dst = alert.SideSource, alert.SideDestination
-	if listed := c.indicatorSide(); listed != alert.SideUnknown {
-		return listed.Other()
+	if maliciousSide := c.indicatorSide(); maliciousSide != alert.SideUnknown {
+		return maliciousSide.Other()
 	}
 	if !c.Src.IsValid() || !c.Dst.IsValid() {
 		return c.victimOfOneEnd()
@@ -109,7 +109,7 @@ func (c *roleContext) victim() alert.Side {
 			return cmp.Or(c.home, c.victimRole.side(c.client))
 		}
 		// The rule matches data that a victim sends, and the data comes from the home network.
-		if c.client == alert.SideUnknown && c.home == src && c.output {
+		if c.client == alert.SideUnknown && c.home == src && c.matchesOutput {
 			return src
 		}
 		return dst
@@ -129,7 +129,7 @@ func (c *roleContext) victim() alert.Side {
 		if c.Detector != alert.Signature && c.inside == alert.SideUnknown {
 			return dst
 		}
-		if c.home == alert.SideUnknown && c.output {
+		if c.home == alert.SideUnknown && c.matchesOutput {
 			return src
 		}
 		return cmp.Or(c.home, c.victimRole.side(c.client), c.responder())
@@ -228,11 +228,11 @@ func (c *roleContext) outcome(r Roles) alert.Outcome {
 		}
 		return ""
 	// The server refused the request, and the exploit is not a blind one, which may work regardless of the response.
-	case c.activity == attacking && c.Refused() && !c.blind && r.Victim != c.client:
+	case c.activity == attacking && c.Refused() && !c.blindExploit && r.Victim != c.client:
 		return alert.OutcomeFailed
-	case fromVictim && c.vague, r.Attacker == alert.SideUnknown: // a hint or a DNS lookup proves nothing
+	case fromVictim && c.onlyHint, r.Attacker == alert.SideUnknown: // a hint or a DNS lookup proves nothing
 		return ""
-	case fromVictim && (c.success || c.activity == controlling || c.activity == intruding || c.output):
+	case fromVictim && (c.success || c.activity == controlling || c.activity == intruding || c.matchesOutput):
 		return alert.OutcomeSucceeded
 	}
 	return alert.OutcomeAttempt
@@ -245,5 +245,5 @@ func AwaitsResponse(a *alert.Alert) bool {
 		return false
 	}
 	traits := traitsOf(a)
-	return traits.activity == attacking && !traits.blind
+	return traits.activity == attacking && !traits.blindExploit
 }

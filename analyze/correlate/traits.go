@@ -44,17 +44,17 @@ func (r victimRole) side(client alert.Side) alert.Side {
 
 // ruleTraits holds the properties inferred from an alert's rule.
 type ruleTraits struct {
-	activity   activity
-	victimRole victimRole
-	output     bool // matches data that a victim sends
-	inbound    bool // matches data that a victim receives
-	reaction   bool // a server's reaction to an exploit: such rules often name the exploit's target, not the packet's
-	vague      bool // a match is a hint, and proves no compromise
+	activity        activity
+	victimRole      victimRole
+	matchesOutput   bool // matches data that a victim sends
+	inbound         bool // matches data that a victim receives
+	matchesReaction bool // a server's reaction to an exploit: such rules often name the exploit's target, not the packet's
+	onlyHint        bool // a match is a hint, and proves no compromise
 	// success and failure mean that the rule's class or message says that the attack succeeded, or failed.
-	success bool
-	failure bool
-	refusal bool // matches a response that refuses the request
-	blind   bool // the exploit may work regardless of the response
+	success      bool
+	failure      bool
+	refusal      bool // matches a response that refuses the request
+	blindExploit bool // the exploit may work regardless of the response
 }
 
 // Names of detectors in other packages.
@@ -142,11 +142,11 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 	successfulCommand := familyActivity == intruding && t.success
 	serverFamily := family == "WEB_SERVER" || family == "WEB_SPECIFIC_APPS" || family == "SQL"
 	responseToAttack := isResponse && t.activity == attacking && (t.success || serverFamily)
-	t.output = outboundShell || successfulCommand || responseToAttack
-	t.vague = familyActivity == harmless || family == "HUNTING" || family == "JA3" || family == "USER_AGENTS" ||
+	t.matchesOutput = outboundShell || successfulCommand || responseToAttack
+	t.onlyHint = familyActivity == harmless || family == "HUNTING" || family == "JA3" || family == "USER_AGENTS" ||
 		mentions("vulnerable")
-	t.blind = mentions("log4j", "log4shell", "jndi")
-	t.reaction = isResponse && family == "EXPLOIT" && a.Home == alert.SideSource
+	t.blindExploit = mentions("log4j", "log4shell", "jndi")
+	t.matchesReaction = isResponse && family == "EXPLOIT" && a.Home == alert.SideSource
 }
 
 // adjustActivity replaces the activity derived from the rule's class with the one that its family implies, except where
