@@ -13,9 +13,9 @@ import (
 const (
 	// Gap is the time without findings after which an attack has ended.
 	Gap = 6 * time.Hour
-	// NamesMax bounds the attackers and the victims that an attack names.
+	// NamesMax is the maximum length of an attack's list of attackers, and of its list of victims.
 	NamesMax = 32
-	// criticalStageCount is the number of stages from which a breach is critical.
+	// criticalStageCount is the minimum number of stages that makes a breach critical.
 	criticalStageCount = 4
 	dnsPort            = 53
 )
@@ -131,6 +131,7 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	target := f.party(cmp.Or(f.Target, f.host()))
 	r := f.Roles
 	if r == (Roles{}) && f.Stage != "" {
+		// With nil, RolesOf treats private addresses as internal.
 		r = RolesOf(f.toAlert(), nil)
 	}
 	rolesUnknown := r.Attacker == alert.SideUnknown && r.Victim == alert.SideUnknown
@@ -145,6 +146,7 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	case r.Victim == alert.SideSource:
 		outward = true
 	case source.isPublic() != target.isPublic():
+		// Exactly one end is public. Without known roles, the private end is assumed to be the victim.
 		outward = rolesUnknown && target.isPublic()
 	default:
 		// Both ends are public or both are private, as when public addresses are used internally. The activity is then
@@ -167,6 +169,7 @@ func (j *joiner) assign(i int, f *Finding) {
 	pivot := false
 	otherProgress := j.progressByVictim[other]
 	comesFromVictim := !outward && otherProgress.attack.ifActiveAt(f) != nil
+	// If the other end is also a known attacker, it counts as a pivot only after it has been breached.
 	if comesFromVictim && (a == nil || otherProgress.stage.isBreach()) {
 		a = otherProgress.attack
 		pivot = true
@@ -175,7 +178,7 @@ func (j *joiner) assign(i int, f *Finding) {
 	if a == nil && outward && f.Stage != "" {
 		a = j.progressByVictim[victim].attack.ifActiveAt(f)
 	}
-	if f.Stage == "" && (a == nil || pivot) { // a victim also has unrelated alerts
+	if f.Stage == "" && (a == nil || pivot) { // such a finding from a victim may be unrelated to the attack
 		return
 	}
 	if a == nil {

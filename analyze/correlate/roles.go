@@ -19,16 +19,18 @@ type Roles struct {
 // network.
 func Private(a netip.Addr) bool { return a.IsPrivate() || a.IsLoopback() || a.IsLinkLocalUnicast() }
 
-// roleContext holds the facts about an alert's two ends from which roles are decided. The embedded ruleTraits provides
-// the kind of activity and the flags inferred from the rule. Among these, output means that the rule matches data that
-// a victim sends, inbound that it matches data that a victim receives, and vague that a match is only a hint. success
-// and failure mean that the rule names the outcome, and refusal that it matches a response that refuses the request.
+// roleContext holds the facts from which the roles of an alert's two ends are decided.
+//
+// The embedded ruleTraits holds the kind of activity that the rule detects, and these properties of the rule.
+// victimRole says whether its victims are clients or servers. output means that it matches data that a victim sends,
+// and inbound that it matches data that a victim receives. vague means that a match is only a hint. success and failure
+// mean that the rule names the outcome. refusal means that it matches a response that refuses the request.
 type roleContext struct {
 	*alert.Alert
 	ruleTraits
 	client alert.Side // the end that opened the connection
 	inside alert.Side // the end with an internal address, if exactly one has
-	home   alert.Side // inside, or else the end that the rule treats as the home network
+	home   alert.Side // the inside end if there is one, or else the end that the rule treats as the home network
 }
 
 // RolesOf decides the roles of an alert. Roles set by the detector take precedence; then it considers the rule's kind
@@ -75,8 +77,8 @@ const servicePortLimit, firstEphemeralPort = 1024, 32768
 // adminPorts are those of DCERPC, SMB, RDP and WinRM.
 var adminPorts = []uint16{135, 139, 445, 3389, 5985, 5986}
 
-// clientOf infers the client of an alert that does not name one. The source of an event is its client; that of a packet
-// may be either end.
+// clientOf infers the client of an alert that does not name one. For an alert about an event, the source is the client.
+// An alert about a packet may have the client at either end, so the ports decide.
 func clientOf(a *alert.Alert) alert.Side {
 	isServerPort := func(port, other uint16) bool {
 		onlyServicePort := port < servicePortLimit && other >= servicePortLimit
@@ -97,6 +99,7 @@ func clientOf(a *alert.Alert) alert.Side {
 // activity that the rule detects (see activity). Each cmp.Or lists its evidence from strongest to weakest.
 func (c *roleContext) victim() alert.Side {
 	const src, dst = alert.SideSource, alert.SideDestination
+	// If one end matches a threat indicator, the other end is the victim.
 	if maliciousSide := c.indicatorSide(); maliciousSide != alert.SideUnknown {
 		return maliciousSide.Other()
 	}
@@ -105,7 +108,7 @@ func (c *roleContext) victim() alert.Side {
 	}
 	switch c.activity {
 	case attacking: // scans and exploits
-		if c.client == dst { // a response: the server's reaction to an attack, or an attack on its client
+		if c.client == dst { // the data is a response: either the server's reaction to an attack, or an attack on the client
 			return cmp.Or(c.home, c.victimRole.side(c.client))
 		}
 		// The rule matches data that a victim sends, and the data comes from the home network.
@@ -146,8 +149,8 @@ func (c *roleContext) victim() alert.Side {
 	return alert.SideUnknown
 }
 
-// victimOfOneEnd returns the victim of an alert with only one address. Such a log line names either a client or the
-// host that it is about.
+// victimOfOneEnd returns the victim of an alert that has only one address. Such an alert comes from a log line, and the
+// address is either that of a client or that of the host that the line is about.
 func (c *roleContext) victimOfOneEnd() alert.Side {
 	switch {
 	case c.activity == harmless:
@@ -162,7 +165,8 @@ func (c *roleContext) victimOfOneEnd() alert.Side {
 		if c.Src.IsValid() && c.inside == alert.SideUnknown && c.Detector == alert.Intel {
 			return alert.SideUnknown
 		}
-		// The victim is the host that opens the connection. The one known address is either that host's or its peer's.
+		// The victim is the host that opens the connection, which is the source. The exception is an alert whose only
+		// address is an internal destination.
 		if c.Src.IsValid() || c.inside == alert.SideUnknown {
 			return alert.SideSource
 		}
@@ -170,7 +174,8 @@ func (c *roleContext) victimOfOneEnd() alert.Side {
 	return alert.SideDestination
 }
 
-// responder returns the source if it is a server whose response shows a success.
+// responder returns SideSource if the matched data is a server's response that shows a successful attack, and
+// SideUnknown otherwise.
 func (c *roleContext) responder() alert.Side {
 	if c.client == alert.SideDestination && c.success {
 		return alert.SideSource

@@ -44,11 +44,13 @@ func (r victimRole) side(client alert.Side) alert.Side {
 
 // ruleTraits holds the properties inferred from an alert's rule.
 type ruleTraits struct {
-	activity        activity
-	victimRole      victimRole
-	matchesOutput   bool // matches data that a victim sends
-	inbound         bool // matches data that a victim receives
-	matchesReaction bool // a server's reaction to an exploit: such rules often name the exploit's target, not the packet's
+	activity      activity
+	victimRole    victimRole
+	matchesOutput bool // matches data that a victim sends
+	inbound       bool // matches data that a victim receives
+	// matchesReaction means that the rule matches a server's reaction to an exploit. The target that such a rule names
+	// is often that of the exploit rather than that of the matched packet.
+	matchesReaction bool // the packet's sender is the victim
 	onlyHint        bool // a match is a hint, and proves no compromise
 	// success and failure mean that the rule's class or message says that the attack succeeded, or failed.
 	success      bool
@@ -70,7 +72,8 @@ var activityByDetector = map[string]activity{
 	alert.Collection: harmless, "asset": harmless, "audit": harmless, "linkage": harmless,
 }
 
-// activityByClass lists the classes that are more specific than their stage, or have no stage.
+// activityByClass lists the rule classes that imply an activity more precisely than their attack stage does, or that
+// have no stage. invertLists splits each string at "|", and maps every name in it to the activity.
 var activityByClass = invertLists(map[activity]string{
 	luring: "Exploit Kit Activity Detected|Known client side exploit attempt|Possible Social Engineering Attempted|Successful Credential Theft Detected|" +
 		"Known malicious file or file based exploit",
@@ -124,6 +127,8 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 	mentions := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(msg, w) })
 	}
+	// The packet is a response if its destination is the client. a.Home, used below, is the end that the rule places in
+	// the home network.
 	isResponse := cmp.Or(a.Client, clientOf(a)) == alert.SideDestination
 	familyActivity := activityByFamily[family]
 	t.adjustActivity(a, family, isResponse, mentions("webshell", "web shell", "backdoor"))
@@ -153,13 +158,16 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 // the class is the better guide. The family is the category at the start of the message, such as WEB_SERVER. The empty
 // cases below keep the activity from the class.
 func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, namesBackdoor bool) {
-	// The activity rests on the rule's class or declared stage, not only on its techniques.
+	// hasClassOrStage is set if the activity was derived from the rule's class or declared stage, and not only from its
+	// techniques. stageBySign maps classes to stages.
 	hasClassOrStage := activityByClass[a.Class] != unclear || stageBySign[a.Class] != "" ||
 		len(a.Metadata[LabelStage]) > 0
 	familyActivity := activityByFamily[family]
 	switch {
 	case familyActivity == harmless, family == "HUNTING":
-		// These families also have rules for intruders' tools and inbound traffic, which are not harmless.
+		// These families also have rules for intruders' tools and for inbound traffic, which are not harmless. So the
+		// activity becomes harmless only if the packet is not a request to the home network, and the class either
+		// implies nothing or merely calls a request an attack.
 		incoming := a.Home == alert.SideDestination && !isResponse
 		requestClassedAsAttack := t.activity == attacking && !isResponse
 		if !incoming && (!hasClassOrStage || requestClassedAsAttack) {
@@ -175,6 +183,7 @@ func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, n
 	case family == "WEB_SERVER" && t.activity == controlling && a.Home == alert.SideSource && !isResponse:
 		// A web server that connects out is talking to its controller.
 	case (family == "USER_AGENTS" || family == "JA3") && t.activity != controlling:
+		// A client fingerprint from the home network is not enough to tell the activity.
 		if a.Home == alert.SideSource {
 			t.activity = unclear
 		}
@@ -194,6 +203,7 @@ func activityAt(stage Stage, techniques []string) activity {
 		stage == Impact &&
 			slices.ContainsFunc(techniques, func(t string) bool { return strings.HasPrefix(t, techniqueMining) }):
 		return controlling
+	// A breach stage implies that the attacker has gained access. Lateral movement still counts as attacking.
 	case stage.isBreach() && stage != Movement:
 		return intruding
 	}
