@@ -34,7 +34,8 @@ type Label struct {
 
 const minValuesWithoutName = 5 // distinct values that determine a class without a matching name
 
-// Classify labels a column with the class that has the strongest basis. The highest grade wins a tie.
+// Classify labels a column with the class for which the evidence is strongest. In a tie, the more sensitive class (the
+// higher Grade) wins.
 func (s *Scheme) Classify(column Column) Label {
 	values := make([]string, 0, len(column.Values))
 	for _, v := range column.Values {
@@ -107,7 +108,8 @@ func (c *Class) match(name Name, values []string, found personal.Tally) (basis s
 	case nameMatches && protectedValues*2 > len(values):
 		return Protected, 0
 	case nameMatches && (hasNoValueFormat || noValuesToCheck):
-		// noValuesToCheck excludes personal names, because a "name" column is too common to count without values.
+		// For a column of personal names, noValuesToCheck is never true, because columns called "name" are too common
+		// to classify without values.
 		return ByName, 0
 	}
 	return "", 0
