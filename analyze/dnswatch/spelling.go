@@ -34,11 +34,11 @@ func symbol(label string, i int) int {
 }
 
 // gramIndex returns the index of the n-gram that ends at i.
-func gramIndex(label string, i, n int) (number int) {
+func gramIndex(label string, i, n int) (index int) {
 	for k := i - n + 1; k <= i; k++ {
-		number = number*symbolCount + symbol(label, k)
+		index = index*symbolCount + symbol(label, k)
 	}
-	return number
+	return index
 }
 
 // Spelling is a character n-gram model of the names that people choose.
@@ -181,7 +181,7 @@ type charStats struct{ vowels, consonantRun, vowelAlternations, digits, digitAlt
 func countChars(label string) (c charStats) {
 	const vowel, consonant = 0, 1
 	var seen [256]bool
-	previous, consonantRun := edge, float32(0)
+	previousClass, consonantRun := edge, float32(0)
 	for i, b := range []byte(label) {
 		class := symbol(label, i)
 		isHexLetter := b >= 'a' && b <= 'f'
@@ -205,16 +205,16 @@ func countChars(label string) (c charStats) {
 		}
 		// The classes are ordered vowel < consonant < digit < other < edge. The larger of two different classes thus
 		// shows whether the change is between a vowel and a consonant, or between a letter and a digit.
-		if class != previous && max(class, previous) == consonant {
+		if class != previousClass && max(class, previousClass) == consonant {
 			c.vowelAlternations++
-		} else if class != previous && max(class, previous) == digit {
+		} else if class != previousClass && max(class, previousClass) == digit {
 			c.digitAlternations++
 		}
 		if !seen[b] {
 			c.distinct++
 		}
 		seen[b] = true
-		previous = class
+		previousClass = class
 		c.consonantRun = max(c.consonantRun, consonantRun)
 	}
 	return c
