@@ -12,8 +12,9 @@ const (
 	labelMax = 63
 )
 
-// dynamicDNSDomains are the domains of providers under which anyone can choose a name. The private part of the public
-// suffix list is no substitute: it also lists cloud providers, whose harmless names are all generated.
+// dynamicDNSDomains are the domains of providers under which anyone can choose a name. Split treats them as suffixes.
+// The private part of the public suffix list cannot replace this list: it also has cloud providers, whose harmless
+// names would look machine-generated.
 var dynamicDNSDomains = []string{
 	"3322.org", "chickenkiller.com", "ddns.net", "duckdns.org", "dyndns.org",
 	"dynserv.com", "dynu.com", "dynu.net", "f3322.net", "gicp.net", "hopto.org",
@@ -58,11 +59,12 @@ func (n Name) Domain() string { return strings.TrimSuffix(n.Label+"."+n.Suffix, 
 // Public reports whether the name could be registered on the internet.
 func (n Name) Public() bool {
 	top := n.Suffix[strings.LastIndexByte(n.Suffix, '.')+1:]
+	// Digits are trimmed, so "lan2" counts as "lan", and the last number of an IP address counts as "".
 	return !slices.Contains(nonPublicTLDs, strings.Trim(top, "0123456789"))
 }
 
-// IsScorable reports whether the spelling of the label is meaningful for scoring. It is not for a Chinese name in
-// Punycode, for example.
+// IsScorable reports whether the label's spelling can be scored for how machine-generated it looks. A Chinese name in
+// Punycode cannot, for example.
 func (n Name) IsScorable() bool {
 	return n.Public() && n.Label != "" && len(n.Label) <= labelMax && !strings.HasPrefix(n.Label, "xn--") &&
 		strings.Trim(n.Label, "abcdefghijklmnopqrstuvwxyz0123456789-_") == ""

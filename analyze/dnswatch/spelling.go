@@ -47,7 +47,8 @@ type Spelling struct {
 	// n-gram.
 	Surprise [3][]byte `json:"surprise"`
 	Quads    []byte    `json:"quads"` // a bit for each 4-gram that was seen
-	// Suffixes holds the frequency of each suffix: 0 for under one name in a thousand, plus 1 for each tripling.
+	// Suffixes holds how common each domain suffix is, on a logarithmic scale. The value is 0 for up to one name in a
+	// thousand, and grows by 1 each time the share triples.
 	Suffixes map[string]float32 `json:"suffixes"`
 }
 
@@ -57,6 +58,7 @@ func Learn(names []Name) Spelling {
 	// Each order of n-grams is smoothed with the order below it, beginning with the uniform distribution.
 	shorter := []float64{1.0 / symbolCount}
 	for order := range s.Surprise {
+		// Each probability is stored as a surprisal in one byte, in units of 1/stepsPerBit bits.
 		shorter = gramProbabilities(names, order+1, shorter)
 		for _, p := range shorter {
 			s.Surprise[order] = append(s.Surprise[order],
@@ -93,6 +95,7 @@ func gramProbabilities(names []Name, n int, shorter []float64) []float64 {
 		}
 	}
 	for g := range grams {
+		// g/symbolCount is the n-gram without its last symbol, and g%len(shorter) is the n-gram without its first.
 		grams[g] = (grams[g] + smoothing*shorter[g%len(shorter)]) / (contexts[g/symbolCount] + smoothing)
 	}
 	return grams

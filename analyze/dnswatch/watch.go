@@ -41,9 +41,9 @@ type scored struct {
 	score float64
 }
 
-// Add records a name, unless it is a repeat or cannot be scored, as with a private or Punycode name. Batch is the
-// number of domains that are averaged. Add reports whether the last Batch distinct domains look generated, and returns
-// the one with the highest score.
+// Add records a name, unless it is a repeat or cannot be scored, as with a private or Punycode name. It then averages
+// the scores of the most recent distinct domains; the constant Batch gives their number. Add reports whether that
+// average indicates generated names, and returns the domain with the highest score.
 func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool) {
 	if !n.IsScorable() || !g.seen.add(n.Domain()) {
 		return worst, false
@@ -64,8 +64,8 @@ func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool)
 	return top.name, sum/Batch > m.FailedBatchThreshold()
 }
 
-// A tunnel is reported at this many bytes in this many messages. The count drains over time like a leaky bucket, to
-// allow for the random-looking host names of cloud services.
+// A tunnel is reported once both tunnelBytes and tunnelMessages are reached. The byte count drains over time like a
+// leaky bucket, so that the random-looking host names of cloud services do not add up to a tunnel.
 const (
 	tunnelBytes        = 2048
 	tunnelMessages     = 20
@@ -114,7 +114,7 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 }
 
 // isEncoded reports whether a long label looks like encoded data rather than words: it is hexadecimal, or is less
-// likely under the trigram model than random letters.
+// likely than random letters under the trigram model (n-grams of length 3).
 func (m *Model) isEncoded(label string) bool {
 	return len(label) >= encodedMin &&
 		(m.meanSurprisal(label, 3) > randomLetterBits || strings.Trim(label, "0123456789abcdef") == "")
@@ -182,8 +182,8 @@ type Forgery struct {
 	first []netip.Addr
 }
 
-// Add records a response. If it shares no network with the response just before it, Add reports a forgery and returns
-// an address from that earlier response.
+// Add records a response. It compares each response with the first one that arrived within the time Race. If the two
+// share no network, Add reports a forgery and returns an address from the first response.
 func (f *Forgery) Add(at time.Time, addresses []netip.Addr) (earlier netip.Addr, found bool) {
 	if len(addresses) == 0 {
 		return earlier, false
