@@ -31,10 +31,12 @@ func (l Lists) All() (names []string) {
 
 // Corpus holds the partitions of the names.
 type Corpus struct {
-	// Benign names are partitioned by their registered label: 55%, 20% and 25%.
+	// Train, Calibrate and Test hold 55%, 20% and 25% of the benign names. A hash of the registered label ("example" in
+	// www.example.com) selects the partition.
 	Train, Calibrate, Test Lists
-	// Malware families are never split. Those that join dictionary words are kept separately, and every third of the
-	// others, in alphabetical order, is left out of training.
+	// Trained, LeftOut and Dictionary hold the malware families, which are never split. Dictionary has the families
+	// that build names from dictionary words. Of the other families, every third in alphabetical order goes to LeftOut
+	// and is not used for training. The rest go to Trained.
 	Trained, LeftOut, Dictionary Lists
 }
 
@@ -74,6 +76,7 @@ func Read(path string) (*Corpus, error) {
 	return c, nil
 }
 
+// partitionFor returns the partition for a row of the CSV file, or nil if its label is neither dga nor benign.
 func (c *Corpus) partitionFor(name, label, source string) Lists {
 	switch percentile := crc32.ChecksumIEEE([]byte(dnswatch.Split(name).Label)) % 100; {
 	case label == "dga" && slices.Contains([]string{"gozi", "nymaim2", "suppobox"}, source):
