@@ -1,6 +1,6 @@
-// Command train builds the model of generated names; run it with `make model`. Features are computed by the same code
-// that later scores names, and only the boosting is left to XGBoost. Training never uses the test partition of the
-// corpus or the families that are left out.
+// Command train builds the model that detects algorithmically generated domain names; run it with `make model`.
+// Features are computed by the same code that later scores names, and only the boosting is left to XGBoost. Training
+// never uses the test partition of the corpus, or the malware families that are held out for evaluation.
 package main
 
 import (
@@ -31,8 +31,8 @@ const (
 	// familyWeight caps the weight of a family, in names, so that a large family does not dominate.
 	familyWeight   = 400
 	syntheticNames = 1500 // per generation method
-	// The thresholds are calibrated for these false-positive rates. They are below the promised 0.5 %, which must also
-	// hold for other names.
+	// The thresholds are calibrated for these false-positive rates. They are lower than the documented rate of 0.5 %,
+	// because that rate must also hold for names outside the calibration set.
 	nameFalsePositiveRate, batchFalsePositiveRate = 0.0035, 0.001
 )
 
@@ -97,7 +97,8 @@ func readWords(path string) (words []dnswatch.Name, err error) {
 	return words, err
 }
 
-// distinct keeps one name for each label. It chooses at random, because the first would always have the same suffix.
+// distinct keeps one name for each registered label, such as "example" in example.com. It chooses among the names at
+// random, because always taking the first would favour one suffix.
 func distinct(names []string) (list []dnswatch.Name) {
 	seen := map[string]bool{}
 	for _, i := range rand.New(rand.NewPCG(1, 1)).Perm(len(names)) {
@@ -109,8 +110,9 @@ func distinct(names []string) (list []dnswatch.Name) {
 	return list
 }
 
-// syntheticFamilies generates families with simple random methods, at all lengths and with the suffixes of others. Real
-// families leave gaps that the trees would learn as harmless.
+// syntheticFamilies generates artificial malware families with simple random methods. Their names have all lengths, and
+// take their suffixes from the names in others. The real families do not cover every length and suffix, and the trees
+// would learn the missing combinations as harmless.
 func syntheticFamilies(others []dnswatch.Name) (families [][]dnswatch.Name) {
 	const vowels, consonants, digits = "aeiouy", "bcdfghjklmnpqrstvwxz", "0123456789"
 	rng := rand.New(rand.NewPCG(1, 1))
@@ -133,8 +135,9 @@ func syntheticFamilies(others []dnswatch.Name) (families [][]dnswatch.Name) {
 	return families
 }
 
-// trainingRows returns rows of label, weight and features. Each name is measured with a Spelling that was learnt
-// without it, as an unseen name will be.
+// trainingRows returns one row for each name: its class label, its weight and its features. Features are measured with
+// a Spelling, an n-gram model of benign names. Each name is measured with a Spelling that was learnt without that name,
+// as is the case for unseen names in production.
 func trainingRows(benign, words []dnswatch.Name, families [][]dnswatch.Name) (rows [][]float32) {
 	for fold := range folds {
 		rest := slices.Clone(words)
