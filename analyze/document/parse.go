@@ -23,14 +23,14 @@ var errTooDeep = fmt.Errorf("%w: nested deeper than %d levels", ErrTooLarge, dep
 
 // attach adds a new child to parent. The parsers call checkValueLimit after each step.
 func (f *File) attach(parent *Node, name, text string, s shape) *Node {
-	f.values++
+	f.valueCount++
 	n := &Node{Name: name, text: text, shape: s}
 	parent.children = append(parent.children, n)
 	return n
 }
 
 func (f *File) checkValueLimit() error {
-	if f.values > f.limits.Values {
+	if f.valueCount > f.limits.Values {
 		return fmt.Errorf("%w: more than %d values; export it in parts", ErrTooLarge, f.limits.Values)
 	}
 	return nil

@@ -14,8 +14,8 @@ func Decode(raw []byte) (decoded []byte, encoding string, err error) { return te
 // PlainText is like Decode, for parsers that report the position of an invalid byte themselves. Input that is valid in
 // none of the encodings keeps its bytes.
 func PlainText(raw []byte) []byte {
-	decoded, _, bad := text.Convert(raw)
-	if bad > 0 {
+	decoded, _, invalidChars := text.Convert(raw)
+	if invalidChars > 0 {
 		decoded = bytes.TrimPrefix(raw, []byte("\ufeff"))
 	}
 	return text.NormalizeLineEnds(decoded)

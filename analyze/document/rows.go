@@ -26,9 +26,9 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 		source = table.OpenText(f.Text, f.Encoding)
 	}
 	root := &Node{shape: shapeList}
-	valuesBefore := f.values
+	valueCountBefore := f.valueCount
 	var chosenHeader Header
-	f.values = 0
+	f.valueCount = 0
 	summary, err := source.Scan(table.Scanner{
 		Options: table.Options{Fields: f.Fields, Mapping: f.Mapping, RowsMax: f.RowsMax},
 		IsHeader: func(headings []string) bool {
@@ -49,7 +49,7 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	})
 	f.Summary = &summary
 	if errors.Is(err, table.ErrNoHeader) {
-		f.values = valuesBefore
+		f.valueCount = valueCountBefore
 		return false, nil
 	} else if err != nil {
 		return chosenHeader != nil, err

@@ -44,7 +44,7 @@ type File struct {
 	Summary *table.Summary // set by Table; if that found no header, it has the columns of the likeliest row
 
 	limits      Limits
-	values      int
+	valueCount  int
 	workbook    *table.Source
 	incomplete  bool
 	unreadParts Losses
