@@ -6,9 +6,11 @@ import (
 	"fengsui/analyze/document/internal/text"
 )
 
-// Decode returns a file as an editor may have saved it (with a byte order mark, as UTF-16 or GB 18030, with CRLF or CR)
-// as UTF-8 with LF, and the name of its encoding. Lines keep their numbers. The error names the cause: another format,
-// or the line of a byte that cannot be read.
+// Decode converts a text file to UTF-8 with LF line ends, and also returns the name of its original encoding. It
+// accepts the forms in which an editor may save a file: with a byte order mark, as UTF-16 or GB 18030, and with CRLF or
+// CR line ends. Lines keep their numbers.
+//
+// The error either says that the file has another format, or gives the line of a byte that cannot be decoded.
 func Decode(raw []byte) (decoded []byte, encoding string, err error) { return text.Decode(raw) }
 
 // PlainText is like Decode, for parsers that report the position of an invalid byte themselves. Input that is valid in

@@ -11,15 +11,17 @@ import (
 // Header holds the names of a table's columns.
 type Header []string
 
-// Has reports whether one of names, joined by "|", is a column.
+// Has reports whether the header has a column with one of the given names. names is a list separated by "|".
 func (h Header) Has(names string) bool {
 	return slices.ContainsFunc(h, func(column string) bool { return NameMatches(column, names) })
 }
 
-// Table reads the file with package table and sets Root to the list of its rows. Each sheet is read from the first line
-// that isHeader accepts, which may be a comment line. Table reports whether it found such a header. If it did, it calls
-// isHeader once more at the end, with the header that it chose. A row that may have been misread is kept, but without
-// cells that hold spreadsheet errors, and is counted in Losses.
+// Table reads the file with package table and sets Root to the list of its rows. It reports whether it found a header.
+//
+// Each sheet is read from the first line that isHeader accepts, which may be a comment line. If a header was found,
+// Table calls isHeader once more at the end, with the header that it chose.
+//
+// A row that may have been misread is kept and counted in Losses. Its cells that hold spreadsheet errors are left out.
 func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	source := f.workbook
 	if source == nil {
@@ -28,13 +30,14 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	root := &Node{shape: shapeList}
 	valueCountBefore := f.valueCount
 	var chosenHeader Header
+	// f.values counts the nodes of the tree against a limit. The rows will replace the tree, so the count starts again.
 	f.valueCount = 0
 	summary, err := source.Scan(table.Scanner{
 		Options: table.Options{Fields: f.Fields, Mapping: f.Mapping, RowsMax: f.RowsMax},
 		IsHeader: func(headings []string) bool {
 			ok := isHeader(headings)
-			// Remember the first accepted header or, in a text file, the widest. The headings of the first row replace
-			// it below.
+			// Remember the first accepted header or, in a text file, the widest. This is only the fallback for a table
+			// without rows: otherwise the headings of the first row are used.
 			widerInTextFile := f.workbook == nil && len(headings) > len(chosenHeader)
 			if ok && (chosenHeader == nil || widerInTextFile) {
 				chosenHeader = headings
@@ -99,8 +102,7 @@ func (f *File) recordLoss(what, reason, example string) {
 	f.unreadParts.Add(what, reason, example)
 }
 
-// UnreadParts returns the losses for which the file is not complete: rows, sheets and characters that could not be
-// read.
+// UnreadParts returns the losses that make Complete return false: rows, sheets and characters that could not be read.
 func (f *File) UnreadParts() []Loss { return f.unreadParts.List() }
 
 // Complete reports whether no row, sheet or character of the file was lost or may be misread. It does not cover values

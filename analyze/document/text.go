@@ -15,7 +15,7 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// Limits are the size limits for one file.
+// Limits are the size limits for one file. Values limits the number of values that are parsed from it.
 type Limits struct {
 	Bytes  int64 // after decompression
 	Values int
@@ -28,7 +28,7 @@ func UntrustedLimits() Limits { return Limits{Bytes: 256 << 20, Values: 5_000_00
 // ErrTooLarge is the error for input that exceeds a limit.
 var ErrTooLarge = table.ErrTooLarge
 
-// File is a text in UTF-8 and, for JSON and XML, its tree.
+// File is a text in UTF-8 and, for JSON and XML, its tree. Its Losses count the data that was not imported, by kind.
 type File struct {
 	Syntax   Syntax
 	Encoding string // original encoding; "XLSX" for a workbook, whose Text is its cells as CSV
@@ -36,16 +36,18 @@ type File struct {
 	Root     *Node // JSON: the list of top-level values; XML: the parent of the root element; otherwise nil, see Table
 	Losses   Losses
 
-	// These fields configure Table. Mapping renames headings, Fields only describe the columns in Summary, and a
-	// RowsMax of 0 means no limit.
+	// These fields configure the method Table, which reads the file as rows and columns. Fields lists the expected
+	// columns, and is used only to describe the columns in Summary. Mapping renames headings. RowsMax limits the rows;
+	// 0 means no limit.
 	Fields  []table.Field
 	Mapping table.Mapping
 	RowsMax int
-	Summary *table.Summary // set by Table; if that found no header, it has the columns of the likeliest row
+	Summary *table.Summary // set by Table; without a header row, it has the columns of the likeliest one
 
-	limits      Limits
-	valueCount  int
-	workbook    *table.Source
+	limits     Limits
+	valueCount int
+	workbook   *table.Source
+	// incomplete is set if rows, sheets or characters could not be read. unreadParts holds just those losses.
 	incomplete  bool
 	unreadParts Losses
 }
@@ -88,11 +90,13 @@ func ReadText(r io.Reader, limits Limits) (*File, error) {
 // Parse is the second half of Read: it builds the tree of a JSON or XML file.
 func (f *File) Parse() (err error) {
 	switch start := bytes.TrimSpace(f.Text); {
+	// A workbook is a table, and has no tree.
 	case f.workbook != nil:
 	case opensJSON.Match(start):
 		f.Syntax, err = JSON, f.parseJSON()
 	case bytes.HasPrefix(start, []byte("<")):
 		f.Syntax, err = XML, f.parseXML()
+	// A zero byte near the start indicates a binary file.
 	case bytes.IndexByte(start[:min(len(start), 512)], 0) >= 0:
 		err = errors.New("this is not text: save it as text, CSV or XLSX")
 	}
@@ -147,7 +151,8 @@ func sizeOf(r io.Reader) int64 {
 	return 0
 }
 
-// decode unpacks a workbook, or converts a text.
+// decode sets f.Text and f.Encoding from the raw bytes. It renders a workbook as CSV, and converts any other text to
+// UTF-8.
 func (f *File) decode(raw []byte) (err error) {
 	if table.IsWorkbook(raw) {
 		f.workbook, err = table.Open(raw, cmp.Or(f.limits.Rows, f.limits.Values))
@@ -168,6 +173,7 @@ func (f *File) decode(raw []byte) (err error) {
 		f.Losses.add(loss)
 		f.unreadParts.add(loss)
 	}
+	// Line ends are normalized only in plain text, not in JSON or XML.
 	if start := bytes.TrimSpace(f.Text); !opensJSON.Match(start) && !bytes.HasPrefix(start, []byte("<")) {
 		f.Text = text.NormalizeLineEnds(f.Text)
 	}

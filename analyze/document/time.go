@@ -73,7 +73,8 @@ func parseCalendarTime(s string, zone *time.Location) (time.Time, bool) {
 	if !ok {
 		return time.Time{}, false
 	}
-	// Package time keeps the name, but reads the clock as UTC.
+	// For a zone name that it does not know, package time keeps the name but treats the time of day as UTC. Take that
+	// time of day and place it in the named zone.
 	name, _ := t.Zone()
 	clock := t.UTC()
 	zone = lookUpZone(name, zone)
