@@ -21,7 +21,8 @@ const (
 	sampleBytes   = 4 << 10
 )
 
-// Decode returns a text file as UTF-8 with LF, and the name of the encoding that it had. Lines keep their numbers.
+// Decode converts a text file to UTF-8 with LF line ends, and also returns the name of its original encoding. The
+// conversion does not change line numbers.
 func Decode(raw []byte) (text []byte, name string, err error) {
 	if err := CheckIsText(raw); err != nil {
 		return nil, "", err

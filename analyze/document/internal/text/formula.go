@@ -18,7 +18,9 @@ func UnescapeFormula(cell string) string {
 	return cell
 }
 
-// isFormula ignores leading apostrophes, so that UnescapeFormula removes exactly the one that EscapeFormula added.
+// isFormula reports whether a spreadsheet might run cell as a formula. It ignores leading apostrophes, so a cell that
+// already begins with one is escaped again, and UnescapeFormula removes exactly the apostrophe that EscapeFormula
+// added.
 func isFormula(cell string) bool {
 	cell = strings.TrimLeft(cell, "'")
 	if strings.IndexAny(cell, "\t\r") == 0 {
