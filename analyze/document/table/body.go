@@ -146,7 +146,7 @@ func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 	row := Row{
 		Sheet:        sheet,
 		Number:       r.number,
-		Fault:        r.fault,
+		Fault:        r.parseError,
 		Headings:     l.renamed,
 		Cells:        r.cells,
 		fieldColumns: l.fieldColumns,

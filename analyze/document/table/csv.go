@@ -20,36 +20,36 @@ const QuoteFault = "a quote is out of place, so cells or rows may have run toget
 
 // csvReader differs from encoding/csv in that a stray quote spoils only one row, not the following ones.
 type csvReader struct {
-	rest      string
-	separator string
-	comments  bool // a line that begins with # is a comment, whatever quotes it has
-	width     int  // number of headings, once they are known
-	number    int
-	retries   int
-	err       error
+	rest          string
+	separator     string
+	allowComments bool // a line that begins with # is a comment, whatever quotes it has
+	width         int  // number of headings, once they are known
+	rowNumber     int
+	retries       int
+	err           error
 }
 
 func (c *csvReader) next() (record, bool) {
 	if c.rest == "" || c.err != nil {
 		return record{}, false
 	}
-	c.number++
+	c.rowNumber++
 	line, after, ended := strings.Cut(c.rest, "\n")
 	if len(line) > cellsMax && strings.Count(line, c.separator) > cellsMax {
-		c.err = fmt.Errorf("%w: row %d has more than %d fields", ErrTooLarge, c.number, cellsMax)
+		c.err = fmt.Errorf("%w: row %d has more than %d fields", ErrTooLarge, c.rowNumber, cellsMax)
 		return record{}, false
 	}
-	r := record{number: c.number, unterminated: !ended}
+	r := record{number: c.rowNumber, unterminated: !ended}
 	switch {
-	case c.comments && strings.HasPrefix(line, "#") && !IsErrorValue(strings.SplitN(line, c.separator, 2)[0]):
+	case c.allowComments && strings.HasPrefix(line, "#") && !IsErrorValue(strings.SplitN(line, c.separator, 2)[0]):
 		r.comment = true
 		r.cells, _, _ = c.split(strings.TrimLeft(line, "# "), true)
 		// A comment near the top that is followed by rows may hold their headings.
-		r.aboveRows = c.number <= titlesMax && c.beginsWithRow(after)
+		r.precedesRows = c.rowNumber <= maxTitleRows && c.beginsWithRow(after)
 	case !strings.Contains(line, `"`):
 		r.cells = strings.Split(line, c.separator)
 	default:
-		r.cells, after, r.fault = c.readQuoted(line, after)
+		r.cells, after, r.parseError = c.readQuoted(line, after)
 		r.unterminated = after == "" && !strings.HasSuffix(c.rest, "\n")
 	}
 	c.rest = after

@@ -12,16 +12,16 @@ import (
 	"fengsui/analyze/document/internal/text"
 )
 
-// titlesMax is the maximum number of rows above the headings.
-const titlesMax = 100
+// maxTitleRows is the maximum number of rows above the headings.
+const maxTitleRows = 100
 
 // record is a raw row of the file, of any kind.
 type record struct {
 	number       int
 	cells        []string
-	fault        string
+	parseError   string
 	comment      bool
-	aboveRows    bool // a comment that is followed by rows, so it may hold their headings
+	precedesRows bool // a comment that is followed by rows, so it may hold their headings
 	unterminated bool // the last row, without a line end
 }
 
@@ -143,7 +143,7 @@ func (s *Source) Scan(scanner Scanner, row func(Row) error) (Summary, error) {
 func (sc *scan) readCSV(all string) error {
 	var best sheetStart
 	for _, separator := range separators {
-		in := &csvReader{rest: all, separator: separator, comments: sc.IsHeader != nil}
+		in := &csvReader{rest: all, separator: separator, allowComments: sc.IsHeader != nil}
 		found := sc.findHeadings(in.next)
 		if in.err != nil {
 			return in.err
@@ -158,7 +158,7 @@ func (sc *scan) readCSV(all string) error {
 		return sc.noHeaderError(best)
 	}
 	// Read the file again with the chosen separator, because the row width, now known, helps to detect stray quotes.
-	in := &csvReader{rest: all, separator: best.csv.separator, comments: best.csv.comments}
+	in := &csvReader{rest: all, separator: best.csv.separator, allowComments: best.csv.allowComments}
 	for range best.lastHeadingRow {
 		in.next()
 	}
@@ -218,12 +218,12 @@ func (sc *scan) isSameTable(s, best sheetStart) bool {
 	if sc.IsHeader != nil {
 		return true
 	}
-	has, _ := sc.vocab.assignColumns(s.headings) // ties are refused when the rows are read
-	wanted, _ := sc.vocab.assignColumns(best.headings)
+	sheetColumns, _ := sc.vocab.assignColumns(s.headings) // ties are refused when the rows are read
+	bestColumns, _ := sc.vocab.assignColumns(best.headings)
 	required := 0
 	for _, f := range sc.Fields {
-		if _, ok := wanted[f.Name]; ok && f.Required {
-			if _, ok := has[f.Name]; !ok {
+		if _, ok := bestColumns[f.Name]; ok && f.Required {
+			if _, ok := sheetColumns[f.Name]; !ok {
 				return false
 			}
 			required++
@@ -255,7 +255,7 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 	var leadingRows []record
 	var best sheetStart
 	bodyStart, widest := 0, 0
-	for len(leadingRows) <= titlesMax {
+	for len(leadingRows) <= maxTitleRows {
 		r, ok := next()
 		if !ok {
 			break
@@ -300,8 +300,8 @@ func (sc *scan) scoreHeadings(leadingRows []record) (score int, headings []strin
 		// A single cell is not a heading row if it is a comment, or if it contains a separator and so was split with
 		// the wrong one.
 		singleCell := len(r.cells) == 1 && (r.comment || strings.ContainsAny(r.cells[0], ",;\t|，"))
-		ordinaryComment := r.comment && !r.aboveRows
-		if r.fault != "" || singleCell || ordinaryComment || !sc.IsHeader(sc.rename(r.cells)) {
+		ordinaryComment := r.comment && !r.precedesRows
+		if r.parseError != "" || singleCell || ordinaryComment || !sc.IsHeader(sc.rename(r.cells)) {
 			return 0, nil, 0
 		}
 		return 1, r.cells, 1
