@@ -43,7 +43,8 @@ func (sc *scan) newLayout(headings []string) *layout {
 		summaryColumns: make([]int, len(named)),
 	}
 	l.fieldColumns, l.ambiguityErr = sc.vocab.assignColumns(named)
-	// IsHeader is set if the caller recognizes the heading row itself.
+	// A caller that sets IsHeader recognizes the heading row itself and chooses its own columns. Two columns that match
+	// the same field are then no error.
 	if sc.IsHeader != nil {
 		l.ambiguityErr = nil
 	}
@@ -194,8 +195,9 @@ func tooManyRows(limit int) error {
 	return fmt.Errorf("%w: it has more than %d rows; split it", ErrTooLarge, limit)
 }
 
-// callerReadsColumn reports whether the caller uses a column. It uses those that map to a field. A caller that sets
-// IsHeader uses every column that is not left out.
+// callerReadsColumn reports whether the caller uses a column. Every caller uses the columns that map to a field. A
+// caller that sets IsHeader also uses all other columns, except those that its column mapping excludes, which are
+// renamed to LeftOut.
 func (sc *scan) callerReadsColumn(l *layout, column int) bool {
 	if l.fields[column] != "" {
 		return true

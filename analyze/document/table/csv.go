@@ -15,7 +15,8 @@ const (
 	retriesMax = 1000
 )
 
-// QuoteFault is the Row.Fault, the reason to distrust a row, for a quote that is not closed or that closes too early.
+// QuoteFault is the value of Row.Fault for a row with a quote that is not closed, or that closes too early. Such a row
+// may have been read incorrectly.
 const QuoteFault = "a quote is out of place, so cells or rows may have run together"
 
 // csvReader differs from encoding/csv in that a stray quote spoils only one row, not the following ones.
@@ -41,6 +42,7 @@ func (c *csvReader) next() (record, bool) {
 	}
 	r := record{number: c.rowNumber, unterminated: !ended}
 	switch {
+	// A line that begins with a formula error such as #N/A is a row, not a comment.
 	case c.allowComments && strings.HasPrefix(line, "#") && !IsErrorValue(strings.SplitN(line, c.separator, 2)[0]):
 		r.comment = true
 		r.cells, _, _ = c.split(strings.TrimLeft(line, "# "), true)
@@ -71,7 +73,8 @@ func (c *csvReader) beginsWithRow(s string) bool {
 
 // readQuoted reads a record that contains quotes. line is its first line, and after is the text that follows that line.
 // It tries four readings in order: strict quoting, lazy quoting within the line, lazy quoting across lines, and
-// splitting at every separator. The last two report QuoteFault.
+// splitting at every separator. The last two report QuoteFault. Lazy quoting treats a stray quote inside a quoted cell
+// as text.
 func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault string) {
 	cells, rest, ok := c.split(c.rest, false)
 	// Accept the strict reading if it stays within the line, or if the lines that it spans do not look like separate
@@ -80,11 +83,12 @@ func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault 
 		return cells, rest, ""
 	}
 	cells, _, ok = c.split(line, true)
-	if ok && len(cells) == c.width { // "a "b" c": only one reading fits the headings
+	if ok && len(cells) == c.width { // as in "a "b" c"; the number of cells confirms this reading
 		return cells, after, ""
 	}
 	c.retries++
 	if c.retries <= retriesMax && !c.looksLikeTwoRows(line, after) {
+		// The result is used only if the remaining input fits within this limit. Otherwise rest would be incomplete.
 		cells, rest, ok = c.split(c.rest[:min(len(c.rest), 8*CellBytesMax)], true)
 		if ok && len(cells) == c.width && len(c.rest) <= 8*CellBytesMax {
 			return cells, rest, QuoteFault
@@ -164,6 +168,7 @@ func normalizeCell(cell string) string {
 	if len(cell) > 3 && strings.HasPrefix(cell, `="`) {
 		inner, wrapped = strings.CutSuffix(cell[2:], `"`)
 	}
+	// Unwrap only text that looks like a number, a date or an ID number, which may end in X.
 	if wrapped && inner != "" && inner[0] >= '0' && inner[0] <= '9' && strings.Trim(inner, "0123456789Xx-./: ") == "" {
 		return inner
 	}

@@ -12,7 +12,7 @@ import (
 	"fengsui/analyze/document/internal/text"
 )
 
-// maxTitleRows is the maximum number of rows above the headings.
+// maxTitleRows is the maximum number of title rows, the rows above the headings.
 const maxTitleRows = 100
 
 // record is a raw row of the file, of any kind.
@@ -21,7 +21,7 @@ type record struct {
 	cells        []string
 	parseError   string
 	comment      bool
-	precedesRows bool // a comment that is followed by rows, so it may hold their headings
+	precedesRows bool // the row is a comment that is followed by data rows, so it may hold their headings
 	unterminated bool // the last row, without a line end
 }
 
@@ -90,9 +90,12 @@ func (s *Source) Text() []byte {
 type Scanner struct {
 	Options // a RowsMax of 0 means no limit
 
-	// IsHeader is set for tables that a program exported. The first row that it accepts holds the headings, which may
-	// be in a comment, and other lines that begin with # are comments. Headings are renamed by Mapping, and Fields only
-	// describe them. If IsHeader is nil, the headings are the row that names the most Fields.
+	// IsHeader selects how the headings are found. If it is nil, the headings are the row that names the largest number
+	// of Fields.
+	//
+	// It is set for tables that a program exported. The headings are then the first row that IsHeader accepts, even if
+	// that row is a comment. Other lines that begin with # are comments. In this mode, Mapping renames the headings,
+	// and Fields are used only to describe the columns.
 	IsHeader func(headings []string) bool
 }
 
@@ -218,7 +221,7 @@ func (sc *scan) isSameTable(s, best sheetStart) bool {
 	if sc.IsHeader != nil {
 		return true
 	}
-	sheetColumns, _ := sc.vocab.assignColumns(s.headings) // ties are refused when the rows are read
+	sheetColumns, _ := sc.vocab.assignColumns(s.headings) // An error about ambiguous columns is reported later, when the rows are read.
 	bestColumns, _ := sc.vocab.assignColumns(best.headings)
 	required := 0
 	for _, f := range sc.Fields {
@@ -229,8 +232,8 @@ func (sc *scan) isSameTable(s, best sheetStart) bool {
 			required++
 		}
 	}
-	// The sheet has all the required columns of best. It must have two of them, or name at least half as many fields as
-	// best.
+	// At this point the sheet has every required column that best has. That is enough if there are at least two such
+	// columns. Otherwise the sheet must name at least half as many fields as best.
 	return required > 1 || 2*s.score >= best.score
 }
 
@@ -277,9 +280,9 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 			best.headings = r.cells
 			widest = r.nonEmptyCells()
 		}
-		// The search ends at the first row that IsHeader accepts. Without IsHeader, it ends once the best row names
-		// more than two fields, consists mostly of them, and has a data row below it. A later, wider row would begin a
-		// second table.
+		// Decide whether to stop searching. With IsHeader, the search ends at the first row that it accepts. Without
+		// IsHeader, the search ends at a data row, provided that the best row so far names more than two fields and
+		// that most of its cells name fields. Searching on could find the wider headings of a second table.
 		if sc.IsHeader != nil && best.score > 0 {
 			break
 		}

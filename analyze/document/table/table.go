@@ -111,9 +111,11 @@ func Place(sheet string, row int) string {
 	return fmt.Sprintf("sheet %s, row %d", sheet, row)
 }
 
-// Read reads a table by its fields. A missing Required column is left to the caller, so that a preview can show the
-// columns for mapping. With ErrNoHeader it also returns a Table without rows, whose Summary has the columns of the
-// likeliest row.
+// Read reads a table, and matches its columns to o.Fields. It does not check that the Required fields have a column.
+// That is left to the caller, so that a preview can show the columns for the user to map.
+//
+// With ErrNoHeader, Read also returns a Table without rows. Its Summary has the columns of the row that most resembles
+// headings.
 func Read(data []byte, o Options) (*Table, error) {
 	if len(data) > BytesMax {
 		return nil, fmt.Errorf("%w: the file has more than %d MiB; split it", ErrTooLarge, BytesMax>>20)
@@ -132,6 +134,7 @@ func Read(data []byte, o Options) (*Table, error) {
 				return fmt.Errorf("%w: %s, column %s has more than %d KiB", ErrTooLarge, r.Place(), columnName(i),
 					CellBytesMax>>10)
 			}
+			// The file is CSV, not a workbook. Undo the escaping that keeps exported cells from being run as formulas.
 			if source.sheets == nil {
 				r.Cells[i] = text.UnescapeFormula(cell)
 			}

@@ -18,7 +18,9 @@ const (
 	UnpackedMax  = 64 << 20 // all parts together, and the text of all cells
 	SheetsMax    = 200
 	partBytesMax = 4 << 20 // of each part that excelize decodes entirely into memory, such as styles
-	tagsMax      = 4_000_000
+	// tagsMax limits the XML tags in the table of shared strings. A plain string takes four tags, so this allows a
+	// million strings.
+	tagsMax = 4_000_000
 )
 
 var errDamaged = errors.New("the workbook is damaged: open it in a spreadsheet and save it again")
@@ -98,6 +100,7 @@ func checkParts(data []byte) error {
 
 const sharedStrings = "xl/sharedstrings.xml"
 
+// workbook is an XLSX file that is being read. The file is a zip archive, and its entries are called parts.
 type workbook struct {
 	file              *excelize.File
 	formats           map[int]numberFormat // by style
@@ -219,14 +222,15 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 	return records, nil
 }
 
-// mergedCell is a cell that spans the rows from first to last. Merges across columns are not filled, because they are
-// titles or notes.
+// mergedCell is a cell that spans the rows from first to last. Its text is copied into each of those rows. A cell that
+// is merged across columns is not copied to those columns, because it is a title or a note.
 type mergedCell struct {
 	column, first, last int
 	text                string
 }
 
-// fillMerged copies merged cells into a row, and returns those that continue below it.
+// fillMerged copies the text of openMerges, the merged cells that span this row, into the row's cells. It returns the
+// cells, and the merged cells that continue below the row.
 func fillMerged(cells []string, rowNumber int, openMerges []mergedCell) ([]string, []mergedCell) {
 	for i, m := range openMerges {
 		switch {
@@ -238,5 +242,5 @@ func fillMerged(cells []string, rowNumber int, openMerges []mergedCell) ([]strin
 		}
 	}
 	openMerges = slices.DeleteFunc(openMerges, func(m mergedCell) bool { return m.last <= rowNumber })
-	return cells, openMerges[:min(len(openMerges), ColumnsMax)] // more than one per column would overlap
+	return cells, openMerges[:min(len(openMerges), ColumnsMax)] // any further merges would overlap
 }

@@ -15,9 +15,10 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// The row stream of excelize ends silently at damaged XML, returns an empty cell for a missing shared string, and
-// reports neither styles nor merged cells. Its other reader holds a whole sheet in memory. So each sheet is first
-// surveyed here, in one pass that keeps little state.
+// This file surveys each sheet, in one pass that keeps little state, before excelize reads the rows. The survey makes
+// up for gaps in the streaming reader of excelize. That reader ends silently at damaged XML, returns an empty cell for
+// a missing shared string, and reports neither styles nor merged cells. The other reader of excelize is no alternative,
+// because it holds a whole sheet in memory.
 
 // notCalculated is the placeholder for a formula that no spreadsheet has calculated, as in files that scripts write.
 const notCalculated = "#FORMULA!"
@@ -55,7 +56,8 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// walk calls each for every token of a part, which must be well-formed XML.
+// walk calls the function each for every token of a part, which is one XML file of the workbook's archive. It returns
+// errDamaged if the XML is malformed or nested too deeply.
 func walk(part []byte, each func(xml.Token) error) error {
 	const depthMax = 32
 	in := xml.NewDecoder(bytes.NewReader(part))
@@ -99,6 +101,8 @@ func countSharedStrings(part []byte) (count int, err error) {
 	return count, err
 }
 
+// survey validates the XML of a sheet, and collects its merged cells and displayed texts. The elements v and t hold a
+// cell's value or text.
 func (w *workbook) survey(part []byte) (survey, error) {
 	s := survey{displayed: map[position]string{}, merged: map[int][]mergedCell{}}
 	var c cell
@@ -130,7 +134,7 @@ func (s *survey) startElement(e xml.StartElement, c *cell) error {
 	case "row":
 		number := c.at.row + 1
 		if ref := attribute(e, "r"); ref != "" {
-			number, _ = strconv.Atoi(ref) // 0 is refused below
+			number, _ = strconv.Atoi(ref) // an invalid number gives 0, which is refused below
 		}
 		if number <= c.at.row {
 			return errDamaged
@@ -145,12 +149,13 @@ func (s *survey) startElement(e xml.StartElement, c *cell) error {
 			}
 			at.column = column - 1
 		}
-		style, _ := strconv.Atoi(attribute(e, "s")) // without one it is 0
+		style, _ := strconv.Atoi(attribute(e, "s")) // a cell without a style attribute has style 0
 		*c = cell{at: at, kind: attribute(e, "t"), style: style, value: c.value[:0]}
 	case "f":
 		c.formula = true
 	case "v", "is":
 		c.hasValue = true
+	// Only merges that span several rows are recorded, and only by their first column.
 	case "mergeCell":
 		from, to, _ := strings.Cut(attribute(e, "ref"), ":")
 		column, first, err := excelize.CellNameToCoordinates(from)
@@ -167,6 +172,7 @@ func (s *survey) startElement(e xml.StartElement, c *cell) error {
 // are "s" (shared string), "b" (boolean), "n" or empty (number), and "str" (text result of a formula).
 func (w *workbook) endCell(s *survey, c *cell) error {
 	switch {
+	// An empty cell needs no checks.
 	case len(c.value) == 0 && !c.formula:
 	case c.at.column >= ColumnsMax:
 		return fmt.Errorf("%w: row %d has more than %d columns", ErrTooLarge, c.at.row, ColumnsMax)
@@ -194,7 +200,7 @@ func (w *workbook) endCell(s *survey, c *cell) error {
 // date's year if the format hides it.
 type numberFormat struct {
 	date   bool
-	digits int // of a format like 000000, which shows leading zeros
+	digits int // minimum number of digits, for a format like 000000 that shows leading zeros
 }
 
 // literal matches the literal text in a number format.
