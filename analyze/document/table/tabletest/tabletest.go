@@ -1,5 +1,5 @@
-// Package tabletest writes a clean sample in the many forms in which office software saves it, for the seeded tests of
-// importers.
+// Package tabletest generates files for the tests of importers. It writes sample data in the many forms in which office
+// software saves it. A seed selects the variations, so that a test is repeatable.
 package tabletest
 
 import (
@@ -19,7 +19,7 @@ import (
 
 // Options specify which optional variations preserve a table's meaning. All other variations always do.
 type Options struct {
-	Fields []table.Field // headings may be replaced by another of their field, the Name or ZH
+	Fields []table.Field // a heading that is the Name or ZH (Chinese name) of one of these fields may be replaced by the other
 	Folded []int         // columns that may be written in full-width characters, or with invisible marks
 	Dates  []int         // columns of dates like 2026-01-05, which may be written in other ways
 	NoXLSX bool
@@ -34,7 +34,7 @@ func newWriter(seed uint64) *writer {
 	return &writer{Rand: rand.New(rand.NewPCG(seed, 25))} //nolint:gosec // a test must repeat
 }
 
-// chance selects a variation with probability 1/n, and records it if selected.
+// chance selects a variation with probability 1/n. If it is selected, its description, form, is added to w.forms.
 func (w *writer) chance(n int, form string) bool {
 	if w.IntN(n) != 0 {
 		return false
