@@ -27,8 +27,8 @@ func (e *Engine) NewEvaluator(emit func(*alert.Alert)) *Evaluator {
 func (ev *Evaluator) Event(e *event.Event) {
 	ev.refresh()
 	ev.event = e
-	for _, one := range ev.evaluators {
-		one.Event(e)
+	for _, evaluator := range ev.evaluators {
+		evaluator.Event(e)
 	}
 }
 
@@ -47,8 +47,8 @@ func (ev *Evaluator) refresh() {
 		ev.rs = rs
 		ev.evaluators = ev.evaluators[:0]
 		for _, d := range rs.Detectors {
-			if t, ok := d.(EventDetector); ok {
-				ev.evaluators = append(ev.evaluators, t.NewJudge(ev.raise))
+			if detector, ok := d.(EventDetector); ok {
+				ev.evaluators = append(ev.evaluators, detector.NewJudge(ev.raise))
 			}
 		}
 	}
