@@ -118,8 +118,9 @@ type Worker struct {
 	gate       func()
 }
 
-// Gate sets a function that detectors call before they use counts that are shared between workers. See
-// signature.Worker.Gate.
+// Gate sets a function that detectors call before they use state that is shared between workers, such as threshold
+// counts. wait must return once all earlier packets have been evaluated, so that results do not depend on how packets
+// are distributed. See signature.Worker.Gate.
 func (w *Worker) Gate(wait func()) {
 	w.gate = wait
 	w.propagateGate()
@@ -143,7 +144,7 @@ func (e *Engine) NewWorker(emit func(*alert.Alert)) *Worker {
 
 func (w *Worker) useRuleset(rs *Ruleset) {
 	for _, in := range w.inspectors {
-		if r, ok := in.(interface{ Retire() }); ok { // it may have buffered alerts
+		if r, ok := in.(interface{ Retire() }); ok { // lets the old inspector emit any alerts that it has buffered
 			r.Retire()
 		}
 	}

@@ -42,12 +42,14 @@ func (ev *Evaluator) Batch(b *event.Batch) {
 	}
 }
 
+// refresh rebuilds the list of evaluators if the engine has a new ruleset.
 func (ev *Evaluator) refresh() {
 	if rs := ev.engine.current.Load(); rs != ev.rs {
 		ev.rs = rs
 		ev.evaluators = ev.evaluators[:0]
 		for _, d := range rs.Detectors {
 			if detector, ok := d.(EventDetector); ok {
+				// NewJudge returns the detector's evaluator for one goroutine.
 				ev.evaluators = append(ev.evaluators, detector.NewJudge(ev.raise))
 			}
 		}
