@@ -14,23 +14,23 @@ const budgetSlack = 2 * time.Second
 //
 // Times are durations since an arbitrary fixed instant.
 type workerBudget struct {
-	due time.Duration // when the budget catches up with the work done so far
+	repaidAt time.Duration // when the budget catches up with the work done so far
 }
 
 // patternBudget holds the time at which one pattern's budget catches up with its work.
-type patternBudget struct{ due atomic.Int64 }
+type patternBudget struct{ repaidAt atomic.Int64 }
 
 func (b *patternBudget) isExhausted(now time.Duration) bool {
-	return time.Duration(b.due.Load()) > now+budgetSlack
+	return time.Duration(b.repaidAt.Load()) > now+budgetSlack
 }
 
 // charge accounts for the time that one pattern took. patterns is the number of patterns that share the budget.
-func (b *workerBudget) charge(budget *patternBudget, patterns int, from, to time.Duration) {
+func (b *workerBudget) charge(pattern *patternBudget, patternCount int, from, to time.Duration) {
 	took := min(to-from, budgetSlack/4) // a single stall of the machine is not an overload
 	// Work is charged double, because patterns may use half of the worker's time.
-	b.due = min(max(b.due, from)+2*took, to+2*budgetSlack)
-	if b.due > to+budgetSlack {
+	b.repaidAt = min(max(b.repaidAt, from)+2*took, to+2*budgetSlack)
+	if b.repaidAt > to+budgetSlack {
 		// The worker is overloaded, so limit this pattern to its even share of a quarter of a core.
-		budget.due.Store(max(budget.due.Load(), int64(from)) + 4*int64(patterns)*int64(took))
+		pattern.repaidAt.Store(max(pattern.repaidAt.Load(), int64(from)) + 4*int64(patternCount)*int64(took))
 	}
 }

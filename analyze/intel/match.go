@@ -24,7 +24,7 @@ import (
 type Detector struct{ finder Finder }
 
 // NewDetector makes a detector for an engine.
-func NewDetector(in Finder) *Detector { return &Detector{finder: in} }
+func NewDetector(finder Finder) *Detector { return &Detector{finder: finder} }
 
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return alert.Intel }
@@ -44,7 +44,7 @@ type inspector struct {
 
 type hit struct {
 	*Indicator
-	seen string
+	observed string
 }
 
 // hits holds the matches of one packet, transaction or event, with each indicator at most once.
@@ -120,7 +120,7 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 
 func (in *inspector) report(p *packet.Packet, f *flow.Flow, tx proto.Transaction) {
 	for _, h := range in.hits {
-		a := h.Alert(p.Time, h.seen)
+		a := h.Alert(p.Time, h.observed)
 		a.Proto = protoName(p)
 		a.Src = netip.AddrPortFrom(p.Src, p.SrcPort)
 		a.Dst = netip.AddrPortFrom(p.Dst, p.DstPort)

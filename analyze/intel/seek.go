@@ -27,10 +27,10 @@ type Seeker struct {
 	key []byte
 }
 
-// try looks up one value and passes a hit to Found, with the concatenation of seen as the observed text. It reports
+// tryValue looks up one value and passes a hit to Found, with the concatenation of seen as the observed text. It reports
 // whether the search is over. That is so after any hit except a Weak one, which lets the search go on to wider
 // indicators.
-func (s *Seeker) try(k Kind, value []byte, seen ...[]byte) bool {
+func (s *Seeker) tryValue(k Kind, value []byte, seen ...[]byte) bool {
 	x := s.In.Find(k, value)
 	if x != nil {
 		s.Found(x, string(bytes.Join(seen, nil)))
@@ -42,7 +42,7 @@ func (s *Seeker) try(k Kind, value []byte, seen ...[]byte) bool {
 func (s *Seeker) Addr(a netip.Addr, port uint16) {
 	if port != 0 && s.In.Count(IPPort) > 0 {
 		s.key = netip.AddrPortFrom(a.Unmap(), port).AppendTo(s.key[:0])
-		if s.try(IPPort, s.key, s.key) {
+		if s.tryValue(IPPort, s.key, s.key) {
 			return
 		}
 	}
@@ -77,7 +77,7 @@ func (s *Seeker) tryDomains(k Kind, name, seen []byte) bool {
 		if dot < 0 {
 			return false
 		}
-		if s.try(k, name, seen) {
+		if s.tryValue(k, name, seen) {
 			return true
 		}
 		name = name[dot+1:]
@@ -116,19 +116,19 @@ func (s *Seeker) tryURL(host []byte, port uint16, uri []byte) bool {
 		s.key = append(s.key, '/')
 	}
 	s.key = append(s.key, path...)
-	if s.try(URL, s.key, host, path) {
+	if s.tryValue(URL, s.key, host, path) {
 		return true
 	}
 	// An indicator without a query matches its path with any query.
 	query := bytes.IndexByte(s.key, '?')
-	return query >= 0 && s.try(URL, s.key[:query], host, path)
+	return query >= 0 && s.tryValue(URL, s.key[:query], host, path)
 }
 
 // Text looks for a fingerprint, a digest in hexadecimal digits or a mail address.
 func (s *Seeker) Text(k Kind, value []byte) {
 	if len(value) > 0 && s.In.Count(k) > 0 {
 		s.key = appendName(s.key[:0], value)
-		s.try(k, s.key, s.key)
+		s.tryValue(k, s.key, s.key)
 	}
 }
 
@@ -139,7 +139,7 @@ func (s *Seeker) File(sum func(name string) []byte) {
 			continue
 		}
 		s.key = hex.AppendEncode(s.key[:0], sum(k.String()))
-		if s.try(k, s.key, s.key) {
+		if s.tryValue(k, s.key, s.key) {
 			return
 		}
 	}
