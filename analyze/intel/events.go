@@ -11,11 +11,11 @@ import (
 	"fengsui/capture/event"
 )
 
-// Place is an event field that holds values of one kind of indicator.
+// Place describes an event field that is searched for indicators, and the kind of indicator that it holds.
 type Place struct {
 	Field event.Name
-	Kind  Kind // IP includes networks; URL means a URL's host, with the rest in url.original
-	Port  bool // destination.port is the value's port
+	Kind  Kind // IP also matches networks; for URL, Field holds the host and url.original holds the rest
+	Port  bool // the value is looked up together with the event's destination.port
 }
 
 // Places returns the fields that are searched for indicators, in incoming logs and in stored events.
@@ -41,7 +41,7 @@ func Places() []Place {
 	}
 }
 
-// At looks up the value of one field of an event among the indicators, and passes any hits to s.Found.
+// At looks up the value of the field p in the event e among the indicators, and passes any hits to s.Found.
 func (s *Seeker) At(p Place, e *event.Event) {
 	f := e.Find(p.Field)
 	if f == nil {
@@ -59,6 +59,7 @@ func (s *Seeker) At(p Place, e *event.Event) {
 	case p.Kind == URL, p.Kind == Domain:
 		s.Name(e.Raw(f), port)
 	default:
+		// A mail address may be written in angle brackets.
 		s.Text(p.Kind, bytes.Trim(e.Raw(f), "<>"))
 	}
 }
@@ -91,8 +92,9 @@ type eventEvaluator struct {
 	emit     func(*alert.Alert)
 }
 
-// NewEventEvaluator returns an evaluator that matches indicators against logs from other systems, and patterns and mail
-// senders against all events. The node's own traffic has already been matched by a Detector.
+// NewEventEvaluator returns an evaluator that matches events against the indicators that in provides. It checks all
+// events against the STIX patterns and the indicators for mail senders. It looks up the fields of Places in all events
+// except this node's own captured traffic, which a Detector has already matched.
 func NewEventEvaluator(in Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
 	ee := &eventEvaluator{places: Places(), patterns: patterns, emit: emit}
 	ee.seeker = Seeker{In: in, Found: ee.hits.add}
@@ -101,7 +103,8 @@ func NewEventEvaluator(in Finder, patterns func() *Patterns, emit func(*alert.Al
 
 // Event implements engine.EventEvaluator.
 func (ee *eventEvaluator) Event(e *event.Event) {
-	// Skip the node's own traffic events, which have no Sender. A Detector has already matched them.
+	// Sender names the system that sent a log. A traffic event without it comes from this node's own capture, and a
+	// Detector has already matched it.
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
 		for _, p := range ee.places {
 			ee.seeker.At(p, e)
@@ -110,7 +113,7 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 	ee.seeker.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
 	ee.patterns().evaluate(e, &ee.view, func(text string) { ee.seeker.tryValue(Pattern, []byte(text)) })
 	for _, h := range ee.hits {
-		seen, _, _ := strings.Cut(h.observed, "?") // a query may hold a password, and alerts are sent to the sites above
+		seen, _, _ := strings.Cut(h.observed, "?") // cut off a URL's query: it may hold a password, and alerts are sent to the sites above
 		a := h.Alert(e.When(), seen)
 		a.Src = endpointOf(e, event.SourceIP, event.SourcePort)
 		a.Dst = endpointOf(e, event.DestinationIP, event.DestinationPort)

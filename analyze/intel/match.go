@@ -32,6 +32,8 @@ func (d *Detector) Name() string { return alert.Intel }
 // NewInspector implements engine.Detector.
 func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 	in := &inspector{emit: emit}
+	// The seeker looks up each observed value in the finder, and passes every match to in.hits. key is its scratch
+	// buffer.
 	in.seeker = Seeker{In: d.finder, Found: in.hits.add, key: make([]byte, 0, 4096)}
 	return in
 }
@@ -73,6 +75,7 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 	if f == nil && (p.Fragment || p.Invalid != packet.EventNone) {
 		return // the reassembled packet will come with a flow; an invalid one cannot be trusted
 	}
+	// A port of 0 means that only the address or name is looked up, without a port.
 	in.seeker.Addr(p.Src, 0)
 	in.seeker.Addr(p.Dst, p.DstPort)
 	in.report(p, f, nil)

@@ -21,6 +21,7 @@ const (
 	maxHitsPerMinute   = 60   // per pattern, so that one that matches everything cannot drown the rest
 )
 
+// property maps the STIX object paths that a pattern may test to the event fields that supply their values.
 type property struct {
 	paths  string // STIX object paths, separated by spaces, in lower case and without quotes
 	fields []event.Name
@@ -118,7 +119,7 @@ func CompilePattern(text string) (*pattern.Matcher, error) {
 
 // eventView presents an event to patterns. Each property is read on first use.
 type eventView struct {
-	budget workerBudget // the worker's time budget
+	budget workerBudget // limits the time that this worker spends on patterns
 
 	event  *event.Event
 	cached [len(properties)]bool
@@ -188,8 +189,8 @@ type activePattern struct {
 	hits           int // in that minute
 }
 
-// WithTexts returns a Patterns for the texts, and the number of texts that it dropped. Patterns that p also has keep
-// their partial matches.
+// WithTexts returns a new Patterns for the given pattern texts. dropped counts the texts that do not compile or that
+// exceed PatternsMax. A pattern that is also in p keeps its partial matches.
 func (p *Patterns) WithTexts(texts []string) (next *Patterns, dropped int) {
 	p = cmp.Or(p, &Patterns{began: time.Now(), skipped: new(atomic.Uint64)})
 	known := map[string]*activePattern{}
@@ -224,7 +225,7 @@ func (p *Patterns) evaluate(e *event.Event, view *eventView, fulfilled func(text
 			p.skipped.Add(1)
 			continue
 		}
-		// Fits sets a bit for each bracketed part of the pattern that the event matches.
+		// Fits returns a bit for each bracketed part of the pattern (an observation expression) that the event matches.
 		if matchedParts := active.matcher.Fits(view); matchedParts != 0 {
 			host := cmp.Or(e.Text(event.SourceIP), e.Text(event.HostName))
 			if active.observe(host, e.When(), matchedParts) {

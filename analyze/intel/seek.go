@@ -19,7 +19,7 @@ type Finder interface {
 }
 
 // Seeker looks up an observed value under each form in which it may be listed, from the most specific to the least. It
-// is not safe for concurrent use. A port of 0 means unknown.
+// searches In, and calls Found for each hit. It is not safe for concurrent use. A port of 0 means unknown.
 type Seeker struct {
 	In    Finder
 	Found func(indicator *Indicator, seen string)
@@ -27,9 +27,9 @@ type Seeker struct {
 	key []byte
 }
 
-// tryValue looks up one value and passes a hit to Found, with the concatenation of seen as the observed text. It reports
-// whether the search is over. That is so after any hit except a Weak one, which lets the search go on to wider
-// indicators.
+// tryValue looks up one value and passes a hit to Found, with the concatenation of seen as the observed text. It
+// reports whether the search is over, which is the case after a hit. The exception is an indicator marked Weak: the
+// search then continues with wider indicators, such as the domain of a URL.
 func (s *Seeker) tryValue(k Kind, value []byte, seen ...[]byte) bool {
 	x := s.In.Find(k, value)
 	if x != nil {
@@ -38,7 +38,7 @@ func (s *Seeker) tryValue(k Kind, value []byte, seen ...[]byte) bool {
 	return x != nil && !x.Weak
 }
 
-// Addr looks for an address with its port, and alone.
+// Addr looks up an address, first with its port and then without.
 func (s *Seeker) Addr(a netip.Addr, port uint16) {
 	if port != 0 && s.In.Count(IPPort) > 0 {
 		s.key = netip.AddrPortFrom(a.Unmap(), port).AppendTo(s.key[:0])
@@ -132,7 +132,8 @@ func (s *Seeker) Text(k Kind, value []byte) {
 	}
 }
 
-// File looks for a file. sum gives a digest by name, nil when it is not known.
+// File looks up a file by its digests. sum returns the file's digest for the named hash algorithm, or nil if that
+// digest is not known.
 func (s *Seeker) File(sum func(name string) []byte) {
 	for _, k := range digests {
 		if s.In.Count(k) == 0 {

@@ -29,7 +29,8 @@ const (
 	Kinds   // how many there are
 )
 
-// listKindCount is the number of kinds that a list can hold. The others occur only in the intelligence store.
+// listKindCount is the number of kinds that an indicator list can hold, which are those before IPPort. The other kinds
+// occur only in the intelligence store.
 const listKindCount = IPPort
 
 // kindNames is indexed by Kind and never written.
@@ -119,7 +120,7 @@ func (s *Set) each(visit func(*Indicator) bool) {
 	}
 }
 
-// add inserts an indicator. It returns false if the value is already present.
+// add inserts an indicator. It returns false if the value is invalid or already present.
 func (s *Set) add(indicator *Indicator) bool {
 	switch indicator.Kind {
 	case IP:
@@ -167,7 +168,7 @@ func (s *Set) sortNetworks() {
 	slices.SortFunc(s.networks, func(a, b network) int { return b.bits - a.bits })
 }
 
-// FindAddr finds the indicator of an address: itself, or the longest network that holds it.
+// FindAddr returns the indicator for the address itself, or else for the most specific network that contains it.
 func (s *Set) FindAddr(a netip.Addr) *Indicator {
 	a = a.Unmap()
 	if x := s.ips[a]; x != nil {
