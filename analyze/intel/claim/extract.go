@@ -19,9 +19,10 @@ const mentionsMax = 1000
 
 var mention = regexp.MustCompile(`(?i)h(tt|xx)ps?://[\w.:/?=&%~+-]+|([a-z0-9-]+\.)+[a-z0-9-]+(:\d+)?`)
 
-// Extract derives claims from a malicious file: its digests, and the URLs, addresses and names in it. A file also
-// mentions harmless values, so the mentioned values get a confidence below Medium: they raise no alert until another
-// source agrees. Each claim names its sample.
+// Extract derives claims (statements that a value is malicious) from a malware sample. It returns claims for the
+// sample's digests, and for the URLs, addresses and host names that the sample mentions. A sample also mentions
+// harmless values, so the mentioned values get a confidence below Medium. They raise no alert until another source
+// agrees. Each claim names its sample.
 func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) {
 	sum := sha256.Sum256(sample)
 	p := Profile{
@@ -36,6 +37,7 @@ func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) 
 	all = []Claim{digest("md5", md5.Sum(sample)), digest("sha256", sum), digest("sm3", gmcrypto.SM3(sample))} //nolint:gosec // see above
 	p.Confidence = Medium - 5
 	seen := map[threat.Observable]bool{}
+	// Undo the "defanged" notation, such as evil[.]com.
 	refanged := bytes.ReplaceAll(sample, []byte("[.]"), []byte("."))
 	isSeparator := func(r rune) bool { return r <= ' ' || r > '~' } // anything but visible ASCII
 	for word := range bytes.FieldsFuncSeq(appendUTF16Strings(refanged), isSeparator) {

@@ -41,7 +41,8 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 	if c.Kind != KindPattern {
 		o["pattern"] = threat.AnyOf(c.Observable())
 	}
-	// The start of validity must not be after version, and must be before Until.
+	// The start of validity must not be after version, and must be before the claim's expiry time, Until. A claim
+	// without an expiry time gets an end that imposes no further limit.
 	end := cmp.Or(c.Until, version.Add(time.Second))
 	justBeforeEnd := end.Add(-time.Second)
 	since := slices.MinFunc([]time.Time{c.Seen, version, justBeforeEnd}, time.Time.Compare)
@@ -75,7 +76,9 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 	return o
 }
 
-// Read converts the indicators in a collection to claims. Seen is zero if the source gives no time.
+// Read converts the STIX indicators in a collection to claims. A claim is one source's statement about one value. Its
+// Seen field is the time at which the source last asserted it, or zero if the source gives no time. Data that cannot be
+// imported is recorded in losses.
 func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 	r := reader{Collection: c, losses: losses, related: map[string][]threat.Object{}, typeCache: map[[3]string]string{}}
 	r.indexRelations()
@@ -85,7 +88,7 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 			losses.Add(o.Type(), "not an indicator: at most its name is kept, with those it concerns", "")
 		case o.Text("pattern_type") != "stix":
 			losses.Add("indicator", "a rule in another language", o.Text("pattern_type"))
-		case o.Time("valid_from").After(c.Now.Add(Day)): // a time without a zone may be that far ahead
+		case o.Time("valid_from").After(c.Now.Add(Day)): // allow a day, because a time without a zone may be that far ahead
 			losses.Add("indicator", "not valid yet", o.Text("pattern"))
 		case c.TLP(o) == Red:
 			losses.Add("indicator", "held back: TLP:RED must not be passed on", o.ID())
@@ -291,6 +294,7 @@ func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 			hints += " " + joinFirstFew(o, "malware_types") + " " + joinFirstFew(o, "threat_actor_types")
 		}
 	}
+	// If no actor is known, the name of the report takes its place.
 	p.Actor = cmp.Or(p.Actor, reportName)
 	return hints + " " + p.Actor
 }

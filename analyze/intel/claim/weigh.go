@@ -12,8 +12,9 @@ import (
 // ManualSource is the source name of claims that users entered manually.
 const ManualSource = "hand"
 
-// WeightedClaim is one source's claim about a value, together with the trust in that source and the resulting weight.
-// Site is the site at which the source is configured. Trust and Weight range from 0 to 100.
+// WeightedClaim is one source's claim that a value (an indicator, such as an address or a domain) is malicious or
+// benign. It adds the trust in that source and the resulting weight, which both range from 0 to 100. Site is the site
+// at which the source is configured.
 type WeightedClaim struct {
 	Claim
 	Site   string `json:"site" doc:"that has the source"`
@@ -48,9 +49,12 @@ type Standing struct {
 // InForce reports whether the value is matched against traffic and logs.
 func (s Standing) InForce() bool { return s.State == Active || s.State == Watched }
 
-// Weigh sets the weight of each claim and sorts them, heaviest first. The confidence is the probability that at least
-// one source calling the value malicious is right, and all calling it benign are wrong. Sources count as independent
-// unless they have the same name, since a city and its province may use the same feed.
+// Weigh sets the weight of each claim and sorts the claims, heaviest first. It returns the combined confidence, from 0
+// to 100, and the resulting state of the value.
+//
+// The confidence is the probability that at least one source calling the value malicious is right, and that all sources
+// calling it benign are wrong. Sources count as independent unless they have the same name, since a city and its
+// province may use the same feed.
 func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
 	for i := range claims {
 		current := &claims[i]
@@ -148,8 +152,8 @@ const (
 	Red    = "tlp:red"          // stays at the site
 )
 
-// EffectiveTLP returns the strictest of TLP and the sharing marks among the tags. Users put marks in tags, and stored
-// claims may have them there.
+// EffectiveTLP returns the strictest of p.TLP and any sharing restrictions among the tags. The tags count because users
+// write TLP levels there, and stored claims may also have them there.
 func (p *Profile) EffectiveTLP() string {
 	tlp := p.TLP
 	for _, tag := range p.Tags {
