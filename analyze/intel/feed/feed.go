@@ -61,14 +61,16 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 	return total, nil
 }
 
-// Write encodes c in a format, and returns the data that the format could not carry as losses. The guard applies only
-// to List; the other formats pass on the source's data unfiltered.
+// Write encodes c in a format. It also returns losses, which describe the data that the format could not carry.
+//
+// g filters out values that must not be used as indicators, such as the site's own addresses. It applies only to the
+// List format; the other formats pass on the source's data unfiltered.
 func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []document.Loss, error) {
 	var out limitedBuffer
 	var losses document.Losses
 	var err error
 	switch format {
-	case STIX: // STIX is the model, so nothing is lost
+	case STIX: // the data model is that of STIX, so nothing is lost
 		err = out.encode(stix.Write(c))
 	case List:
 		_, err = flat.WriteList(&out, c, g, &losses)
@@ -93,7 +95,8 @@ func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []docum
 	return out, losses.List(), nil
 }
 
-// WriteFolder returns the files of a MISP feed by name, and the data that they could not carry as losses.
+// WriteFolder returns the files of a MISP feed by name. It also returns losses, which describe the data that the feed
+// could not carry.
 func WriteFolder(c *threat.Collection) (map[string][]byte, []document.Loss, error) {
 	_, losses, err := Write(MISP, c, nil)
 	if err != nil {

@@ -23,7 +23,8 @@ var ErrUnknown = errors.New(
 // ErrNothingRead is the error of ReadFile for a file of which no row or object could be read.
 var ErrNothingRead = errors.New("no indicator could be read")
 
-// Reading is the result of reading one file.
+// Reading is the result of reading one file. Losses lists the kinds of data that were not imported. The embedded
+// Account applies to a table or a list: it counts the rows, and lists the invalid ones as Faults.
 type Reading struct {
 	File     string          `json:"file"`
 	Format   string          `json:"format"`
@@ -35,14 +36,15 @@ type Reading struct {
 	Table      *table.Summary `json:"table,omitempty"`
 
 	acceptedValues int      // values accepted from a table or a list
-	events         []string // event ids listed in a manifest
+	events         []string // event ids listed in the manifest of a MISP feed
 }
 
 // Read adds a file to c.
 func Read(r io.Reader, c *threat.Collection) (Reading, error) { return readOne(r, c, nil) }
 
-// ReadFile is Read for a file supplied by a user. columns maps the headings of a table to flat.Fields. It is an error
-// if nothing in the file could be read. Even with an error, the Reading may have a Table whose columns can be mapped.
+// ReadFile is like Read, for a file supplied by a user. columns maps the headings of a table to flat.Fields. It returns
+// an error if nothing in the file could be read. Even with an error, the Reading may describe the file's Table, so that
+// the user can map its columns and try again.
 func ReadFile(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
 	reading, err := readOne(r, c, columns)
 	if err == nil && reading.Objects+reading.acceptedValues == 0 && (reading.Incomplete || reading.Skipped > 0) {
@@ -69,6 +71,7 @@ func (r *Reading) FirstFault() string {
 	return fmt.Sprintf("%s: %s (%.80q)", l.What, l.Why, l.Example)
 }
 
+// readOne reads a self-contained file. It rejects the manifest of a MISP feed, which only lists other files.
 func readOne(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
 	reading, err := read(r, c, columns)
 	if reading.Format == MISPFeed {
@@ -106,8 +109,9 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 		return Reading{Table: reading.Table}, err
 	}
 	if !file.Complete() {
-		c.CountSkipped() // the file's losses name the cause
+		c.CountSkipped() // Count the unread remainder as skipped, which sets Incomplete below. file.Losses already holds the cause.
 	}
+	// Give standard TLP markings to the new indicators whose sharing is restricted in a non-standard way.
 	c.AddStandardMarks(c.Objects[objectsBefore:], &file.Losses)
 	reading.Objects = len(c.Objects) - objectsBefore
 	reading.Losses = file.Losses.List()
@@ -129,6 +133,7 @@ func checkSize(text []byte) error {
 		}
 		return nil
 	}
+	// Estimate the size of the JSON without parsing it. Text inside strings is ignored.
 	values, quoted := 0, false
 	depth, bundleObjects := 0, 0 // brace depth, and the objects directly inside the current top-level one
 	for i := 0; i < len(text); i++ {
@@ -181,6 +186,7 @@ func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
 		r.Format = CSV
 	case len(file.Mapping) == 0 && rows.ReadList(string(file.Text)):
 		r.Format = List
+	// The file looks like a table, but its column of indicators is unknown.
 	case file.Summary != nil && (len(file.Summary.Columns) > 1 || len(file.Mapping) > 0):
 		r.Table = file.Summary
 		return fmt.Errorf("%w; if it is a table, name the column of indicators with --column HEADING=value", ErrUnknown)
