@@ -107,7 +107,7 @@ func (r *Reader) addFault(reason, value string) (example string) {
 func (r *Reader) reportPhrase(what string, p phrase) {
 	// Broken values are malformed, unsure ones are not marked as hostile, and bystanders belong to a victim or a
 	// contact.
-	for _, text := range p.broken {
+	for _, text := range p.malformed {
 		r.skip(what, notValid, text)
 	}
 	for _, text := range p.unsure {

@@ -20,7 +20,7 @@ const (
 	confidenceColumns  = "confidence|confidence_level|置信度|可信度"
 	sourceColumns      = "source|reporter|来源|情报来源"
 	tagColumns         = "tags|tag|labels|attribute_tag|event_tag|标签"
-	markColumns        = "tlp|marking|handling|sharing|classification|密级|保密级别|保密等级|共享范围|共享级别|共享等级|共享标记|共享属性|共享要求|知悉范围|是否共享|是否可共享|可否共享|是否公开|是否涉密"
+	sharingMarkColumns = "tlp|marking|handling|sharing|classification|密级|保密级别|保密等级|共享范围|共享级别|共享等级|共享标记|共享属性|共享要求|知悉范围|是否共享|是否可共享|可否共享|是否公开|是否涉密"
 	fromColumns        = "valid_from|first_seen|date|发现时间|发现日期|首次发现|首次发现时间|生效时间|生效日期"
 	untilColumns       = "valid_until|valid_to|expires|expiration|expiry|expiration_date|失效时间|失效日期|过期时间|过期日期|到期时间|到期日期|有效期|有效期至|截止时间|截止日期|解封时间|解封日期|有效期限|有效截止日期|" +
 		"封禁截止时间|封禁截止日期|封禁到期时间|封禁到期日期|封禁结束时间|封禁结束日期|封堵截止时间|封堵截止日期|封堵到期时间|封堵到期日期|封堵结束时间|封堵结束日期"
@@ -46,7 +46,7 @@ func Fields() []table.Field {
 		field(confidenceColumns, "置信度", "80"),
 		field(sourceColumns, "来源", ""),
 		field(tagColumns, "标签", ""),
-		field(markColumns, "共享范围", "TLP:GREEN"), field(fromColumns, "发现时间", ""), field(untilColumns, "失效时间", ""),
+		field(sharingMarkColumns, "共享范围", "TLP:GREEN"), field(fromColumns, "发现时间", ""), field(untilColumns, "失效时间", ""),
 	}
 }
 
@@ -63,9 +63,9 @@ func hasHeading(h document.Header, names string) bool {
 }
 
 var (
-	// mistyped matches text that looks like part of an address, a digest or a URL. titleSuffix matches the ending of a
+	// valueFragment matches text that looks like part of an address, a digest or a URL. titleSuffix matches the ending of a
 	// list's title, and addressHeading a heading that announces an address without naming its kind.
-	mistyped       = regexp.MustCompile(`\d\.\d{1,3}\.\d|[0-9A-Fa-f]{12}|://|\[\.\]`)
+	valueFragment  = regexp.MustCompile(`\d\.\d{1,3}\.\d|[0-9A-Fa-f]{12}|://|\[\.\]`)
 	titleSuffix    = regexp.MustCompile(`(?:清单|列表|名单|如下)[:：]?$`)
 	addressHeading = regexp.MustCompile(`(?:地址|链接|网站|address|^攻击源|^c2|^attacker)$`)
 )
@@ -101,15 +101,15 @@ func cannotBeHeading(cell string) bool {
 		return true
 	}
 	// 如下 means "as follows".
-	return mistyped.MatchString(cell) || strings.HasSuffix(cell, "如下") || strings.HasSuffix(cell, "。")
+	return valueFragment.MatchString(cell) || strings.HasSuffix(cell, "如下") || strings.HasSuffix(cell, "。")
 }
 
 // columnPlan lists the columns of a table that hold indicators. It is derived from the header rather than from each
 // row, so that an empty cell cannot cause the victim's column to be read.
 type columnPlan struct {
-	header document.Header
-	values []valueSource
-	typed  bool // the type column applies to the values
+	header           document.Header
+	values           []valueSource
+	hasGenericValues bool // the type column applies to the values
 }
 
 type valueSource struct {
@@ -127,20 +127,20 @@ func planOf(h document.Header) *columnPlan {
 		for _, heading := range h {
 			if matchesHeading(heading, names) && !p.hasColumn(heading) {
 				p.values = append(p.values, valueSource{heading: heading, fallback: names != "value"})
-				p.typed = true
+				p.hasGenericValues = true
 			}
 		}
 	}
 	for _, heading := range h {
 		// A generic data column is a fallback, but only in a table that has a value or type column and no column for
 		// the attacker.
-		if matchesHeading(heading, "data|content|内容") && (p.typed || hasHeading(h, typeColumns)) &&
-			!slices.ContainsFunc(h, isHostileHost) {
+		if matchesHeading(heading, "data|content|内容") && (p.hasGenericValues || hasHeading(h, typeColumns)) &&
+			!slices.ContainsFunc(h, namesAttackerHost) {
 			p.values = append(p.values, valueSource{heading: heading, fallback: true})
-			p.typed = true
+			p.hasGenericValues = true
 		}
 	}
-	if !p.typed {
+	if !p.hasGenericValues {
 		p.selectByKind()
 	}
 	return p
@@ -150,7 +150,7 @@ func (p *columnPlan) hasColumn(heading string) bool {
 	return slices.ContainsFunc(p.values, func(v valueSource) bool { return v.heading == heading })
 }
 
-func isHostileHost(heading string) bool {
+func namesAttackerHost(heading string) bool {
 	l := headingLabel(heading)
 	return l.role == hostile && !isDigest(l.kind)
 }
@@ -161,7 +161,7 @@ func isHostileHost(heading string) bool {
 func (p *columnPlan) selectByKind() {
 	h := p.header
 	hasRange := hasHeading(h, startColumns) && hasHeading(h, endColumns+"|"+maskColumns)
-	hasAttacker := hasRange || slices.ContainsFunc(h, isHostileHost)
+	hasAttacker := hasRange || slices.ContainsFunc(h, namesAttackerHost)
 	hasBothEnds := hasHeading(h, "src_ip|ip-src") && hasHeading(h, "dst_ip|ip-dst") // either may be the victim
 	var mail []valueSource
 	for _, heading := range h {
@@ -204,7 +204,7 @@ func isMail(kind string) bool {
 }
 
 var (
-	markHeading = regexp.MustCompile(`tlp|traffic.?light|交通灯|密级|涉密$|(?:共享|分享|分发|发布|公开|知悉|保密|敏感)(?:范围|级别|等级|属性|程度|要求|标[记识]|限制|类型)$|` +
+	sharingMarkHeading = regexp.MustCompile(`tlp|traffic.?light|交通灯|密级|涉密$|(?:共享|分享|分发|发布|公开|知悉|保密|敏感)(?:范围|级别|等级|属性|程度|要求|标[记识]|限制|类型)$|` +
 		`(?:否|允许|禁止).*(?:共享|分享|外传|外发|公开|保密)$`)
 	// yesForbidsSharing matches a heading under which 是 (yes) forbids sharing, and yesAllowsSharing one under which it
 	// allows it.
@@ -212,8 +212,8 @@ var (
 	yesAllowsSharing  = regexp.MustCompile(`否|允许`)
 )
 
-func isMarkColumn(heading string) bool {
-	return matchesHeading(heading, markColumns) || markHeading.MatchString(document.Heading(heading))
+func isSharingMarkColumn(heading string) bool {
+	return matchesHeading(heading, sharingMarkColumns) || sharingMarkHeading.MatchString(document.Heading(heading))
 }
 
 // fieldOf returns the field that a column was mapped to, or "" for none.
@@ -227,13 +227,13 @@ func (r *Reader) fieldOf(column table.Column, mapping table.Mapping) string {
 	for _, p := range r.plans {
 		at := slices.IndexFunc(p.values, func(v valueSource) bool { return document.Heading(v.heading) == heading })
 		// A column with a generic heading may turn out to hold the types instead of the values.
-		if at >= 0 && p.typed && len(column.Examples) > 0 && r.isTypeWord(column.Examples[0]) {
+		if at >= 0 && p.hasGenericValues && len(column.Examples) > 0 && r.isTypeWord(column.Examples[0]) {
 			return "type"
 		} else if at >= 0 {
 			return "value"
 		}
 	}
-	if isMarkColumn(heading) {
+	if isSharingMarkColumn(heading) {
 		return "tlp"
 	}
 	// The first field is "value", which was handled above.

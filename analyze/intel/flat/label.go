@@ -13,10 +13,10 @@ import (
 type role int
 
 const (
-	unnamed   role = iota // names no kind of value
-	neutral               // names only a kind: "IP地址" (IP address)
-	hostile               // the attacker's: "攻击源IP" (attack source IP)
-	bystander             // a victim's or a contact's: "受害IP" (victim IP), "联系邮箱" (contact mail)
+	unspecifiedRole role = iota // names no kind of value
+	neutral                     // names only a kind: "IP地址" (IP address)
+	hostile                     // the attacker's: "攻击源IP" (attack source IP)
+	bystander                   // a victim's or a contact's: "受害IP" (victim IP), "联系邮箱" (contact mail)
 )
 
 // label is the role and kind given by the words before a value. kind is "" if it must be inferred from the value.
@@ -36,11 +36,11 @@ var (
 	bystanderWords = regexp.MustCompile(`受害|[被遭受]攻击|[被受]控|被?感染主机|受影响|失陷[主资终i]|目标|目的|资产|本单位|联系|反馈|参考|详[情见]|官网|补丁|白名单|误报|` +
 		`(?:被植入|被挂|存在|含有?)[暗黑]链|[暗黑]链(?:网站|页面|所在)|被篡改|被仿冒|` +
 		`victim|target|destination|contact|reference|whitelist|allowlist`)
-	hostileEnd    = regexp.MustCompile(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
-	hostileNoun   = regexp.MustCompile(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)
-	digestName    = regexp.MustCompile(`^` + digestWords + `$`)
-	labelTail     = regexp.MustCompile(`(?:如下|列表|清单|名单|信息|分别|包括|为|是|有|:)+$`)
-	parenthetical = regexp.MustCompile(`\([^)]*\)`)
+	hostileQualifierAtEnd = regexp.MustCompile(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
+	hostileNounAtEnd      = regexp.MustCompile(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)
+	digestName            = regexp.MustCompile(`^` + digestWords + `$`)
+	labelTail             = regexp.MustCompile(`(?:如下|列表|清单|名单|信息|分别|包括|为|是|有|:)+$`)
+	parenthetical         = regexp.MustCompile(`\([^)]*\)`)
 )
 
 // labelOf reads a heading, a type word, or the words before a value.
@@ -51,7 +51,7 @@ func labelOf(text string) label {
 	}
 	tail := text[max(0, len(text)-tailBytesMax):]
 	text = strings.ToLower(strings.ReplaceAll(document.Fold(tail), " ", ""))
-	if hostileNoun.MatchString(text) && !bystanderWords.MatchString(text) {
+	if hostileNounAtEnd.MatchString(text) && !bystanderWords.MatchString(text) {
 		return label{role: hostile}
 	}
 	original := text
@@ -59,9 +59,9 @@ func labelOf(text string) label {
 	before, kind, named := cutKind(text)
 	// By itself, only a noun such as "attacker" marks a value as hostile. Before the name of a kind, a qualifier such
 	// as "malicious" does too.
-	hostileMatch := hostileNoun.FindStringIndex(before)
+	hostileMatch := hostileNounAtEnd.FindStringIndex(before)
 	if named {
-		hostileMatch = hostileEnd.FindStringIndex(strings.TrimRight(before, "_-"))
+		hostileMatch = hostileQualifierAtEnd.FindStringIndex(strings.TrimRight(before, "_-"))
 	}
 	bystanderMatches := bystanderWords.FindAllStringIndex(original, -1)
 	isBystander := bystanderMatches != nil
@@ -79,7 +79,7 @@ func labelOf(text string) label {
 	case kind != "" && before == "":
 		return label{role: neutral, kind: kind}
 	}
-	return label{role: unnamed, kind: kind}
+	return label{role: unspecifiedRole, kind: kind}
 }
 
 // cutKind removes the longest name of a kind from the end of text. Words such as 地址 (address) and 链接 (link) announce a

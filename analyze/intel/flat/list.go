@@ -64,7 +64,7 @@ func isComment(first byte) bool { return first == '#' || first == ';' || first =
 
 func (c labelCache) holdsValue(text string) bool {
 	p := c.readPhrase(text, label{})
-	return len(p.values)+len(p.unsure)+len(p.bystanders)+len(p.broken) > 0
+	return len(p.values)+len(p.unsure)+len(p.bystanders)+len(p.malformed) > 0
 }
 
 // ReadList is like the function ReadList, and also fills r's Account.
@@ -200,7 +200,7 @@ func (l *listReader) readLine(line, rest string) {
 		p = l.labels.readPhrase(text, label{role: section.role})
 	}
 	l.prevHadValue = p.values != nil
-	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.bystanders) == 0 {
+	if len(p.values)+len(p.malformed)+len(p.unsure)+len(p.bystanders) == 0 {
 		l.readHeading(line, p)
 		return
 	}
@@ -247,7 +247,7 @@ func (l *listReader) readHeading(line string, p phrase) {
 	case p.sectionLabel.role == hostile, p.sectionLabel.role == neutral && l.section.role != bystander:
 		l.section = p.sectionLabel
 	// Other labels, column headings and sharing marks leave the section unchanged.
-	case p.sectionLabel.role != unnamed, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
+	case p.sectionLabel.role != unspecifiedRole, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
 		// A lone word, or a line that begins like a name or an address, is a damaged value.
 	case isLoneWord(line), damaged.MatchString(line):
 		l.skip("line", notValid, line)

@@ -14,7 +14,7 @@ type phrase struct {
 	values       []threat.Observable
 	bystanders   []string // values of victims and contacts
 	unsure       []string // values that nothing marks as hostile
-	broken       []string // malformed values
+	malformed    []string // malformed values
 	remarks      []string // the words after the first value
 	sectionLabel label    // for a line without values: the label of the lines below
 }
@@ -26,9 +26,9 @@ type phraseReader struct {
 	labels     labelCache
 	section    label  // default for text without a label
 	labelWords string // the words since the last value or separator
-	// rejected is the list, bystanders or unsure, that took the last value. It is nil if that value was accepted or a
+	// rejectedInto is the list, bystanders or unsure, that took the last value. It is nil if that value was accepted or a
 	// word has followed it.
-	rejected       *[]string
+	rejectedInto   *[]string
 	accepting      bool // the last value was accepted, and no word has followed
 	listKind       string
 	lastValue      threat.Observable
@@ -49,7 +49,7 @@ func (c labelCache) readPhrase(text string, section label) phrase {
 		}
 	}
 	if len(text) > cellBytesMax {
-		return phrase{broken: []string{threat.Brief(text)}}
+		return phrase{malformed: []string{threat.Brief(text)}}
 	}
 	r := phraseReader{labels: c, section: section}
 	for _, t := range tokens(text) {
@@ -61,10 +61,10 @@ func (c labelCache) readPhrase(text string, section label) phrase {
 			r.afterSeparator = true
 		case column:
 			r.accepting = false
-			r.rejected = nil
-		case opening:
+			r.rejectedInto = nil
+		case openBracket:
 			r.bracketDepth++
-		case closing:
+		case closeBracket:
 			r.bracketDepth = max(0, r.bracketDepth-1)
 		}
 	}
@@ -95,11 +95,11 @@ func (r *phraseReader) readWord(text string) {
 		return
 		// Outside brackets, a word is a broken value if it looks like one.
 	case malformedValue.MatchString(text) && r.bracketDepth == 0:
-		r.broken = append(r.broken, text)
+		r.malformed = append(r.malformed, text)
 		return
 	// So is a word with a dot inside that continues a list of accepted values, unless it is a list number.
 	case inAcceptedList && strings.Contains(strings.Trim(text, "."), ".") && !numbering.MatchString(text):
-		r.broken = append(r.broken, text)
+		r.malformed = append(r.malformed, text)
 		return
 	// A remark in brackets, such as "(victim)", withdraws the value before it.
 	case r.accepting && notHostile.MatchString(strings.ToLower(text)) && r.bracketDepth > 0:
@@ -113,8 +113,8 @@ func (r *phraseReader) readWord(text string) {
 	if r.bracketDepth == 0 && !numbering.MatchString(text) {
 		r.labelWords += text
 		r.accepting = false
-		r.rejected = nil
-		if l := r.labels.of(r.labelWords); !r.seenValue && (l.role != unnamed || l.kind != "") {
+		r.rejectedInto = nil
+		if l := r.labels.of(r.labelWords); !r.seenValue && (l.role != unspecifiedRole || l.kind != "") {
 			r.sectionLabel = l
 		}
 	}
@@ -126,14 +126,14 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 	hasLabel := r.labelWords != ""
 	continuesList := !hasLabel && r.bracketDepth == 0 && (r.afterSeparator || sameFamily(r.lastValue, values[0]))
 	underBystanderHeading := r.section.role == bystander || r.sectionLabel.role == bystander
-	inBystanderList := r.rejected == &r.bystanders
+	inBystanderList := r.rejectedInto == &r.bystanders
 	switch {
 	// The value is a victim's or a contact's if its label says so, or if it is the first under such a heading and its
 	// label does not name the attacker.
 	case valueLabel.role == bystander,
 		isFirst && valueLabel.role != hostile && underBystanderHeading:
 		r.accepting = false
-		r.rejected = &r.bystanders
+		r.rejectedInto = &r.bystanders
 	// Accept the value if its label names the attacker, or names a kind outside a list of victims. Also accept a first
 	// value that has no label or a label with a kind, and a value that continues an accepted list.
 	case valueLabel.role == hostile,
@@ -142,20 +142,20 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 		isFirst && valueLabel.kind != "",
 		r.accepting && continuesList:
 		r.accepting = true
-		r.rejected = nil
+		r.rejectedInto = nil
 	// A value that continues a rejected list goes to the same list.
-	case r.rejected != nil && continuesList:
+	case r.rejectedInto != nil && continuesList:
 	case r.bracketDepth > 0: // a remark does not end a list
 		r.unsure = append(r.unsure, text)
 		return
 	default:
 		r.accepting = false
-		r.rejected = &r.unsure
+		r.rejectedInto = &r.unsure
 	}
 	if r.accepting {
 		r.values = append(r.values, values...)
 	} else {
-		*r.rejected = append(*r.rejected, text)
+		*r.rejectedInto = append(*r.rejectedInto, text)
 	}
 	if r.labelWords != "" {
 		r.listKind = valueLabel.kind

@@ -70,7 +70,7 @@ func (r *Reader) addHeader(h document.Header) {
 		r.plans = append(r.plans, planOf(slices.Clone(h)))
 	}
 	for _, heading := range h {
-		r.markColumns[heading] = isMarkColumn(heading)
+		r.markColumns[heading] = isSharingMarkColumn(heading)
 		r.verdictColumns[heading] = verdictHeading.MatchString(document.Heading(heading))
 	}
 }
@@ -86,7 +86,7 @@ func (r *Reader) readOutsideTable(f *document.File) {
 		if skip.Code == table.SkipTitle && listTitle.MatchString(skip.Text) {
 			// The sheet's name and its title may each say that it lists victims or harmless values. The more
 			// restrictive subject has the higher value.
-			r.sheetSubjects[skip.Sheet] = max(r.subjectOf(skip.Sheet), subjectIn(skip.Text))
+			r.sheetSubjects[skip.Sheet] = max(r.sheetSubject(skip.Sheet), subjectFromTitle(skip.Text))
 		}
 		start, _, _ := strings.Cut(skip.Text, " ")
 		titleFirstWords = append(titleFirstWords, start)
@@ -193,8 +193,8 @@ func (r *Reader) readTable(root *document.Node) {
 	flush()
 }
 
-// cell returns the text of a cell, without the apostrophe that escapes a spreadsheet formula.
-func cell(row *document.Node, names string) string {
+// cellText returns the text of a cell, without the apostrophe that escapes a spreadsheet formula.
+func cellText(row *document.Node, names string) string {
 	return document.UnescapeFormula(row.Text(names))
 }
 
@@ -205,14 +205,14 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 		r.losses.Add("row", "not meant for detection", row.Peek(valueColumns))
 		return nil, nil
 	}
-	subject := r.subjectOf(row.Name)
+	subject := r.sheetSubject(row.Name)
 	if subject == harmless || r.isCleared(row) {
 		r.omit("row", "left out: it is listed as harmless or withdrawn", rowText(row))
 		return nil, nil
 	}
 	typeWord := ""
 	filled := false // a value column of the row has content
-	if p.typed {
+	if p.hasGenericValues {
 		typeWord = row.Text(typeColumns)
 	}
 	for _, source := range p.values {
@@ -222,13 +222,13 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 			if n.Name != source.heading || (source.fallback && filled) || isBlank(n.Peek(".")) {
 				continue
 			}
-			text, l := cell(n, "."), source.label
-			if p.typed && typeWord == "" && len(p.values) > 1 && r.isTypeWord(text) {
+			text, l := cellText(n, "."), source.label
+			if p.hasGenericValues && typeWord == "" && len(p.values) > 1 && r.isTypeWord(text) {
 				typeWord = text // some vendors name the type column "Indicator"
 				continue
 			}
 			filled = true
-			if p.typed {
+			if p.hasGenericValues {
 				var ok bool
 				l, text, ok = r.parseTypeWord(typeWord, text)
 				if !ok {
@@ -236,16 +236,16 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 				}
 			}
 			// On a sheet that lists victims, a column is a victim's unless it names the attacker or a digest.
-			if subject == victims && !p.typed && l.role != hostile && !isDigest(l.kind) {
+			if subject == victims && !p.hasGenericValues && l.role != hostile && !isDigest(l.kind) {
 				l.role = bystander
 			}
-			ph := r.cellPhrase(row, n.Name, text, l)
+			ph := r.parseCell(row, n.Name, text, l)
 			found = append(found, ph.values...)
 			marks = append(marks, marksBeside(text, ph)...)
 		}
 	}
 	if !filled {
-		r.emptyRow(row)
+		r.reportEmptyRow(row)
 	}
 	return found, marks
 }
@@ -257,15 +257,15 @@ func (r *Reader) isTypeWord(text string) bool {
 		return true
 	}
 	mayBeValue := strings.ContainsAny(text, ".:") || isHex(text)
-	return !mayBeValue && r.labels.of(text).role != unnamed
+	return !mayBeValue && r.labels.of(text).role != unspecifiedRole
 }
 
 func isBlank(text string) bool {
 	return strings.Trim(text, " -/—－") == "" || document.NameMatches(text, "无|暂无|n/a|none|null")
 }
 
-// emptyRow reports a row without a value. If another column has one, the cells may have shifted.
-func (r *Reader) emptyRow(row *document.Node) {
+// reportEmptyRow reports a row without a value. If another column has one, the cells may have shifted.
+func (r *Reader) reportEmptyRow(row *document.Node) {
 	text := rowText(row)
 	// A single cell that resembles no value is harmless. It may be a signature, or a row number that was filled in
 	// ahead.
@@ -305,8 +305,8 @@ func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok boo
 	return l, text, true
 }
 
-// cellPhrase parses a cell, after joining it with the row's range end or network mask if there is one.
-func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) phrase {
+// parseCell parses a cell, after joining it with the row's range end or network mask if there is one.
+func (r *Reader) parseCell(row *document.Node, heading, text string, l label) phrase {
 	if matchesHeading(heading, startColumns) {
 		if end := row.Text(endColumns); end != "" {
 			text += "-" + end
@@ -321,8 +321,8 @@ func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) p
 		}
 	}
 	p := r.labels.readPhrase(text, l)
-	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.bystanders) == 0 {
-		p.broken = []string{strings.TrimSpace(l.kind + " " + text)}
+	if len(p.values)+len(p.malformed)+len(p.unsure)+len(p.bystanders) == 0 {
+		p.malformed = []string{strings.TrimSpace(l.kind + " " + text)}
 	}
 	r.reportPhrase("value", p)
 	return p
@@ -346,16 +346,16 @@ func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
 		return nil
 	}
 	o.SetTime("valid_until", until)
-	o.Set("name", cell(row, nameColumns))
-	o.Set("description", cell(row, descriptionColumns))
-	o.Set(threat.Source, cell(row, sourceColumns))
+	o.Set("name", cellText(row, nameColumns))
+	o.Set("description", cellText(row, descriptionColumns))
+	o.Set(threat.Source, cellText(row, sourceColumns))
 	o.SetTime("created", timeIn(row, "created", threat.China))
 	o.SetTime("modified", timeIn(row, "modified|更新时间", threat.China))
 	o.SetTime("valid_from", cmp.Or(timeIn(row, fromColumns, threat.China), timeIn(row, utcColumns, time.UTC)))
-	if n, ok := document.Take(row, confidenceColumns, folded(threat.ParseConfidence)); ok {
+	if n, ok := document.Take(row, confidenceColumns, withFoldedInput(threat.ParseConfidence)); ok {
 		o.SetInt("confidence", n)
 	}
-	if n, ok := document.Take(row, severityColumns, folded(threat.ParseSeverity)); ok {
+	if n, ok := document.Take(row, severityColumns, withFoldedInput(threat.ParseSeverity)); ok {
 		o.SetInt(threat.Severity, n)
 	}
 	for _, tags := range row.Texts(tagColumns) {
@@ -372,7 +372,7 @@ func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
 	return o
 }
 
-func folded(parse func(string) (int, bool)) func(string) (int, bool) {
+func withFoldedInput(parse func(string) (int, bool)) func(string) (int, bool) {
 	return func(s string) (int, bool) { return parse(document.Fold(s)) }
 }
 

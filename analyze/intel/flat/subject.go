@@ -25,7 +25,7 @@ var (
 	verdictHeading = regexp.MustCompile(`(?:研判|判定|核实|核查|处置|封禁)(?:结果|情况|意见|建议)$|^研判$|结论$|状态$|^名单类[型别]$|^是否(?:误报|恶意)$|^(?:备注|verdict|status|disposition)$`)
 )
 
-func subjectIn(title string) subject {
+func subjectFromTitle(title string) subject {
 	title = strings.ToLower(document.Fold(title))
 	switch {
 	// A word for threats takes precedence over the others.
@@ -38,10 +38,10 @@ func subjectIn(title string) subject {
 	return threats
 }
 
-func (r *Reader) subjectOf(sheet string) subject {
+func (r *Reader) sheetSubject(sheet string) subject {
 	s, known := r.sheetSubjects[sheet]
 	if !known {
-		s = subjectIn(sheet)
+		s = subjectFromTitle(sheet)
 		r.sheetSubjects[sheet] = s
 	}
 	return s

@@ -15,8 +15,8 @@ const (
 	plain     tokenKind = iota // a word or a value
 	separator                  // separates the members of a list
 	column                     // a tab or an arrow, which starts an unrelated field
-	opening
-	closing
+	openBracket
+	closeBracket
 )
 
 type token struct {
@@ -83,9 +83,9 @@ func tokens(text string) (all []token) {
 			size = len(ipv6WithPort.FindString(text))
 			all = append(all, token{kind: plain, text: text[:size]})
 		case strings.ContainsRune("(（[【〔{", r):
-			all = append(all, token{kind: opening})
+			all = append(all, token{kind: openBracket})
 		case strings.ContainsRune(")）]】〕}", r):
-			all = append(all, token{kind: closing})
+			all = append(all, token{kind: closeBracket})
 		// A colon is dropped, unless it begins an IPv6 address.
 		case r == ':' && !strings.HasPrefix(text, "::"):
 		case unicode.Is(unicode.Han, r):

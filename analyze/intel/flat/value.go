@@ -14,8 +14,8 @@ import (
 )
 
 var (
-	wildcard = regexp.MustCompile(`^(\d{1,3}\.\d{1,3})(?:\.\*\.\*|(\.\d{1,3})\.\*)$`)
-	protocol = regexp.MustCompile(`(?i)(:\d+)/(?:tcp|udp)$`)
+	wildcardRange  = regexp.MustCompile(`^(\d{1,3}\.\d{1,3})(?:\.\*\.\*|(\.\d{1,3})\.\*)$`)
+	protocolSuffix = regexp.MustCompile(`(?i)(:\d+)/(?:tcp|udp)$`)
 	// portsOrPath may be two ports, or a URL.
 	portsOrPath = regexp.MustCompile(`^[^/]+:\d+(?:/(?:22|80|443|3389|8080|8443))+$`)
 	// malformedValue matches text that was meant as a value: a mistyped address or digest, a URL, or a name with a
@@ -38,7 +38,7 @@ func parseValue(kind, word string) []threat.Observable {
 		}
 	}
 	if strings.Contains(word, "/") {
-		word = protocol.ReplaceAllString(word, "$1")
+		word = protocolSuffix.ReplaceAllString(word, "$1")
 		if portsOrPath.MatchString(word) {
 			return nil
 		}
@@ -93,7 +93,7 @@ func isBare(text string) bool {
 // anything else.
 func parseRange(word string) []threat.Observable {
 	// Rewrite 1.2.*.* and 1.2.3.* as ranges. m[1] holds the first two numbers, and m[2] the third if there is one.
-	if m := wildcard.FindStringSubmatch(word); m != nil && m[2] == "" {
+	if m := wildcardRange.FindStringSubmatch(word); m != nil && m[2] == "" {
 		word = m[1] + ".0.0-" + m[1] + ".255.255"
 	} else if m != nil {
 		word = m[1] + m[2] + ".0-255"
@@ -121,7 +121,7 @@ func coveringPrefixes(first, last netip.Addr) (all []threat.Observable) {
 		p := netip.PrefixFrom(first, first.BitLen())
 		for p.Bits() > 0 {
 			wider := netip.PrefixFrom(first, p.Bits()-1)
-			if wider.Masked().Addr() != first || last.Less(lastOf(wider)) {
+			if wider.Masked().Addr() != first || last.Less(lastAddress(wider)) {
 				break
 			}
 			p = wider
@@ -131,12 +131,12 @@ func coveringPrefixes(first, last netip.Addr) (all []threat.Observable) {
 		if len(all) > 1 && !isSmall {
 			return nil
 		}
-		first = lastOf(p).Next()
+		first = lastAddress(p).Next()
 	}
 	return all
 }
 
-func lastOf(p netip.Prefix) netip.Addr {
+func lastAddress(p netip.Prefix) netip.Addr {
 	raw := p.Addr().AsSlice()
 	for bit := p.Bits(); bit < 8*len(raw); bit++ {
 		raw[bit/8] |= 0x80 >> (bit % 8)

@@ -47,8 +47,8 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 			localTime(o, "modified"),
 			o.ID(),
 		}
-		for _, x := range values {
-			row := append([]string{x.Kind, x.Value}, rest...)
+		for _, value := range values {
+			row := append([]string{value.Kind, value.Value}, rest...)
 			for i, text := range row {
 				row[i] = document.EscapeCell(text)
 			}
@@ -82,28 +82,28 @@ func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *docume
 			continue
 		}
 		fields := listFields(c, o)
-		for _, x := range values {
-			if listed[x] {
+		for _, value := range values {
+			if listed[value] {
 				continue
 			}
-			listed[x] = true
-			if reason := g.Check(x); reason != "" {
-				losses.Add(x.Kind, "held back: "+reason, x.Value)
+			listed[value] = true
+			if reason := g.Check(value); reason != "" {
+				losses.Add(value.Kind, "held back: "+reason, value.Value)
 				continue
 			}
-			line := x.Kind + " " + strings.ReplaceAll(x.Value, `"`, "%22") + fields + "\n"
+			line := value.Kind + " " + strings.ReplaceAll(value.Value, `"`, "%22") + fields + "\n"
 			// one invalid line would get the whole list rejected
 			if _, problems := intel.Parse("", line); problems != nil {
-				losses.Add(x.Kind, "does not fit a list; a node's library keeps it", x.Value)
+				losses.Add(value.Kind, "does not fit a list; a node's library keeps it", value.Value)
 				continue
 			}
-			if u, err := url.Parse(x.Value); x.Kind == threat.URL && err == nil && u.Port() != "" {
-				losses.Add("port of a url", "sensors match the url on every port", x.Value)
+			if u, err := url.Parse(value.Value); value.Kind == threat.URL && err == nil && u.Port() != "" {
+				losses.Add("port of a url", "sensors match the url on every port", value.Value)
 			}
 			if _, err := io.WriteString(w, line); err != nil {
 				return nil, err
 			}
-			counts[x.Kind]++
+			counts[value.Kind]++
 		}
 	}
 	return counts, nil
