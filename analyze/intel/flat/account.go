@@ -7,7 +7,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// faultsMax bounds the faults listed in an Account. Losses counts them all.
+// faultsMax bounds the faults listed in an Account. Further faults are still counted in Reader.losses.
 const faultsMax = 100
 
 const notValid = "not a valid value of a known type"
@@ -19,7 +19,8 @@ type Fault struct {
 	Text  string `json:"text"`
 }
 
-// Account summarizes how the rows of a table or the lines of a list were read.
+// Account is the report on reading one file: how many rows of a table or lines of a list it had, and which of them
+// could not be read.
 type Account struct {
 	Rows    int     `json:"rows,omitempty" doc:"of a table or a list, without headings and comments"`
 	Skipped int     `json:"skipped,omitempty" doc:"rows that were not read, or only in part"`
@@ -45,7 +46,7 @@ type Reader struct {
 	tlpText        string // the text that states tlp
 }
 
-// NewReader returns a reader for one file.
+// NewReader returns a reader for one file. It adds the indicators to c, and records the data that it drops in losses.
 func NewReader(c *threat.Collection, losses *document.Losses) *Reader {
 	return &Reader{
 		collection: c, losses: losses, labels: labelCache{}, sheets: map[string]*columnPlan{},
@@ -57,7 +58,7 @@ func NewReader(c *threat.Collection, losses *document.Losses) *Reader {
 // The mark applies to the whole file, so call ReadTitle before reading the rows.
 func (r *Reader) ReadTitle(text string) {
 	tlp := threat.MarkInText(text)
-	// A short Chinese line may be a mark by itself, like a tag.
+	// A short Chinese line may consist of nothing but a mark, so match the whole line in the same way as a tag.
 	const tagBytesLimit = 40
 	if tlp == "" && len(text) < tagBytesLimit && !isASCII(text) {
 		tlp = threat.MarkOfTag(text)
@@ -82,7 +83,8 @@ func (r *Reader) beginRow(place func() string) {
 	r.rowSkipped = false
 }
 
-// skip records a possible indicator that was not read, which marks the result as incomplete.
+// skip records a possible indicator that was not read, which marks the result as incomplete. what names the kind of
+// item in the report of losses, such as "value".
 func (r *Reader) skip(what, reason, value string) {
 	r.collection.Skip(r.losses, what, reason, r.addFault(reason, value))
 }
@@ -124,7 +126,8 @@ func (r *Reader) reportPhrase(what string, p phrase) {
 // mark is a TLP level with the text that states it.
 type mark struct{ tlp, text string }
 
-// marksBeside finds the sharing marks in the words of a line or a cell.
+// marksBeside returns the sharing marks that stand beside the values in text, which is a line or a cell. p is its
+// parsed form. A bare text is a single value without other words, so it has no marks.
 func marksBeside(text string, p phrase) []mark {
 	if isBare(text) {
 		return nil
@@ -144,6 +147,8 @@ func (r *Reader) applyMarks(o threat.Object, marks []mark) {
 	}
 }
 
+// add adds the indicator o to the collection, with the file's sharing mark. If values are given, o gets a STIX pattern
+// that matches any of them.
 func (r *Reader) add(o threat.Object, values ...threat.Observable) {
 	if len(values) > 0 {
 		o["pattern"] = threat.AnyOf(values...)

@@ -10,7 +10,8 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// These are the accepted headings of each column, separated by "|". The first is the name of the field.
+// Each constant lists the headings that are accepted for one field of an indicator, separated by "|". The first heading
+// is also the field's name. A sharing mark, such as a TLP colour, says with whom an indicator may be shared.
 const (
 	valueColumns       = "value|ioc|iocs|ioc_value|indicator_value|observable|indicator|artifact|data|值|指标|指标值|情报值|情报|情报内容|ioc值|ioc内容|威胁指标|失陷指标"
 	typeColumns        = "type|indicator_type|ioc_type|类型|情报类型|指标类型|ioc类型|类别"
@@ -31,7 +32,8 @@ const (
 	utcColumns = "first_seen_utc|dateadded|listing_date"
 )
 
-// Fields returns the fields that a column can be mapped to. Those with an example are the columns of the template.
+// Fields returns the fields that a column can be mapped to. The fields that have an example are the columns of the
+// import template.
 func Fields() []table.Field {
 	field := func(names, zh, example string) table.Field {
 		all := strings.Split(names, "|")
@@ -63,15 +65,19 @@ func hasHeading(h document.Header, names string) bool {
 }
 
 var (
-	// valueFragment matches text that looks like part of an address, a digest or a URL. titleSuffix matches the ending of a
-	// list's title, and addressHeading a heading that announces an address without naming its kind.
-	valueFragment  = regexp.MustCompile(`\d\.\d{1,3}\.\d|[0-9A-Fa-f]{12}|://|\[\.\]`)
-	titleSuffix    = regexp.MustCompile(`(?:清单|列表|名单|如下)[:：]?$`)
+	// valueFragment matches text that looks like part of an address, a digest or a URL, even a mistyped one.
+	valueFragment = regexp.MustCompile(`\d\.\d{1,3}\.\d|[0-9A-Fa-f]{12}|://|\[\.\]`)
+	// titleSuffix matches the ending of a list's title.
+	titleSuffix = regexp.MustCompile(`(?:清单|列表|名单|如下)[:：]?$`)
+	// addressHeading matches a heading that announces an address, without saying which kind of address.
 	addressHeading = regexp.MustCompile(`(?:地址|链接|网站|address|^攻击源|^c2|^attacker)$`)
 )
 
-// headingLabel returns the label of a heading, which is short and names a value. A label is a kind of value and a role:
-// neutral if the words name only the kind, hostile for the attacker's, and bystander for a victim's or a contact's.
+// headingLabel interprets a column heading. It returns the zero label if the heading is too long, looks like a title,
+// or names no value.
+//
+// A label consists of a kind of value, such as an IP address, and a role. The role is hostile if the heading names the
+// attacker, and bystander if it names a victim or a contact. It is neutral if the heading names only the kind.
 func headingLabel(heading string) label {
 	const headingBytesMax = 40
 	if threat.IsKind(heading) {
@@ -104,22 +110,24 @@ func cannotBeHeading(cell string) bool {
 	return valueFragment.MatchString(cell) || strings.HasSuffix(cell, "如下") || strings.HasSuffix(cell, "。")
 }
 
-// columnPlan lists the columns of a table that hold indicators. It is derived from the header rather than from each
-// row, so that an empty cell cannot cause the victim's column to be read.
+// columnPlan lists the columns of a table that hold indicators. The columns are chosen once, from the header. If they
+// were chosen for each row, an empty cell in the attacker's column could cause the victim's address to be read instead.
 type columnPlan struct {
 	header           document.Header
 	values           []valueSource
-	hasGenericValues bool // the type column applies to the values
+	hasGenericValues bool // the value columns have generic headings; the type column gives their kind
 }
 
+// valueSource is one column that holds indicator values.
 type valueSource struct {
 	heading string
 	label
 	fallback bool // used only if the columns before it are empty
 }
 
-// planOf selects the value columns of a header. It prefers a column named "value", then the other generic headings,
-// whose kind comes from a type column. Without any, it selects columns by the kind that they name.
+// planOf selects the value columns of a header. It prefers a column named "value", and then columns with other generic
+// headings, such as "ioc". A separate type column gives the kind of their values. If there is no generic heading,
+// planOf selects columns whose heading names a kind of value.
 func planOf(h document.Header) *columnPlan {
 	p := &columnPlan{header: h}
 	genericHeadings := strings.Replace(valueColumns, "|data", "", 1) // a data column has its own rule below
@@ -155,9 +163,12 @@ func namesAttackerHost(heading string) bool {
 	return l.role == hostile && !isDigest(l.kind)
 }
 
-// selectByKind selects the columns that name the attacker or a file. A column that is only named after a kind counts
-// only if no column names the attacker, and then only the first filled one, because an address next to a URL is the
-// URL's host. A mail address next to other values belongs to a contact.
+// selectByKind selects the value columns of a table without generic headings.
+//
+// It always selects the columns that name the attacker or a file digest. If no column names the attacker, it also
+// selects the neutral columns, such as "IP" or "URL". Of those, only the first filled one in a row is read, because an
+// address next to a URL is just the URL's host. Mail columns are a last resort, because a mail address next to other
+// values belongs to a contact.
 func (p *columnPlan) selectByKind() {
 	h := p.header
 	hasRange := hasHeading(h, startColumns) && hasHeading(h, endColumns+"|"+maskColumns)
@@ -174,7 +185,8 @@ func (p *columnPlan) selectByKind() {
 		// digests.
 		case l.role == hostile, l.role == neutral && isDigest(l.kind) && !fingerprintKind.MatchString(l.kind):
 			p.values = append(p.values, valueSource{heading: heading, label: l})
-		// Skip a column that is not neutral, and every neutral one if the attacker is named elsewhere or is ambiguous.
+		// Skip a column that is not neutral. Also skip a neutral column if another column names the attacker, or if the
+		// table has both a source and a destination address.
 		case l.role != neutral, hasAttacker, hasBothEnds:
 		case isMail(l.kind):
 			mail = append(mail, valueSource{heading: heading, label: l, fallback: true})
@@ -216,7 +228,8 @@ func isSharingMarkColumn(heading string) bool {
 	return matchesHeading(heading, sharingMarkColumns) || sharingMarkHeading.MatchString(document.Heading(heading))
 }
 
-// fieldOf returns the field that a column was mapped to, or "" for none.
+// fieldOf returns the name of the field that a column is read as, or "" for none. A column that the user has listed in
+// mapping keeps the field that was assigned to it.
 func (r *Reader) fieldOf(column table.Column, mapping table.Mapping) string {
 	heading := document.Heading(column.Heading)
 	for mapped := range mapping {

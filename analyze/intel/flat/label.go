@@ -13,19 +13,23 @@ import (
 type role int
 
 const (
-	unspecifiedRole role = iota // names no kind of value
+	unspecifiedRole role = iota // the words do not say whose value it is, and are not just the name of a kind
 	neutral                     // names only a kind: "IP地址" (IP address)
 	hostile                     // the attacker's: "攻击源IP" (attack source IP)
 	bystander                   // a victim's or a contact's: "受害IP" (victim IP), "联系邮箱" (contact mail)
 )
 
-// label is the role and kind given by the words before a value. kind is "" if it must be inferred from the value.
+// label describes a value in a threat report, according to the words before it. kind is the kind of indicator, such as
+// an IP address or a domain. It is "" if it must be inferred from the value.
 type label struct {
 	role role
 	kind string
 }
 
 const (
+	// hostileNouns matches nouns that mark a value as hostile by themselves, such as attacker (攻击者), blocklist (黑名单)
+	// and C2. hostileWords adds qualifiers such as malicious (恶意) and phishing (钓鱼). digestWords matches the names of
+	// hash algorithms.
 	hostileNouns = `攻击来?[源者方]|封禁|封堵|拉黑|阻断|黑名单|矿池|[暗黑]链|回连|外联|c2|c&c|cc|iocs?|失陷指标|威胁指标|attackers?|block(?:ed|list)?|blacklist`
 	hostileWords = hostileNouns +
 		`|恶意|攻击|钓鱼|诈骗|涉诈|博彩|木马|远控|样本|可疑|高危|威胁|仿冒|挖矿|放马|扫描源?|控制端|僵尸网络|关联|malicious|malware|phishing|suspicious`
@@ -33,14 +37,16 @@ const (
 )
 
 var (
+	// bystanderWords matches words such as victim (受害), target (目标), contact (联系) and allowlist (白名单).
 	bystanderWords = regexp.MustCompile(`受害|[被遭受]攻击|[被受]控|被?感染主机|受影响|失陷[主资终i]|目标|目的|资产|本单位|联系|反馈|参考|详[情见]|官网|补丁|白名单|误报|` +
 		`(?:被植入|被挂|存在|含有?)[暗黑]链|[暗黑]链(?:网站|页面|所在)|被篡改|被仿冒|` +
 		`victim|target|destination|contact|reference|whitelist|allowlist`)
 	hostileQualifierAtEnd = regexp.MustCompile(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
 	hostileNounAtEnd      = regexp.MustCompile(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)
 	digestName            = regexp.MustCompile(`^` + digestWords + `$`)
-	labelTail             = regexp.MustCompile(`(?:如下|列表|清单|名单|信息|分别|包括|为|是|有|:)+$`)
-	parenthetical         = regexp.MustCompile(`\([^)]*\)`)
+	// labelTail matches filler at the end of a label, such as "as follows" (如下), "list" (列表) and "is" (是).
+	labelTail     = regexp.MustCompile(`(?:如下|列表|清单|名单|信息|分别|包括|为|是|有|:)+$`)
+	parenthetical = regexp.MustCompile(`\([^)]*\)`)
 )
 
 // labelOf reads a heading, a type word, or the words before a value.
@@ -57,8 +63,8 @@ func labelOf(text string) label {
 	original := text
 	text = labelTail.ReplaceAllString(parenthetical.ReplaceAllString(text, ""), "")
 	before, kind, named := cutKind(text)
-	// By itself, only a noun such as "attacker" marks a value as hostile. Before the name of a kind, a qualifier such
-	// as "malicious" does too.
+	// If the text does not end in the name of a kind, only a noun such as "attacker" marks the value as hostile. If it
+	// does, a qualifier before that name is enough, as in "malicious domain".
 	hostileMatch := hostileNounAtEnd.FindStringIndex(before)
 	if named {
 		hostileMatch = hostileQualifierAtEnd.FindStringIndex(strings.TrimRight(before, "_-"))
@@ -87,7 +93,8 @@ func labelOf(text string) label {
 func cutKind(text string) (before, kind string, named bool) {
 	const kindBytesMax = 24
 	for at := max(0, len(text)-kindBytesMax); at < len(text); at++ {
-		// A name does not begin inside a character, or with an underscore or the punctuation that precedes the digits.
+		// The name of a kind cannot begin inside a UTF-8 character, with an underscore, or with the punctuation that
+		// ASCII places below '0'.
 		if !utf8.RuneStart(text[at]) || text[at] < '0' || text[at] == '_' {
 			continue
 		}
@@ -96,6 +103,7 @@ func cutKind(text string) (before, kind string, named bool) {
 			return text[:at], m[1], true
 		}
 		for _, name := range []string{
+			// Also try the name without a trailing "value" (值), plural s or "address" (地址).
 			suffix, strings.TrimSuffix(suffix, "值"), strings.TrimSuffix(suffix, "s"), strings.TrimSuffix(suffix, "地址"),
 		} {
 			if name != "" && threat.IsKind(name) {

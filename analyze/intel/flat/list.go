@@ -16,14 +16,15 @@ const (
 	preambleMax  = 100 // lines above the first value
 )
 
-// ReadList adds an indicator for each value in a sensor's list, a hosts file, a list of bare values or a notice. It
-// reports whether the text is such a list.
+// ReadList adds an indicator to c for each value in text, and reports whether the text is in a supported format. The
+// formats are a sensor's list (values with optional key=value fields), a hosts file, a list of bare values, and a
+// security notice written in prose. Anything that is not imported is recorded in losses.
 func ReadList(text string, c *threat.Collection, losses *document.Losses) bool {
 	return NewReader(c, losses).ReadList(text)
 }
 
-// TooLong reports, without parsing, whether a text has more rows or listed values than a collection can hold. Lines
-// above the first value do not count.
+// TooLong reports, without a full parse, whether a text has more rows or listed values than a collection can hold.
+// Lines above the first value do not count.
 func TooLong(text []byte) bool {
 	if bytes.Count(text, []byte("\n"))+countSeparators(text) < threat.ObjectsMax {
 		return false
@@ -58,16 +59,20 @@ func countSeparators(text []byte) (n int) {
 	return n
 }
 
+// outsideList reports whether r is neither part of a value nor a separator between values.
 func outsideList(r rune) bool { return !inValue(r) && !strings.ContainsRune(listSeparators, r) }
 
 func isComment(first byte) bool { return first == '#' || first == ';' || first == '!' }
 
+// holdsValue reports whether text has a value of any sort: an accepted one, one that nothing marks as hostile (unsure),
+// a victim's or contact's (bystanders), or a malformed one (broken).
 func (c labelCache) holdsValue(text string) bool {
 	p := c.readPhrase(text, label{})
 	return len(p.values)+len(p.unsure)+len(p.bystanders)+len(p.malformed) > 0
 }
 
-// ReadList is like the function ReadList, and also fills r's Account.
+// ReadList is like the function ReadList. It also updates r's counts, such as the rows read (Rows) and the values
+// accepted (Taken).
 func (r *Reader) ReadList(text string) bool {
 	if r.labels.isUnknownTable(text) {
 		return false
@@ -120,7 +125,8 @@ func (c labelCache) isUnknownTable(text string) bool {
 	return false
 }
 
-// ReadTitles calls ReadTitle for the comments of a text and its lines without a value.
+// ReadTitles looks for sharing marks (TLP levels or their Chinese equivalents) that apply to the whole text. It passes
+// the comments and the lines without a value to ReadTitle.
 func (r *Reader) ReadTitles(text string) {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
@@ -135,8 +141,11 @@ func mayHoldSharingMark(line string) bool {
 	return !isASCII(line) || strings.Contains(strings.ToLower(line), "tlp")
 }
 
-// listReader reads a list line by line. section is the label of the last heading, which gives the lines below it a kind
-// and a role: neutral (only a kind), hostile (the attacker's) or bystander (a victim's or a contact's).
+// listReader reads a list line by line.
+//
+// section is the label of the last heading. A label gives the values below it a kind, such as domain, and a role. The
+// role is hostile (the attacker's values), bystander (a victim's or a contact's), neutral (the heading names only a
+// kind) or unnamed (the heading names no kind of value).
 type listReader struct {
 	*Reader
 	section      label
@@ -160,7 +169,8 @@ var (
 	anyNumber = regexp.MustCompile(`^\d{1,4}[.．]`)
 )
 
-// readLine adds the indicators of one line. rest is the text after that line.
+// readLine adds the indicators of one line. rest is the text after that line. A line that may be an indicator but
+// cannot be read is recorded with skip. A line that is understood but is not an indicator is recorded with omit.
 func (l *listReader) readLine(line, rest string) {
 	if len(line) > lineBytesMax {
 		l.skip("line", "longer than 8 KiB", line)
@@ -168,7 +178,7 @@ func (l *listReader) readLine(line, rest string) {
 	}
 	text, fields, comment := splitLine(l.stripNumber(line, rest))
 	section := l.section
-	if !isDigest(section.kind) { // only digests of equal length need a kind to distinguish them
+	if !isDigest(section.kind) { // other kinds are evident from the value, but digests can be of equal length
 		section.kind = ""
 	}
 	// In a hosts file, the first word is an address and the rest are names.
@@ -190,6 +200,7 @@ func (l *listReader) readLine(line, rest string) {
 	case names != "" && (host == "0.0.0.0" || host == "127.0.0.1"):
 		text = strings.TrimSpace(names)
 		section.kind = threat.Domain
+	// This is a row of a table whose columns are unknown, so its value need not be the attacker's.
 	case strings.Contains(text, ",") && tableRow.MatchString(text) && l.labels.holdsValue(text):
 		l.skip("line", notValid, line)
 		return
@@ -209,6 +220,7 @@ func (l *listReader) readLine(line, rest string) {
 	if p.sectionLabel.role == hostile && l.section.role == bystander {
 		l.section = label{}
 	}
+	// Collect the sharing marks that apply to this line's values, from its words and from its comment.
 	marks := marksBeside(text, p)
 	if comment != "" {
 		marks = append(marks, mark{tlp: threat.MarkOfTag(comment[1:]), text: comment})
@@ -221,8 +233,8 @@ func (l *listReader) readLine(line, rest string) {
 	}
 }
 
-// readHeading handles a line without a value. Sentences and headings are a notice's own text; anything else may be a
-// damaged value.
+// readHeading handles a line without a value. A heading may begin a new section, and a sentence is counted as prose.
+// Anything else may be a damaged value, and is recorded as skipped.
 func (l *listReader) readHeading(line string, p phrase) {
 	name, detail, _ := strings.Cut(normalizeWidth(line), ":")
 	const headingBytesMax = 60
@@ -231,7 +243,8 @@ func (l *listReader) readHeading(line string, p phrase) {
 	l.inFileList = fileHeading.MatchString(line)
 	announcesValue := lineLabel.role == neutral || lineLabel.role == hostile
 	switch {
-	// A label is followed by something that resembles a value but did not parse. Text with 个 is a count instead.
+	// A label is followed by something that resembles a value but did not parse. Text with the measure word 个 is not a
+	// value but a count, as in "3个".
 	case announcesValue && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"):
 		l.skip("line", notValid, line)
 		return
@@ -271,8 +284,8 @@ func isLoneWord(line string) bool {
 // damaged matches a line that begins like a name or an address.
 var damaged = regexp.MustCompile(`^(?:[A-Za-z][\w-]*[.,，。][A-Za-z]|\d{1,3}[.,，。]\d{1,3}[.,，。]\d)`)
 
-// stripNumber removes a list number, such as "2." from "2.bad.example". That is also a valid name, so the number must
-// be in sequence with the adjacent lines.
+// stripNumber removes a list number, such as "2." from "2.bad.example". Because "2.bad.example" is itself a valid
+// domain name, the number is removed only if it is in sequence with the adjacent lines.
 func (l *listReader) stripNumber(line, rest string) string {
 	prevNumber := l.prevNumber
 	l.prevNumber = 0
@@ -284,7 +297,8 @@ func (l *listReader) stripNumber(line, rest string) string {
 	}
 	digits := runLength(line, func(r rune) bool { return r >= '0' && r <= '9' })
 	n, _ := strconv.Atoi(line[:digits])
-	// m[1] is the number, and m[2] the rest of the line. A number that cannot be part of a name is left in place.
+	// m[1] is the number, and m[2] the rest of the line. If the number cannot be mistaken for part of a name, as when a
+	// space follows it, it is remembered but left in place.
 	m := numbered.FindStringSubmatch(line)
 	if m == nil || strings.HasPrefix(m[2], " ") {
 		l.prevNumber = n

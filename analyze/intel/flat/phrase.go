@@ -9,7 +9,8 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// phrase is the parsed content of a line of a list or a cell of a table.
+// phrase is the parsed content of one line of an indicator list, or of one cell of a table. values holds the accepted
+// indicators.
 type phrase struct {
 	values       []threat.Observable
 	bystanders   []string // values of victims and contacts
@@ -21,13 +22,16 @@ type phrase struct {
 
 // phraseReader accepts a value only if it comes first, follows a label such as 恶意域名 (malicious domain), or continues a
 // list. Any other value may be the victim's.
+//
+// A label gives the kind of the value, such as domain, and a role. The role is hostile if the label names the attacker,
+// bystander if it names a victim or a contact, neutral if it names only a kind, and otherwise unnamed.
 type phraseReader struct {
 	phrase
 	labels     labelCache
 	section    label  // default for text without a label
 	labelWords string // the words since the last value or separator
-	// rejectedInto is the list, bystanders or unsure, that took the last value. It is nil if that value was accepted or a
-	// word has followed it.
+	// rejectedInto points to the list, bystanders or unsure, that took the last value. It is nil if that value was
+	// accepted or a word has followed it.
 	rejectedInto   *[]string
 	accepting      bool // the last value was accepted, and no word has followed
 	listKind       string
@@ -42,7 +46,9 @@ const cellBytesMax = 64 << 10
 
 var numbering = regexp.MustCompile(`^(?:[\d.:/*+-]*|[一二三四五六七八九十]+)$`)
 
+// readPhrase parses text. section is the label of the heading or column under which the text appears.
 func (c labelCache) readPhrase(text string, section label) phrase {
+	// Fast path: the text is a single value, as nearly every line of a feed is.
 	if isBare(text) && section.role != bystander {
 		if values := parseValue(section.kind, text); values != nil {
 			return phrase{values: values}
@@ -59,6 +65,7 @@ func (c labelCache) readPhrase(text string, section label) phrase {
 		case separator:
 			r.labelWords = ""
 			r.afterSeparator = true
+		// A tab or an arrow starts an unrelated field, which ends the current list.
 		case column:
 			r.accepting = false
 			r.rejectedInto = nil
@@ -93,11 +100,11 @@ func (r *phraseReader) readWord(text string) {
 	case values != nil && (hasKnownTLD(values[0]) || valueLabel.role == neutral):
 		r.readValue(text, values, valueLabel)
 		return
-		// Outside brackets, a word is a broken value if it looks like one.
+		// Outside brackets, a word that resembles a value but does not parse is malformed.
 	case malformedValue.MatchString(text) && r.bracketDepth == 0:
 		r.malformed = append(r.malformed, text)
 		return
-	// So is a word with a dot inside that continues a list of accepted values, unless it is a list number.
+	// A word with a dot inside is malformed too if it continues a list of accepted values, unless it is a list number.
 	case inAcceptedList && strings.Contains(strings.Trim(text, "."), ".") && !numbering.MatchString(text):
 		r.malformed = append(r.malformed, text)
 		return
@@ -134,8 +141,12 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 		isFirst && valueLabel.role != hostile && underBystanderHeading:
 		r.accepting = false
 		r.rejectedInto = &r.bystanders
-	// Accept the value if its label names the attacker, or names a kind outside a list of victims. Also accept a first
-	// value that has no label or a label with a kind, and a value that continues an accepted list.
+	// Accept the value in any of these cases:
+	//   - Its label names the attacker.
+	//   - Its label names only a kind, and the value is not in a list of victims.
+	//   - It is the first value, has no label, and is not under a heading for victims.
+	//   - It is the first value, and its label gives a kind.
+	//   - It continues a list of accepted values.
 	case valueLabel.role == hostile,
 		valueLabel.role == neutral && !inBystanderList,
 		isFirst && !hasLabel && r.sectionLabel.role != bystander,
@@ -145,7 +156,7 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 		r.rejectedInto = nil
 	// A value that continues a rejected list goes to the same list.
 	case r.rejectedInto != nil && continuesList:
-	case r.bracketDepth > 0: // a remark does not end a list
+	case r.bracketDepth > 0: // a value in brackets is a remark, which does not end the current list
 		r.unsure = append(r.unsure, text)
 		return
 	default:
@@ -177,7 +188,8 @@ func dropLabel(remarks []string, words string) []string {
 	return remarks
 }
 
-// sameFamily reports whether two values separated only by a space form a list. A name after an address or a digest is a
+// sameFamily reports whether two values are of the same kind, ignoring ports and treating networks as addresses. Values
+// that are separated only by a space form a list only in that case. A domain name after an address or a digest is a
 // description instead.
 func sameFamily(a, b threat.Observable) bool {
 	family := strings.NewReplacer(":port", "", threat.Network, threat.IP)

@@ -17,11 +17,13 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// certificatesMax keeps one list from displacing the patterns of all other sources. Each certificate needs a pattern,
-// and a node evaluates a limited number of them.
+// certificatesMax limits the certificates that are read from one list. Each certificate becomes a STIX pattern, and a
+// node evaluates at most intel.PatternsMax patterns. Without this limit, one list could displace the patterns of all
+// other sources.
 const certificatesMax = intel.PatternsMax / 5
 
-// ReadCSV adds an indicator for each row. Consecutive rows with the same id form one indicator.
+// ReadCSV adds an indicator to c for each row of root. Consecutive rows with the same id form one indicator. Data that
+// cannot be imported is counted in losses. In this file, the path "." refers to a node itself.
 func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses) {
 	// A row has only its filled cells, so rebuild the header from all rows. A new heading is inserted after the heading
 	// of the preceding cell.
@@ -42,8 +44,8 @@ func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses)
 	r.readTable(root)
 }
 
-// File reads a file as a table, and reports whether it has a header. A text with a single column is left to ReadList,
-// because further headings may follow.
+// File reads a file as a table, and reports whether it has a header. A text file with a single column is not treated as
+// a table, because further headings may follow in it. The caller should pass such a file to ReadList.
 func (r *Reader) File(f *document.File) (bool, error) {
 	f.Fields = Fields()
 	found, err := f.Table(func(h document.Header) bool {
@@ -65,6 +67,8 @@ func (r *Reader) File(f *document.File) (bool, error) {
 	return true, r.Err()
 }
 
+// addHeader prepares for the rows under a header. It adds a plan, which lists the columns that hold indicators, and
+// notes which columns hold sharing marks or verdicts. A sharing mark is a TLP level or a Chinese equivalent.
 func (r *Reader) addHeader(h document.Header) {
 	if !slices.ContainsFunc(r.plans, func(p *columnPlan) bool { return slices.Equal(p.header, h) }) {
 		r.plans = append(r.plans, planOf(slices.Clone(h)))
@@ -84,8 +88,8 @@ func (r *Reader) readOutsideTable(f *document.File) {
 		}
 		r.ReadTitle(skip.Text)
 		if skip.Code == table.SkipTitle && listTitle.MatchString(skip.Text) {
-			// The sheet's name and its title may each say that it lists victims or harmless values. The more
-			// restrictive subject has the higher value.
+			// A sheet's subject says whether it lists threats, victims or harmless values. Both the sheet's name and
+			// its title may state a subject. Take the more restrictive of the two, which has the higher value.
 			r.sheetSubjects[skip.Sheet] = max(r.sheetSubject(skip.Sheet), subjectFromTitle(skip.Text))
 		}
 		start, _, _ := strings.Cut(skip.Text, " ")
@@ -95,13 +99,14 @@ func (r *Reader) readOutsideTable(f *document.File) {
 				table.Place(skip.Sheet, skip.Row)+": "+skip.Text)
 		}
 	}
+	// Also search the raw text for sharing marks.
 	for raw := range bytes.Lines(f.Text) {
 		line := strings.Trim(string(raw[:min(len(raw), lineBytesMax)]), " \t\n,;")
 		if line == "" || !mayHoldSharingMark(line) {
 			continue
 		}
-		// Look for a sharing mark in a line that has neither separators nor a value, in a comment, and in a line that
-		// begins like one of the skipped titles.
+		// Three kinds of line count as titles: a line that has neither separators nor a value, a comment, and a line
+		// that begins with the first word of a title that the table reader skipped.
 		alone := !strings.ContainsAny(line, ",;\t|\"") && !r.labels.holdsValue(line)
 		beginsLine := func(start string) bool {
 			const shortWordBytes = 4 // a word of up to this length is too common to identify a title
@@ -113,8 +118,9 @@ func (r *Reader) readOutsideTable(f *document.File) {
 	}
 }
 
-// planFor selects the plan for a row from those of a workbook's sheets. It picks the header that covers the most cells
-// of the row, and in a tie that of the previous row.
+// planFor selects the plan for a row. The sheets of a workbook may have different headers, and so different plans.
+// planFor picks the plan whose header covers the most cells of the row. In a tie, it keeps the plan of the sheet's
+// previous row.
 func (r *Reader) planFor(row *document.Node) *columnPlan {
 	best, bestCount := r.plans[0], -1
 	if len(r.plans) == 1 {
@@ -151,6 +157,8 @@ func (r *Reader) readTable(root *document.Node) {
 			return
 		}
 		r.beginRow(row.Place)
+		// Cells that are never read are reported as lost. Below, Skip marks a row as read, because its problem has been
+		// reported.
 		found, marks := r.rowValues(row, r.planFor(row))
 		if found == nil {
 			row.Skip(".")
@@ -193,7 +201,8 @@ func (r *Reader) readTable(root *document.Node) {
 	flush()
 }
 
-// cellText returns the text of a cell, without the apostrophe that escapes a spreadsheet formula.
+// cellText returns the text of the cell under one of the given headings, without the apostrophe that escapes a
+// spreadsheet formula.
 func cellText(row *document.Node, names string) string {
 	return document.UnescapeFormula(row.Text(names))
 }
@@ -213,12 +222,13 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 	typeWord := ""
 	filled := false // a value column of the row has content
 	if p.hasGenericValues {
+		// The table has a type column, whose word says what kind of value the row holds.
 		typeWord = row.Text(typeColumns)
 	}
 	for _, source := range p.values {
 		for _, n := range row.Children() {
-			// Skip other columns, blank cells, and a fallback column once the row has a value. The path "." is the node
-			// itself. Peek reads it without marking it as read.
+			// Skip other columns and blank cells. Also skip a fallback column, which counts only if the row has no
+			// value yet. Peek returns a cell's text without marking the cell as read.
 			if n.Name != source.heading || (source.fallback && filled) || isBlank(n.Peek(".")) {
 				continue
 			}
@@ -235,7 +245,8 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 					continue
 				}
 			}
-			// On a sheet that lists victims, a column is a victim's unless it names the attacker or a digest.
+			// On a sheet that lists victims, a column holds victims' values, which are not indicators. The exceptions
+			// are a column whose heading names the attacker, and a column of digests.
 			if subject == victims && !p.hasGenericValues && l.role != hostile && !isDigest(l.kind) {
 				l.role = bystander
 			}
@@ -264,7 +275,9 @@ func isBlank(text string) bool {
 	return strings.Trim(text, " -/—－") == "" || document.NameMatches(text, "无|暂无|n/a|none|null")
 }
 
-// reportEmptyRow reports a row without a value. If another column has one, the cells may have shifted.
+// reportEmptyRow reports a row whose value columns are empty. If another column has a value, the cells may have
+// shifted. Such a row is reported with skip, which marks the import as incomplete. A harmless row is reported with
+// omit, which does not.
 func (r *Reader) reportEmptyRow(row *document.Node) {
 	text := rowText(row)
 	// A single cell that resembles no value is harmless. It may be a signature, or a row number that was filled in
@@ -286,9 +299,11 @@ func rowText(row *document.Node) string {
 	return strings.Join(cells, ", ")
 }
 
-// parseTypeWord interprets the word in the type column. If it is a Chinese word that names no kind, such as 木马
-// (trojan), the kind is inferred from the value.
+// parseTypeWord interprets word, the content of a row's type column, and returns the label and the text of the row's
+// value. If word is Chinese and names no kind, such as 木马 (trojan), the kind is later inferred from the value. ok is
+// false if word names an unsupported kind.
 func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok bool) {
+	// With a type such as "filename|md5", the value is a file name and a digest. Keep only the digest.
 	if digest, ok := strings.CutPrefix(word, "filename|"); ok {
 		r.losses.Add("file name beside a digest", document.NotRead, text)
 		word = digest
@@ -298,14 +313,16 @@ func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok boo
 	switch {
 	case word == "", l.role == neutral, l.role == hostile, l.role == bystander:
 	case isASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "":
-		// unsupported kinds: file name (文件名), path (路径), registry (注册表), vulnerability ID (漏洞编号)
+		// An unknown English word is an unsupported kind. So is a Chinese word with a character of file name (文件名),
+		// path (路径), registry (注册表) or vulnerability ID (漏洞编号).
 		r.skip("value", notValid, word+" "+text)
 		return l, "", false
 	}
 	return l, text, true
 }
 
-// parseCell parses a cell, after joining it with the row's range end or network mask if there is one.
+// parseCell parses a cell into a phrase, which sorts the cell's values into indicators, malformed values and others. It
+// first joins the cell with the row's range end or network mask, if there is one.
 func (r *Reader) parseCell(row *document.Node, heading, text string, l label) phrase {
 	if matchesHeading(heading, startColumns) {
 		if end := row.Text(endColumns); end != "" {
@@ -321,6 +338,7 @@ func (r *Reader) parseCell(row *document.Node, heading, text string, l label) ph
 		}
 	}
 	p := r.labels.readPhrase(text, l)
+	// Nothing in the cell was recognized, so report the whole cell as malformed.
 	if len(p.values)+len(p.malformed)+len(p.unsure)+len(p.bystanders) == 0 {
 		p.malformed = []string{strings.TrimSpace(l.kind + " " + text)}
 	}
@@ -339,6 +357,7 @@ func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
 		o["id"] = "indicator--" + id
 	}
 	until := timeIn(row, untilColumns, threat.China)
+	// A blank cell, or a word for "permanent", means that the indicator does not expire.
 	if text := row.Text(untilColumns); until.IsZero() && !isBlank(text) &&
 		!document.NameMatches(text, "永久|永久有效|长期|长期有效|never|permanent|0") {
 		r.skip("expiry", "not a date such as 2026-01-05", text)
@@ -390,7 +409,8 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 			n.Skip(".")
 			yes := document.NameMatches(text, "是|可|可以")
 			no := document.NameMatches(text, "否")
-			// A yes or no that allows sharing adds no mark.
+			// The column may ask a yes-or-no question, such as "may be shared?" or "classified?". An answer that allows
+			// sharing adds no mark.
 			yesForbids := yesForbidsSharing.MatchString(n.Name)
 			allowedByYes := yes && !yesForbids && yesAllowsSharing.MatchString(n.Name)
 			allowedByNo := no && yesForbids
@@ -399,8 +419,8 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 			}
 			tlp, _ := threat.ParseMark(text)
 			o.Mark(tlp, text, r.losses)
-		// Look for Chinese marks among the parts of the tags. TLP tags, and tags that already are labels of o, are
-		// skipped.
+		// Split the tags further, and look for Chinese sharing marks among the pieces. Skip the pieces that mention
+		// TLP, and those that already are labels of o.
 		case document.NameMatches(n.Name, tagColumns):
 			for tag := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(" 　|/", r) }) {
 				if !isASCII(tag) && !strings.Contains(strings.ToLower(document.Fold(tag)), "tlp") &&

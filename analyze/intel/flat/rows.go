@@ -13,17 +13,19 @@ import (
 )
 
 // ReadRows adds an indicator for each row of a CSV without a header, and reports whether the text is such a table. Only
-// one column is read, because another may hold the victim or a link to the report.
+// one column is read, because another may hold the victim or a link to the report. Data that is not imported is
+// recorded in losses.
 func ReadRows(text []byte, c *threat.Collection, losses *document.Losses) bool {
 	return NewReader(c, losses).ReadWithoutHeader(text)
 }
 
-// ReadWithoutHeader is like ReadRows, and also fills r's Account.
+// ReadWithoutHeader is like ReadRows, and also counts the rows that were read and skipped in r.Account.
 func (r *Reader) ReadWithoutHeader(text []byte) bool {
 	column := r.valueColumn(text)
 	if column < 0 {
 		return false
 	}
+	// Comments and title lines may carry a sharing restriction, such as a TLP label.
 	r.ReadTitles(string(text))
 	for line := range rows(text) {
 		if r.Err() != nil {
@@ -36,13 +38,15 @@ func (r *Reader) ReadWithoutHeader(text []byte) bool {
 			continue
 		}
 		o := threat.New("indicator", threat.AnyOf(values...))
+		// Any other cell may be a sharing restriction, which becomes the indicator's TLP marking.
 		for i, text := range line.cells {
 			if i != column {
 				o.Mark(threat.MarkOfTag(text), text, r.losses)
 			}
 		}
 		r.add(o, values...)
-		// Only the value and the cell before it, which names its kind, were understood.
+		// Only the value and the cell before it, which names its kind, are understood. Report any further cells as
+		// lost.
 		if column > 1 || len(line.cells) > column+1 {
 			r.losses.Add("cells beside a value", "no header says what they are", line.text)
 		}
@@ -108,6 +112,7 @@ func (r *Reader) valueAt(cells []string, column int) []threat.Observable {
 	if column == 0 {
 		return parseValue("", text)
 	}
+	// The preceding cell is a label. Accept the value only if the label is neutral or describes the attacker.
 	if l := r.labels.of(cells[column-1]); l.role == neutral || l.role == hostile {
 		return parseValue(l.kind, text)
 	}

@@ -7,7 +7,8 @@ import (
 	"fengsui/analyze/document"
 )
 
-// subject is the kind of entries in a sheet, according to its name or title.
+// subject says what a sheet of a threat report lists, according to the sheet's name or title: threats, victims or
+// harmless values.
 type subject int
 
 const (
@@ -17,6 +18,9 @@ const (
 )
 
 var (
+	// The first three patterns match the words in a title that indicate each subject. listTitle matches a title that
+	// ends in "list" or "table". verdictHeading matches the heading of a column that holds an analyst's verdict, a
+	// status or a remark.
 	victimWords   = regexp.MustCompile(`受害|[被遭受]攻击|[被受]控|被感染|受影响|被篡改|失陷(?:主机|资产|终端|单位|ip)|victim`)
 	harmlessWords = regexp.MustCompile(`白名单|加白|误报|已解封|white.?list|allow.?list|false.?positive`)
 	threatWords   = regexp.MustCompile(hostileNouns + `|恶意|黑白|情报|[除含无]误报|malicious`)
@@ -28,7 +32,7 @@ var (
 func subjectFromTitle(title string) subject {
 	title = strings.ToLower(document.Fold(title))
 	switch {
-	// A word for threats takes precedence over the others.
+	// A word for threats takes precedence over the others. This case falls out of the switch and returns threats.
 	case threatWords.MatchString(title):
 	case harmlessWords.MatchString(title):
 		return harmless
@@ -53,8 +57,9 @@ func (r *Reader) isCleared(row *document.Node) bool {
 		if !r.verdictColumns[n.Name] {
 			continue
 		}
-		// These verdicts mean false positive, allowlisted, harmless, unblocked, expired or withdrawn. The two special
-		// headings ask "false positive?" and "malicious?".
+		// words lists the cell texts that clear a row, separated by "|". By default they mean false positive,
+		// allowlisted, harmless, unblocked, expired or withdrawn. Under the heading 是否误报 ("false positive?"), the
+		// answer yes clears the row. Under 是否恶意 ("malicious?"), the answer no does.
 		words := "误报|确认误报|白名单|已加白|非恶意|无害|良性|正常业务|业务正常|已解封|已失效|已过期|已撤销|benign|false positive|whitelisted"
 		switch heading := document.Heading(n.Name); {
 		case heading == "是否误报":
@@ -62,10 +67,11 @@ func (r *Reader) isCleared(row *document.Node) bool {
 		case heading == "是否恶意":
 			words = "否|非恶意"
 		case strings.Contains(heading, "判"), strings.HasSuffix(heading, "结论"):
-			// 正常 (normal) and 安全 (safe) count only in a verdict column. In a status column, 正常 may mean that the entry
-			// is active.
+			// The heading says judgement (判) or conclusion (结论). Only there do 正常 (normal) and 安全 (safe) clear a row.
+			// In a status column, 正常 may mean that the entry is active.
 			words += "|正常|安全"
 		}
+		// Peek(".") returns the cell's own text, and Fold converts its full-width characters to ASCII.
 		if document.NameMatches(document.Fold(n.Peek(".")), words) {
 			return true
 		}

@@ -27,19 +27,28 @@ type token struct {
 const ipv4 = `\d{1,3}(?:\.\d{1,3}){3}`
 
 var (
+	// spacedRange matches an address range such as "10.0.0.1 - 10.0.0.9" or "10.0.0.1~9".
 	spacedRange = regexp.MustCompile(`(` + ipv4 + `)(?: *[-~—–至]+ *(` + ipv4 + `)|[~—–至]+(\d{1,3})\b)`)
-	spacedMask  = regexp.MustCompile(`(` + ipv4 + `) +(?:/ *)?(255\.\d{1,3}\.\d{1,3}\.\d{1,3})`)
-	urlStart    = regexp.MustCompile(`^(?:[A-Za-z]+://|(?:[\w-]+\.)+[A-Za-z][\w-]*(?::\d*)?/|` + ipv4 +
+	// spacedMask matches an address and its network mask, such as "10.0.0.0 255.0.0.0".
+	spacedMask = regexp.MustCompile(`(` + ipv4 + `) +(?:/ *)?(255\.\d{1,3}\.\d{1,3}\.\d{1,3})`)
+	// urlStart matches a scheme, or a host followed by a path. After an IP address the path must not begin with a
+	// digit, which would be a prefix length.
+	urlStart = regexp.MustCompile(`^(?:[A-Za-z]+://|(?:[\w-]+\.)+[A-Za-z][\w-]*(?::\d*)?/|` + ipv4 +
 		`(?::\d*)?/[^\d\s])`)
-	nextURL       = regexp.MustCompile(`^[^?]*?([,;|])[A-Za-z]+://`)
-	urlRemark     = regexp.MustCompile(`(?:（|\([^)]*\p{Han})`)
-	fileEnding    = regexp.MustCompile(`[）)][\w-]*\.\w{1,5}$`)
+	// nextURL captures the separator before a second URL, unless it is in the first URL's query.
+	nextURL = regexp.MustCompile(`^[^?]*?([,;|])[A-Za-z]+://`)
+	// urlRemark matches a Chinese opening parenthesis, or an ASCII one with Chinese text in it.
+	urlRemark = regexp.MustCompile(`(?:（|\([^)]*\p{Han})`)
+	// fileEnding matches a closing parenthesis followed by the rest of a file name, such as ").doc".
+	fileEnding = regexp.MustCompile(`[）)][\w-]*\.\w{1,5}$`)
+	// trailingProse captures Chinese text that directly follows a file extension or a top-level domain.
 	trailingProse = regexp.MustCompile(`\.[A-Za-z0-9]{1,5}(\p{Han}[^/.]*)$`)
-	asciiLabel    = regexp.MustCompile(`^(\d{1,4}\.)?([A-Za-z][\w&-]*)?:?`)
+	// asciiLabel matches an optional list number, word and colon, such as "2.domain:".
+	asciiLabel = regexp.MustCompile(`^(\d{1,4}\.)?([A-Za-z][\w&-]*)?:?`)
 )
 
-// normalizeWidth folds full-width and invisible characters. It keeps the Chinese brackets and commas, which end a URL
-// where ASCII ones do not.
+// normalizeWidth converts full-width characters to ASCII, removes invisible ones, and restores defanged indicators such
+// as "example[.]com". It keeps the Chinese parentheses, commas and semicolons, which end a URL where ASCII ones do not.
 func normalizeWidth(text string) string {
 	dotless := !strings.ContainsAny(text, ".．")
 	text = threat.Refang(strings.Map(func(r rune) rune {
@@ -48,6 +57,7 @@ func normalizeWidth(text string) string {
 			return r
 		case r >= '！' && r <= '～':
 			return r - '！' + '!'
+		// In a text without any other dot, the Chinese full stop stands for one.
 		case r == '。' && dotless:
 			return '.'
 		case unicode.Is(unicode.Cf, r):
@@ -70,7 +80,7 @@ func inValue(r rune) bool {
 	return unicode.IsDigit(r) || (unicode.IsLetter(r) && !unicode.Is(unicode.Han, r))
 }
 
-// tokens splits a line of a notice, or a cell, into words, values and punctuation.
+// tokens splits a line of a threat advisory, or a table cell, into words, values and punctuation.
 func tokens(text string) (all []token) {
 	for text = normalizeWidth(text); text != ""; {
 		r, size := utf8.DecodeRuneInString(text)
@@ -126,7 +136,8 @@ func valueLength(text string) int {
 	// Split off a list number before a URL.
 	case listNumber != "" && isScheme:
 		return len(listNumber)
-	// Split off a list number before the name of a kind, unless that name continues as a domain.
+	// Split off a list number before the name of an indicator kind, such as "ip", unless that name continues as a
+	// domain.
 	case listNumber != "" && threat.IsKind(firstWord) && !strings.HasPrefix(rest, "."):
 		return len(listNumber)
 	// Split off a label that ends in a colon, unless it is a URL scheme or the hex digits of an IPv6 address.

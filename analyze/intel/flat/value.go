@@ -16,7 +16,8 @@ import (
 var (
 	wildcardRange  = regexp.MustCompile(`^(\d{1,3}\.\d{1,3})(?:\.\*\.\*|(\.\d{1,3})\.\*)$`)
 	protocolSuffix = regexp.MustCompile(`(?i)(:\d+)/(?:tcp|udp)$`)
-	// portsOrPath may be two ports, or a URL.
+	// portsOrPath matches text such as host:80/443, which may be a list of ports or a URL with a path. Such a value is
+	// ambiguous, so it is rejected.
 	portsOrPath = regexp.MustCompile(`^[^/]+:\d+(?:/(?:22|80|443|3389|8080|8443))+$`)
 	// malformedValue matches text that was meant as a value: a mistyped address or digest, a URL, or a name with a
 	// stray character.
@@ -29,8 +30,9 @@ var (
 	privateEndings = strings.Fields("example test invalid local lan internal onion bit")
 )
 
-// parseValue parses one word. It tolerates a kind that names the wrong type of host, because a column of domains often
-// holds addresses too. A digest must match its kind.
+// parseValue parses one word of an indicator list, and returns nil if it is not a valid value. kind is the type that
+// the list declares for the word, or "". A kind that names the wrong type of host is tolerated, because a column of
+// domains often holds addresses too. A digest must match its kind.
 func parseValue(kind, word string) []threat.Observable {
 	if strings.ContainsAny(word, "-~*") {
 		if all := parseRange(word); all != nil && !isDigest(kind) {
@@ -44,6 +46,8 @@ func parseValue(kind, word string) []threat.Observable {
 		}
 	}
 	x, ok := threat.ParseObservable(kind, word)
+	// Infer the kind from the word. Accept the result only if it has a host, and the declared kind is a known one other
+	// than a digest.
 	if !ok && kind != "" {
 		x, ok = threat.ParseObservable("", word)
 		ok = ok && x.Host() != "" && threat.IsKind(kind) && !isDigest(kind)
@@ -69,6 +73,7 @@ func hasKnownTLD(observable threat.Observable) bool {
 	if observable.Kind != threat.Domain {
 		return true
 	}
+	// Look up an arbitrary name under the last label, to learn whether that label is an ICANN top-level domain.
 	_, icann := publicsuffix.PublicSuffix("a." + lastLabel(observable.Value))
 	return icann || slices.Contains(privateEndings, lastLabel(observable.Value))
 }
@@ -113,12 +118,13 @@ func parseRange(word string) []threat.Observable {
 	return coveringPrefixes(first, last)
 }
 
-// coveringPrefixes returns the networks that cover a range. It returns nil for an unaligned range wider than a /16
-// (IPv6: a /112), because that is probably two unrelated addresses with a dash between them.
+// coveringPrefixes returns the networks that cover a range. It returns nil if the range needs several networks and also
+// extends beyond one /16 (IPv6: one /112). Such a range is probably two unrelated addresses with a dash between them.
 func coveringPrefixes(first, last netip.Addr) (all []threat.Observable) {
 	isSmall := netip.PrefixFrom(first, first.BitLen()-16).Contains(last)
 	for first.IsValid() && !last.Less(first) {
 		p := netip.PrefixFrom(first, first.BitLen())
+		// Widen p to the largest network that starts at first and ends no later than last.
 		for p.Bits() > 0 {
 			wider := netip.PrefixFrom(first, p.Bits()-1)
 			if wider.Masked().Addr() != first || last.Less(lastAddress(wider)) {

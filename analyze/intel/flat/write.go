@@ -71,8 +71,9 @@ func localTime(o threat.Object, key string) string {
 	return t.Format(time.RFC3339Nano)
 }
 
-// WriteList writes the list format that sensors use. It includes, once, each value that is currently valid, may be
-// shared, and passes the guard. It returns the count of each kind.
+// WriteList writes the list format that sensors use, and returns the count of each kind of value. Each value is written
+// once, provided that it is currently valid, may be shared, and passes the guard, which rejects values that would match
+// harmless traffic. Everything that the list cannot carry is recorded in losses.
 func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *document.Losses) (map[string]int, error) {
 	counts := map[string]int{}
 	listed := map[threat.Observable]bool{}
@@ -109,6 +110,8 @@ func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *docume
 	return counts, nil
 }
 
+// valuesInForce returns the values of o that belong in a list, or nil if o must be left out. It records the reason in
+// losses, and also the properties of o that a list cannot express.
 func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losses) []threat.Observable {
 	values, exact := o.Observables()
 	reason := ""
