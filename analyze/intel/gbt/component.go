@@ -61,9 +61,9 @@ const (
 	percent
 )
 
-// fields are those that the standard and the model share. The first name is the one written; %s is the type of the
+// sharedFields are those that the standard and the model share. The first name is the one written; %s is the type of the
 // object.
-var fields = []struct {
+var sharedFields = []struct {
 	names, property string
 	shape           fieldType
 }{
@@ -95,7 +95,7 @@ func propertyOf(o threat.Object, property string) string {
 }
 
 const (
-	standard     = "GB/T 36643-2018"
-	customPrefix = "x_gbt_" // prefix of the properties that only this format has
-	expression   = "composite_indicator_expression"
+	standard               = "GB/T 36643-2018"
+	customPrefix           = "x_gbt_" // prefix of the properties that only this format has
+	indicatorExpressionKey = "composite_indicator_expression"
 )

@@ -17,15 +17,15 @@ import (
 type node = document.Node
 
 const (
-	idPaths   = "id|标识号|标识"
-	markPaths = "handling|handling/*|tlp|密级|共享范围"
+	idPaths          = "id|标识号|标识"
+	sharingMarkPaths = "handling|handling/*|tlp|密级|共享范围"
 )
 
 // Is reports whether a JSON document is in the GB/T 36643 format: it declares that standard, or holds a component with
 // an id or an indicator expression.
 func Is(root *node) bool {
 	found := strings.Contains(root.Peek("standard"), "36643")
-	walk(root, nil, func(n *node, _ *component, _ *node) { found = found || n.Has(idPaths+"|"+expression) })
+	walk(root, nil, func(n *node, _ *component, _ *node) { found = found || n.Has(idPaths+"|"+indicatorExpressionKey) })
 	return found
 }
 
@@ -55,7 +55,7 @@ func recognize(n *node) *component {
 	if m := idPrefix.FindStringSubmatch(n.Peek(idPaths)); m != nil && componentNamed(m[1]) != nil {
 		return componentNamed(m[1])
 	}
-	if n.Has(idPaths + "|title|名称|value|object|" + expression) {
+	if n.Has(idPaths + "|title|名称|value|object|" + indicatorExpressionKey) {
 		return componentNamed(n.Name)
 	}
 	return nil
@@ -128,7 +128,7 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 		o.Set(customPrefix+"id", id)
 	}
 	o.Set("type", extension.Type())
-	for _, f := range fields {
+	for _, f := range sharedFields {
 		switch property := propertyOf(o, f.property); f.shape {
 		case text:
 			o.Set(property, n.Text(f.names))
@@ -149,7 +149,7 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 		o["revoked"] = true
 	}
 	if extension == nil {
-		for _, mark := range n.Texts(markPaths) {
+		for _, mark := range n.Texts(sharingMarkPaths) {
 			tlp, _ := threat.ParseMark(mark)
 			o.Mark(tlp, mark, losses)
 		}
@@ -166,8 +166,8 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 
 // keepUnknownFields preserves the fields that the model has no property for.
 func (e *entry) keepUnknownFields() {
-	known := idPaths + "|revoked|" + expression
-	for _, f := range fields {
+	known := idPaths + "|revoked|" + indicatorExpressionKey
+	for _, f := range sharedFields {
 		known += "|" + f.names
 	}
 	rest := map[string]any{}
@@ -188,8 +188,8 @@ func (e *entry) keepUnknownFields() {
 // in its expression or directly in its own fields. An observation has equality tests in a single "object" group. Values
 // that are combined with AND are ignored.
 func (e *entry) readObservables(kind *component, c *threat.Collection, losses *document.Losses) {
-	if kind.name == "indicator" && !document.NameMatches(e.node.Peek("operator|"+expression+"/operator"), "and") {
-		for _, n := range e.node.All(expression + "|.") {
+	if kind.name == "indicator" && !document.NameMatches(e.node.Peek("operator|"+indicatorExpressionKey+"/operator"), "and") {
+		for _, n := range e.node.All(indicatorExpressionKey + "|.") {
 			name := n.Text("type|类型")
 			value := n.Text("value|值")
 			if x, ok := threat.ParseObservable(name, value); ok {

@@ -50,7 +50,7 @@ func writeComponent(o threat.Object) threat.Object {
 	extension := maps.Clone(o)
 	delete(extension, "spec_version")
 	out := threat.Object{"id": idOf(o), "version": "1.0", "extension": extension}
-	for _, f := range fields {
+	for _, f := range sharedFields {
 		name, _, _ := strings.Cut(f.names, "|")
 		property := propertyOf(o, f.property)
 		switch f.shape {
@@ -75,7 +75,7 @@ func writeComponent(o threat.Object) threat.Object {
 		out["revoked"] = true
 	}
 	if all, _ := o.Observables(); all != nil {
-		out[expression] = all
+		out[indicatorExpressionKey] = all
 		if threat.AnyOf(all...) == o.Text("pattern") {
 			delete(extension, "pattern")
 		}
