@@ -9,11 +9,12 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// component is one of the eight components of the standard.
+// component is one of the eight kinds of threat information that the standard, GB/T 36643-2018, defines. "The model" is
+// this program's own representation, threat.Object.
 type component struct {
 	name    string   // prefix of its ids
-	list    string   // its key in the envelope
-	aliases string   // other names for name and list
+	list    string   // key of its list in the top-level JSON object
+	aliases string   // other names for name and list, separated by "|"
 	types   []string // types in the model; the first is the default
 }
 
@@ -43,6 +44,8 @@ func componentNamed(name string) *component {
 	return nil
 }
 
+// componentOf returns the component that an object belongs to, or nil. A cyber observable matches at once, and so
+// belongs to the first component, observation.
 func componentOf(o threat.Object) *component {
 	for i, c := range components {
 		if slices.Contains(c.types, o.Type()) || o.IsCyberObservable() {
@@ -61,8 +64,9 @@ const (
 	percent
 )
 
-// sharedFields are those that the standard and the model share. The first name is the one written; %s is the type of the
-// object.
+// sharedFields are the fields that both the standard and the model have. names lists the names accepted in the
+// standard's format, separated by "|"; the first is used for writing. property is the name in the model, where %s
+// stands for the type of the object.
 var sharedFields = []struct {
 	names, property string
 	shape           fieldType
@@ -84,6 +88,7 @@ var sharedFields = []struct {
 // custom property.
 var typesWithSubtypes = []string{"indicator", "malware", "tool", "infrastructure", "threat-actor"}
 
+// propertyOf resolves the %s in a property of sharedFields for the object o.
 func propertyOf(o threat.Object, property string) string {
 	switch {
 	case !strings.Contains(property, "%s"):

@@ -25,11 +25,14 @@ const (
 // an id or an indicator expression.
 func Is(root *node) bool {
 	found := strings.Contains(root.Peek("standard"), "36643")
+	// The constant expression is the name of the field that holds an indicator expression.
 	walk(root, nil, func(n *node, _ *component, _ *node) { found = found || n.Has(idPaths+"|"+indicatorExpressionKey) })
 	return found
 }
 
-// walk visits the components at and below n. A component is recognized by its id or by its key.
+// walk visits the components at and below n. A component is one of the standard's eight kinds of object, such as an
+// indicator or an observation. It is recognized by its id or by its key. parent is the node of the enclosing component,
+// or nil.
 func walk(n, parent *node, visit func(n *node, c *component, parent *node)) {
 	for _, member := range n.All(".") {
 		inner := parent
@@ -61,7 +64,7 @@ func recognize(n *node) *component {
 	return nil
 }
 
-// entry is a component that is being converted to the model.
+// entry is a component that is being converted to the model, which is the STIX-like representation of package threat.
 type entry struct {
 	node        *node
 	object      threat.Object
@@ -69,7 +72,7 @@ type entry struct {
 	mentions    []string // the ids of the components inside it, and texts that may be ids
 }
 
-// Read adds a document's components to c.
+// Read adds a document's components to c. It records in losses the data that it cannot import.
 func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	root.Skip("standard|version")
 	var entries []*entry
@@ -115,8 +118,8 @@ func embeddedObject(n *node) threat.Object {
 
 func readComponent(n *node, kind *component, c *threat.Collection, losses *document.Losses) *entry {
 	e := &entry{node: n}
-	// Write stores the properties that the standard cannot express in an extension. If there is one, it is
-	// authoritative and overrides the standard's fields.
+	// When Write exports an object, it stores the properties that the standard cannot express in the field "extension".
+	// If that field is present, its properties override the standard's fields.
 	extension := embeddedObject(n.First("extension"))
 	id := n.Text(idPaths)
 	e.readObservables(kind, c, losses)
@@ -127,6 +130,7 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 	if extension == nil {
 		o.Set(customPrefix+"id", id)
 	}
+	// Set ignores an empty value, so without an extension the default type stays.
 	o.Set("type", extension.Type())
 	for _, f := range sharedFields {
 		switch property := propertyOf(o, f.property); f.shape {
@@ -149,6 +153,7 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 		o["revoked"] = true
 	}
 	if extension == nil {
+		// Convert each sharing restriction to a TLP marking.
 		for _, mark := range n.Texts(sharingMarkPaths) {
 			tlp, _ := threat.ParseMark(mark)
 			o.Mark(tlp, mark, losses)
@@ -211,8 +216,8 @@ func (e *entry) readObservables(kind *component, c *threat.Collection, losses *d
 		if !document.NameMatches(cmp.Or(n.Peek("constraint"), "equal"), "equal") {
 			continue
 		}
-		// A field's name is its kind, except that "value" has the kind in object_type, and "record" holds an IP
-		// address.
+		// A field's name normally gives the kind of its observable. There are two exceptions: the kind of "value" is in
+		// object_type, and "record" holds an IP address.
 		kindOfField := map[string]string{"value": n.Peek("object_type"), "record": threat.IP}
 		for _, field := range n.All("*") {
 			if x, ok := threat.ParseObservable(cmp.Or(kindOfField[field.Name], field.Name), field.Peek(".")); ok {

@@ -9,7 +9,11 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Write makes the envelope, ready for encoding/json.
+// Write converts a collection of STIX objects to a document modelled on GB/T 36643, ready for encoding/json.
+//
+// The standard defines eight kinds of component, such as indicators and observations. The document's outer object, the
+// envelope, has a list for each kind. Relationships between components go into the list "relations", and all other
+// objects go unchanged into "extensions".
 func Write(c *threat.Collection) any {
 	lists := map[string][]threat.Object{}
 	for _, o := range c.Objects {
@@ -44,13 +48,14 @@ func idOf(o threat.Object) string {
 	return componentOf(o).name + "-" + strings.ToLower(strings.ReplaceAll(threat.UUID(o.ID()), "-", ""))
 }
 
-// writeComponent converts an object to a component. Properties that the standard's fields cannot reproduce exactly stay
-// in the extension.
+// writeComponent converts a STIX object to a component. The component's "extension" member starts as a copy of the
+// object. A property is deleted from that copy if the standard's fields reproduce it exactly.
 func writeComponent(o threat.Object) threat.Object {
 	extension := maps.Clone(o)
 	delete(extension, "spec_version")
 	out := threat.Object{"id": idOf(o), "version": "1.0", "extension": extension}
 	for _, f := range sharedFields {
+		// A field has several accepted names, of which the first is written.
 		name, _, _ := strings.Cut(f.names, "|")
 		property := propertyOf(o, f.property)
 		switch f.shape {
@@ -74,12 +79,15 @@ func writeComponent(o threat.Object) threat.Object {
 	if o.Bool("revoked") {
 		out["revoked"] = true
 	}
+	// The values in an indicator's pattern become the component's indicator expression.
 	if all, _ := o.Observables(); all != nil {
 		out[indicatorExpressionKey] = all
 		if threat.AnyOf(all...) == o.Text("pattern") {
 			delete(extension, "pattern")
 		}
 	}
+	// An observed value becomes a group with one equality test. Otherwise, restore the group that Read kept among the
+	// fields that it did not interpret.
 	if x, ok := threat.ParseObservable(o.Type(), o.Text("value")); ok {
 		out["object"] = []threat.Object{
 			{
