@@ -12,7 +12,8 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// A list or pattern is too broad if it matches a quarter of random values, however it is written.
+// A warning list names harmless values, for which indicators are suppressed. A warning list or an indicator's pattern
+// is too broad if it matches a quarter of random values, however it is written.
 const (
 	broadDivisor  = 4
 	listProbes    = 512 // per kind of value
@@ -112,7 +113,7 @@ func IsTooBroad(e pattern.Expr) bool {
 
 func broadObservation(observation pattern.Observation) bool {
 	event := &randomEvent{generator: generator{rand.New(rand.NewPCG(1, 2))}}
-	// The callback numbers the properties that the pattern uses, by their index in o.paths.
+	// The callback numbers the properties that the pattern uses, by their index in event.paths.
 	matcher, err := pattern.Compile(observation, func(path string) int {
 		path = strings.ToLower(strings.ReplaceAll(path, "'", ""))
 		if !slices.Contains(event.paths, path) {

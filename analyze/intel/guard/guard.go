@@ -14,17 +14,19 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Guard holds the warning lists and the site's own addresses and names. The zero value rejects only values that can
-// never be indicators.
+// Guard identifies threat indicators that must be suppressed because they would match harmless traffic. It holds the
+// site's own addresses and names, and MISP-style warning lists of known harmless values. The zero value rejects only
+// values that can never be indicators.
 type Guard struct {
-	Private bool // allow private addresses, which attackers inside a government network have
+	Private bool // allow private addresses, because attackers inside a government network use them
 
 	own          list
 	ownAncestors map[string]bool // the site's own names and their parent domains
 	lists        []*list
 }
 
-// These are the widest networks allowed. The largest blocks that are known to be hijacked are about this size.
+// These are the shortest prefix lengths allowed for IPv4 and IPv6 networks. The largest blocks that are known to be
+// hijacked are about this size.
 const (
 	bitsMin4 = 10
 	bitsMin6 = 24
@@ -66,8 +68,8 @@ func (g *Guard) Protect(value string) error {
 	return nil
 }
 
-// ProtectHost is like Protect, for values that others report. It accepts a single address or name, and ignores a
-// network or a public suffix, which would also protect third parties.
+// ProtectHost is like Protect, but for values that come from an external report. It accepts a single address or name.
+// It ignores a network or a public suffix, because that would also protect third parties.
 func (g *Guard) ProtectHost(value string) {
 	x, _ := threat.ParseObservable("", value)
 	if x.Kind == threat.Network {
@@ -135,8 +137,8 @@ func (g *Guard) FindList(reason string) (name string, ok bool) {
 	return "", false
 }
 
-// CheckPattern returns the reason why a pattern must be suppressed, which is when values that Check rejects are enough
-// to match it.
+// CheckPattern returns the reason why a STIX pattern must be suppressed, or "" if it is allowed. A pattern is
+// suppressed if it can be matched by values that Check rejects, without any other value.
 func (g *Guard) CheckPattern(e pattern.Expr) (reason string) {
 	switch e := e.(type) {
 	case pattern.Observation:

@@ -15,7 +15,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// list is one warning list.
+// list is one warning list: values that are known to be harmless, and so must not be used as indicators.
 type list struct {
 	name            string
 	matchSubdomains bool // a name also matches its subdomains
@@ -25,7 +25,8 @@ type list struct {
 	expressions     []*regexp.Regexp
 }
 
-// Substrings and expressions are tried one by one on every value.
+// Limits of one list. They are needed because substrings and expressions are tried one by one on every value.
+// instructionsMax bounds the size of one compiled expression.
 const (
 	substringsMax      = 10_000
 	expressionsMax     = 1000
@@ -124,7 +125,7 @@ func (l *list) has(observable threat.Observable) bool {
 		slices.ContainsFunc(l.expressions, func(e *regexp.Regexp) bool { return e.MatchString(observable.Value) }) {
 		return true
 	}
-	if observable.Kind == threat.URL { // a single file on a popular host may be malware
+	if observable.Kind == threat.URL { // a listed host does not cover a URL with a path, because one file on a popular host may be malware
 		if u, err := url.Parse(observable.Value); err == nil && u.RequestURI() != "/" {
 			return false
 		}
