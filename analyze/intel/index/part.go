@@ -32,20 +32,20 @@ var ErrDamaged = errors.New("not an intelligence store shard, or written by a la
 // Pack encodes as many claims as fit into one part, and returns their number.
 func Pack(claims []claim.Claim) (part []byte, taken int) {
 	var plain []byte
-	var number uint64
-	numbers := map[string]uint64{}
+	var profileNumber uint64
+	profileNumbers := map[string]uint64{}
 	for ; taken < min(len(claims), PartClaims) && len(plain) < PartBytes/2; taken++ {
 		c, known := &claims[taken], true
 		var profile []byte
 		if taken == 0 || !reflect.DeepEqual(&c.Profile, &claims[taken-1].Profile) {
 			profile, _ = json.Marshal(c.Profile) // a profile has only strings and numbers, so this cannot fail
-			number, known = numbers[string(profile)]
+			profileNumber, known = profileNumbers[string(profile)]
 			if !known {
-				number = uint64(len(numbers))
-				numbers[string(profile)] = number
+				profileNumber = uint64(len(profileNumbers))
+				profileNumbers[string(profile)] = profileNumber
 			}
 		}
-		plain = binary.AppendUvarint(plain, number)
+		plain = binary.AppendUvarint(plain, profileNumber)
 		if !known {
 			plain = append(binary.AppendUvarint(plain, uint64(len(profile))), profile...)
 		}
