@@ -2,8 +2,8 @@ package index
 
 import "math/bits"
 
-// filter is a Bloom filter in which the five bits of a value are in one word. It fits in the CPU caches, and saves 99
-// in 100 lookups an access to main memory.
+// filter is a Bloom filter that sets five bits for each value, all in the same word. It fits in the CPU caches, so 99
+// in 100 lookups need no access to main memory.
 type filter []uint64
 
 // newFilter returns a filter with 12 bits for each value.

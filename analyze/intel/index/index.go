@@ -12,8 +12,9 @@ import (
 	"fengsui/analyze/intel/claim"
 )
 
-// row is one claim in a table. It holds the hash of the value, the index of its profile (the attributes that many
-// claims share), and the times from and until which it applies, in Unix seconds.
+// row is one claim in a table. A claim is a source's statement about an indicator value. The row holds the hash of the
+// value, the index of its profile (the attributes that many claims share), and the times from and until which it
+// applies, in Unix seconds.
 type row struct {
 	hash                 [2]uint32 // in two halves, or the row would be padded to 24 bytes
 	profile, seen, until uint32
@@ -36,15 +37,14 @@ func hashOfAddr(seed maphash.Seed, a netip.Addr) [2]uint32 {
 
 func halves(h uint64) [2]uint32 { return [2]uint32{uint32(h >> 32), uint32(h)} }
 
-// Table is a part in memory. A part is one compressed block of a source's claims, which are its statements about
-// indicator values.
+// Table is the in-memory form of a part, which is one compressed block of a source's claims.
 type Table struct {
 	rows     []row
 	profiles []profile
 	networks []netip.Prefix
 	counts   [intel.Kinds]int
 
-	Patterns  []string // the only values that a table keeps
+	Patterns  []string // the values of the pattern claims; all other values are kept only as hashes
 	Platforms []string // the platforms that its claims name as affected
 	Bytes     int      // memory use, including its share of an index
 }
@@ -156,10 +156,12 @@ func New(seed maphash.Seed, sources [][]*Table) *Index {
 			}
 		}
 	}
-	// The slots form a hash table with linear probing, which is at most three quarters full.
+	// The slots form a hash table with linear probing, which is at most three quarters full. scattered is like make,
+	// but uses huge pages for large arrays, which speeds up random access.
 	x.slots = scattered[uint32](nextRowNumber*4/3 + 1)
 	x.superseded = make(bitset, nextRowNumber/64+1)
 	x.shared = make(bitset, nextRowNumber/64+1)
+	// Each kind has a Bloom filter, which answers most lookups of absent values without reading the slots.
 	for k, n := range x.counts {
 		x.filters[k] = newFilter(n)
 	}
@@ -184,8 +186,9 @@ func (in *Index) insert(source, number int, hash [2]uint32) {
 	i := in.homeSlot(hash)
 	for ; in.slots[i] != 0; i = in.nextSlot(i) {
 		at, same := in.matchSlot(i, hash)
-		// Sources are inserted in order, so the slots of all other sources have been passed by now. The new row takes
-		// over the slot of its source's earlier claim.
+		// The source has an earlier claim about this value, and the new row takes over its slot. It is safe to stop
+		// probing here: sources are inserted in order, so the slots of other sources for this value come earlier and
+		// have already been marked as shared.
 		if same && at.Source == source {
 			in.superseded.set(in.rowNumber(at))
 			break

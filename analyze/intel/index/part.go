@@ -15,15 +15,16 @@ import (
 	"fengsui/analyze/intel/claim"
 )
 
-// Limits of a part, which is one compressed block of a source's claims about indicator values.
+// Limits of a part. A part is one compressed block of claims, and a claim is a source's statement about one indicator
+// value, such as an address or a domain.
 const (
 	PartClaims = 1 << 16
-	PartBytes  = 16 << 20 // compressed or not
+	PartBytes  = 16 << 20 // applies both before and after compression
 )
 
-// formatVersion is the first byte of a part. The rest is compressed with S2, and holds for each claim: the number of
-// its profile, the profile as JSON if the number is new, the value, and the two times in seconds. Numbers are varints,
-// and strings are length-prefixed.
+// formatVersion is the first byte of a part. The rest is compressed with S2, and holds these items for each claim:
+// the number of its profile (a set of attributes that many claims share), the profile as JSON if that number is new,
+// the value, and the times Seen and Until in Unix seconds. Numbers are varints, and strings are length-prefixed.
 const formatVersion = 1
 
 // ErrDamaged is the error for bytes that are not a valid part.
@@ -37,6 +38,7 @@ func Pack(claims []claim.Claim) (part []byte, taken int) {
 	for ; taken < min(len(claims), PartClaims) && len(plain) < PartBytes/2; taken++ {
 		c, known := &claims[taken], true
 		var profile []byte
+		// A claim with the same profile as the previous claim reuses profileNumber.
 		if taken == 0 || !reflect.DeepEqual(&c.Profile, &claims[taken-1].Profile) {
 			profile, _ = json.Marshal(c.Profile) // a profile has only strings and numbers, so this cannot fail
 			profileNumber, known = profileNumbers[string(profile)]
@@ -76,7 +78,7 @@ func timeFromSeconds(seconds uint32) time.Time {
 	return time.Unix(int64(seconds), 0).UTC()
 }
 
-// Values returns the values of a part, in the order of its table's rows.
+// Values returns the indicator values of a part, in the order in which its claims are stored.
 func Values(part []byte) (values []string, err error) {
 	_, err = unpack(part, func(_ *profile, value []byte, _ row) { values = append(values, string(value)) })
 	return values, err
@@ -101,6 +103,7 @@ func unpack(part []byte, visit func(p *profile, value []byte, r row)) (profiles 
 	}
 	for n := 0; len(in.rest) > 0; n++ {
 		r := row{profile: in.readUvarint()}
+		// The next unused number introduces a new profile, whose JSON follows.
 		if int(r.profile) == len(profiles) {
 			var p profile
 			var known bool
