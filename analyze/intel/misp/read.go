@@ -53,7 +53,7 @@ func Manifest(root *node) []string {
 func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	for _, n := range root.All("Event|response/Event|response|.") {
 		if n.Has("info|Attribute|Object") {
-			r := &reader{into: c, losses: losses, ids: map[string]string{}}
+			r := &reader{collection: c, losses: losses, ids: map[string]string{}}
 			r.read(n)
 		}
 	}
@@ -61,11 +61,11 @@ func Read(root *node, c *threat.Collection, losses *document.Losses) {
 
 // reader reads one event.
 type reader struct {
-	into   *threat.Collection
-	losses *document.Losses
-	event  threat.Object
-	tlp    string            // the event's TLP label, which applies to all its members
-	ids    map[string]string // of its members, by UUID
+	collection *threat.Collection
+	losses     *document.Losses
+	event      threat.Object
+	tlp        string            // the event's TLP label, which applies to all its members
+	ids        map[string]string // of its members, by UUID
 }
 
 func (r *reader) read(n *node) {
@@ -82,7 +82,7 @@ func (r *reader) read(n *node) {
 		org.SetTime("modified", e.Time("modified"))
 		defer r.addOnce(org) // last, because the event may contain the full object
 	}
-	r.event, r.tlp = e, r.into.TLP(e)
+	r.event, r.tlp = e, r.collection.TLP(e)
 	for _, a := range n.All("Attribute") {
 		r.attribute(a, nil)
 	}
@@ -91,7 +91,7 @@ func (r *reader) read(n *node) {
 	for i, object := range objects {
 		objectIDs[i] = r.object(object)
 		// Map the original UUID too, because one that STIX does not allow has been replaced.
-		if id := object.Peek("uuid"); id != "" && r.into.Get(objectIDs[i]) != nil {
+		if id := object.Peek("uuid"); id != "" && r.collection.Get(objectIDs[i]) != nil {
 			r.ids[id] = objectIDs[i]
 		}
 	}
@@ -111,7 +111,7 @@ func (r *reader) read(n *node) {
 	}
 	if e["name"] != nil || n.Has("uuid") { // a search response has no enclosing event
 		e["name"] = e.Text("name")
-		r.into.Add(e, r.losses)
+		r.collection.Add(e, r.losses)
 	}
 }
 
@@ -134,7 +134,7 @@ func (r *reader) readCommon(kind string, n *node, seed string, fields []string) 
 		applyTag(o, name)
 	}
 	// A member inherits the event's TLP label if it has none, and always if that label is red.
-	if o["object_marking_refs"] == nil || (r.tlp == threat.Red && r.into.TLP(o) != threat.Red) {
+	if o["object_marking_refs"] == nil || (r.tlp == threat.Red && r.collection.TLP(o) != threat.Red) {
 		o.Label(r.tlp)
 	}
 	return o
@@ -160,7 +160,7 @@ func applyTag(o threat.Object, name string) {
 
 // add makes an object a member of the event.
 func (r *reader) add(o threat.Object) bool {
-	if !r.into.Add(o, r.losses) {
+	if !r.collection.Add(o, r.losses) {
 		return false
 	}
 	if r.ids[threat.UUID(o.ID())] != o.ID() {
@@ -171,8 +171,8 @@ func (r *reader) add(o threat.Object) bool {
 }
 
 func (r *reader) addOnce(o threat.Object) {
-	if r.into.Get(o.ID()) == nil {
-		r.into.Add(o, r.losses)
+	if r.collection.Get(o.ID()) == nil {
+		r.collection.Add(o, r.losses)
 	}
 }
 
@@ -186,7 +186,7 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 	value := n.Text("value")
 	forDetection := n.Bool("to_ids")
 	if kind == "" || value == "" {
-		r.into.Skip(r.losses, "attribute", "has no type or no value", n.Peek("uuid"))
+		r.collection.Skip(r.losses, "attribute", "has no type or no value", n.Peek("uuid"))
 		return
 	}
 	seed := parent.ID() + kind + value
@@ -209,7 +209,7 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 		// An invalid value of a supported kind is a lost indicator, which Skip records. An unsupported kind is only
 		// noted.
 		if forDetection && threat.IsKind(kind) {
-			r.into.Skip(r.losses, "attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
+			r.collection.Skip(r.losses, "attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
 		} else if forDetection {
 			r.losses.Add("attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
 		}
@@ -283,7 +283,7 @@ func (r *reader) readSTIXObject(kind string, n *node) (id string) {
 	if n.Bool("deleted") {
 		o["revoked"] = true
 	}
-	if r.into.TLP(o) == "" {
+	if r.collection.TLP(o) == "" {
 		o.Label(r.tlp)
 	}
 	r.add(o)
