@@ -9,7 +9,8 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// patternPaths maps the MISP types that are not observables to their paths in a STIX pattern.
+// patternPaths maps MISP attribute types to their object paths in a STIX pattern. It covers the types that
+// threat.ParseObservable does not handle.
 var patternPaths = map[string]string{
 	"filename":                "file:name",
 	"ssdeep":                  "file:hashes.SSDEEP",
@@ -39,7 +40,8 @@ var patternTypes = map[string]string{
 	"bro":           "zeek",
 }
 
-// patternOf returns the pattern for an attribute, or "" if no pattern can express it.
+// patternOf returns the STIX indicator pattern for an attribute of the MISP type kind, or "" if no pattern can express
+// it.
 func patternOf(kind, value string) string {
 	if patternTypes[kind] != "" {
 		return value
@@ -104,6 +106,8 @@ func attributeOf(o threat.Object) (kind, category, value string) {
 	if kind != "" && value != "" && (o.Type() != "indicator" || patternOf(kind, value) == o.Text("pattern")) {
 		return kind, cmp.Or(o.Text(mispPropertyPrefix+"category"), "Other"), value
 	}
+	// If the object is equivalent to a single observable that MISP supports, use that. MISP writes host:port as
+	// host|port.
 	if all, exact := o.Observables(); exact && len(all) == 1 && types[all[0].Kind].kind != "" {
 		t, x := types[all[0].Kind], all[0]
 		if strings.HasSuffix(t.kind, "|port") {
@@ -129,7 +133,8 @@ const (
 	tagPrefix          = "fengsui:" // of a tag that carries a property of an indicator
 )
 
-// These fields are kept unchanged. Numeric IDs that are meaningful only inside one MISP instance are dropped.
+// These lists name the fields of MISP events, attributes and objects that are preserved as STIX properties. They omit
+// the numeric IDs that are meaningful only inside one MISP instance.
 var (
 	eventFields = []string{
 		"date", "threat_level_id", "analysis", "distribution", "published", "extends_uuid", "disable_correlation",
@@ -142,4 +147,5 @@ var (
 	}
 )
 
+// property returns the name of the STIX property that preserves a MISP field.
 func property(field string) string { return mispPropertyPrefix + strings.ReplaceAll(field, "-", "_") }

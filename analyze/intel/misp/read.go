@@ -14,7 +14,8 @@ import (
 )
 
 // node is a parsed JSON value. Its methods take paths, in which "|" separates alternatives, "/" descends, "*" matches
-// any name and "." is the node itself. Text and Skip mark a value as read, and Peek does not.
+// any name and "." is the node itself. Text and Skip mark a value as read, so that it is not reported as lost in the
+// conversion. Peek does not.
 type node = document.Node
 
 // Is reports whether a JSON document is in MISP's format.
@@ -49,7 +50,8 @@ func Manifest(root *node) []string {
 	return ids
 }
 
-// Read adds a document's events to c.
+// Read converts the MISP events in a document to STIX objects and adds them to c. It records the data that it cannot
+// convert in losses.
 func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	for _, n := range root.All("Event|response/Event|response|.") {
 		if n.Has("info|Attribute|Object") {
@@ -59,13 +61,13 @@ func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	}
 }
 
-// reader reads one event.
+// reader converts one MISP event to a STIX report. The members of the event are the objects that the report refers to.
 type reader struct {
 	collection *threat.Collection
 	losses     *document.Losses
 	event      threat.Object
 	tlp        string            // the event's TLP label, which applies to all its members
-	ids        map[string]string // of its members, by UUID
+	ids        map[string]string // STIX IDs of the event's members, by UUID
 }
 
 func (r *reader) read(n *node) {
@@ -90,7 +92,8 @@ func (r *reader) read(n *node) {
 	objectIDs := make([]string, len(objects))
 	for i, object := range objects {
 		objectIDs[i] = r.object(object)
-		// Map the original UUID too, because one that STIX does not allow has been replaced.
+		// Also map the object's original UUID to its ID. They differ if STIX does not allow that UUID, and references
+		// still use the original.
 		if id := object.Peek("uuid"); id != "" && r.collection.Get(objectIDs[i]) != nil {
 			r.ids[id] = objectIDs[i]
 		}
@@ -115,8 +118,8 @@ func (r *reader) read(n *node) {
 	}
 }
 
-// readCommon creates an object from the fields that all MISP records have. If the UUID is missing, the ID is derived
-// from seed.
+// readCommon creates a STIX object of type kind from the fields that all MISP records have. fields names further MISP
+// fields to copy into custom properties. If the UUID is missing, the ID is derived from seed.
 func (r *reader) readCommon(kind string, n *node, seed string, fields []string) threat.Object {
 	o := threat.New(kind, cmp.Or(n.Text("uuid"), r.event.ID()+seed))
 	o.SetTime("modified", cmp.Or(n.Time("timestamp"), r.event.Time("modified")))
@@ -133,13 +136,16 @@ func (r *reader) readCommon(kind string, n *node, seed string, fields []string) 
 	for _, name := range n.Texts("Tag/name") {
 		applyTag(o, name)
 	}
-	// A member inherits the event's TLP label if it has none, and always if that label is red.
+	// A member without a TLP label inherits the event's. If the event is TLP:RED, that label also overrides the
+	// member's own.
 	if o["object_marking_refs"] == nil || (r.tlp == threat.Red && r.collection.TLP(o) != threat.Red) {
 		o.Label(r.tlp)
 	}
 	return o
 }
 
+// applyTag adds a MISP tag to o. A valid tag that begins with tagPrefix and gives the expiry, confidence or severity
+// sets that property. Any other tag becomes a label.
 func applyTag(o threat.Object, name string) {
 	key, value, _ := strings.Cut(name, "=")
 	value = strings.Trim(value, `"`)
@@ -158,7 +164,7 @@ func applyTag(o threat.Object, name string) {
 	o.Label(name)
 }
 
-// add makes an object a member of the event.
+// add adds an object to the collection as a member of the event, and reports whether the collection accepted it.
 func (r *reader) add(o threat.Object) bool {
 	if !r.collection.Add(o, r.losses) {
 		return false
@@ -176,7 +182,8 @@ func (r *reader) addOnce(o threat.Object) {
 	}
 }
 
-// severities maps MISP's threat levels high, medium and low to alert levels.
+// severities maps MISP's threat levels 1, 2 and 3 (high, medium and low) to the alert levels of the same names, which
+// are numbered 2, 3 and 4.
 var severities = map[string]int{"1": 2, "2": 3, "3": 4}
 
 // attribute reads one attribute of an event, or of the MISP object parent. It becomes an indicator only if it is meant
@@ -206,8 +213,8 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 		o["name"] = value
 	default:
 		o = r.readCommon("x-misp-attribute", n, seed, attributeFields)
-		// An invalid value of a supported kind is a lost indicator, which Skip records. An unsupported kind is only
-		// noted.
+		// No pattern can express this attribute. If its kind is supported, the value is invalid, and Skip counts it as
+		// an indicator that was not read. If its kind is unsupported, it is only listed in the losses.
 		if forDetection && threat.IsKind(kind) {
 			r.collection.Skip(r.losses, "attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
 		} else if forDetection {
@@ -238,7 +245,7 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 
 func (r *reader) sighting(n *node, sightedID string) {
 	kind := "sighting"
-	// any other type is a false positive or an expiry, which must not count as seen
+	// Type 0 is a real sighting. Any other type is a false positive or an expiry, which must not count as seen.
 	if cmp.Or(n.Peek("type"), "0") != "0" {
 		kind = "x-misp-sighting"
 	}
@@ -263,7 +270,8 @@ func (r *reader) object(n *node) (id string) {
 	return o.ID()
 }
 
-// readSTIXObject restores a STIX object that the writer wrapped in a MISP object, with one attribute for each property.
+// readSTIXObject restores a STIX object that this package's writer wrapped in a MISP object, with one attribute for
+// each property.
 func (r *reader) readSTIXObject(kind string, n *node) (id string) {
 	o := threat.Object{"type": kind, "id": kind + "--" + n.Text("uuid")}
 	for _, a := range n.All("Attribute") {

@@ -21,7 +21,8 @@ type Event struct {
 	Event record `json:"Event"`
 }
 
-// Write makes an event, or the API's list of several, ready for encoding/json.
+// Write converts a collection of STIX objects to a value for encoding/json. The value is a single MISP event or, for
+// any other number of events, a list in the format of MISP's API responses.
 func Write(c *threat.Collection) any {
 	events := Events(c)
 	if len(events) == 1 {
@@ -45,9 +46,9 @@ func Feed(c *threat.Collection) map[string]any {
 	return files
 }
 
-// Events reconstructs the events that c was read from, and puts all other objects into one extra event, which is
-// neither published nor shared. A UUID may occur only once in MISP, so an object goes to the first event that refers to
-// it.
+// Events reconstructs the MISP events that c was read from. It puts all other objects into one extra event, which is
+// neither published nor shared. A UUID may occur only once in MISP, so an object that several events refer to is
+// written only in the first of them.
 func Events(c *threat.Collection) []Event {
 	w := &writer{from: c, placed: map[string]bool{}}
 	var reports []threat.Object
@@ -101,6 +102,8 @@ func (w *writer) event(report threat.Object) Event {
 		"published":       false,
 	}
 	maps.Copy(e, w.newRecord(report, eventFields))
+	// A report without a publication time gets its creation time as a default. Do not write that default for an
+	// unpublished event.
 	if published := report.Time("published"); e.Bool("published") || !published.Equal(report.Time("created")) {
 		e["publish_timestamp"] = w.timestamp(published)
 	}
@@ -219,6 +222,7 @@ func (w *writer) attribute(o threat.Object) record {
 	a["category"] = category
 	a["value"] = value
 	a["to_ids"] = o.Type() == "indicator" || o.Bool(mispPropertyPrefix+"to_ids") // meant for detection
+	// The object did not come from MISP, so derive these fields from its STIX properties.
 	if o[mispPropertyPrefix+"type"] == nil {
 		a.Set("comment", cmp.Or(o.Text("description"), o.Text("name")))
 		a.SetTime("first_seen", o.Time("valid_from"))
@@ -260,6 +264,7 @@ func (w *writer) wrapSTIXObject(o threat.Object) record {
 			"to_ids":              false,
 			"disable_correlation": key != "name" && key != "value",
 		}
+		// Encode the value as JSON unless it is a non-empty string without leading or trailing spaces.
 		if text, _ := o[key].(string); text == "" || text != strings.TrimSpace(text) {
 			encoded, _ := json.Marshal(o[key]) // an object holds only JSON values, so this cannot fail
 			a["value"] = string(encoded)
