@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// Expr is a Join, an Observation, a Qualified or a Comparison. It prints as a text that parses to the same tree.
+// Expr is a node of a STIX pattern: a Join, an Observation, a Qualified or a Comparison. String returns a text that
+// parses to the same tree.
 type Expr interface{ String() string }
 
 // Join is two or more expressions with AND, OR or FOLLOWEDBY between them.
@@ -72,6 +73,7 @@ func (q Qualified) String() string {
 	if _, ok := q.Of.(Join); ok {
 		of = "(" + of + ")"
 	}
+	// The keyword after the first argument is SECONDS, TIMES or STOP.
 	text := fmt.Sprintf("%s %s %s %s", of, q.Op, q.Args[0], qualifiers[q.Op].then)
 	if len(q.Args) > 1 {
 		text += " " + q.Args[1].String()
