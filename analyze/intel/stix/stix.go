@@ -8,7 +8,8 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Is reports whether a JSON document is STIX.
+// Is reports whether a JSON document is STIX: an envelope with objects, a bundle, or a single object, whose ID has the
+// form type--UUID.
 func Is(root *document.Node) bool {
 	return root.Has("objects") || root.Peek("type") == "bundle" ||
 		strings.HasPrefix(root.Peek("id"), root.Peek("type")+"--")
@@ -22,6 +23,7 @@ func Read(root *document.Node, c *threat.Collection, losses *document.Losses) {
 		if kind := top.Peek("type"); kind == "bundle" || kind == "" && top.Has("objects") {
 			// Ignore these three members without reporting them as lost.
 			top.Skip("type|id|spec_version")
+			// This is one page of a longer TAXII response. Record that the collection is incomplete.
 			if top.Bool("more") {
 				c.Skip(losses, "objects", "the server has more than this page", "")
 			}
