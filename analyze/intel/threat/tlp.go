@@ -47,9 +47,9 @@ func (c *Collection) TLP(o Object) string {
 
 // strictestMark is like TLP, but also returns the text or id that determined the result.
 func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
-	consider := func(other, text string) {
-		if Stricter(tlp, other) != tlp {
-			tlp, decidedBy = other, text
+	consider := func(candidate, text string) {
+		if Stricter(tlp, candidate) != tlp {
+			tlp, decidedBy = candidate, text
 		}
 	}
 	// Accept a single string in place of a list, here and for the labels below.
@@ -63,8 +63,8 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 			consider(tlpMarkings[i].label, id)
 		} else if definition := c.Get(id); definition != nil {
 			consider(tlpOfDefinition(definition), id)
-		} else if other := MarkOfTag(id); other != "" { // a name in place of an id
-			consider(other, id)
+		} else if candidate := MarkOfTag(id); candidate != "" { // a name in place of an id
+			consider(candidate, id)
 		} else {
 			undefinedID = cmp.Or(undefinedID, id)
 		}
@@ -76,8 +76,8 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 	}
 	for _, key := range []string{"tlp", "x_tlp"} {
 		if text := o.Text(key); text != "" {
-			other, _ := ParseMark(text)
-			consider(other, text)
+			candidate, _ := ParseMark(text)
+			consider(candidate, text)
 		}
 	}
 	// An undefined marking makes the object Red only if it has no TLP marking. Next to one, it is taken for a copyright
