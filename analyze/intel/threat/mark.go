@@ -10,8 +10,8 @@ import (
 	"fengsui/analyze/document"
 )
 
-// Red is the TLP (Traffic Light Protocol) label of data that must not be shared. An unrecognized sharing mark is
-// treated as Red.
+// Red is the TLP (Traffic Light Protocol) label of data that must not be shared. A sharing mark is any text that says
+// how far data may be shared, and an unrecognized mark is treated as Red.
 const Red = "tlp:red"
 
 // tlpByName maps the names of TLP levels, as normalized by lowerLetters, to their labels.

@@ -25,6 +25,7 @@ func (o Observable) Comparison() string {
 		host, port, _ := net.SplitHostPort(o.Value)
 		return fmt.Sprintf("%s = %s AND %s = %s", destinationPath, pattern.Quote(host), destinationPortPath, port)
 	}
+	// The kinds table has only the IPv4 path for addresses. An address with a colon needs the IPv6 path.
 	if strings.Contains(o.Value, ":") {
 		path = strings.Replace(path, "ipv4", "ipv6", 1)
 	}
@@ -40,9 +41,11 @@ func AnyOf(all ...Observable) string {
 	return strings.Join(terms, " OR ")
 }
 
-// Observables returns the values of an indicator that each match its pattern alone. exact reports whether they express
-// the whole pattern. A value that counts only together with another, or in some order or number, is excluded, because
-// it would raise alerts that the author did not intend.
+// Observables returns the values, such as addresses or digests, of which any one is enough to match the indicator's
+// STIX pattern. exact reports whether these values express the whole pattern.
+//
+// A value is left out if the pattern requires it together with another value, in a certain order, or a certain number
+// of times. On its own, such a value would raise alerts that the author did not intend.
 func (o Object) Observables() (all []Observable, exact bool) {
 	if o.Type() != "indicator" || o.Text("pattern_type") != "stix" {
 		return nil, false
@@ -90,6 +93,7 @@ func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool
 		return nil, false
 	}
 	kindNames := endpointPaths[c.Path]
+	// The kinds table lists addresses of both families under the IPv4 path.
 	path := strings.Replace(c.Path, "ipv6", "ipv4", 1)
 	i := slices.IndexFunc(kinds, func(k kind) bool { return k.path != "" && document.NameMatches(path, k.path) })
 	if i >= 0 {
@@ -140,6 +144,7 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 	// An endpoint cannot be used alone if there are other terms, but a file's digests still can.
 	case otherTerms > 0 || hosts == nil:
 		return digests, false
+	// A host alone is not exact, because the observable matches on either side of a connection.
 	case ports == nil:
 		return hosts, false
 	}

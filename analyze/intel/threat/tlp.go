@@ -38,8 +38,9 @@ func (o Object) Label(label string) {
 	}
 }
 
-// TLP returns the strictest TLP label on an object or on any part of it, or "" if there is none. Tags count, and an
-// unrecognized mark is Red.
+// TLP returns the strictest TLP label on an object or on any part of it, or "" if there is none. Besides STIX markings,
+// it considers free-text sharing restrictions ("marks") in the object's labels and in its tlp and x_tlp properties. A
+// restriction that is not recognized counts as Red, which forbids sharing.
 func (c *Collection) TLP(o Object) string {
 	tlp, _ := c.strictestMark(o)
 	return tlp
@@ -80,16 +81,18 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 			consider(candidate, text)
 		}
 	}
-	// An undefined marking makes the object Red only if it has no TLP marking. Next to one, it is taken for a copyright
-	// notice, whose definition TAXII servers send only once.
+	// A reference to a marking whose definition is missing makes the object Red, but only if the object has no TLP
+	// label. If it has one, the missing definition is assumed to be a copyright notice, because TAXII servers send such
+	// a definition only once.
 	if tlp == "" && undefinedID != "" {
 		return Red, undefinedID
 	}
 	return tlp, decidedBy
 }
 
-// tlpOfDefinition returns the TLP label of a marking definition. Some feeds redefine the TLP markings. A statement
-// restricts sharing only if it says so.
+// tlpOfDefinition returns the TLP label of a marking definition, or "" if it does not restrict sharing. Some feeds
+// define the TLP markings again under their own IDs. A definition with a free-text statement restricts sharing only if
+// the statement or the name says so.
 func tlpOfDefinition(marking Object) string {
 	definition, _ := marking["definition"].(map[string]any)
 	name := marking.Text("name")
@@ -100,14 +103,15 @@ func tlpOfDefinition(marking Object) string {
 		return label
 	case statement != "":
 		return Stricter(MarkOfTag(statement), MarkOfTag(name))
-	case strings.HasPrefix(strings.ToLower(name), "pap:"): // PAP restricts actions on a value, not its sharing
+	case strings.HasPrefix(strings.ToLower(name), "pap:"): // the Permissible Actions Protocol restricts actions on a value, not its sharing
 		return ""
 	}
 	return cmp.Or(MarkOfTag(name), Red)
 }
 
-// Mark adds the standard marking for a TLP label that was derived from text, so that other programs honour it too. If
-// the label is Red but text is not TLP:RED, that is recorded in losses.
+// Mark adds the standard STIX marking for the label tlp, so that other programs honour the label too. text is the text
+// from which the label was derived. If the label is Red although text does not say TLP:RED, Mark records that
+// interpretation in losses, the list of import problems.
 func (o Object) Mark(tlp, text string, losses *document.Losses) {
 	if tlp == "" {
 		return
