@@ -71,8 +71,8 @@ func (f *Forest) Score(x []float32) (sum float64) {
 	return sum
 }
 
-// Explain returns each feature's contribution to the score of x. Every split credits its feature with the change that
-// it made.
+// Explain returns each feature's contribution to the score of x. At each split on the path of x, the difference between
+// the child's Value and the split's Value is credited to the split's feature.
 func (f *Forest) Explain(x []float32) []float64 {
 	contributions := make([]float64, len(f.Features))
 	for _, tree := range f.Trees {
