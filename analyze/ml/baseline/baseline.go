@@ -11,7 +11,8 @@ const (
 	valuesMax = 32
 	// reportedDays is the number of days on which a new value is reported before it becomes usual.
 	reportedDays = 2
-	// driftFactor is the factor by which recent days may exceed the learning period.
+	// driftFactor is the factor by which the peaks of recent days may exceed those of the learning period. Beyond it, a
+	// Drift is reported.
 	driftFactor = 2
 )
 
@@ -35,9 +36,11 @@ type value struct {
 	Owed int    `json:"owed,omitempty"` // remaining reports before it becomes usual
 }
 
-// Add records the value text and reports whether it is unusual, at most once a day. Nothing is unusual during the first
-// learnDays active days. near lists values that are similar to text. If one of them is usual, a new text is accepted
-// but not learnt, so that a habit cannot be shifted in small steps.
+// Add records the value text and reports whether it is unusual. A value is reported at most once a day. Nothing is
+// unusual during the first learnDays active days.
+//
+// near lists values that are similar to text. If text is new and one of those values is usual, text is not reported. It
+// is not learnt either, so that a habit cannot be shifted in small steps.
 func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (unusual bool) {
 	day := hourOf(at) / 24
 	if day > h.Day {
@@ -82,8 +85,8 @@ type Volume struct {
 	Hour  int64     `json:"hour"`
 	Sum   float64   `json:"sum"` // the total of Hour, the current hour
 
-	// OtherHour and OtherSum keep a second hour open. Otherwise, one event from a clock that is ahead would make all
-	// correct events late.
+	// OtherHour and OtherSum hold the total of a second hour, which can still be added to. Without them, one event from
+	// a clock that is ahead would advance Hour, and all correct events would then count as late.
 	OtherHour int64   `json:"other_hour,omitempty"`
 	OtherSum  float64 `json:"other_sum,omitempty"`
 }
@@ -119,7 +122,8 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 		v.OtherSum = 0
 		sum = &v.OtherSum
 	default:
-		// A new day closes the previous one, unless the other open hour already lies in the new day.
+		// The event starts a new current hour. If that hour is on a later day, the previous day is closed. The
+		// exception is that OtherHour already lies in the new day, because the previous day was closed then.
 		day := hour / 24
 		beginsNewDay := day > v.Hour/24 && day != v.OtherHour/24
 		if beginsNewDay && v.Peak > 0 {
