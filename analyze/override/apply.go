@@ -104,15 +104,15 @@ func (a *applier) matchChanges() {
 		for _, i := range slices.Compact(selecting) {
 			switch a.changes[i].Action {
 			case Disable, Enable:
-				e.on = a.changes[i].Action == Enable
+				e.enabled = a.changes[i].Action == Enable
 				// Entries store 1-based change numbers, so that 0 means none.
-				e.switchedBy = i + 1
+				e.switchChange = i + 1
 			case Level:
-				e.level = i + 1
+				e.levelChange = i + 1
 			case Threshold:
-				e.threshold = i + 1
+				e.thresholdChange = i + 1
 			case Modify:
-				e.modifies = append(e.modifies, i+1)
+				e.modifyChanges = append(e.modifyChanges, i+1)
 				continue
 			}
 			a.outcomes[i].Matched++
@@ -181,8 +181,8 @@ func (a *applier) modify() {
 	var altered []*entry
 	for _, e := range a.entries {
 		// Apply each modification, and keep only those that altered the rule.
-		e.modifies = slices.DeleteFunc(e.modifies, func(n int) bool {
-			if !e.on {
+		e.modifyChanges = slices.DeleteFunc(e.modifyChanges, func(n int) bool {
+			if !e.enabled {
 				return true
 			}
 			changed := a.modifyOne(e, n)
@@ -195,11 +195,11 @@ func (a *applier) modify() {
 	reasons := a.compileErrors(altered)
 	for _, e := range altered {
 		if reason, bad := reasons[e]; bad {
-			for _, n := range e.modifies {
+			for _, n := range e.modifyChanges {
 				a.fail(n, e, reason)
 			}
 			delete(a.modified, e)
-			e.modifies = nil
+			e.modifyChanges = nil
 		}
 	}
 }
@@ -219,8 +219,8 @@ func (a *applier) modifyOne(e *entry, changeNumber int) bool {
 	}
 	after := strings.TrimSpace(c.pattern.ReplaceAllString(before, c.template))
 	if strings.HasPrefix(after, "#") { // Oinkmaster's way to disable a rule
-		e.on = false
-		e.switchedBy = changeNumber
+		e.enabled = false
+		e.switchChange = changeNumber
 		return false
 	}
 	next := entry{rule: parseRule(after)}
@@ -241,9 +241,9 @@ func (a *applier) enable() {
 	idInUse := a.enabledSourceIDs()
 	var uncommented []*entry
 	for _, e := range a.entries {
-		if e.on && !e.enabledInSource {
-			e.on = !idInUse[e.id()]
-			if e.on {
+		if e.enabled && !e.enabledInSource {
+			e.enabled = !idInUse[e.id()]
+			if e.enabled {
 				idInUse[e.id()] = true
 				uncommented = append(uncommented, e)
 			}
@@ -252,8 +252,8 @@ func (a *applier) enable() {
 	reasons := a.compileErrors(uncommented)
 	for _, e := range uncommented {
 		if reason, bad := reasons[e]; bad {
-			a.fail(e.switchedBy, e, reason)
-			e.on = false
+			a.fail(e.switchChange, e, reason)
+			e.enabled = false
 		}
 	}
 }
@@ -275,7 +275,7 @@ func (a *applier) keepBitSetters() {
 	idInUse := a.enabledSourceIDs()
 	var queue, uncommented []*entry
 	for _, e := range a.entries {
-		if e.on {
+		if e.enabled {
 			idInUse[e.id()] = true
 			queue = append(queue, e)
 			continue
@@ -321,14 +321,14 @@ func (a *applier) finalText(e *entry) string {
 		return rewrite(r, "alert", dropped, "noalert;")
 	}
 	var without, with []string
-	if e.level != 0 {
-		l := levels[a.changes[e.level-1].Value]
+	if e.levelChange != 0 {
+		l := levels[a.changes[e.levelChange-1].Value]
 		without = append(without, "priority", severityKey)
 		with = append(with, "priority:"+l.priority+";", "metadata:"+severityKey+" "+l.severity+";")
 	}
-	if e.threshold != 0 {
+	if e.thresholdChange != 0 {
 		without = append(without, "threshold", "detection_filter")
-		with = append(with, "threshold:"+a.changes[e.threshold-1].Value+";")
+		with = append(with, "threshold:"+a.changes[e.thresholdChange-1].Value+";")
 	}
 	if with == nil {
 		return r.Text
@@ -344,7 +344,7 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 	copied := make([]int, len(sources))
 	for _, e := range a.entries {
 		var deciding []int
-		for _, n := range append([]int{e.switchedBy, e.level, e.threshold}, e.modifies...) {
+		for _, n := range append([]int{e.switchChange, e.levelChange, e.thresholdChange}, e.modifyChanges...) {
 			if n != 0 {
 				deciding = append(deciding, n-1)
 			}
@@ -354,11 +354,11 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 		}
 		text := a.finalText(e)
 		place := Place{Source: e.source, Line: e.line}
-		effects[place] = Effect{On: e.on, Silent: e.silent, Text: text, Changes: deciding}
-		if e.silent && e.switchedBy != 0 {
-			a.outcomes[e.switchedBy-1].Kept++
+		effects[place] = Effect{On: e.enabled, Silent: e.silent, Text: text, Changes: deciding}
+		if e.silent && e.switchChange != 0 {
+			a.outcomes[e.switchChange-1].Kept++
 		}
-		if !e.on && !e.silent {
+		if !e.enabled && !e.silent {
 			text = "# " + text
 		}
 		b := &texts[e.source]

@@ -108,16 +108,16 @@ func parseClass(line string) (Change, error) {
 	return Change{Action: Class, Selector: strings.ToLower(m[1]), Value: fmt.Sprintf("%s,%d", m[2], priority)}, nil
 }
 
-// classMark begins a line of a rule set that defines a classtype. Suricata, and versions that do not support it, treat
+// classLinePrefix begins a line of a rule set that defines a classtype. Suricata, and versions that do not support it, treat
 // the line as a comment.
-const classMark = "#@"
+const classLinePrefix = "#@"
 
 // ClassLines writes a classification.config as lines of a rule set.
 func ClassLines(text string) (string, []Problem) {
 	changes, problems := parseLines(text, parseClass)
 	var b strings.Builder
 	for _, c := range changes {
-		b.WriteString(classMark + c.String() + "\n")
+		b.WriteString(classLinePrefix + c.String() + "\n")
 	}
 	return b.String(), problems
 }
@@ -135,7 +135,7 @@ func Classes(sources []signature.Source, changes []Change) (classes map[string]s
 	}
 	for _, s := range sources {
 		for line := range strings.Lines(s.Text) {
-			if rest, ok := strings.CutPrefix(line, classMark); ok {
+			if rest, ok := strings.CutPrefix(line, classLinePrefix); ok {
 				if c, err := parseClass(strings.TrimSpace(rest)); err == nil {
 					add(c)
 				}
@@ -163,8 +163,8 @@ func UnknownClasses(set *signature.Set) (names []string) {
 	return slices.Compact(names)
 }
 
-// UndefinedClasses is UnknownClasses for the text of a rule set, without the cost of compiling its rules.
-func UndefinedClasses(text string) []string {
+// UnknownClassesInText is UnknownClasses for the text of a rule set, without the cost of compiling its rules.
+func UnknownClassesInText(text string) []string {
 	var probes strings.Builder
 	seen := map[string]bool{}
 	rule.Read("", text, func(r *rule.Rule) {

@@ -6,3 +6,10 @@ package override
 func Naming(text string) func(Change) bool {
 	return MatcherFor(text)
 }
+
+// UndefinedClasses is the earlier name of [UnknownClassesInText].
+//
+// Deprecated: Use [UnknownClassesInText].
+func UndefinedClasses(text string) []string {
+	return UnknownClassesInText(text)
+}

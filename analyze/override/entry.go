@@ -18,13 +18,13 @@ type entry struct {
 	lowerText     string // the rule's text in lower case, cached by lowered
 
 	enabledInSource bool
-	on              bool
+	enabled         bool
 	silent          bool // disabled, and kept for the bits that it sets
 
-	// These are the 1-based numbers of the changes that apply to the rule; 0 means none. switchedBy is the last enable
+	// These are the 1-based numbers of the changes that apply to the rule; 0 means none. switchChange is the last enable
 	// or disable.
-	switchedBy, level, threshold int
-	modifies                     []int
+	switchChange, levelChange, thresholdChange int
+	modifyChanges                              []int
 }
 
 func (e *entry) option(name string) string {
@@ -99,7 +99,7 @@ func parseEntries(source int, file, text string) (list []*entry) {
 		if e.rule != nil && e.readIDs() {
 			e.file = file
 			e.enabledInSource = joined[0] != '#'
-			e.on = e.enabledInSource
+			e.enabled = e.enabledInSource
 			list = append(list, &e)
 		}
 	}

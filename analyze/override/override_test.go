@@ -289,7 +289,7 @@ func TestUndefinedClasses(t *testing.T) {
 	for _, class := range []string{"own", "odd", "misc-activity", "odd", "another"} {
 		text += "alert tcp any any -> any any (classtype:" + class + "; sid:1;)\n"
 	}
-	if got := strings.Join(UndefinedClasses(text+"# alert tcp any any -> any any (classtype:off; sid:2;)\n"),
+	if got := strings.Join(UnknownClassesInText(text+"# alert tcp any any -> any any (classtype:off; sid:2;)\n"),
 		" "); got != "another odd" {
 		t.Errorf("undefined: %q", got)
 	}

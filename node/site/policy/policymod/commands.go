@@ -109,7 +109,7 @@ func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Inpu
 	}
 	body, err := rulefile.Join(kind, inputs)
 	if kind == policy.KindRuleset {
-		if unknown := override.UndefinedClasses(string(body)); len(unknown) > 0 {
+		if unknown := override.UnknownClassesInText(string(body)); len(unknown) > 0 {
 			e.Notef("warning: these files do not define the classtype %.300s: priority 3 is used, unless another policy does; give a classification.config with the rules\n",
 				strings.Join(unknown, ", "))
 		}
