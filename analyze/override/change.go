@@ -23,8 +23,8 @@ const (
 	Class     = "classification"
 )
 
-// These are the limits of one list of overrides. PatternsMax is lower because a pattern is tried on every rule, whereas
-// an id is looked up.
+// These are the limits of one list of overrides. PatternsMax limits the overrides that select by anything other than
+// single ids. It is lower than ChangesMax because such a selector is tried on every rule, whereas an id is looked up.
 const (
 	ChangesMax   = 20_000
 	PatternsMax  = 1000
@@ -43,7 +43,7 @@ const (
 //	sigma:ID, sigma:*, sigma:re:TITLE, sigma:group:FOLDER, sigma:product:…, sigma:category:…, sigma:service:…, sigma:tag:…
 type Change struct {
 	Action   string
-	Selector string // of a classification: its name
+	Selector string // selects the rules; for the action Class, the name of the classification
 	Value    string // the level, the threshold, the pattern, or a classification's description and priority
 	With     string // the replacement for the pattern
 	Note     string
@@ -112,6 +112,7 @@ func ParseLine(line string) (Change, error) {
 	if len(line) > lineBytesMax || strings.ContainsAny(line, "\n\r") {
 		return Change{}, fmt.Errorf("an override is one line of at most %d KiB", lineBytesMax>>10)
 	}
+	// A classification has its own syntax: "config classification: NAME,DESCRIPTION,PRIORITY".
 	if strings.HasPrefix(line, "config") {
 		return parseClass(line)
 	}
@@ -199,11 +200,14 @@ func (c *Change) compileModify() (err error) {
 	if c.Value == "" {
 		return errors.New("the pattern is empty")
 	}
-	// Existing files write $HOME_NET with one to three backslashes.
+	// Existing override files escape the $ of a variable such as $HOME_NET with one to three backslashes. Reduce them
+	// to one.
 	c.pattern, err = regexp.Compile(escapedDollar.ReplaceAllLiteralString(c.Value, `\$`))
 	if err != nil {
 		return fmt.Errorf("the pattern (RE2 syntax): %w", err)
 	}
+	// Convert the replacement to a template for Go's package regexp. templatePart matches a group reference in any of
+	// its three forms, a dollar sign, or an escaped backslash.
 	c.template = templatePart.ReplaceAllStringFunc(c.With, func(part string) string {
 		m := templatePart.FindStringSubmatch(part)
 		group := cmp.Or(m[1], m[2], m[3])
@@ -245,7 +249,8 @@ func (c Change) String() string {
 	return line
 }
 
-// Subject returns a key that is equal for two changes if the later completely replaces the earlier.
+// Subject returns a key for the setting that the change affects. If two changes have the same key, the later one
+// completely replaces the earlier one.
 func (c Change) Subject() string {
 	switch c.Action {
 	case Enable:

@@ -74,6 +74,7 @@ func parseModify(line string) (Change, error) {
 		return Change{}, err
 	case len(words) == 5 && words[0] == "modifysid" && words[3] == "|":
 		words = []string{words[1], words[2], words[4]}
+	// Express metadata-add as a replacement: match the ";)" that ends the rule, and insert the metadata option there.
 	case len(words) == 4 && words[0] == "metadata-add":
 		words = []string{
 			words[1],
@@ -86,8 +87,8 @@ func parseModify(line string) (Change, error) {
 	return New(append([]string{Modify}, words...), note)
 }
 
-// groupName returns a capture group name that makes the pattern unique for each key, so that overrides that add
-// different keys do not replace each other.
+// groupName returns a capture group name for a metadata key. The group serves only to give each key a different
+// pattern, so that overrides that add different keys do not replace each other.
 func groupName(key string) string { return "add_" + notWord.ReplaceAllString(key, "_") }
 
 var (
@@ -108,8 +109,8 @@ func parseClass(line string) (Change, error) {
 	return Change{Action: Class, Selector: strings.ToLower(m[1]), Value: fmt.Sprintf("%s,%d", m[2], priority)}, nil
 }
 
-// classLinePrefix begins a line of a rule set that defines a classtype. Suricata, and versions that do not support it, treat
-// the line as a comment.
+// classLinePrefix begins a line of a rule set that defines a classtype. Suricata, and releases of this program that do
+// not support such lines, treat the line as a comment.
 const classLinePrefix = "#@"
 
 // ClassLines writes a classification.config as lines of a rule set.
@@ -163,7 +164,8 @@ func UnknownClasses(set *signature.Set) (names []string) {
 	return slices.Compact(names)
 }
 
-// UnknownClassesInText is UnknownClasses for the text of a rule set, without the cost of compiling its rules.
+// UnknownClassesInText is like UnknownClasses, but takes the text of a rule set. To avoid compiling all the rules, it
+// compiles one minimal rule for each classtype that they use.
 func UnknownClassesInText(text string) []string {
 	var probes strings.Builder
 	seen := map[string]bool{}

@@ -7,7 +7,7 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// entry is one signature of a source, enabled or commented out.
+// entry is one signature in a source (a text of rules), whether it is enabled or commented out.
 type entry struct {
 	rule          *rule.Rule
 	source        int
@@ -19,10 +19,11 @@ type entry struct {
 
 	enabledInSource bool
 	enabled         bool
-	silent          bool // disabled, and kept for the bits that it sets
+	silent          bool // disabled, but kept without alerts for the flowbits that it sets
 
-	// These are the 1-based numbers of the changes that apply to the rule; 0 means none. switchChange is the last enable
-	// or disable.
+	// These fields refer to the changes (the overrides) that apply to the rule, by their 1-based numbers; 0 means none.
+	// switchChange is the last change that enables or disables the rule. levelChange sets its alert level,
+	// thresholdChange sets its threshold, and modifyChanges edit its text.
 	switchChange, levelChange, thresholdChange int
 	modifyChanges                              []int
 }
@@ -55,7 +56,8 @@ func FileLine(name string) string {
 	return "# " + strings.Join(strings.Fields(strings.ToValidUTF8(name, "_")), "_") + "\n"
 }
 
-// FileOf parses a FileLine and returns the file name, without the name of the archive.
+// FileOf parses a line that FileLine has produced, and returns the file name. If the name has the form archive:file,
+// only the part after the colon is returned.
 func FileOf(line string) (string, bool) {
 	name, ok := strings.CutPrefix(line, "# ")
 	if !ok || !strings.HasSuffix(name, ".rules") || strings.ContainsAny(name, " \t") || strings.Contains(name, "://") {
@@ -79,7 +81,8 @@ func parseEntries(source int, file, text string) (list []*entry) {
 			e.lines++
 			part := strings.TrimRight(raw, " \t\r\f\v")
 			comment := joined == "" && strings.HasPrefix(strings.TrimLeft(part, " \t"), "#")
-			// A trailing backslash continues the line, except in a comment, at the end of the text, or beyond 64 KiB.
+			// A trailing backslash joins the next line to this one. It does not do so in a comment, at the end of the
+			// text, or once the joined line has reached 64 KiB.
 			more = !comment && strings.HasSuffix(part, `\`) && offset < len(text) && len(joined) < joinedBytesMax
 			if more {
 				part = part[:len(part)-1]
