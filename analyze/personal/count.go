@@ -19,8 +19,8 @@ func (t Tally) People() (n int) {
 	return n
 }
 
-// Serious reports whether the tally holds more than the phone numbers of a few contacts, which notices publish on
-// purpose.
+// Serious reports whether the tally holds any identity card, bank card or passport number, or at least listMin phone
+// numbers. A few phone numbers are not serious, because public notices list contacts on purpose.
 func (t Tally) Serious() bool { return t[Identity]+t[Card]+t[Passport] > 0 || t[Phone] >= listMin }
 
 // String returns a text such as "identity 3, phone 2".
@@ -56,7 +56,8 @@ type Counter struct {
 // Write never fails.
 func (c *Counter) Write(p []byte) (int, error) {
 	for piece := range slices.Chunk(p, chunkSize) {
-		// One chunk stays buffered, so that the last chunk is never too short for its columns to be evaluated.
+		// Keep at least one chunk buffered. The final piece of text is then never too short for the finder to recognise
+		// the columns of a table in it.
 		c.pending = append(c.pending, piece...)
 		if len(c.pending) >= 2*chunkSize {
 			c.consume(splitPoint(c.pending[:len(c.pending)-chunkSize]))

@@ -34,7 +34,8 @@ const (
 	listMin      = 5   // numbers that make a list
 )
 
-// finder holds the search state. It keeps a table's heading from one chunk of a text to the next.
+// finder holds the search state. It keeps a table's heading from one chunk of a text to the next. A number's label is
+// the kind of data that the words before it, or its column heading, say it is.
 type finder struct {
 	heading    []Kind
 	cells      []int // end offsets of the current line's cells
@@ -66,8 +67,8 @@ func (c *column) add(n number, wellFormed bool) {
 	c.last = n
 }
 
-// isRandom reports whether fewer than half of the numbers have an identifier's format, which suggests that those have
-// it by chance.
+// isRandom reports whether the column has at least listMin numbers, of which fewer than half have an identifier's
+// format. The numbers that have the format then probably have it by chance.
 func (c *column) isRandom() bool { return c.all >= listMin && c.wellFormed*2 < c.all }
 
 // isList reports whether at least 90% of the numbers have an identifier's format, and most are not sequential.
@@ -142,7 +143,8 @@ func (f *finder) scanLine(text []byte, scanned, start int, n number) {
 		if cell < len(f.cells) && len(bytes.TrimLeft(text[cellStart:n.from], " \t,|\"'=+")) == 0 {
 			key.cell = cell
 		}
-		// A weak format is so common that the number counts only if its label names the kind.
+		// formOf returns the kind of identifier whose format the number has. weak means that the format is so common
+		// that the number counts only if its label names the kind.
 		kind, weak := formOf(n.bytes())
 		const separatorBytesMax = len(`", "`)
 		followsNumber := scanned > start && n.from-scanned <= separatorBytesMax
@@ -163,8 +165,9 @@ func (f *finder) scanLine(text []byte, scanned, start int, n number) {
 }
 
 func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
-	// Skip numbers that are labelled as not personal. Skip landlines too, which begin with 0, so that they do not make
-	// a column of mobile phones look random.
+	// Skip numbers that are labelled as identifying a thing (otherLabel), or as an office's number or an example
+	// (publishedLabel). Skip landlines too, which begin with 0, so that they do not make a column of mobile phones look
+	// random.
 	if key.label == otherLabel || key.label == publishedLabel || n.digits[0] == '0' {
 		return
 	}

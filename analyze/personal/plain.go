@@ -25,14 +25,16 @@ func Plain(body []byte) []byte {
 	if bytes.HasPrefix(bytes.TrimLeft(body, " \t\r\n\ufeff"), []byte("<")) {
 		body = flatten(body)
 	}
-	// A full-width 1 is the sign that digits need folding to ASCII.
+	// Convert full-width characters to ASCII, but only if the text has a full-width 1. That digit serves as a cheap
+	// sign that numbers are written in full width.
 	if bytes.Contains(body, []byte("１")) {
 		body = width.Fold.Bytes(body)
 	}
 	return normalizeCheckX(unescape(body))
 }
 
-// normalizeCheckX fixes identity card numbers whose final X was typed as a similar symbol.
+// normalizeCheckX repairs Chinese identity card numbers, which are 17 digits and a check character, if the check
+// character X was typed as a similar symbol.
 func normalizeCheckX(text []byte) []byte {
 	const digitsBeforeX = 17
 	for _, sign := range [][]byte{[]byte("×"), []byte("Ⅹ"), []byte("Ｘ")} {
@@ -95,10 +97,11 @@ func unescape(text []byte) []byte {
 			}
 			return append(out, text...)
 		}
-		// Take as many bytes as the longest supported escape. tail is the part of them that the escape does not use.
+		// Take as many bytes as the longest supported escape has. UnquoteChar decodes one escape, and returns the
+		// remaining bytes as tail.
 		escape := string(text[len(before):min(len(text), len(before)+len(`\u0000`))])
 		r, _, tail, err := strconv.UnquoteChar(escape, '"')
-		if err != nil || isDigit(after[0]) { // a digit is not an octal escape, as in D:\13912345678
+		if err != nil || isDigit(after[0]) { // a backslash before a digit is literal, as in the path D:\13912345678
 			r = '\\'
 			tail = escape[1:]
 		}
@@ -147,7 +150,7 @@ func flatten(markup []byte) []byte {
 			} else {
 				out = append(out, '\n')
 			}
-			if tag == 0 && opens && !inCell { // XML: the element's name is the label
+			if tag == 0 && opens && !inCell { // keep an XML element's name, which labels its value
 				out = append(out, '<')
 				out = append(out, name...)
 				out = append(out, '>')
