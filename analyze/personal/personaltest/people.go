@@ -17,10 +17,10 @@ func Nth(n int) Person {
 	pick := func(of string) string { return string([]rune(of)[r.IntN(len([]rune(of)))]) }
 	return Person{
 		Name: pick("王李张刘陈杨黄赵吴周") + pick("建晓志秀海文丽国") + pick("华明英军芳伟敏强"),
-		Identity: complete(fmt.Sprintf("440106%d%02d%02d%s", 1950+r.IntN(55), 1+r.IntN(12), 1+r.IntN(28),
+		Identity: withCheckDigit(fmt.Sprintf("440106%d%02d%02d%s", 1950+r.IntN(55), 1+r.IntN(12), 1+r.IntN(28),
 			Digits(r, 3)), personal.IsIdentity),
 		Phone:   "1" + pick("358") + Digits(r, 9),
-		Card:    complete("622202"+Digits(r, 12), personal.IsCard),
+		Card:    withCheckDigit("622202"+Digits(r, 12), personal.IsCard),
 		Address: fmt.Sprintf("广州市天河区%s%s路%d号%d室", pick("东南西北"), pick("湖山园华"), 1+r.IntN(300), 101+r.IntN(800)),
 		Email:   "u" + Digits(r, 6) + "@example.cn",
 	}
@@ -35,8 +35,8 @@ func Digits(r *rand.Rand, n int) string {
 	return string(b)
 }
 
-// complete adds the check digit.
-func complete(number string, valid func([]byte) bool) string {
+// withCheckDigit adds the check digit.
+func withCheckDigit(number string, valid func([]byte) bool) string {
 	for _, last := range "0123456789" {
 		if valid([]byte(number + string(last))) {
 			return number + string(last)
