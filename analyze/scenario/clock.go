@@ -8,8 +8,8 @@ import (
 
 // Limits on how far after its arrival an event may be dated. An event from next year would expire all state.
 const (
-	aheadMax    = 24 * time.Hour // allows for a capture with a wrong time zone
-	logAheadMax = time.Minute
+	maxTrafficAhead = 24 * time.Hour // allows for a capture with a wrong time zone
+	maxLogAhead     = time.Minute
 )
 
 // setEvent sets the event and its effective time. An event that has no time, or is dated too far ahead, takes its
@@ -20,10 +20,10 @@ func (v *eventView) setEvent(e *event.Event) {
 		return
 	}
 	ingested := time.Unix(0, e.Ingest).UTC()
-	ahead := aheadMax
+	ahead := maxTrafficAhead
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
 		v.arrived = ingested
-		ahead = logAheadMax
+		ahead = maxLogAhead
 	}
 	if e.Time == 0 || v.at.Sub(ingested) > ahead {
 		v.at = ingested
@@ -41,33 +41,33 @@ func (v *eventView) earliest() time.Time {
 	return v.at
 }
 
-// lateMax returns how far behind a key's newest event an event may be dated without resetting its gauge.
-func (st *step) lateMax() time.Duration {
+// maxLateness returns how far behind a key's newest event an event may be dated without resetting its gauge.
+func (st *step) maxLateness() time.Duration {
 	switch st.gauge {
 	case "habit": // a baseline of usual values is never reset by a late event
 		return 1<<63 - 1
 	case "volume":
 		return 24 * time.Hour
 	}
-	return lateMax
+	return maxEventDelay
 }
 
-// trackFor returns the state in which the event counts, which is state or state.older, and sets its clock. It must be
+// stateForEvent returns the state in which the event counts, which is state or state.older, and sets its clock. It must be
 // called with mu held. A log never turns a key's clock back: one that is dated long before the newest is counted
 // separately, so that it cannot reset the key's gauge (its accumulated measurement).
-func (as *activeStep) trackFor(state *keyState, view *eventView) *keyState {
+func (as *activeStep) stateForEvent(state *keyState, view *eventView) *keyState {
 	switch {
-	case !view.isLog() || !view.at.Before(state.seen):
-		state.seen = view.at
-	case state.seen.Sub(view.at) > as.step.lateMax():
+	case !view.isLog() || !view.at.Before(state.lastSeen):
+		state.lastSeen = view.at
+	case state.lastSeen.Sub(view.at) > as.step.maxLateness():
 		as.backdated.Add(1)
-		if state.older == nil {
-			state.older = &keyState{gauge: gauges[as.table.gauge].make()}
+		if state.backdatedState == nil {
+			state.backdatedState = &keyState{gauge: gauges[as.table.gaugeKind].make()}
 		}
-		state = state.older
-		state.seen = view.at
+		state = state.backdatedState
+		state.lastSeen = view.at
 	}
-	view.newest = state.seen
+	view.newest = state.lastSeen
 	return state
 }
 

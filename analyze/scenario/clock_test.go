@@ -33,7 +33,7 @@ func TestForgedDatesResetNoCount(t *testing.T) {
 				append(events, logLine(20, 0, "user.name=li event.outcome=success"))...) == "" {
 				t.Errorf("%d failures hide among lines that are off by %v", failures, off)
 			}
-			if (m.Backdated() > 0) != (off < -lateMax) {
+			if (m.Backdated() > 0) != (off < -maxEventDelay) {
 				t.Errorf("off by %v: %d were counted as backdated", off, m.Backdated())
 			}
 		}

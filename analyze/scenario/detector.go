@@ -105,7 +105,7 @@ func (ev *evaluator) Event(e *event.Event) {
 	ev.current.setEvent(e)
 	ev.matcher.Evaluate(e, func(r *sigma.Rule) {
 		as := ev.steps[r.Number]
-		if completed := as.observe(&ev.current); completed != nil && as.step.last {
+		if completed := as.observe(&ev.current); completed != nil && as.step.isLast {
 			ev.emit(as.alert(&ev.current, completed))
 		}
 	})
@@ -120,7 +120,7 @@ func (as *activeStep) observe(view *eventView) *completion {
 	// Any step but the first counts an event only if the key has completed the previous step recently enough.
 	previous := &completion{}
 	if as.previous != nil {
-		previous = as.previous.findCompletion(key, view.at, as.scenario.within)
+		previous = as.previous.findCompletion(key, view.at, as.scenario.maxStepInterval)
 		if previous == nil {
 			return nil
 		}
@@ -131,7 +131,7 @@ func (as *activeStep) observe(view *eventView) *completion {
 	// One event may stand for several identical ones.
 	state.count += sigma.Repeats(view.Event)
 	// A log that is dated long before the key's newest event is counted in a separate state.
-	state = as.trackFor(state, view)
+	state = as.stateForEvent(state, view)
 	if view.Sequence != 0 {
 		state.events = append(newest(state.events, as.step.maxEvidence()-1), view.Sequence)
 	}
@@ -140,13 +140,13 @@ func (as *activeStep) observe(view *eventView) *completion {
 	if reason == nil {
 		return nil
 	}
-	alertedBefore := as.step.last && state.completed != nil
-	if alertedBefore && state.seen.Sub(state.completed.at).Abs() < as.scenario.quiet {
+	alertedBefore := as.step.isLast && state.completed != nil
+	if alertedBefore && state.lastSeen.Sub(state.completed.at).Abs() < as.scenario.suppressFor {
 		return nil
 	}
 	state.completed = &completion{
 		from:    view.earliest(),
-		at:      state.seen,
+		at:      state.lastSeen,
 		reasons: append(slices.Clone(previous.reasons), *reason),
 		events:  newest(slices.Concat(previous.events, state.events), alert.EventsMax),
 	}
@@ -172,7 +172,7 @@ func (st *step) key(view *eventView) (key string) {
 	if st.direction != "" && st.direction != view.direction() {
 		return ""
 	}
-	for _, f := range st.by {
+	for _, f := range st.keyFields {
 		value := f.value(view)
 		if value == "" {
 			return ""
@@ -221,7 +221,7 @@ func (st *step) entity(view *eventView) string {
 	if host := view.host(); host != "" {
 		parts = append(parts, "host:"+clip(host))
 	}
-	for _, f := range st.by {
+	for _, f := range st.keyFields {
 		if !slices.Contains([]string{
 			"source.ip", "source.port", "destination.ip", "destination.port", "target", "host.name", "dns.id",
 		}, f.name) {

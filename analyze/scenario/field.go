@@ -47,8 +47,8 @@ func (f field) value(s *eventView) string {
 	return strings.ToLower(text)
 }
 
-// derived are the computed fields, which no event has.
-var derived = map[string]func(*eventView) string{
+// derivedFields are the computed fields, which no event has.
+var derivedFields = map[string]func(*eventView) string{
 	"hour":  func(s *eventView) string { return strconv.Itoa(baseline.Hour(s.at)) },
 	"place": (*eventView).place,
 	"target": func(s *eventView) string {
@@ -72,7 +72,7 @@ func fieldOf(text string) field {
 	if name, ok := event.Lookup(text); ok {
 		return field{text, func(s *eventView) string { return s.Text(name) }}
 	}
-	return field{text, derived[text]}
+	return field{text, derivedFields[text]}
 }
 
 func (v *eventView) firstText(names ...event.Name) string {
@@ -134,12 +134,12 @@ func (v *eventView) outside(a netip.Addr) bool { return a.IsGlobalUnicast() && !
 
 // direction classifies the event. A missing endpoint counts as inside, because a server's log omits the server.
 func (v *eventView) direction() string {
-	switch from, to := v.outside(v.address(event.SourceIP)), v.outside(v.address(event.DestinationIP)); {
-	case from && to:
+	switch sourceOutside, destinationOutside := v.outside(v.address(event.SourceIP)), v.outside(v.address(event.DestinationIP)); {
+	case sourceOutside && destinationOutside:
 		return ""
-	case from:
+	case sourceOutside:
 		return inbound
-	case to:
+	case destinationOutside:
 		return outbound
 	}
 	return internal

@@ -52,7 +52,7 @@ var gauges = map[string]struct {
 // idleTTL returns how long the gauge of a key is kept after its last event.
 func (st *step) idleTTL() time.Duration {
 	// A full bucket drains in count leak intervals. The product is a float64, so that it cannot overflow.
-	drainTime := min(float64(st.count)*float64(st.leak), float64(baselineTTL))
+	drainTime := min(float64(st.count)*float64(st.leakInterval), float64(baselineTTL))
 	return max(gauges[st.gauge].keep, time.Duration(drainTime))
 }
 
@@ -61,8 +61,8 @@ type once struct{}
 
 func (once) add(*step, *eventView) *reason { return &reason{} }
 
-// lateMax is how late an event may arrive. An earlier timestamp means that a clock was reset.
-const lateMax = time.Hour
+// maxEventDelay is how late an event may arrive. An earlier timestamp means that a clock was reset.
+const maxEventDelay = time.Hour
 
 // bucket is a leaky bucket. Each event adds a drop, and one drop drains in each leak interval.
 type bucket struct {
@@ -77,24 +77,24 @@ func (b *bucket) add(st *step, view *eventView) *reason {
 	}
 	switch passed := view.at.Sub(b.leaked); {
 	// The bucket is empty, or has drained completely.
-	case b.level == 0 || int(passed/st.leak) >= b.level:
+	case b.level == 0 || int(passed/st.leakInterval) >= b.level:
 		*b = bucket{since: view.at, leaked: view.at}
 	case passed > 0:
-		drops := int(passed / st.leak)
+		drops := int(passed / st.leakInterval)
 		b.level = b.level - drops
-		b.leaked = b.leaked.Add(passed.Truncate(st.leak))
+		b.leaked = b.leaked.Add(passed.Truncate(st.leakInterval))
 		b.values = b.values[min(drops, len(b.values)):]
 	// The clock was set back. Keep the level and restart the timing.
-	case passed < -lateMax:
+	case passed < -maxEventDelay:
 		b.since = view.at
 		b.leaked = view.at
 	}
 	// An event adds as many drops as the repetitions that it stands for. If the step names a field (of), only a new
 	// value of that field adds a drop.
 	drops := sigma.Repeats(view.Event)
-	if st.of.read != nil {
+	if st.measuredField.read != nil {
 		drops = 1
-		value := st.of.value(view)
+		value := st.measuredField.value(view)
 		sum := crc32.ChecksumIEEE([]byte(value))
 		if value == "" || slices.Contains(b.values, sum) {
 			return nil
@@ -108,8 +108,8 @@ func (b *bucket) add(st *step, view *eventView) *reason {
 	}
 	b.level = 0
 	took := max(view.at.Sub(b.since).Round(time.Second), time.Second)
-	if st.of.read != nil {
-		return newReason("%[2]d different %[3]s in %[1]s", "%s 内出现 %d 个不同的 %s", took, b.events, st.of)
+	if st.measuredField.read != nil {
+		return newReason("%[2]d different %[3]s in %[1]s", "%s 内出现 %d 个不同的 %s", took, b.events, st.measuredField)
 	}
 	return newReason("%[2]d times in %[1]s", "%s 内发生 %d 次", took, b.events)
 }
@@ -160,22 +160,22 @@ type habit struct{ baseline.Habit }
 func (h *habit) add(st *step, view *eventView) *reason {
 	// For the hour of day, the two hours on either side are passed as neighbouring values.
 	var near []string
-	if st.of.name == "hour" {
+	if st.measuredField.name == "hour" {
 		for _, d := range []time.Duration{-2, -1, 1, 2} {
 			near = append(near, strconv.Itoa(baseline.Hour(view.at.Add(d*time.Hour))))
 		}
 	}
-	value := st.of.value(view)
+	value := st.measuredField.value(view)
 	if value == "" || !h.Add(view.at, st.limits.LearnDays, value, near...) {
 		return nil
 	}
 	// The reason leaves out the value here. Masking finds values in the event of the last step, which does not have
 	// this one.
-	if !st.last && derived[st.of.name] == nil {
-		return newReason("an unusual %s", "%s 不合习惯", st.of)
+	if !st.isLast && derivedFields[st.measuredField.name] == nil {
+		return newReason("an unusual %s", "%s 不合习惯", st.measuredField)
 	}
-	return newReason("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.of,
-		clip(st.of.read(view)),
+	return newReason("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.measuredField,
+		clip(st.measuredField.read(view)),
 		h.Days-1)
 }
 
@@ -184,8 +184,8 @@ type volume struct{ baseline.Volume }
 
 func (v *volume) add(st *step, view *eventView) *reason {
 	amount := 1.0
-	if st.of.read != nil {
-		n, err := strconv.ParseUint(st.of.read(view), 10, 64)
+	if st.measuredField.read != nil {
+		n, err := strconv.ParseUint(st.measuredField.read(view), 10, 64)
 		if err != nil {
 			return nil
 		}

@@ -47,24 +47,24 @@ func (m *Memory) Backdated() uint64 { return m.backdated.Load() }
 
 // table holds the keys of one step.
 type table struct {
-	gauge string
+	gaugeKind string
 
 	mu    sync.Mutex
 	keys  map[string]*list.Element
 	order list.List // of *keyState, least recently seen first
 }
 
-func newTable(gauge string) *table { return &table{gauge: gauge, keys: map[string]*list.Element{}} }
+func newTable(gauge string) *table { return &table{gaugeKind: gauge, keys: map[string]*list.Element{}} }
 
 // keyState is the state of one step for one key.
 type keyState struct {
-	key       string
-	gauge     gauge
-	seen      time.Time
-	count     int         // of its events
-	events    []uint64    // sequence numbers of the latest ones
-	completed *completion // from the last time that its gauge triggered
-	older     *keyState   // for logs that are dated long before seen; it is not saved
+	key            string
+	gauge          gauge
+	lastSeen       time.Time
+	count          int         // of its events
+	events         []uint64    // sequence numbers of the latest ones
+	completed      *completion // from the last time that its gauge triggered
+	backdatedState *keyState   // for logs that are dated long before seen; it is not saved
 }
 
 // completion records that a key has completed a step and all steps before it. It is immutable.
@@ -80,7 +80,7 @@ func (t *table) findCompletion(key string, at time.Time, within time.Duration) *
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if e := t.keys[key]; e != nil {
-		for state := e.Value.(*keyState); state != nil; state = state.older {
+		for state := e.Value.(*keyState); state != nil; state = state.backdatedState {
 			if state.completed.isFollowedAt(at, within) {
 				return state.completed
 			}
@@ -96,7 +96,7 @@ func (as *activeStep) find(key string, at time.Time) *keyState {
 		return e.Value.(*keyState)
 	}
 	as.evictKeys(at)
-	state := &keyState{key: key, gauge: gauges[as.table.gauge].make()}
+	state := &keyState{key: key, gauge: gauges[as.table.gaugeKind].make()}
 	as.keys[key] = as.order.PushBack(state)
 	return state
 }
@@ -110,10 +110,10 @@ func (as *activeStep) evictKeys(at time.Time) {
 	for len(as.keys) > 0 && (removed < 2 || len(as.keys) >= as.maxKeys) {
 		oldest := as.order.Front()
 		state := oldest.Value.(*keyState)
-		idle := at.Sub(state.seen) > as.idleTTL
+		idle := at.Sub(state.lastSeen) > as.idleTTL
 		if idle && state.completed != nil {
 			// A completion is kept while the next step may follow it, or while it suppresses further alerts.
-			idle = at.Sub(state.completed.at) > max(as.scenario.within, as.scenario.quiet)
+			idle = at.Sub(state.completed.at) > max(as.scenario.maxStepInterval, as.scenario.suppressFor)
 		}
 		switch {
 		// An idle key is removed below, and does not count as evicted.
@@ -163,7 +163,7 @@ func (m *Memory) Save() ([]byte, error) {
 func (t *table) save(id string) (all []savedBaseline, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if !gauges[t.gauge].learns {
+	if !gauges[t.gaugeKind].learns {
 		return nil, nil
 	}
 	for e := t.order.Front(); e != nil; e = e.Next() {
@@ -173,7 +173,7 @@ func (t *table) save(id string) (all []savedBaseline, err error) {
 			return nil, fmt.Errorf("write a baseline of %s: %w", id, err)
 		}
 		all = append(all, savedBaseline{
-			Step: id, Gauge: t.gauge, Key: ks.key, Seen: ks.seen, Count: ks.count, State: state,
+			Step: id, Gauge: t.gaugeKind, Key: ks.key, Seen: ks.lastSeen, Count: ks.count, State: state,
 		})
 	}
 	return all, nil
@@ -195,10 +195,10 @@ func (m *Memory) Restore(saved []byte) error {
 		}
 		t := tables[entry.Step]
 		state := &keyState{
-			key:   entry.Key,
-			gauge: gauges[entry.Gauge].make(),
-			seen:  entry.Seen,
-			count: entry.Count,
+			key:      entry.Key,
+			gauge:    gauges[entry.Gauge].make(),
+			lastSeen: entry.Seen,
+			count:    entry.Count,
 		}
 		if err := json.Unmarshal(entry.State, state.gauge); err != nil {
 			return fmt.Errorf("read a baseline of %s: %w", entry.Step, err)

@@ -21,18 +21,18 @@ import (
 
 const (
 	// Max is how many scenarios a node runs.
-	Max         = 500
-	fileMax     = 1 << 20
-	listMax     = 8
-	textMax     = 256
-	countMax    = 1_000_000
-	distinctMax = 256 // each value is kept in memory
-	spanMax     = 30 * 24 * time.Hour
+	Max          = 500
+	fileBytesMax = 1 << 20
+	listItemsMax = 8
+	textMax      = 256
+	countMax     = 1_000_000
+	distinctMax  = 256 // each value is kept in memory
+	durationMax  = 30 * 24 * time.Hour
 )
 
 // Read parses the scenarios of a file, one per YAML document. It returns a *rule.Error for each that it rejects.
 func Read(file string, text []byte, options rule.Options) (list []*Scenario, refused []error) {
-	if len(text) > fileMax || !utf8.Valid(text) {
+	if len(text) > fileBytesMax || !utf8.Valid(text) {
 		return nil, []error{
 			&rule.Error{File: file, Line: 1, Column: 1, Reason: "scenarios are UTF-8, at most 1 MiB a file"},
 		}
@@ -46,7 +46,7 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, ref
 		if doc.Body == nil {
 			continue
 		}
-		r := reader{&form.Reader{ListMax: listMax}, selections}
+		r := reader{&form.Reader{ListMax: listItemsMax}, selections}
 		s := r.scenario(doc.Body)
 		// Need records an error at the node unless its condition holds.
 		r.Need(!slices.ContainsFunc(list, func(other *Scenario) bool { return other.Name == s.Name }), doc.Body,
@@ -73,7 +73,7 @@ type reader struct {
 }
 
 func (r *reader) scenario(doc ast.Node) *Scenario {
-	s := &Scenario{Level: alert.Medium, within: 10 * time.Minute, quiet: time.Hour}
+	s := &Scenario{Level: alert.Medium, maxStepInterval: 10 * time.Minute, suppressFor: time.Hour}
 	levels := []string{"critical", "high", "medium", "low"}
 	var keyFields []field
 	// Members calls the function for each key of the mapping. The keys listed after the functions are required.
@@ -90,17 +90,17 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 			s.Off = r.Text(n)
 			r.Need(n.Type() != ast.BoolType, n, "off says why, in words; to switch on, take it out")
 		},
-		"within": func(n ast.Node) { s.within = r.duration(n) },
-		"quiet":  func(n ast.Node) { s.quiet = r.duration(n) },
+		"within": func(n ast.Node) { s.maxStepInterval = r.duration(n) },
+		"quiet":  func(n ast.Node) { s.suppressFor = r.duration(n) },
 		"by":     func(n ast.Node) { keyFields = form.List(r.Reader, n, r.field) },
 		"steps":  func(n ast.Node) { s.steps = form.List(r.Reader, n, r.step) },
 	}, "scenario", "title", "by", "steps")
 	for i, st := range s.steps {
-		st.last = i == len(s.steps)-1
-		if st.by == nil {
-			st.by = keyFields
+		st.isLast = i == len(s.steps)-1
+		if st.keyFields == nil {
+			st.keyFields = keyFields
 		}
-		r.Need(len(st.by) == len(keyFields), doc, "by of step %d must have as many fields as that of the scenario", i+1)
+		r.Need(len(st.keyFields) == len(keyFields), doc, "by of step %d must have as many fields as that of the scenario", i+1)
 	}
 	return s
 }
@@ -113,12 +113,12 @@ func (r *reader) step(from ast.Node) *step {
 		r.Need(s.gauge == "", from, "a step has one gauge, not %s and %s", s.gauge, gauge)
 		s.gauge = gauge
 	}
-	readField := func(n ast.Node) { s.of = r.field(n) }
+	readField := func(n ast.Node) { s.measuredField = r.field(n) }
 	readLearnDays := func(n ast.Node) { s.limits.LearnDays = r.Number(n, 1, 90) }
 	r.Members(from, form.Keys{
 		"match":     func(n ast.Node) { s.match = r.match(n) },
 		"direction": func(n ast.Node) { s.direction = form.OneOf(r.Reader, n, inbound, outbound, internal) },
-		"by":        func(n ast.Node) { s.by = form.List(r.Reader, n, r.field) },
+		"by":        func(n ast.Node) { s.keyFields = form.List(r.Reader, n, r.field) },
 		"dns":       func(n ast.Node) { setGauge(form.OneOf(r.Reader, n, "generated", "tunnel", "flux", "forgery")) },
 		"rhythm":    func(n ast.Node) { setGauge("rhythm"); s.count = r.Number(n, 6, distinctMax) },
 		"habit": func(n ast.Node) {
@@ -129,10 +129,10 @@ func (r *reader) step(from ast.Node) *step {
 			setGauge("bucket")
 			r.Members(n, form.Keys{
 				"holds":    func(n ast.Node) { s.count = r.Number(n, 1, countMax) },
-				"leak":     func(n ast.Node) { s.leak = r.duration(n) },
+				"leak":     func(n ast.Node) { s.leakInterval = r.duration(n) },
 				"distinct": readField,
 			}, "holds", "leak")
-			r.Need(s.of.read == nil || s.count <= distinctMax, n, "a bucket holds at most %d distinct values",
+			r.Need(s.measuredField.read == nil || s.count <= distinctMax, n, "a bucket holds at most %d distinct values",
 				distinctMax)
 		},
 		"volume": func(n ast.Node) {
@@ -160,7 +160,7 @@ func (r *reader) match(n ast.Node) *rule.Expr {
 
 func (r *reader) duration(n ast.Node) time.Duration {
 	d, err := time.ParseDuration(r.Text(n))
-	r.Need(err == nil && d >= time.Millisecond && d <= spanMax, n, "a time from 1ms to 720h is wanted, such as 30s")
+	r.Need(err == nil && d >= time.Millisecond && d <= durationMax, n, "a time from 1ms to 720h is wanted, such as 30s")
 	return d
 }
 
@@ -173,6 +173,6 @@ func (r *reader) technique(n ast.Node) string {
 func (r *reader) field(n ast.Node) field {
 	f := fieldOf(r.Text(n))
 	r.Need(f.read != nil, n, "%q is no field: see docs/fields.md, or write one of %v", f,
-		slices.Sorted(maps.Keys(derived)))
+		slices.Sorted(maps.Keys(derivedFields)))
 	return f
 }

@@ -40,9 +40,9 @@ type Scenario struct {
 	Target  alert.Side
 	Outcome alert.Outcome
 
-	within time.Duration // from one step to the next
-	quiet  time.Duration // how long a key is suppressed after its alert
-	steps  []*step
+	maxStepInterval time.Duration // from one step to the next
+	suppressFor     time.Duration // how long a key is suppressed after its alert
+	steps           []*step
 }
 
 // Learns reports whether a step of the scenario compares events with a learnt baseline.
@@ -59,20 +59,20 @@ func (s *Scenario) Learns() bool {
 type step struct {
 	match     *rule.Expr
 	direction string
-	by        []field
-	last      bool // of its scenario
+	keyFields []field
+	isLast    bool // of its scenario
 
-	gauge  string          // its key in gauges
-	of     field           // the field that the gauge reads, if any
-	count  int             // events at which a bucket or a periodicity gauge triggers
-	leak   time.Duration   // time in which one event drains from a bucket
-	limits baseline.Limits // thresholds of the gauges that learn a baseline
+	gauge         string          // its key in gauges
+	measuredField field           // the field that the gauge reads, if any
+	count         int             // events at which a bucket or a periodicity gauge triggers
+	leakInterval  time.Duration   // time in which one event drains from a bucket
+	limits        baseline.Limits // thresholds of the gauges that learn a baseline
 }
 
 // id identifies the saved state of step i. It leaves out the match and the limits, so that tuning them keeps the learnt
 // baselines.
 func (s *Scenario) id(i int) string {
-	return fmt.Sprint(s.Name, " ", i, s.steps[i].by, " ", s.steps[i].gauge, " ", s.steps[i].of)
+	return fmt.Sprint(s.Name, " ", i, s.steps[i].keyFields, " ", s.steps[i].gauge, " ", s.steps[i].measuredField)
 }
 
 // Site describes the site in which scenarios run.
