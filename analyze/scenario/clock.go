@@ -6,7 +6,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Limits on how far after its arrival an event may be dated. An event from next year would expire all state.
+// These limit how far after its arrival an event may be dated. Without them, an event dated next year would make all of
+// the scenarios' state expire.
 const (
 	maxTrafficAhead = 24 * time.Hour // allows for a capture with a wrong time zone
 	maxLogAhead     = time.Minute
@@ -41,10 +42,12 @@ func (v *eventView) earliest() time.Time {
 	return v.at
 }
 
-// maxLateness returns how far behind a key's newest event an event may be dated without resetting its gauge.
+// maxLateness returns how much older than a key's newest event another event may be without resetting the key's gauge.
+// A step of a scenario tracks events by key, such as an address or an account, and keeps one gauge (an accumulated
+// measurement) for each key.
 func (st *step) maxLateness() time.Duration {
 	switch st.gauge {
-	case "habit": // a baseline of usual values is never reset by a late event
+	case "habit": // a "habit" gauge is a baseline of usual values, and a late event never resets it
 		return 1<<63 - 1
 	case "volume":
 		return 24 * time.Hour
@@ -52,9 +55,11 @@ func (st *step) maxLateness() time.Duration {
 	return maxEventDelay
 }
 
-// stateForEvent returns the state in which the event counts, which is state or state.older, and sets its clock. It must be
-// called with mu held. A log never turns a key's clock back: one that is dated long before the newest is counted
-// separately, so that it cannot reset the key's gauge (its accumulated measurement).
+// stateForEvent returns the state in which the event is counted, and updates seen, the time of that state's newest
+// event. It must be called with mu held.
+//
+// The result is normally state itself. A log never moves state.seen backward. A log that is dated more than maxLateness
+// before state.seen is counted in state.older instead, so that it cannot reset the key's gauge.
 func (as *activeStep) stateForEvent(state *keyState, view *eventView) *keyState {
 	switch {
 	case !view.isLog() || !view.at.Before(state.lastSeen):
@@ -71,7 +76,9 @@ func (as *activeStep) stateForEvent(state *keyState, view *eventView) *keyState 
 	return state
 }
 
-// isFollowedAt reports whether an event at the given time comes after the completed step, and soon enough.
+// isFollowedAt reports whether an event at the given time may continue a scenario after the step that c records as
+// completed. The event must not precede the completing event (c.from). It must also be at most within after c.at, the
+// time of the key's newest event at completion.
 func (c *completion) isFollowedAt(at time.Time, within time.Duration) bool {
 	return c != nil && !at.Before(c.from) && at.Sub(c.at) <= within
 }

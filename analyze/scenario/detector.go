@@ -38,8 +38,9 @@ type activeStep struct {
 	evicted, backdated *atomic.Uint64
 }
 
-// NewDetector returns a detector that runs the scenarios, including those that are off, with the gauges that m has for
-// them. m drops the gauges of all other scenarios.
+// NewDetector returns a detector that runs all the given scenarios, even disabled ones; use [Enabled] to filter them
+// first. The scenarios continue with the gauges that m already holds for them. m drops the gauges of all other
+// scenarios.
 func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Memory) *Detector {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -62,7 +63,7 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Mem
 			previousTable = t
 		}
 	}
-	slices.Reverse(d.steps) // later steps first, so that one event never completes two
+	slices.Reverse(d.steps) // Later steps come first, so that one event never completes two consecutive steps.
 	var matches []*rule.Expr
 	for _, as := range d.steps {
 		// The steps share the key limit equally, and none gets more than 1/stepShare of it.
@@ -75,7 +76,7 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Mem
 	return d
 }
 
-// Enabled returns the scenarios that are not off.
+// Enabled returns the scenarios that are not disabled. Off holds the reason why a scenario is disabled.
 func Enabled(scenarios []*Scenario) []*Scenario {
 	return slices.DeleteFunc(slices.Clone(scenarios), func(s *Scenario) bool { return s.Off != "" })
 }
@@ -130,7 +131,8 @@ func (as *activeStep) observe(view *eventView) *completion {
 	state := as.find(key, view.at)
 	// One event may stand for several identical ones.
 	state.count += sigma.Repeats(view.Event)
-	// A log that is dated long before the key's newest event is counted in a separate state.
+	// A log that is dated long before the key's newest event is counted in a separate state, so that it cannot reset
+	// the key's gauge.
 	state = as.stateForEvent(state, view)
 	if view.Sequence != 0 {
 		state.events = append(newest(state.events, as.step.maxEvidence()-1), view.Sequence)
@@ -156,7 +158,9 @@ func (as *activeStep) observe(view *eventView) *completion {
 // newest returns the last n elements of events. It modifies events.
 func newest(events []uint64, n int) []uint64 { return slices.Delete(events, 0, max(0, len(events)-n)) }
 
-// maxEvidence returns how many of its latest events a step contributes to the alert.
+// maxEvidence returns how many of its latest events a step contributes to the alert. That depends on the kind of gauge:
+// "once" triggers on any event, "habit" on one event with an unusual value, and "bucket" is a leaky bucket that
+// triggers at st.count events.
 func (st *step) maxEvidence() int {
 	if st.gauge == "once" || st.gauge == "habit" {
 		return 1
@@ -167,7 +171,8 @@ func (st *step) maxEvidence() int {
 	return alert.EventsMax / 2
 }
 
-// key returns the key under which an event counts, or "" if it does not count.
+// key returns the key under which an event counts, or "" if it does not count. The key consists of the values of the
+// fields in st.by.
 func (st *step) key(view *eventView) (key string) {
 	if st.direction != "" && st.direction != view.direction() {
 		return ""
@@ -214,8 +219,8 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 	return a
 }
 
-// entity names the host, and the parts of the key other than the alert's endpoints. Values are written exactly as in
-// the event, because masking looks for them in that form.
+// entity returns the subject of the alert: the host, and the parts of the key other than the alert's endpoints. Values
+// are written exactly as in the event, because the masking of personal data searches for them in that form.
 func (st *step) entity(view *eventView) string {
 	var parts []string
 	if host := view.host(); host != "" {

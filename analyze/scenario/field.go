@@ -19,12 +19,12 @@ const (
 	internal = "internal"
 )
 
-// eventView is an event with the context that steps need.
+// eventView is an event with the context that the steps of a scenario need to evaluate it.
 type eventView struct {
 	*event.Event
 	at      time.Time
 	arrived time.Time // when a log arrived; zero for other events
-	newest  time.Time // time of the current key's newest event
+	newest  time.Time // time of the newest event with the same key, such as the same address or account
 	site    *Site
 	model   *dnswatch.Model
 }

@@ -31,8 +31,8 @@ func newReason(en, zh string, args ...any) *reason {
 // baselineTTL is how long the baseline of an inactive key is kept.
 const baselineTTL = 180 * 24 * time.Hour
 
-// gauges lists all kinds of gauge, and how long each keeps its state without events. For a bucket, that follows from
-// its leak rate.
+// gauges lists all kinds of gauge. keep is how long a gauge keeps its state without events. A bucket has no such value,
+// because idleTTL computes it from the leak rate.
 var gauges = map[string]struct {
 	make   func() gauge
 	keep   time.Duration
@@ -72,7 +72,7 @@ type bucket struct {
 }
 
 func (b *bucket) add(st *step, view *eventView) *reason {
-	if view.Time == 0 && view.Ingest == 0 { // lines of a file without timestamps are not simultaneous
+	if view.Time == 0 && view.Ingest == 0 { // without timestamps, events cannot be shown to be close in time, so they do not add up
 		b.level = 0
 	}
 	switch passed := view.at.Sub(b.leaked); {
@@ -89,8 +89,8 @@ func (b *bucket) add(st *step, view *eventView) *reason {
 		b.since = view.at
 		b.leaked = view.at
 	}
-	// An event adds as many drops as the repetitions that it stands for. If the step names a field (of), only a new
-	// value of that field adds a drop.
+	// An event normally adds one drop for each repetition that it stands for, as in "message repeated 5 times". If the
+	// step names a field (st.of), the bucket counts the distinct values of that field instead.
 	drops := sigma.Repeats(view.Event)
 	if st.measuredField.read != nil {
 		drops = 1
@@ -158,7 +158,8 @@ func (r *rhythm) add(st *step, view *eventView) *reason {
 type habit struct{ baseline.Habit }
 
 func (h *habit) add(st *step, view *eventView) *reason {
-	// For the hour of day, the two hours on either side are passed as neighbouring values.
+	// For the hour of day, pass the two hours on either side as similar values. An hour that is close to a usual one is
+	// not reported.
 	var near []string
 	if st.measuredField.name == "hour" {
 		for _, d := range []time.Duration{-2, -1, 1, 2} {
@@ -169,8 +170,9 @@ func (h *habit) add(st *step, view *eventView) *reason {
 	if value == "" || !h.Add(view.at, st.limits.LearnDays, value, near...) {
 		return nil
 	}
-	// The reason leaves out the value here. Masking finds values in the event of the last step, which does not have
-	// this one.
+	// Leave the value out of the reason if it could not be masked. Masking recognizes sensitive values by finding them
+	// in the event of the scenario's last step, and that event lacks the fields of an earlier step. Computed (derived)
+	// fields are always shown.
 	if !st.isLast && derivedFields[st.measuredField.name] == nil {
 		return newReason("an unusual %s", "%s 不合习惯", st.measuredField)
 	}
@@ -191,6 +193,7 @@ func (v *volume) add(st *step, view *eventView) *reason {
 		}
 		amount = float64(n)
 	}
+	// found is the measured amount, and v.Usual is the baseline.
 	switch verdict, found := v.Add(view.at, amount, st.limits); verdict {
 	case baseline.Surge:
 		return newReason("%.0f in this hour; the busiest hour of a usual day has %.0f", "本小时已达 %.0f，平日最忙的一小时为 %.0f",

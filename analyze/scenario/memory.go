@@ -9,14 +9,15 @@ import (
 	"time"
 )
 
-// Limits on the keys of all steps together. Each takes about 300 bytes, and a few thousand at worst.
+// Limits on the keys of all steps together. A key is the value, such as an address or an account, for which a scenario
+// step accumulates events. A key takes about 300 bytes, and a few kilobytes at worst.
 const (
 	keysMax   = 1 << 19
-	stepShare = 16 // one step gets at most 1/stepShare of them
+	stepShare = 16 // one step may hold at most 1/stepShare of all keys
 )
 
-// Memory holds the gauges of a node: the measurements that each scenario step has accumulated for each key. The zero
-// value is ready to use.
+// Memory holds the gauges of a node. A gauge accumulates the events of one step for one key until it triggers; examples
+// are a leaky bucket and a baseline of normal behaviour. The zero value is ready to use.
 type Memory struct {
 	KeysMax int // limit for all steps together, used by detectors made from now on; 0 means 524,288
 
@@ -29,7 +30,7 @@ type Memory struct {
 // Evicted returns the number of keys that were dropped because a table was full.
 func (m *Memory) Evicted() uint64 { return m.evicted.Load() }
 
-// Keys is how many keys all steps hold.
+// Keys returns the number of keys in all steps.
 func (m *Memory) Keys() (n int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -41,8 +42,8 @@ func (m *Memory) Keys() (n int) {
 	return n
 }
 
-// Backdated counts, once for each step, the log events that were counted separately because they were dated long before
-// the newest of their key.
+// Backdated returns the number of log events that were dated long before the newest event of their key, and therefore
+// went into a separate gauge. An event counts once for each step that selected it.
 func (m *Memory) Backdated() uint64 { return m.backdated.Load() }
 
 // table holds the keys of one step.
@@ -61,16 +62,16 @@ type keyState struct {
 	key            string
 	gauge          gauge
 	lastSeen       time.Time
-	count          int         // of its events
-	events         []uint64    // sequence numbers of the latest ones
-	completed      *completion // from the last time that its gauge triggered
-	backdatedState *keyState   // for logs that are dated long before seen; it is not saved
+	count          int         // number of the key's events; halved by evictKeys
+	events         []uint64    // sequence numbers of the key's latest events
+	completed      *completion // set when the gauge last triggered; nil if it never has
+	backdatedState *keyState   // separate state for logs that are dated long before lastSeen; it is not saved
 }
 
 // completion records that a key has completed a step and all steps before it. It is immutable.
 type completion struct {
-	from    time.Time // time of the event that completed it
-	at      time.Time // time of the key's newest event at that moment
+	from    time.Time // time of the event that completed the step; the next step must not be earlier
+	at      time.Time // time of the key's newest event at completion; the next step's time limit counts from it
 	reasons []reason
 	events  []uint64
 }
@@ -101,9 +102,9 @@ func (as *activeStep) find(key string, at time.Time) *keyState {
 	return state
 }
 
-// evictKeys removes idle keys, and also active ones when the table is full. A key with several events gets a second
-// chance, at the cost of half its count. In a flood of keys that are seen only once, those keys are therefore evicted
-// before a filling bucket or a baseline is.
+// evictKeys removes idle keys, and also active ones when the table is full. An active key with several events is
+// spared: it moves to the back of the queue, and its count is halved. A flood of keys that are seen only once therefore
+// evicts those keys first, rather than keys with a partly filled bucket or a learned baseline.
 func (as *activeStep) evictKeys(at time.Time) {
 	// Remove up to two idle keys on each call, and continue for as long as the table is full.
 	removed := 0
@@ -142,7 +143,8 @@ type savedBaseline struct {
 	State json.RawMessage `json:"state"`
 }
 
-// Save returns the baselines, or nil if there are none. They contain personal data.
+// Save returns the baselines, or nil if there are none. Baselines are the only gauges that learn over time, and so the
+// only ones that are saved. They contain personal data.
 func (m *Memory) Save() ([]byte, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -187,7 +189,7 @@ func (m *Memory) Restore(saved []byte) error {
 	}
 	tables := map[string]*table{}
 	for _, entry := range all {
-		if !gauges[entry.Gauge].learns { // saved by a newer version
+		if !gauges[entry.Gauge].learns { // an unknown kind of gauge, saved by a newer version
 			continue
 		}
 		if tables[entry.Step] == nil {

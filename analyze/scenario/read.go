@@ -26,11 +26,12 @@ const (
 	listItemsMax = 8
 	textMax      = 256
 	countMax     = 1_000_000
-	distinctMax  = 256 // each value is kept in memory
+	distinctMax  = 256 // limits distinct values per key, as each is kept in memory
 	durationMax  = 30 * 24 * time.Hour
 )
 
-// Read parses the scenarios of a file, one per YAML document. It returns a *rule.Error for each that it rejects.
+// Read parses the scenarios of a file, one per YAML document. A scenario detects a sequence of steps over time for one
+// key, such as an address or an account. Read returns a *rule.Error for each scenario that it rejects.
 func Read(file string, text []byte, options rule.Options) (list []*Scenario, refused []error) {
 	if len(text) > fileBytesMax || !utf8.Valid(text) {
 		return nil, []error{
@@ -72,6 +73,9 @@ type reader struct {
 	selections *rule.Selections
 }
 
+// scenario reads one scenario. "by" names the event fields that form its key. "within" is the time allowed from one
+// step to the next, and "quiet" is how long a key raises no further alert. "off" gives the reason why the scenario is
+// disabled.
 func (r *reader) scenario(doc ast.Node) *Scenario {
 	s := &Scenario{Level: alert.Medium, maxStepInterval: 10 * time.Minute, suppressFor: time.Hour}
 	levels := []string{"critical", "high", "medium", "low"}
@@ -82,6 +86,7 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 		"title":    func(n ast.Node) { s.Title = r.Text(n) },
 		"title_zh": func(n ast.Node) { s.TitleZH = r.Text(n) },
 		"level": func(n ast.Node) {
+			// Alert levels are numbered from 1, in the order of levels.
 			s.Level = alert.Level(1 + slices.Index(levels, form.OneOf(r.Reader, n, levels...)))
 		},
 		"stage":      func(n ast.Node) { s.Stage = form.OneOf(r.Reader, n, correlate.Stages...) },
@@ -105,8 +110,13 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 	return s
 }
 
-// step reads one step. It may name one gauge, the measurement that decides when the step is complete. Without one, a
-// single matching event completes it.
+// step reads one step. A step may name one gauge, which is the measurement that decides when the step is complete.
+// Without a gauge, a single matching event completes the step.
+//
+// The gauge "dns" analyses DNS traffic. "rhythm" detects the given number of events at regular intervals. "habit"
+// detects a field value that is new for the key. "bucket" is a leaky bucket, which triggers at "holds" events and
+// drains one event in every "leak" interval. "volume" triggers when an hour's sum exceeds both "floor" and "times"
+// times the busiest hour of a usual day.
 func (r *reader) step(from ast.Node) *step {
 	s := &step{count: 1, limits: baseline.Limits{LearnDays: 7, Times: 5}}
 	setGauge := func(gauge string) {
@@ -132,6 +142,7 @@ func (r *reader) step(from ast.Node) *step {
 				"leak":     func(n ast.Node) { s.leakInterval = r.duration(n) },
 				"distinct": readField,
 			}, "holds", "leak")
+			// The field has a read function only if "distinct" was given.
 			r.Need(s.measuredField.read == nil || s.count <= distinctMax, n, "a bucket holds at most %d distinct values",
 				distinctMax)
 		},

@@ -13,22 +13,23 @@ import (
 	"fengsui/capture/place"
 )
 
-// Name is the detector in alerts.
+// Name is the detector name that appears in the alerts of scenarios.
 const Name = "scenario"
 
-// Metadata keys of alerts that describe the measurements, with one value for each step.
+// These are keys of an alert's metadata. Their values say, in English and in Chinese, what each step measured.
 const (
 	LabelWhy   = "why"
 	LabelWhyZH = "why_zh"
 )
 
-// Shipped are the scenarios that come with the program. The text uses no key that an earlier release refuses, so it can
-// be issued to any site.
+// Shipped holds the scenarios that come with the program, as YAML. It uses no YAML key that an earlier release refuses,
+// so it can be issued as a policy to any site.
 //
 //go:embed shipped.yaml
 var Shipped string
 
-// Scenario is a rule about behaviour over time.
+// Scenario is a rule about behaviour over time. It is a sequence of steps that must trigger one after another for the
+// same key, such as an address or an account.
 type Scenario struct {
 	Name           string
 	Title, TitleZH string
@@ -36,12 +37,13 @@ type Scenario struct {
 	Stage          correlate.Stage
 	Techniques     []string
 	Off            string // why it does not run; "" when it does
-	// Target and Outcome are copied into its alerts. Only built-in scenarios have them; files cannot set them.
+	// Target (the side of the connection that is attacked) and Outcome are copied into the scenario's alerts. Only
+	// built-in scenarios have them; files cannot set them.
 	Target  alert.Side
 	Outcome alert.Outcome
 
-	maxStepInterval time.Duration // from one step to the next
-	suppressFor     time.Duration // how long a key is suppressed after its alert
+	maxStepInterval time.Duration // longest time from one step to the next
+	suppressFor     time.Duration // how long further alerts for a key are suppressed after an alert
 	steps           []*step
 }
 
@@ -55,14 +57,16 @@ func (s *Scenario) Learns() bool {
 	return false
 }
 
-// step defines which events count, under which key, and the threshold.
+// step is one stage of a scenario. It selects events by match and direction, and separates them by the values of
+// keyFields. The events of each key go into a gauge, such as a leaky bucket or a learnt baseline, which decides when
+// the step triggers.
 type step struct {
 	match     *rule.Expr
 	direction string
 	keyFields []field
-	isLast    bool // of its scenario
+	isLast    bool // this is the last step of its scenario
 
-	gauge         string          // its key in gauges
+	gauge         string          // the kind of gauge, as a key of the map gauges
 	measuredField field           // the field that the gauge reads, if any
 	count         int             // events at which a bucket or a periodicity gauge triggers
 	leakInterval  time.Duration   // time in which one event drains from a bucket
