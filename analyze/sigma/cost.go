@@ -17,27 +17,27 @@ func (ev *Evaluator) Measure() { ev.costs = make([]Cost, len(ev.set.rules)) }
 func (ev *Evaluator) Costs() []Cost { return ev.costs }
 
 // evalMeasured evaluates rule r, records its cost, and calls hit if it matches.
-func (ev *Evaluator) evalMeasured(r int32, hit func(int32)) {
-	c := &ev.costs[ev.m.rules[r].Number]
+func (ev *Evaluator) evalMeasured(ruleIndex int32, onMatch func(int32)) {
+	cost := &ev.costs[ev.m.rules[ruleIndex].Number]
 	start := time.Now()
-	ok := ev.eval(&ev.m.conds[r])
-	c.Time += time.Since(start)
-	c.Judged++
+	matched := ev.eval(&ev.m.conds[ruleIndex])
+	cost.Time += time.Since(start)
+	cost.Judged++
 	// The generation identifies the current event. A rule that is evaluated without being triggered has no trigger.
-	triggeredByEvent := ev.triggeredIn[r] == ev.generation
-	c.Always = c.Always || !triggeredByEvent
-	if ok {
-		c.Matched++
-		hit(r)
+	triggeredByEvent := ev.triggeredIn[ruleIndex] == ev.generation
+	cost.Always = cost.Always || !triggeredByEvent
+	if matched {
+		cost.Matched++
+		onMatch(ruleIndex)
 	}
 }
 
-// charge times the comparison of atom a with field i, and splits that time among the rules that the atom triggers.
-func (ev *Evaluator) charge(a, i int32) {
+// measureComparison times the comparison of atom a with field i, and splits that time among the rules that the atom triggers.
+func (ev *Evaluator) measureComparison(atomIndex, fieldIndex int32) {
 	start := time.Now()
-	ev.compare(&ev.m.atoms[a], i)
-	each := time.Since(start) / time.Duration(len(ev.m.triggers[a]))
-	for _, r := range ev.m.triggers[a] {
-		ev.costs[ev.m.rules[r].Number].Time += each
+	ev.compare(&ev.m.atoms[atomIndex], fieldIndex)
+	timePerRule := time.Since(start) / time.Duration(len(ev.m.triggers[atomIndex]))
+	for _, r := range ev.m.triggers[atomIndex] {
+		ev.costs[ev.m.rules[r].Number].Time += timePerRule
 	}
 }

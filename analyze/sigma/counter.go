@@ -21,10 +21,10 @@ type Finding struct {
 // Counter holds the correlation state of a set. All Evaluators of a node share one, so it counts the events of all of
 // them.
 type Counter struct {
-	mu      sync.Mutex
-	windows map[*Rule]*correlate.Window
-	events  uint64
-	seed    maphash.Seed
+	mu          sync.Mutex
+	windows     map[*Rule]*correlate.Window
+	lastEventID uint64
+	seed        maphash.Seed
 }
 
 // NewCounter makes the counter of a set.
@@ -48,7 +48,7 @@ func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
 		if inputs := ev.m.inputs[r]; len(inputs) > 0 {
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			c.events++
+			c.lastEventID++
 			c.count(ev, inputs, Repeats(ev.e), found)
 		}
 	})
@@ -92,7 +92,7 @@ func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found fun
 	for i := range inputs {
 		input := &inputs[i]
 		w := c.windows[input.correlation]
-		h := correlate.Hit{Time: ev.e.Time, Rule: input.ruleIndex, Event: c.events, Sequence: ev.e.Sequence}
+		h := correlate.Hit{Time: ev.e.Time, Rule: input.ruleIndex, Event: c.lastEventID, Sequence: ev.e.Sequence}
 		var ok bool
 		h.Group, ok = ev.groupKey(input.group)
 		if !ok {

@@ -165,7 +165,7 @@ func (ev *Evaluator) checkAtoms(atoms []int32, i int32) {
 		}
 		ev.atomTriedOn[a] = stamp
 		if ev.costs != nil {
-			ev.charge(a, i)
+			ev.measureComparison(a, i)
 		}
 		if !ev.compare(&ev.m.atoms[a], i) {
 			continue

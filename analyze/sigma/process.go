@@ -48,9 +48,9 @@ func missingFieldMask(e *event.Event) uint8 {
 	return missing
 }
 
-// lacks reports whether event 4688 of this origin does not have the named field. The empty name, which a test has when
+// lacksField reports whether event 4688 of this origin does not have the named field. The empty name, which a test has when
 // it names no field or no second field, is never missing.
-func (o Origin) lacks(field string) bool {
+func (o Origin) lacksField(field string) bool {
 	switch field {
 	case "CommandLine", "process.command_line":
 		return o.hasCategory(noCommandLine)
@@ -83,7 +83,7 @@ func (o Origin) withoutMissingFields(expr *rule.Expr, positive bool) *rule.Expr 
 	switch expr.Op {
 	case rule.Is:
 		// With is the second field of a test that compares two fields.
-		if o.lacks(expr.Test.Field) || o.lacks(expr.Test.With) {
+		if o.lacksField(expr.Test.Field) || o.lacksField(expr.Test.With) {
 			return nil
 		}
 		return expr

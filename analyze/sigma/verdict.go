@@ -33,15 +33,15 @@ func firewallActionTests(t *rule.Test, o Origin) []*rule.Test {
 	case t.Field == "blocked" && t.Pattern[0] == "false":
 		meaning = "allowed"
 	}
-	types := []string{meaning}
+	eventTypes := []string{meaning}
 	switch meaning {
 	case "":
 		return nil
 	case "allowed":
-		types = allowedEventTypes
+		eventTypes = allowedEventTypes
 	}
 	var all []*rule.Test
-	for _, name := range types {
+	for _, name := range eventTypes {
 		all = append(all, &rule.Test{Field: event.EventType.String(), Kind: rule.Like, Pattern: rule.Pattern{name}})
 	}
 	return all
