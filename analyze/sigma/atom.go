@@ -19,7 +19,7 @@ const (
 	shapeGlob
 )
 
-// atom is one comparison, shared by all rules that make it.
+// atom is one comparison, shared by all rules that make it. Its slot is the number of the event field that it tests.
 type atom struct {
 	slot         slot
 	otherSlot    slot // for a comparison with another field
@@ -33,7 +33,7 @@ type atom struct {
 // newAtom returns the atom for t, and a key that is the same for equal comparisons.
 func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, string) {
 	a := atom{slot: fieldSlot, otherSlot: otherSlot, test: t}
-	// A slot numbers a field that the rules use. Cased means that the comparison is case-sensitive.
+	// Cased means that the comparison is case-sensitive.
 	key := fmt.Sprintf("%d %d %d %t", fieldSlot, otherSlot, t.Kind, t.Cased)
 	switch t.Kind {
 	case rule.Like:
@@ -52,8 +52,10 @@ func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, string) {
 		key += " " + t.Network.String()
 	case rule.Number, rule.TimePart:
 		a.useEventTime = t.Kind == rule.TimePart && eventTimeFields[t.Field]
+		// Order is the comparison operator, and Part is the component of a time that is compared.
 		key += fmt.Sprintf(" %d %d %v", t.Order, t.Part, t.Value)
-	// The field is compared with another field.
+	// The field is compared with another field. Before and After allow extra text around that field's value, and
+	// ByNumber compares numerically.
 	case rule.Other:
 		key += fmt.Sprintf(" %t %t %t %d", t.Before, t.After, t.ByNumber, t.Order)
 	}
@@ -132,7 +134,7 @@ func (a *atom) frequency() float64 {
 			return 0.95
 		}
 		return commonness(literal)
-	case a.test.Kind == rule.Empty || a.useEventTime: // may hold without a field to look up
+	case a.test.Kind == rule.Empty || a.useEventTime: // the atom may hold for an event that lacks the field, so it cannot be indexed by that field
 		return 1
 	}
 	return 0.9

@@ -5,11 +5,14 @@ import (
 	"strings"
 )
 
-// fileMark begins the line before each file of a bundle. For YAML it is a comment.
+// fileMark begins the line that precedes each file of a bundle and gives the file's name. YAML reads that line as a
+// comment.
 const fileMark = "#sigma-file "
 
-// Bundle joins files into one text, to be issued to the sites below as a policy. A file that itself contains a fileMark
-// line loses only its name.
+// Bundle joins files into one text, to be issued to the sites below as a policy.
+//
+// Lines within a file that begin with fileMark are not escaped. Unbundle takes such a line for the start of another
+// file, so the text after it is kept but gets a different file name.
 func Bundle(files []File) []byte {
 	var b bytes.Buffer
 	for _, f := range files {

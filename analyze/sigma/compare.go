@@ -23,8 +23,8 @@ func (ev *Evaluator) matchesAnyValue(a *atom) bool {
 		return true
 	}
 	if a.useEventTime && ev.heads[a.slot] == 0 && ev.e.Time != 0 {
-		// The field is absent, so use the event's own time. Order is the comparison operator, and Near is a number's
-		// value as a float64.
+		// The field is absent, so compare a part of the event's own time, such as its hour, with the rule's number.
+		// Order is the comparison operator, and Value.Near is the number as a float64.
 		return a.test.Order.Holds(timePart(a.test.Part, ev.e.When()), a.test.Value.Near)
 	}
 	for l := ev.heads[a.slot]; l != 0; l = ev.links[l].next {
@@ -87,8 +87,8 @@ func (a *atom) matchesPattern(v []byte) bool {
 	return glob(a.pieces, v)
 }
 
-// compareFields compares the values of the event's fields i and other. t.Before and t.After allow extra text in field i
-// before and after the other value.
+// compareFields compares the values of the event's fields i and other. If t.Before is set, field i may have extra text
+// before the value of field other. If t.After is set, it may have extra text after that value.
 func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 	if t.ByNumber {
 		x, ok := ev.number(i)
@@ -115,7 +115,8 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 		y = ev.text(other)
 	} else {
 		ev.folded(i)
-		// Folding a value may move the shared buffer, so both are folded before x is taken.
+		// folded converts a value to lower case in a shared buffer, which may be reallocated. Both values are therefore
+		// converted before the slice x is taken.
 		y = ev.folded(other)
 		x = ev.folded(i)
 	}
@@ -130,7 +131,7 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 	return bytes.Equal(x, y)
 }
 
-// number reads field i as a number, also one that came as text, in decimal or with 0x.
+// number reads field i as a number. A text field is parsed as decimal, or as hexadecimal if it begins with 0x.
 func (ev *Evaluator) number(i int32) (rule.Exact, bool) {
 	f := &ev.e.Fields()[i]
 	switch f.Type() {

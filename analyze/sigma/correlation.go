@@ -15,7 +15,8 @@ type correlationInput struct {
 	group, values []string
 }
 
-// boundInput is a correlationInput with the slots of its fields in one matcher.
+// boundInput is a correlationInput whose field names are resolved to slots. A slot is the number of a field within one
+// matcher.
 type boundInput struct {
 	*correlationInput
 	group, values []slot
@@ -59,7 +60,8 @@ func (s *Set) resolveCorrelations() []*rule.Error {
 	}
 }
 
-// linkInputs makes the rules that r names count for it. It returns the reason if it cannot.
+// linkInputs adds r to the feeds of each rule that r names, so that the hits of those rules count for r. It returns ""
+// on success, and otherwise the reason for rejecting r.
 func (s *Set) linkInputs(r *Rule) string {
 	// Window holds the correlation settings of a rule. Correlates is set if the rule is a correlation of other rules.
 	if r.Window == nil {
@@ -76,6 +78,7 @@ func (s *Set) linkInputs(r *Rule) string {
 		switch {
 		case i < 0:
 			return fmt.Sprintf("correlation: no rule of this set has the id or name %q", name)
+		// No count of hits makes this rule fire, so its result is known only when its time window ends.
 		case s.rules[i].Window != nil && s.rules[i].Window.TriggerCount() == 0:
 			return fmt.Sprintf(
 				"correlation: rule %q is known only when its time is over, and cannot be correlated further", name)
@@ -120,8 +123,8 @@ func (r *Rule) chainDepth(depth int) int {
 	return deepest
 }
 
-// bindInputs resolves the fields that correlations need from a rule. A rule that counts its own hits counts for other
-// correlations only when it fires.
+// bindInputs resolves the fields that correlations need from a rule. A rule with the legacy "| count()" syntax counts
+// its own hits. Such a rule feeds other correlations only when its own count fires, not on every hit.
 func (b *builder) bindInputs(r *Rule) []boundInput {
 	if r.Window == nil || r.Correlates {
 		return b.bindAll(r.feeds)

@@ -18,8 +18,8 @@ type Finding struct {
 	Group []string         // for correlations: the values of Rule.Window.GroupBy
 }
 
-// Counter holds the correlation state of a set. All Evaluators of a node share one, so it counts the events of all of
-// them.
+// Counter holds the state of a rule set's correlations, the rules that count the matches of other rules within a time
+// window. All Evaluators of a node share one Counter, so it counts the events of all of them.
 type Counter struct {
 	mu          sync.Mutex
 	windows     map[*Rule]*correlate.Window
@@ -41,6 +41,8 @@ func (s *Set) NewCounter() *Counter {
 // Find calls found for each rule that e matches on its own, and for each correlation that it completes.
 func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
 	ev.evaluate(e, func(r int32) {
+		// ev.m holds the rules for the event's log source, and ev.e is the current event. A Silent rule reports no
+		// findings of its own and only feeds correlations. A rule with a Window is a correlation.
 		matched := ev.m.rules[r]
 		if !matched.Silent && matched.Window == nil {
 			found(Finding{Rule: matched, Event: e})
@@ -63,8 +65,8 @@ func Repeats(e *event.Event) int {
 	return 1
 }
 
-// A group key is its values joined by groupSeparator. If a value contains either of these bytes, groupEscape precedes
-// it.
+// A group key identifies the events that a correlation counts together. It consists of the values of the group-by
+// fields, joined by groupSeparator. Within a value, groupEscape precedes each groupSeparator or groupEscape byte.
 const (
 	groupSeparator = 0x1f
 	groupEscape    = 0x1b
@@ -87,7 +89,8 @@ func splitGroup(group string) (values []string) {
 	return append(values, string(v))
 }
 
-// count adds the current event to the window of each correlation in inputs, with the given multiplicity.
+// count adds the current event, as times occurrences, to the window of each correlation in inputs. An input names a
+// correlation that the matched rule feeds, the fields to group by, and the fields whose values are aggregated.
 func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found func(Finding)) {
 	for i := range inputs {
 		input := &inputs[i]
@@ -119,7 +122,9 @@ func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found fun
 		}
 		w.AddTimes(h, times, func(m correlate.Match) {
 			f := c.finding(input.correlation, m)
-			// A correlation with a lower bound fires on the current event, so it can feed further correlations.
+			// TriggerCount is positive for a correlation that has only lower bounds. Such a correlation fires on the
+			// current event rather than at the end of its window, so it can feed the further correlations in
+			// input.then.
 			if input.correlation.Window.TriggerCount() > 0 {
 				f.Event = ev.e
 				c.count(ev, input.then, 1, found)
@@ -139,7 +144,7 @@ func (c *Counter) finding(r *Rule, m correlate.Match) Finding {
 	return f
 }
 
-// End closes the windows that are still waiting for their time to end.
+// End closes all open windows early, and calls found for the correlations that match as a result.
 func (c *Counter) End(set *Set, found func(Finding)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -160,7 +165,11 @@ func (c *Counter) Evicted() (n uint64) {
 	return n
 }
 
-// groupKey joins the values of some fields of the current event. It returns false if one is absent.
+// groupKey joins the values of some fields of the current event, in lower case. It returns false if a field is absent.
+// Several values of one field are joined by commas.
+//
+// A slot is the number of a field that the rules use. The event's values for slot s form a linked list in ev.links.
+// ev.heads[s] is the index of the first link, and 0 ends the list.
 func (ev *Evaluator) groupKey(fields []slot) (string, bool) {
 	var b strings.Builder
 	for i, s := range fields {

@@ -11,8 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Detector evaluates a set against live events. Correlations count across all its evaluators, and keep their state for
-// as long as the detector is in use.
+// Detector evaluates a set of Sigma rules against live events. All evaluators of a detector share the counts of its
+// correlation rules, which are kept for as long as the detector is in use.
 type Detector struct {
 	set     *Set
 	counter *Counter
@@ -21,10 +21,12 @@ type Detector struct {
 // NewDetector makes the detector of a set.
 func NewDetector(s *Set) *Detector { return &Detector{set: s, counter: s.NewCounter()} }
 
-// SourceOverflows counts the events from log sources beyond the set's limit. Every rule was evaluated for them.
+// SourceOverflows counts the events whose log source exceeded the set's limit on distinct log sources. These events
+// were not skipped: every rule was evaluated for them.
 func (d *Detector) SourceOverflows() uint64 { return d.set.SourceOverflows() }
 
-// SetMaxGroups sets how many groups each correlation holds.
+// SetMaxGroups sets how many groups each correlation rule tracks. A group is one combination of the rule's group-by
+// values.
 func (d *Detector) SetMaxGroups(groups int) {
 	d.counter.mu.Lock()
 	defer d.counter.mu.Unlock()
@@ -47,7 +49,7 @@ func (d *Detector) Groups() (largest int, evicted uint64) {
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return alert.Sigma }
 
-// NewJudge implements engine.EventDetector.
+// NewJudge implements engine.EventDetector. It returns an evaluator that passes its alerts to emit.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return &liveEvaluator{evaluator: d.set.NewEvaluator(), counter: d.counter, emit: emit}
 }

@@ -13,8 +13,11 @@ const maxCachedSources = 4096
 
 // Evaluator finds the rules that events match. It holds scratch memory, so each goroutine needs its own.
 //
-// An atom is one comparison, shared by all rules that make it. A slot numbers a field that the rules use. A rule is
-// evaluated only if it is triggered: one of its indexed atoms holds, or it has none.
+// A matcher holds the rules for one log source, and numbers their parts. An atom is one comparison of a field with a
+// value, shared by all rules that make it. A slot is the number of a field name that the rules use.
+//
+// Some atoms are in an index, which finds the atoms that may hold for a value without trying each of them. A rule is
+// triggered if one of its indexed atoms holds, and always if it has none. Only triggered rules are evaluated in full.
 type Evaluator struct {
 	set      *Set
 	matchers map[sourceKey]*matcher
@@ -27,7 +30,7 @@ type Evaluator struct {
 	atomTriedOn []uint64 // by atom: generation<<32 | the field it was last tried on
 	triggeredIn []uint32 // by rule: the generation in which it was triggered
 	triggered   []int32
-	heads       []int32 // by slot: the first of its links, 0 for none
+	heads       []int32 // by slot: the index in links at which its list of fields starts, 0 for none
 	links       []link
 	values      []span // by field: its range in lowercase
 	lowercase   []byte
@@ -142,7 +145,7 @@ func zeroed[T any](s []T, n int) []T {
 	return s
 }
 
-// search looks up every value of an indexed field.
+// search looks up the event's values in the index of each slot. The index passes the atoms that may hold to checkAtoms.
 func (ev *Evaluator) search() {
 	for s, index := range ev.m.slots {
 		if index == nil {
@@ -161,10 +164,11 @@ func (ev *Evaluator) checkAtoms(atoms []int32, i int32) {
 		stamp := uint64(ev.generation)<<32 | uint64(i)
 		// Skip an atom that already holds for this event, or was already tried on this field.
 		if ev.atomResults[a] == ev.generation<<1|1 || ev.atomTriedOn[a] == stamp {
-			continue // the same 4-gram often occurs in a value more than once
+			continue // the index finds an atom by four of its bytes, which may occur repeatedly in a value
 		}
 		ev.atomTriedOn[a] = stamp
 		if ev.costs != nil {
+			// Costs are being measured, so add the time of this comparison to the rules that the atom triggers.
 			ev.measureComparison(a, i)
 		}
 		if !ev.compare(&ev.m.atoms[a], i) {
@@ -209,7 +213,7 @@ func (ev *Evaluator) holds(a int32) bool {
 		return k&1 != 0
 	}
 	if ev.m.triggers[a] != nil {
-		return false // the index would have found it
+		return false // the atom is indexed, so search would have marked it if it held
 	}
 	k := ev.generation << 1
 	if ev.matchesAnyValue(&ev.m.atoms[a]) {

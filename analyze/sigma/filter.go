@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// filterMax is the maximum length of a filter. A rule that needs more is queried by its log source alone.
+// filterMax is the maximum length of a filter, in bytes. A rule that needs more is queried by its log source alone.
 const filterMax = 12 << 10
 
 // Filter returns an event store query that every event matching the rule passes. It tests the log source and the texts
@@ -26,6 +26,8 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 		return "", false
 	}
 	o := Origin{Product: r.Source.Product, Category: r.Source.Category, Service: r.Source.Service}
+	// Compile the rule to find its triggers. An atom is a single comparison of the rule. The triggers are a set of
+	// atoms of which at least one holds in every matching event.
 	m := build([]*Rule{r}, o)
 	var triggerQueries []string
 	for a := range m.atoms {
@@ -35,7 +37,8 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 	}
 	slices.Sort(triggerQueries)
 	triggerQueries = slices.Compact(triggerQueries)
-	// The rule has no text that every matching event must contain, so only the log source can be tested.
+	// m.always lists the rules without triggers. Such a rule has no text that every matching event must contain, so
+	// only the log source can be tested.
 	if len(m.always) > 0 || len(triggerQueries) == 0 {
 		return sourceQuery, true
 	}
@@ -45,8 +48,9 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 	return sourceQuery, true
 }
 
-// filter returns the store query for an atom: one of its fields contains the longest part of its literal that no JSON
-// encoder escapes, since lists are stored as JSON.
+// filter returns the store query for an atom. The query requires one of the atom's fields to contain a piece of the
+// atom's literal text. The store keeps lists as JSON, where some characters may be escaped, so the piece is the longest
+// one without such characters.
 func (a *atom) filter(o Origin) string {
 	text := ""
 	for _, piece := range strings.FieldsFunc(a.literal(), func(c rune) bool {
@@ -90,7 +94,7 @@ func sourceFilter(s rule.Source, class event.Class) (string, bool) {
 	if s.Product != "" {
 		all = append(all, "fengsui.logsource.product:="+strconv.Quote(s.Product))
 	}
-	if s.Category != "" && s.Product != "linux" { // Sysmon for Linux gives the category by event id
+	if s.Category != "" && s.Product != "linux" { // on Linux the category may be absent, because Sysmon's event id implies it
 		all = append(all, "fengsui.logsource.category:="+strconv.Quote(s.Category))
 	}
 	if len(all) == 0 {
@@ -140,5 +144,5 @@ func windowsFilter(s rule.Source) (string, bool) {
 	return filter, true
 }
 
-// categorizedEventIDs are the Windows event ids that determine a category.
+// categorizedEventIDs are the Windows event ids that determine a category: those of PowerShell, and those of Sysmon.
 var categorizedEventIDs = append([]uint64{4103, 4104, 400, 600, 800}, slices.Sorted(maps.Keys(sysmonCategories))...)

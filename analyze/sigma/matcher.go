@@ -14,22 +14,24 @@ type slot uint32
 // cond is a compiled condition.
 type cond struct {
 	op   rule.Op
-	atom int32  // of rule.Is
+	atom int32  // for rule.Is, a single comparison: its index in matcher.atoms
 	of   []cond // the operands of any other operator
 }
 
-// matcher holds the compiled rules for the events of one origin (log source). It is immutable once built. An atom is
-// one comparison, shared by all rules that make it. A rule's triggers are indexed atoms of which at least one must hold
-// for the rule to match.
+// matcher holds the compiled rules for the events of one origin (log source). It is immutable once built.
+//
+// An atom is one comparison, shared by all rules that contain it. A rule's triggers are atoms of which at least one
+// must hold for the rule to match. Triggers are indexed by field value, so that most rules need not be evaluated for an
+// event.
 type matcher struct {
 	rules       []*Rule
 	conds       []cond
 	atoms       []atom
 	triggers    [][]int32         // by atom: the rules that it triggers
-	inputs      [][]boundInput    // by rule: the correlations it counts for
+	inputs      [][]boundInput    // by rule: the correlations that count its matches
 	always      []int32           // rules without a trigger
-	slots       []*index          // by slot; nil where nothing is looked up
-	byName      [][]slot          // by event.Name
+	slots       []*index          // by slot: the index of the field's trigger atoms, or nil if it has none
+	byName      [][]slot          // by event.Name: the slots that read this event field
 	byText      map[string][]slot // like byName, for fields that have no event.Name
 	hasKeywords bool              // some rule has keywords
 	isFallback  bool              // for all log sources that have no matcher of their own
@@ -70,13 +72,14 @@ func build(all []*Rule, o Origin) *matcher {
 type builder struct {
 	*matcher
 	origin Origin
-	atoms  map[string]int32 // by key
-	fields map[string]slot  // by their event field names
+	atoms  map[string]int32 // atom numbers, by the key that newAtom returns
+	fields map[string]slot  // slots, by the space-separated names of their event fields
 }
 
 func (b *builder) cond(expr *rule.Expr) cond {
 	if expr.Op == rule.Is {
 		c := cond{op: rule.Is, atom: b.atom(expr.Test)}
+		// Firewall vendors use different words for the same action, so also accept the equivalent tests.
 		if more := firewallActionTests(expr.Test, b.origin); more != nil {
 			c = cond{op: rule.Or, of: []cond{c}}
 			for _, t := range more {
@@ -132,6 +135,7 @@ func (b *builder) field(name string) slot {
 	return s
 }
 
+// index adds atom n to the index of its field.
 func (b *builder) index(n int32) {
 	a := &b.matcher.atoms[n]
 	if b.slots[a.slot] == nil {

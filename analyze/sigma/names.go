@@ -8,9 +8,10 @@ import (
 	"fengsui/capture/normalize"
 )
 
-// fieldMapping maps the field names of some rules to event field names. If it lists several, any of them may match.
+// fieldMapping maps the field names of some rules to event field names. A value in names may list several event fields,
+// separated by spaces, and any of them may match.
 type fieldMapping struct {
-	product, category, service string // of the event; "" is any
+	product, category, service string // the log source of the events to which the mapping applies; "" matches any
 	names                      map[string]string
 }
 
@@ -225,6 +226,7 @@ func fieldNames(field string, o Origin) []string {
 			add(strings.Fields(mapping.names[field])...)
 		}
 	}
+	// Sensor marks an event from captured traffic. Such an event is not a normalized log, so no fields were copied.
 	if o.Product != "" && !o.Sensor {
 		for product := range strings.SplitSeq(o.Product, ",") {
 			// Add the schema fields into which normalization copies this field of the product.

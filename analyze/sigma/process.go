@@ -7,8 +7,9 @@ import (
 	"fengsui/capture/event"
 )
 
-// Windows Security event 4688 is a process_creation event with fewer fields than Sysmon's. These internal categories
-// are added to its Origin to mark it, and to record which optional fields it lacks. Rules never name them.
+// Windows Security event 4688 is a process_creation event with fewer fields than Sysmon's. The following internal
+// categories are added to the event's Origin, which describes its log source. The first identifies event 4688, and the
+// others record which optional fields the event lacks. Rules never name these categories.
 const (
 	category4688  = "security_4688"
 	noCommandLine = "no_command_line" // logged only if a Windows policy enables it
@@ -48,8 +49,8 @@ func missingFieldMask(e *event.Event) uint8 {
 	return missing
 }
 
-// lacksField reports whether event 4688 of this origin does not have the named field. The empty name, which a test has when
-// it names no field or no second field, is never missing.
+// lacksField reports whether an event 4688 of this origin lacks the named field. It returns false for "", which is
+// passed for a test without a field or without a second field.
 func (o Origin) lacksField(field string) bool {
 	switch field {
 	case "CommandLine", "process.command_line":
@@ -64,6 +65,7 @@ func (o Origin) lacksField(field string) bool {
 		"process.pid", "process.parent.pid", "user.name", "host.name":
 		return false
 	}
+	// Event 4688 also has the time fields and the fields of the subject and target accounts. It lacks all others.
 	return !eventTimeFields[field] && !strings.HasPrefix(field, "Subject") && !strings.HasPrefix(field, "TargetUser") &&
 		field != "TargetDomainName"
 }
@@ -77,8 +79,10 @@ func (o Origin) condition(r *Rule) *rule.Expr {
 }
 
 // withoutMissingFields rewrites a condition so that the rule fires only if it would fire for any value of the missing
-// fields. positive is false under an odd number of NOTs. A test of a missing field takes the value that works against a
-// match: false if positive, and true otherwise. It returns nil if all of x takes that value.
+// fields. positive is false under an odd number of NOTs.
+//
+// A test of a missing field is given the constant value that works against a match: false if positive is set, and true
+// otherwise. A nil result means that the whole of expr has that constant value.
 func (o Origin) withoutMissingFields(expr *rule.Expr, positive bool) *rule.Expr {
 	switch expr.Op {
 	case rule.Is:
@@ -94,8 +98,8 @@ func (o Origin) withoutMissingFields(expr *rule.Expr, positive bool) *rule.Expr 
 	}
 	out := &rule.Expr{Op: expr.Op}
 	for _, part := range expr.Of {
-		// A nil operand is false if positive, which decides an AND, and true otherwise, which decides an OR. In the
-		// other two cases it has no effect and is dropped.
+		// A nil operand is a constant. If positive is set, the constant is false: it decides an AND, and is dropped
+		// from an OR. Otherwise the constant is true: it decides an OR, and is dropped from an AND.
 		if c := o.withoutMissingFields(part, positive); c != nil {
 			out.Of = append(out.Of, c)
 		} else if (expr.Op == rule.And) == positive {

@@ -20,13 +20,14 @@ type File struct {
 type Rule struct {
 	*rule.Rule
 	Number int  // its index in the set
-	Silent bool // its hits only count for correlations
+	Silent bool // its hits are not reported, and serve only as input to correlations
 	// feeds lists the correlations for which the rule's hits count.
 	feeds []correlationInput
 }
 
-// originsMax bounds the matchers of a set. A site has tens of log sources. Any beyond the limit share one matcher that
-// has every rule.
+// originsMax limits the number of matchers in a set. A matcher holds the rules that apply to one Origin, which is the
+// Sigma log source of an event. A site has tens of log sources. Those beyond the limit share one matcher that has every
+// rule.
 const originsMax = 1024
 
 // FeedsCorrelation reports whether hits of the rule count for a correlation.
@@ -109,6 +110,7 @@ func (s *Set) applyFilter(f *rule.Rule) bool {
 	return found
 }
 
+// isNamedIn reports whether names contains the ID or the name of r. The name "any" matches every rule.
 func isNamedIn(names []string, r *rule.Rule) bool {
 	return slices.ContainsFunc(names, func(n string) bool {
 		return n != "" && (n == r.ID || n == r.Name || n == "any")
@@ -118,7 +120,7 @@ func isNamedIn(names []string, r *rule.Rule) bool {
 // Rules lists the rules, in the order of their files.
 func (s *Set) Rules() []*Rule { return s.rules }
 
-// matcher gives the matcher for an origin, built when it is first asked for.
+// matcher returns the matcher for an origin, and builds it on first use.
 func (s *Set) matcher(o Origin) *matcher {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -12,7 +12,7 @@ var allowedEventTypes = []string{"allowed", "start", "end"}
 
 // firewallActionTests returns additional tests that are equivalent to a rule's test of a firewall's action. Vendors and
 // rule authors each use their own words (accept, forward, pass, 放行). Events have the vendor's word in event.action and
-// its normalized meaning in event.type.
+// its normalized meaning in event.type, so the additional tests compare event.type.
 func firewallActionTests(t *rule.Test, o Origin) []*rule.Test {
 	// Sensor marks traffic that a sensor has seen, as opposed to a firewall's own log.
 	if !o.hasCategory("firewall") || o.Sensor {
@@ -27,6 +27,7 @@ func firewallActionTests(t *rule.Test, o Origin) []*rule.Test {
 	meaning := ""
 	switch {
 	case t.Field == "action":
+		// Verdict returns "allowed" or "denied", or "" if the word means neither.
 		meaning = normalize.Verdict(t.Pattern[0])
 	case t.Field == "blocked" && t.Pattern[0] == "true":
 		meaning = "denied"
