@@ -48,20 +48,20 @@ type group struct {
 	windowStart int64 // for conditions evaluated at the end
 	// After a match, the group ignores hits up to quietUntil.
 	quietUntil int64
-	added      int64 // the window's latest time when the last hit came
+	lastHitAt  int64 // the window's latest time when the last hit came
 	deleted    bool
 }
 
 // Window counts the hits of one correlation rule, by group. If the rule has a threshold, the window slides and a group
 // fires as soon as it reaches the threshold. Otherwise each group has a fixed window, which is evaluated when it ends.
 type Window struct {
-	rule      *rule.Correlation
-	span      int64
-	threshold int // hits required within the span; 0 if the condition is evaluated at the end
-	latest    int64
-	groups    map[string]*group
-	order     []*group // oldest first
-	hitCount  int
+	rule          *rule.Correlation
+	span          int64
+	threshold     int // hits required within the span; 0 if the condition is evaluated at the end
+	latestHitTime int64
+	groups        map[string]*group
+	order         []*group // oldest first
+	hitCount      int
 
 	groupsMax, hitsMax int
 
@@ -93,8 +93,8 @@ func (w *Window) Groups() int { return len(w.groups) }
 // Add counts a hit, and calls match for each group that matches as a result: the hit's own, or others whose window has
 // ended.
 func (w *Window) Add(h Hit, match func(Match)) {
-	w.latest = max(w.latest, h.Time)
-	w.closeExpired(w.latest-lateness, match)
+	w.latestHitTime = max(w.latestHitTime, h.Time)
+	w.closeExpired(w.latestHitTime-lateness, match)
 	g := w.groups[h.Group]
 	// The group's fixed window has ended before this hit, so evaluate it and start a new one.
 	if g != nil && w.threshold == 0 && h.Time > g.windowStart+w.span {
@@ -107,7 +107,7 @@ func (w *Window) Add(h Hit, match func(Match)) {
 		w.groups[h.Group] = g
 		w.order = append(w.order, g)
 	}
-	g.added = w.latest
+	g.lastHitAt = w.latestHitTime
 	if h.Time <= g.quietUntil {
 		return
 	}
@@ -269,7 +269,7 @@ func (w *Window) closeExpired(now int64, match func(Match)) {
 		// A group expires one span after the start of its window, or, in a sliding window, after its last hit.
 		reference := max(g.windowStart, g.quietUntil-w.span)
 		if w.threshold > 0 {
-			reference = g.added
+			reference = g.lastHitAt
 		}
 		switch {
 		case g.deleted:
