@@ -1,16 +1,19 @@
-// Package correlate implements Sigma's correlation rules: it counts the hits of rules within a time window, for each
-// group of equal values.
+// Package correlate implements Sigma's correlation rules. A hit is an event that matches one of the rules to be
+// correlated. Hits are counted within a time window, separately for each group, which is a combination of values of the
+// rule's group-by fields.
 //
-// Time is event time. Hits of a group may arrive up to a minute late, in any order. A later hit is counted at its own
-// time if its window is still open. A count with a lower bound fires at once, in a sliding window that uses only the
-// time of its own group. Counts with an upper bound, sums and averages are evaluated at the end of their window, which
-// begins with the first hit. After a group has fired, it is suppressed until that window ends.
+// All times are event times. The hits of a group may arrive in any order, up to a minute late. A hit that arrives even
+// later is still counted at its own time if its window is open.
 //
-//	65 536 groups per rule      the least recently seen are evicted, and counted
-//	1 Mi hits per rule          likewise
+// A rule that requires a minimum count fires as soon as the count is reached. Its window slides, and only the hits of
+// the same group advance it. Maximum counts, sums and averages are evaluated at the end of their window, which begins
+// with the first hit. After a group has fired, it is suppressed until its window ends.
 //
-// value_count keeps each value once, and never more values than the rule needs, so it is exact for any number of
-// events. In temporal_ordered, one event cannot be two steps.
+// Each rule keeps at most 65,536 groups and 2^20 hits. Beyond either limit, the least recently seen groups are evicted,
+// and the evictions are counted.
+//
+// A value_count rule keeps each distinct value once, and never more values than the rule needs, so it is exact for any
+// number of events. In a temporal_ordered rule, one event cannot satisfy two steps of the sequence.
 //
 // Concurrency: a Window is not safe for concurrent use.
 package correlate

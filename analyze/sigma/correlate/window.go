@@ -8,7 +8,7 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// Limits of one rule, and how late a hit may come.
+// Limits of one rule. lateness is how long after newer hits a hit may arrive and still be counted in its window.
 const (
 	groupsMax = 1 << 16
 	hitsMax   = 1 << 20
@@ -45,10 +45,10 @@ type Match struct {
 type group struct {
 	key         string
 	hits        []Hit // by time
-	windowStart int64 // for conditions evaluated at the end
+	windowStart int64 // start of the fixed window; unused in a sliding window
 	// After a match, the group ignores hits up to quietUntil.
 	quietUntil int64
-	lastHitAt  int64 // the window's latest time when the last hit came
+	lastHitAt  int64 // Window.latestHitTime when the group's last hit arrived
 	deleted    bool
 }
 
@@ -80,8 +80,8 @@ func New(c *rule.Correlation) *Window {
 	}
 }
 
-// Limit sets how many groups the window holds. The number of hits follows, but always lets one group reach the rule's
-// count.
+// Limit sets the maximum number of groups. The limit on hits is scaled in proportion, but always lets one group reach
+// the rule's threshold.
 func (w *Window) Limit(groups int) {
 	w.groupsMax = groups
 	w.hitsMax = max(groups*(hitsMax/groupsMax), w.threshold)
@@ -129,13 +129,14 @@ func (w *Window) Add(h Hit, match func(Match)) {
 // repeatsMax limits the hits that one event adds to a window that is evaluated at its end.
 const repeatsMax = 1024
 
-// AddTimes is Add for an event that stands for n equal ones. Correlations of different values or rules take it once.
+// AddTimes is Add for an event that stands for n identical events. The event is added only once if the correlation
+// counts distinct values or rules, or matches an ordered sequence.
 func (w *Window) AddTimes(h Hit, n int, match func(Match)) {
 	switch {
 	case w.countsDistinct() || w.rule.Type == rule.TemporalOrdered:
 		n = 1
 	case w.threshold > 0:
-		n = min(n, w.threshold) // the group is quiet once it has fired
+		n = min(n, w.threshold) // further hits would be ignored, because the group has fired
 	default:
 		n = min(n, repeatsMax)
 	}
@@ -204,7 +205,8 @@ func (w *Window) drop(g *group, from, to int) {
 	g.hits = slices.Delete(g.hits, from, to)
 }
 
-// findFullSpan finds a span with enough hits that includes the new hit.
+// findFullSpan finds threshold hits that lie within the rule's time span and include the new hit, whose index is at. It
+// returns the indexes of the first and the last of them.
 func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 	if w.rule.Type == rule.TemporalOrdered {
 		return w.findOrderedSpan(g)
@@ -218,8 +220,8 @@ func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 	return 0, 0, false
 }
 
-// findOrderedSpan finds hits of the rules in their order within the span. For each step, it tracks the latest start of
-// a chain that reached it.
+// findOrderedSpan finds a chain of hits, one for each of the correlation's rules in order, that lies within the span.
+// Each rule is a step of the chain. For each step, it tracks the latest start of a chain that reached that step.
 func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 	// For each step, begins holds the index of the chain's first hit plus 1, or 0 if no chain has reached the step.
 	// events holds the event that matched the step.
@@ -247,7 +249,8 @@ func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 	return 0, 0, false
 }
 
-// fire reports hits first to last; the group is quiet until their window is over.
+// fire reports the hits at the indexes first to last as a match, and clears the group's hits. The group then ignores
+// hits until one span after the first reported hit.
 func (w *Window) fire(g *group, first, last int, count float64, match func(Match)) {
 	m := Match{Group: g.key, Count: count, First: g.hits[first].Time, Last: g.hits[last].Time}
 	for _, h := range g.hits[max(first, last+1-EventsMax) : last+1] {
@@ -261,12 +264,14 @@ func (w *Window) fire(g *group, first, last int, count float64, match func(Match
 	match(m)
 }
 
-// closeExpired ends the windows that are over at the time now, and deletes their groups. Each call moves up to two
-// active groups to the end of the queue.
+// closeExpired ends the windows that are over at the time now, and deletes their groups. With sliding windows, expired
+// groups may be queued behind active ones. Each call therefore moves up to two active groups to the end of the queue,
+// so that later calls reach the expired ones.
 func (w *Window) closeExpired(now int64, match func(Match)) {
 	for moved := 0; len(w.order) > 0 && moved < 2; {
 		g := w.order[0]
-		// A group expires one span after the start of its window, or, in a sliding window, after its last hit.
+		// A group expires one span after its reference time. In a sliding window, that is the arrival of its last hit.
+		// In a fixed window, it is the window's start, or later if the group is still ignoring hits after a match.
 		reference := max(g.windowStart, g.quietUntil-w.span)
 		if w.threshold > 0 {
 			reference = g.lastHitAt
@@ -298,6 +303,7 @@ func (w *Window) evaluateAtEnd(g *group, match func(Match)) {
 	}
 	count := w.measure(g.hits)
 	for _, b := range w.rule.Bounds {
+		// Order is the bound's comparison operator. The group matches only if all bounds are met.
 		if !b.Order.Holds(count, b.Value) {
 			w.drop(g, 0, len(g.hits))
 			return
