@@ -13,13 +13,13 @@ const (
 	groupCased
 	groupSubstring // contains, startswith, endswith
 	groupRegex
-	groupFlag // i, m, s of re
+	groupRegexFlag // i, m, s of re
 	groupNetwork
 	groupExists
-	groupOrder
+	groupOrdering
 	groupTimePart
 	groupFieldRef // fieldref
-	groupDash
+	groupWindash
 	groupEncode
 	groupExpand
 )
@@ -28,23 +28,23 @@ const (
 var modifierGroups = map[string]modifierGroup{
 	"all": groupAll, "neq": groupNeq, "cased": groupCased,
 	"contains": groupSubstring, "startswith": groupSubstring, "endswith": groupSubstring,
-	"re": groupRegex, "i": groupFlag, "m": groupFlag, "s": groupFlag, "cidr": groupNetwork, "exists": groupExists,
-	"lt": groupOrder, "lte": groupOrder, "gt": groupOrder, "gte": groupOrder,
+	"re": groupRegex, "i": groupRegexFlag, "m": groupRegexFlag, "s": groupRegexFlag, "cidr": groupNetwork, "exists": groupExists,
+	"lt": groupOrdering, "lte": groupOrdering, "gt": groupOrdering, "gte": groupOrdering,
 	"minute": groupTimePart, "hour": groupTimePart, "day": groupTimePart,
 	"week": groupTimePart, "month": groupTimePart, "year": groupTimePart,
-	"fieldref": groupFieldRef, "windash": groupDash, "base64": groupEncode, "base64offset": groupEncode,
+	"fieldref": groupFieldRef, "windash": groupWindash, "base64": groupEncode, "base64offset": groupEncode,
 	"wide": groupEncode, "utf16": groupEncode, "utf16le": groupEncode, "utf16be": groupEncode, "expand": groupExpand,
 }
 
-// compatibleGroups lists, for each group that changes the kind of comparison, the groups that it can be combined with.
-var compatibleGroups = []struct{ one, others modifierGroup }{
-	{groupRegex, groupFlag | groupAll | groupNeq | groupCased | groupSubstring | groupExpand},
-	{groupFlag, groupRegex | groupFlag | groupAll | groupNeq | groupCased | groupSubstring | groupExpand},
+// groupCompatibility lists, for each group that changes the kind of comparison, the groups that it can be combined with.
+var groupCompatibility = []struct{ one, others modifierGroup }{
+	{groupRegex, groupRegexFlag | groupAll | groupNeq | groupCased | groupSubstring | groupExpand},
+	{groupRegexFlag, groupRegex | groupRegexFlag | groupAll | groupNeq | groupCased | groupSubstring | groupExpand},
 	{groupNetwork, groupAll | groupNeq | groupExpand},
 	{groupExists, groupNeq},
-	{groupFieldRef, groupAll | groupNeq | groupCased | groupSubstring | groupOrder},
-	{groupTimePart, groupAll | groupNeq | groupOrder},
-	{groupOrder, groupAll | groupNeq | groupFieldRef | groupTimePart},
+	{groupFieldRef, groupAll | groupNeq | groupCased | groupSubstring | groupOrdering},
+	{groupTimePart, groupAll | groupNeq | groupOrdering},
+	{groupOrdering, groupAll | groupNeq | groupFieldRef | groupTimePart},
 }
 
 var orders = map[string]Order{"lt": Less, "lte": LessEqual, "gt": Greater, "gte": GreaterEqual}
@@ -72,26 +72,26 @@ func parseKey(at *node, key string) (*modifiers, error) {
 		case !ok:
 			return nil, at.errorf("modifier %q is not known", word)
 		// Only substring, flag and encoding modifiers may occur more than once in a key.
-		case m.groups&g != 0 && g&(groupSubstring|groupFlag|groupEncode) == 0:
+		case m.groups&g != 0 && g&(groupSubstring|groupRegexFlag|groupEncode) == 0:
 			return nil, at.errorf("%q cannot follow %q", word, words[i])
 		}
 		m.groups |= g
 		m.add(word, g)
 	}
-	for _, b := range compatibleGroups {
-		if m.groups&b.one == 0 {
+	for _, compatible := range groupCompatibility {
+		if m.groups&compatible.one == 0 {
 			continue
 		}
 		for _, word := range words[1:] {
-			if g := modifierGroups[word]; g != b.one && g&b.others == 0 {
+			if g := modifierGroups[word]; g != compatible.one && g&compatible.others == 0 {
 				return nil, at.errorf("modifiers %s cannot be combined", strings.Join(words[1:], ", "))
 			}
 		}
 	}
-	if m.groups&groupFlag != 0 && m.groups&groupRegex == 0 {
+	if m.groups&groupRegexFlag != 0 && m.groups&groupRegex == 0 {
 		return nil, at.errorf("the modifiers i, m and s belong to re")
 	}
-	if m.field == "" && m.groups&(groupNetwork|groupExists|groupOrder|groupTimePart|groupFieldRef) != 0 {
+	if m.field == "" && m.groups&(groupNetwork|groupExists|groupOrdering|groupTimePart|groupFieldRef) != 0 {
 		return nil, at.errorf("modifiers %s need a field", strings.Join(words[1:], ", "))
 	}
 	return m, nil
@@ -102,9 +102,9 @@ func (m *modifiers) add(word string, g modifierGroup) {
 	case groupSubstring:
 		m.before = m.before || word != "startswith"
 		m.after = m.after || word != "endswith"
-	case groupFlag:
+	case groupRegexFlag:
 		m.flags += word
-	case groupOrder:
+	case groupOrdering:
 		m.order = orders[word]
 	case groupTimePart:
 		m.part = timeParts[word]

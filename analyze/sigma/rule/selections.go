@@ -23,9 +23,9 @@ func (s *Selections) Read(from ast.Node) (*Expr, error) {
 	if n.get("condition") == nil {
 		return s.reader.selection(n)
 	}
-	x, window, err := s.reader.detection(n)
-	if window != nil {
+	expr, correlation, err := s.reader.detection(n)
+	if correlation != nil {
 		return nil, n.errorf("a condition cannot count here")
 	}
-	return x, err
+	return expr, err
 }

@@ -36,10 +36,10 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 			Cased:    m.groups&groupCased != 0,
 			Before:   m.before,
 			After:    m.after,
-			ByNumber: m.groups&groupOrder != 0,
+			ByNumber: m.groups&groupOrdering != 0,
 			Order:    m.order,
 		})}, nil
-	case m.groups&(groupOrder|groupTimePart) != 0:
+	case m.groups&(groupOrdering|groupTimePart) != 0:
 		text := v.text
 		if v.decimal != "" {
 			text = v.decimal
@@ -127,7 +127,7 @@ func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Network, Network: p.Masked()})}, nil
 	}
 	all := []Pattern{parsePattern(text)}
-	if m.groups&groupDash != 0 {
+	if m.groups&groupWindash != 0 {
 		var ok bool
 		all, ok = expandDashes(all[0])
 		if !ok {
