@@ -11,8 +11,9 @@ import (
 // dashChars are the characters that Windows programs accept at the start of an option.
 const dashChars = "-/–—―"
 
-// expandDashes implements the windash modifier. It writes every option prefix (a dash before a word, with no word
-// before it) in all five ways, and returns false if that gives too many patterns.
+// expandDashes implements the windash modifier. It spells every option prefix (a dash before a word, with no word
+// before it) with each of the five dashChars, and returns all combinations. It returns false if there would be more
+// than formsMax. A Pattern is a list of the pieces of text between its "*" wildcards.
 func expandDashes(p Pattern) ([]Pattern, bool) {
 	all := []Pattern{{}}
 	for _, piece := range p {
@@ -34,6 +35,7 @@ func expandDashes(p Pattern) ([]Pattern, bool) {
 		next := make([]Pattern, 0, len(all)*len(pieceVariants))
 		for _, a := range all {
 			for _, f := range pieceVariants {
+				// Limiting the capacity makes append copy a, so that the new patterns share no memory.
 				next = append(next, append(a[:len(a):len(a)], f))
 			}
 		}
@@ -44,6 +46,7 @@ func expandDashes(p Pattern) ([]Pattern, bool) {
 
 func isWordChar(c rune) bool { return c == '_' || unicode.IsLetter(c) || unicode.IsDigit(c) }
 
+// crossProduct returns each string of a followed by each string of b. It may overwrite a.
 func crossProduct(a, b []string) []string {
 	if len(b) == 1 {
 		for i := range a {
@@ -80,6 +83,8 @@ func (m *modifiers) applyEncodings(n *node, all []Pattern) ([]Pattern, error) {
 			texts = next
 		}
 		for _, t := range texts {
+			// The byte AnyOne stands for the wildcard "?" in a pattern, so encoded text that contains this byte cannot
+			// be matched literally.
 			if strings.IndexByte(t, AnyOne) >= 0 {
 				return nil, n.errorf("%s of %q cannot be looked for: add base64offset", m.encode[0], text)
 			}

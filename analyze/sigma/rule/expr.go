@@ -78,7 +78,8 @@ const (
 	Year
 )
 
-// Test is one comparison. Kind determines which fields besides Field are used.
+// Test is one comparison. Kind determines which fields besides Field are used; the comments name the kinds that use
+// each field. Cased makes a text comparison case-sensitive.
 type Test struct {
 	Field   string // as the rule names it; "" means any value of the event
 	Kind    Kind

@@ -13,7 +13,7 @@ const (
 	groupCased
 	groupSubstring // contains, startswith, endswith
 	groupRegex
-	groupRegexFlag // i, m, s of re
+	groupRegexFlag // i, m, s: the flags of the re modifier
 	groupNetwork
 	groupExists
 	groupOrdering
@@ -36,7 +36,8 @@ var modifierGroups = map[string]modifierGroup{
 	"wide": groupEncode, "utf16": groupEncode, "utf16le": groupEncode, "utf16be": groupEncode, "expand": groupExpand,
 }
 
-// groupCompatibility lists, for each group that changes the kind of comparison, the groups that it can be combined with.
+// groupCompatibility has an entry for each group that changes the kind of comparison. If a key has a modifier of the
+// group one, its remaining modifiers must belong to that group or to others.
 var groupCompatibility = []struct{ one, others modifierGroup }{
 	{groupRegex, groupRegexFlag | groupAll | groupNeq | groupCased | groupSubstring | groupExpand},
 	{groupRegexFlag, groupRegex | groupRegexFlag | groupAll | groupNeq | groupCased | groupSubstring | groupExpand},
@@ -62,7 +63,8 @@ type modifiers struct {
 	encode        []string // in the order written
 }
 
-// parseKey splits "Field|modifier|modifier".
+// parseKey parses and validates a key of the form "Field|modifier|modifier". at is the YAML node at which errors are
+// reported.
 func parseKey(at *node, key string) (*modifiers, error) {
 	words := strings.Split(key, "|")
 	m := &modifiers{field: words[0]}

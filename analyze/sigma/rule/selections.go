@@ -2,8 +2,8 @@ package rule
 
 import "github.com/goccy/go-yaml/ast"
 
-// Selections parses Sigma selections that are embedded in another kind of YAML file. Use one for each file, because it
-// remembers the anchors that it has seen.
+// Selections parses Sigma selections that are embedded in another kind of YAML file. Use a separate Selections for each
+// file, because it remembers the YAML anchors that it has seen.
 type Selections struct {
 	reader reader
 	tree   tree
@@ -16,6 +16,7 @@ func NewSelections(options Options) *Selections {
 
 // Read parses one selection, or named selections with their condition. Errors are of type *Error.
 func (s *Selections) Read(from ast.Node) (*Expr, error) {
+	// Convert the YAML syntax tree, starting at nesting depth 0.
 	n, err := s.tree.node(from, 0)
 	if err != nil {
 		return nil, err
@@ -24,6 +25,7 @@ func (s *Selections) Read(from ast.Node) (*Expr, error) {
 		return s.reader.selection(n)
 	}
 	expr, correlation, err := s.reader.detection(n)
+	// A condition that counts events over a time window yields a correlation. Only a full rule can have one.
 	if correlation != nil {
 		return nil, n.errorf("a condition cannot count here")
 	}

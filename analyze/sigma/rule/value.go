@@ -6,11 +6,13 @@ import (
 	"strings"
 )
 
-// formsMax is the maximum number of comparisons to which windash, base64offset and expand may expand one value.
+// formsMax is the maximum number of comparisons that one value may turn into under the Sigma modifiers windash,
+// base64offset and expand.
 const formsMax = 3125
 
-// value converts one value under a key to comparisons, of which any must hold. m holds the key's field and modifiers;
-// m.groups has a bit for each kind of modifier on the key. Without a field, the value is a keyword.
+// value converts one value of a Sigma detection key, such as CommandLine|contains, to comparisons. The value matches if
+// any of them holds. m holds the key's field and modifiers, and m.groups has a bit for each kind of modifier on the
+// key. If the key has no field, the value is a keyword, which is searched for anywhere.
 func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	switch {
 	case v.kind == kindList || v.kind == kindMap:
@@ -26,8 +28,8 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Empty})}, nil
 	case m.groups&groupExists != 0:
 		return m.existsTest(v)
-	// The value names another field to compare with. before and after allow extra text on that side, as the contains,
-	// endswith and startswith modifiers do.
+	// The value names another field to compare with, which makes a test of kind Other. m.before and m.after allow extra
+	// text before or after the match: endswith sets before, startswith sets after, and contains sets both.
 	case m.groups&groupFieldRef != 0:
 		return []*Expr{testExpr(Test{
 			Field:    m.field,
@@ -39,6 +41,8 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 			ByNumber: m.groups&groupOrdering != 0,
 			Order:    m.order,
 		})}, nil
+	// The value is a number. It is compared by an ordering modifier such as gt, or with a part of a time such as the
+	// hour.
 	case m.groups&(groupOrdering|groupTimePart) != 0:
 		text := v.text
 		if v.decimal != "" {
@@ -151,9 +155,9 @@ func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 	return out, nil
 }
 
-// patternTest returns the test for a pattern. A keyword, which has no field, matches anywhere in a value. The pattern
-// "" tests that there is no value, and "*" that there is one. A Pattern holds the pieces between its stars, so these
-// two are one and two empty pieces.
+// patternTest returns the test for a pattern. A keyword, which has no field, matches anywhere in a value. A Pattern is
+// the list of the pieces of text between its stars. Two patterns are special. The pattern "", which is one empty piece,
+// tests that the field has no value. The pattern "*", which is two empty pieces, tests that it has a value.
 func (m *modifiers) patternTest(p Pattern, cased bool) Test {
 	t := Test{
 		Field:   m.field,
@@ -201,6 +205,7 @@ func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 			continue
 		}
 		values := r.options.Values[strings.Trim(name, "%")]
+		// Check means that the rule is only being validated, so the site's values need not be defined.
 		if len(values) == 0 && r.options.Check {
 			values = []string{"0.0.0.0"} // a stand-in that is valid for every kind of comparison
 		}
