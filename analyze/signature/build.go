@@ -112,7 +112,7 @@ func (b *builder) option(o rule.Option) *Refusal {
 			b.setBuffer(bf)
 			return nil
 		}
-		if done, err := b.fieldKeyword(o); done {
+		if handled, err := b.fieldKeyword(o); handled {
 			if err != nil {
 				return b.refuse(o, err)
 			}
@@ -178,19 +178,19 @@ func (c *compiler) directionalBuffer(bf *buffer, side string) *buffer {
 	if known := c.directionalBuffers[name]; known != nil {
 		return known
 	}
-	one := &buffer{name: name, multiValued: bf.multiValued, grows: bf.grows}
+	restricted := &buffer{name: name, multiValued: bf.multiValued, grows: bf.grows}
 	bf.apps.each(func(app flow.App) {
 		if f := *bf.byApp[app]; f.Dirs&dirs != 0 {
 			f.Dirs = dirs
-			one.byApp[app] = &f
-			one.apps |= appBit(app)
+			restricted.byApp[app] = &f
+			restricted.apps |= appBit(app)
 		}
 	})
-	if one.apps == 0 {
+	if restricted.apps == 0 {
 		return nil
 	}
-	c.directionalBuffers[name] = one
-	return one
+	c.directionalBuffers[name] = restricted
+	return restricted
 }
 
 // setBuffer makes a sticky buffer current. A sticky buffer, such as http.uri, applies to all keywords that follow it.

@@ -118,8 +118,8 @@ func addKeyword[T any](m map[string]map[flow.App]*T, name string, app flow.App, 
 func addBuffer(m map[string]*buffer, name string, app flow.App, f *field.Buffer) {
 	b := m[name]
 	if b == nil {
-		for _, other := range f.Names {
-			b = m[other]
+		for _, alias := range f.Names {
+			b = m[alias]
 			if b != nil {
 				break
 			}
@@ -148,9 +148,9 @@ func (c *catalog) addEvents(prefix string, p *field.Protocol) {
 	for _, name := range p.Events {
 		set.names[name] = name
 	}
-	for other, name := range p.EventNames {
+	for alias, name := range p.EventNames {
 		if slices.Contains(p.Events, name) {
-			set.names[other] = name
+			set.names[alias] = name
 		}
 	}
 }

@@ -39,17 +39,17 @@ type Misfit struct {
 // Attempt is one evaluation of the rule: on the packets of one flow and direction, or on one side of a transaction. The
 // packet that got furthest represents the others.
 type Attempt struct {
-	Packet    uint64 // its position in the capture, 0 at the end of a flow
-	At        time.Time
-	Src, Dst  netip.AddrPort
-	Proto     string // "TCP/http"
-	ToClient  bool
-	Tx        string // "transaction 3 (http)"; "" if the rule does not inspect transactions
-	Tried     int    // packets it was tried on
-	Matched   bool
-	Alerted   bool
-	Steps     []ExplainStep // in order, up to and including the one that failed
-	stepsHeld int
+	Packet      uint64 // its position in the capture, 0 at the end of a flow
+	At          time.Time
+	Src, Dst    netip.AddrPort
+	Proto       string // "TCP/http"
+	ToClient    bool
+	Tx          string // "transaction 3 (http)"; "" if the rule does not inspect transactions
+	Tried       int    // packets it was tried on
+	Matched     bool
+	Alerted     bool
+	Steps       []ExplainStep // in order, up to and including the one that failed
+	stepsPassed int
 }
 
 // ExplainStep is one condition of the rule and its result.
@@ -73,12 +73,12 @@ const (
 // Explainer runs a whole rule set over traffic, as a Worker does, and traces one rule in it. It implements capture's
 // pipeline.Inspector. It is slow, because a second evaluator tries every packet on that rule and records each step.
 type Explainer struct {
-	worker       *Worker
-	targets      []*tracedRule
-	out          Explanation
-	misfitCounts map[string]uint64
-	attempts     map[attemptKey]*Attempt
-	order        []*Attempt
+	worker          *Worker
+	targets         []*tracedRule
+	out             Explanation
+	misfitCounts    map[string]uint64
+	attempts        map[attemptKey]*Attempt
+	attemptsInOrder []*Attempt
 
 	chunks  []explainChunk
 	views   []txView
@@ -87,24 +87,24 @@ type Explainer struct {
 }
 
 type explainChunk struct {
-	data []byte
-	seen int
+	data      []byte
+	seenBytes int
 }
 
 // attemptKey is the key by which attempts are merged.
 type attemptKey struct {
-	flow   uint64
-	tx     uint64
-	dir    flow.Direction
-	hasTx  bool
-	mirror bool
+	flow     uint64
+	tx       uint64
+	dir      flow.Direction
+	hasTx    bool
+	reversed bool
 }
 
 // NewExplainer compiles the rules and selects the one to trace. It returns an error if that rule is missing or
 // rejected.
 func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, error) {
 	collector := &describer{sid: strconv.FormatUint(uint64(sid), 10), found: map[*sig]*ruleDescription{}}
-	opt.watch = collector.watch
+	opt.watch = collector.recordOption
 	set, refusals := Compile(sources, opt)
 	e := &Explainer{misfitCounts: map[string]uint64{}, attempts: map[attemptKey]*Attempt{}}
 	var d *ruleDescription
@@ -153,7 +153,7 @@ func withColon(keyword string) string {
 // Stream implements capture's pipeline.Inspector.
 func (e *Explainer) Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c *stream.Chunk) {
 	if len(c.Data) > 0 {
-		e.chunks = append(e.chunks, explainChunk{data: slices.Clone(c.Data), seen: len(c.Data) - c.New})
+		e.chunks = append(e.chunks, explainChunk{data: slices.Clone(c.Data), seenBytes: len(c.Data) - c.New})
 	}
 	e.worker.Stream(p, f, dir, c)
 }
@@ -208,31 +208,31 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 		return
 	}
 	a := &Attempt{
-		Packet:    p.Number,
-		At:        p.Time,
-		Src:       netip.AddrPortFrom(p.Src, p.SrcPort),
-		Dst:       netip.AddrPortFrom(p.Dst, p.DstPort),
-		Proto:     protoName(p),
-		ToClient:  dir == flow.ToClient,
-		Tx:        t.tx,
-		Tried:     1,
-		Steps:     t.steps,
-		stepsHeld: t.heldCount(),
+		Packet:      p.Number,
+		At:          p.Time,
+		Src:         netip.AddrPortFrom(p.Src, p.SrcPort),
+		Dst:         netip.AddrPortFrom(p.Dst, p.DstPort),
+		Proto:       protoName(p),
+		ToClient:    dir == flow.ToClient,
+		Tx:          t.tx,
+		Tried:       1,
+		Steps:       t.steps,
+		stepsPassed: t.heldCount(),
 	}
 	if f != nil && f.App.Known() {
 		a.Proto += "/" + f.App.String()
 	}
-	a.Matched = e.matched && t.complete()
+	a.Matched = e.matched && t.mayHaveMatched()
 	if a.Matched {
 		a.Alerted = e.raised
 		a.Steps = e.afterMatch(t, a)
-	} else if t.failed() == nil {
+	} else if t.failedStep() == nil {
 		a.Steps = append(a.Steps, ExplainStep{
 			What:   "all of it holds here",
 			Detail: "but the rule is not due yet: more of the buffer may come, or it has matched on this side before",
 		})
 	}
-	key := attemptKey{dir: dir, mirror: t.target.sig.Duplicate, tx: t.txID, hasTx: t.tx != ""}
+	key := attemptKey{dir: dir, reversed: t.target.sig.Duplicate, tx: t.txID, hasTx: t.tx != ""}
 	if f != nil {
 		key.flow = f.ID
 	}
@@ -243,7 +243,7 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 		e.out.Overlooked++
 	case existing == nil:
 		e.attempts[key] = a
-		e.order = append(e.order, a)
+		e.attemptsInOrder = append(e.attemptsInOrder, a)
 	case a.isBetterThan(existing):
 		a.Tried += existing.Tried
 		*existing = *a
@@ -260,7 +260,7 @@ func (a *Attempt) isBetterThan(other *Attempt) bool {
 	if a.Matched != other.Matched {
 		return a.Matched
 	}
-	return a.stepsHeld > other.stepsHeld
+	return a.stepsPassed > other.stepsPassed
 }
 
 // afterMatch appends a step for the result of a match: an alert, or the reason why there was none.
@@ -286,7 +286,7 @@ func (e *Explainer) afterMatch(t *ruleTrace, a *Attempt) []ExplainStep {
 
 // Hits returns the attempts that matched, in traffic order, and whether all attempts were kept.
 func (e *Explainer) Hits() (list []Attempt, all bool) {
-	for _, a := range e.order {
+	for _, a := range e.attemptsInOrder {
 		if a.Matched {
 			list = append(list, *a)
 		}
@@ -303,7 +303,7 @@ func (e *Explainer) Explain() *Explanation {
 	slices.SortFunc(out.Misfits, func(a, b Misfit) int {
 		return cmp.Or(cmp.Compare(b.Packets, a.Packets), cmp.Compare(a.Reason, b.Reason))
 	})
-	list := slices.Clone(e.order)
+	list := slices.Clone(e.attemptsInOrder)
 	slices.SortStableFunc(list, func(a, b *Attempt) int {
 		switch {
 		case a.isBetterThan(b):

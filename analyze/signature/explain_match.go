@@ -24,16 +24,16 @@ type ruleTrace struct {
 	failedOnState  bool // the failed condition reads state that another rule may set
 }
 
-func (t *ruleTrace) failed() *ExplainStep {
+func (t *ruleTrace) failedStep() *ExplainStep {
 	if n := len(t.steps); n > 0 && !t.steps[n-1].Held {
 		return &t.steps[n-1]
 	}
 	return nil
 }
 
-// complete reports whether nothing failed, or only a state condition, for which the engine's own verdict counts.
-func (t *ruleTrace) complete() bool {
-	return t.headerMismatch == "" && (t.failed() == nil || t.failedOnState)
+// mayHaveMatched reports whether nothing failed, or only a state condition, for which the engine's own verdict counts.
+func (t *ruleTrace) mayHaveMatched() bool {
+	return t.headerMismatch == "" && (t.failedStep() == nil || t.failedOnState)
 }
 
 // heldCount returns the number of steps that held, which ranks attempts.
@@ -121,14 +121,14 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 		txID:   v.Tx.ID(),
 	}
 	if frame, ok := v.Tx.(*proto.Frame); ok {
-		if s.plan(appFrames) == nil || s.parts[0].buffer.frame != (frameKind{app: app, name: frame.Name}) {
+		if s.scheduleFor(appFrames) == nil || s.parts[0].buffer.frame != (frameKind{app: app, name: frame.Name}) {
 			return nil
 		}
 		app = appFrames
 		t.tx = "frame " + frame.Protocol() + "." + frame.Name
 	}
 	v.app = app
-	plan := s.plan(app)
+	plan := s.scheduleFor(app)
 	if plan == nil {
 		t.headerMismatch = "the transaction is " + v.Tx.Protocol() + ", the rule looks at others"
 		return t
@@ -154,7 +154,7 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 	}
 	for i := range s.txChecks {
 		protocolTest := s.txChecks[i].testFor(app)
-		keywordText := textAt(target.txs, i, s.txChecks[i].name)
+		keywordText := textAt(target.txChecks, i, s.txChecks[i].name)
 		held := protocolTest.test(w.sideOf(s, v, protocolTest.dirs))
 		if !t.addCondition(keywordText, held, "does not hold for this transaction") {
 			return t
@@ -243,7 +243,7 @@ func (t *ruleTrace) traceConditions() bool {
 			return false
 		}
 	}
-	if s.realPacket &&
+	if s.needsRealPacket &&
 		!t.addCondition("a packet of its own", !p.Pseudo, "this is the made-up packet at the end of a flow") {
 		return false
 	}
@@ -334,7 +334,7 @@ func (e *Explainer) tracePayload(t *ruleTrace) bool {
 		for i := range e.chunks {
 			data := e.chunks[i].data
 			if s.usesAbsoluteOffsets {
-				data = data[e.chunks[i].seen:]
+				data = data[e.chunks[i].seenBytes:]
 			}
 			values = append(values, data)
 			labels = append(labels, "stream")
@@ -361,7 +361,7 @@ func (e *Explainer) tracePayload(t *ruleTrace) bool {
 // tracePart tries the keywords on one buffer of a transaction. bufferSide is the side that holds the buffer, and
 // evaluated is the side being evaluated. They differ only for rules with the direction "=>", which inspect both sides.
 func (e *Explainer) tracePart(
-	t *ruleTrace, p *part, f *field.Buffer, bufferSide *field.View, plan *plan, evaluated *txView,
+	t *ruleTrace, p *bufferMatcher, f *field.Buffer, bufferSide *field.View, plan *txSchedule, evaluated *txView,
 ) bool {
 	label := p.buffer.name
 	if p.transformNames != "" {
@@ -389,7 +389,7 @@ func (e *Explainer) tracePart(
 			return true
 		}
 		detail := "the transaction has no " + p.buffer.name
-		if need := plan.need[evaluated.Dir]; !evaluated.Tx.Complete(evaluated.Dir) &&
+		if need := plan.minProgress[evaluated.Dir]; !evaluated.Tx.Complete(evaluated.Dir) &&
 			evaluated.Tx.Progress(evaluated.Dir) < need {
 			detail += " yet: more of this side must come"
 		}

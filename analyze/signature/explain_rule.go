@@ -16,11 +16,11 @@ type tracedRule struct {
 
 // ruleDescription holds the text of the option from which each part of a rule was compiled.
 type ruleDescription struct {
-	src    *rule.Rule
-	checks []string // by index of sig.checks
-	txs    []string // by index of sig.txs
-	steps  map[inspect.Step]string
-	limits string // threshold, detection_filter and suppressions, as written
+	src      *rule.Rule
+	checks   []string // by index of sig.checks
+	txChecks []string // by index of sig.txs
+	steps    map[inspect.Step]string
+	limits   string // threshold, detection_filter and suppressions, as written
 }
 
 // describer collects the description of one rule while a set is compiled. It may also see an older revision of the
@@ -30,8 +30,8 @@ type describer struct {
 	found map[*sig]*ruleDescription
 }
 
-// watch is called for each option of each rule.
-func (de *describer) watch(b *builder, o rule.Option) {
+// recordOption is called for each option of each rule.
+func (de *describer) recordOption(b *builder, o rule.Option) {
 	d := de.found[b.out]
 	if d == nil {
 		if v, ok := b.src.First("sid"); !ok || strings.TrimSpace(v) != de.sid {
@@ -40,7 +40,7 @@ func (de *describer) watch(b *builder, o rule.Option) {
 		d = &ruleDescription{src: b.src, steps: map[inspect.Step]string{}}
 		de.found[b.out] = d
 	}
-	d.watch(b, o)
+	d.recordOption(b, o)
 }
 
 // contentModifiers are the keywords that apply to the preceding content. It is read-only.
@@ -55,14 +55,14 @@ var contentModifiers = map[string]bool{
 	"rawbytes":   true,
 }
 
-// watch records the option's text for the parts that it added to the rule.
-func (d *ruleDescription) watch(b *builder, o rule.Option) {
+// recordOption records the option's text for the parts that it added to the rule.
+func (d *ruleDescription) recordOption(b *builder, o rule.Option) {
 	text := optionText(o)
 	for len(d.checks) < len(b.out.checks) {
 		d.checks = append(d.checks, text)
 	}
-	for len(d.txs) < len(b.out.txChecks) {
-		d.txs = append(d.txs, text)
+	for len(d.txChecks) < len(b.out.txChecks) {
+		d.txChecks = append(d.txChecks, text)
 	}
 	if contentModifiers[o.Name] && b.lastContent != nil {
 		if before, ok := d.steps[b.lastContent]; ok {
@@ -70,16 +70,16 @@ func (d *ruleDescription) watch(b *builder, o rule.Option) {
 		}
 	}
 	for _, l := range b.lists {
-		d.add(l.steps, text)
+		d.describeNewSteps(l.steps, text)
 	}
-	d.add(b.base64Steps, text)
+	d.describeNewSteps(b.base64Steps, text)
 	switch o.Name {
 	case "threshold", "detection_filter":
 		d.limits = strings.TrimPrefix(d.limits+"; "+text, "; ")
 	}
 }
 
-func (d *ruleDescription) add(steps []inspect.Step, text string) {
+func (d *ruleDescription) describeNewSteps(steps []inspect.Step, text string) {
 	for _, s := range steps {
 		if _, ok := d.steps[s]; !ok {
 			d.steps[s] = text

@@ -58,7 +58,7 @@ func (b *builder) choosePattern() prefilterPattern {
 			}
 		}
 		if best.part == onPayload {
-			if from, to, ok := b.out.payload.Bounds(chosen); ok && b.out.anchored {
+			if from, to, ok := b.out.payload.Bounds(chosen); ok && b.out.hasDepthOrOffset {
 				best.from = from
 				best.to = to
 			}

@@ -75,23 +75,23 @@ func (b *builder) planFrame() error {
 	s := b.out
 	// A part holds the rule's keywords for one buffer. All parts must inspect the same frame, and none may test
 	// for its absence.
-	isOutsideFrame := func(p part) bool { return p.buffer != s.parts[0].buffer || p.absent }
+	isOutsideFrame := func(p bufferMatcher) bool { return p.buffer != s.parts[0].buffer || p.absent }
 	needsTxOrPayload := len(s.txChecks) > 0 || s.payload != nil || s.bothSidesOfTx
 	if needsTxOrPayload || slices.ContainsFunc(s.parts, isOutsideFrame) {
 		return errors.New("a frame rule is evaluated on that frame alone: link it to other buffers with flowbits")
 	}
-	s.plans = []plan{{app: appFrames, dirs: s.dirs, grows: true}}
+	s.schedules = []txSchedule{{app: appFrames, dirs: s.dirs, grows: true}}
 	return nil
 }
 
 // wantedFrames lists, by protocol, the frames that rules inspect.
 func (s *Set) wantedFrames() map[flow.App][]string {
-	if !s.frames {
+	if !s.needsRecords {
 		return nil
 	}
 	wanted := map[flow.App][]string{}
 	for _, r := range s.sigs {
-		if r.plan(appFrames) == nil {
+		if r.scheduleFor(appFrames) == nil {
 			continue
 		}
 		if k := r.parts[0].buffer.frame; !slices.Contains(wanted[k.app], k.name) {

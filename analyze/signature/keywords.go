@@ -15,8 +15,8 @@ const (
 type keyword struct {
 	value valueRule
 	parse func(b *builder, o rule.Option) error
-	// addressOK means that the keyword is allowed in a rule that is evaluated once per flow.
-	addressOK bool
+	// allowedInAddressOnly means that the keyword is allowed in a rule that is evaluated once per flow.
+	allowedInAddressOnly bool
 }
 
 // Keywords lists the options and sticky buffers that rules may use, in no order.

@@ -13,8 +13,8 @@ import (
 // stream rules, then transaction rules.
 func (w *Worker) evaluate() {
 	g := &w.set.groups[kindOf(w.pkt)][w.dir]
-	if len(g.address) > 0 && !w.pkt.Pseudo && (w.flow == nil || w.isFirstInDirection()) {
-		for _, num := range g.address {
+	if len(g.addressRules) > 0 && !w.pkt.Pseudo && (w.flow == nil || w.isFirstInDirection()) {
+		for _, num := range g.addressRules {
 			if s := w.set.sigs[num]; w.conditionsMatch(s) {
 				// The action of an address rule applies to the whole flow.
 				w.recordMatch(s, nil, true)
@@ -22,10 +22,10 @@ func (w *Worker) evaluate() {
 		}
 	}
 	w.gatherCandidates(g)
-	if len(w.found.IDs) > 0 {
-		w.stats.Candidates += uint64(len(w.found.IDs))
-		slices.Sort(w.found.IDs)
-		for _, num := range w.found.IDs {
+	if len(w.packetCandidates.IDs) > 0 {
+		w.stats.Candidates += uint64(len(w.packetCandidates.IDs))
+		slices.Sort(w.packetCandidates.IDs)
+		for _, num := range w.packetCandidates.IDs {
 			w.tryPacket(w.set.sigs[num])
 		}
 	}
@@ -46,7 +46,7 @@ func (w *Worker) isFirstInDirection() bool {
 
 // gatherCandidates collects the rules worth trying on the packet's own bytes and its stream chunks.
 func (w *Worker) gatherCandidates(g *group) {
-	w.found.Reset(len(w.set.sigs))
+	w.packetCandidates.Reset(len(w.set.sigs))
 	w.gatherList(&g.patternless)
 	payload := w.payload()
 	if len(payload) > 0 {
@@ -60,7 +60,7 @@ func (w *Worker) gatherCandidates(g *group) {
 			break
 		}
 		if t := w.tableFor(g.stream); t != nil {
-			t.ScanChunk(w.bytes[c.from:c.to], c.seen, &w.found)
+			t.ScanChunk(w.bytes[c.from:c.to], c.seen, &w.packetCandidates)
 		}
 	}
 	if len(payload) > 0 || len(w.chunks) > 0 {
@@ -90,7 +90,7 @@ func (w *Worker) scan(s *slot, data []byte) {
 		return
 	}
 	if t := w.tableFor(s); t != nil {
-		t.Scan(data, &w.found)
+		t.Scan(data, &w.packetCandidates)
 	}
 }
 
@@ -122,9 +122,9 @@ func (w *Worker) conditionsMatch(s *sig) bool {
 	}
 	// A pseudo packet exists only to flush streams and transactions, so rules about the packet itself skip it.
 	if p.Pseudo {
-		// addressLike marks a rule that would be an address rule if it had no negated address.
-		inspectsHeadersOnly := s.phase == phasePacket && s.payload == nil && !s.addressLike
-		if s.realPacket || inspectsHeadersOnly {
+		// addressOnlyButNegated marks a rule that would be an address rule if it had no negated address.
+		inspectsHeadersOnly := s.phase == phasePacket && s.payload == nil && !s.addressOnlyButNegated
+		if s.needsRealPacket || inspectsHeadersOnly {
 			return false
 		}
 	}
@@ -184,17 +184,17 @@ func (w *Worker) protocolJustDecided() bool {
 	fs := w.state()
 	// The flow's packet count identifies the current packet. One is added so that 0 can mean "not yet".
 	packetOrdinal := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
-	if fs.decided[w.dir] == 0 {
-		fs.decided[w.dir] = packetOrdinal
+	if fs.protocolDecidedAt[w.dir] == 0 {
+		fs.protocolDecidedAt[w.dir] = packetOrdinal
 	}
-	if fs.decided[w.dir] == packetOrdinal || w.pkt.Kind == packet.KindTCP {
-		return fs.decided[w.dir] == packetOrdinal
+	if fs.protocolDecidedAt[w.dir] == packetOrdinal || w.pkt.Kind == packet.KindTCP {
+		return fs.protocolDecidedAt[w.dir] == packetOrdinal
 	}
 	// Without a stream, both the deciding packet and the next in its direction count, as in Suricata.
-	if fs.decidedNext[w.dir] == 0 {
-		fs.decidedNext[w.dir] = packetOrdinal
+	if fs.packetAfterDecision[w.dir] == 0 {
+		fs.packetAfterDecision[w.dir] = packetOrdinal
 	}
-	return fs.decidedNext[w.dir] == packetOrdinal
+	return fs.packetAfterDecision[w.dir] == packetOrdinal
 }
 
 // tryPacket evaluates a rule on packet and stream bytes.

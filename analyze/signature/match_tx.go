@@ -140,7 +140,7 @@ func (w *Worker) evaluateTx(t *txView) {
 	bodyDue := w.collectCandidates(g, t, side, progress, complete)
 	if w.flowState != nil && w.flowState.set == w.set {
 		for _, num := range w.flowState.payloadMatched[t.Dir] {
-			if w.set.sigs[num].plan(t.app) != nil {
+			if w.set.sigs[num].scheduleFor(t.app) != nil {
 				side.add(num)
 			}
 		}
@@ -194,7 +194,7 @@ func (s *txSide) add(num uint32) {
 // collectCandidates scans the buffers that have become final since the last call, and the growing buffers that have
 // enough new data. It reports whether any growing buffer was due for a scan.
 func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress int, complete bool) bool {
-	w.txFound.Reset(len(w.set.sigs))
+	w.txCandidates.Reset(len(w.set.sigs))
 	base := t.Tx.Base()
 	revised := base.Revised[t.Dir]
 	// The parser has changed buffers that were already scanned, so start again.
@@ -219,13 +219,13 @@ func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress
 		}
 	}
 	side.done = side.done || complete
-	w.stats.Candidates += uint64(len(w.txFound.IDs))
-	for _, num := range w.txFound.IDs {
+	w.stats.Candidates += uint64(len(w.txCandidates.IDs))
+	for _, num := range w.txCandidates.IDs {
 		side.add(num)
 	}
 	for ; side.nextPatternless < len(g.patternless); side.nextPatternless++ {
 		r := g.patternless[side.nextPatternless]
-		if r.need > progress && !complete {
+		if r.neededProgress > progress && !complete {
 			break
 		}
 		w.stats.Candidates++
@@ -258,19 +258,19 @@ func (w *Worker) scanValue(table *bufferPrefilter, data []byte, seen int) {
 		data = w.transform(table.transforms, data)
 		seen = 0
 	}
-	table.patterns.ScanNew(data, min(seen, len(data)), &w.txFound)
+	table.patterns.ScanNew(data, min(seen, len(data)), &w.txCandidates)
 }
 
 // scanGrowing runs the prefilters over the new bytes of each value of a growing buffer that has grown enough or has
 // ended. It reports whether there was such a value.
-func (w *Worker) scanGrowing(g *txGroup, at int, t *txView, side *txSide, complete bool) (due bool) {
-	b := &g.growing[at]
+func (w *Worker) scanGrowing(g *txGroup, bufferIndex int, t *txView, side *txSide, complete bool) (due bool) {
+	b := &g.growing[bufferIndex]
 	for i := 0; ; i++ {
 		data, ok := b.field.Get(&t.View, i, w.value[:0])
 		if !ok {
 			return due
 		}
-		scanned := side.progressOf(at, i)
+		scanned := side.progressOf(bufferIndex, i)
 		ended := complete
 		if !ended && b.field.Ended != nil {
 			ended = b.field.Ended(&t.View, i)
@@ -312,20 +312,20 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 	kept := side.candidates[:0]
 	for _, num := range side.candidates {
 		s := w.set.sigs[num]
-		rulePlan := s.plan(t.app)
+		rulePlan := s.scheduleFor(t.app)
 		other := t.Dir.Other()
 		// A rule is ready when the side is complete. Before that, the side must have progressed far enough, and a rule
 		// on a body waits until the body is due for a scan. It does not wait if it has a late condition, which is one
 		// that may become true at any later point.
 		ready := complete
-		if !complete && rulePlan.need[t.Dir] <= progress && !s.needsCompleteSide {
-			waitsForBody := rulePlan.grows && !bodyDue && !rulePlan.late
+		if !complete && rulePlan.minProgress[t.Dir] <= progress && !s.needsCompleteSide {
+			waitsForBody := rulePlan.grows && !bodyDue && !rulePlan.mayMatchLater
 			ready = !waitsForBody
 		}
 		if s.bothSidesOfTx && ready {
 			// The rule's pattern was found on this side, but the other side may be the one that completes the match.
 			state.sides[other].add(num)
-			ready = rulePlan.need[other] <= t.Tx.Progress(other) || t.Tx.Complete(other)
+			ready = rulePlan.minProgress[other] <= t.Tx.Progress(other) || t.Tx.Complete(other)
 		}
 		if !ready {
 			kept = append(kept, num)
@@ -339,8 +339,8 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 				otherSide.candidates = slices.DeleteFunc(otherSide.candidates, func(n uint32) bool { return n == num })
 			}
 			w.clearPayloadMatch(s)
-			for _, mark := range s.txEffects {
-				mark(&t.View)
+			for _, applyEffect := range s.txEffects {
+				applyEffect(&t.View)
 			}
 			w.recordMatch(s, t.Tx, true)
 			continue
@@ -358,8 +358,8 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 
 // hasOpenLateCondition reports whether the plan has a condition that may still become true on a side that has reached
 // progress. An until of 0 keeps the condition open to the end of the side.
-func (p *plan) hasOpenLateCondition(progress int) bool {
-	return p.late && (p.until == 0 || progress < p.until)
+func (s *txSchedule) hasOpenLateCondition(progress int) bool {
+	return s.mayMatchLater && (s.lastProgress == 0 || progress < s.lastProgress)
 }
 
 // clearPayloadMatch forgets that the payload part of a rule has matched, because the next transaction needs its own
@@ -374,7 +374,7 @@ func (w *Worker) clearPayloadMatch(s *sig) {
 
 // txMatches reports whether the whole rule holds for one side of a transaction. A rule with the direction "=>" inspects
 // both sides, and must hold for both.
-func (w *Worker) txMatches(s *sig, p *plan, t *txView) bool {
+func (w *Worker) txMatches(s *sig, p *txSchedule, t *txView) bool {
 	if w.costs == nil {
 		return w.evaluateTxRule(s, p, t)
 	}
@@ -387,7 +387,7 @@ func (w *Worker) txMatches(s *sig, p *plan, t *txView) bool {
 	return ok
 }
 
-func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
+func (w *Worker) evaluateTxRule(s *sig, p *txSchedule, t *txView) bool {
 	if !s.bothSidesOfTx && !p.dirs.has(t.Dir) {
 		return false
 	}
@@ -395,7 +395,7 @@ func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
 		return false
 	}
 	w.scratch.StartRule()
-	if s.dce {
+	if s.usesDCEByteOrder {
 		// The rule reads numbers in the byte order of the DCE/RPC call. Little means little-endian.
 		w.scratch.Little, _ = field.DCEOrder(&t.View)
 	}
@@ -434,13 +434,13 @@ func (w *Worker) sideOf(s *sig, t *txView, dirs dirSet) *field.View {
 	if !s.bothSidesOfTx || dirs.has(t.Dir) {
 		return &t.View
 	}
-	w.other = t.View
-	w.other.Dir = t.Dir.Other()
-	return &w.other
+	w.otherSide = t.View
+	w.otherSide.Dir = t.Dir.Other()
+	return &w.otherSide
 }
 
 // partMatches reports whether any value of one buffer matches.
-func (w *Worker) partMatches(p *part, f *field.Buffer, v *field.View) bool {
+func (w *Worker) partMatches(p *bufferMatcher, f *field.Buffer, v *field.View) bool {
 	present := false
 	for i := 0; ; i++ {
 		data, ok := f.Get(v, i, w.value[:0])

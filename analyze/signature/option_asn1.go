@@ -11,12 +11,12 @@ import (
 
 // asn1Check holds the anomalies that the asn1 keyword looks for in a sequence of BER elements.
 type asn1Check struct {
-	bitString   bool // a bit string with more unused bits than it has
-	double      bool // a real number in text form that is longer than a small buffer
-	oversize    uint64
-	hasOversize bool
-	offset      int
-	relative    bool
+	bitStringOverflow bool // a bit string with more unused bits than it has
+	doubleOverflow    bool // a real number in text form that is longer than a small buffer
+	oversize          uint64
+	hasOversize       bool
+	offset            int
+	relative          bool
 }
 
 // asn1ElementsMax bounds the elements in a row and their depth, as Suricata's asn1-max-frames does.
@@ -32,8 +32,8 @@ func optASN1(b *builder, o rule.Option) error {
 			if value != "" {
 				return errorAt(0, "%s takes no number", name)
 			}
-			spec.bitString = spec.bitString || name == "bitstring_overflow"
-			spec.double = spec.double || name == "double_overflow"
+			spec.bitStringOverflow = spec.bitStringOverflow || name == "bitstring_overflow"
+			spec.doubleOverflow = spec.doubleOverflow || name == "double_overflow"
 		case "oversize_length":
 			n, err := parseUint(strings.TrimSpace(value), 1<<32-1)
 			if err != nil {
@@ -54,7 +54,7 @@ func optASN1(b *builder, o rule.Option) error {
 				name)
 		}
 	}
-	if !spec.bitString && !spec.double && !spec.hasOversize {
+	if !spec.bitStringOverflow && !spec.doubleOverflow && !spec.hasOversize {
 		return errorAt(0, "nothing to look for")
 	}
 	b.addStep(&inspect.At{Relative: spec.relative, Test: func(data []byte, offset int) bool {
@@ -103,7 +103,7 @@ const (
 func (c *asn1Check) matches(data []byte) bool {
 	hit := false
 	for range asn1ElementsMax {
-		rest, found, ok := c.element(data, asn1ElementsMax)
+		rest, found, ok := c.parseElement(data, asn1ElementsMax)
 		if !ok {
 			return hit
 		}
@@ -116,10 +116,10 @@ func (c *asn1Check) matches(data []byte) bool {
 	return false
 }
 
-// element parses the element at the start of data, and returns the bytes after it. hit reports whether the element has
+// parseElement parses the element at the start of data, and returns the bytes after it. hit reports whether the element has
 // an anomaly, and ok whether it is valid. It looks for anomalies inside sequences and sets, but not inside other
 // constructed elements.
-func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) {
+func (c *asn1Check) parseElement(data []byte, depth int) (rest []byte, hit, ok bool) {
 	idLen, tag, constructed, universal := berIdentifier(data)
 	if idLen == 0 || depth == 0 {
 		return nil, false, false
@@ -154,7 +154,7 @@ func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) 
 			return body[2:], hit, true
 		}
 		var found bool
-		body, found, ok = c.element(body, depth-1)
+		body, found, ok = c.parseElement(body, depth-1)
 		if !ok {
 			return nil, false, false
 		}
@@ -172,10 +172,10 @@ func (c *asn1Check) overflows(tag uint32, body []byte) bool {
 		return false
 	case tag == berBitString:
 		unusedBits := int(body[0])
-		return c.bitString && unusedBits > 8*len(body)
+		return c.bitStringOverflow && unusedBits > 8*len(body)
 	case tag == berReal:
 		isText := body[0]&berRealFormatMask == 0
-		return c.double && isText && len(body) > doubleMax
+		return c.doubleOverflow && isText && len(body) > doubleMax
 	}
 	return false
 }

@@ -119,7 +119,7 @@ func (b *builder) useDCE(src *inspect.Source) {
 	if !src.DCE {
 		return
 	}
-	b.out.dce = true
+	b.out.usesDCEByteOrder = true
 	carriers, flows := appsForName(flow.AppDCERPC)
 	if b.txApps == 0 {
 		b.txApps = carriers

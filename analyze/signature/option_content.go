@@ -105,8 +105,8 @@ func optContent(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	none := inspect.Plain(0)
-	c := &inspect.Content{Pattern: pattern, Negated: negated, Offset: none, Depth: none, Distance: none, Within: none}
+	zero := inspect.Plain(0)
+	c := &inspect.Content{Pattern: pattern, Negated: negated, Offset: zero, Depth: zero, Distance: zero, Within: zero}
 	b.addStep(c, false /* relative */)
 	b.lastContent = c
 	if !b.inBase64Data {

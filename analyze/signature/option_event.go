@@ -113,7 +113,7 @@ func optAppEvent(b *builder, o rule.Option) error {
 	c := txCheck{name: o.Name, apps: events.apps}
 	test := func(v *field.View) bool { return slices.Contains(v.Tx.Base().Anomalies, event) }
 	events.apps.each(func(app flow.App) { // may be raised until the transaction ends
-		c.tests = append(c.tests, appTest{app: app, dirs: bothDirs, late: true, test: test})
+		c.tests = append(c.tests, appTest{app: app, dirs: bothDirs, mayMatchLater: true, test: test})
 	})
 	b.out.txChecks = append(b.out.txChecks, c)
 	return nil

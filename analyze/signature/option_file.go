@@ -34,25 +34,25 @@ func fileKeywords() map[string]keyword {
 
 // optFileText reads filename:[!]"text", fileext:[!]"text" and filemagic:[!]"text". They match, case-insensitively, a
 // part of the name or type, or the end of the name after a dot.
-func optFileText(name, prefix string, atEnd bool) func(*builder, rule.Option) error {
+func optFileText(bufferName, prefix string, atEnd bool) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		text, negated := strings.CutPrefix(o.Value, "!")
 		text = rule.Text(text)
 		if text == "" {
 			return errorAt(0, "text is empty")
 		}
-		none := inspect.Plain(0)
+		zero := inspect.Plain(0)
 		c := &inspect.Content{
 			Pattern:  toLowerASCII([]byte(prefix + text)),
 			NoCase:   true,
 			Negated:  negated,
 			EndsWith: atEnd,
-			Offset:   none,
-			Depth:    none,
-			Distance: none,
-			Within:   none,
+			Offset:   zero,
+			Depth:    zero,
+			Distance: zero,
+			Within:   zero,
 		}
-		l := b.listOf(findBuffer(name))
+		l := b.listOf(findBuffer(bufferName))
 		l.steps = append(l.steps, c)
 		return nil
 	}
@@ -72,7 +72,7 @@ func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File)
 	fieldCatalog.files.each(func(app flow.App) {
 		if in := dirSet(fieldCatalog.fileDirs[app]) & dirs; in != 0 {
 			c.apps |= appBit(app)
-			c.tests = append(c.tests, appTest{app: app, dirs: in, late: true, test: anyFile})
+			c.tests = append(c.tests, appTest{app: app, dirs: in, mayMatchLater: true, test: anyFile})
 		}
 	})
 	b.out.txChecks = append(b.out.txChecks, c)

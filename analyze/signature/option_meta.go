@@ -10,29 +10,29 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// metaKeywords returns the keywords that describe a rule. addressOK marks those that still let a rule be evaluated only
+// metaKeywords returns the keywords that describe a rule. allowedInAddressOnly marks those that still let a rule be evaluated only
 // once per flow and direction.
 func metaKeywords() map[string]keyword {
 	return map[string]keyword{
-		"msg":       {value: valueNeeded, parse: optMsg, addressOK: true},
-		"sid":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.SID }), addressOK: true},
-		"gid":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.GID }), addressOK: true},
-		"rev":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.Rev }), addressOK: true},
-		"classtype": {value: valueNeeded, parse: optClass, addressOK: true},
-		"priority":  {value: valueNeeded, parse: optPriority, addressOK: true},
-		"reference": {value: valueNeeded, parse: optReference, addressOK: true},
-		"metadata":  {value: valueNeeded, parse: optMetadata, addressOK: true},
-		"target":    {value: valueNeeded, parse: optTarget, addressOK: true},
-		"noalert":   {value: valueNone, parse: optNoAlert, addressOK: true},
-		"alert":     {value: valueNone, parse: optAlert, addressOK: true},
-		"requires":  {value: valueNeeded, parse: optRequires, addressOK: true},
+		"msg":       {value: valueNeeded, parse: optMsg, allowedInAddressOnly: true},
+		"sid":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.SID }), allowedInAddressOnly: true},
+		"gid":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.GID }), allowedInAddressOnly: true},
+		"rev":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.Rev }), allowedInAddressOnly: true},
+		"classtype": {value: valueNeeded, parse: optClass, allowedInAddressOnly: true},
+		"priority":  {value: valueNeeded, parse: optPriority, allowedInAddressOnly: true},
+		"reference": {value: valueNeeded, parse: optReference, allowedInAddressOnly: true},
+		"metadata":  {value: valueNeeded, parse: optMetadata, allowedInAddressOnly: true},
+		"target":    {value: valueNeeded, parse: optTarget, allowedInAddressOnly: true},
+		"noalert":   {value: valueNone, parse: optNoAlert, allowedInAddressOnly: true},
+		"alert":     {value: valueNone, parse: optAlert, allowedInAddressOnly: true},
+		"requires":  {value: valueNeeded, parse: optRequires, allowedInAddressOnly: true},
 		// a performance hint; this engine chooses prefilters itself
-		"prefilter":    {value: valueNone, parse: ignore, addressOK: true},
+		"prefilter":    {value: valueNone, parse: ignore, allowedInAddressOnly: true},
 		"config":       {value: valueNeeded, parse: optConfig},
 		"replace":      {value: valueNeeded, parse: ignore}, // for inline engines, which forward packets
 		"nfq_set_mark": {value: valueNeeded, parse: ignore}, // as above
 		"bypass":       {value: valueNone, parse: optBypass},
-		"tag":          {value: valueNeeded, parse: optTag, addressOK: true},
+		"tag":          {value: valueNeeded, parse: optTag, allowedInAddressOnly: true},
 	}
 }
 

@@ -98,11 +98,11 @@ func packetKeywords() map[string]keyword {
 				return uint64(p.FragOff / 8) // rules count in units of 8 bytes, as the header does
 			}),
 		},
-		"ip_proto": {value: valueNeeded, parse: optIPProto, addressOK: true},
-		"l3_proto": {value: valueNeeded, parse: optL3Proto, addressOK: true},
+		"ip_proto": {value: valueNeeded, parse: optIPProto, allowedInAddressOnly: true},
+		"l3_proto": {value: valueNeeded, parse: optL3Proto, allowedInAddressOnly: true},
 		"rpc":      {value: valueNeeded, parse: optRPC},
 		"sameip":   {value: valueNone, parse: optSameIP},
-		"geoip":    {value: valueNeeded, parse: optGeoIP, addressOK: true},
+		"geoip":    {value: valueNeeded, parse: optGeoIP, allowedInAddressOnly: true},
 		"ipopts":   {value: valueNeeded, parse: optIPOpts},
 		"vlan.id":  {value: valueNeeded, parse: optVLAN},
 		"vlan.layers": {
@@ -144,7 +144,7 @@ func isTooBig(p *packet.Packet) bool {
 
 // addPacketCheck adds a condition on the packet itself. The pseudo packet at a flow's end never meets it.
 func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
-	b.out.realPacket = true
+	b.out.needsRealPacket = true
 	b.out.wantsPacket = true
 	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool { return test(w.pkt) })

@@ -12,13 +12,13 @@ import (
 
 func stateKeywords() map[string]keyword {
 	return map[string]keyword{
-		"flowbits": {value: valueNeeded, parse: optFlowbits, addressOK: true},
-		"xbits":    {value: valueNeeded, parse: optXbits, addressOK: true},
-		"hostbits": {value: valueNeeded, parse: optHostbits, addressOK: true},
+		"flowbits": {value: valueNeeded, parse: optFlowbits, allowedInAddressOnly: true},
+		"xbits":    {value: valueNeeded, parse: optXbits, allowedInAddressOnly: true},
+		"hostbits": {value: valueNeeded, parse: optHostbits, allowedInAddressOnly: true},
 		"flowint":  {value: valueNeeded, parse: optFlowint},
 		"flowvar":  {value: valueNeeded, parse: optVariable},
 		"pktvar":   {value: valueNeeded, parse: optVariable},
-		"iprep":    {value: valueNeeded, parse: optIPRep, addressOK: true},
+		"iprep":    {value: valueNeeded, parse: optIPRep, allowedInAddressOnly: true},
 	}
 }
 

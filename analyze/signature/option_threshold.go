@@ -10,8 +10,8 @@ import (
 
 func thresholdKeywords() map[string]keyword {
 	return map[string]keyword{
-		"threshold":        {value: valueNeeded, parse: optThreshold, addressOK: true},
-		"detection_filter": {value: valueNeeded, parse: optDetectionFilter, addressOK: true},
+		"threshold":        {value: valueNeeded, parse: optThreshold, allowedInAddressOnly: true},
+		"detection_filter": {value: valueNeeded, parse: optDetectionFilter, allowedInAddressOnly: true},
 	}
 }
 

@@ -64,20 +64,20 @@ func addApps[T any](c *txCheck, byApp map[flow.App]*T, makeTest func(k *T) (appT
 	return nil
 }
 
-func (b *builder) numberTests(c *txCheck, byApp map[flow.App]*field.Number, o rule.Option) error {
+func (b *builder) numberTests(check *txCheck, byApp map[flow.App]*field.Number, o rule.Option) error {
 	if o.Value == "" {
 		return errorAt(0, "needs a value")
 	}
-	return addApps(c, byApp, func(k *field.Number) (appTest, error) {
+	return addApps(check, byApp, func(k *field.Number) (appTest, error) {
 		m, err := number.ParseMulti(rule.Unquote(o.Value), k.Max, k.Words, k.Bits)
 		if err != nil {
 			return appTest{}, err
 		}
-		t := appTest{dirs: dirSet(k.Dirs), need: k.Need, late: k.Late}
+		t := appTest{dirs: dirSet(k.Dirs), minProgress: k.Need, mayMatchLater: k.Late}
 		get := k.Get
 		// This condition needs the complete list of values. Any other holds as soon as one value matches.
 		if m.NeedsAllValues() {
-			c.needsCompleteSide = true
+			check.needsCompleteSide = true
 			t.test = func(v *field.View) bool { return m.Match(func(i int) (uint64, bool) { return get(v, i) }) }
 			return t, nil
 		}
@@ -97,8 +97,8 @@ func (b *builder) numberTests(c *txCheck, byApp map[flow.App]*field.Number, o ru
 	})
 }
 
-func (b *builder) otherTests(c *txCheck, byApp map[flow.App]*field.Test, o rule.Option) error {
-	return addApps(c, byApp, func(t *field.Test) (appTest, error) {
+func (b *builder) otherTests(check *txCheck, byApp map[flow.App]*field.Test, o rule.Option) error {
+	return addApps(check, byApp, func(t *field.Test) (appTest, error) {
 		switch {
 		case t.Value == field.ValueNeeded && o.Value == "":
 			return appTest{}, errorAt(0, "needs a value")
@@ -109,7 +109,7 @@ func (b *builder) otherTests(c *txCheck, byApp map[flow.App]*field.Test, o rule.
 		if err != nil {
 			return appTest{}, err
 		}
-		return appTest{dirs: dirSet(t.Dirs), need: t.Need, late: t.Late, until: t.Until, test: test}, nil
+		return appTest{dirs: dirSet(t.Dirs), minProgress: t.Need, mayMatchLater: t.Late, lastProgress: t.Until, test: test}, nil
 	})
 }
 
@@ -201,10 +201,10 @@ func atStage(stages []field.Stage) appTest {
 		return appTest{test: func(*field.View) bool { return false }}
 	}
 	s := stages[0]
-	t := appTest{need: field.After(s.Need), test: func(v *field.View) bool { return s.Passed == nil || s.Passed(v) }}
+	t := appTest{minProgress: field.After(s.Need), test: func(v *field.View) bool { return s.Passed == nil || s.Passed(v) }}
 	if len(stages) > 1 && stages[1].Need > s.Need {
-		t.late = true
-		t.until = stages[1].Need
+		t.mayMatchLater = true
+		t.lastProgress = stages[1].Need
 	}
 	return t
 }

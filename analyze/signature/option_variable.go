@@ -31,9 +31,9 @@ func (v *variables) set(name uint32, text []byte) {
 func (w *Worker) variables(scope string) *variables {
 	switch {
 	case scope == "pkt":
-		if w.pktvarsOf != w.stats.Packets {
+		if w.pktvarsPacket != w.stats.Packets {
 			w.pktvars = nil
-			w.pktvarsOf = w.stats.Packets
+			w.pktvarsPacket = w.stats.Packets
 		}
 		return &w.pktvars
 	case w.flow == nil:

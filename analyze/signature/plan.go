@@ -43,15 +43,15 @@ func (b *builder) addList(l *stepList) error {
 	switch {
 	case l.buffer == nil:
 		b.out.payload = program
-		b.out.anchored = hasDepthOrOffset(program)
+		b.out.hasDepthOrOffset = hasDepthOrOffset(program)
 		b.out.usesAbsoluteOffsets = program.UsesAbsoluteOffsets()
 		b.out.matchesEmpty = program.Match(&inspect.Scratch{}, &inspect.Buffer{})
 	case l.buffer.header != nil:
-		b.out.realPacket = true
+		b.out.needsRealPacket = true
 		b.out.wantsPacket = true
-		b.out.headers = append(b.out.headers, part{buffer: l.buffer, transforms: l.transforms, program: program})
+		b.out.headers = append(b.out.headers, bufferMatcher{buffer: l.buffer, transforms: l.transforms, program: program})
 	default:
-		b.out.parts = append(b.out.parts, part{
+		b.out.parts = append(b.out.parts, bufferMatcher{
 			buffer:         l.buffer,
 			transforms:     l.transforms,
 			transformNames: l.transformNames,
@@ -103,16 +103,16 @@ func (b *builder) plan() (keyword string, err error) {
 			badKeyword = conflict
 			return
 		}
-		s.plans = append(s.plans, p)
+		s.schedules = append(s.schedules, p)
 	})
-	if len(s.plans) == 0 {
+	if len(s.schedules) == 0 {
 		return badKeyword, fmt.Errorf("%s is not there in the direction that the rule's flow or other buffers ask for",
 			badKeyword)
 	}
 	dirs, flows := dirSet(0), appSet(0)
-	for i := range s.plans {
-		dirs |= s.plans[i].dirs
-		flows |= appBit(s.plans[i].app)
+	for i := range s.schedules {
+		dirs |= s.schedules[i].dirs
+		flows |= appBit(s.schedules[i].app)
 	}
 	if !s.bothSidesOfTx {
 		s.dirs = dirs
@@ -126,17 +126,17 @@ func (b *builder) plan() (keyword string, err error) {
 }
 
 // planFor makes the plan for one protocol. badKeyword names the keyword that leaves no possible direction.
-func (b *builder) planFor(app flow.App) (p plan, badKeyword string) {
+func (b *builder) planFor(app flow.App) (p txSchedule, badKeyword string) {
 	s := b.out
-	p = plan{app: app, dirs: s.dirs}
+	p = txSchedule{app: app, dirs: s.dirs}
 	// require adds one keyword's directions and needed progress to the plan. It reports whether a direction remains.
-	require := func(name string, dirs dirSet, need [2]int) bool {
+	addRequirement := func(name string, dirs dirSet, need [2]int) bool {
 		if !s.bothSidesOfTx {
 			p.dirs &= dirs
 		}
 		for dir := range need {
 			if dirs.has(flow.Direction(dir)) {
-				p.need[dir] = max(p.need[dir], need[dir])
+				p.minProgress[dir] = max(p.minProgress[dir], need[dir])
 			}
 		}
 		if p.dirs == 0 {
@@ -146,30 +146,30 @@ func (b *builder) planFor(app flow.App) (p plan, badKeyword string) {
 	}
 	for i := range s.parts {
 		f := s.parts[i].buffer.byApp[app]
-		if !require(s.parts[i].buffer.name, dirSet(f.Dirs), f.Need) {
+		if !addRequirement(s.parts[i].buffer.name, dirSet(f.Dirs), f.Need) {
 			return p, badKeyword
 		}
 		p.grows = p.grows || f.Grows
 	}
 	for i := range s.txChecks {
 		t := s.txChecks[i].testFor(app)
-		if !require(s.txChecks[i].name, t.dirs, t.need) {
+		if !addRequirement(s.txChecks[i].name, t.dirs, t.minProgress) {
 			return p, badKeyword
 		}
-		if !t.late {
+		if !t.mayMatchLater {
 			continue
 		}
 		// A late test is one that may become true after its first evaluation, up to the progress until. The plan is
 		// retried as long as any such test is. An until of 0 means the end of the side.
 		switch {
-		case !p.late: // the plan's first late test
-			p.until = t.until
-		case p.until == 0 || t.until == 0:
-			p.until = 0
+		case !p.mayMatchLater: // the plan's first late test
+			p.lastProgress = t.lastProgress
+		case p.lastProgress == 0 || t.lastProgress == 0:
+			p.lastProgress = 0
 		default:
-			p.until = max(p.until, t.until)
+			p.lastProgress = max(p.lastProgress, t.lastProgress)
 		}
-		p.late = true
+		p.mayMatchLater = true
 	}
 	return p, ""
 }
@@ -202,13 +202,13 @@ func (b *builder) classify() (keyword string, err error) {
 	s.phase = phasePacket
 	// A rule with stream_size skips the pseudo packet at the end of a flow. Transaction rules are exempt, because they
 	// are also evaluated on the pseudo packet that completes a transaction.
-	s.realPacket = s.realPacket || b.hasStreamSize
+	s.needsRealPacket = s.needsRealPacket || b.hasStreamSize
 	inspectsBytes := s.payload != nil || len(s.headers) > 0
 	s.protocolDetectionOnly = b.hasAppProto && !inspectsBytes && b.isProtocolOnly()
 	if !inspectsBytes && !b.needsPerPacketCheck && b.isAddressOnly() {
 		// As in Suricata, rules with negated addresses are evaluated on every packet.
-		s.addressLike = s.src.Negated() || s.dst.Negated()
-		if !s.addressLike {
+		s.addressOnlyButNegated = s.src.Negated() || s.dst.Negated()
+		if !s.addressOnlyButNegated {
 			s.phase = phaseAddress
 			return "", nil
 		}
@@ -217,7 +217,7 @@ func (b *builder) classify() (keyword string, err error) {
 	// stream_size, depth or offset.
 	if s.protos&protoTCP != 0 && !s.wantsPacket && !s.wantsStream {
 		s.wantsStream = true
-		if b.hasStreamSize || s.anchored {
+		if b.hasStreamSize || s.hasDepthOrOffset {
 			s.wantsPacket = true
 		}
 	}
@@ -232,7 +232,7 @@ func (b *builder) isAddressOnly() bool {
 		return false
 	}
 	for _, o := range b.src.Options {
-		if k := b.c.keywords[o.Name]; !k.addressOK {
+		if k := b.c.keywords[o.Name]; !k.allowedInAddressOnly {
 			return false
 		}
 		if o.Name == "flowbits" && !isFlowbitsSet(o.Value) {
@@ -263,7 +263,7 @@ func (b *builder) isProtocolOnly() bool {
 				return false
 			}
 		default:
-			if !b.c.keywords[o.Name].addressOK {
+			if !b.c.keywords[o.Name].allowedInAddressOnly {
 				return false
 			}
 		}

@@ -29,11 +29,11 @@ func (w *Worker) rare() *rareState {
 // raisedNow reports a protocol detection event once per flow, on the packet on which it is first queried.
 func (w *Worker) raisedNow(e flow.AppEvent) bool {
 	seen := &w.rare().appEventSeenAt[bits.TrailingZeros8(uint8(e))&7]
-	now := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
+	packetCount := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
 	if *seen == 0 {
-		*seen = now
+		*seen = packetCount
 	}
-	return *seen == now
+	return *seen == packetCount
 }
 
 // A flow is an elephant if one direction carries this many bytes within this time.
@@ -44,24 +44,24 @@ const (
 
 // rateWindow measures how many bytes a direction carries within elephantTime.
 type rateWindow struct {
-	start time.Time
-	bytes uint64
+	start        time.Time
+	bytesAtStart uint64
 }
 
 // isElephant updates the rate of a direction and reports whether it has ever reached the elephant rate.
 func (w *Worker) isElephant(dir flow.Direction) bool {
 	r := w.rare()
-	have := w.flow.Count[dir].Bytes
-	x := &r.rates[dir]
-	if now := w.pkt.Time; now.Sub(x.start) > elephantTime {
-		x.start = now
-		x.bytes = have
+	totalBytes := w.flow.Count[dir].Bytes
+	window := &r.rates[dir]
+	if now := w.pkt.Time; now.Sub(window.start) > elephantTime {
+		window.start = now
+		window.bytesAtStart = totalBytes
 		if now.Sub(w.flow.First) <= elephantTime { // a young flow is measured from its start
-			x.start = w.flow.First
-			x.bytes = 0
+			window.start = w.flow.First
+			window.bytesAtStart = 0
 		}
 	}
-	r.elephant[dir] = r.elephant[dir] || have-x.bytes >= elephantBytes
+	r.elephant[dir] = r.elephant[dir] || totalBytes-window.bytesAtStart >= elephantBytes
 	return r.elephant[dir]
 }
 

@@ -101,8 +101,8 @@ type check func(w *Worker) bool
 // effect is a side effect that runs when a rule has matched.
 type effect func(w *Worker)
 
-// part holds a rule's byte keywords (content, pcre and so on) for one buffer.
-type part struct {
+// bufferMatcher holds a rule's byte keywords (content, pcre and so on) for one buffer.
+type bufferMatcher struct {
 	buffer         *buffer
 	transforms     []transform.Func
 	transformNames string // part of the buffer's identity
@@ -121,12 +121,12 @@ type txCheck struct {
 
 // appTest is the test of a txCheck for one protocol's transactions.
 type appTest struct {
-	app   flow.App
-	dirs  dirSet
-	need  [2]int
-	late  bool // may become true later, so it is evaluated again until the side is complete
-	until int  // with late: stop after an evaluation at this progress; 0 is the end
-	test  func(v *field.View) bool
+	app           flow.App
+	dirs          dirSet
+	minProgress   [2]int
+	mayMatchLater bool // may become true later, so it is evaluated again until the side is complete
+	lastProgress  int  // with late: stop after an evaluation at this progress; 0 is the end
+	test          func(v *field.View) bool
 }
 
 // testFor returns the test for a protocol.
@@ -139,14 +139,14 @@ func (c *txCheck) testFor(app flow.App) *appTest {
 	return nil
 }
 
-// plan specifies when a transaction rule is evaluated on the transactions of one protocol.
-type plan struct {
-	app   flow.App
-	dirs  dirSet
-	need  [2]int // progress that each side must reach before the rule can be evaluated
-	grows bool   // one of its buffers may still grow after that
-	late  bool   // a condition may become true later, so it is evaluated again until the side is complete
-	until int    // with late: stop after an evaluation at this progress; 0 is the end
+// txSchedule specifies when a transaction rule is evaluated on the transactions of one protocol.
+type txSchedule struct {
+	app           flow.App
+	dirs          dirSet
+	minProgress   [2]int // progress that each side must reach before the rule can be evaluated
+	grows         bool   // one of its buffers may still grow after that
+	mayMatchLater bool   // a condition may become true later, so it is evaluated again until the side is complete
+	lastProgress  int    // with late: stop after an evaluation at this progress; 0 is the end
 }
 
 // sig is one compiled rule.
@@ -165,39 +165,39 @@ type sig struct {
 
 	established, notEstablished bool
 	wantsPacket, wantsStream    bool
-	realPacket                  bool // cannot match the pseudo packet at the end of a flow
+	needsRealPacket             bool // cannot match the pseudo packet at the end of a flow
 	noFrag, onlyFrag            bool
 	onlyStream                  bool // never inspects single packets
 	matchesEmpty                bool // its payload keywords match an empty payload
-	addressLike                 bool // would be evaluated once per flow if it had no negated address
+	addressOnlyButNegated       bool // would be evaluated once per flow if it had no negated address
 	protocolDetectionOnly       bool // evaluated only on the packet that decides the protocol
 
 	checks              []check
 	payload             *inspect.Program // on packet or stream bytes
-	anchored            bool             // payload has depth or offset
+	hasDepthOrOffset    bool             // payload has depth or offset
 	usesAbsoluteOffsets bool             // some payload keyword counts from the start of the payload
 	dsizeMax            int              // the longest packet payload that dsize allows; 0: no bound
-	headers             []part           // packet header buffers
-	parts               []part           // transaction buffers
+	headers             []bufferMatcher  // packet header buffers
+	parts               []bufferMatcher  // transaction buffers
 	txChecks            []txCheck
-	plans               []plan // phaseTx: one for each protocol whose transactions it inspects
-	needsCompleteSide   bool   // tests for absence or for the end of a buffer
+	schedules           []txSchedule // phaseTx: one for each protocol whose transactions it inspects
+	needsCompleteSide   bool         // tests for absence or for the end of a buffer
 
-	dce        bool // reads numbers in the byte order of a DCE/RPC call
-	effects    []effect
-	txEffects  []func(v *field.View)
-	tags       []tagSpec
-	thresholds []track.Spec
-	filter     *track.Spec // detection_filter
-	rate       []rateFilter
-	suppress   []suppression
+	usesDCEByteOrder bool // reads numbers in the byte order of a DCE/RPC call
+	effects          []effect
+	txEffects        []func(v *field.View)
+	tags             []tagSpec
+	thresholds       []track.Spec
+	filter           *track.Spec // detection_filter
+	rate             []rateFilter
+	suppress         []suppression
 }
 
-// plan returns the rule's plan for transactions of a protocol, or nil if it does not inspect them.
-func (s *sig) plan(app flow.App) *plan {
-	for i := range s.plans {
-		if s.plans[i].app == app {
-			return &s.plans[i]
+// scheduleFor returns the rule's plan for transactions of a protocol, or nil if it does not inspect them.
+func (s *sig) scheduleFor(app flow.App) *txSchedule {
+	for i := range s.schedules {
+		if s.schedules[i].app == app {
+			return &s.schedules[i]
 		}
 	}
 	return nil

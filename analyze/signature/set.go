@@ -82,8 +82,8 @@ type growingBuffer struct {
 
 // patternlessRule is a rule without a prefilter pattern, with the progress from which it can be evaluated.
 type patternlessRule struct {
-	num  uint32
-	need int
+	num            uint32
+	neededProgress int
 }
 
 func (g *txGroup) addGrowing(prefilter bufferPrefilter) {
@@ -98,7 +98,7 @@ func (g *txGroup) addGrowing(prefilter bufferPrefilter) {
 
 // group holds the rules and prefilters for the packets of one kind and direction.
 type group struct {
-	address       []uint32 // evaluated once per flow
+	addressRules  []uint32 // evaluated once per flow
 	patternless   ruleList // evaluated on every packet
 	packet        *slot    // payload of single packets
 	unstreamed    *slot    // payload of packets that are in no stream, for rules that prefer streams
@@ -109,16 +109,16 @@ type group struct {
 
 // Set is a compiled rule set, immutable and safe for concurrent use.
 type Set struct {
-	sigs   []*sig
-	loaded int
-	groups [kindCount][2]group
-	txs    [appsMax][2]txGroup
-	tables tables // of payload patterns, built lazily for each class of traffic
-	frames bool   // some rule inspects raw records
+	sigs         []*sig
+	ruleCount    int
+	groups       [kindCount][2]group
+	txs          [appsMax][2]txGroup
+	tables       tables // of payload patterns, built lazily for each class of traffic
+	needsRecords bool   // some rule inspects raw records
 }
 
 // Len is the number of rules; a <> rule counts once.
-func (s *Set) Len() int { return s.loaded }
+func (s *Set) Len() int { return s.ruleCount }
 
 // Rules calls visit for each rule, in evaluation order.
 func (s *Set) Rules(visit func(m *Meta)) {
@@ -134,7 +134,7 @@ type assembler struct {
 	set      *Set
 	slots    [kindCount][2][slotsPerGroup]slot // by packet kind and direction
 	patterns map[tableKey]*prefilter.Builder
-	parts    map[tableKey]part
+	parts    map[tableKey]bufferMatcher
 }
 
 type tableKey struct {
@@ -146,16 +146,16 @@ type tableKey struct {
 
 func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
 	a := &assembler{
-		set:      &Set{sigs: sigs, loaded: loaded},
+		set:      &Set{sigs: sigs, ruleCount: loaded},
 		patterns: map[tableKey]*prefilter.Builder{},
-		parts:    map[tableKey]part{},
+		parts:    map[tableKey]bufferMatcher{},
 	}
 	for _, s := range sigs {
-		a.set.frames = a.set.frames || s.inspectsRecords()
+		a.set.needsRecords = a.set.needsRecords || s.inspectsRecords()
 		choice := c.prefilter[s]
 		switch {
 		case s.phase == phaseAddress:
-			a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.address = append(g.address, s.num) })
+			a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.addressRules = append(g.addressRules, s.num) })
 		// choice.part says where the rule's prefilter pattern is searched: in the payload, or in the transaction buffer
 		// with that index. Any other value means that the rule has no pattern.
 		case choice.part == onPayload:
@@ -244,9 +244,9 @@ func (a *assembler) addPayload(s *sig, pattern prefilterPattern) {
 
 // addTx registers the pattern of a rule in the prefilter of its buffer, for each protocol and the directions the buffer
 // has there.
-func (a *assembler) addTx(s *sig, p *part, pattern prefilterPattern) {
-	for i := range s.plans {
-		pl := &s.plans[i]
+func (a *assembler) addTx(s *sig, p *bufferMatcher, pattern prefilterPattern) {
+	for i := range s.schedules {
+		pl := &s.schedules[i]
 		f := p.buffer.byApp[pl.app]
 		for dir := range 2 {
 			d := flow.Direction(dir)
@@ -267,11 +267,11 @@ func (a *assembler) addTx(s *sig, p *part, pattern prefilterPattern) {
 }
 
 func (a *assembler) addPatternlessTx(s *sig) {
-	for i := range s.plans {
+	for i := range s.schedules {
 		for dir := range 2 {
-			if s.bothSidesOfTx || s.plans[i].dirs.has(flow.Direction(dir)) {
-				g := &a.set.txs[s.plans[i].app][dir]
-				g.patternless = append(g.patternless, patternlessRule{num: s.num, need: s.plans[i].need[dir]})
+			if s.bothSidesOfTx || s.schedules[i].dirs.has(flow.Direction(dir)) {
+				g := &a.set.txs[s.schedules[i].app][dir]
+				g.patternless = append(g.patternless, patternlessRule{num: s.num, neededProgress: s.schedules[i].minProgress[dir]})
 			}
 		}
 	}
@@ -321,7 +321,7 @@ func (a *assembler) finish() {
 			slices.SortFunc(g.fixed, func(x, y bufferPrefilter) int {
 				return cmp.Or(cmp.Compare(x.field.Need[dir], y.field.Need[dir]), cmp.Compare(x.name, y.name))
 			})
-			slices.SortStableFunc(g.patternless, func(x, y patternlessRule) int { return cmp.Compare(x.need, y.need) })
+			slices.SortStableFunc(g.patternless, func(x, y patternlessRule) int { return cmp.Compare(x.neededProgress, y.neededProgress) })
 		}
 	}
 }

@@ -244,7 +244,7 @@ func (w *Worker) tableFor(s *slot) *prefilter.Table {
 	}
 	recentKey := s.key(app, w.pkt.DstPort, w.pkt.SrcPort) | state | recentUsed
 	// Fibonacci hashing maps the key to a cache entry.
-	cached := &w.recent[recentKey*0x9E3779B97F4A7C15>>(64-recentBits)]
+	cached := &w.recentTables[recentKey*0x9E3779B97F4A7C15>>(64-recentBits)]
 	if cached.key != recentKey {
 		class := s.key(app, s.dst.class(w.pkt.DstPort), s.src.class(w.pkt.SrcPort)) | state
 		*cached = recentTable{key: recentKey, table: w.classTable(s, class)}
@@ -302,16 +302,16 @@ func (l *ruleList) add(s *sig) {
 
 // gatherList adds to the candidates the rules whose protocol and ports match the packet.
 func (w *Worker) gatherList(l *ruleList) {
-	w.gatherQuick(l.anyPort)
+	w.addCandidates(l.anyPort)
 	if l.withPort != nil && (l.dst.has(w.pkt.DstPort) || l.src.has(w.pkt.SrcPort)) {
-		w.gatherQuick(l.withPort)
+		w.addCandidates(l.withPort)
 	}
 }
 
-func (w *Worker) gatherQuick(nums []uint32) {
+func (w *Worker) addCandidates(nums []uint32) {
 	for _, num := range nums {
 		if w.passesQuickCheck(w.set.sigs[num]) {
-			w.found.Add(num)
+			w.packetCandidates.Add(num)
 		}
 	}
 }

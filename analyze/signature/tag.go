@@ -17,7 +17,7 @@ import (
 type TaggedPacket func(p *packet.Packet, f *flow.Flow, gid, sid uint32)
 
 // OnTagged sets the callback for packets that rules have tagged. Without one, tags have no effect.
-func (w *Worker) OnTagged(report TaggedPacket) { w.tagged = report }
+func (w *Worker) OnTagged(report TaggedPacket) { w.onTaggedPacket = report }
 
 // tagMetric is the unit that a tag counts.
 type tagMetric uint8
@@ -83,7 +83,7 @@ type hostTags struct {
 
 // startTags activates the tags of a rule that has alerted.
 func (w *Worker) startTags(s *sig) {
-	if w.tagged == nil {
+	if w.onTaggedPacket == nil {
 		return
 	}
 	for _, spec := range s.tags {
@@ -135,7 +135,7 @@ func (h *hostTags) add(addr netip.Addr, t activeTag) {
 
 // reportTagged reports the packet once for each tag that applies to it.
 func (w *Worker) reportTagged() {
-	if w.tagged == nil {
+	if w.onTaggedPacket == nil {
 		return
 	}
 	if w.flowState != nil && w.flowState.rare != nil {
@@ -168,7 +168,7 @@ func (w *Worker) applyTags(tags []activeTag) []activeTag {
 		t := tags[i]
 		applies, exhausted := t.consume(w.pkt)
 		if applies {
-			w.tagged(w.pkt, w.flow, t.gid, t.sid)
+			w.onTaggedPacket(w.pkt, w.flow, t.gid, t.sid)
 		}
 		if !exhausted {
 			kept = append(kept, t)

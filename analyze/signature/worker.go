@@ -72,29 +72,29 @@ type Worker struct {
 	dir       flow.Direction
 	flowState *flowState
 
-	found          prefilter.Hits
-	txFound        prefilter.Hits
-	scratch        inspect.Scratch
-	input          inspect.Buffer // of the program being tried
-	value          []byte         // built by buffer getters
-	transformed    [2][]byte      // results of transforms
-	chunks         []chunk        // of the current packet
-	bytes          []byte         // backing storage for chunks
-	views          []txView       // transactions that advanced on the current packet
-	other          field.View     // the other side of the current transaction
-	currentTxApp   appSet         // the protocol of that transaction, which differs from its flow's after an upgrade
-	matched        []match
-	currentTxState *txState
-	freeTxStates   []*txState                    // for reuse
-	tables         map[classKey]*prefilter.Table // local cache of the set's class tables
-	recent         [1 << recentBits]recentTable  // the most recently used of them, by ports
-	reportedAborts uint64                        // aborted searches that have been added to shared
-	tagged         TaggedPacket
-	costs          []Cost // by rule number of the set; nil unless Profile is on
-	gate           func() // waits for other workers, see Gate
+	packetCandidates prefilter.Hits
+	txCandidates     prefilter.Hits
+	scratch          inspect.Scratch
+	input            inspect.Buffer // of the program being tried
+	value            []byte         // built by buffer getters
+	transformed      [2][]byte      // results of transforms
+	chunks           []chunk        // of the current packet
+	bytes            []byte         // backing storage for chunks
+	views            []txView       // transactions that advanced on the current packet
+	otherSide        field.View     // the other side of the current transaction
+	currentTxApp     appSet         // the protocol of that transaction, which differs from its flow's after an upgrade
+	matched          []match
+	currentTxState   *txState
+	freeTxStates     []*txState                    // for reuse
+	tables           map[classKey]*prefilter.Table // local cache of the set's class tables
+	recentTables     [1 << recentBits]recentTable  // the most recently used of them, by ports
+	reportedAborts   uint64                        // aborted searches that have been added to shared
+	onTaggedPacket   TaggedPacket
+	costs            []Cost // by rule number of the set; nil unless Profile is on
+	gate             func() // waits for other workers, see Gate
 
-	pktvars   variables
-	pktvarsOf uint64 // the packet they belong to, by Stats.Packets
+	pktvars       variables
+	pktvarsPacket uint64 // the packet they belong to, by Stats.Packets
 }
 
 // chunk is a piece of stream that is kept until the packet is evaluated.
@@ -120,8 +120,8 @@ type flowState struct {
 	rare           *rareState  // nil for nearly all flows
 
 	// the flow's packet count, plus one, when the protocol of a direction was first seen as decided; 0 before
-	decided     [2]uint64
-	decidedNext [2]uint64 // the same for the following packet, if there is no stream
+	protocolDecidedAt   [2]uint64
+	packetAfterDecision [2]uint64 // the same for the following packet, if there is no stream
 }
 
 // NewWorker returns a worker that calls emit for each alert. emit takes ownership of the alert. shared must be the same
@@ -140,10 +140,10 @@ func (w *Worker) Swap(set *Set) {
 	if w.costs != nil {
 		w.costs = make([]Cost, len(set.sigs))
 	}
-	w.found = prefilter.Hits{Tried: w.found.Tried}
-	w.txFound = prefilter.Hits{Tried: w.txFound.Tried}
+	w.packetCandidates = prefilter.Hits{Tried: w.packetCandidates.Tried}
+	w.txCandidates = prefilter.Hits{Tried: w.txCandidates.Tried}
 	w.tables = map[classKey]*prefilter.Table{}
-	clear(w.recent[:])
+	clear(w.recentTables[:])
 	w.chunks = w.chunks[:0]
 	w.views = w.views[:0]
 	w.bytes = w.bytes[:0]
@@ -164,7 +164,7 @@ func (w *Worker) waitTurn() {
 // Stats returns the counters so far.
 func (w *Worker) Stats() Stats {
 	s := w.stats
-	s.Steps = s.Candidates + w.scratch.Spent + w.scratch.Regex.Spent + w.found.Tried + w.txFound.Tried
+	s.Steps = s.Candidates + w.scratch.Spent + w.scratch.Regex.Spent + w.packetCandidates.Tried + w.txCandidates.Tried
 	s.GivenUp = w.scratch.Regex.GivenUp
 	s.Exceeds = w.scratch.Exceeds
 	return s
@@ -227,7 +227,7 @@ func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		w.shared.aborted.Add(n - w.reportedAborts)
 		w.reportedAborts = n
 	}
-	if w.tagged != nil {
+	if w.onTaggedPacket != nil {
 		w.reportTagged()
 	}
 	w.chunks = w.chunks[:0]
