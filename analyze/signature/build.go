@@ -45,8 +45,8 @@ type builder struct {
 	out   *sig
 	lists []*stepList // lists[0] is the payload
 	cur   *stepList   // receives new keywords; added to lists at its first keyword
-	// sticky is set while a sticky buffer is in force. Relative keywords then stay in that buffer, regardless of
-	// earlier keywords.
+	// sticky is set while a sticky buffer is in force. A sticky buffer, such as http.uri, applies to all keywords that
+	// follow it. Relative keywords then stay in that buffer, regardless of earlier keywords.
 	sticky           bool
 	lastList         *stepList // the list of the last content or pcre
 	lastContent      *inspect.Content
@@ -79,6 +79,7 @@ func newBuilder(c *compiler, src *rule.Rule) *builder {
 
 // build compiles the rule, or returns the reason for rejecting it.
 func (b *builder) build() (*sig, *Refusal) {
+	// A rule whose requirements this engine does not meet is compiled into one that never matches.
 	if b.hasUnmetRequirement() {
 		return b.buildPlaceholder()
 	}
@@ -167,8 +168,9 @@ func (b *builder) refuseAt(pos rule.Pos, keyword, reason string) *Refusal {
 	return &Refusal{File: pos.File, Line: pos.Line, Column: pos.Column, SID: sid, Keyword: keyword, Reason: reason}
 }
 
-// directionalBuffer restricts a buffer to one direction, as in file.data:to_client, which => rules need. It returns nil
-// if the buffer does not exist in that direction.
+// directionalBuffer returns a copy of bf that is restricted to one direction, as in file.data:to_client. Rules that
+// match both the request and the response of a transaction (=>) need this. It returns nil if the buffer does not exist
+// in that direction.
 func (c *compiler) directionalBuffer(bf *buffer, side string) *buffer {
 	dirs := map[string]field.Dirs{"to_server": field.ToServer, "to_client": field.ToClient}[side]
 	if bf == nil || dirs == 0 {
@@ -193,7 +195,7 @@ func (c *compiler) directionalBuffer(bf *buffer, side string) *buffer {
 	return restricted
 }
 
-// setBuffer makes a sticky buffer current. A sticky buffer, such as http.uri, applies to all keywords that follow it.
+// setBuffer makes bf the current sticky buffer.
 func (b *builder) setBuffer(bf *buffer) {
 	b.sticky = true
 	b.inBase64Data = false

@@ -9,8 +9,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// buffer is a source of bytes for matching: a part of a transaction, which several protocols may have under the same
-// name, or a packet header.
+// buffer is a source of bytes that rules can match. It is either a packet header or a part of a protocol transaction,
+// such as http.uri. Several protocols may share a buffer of one name.
 type buffer struct {
 	name string
 	// header returns the bytes of a packet header. It is set only for packet buffers.
@@ -18,10 +18,10 @@ type buffer struct {
 
 	apps  appSet // protocols that have it
 	byApp [appsMax]*field.Buffer
-	// multiValued means that the buffer can have several values, and grows that it gains bytes over time. Each is true
-	// if it is true in any protocol.
+	// multiValued means that the buffer can have several values. grows means that it gains bytes over time. Each flag
+	// is set if it applies to any of the buffer's protocols.
 	multiValued, grows bool
-	frame              frameKind // for buffers of frames
+	frame              frameKind // set if the buffer holds a frame, a record marked by a parser
 }
 
 func appBit(a flow.App) appSet { return 1 << a }
@@ -35,24 +35,28 @@ func (s appSet) each(visit func(app flow.App)) {
 	}
 }
 
-// eventSet holds the events of one prefix of app-layer-event.
+// eventSet holds the parser anomalies that the rule keyword app-layer-event accepts after one protocol prefix.
 type eventSet struct {
 	apps  appSet
 	names map[string]string // from the name in rules to the parser's name
 }
 
-// catalog indexes the tables of package field by keyword. It is read-only after construction.
+// catalog indexes the rule keywords that package field defines for each protocol. A keyword is a buffer, a number, or a
+// test, which is any other condition. The catalog is read-only after construction.
 type catalog struct {
-	buffers  map[string]*buffer
-	numbers  map[string]map[flow.App]*field.Number
-	tests    map[string]map[flow.App]*field.Test
-	frames   map[frameKind]*buffer
-	events   map[string]*eventSet
-	parsed   appSet // protocols whose transactions capture yields
-	files    appSet // protocols that carry files
+	buffers map[string]*buffer
+	numbers map[string]map[flow.App]*field.Number
+	tests   map[string]map[flow.App]*field.Test
+	frames  map[frameKind]*buffer
+	events  map[string]*eventSet
+	parsed  appSet // protocols that have a parser, and so have transactions
+	files   appSet // protocols that carry files
+	// fileDirs holds the directions in which each protocol carries files.
 	fileDirs [appsMax]field.Dirs
-	stages   [appsMax]field.Stages
-	// silent holds, for each protocol, a function that reports whether a side of a transaction was never sent.
+	// stages holds the points within each protocol's requests and responses to which a rule can be hooked.
+	stages [appsMax]field.Stages
+	// silent holds, for each protocol, a function that reports whether one side of a transaction, the request or the
+	// response, was never sent.
 	silent [appsMax]func(v *field.View) bool
 }
 
@@ -113,8 +117,8 @@ func addKeyword[T any](m map[string]map[flow.App]*T, name string, app flow.App, 
 	m[name][app] = k
 }
 
-// addBuffer merges a protocol's buffer into the buffer of the same name. All spellings share one buffer, so that
-// keywords on either spelling are combined.
+// addBuffer merges a protocol's buffer f into the shared buffer with the given name. A buffer can have several alias
+// names (f.Names). All of them map to one buffer, so that a rule's conditions are combined whichever alias they use.
 func addBuffer(m map[string]*buffer, name string, app flow.App, f *field.Buffer) {
 	b := m[name]
 	if b == nil {
@@ -148,6 +152,7 @@ func (c *catalog) addEvents(prefix string, p *field.Protocol) {
 	for _, name := range p.Events {
 		set.names[name] = name
 	}
+	// EventNames maps aliases to the parser's names.
 	for alias, name := range p.EventNames {
 		if slices.Contains(p.Events, name) {
 			set.names[alias] = name
@@ -168,8 +173,8 @@ func (c *catalog) hasKeyword(name string) bool {
 	return c.buffers[name] != nil || c.numbers[name] != nil || c.tests[name] != nil
 }
 
-// withCarrierFlows returns the flow protocols in which transactions of apps may occur. It adds DNS over HTTP/2 for DNS
-// and for HTTP/2.
+// withCarrierFlows returns the protocols of the flows in which transactions of apps may occur. These are apps
+// themselves, plus DNS over HTTP/2 if apps includes DNS or HTTP/2, because such a flow carries transactions of both.
 func withCarrierFlows(apps appSet) appSet {
 	if apps&(appBit(flow.AppDNS)|appBit(flow.AppHTTP2)) != 0 {
 		apps |= appBit(flow.AppDoH2)
@@ -177,7 +182,9 @@ func withCarrierFlows(apps appSet) appSet {
 	return apps
 }
 
-// appsForName returns the transaction protocols and the flow protocols that a protocol name in a rule covers.
+// appsForName expands the protocol that a rule names. It returns the protocols of the transactions that the rule
+// inspects, and the protocols of the flows in which those can occur. For example, a rule for DCE/RPC also applies to
+// SMB, which can carry it.
 func appsForName(app flow.App) (transactions, flows appSet) {
 	bit := appBit(app)
 	switch app {
@@ -245,7 +252,8 @@ var legacyModifiers = map[string]string{
 	"http_stat_msg":    "http.stat_msg",
 }
 
-// pcreBuffers maps the flags after an expression to the buffers that they select. It is read-only.
+// pcreBuffers maps the flags that follow the regular expression of a pcre keyword to the buffers that they select. It
+// is read-only.
 var pcreBuffers = map[byte]string{
 	'U': "http.uri",
 	'I': "http.uri.raw",

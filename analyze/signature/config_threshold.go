@@ -75,7 +75,7 @@ func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 			case line.rate != nil:
 				s.rate = append(s.rate, *line.rate)
 			case line.sid == 0 && (len(s.thresholds) > 0 || s.filter != nil):
-				// A line for all rules does not override a rule's own threshold.
+				// A line for all rules does not override a rule's own threshold or detection_filter.
 			default:
 				s.thresholds = []track.Spec{*line.threshold}
 			}
@@ -84,8 +84,8 @@ func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 	return refusals
 }
 
-// joinedLines splits text into lines. A line that is continued with a backslash is joined at the index of its first
-// line.
+// joinedLines splits text into lines, and joins a line that ends in a backslash with the next one. Each continuation
+// line is replaced by "", so that the indexes still give the line numbers.
 func joinedLines(text string) []string {
 	lines := strings.Split(text, "\n")
 	for i := len(lines) - 2; i >= 0; i-- {
@@ -168,6 +168,8 @@ func (c *compiler) parseConfigLine(text string) (configLine, error) {
 	return c.finishLine(line, command, thresholdWords, suppress, rate)
 }
 
+// finishLine validates the parsed options against the line's command, and stores the result in line. thresholdWords
+// holds the options that parseConfigLine did not recognize, such as count and seconds.
 func (c *compiler) finishLine(
 	line configLine, command string, thresholdWords []string, suppress suppression, rate rateFilter,
 ) (configLine, error) {
@@ -187,7 +189,7 @@ func (c *compiler) finishLine(
 		}
 		line.suppress = &suppress
 	case "threshold", "event_filter":
-		// A threshold needs a type; a rate_filter has none.
+		// The second argument says whether a type option is required. A threshold needs one; a rate_filter has none.
 		spec, err := parseThreshold(thresholdWords, true)
 		if err != nil {
 			return line, err

@@ -6,15 +6,16 @@ import (
 	"fengsui/capture/flow"
 )
 
-// Detector is a set together with the state that its workers share, ready for an engine.
+// Detector is the engine.Detector for signatures. It combines a set of compiled rules with the state that all workers
+// share.
 type Detector struct {
 	set    *Set
 	shared *Shared
 	frames map[flow.App][]string
 }
 
-// NewDetector combines a set with per-host state. Pass the same shared to the detector that replaces this one, so that
-// thresholds and bits survive.
+// NewDetector combines a rule set with shared, the state that rules keep for each host. When the rules are reloaded,
+// pass the same shared to the new detector, so that threshold counts and host bits are preserved.
 func NewDetector(set *Set, shared *Shared) *Detector {
 	return &Detector{set: set, shared: shared, frames: set.wantedFrames()}
 }
@@ -25,7 +26,8 @@ func (d *Detector) Name() string { return alert.Signature }
 // Set returns the compiled rules.
 func (d *Detector) Set() *Set { return d.set }
 
-// Frames returns the names of the protocol's frames that rules inspect.
+// Frames returns the names of the frames of app that rules inspect. A frame is a named part of a protocol's data, such
+// as a record or its header.
 func (d *Detector) Frames(app flow.App) []string { return d.frames[app] }
 
 // NewInspector implements engine.Detector.

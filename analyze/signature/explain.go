@@ -21,7 +21,7 @@ type Explanation struct {
 	Meta    Meta
 	Packets uint64 // seen
 	TxRule  bool   // the rule inspects transactions
-	Looked  uint64 // transaction sides of its protocols that were seen
+	Looked  uint64 // number of requests and responses seen in the rule's protocols
 	Matches uint64 // times the whole rule matched
 	Alerts  uint64 // matches that became alerts
 	// Misfits lists the reasons why the rule's header did not match, the most frequent first.
@@ -36,8 +36,8 @@ type Misfit struct {
 	Packets uint64
 }
 
-// Attempt is one evaluation of the rule: on the packets of one flow and direction, or on one side of a transaction. The
-// packet that got furthest represents the others.
+// Attempt summarizes the evaluations of the rule on the packets of one flow and direction, or on one side (request or
+// response) of a transaction. It shows the packet that satisfied the most conditions.
 type Attempt struct {
 	Packet      uint64 // its position in the capture, 0 at the end of a flow
 	At          time.Time
@@ -52,15 +52,15 @@ type Attempt struct {
 	stepsPassed int
 }
 
-// ExplainStep is one condition of the rule and its result.
+// ExplainStep is one condition of the rule and its result. Held reports whether the condition was true.
 type ExplainStep struct {
 	What   string // the keyword as written, "header", …
 	Buffer string // the buffer that it inspects; "" for other conditions
 	Held   bool
 	Detail string // where it was found, or why it did not hold
-	Data   []byte // excerpt of the buffer around the position; nil if there is none to show
+	Data   []byte // excerpt of the buffer around the place where the keyword matched or failed; nil if there is none to show
 	Offset int    // the position of Data in the buffer
-	Mark   [2]int // the range of the position in Data; empty if there is none
+	Mark   [2]int // start and end of that place within Data; empty if there is none
 }
 
 // Limits of an explanation.
@@ -86,6 +86,8 @@ type Explainer struct {
 	raised  bool // the match became an alert
 }
 
+// explainChunk is a copy of reassembled stream data for the current packet. Its first seenBytes bytes were already part
+// of an earlier chunk.
 type explainChunk struct {
 	data      []byte
 	seenBytes int
@@ -104,11 +106,12 @@ type attemptKey struct {
 // rejected.
 func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, error) {
 	collector := &describer{sid: strconv.FormatUint(uint64(sid), 10), found: map[*sig]*ruleDescription{}}
+	// During compilation, collect a description of each rule with this SID.
 	opt.watch = collector.recordOption
 	set, refusals := Compile(sources, opt)
 	e := &Explainer{misfitCounts: map[string]uint64{}, attempts: map[attemptKey]*Attempt{}}
 	var d *ruleDescription
-	for _, s := range set.sigs { // the rule may come before or after its mirror
+	for _, s := range set.sigs { // a bidirectional (<>) rule is compiled to two rules, and only one of them may have the description
 		if s.GID == gid && s.SID == sid && collector.found[s] != nil {
 			d = collector.found[s]
 		}
@@ -178,9 +181,9 @@ func (e *Explainer) FlowEnd(f *flow.Flow) {
 	e.worker.FlowEnd(f)
 }
 
-// Packet implements capture's pipeline.Inspector. It traces the rule on the state before this packet, and then
-// evaluates all rules. If only a state condition (flowbits, …) failed, it traces the rule again, because another rule
-// may have set the state on this packet.
+// Packet implements capture's pipeline.Inspector. It first traces the selected rule, and then lets the worker evaluate
+// all rules on the packet. Another rule may set state, such as a flowbit, during that evaluation. If the trace failed
+// only on such state, the selected rule is therefore traced again.
 func (e *Explainer) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if !p.Pseudo {
 		e.out.Packets++
@@ -203,6 +206,7 @@ func (e *Explainer) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 
 // recordAttempt stores an attempt. If there is one for the same flow or transaction, it keeps the better of the two.
 func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, dir flow.Direction) {
+	// A packet that does not match the rule's header is only counted.
 	if t.headerMismatch != "" {
 		e.misfitCounts[t.headerMismatch]++
 		return

@@ -31,12 +31,14 @@ func (t *ruleTrace) failedStep() *ExplainStep {
 	return nil
 }
 
-// mayHaveMatched reports whether nothing failed, or only a state condition, for which the engine's own verdict counts.
+// mayHaveMatched reports whether no step failed, or only a condition on stored state such as flowbits. Other rules may
+// change that state, so for such a condition the engine's own verdict decides.
 func (t *ruleTrace) mayHaveMatched() bool {
 	return t.headerMismatch == "" && (t.failedStep() == nil || t.failedOnState)
 }
 
-// heldCount returns the number of steps that held, which ranks attempts.
+// heldCount returns the number of steps whose condition held. It is used to rank traces by how close they came to a
+// match.
 func (t *ruleTrace) heldCount() int {
 	n := 0
 	for _, s := range t.steps {
@@ -57,7 +59,8 @@ func (t *ruleTrace) addCondition(condition string, held bool, detail string) boo
 	return held
 }
 
-// trace tries the traced rule and its mirror on the packet, with its stream chunks and transactions.
+// trace tries the traced rule on the packet, its stream chunks and its transactions. A bidirectional (<>) rule has two
+// targets, the second with source and destination swapped, and both are tried.
 func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []*ruleTrace {
 	w := e.worker
 	w.pkt = p
@@ -75,6 +78,9 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 	var out []*ruleTrace
 	for _, target := range e.targets {
 		s := target.sig
+		// A rule's phase says when it is evaluated: once per flow and direction (phaseAddress), on each packet
+		// (phasePacket), or on transactions (phaseTx). A pseudo packet is the one that the engine generates at the end
+		// of a flow.
 		if s.phase != phaseTx {
 			if s.phase == phaseAddress && p.Pseudo {
 				continue
@@ -120,6 +126,8 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 		tx:     fmt.Sprintf("transaction %d (%s)", v.Tx.ID(), v.Tx.Protocol()),
 		txID:   v.Tx.ID(),
 	}
+	// A frame is evaluated like a transaction with a single buffer, under the pseudo-protocol appFrames. Skip the frame
+	// unless the rule inspects frames of this kind.
 	if frame, ok := v.Tx.(*proto.Frame); ok {
 		if s.scheduleFor(appFrames) == nil || s.parts[0].buffer.frame != (frameKind{app: app, name: frame.Name}) {
 			return nil
@@ -128,6 +136,7 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 		t.tx = "frame " + frame.Protocol() + "." + frame.Name
 	}
 	v.app = app
+	// The plan says in which directions, and from which parser progress on, the rule is evaluated for this protocol.
 	plan := s.scheduleFor(app)
 	if plan == nil {
 		t.headerMismatch = "the transaction is " + v.Tx.Protocol() + ", the rule looks at others"
@@ -146,6 +155,7 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 	}
 	w.scratch.StartRule()
 	if s.payload != nil {
+		// The flow's state records the rules whose payload keywords have already matched in this direction.
 		if w.flowState != nil && slices.Contains(w.flowState.payloadMatched[v.Dir], s.num) {
 			t.addCondition("payload", true, "")
 		} else if !e.tracePayload(t) {
@@ -340,9 +350,10 @@ func (e *Explainer) tracePayload(t *ruleTrace) bool {
 			labels = append(labels, "stream")
 		}
 	}
-	// Unless the rule asks for packets, a TCP payload is left to the stream if it is part of one, or if the rule
-	// inspects transactions. A rule that matches empty input is also tried on an empty packet that delivered stream
-	// chunks.
+	// Decide whether the packet's own payload is inspected too. A TCP payload is normally left to stream inspection if
+	// it is part of a stream, or if the rule inspects transactions. A rule can override that by asking for packets.
+	//
+	// A rule that matches empty input is also tried on an empty packet that delivered stream chunks.
 	leftToStream := w.pkt.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())
 	inspectsPacket := !s.onlyStream && (s.wantsPacket || !leftToStream)
 	triesPayload := inspectsPacket && len(w.payload()) > 0
@@ -396,6 +407,7 @@ func (e *Explainer) tracePart(
 		t.steps = append(t.steps, ExplainStep{What: "buffer", Buffer: label, Detail: detail})
 		return false
 	}
+	// The rule requires the buffer to be absent. With orElse, a buffer that is present may match the keywords instead.
 	if p.absent && !p.orElse {
 		t.steps = append(t.steps, excerpt(ExplainStep{What: "absent", Buffer: label, Detail: "the buffer is there"},
 			values[0], inspect.Span{From: -1}))

@@ -7,30 +7,31 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// tracedRule is a rule of the set with its description. A <> rule has two, the second with source and destination
-// swapped.
+// tracedRule is a compiled rule whose evaluation is being explained, with its description. A bidirectional (<>) rule
+// yields two tracedRules; the second has source and destination swapped.
 type tracedRule struct {
 	sig *sig
 	*ruleDescription
 }
 
-// ruleDescription holds the text of the option from which each part of a rule was compiled.
+// ruleDescription maps each part of a compiled rule to the text of the rule option that produced it.
 type ruleDescription struct {
 	src      *rule.Rule
 	checks   []string // by index of sig.checks
-	txChecks []string // by index of sig.txs
+	txChecks []string // by index of sig.txChecks
 	steps    map[inspect.Step]string
 	limits   string // threshold, detection_filter and suppressions, as written
 }
 
-// describer collects the description of one rule while a set is compiled. It may also see an older revision of the
-// rule.
+// describer collects the description of the rule with the given sid while a rule set is compiled. The set may hold
+// several revisions of that rule, so found has a description for each compiled rule.
 type describer struct {
 	sid   string
 	found map[*sig]*ruleDescription
 }
 
-// recordOption is called for each option of each rule.
+// recordOption is called for each option of each rule, after b has compiled the option. It ignores rules with another
+// sid. b.src is the parsed rule, and b.out is the rule being compiled.
 func (de *describer) recordOption(b *builder, o rule.Option) {
 	d := de.found[b.out]
 	if d == nil {
@@ -55,7 +56,8 @@ var contentModifiers = map[string]bool{
 	"rawbytes":   true,
 }
 
-// recordOption records the option's text for the parts that it added to the rule.
+// recordOption records the option's text for the parts that the option added to the rule. Those are the parts that have
+// no text yet.
 func (d *ruleDescription) recordOption(b *builder, o rule.Option) {
 	text := optionText(o)
 	for len(d.checks) < len(b.out.checks) {

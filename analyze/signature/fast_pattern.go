@@ -11,11 +11,13 @@ import (
 // tried whenever its header matches.
 type prefilterPattern struct {
 	pattern  []byte
-	part     int // index in sig.parts, or onPayload or onNothing
+	part     int // index in sig.parts, the rule's conditions on each buffer; or onPayload or onNothing
 	from, to int // the pattern occurs within this range of its buffer; to 0: anywhere
 }
 
 const (
+	// These values of prefilterPattern.part mean that the pattern is in the packet or stream payload, or that the rule
+	// has no pattern.
 	onPayload = -1
 	onNothing = -2
 )
@@ -24,8 +26,9 @@ const (
 // which is always lower.
 const fastPatternScore = 1 << 16
 
-// choosePattern picks the content marked fast_pattern if it is usable, or else the longest. For a rule with both
-// payload and transaction keywords it picks from the payload, where the pattern is seen first.
+// choosePattern picks the prefilter pattern of the rule being built, b.out. It takes the content marked fast_pattern if
+// that is usable, or else the longest content. For a rule with both payload and transaction keywords it picks from the
+// payload, where the pattern is seen first.
 func (b *builder) choosePattern() prefilterPattern {
 	best := prefilterPattern{part: onNothing}
 	bestScore := 0
@@ -40,8 +43,8 @@ func (b *builder) choosePattern() prefilterPattern {
 			pattern = pattern[b.fastPatternRange[0]:b.fastPatternRange[1]]
 			score = fastPatternScore
 		}
-		// A body is long, and most rules on it have a more selective buffer. Prefer other buffers unless fast_pattern
-		// is set.
+		// A buffer that grows over time, such as a body, is long, and most rules on it also match a more selective
+		// buffer. Halve its score so that the other buffers are preferred, unless fast_pattern is set.
 		if part >= 0 && b.out.parts[part].buffer.grows && score < fastPatternScore {
 			score /= 2
 		}
@@ -58,6 +61,7 @@ func (b *builder) choosePattern() prefilterPattern {
 			}
 		}
 		if best.part == onPayload {
+			// Restrict the pattern's range only if the payload keywords are anchored by depth or offset.
 			if from, to, ok := b.out.payload.Bounds(chosen); ok && b.out.hasDepthOrOffset {
 				best.from = from
 				best.to = to
@@ -67,7 +71,7 @@ func (b *builder) choosePattern() prefilterPattern {
 	}
 	for i := range b.out.parts {
 		if b.out.parts[i].absent {
-			continue // may match without any of its contents
+			continue // this part also matches a missing buffer, so its contents need not occur
 		}
 		for _, step := range b.out.parts[i].program.Steps() {
 			if c, ok := step.(*inspect.Content); ok {

@@ -15,7 +15,8 @@ import (
 )
 
 // recordMatch records a match and immediately applies the rule's effects on flows and hosts, so that later rules see
-// them.
+// them. wholeFlow is true if the rule's action applies to the whole flow, as after a match on a stream or a
+// transaction.
 func (w *Worker) recordMatch(s *sig, tx proto.Transaction, wholeFlow bool) {
 	w.stats.Matches++
 	w.matched = append(w.matched, match{sig: s, tx: tx, wholeFlow: wholeFlow})
@@ -25,7 +26,7 @@ func (w *Worker) recordMatch(s *sig, tx proto.Transaction, wholeFlow bool) {
 }
 
 // emitAlerts turns the packet's matches into alerts, in rule order and with thresholds applied. Pass rules come first
-// in that order, and one that matched discards the remaining matches. At most alertsPerPacketMax alerts are raised.
+// in that order, and a matching pass rule discards the remaining matches. At most alertsPerPacketMax alerts are raised.
 func (w *Worker) emitAlerts() {
 	slices.SortStableFunc(w.matched, func(a, b match) int { return cmp.Compare(a.sig.num, b.sig.num) })
 	alertsBefore := w.stats.Alerts
@@ -43,14 +44,16 @@ func (w *Worker) emitAlerts() {
 		}
 		switch {
 		case silent || m.sig.NoAlert:
-			// These matches do not count toward the limit. They are easy to provoke, and would hide later alerts.
+			// Silent matches do not count toward the limit of alerts. An attacker can easily provoke them, and could
+			// otherwise use them to hide later alerts.
 		case w.stats.Alerts-alertsBefore >= alertsPerPacketMax:
 			w.stats.Overflow++
 		default:
 			w.emitAlert(m, action)
 		}
-		// As in Suricata, a drop ends detection for the flow: for a rule, if it matched on a stream or transaction, and
-		// for a rate filter always.
+		// As in Suricata, a drop or reject can end detection for the flow. A rule's own action does so only if the rule
+		// matched on a stream or a transaction. An action that a rate filter has set always does. Setting pass stops
+		// the inspection.
 		if w.flow != nil && (action == Drop || action == Reject) {
 			setByRateFilter := action != m.sig.Action
 			if m.wholeFlow || setByRateFilter {
@@ -62,7 +65,8 @@ func (w *Worker) emitAlerts() {
 	w.matched = w.matched[:0]
 }
 
-// applyLimits applies thresholds, filters and suppressions. A rate filter may change the action.
+// applyLimits applies a rule's suppressions, detection filter, thresholds and rate filters to a match. silent is true
+// if the match must raise no alert. action is the rule's action, unless a rate filter has changed it.
 func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	action = s.Action
 	now := w.pkt.Time
@@ -81,11 +85,14 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 		if w.isAlreadySilenced(s, flowID) {
 			return Alert, true
 		}
+		// The counters are shared by all workers. Wait until the others have evaluated all earlier packets, so that
+		// matches are counted in packet order.
 		w.waitTurn()
 	}
 	if s.filter != nil {
 		// The third argument separates a rule's counters: 0 is its detection_filter, and thresholds count from 1.
 		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, src, dst, flowID)
+		// Pass counts the match, and reports whether it may alert.
 		if !w.shared.thresholds.Pass(s.filter, key, now) {
 			return Alert, true
 		}
@@ -107,8 +114,9 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	return action, silent
 }
 
-// isAlreadySilenced reports whether a rule is silent regardless of what other workers have yet to count. Most matches
-// of a rule with a limit occur after the limit is reached, and need not wait for the other workers.
+// isAlreadySilenced reports whether a match is certain to be silent, regardless of the matches that other workers have
+// yet to count. It is an optimization: most matches of a rule with a limit occur after the limit is reached, and these
+// need not wait for the other workers. It handles only alert rules with exactly one threshold and no rate filter.
 func (w *Worker) isAlreadySilenced(s *sig, flowID uint64) bool {
 	if s.Action != Alert || len(s.rate) > 0 || len(s.thresholds) != 1 {
 		return false
@@ -188,6 +196,7 @@ func protoName(p *packet.Packet) string {
 // fillRoles sets the roles of an alert's endpoints and its outcome, from the rule and the flow.
 func (w *Worker) fillRoles(a *alert.Alert, m *match) {
 	a.Target = alert.ParseSide(m.sig.Target)
+	// Home and Target are taken from the rule, and Client from the direction of the flow.
 	a.Home = m.sig.Home
 	a.Outcome = alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
 	if w.flow != nil {

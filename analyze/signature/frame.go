@@ -11,8 +11,9 @@ import (
 	"fengsui/capture/proto"
 )
 
-// appFrames is a pseudo-protocol under which the per-protocol tables hold the frames of all protocols. A frame is
-// evaluated like a transaction with a single buffer.
+// appFrames is a pseudo-protocol for frames. A frame is a named part of a protocol's raw data, such as a record or its
+// header, which a rule selects with the frame keyword. Frames are evaluated like transactions with a single buffer. The
+// tables that are indexed by protocol hold the frames of all protocols under appFrames.
 const appFrames flow.App = appsMax - 1
 
 // frameKind identifies a frame type of one protocol.
@@ -21,7 +22,9 @@ type frameKind struct {
 	name string
 }
 
-// frameBuffer makes the buffer that frames of one kind fill.
+// frameBuffer returns the buffer through which rules match the data of one kind of frame. The buffer grows, because a
+// frame is already inspected while its bytes arrive. Record marks it as a frame, which is extracted from flows only if
+// a rule uses it.
 func frameBuffer(kind frameKind) *buffer {
 	b := &buffer{
 		name:  "frame:" + kind.app.String() + "." + kind.name,
@@ -41,14 +44,16 @@ func frameBuffer(kind frameKind) *buffer {
 	return b
 }
 
-// optFrame reads frame:[protocol.]name, which selects a raw record of the protocol as the buffer.
+// optFrame parses the rule option frame:[protocol.]name, which makes the following keywords match against that frame.
 func optFrame(b *builder, o rule.Option) error {
 	name := strings.TrimSpace(o.Value)
 	ruleProto, _, _ := strings.Cut(b.src.Proto.Text, ":")
+	// Try the name with the protocol of the rule's header first, and then as a name that includes its protocol.
 	for _, full := range []string{ruleProto + "." + name, name} {
 		protocol, short, _ := strings.Cut(full, ".")
 		app, _ := parseApp(protocol)
 		flows := appBit(app)
+		// DNS over HTTP/2 has the frames of HTTP/2, so these frames occur in flows of both protocols.
 		if app == flow.AppDoH2 || app == flow.AppHTTP2 {
 			app = flow.AppHTTP2
 			flows = withCarrierFlows(flows)
@@ -57,6 +62,8 @@ func optFrame(b *builder, o rule.Option) error {
 		if bf == nil {
 			continue
 		}
+		// b.out is the rule being built. If it is already limited to some protocols, the frame must occur in one of
+		// them.
 		if b.out.apps != 0 {
 			flows &= b.out.apps
 			if flows == 0 {
@@ -70,7 +77,8 @@ func optFrame(b *builder, o rule.Option) error {
 	return errorAt(0, "frame %q is not known", name)
 }
 
-// planFrame plans a rule that inspects a frame.
+// planFrame sets the plan of a rule that inspects a frame. A plan says for which protocol and directions the rule is
+// evaluated.
 func (b *builder) planFrame() error {
 	s := b.out
 	// A part holds the rule's keywords for one buffer. All parts must inspect the same frame, and none may test
@@ -101,5 +109,6 @@ func (s *Set) wantedFrames() map[flow.App][]string {
 	return wanted
 }
 
-// Frames is Detector.Frames for a worker that runs without an engine.
+// Frames returns the names of the protocol's frames that the worker's rules inspect. It serves in place of
+// Detector.Frames when the worker runs without an engine.
 func (w *Worker) Frames(app flow.App) []string { return w.set.wantedFrames()[app] }

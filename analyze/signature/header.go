@@ -37,6 +37,7 @@ func (b *builder) header() *Refusal {
 	default:
 		return b.refuseAt(src.Action.Pos, src.Action.Text, "action is not alert, pass, drop, reject or config")
 	}
+	// A hook, as in http1:request_headers, names the stage of a transaction at which the rule is evaluated.
 	name, hookName, hasHook := strings.Cut(src.Proto.Text, ":")
 	if reason := b.protocol(name); reason != "" {
 		return b.refuseAt(src.Proto.Pos, src.Proto.Text, reason)
@@ -117,6 +118,8 @@ func (b *builder) protocol(name string) string {
 		if !ok {
 			return "protocol is not known"
 		}
+		// txApps holds the protocols whose transactions the rule may inspect, and apps the protocols of the flows that
+		// it accepts.
 		b.txApps, s.apps = appsForName(app)
 		if b.c.recognised&s.apps == 0 {
 			return "protocol is not recognised in this build"
@@ -158,6 +161,7 @@ func recognisedApps() appSet {
 	if set.has(flow.AppHTTP2) {
 		set |= appBit(flow.AppDoH2) // HTTP/2 that carries DNS
 	}
+	// Add the protocols for which the parsers produce transactions.
 	set |= fieldCatalog.parsed
 	return set
 }
@@ -183,7 +187,8 @@ func homeSide(src, dst string) alert.Side {
 	return alert.SideUnknown
 }
 
-// homeScore returns 1 for the home network and its servers, -1 for the outside, and 0 for any other list.
+// homeScore returns 1 if an address list names the home network or its servers, -1 if it names the outside, and 0
+// otherwise. $AIM_SERVERS is not part of the home network, because it defaults to $EXTERNAL_NET.
 func homeScore(list string) int {
 	for item := range strings.FieldsFuncSeq(list, func(r rune) bool {
 		return r == '[' || r == ']' || r == ',' || r == ' '

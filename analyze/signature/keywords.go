@@ -15,7 +15,8 @@ const (
 type keyword struct {
 	value valueRule
 	parse func(b *builder, o rule.Option) error
-	// allowedInAddressOnly means that the keyword is allowed in a rule that is evaluated once per flow.
+	// allowedInAddressOnly means that a rule with this keyword can still be an address-only rule. Such a rule tests
+	// only the endpoints, and so is evaluated once per flow instead of on every packet.
 	allowedInAddressOnly bool
 }
 

@@ -9,8 +9,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// evaluate finds the rules that match the packet, in Suricata's order: address rules once per flow, then packet and
-// stream rules, then transaction rules.
+// evaluate finds the rules that match the packet, in Suricata's order. Address rules, which test only addresses, come
+// first and run once per flow and direction. Packet and stream rules follow, and then transaction rules.
 func (w *Worker) evaluate() {
 	g := &w.set.groups[kindOf(w.pkt)][w.dir]
 	if len(g.addressRules) > 0 && !w.pkt.Pseudo && (w.flow == nil || w.isFirstInDirection()) {
@@ -44,13 +44,16 @@ func (w *Worker) isFirstInDirection() bool {
 	return c[w.dir].Packets <= 1
 }
 
-// gatherCandidates collects the rules worth trying on the packet's own bytes and its stream chunks.
+// gatherCandidates runs the prefilter on the packet's own bytes and on its stream chunks. It collects the rules that
+// may match in w.found.
 func (w *Worker) gatherCandidates(g *group) {
 	w.packetCandidates.Reset(len(w.set.sigs))
 	w.gatherList(&g.patternless)
 	payload := w.payload()
 	if len(payload) > 0 {
 		w.scan(g.packet, payload)
+		// g.unstreamed holds the patterns of stream rules. They are searched in the packet only if no stream has its
+		// bytes.
 		if g.unstreamed != nil && !w.inStream() {
 			w.scan(g.unstreamed, payload)
 		}
@@ -60,17 +63,19 @@ func (w *Worker) gatherCandidates(g *group) {
 			break
 		}
 		if t := w.tableFor(g.stream); t != nil {
+			// c.seen is the number of leading bytes that were already evaluated with an earlier chunk.
 			t.ScanChunk(w.bytes[c.from:c.to], c.seen, &w.packetCandidates)
 		}
 	}
 	if len(payload) > 0 || len(w.chunks) > 0 {
+		// These rules inspect payload or stream bytes, but have no pattern for the prefilter.
 		w.gatherList(&g.chunked)
 	}
 }
 
-// payload returns the packet bytes that rules may inspect. It returns nil for a pseudo packet, which only flushes a
-// flow, and for a packet that encapsulates another (Carrier). It also returns nil for a direction that is no longer
-// matched in order to shed load (Cut), and for a flow that has become encrypted or bypassed (NoPayload).
+// payload returns the packet bytes that rules may inspect. It returns nil in four cases. The packet is a pseudo packet,
+// which only flushes a flow. The packet encapsulates another (Carrier). Matching in its direction was turned off to
+// shed load (Cut). The flow has become encrypted or is bypassed (NoPayload).
 func (w *Worker) payload() []byte {
 	if w.pkt.Pseudo || w.pkt.Carrier {
 		return nil
@@ -84,7 +89,7 @@ func (w *Worker) payload() []byte {
 	return w.pkt.Payload
 }
 
-// scan looks for a slot's patterns in a packet's payload.
+// scan searches a packet's payload for the patterns of s, a set of prefilter patterns, and adds their rules to w.found.
 func (w *Worker) scan(s *slot, data []byte) {
 	if s == nil {
 		return
@@ -132,6 +137,7 @@ func (w *Worker) conditionsMatch(s *sig) bool {
 	dst := p.Dst
 	srcPort := p.SrcPort
 	dstPort := p.DstPort
+	// A rule that spans request and response (=>) names the client as its source, so swap the endpoints of a response.
 	if s.bothSidesOfTx && w.dir == flow.ToClient {
 		src, dst, srcPort, dstPort = dst, src, dstPort, srcPort
 	}
@@ -165,6 +171,7 @@ func (w *Worker) meetsConditions(s *sig) bool {
 	if s.noFrag && p.Rebuilt {
 		return false
 	}
+	// A rule that tests only the result of protocol detection matches only on the packet that decides the protocol.
 	if s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil && !w.protocolJustDecided() {
 		return false
 	}
@@ -176,7 +183,7 @@ func (w *Worker) meetsConditions(s *sig) bool {
 	return true
 }
 
-// protocolJustDecided reports, once per flow and direction, that protocol detection has succeeded or given up.
+// protocolJustDecided reports whether protocol detection for this direction succeeded or gave up on the current packet.
 func (w *Worker) protocolJustDecided() bool {
 	if w.flow == nil || w.flow.AppDir[w.dir] == flow.AppUnknown {
 		return false
@@ -209,7 +216,7 @@ func (w *Worker) tryPacket(s *sig) {
 }
 
 func (w *Worker) evaluatePacketRule(s *sig) {
-	// Of a transaction rule, only the payload keywords are tried here. A match is remembered until a transaction
+	// For a transaction rule, only the payload keywords are tried here. A match is remembered until a transaction
 	// satisfies the rest of the rule.
 	if s.phase == phaseTx {
 		if w.flow == nil || s.payload == nil {
@@ -239,6 +246,7 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 			return
 		}
 	}
+	// wholeFlow means that the rule's action applies to the flow, not just to this packet.
 	wholeFlow := false
 	if s.payload != nil {
 		if !w.payloadMatches(s) {
@@ -255,8 +263,8 @@ func (w *Worker) payloadMatches(s *sig) bool {
 	if w.pkt.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for _, c := range w.chunks {
 			data := w.bytes[c.from:c.to]
-			// Offsets count from the start of the new bytes, as in Suricata. That position is a message boundary if a
-			// parser knows one.
+			// A rule's absolute offsets count from the first byte that has not been evaluated before, as in Suricata.
+			// That byte starts a message if the protocol parser knows the message boundaries.
 			if s.usesAbsoluteOffsets {
 				data = data[c.seen:]
 			}

@@ -15,7 +15,11 @@ import (
 // further scan waits for twice as many.
 const firstBodyScanBytes = 4096
 
-// txView is a transaction seen from one side.
+// txView is one side of a transaction, such as the request or the response.
+//
+// Rules inspect the buffers of a side. A fixed buffer is final once it is present, while a growing buffer, such as a
+// body, gains bytes over time. A prefilter searches each buffer for the rules' patterns. A rule whose pattern is found
+// becomes a candidate, and only candidates are evaluated in full.
 type txView struct {
 	field.View
 	app flow.App
@@ -25,7 +29,7 @@ type txView struct {
 type txState struct {
 	set   *Set
 	sides [2]txSide
-	bits  []uint32 // xbits with track tx
+	bits  []uint32 // the xbits that rules have set with "track tx"
 }
 
 type txSide struct {
@@ -33,9 +37,9 @@ type txSide struct {
 	nextPatternless int            // rules without a pattern before this index are among the candidates
 	candidates      []uint32       // rules to evaluate
 	matched         []uint32       // rules that have matched
-	progress        []scanProgress // for each value of a growing buffer that has begun
-	latest          int            // index of the last entry found in progress
-	done            bool           // evaluated to its end
+	progress        []scanProgress // one entry for each value seen in a growing buffer
+	latest          int            // index in progress at which progressOf last stopped
+	done            bool           // the side was complete when it was last scanned
 }
 
 // scanProgress records how much of one value of a growing buffer has been scanned.
@@ -46,8 +50,8 @@ type scanProgress struct {
 	nextScanAt int // size at which to scan again; -1 once the value has ended
 }
 
-// progressOf finds or creates the record of a value. Values are requested in order and a form or mail may have a
-// thousand, so the search resumes from the last one.
+// progressOf finds or creates the scanProgress of one value of a growing buffer. A form or a mail may have a thousand
+// values, which are requested in order. The search therefore resumes after the previous result.
 func (s *txSide) progressOf(buffer, value int) *scanProgress {
 	for range s.progress {
 		s.latest++
@@ -117,6 +121,8 @@ func (w *Worker) evaluateTx(t *txView) {
 			return
 		}
 	}
+	// A frame is a named part of a side's data, such as a record or a line. The rules for frames are grouped under
+	// appFrames, so txApp preserves the real protocol.
 	txApp := appBit(t.app)
 	if _, frame := t.Tx.(*proto.Frame); frame {
 		t.app = appFrames
@@ -135,9 +141,11 @@ func (w *Worker) evaluateTx(t *txView) {
 	t.Now = w.pkt.Time
 	state := w.txStateOf(t)
 	side := &state.sides[t.Dir]
+	// A pseudo packet marks the end of the flow, after which no more data arrives.
 	complete := t.Tx.Complete(t.Dir) || w.pkt.Pseudo
 	progress := t.Tx.Progress(t.Dir)
 	bodyDue := w.collectCandidates(g, t, side, progress, complete)
+	// A rule whose payload keywords have already matched in this direction is also a candidate.
 	if w.flowState != nil && w.flowState.set == w.set {
 		for _, num := range w.flowState.payloadMatched[t.Dir] {
 			if w.set.sigs[num].scheduleFor(t.app) != nil {
@@ -179,7 +187,8 @@ func (w *Worker) releaseTxState(t *txView, state *txState) {
 	}
 }
 
-// isSideDone reports whether a side has been evaluated completely. Its state may be released only then.
+// isSideDone reports whether the side dir needs no further evaluation. The side t.Dir counts as done, because the
+// caller has just evaluated it and has checked that it is complete.
 func (s *txState) isSideDone(dir flow.Direction, t *txView) bool {
 	return dir == t.Dir || s.sides[dir].done
 }
@@ -314,9 +323,9 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 		s := w.set.sigs[num]
 		rulePlan := s.scheduleFor(t.app)
 		other := t.Dir.Other()
-		// A rule is ready when the side is complete. Before that, the side must have progressed far enough, and a rule
-		// on a body waits until the body is due for a scan. It does not wait if it has a late condition, which is one
-		// that may become true at any later point.
+		// A rule is ready when the side is complete. Before that, the side must have reached the progress that the rule
+		// needs. A rule on a growing buffer (grows) also waits until that buffer is due for a scan. The exception is a
+		// rule with a late condition, which may become true at any later point.
 		ready := complete
 		if !complete && rulePlan.minProgress[t.Dir] <= progress && !s.needsCompleteSide {
 			waitsForBody := rulePlan.grows && !bodyDue && !rulePlan.mayMatchLater
@@ -356,8 +365,8 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 	side.candidates = kept
 }
 
-// hasOpenLateCondition reports whether the plan has a condition that may still become true on a side that has reached
-// progress. An until of 0 keeps the condition open to the end of the side.
+// hasOpenLateCondition reports whether a late condition of the rule may still become true on a side that has reached
+// progress. p.until is the progress at which the condition is last evaluated; 0 means the end of the side.
 func (s *txSchedule) hasOpenLateCondition(progress int) bool {
 	return s.mayMatchLater && (s.lastProgress == 0 || progress < s.lastProgress)
 }

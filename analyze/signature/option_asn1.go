@@ -11,15 +11,16 @@ import (
 
 // asn1Check holds the anomalies that the asn1 keyword looks for in a sequence of BER elements.
 type asn1Check struct {
-	bitStringOverflow bool // a bit string with more unused bits than it has
-	doubleOverflow    bool // a real number in text form that is longer than a small buffer
+	bitStringOverflow bool // look for a bit string that declares more unused bits than it contains
+	doubleOverflow    bool // look for a real number in text form that is longer than doubleMax
 	oversize          uint64
 	hasOversize       bool
 	offset            int
 	relative          bool
 }
 
-// asn1ElementsMax bounds the elements in a row and their depth, as Suricata's asn1-max-frames does.
+// asn1ElementsMax limits both the number of consecutive elements and their nesting depth, as Suricata's asn1-max-frames
+// does.
 const asn1ElementsMax = 256
 
 // optASN1 reads asn1:bitstring_overflow, double_overflow, oversize_length N, absolute_offset N, relative_offset N.
@@ -98,8 +99,9 @@ const (
 	berRealFormatMask   = 0xc0 // in the first byte of a real number; 0 is the text form
 )
 
-// matches parses complete elements one after the other and reports whether any has an anomaly. It stops at the first
-// invalid one: any bytes look like an element header, and only valid contents show that they are one.
+// matches parses consecutive elements and reports whether any has an anomaly. It stops at the first invalid element,
+// and ignores that element's anomalies. Arbitrary bytes can look like an element header, so only valid contents show
+// that the data is really BER. Data that continues after asn1ElementsMax elements does not match.
 func (c *asn1Check) matches(data []byte) bool {
 	hit := false
 	for range asn1ElementsMax {
@@ -116,9 +118,9 @@ func (c *asn1Check) matches(data []byte) bool {
 	return false
 }
 
-// parseElement parses the element at the start of data, and returns the bytes after it. hit reports whether the element has
-// an anomaly, and ok whether it is valid. It looks for anomalies inside sequences and sets, but not inside other
-// constructed elements.
+// parseElement parses the element at the start of data, and returns the bytes after it. depth is the number of nesting
+// levels still allowed. hit reports whether the element has an anomaly, and ok whether it is valid. It looks for
+// anomalies inside sequences and sets, but not inside other constructed elements.
 func (c *asn1Check) parseElement(data []byte, depth int) (rest []byte, hit, ok bool) {
 	idLen, tag, constructed, universal := berIdentifier(data)
 	if idLen == 0 || depth == 0 {

@@ -9,6 +9,9 @@ import (
 	"fengsui/capture/flow"
 )
 
+// byteKeywords returns the Suricata keywords that read numbers or encoded data from the payload. In their parsers, the
+// first argument of errorAt is the offset of the error in the option's value. The last two arguments of b.number are
+// the allowed minimum and maximum.
 func byteKeywords() map[string]keyword {
 	return map[string]keyword{
 		"isdataat":      {value: valueNeeded, parse: optIsDataAt},
@@ -49,8 +52,10 @@ func optIsDataAt(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
+	// "isdataat:!1,relative" says that no data follows the previous content. It is compiled as a flag of that content
+	// instead of a separate step.
 	if c := b.previousContent(); c != nil && d.Negated && d.Relative && d.Offset == inspect.Plain(1) {
-		c.EndsWith = true // no data may follow the content; this also means "at the end" for a negated content
+		c.EndsWith = true // also for a negated content, where it means "at the end" too
 		return nil
 	}
 	b.addStep(d, d.Relative)
@@ -114,7 +119,8 @@ func parseSourceOption(src *inspect.Source, mask *uint64, word string) (bool, er
 	return true, nil
 }
 
-// useDCE narrows a rule that takes its byte order from DCE/RPC to flows that carry it.
+// useDCE does nothing unless src takes its byte order from DCE/RPC. In that case it marks the rule and, if the rule's
+// header names no application protocol (txApps is 0), restricts the rule to the protocols that carry DCE/RPC.
 func (b *builder) useDCE(src *inspect.Source) {
 	if !src.DCE {
 		return
@@ -127,7 +133,9 @@ func (b *builder) useDCE(src *inspect.Source) {
 	}
 }
 
-// checkWidth validates the number of bytes for the source's number format.
+// checkWidth validates the number of bytes that src reads: at most 8 for a binary number, and 23 for a number written
+// as text. A width that comes from a variable is not checked. checkWidth also applies the source's DCE/RPC byte order
+// to the rule.
 func (b *builder) checkWidth(src *inspect.Source) error {
 	b.useDCE(src)
 	if src.Bytes.Var != inspect.NoVar {

@@ -39,7 +39,8 @@ func contentKeywords() map[string]keyword {
 	}
 }
 
-// parseContent decodes the text of a content: |hex| pieces and escaped characters.
+// parseContent decodes the text of a content: |hex| pieces and escaped characters. Its errors carry their offset in
+// value, which is the first argument of errorAt.
 func parseContent(value string) (pattern []byte, negated bool, err error) {
 	at := 0
 	if strings.HasPrefix(value, "!") {
@@ -105,6 +106,7 @@ func optContent(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
+	// A position is either a constant (Plain) or a rule variable (Var). All four begin as the constant 0.
 	zero := inspect.Plain(0)
 	c := &inspect.Content{Pattern: pattern, Negated: negated, Offset: zero, Depth: zero, Distance: zero, Within: zero}
 	b.addStep(c, false /* relative */)
@@ -123,10 +125,12 @@ func optURIContent(b *builder, o rule.Option) error {
 	return legacyModifier("http.uri")(b, o)
 }
 
-// legacyModifier moves the last content into a buffer.
+// legacyModifier returns the parser of an older keyword such as http_uri, which moves the preceding content into the
+// buffer named target. A rule has one list of steps for each buffer that it inspects, so the content moves from one
+// list to another.
 func legacyModifier(target string) func(*builder, rule.Option) error {
 	return func(b *builder, _ rule.Option) error {
-		if b.sticky && b.lastContent == nil { // used as a sticky buffer
+		if b.sticky && b.lastContent == nil { // with no content before it, the keyword acts as a sticky buffer
 			b.setBuffer(findBuffer(target))
 			return nil
 		}
@@ -312,6 +316,7 @@ func optFastPattern(b *builder, o rule.Option) error {
 }
 
 func optPktData(b *builder, _ rule.Option) error {
+	// Return to the first list, which inspects the payload.
 	b.cur = b.lists[0]
 	b.sticky = false
 	b.inBase64Data = false
@@ -332,12 +337,14 @@ func optBsize(b *builder, o rule.Option) error {
 }
 
 func optAbsent(b *builder, o rule.Option) error {
+	// absent applies neither to the payload (no buffer) nor to a buffer that is a packet header.
 	if b.cur.buffer == nil || b.cur.buffer.header != nil {
 		return errorAt(0, "absent needs a sticky buffer before it")
 	}
 	if o.HasValue && o.Value != "or_else" {
 		return errorAt(0, "absent takes no value but or_else")
 	}
+	// Add the current buffer's list to the rule, even though it may have no steps.
 	l := b.commitList()
 	l.absent = true
 	l.orElse = o.HasValue

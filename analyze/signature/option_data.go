@@ -28,7 +28,8 @@ type datasetSpec struct {
 	scored, subdomains         bool
 }
 
-// parseDatasetOptions reads "type string", "load file" and the rest.
+// parseDatasetOptions parses the options of a dataset or datarep keyword. Each is a name and a value, such as "type
+// string" or "load file". The first argument of errorAt is the offset of the error in the keyword's value.
 func parseDatasetOptions(words []string) (spec datasetSpec, err error) {
 	for _, word := range words {
 		name, value, _ := strings.Cut(word, " ")
@@ -62,6 +63,8 @@ func parseDatasetOptions(words []string) (spec datasetSpec, err error) {
 		case "array_key":
 			spec.arrayKey = value
 		case "memcap":
+			// 1<<40 is the largest value accepted. The result is a numeric comparison, of which only the number is
+			// used.
 			cond, err := number.Parse(value, 1<<40)
 			if err != nil {
 				return spec, errorAt(0, "memcap %q is no number of bytes", value)
@@ -93,6 +96,7 @@ func (b *builder) openDataset(spec datasetSpec) (*dataset.Set, error) {
 	if spec.name == "" {
 		return nil, errorAt(0, "data set has no name")
 	}
+	// b.c.datasets holds the sets of this compilation, and b.c.names those that survive reloads.
 	existing := b.c.datasets[spec.name]
 	static := spec.load != "" && spec.save == ""
 	if existing == nil && !static {

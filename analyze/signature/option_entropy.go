@@ -9,9 +9,11 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// floatTest compares with one or two bounds.
+// floatTest reports whether a value satisfies a comparison from a rule.
 type floatTest func(v float64) bool
 
+// parseFloatTest parses a comparison such as "<7.5", or an exclusive range such as "4-6". A range may be negated with
+// "!" or "!=". Here and below, the 0 passed to errorAt is the error's offset in the option's value.
 func parseFloatTest(text string) (floatTest, error) {
 	text = strings.TrimSpace(text)
 	op := ""
@@ -75,6 +77,7 @@ func optEntropy(b *builder, o rule.Option) error {
 	if test == nil {
 		return errorAt(0, "want a value to compare with")
 	}
+	// The final argument, false, means that the test is not relative to the previous match.
 	b.addStep(&inspect.Check{Test: func(data []byte) bool {
 		if offset > uint64(len(data)) {
 			return false

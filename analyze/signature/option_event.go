@@ -39,7 +39,7 @@ func optDecodeEvent(b *builder, o rule.Option) error {
 		return optStreamEvent(b, o)
 	}
 	e, ok := packet.ParseEvent(name)
-	if name == "afpacket.trunc_pkt" { // the capture rings never truncate frames
+	if name == "afpacket.trunc_pkt" { // raised for truncated frames, but this engine's live capture never truncates one
 		b.neverMatch()
 		return nil
 	}
@@ -50,9 +50,11 @@ func optDecodeEvent(b *builder, o rule.Option) error {
 	return nil
 }
 
-// neverRaisedStreamEvents cannot occur in this engine: a flow's packets always reach the worker that owns it, no state
-// is set up for SYN floods beyond its table, and data before the first wanted byte is never kept. Rules on them load
-// and never match. It is read-only.
+// neverRaisedStreamEvents lists Suricata's stream events that cannot occur in this engine. Rules on them load and never
+// match. The map is read-only. The reasons, in the order of the entries, are:
+//
+// A flow's packets always reach the worker that owns the flow. A SYN flood that overflows the table gets no further
+// state. Data before the first wanted byte of a stream is never kept.
 var neverRaisedStreamEvents = map[string]bool{
 	"wrong_thread":                       true,
 	"3whs_syn_flood":                     true,
@@ -79,12 +81,14 @@ func optStreamEvent(b *builder, o rule.Option) error {
 func optAppEvent(b *builder, o rule.Option) error {
 	protocol, event, ok := strings.Cut(strings.TrimSpace(o.Value), ".")
 	if !ok {
+		// A value without a dot names an event of protocol detection, which belongs to the flow instead of a protocol.
 		appEvent, known := flow.ParseAppEvent(strings.TrimPrefix(protocol, "applayer_"))
 		if !known || !strings.HasPrefix(protocol, "applayer_") {
 			return errorAt(0, "want app-layer-event:protocol.event, or an event of protocol recognition (applayer_…)")
 		}
 		b.needsPerPacketCheck = true
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
+			// The flow keeps the event's bit set, so raisedNow limits the match to one packet.
 			return w.flow != nil && w.flow.AppEvents&appEvent != 0 && w.raisedNow(appEvent)
 		})
 		return nil
@@ -112,7 +116,7 @@ func optAppEvent(b *builder, o rule.Option) error {
 	}
 	c := txCheck{name: o.Name, apps: events.apps}
 	test := func(v *field.View) bool { return slices.Contains(v.Tx.Base().Anomalies, event) }
-	events.apps.each(func(app flow.App) { // may be raised until the transaction ends
+	events.apps.each(func(app flow.App) { // late repeats the test, as the event may be raised until the transaction ends
 		c.tests = append(c.tests, appTest{app: app, dirs: bothDirs, mayMatchLater: true, test: test})
 	})
 	b.out.txChecks = append(b.out.txChecks, c)

@@ -32,8 +32,9 @@ func fileKeywords() map[string]keyword {
 	}
 }
 
-// optFileText reads filename:[!]"text", fileext:[!]"text" and filemagic:[!]"text". They match, case-insensitively, a
-// part of the name or type, or the end of the name after a dot.
+// optFileText returns the parser for filename:[!]"text", fileext:[!]"text" or filemagic:[!]"text". Each becomes a
+// case-insensitive content match for prefix+text in the buffer bufferName. With atEnd, the match must be at the end of
+// the buffer; fileext uses that with the prefix ".".
 func optFileText(bufferName, prefix string, atEnd bool) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		text, negated := strings.CutPrefix(o.Value, "!")
@@ -52,6 +53,7 @@ func optFileText(bufferName, prefix string, atEnd bool) func(*builder, rule.Opti
 			Distance: zero,
 			Within:   zero,
 		}
+		// Add the match to the buffer's keywords, without making that buffer the current sticky buffer.
 		l := b.listOf(findBuffer(bufferName))
 		l.steps = append(l.steps, c)
 		return nil
@@ -69,6 +71,8 @@ func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File)
 		}
 		return false
 	}
+	// Add the test for each protocol that carries files in one of dirs. The test is late: it may become true only as
+	// more data arrives, so it is evaluated repeatedly.
 	fieldCatalog.files.each(func(app flow.App) {
 		if in := dirSet(fieldCatalog.fileDirs[app]) & dirs; in != 0 {
 			c.apps |= appBit(app)
@@ -78,8 +82,8 @@ func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File)
 	b.out.txChecks = append(b.out.txChecks, c)
 }
 
-// optFileSize reads filesize:[to_server,|to_client,]condition. For an incomplete file, only a lower bound can be
-// decided.
+// optFileSize reads filesize:[to_server,|to_client,]condition. An incomplete file may still grow, so it can match only
+// a condition that is a lower bound, such as >100.
 func optFileSize(b *builder, o rule.Option) error {
 	dirs, value := bothDirs, o.Value
 	if side, rest, ok := strings.Cut(value, ","); ok {
@@ -98,8 +102,8 @@ func optFileSize(b *builder, o rule.Option) error {
 	return nil
 }
 
-// optFileDigest reads filemd5:[!]list, a file with one hexadecimal digest a line. A file with missing bytes has no
-// digest.
+// optFileDigest returns the parser for filemd5:[!]list, or for its SHA-1 or SHA-256 counterpart. list names a text file
+// with one hexadecimal digest per line. A transferred file of which bytes are missing has no digest, and never matches.
 func optFileDigest(kind string, sum func([]byte) []byte) func(*builder, rule.Option) error {
 	size := len(sum(nil))
 	return func(b *builder, o rule.Option) error {

@@ -12,6 +12,8 @@ import (
 	"fengsui/capture/stream"
 )
 
+// flowKeywords returns the Suricata keywords that test a flow. In their parsers, b.out is the signature being built,
+// and the first argument of errorAt is the offset of the error in the option's value.
 func flowKeywords() map[string]keyword {
 	return map[string]keyword{
 		"flow":        {value: valueNeeded, parse: optFlow},
@@ -73,7 +75,8 @@ func optFlow(b *builder, o rule.Option) error {
 			return errorAt(strings.Index(o.Value, word), "%q is no state of a flow", strings.TrimSpace(word))
 		}
 	}
-	// The error for stream and packet inspection together is raised only if this option names one of them.
+	// A TCP rule cannot inspect both the reassembled stream and single packets. Other keywords can set these two flags
+	// too, so the conflict is reported here only if this option contains only_stream or no_stream.
 	inspectsBoth := s.wantsStream && s.wantsPacket && s.protos == protoTCP
 	streamConflict := inspectsBoth && strings.Contains(o.Value, "_stream")
 	switch {
@@ -81,6 +84,7 @@ func optFlow(b *builder, o rule.Option) error {
 		return errorAt(0, "a flow cannot go both ways at once")
 	case s.established && s.notEstablished, streamConflict:
 		return errorAt(0, "states exclude each other")
+	// A rule with the arrow => matches the request and the response of one transaction, so it cannot name a direction.
 	case dirs != 0 && s.bothSidesOfTx:
 		return errorAt(0, "a => rule sees both directions")
 	}
@@ -156,7 +160,8 @@ func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) e
 	}
 }
 
-// optTCPSession reads tcp.session:phase[,phase…]. A session that closes is still established, as for flow:established.
+// optTCPSession parses tcp.session:phase[,phase…]. A closing session also matches the phase "established", as it
+// matches flow:established.
 func optTCPSession(b *builder, o rule.Option) error {
 	var setup, established, closing bool
 	for _, word := range splitCommas(o.Value) {
@@ -204,6 +209,7 @@ func (b *builder) namedApps(name string, exact bool) (appSet, error) {
 		return 0, errorAt(0, "protocol %q is not known", name)
 	case !b.c.recognised.has(app):
 		return 0, errorAt(0, "protocol %q is not recognised in this build", name)
+	// Unlike "http", the name "http1" does not cover HTTP/2.
 	case exact || name == "http1":
 		return appBit(app), nil
 	}

@@ -10,8 +10,8 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// metaKeywords returns the keywords that describe a rule. allowedInAddressOnly marks those that still let a rule be evaluated only
-// once per flow and direction.
+// metaKeywords returns the keywords that describe a rule. A rule that tests only addresses is evaluated once per flow
+// and direction instead of for every packet. allowedInAddressOnly marks the keywords that such a rule may contain.
 func metaKeywords() map[string]keyword {
 	return map[string]keyword{
 		"msg":       {value: valueNeeded, parse: optMsg, allowedInAddressOnly: true},
@@ -29,8 +29,8 @@ func metaKeywords() map[string]keyword {
 		// a performance hint; this engine chooses prefilters itself
 		"prefilter":    {value: valueNone, parse: ignore, allowedInAddressOnly: true},
 		"config":       {value: valueNeeded, parse: optConfig},
-		"replace":      {value: valueNeeded, parse: ignore}, // for inline engines, which forward packets
-		"nfq_set_mark": {value: valueNeeded, parse: ignore}, // as above
+		"replace":      {value: valueNeeded, parse: ignore}, // ignored: only for inline engines, which forward packets
+		"nfq_set_mark": {value: valueNeeded, parse: ignore}, // ignored: only for inline engines
 		"bypass":       {value: valueNone, parse: optBypass},
 		"tag":          {value: valueNeeded, parse: optTag, allowedInAddressOnly: true},
 	}
@@ -223,6 +223,7 @@ func versionOK(text string) bool {
 	for _, alternative := range strings.Split(text, "|") {
 		ok := true
 		fields := strings.Fields(strings.NewReplacer(">=", " >= ", "<=", " <= ").Replace(alternative))
+		// A single field is a strict comparison without a space, such as "<8".
 		if len(fields) == 1 {
 			fields = strings.Fields(strings.NewReplacer("<", " < ", ">", " > ").Replace(alternative))
 		}
@@ -250,7 +251,7 @@ func versionOK(text string) bool {
 
 // compareVersion returns 1, 0 or -1 if the engine's version is above, equal to or below text.
 func compareVersion(text string) int {
-	// The last element is the patch release.
+	// ours is the Suricata version that this engine claims to be: major, minor and patch release.
 	ours := []int{engineMajor, engineMinor, 8}
 	for i, word := range strings.Split(text, ".") {
 		n, err := strconv.Atoi(word)

@@ -10,6 +10,8 @@ import (
 	"fengsui/capture/packet"
 )
 
+// packetKeywords returns the rule keywords that test a single packet. The first argument of packetNumberKeyword is the
+// field's largest value. allowedInAddressOnly allows a keyword in rules that are evaluated only once per flow.
 func packetKeywords() map[string]keyword {
 	return map[string]keyword{
 		"dsize": {value: valueNeeded, parse: optDsize},
@@ -142,7 +144,8 @@ func isTooBig(p *packet.Packet) bool {
 	return p.Kind == packet.KindICMPv6 && p.ICMP.Type == icmpv6PacketTooBig
 }
 
-// addPacketCheck adds a condition on the packet itself. The pseudo packet at a flow's end never meets it.
+// addPacketCheck adds a condition on the packet itself, so that the rule is evaluated on each packet. The pseudo
+// packet, which the engine generates at the end of a flow, never meets the condition.
 func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
 	b.out.needsRealPacket = true
 	b.out.wantsPacket = true
@@ -177,7 +180,7 @@ func optDsize(b *builder, o rule.Option) error {
 	if maxSize, ok := cond.Max(); ok {
 		b.out.dsizeMax = int(maxSize)
 	}
-	if cond.IsNotEqual() || !cond.Match(0) { // the rule needs bytes, so they must be inspectable
+	if cond.IsNotEqual() || !cond.Match(0) { // this condition is about payload bytes, so they must be available for inspection
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return len(w.payload()) > 0 })
 	}
 	return nil
@@ -243,9 +246,9 @@ func optFlags(b *builder, o rule.Option) error {
 	return nil
 }
 
-// passesFlagGroups reports whether a rule on the flags want is tried on a packet at all. As in Suricata, a rule that
-// names SYN, FIN or RST, even to exclude it, skips packets with none of the three. The same applies to URG, ECE and
-// CWR.
+// passesFlagGroups reports whether a rule that names the TCP flags in want is tried at all on a packet with the flags
+// in have. As in Suricata, a rule that names SYN, FIN or RST, even to exclude it, skips packets with none of the three.
+// The same applies to URG, ECE and CWR.
 func passesFlagGroups(have, want uint8) bool {
 	for _, group := range [...]uint8{packet.SYN | packet.FIN | packet.RST, packet.URG | packet.ECE | packet.CWR} {
 		if want&group != 0 && have&group == 0 {

@@ -10,6 +10,8 @@ import (
 	"fengsui/analyze/signature/track"
 )
 
+// stateKeywords returns the keywords that read or change state beyond a single packet. allowedInAddressOnly means that
+// a keyword is allowed in a rule that is evaluated only once per flow.
 func stateKeywords() map[string]keyword {
 	return map[string]keyword{
 		"flowbits": {value: valueNeeded, parse: optFlowbits, allowedInAddressOnly: true},
@@ -54,7 +56,8 @@ func isFlowbitsSet(value string) bool {
 	return strings.TrimSpace(command) == "set"
 }
 
-// bitUse records whether a rule reads or changes bits, which affects the evaluation order.
+// bitUse records whether a rule reads or changes bits. It is part of the rule's sort key, which determines the order in
+// which rules are evaluated.
 type bitUse uint8
 
 const (
@@ -71,6 +74,9 @@ func (b *builder) recordBitUse(use *bitUse, c bitCommand) {
 	}
 }
 
+// optFlowbits reads flowbits:command,name[|name…] and flowbits:noalert. Like the other keywords in this file, it adds
+// to the compiled rule b.out either a check, which must hold for the rule to match, or an effect, which runs after a
+// match.
 func optFlowbits(b *builder, o rule.Option) error {
 	word, name, hasName := strings.Cut(o.Value, ",")
 	word = strings.TrimSpace(word)
@@ -225,12 +231,14 @@ func optHostbits(b *builder, o rule.Option) error {
 	return nil
 }
 
-// hostBits waits for the worker's turn and returns the shared bits of hosts.
+// hostBits returns the per-host bits, which all workers share. It first waits until the other workers have evaluated
+// all earlier packets, so that the bits change in packet order.
 func (w *Worker) hostBits() *track.Bits {
 	w.waitTurn()
 	return &w.shared.bits
 }
 
+// addBit adds a check or an effect on the shared bit that key selects. A bit that is set lasts for expire.
 func (b *builder) addBit(command bitCommand, key func(w *Worker) track.BitKey, expire time.Duration) {
 	switch command {
 	case bitIsSet:
@@ -287,6 +295,7 @@ func optFlowint(b *builder, o rule.Option) error {
 			v, ok := value(w)
 			have, _ := w.flowint(num)
 			switch {
+			// Nothing changes if the operand is a flowint that is not set, or if the packet has no flow.
 			case !ok || w.flow == nil:
 			case op == "+":
 				w.setFlowint(num, have+v)

@@ -21,8 +21,8 @@ func txKeywords() map[string]keyword {
 	}
 }
 
-// fieldKeyword compiles a numeric or other condition from the tables of package field. done is false if the option is
-// not one of them.
+// fieldKeyword compiles a keyword that package field defines as a Number or a Test, and adds it to the rule's checks on
+// transactions. done is false if package field defines no such keyword.
 func (b *builder) fieldKeyword(o rule.Option) (done bool, err error) {
 	c := txCheck{name: o.Name}
 	if byApp := fieldCatalog.numbers[o.Name]; byApp != nil {
@@ -38,8 +38,9 @@ func (b *builder) fieldKeyword(o rule.Option) (done bool, err error) {
 	return true, err
 }
 
-// addApps calls makeTest for each protocol of a keyword. It skips a protocol that cannot parse the value, and returns
-// the first error if none can.
+// addApps adds to c one test for each application protocol that supports a keyword. byApp holds the keyword's
+// definition for each protocol, and makeTest compiles one definition. addApps skips a protocol for which makeTest
+// fails, and returns the first error if it fails for all.
 func addApps[T any](c *txCheck, byApp map[flow.App]*T, makeTest func(k *T) (appTest, error)) error {
 	var first error
 	for app := range flow.App(appsMax) {
@@ -134,14 +135,16 @@ func optURILen(b *builder, o rule.Option) error {
 	return optPktData(b, o)
 }
 
-// hook parses the hook after the protocol in the header, as in http1:request_headers. The rule then matches once per
-// transaction, while that side is at that stage or has just passed it.
+// hook parses the hook in a rule's header, which follows the protocol, as in http1:request_headers. For an application
+// protocol, the hook names a stage of a transaction. The rule then matches once per transaction, while that side is at
+// the stage or has just passed it. For other protocols, the hook selects packets.
 func (b *builder) hook(name string) error {
+	// txApps is the set of application protocols whose transactions the rule inspects.
 	if b.txApps != 0 {
 		return b.addStage(name, atStage)
 	}
 	switch name {
-	case "all", "pre_flow", "pre_stream": // the last two are early drop points of a firewall; here they see all packets
+	case "all", "pre_flow", "pre_stream": // the pre_ hooks are for firewalls; here they see all packets
 	case "flow_start":
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.flow != nil && w.isFirstInDirection() })
 	default:
@@ -164,7 +167,7 @@ func optAppState(b *builder, o rule.Option) error {
 }
 
 // addStage adds a condition on a stage, which is a named point in the progress of one side of a transaction. compile
-// gets the side's stages from the named one on.
+// builds the test. Its argument lists the named stage, followed by all later stages of the same side.
 func (b *builder) addStage(name string, compile func(stages []field.Stage) appTest) error {
 	protocol, _, _ := strings.Cut(b.src.Proto.Text, ":")
 	app, _ := parseApp(protocol)
@@ -185,7 +188,8 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 		t := compile(stages[at:])
 		t.app = app
 		t.dirs = 1 << dir
-		// On a side that was never sent, only a stage that needs no progress can match.
+		// A side that has sent nothing is still marked complete when its flow ends. Such a side must not match a stage
+		// that needs progress.
 		if test := t.test; stages[at].Need > 0 {
 			t.test = func(v *field.View) bool { return !fieldCatalog.isSilent(app, v) && test(v) }
 		}
@@ -195,7 +199,8 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 	return fmt.Errorf("%q is not a stage of %s", name, protocol)
 }
 
-// atStage returns a test that holds from the first of stages on, and is evaluated until the next one is reached.
+// atStage returns a test that holds once a side has reached stages[0]. If stages[1] needs more progress, the test is
+// marked late, which means that it is evaluated again until the side reaches stages[1].
 func atStage(stages []field.Stage) appTest {
 	if len(stages) == 0 {
 		return appTest{test: func(*field.View) bool { return false }}
@@ -209,7 +214,7 @@ func atStage(stages []field.Stage) appTest {
 	return t
 }
 
-// beforeStage returns a test that holds for a side that has not reached the first of stages.
+// beforeStage returns a test that holds for a side that has not reached stages[0].
 func beforeStage(stages []field.Stage) appTest {
 	return appTest{
 		test: func(v *field.View) bool { return !v.Tx.Complete(v.Dir) && v.Tx.Progress(v.Dir) < stages[0].Need },

@@ -10,11 +10,12 @@ import (
 )
 
 const (
-	variablesMax = 16 // of one flow or packet; further names stay unset
-	capturesMax  = 8  // of one expression
+	variablesMax = 16 // per flow or packet; further names stay unset
+	capturesMax  = 8  // capture groups per regular expression
 )
 
-// variables holds the texts that expressions have captured, by the numbers of their names.
+// variables holds the texts that regular expressions have captured. The key is the number that the compiler has
+// assigned to the variable's name.
 type variables map[uint32][]byte
 
 func (v *variables) set(name uint32, text []byte) {
@@ -31,6 +32,7 @@ func (v *variables) set(name uint32, text []byte) {
 func (w *Worker) variables(scope string) *variables {
 	switch {
 	case scope == "pkt":
+		// The packet counter identifies the current packet. Discard variables that belong to an earlier one.
 		if w.pktvarsPacket != w.stats.Packets {
 			w.pktvars = nil
 			w.pktvarsPacket = w.stats.Packets
@@ -39,6 +41,7 @@ func (w *Worker) variables(scope string) *variables {
 	case w.flow == nil:
 		return nil
 	}
+	// rare returns the part of a flow's state that few flows need, and allocates it on first use.
 	return &w.rare().flowvars
 }
 
@@ -50,14 +53,18 @@ func optVariable(b *builder, o rule.Option) error {
 	if !ok || name == "" {
 		return errorAt(0, "want %s:name,content", o.Name)
 	}
+	// The quotes around the content are optional here, but parseContent requires them.
 	want, _, err := parseContent(`"` + strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(text), `"`), `"`) + `"`)
 	if err != nil {
 		return errorAt(len(name)+1, "%v", err)
 	}
 	scope := strings.TrimSuffix(o.Name, "var")
 	num := b.c.names.number(o.Name, name)
+	// b.out is the rule being compiled. Record that it reads variables, which affects the order in which rules are
+	// evaluated.
 	b.c.sortKeyOf(b.out).variables |= bitReads
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
+		// A flow without rare state has no variables. Return before w.variables allocates that state.
 		if scope == "flow" && (w.flowState == nil || w.flowState.rare == nil) {
 			return false
 		}
@@ -76,6 +83,8 @@ func cutCaptures(value string) (expression string, list []string) {
 		if value[at] != '/' {
 			continue
 		}
+		// This slash ends the expression if it is followed by optional PCRE flags, a comma or space, and a scope such
+		// as "flow:".
 		afterFlags := strings.TrimLeft(value[at+1:], "imsxABCDEGHIMOPQRSUVWYZ")
 		names := strings.TrimLeft(afterFlags, ", ")
 		if scope, _, ok := strings.Cut(names, ":"); ok && names != afterFlags &&
@@ -86,8 +95,9 @@ func cutCaptures(value string) (expression string, list []string) {
 	return value, nil
 }
 
-// addCaptures arranges for the groups of an expression to be stored when the rule matches: in the order of list, or
-// else the groups named flow_NAME and pkt_NAME.
+// addCaptures makes the rule store the capture groups of a regular expression in variables when it matches. list names
+// one variable for each group in order, as scope:name. If list is empty, the groups named flow_NAME and pkt_NAME are
+// stored under NAME.
 func (b *builder) addCaptures(step *inspect.Regex, pattern string, opt pcre.Options, list []string) error {
 	if len(list) == 0 && !strings.Contains(pattern, "<flow_") && !strings.Contains(pattern, "<pkt_") {
 		return nil

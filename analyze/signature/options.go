@@ -26,22 +26,24 @@ type Options struct {
 	Classes map[string]Class
 	// ReadFile reads a file that a rule names. ruleFile is the Source's name. If it is nil, such rules are rejected.
 	ReadFile func(ruleFile, name string) ([]byte, error)
-	// ReadState reads the data that Names.SaveDatasets has written under a name. It returns no data and no error if
-	// there is none yet. If it is nil, sets begin empty.
+	// ReadState reads the saved content of a dataset, as written by Names.SaveDatasets. It returns no data and no error
+	// if nothing has been saved yet. If ReadState is nil, datasets begin empty.
 	ReadState func(name string) ([]byte, error)
 	// GeoIP returns the country of an address as two capital letters, or "" if it is unknown. If it is nil, rules with
 	// geoip are rejected.
 	GeoIP func(netip.Addr) string
 	// Reputation provides the data for iprep. If it is nil, such rules are rejected.
 	Reputation Reputation
-	// Names keeps the identity of flowbits across sets. If it is nil a new one is used, which is correct unless sets
-	// are swapped.
+	// Names numbers the names that rules define, such as flowbits. Rule sets that share one Names use the same numbers,
+	// so the state of flows survives when one rule set replaces another. If Names is nil, a new one is used, which is
+	// correct unless rule sets are replaced while traffic is inspected.
 	Names *Names
 	// Thresholds is the text of a threshold.config, "" for none; ThresholdName is its path.
 	Thresholds    string
 	ThresholdName string
 
-	// watch is called for each option as its rule is built. The Explainer uses it.
+	// watch is called for each rule option while its rule is compiled. The Explainer, which traces the evaluation of a
+	// rule, uses it.
 	watch func(b *builder, o rule.Option)
 }
 
@@ -57,6 +59,8 @@ type ReputationLookup interface {
 	Lookup(category string, addr netip.Addr) (score uint8, listed bool)
 }
 
+// lookupOf returns a function that looks up a score and reports whether the address is listed. Unless rep implements
+// ReputationLookup, a score of 0 counts as not listed.
 func lookupOf(rep Reputation) func(category string, addr netip.Addr) (uint8, bool) {
 	if exact, ok := rep.(ReputationLookup); ok {
 		return exact.Lookup

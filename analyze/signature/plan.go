@@ -8,8 +8,8 @@ import (
 	"fengsui/capture/flow"
 )
 
-// finish compiles the keyword list of each buffer and determines when the rule is evaluated. On error it also returns
-// the offending keyword.
+// finish compiles the keyword list of each buffer and determines when the rule is evaluated. It stores the results in
+// b.out, the compiled rule. On error it also returns the offending keyword.
 func (b *builder) finish() (keyword string, err error) {
 	if b.out.SID == 0 {
 		return "sid", errors.New("rule has no sid")
@@ -35,6 +35,9 @@ func (b *builder) finish() (keyword string, err error) {
 	return b.classify()
 }
 
+// addList compiles the keywords of one buffer and adds them to the rule. A list without a buffer applies to the
+// payload, a header buffer applies to a packet header, and any other buffer is part of an application-layer
+// transaction.
 func (b *builder) addList(l *stepList) error {
 	if len(l.steps) == 0 && !l.absent {
 		return nil
@@ -47,6 +50,7 @@ func (b *builder) addList(l *stepList) error {
 		b.out.usesAbsoluteOffsets = program.UsesAbsoluteOffsets()
 		b.out.matchesEmpty = program.Match(&inspect.Scratch{}, &inspect.Buffer{})
 	case l.buffer.header != nil:
+		// The pseudo packet at the end of a flow has no headers, so the rule needs a real packet.
 		b.out.needsRealPacket = true
 		b.out.wantsPacket = true
 		b.out.headers = append(b.out.headers, bufferMatcher{buffer: l.buffer, transforms: l.transforms, program: program})
@@ -63,13 +67,15 @@ func (b *builder) addList(l *stepList) error {
 	return nil
 }
 
-// plan determines on which transactions the rule can match, and when: on those of the protocols that have all its
-// keywords, in a direction that all the keywords support.
+// plan determines on which transactions the rule can match, and when. The rule's transaction keywords are its buffers
+// (s.parts) and its other tests (s.txChecks). The rule gets one plan for each protocol that supports all these keywords
+// in a common direction.
 func (b *builder) plan() (keyword string, err error) {
 	s := b.out
 	if len(s.parts) == 0 && len(s.txChecks) == 0 {
 		return "", nil
 	}
+	// A rule with the frame keyword inspects the parser's raw records, and is planned separately.
 	if s.inspectsRecords() {
 		return "frame", b.planFrame()
 	}
@@ -117,6 +123,7 @@ func (b *builder) plan() (keyword string, err error) {
 	if !s.bothSidesOfTx {
 		s.dirs = dirs
 	}
+	// Also accept the flows that can carry these protocols, such as DNS over HTTP/2.
 	flows = withCarrierFlows(flows)
 	if s.apps != 0 {
 		flows &= s.apps
@@ -129,7 +136,9 @@ func (b *builder) plan() (keyword string, err error) {
 func (b *builder) planFor(app flow.App) (p txSchedule, badKeyword string) {
 	s := b.out
 	p = txSchedule{app: app, dirs: s.dirs}
-	// require adds one keyword's directions and needed progress to the plan. It reports whether a direction remains.
+	// addRequirement restricts the plan to one keyword's directions, and reports whether a direction remains. need
+	// gives, for each direction, the parsing progress that the transaction must reach before the keyword can be
+	// evaluated.
 	addRequirement := func(name string, dirs dirSet, need [2]int) bool {
 		if !s.bothSidesOfTx {
 			p.dirs &= dirs
@@ -159,8 +168,9 @@ func (b *builder) planFor(app flow.App) (p txSchedule, badKeyword string) {
 		if !t.mayMatchLater {
 			continue
 		}
-		// A late test is one that may become true after its first evaluation, up to the progress until. The plan is
-		// retried as long as any such test is. An until of 0 means the end of the side.
+		// A late test may become true after its first evaluation, so it is repeated. t.until is the progress at which
+		// the repetition stops; 0 means that it continues until that side of the transaction is complete. The plan is
+		// repeated for as long as any of its late tests is.
 		switch {
 		case !p.mayMatchLater: // the plan's first late test
 			p.lastProgress = t.lastProgress
@@ -174,7 +184,8 @@ func (b *builder) planFor(app flow.App) (p txSchedule, badKeyword string) {
 	return p, ""
 }
 
-// classify determines the phase in which the rule is evaluated.
+// classify determines the phase in which the rule is evaluated: on transactions (phaseTx), on every packet
+// (phasePacket), or once per flow and direction (phaseAddress).
 func (b *builder) classify() (keyword string, err error) {
 	s := b.out
 	isTx := len(s.parts) > 0 || len(s.txChecks) > 0

@@ -26,8 +26,10 @@ func (w *Worker) rare() *rareState {
 	return fs.rare
 }
 
-// raisedNow reports a protocol detection event once per flow, on the packet on which it is first queried.
+// raisedNow reports whether the current packet is the first one for which the protocol detection event e is queried on
+// this flow. The event stays set on the flow, so this makes a rule match it only once.
 func (w *Worker) raisedNow(e flow.AppEvent) bool {
+	// e is a single bit, whose position is the index.
 	seen := &w.rare().appEventSeenAt[bits.TrailingZeros8(uint8(e))&7]
 	packetCount := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
 	if *seen == 0 {
@@ -42,7 +44,8 @@ const (
 	elephantTime  = 10 * time.Second
 )
 
-// rateWindow measures how many bytes a direction carries within elephantTime.
+// rateWindow measures how many bytes a direction carries within elephantTime. It holds the start of the current window
+// and the direction's byte count at that time.
 type rateWindow struct {
 	start        time.Time
 	bytesAtStart uint64

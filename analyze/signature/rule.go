@@ -37,22 +37,23 @@ func (a Action) String() string {
 
 // Meta holds the descriptive fields of a rule.
 type Meta struct {
-	Action       Action
-	GID          uint32
-	SID          uint32
-	Rev          uint32
-	Msg          string
-	Class        string // the classtype's name
-	Category     string // the classtype's text
-	Priority     int
-	metadata     string // as written
-	References   []string
-	Target       string     // "src_ip", "dest_ip" or ""
-	Home         alert.Side // the end that the header places in the home network
-	File         string
-	Line         int
-	NoAlert      bool
-	Duplicate    bool // the second half of a <> rule
+	Action     Action
+	GID        uint32
+	SID        uint32
+	Rev        uint32
+	Msg        string
+	Class      string // the classtype's name
+	Category   string // the classtype's text
+	Priority   int
+	metadata   string // as written
+	References []string
+	Target     string     // "src_ip", "dest_ip" or ""
+	Home       alert.Side // the end that the header places in the home network
+	File       string
+	Line       int
+	NoAlert    bool
+	Duplicate  bool // set in the copy of a bidirectional (<>) rule that has source and destination swapped
+	// alertsOnPass is set for a pass rule with the keyword alert, which also raises an alert.
 	alertsOnPass bool
 }
 
@@ -105,13 +106,15 @@ type effect func(w *Worker)
 type bufferMatcher struct {
 	buffer         *buffer
 	transforms     []transform.Func
-	transformNames string // part of the buffer's identity
+	transformNames string // the same buffer with different transforms counts as a different buffer
 	program        *inspect.Program
 	absent         bool // matches when the buffer is not there
 	orElse         bool // with absent: also matches when the program matches
 }
 
-// txCheck is a condition on a transaction other than a byte keyword, with a test for each protocol.
+// txCheck is a condition on a transaction other than a byte keyword, with a test for each protocol. A transaction has
+// two sides, the request and the response. The progress of a side is a number that grows as it is parsed, until the
+// side is complete.
 type txCheck struct {
 	name              string
 	apps              appSet
@@ -125,7 +128,7 @@ type appTest struct {
 	dirs          dirSet
 	minProgress   [2]int
 	mayMatchLater bool // may become true later, so it is evaluated again until the side is complete
-	lastProgress  int  // with late: stop after an evaluation at this progress; 0 is the end
+	lastProgress  int  // with mayMatchLater: stop after an evaluation at this progress; 0 means when the side is complete
 	test          func(v *field.View) bool
 }
 
@@ -146,7 +149,7 @@ type txSchedule struct {
 	minProgress   [2]int // progress that each side must reach before the rule can be evaluated
 	grows         bool   // one of its buffers may still grow after that
 	mayMatchLater bool   // a condition may become true later, so it is evaluated again until the side is complete
-	lastProgress  int    // with late: stop after an evaluation at this progress; 0 is the end
+	lastProgress  int    // with mayMatchLater: stop after an evaluation at this progress; 0 means when the side is complete
 }
 
 // sig is one compiled rule.
@@ -160,7 +163,7 @@ type sig struct {
 	src, dst         *address.Set
 	srcPort, dstPort *address.Ports
 	dirs             dirSet
-	bothSidesOfTx    bool // => rules: one transaction, both sides
+	bothSidesOfTx    bool // a "=>" rule, which inspects the request and the response of one transaction
 	bothWays         bool // <> rules: also evaluated with source and destination swapped
 
 	established, notEstablished bool
@@ -169,7 +172,7 @@ type sig struct {
 	noFrag, onlyFrag            bool
 	onlyStream                  bool // never inspects single packets
 	matchesEmpty                bool // its payload keywords match an empty payload
-	addressOnlyButNegated       bool // would be evaluated once per flow if it had no negated address
+	addressOnlyButNegated       bool // tests only the endpoints, but a negated address keeps it out of phaseAddress
 	protocolDetectionOnly       bool // evaluated only on the packet that decides the protocol
 
 	checks              []check
@@ -193,7 +196,7 @@ type sig struct {
 	suppress         []suppression
 }
 
-// scheduleFor returns the rule's plan for transactions of a protocol, or nil if it does not inspect them.
+// scheduleFor returns the rule's schedule for transactions of a protocol, or nil if the rule does not inspect them.
 func (s *sig) scheduleFor(app flow.App) *txSchedule {
 	for i := range s.schedules {
 		if s.schedules[i].app == app {

@@ -59,7 +59,8 @@ func kindOf(p *packet.Packet) packetKind {
 // appsMax is the number of application protocols that an appSet, and each table indexed by protocol, can hold.
 const appsMax = 64
 
-// The payload patterns of a group are divided into three slots, by the data that they are searched in.
+// A slot is a set of prefilter patterns that are searched for in the same data. The payload patterns of each group of
+// rules (see group) are divided into three slots.
 const (
 	packetSlot     = iota // the payload of every packet
 	unstreamedSlot        // the payload of packets that are in no stream
@@ -67,11 +68,13 @@ const (
 	slotsPerGroup
 )
 
-// txGroup holds the rules and prefilters for the transactions of one protocol and direction.
+// txGroup holds the rules and prefilters for the transactions of one protocol and direction. A transaction's progress
+// is a number that grows as its parser advances. A buffer or a rule can be inspected only once the transaction has
+// reached the progress that it needs.
 type txGroup struct {
-	fixed       []bufferPrefilter // buffers that are final once present, by needed progress
+	fixed       []bufferPrefilter // buffers that are final once present, sorted by the progress that they need
 	growing     []growingBuffer   // bodies
-	patternless []patternlessRule // rules without a pattern, by needed progress
+	patternless []patternlessRule // rules without a pattern, sorted by the progress that they need
 }
 
 // growingBuffer is a buffer that gains bytes over time, with the prefilters over its raw and transformed forms.
@@ -98,13 +101,13 @@ func (g *txGroup) addGrowing(prefilter bufferPrefilter) {
 
 // group holds the rules and prefilters for the packets of one kind and direction.
 type group struct {
-	addressRules  []uint32 // evaluated once per flow
+	addressRules  []uint32 // numbers of the rules that are evaluated only once per flow and direction
 	patternless   ruleList // evaluated on every packet
 	packet        *slot    // payload of single packets
 	unstreamed    *slot    // payload of packets that are in no stream, for rules that prefer streams
 	stream        *slot    // stream chunks
 	chunked       ruleList // rules without a pattern that inspect stream chunks or payload
-	txNeedsChunks bool     // a rule that is prefiltered on its transaction also inspects stream chunks
+	txNeedsChunks bool     // a transaction rule also inspects stream chunks, so workers must keep them
 }
 
 // Set is a compiled rule set, immutable and safe for concurrent use.
@@ -113,14 +116,14 @@ type Set struct {
 	ruleCount    int
 	groups       [kindCount][2]group
 	txs          [appsMax][2]txGroup
-	tables       tables // of payload patterns, built lazily for each class of traffic
-	needsRecords bool   // some rule inspects raw records
+	tables       tables // prefilter tables of payload patterns, built lazily for each combination of protocol and ports
+	needsRecords bool   // some rule inspects the raw protocol records that parsers keep
 }
 
-// Len is the number of rules; a <> rule counts once.
+// Len returns the number of rules. A bidirectional (<>) rule counts once, although it is compiled into two.
 func (s *Set) Len() int { return s.ruleCount }
 
-// Rules calls visit for each rule, in evaluation order.
+// Rules calls visit for each rule, in evaluation order. It skips the mirrored copy of a bidirectional rule.
 func (s *Set) Rules(visit func(m *Meta)) {
 	for _, r := range s.sigs {
 		if !r.Duplicate {
@@ -144,6 +147,8 @@ type tableKey struct {
 	transformNames string
 }
 
+// assemble builds a Set from compiled rules. It files each rule by its phase, which says whether the rule is evaluated
+// once per flow, on each packet or on transactions. loaded is the result for Set.Len.
 func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
 	a := &assembler{
 		set:      &Set{sigs: sigs, ruleCount: loaded},
@@ -156,8 +161,8 @@ func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
 		switch {
 		case s.phase == phaseAddress:
 			a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.addressRules = append(g.addressRules, s.num) })
-		// choice.part says where the rule's prefilter pattern is searched: in the payload, or in the transaction buffer
-		// with that index. Any other value means that the rule has no pattern.
+		// choice.part says where the rule's prefilter pattern is searched. It is onPayload for the payload, or an index
+		// into s.parts for a transaction buffer. Any other value means that the rule has no pattern.
 		case choice.part == onPayload:
 			a.addPayload(s, choice)
 		case s.phase == phasePacket:
@@ -206,16 +211,16 @@ func (s *sig) inspectsRecords() bool {
 	return false
 }
 
-// keepChunks makes workers keep stream chunks for a transaction rule that inspects them, although its pattern is not
-// searched there.
+// keepChunks makes workers keep stream chunks if the transaction rule s inspects the payload. This must be requested
+// explicitly, because the rule has no prefilter pattern in the stream slot.
 func (a *assembler) keepChunks(s *sig) {
 	if s.payload != nil {
 		a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.txNeedsChunks = true })
 	}
 }
 
-// addPayload registers the payload pattern of a rule in the prefilters of its groups. In a single packet, dsize also
-// limits where the pattern can occur.
+// addPayload registers the payload pattern of a rule in the prefilters of its groups. When a single packet is searched,
+// the rule's dsize keyword also limits the offset at which the pattern can end. A pattern.to of 0 means no limit.
 func (a *assembler) addPayload(s *sig, pattern prefilterPattern) {
 	inPacket := pattern
 	if s.phase == phasePacket && s.dsizeMax > 0 && (pattern.to == 0 || s.dsizeMax < pattern.to) {
@@ -242,8 +247,8 @@ func (a *assembler) addPayload(s *sig, pattern prefilterPattern) {
 	})
 }
 
-// addTx registers the pattern of a rule in the prefilter of its buffer, for each protocol and the directions the buffer
-// has there.
+// addTx registers the pattern of a rule in the prefilter of the buffer that p inspects. It does so for each of the
+// rule's protocols (s.plans has one entry for each), and for each direction in which that protocol has the buffer.
 func (a *assembler) addTx(s *sig, p *bufferMatcher, pattern prefilterPattern) {
 	for i := range s.schedules {
 		pl := &s.schedules[i]

@@ -20,7 +20,7 @@ type slot struct {
 	fullTable *prefilter.Table // all patterns, for when there are too many classes
 	apps      appSet           // protocols that its rules distinguish
 	dst, src  portClasses
-	number    uint8 // index among the slots of its set
+	number    uint8 // index among the slots of its rule set
 	tcp       bool  // distinguishes established flows from others, as nearly all TCP rules do
 }
 
@@ -43,7 +43,7 @@ func (s *slot) key(app flow.App, dst, src uint16) classKey {
 	return classKey(s.number)<<40 | classKey(app)<<32 | classKey(dst)<<16 | classKey(src)
 }
 
-// tablesMax bounds the tables of a set.
+// tablesMax limits the number of class tables of a rule set. Further classes use their slot's fullTable.
 const tablesMax = 1024
 
 // portClasses partitions ports into classes that no rule of a slot distinguishes.
@@ -192,6 +192,7 @@ func (t *tables) buildClassTable(s *slot, k classKey) *prefilter.Table {
 		if k&notEstablished != 0 && entryRule.established && entryRule.phase == phasePacket {
 			continue
 		}
+		// Leave out the rules that are restricted to other application protocols.
 		if entryRule.apps != 0 && (app == flow.AppUnknown || entryRule.apps&appBit(app) == 0) {
 			continue
 		}
@@ -216,8 +217,9 @@ func (t *tables) buildClassTable(s *slot, k classKey) *prefilter.Table {
 	return found
 }
 
-// recentTable is an entry of a direct-mapped cache. Its key has the packet's own ports where a classKey has their
-// classes, and the bit recentUsed.
+// recentTable is an entry of a worker's direct-mapped cache of tables. Its key is laid out like a classKey, but holds
+// the packet's actual ports instead of their classes. The bit recentUsed is set in every key, so that an empty entry
+// never matches.
 type recentTable struct {
 	key   classKey
 	table *prefilter.Table
@@ -230,7 +232,8 @@ const (
 
 // tableFor returns the table for the current packet, or nil if no rule of the slot can match it.
 func (w *Worker) tableFor(s *slot) *prefilter.Table {
-	// Tables are split by class only if the prefilter implementation asks for it.
+	// Parted is true if the prefilter implementation is faster with smaller tables. If it is not, one table serves all
+	// classes.
 	if !prefilter.Parted {
 		return s.fullTable
 	}
@@ -308,6 +311,7 @@ func (w *Worker) gatherList(l *ruleList) {
 	}
 }
 
+// addCandidates adds the rules with these numbers to the candidates, if they pass the cheap preliminary checks.
 func (w *Worker) addCandidates(nums []uint32) {
 	for _, num := range nums {
 		if w.passesQuickCheck(w.set.sigs[num]) {

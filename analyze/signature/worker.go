@@ -15,8 +15,9 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Shared is the state that the workers of one engine have in common: counts and bits that belong to hosts rather than
-// flows. It outlives the sets. The zero value is ready to use.
+// Shared is the state that the workers of one engine have in common. It holds the threshold counts, rate counts and
+// bits (flags that rules set and test) that belong to hosts rather than flows. It is kept when the Set of compiled
+// rules is replaced. The zero value is ready to use.
 type Shared struct {
 	thresholds track.Thresholds
 	rates      track.Rate
@@ -75,7 +76,7 @@ type Worker struct {
 	packetCandidates prefilter.Hits
 	txCandidates     prefilter.Hits
 	scratch          inspect.Scratch
-	input            inspect.Buffer // of the program being tried
+	input            inspect.Buffer // input of the compiled rule being tried
 	value            []byte         // built by buffer getters
 	transformed      [2][]byte      // results of transforms
 	chunks           []chunk        // of the current packet
@@ -86,7 +87,7 @@ type Worker struct {
 	matched          []match
 	currentTxState   *txState
 	freeTxStates     []*txState                    // for reuse
-	tables           map[classKey]*prefilter.Table // local cache of the set's class tables
+	tables           map[classKey]*prefilter.Table // local cache of the set's prefilter tables
 	recentTables     [1 << recentBits]recentTable  // the most recently used of them, by ports
 	reportedAborts   uint64                        // aborted searches that have been added to shared
 	onTaggedPacket   TaggedPacket
@@ -117,11 +118,12 @@ type flowState struct {
 	set            *Set        // the set to which the rule numbers in payloadMatched refer
 	payloadMatched [2][]uint32 // transaction rules whose payload part has matched
 	pass           bool        // a pass rule ended inspection of the flow
-	rare           *rareState  // nil for nearly all flows
+	rare           *rareState  // state of rarely used keywords; nil for nearly all flows
 
-	// the flow's packet count, plus one, when the protocol of a direction was first seen as decided; 0 before
+	// protocolDecidedAt identifies, for each direction, the first packet that was evaluated after protocol detection
+	// had finished. It holds the flow's packet count plus one, so that 0 can mean "not yet".
 	protocolDecidedAt   [2]uint64
-	packetAfterDecision [2]uint64 // the same for the following packet, if there is no stream
+	packetAfterDecision [2]uint64 // the same for the next packet in that direction; unused for TCP
 }
 
 // NewWorker returns a worker that calls emit for each alert. emit takes ownership of the alert. shared must be the same
@@ -184,6 +186,7 @@ func (w *Worker) Stream(_ *packet.Packet, f *flow.Flow, dir flow.Direction, c *s
 	if len(c.Data) == 0 || f.TCP != nil && f.TCP.State <= stream.StateSynSent {
 		return // a session that was never established has no stream; its packets were evaluated individually
 	}
+	// Keep the bytes only if some TCP rule for this direction inspects stream chunks.
 	g := &w.set.groups[kindTCP][dir]
 	if g.chunked.empty() && g.stream == nil && !g.txNeedsChunks {
 		return
@@ -223,6 +226,7 @@ func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 			w.emitAlerts()
 		}
 	}
+	// Add the newly aborted searches and regular expressions to the shared counter.
 	if n := w.scratch.Exceeds + w.scratch.Regex.GivenUp; n != w.reportedAborts {
 		w.shared.aborted.Add(n - w.reportedAborts)
 		w.reportedAborts = n
@@ -238,7 +242,7 @@ func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	w.flowState = nil
 }
 
-// buffer stores a program's input in the worker and returns a pointer to it, which avoids an allocation.
+// buffer stores the input for a compiled rule in the worker and returns a pointer to it, which avoids an allocation.
 func (w *Worker) buffer(b inspect.Buffer) *inspect.Buffer {
 	w.input = b
 	return &w.input
