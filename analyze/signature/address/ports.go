@@ -65,7 +65,7 @@ func (p *Ports) Contains(port uint16) bool {
 func ParsePorts(text string, vars Vars) (*Ports, error) {
 	var included, excluded []portSpan
 	all, negatedOnly := false, true
-	// Visit each member of the expression, starting without negation at depth 0.
+	// Visit each member of the expression. The arguments false and 0 are the initial negation and nesting depth.
 	err := walk(text, vars, false, 0, func(member string, negated bool) error {
 		if strings.EqualFold(member, "any") {
 			if negated {
