@@ -28,15 +28,15 @@ func parseDNP3Indications(value string) (func(v *View) bool, error) {
 // parseDNP3Object reads dnp3_obj:group,variation.
 func parseDNP3Object(value string) (func(v *View) bool, error) {
 	group, variation, ok := strings.Cut(value, ",")
-	g, err := strconv.ParseUint(strings.TrimSpace(group), 10, 8)
+	groupNumber, err := strconv.ParseUint(strings.TrimSpace(group), 10, 8)
 	if !ok || err != nil {
 		return nil, fmt.Errorf("want group,variation, both 0 to 255")
 	}
-	n, err := strconv.ParseUint(strings.TrimSpace(variation), 10, 8)
+	variationNumber, err := strconv.ParseUint(strings.TrimSpace(variation), 10, 8)
 	if err != nil {
 		return nil, fmt.Errorf("variation %q is not 0 to 255", strings.TrimSpace(variation))
 	}
-	want := dnp3proto.Object{Group: uint8(g), Variation: uint8(n)}
+	want := dnp3proto.Object{Group: uint8(groupNumber), Variation: uint8(variationNumber)}
 	return func(v *View) bool {
 		for _, o := range dnp3Side(v).Objects {
 			if o == want {
@@ -48,8 +48,8 @@ func parseDNP3Object(value string) (func(v *View) bool, error) {
 }
 
 func dnp3() Protocol {
-	words := map[string]uint64{}
-	dnp3proto.Functions(func(name string, code uint8) { words[name] = uint64(code) })
+	functionCodes := map[string]uint64{}
+	dnp3proto.Functions(func(name string, code uint8) { functionCodes[name] = uint64(code) })
 	need := After(dnp3proto.Done)
 	return Protocol{
 		App: flow.AppDNP3,
@@ -58,7 +58,7 @@ func dnp3() Protocol {
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) { f := dnp3Side(v); return f.Data, i == 0 && f.Seen },
 		}},
 		Numbers: []Number{{
-			Names: []string{"dnp3_func", "dnp3.func"}, Dirs: Both, Need: need, Max: 255, Words: words,
+			Names: []string{"dnp3_func", "dnp3.func"}, Dirs: Both, Need: need, Max: 255, Words: functionCodes,
 			Get: func(v *View, i int) (uint64, bool) { f := dnp3Side(v); return uint64(f.Function), i == 0 && f.Seen },
 		}},
 		Tests: []Test{

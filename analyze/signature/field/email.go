@@ -13,8 +13,8 @@ func oneMail(m *mime.Mail) []*mime.Mail {
 	return []*mime.Mail{m}
 }
 
-// values returns value i of the concatenated values that get yields for each mail with a complete header.
-func (mails carriedMails) values(v *View, i int, get func(m *mime.Mail, k int) ([]byte, bool)) ([]byte, bool) {
+// valueAt returns value i of the concatenated values that get yields for each mail with a complete header.
+func (mails carriedMails) valueAt(v *View, i int, get func(m *mime.Mail, k int) ([]byte, bool)) ([]byte, bool) {
 	for _, m := range mails(v) {
 		if !m.HeaderDone {
 			continue
@@ -36,9 +36,9 @@ func (mails carriedMails) values(v *View, i int, get func(m *mime.Mail, k int) (
 // emailBuffers returns the email keywords, for any protocol that carries mail. headerNeed and bodyNeed are the parser
 // progress at which values from the header and from the body are final. multiple means that a transaction may carry
 // several mails, so that the buffers are lists that grow with each mail.
-func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, multiple bool, mails carriedMails) []Buffer {
+func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, severalMails bool, mails carriedMails) []Buffer {
 	var ended func(*View, int) bool
-	if multiple {
+	if severalMails {
 		ended = alwaysEnded
 	}
 	// headerBuffer returns the buffer for a header of which each mail has one value.
@@ -47,11 +47,11 @@ func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, multiple bool, mails car
 			Names: []string{name},
 			Dirs:  dirs,
 			Need:  headerNeed,
-			Multi: multiple,
-			Grows: multiple,
+			Multi: severalMails,
+			Grows: severalMails,
 			Ended: ended,
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
+				return mails.valueAt(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
 					if k > 0 {
 						return nil, false
 					}
@@ -73,10 +73,10 @@ func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, multiple bool, mails car
 			Dirs:  dirs,
 			Need:  headerNeed,
 			Multi: true,
-			Grows: multiple,
+			Grows: severalMails,
 			Ended: ended,
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) { return m.Nth("received", k) })
+				return mails.valueAt(v, i, func(m *mime.Mail, k int) ([]byte, bool) { return m.Nth("received", k) })
 			},
 		},
 		{
@@ -87,7 +87,7 @@ func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, multiple bool, mails car
 			Grows: true,
 			Ended: alwaysEnded,
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
+				return mails.valueAt(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
 					if k >= len(m.URLs) {
 						return nil, false
 					}
@@ -99,11 +99,11 @@ func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, multiple bool, mails car
 			Names: []string{"email.body_md5"},
 			Dirs:  dirs,
 			Need:  bodyNeed,
-			Multi: multiple,
-			Grows: multiple,
+			Multi: severalMails,
+			Grows: severalMails,
 			Ended: ended,
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
+				return mails.valueAt(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
 					return m.BodyMD5, k == 0 && m.BodyMD5 != nil
 				})
 			},

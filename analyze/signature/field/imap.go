@@ -40,7 +40,7 @@ func imapHeader(name string, get func(f *mime.Field, scratch []byte) []byte) Buf
 		Grows: true,
 		Ended: alwaysEnded,
 		Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
-			return carriedMails(imapMails).values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
+			return carriedMails(imapMails).valueAt(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
 				if k >= len(m.Fields) {
 					return nil, false
 				}

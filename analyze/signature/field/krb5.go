@@ -77,7 +77,7 @@ func parseTicketEncryption(value string) (func(v *View) bool, error) {
 	value = strings.ToLower(strings.TrimSpace(value))
 	negated := strings.HasPrefix(value, "!")
 	value = strings.TrimSpace(strings.TrimPrefix(value, "!"))
-	holds := krb5proto.Weak
+	matchesType := krb5proto.Weak
 	if value != "weak" {
 		var list []int32
 		for _, p := range strings.FieldsFunc(value, func(r rune) bool { return r == ' ' || r == ',' || r == '\t' }) {
@@ -92,7 +92,7 @@ func parseTicketEncryption(value string) (func(v *View) bool, error) {
 		if len(list) == 0 {
 			return nil, errors.New("encryption types are missing")
 		}
-		holds = func(n int32) bool {
+		matchesType = func(n int32) bool {
 			for _, m := range list {
 				if n == m {
 					return true
@@ -103,6 +103,6 @@ func parseTicketEncryption(value string) (func(v *View) bool, error) {
 	}
 	return func(v *View) bool {
 		t, ok := v.Tx.(*krb5proto.Transaction)
-		return ok && t.HasEncrypted && holds(t.Ticket) != negated
+		return ok && t.HasEncrypted && matchesType(t.Ticket) != negated
 	}, nil
 }

@@ -52,14 +52,14 @@ func parseNFSProcedure(value string) (func(v *View) bool, error) {
 }
 
 // anyProcedure returns a test that holds if holds is true for any procedure of a transaction.
-func anyProcedure(holds func(version, n uint32) bool) func(v *View) bool {
+func anyProcedure(matches func(version, n uint32) bool) func(v *View) bool {
 	return func(v *View) bool {
 		t, ok := v.Tx.(*nfsproto.Transaction)
 		if !ok {
 			return false
 		}
 		for _, n := range t.Operations {
-			if holds(t.Version, n) {
+			if matches(t.Version, n) {
 				return true
 			}
 		}
