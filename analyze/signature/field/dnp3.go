@@ -9,10 +9,12 @@ import (
 	dnp3proto "fengsui/capture/proto/dnp3"
 )
 
-// dnp3Side returns the fragment of the view's side.
+// dnp3Side returns the DNP3 application fragment in the direction that v inspects: the request or the response. Its
+// Seen field is false if there is none.
 func dnp3Side(v *View) *dnp3proto.Fragment { return &v.Tx.(*dnp3proto.Transaction).Side[v.Dir] }
 
-// parseDNP3Indications reads dnp3_ind:name[,name…]: any of these internal indications.
+// parseDNP3Indications parses the value of the rule keyword dnp3_ind:name[,name…]. The returned test matches a fragment
+// that has any of the named internal indication flags.
 func parseDNP3Indications(value string) (func(v *View) bool, error) {
 	var want uint16
 	for _, name := range strings.Split(value, ",") {
@@ -25,7 +27,8 @@ func parseDNP3Indications(value string) (func(v *View) bool, error) {
 	return func(v *View) bool { f := dnp3Side(v); return f.Seen && f.Indications&want != 0 }, nil
 }
 
-// parseDNP3Object reads dnp3_obj:group,variation.
+// parseDNP3Object parses the value of the rule keyword dnp3_obj:group,variation. The returned test matches a fragment
+// that contains such an object.
 func parseDNP3Object(value string) (func(v *View) bool, error) {
 	group, variation, ok := strings.Cut(value, ",")
 	groupNumber, err := strconv.ParseUint(strings.TrimSpace(group), 10, 8)
@@ -47,9 +50,12 @@ func parseDNP3Object(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
+// dnp3 defines the rule keywords for DNP3. Each Get function returns the keyword's value number i. A fragment has only
+// one value for each keyword, so only i == 0 succeeds.
 func dnp3() Protocol {
 	functionCodes := map[string]uint64{}
 	dnp3proto.Functions(func(name string, code uint8) { functionCodes[name] = uint64(code) })
+	// The keywords are evaluated only once the fragment has been parsed completely.
 	need := After(dnp3proto.Done)
 	return Protocol{
 		App: flow.AppDNP3,

@@ -13,7 +13,8 @@ func oneMail(m *mime.Mail) []*mime.Mail {
 	return []*mime.Mail{m}
 }
 
-// valueAt returns value i of the concatenated values that get yields for each mail with a complete header.
+// valueAt returns the i-th value across all mails whose header is complete. get returns the k-th value of one mail, or
+// false if the mail has no more. The values of the first mail are counted first, then those of the second, and so on.
 func (mails carriedMails) valueAt(v *View, i int, get func(m *mime.Mail, k int) ([]byte, bool)) ([]byte, bool) {
 	for _, m := range mails(v) {
 		if !m.HeaderDone {
@@ -34,9 +35,13 @@ func (mails carriedMails) valueAt(v *View, i int, get func(m *mime.Mail, k int) 
 }
 
 // emailBuffers returns the email keywords, for any protocol that carries mail. headerNeed and bodyNeed are the parser
-// progress at which values from the header and from the body are final. multiple means that a transaction may carry
-// several mails, so that the buffers are lists that grow with each mail.
+// progress at which values from the header and from the body are final.
+//
+// severalMails means that a transaction may carry several mails. A buffer then has several values (Multi), and gains
+// more with each mail (Grows).
 func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, severalMails bool, mails carriedMails) []Buffer {
+	// A value never changes once it is present, so it can be matched at once although more values may follow.
+	// alwaysEnded tells the engine so.
 	var ended func(*View, int) bool
 	if severalMails {
 		ended = alwaysEnded

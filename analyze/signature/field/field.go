@@ -27,8 +27,9 @@ const (
 // Has reports whether d contains a direction.
 func (d Dirs) Has(dir flow.Direction) bool { return d&(1<<dir) != 0 }
 
-// Need gives, for each direction, the progress (proto.Transaction.Progress) from which a value is final or, for a
-// growing value, has begun.
+// Need says when a value can be inspected. For each direction, it holds the progress (see proto.Transaction.Progress)
+// that the transaction must have reached. At that progress the value is final or, if it is a value that grows, has its
+// first bytes.
 type Need [2]int
 
 // After returns a Need with the same progress for both directions.
@@ -41,7 +42,8 @@ type Buffer struct {
 	Need  Need
 	Multi bool // has several values: Get is called with i = 0, 1, … until ok is false
 	Grows bool // may gain bytes, or values, until the side is complete
-	// Record marks a frame, which is extracted from flows only if a rule uses it.
+	// Record means that the buffer is a frame: a protocol record that the parser marks in the stream. Frames are
+	// extracted from flows only if a rule uses them.
 	Record bool
 	// Ended reports that value i will gain no more bytes although the side is not complete, so that it can be matched
 	// without waiting. It applies with Grows, and may be nil.
@@ -51,8 +53,11 @@ type Buffer struct {
 }
 
 // Number defines a numeric keyword. The engine parses its condition in the rule language's integer syntax: 5, !5, <5,
-// >=5, 1-5, &0x40=0x40, or a name. After a comma, a rule may select among several values: any (the default), all, all1,
-// nb with a condition on their count, or an index (0 is the first, -1 the last).
+// >=5, 1-5, &0x40=0x40, or a name.
+//
+// If the keyword has several values, a rule may add a comma and a selector. "any", the default, needs one value to
+// match. "all" and its synonym "all1" need at least one value, and every value to match. "nb" puts a condition on the
+// number of matching values. An index selects one value: 0 is the first, and -1 the last.
 type Number struct {
 	Names []string
 	Dirs  Dirs
@@ -85,11 +90,12 @@ type Test struct {
 	Until int  // with Late: the result at this progress is final; 0 means at the end
 	// Parse parses the keyword's value as written in the rule. Its error describes the value.
 	Parse func(value string) (func(v *View) bool, error)
-	// Mark, if there is one, is called when the whole rule has matched (filestore).
+	// Mark, if not nil, is called when the whole rule has matched. The keyword filestore uses it to mark files for
+	// storage.
 	Mark func(v *View)
 }
 
-// Protocol is one protocol's table.
+// Protocol is the table of the rule keywords of one application protocol.
 type Protocol struct {
 	App     flow.App
 	Buffers []Buffer
@@ -101,10 +107,12 @@ type Protocol struct {
 	// Frames are the names of the records that the parser marks, as used in frame:<protocol>.<name>. "stream" is added
 	// to them.
 	Frames []string
-	// Stages are the hooks between request_started and request_complete, and between response_started and
-	// response_complete. All protocols have those four.
+	// Stages are the named points in a transaction's progress that a rule can refer to. Every protocol implicitly has
+	// request_started, request_complete, response_started and response_complete. Stages lists only the points between
+	// the start and the completion of each side.
 	Stages Stages
-	// Silent reports that a side has sent nothing, although the end of its flow has marked it complete. It may be nil.
+	// Silent reports whether a side has sent nothing, and counts as complete only because its flow has ended. It may be
+	// nil.
 	Silent func(v *View) bool
 	// Events are the names that app-layer-event accepts after EventPrefix and a dot. They are those that the parser
 	// puts into proto.State.Anomalies.

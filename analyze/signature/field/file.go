@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// FilesOf lists the files that the view's side carries.
+// FilesOf lists the files that the view's transaction carries in the view's direction.
 func FilesOf(v *View) []*file.File {
 	if c, ok := v.Tx.(proto.FileCarrier); ok {
 		return c.Files(v.Dir)
@@ -22,7 +22,8 @@ func fileAt(v *View, i int) *file.File {
 	return nil
 }
 
-// fileData returns the buffered bytes of a file.
+// fileData returns the buffered bytes of the i-th file, and false if there is no such file. Like fileName and
+// fileMagic, it serves as a Buffer.Get function.
 func fileData(v *View, i int, _ []byte) ([]byte, bool) {
 	f := fileAt(v, i)
 	if f == nil {
@@ -64,10 +65,11 @@ func fileMagicKnown(v *View, i int) bool {
 	return f != nil && (f.State != file.Open || len(f.Data) >= typeBytes)
 }
 
-// alwaysEnded is the Ended function for values that never grow, although more of them may follow.
+// alwaysEnded is the Buffer.Ended function for values that are complete as soon as they exist, such as a file's name.
 func alwaysEnded(*View, int) bool { return true }
 
-// withFiles adds the file keywords to a protocol whose transactions carry files, except those that it defines itself.
+// withFiles adds the file keywords to a protocol whose transactions carry files. p.Files is the set of directions in
+// which they do. A keyword that the protocol already defines is left unchanged.
 func withFiles(p *Protocol) {
 	if p.Files == 0 {
 		return

@@ -33,6 +33,7 @@ func ftpReplies(name string, get func(r *ftpproto.Reply) []byte) Buffer {
 		Names: []string{name},
 		Dirs:  ToClient,
 		Multi: true,
+		// More reply lines may follow (Grows), but each line is complete and can be matched at once (Ended).
 		Grows: true,
 		Ended: alwaysEnded,
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) {

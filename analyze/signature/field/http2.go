@@ -22,7 +22,8 @@ func http2Frames(v *View) *http2proto.Frames {
 	return &t.Frames[v.Dir]
 }
 
-// http2Number defines a numeric keyword over the values of one kind of frame.
+// http2Number defines a numeric keyword over the values of one kind of frame. limit is the largest value, and words
+// holds symbolic names for values. get returns value i, or false if there is none.
 func http2Number(
 	name string,
 	limit uint64,
@@ -43,13 +44,16 @@ func numberAt[T uint8 | uint32 | uint64](list []T, i int) (uint64, bool) {
 	return uint64(list[i]), true
 }
 
-// http2 returns the table of HTTP/2: the HTTP keywords, which also apply to a stream, and those for its own frames.
+// http2 returns the rule keywords of HTTP/2: the HTTP keywords, which also apply to a stream, and the keywords for
+// HTTP/2 frames.
 func http2() Protocol {
 	p := http()
 	p.App = flow.AppHTTP2
 	p.Events = http2proto.Anomalies
 	p.EventPrefix = ""
 	p.Frames = http2proto.FrameNames
+	// Drop the parts that apply only to HTTP/1: its intermediate rule hooks (Stages), and its test for a side that has
+	// sent nothing (Silent).
 	p.Stages = Stages{}
 	p.Silent = nil
 	p.Buffers = slices.DeleteFunc(p.Buffers, func(b Buffer) bool { // these exist only in HTTP/1

@@ -18,7 +18,8 @@ var ikeAttributes = []string{
 	"sa_group_type", "sa_life_type", "sa_life_duration", "sa_key_length", "sa_field_size",
 }
 
-// ikeTx returns the IKE message, or nil if it has no version or was not sent in the view's direction.
+// ikeTx returns the view's IKE message. It returns nil if the message has no version, or was not sent in the view's
+// direction. An IKE transaction is a single message, and its Only field is that message's direction.
 func ikeTx(v *View) *ikeproto.Transaction {
 	t, ok := v.Tx.(*ikeproto.Transaction)
 	if !ok || t.Major == 0 || t.Only != v.Dir {
@@ -46,6 +47,8 @@ func parseIKEChosenAttribute(value string) (func(v *View) bool, error) {
 }
 
 func ike() Protocol {
+	// singleBuffer and number define keywords that have at most one value per message. Get is called with the index i
+	// of a value, so it reports no value for i > 0. Need delays matching until the message is completely parsed.
 	singleBuffer := func(name string, dirs Dirs, get func(t *ikeproto.Transaction) []byte) Buffer {
 		return Buffer{
 			Names: []string{name},

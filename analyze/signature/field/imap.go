@@ -13,7 +13,8 @@ func imapOf(v *View) *imapproto.Transaction { return v.Tx.(*imapproto.Transactio
 // imapMails returns the mails sent by the view's side.
 func imapMails(v *View) []*mime.Mail { return imapOf(v).Mails[v.Dir] }
 
-// imapLines makes a buffer out of the lines of a side.
+// imapLines defines a rule buffer whose values are the lines that get returns. Multi means that the buffer has several
+// values, and Grows that more may arrive. Ended reports whether a value is complete, which a line always is.
 func imapLines(dirs Dirs, get func(t *imapproto.Transaction) [][]byte, name string) Buffer {
 	return Buffer{
 		Names: []string{name},
@@ -31,7 +32,8 @@ func imapLines(dirs Dirs, get func(t *imapproto.Transaction) [][]byte, name stri
 	}
 }
 
-// imapHeader makes a buffer out of each header field of the mails.
+// imapHeader defines a rule buffer with one value for each header field of the mails. get builds the value from the
+// field.
 func imapHeader(name string, get func(f *mime.Field, scratch []byte) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
@@ -65,6 +67,7 @@ func headerName(f *mime.Field, scratch []byte) []byte {
 }
 
 func imap() Protocol {
+	// begun is the parser progress from which the email keywords are evaluated, for both headers and bodies.
 	begun := After(imapproto.Begun)
 	return Protocol{
 		App: flow.AppIMAP,
@@ -100,8 +103,9 @@ func imap() Protocol {
 			Dirs:  Both,
 			Max:   1,
 			Words: map[string]uint64{"to_server": 0, "to_client": 1},
-			Late:  true,
-			Get:   func(v *View, i int) (uint64, bool) { return uint64(v.Dir), i == 0 && len(imapMails(v)) > 0 },
+			// A mail may appear later in the transaction, so the keyword is evaluated again until the side is complete.
+			Late: true,
+			Get:  func(v *View, i int) (uint64, bool) { return uint64(v.Dir), i == 0 && len(imapMails(v)) > 0 },
 		}},
 		Frames: imapproto.Frames,
 		Files:  Both,

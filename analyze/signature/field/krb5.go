@@ -13,6 +13,8 @@ import (
 // krb5Name defines a sticky buffer for the parts of a name. As in Suricata, it matches only messages from the server.
 func krb5Name(get func(t *krb5proto.Transaction) [][]byte, names ...string) Buffer {
 	return Buffer{
+		// The buffer can be inspected once the message is completely parsed (Need), and has one value for each part of
+		// the name (Multi).
 		Names: names, Dirs: ToClient, Need: After(krb5proto.Done), Multi: true,
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 			t, ok := v.Tx.(*krb5proto.Transaction)

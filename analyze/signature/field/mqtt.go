@@ -9,7 +9,8 @@ import (
 	mqttproto "fengsui/capture/proto/mqtt"
 )
 
-// mqttTx returns the transaction if it belongs to the view's direction, and nil otherwise.
+// mqttTx returns the view's MQTT transaction, or nil if the view is of the other direction. Each MQTT transaction has a
+// single direction, t.Only.
 func mqttTx(v *View) *mqttproto.Transaction {
 	if t, ok := v.Tx.(*mqttproto.Transaction); ok && v.Dir == t.Only {
 		return t
@@ -156,6 +157,7 @@ func mqtt() Protocol {
 	for i := range uint8(16) {
 		types[strings.ToLower(mqttproto.TypeName(i))] = uint64(i)
 	}
+	// connectBuffer defines a buffer for one field of a CONNECT packet, whose fields mqttproto.Opening holds.
 	connectBuffer := func(name string, get func(c *mqttproto.Opening) []byte) Buffer {
 		return mqttBytes(name, mqttproto.Connect, func(msg *mqttproto.Message) []byte { return get(msg.Connect) })
 	}

@@ -8,7 +8,8 @@ import (
 	nfsproto "fengsui/capture/proto/nfs"
 )
 
-// nfs returns the rule keywords of NFS.
+// nfs returns the rule keywords of NFS. Need is the progress that a transaction must have made before a keyword is
+// evaluated. Get returns the keyword's value number i, and a transaction has only one version.
 func nfs() Protocol {
 	return Protocol{
 		App: flow.AppNFS, Files: Both, Events: nfsproto.Anomalies, Frames: nfsproto.Frames,
@@ -51,7 +52,7 @@ func parseNFSProcedure(value string) (func(v *View) bool, error) {
 	return anyProcedure(func(_, n uint32) bool { return c.Match(uint64(n)) }), nil
 }
 
-// anyProcedure returns a test that holds if holds is true for any procedure of a transaction.
+// anyProcedure returns a test that passes if matches returns true for any procedure of the transaction.
 func anyProcedure(matches func(version, n uint32) bool) func(v *View) bool {
 	return func(v *View) bool {
 		t, ok := v.Tx.(*nfsproto.Transaction)

@@ -6,7 +6,8 @@ import (
 	tlsproto "fengsui/capture/proto/tls"
 )
 
-// quicTx returns the packet when the view is from its side, nil otherwise.
+// quicTx returns the view's QUIC transaction, which is a single packet. It returns nil unless the view inspects the
+// direction in which that packet was sent (t.Only).
 func quicTx(v *View) *quicproto.Transaction {
 	if t, ok := v.Tx.(*quicproto.Transaction); ok && v.Dir == t.Only {
 		return t
@@ -14,6 +15,8 @@ func quicTx(v *View) *quicproto.Transaction {
 	return nil
 }
 
+// quicBytes defines a rule buffer with the given keyword names for a byte field of the packet. The buffer has a single
+// value, so only index 0 exists.
 func quicBytes(get func(t *quicproto.Transaction) []byte, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: Both, Need: After(quicproto.Done),
@@ -28,6 +31,7 @@ func quicBytes(get func(t *quicproto.Transaction) []byte, names ...string) Buffe
 	}
 }
 
+// quicText is like quicBytes for a string field. An empty string counts as absent.
 func quicText(dirs Dirs, get func(t *quicproto.Transaction) string, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: dirs, Need: After(quicproto.Done),
@@ -42,6 +46,7 @@ func quicText(dirs Dirs, get func(t *quicproto.Transaction) string, names ...str
 	}
 }
 
+// quicClient turns a getter on the TLS ClientHello into one on the packet. The result is "" if there is no hello.
 func quicClient(get func(h *tlsproto.ClientHello) string) func(t *quicproto.Transaction) string {
 	return func(t *quicproto.Transaction) string {
 		if t.Client == nil {
@@ -51,6 +56,7 @@ func quicClient(get func(h *tlsproto.ClientHello) string) func(t *quicproto.Tran
 	}
 }
 
+// quicServer is like quicClient for the ServerHello.
 func quicServer(get func(h *tlsproto.ServerHello) string) func(t *quicproto.Transaction) string {
 	return func(t *quicproto.Transaction) string {
 		if t.Server == nil {

@@ -5,16 +5,18 @@ import (
 	redisproto "fengsui/capture/proto/redis"
 )
 
-// redis returns the table of Redis. Its keywords are extensions, since Suricata has none for this protocol.
+// redis returns the rule keywords for the Redis protocol. They are extensions, since Suricata has none for Redis.
 func redis() Protocol {
 	return Protocol{
 		App: flow.AppRedis,
 		Buffers: []Buffer{{
 			Names: []string{"redis.command"},
 			Dirs:  ToServer,
-			Need:  After(redisproto.Done),
+			// The buffer can be matched once the command has been parsed completely.
+			Need: After(redisproto.Done),
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 				t, ok := v.Tx.(*redisproto.Transaction)
+				// i is the index of the requested value, and this buffer has only one value.
 				if !ok || i > 0 {
 					return nil, false
 				}

@@ -8,7 +8,8 @@ import (
 
 func smtpOf(v *View) *smtpproto.Transaction { return v.Tx.(*smtpproto.Transaction) }
 
-// smtpLines makes a buffer out of a list that grows line by line.
+// smtpLines returns a buffer with one value for each line of a list. The list may gain more lines, but each line is
+// complete when it appears.
 func smtpLines(name string, dirs Dirs, get func(t *smtpproto.Transaction) [][]byte) Buffer {
 	return Buffer{
 		Names: []string{name},
@@ -26,6 +27,8 @@ func smtpLines(name string, dirs Dirs, get func(t *smtpproto.Transaction) [][]by
 	}
 }
 
+// smtp defines the buffers that SMTP rules can match. A buffer's Need is the stage that the transaction must reach
+// before the buffer's value is available.
 func smtp() Protocol {
 	singleBuffer := func(name string, need int, get func(t *smtpproto.Transaction) []byte) Buffer {
 		return Buffer{

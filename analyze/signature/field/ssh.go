@@ -10,7 +10,9 @@ import (
 
 func sshOf(v *View) *sshproto.Transaction { return v.Tx.(*sshproto.Transaction) }
 
-// sshBuffer defines a buffer for a value that each side sends about itself.
+// sshBuffer defines a buffer for a value that each side sends about itself. need is the parser progress at which the
+// value is available, and names are the buffer's rule keywords. Get receives the index i of a value, and this buffer
+// has only one.
 func sshBuffer(
 	dirs Dirs, need int, get func(t *sshproto.Transaction, side flow.Direction) []byte, names ...string,
 ) Buffer {
@@ -25,6 +27,8 @@ func sshBuffer(
 
 // sshVersion parses the value of ssh.protoversion.
 func sshVersion(value string) (func(v *View) bool, error) {
+	// "2_compat" matches every version that is compatible with SSH 2. A server announces 1.99 if it supports both 1 and
+	// 2.
 	if value == "2_compat" {
 		return func(v *View) bool {
 			p := string(sshOf(v).Ident[v.Dir].Proto)

@@ -12,6 +12,8 @@ import (
 
 func tlsOf(v *View) *tlsproto.Transaction { return v.Tx.(*tlsproto.Transaction) }
 
+// tlsBuffer defines a buffer that can be inspected once the handshake has reached the progress need. get returns value
+// i of the side dir, and false if there is no such value.
 func tlsBuffer(
 	name string,
 	dirs Dirs,
@@ -163,7 +165,7 @@ func tls() Protocol {
 				Names: []string{"ssl_state"},
 				Dirs:  Both,
 				Value: ValueNeeded,
-				// The test is repeated as messages arrive, until the hello is done.
+				// Late repeats the test as messages arrive. Until makes the result final once the hello is done.
 				Late:  true,
 				Until: tlsproto.HelloDone,
 				Parse: parseSSLState,
@@ -179,7 +181,8 @@ func tls() Protocol {
 			tlsCertWord("tls.subject", func(c *tlsproto.Certificate) string { return c.Subject }),
 			tlsCertWord("tls.issuerdn", func(c *tlsproto.Certificate) string { return c.Issuer }),
 			tlsCertWord("tls.fingerprint", func(c *tlsproto.Certificate) string { return c.Fingerprint }),
-			// The certificate is part of the evidence anyway, so tls.store has nothing to do.
+			// tls.store asks to save the certificate. The packets kept as evidence of an alert contain it anyway, so
+			// there is nothing to do.
 			{
 				Names: []string{"tls.store", "tls_store"},
 				Dirs:  Both,
@@ -211,7 +214,7 @@ var tlsVersions = map[string]uint16{
 func sideVersion(v *View) uint16 {
 	t := tlsOf(v)
 	if v.Dir == flow.ToServer && t.Client.Seen {
-		if len(t.Client.Versions) > 0 { // the one it prefers; the older field stops at 1.2
+		if len(t.Client.Versions) > 0 { // the client's preferred version; LegacyVersion never exceeds 1.2
 			return t.Client.Versions[0]
 		}
 		return t.Client.LegacyVersion
@@ -244,7 +247,8 @@ func splitList(value string) []string {
 	return list
 }
 
-// parseSSLVersion reads [!]word[,word…]; a ! before any word negates the whole.
+// parseSSLVersion parses a comma-separated list of versions, of which one must match. A "!" before any of them negates
+// the whole list.
 func parseSSLVersion(value string) (func(v *View) bool, error) {
 	negated := false
 	var want []uint16
@@ -345,7 +349,7 @@ var dateLayouts = []string{
 
 func parseDate(text string) (time.Time, error) {
 	text = strings.TrimSpace(text)
-	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 9999 { // not a year
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 9999 { // a number too large for a year is a Unix time
 		return time.Unix(n, 0), nil
 	}
 	for _, layout := range dateLayouts {
@@ -356,7 +360,8 @@ func parseDate(text string) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("%q is not a date like 2015-10-22 23:59:59", text)
 }
 
-// tlsCertDate reads date, <date, >date and date<>date, in UTC.
+// tlsCertDate defines a keyword that compares a date of the leaf certificate. Its value is date, <date, >date or
+// date<>date, in UTC.
 func tlsCertDate(name string, get func(c *tlsproto.Certificate) time.Time) Test {
 	return Test{
 		Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNeeded,

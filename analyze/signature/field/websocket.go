@@ -8,7 +8,8 @@ import (
 	ws "fengsui/capture/proto/websocket"
 )
 
-// wsFrame returns the frame when the view is from its side, nil otherwise.
+// wsFrame returns the frame that v inspects, or nil if v is for the opposite direction. Each transaction is one frame,
+// and Only is the direction in which it was sent.
 func wsFrame(v *View) *ws.Transaction {
 	if t, ok := v.Tx.(*ws.Transaction); ok && v.Dir == t.Only {
 		return t
@@ -16,6 +17,8 @@ func wsFrame(v *View) *ws.Transaction {
 	return nil
 }
 
+// webSocket returns the rule keywords of WebSocket. Each is evaluated once the frame is complete. Get returns the
+// keyword's value number i, and a frame has only one value for each keyword.
 func webSocket() Protocol {
 	number := func(
 		name string, limit uint64, words map[string]uint64, get func(t *ws.Transaction) (uint64, bool),
@@ -66,8 +69,9 @@ func webSocket() Protocol {
 // webSocketBits are the names of the flags. It is read-only.
 var webSocketBits = map[string]uint64{"fin": ws.FlagFin, "comp": ws.FlagCompressed}
 
-// parseWebSocketFlags parses a list of fin and comp, each optionally negated by "!"; a condition on the number; or a
-// bare &mask, which matches if any of its bits is set.
+// parseWebSocketFlags parses the value of websocket.flags, which has one of three forms. The first is a list of fin and
+// comp, each optionally negated by "!". The second is a numeric condition on the flags. The third is a bare &mask,
+// which matches if any of the mask's bits is set.
 func parseWebSocketFlags(value string) (func(v *View) bool, error) {
 	text := strings.ReplaceAll(strings.Trim(value, `" `), " ", "")
 	if strings.HasPrefix(text, "&") && !strings.Contains(text, "=") {
