@@ -10,7 +10,8 @@ const (
 	Base64Strict                    // decodes nothing when there is one
 )
 
-// Base64 is base64_decode with the keywords that follow base64_data.
+// Base64 implements the rule keyword base64_decode. Then holds the keywords that follow base64_data, which inspect the
+// decoded bytes. If Relative is set, Offset counts from the end of the previous match.
 type Base64 struct {
 	Bytes    int // 0 for all
 	Offset   int
@@ -43,7 +44,8 @@ func (ba *Base64) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		ok := ba.Then.run(s, &s.inner)
 		s.offset = saved
 		if !ok {
-			// A failure in the decoded data must not stop backtracking in the outer buffer.
+			// The inner program may have set s.stop, which ends all backtracking. Another position in the outer buffer
+			// could still match, so keep s.stop only if the step limit was exceeded.
 			s.stop = s.overBudget
 			return false
 		}

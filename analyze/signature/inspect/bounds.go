@@ -37,9 +37,11 @@ func (p *Program) UsesAbsoluteOffsets() bool {
 	return false
 }
 
-// Bounds returns the range [from, to) that must contain a non-negated content for the program to match. ok is false if
-// the range has no known end. It follows offset and depth, and traces distance and within back to a content with known
-// bounds.
+// Bounds returns the range [from, to) of the buffer in which the non-negated content c must lie for the program to
+// match. ok is false if the range has no known end.
+//
+// The modifiers offset and depth give the range directly. For distance and within, the range is derived from the range
+// of the preceding content.
 func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
 	prevEndMin, prevEndMax := int64(0), int64(0) // the range in which the previous match may have ended
 	for _, step := range p.steps {
@@ -68,7 +70,10 @@ func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
 }
 
 // possibleRange returns the range that may contain the content, if the previous match ended between prevEndMin and
-// prevEndMax. The modifiers are of type Number: either a variable (Var), or a constant (Plain).
+// prevEndMax.
+//
+// Each modifier is a Number, which is either a variable (Var) or a constant (Plain). A constant Depth already includes
+// the offset, so it is the end of the range.
 func (c *Content) possibleRange(prevEndMin, prevEndMax int64) (from, to int64) {
 	to = unbounded
 	// The value of a variable is not known in advance, so such a content may be anywhere.
@@ -91,7 +96,8 @@ func (c *Content) possibleRange(prevEndMin, prevEndMax int64) (from, to int64) {
 		distance = c.Distance.Plain
 	}
 	from = max(prevEndMin+distance, 0)
-	// If the end could be negative, there is no upper bound: Content.window treats such an end as no limit.
+	// If the end could be negative, there is no upper bound, because the matcher (Content.window) treats a negative end
+	// as no limit.
 	if c.HasWithin && prevEndMax < unbounded && prevEndMin+c.Within.Plain+distance >= 0 {
 		to = prevEndMax + c.Within.Plain + distance
 	}

@@ -62,8 +62,8 @@ func (c *Content) window(s *Scratch, b *Buffer, prevEnd int) (from, to int64, ok
 			from = c.Offset.value(s)
 		}
 	}
-	// Depth counts from the offset. For constants the sum is already stored, as in Suricata; for variables it is
-	// computed here.
+	// Depth counts from the offset. If both are constants, the stored depth already includes the offset, as in
+	// Suricata. If either is a variable, the offset is added here.
 	offsetIsVariable := c.HasOffset && c.Offset.Var != NoVar
 	depthIsVariable := c.HasDepth && c.Depth.Var != NoVar
 	if offsetIsVariable || depthIsVariable {
@@ -73,8 +73,11 @@ func (c *Content) window(s *Scratch, b *Buffer, prevEnd int) (from, to int64, ok
 	return from, to, from <= to && to > 0
 }
 
-// match tries each occurrence of the pattern in its window until the rest of the program matches. Setting s.stop ends
-// the whole search, because backtracking cannot help an absolute keyword that has failed.
+// match tries each occurrence of the pattern in its window until the rest of the program matches. index is this
+// keyword's position in p.
+//
+// If a keyword that is not relative fails, other matches of the earlier keywords cannot change that. match then sets
+// s.stop, which ends the whole search without backtracking.
 func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	prevEnd := s.offset
 	from, to, ok := c.window(s, b, prevEnd)
@@ -87,6 +90,7 @@ func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	firstAttempt := true
 	for {
 		foundAt := c.find(b.Data[from:to])
+		// Charge the scanned bytes to the search's budget of steps, and give up if the budget is used up.
 		if !s.spend(c.bytesScanned(foundAt, int(to-from)) / bytesPerStep) {
 			return false
 		}

@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	// stepsMax bounds the work on one buffer, plus one step for each of its bytes. A rule that needs more does not
-	// match. Trying a keyword is one step.
+	// stepsMax bounds the work of one rule on one buffer: the limit is stepsMax steps plus one step for each byte of
+	// the buffer. Trying a keyword costs one step. A rule that exceeds the limit does not match.
 	stepsMax = 30000
 	// bytesPerStep is how many bytes of a content search cost one step.
 	bytesPerStep = 16
@@ -44,9 +44,9 @@ func (n Number) value(s *Scratch) int64 {
 type Scratch struct {
 	Regex    pcre.Scratch
 	Values   [VarsMax]uint64
-	Exceeds  uint64            // searches cut off at stepsMax
-	Spent    uint64            // steps of programs, without those of Regex
-	Little   bool              // byte order of the current DCE/RPC call
+	Exceeds  uint64            // number of searches that were cut off at the step limit
+	Spent    uint64            // total steps taken, excluding those counted in Regex
+	Little   bool              // the current DCE/RPC call is little-endian
 	Captured map[uint32][]byte // by Group.Name; cleared by StartRule
 	decoded  []byte            // output of base64_decode
 	inner    Buffer            // wraps decoded, for the keywords that follow base64_data
@@ -57,7 +57,7 @@ type Scratch struct {
 	stop       bool        // ends the search, because backtracking cannot help
 	overBudget bool        // the step limit was exceeded
 	memo       failureMemo // attempts that have already failed, so that backtracking can skip them
-	length     int         // of the outer buffer
+	length     int         // length of the buffer that was passed to Match
 }
 
 // StartRule clears the variables and captures of the previous rule.
@@ -73,16 +73,18 @@ type Buffer struct {
 	Start uint64
 }
 
-// Step is one keyword of a program.
+// Step is one keyword of a program. It is distinct from the steps in which work is counted (see stepsMax).
 type Step interface {
 	// match tries the keyword at s.offset and then the rest of the program.
 	match(p *Program, index int, s *Scratch, b *Buffer) bool
 }
 
-// Program is a list of keywords, ready to be tried.
+// Program is the list of a rule's keywords that inspect one buffer. They are tried in order, with backtracking. A
+// relative keyword starts where the previous match ended, so its failure makes an earlier keyword look for its next
+// match.
 type Program struct {
 	steps     []Step
-	memoKinds []memoKind // by keyword
+	memoKinds []memoKind // for each keyword: how its failures are remembered
 }
 
 // NewProgram returns a program of the steps. It marks each content and pcre that a relative keyword depends on.
@@ -193,7 +195,8 @@ func (p *Program) next(index int, s *Scratch, b *Buffer) bool {
 	return false
 }
 
-// spend counts steps; false means that the search has taken too many and is over.
+// spend adds steps to the work done on the current buffer, and reports whether the search may continue. It stops the
+// search when the limit is exceeded.
 func (s *Scratch) spend(steps int) bool {
 	s.steps += steps
 	if s.steps <= s.limit {
@@ -207,7 +210,8 @@ func (s *Scratch) spend(steps int) bool {
 	return false
 }
 
-// Check is a keyword that tests the buffer as a whole: bsize, dataset or entropy. It gets the outer buffer's bytes.
+// Check is a keyword that tests the buffer as a whole: bsize, dataset or entropy. Its result does not depend on the
+// offset, so a failure ends the search without backtracking.
 type Check struct {
 	Test func(data []byte) bool
 }
@@ -236,6 +240,7 @@ func (d *DataAt) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		has = offset < int64(len(b.Data))
 	}
 	if has == d.Negated {
+		// An absolute test does not depend on earlier matches, so backtracking cannot help.
 		s.stop = s.stop || !d.Relative
 		return false
 	}

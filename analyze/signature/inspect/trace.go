@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// Trace explains why a program did or did not match a buffer.
+// Trace explains why a program did or did not match a buffer. A program is the list of a rule's keywords for that
+// buffer, with one Step for each keyword. Matching backtracks, so one run may make several attempts.
 type Trace struct {
 	Matched bool
 	// Reached is how many keywords held in the attempt that got furthest.
@@ -69,9 +70,11 @@ func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 	}
 	traced.steps = append(traced.steps, &recorder{inner: endStep{}, index: len(p.steps), state: run})
 	traced.memoKinds = make([]memoKind, len(traced.steps)) // no memoization, so that every attempt is recorded
+	// Exceeds counts the searches that were abandoned at the step limit.
 	before := s.Exceeds
 	t := Trace{Matched: traced.Match(s, b), Near: noSpan}
 	t.Cut = s.Exceeds > before
+	// The last entry of best belongs to the keyword that failed, or to endStep, so it is not counted.
 	t.Reached = max(len(run.best)-1, 0)
 	for i := range t.Reached {
 		t.Found = append(t.Found, matchSpan(p.steps[i], run.best[i+1], b))
@@ -93,7 +96,7 @@ func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 	return t
 }
 
-// matchSpan returns the position of a keyword that held. end is where the next one starts.
+// matchSpan returns the range that a successful keyword matched. end is the offset at which the next keyword starts.
 func matchSpan(step Step, end int, b *Buffer) Span {
 	c, ok := step.(*Content)
 	switch {
