@@ -31,8 +31,8 @@ const (
 type Condition struct {
 	mode mode
 	// the operand in lo, or the ends of a range; for masked and notMasked, lo is the value and hi the mask
-	lo, hi uint64
-	closed uint64 // 1 if a range includes its ends
+	lo, hi   uint64
+	endSlack uint64 // 1 if a range includes its ends
 }
 
 // Equal returns the condition that a number equals n.
@@ -182,9 +182,9 @@ func (c Condition) Match(n uint64) bool {
 	case greaterEqual:
 		return n >= c.lo
 	case between:
-		return n+c.closed > c.lo && n < c.hi+c.closed
+		return n+c.endSlack > c.lo && n < c.hi+c.endSlack
 	case notBetween:
-		return n+c.closed <= c.lo || n >= c.hi+c.closed
+		return n+c.endSlack <= c.lo || n >= c.hi+c.endSlack
 	case masked:
 		return n&c.hi == c.lo
 	case notMasked:
@@ -196,7 +196,7 @@ func (c Condition) Match(n uint64) bool {
 // Inclusive returns the same condition, with a range that includes both ends.
 func (c Condition) Inclusive() Condition {
 	if c.mode == between || c.mode == notBetween {
-		c.closed = 1
+		c.endSlack = 1
 	}
 	return c
 }
