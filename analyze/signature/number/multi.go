@@ -31,8 +31,9 @@ type Multi struct {
 	low, high int
 }
 
-// ParseMulti parses value[,index[,from:to]], or "count" and a condition. bitNames may be nil; if not, a list of those
-// names may replace the value.
+// ParseMulti parses value[,index[,from:to]], or "count" and a condition. limit is the largest valid value, and names
+// maps the names that may stand for values to their numbers. bitNames may be nil; if not, a list of those names may
+// replace the value.
 func ParseMulti(text string, limit uint64, names, bitNames map[string]uint64) (m Multi, err error) {
 	text = strings.TrimSpace(text)
 	if len(bitNames) > 0 {
@@ -78,6 +79,7 @@ func (m *Multi) parseSelector(word string) (err error) {
 		m.selector = anyOrAbsent
 		return nil
 	}
+	// "nb" introduces a condition on the number of matching values, as in "nb>2".
 	if rest, ok := strings.CutPrefix(word, "nb"); ok {
 		m.selector = matchCount
 		m.count, err = Parse(rest, 1<<32-1)
@@ -115,7 +117,8 @@ func (m *Multi) parseSlice(text string) (err error) {
 // NeedsAllValues reports whether the condition can only be evaluated when all values are known.
 func (m *Multi) NeedsAllValues() bool { return m.selector != anyOf || m.sliced }
 
-// Value returns the condition on each value. It alone decides, unless NeedsAllValues is true.
+// Value returns the condition on each value. If NeedsAllValues is false, the list matches as soon as one value meets
+// it.
 func (m *Multi) Value() Condition { return m.value }
 
 // MatchesEmpty reports whether the condition may hold for an empty list.
@@ -124,6 +127,7 @@ func (m *Multi) MatchesEmpty() bool {
 	case allOrAbsent, anyOrAbsent, atIndexOrAbsent:
 		return true
 	case matchCount, atIndex, totalCount:
+		// For atIndex, count is the zero Condition ("equal to 0"), so the result is true.
 		return m.count.Match(0)
 	}
 	return false

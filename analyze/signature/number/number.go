@@ -32,7 +32,7 @@ type Condition struct {
 	mode mode
 	// the operand in lo, or the ends of a range; for masked and notMasked, lo is the value and hi the mask
 	lo, hi   uint64
-	endSlack uint64 // 1 if a range includes its ends
+	endSlack uint64 // 1 widens a range by one at each end, so that it includes its ends; otherwise 0
 }
 
 // Equal returns the condition that a number equals n.
@@ -207,7 +207,7 @@ func (c Condition) IsNotEqual() bool { return c.mode == notEqual }
 // Number returns the operand of the comparison.
 func (c Condition) Number() uint64 { return c.lo }
 
-// Max is a bound that no number which meets the condition exceeds; ok is false when there is none.
+// Max returns an upper bound for the numbers that meet the condition. ok is false if the condition sets no such bound.
 func (c Condition) Max() (n uint64, ok bool) {
 	switch c.mode {
 	case equal, less, lessEqual:
@@ -218,5 +218,5 @@ func (c Condition) Max() (n uint64, ok bool) {
 	return 0, false
 }
 
-// IsLowerBound reports whether a number that meets the condition still does when it grows.
+// IsLowerBound reports whether the condition is > or >=, so that a growing number that meets it keeps meeting it.
 func (c Condition) IsLowerBound() bool { return c.mode == greater || c.mode == greaterEqual }
