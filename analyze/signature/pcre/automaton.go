@@ -247,7 +247,7 @@ func (a *automaton) findOrAddState(s *Scratch, set []uint16, before uint8) int32
 	if state, ok := a.byKey[string(a.key)]; ok {
 		return state
 	}
-	if len(a.sets) >= statesMax || s.cells+a.stride > cellsMax {
+	if len(a.sets) >= statesMax || s.tableCells+a.stride > cellsMax {
 		if !a.resetStates(s) {
 			return cellUnknown
 		}
@@ -256,7 +256,7 @@ func (a *automaton) findOrAddState(s *Scratch, set []uint16, before uint8) int32
 	for range a.stride {
 		a.table = append(a.table, cellUnknown)
 	}
-	s.cells += a.stride
+	s.tableCells += a.stride
 	a.sets = append(a.sets, slices.Clone(set))
 	a.before = append(a.before, before)
 	a.byKey[string(a.key)] = at
@@ -269,12 +269,12 @@ func (a *automaton) resetStates(s *Scratch) bool {
 		a.wastedResets++
 	}
 	a.resets++
-	s.cells -= len(a.table)
+	s.tableCells -= len(a.table)
 	a.table = a.table[:0]
 	a.sets = a.sets[:0]
 	a.before = a.before[:0]
 	a.startStates = [4]int32{}
 	a.bytesRead = 0
 	clear(a.byKey)
-	return a.wastedResets <= wastedResetsMax && s.cells+a.stride <= cellsMax
+	return a.wastedResets <= wastedResetsMax && s.tableCells+a.stride <= cellsMax
 }

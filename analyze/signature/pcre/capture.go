@@ -65,7 +65,7 @@ func (c *Capture) find(subject []byte, start int) (text []byte, grouped, ok bool
 	if !ok {
 		return nil, false, false
 	}
-	group := s.search.registers[c.code.wanted:]
+	group := s.search.registers[c.code.captureRegister:]
 	if from, to := group[groupBegin], group[groupEnd]; to != noPos {
 		return subject[from:to], true, true
 	}

@@ -52,24 +52,24 @@ const (
 	spanMax   = 1<<31 - 1
 )
 
-// A search keeps positions in registers. Register keepAt holds the position of \K. It is followed by three registers
+// A search keeps positions in registers. Register keepRegister holds the position of \K. It is followed by three registers
 // for each referenced group, and then by one for each loop whose iterations may be empty.
 const (
-	keepAt     = 0
-	groupBegin = 0 // relative to the group's first register
-	groupEnd   = 1
-	groupOpen  = 2 // where the group was entered; begin and end change only when it is left
+	keepRegister = 0
+	groupBegin   = 0 // relative to the group's first register
+	groupEnd     = 1
+	groupOpen    = 2 // where the group was entered; begin and end change only when it is left
 )
 
 // code is an expression compiled for the backtracking search. It is immutable.
 type code struct {
-	list          []command
-	spans         []span
-	start         int32
-	first         *byteSet // bytes that a match can begin with; nil if it may be empty
-	minLen        int      // minimum length of a match
-	registers     int
-	context       []int32 // registers of the groups that back references and conditions use
-	loopRegisters []int32
-	wanted        int32 // first register of the group to capture; 0 for none
+	list                []command
+	spans               []span
+	start               int32
+	first               *byteSet // bytes that a match can begin with; nil if it may be empty
+	minLen              int      // minimum length of a match
+	registers           int
+	referencedRegisters []int32 // registers of the groups that back references and conditions use
+	loopRegisters       []int32
+	captureRegister     int32 // first register of the group to capture; 0 for none
 }

@@ -24,7 +24,7 @@ func compile(root *node, group int) (*code, error) {
 	c.minLen, _ = root.width()
 	c.allocReferencedGroups(root)
 	if group > 0 {
-		c.wanted = c.group(group)
+		c.captureRegister = c.group(group)
 	}
 	c.start = c.build(root, c.add(command{do: doAccept, x: noPos, y: noPos}))
 	if c.err != nil {
@@ -57,7 +57,7 @@ func (c *compiler) allocReferencedGroups(n *node) {
 		if _, ok := c.groups[n.index]; !ok {
 			firstRegister := c.group(n.index)
 			// context lists the registers on which the outcome of a command may depend.
-			c.context = append(c.context, firstRegister+groupBegin, firstRegister+groupEnd, firstRegister+groupOpen)
+			c.referencedRegisters = append(c.referencedRegisters, firstRegister+groupBegin, firstRegister+groupEnd, firstRegister+groupOpen)
 		}
 	}
 	for _, sub := range n.subs {
@@ -137,7 +137,7 @@ func (c *compiler) build(n *node, next int32) int32 {
 		}
 		return c.add(command{do: doIfGroup, n: c.group(n.index), x: yes, y: no})
 	case kindKeep:
-		return c.addLinear(command{do: doSave, n: keepAt}, next)
+		return c.addLinear(command{do: doSave, n: keepRegister}, next)
 	case kindEmpty:
 		return next
 	}

@@ -67,8 +67,8 @@ func (p *parser) closeGroup(n *node) (*node, error) {
 }
 
 func (p *parser) lookAround(n *node) (*node, error) {
-	p.looks++
-	defer func() { p.looks-- }()
+	p.lookAroundDepth++
+	defer func() { p.lookAroundDepth-- }()
 	return p.closeGroup(n)
 }
 
@@ -232,7 +232,7 @@ func (p *parser) escape() (*node, error) {
 	case 'R':
 		return lineBreak(), nil
 	case 'K':
-		if p.looks > 0 {
+		if p.lookAroundDepth > 0 {
 			return nil, p.fail(`\K in a look-around is not supported`)
 		}
 		return &node{kind: kindKeep}, nil

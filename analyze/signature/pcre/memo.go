@@ -59,7 +59,7 @@ func (s *search) scan(sp *span, pos, limit int32) int32 {
 // span consumes a run of bytes, and pushes a frame to try other lengths.
 func (s *search) span(cmd *command, pc, pos int32) (to int32, ok bool) {
 	sp := &s.spans[cmd.n]
-	state := &s.runs[cmd.n]
+	state := &s.spanStates[cmd.n]
 	size := int32(len(s.data))
 	if sp.min > size-pos {
 		return 0, false
@@ -92,7 +92,7 @@ func (s *search) retrySpan(f frame) (to int32, ok bool) {
 	// The outcome of a contextual command depends on more than the position, such as on captured groups, so the span
 	// cannot record its failures.
 	if !cmd.contextual && s.canMemoize(f.at) {
-		s.runs[cmd.n].recordFailure(f.at, f.at, s.data, sp.set)
+		s.spanStates[cmd.n].recordFailure(f.at, f.at, s.data, sp.set)
 	}
 	if f.kind == shortenSpan {
 		return s.findGreedyEnd(cmd, f.pc, f.at-1, f.to)
@@ -144,7 +144,7 @@ func (s *search) canFollow(sp *span, pos int32) bool {
 // findGreedyEnd finds the last position from high down to low at which the span may end successfully.
 func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok bool) {
 	sp := &s.spans[cmd.n]
-	state := &s.runs[cmd.n]
+	state := &s.spanStates[cmd.n]
 	hasFailedRange := !cmd.contextual && state.failFrom <= state.failTo
 	scanned, pos := 0, high
 	for ; pos >= low; pos-- {
@@ -171,7 +171,7 @@ func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok 
 // findLazyEnd finds the first position from low up to high at which the span may end successfully.
 func (s *search) findLazyEnd(cmd *command, pc, low, high int32) (to int32, ok bool) {
 	sp := &s.spans[cmd.n]
-	state := &s.runs[cmd.n]
+	state := &s.spanStates[cmd.n]
 	hasFailedRange := !cmd.contextual && state.failFrom <= state.failTo
 	scanned, pos := 0, low
 	for ; ; pos++ {
@@ -244,7 +244,7 @@ func (s *search) stateKey(cmd *command, pc, pos int32) uint64 {
 		return key
 	}
 	// Mix in the registers of the referenced groups, and the position of the innermost look-behind.
-	for _, register := range s.context {
+	for _, register := range s.referencedRegisters {
 		key = (key ^ key>>29 ^ uint64(uint32(s.registers[register]))) * hashMultiplier
 	}
 	return (key ^ key>>29 ^ uint64(uint32(s.origin))) * hashMultiplier

@@ -36,13 +36,13 @@ func (e *SyntaxError) Error() string {
 }
 
 type parser struct {
-	text     string
-	at       int
-	opt      Options
-	depth    int
-	captures int
-	looks    int // depth of nested look-arounds
-	names    map[string]int
+	text            string
+	at              int
+	opt             Options
+	depth           int
+	captures        int
+	lookAroundDepth int // depth of nested look-arounds
+	names           map[string]int
 }
 
 func parsePattern(text string, opt Options) (root *node, err error) {

@@ -5,19 +5,19 @@ type Regex struct {
 	code              *code
 	prefixIndependent bool // see IsPrefixIndependent
 	anchored          bool // can only match at the start of the subject
-	text              string
+	pattern           string
 	opt               Options
 }
 
 // Scratch holds one goroutine's working memory.
 type Scratch struct {
-	GivenUp   uint64                // searches that ran out of steps, and so reported no match
-	Spent     uint64                // steps of all subjects before the present one
-	automata  map[*Regex]*automaton // nil for an expression that has none
-	cells     int                   // total size of their tables
-	search    search
-	budget    int // of the present subject
-	exhausted bool
+	GivenUp    uint64                // searches that ran out of steps, and so reported no match
+	Spent      uint64                // steps of all subjects before the present one
+	automata   map[*Regex]*automaton // nil for an expression that has none
+	tableCells int                   // total size of their tables
+	search     search
+	budget     int // of the present subject
+	exhausted  bool
 }
 
 const (
@@ -49,7 +49,7 @@ func Compile(pattern string, opt Options) (*Regex, error) {
 		code:              c,
 		prefixIndependent: !opt.Anchored && !dependsOnPrefix(root),
 		anchored:          startsAnchored(root),
-		text:              pattern,
+		pattern:           pattern,
 		opt:               opt,
 	}, nil
 }
@@ -99,10 +99,10 @@ func (r *Regex) Match(s *Scratch, subject []byte) bool {
 	if s.checkExhausted() {
 		return false
 	}
-	switch v, exact := r.runAutomaton(s, subject, 0); {
-	case v == cannotMatch:
+	switch result, exact := r.runAutomaton(s, subject, 0); {
+	case result == cannotMatch:
 		return false
-	case v == canMatch && exact:
+	case result == canMatch && exact:
 		return true
 	}
 	_, _, ok := r.find(s, subject, 0)
@@ -115,7 +115,7 @@ func (r *Regex) Find(s *Scratch, subject []byte, from int) (start, end int, ok b
 	if from > len(subject) || pastAnchor || s.checkExhausted() {
 		return 0, 0, false
 	}
-	if v, _ := r.runAutomaton(s, subject, from); v == cannotMatch {
+	if result, _ := r.runAutomaton(s, subject, from); result == cannotMatch {
 		return 0, 0, false
 	}
 	return r.find(s, subject, from)
@@ -148,17 +148,17 @@ func (s *Scratch) checkExhausted() bool {
 const automataMax = 4096
 
 // runAutomaton runs the expression's DFA, building it on first use. exact reports that canMatch is a definite match.
-func (r *Regex) runAutomaton(s *Scratch, subject []byte, from int) (v verdict, exact bool) {
+func (r *Regex) runAutomaton(s *Scratch, subject []byte, from int) (result verdict, exact bool) {
 	a, ok := s.automata[r]
 	if !ok {
-		if len(s.automata) >= automataMax || s.cells >= cellsMax {
+		if len(s.automata) >= automataMax || s.tableCells >= cellsMax {
 			clear(s.automata)
-			s.cells = 0
+			s.tableCells = 0
 		}
 		if s.automata == nil {
 			s.automata = map[*Regex]*automaton{}
 		}
-		if root, err := parsePattern(r.text, r.opt); err == nil {
+		if root, err := parsePattern(r.pattern, r.opt); err == nil {
 			if p := newProgram(root, r.opt.Anchored); p != nil {
 				a = newAutomaton(p)
 			}
@@ -168,11 +168,11 @@ func (r *Regex) runAutomaton(s *Scratch, subject []byte, from int) (v verdict, e
 	if a == nil {
 		return unknown, false
 	}
-	v, read := a.run(s, subject, from)
+	result, read := a.run(s, subject, from)
 	s.search.steps -= read / bytesPerStep
-	if v == unknown {
-		s.cells -= len(a.table)
+	if result == unknown {
+		s.tableCells -= len(a.table)
 		s.automata[r] = nil // too many states: use only the backtracking search from here on
 	}
-	return v, a.prog.exact
+	return result, a.prog.exact
 }

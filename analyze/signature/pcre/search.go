@@ -42,16 +42,16 @@ const (
 // search is the state of one search.
 type search struct {
 	*code
-	data      []byte
-	from      int32 // the caller's start offset
-	origin    int32 // position of the innermost look-behind
-	steps     int   // remaining
-	memoAfter int   // steps before failures at joins are memoized
-	memoBelow int   // remaining steps at which that begins
-	frames    []frame
-	registers []int32
-	runs      []spanState
-	failures  failureTable
+	data       []byte
+	from       int32 // the caller's start offset
+	origin     int32 // position of the innermost look-behind
+	steps      int   // remaining
+	memoAfter  int   // steps before failures at joins are memoized
+	memoBelow  int   // remaining steps at which that begins
+	frames     []frame
+	registers  []int32
+	spanStates []spanState
+	failures   failureTable
 }
 
 // find looks for the first match that begins at from or later.
@@ -63,7 +63,7 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 	s.frames = s.frames[:0]
 	s.registers = fill(s.registers, c.registers, noPos)
 	// Each span begins with no cached run and, as failFrom exceeds failTo, with no failed positions.
-	s.runs = fill(s.runs, len(c.spans), spanState{from: noPos, failFrom: 1})
+	s.spanStates = fill(s.spanStates, len(c.spans), spanState{from: noPos, failFrom: 1})
 	s.failures.begin()
 	for pos := from; pos <= len(data)-c.minLen; pos++ {
 		// Skip the bytes with which no match can begin.
@@ -80,7 +80,7 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 		if end, ok := s.run(c.start, int32(pos)); ok {
 			start = pos
 			// \K moves the reported start of the match.
-			if kept := s.registers[keepAt]; kept != noPos {
+			if kept := s.registers[keepRegister]; kept != noPos {
 				start = int(kept)
 			}
 			return start, int(end), true

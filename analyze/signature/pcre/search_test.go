@@ -119,14 +119,14 @@ func compare(t *testing.T, r *Regex, s *Scratch, subject []byte, from int) (exac
 		return false
 	}
 	if start2, end2, ok := search(0); ok != want || start2 != start || end2 != end {
-		t.Fatalf("%q %+v on %q from %d: %d-%d %v, when it remembers all that failed %d-%d %v", r.text, r.opt, subject,
+		t.Fatalf("%q %+v on %q from %d: %d-%d %v, when it remembers all that failed %d-%d %v", r.pattern, r.opt, subject,
 			from, start, end, want, start2, end2, ok)
 	}
 	switch v, exact := r.runAutomaton(s, subject, from); {
 	case v == cannotMatch && want:
-		t.Fatalf("%q %+v on %q from %d: refused by the automaton, but it matches", r.text, r.opt, subject, from)
+		t.Fatalf("%q %+v on %q from %d: refused by the automaton, but it matches", r.pattern, r.opt, subject, from)
 	case v == canMatch && exact && !want:
-		t.Fatalf("%q %+v on %q from %d: the automaton is certain, but there is no match", r.text, r.opt, subject, from)
+		t.Fatalf("%q %+v on %q from %d: the automaton is certain, but there is no match", r.pattern, r.opt, subject, from)
 	default:
 		return exact && v != unknown
 	}
@@ -245,8 +245,8 @@ func TestAutomatonGivesUp(t *testing.T) {
 	if a := s.automata[r]; a != nil {
 		t.Errorf("still in use with %d states", len(a.sets))
 	}
-	if s.cells != 0 {
-		t.Errorf("%d cells are counted as in use", s.cells)
+	if s.tableCells != 0 {
+		t.Errorf("%d cells are counted as in use", s.tableCells)
 	}
 	subject[len(subject)-62], subject[len(subject)-1] = 'a', 'c'
 	if s.Reset(len(subject)); !r.Match(&s, subject) {
