@@ -7,22 +7,23 @@ const (
 	doAccept     action = iota // the expression, or a sub-search, has matched
 	doByte                     // consumes the byte low
 	doSet                      // consumes a byte in set
-	doSpan                     // consumes a run of bytes, as defined by spans[n]
-	doFork                     // tries x, then y; set and other are the possible next bytes for each, or nil if unknown
+	doSpan                     // consumes a run of bytes, as defined by code.spans[n]
+	doFork                     // tries x, then y; set and other hold the bytes that x and y can begin with, or are nil if unknown
 	doAssert                   // continues if the assertion of kind low holds
 	doSave                     // saves the position in register n
 	doClose                    // ends the group whose registers begin at n
 	doLoopCheck                // continues at x, or at y if the iteration whose start is in register n consumed nothing
 	doBackref                  // consumes the text of the group at n; ignores case if low is 1
 	doIfGroup                  // continues at x if the group at n has matched, else at y
-	doAtomic                   // runs a sub-search at n, and commits to its first match
-	doLookAhead                // runs a sub-search at n without consuming; continues at x if it matches, else at y
-	doLookBehind               // the same for a match of low to high bytes that ends here
-	doBehindEnd                // holds at the position where the look-behind was invoked
+	doAtomic                   // runs the sub-search that starts at command n, and commits to its first match
+	doLookAhead                // runs the sub-search at command n without consuming; continues at x if it matches, else at y
+	doLookBehind               // is like doLookAhead, for a match of low to high bytes that ends at the current position
+	doBehindEnd                // ends a look-behind's sub-search; succeeds only at the position where the look-behind was invoked
 )
 
-// command is one instruction of a compiled expression. do is its operation, and x and y are its successors, or noPos.
-// n, low, high, set and other are operands, whose meaning is given with each action above.
+// command is one instruction of a compiled expression. do is its operation. x and y are the indexes of its successors
+// in code.list, or noPos. The fields n, low, high, set and other are operands, whose meaning is given with each action
+// above. "The group at n" is the capture group whose registers begin at n.
 type command struct {
 	do         action
 	reached    bool // has a predecessor
@@ -52,13 +53,14 @@ const (
 	spanMax   = 1<<31 - 1
 )
 
-// A search keeps positions in registers. Register keepRegister holds the position of \K. It is followed by three registers
-// for each referenced group, and then by one for each loop whose iterations may be empty.
+// A search keeps positions in registers. Register keepRegister holds the position of \K. It is followed by three
+// registers for each referenced group, and then by one for each loop whose iterations may be empty. groupBegin,
+// groupEnd and groupOpen are offsets from a group's first register.
 const (
 	keepRegister = 0
-	groupBegin   = 0 // relative to the group's first register
+	groupBegin   = 0 // start of the group's last completed match
 	groupEnd     = 1
-	groupOpen    = 2 // where the group was entered; begin and end change only when it is left
+	groupOpen    = 2 // where the group was entered; groupBegin and groupEnd change only when the group is left
 )
 
 // code is an expression compiled for the backtracking search. It is immutable.
@@ -71,5 +73,5 @@ type code struct {
 	registers           int
 	referencedRegisters []int32 // registers of the groups that back references and conditions use
 	loopRegisters       []int32
-	captureRegister     int32 // first register of the group to capture; 0 for none
+	captureRegister     int32 // first register of the group whose text the caller extracts; 0 for none
 }

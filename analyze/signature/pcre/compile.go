@@ -10,8 +10,12 @@ const (
 	behindMax = 255
 )
 
-// compiler translates a syntax tree into code for the backtracking search, from the end to the beginning, passing each
-// part its successor. In a command, do is the operation, x and y are the successors, and n, low and high are operands.
+// compiler translates a syntax tree into code for the backtracking search. It works from the end of the expression to
+// its beginning, so that the successor of each part is known when that part is compiled.
+//
+// The code is a list of commands (instructions), which refer to each other by index. In a command, do is the operation,
+// x and y are the successors (noPos for none), and n, low and high are operands. Registers hold positions in the
+// subject during a search.
 type compiler struct {
 	code
 	groups map[int]int32 // first register of each referenced group; other groups do not capture
@@ -20,6 +24,7 @@ type compiler struct {
 
 // compile translates root into code. group is the group to capture, or 0 for none.
 func compile(root *node, group int) (*code, error) {
+	// Register 0 is keepRegister, which holds the position of \K.
 	c := &compiler{code: code{registers: 1}, groups: map[int]int32{}}
 	c.minLen, _ = root.width()
 	c.allocReferencedGroups(root)
@@ -30,6 +35,7 @@ func compile(root *node, group int) (*code, error) {
 	if c.err != nil {
 		return nil, c.err
 	}
+	// link analyses the finished code, for example to find the bytes with which each command can begin.
 	c.link()
 	// Copy the slices to drop their spare capacity.
 	c.list = slices.Clone(c.list)
@@ -141,6 +147,7 @@ func (c *compiler) build(n *node, next int32) int32 {
 	case kindEmpty:
 		return next
 	}
+	// The remaining kinds are zero-width assertions. The operand low says which.
 	return c.addLinear(command{do: doAssert, low: byte(n.kind)}, next)
 }
 

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// group parses a group, after its opening parenthesis.
+// group parses a group, after its opening parenthesis. It returns a nil node without an error for groups that match
+// nothing themselves: a comment, or a flag setting such as (?i).
 func (p *parser) group() (*node, error) {
 	if p.has("*") {
 		return nil, p.fail("backtracking verbs are not supported")
@@ -54,6 +55,7 @@ func (p *parser) group() (*node, error) {
 	return p.flagGroup()
 }
 
+// closeGroup parses the content of a group into n, and consumes the closing parenthesis.
 func (p *parser) closeGroup(n *node) (*node, error) {
 	sub, err := p.alternation()
 	if err != nil {
@@ -110,6 +112,7 @@ func (p *parser) conditional() (*node, error) {
 	default:
 		return nil, p.fail("conditional group has more than two branches")
 	}
+	// The first two subexpressions are the branches for true and false. A look-around condition is stored as the third.
 	if condition != nil {
 		out.subs = append(out.subs, condition)
 	}
@@ -243,6 +246,7 @@ func (p *parser) escape() (*node, error) {
 	case 'g':
 		return p.backrefG()
 	}
+	// Step back to the first digit and try a back reference. If it is none, read the digits as a character escape.
 	if c >= '1' && c <= '9' {
 		p.at--
 		if n, ok := p.backrefDigits(); ok {

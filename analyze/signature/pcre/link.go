@@ -19,13 +19,15 @@ func (c *compiler) link() {
 		cmd.contextual = cmd.do == doBackref || cmd.do == doIfGroup || cmd.do == doBehindEnd
 		c.addEdge(cmd.x)
 		c.addEdge(cmd.y)
-		// These reach their successor from many positions, so a second edge makes it a join.
+		// A span or an atomic group can reach its successor from many positions in the subject. Count the edge twice,
+		// so that the successor becomes a join and its failures are memoized.
 		if cmd.do == doSpan || cmd.do == doAtomic {
 			c.addEdge(cmd.x)
 		}
 	}
 	firstSets := make([]firstSet, len(c.list))
-	// Iterate to a fixed point. Code is emitted back to front, so only loops need another pass.
+	// Iterate to a fixed point. The code is emitted back to front, so a command's successors normally precede it in the
+	// list. Only loops need another pass.
 	for changed := true; changed; {
 		changed = false
 		for i := range c.list {
@@ -52,7 +54,8 @@ func (c *compiler) link() {
 		case doFork:
 			cmd.set, cmd.other = firstSets[cmd.x].requiredBytes(shared), firstSets[cmd.y].requiredBytes(shared)
 		case doSpan:
-			// If no byte that may follow the span is in its set, only the longest run can match.
+			// If no byte that may follow the span is in the span's own set, only the longest run can match. The span is
+			// then made possessive, so that it never backtracks.
 			s := &c.spans[cmd.n]
 			s.set = internSet(*s.set, shared)
 			s.follow = firstSets[cmd.x].requiredBytes(shared)
@@ -98,6 +101,8 @@ func (c *compiler) firstSetOf(firstSets []firstSet, cmd *command) (result firstS
 			follow(cmd.x)
 		}
 	case doAtomic:
+		// An atomic group begins like its sub-search. If the sub-search can be empty, the group can also begin like its
+		// successor.
 		result = firstSets[cmd.n]
 		if result.nullable {
 			result.nullable = false

@@ -2,8 +2,9 @@ package pcre
 
 import "bytes"
 
-// spanState caches, for one span (a repeat of one byte set) and one subject, the extent of the current run of bytes in
-// the set, and the end positions that have failed.
+// spanState is the cache of one span during one search. A span is a repetition of one byte set, such as [a-z]+, and a
+// run is a stretch of input whose bytes are all in that set. The cache holds the extent of the current run, and the end
+// positions of the span from which the rest of the pattern has failed to match.
 type spanState struct {
 	from, to int32 // the bytes in [from, to) are in the set; from is noPos at first
 	// failFrom and failTo are the inclusive range of end positions that have failed. All bytes between them are in the
@@ -52,11 +53,13 @@ func (s *search) scan(sp *span, pos, limit int32) int32 {
 			pos = limit
 		}
 	}
+	// Charge the scanned bytes to the search's budget of remaining steps.
 	s.steps -= int(pos-begun) / bytesPerStep
 	return pos
 }
 
-// span consumes a run of bytes, and pushes a frame to try other lengths.
+// span executes the span command cmd, whose index in the program is pc. It consumes a run of bytes from pos, and
+// returns the position after it. Unless the span is possessive, it pushes a backtracking frame to try other lengths.
 func (s *search) span(cmd *command, pc, pos int32) (to int32, ok bool) {
 	sp := &s.spans[cmd.n]
 	state := &s.spanStates[cmd.n]
@@ -89,8 +92,8 @@ func (s *search) span(cmd *command, pc, pos int32) (to int32, ok bool) {
 func (s *search) retrySpan(f frame) (to int32, ok bool) {
 	cmd := &s.list[f.pc]
 	sp := &s.spans[cmd.n]
-	// The outcome of a contextual command depends on more than the position, such as on captured groups, so the span
-	// cannot record its failures.
+	// Failures of a contextual command are not recorded. For such a command, the rest of the match depends on more than
+	// the position, for example on captured groups.
 	if !cmd.contextual && s.canMemoize(f.at) {
 		s.spanStates[cmd.n].recordFailure(f.at, f.at, s.data, sp.set)
 	}
@@ -103,8 +106,9 @@ func (s *search) retrySpan(f frame) (to int32, ok bool) {
 	return 0, false
 }
 
-// canMemoize reports whether a failure at a position holds regardless of how the search got there. It does not if a
-// loop's current iteration is still empty, because only a non-empty iteration may be followed by another.
+// canMemoize reports whether a failure at pos is independent of how the search got there. That is not so if an
+// enclosing loop began its current iteration at pos. The iteration is then empty, and only a non-empty iteration may be
+// followed by another.
 func (s *search) canMemoize(pos int32) bool {
 	for _, register := range s.loopRegisters {
 		if s.registers[register] == pos {
@@ -250,7 +254,8 @@ func (s *search) stateKey(cmd *command, pc, pos int32) uint64 {
 	return (key ^ key>>29 ^ uint64(uint32(s.origin))) * hashMultiplier
 }
 
-// shouldTry reports whether a state is not known to fail. If so, it arranges for a failure to be memoized.
+// shouldTry reports whether a state is worth trying, which it is unless it is known to fail. It also pushes a frame
+// that memoizes the failure if the search backtracks to this state.
 func (s *search) shouldTry(cmd *command, pc, pos int32) bool {
 	if s.failures.has(s.stateKey(cmd, pc, pos)) {
 		return false

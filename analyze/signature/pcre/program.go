@@ -24,8 +24,9 @@ const (
 	repeatsMax = 64
 )
 
-// program is an expression as an NFA that decides whether there is a match. It accepts every subject that the
-// expression does and, if exact is set, no others.
+// program is a regular expression compiled to an NFA, which only decides whether there is a match. It accepts every
+// subject that the expression does. Constructs that an NFA cannot express are approximated, so that it accepts more. If
+// exact is set, nothing was approximated.
 type program struct {
 	code              []instruction
 	start             uint16
@@ -84,10 +85,10 @@ func (p *program) build(n *node, next uint16) uint16 {
 		return p.repeat(n, next)
 	case kindGroup:
 		return p.build(n.subs[0], next)
-	case kindAtomic: // accepts a subset of the group inside it
+	case kindAtomic: // Treat an atomic group as an ordinary group, which accepts at least as much.
 		p.exact = false
 		return p.build(n.subs[0], next)
-	case kindBackref: // the referenced text could be anything
+	case kindBackref: // A backreference could match any text, so treat it as a loop over all bytes.
 		p.exact = false
 		var any byteSet
 		any.negate()
@@ -96,11 +97,12 @@ func (p *program) build(n *node, next uint16) uint16 {
 			p.code[loop].x = p.add(instruction{op: opSet, set: &any, x: loop})
 		}
 		return loop
-	case kindLook, kindStart: // these only restrict matches
+	case kindLook, kindStart: // Look-arounds and \G only restrict matches, so ignoring them loses no match.
 		p.exact = false
 		return next
 	case kindEndLF:
-		// Instruction 0 is the match. Anything else means that more follows, so any line feed may be the last.
+		// kindEndLF matches at the end of the subject, or before a final line feed. If next is 0, the match
+		// instruction, nothing follows it and it can be built exactly. Otherwise approximate it as the end of any line.
 		if next != 0 {
 			p.exact = false
 			p.hasLineAssertions = true
@@ -110,7 +112,7 @@ func (p *program) build(n *node, next uint16) uint16 {
 		lf.add('\n')
 		end := p.add(instruction{op: opAssert, assert: kindEnd, x: next})
 		return p.add(instruction{op: opSplit, x: p.add(instruction{op: opSet, set: &lf, x: end}), y: end})
-	case kindConditional: // accepts a subset of its two branches
+	case kindConditional: // Ignore the condition, and accept either branch.
 		p.exact = false
 		yes := p.build(n.subs[0], next)
 		return p.add(instruction{op: opSplit, x: yes, y: p.build(n.subs[1], next)})
@@ -126,6 +128,8 @@ func (p *program) build(n *node, next uint16) uint16 {
 	return next // kindEmpty
 }
 
+// repeat adds the instructions of a repetition, and returns their entry point. Like build, it works backwards from
+// next: first the optional copies or the loop, then the required copies.
 func (p *program) repeat(n *node, next uint16) uint16 {
 	sub := n.subs[0]
 	low := n.min
@@ -182,6 +186,7 @@ func (p *program) classify() {
 				outside[p.classes[c]] = true
 			}
 		}
+		// moved maps a class that is split to the new class of its bytes that are in s.
 		var moved [256]uint8
 		for c := range 256 {
 			k := p.classes[c]

@@ -9,19 +9,20 @@ type Regex struct {
 	opt               Options
 }
 
-// Scratch holds one goroutine's working memory.
+// Scratch holds one goroutine's working memory. The work on each subject (the text that is searched) is limited by a
+// budget of steps.
 type Scratch struct {
 	GivenUp    uint64                // searches that ran out of steps, and so reported no match
-	Spent      uint64                // steps of all subjects before the present one
-	automata   map[*Regex]*automaton // nil for an expression that has none
-	tableCells int                   // total size of their tables
+	Spent      uint64                // steps used on all subjects before the current one
+	automata   map[*Regex]*automaton // the DFA of each expression; nil if the expression cannot use one
+	tableCells int                   // total size of the DFAs' transition tables
 	search     search
-	budget     int // of the present subject
+	budget     int // steps allowed for the current subject
 	exhausted  bool
 }
 
 const (
-	// stepsBase and stepsPerByte make the budget of a subject. A step takes some 5 ns.
+	// The budget of a subject is stepsBase, plus stepsPerByte for each of its bytes. A step takes about 5 ns.
 	stepsBase    = 1 << 17
 	stepsPerByte = 4
 )
@@ -32,6 +33,7 @@ func (s *Scratch) Reset(size int) {
 	s.budget = stepsBase + stepsPerByte*size
 	s.exhausted = false
 	s.search.steps = s.budget
+	// A search begins to memoize its failures only after shortSearch steps.
 	s.search.memoAfter = shortSearch
 }
 
@@ -41,6 +43,7 @@ func Compile(pattern string, opt Options) (*Regex, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The 0 means that no group is captured.
 	c, err := compile(root, 0)
 	if err != nil {
 		return nil, err
@@ -132,7 +135,7 @@ func (r *Regex) find(s *Scratch, subject []byte, from int) (start, end int, ok b
 	return start, end, ok
 }
 
-// checkExhausted reports whether the step budget is used up, and counts that the first time.
+// checkExhausted reports whether the step budget is used up. It increments GivenUp at most once per subject.
 func (s *Scratch) checkExhausted() bool {
 	if s.search.steps > 0 {
 		return false
@@ -147,7 +150,9 @@ func (s *Scratch) checkExhausted() bool {
 // automataMax bounds the automata that a Scratch holds. Beyond it, all are dropped and rebuilt on demand.
 const automataMax = 4096
 
-// runAutomaton runs the expression's DFA, building it on first use. exact reports that canMatch is a definite match.
+// runAutomaton runs the expression's DFA, building it on first use. The DFA of some expressions is only an
+// approximation, so a verdict of canMatch is definite only if exact is true. Otherwise the backtracking search must
+// confirm it.
 func (r *Regex) runAutomaton(s *Scratch, subject []byte, from int) (result verdict, exact bool) {
 	a, ok := s.automata[r]
 	if !ok {

@@ -45,9 +45,9 @@ type search struct {
 	data       []byte
 	from       int32 // the caller's start offset
 	origin     int32 // position of the innermost look-behind
-	steps      int   // remaining
-	memoAfter  int   // steps before failures at joins are memoized
-	memoBelow  int   // remaining steps at which that begins
+	steps      int   // remaining budget of steps
+	memoAfter  int   // number of steps after which failures at joins are memoized
+	memoBelow  int   // memoization is active once steps has fallen below this value
 	frames     []frame
 	registers  []int32
 	spanStates []spanState
@@ -62,7 +62,8 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 	s.memoBelow = s.steps - s.memoAfter
 	s.frames = s.frames[:0]
 	s.registers = fill(s.registers, c.registers, noPos)
-	// Each span begins with no cached run and, as failFrom exceeds failTo, with no failed positions.
+	// Each span begins with an empty cache: it knows no stretch of matching bytes and, as failFrom exceeds failTo, no
+	// failed positions.
 	s.spanStates = fill(s.spanStates, len(c.spans), spanState{from: noPos, failFrom: 1})
 	s.failures.begin()
 	for pos := from; pos <= len(data)-c.minLen; pos++ {
@@ -115,6 +116,7 @@ func (s *search) run(pc, pos int32) (end int32, ok bool) {
 		}
 		cmd := &s.list[pc]
 		next := int32(noPos)
+		// In a long search, backtrack at once from a join that is known to fail at this position.
 		if cmd.join && s.steps < s.memoBelow && !s.shouldTry(cmd, pc, pos) {
 			pc, pos, ok = s.backtrack(base)
 			if !ok {
@@ -228,6 +230,7 @@ func (s *search) runRareCommand(cmd *command, pos int32) (to int32, next int32) 
 		s.setRegister(cmd.n+groupBegin, s.registers[cmd.n+groupOpen])
 		s.setRegister(cmd.n+groupEnd, pos)
 	case doLoopCheck:
+		// Register n holds the start of the current iteration. Leave the loop if the iteration consumed nothing.
 		if s.registers[cmd.n] == pos {
 			next = cmd.y
 		}
