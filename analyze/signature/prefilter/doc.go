@@ -9,7 +9,7 @@
 // window looked up exactly and the whole pattern compared. Four bytes are hashed at once (case is folded by one OR),
 // and positions are independent of each other, so the processor works on several at a time, which a rolling hash or an
 // automaton does not allow. AVX2 handles eight positions at once and NEON four (package vector). Other platforms use
-// the Go implementation (lookPlain), against which the tests check both.
+// the Go implementation (filterBlocksPortable), against which the tests check both.
 //
 // Not every position is examined. A pattern of window+stride-1 bytes has stride consecutive windows, so wherever it
 // occurs, one of them starts at a multiple of the stride. Tables of long patterns therefore examine every fourth

@@ -10,7 +10,7 @@ type Hits struct {
 	stamp     []uint32
 	round     uint32
 	exhausted [16]exhaustedWindow
-	blocks    [vector.BlocksMax]uint16 // hits of the blocks being scanned
+	blockHits [vector.BlocksMax]uint16 // hits of the blocks being scanned
 	space     *workspace               //nolint:unused // of accelerators, which builds with the tag hyperscan have
 }
 

@@ -11,18 +11,18 @@ import (
 // slices, because there are hundreds of tables and the garbage collector scans every pointer.
 type pass struct {
 	window, stride              int
-	reach                       int      // bytes needed to examine a position
+	minBytes                    int      // bytes needed to examine a position
 	wildcardFirst, wildcardLast bool     // some windows begin a byte before their pattern, or end a byte after it
 	mask                        uint32   // selects the window's bytes in a little-endian load
 	shift                       uint     // see bitPositions
 	bits                        []uint32 // the bit table, with two bits set for each window
-	// marks is a second filter, with one bit set for each window. It has marksPerSlot bits per slot, which is small
+	// secondFilter is a second filter, with one bit set for each window. It has marksPerSlot bits per slot, which is small
 	// enough to stay in the cache.
-	marks     []uint64
-	markShift uint
-	slots     []slot // open addressing by folded window
-	slotMask  uint32
-	windows   []window // grouped by slot
+	secondFilter      []uint64
+	secondFilterShift uint
+	slots             []slot // open addressing by folded window
+	slotMask          uint32
+	windows           []window // grouped by slot
 	literals
 }
 
@@ -43,10 +43,10 @@ type slot struct {
 type window struct {
 	needle uint32 // index, with lastWindow set in the last window of a slot
 	offset int32
-	// witness holds four other folded bytes of the needle, and witnessAt their distance from the window. They end most
+	// checkBytes holds four other folded bytes of the needle, and checkOffset their distance from the window. They end most
 	// comparisons before the needle is fetched. witness is 0 if the needle is too short.
-	witness   uint32
-	witnessAt int32
+	checkBytes  uint32
+	checkOffset int32
 }
 
 // lastWindow is the flag in window.needle that marks the last window of a slot.
@@ -59,8 +59,8 @@ func newWindow(needle uint32, lower string, offset int) window {
 		if 2*offset > at {
 			at = 0
 		}
-		w.witness = key(lower, at, 4)
-		w.witnessAt = int32(at - offset)
+		w.checkBytes = key(lower, at, 4)
+		w.checkOffset = int32(at - offset)
 	}
 	return w
 }
@@ -73,7 +73,7 @@ type packedNeedle struct {
 }
 
 func buildPass(s step) pass {
-	p := pass{window: s.window, stride: s.stride, reach: s.window, mask: uint32(uint64(1)<<(8*s.window) - 1)}
+	p := pass{window: s.window, stride: s.stride, minBytes: s.window, mask: uint32(uint64(1)<<(8*s.window) - 1)}
 	needles := p.merge(s.patterns)
 	used := newWindowCounter(s.stride * len(needles))
 	windows := make([]window, 0, s.stride*len(needles))
@@ -182,8 +182,8 @@ func (p *pass) makeTables(used *windowCounter) {
 	slots := 1 << bits.Len(uint(2*windows))
 	p.slotMask = uint32(slots - 1)
 	p.slots = make([]slot, slots)
-	p.marks = make([]uint64, max(slots*marksPerSlot/64, 1))
-	p.markShift = uint(32 - bits.TrailingZeros(uint(64*len(p.marks))))
+	p.secondFilter = make([]uint64, max(slots*marksPerSlot/64, 1))
+	p.secondFilterShift = uint(32 - bits.TrailingZeros(uint(64*len(p.secondFilter))))
 	order := tableOrder(bitKeys)
 	const secondBitWidth = 5 // the hash has order bits to select a bit of the table, and 5 for a second one in its word
 	p.shift = 32 - secondBitWidth - order
@@ -198,8 +198,8 @@ func (p *pass) homeSlot(key uint32) uint32 {
 
 // put records a key and the start of its windows.
 func (p *pass) put(key, start uint32) {
-	mark := key * markFactor >> p.markShift
-	p.marks[mark>>6] |= 1 << (mark & 63)
+	mark := key * markFactor >> p.secondFilterShift
+	p.secondFilter[mark>>6] |= 1 << (mark & 63)
 	p.setBits(key)
 	at := p.homeSlot(key)
 	for p.slots[at].start != 0 {
@@ -218,7 +218,7 @@ func (p *pass) setBits(key uint32) {
 		wildcardUnit = 1
 	case p.hasWildcard(key):
 		p.wildcardLast = true
-		p.reach = p.window - 1
+		p.minBytes = p.window - 1
 		wildcardUnit = 1 << (8 * (p.window - 1))
 	}
 	for v := range 256 {

@@ -32,8 +32,8 @@ func plan(patterns []pattern) []step {
 	case allLong:
 		return []step{{window: 4, stride: 4, patterns: patterns}}
 	}
-	steps := []step{{window: 3, stride: 2, patterns: filter(patterns, isShort)}}
-	if long := filter(patterns, func(p pattern) bool { return !isShort(p) }); len(long) > 0 {
+	steps := []step{{window: 3, stride: 2, patterns: filter(patterns, needsSmallStride)}}
+	if long := filter(patterns, func(p pattern) bool { return !needsSmallStride(p) }); len(long) > 0 {
 		longStep := step{window: 4, stride: 4, patterns: long}
 		steps = append(steps, longStep) // both passes together examine three positions per four bytes
 	}

@@ -17,41 +17,41 @@ const (
 // scan examines every stride-th position of data, block by block, and adds the patterns found to h. Their bounds count
 // from the offset anchor, and matches that end within the first seen bytes are ignored. If the last block cannot be
 // read in place, it is copied first.
-func (p *pass) scan(data []byte, anchor, seen int, h *Hits) {
-	if len(data) < p.reach {
+func (p *pass) scan(data []byte, anchor, alreadyScanned int, h *Hits) {
+	if len(data) < p.minBytes {
 		return
 	}
-	blocks := (len(data)-p.reach)/blockSize + 1
+	blocks := (len(data)-p.minBytes)/blockSize + 1
 	// vector.There is true if the processor has the SIMD instructions.
 	if vector.There && vector.Readable(data, blocks*blockSize+blockOverread) {
-		p.scanBlocks(data, 0, blocks, data, anchor, seen, h)
+		p.scanBlocks(data, 0, blocks, data, anchor, alreadyScanned, h)
 		return
 	}
 	fullBlocks := max(len(data)-blockOverread, 0) / blockSize
-	p.scanBlocks(data, 0, fullBlocks, data, anchor, seen, h)
+	p.scanBlocks(data, 0, fullBlocks, data, anchor, alreadyScanned, h)
 	var tail [2*blockSize + blockOverread]byte
 	copy(tail[:], data[fullBlocks*blockSize:])
-	p.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, seen, h)
+	p.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, alreadyScanned, h)
 }
 
 // scanBlocks examines blocks of view, which holds data from offset at. Bytes of view beyond the end of data do not
 // affect the result.
-func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen int, h *Hits) {
+func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, alreadyScanned int, h *Hits) {
 	for done := 0; done < blocks; done += vector.BlocksMax {
-		hitBlocks := p.lookAll(view[done*blockSize:], min(blocks-done, vector.BlocksMax), &h.blocks)
+		hitBlocks := p.filterBlocks(view[done*blockSize:], min(blocks-done, vector.BlocksMax), &h.blockHits)
 		for hitBlocks != 0 {
 			// Take the first block with a hit, which has the highest bit. The mask only saves a bounds check.
 			block := bits.LeadingZeros64(hitBlocks) & 63
 			hitBlocks &^= 1 << (63 - block)
-			for hits := uint32(h.blocks[block]); hits != 0; hits &= hits - 1 {
+			for hits := uint32(h.blockHits[block]); hits != 0; hits &= hits - 1 {
 				bit := bits.TrailingZeros32(hits)
-				// Convert the bit to a position; see lookPlain for the layout.
+				// Convert the bit to a position; see filterBlocksPortable for the layout.
 				from := at + (done+block)*blockSize + bit%8*4 + bit/8*2
 				if from+4 <= len(data) {
 					key := (binary.LittleEndian.Uint32(data[from:]) | foldBits) & p.mask
-					p.verify(data, from, anchor, seen, key, h)
-				} else if from+p.reach <= len(data) {
-					p.verifyEnd(data, from, anchor, seen, h)
+					p.verify(data, from, anchor, alreadyScanned, key, h)
+				} else if from+p.minBytes <= len(data) {
+					p.verifyEnd(data, from, anchor, alreadyScanned, h)
 				}
 			}
 		}
@@ -59,34 +59,34 @@ func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen
 }
 
 // verifyEnd is verify for a window in the last three bytes of data.
-func (p *pass) verifyEnd(data []byte, at, anchor, seen int, h *Hits) {
+func (p *pass) verifyEnd(data []byte, at, anchor, alreadyScanned int, h *Hits) {
 	var four [4]byte
 	n := copy(four[:], data[at:])
 	key := (binary.LittleEndian.Uint32(four[:]) | foldBits) & p.mask
 	if n >= p.window {
-		p.verify(data, at, anchor, seen, key, h)
+		p.verify(data, at, anchor, alreadyScanned, key, h)
 	} else {
-		p.compare(data, at, anchor, seen, key&(p.mask>>8), h)
+		p.compare(data, at, anchor, alreadyScanned, key&(p.mask>>8), h)
 	}
 }
 
-// lookAll is lookPlain with SIMD, if the processor supports it.
-func (p *pass) lookAll(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (hitBlocks uint64) {
+// filterBlocks is filterBlocksPortable with SIMD, if the processor supports it.
+func (p *pass) filterBlocks(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (hitBlocks uint64) {
 	if !vector.There {
-		return p.lookPlain(data, blocks, hits)
+		return p.filterBlocksPortable(data, blocks, hits)
 	}
 	return vector.Look(data, blocks, p.bits, p.mask, uint32(p.shift), p.stride, hits)
 }
 
-// lookPlain sets a bit of hitBlocks for each block with a window that passes the bit table; the highest bit is for the
+// filterBlocksPortable sets a bit of hitBlocks for each block with a window that passes the bit table; the highest bit is for the
 // first block. The block's entry in hits has a bit for each such window: the lower eight for the positions that are
 // multiples of four, and the next eight for those two bytes later. The SIMD versions are tested against it.
-func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (hitBlocks uint64) {
+func (p *pass) filterBlocksPortable(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (hitBlocks uint64) {
 	for i := range blocks {
 		block := data[i*blockSize:]
-		found := p.look((*[blockSize]byte)(block))
+		found := p.filterBlock((*[blockSize]byte)(block))
 		if p.stride == 2 {
-			found |= p.look((*[blockSize]byte)(block[2:])) << 8
+			found |= p.filterBlock((*[blockSize]byte)(block[2:])) << 8
 		}
 		hits[i] = uint16(found)
 		if found != 0 {
@@ -96,8 +96,8 @@ func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16
 	return hitBlocks
 }
 
-// look returns a bit for each of the eight windows of a block.
-func (p *pass) look(block *[blockSize]byte) (hits uint32) {
+// filterBlock returns a bit for each of the eight windows of a block.
+func (p *pass) filterBlock(block *[blockSize]byte) (hits uint32) {
 	table := p.bits
 	mask := p.mask
 	shift := p.shift
@@ -117,19 +117,19 @@ func bitPositions(key uint32, shift uint) (word, a, b uint32) {
 
 // verify compares the patterns of the window at data[at], whose folded bytes are key. It also tries the key with a
 // wildcard (zero) as its first or last byte, if the pass has such windows.
-func (p *pass) verify(data []byte, at, anchor, seen int, key uint32, h *Hits) {
-	p.compare(data, at, anchor, seen, key, h)
+func (p *pass) verify(data []byte, at, anchor, alreadyScanned int, key uint32, h *Hits) {
+	p.compare(data, at, anchor, alreadyScanned, key, h)
 	if p.wildcardFirst {
-		p.compare(data, at, anchor, seen, key&^0xff, h)
+		p.compare(data, at, anchor, alreadyScanned, key&^0xff, h)
 	}
 	if p.wildcardLast {
-		p.compare(data, at, anchor, seen, key&(p.mask>>8), h)
+		p.compare(data, at, anchor, alreadyScanned, key&(p.mask>>8), h)
 	}
 }
 
 // compare looks key up in the slots, and compares the needle of each of its windows with the data around data[at].
-func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
-	if mark := key * markFactor >> p.markShift; p.marks[mark>>6]>>(mark&63)&1 == 0 {
+func (p *pass) compare(data []byte, at, anchor, alreadyScanned int, key uint32, h *Hits) {
+	if mark := key * markFactor >> p.secondFilterShift; p.secondFilter[mark>>6]>>(mark&63)&1 == 0 {
 		return // most false positives of the first table end here, without touching slots
 	}
 	i := p.homeSlot(key)
@@ -151,7 +151,7 @@ func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 	for i := start - 1; ; i++ {
 		w := &p.windows[i]
 		h.Tried++
-		if w.witnessMissing(data, at) || !p.matchNeedle(w, data, at, anchor, seen, h) {
+		if w.witnessMissing(data, at) || !p.matchNeedle(w, data, at, anchor, alreadyScanned, h) {
 			allFound = false
 		}
 		if w.needle&lastWindow != 0 {
@@ -166,19 +166,19 @@ func (p *pass) compare(data []byte, at, anchor, seen int, key uint32, h *Hits) {
 // witnessMissing reports whether the witness of a window at data[at] is absent, which rules out its needle. The witness
 // is four other bytes of the needle, and is 0 if the needle is too short to have one.
 func (w *window) witnessMissing(data []byte, at int) bool {
-	at += int(w.witnessAt)
-	return w.witness != 0 && (at < 0 || at+4 > len(data) || binary.LittleEndian.Uint32(data[at:])|foldBits != w.witness)
+	at += int(w.checkOffset)
+	return w.checkBytes != 0 && (at < 0 || at+4 > len(data) || binary.LittleEndian.Uint32(data[at:])|foldBits != w.checkBytes)
 }
 
 // matchNeedle compares the needle of a window at data[at], and reports whether its patterns are among the hits
 // afterwards.
-func (l *literals) matchNeedle(w *window, data []byte, at, anchor, seen int, h *Hits) bool {
+func (l *literals) matchNeedle(w *window, data []byte, at, anchor, alreadyScanned int, h *Hits) bool {
 	n := &l.needles[w.needle&^lastWindow]
 	ids := l.ids[n.ids : n.ids+n.count]
 	if len(ids) == 1 && h.Has(ids[0]) {
 		return true
 	}
-	if !l.occursAt(n, data, at-int(w.offset), anchor, seen) {
+	if !l.occursAt(n, data, at-int(w.offset), anchor, alreadyScanned) {
 		return false
 	}
 	for _, id := range ids {
@@ -189,7 +189,7 @@ func (l *literals) matchNeedle(w *window, data []byte, at, anchor, seen int, h *
 }
 
 // occursAt reports whether a needle occurs at from, within its bounds.
-func (l *literals) occursAt(n *packedNeedle, data []byte, from, anchor, seen int) bool {
+func (l *literals) occursAt(n *packedNeedle, data []byte, from, anchor, alreadyScanned int) bool {
 	to := from + int(n.size)
 	// The match must lie within the needle's bounds, which count from anchor. Only a needle without any bounds may
 	// begin before anchor.
@@ -200,7 +200,7 @@ func (l *literals) occursAt(n *packedNeedle, data []byte, from, anchor, seen int
 		return false
 	}
 	// The match must lie within data, and end after the bytes that were scanned before.
-	if from < 0 || to > len(data) || to <= seen {
+	if from < 0 || to > len(data) || to <= alreadyScanned {
 		return false
 	}
 	return equalLower(data[from:to], l.text[n.text:n.text+n.size])

@@ -155,8 +155,8 @@ func fastTeddy(patterns []pattern) *teddy {
 
 func isSingle(p pattern) bool { return len(p.lower) == 1 }
 
-// isShort reports whether a pattern is unsuitable for a stride of four.
-func isShort(p pattern) bool { return len(p.lower) < longMin || p.common }
+// needsSmallStride reports whether a pattern is unsuitable for a stride of four.
+func needsSmallStride(p pattern) bool { return len(p.lower) < longMin || p.common }
 
 // filter copies the patterns for which keep holds.
 func filter(patterns []pattern, keep func(pattern) bool) []pattern {
@@ -191,9 +191,9 @@ func buildZone(group []pattern, teddyMatcher *teddy, c *Cache) zone {
 	}
 	rest := slices.DeleteFunc(group, isSingle)
 	if z.limit > splitMin { // without its short patterns, the rest is found at every fourth position
-		z.teddy = fastTeddy(filter(rest, isShort))
+		z.teddy = fastTeddy(filter(rest, needsSmallStride))
 		if z.teddy != nil {
-			rest = slices.DeleteFunc(rest, isShort)
+			rest = slices.DeleteFunc(rest, needsSmallStride)
 		}
 	}
 	for _, s := range plan(rest) {

@@ -225,7 +225,7 @@ func checkSkip(t *testing.T, p *pass, data []byte) {
 	for blocks := max(len(data)-blockOverread, 0) / blockSize; blocks > 0; blocks -= vector.BlocksMax {
 		var got, want [vector.BlocksMax]uint16
 		n := min(blocks, vector.BlocksMax)
-		some, plain := p.lookAll(data, n, &got), p.lookPlain(data, n, &want)
+		some, plain := p.filterBlocks(data, n, &got), p.filterBlocksPortable(data, n, &want)
 		if some != plain || got != want {
 			t.Fatalf("window %d stride %d: blocks %#x, hits %#x; plain %#x, %#x; data %q", p.window, p.stride, some,
 				got, plain, want, data)
