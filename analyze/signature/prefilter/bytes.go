@@ -15,8 +15,9 @@ func buildLower() (t [256]byte) {
 	return t
 }
 
-// rarity is the information content of each case-folded byte in the payload of mixed traffic, in quarter bits. It was
-// measured over the captures named in doc.go. Bytes that are not listed have rarityOther. It is read-only.
+// rarity is the information content of each case-folded byte in the payload of mixed traffic, in quarters of a bit. A
+// byte of rarity r makes up the fraction 2^(-r/4) of all bytes. The values were measured over the captures named in
+// doc.go. Bytes that buildRarity does not list have rarityOther. The table is read-only.
 var rarity = buildRarity()
 
 const (
@@ -28,6 +29,7 @@ func buildRarity() (t [256]uint8) {
 	for i := range t {
 		t[i] = rarityOther
 	}
+	// set assigns values to consecutive bytes, starting at first.
 	set := func(first byte, values ...uint8) {
 		for i, v := range values {
 			t[int(first)+i] = v
@@ -38,7 +40,7 @@ func buildRarity() (t [256]uint8) {
 	set('0', 27, 27, 28, 29, 30, 29, 31, 32, 31, 30, 32, 34, 33, 33, 34, 35)
 	set('a', 20, 26, 25, 25, 23, 26, 27, 25, 25, 27, 27, 25, 25, 24, 25, 26, 28, 25, 23, 24, 25, 26, 26, 25, 27, 26)
 	t[0x80], t[0xff], t[0xfe] = 31, 29, 34
-	for i := range t { // folding merges two bytes; use the rarity of the more common
+	for i := range t { // case folding sets the bit foldByte and so also merges pairs of non-letters; both get the lower rarity
 		if i&foldByte == 0 && (i < 'A' || i > 'Z') {
 			t[i] = min(t[i], t[i|foldByte])
 			t[i|foldByte] = t[i]
@@ -47,7 +49,8 @@ func buildRarity() (t [256]uint8) {
 	return t
 }
 
-// windowFrequency estimates how often a window of folded bytes occurs in traffic. A zero byte matches any byte.
+// windowFrequency estimates how often a window of up to four case-folded bytes, packed into key, occurs in traffic. A
+// zero byte matches any byte.
 func windowFrequency(key uint32) float64 {
 	quarterBits, previous := 0, byte(0)
 	for ; key != 0; key >>= 8 {
@@ -55,6 +58,7 @@ func windowFrequency(key uint32) float64 {
 		if c != 0 {
 			r := int(rarity[c])
 			if previous == c {
+				// A repeated byte still counts as at least one bit (four quarters).
 				r = max(r-rarityRepeat, 4)
 			}
 			quarterBits += r

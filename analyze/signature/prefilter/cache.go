@@ -2,15 +2,18 @@ package prefilter
 
 import "encoding/binary"
 
-// Cache lets tables share the passes that they have in common, since tables for different ports differ in few patterns.
-// That saves build time and space in the CPU cache. Across all tables of a Cache, an identifier must always refer to
-// the same text. The zero value is ready to use. It is not safe for concurrent use.
+// Cache lets prefilter tables share the passes that they have in common. A pass is the lookup structure with which one
+// sweep over a buffer finds a group of patterns. Tables for different ports differ in few patterns, so sharing saves
+// build time and space in the CPU cache.
+//
+// Passes are cached by the IDs and bounds of their patterns, so a pattern ID must refer to the same text in all tables
+// of a Cache. The zero value is ready to use. It is not safe for concurrent use.
 type Cache struct {
 	passes map[string]pass
 	key    []byte
 }
 
-// pass returns the pass for a step, building it unless it is cached. A nil Cache always builds it.
+// pass returns the pass that s describes, building it unless it is cached. A nil Cache always builds it.
 func (c *Cache) pass(s step) pass {
 	if c == nil {
 		return buildPass(s)

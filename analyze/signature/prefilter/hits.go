@@ -2,26 +2,32 @@ package prefilter
 
 import "fengsui/analyze/signature/prefilter/vector"
 
-// Hits collects the identifiers a scan finds, each once.
+// Hits collects the identifiers of the patterns that a scan finds, each once.
 type Hits struct {
 	IDs   []uint32
-	Tried uint64 // patterns compared, in all scans
-	// stamp[id] equals round if id has been added. Reset increments round, so it need not clear stamp.
-	stamp     []uint32
-	round     uint32
+	Tried uint64 // number of pattern comparisons, summed over all scans
+	// stamp[id] equals round if id has been added since the last Reset. Reset increments round, so it need not clear
+	// stamp.
+	stamp []uint32
+	round uint32
+	// exhausted is a small direct-mapped cache of the windows that this round may skip.
 	exhausted [16]exhaustedWindow
-	blockHits [vector.BlocksMax]uint16 // hits of the blocks being scanned
-	space     *workspace               //nolint:unused // of accelerators, which builds with the tag hyperscan have
+	blockHits [vector.BlocksMax]uint16 // for each block of input being scanned, a bit mask of the positions to check
+	// space is scratch memory for the Hyperscan library. Only builds with the tag hyperscan use it.
+	space *workspace //nolint:unused // of accelerators, which builds with the tag hyperscan have
 }
 
-// exhaustedWindow records a window whose patterns have all been found, so that it can be skipped. Hostile input may
-// repeat a window that hundreds of rules share.
+// exhaustedWindow records a window whose patterns have all been found, so that it can be skipped. A window is a run of
+// two to four bytes under which patterns are indexed. Hostile input may repeat a window that hundreds of rules share.
+//
+// first is the window's first entry in the index. The record is valid only during the given round.
 type exhaustedWindow struct {
 	first *window
 	round uint32
 }
 
-// minPatternsToMemoize is the number of patterns from which a window is recorded as exhausted.
+// minPatternsToMemoize is the minimum number of pattern comparisons that a window must cost to be recorded as
+// exhausted.
 const minPatternsToMemoize = 4
 
 // Reset empties h for identifiers below n.
@@ -33,6 +39,7 @@ func (h *Hits) Reset(n int) {
 		clear(h.exhausted[:])
 	}
 	h.round++
+	// The counter has wrapped around, so old stamps could match again.
 	if h.round == 0 {
 		clear(h.stamp)
 		clear(h.exhausted[:])

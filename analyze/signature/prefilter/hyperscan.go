@@ -51,13 +51,18 @@ import (
 	"unsafe"
 )
 
-// Parted reports whether smaller tables are faster, so that it pays to build tables for subsets of the patterns. With
-// Hyperscan it does not: compiling a database takes about 20 ms, and search time hardly depends on the number of
-// patterns.
+// Parted reports whether it pays to partition the patterns and build a smaller table for each subset. With Hyperscan it
+// does not: compiling a database takes about 20 ms, and search time hardly depends on the number of patterns.
 const Parted = false
 
-// accelerator is a Hyperscan (or Vectorscan) database of the patterns of a zone. It finds the same matches as the
-// tables.
+// accelerator is a Hyperscan (or Vectorscan) database of the patterns of a zone. A zone is a group of patterns that
+// must all occur within the same number of leading bytes. The accelerator finds the same matches as the package's own
+// lookup tables.
+//
+// In the C code above, bounds.from and bounds.to are the range in which a pattern must lie, and a negative to means no
+// upper bound. search.round numbers the scans. search.stamp holds for each pattern the round in which it last matched,
+// so that it is reported only once per scan. search.out receives the IDs of the matching patterns, and search.found
+// counts them. For anchor and seen, see accelerator.scan.
 type accelerator struct {
 	db       *C.hs_database_t
 	patterns *C.bounds
@@ -71,14 +76,16 @@ type workspace struct {
 	padded   []byte
 }
 
-// overread is the size of the widest vector. Hyperscan 5.4.0 reads past the end of some buffers, which crashes if the
-// next page is not mapped.
+// overread is how many bytes Hyperscan may read past the end of a buffer, which is the size of the widest vector.
+// Hyperscan 5.4.0 does so for some buffers, and crashes if the next page is not mapped.
 const overread = 64
 
-// readable returns data, or a padded copy if data ends near the end of a page.
+// readable returns data if it is safe to read overread bytes past its end, and otherwise a padded copy.
 func (w *workspace) readable(data []byte) []byte {
 	const smallestPage = 4096
 	end := uintptr(unsafe.Pointer(unsafe.SliceData(data))) + uintptr(len(data))
+	// The read is safe if the slice has enough spare capacity, or if the page has enough bytes left. end is unsigned,
+	// so -end%smallestPage is the distance to the end of the page.
 	if cap(data)-len(data) >= overread || -end%smallestPage >= overread {
 		return data
 	}
@@ -130,7 +137,9 @@ func newAccelerator(patterns []pattern) *accelerator {
 	return a
 }
 
-// scan implements zone.scan. It returns false if the tables must be used instead.
+// scan implements zone.scan: it adds the patterns that occur in data to h. The patterns' bounds count from the offset
+// anchor. Matches that end within the first seen bytes are ignored, because those bytes were scanned before. scan
+// returns false if the lookup tables must be used instead.
 func (a *accelerator) scan(data []byte, anchor, seen int, h *Hits) bool {
 	if len(data) < acceleratedMin {
 		return false
@@ -177,6 +186,7 @@ func (w *workspace) add(a *accelerator) *C.search {
 	}
 	s := (*C.search)(C.calloc(1, C.size_t(unsafe.Sizeof(C.search{}))))
 	s.patterns = a.patterns
+	// Both arrays have one 4-byte unsigned int for each pattern.
 	s.stamp = (*C.uint)(C.calloc(C.size_t(a.count), 4))
 	s.out = (*C.uint)(C.calloc(C.size_t(a.count), 4))
 	w.searches[a] = s

@@ -6,21 +6,27 @@ import (
 	"slices"
 )
 
-// pass is one sweep over a buffer, which finds the patterns of one step of the plan. It hashes a window of two to four
-// bytes at every stride-th position, and tests the hash against a bit table. It holds no pointers except to its own
-// slices, because there are hundreds of tables and the garbage collector scans every pointer.
+// pass is one sweep over a buffer, which finds a group of patterns that share a window size and a stride (see step). A
+// window is a run of two to four bytes. It is folded before use: bit 0x20 is set in each byte, which makes letters
+// lower case. The folded window is called a key.
+//
+// At every stride-th position, the pass hashes the key and tests the hash against a bit table and then a second filter.
+// If both accept the key, its slot in a hash table leads to the patterns that must be compared.
+//
+// A pass holds no pointers except to its own slices, because there are hundreds of tables and the garbage collector
+// scans every pointer.
 type pass struct {
 	window, stride              int
 	minBytes                    int      // bytes needed to examine a position
-	wildcardFirst, wildcardLast bool     // some windows begin a byte before their pattern, or end a byte after it
+	wildcardFirst, wildcardLast bool     // some windows begin a byte before their pattern, or end a byte after it; that byte matches anything
 	mask                        uint32   // selects the window's bytes in a little-endian load
-	shift                       uint     // see bitPositions
+	shift                       uint     // right shift applied to the hash; see bitPositions
 	bits                        []uint32 // the bit table, with two bits set for each window
-	// secondFilter is a second filter, with one bit set for each window. It has marksPerSlot bits per slot, which is small
-	// enough to stay in the cache.
+	// secondFilter is the second filter, with one bit set for each key. It has marksPerSlot bits per slot, which is
+	// small enough to stay in the cache.
 	secondFilter      []uint64
 	secondFilterShift uint
-	slots             []slot // open addressing by folded window
+	slots             []slot // open-addressed hash table of the keys
 	slotMask          uint32
 	windows           []window // grouped by slot
 	literals
@@ -31,20 +37,22 @@ type pass struct {
 type literals struct {
 	needles []packedNeedle
 	text    string   // all needles, concatenated
-	ids     []uint32 // of the patterns that use each needle
+	ids     []uint32 // the pattern IDs, grouped by needle
 }
 
 type slot struct {
 	key   uint32
-	start uint32 // first window, plus one; 0 for an empty slot
+	start uint32 // index of the key's first entry in pass.windows, plus one; 0 for an empty slot
 }
 
-// window is a position in a needle. Its offset is -1 if it begins one byte before the needle.
+// window records that a key occurs in a needle at an offset. The offset is -1 if the window begins one byte before the
+// needle.
 type window struct {
-	needle uint32 // index, with lastWindow set in the last window of a slot
+	needle uint32 // index into literals.needles, with lastWindow set in the last window of a slot
 	offset int32
-	// checkBytes holds four other folded bytes of the needle, and checkOffset their distance from the window. They end most
-	// comparisons before the needle is fetched. witness is 0 if the needle is too short.
+	// checkBytes holds four more folded bytes of the needle, and checkOffset their distance from the window. Comparing
+	// these bytes first rejects most candidates without fetching the needle. checkBytes is 0 if the needle is too
+	// short.
 	checkBytes  uint32
 	checkOffset int32
 }
@@ -52,7 +60,8 @@ type window struct {
 // lastWindow is the flag in window.needle that marks the last window of a slot.
 const lastWindow = 1 << 31
 
-// newWindow uses as witness the end of the needle that is farther from the window.
+// newWindow returns the window at an offset of a needle whose lower-case text is lower. It takes checkBytes from the
+// end of the needle that is farther from the window.
 func newWindow(needle uint32, lower string, offset int) window {
 	w := window{needle: needle, offset: int32(offset)}
 	if at := len(lower) - 4; at >= 0 {
@@ -67,9 +76,9 @@ func newWindow(needle uint32, lower string, offset int) window {
 
 // packedNeedle is a needle as stored in literals.
 type packedNeedle struct {
-	text, size uint32 // in literals.text
+	text, size uint32 // range of the needle in literals.text
 	from, to   int32
-	ids, count uint32 // in literals.ids
+	ids, count uint32 // range of its pattern IDs in literals.ids
 }
 
 func buildPass(s step) pass {
@@ -80,7 +89,8 @@ func buildPass(s step) pass {
 	// Each entry of order has the folded window in its upper 32 bits and the index into windows in its lower 32, so
 	// that sorting groups equal windows.
 	order := make([]uint64, 0, s.stride*len(needles))
-	// Long patterns have the most freedom: place the short ones first, so that the others can avoid their windows.
+	// A longer needle has more windows to choose from. The short needles therefore choose first, so that the long ones
+	// can avoid the windows that are already taken.
 	for _, n := range byLength(needles) {
 		lower := needles[n].lower
 		at, _ := p.rarestWindows(lower, used)
@@ -151,7 +161,7 @@ func (l *literals) merge(patterns []pattern) (needles []needle) {
 	return needles
 }
 
-// byLength lists the numbers of needles, the shortest first.
+// byLength returns the indexes of needles, the shortest needle first.
 func byLength(needles []needle) []uint32 {
 	order := make([]uint64, len(needles))
 	for i, n := range needles {
@@ -185,7 +195,7 @@ func (p *pass) makeTables(used *windowCounter) {
 	p.secondFilter = make([]uint64, max(slots*marksPerSlot/64, 1))
 	p.secondFilterShift = uint(32 - bits.TrailingZeros(uint(64*len(p.secondFilter))))
 	order := tableOrder(bitKeys)
-	const secondBitWidth = 5 // the hash has order bits to select a bit of the table, and 5 for a second one in its word
+	const secondBitWidth = 5 // the hash uses order bits to select a bit of the table, and 5 more to select a second bit in the same word
 	p.shift = 32 - secondBitWidth - order
 	p.bits = make([]uint32, 1<<order/32)
 }
@@ -196,7 +206,7 @@ func (p *pass) homeSlot(key uint32) uint32 {
 	return uint32(uint64(key*hashFactor) * uint64(len(p.slots)) >> 32)
 }
 
-// put records a key and the start of its windows.
+// put adds a key to both filters and to the hash table. start is the value for slot.start.
 func (p *pass) put(key, start uint32) {
 	mark := key * markFactor >> p.secondFilterShift
 	p.secondFilter[mark>>6] |= 1 << (mark & 63)
@@ -257,12 +267,15 @@ const (
 	wildcardCost = 3e-4
 )
 
-// rarestWindows picks the offset of the stride consecutive windows that are rarest in traffic and least used by other
-// patterns. The first may begin one byte before the pattern, and the last may end one byte after it. Short patterns
-// have no other choice, and some that are mostly zeros benefit from it.
+// rarestWindows chooses the windows that represent a pattern. It needs stride consecutive windows, so that one of them
+// always falls on a position that the pass examines. It prefers windows that are rare in traffic and little used by
+// other patterns, and returns the offset of the first window and their total cost.
+//
+// The first window may begin one byte before the pattern, and the last may end one byte after it. Short patterns have
+// no other choice, and some patterns that are mostly zeros get rarer windows that way.
 func (p *pass) rarestWindows(lower string, used *windowCounter) (at int, best float64) {
 	best = -1
-	var costs [4]float64 // of the latest windows
+	var costs [4]float64 // costs of the latest windows
 	for j := -1; j+p.window <= len(lower)+1; j++ {
 		key := key(lower, j, p.window)
 		others := used.count(key)

@@ -2,17 +2,21 @@ package prefilter
 
 import "math/bits"
 
-// step describes a pass to build: the patterns that are found with the same window size and stride.
+// step describes a pass to build. A pass is one sweep over a buffer. At every stride-th position it hashes a window of
+// window bytes, and tests the hash against a bit table that was filled from the windows of its patterns.
 type step struct {
 	window, stride int
 	patterns       []pattern
 }
 
-// plan partitions the patterns of two or more bytes into passes that examine as few positions as their lengths allow. A
-// pattern of at least window+stride-1 bytes always has a window at an examined position. One that is one or two bytes
-// shorter has windows that extend past it by a wildcard byte, and these set bits for each value of that byte.
+// plan partitions the patterns of two or more bytes into passes that examine as few positions as the patterns' lengths
+// allow.
+//
+// Wherever a pattern of at least window+stride-1 bytes occurs, one of its windows starts at an examined position. A
+// pattern that is one or two bytes shorter also needs windows that extend one byte beyond its start or end. That extra
+// byte is a wildcard, so such a window needs a key in the bit table for each value of the byte.
 func plan(patterns []pattern) []step {
-	var count [longMin + 1]int // by length, longMin for all that are longer
+	var count [longMin + 1]int // number of patterns by length; count[longMin] includes all longer ones
 	for _, p := range patterns {
 		count[min(len(p.lower), longMin)]++
 	}
@@ -32,6 +36,7 @@ func plan(patterns []pattern) []step {
 	case allLong:
 		return []step{{window: 4, stride: 4, patterns: patterns}}
 	}
+	// Otherwise use one pass for the short patterns, and another for the long ones, if there are any.
 	steps := []step{{window: 3, stride: 2, patterns: filter(patterns, needsSmallStride)}}
 	if long := filter(patterns, func(p pattern) bool { return !needsSmallStride(p) }); len(long) > 0 {
 		longStep := step{window: 4, stride: 4, patterns: long}
@@ -40,11 +45,12 @@ func plan(patterns []pattern) []step {
 	return steps
 }
 
-// longMin is the minimum length of a pattern with four consecutive windows of four bytes.
+// longMin is the minimum length of a long pattern. Such a pattern has four consecutive windows of four bytes, and so
+// can be found with a stride of 4.
 const longMin = 7
 
-// commonMax is the frequency of a long pattern's best windows above which shorter windows at a smaller stride are
-// better.
+// commonMax is the highest result of bestWindowsFrequency for which a long pattern uses a stride of 4. Above it, even
+// the pattern's rarest windows match traffic too often, and the pattern is treated as short.
 const commonMax = 1e-4
 
 // bestWindowsFrequency returns the estimated fraction of positions that match the best windows of a long pattern.
@@ -54,14 +60,14 @@ func bestWindowsFrequency(lower string) float64 {
 	return cost
 }
 
-// foldedByteValues is the number of values that a byte can have after folding.
+// foldedByteValues is the number of values that a byte can have after case folding, which sets one of its bits.
 const foldedByteValues = 128
 
 // maxKeysInL1 is the number of keys for which a bit table still fits the L1 cache.
 const maxKeysInL1 = 1 << 13
 
-// tableOrder returns log2 of the size of the bit table for the given number of keys. It is kept small, because hundreds
-// of tables share the cache.
+// tableOrder returns log2 of the number of bits in the bit table for the given number of keys. The table is kept small,
+// because hundreds of tables share the CPU cache.
 func tableOrder(keys int) uint {
 	if keys > maxKeysInL1 {
 		return 20
@@ -72,15 +78,16 @@ func tableOrder(keys int) uint {
 }
 
 const (
-	// hashFactor and markFactor are the multipliers of the hashes for the bit table and for the second filter,
-	// pass.marks.
+	// hashFactor is the multiplier of the hash for the bit table. markFactor is the multiplier for pass.marks, a second
+	// bit filter that is tested before the exact lookup. That filter has marksPerSlot bits for each slot of the pass's
+	// hash table.
 	hashFactor   = 0x9E3779B1
 	markFactor   = 0x85EBCA6B
 	marksPerSlot = 8
 )
 
-// foldBits folds the case of letters. It also merges some other pairs of bytes, which the final comparison
-// distinguishes.
+// foldBits, when ORed into four bytes, folds the case of letters. It also merges some other pairs of bytes, which the
+// final comparison with the whole pattern distinguishes.
 const (
 	foldBits = 0x20202020
 	foldByte = foldBits & 0xff

@@ -14,9 +14,15 @@ const (
 	blockOverread = 2
 )
 
-// scan examines every stride-th position of data, block by block, and adds the patterns found to h. Their bounds count
-// from the offset anchor, and matches that end within the first seen bytes are ignored. If the last block cannot be
-// read in place, it is copied first.
+// scan makes one pass over data, and adds the patterns that it finds to h.
+//
+// A needle is the text of a pattern with its offset bounds. It is indexed by windows, which are two to four of its
+// bytes. At every stride-th position, scan hashes a window of data and tests the hash against a bit table, which is a
+// Bloom filter. For each position that passes, it looks the window up in a hash table (slots) and compares the needles.
+// ORing bytes with foldBits folds their case.
+//
+// The bounds of needles count from the offset anchor. Matches that end within the first alreadyScanned bytes are
+// ignored. If the last block cannot be read in place, it is copied first.
 func (p *pass) scan(data []byte, anchor, alreadyScanned int, h *Hits) {
 	if len(data) < p.minBytes {
 		return
@@ -40,12 +46,13 @@ func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, alre
 	for done := 0; done < blocks; done += vector.BlocksMax {
 		hitBlocks := p.filterBlocks(view[done*blockSize:], min(blocks-done, vector.BlocksMax), &h.blockHits)
 		for hitBlocks != 0 {
-			// Take the first block with a hit, which has the highest bit. The mask only saves a bounds check.
+			// Take the first block with a hit, which has the highest bit. The & 63 only saves a bounds check.
 			block := bits.LeadingZeros64(hitBlocks) & 63
 			hitBlocks &^= 1 << (63 - block)
 			for hits := uint32(h.blockHits[block]); hits != 0; hits &= hits - 1 {
 				bit := bits.TrailingZeros32(hits)
-				// Convert the bit to a position; see filterBlocksPortable for the layout.
+				// Convert the bit to a position. Bits 0 to 7 stand for the offsets 0, 4, ..., 28 in the block, and bits
+				// 8 to 15 for the offsets 2, 6, ..., 30.
 				from := at + (done+block)*blockSize + bit%8*4 + bit/8*2
 				if from+4 <= len(data) {
 					key := (binary.LittleEndian.Uint32(data[from:]) | foldBits) & p.mask
@@ -58,7 +65,8 @@ func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, alre
 	}
 }
 
-// verifyEnd is verify for a window in the last three bytes of data.
+// verifyEnd is like verify, for a window in the last three bytes of data, where four bytes cannot be loaded. If the
+// window's last byte lies beyond data, only the key with a wildcard in that byte can match.
 func (p *pass) verifyEnd(data []byte, at, anchor, alreadyScanned int, h *Hits) {
 	var four [4]byte
 	n := copy(four[:], data[at:])
@@ -70,7 +78,7 @@ func (p *pass) verifyEnd(data []byte, at, anchor, alreadyScanned int, h *Hits) {
 	}
 }
 
-// filterBlocks is filterBlocksPortable with SIMD, if the processor supports it.
+// filterBlocks is like filterBlocksPortable, but uses SIMD if the processor supports it.
 func (p *pass) filterBlocks(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (hitBlocks uint64) {
 	if !vector.There {
 		return p.filterBlocksPortable(data, blocks, hits)
@@ -78,9 +86,11 @@ func (p *pass) filterBlocks(data []byte, blocks int, hits *[vector.BlocksMax]uin
 	return vector.Look(data, blocks, p.bits, p.mask, uint32(p.shift), p.stride, hits)
 }
 
-// filterBlocksPortable sets a bit of hitBlocks for each block with a window that passes the bit table; the highest bit is for the
-// first block. The block's entry in hits has a bit for each such window: the lower eight for the positions that are
-// multiples of four, and the next eight for those two bytes later. The SIMD versions are tested against it.
+// filterBlocksPortable tests the windows of each block against the bit table. The SIMD versions are tested against it.
+//
+// hitBlocks has a bit for each block in which a window passes, with the highest bit for the first block. The block's
+// entry in hits has a bit for each window that passes. The lower eight bits are for the positions that are multiples of
+// four, and the next eight for the positions two bytes later.
 func (p *pass) filterBlocksPortable(data []byte, blocks int, hits *[vector.BlocksMax]uint16) (hitBlocks uint64) {
 	for i := range blocks {
 		block := data[i*blockSize:]
@@ -96,7 +106,8 @@ func (p *pass) filterBlocksPortable(data []byte, blocks int, hits *[vector.Block
 	return hitBlocks
 }
 
-// filterBlock returns a bit for each of the eight windows of a block.
+// filterBlock tests the eight windows that begin at multiples of four in a block. It returns a bit for each, which is
+// set if the window passes the bit table.
 func (p *pass) filterBlock(block *[blockSize]byte) (hits uint32) {
 	table := p.bits
 	mask := p.mask
@@ -130,8 +141,10 @@ func (p *pass) verify(data []byte, at, anchor, alreadyScanned int, key uint32, h
 // compare looks key up in the slots, and compares the needle of each of its windows with the data around data[at].
 func (p *pass) compare(data []byte, at, anchor, alreadyScanned int, key uint32, h *Hits) {
 	if mark := key * markFactor >> p.secondFilterShift; p.secondFilter[mark>>6]>>(mark&63)&1 == 0 {
-		return // most false positives of the first table end here, without touching slots
+		return // The key is not in the second filter, which has one bit per window. Most false positives of the bit table end here, without a read of slots.
 	}
+	// Probe linearly. A slot's start is one more than the index of its first window in p.windows, or 0 if the slot is
+	// empty.
 	i := p.homeSlot(key)
 	for p.slots[i].start != 0 && p.slots[i].key != key {
 		i = (i + 1) & p.slotMask
@@ -141,7 +154,8 @@ func (p *pass) compare(data []byte, at, anchor, alreadyScanned int, key uint32, 
 		return
 	}
 	first := &p.windows[start-1]
-	// Skip a window whose patterns have all been found in the current round.
+	// h.exhausted caches the slots whose patterns have all been found already. Skip such a slot. An entry is valid only
+	// for the round of matching in which it was made.
 	memo := &h.exhausted[start%uint32(len(h.exhausted))]
 	if memo.first == first && memo.round == h.round {
 		return
@@ -154,6 +168,7 @@ func (p *pass) compare(data []byte, at, anchor, alreadyScanned int, key uint32, 
 		if w.witnessMissing(data, at) || !p.matchNeedle(w, data, at, anchor, alreadyScanned, h) {
 			allFound = false
 		}
+		// The flag lastWindow marks the last window of the slot.
 		if w.needle&lastWindow != 0 {
 			break
 		}

@@ -22,7 +22,7 @@ type pattern struct {
 type needle struct {
 	lower    string
 	from, to int32 // only occurrences within [from, to) of the buffer count
-	common   bool  // its best four-byte windows at stride four are common in traffic
+	common   bool  // common means that even the pattern's rarest four-byte windows are frequent in traffic. A search for those windows would give too many false candidates.
 }
 
 // noBound is the end of an unbounded range.
@@ -31,8 +31,9 @@ const noBound = math.MaxInt32
 // Add registers a pattern under an identifier, which many patterns may share. Empty patterns are ignored.
 func (b *Builder) Add(text []byte, id uint32) { b.AddWithin(text, id, 0, 0) }
 
-// AddWithin registers a pattern that counts only if it occurs entirely within bytes from to to-1 of the buffer, or of
-// the new part of a chunk. A to of 0 means no bound. A pattern that cannot fit there is ignored.
+// AddWithin registers a pattern that counts only if it occurs entirely within the byte range [from, to) of the buffer.
+// For ScanChunk, the range counts from the start of the new bytes. If to is 0, the range has no end. A pattern that is
+// longer than the range is ignored.
 func (b *Builder) AddWithin(text []byte, id uint32, from, to int) {
 	if p, ok := Prepare(text, id, from, to); ok {
 		b.AddPrepared(p)
@@ -71,19 +72,24 @@ func (b *Builder) Len() int { return len(b.patterns) }
 
 // Table is a compiled set of patterns.
 type Table struct {
-	zones   []zone // by where their patterns must end, farthest first
+	zones   []zone // sorted by limit, largest first
 	size    int
 	longest int // length of the longest pattern
 }
 
-// zone holds the patterns that must occur within the first limit bytes.
+// zone holds the patterns that must occur within the first limit bytes of a buffer, and three ways to find them.
+// singles lists the one-byte patterns. teddy is a SIMD search for a small set of patterns. passes find the remaining
+// patterns.
+//
+// A pass is one sweep over the buffer. It hashes a window of a few bytes at every stride-th position, and looks the
+// hash up among the windows of its patterns. Longer patterns allow a larger stride, up to four.
 type zone struct {
 	limit   int
 	bounded bool
 	singles []single
 	teddy   *teddy
 	passes  []pass
-	accel   *accelerator // if set, replaces the three fields above
+	accel   *accelerator // Hyperscan; if set, it is tried before the three fields above
 }
 
 // single is a pattern of one byte.
@@ -118,7 +124,8 @@ func (b *Builder) BuildShared(c *Cache) *Table {
 		low = limit
 		ends[i+1] = len(sorted)
 	}
-	// Build the zones from the farthest to the nearest. Each covers sorted[ends[near]:ends[far]].
+	// Build the zones, beginning with the largest limit. near and far are indexes into ends, and the current zone
+	// covers sorted[ends[near]:ends[far]].
 	for far := len(zoneLimits); far > 0; {
 		near := far - 1
 		if ends[near] == ends[far] {
@@ -126,8 +133,8 @@ func (b *Builder) BuildShared(c *Cache) *Table {
 			continue
 		}
 		teddyMatcher := fastTeddy(sorted[ends[near]:ends[far]])
-		// Teddy, the SIMD search for a few patterns, costs the same for any patterns that suit it, so it takes those of
-		// nearer zones too.
+		// A teddy search takes the same time for any set of patterns that suits it. So extend the zone by the patterns
+		// of the zones with smaller limits, for as long as one teddy can still hold them all.
 		for ; teddyMatcher != nil && near > 0; near-- {
 			if ends[near-1] == ends[near] {
 				continue
@@ -155,7 +162,8 @@ func fastTeddy(patterns []pattern) *teddy {
 
 func isSingle(p pattern) bool { return len(p.lower) == 1 }
 
-// needsSmallStride reports whether a pattern is unsuitable for a stride of four.
+// needsSmallStride reports whether a pattern is too short or too common to be searched for at only every fourth
+// position.
 func needsSmallStride(p pattern) bool { return len(p.lower) < longMin || p.common }
 
 // filter copies the patterns for which keep holds.
@@ -175,8 +183,8 @@ func filter(patterns []pattern, keep func(pattern) bool) []pattern {
 	return list
 }
 
-// buildZone builds the zone for group, which it overwrites. teddyMatcher, unless nil, finds all its patterns that are
-// longer than a byte.
+// buildZone builds the zone for the patterns in group, and overwrites group as it does so. If teddyMatcher is not nil,
+// it already finds all patterns of group that are longer than a byte.
 func buildZone(group []pattern, teddyMatcher *teddy, c *Cache) zone {
 	z := zone{teddy: teddyMatcher, accel: newAccelerator(group)}
 	for _, p := range group {
@@ -190,7 +198,7 @@ func buildZone(group []pattern, teddyMatcher *teddy, c *Cache) zone {
 		return z
 	}
 	rest := slices.DeleteFunc(group, isSingle)
-	if z.limit > splitMin { // without its short patterns, the rest is found at every fourth position
+	if z.limit > splitMin { // In a large zone, try to move the short and common patterns to a teddy. The passes then need to examine only every fourth position.
 		z.teddy = fastTeddy(filter(rest, needsSmallStride))
 		if z.teddy != nil {
 			rest = slices.DeleteFunc(rest, needsSmallStride)
@@ -202,7 +210,8 @@ func buildZone(group []pattern, teddyMatcher *teddy, c *Cache) zone {
 	return z
 }
 
-// splitMin is the zone size from which a second, cheaper pass is worth its call overhead.
+// splitMin is the zone limit, in bytes, above which it pays to search for short and long patterns separately. In a
+// smaller zone, the extra call costs more than it saves.
 const splitMin = 100
 
 // Scan adds the identifiers of all patterns that occur in data.
@@ -212,11 +221,12 @@ func (t *Table) Scan(data []byte, h *Hits) { t.scan(data, 0, 0, h) }
 // scanned before. Bounds count from the beginning of data.
 func (t *Table) ScanNew(data []byte, seen int, h *Hits) { t.scan(data, seen, 0, h) }
 
-// ScanChunk is like ScanNew, for a piece of a stream whose first seen bytes are a look-back. Bounds count from the end
-// of the look-back, and a bounded pattern must not begin in it.
+// ScanChunk is like ScanNew, for a piece of a stream. The first seen bytes of data repeat the end of the previous
+// piece. Bounds count from the end of those repeated bytes, and a bounded pattern must not begin in them.
 func (t *Table) ScanChunk(data []byte, seen int, h *Hits) { t.scan(data, seen, seen, h) }
 
-// scan scans data with bounds counted from anchor.
+// scan implements the Scan methods. The first seen bytes of data were scanned before. The bounds of patterns count from
+// the offset anchor.
 func (t *Table) scan(data []byte, seen, anchor int, h *Hits) {
 	for i := range t.zones {
 		z := &t.zones[i]
@@ -230,6 +240,8 @@ func (t *Table) scan(data []byte, seen, anchor int, h *Hits) {
 			}
 			continue
 		}
+		// An unbounded pattern may begin in the bytes that were seen before, so go back by the length of the longest
+		// pattern.
 		from := max(0, seen-t.longest)
 		z.scan(data[from:], anchor-from, seen-from, h)
 	}

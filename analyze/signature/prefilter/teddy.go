@@ -7,9 +7,13 @@ import (
 	"fengsui/analyze/signature/prefilter/vector"
 )
 
-// teddy finds a few patterns by Hyperscan's Teddy method: shuffles look up the nibbles of four bytes in registers, at
-// 32 positions at once. The needles share eight buckets, and a bucket admits any mix of its needles' nibbles, so the
-// method degrades as the number of needles grows.
+// teddy searches for a small number of patterns with Hyperscan's Teddy method. Each distinct search string (a needle)
+// is represented by a window of four of its bytes, and is assigned to one of eight buckets. SIMD shuffles look up the
+// nibbles of the data at 32 positions at once. A bucket admits a position if the nibbles there occur in its windows,
+// and only then are its needles compared.
+//
+// A bucket also admits any mix of the nibbles of different needles, so the method degrades as the number of needles
+// grows.
 type teddy struct {
 	masks   vector.Masks
 	members [teddyBuckets]uint64 // a bit for each needle
@@ -22,7 +26,8 @@ const (
 	teddyWindow  = 4
 	// teddyMax is the largest number of patterns for which Teddy is tried. It must not exceed 64.
 	teddyMax = 48
-	// maxTeddyFrequency is the estimated fraction of admitted positions above which hashed windows are faster.
+	// maxTeddyFrequency is the estimated fraction of admitted positions above which Teddy is not used, because looking
+	// up windows in a hash table is then faster.
 	maxTeddyFrequency = 2e-3
 )
 
@@ -39,6 +44,7 @@ func (n nibbles) with(window string) nibbles {
 		c := window[i]
 		n[i].low |= 1 << (c & 15)
 		n[i].high |= 1 << (c >> 4)
+		// Admit the upper-case letter too. It differs only in the high nibble.
 		if c >= 'a' && c <= 'z' {
 			n[i].high |= 1 << ((c - 0x20) >> 4)
 		}
@@ -63,6 +69,7 @@ func (n *nibbles) frequency() float64 {
 		for high := b.high; high != 0; high &= high - 1 {
 			for low := b.low; low != 0; low &= low - 1 {
 				admittedByte := byte(bits.TrailingZeros16(high)<<4 | bits.TrailingZeros16(low))
+				// The two tables give the measured frequency of the byte in traffic.
 				sum += frequencies[rarity[admittedByte]]
 			}
 		}
@@ -124,7 +131,11 @@ func newTeddy(patterns []pattern) *teddy {
 	return t
 }
 
-// scan examines every position of data. If the last block cannot be read in place, it is copied first.
+// scan examines every position of data, and adds the patterns that it finds to h. The patterns' position limits count
+// from the offset anchor. Matches that end within the first seen bytes are ignored.
+//
+// The SIMD code reads whole blocks and a few bytes beyond. If that memory is not readable, the end of data is copied
+// first.
 func (t *teddy) scan(data []byte, anchor, seen int, h *Hits) {
 	if len(data) == 0 {
 		return
@@ -142,8 +153,8 @@ func (t *teddy) scan(data []byte, anchor, seen int, h *Hits) {
 	t.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, seen, found, h)
 }
 
-// scanBlocks examines blocks of view, which holds data from offset at. found has a bit for each needle that need not be
-// compared again.
+// scanBlocks examines the given number of blocks of view, which holds the bytes of data from offset at. found has a bit
+// for each needle that has been found and need not be compared again. It returns found with the new matches added.
 func (t *teddy) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen int, found uint64, h *Hits) uint64 {
 	var buckets [blockSize]byte
 	for block := 0; block < blocks; block++ {
@@ -160,9 +171,10 @@ func (t *teddy) scanBlocks(view []byte, at, blocks int, data []byte, anchor, see
 			needles &^= found
 			for ; needles != 0; needles &= needles - 1 {
 				n := bits.TrailingZeros64(needles)
-				if from+teddyWindow <= len(data) { // bytes beyond data must not affect the count
+				if from+teddyWindow <= len(data) { // count the comparison only if bytes beyond data played no part in it
 					h.Tried++
 				}
+				// The witness is four further bytes of the needle. Checking it first avoids most full comparisons.
 				if w := &t.windows[n]; !w.witnessMissing(data, from) && t.matchNeedle(w, data, from, anchor, seen, h) {
 					found |= 1 << n
 				}
