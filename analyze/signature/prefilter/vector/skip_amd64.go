@@ -20,7 +20,7 @@ func lookAVX2(
 // block's hits.
 func Look(
 	data []byte, blocks int, table []uint32, mask, shift uint32, stride int, hits *[BlocksMax]uint16,
-) (some uint64) {
+) (hitBlocks uint64) {
 	_ = hits[blocks-1] // bounds check, because the assembly has stack space for at most BlocksMax blocks
 	return lookAVX2(unsafe.SliceData(data), blocks, unsafe.SliceData(table), mask, shift, stride,
 		hits) << ((BlocksMax - blocks) & 63)
@@ -37,12 +37,12 @@ func Readable(data []byte, n int) bool {
 // Skip examines blocks of 32 bytes until one has a window whose two bits are set in table. data must hold the blocks
 // and two extra bytes.
 func Skip(data []byte, blocks int, table []uint32, mask, shift uint32, stride int) (skipped int, hits uint32) {
-	var each [BlocksMax]uint16
+	var blockHits [BlocksMax]uint16
 	for ; skipped < blocks; skipped += BlocksMax {
-		if some := Look(data[skipped*32:], min(blocks-skipped, BlocksMax), table, mask, shift, stride,
-			&each); some != 0 {
-			first := bits.LeadingZeros64(some)
-			return skipped + first, uint32(each[first])
+		if hitBlocks := Look(data[skipped*32:], min(blocks-skipped, BlocksMax), table, mask, shift, stride,
+			&blockHits); hitBlocks != 0 {
+			first := bits.LeadingZeros64(hitBlocks)
+			return skipped + first, uint32(blockHits[first])
 		}
 	}
 	return blocks, 0

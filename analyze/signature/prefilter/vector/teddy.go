@@ -9,13 +9,13 @@ type Masks [4]struct{ Low, High [16]byte }
 func TeddyPlain(data []byte, blocks int, masks *Masks, buckets *[32]byte) (skipped int, hits uint32) {
 	for ; skipped < blocks; skipped++ {
 		for at := range buckets {
-			admit := byte(0xff)
+			candidateBuckets := byte(0xff)
 			for i := range masks {
 				c := data[skipped*32+at+i]
-				admit &= masks[i].Low[c&15] & masks[i].High[c>>4]
+				candidateBuckets &= masks[i].Low[c&15] & masks[i].High[c>>4]
 			}
-			buckets[at] = admit
-			if admit != 0 {
+			buckets[at] = candidateBuckets
+			if candidateBuckets != 0 {
 				hits |= 1 << at
 			}
 		}
