@@ -1,11 +1,19 @@
 package vector
 
-// Masks has, for each of the four bytes of a window, a bit for each bucket that admits a value of its low and of its
-// high nibble.
+// Masks holds the lookup tables of Teddy, Hyperscan's method of searching for a few patterns at once. The patterns are
+// divided among eight buckets, and the data is examined in windows of four bytes.
+//
+// There is one pair of tables for each byte of a window. Low is indexed by the byte's low nibble, and High by its high
+// nibble. Bit b of an entry is set if a pattern in bucket b allows that nibble there.
 type Masks [4]struct{ Low, High [16]byte }
 
-// TeddyPlain skips blocks of 32 positions until one has windows that a bucket admits. It returns a bit for each such
-// position, and writes the buckets of that block's positions. data must hold the blocks and three bytes more.
+// TeddyPlain is the Teddy search in plain Go. It scans data in blocks of 32 positions, and stops at the first block in
+// which a pattern may occur. A position is a candidate if some bucket allows all eight nibbles of the window that
+// starts there.
+//
+// skipped is the number of blocks before that block. Bit i of hits is set if position i of the block is a candidate,
+// and buckets[i] then has a bit for each bucket that allows it. If no block has a candidate, skipped equals blocks and
+// hits is 0. data must hold at least 32*blocks+3 bytes.
 func TeddyPlain(data []byte, blocks int, masks *Masks, buckets *[32]byte) (skipped int, hits uint32) {
 	for ; skipped < blocks; skipped++ {
 		for at := range buckets {
