@@ -38,7 +38,7 @@ type Spec struct {
 	By         By
 	Count      uint32
 	Window     time.Duration
-	Multiplier uint32 // backoff
+	Multiplier uint32 // for Backoff: the factor by which the count must grow between alerts
 }
 
 // Key identifies one counter.
@@ -75,7 +75,7 @@ type count struct {
 	start time.Time
 	end   time.Time
 	n     uint32
-	next  uint32 // backoff: the count that alerts next
+	next  uint32 // for Backoff: the value of n at which the next alert is raised
 }
 
 func (c count) expired(now time.Time) bool { return now.After(c.end) || clockWasSetBack(c.start, now) }
@@ -133,9 +133,11 @@ func (t *Thresholds) Pass(spec *Spec, key Key, now time.Time) bool {
 // slightly reordered.
 const minSettledRemaining = time.Second
 
-// Settled returns the outcome of Pass if counting this match cannot change it or any later outcome in the window, even
-// if reordered packets deliver earlier matches afterwards. That is the case for a limit that has been reached and for a
-// filter that has been passed. Otherwise ok is false.
+// Settled predicts the result of Pass without counting the match. ok is true if the result is final for the rest of the
+// window, even if reordered packets deliver earlier matches afterwards.
+//
+// That is so in two cases. A Limit or Both threshold that has reached its count passes no more matches. A Filter that
+// has exceeded its count passes all further matches.
 func (t *Thresholds) Settled(spec *Spec, key Key, now time.Time) (pass, ok bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -175,6 +177,8 @@ type Rate struct {
 	counts table[Key, rateCount]
 }
 
+// rateCount counts n matches in the window from start to end. After the rate was exceeded, the new action stays in
+// force up to the time until.
 type rateCount struct {
 	start, end, until time.Time
 	n                 uint32
