@@ -18,7 +18,7 @@ import (
 	"fengsui/analyze/signature/pcre"
 )
 
-// Func transforms in.
+// Func appends the transformed bytes of in to dst, and returns the extended slice.
 type Func func(dst, in []byte) []byte
 
 // withoutArgument holds the transforms that take no argument. It is read-only.
@@ -55,7 +55,7 @@ func Names() []string {
 	return names
 }
 
-// Parse gives the transform of a name with its argument.
+// Parse returns the transform with the given name, configured by argument.
 func Parse(name, argument string, hasArgument bool) (Func, error) {
 	switch name {
 	case "xor":
@@ -271,6 +271,7 @@ func parseBase64(argument string) (Func, error) {
 	}
 	return func(dst, in []byte) []byte {
 		start := len(dst)
+		// A bytesMax of 0 selects everything after offset. Any other range must end before the last byte of the input.
 		if offset < len(in) && bytesMax < len(in)-offset {
 			data := in[offset:]
 			if bytesMax > 0 {
@@ -288,9 +289,12 @@ func parseBase64(argument string) (Func, error) {
 	}, nil
 }
 
-// decodableBase64Prefix returns the part of data that decodes. That is nothing if one character is left over. In RFC
-// 2045 mode, which skips other characters, it is the complete groups of four.
+// decodableBase64Prefix returns the prefix of data that can be decoded. In RFC 2045 mode, characters outside the
+// alphabet are skipped, and the prefix ends after the last complete group of four. In RFC 4648 mode, the prefix ends at
+// the first character outside the alphabet. Except in RFC 2045 mode, the result is nil if the last group has only one
+// character, which cannot encode a byte.
 func decodableBase64Prefix(data []byte, mode inspect.Base64Mode) []byte {
+	// n counts the Base64 characters, and groupsEnd is the index after the last complete group of four.
 	n, groupsEnd := 0, 0
 	for i, c := range data {
 		switch {
@@ -299,6 +303,8 @@ func decodableBase64Prefix(data []byte, mode inspect.Base64Mode) []byte {
 			if n%4 == 0 {
 				groupsEnd = i + 1
 			}
+		// Cut data at this character, which also ends the loop. An '=' gets here only if it precedes all Base64
+		// characters.
 		case mode == inspect.Base64RFC4648 || c == '=':
 			data = data[:i]
 		}
