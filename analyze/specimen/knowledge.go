@@ -25,23 +25,23 @@ const (
 // Knowledge holds the rules by which files are analyzed.
 type Knowledge struct {
 	Traits   []Trait             `yaml:"traits"`
-	Families map[string][]string `yaml:"families"` // TLSH of known members, by name
+	Families map[string][]string `yaml:"families"` // TLSH fuzzy hashes of known samples, by malware family
 	Harmless []string            `yaml:"harmless"` // SHA-256 of files that a person has cleared
 
 	members []familyMember
 }
 
-// Trait is a suspicious characteristic that a part may have.
+// Trait is a suspicious characteristic that a part may have. A part is a file, or an item nested in one (dissect.Part).
 type Trait struct {
 	ID        string     `yaml:"id"`
-	Weight    int        `yaml:"weight"` // 0 disables the trait with that ID
+	Weight    int        `yaml:"weight"` // 1 to 100; 0, without facts or words, removes the trait with this ID
 	EN        string     `yaml:"en"`
 	ZH        string     `yaml:"zh"`
 	Technique string     `yaml:"technique"`
-	In        []string   `yaml:"in"`     // kinds of parts; none: all
-	Facts     []string   `yaml:"facts"`  // all are required
+	In        []string   `yaml:"in"`     // kinds of parts that it applies to; empty: all
+	Facts     []string   `yaml:"facts"`  // structural properties (dissect.Facts) that the part must all have
 	Words     [][]string `yaml:"words"`  // one word of each list is required
-	Within    int        `yaml:"within"` // characters around the first word; 0: anywhere
+	Within    int        `yaml:"within"` // greatest distance of the other words from the first, in bytes; 0: any
 
 	normalizedWords [][][]byte
 }
@@ -64,6 +64,7 @@ func CompileTraits(documents ...string) (*Knowledge, error) {
 				continue
 			}
 			if err := yaml.NodeToValue(doc.Body, &more, yaml.Strict()); err != nil {
+				// Format the error without colours and without an excerpt of the source.
 				return nil, errors.New(yaml.FormatError(err, false, false))
 			}
 			if err := k.add(&more); err != nil {
@@ -145,9 +146,9 @@ func isSubset(some, all []string) bool {
 	return !slices.ContainsFunc(some, func(s string) bool { return !slices.Contains(all, s) })
 }
 
-// normalizeScript undoes simple script obfuscation: case, character width, spaces, escapes, /* */ comments of up to 16
-// bytes, and strings that are split and concatenated. It drops a +, & or . between two quotes, if the second quote
-// follows within 8 bytes.
+// normalizeScript undoes simple script obfuscation. It converts ASCII letters to lower case. It removes white space,
+// quotes, escape characters, the zero bytes of UTF-16 text, and /* */ comments of up to 16 bytes. It also joins strings
+// that were split and concatenated with +, & or a dot.
 func normalizeScript(text []byte) []byte {
 	out := make([]byte, 0, len(text))
 	quoted := false // the last non-space byte was a quote
@@ -204,15 +205,16 @@ func (k *Knowledge) reasons(p *dissect.Part) (list []Reason) {
 	return list
 }
 
-// find returns a word of each list, if the text has them close enough together.
+// find returns one word from each of the trait's lists, and reports whether the text has them all within t.Within bytes
+// of the first.
 func (t *Trait) find(text []byte) ([]string, bool) {
 	words, ok := t.findAnywhere(text)
 	if !ok || t.Within == 0 || len(words) == 0 {
 		return words, ok
 	}
 	for _, first := range t.normalizedWords[0] {
-		// Advancing by a quarter of Within limits a text that only repeats this word to about eight passes, rather than
-		// thousands.
+		// Search a window around each occurrence of the first word. Advancing by at least a quarter of Within bounds
+		// the cost: a text that only repeats this word is read about eight times, rather than thousands of times.
 		for from := 0; from < len(text); from += 1 + t.Within/4 {
 			at := bytes.Index(text[from:], first)
 			if at < 0 {
