@@ -68,11 +68,11 @@ func readZip(p *Part) error {
 	}
 	// Method 12 is bzip2.
 	z.RegisterDecompressor(12, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
-	marksDocument := func(f *zip.File) bool {
+	isDocumentMember := func(f *zip.File) bool {
 		return slices.Contains([]string{"word/_rels", "xl/_rels", "ppt/_rels"}, path.Dir(f.Name)) ||
 			f.Name == "word/document.xml" || f.Name == "OFD.xml"
 	}
-	if slices.ContainsFunc(z.File, marksDocument) {
+	if slices.ContainsFunc(z.File, isDocumentMember) {
 		p.Kind = "document"
 	}
 	// Read the small members first, so that padding cannot use up the budget before the payload is reached.
