@@ -35,12 +35,14 @@ func unreadReason(err error) string {
 	return Damaged
 }
 
-// readMember reads one file of an archive.
+// readMember reads one file of an archive and adds it as a child of p. If p is an office document, its XML markup is
+// analysed directly instead. A Part is a file or an item nested in one, and its facts are the notable properties that
+// were found.
 func (p *Part) readMember(name string, r io.Reader) {
-	if !utf8.ValidString(name) { // Chinese Windows uses GB 18030
+	if !utf8.ValidString(name) { // assume GB 18030, which Chinese Windows uses for file names
 		name, _ = simplifiedchinese.GB18030.NewDecoder().String(name)
 	}
-	// The member would be extracted outside the target directory.
+	// Record whether the member would be extracted outside the target directory.
 	p.addFactIf("escapes", strings.HasPrefix(path.Clean(strings.ReplaceAll(name, `\`, "/")), "../"))
 	data := p.unpack(r)
 	if p.Kind != "document" || !p.readOfficeXML(name, data) {
@@ -68,6 +70,7 @@ func readZip(p *Part) error {
 	}
 	// Method 12 is bzip2.
 	z.RegisterDecompressor(12, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
+	// Office Open XML and OFD documents are ZIP files with characteristic members.
 	isDocumentMember := func(f *zip.File) bool {
 		return slices.Contains([]string{"word/_rels", "xl/_rels", "ppt/_rels"}, path.Dir(f.Name)) ||
 			f.Name == "word/document.xml" || f.Name == "OFD.xml"
@@ -104,8 +107,8 @@ func read7z(p *Part) error {
 	return nil
 }
 
-// readSequential reads an archive that is a stream. next advances r to a member and returns its name. It stops at a
-// member that is too large, because skipping it would require unpacking it.
+// readSequential reads an archive that is a stream. next advances r to a member and returns its name. Reading stops at
+// a member that is too large, because skipping that member would require unpacking it.
 func (p *Part) readSequential(r io.Reader, next func() (string, error)) error {
 	for p.Unread != TooLarge && p.canAddPart() {
 		name, err := next()
@@ -166,8 +169,8 @@ func readCompressed(p *Part) error {
 	return nil
 }
 
-// readISO reads a disc image by its primary directory (ECMA-119 §9.1). Windows mounts an image with a click, and its
-// files lose the mark that they came from outside.
+// readISO reads a disc image by its primary directory (ECMA-119 §9.1). Images are used to deliver malware, because
+// Windows mounts one with a click, and its files do not carry the Mark of the Web.
 func readISO(p *Part) error {
 	const (
 		sector        = 2048
@@ -192,7 +195,7 @@ func readISO(p *Part) error {
 	}
 	dirs := [][]byte{extent(p.Data[rootRecord:])} // the queue of directories to read
 	for ; len(dirs) > 0 && p.canAddPart(); dirs = dirs[1:] {
-		p.job.bytesLeft -= len(dirs[0]) // directories may contain each other
+		p.job.bytesLeft -= len(dirs[0]) // charge each directory to the budget, so that a cycle of directories ends
 		// A directory record begins with its own length, and the byte before the name is the name's length.
 		for rest := dirs[0]; len(rest) > nameAt && p.canAddPart(); rest = nextRecord(rest) {
 			switch name := string(clampedSlice(rest, nameAt, uint64(rest[nameAt-1]))); {
@@ -202,6 +205,7 @@ func readISO(p *Part) error {
 				p.job.partsLeft--
 				dirs = append(dirs, extent(rest))
 			default:
+				// The suffix ";1" is the file's version number in ISO 9660.
 				p.readMember(strings.TrimSuffix(name, ";1"), bytes.NewReader(extent(rest)))
 			}
 		}

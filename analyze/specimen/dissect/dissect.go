@@ -57,7 +57,8 @@ type job struct {
 	onPart               func(*Part)
 }
 
-// format holds a kind of part, the prefixes of the type descriptions that identify it, and its reader.
+// format describes a file format. kind is the kind of part, and read is its reader. types lists, separated by "|", the
+// prefixes of the file(1) descriptions that identify the format.
 type format struct {
 	kind, types string
 	read        func(*Part) error
@@ -185,6 +186,7 @@ func Worth(name string, firstBytes []byte) bool {
 	if p.Kind != "text" && p.Kind != "data" {
 		return true
 	}
+	// A double click runs a .js file too, but scripts of web pages have the same extension and are skipped.
 	if hasExtension(name, runnableExtensions) && !hasExtension(name, ".js") {
 		return true
 	}

@@ -23,7 +23,8 @@ func readOLE(p *Part) error {
 	}
 	// This class ID of the root entry marks a Windows Installer (MSI) package.
 	if len(f.Directory) > 0 && bytes.HasPrefix(f.Directory[0].Header.ClsId[:], []byte{0x84, 0x10, 0x0c, 0}) {
-		// an installer is meant to carry programs, most of them in cabinet files
+		// An installer is meant to carry programs, so treat it as an archive. Most of the programs are in cabinet
+		// files, which this package cannot read, so mark the part as not completely read.
 		p.Kind = "archive"
 		p.Unread = NoReader
 	}
@@ -39,9 +40,12 @@ func readOLE(p *Part) error {
 		switch name := strings.ToLower(d.Name); {
 		case name == "encryptedpackage":
 			p.markUnread(Encrypted)
+		// A fact is a named observation about the part, which detection rules use. This stream holds an Equation Editor
+		// object.
 		case name == "equation native":
 			p.addFactIf("equation", true)
 		case name == "\x01ole10native":
+			// This stream holds an embedded file after a four-byte length.
 			p.readPackage(clampedSlice(data, 4, math.MaxInt))
 		case name == "package", name == "contents", strings.HasPrefix(name, "__substg1.0_37010102"):
 			// These streams hold an embedded document or an Outlook attachment.
@@ -103,6 +107,7 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 		return false
 	}
 	p.addFactIf("dde", bytes.Contains(data, []byte("ddeLink ")))
+	// Only relationships and field instructions are of interest, so other markup need not be parsed.
 	if !hasExtension(name, ".rels") && !bytes.Contains(data, []byte("instr")) {
 		return true
 	}
@@ -150,6 +155,7 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 // readRTF opens the objects of an RTF document. Each is a header that names its class ([MS-OLEDS] §2.2.4), followed by
 // its data.
 func readRTF(p *Part) error {
+	// \objupdate makes an object load as soon as the document is opened.
 	p.addFactIf("starts-itself", bytes.Contains(p.Data, []byte(`\objupdate`)))
 	p.addFactIf("dde", bytes.Contains(p.Data, []byte("DDEAUTO")))
 	p.addFactIf("remote-object", bytes.Contains(p.Data, []byte(`\template http`)))

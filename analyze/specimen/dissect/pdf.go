@@ -26,7 +26,9 @@ func readPDF(p *Part) error {
 		dictionaryStart := max(0, bytes.LastIndex(before, []byte(" obj")))
 		names := p.scanPDFNames(before[dictionaryStart:])
 		isImage := slices.Contains(names, "Image") && slices.Contains(names, "Width")
+		// Length1 is a key of embedded font programs.
 		isFont := slices.Contains(names, "Length1")
+		// Skip images and fonts, unless the stream also claims to hold PDF objects (ObjStm) or an embedded file.
 		if (isImage || isFont) && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
 			continue
 		}
@@ -37,6 +39,8 @@ func readPDF(p *Part) error {
 		switch {
 		case slices.Contains(names, "ObjStm"):
 			p.scanPDFNames(data)
+		// Worth reports from the first bytes whether the stream is a file that can carry code. A stream has no file
+		// name.
 		case slices.Contains(names, "EmbeddedFile") || Worth("", data[:min(len(data), 1024)]):
 			p.addChild(Part{Name: fmt.Sprint("stream ", n), Data: data})
 			continue
@@ -44,7 +48,7 @@ func readPDF(p *Part) error {
 		bytesLeft := max(0, BytesMax-len(text))
 		text = append(text, data[:min(len(data), bytesLeft)]...)
 	}
-	if slices.Contains(p.Facts, "script") || slices.Contains(p.Facts, "launches") { // otherwise the text is only prose
+	if slices.Contains(p.Facts, "script") || slices.Contains(p.Facts, "launches") { // search the text only if the PDF has active content
 		p.Text = text
 	}
 	return nil
@@ -66,7 +70,8 @@ func nextStream(b []byte) (before, data, rest []byte) {
 	}
 }
 
-// scanPDFNames records the facts that the PDF names in b indicate, and returns up to the first 1000 names.
+// scanPDFNames looks for PDF names in b that indicate active content, and records each as a fact (a structural
+// property) of p. It returns up to the first 1000 names.
 func (p *Part) scanPDFNames(b []byte) (names []string) {
 	_, b, _ = bytes.Cut(b, []byte("/"))
 	for written := range bytes.SplitSeq(b, []byte("/")) {

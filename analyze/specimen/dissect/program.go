@@ -37,13 +37,15 @@ func peHeader(b []byte) []byte {
 	return nil
 }
 
-// readPE reads only the headers, and as leniently as Windows, because packers write values that debug/pe rejects.
-// Imports are matched as words of the text.
+// readPE records the suspicious traits of a Windows program. It reads only the headers, and does so as leniently as
+// Windows, because packers write values that debug/pe rejects. The import table is not parsed. Instead the whole file
+// becomes p.Text, which is later searched for words such as the names of imported functions.
 func readPE(p *Part) error {
 	p.Text = p.Data
 	var h struct {
 		pe.FileHeader
-		_     [16]byte
+		_ [16]byte
+		// Entry is AddressOfEntryPoint, which lies 16 bytes into the optional header.
 		Entry uint32
 	}
 	head := peHeader(p.Data)
@@ -91,11 +93,13 @@ func readELF(p *Part) error {
 	return nil
 }
 
-// carve opens the first program or archive that is embedded anywhere in b: in resources, after an image, or in an
-// installer's tail. Later ones become its parts.
+// carve finds the first program or archive that is embedded anywhere in b: in resources, after an image, or in an
+// installer's tail. It adds everything from there to the end of b as a child of p. Any further embedded files are found
+// when that child is dissected in turn.
 func (p *Part) carve(b []byte) {
-	// Stop before a long chain of embedded files counts as a bomb. The text of the outermost one already holds their
-	// words.
+	// A file that is nested too deeply is reported as a decompression bomb, so stop well before a long chain of
+	// embedded files reaches that depth. The word search loses nothing, because the text of the outermost file includes
+	// the embedded files.
 	if p.Depth >= depthMax/2 {
 		return
 	}
@@ -115,6 +119,7 @@ func (p *Part) carve(b []byte) {
 				bytes.Contains(rest[max(0, len(rest)-256):], []byte("PK\x05\x06"))
 		}
 		if found {
+			// The embedded file counts against the limit on unpacked bytes.
 			p.job.bytesLeft -= len(rest)
 			p.addChild(Part{Name: fmt.Sprintf("last %d bytes", len(rest)), Data: rest})
 			return

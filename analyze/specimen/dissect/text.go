@@ -21,8 +21,8 @@ import (
 // encodedMin is the shortest run of base64 that is decoded: enough for a web shell of one line.
 const encodedMin = 24
 
-// readText decodes the encoded content of a script. Each encoded file becomes a part, and all encoded text together
-// becomes one more.
+// readText decodes the base64 and hexadecimal content of a script. Each decoded container or program becomes a child
+// part of p. All decoded text is joined into one further child part.
 func readText(p *Part) error {
 	p.Text = stripNULs(p.Data)
 	var decoded []byte
@@ -69,8 +69,8 @@ func isContainerOrProgram(b []byte) bool {
 	return isWindowsProgram || string(clampedSlice(b, isoMagicAt, 5)) == "CD001"
 }
 
-// base64Run returns the run of base64 digits at the start of b. It continues across the end of a full line, which has
-// at least 60 digits, in whole groups of four.
+// base64Run returns the run of base64 digits at the start of b. The run continues across a line break if the line looks
+// like wrapped base64: it has at least 60 digits, and their number is a multiple of four.
 func base64Run(b []byte) []byte {
 	lineLen := 0
 	for i, c := range b {
