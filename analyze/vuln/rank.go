@@ -13,6 +13,7 @@ type Circumstances struct {
 	Exploited bool    // exploitation has been seen in the wild
 	EPSS      float64 // the probability of exploitation within 30 days
 	Exposed   bool    // the host can be reached from outside
+	// Important means that the host is an important asset.
 	Important bool
 }
 
@@ -33,7 +34,8 @@ func (v *Vulnerability) rank(c Circumstances) {
 	v.Priority, v.Reasons = points.Sum(), points.Reasons(v.Severity, c.EPSS)
 }
 
-// Points are the terms of a priority. Only one of Exploited, Exploit and EPSS is set.
+// Points are the terms whose sum is a priority. At most one of these three is set: Exploited (attacks have been seen in
+// the wild), Exploit (exploit code exists) and EPSS (the probability of exploitation).
 type Points struct {
 	Severity    int `json:"severity,omitempty"`
 	Exploited   int `json:"exploited,omitempty"`
@@ -96,8 +98,8 @@ func (p Points) Reasons(s Severity, epss float64) (reasons []string) {
 	return reasons
 }
 
-// Among returns the hosts of the findings that a list of addresses, networks and names includes. Hosts are named as in
-// Vulnerability.Host.
+// Among returns the set of the findings' hosts that are covered by list. An entry of the list is an address, a network
+// or a host name. The keys of the set have the same form as Vulnerability.Host.
 func Among(list []string, findings []Finding) map[string]bool {
 	among := map[string]bool{}
 	for _, entry := range list {
