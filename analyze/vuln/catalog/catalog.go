@@ -64,15 +64,15 @@ type Catalog struct {
 	Packages []Package // warning packages, in the order read
 
 	// dated and undated hold the entries with and without a Modified time, by ID.
-	dated, undated map[string]*Entry
-	aliases        map[string]string
-	rules          func() map[string][]rule // by product name
+	dated, undated  map[string]*Entry
+	aliases         map[string]string
+	rangesByProduct func() map[string][]rule // by product name
 }
 
 // New returns an empty catalog.
 func New() *Catalog {
 	c := &Catalog{dated: map[string]*Entry{}, undated: map[string]*Entry{}, aliases: map[string]string{}}
-	c.rules = sync.OnceValue(c.compile)
+	c.rangesByProduct = sync.OnceValue(c.compile)
 	return c
 }
 
@@ -99,26 +99,26 @@ func (c *Catalog) Len() int {
 }
 
 // merge merges more into e. Its non-empty fields take precedence.
-func (e *Entry) merge(more *Entry) {
-	if more == nil {
+func (e *Entry) merge(other *Entry) {
+	if other == nil {
 		return
 	}
-	e.ID = more.ID
-	e.Alias = cmp.Or(more.Alias, e.Alias)
-	e.Title = cmp.Or(more.Title, e.Title)
-	e.TitleZH = cmp.Or(more.TitleZH, e.TitleZH)
-	e.Description = cmp.Or(more.Description, e.Description)
-	e.DescriptionZH = cmp.Or(more.DescriptionZH, e.DescriptionZH)
-	e.Solution = cmp.Or(more.Solution, e.Solution)
-	e.Vector = cmp.Or(more.Vector, e.Vector)
-	e.Score = cmp.Or(more.Score, e.Score)
-	e.EPSS = cmp.Or(more.EPSS, e.EPSS)
-	e.Severity = max(e.Severity, more.Severity, vuln.SeverityOf(more.Score))
-	e.Exploited = e.Exploited || more.Exploited
+	e.ID = other.ID
+	e.Alias = cmp.Or(other.Alias, e.Alias)
+	e.Title = cmp.Or(other.Title, e.Title)
+	e.TitleZH = cmp.Or(other.TitleZH, e.TitleZH)
+	e.Description = cmp.Or(other.Description, e.Description)
+	e.DescriptionZH = cmp.Or(other.DescriptionZH, e.DescriptionZH)
+	e.Solution = cmp.Or(other.Solution, e.Solution)
+	e.Vector = cmp.Or(other.Vector, e.Vector)
+	e.Score = cmp.Or(other.Score, e.Score)
+	e.EPSS = cmp.Or(other.EPSS, e.EPSS)
+	e.Severity = max(e.Severity, other.Severity, vuln.SeverityOf(other.Score))
+	e.Exploited = e.Exploited || other.Exploited
 	if e.Affects == nil {
-		e.Affects = slices.Clip(more.Affects)
+		e.Affects = slices.Clip(other.Affects)
 	} else {
-		e.Affects = append(e.Affects, more.Affects...)
+		e.Affects = append(e.Affects, other.Affects...)
 	}
 }
 

@@ -94,7 +94,7 @@ var packageVersion = regexp.MustCompile(`^(?:\d+:|[vV])?(\d.*?)((?:-\d|\+|[.~]df
 func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 	installed := identify(cmp.Or(p.CPE, p.Name))
 	caveat := ""
-	rules := c.rules()[installed.name]
+	rules := c.rangesByProduct()[installed.name]
 	if len(rules) == 0 {
 		return nil
 	}

@@ -15,8 +15,8 @@ import (
 	"fengsui/analyze/document"
 )
 
-// valuesMax bounds a file that is read whole.
-const valuesMax = 12_000_000
+// fileValuesMax bounds a file that is read whole.
+const fileValuesMax = 12_000_000
 
 var (
 	packageMarker = regexp.MustCompile(`"flaws"\s*:`)
@@ -30,7 +30,7 @@ func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.rules = sync.OnceValue(c.compile)
+	c.rangesByProduct = sync.OnceValue(c.compile)
 	switch start := bytes.TrimPrefix(head, []byte("\ufeff")); {
 	case oldNVDPrefix.Match(start):
 		return nil, errOldNVD
@@ -38,7 +38,7 @@ func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 		_, _ = in.Discard(len(head) - len(start)) // these bytes are in the buffer
 		return c.readNVD(in)
 	}
-	file, err := document.ReadText(in, document.Limits{Bytes: document.UntrustedLimits().Bytes, Values: valuesMax})
+	file, err := document.ReadText(in, document.Limits{Bytes: document.UntrustedLimits().Bytes, Values: fileValuesMax})
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +96,7 @@ func (c *Catalog) readFeed(file *document.File) error {
 			e.Title = n.Text("vulnerabilityName")
 		case n.Has("epss"):
 			var ok bool
-			e.EPSS, ok = number(n, "epss", 1)
+			e.EPSS, ok = parseBoundedNumber(n, "epss", 1)
 			if !ok {
 				file.Losses.Add("EPSS", "not between 0 and 1", e.ID)
 				continue
@@ -118,7 +118,7 @@ func (c *Catalog) readFeed(file *document.File) error {
 	return err
 }
 
-func number(n *document.Node, paths string, limit float64) (float64, bool) {
+func parseBoundedNumber(n *document.Node, paths string, limit float64) (float64, bool) {
 	return document.Take(n, paths, func(s string) (float64, bool) {
 		v, err := strconv.ParseFloat(s, 64)
 		return v, err == nil && v >= 0 && v <= limit
