@@ -66,7 +66,7 @@ type Catalog struct {
 	// dated and undated hold the entries with and without a Modified time, by ID.
 	dated, undated  map[string]*Entry
 	aliases         map[string]string
-	rangesByProduct func() map[string][]rule // by product name
+	rangesByProduct func() map[string][]rule // compiled for matching on first use
 }
 
 // New returns an empty catalog.
@@ -98,7 +98,8 @@ func (c *Catalog) Len() int {
 	return n
 }
 
-// merge merges more into e. Its non-empty fields take precedence.
+// merge merges other into e. The non-empty fields of other take precedence, except that the higher severity wins and
+// the affected ranges are combined.
 func (e *Entry) merge(other *Entry) {
 	if other == nil {
 		return

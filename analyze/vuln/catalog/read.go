@@ -15,27 +15,31 @@ import (
 	"fengsui/analyze/document"
 )
 
-// fileValuesMax bounds a file that is read whole.
+// fileValuesMax limits the number of values that are parsed from a file that is read into memory instead of being
+// streamed.
 const fileValuesMax = 12_000_000
 
 var (
+	// packageMarker recognizes a Package, this program's own JSON format for vulnerabilities, by the key of its list of
+	// entries.
 	packageMarker = regexp.MustCompile(`"flaws"\s*:`)
 	errNoEntries  = errors.New("no entry of KEV (JSON, CSV), EPSS (CSV, JSON), NVD (JSON 2.0), CNNVD (XML) or of a warning's package (JSON) is in it")
 )
 
-// Read adds a file, detecting its format from its content, and returns the data that it could not use as losses. After
-// an error, the catalog may hold part of the file.
+// Read adds the entries of a file to the catalog, detecting the format from the content. The returned losses describe
+// the data that could not be imported. After an error, the catalog may hold part of the file.
 func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 	in, head, err := gunzipAndPeek(r)
 	if err != nil {
 		return nil, err
 	}
+	// The entries are about to change, so have the index of affected versions rebuilt on its next use.
 	c.rangesByProduct = sync.OnceValue(c.compile)
 	switch start := bytes.TrimPrefix(head, []byte("\ufeff")); {
 	case oldNVDPrefix.Match(start):
 		return nil, errOldNVD
 	case nvdPrefix.Match(start):
-		_, _ = in.Discard(len(head) - len(start)) // these bytes are in the buffer
+		_, _ = in.Discard(len(head) - len(start)) // skip the byte order mark; it is already buffered, so this cannot fail
 		return c.readNVD(in)
 	}
 	file, err := document.ReadText(in, document.Limits{Bytes: document.UntrustedLimits().Bytes, Values: fileValuesMax})
@@ -76,12 +80,14 @@ func isCVE(id string) bool { return strings.HasPrefix(id, "CVE-") && vulnIDPatte
 // paths, "/" descends, "|" separates alternatives, and "." is the node itself.
 func (c *Catalog) readFeed(file *document.File) error {
 	err := file.Parse()
+	// Plain lines of text are read as a CSV table. The callback recognizes its header row.
 	if err == nil && file.Syntax == document.Lines {
 		_, err = file.Table(func(h document.Header) bool { return h.Has("cve|cveID") && h.Has("epss|dateAdded") })
 	}
 	if err != nil {
 		return err
 	}
+	// The first usable entry clears this error.
 	err = errNoEntries
 	for _, n := range file.Root.All(".|data|cve_items|vulnerabilities|vulnerabilities/cve") {
 		e := Entry{ID: strings.ToUpper(n.Peek("cveID|cve|id"))}
@@ -118,6 +124,7 @@ func (c *Catalog) readFeed(file *document.File) error {
 	return err
 }
 
+// parseBoundedNumber returns the first value at paths that is a number from 0 to limit.
 func parseBoundedNumber(n *document.Node, paths string, limit float64) (float64, bool) {
 	return document.Take(n, paths, func(s string) (float64, bool) {
 		v, err := strconv.ParseFloat(s, 64)
