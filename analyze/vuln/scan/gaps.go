@@ -64,10 +64,10 @@ func (r *reader) addBadHost(h vuln.Host, title string) {
 
 // Usable returns an error for a report that has entries of which none could be read.
 func (r *Report) Usable() error {
-	if r.refusal == nil && r.hasUnreadable && len(r.Hosts) == 0 {
+	if r.tableErr == nil && r.hasUnreadable && len(r.Hosts) == 0 {
 		return fmt.Errorf("nothing in it could be read: %s", r.gapList())
 	}
-	return r.refusal
+	return r.tableErr
 }
 
 // ErrIncomplete is the error of Complete.

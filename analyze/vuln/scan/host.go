@@ -114,9 +114,9 @@ func parseTarget(text string) (t target, ok bool) {
 	return t, isHostName(host)
 }
 
-// locateURL fills in the missing host and port of f from a single target. It reports whether f's host is now that
+// fillFromTarget fills in the missing host and port of f from a single target. It reports whether f's host is now that
 // target.
-func locateURL(f *vuln.Finding, text string) bool {
+func fillFromTarget(f *vuln.Finding, text string) bool {
 	t, ok := parseTarget(text)
 	if !ok {
 		return false
@@ -129,9 +129,9 @@ func locateURL(f *vuln.Finding, text string) bool {
 	return sameAddress || sameName
 }
 
-// locate is like locateURL, but for a field that may be handwritten. Text that is not one plain target is kept in
+// fillFromText is like fillFromTarget, but for a field that may be handwritten. Text that is not one plain target is kept in
 // Host.Name for reader.targets to parse later. It reports whether f's host now holds the text.
-func locate(f *vuln.Finding, text string) bool {
+func fillFromText(f *vuln.Finding, text string) bool {
 	if isPlaceholder(text) {
 		return false
 	}
@@ -143,7 +143,7 @@ func locate(f *vuln.Finding, text string) bool {
 		if isDescription(f.Host.Name) {
 			f.Host.Name = "" // a real name replaces a description such as 门户网站
 		}
-		return locateURL(f, text)
+		return fillFromTarget(f, text)
 	}
 	if f.Host.Name != "" || text[0] == '/' {
 		return false

@@ -64,10 +64,10 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 func (l *layout) fillLocation(f *vuln.Finding, n *node) {
 	for _, host := range n.All(l.host) {
 		// Take marks a text as read if the function accepts it. Unread texts are later reported as losses.
-		document.Take(host, ".", func(s string) (string, bool) { return s, locate(f, s) })
+		document.Take(host, ".", func(s string) (string, bool) { return s, fillFromText(f, s) })
 	}
 	if urls := n.Texts(l.url); len(urls) > 0 {
-		locateURL(f, urls[0])
+		fillFromTarget(f, urls[0])
 		f.URLs = urls
 	}
 	setParsed(&f.Port, n, l.port, func(s string) (uint16, bool) {

@@ -40,8 +40,8 @@ var (
 	closingComment = regexp.MustCompile(`^# (end$|Masscan done|Nmap done)`)
 )
 
-// lines reads a line-based report. The first line with a known format, which must be near the top, determines the tool.
-func (r *reader) lines(text string) {
+// readLineReport reads a line-based report. The first line with a known format, which must be near the top, determines the tool.
+func (r *reader) readLineReport(text string) {
 	if strings.HasPrefix(text, "#masscan") { // the only output if it found nothing
 		r.Tool = "masscan"
 	}
@@ -108,7 +108,7 @@ func newFinding(when, port string, hosts ...string) (f vuln.Finding) {
 	f.Seen, _ = document.ParseTimeIn(when, chinatime.Zone()) // nuclei prints local time, masscan Unix time
 	f.Port, _ = parsePort(port)
 	for _, host := range hosts {
-		locate(&f, host)
+		fillFromText(&f, host)
 	}
 	return f
 }
@@ -165,7 +165,7 @@ func grepableLine(r *reader, parts []string) {
 // nucleiLine reads time, template, kind, severity, target and extracted values.
 func nucleiLine(r *reader, parts []string) {
 	f := newFinding(parts[0], "")
-	locateURL(&f, parts[4])
+	fillFromTarget(&f, parts[4])
 	f.Check = parts[1]
 	f.Service = parts[2]
 	f.URLs = parts[4:5]

@@ -49,7 +49,7 @@ func nexposeXML(r *reader, top *node) {
 	for _, n := range nodes {
 		exploitable[strings.ToLower(n.Peek("id"))] = n.First("exploits/exploit") != nil
 	}
-	addTests := func(at vuln.Finding, all []*node) {
+	addTests := func(location vuln.Finding, all []*node) {
 		for _, test := range all {
 			id := strings.ToLower(test.Peek("id"))
 			if _, ok := parseStatus(test.Peek("status")); !ok {
@@ -61,7 +61,7 @@ func nexposeXML(r *reader, top *node) {
 				}
 				continue
 			}
-			f := r.fill(withLocation(defined[id], at), test, nexposeTest)
+			f := r.fill(withLocation(defined[id], location), test, nexposeTest)
 			f.Exploit = exploitable[id]
 			r.add(f)
 		}
@@ -105,14 +105,14 @@ var nexposeRow = layout{
 }
 
 func nexposeCSV(r *reader, row *node) {
-	nexposeCoded(r, r.fill(vuln.Finding{}, row, nexposeRow), row.Text("Vulnerability Test Result Code"))
+	addNexposeResult(r, r.fill(vuln.Finding{}, row, nexposeRow), row.Text("Vulnerability Test Result Code"))
 }
 
 // nexposeSimple reads the short export, which has neither titles nor ratings.
 func nexposeSimple(r *reader, top *node) {
-	addTests := func(at vuln.Finding, parent *node) {
+	addTests := func(location vuln.Finding, parent *node) {
 		for _, n := range parent.All("vulnerabilities/vulnerability") {
-			nexposeCoded(r, r.fill(at, n, layout{check: "id", ids: "id"}), n.Text("resultCode"))
+			addNexposeResult(r, r.fill(location, n, layout{check: "id", ids: "id"}), n.Text("resultCode"))
 		}
 	}
 	run := r.fill(vuln.Finding{}, top, layout{seen: "*/generated", times: nexposeTimes, utc: true})
@@ -129,8 +129,8 @@ func nexposeSimple(r *reader, top *node) {
 	}
 }
 
-// nexposeCoded adds a finding according to its two-letter result code. One with an unknown code stays open.
-func nexposeCoded(r *reader, f vuln.Finding, code string) {
+// addNexposeResult adds a finding according to its two-letter result code. One with an unknown code stays open.
+func addNexposeResult(r *reader, f vuln.Finding, code string) {
 	switch strings.ToLower(code) {
 	// The host is vulnerable, so the finding stays open.
 	case "", "ve", "vv":

@@ -9,7 +9,7 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-var openvasResult = layout{
+var openvasXMLLayout = layout{
 	host:       "host|host/hostname",
 	port:       "port",
 	cpes:       "detection/result/details/detail/value",
@@ -39,7 +39,7 @@ func openvasXML(r *reader, top *node) {
 			r.markFailed(fmt.Sprintf("the report holds %d of %d results; export it with rows=-1", len(results), all))
 		}
 		for _, result := range results {
-			f := r.fill(vuln.Finding{}, result, openvasResult)
+			f := r.fill(vuln.Finding{}, result, openvasXMLLayout)
 			var about []string
 			for tag := range strings.SplitSeq(result.Text("nvt/tags"), "|") {
 				switch key, value, _ := strings.Cut(tag, "="); {
@@ -52,7 +52,7 @@ func openvasXML(r *reader, top *node) {
 				}
 			}
 			f.Description = strings.Join(about, "\n")
-			r.add(openvasRated(f, result.Text("qod/value")))
+			r.add(markIfLowQuality(f, result.Text("qod/value")))
 		}
 		for _, h := range report.All("host") {
 			r.addHost(r.fill(vuln.Finding{}, h, layout{host: "ip"}).Host)
@@ -61,7 +61,7 @@ func openvasXML(r *reader, top *node) {
 	}
 }
 
-var openvasRow = layout{
+var openvasCSVLayout = layout{
 	host:        "IP|Hostname",
 	port:        "Port",
 	protocol:    "Port Protocol",
@@ -81,12 +81,12 @@ var openvasRow = layout{
 }
 
 func openvasCSV(r *reader, row *node) {
-	r.add(openvasRated(r.fill(vuln.Finding{}, row, openvasRow), row.Text("QoD")))
+	r.add(markIfLowQuality(r.fill(vuln.Finding{}, row, openvasCSVLayout), row.Text("QoD")))
 }
 
-// openvasRated marks a finding as potential if its quality of detection is below the threshold at which OpenVAS shows
+// markIfLowQuality marks a finding as potential if its quality of detection is below the threshold at which OpenVAS shows
 // it by default.
-func openvasRated(f vuln.Finding, quality string) vuln.Finding {
+func markIfLowQuality(f vuln.Finding, quality string) vuln.Finding {
 	if q, err := strconv.Atoi(quality); err == nil && q < 70 && f.Status == "" {
 		f.Status = vuln.Potential
 	}

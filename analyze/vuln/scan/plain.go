@@ -271,8 +271,8 @@ func (r *reader) plainRow(row table.Row) {
 	} else {
 		f.Service = cmp.Or(f.Service, protocol) // people write http or ssh here
 	}
-	locate(&f, cell(row, "host"))
-	locate(&f, cell(row, "hostname"))
+	fillFromText(&f, cell(row, "host"))
+	fillFromText(&f, cell(row, "hostname"))
 	// The URL column holds a path or a full URL. A full URL supplies the host if there is none yet, and otherwise a
 	// missing port.
 	if link := document.Fold(cell(row, "url")); strings.HasPrefix(link, "/") {
@@ -280,7 +280,7 @@ func (r *reader) plainRow(row table.Row) {
 	} else {
 		f.URLs = strings.Fields(link)
 		if f.Host.String() == "" {
-			locate(&f, link)
+			fillFromText(&f, link)
 		} else if t, ok := parseTarget(link); ok && cell(row, "port") == "" {
 			f.Port = cmp.Or(f.Port, t.port)
 		}

@@ -38,8 +38,8 @@ var qualysEntry = layout{
 
 const qualysScores = "CVSS3.1 Base|CVSS3 Base|CVSS3_SCORE/CVSS3_BASE|CVSS_V3/BASE|CVSS Base|CVSS_SCORE/CVSS_BASE"
 
-// qualysPlace begins a finding with its host.
-func qualysPlace(r *reader, n *node) vuln.Finding {
+// qualysHostFinding begins a finding with its host.
+func qualysHostFinding(r *reader, n *node) vuln.Finding {
 	f := r.fill(vuln.Finding{}, n, qualysHost)
 	if f.Host.Name == "no registered hostname" {
 		f.Host.Name = ""
@@ -47,17 +47,17 @@ func qualysPlace(r *reader, n *node) vuln.Finding {
 	return f
 }
 
-func qualysCSV(r *reader, row *node) {
+func readQualysCSV(r *reader, row *node) {
 	if row.Has("QID|Title") || !row.Has("IP Status") {
-		qualysResult(r, qualysPlace(r, row), row)
+		addQualysResult(r, qualysHostFinding(r, row), row)
 		return
 	}
 	// The last rows list the hosts without findings. A retest must not cover those that were not reached.
 	state := strings.ToLower(row.Text("IP Status"))
-	clean := strings.HasPrefix(state, "no vulnerabilities") || strings.HasPrefix(state, "host scanned")
+	scannedWithoutFindings := strings.HasPrefix(state, "no vulnerabilities") || strings.HasPrefix(state, "host scanned")
 	for address := range strings.FieldsSeq(strings.ReplaceAll(row.Text("IP"), ",", " ")) {
 		switch host := newFinding("", "", address).Host; {
-		case !clean:
+		case !scannedWithoutFindings:
 			r.losses.Add("host", state, address)
 		case host.Address == "":
 			r.losses.Add("range of hosts", "has no findings, and does not count as scanned", address)
@@ -67,7 +67,7 @@ func qualysCSV(r *reader, row *node) {
 	}
 }
 
-func qualysXML(r *reader, top *node) {
+func readQualysXML(r *reader, top *node) {
 	if run := top.First("SCAN"); run != nil && !run.Has("HEADER|IP") {
 		r.err = ErrUnknown
 	}
@@ -75,21 +75,21 @@ func qualysXML(r *reader, top *node) {
 	r.checkFinished(top.Text("SCAN/HEADER/STATUS"), "FINISHED")
 	glossary := r.definitions(top.All("*/GLOSSARY/VULN_DETAILS_LIST/VULN_DETAILS"), qualysEntry)
 	for _, h := range top.All("*/HOST_LIST/HOST|*/RESPONSE/HOST_LIST/HOST|SCAN/IP") {
-		host := qualysPlace(r, h)
+		host := qualysHostFinding(r, h)
 		r.addHost(host.Host)
 		for _, n := range h.All("VULN_INFO_LIST/VULN_INFO|DETECTION_LIST/DETECTION") {
-			qualysResult(r, withLocation(glossary[n.Peek("QID")], host), n)
+			addQualysResult(r, withLocation(glossary[n.Peek("QID")], host), n)
 		}
 		for _, category := range h.All("*/CAT") {
-			at := r.fill(host, category, layout{port: "port", protocol: "protocol", tags: "value"})
+			location := r.fill(host, category, layout{port: "port", protocol: "protocol", tags: "value"})
 			for _, n := range category.All("VULN|PRACTICE|INFO|SERVICE") {
-				qualysResult(r, at, n)
+				addQualysResult(r, location, n)
 			}
 		}
 	}
 }
 
-func qualysWeb(r *reader, top *node) {
+func readQualysWeb(r *reader, top *node) {
 	glossary := r.definitions(top.All("*/GLOSSARY/QID_LIST/QID"), qualysEntry)
 	var site vuln.Finding
 	if sites := top.All("*/APPENDIX/WEBAPP|*/APPENDIX/WEB_APPLICATION"); len(sites) == 1 {
@@ -97,15 +97,15 @@ func qualysWeb(r *reader, top *node) {
 	}
 	for _, results := range top.All("*/RESULTS|*/RESULTS/WEB_APPLICATION") {
 		for _, n := range results.All("VULNERABILITY_LIST/VULNERABILITY|SENSITIVE_CONTENT_LIST/SENSITIVE_CONTENT") {
-			qualysResult(r, glossary[n.Peek("QID")], n)
+			addQualysResult(r, glossary[n.Peek("QID")], n)
 		}
 		for _, n := range results.All("INFORMATION_GATHERED_LIST/INFORMATION_GATHERED") {
-			qualysResult(r, withLocation(glossary[n.Peek("QID")], site), n)
+			addQualysResult(r, withLocation(glossary[n.Peek("QID")], site), n)
 		}
 	}
 }
 
-func qualysResult(r *reader, f vuln.Finding, n *node) {
+func addQualysResult(r *reader, f vuln.Finding, n *node) {
 	f = r.fill(f, n, qualysEntry)
 	f.Exploit = n.Peek("Exploitability") != "" || n.First("CORRELATION/EXPLOITABILITY") != nil
 	switch kind := cmp.Or(n.Text("TYPE"), n.Name); {

@@ -25,8 +25,8 @@ type Options struct {
 // Read reads one report.
 func Read(from io.Reader) (*Report, error) {
 	report, err := ReadWith(from, Options{})
-	if err == nil && report.refusal != nil {
-		return nil, report.refusal
+	if err == nil && report.tableErr != nil {
+		return nil, report.tableErr
 	}
 	return report, err
 }
@@ -114,9 +114,9 @@ func (r *reader) readTree(file *document.File) {
 		return
 	}
 	r.Tool = f.tool
-	tops := file.Root.All(".")
-	for i, top := range tops {
-		if len(tops) > 1 {
+	topValues := file.Root.All(".")
+	for i, top := range topValues {
+		if len(topValues) > 1 {
 			r.place = fmt.Sprint("entry ", i+1)
 		}
 		switch {
@@ -187,7 +187,7 @@ var (
 func (r *reader) tryLineFormats(file *document.File, tableErr error) {
 	tableReport := r.Report
 	r.Table = nil
-	r.lines(string(file.Text))
+	r.readLineReport(string(file.Text))
 	if !errors.Is(r.err, ErrUnknown) {
 		return
 	}
@@ -197,7 +197,7 @@ func (r *reader) tryLineFormats(file *document.File, tableErr error) {
 		r.Report = tableReport
 		r.err = nil
 		r.truncationHints = nil
-		r.refusal = tableErr
+		r.tableErr = tableErr
 	case !errors.Is(tableErr, ErrUnknown):
 		r.err = tableErr
 	}
@@ -221,13 +221,13 @@ func hasLine(text []byte, beginning string) bool {
 
 // readScannerTable reads a scanner's CSV, or a workbook made from it, and reports whether the file is one.
 func (r *reader) readScannerTable(file *document.File) bool {
-	var first format
+	var tableFormat format
 	isHeader := func(h document.Header) bool {
 		f, known := recognize(document.Lines, h.Has)
-		if known && first.tool != "" && f.tool != first.tool {
-			r.err = fmt.Errorf("it holds reports of %s and of %s: import them one by one", first.tool, f.tool)
+		if known && tableFormat.tool != "" && f.tool != tableFormat.tool {
+			r.err = fmt.Errorf("it holds reports of %s and of %s: import them one by one", tableFormat.tool, f.tool)
 		} else if known {
-			first = f
+			tableFormat = f
 		}
 		return known
 	}
@@ -239,7 +239,7 @@ func (r *reader) readScannerTable(file *document.File) bool {
 	} else if !found {
 		return false
 	}
-	r.Tool = first.tool
+	r.Tool = tableFormat.tool
 	r.Syntax = file.Summary.Format
 	for _, row := range file.Root.All(".") {
 		r.place = row.Place()
@@ -250,7 +250,7 @@ func (r *reader) readScannerTable(file *document.File) bool {
 			r.err = fmt.Errorf("%s has the headings of another report: import the reports one by one", r.place)
 			return true
 		}
-		first.read(r, row)
+		tableFormat.read(r, row)
 	}
 	file.Losses.AddUnread(file.Root)
 	// Scan the text again to find rows that end early. The tree does not distinguish a missing cell from an empty one.

@@ -26,7 +26,7 @@ type Report struct {
 	Table  *table.Summary  `json:"table,omitempty"`
 
 	hasUnreadable bool  // an entry could not be read
-	refusal       error // why the table's columns were not understood; see ReadWith
+	tableErr      error // why the table's columns were not understood; see ReadWith
 }
 
 // ToolTrivy is the one tool whose hosts are images and repositories, with names of any form.
@@ -53,25 +53,25 @@ var formats = map[document.Syntax][]format{
 		{"nmap", "nmaprun", nmapXML},
 		{"nexpose", "NexposeReport", nexposeXML},
 		{"nexpose", "NeXposeSimpleXML", nexposeSimple},
-		{"nikto", "niktoscan|niktoscans", nikto},
-		{"zap", "OWASPZAPReport", zap},
+		{"nikto", "niktoscan|niktoscans", readNikto},
+		{"zap", "OWASPZAPReport", readZAP},
 		{"acunetix", "ScanGroup", acunetixXML},
 		{"acunetix", "acunetix-360", acunetix360},
-		{"qualys", "ASSET_DATA_REPORT|HOST_LIST_VM_DETECTION_OUTPUT|SCAN", qualysXML},
-		{"qualys", "WAS_SCAN_REPORT|WAS_WEBAPP_REPORT", qualysWeb},
+		{"qualys", "ASSET_DATA_REPORT|HOST_LIST_VM_DETECTION_OUTPUT|SCAN", readQualysXML},
+		{"qualys", "WAS_SCAN_REPORT|WAS_WEBAPP_REPORT", readQualysWeb},
 		{"openvas", "report|get_reports_response|get_results_response", openvasXML},
 		{"sslyze", "document", sslyzeXML},
 	},
 	document.JSON: {
-		{"nuclei", "template-id", nuclei},
+		{"nuclei", "template-id", readNuclei},
 		{"masscan", "ip ports|rec_type", masscanJSON},
 		{"sslyze", "server_scan_results|accepted_targets", sslyzeJSON},
-		{"wpscan", "target_url|scan_aborted|interesting_findings", wpscan},
-		{"zap", "site version|generated|programName", zap},
-		{"zap", "alerts", zapAPI},
+		{"wpscan", "target_url|scan_aborted|interesting_findings", readWPScan},
+		{"zap", "site version|generated|programName", readZAP},
+		{"zap", "alerts", readZAPAPI},
 		{"acunetix", "Generated Target", acunetix360},
 		{"acunetix", "export", acunetixExport},
-		{"nikto", "host vulnerabilities|banner|server_banner", nikto},
+		{"nikto", "host vulnerabilities|banner|server_banner", readNikto},
 		{"testssl", "scanResult", testsslNested},
 		{"testssl", "id severity finding", testssl},
 		{"trivy", "ArtifactName|ArtifactType|ClusterName", trivy},
@@ -80,7 +80,7 @@ var formats = map[document.Syntax][]format{
 	},
 	document.Lines: {
 		{"openvas", "NVTName|NVTOID", openvasCSV},
-		{"qualys", "QID IP|Title", qualysCSV},
+		{"qualys", "QID IP|Title", readQualysCSV},
 		{
 			"nessus",
 			"Plugin|PluginID|PluginName|Synopsis|definition.name Risk|Severity|RiskFactor|Host|IPAddress|asset.name",
@@ -219,14 +219,14 @@ func (r *reader) add(f vuln.Finding) {
 		if i > 0 && !r.chargeBudget(findingSize(f)) {
 			return
 		}
-		at := f
-		at.Host = t.Host
-		at.Port = cmp.Or(f.Port, t.port)
-		at.Protocol = cmp.Or(strings.ToLower(f.Protocol), "tcp")
-		if at.Port == 0 {
-			at.Protocol = ""
+		finding := f
+		finding.Host = t.Host
+		finding.Port = cmp.Or(f.Port, t.port)
+		finding.Protocol = cmp.Or(strings.ToLower(f.Protocol), "tcp")
+		if finding.Port == 0 {
+			finding.Protocol = ""
 		}
-		r.Findings = append(r.Findings, at)
+		r.Findings = append(r.Findings, finding)
 	}
 }
 

@@ -52,31 +52,31 @@ func trivy(r *reader, top *node) {
 	}
 	r.addHost(artifact.Host)
 	for _, resource := range top.All(".|Resources|Findings|Vulnerabilities|Misconfigurations") {
-		at := artifact
-		if !r.chargeBudget(len(at.Host.Name)) {
+		inherited := artifact
+		if !r.chargeBudget(len(inherited.Host.Name)) {
 			return
 		}
 		if name := resource.Texts("Namespace|Kind|Name"); name != nil {
-			at.Host.Name = path.Join(at.Host.Name, path.Join(name...))
+			inherited.Host.Name = path.Join(inherited.Host.Name, path.Join(name...))
 		}
 		r.markFailed(resource.Text("Error"))
 		for _, result := range resource.All("Results") {
-			trivyResult(r, at, result)
+			trivyResult(r, inherited, result)
 		}
 	}
 }
 
-func trivyResult(r *reader, at vuln.Finding, result *node) {
-	at = r.fill(at, result, layout{path: "Target", tags: "Class|Type"})
-	at.Host.Name = cmp.Or(at.Host.Name, at.Path)
+func trivyResult(r *reader, inherited vuln.Finding, result *node) {
+	inherited = r.fill(inherited, result, layout{path: "Target", tags: "Class|Type"})
+	inherited.Host.Name = cmp.Or(inherited.Host.Name, inherited.Path)
 	for _, n := range result.All("Vulnerabilities") {
-		f := r.fill(at, n, trivyPackage)
+		f := r.fill(inherited, n, trivyPackage)
 		if n.Peek("Status") == "not_affected" {
 			f.Status = vuln.Passed
 		}
 		r.add(f)
 	}
 	for _, n := range result.All("Misconfigurations|Secrets|Licenses") {
-		r.add(r.fill(at, n, trivyRule))
+		r.add(r.fill(inherited, n, trivyRule))
 	}
 }

@@ -29,10 +29,10 @@ var nucleiResult = layout{
 	seen:        "timestamp",
 }
 
-func nuclei(r *reader, result *node) {
+func readNuclei(r *reader, result *node) {
 	f := r.fill(vuln.Finding{}, result, nucleiResult)
 	var matched vuln.Finding // a template may go to another port than the one it was given
-	locateURL(&matched, result.Peek(nucleiResult.url))
+	fillFromTarget(&matched, result.Peek(nucleiResult.url))
 	setIfNonZero(&f.Port, matched.Port)
 	if matcher := result.Text("matcher-name|extractor-name"); matcher != "" {
 		f.Title += ": " + matcher
@@ -53,8 +53,8 @@ var niktoItem = layout{
 	references: "references|osvdblink",
 }
 
-// nikto reads XML and JSON. Nikto gives no severities.
-func nikto(r *reader, top *node) {
+// readNikto reads XML and JSON. Nikto gives no severities.
+func readNikto(r *reader, top *node) {
 	for _, site := range top.All(".|*/scandetails|*/niktoscan/scandetails") {
 		host := r.fill(vuln.Finding{}, site, layout{
 			host:      "targetip|ip|targethostname|host",
@@ -82,11 +82,11 @@ var zapAlert = layout{
 	references:  "reference",
 }
 
-// zap reads XML and JSON. An alert is one finding with all its pages.
-func zap(r *reader, top *node) {
+// readZAP reads XML and JSON. An alert is one finding with all its pages.
+func readZAP(r *reader, top *node) {
 	if roots := top.All("OWASPZAPReport"); roots != nil {
 		for _, root := range roots {
-			zap(r, root)
+			readZAP(r, root)
 		}
 		return
 	}
@@ -115,8 +115,8 @@ func zap(r *reader, top *node) {
 	}
 }
 
-// zapAPI reads the answer of core/view/alerts, which has an alert for each page.
-func zapAPI(r *reader, top *node) {
+// readZAPAPI reads the answer of core/view/alerts, which has an alert for each page.
+func readZAPAPI(r *reader, top *node) {
 	if top.Peek("alerts/pluginId") == "" {
 		r.err = ErrUnknown
 	}
@@ -158,7 +158,7 @@ var wpscanLists = []struct {
 	{"users/*", "Name of a user can be found out", vuln.Info},
 }
 
-func wpscan(r *reader, top *node) {
+func readWPScan(r *reader, top *node) {
 	site := r.fill(vuln.Finding{}, top, layout{
 		host: "target_ip|target_url|effective_url",
 		seen: "stop_time|start_time",
