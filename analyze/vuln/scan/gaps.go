@@ -14,23 +14,27 @@ import (
 // maxGapExamples bounds the examples listed for one kind of gap.
 const maxGapExamples = 5
 
-// addUnreadable records an entry that may have been a finding, but could not be read.
+// addUnreadable records an entry that may have been a finding, but could not be read. The example is prefixed with the
+// row or line that is being read.
 func (r *reader) addUnreadable(what, reason, example string) {
 	r.hasUnreadable = true
 	r.addGap(what, reason, strings.Trim(r.place+": "+example, ": "))
 }
 
-// addGap records a loss after which the report may lack some of the scanner's findings.
+// addGap records a gap: a problem in the file because of which the report may lack some of the scanner's findings. what
+// names the affected kind of item, such as "host".
 func (r *reader) addGap(what, reason, example string) {
 	r.Gaps = countLoss(r.Gaps, what, reason, example)
 }
 
-// addTruncationHint records a sign that the file was cut off. Nothing is known to be lost, so it matters only for a
-// retest, in which an absent finding counts as fixed.
+// addTruncationHint records a sign that the file was cut off. Nothing is known to be lost, so the hint matters only for
+// a retest. A retest is a repeated scan in which an absent finding counts as fixed.
 func (r *reader) addTruncationHint(what, reason, example string) {
 	r.truncationHints = countLoss(r.truncationHints, what, reason, example)
 }
 
+// countLoss counts a problem in list, which has one entry for each pair of what and reason. It keeps the first few
+// examples, each cut to 120 characters.
 func countLoss(list []document.Loss, what, reason, example string) []document.Loss {
 	i := slices.IndexFunc(list, func(l document.Loss) bool { return l.What == what && l.Why == reason })
 	if i < 0 {
@@ -48,8 +52,8 @@ func countLoss(list []document.Loss, what, reason, example string) []document.Lo
 // markTruncated marks a report that lacks the final line that its tool always writes.
 func (r *reader) markTruncated() { r.markFailed("the report breaks off") }
 
-// noteMissingNewline records that the last line has no line end. Scanners and spreadsheets end every line, and a
-// truncated line often still parses.
+// noteMissingNewline records that the last line has no line end. Scanners and spreadsheets end every line, so this
+// suggests that the file was cut off. It may be the only sign, because a truncated line often still parses.
 func (r *reader) noteMissingNewline() {
 	r.addTruncationHint("last line", "has no line end, so the file may be cut off; if it is whole, add one", "")
 }
@@ -62,7 +66,8 @@ func (r *reader) addBadHost(h vuln.Host, title string) {
 	}
 }
 
-// Usable returns an error for a report that has entries of which none could be read.
+// Usable returns an error if the report is a table whose columns were not understood, or if it has entries of which
+// none could be read.
 func (r *Report) Usable() error {
 	if r.tableErr == nil && r.hasUnreadable && len(r.Hosts) == 0 {
 		return fmt.Errorf("nothing in it could be read: %s", r.gapList())

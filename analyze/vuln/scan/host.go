@@ -13,7 +13,7 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// hostsPerCellMax bounds the hosts that one list or range may name.
+// hostsPerCellMax bounds the hosts that one list or range, as written in one cell of a report, may name.
 const hostsPerCellMax = 1024
 
 // target is a host, with its port if the text gave one.
@@ -42,8 +42,8 @@ func isPlaceholder(s string) bool {
 	return len(s) < 8 && slices.Contains(placeholders, strings.ToLower(s))
 }
 
-// isHostName reports whether s can be the name of an asset or a website. Chinese is accepted only in a domain name; on
-// its own it is a description.
+// isHostName reports whether s can be the name of an asset or a website. Chinese characters are accepted only in a
+// dotted domain name. Chinese text without a dot is a description, not a name.
 func isHostName(s string) bool {
 	lastLabel := s[strings.LastIndexByte(s, '.')+1:]
 	const maxNameBytes = 253
@@ -94,7 +94,7 @@ func parseTarget(text string) (t target, ok bool) {
 		if !ok {
 			scheme, rest = "", text
 		}
-		if end := strings.IndexAny(rest, "/?#"); end >= 0 { // the rest is often an attack payload, and not a valid URL
+		if end := strings.IndexAny(rest, "/?#"); end >= 0 { // drop the path, which is often an attack payload and not valid in a URL
 			rest = rest[:end]
 		}
 		host = rest[strings.LastIndexByte(rest, '@')+1:] // without user and password
@@ -114,8 +114,8 @@ func parseTarget(text string) (t target, ok bool) {
 	return t, isHostName(host)
 }
 
-// fillFromTarget fills in the missing host and port of f from a single target. It reports whether f's host is now that
-// target.
+// fillFromTarget parses text as a single target, and uses it to fill in the address, name and port that f lacks. It
+// reports whether f's host now has the target's address or name.
 func fillFromTarget(f *vuln.Finding, text string) bool {
 	t, ok := parseTarget(text)
 	if !ok {
@@ -129,8 +129,9 @@ func fillFromTarget(f *vuln.Finding, text string) bool {
 	return sameAddress || sameName
 }
 
-// fillFromText is like fillFromTarget, but for a field that may be handwritten. Text that is not one plain target is kept in
-// Host.Name for reader.targets to parse later. It reports whether f's host now holds the text.
+// fillFromText is like fillFromTarget, but for a field that a person may have typed. If the text is not one plain
+// target, it is kept in Host.Name, which reader.targets parses later. fillFromText reports whether the text was stored
+// in f's host in either way.
 func fillFromText(f *vuln.Finding, text string) bool {
 	if isPlaceholder(text) {
 		return false
@@ -179,14 +180,14 @@ func parseTargets(text string) (all []target) {
 			bareNames++
 		}
 	}
-	if bareNames > 0 && bareNames < len(all) { // a word among addresses may be a host or a remark
+	if bareNames > 0 && bareNames < len(all) { // a bare word among addresses is ambiguous: it may be a host or a remark
 		return nil
 	}
 	return all
 }
 
-// parseItem parses one member of a list. Its brackets hold either a remark, or the host that the rest names or
-// describes.
+// parseItem parses one member of a list, or returns nil if it is ambiguous. The text in brackets is either a remark or
+// a host. If it is a host, the text outside the brackets is a description of that host, or its name or address.
 func parseItem(item string) []target {
 	var bracketed []target
 	for _, s := range bracketedRemark.FindAllString(item, -1) {
@@ -214,8 +215,8 @@ func parseItem(item string) []target {
 	return []target{{Host: host, port: cmp.Or(a.port, b.port)}}
 }
 
-// parseWords parses hosts separated by spaces. Chinese words between them are remarks, unless they imply further hosts
-// (等).
+// parseWords parses hosts separated by spaces. Chinese words between them are skipped as remarks. The exceptions are
+// words that imply further hosts, such as 等 (and so on) or 至 (to), which make the list ambiguous.
 func parseWords(words []string) (all []target, ok bool) {
 	// A range may be written with spaces or other dashes. Rejoin it into one word.
 	if joined := rangeSeparator.ReplaceAllString(strings.Join(words, " "), "$1-$2"); addressRange.MatchString(joined) {
@@ -252,7 +253,8 @@ func ParseHosts(text string) (hosts []vuln.Host) {
 	return hosts
 }
 
-// targets returns the hosts that h stands for, or nil if it cannot match any asset.
+// targets returns the hosts that h stands for, by parsing a Name that may be a typed list. It returns nil if h cannot
+// match any asset.
 func (r *reader) targets(h vuln.Host) []target {
 	// The name needs no parsing if it is empty or valid, or if it is from a Trivy report, whose hosts are images with
 	// names of any form.
@@ -268,7 +270,7 @@ func (r *reader) targets(h vuln.Host) []target {
 	case h.Address == "" && len(all) == 1:
 		all[0].MAC = h.MAC
 		all[0].OS = h.OS
-	// The name field lists all the hosts.
+	// There is no address, so the hosts in the name field are the result.
 	case h.Address == "":
 	// The name field holds addresses that cannot be parsed, so the result is nil.
 	case all == nil && addressInText.MatchString(h.Name):

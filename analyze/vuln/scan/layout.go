@@ -13,9 +13,9 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// layout gives the paths of the fields of a finding. In a path, "/" descends, "|" separates alternatives, "*" is any
-// child, and "." is the node itself. For a single value, the first alternative that parses wins; lists and prose take
-// all.
+// layout says where one scanner's report keeps each field of a finding. Each string is a path in the report's tree of
+// nodes. In a path, "/" descends, "|" separates alternatives, "*" is any child, and "." is the node itself. A field
+// with a single value takes the first alternative that parses. A list or a descriptive text collects all alternatives.
 type layout struct {
 	host, mac, os, port, protocol, service            string
 	url, path, component, version, fixedIn, cpes      string
@@ -26,7 +26,8 @@ type layout struct {
 
 	levels []vuln.Severity // meaning of numeric severities, from 0
 	times  []string        // the tool's own time layouts
-	// times without a zone are in UTC; otherwise they are the scanner's local time, which is taken to be China's
+	// utc means that times without a zone are in UTC. Otherwise they are in the scanner's local time, which is assumed
+	// to be China's.
 	utc bool
 }
 
@@ -63,7 +64,8 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 
 func (l *layout) fillLocation(f *vuln.Finding, n *node) {
 	for _, host := range n.All(l.host) {
-		// Take marks a text as read if the function accepts it. Unread texts are later reported as losses.
+		// Take marks a text as read if the function accepts it. Unread texts are later reported as data that was not
+		// imported.
 		document.Take(host, ".", func(s string) (string, bool) { return s, fillFromText(f, s) })
 	}
 	if urls := n.Texts(l.url); len(urls) > 0 {

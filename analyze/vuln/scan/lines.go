@@ -12,7 +12,8 @@ import (
 )
 
 // lineFormats are the report formats that are neither XML, JSON nor a table with headings. Each has one result per
-// line, and read receives the submatches of line.
+// line, and read receives the submatches of line. The pattern for nmap begins with an empty group, which stands for the
+// timestamp that grepableLine expects first.
 var lineFormats = []struct {
 	tool string
 	line *regexp.Regexp
@@ -103,7 +104,7 @@ func (r *reader) readLine(line string) bool {
 	return false
 }
 
-// newFinding returns a finding with the given time, port and host.
+// newFinding returns a finding with the given time and port. hosts are the names and addresses of one host.
 func newFinding(when, port string, hosts ...string) (f vuln.Finding) {
 	f.Seen, _ = document.ParseTimeIn(when, chinatime.Zone()) // nuclei prints local time, masscan Unix time
 	f.Port, _ = parsePort(port)

@@ -2,6 +2,8 @@ package scan
 
 import "fengsui/analyze/vuln"
 
+// nessusHost and nessusItem give the paths of a host's fields and a finding's fields in a .nessus file. In a path, "/"
+// descends into a child element and "|" separates alternatives.
 var nessusHost = layout{
 	host: "HostProperties/host-ip|HostProperties/host-fqdn|name|HostProperties/netbios-name",
 	mac:  "HostProperties/mac-address", os: "HostProperties/operating-system",
@@ -30,8 +32,10 @@ var nessusItem = layout{
 	tags:        "pluginFamily",
 }
 
+// nessusXML reads the hosts and findings of a .nessus file.
 func nessusXML(r *reader, top *node) {
 	for _, h := range top.All("*/Report/ReportHost") {
+		// Rename each <tag name="host-ip"> to <host-ip>, and so on, so that the paths can refer to it.
 		nameByKey(h.All("HostProperties/tag"), "name")
 		host := r.fill(vuln.Finding{}, h, nessusHost)
 		r.addHost(host.Host)
@@ -41,7 +45,7 @@ func nessusXML(r *reader, top *node) {
 	}
 }
 
-// nessusRow has the columns of Nessus, of Security Center and of Tenable's cloud.
+// nessusRow gives the column names in the CSV exports of Nessus, Security Center and Tenable's cloud service.
 var nessusRow = layout{
 	host:     "IP Address|asset.display_ipv4_address|Host|DNS Name|FQDN|asset.name|NetBIOS Name",
 	mac:      "MAC Address",

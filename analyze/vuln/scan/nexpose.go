@@ -29,9 +29,11 @@ var nexposeDefinition = layout{
 	tags:        "tags/tag",
 }
 
-// nexposeTimes are in UTC, as Rapid7's own client library reads them.
+// nexposeTimes holds the layouts of Nexpose's timestamps. The times are in UTC, as Rapid7's own client library reads
+// them.
 var nexposeTimes = []string{"20060102T150405"}
 
+// nexposeTest gives the paths of the fields in a test's result. The path "." is the element itself.
 var nexposeTest = layout{
 	check:     "id",
 	status:    "status",
@@ -42,6 +44,8 @@ var nexposeTest = layout{
 	utc:       true,
 }
 
+// nexposeXML reads the full XML export. Findings are built up in layers: r.fill copies a finding and adds the fields of
+// an element, first for the scan, then for the host, the port and the test.
 func nexposeXML(r *reader, top *node) {
 	nodes := top.All("*/VulnerabilityDefinitions/vulnerability")
 	defined := r.definitions(nodes, nexposeDefinition)
@@ -52,6 +56,8 @@ func nexposeXML(r *reader, top *node) {
 	addTests := func(location vuln.Finding, all []*node) {
 		for _, test := range all {
 			id := strings.ToLower(test.Peek("id"))
+			// The test yields no finding. A skipped or superseded test goes to r.losses, the list of entries that were
+			// left out. Any other test may have been a finding, and counts as unreadable.
 			if _, ok := parseStatus(test.Peek("status")); !ok {
 				if status := test.Peek("status"); strings.HasPrefix(status, "skipped") ||
 					document.NameMatches(status, "superseded|overridden-vulnerable-version") {
@@ -85,6 +91,7 @@ func nexposeXML(r *reader, top *node) {
 	}
 }
 
+// nexposeRow gives the column names of the CSV export.
 var nexposeRow = layout{
 	host:        "Asset IP Address|Asset Names",
 	os:          "Asset OS Name",
@@ -129,11 +136,12 @@ func nexposeSimple(r *reader, top *node) {
 	}
 }
 
-// addNexposeResult adds a finding according to its two-letter result code. One with an unknown code stays open.
+// addNexposeResult adds a finding according to its two-letter result code. A finding with an unknown code stays open.
 func addNexposeResult(r *reader, f vuln.Finding, code string) {
 	switch strings.ToLower(code) {
 	// The host is vulnerable, so the finding stays open.
 	case "", "ve", "vv":
+	// The host is potentially vulnerable.
 	case "vp":
 		f.Status = vuln.Potential
 	// The host is not vulnerable.

@@ -9,6 +9,8 @@ import (
 	"fengsui/analyze/vuln"
 )
 
+// openvasXMLLayout gives the path of each field of a finding in a result element. "/" descends, and "|" separates
+// alternatives.
 var openvasXMLLayout = layout{
 	host:       "host|host/hostname",
 	port:       "port",
@@ -27,12 +29,14 @@ var openvasXMLLayout = layout{
 	seen:       "creation_time",
 }
 
+// openvasXML reads an XML export of OpenVAS. In the paths, "*" matches any child element.
 func openvasXML(r *reader, top *node) {
 	reports := top.All("*|*/report|*/report/report")
 	if !slices.ContainsFunc(reports, func(n *node) bool { return n.Has("results|result|result_count") }) {
 		r.err = ErrUnknown // many programs call their root "report"
 	}
 	for _, report := range reports {
+		// A scan that ran to its end has the status "Done".
 		r.checkFinished(report.Text("scan_run_status"), "Done")
 		results := report.All("results/result|result")
 		if all, err := strconv.Atoi(report.Peek("result_count/filtered")); err == nil && all > len(results) {
@@ -41,6 +45,8 @@ func openvasXML(r *reader, top *node) {
 		for _, result := range results {
 			f := r.fill(vuln.Finding{}, result, openvasXMLLayout)
 			var about []string
+			// nvt/tags is a list of key=value pairs. Apart from the solution and the CVSS vector, the pairs that have a
+			// value make up the description.
 			for tag := range strings.SplitSeq(result.Text("nvt/tags"), "|") {
 				switch key, value, _ := strings.Cut(tag, "="); {
 				case key == "summary":
@@ -57,10 +63,12 @@ func openvasXML(r *reader, top *node) {
 		for _, h := range report.All("host") {
 			r.addHost(r.fill(vuln.Finding{}, h, layout{host: "ip"}).Host)
 		}
+		// markFailed does nothing if the report lists no errors.
 		r.markFailed(report.Prose("errors/error/description"))
 	}
 }
 
+// openvasCSVLayout gives the column of each field of a finding in a CSV export.
 var openvasCSVLayout = layout{
 	host:        "IP|Hostname",
 	port:        "Port",
@@ -84,8 +92,8 @@ func openvasCSV(r *reader, row *node) {
 	r.add(markIfLowQuality(r.fill(vuln.Finding{}, row, openvasCSVLayout), row.Text("QoD")))
 }
 
-// markIfLowQuality marks a finding as potential if its quality of detection is below the threshold at which OpenVAS shows
-// it by default.
+// markIfLowQuality marks a finding as potential if its quality of detection (QoD) is below 70, the threshold at which
+// OpenVAS shows it by default.
 func markIfLowQuality(f vuln.Finding, quality string) vuln.Finding {
 	if q, err := strconv.Atoi(quality); err == nil && q < 70 && f.Status == "" {
 		f.Status = vuln.Potential

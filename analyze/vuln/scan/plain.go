@@ -16,7 +16,7 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// ToolTable is the tool of a plain table whose source is not named.
+// ToolTable is the tool name given to findings from a plain table, if the user does not name the tool that produced it.
 const ToolTable = "table"
 
 const portsPerCellMax = 100
@@ -75,7 +75,8 @@ func TableFields() []table.Field {
 	}
 }
 
-// plainTable reads a table that matches no scanner's format. After an error, only the Summary is kept.
+// plainTable reads a table that matches no scanner's format. r.Table gets the summary of the table even if reading
+// fails.
 func (r *reader) plainTable(data []byte, o Options) error {
 	t, err := table.Read(data, table.Options{Fields: TableFields(), Mapping: o.Columns})
 	if t != nil {
@@ -108,6 +109,7 @@ func (r *reader) plainTable(data []byte, o Options) error {
 		}
 	}
 	for _, c := range t.Summary.Columns {
+		// Report each column that has values but is mapped to no field.
 		if c.Field == "" && c.Examples != nil {
 			r.losses.Add(c.Heading, document.NotRead, "")
 		}
@@ -119,6 +121,7 @@ func (r *reader) plainTable(data []byte, o Options) error {
 		case document.NameMatches(skip.Sheet, noteSheets) && !findingInText.MatchString(skip.Text):
 			r.losses.Add("sheet of notes", document.NotRead, skip.Sheet)
 		default:
+			// A gap is a loss after which the report may lack some findings.
 			r.addGap("sheet", "was left out", skip.Sheet)
 		}
 	}
@@ -230,7 +233,8 @@ func plainTime(s string) (time.Time, bool) {
 	return d.UTC(), err == nil
 }
 
-// plainValue parses an optional cell, and records a loss if it is invalid.
+// plainValue parses an optional cell. If the cell is invalid, it is added to r.losses, the list of data that was not
+// imported.
 func plainValue[T any](r *reader, row table.Row, field string, parse func(string) (T, bool)) (value T) {
 	if text := document.Fold(cell(row, field)); text != "" {
 		if parsed, ok := parse(text); ok {
@@ -271,6 +275,7 @@ func (r *reader) plainRow(row table.Row) {
 	} else {
 		f.Service = cmp.Or(f.Service, protocol) // people write http or ssh here
 	}
+	// locate fills in the finding's host and port from the text of a cell.
 	fillFromText(&f, cell(row, "host"))
 	fillFromText(&f, cell(row, "hostname"))
 	// The URL column holds a path or a full URL. A full URL supplies the host if there is none yet, and otherwise a
@@ -302,6 +307,7 @@ func (r *reader) plainRow(row table.Row) {
 	if ports == nil {
 		r.add(f)
 	}
+	// The row yields one finding for each port. countExpansion limits the total number of such copies.
 	r.countExpansion(len(ports))
 	for _, p := range ports {
 		at := f
@@ -319,6 +325,7 @@ type portSpec struct {
 // plainPorts parses port lists such as 443, 53/udp, TCP/80 and 80、443（https）.
 func plainPorts(text string) (ports []portSpec, ok bool) {
 	text = bracketedRemark.ReplaceAllString(document.Fold(strings.ReplaceAll(text, "\n", ",")), "")
+	// A slash between two digits, as in 80/443, separates ports.
 	for _, item := range portSeparator.Split(portSlash.ReplaceAllString(text, "$1,$2"), -1) {
 		if item == "" {
 			continue

@@ -7,6 +7,8 @@ import (
 	"fengsui/analyze/vuln"
 )
 
+// nmapPort gives the path of each field of a finding within a port element. In a layout's paths, "/" descends to a
+// child and "|" separates alternatives.
 var nmapPort = layout{
 	port:      "portid",
 	protocol:  "protocol",
@@ -17,12 +19,15 @@ var nmapPort = layout{
 	evidence:  "service/extrainfo|service/banner",
 }
 
-// nmapXML reads masscan's XML too, which imitates it.
+// nmapXML reads the XML report of nmap. It also reads that of masscan, which imitates the format.
 func nmapXML(r *reader, top *node) {
 	if top.Text("nmaprun/scanner") == "masscan" {
 		r.Tool = "masscan"
 	}
+	// markFailed ignores an empty message. Text marks a value as read, whereas Peek, used below, does not.
 	r.markFailed(top.Text("nmaprun/runstats/finished/errormsg"))
+	// fill returns a copy of a finding with more fields set. Each level, from run to host to port, thus inherits the
+	// fields of the level above.
 	run := r.fill(vuln.Finding{}, top, layout{seen: "nmaprun/start"})
 	for _, h := range top.All("nmaprun/host") {
 		if h.Text("status/state") == "down" {
@@ -32,6 +37,8 @@ func nmapXML(r *reader, top *node) {
 		if h.Bool("timedout") {
 			r.markFailed("host timeout: " + h.Peek("address/addr"))
 		}
+		// Rename each address element after its addrtype attribute, so that the paths below can select ipv4, ipv6 or
+		// mac.
 		nameByKey(h.All("address"), "addrtype")
 		host := r.fill(run, h, layout{
 			host: "ipv4/addr|ipv6/addr|address/addr|hostnames/hostname/name",
@@ -53,8 +60,9 @@ func nmapXML(r *reader, top *node) {
 	}
 }
 
-// nmapScript reads the tables of the script vulners and of the library vulns. For any other script, it keeps the output
-// as evidence.
+// nmapScript reads the result of one nmap script. at holds the host and port on which the script ran. Two kinds of
+// structured tables are understood: those of the script "vulners", and those of scripts that use nmap's library
+// "vulns". If no table yields a finding, the script's text output is kept as evidence.
 func nmapScript(r *reader, at vuln.Finding, script *node) {
 	at.Check = script.Text("id")
 	before := len(r.Findings)
@@ -110,6 +118,7 @@ func masscanJSON(r *reader, record *node) {
 	host := r.fill(vuln.Finding{}, record, layout{host: "ip", seen: "timestamp"})
 	ports := record.All("ports")
 	r.addHost(host.Host)
+	// A record with rec_type describes a single port itself, instead of holding a list of ports.
 	if record.Text("rec_type") != "" {
 		ports = []*node{record}
 	}

@@ -8,9 +8,12 @@ import (
 	"fengsui/analyze/vuln"
 )
 
+// qualysHost locates a host's address and operating system in a Qualys report. A layout gives the path of each field.
+// In a path, "|" separates alternatives, "/" descends to a child, and "*" is any child.
 var qualysHost = layout{host: "IP|IPV6|value|DNS|FQDN|HOSTNAME|name|NETBIOS", os: "OPERATING_SYSTEM|OS"}
 
-// qualysEntry serves rows, results and the glossary: Qualys uses nearly the same names in all of them.
+// qualysEntry locates the fields of a finding. It applies to CSV rows, XML results and glossary entries alike, because
+// Qualys uses nearly the same names in all three. levels is indexed by Qualys's numeric severity.
 var qualysEntry = layout{
 	port:        "PORT",
 	protocol:    "PROTOCOL",
@@ -38,7 +41,7 @@ var qualysEntry = layout{
 
 const qualysScores = "CVSS3.1 Base|CVSS3 Base|CVSS3_SCORE/CVSS3_BASE|CVSS_V3/BASE|CVSS Base|CVSS_SCORE/CVSS_BASE"
 
-// qualysHostFinding begins a finding with its host.
+// qualysHostFinding returns a finding that holds only the host details of n.
 func qualysHostFinding(r *reader, n *node) vuln.Finding {
 	f := r.fill(vuln.Finding{}, n, qualysHost)
 	if f.Host.Name == "no registered hostname" {
@@ -47,32 +50,40 @@ func qualysHostFinding(r *reader, n *node) vuln.Finding {
 	return f
 }
 
+// readQualysCSV reads one row of a CSV report.
 func readQualysCSV(r *reader, row *node) {
 	if row.Has("QID|Title") || !row.Has("IP Status") {
 		addQualysResult(r, qualysHostFinding(r, row), row)
 		return
 	}
-	// The last rows list the hosts without findings. A retest must not cover those that were not reached.
+	// The last rows list the hosts without findings. Only the hosts that the scanner reached may be recorded as
+	// scanned, because a scan without findings counts as a retest. r.losses records the entries that are left out.
 	state := strings.ToLower(row.Text("IP Status"))
 	scannedWithoutFindings := strings.HasPrefix(state, "no vulnerabilities") || strings.HasPrefix(state, "host scanned")
 	for address := range strings.FieldsSeq(strings.ReplaceAll(row.Text("IP"), ",", " ")) {
+		// newFinding is used only to parse the address, so its time and port are empty.
 		switch host := newFinding("", "", address).Host; {
 		case !scannedWithoutFindings:
 			r.losses.Add("host", state, address)
 		case host.Address == "":
 			r.losses.Add("range of hosts", "has no findings, and does not count as scanned", address)
+		// A host takes as much of the reader's memory budget as an empty finding.
 		case r.chargeBudget(findingSize(vuln.Finding{})):
 			r.addHost(host)
 		}
 	}
 }
 
+// readQualysXML reads an XML report of a host scan.
 func readQualysXML(r *reader, top *node) {
+	// A SCAN element with neither a header nor hosts is not recognized as a Qualys report.
 	if run := top.First("SCAN"); run != nil && !run.Has("HEADER|IP") {
 		r.err = ErrUnknown
 	}
+	// Rename each <KEY value="X"> to <X>, so that a path can select it.
 	nameByKey(top.All("SCAN/HEADER/KEY"), "value")
 	r.checkFinished(top.Text("SCAN/HEADER/STATUS"), "FINISHED")
+	// The glossary describes each test once. Results refer to a test by its QID (Qualys ID).
 	glossary := r.definitions(top.All("*/GLOSSARY/VULN_DETAILS_LIST/VULN_DETAILS"), qualysEntry)
 	for _, h := range top.All("*/HOST_LIST/HOST|*/RESPONSE/HOST_LIST/HOST|SCAN/IP") {
 		host := qualysHostFinding(r, h)
@@ -89,6 +100,7 @@ func readQualysXML(r *reader, top *node) {
 	}
 }
 
+// readQualysWeb reads an XML report of a web application scan.
 func readQualysWeb(r *reader, top *node) {
 	glossary := r.definitions(top.All("*/GLOSSARY/QID_LIST/QID"), qualysEntry)
 	var site vuln.Finding
@@ -105,6 +117,7 @@ func readQualysWeb(r *reader, top *node) {
 	}
 }
 
+// addQualysResult completes f with the fields of the result n, and adds it to the findings.
 func addQualysResult(r *reader, f vuln.Finding, n *node) {
 	f = r.fill(f, n, qualysEntry)
 	f.Exploit = n.Peek("Exploitability") != "" || n.First("CORRELATION/EXPLOITABILITY") != nil
@@ -113,7 +126,7 @@ func addQualysResult(r *reader, f vuln.Finding, n *node) {
 		f.Status = vuln.Dismissed
 	case document.NameMatches(kind, "Practice|Potential") && cmp.Or(f.Status, vuln.Open) == vuln.Open:
 		f.Status = vuln.Potential
-	case document.NameMatches(kind, "Ig|Info|Service|Information Gathered"): // their levels use a different scale
+	case document.NameMatches(kind, "Ig|Info|Service|Information Gathered"): // informational results use a different severity scale
 		f.Severity = vuln.Info
 	}
 	r.add(f)

@@ -16,10 +16,11 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// Options control how a plain table is read.
+// Options control how a plain table is read. A plain table is a CSV file or workbook that is not in the format of a
+// known scanner.
 type Options struct {
 	Columns table.Mapping // maps headings to TableFields; if set, a scanner's CSV is also read as a plain table
-	Tool    string        // its source; "" is ToolTable
+	Tool    string        // name of the tool that the table comes from; "" means ToolTable
 }
 
 // Read reads one report.
@@ -31,8 +32,9 @@ func Read(from io.Reader) (*Report, error) {
 	return report, err
 }
 
-// ReadWith reads one report. For a table whose columns are not understood it returns a Report with only its Table, so
-// that they can be mapped; Usable then gives the error.
+// ReadWith reads one report. If the file is a table whose columns are not recognized, it returns no error, but a Report
+// in which only Table is filled in. The user can then map the columns. Report.Usable returns the error for such a
+// report.
 func ReadWith(from io.Reader, o Options) (*Report, error) {
 	file, workbook, err := open(from)
 	if err != nil {
@@ -57,7 +59,8 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	if !file.Complete() && len(unreadParts) == 0 {
 		r.addGap("file", "a part of it could not be read", "")
 	}
-	// Losses are the parts of the file that were not read. Gaps are the losses that may hide a finding.
+	// Losses lists the parts of the file that were not read. Gaps lists the reasons why the report may lack a finding:
+	// unread parts, unreadable entries, and signs that the file was cut off.
 	file.Losses.Merge(r.Gaps)
 	r.Losses = file.Losses.List()
 	r.Gaps = slices.Concat(unreadParts, r.Gaps, r.truncationHints)
@@ -86,7 +89,7 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 				table.BytesMax>>20)
 		}
 		from = bytes.NewReader(workbook)
-	} else if s, ok := unbuffered.(io.Seeker); ok { // read a file directly, since a buffer hides its size
+	} else if s, ok := unbuffered.(io.Seeker); ok { // rewind and read a file directly, since a buffer hides its size
 		if _, err := s.Seek(-int64(in.Buffered()), io.SeekCurrent); err == nil {
 			from = unbuffered
 		}
@@ -103,7 +106,8 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	return file, workbook, file.Parse()
 }
 
-// readTree reads JSON or XML. Files may have been concatenated, so each top-level value must come from the same tool.
+// readTree reads JSON or XML. The input may be several concatenated files, so it can have several top-level values. All
+// of them must come from the same tool.
 func (r *reader) readTree(file *document.File) {
 	f, known := recognize(file.Syntax, file.Root.Has)
 	if !known {
@@ -114,9 +118,11 @@ func (r *reader) readTree(file *document.File) {
 		return
 	}
 	r.Tool = f.tool
+	// The path "." selects a node itself, or each of its items if it is a list.
 	topValues := file.Root.All(".")
 	for i, top := range topValues {
 		if len(topValues) > 1 {
+			// place is the position that error messages name.
 			r.place = fmt.Sprint("entry ", i+1)
 		}
 		switch {
@@ -139,6 +145,7 @@ func (r *reader) readTree(file *document.File) {
 
 // readText reads a file that is not JSON or XML: a scanner's table, its printed output, or a plain table.
 func (r *reader) readText(file *document.File, workbook []byte, o Options) {
+	// Remove the colour codes of output that was captured from a terminal.
 	if bytes.IndexByte(file.Text, '\x1b') >= 0 {
 		file.Text = colourCode.ReplaceAll(file.Text, nil)
 	}
@@ -168,8 +175,8 @@ func (r *reader) readText(file *document.File, workbook []byte, o Options) {
 		r.noteMissingNewline()
 	}
 	for _, skip := range r.Table.Skipped {
-		// A skipped title row that looks like a finding is a gap, except for Qualys, which lists its scan targets
-		// there.
+		// The table reader skips the rows above the headings as titles. If such a row looks like a finding, record a
+		// gap. Qualys is an exception, because it lists its scan targets in those rows.
 		if skip.Code == table.SkipTitle && r.Tool != "qualys" && findingInText.MatchString(skip.Text) {
 			r.addGap("row", "stands above the headings, and may be a finding", table.Place(skip.Sheet, skip.Row))
 		}
@@ -221,6 +228,7 @@ func hasLine(text []byte, beginning string) bool {
 
 // readScannerTable reads a scanner's CSV, or a workbook made from it, and reports whether the file is one.
 func (r *reader) readScannerTable(file *document.File) bool {
+	// tableFormat is the format of the headings found so far. Headings of a second tool are an error.
 	var tableFormat format
 	isHeader := func(h document.Header) bool {
 		f, known := recognize(document.Lines, h.Has)
@@ -253,7 +261,8 @@ func (r *reader) readScannerTable(file *document.File) bool {
 		tableFormat.read(r, row)
 	}
 	file.Losses.AddUnread(file.Root)
-	// Scan the text again to find rows that end early. The tree does not distinguish a missing cell from an empty one.
+	// Scan the text again to find rows that end early. The parsed rows above do not distinguish a missing cell from an
+	// empty one.
 	if file.Summary.Format == "csv" {
 		_, r.err = table.OpenText(file.Text, file.Encoding).Scan(table.Scanner{
 			IsHeader: func(h []string) bool { return isHeader(h) },

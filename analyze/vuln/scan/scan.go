@@ -91,6 +91,8 @@ var formats = map[document.Syntax][]format{
 	},
 }
 
+// fits reports whether a file has every item of the format's signature. has reports whether the file has one of the
+// "|"-separated names of an item.
 func (f format) fits(has func(names string) bool) bool {
 	for names := range strings.FieldsSeq(f.signature) {
 		if !has(names) {
@@ -122,14 +124,15 @@ type reader struct {
 	err       error
 
 	place           string          // the row, line or entry that is being read
-	truncationHints []document.Loss // gaps at which nothing is known to be lost
+	truncationHints []document.Loss // signs that the report may be incomplete, although no loss is certain; added to Gaps
 	expanded        int             // extra findings and hosts from expanding lists
 }
 
 // maxExpanded bounds the extra entries that the lists of hosts and ports in one report expand to.
 const maxExpanded = 100_000
 
-// countExpansion accounts for a list of n hosts or ports.
+// countExpansion records that one list was expanded to n hosts or ports. It fails the report if the extra entries of
+// all lists exceed maxExpanded.
 func (r *reader) countExpansion(n int) {
 	r.expanded += max(n-1, 0)
 	if r.expanded > maxExpanded && r.err == nil {
@@ -180,6 +183,7 @@ func (r *reader) addHost(h vuln.Host) {
 	}
 }
 
+// keepHost adds a single host to the report, unless the host is empty or already listed.
 func (r *reader) keepHost(h vuln.Host) {
 	if key := (vuln.Host{Address: h.Address, Name: h.Name}); h.String() != "" && !r.hosts[key] {
 		r.hosts[key] = true
@@ -230,7 +234,8 @@ func (r *reader) add(f vuln.Finding) {
 	}
 }
 
-// addPort records an open port as a finding, and a port in another state as a loss.
+// addPort records an open port as a finding. A port in any other state is not imported, and is listed in the report's
+// Losses.
 func (r *reader) addPort(f vuln.Finding, state string) {
 	if state == "open|filtered" {
 		f.Status = vuln.Potential

@@ -7,9 +7,10 @@ import (
 	"fengsui/analyze/document"
 )
 
-// checkSize counts values before a tree is built, which takes many times the memory of its text. The parsers count
-// again, exactly.
+// checkSize rejects an XML, JSON or CSV text that has more than limit values. It runs before parsing, because a parsed
+// tree takes many times the memory of its text. The count is only an estimate; the parsers enforce the limit exactly.
 func checkSize(text []byte, limit int) error {
+	// Each value takes at least one byte, so a short text cannot exceed the limit.
 	if len(text) <= limit {
 		return nil
 	}
@@ -27,7 +28,7 @@ func checkSize(text []byte, limit int) error {
 	return nil
 }
 
-// countJSON counts the values at the top, and the members of objects and lists.
+// countJSON counts the top-level objects and arrays, and the members of all objects and arrays.
 func countJSON(text []byte) (n int) {
 	depth := 0
 	quoted := false

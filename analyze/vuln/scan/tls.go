@@ -10,13 +10,18 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// testssl reads a row of CSV or of flat JSON.
+// testssl reads one row of a testssl.sh report in CSV or flat JSON.
+//
+// The readers in this file find values by paths. In a path, "/" descends, "|" separates alternatives, "*" is any child,
+// and "." is the node itself. A layout gives the path of each field of a finding, and r.fill returns a copy of a
+// finding with those fields added.
 func testssl(r *reader, row *node) {
 	name, address, _ := strings.Cut(row.Text("fqdn ip|ip"), "/")
 	const noTime, noPort = "", ""
 	testsslResult(r, newFinding(noTime, noPort, name, address), row)
 }
 
+// testsslNested reads a testssl.sh report in nested JSON.
 func testsslNested(r *reader, top *node) {
 	run := r.fill(vuln.Finding{}, top, layout{seen: "startTime"})
 	for _, target := range top.All("scanResult") {
@@ -29,6 +34,7 @@ func testsslNested(r *reader, top *node) {
 	}
 }
 
+// testsslResult adds the finding for one test result. location holds the host and port that were tested.
 func testsslResult(r *reader, location vuln.Finding, n *node) {
 	f := r.fill(location, n, layout{
 		port:     "port",
@@ -54,8 +60,8 @@ func testsslResult(r *reader, location vuln.Finding, n *node) {
 }
 
 // sslyzeChecks assigns titles and severities, because SSLyze only reports measurements. A check fires if the value at
-// path is one of bad. Both list alternatives separated by "|". The paths are those of SSLyze 2 to 6, below the result
-// of any command. id is the CVE number, or empty if there is none.
+// path is one of the values in bad. Both path and bad list alternatives separated by "|". The paths cover SSLyze 2 to
+// 6, and are relative to the result of a scan command. id is the CVE number, or empty if there is none.
 var sslyzeChecks = []struct {
 	path, bad string
 	title, id string
@@ -152,6 +158,7 @@ var sslyzeSuites = []struct {
 func sslyzeJSON(r *reader, top *node) {
 	// The time is in UTC, because SSLyze writes datetime.utcnow().
 	run := r.fill(vuln.Finding{}, top, layout{seen: "date_scans_completed", utc: true})
+	// Prose returns all text at a path. If there is any error text, markFailed marks the scan as unfinished.
 	r.markFailed(top.Prose("server_connectivity_errors|invalid_server_strings|invalid_targets"))
 	for _, server := range top.All("server_scan_results|accepted_targets") {
 		r.markFailed(server.Prose("connectivity_error_trace|scan_commands_errors|scan_result/*/error_reason"))

@@ -8,6 +8,8 @@ import (
 	"fengsui/analyze/vuln"
 )
 
+// trivyPackage says where the fields of a finding are in Trivy's record of a vulnerable package. In these paths, "/"
+// descends, "|" separates alternatives, "*" is any child, and "." is the node itself.
 var trivyPackage = layout{
 	path:        "PkgPath",
 	component:   "PkgName",
@@ -22,10 +24,11 @@ var trivyPackage = layout{
 	vector:      "CVSS/nvd/V3Vector|CVSS/*/V3Vector|CVSS/*/V40Vector|CVSS/*/V2Vector",
 	description: "Description",
 	references:  "PrimaryURL|References",
-	tags:        "Status", // its "fixed" says that a fix exists, not that it is installed
+	tags:        "Status", // only a tag: Trivy's "fixed" means that a fix exists, not that it is installed
 }
 
-// trivyRule serves misconfigurations, secrets and licences. The lines around a secret are left unread.
+// trivyRule is the layout of misconfigurations, secrets and licences. It omits the source lines that Trivy quotes
+// around a secret.
 var trivyRule = layout{
 	path:        "FilePath",
 	component:   "PkgName|CauseMetadata/Resource",
@@ -40,6 +43,8 @@ var trivyRule = layout{
 	tags:        "Category|Type",
 }
 
+// trivy reads a Trivy JSON report. Findings inherit the fields of the artifact, resource and result that contain them:
+// r.fill returns a copy of a finding with the fields of one more node added.
 func trivy(r *reader, top *node) {
 	if top.Has("Target") { // before schema 2, a report was the list of results
 		trivyResult(r, vuln.Finding{}, top)
@@ -51,14 +56,17 @@ func trivy(r *reader, top *node) {
 		OS:   strings.Join(top.Texts("Metadata/OS/Family|Metadata/OS/Name"), " "),
 	}
 	r.addHost(artifact.Host)
+	// The results are in the report itself or, in a report about a Kubernetes cluster, in a list of resources.
 	for _, resource := range top.All(".|Resources|Findings|Vulnerabilities|Misconfigurations") {
 		inherited := artifact
+		// Count the copy of the name against the reader's memory limit.
 		if !r.chargeBudget(len(inherited.Host.Name)) {
 			return
 		}
 		if name := resource.Texts("Namespace|Kind|Name"); name != nil {
 			inherited.Host.Name = path.Join(inherited.Host.Name, path.Join(name...))
 		}
+		// markFailed does nothing if the resource has no error message.
 		r.markFailed(resource.Text("Error"))
 		for _, result := range resource.All("Results") {
 			trivyResult(r, inherited, result)

@@ -6,8 +6,8 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// nucleiResult gives the path of each field of a finding in nuclei's JSON. In a path, "/" descends and "|" separates
-// alternatives.
+// nucleiResult gives the path of each field of a finding in the JSON of the nuclei scanner. In a path, "/" descends,
+// "|" separates alternatives, "*" matches any name, and "." is the node itself.
 var nucleiResult = layout{
 	host:        "ip|host|url",
 	port:        "port",
@@ -31,12 +31,13 @@ var nucleiResult = layout{
 
 func readNuclei(r *reader, result *node) {
 	f := r.fill(vuln.Finding{}, result, nucleiResult)
-	var matched vuln.Finding // a template may go to another port than the one it was given
+	var matched vuln.Finding // a nuclei template may test another port than the one it was given
 	fillFromTarget(&matched, result.Peek(nucleiResult.url))
 	setIfNonZero(&f.Port, matched.Port)
 	if matcher := result.Text("matcher-name|extractor-name"); matcher != "" {
 		f.Title += ": " + matcher
 	}
+	// The template ran but did not match, so the target passed the check.
 	if result.Text("matcher-status") == "false" {
 		f.Status = vuln.Passed
 	}
@@ -53,7 +54,7 @@ var niktoItem = layout{
 	references: "references|osvdblink",
 }
 
-// readNikto reads XML and JSON. Nikto gives no severities.
+// readNikto reads a Nikto report in XML or JSON. Nikto gives no severities.
 func readNikto(r *reader, top *node) {
 	for _, site := range top.All(".|*/scandetails|*/niktoscan/scandetails") {
 		host := r.fill(vuln.Finding{}, site, layout{
@@ -82,7 +83,8 @@ var zapAlert = layout{
 	references:  "reference",
 }
 
-// readZAP reads XML and JSON. An alert is one finding with all its pages.
+// readZAP reads an OWASP ZAP report in XML or JSON. Each alert becomes one finding, whose evidence lists all affected
+// pages.
 func readZAP(r *reader, top *node) {
 	if roots := top.All("OWASPZAPReport"); roots != nil {
 		for _, root := range roots {
@@ -115,7 +117,7 @@ func readZAP(r *reader, top *node) {
 	}
 }
 
-// readZAPAPI reads the answer of core/view/alerts, which has an alert for each page.
+// readZAPAPI reads the response of ZAP's API call core/view/alerts, which has a separate alert for each page.
 func readZAPAPI(r *reader, top *node) {
 	if top.Peek("alerts/pluginId") == "" {
 		r.err = ErrUnknown
