@@ -68,7 +68,7 @@ var checks = []check{
 		"SNMP answers a default community", "SNMP 使用默认团体名", "改用 SNMPv3，或更换团体名",
 	},
 	{
-		"open-vnc", "rfb", openVNC, vuln.Critical, vuln.TagConfiguration,
+		"open-vnc", "rfb", isPasswordlessVNC, vuln.Critical, vuln.TagConfiguration,
 		"VNC asks for no password", "VNC 无需口令", "启用认证，并只许堡垒机访问",
 	},
 	{
@@ -101,7 +101,7 @@ var checks = []check{
 		vuln.TagConfiguration, "TLS 1.1 enabled", "启用了 TLS 1.1", solutionModernTLS,
 	},
 	{
-		"expired-certificate", "tls", expired, vuln.Medium,
+		"expired-certificate", "tls", hasExpiredCertificate, vuln.Medium,
 		vuln.TagConfiguration, "The certificate has expired", "证书已过期", "更换证书",
 	},
 }
@@ -168,7 +168,7 @@ func telnetLogin(e *event.Event) bool {
 	return answer != "" && !strings.HasSuffix(answer, ":")
 }
 
-func openVNC(e *event.Event) bool {
+func isPasswordlessVNC(e *event.Event) bool {
 	const none = 1
 	return number(e, event.RFBAuthenticationSecurityType) == none && number(e, event.RFBFramebufferWidth) > 0
 }
@@ -180,7 +180,7 @@ func negotiated(protocol, version string) func(*event.Event) bool {
 	}
 }
 
-func expired(e *event.Event) bool {
+func hasExpiredCertificate(e *event.Event) bool {
 	end := e.Find(event.TLSServerNotAfter)
 	return end != nil && int64(end.Number()) < e.When().UnixMicro()
 }

@@ -43,8 +43,8 @@ type sighting struct {
 }
 
 // New returns a Watch that calls found, which must not block, when there is something to Collect.
-func New(inside func(netip.Addr) bool, found func()) *Watch {
-	w := &Watch{isSiteAddress: inside, onFinding: found, limit: defaultLimit, byKind: map[string][]*check{}}
+func New(isSiteAddress func(netip.Addr) bool, onFinding func()) *Watch {
+	w := &Watch{isSiteAddress: isSiteAddress, onFinding: onFinding, limit: defaultLimit, byKind: map[string][]*check{}}
 	for i := range checks {
 		for kind := range strings.FieldsSeq(checks[i].kinds) {
 			w.byKind[kind] = append(w.byKind[kind], &checks[i])
