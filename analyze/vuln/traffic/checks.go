@@ -87,7 +87,7 @@ var checks = []check{
 		vuln.TagConfiguration,
 		"SSH version 1 is offered", "启用了 SSH 第 1 版", "只启用 SSH 第 2 版",
 	},
-	// vuln.Merge uses these titles to match the same findings from scanners.
+	// The titles of the following TLS checks matter: vuln.Merge uses them to match the same findings from scanners.
 	{
 		"ssl3", "tls", negotiated("ssl", "3"), vuln.Medium,
 		vuln.TagConfiguration, "SSL 3 enabled", "启用了 SSL 3", solutionModernTLS,
@@ -136,8 +136,8 @@ func isDefaultAccount(e *event.Event) bool {
 		"sys", "system", "postgres", "scott")
 }
 
-// plainLogin reports whether e is a successful login with a cleartext password. The only kind that the switch does not
-// handle is MQTT. FTP's code 230 means logged in.
+// plainLogin reports whether e is a successful login with a cleartext password. FTP's code 230 means logged in. MQTT
+// events are handled after the switch.
 func plainLogin(e *event.Event) bool {
 	switch e.Kind {
 	case "ftp":
@@ -168,11 +168,15 @@ func telnetLogin(e *event.Event) bool {
 	return answer != "" && !strings.HasSuffix(answer, ":")
 }
 
+// isPasswordlessVNC reports whether a VNC session used the security type None. A framebuffer width shows that the
+// server accepted the client.
 func isPasswordlessVNC(e *event.Event) bool {
 	const none = 1
 	return number(e, event.RFBAuthenticationSecurityType) == none && number(e, event.RFBFramebufferWidth) > 0
 }
 
+// negotiated returns a predicate that matches handshakes with the given protocol and version in which a cipher was
+// chosen.
 func negotiated(protocol, version string) func(*event.Event) bool {
 	return func(e *event.Event) bool {
 		return fieldIs(e, event.TLSVersion, version) && fieldIs(e, event.TLSVersionProtocol, protocol) &&

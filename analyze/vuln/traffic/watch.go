@@ -28,7 +28,8 @@ type Watch struct {
 
 	isSiteAddress func(netip.Addr) bool
 	onFinding     func()
-	byKind        map[string][]*check
+	// byKind holds the checks that apply to each kind of event.
+	byKind map[string][]*check
 
 	mu            sync.Mutex
 	limit         int
@@ -37,12 +38,14 @@ type Watch struct {
 	findings      []vuln.Finding
 }
 
+// sighting is one vulnerability, identified by its check, on one server.
 type sighting struct {
 	server netip.AddrPort
 	check  *check
 }
 
-// New returns a Watch that calls found, which must not block, when there is something to Collect.
+// New returns a Watch for the servers whose address isSiteAddress accepts. It calls onFinding, which must not block,
+// when there is something to Collect.
 func New(isSiteAddress func(netip.Addr) bool, onFinding func()) *Watch {
 	w := &Watch{isSiteAddress: isSiteAddress, onFinding: onFinding, limit: defaultLimit, byKind: map[string][]*check{}}
 	for i := range checks {
@@ -116,8 +119,9 @@ func (w *Watch) record(s sighting, e *event.Event) {
 	w.onFinding()
 }
 
-// Collect returns the findings since the last call. The survey lists no host as covered, because the absence of logins
-// proves nothing about a password.
+// Collect returns the findings since the last call. The survey's Covered list stays empty, because earlier findings
+// about a covered host would count as fixed. Traffic cannot prove a fix: a weak password may still be set although
+// nobody has logged in with it.
 func (w *Watch) Collect() vuln.Survey {
 	w.mu.Lock()
 	defer w.mu.Unlock()
