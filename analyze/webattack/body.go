@@ -79,8 +79,9 @@ func (s *scanner) scanXMLBody(body string) bool {
 	return s.scanContainer(layerXML, body, (*scanner).scanXML)
 }
 
-// scanContainer calls walk on a JSON or XML document with l added to the current layers, and then restores the
-// scanner's state. All values inside a secret parameter are secret too.
+// scanContainer calls walk on a JSON or XML document, and then restores the scanner's state. During the walk, l is
+// added to s.layers, the stack of encodings and containers that enclose the current value. If the document is the value
+// of a secret parameter, such as a password, all values inside it are secret too.
 func (s *scanner) scanContainer(l layer, text string, walk func(*scanner, string) bool) bool {
 	name, secret := s.name, s.secret
 	s.layers = append(s.layers, l)
@@ -309,7 +310,7 @@ func parseDisposition(line, name, file string) (string, string) {
 		var value string
 		rest = strings.TrimSuffix(rest, "\r")
 		value, line, _ = strings.Cut(rest, terminator)
-		// the quote was inside the name, so take the rest of the line
+		// More text follows the quote directly, so the quote was part of the value. Take the rest of the line.
 		if terminator != ";" && line != "" && line[0] != ';' && line[0] != ' ' {
 			value = strings.TrimSuffix(rest, terminator)
 			line = ""
@@ -326,7 +327,7 @@ func parseDisposition(line, name, file string) (string, string) {
 
 // scanFile scans an uploaded file and its name.
 func (s *scanner) scanFile(name, content string) {
-	if !s.spendBudget(content[:len(content)/8]) { // an eighth is charged, as most of a file is only searched
+	if !s.spendBudget(content[:len(content)/8]) { // Charge only an eighth of the size to the request's scan budget, because most of a file is merely searched, not parsed.
 		return
 	}
 	s.part = partFile
@@ -353,8 +354,9 @@ func (s *scanner) scanFile(name, content string) {
 	}
 }
 
-// scanUpload scans content that the server is asked to store under the given name. Outside a multipart file, a hit at
-// offset 0 (h.At) counts only if the content begins with a server-side script tag.
+// scanUpload scans content that the server is asked to store under the given name: a multipart file, or the body of a
+// PUT request. For a PUT request, a hit counts only if the content has a server-side script tag. h.At is the offset of
+// that tag, but is also 0 if there is none, so offset 0 needs the additional check.
 func (s *scanner) scanUpload(name, content string) {
 	h, found := s.checker.File(name, content)
 	if !found {

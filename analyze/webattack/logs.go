@@ -19,7 +19,8 @@ type logEvaluator struct {
 	emit func(*alert.Alert)
 }
 
-// NewJudge returns an evaluator for logged requests. It implements engine.EventDetector.
+// NewJudge implements engine.EventDetector. It returns an evaluator that scans logged requests for attacks and passes
+// its alerts to emit.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return &logEvaluator{scanner: newScanner(d), emit: emit}
 }
@@ -59,7 +60,9 @@ func (l *logEvaluator) Event(e *event.Event) {
 	if body := stringField(e, event.HTTPRequestBodyContent); body != "" {
 		l.scanBody(body, stringField(e, event.HTTPRequestMIMEType))
 	}
+	// The arena is the buffer that holds the decoded fields. They have all been scanned, so it can be reused.
 	l.arena = l.arena[:0]
+	// end returns the attacks that were found. The response's status then shows whether each may have succeeded.
 	for _, f := range l.end() {
 		status := intField(e, event.HTTPResponseStatusCode)
 		v := f.evaluateResponse(&response{status: status})

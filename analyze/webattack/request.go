@@ -22,7 +22,9 @@ var (
 	formDisguisedCoding = syntax.Form{EN: "a disguised Transfer-Encoding", ZH: "变形的 Transfer-Encoding"}
 )
 
-// scanRequest scans all parts of a request from captured traffic.
+// scanRequest scans all parts of a request from captured traffic. During the scan, s.part and s.name say where the
+// current value comes from. s.budget is the amount of text that may still be scanned, and scanning stops once it is
+// negative.
 func (s *scanner) scanRequest(t *http.Transaction) []finding {
 	r := &t.Request
 	s.begin()
@@ -115,6 +117,8 @@ func (s *scanner) scanPairs(list string) {
 		name, value, hasValue := strings.Cut(pair, "=")
 		s.name = ""
 		if !hasValue || !isPlainName(name) {
+			// While the name is scanned as part of a value, s.secret records whether that value is secret, as a
+			// password is.
 			s.secret = isSecretName(name)
 			s.scanURLEncoded(pair)
 			// In "name[key]", PHP uses the bracketed part as an array key, which frameworks put into queries. Scan it
@@ -139,7 +143,8 @@ func isPlainName(name string) bool {
 	for {
 		i := strings.IndexByte(name, '%')
 		if i < 0 {
-			// Other is punctuation that no check needs, and High is any non-ASCII byte.
+			// A plain name may have dots, colons, non-ASCII bytes (High), and punctuation that no attack check needs
+			// (Other).
 			return syntax.MarksOf(name)&^(syntax.Dot|syntax.Other|syntax.High|syntax.Colon) == 0 &&
 				// These substrings occur in attacks on class loaders and in prototype pollution.
 				!strings.Contains(name, "Loader") && !strings.Contains(name, "proto")
@@ -185,7 +190,7 @@ func (s *scanner) scanHeader(name, value string) {
 func (s *scanner) scanCookies(list string) {
 	s.part = partCookie
 	s.name = ""
-	if strings.Contains(list, "{") { // check the whole list, as payloads with braces contain semicolons
+	if strings.Contains(list, "{") { // check the unsplit list too, because a payload in braces may itself contain semicolons
 		s.check(list, syntax.Cookie, syntax.MarksOf(list),
 			s.detector.enabled&(syntax.JNDI.Set()|syntax.Command.Set()|syntax.Deserialization.Set()))
 	}
@@ -247,8 +252,8 @@ func (s *scanner) checkFraming(t *http.Transaction, coding string) {
 		return
 	case r.Get("content-length") != nil:
 		h.Form = formBothLengths
-	// HTTP/2, recognized by its :method header, forbids chunked coding. "ncoding :" finds a space before the header's
-	// colon.
+	// HTTP/2, recognized by its :method header, forbids chunked coding. The search for "ncoding :" finds
+	// "Transfer-Encoding :", with a space before the colon.
 	case isDisguisedCoding(coding) || r.Get(":method") != nil || bytes.Contains(r.RawHeaders, []byte("ncoding :")):
 		h.Form = formDisguisedCoding
 	default:

@@ -24,13 +24,14 @@ const (
 	responseTimeout = 15 * time.Second // how long an alert waits for the response
 	waitingMax      = 4096             // default limit of waiting attacks per inspector
 	lookAheadMax    = 16               // transactions of a flow that are read ahead
-	rescanOverlap   = 128              // response bytes that are scanned again, to find a proof that spans two packets
+	rescanOverlap   = 128              // response bytes that are scanned again, to find evidence of success that spans two packets
 )
 
 // exchangeID identifies a request. tx is the transaction ID plus 1, so that the zero value matches no request.
 type exchangeID struct{ flow, tx uint64 }
 
-// networkID distinguishes flows whose alerts may be assigned different zones.
+// networkID identifies a virtual network by its VLAN tags and VXLAN identifier. Alerts in different virtual networks
+// may be assigned to different zones.
 type networkID struct {
 	vlan [3]uint16
 	vni  uint32
@@ -155,7 +156,7 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 			return
 		}
 	}
-	in.report(a) // for an attack that is already reported, this only removes it once it is delivered
+	in.report(a) // raises no second alert; removes the attack from in.waiting once its request is delivered
 }
 
 func (in *inspector) find(id exchangeID) *attack {
@@ -234,8 +235,9 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 		a := in.queue[0]
 		if !a.reported {
 			waited := p.Time.Sub(a.at)
-			// The sensor takes an alert's VLAN from the current flow. After the timeout, wait up to as long again for a
-			// packet of the same network.
+			// The sensor gives an alert the VLAN of the flow that it is currently processing. So a timed-out attack is
+			// best reported during a packet of its own network. Wait for such a packet for up to one more
+			// responseTimeout.
 			if waited <= responseTimeout {
 				return
 			}

@@ -51,16 +51,19 @@ func (p part) place() syntax.Place {
 	return [...]syntax.Place{syntax.Path, syntax.Query, syntax.Body, syntax.Header, syntax.Cookie, syntax.Body}[p]
 }
 
-// finding is an attack of one class in a request. It does not reference the request's memory. The hit is Doubtful if
-// harmless requests look the same, and its Expect is the output of a server that ran the payload.
+// finding is an attack of one class in a request. It does not reference the request's memory.
+//
+// Hit.Doubtful is set if harmless requests can look the same; otherwise the hit is certain. Hit.Expect is the output
+// that a server would return if it ran the payload.
 type finding struct {
 	syntax.Hit
 	part    part
 	name    string
 	layers  []layer
 	excerpt string // "" if the value is secret
-	// proofsInRequest is a bit set of the successProofs in the value itself. They prove nothing if the response echoes
-	// them.
+	// proofsInRequest is a bit set over successProofs, the strings in a response that show that an attack has
+	// succeeded. It records the ones that the request's value already contains. Those prove nothing, because the
+	// response may merely echo them.
 	proofsInRequest uint32
 }
 
@@ -126,7 +129,8 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 	if !s.secret && s.part != partCookie && (s.part == partFile || !isSecretName(s.name)) {
 		f.excerpt = excerpt(text, h.At)
 	}
-	// An expected result that the request already contains could be a mere echo. For XSS, the echo is the proof.
+	// If the request already contains the expected output, a response could merely echo it, so drop it. XSS is the
+	// exception, because there the echo is the proof of success.
 	if h.Class != syntax.XSS && strings.Contains(text, h.Expect) {
 		f.Expect = ""
 	}
@@ -214,6 +218,7 @@ func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
 	if mayBeURLEncoded && s.decodeLayer(layerURL, decode, text, (*scanner).scanValue) {
 		return
 	}
+	// ASP drops stray percent signs inside words, so that "un%ion" becomes "union".
 	if marks&syntax.Percent != 0 && s.part == partQuery &&
 		s.decodeLayer(layerURL, dropPercent, text, (*scanner).scanValue) {
 		return
