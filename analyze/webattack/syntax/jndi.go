@@ -16,48 +16,48 @@ const (
 // checkJNDI resolves lookups from the inside out, as Log4j does, and so detects obfuscations such as ${${lower:j}ndi:…}
 // and ${${::-j}ndi:…}.
 func (c *Checker) checkJNDI() Hit {
-	s := c.lower
-	first := strings.Index(s, "${")
-	if first < 0 {
+	input := c.lower
+	firstLookup := strings.Index(input, "${")
+	if firstLookup < 0 {
 		return Hit{}
 	}
 	// open is the stack of unclosed lookups, each with its start in out (the text resolved so far) and in the value.
-	var open [lookupDepthMax]struct{ out, at int }
-	out, depth := c.scratch[:0], 0
-	defer func() { c.scratch = out }()
-	for i := first; i < len(s); i++ {
+	var open [lookupDepthMax]struct{ resolved, at int }
+	resolved, depth := c.scratch[:0], 0
+	defer func() { c.scratch = resolved }()
+	for i := firstLookup; i < len(input); i++ {
 		switch {
 		// A lookup opens at "${". The dollar sign may itself be the result of the previous lookup.
-		case s[i] == '$' && byteAt(s, i+1) == '{', // a literal "${"
-			s[i] == '{' && s[i-1] == '}' && byteAt(unsafeString(out), len(out)-1) == '$': // as in ${lower:$}{
+		case input[i] == '$' && byteAt(input, i+1) == '{', // a literal "${"
+			input[i] == '{' && input[i-1] == '}' && byteAt(unsafeString(resolved), len(resolved)-1) == '$': // as in ${lower:$}{
 			if depth == len(open) { // drop the outermost lookup
 				depth = copy(open[:], open[1:])
 			}
-			open[depth].out, open[depth].at = len(out), i
+			open[depth].resolved, open[depth].at = len(resolved), i
 			depth++
-			if s[i] == '$' {
+			if input[i] == '$' {
 				i++
 			}
 		// Text outside lookups is ignored.
 		case depth == 0:
-		case s[i] == '}':
+		case input[i] == '}':
 			depth--
-			lookup := unsafeString(out[open[depth].out:])
+			lookup := unsafeString(resolved[open[depth].resolved:])
 			if lookup == "java:version" || lookup == "java:os" || lookup == "java:runtime" || lookup == "java:vm" {
 				if depth == 0 {
 					return Hit{Form: formLookup, At: open[0].at}
 				}
 			}
-			out = append(out[:open[depth].out], resolveLookup(lookup)...)
-		case strings.HasPrefix(s[i:], "ı"): // a dotless i takes two bytes, and its upper case is I
-			out = append(out, 'i')
+			resolved = append(resolved[:open[depth].resolved], resolveLookup(lookup)...)
+		case strings.HasPrefix(input[i:], "ı"): // a dotless i takes two bytes, and its upper case is I
+			resolved = append(resolved, 'i')
 			i++
 		default:
-			out = append(out, s[i])
+			resolved = append(resolved, input[i])
 		}
 		// Match without waiting for the closing brace, which a log may have truncated.
 		if depth > 0 {
-			lookup := window(unsafeString(out), open[depth-1].out, lookupPrefixBytes)
+			lookup := window(unsafeString(resolved), open[depth-1].resolved, lookupPrefixBytes)
 			isJNDI := strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[len("jndi:"):], ":")
 			// The name before the scheme is missing if it came from a lookup that only the server can resolve.
 			if isJNDI || hasAnyPrefix(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") {

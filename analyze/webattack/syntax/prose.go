@@ -62,21 +62,21 @@ var codeSampleMarkup = [...]struct {
 
 // nextCodeSample finds the first code sample that begins at or after from. unclosed records the markup that is never
 // closed, which keeps a sequence of calls linear.
-func nextCodeSample(low string, from int, unclosed *[len(codeSampleMarkup)]bool) (begin, end int, provesProse bool) {
-	for i := from; i < len(low); i++ {
-		if c := low[i]; c != '<' && c != '`' && c != '[' {
+func nextCodeSample(lowered string, from int, unclosed *[len(codeSampleMarkup)]bool) (begin, end int, provesProse bool) {
+	for i := from; i < len(lowered); i++ {
+		if c := lowered[i]; c != '<' && c != '`' && c != '[' {
 			continue
 		}
 		for k, s := range codeSampleMarkup {
 			// Skip markup that does not open here. Also skip a single backquote right after a word or a shell operator,
 			// which is a command substitution rather than a code sample.
-			if unclosed[k] || !strings.HasPrefix(low[i:], s.open) {
+			if unclosed[k] || !strings.HasPrefix(lowered[i:], s.open) {
 				continue
 			}
-			if before := byteAt(low, i-1); s.open == "`" && (isWordByte(before) || oneOf(before, ";|&'\"=")) {
+			if before := byteAt(lowered, i-1); s.open == "`" && (isWordByte(before) || oneOf(before, ";|&'\"=")) {
 				continue
 			}
-			if n := strings.Index(low[i+len(s.open):], s.close); n >= 0 {
+			if n := strings.Index(lowered[i+len(s.open):], s.close); n >= 0 {
 				return i, i + len(s.open) + n + len(s.close), s.alone
 			}
 			unclosed[k] = true
@@ -85,11 +85,11 @@ func nextCodeSample(low string, from int, unclosed *[len(codeSampleMarkup)]bool)
 	return -1, -1, false
 }
 
-func inCodeSample(low string, pos int) (in, provesProse bool) {
+func inCodeSample(lowered string, pos int) (in, provesProse bool) {
 	var unclosed [len(codeSampleMarkup)]bool
 	from := 0
 	for {
-		begin, end, provesProse := nextCodeSample(low, from, &unclosed)
+		begin, end, provesProse := nextCodeSample(lowered, from, &unclosed)
 		if begin < 0 || begin > pos {
 			return false, false
 		}

@@ -54,7 +54,7 @@ func conclusiveForm(features sqlFeatures) Form {
 		return formUnion
 	case features&featureStacked != 0:
 		return formStacked
-	case features&featureProbe != 0:
+	case features&featureAbusableCall != 0:
 		return formProbe
 	case features&featureSubquery != 0 && features&(featureCatalog|featureServerInfo) != 0:
 		return formSubquery
@@ -79,29 +79,29 @@ func (c *Checker) checkUnquotedSQL() Hit {
 			return Hit{}
 		}
 		const shortQueryBytes = 120
-		isAboutServer := p.features.hasAny(featureProbe | featureCatalog | featureServerInfo)
+		isAboutServer := p.features.hasAny(featureAbusableCall | featureCatalog | featureServerInfo)
 		if isAboutServer || (len(c.lower) < shortQueryBytes && containsAny(c.lower, "password", "passwd")) {
 			return Hit{Form: formStatement, Delay: p.delay, Doubtful: isNameIn(c.Name, freeTextParams)}
 		}
 		return Hit{}
 	// The value continues the application's statement, so it begins without an operand.
 	case "and", "or", "union", "order", "having", ")", ";", ",", "||", "&&", "procedure", "asc", "desc":
-		p.features |= featureLiteral
+		p.features |= featureBeyondWords
 	default:
 		if !p.parseOperand() {
 			return c.checkPartialSQL(&p, 0)
 		}
 	}
-	lone := p.kind == tokenEnd
+	isSingleOperand := p.kind == tokenEnd
 	if !p.parseTail() {
 		return c.checkPartialSQL(&p, 0)
 	}
-	return c.classifyUnquoted(&p, first, word, lone)
+	return c.classifyUnquoted(&p, first, word, isSingleOperand)
 }
 
 // classifyUnquoted names the injection in an unquoted value that has parsed as SQL. first and word are the kind and the
 // text of its first token, and lone means that it is a single operand.
-func (c *Checker) classifyUnquoted(p *sqlParser, first byte, word string, lone bool) Hit {
+func (c *Checker) classifyUnquoted(p *sqlParser, first byte, word string, isSingleOperand bool) Hit {
 	features := p.features
 	// Weaker evidence counts only if the value starts like a number or closes one of the application's parentheses.
 	numericContext := first == tokenNumber || word == "-" || p.features&featureClosesParen != 0
@@ -113,11 +113,11 @@ func (c *Checker) classifyUnquoted(p *sqlParser, first byte, word string, lone b
 	switch {
 	case h.found():
 		// A user may search for a lone function call, or for a phrase that begins with "union".
-		h.Doubtful = isNameIn(c.Name, freeTextParams) && first == tokenWord && (lone || word == "union")
+		h.Doubtful = isNameIn(c.Name, freeTextParams) && first == tokenWord && (isSingleOperand || word == "union")
 	case features.hasAny(featureSubquery) && (numericContext || first == '(' || (hasCall && hasCompare)):
 		h.Form = formSubquery
 	// Server information counts after a numeric start, inside a comparison, or as a system variable next to a call.
-	case hasServerInfo && numericContext && !lone,
+	case hasServerInfo && numericContext && !isSingleOperand,
 		hasServerInfo && hasCompare && (hasCall || hasLogic),
 		hasServerInfo && hasCall && strings.Contains(c.lower, "@@"):
 		h.Form = formCondition
@@ -134,12 +134,12 @@ func (c *Checker) classifyUnquoted(p *sqlParser, first byte, word string, lone b
 
 // checkQuotedSQL parses the text after the quote at the given index, as if that quote closed the application's string.
 func (c *Checker) checkQuotedSQL(quote int) Hit {
-	p := sqlParser{sqlLexer: sqlLexer{s: c.lower, pos: quote + 1}, constant: true, features: featureLiteral}
+	p := sqlParser{sqlLexer: sqlLexer{s: c.lower, pos: quote + 1}, lastWasConstant: true, features: featureBeyondWords}
 	p.next()
 	// an operand follows the quote directly if a plus sign between them was decoded to a space
-	if p.accept(".") || p.kind == '(' || sqlProbeFuncs[p.text] {
+	if p.accept(".") || p.kind == '(' || sqlAbusableFuncs[p.text] {
 		p.parseOperand()
-		if p.features&(featureProbe|featureSubquery) == 0 {
+		if p.features&(featureAbusableCall|featureSubquery) == 0 {
 			return Hit{}
 		}
 		return Hit{Form: cmp.Or(conclusiveForm(p.features), formSubquery), At: quote, Delay: p.delay}
@@ -153,13 +153,13 @@ func (c *Checker) checkQuotedSQL(quote int) Hit {
 // classifyQuoted names the injection in a value whose text after the quote at this index has parsed as SQL.
 func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 	features := p.features
-	lead := c.lower[:quote]
-	rest := c.lower[quote+1:]
+	beforeQuote := c.lower[:quote]
+	afterQuote := c.lower[quote+1:]
 	truncated := c.endsInTruncatingComment(p)
 	// p.constant means that the last operand was a constant. p.unclosed means that the last string is left for the
 	// application to close.
-	endsInShortConstant := p.constant && len(rest) <= 9
-	endsInShortString := p.unclosed && len(rest) <= 4
+	endsInShortConstant := p.lastWasConstant && len(afterQuote) <= 9
+	endsInShortString := p.unclosed && len(afterQuote) <= 4
 	extendsList := features.hasAny(featureExtendsList)
 	h := Hit{Form: conclusiveForm(features), At: quote, Delay: p.delay}
 	switch {
@@ -180,16 +180,16 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 	case features&featureOrder != 0:
 		h.Form = formOrder
 	// A comparison of constants without a logical operator, as in '='.
-	case features.hasAny(featureCompare) && p.constant && (truncated || endsInShortString) &&
-		!containsAny(lead, " ", "="):
+	case features.hasAny(featureCompare) && p.lastWasConstant && (truncated || endsInShortString) &&
+		!containsAny(beforeQuote, " ", "="):
 		h.Form = formCondition
 	// A truncating comment counts after a plain word, or after the value has closed a parenthesis and continued a list.
-	case truncated && !containsAny(lead, " ", "=", "(", ":", "{", "["),
+	case truncated && !containsAny(beforeQuote, " ", "=", "(", ":", "{", "["),
 		truncated && features.hasAny(featureClosesParen) && extendsList:
 		// Real passwords can look like this, and an attacker truncates the statement before the password field.
 		h.Form, h.Doubtful = formCutOff, containsAny(c.Name, "pass", "Pass", "pwd", "Pwd")
 	// A number followed only by quotes, as in 1', probes for an error.
-	case allOf(lead, isDigit) && strings.Trim(rest, `'")\`) == "":
+	case allOf(beforeQuote, isDigit) && strings.Trim(afterQuote, `'")\`) == "":
 		h.Form = formLoneQuote
 		h.Doubtful = true
 	}
@@ -226,7 +226,7 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 		}
 		return Hit{}
 	}
-	if isSQLi, _ := libinjection.IsSQLi(c.Text); !isSQLi && p.features&(featureUnion|featureProbe) == 0 {
+	if isSQLi, _ := libinjection.IsSQLi(c.Text); !isSQLi && p.features&(featureUnion|featureAbusableCall) == 0 {
 		return Hit{}
 	}
 	return Hit{
@@ -261,8 +261,8 @@ func (c *Checker) checkSQLFingerprint() Hit {
 
 // expectedMD5 returns the middle of the digest that md5(constant) in a payload would produce. Scanners use it to see
 // whether their code has run.
-func expectedMD5(text, low string) string {
-	i := strings.Index(low, "md5(")
+func expectedMD5(text, lower string) string {
+	i := strings.Index(lower, "md5(")
 	if i < 0 {
 		return ""
 	}
@@ -277,8 +277,8 @@ func expectedMD5(text, low string) string {
 
 // concatMarker returns the text that concat(0x…, …) puts in front of stolen data, so that the attacker's tool can find
 // the data in the page.
-func concatMarker(low string) string {
-	_, rest, _ := strings.Cut(low, "concat(0x")
+func concatMarker(lower string) string {
+	_, rest, _ := strings.Cut(lower, "concat(0x")
 	marker, err := hex.DecodeString(window(rest[:skipWhile(rest, 0, isHexDigit)], 0, 64))
 	if err != nil || len(marker) < 5 {
 		return ""

@@ -15,7 +15,7 @@ const (
 	featureCompare                               //
 	featureTautology                             // a condition that compares two constants
 	featureCall                                  // an SQL function call
-	featureProbe                                 // a function that waits, reads files or puts data into an error
+	featureAbusableCall                          // a function that waits, reads files or puts data into an error
 	featureServerInfo                            // the server's version, user or database
 	featureCatalog                               // a system table
 	featureSubquery                              //
@@ -25,7 +25,7 @@ const (
 	featureClosesParen                           // closes a parenthesis that the application opened
 	featureExtendsList                           // continues a list that the application began
 	// has something other than bare words, such as a literal, a call or a list
-	featureLiteral
+	featureBeyondWords
 )
 
 const sqlDepthMax = 64
@@ -33,7 +33,7 @@ const sqlDepthMax = 64
 var (
 	sqlReserved = wordSet("select from where union and or xor order group by having limit into as then else end when like rlike regexp between in is " +
 		"join on procedure waitfor asc desc intersect except div offset")
-	sqlProbeFuncs = wordSet("sleep pg_sleep benchmark extractvalue updatexml load_file gtid_subset gtid_subtract name_const randomblob zeroblob pg_read_file " +
+	sqlAbusableFuncs = wordSet("sleep pg_sleep benchmark extractvalue updatexml load_file gtid_subset gtid_subtract name_const randomblob zeroblob pg_read_file " +
 		"pg_ls_dir pg_read_binary_file lo_import lo_export sys_eval sys_exec xmltype openrowset opendatasource dblink dblink_connect load_extension json_keys " +
 		"st_latfromgeohash st_longfromgeohash st_pointfromgeohash geometrycollection query_to_xml get_lock fn_varbintohexstr fn_sqlvarbasetostr httpuritype")
 	sqlInfoFuncs = wordSet("version user database schema current_user system_user session_user db_name user_name suser_name suser_sname current_database " +
@@ -50,11 +50,11 @@ var (
 // it is one of the given texts.
 type sqlParser struct {
 	sqlLexer
-	features    sqlFeatures
-	depth       int
-	constant    bool // the last operand was a constant
-	inCondition bool // parsing an operand of a logical operator or of a conditional
-	delay       time.Duration
+	features        sqlFeatures
+	depth           int
+	lastWasConstant bool // the last operand was a constant
+	inCondition     bool // parsing an operand of a logical operator or of a conditional
+	delay           time.Duration
 }
 
 func (p *sqlParser) parseExpr() bool { return p.parseOperand() && p.parseOperators() }
@@ -72,7 +72,7 @@ func (p *sqlParser) parseList() bool {
 // parseOperators parses the operators and further operands that follow an operand.
 func (p *sqlParser) parseOperators() bool {
 	for p.kind == tokenWord || p.kind == tokenOperator {
-		leftConstant, compare := p.constant, false
+		leftConstant, compare := p.lastWasConstant, false
 		switch p.text {
 		case "and", "or", "xor":
 			p.features = p.features | featureLogic
@@ -92,7 +92,7 @@ func (p *sqlParser) parseOperators() bool {
 			if !p.parseOperand() {
 				return false
 			}
-			p.constant = p.constant && leftConstant
+			p.lastWasConstant = p.lastWasConstant && leftConstant
 			continue
 		default:
 			return true
@@ -107,7 +107,7 @@ func (p *sqlParser) parseOperators() bool {
 		}
 		if compare {
 			p.features |= featureCompare
-			if leftConstant && p.constant && p.inCondition {
+			if leftConstant && p.lastWasConstant && p.inCondition {
 				p.features |= featureTautology
 			}
 		}
@@ -127,10 +127,10 @@ func (p *sqlParser) parseOperand() bool {
 	switch p.kind {
 	case tokenNumber, tokenString:
 		constant = true
-		p.features = p.features | featureLiteral
+		p.features = p.features | featureBeyondWords
 		p.next()
 	case tokenVariable:
-		p.features |= featureLiteral
+		p.features |= featureBeyondWords
 		// This is a system variable, such as @@version.
 		if len(p.text) > 5 && p.text[1] == '@' {
 			p.features |= featureServerInfo
@@ -139,7 +139,7 @@ func (p *sqlParser) parseOperand() bool {
 	case '(':
 		p.next()
 		ok = p.parseSubqueryOrList() && p.acceptCloseParen()
-		constant = p.constant
+		constant = p.lastWasConstant
 	case '{': // ODBC: {name expression}
 		p.next()
 		p.next()
@@ -147,15 +147,15 @@ func (p *sqlParser) parseOperand() bool {
 	case tokenWord, tokenQuotedName:
 		constant = p.text == "null" || p.text == "true" || p.text == "false"
 		if constant {
-			p.features |= featureLiteral
+			p.features |= featureBeyondWords
 		}
 		ok = p.parseName()
 	default:
 		ok = p.accept("*")
-		p.features = p.features | featureLiteral
+		p.features = p.features | featureBeyondWords
 	}
 	p.depth--
-	p.constant = constant
+	p.lastWasConstant = constant
 	return ok
 }
 
@@ -200,7 +200,7 @@ func (p *sqlParser) parseName() bool {
 			return false
 		}
 		last = p.text
-		p.features = p.features | featureLiteral
+		p.features = p.features | featureBeyondWords
 		p.next()
 	}
 	qualified := last != first
@@ -217,25 +217,25 @@ func (p *sqlParser) parseName() bool {
 		return true
 	}
 	p.next()
-	argument := p.text
+	firstArgument := p.text
 	if last == "if" || last == "iif" || last == "elt" {
 		p.inCondition = true
 	}
 	if !p.parseArguments() {
 		return false
 	}
-	p.features |= featureLiteral
+	p.features |= featureBeyondWords
 	switch {
-	case last == "sleep" && (argument == ")" || qualified):
+	case last == "sleep" && (firstArgument == ")" || qualified):
 		// without an argument or with a qualifier, this is a method in another language
-	case sqlProbeFuncs[last] || hasAnyPrefix(first, "dbms_", "utl_", "ctxsys", "xp_") || inSysSchema:
-		p.features |= featureProbe
+	case sqlAbusableFuncs[last] || hasAnyPrefix(first, "dbms_", "utl_", "ctxsys", "xp_") || inSysSchema:
+		p.features |= featureAbusableCall
 		if strings.HasSuffix(last, "sleep") {
-			p.delay = parseSeconds(argument)
+			p.delay = parseSeconds(firstArgument)
 		}
 	// Short names such as user are common in other languages, so they count only without arguments. md5 is the
 	// exception.
-	case sqlInfoFuncs[last] && !qualified && (argument == ")" || len(last) > 8 || last == "md5"):
+	case sqlInfoFuncs[last] && !qualified && (firstArgument == ")" || len(last) > 8 || last == "md5"):
 		p.features |= featureServerInfo
 	case sqlFuncs[last]:
 		p.features |= featureCall
@@ -296,7 +296,7 @@ func (p *sqlParser) parseAliasedList() bool {
 		if !p.accept(",") {
 			return true
 		}
-		p.features |= featureLiteral
+		p.features |= featureBeyondWords
 	}
 	return false
 }
@@ -349,13 +349,13 @@ func (p *sqlParser) parseClauses() bool {
 			ok = p.parseUnion()
 		case p.accept("into"):
 			if p.accept("outfile", "dumpfile") && p.kind == tokenString {
-				p.features |= featureProbe
+				p.features |= featureAbusableCall
 			}
 			ok = p.parseList()
 		case p.accept("procedure"):
 			ok = p.text == "analyse" && p.parseOperand()
 			if ok {
-				p.features |= featureProbe
+				p.features |= featureAbusableCall
 			}
 		case word == "waitfor":
 			ok = p.parseWaitfor()
@@ -375,8 +375,8 @@ func (p *sqlParser) parseUnion() bool {
 	if p.text != "select" {
 		return false
 	}
-	hadLiteral := p.features & featureLiteral
-	p.features &^= featureLiteral
+	hadLiteral := p.features & featureBeyondWords
+	p.features &^= featureBeyondWords
 	p.next()
 	p.accept("all", "distinct")
 	if p.accept("top") && !p.parseOperand() {
@@ -386,7 +386,7 @@ func (p *sqlParser) parseUnion() bool {
 		return false
 	}
 	// Require more than bare words, because "the credit union select plan" is plain English.
-	selectsLiteral := p.features&featureLiteral != 0
+	selectsLiteral := p.features&featureBeyondWords != 0
 	hasLiteralAndFrom := hadLiteral != 0 && p.text == "from"
 	if selectsLiteral || hasLiteralAndFrom || p.trailingComment > 0 {
 		p.features |= featureUnion
@@ -403,7 +403,7 @@ func (p *sqlParser) parseWaitfor() bool {
 		return false
 	}
 	clock := strings.Trim(p.text, `'"`) // hours:minutes:seconds
-	p.features |= featureProbe
+	p.features |= featureAbusableCall
 	p.delay = parseSeconds(clock[strings.LastIndexByte(clock, ':')+1:])
 	p.next()
 	return true
@@ -414,10 +414,10 @@ func (p *sqlParser) parseStatement() bool {
 	verb, ok := p.text, false
 	switch verb {
 	case "select":
-		// The query itself must have more than bare words, so featureLiteral is cleared while it is parsed.
-		hadLiteral := p.features & featureLiteral
-		p.features &^= featureLiteral
-		ok = p.parseSelect() && (p.features&featureLiteral != 0 || p.trailingComment > 0)
+		// The query itself must have more than bare words, so featureBeyondWords is cleared while it is parsed.
+		hadLiteral := p.features & featureBeyondWords
+		p.features &^= featureBeyondWords
+		ok = p.parseSelect() && (p.features&featureBeyondWords != 0 || p.trailingComment > 0)
 		p.features |= hadLiteral
 		return ok
 	case "waitfor":
@@ -442,9 +442,9 @@ func (p *sqlParser) parseStatement() bool {
 	case "exec", "execute", "call", "begin":
 		// The statement must call a system procedure, or run SQL from a variable or a string.
 		if containsAny(window(p.s, p.pos-len(object), 48), "xp_", "sp_", "dbms_", "utl_") {
-			p.features |= featureProbe
+			p.features |= featureAbusableCall
 		}
-		ok = p.features&featureProbe != 0
+		ok = p.features&featureAbusableCall != 0
 		if !ok && verb != "begin" {
 			opensDynamicSQL := p.kind == '(' && len(p.s) > p.pos && oneOf(p.s[p.pos], "@'")
 			ok = opensDynamicSQL || p.kind == tokenVariable
@@ -452,7 +452,7 @@ func (p *sqlParser) parseStatement() bool {
 	case "copy":
 		ok = p.parseOperand() && p.accept("to", "from") && (p.kind == tokenString || p.text == "program")
 		if p.text == "program" {
-			p.features |= featureProbe
+			p.features |= featureAbusableCall
 		}
 	case "shutdown":
 		ok = p.trailingComment > 0 || object == "with"

@@ -22,34 +22,34 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 	c.reset(Value{Text: name})
 	base := c.lower[strings.LastIndexAny(c.lower, `/\`)+1:]
 	ext := strings.TrimLeft(base[strings.LastIndexByte(base, '.')+1:], " ")
-	script := scriptTypes[ext] && ext != base
-	image := imageTypes[ext]
-	text := textTypes[ext]
-	ambiguous := ambiguousScriptTypes[ext]
-	config := base == ".htaccess" || base == ".user.ini" || base == "web.config"
-	hidden, double := hiddenScriptExtension(base)
-	tag := indexServerTag(content)
-	if ambiguous && tag < 0 {
-		tag = strings.Index(content, "<!--#exec")
+	isScript := scriptTypes[ext] && ext != base
+	isImage := imageTypes[ext]
+	isText := textTypes[ext]
+	mayBeScript := ambiguousScriptTypes[ext]
+	isServerConfig := base == ".htaccess" || base == ".user.ini" || base == "web.config"
+	hiddenExt, doubleExt := hiddenScriptExtension(base)
+	codeStart := indexServerTag(content)
+	if mayBeScript && codeStart < 0 {
+		codeStart = strings.Index(content, "<!--#exec")
 	}
 	// From here on, c.lower holds the file's content in lower case, instead of its name.
-	if tag >= 0 || config {
+	if codeStart >= 0 || isServerConfig {
 		c.reset(Value{Text: content, Place: Body})
 	}
-	h = Hit{Class: Upload, At: max(tag, 0)}
-	hasCode := tag >= 0
+	h = Hit{Class: Upload, At: max(codeStart, 0)}
+	hasCode := codeStart >= 0
 	switch {
 	// A web shell counts in any file, unless a text file quotes it after some prose.
-	case hasCode && isWebShell(c.lower[tag:]) && (!text || !IsProse(c.lower[:tag])):
+	case hasCode && isWebShell(c.lower[codeStart:]) && (!isText || !IsProse(c.lower[:codeStart])):
 		h.Form = formShellContent
-	case hidden, double && hasCode:
+	case hiddenExt, doubleExt && hasCode:
 		h.Form = formHiddenType
-	case script, ambiguous && hasCode:
+	case isScript, mayBeScript && hasCode:
 		h.Form = formScriptFile
-	case image && hasCode &&
-		(strings.HasPrefix(c.lower[tag:], "<?php") || strings.HasPrefix(c.lower[tag:], "<%@ page")):
+	case isImage && hasCode &&
+		(strings.HasPrefix(c.lower[codeStart:], "<?php") || strings.HasPrefix(c.lower[codeStart:], "<%@ page")):
 		h.Form = formHiddenScript
-	case config &&
+	case isServerConfig &&
 		containsAny(c.lower, "x-httpd-php", "sethandler", "addhandler", "auto_prepend_file", "auto_append_file",
 			"scriptprocessor"):
 		h.Form = formServerConfig
