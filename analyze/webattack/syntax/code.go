@@ -29,7 +29,8 @@ var (
 // dangerous calls.
 func (c *Checker) checkCode() Hit {
 	s := c.lower
-	// Marks holds the character classes in the value, and Place is the part of the request that it comes from.
+	// Marks holds the character classes that occur in the value, and Place is the part of the request that the value
+	// comes from.
 	if c.Marks&Backslash != 0 && c.Place != Header {
 		// A ThinkPHP route names a class of the framework near the start of the value, and then one of its methods.
 		const routeOffsetLimit = 24
@@ -49,12 +50,14 @@ func (c *Checker) checkCode() Hit {
 		return Hit{Form: formServerCode, At: i}
 	}
 	if c.Marks&Angle != 0 {
-		// short means that the value is neither free text nor a pasted file. Any PHP code counts there; elsewhere only
-		// a web shell does.
+		// short means that the value is neither free text nor a pasted file. In a short value, any PHP code is
+		// reported. In other values, only a web shell is reported.
 		short := !isNameIn(c.Name, freeTextParams) && (c.Place != Body || strings.Count(s, "\n") < 2)
 		if i := indexServerTag(s); i >= 0 {
 			isPHPInShortValue := short && s[i+1] == '?' && containsAny(s[i:], "(", "`", ";", "$", `"`, "'")
 			if isPHPInShortValue || isWebShell(s[i:]) {
+				// Expect is the output of a server that has run the payload. It is known if the payload prints the MD5
+				// of a constant.
 				return Hit{Form: formServerCode, At: i, Expect: expectedMD5(c.Text, s)}
 			}
 		}
@@ -91,7 +94,8 @@ func (c *Checker) findDangerousCall() Hit {
 			if tag := indexServerTag(s[:begin]); tag >= 0 {
 				begin = tag
 			}
-			// A user may search for a call, but hardly ends the search with a semicolon.
+			// A user may type a call into a search box, but rarely ends it with a semicolon. Such a hit is Doubtful: it
+			// counts only if the response shows that the attack succeeded.
 			mayBeSearchTerm := sure && begin == 0 && isNameIn(c.Name, freeTextParams) && !strings.HasSuffix(s, ";")
 			return Hit{
 				Form:     formCall,
@@ -145,7 +149,8 @@ func dangerousCallAt(s string, open int) (begin int, sure bool) {
 		if byteAt(argument, 0) == ')' || isDigit(byteAt(argument, 0)) || byteAt(argument, 0) == '-' {
 			return begin, true
 		}
-	// Printing counts only as a scanner's probe: a digest, a character code, or a number written to the response.
+	// A print function is reported only in the forms with which scanners test for code execution: it prints md5(…) or
+	// chr(…), or writes a number to the response.
 	case printFuncs[name]:
 		if (firstWord == "md5" || firstWord == "chr") && byteAt(argument, len(firstWord)) == '(' {
 			return begin, true
@@ -166,12 +171,14 @@ func dangerousCallAt(s string, open int) (begin int, sure bool) {
 	case literal,
 		firstWord != "" && byteAt(argument, len(firstWord)) == '(' && parenFollowsName,
 		hasAnyPrefix(argument, "request.", "system.text.", "system.convert."):
-		// These names are also ordinary words, and functions of query languages.
+		// These names are also ordinary words, and functions of query languages. A call to one of them is certain only
+		// if its argument looks like a payload.
 		isCommonWord := name == "include" || name == "execute" || name == "assert" ||
 			(name == "system" && !parenFollowsName)
 		return begin, !isCommonWord ||
 			containsAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
-	// The argument is an unquoted command, as in system(id).
+	// The argument is an unquoted command, as in system(id). It must be a known program that is useful without
+	// arguments.
 	case name == "system" || name == "exec" || name == "passthru" || name == "shell_exec":
 		if programs[firstWord]&needsNoArgument != 0 && byteAt(argument, len(firstWord)) == ')' && parenFollowsName {
 			return begin, true
@@ -272,7 +279,7 @@ var (
 // isWebShell reports whether a script executes input from the request. low is the script in lower case. It must have
 // both a sink (a call that runs code or writes files) and an input, or be short with a sink and several variables.
 func isWebShell(low string) bool {
-	pureSinks := webShellSinks[:len(webShellSinks)-2] // the last two sinks are inputs as well
+	pureSinks := webShellSinks[:len(webShellSinks)-2] // without the last two sinks, which would by themselves count as both sink and input
 	if indexAny(low, pureSinks) >= 0 && indexAny(low, webShellInputs) >= 0 {
 		return true
 	}

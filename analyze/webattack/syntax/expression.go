@@ -59,11 +59,15 @@ var (
 )
 
 // checkExpression detects expression-language and template injection: paths to the class loader, Java calls, and
-// template expressions.
+// template expressions. c.lower is the parameter's value in lower case, and c.Name is the parameter's name.
+//
+// A hit is Doubtful if harmless requests look the same, as when a user types the name of a Java call into a search
+// field. Expect is the output that a server would produce if it evaluated the payload.
 func (c *Checker) checkExpression() Hit {
 	s := c.lower
 	if i := strings.Index(s, "classloader"); i > 0 {
 		i = indexAny(s, loaderPaths)
+		// A property path contains no spaces.
 		if i >= 0 && !strings.Contains(s[:i], " ") {
 			return Hit{Form: formClassLoader, At: i}
 		}
@@ -127,6 +131,8 @@ func (c *Checker) findTemplateExpression() Hit {
 				break
 			}
 			whole := window(s, i, expressionBytesMax)
+			// Search up to the closing delimiter. After "{" and "<#", search the whole window instead, including the
+			// text that follows the tag.
 			if d.open != "{" && d.open != "<#" {
 				whole, _, _ = strings.Cut(whole, d.close)
 			}

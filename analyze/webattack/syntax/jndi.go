@@ -21,7 +21,8 @@ func (c *Checker) checkJNDI() Hit {
 	if firstLookup < 0 {
 		return Hit{}
 	}
-	// open is the stack of unclosed lookups, each with its start in out (the text resolved so far) and in the value.
+	// open is the stack of unclosed lookups. For each lookup, out is its start in the text that has been resolved so
+	// far, and at is its start in the input.
 	var open [lookupDepthMax]struct{ resolved, at int }
 	resolved, depth := c.scratch[:0], 0
 	defer func() { c.scratch = resolved }()
@@ -30,7 +31,7 @@ func (c *Checker) checkJNDI() Hit {
 		// A lookup opens at "${". The dollar sign may itself be the result of the previous lookup.
 		case input[i] == '$' && byteAt(input, i+1) == '{', // a literal "${"
 			input[i] == '{' && input[i-1] == '}' && byteAt(unsafeString(resolved), len(resolved)-1) == '$': // as in ${lower:$}{
-			if depth == len(open) { // drop the outermost lookup
+			if depth == len(open) { // the stack is full, so drop the outermost lookup
 				depth = copy(open[:], open[1:])
 			}
 			open[depth].resolved, open[depth].at = len(resolved), i
@@ -49,7 +50,7 @@ func (c *Checker) checkJNDI() Hit {
 				}
 			}
 			resolved = append(resolved[:open[depth].resolved], resolveLookup(lookup)...)
-		case strings.HasPrefix(input[i:], "ı"): // a dotless i takes two bytes, and its upper case is I
+		case strings.HasPrefix(input[i:], "ı"): // Log4j can upper-case a dotless i to I; it takes two bytes
 			resolved = append(resolved, 'i')
 			i++
 		default:
@@ -59,7 +60,7 @@ func (c *Checker) checkJNDI() Hit {
 		if depth > 0 {
 			lookup := window(unsafeString(resolved), open[depth-1].resolved, lookupPrefixBytes)
 			isJNDI := strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[len("jndi:"):], ":")
-			// The name before the scheme is missing if it came from a lookup that only the server can resolve.
+			// The word "jndi" before the scheme is missing if it came from a lookup that only the server can resolve.
 			if isJNDI || hasAnyPrefix(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") {
 				return Hit{Form: formJNDI, At: open[0].at}
 			}

@@ -48,7 +48,8 @@ func (c *Checker) checkTraversal() Hit {
 	isFreeText := isNameIn(c.Name, freeTextParams)
 	// Marks holds the character classes in the value, and Place is the part of the request that it comes from.
 	if c.Marks&Colon != 0 && c.Place != Path {
-		// A data URL counts if it holds PHP code. "pd9" begins "<?" in base64, in lower case.
+		// A data URL counts if it holds PHP code. "pd9" begins "<?" in base64, in lower case. A hit is Doubtful if
+		// harmless requests look the same; it then counts only if the response shows that the attack succeeded.
 		if hasAnyPrefix(s, wrapperSchemes...) ||
 			(strings.HasPrefix(s, "data:text/plain") && containsAny(s, "<?", "base64,pd9")) {
 			return Hit{Form: formWrapper, At: trimmedStart, Doubtful: isFreeText && !containsAny(s, "resource=", ",")}
@@ -64,8 +65,8 @@ func (c *Checker) checkTraversal() Hit {
 	if c.Marks&Dot == 0 && !containsAny(s, "etc", "proc", "system32", "windows") {
 		return Hit{}
 	}
-	// Without "..", only a directly named system file can be an attack. Headers, URLs and most request paths are ruled
-	// out here.
+	// Without "..", only a directly named system file can be an attack. Rule out headers, URLs, and request paths that
+	// contain no part of such a file's name.
 	if !strings.Contains(s, "..") {
 		if c.Place == Header || strings.HasPrefix(s, "http") {
 			return Hit{}
@@ -80,6 +81,7 @@ func (c *Checker) checkTraversal() Hit {
 		return Hit{}
 	}
 	systemFileAt := indexAny(clean, systemFiles)
+	// The name of a system file must begin a path segment.
 	if systemFileAt > 0 && clean[systemFileAt-1] != '/' {
 		systemFileAt = -1
 	}
@@ -94,8 +96,8 @@ func (c *Checker) checkTraversal() Hit {
 		if systemFileAt < 0 || !absolute || strings.Contains(clean[:systemFileAt], " ") {
 			return Hit{}
 		}
-		// In a request path, the name must also come first, begin with "." or "w" (as .git and web-inf do), or follow a
-		// segment that begins with "@".
+		// Outside a request path, that is enough. In a request path, one more condition must hold: the file's name
+		// comes first, or it begins with "." or "w" (as .git and web-inf do), or the path begins with "@".
 		if c.Place != Path || systemFileAt == 0 || oneOf(clean[systemFileAt], ".w") || clean[0] == '@' {
 			return Hit{Form: formSystemFile, At: trimmedStart, Doubtful: isFreeText}
 		}
@@ -179,7 +181,7 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 				obfuscated = strings.HasPrefix(s[end:], "/./") || isSlash(byteAt(s, end+1)) ||
 					strings.Contains(bare, "\x00")
 			}
-			if len(bare) != 3 { // three dots are an ellipsis
+			if len(bare) != 3 { // three dots are an ellipsis, which does not go up a level
 				depth--
 			}
 			levelsUp = max(levelsUp, -depth)
@@ -209,6 +211,8 @@ func (c *Checker) isRemoteInclude(s string) bool {
 	switch {
 	case strings.Contains(file, "?"):
 		return false
+	// A trailing "?", "#" or NUL cuts off the suffix. That is enough with a text file, with a NUL, or in a path
+	// parameter.
 	case cutsOffSuffix && (isTextFile || lastByte == 0 || strings.Contains(c.Name, "path")):
 		return true
 	}

@@ -28,7 +28,8 @@ func proseScore(s string) int {
 	thirds := 0
 	for i := 0; i < len(s) && thirds < 3*paragraphScore; i++ {
 		switch c := s[i]; {
-		// This is the UTF-8 lead byte of a non-Latin letter. 0xe2 begins punctuation and symbols.
+		// Count a non-Latin letter by its UTF-8 lead byte, which a continuation byte must follow. The lead byte 0xe2 is
+		// excluded, because it begins punctuation and symbols.
 		case c >= 0xd0 && c <= 0xee && byteAt(s, i+1)&0xc0 == 0x80 && c != 0xe2:
 			thirds++
 		case isLetter(c):
@@ -43,8 +44,8 @@ func proseScore(s string) int {
 	return thirds / 3
 }
 
-// codeSampleMarkup lists the delimiters of code samples. Those with alone set mean nothing to a browser or are typical
-// of editors, so they show by themselves that a text is prose.
+// codeSampleMarkup lists the delimiters of code samples. alone is set if the delimiter is by itself proof of prose,
+// because it means nothing to a browser or is typical of editors.
 var codeSampleMarkup = [...]struct {
 	open, close string
 	alone       bool
@@ -60,8 +61,9 @@ var codeSampleMarkup = [...]struct {
 	{"`", "`", false},
 }
 
-// nextCodeSample finds the first code sample that begins at or after from. unclosed records the markup that is never
-// closed, which keeps a sequence of calls linear.
+// nextCodeSample finds the first code sample that begins at or after from, and returns -1 for begin if there is none.
+// provesProse is the alone flag of the sample's delimiter. unclosed remembers, across calls, the delimiters that have
+// no closing counterpart. They are not searched for again, which keeps the total time linear.
 func nextCodeSample(lowered string, from int, unclosed *[len(codeSampleMarkup)]bool) (begin, end int, provesProse bool) {
 	for i := from; i < len(lowered); i++ {
 		if c := lowered[i]; c != '<' && c != '`' && c != '[' {
@@ -107,7 +109,8 @@ func IsProse(text string) bool {
 		containsAny(text, "```", "</syntaxhighlight>", "</nowiki>", "</code>", "</pre>")
 }
 
-// isQuotedInProse reports whether a hit is only quoted in text for human readers.
+// isQuotedInProse reports whether a hit, an apparent attack in the value, is merely quoted in text for human readers.
+// c.Place is the part of the request that holds the value; Markup means a whole XML document.
 func (c *Checker) isQuotedInProse(h Hit) bool {
 	if c.Place != Body && c.Place != Query && c.Place != Markup {
 		return false
@@ -130,6 +133,7 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 		return false
 	}
 	newlines := strings.Count(c.lower, "\n")
+	// A payload that is appended to an ordinary one-line value, with no prose after it, is an attack.
 	if after == 0 && newlines == 0 && isAppended(prefix) {
 		return false
 	}

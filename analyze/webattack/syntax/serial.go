@@ -40,7 +40,8 @@ var (
 		"delegateserializationholder", "activitysurrogateselector", "windowsidentity",
 		"assemblyinstaller", "psobject", "claimsidentity", "axhost+state", "sessionsecuritytoken", "xamlreader",
 	}
-	// typeHints count in JSON only, where they make the server resolve a name, open a connection or skip its own check.
+	// typeHints are fragments of class names that are suspicious only in a JSON type hint such as @type. There they
+	// make the server resolve a name, open a connection or skip its own check of the class.
 	typeHints = []string{
 		"java.net.", "java.lang.class", "java.lang.autocloseable", "java.lang.exception", "java.io.",
 		"datasource", "jndi", "com.sun.", "sun.rmi", "javax.", "ch.qos.logback",
@@ -68,6 +69,8 @@ const (
 
 // IsSerializedObject reports whether b begins like a serialized Java, Hessian, .NET or Python object.
 func IsSerializedObject(b string) bool {
+	// "\xff\x01" begins a .NET ViewState, "\x80" and a protocol version a Python pickle, and the last three prefixes a
+	// Hessian message.
 	return hasAnyPrefix(b, javaMagic, netMagic, "\xff\x01", "\x80\x02", "\x80\x03", "\x80\x04", "\x80\x05",
 		"c\x02\x00", "c\x01\x00", "H\x02\x00")
 }
@@ -93,8 +96,8 @@ func (c *Checker) checkBinaryObject() Hit {
 		}
 	// A Python pickle begins with 0x80.
 	case byteAt(s, 0) == 0x80:
-		// The function must come early, after the name of its module. The search for the module includes four bytes
-		// of the match, because "subprocess" is itself the module.
+		// The name of a dangerous function must come early, after the name of its module. "subprocess" is itself a
+		// module, so the search for the module also covers the first four bytes of the match, where it finds "subp".
 		const callOffsetLimit = 64
 		i := indexAny(s, []string{"system", "popen", "subprocess", "eval", "exec"})
 		if i >= 0 && i < callOffsetLimit && containsAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
@@ -117,6 +120,8 @@ func (c *Checker) checkBinaryObject() Hit {
 // checkDeserialization detects dangerous serialized objects in binary, PHP, XML, YAML and pickle form.
 func (c *Checker) checkDeserialization() Hit {
 	s := c.lower
+	// c.Marks is the set of character classes in the value. Each check runs only if the characters that it needs are
+	// present.
 	if c.Marks&Control != 0 {
 		if h := c.checkBinaryObject(); h.found() {
 			return h

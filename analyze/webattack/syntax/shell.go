@@ -74,11 +74,15 @@ type shellCall struct {
 
 // checkCommand detects shell command injection: a value that is a command, or one that appends a command after a
 // separator.
+//
+// c.Name is the parameter's name, c.Place is the part of the request that the value comes from, and c.Marks holds the
+// character classes in the value. A hit is Doubtful if harmless requests look the same.
 func (c *Checker) checkCommand() Hit {
 	s := c.lower
 	if c.Marks&Brace != 0 && strings.HasPrefix(s, "() {") && strings.Contains(s, "}") {
 		return Hit{Form: formShellshock}
 	}
+	// This is a server-side include that runs a command.
 	if i := strings.Index(s, "<!--#exec"); i >= 0 && strings.Contains(window(s, i, 24), "=") {
 		return Hit{Form: formWholeCommand, At: i}
 	}
@@ -88,6 +92,7 @@ func (c *Checker) checkCommand() Hit {
 		return Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
 	}
 	if c.Place != Path {
+		// traits is 0 if the program is unknown.
 		if call := parseShellCall(s); call.traits != 0 {
 			if h, decided := c.checkWholeCommand(call); decided {
 				return h
@@ -160,8 +165,9 @@ func endsEntity(s string, semicolon int) bool {
 }
 
 // checkWholeCommand checks a value that is a command line from its first byte. Operations tools send such values, and
-// users search for them, so it counts only in a command parameter, with hostile arguments, in disguise, or if it runs
-// an interpreter. decided is false if the caller should still look for chained commands.
+// users search for them. The value therefore counts as an attack only if it is in a command parameter, has hostile
+// arguments, is disguised, or runs an interpreter. decided is false if the caller should still look for chained
+// commands.
 func (c *Checker) checkWholeCommand(call shellCall) (h Hit, decided bool) {
 	h = Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
 	bare := strings.TrimSpace(call.rest) == "" // the command has no arguments
@@ -201,6 +207,7 @@ func (c *Checker) checkChainedCommand(call shellCall, from int, separator string
 	rest := strings.TrimLeft(call.rest, " ")
 	// The command ends here if only separators and quotes follow it, or a short comment.
 	commandEnds := strings.Trim(rest, " ;|&#'\"\r\n\x00/") == "" || (rest[0] == '#' && len(rest) < 16)
+	// The separator opens a command substitution, which must be closed later in the value.
 	if separator == "`" || separator[len(separator)-1] == '(' {
 		closer := ")"
 		if separator == "`" {
@@ -237,7 +244,8 @@ func (c *Checker) checkChainedCommand(call shellCall, from int, separator string
 	// The name is also an ordinary word, such as id. It must end the value or be followed by another command.
 	case call.traits&needsNoArgument != 0 && (commandEnds || chainsAnotherCommand(separator, rest)):
 		h.Doubtful = c.resemblesFieldList(call.name, from, separator)
-	// echo or printf prints a scanner's marker after a short value without spaces.
+	// echo or printf prints a scanner's marker after a short value without spaces. rest is shorter than call.rest if a
+	// space follows the program's name.
 	case call.traits&takesAnyWord != 0 && len(rest) < len(call.rest) && len(prefix) < 40 &&
 		!strings.Contains(strings.TrimSpace(prefix), " ") && separator != "\n" && isEchoMarker(rest):
 	default:
@@ -262,6 +270,7 @@ func (c *Checker) resemblesFieldList(name string, from int, separator string) bo
 	previousField := prefix[strings.LastIndexAny(prefix, ";|&,=")+1:]
 	followsFieldName := allOf(previousField, func(b byte) bool { return isLetter(b) || b == '_' })
 	switch {
+	// The name directly follows a word and a one-byte separator.
 	case followsFieldName && len(separator) == 1 && byteAt(c.lower, from+1) != ' ' && name != "ls":
 		return true
 	// Several items precede the name.
@@ -377,7 +386,9 @@ func isPositionalParameter(s string, i int) bool {
 	return shellSpaceLen(s[i:]) == 0 && (oneOf(next, "@*") || isDigit(next))
 }
 
-// looksLikeCommandArgs reports whether the first argument is typical of a command rather than of a sentence.
+// looksLikeCommandArgs reports whether the first argument is typical of a command rather than of a sentence. braces
+// means that the command is a brace expansion, in which commas separate the words. The method also sets s.disguised if
+// $IFS replaces the space.
 func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	n := shellSpaceLen(s.rest)
 	if braces && byteAt(s.rest, 0) == ',' {
@@ -431,6 +442,7 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 		"http://", "https://", "ftp://"):
 		// An HTTP URL does not count after a word such as echo.
 		return s.traits != takesAnyWord || args[0] != 'h'
+	// The argument is itself a program or, for PowerShell's iex, an expression.
 	case programs[word]&distinctiveName != 0 && noWordFollows,
 		programs[word] != 0 && (s.name == "busybox" || s.name == "sudo" || s.name == "nohup"),
 		s.name == "iex" && byteAt(args, 0) == '(':

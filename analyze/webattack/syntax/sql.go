@@ -22,12 +22,14 @@ var (
 )
 
 // checkSQL parses the value in each context where an application may have inserted it: unquoted, like a number, and
-// inside each kind of quotes.
+// inside each kind of quotes. In the result, Form names the construct that was found. Doubtful marks a hit that counts
+// only if the response shows that the attack succeeded. Expect is the text that such a response would contain.
 func (c *Checker) checkSQL() Hit {
 	h := c.checkUnquotedSQL()
 	if c.Marks&Quote != 0 {
 		for _, quote := range []byte("'\"`") {
-			// Try a quote only while there is no sure hit. In \'' the second quote is the one that closes the string.
+			// Try each kind of quote that occurs, until there is a hit that is not doubtful. In \'' the second quote is
+			// the one that closes the string.
 			if i := strings.IndexByte(c.lower, quote); i >= 0 && (!h.found() || h.Doubtful) {
 				if byteAt(c.lower, i-1) == '\\' && byteAt(c.lower, i+1) == quote {
 					i++
@@ -84,7 +86,8 @@ func (c *Checker) checkUnquotedSQL() Hit {
 			return Hit{Form: formStatement, Delay: p.delay, Doubtful: isNameIn(c.Name, freeTextParams)}
 		}
 		return Hit{}
-	// The value continues the application's statement, so it begins without an operand.
+	// The value begins with a keyword or operator that continues the application's statement, so there is no first
+	// operand to parse.
 	case "and", "or", "union", "order", "having", ")", ";", ",", "||", "&&", "procedure", "asc", "desc":
 		p.features |= featureBeyondWords
 	default:
@@ -100,7 +103,7 @@ func (c *Checker) checkUnquotedSQL() Hit {
 }
 
 // classifyUnquoted names the injection in an unquoted value that has parsed as SQL. first and word are the kind and the
-// text of its first token, and lone means that it is a single operand.
+// text of its first token.
 func (c *Checker) classifyUnquoted(p *sqlParser, first byte, word string, isSingleOperand bool) Hit {
 	features := p.features
 	// Weaker evidence counts only if the value starts like a number or closes one of the application's parentheses.
@@ -136,7 +139,8 @@ func (c *Checker) classifyUnquoted(p *sqlParser, first byte, word string, isSing
 func (c *Checker) checkQuotedSQL(quote int) Hit {
 	p := sqlParser{sqlLexer: sqlLexer{s: c.lower, pos: quote + 1}, lastWasConstant: true, features: featureBeyondWords}
 	p.next()
-	// an operand follows the quote directly if a plus sign between them was decoded to a space
+	// Handle an operand that follows the quote without an operator. That happens when a plus sign between them was
+	// URL-decoded to a space. Such an operand counts only if it has a probing function or a subquery.
 	if p.accept(".") || p.kind == '(' || sqlAbusableFuncs[p.text] {
 		p.parseOperand()
 		if p.features&(featureAbusableCall|featureSubquery) == 0 {
@@ -213,8 +217,8 @@ func (c *Checker) endsInTruncatingComment(p *sqlParser) bool {
 	return p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:])
 }
 
-// checkPartialSQL checks a value that performs an SQL action and then has a syntax error in all dialects that the
-// parser knows.
+// checkPartialSQL checks a value that begins as SQL but then has a syntax error in all dialects that the parser knows.
+// from is the index of the quote after which parsing began, or 0 for an unquoted value.
 func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 	form := conclusiveForm(p.features)
 	if form.EN == "" {
@@ -226,6 +230,7 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 		}
 		return Hit{}
 	}
+	// A UNION or a probing function is enough by itself. Other conclusive features must be confirmed by libinjection.
 	if isSQLi, _ := libinjection.IsSQLi(c.Text); !isSQLi && p.features&(featureUnion|featureAbusableCall) == 0 {
 		return Hit{}
 	}
@@ -259,8 +264,8 @@ func (c *Checker) checkSQLFingerprint() Hit {
 	return Hit{}
 }
 
-// expectedMD5 returns the middle of the digest that md5(constant) in a payload would produce. Scanners use it to see
-// whether their code has run.
+// expectedMD5 returns the middle 16 hex digits of the digest that md5(constant) in a payload would produce. Scanners
+// look for that digest in the response to see whether their code has run.
 func expectedMD5(text, lower string) string {
 	i := strings.Index(lower, "md5(")
 	if i < 0 {

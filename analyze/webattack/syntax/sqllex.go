@@ -21,14 +21,15 @@ type sqlLexer struct {
 	kind byte
 	text string
 
-	trailingComment int  // index of the comment that ends the text, or 0
+	trailingComment int  // offset of the comment that runs to the end of the input, or 0
 	versioned       bool // inside or after MySQL's /*! … */, whose content is executed
-	unclosed        bool // the last string runs to the end, where the application closes it
+	unclosed        bool // the last string has no closing quote; in an injection, the application's query supplies it
 }
 
 // skipSpace skips white space, including no-break spaces, and comments. It skips only the delimiters and version number
 // of /*! … */.
 func (l *sqlLexer) skipSpace() {
+	// A no-break space is 0xa0 in Latin-1, and 0xc2 0xa0 in UTF-8.
 	for s := l.s; l.pos < len(s); {
 		switch c, rest := s[l.pos], s[l.pos:]; {
 		case isBlank(c) || c == 0xa0 || c == 0xc2 && byteAt(rest, 1) == 0xa0:
@@ -36,6 +37,7 @@ func (l *sqlLexer) skipSpace() {
 		case c == '/' && strings.HasPrefix(rest, "/*!"):
 			l.pos = l.pos + 3
 			l.versioned = true
+			// A version number has at least five digits.
 			if end := skipWhile(s, l.pos, isDigit); end-l.pos >= 5 {
 				l.pos = end
 			}
@@ -44,7 +46,7 @@ func (l *sqlLexer) skipSpace() {
 		case c == '/' && byteAt(rest, 1) == '*':
 			l.skipComment(2, "*/")
 		case isDigit(c) && strings.HasPrefix(rest[1:], ".e") && oneOf(byteAt(rest, 3), "(),."):
-			// MySQL ignores this malformed number
+			// MySQL ignores a malformed number such as "1.e" before punctuation, so it acts as white space.
 			l.pos += 3
 		case c == '#', c == '-' && byteAt(rest, 1) == '-':
 			l.skipComment(1, "\n")
@@ -127,7 +129,8 @@ func (l *sqlLexer) next() {
 	l.pos = end
 }
 
-// stringEnd returns the index after the string that begins at i. A doubled quote does not end it.
+// stringEnd returns the index after the string that begins at i. A doubled quote does not end the string. A doubled
+// backslash is skipped as a pair, but a backslash does not escape a quote.
 func (l *sqlLexer) stringEnd(i int) int {
 	s, quote := l.s, l.s[i]
 	for i++; i < len(s); i++ {

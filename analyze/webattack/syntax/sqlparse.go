@@ -24,7 +24,8 @@ const (
 	featureOrder                                 // order by a number, group by, having
 	featureClosesParen                           // closes a parenthesis that the application opened
 	featureExtendsList                           // continues a list that the application began
-	// has something other than bare words, such as a literal, a call or a list
+	// featureBeyondWords means that the text has more than bare words, such as a literal, a call or a list. Bare words
+	// alone may be plain English.
 	featureBeyondWords
 )
 
@@ -45,9 +46,10 @@ var (
 	sqlObjects = wordSet("table database schema user login view function procedure trigger index role or alias extension temporary")
 )
 
-// sqlParser parses the longest SQL prefix of a text and records its features. Its parse methods return false on a
-// syntax error. The embedded lexer holds the current token in kind and text. Its accept method consumes that token if
-// it is one of the given texts.
+// sqlParser parses the longest SQL prefix of a request value and records its features, in order to detect SQL
+// injection. Its parse methods return false on a syntax error. The embedded lexer holds the current token in kind and
+// text. Its accept method consumes that token if it is one of the given texts. delay is the pause that the SQL requests
+// with SLEEP or WAITFOR.
 type sqlParser struct {
 	sqlLexer
 	features        sqlFeatures
@@ -131,7 +133,7 @@ func (p *sqlParser) parseOperand() bool {
 		p.next()
 	case tokenVariable:
 		p.features |= featureBeyondWords
-		// This is a system variable, such as @@version.
+		// Two @ signs begin a system variable, such as @@version. Names of up to three characters are ignored.
 		if len(p.text) > 5 && p.text[1] == '@' {
 			p.features |= featureServerInfo
 		}
@@ -233,8 +235,8 @@ func (p *sqlParser) parseName() bool {
 		if strings.HasSuffix(last, "sleep") {
 			p.delay = parseSeconds(firstArgument)
 		}
-	// Short names such as user are common in other languages, so they count only without arguments. md5 is the
-	// exception.
+	// Short names such as user are common in other languages, so they count only without arguments. Names of more than
+	// 8 characters, and md5, also count with arguments.
 	case sqlInfoFuncs[last] && !qualified && (firstArgument == ")" || len(last) > 8 || last == "md5"):
 		p.features |= featureServerInfo
 	case sqlFuncs[last]:
@@ -385,7 +387,8 @@ func (p *sqlParser) parseUnion() bool {
 	if !p.parseAliasedList() {
 		return false
 	}
-	// Require more than bare words, because "the credit union select plan" is plain English.
+	// Require more than bare words, because "the credit union select plan" is plain English. A comment at the end of
+	// the value (trailingComment is its position) is evidence enough too.
 	selectsLiteral := p.features&featureBeyondWords != 0
 	hasLiteralAndFrom := hadLiteral != 0 && p.text == "from"
 	if selectsLiteral || hasLiteralAndFrom || p.trailingComment > 0 {
@@ -440,7 +443,8 @@ func (p *sqlParser) parseStatement() bool {
 	case "declare", "set":
 		ok = p.kind == tokenVariable || object == "global"
 	case "exec", "execute", "call", "begin":
-		// The statement must call a system procedure, or run SQL from a variable or a string.
+		// The statement must call a system procedure, or run SQL from a variable or a string. The procedure's prefix is
+		// searched for in the 48 bytes that begin at the current token.
 		if containsAny(window(p.s, p.pos-len(object), 48), "xp_", "sp_", "dbms_", "utl_") {
 			p.features |= featureAbusableCall
 		}
@@ -474,7 +478,8 @@ func (p *sqlParser) parseStatement() bool {
 	return ok
 }
 
-// parseTail parses the text that follows a value in the application's statement, and reports whether all of it is SQL.
+// parseTail parses injected text from the point where it has left the application's own string or number. It reports
+// whether all the remaining text is valid SQL there.
 func (p *sqlParser) parseTail() bool {
 	for p.kind != tokenEnd {
 		from := p.pos

@@ -17,8 +17,10 @@ var (
 	textTypes            = wordSet("txt md rst html htm log json xml csv wiki diff patch eml")
 )
 
-// File checks an uploaded file by its name and its first bytes.
+// File checks an uploaded file by its name and its first bytes, and reports whether it is an attack. The Form of the
+// Hit describes the attack in English and Chinese.
 func (c *Checker) File(name, content string) (h Hit, found bool) {
+	// reset puts the name into c.lower, in lower case.
 	c.reset(Value{Text: name})
 	base := c.lower[strings.LastIndexAny(c.lower, `/\`)+1:]
 	ext := strings.TrimLeft(base[strings.LastIndexByte(base, '.')+1:], " ")
@@ -28,6 +30,7 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 	mayBeScript := ambiguousScriptTypes[ext]
 	isServerConfig := base == ".htaccess" || base == ".user.ini" || base == "web.config"
 	hiddenExt, doubleExt := hiddenScriptExtension(base)
+	// Find the first tag that opens server-side code, such as <?php. The offset is negative if there is none.
 	codeStart := indexServerTag(content)
 	if mayBeScript && codeStart < 0 {
 		codeStart = strings.Index(content, "<!--#exec")

@@ -35,7 +35,8 @@ var (
 	}
 )
 
-// scriptThreshold is how clearly hostile a script must be to count as a hit.
+// scriptThreshold is how clearly hostile a script must be to count as a hit. anyScript accepts every script.
+// hostileScript requires one of probingMarkers or stealingMarkers, and stealingScript requires one of stealingMarkers.
 type scriptThreshold uint8
 
 const (
@@ -53,6 +54,9 @@ func (t scriptThreshold) isMetBy(script string) bool {
 
 // checkXSS detects cross-site scripting: dangerous elements, script URLs, bare scripts, and values that break out of a
 // tag or a script.
+//
+// c.Place is the part of the request that the value comes from. The place Markup is a whole XML document, in which tags
+// are expected. c.Marks is the set of special characters in the value, such as angle brackets.
 func (c *Checker) checkXSS() Hit {
 	threshold := anyScript
 	if c.Place == Markup {
@@ -83,6 +87,8 @@ func (c *Checker) checkXSS() Hit {
 	}
 	if hasAnyPrefix(c.lower, "window[", "self[", "top[", "this[", "document.location", "document.write(", "new image",
 		"[].", "[][", "(![]") && hostileScript.isMetBy(c.lower) {
+		// The value is a script without any tag. In a free-text parameter the hit is doubtful: it counts only if the
+		// response shows that the attack succeeded.
 		return Hit{Form: formBareScript, Doubtful: isNameIn(c.Name, freeTextParams)}
 	}
 	if h := c.checkTagBreakout(); h.found() {
@@ -91,12 +97,14 @@ func (c *Checker) checkXSS() Hit {
 	return c.checkScriptBreakout()
 }
 
-// checkXSSInProse rechecks an XSS hit in text for human readers. Outside code samples, a script counts if it steals
-// data, or if it ends a short comment.
+// checkXSSInProse rechecks an XSS hit (first) in text that was written for human readers, such as a forum post. Scripts
+// inside code samples are ignored. Any other script counts if it steals data, or if it stands at the end of a short
+// text.
 func (c *Checker) checkXSSInProse(first Hit) Hit {
 	text := c.maskCodeSamples()
 	h := c.checkElements(text, stealingScript)
-	// A stealing script counts in a long text, if no prose follows it, or if "//" (as in a URL) is near.
+	// A stealing script counts in any of three cases: the text is long, no prose follows the script, or "//" (as in a
+	// URL) follows nearby.
 	const shortTextBytes, longTextBytes, nearbyBytes = 400, 2000, 300
 	if h.found() && (len(text) > longTextBytes || proseScore(text[h.At:]) == 0 ||
 		containsAny(window(text, h.At, nearbyBytes), "//")) {
@@ -132,6 +140,7 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 		}
 		nameEnd := skipWhile(s, i+1, func(c byte) bool { return !isBlank(c) && c != '/' && c != '>' && c != '<' })
 		name := s[i+1 : nameEnd]
+		// Drop an XML namespace prefix.
 		name = name[strings.LastIndexByte(name, ':')+1:]
 		form, tagEnd, attributeCount := c.checkAttributes(s, nameEnd, threshold)
 		mayBeLegitimate := c.Place == Body || name == "svg" || name == "math"
@@ -143,8 +152,8 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 			if !isInertScript(s[:i], s[nameEnd:tagEnd], body) && threshold.isMetBy(body) {
 				form = formScript
 			}
-		// A request body may legitimately embed content, and svg and math are common, so these count only if the value
-		// first closes the enclosing tag.
+		// This element loads other content. A request body may legitimately embed content, and svg and math elements
+		// are common. In those cases, the element counts only if the value first closes the enclosing tag.
 		case threshold == anyScript && loaderElements[name] && attributeCount > 0 &&
 			(!mayBeLegitimate || closesEnclosingTag(s[:i])):
 			if libinjection.IsXSS(s[i:tagEnd]) || name == "form" {
