@@ -138,10 +138,10 @@ func Send(conversation *packettest.Conversation, dir flow.Direction, data string
 // Exchange runs d on one request and its response, which may be "", and returns the alerts.
 func Exchange(d engine.Detector, request, response string) ([]*alert.Alert, error) {
 	c := packettest.NewCapture()
-	v := c.TCP(packettest.Client, packettest.Server).Handshake()
-	Send(v, flow.ToServer, request)
-	Send(v, flow.ToClient, response)
-	v.Close()
+	conversation := c.TCP(packettest.Client, packettest.Server).Handshake()
+	Send(conversation, flow.ToServer, request)
+	Send(conversation, flow.ToClient, response)
+	conversation.Close()
 	const nanosecondTimestamps = false
 	return Run(d, source.PcapBytes("exchange", c.Pcap(binary.LittleEndian, nanosecondTimestamps)))
 }
