@@ -10,9 +10,9 @@ import (
 
 // Size limits of a Baseline.
 const (
-	textBytesMax = 128 << 10
-	shapesMax    = 4000
-	marksMax     = 1000
+	textBytesMax   = 128 << 10
+	shapeHashesMax = 4000
+	knownSignsMax  = 1000
 )
 
 // Outline holds the features by which two versions of a page are compared.
@@ -26,7 +26,7 @@ type Outline struct {
 
 // Outline returns the outline of p. Picture is left empty, for the caller to set if it has an image.
 func (p *Page) Outline() *Outline {
-	o := &Outline{Title: p.Title, Shape: p.Shape[:min(len(p.Shape), shapesMax)]}
+	o := &Outline{Title: p.Title, Shape: p.Shape[:min(len(p.Shape), shapeHashesMax)]}
 	remaining := textBytesMax
 	for _, line := range p.Lines {
 		o.Lines = append(o.Lines, strings.ToValidUTF8(line[:min(len(line), remaining)], ""))
@@ -69,7 +69,7 @@ type Baseline struct {
 func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 	// A sign's Weight is Common, Odd or Sure, in order of rising suspicion. MostSuspicious limits the number of signs
 	// of each kind, so that one kind cannot fill Marks.
-	for _, sign := range MostSuspicious(signs, marksMax/4) {
+	for _, sign := range MostSuspicious(signs, knownSignsMax/4) {
 		if slices.Contains(b.Marks, sign.Key()) {
 			continue
 		}
@@ -98,9 +98,9 @@ func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 	return alarms
 }
 
-// rememberSign adds s to the known signs, and drops the oldest ones beyond marksMax.
+// rememberSign adds s to the known signs, and drops the oldest ones beyond knownSignsMax.
 func (b *Baseline) rememberSign(s Sign) {
-	b.Marks = append(b.Marks[max(0, len(b.Marks)+1-marksMax):], s.Key())
+	b.Marks = append(b.Marks[max(0, len(b.Marks)+1-knownSignsMax):], s.Key())
 }
 
 // Accept records s as harmless. If s is a sign of defacement, the next version of the page becomes the new baseline

@@ -113,7 +113,7 @@ func parse(pageURL *url.URL, source string, rendered bool, b budget) (*Page, err
 		return nil, errTooComplex
 	}
 	r.endLine()
-	r.markCollapsed(r.blocks)
+	r.markCollapsed(r.hiddenBlocks)
 	slices.Sort(r.Shape)
 	r.Shape = slices.Compact(r.Shape)
 	return r.Page, nil
@@ -163,7 +163,7 @@ type extractor struct {
 	meter          *meteredReader
 	appearance     func(*html.Node) string
 	line           strings.Builder
-	blocks         []hiddenBlock
+	hiddenBlocks   []hiddenBlock
 	attributeBytes int // counted against attributeBytesMax
 }
 
@@ -217,7 +217,7 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	case !inMenu || hiding == tinyText || isStyledLink || n.DataAtom == atom.Iframe:
 		inherited.hidden = hiding
 		if hiding != "" {
-			defer e.endBlock(n, len(e.Refs))
+			defer e.recordHiddenBlock(n, len(e.Refs))
 		}
 	}
 	e.collectReferences(n, inherited.hidden)
@@ -253,10 +253,10 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	}
 }
 
-// endBlock records a hidden element whose references begin at index first.
-func (e *extractor) endBlock(n *html.Node, first int) {
+// recordHiddenBlock records a hidden element whose references begin at index first.
+func (e *extractor) recordHiddenBlock(n *html.Node, first int) {
 	if first < len(e.Refs) {
-		e.blocks = append(e.blocks, hiddenBlock{
+		e.hiddenBlocks = append(e.hiddenBlocks, hiddenBlock{
 			id:     attr(n, "id"),
 			widget: isWidget(n) || isDropdown(n),
 			first:  first,

@@ -20,8 +20,8 @@ func GridOf(file []byte) Grid {
 	// A progressive JPEG consists of scans. A scan may take only a dozen bytes, yet it makes the decoder pass over the
 	// whole image, so their number is limited.
 	const jpegScanMarker, scansMax = "\xff\xda", 100
-	size, format, err := image.DecodeConfig(bytes.NewReader(file))
-	if err != nil || size.Width < minWidth || size.Height > pixelsMax/size.Width {
+	config, format, err := image.DecodeConfig(bytes.NewReader(file))
+	if err != nil || config.Width < minWidth || config.Height > pixelsMax/config.Width {
 		return nil
 	}
 	if format == "jpeg" && bytes.Count(file, []byte(jpegScanMarker)) > scansMax {
@@ -40,7 +40,7 @@ func GridOf(file []byte) Grid {
 			x := column*samplesPerCellSide + i%samplesPerCellSide
 			y := row*samplesPerCellSide + i/samplesPerCellSide
 			const points = cellsPerSide * samplesPerCellSide // sample points along one side of the image
-			pixel := img.At(x*size.Width/points, y*size.Height/points)
+			pixel := img.At(x*config.Width/points, y*config.Height/points)
 			grey, _, _, _ := color.GrayModel.Convert(pixel).RGBA()
 			sum += int(grey >> 8) // from 16 bits to 8
 		}

@@ -30,7 +30,7 @@ const (
 // style maps CSS properties to their values, in lower case and without spaces.
 type style map[string]string
 
-func (s style) read(declarations string) {
+func (s style) parseDeclarations(declarations string) {
 	const maxProperties = 64
 	normalized := removeRunes(strings.ToLower(stripCSSComments(declarations)), unicode.IsSpace)
 	for d := range strings.SplitSeq(normalized, ";") {
@@ -96,7 +96,7 @@ func (ss styleSheet) add(rule string) {
 			if ss[selector] == nil {
 				ss[selector] = style{}
 			}
-			ss[selector].read(declarations)
+			ss[selector].parseDeclarations(declarations)
 		}
 	}
 }
@@ -118,11 +118,11 @@ func (ss styleSheet) appearance(n *html.Node) string {
 		maps.Copy(s, ss[n.Data+"."+class])
 	}
 	maps.Copy(s, ss["#"+attr(n, "id")])
-	s.read(attr(n, "style"))
+	s.parseDeclarations(attr(n, "style"))
 	if len(s) == 0 {
 		return ""
 	}
-	below := func(limit float64, names ...string) bool {
+	anyBelow := func(limit float64, names ...string) bool {
 		return slices.ContainsFunc(names, func(name string) bool { return s.pixels(name) < limit })
 	}
 	background := cmp.Or(s["background-color"], s["background"])
@@ -135,20 +135,20 @@ func (ss styleSheet) appearance(n *html.Node) string {
 	switch {
 	case s["display"] == "none" || s["visibility"] == "hidden":
 		return notDisplayed
-	case below(0.1, "opacity") || s["color"] == "transparent":
+	case anyBelow(0.1, "opacity") || s["color"] == "transparent":
 		return transparent
-	case below(-500, "left", "top", "right", "text-indent", "margin-left", "margin-top"),
+	case anyBelow(-500, "left", "top", "right", "text-indent", "margin-left", "margin-top"),
 		s.pixels("left") > 5000 && s["position"] == "fixed":
 		return offScreen
-	case clipped && below(6, "width", "height", "max-height") && !hasVerticalPadding,
+	case clipped && anyBelow(6, "width", "height", "max-height") && !hasVerticalPadding,
 		s["transform"] == "scale(0)":
 		return tinySize
-	case (below(3, "font-size") || zeroFontShorthand) && attr(n, "class") == "":
+	case (anyBelow(3, "font-size") || zeroFontShorthand) && attr(n, "class") == "":
 		// Elements with a class are exempt, because layouts set size 0 on a container and reset it on the children.
 		return tinyText
 	case background != "" && background != "inherit" && s["color"] == background:
 		return sameColour
-	case fullWindow && s["position"] == "fixed" && !below(0, "z-index"):
+	case fullWindow && s["position"] == "fixed" && !anyBelow(0, "z-index"):
 		return covering
 	}
 	return ""
