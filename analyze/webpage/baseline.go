@@ -20,8 +20,9 @@ type Outline struct {
 	Title string   `json:"title,omitempty"`
 	Lines []string `json:"lines,omitempty"`
 	// Shape is the sorted set of hashes that describes the page's element structure.
-	Shape   []uint32 `json:"shape,omitempty"`
-	Picture Grid     `json:"picture,omitempty"`
+	Shape []uint32 `json:"shape,omitempty"`
+	// Picture is a coarse summary of the page's image, by which its appearance is compared.
+	Picture Grid `json:"picture,omitempty"`
 }
 
 // Outline returns the outline of p. Picture is left empty, for the caller to set if it has an image.
@@ -46,7 +47,8 @@ func (p *Page) Digest() uint32 {
 	for _, r := range p.Refs {
 		all.WriteString(r.URL.Host + r.URL.Path + r.Hidden)
 	}
-	// Drop words that contain a digit: they are likely to be tokens or nonces.
+	// Drop words that contain a digit, because they are likely to be tokens or nonces. Chinese text has no spaces, so a
+	// word with Chinese characters is kept, and loses only its digits below.
 	words := strings.FieldsFunc(all.String(), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 	words = slices.DeleteFunc(words, func(w string) bool {
 		return strings.ContainsAny(w, "0123456789") && !strings.ContainsFunc(w, isHan)
@@ -60,15 +62,18 @@ func isHan(r rune) bool { return unicode.Is(unicode.Han, r) }
 type Baseline struct {
 	Seen    bool     `json:"seen"`
 	Outline *Outline `json:"outline,omitempty"`
-	Marks   []string `json:"marks,omitempty"` // keys (Sign.Key) of the known signs, oldest first
+	Marks   []string `json:"marks,omitempty"` // keys (Sign.Key) of the signs that are accepted as normal, oldest first
 }
 
-// Evaluate returns the signs that should raise an alarm, and adds the others to the baseline. A sign is one indication
-// that the page is compromised. Known signs are skipped, and after the first check every new sign raises an alarm. If
-// current is nil, only the signs are evaluated and outlines are not compared.
+// Evaluate returns the signs that should raise an alarm. A sign is one indication that the page is compromised. Signs
+// that the baseline already knows are skipped. On the first check, inconclusive signs are added to the baseline. After
+// that, every new sign raises an alarm.
+//
+// Evaluate also compares current with the baseline's outline. Unless the page is defaced, current becomes the new
+// outline. If current is nil, only the signs are evaluated.
 func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 	// A sign's Weight is Common, Odd or Sure, in order of rising suspicion. MostSuspicious limits the number of signs
-	// of each kind, so that one kind cannot fill Marks.
+	// of each kind, so that one kind cannot fill the list of known signs.
 	for _, sign := range MostSuspicious(signs, knownSignsMax/4) {
 		if slices.Contains(b.Marks, sign.Key()) {
 			continue
@@ -184,7 +189,8 @@ func shingles(lines []string) (set []uint32) {
 	const shingleBytes = 9
 	for _, line := range lines {
 		text := []byte(withoutDigits(line))
-		// A shorter line yields one hash, unless it is empty.
+		// Hash every window of shingleBytes. A line that is shorter than one window yields one hash, unless it is
+		// empty.
 		for i := range max(len(text)-shingleBytes+1, min(len(text), 1)) {
 			set = append(set, crc32.ChecksumIEEE(text[i:min(len(text), i+shingleBytes)]))
 		}

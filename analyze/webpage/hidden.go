@@ -13,19 +13,22 @@ import (
 // in share buttons and notices.
 func isWellKnownDomain(u *url.URL) bool {
 	host := "." + strings.ToLower(u.Hostname())
+	// Familiar lists the well-known domains.
 	return slices.ContainsFunc(benignWords().Familiar, func(d string) bool { return strings.HasSuffix(host, "."+d) })
 }
 
-// isBenignHiddenLink reports whether r is a kind of hidden link that legitimate pages have. Such a link matters only
-// when it is new.
+// isBenignHiddenLink reports whether r is a kind of hidden link that legitimate pages have. Such a link is suspicious
+// only if it is new on the page.
 func (r Ref) isBenignHiddenLink() bool {
+	// Bodies lists the suffixes with which the names of public bodies end.
 	isPublicBody := slices.ContainsFunc(benignWords().Bodies, func(ending string) bool {
 		return strings.HasSuffix(r.Text, ending)
 	})
 	if isWellKnownDomain(r.URL) {
 		return true
 	}
-	// Otherwise the link must be one that a click may reveal, and its text must not be advertising.
+	// Otherwise the link must be one that a click may reveal, and its text must not be advertising. r.Hidden is the
+	// method by which the link is hidden, and r.collapsed is set by markCollapsed.
 	mayBeRevealed := isCollapsingMethod(r.Hidden) && (r.collapsed || isPublicBody)
 	return mayBeRevealed && !containsAny(strings.ToLower(r.Text), benignWords().Adverts...)
 }
@@ -67,6 +70,7 @@ func isDropdown(n *html.Node) bool {
 			list = c
 		}
 	}
+	// Only ul, ol and dd elements count as lists.
 	if list.DataAtom != atom.Ul && list.DataAtom != atom.Ol && list.DataAtom != atom.Dd {
 		return false
 	}
@@ -93,6 +97,7 @@ type hiddenBlock struct {
 // markCollapsed marks the links in blocks that a user can expand: widgets, lists of government sites, and blocks that a
 // script shows.
 func (p *Page) markCollapsed(blocks []hiddenBlock) {
+	// Searching the page's scripts (p.Code) is expensive, so it is done for at most searchesMax blocks.
 	const searchesMax = 50
 	searches := 0
 	for _, b := range blocks {
@@ -103,6 +108,7 @@ func (p *Page) markCollapsed(blocks []hiddenBlock) {
 				governmentLinks++
 			}
 		}
+		// A block is a list of government sites if at least half of its links lead to other government hosts.
 		collapsed := b.widget || governmentLinks*2 >= len(refs)
 		if !collapsed && b.id != "" && searches < searchesMax {
 			searches++

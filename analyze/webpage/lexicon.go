@@ -16,9 +16,9 @@ import (
 // Lexicon holds the phrases and script patterns that indicate a compromised page. Use Builtin and With to get the
 // normalized form that matching requires.
 //
-// Boasts are phrases that intruders write, and Spam is what they advertise. Doubtful lists the entries of both that
-// legitimate pages use too. Reporting lists words that mark a line as news about the subject. Trusted lists domains
-// that any website may refer to.
+// Boasts are phrases that intruders write on a defaced page, and Spam lists the things that they advertise. Doubtful
+// lists the ambiguous entries of Boasts and Spam, which legitimate pages use too. Reporting lists words which show that
+// a line is a news report about such attacks, and not an attack. Trusted lists domains that any website may refer to.
 type Lexicon struct {
 	Boasts    []string  `json:"boasts,omitempty"`
 	Spam      []string  `json:"spam,omitempty"`

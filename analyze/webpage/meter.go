@@ -8,12 +8,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// budget limits the cost of parsing one page. No estimate covers every input that makes the parser copy and compare
-// excessively, so the actual cost is measured too.
+// budget limits the cost of parsing one page. Crafted HTML can make the parser copy and compare excessively, and an
+// estimate made before parsing cannot catch every such input. The actual CPU time and allocations are therefore
+// measured too.
 type budget struct {
 	cpu time.Duration
-	// Allocations can only be counted for the whole process. The bytes limit therefore applies only after a page has
-	// used grace CPU time, which is more than legitimate pages need.
+	// bytes limits the allocated memory. Allocations can only be counted for the whole process, so they include those
+	// of other goroutines. The limit therefore applies only once parsing has used more CPU time than grace, which
+	// legitimate pages do not need.
 	grace time.Duration
 	bytes uint64
 }
@@ -22,8 +24,8 @@ func pageBudget() budget {
 	return budget{cpu: 10 * time.Second, grace: 250 * time.Millisecond, bytes: 512 << 20}
 }
 
-// meteredReader feeds a page to the parser in small reads, and fails when the budget is spent. Its goroutine must be
-// locked to one OS thread.
+// meteredReader feeds a page to the parser, and fails when the budget is spent. Its reads are small, so that the budget
+// is checked often. Its goroutine must be locked to one OS thread, because CPU time is measured per thread.
 type meteredReader struct {
 	source    io.Reader
 	limit     budget // absolute counter values at which the budget is spent

@@ -18,8 +18,8 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// Limits on the parsed form of a page. A three-byte tag costs about a hundred bytes, and attributes and base URLs can
-// be copied any number of times.
+// These limits bound the memory used by a parsed page, which can be far larger than its source. A three-byte tag takes
+// about a hundred bytes once parsed. Attributes and the base URL can be copied any number of times.
 const (
 	tagsMax           = 100_000
 	attributeBytesMax = 8 << 20
@@ -57,7 +57,7 @@ type Page struct {
 	Meta   []string // keywords and description
 	Lines  []string // visible text, one line per block; table cells are separated by tabs
 	Unseen []string // hidden text
-	Shape  []uint32 // sorted set of hashes of each element's tag and class with those of its parent
+	Shape  []uint32 // the page's structure: a sorted set with one hash per element, of its own and its parent's tag and class
 	Refs   []Ref
 	Code   []string // scripts and handlers
 	Styles []string
@@ -88,10 +88,12 @@ func ParseRendered(pageURL *url.URL, source string) (*Page, error) {
 	return parse(pageURL, source, true, pageBudget())
 }
 
+// parse builds the DOM tree and extracts a Page from it. b limits the CPU time and memory that it may use.
 func parse(pageURL *url.URL, source string, rendered bool, b budget) (*Page, error) {
 	if !isWithinTreeLimits(source) {
 		return nil, errTooComplex
 	}
+	// The metered reader measures the CPU time of the current thread, so the goroutine must stay on that thread.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	m := newMeteredReader(strings.NewReader(source), b)
@@ -159,8 +161,10 @@ func isWithinTreeLimits(source string) bool {
 // extractor walks the DOM tree and fills in a Page.
 type extractor struct {
 	*Page
-	base           *url.URL
-	meter          *meteredReader
+	base  *url.URL
+	meter *meteredReader
+	// appearance returns the method by which an element is hidden, such as tinyText. It returns covering if the element
+	// covers the window, and "" for an ordinary element.
 	appearance     func(*html.Node) string
 	line           strings.Builder
 	hiddenBlocks   []hiddenBlock
@@ -205,8 +209,8 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	if isMenu(n) {
 		inherited.menuLevelsLeft = menuLevels
 	}
-	// An element inherits its ancestor's hiding method. Hiding is normal inside a menu, so there it counts only for
-	// tiny text, links with an inline style, and iframes.
+	// An element inherits its ancestor's hiding method. Menus hide their items for legitimate reasons, so inside a menu
+	// an element counts as hidden only if it is tiny text, a link with an inline style, or an iframe.
 	hiding := e.appearance(n)
 	inMenu := inherited.menuLevelsLeft > 0
 	isStyledLink := n.DataAtom == atom.A && attr(n, "style") != ""
@@ -253,7 +257,8 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	}
 }
 
-// recordHiddenBlock records a hidden element whose references begin at index first.
+// recordHiddenBlock records a hidden element after its children were walked, so that markCollapsed can later decide
+// whether a user can expand it. The element's references are those in Refs from index first on.
 func (e *extractor) recordHiddenBlock(n *html.Node, first int) {
 	if first < len(e.Refs) {
 		e.hiddenBlocks = append(e.hiddenBlocks, hiddenBlock{
@@ -296,7 +301,8 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	}
 	switch n.DataAtom {
 	case atom.A, atom.Area:
-		// A plain link is also hidden if its only child is.
+		// A link with at most two attributes also counts as hidden if its only child is a hidden element without a
+		// class.
 		child := n.FirstChild
 		wrapsOneElement := child != nil && child == n.LastChild && child.Type == html.ElementNode
 		isPlainLink := len(n.Attr) <= 2
@@ -331,6 +337,7 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	}
 }
 
+// isMenu reports whether n looks like a menu, tab, slider or similar element that normally hides some of its content.
 func isMenu(n *html.Node) bool {
 	if n.DataAtom == atom.Body || n.DataAtom == atom.Html {
 		return false

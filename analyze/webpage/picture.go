@@ -9,8 +9,8 @@ import (
 	_ "image/png"
 )
 
-// Grid is the brightness of an image, sampled on a 24 by 24 grid. Colour is ignored, because pages turn grey on days of
-// mourning.
+// Grid is the brightness of an image, sampled on a 24 by 24 grid. Colour is ignored, because Chinese websites turn grey
+// on days of mourning, which must not count as a change.
 type Grid []byte
 
 // GridOf returns the Grid of an image file. It returns nil if the file is not an image, is as small as an icon, or is

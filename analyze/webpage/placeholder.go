@@ -14,7 +14,9 @@ import (
 
 // benignLists holds the word lists of ordinary.yaml, which identify harmless content.
 //
-// A notice contains one of Closed, such as "maintenance", is otherwise made of Notice words, and has none of Taunts.
+// Three lists identify a notice that replaces a page. A notice must contain a word of Closed, such as "maintenance".
+// The rest of it must consist of words of Notice. It must not contain a word of Taunts, which are typical of attackers.
+//
 // Familiar lists well-known domains. Widgets are names of elements that are shown on demand. Adverts are words of
 // advertising links. Bodies are the endings of the names of public bodies.
 type benignLists struct {
@@ -64,8 +66,9 @@ func (b *Baseline) DetectPlaceholder(l Lexicon, home *url.URL, p *Page) (notice 
 		}
 	}
 	for _, s := range l.Signs(home, p) {
-		// A notice may cover the window, and may load a script library or a visit counter from the same hosts as the
-		// website.
+		// Signs are indications that a page is compromised, and b.Marks holds the keys of those that the baseline
+		// already had. A new sign rules out a placeholder, with two exceptions. A notice may cover the window. It may
+		// also load a script of a kind that is common on legitimate pages, such as a library or a visit counter.
 		isCommonScript := s.Kind == Injected && s.Weight <= Common
 		isKnown := slices.Contains(b.Marks, s.Key())
 		if !isKnown && s.Why != coverReason && !isCommonScript {

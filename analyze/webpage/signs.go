@@ -27,7 +27,8 @@ const (
 // Weight is how suspicious a sign is on a page that has no baseline, that is, no known-good version to compare with.
 type Weight int
 
-// Values of Weight, from least to most suspicious.
+// Values of Weight, in order of increasing suspicion. Odd is unusual but may be legitimate, and Sure is certain
+// evidence of compromise.
 const (
 	Common Weight = iota // also found on legitimate pages
 	Odd
@@ -70,6 +71,8 @@ func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
 	for _, code := range p.Code {
 		signs = append(signs, l.signsInCode(home, unescapeMarkup(normalizeCode(code)))...)
 	}
+	// Covers are elements that cover the whole window. Their digits are removed, so that a clock or a counter does not
+	// yield a new sign at every check.
 	for _, cover := range p.Covers {
 		signs = append(signs, NewSign(Defaced, Common, coverReason, "整个页面被覆盖", withoutDigits(cover)))
 	}
@@ -159,13 +162,16 @@ func IsProgram(name string) bool {
 // downloadAction matches the query parameters of download handlers.
 var downloadAction = regexp.MustCompile(`(action|do)=(down|attach|file|getfile)`)
 
-// MayHaveSideEffects reports whether following the link u may change something, such as deleting or logging out.
+// MayHaveSideEffects reports whether following the link u may change something, such as deleting or logging out. Any
+// action= or do= parameter counts, unless it requests a download.
 func MayHaveSideEffects(u *url.URL) bool {
 	return containsAny(downloadAction.ReplaceAllString(strings.ToLower(u.RequestURI()), ""), "delete", "remove",
 		"logout", "vote", "action=", "do=")
 }
 
 var (
+	// escapedMarkup matches an unescape() call that escapes only the punctuation of HTML tags. markupEscapes decodes
+	// such a call. It also drops spaces and turns all quotes into single quotes, to match normalized code.
 	escapedMarkup = regexp.MustCompile(`unescape\('%3c(?:[^%()+\\]|%3[c-f]|%2[027])*'\)`)
 	markupEscapes = strings.NewReplacer("unescape", "", "%3c", "<", "%3d", "=", "%3e", ">", "%3f", "?", "%20",
 		"", "%22", "'", "%27", "'")

@@ -13,8 +13,9 @@ import (
 	"golang.org/x/net/html/atom"
 )
 
-// Attribute is the HTML attribute in which the rendering browser records how an element is hidden or that it covers the
-// window. Its values are the constants below.
+// Attribute is the name of an HTML attribute that the rendering browser adds to suspicious elements. Its value is one
+// of the constants below. The value covering means that the element covers the window, and the others name the method
+// by which it is hidden.
 const Attribute = "data-fengsui"
 
 const (
@@ -101,7 +102,8 @@ func (ss styleSheet) add(rule string) {
 	}
 }
 
-// appearance returns the method by which n is hidden, covering if n covers the window, or "" otherwise.
+// appearance returns one of the values of Attribute if n is hidden or covers the window. It returns "" for an ordinary
+// element.
 func (ss styleSheet) appearance(n *html.Node) string {
 	if n.DataAtom == atom.Noscript ||
 		slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "hidden" }) {
