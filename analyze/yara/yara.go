@@ -86,7 +86,8 @@ func (in *inspector) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.
 // FlowEnd implements engine.Inspector.
 func (in *inspector) FlowEnd(*flow.Flow) {}
 
-// Transaction scans the files of a side when that side is complete, which happens once.
+// Transaction implements engine.Inspector. It scans the files that were sent in one direction of a transaction, once
+// that direction is complete. It is called only once for a complete direction.
 func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	c, ok := tx.(proto.FileCarrier)
 	if !ok {
@@ -157,7 +158,8 @@ func newAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction, scanned *fil
 	if len(m.Tags) > 0 {
 		a.Metadata["tags"] = m.Tags
 	}
-	// Say so if only a part of the file was scanned: its data was truncated (Cut), or it was not received completely.
+	// Record in the alert if only a part of the file was scanned, because its data was truncated (Cut) or it was not
+	// received completely.
 	if scanned.Cut() || scanned.State != file.Closed {
 		a.Metadata["scanned"] = []string{fmt.Sprintf("the first %d bytes of %d", len(scanned.Data), scanned.Size)}
 	}
