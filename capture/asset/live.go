@@ -13,7 +13,7 @@ type Live struct {
 	merged atomic.Pointer[Table]
 }
 
-// Set replaces the entries.
+// Set replaces the run-time entries. The entries of File remain.
 func (l *Live) Set(entries map[netip.Prefix]Asset) {
 	t := &Table{assets: map[netip.Prefix]Asset{}}
 	if l.File != nil {
