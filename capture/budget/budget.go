@@ -13,8 +13,9 @@ const (
 	maxAutoBytes = 4 << 30
 )
 
-// Size returns the requested budget, but at least 16 MiB. For 0 it returns 1/32 of the memory available to the process,
-// clamped between Default and 4 GiB. Accounted bytes cost about twice as much in the Go heap.
+// Size returns the memory budget for buffered traffic: the requested size, but at least 16 MiB. If requested is 0, it
+// returns 1/32 of the memory available to the process, clamped between Default and 4 GiB. The Go heap needs about twice
+// as many bytes as the budget counts.
 func Size(requested int64, memory uint64) int64 {
 	if requested > 0 {
 		return max(requested, minBytes)
@@ -39,7 +40,8 @@ func New(total int64) *Budget {
 // Total is the bytes of all workers together.
 func (b *Budget) Total() int64 { return b.total }
 
-// Join gives a worker its share; those of the others become smaller.
+// Join adds a worker and returns its share of the budget. The budget is divided equally, so the shares of the other
+// workers become smaller.
 func (b *Budget) Join() *Share {
 	b.workers.Add(1)
 	s := &Share{budget: b}
@@ -69,16 +71,16 @@ func (u Use) String() string {
 	return [Uses]string{"streams", "fragments", "messages", "files", "decoders"}[u]
 }
 
-// Holder owns an account.
+// Holder is the owner of an Account, such as a flow. It must release memory on request.
 type Holder interface {
 	// GiveWay asks the holder to release memory and to record that with Account.Give. It is called between packets, and
 	// repeatedly as long as it frees memory.
 	GiveWay()
 }
 
-// Stats are a share's counters, a plain copy.
+// Stats is a snapshot of a share's counters.
 type Stats struct {
-	Most  int64       // limit, in bytes
+	Most  int64       // the share's limit, in bytes
 	Held  [Uses]int64 // bytes held now
 	Peak  int64       // maximum held after any packet
 	Times uint64      // calls to Holder.GiveWay
@@ -118,7 +120,8 @@ type Share struct {
 	rings [sizeClasses]Account
 }
 
-// Leave gives the share to the others. It is called once, after the last packet.
+// Leave returns the share to the budget, so that the shares of the other workers grow. It must be called once, after
+// the worker's last packet.
 func (s *Share) Leave() { s.budget.workers.Add(-1) }
 
 // Part returns this worker's part of a process-wide limit of n, but at least 1.
