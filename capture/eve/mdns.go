@@ -17,21 +17,21 @@ func appendMDNS(b []byte, t *dns.Transaction) []byte {
 	}
 	b = append(b, '"')
 	b = appendUint(b, "id", uint64(t.MsgID))
-	open := false
+	hasFlags := false
 	// Skip the first flag, qr, which "type" already expresses.
 	for _, x := range headerFlags[1:] {
 		if t.Flags&x.bit == 0 {
 			continue
 		}
-		if !open {
+		if !hasFlags {
 			b = append(appendKey(b, "flags"), '[')
 		} else {
 			b = append(b, ',')
 		}
-		open = true
+		hasFlags = true
 		b = jsontext.WireText(b, x.name)
 	}
-	if open {
+	if hasFlags {
 		b = append(b, ']')
 	}
 	b = appendUint(b, "opcode", uint64(t.Opcode))
