@@ -49,7 +49,8 @@ type Logger struct {
 	headers    [headerCacheSize]flowHeader
 	alerts     []Alert
 	ready      []completedTx // transactions to write with the current packet
-	// ended holds the transactions that FlowEnd must skip, because they have been written
+	// ended holds the transactions that FlowEnd must skip. They have been written already, but the pipeline may still
+	// list them when the flow ends.
 	ended   []proto.Transaction
 	alerted map[uint64]struct{} // IDs of flows that raised an alert
 	// transactions that queueCompleted has written before their inspection finished
@@ -130,7 +131,8 @@ func (l *Logger) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction,
 }
 
 const (
-	// liveMax is the most live transactions that a flow may have for queueCompleted to scan them on each packet.
+	// liveMax limits the work of queueCompleted on each packet. It skips a flow that has more open transactions than
+	// this.
 	liveMax = 16
 	// earlyMax limits the size of Logger.writtenEarly. Beyond it, transactions are written only after inspection.
 	earlyMax = 1 << 16
@@ -161,7 +163,7 @@ func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 func isFinished(tx proto.Transaction) bool {
 	base := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		// A one-sided transaction has only the direction Only.
+		// A one-sided transaction has data in a single direction, base.Only.
 		if base.OneSide && dir != base.Only {
 			continue
 		}
@@ -198,7 +200,8 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		clear(l.ready)
 		l.ready = l.ready[:0]
 	}
-	// Pseudo-packets are generated just before a flow ends. After a real packet, no FlowEnd needs the list.
+	// The pipeline generates pseudo-packets just before a flow ends, so FlowEnd may follow one and needs l.ended. After
+	// a real packet, the pipeline releases the finished transactions, so the list can be cleared.
 	if !p.Pseudo {
 		clear(l.ended)
 		l.ended = l.ended[:0]

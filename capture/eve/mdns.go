@@ -68,6 +68,8 @@ func appendMDNSRecords(b []byte, key string, list []dns.Record) []byte {
 		}
 		b = append(b, `{"rrname":`...)
 		b = jsontext.WireText(b, r.Name)
+		// dataKey returns the key that DNS logs use for the data, and whether the data is logged at all. mDNS logs
+		// replace the generic key "rdata" with the name of the record type.
 		switch name, ok := dataKey(r); {
 		case r.Type == dns.TypeTXT:
 			b = append(appendKey(b, "txt"), '[')

@@ -39,6 +39,7 @@ func (n *nester) path(f *event.Field, protocol, eventType string) string {
 		if n.paths == nil {
 			n.paths = map[string][]cachedPath{}
 		}
+		// event.Names returns the number of known field names.
 		list = make([]cachedPath, event.Names())
 		n.paths[eventType] = list
 	}
@@ -65,6 +66,7 @@ func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
 	n.entries = n.entries[:0]
 	fields := n.ev.Fields()
 	for i := 0; i < len(fields); {
+		// The values of a list are consecutive fields. End returns the index after the last of them.
 		end := n.ev.End(i)
 		if path := n.path(&fields[i], tx.Protocol(), eventType); path != "" {
 			n.entries = append(n.entries, entry{path: path, list: fields[i:end]})
