@@ -45,7 +45,7 @@ type Head struct {
 	Time     int64  // when it happened, nanoseconds since 1970
 	Ingest   int64  // when it was received; 0 if it was observed live
 	Sequence uint64 // number on the receiving node; 0 until assigned
-	Kind     string // event.dataset
+	Kind     string // kind of event, such as KindFlow; written as the ECS field event.dataset
 	Class    Class
 	Severity Severity
 }
@@ -278,7 +278,7 @@ func (e *Event) Remove(name Name) {
 }
 
 // RemoveReservedFields removes the reserved fields (see [IsReserved]) from an event that an untrusted sender wrote. It
-// keeps TimeClaimed.
+// keeps TimeClaimed, the field that preserves an event's own timestamp when the event is stored under another time.
 func (e *Event) RemoveReservedFields() {
 	kept := e.fields[:0]
 	for i := range e.fields {
