@@ -6,9 +6,9 @@ const (
 	// openGroupTTL is how long a group counts as open if it is never closed. Groups do not close automatically, and
 	// would otherwise occupy the store forever.
 	openGroupTTL = 30 * 24 * time.Hour
-	// reserveParts keeps 1/reserveParts of the store free of unprotected files, because an incident or a reopened group
+	// reserveDivisor keeps 1/reserveDivisor of the store free of unprotected files, because an incident or a reopened group
 	// can make all of them protected.
-	reserveParts = 8
+	reserveDivisor = 8
 )
 
 // groupLevel identifies a group's files of one level. Levels are kept apart because the alert for a successful attack
@@ -64,7 +64,7 @@ func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 	if !b.isProtected(f) {
 		// An unprotected file must fit beside the protected ones, outside the reserve and the slack that eviction
 		// frees.
-		available := b.total - b.total/reserveParts - b.total/slackParts
+		available := b.total - b.total/reserveDivisor - b.total/slackDivisor
 		return b.used == 0 || b.used+cost <= available
 	}
 	// Protected files may fill this many sixteenths of the store before a file of the level is rejected. A rule may
@@ -92,7 +92,7 @@ func (s *Store) recomputeBudget() *ranking {
 		s.budget.total = r.minCost * int64(s.cfg.FilesMax)
 	}
 	// The surplus starts at minus the space outside the reserve, and the loop adds the files that count toward it.
-	s.budget.surplus = r.total/reserveParts - r.total
+	s.budget.surplus = r.total/reserveDivisor - r.total
 	for i, fileRole := range r.roles {
 		if fileRole == firstOfOpen && s.files[i].level.effective() >= Medium { // Medium or Low
 			s.budget.surplus += r.cost(int32(i))

@@ -13,7 +13,7 @@ import (
 // writeFile creates a file atomically. An encrypted file is synced if flush is set, because its packets may be needed
 // to investigate the time before a power failure. The caller sets flush while the queue is short. One sync is enough,
 // because the file is written all at once.
-func (s *Store) writeFile(j *job, flush bool) error {
+func (s *Store) writeFile(j *job, shouldSync bool) error {
 	name := Name(j.id)
 	f, err := os.CreateTemp(s.cfg.Dir, "."+name+".*")
 	if err != nil {
@@ -31,7 +31,7 @@ func (s *Store) writeFile(j *job, flush bool) error {
 			err = errors.Join(err, w.Close())
 		}
 		size = out.size
-		if err == nil && flush {
+		if err == nil && shouldSync {
 			err = f.Sync()
 		}
 	}
@@ -41,7 +41,7 @@ func (s *Store) writeFile(j *job, flush bool) error {
 			j.incident = s.files[at].incident
 		}
 		// The index is updated before the rename, so that a crash leaves no file without an index record.
-		syncIndex := flush && j.level.effective() <= High // only for High and Critical files
+		syncIndex := shouldSync && j.level.effective() <= High // only for High and Critical files
 		s.addToIndex(syncIndex, j.fileInfo)
 		err = os.Rename(f.Name(), s.filePath(name))
 	}

@@ -353,7 +353,7 @@ func TestAFloodLeavesOpenCutsToOthers(t *testing.T) {
 		}
 	}
 	if st := b.store.Stats(); st.Refused != 350-64 || st.LastNotKept.IsZero() || b.rec.longQuota.used != 0 ||
-		len(b.rec.longQuota.held) != 0 {
+		len(b.rec.longQuota.usedByHolder) != 0 {
 		t.Errorf("%+v, %+v", st, b.rec.longQuota)
 	}
 }

@@ -69,9 +69,9 @@ func (s *Store) missingError(id [16]byte) *MissingError {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	e := &MissingError{Name: Name(id)}
-	l, known := s.evicted.byID[id]
+	l, known := s.evictedLog.byID[id]
 	if !known {
-		l, known = s.dropped.byID[id]
+		l, known = s.droppedLog.byID[id]
 	}
 	// A file that the store still lists, although it cannot be opened, was deleted from outside.
 	_, listed := s.find(id)
@@ -90,6 +90,6 @@ func (s *Store) missingError(id [16]byte) *MissingError {
 // recordLoss records that an alert's packets were not stored. s.mu must be held.
 func (s *Store) recordLoss(id [16]byte, cause Cause) {
 	s.stats.LastNotKept = s.cfg.Hooks.Now()
-	s.dropped.add(id, cause, s.stats.LastNotKept)
+	s.droppedLog.add(id, cause, s.stats.LastNotKept)
 	delete(s.pending, id)
 }

@@ -4,11 +4,11 @@ package evidence
 // alert (short cuts), or the write queue. Up to its limit it admits every request. Above the limit is a reserve for
 // rules and sources with low usage: an eighth of the limit for Low, and another eighth for each more severe level.
 type quota struct {
-	limit, used int64
-	held        map[holder]int64
+	limit, used  int64
+	usedByHolder map[holder]int64
 }
 
-func newQuota(limit int64) quota { return quota{limit: limit, held: map[holder]int64{}} }
+func newQuota(limit int64) quota { return quota{limit: limit, usedByHolder: map[holder]int64{}} }
 
 func (q *quota) admits(o origin, cost int64) bool {
 	if q.used+cost <= q.limit {
@@ -16,7 +16,7 @@ func (q *quota) admits(o origin, cost int64) bool {
 	}
 	// The reserve is only for a known level, and for a rule and a source that each use less than 1/32 of the limit.
 	smallUsage := max(q.limit/32, 1)
-	if o.level == 0 || q.held[o.ruleHolder()] >= smallUsage || q.held[o.sourceHolder()] >= smallUsage {
+	if o.level == 0 || q.usedByHolder[o.ruleHolder()] >= smallUsage || q.usedByHolder[o.sourceHolder()] >= smallUsage {
 		return false
 	}
 	eighths := int64(Low + 1 - o.level.effective()) // from 1 for Low to 4 for Critical
@@ -31,9 +31,9 @@ func (q *quota) add(o origin, cost int64) {
 		if h.hash == 0 {
 			continue
 		}
-		q.held[h] += cost
-		if q.held[h] <= 0 {
-			delete(q.held, h)
+		q.usedByHolder[h] += cost
+		if q.usedByHolder[h] <= 0 {
+			delete(q.usedByHolder, h)
 		}
 	}
 }

@@ -131,13 +131,13 @@ func (r *Recorder) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 
 // assignFrame assigns a frame to a flow and adds it to the flow's open cuts.
 func (r *Recorder) assignFrame(e *entry, flowID uint64) {
-	if !r.ring.claim(e, flowID) || r.openCount == 0 {
+	if !r.ring.assignToFlow(e, flowID) || r.openCount == 0 {
 		return
 	}
 	for _, c := range r.open[flowID] {
 		c.add(r.ring, e)
 	}
-	r.sweep(flowID)
+	r.finishFullCuts(flowID)
 }
 
 // fragmentKey returns a hash that is shared by the fragments of one IP packet. It is unique enough, because it is
@@ -192,7 +192,7 @@ func (r *Recorder) FlowEnd(f *flow.Flow) {
 // Cut starts an evidence file for an alert and returns its name. It returns "" if there are too many cuts, which never
 // happens for a Critical alert. The worker calls it while the pipeline processes the packet that raised the alert.
 func (r *Recorder) Cut(req Request) string {
-	if name := r.join(&req); name != "" {
+	if name := r.joinOpenCut(&req); name != "" {
 		return name
 	}
 	long, ok := r.admit(&req)
@@ -218,7 +218,7 @@ func (r *Recorder) Draft(req Request) *Draft {
 
 // Keep commits the draft and returns the name that Cut would have returned.
 func (d *Draft) Keep() string {
-	name := d.recorder.join(&d.req)
+	name := d.recorder.joinOpenCut(&d.req)
 	if name == "" {
 		if long, ok := d.recorder.admit(&d.req); ok {
 			return d.recorder.commitDraft(d.cut, &d.req, long)
@@ -231,12 +231,12 @@ func (d *Draft) Keep() string {
 // Discard drops the packets.
 func (d *Draft) Discard() {
 	d.cut.full = true
-	d.recorder.sweep(d.req.FlowID)
+	d.recorder.finishFullCuts(d.req.FlowID)
 }
 
-// join adds an alert to an open cut of the same flow, rule and group whose level is at least as severe. It returns the
+// joinOpenCut adds an alert to an open cut of the same flow, rule and group whose level is at least as severe. It returns the
 // file's name, or "" if there is no such cut.
-func (r *Recorder) join(req *Request) string {
+func (r *Recorder) joinOpenCut(req *Request) string {
 	o := req.origin()
 	for _, c := range r.open[req.FlowID] {
 		sameRule := req.Rule != 0 && c.rule == req.Rule
@@ -258,7 +258,7 @@ func (r *Recorder) admit(req *Request) (long, ok bool) {
 	long = r.longQuota.admits(o, 1)
 	if !long {
 		// Start a new interval of the short quota if the last one has ended, or if there has been none.
-		if !req.Time.Before(r.shortUntil) || r.shortQuota.held == nil {
+		if !req.Time.Before(r.shortUntil) || r.shortQuota.usedByHolder == nil {
 			r.shortQuota = newQuota(int64(r.limits.Short))
 			r.shortUntil = req.Time.Add(r.limits.After)
 		}
@@ -313,7 +313,7 @@ func (r *Recorder) commitDraft(c *cut, req *Request, long bool) string {
 		r.finish(c)
 	case !long:
 		c.full = true
-		r.sweep(req.FlowID)
+		r.finishFullCuts(req.FlowID)
 	default:
 		c.waitsForPackets = true
 		r.longQuota.add(c.file.origin, 1)
@@ -342,12 +342,12 @@ func (r *Recorder) finishFlow(flowID uint64) {
 	for _, c := range r.open[flowID] {
 		c.full = true
 	}
-	r.sweep(flowID)
+	r.finishFullCuts(flowID)
 }
 
-// sweep finishes the cuts of a flow that are marked as full, and removes them from r.open. Setting full and calling
+// finishFullCuts finishes the cuts of a flow that are marked as full, and removes them from r.open. Setting full and calling
 // sweep is how any cut is ended.
-func (r *Recorder) sweep(flowID uint64) {
+func (r *Recorder) finishFullCuts(flowID uint64) {
 	list := r.open[flowID]
 	remaining := list[:0]
 	for _, c := range list {
@@ -376,7 +376,7 @@ func (r *Recorder) expire(now time.Time) {
 				continue
 			}
 			if !c.earlyWriteAt.IsZero() && !now.Before(c.earlyWriteAt) {
-				c.saved = r.store.enqueue(job{fileInfo: c.file, data: c.encode(), early: true})
+				c.saved = r.store.enqueue(job{fileInfo: c.file, data: c.encode(), isEarlyWrite: true})
 				c.earlyWriteAt = time.Time{}
 			}
 			for _, t := range [...]time.Time{c.earlyWriteAt, c.end} {
@@ -385,7 +385,7 @@ func (r *Recorder) expire(now time.Time) {
 				}
 			}
 		}
-		r.sweep(id)
+		r.finishFullCuts(id)
 	}
 }
 

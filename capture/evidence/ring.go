@@ -92,8 +92,8 @@ func (r *ring) head(flow uint64) *chainRef {
 	return &r.heads[mixed&uint64(len(r.heads)-1)]
 }
 
-// claim assigns a frame to a flow. It returns false if the frame already belongs to that flow or to two others.
-func (r *ring) claim(e *entry, flow uint64) bool {
+// assignToFlow assigns a frame to a flow. It returns false if the frame already belongs to that flow or to two others.
+func (r *ring) assignToFlow(e *entry, flow uint64) bool {
 	slot := 0
 	switch {
 	case e.flow[0] == flow || e.flow[1] == flow:

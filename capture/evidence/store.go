@@ -118,17 +118,17 @@ type Store struct {
 	// budget tracks the space of the protected files, which are evicted only if the limits are lowered.
 	budget protectedBudget
 
-	mu        sync.Mutex
-	changed   sync.Cond // signals changes of queue, writing and closed
-	closed    bool
-	writing   bool
-	queue     [4][]job // by level: the most severe is written first
-	queued    quota
-	recorders []*Recorder
-	stats     Stats
-	pending   map[[16]byte]bool // files whose name was returned but that are not yet written
+	mu         sync.Mutex
+	changed    sync.Cond // signals changes of queue, writing and closed
+	closed     bool
+	writing    bool
+	queue      [4][]job // by level: the most severe is written first
+	queueQuota quota
+	recorders  []*Recorder
+	stats      Stats
+	pending    map[[16]byte]bool // files whose name was returned but that are not yet written
 
-	dropped, evicted lossLog
+	droppedLog, evictedLog lossLog
 
 	// Writing the following fields requires both locks. Reading requires either.
 	files       []fileInfo // sorted by id, and so by time
@@ -138,8 +138,8 @@ type Store struct {
 
 type job struct {
 	fileInfo
-	data  []byte
-	early bool // an early write; the cut is still open
+	data         []byte
+	isEarlyWrite bool // an early write; the cut is still open
 }
 
 // NewStore opens a directory and starts the writer goroutine. Close stops it.
@@ -172,11 +172,11 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
 	s := &Store{
-		cfg:     cfg,
-		done:    make(chan struct{}),
-		index:   index{dir: cfg.Dir, vault: cfg.Vault},
-		queued:  newQuota(cfg.QueueBytes),
-		pending: map[[16]byte]bool{},
+		cfg:        cfg,
+		done:       make(chan struct{}),
+		index:      index{dir: cfg.Dir, vault: cfg.Vault},
+		queueQuota: newQuota(cfg.QueueBytes),
+		pending:    map[[16]byte]bool{},
 	}
 	s.changed.L = &s.mu
 	if err := s.scan(); err != nil {
@@ -278,15 +278,15 @@ func (s *Store) enqueue(j job) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	// An early write below Critical is also dropped once the queue is a quarter full.
-	tooBusyForEarly := j.early && j.level != Critical && s.queued.used > s.queued.limit/4
-	if s.closed || !s.queued.admits(j.origin, s.queueCost(j)) || tooBusyForEarly {
-		if !j.early {
+	tooBusyForEarly := j.isEarlyWrite && j.level != Critical && s.queueQuota.used > s.queueQuota.limit/4
+	if s.closed || !s.queueQuota.admits(j.origin, s.queueCost(j)) || tooBusyForEarly {
+		if !j.isEarlyWrite {
 			s.stats.Lost++
 			s.recordLoss(j.id, DiskSlow)
 		}
 		return false
 	}
-	s.queued.add(j.origin, s.queueCost(j))
+	s.queueQuota.add(j.origin, s.queueCost(j))
 	q := &s.queue[j.level.effective()-1]
 	*q = append(*q, j)
 	s.changed.Broadcast()
@@ -307,8 +307,8 @@ func (s *Store) dequeue() (j job, queueShort, ok bool) {
 				q[0] = job{}
 				s.queue[i] = q[1:]
 				s.writing = true
-				s.queued.add(j.origin, -s.queueCost(j))
-				queueShort = s.queued.used <= s.queued.limit/32
+				s.queueQuota.add(j.origin, -s.queueCost(j))
+				queueShort = s.queueQuota.used <= s.queueQuota.limit/32
 				return j, queueShort, true
 			}
 		}
@@ -351,16 +351,16 @@ func (s *Store) run() {
 		}
 		s.dirMu.Lock()
 		if s.admit(&j) {
-			s.writeJob(j, queueShort)
+			s.writeAndCount(j, queueShort)
 			s.trim()
 		}
 		s.dirMu.Unlock()
 	}
 }
 
-// writeJob writes a file and updates the counters. s.dirMu must be held.
-func (s *Store) writeJob(j job, flush bool) {
-	err := s.writeFile(&j, flush)
+// writeAndCount writes a file and updates the counters. s.dirMu must be held.
+func (s *Store) writeAndCount(j job, syncToDisk bool) {
+	err := s.writeFile(&j, syncToDisk)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.pending, j.id)

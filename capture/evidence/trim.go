@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// slackParts makes a full store free 1/slackParts of its limits at once, so that one ranking serves many new files.
-	slackParts = 64
+	// slackDivisor makes a full store free 1/slackDivisor of its limits at once, so that one ranking serves many new files.
+	slackDivisor = 64
 	// removeErrorsMax is the number of failed removals that ends an eviction round. One bad file must not block the
 	// others, but on a read-only disk all removals fail.
 	removeErrorsMax = 8
@@ -61,7 +61,7 @@ func (s *Store) excess(withReserve bool) (files int, bytes int64) {
 	files = len(s.files) - s.cfg.FilesMax
 	bytes = s.bytes - s.cfg.BytesMax
 	if withReserve && s.cfg.Hooks.Decisions != nil {
-		return files + s.cfg.FilesMax/reserveParts, bytes + s.cfg.BytesMax/reserveParts
+		return files + s.cfg.FilesMax/reserveDivisor, bytes + s.cfg.BytesMax/reserveDivisor
 	}
 	return files, bytes
 }
@@ -85,8 +85,8 @@ func (s *Store) trim() {
 	// has failed.
 	filesToFree, bytesToFree := s.excess(true /* withReserve */)
 	// Free some more than necessary, so that the next files need no eviction.
-	filesToFree = filesToFree + s.cfg.FilesMax/slackParts
-	bytesToFree = bytesToFree + s.cfg.BytesMax/slackParts
+	filesToFree = filesToFree + s.cfg.FilesMax/slackDivisor
+	bytesToFree = bytesToFree + s.cfg.BytesMax/slackDivisor
 	overFiles, overBytes := s.excess(false /* withReserve */)
 	deleted, failures := map[[16]byte]bool{}, 0
 	for _, i := range r.order {
@@ -134,7 +134,7 @@ func (s *Store) recordEviction(f *fileInfo, fileRole role, flood bool, now time.
 	if flood {
 		cause = Flooded
 	}
-	s.evicted.add(f.id, cause, now)
+	s.evictedLog.add(f.id, cause, now)
 	s.stats.Removed++
 	upTo := &s.removedUpTo[f.level.effective()-1]
 	*upTo = max(*upTo, f.at)
