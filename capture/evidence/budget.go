@@ -3,16 +3,16 @@ package evidence
 import "time"
 
 const (
-	// openGroupTTL is how long a group counts as open if it is never closed. Groups do not close automatically, and
-	// would otherwise occupy the store forever.
+	// openGroupTTL is how long an alert group counts as open if no analyst closes it. Groups do not close
+	// automatically, so their protected evidence files would otherwise occupy the store forever.
 	openGroupTTL = 30 * 24 * time.Hour
-	// reserveDivisor keeps 1/reserveDivisor of the store free of unprotected files, because an incident or a reopened group
-	// can make all of them protected.
+	// reserveDivisor sets the reserve: unprotected files must leave 1/reserveDivisor of the store free. The reserve is
+	// needed because an incident or a reopened group can make all of those files protected at once.
 	reserveDivisor = 8
 )
 
-// groupLevel identifies a group's files of one level. Levels are kept apart because the alert for a successful attack
-// is more severe than those for the attempts before it.
+// groupLevel identifies the files of one alert group at one severity level. Levels are kept apart because the alert for
+// a successful attack is more severe than those for the attempts before it.
 type groupLevel struct {
 	group uint64
 	level Level
@@ -26,8 +26,9 @@ type protectedBudget struct {
 	total, minCost int64 // the store's limit in bytes, and the minimum cost of a file
 	used           int64
 	files          int
-	// surplus is the number of bytes by which the first files of Low and Medium groups extend into the reserve. It is
-	// positive only in unusual cases, such as after the limits were lowered.
+	// surplus is the number of bytes by which the first files of open Low and Medium groups extend into the reserve.
+	// While it is positive, even protected files are evicted. That happens only in unusual cases, such as after the
+	// limits were lowered.
 	surplus      int64
 	usedByHolder map[holder]int64
 	firstFiles   map[groupLevel][16]byte // first file of each open group and level
@@ -47,7 +48,8 @@ func (b *protectedBudget) isProtected(f *fileInfo) bool {
 	return f.group != 0 && isFirst
 }
 
-// add charges the size of a protected file, or its growth.
+// add charges the size of a protected file, or its growth, to the budget and to the file's two holders: its rule and
+// its source. A holder with a zero hash is unknown, and is not charged.
 func (b *protectedBudget) add(f *fileInfo, cost int64) {
 	b.used += cost
 	b.firstFiles[f.groupLevel()] = f.id
@@ -62,13 +64,14 @@ func (b *protectedBudget) add(f *fileInfo, cost int64) {
 // a flood cannot use all of it.
 func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 	if !b.isProtected(f) {
-		// An unprotected file must fit beside the protected ones, outside the reserve and the slack that eviction
-		// frees.
+		// An unprotected file must fit beside the protected ones. It may use neither the reserve nor the slack, which
+		// is the extra space that each round of eviction frees.
 		available := b.total - b.total/reserveDivisor - b.total/slackDivisor
 		return b.used == 0 || b.used+cost <= available
 	}
-	// Protected files may fill this many sixteenths of the store before a file of the level is rejected. A rule may
-	// hold half as much as remains free of that amount, and a source a quarter.
+	// Each level has a limit, in sixteenths of the store, that all protected files together must stay within. The space
+	// left under that limit must also be at least twice the usage of the file's rule, and four times the usage of its
+	// source.
 	sixteenths := [...]int64{Critical: 16, High: 15, Medium: 12, Low: 8}[f.level.effective()]
 	levelLimit := b.total - b.total/16*(16-sixteenths)
 	free := levelLimit - b.used - cost
@@ -76,7 +79,7 @@ func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 }
 
 // recomputeBudget recounts the protected files, which change as groups are closed, reopened or expire. It returns the
-// ranking that it used. s.dirMu must be held.
+// ranking that it used, which classifies each file for eviction. s.dirMu must be held.
 func (s *Store) recomputeBudget() *ranking {
 	r := newRanking(s.files, s.cfg.BytesMax, s.cfg.FilesMax, s.decisions, s.cfg.Hooks.ExpiryNow())
 	s.budget = protectedBudget{
@@ -91,10 +94,11 @@ func (s *Store) recomputeBudget() *ranking {
 	if r.minCost > blockBytes {
 		s.budget.total = r.minCost * int64(s.cfg.FilesMax)
 	}
-	// The surplus starts at minus the space outside the reserve, and the loop adds the files that count toward it.
+	// The surplus is the cost of certain first files, minus the space outside the reserve. Subtract that space here;
+	// the loop adds the files.
 	s.budget.surplus = r.total/reserveDivisor - r.total
 	for i, fileRole := range r.roles {
-		if fileRole == firstOfOpen && s.files[i].level.effective() >= Medium { // Medium or Low
+		if fileRole == firstOfOpen && s.files[i].level.effective() >= Medium { // Medium or Low; higher is less severe
 			s.budget.surplus += r.cost(int32(i))
 		}
 		if fileRole.protected() {
@@ -131,6 +135,7 @@ func (s *Store) admit(j *job) bool {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.recordLoss(j.id, NoSpace)
+		// NoRoom counts the files rejected for lack of space. recordLoss has just set LastNotKept to the current time.
 		s.stats.NoRoom++
 		s.stats.LastNoRoom = s.stats.LastNotKept
 	}

@@ -14,12 +14,14 @@ const (
 	commentBytes = 1024
 )
 
-// cut is an evidence file whose packets are still being collected.
+// cut is an evidence file whose packets are still being collected: a pcapng excerpt of the traffic around an alert. A
+// cut is normally written when it ends. It can also be written early, shortly after the alert, for a user who is
+// waiting for it.
 type cut struct {
 	file     fileInfo
 	rule     uint64
 	limits   *Limits
-	end      time.Time // deadline, in packet time
+	end      time.Time // capture time at which collection ends
 	alertSeq uint64    // sequence number of the frame that raised the alert
 	comments []string
 
@@ -30,9 +32,9 @@ type cut struct {
 	// full means that the cut accepts no more packets.
 	full bool
 
-	draft           bool      // the alert may still turn out to be a repeat
-	waitsForPackets bool      // counts against the quota of open cuts
-	earlyWriteAt    time.Time // packet time of the first write; zero means only at the end
+	draft           bool      // tentative: not written unless committed, because the alert may be a repeat
+	waitsForPackets bool      // still collecting, and so counted in the quota of open cuts
+	earlyWriteAt    time.Time // capture time of the early write; zero means that none is pending
 	saved           bool      // unchanged since the early write
 }
 
@@ -80,6 +82,8 @@ func (c *cut) add(r *ring, e *entry) {
 	c.saved = false
 	c.bytes += int(e.size)
 	le := binary.LittleEndian
+	// The block holds the interface index, the two halves of the timestamp, the captured and original lengths, and the
+	// frame.
 	body := le.AppendUint32(nil, uint32(index))
 	body = le.AppendUint32(body, uint32(uint64(e.time)>>32))
 	body = le.AppendUint32(body, uint32(e.time))
@@ -149,6 +153,7 @@ func appendOption(b []byte, code uint16, v string) []byte {
 func endOptions(b []byte) []byte { return append(b, 0, 0, 0, 0) }
 
 func appendBlock(b []byte, kind uint32, body []byte) []byte {
+	// The 12 bytes are the block type and the total length, which is written both before and after the body.
 	n := uint32(len(body) + 12)
 	b = binary.LittleEndian.AppendUint32(b, kind)
 	b = binary.LittleEndian.AppendUint32(b, n)

@@ -10,9 +10,11 @@ import (
 	"strings"
 )
 
-// writeFile creates a file atomically. An encrypted file is synced if flush is set, because its packets may be needed
-// to investigate the time before a power failure. The caller sets flush while the queue is short. One sync is enough,
-// because the file is written all at once.
+// writeFile atomically creates the evidence file of a job, and adds the file to the index.
+//
+// If shouldSync is set, an encrypted file is synced to disk, because its packets may be needed to investigate the time
+// before a power failure. The caller sets shouldSync only while few jobs are waiting to be written. The file is written
+// all at once, so a single sync at the end is enough.
 func (s *Store) writeFile(j *job, shouldSync bool) error {
 	name := Name(j.id)
 	f, err := os.CreateTemp(s.cfg.Dir, "."+name+".*")
@@ -38,6 +40,8 @@ func (s *Store) writeFile(j *job, shouldSync bool) error {
 	if err = errors.Join(err, f.Close()); err == nil {
 		j.blocks = blocksOf(size)
 		if at, exists := s.find(j.id); exists {
+			// The job replaces an existing file. Keep the flag that says that the file's alert group has been part of
+			// an incident.
 			j.incident = s.files[at].incident
 		}
 		// The index is updated before the rename, so that a crash leaves no file without an index record.
@@ -65,8 +69,8 @@ func (w *countingWriter) Write(p []byte) (int, error) {
 }
 
 // scan loads the existing evidence files and ignores all other files. An encrypted file from an interrupted write is
-// kept, because it is readable up to the point of truncation. A file that is not in the index gets its modification
-// time, and no level or group.
+// kept, because it is readable up to the point of truncation. For a file that is not in the index, the modification
+// time serves as its time, and its severity level and alert group remain unknown.
 func (s *Store) scan() error {
 	entries, err := os.ReadDir(s.cfg.Dir)
 	if err != nil {
@@ -92,7 +96,8 @@ func (s *Store) scan() error {
 		if at, found := s.find(f.id); found {
 			s.files[at] = f
 		} else if f.id == [16]byte{} {
-			// A record with the zero ID holds the time up to which files of its level were evicted.
+			// A record with the zero ID describes no file. It holds the time up to which the files of its severity
+			// level were evicted. Levels count from 1.
 			s.removedUpTo[f.level.effective()-1] = f.at
 		}
 	}); err != nil { // the packets are readable without the index
@@ -100,7 +105,7 @@ func (s *Store) scan() error {
 		s.recordError(err)
 	}
 	for i := range s.files {
-		// A file without a size was not in the index.
+		// blocks is the file's size in accounting blocks. It is still 0 if the index had no record of the file.
 		if f := &s.files[i]; f.blocks == 0 {
 			if info, err := os.Stat(s.filePath(Name(f.id))); err == nil { // otherwise it has been deleted meanwhile
 				f.at = info.ModTime().UnixNano()

@@ -13,14 +13,18 @@ import (
 	"slices"
 )
 
-// IndexFile is the name of the file that holds the metadata for ranking evidence files. It exists only in a store with
-// a Vault. It is a sequence of frames, each a length followed by records encrypted by the vault. A later record
-// replaces an earlier one with the same id. A record with the zero id holds the time up to which files of its level
-// were evicted.
+// IndexFile is the name of the index, which holds the metadata that decides which evidence files are evicted first. It
+// exists only in an encrypted store, that is, one with a Vault.
+//
+// The index is a sequence of frames. Each frame is a length, followed by encrypted records. A record describes one
+// evidence file, and replaces any earlier record with the same id. A record with the zero id is a watermark: it holds
+// the time up to which the files of one alert severity level were evicted.
 const IndexFile = "index"
 
 const (
-	// A record holds id, at, group, rule, source, blocks, level and the incident flag, in that order.
+	// recordBytes is the size of a record. Its fields, in order, are the file's id, its start time, the hashes of its
+	// alert's group, rule and source, its size in blocks, the alert's severity level, and a flag that is set if the
+	// group has been part of an incident.
 	recordBytes   = 16 + 8 + 8 + 4 + 4 + 4 + 1 + 1
 	frameRecords  = 4096
 	frameBytesMax = 1 << 20
@@ -49,13 +53,14 @@ func parseRecord(b []byte) fileInfo {
 			group:  le.Uint64(b[24:]),
 			rule:   le.Uint32(b[32:]),
 			source: le.Uint32(b[36:]),
-			level:  min(Level(b[44]), Low),
+			// Low has the highest number, so this clamps an invalid level to the least severe.
+			level: min(Level(b[44]), Low),
 		},
 	}
 }
 
-// index reads and writes IndexFile. Without a vault it does nothing, because a plaintext directory belongs to an
-// analyst and holds only captures.
+// index reads and writes IndexFile. Without a vault it does nothing. An unencrypted directory is meant for an analyst
+// to use directly, so it holds only capture files.
 type index struct {
 	dir     string
 	vault   Vault
@@ -65,8 +70,8 @@ type index struct {
 
 func (i *index) path() string { return filepath.Join(i.dir, IndexFile) }
 
-// read calls each for every readable record. An unreadable frame loses the ranking metadata of its files, but not the
-// files.
+// read calls each for every readable record. If a frame is unreadable, the evidence files that it describes lose their
+// eviction metadata, but are kept.
 func (i *index) read(each func(fileInfo)) error {
 	if i.vault == nil {
 		return nil
@@ -129,8 +134,9 @@ func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 	return nil
 }
 
-// add appends records, and syncs the file if flush is set. If the index is damaged or has grown far beyond fileCount
-// records, add rewrites it, and calls all to get the other records.
+// add appends the records in list, and syncs the index if flush is set. fileCount is the number of evidence files in
+// the store. If the index is damaged or holds far more records than that, add rewrites it instead. It then calls all to
+// get the current records of the other files.
 func (i *index) add(list []fileInfo, flush bool, fileCount int, all func() []fileInfo) error {
 	if i.vault == nil || len(list) == 0 {
 		return nil
@@ -167,8 +173,8 @@ func (i *index) rewrite(list []fileInfo) error {
 	return nil
 }
 
-// addToIndex appends records to the index. A failure loses ranking metadata after a restart, but no packets. s.dirMu
-// must be held.
+// addToIndex appends records to the index. After a failure, the files lack their eviction metadata at the next start,
+// but no packets are lost. s.dirMu must be held.
 func (s *Store) addToIndex(flush bool, list ...fileInfo) {
 	if err := s.index.add(list, flush, len(s.files), func() []fileInfo {
 		return append(s.watermarkRecords(), s.files...)

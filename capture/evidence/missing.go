@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Cause is the reason that an evidence file does not exist.
+// Cause is the reason that an evidence file, the recorded packets of an alert, does not exist.
 type Cause uint8
 
 // The causes. Until it is closed, a store remembers the causes for the last 32768 evicted files, and for as many files
@@ -18,9 +18,9 @@ const (
 	DiskSlow        // the write queue was full
 	DiskError       // the write failed
 	Evicted         // deleted to free space
-	Flooded         // evicted because its rule or source exceeded its share
+	Flooded         // evicted because the files of its rule or source exceeded their share of the store
 	Vanished        // deleted from outside the store
-	NoSpace         // protected files left no space for its level, rule or source
+	NoSpace         // rejected, because files that may not be evicted had used up the space allowed to it
 )
 
 // MissingError is returned by Open for a file that does not exist. It wraps fs.ErrNotExist.

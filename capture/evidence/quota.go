@@ -1,8 +1,11 @@
 package evidence
 
-// quota limits one resource: the evidence files that are still collecting packets (open cuts), those that end at the
-// alert (short cuts), or the write queue. Up to its limit it admits every request. Above the limit is a reserve for
-// rules and sources with low usage: an eighth of the limit for Low, and another eighth for each more severe level.
+// quota limits the use of one resource. There is a quota for the evidence files that are still collecting packets, one
+// for the files that end with the alert's packet, and one for the write queue.
+//
+// Up to its limit, a quota admits every request. Above the limit is a reserve that a flood cannot use, because it is
+// only for rules and sources with low usage. The reserve is an eighth of the limit for alerts of level Low, and grows
+// by another eighth for each more severe level.
 type quota struct {
 	limit, used  int64
 	usedByHolder map[holder]int64
@@ -10,6 +13,8 @@ type quota struct {
 
 func newQuota(limit int64) quota { return quota{limit: limit, usedByHolder: map[holder]int64{}} }
 
+// admits reports whether the quota allows a request of the given cost. o describes the alert: its level, rule and
+// source.
 func (q *quota) admits(o origin, cost int64) bool {
 	if q.used+cost <= q.limit {
 		return true
@@ -24,7 +29,8 @@ func (q *quota) admits(o origin, cost int64) bool {
 	return q.used < q.limit+reserve
 }
 
-// add charges cost to the quota. A negative cost releases it.
+// add charges cost to the quota, and to the alert's two holders: its rule and its source. A holder with a zero hash is
+// unknown, and is not charged. A negative cost releases usage.
 func (q *quota) add(o origin, cost int64) {
 	q.used += cost
 	for _, h := range [...]holder{o.ruleHolder(), o.sourceHolder()} {

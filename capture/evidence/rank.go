@@ -26,11 +26,12 @@ func (l Level) effective() Level {
 
 // Decisions holds the triage decisions about alert groups, keyed by Request.Group. Groups that are not listed are open.
 type Decisions struct {
-	Closed    map[string]time.Time // a group with a later file counts as reopened
+	Closed    map[string]time.Time // when each group was closed; a group with a later file counts as reopened
 	Incidents []string
 }
 
-// origin identifies the alert group, rule and source of a file by their hashes, and holds its level. 0 means unknown.
+// origin identifies the alert group, rule and source of a file by their hashes, and holds its level. In each field, 0
+// means unknown.
 type origin struct {
 	group        uint64
 	rule, source uint32
@@ -56,8 +57,8 @@ func shortHash(h uint64) uint32 {
 	return uint32((h*fibonacciMultiplier)>>32) | 1
 }
 
-// holder is a rule or a source at one level, to which usage is charged. A source's flood of low alerts therefore does
-// not count against its critical ones.
+// holder is the party to which a file's disk usage is charged: one rule or one source, at one level. Each level is
+// charged separately, so a source's flood of low alerts does not count against its critical ones.
 type holder struct {
 	hash   uint32
 	level  Level
@@ -103,19 +104,25 @@ const (
 	ofClosed role = iota
 	middleOfOpen
 	newestOfOpen // the file that the console opens
-	firstOfOpen  // the first at its level
+	firstOfOpen  // the group's first file at its level
 	middleOfIncident
 	endOfIncident
 )
 
 func (r role) protected() bool { return r >= firstOfOpen }
 
-// Eviction ranks. The lowest rank is evicted first. They form four blocks:
+// These are the eviction ranks. The lowest rank is evicted first. In ascending order, they form four blocks:
 //
-// First come the flood, closed and middle ranks of Low files, then those of Medium, High and Critical files. Next are
-// the newest files of open groups, with one rank for each of the four levels, starting at rankNewest. The first files
-// of open groups follow in the same way from rankFirst. Last are the files of incidents: those in the middle have
-// rankIncident, and the first and last files have rankIncident + 1.
+// The first block has ranksPerLevel ranks for each level, from Low to Critical. Within a level, the order is rankFlood,
+// rankClosed, rankMiddle.
+//
+// The second block starts at rankNewest. It holds the newest file of each open group, and has one rank for each of the
+// four levels.
+//
+// The third block starts at rankFirst. It holds the first files of open groups, and also has one rank for each level.
+//
+// The fourth block holds the files of incidents. The first and last file of a group have rankIncident + 1, and the
+// files between them have rankIncident.
 const (
 	rankFlood     = iota // beyond the share of its rule or source
 	rankClosed           // its group is closed
@@ -131,7 +138,7 @@ const (
 type ranking struct {
 	files   []fileInfo // oldest first
 	total   int64      // the store's limit in bytes
-	minCost int64      // minimum cost of a file, so that shares also apply when the file count is the limit
+	minCost int64      // least cost charged for a file, so that many small files also use up a holder's share
 	roles   []role
 	ranks   []uint8
 	groups  map[uint64]span
@@ -241,8 +248,8 @@ func (r *ranking) sort() {
 	}
 }
 
-// markFloods moves the files by which a holder exceeds its share to the lowest rank of their level. The share is
-// 1/parts of the store, twice that at High, and four times that at Critical.
+// markFloods demotes the files by which a holder exceeds its share of the store to the lowest rank of their level. A
+// holder's share is 1/parts of the store at Low and Medium, twice as much at High, and four times as much at Critical.
 func (r *ranking) markFloods(holderOf func(origin) holder, parts int64) {
 	type usage struct{ cost, files int64 }
 	usageByHolder := map[holder]usage{}

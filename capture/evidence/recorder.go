@@ -13,7 +13,9 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Limits bounds a Recorder and its cuts (evidence files in progress). A zero field takes the default in its comment.
+// Limits bounds a Recorder and its cuts. A cut is an evidence file in progress: the packets of one flow around an
+// alert. A long cut stays open for the packets after the alert, whereas a short cut ends with the alert's packet. A
+// zero field takes the default that ends its comment.
 type Limits struct {
 	RingBytes     int           // buffer of recent frames, per worker, 32 MiB
 	Before        time.Duration // packet time before the alert, 60 s
@@ -22,8 +24,8 @@ type Limits struct {
 	BeforeBytes   int           // bytes before the alert, 256 KiB
 	Packets       int           // total packets, 1000
 	Bytes         int           // total packet bytes, 1 MiB
-	Open          int           // cuts that wait for more packets, 256
-	Short         int           // additional cuts per After interval, which end with the alert's packet, 16384
+	Open          int           // long cuts open at once, 256
+	Short         int           // short cuts per After interval, used when no long cut is available, 16384
 }
 
 func (l *Limits) setDefaults() {
@@ -55,11 +57,12 @@ type Request struct {
 	Time    time.Time // packet time
 	Comment string    // human-readable description of the alert
 
-	// The following fields rank the file and divide the space among alerts. All are optional.
+	// The following fields are optional. They determine the file's priority, and which rule and source it counts
+	// against when storage space is divided among alerts.
 	Level  Level
 	Group  string // the alert group
 	Source string // the sender of the traffic
-	Kind   string // the rule whose share is charged; if empty, Rule is used
+	Kind   string // names the rule that the file counts against; if empty, Rule is used
 
 	Early bool // also write the file one second after the alert, since a user may be waiting
 }
@@ -67,6 +70,7 @@ type Request struct {
 // earlyWriteDelay is long enough to include the server's response.
 const earlyWriteDelay = time.Second
 
+// origin returns the hashes of the request's group, rule and source, with its level. Quotas are accounted by these.
 func (r *Request) origin() origin {
 	return origin{
 		group:  hash(r.Group),
@@ -84,9 +88,9 @@ type Recorder struct {
 	open         map[uint64][]*cut // by flow
 	openCount    int               // number of open cuts
 	nextDeadline time.Time         // earliest end or early write of an open cut
-	longQuota    quota             // open cuts other than drafts
+	longQuota    quota             // limits the long cuts; drafts do not count
 
-	shortQuota quota // short cuts in the interval that ends at shortUntil
+	shortQuota quota // limits the short cuts in the interval that ends at shortUntil
 	shortUntil time.Time
 
 	stats recorderStats
@@ -180,8 +184,8 @@ func (r *Recorder) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Ch
 // Transaction implements pipeline.Inspector.
 func (r *Recorder) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
 
-// FlowEnd implements pipeline.Inspector. It finishes the flow's cuts. An alert that a later inspector raises in FlowEnd
-// gets the earlier packets, and its cut ends by timeout.
+// FlowEnd implements pipeline.Inspector. It finishes the flow's cuts. An inspector that runs after this one may still
+// raise an alert for the flow. That alert's cut gets the earlier packets, and ends by timeout.
 func (r *Recorder) FlowEnd(f *flow.Flow) {
 	if r.openCount == 0 {
 		return
@@ -234,8 +238,8 @@ func (d *Draft) Discard() {
 	d.recorder.finishFullCuts(d.req.FlowID)
 }
 
-// joinOpenCut adds an alert to an open cut of the same flow, rule and group whose level is at least as severe. It returns the
-// file's name, or "" if there is no such cut.
+// joinOpenCut adds an alert to an open cut of the same flow, rule and group whose level is at least as severe. It
+// returns the file's name, or "" if there is no such cut.
 func (r *Recorder) joinOpenCut(req *Request) string {
 	o := req.origin()
 	for _, c := range r.open[req.FlowID] {
@@ -345,8 +349,8 @@ func (r *Recorder) finishFlow(flowID uint64) {
 	r.finishFullCuts(flowID)
 }
 
-// finishFullCuts finishes the cuts of a flow that are marked as full, and removes them from r.open. Setting full and calling
-// sweep is how any cut is ended.
+// finishFullCuts finishes the cuts of a flow that are marked as full, and removes them from r.open. To end a cut for
+// any reason, set its full field and call finishFullCuts.
 func (r *Recorder) finishFullCuts(flowID uint64) {
 	list := r.open[flowID]
 	remaining := list[:0]

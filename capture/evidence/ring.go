@@ -92,7 +92,8 @@ func (r *ring) head(flow uint64) *chainRef {
 	return &r.heads[mixed&uint64(len(r.heads)-1)]
 }
 
-// assignToFlow assigns a frame to a flow. It returns false if the frame already belongs to that flow or to two others.
+// assignToFlow assigns a frame to a flow, and links it into the flow's hash chain. It returns false if the frame
+// already belongs to that flow or to two others.
 func (r *ring) assignToFlow(e *entry, flow uint64) bool {
 	slot := 0
 	switch {
@@ -114,7 +115,8 @@ func (r *ring) assignToFlow(e *entry, flow uint64) bool {
 func (r *ring) recentFrames(flow uint64, since time.Time, packets, bytes int) []uint64 {
 	var out []uint64
 	oldest := since.UnixNano()
-	// Other flows share the hash chain. The walk ends at the latest at the oldest frame that is still in the ring.
+	// Other flows share the hash chain, so their frames are skipped. The walk stops when it reaches a frame that has
+	// been overwritten or is too old.
 	for at, steps := *r.head(flow), 0; at != 0 && steps < walkMax; steps++ {
 		e := r.get(uint64(at >> 1))
 		if e == nil || e.time < oldest {
@@ -133,5 +135,5 @@ func (r *ring) recentFrames(flow uint64, since time.Time, packets, bytes int) []
 	return out
 }
 
-// walkMax limits the number of chain entries visited for one cut.
+// walkMax limits the number of chain entries that one call of recentFrames visits.
 const walkMax = 1 << 16

@@ -16,31 +16,37 @@ import (
 	"time"
 )
 
-// Vault encrypts files on disk. Package gmcrypto/sealfile implements it. Each chunk of an encrypted file is one write.
+// Vault encrypts files on disk. Package gmcrypto/sealfile implements it. The writer that Create returns passes each
+// encrypted chunk to w in a single Write call.
 type Vault interface {
 	Create(w io.Writer, name string) (io.WriteCloser, error)
 	Unseal(r io.Reader, name string) (io.Reader, error)
 }
 
-// StoreConfig configures a Store. A zero field takes the default in its comment.
+// StoreConfig configures a Store. A zero field takes the default in its comment. A cut is the set of packets that is
+// collected for one alert and becomes one file. A cut is open while it still collects packets.
 type StoreConfig struct {
 	Dir        string // created with mode 0700 if missing
-	FilesMax   int    // BytesMax / 4 KiB, so that it is never the limit
-	BytesMax   int64  // 1 GiB
-	Queue      int    // cuts in the write queue, 4096
-	QueueBytes int64  // bytes in the write queue, 64 MiB
+	FilesMax   int    // maximum number of files; default BytesMax / 4 KiB, so that BytesMax is reached first
+	BytesMax   int64  // maximum total size; default 1 GiB
+	Queue      int    // maximum cuts in the write queue; default 4096
+	QueueBytes int64  // maximum bytes in the write queue; default 64 MiB
 	Limits     Limits
-	Vault      Vault // if nil, files are plaintext and their ranking metadata is not stored
+	Vault      Vault // if nil, files are plaintext and the metadata that ranks them for eviction is not stored
 	Hooks      *Hooks
 }
 
 // Hooks holds the callbacks of a store. It is a separate type so that StoreConfig stays comparable.
 type Hooks struct {
+	// Decisions returns which alert groups analysts have closed or made incidents. The files of incidents are protected
+	// from eviction. So is the first file of each severity level in a group that is still open.
+	//
 	// Decisions is called before files are evicted; see Review. It is never called concurrently, nor by NewStore. If it
-	// is nil, all groups are open.
+	// is nil, all groups count as open.
 	Decisions func() (Decisions, error)
 	Now       func() time.Time // defaults to time.Now
-	// ExpiryNow is the clock by which the protection of an open group ends. Nil means Now.
+	// ExpiryNow returns the time that is used to decide whether the protection of an open group's files has expired. If
+	// it is nil, Now is used.
 	ExpiryNow func() time.Time
 }
 
@@ -60,13 +66,15 @@ type Stats struct {
 	Error   string // error of the last failed write
 
 	// Displaced counts the protected files among Removed, which were evicted because the limits were lowered.
-	Displaced                              uint64
+	Displaced uint64
+	// These are the last times that an alert's packets were not stored for any reason, that NoRoom increased, and that
+	// Displaced increased.
 	LastNotKept, LastNoRoom, LastDisplaced time.Time
 	FilesMax, BytesMax                     uint64
-	Levels                                 [4]Reach // from Critical to Low
+	Levels                                 [4]Reach // by severity level, from Critical to Low
 }
 
-// Reach describes how far back the files of one level go.
+// Reach describes how far back in time the files of one severity level go.
 type Reach struct {
 	Files       uint64
 	Oldest      time.Time // zero if there are no files
@@ -106,8 +114,7 @@ func parseName(name string) ([16]byte, bool) {
 	return id, Name(id) == name
 }
 
-// Store writes finished cuts (the packets collected for an alert) to a directory that it owns, and keeps the directory
-// within its limits.
+// Store writes finished cuts to a directory that it owns, and keeps the directory within its limits.
 type Store struct {
 	cfg  StoreConfig
 	done chan struct{}
@@ -128,6 +135,7 @@ type Store struct {
 	stats      Stats
 	pending    map[[16]byte]bool // files whose name was returned but that are not yet written
 
+	// These logs remember why recent files were never written or were evicted, so that Open can give the reason.
 	droppedLog, evictedLog lossLog
 
 	// Writing the following fields requires both locks. Reading requires either.
@@ -139,7 +147,7 @@ type Store struct {
 type job struct {
 	fileInfo
 	data         []byte
-	isEarlyWrite bool // an early write; the cut is still open
+	isEarlyWrite bool // the cut is still open, and is written now because a user may be waiting for it
 }
 
 // NewStore opens a directory and starts the writer goroutine. Close stops it.
@@ -183,7 +191,8 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
 	s.recomputeBudget()
-	// With a Decisions hook, eviction waits for the decisions; see Review.
+	// With a Decisions hook, nothing is evicted until Review has fetched the decisions, because they determine which
+	// files are protected.
 	if cfg.Hooks.Decisions == nil {
 		s.trim()
 	}
@@ -194,6 +203,7 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 // NewRecorder returns the recorder of one worker.
 func (s *Store) NewRecorder() *Recorder {
 	l := s.cfg.Limits
+	// longQuota limits the open cuts that keep collecting packets after their alert.
 	r := &Recorder{
 		limits:    l,
 		store:     s,
@@ -267,13 +277,14 @@ func (s *Store) recordAdmission(id [16]byte, admitted bool) {
 	}
 }
 
-// queueCost returns a job's cost in bytes. Its minimum makes one quota enforce both Queue and QueueBytes.
+// queueCost returns the bytes that a job is charged in the queue's quota. Each job costs at least QueueBytes / Queue,
+// so the one quota limits both the number of jobs and their size.
 func (s *Store) queueCost(j job) int64 {
 	return max(int64(len(j.data)), s.cfg.QueueBytes/int64(s.cfg.Queue))
 }
 
-// enqueue queues a cut for writing, or counts it as lost. An early write uses only spare capacity, and is not counted
-// if it is dropped.
+// enqueue queues a cut for writing, and reports whether it was accepted. A rejected cut is counted as lost. A rejected
+// early write is not counted, because the cut is written again when it is finished.
 func (s *Store) enqueue(j job) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -294,7 +305,7 @@ func (s *Store) enqueue(j job) bool {
 }
 
 // dequeue waits for a job. ok is false if the store is closed and the queue is empty. queueShort reports whether the
-// queue is short enough to sync the file.
+// queue is nearly empty, so that there is time to sync the file to disk.
 func (s *Store) dequeue() (j job, queueShort, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -9,16 +9,19 @@ import (
 )
 
 const (
-	// slackDivisor makes a full store free 1/slackDivisor of its limits at once, so that one ranking serves many new files.
+	// slackDivisor sets the extra space that an eviction frees, which is 1/slackDivisor of the store's limits. The
+	// files then need not be ranked again for every new file.
 	slackDivisor = 64
 	// removeErrorsMax is the number of failed removals that ends an eviction round. One bad file must not block the
 	// others, but on a read-only disk all removals fail.
 	removeErrorsMax = 8
 )
 
-// Review fetches the decisions, marks the files of incidents so that they stay protected, and enforces the limits. If
-// Hooks.Decisions is set, call it at startup and periodically. If it returns an error, the limits were still enforced,
-// using the last known decisions.
+// Review fetches the triage decisions about alert groups: which are closed, and which are incidents. It marks the files
+// of incidents so that they stay protected from eviction, and enforces the limits.
+//
+// If Hooks.Decisions is set, call Review at startup and periodically. If it returns an error, the limits were still
+// enforced, using the last known decisions.
 func (s *Store) Review() error {
 	s.dirMu.Lock()
 	defer s.dirMu.Unlock()
@@ -51,12 +54,13 @@ func (s *Store) refreshDecisions() error {
 		}
 	}
 	s.mu.Unlock()
+	// true flushes the index, so that the marks survive a restart.
 	s.addToIndex(true, marked...)
 	return nil
 }
 
-// excess returns the amount by which the store exceeds its limits. If reserve is set, it uses the lower limits for
-// unprotected files.
+// excess returns the amount by which the store exceeds its limits. The reserve is the 1/reserveDivisor of the store
+// that unprotected files may not use. If withReserve is set, the limits are lowered by the reserve.
 func (s *Store) excess(withReserve bool) (files int, bytes int64) {
 	files = len(s.files) - s.cfg.FilesMax
 	bytes = s.bytes - s.cfg.BytesMax
@@ -68,6 +72,8 @@ func (s *Store) excess(withReserve bool) (files int, bytes int64) {
 
 // needsEviction reports whether adding moreFiles and moreBytes would require evicting files.
 func (s *Store) needsEviction(moreFiles int, moreBytes int64) bool {
+	// s.budget counts the protected files. Its surplus is the number of bytes by which protected files of Low and
+	// Medium alert groups extend into the reserve.
 	hasUnprotected := len(s.files) > s.budget.files
 	files, bytes := s.excess(hasUnprotected)
 	return files+moreFiles > 0 || bytes+moreBytes > 0 || s.budget.surplus > 0
@@ -79,6 +85,7 @@ func (s *Store) trim() {
 		return
 	}
 	now := s.cfg.Hooks.Now()
+	// r.order lists the indexes of the files in eviction order. The protected files come last.
 	r := s.recomputeBudget().arrange()
 	// Unprotected files are evicted until the reserve and some slack are free. Protected files are evicted only while
 	// the store is over its hard limits (overFiles, overBytes) or the budget has a surplus, and never after a removal
@@ -113,6 +120,8 @@ func (s *Store) trim() {
 		deleted[f.id] = true
 		overFiles = overFiles - 1
 		overBytes = overBytes - f.bytes()
+		// Each level has its own block of ranks. Within a block, rankFlood marks the files that exceed the share of
+		// their rule or source.
 		isFlood := r.ranks[i] == r.levelIndex(i)*ranksPerLevel+rankFlood
 		s.recordEviction(f, r.roles[i], isFlood, now)
 	}
@@ -124,9 +133,12 @@ func (s *Store) trim() {
 	if len(s.files) < s.budget.files {
 		s.recomputeBudget()
 	}
+	// Record, for each level, the time up to which files were evicted. The index is not flushed.
 	s.addToIndex(false, s.watermarkRecords()...)
 }
 
+// recordEviction remembers why f was evicted, and updates the statistics. Displaced counts the protected files that
+// were evicted.
 func (s *Store) recordEviction(f *fileInfo, fileRole role, flood bool, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -147,6 +159,7 @@ func (s *Store) recordEviction(f *fileInfo, fileRole role, flood bool, now time.
 // recount recomputes the total size and the per-level statistics. s.mu must be held.
 func (s *Store) recount() {
 	s.bytes = 0
+	// A Reach describes how far back the files of one severity level go.
 	s.stats.Levels = [4]Reach{}
 	for i := range s.files {
 		s.countFile(&s.files[i])
