@@ -15,6 +15,8 @@ func (f *File) Event(e *event.Event) {
 	e.Uint(event.FileSize, f.Size)
 	e.Str(event.FileState, f.State.String())
 	e.Bool(event.FileGaps, f.gap)
+	// f may be a piece of a larger file, such as an HTTP byte range. Start is the piece's offset, and Whole is the
+	// declared size of the complete file.
 	if f.Start > 0 || f.Whole > 0 {
 		e.Uint(event.FileStart, f.Start)
 		e.Uint(event.FileWhole, f.Whole)

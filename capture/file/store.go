@@ -98,6 +98,7 @@ type Store struct {
 
 // pendingFile is a file that is queued for writing.
 type pendingFile struct {
+	// The content is head followed by tail. head is the File's Data, and tail holds the remaining bytes.
 	head, tail    []byte
 	reservedBytes int
 	sidecar       []byte
@@ -260,7 +261,7 @@ func (s *Store) enqueue(f *File, e *event.Event) bool {
 	}
 	select {
 	case s.queue <- pending:
-		// the queue owns the buffer
+		// The queued file now owns the tail and its memory reservation, and save releases the reservation.
 		f.reservedBytes = 0
 		f.tail = nil
 		return true
