@@ -103,9 +103,9 @@ func (e *emitter) emit(c *cond, t, f int) {
 	}
 }
 
-// assemble resolves labels. It works backward, so every target is known when its jump is written. A conditional jump
-// reaches 255 instructions; a farther target is reached through an unconditional jump. Label 0 accepts the packet and
-// label 1 rejects it.
+// assemble resolves the labels and returns the program, or nil if it exceeds programMax. It works backward, so every
+// target is known when its jump is written. A conditional jump can skip at most 255 instructions; a farther target is
+// reached through an unconditional jump. Label 0 accepts the packet and label 1 rejects it.
 func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 	var out []bpf.Instruction // in reverse order
 	// The program ends with the instruction that accepts, followed by the one that rejects.

@@ -39,6 +39,8 @@ const (
 // Match runs the program over a frame from a capture file; wireLen is the frame's length before truncation. A load
 // beyond the captured bytes rejects the frame, as in the kernel.
 func (p *Program) Match(b []byte, wireLen int) bool {
+	// a and x are BPF's accumulator and index register. Each index into mem is masked with 15, to keep it within the 16
+	// scratch slots.
 	var a, x uint32
 	var mem [scratchSlots]uint32
 	for pc := 0; pc < len(p.raw); pc++ {
@@ -50,6 +52,7 @@ func (p *Program) Match(b []byte, wireLen int) bool {
 			x = in.K
 		case opLdAbsW, opLdAbsH, opLdAbsB, opLdIndW, opLdIndH, opLdIndB:
 			off := uint64(in.K)
+			// An indirect load adds x to the offset.
 			if in.Op >= opLdIndW {
 				off += uint64(x)
 			}
@@ -76,6 +79,7 @@ func (p *Program) Match(b []byte, wireLen int) bool {
 			if uint64(in.K) >= uint64(len(b)) {
 				return false
 			}
+			// Load the length of an IPv4 header, whose low four bits count 32-bit words.
 			x = uint32(b[in.K]&0x0f) * 4
 		case opSt:
 			mem[in.K&15] = a
