@@ -142,7 +142,7 @@ type links struct {
 	clientIsB  bool   // the client is endpoint b of the key
 	hash       uint64 // selects the bucket
 	// hashed with its VLAN tags, because too many flows differ only in their tags; see siblingsMax
-	spilled        bool
+	hashedWithVLAN bool
 	asymmetricVLAN bool   // one direction has different VLAN tags from the key
 	otherVLANFromB bool   // that direction is the one from endpoint b
 	otherVLAN      uint64 // that direction's tags

@@ -124,7 +124,7 @@ func (f *Flow) AppendCommunityID(b []byte, seed uint16) []byte {
 	src, dst := f.Client, f.Server
 	sport := src.Port()
 	dport := dst.Port()
-	ports := true
+	hasPorts := true
 	oneWay := false
 	switch f.Kind {
 	case packet.KindTCP, packet.KindUDP:
@@ -138,7 +138,7 @@ func (f *Flow) AppendCommunityID(b []byte, seed uint16) []byte {
 			oneWay = true
 		}
 	default:
-		ports = f.Proto == packet.ProtoSCTP
+		hasPorts = f.Proto == packet.ProtoSCTP
 	}
 	// The smaller endpoint comes first, so that both directions have the same ID.
 	dstIsSmaller := dst.Addr().Less(src.Addr()) || (dst.Addr() == src.Addr() && dport < sport)
@@ -150,7 +150,7 @@ func (f *Flow) AppendCommunityID(b []byte, seed uint16) []byte {
 	buf = appendAddr(buf, src.Addr())
 	buf = appendAddr(buf, dst.Addr())
 	buf = append(buf, byte(f.Proto), 0)
-	if ports {
+	if hasPorts {
 		buf = append(buf, byte(sport>>8), byte(sport), byte(dport>>8), byte(dport))
 	}
 	sum := sha1.Sum(buf)

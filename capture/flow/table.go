@@ -72,20 +72,20 @@ const (
 
 // Table is the bounded flow table of one worker.
 type Table struct {
-	cfg       Config
-	buckets   []*Flow
-	mask      uint64
-	seed      uint64
-	lists     [numLists]timeoutList
-	count     int
-	spilled   int // flows that are hashed with their tags
-	free      *Flow
-	nextID    uint64
-	clock     packet.Clock
-	age       time.Duration // elapsed capture time, by which flows expire
-	lastSweep time.Duration
-	onEnd     func(*Flow)
-	stats     Stats
+	cfg        Config
+	buckets    []*Flow
+	mask       uint64
+	seed       uint64
+	lists      [numLists]timeoutList
+	count      int
+	numSpilled int // flows that are hashed with their tags
+	free       *Flow
+	nextID     uint64
+	clock      packet.Clock
+	age        time.Duration // elapsed capture time, by which flows expire
+	lastSweep  time.Duration
+	onEnd      func(*Flow)
+	stats      Stats
 }
 
 // NewTable returns an empty table. end is called once for each flow that ends, with Flow.End set.
@@ -133,7 +133,7 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 	f, hash, spilled := t.find(&key, swapped, joinAcrossVLANs)
 	if f != nil {
 		hash = f.link.hash
-		spilled = f.link.spilled
+		spilled = f.link.hashedWithVLAN
 		dir = f.direction(swapped)
 		switch {
 		case t.age-f.link.lastSeen > t.lists[f.link.list].timeout:
@@ -155,9 +155,9 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 			return nil, ToServer, false
 		}
 		f = t.create(key, hash, swapped, p)
-		f.link.spilled = spilled
+		f.link.hashedWithVLAN = spilled
 		if spilled {
-			t.spilled++
+			t.numSpilled++
 		}
 		f.Opening = opening
 		dir = f.direction(swapped)
@@ -398,8 +398,8 @@ func (t *Table) finish(f *Flow, reason EndReason) {
 	}
 	*b = f.link.chain
 	t.count--
-	if f.link.spilled {
-		t.spilled--
+	if f.link.hashedWithVLAN {
+		t.numSpilled--
 	}
 	*f = Flow{}
 	f.link.chain = t.free

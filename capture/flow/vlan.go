@@ -22,7 +22,7 @@ func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spille
 	hash = key.hash(t.seed, 0)
 	// Among the flows that differ from key only in their tags, answered has already accepted these tags for this
 	// direction, and unanswered could still accept them.
-	var answered, unanswered *Flow
+	var alreadyJoined, joinable *Flow
 	siblings := 0
 	for f = t.buckets[hash&t.mask]; f != nil; f = f.link.chain {
 		if f.Key.rest != key.rest || f.Key.a != key.a || f.Key.b != key.b {
@@ -38,26 +38,26 @@ func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spille
 		siblings++
 		switch {
 		case f.link.asymmetricVLAN && f.link.otherVLAN == key.vlan && f.link.otherVLANFromB == swapped:
-			answered = f
+			alreadyJoined = f
 		case t.cfg.VLAN == VLANIgnore:
-			unanswered = f
+			joinable = f
 		case !f.link.asymmetricVLAN && f.Count[f.direction(swapped)].Packets == 0:
 			// The packet would be the flow's first in this direction.
-			unanswered = f
+			joinable = f
 		}
 	}
 	// Flows beyond siblingsMax were hashed with their tags, so look for an exact match in that bucket too.
-	if t.spilled > 0 {
+	if t.numSpilled > 0 {
 		for f = t.buckets[key.Hash(t.seed)&t.mask]; f != nil; f = f.link.chain {
 			if f.Key == *key {
 				return f, hash, false
 			}
 		}
 	}
-	if answered != nil {
-		return answered, hash, false
+	if alreadyJoined != nil {
+		return alreadyJoined, hash, false
 	}
-	f = unanswered
+	f = joinable
 	if f != nil && join {
 		t.stats.VLANMismatch++
 		if t.cfg.VLAN != VLANStrict {
