@@ -99,8 +99,8 @@ type Flow struct {
 	AppDone     [2]bool   // recognition has ended for this direction
 	AppEvents   AppEvent  // anomalies of protocol detection
 	End         EndReason // set when FlowEnd is called
-	NoPayload   bool      // encrypted or bypassed: payload is no longer inspected, from the packet after NoPayloadAt on
-	NoPayloadAt uint64    // number of the packet on which that became known
+	NoPayload   bool      // the payload is encrypted or bypassed, and is not inspected in packets after NoPayloadAt
+	NoPayloadAt uint64    // number of the packet that set NoPayload
 	Cut         [2]bool   // this direction's payload is no longer matched, to shed load
 	LetGo       bool      // no longer parsed or inspected, to shed load
 	TxCount     uint64    // transactions begun
@@ -133,15 +133,17 @@ func (f *Flow) SeenBoth() bool { return f.Count[0].Packets > 0 && f.Count[1].Pac
 // Duration is the time from the first to the last packet.
 func (f *Flow) Duration() time.Duration { return f.Last.Sub(f.First) }
 
-// links is the table's bookkeeping for a flow.
+// links is the flow table's bookkeeping for a flow.
 type links struct {
 	next, prev *Flow         // in the timeout list
 	chain      *Flow         // in the hash bucket, or in the free list
-	lastSeen   time.Duration // the table's age at the flow's latest packet
-	list       uint8
-	clientIsB  bool   // the client is endpoint b of the key
-	hash       uint64 // selects the bucket
-	// hashed with its VLAN tags, because too many flows differ only in their tags; see siblingsMax
+	lastSeen   time.Duration // time of the flow's latest packet, measured as the age of the table
+	// list is the index of the timeout list that holds the flow.
+	list      uint8
+	clientIsB bool   // the client is endpoint b of the key
+	hash      uint64 // selects the bucket
+	// hashedWithVLAN is set if the hash includes the flow's VLAN tags. That happens when a bucket already holds
+	// siblingsMax flows that differ only in their tags.
 	hashedWithVLAN bool
 	asymmetricVLAN bool   // one direction has different VLAN tags from the key
 	otherVLANFromB bool   // that direction is the one from endpoint b

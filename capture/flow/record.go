@@ -65,6 +65,7 @@ func (f *Flow) Header(e *event.Event) {
 // omitted, because every column takes space in the store for years.
 func (f *Flow) Record(e *event.Event) {
 	f.Header(e)
+	// 0 is the specification's default seed.
 	e.Str(event.NetworkCommunityID, f.CommunityID(0))
 	c := &f.Count[ToServer]
 	s := &f.Count[ToClient]
@@ -129,6 +130,9 @@ func (f *Flow) AppendCommunityID(b []byte, seed uint16) []byte {
 	switch f.Kind {
 	case packet.KindTCP, packet.KindUDP:
 	case packet.KindICMP, packet.KindICMPv6:
+		// For ICMP, the specification uses the message type and its counterpart, such as echo request and echo reply,
+		// as the ports. A type without a counterpart uses its code as the destination port, and its endpoints are never
+		// swapped.
 		p := packet.Packet{Kind: f.Kind, ICMP: packet.ICMPHeader{Type: f.ICMPType, Code: f.ICMPCode}}
 		other, paired := icmpCounterpart(&p)
 		sport = uint16(f.ICMPType)

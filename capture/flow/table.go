@@ -49,8 +49,11 @@ func (c *Config) setDefaults() {
 
 // Stats holds the counters of a Table.
 type Stats struct {
-	Created, Now, Peak              uint64
-	TCP, UDP, ICMP, ICMPv6, Others  uint64 // created, by transport
+	// Created counts all flows so far. Now and Peak are the current and the highest number of flows in the table.
+	Created, Now, Peak             uint64
+	TCP, UDP, ICMP, ICMPv6, Others uint64 // created, by transport
+	// Ends counts all flows that have ended. Reused counts those that a new connection on the same addresses and ports
+	// replaced.
 	TimedOut, Evicted, Reused, Ends uint64
 	VLANMismatch                    uint64 // flows whose directions carry different tags
 }
@@ -78,14 +81,15 @@ type Table struct {
 	seed       uint64
 	lists      [numLists]timeoutList
 	count      int
-	numSpilled int // flows that are hashed with their tags
-	free       *Flow
-	nextID     uint64
-	clock      packet.Clock
-	age        time.Duration // elapsed capture time, by which flows expire
-	lastSweep  time.Duration
-	onEnd      func(*Flow)
-	stats      Stats
+	numSpilled int // numSpilled counts the flows whose hash includes their VLAN tags. Tags are hashed only once a chain holds siblingsMax flows that differ in nothing else.
+	// free is the list of ended flows whose memory can be reused.
+	free      *Flow
+	nextID    uint64
+	clock     packet.Clock
+	age       time.Duration // elapsed capture time, by which flows expire
+	lastSweep time.Duration
+	onEnd     func(*Flow)
+	stats     Stats
 }
 
 // NewTable returns an empty table. end is called once for each flow that ends, with Flow.End set.
@@ -122,6 +126,8 @@ func (t *Table) Limit(flows int) { t.cfg.FlowsMax = flows }
 // is true for a new flow, to which the caller then attaches its own state.
 func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 	var key Key
+	// Both directions of a flow have the same key. swapped is true if the packet's endpoints were exchanged to form the
+	// key.
 	swapped, ok := key.set(p)
 	if !ok {
 		return nil, ToServer, false
@@ -141,7 +147,8 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 			t.finish(f, EndTimeout)
 			f = nil
 		case f.TCP != nil && p.Kind == packet.KindTCP:
-			// Renewal reports whether the packet begins a new connection on the same addresses and ports.
+			// Renewal reports whether the packet begins a new connection on the same addresses and ports. opening is
+			// the SYN of that connection, if the SYN arrived earlier.
 			opening, renewed = f.TCP.Renewal(p, dir)
 			if renewed {
 				t.stats.Reused++
@@ -267,7 +274,7 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	return f
 }
 
-// grow doubles the buckets. The table's bound on flows bounds them as well.
+// grow doubles the number of buckets. It needs no limit of its own, because the number of flows is limited.
 func (t *Table) grow() {
 	old := t.buckets
 	t.buckets = make([]*Flow, 2*len(old))

@@ -11,27 +11,35 @@ const (
 	VLANIgnore // tags are ignored
 )
 
-// siblingsMax limits the flows in one hash chain that differ only in their VLAN tags. Further ones are hashed with
-// their tags; otherwise a sender could make a chain arbitrarily long.
+// siblingsMax limits the siblings in one hash chain. Siblings are flows that differ only in their VLAN tags, which the
+// hash normally leaves out. Further siblings are hashed with their tags, because a sender could otherwise make a chain
+// arbitrarily long.
 const siblingsMax = 8
 
 // find returns the flow for a packet's key. If there is none, hash is the hash for a new flow, and spilled reports
-// whether that hash includes the VLAN tags. join allows a first reply with different VLAN tags to join an existing
-// flow.
+// whether that hash includes the VLAN tags.
+//
+// swapped gives the packet's direction: it is true if the packet comes from the key's endpoint b. join allows a first
+// reply with different VLAN tags to join an existing flow.
 func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spilled bool) {
+	// The 0 stands in for the VLAN tags, so that siblings share a chain. key.Hash, used below, includes the tags.
 	hash = key.hash(t.seed, 0)
-	// Among the flows that differ from key only in their tags, answered has already accepted these tags for this
-	// direction, and unanswered could still accept them.
+	// If no flow has the packet's tags, a sibling may take the packet. alreadyJoined is a sibling that has accepted
+	// these tags for this direction before. joinable is a sibling that could still accept them.
 	var alreadyJoined, joinable *Flow
 	siblings := 0
 	for f = t.buckets[hash&t.mask]; f != nil; f = f.link.chain {
+		// Skip flows that differ in anything but their tags. a and b are the addresses, and rest includes the ports and
+		// the protocol.
 		if f.Key.rest != key.rest || f.Key.a != key.a || f.Key.b != key.b {
 			continue
 		}
 		if f.Key.vlan == key.vlan {
 			return f, hash, false
 		}
-		// With VLANIgnore, a flow whose tag mismatch has already been counted takes packets with any tags.
+		// asymmetricVLAN means that the flow has already been joined by a packet with other tags. With VLANIgnore, such
+		// a flow takes packets with any tags. The first such packet goes through the join below, so that the mismatch
+		// is counted.
 		if t.cfg.VLAN == VLANIgnore && f.link.asymmetricVLAN {
 			return f, hash, false
 		}
