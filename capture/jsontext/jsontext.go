@@ -12,11 +12,11 @@ func Text[T string | []byte](dst []byte, s T) []byte { return appendString(dst, 
 // \xNN.
 func WireText[T string | []byte](dst []byte, s T) []byte { return appendString(dst, s, true) }
 
-func appendString[T string | []byte](dst []byte, s T, validateAll bool) []byte {
+func appendString[T string | []byte](dst []byte, s T, escapeAllIfInvalid bool) []byte {
 	dst = append(dst, '"')
 	from := 0
-	invalid := false
-	validated := !validateAll
+	escapeNonASCII := false
+	validated := !escapeAllIfInvalid
 	for i := 0; i < len(s); {
 		c := s[i]
 		if c >= 0x20 && c < utf8.RuneSelf && c != '"' && c != '\\' {
@@ -26,9 +26,9 @@ func appendString[T string | []byte](dst []byte, s T, validateAll bool) []byte {
 		if c >= utf8.RuneSelf {
 			if !validated {
 				validated = true
-				invalid = !isValidFrom(s, i)
+				escapeNonASCII = !isValidFrom(s, i)
 			}
-			if n := runeLen(s, i); n > 0 && !invalid {
+			if n := runeLen(s, i); n > 0 && !escapeNonASCII {
 				i += n
 				continue
 			}
