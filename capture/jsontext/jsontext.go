@@ -12,6 +12,8 @@ func Text[T string | []byte](dst []byte, s T) []byte { return appendString(dst, 
 // \xNN.
 func WireText[T string | []byte](dst []byte, s T) []byte { return appendString(dst, s, true) }
 
+// appendString appends s as a JSON string. If escapeAllIfInvalid is set and s is not valid UTF-8, every non-ASCII byte
+// is escaped. Otherwise only the invalid bytes are.
 func appendString[T string | []byte](dst []byte, s T, escapeAllIfInvalid bool) []byte {
 	dst = append(dst, '"')
 	from := 0
@@ -24,6 +26,7 @@ func appendString[T string | []byte](dst []byte, s T, escapeAllIfInvalid bool) [
 			continue
 		}
 		if c >= utf8.RuneSelf {
+			// Validate the rest of s once, at its first non-ASCII byte.
 			if !validated {
 				validated = true
 				escapeNonASCII = !isValidFrom(s, i)
