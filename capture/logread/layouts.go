@@ -55,7 +55,7 @@ func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
 	d.lastUsed.Store(now.Unix())
 	putBounded(&m.layouts, layoutsMax, s, d)
 	m.anyLayout.Store(true)
-	m.changes.Add(1)
+	m.layoutChanges.Add(1)
 }
 
 // savedLayout is a layout on disk. Names of streams are bytes, because they need not be UTF-8.
@@ -73,7 +73,7 @@ type savedLayout struct {
 }
 
 // LayoutChanges returns how many times a W3C directive has changed a layout.
-func (m *Memory) LayoutChanges() uint64 { return m.changes.Load() }
+func (m *Memory) LayoutChanges() uint64 { return m.layoutChanges.Load() }
 
 // Layouts serializes the W3C column layouts for LoadLayouts, most recently used first, up to 4 MiB.
 func (m *Memory) Layouts() ([]byte, error) {

@@ -48,10 +48,10 @@ type Memory struct {
 	pendingCount      atomic.Int32
 	unjoined          atomic.Uint64
 
-	mu      sync.RWMutex
-	gbk     map[stream]bool
-	layouts map[stream]*layoutEntry
-	changes atomic.Uint64 // counts layout changes
+	mu            sync.RWMutex
+	gbk           map[stream]bool
+	layouts       map[stream]*layoutEntry
+	layoutChanges atomic.Uint64 // counts layout changes
 
 	previous previousLines
 
