@@ -14,15 +14,17 @@ const kindAudit = "auditd"
 // argsMax is how many arguments of a process are kept; their text is bounded by event.TextMax.
 const argsMax = 1024
 
-// joinAuditRecord merges the auditd records that the kernel writes for one new process. Each record also becomes an
-// event immediately, so none is delayed. The last one, PROCTITLE, also gets the fields of the others; if it never
-// arrives, Flush emits an extra event.
+// joinAuditRecord merges the auditd records that the kernel writes for one new process. e is the event parsed from
+// line. Every record is emitted as its own event without delay, while its fields are also collected in a pending entry.
+// The event of the last record (PROCTITLE or EOE) receives the collected fields. If that record never arrives, Flush
+// emits them as an extra event.
 func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 	kind := e.Text(event.EventCode)
 	last := kind == "PROCTITLE" || kind == "EOE"
 	if !last && kind != "SYSCALL" && kind != "EXECVE" && kind != "CWD" && kind != "PATH" {
 		return
 	}
+	// The key of the pending entry identifies the log stream, the host and the audit event.
 	key := r.stream()
 	key.part += "\x00" + truncateKeyPart(e.Text(event.HostName)) + "\x00" + auditEventID(line)
 	m := r.memory
@@ -31,6 +33,7 @@ func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 	if last {
 		if p := m.find(key); p != nil {
 			m.remove(p)
+			// Arguments come only from an EXECVE record. Without one, no process was started.
 			if p.args != nil {
 				p.fillProcessStart(e)
 			}
@@ -50,7 +53,7 @@ func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 	case "CWD":
 		p.copyFields(e, event.ProcessWorkingDirectory)
 	case "PATH":
-		if bytes.Contains(line, []byte(" item=0 ")) { // the file that was run; its interpreter and the loader follow
+		if bytes.Contains(line, []byte(" item=0 ")) { // Item 0 is the file that was run. Later items are its interpreter and the loader.
 			p.copyFields(e, event.FilePath)
 		}
 	case "EXECVE":
@@ -59,7 +62,8 @@ func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 }
 
 // auditEventID returns the key shared by the records of one audit event: the node name, if any, and audit(time:serial).
-// The systemd journal forwards records without it, one event after another.
+// The systemd journal forwards records without these parts, so they all get the same key. That works because the
+// journal forwards one event after another.
 func auditEventID(line []byte) string {
 	before, rest, _ := bytes.Cut(line, []byte("audit("))
 	id, _, _ := bytes.Cut(rest, []byte(")"))
@@ -107,6 +111,7 @@ func (p *pending) parseArguments(line []byte) {
 
 // fillProcessStart turns e into a process creation event, as Sigma's rules for Linux expect it.
 func (p *pending) fillProcessStart(e *event.Event) {
+	// Copy the collected fields into e. The zeros mean that the copy starts at the first field and excludes none.
 	overlay(e, &p.fields, 0, 0)
 	e.Remove(event.EventCategory)
 	e.Str(event.EventCategory, "process")

@@ -43,8 +43,8 @@ func asciiPrefixLen(b []byte) int {
 	return n
 }
 
-// decode returns a line as UTF-8, and adds the fields needed to recover the original bytes to the envelope, the
-// metadata that accompanies the line.
+// decode returns a line as UTF-8. It also adds the fields that are needed to recover the original bytes to r.envelope,
+// which is the metadata that accompanies the line.
 func (r *Reader) decode(raw []byte) []byte {
 	asciiLen := asciiPrefixLen(raw)
 	if asciiLen == len(raw) {
@@ -60,9 +60,10 @@ func (r *Reader) decode(raw []byte) []byte {
 	case hasBOM && valid:
 		return raw
 	case encodingName == "" || encodingName == logs.UTF16:
-		// the file reader has converted UTF-16; other files of the input may be anything
+		// No encoding is configured, or it is UTF-16. The file reader has already converted UTF-16 files, so this line
+		// is either UTF-8 by now or comes from a file in another encoding. Guess in both cases.
 		encodingName = r.guessEncoding(raw, asciiLen, valid)
-	case valid && (encodingName == logs.Latin1 || classifyUTF8(raw, asciiLen) == wide): // a shipper has converted it
+	case valid && (encodingName == logs.Latin1 || classifyUTF8(raw, asciiLen) == wide): // despite the configured encoding, a log shipper has already converted the line to UTF-8
 		return raw
 	}
 	if encodingName != logs.UTF8 && r.transcode(raw, encodingName) {
@@ -71,6 +72,7 @@ func (r *Reader) decode(raw []byte) []byte {
 		if len(r.decoded) > event.TextMax {
 			storeRaw(raw, &r.envelope)
 		}
+		// Remember that this stream sends GBK, which decides its later ambiguous lines.
 		if !valid && encodingName == logs.GB18030 {
 			r.memory.setGBK(r.stream(), true)
 		}
@@ -91,8 +93,9 @@ func (r *Reader) guessEncoding(raw []byte, asciiLen int, valid bool) string {
 		return logs.GB18030
 	}
 	anyGBK := r.memory.anyGBK.Load()
-	// The line is valid UTF-8, but GBK text can be that by chance. classifyUTF8 rates how plausible it is as UTF-8. An
-	// ambiguous line follows the earlier lines of its stream.
+	// The line is valid UTF-8, but GBK text can be valid UTF-8 by chance. classifyUTF8 rates how plausible the line is
+	// as UTF-8; the rating wide means that it has characters of three or more bytes. An ambiguous line gets the
+	// encoding of the earlier lines of its stream.
 	switch classifyUTF8(raw, asciiLen) {
 	case unlikely:
 		return logs.GB18030
@@ -123,8 +126,9 @@ func isTruncatedUTF8(b []byte) bool {
 	return false
 }
 
-// undoAgentDecoding undoes an agent's conversion of a line, so that it can be decoded again: it returns the original
-// bytes if the input is configured with a different encoding than the agent guessed. Otherwise it returns text.
+// undoAgentDecoding returns the original bytes of a line that an agent has converted to UTF-8, so that they can be
+// decoded again. It does so only if the input is configured with a different encoding than the agent guessed. Otherwise
+// it returns text unchanged.
 func (r *Reader) undoAgentDecoding(text []byte) []byte {
 	guessed := r.envelope.Text(event.LogCharset)
 	encodedRaw := r.envelope.Text(event.Raw)

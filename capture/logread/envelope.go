@@ -10,8 +10,8 @@ import (
 	"fengsui/capture/logs"
 )
 
-// kindAgent is the agent transport. Its hosts are authenticated by token or key, and its timestamps say when a line was
-// read.
+// kindAgent is the kind of a sender that is an agent on a host. Such a host is authenticated by token or key. An
+// agent's timestamps say when it read a line, not when the line was written.
 const kindAgent = "agent"
 
 // prependEnvelopeHeader gives a bare message a syslog-style header, "host program[pid]: ", and returns the line to
@@ -64,20 +64,21 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 	return b
 }
 
-// addEnvelope merges the envelope into e. Envelope fields override those that a mapping pack has parsed from the line,
-// except for the host in the line's header and a time with a zone.
+// addEnvelope merges the envelope into e, the event that was parsed from the line. The envelope's fields override those
+// of e, with two exceptions: a host that the line's header names, and a time whose zone is known.
 func (r *Reader) addEnvelope(e *event.Event) {
 	envelope, h := &r.envelope, &r.header
 	if len(envelope.Fields()) == 0 && envelope.Time == 0 {
 		return
 	}
 	isAgent := r.from.Kind == kindAgent
+	// If the envelope has no host.name, use its host.hostname.
 	if name := rawField(envelope, event.HostHostname); envelope.Find(event.HostName) == nil {
 		envelope.Bytes(event.HostName, name)
 	}
 	lineNamesHost := r.isWindowsEvent || h.Priority >= 0 || h.Program != nil
-	// Drop the envelope's host name if the line names its own host, or if it is only the name of the observer. An
-	// agent's host name always stays, because it is authenticated.
+	// Drop the envelope's host name if the line names its own host, or if it only repeats the name of the observer (the
+	// device that reported the event). An agent's host name always stays, because it is authenticated.
 	if !isAgent {
 		hasOwnHost := lineNamesHost && e.Find(event.HostName) != nil
 		if hasOwnHost || bytes.Equal(rawField(e, event.ObserverHostname), rawField(envelope, event.HostName)) {
@@ -85,12 +86,14 @@ func (r *Reader) addEnvelope(e *event.Event) {
 		}
 	}
 	overlay(e, envelope, 0 /* start */, 0 /* except */)
-	// An agent's time is only the time of reading, unless it came from syslog or from a wrapper.
+	// An agent's time is only the time of reading, unless it came from syslog or from a wrapper (an outer format around
+	// the line).
 	isReadTime := isAgent && envelope.Find(event.LogSyslogPriority) == nil && !r.hasWrapperTime
 	switch {
 	case envelope.Time == 0 || envelope.Time == e.Time:
-	// The line's own time wins if its zone is stated or configured, or if the envelope only says when the line was
-	// read.
+	// The line's own time wins in three cases: the line states its zone (assumedZone is nil), the sender has a
+	// configured zone, or the envelope only says when the line was read. The envelope's time then becomes
+	// event.created.
 	case e.Time != 0 && (r.assumedZone == nil || r.from.Zone != nil || isReadTime):
 		if e.Find(event.EventCreated) == nil {
 			e.At(event.EventCreated, time.Unix(0, envelope.Time))
@@ -108,7 +111,8 @@ func rawField(e *event.Event, name event.Name) []byte {
 	return nil
 }
 
-// findField returns the first field with the given name, which need not be in the dictionary.
+// findField returns the first field with the given name. Unlike Event.Find, it also finds names that are not in the
+// dictionary of predefined fields.
 func findField(e *event.Event, name string) *event.Field {
 	fields := e.Fields()
 	for i := range fields {
@@ -125,11 +129,12 @@ func removeField(e *event.Event, name string) {
 	}
 }
 
-// overlay copies the fields of src to dst, beginning at index start and skipping those named except; 0 for both copies
-// everything. They replace dst's fields of the same name. If src has a name twice, the first wins.
+// overlay copies the fields of src to dst, beginning at index start. It skips the fields named except, unless except is
+// 0. The copies replace dst's fields of the same name. If src has a name twice, the first wins.
 func overlay(dst, src *event.Event, start int, except event.Name) {
 	fields := src.Fields()
 next:
+	// A list takes several fields, and End returns the index after the whole value.
 	for i := start; i < len(fields); i = src.End(i) {
 		name := fields[i].Name()
 		switch {

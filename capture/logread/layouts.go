@@ -14,8 +14,9 @@ import (
 // maxSavedLayoutBytes bounds the output of Layouts.
 const maxSavedLayoutBytes = 4 << 20
 
-// layoutEntry is a stream's layout, the columns that the directives of a W3C log have declared, and the time of its
-// last use.
+// layoutEntry holds the layout of one stream and the time of its last use. A layout is the format, including the
+// columns, that the directives of a W3C log declare. A stream is the lines of one sender, or of one file if the sender
+// ships several.
 type layoutEntry struct {
 	*layout
 	lastUsed atomic.Int64 // seconds since 1970
@@ -58,7 +59,9 @@ func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
 	m.layoutChanges.Add(1)
 }
 
-// savedLayout is a layout on disk. Names of streams are bytes, because they need not be UTF-8.
+// savedLayout is a layout on disk. Input, Sender and Part identify its stream; the last two are bytes, because they
+// need not be UTF-8. Used is the Unix time of its last use. Day comes from the #Date directive, Local means that times
+// are not UTC, and Commas that columns are comma-separated.
 type savedLayout struct {
 	Input    string `json:"input"`
 	Sender   []byte `json:"sender"`

@@ -11,8 +11,9 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Limits of a Memory. At gbkMax and layoutsMax, an entry is evicted for the new one. At the other two, audit records
-// and partial lines are left unjoined.
+// Limits of a Memory. gbkMax bounds the streams that are known to use the GBK encoding, and layoutsMax those with a
+// known layout (the columns of a W3C log). At these limits, a new entry evicts another. The other two bound the pending
+// entries, which wait to be joined. At those limits, Linux audit records and partial lines are left unjoined.
 const (
 	gbkMax          = 16384
 	layoutsMax      = 4096
@@ -29,7 +30,8 @@ type stream struct{ input, sender, part string }
 // maxKeyPartBytes bounds each sender-supplied part of a stream key.
 const maxKeyPartBytes = 512
 
-// stream returns the stream of the current line.
+// stream returns the stream of the current line. If the line came wrapped in another format, such as a container
+// runtime's, the wrapper's metadata (the envelope) identifies the host and the file.
 func (r *Reader) stream() stream {
 	s := stream{input: r.from.Input, sender: r.from.Name}
 	if r.wrapped {
@@ -44,7 +46,7 @@ func truncateKeyPart(s string) string { return s[max(0, len(s)-maxKeyPartBytes):
 
 // Memory is the per-sender state learned from earlier lines. The zero value is empty and ready to use.
 type Memory struct {
-	anyGBK, anyLayout atomic.Bool // set if gbk or layouts is in use, so that ordinary lines skip the lock
+	anyGBK, anyLayout atomic.Bool // set if the map gbk or layouts has entries, so that ordinary lines skip the lock
 	pendingCount      atomic.Int32
 	unjoined          atomic.Uint64
 
@@ -102,7 +104,7 @@ type pending struct {
 	from   *logs.Sender
 	since  time.Time
 	size   int
-	fields event.Event // the line's envelope, or the process
+	fields event.Event // the line's envelope, or the fields of the audited process
 
 	text    []byte // the line so far
 	emitted int    // bytes of text already emitted as an event
@@ -164,8 +166,8 @@ func (m *Memory) JoinStats() (waiting int64, unjoined uint64) {
 	return int64(m.pendingCount.Load()), m.unjoined.Load()
 }
 
-// popExpired removes and returns the entries pending since before cutoff, and then the oldest ones while more than half
-// of the capacity is used.
+// popExpired removes and returns the entries that have been pending since before cutoff. If more than half of the
+// capacity is still in use after that, it also removes the oldest of the other entries, and counts them as unjoined.
 func (m *Memory) popExpired(cutoff time.Time) (all []*pending) {
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
@@ -209,8 +211,8 @@ func (r *Reader) Flush(cutoff, now time.Time, e *event.Event, emit func(from *lo
 	}
 }
 
-// Save emits events for a sender's incomplete lines, that is, those whose parts returned the result Held. It must be
-// called before those lines are acknowledged.
+// Save emits events for a sender's incomplete lines, whose parts are so far held only in memory (the result Held). It
+// must be called before those parts are acknowledged to the sender.
 func (r *Reader) Save(from *logs.Sender, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
 	r.emitPending(r.memory.copyUnsaved(from), now, e, emit)
 }
@@ -253,6 +255,7 @@ func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 		return part, true
 	}
 	key := r.stream()
+	// A container's stdout and stderr are joined separately.
 	key.part += "\x00" + truncateKeyPart(r.envelope.TextOf("stream"))
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()

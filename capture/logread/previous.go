@@ -9,7 +9,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Bounds of the lines that are kept for "last message repeated". BSD's syslogd cuts its lines at 1 or 2 KiB.
+// Limits on the lines that are kept to resolve the syslog notice "last message repeated". Longer lines need not be
+// kept, because BSD's syslogd truncates its lines at 1 or 2 KiB.
 const (
 	previousShards       = 16
 	maxPreviousPerShard  = 512
@@ -18,7 +19,8 @@ const (
 
 var previousSeed = maphash.MakeSeed()
 
-// previousLines holds the last syslog line of each host of a stream. Every such line is written here, hence the shards.
+// previousLines holds the last syslog line of each host, by hostKey. Every syslog line is written here, so the map is
+// sharded to reduce lock contention.
 type previousLines [previousShards]struct {
 	mu    sync.Mutex
 	lines map[uint64][]byte
@@ -36,6 +38,7 @@ func (p *previousLines) set(key uint64, line []byte) {
 		s.lines = map[uint64][]byte{}
 	}
 	buf, known := s.lines[key]
+	// If the shard is full, evict an arbitrary host and reuse its buffer.
 	if !known && len(s.lines) >= maxPreviousPerShard {
 		for other := range s.lines {
 			buf = s.lines[other]
@@ -53,10 +56,12 @@ func (p *previousLines) appendTo(dst []byte, key uint64) []byte {
 	return append(dst, s.lines[key]...)
 }
 
-// hostKey identifies the host of the current line within its stream, because a relay mixes the lines of many hosts.
+// hostKey returns a hash that identifies the host of the current line. The input and the sender are not enough, because
+// a relay mixes the lines of many hosts.
 func (r *Reader) hostKey() uint64 {
 	key := maphash.Comparable(previousSeed, [2]string{r.from.Input, r.from.Name})
 	parts := [4][]byte{r.header.Host}
+	// If a log shipper wrapped the line in metadata, the host, sender and file named there are part of the key too.
 	if r.wrapped {
 		parts[1], parts[2], parts[3] = rawField(&r.envelope, event.HostName), rawField(&r.envelope, event.Sender),
 			rawField(&r.envelope, event.LogFilePath)

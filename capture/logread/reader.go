@@ -14,18 +14,22 @@ import (
 // Result is the outcome of parsing a line.
 type Result uint8
 
-// Results. Only the first two give an event.
+// These are the results. Only the first two give an event. A pack is a mapping pack, the rules that map one product's
+// log format to event fields.
 const (
 	Unparsed Result = iota // no pack matches the line
 	Read                   // the line was parsed
 	Dropped                // a pack drops it, or it is a directive of a W3C log
-	Held                   // it is part of a line: see Reader.Save
+	Held                   // it is one part of a split line, and is held until the rest arrives
 )
 
 // IsEvent reports whether there is an event to store.
 func (r Result) IsEvent() bool { return r <= Read }
 
-// Reader parses log lines. It holds scratch buffers and belongs to one goroutine.
+// Reader parses log lines. A line may arrive inside wrappers, such as the JSON of a log shipper or a container runtime.
+// The metadata from all of a line's wrappers is called its envelope.
+//
+// A Reader holds scratch buffers and belongs to one goroutine.
 type Reader struct {
 	// Explain makes the reader keep a Trace of each line.
 	Explain bool
@@ -41,7 +45,7 @@ type Reader struct {
 	assumedZone *time.Location
 	trace       Trace
 
-	withHeader, withoutRepeat []byte   // the line with its envelope's header; the line without "message repeated"
+	withHeader, withoutRepeat []byte   // buffers for the results of prependEnvelopeHeader and expandRepeated
 	previous                  []byte   // the line that "last message repeated" refers to
 	values                    [][]byte // column values of a W3C line
 }
@@ -86,9 +90,11 @@ func (r *Reader) Line(from *logs.Sender, raw []byte, now time.Time, e *event.Eve
 	return r.unwrap(r.decode(raw), e)
 }
 
-// Fields parses an event that its input delivered as fields rather than as a raw line: event.original is the line, and
-// the other fields are its envelope, the metadata that accompanies it. If the event's kind differs from its sender's,
-// or its class is not log, its input has already parsed it and only its text is converted to UTF-8.
+// Fields parses an event that its input delivered as fields rather than as a raw line. The field event.original is the
+// line, and the other fields are its envelope.
+//
+// If the event's kind differs from its sender's, or its class is not log, its input has already parsed it. Fields then
+// only converts its text to UTF-8.
 func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result {
 	r.begin(from, now)
 	f := e.Find(event.EventOriginal)
@@ -102,16 +108,19 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 	r.wrapped = true
 	r.envelope.Time = e.Time
 	line, envelopeStart := e.Raw(f), 0
+	// If the input built e from a JSON document, parse that whole document instead. The envelope is then only the
+	// fields that the transport added, from envelopeIndex on.
 	if doc, envelopeIndex := postedDocument(e); doc != nil {
 		line = doc
 		envelopeStart = envelopeIndex
 		r.isSubmittedDocument = true
 	}
+	// Copy the fields from envelopeStart on into the envelope, except for event.original.
 	overlay(&r.envelope, e, envelopeStart, event.EventOriginal)
 	if from.Kind == kindHTTP && len(r.envelope.Fields()) > 0 {
 		normalizeOrigin(&r.envelope)
 	}
-	r.rawLine = append(r.rawLine[:0], line...) // e is about to be emptied
+	r.rawLine = append(r.rawLine[:0], line...) // copy the line, because parsing resets e
 	return r.unwrap(r.decode(r.undoAgentDecoding(r.rawLine)), e)
 }
 
@@ -143,6 +152,7 @@ func (r *Reader) convert(e *event.Event) []byte {
 	if r.converted || len(text) != len(raw) {
 		e.Remove(event.EventOriginal)
 		e.Bytes(event.EventOriginal, text)
+		// Copy the whole envelope to e: start at its first field, and skip none.
 		overlay(e, &r.envelope, 0, 0)
 	}
 	return text
@@ -236,12 +246,14 @@ func (r *Reader) expandRepeated(line []byte) ([]byte, uint64) {
 	headerLen := len(line) - len(message)
 	r.withoutRepeat = append(append(r.withoutRepeat[:0], line[:headerLen]...), text...)
 	h := &r.header
-	// Point the header's slices at the new line. The difference in capacity gives each one's offset in the old line.
+	// Point the header's slices at the new line. Each is a subslice of the old line, so the difference in capacity
+	// gives its offset there.
 	for _, part := range []*[]byte{&h.Host, &h.Program, &h.PID, &h.MsgID, &h.Data} {
 		if offset := cap(line) - cap(*part); *part != nil && offset >= 0 && offset+len(*part) <= headerLen {
 			*part = r.withoutRepeat[offset : offset+len(*part)]
 		}
 	}
+	// Line and Body are suffixes of the old line. They keep their start, unless it lay beyond the header.
 	h.Line = r.withoutRepeat[min(headerLen, len(line)-len(h.Line)):]
 	h.Body = r.withoutRepeat[min(headerLen, len(line)-len(h.Body)):]
 	h.Message = r.withoutRepeat[headerLen:]

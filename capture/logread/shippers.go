@@ -16,8 +16,9 @@ import (
 // Splunk fields.
 const kindHTTP = "http"
 
-// Member names that rsyslog, syslog-ng, Filebeat, Logstash, Fluent Bit, Vector and NXLog use for a line's metadata, in
-// order of preference. They are read-only.
+// A log shipper may wrap a line in a JSON object, the wrapper, whose other members hold metadata about the line (its
+// envelope). These are the member names that rsyslog, syslog-ng, Filebeat, Logstash, Fluent Bit, Vector and NXLog use
+// for that metadata, in order of preference. They are read-only.
 var (
 	programNames = []string{
 		"SYSLOG_IDENTIFIER", "syslog_identifier", "syslog.identifier", "PROGRAM", "program",
@@ -128,12 +129,14 @@ func normalizeOrigin(e *event.Event) {
 	if host == nil {
 		host = firstNonEmpty(e, nodeNames) // in Kubernetes the shipper's own host is its pod
 	}
-	// These two override host.name, which names the shipper. The other host members are used only if it is missing.
+	// The syslog host name and the Kubernetes node override host.name, which names the shipper. The other members in
+	// hostNames are used only if the event has no host.name.
 	if host != nil {
 		e.Remove(event.HostName)
 	} else if e.Find(event.HostName) == nil {
 		host = firstNonEmpty(e, hostNames)
 	}
+	// A host that is given as an IP address goes to host.ip instead.
 	if addr, err := netip.ParseAddr(string(host)); err != nil {
 		e.Bytes(event.HostName, host)
 	} else if e.Find(event.HostIP) == nil {

@@ -12,7 +12,8 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Limits of a #Fields line. The lines that follow a longer one are left to the mapping packs.
+// These limits apply to the #Fields directive, which declares the columns of a W3C extended log. If a directive exceeds
+// them, the lines after it are left to the mapping packs, which are the product-specific rules for parsing logs.
 const (
 	columnsMax   = 128
 	directiveMax = 4096
@@ -69,21 +70,23 @@ var columnFields = map[string]event.Name{
 	"server-hostname": event.HostName,
 }
 
-// parseW3C parses the current line if it is a directive or matches the columns declared for its stream. done is false
-// if the mapping packs must still parse the line.
+// parseW3C parses the current line if it is a directive, or if it matches the columns declared for its stream. A stream
+// is the lines of one sender, or of one of the sender's files. done is false if the mapping packs must still parse the
+// line.
 func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 	h := &r.header
-	// Try the whole line first, because "#Date: 2020-11-12 02:00:00" also parses as a header with a host and a date.
+	// h.Line is the whole line, and h.Message is the part after its syslog header. Try the whole line first, because
+	// "#Date: 2020-11-12 02:00:00" also parses as a header with a host and a date.
 	for _, text := range [...][]byte{h.Line, h.Message} {
 		if len(text) > 0 && text[0] == '#' && r.applyDirective(text) {
-			// A directive that is a line of its own is dropped. One inside a syslog message is also parsed as an
-			// ordinary log.
+			// A directive that is a line of its own is dropped. A directive inside a syslog message is also parsed as
+			// an ordinary log. A negative Priority means that the line has no syslog priority.
 			isWholeLine := len(text) == len(h.Line) && h.Priority < 0
 			return Dropped, isWholeLine
 		}
 	}
-	// Skip the line if no layout is known, if it is syslog that does not begin like a row, or if the sender is
-	// configured for another mapping pack.
+	// Skip the line in three cases: no stream has declared a layout yet, the line is a syslog message that does not
+	// begin with a digit as rows do, or the sender is configured for another mapping pack.
 	if !r.memory.anyLayout.Load() {
 		return 0, false
 	}
@@ -182,7 +185,8 @@ func (r *Reader) matchLayout(l *layout, line []byte) bool {
 	line = bytes.TrimRight(line, " \r\n")
 	const ignoreQuotes, honorQuotes = false, true
 	r.values = splitColumns(r.values[:0], line, separator, ignoreQuotes)
-	// second choice, because IIS quotes nothing and a client's quotes must not move columns
+	// Honour quotes only if the plain split gives a different number of columns. IIS quotes nothing, so quotes that a
+	// client put into a request must not change the column boundaries.
 	if len(r.values) != len(l.names) {
 		r.values = splitColumns(r.values[:0], line, separator, honorQuotes)
 	}
@@ -258,6 +262,7 @@ func (r *Reader) mapRow(l *layout, e *event.Event) {
 	zone := time.UTC
 	if l.local {
 		zone = r.zone()
+		// The line names no time zone, so record the zone that is assumed for it.
 		r.assumedZone = r.zone()
 	} else {
 		r.assumedZone = nil

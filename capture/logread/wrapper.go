@@ -17,7 +17,8 @@ import (
 // container runtime encloses a line, and they can be nested, such as Fluent Bit's around Docker's.
 const wrappersMax = 4
 
-// dockerPartBytes is the size at which Docker cuts a line, less a character that did not fit.
+// dockerPartBytes is the minimum size of a part of a line that Docker has split. Docker cuts at 16 KiB, and the 4 bytes
+// allow for a UTF-8 character that did not fit.
 const dockerPartBytes = 16<<10 - 4
 
 // wrappers is the scratch state for unwrapping a line.
@@ -38,9 +39,12 @@ type wrappers struct {
 	inner   [wrappersMax][]byte
 }
 
-// postedDocument returns the JSON document from which the input built e, or nil. The input stores the line as
-// event.original, and the whole document as a second event.original, so that it can be parsed as if it came from a
-// file. envelopeStart is the index of the first field that the transport added after it.
+// postedDocument returns the JSON document from which a log input built e, or nil if there is none. Such an event has
+// two fields named event.original: the first holds the log line, and the second the whole document. The document is
+// kept so that it can be parsed as if it came from a file.
+//
+// The fields after the document hold metadata that the transport added. envelopeStart is the index of the first of
+// them.
 func postedDocument(e *event.Event) (doc []byte, envelopeStart int) {
 	fields, seenOriginal := e.Fields(), false
 	for i := range fields {
@@ -56,7 +60,8 @@ func postedDocument(e *event.Event) (doc []byte, envelopeStart int) {
 
 func isJSON(line []byte) bool { return len(line) > 1 && line[0] == '{' }
 
-// unwrap removes a line's wrappers and parses the innermost line.
+// unwrap removes a line's wrappers and parses the innermost line into e. It returns Held if the line is only a part of
+// a longer one, whose remaining parts have not arrived.
 func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 	for depth := range wrappersMax {
 		inner, more, ok := r.unwrapCRI(line)
@@ -125,14 +130,15 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 }
 
 // unwrapDocument unwraps a JSON object if it is a wrapper: it adds the members to the envelope and returns the inner
-// line. For any other object, it leaves the members in r.layer. e is scratch space.
+// line. more reports whether that line continues in the next wrapper. For any other object, ok is false and the members
+// are left in r.layer. e is scratch space.
 func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (line []byte, more, ok bool) {
 	layer := &r.layer
 	layer.Reset("", time.Time{})
 	r.isWindowsEvent = windows.IsObject(v)
 	if r.isWindowsEvent {
-		// A Windows event is a record, not a wrapper. Keep the members that Winlogbeat has added, or else only the
-		// time.
+		// A Windows event is a record, not a wrapper. If Winlogbeat sent it, keep all its members. Otherwise keep only
+		// its time.
 		if v.Exists("winlog") {
 			r.loadMembers(doc)
 		} else if at, err := time.Parse(time.RFC3339Nano, string(v.GetStringBytes("@timestamp"))); err == nil {
@@ -140,6 +146,7 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 		}
 		return nil, false, false
 	}
+	// An entry of the systemd journal wraps its MESSAGE.
 	if v.Exists("MESSAGE") && hasAny(v, journalMarkers) {
 		logs.JournalEntry(layer, v)
 		line = rawField(layer, event.EventOriginal)
@@ -204,6 +211,7 @@ func (r *Reader) mergeIntoEnvelope(v *fastjson.Value) {
 	if r.from.Kind == kindAgent { // an agent may not claim another host's name
 		layer.Remove(event.HostName)
 	}
+	// Copy all fields, from index 0, except event.original.
 	overlay(&r.envelope, layer, 0, event.EventOriginal)
 }
 
@@ -242,8 +250,8 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 	if h.Priority >= 0 || hasFullHeader { // the inner line is syslog
 		return true
 	}
-	// If a mapping pack recognizes the whole document, it is a record. If one recognizes the inner line, it is a
-	// wrapper.
+	// A mapping pack is a set of parsing rules for a log format. If a product-specific pack recognizes the whole
+	// document, the document is a record. If such a pack recognizes the inner line, the document is a wrapper.
 	r.applyPacksToDocument(doc, r.from.Pack, e)
 	if r.packs.MatchedSpecificPack() && r.packs.Structured() {
 		return false
@@ -253,6 +261,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 	}
 	r.resetEvent(e, nil)
 	h.Read(line, r.now, r.zone())
+	// If only the document names the program, prefix the line with that name, as syslog would.
 	if h.Program == nil && hasAny(v, programNames) {
 		line = append(append(programOf(v), ": "...), line...)
 		h.Read(line, r.now, r.zone())
