@@ -26,11 +26,11 @@ const (
 type offsetTracker struct {
 	score atomic.Int32 // atomic, so that lines without an offset take no lock
 
-	mu     sync.Mutex
-	hours  int
-	offset int // seconds east of the zone that was assumed
-	zoned  bool
-	last   time.Time
+	mu                 sync.Mutex
+	hours              int
+	assumedZoneSeconds int // seconds east of the zone that was assumed
+	hasOwnZone         bool
+	lastSeen           time.Time
 }
 
 // RecordTimestamp records the timestamp of a line that arrived at now. assumed is the zone assumed for it, or nil if it
@@ -55,10 +55,10 @@ func (s *Sender) RecordTimestamp(at, now time.Time, assumed *time.Location) {
 	}
 	c.score.Store(min(score+1, maxOffsetScore))
 	c.hours = hours
-	c.zoned = assumed == nil
-	c.last = now
+	c.hasOwnZone = assumed == nil
+	c.lastSeen = now
 	if assumed != nil {
-		_, c.offset = at.In(assumed).Zone()
+		_, c.assumedZoneSeconds = at.In(assumed).Zone()
 	}
 }
 
@@ -67,11 +67,11 @@ func (s *Sender) ClockOffset(now time.Time) (o ClockOffset) {
 	c := &s.clock
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.score.Load() < minOffsetScore || now.Sub(c.last) > offsetTTL {
+	if c.score.Load() < minOffsetScore || now.Sub(c.lastSeen) > offsetTTL {
 		return o
 	}
 	o.Hours = c.hours
-	if east := c.offset + c.hours*3600; !c.zoned && east >= -12*3600 && east <= 14*3600 {
+	if east := c.assumedZoneSeconds + c.hours*3600; !c.hasOwnZone && east >= -12*3600 && east <= 14*3600 {
 		o.Zone = now.In(time.FixedZone("", east)).Format("-07:00")
 	}
 	return o

@@ -81,7 +81,7 @@ func readDatagrams(in Intake, s *net.UDPConn, handle DatagramHandler) error {
 	buf := make([]byte, 65536)
 	oob := make([]byte, 64)
 	senders := map[netip.Addr]*Sender{}
-	lost := uint32(0)
+	droppedSoFar := uint32(0)
 	d := Datagram{socket: s}
 	for {
 		n, oobLen, _, peer, err := s.ReadMsgUDPAddrPort(buf, oob)
@@ -98,9 +98,9 @@ func readDatagrams(in Intake, s *net.UDPConn, handle DatagramHandler) error {
 			senders[addr] = from
 		}
 		if oobLen > 0 { // the kernel reports only the total dropped, not their senders
-			if total, ok := dropped(oob[:oobLen]); ok && total != lost {
-				from.CountDropped(uint64(total - lost))
-				lost = total
+			if total, ok := dropped(oob[:oobLen]); ok && total != droppedSoFar {
+				from.CountDropped(uint64(total - droppedSoFar))
+				droppedSoFar = total
 			}
 		}
 		d.Bytes = buf[:n]

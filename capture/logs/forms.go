@@ -2,10 +2,10 @@ package logs
 
 import "time"
 
-// otherNumericTime parses a time that begins with digits other than a separate year or Unix seconds:
+// readOtherNumericTime parses a time that begins with digits other than a separate year or Unix seconds:
 // 07/Dec/2026:16:59:13 and 07-Dec-2026 16:59:13 as servers write them, and the compact forms 20261207165913,
 // 20261207:165913 and 20261207 16:59:13.
-func (s *timeScanner) otherNumericTime(d *date) bool {
+func (s *timeScanner) readOtherNumericTime(d *date) bool {
 	digits := 0
 	for s.at+digits < len(s.b) && isASCIIDigit(s.b[s.at+digits]) {
 		digits++
@@ -32,7 +32,7 @@ func (s *timeScanner) otherNumericTime(d *date) bool {
 			return false
 		}
 		if digits == 8 {
-			return s.skipAny(" T-:") && (s.compactClock(d) || s.readClock(d))
+			return s.skipAny(" T-:") && (s.readCompactClock(d) || s.readClock(d))
 		}
 		d.hour, d.minute, d.second = s.readNumber(2), s.readNumber(2), s.readNumber(2)
 		if digits == 17 {
@@ -43,10 +43,10 @@ func (s *timeScanner) otherNumericTime(d *date) bool {
 	return false
 }
 
-// shortYear reads a time whose year has two digits: "26-12-07 9:59:13" and "12/7/26 9:59:13" of WebSphere, "26/12/07
+// readShortYearTime reads a time whose year has two digits: "26-12-07 9:59:13" and "12/7/26 9:59:13" of WebSphere, "26/12/07
 // 09:59:13" of log4j, "261207 9:59:13" of MySQL. Where slashes allow two dates, it is the later one that is not in the
 // future.
-func (s *timeScanner) shortYear(d *date, now time.Time) bool {
+func (s *timeScanner) readShortYearTime(d *date, now time.Time) bool {
 	s.at = 0
 	first := s.readNumber(2)
 	sep := s.peek()
@@ -89,8 +89,8 @@ func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 	return !best.IsZero()
 }
 
-// compactClock reads "165913" and an optional fraction. If there is no such time, it consumes nothing.
-func (s *timeScanner) compactClock(d *date) bool {
+// readCompactClock reads "165913" and an optional fraction. If there is no such time, it consumes nothing.
+func (s *timeScanner) readCompactClock(d *date) bool {
 	from := s.at
 	n := s.readNumber(7)
 	// Require exactly six digits. After a space or a hyphen, they are more often a serial number.

@@ -45,11 +45,11 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		justBeforeNoon := dayPart == noonWord && d.hour == 11
 		d.convertFrom12Hour(dayPart >= firstAfternoonWord && !justBeforeNoon)
 	}
-	return s.finish(&d, now, zone)
+	return s.parseSuffix(&d, now, zone)
 }
 
-// finish parses the optional parts after the time of day: AM or PM, the zone and the year.
-func (s *timeScanner) finish(d *date, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
+// parseSuffix parses the optional parts after the time of day: AM or PM, the zone and the year.
+func (s *timeScanner) parseSuffix(d *date, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
 	if !d.isValid() {
 		return time.Time{}, false, 0
 	}

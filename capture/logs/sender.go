@@ -48,8 +48,8 @@ type Fault struct {
 
 // Limits on the retained samples of malformed input.
 const (
-	SampleMax = 256
-	kindsMax  = 16
+	SampleMax     = 256
+	maxFaultKinds = 16
 )
 
 // CountLine counts a received line.
@@ -76,7 +76,7 @@ func (s *Sender) Malformed(kind string, sample []byte, now time.Time) {
 	defer s.mu.Unlock()
 	f := s.malformed[kind]
 	if f == nil {
-		if len(s.malformed) >= kindsMax {
+		if len(s.malformed) >= maxFaultKinds {
 			kind = "other"
 			f = s.malformed[kind]
 		}
@@ -165,8 +165,8 @@ func (s *Sender) Evict() SenderStatus {
 	s.evicted.Store(true)
 	out := s.Status()
 	for _, c := range []struct {
-		counter *atomic.Uint64
-		was     uint64
+		counter  *atomic.Uint64
+		reported uint64
 	}{
 		{&s.lines, out.Lines},
 		{&s.bytes, out.Bytes},
@@ -174,7 +174,7 @@ func (s *Sender) Evict() SenderStatus {
 		{&s.truncated, out.Cut},
 		{&s.unmatched, out.Unread},
 	} {
-		c.counter.Add(-c.was)
+		c.counter.Add(-c.reported)
 	}
 	s.lastSent.Store(0)
 	s.longestGap.Store(0)

@@ -51,7 +51,7 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		if !startsWithYear {
 			s.at = 0
 			d = (date{})
-			if !s.otherNumericTime(&d) && !s.shortYear(&d, now) {
+			if !s.readOtherNumericTime(&d) && !s.readShortYearTime(&d, now) {
 				return time.Time{}, false, 0
 			}
 		} else if !isSupportedYear(d.year) || !s.readAfterYear(&d) {
@@ -60,8 +60,8 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 	} else {
 		s.skipWeekday()
 		hasWeekday := s.at > 0
-		if hasWeekday && isASCIIDigit(s.peek()) && s.otherNumericTime(&d) { // "Thu, 12 Nov 2026 10:01:02"
-			return s.finish(&d, now, zone)
+		if hasWeekday && isASCIIDigit(s.peek()) && s.readOtherNumericTime(&d) { // "Thu, 12 Nov 2026 10:01:02"
+			return s.parseSuffix(&d, now, zone)
 		}
 		if !s.namedMonthDay(&d) {
 			return time.Time{}, false, 0
@@ -85,7 +85,7 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 			}
 		}
 	}
-	return s.finish(&d, now, zone)
+	return s.parseSuffix(&d, now, zone)
 }
 
 // date holds the parsed components of a time. Year 0 means that the year is absent.

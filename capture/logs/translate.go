@@ -13,28 +13,30 @@ var ErrSkip = errors.New("not a log")
 
 // Translated wraps an Intake so that each line is parsed into fields by the function that open returns. Lines that fail
 // to parse are counted as malformed. Each parse function belongs to the goroutine that opened the Out.
-func Translated(in Intake, open func() func(from *Sender, line []byte, e *event.Event) error) Intake {
-	return translated{in, open}
+func Translated(in Intake, newParser func() func(from *Sender, line []byte, e *event.Event) error) Intake {
+	return translated{in, newParser}
 }
 
 type translated struct {
 	Intake
-	open func() func(from *Sender, line []byte, e *event.Event) error
+	newParser func() func(from *Sender, line []byte, e *event.Event) error
 }
 
 // Open implements Intake.
-func (t translated) Open(when Full) Out { return &translator{t.Intake.Open(when), t.open()} }
+func (t translated) Open(whenFull Full) Out {
+	return &translator{t.Intake.Open(whenFull), t.newParser()}
+}
 
 type translator struct {
-	out  Out
-	read func(from *Sender, line []byte, e *event.Event) error
+	out   Out
+	parse func(from *Sender, line []byte, e *event.Event) error
 }
 
 // Line implements Out.
 func (t *translator) Line(from *Sender, raw []byte) error {
 	var parseErr error
 	err := t.out.Event(from, func(e *event.Event) error {
-		parseErr = t.read(from, raw, e)
+		parseErr = t.parse(from, raw, e)
 		return parseErr
 	})
 	if errors.Is(parseErr, ErrSkip) {
