@@ -6,19 +6,21 @@ import (
 	"time"
 )
 
-// ClockOffset says that a sender's times are off by whole hours, as when its zone is not the one assumed.
+// ClockOffset describes a sender whose timestamps are off by whole hours. This happens, for example, if the sender's
+// time zone is not the one that is assumed for it.
 type ClockOffset struct {
-	Hours int    // ahead of this node's clock; 0 means no offset
-	Zone  string // the time_zone that would correct it, such as "+00:00"; "" when its times name their zone
+	Hours int    // hours ahead of this node's clock; 0 means no offset
+	Zone  string // the time_zone setting that would correct it, such as "+00:00"; "" if timestamps have a zone
 }
 
-// A sender is flagged when its recent lines with the same whole-hour offset outnumber the others by minOffsetScore. A
-// backlog shows such an offset only briefly.
+// An offset is reported once the sender's recent lines with that offset outnumber its other lines by minOffsetScore.
+// Lines that merely arrive late, from a backlog, are a whole number of hours old only briefly. maxOffsetScore caps the
+// score, so that the report ends soon after the clock is corrected.
 const (
 	offsetTolerance = 3 * time.Minute
 	minOffsetScore  = 5
 	maxOffsetScore  = 20
-	offsetTTL       = time.Hour // counted from the last line with the offset
+	offsetTTL       = time.Hour // how long an offset is still reported after the last line that had it
 )
 
 // offsetTracker detects a constant whole-hour error in a sender's timestamps. Lines with that error raise score, and
@@ -28,15 +30,16 @@ type offsetTracker struct {
 
 	mu                 sync.Mutex
 	hours              int
-	assumedZoneSeconds int // seconds east of the zone that was assumed
+	assumedZoneSeconds int // UTC offset of the zone that was assumed, in seconds east
 	hasOwnZone         bool
 	lastSeen           time.Time
 }
 
-// RecordTimestamp records the timestamp of a line that arrived at now. assumed is the zone assumed for it, or nil if it
-// had its own.
+// RecordTimestamp records the timestamp at of a line that arrived at now. assumed is the time zone that was assumed for
+// the timestamp, or nil if the timestamp named its own zone.
 func (s *Sender) RecordTimestamp(at, now time.Time, assumed *time.Location) {
 	c, skew := &s.clock, at.Sub(now)
+	// hours stays 0 unless the skew is within offsetTolerance of a whole number of hours, and is less than 23 hours.
 	hours := 0
 	if skew.Abs() > time.Hour-offsetTolerance && skew.Abs() < 23*time.Hour {
 		if rounded := skew.Round(time.Hour); (skew - rounded).Abs() <= offsetTolerance {
@@ -49,6 +52,7 @@ func (s *Sender) RecordTimestamp(at, now time.Time, assumed *time.Location) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	score := c.score.Load()
+	// A line without an offset, or with another offset than the tracked one, lowers the score.
 	if hours == 0 || score > 0 && hours != c.hours {
 		c.score.Store(max(score-1, 0))
 		return
@@ -71,6 +75,7 @@ func (s *Sender) ClockOffset(now time.Time) (o ClockOffset) {
 		return o
 	}
 	o.Hours = c.hours
+	// Suggest the zone that would remove the offset, if it is within the range of real zones, UTC-12 to UTC+14.
 	if east := c.assumedZoneSeconds + c.hours*3600; !c.hasOwnZone && east >= -12*3600 && east <= 14*3600 {
 		o.Zone = now.In(time.FixedZone("", east)).Format("-07:00")
 	}

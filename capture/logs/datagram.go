@@ -33,8 +33,9 @@ func (d *Datagram) Answer(b []byte) error {
 // DatagramHandler handles one datagram, which is valid only until it returns.
 type DatagramHandler func(from *Sender, d *Datagram) error
 
-// Datagrams reads from one socket per core until ctx ends, so that no data is passed between cores. open is called once
-// for each socket. A sender's datagrams arrive on the same socket as long as it sends from the same port.
+// Datagrams receives UDP datagrams at the address listen until ctx ends, and delivers their logs to in. It reads from
+// one socket per core, so that no data is passed between cores. open is called once for each socket, and returns that
+// socket's handler. A sender's datagrams arrive on the same socket as long as it sends from the same port.
 func Datagrams(ctx context.Context, in Intake, listen string, open func(Out) DatagramHandler) error {
 	var sockets []*net.UDPConn
 	defer func() {
@@ -43,6 +44,7 @@ func Datagrams(ctx context.Context, in Intake, listen string, open func(Out) Dat
 		}
 	}()
 	for range runtime.GOMAXPROCS(0) {
+		// shared sets SO_REUSEPORT, so that all sockets can use one port. It also enables the kernel's drop counter.
 		s, err := (&net.ListenConfig{Control: shared}).ListenPacket(ctx, "udp", listen)
 		if err != nil {
 			return fmt.Errorf("listen for datagrams: %w", err)
@@ -57,6 +59,7 @@ func Datagrams(ctx context.Context, in Intake, listen string, open func(Out) Dat
 	in.Listening(sockets[0].LocalAddr())
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	// When ctx ends, a deadline in the past interrupts the blocked reads.
 	defer context.AfterFunc(ctx, func() {
 		for _, s := range sockets {
 			_ = s.SetReadDeadline(time.Unix(1, 0))
@@ -67,6 +70,7 @@ func Datagrams(ctx context.Context, in Intake, listen string, open func(Out) Dat
 	for i, s := range sockets {
 		all.Go(func() {
 			defer cancel()
+			// UDP senders cannot be slowed down, so Shed drops and counts the lines that the node cannot keep up with.
 			if err := readDatagrams(in, s, open(in.Open(Shed))); ctx.Err() == nil {
 				errs[i] = err
 			}
@@ -97,7 +101,7 @@ func readDatagrams(in Intake, s *net.UDPConn, handle DatagramHandler) error {
 			from = in.Sender(addr.String(), addr)
 			senders[addr] = from
 		}
-		if oobLen > 0 { // the kernel reports only the total dropped, not their senders
+		if oobLen > 0 { // the kernel reports only a total, so new drops are attributed to the current sender
 			if total, ok := dropped(oob[:oobLen]); ok && total != droppedSoFar {
 				from.CountDropped(uint64(total - droppedSoFar))
 				droppedSoFar = total

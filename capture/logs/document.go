@@ -8,13 +8,15 @@ import (
 	"fengsui/capture/event"
 )
 
-// lineNames are the members in which shippers put the log line, in order of preference. It is read-only.
+// lineNames lists the members of a JSON document in which log shippers put the log line, in order of preference. It is
+// read-only.
 var lineNames = []string{"event.original", "message", "log", "MESSAGE", "msg", "Message", "short_message", "@message"}
 
 // IsLineName reports whether shippers put the log line in a member of this name.
 func IsLineName(name string) bool { return slices.Contains(lineNames, name) }
 
-// LineOf finds the line among the members of a document; nil when there is none.
+// LineOf returns the name and value of the member that holds the log line. e holds the members of a document as fields.
+// line is nil if there is no such member.
 func LineOf(e *event.Event) (name string, line []byte) {
 	fields := e.Fields()
 	for _, name := range lineNames {
@@ -27,9 +29,12 @@ func LineOf(e *event.Event) (name string, line []byte) {
 	return "", nil
 }
 
-// AddTimeAndOriginal completes an event that holds the members of a document: it finds the time, and adds the line as
-// event.original. A second event.original holds the document itself, so that it can be parsed as if it came from a
-// file. Fields that the transport adds afterwards are its envelope.
+// AddTimeAndOriginal completes an event whose fields are the members of the JSON document doc. It sets the event's time
+// and adds up to two values of event.original.
+//
+// The first value is the log line, or the whole document if it has no line. The second is the document itself, unless
+// it is too long, so that the document can later be parsed as if it came from a file. The log reader treats any fields
+// that are added after this call as transport metadata.
 func AddTimeAndOriginal(e *event.Event, doc []byte) {
 	if e.Time == 0 {
 		e.Time = timeOf(e)
@@ -56,7 +61,8 @@ func timeOf(e *event.Event) int64 {
 	for i := range fields {
 		switch e.NameOf(&fields[i]) {
 		case "timestamp", "time", "date", "timereported":
-			// only the reader knows the input's zone
+			// Accept only a time that states its zone. The input's default zone is not known here, so other times are
+			// left to the log reader.
 			if at, zoned, _ := ReadTime(e.AppendValue(nil, &fields[i]), time.Now(), China()); zoned {
 				return at.UnixNano()
 			}

@@ -2,8 +2,8 @@ package logs
 
 import "time"
 
-// readOtherNumericTime parses a time that begins with digits other than a separate year or Unix seconds:
-// 07/Dec/2026:16:59:13 and 07-Dec-2026 16:59:13 as servers write them, and the compact forms 20261207165913,
+// readOtherNumericTime parses a time that begins with the day of the month, or with a date without separators. Examples
+// of the first form are 07/Dec/2026:16:59:13 and 07-Dec-2026 16:59:13. Examples of the second are 20261207165913,
 // 20261207:165913 and 20261207 16:59:13.
 func (s *timeScanner) readOtherNumericTime(d *date) bool {
 	digits := 0
@@ -43,9 +43,9 @@ func (s *timeScanner) readOtherNumericTime(d *date) bool {
 	return false
 }
 
-// readShortYearTime reads a time whose year has two digits: "26-12-07 9:59:13" and "12/7/26 9:59:13" of WebSphere, "26/12/07
-// 09:59:13" of log4j, "261207 9:59:13" of MySQL. Where slashes allow two dates, it is the later one that is not in the
-// future.
+// readShortYearTime reads a time whose year has two digits: "26-12-07 9:59:13" and "12/7/26 9:59:13" of WebSphere,
+// "26/12/07 09:59:13" of log4j, "261207 9:59:13" of MySQL. A date with slashes may be either year/month/day or
+// month/day/year. If both are valid, the function chooses the later date that is not in the future.
 func (s *timeScanner) readShortYearTime(d *date, now time.Time) bool {
 	s.at = 0
 	first := s.readNumber(2)
@@ -93,7 +93,8 @@ func (s *timeScanner) readShortYearTime(d *date, now time.Time) bool {
 func (s *timeScanner) readCompactClock(d *date) bool {
 	from := s.at
 	n := s.readNumber(7)
-	// Require exactly six digits. After a space or a hyphen, they are more often a serial number.
+	// Require exactly six digits; a seventh was read only to detect longer numbers. Also reject digits that follow a
+	// space or a hyphen, because there they are more often a serial number than a time.
 	if s.at-from != 6 || s.b[from-1] == ' ' || s.b[from-1] == '-' {
 		s.at = from
 		return false

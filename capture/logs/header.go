@@ -19,9 +19,9 @@ type Header struct {
 	Line     []byte // the line without priority
 	Body     []byte // Line without date and host
 	Message  []byte // the body without the program
-	Level    []byte // the word for its level, in an application's line that has a time and no host
-	Inline   bool   // the time is in brackets, after a level or before a separator, and remains part of Body
-	Doubtful bool   // the first word of Body could be a host, but nothing shows that the line is syslog: see TakeHost
+	Level    []byte // the level, such as ERROR, in an application's line that has a time and no host
+	Inline   bool   // the time is part of an application's text (in brackets, for example), and stays in Body
+	Doubtful bool   // the first word of Body may be a host, but the line may not be syslog; see TakeHost
 }
 
 const (
@@ -30,8 +30,8 @@ const (
 	hostMax        = 255
 )
 
-// Read parses the header of a line: RFC 5424, RFC 3164, a vendor's variant, or none. now supplies the year and zone the
-// time zone if the line lacks them.
+// Read parses the header of a line: RFC 5424, RFC 3164, a vendor's variant, or none. If the line gives no year, it is
+// taken from now. If the line gives no time zone, zone is used.
 func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	*h = Header{Priority: -1}
 	rest := h.parsePriority(line)
@@ -115,6 +115,7 @@ func (h *Header) parseRFC5424(b []byte, now time.Time, zone *time.Location) bool
 	if len(b) < 2 || b[0] != '1' || b[1] != ' ' {
 		return false
 	}
+	// The five words after the version are the time, the host, the program, the PID and the message ID.
 	var words [5][]byte
 	rest := b[2:]
 	for i := range words {
@@ -129,12 +130,13 @@ func (h *Header) parseRFC5424(b []byte, now time.Time, zone *time.Location) bool
 	if n < 0 {
 		return false
 	}
-	h.Time, h.Zoned, _ = ReadTime(words[0], now, zone) // some senders put a word here; the rest is still valid
+	h.Time, h.Zoned, _ = ReadTime(words[0], now, zone) // ignore an invalid time: some senders put a word here
 	h.Host = nilIfDash(words[1])
 	h.Program = nilIfDash(words[2])
 	h.PID = nilIfDash(words[3])
 	h.MsgID = nilIfDash(words[4])
 	h.Data = nilIfDash(rest[:n])
+	// The message may begin with a UTF-8 byte order mark.
 	rest = bytes.TrimPrefix(bytes.TrimPrefix(rest[n:], []byte(" ")), []byte("\xef\xbb\xbf"))
 	h.Body = rest
 	h.Message = rest
@@ -226,7 +228,7 @@ func (h *Header) parseHost(b []byte) []byte {
 	if word[0] >= utf8.RuneSelf && bytes.ContainsAny(word, "【：，。") {
 		return b
 	}
-	if h.Priority < 0 && allDigits(word) { // in a file, a number after the date is a thread ID or milliseconds
+	if h.Priority < 0 && allDigits(word) { // without a priority (as in a file), it is a thread ID or milliseconds
 		return b
 	}
 	h.Host = word

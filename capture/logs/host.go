@@ -12,7 +12,7 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	bracketed := s.skipWord("[", "(", `"`, "【") >= 0
 	from := s.at
 	t, zoned, n := ReadTime(b[from:], now, zone)
-	if n == 0 || (allDigits(b[s.at:s.at+n]) && !bracketed) { // a bare number before a comma is more often an ID
+	if n == 0 || (allDigits(b[s.at:s.at+n]) && !bracketed) { // a number without brackets is more often an ID than a time
 		return
 	}
 	s.at += n
@@ -26,7 +26,7 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 		}
 	} else {
 		hasSeparator := s.skipWord(",", "\t", "，", "[", "【", "：") >= 0
-		if !hasSeparator && h.Priority < 0 { // these two count only outside syslog
+		if !hasSeparator && h.Priority < 0 { // "|" and ";" count as separators only in a line without a syslog priority
 			hasSeparator = s.skipAny("|;")
 		}
 		if !hasSeparator {
@@ -39,8 +39,8 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	h.Level = levelIn(b[s.at:])
 }
 
-// TakeHost takes the first word of a Doubtful header for its host. It is for callers who know that a device wrote the
-// line.
+// TakeHost treats the first word of the body as the host, if the header is Doubtful. Doubtful means that the word could
+// be a host, but nothing shows that the line is syslog. TakeHost is for callers who know that a device wrote the line.
 func (h *Header) TakeHost() {
 	if !h.Doubtful {
 		return
@@ -53,8 +53,9 @@ func (h *Header) TakeHost() {
 	h.Message = h.parseProgram(h.Body)
 }
 
-// parseHostIfSyslog parses the host from the text after a date, unless the line comes from an application, where a
-// level, a thread or a sentence follows the date.
+// parseHostIfSyslog decides whether the first word of b, the text after a date, is a syslog host. If it is, the
+// function sets h.Host and returns the text after the word. Otherwise it returns b: the line comes from an application,
+// and the word is a level, a thread or the start of a sentence.
 func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	// Older syslog daemons forward this notice without a host.
 	if bytes.HasPrefix(bytes.TrimPrefix(b, []byte("--- ")), []byte("last message repeated ")) {
@@ -72,22 +73,24 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	hasProgramTag := next.Program != nil && !isLevel(next.Program)
 	afterWord := b[len(word):]
 	switch {
-	// The cases that return accept word as the host. All others give it back to the message below.
+	// Each case that returns accepts word as the host. After the other cases, word remains part of the message.
 	//
-	// A syslog date and a tag with a process ID are conclusive, unless the word begins with a capital or a digit.
+	// A syslog date together with a program tag that has a process ID is conclusive, unless the word begins with a
+	// capital or a digit.
 	case (isClassic || hasOffset) && hasProgramTag && next.PID != nil && word[0] >= 'a':
 		return rest
 	case isLevel(word) || isProgramInternalName(word):
-	// A classic syslog date marks a syslog line. So does a priority, unless the date has a comma before its fraction,
-	// or three spaces pad the word to a column.
+	// A classic syslog date shows that the line is syslog. A priority shows it too, with two exceptions: the date has a
+	// comma before its fraction of a second, or three spaces pad the word to a column.
 	case isClassic:
 		return rest
 	case h.Priority >= 0 && !hasCommaBeforeFraction(date) && !bytes.HasPrefix(afterWord, []byte("   ")):
 		return rest
 	case bytes.HasPrefix(afterWord, []byte("  ")): // a column, as in SQL Server's log
 		h.Doubtful = true
-	// A program tag marks syslog if the date has an offset, the tag has a process ID or names a system program, or the
-	// word contains a digit. So does a known untagged syslog message.
+	// A program tag shows that the line is syslog, but only with one more sign: the date has a zone offset, the tag has
+	// a process ID, the tag names a system program, or the word contains a digit. Without a tag, the message must be
+	// one that is known from syslog.
 	case hasProgramTag && (hasOffset || next.PID != nil || isSystemProgram(next.Program)):
 		return rest
 	case hasProgramTag && bytes.ContainsAny(word, "0123456789"):
@@ -106,8 +109,8 @@ func hasCommaBeforeFraction(date []byte) bool {
 	return bytes.Contains(date[len(date)/2:], []byte(","))
 }
 
-// classifySyslogDate recognizes the two date forms that syslog daemons write to files: "Nov 12 10:01:02", and RFC 3339
-// with an offset.
+// classifySyslogDate recognizes the two date forms that syslog daemons write to files. classic is true for "Nov 12
+// 10:01:02", and offset is true for RFC 3339 with a zone offset.
 func classifySyslogDate(date []byte) (classic, offset bool) {
 	n := len(date)
 	const dayEnd, secondsEnd = len("2006-01-02"), len("2006-01-02T15:04:05")
@@ -126,6 +129,7 @@ func classifySyslogDate(date []byte) (classic, offset bool) {
 	if !endsInClock || allDigits(date[:4]) { // four digits would be a year
 		return false, false
 	}
+	// Require a month, a day and a time. A leading zero or a date separator indicates another format.
 	hasThreeWords := bytes.Count(date, []byte(" ")) >= 2
 	return hasThreeWords && date[0] != '0' && !bytes.ContainsAny(date, "-/,"), false
 }
@@ -208,7 +212,8 @@ func levelIn(b []byte) []byte {
 			end = len(rest)
 		}
 		word := rest[:end]
-		// Monolog writes channel.LEVEL
+		// Monolog writes channel.LEVEL. If the word has a dot and does not end in a lower-case letter, keep only the
+		// part after the dot.
 		if dot := bytes.IndexByte(word, '.'); dot > 0 && dot+1 < end && word[end-1] < 'a' {
 			word = word[dot+1:]
 		}

@@ -25,13 +25,13 @@ var journalNames = Names{
 	"CODE_FILE":         event.LogLogger,
 }
 
-// JournalEntry adds the fields of an entry of systemd's journal in JSON. Texts that are no UTF-8 come as lists of
-// bytes.
+// JournalEntry adds to e the fields of one systemd journal entry, given in the journal's JSON format.
 func JournalEntry(e *event.Event, v *fastjson.Value) {
 	if at, err := strconv.ParseInt(string(v.GetStringBytes("__REALTIME_TIMESTAMP")), 10, 64); err == nil {
+		// Convert microseconds to nanoseconds.
 		e.Time = at * 1000
 	}
-	facility, _ := strconv.Atoi(string(v.GetStringBytes("SYSLOG_FACILITY"))) // the kernel's is 0
+	facility, _ := strconv.Atoi(string(v.GetStringBytes("SYSLOG_FACILITY"))) // a missing facility gives 0, the kernel's facility
 	severity, err := strconv.Atoi(string(v.GetStringBytes("PRIORITY")))
 	validSeverity := err == nil && severity >= 0 && severity < 8
 	validFacility := facility >= 0 && facility < 128
@@ -50,12 +50,14 @@ func JournalEntry(e *event.Event, v *fastjson.Value) {
 		}
 		if n, ok := journalNames[name]; ok {
 			Put(e, n, journalText(v))
-		} else if !strings.HasPrefix(name, "_") { // the other trusted fields are numerous and the same in every entry
+		} else if !strings.HasPrefix(name, "_") { // Skip the remaining fields that begin with "_". journald adds them itself, and they are numerous and the same in every entry.
 			e.Bytes(e.Name("journald."+strings.ToLower(name)), journalText(v))
 		}
 	})
 }
 
+// journalText returns the value of a journal field. The journal encodes a value that is not valid UTF-8 as an array of
+// bytes.
 func journalText(v *fastjson.Value) []byte {
 	if v.Type() != fastjson.TypeArray {
 		return v.GetStringBytes()

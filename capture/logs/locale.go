@@ -10,7 +10,8 @@ import (
 const maxChineseOffset = 13
 
 // readChinese reads a time as Chinese locales write it: "11月 12 10:01:02", "2026年11月12日 星期四 下午3时01分02秒", "十一月 12, 2026
-// 3:01:02 下午", "12-十一月-2026 10:01:02", "2026/11/12 周四 10:01:02".
+// 3:01:02 下午", "12-十一月-2026 10:01:02", "2026/11/12 周四 10:01:02". zoned reports whether the text names its time zone.
+// size is the number of bytes read, or 0 if b does not begin with such a time.
 func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
 	nonASCII := false
 	for _, c := range b[:min(len(b), maxChineseOffset)] {
@@ -40,7 +41,8 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		}
 	}
 	if dayPart >= 0 {
-		// The first three words above mean a.m. and the others p.m., except that 中午 (noon) with hour 11 is a.m.
+		// dayPart is the index of the word in the list above. The first three words (morning, before dawn, early
+		// morning) mean a.m. The others (afternoon, evening, noon) mean p.m., except for noon with the hour 11.
 		const firstAfternoonWord, noonWord = 3, 5
 		justBeforeNoon := dayPart == noonWord && d.hour == 11
 		d.convertFrom12Hour(dayPart >= firstAfternoonWord && !justBeforeNoon)
@@ -48,12 +50,13 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 	return s.parseSuffix(&d, now, zone)
 }
 
-// parseSuffix parses the optional parts after the time of day: AM or PM, the zone and the year.
+// parseSuffix parses the optional parts after the time of day: AM or PM, the zone and the year. It returns the complete
+// time, with the same results as readChinese.
 func (s *timeScanner) parseSuffix(d *date, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
 	if !d.isValid() {
 		return time.Time{}, false, 0
 	}
-	if before := s.at; d.year != 0 { // AM and PM count only with a year: syslog has none, and its host may be called PM
+	if before := s.at; d.year != 0 { // a time without a year is from syslog, where the next word is a host name that may be "PM"
 		s.skip(' ')
 		wordIndex := s.skipWord("AM", "PM", "上午", "下午")
 		if wordIndex >= 0 && !isNameByte(s.peek()) && d.hour <= 12 {

@@ -9,7 +9,8 @@ import (
 const maxPrefixWords = 2
 
 // parsePrefixedTime parses the time of an application's line when a level, a process ID, a bracketed name or
-// punctuation precedes it: "WARN [main] ", Redis's "812:M ", WebLogic's "####<". All of it remains part of the message.
+// punctuation precedes it: "WARN [main] ", Redis's "812:M ", WebLogic's "####<". If it finds a time, it sets h.Inline,
+// which means that the prefix and the time remain part of the message.
 func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location) {
 	if len(b) < 16 || h.parseGlog(b, now, zone) {
 		return
@@ -34,7 +35,8 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 			}
 		}
 		from := s.at
-		// No time begins here, so read one word of name bytes and Chinese characters.
+		// No time begins here, so read one word of name bytes and Chinese characters. The word is limited to about the
+		// longest program name, programMax.
 		for s.at-from <= programMax && (isNameByte(s.peek()) || s.atChineseCharacter()) {
 			s.at++
 			if b[s.at-1] > cjkPunctuationLeadByte { // a Chinese character has two more bytes

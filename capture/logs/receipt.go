@@ -2,18 +2,21 @@ package logs
 
 import "context"
 
-// Receipts tells an input which of its lines the node has stored. Without it, a crash after a commit but before the
-// read position is saved would duplicate those lines.
+// Receipts tells a log input which of its lines the node has stored. The node may crash after it has stored lines, but
+// before the input has saved its read position. The input then reads those lines again, and uses Receipts to skip them.
+// To identify a line, the input gives it a numeric tag with Sender.SetTag.
 type Receipts interface {
-	// Next returns a point in the node's journal that is before every line given from now on; it is never 0.
+	// Next returns a point in the node's event journal. Every line that the input delivers after the call is stored at
+	// or after that point. The result is never 0.
 	Next() uint64
-	// Since returns the tags of this input's lines that were stored from that point on.
+	// Since returns the tags of this input's lines that were stored from the given point on.
 	Since(point uint64) ([]uint64, error)
 }
 
 type receiptsKey struct{}
 
-// WithReceipts gives an input's Run its receipts. They travel in the context because inputs wrap their Intake.
+// WithReceipts returns a context that carries r, to be passed to an input's Run method. Receipts is not offered through
+// Intake, the interface to which an input delivers its lines, because inputs wrap their Intake.
 func WithReceipts(ctx context.Context, r Receipts) context.Context {
 	return context.WithValue(ctx, receiptsKey{}, r)
 }

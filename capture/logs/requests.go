@@ -11,18 +11,20 @@ import (
 // will reject.
 const shutdownGracePeriod = 2 * time.Second
 
-// ErrStopping refuses a request of which nothing was stored.
+// ErrStopping refuses a request because the input is stopping. None of the request's logs were stored.
 var ErrStopping = errors.New("the input is stopping: send the request again")
 
-// Requests lets an HTTP input stop without duplicating logs: a request that is cut off while it is being stored would
-// be sent again. The zero value is ready to use.
+// Requests lets an HTTP input stop without duplicating logs. If a connection were closed while its logs were being
+// stored, the sender would get no response and would send the same logs again. Requests therefore tracks the requests
+// that are being stored, and Stop waits for them. The zero value is ready to use.
 type Requests struct {
 	mu       sync.Mutex
 	stopping bool
 	storing  sync.WaitGroup
 }
 
-// Store calls store, or returns ErrStopping.
+// Store calls store, and makes Stop wait until it returns. Once Stop has been called, Store returns ErrStopping
+// instead.
 func (r *Requests) Store(store func() error) error {
 	r.mu.Lock()
 	if r.stopping {
@@ -52,9 +54,9 @@ func (r *Requests) Stop(ctx context.Context, server HTTPServer) {
 		defer cancel()
 		return server.Shutdown(ctx)
 	}
-	_ = shutdown(0) // active requests are awaited below
+	_ = shutdown(0) // only closes the port; active requests are awaited below
 	r.storing.Wait()
-	if shutdown(shutdownGracePeriod) != nil { // nothing of the remaining requests has been stored
+	if shutdown(shutdownGracePeriod) != nil { // the requests that are still open have stored nothing
 		_ = server.Close()
 	}
 }

@@ -17,7 +17,7 @@ type Sender struct {
 	Name  string         // address, path, topic, …
 	Addr  netip.Addr     // not valid where there is none
 	Unit  string         // the organization it belongs to; "" = not known
-	Pack  string         // mapping pack for its lines; "" = detect from each line
+	Pack  string         // the mapping pack (the parsing rules for one log format) for its lines; "" = detect from each line
 	Zone  *time.Location // for times without a zone; nil = the pack's zone, or +08:00
 
 	Encoding string // as returned by ParseEncoding; "" = detect from the lines
@@ -27,10 +27,10 @@ type Sender struct {
 	lines, bytes, shed, truncated, unmatched atomic.Uint64
 
 	lastSent   atomic.Int64 // nanoseconds since 1970
-	lastLookup atomic.Int64 // when the sender was last looked up
+	lastLookup atomic.Int64 // when an input last looked the sender up in the table of senders
 	longestGap atomic.Int64 // longest pause between lines, halved every day
 
-	tag atomic.Uint64 // of the next line
+	tag atomic.Uint64 // the input's tag for the next line; see SetTag
 
 	finite    atomic.Bool // it is expected to end, so silence is not reported
 	evicted   atomic.Bool // it was removed from the table of senders
@@ -42,7 +42,7 @@ type Sender struct {
 type Fault struct {
 	Kind   string
 	Count  uint64
-	Sample string // of the current hour, at most SampleMax bytes
+	Sample string // an example of the input, replaced at most once an hour; at most SampleMax bytes
 	At     time.Time
 }
 
@@ -70,7 +70,8 @@ func (s *Sender) Cut() { s.truncated.Add(1) }
 // CountUnparsed counts a line that matched no mapping pack.
 func (s *Sender) CountUnparsed() { s.unmatched.Add(1) }
 
-// Malformed counts input that could not be read, and keeps one sample an hour. kind is a constant of the transport.
+// Malformed counts input that could not be read, and keeps one sample an hour. kind names the fault, and is one of the
+// fixed strings that the transport uses.
 func (s *Sender) Malformed(kind string, sample []byte, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -159,8 +160,9 @@ func (s *Sender) Expected() bool { return !s.finite.Load() && s.lines.Load() > 1
 // RecordLookup records that the sender was looked up at now.
 func (s *Sender) RecordLookup(now time.Time) { s.lastLookup.Store(now.UnixNano()) }
 
-// Evict marks the sender as evicted, and returns and resets its counters. If it sends again, ClearEvicted returns true
-// once.
+// Evict marks the sender as removed from the table of senders. It returns the sender's counters and resets them. It
+// subtracts the returned values instead of storing zero, so that concurrent increments are not lost. The next call of
+// ClearEvicted returns true.
 func (s *Sender) Evict() SenderStatus {
 	s.evicted.Store(true)
 	out := s.Status()

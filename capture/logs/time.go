@@ -78,7 +78,7 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		if !s.readClock(&d) {
 			return time.Time{}, false, 0
 		}
-		if d.year == 0 { // the year may follow: H3C, asctime
+		if d.year == 0 { // the year may follow the time of day, as in asctime and H3C logs
 			before = s.at
 			if !s.skip(' ') || !s.readYear(&d) {
 				s.at = before
@@ -113,7 +113,7 @@ func (d *date) toTime(zone *time.Location, now time.Time) time.Time {
 	limit := now.Add(24 * time.Hour)
 	year := limit.In(zone).Year()
 	for y := year; y > year-maxLeapYearGap; y-- {
-		// February 29 exists only in a leap year.
+		// Skip a year in which the date is in the future, or in which February 29 does not exist.
 		if t := inYear(y); !t.After(limit) && (d.day < 29 || t.Day() == d.day || d.month != 2) {
 			return t
 		}
@@ -189,7 +189,7 @@ func (s *timeScanner) readNumber(maxDigits int) int {
 func (s *timeScanner) numericMonthDay(d *date) bool {
 	c := s.peek()
 	isPunctuation := c == '-' || c == '/' || c == '.'
-	// After a space, the month must have two digits, so it cannot begin with more than 1.
+	// If the separator is a space, the month must have two digits, so its first digit is 0 or 1.
 	isSpaceBeforeMonth := c == ' ' && s.at+1 < len(s.b) && s.b[s.at+1] <= '1'
 	if !isPunctuation && !isSpaceBeforeMonth {
 		return false
@@ -278,7 +278,7 @@ func (s *timeScanner) skipWeekday() {
 		}
 	}
 	end := 3
-	// A full name ends in "day", and two more bytes must follow it.
+	// A weekday's full name ends in "day". Two more bytes must follow it, because they are read below.
 	if i := bytes.Index(s.b[:min(len(s.b), len("Wednesday"))], []byte("day")); i >= 3 && i+5 <= len(s.b) {
 		end = i + 3
 	}
@@ -392,8 +392,8 @@ var zones = func() (out [29]*time.Location) {
 // China returns the zone assumed for times that specify none, unless the sender is configured otherwise.
 func China() *time.Location { return fixedZone(chinatime.OffsetSeconds) }
 
-// maxClockAhead is how far a sender's clock may be ahead. A later timestamp would close the time windows in which other
-// events are counted.
+// maxClockAhead is how far a sender's clock may be ahead. Events are counted in time windows, and a timestamp further
+// in the future would close the windows of other events too early.
 const maxClockAhead = time.Minute
 
 // Plausible reports whether at is an acceptable event time: after oldest, where retention begins, and less than a

@@ -11,8 +11,9 @@ import (
 // ErrSkip is returned for lines that are no logs, such as the names of columns.
 var ErrSkip = errors.New("not a log")
 
-// Translated wraps an Intake so that each line is parsed into fields by the function that open returns. Lines that fail
-// to parse are counted as malformed. Each parse function belongs to the goroutine that opened the Out.
+// Translated wraps an Intake so that each line is parsed into fields. Every Out that is opened calls newParser once for
+// its own parse function, which is therefore used by only one goroutine. Lines that fail to parse are counted as
+// malformed.
 func Translated(in Intake, newParser func() func(from *Sender, line []byte, e *event.Event) error) Intake {
 	return translated{in, newParser}
 }
