@@ -22,8 +22,8 @@ type Config struct {
 	// port.
 	Streams func(ctx context.Context, handle Handler) error
 
-	mu      sync.RWMutex
-	running logs.Intake
+	mu            sync.RWMutex
+	runningIntake logs.Intake
 }
 
 // Handler serves one stream. It calls its last argument once the agent has presented a valid token.
@@ -47,7 +47,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if c.Streams == nil {
 		return errors.New("agents connect through a node's secure port, and there is none here")
 	}
-	known, err := loadTokens(c.Tokens)
+	hostByTokenDigest, err := loadTokens(c.Tokens)
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return c.Streams(ctx, func(ctx context.Context, conn net.Conn, onAuthenticated func()) error {
 		return serve(ctx, in, conn, func(token []byte) (string, bool) {
 			sum := sha256.Sum256(token)
-			for digest, name := range known {
+			for digest, name := range hostByTokenDigest {
 				if subtle.ConstantTimeCompare(digest[:], sum[:]) == 1 {
 					onAuthenticated()
 					return name, true

@@ -23,11 +23,11 @@ const (
 func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	if c.running == nil {
+	if c.runningIntake == nil {
 		return errors.New("the agent input is not running")
 	}
-	from := c.running.Sender(host, netip.Addr{})
-	out := c.running.Open(logs.Wait)
+	from := c.runningIntake.Sender(host, netip.Addr{})
+	out := c.runningIntake.Open(logs.Wait)
 	// MarkFinite turns off the warning about a sender that has gone silent. An idle host may have no events to send,
 	// and a host that is down is detected by its missed check-ins.
 	from.MarkFinite()
@@ -55,7 +55,7 @@ func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 func (c *Config) setRunning(in logs.Intake) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.running = in
+	c.runningIntake = in
 }
 
 // setSigmaLogsource sets the logsource fields by which Sigma rules for Linux match kernel events.
