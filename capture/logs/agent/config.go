@@ -15,11 +15,11 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is the input for agents. There is one at most.
+// Config is the log input that receives logs from agents on hosts. A node has at most one.
 type Config struct {
-	Tokens string // file with a token a line, and the name of its host; "" = enrolled hosts only
-	// Streams calls handle for every stream that an agent opens, until ctx ends. It is set by the owner of the secure
-	// port.
+	Tokens string // file in which each line has a token and a host name; "" = enrolled hosts only
+	// Streams calls handle for every stream that an agent opens, until ctx ends. Agents connect through the node's
+	// secure port, so the code that serves that port sets this field.
 	Streams func(ctx context.Context, handle Handler) error
 
 	mu            sync.RWMutex
@@ -29,7 +29,7 @@ type Config struct {
 // Handler serves one stream. It calls its last argument once the agent has presented a valid token.
 type Handler func(ctx context.Context, conn net.Conn, onAuthenticated func()) error
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config { return &Config{} }
 
 // Settings implements logs.Input.

@@ -18,8 +18,9 @@ const (
 	Connected = "connection-attempted"
 )
 
-// Take stores batches from an enrolled host, whose name the caller has authenticated, and returns nil once they are on
-// disk. Malformed data is counted but is not an error, because the host would only send it again.
+// Take stores batches of events from a host that is enrolled with this site. The caller must have authenticated the
+// host's name. Take returns nil once the events are on disk. Malformed data is counted but is not an error, because the
+// host would only send it again.
 func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -27,6 +28,7 @@ func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 		return errors.New("the agent input is not running")
 	}
 	from := c.runningIntake.Sender(host, netip.Addr{})
+	// With logs.Wait, writes block while the event store is backlogged.
 	out := c.runningIntake.Open(logs.Wait)
 	// MarkFinite turns off the warning about a sender that has gone silent. An idle host may have no events to send,
 	// and a host that is down is detected by its missed check-ins.

@@ -38,7 +38,8 @@ func readToken(r io.Reader) ([]byte, error) {
 	return token, err
 }
 
-// AppendEvents appends a batch as agents send it. text is working memory, returned for the next call.
+// AppendEvents appends a batch to dst as agents send it: a 4-byte length, then S2-compressed JSON lines. text is a
+// scratch buffer, which is returned for reuse in the next call.
 func AppendEvents(dst, text []byte, b *event.Batch) (out, scratch []byte) {
 	text = text[:0]
 	var e event.Event
@@ -52,7 +53,7 @@ func AppendEvents(dst, text []byte, b *event.Batch) (out, scratch []byte) {
 	return dst, text
 }
 
-// readEvents reads one batch; io.EOF where there is none.
+// readEvents reads one batch and returns its JSON lines. It returns io.EOF at the end of the stream.
 func readEvents(r io.Reader) ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
@@ -76,8 +77,8 @@ func readEvents(r io.Reader) ([]byte, error) {
 	return text, nil
 }
 
-// parseEvent parses a line into e. It keeps the sender field, which names a file or journal on the agent's host, and
-// the raw bytes, and removes the other fields that only a node may set.
+// parseEvent parses one JSON line from an agent into e. It removes the reserved fields, which only a node may set, with
+// two exceptions: Sender, which names a file or journal on the agent's host, and Raw, which holds the raw bytes.
 func parseEvent(r *event.Reader, e *event.Event, line []byte, from *logs.Sender) error {
 	if err := r.Object(e, line); err != nil {
 		return err

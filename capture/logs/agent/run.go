@@ -25,10 +25,13 @@ func serve(ctx context.Context, in logs.Intake, conn net.Conn, authenticate func
 	}
 	host, known := authenticate(token)
 	if !known {
+		// Count the failure against a placeholder sender. "token" names the malformed item, and nil means that no
+		// sample of it is kept.
 		in.Sender("(unknown)", netip.Addr{}).Malformed("token", nil, time.Now())
 		return ErrToken
 	}
 	from := in.Sender(host, netip.Addr{})
+	// With logs.Wait, a full queue blocks this goroutine, which in turn slows the agent down.
 	out := in.Open(logs.Wait)
 	var r event.Reader
 	for {
@@ -46,6 +49,7 @@ func serve(ctx context.Context, in logs.Intake, conn net.Conn, authenticate func
 		if err := out.Commit(ctx); err != nil {
 			return err
 		}
+		// A single byte tells the agent that the batch has been committed.
 		if _, err := conn.Write([]byte{1}); err != nil {
 			return fmt.Errorf("answer agent %s: %w", host, err)
 		}
