@@ -16,10 +16,12 @@ const maxEntriesPerCommit = 4096
 
 // readEntries reads the journal from a stream of JSON until it ends.
 func readEntries(ctx context.Context, in logs.Intake, r io.Reader) error {
+	// With logs.Wait, the output blocks when it is full instead of dropping entries.
 	out := in.Open(logs.Wait)
 	lines := logs.NewFrames(r, logs.Lines)
 	var p fastjson.Parser
 	var cursor []byte
+	// The journal is local, so its sender has no address.
 	from := in.Sender("journal", netip.Addr{})
 	uncommitted := 0
 	for {
