@@ -19,17 +19,18 @@ type Config struct {
 	Brokers  []string
 	Topics   []string
 	Group    string
-	Start    string // beginning or end, where the group has no position
+	Start    string // "beginning" or "end": where to start if the group has no committed offset
 	TLS      bool
 	User     string
 	Password string // path of the password file
-	Login    string // plain, scram-sha-256, scram-sha-512
+	Login    string // SASL mechanism: plain, scram-sha-256 or scram-sha-512
 }
 
-// New returns the default.
+// New returns a Config with the default settings.
 func New() *Config { return &Config{Group: "fengsui", Start: "beginning", Login: "scram-sha-512"} }
 
-// notEmpty checks a setting. Like all such checks, it returns the problem, or "" if the value is valid.
+// notEmpty rejects a blank setting. Like every logs.Setting.Check function, it returns a description of the problem, or
+// "" if the value is valid.
 func notEmpty(s string) string {
 	if strings.TrimSpace(s) == "" {
 		return "is empty; give a value or remove the key"
@@ -98,7 +99,7 @@ func (c *Config) options() ([]kgo.Opt, error) {
 	}
 	out := []kgo.Opt{
 		kgo.SeedBrokers(c.Brokers...), kgo.ConsumeTopics(c.Topics...), kgo.ConsumerGroup(c.Group),
-		// if the offset has expired, read all remaining records
+		// If the committed offset has expired, reading restarts at the oldest remaining record.
 		kgo.ConsumeStartOffset(start), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(), kgo.FetchMaxBytes(fetchBytes), kgo.ClientID("fengsui"),
 	}

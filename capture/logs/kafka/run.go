@@ -67,6 +67,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if err := c.checkTopics(ctx, client); err != nil {
 		return err
 	}
+	// With logs.Wait, writing a line blocks while the intake is full.
 	out := in.Open(logs.Wait)
 	for {
 		poll, cancel := context.WithTimeout(ctx, pollTimeout)
@@ -75,7 +76,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if errors.Is(fetches.Err0(), context.DeadlineExceeded) { // the library silently retries a dead broker
+		if errors.Is(fetches.Err0(), context.DeadlineExceeded) { // The poll timed out. The topics may be idle, but the library also retries a dead broker silently, so check the connection.
 			client.AllowRebalance()
 			if err := c.checkTopics(ctx, client); err != nil {
 				return err
