@@ -155,11 +155,14 @@ func (s *Splitter) lineEnd(data []byte) (int, bool) {
 // complete.
 func (s *Splitter) multilineEnd(data []byte, n, maxLen int, atEOF bool) (int, bool) {
 	for n < len(data) {
+		// The record ends when it has become too long, or at a NUL.
 		if n > maxLen || s.Form.codeUnitAt(data, n) == 0 {
 			return n, true
 		}
 		next, complete := s.lineEnd(data[n:])
 		if !complete && !atEOF {
+			// The next line is unfinished, so it may still belong to this record. Wait for it, unless the writer has
+			// paused or the line is already too long.
 			return n, s.Quiet || next > maxLen
 		}
 		s.text = s.Form.decode(s.text[:0], data[n:n+next])
@@ -186,6 +189,7 @@ func (s *Splitter) skipRest(data []byte, atEOF bool) int {
 	if atEOF {
 		return len(data)
 	}
+	// Keep the last bytes, because they may be the beginning of the end tag.
 	return max(0, len(data)-len(eventEnd)*s.Form.unitSize())
 }
 
