@@ -42,8 +42,8 @@ type exporterState struct {
 	lastSeen time.Time
 }
 
-// AddTemplate implements netflow.NetFlowTemplateSystem. It rejects templates of zero-length records, on which the
-// library would loop forever.
+// AddTemplate implements netflow.NetFlowTemplateSystem. It rejects a template in which half or more of the fields have
+// zero length. That includes templates whose whole record is empty, on which the library would loop forever.
 func (s *exporterState) AddTemplate(version uint16, domain uint32, id uint16, template any) error {
 	var fields []netflow.Field
 	switch r := template.(type) {
@@ -60,7 +60,7 @@ func (s *exporterState) AddTemplate(version uint16, domain uint32, id uint16, te
 			empty++
 		}
 	}
-	// Reject a template in which half or more of the fields have no length.
+	// A template without any fields is rejected too.
 	if 2*empty >= len(fields) {
 		return errors.New("a template whose records have no length")
 	}
@@ -70,6 +70,7 @@ func (s *exporterState) AddTemplate(version uint16, domain uint32, id uint16, te
 		return err
 	}
 	s.costs[key] = cost
+	// The decoder keeps an exporter's state only once the exporter has a template.
 	s.decoder.exporters[s.exporter] = s
 	return s.NetFlowTemplateSystem.AddTemplate(version, domain, id, template)
 }
