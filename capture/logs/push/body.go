@@ -36,7 +36,7 @@ type body struct {
 	src         io.Reader
 	reservation *reservation
 	size        int64
-	sum         maphash.Hash // hash of the decompressed bytes
+	contentHash maphash.Hash // hash of the decompressed bytes
 	// returned by every later read, because net/http reports a truncated body once and then a clean EOF
 	stickyErr error
 	closeSrc  func()
@@ -47,7 +47,7 @@ type body struct {
 // openBody sets the request's body field to a reader that decodes its Content-Encoding.
 func (re *request) openBody() error {
 	b := &body{reservation: &re.reservation, closeSrc: func() {}}
-	b.sum.SetSeed(digestSeed)
+	b.contentHash.SetSeed(digestSeed)
 	raw := re.Body
 	switch coding := strings.ToLower(re.Header.Get("Content-Encoding")); coding {
 	case "", "identity":
@@ -97,7 +97,7 @@ func (b *body) Read(p []byte) (int, error) {
 		return 0, b.stickyErr
 	}
 	n, err := b.src.Read(p)
-	_, _ = b.sum.Write(p[:n]) // it never fails
+	_, _ = b.contentHash.Write(p[:n]) // it never fails
 	b.size += int64(n)
 	switch {
 	case b.size > unpackedMax:

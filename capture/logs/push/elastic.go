@@ -88,7 +88,7 @@ func respondDocument(w http.ResponseWriter, req *request) {
 	w.WriteHeader(http.StatusCreated)
 	fmt.Fprintf(w,
 		`{"_index":"logs","_id":"%x","_version":1,"result":"created","_shards":{"total":1,"successful":1,"failed":0},"_seq_no":0,"_primary_term":1}`+"\n",
-		req.body.sum.Sum64())
+		req.body.contentHash.Sum64())
 }
 
 // bulkResultCost is the memory that the result of one bulk action occupies until the request ends.

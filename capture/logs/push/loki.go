@@ -136,28 +136,28 @@ func labelsFromJSON(v *fastjson.Value) (out labelSet) {
 
 // forEachProtoField calls f for each field of a protobuf message, with text set for length-delimited fields and number
 // for varints.
-func forEachProtoField(b []byte, f func(n protowire.Number, text []byte, number uint64) error) error {
+func forEachProtoField(b []byte, f func(fieldNumber protowire.Number, text []byte, number uint64) error) error {
 	for len(b) > 0 {
-		n, kind, size := protowire.ConsumeTag(b)
+		fieldNumber, wireType, size := protowire.ConsumeTag(b)
 		if size < 0 {
 			return fmt.Errorf("%w: protobuf: %w", errMalformed, protowire.ParseError(size))
 		}
 		b = b[size:]
 		var text []byte
 		var number uint64
-		switch kind {
+		switch wireType {
 		case protowire.BytesType:
 			text, size = protowire.ConsumeBytes(b)
 		case protowire.VarintType:
 			number, size = protowire.ConsumeVarint(b)
 		default:
-			size = protowire.ConsumeFieldValue(n, kind, b)
+			size = protowire.ConsumeFieldValue(fieldNumber, wireType, b)
 		}
 		if size < 0 {
 			return fmt.Errorf("%w: protobuf: %w", errMalformed, protowire.ParseError(size))
 		}
 		b = b[size:]
-		if err := f(n, text, number); err != nil {
+		if err := f(fieldNumber, text, number); err != nil {
 			return err
 		}
 	}

@@ -62,7 +62,7 @@ func (re *request) store() error {
 	}
 	current := &storeAttempt{
 		from:          re.from.Name,
-		sum:           re.body.sum.Sum64(),
+		bodyHash:      re.body.contentHash.Sum64(),
 		size:          re.body.size,
 		disconnectErr: re.Context().Err,
 	}
@@ -109,7 +109,7 @@ var digestSeed = maphash.MakeSeed()
 // storeAttempt is a request that is being stored, or that was stored but whose sender disconnected before the response.
 type storeAttempt struct {
 	from          string
-	sum           uint64
+	bodyHash      uint64
 	size          int64
 	disconnectErr func() error // returns an error once the sender has disconnected
 	storedAt      time.Time
@@ -132,7 +132,7 @@ func (f *retryFilter) begin(a *storeAttempt) (isRetry bool, err error) {
 	for i, earlier := range f.list {
 		switch {
 		// This is a different request.
-		case earlier.sum != a.sum || earlier.size != a.size || earlier.from != a.from:
+		case earlier.bodyHash != a.bodyHash || earlier.size != a.size || earlier.from != a.from:
 		case !earlier.storedAt.IsZero():
 			f.list = slices.Delete(f.list, i, i+1)
 			return true, nil
