@@ -33,15 +33,17 @@ var errDocumentTooLong = errors.New("longer than 1 MiB")
 // body is a decompressed request body that enforces the size limits.
 type body struct {
 	*bufio.Reader
-	src         io.Reader
+	src io.Reader
+	// reservation accounts for the request's memory in a shared limiter.
 	reservation *reservation
 	size        int64
 	contentHash maphash.Hash // hash of the decompressed bytes
-	// returned by every later read, because net/http reports a truncated body once and then a clean EOF
+	// stickyErr is the first read error, which every later read returns too. net/http reports a truncated body only
+	// once, and after that returns a clean EOF.
 	stickyErr error
 	closeSrc  func()
 	docBuf    []byte
-	pending   [][]byte // slices of docBuf: documents found inside an unclosed one
+	pending   [][]byte // documents found inside an unclosed object, to be returned next; slices of docBuf
 }
 
 // openBody sets the request's body field to a reader that decodes its Content-Encoding.
@@ -228,9 +230,9 @@ func (b *body) readObject() ([]byte, error) {
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		// Stop at the end of the input, or before a line that starts with a brace. Such a brace belongs to this object
-		// only where a value may follow: after a colon, a comma or an opening bracket. In both cases the JSON parser
-		// will report the unclosed object.
+		// Stop at the end of the input, or before a line that starts with a brace and so begins the next object. Such a
+		// brace belongs to this object only where a value may follow: after a colon, a comma or an opening bracket.
+		// After either kind of stop, the object is unclosed, which the JSON parser will report.
 		if err != nil {
 			break
 		}

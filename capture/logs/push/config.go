@@ -83,7 +83,8 @@ func (t tokens) authenticate(r *http.Request) (name string, ok bool) {
 	value = strings.TrimSpace(value)
 	candidates := []string{value}
 	scheme = strings.ToLower(scheme)
-	// the token is the password, the second half of the key, or the whole value
+	// The schemes Basic and ApiKey send "user:password" or "id:key" in base64. The token may be the part after the
+	// colon, or the whole decoded value without a trailing colon.
 	if scheme == "basic" || scheme == "apikey" {
 		if b, err := base64.StdEncoding.DecodeString(value); err == nil {
 			_, second, _ := strings.Cut(string(b), ":")

@@ -7,8 +7,9 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// sharedLabelBytesMax limits the total size of labels that are sent once but processed for every line, because they
-// cost the sender almost nothing.
+// sharedLabelBytesMax limits the work that shared labels cause in one request. A shared label is sent once for a batch
+// of log lines, but is processed again for every line, so a small request could cause a great deal of work. The size of
+// the labels is therefore counted once for each line.
 const sharedLabelBytesMax = 1 << 30
 
 // These are estimates of the memory that decoders use, and the limit on nesting.
@@ -18,7 +19,8 @@ const (
 	messageDepthMax = 100 // nesting depth of protobuf messages
 )
 
-// chargeSharedLabels counts bytes of shared labels against sharedLabelBytesMax.
+// chargeSharedLabels adds the size of one line's shared labels to the request's total. It returns an error if the total
+// exceeds sharedLabelBytesMax.
 func (re *request) chargeSharedLabels(bytes int) error {
 	re.sharedLabelBytes += int64(bytes)
 	if re.sharedLabelBytes > sharedLabelBytesMax {
@@ -47,7 +49,8 @@ func countJSON(text []byte) (objects, others int) {
 	return objects, others
 }
 
-// messageCost estimates the memory that a decoded message needs in addition to its strings.
+// messageCost estimates the bytes of memory that the encoded protobuf message b will need once it is decoded, not
+// counting its strings. depth is the nesting depth of b.
 func messageCost(b []byte, desc protoreflect.MessageDescriptor, depth int) (int, error) {
 	if depth > messageDepthMax {
 		return 0, fmt.Errorf("%w: protobuf is nested deeper than %d", errMalformed, messageDepthMax)
@@ -55,7 +58,7 @@ func messageCost(b []byte, desc protoreflect.MessageDescriptor, depth int) (int,
 	cost := nodeCost
 	err := forEachProtoField(b, func(n protowire.Number, text []byte, _ uint64) error {
 		switch f := desc.Fields().ByNumber(n); {
-		// Skip unknown fields, and stop counting once the cost is over the limit anyway.
+		// Skip unknown fields. Also stop counting once the cost exceeds the memory limit for one client address.
 		case f == nil, cost > memoryPerAddrMax:
 		case f.Message() != nil:
 			inner, err := messageCost(text, f.Message(), depth+1)

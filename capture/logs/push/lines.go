@@ -73,11 +73,11 @@ func senderFieldName(e *event.Event, name string) event.Name {
 func stripReservedFields(e *event.Event, kind string) {
 	// RemoveReservedFields removes the fields under "fengsui.".
 	e.RemoveReservedFields()
-	if e.Kind != kind { // the set of kinds stays small, so a sender's own kind becomes a field
+	if e.Kind != kind { // limit the number of kinds: keep the sender's own kind only as a field
 		e.Str(event.EventProvider, e.Kind)
 		e.Kind = kind
 	}
-	if e.Severity != event.SeverityNone { // the sender's severity scale is unknown
+	if e.Severity != event.SeverityNone { // the sender's scale is unknown, so keep its severity only as text
 		e.Str(event.EventSeverityName, strconv.Itoa(int(e.Severity)))
 		e.Severity = event.SeverityNone
 	}

@@ -45,7 +45,8 @@ func readLoki(req *request) error {
 		return req.readLokiJSON(text)
 	}
 	read := req.body.readSnappy
-	// the header names the only compression layer, which openBody has already decoded
+	// Loki's protobuf body is snappy-compressed. If the Content-Encoding header says so, openBody has already
+	// decompressed it, and it must not be decompressed again.
 	if strings.EqualFold(req.Header.Get("Content-Encoding"), "snappy") {
 		read = req.body.readAllFrom
 	}
@@ -56,8 +57,9 @@ func readLoki(req *request) error {
 	return decodeLokiPush(text, req.stageLokiEntry, func(entry []byte) { req.countMalformed("Loki", entry) })
 }
 
-// stageLokiEntry stages one entry as an event.
+// stageLokiEntry converts one entry to an event, and adds it to the events of the request.
 func (re *request) stageLokiEntry(in *lokiLogEntry) error {
+	// A stream's labels are sent once but copied to every entry, so the total that a request may copy is limited.
 	if err := re.chargeSharedLabels(in.labels.bytes); err != nil {
 		return err
 	}
@@ -94,6 +96,7 @@ func labelFieldName(e *event.Event, label string) event.Name {
 }
 
 func (re *request) readLokiJSON(text []byte) error {
+	// Before parsing, reserve memory for the text and for each JSON value in it.
 	objects, others := countJSON(text)
 	if err := re.reservation.reserveMemory(len(text) + (objects+others)*nodeCost); err != nil {
 		return err
@@ -109,6 +112,7 @@ func (re *request) readLokiJSON(text []byte) error {
 	for _, stream := range v.GetArray("streams") {
 		labels := labelsFromJSON(stream.Get("stream"))
 		for _, value := range stream.GetArray("values") {
+			// An entry is [timestamp, line] or [timestamp, line, metadata].
 			parts := value.GetArray()
 			if len(parts) < 2 || parts[1].Type() != fastjson.TypeString {
 				re.countMalformed("Loki", value.MarshalTo(nil))
@@ -134,8 +138,8 @@ func labelsFromJSON(v *fastjson.Value) (out labelSet) {
 	return out
 }
 
-// forEachProtoField calls f for each field of a protobuf message, with text set for length-delimited fields and number
-// for varints.
+// forEachProtoField calls f for each field of a protobuf message. f receives the field number and the field's value,
+// which is in text for a length-delimited field and in number for a varint.
 func forEachProtoField(b []byte, f func(fieldNumber protowire.Number, text []byte, number uint64) error) error {
 	for len(b) > 0 {
 		fieldNumber, wireType, size := protowire.ConsumeTag(b)
@@ -164,7 +168,9 @@ func forEachProtoField(b []byte, f func(fieldNumber protowire.Number, text []byt
 	return nil
 }
 
-// decodeLokiPush decodes Loki's PushRequest: streams=1 {labels=1, entries=2 {timestamp=1 {seconds=1, nanos=2}, line=2,
+// decodeLokiPush decodes Loki's PushRequest. It calls handle for each entry, or skip if the entry is malformed.
+//
+// The protobuf field numbers are: streams=1 {labels=1, entries=2 {timestamp=1 {seconds=1, nanos=2}, line=2,
 // structuredMetadata=3 {name=1, value=2}}}.
 func decodeLokiPush(b []byte, handle func(*lokiLogEntry) error, skip func(entry []byte)) error {
 	return forEachProtoField(b, func(n protowire.Number, stream []byte, _ uint64) error {

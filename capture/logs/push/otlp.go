@@ -29,6 +29,8 @@ func readOTLPLogs(req *request) error {
 	}
 	var data otlp.LogsData
 	if strings.HasPrefix(req.Header.Get("Content-Type"), "application/json") {
+		// Before decoding, reserve the memory that the decoded request is estimated to need. nodeCost is the estimate
+		// in bytes for each JSON object, and itemCost for each other value.
 		objects, others := countJSON(text)
 		if err := req.reservation.reserveMemory(len(text) + objects*nodeCost + others*itemCost); err != nil {
 			return err
@@ -36,6 +38,7 @@ func readOTLPLogs(req *request) error {
 		err = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(text, &data)
 	} else {
 		var cost int
+		// Estimate and reserve the memory for the protobuf form. The 0 is the initial nesting depth.
 		cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0)
 		if err != nil {
 			return err
@@ -46,11 +49,14 @@ func readOTLPLogs(req *request) error {
 		err = proto.Unmarshal(text, &data)
 	}
 	if err != nil {
+		// The request could not be decoded as a whole, so decode it record by record and keep the valid records.
 		if err := req.salvageOTLP(text, &data); err != nil {
 			return err
 		}
 	}
 	for _, resource := range data.GetResourceLogs() {
+		// The resource's attributes and the scope's name are copied into every event. The copies count against a limit,
+		// because a small request could otherwise expand greatly.
 		sharedBytes := proto.Size(resource.GetResource())
 		for _, scope := range resource.GetScopeLogs() {
 			for _, record := range scope.GetLogRecords() {
@@ -89,7 +95,8 @@ func fillLogRecord(e *event.Event, r *otlp.LogRecord) {
 }
 
 // formatID returns a trace or span ID in hexadecimal. In JSON the ID is already hexadecimal, but the library decodes it
-// as Base64, so formatID reverses that.
+// as Base64. That turns the 32 digits of a trace ID into 24 bytes, and the 16 digits of a span ID into 12 bytes. For
+// these two lengths, encoding as Base64 restores the original digits.
 func formatID(b []byte) string {
 	if len(b) == 24 || len(b) == 12 {
 		return base64.StdEncoding.EncodeToString(b)
@@ -97,6 +104,8 @@ func formatID(b []byte) string {
 	return hex.EncodeToString(b)
 }
 
+// addAttributes adds a list of attributes to e as fields. path is the prefix of their names and depth is their nesting
+// depth. At the top level, these are "" and 0.
 func addAttributes(e *event.Event, path string, list []*common.KeyValue, depth int) {
 	for _, a := range list {
 		if len(e.Fields()) < attributesMax {

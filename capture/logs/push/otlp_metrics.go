@@ -59,6 +59,8 @@ func readOTLPMetrics(req *request) error {
 					if p.GetFlags()&uint32(metrics.DataPointFlags_DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0 {
 						continue
 					}
+					// The resource's attributes and the metric's name and unit are repeated in the event of every data
+					// point. The request has a limit on such repeated bytes.
 					if err := req.chargeSharedLabels(sharedBytes + len(m.GetName()) + len(m.GetUnit())); err != nil {
 						return err
 					}
@@ -141,6 +143,7 @@ func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resource []*c
 	if err := addValue(e, p); err != nil {
 		return err
 	}
+	// The arguments "labels." and 0 are the prefix of the field names and the initial nesting depth.
 	addAttributes(e, "labels.", p.GetAttributes(), 0)
 	for i, a := range resource {
 		path := ""
@@ -176,7 +179,8 @@ func addValue(e *event.Event, p dataPoint) error {
 	return errNoValue
 }
 
-// stageDataPoint stages the scratch event. Unlike a log, a data point keeps its own dataset.
+// stageDataPoint adds the scratch event to the request's staged events, and reserves memory for it. Unlike a log, a
+// data point keeps the dataset that it already has, DatasetMetric.
 func (re *request) stageDataPoint() error {
 	before := re.staged.events.Size()
 	re.staged.events.Add(&re.staged.scratch)

@@ -76,7 +76,9 @@ func (s *server) run(ctx context.Context, l net.Listener) error {
 	return nil
 }
 
-// request holds the state of one HTTP request while it is read and stored.
+// request holds the state of one HTTP request while it is read and stored. Its logs are first staged, that is,
+// collected in memory, and are stored only once the whole body has been read. Its reservation is its part of the
+// server's limits on concurrent requests.
 type request struct {
 	*http.Request
 	s                *server
@@ -145,7 +147,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		return
 	}
-	// copy r, because the server keeps using the original Body
+	// WithContext copies r. The copy's Body is replaced below, while the server keeps using the original.
 	req := &request{
 		Request:     r.WithContext(r.Context()),
 		s:           s,
@@ -158,6 +160,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	defer req.reservation.release()
 	conn := http.NewResponseController(w)
+	// pacedBody enforces a minimum transfer rate on the sender.
 	paced := &pacedBody{
 		ReadCloser:    r.Body,
 		setDeadline:   conn.SetReadDeadline,
@@ -170,6 +173,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		err = fmt.Errorf("the request did not arrive whole: %w", paced.readErr)
 	}
 	if err == nil {
+		// Store keeps a shutdown from interrupting req.store, which would make the sender repeat the logs.
 		err = s.requests.Store(req.store)
 	}
 	// Without a deadline, a client that never reads would hold its reservation.
@@ -190,12 +194,13 @@ func (re *request) read(handler *protocolHandler) error {
 		return err
 	}
 	defer re.body.close()
-	if !strings.Contains(re.URL.Path, "/loki/") { // the length prefix of a snappy block can look like a byte order mark
+	if !strings.Contains(re.URL.Path, "/loki/") { // Loki bodies may be snappy blocks, whose length prefix can look like a byte order mark
 		re.body.skipBOM()
 	}
 	if err := handler.read(re); err != nil {
 		return err
 	}
+	// Refuse a request that has only malformed documents. A bulk request reports its errors per item instead.
 	if re.accepted == 0 && re.rejected > 0 && re.bulkResults == nil {
 		return fmt.Errorf("%w: nothing in it is a log (a JSON object of at most 1 MiB; for lines of text, send Content-Type: text/plain)",
 			errMalformed)

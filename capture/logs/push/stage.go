@@ -48,11 +48,12 @@ func (re *request) stageEvent(fill func(*event.Event) error) error {
 	return re.reservation.reserveMemory(logCost + re.staged.events.Size() - before)
 }
 
-// checkBackpressure returns logs.ErrFull while the store is behind. It finds out by committing an empty batch.
+// checkBackpressure returns logs.ErrFull while the event store is backlogged. It finds out by committing an empty batch
+// in the mode logs.Refuse, which fails instead of waiting.
 func (re *request) checkBackpressure() error { return re.s.in.Open(logs.Refuse).Commit(re.Context()) }
 
-// store writes all staged logs to the intake. Once it has begun, it waits for the store instead of refusing, because
-// the sender would resend the first part.
+// store writes all staged logs to the node's log intake. It refuses the request only before writing the first log.
+// After that it waits for the event store, because a refused sender would resend the logs that were already written.
 func (re *request) store() error {
 	if err := re.checkBackpressure(); err != nil {
 		return err
@@ -92,7 +93,7 @@ func (re *request) writeAndCommit() error {
 		// Cut counts a truncated line.
 		re.from.Cut()
 	}
-	// the outcome matters even if the sender has disconnected
+	// Commit even if the sender has disconnected, because retryFilter needs to know whether the logs were stored.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(re.Context()), readTimeout)
 	defer cancel()
 	return out.Commit(ctx)
@@ -122,7 +123,9 @@ type retryFilter struct {
 	list []*storeAttempt
 }
 
-// begin reports whether a is a retry of a stored request. If it returns false and no error, the caller must call end.
+// begin reports whether a is a retry of a request that was already stored. It returns logs.ErrFull if that request is
+// still being stored, so that the sender tries again later. If begin returns false and no error, the caller must call
+// end.
 func (f *retryFilter) begin(a *storeAttempt) (isRetry bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -136,7 +139,7 @@ func (f *retryFilter) begin(a *storeAttempt) (isRetry bool, err error) {
 		case !earlier.storedAt.IsZero():
 			f.list = slices.Delete(f.list, i, i+1)
 			return true, nil
-		case earlier.disconnectErr() != nil: // the earlier attempt is still being stored
+		case earlier.disconnectErr() != nil: // the sender gave up on the earlier attempt, which is still being stored
 			return false, logs.ErrFull
 		}
 	}
