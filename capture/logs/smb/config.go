@@ -22,7 +22,7 @@ type Config struct {
 	tail.Rules
 }
 
-// New returns the default configuration.
+// New returns the default configuration, which polls the share for changes once a minute.
 func New() *Config {
 	c := &Config{Rules: tail.DefaultRules()}
 	c.Every = time.Minute
@@ -51,7 +51,7 @@ func (c *Config) Settings() []logs.Setting {
 	}, c.Rules.Settings()...)
 }
 
-// Check implements logs.Input.
+// Check implements logs.Input. It returns a description of the first problem with the settings, or "".
 func (c *Config) Check() string {
 	for _, required := range []struct{ name, value string }{
 		{"address", c.Address},

@@ -23,6 +23,7 @@ const (
 	suffixMachine = 0x00
 )
 
+// checkName validates a configured NetBIOS name. It returns a description of the problem, or "" if the name is valid.
 func checkName(s string) string {
 	if s == "" || len(s) > nameBytes || strings.ContainsFunc(s, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return "is no NetBIOS name; write at most 15 ASCII characters, or *SMBSERVER"
@@ -30,7 +31,9 @@ func checkName(s string) string {
 	return ""
 }
 
-// appendName appends an encoded NetBIOS name, in which each nibble is a letter counted from A.
+// appendName appends an encoded NetBIOS name: a length byte, the encoded bytes and a terminating zero. The name is
+// padded with spaces to nameBytes and followed by suffix, which gives the kind of service. Each nibble is then written
+// as a letter counted from A.
 func appendName(b []byte, name string, suffix byte) []byte {
 	b = append(b, 2*(nameBytes+1))
 	for _, c := range append(fmt.Appendf(nil, "%-*s", nameBytes, strings.ToUpper(name)), suffix) {
@@ -58,6 +61,7 @@ func openSession(conn io.ReadWriter, name string) error {
 	return errors.New("it is not a NetBIOS session service: remove netbios_name, or use port 139")
 }
 
+// readHeader returns the header of the next packet that is not a keep-alive.
 func readHeader(r io.Reader) (head [4]byte, err error) {
 	for {
 		if _, err = io.ReadFull(r, head[:]); err != nil || head != [4]byte{typeKeepAlive} {
