@@ -78,6 +78,7 @@ func (r *receiver) decode(datagram []byte) (p *gosnmp.SnmpPacket, err error) {
 			p, err = nil, errors.New("the message cannot be read")
 		}
 	}()
+	// false makes the library use the configured security parameters, not those in the message.
 	p, err = r.snmp.UnmarshalTrap(datagram, false)
 	if err != nil {
 		return nil, err
@@ -117,6 +118,7 @@ func (p *Poll) pollLoop(ctx context.Context, in logs.Intake, s *secrets, target 
 	portNumber, _ := strconv.ParseUint(port, 10, 16)
 	addr, _ := netip.ParseAddr(host)
 	from := in.Sender(target, addr)
+	// With logs.Wait, writes block while the event store is backlogged.
 	out := in.Open(logs.Wait)
 	tick := time.NewTicker(p.Every)
 	defer tick.Stop()
