@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/jsontext"
 )
 
-// watermark is the highest value seen in the increasing column: a number, a time or a string.
+// watermark records how far a table has been read. It is the highest value seen in the increasing column, which is the
+// column, such as an ID or a timestamp, whose value grows with each new row. The value is a number, a time or a string.
 type watermark struct {
 	Number int64     `json:"number,omitzero"`
 	Time   time.Time `json:"time,omitzero"`
@@ -46,7 +47,8 @@ func (w *watermark) advance(next any) {
 	}
 }
 
-// lowerBound returns the value at which the next query starts.
+// lowerBound returns the value at which the next query starts. For times and numbers, it lies somewhat below the
+// watermark, so that consecutive queries overlap.
 func (w *watermark) lowerBound() any {
 	switch {
 	case !w.Time.IsZero():
@@ -99,8 +101,8 @@ func digest(b []byte) uint64 {
 	return h.Sum64()
 }
 
-// fillRow fills e from a row. The event's time is that of the increasing column, or else of the first column that holds
-// a time.
+// fillRow fills e from a row. column is the index of the increasing column, and line is the text that is kept as
+// event.original. The event's time is that of the increasing column, or else of the first column that holds a time.
 func fillRow(e *event.Event, names []string, values []any, column int, line []byte) {
 	e.Bytes(event.EventOriginal, line)
 	if at, ok := values[column].(time.Time); ok {
