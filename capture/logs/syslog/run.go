@@ -10,9 +10,11 @@ import (
 	"fengsui/capture/logs"
 )
 
-// serveTCP reads plain syslog from a TCP connection. Truncated messages are stored, and counted with Sender.Cut.
+// serveTCP reads plain syslog from a TCP connection. A truncated message is still stored, and Sender.Cut counts it.
+// With logs.Wait, a full queue blocks the reader rather than dropping lines.
 func serveTCP(_ context.Context, in logs.Intake, conn net.Conn, from *logs.Sender) error {
 	out := in.Open(logs.Wait)
+	// With logs.Unknown, the framing (RFC 6587) is detected from the data.
 	frames := logs.NewFrames(conn, logs.Unknown)
 	for {
 		line, truncated, err := frames.Next()
