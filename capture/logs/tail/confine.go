@@ -25,7 +25,7 @@ func (s *Scope) locate(path string) (dir, name string, err error) {
 		return "", "", err
 	}
 	// below also sets the results dir and name, so the matching entry of Within determines them.
-	below := func(d string) bool {
+	containsTarget := func(d string) bool {
 		dir, err = filepath.EvalSymlinks(d)
 		if err != nil {
 			return false
@@ -33,7 +33,7 @@ func (s *Scope) locate(path string) (dir, name string, err error) {
 		name, err = filepath.Rel(dir, target)
 		return err == nil && filepath.IsLocal(name)
 	}
-	if slices.ContainsFunc(s.Except, below) || !slices.ContainsFunc(s.Within, below) {
+	if slices.ContainsFunc(s.Except, containsTarget) || !slices.ContainsFunc(s.Within, containsTarget) {
 		return "", "", fmt.Errorf("%s is outside the directories that this input may read: %w", path, fs.ErrPermission)
 	}
 	return dir, name, nil

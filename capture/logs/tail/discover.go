@@ -33,7 +33,7 @@ func (f *follower) startFollowing(e Entry) (err error) {
 	}
 	defer func() {
 		// Only a plain file that is now followed stays open. An archive is opened again when it is read.
-		isFollowed := f.known[e.ID] == s
+		isFollowed := f.followed[e.ID] == s
 		if !isFollowed || s.isArchive {
 			s.close()
 		}
@@ -68,7 +68,7 @@ func (f *follower) startFollowing(e Entry) (err error) {
 		}
 		return err
 	}
-	f.known[e.ID] = s
+	f.followed[e.ID] = s
 	f.dirty = true
 	f.hasUnsavedFile = true
 	return nil
@@ -96,7 +96,7 @@ func (f *follower) adoptFinishedArchive(s *source) bool {
 	s.parts = parts
 	s.isArchive = true
 	f.retired = slices.DeleteFunc(f.retired, isOwnMark)
-	f.known[s.ID] = s
+	f.followed[s.ID] = s
 	return true
 }
 
@@ -171,7 +171,7 @@ func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
 	if hasUnrotatedName && isShort {
 		return nil
 	}
-	for _, other := range f.known {
+	for _, other := range f.followed {
 		// Neither an archive nor a rotation of s itself can be the original.
 		sameLog := other.unrotatedPath == s.unrotatedPath
 		isOwnRotation := sameLog && hasUnrotatedName
@@ -223,7 +223,7 @@ func (m *Mark) matchesHead(part *filePart, head []byte) bool {
 func (f *follower) resume(s *source, part *filePart, head []byte) error {
 	r := s.content(part)
 	marks := slices.Clip(f.retired)
-	for _, other := range f.known {
+	for _, other := range f.followed {
 		for _, p := range other.parts {
 			if p.Offset >= headBytes && p.Head == part.Head {
 				marks = append(marks, p.Mark)
@@ -344,7 +344,7 @@ func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, mat
 // isCommonHeader reports whether the bytes before offset are also in the current file with the original's name. If so,
 // they do not identify a copy.
 func (f *follower) isCommonHeader(s *source, part *filePart, offset int64) bool {
-	for _, other := range f.known {
+	for _, other := range f.followed {
 		if other.Path == s.unrotatedPath && !other.isArchive {
 			ours, _ := bytesBefore(s.content(part), offset) // these bytes were just read successfully
 			theirs, err := bytesBefore(other.file, offset)
@@ -361,7 +361,7 @@ func (f *follower) isSharedPrefix(m Mark, offset int64) bool {
 		checkpointCount++
 	}
 	marks := slices.Clone(f.retired)
-	for _, o := range f.known {
+	for _, o := range f.followed {
 		for _, p := range o.parts {
 			marks = append(marks, p.Mark)
 		}

@@ -58,7 +58,7 @@ func (w window) ReadAt(p []byte, at int64) (int, error) {
 	return int(hole) + n, err
 }
 
-// read emits about turnBytes of a file's new records, and reports whether there are more. lastRead means that the file
+// read emits about maxBytesPerPoll of a file's new records, and reports whether there are more. lastRead means that the file
 // will not be read again: everything is read, and an unterminated line is emitted unless the file continues under
 // another name.
 func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, err error) {
@@ -67,7 +67,7 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 		return false, err
 	}
 	// final means that the file will not grow, so an unterminated line at its end is complete.
-	goneForGood := lastRead && !s.continued
+	goneForGood := lastRead && !s.mayContinue
 	inCompleteArchive := s.isArchive && !part.partial
 	idleTime := time.Duration(s.idlePolls) * f.rules.Every
 	rotatedAndIdle := s.Path != s.unrotatedPath && s.wasRotated && idleTime >= rotatedIdleTimeout
@@ -75,7 +75,7 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 	splitter := logfile.Splitter{Form: part.form, First: f.firstLine, Skip: part.Skip}
 	startOffset := part.Offset
 	at := max(part.Offset, part.Lead)
-	for lastRead || part.Offset-startOffset < turnBytes {
+	for lastRead || part.Offset-startOffset < maxBytesPerPoll {
 		// Also read the bytes before at, from which the mark's checksums are computed.
 		start := max(0, at-tailBytes)
 		n, err := r.ReadAt(f.buf, start)

@@ -72,7 +72,7 @@ const (
 	filesMax        = 1024 // files open at once
 	maxRetiredMarks = 1024 // marks retained for files that have disappeared
 	headBytes       = logfile.HeadBytes
-	turnBytes       = 4 << 20 // read from one file in a poll, before the other files get their turn
+	maxBytesPerPoll = 4 << 20 // read from one file in a poll, before the other files get their turn
 )
 
 // source is a followed file.
@@ -83,7 +83,7 @@ type source struct {
 	isArchive     bool
 	parts         []*filePart // one, unless it is an archive
 	idlePolls     int         // polls since the file changed
-	continued     bool        // it may continue under a rotated name, where its last line can still be completed
+	mayContinue   bool        // it may continue under a rotated name, where its last line can still be completed
 	draining      bool        // it has disappeared, and is being read for the last time
 	wasRotated    bool        // it was rotated, rather than just named after a date
 }
@@ -115,7 +115,7 @@ type follower struct {
 	firstLine        *regexp.Regexp
 	buf              []byte
 
-	known    map[string]*source     // by ID
+	followed map[string]*source     // by ID
 	waiting  map[string]waitingFile // by ID
 	problems map[string]problem     // by name
 	// retired holds the marks of files that are not followed now, in case their content reappears.
@@ -140,7 +140,7 @@ func newFollower(ctx context.Context, in logs.Intake, place Place, rules Rules) 
 		place:            place,
 		rules:            rules,
 		buf:              make([]byte, readBytes),
-		known:            map[string]*source{},
+		followed:         map[string]*source{},
 		waiting:          map[string]waitingFile{},
 		problems:         map[string]problem{},
 		firstSeenModTime: map[string]int64{},
@@ -153,7 +153,7 @@ func newFollower(ctx context.Context, in logs.Intake, place Place, rules Rules) 
 }
 
 func (f *follower) close() {
-	for _, s := range f.known {
+	for _, s := range f.followed {
 		s.close()
 	}
 }
@@ -187,7 +187,7 @@ func Follow(ctx context.Context, in logs.Intake, place Place, rules Rules) error
 
 // sources returns the followed files, oldest first.
 func (f *follower) sources() []*source {
-	return slices.SortedFunc(maps.Values(f.known), func(a, b *source) int {
+	return slices.SortedFunc(maps.Values(f.followed), func(a, b *source) int {
 		return cmp.Or(a.Modified.Compare(b.Modified), cmp.Compare(b.Path, a.Path))
 	})
 }
@@ -215,7 +215,7 @@ func (f *follower) poll() (more bool, err error) {
 			continue
 		}
 		// An exclusion does not apply to a file that is already followed.
-		if f.known[e.ID] == nil && f.isExcluded(e.Path) {
+		if f.followed[e.ID] == nil && f.isExcluded(e.Path) {
 			continue
 		}
 		listed[e.ID] = e
@@ -333,14 +333,14 @@ func (f *follower) drain(s *source, listed map[string]Entry) error {
 	}
 	for id, e := range listed {
 		// The file may continue in a rotated file of the same log that is new or has just changed.
-		other := f.known[id]
+		other := f.followed[id]
 		isNewOrChanged := other == nil || !other.sameSizeAndTime(e) || other.idlePolls == 0
 		if id == s.ID || !isNewOrChanged {
 			continue
 		}
 		isRotationOfLog := e.Path != s.unrotatedPath && unrotatedPath(e.Path) == s.unrotatedPath
 		if isRotationOfLog && !e.Modified.Before(s.Modified) {
-			s.continued = true
+			s.mayContinue = true
 		}
 	}
 	s.draining = true
@@ -367,7 +367,7 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 	for id, e := range listed {
 		w := f.waiting[id]
 		staysParked := w.parked && w.sameSizeAndTime(e) && w.Path == e.Path
-		if f.known[id] != nil || staysParked {
+		if f.followed[id] != nil || staysParked {
 			continue
 		}
 		name := unrotatedPath(e.Path)
@@ -383,7 +383,7 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 		ranks[rank] = append(ranks[rank], e)
 	}
 	openFiles := 0
-	for _, s := range f.known {
+	for _, s := range f.followed {
 		if !s.isArchive {
 			openFiles++
 		}
@@ -400,7 +400,7 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 				f.waiting[e.ID] = waitingFile{Entry: e, parked: true}
 				continue
 			}
-			if openFiles >= filesMax || len(f.known) >= filesMax+maxRetiredMarks {
+			if openFiles >= filesMax || len(f.followed) >= filesMax+maxRetiredMarks {
 				f.report(otherFilesName, errTooMany)
 				return
 			}
@@ -408,7 +408,7 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 			err := f.startFollowing(e)
 			switch {
 			case err == nil:
-				if !f.known[e.ID].isArchive {
+				if !f.followed[e.ID].isArchive {
 					openFiles++
 				}
 			case errors.Is(err, errReplaced), errors.Is(err, fs.ErrNotExist):
@@ -480,7 +480,7 @@ func (f *follower) isExcluded(name string) bool {
 // forget stops following a file and retains its marks.
 func (f *follower) forget(s *source) {
 	s.close()
-	delete(f.known, s.ID)
+	delete(f.followed, s.ID)
 	for _, part := range s.parts {
 		if part.Length > 0 {
 			f.retired = append(f.retired, part.Mark)

@@ -106,7 +106,7 @@ func TestEveryLineOnceThroughRotations(t *testing.T) {
 func TestWhatLeavesThePatternIsReadToItsEnd(t *testing.T) {
 	f := folder{t, t.TempDir()}
 	line := strings.Repeat("x", 32000) + "\n"
-	lines := 3 * turnBytes / len(line)
+	lines := 3 * maxBytesPerPoll / len(line)
 	f.add("a.log", strings.Repeat(line, lines))
 	in, c := logstest.New(t), config(f, nil)
 	follow := newFollower(t.Context(), in, localFiles(c.Paths), c.Rules)
