@@ -64,6 +64,7 @@ func listMembers(s *source) (parts []*filePart, err error) {
 		if len(parts) == membersMax {
 			return parts, fmt.Errorf("only the first %d files of an archive are read", membersMax)
 		}
+		// Mark is the member's stored read state. Its Packed field holds the size of the whole archive.
 		part := &filePart{Mark: Mark{Packed: s.Size}, member: name, index: len(parts)}
 		// The member is decompressed once just to learn its size. An error means that the archive is truncated or
 		// damaged there.

@@ -19,7 +19,7 @@ type Config struct {
 	Paths []string
 	Rules
 
-	scope *Scope // nil: any file
+	scope *Scope // restricts the files that may be read; nil allows any file
 }
 
 // Rules holds the read settings shared by local and remote files. Every is the poll interval.
@@ -118,12 +118,15 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return Follow(ctx, in, localFiles(c.Paths), c.Rules)
 }
 
-// localFiles is the Place of the local files that match a list of glob patterns.
+// localFiles is a list of glob patterns. It implements Place, the interface that lists and opens files, for the local
+// file system.
 type localFiles []string
 
 // List implements Place.
 func (l localFiles) List() (out []Entry, err error) {
 	for _, pattern := range l {
+		// The widened pattern also finds the rotated and compressed versions of a file. Match below discards the names
+		// that it finds in excess.
 		names, err := filepath.Glob(WidenGlob(pattern))
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
@@ -172,6 +175,7 @@ func listingError(pattern string) error {
 	if wild := strings.IndexAny(pattern, "*?["); wild < 0 {
 		_, err = os.Lstat(pattern)
 	} else {
+		// Try to list the directory in which the first wildcard is expanded.
 		_, err = os.ReadDir(filepath.Dir(pattern[:wild+1]))
 	}
 	if isAccessError(err) {

@@ -24,7 +24,8 @@ func (s *Scope) locate(path string) (dir, name string, err error) {
 	if err != nil {
 		return "", "", err
 	}
-	// below also sets the results dir and name, so the matching entry of Within determines them.
+	// containsTarget reports whether target is d or lies below it. As a side effect it sets the results dir and name.
+	// Within is searched last, so on success they describe the entry of Within that matched.
 	containsTarget := func(d string) bool {
 		dir, err = filepath.EvalSymlinks(d)
 		if err != nil {
@@ -45,7 +46,7 @@ func (s *Scope) Allows(path string) bool {
 	return err == nil
 }
 
-// confinedFiles is the Place of the local files within a scope.
+// confinedFiles lists and opens only the local files that a scope allows. It implements Place.
 type confinedFiles struct {
 	localFiles
 	scope *Scope

@@ -18,10 +18,13 @@ var errReplaced = errors.New("the file was replaced")
 
 // startFollowing opens a new file. If its content matches a retired mark, reading resumes there.
 //
-// A Mark is the saved read state of a file, and is retired when the file disappears. It identifies the file by its
-// content: Lead is the number of leading NUL bytes, Head is the digest of the Length bytes after them, and Tail is the
-// digest of the bytes before the read Offset. Checks holds checksums at earlier checkpoints. A part is a plain file or
-// one member of an archive.
+// A Mark is the saved read state of a file. It is retired, that is, moved to f.retired, when the file disappears. A
+// mark identifies the file by its content:
+//
+// Lead is the number of leading NUL bytes. Head is the digest of the Length bytes after them. Tail is the digest of the
+// bytes before the read Offset. Checks holds checksums at earlier offsets, called checkpoints.
+//
+// A part is a plain file or one member of an archive, and each part has its own mark.
 func (f *follower) startFollowing(e Entry) (err error) {
 	s := &source{Entry: e, unrotatedPath: unrotatedPath(e.Path), wasRotated: e.Rotated}
 	if f.adoptFinishedArchive(s) {
@@ -59,8 +62,9 @@ func (f *follower) startFollowing(e Entry) (err error) {
 			f.reportContent(e.Path, e.Path, err)
 		}
 	}
-	// locateParts takes marks out of f.retired, so they are put back if it fails. After errReplaced the list is left
-	// alone, because the marks of a truncated original may have been added to it.
+	// locateParts takes marks out of f.retired, so they are put back if it fails. After errReplaced they are not put
+	// back. checkNotCopy may then have retired the marks of a truncated file, and restoring the list would lose those
+	// marks.
 	retired := slices.Clone(f.retired)
 	if err := f.locateParts(s); err != nil {
 		if !errors.Is(err, errReplaced) {
@@ -160,7 +164,9 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 	return head, nil
 }
 
-// checkNotCopy returns errDeferred if part is only a copy of the beginning of a followed file.
+// checkNotCopy returns errDeferred if part is only a copy of the beginning of a followed file, its original. Log
+// rotation by copying and truncating makes such copies. A file's unrotated path is its path without the suffix that
+// rotation adds.
 func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
 	if part.Length == 0 {
 		return nil
@@ -172,7 +178,8 @@ func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
 		return nil
 	}
 	for _, other := range f.followed {
-		// Neither an archive nor a rotation of s itself can be the original.
+		// An archive cannot be the original. If s has the log's unrotated name, the rotated files of that log cannot be
+		// either.
 		sameLog := other.unrotatedPath == s.unrotatedPath
 		isOwnRotation := sameLog && hasUnrotatedName
 		if other.isArchive || isOwnRotation {
@@ -256,6 +263,7 @@ func (f *follower) resume(s *source, part *filePart, head []byte) error {
 	if err != nil {
 		return err
 	}
+	// On the first run, the input may be configured to start at the end of the existing files.
 	skipsExisting := f.firstRun && f.rules.Start == End
 	bestIsRetired := best >= 0 && best < len(f.retired) // the retired marks come first in marks
 	switch {
@@ -286,8 +294,9 @@ func (f *follower) resume(s *source, part *filePart, head []byte) error {
 	return part.advance(r, min(part.form.Align(from.Offset), part.size))
 }
 
-// isAlreadyReadCopy reports whether part is a copy that was made before the last lines were read from its original,
-// which has disappeared. matchedOffset is how far another mark matches part.
+// isAlreadyReadCopy reports whether all of part has already been read from its original. That happens if the copy was
+// made, more lines were then read from the original, and the original has since disappeared. matchedOffset is the
+// offset of the best mark that matches part, or 0. A retired mark counts only if it can be verified beyond that offset.
 func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, matchedOffset int64) (bool, error) {
 	if s.Path == s.unrotatedPath {
 		return false, nil

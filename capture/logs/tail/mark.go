@@ -13,8 +13,9 @@ import (
 	"time"
 )
 
-// Mark is the stored read state of a file. Offsets count decompressed bytes. Older releases write and read only the
-// first five fields.
+// Mark is the stored read state of one log file. It holds the read offset, and digests by which the file's content is
+// recognized after a rotation. Offsets count decompressed bytes. Older releases write and read only the first five
+// fields.
 type Mark struct {
 	Path   string `json:"path"`
 	ID     string `json:"id"`
@@ -26,23 +27,26 @@ type Mark struct {
 	Tail   uint64 `json:"tail,omitempty"`   // digest of the bytes before Offset
 	Skip   bool   `json:"skip,omitempty"`   // Offset is inside a truncated record
 	Fields string `json:"fields,omitempty"` // the last W3C #Fields line
-	// Checks holds the checksums at the checkpoints before Offset, as checkDigits hexadecimal digits each. They are
-	// used to recognize a shorter copy of the file.
+	// Checks holds one checksum, of checkDigits hexadecimal digits, for each checkpoint before Offset. Checkpoints are
+	// fixed offsets in the file; see checkpoint. The checksums are used to recognize a shorter copy of the file.
 	Checks   string `json:"checks,omitempty"`
 	Modified int64  `json:"modified,omitempty"` // the file's modification time at the last read, in nanoseconds
 	Packed   int64  `json:"packed,omitempty"`   // size of the containing archive
 	Done     bool   `json:"done,omitempty"`     // in an archive, and completely read
 }
 
-// positionEntry is an element of the stored position. One element has an empty Mark and holds the state of the whole
-// input.
+// positionEntry is an element of the stored position, which is the JSON list in which an input saves its progress.
+// There is one element for each file. One more element has an empty Mark, and holds the state of the whole input in the
+// other fields.
 type positionEntry struct {
 	Mark
-	// Since maps each unrotated path to the modification time that its file had when it was first seen.
+	// Since maps the path of each log, as it is before rotation, to the modification time that its file had when it was
+	// first seen.
 	Since map[string]int64 `json:"since,omitempty"`
-	// From is a point in the node's event journal. From there on, the journal may hold lines that follow the marks.
+	// From is a point in the node's event journal. From that point on, the journal may hold lines that the marks do not
+	// cover yet. After a crash, those lines are looked up so that they are not stored twice.
 	From  uint64   `json:"from,omitempty"`
-	Given []uint64 `json:"given,omitempty"` // tags (see recordTag) of the lines after the marks that are already stored
+	Given []uint64 `json:"given,omitempty"` // tags (see recordTag) of lines that are already stored although the marks do not cover them
 }
 
 const (
@@ -93,7 +97,8 @@ func bytesBefore(r io.ReaderAt, offset int64) ([]byte, error) {
 	return readAt(r, max(0, offset-tailBytes), int(min(offset, tailBytes)))
 }
 
-// advance moves the mark to offset. r need only hold the bytes from tailBytes before the checkpoints that are passed.
+// advance moves the mark to offset, and adds the checksums of the checkpoints that it passes. r need not hold the whole
+// file, only the tailBytes bytes before each of those checkpoints and before offset.
 func (m *Mark) advance(r io.ReaderAt, offset int64) error {
 	for i := len(m.Checks) / checkDigits; m.checkpoint(i) <= offset; i++ {
 		b, err := bytesBefore(r, m.checkpoint(i))
@@ -146,10 +151,13 @@ func (f *follower) loadPosition() error {
 		return fmt.Errorf("load file read positions: %w", err)
 	}
 	for _, entry := range all {
+		// Every loaded mark starts as retired, which means that it belongs to no followed file until its content is
+		// found again.
 		if entry.Length > 0 {
 			f.retired = append(f.retired, entry.Mark)
 		}
 		maps.Copy(f.firstSeenModTime, entry.Since)
+		// f.receipts reports which of this input's lines the node has stored in its journal.
 		if entry.From != 0 && f.receipts != nil {
 			tags, err := f.receipts.Since(entry.From)
 			if err != nil {
@@ -167,8 +175,8 @@ func (f *follower) loadPosition() error {
 	return nil
 }
 
-// prepareToEmit saves the position if needed before lines are emitted: a restart must know their files, and where to
-// look for them in the journal.
+// prepareToEmit saves the position before lines are emitted, unless the stored one is sufficient. To avoid duplicates
+// after a crash, the stored position must list every followed file and a point in the journal.
 func (f *follower) prepareToEmit() error {
 	positionSuffices := f.journalPointSaved && !f.hasUnsavedFile
 	if f.receipts == nil || positionSuffices {
@@ -192,7 +200,8 @@ func (f *follower) savePosition(mayEmitMore bool) error {
 			all = append(all, positionEntry{Mark: part.Mark})
 		}
 	}
-	// Once the map is much larger than the number of marks can be, drop the logs that no longer have a mark.
+	// Keep firstSeenModTime bounded: once it has more than twice the maximum number of marks, drop the logs that no
+	// longer have a mark.
 	if len(f.firstSeenModTime) > 2*(filesMax+maxRetiredMarks) {
 		used := map[string]bool{}
 		for _, s := range all {

@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// otherFilesName is the name under which the files beyond the limit are reported.
+// otherFilesName is the name under which files are reported when there are too many to follow.
 const otherFilesName = "(others)"
 
 // problem is the reason why a file, or a member of an archive, is not read.

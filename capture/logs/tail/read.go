@@ -15,12 +15,15 @@ const (
 	readBytes          = 512 << 10 // fits the longest record, even in UTF-16
 	maxIdlePolls       = 2         // idle polls after which a multi-line record is complete
 	rotatedIdleTimeout = time.Minute
-	fieldsLine         = "#Fields:"
+	// fieldsLine begins the line of a W3C log that names the columns of the following lines.
+	fieldsLine = "#Fields:"
 )
 
-// filePart is the read state of a plain file, or of one member of an archive. In its Mark, Offset is how far it has
-// been read, Lead is the number of leading NUL bytes, and Head is the digest of the Length bytes after them, by which
-// the file is recognized. Length is not the file's length.
+// filePart is the read state of a plain file, or of one member of an archive.
+//
+// The embedded Mark is the part of that state that is saved. Its Offset is how far the file has been read, and Lead is
+// the number of leading NUL bytes. The first bytes after those are called the head, and identify the file. Head is
+// their digest. Length is their number, not the length of the file.
 type filePart struct {
 	Mark
 	form   logfile.Form
@@ -40,7 +43,8 @@ func (p *filePart) name() string {
 	return p.Path + "/" + p.member
 }
 
-// fatalError wraps an error of the node, which stops the input. An error of a file does not.
+// fatalError wraps a failure of the node itself, which stops the whole input. A failure to read one file does not stop
+// the input.
 type fatalError struct{ error }
 
 // window is the most recently read range of a file.
@@ -58,9 +62,11 @@ func (w window) ReadAt(p []byte, at int64) (int, error) {
 	return int(hole) + n, err
 }
 
-// read emits about maxBytesPerPoll of a file's new records, and reports whether there are more. lastRead means that the file
-// will not be read again: everything is read, and an unterminated line is emitted unless the file continues under
-// another name.
+// read emits a file's new records, and reports whether there are more. It stops after about maxBytesPerPoll, so that
+// the other files get their turn.
+//
+// lastRead means that the file will not be read again. In that case read continues to the end. It then also emits an
+// unterminated last line, unless the file continues under another name.
 func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, err error) {
 	r := s.content(part)
 	if err := f.refreshHead(s, part); err != nil {
@@ -90,7 +96,7 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 			part.Modified = modified
 		}
 		atEOF := n < len(f.buf)
-		if int64(n) <= at-start { // nothing follows at
+		if int64(n) <= at-start { // no data beyond the read position
 			return false, nil
 		}
 		// Once the file has been idle for long enough, a pending multi-line record counts as complete.
@@ -103,6 +109,7 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 	return true, nil
 }
 
+// verify returns errReplaced if the content of r no longer matches the checksums in the mark.
 func (p *filePart) verify(r io.ReaderAt) error {
 	ok, err := p.matches(r)
 	if err == nil && !ok {
@@ -143,8 +150,9 @@ func (f *follower) refreshHead(s *source, part *filePart) error {
 	return nil
 }
 
-// emitRecords emits the records of w from offset at, and returns where it stopped. The mark advances only to the end of
-// the last record, because the bytes after it may be overwritten.
+// emitRecords emits the records of w from offset at, and returns the offset at which it stopped. ended means that no
+// more data will follow w. The mark advances only to the end of the last record, because the file's writer may still
+// overwrite the bytes after it.
 func (f *follower) emitRecords(
 	part *filePart, splitter *logfile.Splitter, w window, at int64, ended bool,
 ) (int64, error) {
@@ -182,6 +190,8 @@ func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated
 	if bytes.HasPrefix(record, []byte(fieldsLine)) {
 		part.Fields = string(record)
 	}
+	// A sender represents the origin of log lines, here the file. The node evicts a sender that has been silent for
+	// long.
 	if part.sender == nil || part.sender.IsEvicted() {
 		part.sender = f.in.Sender(part.name(), netip.Addr{})
 		// A file is finite, so the sender's silence must not be reported.
@@ -193,8 +203,8 @@ func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated
 		}
 	}
 	if f.receipts != nil {
-		// Skip a record that was already stored before a crash. The #Fields line is always passed on, because later
-		// lines need it.
+		// Skip a record that was already stored before a crash. Such records are identified by a tag, which is computed
+		// from the offset and the content. The #Fields line is always passed on, because later lines need it.
 		tag := recordTag(at, record)
 		if f.storedTags[tag] > 0 && part.Fields != string(record) {
 			f.storedTags[tag]--

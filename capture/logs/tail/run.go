@@ -16,7 +16,7 @@ import (
 	"fengsui/capture/logs/logfile"
 )
 
-// Place lists and opens files.
+// Place is a location of log files, such as the local disk or a remote server. It lists and opens them.
 type Place interface {
 	List() ([]Entry, error)
 	Open(path string) (File, error)
@@ -27,8 +27,8 @@ type Entry struct {
 	Path, ID string
 	Size     int64
 	Modified time.Time
-	// Rotated means that only the file's name before rotation matches a pattern. Such a file is read if it was modified
-	// since that name was first seen.
+	// Rotated means that the file's current name matches no pattern, but its name before rotation does: app.log.1 for
+	// the pattern app.log. Such a file is read only if it is not older than app.log was when the input first saw it.
 	Rotated bool
 	Err     error // why the path, which may be a pattern, cannot be examined; if set, the entry is not read
 }
@@ -70,7 +70,7 @@ func infoOf(file File) fs.FileInfo {
 // Limits of one input.
 const (
 	filesMax        = 1024 // files open at once
-	maxRetiredMarks = 1024 // marks retained for files that have disappeared
+	maxRetiredMarks = 1024 // read states (marks) retained for files that have disappeared
 	headBytes       = logfile.HeadBytes
 	maxBytesPerPoll = 4 << 20 // read from one file in a poll, before the other files get their turn
 )
@@ -81,11 +81,11 @@ type source struct {
 	unrotatedPath string
 	file          File // an archive is open only while it is read
 	isArchive     bool
-	parts         []*filePart // one, unless it is an archive
+	parts         []*filePart // read state of each member of an archive; a plain file has one part
 	idlePolls     int         // polls since the file changed
-	mayContinue   bool        // it may continue under a rotated name, where its last line can still be completed
-	draining      bool        // it has disappeared, and is being read for the last time
-	wasRotated    bool        // it was rotated, rather than just named after a date
+	mayContinue   bool        // the file may reappear under a rotated name, where its last line can still be completed
+	draining      bool        // the file has disappeared, and is being read for the last time
+	wasRotated    bool        // the file was rotated, rather than just named after a date
 }
 
 func (s *source) close() {
@@ -95,15 +95,15 @@ func (s *source) close() {
 	s.file = nil
 }
 
-// waitingFile is a listed file that is not followed. A parked one is not opened again until it changes or another file
-// disappears.
+// waitingFile is a listed file that is not followed. Normally the next poll tries it again. If parked is set, the file
+// is not opened again until it changes or a followed file disappears.
 type waitingFile struct {
 	Entry
 	parked bool
 }
 
-// follower reads the files of one place. A Mark is the read state of one file, and the position is the stored form of
-// all marks.
+// follower reads the files of one place. A Mark is the read state of one file, and includes a digest of the file's
+// first bytes (its head), by which the file is recognized. The position is the stored form of all marks.
 type follower struct {
 	in  logs.Intake
 	out logs.Out
@@ -121,13 +121,13 @@ type follower struct {
 	// retired holds the marks of files that are not followed now, in case their content reappears.
 	retired          []Mark
 	firstSeenModTime map[string]int64 // by unrotated path: the file's modification time when it was first seen
-	storedTags       map[uint64]int   // tags of lines that were stored before a crash
+	storedTags       map[uint64]int   // tags (identifiers) of lines that were stored before a crash
 	loaded           time.Time
 
 	firstRun          bool // no position is stored: Rules.Start decides where to begin
 	dirty             bool // the marks have changed since the position was stored
 	hasUnsavedFile    bool // a followed file is missing from the stored position
-	journalPointSaved bool // the stored position records a point in the journal
+	journalPointSaved bool // the stored position says from where to search the node's event journal for stored lines after a crash
 	emitted           bool // a record was emitted in the current poll
 }
 
@@ -178,6 +178,7 @@ func Follow(ctx context.Context, in logs.Intake, place Place, rules Rules) error
 		}
 		if ctx.Err() != nil {
 			if f.journalPointSaved {
+				// This is a clean stop, so the next start need not search the journal.
 				return f.savePosition(false /* mayEmitMore */)
 			}
 			return nil
@@ -252,7 +253,8 @@ func (f *follower) poll() (more bool, err error) {
 	return more, nil
 }
 
-// handleError handles an error from reading s. It returns only errors of the node, which stop the input.
+// handleError handles an error from reading s. An error that concerns only this file is handled here. A fatalError,
+// which is a failure of the node, is returned and stops the input.
 func (f *follower) handleError(s *source, err error) error {
 	var fatal fatalError
 	switch {
@@ -295,7 +297,7 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 		return nil
 	}
 	firstPart := s.parts[0]
-	if e.ID == e.Path { // the open file may no longer be the one at this path
+	if e.ID == e.Path { // the place has no stable IDs, so reopen the path: it may now name another file
 		if s.idlePolls > maxIdlePolls {
 			return nil
 		}
@@ -316,8 +318,8 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 	if err := firstPart.verify(s.file); err != nil {
 		return err
 	}
-	// Length is the size of the head by which the file is recognized. A file that was empty has none, so it is
-	// discovered again in this poll once it changes.
+	// Length is the size of the head by which the file is recognized. A file that was empty has no head. Once it
+	// changes, it is treated as replaced, so that this poll discovers it again as a new file.
 	if firstPart.Length == 0 && changed {
 		return errReplaced
 	}
@@ -328,7 +330,7 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 // errReplaced, so that the caller stops following the file.
 func (f *follower) drain(s *source, listed map[string]Entry) error {
 	part := s.parts[0]
-	if part.Length == 0 && s.Path != s.unrotatedPath { // an empty copy was replaced by the complete one
+	if part.Length == 0 && s.Path != s.unrotatedPath { // an empty rotated copy was replaced by the complete copy, so there is nothing to read
 		return errReplaced
 	}
 	for id, e := range listed {
@@ -393,7 +395,8 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 			return cmp.Or(cmp.Compare(b.Size, a.Size), cmp.Compare(a.Path, b.Path))
 		})
 		for _, e := range entries {
-			// Park the rotated files that are older than the time when their log was first seen.
+			// Park a rotated file that is older than its unrotated log file was when first seen, or whose unrotated log
+			// file has never been seen.
 			firstSeen, logSeen := f.firstSeenModTime[unrotatedPath(e.Path)]
 			predatesLog := !logSeen || e.Modified.UnixNano() < firstSeen
 			if e.Rotated && predatesLog {
