@@ -20,10 +20,10 @@ import (
 )
 
 const (
-	bodyMax        = 2 * envelopeBytes
-	bookmarkMax    = 16 << 10
-	readersMax     = 32 // messages in memory at once
-	requestTimeout = 30 * time.Second
+	bodyMax               = 2 * envelopeBytes
+	bookmarkMax           = 16 << 10
+	maxConcurrentMessages = 32 // messages in memory at once
+	requestTimeout        = 30 * time.Second
 )
 
 // Run implements logs.Input.
@@ -37,7 +37,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		return fmt.Errorf("listen for Windows hosts: %w", err)
 	}
 	in.Listening(l.Addr())
-	handler := &collector{in: in, channels: c.Channels, readers: make(chan struct{}, readersMax)}
+	handler := &collector{in: in, channels: c.Channels, messageSlots: make(chan struct{}, maxConcurrentMessages)}
 	server := &http.Server{
 		Handler:        handler,
 		BaseContext:    func(net.Listener) context.Context { return ctx },
@@ -59,11 +59,11 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 // collector serves Windows Event Forwarding over HTTPS. It identifies each host by its client certificate, and handles
 // one message of a host at a time.
 type collector struct {
-	in          logs.Intake
-	channels    []string
-	readers     chan struct{}
-	requests    logs.Requests
-	activeHosts sync.Map // hosts that hold or wait for a slot in readers
+	in           logs.Intake
+	channels     []string
+	messageSlots chan struct{}
+	requests     logs.Requests
+	activeHosts  sync.Map // hosts that hold or wait for a slot in readers
 }
 
 func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -78,15 +78,15 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	defer c.activeHosts.Delete(host)
 	select {
-	case c.readers <- struct{}{}:
-		defer func() { <-c.readers }()
+	case c.messageSlots <- struct{}{}:
+		defer func() { <-c.messageSlots }()
 	case <-r.Context().Done():
 		http.Error(w, "the collector stops", http.StatusServiceUnavailable)
 		return
 	}
 	host = strings.ToLower(host)
 	remote, _ := netip.ParseAddrPort(r.RemoteAddr) // a TCP address always parses
-	from := c.in.Sender(host, remote.Addr().Unmap())
+	sender := c.in.Sender(host, remote.Addr().Unmap())
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyMax))
 	if err == nil && len(body) == 0 { // Windows first probes authentication with an empty request
 		return
@@ -96,11 +96,11 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		e, err = parse(body)
 	}
 	if err != nil {
-		from.Malformed("envelope", []byte(err.Error()), time.Now())
+		sender.Malformed("envelope", []byte(err.Error()), time.Now())
 		http.Error(w, "that is no message of WS-Management", http.StatusBadRequest)
 		return
 	}
-	response, err := c.handleMessage(r, host, from, e)
+	response, err := c.handleMessage(r, host, sender, e)
 	switch {
 	case err != nil:
 		http.Error(w, "the events cannot be stored now", http.StatusServiceUnavailable)
@@ -114,7 +114,7 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (c *collector) handleMessage(r *http.Request, host string, from *logs.Sender, e envelope) (string, error) {
+func (c *collector) handleMessage(r *http.Request, host string, sender *logs.Sender, e envelope) (string, error) {
 	switch e.Action {
 	case actionEnumerate:
 		chain := r.TLS.VerifiedChains[0]
@@ -124,11 +124,11 @@ func (c *collector) handleMessage(r *http.Request, host string, from *logs.Sende
 		body := enumerateResponse(r.Host, issuer, c.channels, string(bookmark))
 		return reply(e, actionEnumerate+"Response", body), err
 	case actionEvents:
-		return reply(e, actionAck, ""), c.requests.Store(func() error { return c.store(r.Context(), host, from, e) })
+		return reply(e, actionAck, ""), c.requests.Store(func() error { return c.store(r.Context(), host, sender, e) })
 	case actionHeartbeat:
-		from.RecordLookup(time.Now())
+		sender.RecordLookup(time.Now())
 	case actionDroppedEvents:
-		from.CountDropped(1)
+		sender.CountDropped(1)
 	default: // End or SubscriptionEnd
 		return "", nil
 	}
@@ -137,7 +137,7 @@ func (c *collector) handleMessage(r *http.Request, host string, from *logs.Sende
 
 // store writes the events and the bookmark of a message. It refuses for backpressure only before the first event,
 // because the host would resend all of them.
-func (c *collector) store(ctx context.Context, host string, from *logs.Sender, e envelope) error {
+func (c *collector) store(ctx context.Context, host string, sender *logs.Sender, e envelope) error {
 	// An empty commit probes for backpressure without writing anything.
 	if err := cmp.Or(ctx.Err(), c.in.Open(logs.Refuse).Commit(ctx)); err != nil {
 		return err
@@ -147,8 +147,8 @@ func (c *collector) store(ctx context.Context, host string, from *logs.Sender, e
 	out := c.in.Open(logs.Wait)
 	for _, text := range e.Events {
 		if !isFromHost(text, host) {
-			from.Malformed("computer", []byte(text), time.Now())
-		} else if err := out.Line(from, []byte(strings.TrimSpace(text))); err != nil {
+			sender.Malformed("computer", []byte(text), time.Now())
+		} else if err := out.Line(sender, []byte(strings.TrimSpace(text))); err != nil {
 			return err
 		}
 	}
