@@ -63,7 +63,7 @@ type collector struct {
 	channels     []string
 	messageSlots chan struct{}
 	requests     logs.Requests
-	activeHosts  sync.Map // hosts that hold or wait for a slot in readers
+	activeHosts  sync.Map // hosts that hold or wait for one of the messageSlots
 }
 
 func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -119,13 +119,15 @@ func (c *collector) handleMessage(r *http.Request, host string, sender *logs.Sen
 	case actionEnumerate:
 		chain := r.TLS.VerifiedChains[0]
 		issuer := chain[min(1, len(chain)-1)] // the second certificate of the chain, or the only one
-		// The bookmark, which store saved, tells the host where to resume sending.
+		// The bookmark tells the host where to resume sending. The method store has saved it as the host's read
+		// position.
 		bookmark, err := c.in.Position(host)
 		body := enumerateResponse(r.Host, issuer, c.channels, string(bookmark))
 		return reply(e, actionEnumerate+"Response", body), err
 	case actionEvents:
 		return reply(e, actionAck, ""), c.requests.Store(func() error { return c.store(r.Context(), host, sender, e) })
 	case actionHeartbeat:
+		// A heartbeat has no events. Record only the time of the contact.
 		sender.RecordLookup(time.Now())
 	case actionDroppedEvents:
 		sender.CountDropped(1)
@@ -135,10 +137,11 @@ func (c *collector) handleMessage(r *http.Request, host string, sender *logs.Sen
 	return reply(e, actionAck, ""), nil
 }
 
-// store writes the events and the bookmark of a message. It refuses for backpressure only before the first event,
-// because the host would resend all of them.
+// store writes the events and the bookmark of a message. If the event store is overloaded, it refuses the message
+// before writing anything. After the first event it waits instead of refusing, because the host would resend the whole
+// message and duplicate the events already written.
 func (c *collector) store(ctx context.Context, host string, sender *logs.Sender, e envelope) error {
-	// An empty commit probes for backpressure without writing anything.
+	// An empty commit with the policy logs.Refuse fails if the event store is overloaded, and writes nothing.
 	if err := cmp.Or(ctx.Err(), c.in.Open(logs.Refuse).Commit(ctx)); err != nil {
 		return err
 	}
