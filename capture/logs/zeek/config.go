@@ -16,7 +16,8 @@ type Config struct{ tail.Config }
 // New returns the default configuration.
 func New() *Config { return &Config{*tail.New()} }
 
-// Run implements logs.Input.
+// Run implements logs.Input. It follows the files, and parses each line into an event. logs.Translated takes a factory
+// of parsers, because a parser has state and is not safe for concurrent use.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return c.Config.Run(ctx, logs.Translated(in, func() func(*logs.Sender, []byte, *event.Event) error {
 		read := NewReader()
