@@ -11,14 +11,14 @@ import (
 // backslash escapes. The values are stored in slots, the named pieces of a line from which a mapping pack writes event
 // fields.
 type cefStep struct {
-	leef   bool
-	header []int // slots of the header values after the format version
-	keys   *keyIndex
-	rest   passthroughRule
+	leef        bool
+	header      []int // slots of the header values after the format version
+	keys        *keyIndex
+	passthrough passthroughRule
 }
 
 func (c *compiler) compileCEF(n yamlNode, format string) step {
-	s := &cefStep{leef: format == "leef", keys: c.keys, rest: passthroughRule{to: format}}
+	s := &cefStep{leef: format == "leef", keys: c.keys, passthrough: passthroughRule{to: format}}
 	c.dispatchMembers(n, nil)
 	names := []string{"vendor", "product", "version", "id", "name", "level"}
 	if s.leef {
@@ -139,7 +139,7 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 		if slot := s.keys.get(name); slot >= firstPackSlot {
 			ps.setSlot(slot, v)
 		}
-		ps.addExtra(&s.rest, name, v)
+		ps.addExtra(&s.passthrough, name, v)
 	}
 	// At the start of the text and after each delimiter, look for a key at next. A key ends the previous value.
 	for i := 0; i < len(text); {

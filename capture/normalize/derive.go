@@ -16,7 +16,7 @@ func (ps *parseState) deriveFields(p *pack) {
 	if p == nil || len(p.programs)+len(p.markers) == 0 {
 		ps.deriveLogSource()
 	}
-	if p == nil || !p.device {
+	if p == nil || !p.isDevice {
 		ps.deriveLevel()
 	}
 }

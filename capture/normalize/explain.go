@@ -39,7 +39,7 @@ type Slot struct{ Name, Value string }
 func Explain(s *Set, line []byte, h *logs.Header, hints Hints, e *event.Event) *Explanation {
 	r := NewReader(NewPacks(s))
 	x := &Explanation{}
-	r.state.listener = x
+	r.state.explanation = x
 	x.Fate = r.Line(line, h, hints, e)
 	return x
 }
@@ -55,7 +55,7 @@ func (e *Explanation) recordStep(p *pack, s step, ok bool) {
 func kindOfStep(s step) string {
 	switch s := s.(type) {
 	case *cefStep:
-		return s.rest.to
+		return s.passthrough.to
 	case *forwardedStep:
 		return "forwarded"
 	case *winTextStep:
@@ -95,9 +95,9 @@ func (e *Explanation) recordTry(ps *parseState, p *pack, matched bool) {
 			t.Unused = append(t.Unused, s)
 		}
 	}
-	for _, o := range ps.extras {
-		if o.rest == nil {
-			t.Unused = append(t.Unused, Slot{string(ps.text(o.name)), string(ps.text(o.value))})
+	for _, extra := range ps.extras {
+		if extra.passthrough == nil {
+			t.Unused = append(t.Unused, Slot{string(ps.text(extra.name)), string(ps.text(extra.value))})
 		}
 	}
 	e.Tries = append(e.Tries, t)
@@ -106,20 +106,20 @@ func (e *Explanation) recordTry(ps *parseState, p *pack, matched bool) {
 // usedSlots reports for each slot whether a mapping, branch or step reads it.
 func (p *pack) usedSlots() [slotsMax]bool {
 	var used [slotsMax]bool
-	mark := func(list []fieldMapping) {
+	markUsed := func(list []fieldMapping) {
 		for i := range list {
 			for _, s := range list[i].slots {
 				used[s] = true
 			}
 		}
 	}
-	mark(p.mappings)
+	markUsed(p.mappings)
 	for _, b := range p.branches {
 		for _, s := range b.slots {
 			used[s] = true
 		}
 		for _, list := range b.cases {
-			mark(list)
+			markUsed(list)
 		}
 	}
 	for _, s := range p.steps {

@@ -68,13 +68,13 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 	}
 	// Decide which token is the direct peer and which is the forwarded list. The peer comes first, unless the other
 	// token is a single unquoted address and the first is a list, is quoted, or is the only public one.
-	peer, list := found[0], found[1]
+	peer, forwardedList := found[0], found[1]
 	if n == 1 && peer.items > 1 {
-		list = peer // the last address is the one that the nearest proxy saw; the client may have written the others
-	} else if n == 2 && list.items == 1 && !list.quoted {
-		onlyFirstIsPublic := list.private && !peer.private
+		forwardedList = peer // the last address is the one that the nearest proxy saw; the client may have written the others
+	} else if n == 2 && forwardedList.items == 1 && !forwardedList.quoted {
+		onlyFirstIsPublic := forwardedList.private && !peer.private
 		if peer.items > 1 || peer.quoted || onlyFirstIsPublic {
-			peer, list = list, peer
+			peer, forwardedList = forwardedList, peer
 		}
 	}
 	if host := ps.slots[s.host]; host.to > found[0].from {
@@ -89,7 +89,7 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 		}
 		rest.from++
 	}
-	ps.slots[s.ip], ps.slots[s.forwarded] = peer.last, list.span
+	ps.slots[s.ip], ps.slots[s.forwarded] = peer.last, forwardedList.span
 	if !rest.empty() {
 		ps.slots[s.user] = rest
 	}

@@ -12,22 +12,22 @@ import (
 // free text, for lines that no pattern matches. It fills its own slots, which are named pieces of the line: @from and
 // @to are the first source and destination address, with the port if one follows, and @said is failure, success or
 // denied. If there is an outcome, @user is the account that the text names. The struct's fields are slot numbers.
-type freeTextStep struct{ slot, from, to, port, verdict, user int }
+type freeTextStep struct{ sourceSlot, fromSlot, toSlot, portSlot, verdictSlot, userSlot int }
 
 func (c *compiler) compileFreeText(n yamlNode) step {
 	s := &freeTextStep{
-		slot:    slotMessage,
-		from:    c.slot(n, "@from"),
-		to:      c.slot(n, "@to"),
-		port:    c.slot(n, "@port"),
-		verdict: c.slot(n, "@said"),
-		user:    c.slot(n, "@user"),
+		sourceSlot:  slotMessage,
+		fromSlot:    c.slot(n, "@from"),
+		toSlot:      c.slot(n, "@to"),
+		portSlot:    c.slot(n, "@port"),
+		verdictSlot: c.slot(n, "@said"),
+		userSlot:    c.slot(n, "@user"),
 	}
-	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.slot = c.slot(node, c.text(node)) }})
+	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.sourceSlot = c.slot(node, c.text(node)) }})
 	return s
 }
 
-func (s *freeTextStep) source() int { return s.slot }
+func (s *freeTextStep) source() int { return s.sourceSlot }
 
 func (s *freeTextStep) run(ps *parseState, from span) bool {
 	text := ps.text(from)
@@ -71,21 +71,21 @@ func (s *freeTextStep) run(ps *parseState, from span) bool {
 				n++
 			}
 			begin := from.to - int32(len(port))
-			ps.setSlot(s.port, span{begin, begin + int32(n)})
+			ps.setSlot(s.portSlot, span{begin, begin + int32(n)})
 		} else if high, low := groupedPort(text[at.from-from.from:], int(at.to-at.from)); low != nil {
 			start := len(ps.scratch)
 			ps.scratch = append(append(ps.scratch, high...), low...)
-			ps.setSlot(s.port, ps.scratchSpan(start))
+			ps.setSlot(s.portSlot, ps.scratchSpan(start))
 		}
 	}
 	if !verdict.empty() {
 		if begin, end := findAccount(text); end > begin {
-			ps.setSlot(s.user, span{from.from + int32(begin), from.from + int32(end)})
+			ps.setSlot(s.userSlot, span{from.from + int32(begin), from.from + int32(end)})
 		}
 	}
-	ps.setSlot(s.from, bySide[sideFrom])
-	ps.setSlot(s.to, bySide[sideTo])
-	ps.setSlot(s.verdict, verdict)
+	ps.setSlot(s.fromSlot, bySide[sideFrom])
+	ps.setSlot(s.toSlot, bySide[sideTo])
+	ps.setSlot(s.verdictSlot, verdict)
 	return !bySide[sideFrom].empty() || !bySide[sideTo].empty() || !verdict.empty()
 }
 

@@ -155,9 +155,9 @@ func (c *compiler) compileModifiers(
 		if mapping.table == nil {
 			c.fail(node.errorf("%s: %q is neither a type nor a table of this pack", target, name))
 		} else if mapping.to == toSeverity {
-			for _, g := range mapping.table.texts[1:] {
-				if _, ok := severityByName[g]; !ok {
-					c.fail(node.errorf("table %s: %q is none of none, 低危, 中危, 高危, 危急", name, g))
+			for _, severityName := range mapping.table.texts[1:] {
+				if _, ok := severityByName[severityName]; !ok {
+					c.fail(node.errorf("table %s: %q is none of none, 低危, 中危, 高危, 危急", name, severityName))
 				}
 			}
 		}
@@ -250,7 +250,7 @@ func (m *fieldMapping) writeConstant(ps *parseState) bool {
 	case toClass:
 		ps.event.Class = classes[text]
 	case toDrop:
-		ps.fate = Dropped
+		ps.outcome = Dropped
 	default:
 		name := m.field(ps)
 		if m.list {
@@ -319,7 +319,7 @@ func (m *fieldMapping) writeTableResult(ps *parseState, text string) bool {
 	case toClass:
 		ps.event.Class = classes[text]
 	case toDrop:
-		ps.fate = Dropped
+		ps.outcome = Dropped
 	default:
 		if text == "" {
 			return false

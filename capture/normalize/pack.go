@@ -19,7 +19,7 @@ type pack struct {
 	markers    []string
 	begin      startPosition
 	isFallback bool
-	device     bool // the pack sets observer.vendor, so the word after the date is a host name
+	isDevice   bool // the pack sets observer.vendor, so the word after the date is a host name
 	zone       *time.Location
 
 	slots          []string // slot names, by slot number
@@ -415,8 +415,8 @@ func (c *compiler) finish(n yamlNode) {
 	if len(p.patterns) == 0 && len(p.steps) == 0 {
 		c.fail(n.errorf("a pack needs a reader: read, pairs, json, xml, csv or regex"))
 	}
-	_, p.device = c.targets["observer.vendor"]
-	if p.device {
+	_, p.isDevice = c.targets["observer.vendor"]
+	if p.isDevice {
 		c.addSenderMapping(n, "observer.ip", slotHost, asIP)
 		c.addSenderMapping(n, "observer.hostname", slotHost, asName)
 	} else {

@@ -11,16 +11,16 @@ import (
 type pattern struct {
 	name   string // stored in the slot @case on a match
 	source string
-	head   string
+	prefix string
 	parts  []patternPart
 }
 
 // patternPart is a slot and the literal that ends it. With an empty literal, the slot ends with the text.
 type patternPart struct {
-	slot    int // 0: discard the value
-	greedy  bool
-	kind    slotConstraint
-	literal string
+	slot       int // 0: discard the value
+	greedy     bool
+	constraint slotConstraint
+	literal    string
 }
 
 // slotConstraint is the form that a slot's value must have for the pattern to match.
@@ -92,7 +92,7 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 		}
 	}
 	var more bool
-	p.head, more = literal()
+	p.prefix, more = literal()
 	for more {
 		name, after, closed := strings.Cut(rest, "}")
 		if !closed {
@@ -105,13 +105,13 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 		switch kind {
 		case "":
 		case "word":
-			part.kind = matchWord
+			part.constraint = matchWord
 		case "int":
-			part.kind = matchDigits
+			part.constraint = matchDigits
 		case "ip":
-			part.kind = matchAddress
+			part.constraint = matchAddress
 		case "level":
-			part.kind = matchLevel
+			part.constraint = matchLevel
 		default:
 			c.fail(n.errorf("%q: %q is none of word, int, ip, level", source, kind))
 		}
@@ -143,11 +143,11 @@ func (p *pattern) run(ps *parseState, from span) (bool, mismatch) {
 		from.from++
 	}
 	text := ps.text(from)
-	if len(text) < len(p.head) || string(text[:len(p.head)]) != p.head {
-		return false, mismatch{0, p.head}
+	if len(text) < len(p.prefix) || string(text[:len(p.prefix)]) != p.prefix {
+		return false, mismatch{0, p.prefix}
 	}
 	m := matcher{pattern: p, text: text, backtracksLeft: backtracksMax}
-	if !m.match(0, len(p.head)) {
+	if !m.match(0, len(p.prefix)) {
 		return false, m.furthest
 	}
 	for i := range p.parts {
@@ -181,8 +181,8 @@ func (m *matcher) match(i, at int) bool {
 		part := &m.parts[i]
 		end, next := len(m.text), len(m.text)
 		switch {
-		case part.literal == "" && part.kind != matchAny: // the text may continue after the last slot
-			end = part.kind.tokenEnd(m.text, at)
+		case part.literal == "" && part.constraint != matchAny: // the text may continue after the last slot
+			end = part.constraint.tokenEnd(m.text, at)
 		case part.literal != "" && part.greedy:
 			return m.matchGreedy(i, at)
 		case part.literal != "":
@@ -198,11 +198,11 @@ func (m *matcher) match(i, at int) bool {
 			end = at + j
 			next = at + j + len(part.literal)
 		}
-		if part.kind != matchAny && !part.kind.accepts(trim(m.text[at:end])) {
+		if part.constraint != matchAny && !part.constraint.accepts(trim(m.text[at:end])) {
 			wanted := [...]string{
 				matchWord: "one word", matchDigits: "a number", matchAddress: "an address", matchLevel: "a level",
 			}
-			return m.fail(at, wanted[part.kind])
+			return m.fail(at, wanted[part.constraint])
 		}
 		m.found[i] = span{int32(at), int32(end)}
 		at = next
@@ -219,7 +219,7 @@ func (m *matcher) matchGreedy(i, at int) bool {
 			break
 		}
 		end = at + j
-		if part.kind != matchAny && !part.kind.accepts(trim(m.text[at:end])) {
+		if part.constraint != matchAny && !part.constraint.accepts(trim(m.text[at:end])) {
 			continue
 		}
 		if m.match(i+1, end+len(part.literal)) {

@@ -67,7 +67,7 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 	ps := &r.state
 	ps.event = e
 	ps.hints = hints
-	ps.fate = Read
+	ps.outcome = Read
 	ps.header = h
 	ps.line = trimLineEnd(line)
 	e.Class = event.ClassLog
@@ -84,7 +84,7 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 	}
 	if p == nil {
 		e.Kind = KindUnread
-		ps.fate = Unread
+		ps.outcome = Unread
 		ps.writeHeaderFields()
 		ps.deriveFields(nil)
 	} else {
@@ -101,7 +101,7 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 	}
 	ps.event = nil
 	ps.header = nil
-	return ps.fate
+	return ps.outcome
 }
 
 // AssumedZone returns the zone assumed for the time of the last line. It returns nil if the line stated its zone or had
@@ -123,7 +123,7 @@ func (r *Reader) Structured() bool {
 }
 
 // Listen makes the Reader record a trace of the following lines in explanation.
-func (r *Reader) Listen(explanation *Explanation) { r.state.listener = explanation }
+func (r *Reader) Listen(explanation *Explanation) { r.state.explanation = explanation }
 
 // setTime sets the event's time to one that a pack has parsed.
 func (ps *parseState) setTime(at time.Time, zoned bool) {
@@ -257,7 +257,7 @@ func (p *pack) markerOffset(line []byte, fallback int) int {
 func (ps *parseState) tryPack(p *pack, marker int) bool {
 	outer := ps.header
 	// Doubtful means that the header has a word that may or may not be a host name. For a device's pack, it is.
-	if p.device && outer.Doubtful {
+	if p.isDevice && outer.Doubtful {
 		ps.headerWithHost = *outer
 		ps.headerWithHost.TakeHost()
 		if p.begin != atMarker || ps.suffixOffset(ps.headerWithHost.Body) <= marker {
@@ -345,8 +345,8 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 		ps.slots[slotProgram] = ps.scratchSpan(0)
 	}
 	matched := ps.runSteps(p)
-	if ps.listener != nil {
-		ps.listener.recordTry(ps, p, matched)
+	if ps.explanation != nil {
+		ps.explanation.recordTry(ps, p, matched)
 	}
 	return matched
 }
@@ -358,8 +358,8 @@ func (ps *parseState) runSteps(p *pack) bool {
 	patternMatched := len(p.patterns) == 0
 	for _, pat := range p.patterns {
 		ok, where := pat.run(ps, message)
-		if ps.listener != nil {
-			ps.listener.recordPattern(pat, ok, where)
+		if ps.explanation != nil {
+			ps.explanation.recordPattern(pat, ok, where)
 		}
 		if ok {
 			patternMatched = true
@@ -372,8 +372,8 @@ func (ps *parseState) runSteps(p *pack) bool {
 	for i, s := range p.steps {
 		from := ps.slots[s.source()]
 		ok := !from.empty() && s.run(ps, from)
-		if ps.listener != nil && !from.empty() {
-			ps.listener.recordStep(p, s, ok)
+		if ps.explanation != nil && !from.empty() {
+			ps.explanation.recordStep(p, s, ok)
 		}
 		if !ok && i == 0 && len(p.patterns) == 0 {
 			return false
@@ -423,7 +423,7 @@ func (ps *parseState) writeFields(p *pack) {
 		switch extra := &ps.extras[i]; {
 		case extra.isLeftover:
 			ps.writeLeftover(extra)
-		case extra.rest != nil:
+		case extra.passthrough != nil:
 			ps.writeExtra(extra)
 		}
 	}
@@ -438,8 +438,8 @@ func (ps *parseState) writeFields(p *pack) {
 func (ps *parseState) writeExtra(extra *extraMember) {
 	v := ps.text(extra.value)
 	path := ps.text(extra.name)
-	if len(extra.rest.path) > 0 {
-		path = path[len(extra.rest.path)+1:]
+	if len(extra.passthrough.path) > 0 {
+		path = path[len(extra.passthrough.path)+1:]
 	}
 	if len(v) == 0 || len(path) == 0 {
 		return
@@ -447,8 +447,8 @@ func (ps *parseState) writeExtra(extra *extraMember) {
 	name, known := event.LookupAlias(unsafeString(path))
 	if !known {
 		start := len(ps.scratch)
-		if extra.rest.to != "" {
-			ps.scratch = append(append(ps.scratch, extra.rest.to...), '.')
+		if extra.passthrough.to != "" {
+			ps.scratch = append(append(ps.scratch, extra.passthrough.to...), '.')
 		}
 		ps.scratch = append(ps.scratch, path...)
 		text := unsafeString(ps.scratch[start:])

@@ -9,16 +9,16 @@ import (
 // regexStep matches a regular expression with named groups, for formats that patterns cannot express. It is about a
 // hundred times slower than a pattern and allocates, so it runs only if the text contains its longest required literal.
 type regexStep struct {
-	from            int
+	sourceSlot      int
 	requiredLiteral string
 	re              *regexp.Regexp
 	slots           []int // by capture group; 0: none
 }
 
 func (c *compiler) compileRegex(n yamlNode) step {
-	x := &regexStep{from: slotMessage}
+	x := &regexStep{sourceSlot: slotMessage}
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"from": func(node yamlNode) { x.from = c.slot(node, c.text(node)) },
+		"from": func(node yamlNode) { x.sourceSlot = c.slot(node, c.text(node)) },
 		"find": func(node yamlNode) {
 			source := c.text(node)
 			find, err := regexp.Compile(source)
@@ -64,20 +64,20 @@ func longestRequiredLiteral(r *syntax.Regexp) string {
 	return ""
 }
 
-func (s *regexStep) source() int { return s.from }
+func (s *regexStep) source() int { return s.sourceSlot }
 
 func (s *regexStep) run(ps *parseState, from span) bool {
 	text := ps.text(from)
 	if s.requiredLiteral != "" && !bytes.Contains(text, unsafeBytes(s.requiredLiteral)) {
 		return false
 	}
-	at := s.re.FindSubmatchIndex(text)
-	if at == nil {
+	bounds := s.re.FindSubmatchIndex(text)
+	if bounds == nil {
 		return false
 	}
 	for i, slot := range s.slots {
-		if slot > 0 && at[2*i] >= 0 {
-			ps.setSlot(slot, span{from.from + int32(at[2*i]), from.from + int32(at[2*i+1])})
+		if slot > 0 && bounds[2*i] >= 0 {
+			ps.setSlot(slot, span{from.from + int32(bounds[2*i]), from.from + int32(bounds[2*i+1])})
 		}
 	}
 	return true

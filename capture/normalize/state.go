@@ -47,17 +47,17 @@ type parseState struct {
 	relayedHeader  logs.Header // the device's header, found between a relay's header and the marker
 	headerWithHost logs.Header // for a device's pack: the header with its ambiguous word taken as the host
 	hints          Hints
-	fate           Fate
+	outcome        Fate
 
 	windows     windowsState
 	assumedZone *time.Location // the zone of the event's time, if the line stated none
 
-	listener *Explanation // nil unless tracing
+	explanation *Explanation // nil unless tracing
 }
 
 // extraMember is a parsed member that may be written to the event under its own name.
 type extraMember struct {
-	rest        *passthroughRule
+	passthrough *passthroughRule
 	slot        int
 	isLeftover  bool // written only if no field consumed it verbatim
 	name, value span
@@ -88,14 +88,14 @@ func (ps *parseState) setSlot(slot int, s span) {
 
 // addExtra records a member that a passthrough rule covers. With a nil rule, it records a member that has no slot, and
 // only while tracing.
-func (ps *parseState) addExtra(rest *passthroughRule, name []byte, s span) {
-	wanted := rest != nil || ps.listener != nil
+func (ps *parseState) addExtra(passthrough *passthroughRule, name []byte, s span) {
+	wanted := passthrough != nil || ps.explanation != nil
 	if !wanted || s.empty() || len(ps.extras) >= extrasMax {
 		return
 	}
 	start := len(ps.scratch)
 	ps.scratch = append(ps.scratch, name...)
-	ps.extras = append(ps.extras, extraMember{rest: rest, name: ps.scratchSpan(start), value: s})
+	ps.extras = append(ps.extras, extraMember{passthrough: passthrough, name: ps.scratchSpan(start), value: s})
 }
 
 // unsafeString and unsafeBytes convert between bytes and strings without copying. The result of unsafeBytes must not be
