@@ -8,8 +8,8 @@ import (
 // accountMax is the maximum length in bytes of an account name in free text.
 const accountMax = 64
 
-// accountLabels are words that precede an account name. A label must come before any label that is its prefix.
-// Read-only.
+// accountLabels are words that precede an account name. The first label that matches is used, so a longer one such as
+// "username" must come before its prefix "user". Read-only.
 var accountLabels = [...]string{
 	"用户名", "用户", "账号", "帐号", "账户", "帐户", "管理员", "username", "Username", "user", "User", "principal",
 }
@@ -66,6 +66,7 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 			return inner[:n], len(inner)
 		}
 	}
+	// The name is not quoted, so find the first character that cannot belong to it.
 	n := strings.IndexFunc(rest, func(c rune) bool {
 		if c >= utf8.RuneSelf {
 			// A Chinese name must follow a delimiter, and ends at the first character that is not Han.

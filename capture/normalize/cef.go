@@ -19,6 +19,7 @@ type cefStep struct {
 
 func (c *compiler) compileCEF(n yamlNode, format string) step {
 	s := &cefStep{leef: format == "leef", keys: c.keys, passthrough: passthroughRule{to: format}}
+	// This step has no options, so any key in its YAML mapping is reported as an error.
 	c.dispatchMembers(n, nil)
 	names := []string{"vendor", "product", "version", "id", "name", "level"}
 	if s.leef {
@@ -38,6 +39,7 @@ func (s *cefStep) run(ps *parseState, from span) bool {
 	if at == 0 {
 		return false
 	}
+	// The first header value is the format version, such as "LEEF:2.0".
 	isVersion2 := bytes.IndexByte(text[:at], '2') >= 0
 	for _, slot := range s.header {
 		if at > len(text) {
@@ -72,9 +74,11 @@ func (s *cefStep) run(ps *parseState, from span) bool {
 // tab.
 func leefDelimiter(ps *parseState, text []byte, isVersion2 bool) (delim []byte, size int) {
 	if isVersion2 {
+		// The declared delimiter is "|" itself, with or without a backslash before it.
 		if bytes.HasPrefix(text, []byte("||")) || bytes.HasPrefix(text, []byte(`\||`)) {
 			return unsafeBytes("|"), bytes.Index(text, []byte("||")) + 2
 		}
+		// The delimiter field is optional, and "0x0000|" is its longest form. Text that contains "=" is already a pair.
 		end := bytes.IndexByte(text[:min(len(text), len("0x0000|"))], '|')
 		field := text[:max(end, 0)]
 		if end >= 0 && bytes.IndexByte(field, '=') < 0 {
@@ -141,15 +145,18 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 		}
 		ps.addExtra(&s.passthrough, name, v)
 	}
-	// At the start of the text and after each delimiter, look for a key at next. A key ends the previous value.
+	// Look for a key at the start of the text and after each delimiter. next is the index at which that key would
+	// begin. A key ends the previous value.
 	for i := 0; i < len(text); {
 		atStart := i == 0
 		next := i
 		switch {
 		case bytes.HasPrefix(text[i:], delim):
 			next += len(delim)
+		// In CEF, a tab also separates pairs.
 		case text[i] == '\t' && !s.leef:
 			next++
+		// Skip an escaped character, which may be the delimiter. White space cannot be escaped.
 		case text[i] == '\\' && delim[0] != ' ' && delim[0] != '\t':
 			i += 2
 			continue
@@ -175,9 +182,11 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 	flush(max(valueStart, len(bytes.TrimSuffix(text, delim))))
 }
 
-// unescapeCEF removes the backslash escapes from the span s. A backslash before a character that is not in escapes
-// shows that the sender does not escape backslashes, as in C:\temp\new. In that case only those before "=" and "|" are
-// removed.
+// unescapeCEF removes the backslash escapes from the span s. escapes lists the characters that may be escaped, besides
+// the delimiter.
+//
+// Some senders do not escape backslashes, as in C:\temp\new. A backslash before any other character reveals such a
+// sender. In that case, only the backslashes before "=", "|" and the delimiter are removed.
 func (ps *parseState) unescapeCEF(s span, escapes string, delimiter []byte) span {
 	text := ps.text(s)
 	if bytes.IndexByte(text, '\\') < 0 {

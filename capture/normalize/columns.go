@@ -2,7 +2,8 @@ package normalize
 
 import "bytes"
 
-// csvStep parses values by position: CSV with quotes, or fields with any other separator.
+// csvStep parses values by position: CSV with quotes, or fields with any other separator. It reads one slot and stores
+// each column in another. A slot is a named piece of the log line, identified by a number.
 type csvStep struct {
 	from       int // the slot to parse
 	separator  string
@@ -11,6 +12,7 @@ type csvStep struct {
 	minColumns int   // the step fails if the text has fewer columns
 }
 
+// compileCSV builds a csvStep from its YAML definition, in which a step is called a reader.
 func (c *compiler) compileCSV(n yamlNode) step {
 	s := &csvStep{from: slotMessage, separator: ",", quote: '"'}
 	c.dispatchMembers(n, map[string]func(yamlNode){
@@ -38,6 +40,7 @@ func (c *compiler) compileCSV(n yamlNode) step {
 
 func (s *csvStep) source() int { return s.from }
 
+// run splits the text in the byte range from into columns, and reports whether it has enough of them.
 func (s *csvStep) run(ps *parseState, from span) bool {
 	text := ps.text(from)
 	at, n := 0, 0
@@ -58,8 +61,9 @@ func (s *csvStep) run(ps *parseState, from span) bool {
 	return n > 0
 }
 
-// parseValue parses one value and returns the offset of the next. Inside quotes, the separator is literal and a doubled
-// quote is one quote.
+// parseValue parses the value at text[at:], and returns its byte range and the offset of the next value. After the last
+// value, that offset is len(text)+1. base is the position of text in the line, to which the range is relative. Inside
+// quotes, the separator is literal and a doubled quote is one quote.
 func (s *csvStep) parseValue(ps *parseState, text []byte, at int, base int32) (span, int) {
 	if s.quote == 0 || at == len(text) || text[at] != s.quote {
 		i := bytes.Index(text[at:], unsafeBytes(s.separator))
@@ -82,6 +86,7 @@ func (s *csvStep) parseValue(ps *parseState, text []byte, at int, base int32) (s
 	}
 	at = min(at, len(text))
 	v := span{base + int32(from), base + int32(at)}
+	// The unescaped value does not occur in the line, so build it in the scratch buffer.
 	if doubled {
 		start := len(ps.scratch)
 		for i := from; i < at; i++ {

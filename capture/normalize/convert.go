@@ -81,7 +81,7 @@ func defaultKind(name string, t event.Type) valueKind {
 	}[t]
 }
 
-// writeTyped parses v as m.as and writes it to the named field. It reports whether v was valid.
+// writeTyped parses v as the type m.as, and writes it to the named field of the event. It reports whether v was valid.
 func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) bool {
 	e := ps.event
 	if m.list && m.as != asCVE {
@@ -113,6 +113,7 @@ func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) boo
 			return false
 		}
 		if m.as == asDuration {
+			// m.unit is the length in nanoseconds of the unit in which the log gives durations.
 			e.Int(name, int64(f*m.unit))
 		} else {
 			e.Float(name, f)
@@ -189,6 +190,8 @@ func trimDomain(v []byte) []byte {
 
 // parsePort parses a port, alone or after an address: 192.0.2.1:80(ge0/1), 192.0.2.1/80, 192.0.2.1(80).
 func parsePort(v []byte) (uint64, bool) {
+	// The port follows the last colon. If there is none, or the colons belong to a bare IPv6 address, it follows the
+	// last "/" or "(". Otherwise v is the port itself.
 	i := bytes.LastIndexByte(v, ':') + 1
 	isIPv6 := i > 0 && bytes.IndexByte(v[:i-1], ':') >= 0 && bytes.IndexByte(v, '.') < 0 && bytes.IndexByte(v, ']') < 0
 	if i == 0 || isIPv6 {
@@ -326,6 +329,7 @@ func parseAddr(v []byte) (netip.Addr, bool) {
 	}
 	v = bytes.TrimPrefix(v, []byte("IPv6:"))
 	end := 0
+	// unhex returns 255 for a byte that is not a hexadecimal digit.
 	for end < len(v) && (unhex(v[end]) < 16 || v[end] == ':' || v[end] == '.') {
 		end++
 	}

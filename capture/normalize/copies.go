@@ -7,10 +7,12 @@ import (
 	"fengsui/capture/event"
 )
 
-// Copies returns the fields to which the built-in packs for product copy the value of key unchanged. Detection rules
-// need this because they may refer to a field by the vendor's key.
+// Copies returns the event fields to which the built-in packs for product copy the value of a vendor's log key
+// unchanged. A pack describes how to parse one kind of log and map its values to event fields. Detection rules need
+// this because they may refer to a field by the vendor's key.
 func Copies(product, key string) []string { return copiedFields()[[2]string{product, key}] }
 
+// copiedFields returns the results of Copies, indexed by product and key.
 var copiedFields = sync.OnceValue(func() map[[2]string][]string {
 	all := map[[2]string][]string{}
 	set, err := Compile(Builtin())

@@ -12,10 +12,12 @@ func (ps *parseState) deriveFields(p *pack) {
 	if f := ps.event.Find(event.URLOriginal); f != nil {
 		ps.deriveURLParts(ps.splitRequestLine(ps.event.Raw(f)))
 	}
-	// No pack matched, or only a generic one, which is not tied to a program or a marker.
+	// Derive the log source if no pack matched, or only a generic one. A generic pack is selected neither by a program
+	// name nor by a marker (an identifying substring of the line).
 	if p == nil || len(p.programs)+len(p.markers) == 0 {
 		ps.deriveLogSource()
 	}
+	// In a device's log, the word after the timestamp is a host name and not a level.
 	if p == nil || !p.isDevice {
 		ps.deriveLevel()
 	}
@@ -24,6 +26,8 @@ func (ps *parseState) deriveFields(p *pack) {
 // deriveLevel writes the log level that follows the timestamp of an application's line, unless the pack wrote one.
 func (ps *parseState) deriveLevel() {
 	word := ps.header.Level
+	// A header with a timestamp but no host name is an application's. Try the other level notations that applications
+	// use.
 	if len(word) == 0 && ps.header.Host == nil && !ps.header.Time.IsZero() {
 		word = levelLetter(ps.header.Line, trim(ps.header.Body))
 		if len(word) == 0 {
@@ -71,6 +75,7 @@ func levelLetter(line, body []byte) []byte {
 func (ps *parseState) splitRequestLine(url []byte) []byte {
 	first := bytes.IndexByte(url, ' ')
 	last := bytes.LastIndex(url, []byte(" HTTP/"))
+	// A request line has a method of at least three capital letters, then the URL, then the version.
 	if first < 3 || first >= last || len(bytes.TrimLeft(url[:first], "ABCDEFGHIJKLMNOPQRSTUVWXYZ")) > 0 {
 		return url
 	}

@@ -7,19 +7,21 @@ import (
 
 // Explanation is a step-by-step trace of how a line was parsed. `normalize test` prints it.
 type Explanation struct {
-	Tries []Try // in the order tried; the last one matched, unless Fate is Unread
-	Fate  Fate
+	Tries []Try // in the order tried; the last one matched, unless Fate is Unread (no pack matched)
+	// Fate is the outcome: the line matched no pack, was parsed, or was discarded.
+	Fate Fate
 
+	// steps collects the steps of the attempt in progress, until recordTry stores them.
 	steps []Step
 }
 
-// Try is the attempt to parse the line with one mapping pack, whose steps split the line into named values (slots).
-// Fits is true if the pack matched.
+// Try is the attempt to parse the line with one mapping pack, which describes one log format. The pack's steps split
+// the line into named values (slots), which are then mapped to event fields. Fits is true if the pack matched.
 type Try struct {
 	Pack   string
 	Fits   bool
 	Steps  []Step
-	Slots  []Slot // filled, in the order of the pack
+	Slots  []Slot // the slots that received a value, in the order of the pack
 	Unused []Slot // filled or found in the line, but not mapped to any field
 }
 
@@ -52,9 +54,11 @@ func (e *Explanation) recordStep(p *pack, s step, ok bool) {
 	e.steps = append(e.steps, Step{Reader: kindOfStep(s), Slot: p.slots[s.source()], Fits: ok})
 }
 
+// kindOfStep returns the name under which a step appears in the trace.
 func kindOfStep(s step) string {
 	switch s := s.(type) {
 	case *cefStep:
+		// The prefix of a cefStep's passthrough fields is the name of its format, such as "cef" or "leef".
 		return s.passthrough.to
 	case *forwardedStep:
 		return "forwarded"
@@ -85,6 +89,7 @@ func (e *Explanation) recordTry(ps *parseState, p *pack, matched bool) {
 	t := Try{Pack: p.name, Fits: matched, Steps: e.steps}
 	e.steps = nil
 	used := p.usedSlots()
+	// The slots before firstPackSlot are predefined for every pack, and are not listed.
 	for i := firstPackSlot; i < len(p.slots); i++ {
 		if ps.slots[i].empty() {
 			continue
@@ -95,6 +100,7 @@ func (e *Explanation) recordTry(ps *parseState, p *pack, matched bool) {
 			t.Unused = append(t.Unused, s)
 		}
 	}
+	// Extras are other values found in the line. An extra is unused if no passthrough rule (rest) writes it to a field.
 	for _, extra := range ps.extras {
 		if extra.passthrough == nil {
 			t.Unused = append(t.Unused, Slot{string(ps.text(extra.name)), string(ps.text(extra.value))})

@@ -2,9 +2,12 @@ package normalize
 
 import "bytes"
 
-// forwardedStep finds X-Forwarded-For in an access log line that patterns have already parsed, and fills the slot (a
-// named piece of the line) "forwarded". The value is either in the slot "tail" or before the timestamp. In the second
-// case it has shifted the client and user fields, so those are parsed again. The struct's fields are slot numbers.
+// forwardedStep finds the X-Forwarded-For value in an access log line that patterns have already split into slots
+// (named pieces of the line). It stores the value in the slot "forwarded". The struct's fields are slot numbers. host
+// is the slot of the virtual host, or 0 if the log format has none.
+//
+// The value is either in the slot "tail", which holds the end of the line, or before the timestamp. In the second case
+// it has shifted the client and user fields, so those are parsed again.
 type forwardedStep struct{ forwarded, tail, time, ip, user, host int }
 
 func (c *compiler) compileForwarded(n yamlNode) step {
@@ -15,6 +18,7 @@ func (c *compiler) compileForwarded(n yamlNode) step {
 		ip:        c.slot(n, "ip"),
 		user:      c.slot(n, "user"),
 	}
+	// The step's only YAML option, "host", names the slot of the virtual host.
 	c.dispatchMembers(n, map[string]func(yamlNode){"host": func(node yamlNode) { s.host = c.slot(node, c.text(node)) }})
 	return s
 }
@@ -33,7 +37,8 @@ func (s *forwardedStep) run(ps *parseState, from span) bool {
 	for rest := ps.slots[s.tail]; !rest.empty(); {
 		var token logToken
 		token, rest = nextToken(ps, rest)
-		// An address with a port is an upstream server, unless it is quoted and public.
+		// An address with a port is the upstream server to which the proxy sent the request, and not a forwarded
+		// client. The exception is a quoted public address.
 		isUpstream := token.hasPort && (!token.quoted || token.private)
 		if token.addresses > 0 && !isUpstream {
 			ps.setSlot(s.forwarded, token.span)
@@ -66,21 +71,23 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 	if n == 0 {
 		return
 	}
-	// Decide which token is the direct peer and which is the forwarded list. The peer comes first, unless the other
-	// token is a single unquoted address and the first is a list, is quoted, or is the only public one.
+	// Decide which token is the direct peer and which is the forwarded list. Normally the peer comes first. The two are
+	// swapped if the second token looks like a peer and the first looks like a forwarded value. A peer is a single
+	// unquoted address. A forwarded value is a list, is quoted, or is the only public address of the two.
 	peer, forwardedList := found[0], found[1]
 	if n == 1 && peer.items > 1 {
-		forwardedList = peer // the last address is the one that the nearest proxy saw; the client may have written the others
+		forwardedList = peer // the list's last address also serves as the peer, because the nearest proxy saw it; the client may have forged the others
 	} else if n == 2 && forwardedList.items == 1 && !forwardedList.quoted {
 		onlyFirstIsPublic := forwardedList.private && !peer.private
 		if peer.items > 1 || peer.quoted || onlyFirstIsPublic {
 			peer, forwardedList = forwardedList, peer
 		}
 	}
+	// Clear the virtual host if the patterns mistook one of the addresses for it.
 	if host := ps.slots[s.host]; host.to > found[0].from {
 		ps.slots[s.host] = span{}
 	}
-	_, rest = nextToken(ps, rest) // ident
+	_, rest = nextToken(ps, rest) // skip the ident field
 	// Skip the spaces and "-" placeholders before the user.
 	for text := ps.text(rest); len(text) > 1; text = text[1:] {
 		atPlaceholder := text[0] == '-' && text[1] == ' '

@@ -8,10 +8,14 @@ import (
 	"unicode/utf8"
 )
 
-// freeTextStep implements the pack section "speech". It extracts addresses and the outcome of a login or access from
-// free text, for lines that no pattern matches. It fills its own slots, which are named pieces of the line: @from and
-// @to are the first source and destination address, with the port if one follows, and @said is failure, success or
-// denied. If there is an outcome, @user is the account that the text names. The struct's fields are slot numbers.
+// freeTextStep implements the section "speech" of a pack, which is a set of parsing rules for log lines. For a line
+// that no pattern matches, it extracts addresses and the outcome (verdict) of a login or access from the free text.
+//
+// The results go into slots, which are named pieces of the line. @from is the first source address and @to the first
+// destination address, each with any ":port" suffix. @port is a source port that is written in another way. @said is
+// the outcome: failure, success or denied. If there is an outcome, @user is the account that the text names.
+//
+// The struct's fields are slot numbers. sourceSlot is the slot whose text is read.
 type freeTextStep struct{ sourceSlot, fromSlot, toSlot, portSlot, verdictSlot, userSlot int }
 
 func (c *compiler) compileFreeText(n yamlNode) step {
@@ -23,15 +27,18 @@ func (c *compiler) compileFreeText(n yamlNode) step {
 		verdictSlot: c.slot(n, "@said"),
 		userSlot:    c.slot(n, "@user"),
 	}
+	// The section's key "from" selects a slot to read instead of the message.
 	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.sourceSlot = c.slot(node, c.text(node)) }})
 	return s
 }
 
 func (s *freeTextStep) source() int { return s.sourceSlot }
 
+// run scans the text in the span from, fills the slots, and reports whether it found an address or an outcome. A span
+// is a byte range of the line, or of ps.scratch for text that the line does not contain.
 func (s *freeTextStep) run(ps *parseState, from span) bool {
 	text := ps.text(from)
-	var bySide [3]span // first address of each side
+	var bySide [3]span // first address in each role; indexed by sideUnknown, sideFrom and sideTo
 	verdict := span{}
 	for i := range text {
 		// Look only where a word, an address or a non-ASCII character can start.
@@ -44,6 +51,7 @@ func (s *freeTextStep) run(ps *parseState, from span) bool {
 				continue
 			}
 		}
+		// Phrases are looked up by their first four bytes, so at least four must remain.
 		if verdict.empty() && i+4 <= len(text) {
 			if word := verdictAt(text, i); word != "" {
 				start := len(ps.scratch)
@@ -51,6 +59,7 @@ func (s *freeTextStep) run(ps *parseState, from span) bool {
 				verdict = ps.scratchSpan(start)
 			}
 		}
+		// An address begins with a hexadecimal digit (for which unhex is below 16) or a colon.
 		if unhex(text[i]) < 16 || text[i] == ':' {
 			if n := addressLen(text[i:]); n > 0 && !isInErlangDate(text, i) {
 				if at := sideOf(text, i); bySide[at].empty() {
@@ -96,8 +105,9 @@ func isInErlangDate(text []byte, at int) bool {
 		string(text[at+4:at+6]) == "::"
 }
 
-// groupedPort returns the digits of a port that Java has formatted with a thousands separator, as in "192.0.2.1:51,234
-// ". end is the offset of the comma.
+// groupedPort returns the digits of a port that Java has formatted with a thousands separator. For "192.0.2.1:51,234",
+// high is "51" and low is "234". text begins with the address, and end is the offset of the comma. Both results are nil
+// if there is no such port.
 func groupedPort(text []byte, end int) (high, low []byte) {
 	_, high, _ = bytes.Cut(text[:end], []byte(":"))
 	rest := text[end:]
@@ -137,7 +147,7 @@ func verdictAt(text []byte, at int) string {
 			return "failure"
 		}
 	}
-	// A phrase that is only a label, as in "login success: false", takes its meaning from the answer.
+	// A success phrase may be only a label, as in "login success: false". The value after the label then decides.
 	if answer := strings.TrimLeft(after, `:：=?？" `); strings.ContainsAny(after[:len(after)-len(answer)], ":：=?？") {
 		for _, negation := range [...]string{"false", "False", "FALSE", "否", "失败"} {
 			if strings.HasPrefix(answer, negation) {
@@ -171,8 +181,9 @@ func endsWithAccount(text []byte) bool {
 	}
 }
 
-// isUnlockMessage reports whether the phrase describes an earlier lockout in a message that unlocks the account.
-// "请联系管理员解锁" (ask an administrator to unlock) does not count as an unlock.
+// isUnlockMessage reports whether the failure phrase at offset at only describes an earlier lockout, in a message that
+// unlocks the account. Such a message is not a failed login. "请联系管理员解锁" (ask an administrator to unlock) does not count
+// as an unlock.
 func isUnlockMessage(text string, at int, phrase string) bool {
 	before := text[max(0, at-lockContextBytes):at]
 	rest := text[at:min(len(text), at+lockContextBytes)]
@@ -193,7 +204,7 @@ func isUnlockMessage(text string, at int, phrase string) bool {
 	return false
 }
 
-// Roles of an address in a sentence.
+// A side is the role of an address in a sentence: unknown, source or destination.
 const (
 	sideUnknown = iota
 	sideFrom
@@ -226,6 +237,7 @@ func addressLen(text []byte) int {
 		n++
 	}
 	n = len(bytes.TrimRight(text[:n], ".:"))
+	// Rule out text that is too short or has too few colons before trying to parse it as an IPv6 address.
 	if n < 4 || bytes.Count(text[:n], []byte(":")) < 2 {
 		return 0
 	}
@@ -259,7 +271,8 @@ func sideOf(text []byte, at int) int {
 		if at == end {
 			break
 		}
-		// An unknown word (0) ends the search with sideUnknown. A neutral word (3) continues it.
+		// sideWords gives sideUnknown for a word that it does not list, which ends the search. For a neutral word it
+		// gives a value above sideTo, and the search continues with the word before.
 		side := sideWords.get(text[at:end])
 		for _, s := range chineseSideWords {
 			if strings.HasSuffix(unsafeString(text[at:end]), s.word) {
@@ -325,6 +338,7 @@ func hashFoldedPrefix(b []byte) uint32 {
 	}) * 2654435761 >> 22
 }
 
+// matchPrefix returns the phrase that text starts with, or the zero phrase. text must have at least four bytes.
 func (p *phraseTable) matchPrefix(text []byte) phrase {
 	h := p.buckets[hashFoldedPrefix(text)]
 	if h == 0 {

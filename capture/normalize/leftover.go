@@ -2,12 +2,14 @@ package normalize
 
 import "fengsui/capture/event"
 
-// leftoverMax is the maximum number of leftover pairs (those that no field consumes) in an event. Further ones are
-// dropped, and the event is marked as truncated.
+// leftoverMax is the maximum number of leftovers in an event. A leftover is a key=value pair of a log line whose value
+// the mapping pack does not copy unchanged into any event field. Further leftovers are dropped, and the event is marked
+// as truncated.
 const leftoverMax = 64
 
-// addLeftover records a pair to be written under its own name, unless a field later consumes it verbatim. It ignores
-// keys with other than word characters, which are really fragments of free text.
+// addLeftover records the pair with key k and value s as a possible leftover. The pair is later written under its own
+// name, unless an event field has taken its value unchanged by then. A key that contains ASCII characters other than
+// word characters is ignored, because it is really a fragment of free text.
 func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, s span) {
 	for !s.empty() && ps.text(s)[0] == ' ' {
 		s.from++
@@ -24,7 +26,7 @@ func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, s span) {
 	if before == extrasMax {
 		return
 	}
-	for i := range ps.extras { // the first value wins
+	for i := range ps.extras { // if a key repeats, its first value wins
 		if extra := &ps.extras[i]; extra.isLeftover && string(ps.text(extra.name)) == string(k.name) {
 			return
 		}
@@ -41,6 +43,8 @@ func (ps *parseState) writeLeftover(extra *extraMember) {
 	if ps.shouldSkipLeftover(extra) {
 		return
 	}
+	// A name from the event dictionary has a declared type, so it goes through writeExtra. Any other name is written as
+	// plain text.
 	if name := ps.event.Name(unsafeString(ps.text(extra.name))); name.Known() {
 		ps.writeExtra(extra)
 	} else {
@@ -51,7 +55,8 @@ func (ps *parseState) writeLeftover(extra *extraMember) {
 // shouldSkipLeftover reports whether a field already holds the pair's text, or the event has reached leftoverMax. It
 // counts the pair, and marks the event as truncated at the limit.
 func (ps *parseState) shouldSkipLeftover(extra *extraMember) bool {
-	// consumed is a bit set of the slots whose text a field holds verbatim.
+	// consumed is a bit set with one bit per slot (a named piece of the line). A bit is set if an event field holds
+	// that slot's text unchanged.
 	if ps.consumed[extra.slot/64]>>(extra.slot%64)&1 != 0 {
 		return true
 	}

@@ -130,6 +130,7 @@ func (c *compiler) compileModifiers(
 			hasType = true
 			rest := strings.Join(words[i+1:], " ")
 			switch {
+			// The remaining words are the type's argument: a time layout, or the unit of a duration.
 			case k == asTime || k == asUTC:
 				mapping.layout = rest
 				return hasType
@@ -143,6 +144,7 @@ func (c *compiler) compileModifiers(
 			}
 			continue
 		}
+		// Any other word names a lookup table, either directly or as "table NAME". It ends the modifiers.
 		name := word
 		if word == "table" {
 			if i+1 == len(words) {
@@ -155,6 +157,7 @@ func (c *compiler) compileModifiers(
 		if mapping.table == nil {
 			c.fail(node.errorf("%s: %q is neither a type nor a table of this pack", target, name))
 		} else if mapping.to == toSeverity {
+			// Every entry must name a severity. texts[0] is not an entry: it stands for "no match".
 			for _, severityName := range mapping.table.texts[1:] {
 				if _, ok := severityByName[severityName]; !ok {
 					c.fail(node.errorf("table %s: %q is none of none, 低危, 中危, 高危, 危急", name, severityName))
@@ -210,6 +213,7 @@ func (m *fieldMapping) write(ps *parseState) bool {
 	if m.constant != nil {
 		return m.writeConstant(ps)
 	}
+	// Join the slots' texts in the scratch buffer, and write the result as one value.
 	if m.joined {
 		start := len(ps.scratch)
 		for _, s := range m.slots {
@@ -233,7 +237,8 @@ func (m *fieldMapping) write(ps *parseState) bool {
 	return false
 }
 
-// markConsumed records that a field holds the text of slot, if verbatim is true.
+// markConsumed records that a field holds the text of slot, if verbatim is true. That text is then not written again as
+// a leftover, which is a parsed key-value pair that is kept under its own name.
 func (ps *parseState) markConsumed(slot int, verbatim bool) {
 	if verbatim {
 		ps.consumed[slot/64] |= 1 << (slot % 64)

@@ -19,7 +19,7 @@ type pack struct {
 	markers    []string
 	begin      startPosition
 	isFallback bool
-	isDevice   bool // the pack sets observer.vendor, so the word after the date is a host name
+	isDevice   bool // isDevice is true if the pack sets observer.vendor, and thus describes the logs of a device. In those logs, an ambiguous word after the date in the header is taken as the host name.
 	zone       *time.Location
 
 	slots          []string // slot names, by slot number
@@ -154,7 +154,8 @@ func (c *compiler) slot(n yamlNode, name string) int {
 	return len(c.pack.slots) - 1
 }
 
-// target returns the number of a field that the pack writes.
+// target returns the number of a target, which is an event field that the pack writes. Numbers are assigned on first
+// use.
 func (c *compiler) target(n yamlNode, name string) int {
 	i, ok := c.targets[name]
 	if !ok {
@@ -185,7 +186,8 @@ func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, e
 		return nil, err
 	}
 	members = c.inheritMembers(members, all)
-	// Compile "fold" and "tables" first, wherever they appear, because other sections depend on them.
+	// Compile "fold" (case-insensitive slot names) and "tables" (lookup tables) first, wherever they appear, because
+	// other sections depend on them.
 	for _, m := range members {
 		switch m.key {
 		case "fold":
@@ -211,7 +213,8 @@ func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, e
 	return c.pack, nil
 }
 
-// inheritMembers appends the sections inherited from the pack named by "like": those that are not about parsing.
+// inheritMembers appends the sections that a pack inherits from the pack that its "like" section names. Only the
+// sections that map values to fields are inherited, not those that parse the line.
 func (c *compiler) inheritMembers(members []yamlMember, all []yamlNode) []yamlMember {
 	for _, m := range members {
 		if m.key != "like" {
@@ -283,8 +286,10 @@ func (c *compiler) compileSection(m yamlMember) {
 	case "regex":
 		steps(c.compileRegex)
 	case "speech":
+		// This step extracts addresses, an account and an outcome from free text.
 		steps(c.compileFreeText)
 	case "sides":
+		// This step decides which of two addresses is the client.
 		steps(c.compileSides)
 	case "inside":
 		c.compileInside(v)
@@ -361,6 +366,7 @@ func (c *compiler) compileTables(n yamlNode) {
 	tables, err := n.members()
 	c.fail(err)
 	for _, m := range tables {
+		// Index 0 of texts is a placeholder, because the matcher returns 0 if no value matches.
 		t := &table{name: m.key, choice: newValueMatcher(), texts: []string{""}}
 		values, err := m.value.members()
 		c.fail(err)
@@ -384,11 +390,13 @@ func (c *compiler) compileInside(n yamlNode) {
 	}
 }
 
-// compileBranches compiles {slot: {value: {target: source}}}.
+// compileBranches compiles the "by" section, which has the form {slot: {value: {target: source}}}. The key may name
+// several slots, separated by "|".
 func (c *compiler) compileBranches(n yamlNode) {
 	slots, err := n.members()
 	c.fail(err)
 	for _, m := range slots {
+		// Case 0 has no mappings, because the matcher returns 0 if no value matches.
 		b := branch{choice: newValueMatcher(), cases: [][]fieldMapping{nil}}
 		for name := range strings.SplitSeq(m.key, "|") {
 			b.slots = append(b.slots, c.slot(m.keyNode, name))

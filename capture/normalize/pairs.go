@@ -21,8 +21,8 @@ type pairsStep struct {
 	minPairs      int      // the step fails with fewer pairs
 	keys          *keyIndex
 	rest          passthroughRule
-	keepRest      bool // write pairs under their own names, as rest specifies
-	leftoversOnly bool // write only the pairs that no field consumed verbatim
+	keepRest      bool // also write the pairs to the event under their own names, with the prefix rest.to
+	leftoversOnly bool // write under their own names only the pairs whose text no field holds
 }
 
 // keyMax is the maximum length of a key in bytes.
@@ -34,6 +34,7 @@ const (
 	knownKeyOnly, anyKey            = true, false
 )
 
+// compilePairs compiles the YAML options of a pack's key-value step.
 func (c *compiler) compilePairs(n yamlNode) step {
 	p := &pairsStep{
 		from:        slotMessage,
@@ -125,7 +126,8 @@ func (p *pairsStep) chooseSeparator(text []byte) string {
 		}
 	}
 	// A space that comes first may only be part of a leading sentence, as in "login failed, user=li, ip=…". If so, use
-	// the separator that ends the first value, provided that it is a configured one.
+	// the separator that ends the first value, provided that it is a configured one. The two bytes tested are the first
+	// space after the value and the byte before that space.
 	if best == " " && len(p.separators) > 1 {
 		_, value, _ := bytes.Cut(text[at:], unsafeBytes(p.assignOps[0]))
 		n := bytes.IndexByte(value, ' ')
@@ -141,6 +143,7 @@ func (p *pairsStep) chooseSeparator(text []byte) string {
 	return best
 }
 
+// pairScan holds the state of parsing one text with a pairsStep.
 type pairScan struct {
 	*pairsStep
 	text          []byte
@@ -172,6 +175,7 @@ func (s *pairScan) firstKey() (pairKey, bool) {
 		for from > 0 && !s.canKeyStartAfter(from-1) {
 			from--
 		}
+		// The key may contain spaces only if the pack knows it. Otherwise only the last word is the key.
 		if k, ok := s.makeKey(from, at, at+n, anyKey); ok && (k.slot != 0 || bytes.IndexByte(k.name, ' ') < 0) {
 			return k, true
 		}
@@ -215,6 +219,7 @@ func (s *pairScan) keyAt(i int, allowSpaces, mustBeKnown bool) (pairKey, bool) {
 		if n := s.assignOpLen(j); n > 0 {
 			return s.makeKey(i, j, j+n, mustBeKnown)
 		}
+		// Spaces between the key and its delimiter, as in "key = value", are accepted only for a known key.
 		if c == ' ' && !allowSpaces {
 			for j < len(s.text) && s.text[j] == ' ' {
 				j++
@@ -384,12 +389,13 @@ func (s *pairScan) parseQuoted(i int) (v span, next pairKey, more, ok bool) {
 			}
 		}
 	}
-	if firstClose >= 0 { // skip the text without a key that follows
+	if firstClose >= 0 { // text without a key follows the closing quote; look for a key after the next separator
 		if j := bytes.Index(s.text[firstClose+1:], unsafeBytes(s.pairSeparator)); j >= 0 {
 			next, more = s.keyAt(firstClose+1+j+len(s.pairSeparator), keyWithoutSpaces, anyKey)
 		}
 		return span{int32(i), int32(firstClose)}, next, more, true
 	}
+	// If there is no second quote at all, the value was truncated, and it runs to the end of the text.
 	return span{int32(i), int32(len(s.text))}, pairKey{}, false, !sawQuote
 }
 

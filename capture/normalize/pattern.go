@@ -5,11 +5,11 @@ import (
 	"strings"
 )
 
-// pattern splits a text at literals, as in "Accepted {method} for {user*} from {ip}", and stores each piece in the slot
-// that its braces name. The text must start with the first literal and contain the others in order. It may continue
-// after the last one.
+// pattern splits a text at literals, as in "Accepted {method} for {user*} from {ip}". It stores each piece in the slot
+// (a named variable of the parser) that its braces name. The text must start with the first literal and contain the
+// others in order. It may continue after the last one.
 type pattern struct {
-	name   string // stored in the slot @case on a match
+	name   string // optional; on a match it is stored in the special slot "@case", so that later steps can tell which pattern matched
 	source string
 	prefix string
 	parts  []patternPart
@@ -17,7 +17,7 @@ type pattern struct {
 
 // patternPart is a slot and the literal that ends it. With an empty literal, the slot ends with the text.
 type patternPart struct {
-	slot       int // 0: discard the value
+	slot       int // the slot's number, or 0 to discard the value
 	greedy     bool
 	constraint slotConstraint
 	literal    string
@@ -226,6 +226,7 @@ func (m *matcher) matchGreedy(i, at int) bool {
 			m.found[i] = span{int32(at), int32(end)}
 			return true
 		}
+		// Search again for an earlier occurrence of the literal, which may overlap this one.
 		end += len(part.literal) - 1
 	}
 	return m.fail(at, part.literal)

@@ -152,12 +152,14 @@ func (ps *parseState) unwrapRelayHeader() {
 	startsWithMonth := text[0] >= 'A' && text[0] <= 'Z' && text[1] >= 'a' && text[3] == ' '
 	// Application messages also start with an ISO time, so it counts as a header only if a program name follows.
 	startsWithISOTime := text[0] == '2' && text[10] == 'T'
+	// A network device's console message starts with "*" or with a single "%".
 	isConsoleLine := (text[0] == '*' || text[0] == '%') && text[1] != '%'
 	if !startsWithMonth && !startsWithISOTime && !isConsoleLine && text[0] != '<' {
 		return
 	}
 	ps.deviceHeader.Read(text, ps.hints.now(), ps.hints.zone())
 	inner, outer := &ps.deviceHeader, ps.header
+	// These two forms come from a device, so a first word that may or may not be a host name is taken as the host.
 	if isConsoleLine || inner.Priority >= 0 {
 		inner.TakeHost()
 	}
@@ -253,10 +255,12 @@ func (p *pack) markerOffset(line []byte, fallback int) int {
 	return fallback
 }
 
-// tryPack runs the steps of p to fill its slots, and reports whether p matches the line.
+// tryPack runs the steps of p to fill its slots, and reports whether p matches the line. marker is the offset in the
+// line at which p starts to parse if p.begin is atMarker.
 func (ps *parseState) tryPack(p *pack, marker int) bool {
 	outer := ps.header
-	// Doubtful means that the header has a word that may or may not be a host name. For a device's pack, it is.
+	// Doubtful means that the header has a word that may or may not be a host name. If p is the pack of a device, the
+	// word is taken as the host, unless that would consume the marker.
 	if p.isDevice && outer.Doubtful {
 		ps.headerWithHost = *outer
 		ps.headerWithHost.TakeHost()
@@ -307,6 +311,8 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 	ps.scratch = ps.scratch[:0]
 	ps.extras = ps.extras[:0]
 	ps.windows.filled = false
+	// Find the offset at which the pack starts to parse. atHost starts after the header's host, atTime after its time,
+	// and atMessage after the whole header. atDate starts at a date, and atMarker at the marker.
 	begin := marker
 	switch {
 	case p.begin == atHost:
@@ -320,7 +326,8 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 		begin = ps.suffixOffset(h.Message)
 	case p.begin == atDate:
 		begin = ps.suffixOffset(h.Message)
-		// If the message does not start with a date such as 2026-01-05, start at h.Line instead.
+		// If the message does not start with a date such as 2026-01-05, the date is in the header. Start at h.Line,
+		// which is the line without its priority.
 		afterYear := begin + len("2026")
 		startsWithDate := afterYear < len(ps.line) && isASCIIDigit(ps.line[begin]) &&
 			(ps.line[afterYear] == '-' || ps.line[afterYear] == '/')
@@ -393,6 +400,7 @@ func (ps *parseState) hasSlots(need []int) bool {
 
 // writeFields writes the event's fields from the slots.
 func (ps *parseState) writeFields(p *pack) {
+	// Reset the bit sets of the fields that have been written and of the slots whose text they have used.
 	ps.written = [targetsMax / 64]uint64{}
 	ps.consumed = [slotsMax / 64]uint64{}
 	ps.leftovers = 0
@@ -402,6 +410,7 @@ func (ps *parseState) writeFields(p *pack) {
 			ps.assumedZone = nil
 		}
 	}
+	// A branch selects a list of mappings by the value of its first non-empty slot.
 	for i := range p.branches {
 		b := &p.branches[i]
 		var v []byte
@@ -419,6 +428,8 @@ func (ps *parseState) writeFields(p *pack) {
 	for i := range p.mappings {
 		p.mappings[i].run(ps)
 	}
+	// Extras are parsed key-value members that may be written under their own names. A leftover is written only if no
+	// field already holds its text. An extra without a passthrough rule (rest) was recorded only for the trace.
 	for i := range ps.extras {
 		switch extra := &ps.extras[i]; {
 		case extra.isLeftover:
@@ -427,6 +438,7 @@ func (ps *parseState) writeFields(p *pack) {
 			ps.writeExtra(extra)
 		}
 	}
+	// Finally, fill in the host and the process that sent the line, unless the pack has set those fields.
 	for i := range p.senderMappings {
 		if ps.event.Find(p.senderMappings[i].name) == nil {
 			p.senderMappings[i].run(ps)
@@ -434,7 +446,9 @@ func (ps *parseState) writeFields(p *pack) {
 	}
 }
 
-// writeExtra writes an extra member to the event under its own name.
+// writeExtra writes an extra member to the event under its own name. The member's passthrough rule, extra.rest,
+// replaces the prefix rest.path of that name with rest.to. A name that is an alias of a known field is written to that
+// field instead.
 func (ps *parseState) writeExtra(extra *extraMember) {
 	v := ps.text(extra.value)
 	path := ps.text(extra.name)

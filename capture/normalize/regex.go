@@ -6,13 +6,16 @@ import (
 	"regexp/syntax"
 )
 
-// regexStep matches a regular expression with named groups, for formats that patterns cannot express. It is about a
-// hundred times slower than a pattern and allocates, so it runs only if the text contains its longest required literal.
+// regexStep is a parsing step that matches a regular expression. It reads the text of one slot (a named part of the log
+// line), and stores each named group in the slot of that name.
+//
+// It is meant for formats that the simpler pattern step cannot express. It is about a hundred times slower than a
+// pattern and allocates, so it runs only if the text contains the expression's longest required literal.
 type regexStep struct {
 	sourceSlot      int
 	requiredLiteral string
 	re              *regexp.Regexp
-	slots           []int // by capture group; 0: none
+	slots           []int // slot for each capture group; 0 if the group is not stored
 }
 
 func (c *compiler) compileRegex(n yamlNode) step {

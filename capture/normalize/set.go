@@ -62,6 +62,9 @@ func ReadDirectory(dir string) ([]Source, error) {
 }
 
 // Set is a collection of compiled packs. It is immutable and safe for concurrent use.
+//
+// A pack is selected for a log line by the program name in the line's header, or by a marker, which is an identifying
+// substring. Fallback packs are tried when no other pack matches.
 type Set struct {
 	packs         []*pack
 	programs      map[string][]*pack
@@ -238,7 +241,7 @@ const markerMin = 4
 
 // markerFinder finds the first of many markers in a line, in one pass.
 type markerFinder struct {
-	buckets [1 << 12]uint8 // by hash of the first four bytes: index in lists plus one
+	buckets [1 << 12]uint8 // by hash of a marker's first four bytes: index in lists plus one, or 0
 	lists   [][]markerEntry
 }
 
@@ -247,12 +250,13 @@ type markerEntry struct {
 	pack *pack
 }
 
+// hashPrefix maps four bytes to a 12-bit bucket index, using Knuth's multiplicative hash.
 func hashPrefix(prefix uint32) uint32 { return prefix * 2654435761 >> 20 }
 
 func (f *markerFinder) add(text string, p *pack) {
 	h := &f.buckets[hashPrefix(binary.LittleEndian.Uint32(unsafeBytes(text)))]
 	if *h == 0 {
-		if len(f.lists) == 255 { // further markers share a list, which is slower but correct
+		if len(f.lists) == 255 { // a bucket holds one byte, so further markers share the last list
 			*h = 255
 		} else {
 			f.lists = append(f.lists, nil)
@@ -265,8 +269,8 @@ func (f *markerFinder) add(text string, p *pack) {
 	f.lists[*h-1] = list
 }
 
-// next finds the first offset, starting from at, where any marker occurs. It returns the packs of those markers and the
-// offset, or -1 if there is none.
+// next finds the first offset, starting from at, where any marker occurs. It returns the packs of the markers that
+// occur there, and the offset, or -1 if there is none. The result reuses the storage of found.
 func (f *markerFinder) next(line []byte, at int, found []*pack) ([]*pack, int) {
 	found = found[:0]
 	for ; at+4 <= len(line); at++ {

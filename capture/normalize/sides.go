@@ -1,7 +1,10 @@
 package normalize
 
-// sidesStep decides which of two addresses is the client when the line does not state the direction. It assumes that a
-// server has a well-known port or that a client has an ephemeral one.
+// sidesStep decides which of two endpoints is the client when the log line does not state the direction. It assumes
+// that a server has a well-known port or that a client has an ephemeral one.
+//
+// client and server are the numbers of two slots. A slot is a named part of the line that an earlier step has
+// extracted, and the number 0 means no slot.
 type sidesStep struct{ client, server int }
 
 // Bounds of the well-known and the ephemeral port ranges.

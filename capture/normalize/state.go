@@ -13,14 +13,16 @@ type span struct{ from, to int32 }
 
 func (s span) empty() bool { return s.to <= s.from }
 
-// These are the slots that every pack has. A slot is a named piece of the line, and slot 0 means no slot.
+// These are the slots that every pack has. A pack describes how to parse one log format, and a slot is a named piece of
+// the line. Slot 0 means no slot.
 const (
 	slotMessage = iota + 1
 	slotHost
 	slotProgram
 	slotPID
+	// slotData holds the structured data of RFC 5424.
 	slotData
-	slotBefore // the text between the header and the marker
+	slotBefore // the text between the header and the marker, the substring that identifies the pack's format
 	slotCase   // the name of the pattern that matched
 	slotID     // the RFC 5424 MSGID
 	firstPackSlot
@@ -36,10 +38,10 @@ type parseState struct {
 	path        []byte // path of the JSON or XML member being parsed
 	slots       [slotsMax]span
 	extras      []extraMember
-	written     [targetsMax / 64]uint64 // bit set of the targets already written
+	written     [targetsMax / 64]uint64 // bit set of the targets (event fields) already written
 	consumed    [slotsMax / 64]uint64   // bit set of the slots whose text a field holds verbatim
 	transformed bool                    // the last value written differs from the text of its slot
-	leftovers   int                     // number of pairs that no field consumed
+	leftovers   int                     // number of key-value pairs that no field consumed
 
 	event          *event.Event
 	header         *logs.Header
@@ -52,10 +54,10 @@ type parseState struct {
 	windows     windowsState
 	assumedZone *time.Location // the zone of the event's time, if the line stated none
 
-	explanation *Explanation // nil unless tracing
+	explanation *Explanation // records the parsing steps while tracing; otherwise nil
 }
 
-// extraMember is a parsed member that may be written to the event under its own name.
+// extraMember is a parsed name and value, such as a JSON member, that may be written to the event under its own name.
 type extraMember struct {
 	passthrough *passthroughRule
 	slot        int
@@ -86,8 +88,8 @@ func (ps *parseState) setSlot(slot int, s span) {
 	}
 }
 
-// addExtra records a member that a passthrough rule covers. With a nil rule, it records a member that has no slot, and
-// only while tracing.
+// addExtra records a member that a passthrough rule covers. Such a rule keeps all members under a path as event fields.
+// If the rule is nil, the member has no slot, and is recorded only while tracing.
 func (ps *parseState) addExtra(passthrough *passthroughRule, name []byte, s span) {
 	wanted := passthrough != nil || ps.explanation != nil
 	if !wanted || s.empty() || len(ps.extras) >= extrasMax {

@@ -39,6 +39,8 @@ func newKeyIndex(byteMap *[256]byte) *keyIndex {
 	return &keyIndex{byteMap: byteMap, entries: make([]indexEntry, 16)}
 }
 
+// hash is a variant of FNV-1 over the normalized key. Its last step mixes the high bits into the low bits, which select
+// the entry.
 func (k *keyIndex) hash(key []byte) uint32 {
 	h := uint32(len(key))
 	for _, c := range key {
@@ -99,7 +101,7 @@ type valueMatcher struct {
 	exact     *keyIndex
 	wildcards []wildcard
 	fallback  int
-	ifEmpty   int // the number of the key ""; if 0, an empty value gives fallback
+	ifEmpty   int // the number that was added for the empty key; 0 if there is none, and then fallback applies
 }
 
 type wildcard struct {

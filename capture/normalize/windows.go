@@ -11,8 +11,12 @@ import (
 	"fengsui/capture/windows"
 )
 
-// winEventStep parses a Windows event in JSON or XML, and fills the slots that are named after its fields. All fields
-// are also copied to the event under those names, because detection rules refer to them.
+// winEventStep is a parsing step of a mapping pack, the rules that map one product's log format to event fields. Steps
+// fill slots, which are named pieces of the line that the pack then writes to the event.
+//
+// This step parses a Windows event in JSON or XML from the slot from, and fills the slots that are named after the
+// event's fields. All fields are also copied to the output event under those names, because detection rules refer to
+// them.
 type winEventStep struct {
 	from      int
 	keys      *keyIndex
@@ -22,7 +26,8 @@ type winEventStep struct {
 func (c *compiler) compileWinEvent(n yamlNode) step {
 	s := &winEventStep{from: slotMessage, keys: c.keys}
 	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.from = c.slot(node, c.text(node)) }})
-	// This rule makes the XML parser record every member for parseXML. Its prefix is never written to an event.
+	// A rule with an empty path makes the XML parser append every member to ps.extras, where parseXML reads them. The
+	// prefix "x" is a placeholder that is never written to an event.
 	recordAll := []passthroughRule{{path: "", to: "x"}}
 	s.xmlParser = &xmlStep{from: s.from, keys: newKeyIndex(&caseSensitiveMap), rest: recordAll}
 	return s
@@ -64,6 +69,7 @@ func (ps *parseState) fillWindowsSlots(keys *keyIndex) {
 	ps.windows.filled = true
 	list := e.Fields()
 	for i := range list {
+		// Slot 0 means that the pack does not use this field.
 		if slot := keys.get(unsafeBytes(e.NameOf(&list[i]))); slot != 0 {
 			start := len(ps.scratch)
 			ps.scratch = e.AppendValue(ps.scratch, &list[i])
@@ -72,8 +78,8 @@ func (ps *parseState) fillWindowsSlots(keys *keyIndex) {
 	}
 }
 
-// winTextStep parses the values of a Windows event from its message text. Patterns must already have filled the slots
-// for the event's id and provider.
+// winTextStep parses the values of a Windows event from its message text. Earlier steps of the pack must already have
+// filled the slots for the event's id and provider.
 type winTextStep struct {
 	from, id, provider int
 	keys               *keyIndex
@@ -96,10 +102,12 @@ func (s *winTextStep) run(ps *parseState, from span) bool {
 	e := &ps.windows.event
 	e.Reset("", time.Time{})
 	id, _, _ := parseIntPrefix(trim(ps.text(ps.slots[s.id])))
+	// The id is set only for the next two calls. Text parses the message, and Complete adds the fields that rules
+	// expect of a process creation.
 	e.Uint(event.WinlogEventID, uint64(id))
 	windows.Text(e, uint64(id), unsafeString(ps.text(ps.slots[s.provider])), unsafeString(ps.text(from)))
 	windows.Complete(e)
-	e.Remove(event.WinlogEventID) // the pack writes it
+	e.Remove(event.WinlogEventID) // the pack writes the id itself
 	ps.fillWindowsSlots(s.keys)
 	return true
 }
@@ -142,6 +150,7 @@ func (ps *parseState) copyWindowsFields() {
 		f := &list[i]
 		name := e.Name(from.NameOf(f))
 		switch {
+		// f is the second or a later item of a list.
 		case !f.StartsValue():
 			e.AppendListItem(string(from.AppendValue(nil, f)))
 		case f.Type() == event.TypeUint:
