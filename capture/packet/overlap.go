@@ -38,7 +38,7 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	// Copy the fragment's bytes around the parts that keep theirs. copyFrom is the first offset not yet resolved, and
 	// partStart is where the new part will begin.
 	copyFrom := start
-	partStart := start
+	newPartStart := start
 	pastFirstOverlap := false
 	for i := first; i < last; i++ {
 		old := &t.parts[i]
@@ -58,12 +58,12 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 		case !pastFirstOverlap:
 			pastFirstOverlap = true
 			if keepOld {
-				partStart = old.end
+				newPartStart = old.end
 			} else {
 				keepOld = end <= old.end
 			}
 		default:
-			keepOld = old.start > partStart
+			keepOld = old.start > newPartStart
 		}
 		if !keepOld {
 			continue
@@ -76,7 +76,7 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	if copyFrom < end {
 		copy(t.data[copyFrom:end], p.IPPayload[copyFrom-start:])
 	}
-	t.insertPart(fragPart{start: min(partStart, end), end: end, ttl: ttl})
+	t.insertPart(fragPart{start: min(newPartStart, end), end: end, ttl: ttl})
 }
 
 // insertPart inserts a part in sorted order, after any parts with the same start.
@@ -110,9 +110,9 @@ func (t *fragTracker) recomputeDeliverable() {
 
 // contiguousEnd returns the end of the gapless range that the parts from index at onward cover after pos. It skips
 // parts that will expire in transit, given the usual TTL.
-func (t *fragTracker) contiguousEnd(at, pos int, usual uint8) int {
+func (t *fragTracker) contiguousEnd(at, pos int, usualTTL uint8) int {
 	for ; at < len(t.parts) && t.parts[at].start <= pos; at++ {
-		if q := &t.parts[at]; !ExpiresInTransit(q.ttl, usual) {
+		if q := &t.parts[at]; !ExpiresInTransit(q.ttl, usualTTL) {
 			pos = max(pos, q.end)
 		}
 	}
