@@ -60,7 +60,7 @@ type fragKey struct {
 type fragTracker struct {
 	key                   fragKey
 	next, prev            *fragTracker
-	lastSeen              time.Duration // Clock age at the latest fragment
+	lastSeen              time.Duration // the Defragmenter's age when the latest fragment arrived
 	data                  []byte
 	parts                 []fragPart // sorted by start
 	longestPart           int        // length of the longest part, which bounds the search for overlaps
@@ -143,7 +143,8 @@ func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 	rebuilt.Dubious = rebuilt.Dubious || dubious
 	rebuilt.OrigLen += p.LinkLen // as if it had arrived in one frame
 	rebuilt.Rebuilt = true
-	// Sound means that the capture source verified the transport checksum. It saw only the fragments.
+	// Sound means that the capture source has verified the transport checksum. The source saw only the fragments, so it
+	// cannot have verified the reassembled packet.
 	rebuilt.Sound = false
 	rebuilt.ExtHdrs |= ext
 	for i := range events {
@@ -204,8 +205,8 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bufferedBytes *in
 		t.maxTTL = ttl
 		t.recomputeDeliverable()
 	}
-	// The last fragment gives the total length. A later one overrides it only if the earlier one will not reach the
-	// host.
+	// The fragment without the more-fragments flag gives the total length. If a second such fragment arrives, it
+	// replaces the total only if the first one will not reach the host.
 	if !p.MoreFrags {
 		switch {
 		case t.total < 0 || ExpiresInTransit(t.totalTTL, ttl):

@@ -35,9 +35,10 @@ func (p *Packet) recordZeroLength(b []byte) {
 	}
 }
 
-// Offloaded reports whether a TCP segment appears to have been captured before a network card finished it, or after a
-// card merged it. That is the case if its checksum field is zero or holds only the sum of the pseudo header, or if it
-// exceeds the MTU. A sender can forge the first two conditions.
+// Offloaded reports whether a TCP segment appears to have been captured before a NIC finished it, or after a NIC merged
+// it with others. That is the case if the segment exceeds the MTU, if its checksum field is zero, or if that field
+// holds only the sum of the pseudo header. A sender can forge the last two conditions. A packet that was reassembled
+// from fragments (Rebuilt) never counts as offloaded.
 func (p *Packet) Offloaded() bool {
 	if p.Kind != KindTCP || p.Rebuilt {
 		return false

@@ -9,15 +9,18 @@ type fragPart struct {
 }
 
 // mergeFragment copies a fragment's bytes wherever no stored fragment takes precedence. A fragment whose TTL is too low
-// to reach the host (see ExpiresInTransit) always loses. Otherwise the policy is that of BSD for IPv6 and of Windows
-// for IPv4, as described in the package comment.
+// to reach the host (see ExpiresInTransit) always loses. Otherwise the fragment that starts first wins, as on BSD. IPv4
+// follows Windows instead, where a stored fragment that starts later can win too; see the package comment.
 func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
+	// Find the first part that starts after the fragment's start, and then step back over the earlier parts that may be
+	// long enough to reach it.
 	first := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > start })
 	for first > 0 && t.parts[first-1].start+t.longestPart > start {
 		first--
 	}
-	// Find t.parts[first:last], the parts that may overlap the fragment. coveredEnd is the end of the range covered by
-	// those that do not lose to it by TTL.
+	// Find t.parts[first:last], the parts that may overlap the fragment. overlapEnd is the highest end of those that
+	// do. coveredEnd is how far they cover the fragment without a gap, not counting parts that lose to it because of
+	// their TTL.
 	last := first
 	overlapEnd := start
 	coveredEnd := start
@@ -35,8 +38,9 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	if end <= t.contiguous && end <= coveredEnd {
 		return // all of its bytes have already arrived in order
 	}
-	// Copy the fragment's bytes around the parts that keep theirs. copyFrom is the first offset not yet resolved, and
-	// partStart is where the new part will begin.
+	// Copy the fragment's bytes into the gaps between the stored parts that win against it. copyFrom is the first
+	// offset that has been neither copied nor skipped. newPartStart is the start that will be recorded for the
+	// fragment.
 	copyFrom := start
 	newPartStart := start
 	pastFirstOverlap := false
@@ -51,10 +55,10 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 			keepOld = true
 		case ExpiresInTransit(old.ttl, ttl):
 			keepOld = false
-		// For IPv6, the fragment that starts first wins.
+		// For IPv6, the fragment that starts first wins, so keepOld is already correct.
 		case p.IPVersion == 6:
 		// For IPv4, the first overlapping part also wins if it starts later but does not end before the new fragment
-		// does.
+		// does. If it starts no later than the fragment, the fragment is recorded as starting where that part ends.
 		case !pastFirstOverlap:
 			pastFirstOverlap = true
 			if keepOld {
@@ -63,6 +67,7 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 				keepOld = end <= old.end
 			}
 		default:
+			// For IPv4, each further overlapping part wins if it starts after the fragment's recorded start.
 			keepOld = old.start > newPartStart
 		}
 		if !keepOld {
@@ -79,7 +84,8 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	t.insertPart(fragPart{start: min(newPartStart, end), end: end, ttl: ttl})
 }
 
-// insertPart inserts a part in sorted order, after any parts with the same start.
+// insertPart inserts a part in sorted order, after any parts with the same start. It updates how far the packet is
+// contiguous, both for all fragments and for the deliverable ones, which will reach the host.
 func (t *fragTracker) insertPart(part fragPart) {
 	at := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > part.start })
 	t.longestPart = max(t.longestPart, part.end-part.start)
@@ -87,6 +93,7 @@ func (t *fragTracker) insertPart(part fragPart) {
 	copy(t.parts[at+1:], t.parts[at:])
 	t.parts[at] = part
 	if part.start <= t.contiguous && part.end > t.contiguous {
+		// With a usual TTL of 0, no part is skipped.
 		t.contiguous = t.contiguousEnd(at, t.contiguous, 0)
 	}
 	if part.start <= t.deliverableContiguous && part.end > t.deliverableContiguous {

@@ -174,8 +174,8 @@ type Packet struct {
 
 	Invalid          Event  // the event that stopped decoding, EventNone for a readable packet
 	Depth            uint8  // number of enclosing tunnels
-	shims            uint8  // nested headers that led to another EtherType
-	zeroLengthOffset uint16 // offset of an IP header with length 0, plus one
+	shims            uint8  // number of intermediate link headers, such as VN-Tag or MACsec
+	zeroLengthOffset uint16 // 1 + the offset of an IP header whose length field is 0; 0 if there is none
 	useFrameLen      bool   // take the IP length from the frame if the header says 0 (segmentation offload)
 	VNI              uint32 // network identifier of the VXLAN or GENEVE tunnel this packet was inside
 	// Events holds the malformations and anomalies seen while decoding.
