@@ -40,6 +40,7 @@ type byteOrder interface {
 	binary.AppendByteOrder
 }
 
+// encodeBlock returns a pcapng block: its type, its total length, the body padded to four bytes, and the length again.
 func encodeBlock(order byteOrder, kind uint32, body []byte) []byte {
 	for len(body)%4 != 0 {
 		body = append(body, 0)
@@ -59,14 +60,15 @@ func (c *Capture) PcapNG(order byteOrder) []byte {
 	head = order.AppendUint16(head, 0)
 	head = order.AppendUint64(head, ^uint64(0))
 	b := encodeBlock(order, 0x0a0d0d0a, head)
-	// The interface description block has the link type (1 is Ethernet), the snapshot length and options.
+	// The interface description block (type 1) has the link type (1 is Ethernet), a reserved field, the snapshot length
+	// and options. Each option is a code, a length and a padded value. A zero code and length end the list.
 	iface := order.AppendUint16(nil, 1)
 	iface = order.AppendUint16(iface, 0)
 	iface = order.AppendUint32(iface, 65535)
-	iface = order.AppendUint16(iface, 2) // name
+	iface = order.AppendUint16(iface, 2) // option if_name
 	iface = order.AppendUint16(iface, 4)
 	iface = append(iface, "eth9"...)
-	iface = order.AppendUint16(iface, 9) // resolution
+	iface = order.AppendUint16(iface, 9) // option if_tsresol; the value 9 means nanoseconds
 	iface = order.AppendUint16(iface, 1)
 	iface = append(iface, 9, 0, 0, 0)
 	iface = order.AppendUint32(iface, 0)
@@ -74,7 +76,8 @@ func (c *Capture) PcapNG(order byteOrder) []byte {
 	for i := range c.Frames {
 		f := &c.Frames[i]
 		ns := uint64(f.Time.UnixNano())
-		// An enhanced packet block has the interface index, the timestamp, both lengths and the frame.
+		// An enhanced packet block (type 6) has the interface index, the timestamp, the captured and original lengths,
+		// and the frame.
 		e := order.AppendUint32(nil, 0)
 		e = order.AppendUint32(e, uint32(ns>>32))
 		e = order.AppendUint32(e, uint32(ns))
