@@ -116,7 +116,7 @@ func captureGapScripts() []script {
 // partialCaptureCases returns captures with missing packets, each with and without the Midstream and Async options.
 func partialCaptureCases(firstNumber int) []Case {
 	var list []Case
-	addFiltered := func(name string, want func(i int, fromClient bool) bool) {
+	addFiltered := func(name string, keepFrame func(i int, fromClient bool) bool) {
 		for _, o := range []struct {
 			name       string
 			mid, async bool
@@ -127,7 +127,7 @@ func partialCaptureCases(firstNumber int) []Case {
 			c.Frames = nil
 			for i, f := range sb.capture.Frames {
 				// byte 26 begins the source address, and only the client is in 10.0.0.0/8
-				if want(i, f.Data[26] == 10) {
+				if keepFrame(i, f.Data[26] == 10) {
 					c.Frames = append(c.Frames, f)
 				}
 			}

@@ -140,7 +140,7 @@ func segmentationScripts() []script {
 // overlapScripts returns cases that send two versions of the same bytes.
 func overlapScripts() []script {
 	thirds := attackThirds()
-	places := []struct {
+	overlaps := []struct {
 		name   string
 		at, to int
 	}{
@@ -155,18 +155,18 @@ func overlapScripts() []script {
 		{"earlier", 2, 20},
 	}
 	var list []script
-	for _, o := range places {
-		bad := junk(o.at, o.to-o.at, "x")
-		equal := attackPart(o.at, o.to)
+	for _, o := range overlaps {
+		junkPart := junk(o.at, o.to-o.at, "x")
+		truePart := attackPart(o.at, o.to)
 		name := "overlap-" + o.name
 		list = append(list,
-			segmentScript(name+"-decoy-first-direct", thirds[0], bad, thirds[1], thirds[2]),
-			segmentScript(name+"-decoy-last-direct", thirds[0], thirds[1], bad, thirds[2]),
-			segmentScript(name+"-decoy-first-queued", bad, thirds[1], thirds[0], thirds[2]),
-			segmentScript(name+"-decoy-last-queued", thirds[1], bad, thirds[0], thirds[2]),
-			segmentScript(name+"-equal", thirds[0], equal, thirds[1], thirds[2]),
-			segmentScript(name+"-equal-queued", equal, thirds[1], thirds[0], thirds[2]),
-			segmentScript(name+"-decoy-all-queued", thirds[2], bad, thirds[1], thirds[0]),
+			segmentScript(name+"-decoy-first-direct", thirds[0], junkPart, thirds[1], thirds[2]),
+			segmentScript(name+"-decoy-last-direct", thirds[0], thirds[1], junkPart, thirds[2]),
+			segmentScript(name+"-decoy-first-queued", junkPart, thirds[1], thirds[0], thirds[2]),
+			segmentScript(name+"-decoy-last-queued", thirds[1], junkPart, thirds[0], thirds[2]),
+			segmentScript(name+"-equal", thirds[0], truePart, thirds[1], thirds[2]),
+			segmentScript(name+"-equal-queued", truePart, thirds[1], thirds[0], thirds[2]),
+			segmentScript(name+"-decoy-all-queued", thirds[2], junkPart, thirds[1], thirds[0]),
 		)
 	}
 	versions := []seg{junk(4, 16, "y"), junk(4, 16, "z")}
