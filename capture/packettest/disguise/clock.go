@@ -6,8 +6,9 @@ import (
 )
 
 // timestampScripts returns evasion cases with TCP timestamps. Each seg is one TCP segment, whose ts is an offset from
-// the session's timestamp clock. Attack is the request that must be detected, and Harmless is an innocent request of
-// the same length.
+// the session's timestamp clock. That clock starts at 100,000. Attack is the request that must be detected, and
+// Harmless is an innocent request of the same length. In the cases whose names end in "-decoy", Harmless is sent first,
+// for the same sequence numbers as Attack.
 func timestampScripts() []script {
 	var list []script
 	// add adds a case that sends its request as the given segments. requestScript supplies the handshake, the response
@@ -40,6 +41,8 @@ func timestampScripts() []script {
 	add("wrong-checksum-future", seg{ts: 1 << 30, badSum: true}, attack)
 	// tsOption returns two NOPs and a timestamp option whose value has v as its top byte.
 	tsOption := func(v byte) []byte { return []byte{1, 1, 8, 10, v, 0, 0, 9, 0, 0, 0, 0} }
+	// The first three cases send timestamp options although the handshake did not negotiate them. The last case sends
+	// the option twice in one segment.
 	list = append(list, segmentScript("ts-not-negotiated-once", seg{data: Attack[:9], opts: tsOption(9)},
 		attackPart(9, len(Attack))),
 		segmentScript("ts-not-negotiated-falls", seg{data: Attack[:9], opts: tsOption(9)},
@@ -52,6 +55,7 @@ func timestampScripts() []script {
 				sb.send(toServer, seg{data: Attack, opts: tsOption(0)})
 			}).run(sb)
 		}})
+	// Start the clock just before it wraps around, just before its sign bit is set, and at zero.
 	for _, startClock := range []uint32{0xffffffff - 2, 0xffffffff - 4, 0x7ffffffd, 0} {
 		list = append(list, script{
 			fmt.Sprintf("ts-from-%x", startClock),
@@ -113,6 +117,7 @@ func clockJumpScripts() []script {
 					sb.useTimestamps = timestamps
 					sb.exchange(Harmless)
 					sb.wait(d)
+					// The argument is the client's initial sequence number in the new connection.
 					sb.reconnect(900_000)
 					sb.exchange(Attack)
 				}},

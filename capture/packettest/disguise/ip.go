@@ -9,10 +9,10 @@ import (
 	"fengsui/capture/packettest"
 )
 
-// frag is one fragment of an IP packet: the bytes [from, to) of its payload.
+// frag describes one fragment of an IP packet: the bytes [from, to) of its payload.
 type frag struct {
 	from, to   int
-	junk       byte // repeated instead of the true bytes
+	junk       byte // if not 0, the fragment is filled with this byte instead of the real data
 	ttl        uint8
 	more       int8          // overrides the more-fragments flag: -1 clears it, 1 sets it
 	otherProto bool          // labelled as UDP instead of TCP
@@ -46,9 +46,10 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 		if v6 {
 			off := uint16(f.from)
 			if more {
-				// Set the more-fragments flag. The header that follows is the IPv6 fragment header, protocol 44.
+				// The lowest bit is the more-fragments flag.
 				off |= 1
 			}
+			// Build the IPv6 fragment header, whose protocol number is 44.
 			h := binary.BigEndian.AppendUint16([]byte{proto, 0}, off)
 			h = binary.BigEndian.AppendUint32(h, uint32(id))
 			pkt := packettest.IP6(sb.addr[0].Addr(), sb.addr[1].Addr(), 44, append(h, b...))
@@ -71,18 +72,20 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 	}
 }
 
-// fragmentScript sends the attack's packet in the given fragments, with the arbitrary IP identification 99. The middle
-// fragment holds the attack marker.
+// fragmentScript returns a script (a named test case that writes packets) which sends the request Attack in the given
+// fragments. The IP identification 99 is arbitrary.
 func fragmentScript(name string, list ...frag) script {
 	return requestScript(name, func(sb *sessionBuilder) {
 		sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, list...)
 	})
 }
 
-const packetEnd = 20 + len(Attack) // length of the IP payload that carries the attack
+const packetEnd = 20 + len(Attack) // length of the IP payload: a 20-byte TCP header and the attack
 
 // commonFragmentScripts returns the fragmentation cases that IPv4 and IPv6 share. Their names begin with prefix.
 func commonFragmentScripts(prefix string) []script {
+	// These three fragments make up the packet. The middle one holds the marker text by which the attack is detected.
+	// They are first sent in every order.
 	thirds := [3]frag{{from: 0, to: 24}, {from: 24, to: 40}, {from: 40, to: packetEnd}}
 	var list []script
 	for _, o := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
@@ -120,6 +123,7 @@ func commonFragmentScripts(prefix string) []script {
 	late := thirds[1]
 	lowTTL.ttl = 2
 	otherProto.otherProto = true
+	// One delay is within the reassembly timeout of 60 seconds, and the other is beyond it.
 	late.wait = 20 * time.Second
 	later := thirds[1]
 	later.wait = 65 * time.Second
@@ -175,6 +179,7 @@ func commonFragmentScripts(prefix string) []script {
 			sb.send(toServer, seg{offset: 5000, id: 99})
 			sb.sendFragments(pkt, 99, thirds[1], thirds[2])
 		}),
+		// Fragment the SYN itself. Segment offsets count from the first data byte, so the SYN is at -1.
 		script{prefix + "-syn", func(sb *sessionBuilder) {
 			pkt := sb.ipPacket(toServer, seg{offset: -1, flags: syn, opts: synOptions[:]})
 			sb.sendFragments(pkt, 98, frag{from: 0, to: 16}, frag{from: 16, to: 28})
@@ -227,8 +232,9 @@ func ipv4HeaderScripts() []script {
 		list = append(list, segmentScript("ip4-option-"+o.name, seg{data: Attack, ipOpts: o.b}),
 			segmentScript("ip4-option-decoy-"+o.name, seg{data: Harmless, ipOpts: o.b}, seg{data: Attack}))
 	}
-	// change adds two cases in which f alters the IP packet and the header checksum is then recomputed. In one the
-	// altered packet carries the attack. In the other it is harmless, and an ordinary attack packet follows.
+	// change adds two cases in which f alters the IP packet, after which the header checksum is recomputed. In the
+	// first case, the altered packet carries the attack. In the second, it carries a harmless request, and an ordinary
+	// packet with the attack follows.
 	change := func(name string, f func(ip []byte) []byte) {
 		run := func(name string, text string, thenAttack bool) {
 			list = append(list, requestScript("ip4-"+name, func(sb *sessionBuilder) {
@@ -346,8 +352,9 @@ func ipv6ExtensionScripts() []script {
 	} {
 		wrap := func(sb *sessionBuilder, text string) {
 			pkt := sb.ipPacket(toServer, seg{data: text})
-			// Prepend the headers to the TCP segment, last one first. Kind 59 (no next header) adds no bytes, and kind
-			// 51 (authentication) counts its length in other units.
+			// Prepend the extension headers, last one first, to the TCP segment (protocol 6), which follows the 40-byte
+			// IPv6 header. Kind 59 (no next header) adds no bytes. Kind 51 (authentication) gives its length in 4-byte
+			// words minus 2, so 4 means 24 bytes.
 			next, body := byte(6), pkt[40:]
 			for i := len(o.exts) - 1; i >= 0; i-- {
 				e := o.exts[i]

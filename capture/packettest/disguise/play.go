@@ -9,7 +9,8 @@ import (
 	"fengsui/capture/packettest"
 )
 
-// Texts of the exchange. Harmless is as long as Attack.
+// Texts of the HTTP exchange. Attack is the request that rules must detect. Harmless is a benign request of the same
+// length, and Answer is the server's response.
 const (
 	Attack   = "GET /evil-marker HTTP/1.1\r\nHost: lab.example\r\nUser-Agent: lab\r\n\r\n"
 	Harmless = "GET /good-banner HTTP/1.1\r\nHost: lab.example\r\nUser-Agent: lab\r\n\r\n"
@@ -33,7 +34,7 @@ type seg struct {
 	ipOpts []byte
 	urgent uint16
 	window int // 64240 when zero, 0 when negative
-	ts     int // relative to the session's clock, if it uses timestamps
+	ts     int // added to the session's TCP timestamp, if it uses timestamps
 	noTS   bool
 	badSum bool // corrupt the TCP checksum
 	badIP  bool // corrupt the IP checksum
@@ -122,6 +123,7 @@ func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
 	if src.Addr().Is6() {
 		ip := packettest.IP6(src.Addr(), dst.Addr(), 6, b)
 		if s.ttl != 0 {
+			// The IPv6 hop limit is at offset 7.
 			ip[7] = s.ttl
 		}
 		return ip
@@ -135,6 +137,7 @@ func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
 		Options: s.ipOpts,
 	}.Packet(b)
 	if s.badIP {
+		// The IPv4 header checksum is at offset 10.
 		ip[10] ^= 0x55
 	}
 	return ip
@@ -264,7 +267,7 @@ func Cases() []Case {
 		add(false, list)
 	}
 	add(true, ipv6ExtensionScripts())
-	// a sample of them over IPv6 as well
+	// Repeat every fifth script of these lists over IPv6.
 	for _, list := range [][]script{
 		segmentationScripts(), urgentDataScripts(), overlapScripts(),
 		teardownScripts(), unusualHandshakeScripts(), timestampScripts(),

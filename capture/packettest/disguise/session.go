@@ -15,6 +15,9 @@ const (
 )
 
 // teardownScripts returns cases with FINs and RSTs that hosts ignore, and some that they accept.
+//
+// In all scripts, Attack is the request that must be detected. A seg is one TCP segment, and the empty seg is a bare
+// ACK. Its offset counts from the first byte after the SYN, so the SYN itself is at -1.
 func teardownScripts() []script {
 	var list []script
 	// addBeforeAndMid adds two cases: one sends s before the request, and the other in the middle of it.
@@ -36,7 +39,9 @@ func teardownScripts() []script {
 		addBeforeAndMid(f.name+"-far-before", seg{offset: -100_000, flags: f.flags})
 		addBeforeAndMid(f.name+"-bad-checksum", seg{flags: f.flags, badSum: true})
 		addBeforeAndMid(f.name+"-bad-ip-checksum", seg{flags: f.flags, badIP: true})
+		// With a TTL of 2, the segment expires before it reaches the server.
 		addBeforeAndMid(f.name+"-lost", seg{flags: f.flags, ttl: 2})
+		// Option 19 is an 18-byte TCP MD5 signature. Two NOP options pad it.
 		addBeforeAndMid(f.name+"-md5", seg{flags: f.flags, opts: append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...)})
 		addBeforeAndMid(f.name+"-ack-ahead", seg{flags: f.flags, ack: 100_000})
 		list = append(list, requestScript(f.name+"-server-exact", func(sb *sessionBuilder) {
@@ -87,6 +92,7 @@ func teardownScripts() []script {
 			attackPart(0, 20)),
 		requestScript("fin-then-data-next", func(sb *sessionBuilder) {
 			sb.send(toServer, seg{flags: fin | ack}, seg{offset: 1, data: Attack})
+			// The FIN has used one sequence number.
 			sb.markReceived(1)
 		}),
 		segmentScript("fin-early-data", attackPart(0, 10), seg{offset: 10, flags: fin | ack},
@@ -268,6 +274,8 @@ func repeatedSYNScripts() []script {
 
 // portReuseScripts returns cases with two connections on the same ports, and the attack in the second one.
 func portReuseScripts() []script {
+	// These are the ways in which the first connection ends. sb.next holds each side's next in-order offset. Here and
+	// in sb.isn, index 0 is the client and index 1 the server.
 	ends := []struct {
 		name string
 		run  func(sb *sessionBuilder)
@@ -282,6 +290,7 @@ func portReuseScripts() []script {
 	}
 	var list []script
 	for _, e := range ends {
+		// isn is the client's initial sequence number in the second connection. In the first connection it is 1000.
 		for _, n := range []struct {
 			name string
 			isn  uint32

@@ -6,10 +6,12 @@ import (
 )
 
 // skewedCaptureScripts returns captures in which the two directions are out of sync, and cases with false
-// acknowledgements.
+// acknowledgements. A script builds one TCP session, in which the client sends the HTTP request Attack and the server
+// responds with Answer.
 func skewedCaptureScripts() []script {
-	// In these scripts, seg{} is a bare ACK, and sb.next holds the next stream offset of the client (0) and the server
-	// (1).
+	// In these scripts, seg{} is a bare ACK. A segment's ack field is relative to the correct acknowledgement number.
+	// sb.next holds the next stream offset of the client (0) and the server (1). markReceived advances the client's
+	// offset as if the server had received that many bytes, without adding a packet.
 	return []script{
 		{"order-request-captured-before-synack", func(sb *sessionBuilder) {
 			sb.syn()
@@ -74,7 +76,7 @@ func skewedCaptureScripts() []script {
 }
 
 // captureGapScripts returns captures that miss client data before the attack. In each case, lost is the missing data
-// and sent is the data before it.
+// and sent is the data before it. Harmless is an innocent request of the same length as Attack.
 func captureGapScripts() []script {
 	var list []script
 	for _, o := range []struct {

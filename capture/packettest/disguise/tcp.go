@@ -7,7 +7,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// attackPart returns the segment that carries Attack[from:to].
+// attackPart returns the segment that carries Attack[from:to]. Attack is an HTTP request whose path, /evil-marker, is
+// the marker that must be detected. Harmless is a request of the same length without the marker.
 func attackPart(from, to int) seg { return seg{offset: from, data: Attack[from:to]} }
 
 // attackThirds splits the attack into three segments. The middle one holds the attack marker.
@@ -19,6 +20,10 @@ func attackThirds() [3]seg {
 func junk(at, n int, c string) seg { return seg{offset: at, data: strings.Repeat(c, n)} }
 
 // segmentationScripts returns cases that vary the order, size and flags of segments.
+//
+// Throughout this file, sb.next[0] and sb.next[1] are the next in-order offsets of the client and the server. Setting
+// sb.next[0] and then sending an empty segment to the client makes the server acknowledge up to that offset. A
+// segment's ack is relative to the normal acknowledgement number, and a window of -1 advertises a zero window.
 func segmentationScripts() []script {
 	thirds := attackThirds()
 	var list []script
@@ -41,8 +46,9 @@ func segmentationScripts() []script {
 	altered := func(s seg, change func(s *seg)) seg { change(&s); return s }
 	harmless := seg{data: Harmless}
 	attack := seg{data: Attack}
-	// addVariants adds five cases for one alteration of a segment. It is applied to a harmless request sent before or
-	// after the attack, to the attack itself, and to junk that overlaps the middle third, in order or queued.
+	// addVariants adds five cases for one alteration of a segment. The altered segment is, in turn: a harmless request
+	// before the attack; a harmless request after the attack; the attack itself; junk that overlaps the middle third
+	// and arrives in order; and the same junk arriving early, so that it is queued.
 	addVariants := func(name string, change func(s *seg)) {
 		alteredHarmless := altered(harmless, change)
 		list = append(list, segmentScript(name+"-decoy", alteredHarmless, attack),
@@ -56,6 +62,7 @@ func segmentationScripts() []script {
 	addVariants("ttl-5", func(s *seg) { s.ttl = 5 })
 	addVariants("checksum-tcp", func(s *seg) { s.badSum = true })
 	addVariants("checksum-ip", func(s *seg) { s.badIP = true })
+	// TCP option 19 is the MD5 signature, and 29 the authentication option. An option's second byte is its length.
 	addVariants("option-md5", func(s *seg) { s.opts = append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...) })
 	addVariants("option-ao", func(s *seg) { s.opts = []byte{29, 16, 1, 1, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9} })
 	addVariants("ack-missing", func(s *seg) {
@@ -72,11 +79,13 @@ func segmentationScripts() []script {
 	addVariants("ack-syn-only", func(s *seg) { s.flags = packet.SYN })
 	addVariants("ack-rst-flag", func(s *seg) { s.flags = packet.RST | packet.ACK; s.offset += 1 << 20 })
 	addVariants("ack-all-flags", func(s *seg) { s.flags = 0xff })
+	// TCP option 8 is the timestamp, 253 is experimental, and 1 is padding.
 	addVariants("option-bad-length", func(s *seg) { s.opts = []byte{8, 0, 1, 1} })
 	addVariants("option-unknown", func(s *seg) { s.opts = []byte{253, 4, 1, 1} })
 	addVariants("option-past-end", func(s *seg) { s.opts = []byte{1, 1, 8, 40} })
 	addVariants("urgent-zero", func(s *seg) { s.flags = packet.URG | packet.ACK })
 	addVariants("window-zero", func(s *seg) { s.window = -1 })
+	// Despite its name, this case changes only the IP identification field.
 	addVariants("ip4-evil-bit", func(s *seg) { s.id = 77 })
 	return append(list,
 		segmentScript("ack-only-flag", seg{data: Attack, flags: packet.ACK}),
@@ -140,6 +149,7 @@ func segmentationScripts() []script {
 // overlapScripts returns cases that send two versions of the same bytes.
 func overlapScripts() []script {
 	thirds := attackThirds()
+	// Each entry is a range of offsets, named for how it lies relative to the middle third, which spans 4 to 20.
 	overlaps := []struct {
 		name   string
 		at, to int
@@ -248,7 +258,7 @@ func urgentDataScripts() []script {
 	for _, n := range []int{2, 3, 11, 64, 66, 67} {
 		list = append(list, segmentScript(fmt.Sprintf("urgent-whole-pointer-%d", n), urg(0, Attack, n)))
 	}
-	return append(list, // a byte of the attack is urgent until the next urgent pointer arrives
+	return append(list, // below, a byte of the attack is marked urgent, and then a second urgent pointer arrives
 		segmentScript("urgent-two-at-once", urg(0, Attack[:20], 10), urg(20, "X"+Attack[20:], 1)),
 		segmentScript("urgent-two-behind-hole", urg(8, Attack[8:20], 2), urg(20, "X"+Attack[20:], 1), attackPart(0, 8)))
 }
@@ -310,6 +320,7 @@ func sequenceWrapScripts() []script {
 	for _, n := range []int{1, 2, 6, 10, 20, 64} {
 		wrapped := func(name string, order ...seg) {
 			list = append(list, script{fmt.Sprintf("wrap-%d%s", n, name), func(sb *sessionBuilder) {
+				// Choose the client's initial sequence number so that the data byte at offset n has sequence number 0.
 				sb.isn[0] = uint32(-n - 1)
 				requestScript("", func(sb *sessionBuilder) { sb.send(toServer, order...) }).run(sb)
 			}})

@@ -28,6 +28,8 @@ func (sb *sessionBuilder) gre(flags, proto uint16, rest []byte, b []byte) []byte
 
 // gtpU wraps b in a GTP-U header and an outer UDP packet. rest holds the optional header fields.
 func (sb *sessionBuilder) gtpU(flags byte, rest []byte, b []byte) []byte {
+	// The header holds the flags, the message type (0xff is user data), the length, which is set below, and the tunnel
+	// ID 9.
 	h := []byte{flags, 0xff, 0, 0, 0, 0, 0, 9}
 	binary.BigEndian.PutUint16(h[2:], uint16(len(rest)+len(b)))
 	return sb.outerUDP(2152, concatBytes(append(h, rest...), b))
@@ -39,9 +41,12 @@ type encapsulation struct {
 	wrap func(ipPacket []byte) []byte
 }
 
-// tunnelScripts returns one case of the whole exchange for each encapsulation. An encapsulation is bound to the
-// addresses of a session builder, so a throwaway builder supplies the names, and each case builds the list again with
-// its own.
+// tunnelScripts returns one test script for each encapsulation. Each script writes a complete session that carries the
+// Attack request in that encapsulation.
+//
+// An encapsulation is bound to the addresses of one session builder. The loops therefore use a throwaway builder only
+// to get the names, and each script builds the list again with its own builder. The arguments of newSessionBuilder are
+// the session's number and whether it uses IPv6.
 func tunnelScripts() []script {
 	var list []script
 	for i, encap := range ipv4Encapsulations(newSessionBuilder(0, false)) {
