@@ -42,6 +42,7 @@ func newGenerator(seed uint64) *generator {
 func (g *generator) session(at time.Time) []source.Frame {
 	c := &packettest.Capture{Now: at, Step: 200 * time.Microsecond}
 	g.sessions++
+	// One session in every attackEvery is an attack, starting with the first.
 	if g.sessions%attackEvery == 1 {
 		g.attack(c)
 		return c.Frames
@@ -88,7 +89,7 @@ func (g *generator) resolve(c *packettest.Capture, client netip.Addr, name strin
 			[]byte{0xc0, 12, 0, 1, 0, 1, 0, 0, 1, 44, 0, 4}, address.AsSlice()))
 }
 
-// sendAcked sends data with an acknowledgement after every second segment.
+// sendAcked sends data in bursts of two segments. Each call of conn.Send is followed by an acknowledgement.
 func sendAcked(conn *packettest.Conversation, dir packet.Direction, data []byte) {
 	for part := range slices.Chunk(data, 2*conn.MSS) {
 		conn.Send(dir, part)
@@ -101,7 +102,8 @@ func lengthPrefixed(parts ...[]byte) []byte {
 	return append(binary.BigEndian.AppendUint16(nil, uint16(len(body))), body...)
 }
 
-// hello returns a handshake record of TLS 1.3: a ClientHello (1) or a ServerHello (2).
+// hello returns a handshake record of TLS 1.3. kind is 1 for a ClientHello and 2 for a ServerHello. suites holds the
+// encoded cipher suites, followed by the compression methods.
 func (g *generator) hello(kind byte, suites []byte, extensions ...[]byte) []byte {
 	version := []byte{3, 3}
 	random := g.randomBytes(32)
@@ -139,6 +141,8 @@ func (g *generator) tlsSession(c *packettest.Capture, conn *packettest.Conversat
 			extension(13, lengthPrefixed([]byte{4, 3, 8, 4, 4, 1})),
 			extension(16, lengthPrefixed([]byte("\x02h2\x08http/1.1"))), extension(43, []byte{4, 3, 4, 3, 3}),
 			extension(51, lengthPrefixed(x25519, lengthPrefixed(g.randomBytes(32))))))
+	// The ServerHello selects the first suite and TLS 1.3. In TLS 1.3 the rest of the handshake looks like application
+	// data: 4000 bytes from the server, and then the client's Finished message of 53 bytes.
 	sendAcked(conn, packet.ToClient, slices.Concat(
 		g.hello(2, []byte{0x13, 1, 0}, extension(43, []byte{3, 4}),
 			extension(51, x25519, lengthPrefixed(g.randomBytes(32)))),

@@ -52,7 +52,8 @@ func writeFile(name string, seed uint64, size int) error {
 
 // write generates sessions until their frames total size bytes, and writes the frames in time order.
 func write(out io.Writer, seed uint64, size int) error {
-	// An empty capture yields only the file header. The header is stripped from each later batch of frames.
+	// An empty capture yields only the file header. The header is stripped from each later batch of frames. The
+	// argument false selects timestamps in microseconds rather than nanoseconds.
 	if _, err := out.Write(packettest.NewCapture().Pcap(binary.LittleEndian, false)); err != nil {
 		return err
 	}
