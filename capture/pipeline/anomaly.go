@@ -14,7 +14,7 @@ func (pi *Pipeline) recordDetectionAnomalies(
 		f.AppEvents |= flow.AppEventNoTLS
 	}
 	fs.wantsTLS = false
-	if f.TCP == nil || f.TCP.Midstream || fs.restarts > 0 {
+	if f.TCP == nil || f.TCP.Midstream || fs.detectionRestarts > 0 {
 		return
 	}
 	if dir == flow.ToClient && protocol.ClientFirst && f.TCP.Size(flow.ToServer) == 0 {

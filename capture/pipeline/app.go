@@ -20,15 +20,15 @@ const (
 
 func (pi *Pipeline) newFlowState(f *flow.Flow) *flowState {
 	var fs *flowState
-	if n := len(pi.free); n > 0 {
-		fs = pi.free[n-1]
-		pi.free = pi.free[:n-1]
+	if n := len(pi.freeFlowStates); n > 0 {
+		fs = pi.freeFlowStates[n-1]
+		pi.freeFlowStates = pi.freeFlowStates[:n-1]
 	} else {
 		fs = &flowState{}
 	}
 	fs.pipeline = pi
 	fs.flow = f
-	pi.share.Open(&fs.live.Account, fs)
+	pi.budgetShare.Open(&fs.live.Account, fs)
 	return fs
 }
 
@@ -42,8 +42,8 @@ func (pi *Pipeline) releaseFlowState(fs *flowState) {
 	}
 	*fs = flowState{}
 	fs.live.List = list[:0]
-	if len(pi.free) < maxFreeFlowStates {
-		pi.free = append(pi.free, fs)
+	if len(pi.freeFlowStates) < maxFreeFlowStates {
+		pi.freeFlowStates = append(pi.freeFlowStates, fs)
 	}
 }
 
@@ -144,8 +144,8 @@ func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
 	fs.endFrames()
 	fs.parser = nil
 	f.AppBefore = f.App
-	fs.restarts++
-	if fs.restarts > restartsMax {
+	fs.detectionRestarts++
+	if fs.detectionRestarts > restartsMax {
 		pi.stopApp(f, fs)
 		return
 	}
@@ -321,7 +321,7 @@ func (pi *Pipeline) feedDatagram(p *packet.Packet, f *flow.Flow, fs *flowState, 
 		return
 	}
 	if fs.parser == nil && !f.AppDone[dir] {
-		fs.probes[dir]++
+		fs.probedDatagrams[dir]++
 		pi.probe = proto.Probe{
 			Dir:        dir,
 			Data:       p.Payload,
@@ -333,7 +333,7 @@ func (pi *Pipeline) feedDatagram(p *packet.Packet, f *flow.Flow, fs *flowState, 
 			pi.setDetectedProtocol(p, f, fs, dir, found)
 		} else {
 			f.AppDir[dir] = flow.AppFailed // unless the next datagram is recognised
-			if fs.probes[dir] >= datagramProbes {
+			if fs.probedDatagrams[dir] >= datagramProbes {
 				f.AppDone[dir] = true
 				pi.concludeDetection(f, fs)
 			}

@@ -71,7 +71,7 @@ func TestUnansweredRequestsGiveWay(t *testing.T) {
 				"POST / HTTP/1.1\r\nHost: h\r\nContent-Encoding: gzip\r\nContent-Length: %d\r\n\r\n%s", len(body),
 				body))
 			feed()
-			if held := w.share.Stats().Total(); held > most {
+			if held := w.budgetShare.Stats().Total(); held > most {
 				t.Fatalf("%d bytes held", held)
 			}
 		}
@@ -80,7 +80,7 @@ func TestUnansweredRequestsGiveWay(t *testing.T) {
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	if m.HeapAlloc > 3*most {
-		t.Errorf("the heap has %d MB, the books say %d", m.HeapAlloc>>20, w.share.Stats().Total()>>20)
+		t.Errorf("the heap has %d MB, the books say %d", m.HeapAlloc>>20, w.budgetShare.Stats().Total()>>20)
 	}
 	for k, v := range talks {
 		for i := range requests {

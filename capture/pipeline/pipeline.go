@@ -52,7 +52,7 @@ type Pipeline struct {
 	cfg           Config
 	inspectors    []Inspector
 	sink          Sink
-	share         *budget.Share
+	budgetShare   *budget.Share
 	table         *flow.Table
 	streams       *stream.Assembler
 	defrag        *packet.Defragmenter
@@ -70,7 +70,7 @@ type Pipeline struct {
 	chunksUsed      int
 	streamInspected [2]bool // by direction: Stream was called since the last call of Packet
 	ev              event.Event
-	free            []*flowState
+	freeFlowStates  []*flowState
 	packetNumber    uint64
 
 	expected      []expectedFlow // flows that parsers have announced
@@ -97,10 +97,10 @@ func New(cfg Config, insp []Inspector, sink Sink) *Pipeline {
 		cfg.Budget = budget.New(0)
 	}
 	pi := &Pipeline{
-		cfg: cfg, inspectors: insp, sink: sink, share: cfg.Budget.Join(), streams: stream.NewAssembler(cfg.Stream),
+		cfg: cfg, inspectors: insp, sink: sink, budgetShare: cfg.Budget.Join(), streams: stream.NewAssembler(cfg.Stream),
 		defrag: packet.NewDefragmenter(cfg.Defrag), protocols: registry.Protocols(cfg.Limits),
 	}
-	pi.share.Open(&pi.defragAccount, defragHolder{pi})
+	pi.budgetShare.Open(&pi.defragAccount, defragHolder{pi})
 	pi.table = flow.NewTable(cfg.Flow, pi.endFlow)
 	pi.publish()
 	return pi
@@ -139,7 +139,7 @@ func (pi *Pipeline) FrameAt(number uint64, f *source.Frame) {
 	// Sound means that the source reports the transport checksum as valid.
 	p.Sound = f.Sound
 	pi.processPacket(p, 0)
-	pi.share.EnforceLimit()
+	pi.budgetShare.EnforceLimit()
 	if pi.stats.Packets%publishEvery == 0 || f.Time.Sub(pi.lastPublished).Abs() >= publishAfter {
 		pi.lastPublished = f.Time
 		pi.publish()
@@ -153,7 +153,7 @@ func (pi *Pipeline) Tick(now time.Time) {
 }
 
 // Close returns the worker's share of the budget to the other workers. Only Stats may be called afterwards.
-func (pi *Pipeline) Close() { pi.share.Leave() }
+func (pi *Pipeline) Close() { pi.budgetShare.Leave() }
 
 // Flush ends all flows. The worker can go on afterwards.
 func (pi *Pipeline) Flush() {

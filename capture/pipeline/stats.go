@@ -61,13 +61,13 @@ const (
 func (pi *Pipeline) publish() {
 	// The workers divide the flow limit among themselves. Recompute this worker's part, because their number may have
 	// changed.
-	pi.table.Limit(pi.share.Part(pi.cfg.Flow.FlowsMax))
+	pi.table.Limit(pi.budgetShare.Part(pi.cfg.Flow.FlowsMax))
 	s := new(Stats)
 	*s = pi.stats
 	s.Defrag = pi.defrag.Stats()
 	s.Flows = pi.table.Stats()
 	s.Stream = pi.streams.Stats()
-	s.Shed.Budget = pi.share.Stats()
+	s.Shed.Budget = pi.budgetShare.Stats()
 	pi.published.Store(s)
 }
 

@@ -9,18 +9,18 @@ import (
 
 // flowState is the pipeline's state for a flow, besides its TCP session. It is stored in Flow.Layer.
 type flowState struct {
-	pipeline       *Pipeline
-	flow           *flow.Flow
-	live           proto.Live
-	parser         proto.Parser
-	frames         *proto.Framer // nil unless rules inspect frames of the protocol
-	parsingStopped bool          // recognition failed, or the parser is done
-	examinedBytes  [2]int        // by direction, so that the same bytes are not examined twice
-	probes         [2]int        // datagrams examined by detection
-	ended          [2]bool
-	flush          [2]bool // inspect the raw stream at the next opportunity
-	dirty          bool    // a transaction advanced since emitFinishedTxs ran
-	restarts       int
+	pipeline          *Pipeline
+	flow              *flow.Flow
+	live              proto.Live
+	parser            proto.Parser
+	frames            *proto.Framer // nil unless rules inspect frames of the protocol
+	parsingStopped    bool          // recognition failed, or the parser is done
+	examinedBytes     [2]int        // by direction, so that the same bytes are not examined twice
+	probedDatagrams   [2]int        // datagrams examined by detection
+	ended             [2]bool
+	flush             [2]bool // inspect the raw stream at the next opportunity
+	dirty             bool    // a transaction advanced since emitFinishedTxs ran
+	detectionRestarts int
 
 	checkSecond bool // secondDir must be checked once; see checkSecondDirection
 	secondDir   flow.Direction
