@@ -10,16 +10,20 @@ import (
 func (pi *Pipeline) recordDetectionAnomalies(
 	f *flow.Flow, fs *flowState, dir flow.Direction, protocol *proto.Protocol,
 ) {
+	// The flow announced TLS, as with STARTTLS, but another protocol followed.
 	if fs.wantsTLS && f.App != flow.AppTLS {
 		f.AppEvents |= flow.AppEventNoTLS
 	}
 	fs.wantsTLS = false
+	// The remaining checks need the first bytes of a TCP connection. They do not apply to a flow that was picked up in
+	// mid-stream, or whose protocol detection was restarted after a change of protocol.
 	if f.TCP == nil || f.TCP.Midstream || fs.detectionRestarts > 0 {
 		return
 	}
 	if dir == flow.ToClient && protocol.ClientFirst && f.TCP.Size(flow.ToServer) == 0 {
 		f.AppEvents |= flow.AppEventWrongDirection
 	}
+	// BothSides means that the protocol can be recognised from the first bytes of either direction.
 	fs.checkSecond = len(pi.inspectors) > 0 && protocol.BothSides
 	fs.secondDir = dir.Other()
 }

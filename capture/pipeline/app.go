@@ -8,9 +8,10 @@ import (
 )
 
 const (
-	// unconsumedMax is the most that a parser may leave unconsumed before it is considered to have failed.
+	// unconsumedMax is the number of bytes that a parser may leave unconsumed before it is considered to have failed.
 	unconsumedMax = 256 << 10
-	// undetectedMax limits the bytes buffered for one direction while only the other could still identify the protocol.
+	// undetectedMax limits the bytes that are buffered for one direction while detection waits for the other direction
+	// to identify the protocol.
 	undetectedMax = 64 << 10
 	// datagramProbes is the number of datagrams per direction that protocol detection examines.
 	datagramProbes    = 2
@@ -28,6 +29,8 @@ func (pi *Pipeline) newFlowState(f *flow.Flow) *flowState {
 	}
 	fs.pipeline = pi
 	fs.flow = f
+	// fs.live holds the flow's open transactions. Its Account charges their memory to this worker's share of the memory
+	// budget.
 	pi.budgetShare.Open(&fs.live.Account, fs)
 	return fs
 }
@@ -63,6 +66,8 @@ func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, di
 				}
 			}
 			if fs.parser != nil {
+				// The protocol was detected from one direction. Check the first bytes of the other direction
+				// (secondDir) once.
 				if fs.checkSecond && fs.secondDir == dir {
 					pi.checkSecondDirection(f, fs, b)
 				}
@@ -99,6 +104,7 @@ func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, di
 func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []byte) {
 	n, verdict := pi.callParser(f, fs, dir, b)
 	n = min(max(n, 0), len(b))
+	// Charge the parsed bytes to the memory of the newest transaction.
 	fs.chargeTx(n)
 	pi.streams.Consume(f.TCP, dir, n)
 	fs.examinedBytes[dir] = len(b) - n
@@ -112,7 +118,7 @@ func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []b
 	case verdict == proto.Stop:
 		pi.stopApp(f, fs)
 	case verdict == proto.Sealed:
-		if fs.frames == nil { // encrypted records are frames too, so parsing continues if frames are wanted
+		if fs.frames == nil { // Rules can inspect frames (protocol units, such as TLS records) even if they are encrypted. Keep parsing if any rule does.
 			pi.stopApp(f, fs)
 		}
 		if !f.NoPayload {
@@ -136,7 +142,8 @@ func (pi *Pipeline) afterParserCall(fs *flowState) {
 	fs.dirty = fs.dirty || fs.live.Changed[0] || fs.live.Changed[1]
 }
 
-// restartDetection restarts protocol detection at the current position of both directions.
+// restartDetection restarts protocol detection at the current position of both directions, as after STARTTLS. The
+// parser may have named the next protocol in pi.ctx.Next.
 func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
 	fs.parser.End(&pi.ctx, flow.ToServer, nil)
 	fs.parser.End(&pi.ctx, flow.ToClient, nil)
@@ -181,8 +188,9 @@ func (pi *Pipeline) skipGaps(p *packet.Packet, f *flow.Flow, fs *flowState, dir 
 	}
 }
 
-// inspectBeforeGap inspects the bytes before a gap, because they must not be joined with the bytes after it. If the
-// packet that reveals the gap is from the other direction, a pseudo packet is used instead.
+// inspectBeforeGap inspects the bytes before a gap, because they must not be joined with the bytes after it. Inspectors
+// need a packet that travels in the direction of those bytes. If p travels the other way, a pseudo packet (a synthetic
+// one with the flow's addresses) is used instead.
 func (pi *Pipeline) inspectBeforeGap(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if len(pi.inspectors) == 0 || f.TCP.Pending(dir) == 0 {
 		return
@@ -196,6 +204,7 @@ func (pi *Pipeline) inspectBeforeGap(p *packet.Packet, f *flow.Flow, dir flow.Di
 	pi.makePseudo(f, dir)
 	pi.inspectStream(&pi.pseudo[dir], f, dir)
 	pi.inspectPacket(&pi.pseudo[dir], f, dir)
+	// Reset the per-packet inspection state that the pseudo packet has used.
 	pi.chunksUsed = 0
 	pi.streamInspected = [2]bool{}
 }
@@ -233,8 +242,8 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir fl
 		// reversed means that the bytes match the opposite direction, and pending that more bytes may still match.
 		found, reversed, pending := proto.Detect(pi.protocols, &pi.probe)
 		if found != nil {
-			// In a session picked up midstream, client and server were guessed. Swap them if the protocol shows that
-			// the guess was wrong.
+			// In a session picked up midstream, client and server were guessed. Swap them if the protocol shows the
+			// opposite roles, unless stream bytes have already been delivered for inspection.
 			swap := reversed && f.TCP.Midstream && !f.TCP.RawDelivered()
 			if swap {
 				pi.table.Swap(f)
@@ -275,6 +284,7 @@ func (pi *Pipeline) setDetectedProtocol(
 		pi.stopApp(f, fs)
 		return
 	}
+	// The argument is true for a datagram flow.
 	fs.parser = protocol.New(f.TCP == nil)
 	if f.TCP == nil {
 		return

@@ -30,7 +30,8 @@ func (pi *Pipeline) addExpectedFlows() {
 	pi.ctx.Expected = nil
 }
 
-// matchExpectedFlow gives a new TCP flow the protocol that another flow has announced for it.
+// matchExpectedFlow gives a new TCP flow the protocol that another flow has announced for it. It removes the matching
+// announcement, and all that have expired.
 func (pi *Pipeline) matchExpectedFlow(p *packet.Packet, f *flow.Flow, fs *flowState) {
 	kept := pi.expected[:0]
 	found := false
@@ -50,7 +51,8 @@ func (pi *Pipeline) matchExpectedFlow(p *packet.Packet, f *flow.Flow, fs *flowSt
 	pi.expected = kept
 }
 
-// assignProtocol sets a flow's protocol without detection.
+// assignProtocol sets a flow's protocol and parser, bypassing protocol detection. data comes from the announcing
+// parser, and is passed to the new one.
 func (pi *Pipeline) assignProtocol(f *flow.Flow, fs *flowState, app flow.App, data any) {
 	for i := range pi.protocols {
 		protocol := &pi.protocols[i]
@@ -60,7 +62,9 @@ func (pi *Pipeline) assignProtocol(f *flow.Flow, fs *flowState, app flow.App, da
 		f.App = app
 		f.AppDir = [2]flow.App{app, app}
 		f.AppDone = [2]bool{true, true}
+		// Remove the reassembly depth limit if the protocol carries entire files.
 		liftDepth(f, protocol)
+		// A framer splits the stream into the protocol's raw records, if any rule inspects them.
 		pi.attachFramer(f, fs)
 		switch {
 		case protocol.NewExpected != nil:

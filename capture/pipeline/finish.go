@@ -35,7 +35,9 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 		}
 		pi.afterParserCall(fs)
 	}
-	// Inspect each direction that still has anything outstanding, on a pseudo packet.
+	// Inspect each direction that has anything outstanding: changed transactions, waiting frames, stream data that the
+	// inspectors have seen without a packet since, or bytes that they have not seen. No real packet is left, so a
+	// pseudo packet stands in.
 	var outstanding [2]bool
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		hasUninspectedBytes := len(pi.inspectors) > 0 && f.TCP != nil && f.TCP.Pending(dir) > 0
@@ -109,6 +111,7 @@ func (pi *Pipeline) emitFiles(f *flow.Flow, tx proto.Transaction, c proto.FileCa
 	base := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		for _, file := range c.Files(dir) {
+			// TakeLog returns true only on its first call, so each file is logged once.
 			if !file.TakeLog() {
 				continue
 			}

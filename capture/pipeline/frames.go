@@ -12,8 +12,10 @@ func (pi *Pipeline) attachFramer(f *flow.Flow, fs *flowState) {
 	if pi.cfg.Frames == nil || len(pi.inspectors) == 0 {
 		return
 	}
+	// Get the names of the frames that rules inspect in this application protocol.
 	names := pi.cfg.Frames(f.App)
 	if fs.frames == nil && len(names) > 0 {
+		// The framer collects the frames that the parser marks. Its memory is charged to the flow's account.
 		fs.frames = proto.NewFramer(&fs.live.Account)
 	}
 	if fs.frames != nil {
@@ -36,6 +38,8 @@ func (pi *Pipeline) inspectFrames(p *packet.Packet, f *flow.Flow, fs *flowState,
 	if fs.ended[dir] {
 		fs.frames.End(dir)
 	}
+	// Inspectors receive a frame like a transaction. Deliver returns the number of frames dropped because there were
+	// too many.
 	pi.stats.TxLost += fs.frames.Deliver(dir, func(frame *proto.Frame) {
 		for _, in := range pi.inspectors {
 			in.Transaction(p, f, dir, frame)

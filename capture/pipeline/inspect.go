@@ -17,8 +17,9 @@ type Inspector interface {
 	Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction)
 	// Stream is called with reassembled bytes of a TCP flow in the direction of p.
 	Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c *stream.Chunk)
-	// Transaction is called when the side dir of tx has advanced, on a packet of that direction; at least once when
-	// that side is complete. The frames that Config.Frames names come this way too, as *proto.Frame.
+	// Transaction is called when a packet in direction dir has advanced that side of tx. It is called at least once
+	// when that side is complete. Protocol frames that were requested through Config.Frames are also delivered here,
+	// with a *proto.Frame as tx.
 	Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction)
 	// FlowEnd is the last call for f. f.Ext is dropped afterwards.
 	FlowEnd(f *flow.Flow)

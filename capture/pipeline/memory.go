@@ -8,9 +8,10 @@ import (
 
 const (
 	// txCopyFactor is the number of copies that a transaction keeps of each byte: raw, parsed, and normalized for
-	// rules.
+	// rules. It is used to estimate how much of the pipeline's memory budget a transaction takes.
 	txCopyFactor = 3
-	// maxTxChargeBytes limits this estimate, because bodies are files, which charge the budget themselves.
+	// maxTxChargeBytes caps the estimate for one transaction. Large bodies are stored as files, which are charged to
+	// the budget separately.
 	maxTxChargeBytes = 256 << 10
 )
 
@@ -46,7 +47,8 @@ func (fs *flowState) chargeStream() {
 	}
 }
 
-// defragHolder is the budget.Holder for fragments that await reassembly. Under memory pressure it drops the older half.
+// defragHolder is the budget.Holder for fragments that await reassembly. The budget calls a holder's GiveWay method to
+// make it free memory. This holder then drops the older half of the fragments.
 type defragHolder struct{ pipeline *Pipeline }
 
 func (h defragHolder) GiveWay() {
@@ -60,20 +62,23 @@ func (h defragHolder) updateCharge() {
 	}
 }
 
-// GiveWay implements budget.Holder, and is called on the flow that holds the most memory. It first ends the
-// transactions that wait for their other half, after inspecting and recording them in their current state; later data
-// for them starts new transactions. If that is impossible or not enough, the flow is shed: it is counted and recorded,
+// GiveWay implements budget.Holder. It frees memory, and is called on the flow that holds the most.
+//
+// It first inspects, records and ends the unfinished transactions, such as requests that await a response. Later data
+// for them starts new transactions. If no transaction can be ended, the flow is shed: it is still counted and recorded,
 // but no longer parsed.
 func (fs *flowState) GiveWay() {
 	pi, f := fs.pipeline, fs.flow
 	defer fs.chargeStream()
-	// The flow has already been shed.
+	// LetGo means that the flow has already been shed.
 	if f.LetGo {
 		return
 	}
 	pi.ctx = proto.NewContext(f, f.Last, &fs.live)
 	pi.ctx.Files = pi.cfg.Files
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
+		// Inspect the transactions and frames that have not been inspected yet. Inspectors need a packet, so a pseudo
+		// packet with the flow's addresses is made.
 		if fs.live.Changed[dir] || fs.frames.Waiting(dir) {
 			pi.makePseudo(f, dir)
 			pi.inspect(&pi.pseudo[dir], f, fs, dir)
@@ -92,8 +97,8 @@ func (fs *flowState) GiveWay() {
 	}
 }
 
-// evictTxs ends the transactions that the parser can forget, or all of them if there is no parser. It returns their
-// number.
+// evictTxs ends transactions early and returns their number. While the flow has a parser, it ends only those that the
+// parser agrees to drop (see proto.Forgetter). Without a parser, it ends all of them.
 func (fs *flowState) evictTxs() int {
 	p, canForget := fs.parser.(proto.Forgetter)
 	if !canForget && fs.parser != nil {

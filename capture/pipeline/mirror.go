@@ -6,11 +6,12 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Repairs selects the faults of mirror ports and offloading network cards for which a worker compensates. The zero
-// value selects none, like Suricata's defaults. Faults are counted either way.
+// Repairs selects the capture faults for which a worker compensates. They are caused by mirror ports, and by NICs that
+// offload checksums or segmentation. The zero value selects none, like Suricata's defaults. Faults are counted either
+// way.
 type Repairs struct {
-	// Offload uses the segments of a sender whose checksums are wrong from its first segment on. Those of other senders
-	// are still validated.
+	// Offload accepts the segments of a sender whose checksums are invalid from its first segment on. The checksums of
+	// other senders are still validated.
 	Offload bool
 	// ZeroLength takes the frame's length where the IP header of a TCP segment says 0.
 	ZeroLength bool
@@ -33,7 +34,7 @@ type MirrorStats struct {
 	Sessions    uint64 // TCP sessions that carried data
 	OneSided    uint64 // of these, seen in one direction only
 	Midstream   uint64 // of these, seen in both directions but without a whole handshake
-	NoSynAck    uint64 // of the Midstream sessions, those with a SYN; Config.Midstream does not follow them
+	NoSynAck    uint64 // of the Midstream sessions, those with a SYN but no SYN/ACK
 	SynAckFirst uint64 // SYNs that came after their SYN/ACK
 	Offloaded   uint64 // TCP segments that were used although their checksum is wrong, see Repairs.Offload
 	ZeroLength  uint64 // TCP segments whose IP header says length 0
@@ -61,10 +62,13 @@ type Fault struct {
 }
 
 // Faults lists every kind of fault, including those not seen. s holds the counters of workers with this configuration.
+//
+// A fault can be handled by a repair, or by one of two other options. c.Midstream follows sessions whose handshake was
+// not seen, and c.AsyncOneside follows sessions of which only one direction is seen.
 func (c *Config) Faults(s *Stats) []Fault {
 	m, r := &s.Mirror, &c.Repairs
 	oneSided := m.OneSided
-	if r.VLAN == flow.VLANStrict { // each half of such a session was counted as a session with one direction
+	if r.VLAN == flow.VLANStrict { // strict mode counts a session whose VLAN tags differ by direction as two one-sided sessions
 		oneSided -= min(oneSided, 2*s.Flows.VLANMismatch)
 	}
 	allSessions := s.Flows.Created
@@ -93,7 +97,7 @@ type checksumState uint8
 const (
 	checksumUnknown   checksumState = iota
 	checksumOffloaded               // invalid from the first segment on
-	checksumValid                   // valid in a conclusive segment
+	checksumValid                   // valid in a segment that rules out offloading
 )
 
 // acceptChecksum reports whether a segment should be used, given its checksum. A host cannot open a session with bad
@@ -110,8 +114,10 @@ func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
 		case checksumUnknown:
 			*sender = checksumValid
 		case checksumOffloaded:
-			// A host that offloads still computes the checksum of some bare ACKs itself, and one in 65536 unfinished
-			// checksums is valid by chance. So only a SYN, or data whose checksum is not the unfinished one, counts.
+			// One valid checksum does not prove that the sender has stopped offloading. A host that offloads still
+			// computes the checksum of some bare ACKs itself. Also, the partial checksum that it leaves for the NIC is
+			// valid by chance in one of 65536 segments. So only a SYN, or a data segment that does not look offloaded,
+			// changes the state.
 			isSYN := p.TCP.Flags&packet.SYN != 0
 			if isSYN || (len(p.Payload) > 0 && !p.Offloaded()) {
 				*sender = checksumValid

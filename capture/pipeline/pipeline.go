@@ -19,18 +19,20 @@ import (
 
 // Config configures a worker. The zero value gives the usual defaults of an IDS.
 type Config struct {
-	// IgnoreChecksums uses TCP segments whose checksum is wrong, for captures taken on a host that leaves checksums to
-	// its card. By default they are not used.
+	// IgnoreChecksums accepts TCP segments whose checksum is wrong, for captures taken on a host that leaves checksums
+	// to its network card. By default such segments are not used.
 	IgnoreChecksums bool
 	Midstream       bool // follow TCP sessions whose handshake was not seen
 	AsyncOneside    bool // follow TCP sessions of which one direction is seen
 	NoTunnels       bool // do not look into GRE, IP in IP, VXLAN, GENEVE, Teredo
-	Repairs         Repairs
+	// Repairs selects the faults of mirror ports and offloading network cards to compensate for.
+	Repairs Repairs
 	// RawChunk is the number of new stream bytes that are buffered before inspectors see them; zero means 2560. A
 	// message that a parser has completed is inspected at once.
 	RawChunk int
 	Flow     flow.Config
-	// Midstream, AsyncOneway and Raw are set from the above and from whether there are inspectors
+	// Stream configures TCP reassembly. New overwrites its Midstream, AsyncOneway and Repairs with the settings above,
+	// and sets its Raw if there are inspectors.
 	Stream stream.Config
 	Defrag packet.DefragLimits
 	Limits registry.Limits // of the protocol parsers
@@ -47,7 +49,8 @@ type Config struct {
 	LowPriority func(f *flow.Flow) bool
 }
 
-// Pipeline is one worker. See doc.go for the order of things.
+// Pipeline is one worker. It decodes packets, tracks flows, parses protocols and calls its inspectors, which evaluate
+// the traffic. doc.go describes the order of these steps.
 type Pipeline struct {
 	cfg           Config
 	inspectors    []Inspector
@@ -61,20 +64,21 @@ type Pipeline struct {
 	stats         Stats
 	published     atomic.Pointer[Stats]
 
-	// pkts holds the current packet and those nested in it, by depth.
+	// pkts holds the current packet and those nested in it, by depth. Each tunnel and each reassembly of fragments adds
+	// one level.
 	pkts            [packet.TunnelDepthMax + 3]packet.Packet
-	pseudo          [2]packet.Packet // by direction, see makePseudo
+	pseudo          [2]packet.Packet // by direction: stand-in packets for inspectors, see makePseudo
 	ctx             proto.Context
 	probe           proto.Probe     // reused, so that detection does not allocate
 	chunks          []*stream.Chunk // passed to inspectors for the current packet
 	chunksUsed      int
-	streamInspected [2]bool // by direction: Stream was called since the last call of Packet
+	streamInspected [2]bool // by direction: Inspector.Stream was called since the last Inspector.Packet
 	ev              event.Event
 	freeFlowStates  []*flowState
 	packetNumber    uint64
 
 	expected      []expectedFlow // flows that parsers have announced
-	lastPublished time.Time      // packet time of the last publication
+	lastPublished time.Time      // packet time at which stats was last copied to published
 }
 
 // New returns a worker. It starts nothing. sink may be nil.

@@ -44,7 +44,8 @@ func (s *Stats) InvalidBy() map[string]uint64 {
 	return m
 }
 
-// Stats returns the counters as of at most 4096 packets or a second of packet time ago; after Flush they are exact.
+// Stats returns the most recently published counters. They lag by at most 4096 packets or one second of packet time,
+// and are exact after Flush.
 func (pi *Pipeline) Stats() Stats {
 	if s := pi.published.Load(); s != nil {
 		return *s

@@ -14,23 +14,24 @@ type flowState struct {
 	live              proto.Live
 	parser            proto.Parser
 	frames            *proto.Framer // nil unless rules inspect frames of the protocol
-	parsingStopped    bool          // recognition failed, or the parser is done
+	parsingStopped    bool          // protocol detection failed, or the parser is done
 	examinedBytes     [2]int        // by direction, so that the same bytes are not examined twice
-	probedDatagrams   [2]int        // datagrams examined by detection
+	probedDatagrams   [2]int        // datagrams examined by protocol detection, by direction
 	ended             [2]bool
 	flush             [2]bool // inspect the raw stream at the next opportunity
 	dirty             bool    // a transaction advanced since emitFinishedTxs ran
 	detectionRestarts int
 
-	checkSecond bool // secondDir must be checked once; see checkSecondDirection
+	checkSecond bool // protocol detection must still check secondDir, the direction that did not decide the protocol
 	secondDir   flow.Direction
-	wantsTLS    bool // TLS was announced
-	streamBytes int  // stream bytes charged to the budget
+	wantsTLS    bool // the protocol announced a switch to TLS
+	streamBytes int  // stream bytes charged to the memory budget
 	// senders records, for each endpoint, whether it sends valid checksums.
 	senders [2]checksumState
 }
 
-// processPacket runs a decoded packet through all stages, and then any packet that it carries.
+// processPacket runs a decoded packet through all stages, and then any packet that it carries. depth is the packet's
+// nesting level. pi.pkts holds one packet for each level, so its length limits the nesting.
 func (pi *Pipeline) processPacket(p *packet.Packet, depth int) {
 	if p.ZeroLength() {
 		pi.handleZeroLength(p)
@@ -42,6 +43,7 @@ func (pi *Pipeline) processPacket(p *packet.Packet, depth int) {
 		return
 	case p.Fragment:
 		reassembled := depth+1 < len(pi.pkts) && pi.defrag.Add(p, &pi.pkts[depth+1])
+		// Charge the defragmenter's current memory use to the memory budget.
 		defragHolder{pi}.updateCharge()
 		pi.inspectPacket(p, nil, flow.ToServer)
 		if reassembled {
@@ -99,7 +101,6 @@ func (pi *Pipeline) inspectPacket(p *packet.Packet, f *flow.Flow, dir flow.Direc
 }
 
 // processFlowPacket finds the packet's flow, feeds its parser, runs the inspectors and emits finished transactions.
-// These are steps 3 to 6 of the package comment.
 func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 	f, dir, isNew := pi.table.Packet(p)
 	if f == nil {
@@ -168,6 +169,8 @@ func (pi *Pipeline) processTCP(p *packet.Packet, f *flow.Flow, fs *flowState, di
 		dir = dir.Other()
 		client = f.Client
 	}
+	// Bytes are normally parsed once the peer acknowledges them. The exceptions are a session of which only one side is
+	// seen (Async), and a direction that has ended.
 	if !s.Async && !s.Finished(dir) {
 		return dir // no bytes of its own direction can have become available
 	}
@@ -184,7 +187,7 @@ func (pi *Pipeline) trackSegment(p *packet.Packet, f *flow.Flow, dir flow.Direct
 		return false
 	}
 	if f.TCP.Unconfirmed() {
-		return true // it stays in StateNew, which is evicted first, because one side is easy to spoof
+		return true // only one side was seen, which is easy to spoof; the flow stays in StateNew and is evicted first
 	}
 	switch f.TCP.State {
 	case stream.StateEstablished, stream.StateFinWait1, stream.StateFinWait2, stream.StateClosing,
@@ -196,7 +199,7 @@ func (pi *Pipeline) trackSegment(p *packet.Packet, f *flow.Flow, dir flow.Direct
 	return true
 }
 
-// inspect runs step 5 of the package comment: stream chunks, transactions, then the packet.
+// inspect passes the new data of one direction to the inspectors: stream chunks, then transactions, then the packet.
 func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
 	if len(pi.inspectors) == 0 {
 		if fs.live.Changed[dir] {
@@ -265,8 +268,9 @@ func (pi *Pipeline) inspectStream(p *packet.Packet, f *flow.Flow, dir flow.Direc
 	}
 }
 
-// emitFinishedTxs runs step 6 of the package comment: finished transactions become events and leave the list.
+// emitFinishedTxs turns the flow's finished transactions into events, and removes them from the list of live ones.
 func (pi *Pipeline) emitFinishedTxs(f *flow.Flow, fs *flowState) {
+	// Transactions that overflowed the list are emitted as they are, and counted as lost.
 	if fs.live.Lost > 0 {
 		for _, tx := range fs.live.Overflow() {
 			pi.stats.TxLost++
@@ -303,6 +307,7 @@ func (pi *Pipeline) isFinished(tx proto.Transaction) bool {
 }
 
 func (pi *Pipeline) finishTx(f *flow.Flow, tx proto.Transaction) {
+	// The mask keeps the protocol number within the array of counters.
 	pi.stats.Transactions[f.App&63]++
 	defer releaseTx(tx)
 	// TakeLog reports whether the transaction has yet to be logged.
