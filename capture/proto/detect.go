@@ -34,15 +34,16 @@ type Protocol struct {
 	App       flow.App
 	TCP, UDP  bool
 	Recognise Recogniser
-	// New makes a parser for one flow; nil for protocols that are recognised only.
+	// New returns a parser for one flow. It is nil for protocols that are recognised but not parsed.
 	New func(datagram bool) Parser
-	// NewExpected makes a parser for a flow that another parser announced (Context.Expect) or turned into this protocol
-	// (Context.Next); nil when New will do.
+	// NewExpected returns a parser for a flow whose protocol is known from another parser. That parser has either
+	// announced the flow (Context.Expect) or switched its own flow to this protocol (Context.Next), and supplies data.
+	// If NewExpected is nil, New is used.
 	NewExpected func(data any) Parser
 
 	ClientFirst bool // the client has to speak first
-	BothSides   bool // both sides' first bytes are recognisable, so a side that does not match speaks another protocol
-	Whole       bool // carries files of any size, so its streams have no depth limit
+	BothSides   bool // the first bytes of both sides are recognisable, so if one side does not match, it speaks another protocol
+	Whole       bool // the protocol carries files of any size, so its TCP streams are reassembled without the depth limit
 }
 
 // DetectBytesMax is how many bytes of a direction recognition looks at before it gives up.

@@ -45,8 +45,10 @@ func (f *Frame) Complete(flow.Direction) bool { return f.done }
 func (f *Frame) Event(*event.Event) {}
 
 // Framer extracts frames from one flow. The parser only marks their positions, using subslices of its input. The Framer
-// copies the wanted frames, even where they continue into bytes that the parser skips. The methods for parsers do
-// nothing on a nil Framer, which nearly all flows have.
+// copies the frames that were requested with Want, even where they continue into bytes that the parser skips.
+//
+// Nearly all flows want no frames and have a nil Framer. The methods that parsers call (Mark, Record, Open and Close)
+// therefore do nothing on nil.
 type Framer struct {
 	account *budget.Account
 	app     flow.App
@@ -113,7 +115,7 @@ func (fr *Framer) read(p Parser, c *Context) (int, Verdict) {
 	for _, f := range fr.pending[fr.dir] {
 		switch {
 		case f.done:
-		case f.open: // unconsumed bytes may belong to the next frame
+		case f.open: // the frame's end is not known yet, so copy only the consumed bytes; the others may belong to the next frame
 			fr.fill(f, min(n, len(fr.input)))
 		default:
 			fr.fill(f, len(fr.input))
@@ -149,7 +151,7 @@ func (fr *Framer) Mark(name string, b []byte, from, size int) {
 }
 
 // Record marks three frames for a record of size bytes at the start of b: the whole record, its header of head bytes,
-// and the data after the header.
+// and the data after the header. The arguments whole, header and data are the names of these frames.
 func (fr *Framer) Record(whole, header, data string, b []byte, head, size int) {
 	if fr != nil {
 		fr.record(whole, header, data, b, head, size)
@@ -172,7 +174,8 @@ func (fr *Framer) mark(name string, b []byte, from, size int) {
 	}
 }
 
-// Open says that a frame whose end is not known yet begins at b[from], unless one of that name is open.
+// Open declares that a frame begins at b[from], and that its end is not known yet. It does nothing if a frame of that
+// name is already open.
 func (fr *Framer) Open(name string, b []byte, from int) {
 	if w, start := fr.locate(name, b, from); w != nil && w.open[fr.dir] == nil {
 		f := fr.begin(w, start, unbounded)

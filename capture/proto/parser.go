@@ -30,17 +30,19 @@ const (
 type Context struct {
 	Now  time.Time // of the packet
 	Flow *flow.Flow
-	// Flush asks for pattern matching of the raw stream up to here, by direction: a message is complete.
+	// Flush is indexed by direction. A parser sets it when a message is complete, to request that the raw stream up to
+	// this point be matched against the rules' patterns.
 	Flush [2]bool
 	// Malformed counts messages that could not be read at all.
 	Malformed uint64
-	// Next, together with the verdict Restart, names the protocol with which the flow continues. That protocol's
-	// NewExpected gets NextData. AppUnknown leaves the choice to detection.
+	// Next names the protocol with which the flow continues after the verdict Restart. AppUnknown leaves the choice to
+	// protocol detection. NextData is passed to that protocol's NewExpected function, which creates its parser.
 	Next     flow.App
 	NextData any
-	// Files selects the data to keep and compute for files; nil is the default.
+	// Files configures how much of a transferred file is kept, and which digests are computed. nil selects the default.
 	Files *file.Config
-	// Frames receives the positions of records during Data. It is nil if no rule inspects them.
+	// Frames receives the positions of protocol records during a call of Parser.Data. It is nil if no rule inspects
+	// them.
 	Frames *Framer
 	// Expected are the flows that parsers have announced during this call; the pipeline takes them.
 	Expected []Expectation
@@ -64,8 +66,8 @@ func (c *Context) NewFile(dir flow.Direction, name []byte) *file.File {
 	return file.New(c.Files, dir, name).Charge(c.Account())
 }
 
-// Account returns the flow's memory account, for parsers and the objects that they create. Transactions and files
-// charge it themselves.
+// Account returns the flow's memory account, to which a parser charges the memory that it holds. Transactions and files
+// charge their own memory to the account.
 func (c *Context) Account() *budget.Account {
 	if c.live == nil {
 		return nil
@@ -106,7 +108,8 @@ type Forgetter interface {
 	Forget(tx Transaction) bool
 }
 
-// TransactionsMax limits the transactions of a flow that wait for their other half. Beyond it, the oldest is dropped.
+// TransactionsMax limits the unfinished transactions of a flow, such as requests that wait for their response. Beyond
+// the limit, the oldest is dropped.
 const TransactionsMax = 512
 
 // Live is the list of a flow's unfinished transactions, oldest first.
@@ -139,7 +142,7 @@ func NewContext(f *flow.Flow, now time.Time, live *Live) Context {
 	return Context{Now: now, Flow: f, live: live}
 }
 
-// Reset is NewContext in place, which spares each packet a copy.
+// Reset reinitializes c as NewContext would. It avoids copying a Context for every packet.
 func (c *Context) Reset(f *flow.Flow, now time.Time, live *Live) {
 	*c = Context{}
 	c.Now = now

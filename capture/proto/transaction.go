@@ -38,15 +38,15 @@ type State struct {
 	// Anomalies lists the protocol anomalies seen so far, each once. The names are those of app-layer-event without the
 	// protocol prefix, such as "invalid_response_chunk_len".
 	Anomalies []string
-	// OneSide is set when the transaction consists of one direction only (a DNS message): the other never advances.
+	// OneSide is set when the transaction has only one direction, as a DNS message does. The other side never advances.
 	OneSide bool
-	Only    flow.Direction // that direction
+	Only    flow.Direction // the transaction's direction, if OneSide is set
 	// Revised is set for a side whose final data has been extended, as HTTP headers are by a trailer. The inspector
 	// examines the side again and clears the flag.
 	Revised [2]bool
 
 	live    *Live     // the flow's list of unfinished transactions, with its memory account; may be nil
-	seen    [2]uint32 // change counter last shown to inspectors
+	seen    [2]uint32 // by direction: the value of changes at the last TakeChange
 	changes [2]uint32 // by direction: number of calls of Touch
 	logged  bool
 	held    int // bytes charged by Hold
@@ -75,7 +75,7 @@ func (s *State) TakeChange(dir flow.Direction) bool {
 	return true
 }
 
-// Hold charges n more bytes that the transaction keeps to the flow's memory account.
+// Hold records that the transaction keeps n more bytes, and charges them to the flow's memory account.
 func (s *State) Hold(n int) {
 	if s.live != nil {
 		s.held += n
@@ -86,7 +86,7 @@ func (s *State) Hold(n int) {
 // Held returns the bytes charged by Hold.
 func (s *State) Held() int { return s.held }
 
-// Free returns the bytes charged by Hold when the transaction has finished.
+// Free gives the bytes charged by Hold back to the flow's memory account. Call it when the transaction has finished.
 func (s *State) Free() {
 	if s.live != nil {
 		s.live.Account.Give(budget.Messages, s.held)
