@@ -8,8 +8,8 @@ import (
 // tokensMax bounds the tokens of a statement that are examined.
 const tokensMax = 2048
 
-// aliasStop holds the keywords that end a list of tables and so cannot be an alias. It is read-only.
-var aliasStop = map[string]bool{
+// nonAliasKeywords holds the keywords that end a list of tables and so cannot be an alias. It is read-only.
+var nonAliasKeywords = map[string]bool{
 	"WHERE": true, "SET": true, "ON": true, "USING": true, "GROUP": true,
 	"ORDER": true, "HAVING": true, "LIMIT": true, "UNION": true, "VALUES": true, "VALUE": true,
 	"SELECT": true, "INNER": true, "LEFT": true, "RIGHT": true, "FULL": true,
@@ -81,20 +81,20 @@ func (r *reader) peek(n int) token {
 // read scans the tokens from the current position and collects the table names in r.objects. If *operation is empty, it
 // is set to the statement's verb.
 func (r *reader) read(operation *string) {
-	var skipFrom []bool // per open parenthesis: FROM does not precede a table
+	var inFromFunction []bool // per open parenthesis: FROM does not precede a table
 	hasWith, depth := false, 0
 	for ; r.at < len(r.tokens); r.at++ {
 		t := r.tokens[r.at]
 		switch {
 		case t.kind == punctuation && t.body[0] == '(':
 			before := r.peek(-1)
-			skipFrom = append(skipFrom, before.kind == word && functionsWithFrom[before.upper])
+			inFromFunction = append(inFromFunction, before.kind == word && functionsWithFrom[before.upper])
 			depth++
 			continue
 		case t.kind == punctuation && t.body[0] == ')':
 			if depth > 0 {
 				depth--
-				skipFrom = skipFrom[:depth]
+				inFromFunction = inFromFunction[:depth]
 			}
 			continue
 		case t.kind != word:
@@ -115,7 +115,7 @@ func (r *reader) read(operation *string) {
 			*operation = t.upper
 			hasWith = t.upper == "WITH"
 		}
-		if len(skipFrom) > 0 && skipFrom[depth-1] && t.upper == "FROM" {
+		if len(inFromFunction) > 0 && inFromFunction[depth-1] && t.upper == "FROM" {
 			continue
 		}
 		if r.precedesTables(t.upper, *operation) {
@@ -163,7 +163,7 @@ func (r *reader) readTableList(keyword string) {
 		}
 		if r.peek(1).upper == "AS" && r.peek(2).kind != punctuation {
 			r.at += 2
-		} else if n := r.peek(1); n.kind == quoted || (n.kind == word && !aliasStop[n.upper]) {
+		} else if n := r.peek(1); n.kind == quoted || (n.kind == word && !nonAliasKeywords[n.upper]) {
 			r.at++ // an alias without AS
 		}
 		if n := r.peek(1); n.kind != punctuation || n.body[0] != ',' {
@@ -183,7 +183,7 @@ func (r *reader) readTableName(allowFunction bool) bool {
 		if t.kind != word && t.kind != quoted {
 			break
 		}
-		startsWithKeyword := len(qualifiedName) == 0 && t.kind == word && aliasStop[t.upper]
+		startsWithKeyword := len(qualifiedName) == 0 && t.kind == word && nonAliasKeywords[t.upper]
 		if startsWithKeyword {
 			break
 		}
@@ -221,26 +221,26 @@ func Mask(sql []byte) []byte {
 	}
 	lex := lexer{b: sql}
 	var out []byte
-	copied, secretWithin := 0, 0 // a string within secretWithin tokens is a password
+	copied, secretTokensLeft := 0, 0 // a string within secretWithin tokens is a password
 	for range tokensMax {
 		t := lex.next()
 		if t.kind == end {
 			break
 		}
 		switch {
-		case (t.kind == stringLiteral || t.kind == quoted) && secretWithin > 0:
+		case (t.kind == stringLiteral || t.kind == quoted) && secretTokensLeft > 0:
 			out = append(append(out, sql[copied:t.at]...), "'***'"...)
 			copied = t.end
-			secretWithin = 0
+			secretTokensLeft = 0
 		case t.kind == word && (t.upper == "PASSWORD" || t.upper == "IDENTIFIED"):
-			secretWithin = 8 // enough to reach the password in IDENTIFIED WITH plugin BY '…'
+			secretTokensLeft = 8 // enough to reach the password in IDENTIFIED WITH plugin BY '…'
 			if t.upper == "PASSWORD" && nextIsFor(lex) {
-				secretWithin = 0
+				secretTokensLeft = 0
 			}
 		case t.kind == punctuation && (t.body[0] == '=' || t.body[0] == '(') && isSetPassword(sql[:t.at]):
-			secretWithin = 2
+			secretTokensLeft = 2
 		default:
-			secretWithin--
+			secretTokensLeft--
 		}
 	}
 	return append(out, sql[copied:]...)
