@@ -36,7 +36,8 @@ var tableModifiers = map[string]bool{
 	"QUICK":        true,
 }
 
-// functionsWithFrom holds the functions in whose arguments FROM does not precede a table. It is read-only.
+// functionsWithFrom holds the functions that use FROM in their arguments, as in EXTRACT(YEAR FROM d). No table name
+// follows such a FROM. The map is read-only.
 var functionsWithFrom = map[string]bool{
 	"EXTRACT":   true,
 	"SUBSTRING": true,
@@ -46,7 +47,7 @@ var functionsWithFrom = map[string]bool{
 	"POSITION":  true,
 }
 
-// reader gathers the objects of one statement.
+// reader gathers the objects (tables and views) that one statement references.
 type reader struct {
 	tokens   []token
 	at       int
@@ -81,7 +82,7 @@ func (r *reader) peek(n int) token {
 // read scans the tokens from the current position and collects the table names in r.objects. If *operation is empty, it
 // is set to the statement's verb.
 func (r *reader) read(operation *string) {
-	var inFromFunction []bool // per open parenthesis: FROM does not precede a table
+	var inFromFunction []bool // for each open parenthesis, whether it belongs to one of functionsWithFrom
 	hasWith, depth := false, 0
 	for ; r.at < len(r.tokens); r.at++ {
 		t := r.tokens[r.at]
@@ -173,8 +174,8 @@ func (r *reader) readTableList(keyword string) {
 	}
 }
 
-// readTableName reads one qualified name. It returns false if the next tokens are not a name, but a subquery or, with
-// allowFunction, a function call.
+// readTableName reads one qualified name and adds it to r.objects. It returns false if no name follows, for example
+// before a subquery. If allowFunction is set, a name followed by "(" is a function call, and the result is false too.
 func (r *reader) readTableName(allowFunction bool) bool {
 	var qualifiedName []byte
 	// A qualified name has at most five parts.
@@ -221,7 +222,7 @@ func Mask(sql []byte) []byte {
 	}
 	lex := lexer{b: sql}
 	var out []byte
-	copied, secretTokensLeft := 0, 0 // a string within secretWithin tokens is a password
+	copied, secretTokensLeft := 0, 0 // while secretTokensLeft is positive, the next string is a password
 	for range tokensMax {
 		t := lex.next()
 		if t.kind == end {
@@ -238,6 +239,7 @@ func Mask(sql []byte) []byte {
 				secretTokensLeft = 0
 			}
 		case t.kind == punctuation && (t.body[0] == '=' || t.body[0] == '(') && isSetPassword(sql[:t.at]):
+			// In SET PASSWORD, the password is one of the two tokens after "=" or "(".
 			secretTokensLeft = 2
 		default:
 			secretTokensLeft--
