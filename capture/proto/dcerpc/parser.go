@@ -14,7 +14,7 @@ type Parser struct {
 	association Association       // parses the PDUs of the connection and groups them into calls
 	open        []*Transaction    // transactions that still lack a side
 	done        []datagramCallKey // recently answered connectionless calls
-	lost        [2]bool           // by direction: a gap or a malformed PDU has hidden the start of the next PDU
+	outOfSync   [2]bool           // by direction: a gap or a malformed PDU has hidden the start of the next PDU
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -31,20 +31,20 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.parseDatagram(c, dir, b)
 		return len(b), proto.Continue
 	}
-	if p.lost[dir] {
+	if p.outOfSync[dir] {
 		if !Plausible(b) || len(b) < headerBytes {
 			return len(b), proto.Continue
 		}
-		p.lost[dir] = false
+		p.outOfSync[dir] = false
 	}
-	visit := func(call *Call, dir flow.Direction, isNew bool) { p.visit(c, call, dir, isNew) }
+	visit := func(call *Call, dir flow.Direction, isNew bool) { p.handlePDU(c, call, dir, isNew) }
 	done := 0
 	malformedBefore := p.association.Malformed
 	for len(b) > done {
 		n, ok := p.association.next(dir, b[done:], visit)
 		if !ok {
 			c.Malformed++
-			p.lost[dir] = true // a later segment may begin with a header
+			p.outOfSync[dir] = true // a later segment may begin with a header
 			if len(p.open) > 0 {
 				t := p.open[len(p.open)-1]
 				t.Anomaly("malformed_data")
@@ -62,7 +62,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-func (p *Parser) visit(c *proto.Context, call *Call, dir flow.Direction, isNew bool) {
+func (p *Parser) handlePDU(c *proto.Context, call *Call, dir flow.Direction, isNew bool) {
 	t, _ := call.Owner.(*Transaction)
 	if isNew || t == nil {
 		t = &Transaction{Call: call}
@@ -111,7 +111,7 @@ func (p *Parser) removeOpen(t *Transaction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
-	p.lost[dir] = true
+	p.outOfSync[dir] = true
 	return proto.Continue
 }
 
