@@ -114,6 +114,7 @@ func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 		if ok {
 			a.parseRequest(dir, &h, b, visit)
 		}
+	// These headers are at least as long as that of a request.
 	case Response, Fault:
 		ok = len(b) >= requestBytes
 		if ok {
@@ -208,10 +209,12 @@ func (a *Association) parseRequest(dir flow.Direction, h *header, b []byte, visi
 		call.HasObject = true
 	}
 	if isNew {
+		// A request has its context ID at byte 20, and its operation number at byte 22.
 		call.ContextID = h.order.Uint16(b[20:])
 		call.Opnum = h.order.Uint16(b[22:])
 		for i := range a.interfaces {
-			// The context must be accepted or still pending.
+			// The context must be accepted or still pending. Pending is less than Accepted, and all other results are
+			// greater.
 			if a.interfaces[i].ID == call.ContextID && a.interfaces[i].Result <= Accepted {
 				call.Interfaces = append(call.Interfaces, a.interfaces[i])
 				break
@@ -304,6 +307,8 @@ func (a *Association) parseBindAck(dir flow.Direction, h *header, b []byte, visi
 	if len(b)-at < 4 {
 		return false
 	}
+	// The list begins with the number of results, padded to four bytes. Each entry holds a result, a reason and a
+	// transfer syntax.
 	n := int(b[at])
 	at += 4
 	for k := range n {

@@ -31,7 +31,9 @@ func isPlausibleDatagram(b []byte) bool {
 	return bodyLen == len(b)-datagramBytes
 }
 
-// parseDatagram parses one connectionless PDU.
+// parseDatagram parses one connectionless PDU. The header fields that it reads are at these offsets: object UUID (8),
+// interface UUID (24), activity UUID (40), interface version (60), sequence number (64), operation number (68), body
+// length (74), fragment number (76) and authentication type (78).
 func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	if !isPlausibleDatagram(b) {
 		c.Malformed++
@@ -66,6 +68,7 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 		call.Interfaces = []Interface{
 			{UUID: readUUID(b[24:], little), Major: uint16(version), Minor: uint16(version >> 16), Result: Accepted},
 		}
+		// The call begins with a response, so its request was not captured.
 		if dir == flow.ToClient {
 			t.end(flow.ToServer)
 		}
@@ -87,6 +90,7 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	}
 	s.appendStub(body, &p.association.stubBytes)
 	t.Touch(dir)
+	// The response is complete. Release the call, and remember its key so that retransmissions are recognized.
 	if dir == flow.ToClient && s.Done {
 		t.end(flow.ToServer)
 		p.association.stubBytes -= t.Call.storedStubBytes()

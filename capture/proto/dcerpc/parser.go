@@ -12,7 +12,7 @@ var Anomalies = []string{"malformed_data"}
 type Parser struct {
 	datagram    bool
 	association Association       // parses the PDUs of the connection and groups them into calls
-	open        []*Transaction    // transactions that still lack a side
+	open        []*Transaction    // transactions whose request or response is still incomplete
 	done        []datagramCallKey // recently answered connectionless calls
 	outOfSync   [2]bool           // by direction: a gap or a malformed PDU has hidden the start of the next PDU
 }
@@ -32,6 +32,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		return len(b), proto.Continue
 	}
 	if p.outOfSync[dir] {
+		// Discard data until it begins with a plausible PDU header.
 		if !Plausible(b) || len(b) < headerBytes {
 			return len(b), proto.Continue
 		}
@@ -55,6 +56,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if n == 0 {
 			break
 		}
+		// Mark three frames for rules: the whole PDU of n bytes, its header, and the data after the header.
 		c.Frames.Record("pdu", "hdr", "data", b[done:], headerBytes, n)
 		done += n
 	}
@@ -62,6 +64,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
+// handlePDU updates the transaction of a call after one of its PDUs was parsed. isNew is true for the call's first PDU.
+// The transaction is attached to the call in call.Owner.
 func (p *Parser) handlePDU(c *proto.Context, call *Call, dir flow.Direction, isNew bool) {
 	t, _ := call.Owner.(*Transaction)
 	if isNew || t == nil {
@@ -74,6 +78,7 @@ func (p *Parser) handlePDU(c *proto.Context, call *Call, dir flow.Direction, isN
 		p.addOpen(t)
 	}
 	if call.Sides[dir].Done {
+		// The message is complete, so ask for the rules to be matched against the stream up to here.
 		c.Flush[dir] = true
 		if dir == flow.ToClient {
 			t.end(flow.ToServer)
@@ -91,6 +96,7 @@ func (p *Parser) addOpen(t *Transaction) {
 	if len(p.open) >= callsMax {
 		old := p.open[0]
 		p.open = append(p.open[:0], p.open[1:]...)
+		// Release the call's stub data (its encoded arguments) from the memory count.
 		if old.UDP {
 			p.association.stubBytes -= old.Call.storedStubBytes()
 		}
