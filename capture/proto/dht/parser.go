@@ -88,6 +88,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	hasType := false
+	// The 0 is the nesting depth of the outermost dictionary.
 	wellFormed := forEachEntry(b, 0, func(key, _ []byte) { hasType = hasType || string(key) == "y" })
 	// A malformed message is also accepted if it begins with a one-letter key, as real ones do.
 	if (wellFormed && hasType) || bytes.HasPrefix(b, []byte("d1:")) {
@@ -101,12 +102,13 @@ type Parser struct{}
 
 var _ proto.Parser = Parser{}
 
-// New makes a parser.
+// New returns a parser. Its argument, which is true for a datagram flow, is ignored.
 func New(bool) proto.Parser { return Parser{} }
 
 // Data implements proto.Parser.
 func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
+	// Each message is a transaction of its own, which has only the direction dir.
 	t.OneSide = true
 	t.Only = dir
 	if !t.parse(b) {
