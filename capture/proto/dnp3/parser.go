@@ -172,17 +172,17 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, source, des
 	f.Sequence = f.Data[0] & appSequence
 	f.Function = f.Data[1]
 	body := f.Data[2:]
-	short := false
+	lacksIndications := false
 	if dir == flow.ToClient {
 		// A response has two bytes of internal indications before its objects.
-		short = len(body) < 2
-		if !short {
+		lacksIndications = len(body) < 2
+		if !lacksIndications {
 			f.Indications = binary.LittleEndian.Uint16(body)
 			body = body[2:]
 		}
 	}
-	var end outcome
-	f.Objects, end = parseObjects(body, carriesData(f.Function))
+	var objectsOutcome outcome
+	f.Objects, objectsOutcome = parseObjects(body, carriesData(f.Function))
 	t := p.assignFragment(c, dir, &f)
 	if dir == flow.ToServer {
 		t.Master = source
@@ -192,10 +192,10 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, source, des
 		t.Outstation = source
 	}
 	switch {
-	case short, end == objectsShort && !f.Cut:
+	case lacksIndications, objectsOutcome == objectsShort && !f.Cut:
 		c.Malformed++
 		t.Anomaly("len_too_small")
-	case end == objectsUnknown:
+	case objectsOutcome == objectsUnknown:
 		t.Anomaly("unknown_object")
 	}
 	if dir == flow.ToClient && t.Side[flow.ToServer].Seen && f.Function != funcUnsolicited {
