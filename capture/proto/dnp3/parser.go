@@ -51,7 +51,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	if !hasValidHeaderCRC(p.Data) {
 		return proto.No
 	}
-	// The master is taken to be the client, unless the server already has DNP3's port, 20000.
+	// The master is normally the client. If the frame's direction bit disagrees, report the flow as reversed, unless
+	// its server already has DNP3's port, 20000.
 	sentByMaster := p.Data[3]&fromMaster != 0
 	sentByClient := p.Dir == flow.ToServer
 	if sentByMaster != sentByClient && p.ServerPort != 20000 {
@@ -148,7 +149,8 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
 	}
 }
 
-// raiseAnomaly creates a transaction that only carries an anomaly.
+// raiseAnomaly creates a transaction that only carries an anomaly. OneSide and Only restrict the transaction to the
+// direction dir, so it does not wait for a response.
 func (p *Parser) raiseAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{}
 	t.OneSide = true
@@ -242,8 +244,8 @@ func expectsResponse(function uint8) bool {
 	return true
 }
 
-// removeWaiting stops waiting for a response to t. A multi-fragment response repeats the sequence number with a
-// different FIR bit; the transaction needs only the first fragment.
+// removeWaiting stops waiting for a response to t. A response may consist of several fragments, but the transaction
+// needs only the first one.
 func (p *Parser) removeWaiting(t *Transaction) {
 	for i, w := range p.waiting {
 		if w == t {
