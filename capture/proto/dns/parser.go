@@ -65,7 +65,7 @@ func RecogniseMDNS(p *proto.Probe) proto.Match {
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	datagram, mdns bool
-	lost           [2]bool
+	afterGap       [2]bool
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -89,11 +89,11 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	// Over TCP, each message is preceded by its length in two bytes.
 	for len(b)-done >= 2 {
 		n := int(binary.BigEndian.Uint16(b[done:]))
-		if p.lost[dir] { // after a gap, skip until the data looks like a message
+		if p.afterGap[dir] { // after a gap, skip until the data looks like a message
 			if n < headerBytes || len(b)-done-2 < n || !isPlausible(b[done+2:done+2+n], true /* strict */) {
 				return len(b), proto.Continue
 			}
-			p.lost[dir] = false
+			p.afterGap[dir] = false
 		}
 		if len(b)-done-2 < n {
 			break
@@ -153,7 +153,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *T
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
-	p.lost[dir] = true
+	p.afterGap[dir] = true
 	return proto.Continue
 }
 
