@@ -12,7 +12,7 @@ const (
 	malformedPointer                           // a compression pointer into the header, or a pointer loop
 	malformedOverrun                           // a name or text that does not end within its record
 	malformedAddress                           // an A or AAAA record of the wrong size
-	// a key or signature that nearly fills a message, and overflows 16 bits with its name
+	// a key or signature that nearly fills a message, so that its size plus that of its name overflows 16 bits
 	malformedSignature
 	malformedTKEY // a TKEY query without its TKEY record
 	// so many NSEC3 iterations that they only serve to exhaust a validator
@@ -100,8 +100,9 @@ func (p *parser) checkRecord(r *Record, off int) {
 	}
 }
 
-// nameFits reports whether the name at off ends by end, and a pointer at its end stays within the message. It does not
-// follow pointers; recordText does.
+// nameFits reports whether the name that starts at off ends at or before end. If the name ends with a compression
+// pointer, the pointer's target must lie within the message. nameFits does not follow pointers; recordText does that
+// when it formats the record.
 func (p *parser) nameFits(off, end int) bool {
 	for off < end {
 		switch c := int(p.msg[off]); {
@@ -123,8 +124,9 @@ func (p *parser) nameFits(off, end int) bool {
 	return false
 }
 
-// checkUnreadName is nameFits for a name that recordText does not read, and also checks its pointers and length. The
-// name is not stored, and adds none of the anomalies that Parse returns.
+// checkUnreadName checks a name that recordText never decodes. It returns the result of nameFits, and also records a
+// malformation if the name has an invalid pointer or is too long. It does not store the name, and does not affect the
+// anomalies that Parse returns.
 func (p *parser) checkUnreadName(off, end int) bool {
 	if !p.nameFits(off, end) {
 		return false

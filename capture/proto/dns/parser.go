@@ -76,7 +76,8 @@ func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 // NewMDNS makes a parser of multicast DNS.
 func NewMDNS(datagram bool) proto.Parser { return &Parser{datagram: datagram, mdns: true} }
 
-// Frames lists the names of the frames that the parser marks. It is read-only.
+// Frames lists the names of the frames that the parser marks. A frame is a named range of bytes that rules can inspect,
+// and "pdu" is one whole message. The slice is read-only.
 var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
@@ -100,6 +101,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		if n > 0 {
 			p.parseMessage(c, dir, b[done+2:done+2+n])
+			// The message is complete, so request pattern matching of the raw stream up to here.
 			c.Flush[dir] = true
 		}
 		done += 2 + n
@@ -107,8 +109,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// Carried begins the transaction of a message that another protocol carries. It returns nil if the message cannot be
-// parsed.
+// Carried parses a DNS message that is embedded in another protocol, and begins its transaction. It returns nil if the
+// message cannot be parsed.
 func Carried(c *proto.Context, dir flow.Direction, b []byte) *Transaction {
 	p := Parser{datagram: true}
 	return p.parseMessage(c, dir, b)
@@ -138,7 +140,8 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *T
 			}
 		}
 	}
-	// If the first query of a flow was not captured, its client and server are swapped.
+	// Report a message that travels in the wrong direction, unless the flow is reversed. Its client and server are
+	// swapped if the first query was not captured.
 	if reversed := c.Flow.Client.Port() == 53 && c.Flow.Server.Port() != 53; !p.mdns && !reversed {
 		if t.Response && dir == flow.ToServer {
 			t.Anomaly("not_a_request")
@@ -147,6 +150,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *T
 		}
 	}
 	c.Begin(t)
+	// Mark this side as advanced, so that the rules inspect it.
 	t.Touch(dir)
 	return t
 }
