@@ -40,7 +40,7 @@ const (
 	headerBytes   = 24
 	dataMax       = 65511
 	cipMax        = 64 // CIP messages parsed in one PDU
-	wrapMax       = 4
+	nestingMax    = 4
 	attributesMax = 64
 	itemsMax      = 32
 	textMax       = 128
@@ -187,7 +187,7 @@ func (p *PDU) parseIdentity(r *wire.Reader) bool {
 
 // parseCIP parses an explicit message and those wrapped in it.
 func (p *PDU) parseCIP(b []byte, depth int) bool {
-	if len(b) == 0 || len(p.CIP) >= cipMax || depth >= wrapMax {
+	if len(b) == 0 || len(p.CIP) >= cipMax || depth >= nestingMax {
 		return true
 	}
 	r := wire.NewReader(b)
