@@ -201,6 +201,7 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 			m.Extended = append(m.Extended, r.LE16())
 		}
 	} else {
+		// The size of the path is given in 16-bit words.
 		m.parsePath(r.Bytes(2 * int(r.U8())))
 	}
 	if r.Short() {
@@ -211,7 +212,7 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 		list := r
 		count := list.LE16()
 		if m.Service == serviceSetList {
-			count = min(count, 1) // values of unknown length separate the later attributes
+			count = min(count, 1) // Read only the first attribute. The later ones follow values of unknown length, so they cannot be located.
 		}
 		for range min(int(count), attributesMax) {
 			if a := list.LE16(); !list.Short() {
@@ -258,8 +259,8 @@ func (c *CIP) parsePath(b []byte) {
 	for r.Len() > 0 && !r.Short() {
 		segment := r.U8()
 		switch {
-		// The top three bits give the segment type. In a logical segment, bits 2 to 4 say what the value identifies,
-		// and the low two bits give its size.
+		// The top three bits give the segment type. In a logical segment, bits 2 to 4 say what the value identifies.
+		// The low two bits select a value of 8, 16 or 32 bits, and the wider values follow a pad byte.
 		case segment&0xe0 == 0x20: // logical
 			v := uint32(0)
 			switch segment & 3 {
@@ -283,6 +284,8 @@ func (c *CIP) parsePath(b []byte) {
 				c.Symbols = append(c.Symbols, string(name[:min(n, textMax)]))
 			}
 		case segment&0xe0 == 0: // port
+			// If this bit is set, the link address has a length byte and is padded to an even size. Otherwise the
+			// address is one byte.
 			if segment&0x10 != 0 {
 				n := int(r.U8())
 				r.Skip(n + n&1)
