@@ -11,7 +11,8 @@ import (
 const (
 	listingMax = 4096
 	// maxBytesBeforeCommand is how many bytes of a data connection are held back until its command is known. The
-	// control connection's bytes are parsed when they are acknowledged, which may be later.
+	// command may be parsed after the data has arrived, because the control connection's bytes are parsed only when
+	// they are acknowledged.
 	maxBytesBeforeCommand = 64 << 10
 )
 

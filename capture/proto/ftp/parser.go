@@ -39,10 +39,11 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser of control connections.
+// New makes a parser of control connections. It ignores its argument, which is true for a datagram flow.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Frames lists the names of the frames that the parser marks. It is read-only.
+// Frames lists the names of the frames, the ranges of the stream that the parser marks for rules to match. It is
+// read-only.
 var Frames = []string{"command_line"}
 
 // Data implements proto.Parser.
@@ -129,6 +130,7 @@ func (p *Parser) applyCommand(c *proto.Context, t *Transaction) {
 			return
 		}
 		t.Port = at.Port()
+		// An address other than the client's indicates an FTP bounce attack.
 		t.Bounce = at.Addr() != c.Flow.Client.Addr().Unmap()
 		p.expectDataFlow(c, c.Flow.Client.Addr(), at.Port(), c.Flow.Server.Addr())
 	case "PASV", "EPSV":
@@ -212,6 +214,7 @@ func parseExtendedAddress(b []byte, addr netip.Addr) (at netip.AddrPort, ok bool
 
 // parseReply parses a line of the server.
 func (p *Parser) parseReply(c *proto.Context, l line.Line) proto.Verdict {
+	// A reply belongs to the oldest waiting command. If none is waiting, it gets a transaction without a command.
 	var t *Transaction
 	if len(p.waiting) > 0 {
 		t = p.waiting[0]
@@ -302,6 +305,7 @@ func (p *Parser) handleLastReplyLine(c *proto.Context, t *Transaction, code int,
 			w.finish()
 		}
 		p.waiting = nil
+		// Have the cleartext of both directions inspected, and continue the flow with the TLS parser.
 		c.Flush = [2]bool{true, true}
 		c.Next = flow.AppTLS
 		return proto.Restart
@@ -331,6 +335,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) pr
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	if dir == flow.ToServer {
+		// Parse a final command that has no line ending, unless it is the remainder of an overlong line.
 		if len(rest) > 0 && !p.lines[dir].Pending() {
 			p.parseCommand(c, line.Line{Text: rest})
 		}

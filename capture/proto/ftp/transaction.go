@@ -97,6 +97,7 @@ func (t *Transaction) Event(e *event.Event) {
 		if hasSecretArgument(t.Command) {
 			e.Str(event.FTPCommandData, masked)
 			if commandName(t.Command) == "PASS" && len(t.Replies) > 0 {
+				// Tag the event if the password is weak.
 				password.Mark(e, t.User, t.Data)
 			}
 		} else {
