@@ -61,9 +61,9 @@ func (t *Transaction) SetFields(dir flow.Direction, fields []Header, protocol st
 	m.RawHeaders = raw
 	m.Headers = list
 	if dir == flow.ToServer {
-		t.framedRequest(protocol)
+		t.fillRequestFromFields(protocol)
 	} else {
-		t.framedResponse(protocol)
+		t.fillResponseFromFields(protocol)
 	}
 	t.buildViews(dir, m)
 	if m.Line != nil {
@@ -94,7 +94,7 @@ func (t *Transaction) joinField(list []Header, header Header) []Header {
 	return append(list, header)
 }
 
-func (t *Transaction) framedRequest(protocol string) {
+func (t *Transaction) fillRequestFromFields(protocol string) {
 	t.RequestSeen = true
 	r := &t.Request
 	r.Method, r.RawURI = r.Get(":method"), r.Get(":path")
@@ -118,7 +118,7 @@ func (t *Transaction) framedRequest(protocol string) {
 	}
 }
 
-func (t *Transaction) framedResponse(protocol string) {
+func (t *Transaction) fillResponseFromFields(protocol string) {
 	t.ResponseSeen = true
 	r := &t.Response
 	r.StatCode = r.Get(":status")

@@ -316,7 +316,7 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, b []byte) (int, p
 	}
 	side.tx.parseHeaders(dir, bytes.Clone(b[:n]), p.limits)
 	if dir == flow.ToServer {
-		return n, p.requestHeaders(c)
+		return n, p.finishRequestHeaders(c)
 	}
 	return n, p.responseHeaders(c)
 }

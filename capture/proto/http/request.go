@@ -151,8 +151,8 @@ func (t *Transaction) checkAuthScheme(v []byte) {
 	}
 }
 
-// requestHeaders chooses the stage that follows a request's header block.
-func (p *Parser) requestHeaders(c *proto.Context) proto.Verdict {
+// finishRequestHeaders chooses the stage that follows a request's header block.
+func (p *Parser) finishRequestHeaders(c *proto.Context) proto.Verdict {
 	side := &p.sides[flow.ToServer]
 	t := side.tx
 	r := &t.Request
