@@ -11,7 +11,8 @@ import (
 // Kit is the state shared by the parsers of one worker: limits and a pool of decoders.
 type Kit = workerState
 
-// NewKit returns a Kit for the parser of another HTTP framing, such as HTTP/2.
+// NewKit returns a Kit for the parser of another HTTP framing. A framing is a way to carry HTTP messages other than
+// HTTP/1, such as HTTP/2.
 func NewKit(l Limits) *Kit {
 	l.setDefaults()
 	return &workerState{limits: l}
@@ -23,7 +24,7 @@ func (k *Kit) Limits() *Limits { return &k.limits }
 // BodyStream processes a message body carried by another framing, such as HTTP/2.
 type BodyStream struct{ body body }
 
-// Start begins the body of a message whose fields are set.
+// Start begins the body of a message. The message's header fields must already be set.
 func (s *BodyStream) Start(t *Transaction, dir flow.Direction, worker *Kit) {
 	s.body.start(t, dir, worker)
 }
@@ -40,12 +41,13 @@ func (s *BodyStream) Gap(n int64) { s.body.gap(n) }
 // Finish ends the body. complete is true if all of it has arrived.
 func (s *BodyStream) Finish(c *proto.Context, complete bool) { s.body.finish(c, complete) }
 
-// Advance raises the progress of a direction and marks it for inspection.
+// Advance raises the parsing progress of a direction to the stage to, and marks that direction for inspection.
 func (t *Transaction) Advance(dir flow.Direction, to int) { t.advance(dir, to) }
 
-// SetFields fills one direction from the header fields of another framing, including pseudo-fields such as ":method".
-// It follows the way Suricata exposes HTTP/2 in HTTP buffers: start lines are synthesized, with protocol as the
-// protocol name, and pseudo-fields appear among the headers. fields is retained.
+// SetFields fills the message of one direction from the header fields of another framing, including pseudo-fields such
+// as ":method". It presents the message as Suricata presents HTTP/2 to rules: it synthesizes a request or status line
+// that contains protocol, and lists the pseudo-fields among the headers. The transaction keeps references to the bytes
+// of fields.
 func (t *Transaction) SetFields(dir flow.Direction, fields []Header, protocol string) {
 	m := t.Side(dir)
 	*m = Message{Protocol: []byte(protocol), ContentLength: -1}
@@ -102,6 +104,8 @@ func (t *Transaction) fillRequestFromFields(protocol string) {
 	r.Host = nil
 	r.HostRaw = nil
 	if r.RawURI != nil {
+		// false means that the target is not parsed as that of a CONNECT. The empty function below discards URI
+		// anomalies.
 		_, path, query, fragment := splitURI(r.RawURI, false)
 		r.URI = normalURI(make([]byte, 0, len(r.RawURI)+1), path, query, fragment, func(string) {})
 	}

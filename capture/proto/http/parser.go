@@ -83,7 +83,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 	}
-	// The input ends with the message, so complete it. An HTTP/0.9 request consists of its line alone.
+	// The input ends exactly where the message does, so complete the message now. At atProtocol, the message is an
+	// HTTP/0.9 request, which consists of the request line alone.
 	if done == len(b) && (side.stage == atTrailing || side.stage == atProtocol) {
 		c.Frames.Close(Frames[dir], b, done)
 		return done, p.complete(c, dir)
@@ -228,6 +229,7 @@ func (p *Parser) handleNonResponse(c *proto.Context, dir flow.Direction, b []byt
 	}
 	t := p.begin(c, dir)
 	t.Response.ContentLength = -1
+	// A response without a status line is valid only after an HTTP/0.9 request, which names no protocol.
 	if !t.RequestSeen || t.Request.Protocol != nil {
 		t.Anomaly("response_invalid_protocol")
 	}
@@ -342,6 +344,7 @@ func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 	}
 	t.Side(dir).Body.Done = true
 	t.advance(dir, Done)
+	// Request pattern matching of the raw stream up to the end of this message.
 	c.Flush[dir] = true
 	if dir == flow.ToServer {
 		p.holdClient = t.requestsSwitch()
@@ -376,7 +379,8 @@ func (p *Parser) Forget(tx proto.Transaction) bool {
 	return true
 }
 
-// methodName returns a method that decides how a response is read, or GET, which stands for all others.
+// methodName returns HEAD or CONNECT if b is one of them, because these methods change how the response is parsed. It
+// returns GET for any other method.
 func methodName(b []byte) string {
 	for _, m := range [...]string{"HEAD", "CONNECT"} {
 		if string(b) == m {
@@ -434,6 +438,7 @@ func (p *Parser) abandon(c *proto.Context, dir flow.Direction, rest []byte) {
 	if side.stage == atChunk && len(rest) > 0 {
 		side.body.write(c, rest) // an unterminated size line: the body is not really chunked
 	}
+	// A body without a declared length ends wherever the data ends, so it is not truncated.
 	side.truncated = side.stage != atClose && side.stage != atHeadlessBody
 	if side.truncated && side.stage != atHeaders {
 		t.Side(dir).Body.Truncated = true

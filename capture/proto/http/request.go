@@ -48,8 +48,8 @@ func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 	return proto.Continue
 }
 
-// splitTarget parses "target protocol". The target ends at the first space, except that spaces before a final protocol
-// word belong to the target.
+// splitTarget parses "target protocol". The target normally ends at the first space. If more words follow and the last
+// one begins with "HTTP/", the target extends up to that last word instead.
 func (t *Transaction) splitTarget(rest []byte) {
 	r := &t.Request
 	i := bytes.IndexByte(rest, ' ')
@@ -151,7 +151,8 @@ func (t *Transaction) checkAuthScheme(v []byte) {
 	}
 }
 
-// finishRequestHeaders chooses the stage that follows a request's header block.
+// finishRequestHeaders processes a request's complete header block, and chooses the next parsing stage according to how
+// the body is delimited.
 func (p *Parser) finishRequestHeaders(c *proto.Context) proto.Verdict {
 	side := &p.sides[flow.ToServer]
 	t := side.tx
@@ -172,6 +173,8 @@ func (p *Parser) finishRequestHeaders(c *proto.Context) proto.Verdict {
 			side.stage = atClose
 			break
 		}
+		// The request has no body. If the client may switch to another protocol after it, it is complete now.
+		// Otherwise, the stage atTrailing checks whether the next bytes are a new message or an undeclared body.
 		if t.requestsSwitch() {
 			return p.complete(c, flow.ToServer)
 		}

@@ -71,6 +71,7 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 		side.tx = nil
 		return proto.Continue
 	case r.Status == statusSwitchingProtocols:
+		// The connection leaves HTTP only if this response answers a request that was seen and is still waiting.
 		p.tunnel = t.RequestSeen && len(p.waiting) > 0
 		t.advance(flow.ToClient, InBody)
 		return p.complete(c, flow.ToClient)
@@ -83,6 +84,7 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 		side.stage = atTrailing // ignore the declared length, but parse a body if one arrives anyway
 		return proto.Continue
 	}
+	// Note whether the server has rejected a request with "Expect: 100-continue" before its body was sent.
 	p.recordExpectRejection(t)
 	if r.Chunked && hasPrefix(r.Protocol, "HTTP/1.0") {
 		t.Anomaly("response_chunked_old_proto")
@@ -100,6 +102,7 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 	case r.ContentLength > 0:
 		side.stage = atLength
 		side.left = r.ContentLength
+	// As above, atTrailing expects the next message, but also accepts a body that was not declared.
 	case r.ContentLength == 0:
 		side.stage = atTrailing
 	default:

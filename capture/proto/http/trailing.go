@@ -7,8 +7,9 @@ import (
 	"fengsui/capture/proto"
 )
 
-// readTrailing handles bytes that directly follow a message. Unless they start a new message, they are treated as more
-// body than was declared, as clients and lenient servers do.
+// readTrailing handles bytes that directly follow a message (the stage atTrailing). It also handles a body that arrived
+// without any header. Unless the bytes start a new message, they are treated as more body than was declared, as clients
+// and lenient servers do.
 func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	side := &p.sides[dir]
 	if side.stage == atTrailing {
@@ -28,8 +29,8 @@ func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (i
 	if dir == flow.ToServer {
 		startsMessage = startsRequest(b[:n], lineComplete)
 	} else if startsResponse(b) {
-		// The lenient check is enough directly after a message. Inside a body without a header, the strict one must
-		// pass too.
+		// Directly after a message, the lenient check of startsResponse is enough. Inside a body that arrived without a
+		// header, the stricter responseLike must agree.
 		startsMessage = side.stage == atTrailing || responseLike(b) == proto.Yes
 	}
 	if startsMessage {
@@ -59,8 +60,8 @@ func startsResponse(b []byte) bool {
 	return equalFold(b[:n], "http"[:n])
 }
 
-// startsRequest reports whether a line starts a request: it has a known method, or an upper-case word and a protocol at
-// the end. For an incomplete line the word is enough.
+// startsRequest reports whether a line starts a request. The line must either begin with a known method, or begin with
+// an upper-case word and contain " HTTP/". If the line is not complete yet, the upper-case word is enough.
 func startsRequest(line []byte, complete bool) bool {
 	if requestLike(line) != proto.No {
 		return true

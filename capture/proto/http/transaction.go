@@ -116,7 +116,7 @@ func (t *Transaction) Side(dir flow.Direction) *Message {
 	return &t.Response.Message
 }
 
-// equalFold compares b with the lower-case ASCII name.
+// equalFold reports whether b equals name, ignoring ASCII case.
 func equalFold(b []byte, name string) bool {
 	if len(b) != len(name) {
 		return false
