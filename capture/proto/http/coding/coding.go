@@ -107,9 +107,10 @@ type Pool struct {
 
 const poolMax = 16
 
-// Output up to freeRatio times the input, plus freeBytes for each stream, is free; ordinary pages and data stay within
-// that. Further output costs credit, which input partly earns back, so that traffic crafted to expand cannot keep a
-// worker busy for long.
+// These constants keep traffic that is crafted to expand from occupying a worker for long. A stream may always produce
+// freeBytes plus freeRatio times its input; ordinary pages and data stay within that. Further output is charged to the
+// pool's credit of creditBytes, and counts as a bomb once that is used up. Each byte of input restores creditRatio
+// bytes of credit.
 const (
 	freeRatio   = 16
 	freeBytes   = 4 << 10

@@ -36,8 +36,8 @@ func isZlibHeader(methodAndWindow, flags byte) bool {
 	return header%checkDivisor == 0 && flags&presetDictionary == 0
 }
 
-// decodeDeflate decodes gzip, zlib or raw DEFLATE, detected from the bytes, because servers mix up the names and
-// clients detect the format too.
+// decodeDeflate decodes gzip, zlib or raw DEFLATE. It detects the format from the first bytes instead of trusting the
+// Content-Encoding header, because servers mix up the names and clients detect the format too.
 func (d *Decoder) decodeDeflate(b []byte) error {
 	if d.wrapping == wrappingUnknown {
 		d.head = append(d.head, b...)
@@ -56,7 +56,8 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 		default:
 			d.wrapping = wrappingRaw
 			d.inBody = true
-			// Raw DEFLATE has no signature, so withhold its output until enough input has decoded without error.
+			// Raw DEFLATE has no signature, so withhold its output until enough input has decoded without error. While
+			// d.tentative is not nil, the output is collected there.
 			d.tentative = []byte{}
 		}
 	}
@@ -107,7 +108,7 @@ func (d *Decoder) decodeGzip(b []byte) error {
 			d.head = append(d.head, b...)
 			n, ok := gzipHeaderLen(d.head)
 			switch {
-			case !ok && d.out > 0: // no further member
+			case !ok && d.out > 0: // an earlier member has produced output, so this is trailing data
 				d.ended = true
 				return nil
 			case !ok, n == 0 && len(d.head) > headBytesMax: // not a header, or one that is too long

@@ -70,7 +70,8 @@ type Inflater struct {
 	used, flushed     int // bytes of buf that are filled, and that were passed to the sink
 }
 
-// huffmanTable decodes one Huffman code: codes of up to bits by look-up, longer ones by counting.
+// huffmanTable decodes one Huffman code. The field bits is the width of the look-up table fast. Codes of at most that
+// length are decoded by one look-up, and longer ones by the method slow.
 type huffmanTable struct {
 	bits   uint
 	fast   [1 << literalBits]uint16 // symbol<<4 | length; 0 when the code is longer or does not exist
@@ -493,8 +494,9 @@ func (t *huffmanTable) slow(inflater *Inflater) (symbol uint, status int) {
 	return 0, symbolInvalid
 }
 
-// build makes a table from code lengths. It returns false for lengths that are no code (RFC 1951 3.2.2); a code of a
-// single symbol may be incomplete, as encoders write it.
+// build fills the table from the code length of each symbol (RFC 1951 3.2.2). bits is the width of the look-up table.
+// build returns false if the lengths do not form a complete Huffman code. A code with a single symbol may be
+// incomplete, because encoders write such codes.
 func (t *huffmanTable) build(lengths []uint8, bits uint) bool {
 	t.bits = bits
 	clear(t.count[:])
@@ -503,6 +505,8 @@ func (t *huffmanTable) build(lengths []uint8, bits uint) bool {
 		t.count[n]++
 	}
 	t.count[0] = 0
+	// For each length, find its first code and its first position in t.symbol. unusedCodes counts the codes of the
+	// current length that are still free, and becomes negative if the lengths need too many.
 	unusedCodes, used := 1, 0
 	var nextCode, nextIndex [16]int
 	code, index := 0, 0
