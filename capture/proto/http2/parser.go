@@ -13,8 +13,8 @@ import (
 const (
 	frameHeaderBytes = 9
 	streamsMax       = 512
-	frameBytesMax    = 256<<10 - 1 - frameHeaderBytes // of a frame that is read whole
-	blockBytesMax    = 64 << 10                       // of a header list
+	frameBytesMax    = 256<<10 - 1 - frameHeaderBytes // limit on a frame that is buffered whole
+	blockBytesMax    = 64 << 10                       // limit on a header list
 	fieldsMax        = 1024
 	tableBytesMax    = 64 << 10
 	stringBytesMax   = 32 << 10
@@ -62,6 +62,7 @@ type stream struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
+	// kit holds the limits and decoders that the parsers of one worker share.
 	kit       *http.Kit
 	half      [2]halfState
 	streams   map[uint32]*stream
@@ -136,7 +137,8 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 func (p *Parser) readPreface(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	n := min(len(b), len(preface))
 	if string(b[:n]) != preface[:n] {
-		// The data looks like an HTTP/1 request, so detect the protocol again.
+		// GoesOn reports whether the client has continued with an HTTP/1 request. In that case, detect the protocol
+		// again.
 		if http.GoesOn(b) {
 			return 0, proto.Restart
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // stream returns an open stream, opening it when it is new. Clients open odd IDs and servers even ones, in increasing
-// order, so a new stream that does not exceed its opener's highest ID is reported as a reuse.
+// order. A new stream whose ID is not above the highest that its opener has used is therefore reported as a reuse.
 func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream {
 	if s := p.streams[id]; s != nil {
 		return s
@@ -24,6 +24,7 @@ func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream
 	c.Begin(t)
 	if len(p.order) >= streamsMax {
 		t.Anomaly("too_many_streams")
+		// Free a slot by ending both sides of the oldest stream as incomplete.
 		oldest := p.streams[p.order[0]]
 		p.endSide(c, flow.ToServer, oldest, false)
 		p.endSide(c, flow.ToClient, oldest, false)
@@ -34,7 +35,7 @@ func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream
 	sentByClient := dir == flow.ToServer
 	if h := &p.half[dir]; id > h.highestStreamID {
 		h.highestStreamID = id
-		// The ID has the parity of the streams that this side opens. After a gap, it proves nothing.
+		// The side that owns this ID has gone back to a lower one. After a gap (h.lost), that proves nothing.
 	} else if clientOpensID == sentByClient && !h.lost {
 		t.Anomaly("stream_id_reuse")
 	}
@@ -58,7 +59,8 @@ func (p *Parser) removeStream(id uint32) {
 	}
 }
 
-// Forget implements proto.Forgetter.
+// Forget implements proto.Forgetter. It drops the stream of tx and returns true, unless the parser is still reading the
+// stream's headers or body.
 func (p *Parser) Forget(tx proto.Transaction) bool {
 	t, ok := tx.(*Transaction)
 	if !ok {
@@ -111,6 +113,7 @@ func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
 	s.tx.SetFields(flow.ToServer, fields, protocolName)
 	s.tx.Frames[flow.ToServer].recordType(FrameHeaders)
 	s.headersSeen[flow.ToServer] = true
+	// The upgrade request is complete, so the client's side ends here.
 	p.endSide(c, flow.ToServer, s, true)
 }
 
@@ -151,7 +154,7 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 		p.headers(c, dir, s, kind, flags, b)
 		return
 	case FramePriority:
-		h.highestStreamID = highest // it may name a stream that is opened much later, or never
+		h.highestStreamID = highest // PRIORITY may name a stream that opens later, or never
 		if len(b) == 5 {
 			f.Priorities = appendBounded(f.Priorities, b[4])
 		} else {
