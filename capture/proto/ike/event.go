@@ -87,10 +87,10 @@ func (t *Transaction) Event(e *event.Event) {
 		notify[i] = int64(n)
 	}
 	e.Ints(event.IKENotify, notify)
-	t.eventSA(e)
+	t.addSAFields(e)
 }
 
-func (t *Transaction) eventSA(e *event.Event) {
+func (t *Transaction) addSAFields(e *event.Event) {
 	for _, a := range t.Chosen() {
 		switch a.Name {
 		case "alg_enc":
