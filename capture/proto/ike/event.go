@@ -56,6 +56,7 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Uint(event.IKEVersion, uint64(t.Major))
 	e.Str(event.IKEInitSPI, t.InitiatorSPI())
 	e.Str(event.IKERespSPI, t.ResponderSPI())
+	// Exchange types below 34 belong to version 1, so their names do not apply to a version 2 message.
 	if name := exchangeNames[t.Exchange]; name != "" && !(t.Major == 2 && t.Exchange < 34) {
 		e.Str(event.IKEExchangeType, name)
 	}
@@ -90,6 +91,8 @@ func (t *Transaction) Event(e *event.Event) {
 	t.addSAFields(e)
 }
 
+// addSAFields adds the security association to e: the attributes that the responder chose, or those that the initiator
+// offered.
 func (t *Transaction) addSAFields(e *event.Event) {
 	for _, a := range t.Chosen() {
 		switch a.Name {

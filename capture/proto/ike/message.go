@@ -33,7 +33,8 @@ const (
 	v2Fragment         = 53
 )
 
-// Kinds of transform attributes: those of version 1 by attribute number (RFC 2409 A), of version 2 by transform type.
+// The attr constants are the attribute numbers of version 1 transforms (RFC 2409 A). The type constants are the
+// transform types of version 2.
 const (
 	attrEncryption       = 1
 	attrHash             = 2
@@ -54,7 +55,7 @@ const (
 
 // Attribute is a chosen or offered property of a security association.
 type Attribute struct {
-	Name  string // as ike.chosen_sa_attribute names it
+	Name  string // the name used by the rule keyword ike.chosen_sa_attribute
 	Value uint32
 }
 
@@ -75,7 +76,7 @@ type Message struct {
 	Encrypted      bool
 	Payloads       []uint8
 	Proposals      []Proposal
-	Key            []byte // nil: none
+	Key            []byte // the key exchange data, or nil; KeyBytes is its full length
 	KeyBytes       int
 	Nonce          []byte
 	NonceBytes     int
@@ -168,7 +169,8 @@ func (m *Message) parse(b []byte) bool {
 }
 
 // parsePayload reads the body of one payload, and reports whether it is well formed. wire.Keep returns a copy of
-// limited length.
+// limited length; nonceMax also serves as the limit for identities and vendor IDs. The key of version 2 and the
+// identities follow a 4-byte header, which is skipped.
 func (m *Message) parsePayload(kind uint8, b []byte) bool {
 	isV2 := m.Major == 2
 	switch {
