@@ -24,7 +24,7 @@ const (
 	tagBytesMax     = 64
 	userNameMax     = 256
 	mailboxMax      = 512
-	shortLiteralMax = 512 // literals up to this size are kept as part of the command
+	shortLiteralMax = 512 // longest literal (a {n} marker followed by n raw bytes) that is kept in a command
 	commandMax      = 32
 	sizeDigitsMax   = 10
 )
@@ -51,7 +51,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser.
+// New returns a parser for one flow. It ignores its argument, which is true if the flow uses datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise is the proto.Recogniser of IMAP. It matches the server's greeting, or a tagged command on port 143.
@@ -199,6 +199,7 @@ func (p *Parser) beginCommand(b []byte) {
 	tag, rest := line.Word(b)
 	word, rest := line.Word(rest)
 	t.Tag, _ = line.Clip(tag, tagBytesMax)
+	// Fold returns the word in upper case, or nil if it is longer than the limit.
 	t.Command = line.Fold(word, commandMax)
 	if string(t.Command) == "UID" {
 		word, _ = line.Word(rest)
@@ -263,7 +264,8 @@ func (p *Parser) parseArguments(t *Transaction, b []byte) {
 // parseSASLResponse extracts the user name from the client's response to a SASL challenge.
 func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 	plain, err := base64.StdEncoding.DecodeString(string(b[:min(len(b), lineBytesMax)]))
-	// Once the user is known, ignore the client's further responses, which may hold the password.
+	// Requests[0] is the command and Requests[1] is the client's first response. Once the user is known, ignore any
+	// later responses, which may hold the password.
 	userKnown := len(t.Requests) > 2 && len(t.User) > 0
 	if err != nil || userKnown {
 		return
@@ -282,6 +284,7 @@ func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 			name = parts[1]
 		}
 	case "LOGIN":
+		// The first response is the user name, and the second is the password.
 		if len(t.Requests) <= 2 {
 			name = plain
 		}
@@ -313,6 +316,7 @@ func (p *Parser) newMail(t *Transaction, dir flow.Direction) *mime.Reader {
 		},
 		Anomaly: func(name string) {
 			t.Anomaly(name)
+			// The MIME reader raises this anomaly when the header exceeds its limits. Report it under IMAP's name too.
 			if name == "mime_parse_failed" {
 				t.Anomaly("too_many_headers")
 			}
@@ -340,6 +344,7 @@ func (p *Parser) consumeLiteral(dir flow.Direction, b []byte) {
 		}
 	case dir == flow.ToServer:
 		if len(state.text) < lineKeptMax {
+			// The literal is stored as a quoted string, so replace its own double quotes with single ones.
 			state.text = append(state.text, bytes.ReplaceAll(b, []byte{'"'}, []byte{'\''})...)
 			if state.literalLeft == 0 {
 				state.text = append(state.text, '"')
@@ -355,6 +360,7 @@ func (p *Parser) consumeLiteral(dir flow.Direction, b []byte) {
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
 	p.ctx = c
 	state := &p.dirs[dir]
+	// A gap that lies entirely within a literal does not disturb parsing. After any other gap, skip to the next line.
 	if n <= state.literalLeft && state.literalLeft > 0 {
 		state.literalLeft -= n
 		if state.mail != nil {

@@ -24,6 +24,7 @@ func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	switch {
 	case len(word) == 0:
 		return proto.Continue
+	// "*" begins an untagged response, and "+" asks the client to continue its command.
 	case string(word) == "*" || string(word) == "+":
 		t = p.untaggedTransaction()
 	default:
@@ -58,7 +59,9 @@ func (p *Parser) untaggedTransaction() *Transaction {
 	return t
 }
 
-// expectLiteral prepares for the literal that a line announces.
+// expectLiteral prepares for the literal of n bytes that a line announces; n is -1 if it announces none. before is the
+// text in front of the announcement. A response that belongs to no command, such as the greeting, ends with its first
+// line that announces no literal.
 func (p *Parser) expectLiteral(t *Transaction, before []byte, n int64) {
 	state := &p.dirs[flow.ToClient]
 	state.afterLiteral = n >= 0
@@ -103,7 +106,7 @@ func isMail(b []byte) bool {
 	return len(section) == 0 || bytes.HasPrefix(section, []byte("HEADER"))
 }
 
-// parseTagged parses the tagged response that ends a command.
+// parseTagged parses the tagged response that ends a command. b is the whole line, and rest is the text after the tag.
 func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 	at := -1
 	for i, t := range p.waiting {
@@ -130,7 +133,7 @@ func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 		t.Tag, _ = line.Clip(tag, tagBytesMax)
 		p.ctx.Begin(t)
 		t.keepResponse(b)
-		if p.clientSeen { // otherwise only the server's direction is captured
+		if p.clientSeen { // without client data, the request was simply not captured
 			t.Anomaly("request_not_found")
 		}
 		t.finish()

@@ -99,7 +99,7 @@ func (t *Transaction) maskedRequest(i int) string {
 		return masked
 	}
 	at := 0
-	for range 3 { // tag, command, user or mechanism
+	for range 3 { // keep three words: the tag, the command, and the user name or SASL mechanism
 		w, _ := line.Word(b[at:])
 		at += len(w)
 		for at < len(b) && (b[at] == ' ' || b[at] == '\t') {
