@@ -16,7 +16,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser.
+// New returns a parser. It ignores its argument, which says whether the flow consists of datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise is the proto.Recogniser of IRC. It matches the client's registration (RFC 2812 3.1) or the server's first
@@ -28,6 +28,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	first, rest, complete := bytes.Cut(b, []byte{'\n'})
 	word, args := line.Word(bytes.TrimRight(first, "\r"))
+	// Fold converts the word to upper case. A word of more than 8 bytes becomes empty.
 	command := string(line.Fold(word, 8))
 	if !complete {
 		// The line is incomplete. It may be IRC if it is below the protocol's limit of 512 bytes, and its first word is
@@ -51,6 +52,7 @@ func Recognise(p *proto.Probe) proto.Match {
 			return proto.Yes
 		}
 	case "USER":
+		// IRC's USER has four arguments, while FTP's has one.
 		if words := bytes.Fields(args); len(words) >= 4 {
 			return proto.Yes
 		}
@@ -89,6 +91,7 @@ func recogniseServer(b []byte) proto.Match {
 	}
 	first, _, complete := bytes.Cut(b[:min(len(b), 512)], []byte{'\n'})
 	_, rest := line.Word(first)
+	// The line begins with ":" and the server's name. Reply 001 is the welcome, and 020 asks the client to wait.
 	for _, w := range [...]string{"NOTICE ", "001 ", "020 ", "CAP "} {
 		if bytes.HasPrefix(rest, []byte(w)) {
 			return proto.Yes
@@ -127,6 +130,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 // parseMessage parses one line.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line) proto.Verdict {
 	t := &Transaction{}
+	// Each message is a transaction of its own, which has only this direction.
 	t.OneSide = true
 	t.Only = dir
 	ok := t.parse(l.Text)
@@ -153,6 +157,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line)
 	c.Begin(t)
 	t.Touch(dir)
 	if dir == flow.ToClient && t.Command == "670" { // 670 accepts STARTTLS
+		// Have the plain text of both directions inspected, and hand the flow over to the TLS parser.
 		c.Flush = [2]bool{true, true}
 		c.Next = flow.AppTLS
 		return proto.Restart
