@@ -38,9 +38,9 @@ func parseSASLHeader(b []byte) (n int, ok, more bool) {
 // unwrapSigned returns the contents of a buffer that is signed but not encrypted.
 func unwrapSigned(token []byte) ([]byte, bool) {
 	if token[0] == 1 { // NTLM: encrypted buffers have the same form, but their contents do not look like a message
-		b := token[signatureSize:]
-		_, ok, _ := parseHeader(b)
-		return b, ok
+		payload := token[signatureSize:]
+		_, ok, _ := parseHeader(payload)
+		return payload, ok
 	}
 	// Of the other tokens, only a Kerberos wrap token without the sealed flag can be read.
 	if token[0] != 5 || token[2]&wrapSealed != 0 {
@@ -78,18 +78,18 @@ func (p *Parser) parseSASLBuffer(
 	case len(b) < saslLengthBytes+size:
 		return 0, proto.Continue, true
 	}
-	text, ok := unwrapSigned(b[saslLengthBytes : saslLengthBytes+size])
+	messages, ok := unwrapSigned(b[saslLengthBytes : saslLengthBytes+size])
 	if !ok {
 		p.encrypted = true
 		return saslLengthBytes + size, proto.Stop, true
 	}
-	for len(text) > 0 && text[0] == ber.Sequence {
-		n, err := ber.Size(text)
-		if err != nil || n > len(text) {
+	for len(messages) > 0 && messages[0] == ber.Sequence {
+		n, err := ber.Size(messages)
+		if err != nil || n > len(messages) {
 			break
 		}
-		p.parseMessage(c, dir, text[:n])
-		text = text[n:]
+		p.parseMessage(c, dir, messages[:n])
+		messages = messages[n:]
 	}
 	return saslLengthBytes + size, proto.Continue, true
 }
