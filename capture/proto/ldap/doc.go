@@ -22,7 +22,8 @@
 // Concurrency: a parser belongs to the worker of its flow.
 package ldap
 
-// Anomalies lists the names that Transaction.Anomalies can hold, those of app-layer-event:ldap. Read-only.
+// Anomalies lists the names that Transaction.Anomalies can hold. Rules match them with app-layer-event:ldap. The list
+// must not be modified.
 var Anomalies = []string{"incomplete_data", "invalid_data", "request_not_found", "too_many_transactions"}
 
 const (

@@ -18,8 +18,10 @@ const (
 	signatureSize   = 16
 )
 
-// parseSASLHeader returns the length of a security layer buffer. more is true if b is too short to decide.
+// parseSASLHeader returns the length n of the security layer buffer at the start of b. ok is false if b does not start
+// with such a buffer. more is true if b is too short to decide.
 func parseSASLHeader(b []byte) (n int, ok, more bool) {
+	// The top byte of any acceptable length is zero.
 	if b[0] != 0 {
 		return 0, false, false
 	}
@@ -37,7 +39,7 @@ func parseSASLHeader(b []byte) (n int, ok, more bool) {
 
 // unwrapSigned returns the contents of a buffer that is signed but not encrypted.
 func unwrapSigned(token []byte) ([]byte, bool) {
-	if token[0] == 1 { // NTLM: encrypted buffers have the same form, but their contents do not look like a message
+	if token[0] == 1 { // An NTLM signature begins with version 1. Signed and encrypted buffers have the same form, so they are told apart by whether the contents look like an LDAP message.
 		payload := token[signatureSize:]
 		_, ok, _ := parseHeader(payload)
 		return payload, ok
@@ -55,6 +57,7 @@ func unwrapSigned(token []byte) ([]byte, bool) {
 		return nil, false
 	}
 	rotation %= len(b)
+	// For any other rotation, undo it in a copy.
 	if rotation != 0 && rotation != checksumLen {
 		b = append(append(make([]byte, 0, len(b)), b[rotation:]...), b[:rotation]...)
 		rotation = 0
@@ -65,7 +68,8 @@ func unwrapSigned(token []byte) ([]byte, bool) {
 	return b[:len(b)-checksumLen], true
 }
 
-// parseSASLBuffer parses the security layer buffer at the start of b.
+// parseSASLBuffer parses the security layer buffer at the start of b, and returns the number of bytes consumed. n is 0
+// if more input is needed. ok is false if b does not start with such a buffer.
 func (p *Parser) parseSASLBuffer(
 	c *proto.Context, dir flow.Direction, b []byte,
 ) (n int, verdict proto.Verdict, ok bool) {
