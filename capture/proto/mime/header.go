@@ -10,10 +10,10 @@ import (
 
 // header collects the fields of one header block.
 type header struct {
-	fields      []Field
-	bytes       int
-	canContinue bool // the last field may be continued
-	admitted    [len(vitalFields)]bool
+	fields        []Field
+	bytes         int
+	canContinue   bool // the last field may be continued
+	vitalAdmitted [len(vitalFields)]bool
 }
 
 // vitalFields lists the fields that describe a part's content or identify a mail. Read-only.
@@ -27,8 +27,8 @@ var vitalFields = [...]string{
 func (h *header) admit(name []byte) bool {
 	name = bytes.TrimRight(name, " \t")
 	for i, vital := range vitalFields {
-		if !h.admitted[i] && bytes.EqualFold(name, []byte(vital)) {
-			h.admitted[i] = true
+		if !h.vitalAdmitted[i] && bytes.EqualFold(name, []byte(vital)) {
+			h.vitalAdmitted[i] = true
 			return true
 		}
 	}
