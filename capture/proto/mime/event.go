@@ -27,6 +27,7 @@ func (m *Mail) Event(e *event.Event) {
 	e.Bytes(event.EmailBodyMD5, m.BodyMD5)
 	e.Uint(event.EmailBytes, m.Size)
 	switch {
+	// The mail has ended, and no bytes are missing.
 	case m.Over && !m.Lost:
 		e.Str(event.EmailStatus, "PARSE_DONE")
 	case m.HeaderDone:

@@ -35,7 +35,9 @@ func (h *header) admit(name []byte) bool {
 	return false
 }
 
-// addLine parses one line of the block, or the first piece of a long line. It reports anomalies through the callback.
+// addLine parses one line of the block, or the first piece of a long line. It reports anomalies through the callback. A
+// name longer than fieldNameMax or a value longer than fieldValueMax is only reported. Both are truncated at the larger
+// fieldBytesMax.
 func (h *header) addLine(b []byte, anomaly func(string)) {
 	h.bytes += len(b)
 	if len(b) > 0 && (b[0] == ' ' || b[0] == '\t') {
@@ -71,7 +73,9 @@ func (h *header) addLine(b []byte, anomaly func(string)) {
 	h.canContinue = true
 }
 
-// appendContinuation joins a continuation line to a field.
+// appendContinuation joins a continuation line to both forms of a field's value. In f.unfolded, one space replaces the
+// line's leading white space. In f.Value, only the first byte of that white space is dropped, as in Suricata. In both
+// forms, text beyond fieldBytesMax is dropped.
 func (f *Field) appendContinuation(b []byte, anomaly func(string)) {
 	if f.unfolded == nil {
 		f.unfolded = bytes.Clone(f.Value)
@@ -173,7 +177,8 @@ func nextParameter(b []byte) (key, value, rest []byte) {
 	return key, bytes.TrimSpace(value), rest
 }
 
-// decodeExtendedValue decodes the percent-encoding of RFC 2231. The first section begins with charset'language'.
+// decodeExtendedValue decodes the percent-encoding of RFC 2231. If first is set, b is the first section of the value,
+// which begins with charset'language'.
 func decodeExtendedValue(b []byte, first bool) []byte {
 	charset := ""
 	if first {
