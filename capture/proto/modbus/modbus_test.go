@@ -114,10 +114,10 @@ func TestGapGoesOn(t *testing.T) {
 
 func TestWaitingIsBounded(t *testing.T) {
 	d := prototest.New(New(false))
-	for i := range 2 * waitingMax {
+	for i := range 2 * maxPendingRequests {
 		d.Feed(c, []byte{byte(i >> 8), byte(i), 0, 0, 0, 6, 1, 3, 0, 0, 0, 1})
 	}
-	if p := d.Parser.(*Parser); len(p.waiting) > waitingMax || len(p.order) > waitingMax {
+	if p := d.Parser.(*Parser); len(p.waiting) > maxPendingRequests || len(p.order) > maxPendingRequests {
 		t.Errorf("%d requests wait", len(p.waiting))
 	}
 	if !strings.Contains(d.JSON(), "flooded") {

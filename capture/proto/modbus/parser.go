@@ -9,18 +9,18 @@ import (
 )
 
 const (
-	headBytes        = 7 // transaction, protocol, length, unit
-	messageMax       = 260
-	waitingMax       = 512
-	lengthCountsFrom = 6 // the length field counts from here
-	unitOffset       = 6
-	wellKnownPort    = 502
+	headBytes          = 7 // transaction, protocol, length, unit
+	messageMax         = 260
+	maxPendingRequests = 512
+	lengthCountsFrom   = 6 // the length field counts from here
+	unitOffset         = 6
+	wellKnownPort      = 502
 )
 
 // exchangeKey matches a response to its request.
 type exchangeKey struct {
-	number uint16
-	unit   uint8
+	transactionID uint16
+	unit          uint8
 }
 
 // Parser parses one flow. It implements proto.Parser.
@@ -182,7 +182,7 @@ func (p *Parser) handleRequest(c *proto.Context, number uint16, unit, code uint8
 		p.stopWaiting(old)
 	}
 	// Drop answered requests from the front of the queue, and the oldest unanswered one if the queue is full.
-	for len(p.order) > 0 && (len(p.order) >= waitingMax || p.order[0].done[flow.ToClient]) {
+	for len(p.order) > 0 && (len(p.order) >= maxPendingRequests || p.order[0].done[flow.ToClient]) {
 		if !p.order[0].done[flow.ToClient] {
 			t.Anomaly("flooded")
 		}
