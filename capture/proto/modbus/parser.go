@@ -32,7 +32,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser.
+// New returns a parser for one flow. It ignores its argument, which is true for a flow of datagrams.
 func New(bool) proto.Parser {
 	return &Parser{
 		waiting: map[exchangeKey]*Transaction{},
@@ -53,6 +53,8 @@ func messageSize(_ flow.Direction, b []byte) int64 {
 	return lengthCountsFrom + n
 }
 
+// isMessageStart reports whether b begins with a complete message that has protocol identifier 0 and a publicly defined
+// (Assigned) function code. It is used to resynchronize after a gap.
 func isMessageStart(dir flow.Direction, b []byte) bool {
 	n := messageSize(dir, b)
 	return n > 0 && n <= int64(len(b)) && binary.BigEndian.Uint16(b[2:]) == 0 &&
