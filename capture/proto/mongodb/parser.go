@@ -115,16 +115,16 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done := 0
+	consumed := 0
 	for {
-		f, ok := p.frames.Next(dir, b[done:])
-		done += f.Taken
+		f, ok := p.frames.Next(dir, b[consumed:])
+		consumed += f.Taken
 		if !ok {
 			c.Malformed++
 			return len(b), proto.Fail
 		}
 		if f.Bytes == nil {
-			return done, proto.Continue
+			return consumed, proto.Continue
 		}
 		p.parseMessage(c, dir, f)
 		// The message is complete, so ask for pattern matching of the stream up to here.
@@ -136,13 +136,13 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 	h := parseHeader(f.Bytes)
 	body := f.Bytes[headerBytes:]
 	compression := ""
-	readable := true
+	decompressed := true
 	if h.op == opCompressed {
-		h.op, body, compression, readable = decompress(body)
+		h.op, body, compression, decompressed = decompress(body)
 	}
 	if dir == flow.ToServer {
 		// Cut reports whether the message was truncated to messageMax.
-		p.handleRequest(c, h, body, compression, readable, f.Cut())
+		p.handleRequest(c, h, body, compression, decompressed, f.Cut())
 		return
 	}
 	t := p.waiting[h.responseTo]
@@ -152,7 +152,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 	t.Touch(flow.ToClient)
 	result, ok := parseReply(h.op, body)
 	switch {
-	case !readable:
+	case !decompressed:
 	case !ok:
 		c.Malformed++
 		t.Anomaly("malformed_response")
@@ -165,12 +165,12 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 	}
 }
 
-func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compression string, readable, truncated bool) {
+func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compression string, decompressed, truncated bool) {
 	t := &Transaction{Compressed: compression}
 	t.User = p.user
 	req, ok := parseRequest(h.op, body, database.StatementMax)
 	switch {
-	case !readable:
+	case !decompressed:
 		t.Operation = "compressed with " + compression
 	case !ok:
 		c.Malformed++
