@@ -163,8 +163,8 @@ func isSecret(name string) bool {
 	return false
 }
 
-// render appends a document as JSON until dst has limit bytes. It omits the top-level fields that every command
-// carries.
+// render appends the BSON document b to dst as JSON, and stops once dst has limit bytes. depth is the nesting depth,
+// and array is true if b is an array. It omits the top-level fields that every command carries.
 func render(dst, b []byte, limit, depth int, array bool) []byte {
 	open, closing := byte('{'), byte('}')
 	if array {
@@ -191,6 +191,8 @@ func render(dst, b []byte, limit, depth int, array bool) []byte {
 			dst = strconv.AppendQuote(dst, e.name)
 			dst = append(dst, ':')
 		}
+		// Mask the value of a secret field, unless it is a 32-bit integer or a document. The fields of a document are
+		// checked in turn when it is rendered.
 		if isSecret(e.name) && e.kind != bsonInt32 && e.kind != bsonDocument {
 			dst = append(dst, `"***"`...)
 			continue

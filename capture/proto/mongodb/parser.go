@@ -68,7 +68,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser.
+// New returns a parser. Its argument, which reports whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser {
 	return &Parser{
 		waiting: map[uint32]*Transaction{},
@@ -78,6 +78,8 @@ func New(bool) proto.Parser {
 	}
 }
 
+// messageSize returns the size of the message that begins at b. It returns 0 if more bytes are needed, and -1 if b does
+// not begin a message.
 func messageSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
@@ -159,6 +161,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 	default:
 		p.applyReply(t, &result)
 	}
+	// If more is set, the server will send further replies to the same request.
 	if !result.more {
 		delete(p.waiting, h.responseTo)
 		p.finish(t)
@@ -198,6 +201,7 @@ func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compress
 		p.finish(t)
 		return
 	}
+	// If the client reuses a request ID, the earlier request ends without a reply.
 	if old := p.waiting[h.id]; old != nil {
 		p.finish(old)
 	} else if len(p.waiting) >= waitingMax {
