@@ -36,6 +36,7 @@ func (t *Transaction) Event(e *event.Event) {
 }
 
 func (m *Message) addToEvent(e *event.Event, version uint8) {
+	// The acknowledgements of a PUBLISH only repeat its ID, so they do not add one.
 	if m.ID != 0 && m.Type != Puback && m.Type != Pubrec && m.Type != Pubrel && m.Type != Pubcomp {
 		e.Str(event.MQTTMessageID, strconv.Itoa(int(m.ID)))
 	}
@@ -86,6 +87,7 @@ func (m *Message) addToEvent(e *event.Event, version uint8) {
 	e.Strs(event.MQTTUserProperties, pairs)
 }
 
+// addToEvent adds the fields of a CONNECT packet, which an Opening holds, to e.
 func (o *Opening) addToEvent(e *event.Event) {
 	if o == nil {
 		return

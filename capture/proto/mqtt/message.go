@@ -59,7 +59,7 @@ const (
 	PropUser            = 0x26
 )
 
-// Opening holds the fields of a CONNECT packet.
+// Opening holds the fields of a CONNECT packet, which opens a session.
 type Opening struct {
 	Protocol    []byte // "MQTT", "MQIsdp"
 	Flags       uint8
@@ -188,7 +188,7 @@ func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8,
 	case Connack:
 		m.SessionPresent = r.U8()&1 != 0
 		m.Reasons = []uint8{r.U8()}
-		if r.Len() > 0 { // the version is unknown when CONNECT was not seen
+		if r.Len() > 0 { // parse properties only if bytes remain, because the version is unknown if CONNECT was not seen
 			readProperties()
 		}
 	case Publish:
@@ -243,7 +243,7 @@ func (m *Message) parseReason(r *reader, version uint8, readProperties func()) {
 // parseConnect parses a CONNECT packet (section 3.1 of all specifications).
 func (m *Message) parseConnect(r *reader, version *uint8) bool {
 	c := &Opening{Protocol: r.readPrefixed()}
-	*version = r.U8() & 0x7f // the top bit marks a bridge
+	*version = r.U8() & 0x7f // the top bit marks a bridge, which is a connection between brokers
 	c.Flags = r.U8()
 	c.KeepAlive = r.BE16()
 	ok := true

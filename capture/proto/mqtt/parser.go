@@ -139,12 +139,15 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame
 	for b[at]&0x80 != 0 {
 		at++
 	}
+	// Mark three frames for rules to inspect: the whole packet, its fixed header, and the rest.
 	c.Frames.Record("pdu", "header", "data", b, at+1, int(f.Size))
 	payloadLimit := packetMax
 	if p.pendingPayload+len(b) > pendingPayloadMax {
 		payloadLimit = reducedPayloadMax
 	}
+	// b may hold only the beginning of the packet. f.Size is the full size, and f.Cut reports whether b is truncated.
 	missing := f.Size - int64(len(b))
+	// parse may change the version, but only a CONNECT is allowed to set it for the flow.
 	version := p.version
 	ok := m.parse(b[at+1:], f.Cut(), missing, &version, payloadLimit)
 	if m.Type == Connect {
@@ -163,7 +166,8 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame
 	case Publish:
 		p.handlePublish(c, dir, m)
 	case Puback, Pubrec, Pubcomp:
-		// PUBREL and PUBCOMP follow a PUBREC, unless it reports an error.
+		// PUBACK and PUBCOMP end the exchange. A PUBREC is followed by PUBREL and PUBCOMP, so it ends the exchange only
+		// if it reports an error.
 		reportsError := len(m.Reasons) > 0 && m.Reasons[0] >= 0x80
 		final := m.Type != Pubrec || reportsError
 		p.handleAck(c, exchangeKey{dir.Other(), Publish, m.ID}, m, final, "missing_publish")
@@ -205,6 +209,7 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction, m Message) *Transac
 		t.Anomaly("unintroduced_message")
 	}
 	c.Begin(t)
+	// Touch marks the transaction as changed, so that it is inspected.
 	t.Touch(dir)
 	return t
 }

@@ -40,6 +40,7 @@ func (t *Transaction) Progress(dir flow.Direction) int {
 	switch {
 	case t.done:
 		return Done
+	// Only is the transaction's direction: that of its first packet.
 	case dir == t.Only:
 		return Begun
 	}
