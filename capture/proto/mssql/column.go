@@ -83,6 +83,7 @@ func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 		c.encoding = length8
 	case typeBigVarB, typeBigBin, typeBigVarC, typeBigChar, typeNVarChar, typeNChar:
 		c.encoding = length16
+		// A maximum length of 0xffff marks a type such as varchar(max), whose values are sent in chunks.
 		if r.LE16() == null16 {
 			c.encoding = partialLength
 		}
@@ -134,6 +135,7 @@ func (c column) readValue(r *wire.Reader, isParameter bool) []byte {
 			if n == 0 {
 				return nil
 			}
+			// Skip the text pointer and the 8-byte time stamp.
 			r.Skip(int(n) + 8)
 		}
 		n := r.LE32()

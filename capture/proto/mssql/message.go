@@ -87,6 +87,7 @@ func parsePrelogin(b []byte) (version string, encryption uint8, ok bool) {
 			version = strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) +
 				"." + strconv.Itoa(int(binary.BigEndian.Uint16(v[2:])))
 		case b[at] == 1 && n >= 1:
+			// The two low bits hold one of the encrypt constants.
 			encryption = v[0] & 3
 		}
 		ok = true
@@ -171,6 +172,7 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 		// Skip the parameter's name and status flags.
 		r.Skip(2 * int(r.U8()))
 		r.Skip(1)
+		// c describes the parameter's data type.
 		c, known := readTypeInfo(&r)
 		if !known {
 			break
@@ -182,8 +184,9 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 			continue
 		}
 		if truncated := v == nil && r.Short(); truncated && len(rest) > 12 {
-			// Use the part that was kept, from after its length prefix. In the partial-length encoding, that prefix is
-			// the total length (8 bytes) and the length of the first chunk (4 bytes).
+			// The message was truncated inside this value, so use the bytes that were kept. Skip the first 8 bytes,
+			// which include the value's length prefix. In the partial-length encoding, skip 12: the total length (8
+			// bytes) and the length of the first chunk (4 bytes).
 			v = rest[8:]
 			if c.encoding == partialLength {
 				v = rest[12:]

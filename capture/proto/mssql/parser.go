@@ -33,7 +33,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow.
+// New returns a parser for one flow. It ignores its argument, which says whether the flow carries datagrams.
 func New(bool) proto.Parser {
 	return &Parser{
 		tds72: true,
@@ -86,8 +86,8 @@ func isKnownType(dir flow.Direction, kind uint8) bool {
 	return false
 }
 
-// Recognise implements proto.Recogniser. It matches a pre-login or a request with headers on any port, and other
-// messages on port 1433.
+// Recognise implements proto.Recogniser. On any port, it matches a pre-login, or a request that begins with the
+// ALL_HEADERS block. It matches other messages only on port 1433.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	// A packet header holds the type (byte 0), status (1), length (2-3), process ID (4-5), packet number (6) and an
@@ -118,7 +118,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	case b[0] == msgPrelogin && b[8] == 0 && n <= 1024 && int(binary.BigEndian.Uint16(b[9:])) < n:
 		return proto.Yes
 	case b[0] == msgBatch, b[0] == msgRPC, b[0] == msgTransact:
-		// 22 is the size of ALL_HEADERS with only a transaction descriptor.
+		// b[8] is the low byte of the size of ALL_HEADERS, which is 22 with only a transaction descriptor. The status
+		// b[1] may have only the end-of-message bit set.
 		if _, has := skipHeaders(b[headerBytes:]); has && b[6] <= 1 && b[1] <= 1 && b[8] == 22 {
 			return proto.Yes
 		}
@@ -160,6 +161,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
 	if isTLS(b) {
 		if p.current != nil && p.current.Login {
+			// The login request is inside TLS and cannot be read, so count it as completely received (Requested).
 			p.current.Encrypted = true
 			p.current.Requested = true
 		}
@@ -199,6 +201,7 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) pr
 	} else {
 		p.handleServerMessage(c, msg)
 	}
+	// Do not keep a large buffer for the next message.
 	if cap(msg.body) > packetMax {
 		msg.body = nil
 	}
@@ -228,12 +231,14 @@ func (p *Parser) finish() {
 
 // handleClientMessage handles a complete message from the client.
 func (p *Parser) handleClientMessage(c *proto.Context, msg *messageBuffer) {
+	// Pre-login messages also carry the TLS handshake. Those do not begin a new login.
 	p.prelogin = msg.kind == msgPrelogin && !isTLS(msg.body)
 	switch msg.kind {
 	case msgPrelogin:
 		if p.prelogin {
 			t := p.begin(c)
 			t.Login = true
+			// The request is not complete until the login message arrives.
 			t.Requested = false
 			t.Operation = "LOGIN"
 		} else if t := p.current; t != nil {
@@ -320,6 +325,7 @@ func (p *Parser) handleServerMessage(c *proto.Context, msg *messageBuffer) {
 	}
 	t.Answering = true
 	t.Touch(flow.ToClient)
+	// This is the response to a pre-login, or a part of the TLS handshake. The login continues.
 	if t.Login && (p.prelogin || msg.kind == msgPrelogin) {
 		p.prelogin = false
 		if version, encryption, ok := parsePrelogin(msg.body); ok && !isTLS(msg.body) {
