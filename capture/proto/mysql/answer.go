@@ -12,8 +12,8 @@ import (
 type responseStage uint8
 
 const (
-	atHead    responseStage = iota // expecting the first packet of a result
-	atColumns                      // reading column definitions
+	atResultHeader responseStage = iota // expecting the first packet of a result
+	atColumns                           // reading column definitions
 	atRows
 )
 
@@ -55,7 +55,7 @@ func (p *Parser) handleGreeting(c *proto.Context, body []byte) proto.Verdict {
 	p.login = t
 	t.Answering = true
 	t.Touch(flow.ToClient)
-	if len(body) >= 3 && body[0] == markError {
+	if len(body) >= 3 && body[0] == markerError {
 		t.Fail(parseError(body))
 		p.finish(t)
 		return proto.Stop
@@ -80,20 +80,20 @@ func (p *Parser) handleAuthResult(body []byte) proto.Verdict {
 		return proto.Continue
 	}
 	switch body[0] {
-	case markOK:
+	case markerOK:
 		t.Succeed()
 		p.finish(t)
 		p.phase = commandPhase
 		if t.Compressed {
 			return proto.Stop
 		}
-	case markError:
+	case markerError:
 		if len(body) >= 3 {
 			t.Fail(parseError(body))
 		}
 		p.finish(t)
 		return proto.Stop
-	case markEOF:
+	case markerEOF:
 		r := wire.NewReader(body[1:])
 		if name := r.Text(); len(name) > 0 {
 			t.Auth = truncateName(string(name))
@@ -108,12 +108,12 @@ func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []b
 		return false
 	}
 	state := &t.response
-	if body[0] == markError && state.stage != atColumns && len(body) >= 3 {
+	if body[0] == markerError && state.stage != atColumns && len(body) >= 3 {
 		t.Fail(parseError(body))
 		return true
 	}
 	switch state.stage {
-	case atHead:
+	case atResultHeader:
 		return p.handleResultHeader(c, t, body)
 	case atColumns:
 		state.remaining--
@@ -131,7 +131,7 @@ func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []b
 	// the rows end with an OK packet that has this marker and may be longer.
 	const shortestLongRow = 9 // the marker and an eight-byte length
 	mayBeLongOK := p.caps&capDeprecateEOF != 0 && !truncated
-	if body[0] == markEOF && (len(body) < shortestLongRow || mayBeLongOK) {
+	if body[0] == markerEOF && (len(body) < shortestLongRow || mayBeLongOK) {
 		status := uint16(0)
 		if p.caps&capDeprecateEOF != 0 {
 			_, status = parseOK(body)
@@ -168,7 +168,7 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 		t.Succeed()
 		return true
 	case comFieldList:
-		if body[0] == markEOF {
+		if body[0] == markerEOF {
 			t.Succeed()
 			return true
 		}
@@ -179,7 +179,7 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 	case comStmtPrepare:
 		return p.handlePrepareResponse(c, t, body, eofPackets)
 	case comChangeUser:
-		if body[0] != markOK {
+		if body[0] != markerOK {
 			return false // part of the authentication exchange
 		}
 		p.user = t.User
@@ -189,7 +189,7 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 		return p.handleResponsePacket(c, t, body, false)
 	}
 	switch body[0] {
-	case markOK:
+	case markerOK:
 		rows, status := parseOK(body)
 		if t.Command != comChangeUser {
 			t.AddRows(rows)
@@ -200,10 +200,10 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 			p.applyUse(t)
 		}
 		return p.endResultSet(t, status)
-	case markEOF:
+	case markerEOF:
 		t.Succeed()
 		return true
-	case markLocalFile:
+	case markerLocalFile:
 		return false // the client sends the file, then OK comes
 	}
 	r := wire.NewReader(body)
@@ -238,7 +238,7 @@ func (p *Parser) handlePrepareResponse(c *proto.Context, t *Transaction, body []
 	r := wire.NewReader(body[1:])
 	id := r.LE32()
 	columns, params := uint64(r.LE16()), uint64(r.LE16())
-	if r.Short() || body[0] != markOK {
+	if r.Short() || body[0] != markerOK {
 		c.Malformed++
 		t.Anomaly("malformed_response")
 		return true

@@ -58,11 +58,11 @@ const (
 	packetMax       = 64 << 10
 	payloadLenMax   = 0xffffff
 	protocolVersion = 10
-	markOK          = 0x00
-	markMore        = 0x01
-	markLocalFile   = 0xfb
-	markEOF         = 0xfe
-	markError       = 0xff
+	markerOK        = 0x00
+	markerMore      = 0x01
+	markerLocalFile = 0xfb
+	markerEOF       = 0xfe
+	markerError     = 0xff
 )
 
 // greeting is the server's initial handshake packet.
@@ -142,17 +142,17 @@ func parseHandshakeResponse(b []byte) (p handshakeResponse, ok bool) {
 		p.plugin = string(r.Text())
 	}
 	if p.caps&capConnectAttrs != 0 && r.Len() > 0 {
-		in := wire.NewReader(readLenencString(&r))
+		attributes := wire.NewReader(readLenencString(&r))
 		for range 64 {
-			name := readLenencString(&in)
-			value := readLenencString(&in)
-			if in.Short() {
+			name := readLenencString(&attributes)
+			value := readLenencString(&attributes)
+			if attributes.Short() {
 				break
 			}
 			if string(name) == "program_name" || p.program == "" && string(name) == "_client_name" {
 				p.program = string(value[:min(len(value), 256)])
 			}
-			if in.Len() == 0 {
+			if attributes.Len() == 0 {
 				break
 			}
 		}
@@ -211,7 +211,7 @@ func formatRow(b []byte, columns uint64) (line []byte, ok bool) {
 			line = append(line, ',')
 		}
 		// In a row, this byte (0xfb) means NULL.
-		if p := r.Peek(); len(p) > 0 && p[0] == markLocalFile {
+		if p := r.Peek(); len(p) > 0 && p[0] == markerLocalFile {
 			r.Skip(1)
 			line = append(line, "NULL"...)
 			continue

@@ -69,7 +69,7 @@ func matchGreeting(p *proto.Probe) proto.Match {
 	b := p.Data
 	// A header is three bytes of length and a sequence number, which is 0 for the greeting.
 	notFirstPacket := len(b) > 3 && b[3] != 0
-	unknownStart := len(b) > 4 && b[4] != protocolVersion && b[4] != markError
+	unknownStart := len(b) > 4 && b[4] != protocolVersion && b[4] != markerError
 	if notFirstPacket || unknownStart {
 		return proto.No
 	}
@@ -88,7 +88,7 @@ func matchGreeting(p *proto.Probe) proto.Match {
 		return proto.Maybe
 	}
 	body := b[headerBytes : headerBytes+n]
-	if body[0] == markError {
+	if body[0] == markerError {
 		// The error codes of a server lie in this range.
 		if code := binary.LittleEndian.Uint16(body[1:]); p.Port(3306) && code >= 1000 && code < 5000 {
 			return proto.Yes
