@@ -36,7 +36,7 @@ func (p *Parser) handleServerPacket(c *proto.Context, f wire.Frame) proto.Verdic
 		return p.handleAuthResult(body)
 	}
 	if len(p.waiting) == 0 {
-		return proto.Continue // no command is waiting, so it was lost
+		return proto.Continue // no command is waiting, so the command's packet was not captured
 	}
 	t := p.waiting[0]
 	t.Answering = true
@@ -84,6 +84,7 @@ func (p *Parser) handleAuthResult(body []byte) proto.Verdict {
 		t.Succeed()
 		p.finish(t)
 		p.phase = commandPhase
+		// The rest of the session is compressed, and is not parsed.
 		if t.Compressed {
 			return proto.Stop
 		}
@@ -95,6 +96,7 @@ func (p *Parser) handleAuthResult(body []byte) proto.Verdict {
 		return proto.Stop
 	case markerEOF:
 		r := wire.NewReader(body[1:])
+		// During the login, the EOF marker begins a request to switch to the named authentication method.
 		if name := r.Text(); len(name) > 0 {
 			t.Auth = truncateName(string(name))
 		}
@@ -102,12 +104,14 @@ func (p *Parser) handleAuthResult(body []byte) proto.Verdict {
 	return proto.Continue
 }
 
-// handleResponsePacket handles one packet of a command's response, and reports whether it was the last.
+// handleResponsePacket handles one packet of a command's response, and reports whether it was the last. truncated means
+// that body holds only the start of the packet.
 func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []byte, truncated bool) bool {
 	if len(body) == 0 {
 		return false
 	}
 	state := &t.response
+	// An ERR packet has at least its marker and a two-byte error code.
 	if body[0] == markerError && state.stage != atColumns && len(body) >= 3 {
 		t.Fail(parseError(body))
 		return true
@@ -132,6 +136,7 @@ func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []b
 	const shortestLongRow = 9 // the marker and an eight-byte length
 	mayBeLongOK := p.caps&capDeprecateEOF != 0 && !truncated
 	if body[0] == markerEOF && (len(body) < shortestLongRow || mayBeLongOK) {
+		// In an EOF packet, the status flags follow the marker and a two-byte count of warnings.
 		status := uint16(0)
 		if p.caps&capDeprecateEOF != 0 {
 			_, status = parseOK(body)
@@ -159,6 +164,7 @@ func (p *Parser) endResultSet(t *Transaction, status uint16) bool {
 // handleResultHeader handles the first packet of a result, and reports whether the response is complete.
 func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byte) bool {
 	state := &t.response
+	// eofPackets is the number of EOF packets that follow a list of definitions.
 	eofPackets := uint64(1)
 	if p.caps&capDeprecateEOF != 0 {
 		eofPackets = 0
@@ -246,6 +252,7 @@ func (p *Parser) handlePrepareResponse(c *proto.Context, t *Transaction, body []
 	if len(p.prepared) < preparedMax {
 		p.prepared[id] = t.Text
 	}
+	// The parameter definitions follow, and then the column definitions. An empty list has no EOF packet.
 	for _, n := range [...]uint64{params, columns} {
 		if n > 0 {
 			t.response.remaining += n + eofPackets

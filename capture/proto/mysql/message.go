@@ -109,7 +109,8 @@ type handshakeResponse struct {
 func parseHandshakeResponse(b []byte) (p handshakeResponse, ok bool) {
 	r := wire.NewReader(b)
 	p.caps = uint32(r.LE16())
-	if p.caps&capProtocol41 == 0 { // before 4.1
+	if p.caps&capProtocol41 == 0 { // a client older than MySQL 4.1
+		// Skip the maximum packet size. The user name, the authentication data and the database follow.
 		r.Skip(3)
 		p.user = string(r.Text())
 		if p.caps&capConnectWithDB != 0 {
@@ -143,6 +144,8 @@ func parseHandshakeResponse(b []byte) (p handshakeResponse, ok bool) {
 	}
 	if p.caps&capConnectAttrs != 0 && r.Len() > 0 {
 		attributes := wire.NewReader(readLenencString(&r))
+		// Look for the client program's name in at most 64 connection attributes, and keep at most 256 bytes of it.
+		// "program_name" takes precedence over "_client_name".
 		for range 64 {
 			name := readLenencString(&attributes)
 			value := readLenencString(&attributes)
@@ -178,13 +181,15 @@ func readLenencInt(r *wire.Reader) uint64 {
 func readLenencString(r *wire.Reader) []byte {
 	n := readLenencInt(r)
 	if n > uint64(r.Len()) {
+		// A negative count puts the reader into its failed state, so that Short reports true.
 		r.Skip(-1)
 		return nil
 	}
 	return r.Bytes(int(n))
 }
 
-// parseOK parses an OK packet.
+// parseOK returns the number of affected rows and the status flags of an OK packet. It skips the last insert ID, which
+// lies between them.
 func parseOK(b []byte) (rows uint64, status uint16) {
 	r := wire.NewReader(b[1:])
 	rows = readLenencInt(&r)
@@ -245,6 +250,7 @@ func statementText(b []byte, attributes bool) []byte {
 	}
 	types := make([]byte, n)
 	for i := range types {
+		// Keep the type. Skip the flags byte and the name that follow it.
 		types[i] = r.U8()
 		r.Skip(1)
 		readLenencString(&r)

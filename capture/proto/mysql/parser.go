@@ -33,12 +33,12 @@ type Parser struct {
 	login     *Transaction
 	waiting   []*Transaction
 	prepared  map[uint32][]byte
-	continued [2]bool // the previous packet continues in the next one
+	continued [2]bool // by direction: the previous packet continues in the next one
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow.
+// New returns a parser for one flow. It ignores its argument, which says whether the flow consists of datagrams.
 func New(bool) proto.Parser {
 	p := &Parser{prepared: map[uint32][]byte{}}
 	p.frames = wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
@@ -56,6 +56,7 @@ func New(bool) proto.Parser {
 	return p
 }
 
+// packetSize returns the size of the packet at the start of b, including its header, or 0 if the header is incomplete.
 func packetSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
@@ -142,6 +143,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		} else {
 			v = p.handleServerPacket(c, f)
 		}
+		// A message is complete, so ask for pattern matching of the raw stream up to here.
 		c.Flush[dir] = true
 		if v != proto.Continue {
 			return done, v
@@ -159,7 +161,8 @@ func (p *Parser) begin(c *proto.Context, command uint8) *Transaction {
 
 func (p *Parser) finish(t *Transaction) {
 	t.Requested = true
-	// Over marks both sides as complete. Touch has the inspectors look at a side again.
+	// Over marks both directions as complete. Touch records that a direction has advanced, so that the transaction is
+	// inspected again.
 	t.Over = true
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
@@ -195,6 +198,7 @@ func (p *Parser) handleHandshakeResponse(c *proto.Context, body []byte) proto.Ve
 		return proto.Fail
 	}
 	p.caps &= r.caps
+	// This is an SSL request, which has no user name. The rest of the flow is parsed as TLS.
 	if r.caps&capSSL != 0 && r.user == "" {
 		t.Encrypted = true
 		p.finish(t)
@@ -251,6 +255,7 @@ func (p *Parser) handleCommand(c *proto.Context, code uint8, rest []byte) {
 	case comChangeUser:
 		r := wire.NewReader(rest)
 		t.User = truncateName(string(r.Text()))
+		// Skip the authentication data, which follows a length byte.
 		r.Skip(int(r.U8()))
 		t.Database = truncateName(string(r.Text()))
 	}
@@ -274,7 +279,8 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 	if p.phase != commandPhase {
 		return proto.Fail
 	}
-	// frames.Gap reports whether the start of the next message is still known. Lose drops input until one is found.
+	// frames.Gap reports whether the start of the next message is still known. frames.Lose makes the reader discard the
+	// server's bytes until it finds the start of a response.
 	if !p.frames.Gap(dir, rest, n) || dir == flow.ToClient {
 		for _, t := range p.waiting { // responses can no longer be matched to commands
 			p.finish(t)
