@@ -14,13 +14,13 @@ const (
 	statusBytes       = 4
 )
 
-// markRPC marks the frames of a message of size bytes that follows a record mark of lead bytes. As in Suricata, only
+// markRPCFrames marks the frames of a message of size bytes that follows a record mark of lead bytes. As in Suricata, only
 // replies have header and data frames.
-func markRPC(c *proto.Context, reply bool, b []byte, lead, size int) {
+func markRPCFrames(c *proto.Context, reply bool, b []byte, recordMarkBytes, size int) {
 	if reply {
-		c.Frames.Record("rpc.pdu", "rpc.hdr", "rpc.data", b, lead+rpcHeadBytes, lead+size)
+		c.Frames.Record("rpc.pdu", "rpc.hdr", "rpc.data", b, recordMarkBytes+rpcHeadBytes, recordMarkBytes+size)
 	} else {
-		c.Frames.Mark("rpc.pdu", b, 0, lead+size)
+		c.Frames.Mark("rpc.pdu", b, 0, recordMarkBytes+size)
 	}
 }
 
@@ -28,15 +28,15 @@ func markRPC(c *proto.Context, reply bool, b []byte, lead, size int) {
 // holds only its beginning.
 func markNFS(c *proto.Context, reply bool, version uint32, r *reader, size int) {
 	b := r.b[r.pos:]
-	left := max(size, len(r.b)) - r.pos
+	frameSize := max(size, len(r.b)) - r.pos
 	status := "nfs.status"
 	if version == 4 {
-		c.Frames.Record("nfs4.pdu", "nfs4.hdr", "nfs4.ops", b, compoundHeadBytes, left)
+		c.Frames.Record("nfs4.pdu", "nfs4.hdr", "nfs4.ops", b, compoundHeadBytes, frameSize)
 		status = "nfs4.status"
 	} else {
-		c.Frames.Mark("nfs.pdu", b, 0, left)
+		c.Frames.Mark("nfs.pdu", b, 0, frameSize)
 	}
 	if reply {
-		c.Frames.Mark(status, b, 0, min(statusBytes, left))
+		c.Frames.Mark(status, b, 0, min(statusBytes, frameSize))
 	}
 }

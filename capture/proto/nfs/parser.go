@@ -131,7 +131,7 @@ func isCall(b []byte) bool {
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	state := &p.dirs[dir]
 	if p.datagram {
-		markRPC(c, dir == flow.ToClient, b, 0, len(b))
+		markRPCFrames(c, dir == flow.ToClient, b, 0, len(b))
 		p.handleMessage(c, dir, b)
 		p.truncateData(state)
 		return len(b), proto.Continue
@@ -195,7 +195,7 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
 		state.outOfSync = true
 		return markBytes
 	}
-	markRPC(c, dir == flow.ToClient, b, markBytes, int(n))
+	markRPCFrames(c, dir == flow.ToClient, b, markBytes, int(n))
 	state.remaining = int(n)
 	state.moreFragments = mark&lastFragmentBit == 0
 	return markBytes
