@@ -2,7 +2,8 @@ package nfs
 
 import "fengsui/capture/proto"
 
-// Frames lists the names of the frames that the parser marks. It must not be modified.
+// Frames lists the names of the frames that the parser marks. A frame is a named byte range of a message that rules can
+// inspect. The list must not be modified.
 var Frames = []string{
 	"rpc.pdu", "rpc.hdr", "rpc.data", "rpc.creds", "nfs.pdu",
 	"nfs.status", "nfs4.pdu", "nfs4.hdr", "nfs4.ops", "nfs4.status",
@@ -14,12 +15,15 @@ const (
 	statusBytes       = 4
 )
 
-// markRPCFrames marks the frames of a message of size bytes that follows a record mark of lead bytes. As in Suricata, only
-// replies have header and data frames.
+// markRPCFrames marks the frames of an RPC message of size bytes. b begins with the RPC record mark, which has
+// recordMarkBytes bytes and precedes the message. As in Suricata, only replies have header and data frames.
 func markRPCFrames(c *proto.Context, reply bool, b []byte, recordMarkBytes, size int) {
 	if reply {
+		// Record marks three frames: the whole record, its header and the data after the header. The last two arguments
+		// are the sizes of the header and of the whole record.
 		c.Frames.Record("rpc.pdu", "rpc.hdr", "rpc.data", b, recordMarkBytes+rpcHeadBytes, recordMarkBytes+size)
 	} else {
+		// Mark marks one frame, given its offset in b and its size.
 		c.Frames.Mark("rpc.pdu", b, 0, recordMarkBytes+size)
 	}
 }

@@ -34,7 +34,7 @@ type directionState struct {
 	// bytes, which holds its length and lastFragmentBit.
 	remaining     int // bytes of the current fragment still to come
 	skipLeft      int // how many of the remaining bytes to skip
-	fileDataLeft  int // how many of the remaining bytes are file data for transfer
+	fileDataLeft  int // how many of the remaining bytes are file content that goes to the transfer field
 	transfer      *transfer
 	fragments     []byte // earlier fragments of the record
 	moreFragments bool   // the fragment is not the record's last
@@ -219,7 +219,8 @@ func (p *Parser) handleFragment(c *proto.Context, dir flow.Direction, b []byte) 
 	}
 }
 
-// finishPiece ends the file piece that is being received, and skips the rest of the record.
+// finishPiece ends the piece of a file (the data of one read or write) that is being received, and skips the rest of
+// the record.
 func (p *Parser) finishPiece(state *directionState) {
 	if state.transfer != nil {
 		state.transfer.finish()
@@ -281,6 +282,7 @@ func (p *Parser) handleMessage(c *proto.Context, dir flow.Direction, b []byte) {
 		p.parseReply(c, r, xid)
 	}
 	if !p.datagram {
+		// The message is complete, so request pattern matching of the raw stream up to here.
 		c.Flush[dir] = true
 	}
 }
@@ -299,7 +301,8 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	state := &p.dirs[dir]
-	// If the unconsumed input begins with a record mark, the gap may lie within that record.
+	// rest is the unconsumed input before the gap of n bytes. If it begins with a record mark, read the mark, because
+	// the gap may lie within that record.
 	if state.remaining == 0 && !state.outOfSync && len(rest) >= markBytes {
 		mark := binary.BigEndian.Uint32(rest)
 		state.remaining = int(mark &^ lastFragmentBit)
@@ -308,6 +311,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 	}
 	missing := n + int64(len(rest))
 	state.fragments = nil
+	// If the gap extends beyond the current fragment, or the fragment's length is implausible, the framing is lost.
 	if missing > int64(state.remaining) || state.remaining > recordMax {
 		p.truncateData(state)
 		*state = directionState{outOfSync: true}
