@@ -10,12 +10,12 @@ import (
 )
 
 const (
-	messageMax       = 64 << 10 // bytes that are kept of one message; the rest is skipped
-	serverMessageMax = 1 << 30  // the server's own limit
-	startupBytesMax  = 10000
-	preparedMax      = 256
-	waitingMax       = 128
-	nameMax          = 256
+	messageMax         = 64 << 10 // bytes that are kept of one message; the rest is skipped
+	protocolMessageMax = 1 << 30  // the server's own limit
+	startupBytesMax    = 10000
+	preparedMax        = 256
+	waitingMax         = 128
+	nameMax            = 256
 
 	codeVersion3 = 3 << 16
 	codeCancel   = 80877102
@@ -80,7 +80,7 @@ func (p *Parser) messageSize(dir flow.Direction, b []byte) int64 {
 		return 0
 	}
 	n := int64(binary.BigEndian.Uint32(b[lengthOffset:]))
-	if n < 4 || n > serverMessageMax {
+	if n < 4 || n > protocolMessageMax {
 		return -1
 	}
 	if isStartup := lengthOffset == 0; isStartup && (n < 8 || n > startupBytesMax) {
