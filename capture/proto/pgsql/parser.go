@@ -11,19 +11,21 @@ import (
 
 const (
 	messageMax         = 64 << 10 // bytes that are kept of one message; the rest is skipped
-	protocolMessageMax = 1 << 30  // the server's own limit
+	protocolMessageMax = 1 << 30  // PostgreSQL's own limit on the length of a message
 	startupBytesMax    = 10000
 	preparedMax        = 256
 	waitingMax         = 128
 	nameMax            = 256
 
+	// These codes follow the length of a start-up message. They select protocol version 3, or request a cancellation,
+	// TLS or GSSAPI encryption.
 	codeVersion3 = 3 << 16
 	codeCancel   = 80877102
 	codeSSL      = 80877103
 	codeGSS      = 80877104
 )
 
-// pendingRequest is a request that awaits its response. A Sync has no transaction.
+// pendingRequest is a request that awaits its response. For a Sync message, which ends a batch of requests, tx is nil.
 type pendingRequest struct {
 	tx   *Transaction
 	kind byte // message type: Q, E, F, P (a Parse without Execute) or S
@@ -45,11 +47,12 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow.
+// New returns a parser for one flow. It ignores its argument, which is true for a datagram flow.
 func New(bool) proto.Parser {
 	p := &Parser{prepared: map[string][]byte{}, portals: map[string][]byte{}}
-	// After a gap, Sync resumes at a Query or Parse from the client, or at a RowDescription, CommandComplete,
-	// ParseComplete or ReadyForQuery from the server.
+	// The Sync callback, which is unrelated to the Sync message, finds a message at which to resume after missing
+	// bytes. It accepts a Query or Parse from the client, and a RowDescription, CommandComplete, ParseComplete or
+	// ReadyForQuery from the server.
 	p.frames = wire.Frames{Max: messageMax, Size: p.messageSize, Sync: func(dir flow.Direction, b []byte) bool {
 		n := p.messageSize(dir, b)
 		if n <= 0 || n > int64(len(b)) {
@@ -65,7 +68,8 @@ func New(bool) proto.Parser {
 }
 
 // messageSize returns the length of the message at the start of b, 0 if more bytes are needed, or -1 if it is invalid.
-// Start-up messages have no type byte, and the response to an encryption request is a single byte.
+// Start-up messages have no type byte. The response to an encryption request is a single byte, unless it is an
+// ErrorResponse ('E').
 func (p *Parser) messageSize(dir flow.Direction, b []byte) int64 {
 	if dir == flow.ToClient && p.encryption != nil && b[0] != 'E' {
 		return 1
@@ -157,6 +161,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		} else {
 			v = p.handleServerMessage(c, f)
 		}
+		// A message is complete, so the raw stream up to here can be matched against rules.
 		c.Flush[dir] = true
 		if v != proto.Continue {
 			return done, v
@@ -178,10 +183,11 @@ func (p *Parser) finish(t *Transaction) {
 	if t == nil || t.Over {
 		return
 	}
+	// If the server reported no row count, use the number of DataRow messages.
 	if t.DataRows > 0 && !t.HasRows {
 		t.AddRows(t.DataRows)
 	}
-	// Over marks both sides as complete. Touch has the inspectors look at a side again.
+	// Over marks both sides as complete. Touch schedules a side for another inspection by the detectors.
 	t.Over = true
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
