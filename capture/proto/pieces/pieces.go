@@ -50,7 +50,7 @@ type File struct {
 	queued int
 	// These fields describe the piece that is being received.
 	outOfOrder bool
-	overlap    uint64 // bytes of the piece to drop
+	overlap    uint64 // bytes still to drop from the start of the piece
 }
 
 // New returns a File that writes to f and counts its queued bytes in pool.
@@ -99,7 +99,8 @@ func (f *File) Write(b []byte) bool {
 	if f.outOfOrder {
 		last := &f.queue[len(f.queue)-1]
 		if f.queued+len(b) <= QueueBytes && f.pool.Used+len(b) <= FlowBytes {
-			// Buffer only the bytes that the file stores or hashes, and only while they form a prefix of the piece.
+			// Buffer only the bytes that the file stores or hashes. at is the position that b will have in the file.
+			// Once a byte of the piece has been left out, buffer no more, so that data remains a prefix of the piece.
 			if at := f.F.Size + (last.offset - f.Next) + uint64(last.size); last.size == len(last.data) {
 				last.data = append(last.data, b[:f.F.Wants(at, len(b))]...)
 			}
@@ -122,7 +123,7 @@ func (f *File) Write(b []byte) bool {
 // Lost records that the next n bytes of the current piece are missing.
 func (f *File) Lost(n int) {
 	if f.outOfOrder {
-		// drop the rest of the piece
+		// A queued piece cannot have a hole. Drop the rest of it by treating all further bytes as overlap.
 		f.outOfOrder = false
 		f.overlap = 1 << 63
 		return
@@ -144,8 +145,9 @@ func (f *File) Finish() bool {
 	return f.flushQueue(f.Next)
 }
 
-// flushQueue writes, in order, the queued pieces that start below the given offset and those contiguous with them. It
-// records gaps for missing bytes.
+// flushQueue writes queued pieces to the file, in order of their offsets. It writes every piece that starts before the
+// offset below, and records gaps for the bytes that are missing before such a piece. It also writes the later pieces
+// that follow without a gap.
 func (f *File) flushQueue(below uint64) (grown bool) {
 	for len(f.queue) > 0 {
 		first := 0
@@ -180,6 +182,7 @@ func (f *File) flushQueue(below uint64) (grown bool) {
 
 // Close writes all queued pieces and ends the file. complete is false if the end of the file was not seen.
 func (f *File) Close(complete bool) {
+	// The offset is beyond every piece.
 	f.flushQueue(1 << 63)
 	if complete {
 		f.F.Close()
