@@ -37,7 +37,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow.
+// New returns a parser for one flow. It ignores its argument, which is true if the flow uses datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise implements proto.Recogniser. It matches the server's greeting or a first command; most commands count only
@@ -49,7 +49,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		if p.Port(110) {
 			words = append(words, "USER ", "AUTH", "STLS\r\n", "QUIT\r\n")
 		}
-	} else if p.Port(110) { // on other ports it may be Redis
+	} else if p.Port(110) { // on other ports, these replies may come from Redis
 		words = append(words, "+OK\r\n", "-ERR ")
 	}
 	best := proto.No
@@ -129,6 +129,7 @@ func (p *Parser) handleCommand(l line.Line) {
 	t.Line, _ = line.Clip(l.Text, lineBytesMax)
 	word, rest := line.Word(t.Line)
 	t.Command = word
+	// Fold returns the word in upper case, or nil if it is longer than the given number of bytes.
 	if up := line.Fold(word, 8); up != nil {
 		t.Command = up
 	}
@@ -164,9 +165,11 @@ func (p *Parser) handleCommand(l line.Line) {
 	case "CAPA", "RETR", "TOP":
 		t.multiline = true
 	}
+	// AUTH without arguments asks for the list of mechanisms.
 	t.multiline = t.multiline || name == "AUTH" && len(t.Args) == 0
 	t.User = p.user
-	// Commanded means that the command was read or, on the server's side, that its response has begun.
+	// Commanded is the progress value of a side whose first line was read: the client's command or the server's status
+	// line.
 	t.progress[flow.ToServer] = Commanded
 	t.Touch(flow.ToServer)
 	p.last = t

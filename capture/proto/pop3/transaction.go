@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/proto/mime"
 )
 
-// Progress of either side.
+// These are the stages that each side of a transaction goes through, as returned by Progress.
 const (
 	NotStarted = iota
 	Commanded  // client: the command was read; server: its response has begun
@@ -34,8 +34,9 @@ type Transaction struct {
 	Command []byte // in upper case when it is a known one
 	Args    [][]byte
 	// Status is the first word of the response without its sign: "OK", "ERR", or "" until the response arrives.
-	Status        []byte
-	Header        []byte // the rest of the response's first line
+	Status []byte
+	Header []byte // the rest of the response's first line
+	// Data holds the further lines of a multi-line response, up to a limit.
 	Data          [][]byte
 	Mail          *mime.Mail // RETR and TOP only
 	User          []byte
@@ -73,6 +74,7 @@ func (t *Transaction) Files(dir flow.Direction) []*file.File {
 // finish completes both sides.
 func (t *Transaction) finish() {
 	t.progress = [2]int{Done, Done}
+	// Touch records that a side has advanced, so that it is inspected again.
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
 }
@@ -91,11 +93,12 @@ func (t *Transaction) Event(e *event.Event) {
 	switch string(t.Command) {
 	case "PASS":
 		if len(t.Args) > 0 && len(t.Status) > 0 {
+			// Tag the event if the password is weak. The password itself is masked below.
 			password.Mark(e, t.User, bytes.Join(t.Args, []byte(" ")))
 		}
 		clear(args)
 		args = append(args[:0], masked)
-	case "APOP", "AUTH": // digest, initial response
+	case "APOP", "AUTH": // mask the second argument: a digest (APOP) or an initial SASL response (AUTH)
 		if len(args) > 1 {
 			args = append(args[:1], masked)
 		}
