@@ -45,7 +45,7 @@ func readPackedLengthHeader(version uint32, b []byte) (header, bool) {
 // parseGoogleQUIC parses the client hello (CHLO) in a packet: a table of four-byte tags, each with the end offset of
 // its value. A client sends another CHLO after the server's rejection (REJ).
 func (p *Parser) parseGoogleQUIC(c *proto.Context, dir flow.Direction, version uint32, b []byte) {
-	t := p.begin(c, dir, version)
+	t := p.beginTransaction(c, dir, version)
 	if dir == flow.ToClient {
 		return
 	}

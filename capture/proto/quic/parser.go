@@ -180,7 +180,7 @@ func readVarint(b []byte) (uint64, int) {
 	return v, n
 }
 
-func (p *Parser) begin(c *proto.Context, dir flow.Direction, version uint32) *Transaction {
+func (p *Parser) beginTransaction(c *proto.Context, dir flow.Direction, version uint32) *Transaction {
 	t := &Transaction{}
 	be.PutUint32(t.Version[:], version)
 	t.OneSide = true
@@ -203,7 +203,7 @@ func (p *Parser) parsePacket(c *proto.Context, dir flow.Direction, b []byte) int
 	if !ok {
 		c.Malformed++
 		if len(b) >= minLongHeaderBytes && initialSalt(h.version) != "" {
-			p.begin(c, dir, h.version).Anomaly("error_on_header")
+			p.beginTransaction(c, dir, h.version).Anomaly("error_on_header")
 		}
 		return 0
 	}
@@ -211,7 +211,7 @@ func (p *Parser) parsePacket(c *proto.Context, dir flow.Direction, b []byte) int
 		p.parseGoogleQUIC(c, dir, h.version, b[h.pnOffset:])
 		return 0
 	}
-	t := p.begin(c, dir, h.version)
+	t := p.beginTransaction(c, dir, h.version)
 	if h.kind != typeInitial || h.end == 0 {
 		isVersionNegotiation := h.version == 0
 		isRetry := h.end == 0 && h.kind == typeRetry
