@@ -47,6 +47,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	}
+	// Google QUIC up to version Q043 has a "public header" instead of a long header.
 	if version, _, ok := readPublicHeader(b); ok && version[0] == 'Q' && (p.Port(443) || p.Port(80)) {
 		return proto.Yes
 	}
@@ -75,7 +76,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser. It ignores its argument, which says whether the flow consists of datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Data implements proto.Parser.
@@ -180,6 +181,8 @@ func readVarint(b []byte) (uint64, int) {
 	return v, n
 }
 
+// beginTransaction starts the transaction for one packet. OneSide and Only say that it has data in direction dir only,
+// and Touch schedules it for inspection.
 func (p *Parser) beginTransaction(c *proto.Context, dir flow.Direction, version uint32) *Transaction {
 	t := &Transaction{}
 	be.PutUint32(t.Version[:], version)
@@ -251,6 +254,7 @@ func (p *Parser) decrypt(dir flow.Direction, h header, b []byte) ([]byte, bool) 
 		return nil, false
 	}
 	plain, ok := k.side[dir].open(b, h.pnOffset, h.end)
+	// Adopt the new keys if they work, or if there are no others.
 	if ok || p.keys == nil {
 		p.keys = k
 		p.dirs = [2]directionState{}
