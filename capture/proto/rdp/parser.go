@@ -35,7 +35,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser. It ignores its argument.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise is the proto.Recogniser of RDP: a TPKT that holds only an X.224 connection request or confirm. Port 102 is
@@ -84,6 +84,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			return consumed, p.verdict()
 		}
 		if rest[0] != tpktVersion { // the client's TLS data may be seen before the server's response
+			// The client has proposed security protocols and the server's choice is still unknown, so wait for it.
 			if dir == flow.ToServer && !p.tx.Answered && p.tx.Negotiates {
 				return consumed, proto.Continue
 			}
@@ -91,6 +92,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			return consumed, proto.Fail
 		}
 		n := int(binary.BigEndian.Uint16(rest[2:]))
+		// The shortest X.224 header has three bytes.
 		if n < tpktBytes+3 {
 			p.fail(c)
 			return consumed, proto.Fail
@@ -100,6 +102,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		p.parsePDU(c, dir, rest[tpktBytes:n])
 		consumed += n
+		// A message is complete, so ask for the raw stream to be matched against rules up to here.
 		c.Flush[dir] = true
 	}
 	if consumed == len(b) {
@@ -115,7 +118,8 @@ func (p *Parser) parseTLS(c *proto.Context, dir flow.Direction, b []byte) (int, 
 	flush := c.Flush
 	n, v := p.tls.Data(c, dir, b)
 	if v == proto.Sealed {
-		// the end of the handshake does not end inspection
+		// Sealed would end rule matching for the encrypted rest of the flow. Stop ends only the parsing. The TLS
+		// parser's request to flush is undone too.
 		v = proto.Stop
 		c.Flush = flush
 	}

@@ -72,6 +72,8 @@ func (t *Transaction) parseClientCore(b []byte) {
 	c.Version = r.LE32()
 	c.Width = r.LE16()
 	c.Height = r.LE16()
+	// The colour depth is encoded as 0xca00 for 4 bits per pixel, or 0xca01 for 8. Two optional fields below can
+	// override it.
 	depths := [...]uint16{4, 8}
 	if n := int(r.LE16()) - 0xca00; n >= 0 && n < len(depths) {
 		c.Depth = depths[n]
@@ -93,6 +95,7 @@ func (t *Transaction) parseClientCore(b []byte) {
 		t.Client.Depth = d
 	}
 	r.Skip(6) // product number, serial number
+	// highColorDepth gives the bits per pixel directly.
 	if high := r.LE16(); high >= 4 && high <= 24 && !r.Short() {
 		t.Client.Depth = high
 	}
