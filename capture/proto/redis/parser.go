@@ -186,7 +186,8 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.Maybe
 	case len(line) < 2 || rest[0] != '$':
 		return proto.No
-	// A command from the supposed server means that the flow's direction was guessed wrongly.
+	// A command from the supposed server, while the supposed client has the Redis port, means that the flow's direction
+	// was guessed wrongly.
 	case p.Dir == flow.ToClient && p.Port(6379) && p.ClientPort == 6379:
 		return proto.Reversed
 	case p.Dir == flow.ToClient:
@@ -206,9 +207,10 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New makes a parser. Its argument, which says whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser {
 	p := &Parser{}
+	// Only a client may send inline commands, which are plain lines of text.
 	p.decoders[flow.ToServer].inline = true
 	return p
 }
@@ -278,6 +280,7 @@ func (p *Parser) handleCommand(c *proto.Context, msg *message) {
 			t.Database = string(t.Words[1][:min(len(t.Words[1]), 16)])
 		}
 	case "SUBSCRIBE", "PSUBSCRIBE", "SSUBSCRIBE":
+		// The server confirms each channel with its own reply.
 		t.repliesExpected = max(1, len(t.Words)-1)
 	}
 	c.Begin(t)
@@ -353,7 +356,7 @@ func (p *Parser) finishAll() {
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
 	d := &p.decoders[dir]
-	if d.bulkRemaining > n+2 { // inside a string whose length is known
+	if d.bulkRemaining > n+2 { // the gap lies inside a bulk string and ends before its CRLF
 		d.bulkRemaining -= n
 		d.wordTruncated = true
 		return proto.Continue
