@@ -49,6 +49,10 @@ type Limits struct {
 }
 
 // Protocols returns all protocols, in the order in which detection tries them.
+//
+// ClientFirst means that the client must send first. BothSides means that the first bytes of both directions are
+// recognisable. Whole means that the protocol carries files, so its streams have no depth limit. NewExpected creates
+// the parser for a flow that another parser has announced or has switched to this protocol.
 func Protocols(l Limits) []proto.Protocol {
 	return []proto.Protocol{
 		{
