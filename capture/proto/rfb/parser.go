@@ -21,11 +21,11 @@ type step uint8
 
 const (
 	stepVersion   step = iota
-	stepSecurity       // server: type or list of types; client: its choice
-	stepChallenge      // server: challenge; client: answer
-	stepResult         // server
-	stepReason         // server: the failure reason; ends the session
-	stepInit           // server: ServerInit; client: ClientInit
+	stepSecurity       // the server sends a security type or a list of types; the client sends its choice
+	stepChallenge      // the server sends a challenge; the client sends its response
+	stepResult         // the server sends the result of the authentication
+	stepReason         // the server sends the reason for a failure, which ends the session
+	stepInit           // the server sends ServerInit; the client sends ClientInit
 	stepWait           // waiting for a message from the other side
 	stepDone
 )
@@ -41,7 +41,7 @@ var _ proto.Parser = (*Parser)(nil)
 // New returns a parser. The argument, which is set for datagram flows, is ignored.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Recognise is the proto.Recogniser: the version line, from either side.
+// Recognise implements proto.Recogniser. It matches the version line, which either side may send.
 func Recognise(p *proto.Probe) proto.Match {
 	const word = "RFB "
 	n := min(len(p.Data), len(word))
@@ -107,6 +107,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		c.Frames.Mark("pdu", b, consumed, n)
 		consumed += n
+		// A message is complete, so request pattern matching of the raw stream up to here.
 		c.Flush[dir] = true
 	}
 	return consumed, p.verdict()
@@ -165,6 +166,8 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		if dir == flow.ToClient {
 			return p.parseServerInit(c, b)
 		}
+		// This is ClientInit, whose only byte is the shared flag. With VNC authentication, it must not precede the
+		// server's result.
 		if t.SecuritySeen && t.Security == SecurityVNC && !t.ResultSeen {
 			return p.fail(c, "confused_state", b)
 		}
@@ -198,6 +201,7 @@ func (p *Parser) parseSecurityOffer(c *proto.Context, b []byte) int {
 	}
 	t.Offered = append(t.Offered, b[1:1+min(n, typesMax)]...)
 	p.next[flow.ToClient] = stepWait
+	// Touch records that this side has new data, so that rules inspect it.
 	t.Touch(flow.ToClient)
 	return 1 + n
 }
@@ -256,6 +260,7 @@ func (p *Parser) parseSecurityResult(c *proto.Context, b []byte) int {
 	case t.Result > ResultTooMany:
 		t.Anomaly("unknown_security_result")
 		fallthrough
+	// Before version 3.8, no reason follows a failure.
 	case t.minorVersion() < 8:
 		p.finishSide(flow.ToClient)
 		p.finishSide(flow.ToServer)
@@ -265,8 +270,8 @@ func (p *Parser) parseSecurityResult(c *proto.Context, b []byte) int {
 	return 4
 }
 
-// readString parses a string with a four-byte length prefix. n is the number of bytes consumed, or 0 if more are
-// needed.
+// readString parses a string with a four-byte length prefix, and returns at most its first textMax bytes. It does not
+// wait for the rest of a longer string. n is the number of bytes consumed, or 0 if more are needed.
 func readString(b []byte) (s []byte, n int) {
 	if len(b) < 4 {
 		return nil, 0
@@ -295,6 +300,7 @@ func (p *Parser) parseServerInit(c *proto.Context, b []byte) int {
 	if len(b) < serverInitBytes {
 		return 0
 	}
+	// The last four bytes of the fixed part are the length prefix of the name.
 	name, n := readString(b[serverInitBytes-4:])
 	if n == 0 {
 		return 0
