@@ -189,9 +189,10 @@ func (p *Parser) finish(c *proto.Context, dir flow.Direction) {
 	side.bodyRemaining = 0
 }
 
+// parseDatagram parses a UDP datagram, which holds at most one message.
 func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	b = bytes.TrimLeft(b, "\r\n")
-	if len(bytes.Trim(b, "\x00\r\n \t")) < len("jaK\x00") { // anything shorter is one of several kinds of keep-alive
+	if len(bytes.Trim(b, "\x00\r\n \t")) < len("jaK\x00") { // anything shorter than "jaK\x00", one form of keep-alive, is not a message
 		return
 	}
 	end := findBodyStart(b, 0)
@@ -208,8 +209,8 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	if n := t.contentLength(); !complete || n > int64(len(content)) {
 		t.Anomaly("incomplete_data")
 	}
-	// Bytes after the declared length are not part of the message (RFC 3261 18.3), but Suricata and many phones read
-	// them.
+	// RFC 3261 18.3 says to discard bytes after the declared length. They are kept here, because Suricata and many
+	// phones read them.
 	if len(content) > 0 {
 		t.appendBody(content)
 	}
