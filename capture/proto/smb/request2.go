@@ -45,7 +45,7 @@ func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
 	case cmd2Cancel, cmd2QueryInfo:
 		if hdr.command == cmd2QueryInfo {
 			r.handle = p.requestHandle(r, hdr, body[24:40])
-			p.last = r
+			p.lastHandleRequest = r
 		}
 		return
 	case cmd2Read:
@@ -77,7 +77,7 @@ func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
 			r.tx.advance(flow.ToServer, Done)
 		}
 	}
-	p.last = r
+	p.lastHandleRequest = r
 	p.addPending(r)
 }
 
@@ -142,10 +142,10 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 // recordNegotiation records a client's negotiation. A second one for the same version is an anomaly.
 func (p *Parser) recordNegotiation(t *Transaction, version uint8) {
 	// The version numbers 1 and 2 also serve as bits.
-	if p.negotiated&version != 0 {
+	if p.negotiatedVersions&version != 0 {
 		t.Anomaly("duplicate_negotiate")
 	}
-	p.negotiated |= version
+	p.negotiatedVersions |= version
 }
 
 // copyHandleInfo copies a handle's name, share and ID into a transaction.
@@ -273,7 +273,7 @@ func (p *Parser) parseSetInfo2(c *proto.Context, r *request, hdr *header2, b []b
 		}
 		r.tx = p.begin(c, r)
 		r.tx.Delete = true
-		r.disposition = true
+		r.marksForDeletion = true
 	default:
 		return false
 	}

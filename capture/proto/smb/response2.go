@@ -28,7 +28,7 @@ func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
 	}
 	r := p.findPending(2, hdr.id, hdr.command, false /* keep */)
 	if r == nil && hdr.command == cmd2Negotiate {
-		r = p.takeNegotiate1() // the negotiation began with SMB 1
+		r = p.takeSMB1Negotiate() // the negotiation began with SMB 1
 	}
 	if r == nil {
 		p.parseOrphanResponse2(c, hdr, b)

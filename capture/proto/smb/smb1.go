@@ -194,7 +194,7 @@ func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 		r := &request{
 			version:   1,
 			command:   uint16(blk.command),
-			id:        hdr.id(),
+			matchID:   hdr.id(),
 			messageID: uint64(hdr.multiplexID),
 			session:   uint64(hdr.user),
 		}

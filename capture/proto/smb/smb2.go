@@ -108,7 +108,7 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 		return 0
 	}
 	if side.atFirstMessage {
-		p.last = nil
+		p.lastHandleRequest = nil
 	}
 	msg := b[:buffered]
 	switch {
@@ -240,15 +240,15 @@ func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *
 
 // newRequest2 creates the state for an SMB 2 request.
 func (p *Parser) newRequest2(hdr *header2) *request {
-	r := &request{version: 2, command: hdr.command, id: hdr.id, messageID: hdr.id, session: hdr.session, tree: hdr.tree}
+	r := &request{version: 2, command: hdr.command, matchID: hdr.id, messageID: hdr.id, session: hdr.session, tree: hdr.tree}
 	// In a related request, an ID of all ones means that of the previous request.
-	if hdr.flags&flag2Related != 0 && p.last != nil {
-		r.related = p.last
+	if hdr.flags&flag2Related != 0 && p.lastHandleRequest != nil {
+		r.related = p.lastHandleRequest
 		if hdr.tree == 0xffffffff {
-			r.tree = p.last.tree
+			r.tree = p.lastHandleRequest.tree
 		}
 		if hdr.session == 1<<64-1 {
-			r.session = p.last.session
+			r.session = p.lastHandleRequest.session
 		}
 	}
 	return r

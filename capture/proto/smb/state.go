@@ -29,37 +29,37 @@ type handle struct {
 
 // request is a command that waits for its response.
 type request struct {
-	version     uint8
-	command     uint16
-	id          uint64 // message ID; in SMB 1 the process and multiplex IDs
-	messageID   uint64
-	session     uint64
-	tree        uint32
-	tx          *Transaction
-	handle      *handle
-	share       []byte // of a tree connect
-	offset      uint64 // of a read
-	length      uint32
-	related     *request // the create a compound's later commands refer to
-	disposition bool
+	version          uint8
+	command          uint16
+	matchID          uint64 // message ID; in SMB 1 the process and multiplex IDs
+	messageID        uint64
+	session          uint64
+	tree             uint32
+	tx               *Transaction
+	handle           *handle
+	share            []byte // of a tree connect
+	offset           uint64 // of a read
+	length           uint32
+	related          *request // the create a compound's later commands refer to
+	marksForDeletion bool
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	sides      [2]sideState
-	pending    []*request
-	handles    []*handle
-	trees      []*tree
-	pipes      []*handle // pipes that have carried calls
-	dialect    string
-	dialects   []string
-	negotiated uint8 // versions, as bits
-	maxRead    uint32
-	maxWrite   uint32
-	pool       pieces.Pool // buffers out-of-order file data
-	opaqueTx   *Transaction
-	calls      []*Transaction // pipe calls that await a response
-	last       *request       // the compound's last request with a handle, or create
+	sides              [2]sideState
+	pending            []*request
+	handles            []*handle
+	trees              []*tree
+	pipes              []*handle // pipes that have carried calls
+	dialect            string
+	dialects           []string
+	negotiatedVersions uint8 // versions, as bits
+	maxRead            uint32
+	maxWrite           uint32
+	pool               pieces.Pool // buffers out-of-order file data
+	opaqueTx           *Transaction
+	calls              []*Transaction // pipe calls that await a response
+	lastHandleRequest  *request       // the compound's last request with a handle, or create
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -109,7 +109,7 @@ func (r *request) abandon() {
 func (p *Parser) findPending(version uint8, id uint64, command uint16, keep bool) *request {
 	for i := len(p.pending) - 1; i >= 0; i-- {
 		r := p.pending[i]
-		if r.version != version || r.id != id || r.command != command {
+		if r.version != version || r.matchID != id || r.command != command {
 			continue
 		}
 		if !keep {
@@ -120,8 +120,8 @@ func (p *Parser) findPending(version uint8, id uint64, command uint16, keep bool
 	return nil
 }
 
-// takeNegotiate1 removes and returns the pending SMB 1 negotiate request, if any.
-func (p *Parser) takeNegotiate1() *request {
+// takeSMB1Negotiate removes and returns the pending SMB 1 negotiate request, if any.
+func (p *Parser) takeSMB1Negotiate() *request {
 	for i, r := range p.pending {
 		if r.version == 1 && r.command == cmd1Negotiate {
 			p.pending = append(p.pending[:i], p.pending[i+1:]...)
