@@ -14,9 +14,10 @@ type fileTransfer struct {
 	dir  flow.Direction
 }
 
-// beginPiece announces n bytes at the given offset, which write then receives. An append to the file has the largest
-// offset.
+// beginPiece starts a piece of n bytes at the given file offset. The caller then passes the bytes to write. SMB marks
+// an append with the largest possible offset; such a piece continues at the next expected byte.
 func (t *fileTransfer) beginPiece(offset uint64, n int) {
+	// name is the SMB operation, which prefixes the names of the anomalies.
 	name := "write"
 	if t.dir == flow.ToClient {
 		name = "read"
@@ -31,7 +32,8 @@ func (t *fileTransfer) beginPiece(offset uint64, n int) {
 	}
 }
 
-// write receives the next bytes of the current piece.
+// write receives the next bytes of the current piece. If the file has grown, it marks the transaction as begun and due
+// for inspection.
 func (t *fileTransfer) write(b []byte) {
 	if t.file.Write(b) {
 		t.tx.advance(t.dir, Begun)
@@ -41,7 +43,8 @@ func (t *fileTransfer) write(b []byte) {
 // markLost records that n bytes of the current piece are missing.
 func (t *fileTransfer) markLost(n int) { t.file.Lost(n) }
 
-// finishPiece ends the current piece, and writes the buffered pieces that were waiting for it.
+// finishPiece ends the current piece. Pieces that arrived early and were buffered are then added to the file, if this
+// piece closed the gap before them.
 func (t *fileTransfer) finishPiece() {
 	if t.file.Finish() {
 		t.tx.advance(t.dir, Begun)
@@ -55,7 +58,8 @@ func (t *fileTransfer) close(complete bool) {
 	t.tx.end(t.dir.Other())
 }
 
-// transferFor returns a handle's file transfer in a direction, and creates it at the first byte.
+// transferFor returns a handle's file transfer in a direction. It creates the transfer on first use, for the request r,
+// which reads or writes at offset.
 func (p *Parser) transferFor(c *proto.Context, h *handle, dir flow.Direction, r *request, offset uint64) *fileTransfer {
 	transfer := h.transfers[dir]
 	if transfer == nil {
@@ -69,7 +73,7 @@ func (p *Parser) transferFor(c *proto.Context, h *handle, dir flow.Direction, r 
 		transfer = &fileTransfer{tx: t, file: pieces.New(c.NewFile(dir, h.name), &p.pool), dir: dir}
 		t.files[dir] = append(t.files[dir], transfer.file.F)
 		if dir == flow.ToServer && offset == h.size && h.size > 0 {
-			transfer.file.Next = offset // an append: only the appended data is seen as the file
+			transfer.file.Next = offset // The write appends to an existing file. Start there, so that the appended data alone is inspected as the file.
 		}
 		h.transfers[dir] = transfer
 	}

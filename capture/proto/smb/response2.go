@@ -62,6 +62,7 @@ func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
 		p.parseReadResponse2(c, r, hdr, b)
 	case cmd2Ioctl:
 		if r.handle != nil && r.handle.rpc != nil && isSuccess(hdr.status) && len(body) >= 40 {
+			// The mask keeps each value a small, non-negative int on every platform.
 			outputOffset := int(le.Uint32(body[32:]) & low24Bits)
 			outputLength := int(le.Uint32(body[36:]) & low24Bits)
 			p.feedRPC(c, r.handle, flow.ToClient, r, clampedSlice(b, outputOffset, outputLength))
@@ -91,6 +92,7 @@ func recordResponse2(t *Transaction, hdr *header2) {
 // unless the command failed.
 func (p *Parser) completeResponse(r *request, status uint32) {
 	t := r.tx
+	// files holds the file transfers of the two directions, and call is the DCE/RPC call on a named pipe.
 	if t == nil || t.files[0] != nil || t.files[1] != nil {
 		return
 	}

@@ -118,7 +118,8 @@ func isAndX(command uint8) bool {
 	return false
 }
 
-// parseMessage1 reads one message of SMB 1, with its chain.
+// parseMessage1 parses one SMB 1 message, with all its chained commands, and returns the number of bytes consumed. Zero
+// means that more bytes are needed.
 func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) int {
 	side := &p.sides[dir]
 	size := side.left
@@ -146,7 +147,8 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 			p.parseRequests1(c, &hdr, msg)
 		}
 	}
-	// Skip the part of the message that was too long to buffer.
+	// Skip the part of the message that was too long to buffer. In bulk mode, the side reads pad bytes, data bytes for
+	// a file transfer, and then tail bytes. Here the whole rest is the tail, which is discarded.
 	if buffered < size {
 		side.left -= buffered
 		side.atFirstMessage = false
@@ -294,6 +296,7 @@ func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []
 		}
 		t.Name = decodeString(clampedSlice(msg, at, n), hdr.isUnicode())
 		t.Disposition = le.Uint32(blk.words[35:])
+		// Access holds the CreateOptions field, not the access mask.
 		t.Access = le.Uint32(blk.words[39:])
 		t.Delete = t.Access&optionDeleteOnClose != 0
 		t.Directory = t.Access&optionDirectory != 0
@@ -361,6 +364,7 @@ func (p *Parser) parseSessionSetup1(t *Transaction, hdr *header1, blk block, msg
 	default:
 		return
 	}
+	// These are the NativeOS and NativeLanMan strings.
 	t.System[flow.ToServer], at = readCString(msg, at, hdr.isUnicode())
 	t.Manager[flow.ToServer], _ = readCString(msg, at, hdr.isUnicode())
 }
@@ -443,7 +447,8 @@ func (p *Parser) parseReadRequest1(r *request, blk block) {
 	p.addPending(r)
 }
 
-// bigEndianGUID returns the server GUID from a negotiate response.
+// bigEndianGUID converts the server GUID at the start of b from wire byte order to the big-endian order of its text
+// form.
 func bigEndianGUID(b []byte) (g [16]byte) {
 	copy(g[:], b[:16])
 	return canonicalGUID(g[:])

@@ -62,9 +62,12 @@ func readHeader2(b []byte) header2 {
 	return h
 }
 
-// parseMessage2 reads one message of SMB 2.
+// parseMessage2 reads one message of SMB 2. It returns the number of bytes of b that it consumed, or 0 if it needs more
+// data.
 func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) int {
 	side := &p.sides[dir]
+	// side.left counts the remaining bytes of the record, a NetBIOS session packet that holds one or more messages. A
+	// remainder that is too short for a header is skipped.
 	if side.left < header2Bytes {
 		if side.atFirstMessage {
 			c.Malformed++
@@ -84,6 +87,7 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	} else if hdr.next != 0 && len(b) >= min(size, maxBufferedBytes) {
 		p.reportAnomaly(c, dir, "record_overflow")
 	}
+	// Mark the whole message, its header and its data as frames that rules can match on.
 	c.Frames.Record("smb2.pdu", "smb2.hdr", "smb2.data", b, header2Bytes, size)
 	response := hdr.flags&flag2Response != 0
 	switch {
@@ -108,6 +112,7 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 		return 0
 	}
 	if side.atFirstMessage {
+		// A new record starts a new compound, so its first request cannot refer to an earlier one.
 		p.lastHandleRequest = nil
 	}
 	msg := b[:buffered]

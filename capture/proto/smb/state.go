@@ -31,7 +31,7 @@ type handle struct {
 type request struct {
 	version          uint8
 	command          uint16
-	matchID          uint64 // message ID; in SMB 1 the process and multiplex IDs
+	matchID          uint64 // matches the response to the request: the message ID, or in SMB 1 the process and multiplex IDs
 	messageID        uint64
 	session          uint64
 	tree             uint32
@@ -40,7 +40,7 @@ type request struct {
 	share            []byte // of a tree connect
 	offset           uint64 // of a read
 	length           uint32
-	related          *request // the create a compound's later commands refer to
+	related          *request // in a compound request, the earlier command whose handle this one uses
 	marksForDeletion bool
 }
 
@@ -53,13 +53,14 @@ type Parser struct {
 	pipes              []*handle // pipes that have carried calls
 	dialect            string
 	dialects           []string
-	negotiatedVersions uint8 // versions, as bits
+	negotiatedVersions uint8 // bit set of the SMB versions that have been negotiated
 	maxRead            uint32
 	maxWrite           uint32
 	pool               pieces.Pool // buffers out-of-order file data
-	opaqueTx           *Transaction
-	calls              []*Transaction // pipe calls that await a response
-	lastHandleRequest  *request       // the compound's last request with a handle, or create
+	// opaqueTx is the transaction that reports, once per flow, that messages are encrypted or compressed.
+	opaqueTx          *Transaction
+	calls             []*Transaction // pipe calls that await a response
+	lastHandleRequest *request       // in the current compound request, the last command that created or named a handle
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -94,9 +95,11 @@ func (p *Parser) addPending(r *request) {
 	p.pending = append(p.pending, r)
 }
 
-// abandon ends the transaction of a request that will not be answered.
+// abandon ends the transaction of a request that will not be answered. A transaction that carries an RPC call or a file
+// stays open.
 func (r *request) abandon() {
 	if r.handle != nil && !r.handle.hasID {
+		// Here and below, false means that the handle's file transfers end incomplete.
 		r.handle.close(false)
 	}
 	if r.tx != nil && r.tx.call == nil && r.tx.files[0] == nil && r.tx.files[1] == nil {
@@ -234,8 +237,8 @@ func (p *Parser) removePipe(h *handle) {
 	}
 }
 
-// feedRPC passes bytes of a pipe to its DCE/RPC association. It returns the last call they belong to, and false if they
-// are not DCE/RPC.
+// feedRPC passes bytes of a pipe to its DCE/RPC association. It returns the transaction of the last call that the bytes
+// belong to. The boolean is false if they are not DCE/RPC.
 func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *request, b []byte) (*Transaction, bool) {
 	if h.rpc == nil {
 		if dir == flow.ToClient || !dcerpc.Plausible(b) {
@@ -252,7 +255,7 @@ func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *req
 		t, _ := call.Owner.(*Transaction)
 		if isNewCall || t == nil {
 			if r.tx != nil && r.tx.call == nil && r.command == cmd2Ioctl && r.version == 2 {
-				t = r.tx // the command that carries it
+				t = r.tx // reuse the transaction of the IOCTL command that carries the call
 			} else {
 				t = p.begin(c, r)
 			}
@@ -275,6 +278,7 @@ func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *req
 		if call.Sides[dir].Kind == dcerpc.BindNak {
 			t.end(flow.ToServer)
 		}
+		// Touch marks a side as advanced, so that the rules inspect it.
 		t.Touch(dir)
 		if dir == flow.ToServer {
 			t.Touch(flow.ToClient) // the request's details apply to both sides

@@ -140,7 +140,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		return 0
 	}
 	if side.left < 4 || b[1] != 'S' || b[2] != 'M' || b[3] != 'B' {
-		if side.atFirstMessage { // between messages of a compound there may be anything
+		if side.atFirstMessage { // Only a bad first message is malformed. Arbitrary bytes may follow a message within a record.
 			c.Malformed++
 			p.reportMalformed(c, dir)
 		}
@@ -185,6 +185,7 @@ func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly str
 	if p.maxRead > 0 {
 		t.Version = 2
 	}
+	// The transaction has only the direction dir, and is complete at once.
 	t.OneSide = true
 	t.Only = dir
 	t.Anomaly(anomaly)
@@ -306,9 +307,11 @@ func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 		side.transfer = nil
 	}
 	for _, r := range p.pending {
+		// A handle has no ID while the request that opens it is unanswered.
 		if r.handle != nil && !r.handle.hasID {
 			r.handle.close(false /* complete */)
 		}
+		// End the request's transaction here only if it carries no file in either direction.
 		if r.tx != nil && r.tx.files[0] == nil && r.tx.files[1] == nil {
 			r.tx.end(dir)
 		}
@@ -319,6 +322,7 @@ func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 			h.transfers[dir] = nil
 		}
 	}
+	// These are the RPC calls on pipes that still await a response.
 	for _, t := range p.calls {
 		t.end(dir)
 	}

@@ -7,14 +7,15 @@ import (
 	"fengsui/capture/proto/dcerpc"
 )
 
-// Progress values of a side. They equal those of package dcerpc, because a transaction may be a call in a pipe.
+// These values describe the progress of one direction of a transaction. They equal those of package dcerpc, because a
+// transaction may be a DCE/RPC call over a named pipe.
 const (
 	NotStarted = iota
-	Begun      // of a call or file: its first bytes
+	Begun      // the first bytes of a call or a file have been seen
 	Done
 )
 
-// Times of a file in seconds since 1970; 0 is unknown.
+// Times holds the timestamps of a file, in seconds since 1970. Zero means unknown.
 type Times struct{ Created, Accessed, Modified, Changed int64 }
 
 // Transaction is a request with its response, the bytes of a file in one direction, or a call in a pipe.
@@ -25,13 +26,13 @@ type Transaction struct {
 	MessageID uint64
 	Session   uint64
 	Tree      uint32
-	Status    uint32 // NT status, or class and code when DOSStatus
+	Status    uint32 // the NT status or, if DOSStatus is set, a DOS error class and code
 	DOSStatus bool
 	Answered  bool // a status was seen
 	Encrypted bool // the transaction represents the flow's encrypted messages
 
 	Dialect             string   // as negotiated so far
-	Dialects            []string // offered
+	Dialects            []string // as offered by the client
 	ClientGUID          [16]byte
 	ServerGUID          [16]byte
 	HasClient           bool
@@ -40,20 +41,20 @@ type Transaction struct {
 	NTLM                *NTLM
 	Kerberos            *Kerberos
 	System, Manager     [2][]byte // native OS and LAN manager of SMB 1, by direction
-	Share               []byte    // of a tree connect: \\host\share
+	Share               []byte    // the target of a tree connect: \\host\share
 	Pipe                bool      // the share is IPC$
 	ShareType           string    // FILE, PIPE, PRINT
-	Service             [2][]byte // SMB 1, by direction
-	Name                []byte    // of the file, relative to the share
-	NewName             []byte    // of a rename
+	Service             [2][]byte // the service string of an SMB 1 tree connect, by direction
+	Name                []byte    // the file's name, relative to the share
+	NewName             []byte    // the target name of a rename
 	Delete              bool      // the file was marked for deletion
 	Directory           bool      // a directory was asked for
-	Disposition, Access uint32    // of a create; Access holds the create options
+	Disposition, Access uint32    // from a create request; despite its name, Access holds the create options
 	Times               Times
-	Size                uint64 // of the file when it was opened
+	Size                uint64 // the file's size when it was opened
 	HasHandle           bool
-	Handle              [16]byte // file ID; of SMB 1 the first two bytes
-	Function            uint32   // of an ioctl or transaction
+	Handle              [16]byte // the file ID; SMB 1 uses only the first two bytes
+	Function            uint32   // the function code of an ioctl or of an SMB 1 transaction
 	HasFunction         bool
 
 	call      *dcerpc.Call
