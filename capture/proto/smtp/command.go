@@ -16,7 +16,7 @@ func (p *Parser) parseCommand(b []byte) verb {
 	name := string(line.Fold(word, 16))
 	if p.mode == modeSASL {
 		if !isCommand(name, b) {
-			p.currentTx()
+			p.latestTx()
 			p.parseSASLResponse(b)
 			return verbOther
 		}
@@ -24,17 +24,17 @@ func (p *Parser) parseCommand(b []byte) verb {
 	}
 	switch name {
 	case "QUIT":
-		p.currentTx()
+		p.latestTx()
 		return verbQuit
 	case "RSET":
-		p.currentTx()
+		p.latestTx()
 		if p.mail != nil {
 			p.mail.Abort()
 		}
 		p.endMail()
 		return verbOther
 	}
-	t := p.activeTx()
+	t := p.unfinishedTx()
 	switch {
 	case name == "HELO" || name == "EHLO" || name == "LHLO":
 		p.parseHelo(rest)

@@ -11,20 +11,20 @@ import (
 )
 
 const (
-	lineBytesMax    = 4096
-	rfcMaxLineBytes = 510 // RFC 5321 4.5.3.1.4, without line end
-	waitingMax      = 512
-	recipientsMax   = 100
-	pathBytesMax    = 1024
-	mailPieceMax    = 8 << 10
-	bdatBytesMax    = 1 << 32
-	credentialsMax  = 4096
-	userNameMax     = 256
-	replyDigits     = 3
-	tlsHandshake    = 0x16 // first byte of a TLS record
-	sslHello        = 0x80 // minimum first byte of an SSL 2 record
-	continuedReply  = '-'
-	terminatorBytes = 1 // "."
+	lineBytesMax     = 4096
+	rfcMaxLineBytes  = 510 // RFC 5321 4.5.3.1.4, without line end
+	awaitingReplyMax = 512
+	recipientsMax    = 100
+	pathBytesMax     = 1024
+	mailPieceMax     = 8 << 10
+	bdatBytesMax     = 1 << 32
+	credentialsMax   = 4096
+	userNameMax      = 256
+	replyDigits      = 3
+	tlsHandshake     = 0x16 // first byte of a TLS record
+	sslHello         = 0x80 // minimum first byte of an SSL 2 record
+	continuedReply   = '-'
+	terminatorBytes  = 1 // "."
 )
 
 // mode is the kind of data that the client sends next.
@@ -61,12 +61,12 @@ type pendingCommand struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	c            *proto.Context // of the current call
-	tx           *Transaction   // the last one begun
-	mailComplete bool           // its mail is complete
-	helo         []byte
-	user         []byte
-	waiting      []pendingCommand
+	c             *proto.Context // of the current call
+	tx            *Transaction   // the last one begun
+	mailComplete  bool           // its mail is complete
+	helo          []byte
+	user          []byte
+	awaitingReply []pendingCommand
 
 	lines            [2]line.Cutter
 	mode             mode
@@ -117,8 +117,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// activeTx returns the transaction to which a command belongs. It begins a new one if the last mail is complete.
-func (p *Parser) activeTx() *Transaction {
+// unfinishedTx returns the transaction to which a command belongs. It begins a new one if the last mail is complete.
+func (p *Parser) unfinishedTx() *Transaction {
 	if p.tx == nil || p.mailComplete {
 		if p.tx != nil {
 			p.finishServerSide(p.tx) // if no reply is to come, because the server's bytes were lost
@@ -130,10 +130,10 @@ func (p *Parser) activeTx() *Transaction {
 	return p.tx
 }
 
-// currentTx returns the latest transaction, even if its mail is complete. It begins one only if there is none.
-func (p *Parser) currentTx() *Transaction {
+// latestTx returns the latest transaction, even if its mail is complete. It begins one only if there is none.
+func (p *Parser) latestTx() *Transaction {
 	if p.tx == nil {
-		return p.activeTx()
+		return p.unfinishedTx()
 	}
 	return p.tx
 }
@@ -159,13 +159,13 @@ func (p *Parser) readCommandLine(b []byte) int {
 	p.c.Frames.Mark("command_line", b, 0, len(l.Text))
 	p.tx.Touch(flow.ToServer)
 	// A client must wait for the reply to STARTTLS before it sends another command.
-	if len(p.waiting) > 0 && p.waiting[len(p.waiting)-1].verb == verbStartTLS && verb != verbStartTLS {
+	if len(p.awaitingReply) > 0 && p.awaitingReply[len(p.awaitingReply)-1].verb == verbStartTLS && verb != verbStartTLS {
 		p.tx.Anomaly("invalid_pipelined_sequence")
 	}
 	// A SASL response is not queued: its reply belongs to the AUTH command that is already waiting.
 	isSASLResponse := p.mode == modeSASL && verb == verbOther
-	if len(p.waiting) < waitingMax && !isSASLResponse {
-		p.waiting = append(p.waiting, pendingCommand{verb: verb, tx: p.tx})
+	if len(p.awaitingReply) < awaitingReplyMax && !isSASLResponse {
+		p.awaitingReply = append(p.awaitingReply, pendingCommand{verb: verb, tx: p.tx})
 	}
 	return n
 }
@@ -175,12 +175,12 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 	p.c = c
 	if dir == flow.ToClient {
 		p.repliesLost = true
-		for _, w := range p.waiting {
+		for _, w := range p.awaitingReply {
 			if w.tx != p.tx {
 				w.tx.advance(dir, Done)
 			}
 		}
-		p.waiting = p.waiting[:0]
+		p.awaitingReply = p.awaitingReply[:0]
 		p.lines[dir].Lose()
 		if p.mode == modeSASL {
 			p.mode = modeCommands
@@ -225,10 +225,10 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 		p.mail = nil
 		return
 	}
-	for _, w := range p.waiting {
+	for _, w := range p.awaitingReply {
 		w.tx.advance(dir, Done)
 	}
-	p.waiting = p.waiting[:0]
+	p.awaitingReply = p.awaitingReply[:0]
 	if p.tx != nil {
 		p.tx.advance(dir, Done)
 	}
@@ -325,8 +325,8 @@ func (p *Parser) endData() {
 	p.mail.Close()
 	p.mode = modeCommands
 	p.lines[flow.ToServer].Reset()
-	if len(p.waiting) < waitingMax {
-		p.waiting = append(p.waiting, pendingCommand{verb: verbDataEnd, tx: p.tx})
+	if len(p.awaitingReply) < awaitingReplyMax {
+		p.awaitingReply = append(p.awaitingReply, pendingCommand{verb: verbDataEnd, tx: p.tx})
 	}
 	p.endMail()
 }

@@ -40,7 +40,7 @@ func (p *Parser) readReplyLine(b []byte) (int, proto.Verdict) {
 			t.Anomaly("no_server_welcome_message")
 		}
 		// A greeting answers no command. Any other first reply may be for a command that is waiting.
-		if len(p.waiting) == 0 || code == codeReady {
+		if len(p.awaitingReply) == 0 || code == codeReady {
 			return n, proto.Continue
 		}
 	}
@@ -57,10 +57,10 @@ const (
 
 // replyTx returns the transaction a line of the server belongs to.
 func (p *Parser) replyTx() *Transaction {
-	if len(p.waiting) > 0 && p.greetingSeen {
-		return p.waiting[0].tx
+	if len(p.awaitingReply) > 0 && p.greetingSeen {
+		return p.awaitingReply[0].tx
 	}
-	return p.currentTx()
+	return p.latestTx()
 }
 
 // parseReplyCode reads a reply's code and whether its line is the last one.
@@ -82,21 +82,21 @@ func parseReplyCode(b []byte) (code int, last, ok bool) {
 
 // handleReply applies a complete reply to the oldest pending command.
 func (p *Parser) handleReply(code int) proto.Verdict {
-	if len(p.waiting) == 0 {
+	if len(p.awaitingReply) == 0 {
 		// the server may close the session unprompted
 		if !p.repliesLost && code != codeClosing && code != codeAuthChallenge {
-			p.currentTx().Anomaly("unable_to_match_reply_with_request")
+			p.latestTx().Anomaly("unable_to_match_reply_with_request")
 		}
 		return proto.Continue
 	}
-	cmd := p.waiting[0]
+	cmd := p.awaitingReply[0]
 	mayBeAuth := cmd.verb == verbAuth || cmd.verb == verbOther
 	if code == codeAuthChallenge && mayBeAuth {
 		// The command stays pending, because the final answer to AUTH is still to come.
 		p.mode = modeSASL
 		return proto.Continue
 	}
-	p.waiting = append(p.waiting[:0], p.waiting[1:]...) // remove cmd
+	p.awaitingReply = append(p.awaitingReply[:0], p.awaitingReply[1:]...) // remove cmd
 	if p.mode == modeSASL && mayBeAuth {
 		p.mode = modeCommands
 	}
@@ -133,8 +133,8 @@ func (p *Parser) handleReply(code int) proto.Verdict {
 
 // finishServerSide ends the server's side of a transaction once none of its commands is pending.
 func (p *Parser) finishServerSide(t *Transaction) {
-	for i := range p.waiting {
-		if p.waiting[i].tx == t {
+	for i := range p.awaitingReply {
+		if p.awaitingReply[i].tx == t {
 			return
 		}
 	}
@@ -147,10 +147,10 @@ func (p *Parser) acceptStartTLS(t *Transaction) {
 	t.TLS = true
 	p.tlsAccepted = true
 	p.endMail()
-	for _, w := range p.waiting {
+	for _, w := range p.awaitingReply {
 		w.tx.advance(flow.ToClient, Done)
 	}
-	p.waiting = nil
+	p.awaitingReply = nil
 	t.advance(flow.ToClient, Done)
 }
 
@@ -158,7 +158,7 @@ func (p *Parser) acceptStartTLS(t *Transaction) {
 func (p *Parser) switchToTLS(first byte) proto.Verdict {
 	p.tlsAccepted = false
 	if first != tlsHandshake && first < sslHello {
-		t := p.activeTx()
+		t := p.unfinishedTx()
 		t.Anomaly("failed_protocol_change")
 		t.Touch(flow.ToServer)
 	}
