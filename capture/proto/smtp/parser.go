@@ -24,7 +24,7 @@ const (
 	tlsHandshake     = 0x16 // first byte of a TLS record
 	sslHello         = 0x80 // minimum first byte of an SSL 2 record
 	continuedReply   = '-'
-	terminatorBytes  = 1 // "."
+	terminatorBytes  = 1 // length of ".", the line that ends a mail
 )
 
 // mode is the kind of data that the client sends next.
@@ -33,7 +33,7 @@ type mode uint8
 const (
 	modeCommands    mode = iota
 	modeSASL             // answers to the server's challenges
-	modeDataPending      // a mail, unless DATA is refused first
+	modeDataPending      // the client has sent DATA; a mail follows unless the server refuses it first
 	modeData             // a mail
 	modeChunk            // a BDAT chunk
 )
@@ -61,9 +61,9 @@ type pendingCommand struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	c             *proto.Context // of the current call
-	tx            *Transaction   // the last one begun
-	mailComplete  bool           // its mail is complete
+	c             *proto.Context // the context of the current call
+	tx            *Transaction   // the latest transaction
+	mailComplete  bool           // the mail of tx is complete
 	helo          []byte
 	user          []byte
 	awaitingReply []pendingCommand
@@ -121,7 +121,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 func (p *Parser) unfinishedTx() *Transaction {
 	if p.tx == nil || p.mailComplete {
 		if p.tx != nil {
-			p.finishServerSide(p.tx) // if no reply is to come, because the server's bytes were lost
+			p.finishServerSide(p.tx) // does nothing while a reply to the old transaction is still awaited
 		}
 		p.tx = &Transaction{Helo: p.helo, User: p.user}
 		p.mailComplete = false
@@ -147,6 +147,7 @@ func (p *Parser) readCommandLine(b []byte) int {
 		return n
 	}
 	p.c.Flush[flow.ToServer] = true
+	// The Flush above has the raw stream matched against the rules up to the end of this line.
 	verb := p.parseCommand(l.Text)
 	if l.Cut {
 		p.tx.Anomaly("truncated_line")
@@ -154,7 +155,8 @@ func (p *Parser) readCommandLine(b []byte) int {
 	if len(l.Text) > rfcMaxLineBytes && p.mode != modeSASL {
 		p.tx.Anomaly("max_command_line_len_exceeded")
 	}
-	// Suricata shows a command with its line end and without, and rules are written for either.
+	// Mark the frame twice, with and without the line ending. Suricata exposes both forms, and rules are written for
+	// either.
 	p.c.Frames.Mark("command_line", b, 0, n)
 	p.c.Frames.Mark("command_line", b, 0, len(l.Text))
 	p.tx.Touch(flow.ToServer)
@@ -174,6 +176,8 @@ func (p *Parser) readCommandLine(b []byte) int {
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	p.c = c
 	if dir == flow.ToClient {
+		// The awaited replies may have been in the gap. Stop waiting for them, and end the server's side of the earlier
+		// transactions.
 		p.repliesLost = true
 		for _, w := range p.awaitingReply {
 			if w.tx != p.tx {

@@ -83,13 +83,14 @@ func parseReplyCode(b []byte) (code int, last, ok bool) {
 // handleReply applies a complete reply to the oldest pending command.
 func (p *Parser) handleReply(code int) proto.Verdict {
 	if len(p.awaitingReply) == 0 {
-		// the server may close the session unprompted
+		// Two replies are expected without a pending command: a closing notice and an AUTH challenge.
 		if !p.repliesLost && code != codeClosing && code != codeAuthChallenge {
 			p.latestTx().Anomaly("unable_to_match_reply_with_request")
 		}
 		return proto.Continue
 	}
 	cmd := p.awaitingReply[0]
+	// The client's lines within a SASL exchange are queued as verbOther.
 	mayBeAuth := cmd.verb == verbAuth || cmd.verb == verbOther
 	if code == codeAuthChallenge && mayBeAuth {
 		// The command stays pending, because the final answer to AUTH is still to come.
@@ -125,6 +126,7 @@ func (p *Parser) handleReply(code int) proto.Verdict {
 		cmd.tx.Code = code
 	case verbOther, verbHelo, verbAuth, verbQuit:
 	}
+	// The client adds no more commands to an earlier transaction, or to one whose mail is complete.
 	if cmd.tx != p.tx || p.mailComplete {
 		p.finishServerSide(cmd.tx)
 	}
@@ -157,6 +159,7 @@ func (p *Parser) acceptStartTLS(t *Transaction) {
 // switchToTLS checks the client's first byte after STARTTLS was accepted. Protocol detection restarts in any case.
 func (p *Parser) switchToTLS(first byte) proto.Verdict {
 	p.tlsAccepted = false
+	// A TLS record begins with tlsHandshake, and an SSL 2 record with a byte of at least sslHello.
 	if first != tlsHandshake && first < sslHello {
 		t := p.unfinishedTx()
 		t.Anomaly("failed_protocol_change")
