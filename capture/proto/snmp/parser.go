@@ -145,7 +145,7 @@ type Parser struct{ version uint8 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser. It ignores its argument, which says whether the flow consists of datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Data implements proto.Parser.
