@@ -15,10 +15,11 @@ const (
 )
 
 const (
-	bannerBytesMax    = 255       // RFC 4253 4.2, line end included
-	maxPreambleLines  = 64        // lines before the identification
-	maxPreambleBytes  = 4096      // bytes of them
-	packetBytesMax    = 256 << 10 // by the length field
+	bannerBytesMax   = 255       // RFC 4253 4.2, line end included
+	maxPreambleLines = 64        // lines before the identification
+	maxPreambleBytes = 4096      // bytes of them
+	packetBytesMax   = 256 << 10 // the largest accepted value of the length field
+	// Packets larger than kexBytesMax are skipped instead of being buffered and parsed.
 	kexBytesMax       = 64 << 10
 	packetHeaderBytes = 6 // length, padding length, message number
 	cookieBytes       = 16
@@ -31,7 +32,7 @@ type directionState struct {
 	preambleBytes int  // bytes of them
 	identified    bool // the identification was read
 	skip          int  // remaining bytes of a skipped packet
-	done          bool // encrypted, lost or ended
+	done          bool // parsing has stopped: encrypted, out of sync or closed
 }
 
 // Parser reads one flow. It implements proto.Parser.
@@ -42,7 +43,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New makes a parser. Its argument, which says whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise is the proto.Recogniser of SSH: the identification, from either side.
@@ -87,6 +88,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		consumed += n
 		if p.dirs[0].done && p.dirs[1].done {
+			// Flush asks for pattern matching of each direction's bytes up to this point.
 			c.Flush = [2]bool{true, true}
 			// Sealed means that the rest of the flow is encrypted, and need not be inspected.
 			return consumed, proto.Sealed
@@ -155,6 +157,7 @@ func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int 
 		return 0
 	}
 	size := 4 + int(n)
+	// Mark the whole packet, its header and its data as frames, which rules can inspect by these names.
 	c.Frames.Record("record.pdu", "record.hdr", "record.data", b, packetHeaderBytes, size)
 	switch {
 	case kind == msgNewKeys:
@@ -173,7 +176,8 @@ func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int 
 		return p.consumeSkipped(dir, b)
 	case len(b) < size:
 		return 0
-	// Only a side's first KEXINIT message, its offer of algorithms, is parsed.
+	// Only a side's first KEXINIT message, its offer of algorithms, is parsed. For any other packet, Touch only marks
+	// the side for inspection.
 	case kind != msgKexInit || t.Offer[dir].Seen:
 		t.Touch(dir)
 		return size
@@ -203,7 +207,7 @@ func (p *Parser) endSide(dir flow.Direction) {
 	}
 }
 
-// Gap implements proto.Parser.
+// Gap implements proto.Parser. n bytes are missing from the stream, and rest holds the unconsumed bytes before them.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	side := &p.dirs[dir]
 	// If the gap begins inside a packet whose header has arrived and whose content is not needed, parsing can resume
