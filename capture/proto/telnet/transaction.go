@@ -79,6 +79,7 @@ func (t *Transaction) Event(e *event.Event) {
 		e.Bytes(event.TelnetLine, t.Line)
 	case Password:
 		e.Str(event.TelnetLine, maskedPassword)
+		// If the server has responded to the password, tag the event if that password is weak.
 		if len(bytes.TrimSpace(t.Output)) > 0 {
 			password.Mark(e, t.User, t.Line)
 		}
