@@ -10,26 +10,26 @@ import (
 // Servers send the same certificates in every handshake, so recently parsed ones are cached: at most 4 MiB of DER per
 // process.
 const (
-	cachedCertificates = 1024
-	cachedBytesMax     = 4 << 10
+	certificateCacheSlots     = 1024
+	cachedCertificateBytesMax = 4 << 10
 )
 
 var (
-	certificateCache [cachedCertificates]atomic.Pointer[Certificate]
+	certificateCache [certificateCacheSlots]atomic.Pointer[Certificate]
 	certificateSeed  = maphash.MakeSeed()
 )
 
 // parsedCertificate returns the certificate that der encodes. It is shared between flows and workers, and must not be
 // changed.
 func parsedCertificate(der []byte) *Certificate {
-	slot := &certificateCache[maphash.Bytes(certificateSeed, der)%cachedCertificates]
+	slot := &certificateCache[maphash.Bytes(certificateSeed, der)%certificateCacheSlots]
 	if c := slot.Load(); c != nil && bytes.Equal(c.DER, der) {
 		return c
 	}
 	c := &Certificate{DER: slices.Clip(bytes.Clone(der))}
 	c.parse()
 	c.AltNames, c.anomalies = slices.Clip(c.AltNames), slices.Clip(c.anomalies)
-	if len(der) <= cachedBytesMax {
+	if len(der) <= cachedCertificateBytesMax {
 		slot.Store(c)
 	}
 	return c
