@@ -28,6 +28,7 @@ func parsedCertificate(der []byte) *Certificate {
 	}
 	c := &Certificate{DER: slices.Clip(bytes.Clone(der))}
 	c.parse()
+	// Remove spare capacity, so that an append by one user of the shared certificate copies the slice.
 	c.AltNames, c.anomalies = slices.Clip(c.AltNames), slices.Clip(c.anomalies)
 	if len(der) <= cachedCertificateBytesMax {
 		slot.Store(c)

@@ -226,6 +226,7 @@ func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) 
 	// The message holds its length (2 bytes), type (1), version (2), and the lengths of the cipher list, the session ID
 	// and the challenge (2 each). The three-byte ciphers start at offset 11.
 	n := int(b[0]&0x7f)<<8 | int(b[1])
+	// The length n excludes its own 2 bytes, so the fixed fields take 9.
 	if b[2] != msgClientHello || n < 9 {
 		p.tx.Anomaly("invalid_sslv2_header")
 		p.tx.Touch(dir)
@@ -248,8 +249,10 @@ func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) 
 		}
 	}
 	p.dirs[dir].sawRecord = true
+	// The message is complete, so request pattern matching of the raw stream up to here.
 	c.Flush[dir] = true
 	p.tx.Latest = ClientHelloStage
+	// Touch marks the other direction as changed, so that inspectors examine it again too.
 	p.tx.Touch(dir.Other())
 	p.tx.advance(dir, HelloDone)
 	return 2 + n, proto.Continue

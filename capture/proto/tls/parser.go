@@ -60,7 +60,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New makes a parser. Its argument, which says whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser { return &Parser{} }
 
 // NewTLCP makes a parser of TLCP, whose records and handshake are those of TLS 1.1 except for the version (GB/T
@@ -88,6 +88,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.tx = &Transaction{TLCP: p.tlcp}
 		c.Begin(p.tx)
 	}
+	// Latest is the handshake stage that rules match with ssl_state. It is reset for each new piece of data, unless
+	// that data continues a record.
 	if !side.midRecord {
 		p.tx.Latest = NoStage
 	}
@@ -171,7 +173,7 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 		p.tx.Version = version
 	}
 	body := b[headerBytes : headerBytes+n]
-	p.tx.Touch(flow.ToServer) // rules of either direction may test Latest
+	p.tx.Touch(flow.ToServer) // Touch has a side inspected again; rules of either direction may test Latest
 	p.tx.Touch(flow.ToClient)
 	switch kind {
 	case recordCCS:
@@ -245,6 +247,8 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, kind byte, b
 		if !t.Client.parse(b) {
 			t.Anomaly("invalid_handshake_message")
 		}
+		// Report the anomalies of the extensions. Setting Flush below requests pattern matching of the raw stream up to
+		// here.
 		for _, name := range t.Client.anomalies {
 			t.Anomaly(name)
 		}
@@ -308,6 +312,8 @@ func (p *Parser) checkHeartbeat(dir flow.Direction, b []byte) {
 // CVE-2014-0160 after the handshake.
 func (p *Parser) checkEncryptedHeartbeat(c *proto.Context, dir flow.Direction, size int) {
 	requestSize := &p.dirs[dir.Other()].pendingHeartbeat
+	// The type of an encrypted heartbeat is not visible. It counts as a request unless the other side awaits a
+	// response.
 	if *requestSize == 0 {
 		p.dirs[dir].pendingHeartbeat = size
 		return
