@@ -27,13 +27,14 @@ const (
 	packetMax    = 64 << 10
 	largeVersion = 315 // lengths have four bytes from this version on
 	textMax      = 512
-	connectFixed = 26 // bytes of a connect packet up to the offset of its data
+	connectFixed = 26 // bytes that follow the header in the fixed part of a connect packet
 
-	// minConnectBytes reaches to the end of the descriptor's length and offset, the last fields that are read.
+	// minConnectBytes is the shortest connect packet that can be parsed. It includes the descriptor's length and
+	// offset. The last 6 bytes of the fixed part follow those fields, and are not read.
 	minConnectBytes = headerBytes + connectFixed - 6
 )
 
-// Messages and calls of the two-task protocol.
+// Message types and function codes of TTC (Two-Task Common), the protocol that Oracle carries in TNS data packets.
 const (
 	ttcCall      = 0x03
 	ttcPiggyback = 0x11
@@ -159,7 +160,8 @@ func isIdentifierByte(c byte) bool {
 	return (lower >= 'a' && lower <= 'z') || (c >= '0' && c <= '9') || c == '_'
 }
 
-// attributeLengthLimit is the bound below which four bytes are taken to be a length field of an attribute.
+// attributeLengthLimit helps to recognize the four-byte length field of an attribute. Four bytes are taken to be such a
+// field only if their value is below this limit.
 const attributeLengthLimit = 1 << 12
 
 // joinChunks joins a string that was sent as length-prefixed chunks, up to a zero length or the end of b.
@@ -176,8 +178,12 @@ func joinChunks(b []byte) []byte {
 	return out
 }
 
-// authAttribute returns the value of an AUTH_ attribute. The name is followed by the value's length, twice: in four
-// bytes (sometimes the length in the widest encoding) or in compact form, and then in one byte.
+// authAttribute returns the value of an AUTH_ attribute, or "". The attribute's name is followed by two length fields,
+// and then by the value.
+//
+// The first length field has either four bytes or the compact form, which is a 1 and one byte. A four-byte field may
+// give the size that the value would have in the widest character encoding. The second field is one byte, and always
+// gives the actual length.
 func authAttribute(b []byte, name string) string {
 	at := bytes.Index(b, []byte(name))
 	if at < 0 {
@@ -211,7 +217,7 @@ func loginUser(b []byte) string {
 		return ""
 	}
 	n := int(b[at-1]) // length of the attribute's name
-	var end int       // of the user's name
+	var end int       // index after the last byte of the user's name
 	switch {
 	case b[at-3] == 1 && int(b[at-2]) == n:
 		// The length is repeated in compact form: a 1 and one byte.
@@ -260,7 +266,8 @@ func oraError(b []byte) (code string, text []byte) {
 	}
 }
 
-// connectData returns the descriptor of a connect packet, or "" if it follows in a data packet.
+// connectData returns the connect descriptor and protocol version of a connect packet. The descriptor is "" if it
+// follows in a separate data packet. ok is false if the packet is malformed.
 func connectData(b []byte) (descriptor string, version uint16, ok bool) {
 	if len(b) < minConnectBytes {
 		return "", 0, false
@@ -270,6 +277,7 @@ func connectData(b []byte) (descriptor string, version uint16, ok bool) {
 	// Skip the connection options. The descriptor's length and offset follow them.
 	r.Skip(14)
 	n, offset := int(r.BE16()), int(r.BE16())
+	// The descriptor is not in this packet. That is valid if it is empty, or if it starts beyond the packet's end.
 	if r.Short() || offset > len(b) {
 		return "", version, n == 0 || offset >= len(b)
 	}

@@ -64,7 +64,8 @@ func New(bool) proto.Parser {
 	return p
 }
 
-// packetSize implements wire.Frames.Size. The header begins with the packet's length, and byte 4 is its type.
+// packetSize implements wire.Frames.Size. It returns 0 if the header is incomplete, and -1 if it is invalid. The header
+// begins with the packet's length, and byte 4 is its type.
 func (p *Parser) packetSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
@@ -140,6 +141,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	}
 }
 
+// begin finishes the current transaction and starts a new one. Here and below, Touch notes that one side of a
+// transaction has changed, so that rules inspect it again.
 func (p *Parser) begin(c *proto.Context, operation string) *Transaction {
 	p.finish()
 	t := &Transaction{Exchange: database.Exchange{Requested: true}}
@@ -154,8 +157,8 @@ func (p *Parser) begin(c *proto.Context, operation string) *Transaction {
 
 func (p *Parser) finish() {
 	if t := p.current; t != nil {
-		// Answering means that the response has begun. Succeed keeps an earlier failure, and Over marks both sides as
-		// complete.
+		// If the server has begun to respond (Answering), the call counts as successful, unless a failure was already
+		// recorded. Setting Over marks both sides as complete.
 		if t.Answering && !t.isConnect {
 			t.Succeed()
 		}
@@ -265,6 +268,7 @@ func (p *Parser) parseLogin(c *proto.Context, b []byte) {
 
 func (p *Parser) parseServerPacket(b []byte) {
 	t := p.current
+	// An accept packet begins with the protocol version, which determines the size of later length fields.
 	if b[4] == typeAccept && len(b) >= headerBytes+2 {
 		p.wideLengths = binary.BigEndian.Uint16(b[headerBytes:]) >= largeVersion
 	}
