@@ -13,12 +13,13 @@ type LiveOptions struct {
 	// SnapLen is the number of bytes kept of a frame. Its maximum and default is 262144, because NICs and the kernel
 	// merge packets to 64 KiB and more.
 	SnapLen      int
-	RingBytes    int           // size of each source's ring, shared with the kernel; default 32 MiB
+	RingBytes    int           // size of each source's ring buffer, shared with the kernel; default 32 MiB
 	BlockBytes   int           // size of the ring's blocks, a power of two from 64 KiB; default 1 MiB
 	BlockTimeout time.Duration // a partly filled block is delivered after this time; default 10 ms
 	NoPromisc    bool          // capture only traffic addressed to this host
-	// FanoutGroup, from 1 to 65535, shares the interface with sources of other processes that name the same group. With
-	// 0, the sources of one call of Live share it among themselves, in a group that the kernel chooses.
+	// FanoutGroup is the ID of the AF_PACKET fanout group, among whose members the kernel divides the interface's
+	// packets. With an ID from 1 to 65535, sources in other processes can join the same group. With 0, the kernel
+	// chooses the ID, and the group holds only the sources that one call of Live returns.
 	FanoutGroup int
 	// Filter is a tcpdump expression that the kernel applies before packets reach the ring. "" passes everything.
 	Filter string
@@ -32,6 +33,7 @@ const (
 	blockBytesMin = 64 << 10
 )
 
+// fill replaces unset options with their defaults, and rounds BlockBytes up to a valid size.
 func (o *LiveOptions) fill() {
 	if o.SnapLen <= 0 || o.SnapLen > snapLenMax {
 		o.SnapLen = snapLenMax
@@ -58,6 +60,8 @@ func (o *LiveOptions) compileFilter(link packet.LinkType) (*filter.Program, erro
 	if err != nil {
 		return nil, fmt.Errorf("filter: %w", err)
 	}
+	// Metadata tells the compiler that the kernel supplies the outermost VLAN tag and the direction separately from the
+	// packet's bytes.
 	p, err := e.Compile(filter.Target{Link: link, Metadata: true, SnapLen: uint32(o.SnapLen)})
 	if err != nil {
 		return nil, fmt.Errorf("filter: %w", err)

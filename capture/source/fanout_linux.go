@@ -24,10 +24,12 @@ func (r *ring) joinFanoutGroup(group int, unique bool) (int, error) {
 	if err != nil {
 		return 0, fmt.Errorf("joining a fanout group: %w", err)
 	}
+	// The option holds the group in its low 16 bits, and the kind in its high 16 bits.
 	return got & 0xffff, nil
 }
 
-// loadFanoutProgram replaces the program of the ring's fanout group.
+// loadFanoutProgram replaces the program of the ring's fanout group. fragmented lists the tunnels that carry fragments,
+// which the program hashes by their outer addresses.
 func (r *ring) loadFanoutProgram(fragmented []tunnelKey) error {
 	code, err := bpf.Assemble(fanoutProgram(netOffset, bpf.LoadExtension{Num: bpf.ExtProto}, fragmented...))
 	if err != nil {
@@ -48,6 +50,7 @@ func (r *ring) loadFanoutProgram(fragmented []tunnelKey) error {
 func (t *tap) pinTunnel(r *ring, key tunnelKey) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	// Once the list is longer than tunnelsMax, the program pins all tunnels, so nothing more needs to be added.
 	if len(t.fragmented) > tunnelsMax || slices.Contains(t.fragmented, key) {
 		return nil
 	}

@@ -21,8 +21,9 @@ type libpcap struct {
 	counts counts
 }
 
-// Libpcap returns a source that captures a network interface through libpcap (build tag libpcap, needs cgo). RingBytes
-// is its buffer; FanoutGroup has no meaning; the filter is libpcap's own.
+// Libpcap returns a source that captures a network interface through libpcap. It needs the build tag libpcap and cgo.
+// opts.RingBytes sets the size of libpcap's buffer, opts.FanoutGroup is ignored, and libpcap itself compiles
+// opts.Filter.
 func Libpcap(iface string, opts LiveOptions) Source {
 	opts.fill()
 	return &libpcap{iface: iface, opts: opts}
@@ -74,6 +75,7 @@ func (s *libpcap) Run(ctx context.Context, emit func(*Frame) error) error {
 	if !f.Link.Supported() {
 		return fmt.Errorf("capturing %s: %w: %s", s.iface, ErrLinkType, f.Link)
 	}
+	// ticked is the time of the last frame that was emitted.
 	ticked := time.Now()
 	for ctx.Err() == nil {
 		data, info, err := h.ZeroCopyReadPacketData()
@@ -103,6 +105,7 @@ func (s *libpcap) Run(ctx context.Context, emit func(*Frame) error) error {
 	return nil
 }
 
+// drops updates the counter of packets that the kernel or the interface has dropped.
 func (s *libpcap) drops(h *pcap.Handle) {
 	if st, err := h.Stats(); err == nil {
 		s.counts.drops.Store(uint64(st.PacketsDropped) + uint64(st.PacketsIfDropped))

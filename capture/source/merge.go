@@ -68,6 +68,7 @@ func listCaptures(dir string) ([]string, error) {
 			continue // a directory, a socket or a dangling link
 		}
 		var c counts
+		// Only the file's header is read, so a 4 KiB buffer is enough and the counts are discarded.
 		o, err := open(p, &c, 1<<12)
 		switch {
 		case err == nil:
@@ -106,6 +107,8 @@ func (fi *fileSource) merge(ctx context.Context, list []string, clock *pacer, em
 		}
 	}()
 	for ctx.Err() == nil {
+		// Open the waiting files whose first packet is not later than the next frame to deliver. If no file is open,
+		// open the earliest one.
 		for len(waiting) > 0 && len(active) < openMax &&
 			(len(active) == 0 || !waiting[0].first.After(active[0].f.Time)) {
 			m := waiting[0]
@@ -163,6 +166,7 @@ func (fi *fileSource) sortByFirstPacket(list []string) ([]*mergeFile, error) {
 			continue // it cannot be read twice, so it sorts first
 		}
 		var c counts
+		// Read only the first packet, with a 64 KiB buffer. The counts are discarded.
 		o, err := open(p, &c, 1<<16)
 		if err != nil {
 			return nil, err

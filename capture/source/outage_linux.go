@@ -9,7 +9,10 @@ import (
 )
 
 // waitForInterface waits until capture can resume, on the same interface under any name or on a new interface with the
-// configured name. The workers keep their flow state. idle is called each second.
+// configured name. It returns the ring to read from. The workers keep their flow state. idle is called each second.
+//
+// Several sources share one interface (l.tap), each with its own packet ring in a common fanout group. l.index is the
+// number of this source, whereas r.index is the kernel's index of the interface to which the ring is bound.
 func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error) (*ring, error) {
 	t := l.tap
 	l.interfaceDown.Store(true)
@@ -30,6 +33,8 @@ func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error)
 				r, reopened = next, true
 			}
 		}
+		// A reopened ring starts with a filter that drops everything. It gets the real filter only when all rings have
+		// joined the fanout group, because until then it could receive the other rings' packets too.
 		if isUp(r.index) && (!reopened || t.allBoundTo(r.index)) {
 			if reopened {
 				if err := r.setFilter(t.code); err != nil {
@@ -54,9 +59,9 @@ func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error)
 	}
 }
 
-// watchCarrier polls the carrier once a second, because the kernel does not notify sockets of it. It reports a loss
-// only on the second miss, because the flag lags after an interface comes up. The ring is read meanwhile, so a wrong
-// flag loses nothing.
+// watchCarrier checks the interface's carrier. It is polled once a second, because the kernel does not notify sockets
+// of a change. It reports a loss only at the second check in a row that finds no carrier, because the flag lags after
+// an interface comes up. The ring is still read in the meantime, so an incorrect flag loses no packets.
 func (l *live) watchCarrier(r *ring) {
 	switch {
 	// Only the first source watches the carrier.
@@ -71,7 +76,8 @@ func (l *live) watchCarrier(r *ring) {
 	}
 }
 
-// notify passes the reason for an outage, or nil, to Notice if it has changed, and counts new outages.
+// notify passes the reason for an outage, or nil at its end, to the Notice callback if the reason has changed. It also
+// counts new outages. Only the first source does this.
 func (l *live) notify(reason error) {
 	if l.index > 0 || errors.Is(l.lastNotice, reason) {
 		return
@@ -93,8 +99,9 @@ func isUp(index int) bool {
 	return err == nil && ifc.Flags&net.FlagUp != 0
 }
 
-// rebind opens ring i on the interface that has the configured name. It returns nil if there is none yet, or if the
-// previous ring has not joined: the join order decides which flows each ring gets.
+// rebind opens ring i on the interface that has the configured name. It returns nil if there is no such interface yet,
+// or if ring i-1 has not joined the fanout group. Rings must join in order, because the order decides which flows each
+// ring gets.
 func (t *tap) rebind(i int) (*ring, error) {
 	ifc, err := net.InterfaceByName(t.iface)
 	if err != nil || ifc.Flags&net.FlagUp == 0 {
@@ -102,8 +109,8 @@ func (t *tap) rebind(i int) (*ring, error) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	// The same interface may have come up since the caller checked. A new ring would then be in a different group from
-	// the rest, and would get every packet too.
+	// The same interface may have come up since the caller checked. A new ring would then be in a different fanout
+	// group from the other rings, and would get a copy of every packet.
 	alreadyBound := t.bound[i] == ifc.Index
 	previousNotJoined := i > 0 && t.bound[i-1] != ifc.Index
 	if alreadyBound || previousNotJoined {

@@ -17,11 +17,12 @@ import (
 type FileOptions struct {
 	// Speed is the replay speed: 0 as fast as possible, 1 as captured, 10 ten times as fast.
 	Speed float64
-	// Repeat is how many more times the files are read after the first; -1 until ctx is cancelled. Each round begins
-	// where the one before ended in time, so packet time never goes back.
+	// Repeat is how many more times the files are read after the first round. With -1 they are read until ctx is
+	// cancelled. The timestamps of each round continue from those of the previous round, so packet time never goes
+	// back.
 	Repeat int
-	// Rebase shifts packet time so that the first packet has the time at which Run begins. It is the clock to use,
-	// usually time.Now; nil keeps the times of the file.
+	// Rebase is an optional clock, usually time.Now. If it is set, timestamps are shifted so that the first packet has
+	// the time at which Run begins. If it is nil, packets keep the timestamps of the file.
 	Rebase func() time.Time
 	// Filter is a tcpdump expression; packets that do not match are counted and not delivered. "" passes everything.
 	Filter string

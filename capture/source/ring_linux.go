@@ -123,7 +123,8 @@ func (r *ring) takeDrops() uint64 {
 	return uint64(st.Drops)
 }
 
-// abandon closes a ring that is replaced, and returns the packets that are lost with it.
+// abandon closes a ring that is being replaced. It returns the number of packets that are lost with it: those that the
+// kernel dropped, and those that were stored but not read.
 func (r *ring) abandon() uint64 {
 	n := r.takeDrops()
 	r.close()
@@ -198,9 +199,10 @@ func (r *ring) forEachPacket(f *Frame, ethernet bool, emit func() error) error {
 		f.Data = h[mac : mac+size : mac+size]
 		f.OrigLen = max(int(native.Uint32(h[hdrLen:])), size)
 		st := native.Uint32(h[hdrStatus:])
+		// Sound means that the transport checksum need not be checked, because it is already verified or is offloaded.
 		f.Sound = st&(unix.TP_STATUS_CSUMNOTREADY|unix.TP_STATUS_CSUM_VALID) != 0
-		// The kernel has stripped a VLAN tag. Move the MAC addresses into the reserved space, and reinsert the tag
-		// after them.
+		// The kernel has stripped a VLAN tag. Move the two MAC addresses (12 bytes) into the reserved space, and
+		// reinsert the tag after them.
 		if st&unix.TP_STATUS_VLAN_VALID != 0 && ethernet && size >= 12 && mac >= hdrBytes+vlanTagBytes {
 			tpid := uint16(unix.ETH_P_8021Q)
 			if st&unix.TP_STATUS_VLAN_TPID_VALID != 0 {

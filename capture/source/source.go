@@ -17,8 +17,9 @@ type Frame struct {
 	Link    packet.LinkType // type of the header that Data begins with
 	Iface   string          // interface or file it came from
 	Number  uint64          // position in its source, from 1
-	// Sound is set if the kernel reports that the transport checksum need not be checked: it was verified on arrival,
-	// or the packet was sent by this machine or merged from several, and its checksum is offloaded to the card.
+	// Sound is set if the kernel reports that the transport checksum need not be checked. Either the checksum was
+	// verified on arrival, or it is left to the network adapter. The latter applies to packets that this machine sent,
+	// and to packets that were merged from several.
 	Sound bool
 }
 
