@@ -46,15 +46,15 @@ type workerSlot struct {
 
 // Spread distributes the frames of a source over workers.
 type Spread struct {
-	slots     []*workerSlot
-	order     order
-	free      chan *batch
-	batches   int            // made so far
-	owner     [1 << 16]uint8 // by hash of an address pair: the index of its worker plus one, or 0 if unassigned
-	layers    [packet.TunnelDepthMax + 2]packet.Packet
-	number    uint64
-	unordered bool          // see Unordered
-	runTokens chan struct{} // semaphore of running workers; nil means no limit, see Limit
+	slots               []*workerSlot
+	order               progressTracker
+	free                chan *batch
+	batchesAllocated    int            // made so far
+	workerByAddressPair [1 << 16]uint8 // by hash of an address pair: the index of its worker plus one, or 0 if unassigned
+	layers              [packet.TunnelDepthMax + 2]packet.Packet
+	lastFrameNumber     uint64
+	unordered           bool          // see Unordered
+	runTokens           chan struct{} // semaphore of running workers; nil means no limit, see Limit
 }
 
 // New makes a Spread over workers, at least one and at most WorkersMax.
@@ -110,7 +110,7 @@ func (s *Spread) Unordered() { s.unordered = true }
 // Run reads src to its end, or until ctx is cancelled, and flushes the workers. The error is the source's. It is called
 // once for each source; numbers of frames go on from one to the next.
 func (s *Spread) Run(ctx context.Context, src source.Source) error {
-	s.order.start(s.number)
+	s.order.start(s.lastFrameNumber)
 	var group sync.WaitGroup
 	for i := range s.slots {
 		s.slots[i].queue = make(chan *batch, cap(s.free))
@@ -123,7 +123,7 @@ func (s *Spread) Run(ctx context.Context, src source.Source) error {
 	for i := range s.slots {
 		s.send(i)
 	}
-	s.order.advanceFrontier(s.number + 1)
+	s.order.advanceFirstUnsent(s.lastFrameNumber + 1)
 	for _, slot := range s.slots {
 		close(slot.queue)
 	}
@@ -138,7 +138,7 @@ func (s *Spread) Run(ctx context.Context, src source.Source) error {
 // flush ends all flows. Gates open for one worker after the other.
 func (s *Spread) flush() {
 	var group sync.WaitGroup
-	s.order.beginFlush(s.number)
+	s.order.beginFlush(s.lastFrameNumber)
 	for i, slot := range s.slots {
 		group.Go(func() {
 			if s.unordered {
@@ -160,15 +160,15 @@ func (s *Spread) dispatch(f *source.Frame) {
 			s.add(i, 0, f)
 			s.send(i)
 		}
-		s.order.advanceFrontier(s.number + 1)
+		s.order.advanceFirstUnsent(s.lastFrameNumber + 1)
 		return
 	}
-	s.number++
+	s.lastFrameNumber++
 	i := s.pickWorker(f)
-	s.add(i, s.number, f)
+	s.add(i, s.lastFrameNumber, f)
 	if b := s.slots[i].pending; len(b.frames) >= batchFrames || len(b.bytes) >= batchBytes {
 		s.send(i)
-		s.order.advanceFrontier(s.lowestUnsent())
+		s.order.advanceFirstUnsent(s.lowestUnsent())
 	}
 }
 
@@ -204,20 +204,20 @@ func (s *Spread) emptyBatch() *batch {
 		return b
 	default:
 	}
-	if s.batches < cap(s.free) {
-		s.batches++
+	if s.batchesAllocated < cap(s.free) {
+		s.batchesAllocated++
 		return &batch{bytes: make([]byte, 0, batchBytes+1<<16)}
 	}
 	for i := range s.slots {
 		s.send(i)
 	}
-	s.order.advanceFrontier(s.number)
+	s.order.advanceFirstUnsent(s.lastFrameNumber)
 	return <-s.free
 }
 
 // lowestUnsent is the lowest number that no worker has been sent yet.
 func (s *Spread) lowestUnsent() uint64 {
-	low := s.number + 1
+	low := s.lastFrameNumber + 1
 	for _, slot := range s.slots {
 		if slot.pending != nil && len(slot.pending.numbers) > 0 {
 			low = min(low, slot.pending.numbers[0])
@@ -261,7 +261,7 @@ func (s *Spread) pickWorker(f *source.Frame) int {
 	p.UseFrameLength() // assign it to its flow's worker even if that worker will not parse it
 	i := 0
 	if h, ok := hashAddressPair(p); ok {
-		owner := &s.owner[h]
+		owner := &s.workerByAddressPair[h]
 		if *owner == 0 {
 			for k, x := range s.slots {
 				if x.bytesAssigned < s.slots[i].bytesAssigned {
