@@ -6,9 +6,11 @@ import (
 	"sync/atomic"
 )
 
-// progressTracker tracks the progress of the workers by frame number.
+// progressTracker tracks how far each worker has got, by frame number. Frames are numbered in the order of capture and
+// distributed over the workers. Before a worker uses shared state, it waits until all earlier frames have been
+// processed, so that the results are the same as with one worker.
 type progressTracker struct {
-	firstUnsent   atomic.Uint64 // every frame below it has been sent
+	firstUnsent   atomic.Uint64 // every frame with a lower number has been sent to a worker
 	positions     []position
 	lowestAwaited atomic.Uint64 // lowest frame at which a worker is waiting; noFrame if none is
 	mu            sync.Mutex
@@ -47,7 +49,8 @@ func (t *progressTracker) markSent(i int, numbers []uint64) {
 	}
 }
 
-// highestNumber returns the last frame number of a batch, skipping clock ticks, which have the number 0.
+// highestNumber returns the last frame number of a batch. It skips entries that only advance the worker's clock, which
+// have the number 0.
 func highestNumber(numbers []uint64) uint64 {
 	for k := len(numbers) - 1; k >= 0; k-- {
 		if numbers[k] > 0 {
@@ -73,13 +76,14 @@ func (t *progressTracker) begin(i int, number uint64) {
 func (t *progressTracker) done(i int, numbers []uint64) {
 	if n := highestNumber(numbers); n > 0 {
 		t.positions[i].current.Store(n + 1)
-		// wake all waiters: a worker without further frames is past everything below the frontier
+		// Wake all waiters. If this worker has no further frames, it now counts as past every frame below firstUnsent,
+		// and not only past n.
 		t.wakeWaiters(noFrame - 1)
 	}
 }
 
-// beginFlush gives the workers consecutive positions after frame number, for ending their flows. Each may use shared
-// state once those before it have flushed.
+// beginFlush prepares the end of the input, when each worker ends its remaining flows (flushes). It gives the workers
+// consecutive positions after frame number, so that each may use shared state once the workers before it have flushed.
 func (t *progressTracker) beginFlush(number uint64) {
 	for k := range t.positions {
 		t.positions[k].lastSent.Store(number + 1 + uint64(k))
@@ -87,7 +91,7 @@ func (t *progressTracker) beginFlush(number uint64) {
 	}
 }
 
-// endFlush notes that worker i has ended its flows.
+// endFlush notes that worker i has ended its flows, by moving it past every real frame.
 func (t *progressTracker) endFlush(i int) { t.begin(i, noFrame-1) }
 
 // wakeWaiters wakes the waiting workers if reaching frame number may unblock one of them. Waking them at every frame
@@ -102,7 +106,7 @@ func (t *progressTracker) wakeWaiters(number uint64) {
 	t.moved.Broadcast()
 }
 
-// wait returns when every other worker is past all frames before the one that worker i is at.
+// wait blocks worker i until the other workers have finished all frames that precede its current frame.
 func (t *progressTracker) wait(i int) {
 	number := t.positions[i].current.Load()
 	if t.othersPast(i, number) {
@@ -119,8 +123,8 @@ func (t *progressTracker) wait(i int) {
 	}
 }
 
-// othersPast reports whether all workers except i have finished the frames before number. The frontier is loaded first,
-// so that everything sent before it was reached is visible.
+// othersPast reports whether all workers except i have finished the frames before number. firstUnsent must be loaded
+// before the workers' positions, so that lastSent includes every frame below it.
 func (t *progressTracker) othersPast(i int, number uint64) bool {
 	firstUnsent := t.firstUnsent.Load()
 	for k := range t.positions {

@@ -23,7 +23,7 @@ type Worker interface {
 const (
 	batchFrames      = 512
 	batchBytes       = 256 << 10
-	batchesPerWorker = 8 // batches are pooled, so one worker may hold all of them
+	batchesPerWorker = 8 // sizes the common pool of batches; a single worker may hold the whole pool
 	// WorkersMax bounds the workers of a Spread.
 	WorkersMax = 255
 )
@@ -44,12 +44,14 @@ type workerSlot struct {
 	bytesAssigned uint64
 }
 
-// Spread distributes the frames of a source over workers.
+// Spread distributes the frames of a source over workers. All frames between the same two addresses go to the same
+// worker. Frames are numbered from 1, and order tracks how far each worker has got, so that the workers can use shared
+// state in the order of the frames (see Gate).
 type Spread struct {
 	slots               []*workerSlot
 	order               progressTracker
 	free                chan *batch
-	batchesAllocated    int            // made so far
+	batchesAllocated    int            // number of batches allocated so far
 	workerByAddressPair [1 << 16]uint8 // by hash of an address pair: the index of its worker plus one, or 0 if unassigned
 	layers              [packet.TunnelDepthMax + 2]packet.Packet
 	lastFrameNumber     uint64
@@ -102,13 +104,14 @@ func (s *Spread) releaseToken() {
 	}
 }
 
-// Unordered lets workers pass their gates immediately when they flush their flows. If the caller does not use Gate
-// either, each worker uses shared state as soon as it needs it, like the workers of live capture rings. That is faster,
-// but which packet exhausts a host's threshold then varies between runs.
+// Unordered gives up the ordering of access to shared state. It lets workers pass their gates immediately when they
+// flush their flows. If the caller does not use Gate either, each worker uses shared state as soon as it needs it, as
+// the workers of a live capture do. That is faster, but the results can vary between runs: for example, a different
+// packet may reach a rule's threshold for a host.
 func (s *Spread) Unordered() { s.unordered = true }
 
-// Run reads src to its end, or until ctx is cancelled, and flushes the workers. The error is the source's. It is called
-// once for each source; numbers of frames go on from one to the next.
+// Run reads src to its end, or until ctx is cancelled, and flushes the workers. Any error comes from the source. Run
+// may be called again with another source, and the frame numbers then continue.
 func (s *Spread) Run(ctx context.Context, src source.Source) error {
 	s.order.start(s.lastFrameNumber)
 	var group sync.WaitGroup
@@ -135,12 +138,14 @@ func (s *Spread) Run(ctx context.Context, src source.Source) error {
 	return nil
 }
 
-// flush ends all flows. Gates open for one worker after the other.
+// flush ends all flows. The workers flush concurrently, but a worker's gate opens only after the workers before it have
+// finished.
 func (s *Spread) flush() {
 	var group sync.WaitGroup
 	s.order.beginFlush(s.lastFrameNumber)
 	for i, slot := range s.slots {
 		group.Go(func() {
+			// Report this worker as finished in advance, so that no other worker waits for it.
 			if s.unordered {
 				s.order.endFlush(i)
 			}
@@ -168,6 +173,7 @@ func (s *Spread) dispatch(f *source.Frame) {
 	s.add(i, s.lastFrameNumber, f)
 	if b := s.slots[i].pending; len(b.frames) >= batchFrames || len(b.bytes) >= batchBytes {
 		s.send(i)
+		// The frontier is the frame number below which every frame has been sent to its worker.
 		s.order.advanceFirstUnsent(s.lowestUnsent())
 	}
 }
@@ -206,6 +212,7 @@ func (s *Spread) emptyBatch() *batch {
 	}
 	if s.batchesAllocated < cap(s.free) {
 		s.batchesAllocated++
+		// The extra 64 KiB are for the last frame, which may take the batch beyond batchBytes.
 		return &batch{bytes: make([]byte, 0, batchBytes+1<<16)}
 	}
 	for i := range s.slots {
@@ -248,7 +255,8 @@ func (s *Spread) work(i int) {
 	}
 }
 
-// pickWorker chooses the worker of a frame.
+// pickWorker chooses the worker of a frame by the addresses of its innermost packet. A new pair of addresses goes to
+// the worker that has been assigned the fewest bytes. A frame without addresses goes to worker 0.
 func (s *Spread) pickWorker(f *source.Frame) int {
 	if len(s.slots) == 1 {
 		return 0
@@ -258,7 +266,7 @@ func (s *Spread) pickWorker(f *source.Frame) int {
 	for k := 1; k < len(s.layers) && p.DecodeInner(&s.layers[k]); k++ {
 		p = &s.layers[k]
 	}
-	p.UseFrameLength() // assign it to its flow's worker even if that worker will not parse it
+	p.UseFrameLength() // decode a packet whose IP length is zero, so that it goes to its flow's worker even if that worker will not parse it
 	i := 0
 	if h, ok := hashAddressPair(p); ok {
 		owner := &s.workerByAddressPair[h]
