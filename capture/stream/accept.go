@@ -42,21 +42,21 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 		}
 		Note(p, EventEstBeforeLastAck)
 	}
-	likelyLost := s.isLikelyDropped(sender, receiver, p)
+	looksDropped := s.isLikelyDropped(sender, receiver, p)
 	// Hosts drop a segment that acknowledges bytes never sent. The capture may also just be late, so the bytes are kept
 	// until another copy replaces them.
 	acksUnsentBytes := !s.Async && (ack > receiver.next || ack < 0)
-	dropped := likelyLost || acksUnsentBytes
+	presumedDropped := looksDropped || acksUnsentBytes
 	doubtRank := int64(0)
-	if dropped {
+	if presumedDropped {
 		doubtRank = rankDoubtful
 	} else if sender.hasMaybeTS && s.isTimestampOld(sender.maybeTS, sender, p, dir) {
 		doubtRank = rankUnsure
 	}
 	// Record the timestamp of an in-order segment. If its acknowledgement is too old, only some hosts would record it,
 	// so it goes into maybeTS.
-	if t.Options.HasTimestamp && !likelyLost && (off == sender.next || !sender.hasTS) {
-		if !dropped {
+	if t.Options.HasTimestamp && !looksDropped && (off == sender.next || !sender.hasTS) {
+		if !presumedDropped {
 			sender.hasTS = true
 			sender.ts = t.Options.TSVal
 			s.lastTS[dir] = p.Time.UnixNano()
@@ -65,7 +65,7 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 			sender.maybeTS = t.Options.TSVal
 		}
 	}
-	if !likelyLost {
+	if !looksDropped {
 		sender.next = max(sender.next, off)
 		s.applyAck(sender, receiver, t, ack)
 	}
@@ -75,7 +75,7 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 	if n > 0 {
 		a.store(s, sender, off, p, doubtRank)
 	}
-	if dropped {
+	if presumedDropped {
 		return true
 	}
 	if t.Flags&packet.FIN != 0 {
@@ -208,7 +208,7 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 	}
 	sender.next = max(sender.next, end)
 	w := &sender.win
-	if w.appOff && w.rawOff {
+	if w.parserStopped && w.rawStopped {
 		p.InStream = true
 		return
 	}

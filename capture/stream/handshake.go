@@ -21,7 +21,7 @@ func (a *Assembler) handshake(s *Session, p *packet.Packet, dir Direction) bool 
 		return false
 	}
 	if s.State == StateSynSent {
-		return a.asyncStart(s, p, dir)
+		return a.handleMissingSynAck(s, p, dir)
 	}
 	return a.finishHandshake(s, p, dir)
 }
@@ -43,7 +43,7 @@ func (a *Assembler) handleRepeatedSyn(s *Session, p *packet.Packet, dir Directio
 	if dir == packet.ToClient {
 		if s.State == StateSynSent && !sender.known { // simultaneous open
 			Note(p, EventSyn4WHS)
-			sender.start(openingOf(p))
+			sender.start(synParamsOf(p))
 			return true
 		}
 		Note(p, EventSynToClient)
@@ -54,7 +54,7 @@ func (a *Assembler) handleRepeatedSyn(s *Session, p *packet.Packet, dir Directio
 	}
 	Note(p, EventSynResendDiffSeq)
 	if len(s.syns) < synsMax {
-		s.syns = append(s.syns, openingOf(p))
+		s.syns = append(s.syns, synParamsOf(p))
 	}
 	return true
 }
@@ -76,7 +76,7 @@ func (a *Assembler) selectSyn(s *Session, t *packet.TCPHeader) bool {
 			continue
 		}
 		a.dropSynPayload(s)
-		s.syns[i] = client.currentOpening()
+		s.syns[i] = client.currentSynParams()
 		client.start(o)
 		return true
 	}
@@ -107,13 +107,13 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 	if s.State == StateSynRecv && (sender.isn != t.Seq || firstSeq != previousFirstSeq) {
 		Note(p, EventSynAckResendDiffSeq)
 		if len(s.altSynAcks) == 0 {
-			s.altSynAcks = append(s.altSynAcks, synAck{Opening: sender.currentOpening(), ack: previousFirstSeq})
+			s.altSynAcks = append(s.altSynAcks, synAck{Opening: sender.currentSynParams(), ack: previousFirstSeq})
 		}
 		if len(s.altSynAcks) >= synsMax {
 			Note(p, EventSynAckFlood)
 			return false
 		}
-		s.altSynAcks = append(s.altSynAcks, synAck{Opening: openingOf(p), ack: firstSeq, window: t.Window})
+		s.altSynAcks = append(s.altSynAcks, synAck{Opening: synParamsOf(p), ack: firstSeq, window: t.Window})
 		return true
 	}
 	if s.State == StateSynRecv {
@@ -126,7 +126,7 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 	}
 	s.TFO = s.synData > 0
 	clientScale := receiver.wscale
-	sender.start(openingOf(p))
+	sender.start(synParamsOf(p))
 	// Windows are scaled only if the server offers scaling and the client's scale is valid.
 	s.scaled = t.Options.HasWScale && clientScale <= maxWindowScale
 	if !t.Options.HasWScale {
@@ -167,8 +167,8 @@ func (a *Assembler) finishSimultaneousOpen(s *Session, p *packet.Packet, server,
 	return a.handleData(s, p, dir)
 }
 
-// asyncStart handles data or an ACK while only the client's SYN is known.
-func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool {
+// handleMissingSynAck handles data or an ACK while only the client's SYN is known.
+func (a *Assembler) handleMissingSynAck(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	if dir == packet.ToClient && sender.known && receiver.known {

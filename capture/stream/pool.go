@@ -13,7 +13,7 @@ type pool struct {
 	free [classMax - classMin + 1][][]byte
 	// released holds the buffers returned during the current packet. Slices of them stay valid until the next packet.
 	released [][]byte
-	scratch  []segment // scratch of insertEarly
+	scratch  []segment // scratch of insertOutOfOrder
 	used     int64
 	peak     int64
 	max      int64

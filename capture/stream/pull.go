@@ -8,16 +8,16 @@ package stream
 func (s *Session) Ready(dir Direction) []byte {
 	sender := &s.side[dir]
 	to := s.visibleEnd(sender)
-	if sender.win.appOff || to <= sender.win.app {
+	if sender.win.parserStopped || to <= sender.win.parserOffset {
 		return nil
 	}
-	return sender.win.slice(sender.win.app, to)
+	return sender.win.slice(sender.win.parserOffset, to)
 }
 
 // visibleEnd returns the offset up to which bytes may be delivered.
 func (s *Session) visibleEnd(sender *side) int64 {
 	to := sender.win.end()
-	if !s.flush {
+	if !s.flushed {
 		to = min(sender.streamOffset(sender.acked), to)
 	}
 	if sender.hasUrgent && sender.streamOffset(sender.urgentOffset) < to {
@@ -28,12 +28,12 @@ func (s *Session) visibleEnd(sender *side) int64 {
 }
 
 // Position is the stream offset of the first byte Ready returns.
-func (s *Session) Position(dir Direction) uint64 { return uint64(max(0, s.side[dir].win.app)) }
+func (s *Session) Position(dir Direction) uint64 { return uint64(max(0, s.side[dir].win.parserOffset)) }
 
 // Consume marks the first n bytes of Ready as consumed by the parser.
 func (a *Assembler) Consume(s *Session, dir Direction, n int) {
 	sender := &s.side[dir]
-	sender.win.app += int64(n)
+	sender.win.parserOffset += int64(n)
 	sender.win.delivered = max(sender.win.delivered, s.visibleEnd(sender))
 	sender.win.dropDeliveredSpans()
 	sender.win.trim(&a.cfg, &a.pool)
@@ -51,15 +51,15 @@ func (s *Session) Hole(dir Direction) int64 {
 		limit = min(limit, sender.fin)
 	}
 	limit = sender.streamOffset(limit)
-	if len(sender.win.early) > 0 {
-		first := sender.win.early[0].off
-		if s.flush {
+	if len(sender.win.outOfOrderSegments) > 0 {
+		first := sender.win.outOfOrderSegments[0].off
+		if s.flushed {
 			limit = first
 		} else {
 			limit = min(limit, first)
 		}
 	}
-	if sender.win.appOff && sender.win.rawOff {
+	if sender.win.parserStopped && sender.win.rawStopped {
 		return 0
 	}
 	if sender.depthReached {
@@ -81,10 +81,10 @@ func (a *Assembler) Skip(s *Session, dir Direction, n int64) {
 // Pending returns the number of new bytes that Raw would deliver.
 func (s *Session) Pending(dir Direction) int {
 	sender := &s.side[dir]
-	if sender.win.rawOff {
+	if sender.win.rawStopped {
 		return 0
 	}
-	return int(max(0, s.visibleEnd(sender)-sender.win.raw))
+	return int(max(0, s.visibleEnd(sender)-sender.win.rawOffset))
 }
 
 // Raw fills c with the bytes not yet delivered, preceded by the look-back, and marks them as delivered. It returns
@@ -93,17 +93,17 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 	sender := &s.side[dir]
 	w := &sender.win
 	to := s.visibleEnd(sender)
-	if w.rawOff || to <= w.raw {
+	if w.rawStopped || to <= w.rawOffset {
 		return false
 	}
-	from := max(w.base, w.messageEnd, w.raw-int64(a.cfg.LookBack))
+	from := max(w.base, w.messageEnd, w.rawOffset-int64(a.cfg.LookBack))
 	*c = Chunk{
 		Data:   w.slice(from, to),
-		New:    int(to - w.raw),
+		New:    int(to - w.rawOffset),
 		Offset: uint64(from),
 		Start:  from == 0 && !s.Midstream,
-		Gap:    w.gap && from == w.raw && w.raw == w.base,
-		End:    s.Finished(dir) && to == w.end() && len(w.early) == 0,
+		Gap:    w.gap && from == w.rawOffset && w.rawOffset == w.base,
+		End:    s.Finished(dir) && to == w.end() && len(w.outOfOrderSegments) == 0,
 	}
 	sender.started = true
 	w.delivered = max(w.delivered, to)
@@ -114,13 +114,15 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 	}
 	w.gap = w.gap && !c.Gap
 	w.gapDeliveredOnce = false
-	w.raw = to
+	w.rawOffset = to
 	return true
 }
 
 // MarkMessageEnd marks a message boundary at the end of the data that Raw has delivered, so the next chunk has no
 // look-back into it.
-func (s *Session) MarkMessageEnd(dir Direction) { s.side[dir].win.messageEnd = s.side[dir].win.raw }
+func (s *Session) MarkMessageEnd(dir Direction) {
+	s.side[dir].win.messageEnd = s.side[dir].win.rawOffset
+}
 
 // Trim lets go of bytes that neither Ready nor Raw needs. The slices they returned stay valid until the next Packet.
 func (a *Assembler) Trim(s *Session, dir Direction) {
@@ -132,19 +134,19 @@ func (a *Assembler) Trim(s *Session, dir Direction) {
 // StopApp records that no parser needs this direction any more.
 func (a *Assembler) StopApp(s *Session, dir Direction) {
 	w := &s.side[dir].win
-	w.appOff = true
+	w.parserStopped = true
 	a.releaseUnneeded(w)
 }
 
 // StopRaw records that pattern matching no longer needs this direction.
 func (a *Assembler) StopRaw(s *Session, dir Direction) {
 	w := &s.side[dir].win
-	w.rawOff = true
+	w.rawStopped = true
 	a.releaseUnneeded(w)
 }
 
 func (a *Assembler) releaseUnneeded(w *window) {
-	if w.appOff && w.rawOff {
+	if w.parserStopped && w.rawStopped {
 		w.release(&a.pool)
 		return
 	}
@@ -154,14 +156,14 @@ func (a *Assembler) releaseUnneeded(w *window) {
 // Wanted reports whether the parser or pattern matching still needs the bytes of a direction.
 func (s *Session) Wanted(dir Direction) bool {
 	w := &s.side[dir].win
-	return !w.appOff || !w.rawOff
+	return !w.parserStopped || !w.rawStopped
 }
 
 // Flush marks the session as ended, which makes unacknowledged bytes visible too. It does nothing after an orderly
 // close, where unacknowledged bytes were never received.
 func (s *Session) Flush() {
 	if s.State != StateClosed || s.Reset {
-		s.flush = true
+		s.flushed = true
 	}
 }
 

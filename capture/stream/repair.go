@@ -30,7 +30,7 @@ func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok
 	switch {
 	case s.State == StateSynRecv && kind == packet.SYN && s.isMissingSyn(p, dir) && a.cfg.Repairs.SynAckFirst:
 		// The SYN was captured after its SYN/ACK, so the handshake is known after all.
-		sender.start(openingOf(p))
+		sender.start(synParamsOf(p))
 		s.negotiateOptions(t.Options.HasWScale && s.scaleOffered)
 		s.Midstream = false
 		a.stats.Midstream--
@@ -94,5 +94,5 @@ func (s *Session) refutesGuess(p *packet.Packet, dir Direction) (Opening, bool) 
 	}
 	// The server answers the client's SYN, but with another sequence number than the guessed one.
 	answersSyn := dir == packet.ToClient && p.TCP.Ack == receiver.isn+1
-	return receiver.currentOpening(), answersSyn && p.TCP.Seq != sender.isn
+	return receiver.currentSynParams(), answersSyn && p.TCP.Seq != sender.isn
 }

@@ -88,7 +88,7 @@ type Opening struct {
 	seq, ts                   uint32
 }
 
-func openingOf(p *packet.Packet) Opening {
+func synParamsOf(p *packet.Packet) Opening {
 	o := &p.TCP.Options
 	return Opening{
 		seen:   true,
@@ -102,8 +102,8 @@ func openingOf(p *packet.Packet) Opening {
 	}
 }
 
-// currentOpening returns the parameters of the side's own SYN.
-func (s *side) currentOpening() Opening {
+// currentSynParams returns the parameters of the side's own SYN.
+func (s *side) currentSynParams() Opening {
 	return Opening{
 		seen:   true,
 		lost:   s.alwaysLooksLost,
@@ -134,7 +134,7 @@ type Session struct {
 	lastTS           [2]int64
 	synData          int64 // bytes of data in the SYN, until the SYN/ACK decides
 	scaled           bool  // both sides agreed on window scaling
-	flush            bool  // the session has ended, so unacknowledged bytes are visible too
+	flushed          bool  // the session has ended, so unacknowledged bytes are visible too
 	noDepthLimit     bool  // no depth limit
 	resetBy          Direction
 	stateBeforeReset State // state when a RST closed it
@@ -159,7 +159,7 @@ func (s *Session) GapBytes(dir Direction) uint64 { return uint64(s.side[dir].gap
 // Held is how many bytes the session's buffers take.
 func (s *Session) Held() int {
 	a, b := &s.side[0].win, &s.side[1].win
-	return cap(a.data) + a.earlyBytes + cap(b.data) + b.earlyBytes
+	return cap(a.data) + a.outOfOrderBytes + cap(b.data) + b.outOfOrderBytes
 }
 
 // LiftDepth removes the session's reassembly depth limit, for protocols that carry longer files.
@@ -172,7 +172,7 @@ func (s *Session) DepthReached(dir Direction) bool { return s.side[dir].depthRea
 func (s *Session) Finished(dir Direction) bool {
 	x := &s.side[dir]
 	finAcked := x.fin >= 0 && x.acked >= x.fin
-	return s.flush || finAcked
+	return s.flushed || finAcked
 }
 
 // InitialSeq returns the sequence number of the first byte after the SYN.
@@ -233,7 +233,7 @@ func (a *Assembler) New() *Session {
 	}
 	for i := range s.side {
 		s.side[i].fin = -1
-		s.side[i].win.rawOff = !a.cfg.Raw
+		s.side[i].win.rawStopped = !a.cfg.Raw
 	}
 	return s
 }
@@ -253,9 +253,9 @@ func (a *Assembler) Release(s *Session) {
 	var urgent [2][]int64
 	for i := range keep {
 		urgent[i] = s.side[i].urgent[:0]
-		keep[i] = window{suspect: s.side[i].win.suspect[:0], early: s.side[i].win.early[:0]}
-		if cap(keep[i].early) > 64 {
-			keep[i].early = nil
+		keep[i] = window{suspect: s.side[i].win.suspect[:0], outOfOrderSegments: s.side[i].win.outOfOrderSegments[:0]}
+		if cap(keep[i].outOfOrderSegments) > 64 {
+			keep[i].outOfOrderSegments = nil
 		}
 	}
 	*s = Session{altSynAcks: s.altSynAcks[:0], syns: s.syns[:0]}

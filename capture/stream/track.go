@@ -53,7 +53,7 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 		// Remember a new SYN from the client. It starts another session if the server answers it; see Renewal.
 		if flags&packet.ACK == 0 && dir == packet.ToServer && p.TCP.Seq != s.side[dir].isn &&
 			!s.isLikelyDropped(&s.side[dir], &s.side[dir.Other()], p) {
-			s.pendingSyn = openingOf(p)
+			s.pendingSyn = synParamsOf(p)
 		}
 		return false
 	}
@@ -115,7 +115,7 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 		Note(p, EventFinNoSession)
 		return false
 	case t.Flags&(packet.SYN|packet.ACK) == packet.SYN:
-		a.Open(s, openingOf(p))
+		a.Open(s, synParamsOf(p))
 		a.storeSynPayload(s, sender, p)
 		return true
 	case t.Flags&packet.SYN != 0: // SYN/ACK without its SYN
@@ -132,7 +132,7 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 		a.stats.Midstream++
 		s.timestamps = t.Options.HasTimestamp
 		s.signed = t.Options.Signed
-		sender.start(openingOf(p))
+		sender.start(synParamsOf(p))
 		receiver.adopt(t.Ack - 1)
 		receiver.setWindow(t.Ack, t.Window, 0)
 		// The client's scale is unknown. Assume the largest, so that none of its windows looks too small.
@@ -183,8 +183,8 @@ func (s *side) setWindow(ack uint32, window uint16, scale uint8) {
 func (a *Assembler) storeSynPayload(s *Session, client *side, p *packet.Packet) {
 	s.synData = 0
 	client.win.base = 0
-	client.win.app = 0
-	client.win.raw = 0
+	client.win.parserOffset = 0
+	client.win.rawOffset = 0
 	client.win.delivered = 0
 	if len(p.Payload) == 0 {
 		return

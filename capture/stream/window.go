@@ -10,20 +10,20 @@ import (
 // window holds one direction's bytes: a contiguous part [base, end), and out-of-order segments beyond it. Offsets count
 // from the first byte after the SYN.
 type window struct {
-	data             []byte // data[head:] is [base, end)
-	head             int
-	base             int64
-	delivered        int64     // bytes below have been handed out and never change
-	app              int64     // consumed by the parser
-	raw              int64     // handed to pattern matching
-	messageEnd       int64     // the look-back of pattern matching stops here
-	suspect          []span    // sorted spans of contiguous bytes from doubtful segments; a better copy replaces them
-	early            []segment // sorted by off, not overlapping, all beyond end
-	earlyBytes       int       // capacity of the buffers in early
-	gapDeliveredOnce bool      // the data after the gap has been delivered once
-	gap              bool      // bytes before base were lost (for the next raw chunk)
-	appOff           bool      // no parser wants these bytes
-	rawOff           bool      // pattern matching does not want them
+	data               []byte // data[head:] is [base, end)
+	head               int
+	base               int64
+	delivered          int64     // bytes below have been handed out and never change
+	parserOffset       int64     // consumed by the parser
+	rawOffset          int64     // handed to pattern matching
+	messageEnd         int64     // the look-back of pattern matching stops here
+	suspect            []span    // sorted spans of contiguous bytes from doubtful segments; a better copy replaces them
+	outOfOrderSegments []segment // sorted by off, not overlapping, all beyond end
+	outOfOrderBytes    int       // capacity of the buffers in early
+	gapDeliveredOnce   bool      // the data after the gap has been delivered once
+	gap                bool      // bytes before base were lost (for the next raw chunk)
+	parserStopped      bool      // no parser wants these bytes
+	rawStopped         bool      // pattern matching does not want them
 }
 
 // span is the byte range [from, to) with the rank of its segment.
@@ -64,12 +64,12 @@ func (w *window) release(p *pool) {
 	p.put(w.data)
 	w.data = nil
 	w.head = 0
-	for i := range w.early {
-		p.put(w.early[i].buf)
-		w.early[i] = segment{}
+	for i := range w.outOfOrderSegments {
+		p.put(w.outOfOrderSegments[i].buf)
+		w.outOfOrderSegments[i] = segment{}
 	}
-	w.early = w.early[:0]
-	w.earlyBytes = 0
+	w.outOfOrderSegments = w.outOfOrderSegments[:0]
+	w.outOfOrderBytes = 0
 	w.suspect = w.suspect[:0]
 	if cap(w.suspect) > maxRetainedSpans {
 		w.suspect = nil
@@ -103,7 +103,7 @@ func (w *window) insert(
 	}
 	end := w.end()
 	if off > end {
-		return w.insertEarly(off, rank, p, c, buffers)
+		return w.insertOutOfOrder(off, rank, p, c, buffers)
 	}
 	if off < end {
 		n := min(int64(len(p)), end-off)
@@ -121,8 +121,8 @@ func (w *window) insert(
 		return noMemory, differs
 	}
 	w.push(off, rank, p)
-	earlyDiffers := w.drain(rank, c, buffers)
-	return stored, differs || earlyDiffers
+	drainedDiffers := w.drain(rank, c, buffers)
+	return stored, differs || drainedDiffers
 }
 
 // certainEnd returns the end of the contiguous bytes that the receiver certainly has.
@@ -146,8 +146,8 @@ func (w *window) removeByte(at int64) {
 			s.to--
 		}
 	}
-	for i := range w.early {
-		s := &w.early[i]
+	for i := range w.outOfOrderSegments {
+		s := &w.outOfOrderSegments[i]
 		s.off--
 		if s.rank < rankUnsure {
 			s.rank--
@@ -211,19 +211,19 @@ func (w *window) overwriteSuspect(off, rank int64, p []byte) {
 // bytes.
 func (w *window) drain(rank int64, c *Config, p *pool) (differs bool) {
 	n := 0
-	for n < len(w.early) {
-		s := &w.early[n]
+	for n < len(w.outOfOrderSegments) {
+		s := &w.outOfOrderSegments[n]
 		end := w.end()
 		if s.off > end {
 			break
 		}
-		if over := end - s.off; over > 0 {
-			m := min(over, int64(len(s.data)))
+		if overlap := end - s.off; overlap > 0 {
+			m := min(overlap, int64(len(s.data)))
 			if s.off >= w.base {
-				there := w.slice(s.off, s.off+m)
-				differs = differs || !bytes.Equal(there, s.data[:m])
+				existing := w.slice(s.off, s.off+m)
+				differs = differs || !bytes.Equal(existing, s.data[:m])
 				if s.rank <= rank {
-					copy(there, s.data[:m])
+					copy(existing, s.data[:m])
 					w.overwriteSuspect(s.off, s.rank, s.data[:m])
 				}
 			}
@@ -236,31 +236,31 @@ func (w *window) drain(rank int64, c *Config, p *pool) (differs bool) {
 			}
 			w.push(s.off, s.rank, s.data)
 		}
-		w.earlyBytes -= cap(s.buf)
+		w.outOfOrderBytes -= cap(s.buf)
 		p.put(s.buf)
 		n++
 	}
 	if n > 0 {
-		k := copy(w.early, w.early[n:])
-		clear(w.early[k:])
-		w.early = w.early[:k]
+		k := copy(w.outOfOrderSegments, w.outOfOrderSegments[n:])
+		clear(w.outOfOrderSegments[k:])
+		w.outOfOrderSegments = w.outOfOrderSegments[:k]
 	}
 	return differs
 }
 
-// insertEarly stores a segment that follows a hole. Where it overlaps stored segments, the lower rank wins. It refuses
+// insertOutOfOrder stores a segment that follows a hole. Where it overlaps stored segments, the lower rank wins. It refuses
 // a segment that begins more than four times DirBytesMax beyond the window's base.
-func (w *window) insertEarly(off, rank int64, p []byte, c *Config, buffers *pool) (insertResult, bool) {
-	if len(w.early) >= c.SegmentsMax {
+func (w *window) insertOutOfOrder(off, rank int64, p []byte, c *Config, buffers *pool) (insertResult, bool) {
+	if len(w.outOfOrderSegments) >= c.SegmentsMax {
 		return tooManySegments, false
 	}
-	if w.earlyBytes+len(p) > c.DirBytesMax || off-w.base > int64(c.DirBytesMax)*4 {
+	if w.outOfOrderBytes+len(p) > c.DirBytesMax || off-w.base > int64(c.DirBytesMax)*4 {
 		return noMemory, false
 	}
 	differs := false
 	end := off + int64(len(p))
 	first := 0
-	for first < len(w.early) && w.early[first].end() <= off {
+	for first < len(w.outOfOrderSegments) && w.outOfOrderSegments[first].end() <= off {
 		first++
 	}
 	last := first
@@ -275,8 +275,8 @@ func (w *window) insertEarly(off, rank int64, p []byte, c *Config, buffers *pool
 			kept, ok = w.appendCopy(kept, segment{off: from, rank: rank, data: p[from-off : to-off]}, buffers)
 		}
 	}
-	for ; last < len(w.early) && w.early[last].off < end; last++ {
-		s := w.early[last]
+	for ; last < len(w.outOfOrderSegments) && w.outOfOrderSegments[last].off < end; last++ {
+		s := w.outOfOrderSegments[last]
 		from, to := max(s.off, off), min(s.end(), end)
 		if !bytes.Equal(s.data[from-s.off:to-s.off], p[from-off:to-off]) {
 			differs = true
@@ -296,7 +296,7 @@ func (w *window) insertEarly(off, rank int64, p []byte, c *Config, buffers *pool
 			pos = end
 			kept, ok = w.appendCopy(kept, segment{off: to, rank: s.rank, data: s.data[to-s.off:]}, buffers)
 		}
-		w.earlyBytes -= cap(s.buf)
+		w.outOfOrderBytes -= cap(s.buf)
 		buffers.put(s.buf)
 	}
 	add(pos, end)
@@ -319,25 +319,25 @@ func (w *window) appendCopy(list []segment, s segment, p *pool) ([]segment, bool
 		return list, false
 	}
 	s.data = append(s.buf, s.data...)
-	w.earlyBytes += cap(s.buf)
+	w.outOfOrderBytes += cap(s.buf)
 	return append(list, s), true
 }
 
 // splice puts list in place of early[from:to].
 func (w *window) splice(from, to int, list []segment) {
-	tail := len(w.early) - to
+	tail := len(w.outOfOrderSegments) - to
 	n := from + len(list) + tail
 	if grow := len(list) - (to - from); grow > 0 {
 		for range grow {
-			w.early = append(w.early, segment{})
+			w.outOfOrderSegments = append(w.outOfOrderSegments, segment{})
 		}
-		copy(w.early[from+len(list):], w.early[to:to+tail])
+		copy(w.outOfOrderSegments[from+len(list):], w.outOfOrderSegments[to:to+tail])
 	} else {
-		copy(w.early[from+len(list):], w.early[to:])
-		clear(w.early[n:])
+		copy(w.outOfOrderSegments[from+len(list):], w.outOfOrderSegments[to:])
+		clear(w.outOfOrderSegments[n:])
 	}
-	w.early = w.early[:n]
-	copy(w.early[from:], list)
+	w.outOfOrderSegments = w.outOfOrderSegments[:n]
+	copy(w.outOfOrderSegments[from:], list)
 }
 
 // reserve ensures capacity for n more bytes, and reports whether it succeeded.
@@ -373,11 +373,11 @@ func (w *window) reserve(n int, c *Config, p *pool) bool {
 // trim releases the bytes that neither the parser nor the look-back needs.
 func (w *window) trim(c *Config, p *pool) {
 	keep := w.end()
-	if !w.appOff {
-		keep = min(keep, w.app)
+	if !w.parserStopped {
+		keep = min(keep, w.parserOffset)
 	}
-	if !w.rawOff {
-		keep = min(keep, w.raw-int64(c.LookBack))
+	if !w.rawStopped {
+		keep = min(keep, w.rawOffset-int64(c.LookBack))
 	}
 	if keep <= w.base {
 		return
@@ -419,8 +419,8 @@ func (w *window) skip(n int64, c *Config, p *pool) {
 	w.data = nil
 	w.head = 0
 	w.suspect = w.suspect[:0]
-	w.app = w.base
-	w.raw = w.base
+	w.parserOffset = w.base
+	w.rawOffset = w.base
 	w.delivered = w.base
 	w.gap = true
 	w.drain(0, c, p)
