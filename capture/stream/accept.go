@@ -3,7 +3,10 @@ package stream
 import "fengsui/capture/packet"
 
 // handleData handles a packet after the handshake. It validates the packet as the receiver would, applies the
-// acknowledgement, stores the payload and tracks FINs.
+// acknowledgement, stores the payload and tracks FINs. It returns false if it rejects the packet.
+//
+// For each side, next is the offset after the highest byte that it has sent, acked is the offset up to which its bytes
+// are acknowledged, and limit is the end of the window in which it may send.
 func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
@@ -42,9 +45,10 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 		}
 		Note(p, EventEstBeforeLastAck)
 	}
+	// Such a packet probably never reached the receiver or was dropped there, as in an insertion attack on a monitor.
 	looksDropped := s.isLikelyDropped(sender, receiver, p)
-	// Hosts drop a segment that acknowledges bytes never sent. The capture may also just be late, so the bytes are kept
-	// until another copy replaces them.
+	// Hosts drop a segment that acknowledges bytes that were never sent. But the capture may simply not have seen those
+	// bytes yet. So the segment's payload is stored with a rank that lets any other copy of the same bytes replace it.
 	acksUnsentBytes := !s.Async && (ack > receiver.next || ack < 0)
 	presumedDropped := looksDropped || acksUnsentBytes
 	doubtRank := int64(0)
@@ -53,8 +57,9 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 	} else if sender.hasMaybeTS && s.isTimestampOld(sender.maybeTS, sender, p, dir) {
 		doubtRank = rankUnsure
 	}
-	// Record the timestamp of an in-order segment. If its acknowledgement is too old, only some hosts would record it,
-	// so it goes into maybeTS.
+	// Record the timestamp of an in-order segment. If the segment is dropped because its acknowledgement is too old,
+	// only some hosts record its timestamp, so that goes into maybeTS. A later segment that is older than maybeTS is
+	// accepted by only some hosts, and gets rankUnsure above.
 	if t.Options.HasTimestamp && !looksDropped && (off == sender.next || !sender.hasTS) {
 		if !presumedDropped {
 			sender.hasTS = true
@@ -201,13 +206,15 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 	end := off + int64(len(payload))
 	if end <= sender.next && off < sender.next {
 		a.stats.Retransmitted++
-		// Retransmissions are normal before the close, and the rules that count this event do not expect it then.
+		// Retransmissions are normal on an established connection, and the rules that count this event do not expect it
+		// there. Report it only once the connection is closing.
 		if s.State > StateEstablished {
 			Note(p, EventRetransmission)
 		}
 	}
 	sender.next = max(sender.next, end)
 	w := &sender.win
+	// Neither a protocol parser (app) nor pattern matching (raw) wants these bytes, so they are not stored.
 	if w.parserStopped && w.rawStopped {
 		p.InStream = true
 		return

@@ -2,7 +2,13 @@ package stream
 
 import "fengsui/capture/packet"
 
-// handshake handles a packet before the session is established, and reports whether the packet fits it.
+// handshake handles a packet before the session is established, and reports whether the packet is valid for the
+// session.
+//
+// Throughout this file, Note records an anomaly on the packet, and "4WHS" in an event's name refers to the four-way
+// handshake of a simultaneous open. For each side of a session, isn is the initial sequence number, and known means
+// that the isn has been seen. A side's offset method converts a sequence number to a stream offset, where 0 is the
+// first byte after the SYN. next is the offset after the last byte that the side has sent.
 func (a *Assembler) handshake(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	switch {
@@ -65,7 +71,8 @@ const synsMax = 8
 // maxWindowScale is the largest valid window scale (RFC 7323). It is assumed for a side whose SYN was not seen.
 const maxWindowScale = 14
 
-// selectSyn finds the SYN that a SYN/ACK acknowledges and makes it the session's. It reports whether there is one.
+// selectSyn finds the SYN that a SYN/ACK acknowledges, among the current one and the alternatives in s.syns. It makes
+// that SYN the current one, and reports whether it found a match.
 func (a *Assembler) selectSyn(s *Session, t *packet.TCPHeader) bool {
 	client := &s.side[packet.ToServer]
 	if first := client.isn + 1; t.Ack == first || t.Ack == first+uint32(s.synData) {
@@ -104,6 +111,8 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 		return false
 	}
 	firstSeq := receiver.isn + 1
+	// This SYN/ACK differs from an earlier one. Remember each of them, with the parameters of its SYN (Opening), until
+	// the client's ACK shows which one the client has accepted.
 	if s.State == StateSynRecv && (sender.isn != t.Seq || firstSeq != previousFirstSeq) {
 		Note(p, EventSynAckResendDiffSeq)
 		if len(s.altSynAcks) == 0 {
@@ -120,6 +129,7 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 		return true // a retransmission
 	}
 	s.State = StateSynRecv
+	// The SYN carried data (TCP Fast Open), but the server has not acknowledged that data.
 	if t.Ack == firstSeq && s.synData > 0 {
 		Note(p, EventSynAckTFOIgnored)
 		a.dropSynPayload(s)
@@ -168,6 +178,10 @@ func (a *Assembler) finishSimultaneousOpen(s *Session, p *packet.Packet, server,
 }
 
 // handleMissingSynAck handles data or an ACK while only the client's SYN is known.
+//
+// The capture may have lost the SYN/ACK, or may see only one direction. A session of which one direction is seen is
+// called one-sided, and has Async set. cfg.AsyncOneway always allows such sessions. cfg.Repairs allows the assembler to
+// guess at a session instead, which is then marked as guessed.
 func (a *Assembler) handleMissingSynAck(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
@@ -175,8 +189,9 @@ func (a *Assembler) handleMissingSynAck(s *Session, p *packet.Packet, dir Direct
 		return a.finishSimultaneousOpen(s, p, sender, receiver, dir)
 	}
 	if dir != packet.ToServer {
-		// The server acknowledges the client, so only its SYN/ACK was lost. If one-sided sessions are allowed, the
-		// client's packets start the session instead.
+		// The packet comes from the server. If it acknowledges bytes that the client has sent, only the SYN/ACK was
+		// lost, and Repairs.Midstream allows the session to start here. If one-sided sessions are allowed, the client's
+		// packets start the session instead.
 		ack := receiver.offset(t.Ack)
 		allowsOneSided := a.cfg.Repairs.OneSided || a.cfg.AsyncOneway
 		acksSentBytes := ack >= 0 && ack <= receiver.next
@@ -193,7 +208,8 @@ func (a *Assembler) handleMissingSynAck(s *Session, p *packet.Packet, dir Direct
 	}
 	off := sender.offset(t.Seq)
 	isFirstData := off == 0 || off == s.synData
-	// The client sends although no SYN/ACK was seen. Unless this starts a one-sided session, only keep the data.
+	// The client is sending although no SYN/ACK was seen. If the configuration allows it, this packet starts a
+	// one-sided session. Otherwise its data is only stored.
 	guessOneSided := a.cfg.Repairs.OneSided && isFirstData && !receiver.known
 	if !a.cfg.AsyncOneway && !guessOneSided {
 		a.storeEarlyData(s, sender, p)
@@ -205,6 +221,7 @@ func (a *Assembler) handleMissingSynAck(s *Session, p *packet.Packet, dir Direct
 	}
 	s.State = StateEstablished
 	s.Async = true
+	// Infer the server's initial sequence number from the client's acknowledgement.
 	receiver.adopt(t.Ack - 1)
 	s.scaled = sender.wscale > 0
 	if !a.cfg.AsyncOneway {
@@ -240,6 +257,7 @@ func (a *Assembler) finishHandshake(s *Session, p *packet.Packet, dir Direction)
 		acksNewData := receiver.offset(t.Ack) > max(receiver.acked, 0)
 		ackLost := atFirstByte && (len(p.Payload) > 0 || acksNewData)
 		if s.Midstream || a.cfg.AsyncOneway || ackLost {
+			// hasLimit means that the server has announced a receive window to the client.
 			s.Async = s.Midstream || !receiver.hasLimit
 			s.State = StateEstablished
 			return a.handleData(s, p, dir)

@@ -6,11 +6,12 @@ type Config struct {
 	DirBytesMax int   // bytes stored for one direction at a time, 1 MiB
 	SegmentsMax int   // segments out of order for one direction, 512
 	BytesMax    int64 // bytes stored for all sessions, 256 MiB
-	LookBack    int   // bytes repeated at the start of a raw chunk, 512; -1 = none
+	LookBack    int   // bytes of the previous raw chunk that the next one repeats, so that patterns match across chunks, 512; -1 = none
 	Midstream   bool  // pick up sessions whose handshake was not seen
 	AsyncOneway bool  // follow sessions of which one direction is seen
-	Raw         bool  // keep bytes for Raw (pattern matching); without it only the parser holds them
+	Raw         bool  // keep bytes for pattern matching (see Assembler.Raw); otherwise they are kept only for the parser
 
+	// Repairs selects the sessions that are followed tentatively although the capture lacks part of their handshake.
 	Repairs Repairs
 }
 
@@ -38,21 +39,22 @@ func (c *Config) setDefaults() {
 	}
 }
 
-// urgentMax bounds the urgent bytes taken out of one direction; later ones stay in the stream.
+// urgentMax limits the TCP urgent (out-of-band) bytes that are removed from one direction. Further urgent bytes stay in
+// the stream.
 const urgentMax = 64
 
 // Stats are an Assembler's counters. Drops are counted in segments, not bytes.
 type Stats struct {
 	Sessions       uint64
-	Segments       uint64 // with payload, accepted
+	Segments       uint64 // accepted segments with payload
 	OutOfOrder     uint64
 	Rejected       uint64 // packets that did not fit their session
 	Retransmitted  uint64 // segments that brought nothing new
-	DroppedMemory  uint64 // BytesMax or DirBytesMax
-	DroppedOrder   uint64 // SegmentsMax
-	DepthReached   uint64 // directions
+	DroppedMemory  uint64 // segments dropped because of BytesMax or DirBytesMax
+	DroppedOrder   uint64 // segments dropped because of SegmentsMax
+	DepthReached   uint64 // directions that reached Config.Depth
 	Gaps, GapBytes uint64
-	Overlaps       uint64 // with different bytes
+	Overlaps       uint64 // overlapping segments whose bytes differ
 	Midstream      uint64
 	MemoryNow      int64
 	MemoryPeak     int64

@@ -6,10 +6,13 @@ import "fengsui/capture/packet"
 // initial TTL.
 const hopsMax = 40
 
-// isLikelyDropped reports whether a packet from sender has probably not reached receiver, or was dropped there, as in
-// an insertion attack on a monitor. Its bytes are kept in case no other copy arrives; everything else in it is ignored.
+// isLikelyDropped reports whether a packet from sender has probably not reached receiver, or was dropped there. An
+// insertion attack uses such packets to show a monitor data that the receiver never sees. The caller keeps such a
+// packet's payload in case no other copy arrives, and ignores everything else in it.
 func (s *Session) isLikelyDropped(sender, receiver *side, p *packet.Packet) bool {
-	// This is the sender's first packet.
+	// sender.ttl is the highest TTL seen from the sender, so 0 means that this is its first packet. DroppedByHosts
+	// reports whether the IP header has a fault, such as a bad checksum. If even the first packet has one, that sign is
+	// ignored for this sender.
 	if sender.ttl == 0 {
 		sender.alwaysLooksLost = p.DroppedByHosts() // for example, when the sending host offloads checksums
 	}
@@ -28,7 +31,8 @@ func (s *Session) isLikelyDropped(sender, receiver *side, p *packet.Packet) bool
 	return p.TTL <= receiver.hops() || packet.ExpiresInTransit(p.TTL, sender.ttl)
 }
 
-// hops estimates the number of routers between the tap and the side from its TTL. Hosts start with 64, 128 or 255.
+// hops estimates, from the side's TTL, the number of routers between that side and the capture point. Hosts start with
+// a TTL of 64, 128 or 255. It returns 0 if there is no plausible estimate.
 func (s *side) hops() uint8 {
 	for _, initialTTL := range [...]uint8{64, 128, 255} {
 		if s.ttl > initialTTL {

@@ -2,18 +2,21 @@ package stream
 
 import "math/bits"
 
-// Buffers come in powers of two from 512 bytes to 2 MiB and are kept for reuse, a bounded number of each size.
+// Buffers come in size classes, the powers of two from 512 bytes to 2 MiB. A class is numbered by its exponent. A
+// bounded number of buffers of each class is kept for reuse.
 const (
 	classMin          = 9
 	classMax          = 21
 	freeBytesPerClass = 256 << 10 // bytes kept free per size, but at least 4 buffers
 )
 
+// pool allocates reassembly buffers. used is the number of bytes handed out, peak is its highest value so far, and max
+// is its limit.
 type pool struct {
 	free [classMax - classMin + 1][][]byte
 	// released holds the buffers returned during the current packet. Slices of them stay valid until the next packet.
 	released [][]byte
-	scratch  []segment // scratch of insertOutOfOrder
+	scratch  []segment // reused by window.insertOutOfOrder, which stores out-of-order segments
 	used     int64
 	peak     int64
 	max      int64

@@ -2,6 +2,9 @@ package stream
 
 // The protocol parser (Ready, Consume) and pattern matching (Raw) read each direction's bytes independently. The
 // methods below serve both.
+//
+// The bytes are held in the window (win) of their sender. A window has a contiguous part from base to end(), followed
+// by any out-of-order segments. It keeps a separate read offset for each of the two readers.
 
 // Ready returns the bytes of a direction that the parser has not consumed and may see: acknowledged ones, or all of
 // them once the session has ended. They stay valid until the session's next call.
@@ -20,6 +23,8 @@ func (s *Session) visibleEnd(sender *side) int64 {
 	if !s.flushed {
 		to = min(sender.streamOffset(sender.acked), to)
 	}
+	// A TCP urgent byte is not part of the application's stream. Removing it shifts the offsets, so compute the end
+	// again.
 	if sender.hasUrgent && sender.streamOffset(sender.urgentOffset) < to {
 		sender.removeUrgentByte(to)
 		return s.visibleEnd(sender)
@@ -46,6 +51,8 @@ func (a *Assembler) Consume(s *Session, dir Direction, n int) {
 func (s *Session) Hole(dir Direction) int64 {
 	sender := &s.side[dir]
 	end := sender.win.end()
+	// limit is where the hole ends. sender.next is the offset after the highest byte sent, and sender.fin is negative
+	// until a FIN is seen.
 	limit := min(sender.acked, sender.next)
 	if sender.fin >= 0 {
 		limit = min(limit, sender.fin)
@@ -62,6 +69,7 @@ func (s *Session) Hole(dir Direction) int64 {
 	if sender.win.parserStopped && sender.win.rawStopped {
 		return 0
 	}
+	// Bytes beyond the reassembly depth limit are not wanted, so they do not count as missing.
 	if sender.depthReached {
 		limit = min(limit, sender.depthAt)
 	}
@@ -75,6 +83,7 @@ func (a *Assembler) Skip(s *Session, dir Direction, n int64) {
 	a.stats.Gaps++
 	a.stats.GapBytes += uint64(n)
 	sender.win.skip(n, &a.cfg, &a.pool)
+	// Unlike the window's offsets, sender.next includes the urgent bytes that were removed.
 	sender.next = max(sender.next, sender.win.end()+int64(len(sender.urgent)))
 }
 
@@ -87,8 +96,9 @@ func (s *Session) Pending(dir Direction) int {
 	return int(max(0, s.visibleEnd(sender)-sender.win.rawOffset))
 }
 
-// Raw fills c with the bytes not yet delivered, preceded by the look-back, and marks them as delivered. It returns
-// false if there is nothing new.
+// Raw fills c with the bytes not yet delivered, and marks them as delivered. They are preceded by the look-back: a few
+// bytes that were delivered before, so that a pattern can match across two chunks. Raw returns false if there is
+// nothing new.
 func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 	sender := &s.side[dir]
 	w := &sender.win
@@ -107,7 +117,8 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 	}
 	sender.started = true
 	w.delivered = max(w.delivered, to)
-	// Suricata presents the data after a gap twice; do the same so that alert counts match
+	// Suricata presents the data after a gap twice. Do the same, so that alert counts match: the first time, return
+	// without advancing rawOffset.
 	if c.Gap && !w.gapDeliveredOnce {
 		w.gapDeliveredOnce = true
 		return true
@@ -160,7 +171,7 @@ func (s *Session) Wanted(dir Direction) bool {
 }
 
 // Flush marks the session as ended, which makes unacknowledged bytes visible too. It does nothing after an orderly
-// close, where unacknowledged bytes were never received.
+// close, because bytes that are still unacknowledged then never reached the receiver.
 func (s *Session) Flush() {
 	if s.State != StateClosed || s.Reset {
 		s.flushed = true

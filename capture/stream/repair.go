@@ -2,16 +2,16 @@ package stream
 
 import "fengsui/capture/packet"
 
-// Repairs say which sessions are followed although the capture lacks part of their handshake. Unlike with
-// Config.Midstream and Config.AsyncOneway, such a session is only a guess: a real handshake replaces it, and the usual
-// checks apply again as soon as both sides are seen.
+// Repairs selects the kinds of incompletely captured TCP sessions that are followed anyway. Such a session is only a
+// guess: a real handshake replaces it, and the usual checks apply again as soon as both sides are seen. In contrast,
+// Config.Midstream and Config.AsyncOneway accept such sessions without treating them as guesses.
 type Repairs struct {
 	SynAckFirst bool // the SYN/ACK is captured before its SYN
 	OneSided    bool // only one direction is captured
 	Midstream   bool // the handshake is missing
 }
 
-// Unconfirmed reports whether the session is guessed from the packets of only one side.
+// Unconfirmed reports whether the session is a guess, and only one of its directions has been seen (Async).
 func (s *Session) Unconfirmed() bool { return s.guessed && s.Async }
 
 // StartsMidstream reports whether p would start a guessed session in mid-stream. Segments without data do not, because
@@ -51,6 +51,7 @@ func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok
 		return true, true
 	case kind == packet.ACK:
 		s.Async = false
+		// The window that the other side granted to this sender is unknown, so allow a generous one.
 		sender.limit = max(sender.limit, sender.acked+unseenWindow)
 	}
 	return false, false
@@ -78,17 +79,21 @@ func (s *Session) isMissingSyn(p *packet.Packet, dir Direction) bool {
 	return s.synAckFirst && dir == packet.ToServer && p.TCP.Seq == s.side[dir].isn
 }
 
-// refutesGuess reports whether a SYN or SYN/ACK proves the guess wrong, so that a fake packet sent ahead of a handshake
-// cannot hide the real session.
+// refutesGuess reports whether a SYN or SYN/ACK proves that the guessed session is wrong, and so starts a new session.
+// Without this check, a fake packet sent ahead of a handshake could hide the real session. The returned Opening holds
+// the parameters of the new session's SYN if that arrived before p, and is zero otherwise.
 func (s *Session) refutesGuess(p *packet.Packet, dir Direction) (Opening, bool) {
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	switch {
+	// Both sides have been seen, and the handshake is over.
 	case !s.Async && s.State != StateSynRecv:
 		return Opening{}, false
+	// A SYN refutes a session without a handshake, unless it is that session's own SYN, captured late.
 	case p.TCP.Flags&packet.ACK == 0 && s.Midstream:
 		return Opening{}, !s.isMissingSyn(p, dir)
-	case p.TCP.Flags&packet.ACK == 0: // only the client is seen, and it uses its port again
+	case p.TCP.Flags&packet.ACK == 0: // Only the client has been seen. A SYN with a new sequence number after the client's FIN means that it reuses its port.
 		return Opening{}, sender.fin >= 0 && p.TCP.Seq != sender.isn
+	// The remaining cases handle a SYN/ACK. It refutes the guess if it has another initial sequence number.
 	case s.Midstream:
 		return Opening{}, p.TCP.Seq != sender.isn
 	}

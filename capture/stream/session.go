@@ -7,8 +7,8 @@ import (
 // Direction of the bytes of a stream.
 type Direction = packet.Direction
 
-// State is the state of a TCP session. After the handshake the names are those the server's end goes through (a FIN
-// from the client makes CLOSE-WAIT, one from the server FIN-WAIT-1).
+// State is the state of a TCP session. After the handshake, a session has the state of the server's end. For example, a
+// FIN from the client leads to CLOSE-WAIT, and a FIN from the server leads to FIN-WAIT-1.
 type State uint8
 
 // Session states, in the words of RFC 9293.
@@ -52,17 +52,18 @@ type Chunk struct {
 	End    bool   // nothing will follow in this direction
 }
 
-// side is the state of the data sent by one end of a session.
+// side is the state of the data sent by one end of a session. Its offsets count from the first byte after the SYN. The
+// abbreviations are isn for the initial sequence number, wscale for the window scale, and ts for the TCP timestamp.
 type side struct {
 	isn             uint32
 	known           bool  // isn is known
-	next            int64 // offset after the highest byte it has sent, by its own packets
-	acked           int64 // offset below which the other side has acknowledged; beyond next where the capture is behind
+	next            int64 // offset after the highest byte seen in this side's packets
+	acked           int64 // offset up to which the other side has acknowledged; exceeds next if data was not captured yet
 	limit           int64 // offset up to which the other side allows it to send
 	hasLimit        bool
 	wscale          uint8
 	ttl             uint8 // highest TTL of its packets at the tap
-	alwaysLooksLost bool  // even its first packet looked like one that hosts drop, so that sign is ignored
+	alwaysLooksLost bool  // its SYN had an IP header that hosts should drop, so such headers are not held against it
 	hasTS           bool
 	ts              uint32
 	hasMaybeTS      bool // maybeTS is set
@@ -73,14 +74,15 @@ type side struct {
 	depthReached bool    // the depth limit was reached
 	depthAt      int64   // offset of the depth limit
 	gaps         int64   // bytes lost
-	started      bool    // Raw has delivered some of its bytes
+	started      bool    // some of its bytes have been delivered for pattern matching (Raw)
 	urgent       []int64 // offsets of urgent bytes that have been taken out of the stream, sorted
 	hasUrgent    bool    // urgentOffset is set
 	urgentOffset int64   // offset of the urgent byte that the application has not reached yet
 	win          window
 }
 
-// Opening holds the parameters of a SYN. The zero value means no SYN.
+// Opening holds the parameters of a SYN or SYN/ACK. seen is false in the zero value, which means no SYN. lost means
+// that hosts should drop the packet because of its IP header. signed means that it has a TCP signature option.
 type Opening struct {
 	seen, lost, hasTS, signed bool
 	ttl                       uint8
@@ -130,12 +132,13 @@ type Session struct {
 	Reset     bool // closed by RST
 	TFO       bool // the SYN carried data that was acknowledged
 
-	side             [2]side // indexed by Direction: client, then server
+	side [2]side // indexed by Direction: client, then server
+	// lastTS holds, for each direction, the packet time in nanoseconds at which its TCP timestamp was last recorded.
 	lastTS           [2]int64
-	synData          int64 // bytes of data in the SYN, until the SYN/ACK decides
+	synData          int64 // bytes of data in the SYN, until the SYN/ACK shows whether they were accepted
 	scaled           bool  // both sides agreed on window scaling
 	flushed          bool  // the session has ended, so unacknowledged bytes are visible too
-	noDepthLimit     bool  // no depth limit
+	noDepthLimit     bool  // set by LiftDepth
 	resetBy          Direction
 	stateBeforeReset State // state when a RST closed it
 	timestamps       bool  // both sides agreed on time stamps
@@ -144,19 +147,20 @@ type Session struct {
 	syns             []Opening // SYNs seen before the handshake was complete; the server answers one of them
 	pendingSyn       Opening   // a SYN within the session; it starts a new one if the server answers it
 
-	guessed      bool      // followed because of Config.Repairs
+	guessed      bool      // followed although part of the handshake is missing; see Config.Repairs
 	seenDir      Direction // the side that is seen while a guessed session is Async
 	synAckFirst  bool      // its first packet was a SYN/ACK
 	scaleOffered bool      // that SYN/ACK offered window scaling
 }
 
-// Size is how many bytes the side dir sent, as far as sequence numbers tell (the rule keyword stream_size).
+// Size returns the number of bytes sent in a direction, according to the sequence numbers. It implements the rule
+// keyword stream_size.
 func (s *Session) Size(dir Direction) uint64 { return uint64(max(0, s.side[dir].next)) }
 
 // GapBytes is how many bytes of a direction were lost.
 func (s *Session) GapBytes(dir Direction) uint64 { return uint64(s.side[dir].gaps) }
 
-// Held is how many bytes the session's buffers take.
+// Held returns the memory that the session's buffers take, in bytes. This includes out-of-order (early) segments.
 func (s *Session) Held() int {
 	a, b := &s.side[0].win, &s.side[1].win
 	return cap(a.data) + a.outOfOrderBytes + cap(b.data) + b.outOfOrderBytes
@@ -254,6 +258,7 @@ func (a *Assembler) Release(s *Session) {
 	for i := range keep {
 		urgent[i] = s.side[i].urgent[:0]
 		keep[i] = window{suspect: s.side[i].win.suspect[:0], outOfOrderSegments: s.side[i].win.outOfOrderSegments[:0]}
+		// Drop an unusually large list of out-of-order segments, so that a free session holds little memory.
 		if cap(keep[i].outOfOrderSegments) > 64 {
 			keep[i].outOfOrderSegments = nil
 		}

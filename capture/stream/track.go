@@ -6,9 +6,11 @@ import (
 	"fengsui/capture/packet"
 )
 
-// Packet takes one TCP packet of the session, sent by the side dir (ToServer = by the client). It returns whether the
-// packet fits the session; only then was its payload used. A packet without session (no SYN seen, no mid-stream
-// pick-up) leaves the session in StateNone. Slices that Ready and Raw returned before are invalid after the call.
+// Packet processes one TCP packet of the session. dir is its direction; ToServer means that the client sent it. Packet
+// reports whether the packet fits the session, and uses the payload only if it does.
+//
+// A packet that cannot start a session, neither as a SYN nor by a mid-stream pick-up, leaves the session in StateNone.
+// The call invalidates the slices that Ready and Raw returned earlier.
 func (a *Assembler) Packet(s *Session, p *packet.Packet, dir Direction) bool {
 	a.pool.recycle()
 	ok := a.step(s, p, dir)
@@ -18,6 +20,8 @@ func (a *Assembler) Packet(s *Session, p *packet.Packet, dir Direction) bool {
 	return ok
 }
 
+// step advances the session's state machine by one packet, and reports whether the packet fits the session. It calls
+// Note to record each anomaly on the packet.
 func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	flags := p.TCP.Flags
 	if flags&packet.ACK == 0 && p.TCP.Ack != 0 {
@@ -26,6 +30,8 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	if flags&(packet.SYN|packet.FIN) == packet.SYN|packet.FIN {
 		Note(p, EventFinSyn)
 	}
+	// A guessed session is one that is followed although part of its handshake was not captured. A later packet may
+	// correct the guess.
 	if s.guessed {
 		if ok, done := a.reviseGuess(s, p, dir); done {
 			return ok
@@ -37,9 +43,10 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	case StateSynSent, StateSynRecv:
 		return a.handshake(s, p, dir)
 	case StateClosed:
-		if flags&packet.SYN != 0 && !s.Reset { // a refused client may retry, so only note it after an orderly close
+		if flags&packet.SYN != 0 && !s.Reset { // a client may retry after a RST, so a SYN is an anomaly only after an orderly close
 			Note(p, EventShutdownSynResend)
 		}
+		// After a RST, any packet other than another RST or a new SYN may show that the session is still alive.
 		if s.Reset && flags&packet.RST == 0 && flags&(packet.SYN|packet.ACK) != packet.SYN {
 			return a.resumeAfterReset(s, p, dir)
 		}
@@ -60,8 +67,8 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	return a.handleData(s, p, dir)
 }
 
-// Renewal reports whether a packet starts a new session on the same addresses and ports. It also returns the new
-// session's SYN if that arrived earlier.
+// Renewal reports whether a packet starts a new session on the same addresses and ports. If the new session's SYN
+// arrived earlier, Renewal also returns the parameters of that SYN as an Opening.
 func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
 	if s.guessed && p.TCP.Flags&(packet.SYN|packet.RST|packet.FIN) == packet.SYN {
 		if o, refuted := s.refutesGuess(p, dir); refuted {
@@ -75,7 +82,7 @@ func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
 	switch f := p.TCP.Flags; {
 	case f&packet.SYN == 0 || f&(packet.RST|packet.FIN) != 0:
 		return Opening{}, false
-	case f&packet.ACK != 0: // the server answers a SYN that was ignored, and this is no repeat of its old SYN/ACK
+	case f&packet.ACK != 0: // a SYN/ACK renews the session if it answers the pending SYN and is no retransmission
 		answersPendingSyn := s.pendingSyn.seen && dir == packet.ToClient && p.TCP.Ack == s.pendingSyn.seq+1
 		return s.pendingSyn, answersPendingSyn && p.TCP.Seq != server.isn
 	case dir == packet.ToClient:
@@ -89,7 +96,7 @@ func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
 	return Opening{}, ended && (p.TCP.Seq != client.isn || wasEstablished)
 }
 
-// Open begins a session with a SYN, which may have been seen before.
+// Open begins a session with the SYN whose parameters are in o. It does nothing if o is the zero value.
 func (a *Assembler) Open(s *Session, o Opening) {
 	if !o.seen {
 		return
@@ -145,6 +152,7 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	s.State = StateEstablished
 	s.Midstream = true
 	a.stats.Midstream++
+	// The session is picked up in mid-stream. Treat this packet's position as the start of both streams.
 	sender.adopt(t.Seq - 1)
 	receiver.adopt(t.Ack - 1)
 	s.scaled = true
@@ -155,6 +163,8 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	return a.handleData(s, p, dir)
 }
 
+// start initializes a side from the parameters of its SYN or SYN/ACK. o.lost means that the packet looked like one that
+// hosts drop.
 func (s *side) start(o Opening) {
 	s.isn = o.seq
 	s.known = true
@@ -182,6 +192,7 @@ func (s *side) setWindow(ack uint32, window uint16, scale uint8) {
 // storeSynPayload stores the data of a SYN until the SYN/ACK shows whether the server accepted it.
 func (a *Assembler) storeSynPayload(s *Session, client *side, p *packet.Packet) {
 	s.synData = 0
+	// Rewind the buffer's start, and the positions up to which the parser (app) and pattern matching (raw) have read.
 	client.win.base = 0
 	client.win.parserOffset = 0
 	client.win.rawOffset = 0
@@ -189,10 +200,12 @@ func (a *Assembler) storeSynPayload(s *Session, client *side, p *packet.Packet) 
 	if len(p.Payload) == 0 {
 		return
 	}
+	// Store the payload at offset 0. The second 0 ranks it as an ordinary segment, not a doubtful one.
 	if result, _ := client.win.insert(0, p.Payload, 0, &a.cfg, &a.pool); result == stored {
 		s.synData = int64(len(p.Payload))
 		client.next = s.synData
-		// Without Fast Open, SYN data is inspected as a packet, since servers seldom accept it.
+		// Without Fast Open, servers seldom accept the data of a SYN. It is then inspected as a single packet, and not
+		// as part of the stream.
 		p.InStream = p.TCP.Options.FastOpen
 	}
 }
@@ -213,9 +226,9 @@ func (a *Assembler) dropSynPayload(s *Session) {
 	s.synData = 0
 }
 
-// isResetValid checks the numbers of a RST. Before the handshake is complete it must answer the SYN (RFC 9293
-// 3.10.7.3). Afterwards its sequence number must be exactly the next one, or hosts send a challenge ACK instead of
-// closing (RFC 5961 3).
+// isResetValid reports whether a host would accept the sequence and acknowledgement numbers of a RST. Before the
+// handshake is complete, the RST must answer the SYN (RFC 9293 3.10.7.3). Afterwards its sequence number must be
+// exactly the one that the receiver expects, or hosts send a challenge ACK instead of closing (RFC 5961 3).
 func (s *Session) isResetValid(sender, receiver *side, t *packet.TCPHeader) bool {
 	if !sender.known {
 		off := receiver.offset(t.Ack)
@@ -225,7 +238,7 @@ func (s *Session) isResetValid(sender, receiver *side, t *packet.TCPHeader) bool
 		return true
 	}
 	off := sender.offset(t.Seq)
-	if t.Seq == 0 && t.Flags&packet.ACK != 0 { // some hosts answer like this; the ACK proves that they know the session
+	if t.Seq == 0 && t.Flags&packet.ACK != 0 { // some hosts send 0; the ACK proves that they know the session
 		ack := receiver.offset(t.Ack)
 		return ack >= min(receiver.acked, receiver.next) && ack <= receiver.next
 	}

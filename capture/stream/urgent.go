@@ -6,10 +6,16 @@ import (
 	"fengsui/capture/packet"
 )
 
-// Applications do not read urgent bytes inline (RFC 9293 3.8.5, and host behaviour), so a word with an urgent byte in
-// its middle is intact for the application and must be for detection too. A host tracks one urgent byte at a time: if
-// the next is announced before the application has reached the previous one, the previous one becomes ordinary data.
-// Only the acknowledgement shows whether it has been reached.
+// This file removes TCP urgent bytes from the stream. Applications do not read urgent bytes inline (RFC 9293 3.8.5, and
+// host behaviour). An attacker could put one in the middle of a word: the application would see the word intact, so
+// detection must too.
+//
+// A host tracks one urgent byte at a time. If the next one is announced before the application has reached the pending
+// one, the pending byte becomes ordinary data. In a capture, only the acknowledgement shows whether the application has
+// reached it.
+//
+// Offsets here count all bytes that were sent. streamOffset converts them to offsets in the application's stream, which
+// lacks the removed bytes.
 
 // setUrgentPointer records the urgent pointer of a segment that begins at off.
 func (s *side) setUrgentPointer(off int64, p *packet.Packet) {
@@ -26,6 +32,7 @@ func (s *side) setUrgentPointer(off int64, p *packet.Packet) {
 		Note(p, EventUrgentDropped)
 		return
 	}
+	// The receiver has reached the pending urgent byte, so remove it. Otherwise it stays as ordinary data.
 	if s.hasUrgent && s.urgentOffset <= s.acked {
 		s.removeUrgentByte(s.win.end())
 	}
@@ -43,7 +50,7 @@ func (s *side) removeUrgentByte(to int64) {
 		return
 	}
 	s.hasUrgent = false
-	if at >= s.win.base { // otherwise it was in a hole
+	if at >= s.win.base { // otherwise the byte was in a gap of the capture, and there is nothing to remove
 		s.win.removeByte(at)
 		s.urgent = append(s.urgent, s.urgentOffset)
 	}

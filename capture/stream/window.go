@@ -9,18 +9,22 @@ import (
 
 // window holds one direction's bytes: a contiguous part [base, end), and out-of-order segments beyond it. Offsets count
 // from the first byte after the SYN.
+//
+// The bytes have two consumers: the protocol parser (app) and pattern matching (raw). Pattern matching also looks back
+// at some bytes that it has already seen. Bytes are suspect if they come from a segment that the receiving host may not
+// have accepted.
 type window struct {
 	data               []byte // data[head:] is [base, end)
 	head               int
 	base               int64
-	delivered          int64     // bytes below have been handed out and never change
-	parserOffset       int64     // consumed by the parser
-	rawOffset          int64     // handed to pattern matching
+	delivered          int64     // bytes below this offset have been handed out and never change
+	parserOffset       int64     // offset up to which the parser has consumed bytes
+	rawOffset          int64     // offset up to which bytes were handed to pattern matching
 	messageEnd         int64     // the look-back of pattern matching stops here
-	suspect            []span    // sorted spans of contiguous bytes from doubtful segments; a better copy replaces them
+	suspect            []span    // sorted spans of suspect contiguous bytes; a copy of lower rank replaces them
 	outOfOrderSegments []segment // sorted by off, not overlapping, all beyond end
-	outOfOrderBytes    int       // capacity of the buffers in early
-	gapDeliveredOnce   bool      // the data after the gap has been delivered once
+	outOfOrderBytes    int       // capacity of the buffers in outOfOrderSegments
+	gapDeliveredOnce   bool      // the data after a gap is delivered twice, as in Suricata; the first time is done
 	gap                bool      // bytes before base were lost (for the next raw chunk)
 	parserStopped      bool      // no parser wants these bytes
 	rawStopped         bool      // pattern matching does not want them
@@ -36,8 +40,8 @@ const (
 	rankDoubtful = math.MaxInt64     // probably dropped
 )
 
-// maxSuspectSpans bounds the undelivered suspect spans of one direction. Each costs its sender a packet. At the limit,
-// the last span is extended instead, so the bytes in between become suspect too.
+// maxSuspectSpans bounds the undelivered suspect spans of one direction. The sender needs a separate packet to create
+// each span. At the limit, the last span is extended instead, so the bytes in between become suspect too.
 const maxSuspectSpans = 4096
 
 // maxRetainedSpans is the largest span capacity that is kept for the next session.
@@ -87,8 +91,9 @@ const (
 	tooManySegments
 )
 
-// insert stores a segment. Contiguous bytes have been delivered and do not change, unless they are suspect. doubtRank
-// is rankUnsure, rankDoubtful or zero. differs is true if the segment overlaps stored bytes with different ones.
+// insert stores a segment. Bytes that are already contiguous do not change, unless they are suspect and have not been
+// delivered yet. doubtRank is rankUnsure, rankDoubtful, or zero for an ordinary segment. differs is true if the segment
+// overlaps stored bytes with different ones.
 func (w *window) insert(
 	off int64, p []byte, doubtRank int64, c *Config, buffers *pool,
 ) (result insertResult, differs bool) {
@@ -206,9 +211,9 @@ func (w *window) overwriteSuspect(off, rank int64, p []byte) {
 	w.suspect = slices.Replace(w.suspect, first, next, kept...)
 }
 
-// drain appends the early segments that have become contiguous after a segment of the given rank. Where they overlap
-// it, the lower rank wins, and in a tie the segment that arrived first. It reports whether an overlap had different
-// bytes.
+// drain appends the out-of-order segments that have become contiguous after a new segment of the given rank was added.
+// Where they overlap the new segment, the lower rank wins. In a tie, the segment that arrived first wins. drain reports
+// whether an overlap had different bytes.
 func (w *window) drain(rank int64, c *Config, p *pool) (differs bool) {
 	n := 0
 	for n < len(w.outOfOrderSegments) {
@@ -248,8 +253,9 @@ func (w *window) drain(rank int64, c *Config, p *pool) (differs bool) {
 	return differs
 }
 
-// insertOutOfOrder stores a segment that follows a hole. Where it overlaps stored segments, the lower rank wins. It refuses
-// a segment that begins more than four times DirBytesMax beyond the window's base.
+// insertOutOfOrder stores a segment that follows a hole. Where it overlaps stored segments, the lower rank wins. It
+// refuses a segment that begins more than four times DirBytesMax beyond the window's base. Its results are those of
+// insert.
 func (w *window) insertOutOfOrder(off, rank int64, p []byte, c *Config, buffers *pool) (insertResult, bool) {
 	if len(w.outOfOrderSegments) >= c.SegmentsMax {
 		return tooManySegments, false
@@ -264,7 +270,9 @@ func (w *window) insertOutOfOrder(off, rank int64, p []byte, c *Config, buffers 
 		first++
 	}
 	last := first
-	kept := buffers.scratch[:0] // replacement for early[first:last], in order
+	kept := buffers.scratch[:0] // the segments that will replace those at [first:last], in order
+	// pos is the offset of the new segment's first byte that has not been handled yet. grew records whether any of its
+	// bytes were added.
 	pos, grew := off, false
 	ok := true
 	// add keeps the new segment's bytes [from, to). After a failure to get memory, ok is false and nothing more is
@@ -281,7 +289,7 @@ func (w *window) insertOutOfOrder(off, rank int64, p []byte, c *Config, buffers 
 		if !bytes.Equal(s.data[from-s.off:to-s.off], p[from-off:to-off]) {
 			differs = true
 		}
-		if s.rank <= rank { // it began first: its bytes stay
+		if s.rank <= rank { // the stored segment wins and keeps its bytes
 			add(pos, s.off)
 			pos = max(pos, s.end())
 			kept = append(kept, s)
